@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"nines/model/modeltest"
 )
 
 // models lists the model files that must load.
@@ -64,7 +66,9 @@ func TestOneMistake(t *testing.T) {
 			if strings.IndexByte(" ([", src[at[0]]) < 0 {
 				continue
 			}
-			tried++
+			if tried++; tried%modeltest.Cases(5, 1) > 0 {
+				continue
+			}
 			_, diagnostics := Load(file, slices.Concat(src[:at[0]+1], []byte("nothing"), src[at[1]:]), Options{})
 			for _, d := range diagnostics {
 				if !said[d.Summary] && d.Summary != "unknown name `nothing`" {

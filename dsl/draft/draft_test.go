@@ -12,6 +12,7 @@ import (
 	"nines/dsl"
 	"nines/dsl/draft"
 	"nines/model/encoding/topology"
+	"nines/model/modeltest"
 )
 
 // evil is a text that would like to be more than a text.
@@ -184,7 +185,7 @@ func without(text string, changes []string) []string {
 
 // TestEdits wants nothing of what people wrote to be lost or changed, whatever the files say next.
 func TestEdits(t *testing.T) {
-	for seed := range uint64(80) {
+	for seed := range uint64(modeltest.Cases(20, 200)) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		top := random(r)
 		text := string(draft.New(top))

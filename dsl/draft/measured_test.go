@@ -45,7 +45,7 @@ func TestMeasured(t *testing.T) {
 		}
 	}
 	sys, _ := dsl.Load("m", text, dsl.Options{})
-	results, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{})
+	results, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{LongRun: true})
 	if err != nil {
 		t.Fatal(err)
 	}

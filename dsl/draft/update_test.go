@@ -173,7 +173,7 @@ func TestInstancesChange(t *testing.T) {
 		if len(wrong) > 0 {
 			t.Fatalf("%v\n%s", wrong, text)
 		}
-		results, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{})
+		results, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{LongRun: true})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,40 +5,45 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"nines/model/modeltest"
 )
+
+// many is a text n times over with LONG, and a tenth of that without.
+func many(text string, n int) string { return strings.Repeat(text, modeltest.Cases(n/10, n)) }
 
 // hostile are large sources that no one writes by hand.
 var hostile = map[string]string{
-	"parentheses":    "system s = " + strings.Repeat("(", 1_000_000),
-	"braces":         strings.Repeat("component a { ", 1_000_000),
-	"closing":        strings.Repeat("}", 200_000),
-	"brackets":       "system s = a" + strings.Repeat("[", 1_000_000),
-	"name":           "param " + strings.Repeat("a", 10_000_000) + " = 1",
-	"number":         "param p = " + strings.Repeat("9", 10_000_000),
-	"units":          "param p = " + strings.Repeat("1h", 1_000_000),
-	"text":           "model \"" + strings.Repeat("a", 10_000_000),
-	"quotes":         strings.Repeat("\"", 200_000),
+	"parentheses":    "system s = " + many("(", 1_000_000),
+	"braces":         many("component a { ", 1_000_000),
+	"closing":        many("}", 200_000),
+	"brackets":       "system s = a" + many("[", 1_000_000),
+	"name":           "param " + many("a", 10_000_000) + " = 1",
+	"number":         "param p = " + many("9", 10_000_000),
+	"units":          "param p = " + many("1h", 1_000_000),
+	"text":           "model \"" + many("a", 10_000_000),
+	"quotes":         many("\"", 200_000),
 	"line":           "system s = series(" + strings.Repeat("a, ", 400_000) + "a)",
-	"minus":          "param p = 1" + strings.Repeat(" - 1", 100_000),
-	"signs":          "param p = " + strings.Repeat("-", 200_000),
+	"minus":          "param p = 1" + many(" - 1", 100_000),
+	"signs":          "param p = " + many("-", 200_000),
 	"path":           "system s = a" + strings.Repeat(".a", 300_000),
-	"else":           "system s = a" + strings.Repeat(" else a", 50_000),
-	"of":             "system s = " + strings.Repeat("2 of ", 50_000),
-	"errors":         strings.Repeat("x\n", 200_000),
-	"clauses":        "component a {\n" + strings.Repeat("x\n", 100_000) + "}",
-	"options":        "component a { fails " + strings.Repeat("every 1d ", 50_000) + "}",
-	"needs":          "service a { needs " + strings.Repeat("a via b demand 1 rps, ", 20_000) + "a via b via c }",
-	"bytes":          strings.Repeat("\xff", 3_000_000),
-	"scattered":      strings.Repeat("\xff ", 5_000_000),
-	"nul":            strings.Repeat("\x00", 1_000_000),
-	"utf-16":         "\xff\xfe" + strings.Repeat("a\x00", 2_000_000),
-	"combining":      "param a" + strings.Repeat("\u0301", 1_000_000),
-	"lines":          strings.Repeat("\n", 10_000_000) + "x",
-	"comments":       strings.Repeat("#\n", 300_000) + "x",
-	"keywords":       strings.Repeat("component ", 100_000),
-	"starts":         strings.Repeat("component a in ", 700_000),
-	"unclosed":       strings.Repeat("system s = (\n", 700_000),
-	"open functions": "param p = " + strings.Repeat("min(1, ", 100_000),
+	"else":           "system s = a" + many(" else a", 50_000),
+	"of":             "system s = " + many("2 of ", 50_000),
+	"errors":         many("x\n", 200_000),
+	"clauses":        "component a {\n" + many("x\n", 100_000) + "}",
+	"options":        "component a { fails " + many("every 1d ", 50_000) + "}",
+	"needs":          "service a { needs " + many("a via b demand 1 rps, ", 20_000) + "a via b via c }",
+	"bytes":          many("\xff", 3_000_000),
+	"scattered":      many("\xff ", 5_000_000),
+	"nul":            many("\x00", 1_000_000),
+	"utf-16":         "\xff\xfe" + many("a\x00", 2_000_000),
+	"combining":      "param a" + many("\u0301", 1_000_000),
+	"lines":          many("\n", 10_000_000) + "x",
+	"comments":       many("#\n", 300_000) + "x",
+	"keywords":       many("component ", 100_000),
+	"starts":         many("component a in ", 700_000),
+	"unclosed":       many("system s = (\n", 700_000),
+	"open functions": "param p = " + many("min(1, ", 100_000),
 }
 
 // TestHostile checks that every hostile source is diagnosed, with allocations in

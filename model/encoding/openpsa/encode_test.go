@@ -12,6 +12,7 @@ import (
 
 	"nines/model"
 	"nines/model/dist"
+	"nines/model/modeltest"
 )
 
 // A sample is a system with the probabilities of the states of its parts.
@@ -228,7 +229,7 @@ var product = regexp.MustCompile(`<sum-of-products name="([^"]*)"[^>]* probabili
 
 // TestScram has the fault trees read by SCRAM, which prints six digits.
 func TestScram(t *testing.T) {
-	for seed := range uint64(30) {
+	for seed := range uint64(modeltest.Cases(4, 30)) {
 		r := newSample(seed)
 		var text bytes.Buffer
 		if err := Encode(&text, r.s, r.down); err != nil {

@@ -17,6 +17,7 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/encoding/openpsa"
+	"nines/model/modeltest"
 )
 
 // A forest is how random fault trees look.
@@ -115,7 +116,7 @@ var sum = regexp.MustCompile(`<sum-of-products [^>]* probability="([^"]*)"`)
 func TestHard(t *testing.T) {
 	scram, _ := exec.LookPath("scram")
 	for i, f := range forests {
-		for seed := range uint64(4) {
+		for seed := range uint64(modeltest.Cases(1, 4)) {
 			definitions := f.grow(rand.New(rand.NewPCG(uint64(i), seed)))
 			data := document(definitions)
 			got := top(t, data)
