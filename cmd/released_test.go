@@ -24,7 +24,7 @@ func TestReleased(t *testing.T) {
 			if err := os.CopyFS(dir, os.DirFS(folder)); err != nil {
 				t.Fatal(err)
 			}
-			program := exec.Command("go", "build", "-o", filepath.Join(dir, "program.exe"), ".")
+			program := exec.Command("go", "build", "-ldflags", "-s -w", "-o", filepath.Join(dir, "program.exe"), ".")
 			program.Dir = folder
 			if text, err := program.CombinedOutput(); err != nil {
 				t.Fatalf("%v\n%s", err, text)

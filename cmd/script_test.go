@@ -16,10 +16,13 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"nines/model/modeltest"
 )
 
-// TestScripts runs the scripts; "exits N nines ..." wants that exit code. Every
-// JSON and JUnit that they print is held against its schema.
+// TestScripts runs the scripts; "exits N nines ..." wants that exit code, and a line
+// after "[long]" is run only with LONG set. Every JSON and JUnit that they print is
+// held against its schema.
 func TestScripts(t *testing.T) {
 	bin, printed := t.TempDir(), t.TempDir()
 	build := exec.Command("go", "build", "-ldflags", "-s -w -X main.folder="+printed, "-o", bin, "./testdata/nines")
@@ -37,6 +40,12 @@ func TestScripts(t *testing.T) {
 			e.Setenv("EXAMPLES", examples)
 			e.Setenv("GITHUB", filepath.Join(examples, "../.github"))
 			return nil
+		},
+		Condition: func(name string) (bool, error) {
+			if name != "long" {
+				return false, fmt.Errorf("unknown condition %q", name)
+			}
+			return modeltest.Long(), nil
 		},
 		Dir:                 "../testdata/script",
 		RequireExplicitExec: true,

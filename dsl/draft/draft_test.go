@@ -85,7 +85,7 @@ func load(t *testing.T, text []byte) {
 // TestNew wants models without errors and warnings in canonical form, that an update from the
 // same files leaves alone.
 func TestNew(t *testing.T) {
-	for seed := range uint64(60) {
+	for seed := range uint64(modeltest.Cases(20, 200)) {
 		top := random(rand.New(rand.NewPCG(seed, 1)))
 		text := draft.New(top)
 		load(t, text)

@@ -209,7 +209,7 @@ func TestRefused(t *testing.T) {
 
 // TestQuick reads or refuses what is made to take long, and soon.
 func TestQuick(t *testing.T) {
-	const n = 12_000
+	n := modeltest.Cases(3_000, 12_000)
 	many := func(format string) string {
 		var b strings.Builder
 		for i := range n {
