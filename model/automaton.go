@@ -63,8 +63,9 @@ func (s *State) Laws() []dist.Law {
 
 // A Clock runs while its state lasts.
 type Clock struct {
-	Law dist.Law
-	To  int
+	Law   dist.Law
+	To    int
+	Shift *Shift // of a repair: it rings at Shift.End of when it starts and what is drawn from Law; nil for most
 }
 
 // NewAutomaton unrolls failure modes into states: up, then for each mode what
@@ -73,7 +74,7 @@ func NewAutomaton(modes []Mode) Automaton {
 	a := Automaton{States: []State{{Condition: Up, Mode: None}}}
 	for i := range modes {
 		first := len(a.States)
-		a.States[0].Clocks = append(a.States[0].Clocks, Clock{modes[i].Every, first})
+		a.States[0].Clocks = append(a.States[0].Clocks, Clock{Law: modes[i].Every, To: first})
 		a.States = append(a.States, failure(&modes[i], i, first)...)
 	}
 	return a
@@ -86,7 +87,7 @@ func failure(m *Mode, index, first int) []State {
 	next := func(c Condition, law dist.Law) {
 		s := State{Condition: c, Mode: index}
 		if law != nil {
-			s.Clocks = []Clock{{law, first + len(states) + 1}}
+			s.Clocks = []Clock{{Law: law, To: first + len(states) + 1}}
 		}
 		states = append(states, s)
 	}
@@ -97,6 +98,7 @@ func failure(m *Mode, index, first int) []State {
 	if m.Repair == nil {
 		return states
 	}
+	states[len(states)-1].Clocks[0].Shift = m.Shift
 	if m.Resync != nil {
 		next(Stale, m.Resync)
 	}
@@ -201,10 +203,15 @@ type Mode struct {
 
 	Inspection *Inspection // notices a hidden failure; nil: it is noticed after Detect
 	Repair     dist.Law    // from the notice; nil: it stays down for good
+	Shift      *Shift      // when it is repaired; nil: at any time
 	Resync     dist.Law    // of one that returns: it answers with stale state for so long; nil: not at all
 	Loses      Prob        // P that the copy of data it holds is gone
 	Round      *Round      // this is planned work, which begins at random times; nil: it is not
 	Pos        Pos
+
+	// Only members of a standby have these, and Coupled alone needs to know of them.
+	Starts  *Prob // it is no failure in time, and Every means nothing: with Starts.Q the part fails so when it is to take over
+	Running bool  // its clock Every stands still while the part waits
 }
 
 // A Round is what planned work has to heed that takes out one part after the other at random times.

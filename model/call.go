@@ -16,6 +16,7 @@ type Call struct {
 	Retry   int     // further tries
 	Timeout float64 // of each try, s; 0: it waits for any time
 	Late    Prob    // with a Timeout, the share of the answers that come after it
+	Errors  Prob    // the share of the tries that get an error from what is asked, each by itself; zero: none
 }
 
 // arrives is the probability that a message of a call arrives.
@@ -28,11 +29,14 @@ func (s *System) arrives(c *Call) Prob {
 }
 
 // Lost is the probability that one try of a call is lost: its request or the
-// answer, 1 - (1-loss)^2, or that the answer comes too late. late is the share
+// answer, 1 - (1-loss)^2, or that the answer is an error or comes too late. late is the share
 // of the lost ones with an answer that does.
 func (s *System) Lost(c *Call) (lost Prob, late float64) {
 	message := s.arrives(c)
 	lost = Prob{P: message.Q * (1 + message.P), Q: message.P * message.P}
+	if c.Errors.P > 0 {
+		lost = lost.Not().And(c.Errors.Not()).Not()
+	}
 	if c.Timeout > 0 && c.Late.P > 0 {
 		after := lost.Q * c.Late.P
 		lost = Prob{P: lost.P + after, Q: lost.Q * c.Late.Q}
@@ -43,7 +47,7 @@ func (s *System) Lost(c *Call) (lost Prob, late float64) {
 
 // valid says whether c is lost in a way that is known.
 func (c *Call) valid(s *System) bool {
-	return c != nil && (indexes(len(s.Networks), c.Network) || c.Network == None && c.Timeout > 0) && (c.Timeout == 0 || c.Late.valid())
+	return c != nil && (indexes(len(s.Networks), c.Network) || c.Network == None && (c.Timeout > 0 || c.Errors.P > 0)) && (c.Errors.P == 0 || c.Errors.valid()) && (c.Timeout == 0 || c.Late.valid())
 }
 
 // A TryLoss is what loses tries of a call, and the share of the lost ones that
@@ -54,21 +58,27 @@ type TryLoss struct {
 }
 
 // TryLosses tells what loses the tries of a call: the messages of its network,
-// and the answers that come too late.
+// errors, and the answers that come too late.
 func (s *System) TryLosses(node int) []TryLoss {
 	n := &s.Nodes[node]
-	_, late := s.Lost(n.Call)
+	lost, late := s.Lost(n.Call)
+	asked := &s.Nodes[n.Children[0]]
+	pos, errors := asked.Pos, 0.0
+	if asked.Kind == Leaf {
+		pos = s.Parts[asked.Part].Pos
+	}
+	if message := s.arrives(n.Call); n.Call.Errors.P > 0 {
+		errors = message.P * message.P * n.Call.Errors.P / lost.P
+	}
 	var all []TryLoss
-	if n.Call.Network != None && late < 1 {
+	if n.Call.Network != None && late < 1 && (errors == 0 || s.arrives(n.Call).Q > 0) {
 		net := &s.Networks[n.Call.Network]
-		all = append(all, TryLoss{Event{Name: net.Name, Cause: "messages", Pos: net.Pos}, 1 - late})
+		all = append(all, TryLoss{Event{Name: net.Name, Cause: "messages", Pos: net.Pos}, max(0, 1-late-errors)})
+	}
+	if errors > 0 {
+		all = append(all, TryLoss{Event{Name: s.NameOf(n.Children[0]), Cause: "errors", Pos: pos}, errors})
 	}
 	if late > 0 {
-		asked := &s.Nodes[n.Children[0]]
-		pos := asked.Pos
-		if asked.Kind == Leaf {
-			pos = s.Parts[asked.Part].Pos
-		}
 		all = append(all, TryLoss{Event{Name: s.NameOf(n.Children[0]), Cause: "timeout", Pos: pos}, late})
 	}
 	return all

@@ -16,6 +16,10 @@ type Snapshot struct {
 	Live       []int       // bad deploys live, for each of System.Deploys
 	Groups     []Outcome   // of the nodes that have a state of their own (System.Timed), by node; may be nil without any
 	Active     [][]int     // of the standbys over stacks, by node: the members that answer; Groups has their Coupled.Agreement
+
+	// Lasted has by Tolerant node the least share of requests that its child has not answered in the time that is tolerated, were
+	// no call lost on its way. Of a node that is not in it all that fails has lasted long enough.
+	Lasted map[int]float64
 }
 
 // An Evaluation is what the nodes of a system answer in one state. It works
@@ -30,6 +34,7 @@ type Evaluation struct {
 	live      []int
 	groups    []Outcome
 	active    [][]int
+	lasted    map[int]float64 // of the undrawn one
 	effective []Condition
 	fixed     map[int]int // coins already drawn: node -> value
 	undrawn   *Evaluation // of the same state with none drawn
@@ -49,7 +54,7 @@ type value struct {
 // Evaluate looks at the structure in state s.
 func (st *Structure) Evaluate(s Snapshot) *Evaluation {
 	e := &Evaluation{
-		st: st, live: s.Live, groups: s.Groups, active: s.Active, effective: st.System.Effective(s.Conditions, nil), values: map[int]value{}, full: map[int]bool{},
+		st: st, live: s.Live, groups: s.Groups, active: s.Active, lasted: s.Lasted, effective: st.System.Effective(s.Conditions, nil), values: map[int]value{}, full: map[int]bool{},
 	}
 	e.undrawn = e
 	return e

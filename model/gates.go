@@ -30,6 +30,7 @@ const (
 	Cached                    // children[0], a cache, for the share Hit while it is ok; else children[1]
 	Connected                 // all children answer and Over joins them
 	Called                    // children[0], unless every try is lost on the way
+	Tolerant                  // children[0], but for what has failed for less than Tolerates
 	Missing                   // declared and not built: its statement has a mistake; stays the last
 )
 
@@ -65,7 +66,15 @@ type Node struct {
 	Call     *Call    // Called
 	Loads    []Load   // of groups and services: the requests that reach them; nil: they carry any number
 	Capacity float64  // with Loads: requests per second; 0: a pool, that of its members
-	Pos      Pos
+
+	// Tolerant: a time above 0, s. Of the requests that its child does not answer it fails only the least share that the child has
+	// failed at any moment of that time up to now; an outage of just that length does no harm. Which
+	// requests are spared is a coin. Wrong answers pass at once. Shares are reckoned as if no call were lost on its way: while
+	// nothing else fails, none of those is spared. It is full while all its requests get a right answer. It lies on no cycle, and
+	// not below a Standby or what a switch needs. Before the time 0 all was as it is then.
+	Tolerates float64
+
+	Pos Pos
 }
 
 // Waiting says how a standby group waits and takes over.
@@ -98,6 +107,9 @@ func (s *System) validateNode(node int) error {
 			return errors.New("it is over a network, and each child needs its node there")
 		}
 	}
+	if slices.ContainsFunc(n.Loads, func(l Load) bool { return !l.Hours.valid() }) {
+		return errors.New("the hours of a load are no spans of a week")
+	}
 	switch n.Kind {
 	case Leaf:
 		if !indexes(len(s.Parts), n.Part) || size > 0 {
@@ -122,6 +134,10 @@ func (s *System) validateNode(node int) error {
 	case Not, Called:
 		if size != 1 || n.Kind == Called && !n.Call.valid(s) {
 			return errors.New("expected one child, and a network or a time-out for a call")
+		}
+	case Tolerant:
+		if size != 1 || !(n.Tolerates > 0) {
+			return errors.New("expected one child, and a time that is tolerated")
 		}
 	case Standby:
 		w := n.Waiting
@@ -182,6 +198,8 @@ func (e *Evaluation) node(node int, of func(int) value) value {
 		v := of(n.Children[0])
 		through, coins := e.draw(node, e.st.System.Through(n.Call), v.None < 1, v.coins)
 		return value{inSeries(v.Shares, Shares{OK: through.P, None: through.Q}), coins}
+	case Tolerant:
+		return e.tolerated(node, of)
 	case Not:
 		v := of(n.Children[0])
 		v.OK, v.None = v.None, v.OK
@@ -212,7 +230,7 @@ func (e *Evaluation) fullOf(node int) bool {
 // coin gives the probabilities of the values of a node's coin, none if its kind has
 // no coin. These are of a group the Outcome, of a mix the child, of a fallback, a
 // cache, a call and a service 1 for covered, for a hit, for one that gets through and
-// for a request that is neither hit by a bad deploy nor shed.
+// for a request that is neither hit by a bad deploy nor shed, of a Tolerant node 1 for one that is spared.
 func (e *Evaluation) coin(node int) []float64 {
 	n := &e.st.System.Nodes[node]
 	switch n.Kind {
@@ -221,6 +239,9 @@ func (e *Evaluation) coin(node int) []float64 {
 		return []float64{NoAnswer: s.None, WrongAnswer: s.Wrong, OK: s.OK}
 	case Else:
 		return []float64{n.Covers.Q, n.Covers.P}
+	case Tolerant:
+		spared := e.spared(node)
+		return []float64{spared.Q, spared.P}
 	case Cached:
 		return []float64{n.Hit.Q, n.Hit.P}
 	case Called:

@@ -23,6 +23,7 @@ type Running struct {
 	Clock int
 	Law   dist.Law
 	Speed float64 // 1; less for a member that waits warm, 0 while it is held
+	Shift *Shift  // that of its Clock
 }
 
 // Start is the state at time 0: everything up, the first member of each group
@@ -122,22 +123,22 @@ func (c *Coupled) Running(s Joint, dst []Running) []Running {
 			switch {
 			case s[i] == 0 && round != nil:
 				if c.mayGo(s, i, round) {
-					dst = append(dst, Running{i*clocksPerPart + k, clock.Law, 1})
+					dst = append(dst, Running{Clock: i*clocksPerPart + k, Law: clock.Law, Speed: 1})
 				}
 			case s[i] == 0 && !c.struck[i][k], s[i] > 0 && c.inspected(s, i) == nil:
-				dst = append(dst, Running{i*clocksPerPart + k, clock.Law, c.speed(s, i)})
+				dst = append(dst, Running{i*clocksPerPart + k, clock.Law, c.speed(s, i), clock.Shift})
 			}
 		}
 	}
 	for p := range c.slots {
 		if law, held := c.slotClock(s, p); held {
-			dst = append(dst, Running{c.slotClockNumber(p), law, 0})
+			dst = append(dst, Running{c.slotClockNumber(p), law, 0, nil})
 		} else if law != nil {
-			dst = append(dst, Running{c.slotClockNumber(p), law, 1})
+			dst = append(dst, Running{c.slotClockNumber(p), law, 1, nil})
 		}
 	}
 	for k := range c.strikes {
-		dst = append(dst, Running{c.strikeClockNumber(k), c.strikes[k].law, 1})
+		dst = append(dst, Running{c.strikeClockNumber(k), c.strikes[k].law, 1, nil})
 	}
 	return dst
 }

@@ -7,6 +7,7 @@ import "math"
 type Load struct {
 	Demand float64 // requests per second
 	Fronts []Front // caches that are asked before the node, the outermost first
+	Hours  *Hours  // in which they come, see System.LoadsAt; nil: always
 }
 
 // A Front is a cache that answers a share of the requests while it is ok.

@@ -148,7 +148,7 @@ func (c *Coupled) NextDue(s Joint) (clock Running, ok bool) {
 	if n == len(dues) {
 		next += c.planned.Period
 	}
-	return Running{c.calendarClockNumber(), dist.Fixed{Time: next - since}, 1}, true
+	return Running{c.calendarClockNumber(), dist.Fixed{Time: next - since}, 1, nil}, true
 }
 
 func (c *Coupled) calendarClockNumber() int { return c.strikeClockNumber(len(c.strikes)) }

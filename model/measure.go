@@ -27,6 +27,7 @@ const (
 	Reliability          Measure = "reliability"           // P(up without a break over [0, T])
 	PointAvailability    Measure = "point_availability"    // expected share of the requests at T that get a right answer
 	IntervalAvailability Measure = "interval_availability" // the same over [0, T]
+	Failures             Measure = "failures"              // expected number of outages that begin in [0, T]; see System.Counts
 	Durability           Measure = "durability"            // 1 - P(data loss within a year)
 	DataLoss             Measure = "data_loss"             // 1 - durability, computed as itself
 	MTTDL                Measure = "mttdl"                 // mean time to data loss, s
@@ -50,13 +51,13 @@ var Served = Availability
 var measures = [...]struct {
 	measure Measure
 	called  string // in a sentence
-	unit    string // of the values: "1", "s", "s/y", "1/y" or "money/mo"
+	unit    string // of the values: "1", "s", "s/y", "1/y", "outages" or "money/mo"
 	is      trait
 	table   Table
 	head    string // of its column there
 
-	of      Measure               // what it follows from
-	follows func(float64) float64 // a function that rises or falls all along
+	of      Measure                        // what it follows from
+	follows func(*Target, float64) float64 // a function that rises or falls all along
 }{
 	{Availability, "availability", "1", nearOne | implied, LongRun, "AVAILABILITY", "", nil},
 	{Unavailability, "unavailability", "1", bad | implied | verified, Untold, "", "", nil},
@@ -64,7 +65,7 @@ var measures = [...]struct {
 	{TimeUp, "time up", "1", nearOne | verified, Requests, "TIME UP", "", nil},
 	{WrongShare, "wrong answers", "1", bad | verified, Requests, "WRONG", "", nil},
 	{Degraded, "time degraded", "1", bad | verified, Requests, "DEGRADED", "", nil},
-	{Downtime, "downtime a year", "s/y", bad | implied, LongRun, "DOWN/YEAR", Unavailability, func(u float64) float64 { return u * Year }},
+	{Downtime, "downtime a year", "s/y", bad | implied, LongRun, "DOWN/YEAR", Unavailability, func(t *Target, u float64) float64 { return u * t.Year() }},
 	{Planned, "planned", "s/y", bad, LongRun, "PLANNED/YEAR", "", nil},
 	{Outages, "outages a year", "1/y", bad | verified, LongRun, "OUTAGES/YEAR", "", nil},
 	{CompleteOutages, "complete outages", "1/y", bad, Untold, "", "", nil},
@@ -76,6 +77,7 @@ var measures = [...]struct {
 	{Reliability, "reliability", "1", nearOne | takesTime | verified, FromNew, "RELIABILITY", "", nil},
 	{PointAvailability, "point availability", "1", nearOne | takesTime | implied | verified, FromNew, "AVAILABLE AT", "", nil},
 	{IntervalAvailability, "interval availability", "1", nearOne | takesTime | implied | verified, FromNew, "AVAILABLE OVER", "", nil},
+	{Failures, "failures", "outages", bad | takesTime | verified, FromNew, "FAILURES", "", nil},
 	{Durability, "durability over a year", "1", nearOne | ofData, Data, "DURABILITY/YEAR", "", nil},
 	{DataLoss, "data loss", "1", bad | ofData | implied | verified, Data, "NINES", "", nil},
 	{MTTDL, "mean time to data loss", "s", ofData | verified, Data, "MTTDL", "", nil},
@@ -131,7 +133,7 @@ func (m Measure) has(t trait) bool {
 	return i >= 0 && measures[i].is&t != 0
 }
 
-// Unit of the values of m: "1", "s", "s/y", "1/y" or "money/mo".
+// Unit of the values of m: "1", "s", "s/y", "1/y", "outages" or "money/mo".
 func (m Measure) Unit() string {
 	if i := m.index(); i >= 0 {
 		return measures[i].unit
@@ -242,9 +244,9 @@ func (r *Result) Conclude() (lost []Measure) {
 		if _, done := r.Find(m.measure); m.follows == nil || !known || done {
 			continue
 		}
-		v.Measure, v.Value, v.Complement = m.measure, m.follows(v.Value), Estimate{}
+		v.Measure, v.Value, v.Complement = m.measure, m.follows(&r.Target, v.Value), Estimate{}
 		if v.Bounded {
-			low, high := m.follows(v.Low), m.follows(v.High)
+			low, high := m.follows(&r.Target, v.Low), m.follows(&r.Target, v.High)
 			v.Low, v.High = min(low, high), max(low, high)
 		}
 		r.Values = append(r.Values, v)
@@ -282,7 +284,7 @@ type Sensitivity struct {
 // A Cost is a part's share of the expected down time of a target.
 type Cost struct {
 	Name  string  // the part, or the service for its own failures and deploys
-	Cause string  // "component", "domain", "itself", "deploys", "takeover" (a group between two active members), "common_cause", "shock", "link", "partition", "maintenance", "messages" (lost on a network), "timeout" (answers that come too late), "demand"
+	Cause string  // "component", "domain", "itself", "deploys", "takeover" (a group between two active members), "common_cause", "shock", "link", "partition", "maintenance", "messages" (lost on a network), "timeout" (answers that come too late), "errors" (at random), "demand"
 	Own   bool    // belongs to the target itself; otherwise inherited from what it needs
 	Share float64 // of the unavailability; the shares of a target add up to 1
 	Down  float64 // expected seconds per year; NaN where it is of a mission

@@ -13,7 +13,7 @@ type Money struct {
 
 // addMoney adds what follows from prices to the values.
 func (r *Result) addMoney() {
-	m, rate := r.Target.Money, r.Target.DowntimeCosts*Month
+	m, rate := r.Target.Money, r.Target.DowntimeCosts*Month*r.Target.Hours.Share()
 	if m == nil {
 		return
 	}

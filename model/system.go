@@ -192,6 +192,21 @@ type Target struct {
 
 	Money         *Money  // what the file costs, of which a target has no fair share; nil if nobody says
 	DowntimeCosts float64 // while it is down, a second; 0 if nobody says
+
+	// Over is a time, s; 0 for most. Only outages that last longer count, each from its begin, and only the requests that fail within
+	// these; in all other time the target is up and answers all. See Defines. With Hours the length of an outage is counted in them.
+	Over float64
+
+	// Hours are when time passes for the target; nil: always. Its history is that of these hours, put one behind the other: an outage
+	// that goes on at the next opening is the same one, and one that is over by then has ended, or never was. Shares are of these hours;
+	// Downtime and Planned are what is lost of them in a year of the calendar (see Year), and the downtime of a window likewise; Outages are
+	// those of such a year. MTBF, MeanOutage and MeanUp are in seconds of the hours. T of a measure, MTTF and windows go by the calendar,
+	// and PointAvailability is as without hours.
+	Hours *Hours
+
+	// Traffic says how many requests come when; nil: always as many. It weighs all shares of requests, see Weight, and nothing that
+	// goes by the time up. Downtime is Unavailability times the Year all the same. What it asks of capacities is in the Loads.
+	Traffic *Traffic
 }
 
 // Hard is the system without what services use but do not need. In it they are

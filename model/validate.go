@@ -33,6 +33,9 @@ func (s *System) Validate() error {
 		if !indexes(len(s.Nodes), t.Node) {
 			errs = append(errs, fmt.Errorf("target %q: there is no node %d", t.Name, t.Node))
 		}
+		if x := t.Traffic; !(t.Over >= 0) || !t.Hours.valid() || x != nil && !(x.Hours.valid() && x.Within > 0 && x.Outside > 0) {
+			errs = append(errs, fmt.Errorf("target %q: expected spans of a week, demands above 0 and no time below 0", t.Name))
+		}
 	}
 	if len(errs) > 0 {
 		return errors.Join(errs...)
@@ -52,6 +55,9 @@ func (s *System) Validate() error {
 		if circular(node) {
 			return fmt.Errorf("node %d, %q: it needs itself, and no service lies between", node, s.Nodes[node].Name)
 		}
+	}
+	if node := s.Intolerable(); node != None {
+		return fmt.Errorf("node %d tolerates outages on a cycle, or below a standby", node)
 	}
 	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Not }) {
 		return nil
@@ -107,6 +113,9 @@ func (p *Part) validateFailures(known bool) error {
 		for _, c := range states[i].Clocks {
 			if c.Law == nil || !indexes(len(states), c.To) || i == 0 && !(c.Law.Mean() > 0) {
 				return errors.New("a failure mode has no time, or one of 0")
+			}
+			if c.Shift != nil && (c.Shift.Hours == nil || !c.Shift.Hours.valid()) {
+				return errors.New("the hours of a repair are no spans of a week")
 			}
 		}
 	}

@@ -1,0 +1,150 @@
+package model
+
+import (
+	"slices"
+
+	"nines/model/dist"
+)
+
+// What follows is about what no single state of the parts tells: how long an outage has lasted, and what time of the week it is.
+
+// Timeless says whether nothing in s depends on either: no node is Tolerant, no target has Over, Hours or Traffic, no
+// failure has a Shift and no load has Hours.
+func (s *System) Timeless() bool {
+	return !slices.ContainsFunc(s.Targets, func(t Target) bool { return !t.Timeless() }) &&
+		!slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Tolerant || n.Weekly() }) &&
+		!slices.ContainsFunc(s.Parts, func(p Part) bool { return p.Weekly() })
+}
+
+// Timeless says whether all times and all outages count alike for a target.
+func (t *Target) Timeless() bool { return t.Over == 0 && t.Hours == nil && t.Traffic == nil }
+
+// Weekly says whether the repair of a part goes by the week.
+func (p *Part) Weekly() bool {
+	for i := range p.Modes {
+		if p.Modes[i].Shift != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// Weekly says whether the load of a node goes by the week.
+func (n *Node) Weekly() bool {
+	return slices.ContainsFunc(n.Loads, func(l Load) bool { return l.Hours != nil })
+}
+
+// LoadsAt is the system with the loads for ever that it has at a time, s itself if none has Hours. Evaluation knows no time,
+// and is of such a system.
+func (s *System) LoadsAt(t float64) *System {
+	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Weekly() }) {
+		return s
+	}
+	then := *s
+	then.Nodes = slices.Clone(s.Nodes)
+	for i := range then.Nodes {
+		n := &then.Nodes[i]
+		n.Loads = slices.Clone(n.Loads)
+		for k := range n.Loads {
+			l := &n.Loads[k]
+			if !l.Hours.Open(t) {
+				l.Demand = 0
+			}
+			l.Hours = nil
+		}
+	}
+	return &then
+}
+
+// Changes lists the times of the week, from 0 on, at which any hours of the system begin or end.
+func (s *System) Changes() []float64 {
+	times := []float64{0}
+	add := func(h *Hours) {
+		if h != nil {
+			for _, span := range h.Spans {
+				times = append(times, span.From, span.To)
+			}
+		}
+	}
+	for _, t := range s.Targets {
+		if add(t.Hours); t.Traffic != nil {
+			add(t.Traffic.Hours)
+		}
+	}
+	for i := range s.Nodes {
+		for _, l := range s.Nodes[i].Loads {
+			add(l.Hours)
+		}
+	}
+	for i := range s.Parts {
+		for _, m := range s.Parts[i].Modes {
+			if m.Shift != nil {
+				add(m.Shift.Hours)
+			}
+		}
+	}
+	slices.Sort(times)
+	return slices.DeleteFunc(slices.Compact(times), func(t float64) bool { return t == Week })
+}
+
+// Ages says whether a part fails more or less often as it gets older.
+func (p *Part) Ages() bool {
+	return slices.ContainsFunc(p.Modes, func(m Mode) bool { return !dist.Memoryless(m.Every) })
+}
+
+// Counts says whether the measure Failures is worked out for a target where nobody names the measures that are wanted: if
+// something is required of it, or parts age and are replaced, so that it does not follow from the outages of the long run.
+func (s *System) Counts(t Target) bool {
+	renewed := func(p Part) bool { return p.Ages() && p.Automaton.Repairable() }
+	if slices.ContainsFunc(s.Requirements, func(q Requirement) bool {
+		return q.Measure == Failures && q.Target < len(s.Targets) && s.Targets[q.Target].Name == t.Name
+	}) {
+		return true
+	}
+	return slices.ContainsFunc(s.Parts, renewed) && slices.ContainsFunc(s.Relevant([]Target{t}), func(p int) bool { return renewed(s.Parts[p]) })
+}
+
+// Defines says whether a measure has a meaning for a target. Of one that counts only long outages that is what
+// tells how much, how often and how long it is down in the long run.
+func (t *Target) Defines(m Measure) bool {
+	return t.Over == 0 || slices.Contains([]Measure{Availability, Unavailability, Nines, TimeUp, Downtime, Outages, MTBF, MeanOutage, MeanUp, Met}, m)
+}
+
+// spared is the probability that a Tolerant node answers a request which its child does not.
+func (e *Evaluation) spared(node int) Prob {
+	lasted, told := e.undrawn.lasted[node]
+	if !told {
+		return Prob{Q: 1}
+	}
+	now := e.undrawn.allDelivered().value(e.st.System.Nodes[node].Children[0]).None
+	if lasted >= now {
+		return Prob{Q: 1}
+	}
+	return Prob{P: (now - lasted) / now, Q: lasted / now}
+}
+
+func (e *Evaluation) tolerated(node int, of func(int) value) value {
+	v := of(e.st.System.Nodes[node].Children[0])
+	spared, coins := e.draw(node, e.spared(node), v.None > 0, v.coins)
+	return value{Shares{v.OK + v.None*spared.P, v.Wrong, v.None * spared.Q}, coins}
+}
+
+// Intolerable finds a Tolerant node where it has no meaning, None if there is none: on a cycle, or in what a standby decides by.
+func (s *System) Intolerable() int {
+	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Tolerant }) {
+		return None
+	}
+	var watched []int
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; n.Waiting != nil {
+			watched = append(append(watched, n.Children...), n.Waiting.Needs...)
+		}
+	}
+	st, below := NewStructure(s.Hard()), s.Hard().Below(watched...)
+	for i := range s.Nodes {
+		if s.Nodes[i].Kind == Tolerant && (below[i] || st.Cyclic(st.Component[i])) {
+			return i
+		}
+	}
+	return None
+}

@@ -1,0 +1,171 @@
+package model
+
+import (
+	"cmp"
+	"math"
+	"slices"
+)
+
+// Week is the length of a week in seconds. Time 0 is a Monday, 0:00, and all weeks are alike. The long run is
+// a mean over the common period of the week and of the Calendar of planned work.
+const Week = 7 * 24 * 3600.0
+
+// Hours are some times of each week. Nil are all of them.
+type Hours struct {
+	Spans []Span // ascending, within the week, and with time between them; at least one
+}
+
+// A Span has the times from From on that lie before To, in seconds since the week began.
+type Span struct{ From, To float64 }
+
+// NewHours are the times of some spans, none of which is empty. They may overlap, and go on into the next week.
+func NewHours(spans ...Span) *Hours {
+	var all []Span
+	for _, s := range spans {
+		if all = append(all, Span{s.From, min(s.To, Week)}); s.To > Week {
+			all = append(all, Span{0, min(s.To-Week, Week)})
+		}
+	}
+	slices.SortFunc(all, func(a, b Span) int { return cmp.Compare(a.From, b.From) })
+	h := &Hours{}
+	for _, s := range all {
+		if last := len(h.Spans) - 1; last >= 0 && s.From <= h.Spans[last].To {
+			h.Spans[last].To = max(h.Spans[last].To, s.To)
+		} else {
+			h.Spans = append(h.Spans, s)
+		}
+	}
+	return h
+}
+
+// Others are all other times, of hours that leave some.
+func (h *Hours) Others() *Hours {
+	others, from := &Hours{}, 0.0
+	for _, s := range append(slices.Clone(h.Spans), Span{Week, Week}) {
+		if s.From > from {
+			others.Spans = append(others.Spans, Span{from, s.From})
+		}
+		from = s.To
+	}
+	return others
+}
+
+func (h *Hours) valid() bool {
+	if h == nil {
+		return true
+	}
+	end := -1.0
+	for _, s := range h.Spans {
+		if !(s.From > end && s.From >= 0 && s.To > s.From && s.To <= Week) {
+			return false
+		}
+		end = s.To
+	}
+	return end > 0
+}
+
+// weeks divides a time into whole weeks and the rest.
+func weeks(t float64) (whole, rest float64) {
+	whole = math.Floor(t / Week)
+	return whole, max(0, t-whole*Week)
+}
+
+// Open says whether a time is one of the hours.
+func (h *Hours) Open(t float64) bool {
+	_, at := weeks(t)
+	return h == nil || slices.ContainsFunc(h.Spans, func(s Span) bool { return s.From <= at && at < s.To })
+}
+
+// Next is the first time after t at which a span begins or ends, +Inf for nil.
+func (h *Hours) Next(t float64) float64 {
+	if h == nil {
+		return math.Inf(1)
+	}
+	whole, at := weeks(t)
+	for _, s := range h.Spans {
+		switch {
+		case at < s.From:
+			return whole*Week + s.From
+		case at < s.To:
+			return whole*Week + s.To
+		}
+	}
+	return (whole+1)*Week + h.Spans[0].From
+}
+
+// Share is that of the week which the hours have.
+func (h *Hours) Share() float64 { return h.Until(Week) / Week }
+
+// Until is how many seconds of the hours lie between the time 0 and t.
+func (h *Hours) Until(t float64) float64 {
+	if h == nil {
+		return t
+	}
+	whole, at := weeks(t)
+	sum := 0.0
+	for _, s := range h.Spans {
+		sum += whole*(s.To-s.From) + max(0, min(at, s.To)-s.From)
+	}
+	return sum
+}
+
+// After is the first time by which so many seconds of the hours, more than none, have passed since t.
+func (h *Hours) After(t, length float64) float64 {
+	if h == nil {
+		return t + length
+	}
+	weekly := h.Until(Week)
+	whole, at := weeks(t)
+	left := h.Until(at) + length
+	more := math.Ceil(left/weekly) - 1
+	left -= more * weekly
+	end := 0.0
+	for _, s := range h.Spans {
+		if end = min(s.From+left, s.To); left <= s.To-s.From {
+			break
+		}
+		left -= s.To - s.From
+	}
+	return max(t, (whole+more)*Week+end)
+}
+
+// A Shift says when somebody is there to repair. One who has been given a part by a Crew stays with it meanwhile.
+type Shift struct {
+	Hours  *Hours
+	OnCall bool // a repair only begins in the hours, and is then finished; otherwise it also rests outside of them
+}
+
+// End is when a repair is over that is wanted from the time t on, and takes so long. Without a shift it begins at once.
+func (s *Shift) End(t, length float64) float64 {
+	switch {
+	case s == nil:
+	case !s.OnCall:
+		return s.Hours.After(t, length)
+	case !s.Hours.Open(t):
+		t = s.Hours.Next(t)
+	}
+	return t + length
+}
+
+// A Traffic is a demand that goes by the week.
+type Traffic struct {
+	Hours           *Hours
+	Within, Outside float64 // requests per second, both above 0
+}
+
+// Weight is how much the requests of a target count at a time: by its Traffic, and not at all outside of its Hours.
+// Only ratios of weights mean something.
+func (t *Target) Weight(at float64) float64 {
+	switch {
+	case !t.Hours.Open(at):
+		return 0
+	case t.Traffic == nil:
+		return 1
+	case t.Traffic.Hours.Open(at):
+		return t.Traffic.Within
+	}
+	return t.Traffic.Outside
+}
+
+// Year is how many seconds of a year count for a target: its downtime is its unavailability times that.
+func (t *Target) Year() float64 { return Year * t.Hours.Share() }
