@@ -33,6 +33,12 @@ type branches struct {
 	failed   []bool    // of each target: it is among them
 	lost     []float64 // s, of each target: time after it has been down
 	first    []float64 // of each target: branches on which it goes down
+
+	strata    *strata                 // nil: there are none
+	learns    bool                    // those that are met are added
+	from      int                     // that in which the branches begin
+	flows     [mostStrata + 1]float64 // of each other one: what the branches that end in it count
+	handovers int                     // and how many they are
 }
 
 // fallen is a target that has been down on a branch.
@@ -73,11 +79,15 @@ func (d *draw) meet(at *moment, counts float64, s *stream) {
 	}
 }
 
-// explore does a run of branches.
-func (x *process) explore() {
+// exploreFrom follows the branches of a run that begin in one of the strata.
+func (x *process) exploreFrom(stratum int) {
 	b, plan := &x.branches, &x.p.branching
 	b.seed = x.stream.source.Uint64()
-	x.beginIdle()
+	x.reset()
+	weight := x.drawStatics(true)
+	x.warmUp(plan.sets, true)
+	x.enter(&plan.strata, stratum)
+	x.startTogether()
 	clear(b.lost)
 	clear(b.first)
 	n := plan.count
@@ -112,8 +122,7 @@ func (x *process) explore() {
 			}
 			due = plan.gap
 			if next < n {
-				_, aim := math.Modf(aims + float64(next)*0.5698402909980532)
-				x.branchOff(row, (float64(next*plan.stride%n)+offset)/float64(n), plan.aimAt(aim))
+				x.branchNumber(row, next, offset, aims)
 				next++
 			}
 		}
@@ -149,12 +158,14 @@ func (x *process) explore() {
 			sums[t.target][span], sums[t.target][failures] = 0, float64(n)
 		}
 	}
+	weigh(sums, weight)
 }
 
-// branchOff begins a branch with what fails by the share u of all that may.
-func (x *process) branchOff(row int32, u float64, aim int) {
+// branchNumber begins the nth branch of a run. What fails, and the aims, are spread evenly from two uniform numbers on.
+func (x *process) branchNumber(row int32, n int, offset, aims float64) {
 	plan := &x.p.branching
-	i := plan.begin.at(u)
+	_, aim := math.Modf(aims + float64(n)*0.5698402909980532)
+	i := plan.begin.at((float64(n*plan.stride%plan.count) + offset) / float64(plan.count))
 	o := &x.p.initiators[i]
 	m := &x.modules[o.module]
 	s := &x.states[m.state]
@@ -169,7 +180,7 @@ func (x *process) branchOff(row int32, u float64, aim int) {
 		rate = x.hazard(o.module, clock)
 	}
 	if rate > 0 {
-		x.branchAt(row, plan.gap*rate/plan.begin.share[i], aim, func() { x.take(o.module, way) })
+		x.branchAt(row, plan.gap*rate/plan.begin.share[i], plan.aimAt(aim), func() { x.take(o.module, way) })
 	}
 }
 
@@ -297,6 +308,12 @@ func (x *process) followBranch(row int32, weight float64) {
 			weight *= b.chance
 			b.chance = 1
 			row = x.pass(row, weight*left*b.counts)
+		}
+		if b.strata != nil && x.busy == 0 {
+			if to := x.stratum(); to != b.from {
+				b.flows[to] += weight * left * b.counts
+				b.handovers++
+			}
 		}
 		for i := range b.fallen {
 			b.lost[b.fallen[i].target] += b.spent - b.fallen[i].since
@@ -433,5 +450,23 @@ func (x *process) recover(u float64) {
 		}
 	}
 	s := &x.states[x.modules[module].state]
-	x.take(module, x.drawWay(s.first+s.failures, s.others))
+	if !s.uneven || !x.logging {
+		x.take(module, x.drawWay(s.first+s.failures, s.others))
+		return
+	}
+	even, way := evenRaces*x.otherwise(), s.first+s.failures
+	if x.stream.Float64() < even {
+		way += int32(x.stream.IntN(int(s.others)))
+	} else {
+		way = x.drawWay(way, s.others)
+	}
+	x.branches.chance /= 1 - even + even*s.back/float64(s.others)/x.ways[way].rate
+	x.take(module, way)
 }
+
+// In a branch the share evenRaces of the races between recoveries, notices and switches are drawn as if each were as likely to win,
+// if one does so less often than seldomWins.
+const (
+	evenRaces  = 0.2
+	seldomWins = 0.02
+)

@@ -241,7 +241,7 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 // forgets is the time in which the system forgets that it began as new, s, but for recoveries.
 func (p *program) forgets() float64 {
 	longest := 0.0
-	for _, set := range p.branching.sets {
+	for _, set := range slices.Concat(p.branching.sets, p.branching.strata.sets) {
 		longest = max(longest, p.relaxationTime(p.sets[set]))
 	}
 	for i := range p.parts {

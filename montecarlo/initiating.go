@@ -219,18 +219,22 @@ func (p *program) singleImpacts(x *process) []float64 {
 	all := p.tryInitiators(x)
 	for _, i := range all {
 		totals[i.target][i.figure] += i.harm
-		if p.impacts[i.target] == nil {
-			p.impacts[i.target] = map[int]vector{}
-		}
-		order := rateOrder(p.initiators[i.initiator].rate)
-		sums := p.impacts[i.target][order]
-		sums[i.figure] += i.harm
-		p.impacts[i.target][order] = sums
+		p.addImpact(i, p.initiators[i.initiator].rate)
 	}
 	for _, i := range all {
 		singles[i.initiator] += i.harm / totals[i.target][i.figure]
 	}
 	return shares(singles)
+}
+
+// addImpact notes an impact of something that comes at a rate.
+func (p *program) addImpact(i impact, rate float64) {
+	if p.impacts[i.target] == nil {
+		p.impacts[i.target] = map[int]vector{}
+	}
+	sums := p.impacts[i.target][rateOrder(rate)]
+	sums[i.figure] += i.harm
+	p.impacts[i.target][rateOrder(rate)] = sums
 }
 
 // A likeness stands for initiating events that do the same.

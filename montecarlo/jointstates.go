@@ -29,6 +29,7 @@ type jointState struct {
 	others   int32
 	rings    int32
 	busy     int32 // 1: something goes on
+	uneven   bool  // one of the others seldom comes first
 	open     bool  // its ways are known
 }
 
@@ -192,6 +193,7 @@ func (x *process) open(r, i int32) {
 	}
 	s.first, s.failures, s.others, s.rings, s.open = int32(len(x.ways)), int32(len(failures)), int32(len(others)), int32(len(rings)), true
 	s.fail, s.back = asAlias(failures), asAlias(others)
+	s.uneven = slices.ContainsFunc(others, func(way transition) bool { return way.rate < seldomWins*s.back })
 	if home := &x.states[t.home]; math.Abs(home.fail-s.fail) > 1e-12*home.fail {
 		s.lost = home.fail - s.fail
 	}

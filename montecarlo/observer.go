@@ -27,6 +27,22 @@ type vector [figures]float64
 // downtime is the time that as many requests fail in, were they all that come.
 func (v *vector) downtime() float64 { return v[unserved] + v[enRoute] }
 
+// add adds another vector so many times.
+func (v *vector) add(other *vector, times float64) {
+	for f := range v {
+		v[f] += times * other[f]
+	}
+}
+
+// weigh lets the figures of a run count so much.
+func weigh(sums []vector, weight float64) {
+	for t := range sums {
+		for f := range sums[t] {
+			sums[t][f] *= weight
+		}
+	}
+}
+
 // An observer reads what a target gets.
 type observer struct {
 	targetAnswer

@@ -133,6 +133,7 @@ type branching struct {
 	stride   int     // from one beginning to the next, of as many
 	events   float64 // of a branch, in the mean
 	aims     []aim   // of the branches
+	strata   strata  // of sets that are not on the path
 }
 
 // How many branches begin for each event of the plain path, and in a run.
@@ -146,13 +147,14 @@ const (
 
 func (p *program) planBranching(x *process, effort float64) {
 	b := &p.branching
+	b.clusters, b.sets, b.warm, p.everySet = nil, nil, 0, nil
 	var all, path []int32
 	events := 0.0 // of the plain path, per second
-	onPath, drawn := make([]bool, len(p.modules)), false
+	onPath := make([]bool, len(p.modules))
 	for i := range p.modules {
 		m, s := &p.modules[i], &x.known[x.modules[i].home]
 		all = append(all, int32(i))
-		if m.set == model.None {
+		if m.set == model.None || slices.Contains(b.strata.sets, int(m.set)) {
 			continue // what it remembers then concerns nobody else
 		}
 		onPath[i] = len(s.timers) > 0 || p.rules[m.rule].set != nil && len(p.rules[m.rule].set.Groups) > 0
@@ -195,9 +197,6 @@ func (p *program) planBranching(x *process, effort float64) {
 	} else {
 		b.gap = 1 / b.all.rate
 	}
-	for i := range p.parts {
-		drawn = drawn || p.parts[i].static
-	}
 	for _, set := range b.sets {
 		b.warm += p.warmUps[set].events
 	}
@@ -205,7 +204,7 @@ func (p *program) planBranching(x *process, effort float64) {
 	if few := effort / firstStage / b.events / p.cost; effort > 0 && few < float64(b.count) {
 		b.count = max(leastBranches, int(few))
 	}
-	if drawn {
+	if len(p.statics) > 0 {
 		b.count = min(b.count, 2*leastBranches)
 	}
 	b.stride = int(float64(b.count)*0.6180339887) | 1
@@ -271,25 +270,37 @@ func (x *process) reset() {
 		m := &x.modules[module]
 		m.timers, m.listed, m.wear = m.timers[:0], false, math.Inf(1)
 	}
-	for i := range x.p.parts {
-		if x.p.parts[i].static {
-			own := model.Up
-			if !x.stream.comes(*x.p.sys.Parts[i].Static) {
-				own = model.Down
-			}
-			if was := x.answers.ev.own[i]; was != own {
-				x.answers.ev.setPart(i, own)
-				x.key += (uint64(own) - uint64(was)) * (mix(uint64(i)+1<<40) | 1)
-			}
-		}
-	}
 }
 
-// beginIdle finds a moment of the long run at which everything is as new.
-func (x *process) beginIdle() {
-	x.reset()
-	x.warmUp(x.p.branching.sets, true)
-	x.startTogether()
+// evenStatics is the share of the runs of the long run in which parts known by a probability alone are down more often.
+const evenStatics = 0.25
+
+// drawStatics draws the parts known by a probability alone, and gives the weight of the run. If it may have one, then in some
+// runs about one of them is down, however seldom that is.
+func (x *process) drawStatics(weighted bool) float64 {
+	if len(x.p.statics) == 0 {
+		return 1
+	}
+	share, least, ratio := 0.0, 1/float64(1+len(x.p.statics)), 1.0
+	if weighted {
+		share = evenStatics
+	}
+	even := x.stream.Float64() < share
+	for _, i := range x.p.statics {
+		up := *x.p.sys.Parts[i].Static
+		other, own := up, model.Up
+		if weighted && 0 < up.Q && up.Q < least {
+			other = model.Prob{P: 1 - least, Q: least}
+		}
+		if !x.stream.comesBy(up, other, even, &ratio) {
+			own = model.Down
+		}
+		if was := x.answers.ev.own[i]; was != own {
+			x.answers.ev.setPart(i, own)
+			x.key += (uint64(own) - uint64(was)) * (mix(uint64(i)+1<<40) | 1)
+		}
+	}
+	return 1 / (1 - share + share*ratio)
 }
 
 // warmUp lets sets of modules start as new and warm up by themselves, since some take a million times as long as others; if

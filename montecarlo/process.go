@@ -56,6 +56,8 @@ type process struct {
 	elapsed   float64   // s, since the start
 	lives     []life    // of the targets
 	alive     int       // targets that are
+	weighted  bool      // it may have a weight other than 1
+	weight    float64   // by which it counts
 	meanStays bool      // each state lasts for its mean time
 	taken     []int32   // targets of which another member has taken over since anybody looked
 	sums      []vector  // of the targets
@@ -274,17 +276,7 @@ func (x *process) drawAnew(set *model.Coupled, s model.Joint, clock int) model.J
 	share, ratio := evenOutcomes*x.otherwise(), 1.0
 	even := x.stream.Float64() < share
 	next := set.Draw(s, clock, func(p model.Prob) bool {
-		evenly := model.Prob{P: p.P/2 + 0.25, Q: p.Q/2 + 0.25}
-		own := p
-		if even {
-			own = evenly
-		}
-		if x.stream.comes(own) {
-			ratio *= evenly.P / p.P
-			return true
-		}
-		ratio *= evenly.Q / p.Q
-		return false
+		return x.stream.comesBy(p, model.Prob{P: p.P/2 + 0.25, Q: p.Q/2 + 0.25}, even, &ratio)
 	})
 	x.branches.chance /= 1 - share + share*ratio
 	return next

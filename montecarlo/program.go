@@ -16,6 +16,7 @@ type program struct {
 	graph        *graph
 	parts        []part
 	badDeploys   []badDeploy
+	statics      []int   // parts that are drawn at the start
 	everySet     []int   // numbers of the sets
 	soon         float64 // s, after which time is counted anew for the sake of what is short
 	scopes       []scope // of the targets
@@ -84,7 +85,9 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 		if _, known := numbers[template]; !known {
 			numbers[template] = int32(len(numbers))
 		}
-		p.kinds = append(p.kinds, numbers[template])
+		if p.kinds = append(p.kinds, numbers[template]); p.parts[i].static {
+			p.statics = append(p.statics, i)
+		}
 	}
 	p.planWarmUps(piece.effort)
 	for i := range sys.Deploys {
@@ -112,6 +115,10 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	x := newProcess(p)
 	p.chooseInitiators(x)
 	p.planBranching(x, piece.effort)
+	if p.branching.strata = p.chooseStrata(x); p.branching.strata.states != nil {
+		p.addImpactsOfStrata(x)
+		p.planBranching(x, piece.effort)
+	}
 	if x.err() == nil { // else a run may never come to where it does not settle
 		p.planner = x
 	}

@@ -73,6 +73,16 @@ func (s *stream) comes(p model.Prob) bool {
 	return s.fine() >= p.Q
 }
 
+// comesBy draws by its own chance or by another one, and multiplies a ratio by how much likelier the outcome is by the other.
+func (s *stream) comesBy(own, other model.Prob, otherwise bool, ratio *float64) bool {
+	if otherwise && s.comes(other) || !otherwise && s.comes(own) {
+		*ratio *= other.P / own.P
+		return true
+	}
+	*ratio *= other.Q / own.Q
+	return false
+}
+
 // An alias table draws an index with given odds in constant time (Walker
 // 1977, in the numerically safe form of Vose 1991).
 type alias struct {

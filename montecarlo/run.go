@@ -19,7 +19,8 @@ type life struct {
 
 // begin puts everything to the start, or somewhere in its long run, and is the beginning of a plain run.
 func (x *process) begin(stationary bool) {
-	if x.reset(); stationary {
+	x.reset()
+	if x.weight = x.drawStatics(x.weighted); stationary {
 		x.warmUp(x.p.everySet, false)
 		for i := range x.modules {
 			if x.p.modules[i].set == model.None {
@@ -212,9 +213,7 @@ func (x *process) runWindows(each float64, count int) {
 			w := &x.window[t]
 			x.log.downtimes[t] = append(x.log.downtimes[t], min(w.downtime(), each))
 			x.log.outageCounts[t] = append(x.log.outageCounts[t], w[outages])
-			for f := range w {
-				x.sums[t][f] += w[f]
-			}
+			x.sums[t].add(w, 1)
 		}
 	}
 	x.finish()

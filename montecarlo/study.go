@@ -85,6 +85,7 @@ func (s *study) run(x *process) {
 		x.begin(true)
 		x.runFor(s.end)
 		x.finish()
+		weigh(x.sums, x.weight)
 	case mission:
 		x.begin(false)
 		end := s.end
@@ -281,7 +282,7 @@ func (s *study) expected() float64 {
 	case windows:
 		events = p.eventRate() * s.each * float64(s.perRun)
 	case branched:
-		events = p.branching.warm + p.branching.events*float64(p.branching.count)
+		events = (p.branching.warm + p.branching.events*float64(p.branching.count)) * float64(max(1, len(p.branching.strata.states)))
 	case lifetime:
 		events = float64(min(s.most, trialEvents)) // most take less
 	}
@@ -390,7 +391,7 @@ func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64)
 	}
 	x := s.processes[worker]
 	x.keepLog(s.kind == windows)
-	x.meanStays = s.meanStays()
+	x.meanStays, x.weighted = s.meanStays(), s.kind == longRun
 	x.ctx, x.check, x.stopped = ctx, 0, ctx.Err() != nil
 	for t := range x.lives {
 		can := s.program.scopes[t]

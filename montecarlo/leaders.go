@@ -1,0 +1,197 @@
+package montecarlo
+
+import (
+	"math"
+	"slices"
+
+	"nines/model"
+)
+
+// Of unlike members of a standby one may hardly ever lead and yet cause half of the outages, or the lead may change too
+// seldom for any warm-up. A plain path does not find out. So a run has branches from each of the ways to lead, and these
+// also tell how often one way follows the other. Each way counts by the sum over the spanning trees that lead to it, of the
+// products of these rates. That is in proportion to its share of the time (Markov chain tree theorem: Leighton and Rivest,
+// IEEE Transactions on Information Theory 32, 1986), and unbiased, since a tree takes one rate from each of the other ways.
+
+// strata are the states in which some sets can be while everything is as new.
+type strata struct {
+	sets    []int
+	modules []int32         // of these
+	states  [][]model.Joint // each has one for each module
+	flows   [][]float64     // from one to the other, about
+}
+
+const (
+	mostStrata    = 8
+	fewHandovers  = 8       // of a trial: with fewer the rates that a run finds would mostly be 0
+	strataEvents  = 1 << 18 // of a trial, about
+	mostStrataSet = 4       // sets that are tried
+)
+
+// chooseStrata finds the sets of which every way to lead gets its own branches.
+func (p *program) chooseStrata(x *process) (chosen strata) {
+	if !p.branchesApply() || p.meanwhile() > strataEvents/16 {
+		return chosen
+	}
+	tried := 0
+	for i, set := range p.sets {
+		modules := p.branching.clusters[i].modules
+		ages := slices.ContainsFunc(modules, func(m int32) bool { return len(x.known[x.modules[m].home].timers) > 0 })
+		if ages || tried == mostStrataSet || !slices.ContainsFunc(set.Groups, p.unlike) {
+			continue
+		}
+		tried++
+		more := strata{sets: append(slices.Clone(chosen.sets), i), modules: slices.Concat(chosen.modules, modules)}
+		if x.tryStrata(&more) && len(more.states) > max(1, len(chosen.states)) {
+			chosen = more
+		}
+	}
+	return chosen
+}
+
+// unlike says whether a node is a standby whose members, or the domains around them, may behave differently.
+func (p *program) unlike(node int) bool {
+	n := &p.sys.Nodes[node]
+	return n.Kind == model.Standby && slices.ContainsFunc(n.Children, func(child int) bool {
+		first, member := &p.sys.Nodes[n.Children[0]], &p.sys.Nodes[child]
+		if first.Kind != model.Leaf || member.Kind != model.Leaf {
+			return true
+		}
+		a, b := first.Part, member.Part
+		for a != b && a != model.None && b != model.None && p.parts[a].like == p.parts[b].like {
+			a, b = p.sys.Parts[a].Place, p.sys.Parts[b].Place
+		}
+		return a != b
+	})
+}
+
+// tryStrata finds the states of strata by some branches from each, and says whether they will do: they are few, branches begin
+// with all that fails in them, and lead out of all but one of them often enough.
+func (x *process) tryStrata(s *strata) bool {
+	plan, b := &x.p.branching, &x.branches
+	defer func() { b.strata = nil }()
+	x.reset()
+	b.strata, b.learns = s, true
+	x.stratum()
+	seldom := 0
+	for i := 0; i < len(s.states); i++ {
+		x.reset()
+		x.enter(s, i)
+		for _, module := range s.modules {
+			state := x.modules[module].state
+			at := &x.states[state]
+			if len(x.known[state].timers) > 0 || slices.ContainsFunc(x.ways[at.first:at.first+at.failures], func(w transition) bool { return x.p.initiatorOf(module, w.clock) < 0 }) {
+				return false
+			}
+		}
+		n, row, end := 0, x.look(), x.events+strataEvents
+		for ; n < 2*plan.count && x.events < end; n++ {
+			x.branchNumber(row, n, 0.5, 0.5)
+		}
+		x.answers.add(x.window)
+		if b.handovers < fewHandovers {
+			seldom++
+		}
+		if len(s.states) > mostStrata || seldom > 1 {
+			return false
+		}
+		flows := slices.Clone(b.flows[:])
+		for to := range flows {
+			flows[to] /= float64(n) * plan.gap
+		}
+		s.flows = append(s.flows, flows)
+	}
+	return true
+}
+
+// enter puts the modules of strata into one of their states, from which branches are to begin.
+func (x *process) enter(s *strata, i int) {
+	for k, module := range s.modules {
+		x.goTo(module, x.state(x.modules[module].rule, s.states[i][k]))
+	}
+	x.branches.from, x.branches.flows, x.branches.handovers = i, [mostStrata + 1]float64{}, 0
+}
+
+// stratum is the one in which the modules are. One that the trial has not met counts as that from which the branch began.
+func (x *process) stratum() int {
+	b := &x.branches
+	is := func(module int32, s model.Joint) bool { return slices.Equal(x.known[x.modules[module].state].joint, s) }
+	for i, states := range b.strata.states {
+		if slices.EqualFunc(b.strata.modules, states, is) {
+			return i
+		}
+	}
+	if !b.learns || len(b.strata.states) > mostStrata {
+		return b.from
+	}
+	var states []model.Joint
+	for _, module := range b.strata.modules {
+		states = append(states, x.known[x.modules[module].state].joint)
+	}
+	b.strata.states = append(b.strata.states, states)
+	return len(b.strata.states) - 1
+}
+
+// explore does a run of branches: from each of the strata, if there are any.
+func (x *process) explore() {
+	plan, b := &x.p.branching, &x.branches
+	if plan.strata.states == nil {
+		x.exploreFrom(0)
+		return
+	}
+	b.strata, b.learns = &plan.strata, false
+	n := len(plan.strata.states)
+	flows, sums := make([][]float64, n), make([][]vector, n)
+	for i := range n {
+		x.exploreFrom(i)
+		sums[i], flows[i] = slices.Clone(x.sums), slices.Clone(b.flows[:])
+		clear(x.sums)
+		for to := range flows[i] {
+			flows[i][to] /= plan.time()
+		}
+	}
+	usual := sum(treeWeights(plan.strata.flows))
+	for i, weight := range treeWeights(flows) {
+		for t := range x.sums {
+			x.sums[t].add(&sums[i][t], weight/usual)
+		}
+	}
+}
+
+// leastFlow stands for a rate of 0, a second, in which elimination would get stuck.
+const leastFlow = 1e-35
+
+// treeWeights gives for each state of a chain the sum over the spanning trees that lead to it of the products of their rates.
+// That of the first is the product of the pivots.
+func treeWeights(rates [][]float64) []float64 {
+	chain := make([][]float64, len(rates))
+	for i := range chain {
+		for _, rate := range rates[i][:len(rates)] {
+			chain[i] = append(chain[i], rate+leastFlow)
+		}
+	}
+	weights, pivots := visits(chain), 1.0
+	for k := 1; k < len(chain); k++ {
+		pivots *= sum(chain[k][:k])
+	}
+	for i := range weights {
+		weights[i] *= pivots
+	}
+	return weights
+}
+
+// addImpactsOfStrata adds what initiating events do while others lead than at the start. A plain run meets that no more often
+// than these come to lead.
+func (p *program) addImpactsOfStrata(x *process) {
+	s, initiators := &p.branching.strata, slices.Clone(p.initiators)
+	for i := 1; i < len(s.states); i++ {
+		x.reset()
+		x.enter(s, i)
+		share := shares(treeWeights(s.flows))[i]
+		for _, impact := range p.tryInitiators(x) {
+			impact.harm *= share
+			p.addImpact(impact, share*math.Min(p.initiators[impact.initiator].rate, sum(s.flows[i])))
+		}
+	}
+	p.initiators = initiators
+}
