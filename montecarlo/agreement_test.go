@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"nines/dsl"
+	"nines/model"
 	"nines/model/analytic"
 	"nines/model/modeltest"
 	"nines/montecarlo"
@@ -194,5 +195,31 @@ func TestStarting(t *testing.T) {
 	compared, missed := agreement(t, "starting.nines", []byte(starting), montecarlo.Options{Runs: 500, Confidence: 0.999, Seed: 6})
 	if compared < 20 || missed > 0 {
 		t.Errorf("of %d exact values some of %d targets lie outside of their 99.9 %% intervals", compared, missed)
+	}
+}
+
+// unlike has standbys of which one member hardly ever leads and fails thousands of times as often as the other one: the second, the
+// first, or the second while the first fails too seldom for any warm-up.
+const unlike = `
+component rock { fails every 20000y repair 1h }
+component reed { fails every 70d repair 2h }
+component flap { fails every 5d repair 10m }
+component calm { fails every 3000y repair 1h }
+
+standby second { (rock, reed) detect 1m switch 1m }
+standby first { (reed, rock) detect 1m switch 1m needs flap }
+service one { needs rock }  service two { needs calm, flap }  standby both { (one, two) detect 1h switch 1m }
+`
+
+// TestUnlikeMembers: each way to lead counts by its share of the time, however small, and the goal is reached.
+func TestUnlikeMembers(t *testing.T) {
+	parts, targets, _ := strings.Cut(unlike, "\n\n")
+	for target := range strings.Lines(targets) {
+		for seed := range uint64(modeltest.Cases(1, 20)) {
+			opts := montecarlo.Options{Until: 0.1, Events: 1e7, Confidence: 0.9999, Seed: seed, Measures: []model.Measure{model.Unavailability, model.Outages}}
+			if compared, missed := agreement(t, "unlike.nines", []byte(parts+"\n"+target), opts); compared < 8 || missed > 0 {
+				t.Errorf("%s, seed %d: of %d exact values some lie outside of their intervals", target, seed, compared)
+			}
+		}
 	}
 }

@@ -51,6 +51,9 @@ func gateMembers() *builder {
 func TestGates(t *testing.T) {
 	for kind := range model.Missing {
 		gate, known := gates[kind]
+		if kind == model.Tolerant {
+			continue
+		}
 		if !known {
 			t.Errorf("there is no system with a node of kind %d", kind)
 			continue

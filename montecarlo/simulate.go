@@ -158,6 +158,9 @@ func check(sys *model.System, o *Options) ([]int, error) {
 	if err := sys.Validate(); err != nil {
 		return nil, err
 	}
+	if !sys.Timeless() {
+		return nil, errors.New("outages that are tolerated or not counted, and hours of the week, cannot be simulated")
+	}
 	o.Confidence, o.At = cmp.Or(o.Confidence, 0.95), cmp.Or(o.At, sys.Mission, model.Year)
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)

@@ -11,23 +11,32 @@ import (
 	"nines/model/dist"
 )
 
-// extreme is nine parts without dynamics of which five are needed; it is down
-// with the probability 1.3e-28.
-func extreme() *model.System {
+// extreme is some parts without dynamics, each down with the probability 1e-6, of which k are needed.
+func extreme(k, n int) *model.System {
 	b := newBuilder()
 	var parts []int
-	for range 9 {
+	for range n {
 		parts = append(parts, b.leaf(b.static(model.Prob{P: 1 - 1e-6, Q: 1e-6})))
 	}
-	return b.target("nine", b.atLeast(5, parts...))
+	return b.target("some", b.atLeast(k, parts...))
+}
+
+// TestSeldomDrawn: parts that are seldom down from the start are met, also five of nine at a time.
+func TestSeldomDrawn(t *testing.T) {
+	for sys, want := range map[*model.System]float64{extreme(9, 9): 9e-6 - 36e-12, extreme(5, 9): 126e-30} {
+		r := simulate(t, sys, Options{Until: 0.5, Confidence: 0.999})
+		if v, _ := r.Results[0].Find(model.Unavailability); !r.Converged || v.Low > want || v.High < want {
+			t.Errorf("got %+v, want %g", v, want)
+		}
+	}
 }
 
 // TestNeverSeen: what is never seen has an upper bound and is never 0, and does
 // not hold up the simulation.
 func TestNeverSeen(t *testing.T) {
-	r := simulate(t, extreme(), Options{})
+	r := simulate(t, extreme(1, 20), Options{Events: 1e6})
 	v, _ := r.Results[0].Find(model.Unavailability)
-	if v.Low != 0 || v.Value != v.High || v.High < 1e-8 || v.High > 1e-5 || v.Note == "" || !v.Bounded {
+	if v.Low != 0 || v.Value != v.High || v.High*float64(v.Runs) < 3 || v.High*float64(v.Runs) > 5 || v.Note == "" || !v.Bounded {
 		t.Errorf("unavailability: got %+v, want a bound of about 3 in %d", v, v.Runs)
 	}
 	if v, _ := r.Results[0].Find(model.Nines); v.Value != v.Low || !math.IsInf(v.High, 1) || v.Note == "" {
@@ -69,7 +78,7 @@ func TestPerfect(t *testing.T) {
 // TestHopeless: a goal that cannot be reached ends with the time, and says so.
 func TestHopeless(t *testing.T) {
 	start := time.Now()
-	r := simulate(t, extreme(), Options{Until: 0.01, Time: 100 * time.Millisecond})
+	r := simulate(t, extreme(1, 20), Options{Until: 0.01, Time: 100 * time.Millisecond})
 	if r.Converged || r.Partial || len(r.Results) != 1 || r.Results[0].Values[0].Runs == 0 {
 		t.Errorf("got converged %v, partial %v, %v", r.Converged, r.Partial, r.Results)
 	}

@@ -11,11 +11,10 @@ import (
 )
 
 // TestEveryTarget lets the exact engine do next to nothing: each target of each random model has an answer all the same.
-// What is simulated agrees with the exact answer, but for one figure of a hundred: a random model may have a
-// standby on a member that hardly ever leads and fails ten thousand times as often as the other one, which no run meets.
+// What is simulated agrees with the exact answer.
 func TestEveryTarget(t *testing.T) {
 	const few = 2_000_000 // events
-	simulated, off := 0, 0
+	simulated := 0
 	for seed := range modeltest.Cases(12, 500) {
 		text := modeltest.Random(uint64(seed), modeltest.Telling{})
 		sys, list := dsl.Load("random.nines", []byte(text), dsl.Options{})
@@ -46,12 +45,11 @@ func TestEveryTarget(t *testing.T) {
 			simulated++
 			low, high := modeltest.Ends(w)
 			if half := (v.High - v.Low) / 2; v.Value-5*half > high || v.Value+5*half < low {
-				off++
-				t.Logf("%s is down %s of the time, and %s simulated\n%s", r.Target.Name, modeltest.Text(w), modeltest.Text(v), text)
+				t.Errorf("%s is down %s of the time, and %s simulated\n%s", r.Target.Name, modeltest.Text(w), modeltest.Text(v), text)
 			}
 		}
 	}
-	if simulated == 0 || 100*off > simulated {
-		t.Errorf("%d of %d simulated figures are off", off, simulated)
+	if simulated == 0 {
+		t.Error("nothing was simulated")
 	}
 }
