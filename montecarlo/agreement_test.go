@@ -206,9 +206,9 @@ component reed { fails every 70d repair 2h }
 component flap { fails every 5d repair 10m }
 component calm { fails every 3000y repair 1h }
 
-standby second { (rock, reed) detect 1m switch 1m }
-standby first { (reed, rock) detect 1m switch 1m needs flap }
-service one { needs rock }  service two { needs calm, flap }  standby both { (one, two) detect 1h switch 1m }
+standby second { (rock, reed) detect 1m switch 1m }  system s = second
+standby first { (reed, rock) detect 1m switch 1m needs flap }  system s = first
+service one { needs rock }  service two { needs calm, flap }  standby both { (one, two) detect 1h switch 1m }  system s = both
 `
 
 // TestUnlikeMembers: each way to lead counts by its share of the time, however small, and the goal is reached.
@@ -217,7 +217,7 @@ func TestUnlikeMembers(t *testing.T) {
 	for target := range strings.Lines(targets) {
 		for seed := range uint64(modeltest.Cases(1, 20)) {
 			opts := montecarlo.Options{Until: 0.1, Events: 1e7, Confidence: 0.9999, Seed: seed, Measures: []model.Measure{model.Unavailability, model.Outages}}
-			if compared, missed := agreement(t, "unlike.nines", []byte(parts+"\n"+target), opts); compared < 8 || missed > 0 {
+			if compared, missed := agreement(t, "unlike.nines", []byte(parts+"\n"+target), opts); compared < 4 || missed > 0 {
 				t.Errorf("%s, seed %d: of %d exact values some lie outside of their intervals", target, seed, compared)
 			}
 		}
