@@ -418,19 +418,12 @@ func (e *evaluation) quadrature(reports []*report, pi func(*block) []float64, po
 func (e *evaluation) budgets(reports []*report) []*report {
 	var open []*report
 	if e.environment != nil {
-		for _, of := range e.situations(reports) {
-			most := 0.0 // unavailability
-			for _, k := range of.reports {
-				most = max(most, reports[k].down)
-			}
-			histories := e.environment.histories
-			if e.division != nil {
-				histories = e.environment.Recent(toldApart-1, budgetError*most)
-			}
-			of.last, of.scenarios = e.environment.last, e.scenarios(of, histories, budgetError*most)
-			open = append(open, e.budgetsIn(of, reports)...)
+		of, most := situation{last: e.environment.last}, leastMerged
+		for k, r := range reports {
+			of.reports, most = append(of.reports, k), max(most, r.down)
 		}
-		return open
+		of.scenarios, _ = e.byEvents(toldApart-1, budgetError*most)
+		return e.budgetsIn(&of, reports)
 	}
 	for _, of := range e.dated {
 		if of.blocks != nil {

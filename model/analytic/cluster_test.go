@@ -40,7 +40,7 @@ func cloud(standbys int, both bool) *sketch {
 func TestClusters(t *testing.T) {
 	apart, together := cloud(3, false), cloud(3, true)
 	divided := func(sys *model.System) (lists [][]int) {
-		for _, s := range subproblems(sys, math.MaxInt, &cellular{}) {
+		for _, s := range jointProblems(t, sys) {
 			lists = append(lists, s.index)
 		}
 		return lists

@@ -2,14 +2,13 @@ package analytic
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"nines/model"
 	"nines/model/analytic/coupled"
-	"nines/model/analytic/environment"
+	"nines/model/analytic/internal/process"
 	"nines/model/analytic/renewal"
 	"nines/model/bdd"
 	"nines/model/internal/effort"
@@ -34,7 +33,6 @@ type dependenceGroup struct {
 	start      []float64          // by state, at the start of a period of the calendar
 	steady     []float64          // by state of the chain
 	shifted    []markov.Passed    // what planned work does at fixed times
-	atRandom   bool               // in the long run these times are random
 	inspected  *renewal.Inspected // a part by itself, whose chain has exponential times of the same means; nil: the chain says all
 	phased     *coupled.Chain     // of that part, with phases for its laws
 	unfollowed int                // the value of more failures at once than are followed, which looks like the start; None: all are
@@ -46,7 +44,7 @@ type dependenceGroup struct {
 	around       []int   // indexes of diagram.domains: those that the group shares with others
 	seen         []int   // local indexes of those that something else stands in too
 	domainStates [][]int // by state of the chain: of these
-	kind         int     // of environment.Group
+	kind         int     // of environment.Cell
 }
 
 // markVisible notes that the condition of a part is seen from outside of its dependence group,
@@ -130,8 +128,73 @@ func (d *diagram) placeShared() error {
 // mostForGroup is the share of the work that is left which one group may take: a hard one leaves enough for the easy ones.
 const mostForGroup = 1. / 3
 
-// fewStacked is how many states stacks that take over from each other may have together where cells would do.
-const fewStacked = 12_000
+// solveDependence finds the chain of a dependence group and its long run. A group that has been refused is not tried again.
+func (d *diagram) solveDependence(m *dependenceGroup) error {
+	opts := markov.Options{MaxStates: d.mostStates(m), Context: effort.Part(d.ctx, mostForGroup)}
+	var key strings.Builder // the parts, and who looks at them
+	fmt.Fprintf(&key, "%d %t %p", opts.MaxStates, d.smallChains, d.division)
+	for _, p := range m.coupled.Parts {
+		fmt.Fprint(&key, d.sys.Parts[p].Name, d.references[p])
+	}
+	if err := d.refused[key.String()]; err != nil {
+		return err
+	}
+	var err error
+	if m.maintained() {
+		err = d.solveMaintained(m, opts)
+	} else if m.chain, err = d.chainOf(m, opts); err == nil {
+		m.steady, err = d.cache.steadyState(m.chain.Chain, opts)
+	}
+	if opts.Context.Err() != nil && d.ctx.Err() == nil {
+		err = markov.ErrWork
+	}
+	if err != nil {
+		if err = fmt.Errorf("%s: %w", m.name(), err); d.refused != nil && isLargeChain(err) {
+			d.refused[key.String()] = err
+		}
+	}
+	return err
+}
+
+// mostStates is the limit for the chain of a group.
+func (d *diagram) mostStates(m *dependenceGroup) int {
+	switch {
+	case !d.smallChains:
+		return d.maxCoupled
+	case hasPlannedWork(m.coupled):
+		return min(d.maxCoupled, fewMaintained)
+	case m.coupled.HasStacks():
+		return min(d.maxCoupled, fewStacked)
+	}
+	return d.maxCoupled / (defaultMaxCoupled / fewJoint)
+}
+
+// chainOf finds the states of a group without dates. Those of stacks are never truncated: it would not be known which
+// stack is active afterwards.
+func (d *diagram) chainOf(m *dependenceGroup, opts markov.Options) (*coupled.Chain, error) {
+	if m.around != nil {
+		return coupled.Cell(m.coupled, d.references, opts)
+	}
+	return coupled.Lump(m.coupled, d.references, opts, !d.smallChains && !m.coupled.HasStacks())
+}
+
+// solveMaintained follows a group with dates through its calendar.
+func (d *diagram) solveMaintained(m *dependenceGroup, opts markov.Options) (err error) {
+	if err = d.inspect(m, opts); err != nil || m.inspected != nil {
+		return err
+	}
+	if m.chain, err = coupled.Maintain(m.coupled, opts); err != nil {
+		return err
+	}
+	if d.smallChains && m.chain.OnlyBegins() && process.TooStiff(m.chain.Chain, 3*m.chain.Period) {
+		return markov.ErrWork
+	}
+	found, err := d.cache.maintained(m.chain, opts)
+	if err == nil {
+		m.start, m.steady, m.shifted = found.Start, found.Prob, found.Shifts
+	}
+	return err
+}
 
 // placeDependence makes the block of a dependence group, from the long-run probabilities
 // of the states of its chain. Those that look alike are one value, that of the start is 0.
@@ -143,56 +206,7 @@ func (d *diagram) placeDependence(m *dependenceGroup) error {
 	for _, i := range m.parts {
 		m.observable = append(m.observable, d.observable[m.coupled.Parts[i]])
 	}
-	opts := markov.Options{MaxStates: d.maxCoupled, Context: effort.Part(d.ctx, mostForGroup)}
-	var seen strings.Builder // the parts, and who looks at them
-	for _, p := range m.coupled.Parts {
-		fmt.Fprint(&seen, d.sys.Parts[p].Name, d.references[p])
-	}
-	_, sets := m.coupled.Divide()
-	divisible := d.divisible || d.undivided && len(sets) > 0
-	switch {
-	case d.divisible && m.coupled.HasStacks():
-		opts.MaxStates = min(opts.MaxStates, fewStacked)
-	case divisible:
-		opts.MaxStates /= 10 // by history it is faster
-	}
-	key := fmt.Sprint(d.patient, divisible, d.divisible, d.division != nil, opts.MaxStates, seen.String())
-	err := d.refused[key]
-	if err != nil {
-		return err
-	}
-	if m.maintained() {
-		if !d.patient {
-			opts.MaxStates = min(opts.MaxStates, fewMaintained)
-		}
-		if err = d.inspect(m, opts); err == nil && m.inspected == nil {
-			if m.chain, err = coupled.Maintain(m.coupled, opts); err == nil {
-				var found *maintained
-				if found, err = d.cache.maintained(m.chain, d.atRandom, opts); err == nil {
-					m.start, m.steady, m.shifted, m.atRandom = found.Start, found.Prob, found.Shifts, found.atRandom
-				}
-			}
-		}
-	} else if m.coupled.HasStacks() {
-		m.chain, m.steady, err = coupled.LumpStacks(m.coupled, d.references, opts, func(c *coupled.Chain) ([]float64, error) { return d.cache.steadyState(c.Chain, opts) }, m.visibleState)
-	} else if d.division != nil && m.around != nil {
-		if m.chain, err = coupled.Cell(m.coupled, d.references, opts); err == nil {
-			m.steady, err = d.cache.steadyState(m.chain.Chain, opts)
-		}
-	} else if m.chain, err = coupled.Lump(m.coupled, d.references, opts, !divisible); err == nil {
-		m.steady, err = d.cache.steadyState(m.chain.Chain, opts)
-	}
-	if opts.Context.Err() != nil && d.ctx.Err() == nil {
-		err = markov.ErrWork
-	}
-	if err != nil {
-		if !d.divisible && divisible && errors.Is(err, markov.ErrSize) {
-			err = &largeChain{err, sets[0].Parts[0]}
-		}
-		err = fmt.Errorf("%s: %w", m.name(), err)
-		if d.refused != nil && (errors.Is(err, markov.ErrSize) || errors.Is(err, markov.ErrWork)) {
-			d.refused[key] = err
-		}
+	if err := d.solveDependence(m); err != nil {
 		return err
 	}
 	for _, c := range []*coupled.Chain{m.chain, m.phased} {
@@ -232,64 +246,6 @@ func (d *diagram) placeDependence(m *dependenceGroup) error {
 	d.add(m.block)
 	return nil
 }
-
-// reduce leaves out states of dependence groups that are hardly ever met, where there are many.
-func (e *evaluation) reduce(kinds []environment.Group) error {
-	work, leftOut := 0, environment.MostLeftOut
-	if e.division != nil {
-		leftOut = cellLeftOut
-	}
-	stands := make([][]int, len(kinds))
-	for k := range kinds {
-		stands[k] = kinds[k].Reduce(littleWork*e.maxCoupled/len(kinds), leftOut)
-	}
-	for _, b := range e.blocks {
-		if m := b.dependence; m != nil && m.around != nil && stands[m.kind] != nil {
-			if err := m.without(stands[m.kind]); err != nil {
-				return err
-			}
-			kinds[m.kind].Chain, kinds[m.kind].Steady, kinds[m.kind].States, kinds[m.kind].Value = m.chain.Chain, m.steady, m.domainStates, m.values
-		}
-	}
-	for k := range kinds {
-		work += kinds[k].Work()
-	}
-	if work > historyWork*e.maxCoupled {
-		return markov.ErrSize
-	}
-	return nil
-}
-
-// without leaves out the states for which others stand.
-func (m *dependenceGroup) without(stands []int) error {
-	chain, err := m.chain.Without(stands)
-	if err != nil {
-		return err
-	}
-	index, n := make([]int, len(stands)), 0
-	for i, by := range stands {
-		if i == by {
-			index[i] = n
-			m.values[n], m.domainStates[n] = m.values[i], m.domainStates[i]
-			n++
-		}
-	}
-	steady := make([]float64, n)
-	for i, by := range stands {
-		steady[index[by]] += m.steady[i]
-	}
-	m.chain, m.steady, m.values, m.domainStates = chain, steady, m.values[:n], m.domainStates[:n]
-	return nil
-}
-
-// A largeChain is the error that groups in the same domains, one of them with that part, have too
-// many states together. See Options.undivided.
-type largeChain struct {
-	error
-	part int
-}
-
-func (e *largeChain) Unwrap() error { return e.error }
 
 // maintained says whether planned work takes out some of the parts.
 func (m *dependenceGroup) maintained() bool { return len(m.coupled.Maintenances) > 0 }
@@ -466,27 +422,16 @@ func (f *failure) findScenarios() error {
 		}
 		return nil
 	}
-	of := f.situations(only)[0]
-	for k, part := range f.domains {
-		around := false // a group that the target depends on
-		for kind, n := range of.counts {
-			around = around || n > 0 && slices.Contains(f.environment.kinds[kind].Around, k)
+	for _, b := range f.environment.blocks {
+		around := func(other *block) bool { // a group that the target depends on
+			return other.dependence != nil && slices.Contains(other.dependence.around, slices.Index(f.domains, b.part))
 		}
-		i := slices.IndexFunc(f.diagram.blocks, func(b *block) bool { return b.part == part })
-		if !around || i < 0 {
-			continue
-		}
-		b := f.diagram.blocks[i]
-		if !slices.Contains(of.blocks, b) {
-			of.blocks = append(of.blocks, b)
-		}
-		if !slices.Contains(f.report.blocks, b) {
-			f.report.blocks = append(f.report.blocks[:len(f.report.blocks):len(f.report.blocks)], b)
+		if b.dependence == nil && !slices.Contains(f.report.blocks, b) && slices.ContainsFunc(f.report.blocks, around) {
+			f.report.blocks = append(slices.Clip(f.report.blocks), b)
 		}
 	}
-	for _, s := range f.evaluation.scenarios(of, f.environment.histories, historyError) {
+	for _, s := range f.environment.scenarios {
 		f.scenarios = append(f.scenarios, weighed{scenario: s, Weights: f.m.Weigh(f.varsIn(&s))})
-		f.error += s.history.Error(of.counts)
 	}
 	return nil
 }

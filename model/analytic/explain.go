@@ -3,7 +3,6 @@ package analytic
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -12,7 +11,6 @@ import (
 	"nines/model"
 	"nines/model/bdd"
 	"nines/model/internal/effort"
-	"nines/model/markov"
 )
 
 // ExplainOptions say what to explain. The zero value counts the cut sets of
@@ -104,40 +102,19 @@ func Explain(ctx context.Context, sys *model.System, opts ExplainOptions) ([]mod
 		notes = append(notes, about...)
 		return nil
 	})
-	tooLarge := func(err error) bool { return errors.Is(err, markov.ErrSize) || errors.Is(err, markov.ErrWork) }
-	switch {
-	case tooLarge(err): // for each
-		failed = slices.Repeat([]error{err}, len(targets))
-	case err != nil:
+	if err != nil {
 		return nil, nil, err
 	}
 	var missing []*report
 	answered := all[:0]
-	unplanned := sys.WithoutMaintenances(func(m *model.Maintenance) bool { return !m.Inspects })
 	for i, t := range targets {
 		if failed[i] == nil {
 			all[i].Target = t
 			answered = append(answered, all[i])
 			continue
 		}
-		if tooLarge(failed[i]) && unplanned != sys {
-			opts.Targets = []string{t.Name}
-			if found, about, err := Explain(ctx, unplanned, opts); err == nil {
-				for k := range found[0].Values {
-					v := &found[0].Values[k]
-					v.Method, v.Note, v.Bounded, v.Low, v.High = model.Approximate, "planned work is left out", false, 0, 0
-				}
-				answered = append(answered, found...)
-				notes = append(append(notes, about...), model.Diagnostic{Severity: model.Note, Code: "N225", Pos: t.Pos,
-					Summary: t.Name + " is explained without planned work: what that takes out has too many states together"})
-				continue
-			}
-		}
 		r := unanswered(failed[i])
 		r.Target, missing = t, append(missing, r)
-	}
-	if len(answered) == 0 && len(failed) > 0 {
-		return nil, nil, failed[0]
 	}
 	return answered, append(notes, diagnostics(missing)...), nil
 }
@@ -206,9 +183,8 @@ type failure struct {
 	weights  *bdd.Weights
 	values   map[*block][]float64 // probabilities
 	total    float64              // P(down), the share of such requests
-	error    float64              // what it may be off by, where groups share domains
 
-	truncated, truncatedError float64 // the same, following fewer failures at once or fewer histories; 0: not known yet
+	truncated, truncatedError float64 // the same, following fewer failures at once, and what that may be off by; 0: not known yet
 
 	given       [][]float64  // P(down) under each value of a block, by its first variable
 	slopes      [][]float64  // its rises over the first value

@@ -150,7 +150,7 @@ type outside struct {
 // fromOutside works out a node by itself, whose outages are noticed after some time; nil: at once.
 func fromOutside(ctx context.Context, d *cells.Division, node int, notice dist.Law, opts Options) (o outside, err error) {
 	opts = opts.afresh()
-	opts.division, opts.byHistory, opts.Budget, opts.Measures = d, true, false, []model.Measure{model.Unavailability, model.Outages}
+	opts.division, opts.Budget, opts.Measures = d, false, []model.Measure{model.Unavailability, model.Outages}
 	e, reports, err := evaluateTogether(ctx, d.System, []model.Target{{Name: d.Nodes[node].Name, Node: node}}, opts)
 	if err != nil {
 		return o, err

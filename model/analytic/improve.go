@@ -130,21 +130,16 @@ func (a *adviser) read(edits []model.Edit) (down float64, ok bool) {
 	return 0, false
 }
 
-const ( // of changed systems
-	truncatedStates = 5000   // of a chain, where few failures at once are followed
-	fewHistories    = 10_000 // of domains that groups share
-)
+// truncatedStates is the size of a chain of a changed system in which few failures at once are followed.
+const truncatedStates = 5000
 
-// unavailability of the target in a changed system. Where few failures at once are followed, or histories of domains, fewer are in the
+// unavailability of the target in a changed system. Where few failures at once are followed, fewer are in the
 // systems before and after the change; then their ratio counts. It is false where the change makes no clear difference: less than a fifth of
 // the bounds, which the guesses are well within.
 func (f *failure) unavailability(ctx context.Context, sys *model.System, opts Options) (down float64, ok bool) {
-	opts.byHistory, opts.patient = f.environment != nil, f.patient
 	switch {
 	case f.division != nil:
 		return f.byItself(ctx, sys, opts)
-	case opts.byHistory:
-		opts.MaxStates = fewHistories
 	case f.out != nil:
 		opts.MaxStates = truncatedStates
 	case f.once:
@@ -176,7 +171,7 @@ func (f *failure) byItself(ctx context.Context, sys *model.System, opts Options)
 }
 
 // evaluateTarget is the unavailability of the target in a system, and what it may be off by
-// where groups share domains or states are left out.
+// where states are left out.
 func (f *failure) evaluateTarget(ctx context.Context, sys *model.System, opts Options) (down, error float64, ok bool) {
 	targets, err := choose(sys, []string{f.Target.Name})
 	if err != nil {
@@ -194,7 +189,7 @@ func (f *failure) evaluateTarget(ctx context.Context, sys *model.System, opts Op
 	if o := e.omissionFor(targets[0]); o != nil {
 		left = o.share
 	}
-	return changed.total, changed.error + left, err == nil && e.m.Err() == nil
+	return changed.total, left, err == nil && e.m.Err() == nil
 }
 
 // retryAndCarry works out one more try of the calls that lose messages or wait in vain, and more capacity of what turns requests away

@@ -7,7 +7,7 @@ import (
 	"gonum.org/v1/gonum/mat"
 
 	"nines/model"
-	"nines/model/analytic/environment"
+	"nines/model/analytic/internal/environment"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/renewal"
 	"nines/model/bdd"

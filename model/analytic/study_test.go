@@ -1,7 +1,6 @@
 package analytic
 
 import (
-	"math"
 	"reflect"
 	"testing"
 
@@ -20,8 +19,8 @@ func TestStudies(t *testing.T) {
 	s.system("needs", needs)
 	s.system("uses", uses)
 	s.system("both", s.series(a, b))
-	all := subproblems(&s.System, math.MaxInt, &cellular{})
-	if got := [][]int{all[0].index, all[1].index, all[2].index}; !reflect.DeepEqual(got, [][]int{{0}, {2}, {1}}) || len(all[2].sys.Nodes[uses].Uses) > 0 {
+	all := jointProblems(t, &s.System)
+	if got := [][]int{all[0].index, all[1].index, all[2].index}; !reflect.DeepEqual(got, [][]int{{0}, {1}, {2}}) || len(all[1].sys.Nodes[uses].Uses) > 0 {
 		t.Errorf("got %v", got)
 	}
 	r := evaluate(t, &s.System, Options{})
@@ -37,4 +36,13 @@ func TestStudies(t *testing.T) {
 			t.Errorf("%s is %v, want %v", v.Measure, v.Value, w.Value)
 		}
 	}
+}
+
+// jointProblems are those of all targets of a system where nothing is divided into cells.
+func jointProblems(t *testing.T, sys *model.System) []*subproblem {
+	all := make([]int, len(sys.Targets))
+	for i := range all {
+		all[i] = i
+	}
+	return newPlanner(t.Context(), sys, len(all), &Options{plan: plan{without: map[string]bool{"cells": true}}}).smallChains(all)
 }

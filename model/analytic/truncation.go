@@ -23,9 +23,6 @@ type omission struct {
 	share    float64 // of the time that some group has, at most
 	begins   float64 // how often per second anything begins in such states, or with them, that may take the target down
 	ends     float64 // rate at which more fails than is followed while nothing is known to be failed, at most
-	unsure   float64 // what any probability may be off by as it is not known which stack is active after them
-	unsureBy float64 // the same for what happens per second
-	shared   bool    // some group is followed given the history of its domains, so that followed does not tell its share
 }
 
 // omissionFor is nil where all states are followed that a target can tell apart. A target may depend on a
@@ -52,8 +49,6 @@ func (e *evaluation) omissionFor(t model.Target) *omission {
 		o.followed = e.m.And(o.followed, e.when(b, func(v int) bool { return v != m.unfollowed }))
 		o.ends += share / m.chain.TruncatedTime / m.steady[0]
 		o.begins += share/(1-share)/m.chain.TruncatedTime + share*m.chain.OutageRate()
-		o.unsure, o.unsureBy = o.unsure+m.chain.Unsure, o.unsureBy+m.chain.UnsureRate
-		o.shared = o.shared || m.around != nil
 		all *= 1 - share
 		o.share += share * (1 - o.share)
 	}
@@ -79,25 +74,19 @@ func (e *evaluation) omissionFor(t model.Target) *omission {
 
 // bound holds a share of the time or of requests, of which least belongs to states that are followed.
 func (o *omission) bound(x value.Interval, least float64) value.Interval {
-	switch {
-	case o == nil:
+	if o == nil {
 		return x
-	case o.shared:
-		return value.Interval{Low: max(0, x.Low-o.share-o.unsure), Best: x.Best, High: min(1, x.High+o.share+o.unsure)}
 	}
-	return value.Bracket(max(0, least-o.unsure), x.Best, min(1, least+o.share+o.unsure))
+	return value.Bracket(least, x.Best, min(1, least+o.share))
 }
 
 // boundRate is bound for how often per second something happens. What is followed has less than its share of the
 // time, by the one that is left out at most.
 func (o *omission) boundRate(x value.Interval, least float64) value.Interval {
-	switch {
-	case o == nil:
+	if o == nil {
 		return x
-	case o.shared:
-		least = x.Low - o.begins
 	}
-	return value.Bracket(max(0, least-o.unsureBy), x.Best, x.High/(1-o.share)+o.begins+o.unsureBy)
+	return value.Bracket(least, x.Best, x.High/(1-o.share)+o.begins)
 }
 
 // boundAt is bound for a time since the start, at which more has failed than is followed no more often than in the long run.
@@ -105,7 +94,7 @@ func (o *omission) boundAt(x bdd.Prob) value.Chance {
 	if o == nil {
 		return value.Certainly(x.P, x.Q)
 	}
-	off := o.share/(1-o.share) + o.unsure
+	off := o.share / (1 - o.share)
 	return value.Chance{Up: value.Bracket(max(0, x.P-off), x.P, min(1, x.P+off)), Down: value.Bracket(max(0, x.Q-off), x.Q, min(1, x.Q+off))}
 }
 

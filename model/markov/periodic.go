@@ -2,7 +2,6 @@ package markov
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 )
@@ -93,38 +92,6 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 		was = off
 	}
 	return nil, fmt.Errorf("%w: not the same after %d periods", ErrWork, most)
-}
-
-// AtRandomTimes is Periodic with shifts that come as often, but at random: a Poisson process has the times of each.
-func (c *Chain) AtRandomTimes(period float64, shifts []Shift, opts Options) (*Periodic, error) {
-	with := &Chain{start: []int{0}}
-	for i := range c.Len() {
-		rates := map[int32]float64{}
-		to, rate := c.Row(i)
-		for e, j := range to {
-			rates[j] += rate[e]
-		}
-		for _, s := range shifts {
-			for k, j := range s.Rows[i].To {
-				if int(j) != i {
-					rates[j] += s.Rows[i].Prob[k] / period
-				}
-			}
-		}
-		for _, j := range slices.Sorted(maps.Keys(rates)) {
-			with.to, with.rate = append(with.to, j), append(with.rate, rates[j])
-		}
-		with.start = append(with.start, len(with.to))
-	}
-	long, err := with.Steady(nil, opts)
-	if err != nil {
-		return nil, err
-	}
-	r := &Periodic{Start: long.Prob, Prob: long.Prob, Error: long.Error}
-	for _, s := range shifts {
-		r.Shifts = s.Apply(slices.Clone(long.Prob), 1/period, r.Shifts)
-	}
-	return r, nil
 }
 
 // Follow is Transient of a chain that is shifted at the same times in each period, from the start of one.

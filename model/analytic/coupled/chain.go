@@ -29,8 +29,6 @@ type Chain struct {
 	anyTakesOver  []int    // standbys in which it makes no difference who does: all members can change places
 	MaxFailed     int      // failed parts that are followed; 0: all
 	TruncatedTime float64  // mean time in the truncated state, s
-	Unsure        float64  // what probabilities may differ by since it is not known which stack is active after it
-	UnsureRate    float64  // the same for how often per second anything that is seen happens
 
 	// Of parts that are maintained: what happens at which times of a period. See Maintain.
 	Shifts []markov.Shift
@@ -44,7 +42,6 @@ type Chain struct {
 	surroundings [][]int
 	ctx          context.Context
 	startName    string
-	recovered    string                                             // the state after the truncated one; "": the start
 	fired        func(s, next model.Joint, clock int, rate float64) // is told each ring that Follow follows; nil: nobody
 	here         model.Joint
 	running      []model.Running
@@ -126,12 +123,12 @@ func (c *Chain) State(i int) model.Joint {
 // state of very many parts takes long.
 func (c *Chain) next(name string, emit func(string, float64)) {
 	if name == truncated {
-		emit(cmp.Or(c.recovered, c.startName), 1/c.TruncatedTime)
+		emit(c.startName, 1/c.TruncatedTime)
 		return
 	}
 	c.here = decode(name, c.here)
 	c.Follow(c.here, func(_ int, s model.Joint, rate float64) {
-		if c.domainsDown > 0 && c.down(s) > c.domainsDown {
+		if c.domainsDown > 0 && c.DomainsDown(s) > c.domainsDown {
 			return
 		}
 		if c.MaxFailed > 0 && c.Failed(s) > c.MaxFailed || c.ignoresOrder && c.orderMatters(s) {
@@ -142,8 +139,8 @@ func (c *Chain) next(name string, emit func(string, float64)) {
 	})
 }
 
-// down counts the domains that are.
-func (c *Chain) down(s model.Joint) int {
+// DomainsDown counts the domains that are not fully operational.
+func (c *Chain) DomainsDown(s model.Joint) int {
 	n := 0
 	for i, p := range c.Parts {
 		if s[i] != 0 && c.System.Parts[p].Kind == model.Domain {

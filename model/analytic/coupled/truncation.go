@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 
@@ -55,121 +54,6 @@ func WithFailures(c *model.Coupled, symmetry Symmetry, most int, opts markov.Opt
 }
 
 var errTooOften = fmt.Errorf("%w, and too much fails too often to leave out any", markov.ErrSize)
-
-const (
-	fewStates = 5000 // of a set with stacks that are all followed
-	leftOut   = 1e-6 // of the time in which a group is busy: what few failures at once may leave out
-)
-
-// LumpStacks is Lump of a set in which whole stacks take over from each other, with the long-run
-// probabilities that solve gives; seen tells what others see of a state. Their parts have many states together, of which few matter: it
-// follows no more failures at once than make a difference.
-func LumpStacks(c *model.Coupled, references map[int][]string, opts markov.Options, solve func(*Chain) ([]float64, error), seen func(model.Joint) string) (*Chain, []float64, error) {
-	all := opts
-	all.MaxStates = min(opts.MaxStates, fewStates)
-	symmetry, strict := symmetries(c, references)
-	chain, err := New(c, strict, all)
-	var steady []float64
-	for most := 2; errors.Is(err, markov.ErrSize); most++ {
-		more, tooMany := WithFailures(c, symmetry, most, opts)
-		if errors.Is(tooMany, errTooOften) {
-			chain, err = New(c, strict, opts)
-			break
-		}
-		if errors.Is(tooMany, markov.ErrSize) && steady != nil {
-			break
-		}
-		if tooMany != nil {
-			return nil, nil, tooMany
-		}
-		if steady, tooMany = solve(more); tooMany != nil {
-			return nil, nil, tooMany
-		}
-		chain = more
-		busy := 0.0
-		for i := range steady {
-			s, some := chain.State(i), false
-			for g := range chain.Groups {
-				some = some || chain.Busy(s, g)
-			}
-			if some {
-				busy += steady[i]
-			}
-		}
-		if steady[chain.Truncated()] <= leftOut*busy {
-			break
-		}
-	}
-	if steady != nil && chain.MaxFailed > 0 {
-		return chain, steady, chain.compareRecoveries(steady, opts, solve, seen)
-	}
-	if err != nil {
-		return nil, nil, err
-	}
-	steady, err = solve(chain)
-	return chain, steady, err
-}
-
-// compareRecoveries finds how much it matters which stack is active when all is operational again
-// after more failures than are followed. Whatever decides that, the truth lies between what
-// comes of always the same (a decision that is left to chance is never better or worse than all
-// that it chooses from: Puterman, Markov Decision Processes, 1994, ch. 8).
-func (c *Chain) compareRecoveries(steady []float64, opts markov.Options, solve func(*Chain) ([]float64, error), seen func(model.Joint) string) error {
-	opts.MaxStates = min(opts.MaxStates, mostTruncated)
-	for g, node := range c.Groups {
-		n, most, mostOften := &c.System.Nodes[node], 0.0, 0.0
-		if !c.System.Stacked(node) || n.Waiting.Returns || n.K > 1 {
-			continue
-		}
-		for m := 1; m < len(n.Children); m++ {
-			other := *c
-			other.recovered = c.encode(append(c.StartOn(g, m), make([]uint16, c.phases.words)...))
-			var err error
-			if other.Space, err = markov.Explore(c.startName, other.next, opts); err != nil {
-				return err
-			}
-			p, err := solve(&other)
-			if err != nil {
-				return err
-			}
-			shares, moves := map[string]float64{}, map[string]float64{} // by what is seen
-			other.addSeen(p, 1, seen, shares, moves)
-			c.addSeen(steady, -1, seen, shares, moves)
-			most, mostOften = max(most, total(shares)/2), max(mostOften, total(moves))
-		}
-		c.Unsure, c.UnsureRate = c.Unsure+most, c.UnsureRate+mostOften
-	}
-	return nil
-}
-
-// addSeen adds up the probabilities of what is seen, and how often per second it changes or another member is promoted,
-// where the states have the long-run probabilities p.
-func (c *Chain) addSeen(p []float64, sign float64, seen func(model.Joint) string, shares, moves map[string]float64) {
-	names := make([]string, len(p))
-	for i := range p {
-		names[i] = seen(c.State(i))
-		shares[names[i]] += sign * p[i]
-	}
-	for i, from := range names {
-		to, rate := c.Row(i)
-		for k, j := range to {
-			if names[j] != from {
-				moves[from+" "+names[j]] += sign * p[i] * rate[k]
-			}
-		}
-	}
-	for g := range c.Groups {
-		moves[fmt.Sprint("takeovers of ", g)] += sign * c.Takeovers(p, g)
-	}
-}
-
-func total(apart map[string]float64) float64 {
-	all := 0.0
-	for _, by := range slices.Sorted(maps.Values(apart)) {
-		all += math.Abs(by)
-	}
-	return all
-}
 
 // Without leaves out the states for which others stand: what leads there goes on in those.
 func (c *Chain) Without(stands []int) (*Chain, error) {

@@ -26,36 +26,34 @@ const (
 // A Division is a system in which few parts interact, and what its figures may be off by.
 type Division struct {
 	*model.System
+	Images    bool    // some cells have one; else the system is as it was given
 	Error     float64 // relative, of shares of the time
 	RateError float64 // relative, of how often anything happens
 	Clusters  float64 // relative: what the time to the first outage may be off by, since outages come in clusters
 }
 
-// Divide gives each cell of a system an image of what it shares. It is false where that says too little: of domains that
-// are maintained or wait for a crew, and of crews that have much to do.
-func Divide(sys *model.System, targets []model.Target) (Division, bool) {
-	d := Division{System: sys, Error: baseError}
-	if sys.Behaviour != nil {
-		return d, false
-	}
+// Divide gives each cell of a system an image of what it shares. What has none stays as it is: crews that have much to do or
+// repair domains, and all planned work if some of it takes out what is known by a probability alone.
+func Divide(sys *model.System, targets []model.Target) *Division {
 	planned := func(m *model.Maintenance) bool { return !m.Inspects }
+	if slices.ContainsFunc(sys.Maintenances, func(m model.Maintenance) bool {
+		return planned(&m) && slices.ContainsFunc(m.Takes, func(p int) bool { return p != model.None && sys.Parts[p].Static != nil })
+	}) {
+		planned = func(*model.Maintenance) bool { return false }
+	}
 	cell := cellsOf(sys, targets, planned)
 	own := *sys.WithoutMaintenances(planned)
-	own.Parts = slices.Clone(own.Parts)
-	d.System = &own
+	own.Parts, own.Crews = slices.Clone(own.Parts), nil
+	d := &Division{System: &own, Error: baseError}
 	for i := range sys.Maintenances {
-		if m := &sys.Maintenances[i]; planned(m) && !d.maintain(sys, m, cell) {
-			return d, false
+		if m := &sys.Maintenances[i]; planned(m) {
+			d.maintain(sys, m, cell)
 		}
 	}
-	crews := own.Crews
-	own.Crews = nil
-	for k := range crews {
-		if !d.employ(sys, k, cell) {
-			return d, false
-		}
+	for k := range sys.Crews {
+		d.employ(sys, k, cell)
 	}
-	return d, true
+	return d
 }
 
 // cellsOf finds the cell of each part: two of the same have one root.
@@ -122,22 +120,24 @@ func standsIn(n *model.Node) bool {
 	return false
 }
 
-// maintain lets each part be taken out by itself.
-func (d *Division) maintain(sys *model.System, m *model.Maintenance, cell model.DisjointSets) bool {
+// maintain lets each cell have its parts taken out by itself. The domains of a list count as one cell.
+func (d *Division) maintain(sys *model.System, m *model.Maintenance, cell model.DisjointSets) {
+	root := func(part int) int {
+		if sys.Parts[part].Kind == model.Domain {
+			return model.None
+		}
+		return cell.Find(part)
+	}
 	rounds, out := map[int]*model.Round{}, 0.0
 	for i, part := range m.Takes {
 		if part == model.None {
 			continue
 		}
+		if rounds[root(part)] == nil {
+			rounds[root(part)] = &model.Round{Together: m.Together, Anyway: m.Anyway, Announced: m.Announced}
+		}
 		p := &d.Parts[part]
-		if p.Kind == model.Domain || p.Static != nil || p.Bought {
-			return false
-		}
-		root := cell.Find(part)
-		if rounds[root] == nil {
-			rounds[root] = &model.Round{Together: m.Together, Anyway: m.Anyway, Announced: m.Announced}
-		}
-		work := model.Mode{Name: m.Name, Every: dist.Exponential{MeanTime: m.Every}, Repair: sys.Parts[m.Slots[i]].Modes[0].Repair, Round: rounds[root], Pos: m.Pos}
+		work := model.Mode{Name: m.Name, Every: dist.Exponential{MeanTime: m.Every}, Repair: sys.Parts[m.Slots[i]].Modes[0].Repair, Round: rounds[root(part)], Pos: m.Pos}
 		p.Modes = append(slices.Clone(p.Modes), work)
 		p.Automaton = model.NewAutomaton(p.Modes)
 		out += work.Repair.Mean()
@@ -152,32 +152,25 @@ func (d *Division) maintain(sys *model.System, m *model.Maintenance, cell model.
 		}
 	}
 	d.RateError = max(d.RateError, 0.1*often*m.Every)
-	d.Error += out/m.Every + 0.03*often*m.Every
-	return true
+	d.Images, d.Error = true, d.Error+out/m.Every+0.03*often*m.Every
 }
 
 // employ gives each cell a crew of its own, with others that fail in the place of the customers from other cells.
-func (d *Division) employ(sys *model.System, k int, cell model.DisjointSets) bool {
+func (d *Division) employ(sys *model.System, k int, cell model.DisjointSets) {
 	queue, crew := sys.Queue(k), sys.Crews[k]
 	own := map[int][]int{}
 	var roots []int
 	for _, p := range queue {
-		if sys.Parts[p].Kind == model.Domain {
-			return false
-		}
 		root := cell.Find(p)
 		if own[root] == nil {
 			roots = append(roots, root)
 		}
 		own[root] = append(own[root], p)
 	}
-	if len(roots) < 2 {
-		d.Crews = append(d.Crews, crew)
-		return true
-	}
 	rate, load := demand(sys, queue)
-	if load > mostLoad*float64(crew.Size) {
-		return false
+	if len(roots) < 2 || load > mostLoad*float64(crew.Size) || slices.ContainsFunc(queue, func(p int) bool { return sys.Parts[p].Kind == model.Domain }) {
+		d.Crews = append(d.Crews, crew)
+		return
 	}
 	error := crewError * load / float64(crew.Size)
 	for _, root := range roots {
@@ -199,8 +192,7 @@ func (d *Division) employ(sys *model.System, k int, cell model.DisjointSets) boo
 		d.Crews = append(d.Crews, c)
 	}
 	d.RateError = max(d.RateError, 2*error)
-	d.Error += error
-	return true
+	d.Images, d.Error = true, d.Error+error
 }
 
 // demand is how often per second some parts need a repairer, and how many are busy with them.

@@ -6,16 +6,14 @@ import (
 	"slices"
 )
 
-const (
-	leastLeftOut = 1e-13 // probability of all states together that are left out, if any are
-	MostLeftOut  = 1e-9  // where the errors are bounded
-)
+// Bounds of the probability of all states together that Reduce leaves out.
+const leastLeftOut, mostLeftOut = 1e-13, 1e-7
 
-// Work is what a group takes, about: the cube of the number of states in each of its
+// Work is what a cell takes, about: the cube of the number of states in each of its
 // surroundings.
-func (g *Group) Work() int {
+func (c *Cell) Work() int {
 	in := map[string]int{}
-	for _, domains := range g.States {
+	for _, domains := range c.States {
 		in[fmt.Sprint(domains)]++
 	}
 	total := 0
@@ -29,30 +27,30 @@ func (g *Group) Work() int {
 // be no more than most, if that is enough. It says for each state which one stands for it: the
 // one that it leads to, following the most frequent transitions while the surroundings stay as
 // they are. It is nil if none has to be left out.
-func (g *Group) Reduce(most int, leftOut float64) []int {
-	if g.Work() <= most {
+func (c *Cell) Reduce(most int) []int {
+	if c.Work() <= most {
 		return nil
 	}
-	order, around := make([]int, len(g.Steady)), make([]string, len(g.Steady)) // the likeliest first
+	order, around := make([]int, len(c.Steady)), make([]string, len(c.Steady)) // the likeliest first
 	for i := range order {
-		order[i], around[i] = i, fmt.Sprint(g.States[i])
+		order[i], around[i] = i, fmt.Sprint(c.States[i])
 	}
-	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(g.Steady[j], g.Steady[i]) })
+	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(c.Steady[j], c.Steady[i]) })
 	var kept []bool
 	likeliest := map[string]int{} // by surroundings
-	for share := leastLeftOut; share <= leftOut; share *= 10 {
+	for share := leastLeftOut; share <= mostLeftOut; share *= 10 {
 		met := len(order)
-		for left := share; g.Steady[order[met-1]] <= left; met-- {
-			left -= g.Steady[order[met-1]]
+		for left := share; c.Steady[order[met-1]] <= left; met-- {
+			left -= c.Steady[order[met-1]]
 		}
-		less := Group{}
+		less := Cell{}
 		kept = make([]bool, len(order))
 		for n, i := range order {
 			if _, some := likeliest[around[i]]; !some {
 				likeliest[around[i]] = i
 			}
 			if n < met || likeliest[around[i]] == i {
-				kept[i], less.States = true, append(less.States, g.States[i])
+				kept[i], less.States = true, append(less.States, c.States[i])
 			}
 		}
 		if less.Work() <= most {
@@ -63,7 +61,7 @@ func (g *Group) Reduce(most int, leftOut float64) []int {
 	for i := range stands {
 		path := []int{i}
 		for at := i; !kept[at]; path = append(path, at) {
-			to, rate := g.Chain.Row(at)
+			to, rate := c.Chain.Row(at)
 			next, highest := likeliest[around[i]], 0.0
 			for k, j := range to {
 				if rate[k] > highest && around[j] == around[i] && !slices.Contains(path, int(j)) {
@@ -73,17 +71,6 @@ func (g *Group) Reduce(most int, leftOut float64) []int {
 			at = next
 		}
 		stands[i] = path[len(path)-1]
-	}
-	for i, by := range stands {
-		to, rate := g.Chain.Row(i)
-		if by != i {
-			g.Left.Seen += g.Steady[i]
-		}
-		for k, j := range to {
-			if entered := by == i && stands[j] != int(j); entered || by != i && g.Value[i] != g.Value[j] {
-				g.Left.Moves += g.Steady[i] * rate[k]
-			}
-		}
 	}
 	return stands
 }

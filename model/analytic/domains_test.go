@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic/internal/cells"
 	"nines/model/modeltest"
 )
 
@@ -41,6 +43,14 @@ func zoned(rng *rand.Rand) *sketch {
 	return s
 }
 
+// inDomainsIf is the plan that works out groups as cells in their domains, or else in one chain.
+func inDomainsIf(s *sketch, divided bool) plan {
+	if !divided {
+		return plan{}
+	}
+	return plan{division: cells.Divide(&s.System, s.Targets), everyMember: true}
+}
+
 // TestReversals holds outages that begin when a domain is back, as one of a pool hangs there,
 // or when it fails, as something is not to work, against the joint chain.
 func TestReversals(t *testing.T) {
@@ -56,7 +66,7 @@ func TestReversals(t *testing.T) {
 	var found [2][]*report
 	for i := range found {
 		var err error
-		if _, found[i], err = evaluateTogether(t.Context(), &s.System, s.Targets, Options{LongRun: true, plan: plan{byHistory: i == 1}}); err != nil {
+		if _, found[i], err = evaluateTogether(t.Context(), &s.System, s.Targets, Options{LongRun: true, plan: inDomainsIf(s, i == 1)}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -71,13 +81,13 @@ func TestReversals(t *testing.T) {
 	}
 }
 
-// TestSharedDomains holds groups that are independent given the history of the domains
+// TestSharedDomains holds groups that are independent given the last events of the domains
 // around them against the joint chain of all.
 func TestSharedDomains(t *testing.T) {
 	for seed := range uint64(modeltest.Cases(2, 100)) {
 		s, cache := zoned(rand.New(rand.NewPCG(seed, 1))), new(Cache)
 		evaluate := func(targets []model.Target, budget, divided bool) []*report {
-			_, reports, err := evaluateTogether(t.Context(), &s.System, targets, Options{Budget: budget, LongRun: true, Cache: cache, plan: plan{byHistory: divided}})
+			_, reports, err := evaluateTogether(t.Context(), &s.System, targets, Options{Budget: budget, LongRun: true, Cache: cache, plan: inDomainsIf(s, divided)})
 			if err != nil {
 				t.Fatalf("seed %d: %v", seed, err)
 			}
@@ -102,7 +112,7 @@ func TestSharedDomains(t *testing.T) {
 	}
 }
 
-// compareReports holds figures that come from histories against those of the joint chain.
+// compareReports holds figures that come from cells against those of the joint chain.
 func compareReports(t *testing.T, divided, joint []*report, what string) {
 	t.Helper()
 	for i, r := range joint {
@@ -139,25 +149,21 @@ func severalModes(seldom float64) *sketch {
 	return s
 }
 
-// TestUnlikelyStates holds groups of which only the likeliest states are followed, since there
-// may be so few, against the joint chain. What has too many states together is divided.
+// TestUnlikelyStates holds cells of which only the likeliest states are followed against the joint chain.
 func TestUnlikelyStates(t *testing.T) {
 	s := severalModes(1)
-	evaluate := func(maxStates int) (reports []*report) {
-		results, _, err := Evaluate(t.Context(), &s.System, Options{LongRun: true, MaxStates: maxStates})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, r := range results {
-			reports = append(reports, &report{Result: r})
-		}
-		return reports
+	e, divided, err := evaluateTogether(t.Context(), &s.System, s.Targets, Options{LongRun: true, MaxStates: 1000, plan: inDomainsIf(s, true)})
+	if err != nil || slices.Max(e.environment.leftOut) == 0 {
+		t.Fatalf("no states are left out: %v", err)
 	}
-	divided := evaluate(1000)
-	compareReports(t, divided, evaluate(0), "several modes")
+	_, joint, err := evaluateTogether(t.Context(), &s.System, s.Targets, Options{LongRun: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	compareReports(t, divided, joint, "several modes")
 	down, _ := divided[0].Find(model.Unavailability)
 	if low, high := modeltest.Ends(down); low == high || high > 1.01*low {
-		t.Errorf("both are down %s, want narrow bounds", modeltest.Text(down))
+		t.Errorf("both are down %s, want a narrow range", modeltest.Text(down))
 	}
 }
 
@@ -185,8 +191,8 @@ func TestRareJointFailure(t *testing.T) {
 // compareImportance does the same with the importance of parts and domains.
 func compareImportance(t *testing.T, s *sketch, cache *Cache, what string) {
 	t.Helper()
-	importance := func(byHistory bool) (all map[string]model.Importance, down float64) {
-		e, reports, err := evaluateTogether(t.Context(), &s.System, s.Targets[:1], Options{LongRun: true, Cache: cache, plan: plan{byHistory: byHistory, everyMember: byHistory}})
+	importance := func(divided bool) (all map[string]model.Importance, down float64) {
+		e, reports, err := evaluateTogether(t.Context(), &s.System, s.Targets[:1], Options{LongRun: true, Cache: cache, plan: inDomainsIf(s, divided)})
 		if err != nil {
 			t.Fatalf("%s: %v", what, err)
 		}

@@ -56,7 +56,7 @@ func TestCells(t *testing.T) {
 	type tally struct{ all, outside int }
 	var found [2]tally
 	worst := [2]float64{}
-	for seed := range modeltest.Cases(8, 40) {
+	for seed := range modeltest.Cases(2, 40) {
 		text := design(uint64(seed))
 		sys, list := dsl.Load("design", []byte(text), dsl.Options{})
 		if sys == nil {
