@@ -1,6 +1,8 @@
 package model
 
 import (
+	"slices"
+
 	"nines/model/dist"
 )
 
@@ -66,6 +68,10 @@ type Clock struct {
 	Law   dist.Law
 	To    int
 	Shift *Shift // of a repair: it rings at Shift.End of when it starts and what is drawn from Law; nil for most
+
+	// Of a failure, as its Mode says.
+	Starts  Prob // zero: it is one in time
+	Running bool
 }
 
 // NewAutomaton unrolls failure modes into states: up, then for each mode what
@@ -74,7 +80,11 @@ func NewAutomaton(modes []Mode) Automaton {
 	a := Automaton{States: []State{{Condition: Up, Mode: None}}}
 	for i := range modes {
 		first := len(a.States)
-		a.States[0].Clocks = append(a.States[0].Clocks, Clock{Law: modes[i].Every, To: first})
+		clock := Clock{Law: modes[i].Every, To: first, Running: modes[i].Running}
+		if modes[i].Starts != nil {
+			clock.Starts = *modes[i].Starts
+		}
+		a.States[0].Clocks = append(a.States[0].Clocks, clock)
 		a.States = append(a.States, failure(&modes[i], i, first)...)
 	}
 	return a
@@ -94,8 +104,13 @@ func failure(m *Mode, index, first int) []State {
 	if m.Kind.Hidden() && m.Detect.Mean() > 0 {
 		next(ModeKinds[m.Kind].First, m.Detect)
 	}
-	next(Down, m.Repair)
-	if m.Repair == nil {
+	switch {
+	case m.Repair != nil:
+		next(Down, m.Repair)
+	case m.Starts != nil: // its standby puts it back, and not this clock
+		next(Down, dist.Exponential{MeanTime: 1})
+	default:
+		next(Down, nil)
 		return states
 	}
 	states[len(states)-1].Clocks[0].Shift = m.Shift
@@ -210,8 +225,19 @@ type Mode struct {
 	Pos        Pos
 
 	// Only members of a standby have these, and Coupled alone needs to know of them.
-	Starts  *Prob // it is no failure in time, and Every means nothing: with Starts.Q the part fails so when it is to take over
+	Starts  *Prob // see NewStart
 	Running bool  // its clock Every stands still while the part waits
+}
+
+// NewStart is the mode of a member of a standby that starts with some probability each time that it is to take over. One that has not
+// is repaired; without a law for that it is tried again once another member has been active. Its time to failure is beyond all that matters.
+func NewStart(starts Prob, repair dist.Law) Mode {
+	return Mode{Name: "start", Every: dist.Exponential{MeanTime: 1e40}, Repair: repair, Starts: &starts, Loses: ProbOf(0)}
+}
+
+// Start is the mode in which a part does not start, None if it has none.
+func (p *Part) Start() int {
+	return slices.IndexFunc(p.Modes, func(m Mode) bool { return m.Starts != nil })
 }
 
 // A Round is what planned work has to heed that takes out one part after the other at random times.

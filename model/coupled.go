@@ -303,7 +303,8 @@ func (c *Coupled) indexGroups(groups []int, targets []Target) {
 			i := c.local[c.System.Nodes[child].Part]
 			members = append(members, member{part: i})
 			c.Ties[i].Roles = append(c.Ties[i].Roles, Membership{g, m})
-			starting = starting || c.behaviour[c.Parts[i]].Static != nil
+			starts, _ := c.startOf(i)
+			starting = starting || starts != nil
 		}
 		var suspicions []suspicion
 		var needs []*stack

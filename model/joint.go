@@ -125,6 +125,9 @@ func (c *Coupled) Running(s Joint, dst []Running) []Running {
 				if c.mayGo(s, i, round) {
 					dst = append(dst, Running{Clock: i*clocksPerPart + k, Law: clock.Law, Speed: 1})
 				}
+			case clock.Starts != Prob{}, c.unstarted(s, i):
+			case clock.Running && !c.struck[i][k] && len(c.Ties[i].Roles) > 0 && !c.isActive(s, i):
+				dst = append(dst, Running{Clock: i*clocksPerPart + k, Law: clock.Law})
 			case s[i] == 0 && !c.struck[i][k], s[i] > 0 && c.inspected(s, i) == nil:
 				dst = append(dst, Running{i*clocksPerPart + k, clock.Law, c.speed(s, i), clock.Shift})
 			}

@@ -135,12 +135,32 @@ func (c *Coupled) returnTo(s Joint, p int) {
 
 // starts is the probability that a member starts when it is to take over, nil where nothing is
 // known of it but its behaviour over time. It is drawn at each takeover, and what was drawn holds until
-// a member that has not had to start is active again.
+// a member that has not had to start is active again, or until a repair if one is known.
 func (c *Coupled) starts(p int, m uint16) *Prob {
 	if i := c.members[c.slots[p].group][m].part; i != None {
-		return c.behaviour[c.Parts[i]].Static
+		starts, _ := c.startOf(i)
+		return starts
 	}
 	return nil
+}
+
+// startOf is that probability of part i, a local index, and the state in which it has not started.
+func (c *Coupled) startOf(i int) (starts *Prob, failed int) {
+	p := &c.behaviour[c.Parts[i]]
+	if mode := p.Start(); mode != None {
+		return p.Modes[mode].Starts, p.Automaton.States[0].Clocks[mode].To
+	}
+	return p.Static, 1
+}
+
+// unstarted says whether part i has not started, and waits to be tried again.
+func (c *Coupled) unstarted(s Joint, i int) bool {
+	if s[i] == 0 {
+		return false
+	}
+	p := &c.behaviour[c.Parts[i]]
+	mode := p.Automaton.States[s[i]].Mode
+	return p.Static != nil || mode != None && mode < len(p.Modes) && p.Modes[mode].Starts != nil && p.Modes[mode].Repair == nil
 }
 
 // activate ends a switch of a slot to its candidate.
@@ -151,7 +171,7 @@ func (c *Coupled) activate(s Joint, p int) {
 		return
 	}
 	for m, of := range c.members[c.slots[p].group] {
-		if c.starts(p, uint16(m)) != nil {
+		if c.starts(p, uint16(m)) != nil && c.unstarted(s, of.part) {
 			s[of.part] = 0 // it is drawn anew
 		}
 	}
@@ -478,7 +498,9 @@ func (c *Coupled) fireSlot(s Joint, p int, visit func(chance float64, next Joint
 			failed := slices.Clone(s)
 			at := c.words(failed, p)
 			at[memberWord] = at[candidateWord]
-			failed[c.members[c.slots[p].group][at[memberWord]].part] = 1
+			part := c.members[c.slots[p].group][at[memberWord]].part
+			_, state := c.startOf(part)
+			c.move(failed, part, state)
 			c.promote(failed, p)
 			visit(chance*start.Q, failed)
 			chance *= start.P

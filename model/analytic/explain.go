@@ -40,6 +40,9 @@ func Explain(ctx context.Context, sys *model.System, opts ExplainOptions) ([]mod
 		opts.Work = 0
 	}
 	opts.Cache = cmp.Or(opts.Cache, opts.Kept)
+	if !sys.Timeless() {
+		return explainTimed(ctx, sys, opts)
+	}
 	if opts.asked == nil || opts.asked.Measure != model.Planned {
 		sys = sys.Unannounced()
 	}

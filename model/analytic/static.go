@@ -97,7 +97,7 @@ func Bounds(ctx context.Context, sys *model.System, opts Options) ([]model.Resul
 // wrong, circular or coupled in time.
 func HasBounds(sys *model.System, opts Options) bool {
 	targets, err := choose(sys, opts.Targets)
-	if err != nil || len(sys.Crews) > 0 || len(sys.Shocks) > 0 || len(sys.Maintenances) > 0 {
+	if err != nil || len(sys.Crews) > 0 || len(sys.Shocks) > 0 || len(sys.Maintenances) > 0 || !sys.Timeless() {
 		return false
 	}
 	st := model.NewStructure(sys)
@@ -457,7 +457,7 @@ func (e *evaluation) answeredWithout(node int, parts []*block) float64 {
 // elections have ended. So a standby is up while any member is, and a quorum that
 // has its members has a leader.
 func buildSurvival(ctx context.Context, sys *model.System, parts []int, targets []model.Target, opts Options) (*evaluation, error) {
-	s := *sys.Settled()
+	s := *timeless(sys).Settled()
 	s.Crews, s.Shocks, s.Maintenances, s.Deploys = nil, nil, nil, nil
 	s.Parts = slices.Clone(sys.Parts)
 	for i := range s.Parts {

@@ -75,7 +75,7 @@ var rules = map[string]string{
 	"code":        `"type": "string", "pattern": "^([EWN][0-9]{3})?$"`,
 	"line":        `"type": "string", "pattern": "^[-+] "`,
 	"kind":        words("system service store standby"),
-	"unit":        words("1 s s/y 1/y money/mo"),
+	"unit":        words("1 s s/y 1/y outages money/mo"),
 	"method":      words("exact approximate simulated"),
 	"status":      words("pass fail undecided"),
 	"severity":    words("error warning note"),

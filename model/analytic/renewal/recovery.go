@@ -1,0 +1,109 @@
+package renewal
+
+import (
+	"errors"
+	"math"
+
+	"nines/model"
+	"nines/model/dist"
+)
+
+// Recovering follows a part from the long run through times that increase, while it does not fail again. Every state of it must
+// be left. An outage that comes ν times a second and ends its j-th state after the time T_j is in that state, and older than t, with
+// the probability ν (E(T_j - t)+ - E(T_j-1 - t)+), and leaves it ν P(T_j > t) times a second (Cox, Renewal Theory, 1962, sec. 5.2).
+func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
+	all := make([]Process, len(times))
+	for k := range all {
+		all[k].Pi = make([]float64, len(a.States))
+		all[k].Pi[0] = 1
+	}
+	race := dist.Race(a.States[0].Laws())
+	cycle := race.Mean
+	for i, c := range a.States[0].Clocks {
+		for at := c.To; at != 0; at = a.States[at].Clocks[0].To {
+			cycle += race.Win[i] * a.States[at].Clocks[0].Law.Mean()
+		}
+	}
+	for i, c := range a.States[0].Clocks {
+		rate := race.Win[i] / cycle
+		var laws []dist.Law
+		before := make([]Tail, len(times))
+		for at := c.To; at != 0; at = a.States[at].Clocks[0].To {
+			laws = append(laws, a.States[at].Clocks[0].Law)
+			tails, err := Tails(laws, times)
+			if err != nil {
+				return nil, err
+			}
+			for k, tail := range tails {
+				p := &all[k]
+				p.Pi[at] = rate * max(0, tail.Excess-before[k].Excess)
+				p.Pi[0] = max(0, p.Pi[0]-p.Pi[at])
+				// What has left the state before counts as back at once, so that both are net.
+				p.Moves = append(p.Moves, Move{From: at, Rate: rate * (tail.Survival - before[k].Survival)})
+			}
+			before = tails
+		}
+	}
+	return all, nil
+}
+
+// A Tail is what is left of a duration T after a time t.
+type Tail struct {
+	Survival float64 // P(T > t)
+	Excess   float64 // E(T - t)+, s
+}
+
+// Tails are those of the sum of one or two durations after times that increase.
+func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
+	survival := func(t float64) float64 {
+		switch {
+		case len(laws) == 1:
+			return laws[0].Survival(t)
+		case dist.Memoryless(laws[0]) && dist.Memoryless(laws[1]):
+			slow, fast := max(laws[0].Mean(), laws[1].Mean()), min(laws[0].Mean(), laws[1].Mean())
+			first, later := math.Exp(-t/slow), t/slow
+			if x := t * (1/fast - 1/slow); x > 0 {
+				later *= -math.Expm1(-x) / x
+			}
+			if first == 0 {
+				return 0
+			}
+			return first * (1 + later)
+		}
+		_, p, failed := dist.SumAt(laws, t)
+		if failed != nil {
+			err = failed
+		}
+		return p
+	}
+	breaks, end := []float64{0}, 0.0
+	for _, l := range laws {
+		var sums []float64
+		for _, x := range append(dist.Breaks(l), l.Mean()) {
+			for _, y := range breaks {
+				sums = append(sums, x+y)
+			}
+		}
+		breaks, end = append(breaks, sums...), end+l.SurvivalQuantile(1e-30)
+		if len(laws) > 1 && len(breaks) > mostBreaks {
+			return nil, errRough
+		}
+	}
+	tails = make([]Tail, len(times))
+	excess := 0.0
+	for k := len(times) - 1; k >= 0 && err == nil; k-- {
+		t := times[k]
+		if len(laws) == 1 && dist.Memoryless(laws[0]) {
+			excess = laws[0].Mean() * survival(t)
+		} else if t < end {
+			more, _ := dist.Integrate(survival, t, end, breaks)
+			excess, end = excess+more, t
+		}
+		tails[k] = Tail{survival(t), excess}
+	}
+	return tails, err
+}
+
+const mostBreaks = 100
+
+var errRough = errors.New("the laws have too many steps to be added up")

@@ -1,0 +1,293 @@
+package analytic
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+	"nines/model/dist"
+)
+
+// What tolerates outages is to all others one more part, which is down as much and as often, and so is a target of which only
+// long outages count. Where some outages take only a share of the requests there is a second part for these. In the long run nothing else of
+// them matters, as long as what they stand for has nothing in common with the rest.
+
+// A surrogate is in the place of a node.
+type surrogate struct {
+	name          string       // of the subsystem whose outages are looked at
+	refused       error        // nil: all that follows is known
+	sources       map[any]bool // all that it rests on, see sourcesOf
+	whole, partly lasting      // of the parts
+	hits          float64      // share of the requests that the second one takes
+	off           lasting
+	settles       float64 // s, after which it is as in the long run; +Inf where that is not known
+	clusters      float64 // relative: what the time to its first outage may be off by
+	parts         [2]int
+}
+
+// A rewriting is a system in which nothing is tolerated, and all outages count.
+type rewriting struct {
+	whole      *model.System
+	sys        *model.System      // with the surrogates, and still with what goes by the week
+	surrogates map[int]*surrogate // by node of sys
+	known      map[int]recovery   // by part
+}
+
+// newRewriting puts surrogates into what some targets need, the innermost first. Other nodes tolerate nothing in it.
+func newRewriting(ctx context.Context, whole *model.System, targets []model.Target, opts Options) *rewriting {
+	sys := *whole
+	sys.Parts, sys.Nodes, sys.Targets = slices.Clone(sys.Parts), slices.Clone(sys.Nodes), slices.Clone(sys.Targets)
+	w := &rewriting{whole: whole, sys: &sys, surrogates: map[int]*surrogate{}, known: map[int]recovery{}}
+	var roots []int
+	for _, t := range targets {
+		roots = append(roots, t.Node)
+	}
+	for i := range sys.Nodes {
+		if n := &sys.Nodes[i]; n.Kind == model.Tolerant {
+			n.Kind = model.Series
+		}
+	}
+	seen := make([]bool, len(whole.Nodes))
+	var visit func(node int)
+	visit = func(node int) {
+		if seen[node] {
+			return
+		}
+		seen[node] = true
+		n := &whole.Nodes[node]
+		for _, child := range slices.Concat(n.Children, n.Uses) {
+			visit(child)
+		}
+		if n.Kind == model.Tolerant {
+			w.replace(ctx, node, model.Target{Name: whole.NameOf(node), Node: n.Children[0]}, n.Tolerates, opts)
+		}
+	}
+	for _, node := range roots {
+		visit(node)
+	}
+	for i := range sys.Targets {
+		t := &sys.Targets[i]
+		if t.Over > 0 && slices.ContainsFunc(targets, func(u model.Target) bool { return u.Name == t.Name }) {
+			node := w.add(model.NewNode(model.Series, t.Node))
+			w.replace(ctx, node, *t, t.Over, opts)
+			t.Node = node
+		}
+		t.Over = 0
+	}
+	return w
+}
+
+func (w *rewriting) add(n model.Node) int {
+	w.sys.Nodes = append(w.sys.Nodes, n)
+	return len(w.sys.Nodes) - 1
+}
+
+// replace puts into a node what is left of the outages of a subsystem after a time; with Over, those of which anything is left.
+func (w *rewriting) replace(ctx context.Context, node int, t model.Target, after float64, opts Options) {
+	parts := w.sys.Relevant([]model.Target{t})
+	if t.Over == 0 && !slices.ContainsFunc(parts, func(p int) bool { return w.sys.Parts[p].Modes != nil }) && len(w.sourcesOf(t.Node, nil)) == len(w.failing(parts)) {
+		return // it never changes
+	}
+	x := &surrogate{name: t.Name}
+	s, left, err := w.look(ctx, x, t, after, opts)
+	if w.surrogates[node], x.refused = x, err; err != nil {
+		return
+	}
+	if t.Over > 0 {
+		for _, l := range []*lasting{&left.down, &left.complete, &left.lost, &left.off} {
+			l.share += after * l.rate
+		}
+	}
+	x.off = left.off
+	if x.whole, x.partly, x.hits = left.divided(); x.partly.share > 0 {
+		sheds := slices.ContainsFunc(s.shedding, func(f bdd.Ref) bool { return f != bdd.False })
+		if x.partly.rate <= 0 || t.Over > 0 && (t.UpAt > 0 || sheds) {
+			x.refused = refusef("the share of the requests to %s that fail changes within its outages", t.Name)
+			return
+		}
+	}
+	n := &w.sys.Nodes[node]
+	n.Children = nil
+	for k := range x.parts {
+		if x.parts[k] = model.None; k == 1 && x.partly.share == 0 {
+			break
+		}
+		x.parts[k] = len(w.sys.Parts)
+		p := model.NewPart(t.Name)
+		p.Template, p.Bought, p.Pos = t.Name, true, w.sys.Nodes[node].Pos
+		w.sys.Parts = append(w.sys.Parts, p)
+		leaf := model.NewNode(model.Leaf)
+		leaf.Part = x.parts[k]
+		child := w.add(leaf)
+		if k == 1 {
+			mix := model.NewNode(model.Mix, child, w.add(model.NewNode(model.Series)))
+			mix.Shares = []model.Prob{model.ProbOf(x.hits), model.ProbOf(x.hits).Not()}
+			child = w.add(mix)
+		}
+		w.sys.Nodes[node].Children = append(w.sys.Nodes[node].Children, child)
+		w.known[x.parts[k]] = func(times []float64) ([]renewal.Process, error) { return s.later(after, times, k) }
+	}
+	if x.partly.share > 0 {
+		w.sys.Parts[x.parts[1]].Name += ", in part"
+	}
+	x.fail(w.sys, 0)
+}
+
+// look works out a subsystem.
+func (w *rewriting) look(ctx context.Context, x *surrogate, t model.Target, after float64, opts Options) (*subsystem, remainder, error) {
+	inner, err := w.within(t)
+	switch x.sources = w.sourcesOf(t.Node, inner); {
+	case err != nil:
+		return nil, remainder{}, err
+	case t.Hours != nil || t.Traffic != nil || w.weekly(t):
+		return nil, remainder{}, refusef("how long the outages of %s last depends on the time of the week", t.Name)
+	}
+	s, err := newSubsystem(ctx, timeless(w.sys), model.Target{Name: t.Name, Node: t.Node, UpAt: t.UpAt}, opts)
+	if err != nil {
+		return nil, remainder{}, err
+	}
+	if s.known = w.known; !s.recovers() || len(s.lossy) > 0 {
+		return nil, remainder{}, refusef("%s has more than outages that are repaired", t.Name)
+	}
+	all, err := s.after(evenly(after))
+	if err != nil {
+		return nil, remainder{}, err
+	}
+	left := all[steps]
+	x.settles = after
+	for _, l := range []lasting{all[0].down, left.down} {
+		if l.share > 0 {
+			x.settles += l.share / l.rate
+		}
+	}
+	for _, y := range inner {
+		left.off.share, left.off.rate = left.off.share+y.off.share, left.off.rate+y.off.rate
+		x.settles += y.settles
+	}
+	for _, b := range s.blocks {
+		if x.clusters += 1 - b.Pi[0]; b.dependence != nil || b.part != model.None && s.sys.Parts[b.part].Ages() {
+			x.settles = math.Inf(1)
+		}
+	}
+	if left.down.share > 0 && !(left.down.rate > 0) || left.down.share+left.off.share >= 0.5 {
+		return nil, remainder{}, refusef("%s is down for most of the time", t.Name)
+	}
+	return s, left, nil
+}
+
+// divided gives two independent parts for a remainder: one that takes all requests, and one that takes the share hits of them.
+func (x remainder) divided() (whole, partly lasting, hits float64) {
+	const rounding = 1e-9
+	more := x.down.share - x.complete.share
+	if more <= rounding*x.down.share {
+		return x.down, partly, 1
+	}
+	whole = x.complete
+	partly.share = more / (1 - whole.share)
+	partly.rate = (x.down.rate - whole.rate*(1-partly.share)) / (1 - whole.share)
+	return whole, partly, min(1, max(0, (x.lost.share-whole.share)/more))
+}
+
+// later is how one of the parts recovers that stand in for what is left after some time.
+func (s *subsystem) later(after float64, times []float64, part int) ([]renewal.Process, error) {
+	times = slices.Clone(times)
+	for k := range times {
+		times[k] += after
+	}
+	left, err := s.after(times)
+	var all []renewal.Process
+	for _, x := range left {
+		l, partly, _ := x.divided()
+		if part == 1 {
+			l = partly
+		}
+		all = append(all, renewal.Process{Pi: []float64{1 - l.share, l.share}, Moves: []renewal.Move{{From: 1, Rate: max(0, l.rate)}}})
+	}
+	return all, err
+}
+
+// fail gives the parts their failures in a system, with so many times what they may be off by beside the best guess.
+func (x *surrogate) fail(sys *model.System, off float64) {
+	for k, l := range []lasting{x.whole, x.partly} {
+		if x.parts[k] == model.None {
+			continue
+		}
+		if k == 0 {
+			l.share, l.rate = l.share+(0.5+off)*x.off.share, l.rate+(0.5+off)*x.off.rate
+		}
+		const least = 1e-200 // below which a mean time is no number
+		if p := &sys.Parts[x.parts[k]]; l.share > least && l.rate > least {
+			p.Modes = []model.Mode{{Every: dist.Exponential{MeanTime: (1 - l.share) / l.rate}, Repair: dist.Exponential{MeanTime: l.share / l.rate}, Loses: model.ProbOf(0), Pos: p.Pos}}
+			p.Automaton = model.NewAutomaton(p.Modes)
+		}
+	}
+}
+
+// within lists the surrogates that a target needs or uses, and says why they do not tell how it is.
+func (w *rewriting) within(t model.Target) (list []*surrogate, err error) {
+	upAt := t.UpAt > 0
+	for node, below := range w.sys.Below(t.Node) {
+		upAt = upAt || below && w.sys.Nodes[node].UpAt > 0
+		if x := w.surrogates[node]; below && x != nil {
+			if list = append(list, x); x.refused != nil {
+				return nil, x.refused
+			}
+		}
+	}
+	taken := w.sourcesOf(t.Node, nil)
+	for _, x := range list {
+		if upAt && x.partly.share > 0 {
+			return nil, refusef("outages of %s take different shares of the requests", x.name)
+		}
+		for source := range x.sources {
+			if taken[source] {
+				return nil, refusef("%s has parts in common with the rest of %s", x.name, t.Name)
+			}
+			taken[source] = true
+		}
+	}
+	return list, nil
+}
+
+// sourcesOf has all that happens by chance to a node and to some surrogates: the parts that fail, their shocks, and bad deploys.
+func (w *rewriting) sourcesOf(node int, inner []*surrogate) map[any]bool {
+	sources := map[any]bool{}
+	for _, part := range w.failing(w.sys.Relevant([]model.Target{{Node: node}})) {
+		sources[part] = true
+	}
+	for i := range w.sys.Shocks {
+		if s := &w.sys.Shocks[i]; slices.ContainsFunc(s.Parts, func(part int) bool { return sources[part] }) {
+			sources[s] = true
+		}
+	}
+	below := w.sys.Below(node)
+	for i := range w.sys.Deploys {
+		if d := &w.sys.Deploys[i]; below[d.Service] {
+			sources[d] = true
+		}
+	}
+	for _, x := range inner {
+		for source := range x.sources {
+			sources[source] = true
+		}
+	}
+	return sources
+}
+
+// failing are those of some parts that can.
+func (w *rewriting) failing(parts []int) []int {
+	return slices.DeleteFunc(slices.Clone(parts), func(p int) bool { return len(w.sys.Parts[p].Automaton.States) == 1 })
+}
+
+// weekly says whether anything that a target depends on goes by the week.
+func (w *rewriting) weekly(t model.Target) bool {
+	for node, below := range w.sys.Below(t.Node) {
+		if below && w.sys.Nodes[node].Weekly() {
+			return true
+		}
+	}
+	return slices.ContainsFunc(w.sys.Relevant([]model.Target{t}), func(p int) bool { return w.sys.Parts[p].Weekly() })
+}
