@@ -65,7 +65,7 @@ func wearing() model.Mode {
 }
 
 // BenchmarkEvents takes one change of state after the other, on models of many
-// sizes and kinds.
+// sizes and kinds: in plain runs of the long run, and in missions, whose times are all drawn.
 func BenchmarkEvents(b *testing.B) {
 	for _, n := range []int{10, 100, 1000, 10000} {
 		for _, c := range []struct {
@@ -79,17 +79,19 @@ func BenchmarkEvents(b *testing.B) {
 			{"crews", func(n int) *model.System { return withCrews(n, stop(30*day, hour)) }},
 			{"standbys", func(n int) *model.System { return withStandbys(n, stop(30*day, hour)) }},
 		} {
-			b.Run(fmt.Sprintf("%s/%d", c.name, n), func(b *testing.B) { benchmarkEvents(b, c.sys(n)) })
+			b.Run(fmt.Sprintf("%s/%d", c.name, n), func(b *testing.B) { benchmarkEvents(b, c.sys(n), longRun) })
+			b.Run(fmt.Sprintf("%s/%d/mission", c.name, n), func(b *testing.B) { benchmarkEvents(b, c.sys(n), mission) })
 		}
 	}
 }
 
-func benchmarkEvents(b *testing.B, sys *model.System) {
+func benchmarkEvents(b *testing.B, sys *model.System, k kind) {
 	p, err := newProgram(context.Background(), sys)
 	if err != nil {
 		b.Fatal(err)
 	}
 	x := newProcess(p)
+	x.meanStays = (&study{kind: k, program: p, anyLength: true}).meanStays()
 	x.stream.start(1, 2, 3)
 	x.begin(true)
 	b.ReportAllocs()
@@ -114,21 +116,4 @@ func BenchmarkBranches(b *testing.B) {
 		x.explore()
 	}
 	b.ReportMetric((cpuTime()-started)*1e9/float64(x.events), "cpu-ns/event")
-}
-
-func BenchmarkLaws(b *testing.B) {
-	for _, law := range []dist.Law{dist.Weibull{Shape: 2, Scale: 1}, dist.Lognormal{Median: 1, Sigma: 1}, dist.Gamma{Shape: 3, Scale: 1}} {
-		s := newStream()
-		b.Run(fmt.Sprintf("%T", law), func(b *testing.B) {
-			for b.Loop() {
-				law.Sample(s.Rand)
-			}
-		})
-		table := &table{law: law}
-		b.Run(fmt.Sprintf("%T/table", law), func(b *testing.B) {
-			for b.Loop() {
-				table.draw(&s)
-			}
-		})
-	}
 }

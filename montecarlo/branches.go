@@ -82,11 +82,12 @@ func (d *draw) meet(at *moment, counts float64, s *stream) {
 // exploreFrom follows the branches of a run that begin in one of the strata.
 func (x *process) exploreFrom(stratum int) {
 	b, plan := &x.branches, &x.p.branching
-	b.seed = x.stream.source.Uint64()
+	b.seed = x.stream.Uint64()
 	x.reset()
 	weight := x.drawStatics(true)
 	x.warmUp(plan.sets, true)
 	x.enter(&plan.strata, stratum)
+	x.hold(plan.strata.modules)
 	x.startTogether()
 	clear(b.lost)
 	clear(b.first)
@@ -97,12 +98,10 @@ func (x *process) exploreFrom(stratum int) {
 	start := x.look()
 	for left > 0 && x.goesOn() {
 		row := x.look()
-		stay := math.Inf(1)
-		if plan.path.rate > 0 {
-			stay = 1 / (plan.path.rate + x.moreFailures())
-			if len(x.timed) > 0 {
-				stay *= x.stream.ExpFloat64()
-			}
+		_, fail := x.rates(&plan.path)
+		stay := 1 / fail
+		if len(x.timed) > 0 && fail > 0 {
+			stay *= x.stream.laws.ExpFloat64()
 		}
 		rings, wears := x.next-x.now, math.Inf(1)
 		if len(x.worn) > 0 {
@@ -138,11 +137,15 @@ func (x *process) exploreFrom(stratum int) {
 			x.wearOut()
 			x.settle()
 		default:
-			module, way := x.drawFailure(&plan.path)
-			if way >= 0 && x.p.initiatorOf(module, x.ways[way].clock) < 0 { // no branch begins with it otherwise
+			x.rates(&plan.path)
+			module, way := x.drawFailure(&plan.path, fail)
+			if x.ways[way].wears {
+				continue
+			}
+			if x.p.initiatorOf(module, x.ways[way].clock) < 0 { // no branch begins with it otherwise
 				x.branchAt(row, 1, plan.aimAt(x.stream.Float64()), func() { x.take(module, way) })
 			}
-			x.takeAny(module, way)
+			x.take(module, way)
 			x.settle()
 		}
 		for x.busy > 0 && x.step(&plan.path, math.Inf(1)) {
@@ -219,20 +222,22 @@ func (x *process) branchAt(row int32, weight float64, aim int, event func()) {
 	now := x.now
 	x.taken = x.taken[:0]
 	// Each branch has random numbers of its own, so that one that differs in another model leaves the others alike.
-	path := x.stream.source.state
+	path := x.stream.state
 	b.seed++
-	x.stream.source.state = mix(b.seed)
+	x.stream.state = mix(b.seed)
 	x.logging = true
 	b.chance, b.draws, b.aim, b.counts, b.goesOn = 1, 0, aim, 1, b.goesOn[:0]
 	for range x.p.branching.aims {
 		b.goesOn = append(b.goesOn, 1)
 	}
+	x.release(x.p.branching.strata.modules)
 	event()
 	x.settle()
 	x.followBranch(row, weight*b.chance)
 	x.rollBack(0)
+	x.hold(x.p.branching.strata.modules)
 	x.logging = false
-	x.stream.source.state = path
+	x.stream.state = path
 	x.now = now
 	for _, f := range b.fallen {
 		b.failed[f.target] = false
@@ -250,12 +255,7 @@ func (x *process) followBranch(row int32, weight float64) {
 		row = x.pass(row, weight*b.counts)
 		var there, apart draw // as they come, and more likely where much is away
 		for x.busy > 0 && x.goesOn() {
-			back, lost := 0.0, 0.0
-			for i := range x.away {
-				back += x.away[i].back
-				lost += x.away[i].lost
-			}
-			fail := x.failRate(lost)
+			back, fail := x.rates(&x.p.branching.all)
 			rate, until := back+fail, x.next-x.now
 			some, stay := 1.0, 1/rate
 			if rate*until < 40 {
@@ -286,7 +286,7 @@ func (x *process) followBranch(row int32, weight float64) {
 				x.ring()
 			default:
 				if len(x.timed) > 0 {
-					stay := x.stream.ExpFloat64() / rate
+					stay := x.stream.laws.ExpFloat64() / rate
 					if stay >= until {
 						x.now = x.next
 						x.ring()
@@ -440,15 +440,7 @@ func (x *process) pass(row int32, weight float64) int32 {
 
 // recover lets one of what is away go on, u being uniform up to the rate of all.
 func (x *process) recover(u float64) {
-	module := int32(-1)
-	for i := range x.away {
-		if back := x.away[i].back; back > 0 {
-			module = x.away[i].module
-			if u -= back; u < 0 {
-				break
-			}
-		}
-	}
+	module := x.away[drawBy(len(x.away), u, func(i int) float64 { return x.away[i].back })].module
 	s := &x.states[x.modules[module].state]
 	if !s.uneven || !x.logging {
 		x.take(module, x.drawWay(s.first+s.failures, s.others))
@@ -456,7 +448,7 @@ func (x *process) recover(u float64) {
 	}
 	even, way := evenRaces*x.otherwise(), s.first+s.failures
 	if x.stream.Float64() < even {
-		way += int32(x.stream.IntN(int(s.others)))
+		way += int32(x.stream.laws.IntN(int(s.others)))
 	} else {
 		way = x.drawWay(way, s.others)
 	}

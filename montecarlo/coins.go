@@ -68,6 +68,8 @@ func (c *coinFunctions) branch(coin int64, p model.Prob, yes, not coinFunction) 
 		return yes
 	case p.P == 0:
 		return not
+	case max(c.branches[yes].coin, c.branches[not].coin) >= coin: // around a cycle
+		return c.pick(c.branch(coin, p, rightAnswer, noAnswer), not, not, yes)
 	}
 	b := coinBranch{coin, p, yes, not}
 	f, known := c.numbers[b]
@@ -129,13 +131,16 @@ func (c *coinFunctions) both(f, g coinFunction) coinFunction {
 }
 
 // function gives what a node answers as a function of the coins, unknown where it
-// depends on a dependency cycle that is left to chance.
+// depends on a dependency cycle that is left to chance and to the reference.
 func (ev *evaluator) function(n int32) coinFunction {
 	s := &ev.nodes[n]
 	if s.value.outcome != mixed {
 		return coinFunction(s.value.outcome)
 	}
 	if s.epoch != ev.coins.epoch {
+		if ev.g.loops[ev.g.nodes[n].component] != nil {
+			return unknown
+		}
 		s.function = ev.compose(n)
 		s.epoch = ev.coins.epoch
 	}
@@ -145,10 +150,7 @@ func (ev *evaluator) function(n int32) coinFunction {
 // compose applies the rule of a node to the functions of its children.
 func (ev *evaluator) compose(n int32) coinFunction {
 	c, node := ev.coins, &ev.g.nodes[n]
-	if ev.g.loops[node.component] != nil {
-		return unknown
-	}
-	coin := func(value int) int64 { return int64(node.component)*valuesOfCoin - int64(value) }
+	coin := func(value int) int64 { return int64(node.rank)*valuesOfCoin - int64(value) }
 	if !node.selects && (node.timed || node.kind.IsGroup() || node.kind == model.Connected) {
 		s := ev.nodes[n].value.Shares
 		wrong := model.Prob{P: s.Wrong / (s.Wrong + s.None), Q: s.None / (s.Wrong + s.None)}

@@ -35,7 +35,8 @@ func TestAge(t *testing.T) {
 		{law(dist.NewHyperexponential([]dist.Branch{{P: 0.5, MeanTime: 1}, {P: 0.5, MeanTime: 9}})), 82.0 / 10, 2 * 730.0 / 10},
 	} {
 		ages := newAgeLaw([]dist.Law{c.law})
-		s := newStream()
+		var s stream
+		s.start(0, 0, 0)
 		s.start(1, 2, 3)
 		var first, second, rest moments
 		for range modeltest.Cases(20_000, 200_000) {

@@ -63,7 +63,7 @@ type evaluator struct {
 	looks     int      // at components, so far
 	changed   []int32  // targets whose node has changed
 	marked    []bool   // of each target, whether it is in touched
-	fresh     []answer // of the nodes of a cycle
+	open      []int32  // nodes of a cycle that are to be looked at
 	coins     *coinFunctions
 	memo      map[[sha256.Size]byte][]model.Shares // by the nodes and the state of what they depend on
 	cones     map[int]*cone
@@ -78,7 +78,7 @@ func newEvaluator(g *graph) *evaluator {
 		g: g, own: make([]model.Condition, len(sys.Parts)), effective: make([]model.Condition, len(sys.Parts)),
 		live: make([]int, len(sys.Deploys)), groups: make([]model.Outcome, len(g.nodes)), active: make([][]int, len(g.nodes)), nodes: make([]status, len(g.nodes)),
 		dirty: make([]uint64, len(g.st.Components)/64+1), marked: make([]bool, len(sys.Targets)),
-		fresh: make([]answer, len(g.nodes)), coins: newCoinFunctions(), memo: map[[sha256.Size]byte][]model.Shares{}, cones: map[int]*cone{},
+		coins: newCoinFunctions(), memo: map[[sha256.Size]byte][]model.Shares{}, cones: map[int]*cone{},
 	}
 	for i := range g.nodes {
 		n := g.nodes[i].rule
@@ -214,25 +214,13 @@ func (ev *evaluator) propagate() {
 	for word := ev.lowest; ev.pending > 0; word++ {
 		for ev.dirty[word] != 0 {
 			bit := bits.TrailingZeros64(ev.dirty[word])
+			if component := word<<6 | bit; ev.g.loops[component] != nil {
+				ev.solveCycle(ev.g.loops[component])
+			} else {
+				ev.update(ev.g.heads[component], false)
+			}
 			ev.dirty[word] &^= 1 << bit
 			ev.pending--
-			ev.looks++
-			component := word<<6 | bit
-			if l := ev.g.loops[component]; l != nil {
-				ev.solveCycle(l)
-				continue
-			}
-			n := ev.g.heads[component]
-			s := &ev.nodes[n]
-			function, epoch := s.function, s.epoch
-			s.epoch = 0
-			v := ev.value(n)
-			if epoch > 0 && v.outcome == mixed && v == s.value && (ev.function(n) != function || s.epoch != epoch) {
-				for _, p := range ev.g.nodes[n].parents { // the same shares by other coins
-					ev.mark(p.component)
-				}
-			}
-			ev.set(n, v, ev.full(n, v, s.fulls))
 		}
 	}
 	ev.lowest = len(ev.dirty)
@@ -242,6 +230,32 @@ func (ev *evaluator) propagate() {
 		ev.unplanned.forgetChanged()
 		ev.err = cmp.Or(ev.err, ev.unplanned.err)
 	}
+}
+
+// update works out a node anew from its children. On a cycle they may depend on its own coin.
+func (ev *evaluator) update(n int32, onCycle bool) {
+	ev.looks++
+	s := &ev.nodes[n]
+	function, epoch := s.function, s.epoch
+	s.epoch = 0
+	v := ev.value(n)
+	if onCycle && v.outcome == mixed && s.epoch == 0 {
+		v = ev.byCoins(n)
+	}
+	if epoch > 0 && v.outcome == mixed && v == s.value && (ev.function(n) != function || s.epoch != epoch) {
+		for _, p := range ev.g.nodes[n].parents { // the same shares by other coins
+			ev.markParent(n, p)
+		}
+	}
+	ev.set(n, v, ev.full(n, v, s.fulls))
+}
+
+// markParent notes that something which depends on a node is to be looked at.
+func (ev *evaluator) markParent(n int32, p edge) {
+	if p.component == ev.g.nodes[n].component {
+		ev.open = append(ev.open, p.node)
+	}
+	ev.mark(p.component)
 }
 
 // forgetChanged forgets which targets have changed.
@@ -283,9 +297,7 @@ func (ev *evaluator) set(n int32, v value, full bool) {
 			count[v.outcome]++
 		}
 		ev.nodes[p.node].fulls += fuller
-		if p.component != node.component {
-			ev.mark(p.component)
-		}
+		ev.markParent(n, p)
 	}
 	ev.markTargets(node.targets)
 }
@@ -306,16 +318,15 @@ const maxMemo = 1 << 16
 
 // evaluateExactly asks the reference for the shares of a node, or of those of a dependency cycle.
 func (ev *evaluator) evaluateExactly(nodes []int) []model.Shares {
-	c := ev.cones[nodes[0]]
+	head := 2*nodes[0] + min(1, len(nodes)-1) // a cycle is not its first node
+	c := ev.cones[head]
 	if c == nil {
 		c = ev.g.cone(nodes...)
-		ev.cones[nodes[0]] = c
+		ev.cones[head] = c
 	}
-	state, settled := ev.fromOutside(nodes)
-	if !settled {
-		for _, part := range c.parts {
-			state = append(state, byte(ev.effective[part]))
-		}
+	var state []byte
+	for _, part := range c.parts {
+		state = append(state, byte(ev.effective[part]))
 	}
 	for _, d := range c.deploys {
 		state = binary.AppendUvarint(state, uint64(ev.live[d]))
@@ -325,10 +336,6 @@ func (ev *evaluator) evaluateExactly(nodes []int) []model.Shares {
 		for _, m := range ev.active[group] {
 			state = binary.AppendUvarint(state, uint64(m))
 		}
-	}
-	head := 2 * nodes[0]
-	if settled {
-		head++
 	}
 	key := sha256.Sum256(binary.AppendUvarint(state, uint64(head)))
 	all, known := ev.memo[key]
@@ -346,62 +353,42 @@ func (ev *evaluator) evaluateExactly(nodes []int) []model.Shares {
 	return all
 }
 
-// fromOutside lists what some nodes get from others. It is false where more than that matters: something is left to
-// chance, or the condition of single parts.
-func (ev *evaluator) fromOutside(nodes []int) (all []byte, settled bool) {
-	for _, n := range nodes {
-		node := &ev.g.nodes[n]
-		if node.loaded || node.kind.IsGroup() || node.kind == model.Connected {
-			return nil, false
-		}
-		for _, child := range node.rule.Children {
-			if o := ev.nodes[child].value.outcome; ev.sameComponent(n, child) {
-				continue
-			} else if all = append(all, byte(o)); o == mixed {
-				return nil, false
-			}
-		}
-	}
-	return all, true
-}
-
-// solveCycle works out a dependency cycle anew.
+// solveCycle works out a dependency cycle anew: the greatest fixed point, down from where all answer and are full.
 func (ev *evaluator) solveCycle(nodes []int) {
+	if ev.descend(nodes) {
+		return
+	}
+	ev.open = ev.open[:0]
 	for i, shares := range ev.evaluateExactly(nodes) {
-		ev.fresh[nodes[i]] = answer{valueOf(shares), true}
+		ev.nodes[nodes[i]].epoch = 0
+		ev.set(int32(nodes[i]), valueOf(shares), true)
+		ev.open = append(ev.open, int32(nodes[i]))
 	}
-	// The greatest fixed point of full: the rule is monotone, so nodes can only leave it.
-	for changed := true; changed; {
-		changed = false
-		for _, n := range nodes {
-			s, node := &ev.fresh[n], &ev.g.nodes[n]
-			fulls := ev.countFull(int32(n), node.rule.Children) + ev.countFull(int32(n), node.rule.Uses)
-			if s.full && !ev.full(int32(n), s.value, fulls) {
-				s.full, changed = false, true
-			}
-		}
+	for i := 0; i < len(ev.open); i++ {
+		s := &ev.nodes[ev.open[i]]
+		ev.set(ev.open[i], s.value, ev.full(ev.open[i], s.value, s.fulls))
 	}
+}
+
+// descend follows what fails around a cycle until nothing more does. That ends in the same, in whatever order, as long as
+// more failures below a node only make more of it. It is false where that is not sure: with wrong answers, or loads.
+func (ev *evaluator) descend(nodes []int) bool {
+	ev.open = ev.open[:0]
 	for _, n := range nodes {
-		ev.set(int32(n), ev.fresh[n].value, ev.fresh[n].full)
+		ev.set(int32(n), certain(model.OK), true)
+		ev.open = append(ev.open, int32(n))
 	}
-}
-
-func (ev *evaluator) sameComponent(a, b int) bool {
-	return ev.g.nodes[a].component == ev.g.nodes[b].component
-}
-
-// countFull counts the children of a node that are full; those of the same cycle are
-// on the way to their fixed point.
-func (ev *evaluator) countFull(n int32, children []int) int32 {
-	full := int32(0)
-	for _, child := range children {
-		s := &ev.nodes[child].answer
-		if ev.sameComponent(int(n), child) {
-			s = &ev.fresh[child]
-		}
-		if s.full {
-			full++
+	lies := func(child int) bool { return ev.nodes[child].value.Wrong > 0 }
+	for _, n := range nodes {
+		if node := &ev.g.nodes[n]; node.loaded || node.kind.IsGroup() || node.kind == model.Not || slices.ContainsFunc(node.rule.Children, lies) {
+			return false
 		}
 	}
-	return full
+	for i, epoch := 0, ev.coins.epoch; i < len(ev.open); i++ {
+		n := ev.open[i]
+		if ev.update(n, true); ev.coins.epoch != epoch || ev.nodes[n].value.outcome == mixed && ev.nodes[n].epoch == 0 {
+			return false
+		}
+	}
+	return true
 }

@@ -141,10 +141,7 @@ func TestEvaluatorIsReference(t *testing.T) {
 	mixedSeen, loops, unsettled, systems := 0, 0, 0, modeltest.Cases(50, 1000)
 	for range systems {
 		sys := randomSystem(r)
-		g, err := newGraph(sys)
-		if err != nil {
-			t.Fatal(err)
-		}
+		g := newGraph(sys)
 		for _, l := range g.loops {
 			if l != nil {
 				loops++

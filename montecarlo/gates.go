@@ -66,7 +66,7 @@ func (ev *evaluator) full(n int32, v value, fulls int32) bool {
 	case model.AtLeast:
 		return int(fulls) >= node.rule.K
 	case model.Else:
-		return ev.countFull(n, node.rule.Children[:1]) == 1
+		return ev.nodes[node.rule.Children[0]].full
 	case model.Service:
 		noBadDeploy := node.deploys == model.None || ev.live[node.deploys] == 0
 		return int(fulls) == len(node.rule.Children)+len(node.rule.Uses) && noBadDeploy && v.Up(node.rule.UpAt) && !ev.overloaded(n)

@@ -121,10 +121,7 @@ func agree(t *testing.T, sys *model.System) {
 	if sys.Timed(target.Node) {
 		return
 	}
-	g, err := newGraph(sys)
-	if err != nil {
-		t.Fatal(err)
-	}
+	g := newGraph(sys)
 	ev, sums := newEvaluator(g), map[model.Measure]float64{}
 	look := func(p float64) {
 		ev.propagate()

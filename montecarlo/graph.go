@@ -2,7 +2,6 @@ package montecarlo
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"nines/model"
@@ -29,6 +28,7 @@ type node struct {
 	apart     bool // no two of its children can depend on the same coin
 	loaded    bool // requests may be more than it carries
 	component int32
+	rank      int32 // its place in the order of the components
 	deploys   int32 // of a service, or model.None
 	parents   []edge
 	targets   []int32    // indices of System.Targets
@@ -62,15 +62,9 @@ const (
 	front              // a cache whose answers decide on the load, or what decides on who is joined
 )
 
-// newGraph can fail where a dependency cycle passes through no service.
-func newGraph(sys *model.System) (*graph, error) {
+func newGraph(sys *model.System) *graph {
 	sys, delivered := withDelivered(sys)
 	st := model.NewStructure(sys)
-	if len(st.Cycles()) > 0 {
-		if n := cycleWithoutService(sys); n != nil {
-			return nil, fmt.Errorf("%v: a dependency cycle passes through no service", n.Pos)
-		}
-	}
 	g := &graph{st: st, nodes: make([]node, len(sys.Nodes)), loops: make([][]int, len(st.Components)), delivered: delivered}
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
@@ -112,23 +106,18 @@ func newGraph(sys *model.System) (*graph, error) {
 			at.group = leaf.parents[0]
 		}
 	}
+	rank := int32(0)
 	for c, nodes := range st.Components {
+		for _, n := range nodes {
+			g.nodes[n].rank, rank = rank, rank+1
+		}
 		g.heads = append(g.heads, int32(nodes[0]))
 		if st.Cyclic(c) {
 			g.loops[c] = nodes
 		}
 	}
 	g.findIndependent()
-	// All edges side by side spare a large graph the memory.
-	var all []edge
-	for i := range g.nodes {
-		all = append(all, g.nodes[i].parents...)
-	}
-	for i := range g.nodes {
-		n := len(g.nodes[i].parents)
-		g.nodes[i].parents, all = all[:n:n], all[n:]
-	}
-	return g, nil
+	return g
 }
 
 // withDelivered adds to a system a second copy of each node that depends on a
@@ -218,21 +207,6 @@ func (g *graph) link(i int) {
 	for _, child := range n.Uses {
 		g.nodes[child].parents = append(g.nodes[child].parents, edge{int32(i), g.nodes[i].component, soft})
 	}
-}
-
-// cycleWithoutService finds a node that needs itself with no service between, which has no meaning.
-func cycleWithoutService(sys *model.System) *model.Node {
-	open := *sys
-	open.Nodes = slices.Clone(sys.Nodes)
-	for i := range open.Nodes {
-		if n := &open.Nodes[i]; n.Kind == model.Service {
-			n.Children, n.Uses, n.Loads = nil, nil, nil
-		}
-	}
-	for _, nodes := range model.NewStructure(&open).Cycles() {
-		return &sys.Nodes[nodes[0]]
-	}
-	return nil
 }
 
 // cone is what the shares of some nodes can depend on.

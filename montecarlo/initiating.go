@@ -41,7 +41,7 @@ func (p *program) listInitiators(x *process) {
 			}
 			if way := x.wayOf(x.states[m.home].first, x.states[m.home].failures, o.clock); way >= 0 {
 				o.rate = x.ways[way].rate
-			} else if !memoryless(c.Law) && !x.law(c.Law).wears {
+			} else if !memoryless(c.Law) && !x.wears(c.Law) {
 				o.law = c.Law
 			}
 			if o.part = x.partOf(o.module, o.clock); o.part != model.None {

@@ -57,9 +57,10 @@ func (x *process) leader(r *rule, state int32, group int) int32 {
 
 // A stateTimer is a clock with a memory that runs in a state.
 type stateTimer struct {
-	timedLaw
+	dist.Law
 	clock int32
 	speed float64
+	wears bool // it is a failure whose hazard is known
 }
 
 // A transition is the ring of a clock in a state. Those of failures and of other clocks without memory
@@ -169,9 +170,7 @@ func (x *process) open(r, i int32) {
 			s.busy = 1
 		}
 		if way.rate = c.Speed / c.Law.Mean(); !memoryless(c.Law) {
-			law := x.law(c.Law)
-			law.wears = law.wears && fails
-			timer := stateTimer{law, int32(c.Clock), c.Speed}
+			timer := stateTimer{c.Law, int32(c.Clock), c.Speed, fails && x.wears(c.Law)}
 			x.known[i].timers = append(x.known[i].timers, timer)
 			if !timer.wears {
 				rings = append(rings, way)
@@ -203,19 +202,15 @@ func (x *process) open(r, i int32) {
 	x.check -= int64(len(x.running)) // as long as so many events take
 }
 
-// law finds out how to draw from a law with a memory.
-func (x *process) law(l dist.Law) timedLaw {
+// wears is the function of that name, remembered.
+func (x *process) wears(l dist.Law) bool {
 	if !reflect.ValueOf(l).Comparable() { // a list of times, which has no hazard
-		return timedLaw{Law: l}
+		return false
 	}
-	known, found := x.laws[l]
-	if !found {
-		if known = (timedLaw{Law: l, wears: wears(l)}); smooth(l) {
-			known.table = &table{law: l}
-		}
-		x.laws[l] = known
+	if _, found := x.laws[l]; !found {
+		x.laws[l] = wears(l)
 	}
-	return known
+	return x.laws[l]
 }
 
 // asAlias makes an alias table of transitions and gives the sum of their rates.

@@ -7,27 +7,6 @@ import (
 	"nines/model"
 )
 
-// moreFailures is the rate of failures that are more frequent than with everything as new.
-func (x *process) moreFailures() float64 {
-	more := 0.0
-	for i := range x.away {
-		more += max(0, -x.away[i].lost)
-	}
-	return more
-}
-
-// failRate is the rate of all failures, where so much of that at the start is lost.
-func (x *process) failRate(lost float64) float64 {
-	if rate := x.failing - lost; rate > 1e-3*x.failing {
-		return rate
-	}
-	rate := 0.0 // what is left is too little beside it to be a difference
-	for i := range x.modules {
-		rate += x.states[x.modules[i].state].fail
-	}
-	return rate
-}
-
 // hazard is that of a clock by which a module may fail, at its age. Of a part by itself that is not known while
 // it is as new since the branch began: then it was found so at a random moment.
 func (x *process) hazard(module, clock int32) float64 {
@@ -55,9 +34,7 @@ const (
 func (x *process) failNext() float64 {
 	p, b := x.p, &x.branches
 	b.parts = b.parts[:0]
-	lost := 0.0
 	for i := range x.away {
-		lost += x.away[i].lost
 		if part := p.modules[x.away[i].module].part; part != model.None { // alike parts share a rule
 			b.parts = append(b.parts, part)
 		} else {
@@ -65,8 +42,8 @@ func (x *process) failNext() float64 {
 		}
 	}
 	b.partners.reset(p, b.parts)
-	rate, free := x.failRate(lost), p.byImpact.free(b.parts)
-	otherwise := x.otherwise()
+	_, rate := x.rates(&p.branching.all)
+	free, otherwise := p.byImpact.free(b.parts), x.otherwise()
 	original, partner := 1-(1-byRate)*otherwise, byPartner*otherwise
 	if len(b.partners.members) == 0 {
 		original, partner = original+partner/2, 0
@@ -78,18 +55,12 @@ func (x *process) failNext() float64 {
 	module, way := int32(-1), int32(-1)
 	switch u := x.stream.Float64(); {
 	case u < original:
-		module = x.drawFailing(rate)
-		s := &x.states[x.modules[module].state]
-		way = x.drawWay(s.first, s.failures)
+		module, way = x.drawFailure(&p.branching.all, rate)
 	case u < original+partner:
 		part := b.partners.draw(p, &x.stream)
 		module = p.moduleOf[part]
-		first, n := x.failuresOf(module, part)
-		for u := x.stream.Float64() * x.lasting(module, first, n); n > 0; n-- {
-			if way, first = first, first+1; x.lasting(module, way, 1) > u {
-				break
-			}
-			u -= x.lasting(module, way, 1)
+		if first, n := x.failuresOf(module, part); n > 0 {
+			way = first + int32(drawBy(int(n), x.stream.Float64()*x.lasting(module, first, n), func(i int) float64 { return x.lasting(module, first+int32(i), 1) }))
 		}
 	default:
 		o := &p.initiators[p.drawByImpact(b.parts, &x.stream)]
@@ -125,47 +96,6 @@ func (x *process) failNext() float64 {
 	x.take(module, way)
 	x.settle()
 	return weight * b.chance
-}
-
-// drawFailing draws a module by its present rate of failures.
-func (x *process) drawFailing(rate float64) int32 {
-	if rate > x.failing/16 {
-		all := &x.p.branching.all
-		for more := x.moreFailures(); ; {
-			if u := x.stream.Float64() * (all.rate + more); u >= all.rate {
-				return x.drawMore(u - all.rate)
-			}
-			module := all.modules[all.pick.draw(&x.stream)]
-			m := &x.modules[module]
-			if s := &x.states[m.state]; s.lost <= 0 || x.stream.Float64()*x.states[m.home].fail < s.fail {
-				return module
-			}
-		}
-	}
-	u, found := x.stream.Float64()*rate, int32(-1)
-	for i := range x.modules {
-		if fail := x.states[x.modules[i].state].fail; fail > 0 {
-			found = int32(i)
-			if u -= fail; u < 0 {
-				break
-			}
-		}
-	}
-	return found
-}
-
-// drawMore draws one of the modules that fail more often than with everything as new, by how much more.
-func (x *process) drawMore(u float64) int32 {
-	found := int32(-1)
-	for i := range x.away {
-		if more := -x.away[i].lost; more > 0 {
-			found = x.away[i].module
-			if u -= more; u < 0 {
-				break
-			}
-		}
-	}
-	return found
 }
 
 // partOf is the part of a module whose clock this is, or model.None.

@@ -134,8 +134,8 @@ func (l *partnerSet) has(part int32) bool { return l.seen != nil && l.seen[part]
 
 // draw picks a partner: each kind is as likely as the other.
 func (l *partnerSet) draw(p *program, s *stream) int32 {
-	kind := l.kinds[s.IntN(len(l.kinds))]
-	left := s.IntN(int(l.count[kind]))
+	kind := l.kinds[s.laws.IntN(len(l.kinds))]
+	left := s.laws.IntN(int(l.count[kind]))
 	for _, part := range l.members {
 		if p.kinds[part] != kind {
 			continue

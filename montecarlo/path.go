@@ -36,22 +36,12 @@ func (x *process) step(p *pool, most float64) bool {
 	if x.kept >= x.room {
 		x.trim()
 	}
-	back, lost := 0.0, 0.0
-	for i := range x.away {
-		back += x.away[i].back
-		lost += x.away[i].lost
+	back, fail := x.rates(p)
+	stay := x.ahead
+	if x.ahead = 1; !x.meanStays {
+		stay = x.stream.laws.ExpFloat64()
 	}
-	everything := p == &x.p.branching.all
-	fail := 0.0
-	if everything {
-		fail = x.failRate(lost)
-	} else {
-		fail = p.rate + x.moreFailures()
-	}
-	stay := 1 / (fail + back)
-	if !x.meanStays {
-		stay *= x.stream.ExpFloat64()
-	}
+	stay /= fail + back
 	rings, wears := math.Inf(1), math.Inf(1)
 	if x.passed = stay; len(x.timed) > 0 {
 		if rings = x.next - x.now; len(x.worn) > 0 {
@@ -73,17 +63,10 @@ func (x *process) step(p *pool, most float64) bool {
 		x.wearOut()
 	default:
 		x.now += stay
-		switch u := x.stream.Float64() * (fail + back); {
-		case u < back:
+		if u := x.stream.Float64() * (fail + back); u < back {
 			x.recover(u)
-		case everything:
-			module := x.drawFailing(fail)
-			s := &x.states[x.modules[module].state]
-			if way := x.drawWay(s.first, s.failures); !x.ways[way].wears {
-				x.take(module, way)
-			}
-		default:
-			x.takeAny(x.drawFailure(p))
+		} else if module, way := x.drawFailure(p, fail); !x.ways[way].wears { // which comes at its time
+			x.take(module, way)
 		}
 	}
 	if len(x.timed) > 0 {
@@ -92,32 +75,56 @@ func (x *process) step(p *pool, most float64) bool {
 	return x.events < x.check || x.goesOn()
 }
 
-func (x *process) takeAny(module, way int32) {
-	if way >= 0 {
-		x.take(module, way)
+// rates are those of all recoveries and of all failures in a pool. What is away outside of it must be held.
+func (x *process) rates(p *pool) (back, fail float64) {
+	fail, x.more = p.rate, 0
+	for i := range x.away {
+		a := &x.away[i]
+		if back, fail = back+a.back, fail-a.lost; a.lost < 0 {
+			x.more -= a.lost
+		}
+	}
+	if fail <= 1e-3*p.rate { // what is left is too little beside it to be a difference
+		fail = 0
+		for _, module := range p.modules {
+			fail += x.states[x.modules[module].state].fail
+		}
+	}
+	return back, fail
+}
+
+// hold takes some modules out of the rates, until they are released.
+func (x *process) hold(modules []int32) {
+	for _, module := range modules {
+		if i := x.modules[module].place; i >= 0 {
+			x.away[i].back, x.away[i].lost = 0, 0
+		}
 	}
 }
 
-// drawFailure draws what fails next of the modules of a pool; the way is -1 where that cannot.
-func (x *process) drawFailure(p *pool) (module, way int32) {
-	module = -1
-	if more := x.moreFailures(); more > 0 {
-		if u := x.stream.Float64() * (p.rate + more); u >= p.rate {
-			module = x.drawMore(u - p.rate)
-		}
+func (x *process) release(modules []int32) {
+	for _, module := range modules {
+		x.put(module, x.modules[module].state)
 	}
-	if module < 0 {
-		module = p.modules[p.pick.draw(&x.stream)]
-		m := &x.modules[module]
-		if s := &x.states[m.state]; s.lost > 0 && x.stream.Float64()*x.states[m.home].fail >= s.fail {
-			return module, -1
+}
+
+// drawFailure draws what fails next in a pool, after its rates have been found.
+func (x *process) drawFailure(p *pool, rate float64) (module, way int32) {
+	for module = -1; module < 0; {
+		switch {
+		case rate <= p.rate/16: // most draws would be passed over
+			module = p.modules[drawBy(len(p.modules), x.stream.Float64()*rate, func(i int) float64 { return x.states[x.modules[p.modules[i]].state].fail })]
+		case x.more > 0 && x.stream.Float64()*(p.rate+x.more) < x.more:
+			module = x.away[drawBy(len(x.away), x.stream.Float64()*x.more, func(i int) float64 { return -x.away[i].lost })].module
+		default:
+			module = p.modules[p.pick.draw(&x.stream)]
+			if s := &x.states[x.modules[module].state]; s.lost > 0 && x.stream.Float64()*(s.fail+s.lost) >= s.fail {
+				module = -1
+			}
 		}
 	}
 	s := &x.states[x.modules[module].state]
-	if way = x.drawWay(s.first, s.failures); x.ways[way].wears { // which comes at its time
-		way = -1
-	}
-	return module, way
+	return module, x.drawWay(s.first, s.failures)
 }
 
 // branching is how the runs of branches of a program are.
@@ -264,7 +271,7 @@ func (x *process) reset() {
 		x.answers.settle()
 		x.answers.forget()
 	}
-	x.now, x.origin, x.blur, x.next = 0, 0, 0, math.Inf(1)
+	x.now, x.origin, x.blur, x.next, x.ahead = 0, 0, 0, math.Inf(1), 1
 	x.timers, x.worn = x.timers[:0], x.worn[:0]
 	for _, module := range x.timed {
 		m := &x.modules[module]
@@ -327,6 +334,10 @@ func (x *process) warmUp(sets []int, idle bool) {
 			m.wear, m.listed = math.Inf(1), false
 		}
 		x.origin, x.next, x.timers, x.worn = 0, math.Inf(1), x.timers[:0], x.worn[:0]
+		x.hold(cluster.modules)
+	}
+	for _, set := range sets {
+		x.release(x.p.branching.clusters[set].modules)
 	}
 }
 

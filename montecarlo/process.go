@@ -16,8 +16,8 @@ import (
 type process struct {
 	p      *program
 	stream stream
-	tables []jointTable // of the rules
-	laws   map[dist.Law]timedLaw
+	tables []jointTable      // of the rules
+	laws   map[dist.Law]bool // whether they wear
 	states []jointState
 	known  []jointDetail // of the states
 	ways   []transition
@@ -31,7 +31,7 @@ type process struct {
 	modules []moduleState
 	away    []awayModule // that are not as at the start
 	busy    int          // modules in which something goes on
-	failing float64      // rate of failures with everything as new
+	more    float64      // rate of failures that are more frequent than with everything as new, as rates has found it
 	answers *answers
 	key     uint64  // of the present state of the system
 	changed []int32 // modules of which the structure has not been told
@@ -59,6 +59,7 @@ type process struct {
 	weighted  bool      // it may have a weight other than 1
 	weight    float64   // by which it counts
 	meanStays bool      // each state lasts for its mean time
+	ahead     float64   // the share of that which is still to come in this state
 	taken     []int32   // targets of which another member has taken over since anybody looked
 	sums      []vector  // of the targets
 	window    []vector  // and of a window
@@ -75,19 +76,19 @@ type process struct {
 
 // A moduleState is where a module is.
 type moduleState struct {
-	factor  uint64
-	key     uint64 // of its state
-	state   int32
-	home    int32
-	place   int32 // in process.away, or -1
-	rule    int32
-	told    int32 // the state that the structure knows
-	late    bool  // it is in process.changed
-	listed  bool  // it is in process.timers
-	timed   bool
-	follows bool    // others follow it
-	wear    float64 // its next failure by wear, s since the start
-	timers  []timer
+	factor uint64
+	key    uint64 // of its state
+	state  int32
+	home   int32
+	place  int32 // in process.away, or -1
+	rule   int32
+	told   int32 // the state that the structure knows
+	late   bool  // it is in process.changed
+	listed bool  // it is in process.timers
+	timed  bool
+	simple bool    // it has no timers, followers, or takeovers that are counted
+	wear   float64 // its next failure by wear, s since the start
+	timers []timer
 }
 
 // An awayModule is one whose rates are not those at the start.
@@ -103,7 +104,7 @@ type undo struct {
 }
 
 func newProcess(p *program) *process {
-	x := &process{p: p, laws: map[dist.Law]timedLaw{}, stream: newStream(), next: math.Inf(1), ctx: context.Background()}
+	x := &process{p: p, laws: map[dist.Law]bool{}, next: math.Inf(1), ctx: context.Background()}
 	x.answers = newAnswers(p)
 	n := len(p.sys.Targets)
 	x.lives, x.sums, x.window = make([]life, n), make([]vector, n), make([]vector, n)
@@ -111,6 +112,7 @@ func newProcess(p *program) *process {
 		x.lives[t].mortal = scope.history
 	}
 	x.branches = branches{failed: make([]bool, n), lost: make([]float64, n), first: make([]float64, n)}
+	x.stream.start(0, 0, 0)
 	x.comes = x.stream.comes
 	for _, r := range p.rules {
 		x.tables = append(x.tables, jointTable{rule: r})
@@ -118,12 +120,14 @@ func newProcess(p *program) *process {
 	x.fillTables()
 	for i := range p.modules {
 		m := &p.modules[i]
-		home := x.tables[m.rule].home
-		x.modules = append(x.modules, moduleState{factor: m.factor, state: home, home: home, told: home, place: -1, rule: m.rule, key: x.states[home].key, timed: p.rules[m.rule].timed, follows: m.followers != nil, wear: math.Inf(1)})
-		if p.rules[m.rule].timed {
+		r, home := p.rules[m.rule], x.tables[m.rule].home
+		x.modules = append(x.modules, moduleState{
+			factor: m.factor, state: home, home: home, told: home, place: -1, rule: m.rule, key: x.states[home].key, wear: math.Inf(1),
+			timed: r.timed, simple: !r.timed && m.followers == nil && r.standbys == nil,
+		})
+		if r.timed {
 			x.timed = append(x.timed, int32(i))
 		}
-		x.failing += x.states[home].fail
 		x.key += x.states[home].key * m.factor
 	}
 	return x
@@ -166,6 +170,13 @@ func (x *process) take(module, way int32) {
 func (x *process) change(module, to, clock int32) {
 	x.events++
 	m := &x.modules[module]
+	if !x.states[to].open {
+		x.open(m.rule, to)
+	}
+	if m.simple && !x.logging && x.log == nil {
+		x.put(module, to)
+		return
+	}
 	if r := x.tables[m.rule].rule; r.standbys != nil && int(clock) >= len(r.set.Parts)*clocksPerPart {
 		if group := r.set.Takeover(x.known[m.state].joint, x.known[to].joint, int(clock)); group != model.None {
 			x.taken = append(x.taken, r.standbys[group]...)
@@ -173,9 +184,6 @@ func (x *process) change(module, to, clock int32) {
 	}
 	if x.log != nil && !x.logging {
 		x.log.note(x, module, m.state, to, clock)
-	}
-	if !x.states[to].open {
-		x.open(m.rule, to)
 	}
 	from := m.state
 	if x.logging {
@@ -190,12 +198,9 @@ func (x *process) change(module, to, clock int32) {
 	if m.timed {
 		x.reclock(module, from, to, clock)
 	}
-	if m.follows {
-		for _, f := range x.p.modules[module].followers {
-			s := &x.states[x.modules[f.module].state]
-			first := s.first + s.failures + s.others
-			x.take(f.module, x.wayOf(first, s.rings, f.part*clocksPerPart+clock))
-		}
+	for _, f := range x.p.modules[module].followers {
+		s := &x.states[x.modules[f.module].state]
+		x.take(f.module, x.wayOf(s.first+s.failures+s.others, s.rings, f.part*clocksPerPart+clock))
 	}
 }
 
@@ -255,12 +260,8 @@ func (x *process) drawOutcome(way *transition) int32 {
 	if x.logging { // half of the time each is as likely as the other
 		even = evenOutcomes * x.otherwise()
 	}
-	u, i, n := x.stream.Float64(), 0, float64(len(all))
-	for ; i < len(all)-1; i++ {
-		if u -= (1-even)*all[i].chance + even/n; u < 0 {
-			break
-		}
-	}
+	n := float64(len(all))
+	i := drawBy(len(all), x.stream.Float64(), func(i int) float64 { return (1-even)*all[i].chance + even/n })
 	if x.logging {
 		x.branches.chance /= 1 - even + even/n/all[i].chance
 	}

@@ -59,15 +59,9 @@ func newProgram(ctx context.Context, sys *model.System) (*program, error) {
 
 func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	sys := piece.System
-	g, err := newGraph(sys)
-	if err != nil {
-		return nil, err
-	}
-	p := &program{sys: sys, graph: g, targets: piece.targets, data: piece.data, programs: piece.beside, cost: 1}
+	p := &program{sys: sys, graph: newGraph(sys), targets: piece.targets, data: piece.data, programs: piece.beside, cost: 1}
 	if piece.planned {
-		if p.unplanned, err = newGraph(sys.Unannounced()); err != nil {
-			return nil, err
-		}
+		p.unplanned = newGraph(sys.Unannounced())
 	}
 	if err := p.addParts(); err != nil {
 		return nil, err

@@ -1,7 +1,6 @@
 package montecarlo
 
 import (
-	"math"
 	"math/bits"
 	"math/rand/v2"
 
@@ -13,8 +12,8 @@ import (
 // the study and the number of the run alone, so it does not matter which
 // worker does which run.
 type stream struct {
-	*rand.Rand
-	source *generator
+	generator
+	laws *rand.Rand // of the same generator
 }
 
 // A generator gives random numbers: wyrand of Wang Yi (2019), whose state steps by an odd constant and is scattered by
@@ -27,17 +26,15 @@ func (g *generator) Uint64() uint64 {
 	return high ^ low
 }
 
-func newStream() stream {
-	source := &generator{}
-	return stream{rand.New(source), source}
-}
-
 // Float64 is a uniform number of [0, 1).
-func (s *stream) Float64() float64 { return float64(s.source.Uint64()>>11) * 0x1p-53 }
+func (s *stream) Float64() float64 { return float64(s.Uint64()>>11) * 0x1p-53 }
 
 // start begins the stream of a run.
 func (s *stream) start(seed, study, run uint64) {
-	s.source.state = mix(mix(seed^mix(study)) + run)
+	if s.laws == nil {
+		s.laws = rand.New(&s.generator)
+	}
+	s.state = mix(mix(seed^mix(study)) + run)
 }
 
 // mix is the output function of splitmix64 after one step from x: a bijection
@@ -81,6 +78,17 @@ func (s *stream) comesBy(own, other model.Prob, otherwise bool, ratio *float64) 
 	}
 	*ratio *= other.Q / own.Q
 	return false
+}
+
+// drawBy picks one of n things by their odds, u being uniform up to the sum of these. Odds below 0 count as 0, and -1 is of none.
+func drawBy(n int, u float64, odds func(int) float64) int {
+	found := -1
+	for i := 0; i < n && u >= 0; i++ {
+		if x := odds(i); x > 0 {
+			found, u = i, u-x
+		}
+	}
+	return found
 }
 
 // An alias table draws an index with given odds in constant time (Walker
@@ -131,132 +139,14 @@ func (a *alias) draw(s *stream) int32 {
 	return a.other[i]
 }
 
-// A timedLaw is that of a clock with a memory.
-type timedLaw struct {
-	dist.Law
-	table *table // nil where the law itself is as quick
-	wears bool   // failures by it have a hazard that is known
-}
-
-// draw is a time from as-new to the ring.
-func (l *timedLaw) draw(s *stream) float64 {
-	if l.table != nil {
-		return l.table.draw(s)
-	}
-	return l.Sample(s.Rand)
-}
-
 // drawAged is the rest of the time to the ring for a clock that has run for
 // the time age and has not rung.
 func drawAged(law dist.Law, age float64, s *stream) float64 {
 	switch l := law.(type) {
 	case dist.Exponential:
-		return l.MeanTime * s.ExpFloat64()
+		return l.MeanTime * s.laws.ExpFloat64()
 	case dist.Fixed:
 		return max(0, l.Time-age)
 	}
 	return max(0, law.SurvivalQuantile(s.positive()*law.Survival(age))-age)
-}
-
-// A table draws from a law by its quantiles: the time that is fallen short of,
-// or outlived, with a uniform chance x of (0, 1/2].
-//
-// A bin holds the chances that share their exponent and the first five bits of
-// their mantissa, and there the quantile is a cubic in the rest of the mantissa,
-// which agrees with the law at the four Chebyshev points. It is made when it is
-// first asked for. A bin in which it
-// is off by more than tableError somewhere between asks the law, as does the last
-// of the tails, one draw in a million.
-type table struct {
-	law    dist.Law
-	short  [tableBins]*cubic // by the chance to fall short
-	beyond [tableBins]*cubic // by the chance to outlive
-}
-
-// A cubic is its coefficients, the constant first, which is NaN where there is
-// none.
-type cubic [4]float64
-
-const (
-	tableBits    = 5 // of the mantissa
-	tableOctaves = 20
-	tableBins    = tableOctaves << tableBits
-	tableLow     = 1.0 / 2 / (1 << tableOctaves) // the least chance
-	tableError   = 1e-8                          // relative
-	tableRest    = 52 - tableBits                // bits of the rest of the mantissa
-)
-
-// smooth says whether cubics follow the quantiles of a law nearly everywhere,
-// and to draw from it in its own way is slow.
-func smooth(law dist.Law) bool {
-	interpolate := law.Family().Interpolate
-	return interpolate != nil && interpolate(law.Parameters())
-}
-
-// chanceAt is the chance in a bin at the share s of its width.
-func chanceAt(bin int, s float64) float64 {
-	at := float64(bin&(1<<tableBits-1)) + s
-	return math.Ldexp(tableLow*(1+at/(1<<tableBits)), bin>>tableBits)
-}
-
-// fit finds the cubic of a bin.
-func fit(bin int, quantile func(float64) float64) *cubic {
-	c, at := new(cubic), cubic{} // first of the Newton form, by divided differences
-	for i := range c {
-		at[i] = (1 - math.Cos((float64(i)+0.5)*math.Pi/4)) / 2
-		c[i] = quantile(chanceAt(bin, at[i]))
-	}
-	for n := 1; n < 4; n++ {
-		for i := 3; i >= n; i-- {
-			c[i] = (c[i] - c[i-1]) / (at[i] - at[i-n])
-		}
-	}
-	for n := 2; n >= 0; n-- {
-		for i := n; i < 3; i++ {
-			c[i] -= at[n] * c[i+1]
-		}
-	}
-	for _, s := range [...]float64{0, at[0] / 2, (at[0] + at[1]) / 2, 0.5, (at[2] + at[3]) / 2, 1} {
-		want := quantile(chanceAt(bin, s))
-		if got := c.at(s); !(math.Abs(got-want) <= tableError*want) {
-			c[0] = math.NaN()
-		}
-	}
-	return c
-}
-
-func (c *cubic) at(s float64) float64 { return c[0] + s*(c[1]+s*(c[2]+s*c[3])) }
-
-// draw is a time.
-func (t *table) draw(s *stream) float64 {
-	word := s.source.Uint64()
-	const top = 1 << 53
-	return t.time(float64(word>>11+1)/(2*top), word&1 == 0)
-}
-
-// time is the quantile of the chance x to fall short, or to outlive.
-func (t *table) time(x float64, short bool) float64 {
-	word := math.Float64bits(x)
-	bin := word>>tableRest - math.Float64bits(tableLow)>>tableRest
-	side := &t.beyond
-	if short {
-		side = &t.short
-	}
-	if bin < tableBins {
-		if side[bin] == nil {
-			side[bin] = fit(int(bin), t.quantile(short))
-		}
-		const unit = 1 << tableRest
-		if time := side[bin].at(float64(word&(unit-1)) / unit); !math.IsNaN(time) {
-			return time
-		}
-	}
-	return t.quantile(short)(x)
-}
-
-func (t *table) quantile(short bool) func(float64) float64 {
-	if short {
-		return t.law.Quantile
-	}
-	return t.law.SurvivalQuantile
 }

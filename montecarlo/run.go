@@ -27,6 +27,7 @@ func (x *process) begin(stationary bool) {
 				x.startAnywhere(int32(i))
 			}
 		}
+		x.ahead = x.stream.positive()
 	} else {
 		for _, module := range x.timed {
 			x.startTimers(module, false)
@@ -61,16 +62,7 @@ func (x *process) startAnywhere(module int32) {
 		return
 	}
 	start := x.p.parts[at.part].equilibrium
-	i, u := 0, x.stream.Float64()
-	for k, share := range start.share {
-		if share > 0 {
-			i = k
-		}
-		if u < share {
-			break
-		}
-		u -= share
-	}
+	i := drawBy(len(start.share), x.stream.Float64(), func(i int) float64 { return start.share[i] })
 	if i > 0 {
 		joint := x.tables[m.rule].start()
 		joint[0] = uint16(i)
@@ -100,13 +92,13 @@ func (x *process) goTo(module, state int32) {
 func (x *process) startDeploys(module int32) {
 	m := &x.modules[module]
 	r, f := x.tables[m.rule].rule, &x.p.badDeploys[x.p.modules[module].deploys]
-	u := x.stream.ExpFloat64()
+	u := x.stream.laws.ExpFloat64()
 	if u >= f.live {
 		return
 	}
 	joint := r.start()
 	var rests []float64
-	for ; u < f.live; u += x.stream.ExpFloat64() {
+	for ; u < f.live; u += x.stream.laws.ExpFloat64() {
 		stage := 1
 		if x.stream.Float64() >= f.share {
 			stage = 2

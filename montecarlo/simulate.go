@@ -311,7 +311,7 @@ func (s *simulation) add(k kind, p *program, processes []*process) *study {
 		processes: processes, totals: make([]moments, n), abandoned: make([]bool, n),
 	}
 	if k == longRun {
-		study.end = p.horizon(s.Horizon)
+		study.end, study.anyLength = p.horizon(s.Horizon), s.Horizon == 0
 	}
 	s.studies = append(s.studies, study)
 	return study

@@ -40,7 +40,8 @@ func TestQueue(t *testing.T) {
 // weights, by chi-squared with 4 degrees of freedom at 0.1 %.
 func TestDraws(t *testing.T) {
 	weights := []float64{3, 0, 0.5, 1e-9, 1, 0, 2.5, 0.01}
-	s := newStream()
+	var s stream
+	s.start(0, 0, 0)
 	s.start(1, 2, 3)
 	table := newAlias(weights)
 	const n = 1000000
@@ -66,7 +67,8 @@ func TestDraws(t *testing.T) {
 
 // TestFine compares the frequencies of small numbers with the numbers.
 func TestFine(t *testing.T) {
-	s := newStream()
+	var s stream
+	s.start(0, 0, 0)
 	s.start(1, 2, 3)
 	const n = 2000000
 	below := map[float64]float64{0.5: 0, 1e-3: 0, 1e-5: 0}
@@ -93,7 +95,8 @@ func TestFine(t *testing.T) {
 // TestStreams compares the first numbers of neighbouring runs, studies and
 // seeds: they must not be alike.
 func TestStreams(t *testing.T) {
-	s := newStream()
+	var s stream
+	s.start(0, 0, 0)
 	seen := map[uint64]bool{}
 	for seed := range uint64(20) {
 		for study := range uint64(20) {

@@ -36,6 +36,7 @@ type study struct {
 	program          *program
 	number           uint64     // among the studies of a simulation, chooses the streams
 	end              float64    // s: of a plain run of the long run, or a mission
+	anyLength        bool       // nobody has asked for that of the long run
 	most             int64      // events after which a life is cut short
 	processes        []*process // of the workers, shared with other studies of the program
 	runs             int
@@ -106,10 +107,11 @@ func (s *study) run(x *process) {
 	}
 }
 
-// meanStays says whether each state of a life lasts for its mean time: nothing has a memory, and nobody wants to know how the lives
-// are spread.
+// meanStays says whether each state of a life, or of a long run of no given length, lasts for its mean time: nothing has a memory, and
+// nobody wants to know how times are spread.
 func (s *study) meanStays() bool {
-	return s.kind == lifetime && s.records == nil && !slices.ContainsFunc(s.program.rules, func(r *rule) bool { return r.timed })
+	means := s.kind == lifetime && s.records == nil || s.kind == longRun && s.anyLength
+	return means && !slices.ContainsFunc(s.program.rules, func(r *rule) bool { return r.timed })
 }
 
 // effort is what the runs have cost, in events of a small system: setting up a run counts as
@@ -120,7 +122,7 @@ func (s *study) effort() float64 {
 
 func (s *study) sample(target int, confidence float64) sample {
 	found := sample{moments: &s.totals[target], kind: s.kind, confidence: confidence}
-	if s.meanStays() && s.runs > 0 {
+	if s.kind == lifetime && s.meanStays() && s.runs > 0 {
 		// What comes in none of the lives comes in few, and leaves about as much of a life as there was.
 		found.least = rounding + unseen(found.runs, confidence)
 	}

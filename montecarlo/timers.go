@@ -36,7 +36,7 @@ func (x *process) reclock(module, from, to, rung int32) {
 		if next < len(before) && before[next].clock == s.clock && s.clock != rung && x.tables[m.rule].continues(x.known[from].joint, x.known[to].joint, int(s.clock)) {
 			t = before[next]
 		} else if !s.wears || !x.logging {
-			t.rest = s.draw(&x.stream)
+			t.rest = s.Sample(x.stream.laws)
 		}
 		x.setSpeed(&t, s.speed)
 		m.timers = append(m.timers, t)
