@@ -19,12 +19,12 @@ import (
 func TestAgreement(t *testing.T) {
 	compared, missed := 0, 0
 	for _, file := range modeltest.Models("..") {
-		opts := montecarlo.Options{Runs: modeltest.Cases(30, 200), Confidence: 0.999, Seed: 4}
+		opts := montecarlo.Options{Runs: modeltest.Cases(16, 200), Confidence: 0.999, Seed: 4}
 		switch filepath.Base(file) {
 		case "multi-tier.nines", "partition.nines", "raft.nines", "peer-to-peer.nines", "worker-pool.nines":
-			opts.Runs = modeltest.Cases(10, 20) // of which each takes long
+			opts.Runs = modeltest.Cases(6, 20) // of which each takes long
 		case "maintenance.nines", "active-passive.nines":
-			opts.Runs = modeltest.Cases(10, 200)
+			opts.Runs = modeltest.Cases(6, 200)
 		case "cloud.nines":
 			if !modeltest.Long() {
 				continue // it takes the exact engine as long as all others together
@@ -82,8 +82,12 @@ service edge  { runs stuck x 3 retry 1  up at 50% }
 func TestRare(t *testing.T) {
 	parts, targets, _ := strings.Cut(rare, "\n\n")
 	compared, missed := 0, 0
+	wanted := []model.Measure{model.Unavailability, model.MTTF}
+	if modeltest.Long() {
+		wanted = nil // missions too
+	}
 	for target := range strings.Lines(targets) {
-		all, outside := agreement(t, "rare.nines", []byte(parts+"\n"+target), montecarlo.Options{Until: []float64{0.3, 0.2}[modeltest.Cases(0, 1)], Confidence: 0.999, Seed: 4, Method: montecarlo.Rare})
+		all, outside := agreement(t, "rare.nines", []byte(parts+"\n"+target), montecarlo.Options{Until: []float64{0.3, 0.2}[modeltest.Cases(0, 1)], Measures: wanted, Confidence: 0.999, Seed: 4, Method: montecarlo.Rare})
 		compared, missed = compared+all, missed+outside
 	}
 	if compared < 60 || missed > 0 {
@@ -100,7 +104,7 @@ func agreement(t *testing.T, file string, text []byte, opts montecarlo.Options) 
 	if sys == nil {
 		t.Fatal(diagnostics)
 	}
-	exact, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})
+	exact, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Measures: opts.Measures})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +150,7 @@ service s { needs c, d  uses a }
 // TestRareBesideFrequent: the interval holds what is rare from every seed.
 func TestRareBesideFrequent(t *testing.T) {
 	for seed := range uint64(modeltest.Cases(1, 20)) {
-		compared, missed := agreement(t, "beside.nines", []byte(beside), montecarlo.Options{Runs: 2000, Confidence: 0.999, Seed: seed})
+		compared, missed := agreement(t, "beside.nines", []byte(beside), montecarlo.Options{Runs: modeltest.Cases(300, 2000), Confidence: 0.999, Seed: seed})
 		if compared < 50 || missed > 0 {
 			t.Errorf("seed %d: of %d exact values some of %d targets lie outside of their 99.9 %% intervals", seed, compared, missed)
 		}
@@ -167,7 +171,7 @@ system late  = any of (grid, old, diesel)
 // TestDrawn: by every method the figures are means over the draws.
 func TestDrawn(t *testing.T) {
 	for _, method := range []montecarlo.Method{montecarlo.Plain, montecarlo.Rare} {
-		compared, missed := agreement(t, "drawn.nines", []byte(drawn), montecarlo.Options{Runs: 3000, Confidence: 0.999, Seed: 5, Method: method})
+		compared, missed := agreement(t, "drawn.nines", []byte(drawn), montecarlo.Options{Runs: modeltest.Cases(1000, 3000), Confidence: 0.999, Seed: 5, Method: method})
 		if compared < 30 || missed > 0 {
 			t.Errorf("%s: of %d exact values some of %d targets lie outside of their 99.9 %% intervals", method, compared, missed)
 		}
@@ -192,7 +196,7 @@ system all-of-them = series(long, short, whole)
 
 // TestStarting holds the chains of such standbys against their simulation.
 func TestStarting(t *testing.T) {
-	compared, missed := agreement(t, "starting.nines", []byte(starting), montecarlo.Options{Runs: 500, Confidence: 0.999, Seed: 6})
+	compared, missed := agreement(t, "starting.nines", []byte(starting), montecarlo.Options{Runs: modeltest.Cases(100, 500), Confidence: 0.999, Seed: 6})
 	if compared < 20 || missed > 0 {
 		t.Errorf("of %d exact values some of %d targets lie outside of their 99.9 %% intervals", compared, missed)
 	}

@@ -103,10 +103,7 @@ func (x *process) exploreFrom(stratum int) {
 		if len(x.timed) > 0 && fail > 0 {
 			stay *= x.stream.laws.ExpFloat64()
 		}
-		rings, wears := x.next-x.now, math.Inf(1)
-		if len(x.worn) > 0 {
-			wears = x.nextWear() - x.now
-		}
+		rings, wears := x.next-x.now, x.nextWear()-x.now
 		for until := max(0, min(stay, rings, wears)); ; {
 			passed := min(until, due, left)
 			x.answers.spend(row, passed)
@@ -295,11 +292,7 @@ func (x *process) followBranch(row int32, weight float64) {
 					x.now += stay
 				}
 				left *= back / rate
-				u := 0.0
-				if len(x.away) > 1 {
-					u = x.stream.Float64() * back
-				}
-				x.recover(u)
+				x.recover(x.stream.Float64() * back)
 				x.settle()
 			}
 			if left == 0 {
@@ -440,7 +433,10 @@ func (x *process) pass(row int32, weight float64) int32 {
 
 // recover lets one of what is away go on, u being uniform up to the rate of all.
 func (x *process) recover(u float64) {
-	module := x.away[drawBy(len(x.away), u, func(i int) float64 { return x.away[i].back })].module
+	module := x.away[0].module
+	if len(x.away) > 1 {
+		module = x.away[drawBy(len(x.away), u, func(i int) float64 { return x.away[i].back })].module
+	}
 	s := &x.states[x.modules[module].state]
 	if !s.uneven || !x.logging {
 		x.take(module, x.drawWay(s.first+s.failures, s.others))

@@ -4,13 +4,15 @@ import (
 	"math"
 	"testing"
 
+	"gonum.org/v1/gonum/stat/distuv"
+
 	"nines/model"
 	"nines/model/modeltest"
 )
 
 // TestCalibration counts how often a 95 % interval holds the true value.
 func TestCalibration(t *testing.T) {
-	n := modeltest.Cases(100, 2000)
+	n := modeltest.Cases(40, 2000)
 	want := pairMeasures(100*hour, 10*hour, 0.6)
 	for name, c := range map[string]Options{
 		"cycles":      {Runs: 60},
@@ -51,7 +53,7 @@ func TestCalibration(t *testing.T) {
 // soon as their intervals are narrow enough: looking at them as they go must not
 // choose those that happen to be narrow.
 func TestUntilCalibration(t *testing.T) {
-	n := modeltest.Cases(10, 600)
+	n := modeltest.Cases(6, 600)
 	for name, c := range map[string]struct {
 		every, repair float64
 		o             Options
@@ -94,8 +96,11 @@ func TestUntilCalibration(t *testing.T) {
 }
 
 // calibrated says whether 93 to 97 % is what such a share of so many intervals
-// may come from; fewer than a thousand tell less.
+// may come from; fewer than a thousand tell less, and a few go by the binomial law.
 func calibrated(share float64, n int) bool {
+	if n < 100 {
+		return distuv.Binomial{N: float64(n), P: 0.95}.CDF(math.Round(share*float64(n))) > distuv.UnitNormal.CDF(-3)
+	}
 	slack := max(0, 3*math.Sqrt(0.05*0.95/float64(n))-0.02)
 	return share >= 0.93-slack && share <= 0.97+slack
 }

@@ -57,7 +57,11 @@ func TestPair(t *testing.T) {
 	want := pairMeasures(100*hour, 10*hour, 0.6)
 	for name, horizon := range map[string]float64{"cycles": 0, "windows": 300 * hour, "short windows": hour} {
 		t.Run(name, func(t *testing.T) {
-			r := simulate(t, pair(100*hour, 10*hour, 0.6), Options{Runs: modeltest.Cases(4000, 20_000), Confidence: 0.999, Seed: 5, Horizon: horizon})
+			runs := modeltest.Cases(4000, 20_000)
+			if horizon == 0 { // a run has hundreds of branches
+				runs /= 8
+			}
+			r := simulate(t, pair(100*hour, 10*hour, 0.6), Options{Runs: runs, Confidence: 0.999, Seed: 5, Horizon: horizon})
 			holds(t, &r.Results[0], want)
 		})
 	}
@@ -94,7 +98,7 @@ func TestPointAvailability(t *testing.T) {
 	} {
 		b := newBuilder()
 		sys := b.target("s", b.one(stop(10*hour, hour)))
-		r := simulate(t, sys, Options{Runs: modeltest.Cases(5000, 50_000), Confidence: 0.999, Seed: 3, At: c.at * hour})
+		r := simulate(t, sys, Options{Runs: modeltest.Cases(5000, 50_000), Confidence: 0.999, Seed: 3, At: c.at * hour, Method: Plain, Horizon: hour})
 		holds(t, &r.Results[0], map[model.Measure]float64{
 			model.PointAvailability: c.point, model.IntervalAvailability: c.interval, model.Reliability: math.Exp(-c.at / 10),
 		})

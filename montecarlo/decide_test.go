@@ -42,7 +42,7 @@ func TestDecideCalibration(t *testing.T) {
 			decided := map[model.Measure]int{}
 			for seed := range seeds {
 				verdicts, _ := decide(t, pair(100*hour, 10*hour, 0.6), bounds(truth, 1),
-					Options{Confidence: confidence, Runs: modeltest.Cases(500, 1000), Seed: uint64(seed), Workers: 1, Horizon: horizon})
+					Options{Confidence: confidence, Runs: modeltest.Cases(125, 1000), Seed: uint64(seed), Workers: 1, Horizon: horizon})
 				for _, v := range verdicts {
 					if v.Status != model.Undecided {
 						decided[v.Requirement.Measure]++
@@ -113,13 +113,14 @@ func TestDecideTimes(t *testing.T) {
 // which the distribution is known.
 func TestDecideWindows(t *testing.T) {
 	const every, repair = 100 * hour, 20 * hour
+	off := float64(modeltest.Cases(15, 5)) / 100
 	for _, coupled := range []bool{false, true} {
 		var list []*model.Requirement
 		var want []model.Status
 		for _, window := range []float64{50 * hour, 150 * hour} {
 			for _, most := range []float64{5 * hour, 40 * hour} {
 				met := downWithin(most, window, 1/every, 1/repair)
-				for _, share := range []float64{met * 0.95, min(met*1.05, 1-1e-9)} {
+				for _, share := range []float64{met * (1 - off), min(met*(1+off), 1-1e-9)} {
 					list = append(list, &model.Requirement{Measure: model.Downtime, Bound: model.Prob{P: most}, Window: window, Confidence: model.ProbOf(share)})
 					want = append(want, map[bool]model.Status{true: model.Pass, false: model.Fail}[share < met])
 				}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"nines/model"
+	"nines/model/modeltest"
 )
 
 // TestEndless: where more happens than anybody waits for, also within one segment or one
@@ -30,6 +31,8 @@ func TestEndless(t *testing.T) {
 
 // TestEndlessStory: what is too long to be told is refused, and not kept.
 func TestEndlessStory(t *testing.T) {
+	defer func(n int) { mostLines = n }(mostLines)
+	mostLines = modeltest.Cases(1000, mostLines)
 	b := newBuilder()
 	if _, err := Tell(t.Context(), b.target("s", b.one(stop(1e-9, 1e-9))), Options{At: day}); err != errTooLong {
 		t.Errorf("got %v, want %v", err, errTooLong)

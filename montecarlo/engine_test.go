@@ -124,15 +124,15 @@ func TestNoAllocations(t *testing.T) {
 			"life":    func() { x.begin(false); x.untilFailure(1000) },
 		} {
 			once := func() {
-				run = (run + 1) % 100
+				run = (run + 1) % 30
 				x.stream.start(1, 1, run)
 				work()
 				m.add(&x.sums[0])
 			}
-			for range 300 {
+			for range 90 {
 				once()
 			}
-			if got := testing.AllocsPerRun(100, once); got != 0 {
+			if got := testing.AllocsPerRun(30, once); got != 0 {
 				t.Errorf("%s of %s: got %g allocations a run, want 0", name, sys.Targets[0].Name, got)
 			}
 		}

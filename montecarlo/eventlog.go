@@ -286,7 +286,7 @@ func Tell(ctx context.Context, sys *model.System, opts Options) (*model.Story, e
 }
 
 // mostLines bounds the memory that a story takes, to some hundred megabytes.
-const mostLines = 1 << 21
+var mostLines = 1 << 21
 
 var errTooLong = fmt.Errorf("more than %d things happen in the run, too many to tell: ask for an earlier time or fewer targets", mostLines)
 

@@ -8,6 +8,7 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/dist"
+	"nines/model/modeltest"
 )
 
 // gates has for each kind of node one above those of gateMembers: the leaves 0 to 3,
@@ -101,7 +102,7 @@ func agree(t *testing.T, sys *model.System) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	simulated, err := Simulate(t.Context(), sys, Options{Runs: 150, Confidence: 0.9999, Seed: 1})
+	simulated, err := Simulate(t.Context(), sys, Options{Runs: modeltest.Cases(60, 150), Confidence: 0.9999, Seed: 1})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -66,9 +66,8 @@ type stateTimer struct {
 // A transition is the ring of a clock in a state. Those of failures and of other clocks without memory
 // form an alias table each.
 type transition struct {
-	keep  float64
+	column
 	rate  float64
-	other int32
 	clock int32
 	to    int32 // the state that follows, or one of these
 	first int32 // outcome, of several
@@ -215,24 +214,20 @@ func (x *process) wears(l dist.Law) bool {
 
 // asAlias makes an alias table of transitions and gives the sum of their rates.
 func asAlias(all []transition) float64 {
-	if len(all) == 0 {
-		return 0
+	total := 0.0
+	for i := range all {
+		total += all[i].rate
 	}
-	if !slices.ContainsFunc(all, func(way transition) bool { return way.rate != all[0].rate }) {
+	if slices.ContainsFunc(all, func(way transition) bool { return way.rate != all[0].rate }) {
+		odds := make([]float64, len(all))
 		for i := range all {
-			all[i].keep = 1
+			odds[i] = all[i].rate
 		}
-		return float64(len(all)) * all[0].rate
+		for i, c := range newAlias(odds) {
+			all[i].column = c
+		}
 	}
-	odds := make([]float64, len(all))
-	for i := range all {
-		odds[i] = all[i].rate
-	}
-	a := newAlias(odds)
-	for i := range all {
-		all[i].keep, all[i].other = a.keep[i], a.other[i]
-	}
-	return sum(odds)
+	return total
 }
 
 // wayOf is the transition of a state by a clock, -1 if that does not run. Those of a kind stand in the order of the clocks.

@@ -128,7 +128,7 @@ func TestEveryday(t *testing.T) {
 		if _, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, MaxStates: 1000}); errors.Is(err, markov.ErrSize) || errors.Is(err, markov.ErrWork) {
 			continue
 		}
-		opts := montecarlo.Options{Runs: 100, Confidence: 0.999, Seed: seed}
+		opts := montecarlo.Options{Runs: modeltest.Cases(40, 100), Confidence: 0.999, Seed: seed}
 		all, missed := agreement(t, fmt.Sprint("seed ", seed), []byte(text), opts)
 		if compared += all; missed > 0 {
 			opts.Runs, opts.Seed = 8*opts.Runs, seed+1
@@ -163,7 +163,7 @@ func TestMaintained(t *testing.T) {
 			system s = q`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			if compared, missed := agreement(t, name+".nines", []byte(text), montecarlo.Options{Runs: 100, Seed: 1, Confidence: 0.9999}); compared == 0 || missed > 0 {
+			if compared, missed := agreement(t, name+".nines", []byte(text), montecarlo.Options{Runs: modeltest.Cases(50, 100), Seed: 1, Confidence: 0.9999}); compared == 0 || missed > 0 {
 				t.Errorf("%d of %d measures differ", missed, compared)
 			}
 		})

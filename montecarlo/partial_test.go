@@ -77,7 +77,7 @@ func TestPartialOutcomes(t *testing.T) {
 		if err != nil {
 			t.Fatal(text, err)
 		}
-		_, r := random(t, sys, Options{Runs: modeltest.Cases(200, 400), Confidence: 0.999, Seed: uint64(seed), Workers: 2})
+		_, r := random(t, sys, Options{Runs: modeltest.Cases(80, 400), Confidence: 0.999, Seed: uint64(seed), Workers: 2})
 		for i := range r.Results {
 			targets++
 			held := true
@@ -121,7 +121,7 @@ func TestMonthsOfThreeSites(t *testing.T) {
 	sys := b.target("world", b.node(model.Node{Kind: model.Mix, Children: sites, Shares: []model.Prob{model.ProbOf(0.5), model.ProbOf(0.3), model.ProbOf(0.2)}}))
 	require(sys, 43.2*minute, 30*day, false)
 	require(sys, 20*minute, 28*day, false)
-	d := spreadOf(t, sys, Options{Runs: modeltest.Cases(2000, 5000), Confidence: 0.999, Windows: []float64{30 * day, 28 * day}})
+	d := spreadOf(t, sys, Options{Runs: modeltest.Cases(2000, 5000), Confidence: 0.999, Horizon: day, Measures: []model.Measure{model.Downtime}, Windows: []float64{30 * day, 28 * day}})
 	for i, want := range []float64{0.7027614964319066, 0.516570877566667} {
 		if l := limitOf(d, &sys.Requirements[i]); !within(l.Met, want) {
 			t.Errorf("%d: got %+v, want %g", i, l, want)

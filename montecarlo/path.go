@@ -42,12 +42,8 @@ func (x *process) step(p *pool, most float64) bool {
 		stay = x.stream.laws.ExpFloat64()
 	}
 	stay /= fail + back
-	rings, wears := math.Inf(1), math.Inf(1)
 	if x.passed = stay; len(x.timed) > 0 {
-		if rings = x.next - x.now; len(x.worn) > 0 {
-			wears = max(0, x.nextWear()-x.now)
-		}
-		x.passed = min(stay, rings, wears)
+		x.passed = min(stay, x.next-x.now, max(0, x.nextWear()-x.now))
 	}
 	switch {
 	case x.passed > most || x.passed > math.MaxFloat64:
@@ -56,10 +52,10 @@ func (x *process) step(p *pool, most float64) bool {
 		}
 		x.now += x.passed
 		return false
-	case x.passed == rings:
+	case len(x.timed) > 0 && x.passed == x.next-x.now:
 		x.ring()
-	case x.passed == wears:
-		x.now += wears
+	case x.passed < stay:
+		x.now += x.passed
 		x.wearOut()
 	default:
 		x.now += stay

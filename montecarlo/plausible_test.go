@@ -22,7 +22,7 @@ func TestSound(t *testing.T) {
 		for _, method := range []montecarlo.Method{montecarlo.Plain, montecarlo.Rare} {
 			t.Run(fmt.Sprint(seed, "/", method), func(t *testing.T) {
 				runs := 1 + 49*int(seed%2)
-				r, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{Runs: runs, Time: 50 * time.Millisecond, Seed: seed, Method: method, Workers: 1})
+				r, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{Runs: runs, Time: time.Duration(modeltest.Cases(10, 50)) * time.Millisecond, Seed: seed, Method: method, Workers: 1})
 				if err != nil && method == montecarlo.Plain {
 					t.Fatal(err)
 				} else if err != nil {

@@ -3,6 +3,7 @@ package montecarlo
 import (
 	"context"
 	"math"
+	"math/bits"
 
 	"nines/model"
 	"nines/model/dist"
@@ -138,12 +139,11 @@ func (x *process) drawWay(first, count int32) int32 {
 	if count == 1 {
 		return first
 	}
-	u := x.stream.Float64() * float64(count)
-	i := int32(u)
-	if way := &x.ways[first+i]; u-float64(i) >= way.keep {
-		i = way.other
+	i, rest := bits.Mul64(x.stream.Uint64(), uint64(count))
+	if way := &x.ways[first+int32(i)]; rest < way.leave {
+		return first + way.other
 	}
-	return first + i
+	return first + int32(i)
 }
 
 // take lets the clock of a transition ring in a module.

@@ -82,7 +82,7 @@ func TestOrderStatistics(t *testing.T) {
 // it: of numbers by themselves, of such that are partly common to their run, and
 // of lives that are cut at random.
 func TestQuantileCalibration(t *testing.T) {
-	n := modeltest.Cases(300, 3000)
+	n := modeltest.Cases(150, 3000)
 	r := rand.New(rand.NewPCG(1, 2))
 	draw := map[string]func() curve{
 		"alone": func() curve {

@@ -244,7 +244,7 @@ system s = any of (pump, motor)`), dsl.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, r := random(t, sys, Options{Runs: 2000, Seed: 1, Workers: 1, Measures: []model.Measure{model.Unavailability}})
+	_, r := random(t, sys, Options{Runs: modeltest.Cases(800, 2000), Seed: 1, Workers: 1, Measures: []model.Measure{model.Unavailability}})
 	v, _ := r.Results[0].Find(model.Unavailability)
 	if u, _ := want[0].Find(model.Unavailability); v.Low > u.Value || u.Value > v.High {
 		t.Errorf("the unavailability is %v, from %v to %v, want %v", v.Value, v.Low, v.High, u.Value)

@@ -112,9 +112,12 @@ func (r *rare) estimates(p *program, processes []*process, seed uint64, confiden
 }
 
 // TestRareCalibration counts how often 95 % intervals of rare events hold the
-// true value.
+// true value; of one seed those at 99.9 % must.
 func TestRareCalibration(t *testing.T) {
-	n := modeltest.Cases(8, 300)
+	n, confidence := 1, 0.999
+	if modeltest.Long() {
+		n, confidence = 300, 0.95
+	}
 	for _, r := range rares() {
 		t.Run(r.name, func(t *testing.T) {
 			t.Parallel()
@@ -124,7 +127,7 @@ func TestRareCalibration(t *testing.T) {
 			}
 			processes, held, worst := make([]*process, 1), [4]int{}, 0.0
 			for seed := range n {
-				for i, e := range r.estimates(p, processes, uint64(seed), 0.95) {
+				for i, e := range r.estimates(p, processes, uint64(seed), confidence) {
 					if want := [4]float64{r.unavailability, r.unavailability, r.rate, r.rate * r.firsts}[i]; e.low <= want && want <= e.high {
 						held[i]++
 					}
@@ -134,7 +137,7 @@ func TestRareCalibration(t *testing.T) {
 			for i, name := range [4]string{"unavailability", "unserved", "outages", "failures"} {
 				share := float64(held[i]) / float64(n)
 				t.Logf("%s: %.1f %% (worst ± %.0f %%)", name, 100*share, 100*worst)
-				if !calibrated(share, n) {
+				if share == 0 || !calibrated(share, n) {
 					t.Errorf("%s: the interval holds the value in %.1f %% of %d seeds, want 93 to 97", name, 100*share, n)
 				}
 			}

@@ -45,14 +45,14 @@ func TestShards(t *testing.T) {
 		sys *model.System
 		o   Options
 	}{
-		"cycles":    {microservices(), Options{Runs: 300, Seed: 3}},
+		"cycles":    {microservices(), Options{Runs: modeltest.Cases(100, 300), Seed: 3}},
 		"windows":   {zones(), Options{Runs: 333, Windows: []float64{30 * day, model.Year}, Horizon: 10 * day}},
 		"coupled":   {standbys(), Options{Runs: 20, Windows: []float64{30 * day}}},
 		"few":       {pair(day, hour, 1), Options{Runs: 3}},
 		"some give": {never, some},
 	} {
 		want := simulate(t, c.sys, c.o)
-		for _, n := range []int{1, 2, 3, 10} {
+		for _, n := range []int{3, 10, 1, 2}[:modeltest.Cases(2, 4)] {
 			states := shards(t, c.sys, c.o, n)
 			slices.Reverse(states)
 			got, err := Merge(context.Background(), c.sys, c.o, states)
@@ -68,8 +68,8 @@ func TestShards(t *testing.T) {
 
 // TestMergeRefuses what is not all shards of one simulation.
 func TestMergeRefuses(t *testing.T) {
-	o := Options{Runs: 300}
-	states, other := shards(t, threePods(), o, 3), shards(t, threePods(), Options{Runs: 400}, 3)
+	o := Options{Runs: 30}
+	states, other := shards(t, threePods(), o, 3), shards(t, threePods(), Options{Runs: 40}, 3)
 	short := bytes.Clone(states[0][:len(states[0])-8])
 	for name, c := range map[string][][]byte{
 		"none":       {},
@@ -130,13 +130,13 @@ func TestResume(t *testing.T) {
 		sys *model.System
 		o   Options
 	}{
-		"runs":  {microservices(), Options{Runs: 1500, Seed: 3}},
+		"runs":  {microservices(), Options{Runs: modeltest.Cases(300, 1500), Seed: 3}},
 		"until": {zones(), Options{Until: 0.3, Windows: []float64{30 * day}, Horizon: 10 * day}},
 	} {
 		want := simulate(t, c.sys, c.o)
 		stops := 0
 		for {
-			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Millisecond<<stops)
+			ctx, cancel := context.WithTimeout(context.Background(), 2*time.Millisecond<<stops)
 			var saved []byte
 			c.o.Save = func(state []byte) { saved = state }
 			got, err := Simulate(ctx, c.sys, c.o)

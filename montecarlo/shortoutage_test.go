@@ -27,7 +27,7 @@ func TestShortOutages(t *testing.T) {
 			often = b.standby(atOnce(1), []int{often})
 		}
 		sys := b.target("often", b.atLeast(1, often, b.series(often, slow)))
-		opts := Options{Runs: modeltest.Cases(40, 150), Confidence: 0.999, Seed: 1}
+		opts := Options{Runs: modeltest.Cases(16, 150), Confidence: 0.999, Seed: 1}
 		if c.want != "plain" {
 			opts.Method = Rare
 		}

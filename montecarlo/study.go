@@ -122,9 +122,13 @@ func (s *study) effort() float64 {
 
 func (s *study) sample(target int, confidence float64) sample {
 	found := sample{moments: &s.totals[target], kind: s.kind, confidence: confidence}
-	if s.kind == lifetime && s.meanStays() && s.runs > 0 {
-		// What comes in none of the lives comes in few, and leaves about as much of a life as there was.
-		found.least = rounding + unseen(found.runs, confidence)
+	if s.meanStays() && s.runs > 0 {
+		// What comes in none of the lives comes in few, and leaves about as much of a life as there was. So it is with the events of the long run.
+		trials := found.runs
+		if s.kind == longRun {
+			trials += float64(s.events)
+		}
+		found.least = rounding + unseen(trials, confidence)
 	}
 	switch s.kind {
 	case branched:

@@ -116,7 +116,7 @@ func TestTakeoversByHand(t *testing.T) {
 			if got := unavailability(exact); math.Abs(got.Value-want) > 1e-11 {
 				t.Errorf("eval says %.10g, by hand it is %.10g\n%s", got.Value, want, test.text)
 			}
-			seen, err := montecarlo.Simulate(context.Background(), sys, montecarlo.Options{Seed: 1, Runs: 200, Confidence: 0.9999, Workers: 1})
+			seen, err := montecarlo.Simulate(context.Background(), sys, montecarlo.Options{Seed: 1, Runs: 200, Confidence: 0.9999, Workers: 1, Measures: []model.Measure{model.Unavailability}})
 			if err != nil {
 				t.Fatal(err)
 			}

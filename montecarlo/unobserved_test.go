@@ -30,11 +30,11 @@ func TestSeldom(t *testing.T) {
 	}
 	b.crew(1, 0, 1)
 	sys := b.target("s", b.atLeast(1, 0, 1))
-	r := simulate(t, sys, Options{Runs: 3, Seed: 1, Method: Rare})
+	r := simulate(t, sys, Options{Runs: 3, Events: 1e6, Seed: 1, Method: Rare})
 	if !slices.ContainsFunc(r.Diagnostics, func(d model.Diagnostic) bool { return d.Code == "N223" }) {
 		t.Errorf("no note that something was not met: %v", r.Diagnostics)
 	}
-	if r := simulate(t, sys, Options{Runs: 3, Seed: 1}); !slices.Equal(r.Methods, []string{"plain"}) {
+	if r := simulate(t, sys, Options{Runs: 3, Events: 1e6, Seed: 1}); !slices.Equal(r.Methods, []string{"plain"}) {
 		t.Errorf("got %v, want plain simulation", r.Methods)
 	}
 }

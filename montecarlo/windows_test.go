@@ -142,7 +142,7 @@ func TestWindows(t *testing.T) {
 // TestWindowCalibration counts how often 95 % intervals hold the truth.
 func TestWindowCalibration(t *testing.T) {
 	const every, repair, window = 100 * hour, 20 * hour, 150 * hour
-	n := modeltest.Cases(10, 600)
+	n := modeltest.Cases(5, 600)
 	truths := map[float64]float64{}
 	for _, p := range quantiles {
 		low, high := 0.0, window
@@ -226,7 +226,7 @@ func TestCauses(t *testing.T) {
 		{standby, map[string][2]float64{"component p0": {0.5, 0}, "component p1": {0.5, 0}, "takeover standby": {0, 1}}},
 		{pushes, map[string][2]float64{"deploys pushed": {1, 1}}},
 	} {
-		d := spreadOf(t, c.sys, Options{Runs: 500, Windows: []float64{1000 * hour}})
+		d := spreadOf(t, c.sys, Options{Runs: modeltest.Cases(250, 500), Windows: []float64{1000 * hour}})
 		for _, cause := range d.Causes {
 			want := c.want[cause.Kind+" "+cause.Name]
 			if math.Abs(cause.Begins.Value-want[0]) > 0.05 || math.Abs(cause.Ends.Value-want[1]) > 0.05 {
