@@ -82,7 +82,7 @@ service edge  { runs stuck x 3 retry 1  up at 50% }
 func TestRare(t *testing.T) {
 	parts, targets, _ := strings.Cut(rare, "\n\n")
 	compared, missed := 0, 0
-	wanted := []model.Measure{model.Unavailability, model.MTTF}
+	wanted := []model.Measure{model.Unavailability, model.Outages, model.MTTF}
 	if modeltest.Long() {
 		wanted = nil // missions too
 	}

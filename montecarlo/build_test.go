@@ -1,6 +1,7 @@
 package montecarlo
 
 import (
+	"context"
 	"fmt"
 
 	"nines/model"
@@ -124,4 +125,8 @@ func (b *builder) target(name string, node int) *model.System {
 	b.sys.Nodes[node].Name = name
 	b.sys.Targets = append(b.sys.Targets, model.Target{Name: name, Kind: "system", Node: node})
 	return &b.sys
+}
+
+func newProgram(ctx context.Context, sys *model.System) (*program, error) {
+	return compile(ctx, &subsystem{System: sys})
 }

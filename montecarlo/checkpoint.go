@@ -27,59 +27,31 @@ type coder struct {
 // to be part of, or that is damaged.
 var ErrState = errors.New("the state is damaged or of another simulation")
 
-func (c *coder) word(x *uint64) {
-	switch {
-	case !c.read:
-		c.data = binary.LittleEndian.AppendUint64(c.data, *x)
-	case len(c.data) < 8:
-		c.fail()
-		*x = 0
-	default:
-		*x = binary.LittleEndian.Uint64(c.data)
-		c.data = c.data[8:]
-	}
-}
-
 func (c *coder) fail() { c.err, c.data = ErrState, nil }
 
-// numbers writes or reads what the pointers lead to, a word each.
+// numbers writes or reads what the pointers lead to, numbers and truth values, and slices of these.
 func (c *coder) numbers(all ...any) {
 	for _, x := range all {
-		var word uint64
-		switch x := x.(type) {
-		case *float64:
-			word = math.Float64bits(*x)
-		case *int64:
-			word = uint64(*x)
-		case *int:
-			word = uint64(*x)
-		case *bool:
-			if *x {
-				word = 1
+		if n, isInt := x.(*int); isInt {
+			wide := int64(*n)
+			if c.numbers(&wide); c.read { // others may be reading what is written
+				*n = int(wide)
 			}
-		}
-		if c.word(&word); !c.read {
-			continue // others may be reading the numbers
-		}
-		switch x := x.(type) {
-		case *float64:
-			*x = math.Float64frombits(word)
-		case *int64:
-			*x = int64(word)
-		case *int:
-			*x = int(word)
-		case *bool:
-			*x = word == 1
+		} else if !c.read {
+			c.data, _ = binary.Append(c.data, binary.LittleEndian, x)
+		} else if size, err := binary.Decode(c.data, binary.LittleEndian, x); err != nil {
+			c.fail()
+		} else {
+			c.data = c.data[size:]
 		}
 	}
 }
 
 // same fails unless what is read is x.
 func (c *coder) same(x uint64) {
-	if got := x; c.err == nil {
-		if c.word(&got); got != x {
-			c.fail()
-		}
+	got := x
+	if c.numbers(&got); got != x {
+		c.fail()
 	}
 }
 
@@ -110,9 +82,7 @@ func (s *study) code(c *coder) {
 	}
 	g := &s.stage
 	c.numbers(&s.runs, &s.events, &s.looks, &s.done, &g.first, &g.runs, &g.base, &g.batches, &g.next)
-	for t := range s.abandoned {
-		c.numbers(&s.abandoned[t])
-	}
+	c.numbers(s.abandoned)
 	list(c, (*[]block)(&s.batchSums), func(b *block) {
 		c.numbers(&b.first, &b.level)
 		if c.read {
@@ -122,10 +92,7 @@ func (s *study) code(c *coder) {
 			m := &b.sums[t]
 			c.numbers(&m.runs)
 			for i := range m.mean {
-				c.numbers(&m.mean[i], &m.cube[i], &m.peak[i], &m.hits[i], &m.less[i])
-				for j := i; j < figures; j++ {
-					c.numbers(&m.co[i][j])
-				}
+				c.numbers(&m.mean[i], &m.cube[i], &m.peak[i], &m.hits[i], &m.less[i], m.co[i][i:])
 			}
 		}
 	})

@@ -112,12 +112,7 @@ func (ev *evaluator) setPart(part int, c model.Condition) {
 		ev.unplanned.setPart(part, c)
 	}
 	ev.own[part] = c
-	if leaf := ev.g.soles[part]; leaf == model.None {
-		ev.updatePart(part)
-	} else if old := ev.effective[part]; c != old {
-		ev.effective[part] = c
-		ev.partChanged(leaf, old, c)
-	}
+	ev.updatePart(part)
 }
 
 // updatePart works out the condition of a part as its users see it, and of what

@@ -273,7 +273,7 @@ func Tell(ctx context.Context, sys *model.System, opts Options) (*model.Story, e
 	if len(chosen) == 0 {
 		return &model.Story{Runs: 1, Length: opts.At}, nil
 	}
-	p, err := newProgram(ctx, extract(sys.Unannounced(), chosen).System)
+	p, err := compile(ctx, extract(sys.Unannounced(), chosen))
 	if err != nil {
 		return nil, err
 	}

@@ -13,7 +13,6 @@ type graph struct {
 	st     *model.Structure
 	nodes  []node
 	places []place // of the parts
-	soles  []int32 // of the parts: the only thing that changes with it, a node, or model.None
 	heads  []int32 // the first node of each component
 	loops  [][]int // of each component: its nodes; nil if it is no dependency cycle
 
@@ -83,12 +82,7 @@ func newGraph(sys *model.System) *graph {
 		g.link(i)
 	}
 	for i := range sys.Parts {
-		at := place{in: int32(sys.Parts[i].Place), causes: narrow(sys.Parts[i].Causes), leaves: narrow(st.Places[i]), inside: narrow(st.Inside[i])}
-		sole := int32(model.None)
-		if at.in == model.None && len(at.causes) == 0 && len(at.inside) == 0 && len(at.leaves) == 1 {
-			sole = at.leaves[0]
-		}
-		g.places, g.soles = append(g.places, at), append(g.soles, sole)
+		g.places = append(g.places, place{in: int32(sys.Parts[i].Place), causes: narrow(sys.Parts[i].Causes), leaves: narrow(st.Places[i]), inside: narrow(st.Inside[i])})
 	}
 	for t, target := range sys.Targets {
 		node, sent := &g.nodes[target.Node], &g.nodes[delivered[target.Node]]

@@ -53,10 +53,6 @@ type part struct {
 	coupled      bool  // with others, in time: a coupled module moves it
 }
 
-func newProgram(ctx context.Context, sys *model.System) (*program, error) {
-	return compile(ctx, &subsystem{System: sys})
-}
-
 func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	sys := piece.System
 	p := &program{sys: sys, graph: newGraph(sys), targets: piece.targets, data: piece.data, programs: piece.beside, cost: 1}
