@@ -29,7 +29,7 @@ var ErrState = errors.New("the state is damaged or of another simulation")
 
 func (c *coder) fail() { c.err, c.data = ErrState, nil }
 
-// numbers writes or reads what the pointers lead to, numbers and truth values, and slices of these.
+// numbers writes or reads what the pointers lead to, numbers and truth values, and slices of numbers.
 func (c *coder) numbers(all ...any) {
 	for _, x := range all {
 		if n, isInt := x.(*int); isInt {
@@ -82,7 +82,9 @@ func (s *study) code(c *coder) {
 	}
 	g := &s.stage
 	c.numbers(&s.runs, &s.events, &s.looks, &s.done, &g.first, &g.runs, &g.base, &g.batches, &g.next)
-	c.numbers(s.abandoned)
+	for t := range s.abandoned {
+		c.numbers(&s.abandoned[t])
+	}
 	list(c, (*[]block)(&s.batchSums), func(b *block) {
 		c.numbers(&b.first, &b.level)
 		if c.read {
