@@ -83,6 +83,7 @@ func (p *program) evalCommand() *cobra.Command {
 		r := p.newReport("eval", files, &f.modelFlags, sys)
 		if !r.FaultTree {
 			notes = append(append(notes, independence(sys, results)...), p.readings(sys, diagnostics)...)
+			notes = append(notes, p.firstYears(sys, results, f.seed)...)
 		}
 		r.Results, r.Selected, r.Timed, r.Each, r.Diagnostics = results, len(f.systems) > 0, f.timed(), f.each, append(diagnostics, notes...)
 		if found.Simulation != nil {

@@ -144,6 +144,7 @@ func (b *builder) makeParts() {
 			part.Title, size = c.Title.Value(), c.Size
 			part.Capacity = b.capacity(self, c.Clauses)
 			b.answersIn(sym, self, c.Clauses)
+			b.readErrors(sym, c.Clauses)
 			sym.holds = sym.holds || c.Inside != nil
 		case *syntax.Use: // an array of domains; one alone is only a name
 			if size = c.Size; size == nil {

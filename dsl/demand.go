@@ -3,6 +3,7 @@ package dsl
 import (
 	"cmp"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -15,12 +16,13 @@ type edge struct{ service, asked int }
 
 // traffic is what a file says of requests per second.
 type traffic struct {
-	demand   map[int]float64    // of services, by their nodes
-	needs    map[edge][]float64 // of each time that it is asked; 0: what the service brings
-	capacity map[int]float64    // of services, by their nodes
-	whole    map[int]bool       // nodes of which all requests go to each branch
-	inflow   [][]model.Load     // of each node
-	first    syntax.Node        // the first demand of the file
+	demand   map[int]float64        // of services, by their nodes
+	needs    map[edge][]float64     // of each time that it is asked; 0: what the service brings
+	capacity map[int]float64        // of services, by their nodes
+	weekly   map[int]*model.Traffic // of services whose demand goes by the week
+	whole    map[int]bool           // nodes of which all requests go to each branch
+	inflow   [][]model.Load         // of each node
+	first    syntax.Node            // the first demand of the file
 }
 
 // capacity reads the capacity among the clauses of a component or service, 0
@@ -55,11 +57,37 @@ func (b *builder) demand(q syntax.Quantity) float64 {
 	return b.positive(q, "demand", requestRate)
 }
 
+// serviceDemand reads that of a service. One that goes by the week means something also where nothing has a capacity.
+func (b *builder) serviceDemand(service int, d *syntax.Demand) {
+	b.traffic.demand[service] = b.demand(d.Rate)
+	if hours := hoursOf(d.Hours); hours != nil {
+		b.traffic.weekly[service] = &model.Traffic{Hours: hours, Within: b.traffic.demand[service], Outside: b.demand(d.Else)}
+	}
+}
+
+// own are the loads that a service says it has.
+func (t *traffic) own(service int) []model.Load {
+	if w := t.weekly[service]; w != nil {
+		return []model.Load{{Demand: w.Within, Hours: w.Hours}, {Demand: w.Outside, Hours: w.Hours.Others()}}
+	}
+	return []model.Load{{Demand: t.demand[service]}}
+}
+
+// move lets what is said of one edge hold for another.
+func (t *traffic) move(from, to edge) {
+	if rates, said := t.needs[from]; said {
+		t.needs[to] = rates
+		delete(t.needs, from)
+	}
+}
+
 // add brings loads to a node; those behind the same caches are one.
 func (t *traffic) add(node int, loads []model.Load) {
 	have := t.inflow[node]
 	for _, l := range loads {
-		i := slices.IndexFunc(have, func(h model.Load) bool { return slices.Equal(h.Fronts, l.Fronts) })
+		i := slices.IndexFunc(have, func(h model.Load) bool {
+			return slices.Equal(h.Fronts, l.Fronts) && reflect.DeepEqual(h.Hours, l.Hours)
+		})
 		if i < 0 {
 			have = append(have, l)
 		} else {
@@ -102,12 +130,14 @@ func (b *builder) spreadDemand() {
 		}
 		left.Nodes[service].Children = nil
 		for _, child := range slices.Concat(n.Children, n.Uses) {
-			rate, e := t.demand[service], edge{service, child}
+			rate, e := 0.0, edge{service, child}
 			if rates := t.needs[e]; len(rates) > 0 {
-				rate, t.needs[e] = cmp.Or(rates[0], rate), rates[1:]
+				rate, t.needs[e] = rates[0], rates[1:]
 			}
 			if rate > 0 {
 				t.add(child, []model.Load{{Demand: rate}})
+			} else if t.demand[service] > 0 {
+				t.add(child, t.own(service))
 			} else {
 				left.Nodes[service].Children = append(left.Nodes[service].Children, child)
 			}
@@ -152,8 +182,8 @@ func (b *builder) spreadDemand() {
 // loadNodes gives what has a capacity its loads. A part that has one is asked as
 // a pool of one.
 func (b *builder) loadNodes() {
-	for service, rate := range b.traffic.demand {
-		b.traffic.inflow[service] = []model.Load{{Demand: rate}}
+	for service := range b.traffic.demand {
+		b.traffic.inflow[service] = b.traffic.own(service)
 	}
 	pools := map[int]int{} // of such parts
 	for node, loads := range b.traffic.inflow {
@@ -235,7 +265,7 @@ func (b *builder) warnIdle() {
 				help("say how many requests come, as in `demand 300 rps` in %s", where)
 		}
 	}
-	if b.traffic.first != nil && !bounded {
+	if b.traffic.first != nil && !bounded && len(b.traffic.weekly) == 0 {
 		b.report("W129", b.traffic.first.Extent(), "a demand, and nothing has a capacity").help("say what a component can answer, as in `capacity 100 rps`")
 	}
 }
@@ -256,10 +286,11 @@ func (b *builder) warnOverload() {
 		others                 []string // on the way
 	}
 	var all []overload
-	up := model.NewStructure(b.sys).Evaluate(model.Snapshot{Conditions: make([]model.Condition, len(b.sys.Parts))})
+	busiest := b.sys.Busiest()
+	up := model.NewStructure(busiest).Evaluate(model.Snapshot{Conditions: make([]model.Condition, len(b.sys.Parts))})
 	askers := make([][]int, len(b.sys.Nodes))
-	for i := range b.sys.Nodes {
-		n := &b.sys.Nodes[i]
+	for i := range busiest.Nodes {
+		n := &busiest.Nodes[i]
 		for _, child := range slices.Concat(n.Children, n.Uses) {
 			askers[child] = append(askers[child], i)
 		}

@@ -29,6 +29,9 @@ func (b *builder) behaviour(s subject, clauses []syntax.Clause) *model.Part {
 	for _, c := range clauses {
 		switch c := c.(type) {
 		case *syntax.Fails:
+			if c.Start != nil && slices.ContainsFunc(modes, func(m model.Mode) bool { return m.Starts != nil }) {
+				b.report("E055", c.Span, "`%s` has a second `fails to start`", s.name).help("keep one of them")
+			}
 			modes = append(modes, b.failureMode(s, c))
 		case *syntax.Availability:
 			// With a repair time the time to failure follows, MTTF = MTTR A / (1 - A).
@@ -98,6 +101,9 @@ func (b *builder) unread(part int) bool { return b.sys.Parts[part].Automaton.Sta
 
 // failureMode reads one way to fail.
 func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
+	if f.Start != nil {
+		return b.failsToStart(s, f)
+	}
 	kind := model.ModeKind(max(0, slices.Index(model.ModeNames(), string(f.Mode))))
 	if f.Mode == "" && f.Detect != nil { // it is found late
 		kind = model.FailSilent
@@ -110,6 +116,8 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	case s.kind == serviceKind && f.Loses != nil:
 		b.report("E043", f.Loses.Span, "a service holds no copy of data, got `loses data` in `%s`", s.name).
 			help("say it of the component that holds the data")
+	case s.kind != componentKind && f.Running != nil:
+		b.report("E043", f.Running.Span, "only a component waits, got `while running` in the %s `%s`", s.kind, s.name).help("leave it out")
 	case kind.Hidden() && f.Detect == nil:
 		b.report("E042", f.Span, "a %s failure needs `detect`, the time until it is noticed", kind).
 			help("as in `fails %s every 1y detect 5m repair 1m`", kind)
@@ -125,7 +133,7 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	}
 	m := model.Mode{
 		Name: f.Label.String(), Kind: kind, Every: b.timeToFailure(f.Every, f.At), Repair: b.time(f.Repair, "repair", lasting), Resync: b.time(f.Resync, "resync", maybe0),
-		Loses: model.ProbOf(0), Pos: b.pos(f.Span),
+		Shift: b.shift(f), Running: f.Running != nil, Loses: model.ProbOf(0), Pos: b.pos(f.Span),
 	}
 	if x, inspected := f.Detect.(*syntax.Inspections); inspected {
 		dates := b.dates(x.Every, x.From)

@@ -274,6 +274,10 @@ func (b *builder) standby(sym *symbol, s *syntax.Standby) model.Node {
 	}
 	if s.Detect != nil {
 		w.Detect, w.By = b.detect(s.Detect)
+		stack := func(child int) bool { return child != model.None && b.sys.Nodes[child].Kind != model.Leaf }
+		if _, law := s.Detect.(*syntax.Law); !law && w.Detect != nil && w.By == "" && slices.ContainsFunc(n.Children, stack) {
+			w.Detect = dist.Fixed{Time: w.Detect.Mean()} // a threshold: who is down for so long is given up
+		}
 	}
 	if s.Switch != nil {
 		w.Switch = b.time(s.Switch, "switch", maybe0)

@@ -100,10 +100,14 @@ type builder struct {
 	cached     map[int]cachedNeed
 	carries    map[string]*carried // the share of the requests that one of a component can answer
 	timed      []timedCall
-	targets    map[int]int          // index of each node that is reported
-	reported   map[reportedAs][]int // the same by what declares them
-	mentions   int                  // of parts and nodes in lists
-	full       bool                 // a limit is reached and reported
+	errors     map[string]model.Prob // share of the answers, by the name of a component or service
+	hours      map[int]*model.Hours  // of services, by their nodes
+	bare       []int                 // calls without a network or a time-out
+	watched    map[int]bool          // nodes that only tell a switch how a member is
+	targets    map[int]int           // index of each node that is reported
+	reported   map[reportedAs][]int  // the same by what declares them
+	mentions   int                   // of parts and nodes in lists
+	full       bool                  // a limit is reached and reported
 }
 
 // reportedAs is how something is reported: where it is declared, and as what.
@@ -121,7 +125,8 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 		sys:       &model.System{Mission: model.Year}, root: root, shared: map[string]*symbol{},
 		copied: map[*syntax.Members]bool{}, copies: map[copying]span{}, networks: map[*symbol]*network{}, detectors: map[*symbol]int{},
 		roles: map[int]*symbol{}, targets: map[int]int{}, reported: map[reportedAs][]int{}, cached: map[int]cachedNeed{}, carries: map[string]*carried{},
-		traffic: traffic{demand: map[int]float64{}, needs: map[edge][]float64{}, capacity: map[int]float64{}, whole: map[int]bool{}},
+		traffic: traffic{demand: map[int]float64{}, needs: map[edge][]float64{}, capacity: map[int]float64{}, whole: map[int]bool{}, weekly: map[int]*model.Traffic{}},
+		errors:  map[string]model.Prob{}, hours: map[int]*model.Hours{}, watched: map[int]bool{},
 	}
 	b.findBroken(src)
 	sound := func(pass func()) func() {
@@ -135,9 +140,9 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 	// about both, and what is doubtful about a model without mistakes.
 	for _, pass := range []func(){
 		func() { b.expand(root, b.plain(src.file), b.chosen(root, src.file.Statements, opts)) },
-		b.findUses, b.setParams, b.readDetectors, b.makeParts, b.makeCopies, b.readTopology, b.buildNodes, sound(func() { b.readTimeouts(opts.Context) }), sound(b.spreadDemand),
+		b.findUses, b.setParams, b.readDetectors, b.makeParts, b.makeCopies, b.readTopology, b.buildNodes, sound(func() { b.readTimeouts(opts.Context) }), sound(b.spreadErrors), b.checkCalls, sound(b.spreadDemand),
 		b.readStatements,
-		sound(b.checkCycles), sound(b.warn),
+		sound(b.checkCycles), sound(b.checkTolerated), sound(b.warn),
 	} {
 		if pass(); opts.Context != nil && opts.Context.Err() != nil {
 			return nil, nil

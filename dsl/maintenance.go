@@ -1,6 +1,7 @@
 package dsl
 
 import (
+	"cmp"
 	"slices"
 
 	"nines/dsl/syntax"
@@ -37,7 +38,7 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 	}
 	mistakes := b.mistakes
 	dates := b.dates(s.Every, s.From)
-	m := model.Maintenance{Name: sym.full, Every: dates.Every, First: dates.First, Together: 1, Pos: b.pos(s.Name.Span)}
+	m := model.Maintenance{Name: sym.full, Every: dates.Every, First: cmp.Or(b.first(s, dates.Every), dates.First), Together: 1, Pos: b.pos(s.Name.Span)}
 	out := b.time(s.For, "for", lasting)
 	for _, ref := range s.Takes {
 		for _, part := range b.taken(ref, s.Whole) {
@@ -71,6 +72,9 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 		b.report("W138", s.Span, "the rounds of `%s` fill more than half of the time", m.Name).help("a round that is not over when the next begins goes on first")
 	}
 	b.plan(m, out, s)
+	if s.Drops != nil {
+		b.plannedDrops(&m, s)
+	}
 }
 
 // dates reads the rhythm of what comes by the calendar.

@@ -59,6 +59,9 @@ func (b *builder) money() {
 	}
 	for i := range b.sys.Targets {
 		t := &b.sys.Targets[i]
+		if t.Over > 0 { // short outages cost too
+			continue
+		}
 		t.Money = money
 		node := t.Node
 		for range b.sys.Nodes { // not for ever where names go in a circle

@@ -284,6 +284,12 @@ func instead(own, of syntax.Clause) bool {
 	case *syntax.Demand:
 		_, ok := own.(*syntax.Demand)
 		return ok
+	case *syntax.Open:
+		_, ok := own.(*syntax.Open)
+		return ok
+	case *syntax.Errors:
+		_, ok := own.(*syntax.Errors)
+		return ok
 	case *syntax.Capacity:
 		_, ok := own.(*syntax.Capacity)
 		return ok

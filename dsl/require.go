@@ -52,7 +52,9 @@ func (b *builder) require(r *syntax.Require) {
 	if r.Survives != nil {
 		q.Survives = b.survival(r.Survives)
 	} else {
-		b.measure(&q, r.Measure, b.mistakes == mistakes)
+		if b.measure(&q, r.Measure, b.mistakes == mistakes); r.Measure.Over != nil && b.mistakes == mistakes {
+			targets = b.counting(targets, r.Measure, q.Measure)
+		}
 	}
 	if b.mistakes == mistakes && b.mention(len(targets), r) {
 		for _, q.Target = range targets {

@@ -18,11 +18,15 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 	n.Title = s.Title.Value()
 	once := map[string]syntax.Clause{} // clauses that a service has only once
 	var streams []*syntax.Deploys
+	var pools []int // of its instances
 	for _, c := range s.Clauses {
 		word, help := "", "keep one of them"
 		switch c := c.(type) {
 		case *syntax.Runs:
-			n.Children = append(n.Children, b.runs(sym, c))
+			node, pool := b.runs(sym, c)
+			if n.Children = append(n.Children, node); pool != model.None {
+				pools = append(pools, pool)
+			}
 			continue
 		case *syntax.NoDeploys:
 			word, help = "deploys", "say how often it is deployed, or that it is not"
@@ -36,6 +40,8 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 			word = "up at"
 		case *syntax.Demand:
 			word = "demand"
+		case *syntax.Open:
+			word = "hours"
 		case *syntax.Capacity:
 			word = "capacity"
 		default:
@@ -81,11 +87,17 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 	if streams != nil {
 		n.Deploys = b.deploys(sym, sym.node, streams[0])
 		for _, d := range streams[1:] {
-			n.Children = append(n.Children, b.stream(sym, d))
+			if d.Bad != nil {
+				n.Children = append(n.Children, b.stream(sym, d))
+			}
+		}
+		for _, d := range streams {
+			n.Children = append(n.Children, b.deployDrops(sym, pools, d)...)
 		}
 	} else if file := sym.space.file(); once["deploys"] == nil && file.deploys != nil {
 		restore := b.within(file)
 		n.Deploys = b.deploys(sym, sym.node, file.deploys)
+		n.Children = append(n.Children, b.deployDrops(sym, pools, file.deploys)...)
 		restore()
 	}
 	if up, ok := once["up at"].(*syntax.UpAt); ok {
@@ -94,8 +106,12 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 		n.UpAt = b.usualUpAt(sym.node)
 	}
 	if d, ok := once["demand"].(*syntax.Demand); ok {
-		b.traffic.demand[sym.node] = b.demand(d.Rate)
+		b.serviceDemand(sym.node, d)
 	}
+	if open, ok := once["hours"].(*syntax.Open); ok {
+		b.hours[sym.node] = hoursOf(open.Hours)
+	}
+	b.readErrors(sym, s.Clauses)
 	b.answersIn(sym, self, s.Clauses)
 	if rate := b.capacity(self, s.Clauses); rate > 0 {
 		b.traffic.capacity[sym.node] = rate
@@ -103,9 +119,9 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 	return n
 }
 
-// runs builds the pool of what a service runs itself. What is no component is needed.
-func (b *builder) runs(sym *symbol, r *syntax.Runs) int {
-	m, node := r.Members, model.None
+// runs builds what a service runs itself, and gives the pool in it. What is no component is needed, and has none.
+func (b *builder) runs(sym *symbol, r *syntax.Runs) (node, pool int) {
+	m, pool := r.Members, model.None
 	if b.isNeed(m) {
 		if m.K == nil {
 			need := *m
@@ -117,12 +133,13 @@ func (b *builder) runs(sym *symbol, r *syntax.Runs) int {
 			node = b.add(b.expression(m), r)
 		}
 	} else {
-		node = b.carrying(b.add(b.pool(sym, m, r.Retry), r), m)
+		pool = b.add(b.pool(sym, m, r.Retry), r)
+		node = b.carrying(pool, m)
 	}
 	if r.Switch != nil || r.Detect != nil {
-		return b.switching(node, m, r.Detect, r.Switch, r.Hits)
+		return b.switching(node, m, r.Detect, r.Switch, r.Hits), pool
 	}
-	return node
+	return node, pool
 }
 
 // isNeed says if something else than components is among what a service runs.
@@ -208,10 +225,13 @@ func (b *builder) isOne(ref *syntax.Ref) bool {
 // need builds one thing that a service needs or uses, behind a cache where it says so.
 func (b *builder) need(sym *symbol, need *syntax.Need) int {
 	node := b.child(need.X)
-	switch {
-	case need.Switch != nil || need.Detect != nil:
+	switched := need.Switch != nil || need.Detect != nil
+	if switched {
 		node = b.switching(node, need.X, need.Detect, need.Switch, need.Hits)
-	case need.Hits != nil:
+	}
+	if need.Via != nil && need.Tolerates != nil {
+		b.report("E093", need.Tolerates.Extent(), "a need has a cache or tolerates outages, got both").help("put the need `via` the cache into a service, and tolerate that")
+	} else if node = b.tolerated(node, need.Tolerates); need.Hits != nil && !switched {
 		node = b.partly(node, need.Hits)
 	}
 	if via := need.Via; via != nil {
@@ -274,6 +294,7 @@ func (b *builder) switching(node int, x syntax.Expr, detect, change syntax.Time,
 	for _, member := range members {
 		if b.sys.Nodes[member].Kind == model.Leaf {
 			member = b.add(model.NewNode(model.Series, member), x)
+			b.watched[member] = true
 		}
 		home := model.NewNode(model.Standby, member, sure)
 		home.Waiting = &model.Waiting{Returns: true, Rate: 1, Detect: dist.Fixed{Time: late}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}
@@ -362,17 +383,13 @@ func (b *builder) readTimeouts(ctx context.Context) {
 // call builds a need that is asked by messages.
 func (b *builder) call(sym *symbol, c *syntax.Calls) int {
 	mistakes := b.mistakes
-	n := model.NewNode(model.Called, b.child(c.X))
+	n := model.NewNode(model.Called, b.tolerated(b.child(c.X), c.Tolerates))
 	n.Call = &model.Call{Network: model.None}
 	if c.Timeout != nil {
 		n.Call.Timeout = b.positive(c.Timeout, "timeout", duration)
 	}
 	if c.Retry != nil {
 		n.Call.Retry = b.whole(c.Retry, "retry", 0, maxParts)
-	}
-	if c.Over == nil && c.Timeout == nil {
-		b.report("E056", c.Span, "`calls` without `over`, the network, or `timeout`").help("write `needs` where nothing gets lost")
-		return model.None
 	}
 	rate := b.demand(c.Demand)
 	if c.Over != nil {
@@ -386,6 +403,8 @@ func (b *builder) call(sym *symbol, c *syntax.Calls) int {
 	node := b.add(n, c)
 	if c.Timeout != nil {
 		b.timed = append(b.timed, timedCall{node, c})
+	} else if c.Over == nil {
+		b.bare = append(b.bare, node)
 	}
 	e := edge{sym.node, node}
 	b.traffic.needs[e] = append(b.traffic.needs[e], rate)

@@ -72,11 +72,13 @@ func (b *builder) buildNodes() {
 	b.checkCarried()
 	b.fallWithDomains()
 	if b.mistakes == 0 {
+		b.startWhenNeeded()
 		b.checkStandbys()
 	}
 	b.reportStandbys()
 	for i := range b.sys.Targets {
 		t := &b.sys.Targets[i]
+		b.weekly(t)
 		if t.UpAt = b.upAtOf(t.Node); t.UpAt == 0 && t.Kind == string(systemKind) {
 			t.UpAt = b.usualUpAt(t.Node)
 			b.sys.Nodes[t.Node].UpAt = t.UpAt

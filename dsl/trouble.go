@@ -60,7 +60,7 @@ func (b *builder) missed(s *syntax.Standby, n *model.Node) {
 		if w.Else = b.time(t.Repair, "repair", maybe0); t.Repair != nil || w.Succeeds.Q == 0 {
 			continue
 		}
-		if w.Else = b.recovery(n); w.Else == nil {
+		if w.Else = b.recovery(n); w.Else == nil && (n.K > 1 || w.By != "") {
 			b.report("E057", t.Span, "a takeover that fails needs `repair`, the time until a person has done it").help("as in `fails 5%% repair 30m`")
 		}
 	}

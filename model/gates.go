@@ -83,7 +83,7 @@ type Waiting struct {
 	Detect   dist.Law // from the visible failure of the active to its notice
 	Switch   dist.Law // a promotion
 	Succeeds Prob
-	Else     dist.Law // the manual promotion after one that failed; nil if Succeeds is certain
+	Else     dist.Law // the manual promotion after one that failed; nil: other members are tried, and then the one that has failed is waited for
 	By       string   // the Detector that notices, "" for none
 	Fenced   bool     // an active that is replaced stops at once, also one that is up
 	Needs    []int    // nodes: a switch begins, and goes on, only while they are up
@@ -142,7 +142,7 @@ func (s *System) validateNode(node int) error {
 	case Standby:
 		w := n.Waiting
 		switch {
-		case w == nil || w.Detect == nil || w.Switch == nil || !w.Succeeds.valid() || w.Succeeds.Q > 0 && w.Else == nil:
+		case w == nil || w.Detect == nil || w.Switch == nil || !w.Succeeds.valid() || w.Succeeds.Q > 0 && w.Else == nil && (n.K > 1 || w.By != ""):
 			return errors.New("how a standby waits, notices, switches and succeeds is not known")
 		case n.K < 0 || n.K > size || !indexes(len(s.Nodes), w.Needs...):
 			return errors.New("more members are active than it has, or its switches need a node that there is not")

@@ -176,7 +176,7 @@ func (s *System) StandbyOf(t Target) int {
 		if n.Kind == Standby {
 			return node
 		}
-		if n.Kind != Series || len(n.Children) != 1 {
+		if n.Kind != Series && n.Kind != Called || len(n.Children) != 1 {
 			break
 		}
 		node = n.Children[0]

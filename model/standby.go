@@ -24,6 +24,7 @@ const (
 	waiting          // a promotion has failed and nobody is left
 	doubled          // the active member was taken for dead, and goes on beside the next one
 	returning        // a planned switch to a member that is preferred; the active one answers until its end
+	missed           // all promotions have failed and no person helps; the member that has failed goes on when it is back
 )
 
 // A slot of a group is filled by one member at a time: the leader of a quorum, or an active
@@ -37,11 +38,11 @@ type slot struct {
 func (c *Coupled) reactStandby(old, s Joint, p int) {
 	w := c.words(s, p)
 	switch w[phaseWord] {
-	case running, noticing, pending:
+	case running, noticing, pending, missed:
 		switch active := c.condition(s, p, w[memberWord]); {
 		case active.Answers(), active == Lost && w[phaseWord] != running && c.members[c.slots[p].group][w[memberWord]].part == None:
 			w[phaseWord], w[candidateWord] = running, 0
-		case w[phaseWord] != pending && c.found(old, s, c.members[c.slots[p].group][w[memberWord]].part):
+		case w[phaseWord] < pending && c.found(old, s, c.members[c.slots[p].group][w[memberWord]].part):
 			c.promote(s, p)
 		case active == Down && w[phaseWord] == running:
 			w[phaseWord] = noticing
@@ -105,7 +106,23 @@ func (c *Coupled) promoteFrom(s Joint, p, first int) {
 // switch has begun. In a plain standby, a primary with its replicas, it has lost its role.
 func (c *Coupled) resumes(g int) bool {
 	n := &c.System.Nodes[c.Groups[g]]
-	return n.K > 1 || c.sharing[g] || len(n.Waiting.Needs) > 0 || n.Waiting.Returns || c.starting[g] || c.System.Stacked(c.Groups[g])
+	return n.K > 1 || n.Waiting.misses() || c.sharing[g] || len(n.Waiting.Needs) > 0 || n.Waiting.Returns || c.starting[g] || c.System.Stacked(c.Groups[g])
+}
+
+// misses says whether a takeover may fail with nobody to help.
+func (w *Waiting) misses() bool { return w.Succeeds.Q > 0 && w.Else == nil }
+
+// miss goes on after such a one: with the next member that has not been tried, or by waiting for the one that has failed.
+func (c *Coupled) miss(s Joint, p int) {
+	w, n := c.words(s, p), uint16(len(c.members[c.slots[p].group]))
+	for m := w[candidateWord]; m != w[formerWord]; {
+		if m = (m + 1) % n; m != w[formerWord] && c.eligible(s, p, m) {
+			w[candidateWord] = m
+			return
+		}
+	}
+	w[phaseWord], w[memberWord], w[candidateWord], w[formerWord] = missed, w[formerWord], 0, 0
+	c.reactStandby(s, s, p)
 }
 
 // returnTo starts a planned switch from a spare to the member that is preferred, if that is up:
@@ -222,11 +239,13 @@ func (c *Coupled) taken(s Joint, p int, m uint16) bool {
 
 // holdsMember says whether a slot of a standby has the member that it is about.
 func holdsMember(w Joint) bool {
-	return w[phaseWord] <= pending || w[phaseWord] == doubled || w[phaseWord] == returning
+	return w[phaseWord] <= pending || w[phaseWord] == doubled || w[phaseWord] >= returning
 }
 
 // holdsCandidate says whether the candidate word of a slot of a standby means a member.
-func holdsCandidate(w Joint) bool { return w[phaseWord] >= switching && w[phaseWord] != waiting }
+func holdsCandidate(w Joint) bool {
+	return w[phaseWord] >= switching && w[phaseWord] != waiting && w[phaseWord] != missed
+}
 
 // unnoticed lists the parts of a member that have failed, which whoever tries it finds out.
 func (c *Coupled) unnoticed(s Joint, p int, m uint16) []int {
@@ -490,7 +509,11 @@ func (c *Coupled) fireSlot(s Joint, p int, visit func(chance float64, next Joint
 		}
 		if phase == switching && how.Succeeds.Q > 0 {
 			failed := slices.Clone(s)
-			c.words(failed, p)[phaseWord] = manual
+			if how.misses() {
+				c.miss(failed, p)
+			} else {
+				c.words(failed, p)[phaseWord] = manual
+			}
 			visit(how.Succeeds.Q, failed)
 			chance = how.Succeeds.P
 		}

@@ -56,6 +56,23 @@ func (s *System) LoadsAt(t float64) *System {
 	return &then
 }
 
+// Busiest is LoadsAt the time at which they are highest together.
+func (s *System) Busiest() *System {
+	most, busiest := -1.0, s
+	for _, t := range s.Changes() {
+		then, sum := s.LoadsAt(t), 0.0
+		for i := range then.Nodes {
+			for _, l := range then.Nodes[i].Loads {
+				sum += l.Demand
+			}
+		}
+		if sum > most {
+			most, busiest = sum, then
+		}
+	}
+	return busiest
+}
+
 // Changes lists the times of the week, from 0 on, at which any hours of the system begin or end.
 func (s *System) Changes() []float64 {
 	times := []float64{0}

@@ -2,17 +2,54 @@ package syntax
 
 // Fails is one way to fail.
 //
-//	Fails = "fails" [ Label ] [ ModeName ] { "every" Time | "at" Quantity | "detect" Detection | "repair" Time | "resync" Time | Loses } .
+//	Fails = "fails" [ Label ] [ ModeName ] { "every" Time | "at" Quantity | "detect" Detection | "repair" Time | "resync" Time | Loses |
+//	        "to" "start" Quantity | Running | Shift } .
 type Fails struct {
 	clauseNode
-	Label  *Label    `parser:"'fails' @@?"` // nil: none
-	Mode   ModeName  `parser:"@@?"`
-	Every  Time      `parser:"( 'every' @@"` // exactly one of Every and At is set
-	At     Quantity  `parser:"| 'at' @@"`
-	Detect Detection `parser:"| 'detect' @@"`
-	Repair Time      `parser:"| 'repair' @@"`
-	Resync Time      `parser:"| 'resync' @@"`
-	Loses  *Loses    `parser:"| @@ )*"`
+	Label   *Label    `parser:"'fails' @@?"` // nil: none
+	Mode    ModeName  `parser:"@@?"`
+	Every   Time      `parser:"( 'every' @@"` // exactly one of Every and At is set
+	At      Quantity  `parser:"| 'at' @@"`
+	Detect  Detection `parser:"| 'detect' @@"`
+	Repair  Time      `parser:"| 'repair' @@"`
+	Resync  Time      `parser:"| 'resync' @@"`
+	Start   Quantity  `parser:"| 'to' 'start' @@"` // in place of Every and At
+	Running *Running  `parser:"| @@"`
+	Shift   *Shift    `parser:"| @@"`
+	Loses   *Loses    `parser:"| @@ )*"`
+}
+
+// Running says that a failure does not happen while the part waits.
+//
+//	Running = "while" "running" .
+type Running struct {
+	Span
+	Word string `parser:"@'while' 'running'"`
+}
+
+// Shift says when a repair is done, or begins.
+//
+//	Shift = ( "during" | "oncall" ) Hours .
+type Shift struct {
+	Span
+	Word  string
+	Hours *Hours
+}
+
+// Open says when a service counts.
+//
+//	Open = "hours" Hours .
+type Open struct {
+	clauseNode
+	Hours *Hours
+}
+
+// Errors is the share of the answers that fail, each by itself.
+//
+//	Errors = "errors" Quantity .
+type Errors struct {
+	clauseNode
+	Share Quantity `parser:"'errors' @@"`
 }
 
 // Label is what one of several failures, or streams of deploys, is called.
@@ -98,7 +135,7 @@ type Runs struct {
 
 // Deploys describes the stream of bad deploys.
 //
-//	Deploys = "deploys" [ Label ] Quantity { "bad" Quantity | "detect" Time | "rollback" Time | "hits" Quantity } .
+//	Deploys = "deploys" [ Label ] Quantity { "bad" Quantity | "detect" Time | "rollback" Time | "hits" Quantity | "drops" Quantity } .
 type Deploys struct {
 	clauseNode
 	Label    *Label   `parser:"'deploys' @@?"` // nil: none
@@ -106,6 +143,7 @@ type Deploys struct {
 	Bad      Quantity `parser:"( 'bad' @@"`
 	Detect   Time     `parser:"| 'detect' @@"`
 	Rollback Time     `parser:"| 'rollback' @@"`
+	Drops    Quantity `parser:"| 'drops' @@"`   // for how long an instance that is replaced still gets requests
 	Hits     Quantity `parser:"| 'hits' @@ )*"` // nil: all requests
 }
 
@@ -138,21 +176,22 @@ type Uses struct {
 // Need is one dependency. A "demand" that follows a need belongs to the need;
 // that of the service stands before its needs or after another clause.
 //
-//	Need = Expr { "via" Name | "demand" Quantity | "detect" Time | "switch" Time | "hits" Quantity | "optional" } .
+//	Need = Expr { "via" Name | "demand" Quantity | "detect" Time | "switch" Time | "hits" Quantity | "tolerates" Quantity | "optional" } .
 type Need struct {
 	Span
-	X        Expr      `parser:"@@"`
-	Via      *Name     `parser:"( 'via' @@"`
-	Demand   Quantity  `parser:"| 'demand' @@"`
-	Detect   Time      `parser:"| 'detect' @@"`
-	Switch   Time      `parser:"| 'switch' @@"` // from an active member that has failed to the others
-	Hits     Quantity  `parser:"| 'hits' @@"`   // of the requests that need it; with Switch: that a failure hurts
-	Optional *Optional `parser:"| @@ )*"`
+	X         Expr      `parser:"@@"`
+	Via       *Name     `parser:"( 'via' @@"`
+	Demand    Quantity  `parser:"| 'demand' @@"`
+	Detect    Time      `parser:"| 'detect' @@"`
+	Switch    Time      `parser:"| 'switch' @@"` // from an active member that has failed to the others
+	Hits      Quantity  `parser:"| 'hits' @@"`   // of the requests that need it; with Switch: that a failure hurts
+	Tolerates Quantity  `parser:"| 'tolerates' @@"`
+	Optional  *Optional `parser:"| @@ )*"`
 }
 
 // Said says if an option follows the need.
 func (n *Need) Said() bool {
-	return n.Via != nil || n.Demand != nil || n.Detect != nil || n.Switch != nil || n.Hits != nil || n.Optional != nil
+	return n.Via != nil || n.Demand != nil || n.Detect != nil || n.Switch != nil || n.Hits != nil || n.Tolerates != nil || n.Optional != nil
 }
 
 // Optional says that a need is soft.
@@ -179,14 +218,15 @@ type AnswersIn struct {
 
 // Calls is a hard dependency whose messages may be lost, or its answers late.
 //
-//	Calls = "calls" Expr { "timeout" Quantity | "retry" Count | "over" Name | "demand" Quantity } .
+//	Calls = "calls" Expr { "timeout" Quantity | "retry" Count | "over" Name | "tolerates" Quantity | "demand" Quantity } .
 type Calls struct {
 	clauseNode
-	X       Expr     `parser:"'calls' @@"`
-	Timeout Quantity `parser:"( 'timeout' @@"`
-	Retry   Count    `parser:"| 'retry' @@"`
-	Over    *Name    `parser:"| 'over' @@"`
-	Demand  Quantity `parser:"| 'demand' @@ )*"`
+	X         Expr     `parser:"'calls' @@"`
+	Timeout   Quantity `parser:"( 'timeout' @@"`
+	Retry     Count    `parser:"| 'retry' @@"`
+	Over      *Name    `parser:"| 'over' @@"`
+	Tolerates Quantity `parser:"| 'tolerates' @@"`
+	Demand    Quantity `parser:"| 'demand' @@ )*"`
 }
 
 // UpAt is the share of right answers from which a service counts as up.
@@ -201,10 +241,12 @@ func (*UpAt) statement() {} // for all services and systems of the file
 
 // Demand is the request rate that a service meets.
 //
-//	Demand = "demand" Quantity .
+//	Demand = "demand" Quantity [ Hours "else" Quantity ] .
 type Demand struct {
 	clauseNode
-	Rate Quantity `parser:"'demand' @@"`
+	Rate  Quantity `parser:"'demand' @@"`
+	Hours *Hours   `parser:"( @@"` // nil: always
+	Else  Quantity `parser:"'else' @@ )?"`
 }
 
 // Nodes lists what a network joins.

@@ -245,10 +245,10 @@ func canonical(n Node) layout {
 		return l
 	case *Maintenance:
 		if n.Name == nil {
-			return layout{head: "maintenance"}.with(append([]part{option("every", n.Every), option("from", n.From), option("for", n.For), option("", n.Together)}, each(n.Manner)...)...)
+			return layout{head: "maintenance"}.with(append([]part{option("every", n.Every), option("from", n.From), option("for", n.For), option("drops", n.Drops), option("", n.On), option("", n.Together)}, each(n.Manner)...)...)
 		}
 		return group("maintenance", n.Name, append([]part{{"takes", nodesOf(n.Takes)}, option("every", n.Every), option("from", n.From),
-			option("for", n.For), option("", n.Together)}, each(n.Manner)...)...)
+			option("for", n.For), option("drops", n.Drops), option("", n.On), option("", n.Together)}, each(n.Manner)...)...)
 	case *Detector:
 		return group("detector", n.Name, option("heartbeat", n.Heartbeat), option("timeout", n.Timeout), option("over", n.Over))
 	case *Store:
@@ -287,7 +287,19 @@ func canonical(n Node) layout {
 			head += " " + n.Label.Text
 		}
 		return layout{head: strings.TrimSuffix(head+" "+string(n.Mode), " "), columns: true}.with(option("every", n.Every), option("at", n.At),
-			option("detect", n.Detect), option("repair", n.Repair), option("resync", n.Resync), option("", n.Loses))
+			option("detect", n.Detect), option("repair", n.Repair), option("resync", n.Resync), option("", n.Loses), option("to start", n.Start), option("", n.Running), option("", n.Shift))
+	case *Running:
+		return layout{head: "while running"}
+	case *Shift:
+		return layout{head: n.Word}.with(option("", n.Hours))
+	case *Open:
+		return layout{head: "hours"}.with(option("", n.Hours))
+	case *Hours:
+		return layout{head: n.Text}
+	case *Date:
+		return layout{head: n.Text}
+	case *Errors:
+		return layout{head: "errors"}.with(option("", n.Share))
 	case *Inspections:
 		return layout{}.with(option("every", n.Every), option("from", n.From))
 	case *Availability:
@@ -310,14 +322,14 @@ func canonical(n Node) layout {
 			head += n.Label.Text + " "
 		}
 		return layout{head: head + text(n.Rate)}.with(option("bad", n.Bad), option("detect", n.Detect),
-			option("rollback", n.Rollback), option("hits", n.Hits))
+			option("rollback", n.Rollback), option("hits", n.Hits), option("drops", n.Drops))
 	case *Needs:
 		return layout{head: "needs", commas: true, parts: each(n.Items)}
 	case *Uses:
 		return layout{head: "uses", commas: true, parts: each(n.Items)}
 	case *Need:
 		return layout{}.with(option("", n.X), option("via", n.Via), option("demand", n.Demand), option("detect", n.Detect), option("switch", n.Switch),
-			option("hits", n.Hits), option("", n.Optional))
+			option("hits", n.Hits), option("tolerates", n.Tolerates), option("", n.Optional))
 	case *Optional:
 		return layout{head: "optional"}
 	case *RepairedBy:
@@ -325,11 +337,11 @@ func canonical(n Node) layout {
 	case *AnswersIn:
 		return layout{head: "answers in"}.with(option("", n.Law))
 	case *Calls:
-		return layout{head: "calls"}.with(option("", n.X), option("timeout", n.Timeout), option("retry", n.Retry), option("over", n.Over), option("demand", n.Demand))
+		return layout{head: "calls"}.with(option("", n.X), option("timeout", n.Timeout), option("retry", n.Retry), option("over", n.Over), option("tolerates", n.Tolerates), option("demand", n.Demand))
 	case *UpAt:
 		return layout{head: "up at"}.with(option("", n.Share))
 	case *Demand:
-		return layout{head: "demand"}.with(option("", n.Rate))
+		return layout{head: "demand"}.with(option("", n.Rate), option("", n.Hours), option("else", n.Else))
 	case *Nodes:
 		return layout{head: "nodes", commas: true, parts: each(n.Items)}
 	case *Link:
@@ -378,7 +390,7 @@ func requireLayout(n *Require) layout {
 		if m.Against != nil {
 			return layout{head: "require " + head + " " + m.Op + " " + text(m.Against)}
 		}
-		return layout{head: "require " + head + " " + m.Op + " " + text(m.Bound)}.with(option("in", m.Window), option("with", m.Confidence))
+		return layout{head: "require " + head + " " + m.Op + " " + text(m.Bound)}.with(option("in", m.Window), option("with", m.Confidence), option("counting outages over", m.Over))
 	}
 	s, words := n.Survives, []string{"require"}
 	if subject != "" {

@@ -22,7 +22,7 @@ func Words() []string {
 	for word := range statements {
 		all[word] = true
 	}
-	for _, word := range slices.Concat(functions, wordUnits, timings, laws, labels, model.ModeNames()) {
+	for _, word := range slices.Concat(functions, wordUnits, timings, laws, labels, model.ModeNames(), []string{"hours", "during", "oncall"}) {
 		all[word] = true
 	}
 	seen := map[reflect.Type]bool{}

@@ -10,19 +10,25 @@ import (
 )
 
 // exclusive maps the keywords of which one at most can be given to one of them.
-var exclusive = map[string]string{"at": "every", "warm": "hot", "cold": "hot"}
+var exclusive = map[string]string{"at": "every", "warm": "hot", "cold": "hot", "oncall": "during"}
 
 // example returns an example of the kind of n, "" for none, and the options that
 // n must have.
 func example(n Node) (required, text string) {
 	switch n := n.(type) {
 	case *Fails:
+		if n.Start != nil {
+			return "", "fails to start 2%"
+		}
 		return "every", "fails every 90d repair 4h"
 	case *Partition:
 		return "every", "partition a from rest every 1y repair 2h"
 	case *Shock:
 		return "every hits each", "shock every 2y hits a, b each 10% repair 4h"
 	case *Deploys:
+		if n.Drops != nil && n.Bad == nil && n.Detect == nil && n.Rollback == nil && n.Hits == nil {
+			return "", "deploys 5/w drops 3s"
+		}
 		return "bad detect rollback", "deploys 5/w bad 2% detect 4m rollback 6m"
 	case *Maintenance:
 		return "every for", "maintenance patches { takes a, b every 1mo for 10m }"
@@ -129,7 +135,7 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 func within(t lexer.Token, c Node) bool {
 	from := c.Extent().Pos.Offset
 	switch c.(type) {
-	case *Loses, *Waiting, *Fenced, *Manner, *Returns:
+	case *Loses, *Waiting, *Fenced, *Manner, *Returns, *Running, *Shift:
 		return from < t.Pos.Offset
 	}
 	return from <= t.Pos.Offset

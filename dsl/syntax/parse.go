@@ -249,7 +249,7 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 			continue
 		case !ok && p.clauseOtherwise(rules):
 			continue
-		case !ok && len(clauses) > 0 && p.goOn(began, rules, clauses):
+		case !ok && len(clauses) > 0 && (p.ownDemand(began, rules, clauses) || p.goOn(began, rules, clauses)):
 			continue
 		case !ok:
 			words := slices.Sorted(maps.Keys(rules))

@@ -247,7 +247,8 @@ func oneOff(a, b string) bool {
 func (o *Optional) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
 	next := r.after(1)
-	if !r.is("optional") || next.Value == "(" || next.Type == numberToken || next.Type == nameToken && !clauseStarts[next.Value] {
+	clause := next.Value == "hours" && r.isHours(2) || next.Value == "errors" && r.after(2).Type == numberToken
+	if !r.is("optional") || next.Value == "(" || next.Type == numberToken || next.Type == nameToken && !clauseStarts[next.Value] && !clause {
 		return participle.NextMatch
 	}
 	o.Span = extent(*lex.Next())

@@ -68,7 +68,7 @@ func init() { // not above, because the rules read the tables
 		"scenario":    {grammar[Statement, Scenario](), "text", "{"},
 		"use":         {grammar[Statement, Use](), "text", "as"},
 		"set":         {grammar[Statement, Set](), "name", ". [ ="},
-		"deploys":     {grammar[Statement, Deploys](), "name number (", "bad detect rollback hits + - * /"},
+		"deploys":     {grammar[Statement, Deploys](), "name number (", "bad detect rollback hits drops + - * /"},
 		"up":          {grammar[Statement, UpAt](), "at", "name number ("},
 	}
 	answersIn, needs := grammar[Clause, AnswersIn](), grammar[Clause, Needs]()
@@ -116,6 +116,8 @@ func init() { // not above, because the rules read the tables
 		bodies[kind]["needs"], bodies[kind]["maintenance"], bodies[kind]["crew"], bodies[kind]["repaired"] = needs, upkeep, repairedBy, repairedBy
 	}
 	bodies["component"]["common"], bodies["service"]["common"] = commonCause, commonCause
+	errors := grammar[Clause, Errors]()
+	bodies["component"]["errors"], bodies["service"]["errors"], bodies["service"]["hours"] = errors, errors, opening
 }
 
 var (
@@ -231,11 +233,19 @@ func upkeep(lex *lexer.PeekingLexer) (Clause, error) {
 			if m.Every, err = r.quantity(); err == nil { // so often
 				m.Every = &Binary{m.Every.Extent(), "/", &Number{m.Every.Extent(), "1"}, m.Every}
 			}
+		case m.On == nil && (Weekday(t.Value) >= 0 || r.isClock(0)):
+			m.On = &Date{}
+			err = m.On.Parse(lex)
+		case m.Drops == nil && r.take("drops"):
+			m.Drops, err = r.quantity()
 		case m.From == nil && r.take("from"):
 			m.From, err = r.quantity()
 		case m.For == nil && (r.take("for") || r.take("takes") || r.take("lasts")):
 			m.For, err = r.fixed()
 		case t.Type != numberToken && t.Value != "(":
+			if m.Every == nil && m.On != nil {
+				m.Every = &Number{m.On.Span, map[bool]string{true: "1d", false: "1w"}[m.On.Daily]}
+			}
 			m.Span = r.span(from)
 			return m, nil
 		default:

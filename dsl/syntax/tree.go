@@ -46,7 +46,7 @@ type statementNode struct {
 func (statementNode) statement() {}
 
 // Clause is one entry in the body of a component, domain, service, network or
-// link: *Fails, *Availability, *NeverFails, *Capacity, *AnswersIn, *Costs; *Runs,
+// link: *Fails, *Availability, *NeverFails, *Capacity, *AnswersIn, *Costs, *Errors; *Runs, *Open,
 // *Deploys, *Needs, *Uses, *Calls, *UpAt, *Demand, *NoDeploys, *DowntimeCosts; *Nodes, *Link, *Delay, *Loss,
 // *Timing, *Partition; *RepairedBy, and without the list that they have as statements *Maintenance and *CommonCause.
 type Clause interface {
@@ -314,7 +314,7 @@ type Crew struct {
 
 // Maintenance takes parts out by the calendar, one after the other.
 //
-//	Maintenance = "maintenance" Name "{" "takes" Ref { "," Ref } { "every" Quantity | "from" Quantity | "for" Time | Manner | Together } "}" .
+//	Maintenance = "maintenance" Name "{" "takes" Ref { "," Ref } { "every" Quantity | "from" Quantity | "for" Time | "drops" Quantity | Date | Manner | Together } "}" .
 type Maintenance struct {
 	statementNode
 	Name     *Name     `parser:"'maintenance' @@ '{'"`
@@ -322,6 +322,8 @@ type Maintenance struct {
 	Every    Quantity  `parser:"( 'every' @@"`
 	From     Quantity  `parser:"| 'from' @@"` // nil: a period after the start
 	For      Time      `parser:"| 'for' @@"`
+	Drops    Quantity  `parser:"| 'drops' @@"` // for how long an instance that leaves still gets requests
+	On       *Date     `parser:"| @@"`         // in place of From
 	Manner   []*Manner `parser:"| @@"`
 	Together *Together `parser:"| @@ )* '}'"` // nil: one at a time
 	Whole    bool      // it takes services and groups as they are, and not their instances
@@ -446,7 +448,7 @@ type Require struct {
 
 // Measure compares a measure with a bound.
 //
-//	Measure = Name [ "(" Quantity ")" ] ( ">=" | "<=" ) Quantity [ "in" Quantity ] [ "with" Quantity ] .
+//	Measure = Name [ "(" Quantity ")" ] ( ">=" | "<=" ) Quantity [ "in" Quantity ] [ "with" Quantity ] [ "counting" "outages" "over" Quantity ] .
 type Measure struct {
 	Span
 	Name       *Name
@@ -455,6 +457,7 @@ type Measure struct {
 	Bound      Quantity `parser:"@@"`
 	Window     Quantity `parser:"( 'in' @@ )?"`
 	Confidence Quantity `parser:"( 'with' @@ )?"`
+	Over       Quantity `parser:"( 'counting' 'outages' 'over' @@ )?"`
 	Against    *Ref     // another measure in place of the bound, which nothing can check
 }
 

@@ -2,6 +2,7 @@ package syntax
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"nines/model"
@@ -89,7 +90,8 @@ func TestWords(t *testing.T) {
 		&Need{}, &Calls{}, &Partition{}, &Measure{},
 	} {
 		for _, word := range options(n) {
-			if !isClauseWord(word) && !operators[word] && !isStatement(word) && !slices.Contains(append(model.ModeNames(), "fragments", "cause", "rest"), word) {
+			names := strings.Fields("fragments cause rest to start drops tolerates counting outages") // wherever one may stand
+			if !isClauseWord(word) && !operators[word] && !isStatement(word) && !slices.Contains(append(model.ModeNames(), names...), word) {
 				t.Errorf("%s is a keyword of %T", word, n)
 			}
 		}

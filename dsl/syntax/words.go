@@ -97,13 +97,11 @@ func Period(word string) (unit string, rate bool) {
 	if unit, ok := adverbs[word]; ok {
 		return unit, true
 	}
-	if weekdays[word] {
+	if slices.Contains(days, word) {
 		return "w", false
 	}
 	return abbreviations[word], false
 }
-
-var weekdays = set("monday tuesday wednesday thursday friday saturday sunday")
 
 // adverbs say how often something is done, once in a unit of time.
 var adverbs = map[string]string{"hourly": "h", "daily": "d", "weekly": "w", "monthly": "mo", "yearly": "y", "annually": "y"}

@@ -78,6 +78,9 @@ func (w *writer) structure(node int) syntax.Expr {
 			m.Branches = append(m.Branches, &syntax.Branch{Share: p, X: w.expression(n.Children[i])})
 		}
 		return m
+	case model.Called, model.Tolerant, model.Service:
+		w.refuse(n.Pos, "what is said of the need of %s cannot be written yet", w.system.NameOf(node))
+		return reference("unknown")
 	case model.Cached:
 		w.refuse(n.Pos, "a need via the cache %s cannot be written yet", w.system.Nodes[n.Children[0]].Name)
 		return reference("unknown")
@@ -139,6 +142,9 @@ func (w *writer) group(n *model.Node, called string) syntax.Statement {
 	}
 	if wait.By != "" || wait.Detect != (dist.Fixed{}) {
 		s.Detect = w.detection(wait.Detect, wait.By, n.Pos, n.Name)
+		if stacks := len(w.leaves(n.Children)) < len(n.Children); stacks && wait.By == "" && dist.Memoryless(wait.Detect) { // a plain time would be fixed
+			s.Detect = &syntax.Law{Name: name("exponential"), Args: []*syntax.Arg{{Label: name("mean"), Value: s.Detect}}}
+		}
 	}
 	if wait.Fenced {
 		s.Fenced = &syntax.Fenced{Word: "fenced"}
@@ -146,7 +152,9 @@ func (w *writer) group(n *model.Node, called string) syntax.Statement {
 	if wait.Switch != (dist.Fixed{}) {
 		s.Switch = w.time(wait.Switch, n.Pos, n.Name)
 	}
-	if wait.Succeeds.Q > 0 {
+	if wait.Succeeds.Q > 0 && wait.Else == nil {
+		s.Trouble = []*syntax.Trouble{{Share: probability(wait.Succeeds.Not())}}
+	} else if wait.Succeeds.Q > 0 {
 		s.Succeeds = probability(wait.Succeeds)
 	}
 	for _, node := range wait.Needs {

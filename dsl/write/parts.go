@@ -149,6 +149,15 @@ func (w *writer) failureMode(m *model.Mode, part string) *syntax.Fails {
 		Every:  w.time(m.Every, m.Pos, part),
 		Repair: w.time(m.Repair, m.Pos, part), Resync: w.time(m.Resync, m.Pos, part),
 	}
+	if m.Starts != nil {
+		f.Every, f.Start = nil, probability(m.Starts.Not())
+	}
+	if m.Running {
+		f.Running = &syntax.Running{}
+	}
+	if m.Shift != nil {
+		w.refuse(m.Pos, "the hours of the repair of %s cannot be written yet", part)
+	}
 	if d := m.Inspection; d == nil {
 		f.Detect = w.detection(m.Detect, m.By, m.Pos, part)
 	} else {

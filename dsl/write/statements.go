@@ -14,6 +14,9 @@ func (w *writer) targets() []syntax.Statement {
 		owner, owned := w.owner[t.Node]
 		owns := owned && owner == i
 		switch st := w.system.StoreOf(t); {
+		case t.Over > 0: // comes with a requirement
+		case t.Hours != nil || t.Traffic != nil:
+			w.refuse(t.Pos, "the hours of %s cannot be written yet", t.Name)
 		case w.half[t.Node] && t.Kind == "store": // comes with its store
 		case st != nil && owns:
 			// One fragment that holds the data is a copy.
@@ -66,7 +69,8 @@ func (w *writer) service(node int) syntax.Statement {
 				add(w.behaviours(itself)...)
 			}
 		case c.Kind == model.Called:
-			call := &syntax.Calls{X: w.expression(c.Children[0]), Retry: optional(c.Call.Retry)}
+			need := w.need(c.Children[0])
+			call := &syntax.Calls{X: need.X, Tolerates: need.Tolerates, Retry: optional(c.Call.Retry)}
 			if c.Call.Network != model.None {
 				call.Over = name(w.networks[c.Call.Network].name)
 			}
@@ -75,7 +79,7 @@ func (w *writer) service(node int) syntax.Statement {
 			}
 			calls = append(calls, call)
 		default:
-			needs = append(needs, &syntax.Need{X: w.expression(child)})
+			needs = append(needs, w.need(child))
 		}
 	}
 	if n.Deploys != model.None {
@@ -96,7 +100,7 @@ func (w *writer) service(node int) syntax.Statement {
 	if len(n.Uses) > 0 {
 		uses := &syntax.Uses{}
 		for _, used := range n.Uses {
-			uses.Items = append(uses.Items, &syntax.Need{X: w.expression(used)})
+			uses.Items = append(uses.Items, w.need(used))
 		}
 		add(uses)
 	}
@@ -107,6 +111,14 @@ func (w *writer) service(node int) syntax.Statement {
 		add(&syntax.UpAt{Share: upAt(n.UpAt)})
 	}
 	return s
+}
+
+// need is what a service needs, with what it tolerates of that.
+func (w *writer) need(node int) *syntax.Need {
+	if n := &w.system.Nodes[node]; n.Kind == model.Tolerant {
+		return &syntax.Need{X: w.expression(n.Children[0]), Tolerates: period(n.Tolerates)}
+	}
+	return &syntax.Need{X: w.expression(node)}
 }
 
 // network is the statement of a network.

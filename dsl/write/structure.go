@@ -47,6 +47,9 @@ func (w *writer) nameAll() {
 	var labels []*label
 	seen := make([]bool, len(s.Nodes))
 	for i, t := range s.Targets {
+		if t.Over > 0 {
+			continue
+		}
 		w.visit(t.Node, seen)
 		w.uses[t.Node]++
 		if _, taken := w.owner[t.Node]; !taken && s.Nodes[t.Node].Kind != model.Leaf && !s.Nodes[t.Node].Kind.IsGroup() {
@@ -79,7 +82,7 @@ func (w *writer) nameAll() {
 			depth[node] = max(depth[node], depth[child]+1)
 		}
 		_, target := w.owner[node]
-		inline := n.Kind == model.Called || own[node] || w.half[node] ||
+		inline := n.Kind == model.Called || n.Kind == model.Tolerant || own[node] || w.half[node] ||
 			!target && !n.Kind.IsGroup() && n.Kind != model.Service && w.uses[node] <= 1 && depth[node] < maxNesting
 		if n.Kind != model.Leaf && inline {
 			continue

@@ -40,6 +40,8 @@ func System(out io.Writer, s *model.System) error {
 	for i := range s.Nodes {
 		if n := &s.Nodes[i]; n.Loads != nil {
 			w.refuse(n.Pos, "the capacity of %s cannot be written yet", n.Name)
+		} else if n.Call != nil && n.Call.Errors.P > 0 {
+			w.refuse(n.Pos, "the errors of %s cannot be written yet", s.NameOf(i))
 		}
 	}
 	w.findArrays()

@@ -43,6 +43,7 @@ type subsystem struct {
 	name                string
 	up, possible, right bdd.Ref
 	known               map[int]recovery // of the parts that stand in for others
+	anyway map[int]bool // parts without which its user is down at once, so that they count as perfect here
 }
 
 // newSubsystem refuses what is only approximated.
@@ -221,25 +222,34 @@ func (s *subsystem) after(times []float64) ([]remainder, error) {
 		}
 	}
 	all, last := make([]remainder, len(times)), len(times)-1
+	whole := make([]lasting, len(times))
 	for k := range all {
-		all[k] = s.under(func(b *block) renewal.Process {
-			if courses[b] == nil {
-				return renewal.Process{Pi: b.Pi}
-			}
-			return courses[b][k]
-		})
+		at := func(perfect map[int]bool) remainder {
+			return s.under(func(b *block) renewal.Process {
+				if courses[b] == nil || perfect[b.part] {
+					return renewal.Process{Pi: b.perfect()}
+				}
+				return courses[b][k]
+			})
+		}
+		if all[k] = at(nil); len(s.anyway) > 0 {
+			whole[k], all[k] = all[k].down, at(s.anyway)
+		} else {
+			whole[k] = all[k].down
+		}
 	}
-	if len(blocks) == 1 && blocks[0].part != model.None && all[0].down.share < 1 {
+	if len(blocks) == 1 && blocks[0].part != model.None {
 		return all, s.m.Err()
 	}
+	off := &all[last].off
 	for k := range last {
-		ended, off := max(0, all[k].down.share-all[k+1].down.share), &all[last].off
+		ended := max(0, whole[k].share-whole[k+1].share)
 		off.share += ended * max(0, failed[last-k-1].share-failed[last].share)
 		off.rate += ended * failed[last-k-1].rate
 	}
 	// Outages that are left go on beside others.
-	all[last].off.share += all[last].down.share * failed[0].rate * min(times[last], failed[0].share/max(failed[0].rate, math.SmallestNonzeroFloat64))
-	all[last].off.rate += all[last].down.share*failed[last].rate + all[last].down.rate*failed[0].share
+	off.share += whole[last].share * min(failed[0].rate*times[last], failed[0].share)
+	off.rate += whole[last].share*failed[last].rate + whole[last].rate*min(failed[0].rate*times[last], failed[0].share)
 	return all, s.m.Err()
 }
 

@@ -33,6 +33,7 @@ type rewriting struct {
 	whole      *model.System
 	sys        *model.System      // with the surrogates, and still with what goes by the week
 	surrogates map[int]*surrogate // by node of sys
+	users      map[int][]int      // of the nodes that tolerate
 	known      map[int]recovery   // by part
 }
 
@@ -40,7 +41,7 @@ type rewriting struct {
 func newRewriting(ctx context.Context, whole *model.System, targets []model.Target, opts Options) *rewriting {
 	sys := *whole
 	sys.Parts, sys.Nodes, sys.Targets = slices.Clone(sys.Parts), slices.Clone(sys.Nodes), slices.Clone(sys.Targets)
-	w := &rewriting{whole: whole, sys: &sys, surrogates: map[int]*surrogate{}, known: map[int]recovery{}}
+	w := &rewriting{whole: whole, sys: &sys, surrogates: map[int]*surrogate{}, users: map[int][]int{}, known: map[int]recovery{}}
 	var roots []int
 	for _, t := range targets {
 		roots = append(roots, t.Node)
@@ -48,6 +49,11 @@ func newRewriting(ctx context.Context, whole *model.System, targets []model.Targ
 	for i := range sys.Nodes {
 		if n := &sys.Nodes[i]; n.Kind == model.Tolerant {
 			n.Kind = model.Series
+		}
+		for _, child := range whole.Dependencies(i) {
+			if whole.Nodes[child].Kind == model.Tolerant {
+				w.users[child] = append(w.users[child], i)
+			}
 		}
 	}
 	seen := make([]bool, len(whole.Nodes))
@@ -92,7 +98,7 @@ func (w *rewriting) replace(ctx context.Context, node int, t model.Target, after
 		return // it never changes
 	}
 	x := &surrogate{name: t.Name}
-	s, left, err := w.look(ctx, x, t, after, opts)
+	s, left, err := w.look(ctx, x, t, after, w.beside(node), opts)
 	if w.surrogates[node], x.refused = x, err; err != nil {
 		return
 	}
@@ -136,8 +142,35 @@ func (w *rewriting) replace(ctx context.Context, node int, t model.Target, after
 	x.fail(w.sys, 0)
 }
 
-// look works out a subsystem.
-func (w *rewriting) look(ctx context.Context, x *surrogate, t model.Target, after float64, opts Options) (*subsystem, remainder, error) {
+// beside has the parts without which the only user of a node gives no answer, whatever that node does.
+func (w *rewriting) beside(node int) map[int]bool {
+	needed, seen := map[int]bool{}, map[int]bool{node: true}
+	var visit func(at int)
+	visit = func(at int) {
+		n := &w.whole.Nodes[at]
+		if seen[at] {
+			return
+		}
+		switch seen[at] = true; n.Kind {
+		case model.Leaf:
+			for part := n.Part; part != model.None; part = w.whole.Parts[part].Place {
+				needed[part] = true
+			}
+		case model.Series, model.Service, model.Called:
+			for _, child := range n.Children {
+				visit(child)
+			}
+		}
+	}
+	users := w.users[node]
+	if len(users) == 1 && slices.Contains(w.whole.Nodes[users[0]].Children, node) && w.whole.Nodes[users[0]].Kind == model.Service {
+		visit(users[0])
+	}
+	return needed
+}
+
+// look works out a subsystem, whose user needs some parts anyway.
+func (w *rewriting) look(ctx context.Context, x *surrogate, t model.Target, after float64, needed map[int]bool, opts Options) (*subsystem, remainder, error) {
 	inner, err := w.within(t)
 	switch x.sources = w.sourcesOf(t.Node, inner); {
 	case err != nil:
@@ -151,6 +184,13 @@ func (w *rewriting) look(ctx context.Context, x *surrogate, t model.Target, afte
 	}
 	if s.known = w.known; !s.recovers() || len(s.lossy) > 0 {
 		return nil, remainder{}, refusef("%s has more than outages that are repaired", t.Name)
+	}
+	s.anyway = map[int]bool{}
+	for _, b := range s.blocks {
+		if needed[b.part] && !slices.ContainsFunc(s.sys.Parts[b.part].Modes, func(m model.Mode) bool { return m.Resync != nil }) {
+			s.anyway[b.part] = true
+			delete(x.sources, b.part)
+		}
 	}
 	all, err := s.after(evenly(after))
 	if err != nil {
@@ -216,7 +256,7 @@ func (x *surrogate) fail(sys *model.System, off float64) {
 			continue
 		}
 		if k == 0 {
-			l.share, l.rate = l.share+(0.5+off)*x.off.share, l.rate+(0.5+off)*x.off.rate
+			l.share, l.rate = max(l.share, x.off.share/2)+off*x.off.share, max(l.rate, x.off.rate/2)+off*x.off.rate
 		}
 		const least = 1e-200 // below which a mean time is no number
 		if p := &sys.Parts[x.parts[k]]; l.share > least && l.rate > least {

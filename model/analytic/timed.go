@@ -44,17 +44,7 @@ func timeless(whole *model.System) *model.System {
 	if whole.Timeless() {
 		return whole
 	}
-	most, busiest := -1.0, whole
-	for _, t := range whole.Changes() {
-		then, sum := whole.LoadsAt(t), 0.0
-		for i := range then.Nodes {
-			sum += then.Nodes[i].Load(func(int) model.Shares { return model.Always(model.OK) })
-		}
-		if sum > most {
-			most, busiest = sum, then
-		}
-	}
-	sys := *busiest
+	sys := *whole.Busiest()
 	sys.Parts, sys.Nodes, sys.Targets = slices.Clone(sys.Parts), slices.Clone(sys.Nodes), slices.Clone(sys.Targets)
 	for i := range sys.Nodes {
 		if n := &sys.Nodes[i]; n.Kind == model.Tolerant {
@@ -132,7 +122,7 @@ func evaluateTimed(ctx context.Context, whole *model.System, opts Options) ([]mo
 		worse[i] = &timed{Result: model.Result{Target: a.Target}, rewritten: a.rewritten, weekly: a.weekly, refused: errTimed}
 		for _, x := range a.surrogates {
 			if a.refused == nil && x.off != (lasting{}) {
-				x.fail(&sys, 1)
+				x.fail(&sys, 1.25)
 				worse[i].refused = nil
 			}
 		}

@@ -23,6 +23,10 @@ func through(n *model.Node, i int, how Edge) Edge {
 		}
 	case n.Kind == model.Cached && i == 0:
 		how.Relation, how.Label = SomeOf, "hits "+quantity.ShortShare(n.Hit)
+	case n.Kind == model.Tolerant:
+		how.Label = "tolerates " + quantity.Duration(n.Tolerates)
+	case n.Kind == model.Called && n.Call.Errors.P > 0 && n.Call.Retry == 0:
+		how.Label = "errors " + quantity.ShortShare(n.Call.Errors)
 	case n.Kind == model.Called && n.Call.Retry > 0:
 		how.Label = fmt.Sprintf("calls, retry %d", n.Call.Retry)
 	case n.Kind == model.Called:
@@ -54,7 +58,7 @@ func (d *diagram) open(node int, ways []Edge) []Edge {
 			ways = d.block(deploys, ways)
 		}
 		return ways
-	case model.Called:
+	case model.Called, model.Tolerant:
 		for i := range ways {
 			ways[i] = through(n, 0, ways[i])
 		}

@@ -134,6 +134,7 @@ func (r *jsonRequirement) required() string { return required(r.Text, r.Name) }
 // target by its full name.
 func required(text, target string) string {
 	text = strings.TrimPrefix(text, "require ")
+	target, _, _ = strings.Cut(target, " over ") // which the text says
 	subject, _, survives := strings.Cut(text, " survives ")
 	if !survives {
 		subject, _, _ = strings.Cut(text, " ")

@@ -36,6 +36,9 @@ func Encode(w io.Writer, s *model.System, down func(*model.Part) float64) error 
 	for _, c := range s.Shocks {
 		e.refuse(c.Pos, model.Event{Name: c.Name, Cause: c.Kind()}.String(), "takes down parts together, and the events of a fault tree are independent")
 	}
+	if !s.Timeless() {
+		e.refuse(model.Pos{}, "the model", "depends on how long outages last or on the time of the week, and a fault tree knows neither")
+	}
 	var roots []int
 	parents := map[int]int{} // how many nodes and targets need a node
 	for _, t := range s.Targets {
@@ -149,7 +152,7 @@ func (e *encoder) rule(n *model.Node, name string) formula {
 	}
 	k := max(n.K, 1)
 	switch n.Kind {
-	case model.Series:
+	case model.Series, model.Tolerant:
 		return or(c...)
 	case model.AtLeast:
 		k = n.K

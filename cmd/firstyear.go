@@ -1,0 +1,74 @@
+package cmd
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/cmd/internal/answer"
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+	"nines/model/analytic"
+	"nines/montecarlo"
+)
+
+const (
+	unlikeYears     = 1.5       // the ratio of two downtimes from which on it is told
+	firstYearEvents = 3_000_000 // that are simulated at most
+)
+
+// firstYears notes where parts that age and begin together make the first year unlike the long run.
+func (p *program) firstYears(sys *model.System, results []model.Result, seed uint64) (notes []model.Diagnostic) {
+	renewed := func(part model.Part) bool { return part.Ages() && part.Automaton.Repairable() }
+	if !slices.ContainsFunc(sys.Parts, renewed) {
+		return nil
+	}
+	first, open := map[string]model.Value{}, []string(nil)
+	take := func(results []model.Result) {
+		for i := range results {
+			if v, known := results[i].Find(model.IntervalAvailability); known && v.At == model.Year && (v.Bounded || v.Method == model.Exact) {
+				first[results[i].Target.Name] = v.Not()
+			}
+		}
+		open = slices.DeleteFunc(open, func(name string) bool { _, known := first[name]; return known })
+	}
+	ageing := lists.Filter(results, func(r model.Result) bool {
+		u, known := r.Find(model.Unavailability)
+		return known && u.Value > 0 && r.Target.Over == 0 && slices.ContainsFunc(sys.Relevant([]model.Target{r.Target}), func(i int) bool { return renewed(sys.Parts[i]) })
+	})
+	open = lists.Map(ageing, func(r model.Result) string { return r.Target.Name })
+	measures := []model.Measure{model.IntervalAvailability}
+	if take(ageing); len(open) > 0 {
+		found, _, _ := analytic.Evaluate(p.ctx, sys, analytic.Options{At: model.Year, Targets: open, Measures: measures, Work: answer.Work(sys) / 4})
+		take(found)
+	}
+	if len(open) > 0 {
+		if found, err := montecarlo.Simulate(p.ctx, sys, montecarlo.Options{
+			At: model.Year, Targets: open, Measures: measures, Until: 0.02, Events: firstYearEvents, Seed: seed,
+		}); err == nil {
+			take(found.Results)
+		}
+	}
+	for _, r := range ageing {
+		u, _ := r.Find(model.Unavailability)
+		v, known := first[r.Target.Name]
+		low, high := v.Value, v.Value
+		if v.Bounded {
+			low, high = v.Low, v.High
+		}
+		if !known || low < unlikeYears*u.Value && unlikeYears*high > u.Value {
+			continue
+		}
+		year, about := r.Target.Year(), ""
+		if v.Method != model.Exact {
+			about = "about "
+		}
+		notes = append(notes, model.Diagnostic{
+			Severity: model.Note, Code: "N227", Pos: r.Target.Pos,
+			Summary: fmt.Sprintf("%s is down for %s%s in its first year, and for %s a year in the long run: its parts age, and all begin as new",
+				r.Target.Name, about, quantity.Duration(v.Value*year), quantity.Duration(u.Value*year)),
+			Help: "`require " + r.Target.Name + ".interval_availability(1y) >= ...` is about the first year",
+		})
+	}
+	return notes
+}

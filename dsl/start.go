@@ -1,0 +1,112 @@
+package dsl
+
+import (
+	"slices"
+
+	"nines/dsl/syntax"
+	"nines/model"
+	"nines/model/dist"
+)
+
+// failsToStart reads a failure on demand.
+func (b *builder) failsToStart(s subject, f *syntax.Fails) model.Mode {
+	if s.kind != componentKind {
+		b.report("E043", f.Span, "only a component fails to start, got the %s `%s`", s.kind, s.name).help("a standby says how often a takeover fails: `fails 2%%`")
+	} else if f.Every != nil || f.At != nil || f.Detect != nil || f.Resync != nil || f.Loses != nil || f.Running != nil || f.Mode != "" {
+		b.report("E043", f.Span, "`fails to start` takes a share and a `repair`, got more").help("what happens later is a failure of its own: `fails every 1000h while running`")
+	}
+	m := model.NewStart(b.probability(f.Start, "fails to start").Not(), b.time(f.Repair, "repair", lasting))
+	m.Shift, m.Pos = b.shift(f), b.pos(f.Span)
+	return m
+}
+
+// starts says whether a node is a part that has to.
+func (b *builder) starts(node int) bool {
+	return node != model.None && b.sys.Nodes[node].Kind == model.Leaf && b.sys.Parts[b.sys.Nodes[node].Part].Start() != model.None
+}
+
+// startWhenNeeded gives its meaning to `fails to start`, once all nodes are built. What is the alternative to something else starts each time that
+// it is needed, as in a standby; what is not starts once.
+func (b *builder) startWhenNeeded() {
+	waits := map[int]bool{} // by part
+	for node := range b.sys.Nodes {
+		n := &b.sys.Nodes[node]
+		if !slices.ContainsFunc(n.Children, b.starts) {
+			continue
+		}
+		if n.Kind == model.AtLeast && n.K == 1 || n.Kind == model.Else && n.Covers.Q == 0 {
+			b.takeTurns(n)
+		}
+		if n.Kind != model.Standby {
+			continue
+		}
+		all := !slices.ContainsFunc(n.Children, func(child int) bool { return !b.starts(child) })
+		switch {
+		case n.Waiting.By != "":
+			b.reportAt("E066", n.Pos, "members of `%s` fail to start, and a detector may be mistaken", n.Name).help("say `detect` with a time")
+		case !all && b.starts(n.Children[0]):
+			b.reportAt("E066", n.Pos, "the first member of `%s` has to start, and another one does not", n.Name).help("name first what runs anyway")
+		}
+		for _, child := range n.Children {
+			if part := b.sys.Nodes[child].Part; b.starts(child) {
+				if waits[part] = true; all {
+					repairStart(&b.sys.Parts[part])
+				}
+			}
+		}
+	}
+	for part := range b.sys.Parts {
+		if b.sys.Parts[part].Start() != model.None && !waits[part] {
+			b.startOnce(part)
+		}
+	}
+}
+
+// takeTurns makes a standby of alternatives, if some run anyway and fail in time.
+func (b *builder) takeTurns(n *model.Node) {
+	running := slices.DeleteFunc(slices.Clone(n.Children), b.starts)
+	if len(running) == 0 {
+		return
+	}
+	var targets []model.Target
+	for _, node := range running {
+		targets = append(targets, model.Target{Node: node})
+	}
+	for _, part := range b.sys.Relevant(targets) {
+		if p := b.sys.Parts[part].Static; p != nil && p.Q > 0 {
+			return
+		}
+	}
+	n.Kind, n.K, n.Covers = model.Standby, 0, model.Prob{}
+	n.Children = append(running, slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool { return !b.starts(child) })...)
+	n.Waiting = &model.Waiting{Rate: 1, Detect: dist.Fixed{}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}
+}
+
+// repairStart lets a part that has not started be repaired as after its other failures, where nobody would try it again otherwise.
+func repairStart(p *model.Part) {
+	start, like := p.Start(), slices.IndexFunc(p.Modes, func(m model.Mode) bool { return m.NeedsRepairer() })
+	if p.Modes[start].Repair == nil && like >= 0 {
+		p.Modes = slices.Clone(p.Modes)
+		p.Modes[start].Repair, p.Modes[start].Shift = p.Modes[like].Repair, p.Modes[like].Shift
+		p.Automaton = model.NewAutomaton(p.Modes)
+	}
+}
+
+// startOnce lets a part start at the time 0 or never.
+func (b *builder) startOnce(part int) {
+	p := &b.sys.Parts[part]
+	at := p.Start()
+	start := p.Modes[at]
+	b.reportAt("N314", start.Pos, "nothing takes over to `%s`, so it starts once or never", p.Template).
+		help("where it starts each time that something else has failed, write `standby s { other, %s }`", p.Template)
+	if len(p.Modes) == 1 {
+		p.Modes, p.Static, p.Automaton = nil, start.Starts, model.StaticAutomaton()
+		return
+	}
+	p.Modes = slices.Delete(slices.Clone(p.Modes), at, at+1)
+	p.Automaton = model.NewAutomaton(p.Modes)
+	cause := model.NewStaticPart(p.Name+": start", *start.Starts)
+	cause.Template, cause.Group, cause.Owner, cause.Pos = p.Template+": start", p.Group, p.Owner, start.Pos
+	p.Causes = append(slices.Clone(p.Causes), len(b.sys.Parts))
+	b.sys.Parts = append(b.sys.Parts, cause)
+}
