@@ -28,6 +28,7 @@ var gates = map[model.NodeKind]string{
 	model.Service:   "service s { needs c[1] }",
 	model.Cached:    "cache g { c  hit 90%  before d }\nservice s { needs d via g }",
 	model.Connected: "network n { nodes c  link c[1] - c[2] fails every 90d repair 1h }\nsystem s = c[1] reaches c[2] over n",
+	model.Tolerant:  "service s { needs c[1] tolerates 5m }",
 	model.Called:    "network n { loss 1% }\nservice s { calls c[1] over n }",
 }
 

@@ -35,7 +35,7 @@ func (b *builder) startWhenNeeded() {
 			continue
 		}
 		if n.Kind == model.AtLeast && n.K == 1 || n.Kind == model.Else && n.Covers.Q == 0 {
-			b.takeTurns(n)
+			n = b.takeTurns(node)
 		}
 		if n.Kind != model.Standby {
 			continue
@@ -62,11 +62,12 @@ func (b *builder) startWhenNeeded() {
 	}
 }
 
-// takeTurns makes a standby of alternatives, if some run anyway and fail in time.
-func (b *builder) takeTurns(n *model.Node) {
+// takeTurns makes a standby of alternatives, if some run anyway and fail in time. It gives that, or else the node.
+func (b *builder) takeTurns(node int) *model.Node {
+	n := &b.sys.Nodes[node]
 	running := slices.DeleteFunc(slices.Clone(n.Children), b.starts)
 	if len(running) == 0 {
-		return
+		return n
 	}
 	var targets []model.Target
 	for _, node := range running {
@@ -74,12 +75,15 @@ func (b *builder) takeTurns(n *model.Node) {
 	}
 	for _, part := range b.sys.Relevant(targets) {
 		if p := b.sys.Parts[part].Static; p != nil && p.Q > 0 {
-			return
+			return n
 		}
 	}
-	n.Kind, n.K, n.Covers = model.Standby, 0, model.Prob{}
-	n.Children = append(running, slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool { return !b.starts(child) })...)
-	n.Waiting = &model.Waiting{Rate: 1, Detect: dist.Fixed{}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}
+	standby := model.NewNode(model.Standby, append(running, slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool { return !b.starts(child) })...)...)
+	standby.Waiting, standby.Pos = &model.Waiting{Rate: 1, Detect: dist.Fixed{}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}, n.Pos
+	standby.Name = "start of " + b.sys.NameOf(standby.Children[len(running)])
+	n.Kind, n.K, n.Covers, n.Children = model.Series, 0, model.Prob{}, []int{len(b.sys.Nodes)}
+	added := b.addLike(standby, node)
+	return &b.sys.Nodes[added]
 }
 
 // repairStart lets a part that has not started be repaired as after its other failures, where nobody would try it again otherwise.

@@ -44,6 +44,11 @@ func System(out io.Writer, s *model.System) error {
 			w.refuse(n.Pos, "the errors of %s cannot be written yet", s.NameOf(i))
 		}
 	}
+	for i := range s.Parts {
+		if p := &s.Parts[i]; slices.ContainsFunc(p.Causes, func(cause int) bool { return !unnamed(s.Parts[cause].Kind) }) {
+			w.refuse(p.Pos, "what else takes %s down cannot be written yet", p.Name)
+		}
+	}
 	w.findArrays()
 	w.nameAll()
 	statements := w.statements()

@@ -133,7 +133,7 @@ func evaluateTimed(ctx context.Context, whole *model.System, opts Options) ([]mo
 	}
 	var results []model.Result
 	var refused []*report
-	var open []*timed
+	open, kinds := map[string][]*timed{}, []string(nil) // by what is left open
 	for i, a := range all {
 		if worse[i].refused != errTimed {
 			a.refused = cmp.Or(a.refused, worse[i].refused)
@@ -145,7 +145,10 @@ func evaluateTimed(ctx context.Context, whole *model.System, opts Options) ([]mo
 			a.loosen(&worse[i].Result)
 		}
 		if a.refused == nil && a.leaveOpen(opts, whole) {
-			open = append(open, a)
+			what := list(a.Absent[len(a.Absent)-1].Measures, "or")
+			if open[what] = append(open[what], a); len(open[what]) == 1 {
+				kinds = append(kinds, what)
+			}
 		}
 	}
 	if len(refused) > 0 && len(refused) == len(all) {
@@ -158,17 +161,17 @@ func evaluateTimed(ctx context.Context, whole *model.System, opts Options) ([]mo
 		}
 		results = append(results, a.Result)
 	}
-	if open != nil {
-		who := list(shortened(namesOf(open, func(*timed) bool { return true })), "and")
+	for _, what := range kinds {
+		who := list(shortened(namesOf(open[what], func(*timed) bool { return true })), "and")
 		notes = append(notes, model.Diagnostic{
-			Severity: model.Note, Code: reasons[byCalendar].code, Pos: open[0].Target.Pos,
-			Summary: fmt.Sprintf("no %s for %s: %s", list(open[0].Absent[len(open[0].Absent)-1].Measures, "or"), who, onlyLongRun),
+			Severity: model.Note, Code: reasons[byCalendar].code, Pos: open[what][0].Target.Pos,
+			Summary: fmt.Sprintf("no %s for %s: %s", what, who, onlyLongRun),
 		})
 	}
 	return results, notes, nil
 }
 
-const onlyLongRun = "not all is worked out where the length of outages or the time of the week matters; `nines simulate` gives it"
+const onlyLongRun = "it depends on the time of the week or the length of outages; `nines simulate` gives it"
 
 // evaluate works out the targets that are not refused, in the rewritten system or one that is like it.
 func (w *rewriting) evaluate(ctx context.Context, sys *model.System, all []*timed, opts Options) (notes []model.Diagnostic, err error) {
@@ -224,9 +227,10 @@ func (a *timed) loosen(worse *model.Result) {
 	}
 	_, time := off(model.TimeUp)
 	_, rate := off(model.Outages)
-	settles, clusters := 0.0, 0.0
+	var early, clustered, lost, lostEarly float64 // outages, and per second; shares, and times s
 	for _, x := range a.surrogates {
-		settles, clusters = max(settles, x.settles), max(clusters, x.clusters)
+		often, share := x.whole.rate+x.partly.rate+x.off.rate, x.whole.share+x.partly.share+x.off.share
+		early, clustered, lost, lostEarly = early+often*x.settles, clustered+often*x.clusters, lost+share, lostEarly+share*x.settles
 	}
 	var kept []model.Value
 	for _, v := range a.Values {
@@ -238,8 +242,16 @@ func (a *timed) loosen(worse *model.Result) {
 		case v.Measure == model.MeanOutage:
 			by = v.Value * (time + rate)
 		case table == model.FromNew:
-			share := 2 * (settles/cmp.Or(v.At, v.Value) + clusters)
-			if by, note = by+share*min(small(v), v.Value), fromOnset; !(share < mostUnsure) {
+			missed := 2 * (early + clustered*cmp.Or(v.At, v.Value)) // outages until then
+			switch note = fromOnset; v.Measure {
+			case model.MTTF, model.Reliability:
+				by += missed * v.Value
+			case model.Failures:
+				by += missed + 2*v.Value*lost
+			default:
+				by += 2 * lostEarly / v.At
+			}
+			if !(by <= mostUnsure*small(v)) {
 				continue
 			}
 		}
