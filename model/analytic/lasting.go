@@ -43,7 +43,7 @@ type subsystem struct {
 	name                string
 	up, possible, right bdd.Ref
 	known               map[int]recovery // of the parts that stand in for others
-	anyway map[int]bool // parts without which its user is down at once, so that they count as perfect here
+	anyway              map[int]bool     // parts without which its user is down at once, so that they count as perfect here
 }
 
 // newSubsystem refuses what is only approximated.

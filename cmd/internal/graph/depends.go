@@ -390,7 +390,7 @@ func (b *builder) part(part int) int {
 func (b *builder) describe(g *Node, parts []int) {
 	first := &b.System.Parts[parts[0]]
 	only := first.Kind == model.Domain && len(first.Modes) == 0 && first.Static == nil // that something is in
-	if down, known := b.Own(parts[0]); known && !only {
+	if down, known := b.Own(parts[0]); known && !only && !first.Weekly() {
 		g.Lines = append(g.Lines, availability(down))
 	}
 	up := b.up(parts)
