@@ -19,10 +19,7 @@ const (
 
 // firstYears notes where parts that age and begin together make the first year unlike the long run.
 func (p *program) firstYears(sys *model.System, results []model.Result, seed uint64) (notes []model.Diagnostic) {
-	renewed := func(part model.Part) bool { return part.Ages() && part.Automaton.Repairable() }
-	if !slices.ContainsFunc(sys.Parts, renewed) {
-		return nil
-	}
+	ages := sys.Ageing(lists.Map(results, func(r model.Result) model.Target { return r.Target }))
 	first, open := map[string]model.Value{}, []string(nil)
 	take := func(results []model.Result) {
 		for i := range results {
@@ -34,7 +31,7 @@ func (p *program) firstYears(sys *model.System, results []model.Result, seed uin
 	}
 	ageing := lists.Filter(results, func(r model.Result) bool {
 		u, known := r.Find(model.Unavailability)
-		return known && u.Value > 0 && r.Target.Over == 0 && slices.ContainsFunc(sys.Relevant([]model.Target{r.Target}), func(i int) bool { return renewed(sys.Parts[i]) })
+		return known && u.Value > 0 && r.Target.Over == 0 && ages[r.Target.Name]
 	})
 	open = lists.Map(ageing, func(r model.Result) string { return r.Target.Name })
 	measures := []model.Measure{model.IntervalAvailability}

@@ -11,9 +11,17 @@ import (
 // Timeless says whether nothing in s depends on either: no node is Tolerant, no target has Over, Hours or Traffic, no
 // failure has a Shift and no load has Hours.
 func (s *System) Timeless() bool {
-	return !slices.ContainsFunc(s.Targets, func(t Target) bool { return !t.Timeless() }) &&
-		!slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Tolerant || n.Weekly() }) &&
-		!slices.ContainsFunc(s.Parts, func(p Part) bool { return p.Weekly() })
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; n.Kind == Tolerant || n.Weekly() {
+			return false
+		}
+	}
+	for i := range s.Parts {
+		if s.Parts[i].Weekly() {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(s.Targets, func(t Target) bool { return !t.Timeless() })
 }
 
 // Timeless says whether all times and all outages count alike for a target.
@@ -106,20 +114,47 @@ func (s *System) Changes() []float64 {
 
 // Ages says whether a part fails more or less often as it gets older.
 func (p *Part) Ages() bool {
-	return slices.ContainsFunc(p.Modes, func(m Mode) bool { return !dist.Memoryless(m.Every) })
+	for i := range p.Modes {
+		if !dist.Memoryless(p.Modes[i].Every) {
+			return true
+		}
+	}
+	return false
 }
 
-// Counts says whether the measure Failures is worked out for a target where nobody names the measures that are wanted: if
-// something is required of it, or parts age and are replaced, so that it does not follow from the outages of the long run.
-func (s *System) Counts(t Target) bool {
-	renewed := func(p Part) bool { return p.Ages() && p.Automaton.Repairable() }
-	if slices.ContainsFunc(s.Requirements, func(q Requirement) bool {
-		return q.Measure == Failures && q.Target < len(s.Targets) && s.Targets[q.Target].Name == t.Name
-	}) {
-		return true
+// Ageing has the names of the targets that depend on parts that age and are replaced. Their first time is unlike the long run.
+func (s *System) Ageing(targets []Target) map[string]bool {
+	renewed := func(part int) bool { return s.Parts[part].Ages() && s.Parts[part].Automaton.Repairable() }
+	var r *relevance
+	for part := 0; part < len(s.Parts) && r == nil; part++ {
+		if renewed(part) {
+			r = newRelevance(s, nil)
+		}
 	}
-	return slices.ContainsFunc(s.Parts, renewed) && slices.ContainsFunc(s.Relevant([]Target{t}), func(p int) bool { return renewed(s.Parts[p]) })
+	found := map[string]bool{}
+	for i := 0; i < len(targets) && r != nil; i++ {
+		if r.add(targets[i]); slices.ContainsFunc(r.partsHere, renewed) {
+			found[targets[i].Name] = true
+		}
+		r.forget()
+	}
+	return found
 }
+
+// Counted has the names of the targets of which the measure Failures is worked out where nobody names the measures that are wanted:
+// those of which it is required, and the Ageing ones.
+func (s *System) Counted(targets []Target) map[string]bool {
+	found := s.Ageing(targets)
+	for i := range s.Requirements {
+		if q := &s.Requirements[i]; q.Measure == Failures && q.Target < len(s.Targets) {
+			found[s.Targets[q.Target].Name] = true
+		}
+	}
+	return found
+}
+
+// Counts is Counted of one target.
+func (s *System) Counts(t Target) bool { return s.Counted([]Target{t})[t.Name] }
 
 // Defines says whether a measure has a meaning for a target. Of one that counts only long outages that is what
 // tells how much, how often and how long it is down in the long run.

@@ -14,15 +14,24 @@ import (
 // The expected number of outages until a time is the integral of how often the target goes down at each (the renewal function, of
 // one part). It is worked out where only failures of what is as new begin outages.
 
-// counts says whether model.Failures is wanted of a target.
-func counts(sys *model.System, t model.Target, opts Options) bool {
-	return slices.Contains(opts.Measures, model.Failures) || opts.Measures == nil && !opts.LongRun && sys.Counts(t)
+// counted says of some targets whether model.Failures is wanted of them.
+func counted(sys *model.System, targets []model.Target, opts Options) func(model.Target) bool {
+	var names map[string]bool
+	if opts.Measures == nil && !opts.LongRun {
+		names = sys.Counted(targets)
+	}
+	return func(t model.Target) bool { return names[t.Name] || slices.Contains(opts.Measures, model.Failures) }
 }
 
 // addFailures adds the measure to the reports that want it.
 func addFailures(ctx context.Context, sys *model.System, reports []*report, opts Options) {
+	var targets []model.Target
 	for _, r := range reports {
-		if _, answered := r.Find(model.Unavailability); !counts(sys, r.Target, opts) || !answered && len(r.Values) == 0 {
+		targets = append(targets, r.Target)
+	}
+	wanted := counted(sys, targets, opts)
+	for _, r := range reports {
+		if !wanted(r.Target) || len(r.Values) == 0 {
 			continue
 		}
 		if v, known := failures(ctx, sys, r.Target, opts); known {

@@ -1,6 +1,7 @@
 package analytic
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -13,11 +14,13 @@ import (
 
 // What tolerates outages is to all others one more part, which is down as much and as often, and so is a target of which only
 // long outages count. Where some outages take only a share of the requests there is a second part for these. In the long run nothing else of
-// them matters, as long as what they stand for has nothing in common with the rest.
+// them matters, as long as what they stand for has nothing in common with the rest; see overlaps where it has.
 
 // A surrogate is in the place of a node.
 type surrogate struct {
-	name          string       // of the subsystem whose outages are looked at
+	name          string // of the subsystem whose outages are looked at
+	node          int
+	overlap       lasting      // at most what it loses together with others that it has parts in common with
 	refused       error        // nil: all that follows is known
 	sources       map[any]bool // all that it rests on, see sourcesOf
 	whole, partly lasting      // of the parts
@@ -97,7 +100,7 @@ func (w *rewriting) replace(ctx context.Context, node int, t model.Target, after
 	if t.Over == 0 && !slices.ContainsFunc(parts, func(p int) bool { return w.sys.Parts[p].Modes != nil }) && len(w.sourcesOf(t.Node, nil)) == len(w.failing(parts)) {
 		return // it never changes
 	}
-	x := &surrogate{name: t.Name}
+	x := &surrogate{node: node, name: t.Name}
 	s, left, err := w.look(ctx, x, t, after, w.beside(node), opts)
 	if w.surrogates[node], x.refused = x, err; err != nil {
 		return
@@ -171,10 +174,12 @@ func (w *rewriting) beside(node int) map[int]bool {
 
 // look works out a subsystem, whose user needs some parts anyway.
 func (w *rewriting) look(ctx context.Context, x *surrogate, t model.Target, after float64, needed map[int]bool, opts Options) (*subsystem, remainder, error) {
-	inner, err := w.within(t)
+	inner, sharing, err := w.within(t)
 	switch x.sources = w.sourcesOf(t.Node, inner); {
 	case err != nil:
 		return nil, remainder{}, err
+	case sharing != nil:
+		return nil, remainder{}, inCommon(sharing[0], t)
 	case t.Hours != nil || t.Traffic != nil || w.weekly(t):
 		return nil, remainder{}, refusef("how long the outages of %s last depends on the time of the week", t.Name)
 	}
@@ -256,7 +261,7 @@ func (x *surrogate) fail(sys *model.System, off float64) {
 			continue
 		}
 		if k == 0 {
-			l.share, l.rate = max(l.share, x.off.share/2)+off*x.off.share, max(l.rate, x.off.rate/2)+off*x.off.rate
+			l.share, l.rate = max(l.share, x.off.share/2)+off*(x.off.share+x.overlap.share), max(l.rate, x.off.rate/2)+off*(x.off.rate+x.overlap.rate)
 		}
 		const least = 1e-200 // below which a mean time is no number
 		if p := &sys.Parts[x.parts[k]]; l.share > least && l.rate > least {
@@ -266,30 +271,110 @@ func (x *surrogate) fail(sys *model.System, off float64) {
 	}
 }
 
-// within lists the surrogates that a target needs or uses, and says why they do not tell how it is.
-func (w *rewriting) within(t model.Target) (list []*surrogate, err error) {
+// within lists the surrogates that a target needs or uses, and those of them that have parts in common with anything else in it; or it says why
+// they do not tell how it is.
+func (w *rewriting) within(t model.Target) (list, sharing []*surrogate, err error) {
 	upAt := t.UpAt > 0
 	for node, below := range w.sys.Below(t.Node) {
 		upAt = upAt || below && w.sys.Nodes[node].UpAt > 0
 		if x := w.surrogates[node]; below && x != nil {
 			if list = append(list, x); x.refused != nil {
-				return nil, x.refused
+				return nil, nil, x.refused
 			}
 		}
+	}
+	if list == nil {
+		return nil, nil, nil
 	}
 	taken := w.sourcesOf(t.Node, nil)
 	for _, x := range list {
 		if upAt && x.partly.share > 0 {
-			return nil, refusef("outages of %s take different shares of the requests", x.name)
+			return nil, nil, refusef("outages of %s take different shares of the requests", x.name)
 		}
+		shares := false
 		for source := range x.sources {
-			if taken[source] {
-				return nil, refusef("%s has parts in common with the rest of %s", x.name, t.Name)
-			}
-			taken[source] = true
+			shares, taken[source] = shares || taken[source], true
+		}
+		if shares {
+			sharing = append(sharing, x)
 		}
 	}
-	return list, nil
+	return list, sharing, nil
+}
+
+func inCommon(x *surrogate, t model.Target) error {
+	return refusef("%s has parts in common with the rest of %s", x.name, t.Name)
+}
+
+// mostSharing is of how many surrogates of a target the overlap is worked out.
+const mostSharing = 8
+
+// overlaps finds what is counted twice where surrogates are taken to be independent of a target that has parts in common with them. If it
+// needs them all in series that is no more than what their subsystems lose together with the rest, when nothing is tolerated:
+// P(A and B) = P(A) + P(B) - P(A or B), and so for how often.
+func (w *rewriting) overlaps(ctx context.Context, t model.Target, all, sharing []*surrogate, opts Options) error {
+	if t.UpAt > 0 || len(sharing) > mostSharing || !t.Timeless() || w.weekly(t) || slices.ContainsFunc(all, func(x *surrogate) bool { return !w.inSeries(t.Node, x.node) }) {
+		return inCommon(sharing[0], t)
+	}
+	opts.Targets, opts.Budget, opts.LongRun, opts.Progress, opts.Measures = nil, false, true, nil, []model.Measure{model.Unavailability, model.Outages}
+	var failed error
+	down := func(node, perfect int) (low, high lasting) {
+		sys := *timeless(w.whole)
+		if sys.Targets, sys.Requirements = []model.Target{{Name: t.Name, Node: node}}, nil; perfect != model.None {
+			sys.Nodes[perfect].Children = nil
+		}
+		results, _, err := Evaluate(ctx, &sys, opts)
+		if failed = cmp.Or(failed, err); err != nil {
+			return low, high
+		}
+		ends := func(m model.Measure) (low, high float64) {
+			v, known := results[0].Find(m)
+			if !known || v.Method != model.Exact && !v.Bounded {
+				failed = cmp.Or(failed, inCommon(sharing[0], t))
+			}
+			if v.Measure.NearOne() {
+				v = v.Not()
+			}
+			if v.Bounded {
+				return v.Low, v.High
+			}
+			return v.Value, v.Value
+		}
+		low.share, high.share = ends(model.TimeUp)
+		low.rate, high.rate = ends(model.Outages)
+		return low, high
+	}
+	either, _ := down(t.Node, model.None)
+	for _, x := range sharing {
+		_, own := down(x.node, model.None)
+		_, rest := down(t.Node, x.node)
+		x.overlap.share = max(x.overlap.share, min(own.share+rest.share-either.share, x.whole.share+x.partly.share))
+		x.overlap.rate = max(x.overlap.rate, min((own.rate+rest.rate-either.rate)/model.Year, x.whole.rate+x.partly.rate))
+		x.settles = math.Inf(1)
+	}
+	return failed
+}
+
+// inSeries says whether a node needs another, on all ways that lead there through nothing but what needs all of its children.
+func (w *rewriting) inSeries(top, node int) bool {
+	known := map[int][2]bool{}
+	var look func(at int) (reaches, series bool)
+	look = func(at int) (reaches, series bool) {
+		if found, seen := known[at]; seen || at == node {
+			return found[0] || at == node, found[1] || at == node
+		}
+		known[at], series = [2]bool{false, true}, true
+		n := &w.sys.Nodes[at]
+		for k, child := range slices.Concat(n.Children, n.Uses) {
+			below, all := look(child)
+			needed := k < len(n.Children) && (n.Kind == model.Series || n.Kind == model.Service || n.Kind == model.Called)
+			reaches, series = reaches || below, series && all && (needed || !below)
+		}
+		known[at] = [2]bool{reaches, series}
+		return reaches, series
+	}
+	_, series := look(top)
+	return series
 }
 
 // sourcesOf has all that happens by chance to a node and to some surrogates: the parts that fail, their shocks, and bad deploys.

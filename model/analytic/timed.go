@@ -87,7 +87,11 @@ func sortOut(ctx context.Context, whole *model.System, opts Options) (*rewriting
 	all := make([]*timed, len(targets))
 	for i, t := range rewritten {
 		a := &timed{Result: model.Result{Target: targets[i]}, rewritten: t, weekly: !t.Timeless() || w.weekly(t)}
-		if a.surrogates, a.refused = w.within(t); a.refused != nil && !ended(a.refused) {
+		var sharing []*surrogate
+		if a.surrogates, sharing, a.refused = w.within(t); sharing != nil {
+			a.refused = w.overlaps(ctx, t, a.surrogates, sharing, opts)
+		}
+		if a.refused != nil && !ended(a.refused) {
 			return nil, nil, a.refused
 		}
 		all[i] = a
@@ -121,7 +125,7 @@ func evaluateTimed(ctx context.Context, whole *model.System, opts Options) ([]mo
 	for i, a := range all {
 		worse[i] = &timed{Result: model.Result{Target: a.Target}, rewritten: a.rewritten, weekly: a.weekly, refused: errTimed}
 		for _, x := range a.surrogates {
-			if a.refused == nil && x.off != (lasting{}) {
+			if a.refused == nil && (x.off != lasting{} || x.overlap != lasting{}) {
 				x.fail(&sys, 1.25)
 				worse[i].refused = nil
 			}
@@ -204,7 +208,7 @@ func (w *rewriting) evaluate(ctx context.Context, sys *model.System, all []*time
 }
 
 const (
-	prolonged  = "outages that are prolonged by another failure are estimated"
+	prolonged  = "how long outages that overlap last is estimated"
 	fromOnset  = "outages that are not tolerated are taken to come as in the long run"
 	mostUnsure = 0.1 // relative: of what is told of the time since the start
 )
@@ -294,7 +298,7 @@ func (a *timed) leaveOpen(opts Options, sys *model.System) bool {
 	if !opts.LongRun {
 		wanted = append(wanted, sinceStart[:]...)
 	}
-	if counts(sys, a.Target, opts) {
+	if counted(sys, []model.Target{a.Target}, opts)(a.Target) {
 		wanted = append(wanted, model.Failures)
 	}
 	if sys.StandbyOf(a.Target) != model.None {

@@ -68,6 +68,12 @@ func (w *writer) subsystem() string {
 
 func (w *writer) tolerates() string {
 	x := w.subsystem()
+	if w.IntN(4) == 0 { // in the same zones as the rest
+		zone, inner := w.new("z"), w.new("a")
+		w.statement("domain %s[2] { fails every %s repair %s }", zone, w.soon(), w.brief())
+		w.statement("service %s { runs %s x %d in %s  needs %s }", inner, w.busy(""), 1+w.IntN(2), zone, x)
+		return fmt.Sprintf("runs %s x 2 in %s  needs %s tolerates %s", w.busy(""), zone, inner, w.time(w.between(5*minute, hour)))
+	}
 	if w.IntN(3) == 0 { // one within another, and a part in common
 		inner, common := w.new("a"), w.busy("")
 		w.statement("service %s { needs %s, %s tolerates %s }", inner, common, x, w.time(w.between(5*minute, hour)))
