@@ -2,6 +2,7 @@ package montecarlo
 
 import (
 	"math"
+	"slices"
 
 	"nines/model"
 )
@@ -15,6 +16,8 @@ import (
 type answers struct {
 	ev        *evaluator
 	observers []observer
+	buffers   []buffer
+	ledgers   []ledger
 	known     []knownAnswer // by the key of the state
 	rows      []answerRow
 	alike     map[uint64]int32 // rows, by a hash of what is in them
@@ -35,9 +38,10 @@ type knownAnswer struct {
 
 // An answerRow has the targets that are not up and full, or of which requests fail.
 type answerRow struct {
-	targets []targetAnswer
-	time    float64 // s, in this run
-	met     bool
+	targets    []targetAnswer
+	unanswered []float64 // by the children of the buffers
+	time       float64   // s, in this run
+	met        bool
 }
 
 type targetAnswer struct {
@@ -60,7 +64,7 @@ type passage struct {
 const knownAnswers = 1 << 15
 
 func newAnswers(p *program) *answers {
-	a := &answers{ev: newEvaluator(p.graph), observers: p.newObservers(), known: make([]knownAnswer, knownAnswers)}
+	a := &answers{ev: newEvaluator(p.graph), observers: p.newObservers(), buffers: p.buffers, ledgers: newLedgers(p.sys), known: make([]knownAnswer, knownAnswers)}
 	if p.unplanned != nil {
 		a.ev.unplanned = newEvaluator(p.unplanned)
 	}
@@ -113,24 +117,31 @@ func (a *answers) full() bool {
 
 // find gives the row of what the targets get.
 func (a *answers) find() int32 {
-	if row, known := a.alike[a.hash]; known {
+	hash := a.hash
+	for i, b := range a.buffers {
+		hash += mix(math.Float64bits(b.evaluator(a.ev).unanswered(b.node)) ^ mix(uint64(i)))
+	}
+	if row, known := a.alike[hash]; known {
 		return row
 	}
 	r := answerRow{}
+	for _, b := range a.buffers {
+		r.unanswered = append(r.unanswered, b.evaluator(a.ev).unanswered(b.node))
+	}
 	for t := range a.observers {
 		if w := &a.observers[t]; !w.up || w.dead || w.rates != (timeRates{}) {
 			r.targets = append(r.targets, w.targetAnswer)
 		}
 	}
 	a.rows = append(a.rows, r)
-	a.alike[a.hash] = int32(len(a.rows) - 1)
+	a.alike[hash] = int32(len(a.rows) - 1)
 	return int32(len(a.rows) - 1)
 }
 
 // settle finds the row after the structure has been told what has changed.
 func (a *answers) settle() int32 {
 	a.ev.propagate()
-	if len(a.ev.changed) > 0 {
+	if len(a.ev.changed)+len(a.buffers) > 0 {
 		for _, t := range a.ev.changed {
 			w := &a.observers[t]
 			w.read(a.ev)
@@ -146,18 +157,38 @@ func (a *answers) settle() int32 {
 
 // look gives the row of the present state.
 func (x *process) look() int32 {
+	if x.inTime {
+		return x.lookInTime()
+	}
+	return x.lookUp(x.key)
+}
+
+func (x *process) lookUp(key uint64) int32 {
 	a := x.answers
-	e := &a.known[(x.key^x.key>>32)&(knownAnswers-1)]
-	if e.key != x.key || e.row == 0 {
+	e := &a.known[(key^key>>32)&(knownAnswers-1)]
+	if e.key != key || e.row == 0 {
 		x.tell()
-		*e = knownAnswer{x.key, a.settle() + 1}
+		*e = knownAnswer{key, a.settle() + 1}
 	}
 	return e.row - 1
+}
+
+// of is what a target gets in a row.
+func (a *answers) of(row, target int32) *targetAnswer {
+	all := a.rows[row].targets
+	if i := slices.IndexFunc(all, func(t targetAnswer) bool { return t.target == target }); i >= 0 {
+		return &all[i]
+	}
+	return &well
 }
 
 // tell tells the structure of the modules that have changed.
 func (x *process) tell() {
 	ev := x.answers.ev
+	ev.setPeriod(x.period)
+	for _, b := range x.p.buffers {
+		b.evaluator(ev).setLasted(b.node, x.lasted(&b))
+	}
 	for _, module := range x.changed {
 		m := &x.modules[module]
 		m.late = false
@@ -282,6 +313,9 @@ func (a *answers) add(sums []vector) {
 	}
 	for t := range sums {
 		sums[t][length] += total
+	}
+	for i := range a.ledgers {
+		a.ledgers[i].close(&sums[a.ledgers[i].number])
 	}
 	a.met, a.passed = a.met[:0], a.passed[:0]
 }

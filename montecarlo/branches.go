@@ -97,6 +97,9 @@ func (x *process) exploreFrom(stratum int) {
 	idle := 0.0
 	start := x.look()
 	for left > 0 && x.goesOn() {
+		for _, b := range x.p.buffers { // which the path does not follow
+			x.modules[b.module].timers = x.modules[b.module].timers[:0]
+		}
 		row := x.look()
 		_, fail := x.rates(&plan.path)
 		stay := 1 / fail
@@ -255,7 +258,7 @@ func (x *process) followBranch(row int32, weight float64) {
 			back, fail := x.rates(&x.p.branching.all)
 			rate, until := back+fail, x.next-x.now
 			some, stay := 1.0, 1/rate
-			if rate*until < 40 {
+			if rate*until < neverWins {
 				some = -math.Expm1(-rate * until)
 				if stay = some / rate; rate == 0 {
 					stay = until
@@ -283,7 +286,7 @@ func (x *process) followBranch(row int32, weight float64) {
 				x.ring()
 			default:
 				if len(x.timed) > 0 {
-					stay := x.stream.laws.ExpFloat64() / rate
+					stay := x.drawStay(rate, until)
 					if stay >= until {
 						x.now = x.next
 						x.ring()
@@ -452,9 +455,26 @@ func (x *process) recover(u float64) {
 	x.take(module, way)
 }
 
+// drawStay draws the time to what comes at a rate, in a branch in which a timer rings after some time. If that seldom wins the race, it
+// does so more often: an outage outlasts a buffer or a threshold.
+func (x *process) drawStay(rate, until float64) float64 {
+	if rate*until > neverWins || rate*until < -math.Log(seldomWins) {
+		return x.stream.laws.ExpFloat64() / rate
+	}
+	wins := math.Exp(-rate * until)
+	drawn := max(wins, evenRaces/2*x.otherwise())
+	if x.stream.Float64() < drawn {
+		x.branches.chance *= wins / drawn
+		return until
+	}
+	x.branches.chance *= (1 - wins) / (1 - drawn)
+	return -math.Log1p(-x.stream.Float64()*(1-wins)) / rate
+}
+
 // In a branch the share evenRaces of the races between recoveries, notices and switches are drawn as if each were as likely to win,
 // if one does so less often than seldomWins.
 const (
 	evenRaces  = 0.2
 	seldomWins = 0.02
+	neverWins  = 40 // mean stays, after which a timer rings
 )

@@ -195,6 +195,8 @@ func (ev *evaluator) compose(n int32) coinFunction {
 		return c.pick(hit, children[1], children[1], rightAnswer)
 	case model.Called:
 		return c.branch(coin(0), node.through, children[0], noAnswer)
+	case model.Tolerant:
+		return c.pick(children[0], c.branch(coin(0), ev.spared(n), rightAnswer, noAnswer), wrongAnswer, rightAnswer)
 	case model.Not:
 		return c.pick(children[0], rightAnswer, wrongAnswer, noAnswer)
 	case model.Mix:

@@ -141,7 +141,7 @@ func (s *simulation) judge(study *study) bool {
 	done := true
 	for _, q := range s.questions {
 		if q.study == study && q.open() {
-			found := &finding{}
+			found := &finding{Result: model.Result{Target: study.program.sys.Targets[q.target]}}
 			if study.kind == windows && study.runs > 0 {
 				met := study.records[q.target].within(q.limit, confidence)
 				found.share(model.Met, met, met.falling(complement), study.sample(q.target, confidence))

@@ -25,6 +25,11 @@ func (e estimate) rising(f func(float64) float64) estimate {
 	return estimate{f(e.value), f(e.low), f(e.high), e.side}
 }
 
+// times gives the estimate of a multiple of the number.
+func (e estimate) times(factor float64) estimate {
+	return e.rising(func(x float64) float64 { return x * factor })
+}
+
 // falling gives the estimate of a decreasing function of the number.
 func (e estimate) falling(f func(float64) float64) estimate {
 	return estimate{f(e.value), f(e.high), f(e.low), -e.side}
@@ -155,6 +160,9 @@ func (s sample) rate(events, time int) estimate {
 	}
 	return s.ratio(only(events), only(time), s.count(events), 1)
 }
+
+// number estimates how many events a run has.
+func (s sample) number(events int) estimate { return s.rate(events, length).times(s.mean[length]) }
 
 // rounding is the relative error of weighted sums, which take part of their
 // figures from formulas and so may have no other.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
+	"maps"
+	"math"
 	"math/bits"
 	"slices"
 
@@ -56,6 +58,8 @@ type evaluator struct {
 	live      []int           // bad deploys
 	groups    []model.Outcome // of the nodes with a state of their own, by node
 	active    [][]int         // of those that select, by node: the members that are active
+	lasted    map[int]float64 // of the Tolerant nodes, see model.Snapshot
+	period    int             // of the week
 	nodes     []status
 	dirty     []uint64 // bit set of components to look at
 	pending   int      // bits in it
@@ -78,7 +82,7 @@ func newEvaluator(g *graph) *evaluator {
 		g: g, own: make([]model.Condition, len(sys.Parts)), effective: make([]model.Condition, len(sys.Parts)),
 		live: make([]int, len(sys.Deploys)), groups: make([]model.Outcome, len(g.nodes)), active: make([][]int, len(g.nodes)), nodes: make([]status, len(g.nodes)),
 		dirty: make([]uint64, len(g.st.Components)/64+1), marked: make([]bool, len(sys.Targets)),
-		coins: newCoinFunctions(), memo: map[[sha256.Size]byte][]model.Shares{}, cones: map[int]*cone{},
+		lasted: map[int]float64{}, coins: newCoinFunctions(), memo: map[[sha256.Size]byte][]model.Shares{}, cones: map[int]*cone{},
 	}
 	for i := range g.nodes {
 		n := g.nodes[i].rule
@@ -319,7 +323,10 @@ func (ev *evaluator) evaluateExactly(nodes []int) []model.Shares {
 		c = ev.g.cone(nodes...)
 		ev.cones[head] = c
 	}
-	var state []byte
+	state := binary.AppendUvarint(nil, uint64(ev.period))
+	for _, n := range slices.Sorted(maps.Keys(ev.lasted)) {
+		state = binary.AppendUvarint(state, math.Float64bits(ev.lasted[n]))
+	}
 	for _, part := range c.parts {
 		state = append(state, byte(ev.effective[part]))
 	}
@@ -335,7 +342,7 @@ func (ev *evaluator) evaluateExactly(nodes []int) []model.Shares {
 	key := sha256.Sum256(binary.AppendUvarint(state, uint64(head)))
 	all, known := ev.memo[key]
 	if !known {
-		reference := ev.g.st.Evaluate(model.Snapshot{Conditions: ev.own, Live: ev.live, Groups: ev.groups, Active: ev.active})
+		reference := ev.g.periods[ev.period].Evaluate(model.Snapshot{Conditions: ev.own, Live: ev.live, Groups: ev.groups, Active: ev.active, Lasted: ev.lasted})
 		for _, n := range nodes {
 			shares, err := reference.Shares(n)
 			all, ev.err = append(all, shares), cmp.Or(ev.err, err)
@@ -375,7 +382,7 @@ func (ev *evaluator) descend(nodes []int) bool {
 	}
 	lies := func(child int) bool { return ev.nodes[child].value.Wrong > 0 }
 	for _, n := range nodes {
-		if node := &ev.g.nodes[n]; node.loaded || node.kind.IsGroup() || node.kind == model.Not || slices.ContainsFunc(node.rule.Children, lies) {
+		if node := &ev.g.nodes[n]; node.loaded || node.kind.IsGroup() || node.kind == model.Not || node.kind == model.Tolerant || slices.ContainsFunc(node.rule.Children, lies) {
 			return false
 		}
 	}

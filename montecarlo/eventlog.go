@@ -239,7 +239,14 @@ func (p *program) name(thing int32) (name, kind string) {
 	if i -= len(p.parts); i < len(p.badDeploys) {
 		return p.sys.Nodes[p.sys.Deploys[i].Service].Name, "deploys"
 	}
-	return p.sys.Nodes[i-len(p.badDeploys)].Name, "takeover"
+	n := &p.sys.Nodes[i-len(p.badDeploys)]
+	if n.Kind != model.Tolerant {
+		return n.Name, "takeover"
+	}
+	if n = &p.sys.Nodes[n.Children[0]]; n.Kind == model.Leaf {
+		return p.name(int32(n.Part))
+	}
+	return n.Name, model.ServiceItself.Cause()
 }
 
 // A line of a story: what one thing does.

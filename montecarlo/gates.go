@@ -37,6 +37,9 @@ func (ev *evaluator) value(n int32) value {
 		return ev.cached(n)
 	case model.Called:
 		return valueOf(inSeries(ev.nodes[node.rule.Children[0]].value.Shares, model.Shares{OK: node.through.P, None: node.through.Q}))
+	case model.Tolerant:
+		v, spared := ev.nodes[node.rule.Children[0]].value, ev.spared(n)
+		return valueOf(model.Shares{OK: v.OK + v.None*spared.P, Wrong: v.Wrong, None: v.None * spared.Q})
 	case model.Not:
 		v := ev.nodes[node.rule.Children[0]].value
 		return valueOf(model.Shares{OK: v.None, Wrong: v.Wrong, None: v.OK})
@@ -77,7 +80,7 @@ func (ev *evaluator) full(n int32, v value, fulls int32) bool {
 // hasCoin says whether a node can leave something to chance by itself.
 func hasCoin(n *model.Node) bool {
 	switch n.Kind {
-	case model.Pool, model.Mix, model.Called:
+	case model.Pool, model.Mix, model.Called, model.Tolerant:
 		return true
 	case model.Else:
 		return n.Covers.P > 0 && n.Covers.Q > 0
@@ -205,7 +208,7 @@ func (ev *evaluator) deployed(rule *model.Node) model.Shares {
 // shed is what the capacity of a node leaves of its shares.
 func (ev *evaluator) shed(n int32, s model.Shares) value {
 	if node := &ev.g.nodes[n]; node.loaded {
-		s = s.Shed(ev.g.st.System.Carries(node.rule, ev.seen), node.rule.Load(func(cache int) model.Shares { return ev.nodes[cache].value.Shares }))
+		s = s.Shed(ev.g.st.System.Carries(node.rule, ev.seen), ev.g.periods[ev.period].System.Nodes[n].Load(func(cache int) model.Shares { return ev.nodes[cache].value.Shares }))
 	}
 	return valueOf(s)
 }

@@ -16,6 +16,9 @@ type graph struct {
 	heads  []int32 // the first node of each component
 	loops  [][]int // of each component: its nodes; nil if it is no dependency cycle
 
+	periods []period // of the week
+	loaded  []int32  // nodes
+
 	delivered []int32 // of each node: what it would be if no call were lost on its way, itself if none can be
 }
 
@@ -64,12 +67,15 @@ const (
 func newGraph(sys *model.System) *graph {
 	sys, delivered := withDelivered(sys)
 	st := model.NewStructure(sys)
-	g := &graph{st: st, nodes: make([]node, len(sys.Nodes)), loops: make([][]int, len(st.Components)), delivered: delivered}
+	g := &graph{st: st, nodes: make([]node, len(sys.Nodes)), loops: make([][]int, len(st.Components)), delivered: delivered, periods: newPeriods(st)}
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
 		g.nodes[i] = node{
 			kind: n.Kind, timed: sys.Timed(i), selects: sys.Stacked(i), loaded: n.Loads != nil, component: int32(st.Component[i]),
 			deploys: model.None, rule: n,
+		}
+		if n.Loads != nil {
+			g.loaded = append(g.loaded, int32(i))
 		}
 		if n.Kind == model.Service {
 			g.nodes[i].deploys = int32(n.Deploys)
@@ -164,6 +170,11 @@ func withDelivered(sys *model.System) (*model.System, []int32) {
 		n.Children, n.Uses = copies(n.Children), copies(n.Uses)
 		delivered = append(delivered, int32(i))
 	}
+	for i := range sys.Nodes {
+		if n := &whole.Nodes[i]; n.Kind == model.Tolerant && delivered[i] != int32(i) { // which goes by what is not lost
+			n.Uses = copies(n.Children)
+		}
+	}
 	return &whole, delivered
 }
 
@@ -198,8 +209,11 @@ func (g *graph) link(i int) {
 	for _, child := range n.Children {
 		g.nodes[child].parents = append(g.nodes[child].parents, edge{int32(i), g.nodes[i].component, kind})
 	}
+	if kind = soft; n.Kind == model.Tolerant {
+		kind = front
+	}
 	for _, child := range n.Uses {
-		g.nodes[child].parents = append(g.nodes[child].parents, edge{int32(i), g.nodes[i].component, soft})
+		g.nodes[child].parents = append(g.nodes[child].parents, edge{int32(i), g.nodes[i].component, kind})
 	}
 }
 

@@ -219,6 +219,9 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 	for i, part := range set.Parts {
 		r := p.parts[part].equilibrium
 		cycle := r.cycle
+		if own := &p.sys.Parts[part]; own.Start() != model.None && len(own.Modes) == 1 { // it fails only when it is to take over
+			cycle = r.away
+		}
 		if r.ends {
 			cycle *= deadline
 		} else {

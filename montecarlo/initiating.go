@@ -329,7 +329,7 @@ func (x *process) usualNext(module int32) (clock int32, stay float64) {
 		}
 	}
 	for _, t := range x.known[m.state].timers {
-		if time := t.Mean() / t.speed; time < stay && !x.tables[m.rule].fails(x.known[m.state].joint, int(t.clock)) {
+		if time := meanRepair(t.shift, t.Mean()) / t.speed; time < stay && !x.tables[m.rule].fails(x.known[m.state].joint, int(t.clock)) {
 			clock, stay = t.clock, time
 		}
 	}

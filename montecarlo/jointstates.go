@@ -60,6 +60,7 @@ type stateTimer struct {
 	dist.Law
 	clock int32
 	speed float64
+	shift *model.Shift
 	wears bool // it is a failure whose hazard is known
 }
 
@@ -168,8 +169,8 @@ func (x *process) open(r, i int32) {
 		if !fails {
 			s.busy = 1
 		}
-		if way.rate = c.Speed / c.Law.Mean(); !memoryless(c.Law) {
-			timer := stateTimer{c.Law, int32(c.Clock), c.Speed, fails && x.wears(c.Law)}
+		if way.rate = c.Speed / c.Law.Mean(); !memoryless(c.Law) || c.Shift != nil {
+			timer := stateTimer{c.Law, int32(c.Clock), c.Speed, c.Shift, fails && x.wears(c.Law)}
 			x.known[i].timers = append(x.known[i].timers, timer)
 			if !timer.wears {
 				rings = append(rings, way)

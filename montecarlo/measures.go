@@ -47,8 +47,8 @@ func (f *finding) addIf(can bool, m model.Measure, e estimate, s sample) {
 // passages adds what follows from the number of outages.
 func (f *finding) passages(s sample, drawn bool) {
 	rate := s.rate(outages, length)
-	f.add(model.Outages, rate.rising(func(r float64) float64 { return r * model.Year }), s)
-	f.add(model.CompleteOutages, s.rate(completeOutages, length).rising(func(r float64) float64 { return r * model.Year }), s)
+	f.add(model.Outages, rate.times(f.Target.Year()), s)
+	f.add(model.CompleteOutages, s.rate(completeOutages, length).times(f.Target.Year()), s)
 	if drawn {
 		f.lacks("N201", overDraws, model.MTBF, model.MeanOutage, model.MeanUp, model.MTTF)
 		return
@@ -112,6 +112,7 @@ const (
 
 // conclude takes away what is no number.
 func (f *finding) conclude() {
+	f.Values = slices.DeleteFunc(f.Values, func(v model.Value) bool { return !f.Target.Defines(v.Measure) })
 	if lost := f.Conclude(); lost != nil {
 		f.lacks("N216", "rounding leaves no number of it", lost...)
 	}
@@ -130,7 +131,7 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	switch {
 	case s.distributionOnly:
 	case s.program.unplanned != nil:
-		f.add(model.Planned, found.failing().rising(func(odds float64) float64 { return shareOfOdds(odds) * model.Year }), found)
+		f.add(model.Planned, found.failing().rising(shareOfOdds).times(f.Target.Year()), found)
 	case s.program.data:
 		switch {
 		case !can.fails && s.kind == mission:
@@ -153,6 +154,9 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 		f.share(model.Reliability, p.failure.falling(complement), p.failure, found)
 		f.share(model.PointAvailability, p.atEnd.falling(complement), p.atEnd, found)
 		f.share(model.IntervalAvailability, p.odds.falling(restOfOdds), p.odds.rising(shareOfOdds), found)
+		if s.counts[t] {
+			f.add(model.Failures, found.number(outages), found)
+		}
 		for i := range f.Values[first:] {
 			f.Values[first+i].At = at
 		}
@@ -174,14 +178,14 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 		f.share(model.TimeUp, down.falling(restOfOdds), down.rising(shareOfOdds), found)
 		f.addIf(can.lies, model.WrongShare, found.odds(wronged).rising(shareOfOdds), found)
 		f.addIf(can.degrades, model.Degraded, found.odds(degraded).rising(shareOfOdds), found)
-		if !can.changes() {
+		if !can.changes() && !can.longOnly {
 			f.lacks("N201", static,
 				model.Outages, model.MTBF, model.MeanOutage, model.MeanUp, model.MTTF, model.Reliability, model.PointAvailability, model.IntervalAvailability)
 			return
 		}
 		f.passages(found, can.drawn)
 		if s.program.sys.StandbyOf(s.program.sys.Targets[t]) != model.None {
-			f.add(model.Takeovers, found.rate(promotions, length).rising(func(r float64) float64 { return r * model.Year }), found)
+			f.add(model.Takeovers, found.rate(promotions, length).times(f.Target.Year()), found)
 		}
 		switch {
 		case can.drawn:

@@ -199,7 +199,7 @@ func (r *rule) remembers() bool {
 			parts = sys.Behaviour
 		}
 		for _, s := range parts[part].Automaton.States {
-			if (r.shared == nil || !r.shared[i]) && remember(s.Laws()...) {
+			if (r.shared == nil || !r.shared[i]) && (remember(s.Laws()...) || parts[part].Weekly()) {
 				return true
 			}
 		}
@@ -230,6 +230,9 @@ func (r *rule) start() model.Joint {
 	return model.Joint{}
 }
 
+// onlyTimers says whether the module has one state, and is a buffer or tells the period of the week.
+func (r *rule) onlyTimers() bool { return r.set == nil && r.deploys == nil }
+
 // running lists the clocks that run in a state, in a fixed order, by number.
 func (r *rule) running(s model.Joint, dst []model.Running) []model.Running {
 	if r.set != nil {
@@ -238,6 +241,9 @@ func (r *rule) running(s model.Joint, dst []model.Running) []model.Running {
 			dst = append(dst, due)
 		}
 		return dst
+	}
+	if r.onlyTimers() {
+		return dst[:0]
 	}
 	dst = append(dst[:0], model.Running{Clock: 0, Law: dist.Exponential{MeanTime: 1 / r.deploys.Rate}, Speed: 1})
 	for i, n := range s {

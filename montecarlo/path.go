@@ -267,7 +267,7 @@ func (x *process) reset() {
 		x.answers.settle()
 		x.answers.forget()
 	}
-	x.now, x.origin, x.blur, x.next, x.ahead = 0, 0, 0, math.Inf(1), 1
+	x.now, x.origin, x.week, x.blur, x.next, x.ahead = 0, 0, 0, x.p.leastBlur(), math.Inf(1), 1
 	x.timers, x.worn = x.timers[:0], x.worn[:0]
 	for _, module := range x.timed {
 		m := &x.modules[module]
@@ -329,6 +329,9 @@ func (x *process) warmUp(sets []int, idle bool) {
 			}
 			m.wear, m.listed = math.Inf(1), false
 		}
+		if len(x.p.sets[set].Maintenances) > 0 {
+			x.week += x.origin
+		}
 		x.origin, x.next, x.timers, x.worn = 0, math.Inf(1), x.timers[:0], x.worn[:0]
 		x.hold(cluster.modules)
 	}
@@ -364,7 +367,10 @@ func (x *process) startTimers(module int32, anywhere bool) {
 	left := -1.0
 	if anywhere && set != nil && set.Calendar().Dues != nil {
 		var s model.Joint
-		s, left = set.StartAt(x.stream.Float64() * set.Calendar().Period)
+		at := x.stream.Float64() * set.Calendar().Period
+		if s, left = set.StartAt(at); x.p.weekly { // in any of its periods
+			x.week = math.Mod(float64(x.stream.laws.IntN(1<<20))*set.Calendar().Period, model.Week) + at
+		}
 		x.goTo(module, x.state(m.rule, s))
 	}
 	x.reclock(module, m.state, m.state, -1)

@@ -51,6 +51,11 @@ type process struct {
 	undos   []undo
 	saved   []timer // of modules that have changed
 
+	inTime   bool    // what the targets get depends on buffers, or on the period of the week
+	planning bool    // buffers hold nothing back
+	week     float64 // s, the time of the week at the start
+	period   int     // of the week
+
 	// A plain run.
 	row       int32     // of what the targets get
 	passed    float64   // s, by the last step
@@ -106,7 +111,7 @@ type undo struct {
 
 func newProcess(p *program) *process {
 	x := &process{p: p, laws: map[dist.Law]bool{}, next: math.Inf(1), ctx: context.Background()}
-	x.answers = newAnswers(p)
+	x.answers, x.inTime = newAnswers(p), p.buffers != nil || p.dial != model.None
 	n := len(p.sys.Targets)
 	x.lives, x.sums, x.window = make([]life, n), make([]vector, n), make([]vector, n)
 	for t, scope := range p.scopes {
@@ -186,14 +191,7 @@ func (x *process) change(module, to, clock int32) {
 		x.log.note(x, module, m.state, to, clock)
 	}
 	from := m.state
-	if x.logging {
-		entry := undo{module, from, -1}
-		if m.timed {
-			entry.timers = int32(len(x.saved))
-			x.saved = append(x.saved, m.timers...)
-		}
-		x.undos = append(x.undos, entry)
-	}
+	x.remember(module)
 	x.put(module, to)
 	if m.timed {
 		x.reclock(module, from, to, clock)
@@ -201,6 +199,18 @@ func (x *process) change(module, to, clock int32) {
 	for _, f := range x.p.modules[module].followers {
 		s := &x.states[x.modules[f.module].state]
 		x.take(f.module, x.wayOf(s.first+s.failures+s.others, s.rings, f.part*clocksPerPart+clock))
+	}
+}
+
+// remember notes what a module is before a change, if that is to be undone.
+func (x *process) remember(module int32) {
+	if m := &x.modules[module]; x.logging {
+		entry := undo{module, m.state, -1}
+		if m.timed {
+			entry.timers = int32(len(x.saved))
+			x.saved = append(x.saved, m.timers...)
+		}
+		x.undos = append(x.undos, entry)
 	}
 }
 

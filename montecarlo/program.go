@@ -1,8 +1,10 @@
 package montecarlo
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"reflect"
 	"slices"
 
@@ -28,6 +30,11 @@ type program struct {
 	warmUps      []warmUp // of the sets
 	warmUpEvents float64  // about how many changes of state that takes a run
 	coupledRate  float64  // about how often the parts of the sets change their states, per second
+
+	buffers []buffer
+	weekly  bool    // something goes by the time of the week
+	dial    int32   // the module that tells the periods of the week, or model.None
+	lead    float64 // s, that a plain run of the long run is simulated before it counts
 
 	rules    []*rule
 	modules  []module
@@ -100,16 +107,19 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	}
 	p.findSoon()
 	p.addModules(piece.planned)
+	p.addBuffers()
+	p.planWeek(cmp.Or(piece.effort, math.Inf(1)))
 	p.findPartners()
 	p.chooseAims()
 	x := newProcess(p)
+	x.planning = true
 	p.chooseInitiators(x)
 	p.planBranching(x, piece.effort)
 	if p.branching.strata = p.chooseStrata(x); p.branching.strata.states != nil {
 		p.addImpactsOfStrata(x)
 		p.planBranching(x, piece.effort)
 	}
-	if x.err() == nil { // else a run may never come to where it does not settle
+	if x.planning = false; x.err() == nil { // else a run may never come to where it does not settle
 		p.planner = x
 	}
 	return p, nil
@@ -119,6 +129,7 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 type scope struct {
 	history  bool // chance decides at the start about no part of it, so it has moments and not only shares
 	drawn    bool // it does about some, and others have dynamics: figures are means over the draws
+	longOnly bool // it has a history, of which only the long run means something
 	lies     bool // it can answer wrongly
 	degrades bool // it can be up and not full
 	fails    bool // some part of it can be down
@@ -153,7 +164,9 @@ func (p *program) scope(t *model.Target) scope {
 			s.lies = s.lies || twice > 0 && slices.Contains(cone.timed, node)
 		}
 	}
-	s.drawn = changes && !s.history
+	if s.drawn = changes && !s.history; !t.Defines(model.MTTF) {
+		s.history, s.longOnly = false, s.history
+	}
 	return s
 }
 
@@ -202,13 +215,14 @@ func (p *program) horizon(asked float64) float64 {
 	if slices.ContainsFunc(p.scopes, func(s scope) bool { return s.drawn }) {
 		least = 50
 	}
-	switch {
-	case asked > 0:
-		return asked
-	case changes == 0:
-		return 1
+	length := 1.0
+	if asked > 0 || changes > 0 {
+		length = cmp.Or(asked, max(least, 4*float64(len(p.parts)), p.warmUpEvents)/changes)
 	}
-	return max(least, 4*float64(len(p.parts)), p.warmUpEvents) / changes
+	if p.weekly { // so that all runs have as much of each time of the week
+		return math.Ceil(length/model.Week) * model.Week
+	}
+	return length
 }
 
 // A badDeploy is how long a bad deploy stays: detection, then rollback.

@@ -21,9 +21,12 @@ type life struct {
 func (x *process) begin(stationary bool) {
 	x.reset()
 	if x.weight = x.drawStatics(x.weighted); stationary {
+		if x.p.weekly {
+			x.week = x.stream.Float64() * model.Week
+		}
 		x.warmUp(x.p.everySet, false)
 		for i := range x.modules {
-			if x.p.modules[i].set == model.None {
+			if m := &x.p.modules[i]; m.set == model.None && !x.p.rules[m.rule].onlyTimers() {
 				x.startAnywhere(int32(i))
 			}
 		}
@@ -33,9 +36,24 @@ func (x *process) begin(stationary bool) {
 			x.startTimers(module, false)
 		}
 	}
+	if x.p.dial != model.None {
+		x.turnDial()
+	}
 	x.startTogether()
-	x.taken = x.taken[:0]
-	x.row, x.elapsed, x.alive = x.look(), 0, 0
+	x.taken, x.row = x.taken[:0], x.look()
+	for i := range x.answers.ledgers {
+		l := &x.answers.ledgers[i]
+		l.was, l.lasts, l.open = *x.answers.of(x.row, l.number), math.Inf(1), vector{}
+	}
+	if stationary && x.p.lead > 0 {
+		log := x.log
+		x.log, x.elapsed = nil, 0
+		x.runFor(x.p.lead)
+		x.answers.add(x.window)
+		clear(x.sums)
+		x.log = log
+	}
+	x.elapsed, x.alive = 0, 0
 	for t := range x.lives {
 		x.lives[t].alive, x.lives[t].time = x.lives[t].mortal, 0
 	}
@@ -76,7 +94,7 @@ func (x *process) startAnywhere(module int32) {
 		age = law.draw(&x.stream)
 	}
 	for _, s := range x.known[m.state].timers {
-		m.timers = append(m.timers, timer{clock: s.clock, wears: s.wears, speed: s.speed, ring: drawAged(s.Law, age, &x.stream) / s.speed, age: age})
+		m.timers = append(m.timers, timer{clock: s.clock, wears: s.wears, speed: s.speed, ring: drawAged(s.Law, age, &x.stream) / s.speed, rest: math.Inf(1), age: age})
 	}
 }
 
@@ -120,12 +138,15 @@ func (x *process) startDeploys(module int32) {
 // advance goes on to the next event, or for a time, and is false if there is none up to then.
 func (x *process) advance(most float64) bool {
 	if x.now > x.p.soon {
-		x.blur = instant * x.now
+		x.blur = max(instant*x.now, x.p.leastBlur())
 		x.rebase()
 	}
+	began := x.week + x.origin + x.now
 	more := x.step(&x.p.branching.all, most)
 	x.elapsed += x.passed
-	x.answers.spend(x.row, x.passed)
+	if x.answers.spend(x.row, x.passed); x.answers.ledgers != nil {
+		x.enterStay(math.Mod(began, model.Week))
+	}
 	if x.log != nil {
 		x.log.pass(x.passed)
 	}
@@ -141,9 +162,8 @@ func (x *process) observe() {
 	row := x.look()
 	if row != x.row {
 		for _, t := range x.answers.pass(x.row, row, 1).down {
-			if x.lives[t].alive {
-				x.lives[t].alive, x.lives[t].time = false, x.elapsed
-				x.alive--
+			if x.lives[t].alive && x.p.sys.Targets[t].Hours == nil {
+				x.die(t, x.elapsed)
 			}
 		}
 	}
@@ -151,6 +171,12 @@ func (x *process) observe() {
 		x.log.observe(x, x.row, row)
 	}
 	x.row = row
+}
+
+// die ends the life of a target.
+func (x *process) die(target int32, time float64) {
+	x.lives[target].alive, x.lives[target].time = false, time
+	x.alive--
 }
 
 // runFor runs for a time.
@@ -185,6 +211,9 @@ func (x *process) untilFailure(most int64) {
 	for x.alive > 0 && x.events < most && !forever && !x.stopped {
 		forever = !x.advance(math.Inf(1)) && !x.stopped
 	}
+	if forever && x.p.weekly { // what is down now may count only later
+		x.advance(model.Week)
+	}
 	x.finish()
 	for t := range x.sums { // of a life nobody asks for more
 		s := &x.sums[t]
@@ -208,7 +237,6 @@ func (x *process) runWindows(each float64, count int) {
 			x.sums[t].add(w, 1)
 		}
 	}
-	x.finish()
 }
 
 // finishOutages goes on until the outages that began in the windows are over, or

@@ -158,9 +158,6 @@ func check(sys *model.System, o *Options) ([]int, error) {
 	if err := sys.Validate(); err != nil {
 		return nil, err
 	}
-	if !sys.Timeless() {
-		return nil, errors.New("outages that are tolerated or not counted, and hours of the week, cannot be simulated")
-	}
 	o.Confidence, o.At = cmp.Or(o.Confidence, 0.95), cmp.Or(o.At, sys.Mission, model.Year)
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
@@ -268,7 +265,7 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 				for _, target := range p.targets {
 					var all []limit
 					for _, b := range budgets {
-						all = append(all, limit{time: b * length})
+						all = append(all, limit{time: b * length * s.system.Targets[target].Hours.Share()})
 					}
 					for i := range s.system.Requirements {
 						if r := &s.system.Requirements[i]; r.Target == target && r.Measure == model.Downtime && r.Confidence.P > 0 && r.Window == length {
@@ -309,6 +306,10 @@ func (s *simulation) add(k kind, p *program, processes []*process) *study {
 	study := &study{
 		kind: k, program: p, wanted: s.Measures, number: uint64(len(s.studies)), most: longLife,
 		processes: processes, totals: make([]moments, n), abandoned: make([]bool, n),
+	}
+	for i := 0; k == mission && i < n; i++ {
+		named := slices.Contains(s.Measures, model.Failures) || s.questions != nil
+		study.counts = append(study.counts, named || s.Measures == nil && s.system.Counts(s.system.Targets[p.targets[i]]))
 	}
 	if k == longRun {
 		study.end, study.anyLength = p.horizon(s.Horizon), s.Horizon == 0

@@ -45,6 +45,7 @@ type study struct {
 	fault            error     // of a worker
 	batchSums        batchSums // sums of the batches
 	totals           []moments // of the targets, as sum has left them
+	counts           []bool    // of the targets: the outages of a mission are wanted
 	abandoned        []bool    // of the targets: given up
 	records          []record  // of the targets; nil if nobody wants them
 	distributionOnly bool      // nobody wants anything else
@@ -111,7 +112,7 @@ func (s *study) run(x *process) {
 // nobody wants to know how times are spread.
 func (s *study) meanStays() bool {
 	means := s.kind == lifetime && s.records == nil || s.kind == longRun && s.anyLength
-	return means && !slices.ContainsFunc(s.program.rules, func(r *rule) bool { return r.timed })
+	return means && s.program.sys.Timeless() && !slices.ContainsFunc(s.program.rules, func(r *rule) bool { return r.timed })
 }
 
 // effort is what the runs have cost, in events of a small system: setting up a run counts as
@@ -225,7 +226,11 @@ func (s *study) precisionOf(t int, confidence float64) float64 {
 			worst = max(worst, r.within(i, confidence).width())
 		}
 	case s.kind == mission && s.program.scopes[t].changes():
-		return max(found.chance(failures).width(), found.failingAtEnd().width())
+		if s.counts[t] {
+			number := found.number(outages)
+			worst = number.width() / max(1, number.value)
+		}
+		return max(worst, found.chance(failures).width(), found.failingAtEnd().width())
 	case !s.program.scopes[t].history:
 		return worst
 	case s.distributionOnly:

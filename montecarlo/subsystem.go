@@ -55,7 +55,7 @@ func clusters(sys *model.System, targets []int) [][]int {
 	for _, t := range targets {
 		r.add(sys.Targets[t].Node)
 		last, more := len(all)-1, math.Pow(1+float64(len(all))/fewClusters, 2)
-		if last < 0 || len(targets) <= fewTargets || r.away > littleAway*more || r.rate*r.longest > fewMeanwhile*more {
+		if last < 0 || len(targets) <= fewTargets || !sys.Targets[t].Timeless() || !sys.Targets[all[last][0]].Timeless() || r.away > littleAway*more || r.rate*r.longest > fewMeanwhile*more {
 			clear(r.parts)
 			clear(r.nodes)
 			r.away, r.rate, r.longest = 0, 0, 0

@@ -3,6 +3,8 @@ package montecarlo
 import (
 	"math"
 	"slices"
+
+	"nines/model"
 )
 
 // A timer is a clock with a memory in the course of time.
@@ -14,6 +16,7 @@ type timer struct {
 	rest  float64 // s of age to the ring, while it is held
 	age   float64 // s, that it had at a time; by wear
 	since float64 // s, that time
+	share float64 // of a buffer
 }
 
 // reclock brings the clocks with a memory of a module to its next state. Those that ran before and have not rung go
@@ -38,7 +41,7 @@ func (x *process) reclock(module, from, to, rung int32) {
 		} else if !s.wears || !x.logging {
 			t.rest = s.Sample(x.stream.laws)
 		}
-		x.setSpeed(&t, s.speed)
+		x.setSpeed(&t, s.speed, s.shift)
 		m.timers = append(m.timers, t)
 	}
 	x.list(module)
@@ -48,8 +51,8 @@ func (x *process) reclock(module, from, to, rung int32) {
 	}
 }
 
-// setSpeed lets a timer go on at a speed.
-func (x *process) setSpeed(t *timer, speed float64) {
+// setSpeed lets a timer go on at a speed, in a shift.
+func (x *process) setSpeed(t *timer, speed float64, shift *model.Shift) {
 	if speed == t.speed {
 		return
 	}
@@ -58,11 +61,20 @@ func (x *process) setSpeed(t *timer, speed float64) {
 		now += x.origin
 		t.age, t.since = t.age+t.speed*(now-t.since), now
 	}
-	if t.speed > 0 {
-		t.rest = (t.ring - now) * t.speed
+	switch {
+	case t.speed == 0:
+	case shift == nil || shift.OnCall: // where all that is left may be waiting for the hours
+		t.rest = min(t.rest, (t.ring-now)*t.speed)
+	default:
+		t.rest = (shift.Hours.Until(x.timeOfWeek()+t.ring-now) - shift.Hours.Until(x.timeOfWeek())) * t.speed
 	}
-	if t.speed, t.ring = speed, math.Inf(1); speed > 0 {
+	switch t.speed, t.ring = speed, math.Inf(1); {
+	case speed == 0:
+	case shift == nil:
 		t.ring = now + t.rest/speed
+	default:
+		at := x.timeOfWeek()
+		t.ring = now + shift.End(at, max(t.rest/speed, weekBlur/1000)) - at
 	}
 }
 
@@ -132,8 +144,16 @@ func (x *process) ringFirst() {
 		m := &x.modules[module]
 		for i := range m.timers {
 			if t := &m.timers[i]; !t.wears && t.ring == x.next {
-				s := &x.states[m.state]
-				x.take(module, x.wayOf(s.first+s.failures+s.others, s.rings, t.clock))
+				if s, r := &x.states[m.state], x.tables[m.rule].rule; !r.onlyTimers() {
+					x.take(module, x.wayOf(s.first+s.failures+s.others, s.rings, t.clock))
+					return
+				}
+				if x.events++; module == x.p.dial {
+					x.turnDial()
+				} else {
+					x.runOut(module)
+				}
+				x.findNext()
 				return
 			}
 		}

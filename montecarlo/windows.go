@@ -57,8 +57,8 @@ func (f *finding) addDistributions(s *study, t int, confidence float64) {
 	switch r := &s.records[t]; {
 	case s.kind == windows:
 		found := s.sample(t, confidence)
-		down := found.failing().rising(shareOfOdds).rising(func(p float64) float64 { return p * s.each })
-		falls := found.rate(outages, length).rising(func(r float64) float64 { return r * s.each })
+		down := found.failing().rising(shareOfOdds).times(s.each * f.Target.Hours.Share())
+		falls := found.rate(outages, length).times(s.each * f.Target.Hours.Share())
 		w := model.Windows{
 			Length:   s.each,
 			Downtime: r.downtimes.distribution(down, confidence, s.each),
@@ -73,7 +73,7 @@ func (f *finding) addDistributions(s *study, t int, confidence float64) {
 			w.Limits = append(w.Limits, to)
 		}
 		f.Spread.Windows = append(f.Spread.Windows, w)
-		if s.program.scopes[t].history {
+		if s.program.scopes[t].history && f.Target.Hours == nil { // the log knows the calendar alone
 			f.addOutages(s, t, confidence)
 		}
 	case s.program.scopes[t].history && r.ended.count > 0:
