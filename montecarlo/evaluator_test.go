@@ -4,6 +4,7 @@ import (
 	"errors"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"nines/model"
@@ -46,6 +47,7 @@ func randomSystem(r *rand.Rand) *model.System {
 	s.simple = append(s.simple, s.standby(&model.Waiting{}, s.pick(s.simple[:3], 2)))
 	s.simple = append(s.simple, s.node(model.Node{Kind: model.Quorum, K: 1, Elect: dist.Fixed{}, Children: s.pick(s.simple[:3], 2)}))
 	s.simple = append(s.simple, s.node(model.Node{Kind: model.Not, Children: s.pick(s.simple, 1)}))
+	s.simple = append(s.simple, s.node(model.Node{Kind: model.Tolerant, Tolerates: hour, Children: s.pick(s.simple, 1)}))
 	s.nodes = s.simple
 	services := make([]int, 1+r.IntN(4))
 	for i := range services {
@@ -64,6 +66,8 @@ func randomSystem(r *rand.Rand) *model.System {
 	}
 	s.load(services)
 	s.wire(services[0])
+	buffered := s.node(model.Node{Kind: model.Tolerant, Tolerates: hour, Children: s.pick(s.nodes, 1)})
+	s.nodes = append(s.nodes, buffered, s.series(buffered, s.pick(s.nodes, 1)[0]))
 	for i, n := range s.nodes {
 		s.target("", n)
 		s.sys.Targets[i].UpAt = []float64{0, 0, 0.3, 0.9}[r.IntN(4)]
@@ -168,11 +172,19 @@ func TestEvaluatorIsReference(t *testing.T) {
 }
 
 // alter gives a random part another condition, a group with a state of its own
-// another outcome, or a service another bad deploy.
+// another outcome, a buffer another share, or a service another bad deploy.
 func alter(ev *evaluator, r *rand.Rand) {
 	if n := r.IntN(len(ev.nodes)); ev.g.nodes[n].timed {
 		ev.setGroup(n, model.Outcome(r.IntN(3)))
 		return
+	}
+	if n := int32(r.IntN(len(ev.nodes))); r.IntN(3) == 0 {
+		for ; n >= 0; n-- { // the first of a node and its copy
+			if ev.g.nodes[n].kind == model.Tolerant && !slices.Contains(ev.g.delivered[:n], n) {
+				ev.setLasted(n, []float64{0, 0.2, 1}[r.IntN(3)])
+				return
+			}
+		}
 	}
 	if n := len(ev.live); n > 0 && r.IntN(4) == 0 {
 		d := r.IntN(n)
@@ -190,7 +202,7 @@ func alter(ev *evaluator, r *rand.Rand) {
 // settle, and then the evaluator must not either.
 func compare(t *testing.T, ev *evaluator) (int, bool) {
 	t.Helper()
-	reference := ev.g.st.Evaluate(model.Snapshot{Conditions: ev.own, Live: ev.live, Groups: ev.groups})
+	reference := ev.g.st.Evaluate(model.Snapshot{Conditions: ev.own, Live: ev.live, Groups: ev.groups, Lasted: ev.lasted})
 	seen := 0
 	for n := range ev.nodes {
 		sent := &ev.nodes[ev.g.delivered[n]]

@@ -52,7 +52,7 @@ func gateMembers() *builder {
 func TestGates(t *testing.T) {
 	for kind := range model.Missing {
 		gate, known := gates[kind]
-		if kind == model.Tolerant {
+		if kind == model.Tolerant { // of which the exact engine knows less: see TestEvaluatorIsReference and TestTimeByFormula
 			continue
 		}
 		if !known {
