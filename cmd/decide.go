@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/answer"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/report"
+	"nines/dsl/edit"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/markov"
@@ -45,7 +46,7 @@ type decision struct {
 	*program
 	*decideFlags
 	sys      *model.System
-	text     analytic.Text   // that it was read from, nil for none
+	text     *edit.Text      // that it was read from, nil for none
 	verdicts []model.Verdict // in the order of the file
 	results  []model.Result
 }
@@ -53,7 +54,7 @@ type decision struct {
 // decide gives the verdicts on a model: exactly where there is a method, else
 // by simulation. What it has no answer for stays undecided, with a reason.
 // Only what is required of some systems is decided, if they are named.
-func (p *program) decide(ctx context.Context, m *report.Checked, systems []string, f *decideFlags, text analytic.Text) error {
+func (p *program) decide(ctx context.Context, m *report.Checked, systems []string, f *decideFlags, text *edit.Text) error {
 	d := &decision{program: p, decideFlags: f, sys: m.System, text: text}
 	for i := range m.System.Requirements {
 		q := &m.System.Requirements[i]
@@ -197,26 +198,4 @@ func (p *program) leaveOpen(err error, open ...*model.Verdict) error {
 		v.Reason = p.reason(err).Error()
 	}
 	return nil
-}
-
-// mostAdvised is for how many requirements a remedy is looked for.
-const mostAdvised = 20
-
-// addRemedies finds for the first requirements that fail what helps, in the time that was allowed.
-func (d *decision) addRemedies(ctx context.Context) {
-	var failed []*model.Verdict
-	for i := range d.verdicts {
-		if v := &d.verdicts[i]; v.Status == model.Fail && len(failed) < mostAdvised {
-			failed = append(failed, v)
-		}
-	}
-	if failed == nil || ctx.Err() != nil {
-		return
-	}
-	if d.time.seconds > 0 {
-		timed, stop := context.WithTimeout(ctx, seconds(d.time.seconds))
-		defer stop()
-		ctx = timed
-	}
-	analytic.Advise(ctx, d.sys, failed, analytic.ExplainOptions{Options: d.decideFlags.options(nil), Text: d.text})
 }

@@ -13,6 +13,7 @@ import (
 	"nines/cmd/internal/report"
 	"nines/cmd/internal/uncertainty"
 	"nines/dsl"
+	"nines/dsl/edit"
 	"nines/model"
 	"nines/model/analytic"
 )
@@ -124,12 +125,12 @@ func (f *modelFlags) explained(sys *model.System) (names, helpers []string) {
 }
 
 // explain works out what a report of a system is to tell.
-func (f *explainFlags) explain(ctx context.Context, r *report.Explained, text analytic.Text) ([]model.Diagnostic, error) {
+func (f *explainFlags) explain(ctx context.Context, r *report.Explained, text *edit.Text) ([]model.Diagnostic, error) {
 	names, helpers := f.explained(r.System)
 	opts := f.options(names)
 	opts.At = f.at.seconds
 	list, notes, simulated, err := answer.Explain(ctx, r.System, analytic.ExplainOptions{
-		Options: opts, Cuts: f.cuts, Joint: alike * f.cuts, Order: f.order, Paths: f.paths, Advise: true, Text: text,
+		Options: opts, Cuts: f.cuts, Joint: alike * f.cuts, Order: f.order, Paths: f.paths, Advise: true, Text: advised(text),
 	})
 	if err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -12,9 +13,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"nines/cmd/internal/chart"
 	"nines/cmd/internal/improve"
 	"nines/cmd/internal/lists"
-	"nines/cmd/internal/quantity"
 	"nines/cmd/internal/report"
 	"nines/dsl"
 	"nines/dsl/edit"
@@ -30,17 +31,19 @@ type improveFlags struct {
 	keep     []string
 	fewest   bool
 	write    string
+	picture  pictureFlags
 }
 
 func (p *program) improveCommand() *cobra.Command {
-	f := &improveFlags{takeover: duration{30, "30s"}}
+	f := &improveFlags{takeover: duration{30, edit.Takeover}}
 	c := &cobra.Command{
 		Use:   "improve FILE",
 		Short: "The fewest changes that reach a target",
-		Long: `improve finds the fewest changes that together reach an availability: second ones and
-fallbacks, faster repair and detection, fewer bad deploys. What no other changes can make
-up for is marked. Without --to it takes what the file requires. Where the file says what
-things cost it finds the least work, and then the least money.
+		Long: `improve finds the fewest changes that together reach an availability: second ones
+and fallbacks, faster repair and detection, fewer bad deploys, and the scenarios
+of the file. What no other changes can make up for is marked. Without --to it
+takes what the file requires. Where the file says what things cost it finds the
+least work, and then the least money.
 
 It exits with 1 if no changes are enough, and says what is in the way.`,
 		Example: `  nines improve shop.nines --to 99.99%
@@ -52,13 +55,15 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 	flags := c.Flags()
 	flags.Var(&f.to, "to", "the availability `P` to reach (default what the file requires)")
 	flags.Var(&f.takeover, "takeover", "a second one takes over after the time `T`")
-	flags.StringArrayVar(&f.keep, "keep", nil, "leave `NAME` as it is (repeatable)")
+	flags.StringArrayVar(&f.keep, "keep", nil, "leave `NAME` as it is, or the scenario of that title untried (repeatable)")
 	flags.BoolVar(&f.fewest, "fewest", false, "the fewest changes, although the file has prices")
 	flags.StringVar(&f.write, "write", "", "write the model with all changes to `FILE`")
+	flags.StringVar(&f.picture.file, "plot", "", "also draw how the downtime falls to `FILE`.svg, .png or .pdf")
+	f.picture.bindLook(c)
 	f.limitFlags.bind(c)
 	f.outputFlags.bind(c, report.Formats(new(report.Improved))...)
 	c.RunE = func(_ *cobra.Command, files []string) error {
-		if err := errors.Join(f.checkFile(files), checkFile("write", f.write, files)); err != nil {
+		if err := errors.Join(f.checkFile(files), checkFile("write", f.write, files), f.checkPicture(files)); err != nil {
 			return err
 		}
 		if _, err := p.read(files[0]); err != nil {
@@ -71,12 +76,12 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 		if err != nil {
 			return err
 		}
-		if err := f.known(sys); err != nil {
+		if err := f.known(sys, dsl.Scenarios(files[0], p.sources[files[0]])); err != nil {
 			return err
 		}
-		r := &report.Improved{Report: p.newReport("improve", files, &f.modelFlags, sys), Takeover: quantity.Duration(f.takeover.seconds)}
+		r := &report.Improved{Report: p.newReport("improve", files, &f.modelFlags, sys)}
 		r.Selected, r.Diagnostics = f.systems != nil, diagnostics
-		text := edit.New(files[0], p.sources[files[0]], dsl.Options{Set: f.set, Scenario: f.scenario, Context: p.ctx, Open: p.openBeside})
+		text := p.text(files, &f.modelFlags)
 		text.Takeover = f.takeover.text
 		goals, err := f.goals(sys)
 		if err != nil {
@@ -99,6 +104,11 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 				return err
 			}
 		}
+		if f.picture.file != "" {
+			if err := p.drawImproved(r, &f.picture); err != nil {
+				return err
+			}
+		}
 		if f.write != stdio || f.file != stdio || unreached { // else the model is the output
 			if err := p.publish(r, &f.outputFlags); err != nil {
 				return err
@@ -115,9 +125,40 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 	return c
 }
 
+// checkPicture refuses a picture that cannot be written, before any work.
+func (f *improveFlags) checkPicture(files []string) error {
+	switch f.picture.file {
+	case "":
+		return nil
+	case f.file, f.write:
+		return wrong("give --plot a file of its own", "--plot and another output would be written to the same place")
+	}
+	f.picture.format = choice{"", chart.Formats()}
+	return cmp.Or(checkFile("plot", f.picture.file, files), f.picture.findFormat())
+}
+
+// drawImproved draws the only plan that has changes, or else the first.
+func (p *program) drawImproved(r *report.Improved, f *pictureFlags) error {
+	plan, err := onlyPlan(r, "--plot draws")
+	if err != nil {
+		return err
+	}
+	return p.draw(r.Chart(plan), f)
+}
+
+// onlyPlan is the one that has changes, or the first if none has.
+func onlyPlan(r *report.Improved, flag string) (*model.Plan, error) {
+	plans := lists.Filter(r.Plans, func(plan model.Plan) bool { return len(plan.Steps) > 0 })
+	if len(plans) > 1 {
+		names := lists.Map(plans, func(plan model.Plan) string { return plan.Target.Name })
+		return nil, wrong("--system NAME picks one", "%s the changes for one system or service, there are some for %s", flag, strings.Join(names, ", "))
+	}
+	return &append(plans, r.Plans[0])[0], nil
+}
+
 // known refuses names to keep that the model does not have.
-func (f *improveFlags) known(sys *model.System) error {
-	var names []string
+func (f *improveFlags) known(sys *model.System, scenarios []string) error {
+	names := scenarios
 	for i := range sys.Parts {
 		names = append(names, model.Unindexed(sys.Parts[i].Name), sys.Parts[i].Template)
 	}
@@ -128,7 +169,8 @@ func (f *improveFlags) known(sys *model.System) error {
 		names = append(names, model.Unindexed(m.Name))
 	}
 	for _, name := range f.keep {
-		if !slices.Contains(names, model.Unindexed(name)) {
+		plain := model.Unindexed(name)
+		if !slices.ContainsFunc(names, func(s string) bool { return s == name || s == plain || strings.HasSuffix(s, "."+plain) }) {
 			return wrong(didYouMean(name, lists.Unique(lists.Filter(names, func(s string) bool { return s != "" }))), "--keep %s is not in the model", name)
 		}
 	}
@@ -152,13 +194,7 @@ func (f *improveFlags) goals(sys *model.System) ([]goal, error) {
 		if f.systems != nil && !slices.Contains(f.systems, t.Name) {
 			continue
 		}
-		allowed := math.Inf(1)
-		for i := range sys.Requirements {
-			if q := &sys.Requirements[i]; sys.Targets[q.Target].Name == t.Name {
-				allowed = min(allowed, allowedBy(q))
-			}
-		}
-		if !math.IsInf(allowed, 1) {
+		if allowed := improve.Required(sys, t.Name); !math.IsInf(allowed, 1) {
 			list = append(list, goal{t.Name, allowed})
 		}
 	}
@@ -168,34 +204,15 @@ func (f *improveFlags) goals(sys *model.System) ([]goal, error) {
 	return list, nil
 }
 
-// allowedBy is the unavailability that a requirement allows, +Inf where it asks for something else.
-func allowedBy(q *model.Requirement) float64 {
-	switch {
-	case q.Survives != nil || q.Confidence.P > 0:
-	case q.Measure == model.Availability:
-		return q.Bound.Q
-	case q.Measure == model.Unavailability:
-		return q.Bound.P
-	case q.Measure == model.Nines:
-		return math.Pow(10, -q.Bound.P)
-	case q.Measure == model.Downtime:
-		return q.Bound.P / q.Window
-	}
-	return math.Inf(1)
-}
-
 // writeImproved writes the model with the changes of the only plan that has some.
 func (p *program) writeImproved(file, to string, text *edit.Text, r *report.Improved) error {
-	plans := lists.Filter(r.Plans, func(plan model.Plan) bool { return len(plan.Steps) > 0 })
-	if len(plans) > 1 {
-		names := lists.Map(plans, func(plan model.Plan) string { return plan.Target.Name })
-		return wrong("--system NAME picks one", "--write writes the changes for one system or service, there are some for %s", strings.Join(names, ", "))
+	plan, err := onlyPlan(r, "--write writes")
+	if err != nil {
+		return err
 	}
 	source := p.sources[file]
 	changed := map[string][]byte{file: source}
-	if len(plans) == 1 {
-		maps.Copy(changed, text.Apply(plans[0].Edits()))
-	}
+	maps.Copy(changed, text.Apply(plan.Edits()))
 	if len(changed) > 1 {
 		names := slices.DeleteFunc(slices.Sorted(maps.Keys(changed)), func(name string) bool { return name == file })
 		return wrong("--format json lists the edits of each file, --keep NAME leaves something as it is", "--write writes one file, and there are changes to %s too", strings.Join(names, ", "))

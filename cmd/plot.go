@@ -45,6 +45,7 @@ var plots = [...]struct {
 	{"budget", "where the downtime comes from", (*program).causes},
 	{importanceKind, "what matters most", (*program).causes},
 	{"ranges", "which params with ranges decide how sure the downtime is", (*program).ranges},
+	{"cost", "what a month costs with its downtime, in each scenario", (*program).costs},
 	{downtimeKind, "downtime in windows of --window, and the budgets that it is held to", (*program).distributions},
 	{outagesKind, "how long outages last", (*program).distributions},
 }

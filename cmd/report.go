@@ -16,6 +16,7 @@ import (
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/diagram"
 	"nines/cmd/internal/graph"
+	"nines/cmd/internal/improve"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/cmd/internal/report"
@@ -41,8 +42,9 @@ func (p *program) reportCommand() *cobra.Command {
 		Short: "One self-contained HTML page with all of it",
 		Long: `report writes one page that tells all that nines knows of a model: the answer, the
 requirements with their verdicts, the architecture, charts, where the downtime comes
-from, single points of failure and cut sets, what to change first, and what all of it
-rests on. The page needs no network and no scripts, and can be printed.
+from, single points of failure and cut sets, what to change first, the way to the next
+nine, and what all of it rests on. The page needs no network and no scripts, and can be
+printed.
 
 It exits with 0 also if a requirement fails: nines check is for CI.`,
 		Example: `  nines report shop.nines -o shop.html
@@ -70,7 +72,7 @@ It exits with 0 also if a requirement fails: nines check is for CI.`,
 		for _, step := range []struct {
 			what string
 			do   func() error
-		}{{"evaluating", s.answer}, {"drawing", s.draw}, {"comparing systems and scenarios", s.compare}, {"following measures over time", s.follow}, {"simulating", s.sample}} {
+		}{{"evaluating", s.answer}, {"looking for changes", s.plan}, {"drawing", s.draw}, {"comparing systems and scenarios", s.compare}, {"following measures over time", s.follow}, {"simulating", s.sample}} {
 			p.watch("report: " + step.what)
 			err := step.do()
 			if errors.Is(err, context.Canceled) && s.page.Explained != nil && s.page.Required != nil { // it tells what is known
@@ -163,6 +165,28 @@ func (s *reportPage) explained() []string {
 	return lists.Map(s.page.Explained.Explanations, func(x model.Explanation) string { return x.Target.Name })
 }
 
+// plan looks for the way of the first systems to what is required of them, or to the next nine.
+func (s *reportPage) plan() error {
+	text := s.text(s.files, &s.modelFlags)
+	if text == nil {
+		return nil
+	}
+	s.page.Improved = &report.Improved{Report: s.report()}
+	names := s.explained()
+	for _, name := range names[:min(len(names), mostPlanned)] {
+		plan, err := improve.Find(s.ctx, s.sys, name, improve.Options{Options: s.options(nil), Text: text, Next: true, Quick: true})
+		switch {
+		case err == nil:
+			s.page.Improved.Plans = append(s.page.Improved.Plans, *plan)
+		case errors.Is(err, improve.ErrLong) || answer.IsLimit(err):
+			s.leave("nines improve finds the way of %s to the next nine, which takes longer", name)
+		case !errors.Is(err, improve.ErrUnknown):
+			return err
+		}
+	}
+	return nil
+}
+
 // sample simulates what is explained.
 func (s *reportPage) sample() error {
 	if !s.simulate || s.explained() == nil {
@@ -228,7 +252,7 @@ func (s *reportPage) quote() {
 	for _, d := range s.declarations(s.files[0]) {
 		to := report.Declared{Kind: d.Kind, Name: d.Name, Text: d.Text, Said: d.Said, Pos: d.Pos}
 		if p := first[d.Name]; (d.Kind == "component" || d.Kind == "domain") && p != nil {
-			if p.Static != nil || p.Automaton.Repairable() {
+			if p.Static != nil || p.Automaton.Repairable() && !p.Weekly() {
 				to.Alone = quantity.Share(model.ProbOf(analytic.Down(p)).Not())
 			}
 		}

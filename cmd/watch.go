@@ -72,6 +72,13 @@ and watch the downtime. Only this machine can see the page.`,
 				}
 				return live.Of(ctx, file, text, fresh.openBeside)
 			},
+			Plan: func(ctx context.Context, text []byte, target string) live.Plan {
+				fresh := newProgram(nil, io.Discard, io.Discard)
+				if typed, err := fresh.keep(file, text); err == nil {
+					text = typed
+				}
+				return live.PlanOf(ctx, file, text, target, fresh.openBeside)
+			},
 		}
 		return server.Serve(p.ctx, func(address string) {
 			fmt.Fprintf(p.stdout, "%s\nshows %s until Ctrl-C\n", address, strings.TrimSpace(file))

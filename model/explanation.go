@@ -22,6 +22,7 @@ type Explanation struct {
 	Losses       []Loss        // each domain down in turn, in the order of the file
 	Overloads    []Overload    // what has to shed requests at times
 	Improvements []Improvement // what to change first, the best first
+	Untried      float64       // the most that changes to what was not tried could save, as a share of Down
 }
 
 // An Event is that a part, or the deploys of a service, are not as they should
@@ -45,6 +46,7 @@ var calledBy = map[string]string{
 	"link":         "link %s",
 	"partition":    "partition of %s",
 	"messages":     "messages lost on %s",
+	"errors":       "errors of %s",
 	"timeout":      "late answers of %s",
 	"demand":       "more demand than %s can carry",
 }
@@ -54,6 +56,9 @@ func (e Event) String() string {
 		return e.How
 	}
 	name := e.Name
+	if name == "" && e.Cause == "deploys" { // of several services
+		return e.Cause
+	}
 	if called := calledBy[e.Cause]; called != "" {
 		name = strings.Replace(called, "%s", name, 1)
 	}
@@ -146,7 +151,11 @@ const (
 	Fallback   Change = "fallback"    // something as good answers while a bought part is down
 	Retry      Change = "retry"       // one more try of the calls over a network, or to what answers too late
 	Capacity   Change = "capacity"    // what turns requests away with everything up can answer any number
+	Adopt      Change = "adopt"       // the params get the values that a scenario gives them
 )
+
+// Adds says whether a change makes more of something.
+func (c Change) Adds() bool { return c == OneMore || c == TwoMore || c == Fallback }
 
 // An Improvement is what one change to alike parts would do to a target.
 type Improvement struct {
@@ -154,6 +163,7 @@ type Improvement struct {
 	Parts          int   // how many alike ones are changed together
 	Change         Change
 	Where          string  // OneMore: the domain that the new part stands in, "" for none
+	Takeover       float64 // s, that a second one is assumed to take to take over; 0: either answers at any time
 	Unavailability float64 // of the target with the change; NaN where only what it survives is known
 	Saved          float64 // seconds of down time per year; negative if it does harm
 	Nines          float64 // gained; +Inf if nothing is left that takes it down
@@ -182,14 +192,15 @@ func (i Improvement) String() string {
 		is   bool
 		says string
 	}{
+		{i.Change == Adopt, "adopt scenario \"%s\""},
 		{i.Change == Fallback, "add a full fallback for %s"},
-		{i.Change == Retry && i.Subject.Cause == "timeout", "retry calls to %s once more"},
+		{i.Change == Retry && (i.Subject.Cause == "timeout" || i.Subject.Cause == "errors"), "retry calls to %s once more"},
 		{i.Change == Retry, "retry calls over %s once more"},
 		{i.Change == Capacity, "give %s capacity to spare"},
 		{i.Change == Perfect && deploys, "if no bad deploy of %s got through"},
 		{i.Change == Perfect && i.Subject.Cause == "maintenance", "if %s took nothing out"},
 		{i.Change == Perfect, "if %s never failed"},
-		{i.Change == TwoMore, fmt.Sprintf("add two more members to %%s (%d instead of %d)", i.Parts+2, i.Parts)},
+		{i.Change == TwoMore, fmt.Sprintf("add two more %%s (%d instead of %d)", i.Parts+2, i.Parts)},
 		{i.Change == HalfBad, "let half as many bad deploys of %s through"},
 		{i.Change == HalfOften, "do %s half as often"},
 		{i.Change == Careful, "let %s wait while another is down"},
@@ -212,9 +223,7 @@ func (i Improvement) String() string {
 func (i Improvement) Name() string {
 	name := i.Subject.Name
 	switch {
-	case i.Change == TwoMore:
-		return name
-	case i.Parts > 1 && i.Change == OneMore:
+	case i.Parts > 1 && (i.Change == OneMore || i.Change == TwoMore):
 		return Array(name)
 	case i.Parts > 1:
 		return fmt.Sprintf("%s x %d", Array(name), i.Parts)

@@ -39,3 +39,6 @@ func (p *Plan) Edits() []Edit {
 	}
 	return all
 }
+
+// CountsOutages says whether a measure goes by how often there is an outage, however short it is.
+func CountsOutages(m Measure) bool { return m == Outages || m == MTTF || m == Reliability }

@@ -29,6 +29,7 @@ type Verdict struct {
 	Ways        *big.Int     // how many such ways there are; nil if they are not counted
 	Remedy      *Improvement // of what fails: the first change that helps; nil if none is known
 	Enough      bool         // with the remedy it would hold
+	Together    *Plan        // a few changes with which it would hold, where the remedy is not enough; nil if none are known
 	Cases       *float64     // share of what the params with ranges may be in which it holds; nil: not asked for
 	Wanted      float64      // the share that decides instead of the value; 0: none does
 }

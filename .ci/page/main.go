@@ -94,14 +94,15 @@ func (t *trial) watch(nines string) error {
 		func() error { return os.WriteFile(file, []byte(model), 0o666) }, // what was typed is not thrown away
 		func() error { return t.expect("changed", "The file has changed, and so have you") },
 		func() error { return t.run(`document.getElementById("mine").click()`, nil) },
-		func() error { return t.expect("headline", "shop is down 4 m 35 s a year") },
+		func() error { return t.expect("headline", "shop is down 1 m 35 s a year") },
 		func() error { return t.run(`document.getElementById("save").click()`, nil) },
 		func() error {
 			return wait("the file", "component db", func() (string, error) {
 				saved, err := os.ReadFile(file)
 				return string(saved), err
 			})
-		})
+		},
+		func() error { return t.way("watch") })
 }
 
 // alone tries the page that needs no server.
@@ -123,7 +124,8 @@ func (t *trial) alone(dir string) error {
 		func() error { time.Sleep(time.Second); _, err := address(); return err }, // it follows what is typed a moment later
 		func() error { return t.show("about:blank") },
 		func() error { return t.show(link) },
-		func() error { return t.expect("headline", "shop is down 4 m 35 s a year") })
+		func() error { return t.expect("headline", "shop is down 1 m 35 s a year") },
+		func() error { return t.way("alone") })
 }
 
 // report shows the page that `nines report` writes on the screens of a phone and of larger things.
@@ -141,12 +143,15 @@ func (t *trial) report(nines string) error {
 	if err := t.show("file://" + page); err != nil {
 		return err
 	}
-	for _, width := range []int{320, 390, 768, 1400} {
+	for _, width := range []int{320, 390, 768, 1280} {
 		var shown struct{ Width, Cut int }
 		err := errors.Join(t.resize(width, 900, "light"), t.run(`return {
 			Width: document.documentElement.scrollWidth,
 			Cut: [...document.querySelectorAll(".table")].filter(t => t.scrollWidth > t.clientWidth).length}`, &shown))
 		if err != nil {
+			return err
+		}
+		if err := t.picture(fmt.Sprint("report-", width)); err != nil {
 			return err
 		}
 		if shown.Width > width || shown.Cut > 0 {
@@ -206,11 +211,34 @@ func (t *trial) write(name string) error {
 		func() error { return t.expect("headline", "What do you want to run?") },
 		func() error { return t.click("Database") },
 		func() error { return t.expect("headline", "shop is down 3 h 02 m a year") },
-		func() error { return t.expect("changes", "add a second db, taking over at once") },
-		func() error { return t.click("A second db") },
-		func() error { return t.expect("headline", "shop is down 4 m 35 s a year") },
+		func() error { return t.expect("changes", "add a second db, taking over after 30 s") },
+		func() error { return t.run(`document.querySelector("#changes button").click()`, nil) },
+		func() error { return t.expect("headline", "shop is down 1 m 35 s a year") },
 		func() error { return t.click("A promise of 99.9 %") },
 		func() error { return t.expect("requirements", "holds: 99.99") })
+}
+
+// way follows the page to the next nine: by one of its changes, and then by all that are left.
+func (t *trial) way(name string) error {
+	const priced = `currency EUR
+component db { fails every 60d repair 1h costs 420/mo }
+component queue { fails every 90d repair 30m costs 30/mo }
+service shop { needs db, queue  fails every 1y repair 80m }
+require shop.availability >= 99.99%
+`
+	return t.take(name+", the way",
+		func() error { return t.run(`put(arguments[0])`, nil, priced) },
+		func() error {
+			return t.expect("says", "With these 3 changes and 450 EUR a month more it is down 45 m 21 s a year")
+		},
+		func() error { return t.picture(name + "-way-wide") },
+		func() error { return errors.Join(t.resize(390, 844, "dark"), t.picture(name+"-way-narrow")) },
+		func() error { return t.resize(1280, 900, "light") },
+		func() error { return t.run(`document.querySelector("#steps button").click()`, nil) },
+		func() error { return t.expect("says", "With these 2 changes and 30 EUR a month more") },
+		func() error { return t.run(`document.getElementById("all").click()`, nil) },
+		func() error { return t.expect("headline", "shop is down 45 m 21 s a year") },
+		func() error { return t.expect("goal", "The way to 99.999 %") })
 }
 
 // click adds what a button says.

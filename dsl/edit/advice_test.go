@@ -55,7 +55,7 @@ func TestAdvice(t *testing.T) {
 		w.require(fmt.Sprintf("require "+asked[r.Perm(modeltest.Cases(len(asked)-1, len(asked)))[0]]+"\n", w.target))
 	}
 	t.Log(tried)
-	for _, change := range []string{"half_repair", "half_detect", "one_more", "outages", "survives"} {
+	for _, change := range []string{"half_repair", "half_detect", "half_bad", "one_more", "outages", "survives"} {
 		if tried[change] < 5 {
 			t.Errorf("%s was tried %d times", change, tried[change])
 		}
@@ -116,6 +116,9 @@ func (w *writing) require(what string) {
 		return // such a target has no such measure
 	}
 	of := edit.New(name, []byte(w.text), dsl.Options{})
+	if model.CountsOutages(sys.Requirements[0].Measure) {
+		of.Takeover = ""
+	}
 	v := w.verdict(sys)
 	if v.Status != model.Fail {
 		return

@@ -33,12 +33,12 @@ func TestCases(t *testing.T) {
 		},
 		{
 			"component host { fails every 20d repair 2d }\ncrew hands x 1 { repairs host }\nsystem s = host",
-			"add a second host", "= host", "= any of host x 2",
+			"add a second host", "= host", "= hosts\nstandby hosts { host x 2 hot switch 30s }",
 		},
 		{ // what strikes both at once
 			"domain zone[2] { fails every 1y repair 5h }\ncomponent disk in zone[1] { fails every 40d repair 9h }\ncomponent nic { fails every 80d repair 1h }\n" +
 				"shock every 90d hits disk, nic each 40% repair 6h\nsystem s = series(disk, nic)",
-			"add a second disk, in zone[2]", "series(disk", "series(any of disk x 2 in zone",
+			"add a second disk, in zone[2]", "series(disk, nic)", "series(disks, nic)\nstandby disks { disk x 2 in zone hot switch 30s }",
 		},
 		{ // what a switch needs
 			"component app { fails every 50d repair 40m }\ncomponent dns { fails every 9d repair 1d }\nstandby pair { app x 2 switch 2m needs dns }\nsystem s = pair",
@@ -74,9 +74,23 @@ func TestCases(t *testing.T) {
 		{
 			"component pod { fails every 30d repair 1h capacity 100 rps }\nservice s { demand 500 rps runs pod x 3 }", "give s capacity to spare", "capacity 100 rps", "",
 		},
+		{ // a majority of four loses no more than one of three
+			"component node { fails every 20d repair 5h }\nquorum q { node x 3 }\nsystem s = q", "add two more q.node (5 instead of 3)", "x 3", "x 5",
+		},
+		{
+			"component node { fails every 20d repair 5h }\nsystem s = majority of node x 3", "add two more s.node (5 instead of 3)", "x 3", "x 5",
+		},
+		{ // said once
+			"param bad = 4%\nservice a { deploys 5/w bad bad detect 20m rollback 10m }\nservice b { needs a deploys 1/w bad bad detect 9m rollback 9m }",
+			"let half as many bad deploys through", "4%", "2%",
+		},
+		{ // a domain is repaired sooner only by a crew
+			"domain rack { fails every 1y repair 8h }\ncrew hands x 1 { repairs rack }\ncomponent a in rack { never fails }\nsystem s = a",
+			"halve the repair time of rack", "8h", "4h",
+		},
 		{ // what is late stays late
 			"component db { fails every 9d repair 3h answers in 100ms }\nservice s { calls db timeout 200ms }",
-			"add a second db", "service s { calls db", "pool dbs { db x 2 retry 1 }\nservice s { calls dbs",
+			"add a second db", "service s { calls db", "standby dbs { db x 2 hot switch 30s }\nservice s { calls dbs",
 		},
 	} {
 		w := &writing{T: t, text: test.text, tried: map[string]int{}, cache: new(analytic.Cache)}
@@ -133,7 +147,9 @@ func TestRemedies(t *testing.T) {
 		if v.Status != model.Fail {
 			t.Fatalf("%s\n%s", test.text, v.Status)
 		}
-		analytic.Advise(t.Context(), sys, []*model.Verdict{&v}, analytic.ExplainOptions{Text: edit.New(name, []byte(test.text), dsl.Options{})})
+		text := edit.New(name, []byte(test.text), dsl.Options{})
+		text.Takeover = ""
+		analytic.Advise(t.Context(), sys, []*model.Verdict{&v}, analytic.ExplainOptions{Text: text})
 		got := ""
 		if v.Remedy != nil {
 			got = v.Remedy.String()

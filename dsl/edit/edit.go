@@ -14,15 +14,17 @@ import (
 
 // A Text is a model file together with the files that it uses.
 type Text struct {
-	Takeover string // how long a second one takes to take over, "30s"; "": either answers at any time
+	Takeover string // how long a second one takes to take over; "": either answers at any time
 
 	name  string
 	files map[string][]byte // by their names in positions
 	opts  dsl.Options
-	at    map[start]syntax.Node // what can be changed, by where it starts
-	bad   map[start]bool        // where params are the share of deploys that are bad
+	at    map[start]syntax.Node    // what can be changed, by where it starts
+	bad   map[start]bool           // where params are the share of deploys that are bad
+	votes map[*syntax.Members]bool // of which a majority is needed, however many they are
 	trees []*syntax.File
-	names *dsl.Index // nil until a name is looked up
+	main  *syntax.File // the one of them that uses the others
+	names *dsl.Index   // nil until a name is looked up
 }
 
 // start is where something begins in a file.
@@ -31,9 +33,12 @@ type start struct {
 	line, column int
 }
 
+// Takeover is how long a second one takes to take over where nobody says: one that does so at once would flatter.
+const Takeover = "30s"
+
 // New takes a text as dsl.Load does.
 func New(name string, src []byte, opts dsl.Options) *Text {
-	return &Text{name: name, files: map[string][]byte{name: src}, opts: opts}
+	return &Text{Takeover: Takeover, name: name, files: map[string][]byte{name: src}, opts: opts}
 }
 
 // Load reads the model with some edits of its text. It is nil where they leave no model.
@@ -117,9 +122,6 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 	case *syntax.Standby:
 		return t.scaled(half, n.Detect, n.Switch)
 	case *syntax.Quorum:
-		if change == model.TwoMore {
-			return t.more(n.Members.Size, 2)
-		}
 		return t.scaled(half, n.Elect)
 	case *syntax.Maintenance:
 		return t.plan(change, n)
@@ -137,6 +139,11 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 				return t.edits(change, t.at[start{at.File, at.Line, at.Column}])
 			}
 			return nil
+		case change == model.TwoMore:
+			if !t.votes[n] {
+				return nil
+			}
+			return t.more(n.Size, 2)
 		case n.Word == "all": // a single one: either will do
 			word := n.Span
 			word.EndPos = word.Pos
@@ -148,6 +155,8 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 		switch {
 		case change == model.Capacity:
 			return t.unbounded(n.Clauses)
+		case change == model.TwoMore:
+			return t.more(n.Size, 2)
 		case n.Size != nil:
 			return t.more(n.Size, 1)
 		}
@@ -191,12 +200,14 @@ func (t *Text) unbounded(clauses []syntax.Clause) []model.Edit {
 
 // find notes what can be changed, in all files.
 func (t *Text) find() {
-	t.at, t.bad = map[start]syntax.Node{}, map[start]bool{}
+	t.at, t.bad, t.votes = map[start]syntax.Node{}, map[start]bool{}, map[*syntax.Members]bool{}
 	t.index() // opens them
 	for _, name := range slices.Sorted(maps.Keys(t.files)) {
 		if strings.HasSuffix(name, ".nines") || name == t.name {
 			file, _ := syntax.Parse(name, t.files[name])
-			t.trees = append(t.trees, file)
+			if t.trees = append(t.trees, file); name == t.name {
+				t.main = file
+			}
 			t.statements(file.Statements)
 		}
 	}
@@ -216,6 +227,9 @@ func (t *Text) statements(list []syntax.Statement) {
 		syntax.Structures(s, func(x syntax.Expr) {
 			if m, ok := x.(*syntax.Members); ok && m.Size != nil {
 				t.note(m.Span, m)
+				k, named := m.K.(*syntax.Name)
+				_, quorum := s.(*syntax.Quorum)
+				t.votes[m] = named && (k.Text == "majority" || k.Text == "quorum") || quorum && m.K == nil
 			}
 		})
 		switch s := s.(type) {

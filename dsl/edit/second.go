@@ -18,6 +18,7 @@ type use struct {
 	name   syntax.Segment // the part of the reference that does
 	listed bool           // it stands in a list of members, of which some are enough
 	plain  bool           // it may give way to any structure
+	aside  bool           // only the switch of a standby needs it
 	timed  bool           // somebody waits for its answer, and not for ever
 }
 
@@ -25,14 +26,25 @@ type use struct {
 // one more of them: it becomes an array. Else `any of db x 2` takes its place, by a name of its own if it is used more than once: crews, shocks
 // and others that name the component then mean both.
 //
-// Where a takeover takes time they are a standby, if the model says when such a component fails.
+// Where a takeover takes time they are a standby, if the model says how long such a component is down, and requests wait for it.
 func (t *Text) second(c *syntax.Component) []model.Edit {
-	if t.Takeover != "" {
+	if t.Takeover != "" && slices.ContainsFunc(c.Clauses, repaired) {
 		if edits := t.pair(c, t.Takeover); t.Load(edits) != nil {
 			return edits
 		}
 	}
 	return t.pair(c, "")
+}
+
+// repaired says whether a clause tells how long a repair takes.
+func repaired(c syntax.Clause) bool {
+	switch c := c.(type) {
+	case *syntax.Fails:
+		return c.Repair != nil
+	case *syntax.Availability:
+		return c.Repair != nil
+	}
+	return false
 }
 
 func (t *Text) pair(c *syntax.Component, takeover string) []model.Edit {
@@ -41,6 +53,9 @@ func (t *Text) pair(c *syntax.Component, takeover string) []model.Edit {
 		return nil
 	}
 	uses := t.uses(name)
+	if !slices.ContainsFunc(uses, func(u use) bool { return !u.aside }) {
+		takeover = ""
+	}
 	place := ""
 	if c.Place != nil && c.Place.Path[len(c.Place.Path)-1].Index != nil { // both in the array that it is from
 		last := c.Place.Path[len(c.Place.Path)-1]
@@ -133,7 +148,7 @@ func (t *Text) uses(name *dsl.Name) []use {
 			case *syntax.Standby:
 				for _, x := range s.Needs {
 					if ref, ok := x.(*syntax.Ref); ok {
-						seen[ref] = use{plain: true}
+						seen[ref] = use{plain: true, aside: true}
 					}
 				}
 			case *syntax.System:

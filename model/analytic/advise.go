@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/internal/effort"
 )
 
 // leastHelp is the share of what is too much that a remedy takes away at least.
@@ -191,4 +192,11 @@ func outlive(ctx context.Context, sys *model.System, v *model.Verdict, opts Expl
 			v.Remedy.Unavailability = u.Value
 		}
 	}
+}
+
+// Metered gives a context under which the work of all evaluations is counted, in steps of about a nanosecond as Options.Work is. So who
+// tries many changes can stop after the same work on every machine.
+func Metered(ctx context.Context) (metered context.Context, spent func() int64) {
+	metered = effort.Limit(ctx, math.MaxInt64/2)
+	return metered, func() int64 { return effort.Spent(metered) }
 }

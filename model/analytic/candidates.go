@@ -32,7 +32,7 @@ type kind struct {
 	pos         model.Pos
 }
 
-// candidates gathers what is changed together, and picks what weighs most.
+// candidates gathers what is changed together, what weighs most first.
 func (f *failure) candidates(list []model.Importance) []candidate {
 	critical := map[string]float64{} // by event
 	for _, i := range list {
@@ -117,7 +117,18 @@ func (f *failure) candidates(list []model.Importance) []candidate {
 		all[i].copies = [][]int{all[i].parts}
 	}
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(rounded(b.weight), rounded(a.weight)) })
-	return all[:min(len(all), mostCandidates)]
+	return all
+}
+
+// weakest picks among many groups those that would save most if their members never failed.
+func (f *failure) weakest(groups []candidate) []candidate {
+	for i := range groups {
+		if g := &groups[i]; !g.coupled {
+			g.weight = -rounded(f.reweighed(*g, (*block).perfect))
+		}
+	}
+	slices.SortStableFunc(groups, func(a, b candidate) int { return cmp.Compare(b.weight, a.weight) })
+	return groups[:mostCandidates]
 }
 
 // inOtherHands says whether the repair of a part does not follow from its stays alone: it is inspected by the calendar, or a shock that strikes
@@ -158,7 +169,7 @@ func (f *failure) groups(c candidate) []candidate {
 }
 
 // allows says whether a change is one of what the candidate has: parts are repaired, or have hidden failures, deploys are rolled back. What a
-// shock strikes is repaired by itself.
+// shock strikes is repaired by itself, and a domain by others, unless a crew does it.
 func (c *candidate) allows(sys *model.System, how model.Change) bool {
 	switch {
 	case c.planned != nil:
@@ -174,6 +185,9 @@ func (c *candidate) allows(sys *model.System, how model.Change) bool {
 		return how == model.HalfRepair && d.Rollback.Mean() > 0 || how == model.HalfDetect && d.Detect.Mean() > 0
 	}
 	p := &sys.Parts[c.parts[0]]
+	if p.Kind == model.Domain && !slices.ContainsFunc(sys.Crews, func(crew model.Crew) bool { return slices.Contains(crew.Parts, c.parts[0]) }) {
+		return false
+	}
 	hidden := slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Detect != nil })
 	return len(p.Modes) > 0 && !p.Bought && p.Automaton.Repairable() && (how == model.HalfRepair || hidden)
 }
@@ -193,7 +207,7 @@ func (c *candidate) places(sys *model.System, how model.Change) (list []model.Po
 	}
 	for _, part := range c.parts {
 		p := &sys.Parts[part]
-		if how == model.OneMore || how == model.Fallback || how == model.Capacity {
+		if how == model.OneMore || how == model.TwoMore || how == model.Fallback || how == model.Capacity {
 			list = append(list, p.Pos)
 			continue
 		}

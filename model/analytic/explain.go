@@ -159,7 +159,7 @@ func (f *failure) explain(ctx context.Context, losses *domainLosses, static *sta
 		x.At, x.Budget = f.at, r.Budget
 	}
 	if opts.Advise {
-		x.Improvements = f.improvements(ctx, opts, x.Importance)
+		x.Improvements, x.Untried = f.improvements(ctx, opts, x.Importance)
 	}
 	if opts.Paths > 0 {
 		sets.paths(&x.Cuts, opts)

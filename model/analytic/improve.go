@@ -32,20 +32,33 @@ type adviser struct {
 const mostForAdvice = 0.5
 
 // improvements works out what each change would do, the best first. Parts that fail less, and are repaired sooner, are other weights of the
-// same diagram, unless they interact with others in time; all else is another system, as its text would be with the change.
-func (f *failure) improvements(ctx context.Context, opts ExplainOptions, list []model.Importance) []model.Improvement {
+// same diagram, unless they interact with others in time; all else is another system, as its text would be with the change. Untried is
+// as that of a model.Explanation.
+func (f *failure) improvements(ctx context.Context, opts ExplainOptions, list []model.Importance) (found []model.Improvement, untried float64) {
 	a := &adviser{failure: f, opts: opts, ctx: effort.Part(ctx, mostForAdvice), tried: map[string]bool{}}
-	for _, c := range f.candidates(list) {
+	for i, c := range f.candidates(list) {
+		if i >= mostCandidates {
+			untried += c.weight
+			continue
+		}
 		for _, how := range [...]model.Change{model.Perfect, model.HalfRepair, model.HalfDetect, model.Careful, model.Singly, model.HalfOften} {
 			if c.allows(f.sys, how) && (opts.asked == nil || how != model.Perfect) {
 				a.try(c, how)
 			}
 		}
+		a.fewerBad(c)
 		groups := f.groups(c)
+		if len(groups) > mostCandidates {
+			groups, untried = f.weakest(groups), untried+c.weight
+		}
 		for _, g := range groups {
+			a.twoMore(g)
 			if a.oneMore(g) && len(groups) > 1 {
 				a.try(g, model.Perfect)
 			}
+		}
+		if a.ctx.Err() != nil {
+			untried += c.weight
 		}
 	}
 	a.retryAndCarry()
@@ -54,7 +67,7 @@ func (f *failure) improvements(ctx context.Context, opts ExplainOptions, list []
 			cmp.Compare(rounded(a.Unavailability), rounded(b.Unavailability)),
 			comparePositions(a.Subject.Pos, b.Subject.Pos), compareNames(a.Subject.Name, b.Subject.Name))
 	})
-	return a.found
+	return a.found, min(untried, 1)
 }
 
 // try works out a change to what a candidate has.
@@ -97,6 +110,65 @@ func (a *adviser) add(c candidate, how model.Change, where string, down float64,
 	i := a.change(c, how, where, down)
 	i.Edits = edits
 	a.found = append(a.found, i)
+}
+
+// rewritten works out a change that only the text can make.
+func (a *adviser) rewritten(c candidate, how model.Change, edits []model.Edit, subject model.Event, parts int) {
+	changed := a.load(edits)
+	if changed == nil {
+		return
+	}
+	down, ok := a.total, true
+	if a.opts.asked == nil {
+		down, ok = a.unavailability(a.ctx, changed, a.opts.Options)
+	}
+	i := a.change(c, how, "", down)
+	switch i.Subject, i.Parts, i.Edits = subject, parts, edits; {
+	case a.opts.asked != nil:
+		a.promise(i, edits, changed)
+	case ok:
+		a.found = append(a.found, i)
+	}
+}
+
+// fewerBad works out half as many bad deploys. Where the file says their share once for several services, it names none.
+func (a *adviser) fewerBad(c candidate) {
+	if a.opts.Text == nil || c.blocks[0].deploys == model.None {
+		return
+	}
+	edits := a.write(model.HalfBad, c.places(a.sys, model.HalfBad))
+	if edits == nil {
+		return
+	}
+	subject := a.subject(c.blocks[0])
+	subject.Name, subject.Pos = model.Unindexed(subject.Name), edits[0].At
+	if slices.ContainsFunc(a.sys.Deploys, func(d model.Deploys) bool {
+		return model.Unindexed(a.sys.Nodes[d.Service].Name) != subject.Name && slices.Equal(a.opts.Text.Edits(model.HalfBad, []model.Pos{d.Pos}), edits)
+	}) {
+		subject.Name, subject.Title = "", ""
+	}
+	a.rewritten(c, model.HalfBad, edits, subject, 1)
+}
+
+// twoMore works out two more members where a majority is needed: with one more of an odd number no more may be down than before.
+func (a *adviser) twoMore(c candidate) {
+	if a.opts.Text == nil || len(c.parts) < 2 {
+		return
+	}
+	members := c.copies[0]
+	k := slices.IndexFunc(a.sys.Nodes, func(n model.Node) bool {
+		votes := n.Kind == model.Quorum || n.Kind == model.Vote || a.sys.Parts[members[0]].Group != ""
+		return votes && len(n.Children) == len(members) && n.K == len(members)/2+1 && slices.ContainsFunc(n.Children, func(child int) bool {
+			return child != model.None && a.sys.Nodes[child].Kind == model.Leaf && a.sys.Nodes[child].Part == members[0]
+		})
+	})
+	if k < 0 {
+		return
+	}
+	if edits := a.write(model.TwoMore, c.places(a.sys, model.TwoMore)); edits != nil {
+		subject := a.change(c, model.OneMore, "", a.total).Subject
+		a.rewritten(c, model.TwoMore, edits, subject, len(members))
+	}
 }
 
 // write gives the edits of a change, nil where there are none or they have been tried.
@@ -204,8 +276,10 @@ func (a *adviser) retryAndCarry() {
 		var how model.Change
 		var at []model.Pos
 		switch cost.Cause {
-		case "messages", "timeout":
-			how, at = model.Retry, retryMore(&sys, subject)
+		case "messages", "timeout", "errors":
+			if how, at = model.Retry, retryMore(&sys, subject); at == nil {
+				continue
+			}
 		case "demand": // of all that has too much to carry at once
 			if slices.ContainsFunc(a.found, func(i model.Improvement) bool { return i.Change == model.Capacity }) {
 				continue
@@ -346,15 +420,36 @@ func (a *adviser) oneMore(c candidate) bool {
 	if how == model.Fallback {
 		where = ""
 	}
+	takeover := newTakeover(a.sys, sys, &a.sys.Parts[c.parts[0]])
 	if a.opts.asked != nil {
-		a.promise(a.change(c, how, where, a.total), edits, sys)
+		i := a.change(c, how, where, a.total)
+		i.Takeover = takeover
+		a.promise(i, edits, sys)
 		return false
 	}
 	down, ok := a.unavailability(a.ctx, sys, a.opts.Options)
 	if ok {
 		a.add(c, how, where, down, edits)
+		a.found[len(a.found)-1].Takeover = takeover
 	}
 	return ok
+}
+
+// newTakeover is how long the standby takes to switch that a changed system has in the place of a part, 0 if it has none.
+func newTakeover(sys, changed *model.System, part *model.Part) float64 {
+	if part.Group != "" {
+		return 0
+	}
+	for i := range changed.Nodes {
+		n := &changed.Nodes[i]
+		if n.Kind != model.Standby || slices.ContainsFunc(sys.Nodes, func(had model.Node) bool { return had.Name == n.Name }) {
+			continue
+		}
+		if first := &changed.Nodes[n.Children[0]]; first.Kind == model.Leaf && changed.Parts[first.Part].Template == part.Template {
+			return n.Waiting.Switch.Mean()
+		}
+	}
+	return 0
 }
 
 // allNeeded says whether several of some alike parts are needed together somewhere, so that one more would be one more to fail.

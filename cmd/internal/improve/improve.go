@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/answer"
 	"nines/cmd/internal/lists"
@@ -17,102 +16,198 @@ import (
 	"nines/model/analytic"
 )
 
+// A Text is what a system was read from.
+type Text interface {
+	analytic.Text
+	Scenarios() []model.Improvement // as changes to the params
+}
+
 // Options say what is wanted of a target.
 type Options struct {
-	analytic.Options               // of which Targets and Measures are not used
-	Text             analytic.Text // that the system was read from
-	Allowed          float64       // the unavailability that is allowed
-	Keep             []string      // names of what stays as it is
-	Fewest           bool          // the fewest changes, although prices are known
+	analytic.Options // of which Targets, Measures and Work are not used
+	Text             Text
+	Allowed          float64  // the unavailability that is allowed
+	Next             bool     // in the place of Allowed: what is required and does not hold, or else the next nine
+	Keep             []string // names of what stays as it is
+	Fewest           bool     // the fewest changes, although prices are known
+	Most             int      // changes that a plan may have, which are then the fewest; 0: any number
+	Quick            bool     // it is an aside to another answer: about a second of work, else ErrLong
 
 	candidates int // that are tried together at most; 0: mostCandidates
 
 	Tried func(sets int) // is told how many sets of changes have been tried; nil: nobody
 }
 
-func joined(all [][]model.Edit) []model.Edit { return lists.Unique(slices.Concat(all...)) }
+// A budget is what looking for a plan may take.
+type budget struct {
+	sets  int   // of changes that are tried
+	steps int64 // of about a nanosecond
+}
 
-const (
-	mostCandidates = 24
-	mostTried      = 2000    // sets that are tried for a proof
-	leastTried     = 50      // of large models
-	partsTried     = 100_000 // parts of all models that are tried
-	quick          = 4       // how many sets may take the work of one answer, unless the model as it is takes more
-	negligible     = 1e-3    // of the downtime, that a change saves
+var (
+	thorough = budget{4000, 6e9}
+	quick    = budget{300, 1.5e9}
 )
 
-// ErrUnknown says that there is no figure to compare changes by.
-var ErrUnknown = errors.New("no availability in the long run is known exactly")
+const (
+	readingSteps = 60_000 // for each part of a model that is read and evaluated, beside those that the engine counts
+	setsAnAnswer = 4      // how many sets may take the work of one answer, unless the model as it is takes more
+)
+
+var (
+	// ErrUnknown says that there is no figure to compare changes by.
+	ErrUnknown = errors.New("no availability in the long run is known exactly")
+	// ErrLong says that a plan is not to be had quickly.
+	ErrLong = errors.New("trying the changes takes long")
+)
+
+// An outcome is what is known of the text with some edits.
+type outcome struct {
+	down float64 // unavailability at most; +Inf where it is not known
+	cost float64 // more a month
+}
 
 // A planner knows what sets of changes leave.
 type planner struct {
 	ctx    context.Context
+	stop   context.CancelCauseFunc
 	sys    *model.System
 	target model.Target
 	opts   Options
-	held   *promises
-	list   []model.Improvement // the candidates
-	known  map[string]float64  // what edits leave
-	work   int64               // steps of the engine for each set
-	costs  []float64           // of each candidate a month, NaN for work; nil where prices do not count
+	budget
+	spent   func() int64 // steps of the engine so far
+	work    int64        // steps of the engine for each set
+	known   map[string]outcome
+	held    *promises
+	list    []model.Improvement // the candidates
+	untried float64             // the most unavailability that other changes could save
+	costs   []float64           // of each candidate a month, NaN for work; nil where prices do not count
 	search
+}
+
+func newPlanner(ctx context.Context, sys *model.System, target string, opts Options) *planner {
+	p := &planner{sys: sys, opts: opts, budget: thorough, known: map[string]outcome{}, work: answer.Work(sys) / setsAnAnswer}
+	if opts.Quick {
+		p.budget = quick
+	}
+	ctx, p.spent = analytic.Metered(ctx)
+	p.ctx, p.stop = context.WithCancelCause(ctx)
+	p.target = *lists.Find(sys.Targets, func(t model.Target) bool { return t.Name == target })
+	p.held = &promises{sys: sys, opts: opts.Options, quick: opts.Quick, held: map[int]bool{}, kept: map[set]bool{}}
+	return p
+}
+
+// Allowed is the unavailability that a requirement allows, +Inf where it asks for something else.
+func Allowed(sys *model.System, q *model.Requirement) float64 {
+	switch {
+	case q.Survives != nil || q.Confidence.P > 0:
+	case q.Measure == model.Availability:
+		return q.Bound.Q
+	case q.Measure == model.Unavailability:
+		return q.Bound.P
+	case q.Measure == model.Nines:
+		return math.Pow(10, -q.Bound.P)
+	case q.Measure == model.Downtime:
+		return q.Bound.P / q.Window / sys.Targets[q.Target].Hours.Share()
+	}
+	return math.Inf(1)
+}
+
+// aim is the least unavailability that is required and not had, or else the next nine.
+func (p *planner) aim(down float64) float64 {
+	allowed := Required(p.sys, p.target.Name)
+	if allowed < down {
+		return allowed
+	}
+	return nextNine(down)
+}
+
+// Required is the unavailability that all requirements of a target allow, +Inf where none asks for one.
+func Required(sys *model.System, target string) float64 {
+	allowed := math.Inf(1)
+	for i := range sys.Requirements {
+		if q := &sys.Requirements[i]; sys.Targets[q.Target].Name == target {
+			allowed = min(allowed, Allowed(sys, q))
+		}
+	}
+	return allowed
+}
+
+// nextNine is the unavailability of the next whole number of nines: 0.0001 after 99.947 %.
+func nextNine(down float64) float64 {
+	return 1 / math.Pow(10, math.Floor(1e-9-math.Log10(down))+1)
 }
 
 // Find looks for the fewest changes with which a target is down no more than is allowed, and keeps what is required and holds.
 func Find(ctx context.Context, sys *model.System, target string, opts Options) (*model.Plan, error) {
-	p := &planner{ctx: ctx, sys: sys, opts: opts, known: map[string]float64{}}
-	p.work = answer.Work(sys) / quick
-	before, err := p.evaluate(sys, target)
-	if errors.Is(err, ErrUnknown) || before.Bounded {
-		p.work *= quick
-		before, err = p.evaluate(sys, target)
+	p := newPlanner(ctx, sys, target, opts)
+	defer p.stop(nil)
+	plan, err := p.plan()
+	switch {
+	case ctx.Err() != nil:
+		return nil, ctx.Err()
+	case p.ctx.Err() != nil:
+		return nil, context.Cause(p.ctx)
+	}
+	return plan, err
+}
+
+func (p *planner) plan() (*model.Plan, error) {
+	before, err := p.evaluate(p.sys)
+	if !p.opts.Quick && (errors.Is(err, ErrUnknown) || before.Bounded) {
+		p.work *= setsAnAnswer
+		before, err = p.evaluate(p.sys)
 	}
 	if err != nil {
 		return nil, err
 	}
 	if before.Value == 1 {
-		return nil, fmt.Errorf("%s is never repaired, so %w", target, ErrUnknown)
+		return nil, fmt.Errorf("%s is never repaired, so %w", p.target.Name, ErrUnknown)
 	}
-	p.target = *lists.Find(sys.Targets, func(t model.Target) bool { return t.Name == target })
-	plan := &model.Plan{Target: p.target, Before: before, After: before, Allowed: opts.Allowed, Proven: true}
-	if plan.Reached = high(before) <= opts.Allowed; plan.Reached {
+	if p.opts.Next {
+		p.opts.Allowed = p.aim(high(before))
+	}
+	plan := &model.Plan{Target: p.target, Before: before, After: before, Allowed: p.opts.Allowed, Proven: true}
+	if plan.Reached = high(before) <= plan.Allowed; plan.Reached {
 		return plan, nil
 	}
 	if err := p.candidates(high(before)); err != nil {
 		return nil, err
 	}
-	p.held = &promises{sys: sys, opts: opts.Options, held: map[int]bool{}}
-	var best set
-	best, plan.Reached, plan.Proven = p.run()
-	if plan.Reached && !p.keeps(best) { // looks again, and asks of each set that would do
-		first := best
-		p.may = p.keeps
-		if best, plan.Reached, plan.Proven = p.run(); !plan.Reached {
-			best, plan.Breaks = first, p.held.broken(ctx, p.load(first))
-		}
-	}
-	if err := ctx.Err(); err != nil {
-		return nil, err
+	best := p.choose(plan)
+	if p.ctx.Err() != nil || !plan.Reached && p.opts.Most > 0 {
+		return plan, nil
 	}
 	best = p.order(plan, best)
 	changed := p.load(best)
-	if p.costs != nil {
-		plan.Priced, plan.Cost = true, (changed.Targets[0].Money.Running-p.target.Money.Running)*model.Month
-		var bought set
-		for i, cost := range p.costs {
-			if !math.IsNaN(cost) {
-				bought |= 1 << i
-			}
-		}
-		plan.Bought = p.left(bought)
-	}
-	if plan.After, err = p.evaluate(changed, target); err != nil {
+	if plan.After, err = p.evaluate(changed); err != nil {
 		return nil, err
+	}
+	if p.costs != nil {
+		plan.Priced, plan.Cost, plan.Bought = true, p.with(p.edits(best)).cost, p.left(p.bought())
 	}
 	if !plan.Reached && plan.Breaks == nil {
 		plan.Left = p.obstacles(changed)
 	}
 	return plan, nil
+}
+
+// choose gives the changes that reach the target, or else all, and notes in the plan what is known of them.
+func (p *planner) choose(plan *model.Plan) (best set) {
+	best, plan.Reached, plan.Proven = p.run()
+	if plan.Reached && !p.keeps(best) { // looks again, and asks of each set that would do
+		first := best
+		p.may = p.keeps
+		if best, plan.Reached, plan.Proven = p.run(); !plan.Reached {
+			best, plan.Breaks = first, p.held.broken(p.ctx, p.load(first))
+		}
+	}
+	if plan.Reached || plan.Breaks != nil {
+		plan.Proven = plan.Proven && p.untried < negligible*high(plan.Before)
+	} else {
+		plan.Proven = plan.Proven && p.left(p.all())-p.untried > plan.Allowed
+	}
+	return best
 }
 
 // high is the most that an unavailability may be.
@@ -123,13 +218,17 @@ func high(v model.Value) float64 {
 	return v.Value
 }
 
-// evaluate is the unavailability of a target in a system, as results tell it.
-func (p *planner) evaluate(sys *model.System, target string) (model.Value, error) {
+// options are those of the engine for the target.
+func (p *planner) options() analytic.Options {
 	opts := p.opts.Options
-	opts.Targets, opts.Measures, opts.LongRun = []string{target}, []model.Measure{model.Unavailability}, true
-	opts.Work = p.work
-	results, _, err := answer.Calculate(p.ctx, sys, opts)
-	if err != nil && (!answer.IsLimit(err) || p.ctx.Err() != nil) {
+	opts.Targets, opts.Measures, opts.LongRun, opts.Work = []string{p.target.Name}, []model.Measure{model.Unavailability}, true, p.work
+	return opts
+}
+
+// evaluate is the unavailability of the target in a system, as results tell it.
+func (p *planner) evaluate(sys *model.System) (model.Value, error) {
+	results, _, err := answer.Calculate(p.ctx, sys, p.options())
+	if err != nil && !answer.IsLimit(err) {
 		return model.Value{}, err
 	}
 	if err == nil {
@@ -137,172 +236,10 @@ func (p *planner) evaluate(sys *model.System, target string) (model.Value, error
 			return u, nil
 		}
 	}
-	return model.Value{}, fmt.Errorf("of %s %w", target, ErrUnknown)
+	return model.Value{}, fmt.Errorf("of %s %w", p.target.Name, ErrUnknown)
 }
 
-// candidates are the changes that explain has, with those to deploys and quorums, but for what nobody can change: how fast a domain
-// is repaired that no crew repairs. Of changes to the same place the one that saves more is one.
-func (p *planner) candidates(before float64) error {
-	opts := p.opts.Options
-	opts.Targets = []string{p.target.Name}
-	found, _, _, err := answer.Explain(p.ctx, p.sys, analytic.ExplainOptions{Options: opts, Advise: true, Text: p.opts.Text})
-	if err != nil {
-		return err
-	}
-	var list []model.Improvement
-	for _, i := range slices.Concat(found[0].Improvements, p.deploys(), p.quorums()) {
-		keep := slices.ContainsFunc(p.opts.Keep, func(name string) bool {
-			return name == i.Subject.Name || name == model.Unindexed(i.Subject.Name) || strings.HasSuffix(model.Unindexed(i.Subject.Name), "."+name)
-		})
-		if i.Edits != nil && !keep && !(i.Subject.Cause == model.Domain.Cause() && !p.crewed(i.Subject.Name)) {
-			list = append(list, i)
-		}
-	}
-	alone := make([]float64, len(list))
-	for i := range list {
-		if alone[i] = list[i].Saved / model.Year; list[i].Unavailability == 0 { // not worked out yet
-			alone[i] = before - p.with(list[i].Edits)
-		}
-	}
-	order := indexes(len(list))
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(alone[b], alone[a]) })
-	var edits [][]model.Edit // of all that can be made together
-	var together []int
-	for _, i := range order {
-		if !math.IsInf(alone[i], 0) && !slices.ContainsFunc(edits, func(other []model.Edit) bool { return overlap(other, list[i].Edits) }) {
-			edits, together = append(edits, list[i].Edits), append(together, i)
-		}
-	}
-	edits, together = edits[:min(len(edits), 2*mostCandidates)], together[:min(len(together), 2*mostCandidates)]
-	if p.opts.Text.Load(joined(edits)) == nil { // some do not go with each other
-		var fit [][]model.Edit
-		var fitting []int
-		for k, i := range together {
-			if next := append(fit, edits[k]); p.opts.Text.Load(joined(next)) != nil {
-				fit, fitting = next, append(fitting, i)
-			}
-		}
-		edits, together = fit, fitting
-	}
-	// What stands in one domain with other things saves little alone, and much as the last of them.
-	most, all := map[int]float64{}, p.with(joined(edits))
-	for k, i := range together {
-		most[i] = max(alone[i], p.with(joined(slices.Concat(edits[:k], edits[k+1:])))-all)
-	}
-	together = slices.DeleteFunc(together, func(i int) bool { return most[i] < negligible*before })
-	slices.SortStableFunc(together, func(a, b int) int { return cmp.Compare(most[b], most[a]) })
-	for _, i := range together[:min(len(together), cmp.Or(p.opts.candidates, mostCandidates))] {
-		p.list = append(p.list, list[i])
-	}
-	if money := p.target.Money; money != nil && money.Priced && !p.opts.Fewest {
-		p.costs = lists.Map(p.list, p.cost)
-	}
-	p.search = search{
-		prices: p.price(), goal: p.opts.Allowed, may: func(set) bool { return true },
-		down: func(of set) float64 { return p.with(p.edits(of)) },
-		most: max(leastTried, min(mostTried, partsTried/max(len(p.sys.Parts), 1))),
-	}
-	return p.ctx.Err()
-}
-
-// cost is what a change costs more a month, NaN where it is work, or nobody says what the new things cost.
-func (p *planner) cost(i model.Improvement) float64 {
-	changed := p.opts.Text.Load(i.Edits)
-	more := (changed.Targets[0].Money.Running - p.target.Money.Running) * model.Month
-	adds := i.Change == model.OneMore || i.Change == model.TwoMore || i.Change == model.Fallback
-	if more > 0 || adds && !slices.ContainsFunc(p.target.Money.Unknown, func(name string) bool {
-		return p.isOf(i.Subject.Name, name)
-	}) {
-		return more
-	}
-	return math.NaN()
-}
-
-// isOf says whether a part, or the members of a group, are some of what is declared by a name.
-func (p *planner) isOf(part, name string) bool {
-	return slices.ContainsFunc(p.sys.Parts, func(of model.Part) bool {
-		return model.Unindexed(of.Template) == name && (of.Name == part || strings.HasPrefix(of.Name, part+"."))
-	})
-}
-
-// price is what the search goes by: the number of changes, or the least work, then the least money, and then the fewest.
-func (p *planner) price() []float64 {
-	prices := slices.Repeat([]float64{1}, len(p.list))
-	if p.costs == nil {
-		return prices
-	}
-	work := 1.0 // more than all money
-	for _, cost := range p.costs {
-		if !math.IsNaN(cost) {
-			work += cost
-		}
-	}
-	for i, cost := range p.costs {
-		if math.IsNaN(cost) {
-			cost = work
-		}
-		prices[i] = cost + 1e-7*work
-	}
-	return prices
-}
-
-// crewed says whether somebody repairs a domain.
-func (p *planner) crewed(name string) bool {
-	return slices.ContainsFunc(p.sys.Crews, func(c model.Crew) bool {
-		return slices.ContainsFunc(c.Parts, func(i int) bool { return p.sys.Parts[i].Template == model.Unindexed(name) })
-	})
-}
-
-// deploys are half as many bad ones, of all services together of which the file says it once.
-func (p *planner) deploys() []model.Improvement {
-	var list []model.Improvement
-	services := map[string][]string{}
-	for i := range p.sys.Deploys {
-		d := &p.sys.Deploys[i]
-		edits := p.opts.Text.Edits(model.HalfBad, []model.Pos{d.Pos})
-		if edits == nil {
-			continue
-		}
-		key, name := fmt.Sprint(edits), p.sys.Nodes[d.Service].Name
-		if services[key] == nil {
-			list = append(list, model.Improvement{Subject: model.Event{Name: name, Cause: "deploys", Pos: edits[0].At}, Parts: 1, Change: model.HalfBad, Edits: edits})
-		}
-		services[key] = lists.Unique(append(services[key], model.Unindexed(name)))
-	}
-	for i := range list {
-		if names := services[fmt.Sprint(list[i].Edits)]; len(names) > 1 {
-			list[i].Subject.Name = "" // the file says it of several
-		}
-	}
-	return list
-}
-
-// quorums have two more members: one more is one more that may be down only where there was an even number.
-func (p *planner) quorums() []model.Improvement {
-	var list []model.Improvement
-	for i := range p.sys.Nodes {
-		n := &p.sys.Nodes[i]
-		if n.Kind != model.Quorum || slices.ContainsFunc(list, func(other model.Improvement) bool { return other.Subject.Pos == n.Pos }) {
-			continue
-		}
-		if edits := p.opts.Text.Edits(model.TwoMore, []model.Pos{n.Pos}); edits != nil {
-			list = append(list, model.Improvement{Subject: model.Event{Name: n.Name, Title: n.Title, Cause: "takeover", Pos: n.Pos}, Parts: len(n.Children), Change: model.TwoMore, Edits: edits})
-		}
-	}
-	return list
-}
-
-// overlap says whether two changes write different things into the same place.
-func overlap(a, b []model.Edit) bool {
-	before := func(line, column, line2, column2 int) bool { return cmp.Or(line-line2, column-column2) < 0 }
-	return slices.ContainsFunc(a, func(x model.Edit) bool {
-		return slices.ContainsFunc(b, func(y model.Edit) bool {
-			return x != y && x.At.File == y.At.File &&
-				(before(x.At.Line, x.At.Column, y.At.EndLine, y.At.EndColumn) && before(y.At.Line, y.At.Column, x.At.EndLine, x.At.EndColumn) ||
-					x.At.Line == y.At.Line && x.At.Column == y.At.Column)
-		})
-	})
-}
+func joined(all [][]model.Edit) []model.Edit { return lists.Unique(slices.Concat(all...)) }
 
 func (p *planner) edits(of set) []model.Edit {
 	return joined(lists.Map(of.members(), func(i int) []model.Edit { return p.list[i].Edits }))
@@ -310,62 +247,89 @@ func (p *planner) edits(of set) []model.Edit {
 
 func (p *planner) load(of set) *model.System { return p.opts.Text.Load(p.edits(of)) }
 
-// with is the unavailability with some edits, +Inf where it is not known.
-func (p *planner) with(edits []model.Edit) float64 {
+// with reads the text with some edits, and evaluates it.
+func (p *planner) with(edits []model.Edit) outcome {
 	edits = slices.SortedFunc(slices.Values(edits), func(a, b model.Edit) int {
 		return cmp.Or(cmp.Compare(a.At.File, b.At.File), a.At.Line-b.At.Line, a.At.Column-b.At.Column, cmp.Compare(a.Text, b.Text))
 	})
 	key := fmt.Sprint(edits)
-	if down, known := p.known[key]; known {
-		return down
+	o, known := p.known[key]
+	if known {
+		return o
 	}
-	down := math.Inf(1)
-	if p.ctx.Err() == nil {
-		if sys := p.opts.Text.Load(edits); sys != nil {
-			if v, err := p.evaluate(sys, p.target.Name); err == nil {
-				down = high(v)
-			}
+	if p.opts.Quick && (len(p.known) >= p.sets || p.used() > 2) {
+		p.stop(ErrLong)
+	}
+	if o.down = math.Inf(1); p.ctx.Err() != nil {
+		return o
+	}
+	if sys := p.opts.Text.Load(edits); sys != nil {
+		if v, err := p.evaluate(sys); err == nil {
+			o = outcome{high(v), p.dearer(sys)}
 		}
 	}
-	p.known[key] = down
+	p.known[key] = o
 	if p.opts.Tried != nil {
 		p.opts.Tried(len(p.known))
 	}
-	return down
+	return o
+}
+
+// used is the share of the budget that is spent. Some sets are kept back, to put the changes in order.
+func (p *planner) used() float64 {
+	if p.ctx.Err() != nil {
+		return math.Inf(1)
+	}
+	steps := p.spent() + readingSteps*int64(len(p.known)*len(p.sys.Parts))
+	return max(float64(len(p.known))/float64(p.sets-3*mostCandidates), float64(steps)/float64(p.steps))
 }
 
 // keeps says whether a set of changes leaves what is required and holds.
 func (p *planner) keeps(of set) bool {
-	changed := p.load(of)
-	return changed != nil && p.held.broken(p.ctx, changed) == nil
+	kept, known := p.held.kept[of]
+	if !known {
+		changed := p.load(of)
+		kept = changed != nil && p.held.broken(p.ctx, changed) == nil
+		p.held.kept[of] = kept
+	}
+	return kept
 }
 
 // order puts changes one after the other, each time the one that saves most. It gives those that it has put; where they are not enough, only
-// as long as they save something that is worth it.
+// as long as the rest saves something that is worth it.
 func (p *planner) order(plan *model.Plan, of set) (done set) {
-	saves := p.alone()
+	saves := slices.Clone(p.savers)
 	for done != of {
 		best := p.next(done, of, saves, func(i int) float64 { return saves[i] })
-		i, before := p.list[best], p.left(done)
-		i.Unavailability = p.left(done | 1<<best)
-		i.Saved, i.Nines = (before-i.Unavailability)*model.Year, math.Log10(before/i.Unavailability)
-		if !plan.Reached && plan.Breaks == nil && before-i.Unavailability < negligible*before {
+		with := done | 1<<best
+		before, after := p.with(p.edits(done)), p.with(p.edits(with))
+		if !plan.Reached && plan.Breaks == nil && !(p.left(of) < before.down*(1-negligible)) {
 			break
 		}
-		done |= 1 << best
-		step := model.Step{Improvement: i, Needed: plan.Reached && !p.reaches(p.all()&^(1<<best)), Cost: math.NaN()}
-		if p.costs != nil {
-			step.Cost = p.costs[best]
+		step := model.Step{Improvement: p.list[best], Cost: math.NaN()}
+		step.Unavailability, step.Saved, step.Nines = after.down, (before.down-after.down)*p.target.Year(), math.Log10(before.down/after.down)
+		step.Needed = plan.Reached && p.opts.Most == 0 && p.needed(best)
+		if p.costs != nil && !math.IsNaN(p.costs[best]) {
+			step.Cost = after.cost - before.cost
 		}
-		plan.Steps = append(plan.Steps, step)
+		plan.Steps, done = append(plan.Steps, step), with
 	}
 	return done
 }
 
+// needed says whether all other changes together are not enough, also those that were not tried.
+func (p *planner) needed(i int) bool {
+	if p.left(p.all())+slack*p.savers[i]-p.untried <= p.goal && p.untried > 0 {
+		return false
+	}
+	others := p.left(p.all() &^ (1 << i))
+	return !math.IsInf(others, 1) && others-p.untried > p.goal
+}
+
 // obstacles are what most of the downtime comes from that is left, the first few.
 func (p *planner) obstacles(changed *model.System) []model.Cost {
-	opts := p.opts.Options
-	opts.Targets, opts.Budget, opts.LongRun = []string{p.target.Name}, true, true
+	opts := p.options()
+	opts.Budget, opts.Measures, opts.Work = true, nil, 2*p.work
 	results, _, err := answer.Calculate(p.ctx, changed, opts)
 	if err != nil {
 		return nil

@@ -5,8 +5,11 @@ import (
 	"math"
 	"math/rand/v2"
 	"regexp"
+	"slices"
+	"strings"
 	"testing"
 
+	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/dsl"
 	"nines/dsl/edit"
@@ -17,88 +20,152 @@ import (
 
 const name = "random.nines"
 
-// TestAllSets holds plans for random models against all sets of their candidates, each written into the text and read again. The steps of a
-// plan leave what they promise, to the digits shown, and what was required and held.
-func TestAllSets(t *testing.T) {
-	reached, several := 0, 0
-	for seed := range uint64(modeltest.Cases(12, 200)) {
-		m := &written{T: t, seed: seed, cache: new(analytic.Cache), text: modeltest.Random(seed, modeltest.Telling{}) + "deploys 2/w bad 4% detect 20m rollback 10m hits 30%\n"}
-		if seed%3 == 0 { // of some, so that the rest is work
-			r := rand.New(rand.NewPCG(seed, 3))
-			m.text = regexp.MustCompile(`(?m)^component [^{]*\{`).ReplaceAllStringFunc(m.text, func(head string) string {
-				if r.IntN(4) == 0 {
-					return head
-				}
-				return fmt.Sprintf("%s costs %d/mo ", head, 10+r.IntN(500))
-			})
+// shop writes a model that is quick to evaluate and has many things to change: some share a zone, some stand in for others, some have no
+// price, and scenarios exclude each other or make other changes dearer.
+func shop(seed uint64) string {
+	r := rand.New(rand.NewPCG(seed, 3))
+	var b strings.Builder
+	say := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
+	fails := func() string { return fmt.Sprintf("fails every %dd repair %dm", 20+r.IntN(300), 2*(5+r.IntN(60))) }
+	costs := func() string {
+		if r.IntN(6) == 0 {
+			return ""
 		}
-		sys := m.load(m.text)
-		m.target = sys.Targets[seed%uint64(len(sys.Targets))].Name
-		outages, down := m.measure(sys, model.Outages), m.measure(sys, model.Unavailability)
-		if math.IsNaN(down) || down == 0 {
-			continue
-		}
-		if seed%2 == 0 && outages > 0 { // which a second one that takes over may break
-			m.text += fmt.Sprintf("require %s.outages <= %g/y\n", m.target, 1.02*outages)
-			sys = m.load(m.text)
-		}
-		opts := Options{Options: analytic.Options{Cache: new(analytic.Cache), MaxStates: 1000}, candidates: modeltest.Cases(6, 7)}
-		m.of = edit.New(name, []byte(m.text), dsl.Options{})
-		m.of.Takeover = "30s"
-		opts.Text = m.of
-		p := &planner{ctx: t.Context(), sys: sys, target: sys.Targets[seed%uint64(len(sys.Targets))], opts: opts, known: map[string]float64{}, work: math.MaxInt64}
-		if err := p.candidates(down); err != nil || len(p.list) == 0 {
-			continue
-		}
-		left := make([]float64, 1<<len(p.list))
-		with := func(of int) *model.System {
-			if of == 0 {
-				return sys
-			}
-			return m.load(string(m.of.Apply(p.edits(set(of)))[name]))
-		}
-		for of := range left {
-			left[of] = m.measure(with(of), model.Unavailability)
-		}
-		for _, share := range []float64{0.3, 0.7, 0.97} {
-			opts.Allowed = down * math.Pow(left[len(left)-1]/down, share)
-			fewest := math.Inf(1)
-			for of := range left {
-				n := 0.0
-				for _, i := range set(of).members() {
-					if p.costs == nil || math.IsNaN(p.costs[i]) {
-						n += work
-					}
-				}
-				if p.costs != nil && left[of] <= opts.Allowed && n < fewest {
-					n += m.cost(with(of)) - m.cost(sys)
-				}
-				if left[of] <= opts.Allowed && n < fewest-1e-6 && (len(sys.Requirements) == 0 || m.measure(with(of), model.Outages) <= 1.02*outages) {
-					fewest = n
-				}
-			}
-			plan, err := Find(t.Context(), sys, m.target, opts)
-			if err != nil {
-				t.Fatalf("seed %d: %v\n%s", seed, err, m.text)
-			}
-			found := plan.Cost
-			for _, s := range plan.Steps {
-				if math.IsNaN(s.Cost) {
-					found += work
-				}
-			}
-			if plan.Reached != !math.IsInf(fewest, 1) || plan.Reached && math.Abs(found-fewest) > 1e-6 {
-				t.Errorf("seed %d, %s: found %v for %v (reached %t), %v is enough\n%s", seed, m.target, found, opts.Allowed, plan.Reached, fewest, m.text)
-			}
-			m.holds(plan)
-			if plan.Reached {
-				reached++
-				several += min(len(plan.Steps)/2, 1)
-			}
+		return fmt.Sprintf("costs %d/mo", 10+r.IntN(500))
+	}
+	say("domain zone[2] { fails every %dy repair %dh }", 1+r.IntN(4), 1+r.IntN(6))
+	var needs []string
+	for i := range 4 + r.IntN(2) {
+		switch c := fmt.Sprint("c", i); r.IntN(7) {
+		case 0, 1:
+			say("component %s { %s %s }", c, fails(), costs())
+			needs = append(needs, "any of "+c+" x 1 in zone")
+		case 2:
+			say("component %s { %s %s }", c, fails(), costs())
+			needs = append(needs, c)
+		case 3:
+			say("component %s { availability 99.9%d%% repair 20m %s }", c, r.IntN(9), costs())
+			needs = append(needs, c)
+		case 4:
+			say("component %s { fails every %dd repair %dh %s }", c, 5+r.IntN(20), 2+r.IntN(5), costs())
+			needs = append(needs, []string{"2 of ", "majority of "}[r.IntN(2)]+c+" x 3")
+		case 5:
+			say("component %s { %s %s }\nservice by-%[1]s { %[2]s }", c, fails(), costs())
+			needs = append(needs, fmt.Sprintf("any of %s x 1 else by-%[1]s covers %d%%", c, 20+r.IntN(60)))
+		case 6:
+			say("service %s { %s }", c, fails())
+			needs = append(needs, c)
 		}
 	}
-	if t.Logf("%d plans reach their target, %d with several steps", reached, several); several < 5 {
+	if r.IntN(3) == 0 {
+		say("param n = 1\nparam mend = 2h\ncomponent db { fails every 200d repair mend costs 90/mo }\ncomponent log { never fails costs 7/mo }")
+		say(`scenario "two" { n = 2 }` + "\n" + `scenario "two, on call" { n = 2  mend = 20m }` + "\n" + `scenario "on call" { mend = 30m }`)
+		needs = append(needs, "any of db x n", "any of log x ceil(n * n)")
+	}
+	say("service shop {\n%s\ndeploys 2/w bad %d%% detect %dm rollback 10m hits 50%%", fails(), 1+r.IntN(5), 2+r.IntN(30))
+	say("needs %s\n}", strings.Join(needs, "\nneeds "))
+	return b.String()
+}
+
+// TestAllSets holds plans for random models against all sets of their candidates, each written into the text and read again.
+func TestAllSets(t *testing.T) {
+	var n counts
+	for seed := range uint64(modeltest.Cases(12, 200)) {
+		most := min(11, modeltest.Cases(3, 4)+int(seed)%modeltest.Cases(4, 9))
+		(&written{T: t, seed: seed, text: shop(seed), target: "shop"}).allSets(most, &n)
+	}
+	if t.Logf("%+v", n); n.several < 20 || modeltest.Long() && n.byCandidates[11] < 30 {
+		t.Error("too few have several steps, or eleven candidates")
+	}
+}
+
+// TestAllConstructs does the same with fewer candidates, for models of every construct.
+func TestAllConstructs(t *testing.T) {
+	var n counts
+	for seed := range uint64(modeltest.Cases(6, 3*modeltest.Constructs)) {
+		r := rand.New(rand.NewPCG(seed, 3))
+		text := modeltest.Random(seed, modeltest.Telling{}) + "deploys 2/w bad 4% detect 20m rollback 10m hits 30%\n"
+		m := &written{T: t, seed: seed, text: regexp.MustCompile(`(?m)^component [^{]*\{`).ReplaceAllStringFunc(text, func(head string) string {
+			if r.IntN(4) == 0 { // so that the rest is work
+				return head
+			}
+			return fmt.Sprintf("%s costs %d/mo ", head, 10+r.IntN(500))
+		})}
+		targets := m.load(m.text).Targets
+		m.target = targets[seed%uint64(len(targets))].Name
+		m.allSets(modeltest.Cases(3, 4), &n)
+	}
+	if t.Logf("%+v", n); n.several < 5 {
 		t.Error("too few have several steps")
+	}
+}
+
+// counts say how much a test has tried.
+type counts struct {
+	plans, reached, several int
+	byCandidates            [12]int // models
+}
+
+// A trial is what a model gives with some changes.
+type trial struct{ down, outages, cost float64 }
+
+// allSets holds the plans for three targets, with and without prices, against all sets of so many candidates.
+func (m *written) allSets(candidates int, n *counts) {
+	m.cache = new(analytic.Cache)
+	as := m.try(m.load(m.text))
+	if !(as.down > 0 && as.down < 1) {
+		return
+	}
+	outages := math.Inf(1)
+	if m.seed%2 == 0 && as.outages > 0 { // which a second one that takes over may break
+		outages = 1.02 * as.outages
+		m.text += fmt.Sprintf("require %s.outages <= %g/y\n", m.target, outages)
+	}
+	sys := m.load(m.text)
+	m.of = edit.New(name, []byte(m.text), dsl.Options{})
+	opts := Options{Options: analytic.Options{Cache: m.cache, MaxStates: 1000}, Text: m.of, candidates: candidates}
+	p := newPlanner(m.Context(), sys, m.target, opts)
+	if err := p.candidates(as.down); err != nil || len(p.list) == 0 {
+		return
+	}
+	n.byCandidates[len(p.list)]++
+	tried, least := map[set]trial{0: as}, as.down
+	for of := set(1); of <= p.all(); of++ {
+		if !slices.ContainsFunc(of.members(), func(i int) bool { return p.rivals[i]&of != 0 }) {
+			tried[of] = m.try(m.load(string(m.of.Apply(p.edits(of))[name])))
+			least = min(least, tried[of].down)
+		}
+	}
+	for _, share := range []float64{0.3, 0.7, 0.97} {
+		for _, opts.Fewest = range []bool{false, true} {
+			opts.Allowed = as.down * math.Pow(least/as.down, share)
+			want := math.Inf(1)
+			for of, with := range tried {
+				if with.down > opts.Allowed || with.outages > outages {
+					continue
+				}
+				price := work * float64(len(of.members()))
+				if p.costs != nil && !opts.Fewest {
+					price = work*float64(len((of&^p.bought()).members())) + with.cost - as.cost
+				}
+				want = min(want, price)
+			}
+			again := newPlanner(m.Context(), sys, m.target, opts)
+			again.known = p.known // what planners have evaluated, not what this test has
+			plan, err := again.plan()
+			if err != nil {
+				m.Fatalf("seed %d: %v\n%s", m.seed, err, m.text)
+			}
+			found := plan.Cost + work*float64(len(lists.Filter(plan.Steps, func(s model.Step) bool { return math.IsNaN(s.Cost) })))
+			if plan.Reached == math.IsInf(want, 1) || plan.Reached && math.Abs(found-want) > 1e-4 {
+				m.Errorf("seed %d, %s: found %v for %v (reached %t), %v is enough\n%s", m.seed, m.target, found, opts.Allowed, plan.Reached, want, m.text)
+			}
+			m.holds(plan, as, outages)
+			if n.plans++; plan.Reached {
+				n.reached++
+				n.several += min(len(plan.Steps)/2, 1)
+			}
+		}
 	}
 }
 
@@ -115,7 +182,6 @@ component mq in zone[1] { fails every 1y repair 5m }
 service login { fails every 120d repair 30m }
 service shop { fails every 90d repair 30m  deploys 5/w bad 2% detect 10m rollback 10m hits 50%  needs lb, app, db, mq, login }`}
 	m.of = edit.New(name, []byte(m.text), dsl.Options{})
-	m.of.Takeover = "30s"
 	plan, err := Find(t.Context(), m.load(m.text), m.target, Options{Options: analytic.Options{Cache: m.cache}, Text: m.of, Allowed: 1e-3})
 	if err != nil || !plan.Reached || !plan.Proven || len(plan.Steps) != 3 {
 		t.Errorf("%+v, %v", plan, err)
@@ -124,9 +190,6 @@ service shop { fails every 90d repair 30m  deploys 5/w bad 2% detect 10m rollbac
 
 // work is more than all money.
 const work = 1e6
-
-// cost is what a model costs a month.
-func (m *written) cost(sys *model.System) float64 { return sys.Targets[0].Money.Running * model.Month }
 
 // A written model is one that changes are written into.
 type written struct {
@@ -146,26 +209,45 @@ func (m *written) load(text string) *model.System {
 	return sys
 }
 
-// measure is NaN where a limit was reached.
-func (m *written) measure(sys *model.System, of model.Measure) float64 {
-	results, _, err := analytic.Evaluate(m.Context(), sys, analytic.Options{Targets: []string{m.target}, Measures: []model.Measure{of}, LongRun: true, Cache: m.cache, MaxStates: 1000})
+// try evaluates a model; figures are NaN where a limit was reached.
+func (m *written) try(sys *model.System) trial {
+	t := trial{math.NaN(), math.NaN(), 0}
+	if money := sys.Targets[0].Money; money != nil {
+		t.cost = money.Running * model.Month
+	}
+	measures := []model.Measure{model.Unavailability, model.Outages}[:2-m.seed%2]
+	results, _, err := analytic.Evaluate(m.Context(), sys, analytic.Options{Targets: []string{m.target}, Measures: measures, LongRun: true, Cache: m.cache, MaxStates: 1000})
 	if err != nil {
-		return math.NaN()
+		return t
 	}
-	if v, known := results[0].Find(of); known {
-		return high(v)
+	if v, known := results[0].Find(model.Unavailability); known {
+		t.down = high(v)
 	}
-	return math.NaN()
+	if v, known := results[0].Find(model.Outages); known {
+		t.outages = high(v)
+	}
+	return t
 }
 
-// holds compares what the steps of a plan promise with what the text gives that has them.
-func (m *written) holds(plan *model.Plan) {
+// holds compares what the steps of a plan promise with what the text gives that has them: the downtime to the digits shown, the money,
+// and no more outages than are required.
+func (m *written) holds(plan *model.Plan, as trial, outages float64) {
 	if len(plan.Steps) == 0 {
 		return
 	}
-	changed := m.load(string(m.of.Apply(plan.Edits())[name]))
-	down, promised := m.measure(changed, model.Unavailability), plan.Steps[len(plan.Steps)-1].Unavailability
-	if quantity.Number(down) != quantity.Number(promised) || quantity.Number(down) != quantity.Number(high(plan.After)) {
-		m.Errorf("seed %d, %s: down %v, promised were %v and %v", m.seed, m.target, down, promised, plan.After)
+	with, promised := m.try(m.load(string(m.of.Apply(plan.Edits())[name]))), plan.Steps[len(plan.Steps)-1].Unavailability
+	if quantity.Number(with.down) != quantity.Number(promised) || quantity.Number(with.down) != quantity.Number(high(plan.After)) {
+		m.Errorf("seed %d, %s: down %v, promised were %v and %v", m.seed, m.target, with.down, promised, plan.After)
+	}
+	if plan.Reached && with.outages > outages || plan.Priced && math.Abs(with.cost-as.cost-plan.Cost) > 1e-4 {
+		m.Errorf("seed %d, %s: %+v, promised were %v more a month and at most %v outages", m.seed, m.target, with, plan.Cost, outages)
+	}
+}
+
+func TestNextNine(t *testing.T) {
+	for down, want := range map[float64]float64{5.3e-4: 1e-4, 1e-3: 1e-4, 1.01e-3: 1e-3, 0.5: 0.1} {
+		if got := nextNine(down); got != want {
+			t.Errorf("after %v comes %v, want %v", down, got, want)
+		}
 	}
 }

@@ -13,11 +13,16 @@ import (
 	"nines/montecarlo"
 )
 
+// quickEvents are simulated in a tenth of a second.
+const quickEvents = 300_000
+
 // promises are the requirements of a model that hold.
 type promises struct {
-	sys  *model.System
-	opts analytic.Options
-	held map[int]bool // by index, of those that a change has broken
+	sys   *model.System
+	opts  analytic.Options
+	quick bool         // nothing is simulated for long
+	held  map[int]bool // by index, of those that a change has broken
+	kept  map[set]bool // whether some changes keep all
 }
 
 // broken lists what holds, and does not in a changed system. What cannot be decided there does not count against it.
@@ -81,7 +86,11 @@ func (p *promises) decide(ctx context.Context, sys *model.System, which []int) [
 	}
 	if left != nil && ctx.Err() == nil {
 		list := lists.Map(left, func(i int) *model.Requirement { return &sys.Requirements[i] })
-		found, _, _ := montecarlo.Decide(ctx, sys, list, montecarlo.Options{Confidence: 0.99, Seed: answer.Seed})
+		opts := montecarlo.Options{Confidence: 0.99, Seed: answer.Seed}
+		if p.quick {
+			opts.Events = quickEvents
+		}
+		found, _, _ := montecarlo.Decide(ctx, sys, list, opts)
 		for k := range found {
 			status[left[k]] = found[k].Status
 		}

@@ -22,19 +22,22 @@ func (s set) members() []int {
 
 // A search looks for the cheapest set of changes that leaves no more than a goal.
 type search struct {
-	prices []float64 // of each change, more than 0; those of a set add up
-	goal   float64
-	down   func(set) float64 // what a set leaves; +Inf if it cannot be made
-	may    func(set) bool    // whether a set that reaches the goal may be chosen
-	most   int               // sets that are tried for a proof, and then once more as many for a better one
+	prices    []float64         // of each change, more than 0; those of a set add up
+	surcharge func(set) float64 // what a set costs beyond that; nil: nothing
+	savers    []float64         // the most that each saves, alone or as the last of all
+	rivals    []set             // of each change those that it excludes; nil: none
+	goal      float64
+	most      int               // changes in a set, where each has the price 1; 0: any number
+	down      func(set) float64 // what a set without rivals leaves; +Inf if it cannot be made
+	may       func(set) bool    // whether a set that reaches the goal may be chosen
+	used      func() float64    // share of what the search may take: the first half is for a proof, the second for a better set
 
-	seen   map[set]float64
-	savers []float64 // the most that each saves, alone or as the last of all
-	best   set
-	low    float64 // price of best
-	found  bool
-	rough  bool // sets are passed over that would have to save more than their changes do, taken one by one
-	spent  bool // not all sets could be looked through
+	seen  map[set]float64
+	best  set
+	low   float64 // price of best
+	found bool
+	rough bool // sets are passed over that would have to save more than their changes do, taken one by one
+	spent bool // not all sets could be looked through
 }
 
 // slack is how much more than by themselves changes may save together, before sets of them are passed over.
@@ -46,13 +49,41 @@ const mostExchanges = 100
 // cheaper is a difference of prices that rounding does not make.
 const cheaper = 1e-12
 
+// left is what a set leaves, or the best choice among its rivals.
 func (s *search) left(of set) float64 {
 	v, known := s.seen[of]
 	if !known {
-		v = s.down(of)
+		if with, without := s.divide(of); with != of {
+			v = min(s.left(with), s.left(without))
+		} else {
+			v = s.down(of)
+		}
 		s.seen[of] = v
 	}
 	return v
+}
+
+// divide takes the first change of a set that has rivals in it, and gives the set without these, and without the change. Where there
+// is none, both are the set.
+func (s *search) divide(of set) (with, without set) {
+	for i, rivals := range s.rivals {
+		if of.has(i) && of&rivals != 0 {
+			return of &^ rivals, of &^ (1 << i)
+		}
+	}
+	return of, of
+}
+
+// settled is the best choice among the rivals of a set.
+func (s *search) settled(of set) set {
+	with, without := s.divide(of)
+	switch {
+	case with == of:
+		return of
+	case s.left(with) <= s.left(without):
+		return s.settled(with)
+	}
+	return s.settled(without)
 }
 
 func (s *search) reaches(of set) bool { return s.left(of) <= s.goal }
@@ -64,36 +95,54 @@ func (s *search) price(of set) (sum float64) {
 	return sum
 }
 
+// charge is the whole price of a set.
+func (s *search) charge(of set) float64 {
+	if s.surcharge == nil {
+		return s.price(of)
+	}
+	return s.price(of) + s.surcharge(of)
+}
+
 func (s *search) all() set { return 1<<len(s.prices) - 1 }
 
-// run finds the set. It is proven if no set is cheaper, as long as each change only helps.
+// run finds the set, or else gives all that go together. It is proven if no set is cheaper, as long as each change only helps.
 func (s *search) run() (best set, found, proven bool) {
 	if s.seen == nil {
 		s.seen = map[set]float64{}
 	}
 	s.low, s.found, s.rough, s.spent = math.Inf(1), false, false, false
-	if !s.reaches(s.all()) {
-		return s.all(), false, true
-	}
-	s.savers = make([]float64, len(s.prices))
-	for i := range s.prices {
-		s.savers[i] = max(s.left(0)-s.left(1<<i), s.left(s.all()&^(1<<i))-s.left(s.all()), 0)
-	}
-	s.take(s.exchange(s.greedy()))
 	order := s.order(s.all())
-	end := len(s.seen) + s.most
-	s.branch(0, order, end)
-	if proven = !s.spent; !proven {
+	if s.most > 0 {
+		if s.low = float64(s.most + 1); s.atLeast(0, order) > float64(s.most) {
+			return 0, false, false
+		}
+	}
+	all := s.left(s.all())
+	if all > s.goal && !math.IsInf(all, 1) {
+		return s.settled(s.all()), false, true
+	}
+	first := s.greedy()
+	if !s.reaches(first) {
+		return s.settled(first), false, false
+	}
+	s.take(s.settled(s.exchange(first)))
+	if s.rough = s.most > 0 || math.IsInf(all, 1); !s.rough {
+		s.branch(0, order, 0.5)
+	}
+	if proven = !s.rough && !s.spent; !proven {
 		s.rough, s.spent = true, false
-		s.branch(0, order, end+s.most)
+		s.branch(0, order, 1)
 	}
 	return s.calmest(s.best), s.found, proven
 }
 
 // take keeps a set if it is the cheapest so far.
 func (s *search) take(of set) bool {
-	price := s.price(of)
-	if !s.reaches(of) || price >= s.low-cheaper*price || !s.may(of) {
+	if !s.reaches(of) || s.settled(of) != of {
+		return false
+	}
+	price := s.charge(of)
+	if price >= s.low-cheaper*price || !s.may(of) {
 		return false
 	}
 	s.best, s.low, s.found = of, price, true
@@ -107,28 +156,23 @@ func (s *search) order(of set) []int {
 	return list
 }
 
-// greedy takes what saves most of what is missing for its price, and then drops what is not needed.
+// greedy takes what saves most of what is missing for its price, and then drops what is not needed. Where all changes together have no
+// figure it may stop short of the goal.
 func (s *search) greedy() set {
 	var of set
-	saves := s.alone()
-	for !s.reaches(of) {
+	saves := slices.Clone(s.savers)
+	for !s.reaches(of) && of != s.all() {
 		missing := s.left(of) - s.goal
 		i := s.next(of, s.all(), saves, func(i int) float64 { return min(saves[i], missing) / s.prices[i] })
-		if saves[i] <= 0 { // only several together help
-			return s.prune(s.all())
+		if !(saves[i] > 0) { // only several together help
+			break
 		}
 		of |= 1 << i
 	}
-	return s.prune(of)
-}
-
-// alone is what each change saves by itself.
-func (s *search) alone() []float64 {
-	saves := make([]float64, len(s.prices))
-	for i := range saves {
-		saves[i] = s.left(0) - s.left(1<<i)
+	if !s.reaches(of) && s.reaches(s.all()) {
+		of = s.all()
 	}
-	return saves
+	return s.prune(of)
 }
 
 // next is the best of what a set has not yet. What a change saved beside fewer others is taken for the most that it saves, so that few are
@@ -185,8 +229,8 @@ func (s *search) exchanged(of set) set {
 		}
 	}
 	slices.SortStableFunc(moves, func(a, b move) int { return cmp.Compare(a.price, b.price) })
-	for _, m := range moves[:min(len(moves), mostExchanges, s.most)] {
-		if s.reaches(m.to) {
+	for _, m := range moves[:min(len(moves), mostExchanges)] {
+		if s.used() < 0.5 && s.reaches(m.to) {
 			return m.to
 		}
 	}
@@ -216,7 +260,7 @@ func upToTwo(of set) []set {
 }
 
 // branch looks through all sets that have some changes and may have the rest, but for those that cost too much or cannot reach the goal.
-func (s *search) branch(of set, rest []int, end int) {
+func (s *search) branch(of set, rest []int, end float64) {
 	price := s.price(of)
 	if price >= s.low-cheaper*s.low || s.spent {
 		return
@@ -224,7 +268,7 @@ func (s *search) branch(of set, rest []int, end int) {
 	if s.reaches(of) && s.take(of) || len(rest) == 0 {
 		return
 	}
-	if len(s.seen) >= end {
+	if s.used() >= end {
 		s.spent = true
 		return
 	}
@@ -232,7 +276,10 @@ func (s *search) branch(of set, rest []int, end int) {
 	for _, i := range rest {
 		least, with = min(least, s.prices[i]), with|1<<i
 	}
-	if price+least >= s.low-cheaper*s.low || !s.reaches(with) || s.rough && price+s.atLeast(of, rest) >= s.low {
+	if price+least >= s.low-cheaper*s.low || s.rough && price+s.atLeast(of, rest) >= s.low {
+		return
+	}
+	if down := s.left(with); down > s.goal && !math.IsInf(down, 1) {
 		return
 	}
 	s.branch(of|1<<rest[0], rest[1:], end)
@@ -262,7 +309,10 @@ func (s *search) calmest(of set) set {
 			for _, in := range (s.all() &^ of).members() {
 				to := of&^(1<<out) | 1<<in
 				same := math.Abs(s.prices[in]-s.prices[out]) <= cheaper*s.prices[out]
-				if same && s.savers[in] > s.savers[out]/2 && s.left(to) < s.left(of)*(1-1e-9) && s.may(to) {
+				if !same || s.savers[in] <= s.savers[out]/2 || s.used() >= 1 || s.left(to) >= s.left(of)*(1-1e-9) {
+					continue
+				}
+				if s.settled(to) == to && s.charge(to) <= s.charge(of)*(1+cheaper) && s.may(to) {
 					of, changed = to, true
 					break
 				}

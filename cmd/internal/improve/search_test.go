@@ -3,6 +3,7 @@ package improve
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 )
 
@@ -21,35 +22,46 @@ func cheapest(prices []float64, goal float64, down func(set) float64) (best floa
 	return best
 }
 
-// TestCopies finds the least money for copies of parts in series, each of which may be had several times: the figures of three devices that
-// textbooks have, of which 0.648 takes 1, 2 and 2 copies for 100.
+// newSearch is one that may try so many sets.
+func newSearch(prices []float64, goal float64, down func(set) float64, sets int) *search {
+	s := &search{prices: prices, goal: goal, down: down, may: func(set) bool { return true }}
+	s.used = func() float64 { return float64(len(s.seen)) / float64(sets) }
+	for i := range prices {
+		s.savers = append(s.savers, max(down(0)-down(1<<i), down(s.all()&^(1<<i))-down(s.all())))
+	}
+	return s
+}
+
+// TestCopies finds the least money for copies of parts in series, each of which may be had several times. The instances are those of the
+// textbooks: three devices, four stages, and the first kind of each of the 14 of Fyffe, Hines and Lee (1968).
 func TestCopies(t *testing.T) {
-	reliability, price, copies := []float64{0.9, 0.8, 0.5}, []float64{30, 15, 20}, []int{1, 2, 3}
-	var prices []float64
-	var device []int
-	for i, n := range copies {
-		for range n {
-			prices, device = append(prices, price[i]), append(device, i)
+	devices, stages := [][]float64{{0.9, 0.8, 0.5}, {30, 15, 20}}, [][]float64{{0.8, 0.7, 0.75, 0.85}, {1.2, 2.3, 3.4, 4.5}}
+	fyffe := [][]float64{{.9, .95, .85, .83, .94, .99, .91, .81, .97, .83, .94, .79, .98, .9}, {1, 2, 2, 3, 2, 3, 4, 3, 2, 4, 3, 2, 2, 4}}
+	for _, c := range []struct {
+		parts              [][]float64 // reliabilities and prices
+		more               int         // of each at most
+		reliability, money float64
+	}{{devices, 4, 0.648, 100}, {devices, 4, 0.9, 185}, {stages, 6, 0.99, 44.6}, {stages, 6, 0.99747, 54.8}, {fyffe, 3, 0.9, 81}, {fyffe, 4, 0.99, 119}} {
+		var prices []float64
+		first := 0.0
+		for _, price := range c.parts[1] {
+			prices, first = append(prices, slices.Repeat([]float64{price}, c.more)...), first+price
 		}
-	}
-	down := func(of set) float64 {
-		up := 1.0
-		for i, r := range reliability {
-			failed := 1 - r
-			for _, k := range of.members() {
-				if device[k] == i {
-					failed *= 1 - r
-				}
+		down := func(of set) float64 { // the later a copy the less it helps, for the same price: so the earlier ones are taken first
+			up := 1.0
+			for _, r := range c.parts[0] {
+				up *= r
 			}
-			up *= 1 - failed
+			for _, i := range of.members() {
+				q, had := 1-c.parts[0][i/c.more], float64(1+i%c.more)
+				up *= (1 - math.Pow(q, had+1)) / (1 - math.Pow(q, had))
+			}
+			return 1 - up
 		}
-		return 1 - up
-	}
-	for _, c := range []struct{ reliability, money float64 }{{0.648, 100}, {0.9, 185}} {
-		s := &search{prices: prices, goal: 1 - c.reliability + 1e-12, down: down, may: func(set) bool { return true }, most: 2000}
-		best, found, proven := s.run()
-		if money := s.price(best) + 30 + 15 + 20; !found || !proven || math.Abs(money-c.money) > 1e-9 {
-			t.Errorf("%v takes %v, want %v (found %t, proven %t)", c.reliability, money, c.money, found, proven)
+		s := newSearch(prices, 1-c.reliability+1e-12, down, thorough.sets)
+		best, found, _ := s.run()
+		if money := first + s.price(best); !found || math.Abs(money-c.money) > 1e-9 {
+			t.Errorf("%v takes %v, want %v (found %t)", c.reliability, money, c.money, found)
 		}
 	}
 }
@@ -78,7 +90,8 @@ func TestSearch(t *testing.T) {
 		goal := down(all) + r.Float64()*(down(0)-down(all))
 		never := r.IntN(n) // with another one
 		may := func(of set) bool { return seed%2 == 0 || !of.has(never) || !of.has((never+1)%n) }
-		s := &search{prices: prices, goal: goal, down: down, may: may, most: 5000}
+		s := newSearch(prices, goal, down, 10_000)
+		s.may = may
 		best, found, proven := s.run()
 		want := cheapest(prices, goal, func(of set) float64 {
 			if !may(of) {

@@ -86,8 +86,9 @@ type Cause struct {
 
 // A Change is what can be done against the downtime.
 type Change struct {
-	Text string `json:"text"` // "halve the repair time of db"
-	Less string `json:"less"` // downtime that it saves in a year
+	Text  string `json:"text"`  // "halve the repair time of db"
+	Less  string `json:"less"`  // downtime that it saves in a year
+	Edits []Edit `json:"edits"` // that make it; none if it takes another file
 }
 
 // A Requirement is one with its verdict.
@@ -142,7 +143,7 @@ func Of(ctx context.Context, file string, text []byte, open func(from, name stri
 	a.Targets = targets(file, sys, results)
 	a.weigh(file, results)
 	if len(results) > 0 {
-		a.Targets[0].Changes = changes(ctx, sys, results[0].Target.Name, edit.New(file, text, dsl.Options{Context: ctx, Open: open}), options)
+		a.Targets[0].Changes = changes(ctx, file, sys, results[0].Target.Name, edit.New(file, text, dsl.Options{Context: ctx, Open: open}), options)
 		a.Graph = drawn(ctx, sys, results, options)
 	}
 	for i := range sys.Requirements {
@@ -346,7 +347,7 @@ func causes(file string, budget []model.Cost) []Cause {
 }
 
 // changes are those that save most, of those that are quickly worked out.
-func changes(ctx context.Context, sys *model.System, target string, text *edit.Text, options analytic.Options) []Change {
+func changes(ctx context.Context, file string, sys *model.System, target string, text *edit.Text, options analytic.Options) []Change {
 	list := []Change{}
 	options.Targets, options.MaxStates = []string{target}, fewStates
 	explained, _, err := analytic.Explain(ctx, sys, analytic.ExplainOptions{Options: options, Order: 1, Advise: true, Text: text})
@@ -358,14 +359,7 @@ func changes(ctx context.Context, sys *model.System, target string, text *edit.T
 		if i.Change == model.Perfect || i.Saved <= least*explained[0].Down*model.Year || len(list) == mostDone {
 			continue
 		}
-		text := i.String()
-		switch {
-		case i.Change == model.OneMore && i.Parts == 1:
-			text += ", taking over at once"
-		case i.Change == model.Fallback:
-			text += ", as available as it is"
-		}
-		list = append(list, Change{text, quantity.Duration(i.Saved)})
+		list = append(list, newChange(file, i))
 	}
 	return list
 }

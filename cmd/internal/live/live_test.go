@@ -29,12 +29,37 @@ require shop survives any web
 		t.Fatalf("%+v", a)
 	}
 	if got := a.Targets[0]; got.Headline != "admin is down 1 h 17 m a year" || got.Line != 4 || got.Causes[0].Name != "db" || got.Causes[1].Name != "web x 2" ||
-		len(got.Changes) == 0 || got.Changes[0] != (Change{"add a second db, taking over at once", "1 h 16 m"}) {
+		len(got.Changes) == 0 || got.Changes[0].Text != "add a second db, taking over after 30 s" || got.Changes[0].Less != "1 h 14 m" {
 		t.Errorf("%+v", got)
 	}
 	for i, want := range []Requirement{{Status: "fail", Is: "99.9853 %; 52 m 34 s of downtime a year is allowed"}, {Status: "pass", Is: "stays up"}} {
 		if got := a.Requirements[i]; got.Status != want.Status || got.Is != want.Is || got.Line != 5+i {
 			t.Errorf("%+v", got)
+		}
+	}
+}
+
+// The way leads to what is required, and from there to the next nine. Its edits make a text that is down as long as it says.
+func TestPlan(t *testing.T) {
+	text := "currency EUR\ncomponent db { fails every 60d repair 1h costs 400/mo }\nservice s { needs db  fails every 1y repair 2h }\nrequire s.availability >= 99.98%\n"
+	p := PlanOf(t.Context(), "m", []byte(text), "s", nil)
+	if p.Title != "The way to 99.98 %" || len(p.Steps) != 2 || p.Steps[0].Price != "400 EUR a month more" || p.Steps[1].Price != "work" || p.Steps[1].Leaves > p.Allowed {
+		t.Fatalf("%+v", p)
+	}
+	var edits []model.Edit
+	for _, e := range p.Edits {
+		edits = append(edits, model.Edit{At: model.Pos{Line: e.Line, Column: e.Column, EndLine: e.EndLine, EndColumn: e.EndColumn}, Text: e.Text})
+	}
+	changed := dsl.Apply([]byte(text), edits)
+	if a := answerTo(string(changed)); !strings.Contains(p.Says, strings.TrimPrefix(a.Targets[0].Headline, "s")) || a.Requirements[0].Status != "pass" {
+		t.Errorf("%s\n%+v", p.Says, a)
+	}
+	if p := PlanOf(t.Context(), "m", changed, "s", nil); p.Title != "The way to 99.99 %" {
+		t.Errorf("%+v", p)
+	}
+	for _, text := range []string{"service s {", "service other { }", "service s { never fails }", "service s { fails every 1y }"} {
+		if p := PlanOf(t.Context(), "m", []byte(text), "s", nil); p.Title != "" {
+			t.Errorf("%s: %+v", text, p)
 		}
 	}
 }

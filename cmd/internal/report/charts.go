@@ -106,6 +106,37 @@ func NinesChart(list []Variant) *chart.Dots {
 	return g
 }
 
+// CostChart shows what a month costs in each variant, with the downtime of its only result.
+func CostChart(list []Variant) *chart.Bars {
+	g := &chart.Bars{}
+	r := &list[0].Results[0]
+	g.Head, g.Below, g.Source = full(r.Target)+": what it costs", strings.TrimSpace(list[0].currency()+" a month"), longRunSource(list)
+	measures := lists.Filter([]model.Measure{model.RunningCost, model.DowntimeCost, model.TotalCost}, func(m model.Measure) bool {
+		_, known := r.Find(m)
+		return known
+	})
+	g.Groups = lists.Map(measures, func(m model.Measure) string { return strings.TrimSuffix(m.Called(), " a month") })
+	lowest := math.Inf(1)
+	for _, v := range list {
+		if total := totalCost(&v.Results[0]); total < lowest {
+			lowest = total
+		}
+	}
+	for _, v := range list {
+		row := chart.Row{Name: v.Name}
+		for _, m := range measures {
+			value, _ := v.Results[0].Find(m)
+			bar := chart.Bar{Length: value.Value, Text: quantity.Of(&v.Results[0], m)}
+			if m == model.TotalCost && value.Value == lowest && len(list) > 1 {
+				bar.Text += ", the lowest"
+			}
+			row.Bars = append(row.Bars, bar)
+		}
+		g.Rows = append(g.Rows, row)
+	}
+	return g
+}
+
 // mostDown is the unavailability that each target may have by its requirements.
 func mostDown(sys *model.System) map[string]float64 {
 	most := map[string]float64{}

@@ -48,6 +48,7 @@ type (
 		Model     string        `json:"model"`
 		Scenario  string        `json:"scenario,omitempty"`
 		Set       []jsonSetting `json:"set,omitempty"`
+		Currency  string        `json:"currency,omitempty"`
 		FaultTree bool          `json:"fault_tree,omitempty"`
 	}
 	// A resultChange is a target before and after; one of them is missing where
@@ -122,7 +123,9 @@ func (d *Diff) AddDifference(target string, change model.Estimate) {
 // NewDiff compares two versions: the targets of the new one in its order, then
 // those that are gone; requirements by their texts.
 func NewDiff(before, after *Side, changes []Change) *Diff {
-	side := func(s *Side) diffSide { return diffSide{s.File, s.System.Title, s.Scenario, s.settings(), s.FaultTree} }
+	side := func(s *Side) diffSide {
+		return diffSide{s.File, s.System.Title, s.Scenario, s.settings(), s.currency(), s.FaultTree}
+	}
 	d := &Diff{
 		FormatVersion: FormatVersion, Command: "diff", Old: side(before), New: side(after),
 		Changes: append([]Change{}, changes...), Results: []resultChange{}, Requirements: []requirementChange{}, Cuts: []cutChange{}, Failed: []string{},
@@ -356,6 +359,7 @@ func (d *Diff) headline() (text string, worse, better bool) {
 // price says how much more or less it costs, and from which price of an hour of downtime on that pays; "" where nothing is known to change.
 func (d *Diff) price() string {
 	best, more := 0.0, 0.0 // downtime that it saves where it saves most
+	money := func(x float64) string { return strings.TrimSpace(quantity.Money(x) + " " + d.New.Currency) }
 	for i := range d.Results {
 		c := &d.Results[i]
 		was, is := c.both()
@@ -372,11 +376,11 @@ func (d *Diff) price() string {
 	case quantity.Money(math.Abs(more)) == "0":
 		return ""
 	case more < 0:
-		return "for " + quantity.Money(-more) + " less a month"
+		return "for " + money(-more) + " less a month"
 	case best > 0:
-		return fmt.Sprintf("for %s more a month: pays from %s an hour", quantity.Money(more), quantity.Money(rounded(more*model.Year/model.Month/(best/3600))))
+		return fmt.Sprintf("for %s more a month: pays from %s an hour", money(more), money(rounded(more*model.Year/model.Month/(best/3600))))
 	}
-	return "for " + quantity.Money(more) + " more a month"
+	return "for " + money(more) + " more a month"
 }
 
 // still says that no downtime changes by a known amount, and what is known.

@@ -22,6 +22,7 @@ type Page struct {
 	Answer    *Report         // of every system and service
 	Required  *Checks         // the verdicts on the one model
 	Explained *Explained      // of the systems, or of the services if there are none
+	Improved  *Improved       // the way to what is required, or to the next nine; nil if none is known
 	Simulated *Report         // nil if nothing was simulated
 	Overview  []chart.Picture // of all systems and services
 	Drawn     []chart.Picture // the architecture

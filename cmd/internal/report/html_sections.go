@@ -80,8 +80,25 @@ func (v *pageData) explain(i int) {
 			blocks = append(blocks, tableBlock(t))
 		}
 	}
-	blocks = append(blocks, v.simulated(x.Target.Name)...)
+	blocks = slices.Concat(blocks, v.way(x.Target.Name), v.simulated(x.Target.Name))
 	v.add("target-"+strconv.Itoa(i+1), full(x.Target), blocks)
+}
+
+// way shows the changes that together reach what is required of a target, or the next nine.
+func (v *pageData) way(name string) []block {
+	if v.Improved == nil {
+		return nil
+	}
+	p := lists.Find(v.Improved.Plans, func(p model.Plan) bool { return p.Target.Name == name })
+	if p == nil || len(p.Steps) == 0 {
+		return nil
+	}
+	summary := v.Improved.summary(p)
+	blocks := []block{{
+		Head: "The way to " + quantity.ShortShare(model.ProbOf(p.Allowed).Not()),
+		Text: append([]string{strings.Join(summary.caption, " ")}, lists.Filter(summary.after, func(line string) bool { return line != "" })...),
+	}, tableBlock(v.Improved.steps(p))}
+	return append(blocks, v.figures([]chart.Picture{v.Improved.Chart(p)})...)
 }
 
 // simulated shows how the figures of a target are spread, as far as that was

@@ -1,8 +1,10 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"nines/cmd/internal/chart"
@@ -14,9 +16,8 @@ import (
 // An Improved is what improve has found out.
 type Improved struct {
 	Report
-	Plans    []model.Plan
-	Takeover string // how long a second one is assumed to take
-	Written  string // the file that has the changes, "" for none
+	Plans   []model.Plan
+	Written string // the file that has the changes, "" for none
 }
 
 func (r *Improved) formats() []format {
@@ -34,19 +35,20 @@ func (r *Improved) document() *document {
 	return d
 }
 
-func yearly(v model.Value) string { return quantity.Duration(v.Value * model.Year) }
+// yearly is the downtime in a year that an unavailability means for the target of a plan.
+func yearly(p *model.Plan, down float64) string { return quantity.Duration(down * p.Target.Year()) }
 
 // summary says in a sentence what a plan takes.
 func (r *Improved) summary(p *model.Plan) table {
 	name, to, n := full(p.Target)+":", quantity.ShortShare(model.ProbOf(p.Allowed).Not()), len(p.Steps)
-	allowed := quantity.Duration(p.Allowed*model.Year) + " is allowed."
-	becomes := fmt.Sprintf("%s of downtime a year becomes %s; %s", yearly(p.Before), yearly(p.After), allowed)
+	allowed := yearly(p, p.Allowed) + " is allowed."
+	becomes := fmt.Sprintf("%s of downtime a year becomes %s; %s", yearly(p, p.Before.Value), yearly(p, p.After.Value), allowed)
 	if p.Priced && p.Reached && n > 0 {
 		return r.priced(p, name, to, becomes)
 	}
 	switch {
 	case p.Reached && n == 0:
-		return table{caption: []string{name, to + " holds", "without a change."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearly(p.Before), allowed)}}
+		return table{caption: []string{name, to + " holds", "without a change."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearly(p, p.Before.Value), allowed)}}
 	case p.Reached && n == 1:
 		return table{caption: []string{name, to + " takes 1 change."}, after: []string{becomes}}
 	case p.Reached && p.Proven:
@@ -58,12 +60,17 @@ func (r *Improved) summary(p *model.Plan) table {
 			caption: []string{name, "no changes reach " + to, "and keep what is required."},
 			after:   []string{becomes, "These break " + chart.Clean(strings.Join(lists.Few(p.Breaks, mostNames), ", ")) + "."},
 		}
+	case !p.Proven && n > 0:
+		return table{
+			caption: []string{name, "no changes were found that reach " + to + "."},
+			after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The best one leaves", "The best %d leave together"), yearly(p, p.After.Value), allowed), inTheWay(p)},
+		}
 	case n == 0:
-		return table{caption: []string{name, "no change is known that brings it nearer to " + to + "."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearly(p.Before), allowed), inTheWay(p)}}
+		return table{caption: []string{name, "no change is known that brings it nearer to " + to + "."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearly(p, p.Before.Value), allowed), inTheWay(p)}}
 	}
 	return table{
 		caption: []string{name, "no changes reach " + to + "."},
-		after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The only one that helps leaves", "All %d that help leave together"), yearly(p.After), allowed), inTheWay(p)},
+		after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The only one that helps leaves", "All %d that help leave together"), yearly(p, p.After.Value), allowed), inTheWay(p)},
 	}
 }
 
@@ -77,14 +84,22 @@ func (r *Improved) priced(p *model.Plan, name, to, becomes string) table {
 	if p.Cost == 0 {
 		t.caption[1] += " and no money" + end
 	} else {
-		t.caption = append(t.caption, "and "+r.money(p.Cost)+" a month more"+end)
+		t.caption = append(t.caption, "and "+r.money(math.Abs(p.Cost))+" a month "+map[bool]string{true: "more", false: "less"}[p.Cost > 0]+end)
 	}
 	work := len(lists.Filter(p.Steps, func(s model.Step) bool { return math.IsNaN(s.Cost) }))
 	if work > 0 && work < len(p.Steps) {
-		t.after = append(t.after, fmt.Sprintf("Money alone gets to %s: %s", quantity.Share(model.ProbOf(p.Bought).Not()),
-			plural(work, "1 of the changes has no price.", "%d of the changes have no price.")))
+		unpriced := plural(work, "1 of the changes is work, and has no price.", "%d of the changes are work, and have no price.")
+		if slices.ContainsFunc(p.Steps, func(s model.Step) bool { return math.IsNaN(s.Cost) && s.Change.Adds() }) {
+			unpriced = plural(work, "1 of the changes has no price.", "%d of the changes have no price.")
+		}
+		t.after = append(t.after, fmt.Sprintf("Money alone gets to %s: %s", quantity.Share(model.ProbOf(p.Bought).Not()), unpriced))
 	}
 	return t
+}
+
+// inOneLine tells the steps of a plan.
+func inOneLine(p *model.Plan) string {
+	return strings.Join(lists.Map(p.Steps, func(s model.Step) string { return chart.Clean(s.String()) }), "; ")
 }
 
 // money writes an amount in the currency of the file.
@@ -92,7 +107,10 @@ func (r *Improved) money(x float64) string {
 	return strings.TrimSpace(quantity.Money(x) + " " + r.currency())
 }
 
-func (r *Improved) currency() string {
+func (r *Report) currency() string {
+	if len(r.System.Targets) == 0 {
+		return ""
+	}
 	if money := r.System.Targets[0].Money; money != nil {
 		return money.Currency
 	}
@@ -104,7 +122,7 @@ func inTheWay(p *model.Plan) string {
 	const most = 3
 	list, _ := causes(p.Left, false)
 	names := lists.Map(list[:min(len(list), most)], func(c cause) string {
-		return c.label() + " " + quantity.Duration(c.Share*p.After.Value*model.Year)
+		return c.label() + " " + yearly(p, c.Share*p.After.Value)
 	})
 	if names == nil {
 		return ""
@@ -114,8 +132,8 @@ func inTheWay(p *model.Plan) string {
 
 // steps are the changes, each with what it saves after those above it.
 func (r *Improved) steps(p *model.Plan) table {
-	t := table{align: "lrrrrl", head: []string{"", "SAVES", "LEAVES", strings.TrimSpace(r.currency() + "/MO"), "PAYS FROM", ""}}
-	needed, second, halved := false, false, false
+	t := table{align: "lrrrrl", head: []string{"", "SAVES", "LEAVES", cmp.Or(r.currency(), "COST") + "/MO", "PAYS FROM", ""}}
+	needed := false
 	for _, s := range p.Steps {
 		mark := ""
 		if p.Reached {
@@ -124,40 +142,70 @@ func (r *Improved) steps(p *model.Plan) table {
 		if s.Needed {
 			mark, needed = "● ", true
 		}
-		cost, pays := "", ""
-		switch {
-		case !p.Priced:
-		case !math.IsNaN(s.Cost):
-			cost = "+" + quantity.Money(s.Cost)
-			if s.Saved > 0 {
-				pays = quantity.Money(rounded(s.PaysFrom())) + "/h"
-			}
-		case s.Change == model.OneMore || s.Change == model.TwoMore || s.Change == model.Fallback:
-			cost = "unknown"
-		default:
-			cost = "work"
-		}
-		t.rows = append(t.rows, []string{mark + chart.Clean(s.String()), quantity.Duration(s.Saved), quantity.Duration(s.Unavailability * model.Year), cost, pays, r.place(s.Subject.Pos)})
-		second = second || strings.Contains(fmt.Sprint(s.Edits), "standby ")
-		halved = halved || s.Change == model.Fallback
+		cost, pays := price(p, &s)
+		t.rows = append(t.rows, []string{mark + chart.Clean(s.String()), quantity.Duration(s.Saved), yearly(p, s.Unavailability), cost, pays, r.place(s.Subject.Pos)})
 	}
 	if needed {
 		t.after = append(t.after, "● no way around it: without this one no other changes are enough")
 	}
-	if second {
-		t.after = append(t.after, "assumes that a second one takes over after "+r.Takeover+" (--takeover)")
+	flag := ""
+	if r.Command == "improve" {
+		flag = " (--takeover)"
 	}
-	if halved {
-		t.after = append(t.after, "assumes a fallback as available as what it replaces")
+	t.after = append(t.after, assumed(lists.Map(p.Steps, func(s model.Step) model.Improvement { return s.Improvement }), flag)...)
+	if p.Reached && len(p.Steps) > 4 {
+		half := len(p.Steps) / 2
+		t.after = append(t.after, fmt.Sprintf("The first %d reach %s.", half, quantity.Share(model.ProbOf(p.Steps[half-1].Unavailability).Not())))
 	}
 	switch with := plural(len(p.Steps), "it.", "them."); {
-	case len(p.Steps) == 0:
+	case len(p.Steps) == 0 || r.Command != "improve":
 	case r.Written != "":
 		t.after = append(t.after, chart.Clean(r.Written)+" has the model with "+with)
 	case p.Reached:
 		t.after = append(t.after, "--write FILE writes the model with "+with)
 	}
 	return t.narrow()
+}
+
+// price is what a step costs more a month, and from which price of an hour of downtime on it pays.
+func price(p *model.Plan, s *model.Step) (cost, pays string) {
+	switch {
+	case !p.Priced:
+		return "", ""
+	case math.IsNaN(s.Cost) && s.Change.Adds():
+		return "unknown", ""
+	case math.IsNaN(s.Cost):
+		return "work", ""
+	case s.Cost < 0:
+		return "-" + quantity.Money(-s.Cost), ""
+	case s.Saved > 0:
+		pays = quantity.Money(rounded(s.PaysFrom())) + "/h"
+	}
+	return "+" + quantity.Money(s.Cost), pays
+}
+
+// Chart shows how the downtime falls with each step of a plan.
+func (r *Improved) Chart(p *model.Plan) *chart.Fall {
+	g := &chart.Fall{
+		From: chart.Bar{Length: p.Before.Value, Text: yearly(p, p.Before.Value)}, To: chart.Bar{Length: p.After.Value, Text: yearly(p, p.After.Value)},
+		Goal: chart.Bar{Length: p.Allowed, Text: quantity.ShortShare(model.ProbOf(p.Allowed).Not()) + " allows " + yearly(p, p.Allowed)},
+	}
+	g.Head, g.Below = strings.TrimSuffix(strings.Join(r.summary(p).caption, " "), "."), "downtime a year, and what each change saves after those above it"
+	g.Source = source([]Variant{{Explained: &Explained{Report: r.Report}}}, method([]model.Value{p.Before, p.After}))
+	for _, s := range p.Steps {
+		text := quantity.Duration(s.Saved)
+		switch cost, _ := price(p, &s); {
+		case cost == "":
+		case !math.IsNaN(s.Cost):
+			text += " · " + strings.TrimSpace(cost+" "+r.currency()) + "/mo"
+		case s.Change.Adds():
+			text += " · price unknown"
+		default:
+			text += " · " + cost
+		}
+		g.Steps = append(g.Steps, chart.Drop{Name: chart.Clean(s.String()), Text: text, To: s.Unavailability, Needed: s.Needed})
+	}
+	return g
 }
 
 // rounded leaves three digits.
@@ -177,6 +225,7 @@ type (
 	}
 	jsonPlan struct {
 		Name           string     `json:"name"`                                // of the system or service
+		To             float64    `json:"to" schema:"probability"`             // availability that is wanted
 		Allowed        float64    `json:"allowed" schema:"probability"`        // unavailability
 		Before         float64    `json:"before" schema:"probability"`         // unavailability as it is
 		Unavailability float64    `json:"unavailability" schema:"probability"` // with all changes
@@ -205,17 +254,20 @@ type (
 	}
 )
 
+func newSteps(p *model.Plan) []jsonStep {
+	return append([]jsonStep{}, lists.Map(p.Steps, func(s model.Step) jsonStep {
+		return jsonStep{s.Change, s.String(), s.Subject.Name, s.Where, s.Needed, s.Saved, s.Unavailability, ifFinite(s.Cost), ifFinite(s.PaysFrom()), newEdits(s.Edits)}
+	})...)
+}
+
 func (r *Improved) json() string {
 	out := jsonImproved{jsonReport: newJSONReport(&r.Report), Plans: []jsonPlan{}}
 	for _, p := range r.Plans {
 		to := jsonPlan{
-			Name: p.Target.Name, Allowed: p.Allowed, Before: p.Before.Value, Unavailability: p.After.Value, Reached: p.Reached, Proven: p.Proven, Changes: []jsonStep{},
+			Name: p.Target.Name, To: 1 - p.Allowed, Allowed: p.Allowed, Before: p.Before.Value, Unavailability: p.After.Value, Reached: p.Reached, Proven: p.Proven, Changes: newSteps(&p),
 		}
 		if p.Priced {
 			to.Cost = &p.Cost
-		}
-		for _, s := range p.Steps {
-			to.Changes = append(to.Changes, jsonStep{s.Change, s.String(), s.Subject.Name, s.Where, s.Needed, s.Saved, s.Unavailability, ifFinite(s.Cost), ifFinite(s.PaysFrom()), newEdits(s.Edits)})
 		}
 		for _, c := range p.Left {
 			if !math.IsNaN(c.Down) {

@@ -20,7 +20,7 @@ func (v subject) changes() table {
 		p.head[1], p.head[3] = "LESS", "FACTOR"
 	}
 	var harm []string
-	second, fallback := false, false
+	var listed []model.Improvement
 	for _, alike := range v.alike() {
 		i := alike[0]
 		share := v.saved(i)
@@ -34,16 +34,10 @@ func (v subject) changes() table {
 				row[4] = v.down(v.Improvements[perfect].Saved / model.Year)
 			}
 			p.rows = append(p.rows, row)
-			second = second || i.Change == model.OneMore && i.Parts == 1
-			fallback = fallback || i.Change == model.Fallback
+			listed = append(listed, i)
 		}
 	}
-	if second {
-		p.after = append(p.after, "assumes instant failover; model a `standby` to include switch-over time")
-	}
-	if fallback {
-		p.after = append(p.after, "assumes a fallback as available as what it replaces")
-	}
+	p.after = assumed(listed, "")
 	if len(harm) > 0 {
 		p.after = append(p.after, "not advised: "+strings.Join(lists.Few(harm, mostNames), "; "))
 	}
@@ -53,18 +47,36 @@ func (v subject) changes() table {
 	return p.narrow()
 }
 
+// assumed says what the figures of some changes rest on, and after the time of a takeover how to say another.
+func assumed(list []model.Improvement, flag string) (lines []string) {
+	has := func(is func(i model.Improvement) bool) bool { return slices.ContainsFunc(list, is) }
+	instant := has(func(i model.Improvement) bool { return i.Change == model.OneMore && i.Parts == 1 && i.Takeover == 0 })
+	switch timed := lists.Find(list, func(i model.Improvement) bool { return i.Takeover > 0 }); {
+	case timed != nil && instant:
+		lines = append(lines, "assumes that a second one takes over after "+quantity.Duration(timed.Takeover)+flag+", or at once in a group")
+	case timed != nil:
+		lines = append(lines, "assumes that a second one takes over after "+quantity.Duration(timed.Takeover)+flag)
+	case instant:
+		lines = append(lines, "assumes instant failover; model a `standby` to include switch-over time")
+	}
+	if has(func(i model.Improvement) bool { return i.Change == model.Fallback }) {
+		lines = append(lines, "assumes a fallback as available as what it replaces")
+	}
+	return lines
+}
+
 // saved is the share of the unavailability that an improvement saves.
 func (v subject) saved(i model.Improvement) float64 { return i.Saved / model.Year / v.Down }
 
 // alike gathers the changes that can be made and that are worth the same, so
 // that one line can tell of them. That something never fails is only told where
-// nothing else would help, and of the events of a fault tree, of which nobody
+// nothing else would help, unless it is a domain, and of the events of a fault tree, of which nobody
 // knows if there could be more of them.
 func (v subject) alike() [][]model.Improvement {
 	var lists [][]model.Improvement
 	for _, i := range v.Improvements {
 		possible := v.FaultTree == (i.Change == model.Perfect)
-		if !v.FaultTree && !possible {
+		if !v.FaultTree && !possible && i.Subject.Cause != model.Domain.Cause() {
 			possible = !slices.ContainsFunc(v.Improvements, func(j model.Improvement) bool {
 				return j.Subject == i.Subject && j.Change != model.Perfect && v.saved(j) >= leastGain
 			})
@@ -73,7 +85,7 @@ func (v subject) alike() [][]model.Improvement {
 			continue
 		}
 		if last := len(lists) - 1; last >= 0 {
-			if a := lists[last][0]; a.Change == i.Change && a.Parts == i.Parts && a.Where == i.Where && a.Subject.Cause == i.Subject.Cause &&
+			if a := lists[last][0]; a.Change == i.Change && a.Parts == i.Parts && a.Where == i.Where && a.Takeover == i.Takeover && a.Subject.Cause == i.Subject.Cause &&
 				quantity.Number(a.Saved) == quantity.Number(i.Saved) && v.gain(a) == v.gain(i) {
 				lists[last] = append(lists[last], i)
 				continue

@@ -45,6 +45,7 @@ type jsonRequirement struct {
 	Broken     [][]string   `json:"broken,omitempty"` // survives: some sets of parts that break it
 	Ways       *big.Int     `json:"ways,omitempty"`   // how many such sets there are; absent where they are not counted
 	Remedy     *jsonRemedy  `json:"remedy,omitempty"`
+	Together   []jsonStep   `json:"together,omitempty"`                    // up to three changes with which it holds, where the remedy is not enough
 	Cases      *float64     `json:"cases,omitempty" schema:"probability"`  // share of what the params with ranges may be in which it holds
 	Wanted     float64      `json:"wanted,omitempty" schema:"probability"` // --sure: the share of cases that decides
 }
@@ -122,6 +123,9 @@ func newRequirement(v *model.Verdict, sys *model.System) jsonRequirement {
 		if i.Value != nil {
 			r.Remedy.Value = ifFinite(i.Value.Value)
 		}
+	}
+	if v.Together != nil {
+		r.Together = newSteps(v.Together)
 	}
 	return r
 }
@@ -340,13 +344,21 @@ func details(v *model.Verdict) []string {
 		reached = measured(&model.Verdict{Requirement: v.Requirement, Status: v.Status, Value: v.Remedy.Value})
 	}
 	switch {
+	case v.Together != nil:
+		remedy = fmt.Sprintf("would fix it together: %s (%s)", inOneLine(v.Together), quantity.Share(model.ProbOf(v.Together.After.Value).Not()))
+		if len(v.Together.Steps) == 1 { // a scenario, or what explain does not try
+			remedy = strings.Replace(remedy, " together", "", 1)
+		}
 	case v.Enough:
 		remedy = fmt.Sprintf("would fix it: %s (%s)", chart.Clean(v.Remedy.String()), reached)
 	case v.Value != nil && (v.Remedy.Value != nil || overDown(v.Value.Measure) || v.Value.Measure == model.Downtime):
 		remedy = fmt.Sprintf("helps most, but is not enough: %s (%s)", chart.Clean(v.Remedy.String()), reached)
 		if v.Requirement.Confidence.P == 0 && (overDown(v.Value.Measure) || v.Value.Measure == model.Downtime) {
-			remedy += "; nines improve says what is"
+			remedy += "; nines improve says what would be"
 		}
+	}
+	if i := v.Remedy; i.Value != nil && i.Change == model.OneMore && i.Parts == 1 && i.Takeover == 0 && model.CountsOutages(i.Value.Measure) {
+		remedy += ", if it takes over at once"
 	}
 	return append(lines, remedy)
 }

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"errors"
+	"math"
 	"slices"
 	"strings"
 
@@ -78,6 +79,11 @@ func (s *Sweep) document() *document {
 	for _, m := range s.Measures {
 		t.head = append(t.head, cmp.Or(short[m], strings.ToUpper(strings.ReplaceAll(string(m), "_", " "))))
 	}
+	lowest := s.lowest()
+	marked := len(lowest) > 0
+	if marked {
+		t.head = append(t.head, "")
+	}
 	for _, p := range s.Points {
 		for i := range p.Results {
 			var row []string
@@ -90,10 +96,41 @@ func (s *Sweep) document() *document {
 			for _, m := range s.Measures {
 				row = append(row, quantity.Of(&p.Results[i], m))
 			}
+			if marked {
+				row = append(row, "")
+				if totalCost(&p.Results[i]) == lowest[p.Results[i].Target.Name] {
+					row[len(row)-1] = "← lowest"
+				}
+			}
 			t.rows = append(t.rows, row)
 		}
 	}
 	return &document{s.System.Title, s.File, s.headline(), "", []table{t}, s.remarks(func(m model.Measure) bool { return slices.Contains(s.Measures, m) })}
+}
+
+// totalCost is the total cost, NaN where it is not known.
+func totalCost(r *model.Result) float64 {
+	if v, known := r.Find(model.TotalCost); known {
+		return v.Value
+	}
+	return math.NaN()
+}
+
+// lowest is the least total cost of each target, where that is shown of several points.
+func (s *Sweep) lowest() map[string]float64 {
+	least := map[string]float64{}
+	if !slices.Contains(s.Measures, model.TotalCost) || len(s.Points) < 2 {
+		return least
+	}
+	for _, p := range s.Points {
+		for i := range p.Results {
+			r := &p.Results[i]
+			if before, known := least[r.Target.Name]; !math.IsNaN(totalCost(r)) && (!known || totalCost(r) < before) {
+				least[r.Target.Name] = totalCost(r)
+			}
+		}
+	}
+	return least
 }
 
 // csv writes one row a point, target and measure, in base units.
@@ -169,6 +206,9 @@ func SweepChart(s *Sweep) *chart.Curves {
 	}
 	target := s.Points[0].Results[0].Target
 	g.Head = full(target) + ": " + g.Head
+	if least, known := s.lowest()[target.Name]; known && m == model.TotalCost && len(s.Varied) == 1 {
+		g.Marks = append(g.Marks, chart.Mark{Name: "lowest: " + quantity.Money(least), At: least})
+	}
 	for _, q := range s.System.Requirements {
 		if q.Measure != m || s.System.Targets[q.Target].Name != target.Name || q.Confidence.P > 0 {
 			continue
@@ -203,6 +243,8 @@ func axisOf(m model.Measure, r *model.Result) (chart.Axis, string) {
 		return chart.Axis{Log: true}, name + " within a year"
 	case m == model.WrongShare || m == model.Degraded:
 		return chart.Axis{Of: chart.Share}, "share in the long run"
+	case r.Target.Money != nil && (m == model.RunningCost || m == model.DowntimeCost || m == model.TotalCost):
+		return chart.Axis{}, strings.TrimSuffix(name+", in "+r.Target.Money.Currency, ", in ")
 	case m == model.Downtime:
 		return chart.Axis{Of: chart.Time}, "expected " + name
 	case m.Unit() == "s":

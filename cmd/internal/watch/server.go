@@ -40,6 +40,7 @@ type Server struct {
 	Read   func() (text, others []byte, err error)            // the file as it is now, and those that it names
 	Write  func(text []byte) error                            // saves it
 	Answer func(ctx context.Context, text []byte) live.Answer // for a text in the place of the file
+	Plan   func(ctx context.Context, text []byte, target string) live.Plan
 
 	token string
 	host  string
@@ -83,7 +84,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	switch r.Method + " " + name {
 	case "POST answer":
-		s.answer(w, r)
+		answer(w, r, func(ctx context.Context, text []byte) any { return s.Answer(ctx, text) })
+	case "POST plan":
+		answer(w, r, func(ctx context.Context, text []byte) any { return s.Plan(ctx, text, r.URL.Query().Get("target")) })
 	case "POST save":
 		s.save(w, r)
 	case "GET events":
@@ -100,8 +103,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// answer works out the answer for a text.
-func (s *Server) answer(w http.ResponseWriter, r *http.Request) {
+// answer works something out for the text of a request.
+func answer(w http.ResponseWriter, r *http.Request, of func(ctx context.Context, text []byte) any) {
 	text, err := io.ReadAll(http.MaxBytesReader(w, r.Body, mostText))
 	if err != nil {
 		http.Error(w, "the model is too large for the page", http.StatusRequestEntityTooLarge)
@@ -110,7 +113,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), patience)
 	defer cancel()
 	w.Header().Set("Content-Type", "application/json")
-	json.NewEncoder(w).Encode(s.Answer(ctx, text))
+	json.NewEncoder(w).Encode(of(ctx, text))
 }
 
 // save writes the file, unless somebody else has changed it meanwhile.

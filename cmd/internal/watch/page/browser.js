@@ -12,7 +12,7 @@ const engine = {
       const ready = new Promise(done => (onmessage = async ({ data }) => {
         const go = new Go()
         go.run(await WebAssembly.instantiate(data, go.importObject))
-        onmessage = ({ data }) => postMessage(nines(data))
+        onmessage = ({ data }) => postMessage(nines(...data))
         done()
         postMessage("")
       }))`
@@ -36,23 +36,28 @@ const engine = {
     return btoa(Array.from(new Uint8Array(bytes), b => String.fromCharCode(b)).join("")).replace(/\+/g, "-").replace(/\//g, "_").replace(/=/g, "")
   },
 
-  async answer(text) {
+  // Plans have a worker of their own, so that no answer waits for one.
+  workers: {},
+  answer(text) { return this.ask("answer", text) },
+  plan(text, target) { return this.ask("plan", text, target) },
+
+  async ask(what, ...about) {
     const told = () => new Promise((done, fail) => {
-      this.worker.onmessage = event => done(event.data)
-      this.worker.onerror = event => fail(new Error(event.message))
+      this.workers[what].onmessage = event => done(event.data)
+      this.workers[what].onerror = event => fail(new Error(event.message))
     })
-    if (!this.worker) {
-      this.worker = new Worker(this.script)
-      this.worker.postMessage(await this.module)
+    if (!this.workers[what]) {
+      this.workers[what] = new Worker(this.script)
+      this.workers[what].postMessage(await this.module)
       await told()
     }
-    const stop = setTimeout(() => this.worker.onerror({ message: "it takes too long for a browser, ask `nines eval`" }), patience)
+    const stop = setTimeout(() => this.workers[what].onerror({ message: "it takes too long for a browser, ask `nines eval`" }), patience)
     try {
-      this.worker.postMessage(text)
+      this.workers[what].postMessage(about)
       return JSON.parse(await told())
     } catch (error) {
-      this.worker.terminate()
-      this.worker = null
+      this.workers[what].terminate()
+      this.workers[what] = null
       throw error
     } finally {
       clearTimeout(stop)

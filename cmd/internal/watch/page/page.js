@@ -18,6 +18,7 @@ const said = text => text.split("`").map((part, i) => (i % 2 ? make("code", {}, 
 
 let answer = null // the last one
 let good = null // the last one of a text without mistakes
+let goodText = "" // that text
 let onDisk = null // the text of the file that is followed, null if there is none
 let chosen = "" // the system or service that is shown
 
@@ -51,7 +52,7 @@ async function ask() {
 function show(found) {
   answer = found
   const mistake = found.diagnostics.find(d => d.severity === "error")
-  if (found.targets.length) good = found
+  if (found.targets.length) [good, goodText] = [found, text.value]
   else if (!mistake) good = null // there is nothing to answer for
   const old = good !== null && good !== found
   main.classList.toggle("old", old)
@@ -90,11 +91,6 @@ function showTarget() {
   $("details").replaceChildren(...target.details.map(d => make("span", {}, d)))
   document.title = target.headline
 
-  const weak = weakest(target)
-  $("double").hidden = !weak
-  $("double").textContent = `A second ${weak}`
-  $("double").onclick = () => double(weak)
-
   $("promise").onclick = () => promise(target.name)
 
   const most = Math.max(...target.causes.map(c => c.share))
@@ -105,12 +101,63 @@ function showTarget() {
     return make("li", { title: (100 * c.share).toFixed(1) + " %" }, make("span", {}, c.name), bar, make("span", {}, c.text))
   }))
   $("changes").parentElement.hidden = !target.changes.length
-  $("changes").replaceChildren(...target.changes.map(c => make("li", {}, make("span", {}, c.text), make("span", {}, `saves ${c.less}`))))
+  $("changes").replaceChildren(...target.changes.map(c => offer(c, goodText, `saves ${c.less}`)))
+  planLater(target.name)
   $("requirements").parentElement.hidden = !good.requirements.length
   $("requirements").replaceChildren(...good.requirements.map(r => {
     const [mark, verdict] = { pass: ["✓", "holds"], fail: ["✗", "does not hold"], undecided: ["?", "undecided"] }[r.status]
     return make("li", { className: r.status }, make("b", { ariaHidden: "true" }, mark), make("span", {}, make("code", {}, r.text.replace(/^require /, "")), " ", make("em", {}, `${verdict}: ${r.is}`)))
   }))
+}
+
+// offer shows a change to a text, with a button that makes it.
+function offer(change, of, worth) {
+  const item = make("li", {}, make("span", {}, change.text, make("small", {}, worth)))
+  if (change.edits.length) item.append(make("button", { type: "button", ariaLabel: "Apply: " + change.text, onclick: () => apply(change.edits, of) }, "Apply"))
+  return item
+}
+
+// ---- the way to what is required, or to the next nine
+
+let wanted = null, planning = false, pause = 0
+
+// planLater asks for a plan when the text has been left alone for a moment.
+function planLater(target) {
+  if (wanted?.text === goodText && wanted.target === target) return
+  wanted = { text: goodText, target }
+  $("way").inert = true
+  clearTimeout(pause)
+  pause = setTimeout(plan, 300)
+}
+
+async function plan() {
+  if (planning) return
+  planning = true
+  const asked = wanted
+  const found = await engine.plan(asked.text, asked.target).catch(() => ({ title: "", steps: [] }))
+  planning = false
+  if (asked !== wanted) return plan()
+  showPlan(found, asked.text)
+}
+
+// showPlan lists the steps, each with a bar from the downtime that was left before it to what is left after.
+function showPlan(found, of) {
+  $("way").hidden = !found.title
+  $("way").inert = false
+  if (!found.title) return
+  $("goal").textContent = found.title
+  $("says").textContent = found.says
+  $("marks").textContent = "The line is what is allowed." + (found.steps.some(s => s.needed) ? " ● No way around it." : "")
+  $("steps").replaceChildren(...found.steps.map((step, i) => {
+    const item = offer({ ...step, text: (step.needed ? "● " : "") + step.text }, of, [`saves ${step.less}`, step.price].filter(Boolean).join(" · "))
+    const bar = make("i", { ariaHidden: "true" })
+    for (const [name, share] of Object.entries({ from: step.leaves, to: i ? found.steps[i - 1].leaves : 1, goal: found.allowed }))
+      bar.style.setProperty("--" + name, 100 * share + "%")
+    item.firstChild.after(bar)
+    return item
+  }))
+  $("all").hidden = found.steps.length < 2 || !found.edits.length
+  $("all").onclick = () => apply(found.edits, of)
 }
 
 // showGraph draws the boxes and ways that are laid out already.
@@ -220,6 +267,18 @@ function goTo(place) {
 // mend puts in what is meant.
 function mend(edit) {
   replace(index(edit.line, edit.column), index(edit.end_line, edit.end_column), edit.text)
+}
+
+// apply makes some edits as one that can be undone, if the text is still that which they are of.
+function apply(edits, of) {
+  if (text.value !== of) return
+  const list = edits.map(e => ({ from: index(e.line, e.column), to: index(e.end_line, e.end_column), text: e.text })).sort((a, b) => a.from - b.from || a.to - b.to)
+  let by = "", done = list[0].from
+  for (const e of list) {
+    by += of.slice(done, e.from) + e.text
+    done = e.to
+  }
+  replace(list[0].from, done, by)
 }
 
 function brief(text) {
@@ -342,37 +401,6 @@ function add(block) {
   replace(service.index, end, `${declares && declares + "\n"}${body}\n  ${needs}\n`)
 }
 
-const letter = "[\\p{L}\\p{N}_-]"
-const name = word => new RegExp(`(?<!${letter})${word}(?!${letter}|\\[)`, "gu")
-
-// weakest is the component that costs the target most, of those that a service needs and that one
-// can have twice: not what is bought.
-function weakest(target) {
-  const code = text.value.replace(/#.*|"[^"\n]*"/g, "")
-  const alone = cause => new RegExp(`^${letter}+$`, "u").test(cause.name) && new RegExp(`^component\\s+${cause.name}(?!${letter})[^{\\n]*\\{[^}]*\\bfails\\b`, "mu").test(code) &&
-    (code.match(/\bneeds\s[^}\n]*/g) ?? []).some(clause => name(cause.name).test(clause))
-  return target.causes.find(alone)?.name
-}
-
-// double gives a component a second one that takes over.
-function double(one) {
-  let pair = one + "-pair"
-  while (name(pair).test(text.value)) pair += "-2"
-  let open = 0, declared = false, done = false
-  const lines = text.value.split("\n").flatMap(line => {
-    const [code] = /^(?:[^#"]|"[^"]*"?)*/.exec(line)
-    const changed = code.replace(/\bneeds\s[^}]*/g, clause => clause.replace(name(one), pair)) + line.slice(code.length)
-    declared ||= new RegExp(`^component\\s+${one}(?!${letter})`, "u").test(code)
-    if (declared && !done) {
-      open += code.split("{").length - code.split("}").length
-      done = open === 0 && code.includes("}")
-      if (done) return [changed, `standby ${pair} { ${one} x 2 detect 30s switch 1m }`]
-    }
-    return [changed]
-  })
-  replace(0, text.value.length, lines.join("\n"))
-}
-
 // promise requires an availability of a target, with the number ready to be typed over.
 function promise(target) {
   const all = text.value.trimEnd(), line = `require ${target}.availability >= `, at = all.indexOf(line)
@@ -409,6 +437,7 @@ async function save() {
 // follow takes what the file says now; what was typed and not saved is not thrown away.
 function follow(file) {
   const untouched = onDisk === null || text.value === onDisk || text.value === file.text
+  if (!untouched && file.text === onDisk) return // it is what was saved
   onDisk = file.text
   $("file").textContent = file.name
   $("save").hidden = false

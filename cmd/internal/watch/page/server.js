@@ -8,8 +8,10 @@ const engine = {
     events.onmessage = event => follow(JSON.parse(event.data))
     events.onerror = () => (document.getElementById("file").textContent = "nines watch has ended")
   },
-  async answer(text) {
-    const response = await fetch("answer", { method: "POST", body: text })
+  answer(text) { return this.ask("answer", text) },
+  plan(text, target) { return this.ask("plan?target=" + encodeURIComponent(target), text) },
+  async ask(what, text) {
+    const response = await fetch(what, { method: "POST", body: text })
     if (!response.ok) throw new Error(await response.text())
     return response.json()
   },

@@ -1,0 +1,235 @@
+package improve
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/answer"
+	"nines/cmd/internal/lists"
+	"nines/model"
+	"nines/model/analytic"
+)
+
+const (
+	mostCandidates = 24
+	mostRivals     = 4    // candidates that exclude better ones
+	negligible     = 1e-3 // of the downtime, that a change saves
+)
+
+// A candidate is a change with the unavailability that it saves.
+type candidate struct {
+	model.Improvement
+	alone float64
+	most  float64 // alone, or as the last of all
+}
+
+// candidates picks the changes that save most, and sets up the search among them.
+func (p *planner) candidates(before float64) error {
+	list, err := p.proposed(before)
+	if err != nil {
+		return err
+	}
+	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(float32(b.alone), float32(a.alone)) })
+	together, rivals := p.fitting(p.first(list, 2*mostCandidates))
+	// What stands in one domain with other things saves little alone, and much as the last of them.
+	all := p.with(editsOf(together)).down
+	for i := range together {
+		c := &together[i]
+		if c.Change.Adds() && p.used() < 0.25 || c.Where != "" {
+			if saves := p.with(editsOf(slices.Concat(together[:i], together[i+1:]))).down - all; saves > c.most && !math.IsInf(saves, 0) {
+				c.most = saves
+			}
+		}
+	}
+	least := negligible * min(before, max(all, p.opts.Allowed))
+	list = lists.Filter(append(together, rivals...), func(c candidate) bool { return c.most >= least })
+	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(float32(b.most), float32(a.most)) })
+	list = p.first(list, cmp.Or(p.opts.candidates, mostCandidates))
+
+	p.list = lists.Map(list, func(c candidate) model.Improvement { return c.Improvement })
+	p.search = search{
+		goal: p.opts.Allowed, most: p.opts.Most, may: func(set) bool { return true }, used: p.used,
+		down:   func(of set) float64 { return p.with(p.edits(of)).down },
+		savers: lists.Map(list, func(c candidate) float64 { return c.most }),
+		rivals: make([]set, len(list)),
+	}
+	for i := range list {
+		for j := range list {
+			if overlap(list[i].Edits, list[j].Edits) && i != j {
+				p.rivals[i] |= 1 << j
+			}
+		}
+	}
+	p.setPrices()
+	return nil
+}
+
+// first keeps the first n of a list, and notes what the others could save.
+func (p *planner) first(list []candidate, n int) []candidate {
+	n = min(n, len(list))
+	for _, c := range list[n:] {
+		p.untried += max(c.most, 0)
+	}
+	return list[:n]
+}
+
+// proposed are the scenarios of the file and the changes that explain has, but for those to what is to be kept.
+func (p *planner) proposed(before float64) ([]candidate, error) {
+	opts := p.options()
+	if opts.Work = 2 * answer.Work(p.sys); p.opts.Quick {
+		opts.Work = p.steps
+	}
+	plain := p.plain()
+	found, _, err := analytic.Explain(p.ctx, plain, analytic.ExplainOptions{Options: opts, Order: 1, Advise: true, Text: p.opts.Text})
+	switch {
+	case answer.IsLimit(err) && p.opts.Quick:
+		return nil, ErrLong
+	case answer.IsLimit(err):
+		found = []model.Explanation{{Untried: 1}}
+	case err != nil:
+		return nil, err
+	}
+	p.untried = found[0].Untried * before
+	var list []candidate
+	alike := p.alike()
+	for _, i := range append(p.opts.Text.Scenarios(), alike...) {
+		if p.kept(i.Subject.Name) || p.changesKept(i.Edits) {
+			continue
+		}
+		if saves := before - p.with(i.Edits).down; saves > 0 {
+			list = append(list, candidate{i, saves, saves})
+		}
+	}
+	for _, i := range found[0].Improvements { // but for what a scenario does in the words of the file
+		among := func(all model.Improvement) bool { return slices.Contains(all.Edits, i.Edits[0]) }
+		if i.Edits != nil && !p.kept(i.Subject.Name) && !slices.ContainsFunc(alike, among) {
+			saves := i.Saved / model.Year
+			if plain != p.sys {
+				saves = before - p.with(i.Edits).down
+			}
+			same := func(c candidate) bool { return c.Change == model.Adopt && p.same(c.Edits, i.Edits, c.alone, saves) }
+			if !math.IsInf(saves, 0) && !slices.ContainsFunc(list, same) {
+				list = append(list, candidate{i, saves, saves})
+			}
+		}
+	}
+	return list, nil
+}
+
+// same says whether two ways to write a change save the same, and have as many of each thing.
+func (p *planner) same(a, b []model.Edit, savesA, savesB float64) bool {
+	if math.Abs(savesA-savesB) > 1e-9*savesA {
+		return false
+	}
+	x, y := p.opts.Text.Load(a), p.opts.Text.Load(b)
+	return x != nil && y != nil && slices.EqualFunc(x.Parts, y.Parts, func(one, other model.Part) bool { return one.Name == other.Name })
+}
+
+// plain is the system with a target for which all outages count, and all times alike: only of that can it be explained.
+func (p *planner) plain() *model.System {
+	if p.target.Over == 0 && p.target.Hours == nil && p.target.Traffic == nil {
+		return p.sys
+	}
+	sys := *p.sys
+	sys.Targets = lists.Map(sys.Targets, func(t model.Target) model.Target {
+		t.Over, t.Hours, t.Traffic = 0, nil, nil
+		return t
+	})
+	return &sys
+}
+
+// kept says whether something is to stay as it is.
+func (p *planner) kept(name string) bool {
+	plain := model.Unindexed(name)
+	return slices.ContainsFunc(p.opts.Keep, func(keep string) bool { return keep == name || keep == plain || strings.HasSuffix(plain, "."+keep) })
+}
+
+// changesKept says whether some edits change how many there are of what is to be kept, or how often these are down.
+func (p *planner) changesKept(edits []model.Edit) bool {
+	if p.opts.Keep == nil {
+		return false
+	}
+	down := func(sys *model.System) (list []float64) {
+		for i := range sys.Parts {
+			if part := &sys.Parts[i]; p.kept(part.Name) {
+				list = append(list, analytic.Down(part))
+			}
+		}
+		return list
+	}
+	changed := p.opts.Text.Load(edits)
+	return changed == nil || slices.Compare(down(p.sys), down(changed)) != 0
+}
+
+// alike are changes to all services at once, where these are too many to be tried one by one.
+func (p *planner) alike() (list []model.Improvement) {
+	var own, deploys []model.Pos
+	services := map[string]bool{}
+	for _, i := range p.sys.Relevant([]model.Target{p.target}) {
+		part := &p.sys.Parts[i]
+		if part.Kind.Cause() != "itself" || part.Bought || p.kept(part.Name) {
+			continue
+		}
+		services[part.Name] = true
+		for _, m := range part.Modes {
+			own = append(own, m.Pos)
+		}
+	}
+	for _, d := range p.sys.Deploys {
+		if !p.kept(p.sys.Nodes[d.Service].Name) {
+			deploys = append(deploys, d.Pos)
+		}
+	}
+	add := func(how model.Change, cause string, n int, places []model.Pos) {
+		if edits := p.opts.Text.Edits(how, lists.Unique(places)); len(edits) > mostCandidates {
+			list = append(list, model.Improvement{Subject: model.Event{Name: fmt.Sprintf("%d services", n), Cause: cause}, Parts: 1, Change: how, Edits: edits})
+		}
+	}
+	add(model.HalfRepair, "itself", len(services), own)
+	add(model.HalfBad, "deploys", len(deploys), deploys)
+	return list
+}
+
+// fitting divides changes into those that can be made together, and a few of those that exclude one of them.
+func (p *planner) fitting(list []candidate) (together, rivals []candidate) {
+	for _, c := range list {
+		switch {
+		case !slices.ContainsFunc(together, func(other candidate) bool { return overlap(other.Edits, c.Edits) }):
+			together = append(together, c)
+		case c.alone > 0:
+			rivals = append(rivals, c)
+		}
+	}
+	rivals = p.first(rivals, mostRivals)
+	if p.opts.Text.Load(editsOf(together)) != nil {
+		return together, rivals
+	}
+	var fit []candidate // some leave no model with each other
+	for _, c := range together {
+		if p.opts.Text.Load(editsOf(append(fit, c))) != nil {
+			fit = append(fit, c)
+		} else {
+			p.untried += max(c.most, 0)
+		}
+	}
+	return fit, rivals
+}
+
+func editsOf(list []candidate) []model.Edit {
+	return joined(lists.Map(list, func(c candidate) []model.Edit { return c.Edits }))
+}
+
+// overlap says whether two changes write different things into the same place.
+func overlap(a, b []model.Edit) bool {
+	before := func(line, column, line2, column2 int) bool { return cmp.Or(line-line2, column-column2) < 0 }
+	return slices.ContainsFunc(a, func(x model.Edit) bool {
+		return slices.ContainsFunc(b, func(y model.Edit) bool {
+			return x != y && x.At.File == y.At.File &&
+				(before(x.At.Line, x.At.Column, y.At.EndLine, y.At.EndColumn) && before(y.At.Line, y.At.Column, x.At.EndLine, x.At.EndColumn) ||
+					x.At.Line == y.At.Line && x.At.Column == y.At.Column)
+		})
+	})
+}
