@@ -306,22 +306,22 @@ func (c *Coupled) mayGo(s Joint, i int, round *Round) bool {
 	return out < round.Together
 }
 
-// resume puts the first member of a standby in charge again after one of its members was out: a round takes out one after the
+// resume puts the first member of a standby or a quorum in charge again after one of its members was out: a round takes out one after the
 // other, and each time the next one takes over.
 func (c *Coupled) resume(s Joint, i int) {
 	for _, r := range c.Ties[i].Roles {
 		for _, p := range c.slotsOf[r.Group] {
-			if w := c.words(s, p); c.inRounds(r.Group) && w[phaseWord] == running && c.condition(s, p, 0).Answers() && !c.taken(s, p, 0) {
+			if w := c.words(s, p); c.inRounds(r.Group) && w[phaseWord] == running && c.condition(s, p, 0) == Up && !c.taken(s, p, 0) {
 				w[memberWord] = 0
 			}
 		}
 	}
 }
 
-// inRounds says whether planned work at random times takes out all members of a standby with one active member.
+// inRounds says whether planned work at random times takes out all members of a group with one active member, or leader.
 func (c *Coupled) inRounds(g int) bool {
 	n := &c.System.Nodes[c.Groups[g]]
-	return n.Kind == Standby && n.K <= 1 && !slices.ContainsFunc(c.members[g], func(m member) bool {
+	return (n.Kind == Standby && n.K <= 1 || n.Kind == Quorum && n.Over == nil) && !slices.ContainsFunc(c.members[g], func(m member) bool {
 		return m.part == None || !slices.ContainsFunc(c.behaviour[c.Parts[m.part]].Modes, func(m Mode) bool { return m.Round != nil })
 	})
 }

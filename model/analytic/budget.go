@@ -9,6 +9,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/process"
+	"nines/model/analytic/renewal"
 	"nines/model/bdd"
 )
 
@@ -193,7 +194,15 @@ func (e *evaluation) costs(r *report, s *scenario, portions []portion, refused f
 				}
 			}
 		case b.part != model.None:
-			addPart(b.part, portions[i].share)
+			p, own := &e.sys.Parts[b.part], 1.0
+			for k := range p.Modes {
+				if work := plannedMode(&p.Modes[k]); work != nil {
+					share := shareOfMode(p, k)
+					add(*work, model.None, share*portions[i].share)
+					own -= share
+				}
+			}
+			addPart(b.part, max(0, own)*portions[i].share)
 		default:
 			add(e.subject(b), e.sys.Deploys[b.deploys].Service, portions[i].share)
 		}
@@ -220,6 +229,17 @@ func (e *evaluation) costs(r *report, s *scenario, portions []portion, refused f
 		}
 	}
 	return costs
+}
+
+// shareOfMode is that of one mode in the time for which a part is not fully operational.
+func shareOfMode(p *model.Part, mode int) float64 {
+	pi, in := renewal.LongRun(&p.Automaton).Pi, 0.0
+	for i, s := range p.Automaton.States {
+		if i > 0 && s.Mode == mode {
+			in += pi[i]
+		}
+	}
+	return in / process.Sum(pi[1:])
 }
 
 // sortCosts puts the largest first.

@@ -1,139 +1,191 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
+	"hash/crc32"
 	"math"
 	"math/rand/v2"
+	"os"
 	"strings"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/modeltest"
+	"nines/montecarlo"
 )
 
-// design writes a system of two or three groups that share zones, and a crew or planned work too.
+// design writes a system of two to four groups in common zones. It may have a crew, planned work, and regions that take over from each other.
 func design(seed uint64) string {
 	rng := rand.New(rand.NewPCG(seed, 29))
 	var b strings.Builder
 	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
 	between := func(low, high float64) float64 { return low * math.Pow(high/low, rng.Float64()) }
-	line("domain zone[3] { fails every %.3gd repair %.3gh }", between(200, 3000), between(0.5, 12))
-	var all []string
-	groups, repair := 2+rng.IntN(2), between(10, 600)
-	each := between(20, 400)
-	shared := rng.IntN(3) // a crew, planned work, or neither
-	detect, takeover := 5.0, 5.0
-	if shared == 1 { // so that the chain can be followed through the calendar
-		detect, takeover, groups = 300, 300, 2
+	some := func(of ...string) string { return of[rng.IntN(len(of))] }
+	groups, crew, planned, regions := 2+rng.IntN(3), rng.IntN(3) == 0, rng.IntN(3) == 0, max(1, rng.IntN(6)-2)
+	life, repair := between(20, 400), between(10, 600) // days, minutes
+	if crew && regions == 1 {
+		repair = between(0.003, 0.2) * life * 24 * 60 / float64(3*groups) // a load of up to a third
 	}
+	var names, parts []string
 	for i := range groups {
-		line("component part%d { fails every %.3gd repair %.3gm }", i, each*between(0.5, 2), repair*between(0.5, 2))
-		name := fmt.Sprintf("group%d", i)
-		switch kind := rng.IntN(3); {
-		case kind == 0 && shared != 1:
+		line("component part%d { fails every %.3gd repair %.4gm }", i, life*between(0.7, 1.5), repair*between(0.1, 1.5))
+		names, parts = append(names, fmt.Sprint("group", i)), append(parts, fmt.Sprint("part", i))
+	}
+	if regions > 1 {
+		line("component dns { fails every %.3gd repair %.3gm }", between(100, 2000), between(5, 200))
+		line("domain region[%d] { fails every %.3gy repair %.3gh", regions, between(1, 10), between(0.5, 12))
+	}
+	line("domain zone[3] { fails every %.3gd repair %.3gh }", between(200, 3000), between(0.5, 12))
+	for i, name := range names {
+		switch kind := rng.IntN(4); {
+		case kind == 0:
 			line("quorum %s { part%d x 3 in zone elect %.3gs }", name, i, between(1, 60))
+		case kind == 1 && i > 1:
+			line("pool %s { 2 of part%d x 3 in zone }", name, i)
 		default:
-			line("standby %s { part%d x 2 in zone detect %.3gs switch %.3gs }", name, i, between(detect, 300+detect), between(takeover, 600+takeover))
+			line("standby %s { part%d x 2 in zone detect %.3gs switch %.3gs }", name, i, between(5, 300), between(5, 600))
 		}
-		all = append(all, name)
 	}
-	switch shared {
-	case 0:
-		line("crew people x 1 { repairs %s }", strings.Join(all, ", "))
-	case 1:
-		line("maintenance patches { takes group0 every %.3gd for %.3gm }", between(5, 60), between(3, 40))
+	if regions > 1 {
+		line("service app { needs %s%s %s }\n}", strings.Join(names, ", "), some("", "", ", dns"),
+			some("", "", "deploys 1/w bad 2% detect 5m rollback 5m hits 30%", "fails silent every 1y detect 10m repair 20m"))
+		line("standby main { region.app detect %s switch %.3gm %s }", fmt.Sprintf(some("fixed(%.3gs)", "exponential(mean %.3gs)"), between(20, 900)), between(0.5, 30),
+			some("", "", "returns", "needs dns", "succeeds 90% else 1h"))
+	} else {
+		needed := names
+		if rng.IntN(3) == 0 {
+			needed = append([]string{"group0 else group1"}, names[2:]...)
+		}
+		line("system main = series(%s)", strings.Join(needed, ", "))
 	}
-	line("system needed = series(%s)", strings.Join(all, ", "))
-	if shared != 0 { // else what stands in for each other is one cell
-		line("system either = group0 else group1")
+	if crew {
+		line("crew people x 1 { repairs %s }", strings.Join(parts, ", "))
+	}
+	if planned {
+		line("maintenance patches { takes %s every %.3gd for %.3gm }", strings.Join(parts[:1+rng.IntN(2)], ", "), between(5, 60), between(3, 40))
 	}
 	return b.String()
 }
 
-// TestCells holds what is worked out by cells against the chain of all parts.
+var downAndOutages = []model.Measure{model.Unavailability, model.Outages}
+
+// references are the unavailability and the outages of the designs, each with the half width of its 95 % interval, by the checksum of the text. They are
+// what the chain of all parts says, or a long simulation where that is too large. UPDATE=1 adds those that are missing, which takes seconds each.
+const references = "testdata/designs.txt"
+
+func reference(t *testing.T, text string, sys *model.System) (figures [2]struct{ value, noise float64 }) {
+	name := fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(text)))
+	known, err := os.ReadFile(references)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, line, found := strings.Cut(string(known), name); found {
+		if _, err := fmt.Sscan(line, &figures[0].value, &figures[0].noise, &figures[1].value, &figures[1].noise); err != nil {
+			t.Fatal(err)
+		}
+		return figures
+	}
+	if os.Getenv("UPDATE") == "" {
+		t.Fatal("no reference; UPDATE=1 works it out")
+	}
+	opts := analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages, MaxStates: 3000, Work: 3e8}
+	results, _, err := analytic.Evaluate(t.Context(), sys, opts.Without("cells"))
+	if err != nil || results[0].Values[0].Method != model.Exact {
+		found, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{Targets: opts.Targets, Measures: downAndOutages, Until: 0.005, Events: 8e6, Seed: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		results = found.Results
+	}
+	known = append(known, name...)
+	for i, m := range downAndOutages {
+		v, _ := results[0].Find(m)
+		figures[i].value, figures[i].noise = v.Value, (v.High-v.Low)/2
+		known = fmt.Appendf(known, " %.7g %.2g", figures[i].value, figures[i].noise)
+	}
+	if err := os.WriteFile(references, append(known, '\n'), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	return figures
+}
+
+// TestCells holds what is worked out by cells against the chain of all parts, or a long simulation: it is within 1 %, and within the
+// error that it states but for one figure of twenty.
 func TestCells(t *testing.T) {
-	type tally struct{ all, outside int }
-	var found [2]tally
-	worst := [2]float64{}
-	for seed := range modeltest.Cases(2, 40) {
-		text := design(uint64(seed))
-		sys, list := dsl.Load("design", []byte(text), dsl.Options{})
-		if sys == nil {
-			t.Fatal(list, text)
-		}
-		measures := []model.Measure{model.Unavailability, model.Outages}
-		exact, _, err := Evaluate(t.Context(), sys, Options{LongRun: true, Measures: measures, plan: plan{without: map[string]bool{"cells": true}}})
-		if err != nil {
-			t.Log(err)
-			continue
-		}
-		planned := strings.Contains(text, "maintenance")
-		byCells, _, err := Evaluate(t.Context(), sys, Options{LongRun: true, Measures: measures, plan: plan{without: map[string]bool{"joint": true}}})
-		if err != nil {
-			t.Fatalf("%v\n%s", err, text)
-		}
-		for i := range exact {
-			for k, m := range measures {
-				want, known := exact[i].Find(m)
-				got, also := byCells[i].Find(m)
-				if !known || planned && want.Method != model.Exact {
-					continue // at random times too
+	var compared, outside, left int
+	for seed := range uint64(modeltest.Cases(6, 200)) {
+		each(t, seed, design(seed), func(t *testing.T, sys *model.System) {
+			right := reference(t, design(seed), sys)
+			results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages, Work: 3e9}.Without("joint"))
+			if err != nil {
+				t.Log("left to the simulator:", err)
+				left++
+				return
+			}
+			for i, m := range downAndOutages {
+				got, known := results[0].Find(m)
+				want := right[i].value
+				if !known {
+					t.Fatalf("no %s", m)
 				}
-				if !also {
-					t.Errorf("no %s of %s\n%s", m, exact[i].Target.Name, text)
-					continue
+				off, noise, stated := math.Abs(got.Value/want-1), right[i].noise/want, (got.High-got.Low)/2/got.Value
+				t.Logf("%s: %+.2f %% off, ±%.2f %% stated, reference ±%.2f %%", m, 100*(got.Value/want-1), 100*stated, 100*noise)
+				if compared++; off > stated+noise+1e-9 {
+					outside++
 				}
-				off := math.Abs(got.Value/want.Value - 1)
-				found[k].all++
-				worst[k] = max(worst[k], off)
-				if low, high := modeltest.Ends(want); got.Low > high || got.High < low {
-					found[k].outside++
-					t.Logf("%s of %s: got %s, want %s, %.2g %% off\n%s", m, exact[i].Target.Name, modeltest.Text(got), modeltest.Text(want), 100*off, text)
-				}
-				if off > 0.01 && off > (got.High-got.Low)/got.Value {
-					t.Errorf("%s of %s: got %s, want %s, %.2g %% off\n%s", m, exact[i].Target.Name, modeltest.Text(got), modeltest.Text(want), 100*off, text)
+				if off > 0.01+2*noise { // 99.99 % of the simulations
+					t.Errorf("%s is %s, want %g ± %g", m, modeltest.Text(got), want, right[i].noise)
 				}
 			}
-		}
+		})
 	}
-	for k, f := range found {
-		t.Logf("%d of %d outside of what they say, %.3g %% off at most", f.outside, f.all, 100*worst[k])
-		if 20*f.outside > max(f.all, 20) { // one of a few is no sign
-			t.Errorf("%d of %d figures are off by more than they say", f.outside, f.all)
-		}
+	t.Logf("%d of %d figures are off by more than they say; %d designs are left to the simulator", outside, compared, left)
+	if 20*outside > compared || 20*left > compared {
+		t.Fail()
 	}
 }
 
-// TestFailover holds stacks that take over from each other, worked out as one part, against the chain of all parts: with short and long
-// outages, whatever the law of their notice.
+// TestFailover holds stacks that are seen from outside against the chain of all their parts: with short and long outages, hidden and partial ones,
+// and with parts in common.
 func TestFailover(t *testing.T) {
-	sys, list := dsl.Load("failover", []byte(`
-component web { fails stop every 24d repair 4h  fails restart every 4d repair 12s }
-component db  { fails every 46d repair 2h }
-component dns { fails every 100d repair 3h }
-service first { needs web }
+	sys := load(t, `
+component web  { fails stop every 24d repair 4h  fails restart every 4d repair 12s }
+component db   { fails every 46d repair 2h }
+component disk { fails every 200d repair 6h }
+component dns  { fails every 100d repair 3h }
+component pod  { fails silent every 30d detect 20m repair 10m }
+component ads  { fails every 10d repair 1h }
+service first  { needs web }
 service second { needs db }
-standby quick { (first, second) detect 83s switch 139s }
-standby slow { (first, second) detect fixed(1h) switch 2h }
-standby back { (first, second) detect 447s switch 28m returns }
-standby held { (second, first) detect 3m switch 20s needs dns }`), dsl.Options{})
-	if sys == nil {
-		t.Fatal(list)
-	}
-	for _, target := range sys.Targets[2:] {
+service third  { needs disk }
+service patchy { runs pod x 2  optional ads }
+service left   { needs web, dns }
+service right  { needs db, dns }
+standby quick  { (first, second) detect exponential(mean 83s) switch 139s }
+standby slow   { (first, second) detect exponential(mean 1h) switch 2h }
+standby back   { (first, second) detect exponential(mean 447s) switch 28m returns }
+standby held   { (second, first) detect exponential(mean 3m) switch 20s needs dns }
+standby three  { (first, second, third) detect exponential(mean 2m) switch 5m succeeds 80% else 1h }
+standby partly { (patchy, second) detect exponential(mean 5m) switch 3m }
+standby common { (left, right) detect exponential(mean 5m) switch 10m }`)
+	for _, target := range sys.Targets[6:] {
 		var found [2]model.Result
 		for i, left := range []string{"cells", "joint"} {
-			results, _, err := Evaluate(t.Context(), sys, Options{LongRun: true, Targets: []string{target.Name}, plan: plan{without: map[string]bool{left: true}}})
+			results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, Targets: []string{target.Name}}.Without(left))
 			if err != nil {
 				t.Fatal(err)
 			}
 			found[i] = results[0]
 		}
-		for _, m := range []model.Measure{model.Unavailability, model.Outages} {
+		for _, m := range []model.Measure{model.Unavailability, model.TimeUp, model.Degraded, model.Outages, model.CompleteOutages, model.Takeovers} {
 			want, _ := found[0].Find(m)
-			got, _ := found[1].Find(m)
-			if !got.Estimated || math.Abs(got.Value/want.Value-1) > 0.025 {
+			got, known := found[1].Find(m)
+			if m == model.TimeUp {
+				want, got = want.Not(), got.Not()
+			}
+			t.Logf("%s.%s %+.2f %% ± %.2f", target.Name, m, 100*(got.Value/want.Value-1), 50*(got.High-got.Low)/got.Value)
+			if !known || want.Value > 0 && !got.Estimated || math.Abs(got.Value-want.Value) > 0.01*want.Value || !modeltest.AtMost(got, want) || !modeltest.AtMost(want, got) {
 				t.Errorf("%s of %s is %s, want %s", m, target.Name, modeltest.Text(got), modeltest.Text(want))
 			}
 		}

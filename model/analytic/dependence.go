@@ -140,10 +140,16 @@ func (d *diagram) solveDependence(m *dependenceGroup) error {
 		return err
 	}
 	var err error
-	if m.maintained() {
+	solve := func(c *coupled.Chain) ([]float64, error) { return d.cache.steadyState(c.Chain, opts) }
+	switch {
+	case m.maintained():
 		err = d.solveMaintained(m, opts)
-	} else if m.chain, err = d.chainOf(m, opts); err == nil {
-		m.steady, err = d.cache.steadyState(m.chain.Chain, opts)
+	case m.around != nil:
+		m.chain, m.steady, err = coupled.Cell(m.coupled, d.references, opts, solve)
+	default: // stacks are never truncated: it would not be known which one is active afterwards
+		if m.chain, err = coupled.Lump(m.coupled, d.references, opts, !d.smallChains && !m.coupled.HasStacks()); err == nil {
+			m.steady, err = solve(m.chain)
+		}
 	}
 	if opts.Context.Err() != nil && d.ctx.Err() == nil {
 		err = markov.ErrWork
@@ -159,6 +165,8 @@ func (d *diagram) solveDependence(m *dependenceGroup) error {
 // mostStates is the limit for the chain of a group.
 func (d *diagram) mostStates(m *dependenceGroup) int {
 	switch {
+	case !d.smallChains && m.coupled.HasStacks() && d.maxCoupled == defaultMaxCoupled: // hardly ever between the two
+		return fewJoint
 	case !d.smallChains:
 		return d.maxCoupled
 	case hasPlannedWork(m.coupled):
@@ -167,15 +175,6 @@ func (d *diagram) mostStates(m *dependenceGroup) int {
 		return min(d.maxCoupled, fewStacked)
 	}
 	return d.maxCoupled / (defaultMaxCoupled / fewJoint)
-}
-
-// chainOf finds the states of a group without dates. Those of stacks are never truncated: it would not be known which
-// stack is active afterwards.
-func (d *diagram) chainOf(m *dependenceGroup, opts markov.Options) (*coupled.Chain, error) {
-	if m.around != nil {
-		return coupled.Cell(m.coupled, d.references, opts)
-	}
-	return coupled.Lump(m.coupled, d.references, opts, !d.smallChains && !m.coupled.HasStacks())
 }
 
 // solveMaintained follows a group with dates through its calendar.

@@ -62,7 +62,7 @@ func (e *evaluation) findEnvironment() error {
 		key := fmt.Sprint(m.chain.Digest(), m.around, m.values)
 		if m.kind = slices.Index(keys, key); m.kind < 0 {
 			m.kind, keys = len(keys), append(keys, key)
-			s.kinds = append(s.kinds, m.cell())
+			s.kinds, s.leftOut = append(s.kinds, m.cell()), append(s.leftOut, m.chain.Beyond(m.steady))
 		}
 		s.kinds[m.kind].Count++
 	}
@@ -85,7 +85,6 @@ func (m *dependenceGroup) cell() environment.Cell {
 // reduce leaves out states of cells that are hardly ever met, where there are many.
 func (e *evaluation) reduce() error {
 	s, work := e.environment, 0
-	s.leftOut = make([]float64, len(s.kinds))
 	for k := range s.kinds {
 		kind := &s.kinds[k]
 		stands := kind.Reduce(littleCellWork * e.maxCoupled / len(s.kinds))

@@ -3,188 +3,381 @@ package analytic
 import (
 	"context"
 	"fmt"
+	"maps"
+	"math"
 	"slices"
 
 	"nines/model"
 	"nines/model/analytic/copies"
 	"nines/model/analytic/internal/cells"
-	"nines/model/bdd"
 	"nines/model/dist"
 	"nines/model/markov"
 )
 
-// A standby of whole stacks, such as a second region, is one part for everybody outside. Of each stack it takes how often it is down and
-// for how long, its two-time function. With the share θ of the time in which a stack is active, A of the time in which it is down and that
-// is not noticed, and ν how often per second it is, the standby is down
-//
-//	Σ θ (A + ν S) + P(all stacks are down)
-//
-// where a takeover takes S. Which stack is active changes at the rate ν of that stack.
+// A standby of whole stacks, such as regions, has too many states for one chain. So each stack is worked out by itself, and seen
+// from outside. The outages that last until the standby notices them become the failures of one part, and a standby of these parts, which
+// notices at once, is a small chain. What the active stack loses without a takeover is in series with it: the time until an outage is
+// noticed, hidden failures, and outages of some of the requests. So is what all stacks have in common.
 
 const (
-	failoverError = 1.9e-2 // relative
-	clustersError = 0.15   // relative, of the time until the first outage
-	detections    = 64     // quantiles of the time until an outage is noticed
+	failoverError     = 2e-3 // relative, of the quadrature over the time until an outage is noticed
+	failoverRateError = 5e-3
 )
 
-// standIn puts one part in the place of each standby of stacks in a system that is divided into cells, innermost first. The error is
-// markov.ErrSize where such a standby is not understood: stacks have parts in common, or others need these too.
+// standIn replaces the outermost standbys of stacks that some targets depend on. The error is markov.ErrSize where that does not work.
 func standIn(ctx context.Context, d *cells.Division, targets []model.Target, opts Options) (*cells.Division, error) {
-	st := model.NewStructure(d.System)
-	relevant := map[int]bool{}
-	for _, p := range d.Relevant(targets) {
-		relevant[p] = true
+	if opts.sameDraws { // what announced work takes is not seen from outside
+		return nil, errLarge
 	}
-	for _, component := range st.Components {
-		node := component[0]
-		if !d.Stacked(node) || !slices.ContainsFunc(d.Inside(node), func(p int) bool { return relevant[p] }) {
+	sys := *d.System
+	sys.Parts, sys.Nodes = slices.Clone(sys.Parts), slices.Clone(sys.Nodes)
+	next := &cells.Division{System: &sys, Given: d.Given, Images: slices.Clone(d.Images), Standbys: map[int]int{}}
+	own := map[int]bool{}
+	var roots []int
+	for _, t := range targets {
+		roots = append(roots, t.Node)
+	}
+	for _, node := range slices.Sorted(maps.Keys(below(d.System, roots, func(node int) bool { return !d.Stacked(node) }))) {
+		if !d.Stacked(node) {
 			continue
 		}
-		part, err := outline(ctx, d, node, opts)
+		f := &failover{ctx: ctx, given: withoutStandbys(d, node), to: next, node: &d.Nodes[node], opts: opts}
+		if err := f.replace(node); err != nil {
+			return nil, err
+		}
+		for p := range f.own.parts {
+			if own[p] {
+				return nil, f.refuse("%s is in another standby of stacks too", d.Parts[p].Name)
+			}
+		}
+		maps.Copy(own, f.own.parts)
+	}
+	// No other way may lead into the stacks.
+	others := withoutStandbys(d, slices.Collect(maps.Keys(next.Standbys))...)
+	if all := others.Relevant(targets); slices.ContainsFunc(all, func(p int) bool { return own[p] }) {
+		return nil, fmt.Errorf("%w: parts of stacks that take over are needed by themselves too", markov.ErrSize)
+	}
+	return next, nil
+}
+
+// withoutStandbys is a system in which some standbys are only what their switches need, so that their stacks go their own ways.
+func withoutStandbys(d *cells.Division, nodes ...int) *cells.Division {
+	apart, sys := *d, *d.System
+	apart.System, sys.Nodes = &sys, slices.Clone(d.Nodes)
+	for _, node := range nodes {
+		sys.Nodes[node] = model.Node{Kind: model.Series, Children: d.Nodes[node].Waiting.Needs, Part: model.None, Deploys: model.None}
+	}
+	return &apart
+}
+
+// below gives some nodes with all that they depend on, by way of the nodes that are entered.
+func below(sys *model.System, nodes []int, enter func(node int) bool) map[int]bool {
+	all := map[int]bool{}
+	for open := slices.Clone(nodes); len(open) > 0; open = open[1:] {
+		if node := open[0]; !all[node] {
+			if all[node] = true; enter(node) {
+				open = append(open, sys.Dependencies(node)...)
+			}
+		}
+	}
+	return all
+}
+
+// A failover is a standby of stacks that is being replaced.
+type failover struct {
+	ctx         context.Context
+	given, to   *cells.Division
+	node        *model.Node
+	opts        Options
+	own, common members // of one stack, and of all
+	together    float64 // of the images that reach into several stacks
+	image       cells.Image
+}
+
+// members are some parts and nodes of a system.
+type members struct{ parts, nodes map[int]bool }
+
+func (f *failover) refuse(format string, args ...any) error {
+	return fmt.Errorf("%w: %s: %s", markov.ErrSize, f.node.Name, fmt.Sprintf(format, args...))
+}
+
+// A stack is a member of a failover, without what all members have in common.
+type stack struct {
+	*outside
+	noticed spell   // what is left of the outages that the standby notices
+	lengths []spell // of these
+}
+
+func (f *failover) replace(node int) error {
+	w := *f.node.Waiting
+	if f.node.K > 1 || w.Rate != 1 || w.By != "" {
+		return f.refuse("several stacks are active, some wait cold, or a detector watches them")
+	}
+	if err := f.sortParts(); err != nil {
+		return err
+	}
+	stacks, err := f.stacks()
+	if err != nil {
+		return err
+	}
+	standby := *f.node
+	standby.Children, standby.Waiting = nil, &w
+	w.Detect = dist.Fixed{}
+	var unnoticed, partial spell
+	lost, noticed, allDown := 0.0, 0.0, 1.0
+	for i, active := range f.activeShares(stacks) {
+		s, n := stacks[i], &f.given.Nodes[f.node.Children[i]]
+		standby.Children = append(standby.Children, f.add(model.Node{Kind: model.Series, Children: []int{f.part(n, s.lengths...)}}))
+		unnoticed, partial = unnoticed.plus(active, s.complete.minus(s.noticed)), partial.plus(active, s.outages.minus(s.complete))
+		lost += active * max(0, s.lost-s.complete.share)
+		noticed, allDown = noticed+active*s.noticed.rate, allDown*s.noticed.share
+		f.image.Error = max(f.image.Error, failoverError+s.error+s.outages.share)
+	}
+	if allDown > 0 {
+		f.image.Error += f.together * allDown / (unnoticed.share + noticed*w.Switch.Mean() + allDown)
+	}
+	f.to.Standbys[node] = f.add(standby)
+	whole := model.Node{Kind: model.Series, Name: f.node.Name, Title: f.node.Title, UpAt: f.node.UpAt, Part: model.None, Deploys: model.None, Pos: f.node.Pos}
+	whole.Children = []int{f.to.Standbys[node], f.part(f.node, unnoticed)}
+	if partial.share > 1e-9*unnoticed.share {
+		if slices.ContainsFunc(f.given.Nodes, func(n model.Node) bool { return n.UpAt > 0 }) || slices.ContainsFunc(f.given.Targets, func(t model.Target) bool { return t.UpAt > 0 }) {
+			return f.refuse("it matters for how many requests its stacks fail")
+		}
+		some := model.Node{Kind: model.Else, Children: []int{f.part(f.node, partial), f.part(f.node)}, Covers: model.ProbOf(max(0, 1-lost/partial.share))}
+		whole.Children = append(whole.Children, f.add(some))
+	}
+	if len(f.common.parts)+len(f.common.nodes) > 0 {
+		if len(f.given.Shocks) > 0 {
+			return f.refuse("the stacks have parts in common, beside shocks")
+		}
+		whole.Children = append(whole.Children, f.node.Children[0])
+		withoutFailures(f.to.System, f.own)
+	}
+	f.to.Nodes[node] = whole
+	f.image.RateError = f.image.Error + failoverRateError
+	f.to.Images = append(f.to.Images, f.image)
+	return nil
+}
+
+// sortParts finds the parts that belong to one stack and those that all have in common.
+func (f *failover) sortParts() error {
+	f.own, f.common = members{map[int]bool{}, map[int]bool{}}, members{map[int]bool{}, map[int]bool{}}
+	stacks, in, stackOf, above := f.targets(), map[int]int{}, map[int]int{}, map[int]int{}
+	for i, t := range stacks {
+		for _, p := range f.given.Relevant(stacks[i : i+1]) {
+			in[p], stackOf[p] = in[p]+1, i
+		}
+		for node := range below(f.given.System, []int{t.Node}, func(int) bool { return true }) {
+			above[node]++
+		}
+	}
+	for node, n := range above {
+		if n == len(stacks) {
+			f.common.nodes[node] = true
+		} else {
+			f.own.nodes[node] = true
+		}
+	}
+	spans := func(parts []int) bool { // some are in one stack, and others are not
+		i := slices.IndexFunc(parts, func(p int) bool { return in[p] > 0 })
+		return i >= 0 && slices.ContainsFunc(parts, func(p int) bool { return in[p] != 1 || stackOf[p] != stackOf[parts[i]] })
+	}
+	if slices.ContainsFunc(f.given.Shocks, func(s model.Shock) bool { return spans(s.Parts) }) {
+		return f.refuse("a shock strikes more than one stack")
+	}
+	for _, image := range f.given.Images {
+		if spans(slices.Concat(image.Cells...)) {
+			f.together += image.Together
+		}
+	}
+	var watched []int
+	for _, p := range slices.Sorted(maps.Keys(in)) {
+		part := &f.given.Parts[p]
+		switch in[p] {
+		case 1:
+			f.own.parts[p] = true
+		case len(stacks):
+			f.common.parts[p] = true
+		default:
+			return f.refuse("some stacks have %s in common", part.Name)
+		}
+		if f.common.parts[p] || slices.ContainsFunc(part.Modes, func(m model.Mode) bool { return m.Round != nil }) {
+			watched = append(watched, p)
+		}
+	}
+	if watched == nil {
+		return nil
+	}
+	return f.checkWatched(watched)
+}
+
+// checkWatched makes sure that all stacks need their common parts in the same way, a common domain for everything, and that planned work takes
+// down no whole stack, for which another one would take over in time.
+func (f *failover) checkWatched(parts []int) error {
+	e, err := buildSurvival(f.ctx, f.given.System, parts, f.targets(), f.opts.afresh())
+	if err != nil {
+		return err
+	}
+	ownUp := map[int]bool{}
+	for _, b := range e.blocks {
+		if f.own.parts[b.part] {
+			ownUp[b.first] = true
+		}
+	}
+	allUp := e.weigh((*block).perfect)
+	for _, node := range f.node.Children {
+		if e.m.Restrict(e.ok(node), ownUp) != e.m.Restrict(e.ok(f.node.Children[0]), ownUp) {
+			return f.refuse("the stacks need their common parts in different ways")
+		}
+		given, _ := allUp.Given(e.ok(node))
+		for _, b := range e.blocks {
+			takesDown := given[b.first] != nil && given[b.first][1] == 0
+			if f.own.parts[b.part] && takesDown || f.common.parts[b.part] && f.given.Parts[b.part].Kind == model.Domain && !takesDown && f.holdsOwn(b.part) {
+				return f.refuse("%s", f.given.Parts[b.part].Name)
+			}
+		}
+	}
+	return nil
+}
+
+// holdsOwn says whether a part of one stack lies in a domain.
+func (f *failover) holdsOwn(domain int) bool {
+	for p := range f.own.parts {
+		if f.given.Parts[p].Place == domain {
+			return true
+		}
+	}
+	return false
+}
+
+func (f *failover) targets() (all []model.Target) {
+	for _, node := range f.node.Children {
+		all = append(all, model.Target{Name: f.given.Nodes[node].Name, Node: node})
+	}
+	return all
+}
+
+// stacks works out each member, and only one of those that are copies.
+func (f *failover) stacks() ([]stack, error) {
+	d, sys := *f.given, *f.given.System
+	d.System, sys.Parts = &sys, slices.Clone(sys.Parts)
+	withoutFailures(&sys, f.common)
+	known := d
+	known.System = asKnown(&sys, f.own.parts)
+	all, alike := make([]stack, len(f.node.Children)), copies.Find(&sys, f.targets())
+	for i, node := range f.node.Children {
+		if all[i] = all[alike[i].Of]; alike[i].Of != i {
+			continue
+		}
+		o, err := fromOutside(f.ctx, &d, node, f.opts)
+		seen := o
+		if err == nil && known.System != &sys {
+			seen, err = fromOutside(f.ctx, &known, node, f.opts)
+		}
 		if err != nil {
 			return nil, err
 		}
-		next, sys := *d, *d.System
-		sys.Parts, sys.Nodes = append(slices.Clone(sys.Parts), part), slices.Clone(sys.Nodes)
-		n := &sys.Nodes[node]
-		inside := below(d.System, n.Children)
-		*n = model.Node{Kind: model.Leaf, Name: n.Name, Title: n.Title, Part: len(sys.Parts) - 1, Deploys: model.None, Pos: n.Pos}
-		for i := range targets {
-			all := sys.Relevant(targets[i : i+1])
-			if slices.Contains(all, n.Part) && slices.ContainsFunc(all, func(p int) bool { return inside[p] }) {
-				return nil, fmt.Errorf("%w: %s needs parts of %s by themselves", markov.ErrSize, targets[i].Name, n.Name)
+		s := &all[i]
+		if s.noticed, err = seen.outlasting(f.node.Waiting.Detect); err != nil {
+			return nil, err
+		}
+		if s.lengths, err = seen.lengths(s.noticed, f.node.Waiting.Detect.Mean()); err != nil {
+			return nil, err
+		}
+		s.outside, o.error = o, max(o.error, seen.error)
+		if hidden := o.outages.minus(seen.complete); seen != o && hidden.rate > 0 { // a takeover would find such failures
+			o.error += s.noticed.rate * hidden.share / hidden.rate
+		}
+	}
+	return all, nil
+}
+
+// activeShares are the shares of the time in which each stack is active. Without `returns` they take turns, each until it is noticed to be down.
+func (f *failover) activeShares(stacks []stack) []float64 {
+	shares, total := make([]float64, len(stacks)), 0.0
+	for i, s := range stacks {
+		shares[i] = 1 / max(s.noticed.rate, 1e-100)
+	}
+	if w, first := f.node.Waiting, stacks[0].noticed; w.Returns || first.rate == 0 {
+		clear(shares)
+		shares[0] = 1
+		if first.rate > 0 { // the second one stands in for what is left after the takeover, and while the first is brought back
+			left, takeover := first.share/first.rate, w.Switch.Mean()
+			shares[1] = first.rate * (left*left/(left+takeover) + takeover)
+		}
+	}
+	for _, x := range shares {
+		total += x
+	}
+	for i := range shares {
+		shares[i] /= total
+	}
+	return shares
+}
+
+// part adds a part with the name of a node that is down for some spells, and gives its leaf.
+func (f *failover) part(like *model.Node, spells ...spell) int {
+	var modes []model.Mode
+	up := 1.0
+	for _, s := range spells {
+		up -= s.share
+	}
+	for _, s := range spells {
+		if s.share > 0 {
+			rate := math.Max(s.rate, 1e-6*s.share/model.Year)
+			modes = append(modes, model.Mode{Every: dist.Exponential{MeanTime: up / rate}, Repair: dist.Exponential{MeanTime: s.share / rate}, Pos: like.Pos})
+		}
+	}
+	p := len(f.to.Parts)
+	f.to.Parts = append(f.to.Parts, model.Part{
+		Name: like.Name, Title: like.Title, Template: like.Name, Bought: true, Owner: model.None, Place: model.None,
+		Modes: modes, Automaton: model.NewAutomaton(modes), Pos: like.Pos,
+	})
+	if f.image.Cells == nil {
+		f.image.Cells = [][]int{nil}
+	}
+	f.image.Cells[0] = append(f.image.Cells[0], p)
+	leaf := f.add(model.Node{Kind: model.Leaf, Pos: like.Pos})
+	f.to.Nodes[leaf].Part = p
+	return leaf
+}
+
+func (f *failover) add(n model.Node) int {
+	n.Part, n.Deploys = model.None, model.None
+	f.to.Nodes = append(f.to.Nodes, n)
+	return len(f.to.Nodes) - 1
+}
+
+// withoutFailures makes some parts of a system perfect, and takes away the deploys of some nodes.
+func withoutFailures(sys *model.System, some members) {
+	sys.Nodes = slices.Clone(sys.Nodes)
+	for node := range some.nodes {
+		sys.Nodes[node].Deploys = model.None
+	}
+	for i := range some.parts {
+		p := &sys.Parts[i]
+		p.Static, p.Modes, p.Automaton = nil, nil, model.NewAutomaton(nil)
+	}
+}
+
+// asKnown is a system as a standby sees some of its parts: hidden failures and bad deploys make no difference. It is sys where there are none.
+func asKnown(sys *model.System, parts map[int]bool) *model.System {
+	known, differs := *sys, len(sys.Deploys) > 0
+	known.Behaviour, known.Parts, known.Nodes = sys.Parts, slices.Clone(sys.Parts), slices.Clone(sys.Nodes)
+	for i := range known.Nodes {
+		known.Nodes[i].Deploys = model.None
+	}
+	for i := range parts {
+		a := &known.Parts[i].Automaton
+		a.States = slices.Clone(a.States)
+		for k := range a.States {
+			if a.States[k].Condition.Hidden() {
+				a.States[k].Condition, differs = model.Up, true
 			}
 		}
-		next.System, next.Error, next.Clusters = &sys, max(d.Error, failoverError), clustersError
-		d = &next
 	}
-	return d, nil
-}
-
-func below(sys *model.System, nodes []int) map[int]bool {
-	inside := map[int]bool{}
-	for _, node := range nodes {
-		for _, p := range sys.Relevant([]model.Target{{Node: node}}) {
-			inside[p] = true
-		}
+	if !differs {
+		return sys
 	}
-	return inside
-}
-
-// outline is what a standby of stacks looks like to others: a part that fails as often, and is as long down.
-func outline(ctx context.Context, d *cells.Division, node int, opts Options) (part model.Part, err error) {
-	n := &d.Nodes[node]
-	w := n.Waiting
-	if len(n.Children) != 2 || n.K > 1 || w.Rate != 1 || w.By != "" || w.Fenced {
-		return part, fmt.Errorf("%w: %s", markov.ErrSize, n.Name)
-	}
-	takeover := w.Switch.Mean()
-	if w.Else != nil {
-		takeover += w.Succeeds.Q * w.Else.Mean()
-	}
-	var lost, noticed, left, outages, shares []float64 // of each stack, while it is active; left: after it is noticed
-	all, total := 1.0, 0.0
-	seen := map[int]bool{}
-	var stacks []model.Target
-	for _, child := range n.Children {
-		stacks = append(stacks, model.Target{Name: d.Nodes[child].Name, Node: child})
-	}
-	alike, known := copies.Find(d.System, stacks), make([]outside, len(stacks))
-	for i, child := range n.Children {
-		inside := below(d.System, []int{child})
-		for p := range inside {
-			if seen[p] {
-				return part, fmt.Errorf("%w: the stacks of %s have %s in common", markov.ErrSize, n.Name, d.Parts[p].Name)
-			}
-			seen[p] = true
-		}
-		o := known[alike[i].Of]
-		if alike[i].Of == i {
-			if o, err = fromOutside(ctx, d, child, w.Detect, opts); err != nil {
-				return part, err
-			}
-			known[i] = o
-		}
-		if o.noticed == 0 || o.down == 0 {
-			return part, fmt.Errorf("%w: a stack of %s is never down", markov.ErrSize, n.Name)
-		}
-		all *= o.down
-		share := 1 / o.noticed
-		if w.Returns && len(shares) > 0 {
-			share = 0
-		}
-		lost, noticed, left = append(lost, o.unnoticed+o.noticed*takeover), append(noticed, o.noticed), append(left, o.down-o.unnoticed)
-		outages, shares, total = append(outages, o.outages), append(shares, share), total+share
-	}
-	share, often := all, 0.0
-	for i, x := range shares {
-		share += x / total * lost[i]
-		often += x / total * outages[i]
-	}
-	for _, need := range w.Needs { // without it nobody takes over
-		o, err := fromOutside(ctx, d, need, nil, opts)
-		if err != nil {
-			return part, err
-		}
-		if o.down == 0 {
-			continue
-		}
-		for i, x := range shares { // until it is back, or the stack is
-			share += x / total * o.down * noticed[i] / (o.outages/o.down + noticed[i]/left[i])
-		}
-	}
-	mode := model.Mode{Every: dist.Exponential{MeanTime: (1 - share) / often}, Repair: dist.Exponential{MeanTime: share / often}, Pos: n.Pos}
-	return model.Part{
-		Name: n.Name, Title: n.Title, Template: n.Name, Owner: model.None, Place: model.None,
-		Modes: []model.Mode{mode}, Automaton: model.NewAutomaton([]model.Mode{mode}), Pos: n.Pos,
-	}, nil
-}
-
-// An outside is what a subsystem does in the long run.
-type outside struct {
-	down, outages float64 // share of the time, per second
-	unnoticed     float64 // share of the time in which it is down and nobody knows
-	noticed       float64 // outages that last until they are noticed, per second
-}
-
-// fromOutside works out a node by itself, whose outages are noticed after some time; nil: at once.
-func fromOutside(ctx context.Context, d *cells.Division, node int, notice dist.Law, opts Options) (o outside, err error) {
-	opts = opts.afresh()
-	opts.division, opts.Budget, opts.Measures = d, false, []model.Measure{model.Unavailability, model.Outages}
-	e, reports, err := evaluateTogether(ctx, d.System, []model.Target{{Name: d.Nodes[node].Name, Node: node}}, opts)
-	if err != nil {
-		return o, err
-	}
-	up, _ := reports[0].Find(model.TimeUp)
-	often, _ := reports[0].Find(model.Outages)
-	o.down, o.outages = up.Complement.Value, often.Value/model.Year
-	if notice == nil || notice.Mean() == 0 || o.down == 0 {
-		o.noticed = o.outages
-		return o, nil
-	}
-	if e.m == nil || reports[0].up == bdd.True {
-		return o, fmt.Errorf("%w: %s has no diagram", markov.ErrSize, d.Nodes[node].Name)
-	}
-	var times []float64
-	for k := range detections {
-		share := float64(k+1) / detections
-		if at := notice.SurvivalQuantile(max(1-share*share, 1e-3)); len(times) == 0 || at > times[len(times)-1]*(1+1e-9) {
-			times = append(times, at)
-		}
-	}
-	if len(times) == 1 { // a fixed time
-		times = []float64{0.98 * times[0], 1.02 * times[0]}
-	}
-	twice, err := e.downTwice(reports[0].up, times)
-	if err != nil {
-		return o, err
-	}
-	before, now, unaware := 0.0, o.down, 1.0
-	for k, t := range times {
-		s, ended := notice.Survival(t), now-twice[k] // by then
-		o.unnoticed += ended * (unaware + s) / 2
-		o.noticed += ended / (t - before) * (unaware - s)
-		before, now, unaware = t, twice[k], s
-	}
-	return o, nil
+	return &known
 }

@@ -8,6 +8,7 @@ import (
 	"nines/model"
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/cells"
+	"nines/model/dist"
 	"nines/model/markov"
 )
 
@@ -21,6 +22,7 @@ const (
 const (
 	manyCells  = 4 // in the same domains, whose joint chain is not tried; one less for more than fewTargets
 	fewTargets = 4
+	largeCell  = 3000 // states, with which no other cell is in one chain
 )
 
 // A planner knows which method suits each target of a system.
@@ -41,7 +43,7 @@ type gain int
 const (
 	noGain    gain = iota // its chains are the same
 	smaller               // the joint chain may be small enough too
-	necessary             // the joint chain is too large
+	necessary             // the joint chain is too large, or too rough
 )
 
 // newPlanner prepares the targets of sys, which are some of so many in all.
@@ -156,6 +158,8 @@ func (s *planner) gain(n needs) gain {
 		return noGain
 	case mostInDomains(n.couplings) >= s.many:
 		return necessary
+	case slices.ContainsFunc(n.couplings, hasThreshold):
+		return necessary
 	case slices.ContainsFunc(n.couplings, (*model.Coupled).HasStacks):
 		return smaller
 	}
@@ -172,6 +176,15 @@ func (s *planner) gain(n needs) gain {
 		}
 	}
 	return found
+}
+
+// hasThreshold says whether a standby of stacks notices outages after a time that is not exponential. Phases would let far too many
+// short outages pass it.
+func hasThreshold(c *model.Coupled) bool {
+	return slices.ContainsFunc(c.Groups, func(node int) bool {
+		w := c.System.Nodes[node].Waiting
+		return c.System.Stacked(node) && w.Detect.Mean() > 0 && !dist.Memoryless(w.Detect)
+	})
 }
 
 // atDomains divides couplings at the domains that several of their cells share.
@@ -218,7 +231,7 @@ func (s *planner) sizeOf(cell *model.Coupled, references map[int][]string) cellS
 		return known
 	}
 	size := cellSize{states: fewJoint}
-	if chain, err := coupled.Cell(cell, references, markov.Options{MaxStates: fewJoint, Context: s.ctx}); err == nil {
+	if chain, err := coupled.Lump(cell, references, markov.Options{MaxStates: largeCell, Context: s.ctx}, false); err == nil {
 		size = cellSize{kind: chain.Digest()}
 		for i := range chain.Len() {
 			if chain.DomainsDown(chain.State(i)) == 0 {

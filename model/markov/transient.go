@@ -21,10 +21,11 @@ type Moment struct {
 //
 // The error wraps ErrWork or the error of the context.
 func (c *Chain) Transient(initial, times []float64, opts Options, visit func(Moment)) (loss float64, err error) {
-	initial, err = c.initial(initial)
-	if err != nil {
-		return 0, err
-	}
+	return c.Transients([][]float64{initial}, times, opts, func(_ int, m Moment) { visit(m) })
+}
+
+// Transients is Transient from each of several distributions in turn, which takes less work than each by itself.
+func (c *Chain) Transients(initials [][]float64, times []float64, opts Options, visit func(start int, m Moment)) (loss float64, err error) {
 	last := 0.
 	for _, t := range times {
 		if !(t >= last && t <= math.MaxFloat64) {
@@ -32,19 +33,24 @@ func (c *Chain) Transient(initial, times []float64, opts Options, visit func(Mom
 		}
 		last = t
 	}
-	s, err := c.stepper(last, len(times), opts)
+	s, err := c.stepper(last*float64(len(initials)), len(times)*len(initials), opts)
 	if err != nil {
 		return 0, err
 	}
-	m := Moment{Prob: slices.Clone(initial), Time: make([]float64, c.Len())}
-	for _, t := range times {
-		added, err := s.advance(&m, t-m.At)
-		if err != nil {
+	for i, initial := range initials {
+		if initial, err = c.initial(initial); err != nil {
 			return 0, err
 		}
-		loss += added
-		m.At = t
-		visit(m)
+		m, own := Moment{Prob: slices.Clone(initial), Time: make([]float64, c.Len())}, 0.
+		for _, t := range times {
+			added, err := s.advance(&m, t-m.At)
+			if err != nil {
+				return 0, err
+			}
+			own, m.At = own+added, t
+			visit(i, m)
+		}
+		loss = max(loss, own)
 	}
 	return loss, nil
 }

@@ -34,7 +34,8 @@ type Chain struct {
 	Shifts []markov.Shift
 	Period float64 // s; 0: nothing is maintained
 
-	domainsDown  int  // that are followed at once; 0: all
+	mostAtOnce   int  // failures of a cell; 0: any number
+	capped       bool // more could be
 	clockwork    bool // planned work ends at fixed times
 	phases       phases
 	instant      bool // some clocks take no time
@@ -128,7 +129,8 @@ func (c *Chain) next(name string, emit func(string, float64)) {
 	}
 	c.here = decode(name, c.here)
 	c.Follow(c.here, func(_ int, s model.Joint, rate float64) {
-		if c.domainsDown > 0 && c.DomainsDown(s) > c.domainsDown {
+		if c.mostAtOnce > 0 && c.Failed(s) > c.mostAtOnce {
+			c.capped = true
 			return
 		}
 		if c.MaxFailed > 0 && c.Failed(s) > c.MaxFailed || c.ignoresOrder && c.orderMatters(s) {

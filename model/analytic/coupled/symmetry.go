@@ -223,25 +223,45 @@ func Lump(c *model.Coupled, references map[int][]string, opts markov.Options, fe
 }
 
 const (
-	fewInCell   = 2000 // states of a cell that are all followed
-	domainsDown = 2    // at once, in one that has more
+	fewInCell   = 1000   // states of a cell that are all followed
+	manyInCell  = 10_000 // from which on no more failures at once are
+	leastBeyond = 1e-9   // probability of more failures at once that is small enough
 )
 
-// Cell is Lump of a group that stands in domains with others, of which hardly ever more than two are down.
-func Cell(c *model.Coupled, references map[int][]string, opts markov.Options) (*Chain, error) {
+// Cell is Lump of a group that stands in domains with others, with the long-run probabilities that solve gives. Where it has many
+// states it follows only so many failures at once as matter: what would lead to more does not happen, see Chain.Beyond.
+func Cell(c *model.Coupled, references map[int][]string, opts markov.Options, solve func(*Chain) ([]float64, error)) (chain *Chain, steady []float64, err error) {
 	_, strict := symmetries(c, references)
 	all := opts
 	all.MaxStates = min(opts.MaxStates, fewInCell)
-	chain, err := New(c, strict, all)
-	if !errors.Is(err, markov.ErrSize) {
-		return chain, err
+	if chain, err = New(c, strict, all); err == nil {
+		steady, err = solve(chain)
+		return chain, steady, err
 	}
-	if chain, err = newChain(c, strict, false, opts.Context); err != nil {
-		return nil, err
+	for most := 3; errors.Is(err, markov.ErrSize) || err == nil && chain.Beyond(steady) > leastBeyond && chain.Len() < manyInCell; most++ {
+		if chain, err = newChain(c, strict, false, opts.Context); err != nil {
+			break
+		}
+		chain.mostAtOnce = most
+		if chain.Space, err = markov.Explore(chain.startName, chain.next, opts); err != nil {
+			break
+		}
+		steady, err = solve(chain)
 	}
-	chain.domainsDown = domainsDown
-	chain.Space, err = markov.Explore(chain.startName, chain.next, opts)
-	return chain, err
+	return chain, steady, err
+}
+
+// Beyond estimates the probability of the states with more failures at once than a cell follows, from the long-run probabilities p of
+// those that it has: each failure more is as much less likely as the one before.
+func (c *Chain) Beyond(p []float64) float64 {
+	if !c.capped {
+		return 0
+	}
+	by := make([]float64, c.mostAtOnce+1)
+	for i := range p {
+		by[c.Failed(c.State(i))] += p[i]
+	}
+	return by[c.mostAtOnce] * by[c.mostAtOnce] / by[c.mostAtOnce-1]
 }
 
 // Distribute gives the states of a chain of the same parts, in which none are lumped, the

@@ -8,28 +8,26 @@
 package cells
 
 import (
-	"math"
 	"slices"
 
 	"nines/model"
-	"nines/model/dist"
 )
 
-const (
-	virtual    = 3    // customers more than repairers that stand for those of other cells
-	seldomBusy = 1e-3 // probability that others keep a cell waiting, below which it has its crew for itself
-	mostLoad   = 0.6  // of a crew: above it its image is too rough
-	baseError  = 1e-3 // relative, of the quadratures over time
-	crewError  = 2e-2 // relative, of the image of a crew that always works
-)
-
-// A Division is a system in which few parts interact, and what its figures may be off by.
+// A Division is a system in which few parts interact.
 type Division struct {
 	*model.System
-	Images    bool    // some cells have one; else the system is as it was given
+	Images   []Image
+	Given    *model.System // the system that was divided
+	Standbys map[int]int   // of the nodes there that are standbys of stacks: the node here that takes over for them
+}
+
+// An Image stands for something that cells share. It says what the figures that are due to its cells may be off by.
+type Image struct {
+	Cells     [][]int // their parts
 	Error     float64 // relative, of shares of the time
-	RateError float64 // relative, of how often anything happens
-	Clusters  float64 // relative: what the time to the first outage may be off by, since outages come in clusters
+	RateError float64 // relative, of how often anything happens, and of the time until it first does
+	Together  float64 // relative, of what takes several of the cells to be down at once
+	Period    float64 // s: the time between two rounds of planned work, whose dates are lost; 0: there is none
 }
 
 // Divide gives each cell of a system an image of what it shares. What has none stays as it is: crews that have much to do or
@@ -44,7 +42,7 @@ func Divide(sys *model.System, targets []model.Target) *Division {
 	cell := cellsOf(sys, targets, planned)
 	own := *sys.WithoutMaintenances(planned)
 	own.Parts, own.Crews = slices.Clone(own.Parts), nil
-	d := &Division{System: &own, Error: baseError}
+	d := &Division{System: &own, Given: sys}
 	for i := range sys.Maintenances {
 		if m := &sys.Maintenances[i]; planned(m) {
 			d.maintain(sys, m, cell)
@@ -72,7 +70,12 @@ func cellsOf(sys *model.System, targets []model.Target, planned func(*model.Main
 		}
 	}
 	bare := *sys.WithoutMaintenances(planned)
-	bare.Crews = nil
+	bare.Crews, bare.Nodes = nil, slices.Clone(sys.Nodes)
+	for node := range bare.Nodes {
+		if n := &bare.Nodes[node]; sys.Stacked(node) { // each stack is worked out by itself
+			n.Kind, n.Children, n.Waiting = model.Series, sys.Dependencies(node), nil
+		}
+	}
 	for _, c := range model.Couplings(&bare, targets) {
 		_, sets := c.Divide()
 		for _, s := range sets {
@@ -112,7 +115,7 @@ func cellsOf(sys *model.System, targets []model.Target, planned func(*model.Main
 // standsIn says whether some children of a node stand in for others.
 func standsIn(n *model.Node) bool {
 	switch n.Kind {
-	case model.Else:
+	case model.Else, model.Cached:
 		return true
 	case model.AtLeast, model.Pool, model.Quorum, model.Vote, model.BFT:
 		return n.K < len(n.Children)
@@ -120,100 +123,16 @@ func standsIn(n *model.Node) bool {
 	return false
 }
 
-// maintain lets each cell have its parts taken out by itself. The domains of a list count as one cell.
-func (d *Division) maintain(sys *model.System, m *model.Maintenance, cell model.DisjointSets) {
-	root := func(part int) int {
-		if sys.Parts[part].Kind == model.Domain {
-			return model.None
-		}
-		return cell.Find(part)
-	}
-	rounds, out := map[int]*model.Round{}, 0.0
-	for i, part := range m.Takes {
-		if part == model.None {
-			continue
-		}
-		if rounds[root(part)] == nil {
-			rounds[root(part)] = &model.Round{Together: m.Together, Anyway: m.Anyway, Announced: m.Announced}
-		}
-		p := &d.Parts[part]
-		work := model.Mode{Name: m.Name, Every: dist.Exponential{MeanTime: m.Every}, Repair: sys.Parts[m.Slots[i]].Modes[0].Repair, Round: rounds[root(part)], Pos: m.Pos}
-		p.Modes = append(slices.Clone(p.Modes), work)
-		p.Automaton = model.NewAutomaton(p.Modes)
-		out += work.Repair.Mean()
-	}
-	// Who is active after a round decides what the next failure of a domain does, and between two rounds there is always the same time.
-	often := 0.0
-	for i := range sys.Parts {
-		if p := &sys.Parts[i]; p.Kind == model.Domain {
-			for k := range p.Modes {
-				often = max(often, 1/p.Modes[k].Every.Mean())
-			}
-		}
-	}
-	d.RateError = max(d.RateError, 0.1*often*m.Every)
-	d.Images, d.Error = true, d.Error+out/m.Every+0.03*often*m.Every
-}
-
-// employ gives each cell a crew of its own, with others that fail in the place of the customers from other cells.
-func (d *Division) employ(sys *model.System, k int, cell model.DisjointSets) {
-	queue, crew := sys.Queue(k), sys.Crews[k]
-	own := map[int][]int{}
-	var roots []int
-	for _, p := range queue {
-		root := cell.Find(p)
-		if own[root] == nil {
-			roots = append(roots, root)
-		}
-		own[root] = append(own[root], p)
-	}
-	rate, load := demand(sys, queue)
-	if len(roots) < 2 || load > mostLoad*float64(crew.Size) || slices.ContainsFunc(queue, func(p int) bool { return sys.Parts[p].Kind == model.Domain }) {
-		d.Crews = append(d.Crews, crew)
-		return
-	}
-	error := crewError * load / float64(crew.Size)
-	for _, root := range roots {
-		c := crew
-		c.Parts = own[root]
-		own, busy := demand(sys, c.Parts)
-		others, rest := rate-own, load-busy
-		free := max(0, c.Size-len(c.Parts)+1) // repairers that others may keep busy before the last of its own has to wait
-		if wait := waits(rest, free); wait <= seldomBusy {
-			error = max(error, wait)
-		} else {
-			customers := min(c.Size+virtual, len(queue)-len(c.Parts))
-			mode := model.Mode{Every: dist.Exponential{MeanTime: float64(customers) / others}, Repair: dist.Exponential{MeanTime: rest / others}}
-			for range customers {
-				c.Parts = append(c.Parts[:len(c.Parts):len(c.Parts)], len(d.Parts))
-				d.Parts = append(d.Parts, model.Part{Name: "others", Owner: model.None, Place: model.None, Modes: []model.Mode{mode}, Automaton: model.NewAutomaton([]model.Mode{mode})})
-			}
-		}
-		d.Crews = append(d.Crews, c)
-	}
-	d.RateError = max(d.RateError, 2*error)
-	d.Images, d.Error = true, d.Error+error
-}
-
-// demand is how often per second some parts need a repairer, and how many are busy with them.
-func demand(sys *model.System, parts []int) (rate, busy float64) {
+// inCells sorts parts by their cells, in the order in which these are met.
+func inCells(parts []int, cellOf func(part int) int) (cells [][]int) {
+	index := map[int]int{}
 	for _, p := range parts {
-		for i := range sys.Parts[p].Modes {
-			if m := &sys.Parts[p].Modes[i]; m.NeedsRepairer() {
-				often := 1 / (m.Every.Mean() + m.Repair.Mean())
-				rate, busy = rate+often, busy+often*m.Repair.Mean()
-			}
+		k, known := index[cellOf(p)]
+		if !known {
+			k = len(cells)
+			index[cellOf(p)], cells = k, append(cells, nil)
 		}
+		cells[k] = append(cells[k], p)
 	}
-	return rate, busy
-}
-
-// waits is how likely it is that all of so many repairers are busy, about (a Poisson number of customers).
-func waits(load float64, size int) float64 {
-	p, below := math.Exp(-load), 0.0
-	for n := range size {
-		below += p
-		p *= load / float64(n+1)
-	}
-	return max(0, 1-below)
+	return cells
 }

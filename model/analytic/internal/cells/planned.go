@@ -1,0 +1,48 @@
+package cells
+
+import (
+	"slices"
+
+	"nines/model"
+	"nines/model/dist"
+)
+
+// maintain gives each cell an image of planned work: its own parts are taken out at random times, as often as by the calendar. The
+// domains of a list count as one cell.
+func (d *Division) maintain(sys *model.System, m *model.Maintenance, cell model.DisjointSets) {
+	taken := slices.DeleteFunc(slices.Clone(m.Takes), func(p int) bool { return p == model.None })
+	image := Image{Period: m.Every, Together: 1, Cells: inCells(taken, func(p int) int {
+		if sys.Parts[p].Kind == model.Domain {
+			return model.None
+		}
+		return cell.Find(p)
+	})}
+	lasts := sys.Parts[m.Slots[0]].Modes[0].Repair
+	for _, parts := range image.Cells {
+		round := &model.Round{Together: m.Together, Anyway: m.Anyway, Announced: m.Announced}
+		waiting := (len(parts) + m.Together - 1) / m.Together // turns in which a part is out or has to wait
+		if sys.Parts[parts[0]].Kind == model.Domain {         // few of them may matter to a target, and only these are followed
+			waiting = 1
+		}
+		work := model.Mode{Name: m.Name, Repair: lasts, Round: round, Pos: m.Pos}
+		work.Every = dist.Exponential{MeanTime: max(m.Every-float64(waiting)*lasts.Mean(), m.Every/2)}
+		for _, part := range parts {
+			p := &d.Parts[part]
+			p.Modes = append(slices.Clone(p.Modes), work)
+			p.Automaton = model.NewAutomaton(p.Modes)
+		}
+		image.Error = max(image.Error, float64(len(parts))*lasts.Mean()/m.Every)
+	}
+	// Who is active after a round decides what the next failure of a domain does, and two rounds are always equally far apart.
+	often := 0.0
+	for i := range sys.Parts {
+		if p := &sys.Parts[i]; p.Kind == model.Domain {
+			for k := range p.Modes {
+				often = max(often, 1/p.Modes[k].Every.Mean())
+			}
+		}
+	}
+	image.RateError = image.Error + 0.1*often*m.Every
+	image.Error += 0.03 * often * m.Every
+	d.Images = append(d.Images, image)
+}
