@@ -100,7 +100,7 @@ func (r *report) loosen(d *cells.Division, at float64) {
 	var share, rate, period float64
 	for _, image := range d.Images {
 		if _, count := cellsIn(&image, r.affecting); count > 0 {
-			share, rate, period = share+image.Error, rate+image.RateError, max(period, image.Period)
+			share, rate, period = share+image.Error+image.Memory/at, rate+image.RateError, max(period, image.Period)
 		}
 	}
 	if share == 0 {

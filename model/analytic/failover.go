@@ -10,6 +10,7 @@ import (
 	"nines/model"
 	"nines/model/analytic/copies"
 	"nines/model/analytic/internal/cells"
+	"nines/model/bdd"
 	"nines/model/dist"
 	"nines/model/markov"
 )
@@ -24,40 +25,54 @@ const (
 	failoverRateError = 5e-3
 )
 
-// standIn replaces the outermost standbys of stacks that some targets depend on. The error is markov.ErrSize where that does not work.
-func standIn(ctx context.Context, d *cells.Division, targets []model.Target, opts Options) (*cells.Division, error) {
+// standIn replaces the outermost standbys of stacks that some targets depend on, the same for each. It gives those targets that reach the parts
+// of the stacks in no other way. The error is markov.ErrSize where that does not work.
+func standIn(ctx context.Context, d *cells.Division, targets []int, opts Options) (next *cells.Division, apart []int, err error) {
 	if opts.sameDraws { // what announced work takes is not seen from outside
-		return nil, errLarge
+		return nil, nil, errLarge
 	}
 	sys := *d.System
 	sys.Parts, sys.Nodes = slices.Clone(sys.Parts), slices.Clone(sys.Nodes)
-	next := &cells.Division{System: &sys, Given: d.Given, Images: slices.Clone(d.Images), Standbys: map[int]int{}}
-	own := map[int]bool{}
-	var roots []int
-	for _, t := range targets {
-		roots = append(roots, t.Node)
-	}
-	for _, node := range slices.Sorted(maps.Keys(below(d.System, roots, func(node int) bool { return !d.Stacked(node) }))) {
-		if !d.Stacked(node) {
-			continue
-		}
+	next = &cells.Division{System: &sys, Given: d.Given, Images: slices.Clone(d.Images), Standbys: map[int]int{}}
+	standbys, own := outermostStacked(d.System, d.Targets[targets[0]]), map[int]bool{}
+	for _, node := range standbys {
 		f := &failover{ctx: ctx, given: withoutStandbys(d, node), to: next, node: &d.Nodes[node], opts: opts}
 		if err := f.replace(node); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		for p := range f.own.parts {
 			if own[p] {
-				return nil, f.refuse("%s is in another standby of stacks too", d.Parts[p].Name)
+				return nil, nil, f.refuse("%s is in another standby of stacks too", d.Parts[p].Name)
 			}
+			own[p] = true
 		}
-		maps.Copy(own, f.own.parts)
 	}
-	// No other way may lead into the stacks.
-	others := withoutStandbys(d, slices.Collect(maps.Keys(next.Standbys))...)
-	if all := others.Relevant(targets); slices.ContainsFunc(all, func(p int) bool { return own[p] }) {
-		return nil, fmt.Errorf("%w: parts of stacks that take over are needed by themselves too", markov.ErrSize)
+	others := withoutStandbys(d, standbys...)
+	return next, slices.DeleteFunc(targets, func(i int) bool {
+		return slices.ContainsFunc(others.Relevant(d.Targets[i:i+1]), func(p int) bool { return own[p] })
+	}), nil
+}
+
+// outermostStacked lists the standbys of stacks that a target depends on, but for those inside of others.
+func outermostStacked(sys *model.System, t model.Target) []int {
+	all := below(sys, []int{t.Node}, func(node int) bool { return !sys.Stacked(node) })
+	maps.DeleteFunc(all, func(node int, _ bool) bool { return !sys.Stacked(node) })
+	return slices.Sorted(maps.Keys(all))
+}
+
+// untilTakeover is the system as it is until the first outage of a target, where that is down whenever one of its standbys of stacks
+// takes over: each of these is its first stack alone. It is nil for other targets.
+func (e *evaluation) untilTakeover(r *report) *model.System {
+	sys := *e.division.Given
+	sys.Nodes = slices.Clone(sys.Nodes)
+	for node := range e.division.Standbys {
+		n := &sys.Nodes[node]
+		if n.Waiting.Detect.Mean()+n.Waiting.Switch.Mean() == 0 || e.m.Implies(r.up, e.chance.Possible(e.ok(node))) != bdd.True {
+			return nil
+		}
+		n.Kind, n.Children, n.K, n.Waiting = model.Series, n.Children[:1], 0, nil
 	}
-	return next, nil
+	return &sys
 }
 
 // withoutStandbys is a system in which some standbys are only what their switches need, so that their stacks go their own ways.
@@ -154,6 +169,12 @@ func (f *failover) replace(node int) error {
 		withoutFailures(f.to.System, f.own)
 	}
 	f.to.Nodes[node] = whole
+	// At time 0 nothing has failed, and the first stack is active.
+	first := stacks[0]
+	f.image.Memory = first.outages.share / max(first.outages.rate, math.SmallestNonzeroFloat64)
+	if mean := unnoticed.share + lost; mean > 0 && noticed > 0 {
+		f.image.Memory += math.Abs((first.lost-first.noticed.share)/mean-1) / noticed
+	}
 	f.image.RateError = f.image.Error + failoverRateError
 	f.to.Images = append(f.to.Images, f.image)
 	return nil

@@ -101,20 +101,25 @@ func (s *planner) needsOf(open []int, gains ...gain) (all []needs) {
 
 // byCells gives each cell a chain of its own, see the packages cells and environment. Its figures are estimates.
 func (s *planner) byCells(open []int) (all []*subproblem) {
-	var plain, stacked []int
+	var plain []int
+	var stacked [][]int // targets that depend on the same standbys of stacks
+	index := map[string]int{}
 	for _, n := range s.needsOf(open, smaller, necessary) {
-		if slices.ContainsFunc(n.couplings, (*model.Coupled).HasStacks) {
-			stacked = append(stacked, n.target)
-		} else {
+		standbys := outermostStacked(s.sys, s.sys.Targets[n.target])
+		if standbys == nil {
 			plain = append(plain, n.target)
+			continue
 		}
+		key := fmt.Sprint(standbys)
+		if _, known := index[key]; !known {
+			index[key], stacked = len(stacked), append(stacked, nil)
+		}
+		stacked[index[key]] = append(stacked[index[key]], n.target)
 	}
-	if plain != nil {
-		all = inCells(s.division, plain)
-	}
-	if stacked != nil {
-		if d, err := standIn(s.ctx, s.division, wholeProblem(s.sys, stacked).targets, *s.opts); err == nil {
-			all = append(all, inCells(d, stacked)...)
+	all = inCells(s.division, plain)
+	for _, targets := range stacked {
+		if d, apart, err := standIn(s.ctx, s.division, targets, *s.opts); err == nil {
+			all = append(all, inCells(d, apart)...)
 		}
 	}
 	return all

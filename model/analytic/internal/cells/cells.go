@@ -27,6 +27,7 @@ type Image struct {
 	Error     float64 // relative, of shares of the time
 	RateError float64 // relative, of how often anything happens, and of the time until it first does
 	Together  float64 // relative, of what takes several of the cells to be down at once
+	Memory    float64 // s: over a time t from the start on, figures are off by this over t more
 	Period    float64 // s: the time between two rounds of planned work, whose dates are lost; 0: there is none
 }
 
