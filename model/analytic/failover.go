@@ -20,10 +20,7 @@ import (
 // notices at once, is a small chain. What the active stack loses without a takeover is in series with it: the time until an outage is
 // noticed, hidden failures, and outages of some of the requests. So is what all stacks have in common.
 
-const (
-	failoverError     = 2e-3 // relative, of the quadrature over the time until an outage is noticed
-	failoverRateError = 5e-3
-)
+const failoverError = 2e-3 // relative, of the quadrature over the time until an outage is noticed
 
 // standIn replaces the outermost standbys of stacks that some targets depend on, the same for each. It gives those targets that reach the parts
 // of the stacks in no other way. The error is markov.ErrSize where that does not work.
@@ -138,29 +135,27 @@ func (f *failover) replace(node int) error {
 	standby := *f.node
 	standby.Children, standby.Waiting = nil, &w
 	w.Detect = dist.Fixed{}
-	var unnoticed, partial spell
-	lost, noticed, allDown := 0.0, 0.0, 1.0
+	whole := model.Node{Kind: model.Series, Name: f.node.Name, Title: f.node.Title, UpAt: f.node.UpAt, Part: model.None, Deploys: model.None, Pos: f.node.Pos}
+	lost, noticed, allDown := 0.0, 0.0, 1.0 // without a takeover; per second; all stacks at once
 	for i, active := range f.activeShares(stacks) {
 		s, n := stacks[i], &f.given.Nodes[f.node.Children[i]]
 		standby.Children = append(standby.Children, f.add(model.Node{Kind: model.Series, Children: []int{f.part(n, s.lengths...)}}))
-		unnoticed, partial = unnoticed.plus(active, s.complete.minus(s.noticed)), partial.plus(active, s.outages.minus(s.complete))
-		lost += active * max(0, s.lost-s.complete.share)
-		noticed, allDown = noticed+active*s.noticed.rate, allDown*s.noticed.share
+		whole.Children = append(whole.Children, f.part(n, s.complete.minus(s.noticed).times(active)))
+		if partial := s.outages.minus(s.complete); partial.share > 1e-9*s.outages.share {
+			if f.sharesMatter() {
+				return f.refuse("it matters for how many requests its stacks fail")
+			}
+			covers := model.ProbOf(min(1, max(0, 1-(s.lost-s.complete.share)/partial.share)))
+			whole.Children = append(whole.Children, f.add(model.Node{Kind: model.Else, Children: []int{f.part(n, partial.times(active)), f.part(n)}, Covers: covers}))
+		}
+		lost, noticed, allDown = lost+active*(s.lost-s.noticed.share), noticed+active*s.noticed.rate, allDown*s.noticed.share
 		f.image.Error = max(f.image.Error, failoverError+s.error+s.outages.share)
 	}
 	if allDown > 0 {
-		f.image.Error += f.together * allDown / (unnoticed.share + noticed*w.Switch.Mean() + allDown)
+		f.image.Error += f.together * allDown / (lost + noticed*w.Switch.Mean() + allDown)
 	}
 	f.to.Standbys[node] = f.add(standby)
-	whole := model.Node{Kind: model.Series, Name: f.node.Name, Title: f.node.Title, UpAt: f.node.UpAt, Part: model.None, Deploys: model.None, Pos: f.node.Pos}
-	whole.Children = []int{f.to.Standbys[node], f.part(f.node, unnoticed)}
-	if partial.share > 1e-9*unnoticed.share {
-		if slices.ContainsFunc(f.given.Nodes, func(n model.Node) bool { return n.UpAt > 0 }) || slices.ContainsFunc(f.given.Targets, func(t model.Target) bool { return t.UpAt > 0 }) {
-			return f.refuse("it matters for how many requests its stacks fail")
-		}
-		some := model.Node{Kind: model.Else, Children: []int{f.part(f.node, partial), f.part(f.node)}, Covers: model.ProbOf(max(0, 1-lost/partial.share))}
-		whole.Children = append(whole.Children, f.add(some))
-	}
+	whole.Children = append(whole.Children, f.to.Standbys[node])
 	if len(f.common.parts)+len(f.common.nodes) > 0 {
 		if len(f.given.Shocks) > 0 {
 			return f.refuse("the stacks have parts in common, beside shocks")
@@ -172,12 +167,17 @@ func (f *failover) replace(node int) error {
 	// At time 0 nothing has failed, and the first stack is active.
 	first := stacks[0]
 	f.image.Memory = first.outages.share / max(first.outages.rate, math.SmallestNonzeroFloat64)
-	if mean := unnoticed.share + lost; mean > 0 && noticed > 0 {
-		f.image.Memory += math.Abs((first.lost-first.noticed.share)/mean-1) / noticed
+	if lost > 0 && noticed > 0 {
+		f.image.Memory += math.Abs((first.lost-first.noticed.share)/lost-1) / noticed
 	}
-	f.image.RateError = f.image.Error + failoverRateError
+	f.image.RateError = f.image.Error
 	f.to.Images = append(f.to.Images, f.image)
 	return nil
+}
+
+// sharesMatter says whether anything in the system is up while it fails some of its requests.
+func (f *failover) sharesMatter() bool {
+	return slices.ContainsFunc(f.to.Nodes, func(n model.Node) bool { return n.UpAt > 0 }) || slices.ContainsFunc(f.to.Targets, func(t model.Target) bool { return t.UpAt > 0 })
 }
 
 // sortParts finds the parts that belong to one stack and those that all have in common.

@@ -21,9 +21,7 @@ type spell struct {
 
 func (s spell) minus(t spell) spell { return spell{max(0, s.share-t.share), max(0, s.rate-t.rate)} }
 
-func (s spell) plus(weight float64, t spell) spell {
-	return spell{s.share + weight*t.share, s.rate + weight*t.rate}
-}
+func (s spell) times(factor float64) spell { return spell{factor * s.share, factor * s.rate} }
 
 // An outside is a subsystem as those see it who know nothing of its parts: how often it is down, and for how long.
 type outside struct {
