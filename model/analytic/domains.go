@@ -192,8 +192,12 @@ func (e *evaluation) inDomains(all []longRun, reports []*report, rates []bool, d
 	e.environment.scenarios = e.addEvents(all, reports, rates, degraded, toldApart, tolerance)
 	for i, r := range reports {
 		l := &all[i]
-		l.error += math.Abs(l.right.Q - rough[i].right.Q)
+		changed := math.Abs(l.right.Q - rough[i].right.Q)
+		l.error += changed
 		l.rateError += 2 * math.Abs(l.outages-rough[i].outages)
+		if changed > 0 { // changes of the rate may cancel by chance
+			l.rateError += l.outages * changed / max(l.right.Q, changed) / 4
+		}
 		for _, b := range e.support(r.up, r.right) {
 			if b.inDomains() {
 				l.error += e.environment.leftOut[b.dependence.kind]
