@@ -16,6 +16,7 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/bdd"
+	"nines/model/dist"
 	"nines/model/markov"
 	"nines/montecarlo"
 )
@@ -76,23 +77,25 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 	case err != nil:
 		return nil, err
 	}
-	open := lists.Filter(a.Results, func(r model.Result) bool { return unknown(&r) || vague(&r) })
-	if len(open) == 0 || ctx.Err() != nil {
+	simulation := montecarlo.Options{
+		At: opts.At, Measures: opts.Measures, Until: cmp.Or(opts.Until, until), Events: opts.Events, Seed: cmp.Or(opts.Seed, Seed), Progress: opts.Simulating,
+	}
+	more := simulation
+	if opts.Until == 0 {
+		simulation.Events, more.Events = cmp.Or(opts.Events, events), cmp.Or(opts.Events, fewEvents)
+	}
+	if open := lists.Filter(a.Results, func(r model.Result) bool { return unknown(&r) || vague(&r) || phased(sys, &r) }); open != nil && ctx.Err() == nil {
+		simulation.Targets = lists.Map(open, func(r model.Result) string { return r.Target.Name })
+		found, err := montecarlo.Simulate(ctx, sys, simulation)
+		if err != nil {
+			return nil, err
+		}
+		a.take(found)
+	}
+	if opts.LongRun {
 		return a, nil
 	}
-	simulation := montecarlo.Options{
-		At: opts.At, Targets: lists.Map(open, func(r model.Result) string { return r.Target.Name }), Measures: opts.Measures,
-		Until: cmp.Or(opts.Until, until), Events: opts.Events, Seed: cmp.Or(opts.Seed, Seed), Progress: opts.Simulating,
-	}
-	if opts.Until == 0 {
-		simulation.Events = cmp.Or(opts.Events, events)
-	}
-	found, err := montecarlo.Simulate(ctx, sys, simulation)
-	if err != nil {
-		return nil, err
-	}
-	a.take(found)
-	return a, nil
+	return a, a.complete(ctx, sys, more)
 }
 
 // HalfTime ends when half of the time that is left to ctx is over.
@@ -114,14 +117,20 @@ func (a *Answer) take(found *montecarlo.Report) {
 			continue
 		}
 		why := "bounds are wide"
-		if unknown(r) {
+		if v, _ := r.Find(model.Unavailability); unknown(r) {
 			why = reason(r)
+		} else if !v.Bounded {
+			why = "an approximation has no bounds"
 		}
 		if names[why] == nil {
 			reasons = append(reasons, why)
 		}
 		names[why] = append(names[why], r.Target.Name)
+		absent := r.Absent
 		replace(r, s)
+		for _, was := range absent {
+			a.retell(was.Why)
+		}
 	}
 	if reasons == nil {
 		return
@@ -151,14 +160,24 @@ func Unanswered(results []model.Result) []string {
 // vague says whether the unavailability of a target has bounds that tell little.
 func vague(r *model.Result) bool {
 	v, known := r.Find(model.Unavailability)
-	return known && rough(v)
+	return known && v.Bounded && rough(v)
+}
+
+// phased says whether the unavailability of a target is an approximation without bounds in which phases stand for a fixed repair.
+// They vary more, and so overrate by several percent how often repairs meet.
+func phased(sys *model.System, r *model.Result) bool {
+	fixed := func(m model.Mode) bool { _, is := m.Repair.(dist.Fixed); return is && m.Repair.Mean() > 0 }
+	v, known := r.Find(model.Unavailability)
+	return known && rough(v) && slices.ContainsFunc(sys.Relevant([]model.Target{r.Target}), func(p int) bool {
+		return sys.Parts[p].Kind != model.PlannedWork && slices.ContainsFunc(sys.Parts[p].Modes, fixed)
+	})
 }
 
 func rough(v model.Value) bool {
 	if v.Measure.NearOne() {
 		v = v.Not()
 	}
-	return v.Bounded && v.High-v.Low > 2*wide*max(v.Value, tiny)
+	return !v.Bounded && v.Method == model.Approximate || v.Bounded && v.High-v.Low > 2*wide*max(v.Value, tiny)
 }
 
 // better says whether the simulated result tells more of how often a target is down, or
@@ -169,7 +188,7 @@ func better(simulated, before *model.Result) bool {
 	if !had || !known {
 		return !had && len(simulated.Values) > 0
 	}
-	return v.Bounded && v.High-v.Low < w.High-w.Low
+	return v.Bounded && (v.High-v.Low < w.High-w.Low || !w.Bounded && !rough(v))
 }
 
 // replace takes the simulated values but where one that is known well is there. What says how often a

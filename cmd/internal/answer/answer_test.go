@@ -1,6 +1,8 @@
 package answer_test
 
 import (
+	"math"
+	"strings"
 	"testing"
 
 	"nines/cmd/internal/answer"
@@ -51,5 +53,37 @@ func TestEveryTarget(t *testing.T) {
 	}
 	if simulated == 0 {
 		t.Error("nothing was simulated")
+	}
+}
+
+// TestCompleted: what the exact engine leaves open, or gets wrong by several percent without knowing it, is simulated.
+func TestCompleted(t *testing.T) {
+	for _, c := range []struct {
+		text    string
+		measure model.Measure
+		want    float64
+	}{
+		// Each start of a repair is a renewal.
+		{"component m[2] { fails every 100h repair fixed(20h) }\ncrew man x 1 { repairs m }\nsystem s = any of m", model.Unavailability, 0.0307381},
+		// One failure in each day of 10 hours.
+		{"mission 30d\ncomponent a { fails every 10h repair 1s }\nservice s { hours 08:00-18:00  needs a }\nrequire s.failures <= 40", model.Failures, 30},
+	} {
+		sys, list := dsl.Load("x.nines", []byte(c.text), dsl.Options{})
+		if sys == nil {
+			t.Fatal(list)
+		}
+		a, err := answer.Evaluate(t.Context(), sys, answer.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		v, _ := a.Results[0].Find(c.measure)
+		if v.Method != model.Simulated || math.Abs(v.Value-c.want) > v.High-v.Low || a.Simulation == nil {
+			t.Errorf("got %s, want %g simulated\n%s", modeltest.Text(v), c.want, c.text)
+		}
+		for _, d := range a.Notes {
+			if strings.HasPrefix(d.Summary, "no ") && strings.Contains(d.Summary, string(c.measure)) {
+				t.Errorf("got the note %q", d.Summary)
+			}
+		}
 	}
 }

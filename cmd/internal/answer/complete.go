@@ -1,0 +1,102 @@
+package answer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/lists"
+	"nines/model"
+	"nines/montecarlo"
+)
+
+// fewEvents are simulated for what is missing of targets that have their answer, some tenths of a second.
+const fewEvents = 2_000_000
+
+// missing lists the measures from as-new that the exact engine leaves to a simulation of a target: a number of failures, and all
+// of them where it has only an estimate of the long run.
+func missing(r *model.Result) (all []model.Measure) {
+	down, _ := r.Find(model.Unavailability)
+	for _, a := range r.Absent {
+		for _, m := range a.Measures {
+			if a.Open && (m == model.Failures || down.Estimated && (m == model.MTTF || m == model.Reliability)) {
+				all = append(all, m)
+			}
+		}
+	}
+	return all
+}
+
+// complete simulates what is missing, and takes what is then known well.
+func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
+	wanted := opts.Measures
+	opts.Targets, opts.Measures = nil, nil
+	for i := range a.Results {
+		if open := lists.Filter(missing(&a.Results[i]), func(m model.Measure) bool { return wanted == nil || slices.Contains(wanted, m) }); open != nil {
+			opts.Targets, opts.Measures = append(opts.Targets, a.Results[i].Target.Name), append(opts.Measures, open...)
+		}
+	}
+	if opts.Targets == nil || ctx.Err() != nil {
+		return nil
+	}
+	found, err := montecarlo.Simulate(ctx, sys, opts)
+	if err != nil {
+		return err
+	}
+	var reasons []string
+	for _, s := range found.Results {
+		r := &a.Results[slices.IndexFunc(a.Results, func(r model.Result) bool { return r.Target.Name == s.Target.Name })]
+		for _, m := range missing(r) {
+			v, known := s.Find(m)
+			if !known || !v.Bounded || rough(v) {
+				continue
+			}
+			r.Values = append(r.Values, v)
+			for i := range r.Absent {
+				if lacks := &r.Absent[i]; slices.Contains(lacks.Measures, m) {
+					lacks.Measures = lists.Filter(lacks.Measures, func(other model.Measure) bool { return other != m })
+					reasons = append(reasons, lacks.Why)
+				}
+			}
+		}
+		r.Absent = slices.DeleteFunc(r.Absent, func(x model.Absence) bool { return x.Open && len(x.Measures) == 0 })
+		r.Conclude()
+	}
+	if reasons != nil && a.Simulation == nil {
+		a.Simulation = found
+	}
+	for _, why := range lists.Unique(reasons) {
+		a.retell(why)
+	}
+	return nil
+}
+
+// retell puts in the place of the notes on what is absent for some reason those on what still is.
+func (a *Answer) retell(why string) {
+	because := func(d model.Diagnostic) string {
+		_, reason, _ := strings.Cut(d.Summary, ": ")
+		return reason
+	}
+	tells := func(d model.Diagnostic) bool {
+		return strings.HasPrefix(d.Summary, "no ") && because(d) != "" && strings.HasPrefix(why, because(d))
+	}
+	at := slices.IndexFunc(a.Notes, tells)
+	if at < 0 {
+		return
+	}
+	note, names := a.Notes[at], map[string][]string{}
+	var lacking []string
+	for _, r := range a.Results {
+		if lacks := lists.Find(r.Absent, func(x model.Absence) bool { return x.Why == why }); lacks != nil {
+			what := strings.Join(lists.Map(lacks.Measures, func(m model.Measure) string { return string(m) }), " or ")
+			lacking, names[what] = append(lacking, what), append(names[what], r.Target.Name)
+		}
+	}
+	a.Notes = slices.DeleteFunc(a.Notes, tells)
+	for _, what := range lists.Unique(lacking) {
+		d := note
+		d.Summary = fmt.Sprintf("no %s for %s: %s", what, strings.Join(lists.Few(names[what], named), ", "), because(note))
+		a.Notes = append(a.Notes, d)
+	}
+}
