@@ -22,9 +22,15 @@ func (b *builder) tolerated(node int, time syntax.Quantity) int {
 	return b.add(n, time)
 }
 
-// checkTolerated refuses it where it has no meaning, and notes where it does nothing.
+// checkTolerated refuses what goes by time where that has no meaning, and notes where nothing is tolerated.
 func (b *builder) checkTolerated() {
-	if node := b.sys.Intolerable(); node != model.None {
+	switch node := b.sys.Misplaced(); {
+	case node == model.None:
+	case b.sys.Nodes[node].Kind != model.Tolerant:
+		b.reportAt("E093", b.sys.Nodes[node].Pos, "a demand by hours reaches this capacity, and a standby decides by how much of it is answered").
+			help("give the service around it one `demand` for all hours")
+		return
+	default:
 		b.reportAt("E093", b.sys.Nodes[node].Pos, "`tolerates` stands on a cycle of needs, or in a service that a standby or a `switch` watches").
 			help("say it where the whole is needed, as in `needs site tolerates 5m`; `detect 5m` lets a standby wait")
 		return

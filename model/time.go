@@ -181,20 +181,27 @@ func (e *Evaluation) tolerated(node int, of func(int) value) value {
 	return value{Shares{v.OK + v.None*spared.P, v.Wrong, v.None * spared.Q}, coins}
 }
 
-// Intolerable finds a Tolerant node where it has no meaning, None if there is none: on a cycle, or in what a standby decides by.
-func (s *System) Intolerable() int {
-	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Tolerant }) {
+// Misplaced finds a node that goes by time where that has no meaning, None if there is none: a Tolerant one on a cycle or in what a standby
+// decides by, and one whose loads have hours where a standby decides by the share of the requests that are answered.
+func (s *System) Misplaced() int {
+	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Tolerant || n.Weekly() }) {
 		return None
 	}
-	var watched []int
+	var watched, weighed []int
 	for i := range s.Nodes {
 		if n := &s.Nodes[i]; n.Waiting != nil {
-			watched = append(append(watched, n.Children...), n.Waiting.Needs...)
+			watched, weighed = slices.Concat(watched, n.Children, n.Waiting.Needs), append(weighed, n.Waiting.Needs...)
+			for _, child := range n.Children {
+				if s.Nodes[child].UpAt > 0 {
+					weighed = append(weighed, child)
+				}
+			}
 		}
 	}
-	st, below := NewStructure(s.Hard()), s.Hard().Below(watched...)
+	hard := s.Hard()
+	st, below, shared := NewStructure(hard), hard.Below(watched...), hard.Below(weighed...)
 	for i := range s.Nodes {
-		if s.Nodes[i].Kind == Tolerant && (below[i] || st.Cyclic(st.Component[i])) {
+		if n := &s.Nodes[i]; n.Kind == Tolerant && (below[i] || st.Cyclic(st.Component[i])) || n.Weekly() && shared[i] {
 			return i
 		}
 	}

@@ -56,8 +56,8 @@ func (s *System) Validate() error {
 			return fmt.Errorf("node %d, %q: it needs itself, and no service lies between", node, s.Nodes[node].Name)
 		}
 	}
-	if node := s.Intolerable(); node != None {
-		return fmt.Errorf("node %d tolerates outages on a cycle, or below a standby", node)
+	if node := s.Misplaced(); node != None {
+		return fmt.Errorf("node %d goes by time on a cycle, or below a standby", node)
 	}
 	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Not }) {
 		return nil

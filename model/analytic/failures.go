@@ -83,9 +83,11 @@ func failures(ctx context.Context, sys *model.System, t model.Target, opts Optio
 		courses := map[*process.Chain]*process.Course{}
 		for _, b := range blocks {
 			if c, _ := s.componentOf(b); courses[c] == nil {
-				if courses[c], err = s.processOf(b).Course(ctx, plan.Times, true); err != nil || !courses[c].Exact {
+				course, err := s.processOf(b).Course(ctx, plan.Times, true)
+				if err != nil || !course.Exact || len(course.Leaving) != len(plan.Times) || b.population != nil {
 					return v, false
 				}
+				courses[c] = course
 			}
 		}
 		for k, weight := range plan.Weights {

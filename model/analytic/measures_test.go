@@ -26,6 +26,9 @@ func TestMeasures(t *testing.T) {
 		}
 		all := evaluate(t, sys, opts)
 		for _, m := range model.Measures() {
+			if m == model.Failures { // only who asks gets it
+				continue
+			}
 			opts.Measures = []model.Measure{m}
 			for target, r := range evaluate(t, sys, opts) {
 				among := all[target]

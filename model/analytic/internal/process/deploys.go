@@ -113,7 +113,7 @@ func (p *Deploys) Fastest(ctx context.Context) (float64, error) {
 // Course gives how likely each number is live: the number at t is Poisson, its mean the rate times the
 // mean time that a deploy is live within t of its start (Takács, Introduction to the
 // Theory of Queues, 1962, ch. 3).
-func (p *Deploys) Course(ctx context.Context, times []float64, _ bool) (*Course, error) {
+func (p *Deploys) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	d, values := p.of, len(p.long.Pi)
 	phases := [3]float64{d.Detect.Mean(), d.Rollback.Mean(), math.Inf(1)}
 	next := func(phase int) int { // of those that take time
@@ -145,6 +145,9 @@ func (p *Deploys) Course(ctx context.Context, times []float64, _ bool) (*Course,
 		}
 		tail, _ := PoissonTail(mean, values-1, model.Prob{}, model.Prob{})
 		h.Values[k] = append(h.Values[k], weight*tail)
+		if rates {
+			h.Leaving = append(h.Leaving, []float64{0, d.Rate * h.Values[k][0]})
+		}
 	}
 	return h, nil
 }
