@@ -2,6 +2,8 @@ package cmd_test
 
 import (
 	"bytes"
+	"errors"
+	"fmt"
 	"math"
 	"testing"
 
@@ -9,6 +11,9 @@ import (
 	"nines/dsl/write"
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/markov"
+	"nines/model/modeltest"
+	"nines/montecarlo"
 )
 
 func loadTimed(t *testing.T, text string) *model.System {
@@ -93,5 +98,43 @@ func TestTimeByFormula(t *testing.T) {
 				t.Errorf("got %g, and %g as it is written:\n%s", v.Value, w.Value, &written)
 			}
 		})
+	}
+}
+
+// TestTimeBothWays holds the engines against each other on random models. Of the intervals, at 99.9 %, few may miss.
+func TestTimeBothWays(t *testing.T) {
+	models, events := modeltest.TimedConstructs, int64(30_000)
+	if modeltest.Long() {
+		models, events = 20*models, 400_000
+	}
+	compared, missed := 0, []string(nil)
+	for seed := range uint64(models) {
+		text := modeltest.RandomTimed(seed)
+		sys := loadTimed(t, text)
+		exact, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{At: 30 * 86400, Work: 1e9})
+		if errors.Is(err, markov.ErrSize) {
+			continue
+		}
+		simulated, failed := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{At: 30 * 86400, Until: 1e-3, Events: events, Confidence: 0.999, Seed: seed})
+		if err = errors.Join(err, failed); err != nil {
+			t.Fatalf("%v in\n%s", err, text)
+		}
+		for i, r := range exact {
+			for _, v := range r.Values {
+				w, known := simulated.Results[i].Find(v.Measure)
+				if !known || !w.Bounded || !v.Measure.Verified() || v.Method != model.Exact && !v.Bounded {
+					continue
+				}
+				if !v.Bounded {
+					v.Low, v.High = v.Value, v.Value
+				}
+				if compared++; v.High*(1+1e-9) < w.Low || v.Low*(1-1e-9) > w.High {
+					missed = append(missed, fmt.Sprintf("seed %d, %s of %s: [%g, %g], simulated [%g, %g]\n", seed, v.Measure, r.Target.Name, v.Low, v.High, w.Low, w.High))
+				}
+			}
+		}
+	}
+	if t.Logf("%d figures, outside: %v", compared, missed); compared < 8*models || len(missed) > 1+compared/300 {
+		t.Fail()
 	}
 }
