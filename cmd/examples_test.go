@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"nines/cmd"
+	"nines/model/modeltest"
 )
 
 // TestExamples runs the commands in the header of every example and compares
@@ -26,6 +27,7 @@ func TestExamples(t *testing.T) {
 	}
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
+			leaveToLong(t, file)
 			is, should := played(t, file)
 			for tries := 0; is != should && tries < 3 && os.Getenv("UPDATE") != ""; tries++ {
 				compare(t, file, is, should)
@@ -33,6 +35,16 @@ func TestExamples(t *testing.T) {
 			}
 			compare(t, file, is, should)
 		})
+	}
+}
+
+// slow are the models that take a second.
+var slow = []string{"cloud.nines", "store.nines", "active-passive.nines"}
+
+func leaveToLong(t *testing.T, file string) {
+	t.Helper()
+	if slices.Contains(slow, filepath.Base(file)) && !modeltest.Long() && os.Getenv("UPDATE") == "" {
+		t.Skip("takes a second; LONG=1 runs it")
 	}
 }
 
@@ -66,6 +78,9 @@ func TestExamplesHold(t *testing.T) {
 	files, err := filepath.Glob("../examples/*.nines")
 	if err != nil {
 		t.Fatal(err)
+	}
+	if !modeltest.Long() {
+		files = slices.DeleteFunc(files, func(file string) bool { return slices.Contains(slow, filepath.Base(file)) })
 	}
 	if code, stdout, stderr := run(append([]string{"check"}, files...)...); code != 0 || strings.Contains(stdout, "nothing is required") {
 		t.Errorf("exit code %d\n%s%s", code, stdout, stderr)

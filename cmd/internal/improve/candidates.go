@@ -85,10 +85,8 @@ func (p *planner) proposed(before float64) ([]candidate, error) {
 	plain := p.plain()
 	found, _, err := analytic.Explain(p.ctx, plain, analytic.ExplainOptions{Options: opts, Order: 1, Advise: true, Text: p.opts.Text})
 	switch {
-	case answer.IsLimit(err) && p.opts.Quick:
-		return nil, ErrLong
 	case answer.IsLimit(err):
-		found = []model.Explanation{{Untried: 1}}
+		found, plain = []model.Explanation{{Improvements: p.obvious(), Untried: 1}}, nil
 	case err != nil:
 		return nil, err
 	}
@@ -117,6 +115,51 @@ func (p *planner) proposed(before float64) ([]candidate, error) {
 		}
 	}
 	return list, nil
+}
+
+// obvious are changes to a target that cannot be explained: one more of each component, and half the time to repair it.
+func (p *planner) obvious() (list []model.Improvement) {
+	add := func(i model.Improvement, at ...model.Pos) {
+		i.Edits = p.opts.Text.Edits(i.Change, at)
+		if i.Edits != nil && !slices.ContainsFunc(list, func(other model.Improvement) bool { return slices.Equal(other.Edits, i.Edits) }) {
+			list = append(list, i)
+		}
+	}
+	for _, k := range p.sys.Relevant([]model.Target{p.target}) {
+		part := &p.sys.Parts[k]
+		if len(list) >= mostCandidates || part.Kind != model.Component && part.Kind != model.ServiceItself {
+			continue
+		}
+		alike := lists.Filter(p.sys.Parts, func(other model.Part) bool { return other.Pos == part.Pos && other.Group == part.Group })
+		i := model.Improvement{Subject: model.Event{Name: part.Name, Cause: part.Kind.Cause(), Pos: part.Pos}, Parts: len(alike), Change: model.HalfRepair}
+		if !part.Bought {
+			add(i, lists.Map(part.Modes, func(m model.Mode) model.Pos { return m.Pos })...)
+		}
+		if i.Change = model.OneMore; part.Bought && len(alike) == 1 {
+			i.Change = model.Fallback
+		}
+		if part.Kind == model.Component {
+			add(i, part.Pos)
+		}
+	}
+	for k := range list {
+		if i := &list[k]; i.Change.Adds() {
+			if changed := p.opts.Text.Load(i.Edits); changed != nil {
+				i.Takeover = takeover(p.sys, changed)
+			}
+		}
+	}
+	return list
+}
+
+// takeover is how long a standby takes to switch that only a changed system has, 0 if there is none.
+func takeover(sys, changed *model.System) float64 {
+	for _, n := range changed.Nodes {
+		if n.Kind == model.Standby && !slices.ContainsFunc(sys.Nodes, func(had model.Node) bool { return had.Name == n.Name }) {
+			return n.Waiting.Switch.Mean()
+		}
+	}
+	return 0
 }
 
 // same says whether two ways to write a change save the same, and have as many of each thing.

@@ -96,7 +96,7 @@ func (v *pageData) way(name string) []block {
 	summary := v.Improved.summary(p)
 	blocks := []block{{
 		Head: "The way to " + quantity.ShortShare(model.ProbOf(p.Allowed).Not()),
-		Text: append([]string{strings.Join(summary.caption, " ")}, lists.Filter(summary.after, func(line string) bool { return line != "" })...),
+		Text: append([]string{strings.Join(summary.caption, " ")}, said(summary.after)...),
 	}, tableBlock(v.Improved.steps(p))}
 	return append(blocks, v.figures([]chart.Picture{v.Improved.Chart(p)})...)
 }

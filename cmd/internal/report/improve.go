@@ -30,9 +30,16 @@ func (r *Improved) formats() []format {
 func (r *Improved) document() *document {
 	d := &document{title: r.System.Title, file: r.File, about: r.headline(), notes: r.remarks(func(model.Measure) bool { return true })}
 	for i := range r.Plans {
-		d.tables = append(d.tables, r.summary(&r.Plans[i]), r.steps(&r.Plans[i]))
+		summary := r.summary(&r.Plans[i])
+		summary.after = said(summary.after)
+		d.tables = append(d.tables, summary, r.steps(&r.Plans[i]))
 	}
 	return d
+}
+
+// said leaves out lines that are empty.
+func said(lines []string) []string {
+	return lists.Filter(lines, func(line string) bool { return line != "" })
 }
 
 // yearly is the downtime in a year that an unavailability means for the target of a plan.
