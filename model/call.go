@@ -245,7 +245,10 @@ func (s *System) Route(list []Chain, i int) string {
 	const most = 12
 	names := []string{s.NameOf(s.Nodes[list[i].Call].Children[0])}
 	for ; i != None && len(names) <= most; i = list[i].Before {
-		names = append(names, s.Nodes[list[i].Service].Name)
+		caller, errors := list[i].Service, s.Nodes[list[i].Call].Call.Errors.P > 0
+		if caller != None && !(errors && s.NameOf(caller) == names[len(names)-1]) { // nobody calls a service for its own errors
+			names = append(names, s.NameOf(caller))
+		}
 	}
 	if i != None {
 		names = append(names, "...")
