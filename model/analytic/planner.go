@@ -101,6 +101,9 @@ func (s *planner) needsOf(open []int, gains ...gain) (all []needs) {
 
 // byCells gives each cell a chain of its own, see the packages cells and environment. Its figures are estimates.
 func (s *planner) byCells(open []int) (all []*subproblem) {
+	if s.division == nil {
+		return nil
+	}
 	var plain []int
 	var stacked [][]int // targets that depend on the same standbys of stacks
 	index := map[string]int{}

@@ -76,7 +76,7 @@ type solver interface {
 }
 
 const (
-	patience   = 200_000_000   // rates touched by an elimination before iteration is tried
+	patience   = 5_000_000     // rates touched by an elimination before iteration is tried
 	lastResort = 5_000_000_000 // rates touched by an elimination after iteration has failed
 	manyStates = 100_000       // so many that iteration is tried first
 )

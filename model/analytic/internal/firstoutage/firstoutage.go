@@ -54,7 +54,7 @@ const (
 
 // Gaps of bounds, relative for times and absolute for probabilities.
 const (
-	closeTime   = 1e-6 // good enough to look no further
+	closeTime   = 2e-5 // relative: four digits are known, which is enough to look no further
 	closeChance = 1e-5
 	narrowGap   = 1e-3 // relative, for any
 )
