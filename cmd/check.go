@@ -217,7 +217,7 @@ func (p *program) addCases(files []string, f *modelFlags, m *report.Checked, opt
 			continue
 		}
 		if wanted > 0 {
-			v.Status, v.Reason, v.Remedy = model.Undecided, "in how many of the cases it holds is not known, as far as params have ranges", nil
+			v.Status, v.Reason, v.Remedy, v.Together = model.Undecided, "in how many of the cases it holds is not known, as far as params have ranges", nil, nil
 		}
 		if v.Requirement.Confidence.P == 0 {
 			groups[v.Requirement.At] = append(groups[v.Requirement.At], v)

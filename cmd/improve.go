@@ -39,11 +39,11 @@ func (p *program) improveCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "improve FILE",
 		Short: "The fewest changes that reach a target",
-		Long: `improve finds the fewest changes that together reach an availability: second ones
-and fallbacks, faster repair and detection, fewer bad deploys, and the scenarios
-of the file. What no other changes can make up for is marked. Without --to it
-takes what the file requires. Where the file says what things cost it finds the
-least work, and then the least money.
+		Long: `improve finds the fewest changes that together reach an availability: second
+ones and fallbacks, faster repair and detection, fewer bad deploys, and the
+scenarios of the file. What no other changes can make up for is marked. Without
+--to it takes what the file requires. Where the file says what things cost it
+finds the least work, and then the least money.
 
 It exits with 1 if no changes are enough, and says what is in the way.`,
 		Example: `  nines improve shop.nines --to 99.99%
@@ -54,7 +54,7 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 	f.bindScenario(c)
 	flags := c.Flags()
 	flags.Var(&f.to, "to", "the availability `P` to reach (default what the file requires)")
-	flags.Var(&f.takeover, "takeover", "a second one takes over after the time `T`")
+	flags.Var(&f.takeover, "takeover", "a second one takes over after `T`")
 	flags.StringArrayVar(&f.keep, "keep", nil, "leave `NAME` as it is, or the scenario of that title untried (repeatable)")
 	flags.BoolVar(&f.fewest, "fewest", false, "the fewest changes, although the file has prices")
 	flags.StringVar(&f.write, "write", "", "write the model with all changes to `FILE`")

@@ -101,6 +101,7 @@ func newPlanner(ctx context.Context, sys *model.System, target string, opts Opti
 func Allowed(sys *model.System, q *model.Requirement) float64 {
 	switch {
 	case q.Survives != nil || q.Confidence.P > 0:
+	case q.AtLeast != (q.Measure == model.Availability || q.Measure == model.Nines): // it must not be too good
 	case q.Measure == model.Availability:
 		return q.Bound.Q
 	case q.Measure == model.Unavailability:
