@@ -42,7 +42,7 @@ var Others = []Other{
 	{Typed: "hits", Read: "hit"}, {Typed: "for _", Read: "hits _"}, {Typed: "behind", Read: "via"},
 	{Typed: "on", Read: "in"}, {Typed: "across", Read: "in"}, {Typed: "spread over", Read: "in"}, {Typed: "spread across", Read: "in"},
 	{Typed: "and", Read: ","},
-	{Typed: "buffer _", Read: "tolerates _"}, {Typed: "bridged _", Read: "tolerates _"}, {Typed: "on-call", Read: "oncall"},
+	{Typed: "buffer _", Read: "tolerates _"}, {Typed: "bridged _", Read: "tolerates _"},
 	{Typed: "pfd", Read: "unavailability"},
 	{Typed: ">", Read: ">="}, {Typed: "<", Read: "<="},
 }
