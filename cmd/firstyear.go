@@ -14,11 +14,15 @@ import (
 
 const (
 	unlikeYears     = 1.5       // the ratio of two downtimes from which on it is told
-	firstYearEvents = 3_000_000 // that are simulated at most
+	firstYearEvents = 2_000_000 // that are simulated at most
+	mostFirstYears  = 3         // targets of which it is told
 )
 
 // firstYears notes where parts that age and begin together make the first year unlike the long run.
 func (p *program) firstYears(sys *model.System, results []model.Result, seed uint64) (notes []model.Diagnostic) {
+	if sys.Mission < model.Year { // nobody looks so far
+		return nil
+	}
 	ages := sys.Ageing(lists.Map(results, func(r model.Result) model.Target { return r.Target }))
 	first, open := map[string]model.Value{}, []string(nil)
 	take := func(results []model.Result) {
@@ -53,7 +57,7 @@ func (p *program) firstYears(sys *model.System, results []model.Result, seed uin
 		if v.Bounded {
 			low, high = v.Low, v.High
 		}
-		if !known || low < unlikeYears*u.Value && unlikeYears*high > u.Value {
+		if len(notes) == mostFirstYears || !known || low < unlikeYears*u.Value && unlikeYears*high > u.Value {
 			continue
 		}
 		year, about := r.Target.Year(), ""

@@ -142,9 +142,12 @@ func (s *System) Ageing(targets []Target) map[string]bool {
 }
 
 // Counted has the names of the targets of which the measure Failures is worked out where nobody names the measures that are wanted:
-// those of which it is required, and the Ageing ones.
+// those of which it is required, and the Ageing ones of a system with a mission of its own.
 func (s *System) Counted(targets []Target) map[string]bool {
-	found := s.Ageing(targets)
+	found := map[string]bool{}
+	if s.Mission != Year && s.Mission != 0 {
+		found = s.Ageing(targets)
+	}
 	for i := range s.Requirements {
 		if q := &s.Requirements[i]; q.Measure == Failures && q.Target < len(s.Targets) {
 			found[s.Targets[q.Target].Name] = true
