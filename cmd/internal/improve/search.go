@@ -117,16 +117,15 @@ func (s *search) run() (best set, found, proven bool) {
 			return 0, false, false
 		}
 	}
-	all := s.left(s.all())
-	if all > s.goal && !math.IsInf(all, 1) {
+	first, all := s.greedy(), s.left(s.all())
+	if !s.reaches(first) && !math.IsInf(all, 1) {
 		return s.settled(s.all()), false, true
 	}
-	first := s.greedy()
 	if !s.reaches(first) {
 		return s.settled(first), false, false
 	}
 	s.take(s.settled(s.exchange(first)))
-	if s.rough = s.most > 0 || math.IsInf(all, 1); !s.rough {
+	if s.rough = s.most > 0 || all > s.goal; !s.rough {
 		s.branch(0, order, 0.5)
 	}
 	if proven = !s.rough && !s.spent; !proven {
@@ -279,7 +278,7 @@ func (s *search) branch(of set, rest []int, end float64) {
 	if price+least >= s.low-cheaper*s.low || s.rough && price+s.atLeast(of, rest) >= s.low {
 		return
 	}
-	if down := s.left(with); down > s.goal && !math.IsInf(down, 1) {
+	if down := s.left(with); down > s.goal && !math.IsInf(down, 1) && s.reaches(s.all()) { // else some do harm
 		return
 	}
 	s.branch(of|1<<rest[0], rest[1:], end)
