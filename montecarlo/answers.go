@@ -2,7 +2,7 @@ package montecarlo
 
 import (
 	"math"
-	"slices"
+	"sort"
 
 	"nines/model"
 )
@@ -176,7 +176,7 @@ func (x *process) lookUp(key uint64) int32 {
 // of is what a target gets in a row.
 func (a *answers) of(row, target int32) *targetAnswer {
 	all := a.rows[row].targets
-	if i := slices.IndexFunc(all, func(t targetAnswer) bool { return t.target == target }); i >= 0 {
+	if i := sort.Search(len(all), func(i int) bool { return all[i].target >= target }); i < len(all) && all[i].target == target {
 		return &all[i]
 	}
 	return &well
@@ -267,23 +267,13 @@ func (a *answers) compare(from, to int32, visit func(target int32, was, now *tar
 	if from == to {
 		return
 	}
-	before, after := a.rows[from].targets, a.rows[to].targets
-	for len(before) > 0 || len(after) > 0 {
-		was, now := &well, &well
-		target := int32(math.MaxInt32)
-		if len(before) > 0 {
-			target = before[0].target
+	for _, t := range a.rows[from].targets {
+		visit(t.target, a.of(from, t.target), a.of(to, t.target))
+	}
+	for _, t := range a.rows[to].targets {
+		if a.of(from, t.target) == &well {
+			visit(t.target, &well, a.of(to, t.target))
 		}
-		if len(after) > 0 {
-			target = min(target, after[0].target)
-		}
-		if len(before) > 0 && before[0].target == target {
-			was, before = &before[0], before[1:]
-		}
-		if len(after) > 0 && after[0].target == target {
-			now, after = &after[0], after[1:]
-		}
-		visit(target, was, now)
 	}
 }
 

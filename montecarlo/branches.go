@@ -57,25 +57,15 @@ type moment struct {
 	worth float64 // how much more often it is drawn, where much must be away
 }
 
-// A draw picks one of some moments, each in proportion to what it counts, as they are met, by one random number.
+// A draw picks one of some moments, each in proportion to what it counts, as they are met.
 type draw struct {
 	moment
-	total, u float64
+	total float64
 }
 
 func (d *draw) meet(at *moment, counts float64, s *stream) {
-	if d.total == 0 {
-		d.moment, d.total = *at, counts
-		return
-	}
-	if d.u == 0 {
-		d.u = s.positive()
-	}
-	d.total += counts
-	if share := counts / d.total; d.u <= share {
-		d.moment, d.u = *at, d.u/share
-	} else {
-		d.u = (d.u - share) / (1 - share)
+	if d.total += counts; d.total == counts || s.Float64()*d.total < counts {
+		d.moment = *at
 	}
 }
 
@@ -164,11 +154,14 @@ func (x *process) exploreFrom(stratum int) {
 	weigh(sums, weight)
 }
 
+// stride leads from one beginning of a run to the next, and so to all: a prime above their number.
+const stride = 7919
+
 // branchNumber begins the nth branch of a run. What fails, and the aims, are spread evenly from two uniform numbers on.
 func (x *process) branchNumber(row int32, n int, offset, aims float64) {
 	plan := &x.p.branching
 	_, aim := math.Modf(aims + float64(n)*0.5698402909980532)
-	i := plan.begin.at((float64(n*plan.stride%plan.count) + offset) / float64(plan.count))
+	i := plan.begin.at((float64(n*stride%plan.count) + offset) / float64(plan.count))
 	o := &x.p.initiators[i]
 	m := &x.modules[o.module]
 	s := &x.states[m.state]

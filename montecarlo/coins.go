@@ -224,7 +224,7 @@ func (ev *evaluator) byCoins(n int32) value {
 		f = unknown
 	}
 	if f == unknown {
-		return valueOf(ev.evaluateExactly([]int{int(n)})[0])
+		return valueOf(ev.evaluateExactly(int(n))[0])
 	}
 	ev.nodes[n].function, ev.nodes[n].epoch = f, ev.coins.epoch
 	return valueOf(ev.coins.shares[f])

@@ -42,16 +42,20 @@ func Compare(ctx context.Context, before, after *model.System, opts Options) ([]
 		if err := p.run(ctx, &opts); err != nil {
 			return nil, err
 		}
-		changes = append(changes, p.changes(before.Targets[t].Name, opts.Confidence)...)
+		name := before.Targets[t].Name
+		changes = append(changes, p.change(name, model.Unavailability, unserved, 1, opts.Confidence), p.change(name, model.Outages, outages, model.Year, opts.Confidence))
 	}
 	return changes, nil
 }
 
-// Twins are two programs that are alike but for figures.
-type twins [2]struct {
-	process *process
-	runs    []vector
+// Twins are the processes of two programs that are alike but for figures.
+type twins struct {
+	processes [2]*process
+	moments   // of both: the figures up to outages, those of the second behind those of the first
 }
+
+// behind is by how many figures.
+const behind = outages + 1
 
 func newTwins(ctx context.Context, before, after *model.System, target int) (*twins, error) {
 	p := &twins{}
@@ -63,84 +67,51 @@ func newTwins(ctx context.Context, before, after *model.System, target int) (*tw
 		if !program.branchesApply() {
 			return nil, fmt.Errorf("%s: two systems are compared only where everything is as new half of the time", sys.Targets[target].Name)
 		}
-		p[i].process = newProcess(program)
+		p.processes[i] = newProcess(program)
+		p.processes[i].ctx = ctx
 	}
-	one, other := p[0].process.p, p[1].process.p
+	one, other := p.processes[0].p, p.processes[1].p
 	if len(one.modules) != len(other.modules) || len(one.initiators) != len(other.initiators) {
 		return nil, fmt.Errorf("%s: the systems to compare have different parts", before.Targets[target].Name)
 	}
 	// What fails is drawn alike, and counts by its own rate.
-	all, path, clusters := other.branching.all, other.branching.path, other.branching.clusters
-	other.branching, other.byImpact = one.branching, one.byImpact
-	other.branching.all, other.branching.path, other.branching.clusters = all, path, clusters
+	b := &other.branching
+	other.byImpact, b.begin, b.aims, b.gap, b.count = one.byImpact, one.branching.begin, one.branching.aims, one.branching.gap, one.branching.count
 	return p, nil
 }
 
 // run simulates both until their differences are known well enough, or for so many events.
 func (p *twins) run(ctx context.Context, opts *Options) error {
-	goal, most := opts.Until, opts.Events
-	if goal == 0 {
-		goal = defaultGoal
-	}
-	if most == 0 {
-		most = defaultBudget
-	}
 	for {
-		for range max(firstStage, int(stageGrowth*float64(len(p[0].runs)))) {
-			for i := range p {
-				x := p[i].process
-				x.ctx, x.check = ctx, 0
+		for range max(firstStage, int(stageGrowth*p.runs)) {
+			var both vector
+			for i, x := range p.processes {
 				clear(x.sums)
-				x.stream.start(opts.Seed, 0, uint64(len(p[i].runs)))
-				x.explore()
-				if x.err() != nil || x.stopped {
+				x.stream.start(opts.Seed, 0, uint64(p.runs))
+				if x.explore(); x.err() != nil || x.stopped {
 					return cmp.Or(x.err(), ctx.Err())
 				}
-				p[i].runs = append(p[i].runs, x.sums[0])
+				x.sums[0][unserved] = x.sums[0].downtime()
+				copy(both[i*behind:], x.sums[0][:behind])
 			}
+			p.add(&both)
 		}
-		if p[0].process.events+p[1].process.events >= most {
-			return nil
-		}
-		before, _, off := p.difference(only(unserved), opts.Confidence)
-		if off <= goal*math.Abs(before) {
+		c, spent := p.change("", model.Unavailability, unserved, 1, opts.Confidence), p.processes[0].events+p.processes[1].events
+		if spent >= cmp.Or(opts.Events, defaultBudget) || c.Difference.High-c.Difference.Value <= cmp.Or(opts.Until, defaultGoal)*math.Abs(c.Before) {
 			return nil
 		}
 	}
 }
 
-// difference gives the shares of time before and after that a combination of figures stands for, or rates, and the half-width of the
-// interval of their difference, by the delta method.
-func (p *twins) difference(of vector, confidence float64) (before, after, off float64) {
-	var means, lengths [2]float64
-	n := float64(len(p[0].runs))
-	for i := range p {
-		for r := range p[i].runs {
-			means[i] += of.times(&p[i].runs[r]) / n
-			lengths[i] += p[i].runs[r][length] / n
-		}
+// change is that of a figure a second, times a scale. Its interval is by the delta method.
+func (p *twins) change(target string, m model.Measure, figure int, scale, confidence float64) Change {
+	var values [2]float64
+	var slopes vector
+	for i, sign := range [...]float64{-1, 1} {
+		of, time := i*behind+figure, i*behind+length
+		values[i] = scale * p.mean[of] / p.mean[time]
+		slopes[of], slopes[time] = sign*scale/p.mean[time], -sign*values[i]/p.mean[time]
 	}
-	before, after = means[0]/lengths[0], means[1]/lengths[1]
-	squares := 0.0
-	for r := range p[0].runs {
-		d := (of.times(&p[1].runs[r])-after*p[1].runs[r][length])/lengths[1] - (of.times(&p[0].runs[r])-before*p[0].runs[r][length])/lengths[0]
-		squares += d * d
-	}
-	return before, after, student(n-1, 0.5+confidence/2) * math.Sqrt(squares/n/(n-1))
-}
-
-func (p *twins) changes(target string, confidence float64) []Change {
-	lost := only(unserved)
-	lost[enRoute] = 1
-	var all []Change
-	for _, c := range []struct {
-		measure model.Measure
-		of      vector
-		scale   float64
-	}{{model.Unavailability, lost, 1}, {model.Outages, only(outages), model.Year}} {
-		before, after, off := p.difference(c.of, confidence)
-		before, after, off = before*c.scale, after*c.scale, off*c.scale
-		all = append(all, Change{target, c.measure, before, after, model.Estimate{Value: after - before, Low: after - before - off, High: after - before + off}})
-	}
-	return all
+	d, off := values[1]-values[0], student(p.runs-1, 0.5+confidence/2)*math.Sqrt(p.variance(&slopes))
+	return Change{target, m, values[0], values[1], model.Estimate{Value: d, Low: d - off, High: d + off}}
 }

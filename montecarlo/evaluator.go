@@ -2,10 +2,6 @@ package montecarlo
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/binary"
-	"maps"
-	"math"
 	"math/bits"
 	"slices"
 
@@ -69,8 +65,6 @@ type evaluator struct {
 	marked    []bool   // of each target, whether it is in touched
 	open      []int32  // nodes of a cycle that are to be looked at
 	coins     *coinFunctions
-	memo      map[[sha256.Size]byte][]model.Shares // by the nodes and the state of what they depend on
-	cones     map[int]*cone
 	unplanned *evaluator // of the same state without announced work; nil: nobody asks
 	err       error      // model.ErrUnsettled
 }
@@ -82,7 +76,7 @@ func newEvaluator(g *graph) *evaluator {
 		g: g, own: make([]model.Condition, len(sys.Parts)), effective: make([]model.Condition, len(sys.Parts)),
 		live: make([]int, len(sys.Deploys)), groups: make([]model.Outcome, len(g.nodes)), active: make([][]int, len(g.nodes)), nodes: make([]status, len(g.nodes)),
 		dirty: make([]uint64, len(g.st.Components)/64+1), marked: make([]bool, len(sys.Targets)),
-		lasted: map[int]float64{}, coins: newCoinFunctions(), memo: map[[sha256.Size]byte][]model.Shares{}, cones: map[int]*cone{},
+		lasted: map[int]float64{}, coins: newCoinFunctions(),
 	}
 	for i := range g.nodes {
 		n := g.nodes[i].rule
@@ -216,7 +210,7 @@ func (ev *evaluator) propagate() {
 			if component := word<<6 | bit; ev.g.loops[component] != nil {
 				ev.solveCycle(ev.g.loops[component])
 			} else {
-				ev.update(ev.g.heads[component], false)
+				ev.update(int32(ev.g.st.Components[component][0]), false)
 			}
 			ev.dirty[word] &^= 1 << bit
 			ev.pending--
@@ -311,46 +305,12 @@ func (ev *evaluator) markTargets(targets []int32) {
 	}
 }
 
-// maxMemo bounds the memory of the memo, in shares. When it is full it starts anew, which
-// changes nothing but the time.
-const maxMemo = 1 << 16
-
-// evaluateExactly asks the reference for the shares of a node, or of those of a dependency cycle.
-func (ev *evaluator) evaluateExactly(nodes []int) []model.Shares {
-	head := 2*nodes[0] + min(1, len(nodes)-1) // a cycle is not its first node
-	c := ev.cones[head]
-	if c == nil {
-		c = ev.g.cone(nodes...)
-		ev.cones[head] = c
-	}
-	state := binary.AppendUvarint(nil, uint64(ev.period))
-	for _, n := range slices.Sorted(maps.Keys(ev.lasted)) {
-		state = binary.AppendUvarint(state, math.Float64bits(ev.lasted[n]))
-	}
-	for _, part := range c.parts {
-		state = append(state, byte(ev.effective[part]))
-	}
-	for _, d := range c.deploys {
-		state = binary.AppendUvarint(state, uint64(ev.live[d]))
-	}
-	for _, group := range c.timed {
-		state = append(state, byte(ev.groups[group]), byte(len(ev.active[group])))
-		for _, m := range ev.active[group] {
-			state = binary.AppendUvarint(state, uint64(m))
-		}
-	}
-	key := sha256.Sum256(binary.AppendUvarint(state, uint64(head)))
-	all, known := ev.memo[key]
-	if !known {
-		reference := ev.g.periods[ev.period].Evaluate(model.Snapshot{Conditions: ev.own, Live: ev.live, Groups: ev.groups, Active: ev.active, Lasted: ev.lasted})
-		for _, n := range nodes {
-			shares, err := reference.Shares(n)
-			all, ev.err = append(all, shares), cmp.Or(ev.err, err)
-		}
-		if len(ev.memo)*len(nodes) >= maxMemo {
-			clear(ev.memo)
-		}
-		ev.memo[key] = all
+// evaluateExactly asks the reference for the shares of some nodes.
+func (ev *evaluator) evaluateExactly(nodes ...int) (all []model.Shares) {
+	reference := ev.g.periods[ev.period].Evaluate(model.Snapshot{Conditions: ev.own, Live: ev.live, Groups: ev.groups, Active: ev.active, Lasted: ev.lasted})
+	for _, n := range nodes {
+		shares, err := reference.Shares(n)
+		all, ev.err = append(all, shares), cmp.Or(ev.err, err)
 	}
 	return all
 }
@@ -361,7 +321,7 @@ func (ev *evaluator) solveCycle(nodes []int) {
 		return
 	}
 	ev.open = ev.open[:0]
-	for i, shares := range ev.evaluateExactly(nodes) {
+	for i, shares := range ev.evaluateExactly(nodes...) {
 		ev.nodes[nodes[i]].epoch = 0
 		ev.set(int32(nodes[i]), valueOf(shares), true)
 		ev.open = append(ev.open, int32(nodes[i]))

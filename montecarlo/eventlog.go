@@ -56,11 +56,9 @@ func newEventLog(p *program) *eventLog {
 		reached := make([]bool, p.shockThing(len(p.sys.Shocks)))
 		c := p.graph.cone(t.Node)
 		for _, part := range c.parts {
-			for ; part != model.None; part = p.sys.Parts[part].Place {
-				reached[part] = true
-				for _, cause := range p.sys.Parts[part].Causes {
-					reached[cause] = true
-				}
+			reached[part] = true
+			for _, cause := range p.sys.Parts[part].Causes {
+				reached[cause] = true
 			}
 		}
 		for k := range p.sys.Shocks {
@@ -77,7 +75,7 @@ func newEventLog(p *program) *eventLog {
 	return j
 }
 
-func (p *program) nodeThing(node int) int { return len(p.parts) + len(p.badDeploys) + node }
+func (p *program) nodeThing(node int) int { return len(p.parts) + len(p.sys.Deploys) + node }
 
 func (p *program) shockThing(shock int) int { return p.nodeThing(len(p.graph.nodes)) + shock }
 
@@ -194,7 +192,7 @@ func (j *eventLog) add(thing int, from, to int32) {
 		switch deploys := thing - len(j.p.parts); {
 		case deploys < 0:
 			j.narrate(thing, to == 0, j.p.sys.Parts[thing].Tell(int(from), int(to)))
-		case deploys >= len(j.p.badDeploys):
+		case deploys >= len(j.p.sys.Deploys):
 		case to > from:
 			j.narrate(thing, false, "goes out")
 		default:
@@ -236,10 +234,10 @@ func (p *program) name(thing int32) (name, kind string) {
 	if k := i - p.shockThing(0); k >= 0 {
 		return p.sys.Shocks[k].Name, p.sys.Shocks[k].Kind()
 	}
-	if i -= len(p.parts); i < len(p.badDeploys) {
+	if i -= len(p.parts); i < len(p.sys.Deploys) {
 		return p.sys.Nodes[p.sys.Deploys[i].Service].Name, "deploys"
 	}
-	n := &p.sys.Nodes[i-len(p.badDeploys)]
+	n := &p.sys.Nodes[i-len(p.sys.Deploys)]
 	if n.Kind != model.Tolerant {
 		return n.Name, "takeover"
 	}

@@ -13,7 +13,6 @@ type graph struct {
 	st     *model.Structure
 	nodes  []node
 	places []place // of the parts
-	heads  []int32 // the first node of each component
 	loops  [][]int // of each component: its nodes; nil if it is no dependency cycle
 
 	periods []period // of the week
@@ -111,7 +110,6 @@ func newGraph(sys *model.System) *graph {
 		for _, n := range nodes {
 			g.nodes[n].rank, rank = rank, rank+1
 		}
-		g.heads = append(g.heads, int32(nodes[0]))
 		if st.Cyclic(c) {
 			g.loops[c] = nodes
 		}
@@ -217,45 +215,29 @@ func (g *graph) link(i int) {
 	}
 }
 
-// cone is what the shares of some nodes can depend on.
+// cone is what the shares of a node can depend on.
 type cone struct {
-	nodes, timed, parts, deploys []int // timed are those of nodes with a state of their own; domains around the parts are not listed
+	nodes, parts, deploys []int // the parts with the domains around them
 }
 
-func (g *graph) cone(from ...int) *cone {
-	c := &cone{}
-	nodes, parts := map[int]bool{}, map[int]bool{}
-	for _, n := range from {
-		nodes[n] = true
-	}
-	for stack := slices.Clone(from); len(stack) > 0; {
-		c.nodes = append(c.nodes, stack[len(stack)-1])
-		rule := g.nodes[stack[len(stack)-1]].rule
-		stack = stack[:len(stack)-1]
-		if g.st.System.Timed(c.nodes[len(c.nodes)-1]) {
-			c.timed = append(c.timed, c.nodes[len(c.nodes)-1])
+func (g *graph) cone(from int) *cone {
+	sys, c := g.st.System, &cone{nodes: []int{from}}
+	seen := map[int]bool{from: true}
+	for i := 0; i < len(c.nodes); i++ {
+		n := &sys.Nodes[c.nodes[i]]
+		for part := n.Part; n.Kind == model.Leaf && part != model.None; part = sys.Parts[part].Place {
+			c.parts = append(c.parts, part)
 		}
-		if rule.Kind == model.Leaf && !parts[rule.Part] {
-			parts[rule.Part] = true
-			c.parts = append(c.parts, rule.Part)
+		if n.Kind == model.Service && n.Deploys != model.None {
+			c.deploys = append(c.deploys, n.Deploys)
 		}
-		if rule.Kind == model.Service && rule.Deploys != model.None {
-			c.deploys = append(c.deploys, rule.Deploys)
-		}
-		all := slices.Concat(rule.Children, rule.Caches())
-		if rule.Over != nil {
-			all = append(all, g.st.System.Networks[rule.Over.Network].Leaves()...)
-		}
-		if rule.Waiting != nil {
-			all = append(all, rule.Waiting.Needs...)
-		}
-		for _, child := range all {
-			if !nodes[child] {
-				nodes[child] = true
-				stack = append(stack, child)
+		for k, child := range sys.Dependencies(c.nodes[i]) {
+			if used := k - len(n.Children); !seen[child] && (used < 0 || used >= len(n.Uses)) {
+				seen[child], c.nodes = true, append(c.nodes, child)
 			}
 		}
 	}
+	c.parts = distinct(c.parts)
 	return c
 }
 

@@ -202,6 +202,43 @@ func (p *program) planWarmUps(effort float64) {
 	}
 }
 
+// planLead finds the time that a plain run of the long run takes to forget that no deploy was bad before it began, no repair waited
+// for its shift, and no outage had a length.
+func (p *program) planLead(effort float64) {
+	const forgotten = 1e-9 // the chance that a bad deploy stays for longer
+	slowest, queue, deploys := 0.0, 0.0, 0.0
+	for _, d := range p.sys.Deploys {
+		deploys = max(deploys, d.Detect.SurvivalQuantile(forgotten)+d.Rollback.SurvivalQuantile(forgotten))
+	}
+	for i := range p.parts {
+		for _, m := range p.sys.Parts[i].Modes {
+			if m.Shift == nil || m.Repair == nil {
+				continue
+			}
+			time := meanRepair(m.Shift, m.Repair.Mean())
+			if p.parts[i].coupled {
+				queue += time
+			}
+			if p.sys.Parts[i].Ages() {
+				time += p.parts[i].cycle
+			}
+			slowest = max(slowest, time)
+		}
+	}
+	if p.lead = min(deploys+warmCycles*(slowest+queue), min(mostWarm, effort/warmRuns)/p.eventRate()); p.weekly {
+		p.lead += model.Week
+	}
+	longest := 0.0
+	for _, t := range p.sys.Targets {
+		longest = max(longest, t.Over/t.Hours.Share())
+	}
+	p.lead += longest
+	for _, b := range p.buffers {
+		p.lead += p.sys.Nodes[b.node].Tolerates
+	}
+	p.warmUpEvents += p.lead * p.eventRate()
+}
+
 // relaxationTime is about the time in which a set forgets how it started: the slowest
 // mean cycle of its parts, and the time in which all are recovered one after
 // the other. Those that wait cold or warm grow old in turn only. A part that has no

@@ -77,21 +77,15 @@ func (p *program) initiatorOf(module, clock int32) int32 {
 
 // An initiatorSampler draws initiating events otherwise than by their rates.
 type initiatorSampler struct {
-	alias alias
 	share []float64 // of the initiating events
-	owned []float64 // of the parts
 	upTo  []float64 // share of the initiating events up to and with each
 }
 
-func (p *program) newInitiatorSampler(odds []float64) initiatorSampler {
-	o := initiatorSampler{newAlias(odds), shares(odds), make([]float64, len(p.parts)), make([]float64, len(odds))}
-	total := 0.0
-	for i := range odds {
-		if part := p.initiators[i].part; part != model.None {
-			o.owned[part] += odds[i]
-		}
-		total += odds[i]
-		o.upTo[i] = total
+func newInitiatorSampler(odds []float64) initiatorSampler {
+	o, total := initiatorSampler{share: shares(odds)}, 0.0
+	for _, share := range o.share {
+		total += share
+		o.upTo = append(o.upTo, total)
 	}
 	return o
 }
@@ -103,31 +97,6 @@ func (o *initiatorSampler) at(u float64) int {
 		i--
 	}
 	return i
-}
-
-// free is the share of what may fail while some parts are away, 0 if it is next to
-// nothing.
-func (o *initiatorSampler) free(away []int32) float64 {
-	if len(o.share) == 0 {
-		return 0
-	}
-	free := 1.0
-	for _, part := range away {
-		free -= o.owned[part]
-	}
-	if free < 1e-3 {
-		return 0
-	}
-	return free
-}
-
-// drawByImpact draws an initiating event by its impact, of what is not away.
-func (p *program) drawByImpact(away []int32, s *stream) int32 {
-	for {
-		if found := p.byImpact.alias.draw(s); !slices.Contains(away, p.initiators[found].part) {
-			return found
-		}
-	}
 }
 
 // chooseInitiators chooses how failures are drawn: widely, by what they do by themselves and by kind; and how often a branch begins with each: half as often as it
@@ -175,7 +144,7 @@ func (p *program) chooseInitiators(x *process) {
 			p.cost += begin[i] * newStates(set)
 		}
 	}
-	p.byImpact, p.branching.begin = p.newInitiatorSampler(wide), p.newInitiatorSampler(begin)
+	p.byImpact, p.branching.begin = newInitiatorSampler(wide), newInitiatorSampler(begin)
 }
 
 // concerns is less for what only keeps a crew busy than for what something else stands beside.
@@ -277,14 +246,7 @@ func (p *program) tryInitiators(x *process) []impact {
 		clock, steps, looks := o.clock, 0, x.answers.ev.looks
 		for ; clock >= 0 && steps < mostSteps && (steps == 0 || x.busy > 0); steps++ {
 			m := &x.modules[o.module]
-			joint, r := x.known[m.state].joint, p.rules[m.rule]
-			var next model.Joint
-			if r.set != nil {
-				next = r.set.Draw(joint, int(clock), surely)
-			} else {
-				r.fire(joint, int(clock), func(_ float64, to model.Joint) { next = to })
-			}
-			x.change(o.module, x.state(m.rule, next), clock)
+			x.change(o.module, x.state(m.rule, p.rules[m.rule].next(x.known[m.state].joint, int(clock), surely)), clock)
 			now := x.look()
 			if now != row {
 				passage := x.answers.newPassage(row, now)

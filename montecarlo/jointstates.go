@@ -71,22 +71,13 @@ type transition struct {
 	rate  float64
 	clock int32
 	to    int32 // the state that follows, or one of these
-	first int32 // outcome, of several
-	count int32
-	wears bool // a failure that comes at its time
+	wears bool  // a failure that comes at its time
 }
 
 const (
 	notAsked  int32 = -1 - iota // nobody has asked yet
-	uncertain                   // left to chance among some outcomes
-	drawnAnew                   // left to chance each time, of very many outcomes
+	uncertain                   // it is left to chance
 )
-
-// An outcome is a state that may follow, with its chance.
-type outcome struct {
-	chance float64
-	to     int32
-}
 
 // mostKept bounds the memory that the tables of a program take, in bytes, about; of many programs each has less. A state of a large
 // set takes much.
@@ -116,7 +107,7 @@ func (x *process) trim() {
 
 // fillTables begins anew with the states at the start.
 func (x *process) fillTables() {
-	x.states, x.known, x.ways, x.odds, x.kept = x.states[:0], x.known[:0], x.ways[:0], x.odds[:0], 0
+	x.states, x.known, x.ways, x.kept = x.states[:0], x.known[:0], x.ways[:0], 0
 	for i := range x.tables {
 		t := &x.tables[i]
 		t.index, t.every = map[string]int32{}, nil
@@ -247,22 +238,20 @@ func (x *process) wayOf(first, count, clock int32) int32 {
 	return -1
 }
 
-// follow finds out what may follow on a transition of a module.
-func (x *process) follow(m *moduleState, way int32) {
-	t, joint, clock := &x.tables[m.rule], x.known[m.state].joint, int(x.ways[way].clock)
-	if !t.listed(joint, clock) {
-		x.ways[way].to = drawnAnew
-		return
-	}
-	var all []outcome
-	t.fire(joint, clock, func(chance float64, next model.Joint) {
-		if chance > 0 {
-			all = append(all, outcome{chance, x.state(m.rule, next)})
+// follow gives the state that follows on a transition of a module, and keeps it unless something is left to chance.
+func (x *process) follow(m *moduleState, way int32) int32 {
+	t, joint, w := &x.tables[m.rule], x.known[m.state].joint, &x.ways[way]
+	if w.to == notAsked {
+		next := t.next(joint, int(w.clock), func(p model.Prob) bool {
+			if p.P > 0 && p.Q > 0 {
+				w.to = uncertain
+			}
+			return p.P > 0
+		})
+		if w.to != uncertain {
+			w.to = x.state(m.rule, next)
+			return w.to
 		}
-	})
-	w := &x.ways[way]
-	if w.to = all[0].to; len(all) > 1 {
-		w.to, w.first, w.count = uncertain, int32(len(x.odds)), int32(len(all))
-		x.odds = append(x.odds, all...)
 	}
+	return x.state(m.rule, x.drawAnew(t.set, joint, int(w.clock)))
 }

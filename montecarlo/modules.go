@@ -187,37 +187,38 @@ func remember(laws ...dist.Law) bool {
 	return slices.ContainsFunc(laws, func(l dist.Law) bool { return l != nil && !memoryless(l) })
 }
 
-// remembers says whether some clock may have a memory.
+// remembers says whether some clock may have a memory, or goes by the calendar or the week.
 func (r *rule) remembers() bool {
+	weekly := func(part int) bool { return r.set.System.Parts[part].Weekly() }
+	return remember(r.everyLaw()...) || r.set != nil && (len(r.set.Maintenances) > 0 || slices.ContainsFunc(r.set.Parts, weekly))
+}
+
+// everyLaw lists the laws of the clocks; some are nil.
+func (r *rule) everyLaw() (all []dist.Law) {
 	if r.set == nil {
-		return remember(r.deploys.Detect, r.deploys.Rollback)
+		return []dist.Law{r.deploys.Detect, r.deploys.Rollback}
 	}
-	sys := r.set.System
-	for i, part := range r.set.Parts {
-		parts := sys.Parts
-		if sys.Behaviour != nil {
-			parts = sys.Behaviour
-		}
+	sys, parts := r.set.System, r.set.System.Parts
+	if sys.Behaviour != nil {
+		parts = sys.Behaviour
+	}
+	for _, part := range r.set.Parts {
 		for _, s := range parts[part].Automaton.States {
-			if (r.shared == nil || !r.shared[i]) && (remember(s.Laws()...) || parts[part].Weekly()) {
-				return true
-			}
+			all = append(all, s.Laws()...)
 		}
 	}
 	for _, node := range r.set.Groups {
-		n := &sys.Nodes[node]
-		if remember(n.Elect) || n.Waiting != nil && remember(n.Waiting.Detect, n.Waiting.Switch, n.Waiting.Else) {
-			return true
+		if all = append(all, sys.Nodes[node].Elect); sys.Nodes[node].Waiting != nil {
+			w := sys.Nodes[node].Waiting
+			all = append(all, w.Detect, w.Switch, w.Else)
 		}
 	}
 	for _, k := range r.set.Shocks {
 		for _, strike := range sys.Shocks[k].Strikes {
-			if remember(strike.Every) {
-				return true
-			}
+			all = append(all, strike.Every)
 		}
 	}
-	return len(r.set.Maintenances) > 0
+	return all
 }
 
 // Each bad deploy has a place, with 1 there until it is detected, and 2 while it is rolled back; 0 where there is none. Where
@@ -280,11 +281,10 @@ func (r *rule) heard(clock int) bool {
 	return part != model.None && r.shared[part]
 }
 
-// fire gives the states that may follow the ring of a clock.
-func (r *rule) fire(s model.Joint, clock int, visit func(chance float64, next model.Joint)) {
+// next is the state that follows the ring of a clock, where a function decides what is left to chance.
+func (r *rule) next(s model.Joint, clock int, comes func(model.Prob) bool) model.Joint {
 	if r.set != nil {
-		r.set.Fire(s, clock, visit)
-		return
+		return r.set.Draw(s, clock, comes)
 	}
 	next := slices.Clone(s)
 	if clock > 0 {
@@ -301,15 +301,7 @@ func (r *rule) fire(s model.Joint, clock int, visit func(chance float64, next mo
 	for len(next) > 0 && next[len(next)-1] == 0 {
 		next = next[:len(next)-1]
 	}
-	visit(1, next)
-}
-
-// mostHits bounds the parts that a shock may strike for all that may follow to be listed.
-const mostHits = 4
-
-// listed says whether fire gives all that may follow; else it is drawn anew each time.
-func (r *rule) listed(s model.Joint, clock int) bool {
-	return r.set == nil || !r.set.Risky && (r.calendar(clock) || len(r.set.Hits(s, clock)) <= mostHits)
+	return next
 }
 
 // continues says whether a clock that runs in both states, and has not rung in between, is the same.

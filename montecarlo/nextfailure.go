@@ -2,7 +2,6 @@ package montecarlo
 
 import (
 	"math"
-	"slices"
 
 	"nines/model"
 )
@@ -43,15 +42,12 @@ func (x *process) failNext() float64 {
 	}
 	b.partners.reset(p, b.parts)
 	_, rate := x.rates(&p.branching.all)
-	free, otherwise := p.byImpact.free(b.parts), x.otherwise()
+	otherwise := x.otherwise()
 	original, partner := 1-(1-byRate)*otherwise, byPartner*otherwise
 	if len(b.partners.members) == 0 {
 		original, partner = original+partner/2, 0
 	}
 	impact := 1 - original - partner
-	if free == 0 {
-		original, impact = original+impact, 0
-	}
 	module, way := int32(-1), int32(-1)
 	switch u := x.stream.Float64(); {
 	case u < original:
@@ -63,12 +59,12 @@ func (x *process) failNext() float64 {
 			way = first + int32(drawBy(int(n), x.stream.Float64()*x.lasting(module, first, n), func(i int) float64 { return x.lasting(module, first+int32(i), 1) }))
 		}
 	default:
-		o := &p.initiators[p.drawByImpact(b.parts, &x.stream)]
+		o := &p.initiators[p.byImpact.at(x.stream.Float64())]
 		module = o.module
 		s := &x.states[x.modules[module].state]
 		way = x.wayOf(s.first, s.failures, o.clock)
 	}
-	if way < 0 {
+	if way < 0 { // it is away
 		return 0
 	}
 	w := x.ways[way]
@@ -78,10 +74,8 @@ func (x *process) failNext() float64 {
 		first, n := x.failuresOf(module, part)
 		density += partner * b.partners.share(p, part) * x.lasting(module, way, 1) / x.lasting(module, first, n)
 	}
-	if impact > 0 && !slices.Contains(b.parts, part) {
-		if i := p.initiatorOf(module, w.clock); i >= 0 {
-			density += impact * p.byImpact.share[i] / free
-		}
+	if i := p.initiatorOf(module, w.clock); i >= 0 {
+		density += impact * p.byImpact.share[i]
 	}
 	weight := w.rate / rate / density
 	if w.wears { // with its hazard, and else nothing happens

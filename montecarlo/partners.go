@@ -57,14 +57,9 @@ func (p *program) findPartners() {
 		}
 		sides, total := make([][]int, len(rule.Children)), 0
 		for i, child := range rule.Children {
-			for _, part := range p.graph.cone(child).parts {
-				for ; part != model.None; part = p.sys.Parts[part].Place {
-					if !p.parts[part].static && slices.ContainsFunc(p.statesOf(part), func(s model.State) bool { return s.Condition != model.Up }) {
-						sides[i] = append(sides[i], part)
-					}
-				}
-			}
-			sides[i] = distinct(sides[i])
+			sides[i] = slices.DeleteFunc(p.graph.cone(child).parts, func(part int) bool {
+				return p.parts[part].static || !slices.ContainsFunc(p.statesOf(part), func(s model.State) bool { return s.Condition != model.Up })
+			})
 			total += len(sides[i])
 		}
 		if total > mostPartners {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"nines/model"
-	"nines/model/dist"
 )
 
 // A plain path is what happens to some modules one thing after the other, at random times.
@@ -133,7 +132,6 @@ type branching struct {
 	gap      float64 // s of everything as new from one branch to the next
 	count    int     // of branches in a run
 	warm     float64 // about how many events it takes to warm up for a run
-	stride   int     // from one beginning to the next, of as many
 	events   float64 // of a branch, in the mean
 	aims     []aim   // of the branches
 	strata   strata  // of sets that are not on the path
@@ -150,7 +148,7 @@ const (
 
 func (p *program) planBranching(x *process, effort float64) {
 	b := &p.branching
-	b.clusters, b.sets, b.warm, p.everySet = nil, nil, 0, nil
+	b.clusters, b.sets, b.warm = nil, nil, 0
 	var all, path []int32
 	events := 0.0 // of the plain path, per second
 	onPath := make([]bool, len(p.modules))
@@ -187,7 +185,6 @@ func (p *program) planBranching(x *process, effort float64) {
 		}
 	}
 	for set := range p.sets {
-		p.everySet = append(p.everySet, set)
 		modules := bySet[int32(set)]
 		b.clusters = append(b.clusters, x.newPool(modules))
 		if slices.ContainsFunc(modules, func(i int32) bool { return onPath[i] }) {
@@ -210,44 +207,18 @@ func (p *program) planBranching(x *process, effort float64) {
 	if len(p.statics) > 0 {
 		b.count = min(b.count, 2*leastBranches)
 	}
-	b.stride = int(float64(b.count)*0.6180339887) | 1
-	for commonDivisor(b.stride, b.count) > 1 {
-		b.stride += 2
-	}
 }
 
 // findSoon finds the time after which time is counted anew, so that the shortest stays are not lost beside it.
 func (p *program) findSoon() {
 	p.soon = math.Inf(1)
-	shorter := func(laws ...dist.Law) {
-		for _, l := range laws {
+	for _, r := range p.rules {
+		for _, l := range r.everyLaw() {
 			if l != nil && l.Mean() > 0 {
 				p.soon = min(p.soon, 1e5*l.Mean())
 			}
 		}
 	}
-	for i := range p.parts {
-		for _, state := range p.statesOf(i) {
-			shorter(state.Laws()...)
-		}
-	}
-	for i := range p.sys.Nodes {
-		if n := &p.sys.Nodes[i]; n.Waiting != nil {
-			shorter(n.Waiting.Detect, n.Waiting.Switch, n.Waiting.Else)
-		} else {
-			shorter(n.Elect)
-		}
-	}
-	for i := range p.sys.Deploys {
-		shorter(p.sys.Deploys[i].Detect, p.sys.Deploys[i].Rollback)
-	}
-}
-
-func commonDivisor(a, b int) int {
-	for b != 0 {
-		a, b = b, a%b
-	}
-	return a
 }
 
 // reset puts everything back to the start, and time to 0.

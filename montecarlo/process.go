@@ -22,7 +22,6 @@ type process struct {
 	states []jointState
 	known  []jointDetail // of the states
 	ways   []transition
-	odds   []outcome
 	kept   int // bytes that these take, about
 	room   int // and may take
 
@@ -153,20 +152,9 @@ func (x *process) drawWay(first, count int32) int32 {
 
 // take lets the clock of a transition ring in a module.
 func (x *process) take(module, way int32) {
-	m := &x.modules[module]
 	to := x.ways[way].to
 	if to < 0 {
-		if to == notAsked {
-			x.follow(m, way)
-			to = x.ways[way].to
-		}
-		switch to {
-		case uncertain:
-			to = x.drawOutcome(&x.ways[way])
-		case drawnAnew:
-			t := &x.tables[m.rule]
-			to = x.state(m.rule, x.drawAnew(t.set, x.known[m.state].joint, int(x.ways[way].clock)))
-		}
+		to = x.follow(&x.modules[module], way)
 	}
 	x.change(module, to, x.ways[way].clock)
 }
@@ -260,25 +248,10 @@ func (x *process) rollBack(to int) {
 	}
 }
 
-// evenOutcomes is how often what is left to chance is drawn as if each outcome were as likely as the other.
+// evenOutcomes is how often what is left to chance is drawn more evenly in a branch.
 const evenOutcomes = 0.5
 
-// drawOutcome draws what follows of some outcomes.
-func (x *process) drawOutcome(way *transition) int32 {
-	all := x.odds[way.first : way.first+way.count]
-	even := 0.0
-	if x.logging { // half of the time each is as likely as the other
-		even = evenOutcomes * x.otherwise()
-	}
-	n := float64(len(all))
-	i := drawBy(len(all), x.stream.Float64(), func(i int) float64 { return (1-even)*all[i].chance + even/n })
-	if x.logging {
-		x.branches.chance /= 1 - even + even/n/all[i].chance
-	}
-	return all[i].to
-}
-
-// drawAnew draws what follows where very much may. In a branch half of the time all is more even that is left to
+// drawAnew draws what follows where something is left to chance. In a branch half of the time all is more even that is left to
 // chance, so that what seldom comes about does.
 func (x *process) drawAnew(set *model.Coupled, s model.Joint, clock int) model.Joint {
 	if !x.logging {

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"nines/model"
-	"nines/model/dist"
 )
 
 // A program is a system laid out for the event loop.
@@ -17,7 +16,6 @@ type program struct {
 	sys          *model.System
 	graph        *graph
 	parts        []part
-	badDeploys   []badDeploy
 	statics      []int   // parts that are drawn at the start
 	everySet     []int   // numbers of the sets
 	soon         float64 // s, after which time is counted anew for the sake of what is short
@@ -70,7 +68,8 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 		return nil, err
 	}
 	p.sets = model.Couplings(p.sys, p.sys.Targets)
-	for _, set := range p.sets {
+	for k, set := range p.sets {
+		p.everySet = append(p.everySet, k)
 		for _, i := range set.Parts {
 			p.parts[i].coupled, p.parts[i].static = true, false
 		}
@@ -87,28 +86,17 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 		}
 	}
 	p.planWarmUps(piece.effort)
-	for i := range sys.Deploys {
-		d := &sys.Deploys[i]
-		detect, rollback := d.Detect.Mean(), d.Rollback.Mean()
-		f := badDeploy{laws: [2]dist.Law{d.Detect, d.Rollback}, live: d.MeanLive(), stay: detect + rollback}
-		if detect > 0 {
-			f.share = detect / (detect + rollback)
-		}
-		for i := range f.laws {
-			f.ages[i] = newAgeLaw(f.laws[i : i+1])
-		}
-		p.badDeploys = append(p.badDeploys, f)
-	}
 	for i := range sys.Targets {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
 		p.scopes = append(p.scopes, p.scope(&sys.Targets[i]))
 	}
-	p.findSoon()
 	p.addModules(piece.planned)
+	p.findSoon()
 	p.addBuffers()
-	p.planWeek(cmp.Or(piece.effort, math.Inf(1)))
+	p.planWeek()
+	p.planLead(cmp.Or(piece.effort, math.Inf(1)))
 	p.findPartners()
 	p.chooseAims()
 	x := newProcess(p)
@@ -148,20 +136,18 @@ func (p *program) scope(t *model.Target) scope {
 	cone := p.graph.cone(t.Node)
 	changes := len(cone.deploys) > 0
 	for _, i := range cone.parts {
-		for ; i != model.None; i = p.sys.Parts[i].Place {
-			at, chance := &p.parts[i], p.sys.Parts[i].Static
-			s.history = s.history && !(at.static && chance.P > 0 && chance.Q > 0)
-			changes = changes || !at.static && len(p.statesOf(i)) > 1
-			for _, state := range p.statesOf(i) {
-				s.lies = s.lies || state.Condition == model.Wrong
-				s.fails = s.fails || state.Condition == model.Down
-			}
+		at, chance := &p.parts[i], p.sys.Parts[i].Static
+		s.history = s.history && !(at.static && chance.P > 0 && chance.Q > 0)
+		changes = changes || !at.static && len(p.statesOf(i)) > 1
+		for _, state := range p.statesOf(i) {
+			s.lies = s.lies || state.Condition == model.Wrong
+			s.fails = s.fails || state.Condition == model.Down
 		}
 	}
 	for _, set := range p.sets {
 		for g, node := range set.Groups {
 			_, twice := set.Mistakes(g)
-			s.lies = s.lies || twice > 0 && slices.Contains(cone.timed, node)
+			s.lies = s.lies || twice > 0 && slices.Contains(cone.nodes, node)
 		}
 	}
 	if s.drawn = changes && !s.history; !t.Defines(model.MTTF) {
@@ -223,21 +209,4 @@ func (p *program) horizon(asked float64) float64 {
 		return math.Ceil(length/model.Week) * model.Week
 	}
 	return length
-}
-
-// A badDeploy is how long a bad deploy stays: detection, then rollback.
-type badDeploy struct {
-	laws  [2]dist.Law
-	ages  [2]*ageLaw
-	share float64 // of the time that goes to detection
-	live  float64 // mean number that are live
-	stay  float64 // mean stay, s
-}
-
-func (f *badDeploy) rest(i int, s *stream) float64 {
-	age := 0.0
-	if law := f.ages[i]; law != nil {
-		age = law.draw(s)
-	}
-	return drawAged(f.laws[i], age, s)
 }

@@ -2,7 +2,6 @@ package montecarlo
 
 import (
 	"math"
-	"slices"
 
 	"nines/model"
 )
@@ -26,7 +25,7 @@ func (x *process) begin(stationary bool) {
 		}
 		x.warmUp(x.p.everySet, false)
 		for i := range x.modules {
-			if m := &x.p.modules[i]; m.set == model.None && !x.p.rules[m.rule].onlyTimers() {
+			if m := &x.p.modules[i]; m.set == model.None && m.part != model.None {
 				x.startAnywhere(int32(i))
 			}
 		}
@@ -51,7 +50,7 @@ func (x *process) begin(stationary bool) {
 		x.runFor(x.p.lead)
 		x.answers.add(x.window)
 		clear(x.sums)
-		x.log = log
+		x.log, x.ahead = log, x.stream.positive()
 	}
 	x.elapsed, x.alive = 0, 0
 	for t := range x.lives {
@@ -72,13 +71,9 @@ func (x *process) begin(stationary bool) {
 	}
 }
 
-// startAnywhere finds a module that is in no set somewhere in its long run.
+// startAnywhere finds a part that is in no set somewhere in its long run.
 func (x *process) startAnywhere(module int32) {
 	at, m := &x.p.modules[module], &x.modules[module]
-	if at.deploys != model.None {
-		x.startDeploys(module)
-		return
-	}
 	start := x.p.parts[at.part].equilibrium
 	i := drawBy(len(start.share), x.stream.Float64(), func(i int) float64 { return start.share[i] })
 	if i > 0 {
@@ -104,35 +99,6 @@ func (x *process) goTo(module, state int32) {
 		x.open(x.modules[module].rule, state)
 	}
 	x.put(module, state)
-}
-
-// startDeploys finds bad deploys in the long run: a Poisson number of them, each at a random moment of its stay.
-func (x *process) startDeploys(module int32) {
-	m := &x.modules[module]
-	r, f := x.tables[m.rule].rule, &x.p.badDeploys[x.p.modules[module].deploys]
-	u := x.stream.laws.ExpFloat64()
-	if u >= f.live {
-		return
-	}
-	joint := r.start()
-	var rests []float64
-	for ; u < f.live; u += x.stream.laws.ExpFloat64() {
-		stage := 1
-		if x.stream.Float64() >= f.share {
-			stage = 2
-		}
-		if joint = append(joint, uint16(stage)); m.timed {
-			rests = append(rests, f.rest(stage-1, &x.stream))
-		}
-	}
-	if !m.timed {
-		slices.Sort(joint)
-		slices.Reverse(joint)
-	}
-	x.goTo(module, x.state(m.rule, joint))
-	for _, s := range x.known[m.state].timers {
-		m.timers = append(m.timers, timer{clock: s.clock, speed: 1, ring: rests[s.clock-1]})
-	}
 }
 
 // advance goes on to the next event, or for a time, and is false if there is none up to then.

@@ -23,42 +23,12 @@ func (p *program) leastBlur() float64 {
 	return weekBlur
 }
 
-// planWeek finds what goes by the week, and the time that a run of the long run takes to forget that nothing did before it began.
-func (p *program) planWeek(effort float64) {
+// planWeek finds what goes by the week.
+func (p *program) planWeek() {
 	p.weekly, p.dial = len(p.sys.Changes()) > 1, model.None
 	if len(p.graph.periods) > 1 {
 		p.dial, p.coupledRate = p.addTimers(), p.coupledRate+float64(len(p.graph.periods))/model.Week
 	}
-	slowest, queue := 0.0, 0.0
-	for i := range p.parts {
-		for _, m := range p.sys.Parts[i].Modes {
-			if m.Shift == nil || m.Repair == nil {
-				continue
-			}
-			time := meanRepair(m.Shift, m.Repair.Mean())
-			if p.parts[i].coupled {
-				queue += time
-			}
-			if p.sys.Parts[i].Ages() {
-				time += p.parts[i].cycle
-			}
-			slowest = max(slowest, time)
-		}
-	}
-	if slowest > 0 {
-		p.lead = min(warmCycles*(slowest+queue), min(mostWarm, effort/warmRuns)/p.eventRate()) + model.Week
-	}
-	longest := 0.0
-	for _, t := range p.sys.Targets {
-		if longest = max(longest, t.Over); t.Hours != nil {
-			longest = max(longest, t.Over/t.Hours.Share()+model.Week)
-		}
-	}
-	p.lead += longest
-	for _, b := range p.buffers {
-		p.lead += p.sys.Nodes[b.node].Tolerates
-	}
-	p.warmUpEvents += p.lead * p.eventRate()
 }
 
 // meanRepair is how long a repair of a length takes in a shift that is wanted at any time of the week, about.
