@@ -14,7 +14,7 @@ import (
 
 // answers are what the targets get in the states that have been met.
 type answers struct {
-	ev        *evaluator
+	evs       []*evaluator // of the state; where only announced work counts, then one of it without that
 	observers []observer
 	buffers   []buffer
 	ledgers   []ledger
@@ -41,7 +41,6 @@ type answerRow struct {
 	targets    []targetAnswer
 	unanswered []float64 // by the children of the buffers
 	time       float64   // s, in this run
-	met        bool
 }
 
 type targetAnswer struct {
@@ -58,23 +57,19 @@ type passage struct {
 	down     []int32 // targets that go down,
 	dead     []int32 // and of which all requests begin to fail
 	count    float64 // in this run
-	met      bool
 }
 
 const knownAnswers = 1 << 15
 
 func newAnswers(p *program) *answers {
-	a := &answers{ev: newEvaluator(p.graph), observers: p.newObservers(), buffers: p.buffers, ledgers: newLedgers(p.sys), known: make([]knownAnswer, knownAnswers)}
+	a := &answers{evs: []*evaluator{newEvaluator(p.graph)}, observers: p.newObservers(), buffers: p.buffers, ledgers: newLedgers(p.sys), known: make([]knownAnswer, knownAnswers)}
 	if p.unplanned != nil {
-		a.ev.unplanned = newEvaluator(p.unplanned)
+		a.evs = append(a.evs, newEvaluator(p.unplanned))
 	}
 	a.hashes = make([]uint64, len(a.observers))
 	for t := range a.observers {
-		a.observers[t].read(a.ev)
-		a.hashes[t] = a.observers[t].hash()
-		a.hash += a.hashes[t]
+		a.read(int32(t))
 	}
-	a.ev.forgetChanged()
 	a.forget()
 	return a
 }
@@ -119,14 +114,14 @@ func (a *answers) full() bool {
 func (a *answers) find() int32 {
 	hash := a.hash
 	for i, b := range a.buffers {
-		hash += mix(math.Float64bits(b.evaluator(a.ev).unanswered(b.node)) ^ mix(uint64(i)))
+		hash += mix(math.Float64bits(a.evs[b.evaluator].unanswered(b.node)) ^ mix(uint64(i)))
 	}
 	if row, known := a.alike[hash]; known {
 		return row
 	}
 	r := answerRow{}
 	for _, b := range a.buffers {
-		r.unanswered = append(r.unanswered, b.evaluator(a.ev).unanswered(b.node))
+		r.unanswered = append(r.unanswered, a.evs[b.evaluator].unanswered(b.node))
 	}
 	for t := range a.observers {
 		if w := &a.observers[t]; !w.up || w.dead || w.rates != (timeRates{}) {
@@ -140,19 +135,27 @@ func (a *answers) find() int32 {
 
 // settle finds the row after the structure has been told what has changed.
 func (a *answers) settle() int32 {
-	a.ev.propagate()
-	if len(a.ev.changed)+len(a.buffers) > 0 {
-		for _, t := range a.ev.changed {
-			w := &a.observers[t]
-			w.read(a.ev)
-			a.hash -= a.hashes[t]
-			a.hashes[t] = w.hash()
-			a.hash += a.hashes[t]
+	changed := a.buffers != nil
+	for _, ev := range a.evs {
+		ev.propagate()
+	}
+	for _, ev := range a.evs {
+		for _, t := range ev.changed {
+			a.read(t)
 		}
-		a.ev.forgetChanged()
+		changed, ev.changed = changed || len(ev.changed) > 0, ev.changed[:0]
+	}
+	if changed {
 		a.row = a.find()
 	}
 	return a.row
+}
+
+// read reads what a target gets.
+func (a *answers) read(t int32) {
+	a.observers[t].read(a.evs)
+	hash := a.observers[t].hash()
+	a.hash, a.hashes[t] = a.hash-a.hashes[t]+hash, hash
 }
 
 // look gives the row of the present state.
@@ -184,33 +187,29 @@ func (a *answers) of(row, target int32) *targetAnswer {
 
 // tell tells the structure of the modules that have changed.
 func (x *process) tell() {
-	ev := x.answers.ev
-	ev.setPeriod(x.period)
 	for _, b := range x.p.buffers {
-		b.evaluator(ev).setLasted(b.node, x.lasted(&b))
+		x.answers.evs[b.evaluator].setLasted(b.node, x.lasted(&b))
+	}
+	for i, ev := range x.answers.evs {
+		ev.setPeriod(x.period)
+		for _, module := range x.changed {
+			m, at := &x.modules[module], &x.p.modules[module]
+			switch now, r := x.known[m.state].joint, x.tables[m.rule].rule; {
+			case m.state == m.told:
+			case r.set == nil:
+				ev.addLive(int(at.deploys), r.live(now)-ev.live[at.deploys])
+			case at.part != model.None: // alike parts have the rule of one of them
+				ev.setPart(int(at.part), r.set.Own(now, 0))
+			case i > 0:
+				ev.publish(r.set, now, r.set.PutBack(now))
+			default:
+				ev.publish(r.set, now, now)
+			}
+		}
 	}
 	for _, module := range x.changed {
 		m := &x.modules[module]
-		m.late = false
-		if m.state == m.told {
-			continue
-		}
-		before, now := x.known[m.told].joint, x.known[m.state].joint
-		m.told = m.state
-		at, r := &x.p.modules[module], x.tables[m.rule].rule
-		if r.set == nil {
-			if n := r.live(now) - r.live(before); n != 0 {
-				ev.addLive(int(at.deploys), n)
-			}
-			continue
-		}
-		if at.part != model.None { // alike parts have the rule of one of them
-			if own := r.set.Own(now, 0); ev.own[at.part] != own {
-				ev.setPart(int(at.part), own)
-			}
-			continue
-		}
-		ev.publish(r.set, now)
+		m.late, m.told = false, m.state
 	}
 	x.changed = x.changed[:0]
 }
@@ -218,8 +217,7 @@ func (x *process) tell() {
 // spend counts a time in a row.
 func (a *answers) spend(row int32, time float64) {
 	r := &a.rows[row]
-	if !r.met {
-		r.met = true
+	if r.time == 0 && time != 0 {
 		a.met = append(a.met, row)
 	}
 	r.time += time
@@ -238,8 +236,7 @@ func (a *answers) pass(from, to int32, weight float64) *passage {
 		*slot = number + 1
 	}
 	p := &a.passages[*slot-1]
-	if !p.met {
-		p.met = true
+	if p.count == 0 {
 		a.passed = append(a.passed, *slot-1)
 	}
 	p.count += weight
@@ -289,7 +286,7 @@ func (a *answers) add(sums []vector) {
 				sums[t.target][f] += r.time * t.rates[f]
 			}
 		}
-		r.time, r.met = 0, false
+		r.time = 0
 	}
 	for _, number := range a.passed {
 		p := &a.passages[number]
@@ -299,7 +296,7 @@ func (a *answers) add(sums []vector) {
 		for _, t := range p.dead {
 			sums[t][completeOutages] += p.count
 		}
-		p.count, p.met = 0, false
+		p.count = 0
 	}
 	for t := range sums {
 		sums[t][length] += total

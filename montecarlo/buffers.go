@@ -15,16 +15,16 @@ import (
 // A buffer is the history of such a node.
 type buffer struct {
 	module, node int32
-	unplanned    bool // it is that without announced work
+	evaluator    int // of answers.evs
 }
 
 // addBuffers adds the modules of the nodes that tolerate outages.
 func (p *program) addBuffers() {
 	for n := range p.sys.Nodes {
 		if p.sys.Nodes[n].Kind == model.Tolerant {
-			p.buffers = append(p.buffers, buffer{p.addTimers(), int32(n), false})
+			p.buffers = append(p.buffers, buffer{p.addTimers(), int32(n), 0})
 			if p.unplanned != nil {
-				p.buffers = append(p.buffers, buffer{p.addTimers(), int32(n), true})
+				p.buffers = append(p.buffers, buffer{p.addTimers(), int32(n), 1})
 			}
 		}
 	}
@@ -35,14 +35,6 @@ func (p *program) addTimers() int32 {
 	p.modules = append(p.modules, module{rule: int32(len(p.rules)), part: model.None, deploys: model.None, set: model.None})
 	p.rules = append(p.rules, &rule{timed: true})
 	return int32(len(p.modules) - 1)
-}
-
-// evaluator is the one that a buffer belongs to.
-func (b *buffer) evaluator(ev *evaluator) *evaluator {
-	if b.unplanned {
-		return ev.unplanned
-	}
-	return ev
 }
 
 // lasted is the share that a buffer passes on at most.

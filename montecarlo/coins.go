@@ -156,7 +156,8 @@ func (ev *evaluator) compose(n int32) coinFunction {
 		wrong := model.Prob{P: s.Wrong / (s.Wrong + s.None), Q: s.None / (s.Wrong + s.None)}
 		return c.branch(coin(0), model.Prob{P: s.OK, Q: s.Wrong + s.None}, rightAnswer, c.branch(coin(1), wrong, wrongAnswer, noAnswer))
 	}
-	children, all := make([]coinFunction, len(node.rule.Children)), rightAnswer
+	var few [16]coinFunction
+	children, all := append(few[:0], make([]coinFunction, len(node.rule.Children))...), rightAnswer
 	for i, child := range node.rule.Children {
 		if node.selects && !slices.Contains(ev.active[n], i) {
 			continue
@@ -168,11 +169,8 @@ func (ev *evaluator) compose(n int32) coinFunction {
 			all = c.both(all, children[i])
 		}
 	}
-	if node.selects {
-		return all
-	}
 	switch node.kind {
-	case model.Series:
+	case model.Series, model.Standby:
 		return all
 	case model.Service:
 		hit := ev.hit(n)

@@ -6,20 +6,11 @@ import (
 	"nines/model"
 )
 
-// publish tells the evaluator what has become of the parts and the groups.
-func (ev *evaluator) publish(set *model.Coupled, state model.Joint) {
+// publish tells the evaluator what has become of the parts, and of the groups in another state.
+func (ev *evaluator) publish(set *model.Coupled, parts, state model.Joint) {
 	for i, part := range set.Parts {
-		if own := set.Own(state, i); ev.own[part] != own {
-			ev.setPart(part, own)
-		}
+		ev.setPart(part, set.Own(parts, i))
 	}
-	ev.publishGroups(set, state)
-	if ev.unplanned != nil {
-		ev.unplanned.publishGroups(set, set.PutBack(state))
-	}
-}
-
-func (ev *evaluator) publishGroups(set *model.Coupled, state model.Joint) {
 	for g, node := range set.Groups {
 		if ev.g.nodes[node].selects {
 			ev.setActive(node, set.Active(state, g), set.Agreement(state, g))

@@ -108,16 +108,10 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 		}
 		if q.study == nil {
 			q.study = s.add(kind, p, processes)
-			switch study := q.study; study.kind {
-			case branched:
-				study.renews = renews
-			case mission:
-				study.end = q.at
-			case windows:
-				study.each = q.verdict.Requirement.Window
-				study.perRun = study.program.perRun(study.each)
-				study.limits = make([][]limit, len(study.totals))
-				study.keep(true)
+			if q.study.renews = kind == branched && renews; kind == mission {
+				q.study.end = q.at
+			} else if kind == windows {
+				q.study.lasts(r.Window)
 			}
 		}
 		q.verdict.Reason = unfinished

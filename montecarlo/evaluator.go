@@ -61,12 +61,10 @@ type evaluator struct {
 	pending   int      // bits in it
 	lowest    int      // no word before this one has any
 	looks     int      // at components, so far
-	changed   []int32  // targets whose node has changed
-	marked    []bool   // of each target, whether it is in touched
+	changed   []int32  // targets whose node has changed, some more than once
 	open      []int32  // nodes of a cycle that are to be looked at
 	coins     *coinFunctions
-	unplanned *evaluator // of the same state without announced work; nil: nobody asks
-	err       error      // model.ErrUnsettled
+	err       error // model.ErrUnsettled
 }
 
 // newEvaluator starts with every part up and no bad deploy live.
@@ -75,7 +73,7 @@ func newEvaluator(g *graph) *evaluator {
 	ev := &evaluator{
 		g: g, own: make([]model.Condition, len(sys.Parts)), effective: make([]model.Condition, len(sys.Parts)),
 		live: make([]int, len(sys.Deploys)), groups: make([]model.Outcome, len(g.nodes)), active: make([][]int, len(g.nodes)), nodes: make([]status, len(g.nodes)),
-		dirty: make([]uint64, len(g.st.Components)/64+1), marked: make([]bool, len(sys.Targets)),
+		dirty:  make([]uint64, len(g.st.Components)/64+1),
 		lasted: map[int]float64{}, coins: newCoinFunctions(),
 	}
 	for i := range g.nodes {
@@ -106,11 +104,10 @@ func (ev *evaluator) mark(component int32) {
 
 // setPart gives a part another condition of its own.
 func (ev *evaluator) setPart(part int, c model.Condition) {
-	if ev.unplanned != nil {
-		ev.unplanned.setPart(part, c)
+	if ev.own[part] != c {
+		ev.own[part] = c
+		ev.updatePart(part)
 	}
-	ev.own[part] = c
-	ev.updatePart(part)
 }
 
 // updatePart works out the condition of a part as its users see it, and of what
@@ -132,10 +129,6 @@ func (ev *evaluator) updatePart(part int) {
 		return
 	}
 	ev.effective[part] = now
-	if at.counted {
-		ev.recount(at.group, old, now)
-		return
-	}
 	for _, leaf := range at.leaves {
 		ev.partChanged(leaf, old, now)
 	}
@@ -193,9 +186,6 @@ func (ev *evaluator) setActive(node int, members []int, agreement model.Outcome)
 
 // addLive changes the number of bad deploys that are live.
 func (ev *evaluator) addLive(deploys, n int) {
-	if ev.unplanned != nil {
-		ev.unplanned.addLive(deploys, n)
-	}
 	ev.live[deploys] += n
 	service := ev.g.st.System.Deploys[deploys].Service
 	ev.mark(ev.g.nodes[service].component)
@@ -210,31 +200,22 @@ func (ev *evaluator) propagate() {
 			if component := word<<6 | bit; ev.g.loops[component] != nil {
 				ev.solveCycle(ev.g.loops[component])
 			} else {
-				ev.update(int32(ev.g.st.Components[component][0]), false)
+				ev.update(int32(ev.g.st.Components[component][0]))
 			}
 			ev.dirty[word] &^= 1 << bit
 			ev.pending--
 		}
 	}
 	ev.lowest = len(ev.dirty)
-	if ev.unplanned != nil {
-		ev.unplanned.propagate()
-		ev.markTargets(ev.unplanned.changed)
-		ev.unplanned.forgetChanged()
-		ev.err = cmp.Or(ev.err, ev.unplanned.err)
-	}
 }
 
-// update works out a node anew from its children. On a cycle they may depend on its own coin.
-func (ev *evaluator) update(n int32, onCycle bool) {
+// update works out a node anew from its children.
+func (ev *evaluator) update(n int32) {
 	ev.looks++
 	s := &ev.nodes[n]
 	function, epoch := s.function, s.epoch
 	s.epoch = 0
 	v := ev.value(n)
-	if onCycle && v.outcome == mixed && s.epoch == 0 {
-		v = ev.byCoins(n)
-	}
 	if epoch > 0 && v.outcome == mixed && v == s.value && (ev.function(n) != function || s.epoch != epoch) {
 		for _, p := range ev.g.nodes[n].parents { // the same shares by other coins
 			ev.markParent(n, p)
@@ -249,14 +230,6 @@ func (ev *evaluator) markParent(n int32, p edge) {
 		ev.open = append(ev.open, p.node)
 	}
 	ev.mark(p.component)
-}
-
-// forgetChanged forgets which targets have changed.
-func (ev *evaluator) forgetChanged() {
-	for _, t := range ev.changed {
-		ev.marked[t] = false
-	}
-	ev.changed = ev.changed[:0]
 }
 
 // set stores what a node has become and tells those who depend on it.
@@ -292,17 +265,7 @@ func (ev *evaluator) set(n int32, v value, full bool) {
 		ev.nodes[p.node].fulls += fuller
 		ev.markParent(n, p)
 	}
-	ev.markTargets(node.targets)
-}
-
-// markTargets notes that what the requests to some targets get has changed.
-func (ev *evaluator) markTargets(targets []int32) {
-	for _, t := range targets {
-		if !ev.marked[t] {
-			ev.marked[t] = true
-			ev.changed = append(ev.changed, t)
-		}
-	}
+	ev.changed = append(ev.changed, node.targets...)
 }
 
 // evaluateExactly asks the reference for the shares of some nodes.
@@ -342,13 +305,13 @@ func (ev *evaluator) descend(nodes []int) bool {
 	}
 	lies := func(child int) bool { return ev.nodes[child].value.Wrong > 0 }
 	for _, n := range nodes {
-		if node := &ev.g.nodes[n]; node.loaded || node.kind.IsGroup() || node.kind == model.Not || node.kind == model.Tolerant || slices.ContainsFunc(node.rule.Children, lies) {
+		if node := &ev.g.nodes[n]; node.loaded || node.kind.IsGroup() || node.kind == model.Connected || node.kind == model.Not || node.kind == model.Tolerant || slices.ContainsFunc(node.rule.Children, lies) {
 			return false
 		}
 	}
 	for i, epoch := 0, ev.coins.epoch; i < len(ev.open); i++ {
 		n := ev.open[i]
-		if ev.update(n, true); ev.coins.epoch != epoch || ev.nodes[n].value.outcome == mixed && ev.nodes[n].epoch == 0 {
+		if ev.update(n); ev.coins.epoch != epoch || ev.nodes[n].value.outcome == mixed && ev.nodes[n].epoch == 0 {
 			return false
 		}
 	}

@@ -229,7 +229,7 @@ func compare(t *testing.T, ev *evaluator) (int, bool) {
 		}
 	}
 	for _, w := range (&program{sys: ev.g.st.System, graph: ev.g}).newObservers() {
-		w.read(ev)
+		w.read([]*evaluator{ev})
 		if up, _ := reference.Up(model.Target{Node: int(w.node), UpAt: w.upAt}); w.up != up {
 			t.Fatalf("node %d %+v: got up %v, want %v at %g", w.node, *ev.g.nodes[w.node].rule, w.up, up, w.upAt)
 		}

@@ -351,7 +351,7 @@ func (t *narrator) narrate(ctx context.Context, run int) (*model.Story, error) {
 	}
 	s := &model.Story{Run: run, Runs: t.runs, Length: t.At}
 	for i := range t.program.parts {
-		if t.program.parts[i].static && x.answers.ev.own[i] == model.Down {
+		if t.program.parts[i].static && x.answers.evs[0].own[i] == model.Down {
 			name, kind := t.program.name(int32(i))
 			s.Happenings = append(s.Happenings, model.Happening{Name: name, Kind: kind, What: "is down all the time", Incident: true})
 		}

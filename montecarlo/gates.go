@@ -1,56 +1,54 @@
 package montecarlo
 
-import "nines/model"
+import (
+	"slices"
 
-// value applies the rule of a node to the counts of its children. As long as
-// these are not mixed that is mostly all. The shares of things in series are multiplied where they
-// depend on different coins; all else goes by what the children answer as functions of the coins.
+	"nines/model"
+)
+
+// value applies the rule of a node to the counts of its children. As long as these are not mixed that is mostly all; else it
+// goes by what they answer as functions of the coins.
 func (ev *evaluator) value(n int32) value {
 	node, s := &ev.g.nodes[n], &ev.nodes[n]
-	if node.selects {
-		return ev.selected(n)
-	}
-	if node.timed {
+	switch {
+	case node.selects && ev.groups[n] == model.WrongAnswer:
+		return certain(model.WrongAnswer)
+	case node.selects && len(ev.active[n]) == 0:
+		return certain(model.NoAnswer)
+	case node.selects:
+	case node.timed:
 		return ev.shed(n, model.Always(ev.groups[n]))
-	}
-	switch node.kind {
-	case model.Leaf:
+	case node.kind == model.Leaf:
 		return certain(ev.effective[node.rule.Part].Outcome())
-	case model.Series:
-		return ev.series(n)
-	case model.Service:
-		if node.deploys == model.None && !node.loaded {
-			return ev.series(n)
-		}
-		hit := ev.hit(n)
-		if hit.None == 0 || ev.tangled(n) {
-			return ev.series(n)
-		}
-		return valueOf(inSeries(ev.series(n).Shares, hit))
-	case model.AtLeast:
-		return ev.atLeast(n)
-	case model.Else:
-		return ev.fallback(n)
-	case model.Mix:
-		return ev.mix(n)
-	case model.Cached:
-		return ev.cached(n)
-	case model.Called:
-		return valueOf(inSeries(ev.nodes[node.rule.Children[0]].value.Shares, model.Shares{OK: node.through.P, None: node.through.Q}))
-	case model.Tolerant:
-		v, spared := ev.nodes[node.rule.Children[0]].value, ev.spared(n)
-		return valueOf(model.Shares{OK: v.OK + v.None*spared.P, Wrong: v.Wrong, None: v.None * spared.Q})
-	case model.Not:
-		v := ev.nodes[node.rule.Children[0]].value
-		return valueOf(model.Shares{OK: v.None, Wrong: v.Wrong, None: v.OK})
-	}
-	if node.unharmed(&s.tally) {
+	case node.kind == model.Series, node.kind == model.Service && ev.hit(n).None == 0:
+		return ev.atLeast(n, len(node.rule.Children))
+	case node.kind == model.AtLeast:
+		return ev.atLeast(n, node.rule.K)
+	case node.kind == model.Else && ev.nodes[node.rule.Children[0]].value.outcome == model.OK, node.unharmed(&s.tally):
 		return certain(model.OK)
+	case node.kind.IsGroup() || node.kind == model.Connected:
+		if node.rule.Over != nil {
+			s.tally = ev.g.st.System.Tally(node.rule, ev.seen)
+		}
+		return ev.shed(n, node.rule.Group(s.tally))
 	}
-	if node.rule.Over != nil {
-		s.tally = ev.g.st.System.Tally(node.rule, ev.seen)
+	return ev.byCoins(n)
+}
+
+// atLeast is the value of a node that needs so many of its children.
+func (ev *evaluator) atLeast(n int32, k int) value {
+	switch count := &ev.nodes[n].count; {
+	case count[model.OK]+count[model.WrongAnswer]+count[mixed] < int32(k):
+		return certain(model.NoAnswer)
+	case count[mixed] == 0 && count[model.WrongAnswer] > 0:
+		return certain(model.WrongAnswer)
+	case count[mixed] == 0:
+		return certain(model.OK)
+	case count[mixed] == 1 && count[model.OK] == int32(k-1) && count[model.WrongAnswer] == 0 && ev.g.loops[ev.g.nodes[n].component] == nil:
+		children := ev.g.nodes[n].rule.Children
+		return ev.nodes[children[slices.IndexFunc(children, func(child int) bool { return ev.nodes[child].value.outcome == mixed })]].value
 	}
-	return ev.shed(n, node.rule.Group(s.tally))
+	return ev.byCoins(n)
 }
 
 // unharmed says whether a node is a pool that gives all requests a right answer: the common case,
@@ -75,110 +73,6 @@ func (ev *evaluator) full(n int32, v value, fulls int32) bool {
 		return int(fulls) == len(node.rule.Children)+len(node.rule.Uses) && noBadDeploy && v.Up(node.rule.UpAt) && !ev.overloaded(n)
 	}
 	return v.Up(0) && !ev.overloaded(n)
-}
-
-// hasCoin says whether a node can leave something to chance by itself.
-func hasCoin(n *model.Node) bool {
-	switch n.Kind {
-	case model.Pool, model.Mix, model.Called, model.Tolerant:
-		return true
-	case model.Else:
-		return n.Covers.P > 0 && n.Covers.Q > 0
-	case model.Cached:
-		return n.Hit.P > 0 && n.Hit.Q > 0
-	case model.Service:
-		return n.Deploys != model.None || n.Loads != nil
-	}
-	return n.Loads != nil
-}
-
-// tangled says whether two or more children of a node are mixed and may
-// depend on the same coin.
-func (ev *evaluator) tangled(n int32) bool {
-	return ev.nodes[n].count[mixed] > 1 && !ev.g.nodes[n].apart
-}
-
-func (ev *evaluator) series(n int32) value {
-	count := &ev.nodes[n].count
-	switch {
-	case count[model.NoAnswer] > 0:
-		return certain(model.NoAnswer)
-	case count[mixed] == 0 && count[model.WrongAnswer] > 0:
-		return certain(model.WrongAnswer)
-	case count[mixed] == 0:
-		return certain(model.OK)
-	case ev.tangled(n):
-		return ev.byCoins(n)
-	}
-	total := model.Always(model.OK)
-	for _, child := range ev.g.nodes[n].rule.Children {
-		if v := &ev.nodes[child].value; v.outcome != model.OK {
-			total = inSeries(total, v.Shares)
-		}
-	}
-	return valueOf(total)
-}
-
-// inSeries: none if any is none, else wrong if any is wrong.
-func inSeries(a, b model.Shares) model.Shares {
-	return model.Shares{
-		OK:    a.OK * b.OK,
-		Wrong: a.Wrong*(b.OK+b.Wrong) + a.OK*b.Wrong,
-		None:  a.None + (a.OK+a.Wrong)*b.None,
-	}
-}
-
-func (ev *evaluator) atLeast(n int32) value {
-	node, count := &ev.g.nodes[n], &ev.nodes[n].count
-	switch {
-	case count[model.OK]+count[model.WrongAnswer]+count[mixed] < int32(node.rule.K):
-		return certain(model.NoAnswer)
-	case count[mixed] == 0 && count[model.WrongAnswer] > 0:
-		return certain(model.WrongAnswer)
-	case count[mixed] == 0:
-		return certain(model.OK)
-	}
-	return ev.byCoins(n)
-}
-
-func (ev *evaluator) fallback(n int32) value {
-	if first := &ev.nodes[ev.g.nodes[n].rule.Children[0]].value; first.None == 0 {
-		return *first
-	}
-	return ev.byCoins(n)
-}
-
-// cached gives what stands behind a cache that answers nothing.
-func (ev *evaluator) cached(n int32) value {
-	children := ev.g.nodes[n].rule.Children
-	if cache := ev.nodes[children[0]].value.outcome; cache != model.OK && cache != mixed {
-		return ev.nodes[children[1]].value
-	}
-	return ev.byCoins(n)
-}
-
-// selected is what all active members of a standby answer.
-func (ev *evaluator) selected(n int32) value {
-	active := ev.active[n]
-	switch {
-	case ev.groups[n] == model.WrongAnswer:
-		return certain(model.WrongAnswer)
-	case len(active) == 0:
-		return certain(model.NoAnswer)
-	}
-	children := ev.g.nodes[n].rule.Children
-	if len(active) == 1 {
-		return ev.nodes[children[active[0]]].value
-	}
-	return ev.byCoins(n)
-}
-
-func (ev *evaluator) mix(n int32) value {
-	children := ev.g.nodes[n].rule.Children
-	if first := &ev.nodes[children[0]].value; first.outcome != mixed && int(ev.nodes[n].count[first.outcome]) == len(children) {
-		return *first
-	}
-	return ev.byCoins(n)
 }
 
 // hit gives the shares of the requests to a service that its bad deploys and

@@ -26,7 +26,6 @@ type node struct {
 	kind      model.NodeKind
 	timed     bool // it has a state of its own
 	selects   bool // it answers what its active members do
-	apart     bool // no two of its children can depend on the same coin
 	loaded    bool // requests may be more than it carries
 	component int32
 	rank      int32 // its place in the order of the components
@@ -114,7 +113,6 @@ func newGraph(sys *model.System) *graph {
 			g.loops[c] = nodes
 		}
 	}
-	g.findIndependent()
 	return g
 }
 
@@ -261,37 +259,6 @@ func (g *graph) plain(n int) bool {
 		}
 	}
 	return true
-}
-
-// maxCoins bounds the memory of separate. Past it nodes count as not apart,
-// which costs time but is never wrong.
-const maxCoins = 1 << 22
-
-// findIndependent finds the nodes whose children depend on no coin in common, by the
-// set of coins that each node depends on.
-func (g *graph) findIndependent() {
-	sets, size := make([][]int32, len(g.nodes)), 0
-	for c, nodes := range g.st.Components {
-		var all []int32
-		for _, i := range nodes {
-			met := 0
-			for _, child := range g.nodes[i].rule.Children {
-				met += len(sets[child])
-				all = append(all, sets[child]...)
-			}
-			all = distinct(all)
-			g.nodes[i].apart = len(all) == met && g.loops[c] == nil
-			if hasCoin(g.nodes[i].rule) {
-				all = append(all, int32(i))
-			}
-		}
-		if size += len(all); size >= maxCoins {
-			return
-		}
-		for _, i := range nodes {
-			sets[i] = all
-		}
-	}
 }
 
 func distinct[N cmp.Ordered](set []N) []N {

@@ -243,7 +243,7 @@ func (p *program) tryInitiators(x *process) []impact {
 			chance = min(chance, chosen.P)
 			return true
 		}
-		clock, steps, looks := o.clock, 0, x.answers.ev.looks
+		clock, steps, looks := o.clock, 0, x.answers.evs[0].looks
 		for ; clock >= 0 && steps < mostSteps && (steps == 0 || x.busy > 0); steps++ {
 			m := &x.modules[o.module]
 			x.change(o.module, x.state(m.rule, p.rules[m.rule].next(x.known[m.state].joint, int(clock), surely)), clock)
@@ -271,7 +271,7 @@ func (p *program) tryInitiators(x *process) []impact {
 				}
 			}
 		}
-		o.looks = float64(x.answers.ev.looks-looks) / float64(max(1, steps))
+		o.looks = float64(x.answers.evs[0].looks-looks) / float64(max(1, steps))
 		x.rollBack(0)
 		tried[like] = trial{n, first, len(all)}
 	}

@@ -64,7 +64,8 @@ func (p *program) newObservers() []observer {
 }
 
 // read reads the present state of the target.
-func (w *observer) read(ev *evaluator) {
+func (w *observer) read(evs []*evaluator) {
+	ev := evs[0]
 	v, sent := &ev.nodes[w.node].value, &ev.nodes[w.delivered].answer
 	w.up, w.dead, w.fails = sent.value.Up(w.upAt), sent.value.OK == 0, sent.value.Wrong+sent.value.None
 	w.rates = timeRates{unserved: v.Wrong + v.None, wronged: v.Wrong}
@@ -76,8 +77,8 @@ func (w *observer) read(ev *evaluator) {
 	if w.node != w.delivered && sent.value.Up(0) {
 		w.rates[unserved], w.rates[enRoute] = 0, w.rates[unserved]
 	}
-	if ev.unplanned != nil { // what is lost by announced work alone
-		w.rates = timeRates{unserved: max(0, ev.unplanned.nodes[w.node].value.OK-v.OK)}
+	if len(evs) > 1 { // what is lost by announced work alone
+		w.rates = timeRates{unserved: max(0, evs[1].nodes[w.node].value.OK-v.OK)}
 		if w.rates[unserved] > 0 {
 			w.rates[downTime] = 1
 		}

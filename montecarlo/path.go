@@ -238,7 +238,7 @@ func (x *process) reset() {
 		x.answers.settle()
 		x.answers.forget()
 	}
-	x.now, x.origin, x.week, x.blur, x.next, x.ahead = 0, 0, 0, x.p.leastBlur(), math.Inf(1), 1
+	x.now, x.origin, x.week, x.blur, x.next, x.ahead = 0, 0, 0, x.p.blur, math.Inf(1), 1
 	x.timers, x.worn = x.timers[:0], x.worn[:0]
 	for _, module := range x.timed {
 		m := &x.modules[module]
@@ -269,9 +269,9 @@ func (x *process) drawStatics(weighted bool) float64 {
 		if !x.stream.comesBy(up, other, even, &ratio) {
 			own = model.Down
 		}
-		if was := x.answers.ev.own[i]; was != own {
-			x.answers.ev.setPart(i, own)
-			x.key += (uint64(own) - uint64(was)) * (mix(uint64(i)+1<<40) | 1)
+		x.key += (uint64(own) - uint64(x.answers.evs[0].own[i])) * (mix(uint64(i)+1<<40) | 1)
+		for _, ev := range x.answers.evs {
+			ev.setPart(i, own)
 		}
 	}
 	return 1 / (1 - share + share*ratio)

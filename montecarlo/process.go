@@ -1,6 +1,7 @@
 package montecarlo
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"math/bits"
@@ -259,8 +260,15 @@ func (x *process) drawAnew(set *model.Coupled, s model.Joint, clock int) model.J
 	}
 	share, ratio := evenOutcomes*x.otherwise(), 1.0
 	even := x.stream.Float64() < share
+	own := 0.5 // of each chance that is left where many are drawn, as of the parts that a shock strikes
+	if _, group, _ := set.Owner(clock); group != model.None {
+		own = 0
+	}
 	next := set.Draw(s, clock, func(p model.Prob) bool {
-		return x.stream.comesBy(p, model.Prob{P: p.P/2 + 0.25, Q: p.Q/2 + 0.25}, even, &ratio)
+		if p.P == 0 || p.Q == 0 {
+			return p.Q == 0
+		}
+		return x.stream.comesBy(p, model.Prob{P: own*p.P + (1-own)/2, Q: own*p.Q + (1-own)/2}, even, &ratio)
 	})
 	x.branches.chance /= 1 - share + share*ratio
 	return next
@@ -276,4 +284,6 @@ func (x *process) goesOn() bool {
 }
 
 // err is model.ErrUnsettled where the structure does not settle.
-func (x *process) err() error { return x.answers.ev.err }
+func (x *process) err() error {
+	return cmp.Or(x.answers.evs[0].err, x.answers.evs[len(x.answers.evs)-1].err)
+}

@@ -32,6 +32,7 @@ type program struct {
 	buffers []buffer
 	weekly  bool    // something goes by the time of the week
 	dial    int32   // the module that tells the periods of the week, or model.None
+	blur    float64 // s, within which rings are at the same moment in any case
 	lead    float64 // s, that a plain run of the long run is simulated before it counts
 
 	rules    []*rule

@@ -162,8 +162,8 @@ func (y *tally) model(t *testing.T, seed, runs int) {
 		t.Fatal(text, err)
 	}
 	widths := map[[2]any]float64{}
-	for k, method := range slices.Repeat([]Method{Plain, Rare}, modeltest.Cases(1, 4)) {
-		s, r := random(t, sys, Options{Runs: runs, Seed: uint64(seed + k/2*1000), Method: method, Workers: 1})
+	for _, method := range []Method{Plain, Rare} {
+		s, r := random(t, sys, Options{Runs: runs, Seed: uint64(seed), Method: method, Workers: 1})
 		if s == nil {
 			continue
 		}

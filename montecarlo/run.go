@@ -104,7 +104,7 @@ func (x *process) goTo(module, state int32) {
 // advance goes on to the next event, or for a time, and is false if there is none up to then.
 func (x *process) advance(most float64) bool {
 	if x.now > x.p.soon {
-		x.blur = max(instant*x.now, x.p.leastBlur())
+		x.blur = max(instant*x.now, x.p.blur)
 		x.rebase()
 	}
 	began := x.week + x.origin + x.now

@@ -260,19 +260,17 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 			}
 			for _, length := range s.Windows {
 				study := s.add(windows, p, first.processes)
-				study.distributionOnly, study.each, study.perRun = true, length, p.perRun(length)
-				study.keep(true)
-				for _, target := range p.targets {
-					var all []limit
+				study.distributionOnly = true
+				study.lasts(length)
+				for t, target := range p.targets {
 					for _, b := range budgets {
-						all = append(all, limit{time: b * length * s.system.Targets[target].Hours.Share()})
+						study.limits[t] = append(study.limits[t], limit{time: b * length * s.system.Targets[target].Hours.Share()})
 					}
 					for i := range s.system.Requirements {
 						if r := &s.system.Requirements[i]; r.Target == target && r.Measure == model.Downtime && r.Confidence.P > 0 && r.Window == length {
-							all = append(all, limit{time: r.Bound.P, atLeast: r.AtLeast, from: r})
+							study.limits[t] = append(study.limits[t], limit{time: r.Bound.P, atLeast: r.AtLeast, from: r})
 						}
 					}
-					study.limits = append(study.limits, all)
 				}
 			}
 		}

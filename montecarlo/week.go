@@ -15,19 +15,11 @@ import (
 // are counted apart, and rounding parts them.
 const weekBlur = 1e-3
 
-// leastBlur is that time where something changes with the periods of the week, else 0.
-func (p *program) leastBlur() float64 {
-	if p.dial == model.None {
-		return 0
-	}
-	return weekBlur
-}
-
 // planWeek finds what goes by the week.
 func (p *program) planWeek() {
 	p.weekly, p.dial = len(p.sys.Changes()) > 1, model.None
 	if len(p.graph.periods) > 1 {
-		p.dial, p.coupledRate = p.addTimers(), p.coupledRate+float64(len(p.graph.periods))/model.Week
+		p.dial, p.blur, p.coupledRate = p.addTimers(), weekBlur, p.coupledRate+float64(len(p.graph.periods))/model.Week
 	}
 }
 
@@ -77,9 +69,6 @@ func newPeriods(st *model.Structure) (all []period) {
 
 // setPeriod gives the nodes the loads of a period of the week.
 func (ev *evaluator) setPeriod(period int) {
-	if ev.unplanned != nil {
-		ev.unplanned.setPeriod(period)
-	}
 	if ev.period != period {
 		ev.period = period
 		for _, n := range ev.g.loaded {

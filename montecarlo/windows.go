@@ -22,13 +22,12 @@ var budgets = [...]float64{0.01, 0.005, 0.001, 0.0005, 0.0001}
 // mostPerRun bounds what a run of windows must remember.
 const mostPerRun = 1 << 12
 
-// perRun is the number of windows of this length of one run. Where runs must
-// warm up first it is that which takes about twice as many changes of state.
-func (p *program) perRun(length float64) int {
-	if p.warmUpEvents == 0 {
-		return 1
+// lasts gives the windows of a study their length. Where runs must warm up first each has as many as take as many changes of state.
+func (s *study) lasts(length float64) {
+	s.each, s.perRun, s.limits = length, 1, make([][]limit, len(s.totals))
+	if s.keep(true); s.program.warmUpEvents > 0 {
+		s.perRun = int(max(1, min(math.Ceil(s.program.warmUpEvents/s.program.eventRate()/length), mostPerRun)))
 	}
-	return int(max(1, min(math.Ceil(p.warmUpEvents/p.eventRate()/length), mostPerRun)))
 }
 
 // within estimates the share of the windows that are within a limit.
