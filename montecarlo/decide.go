@@ -89,7 +89,7 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 		kind, can := lifetime, func(s scope) bool { return s.history } // study that tells the answer; what the target must have for it
 		switch {
 		case r.Confidence.P > 0:
-			kind = windows
+			kind, can = windows, func(s scope) bool { return s.history || s.longOnly }
 		case measure.TakesTime(), measure.OfData() && measure != model.MTTDL:
 			kind, can = mission, scope.changes
 		case measure != model.MTTF && measure != model.MTTDL:

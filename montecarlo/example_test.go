@@ -25,5 +25,5 @@ system mirror = any of disk x 2
 	fmt.Printf("%s %.1e, with %.0f %% confidence from %.1e to %.1e\n", v.Measure, v.Value, 100*v.Confidence, v.Low, v.High)
 	// Output:
 	// within 5 %: true
-	// unavailability 8.3e-07, with 95 % confidence from 8.2e-07 to 8.3e-07
+	// unavailability 8.3e-07, with 95 % confidence from 8.2e-07 to 8.4e-07
 }

@@ -113,6 +113,9 @@ func prepare(ctx context.Context, sys *model.System, opts Options) (s *simulatio
 		return nil, nil, err
 	}
 	s = &simulation{Options: opts, system: sys, started: time.Now(), saved: time.Now(), findings: make([]finding, len(sys.Targets))}
+	if opts.Measures == nil {
+		s.counted = sys.Counted(sys.Targets)
+	}
 	for _, t := range chosen {
 		s.findings[t].Target = sys.Targets[t]
 		if opts.Windows != nil {
@@ -204,11 +207,12 @@ type simulation struct {
 	Options
 	system   *model.System
 	started  time.Time
-	told     time.Time // of the last progress
-	saved    time.Time // when the state was
-	before   Progress  // where it went on from
-	spent    float64   // what that had cost
-	findings []finding // of the targets of the system; those not chosen stay empty
+	told     time.Time       // of the last progress
+	saved    time.Time       // when the state was
+	before   Progress        // where it went on from
+	spent    float64         // what that had cost
+	findings []finding       // of the targets of the system; those not chosen stay empty
+	counted  map[string]bool // targets of which a number of failures is told, where nobody names measures
 	studies  []*study
 
 	questions []*question // to be decided; nil: measures are estimated
@@ -305,9 +309,8 @@ func (s *simulation) add(k kind, p *program, processes []*process) *study {
 		kind: k, program: p, wanted: s.Measures, number: uint64(len(s.studies)), most: longLife,
 		processes: processes, totals: make([]moments, n), abandoned: make([]bool, n),
 	}
-	for i := 0; k == mission && i < n; i++ {
-		named := slices.Contains(s.Measures, model.Failures) || s.questions != nil
-		study.counts = append(study.counts, named || s.Measures == nil && s.system.Counts(s.system.Targets[p.targets[i]]))
+	for _, t := range p.sys.Targets {
+		study.counts = append(study.counts, s.questions != nil || s.counted[t.Name] || slices.Contains(s.Measures, model.Failures))
 	}
 	if k == longRun {
 		study.end, study.anyLength = p.horizon(s.Horizon), s.Horizon == 0

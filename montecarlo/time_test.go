@@ -132,3 +132,15 @@ func TestTimeAgrees(t *testing.T) {
 		t.Fail()
 	}
 }
+
+// TestMonthlyContract decides how many months have no outage that counts: such outages come as a Poisson stream, nearly.
+func TestMonthlyContract(t *testing.T) {
+	clean := math.Exp(-3 * math.Exp(-1))
+	for share, want := range map[float64]model.Status{0.9 * clean: model.Pass, 1.1 * clean: model.Fail} {
+		sys := load(t, fmt.Sprintf("component a { fails every 10d repair 5m }\nservice s { needs a }\nrequire s.downtime <= 1m per 30d with %.1f%% counting outages over 5m", 100*share))
+		verdicts, _, err := montecarlo.Decide(t.Context(), sys, []*model.Requirement{&sys.Requirements[0]}, montecarlo.Options{Confidence: 0.99, Seed: 1})
+		if err != nil || verdicts[0].Status != want {
+			t.Errorf("with %g: got %+v, %v; want %s", share, verdicts, err, want)
+		}
+	}
+}
