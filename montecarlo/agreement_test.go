@@ -227,3 +227,16 @@ func TestUnlikeMembers(t *testing.T) {
 		}
 	}
 }
+
+// TestWarmTogether: what is away in a set that has warmed up stays so while the next one does. Short runs show it.
+func TestWarmTogether(t *testing.T) {
+	const text = `component a[2] { fails every 10h repair 5h }
+component b[2] { fails every 10h repair 5h }
+crew one x 1 { repairs a }
+crew two x 1 { repairs b }
+system s = series(any of a, any of b)`
+	opts := montecarlo.Options{Runs: 1000, Horizon: 600, Measures: []model.Measure{model.Unavailability}, Confidence: 0.999, Seed: 1}
+	if compared, missed := agreement(t, "warm.nines", []byte(text), opts); compared == 0 || missed > 0 {
+		t.Errorf("of %d exact values some lie outside of their intervals", compared)
+	}
+}

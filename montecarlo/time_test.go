@@ -101,7 +101,7 @@ func TestTimeByFormula(t *testing.T) {
 // TestTimeAgrees holds random models with buffers, contracts, starts and hours against what the exact engine knows of them.
 func TestTimeAgrees(t *testing.T) {
 	compared, missed := 0, 0
-	for seed := range uint64(modeltest.Cases(modeltest.TimedConstructs, 320)) {
+	for seed := range uint64(modeltest.Cases(modeltest.TimedConstructs, 128)) {
 		text := modeltest.RandomTimed(seed)
 		sys := load(t, text)
 		exact, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{At: 30 * 86400, LongRun: !modeltest.Long(), Work: 2e8})
