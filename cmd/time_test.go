@@ -101,6 +101,31 @@ func TestTimeByFormula(t *testing.T) {
 	}
 }
 
+// TestBudgetOverWeek: two that wait for the same night are down together more than their means say, and that is their share alone.
+func TestBudgetOverWeek(t *testing.T) {
+	sys := loadTimed(t, `component a { fails every 30d repair 1h oncall 22:00-06:00 }
+component b { availability 99.99% repair 1h }
+service pair { runs 1 of a x 2 }
+service s { needs pair, b }`)
+	results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Budget: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	pair, _ := results[0].Find(model.Unavailability)
+	const b = 1e-4
+	// The Shapley values of b + pair - b*pair, where the last term takes all three.
+	third := pair.Value * b / 3
+	want := map[string]float64{"b": b - third, "pair.a[1]": pair.Value/2 - third, "pair.a[2]": pair.Value/2 - third}
+	if len(results[1].Budget) != len(want) {
+		t.Fatalf("got %+v", results[1].Budget)
+	}
+	for _, c := range results[1].Budget {
+		if got, exact := c.Down/model.Year, want[c.Name]; math.Abs(got-exact) > 1e-8*exact {
+			t.Errorf("%s: got %g, want %g", c.Name, got, exact)
+		}
+	}
+}
+
 // TestTimeBothWays holds the engines against each other on random models. Of the intervals, at 99.9 %, few may miss.
 func TestTimeBothWays(t *testing.T) {
 	models, events := modeltest.TimedConstructs, int64(30_000)

@@ -125,7 +125,7 @@ type week struct {
 	outages, complete float64 // a week
 	off               float64 // of these
 	uncounted         bool    // the outages are not known
-	mean              map[*shifted][]float64
+	costs             *tally  // nil: not asked for, or not known
 }
 
 // overWeek works out the long run of a target that goes by the week.
@@ -135,7 +135,10 @@ func overWeek(ctx context.Context, sys *model.System, t model.Target, opts Optio
 	if sys.Announced(t) {
 		return r.Result, refusef("%s depends on the dates of planned work", t.Name)
 	}
-	w := &week{target: t, changes: append(sys.Changes(), model.Week), parts: map[*model.State]*shifted{}, sys: sys, mean: map[*shifted][]float64{}}
+	w := &week{target: t, changes: append(sys.Changes(), model.Week), parts: map[*model.State]*shifted{}, sys: sys}
+	if opts.Budget {
+		w.costs = new(tally)
+	}
 	fastest := 0.0
 	for _, part := range sys.Relevant([]model.Target{t}) {
 		p := &sys.Parts[part]
@@ -154,7 +157,7 @@ func overWeek(ctx context.Context, sys *model.System, t model.Target, opts Optio
 		if err := x.begin(ctx, w.changes); err != nil {
 			return r.Result, err
 		}
-		w.parts[&p.Automaton.States[0]], w.mean[x] = x, make([]float64, len(x.States))
+		w.parts[&p.Automaton.States[0]] = x
 	}
 	var loads []*model.System // that differ
 	var subsystems []*subsystem
@@ -201,8 +204,10 @@ func overWeek(ctx context.Context, sys *model.System, t model.Target, opts Optio
 	}
 	w.uncounted = w.uncounted || len(loads) > 1
 	w.tell(r)
-	if opts.Budget && len(loads) == 1 {
-		r.Budget = w.budget(ctx, loads[0], r.down, opts)
+	if w.costs != nil {
+		r.Budget = w.costs.budget(r.down * t.Year())
+	} else if opts.Budget {
+		r.omit(undivided, "down time budget")
 	}
 	diagnostics([]*report{r})
 	return r.Result, nil
@@ -300,13 +305,7 @@ func (w *week) add(s *subsystem, from, length, fastest float64) {
 	for k, t := range plan.Times {
 		time := plan.Weights[k] * length
 		weight := time * w.target.Weight(from)
-		of := w.processes(from, func(p *shifted) []float64 {
-			at := times(p.now, p.step(from, t, false))
-			for i, x := range at {
-				w.mean[p][i%len(p.States)] += weight * x
-			}
-			return at
-		}, steadily)
+		of := w.processes(from, func(p *shifted) []float64 { return times(p.now, p.step(from, t, false)) }, steadily)
 		by, moves := s.weigh(func(b *block) []float64 { return of(b).Pi }), make([][]renewal.Move, s.m.Vars())
 		for _, b := range s.blocks {
 			moves[b.first] = of(b).Moves
@@ -317,6 +316,9 @@ func (w *week) add(s *subsystem, from, length, fastest float64) {
 		w.wrong += weight * by.Prob(s.answerOf(node).wrong).P
 		w.degraded += time * by.Diff(s.up, s.fullOf(node))
 		w.outages, w.complete = w.outages+time*exits(s.up), w.complete+time*exits(s.possible)
+		if w.costs != nil {
+			w.divide(s, of, right.Q, weight)
+		}
 	}
 }
 
@@ -366,31 +368,13 @@ func (w *week) tell(r *report) {
 	r.Conclude()
 }
 
-// budget divides the downtime as it is where each part is repaired at any time, and down as much as in the mean of the week.
-func (w *week) budget(ctx context.Context, loaded *model.System, down float64, opts Options) []model.Cost {
-	sys := *timeless(loaded)
-	for part := range sys.Parts {
-		x := w.of(part)
-		if x == nil {
-			continue
-		}
-		p := &sys.Parts[part]
-		for i, s := range x.States {
-			if s.Condition == model.Down {
-				m := &p.Modes[s.Mode]
-				m.Repair = dist.Exponential{MeanTime: w.mean[x][i] / w.mean[x][0] * m.Every.Mean()}
-			}
-		}
-		p.Automaton = model.NewAutomaton(p.Modes)
+// divide adds what the causes take at a time of the week, at which the blocks are independent of each other.
+func (w *week) divide(s *subsystem, of func(*block) renewal.Process, down, weight float64) {
+	r := &report{Result: model.Result{Target: w.target}, right: s.right, down: down}
+	r.affecting = s.affecting(r)
+	if open := s.divide([]*report{r}, &always, func(b *block) []float64 { return of(b).Pi }); open != nil {
+		w.costs = nil
+	} else {
+		w.costs.add(r.Budget, weight)
 	}
-	opts.Targets, opts.LongRun, opts.Measures, opts.Progress = []string{w.target.Name}, true, []model.Measure{model.Unavailability}, nil
-	results, _, err := Evaluate(ctx, &sys, opts)
-	if err != nil {
-		return nil
-	}
-	for i := range results[0].Budget {
-		c := &results[0].Budget[i]
-		c.Down = c.Share * down * w.target.Year()
-	}
-	return results[0].Budget
 }
