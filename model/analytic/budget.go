@@ -209,7 +209,11 @@ func (e *evaluation) costs(r *report, s *scenario, portions []portion, refused f
 	}
 	for i, loss := range e.losses {
 		if lost := portions[len(r.affecting)+i].share; lost != 0 {
-			add(loss, model.None, lost)
+			owner := model.None
+			if loss.Cause == "errors" && loss.Name == r.Target.Name {
+				owner = own
+			}
+			add(loss, owner, lost)
 		}
 	}
 	if refused > 0 { // by what has too much to carry though nothing is wrong, each by the share that it turns away
