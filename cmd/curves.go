@@ -60,7 +60,7 @@ func (p *program) timeCurves(ctx context.Context, variants []report.Variant, f *
 		if simulate || limited(err) || errors.As(err, &undecided) && undecided.code == exitUndecided {
 			found, err = p.follow(ctx, opts, m, moments(opts.At, fewSteps, m), func(ctx context.Context, opts analytic.Options) ([]model.Result, error) {
 				found, err := montecarlo.Simulate(ctx, v.System, montecarlo.Options{
-					Runs: f.runs, Seed: f.seed, Confidence: plotConfidence, At: opts.At, Targets: opts.Targets, Workers: 1, Events: mostEvents,
+					Runs: f.runs, Seed: f.seed, Confidence: plotConfidence, At: opts.At, Targets: opts.Targets, Measures: opts.Measures, Workers: 1, Events: mostEvents,
 				})
 				if err != nil {
 					return nil, err

@@ -342,7 +342,7 @@ func (s *reportPage) follow() error {
 		targets := slices.DeleteFunc(s.explained(), func(name string) bool {
 			return !slices.ContainsFunc(s.page.Answer.Results, func(r model.Result) bool {
 				v, known := r.Find(m)
-				return known && v.Method != model.Simulated && r.Target.Name == name // `nines plot` simulates each time
+				return known && v.Method != model.Simulated && !v.Estimated && r.Target.Name == name // `nines plot` simulates each time
 			})
 		})
 		if len(targets) == 0 {

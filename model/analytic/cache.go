@@ -34,6 +34,7 @@ type Cache struct {
 	followed  memo.Memo[markov.Digest, [][]float64] // chains with dates, at some times of a period
 	courses   memo.Memo[string, *process.Course]
 	scenarios memo.Memo[string, []environment.Scenario]
+	cells     memo.Memo[string, *environment.Kind]
 	inspected memo.Memo[string, *renewal.Inspected]
 
 	mutex    sync.Mutex
@@ -47,7 +48,7 @@ func (k *Cache) limited() *Cache {
 		k.periodic.Most, k.periodic.Size = maxCached/4, func(m *maintained) int { return 1 + 2*len(m.Prob) + 2*len(m.Shifts) }
 		k.followed.Most, k.followed.Size = maxCached/4, func(at [][]float64) int { return len(at) * len(at[0]) }
 		k.courses.Most, k.courses.Size = maxCached/4, func(c *process.Course) int { return len(c.Values) * len(c.Values[0]) }
-		k.scenarios.Most, k.inspected.Most = maxScenarios, maxInspected
+		k.scenarios.Most, k.cells.Most, k.inspected.Most = maxScenarios, maxCells, maxInspected
 	})
 	return k
 }
@@ -73,6 +74,7 @@ func (k *Cache) keepDiagram(m *bdd.Manager) {
 
 const (
 	maxScenarios = 64 // sets of them that are kept
+	maxCells     = 100
 	maxInspected = 1000
 )
 

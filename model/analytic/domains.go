@@ -28,6 +28,7 @@ type sharedDomains struct {
 	situation
 	domains []environment.Domain
 	kinds   []environment.Cell
+	counts  []int     // of the cells of each kind
 	leftOut []float64 // by kind: the probability of the states that are left out
 	key     string    // of all that the scenarios follow from
 	found   *environment.Environment
@@ -61,14 +62,14 @@ func (e *evaluation) findEnvironment() error {
 		}
 		key := fmt.Sprint(m.chain.Digest(), m.around, m.values)
 		if m.kind = slices.Index(keys, key); m.kind < 0 {
-			m.kind, keys = len(keys), append(keys, key)
+			m.kind, keys, s.counts = len(keys), append(keys, key), append(s.counts, 0)
 			s.kinds, s.leftOut = append(s.kinds, m.cell()), append(s.leftOut, m.chain.Beyond(m.steady))
 		}
-		s.kinds[m.kind].Count++
+		s.counts[m.kind]++
 	}
 	for k := range s.kinds { // powers of 2, so that a system with one cell more has the same scenarios
-		s.kinds[k].Count = 1 << bits.Len(uint(s.kinds[k].Count-1))
-		s.key += fmt.Sprint(keys[k], s.kinds[k].Count)
+		s.counts[k] = 1 << bits.Len(uint(s.counts[k]-1))
+		s.key += fmt.Sprint(keys[k], s.counts[k])
 	}
 	s.key += fmt.Sprint(s.domains, e.maxCoupled)
 	e.environment = s
@@ -98,9 +99,7 @@ func (e *evaluation) reduce() error {
 				if err := m.without(stands); err != nil {
 					return err
 				}
-				count := kind.Count
 				*kind = m.cell()
-				kind.Count = count
 			}
 		}
 		work += kind.Work()
@@ -138,9 +137,17 @@ func (e *evaluation) inEnvironment(name string, find func(*environment.Environme
 	s := e.environment
 	found, _ := e.cache.scenarios.Get(e.ctx, s.key+name, func(context.Context) ([]environment.Scenario, error) {
 		if s.found == nil {
-			s.found = environment.New(s.domains, s.kinds)
+			var kinds []*environment.Kind
+			for _, c := range s.kinds {
+				kind, _ := e.cache.cells.Get(e.ctx, fmt.Sprint(c.Chain.Digest(), c.Around, c.States, c.Value), func(context.Context) (*environment.Kind, error) {
+					return environment.NewKind(c, s.domains), nil
+				})
+				kinds = append(kinds, kind)
+			}
+			s.found = environment.New(e.ctx, s.domains, kinds, s.counts)
 		}
-		return find(s.found), nil
+		all := find(s.found)
+		return all, e.ctx.Err()
 	})
 	processes := make([]func([]float64) renewal.Process, len(s.kinds))
 	for _, of := range found {
@@ -188,12 +195,15 @@ func (e *evaluation) inDomains(all []longRun, reports []*report, rates []bool, d
 		}
 	}
 	rough := newLongRuns(len(reports))
-	e.addEvents(rough, reports, rates, false, toldApart-1, tolerance)
+	if e.environment.scenarios = e.addEvents(rough, reports, rates, degraded, toldApart-1, tolerance); e.oneEvent {
+		copy(all, rough)
+		return nil
+	}
 	e.environment.scenarios = e.addEvents(all, reports, rates, degraded, toldApart, tolerance)
 	for i, r := range reports {
 		l := &all[i]
 		changed := math.Abs(l.right.Q - rough[i].right.Q)
-		l.error += changed
+		l.error, r.olderEvents = l.error+changed, changed
 		l.rateError += 2 * math.Abs(l.outages-rough[i].outages)
 		if changed > 0 { // changes of the rate may cancel by chance
 			l.rateError += l.outages * changed / max(l.right.Q, changed) / 4

@@ -234,6 +234,7 @@ func (f *failure) byItself(ctx context.Context, sys *model.System, opts Options)
 	results, _, err := Evaluate(ctx, sys, Options{
 		Targets: []string{f.Target.Name}, Measures: []model.Measure{model.Unavailability}, LongRun: true,
 		MaxNodes: opts.MaxNodes, MaxStates: opts.MaxStates, Cache: opts.Cache,
+		plan: plan{oneEvent: f.environment != nil && f.olderEvents < leastError/4*f.total},
 	})
 	if err != nil {
 		return 0, false

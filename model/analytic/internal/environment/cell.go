@@ -3,14 +3,16 @@ package environment
 import (
 	"math"
 	"slices"
+	"sync"
 
 	"gonum.org/v1/gonum/blas"
 	"gonum.org/v1/gonum/blas/blas64"
 )
 
-// A cell divides the states of a chain by those of the domains around it, the surroundings.
-type cell struct {
-	*Cell
+// A Kind is a Cell with its states sorted by those of the domains around it, the surroundings. It keeps what was worked out for it, for all
+// environments and goroutines.
+type Kind struct {
+	Cell
 	sizes   []int       // numbers of states of the domains around it
 	members [][]int     // by surroundings: the states of the chain
 	place   []int       // by state of the chain: which of these it is
@@ -18,14 +20,14 @@ type cell struct {
 	steady  [][]float64 // by surroundings: the long-run probabilities in them
 	fastest float64     // the highest rate at which a state is left while the surroundings stay as they are
 
-	stays map[stay]blas64.General
-	jumps map[[2]int][][]chance
+	stays sync.Map // transition matrices, by stay
+	jumps sync.Map // see jump, by the surroundings before and after
 }
 
 // A stay is a time in the same surroundings.
 type stay struct {
 	at   int
-	time age
+	time float64 // s
 }
 
 // A chance is the probability of a state.
@@ -34,8 +36,9 @@ type chance struct {
 	p     float64
 }
 
-func newCell(of *Cell, domains []Domain) *cell {
-	c := &cell{Cell: of, stays: map[stay]blas64.General{}, jumps: map[[2]int][][]chance{}}
+// NewKind prepares a cell that stands in some of the domains.
+func NewKind(of Cell, domains []Domain) *Kind {
+	c := &Kind{Cell: of}
 	count := 1
 	for _, d := range of.Around {
 		c.sizes = append(c.sizes, len(domains[d].Pi))
@@ -56,7 +59,7 @@ func newCell(of *Cell, domains []Domain) *cell {
 	return c
 }
 
-func (c *cell) index(state func(k int) int) int {
+func (c *Kind) index(state func(k int) int) int {
 	at := 0
 	for k, size := range c.sizes {
 		at = at*size + state(k)
@@ -65,12 +68,12 @@ func (c *cell) index(state func(k int) int) int {
 }
 
 // local are the surroundings of the cell in a state of the environment.
-func (c *cell) local(domains []int) int {
+func (c *Kind) local(domains []int) int {
 	return c.index(func(k int) int { return domains[c.Around[k]] })
 }
 
 // leave is the rate at which a state is left while the surroundings stay as they are.
-func (c *cell) leave(state int) float64 {
+func (c *Kind) leave(state int) float64 {
 	total := 0.0
 	to, rate := c.Chain.Row(state)
 	for k, j := range to {
@@ -82,9 +85,9 @@ func (c *cell) leave(state int) float64 {
 }
 
 // jump gives the states right after the surroundings have changed, by the state before.
-func (c *cell) jump(from, to int) [][]chance {
-	if m, known := c.jumps[[2]int{from, to}]; known {
-		return m
+func (c *Kind) jump(from, to int) [][]chance {
+	if m, known := c.jumps.Load([2]int{from, to}); known {
+		return m.([][]chance)
 	}
 	m := make([][]chance, len(c.members[from]))
 	for i, state := range c.members[from] {
@@ -103,13 +106,13 @@ func (c *cell) jump(from, to int) [][]chance {
 			m[i] = []chance{{slices.Index(p, slices.Max(p)), 1}}
 		}
 	}
-	c.jumps[[2]int{from, to}] = m
+	c.jumps.Store([2]int{from, to}, m)
 	return m
 }
 
 // afterJump gives the probabilities of the states right after the surroundings have changed, from
 // those before.
-func (c *cell) afterJump(p []float64, from, to int) []float64 {
+func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 	if from == to {
 		return slices.Clone(p)
 	}
@@ -123,7 +126,7 @@ func (c *cell) afterJump(p []float64, from, to int) []float64 {
 }
 
 // afterStay gives the probabilities of the states after some time in the same surroundings, from those before.
-func (c *cell) afterStay(p []float64, at int, time age) []float64 {
+func (c *Kind) afterStay(p []float64, at int, time float64) []float64 {
 	next := make([]float64, len(p))
 	blas64.Gemv(blas.Trans, 1, c.stay(at, time), blas64.Vector{N: len(p), Inc: 1, Data: p}, 0, blas64.Vector{N: len(p), Inc: 1, Data: next})
 	return next
@@ -131,35 +134,25 @@ func (c *cell) afterStay(p []float64, at int, time age) []float64 {
 
 // stay is the transition matrix of such a time. All is a sum of positive terms: short times by uniformisation (Jensen 1953),
 // the others as powers of these.
-func (c *cell) stay(at int, time age) blas64.General {
+func (c *Kind) stay(at int, time float64) blas64.General {
 	key := stay{at, time}
-	if m, known := c.stays[key]; known {
-		return m
+	if m, known := c.stays.Load(key); known {
+		return m.(blas64.General)
 	}
 	var m blas64.General
-	if time.panel > 1 {
-		m = c.power(c.stay(at, age{time.grid, time.panel - 1, time.index}), time.ratio)
+	if time*c.fastest <= 1 {
+		m = c.short(at, time)
 	} else {
-		halvings, length := 1, time.seconds()
-		for ; length*c.fastest > 1; length /= 2 {
-			halvings *= 2
-		}
-		m = c.power(c.short(at, length), halvings)
+		m = squared(squared(c.stay(at, time/4)))
 	}
-	c.stays[key] = m
+	c.stays.Store(key, m)
 	return m
 }
 
-// power of a transition matrix, whose rows are put right after each step.
-func (c *cell) power(m blas64.General, n int) blas64.General {
-	if n == 1 {
-		return m
-	}
-	root := c.power(m, n/2)
-	p := product(root, root)
-	if n%2 == 1 {
-		p = product(p, m)
-	}
+// squared is a transition matrix for twice the time, with the sums of its rows put right.
+func squared(m blas64.General) blas64.General {
+	p := zeros(m.Rows, m.Cols)
+	blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, m, m, 0, p)
 	for i := range p.Rows {
 		normalise(p.Data[i*p.Cols : (i+1)*p.Cols])
 	}
@@ -167,14 +160,14 @@ func (c *cell) power(m blas64.General, n int) blas64.General {
 }
 
 // short is the transition matrix over a time in which few states are left.
-func (c *cell) short(at int, time float64) blas64.General {
+func (c *Kind) short(at int, time float64) blas64.General {
 	n := len(c.members[at])
 	total, power := identity(n), identity(n) // of the steps of the uniformised chain
 	weight := math.Exp(-c.fastest * time)
 	for i := range total.Data {
 		total.Data[i] *= weight
 	}
-	for k := 1; weight > 1e-30; k++ {
+	for k := 1; weight > 1e-20; k++ {
 		weight *= c.fastest * time / float64(k)
 		power = c.step(at, power)
 		for i, p := range power.Data {
@@ -185,7 +178,7 @@ func (c *cell) short(at int, time float64) blas64.General {
 }
 
 // step puts a step of the uniformised chain before those of a transition matrix.
-func (c *cell) step(at int, after blas64.General) blas64.General {
+func (c *Kind) step(at int, after blas64.General) blas64.General {
 	next := zeros(after.Rows, after.Cols)
 	row := func(of blas64.General, i int) blas64.Vector {
 		return blas64.Vector{N: of.Cols, Inc: 1, Data: of.Data[i*of.Cols : (i+1)*of.Cols]}
@@ -210,12 +203,6 @@ func normalise(p []float64) {
 	for i := range p {
 		p[i] /= total
 	}
-}
-
-func product(a, b blas64.General) blas64.General {
-	c := zeros(a.Rows, b.Cols)
-	blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, a, b, 0, c)
-	return c
 }
 
 func zeros(rows, cols int) blas64.General {

@@ -16,6 +16,7 @@
 package environment
 
 import (
+	"context"
 	"slices"
 
 	"nines/model/markov"
@@ -33,7 +34,7 @@ type Move struct {
 	Rate     float64
 }
 
-// A Cell describes Count cells that are alike and stand in the same domains.
+// A Cell is a group of parts that interact.
 type Cell struct {
 	Chain  *markov.Chain // of one cell together with the domains around it
 	Steady []float64     // its long-run probabilities
@@ -41,27 +42,25 @@ type Cell struct {
 	States [][]int       // by state of the chain: the states of these domains
 	Value  []int         // by state of the chain: what is seen of the cell, below Values
 	Values int
-	Count  int
 }
 
 // An Environment is a set of domains with the cells in them. It is for one goroutine.
 type Environment struct {
 	domains []Domain
-	cells   []*cell
-	ages    *grid
+	cells   []*Kind
+	counts  []int   // of the cells of each kind
+	soon    float64 // s: until the first of all cells has changed its state
 	pasts   map[string][]past
+	ctx     context.Context
 }
 
-// New prepares to list scenarios.
-func New(domains []Domain, cells []Cell) *Environment {
-	e := &Environment{domains: domains, pasts: map[string][]past{}}
+// New prepares to list scenarios for so many cells of each kind. The lists are cut short where ctx ends.
+func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int) *Environment {
 	fastest, count := 0.0, 0
-	for i := range cells {
-		c := newCell(&cells[i], domains)
-		e.cells, fastest, count = append(e.cells, c), max(fastest, c.fastest), count+c.Count
+	for i, c := range kinds {
+		fastest, count = max(fastest, c.fastest), count+counts[i]
 	}
-	e.ages = newGrid(2/(fastest*float64(count)), 4, 4) // the first of many cells changes its state sooner than one
-	return e
+	return &Environment{domains: domains, cells: kinds, counts: counts, soon: 2 / (fastest * float64(count)), pasts: map[string][]past{}, ctx: ctx}
 }
 
 // leastPresent is the probability below which a state of the domains is left out.
@@ -92,7 +91,7 @@ func (e *Environment) presents() []present {
 
 // follows says whether every cell has states for these states of the domains. A large cell has none for many domains down at once.
 func (e *Environment) follows(domains []int) bool {
-	return !slices.ContainsFunc(e.cells, func(c *cell) bool { return len(c.members[c.local(domains)]) == 0 })
+	return !slices.ContainsFunc(e.cells, func(c *Kind) bool { return len(c.members[c.local(domains)]) == 0 })
 }
 
 // An arrival is an event by which the domains came to their present states.

@@ -44,12 +44,13 @@ func TestManyCells(t *testing.T) {
 	const within = 1e-3 // relative: what the quadrature may be off by
 	for _, n := range []int{2, 30, 400} {
 		one, p := steady(t, 1)
-		c := Cell{Chain: one.Chain, Steady: p, Around: []int{0}, Values: 2, Count: n}
+		c := Cell{Chain: one.Chain, Steady: p, Around: []int{0}, Values: 2}
 		for _, s := range one.States {
 			c.States, c.Value = append(c.States, []int{s[0]}), append(c.Value, s[1])
 		}
 		down := fails / (fails + isBack)
-		e := New([]Domain{{Pi: []float64{1 - down, down}, Moves: []Move{{0, 1, fails}, {1, 0, isBack}}}}, []Cell{c})
+		domains := []Domain{{Pi: []float64{1 - down, down}, Moves: []Move{{0, 1, fails}, {1, 0, isBack}}}}
+		e := New(t.Context(), domains, []*Kind{NewKind(c, domains)}, []int{n})
 		joint, want := steady(t, n)
 		var some, every float64 // are broken
 		for i, s := range joint.States {

@@ -71,15 +71,18 @@ func (e *Environment) eachPast(at []int, events int, visit func(past)) {
 		weight *= e.domains[d].Pi[s]
 	}
 	if events == 0 || total == 0 || weight < leastRecent {
-		visit(past{1, e.eachCell(func(_ int, c *cell) []float64 { return slices.Clone(c.steady[c.local(at)]) })})
+		visit(past{1, e.eachCell(func(_ int, c *Kind) []float64 { return slices.Clone(c.steady[c.local(at)]) })})
 		return
 	}
-	ages, weights := e.ages.exponential(total)
+	ages, weights := ages(total, e.soon)
 	for _, a := range arrivals {
 		for _, older := range e.mergedPasts(a.before, events-1) {
+			if e.ctx.Err() != nil {
+				return
+			}
 			start := e.afterEvent(older.cells, a.before, at)
 			for k, age := range slices.Backward(ages) {
-				visit(past{a.rate / total * older.weight * weights[k], e.eachCell(func(i int, c *cell) []float64 {
+				visit(past{a.rate / total * older.weight * weights[k], e.eachCell(func(i int, c *Kind) []float64 {
 					return c.afterStay(start[i], c.local(at), age)
 				})})
 			}
@@ -99,8 +102,8 @@ func (e *Environment) mergedPasts(at []int, events int) []past {
 		least, nearest := math.Inf(1), -1
 		for k, other := range all {
 			sum := 0.0
-			for i, c := range e.cells {
-				sum += float64(min(c.Count, 3)) * distance(other.cells[i], p.cells[i])
+			for i, n := range e.counts {
+				sum += float64(min(n, 3)) * distance(other.cells[i], p.cells[i])
 			}
 			if x := mergeError(p.weight, other.weight, sum); x < least {
 				least, nearest = x, k
@@ -118,7 +121,7 @@ func (e *Environment) mergedPasts(at []int, events int) []past {
 	return all
 }
 
-func (e *Environment) eachCell(of func(i int, c *cell) []float64) [][]float64 {
+func (e *Environment) eachCell(of func(i int, c *Kind) []float64) [][]float64 {
 	all := make([][]float64, len(e.cells))
 	for i, c := range e.cells {
 		all[i] = of(i, c)
@@ -127,7 +130,7 @@ func (e *Environment) eachCell(of func(i int, c *cell) []float64) [][]float64 {
 }
 
 func (e *Environment) afterEvent(cells [][]float64, before, now []int) [][]float64 {
-	return e.eachCell(func(i int, c *cell) []float64 { return c.afterJump(cells[i], c.local(before), c.local(now)) })
+	return e.eachCell(func(i int, c *Kind) []float64 { return c.afterJump(cells[i], c.local(before), c.local(now)) })
 }
 
 // scenario takes the probabilities of the states of the cells as a past has them.
@@ -149,8 +152,8 @@ func (e *Environment) merge(all []Scenario, s Scenario, tolerance float64) []Sce
 	least, nearest := math.Inf(1), -1
 	for k := range all {
 		sum := 0.0
-		for i, c := range e.cells {
-			sum += float64(c.Count) * distance(all[k].seen[i], s.seen[i])
+		for i, n := range e.counts {
+			sum += float64(n) * distance(all[k].seen[i], s.seen[i])
 		}
 		if x := mergeError(all[k].Weight, s.Weight, sum); x < least {
 			least, nearest = x, k
