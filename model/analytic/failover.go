@@ -20,7 +20,7 @@ import (
 // notices at once, is a small chain. What the active stack loses without a takeover is in series with it: the time until an outage is
 // noticed, hidden failures, and outages of some of the requests. So is what all stacks have in common.
 
-const failoverError = 2e-3 // relative, of the quadrature over the time until an outage is noticed
+const failoverError = 3e-3 // relative, of the quadrature over the time until an outage is noticed
 
 // standIn replaces the outermost standbys of stacks that some targets depend on, the same for each. It gives those targets that reach the parts
 // of the stacks in no other way. The error is markov.ErrSize where that does not work.
@@ -136,26 +136,28 @@ func (f *failover) replace(node int) error {
 	standby.Children, standby.Waiting = nil, &w
 	w.Detect = dist.Fixed{}
 	whole := model.Node{Kind: model.Series, Name: f.node.Name, Title: f.node.Title, UpAt: f.node.UpAt, Part: model.None, Deploys: model.None, Pos: f.node.Pos}
+	var unnoticed, partial spell
 	lost, noticed, allDown := 0.0, 0.0, 1.0 // without a takeover; per second; all stacks at once
 	for i, active := range f.activeShares(stacks) {
 		s, n := stacks[i], &f.given.Nodes[f.node.Children[i]]
-		standby.Children = append(standby.Children, f.add(model.Node{Kind: model.Series, Children: []int{f.part(n, s.lengths...)}}))
-		whole.Children = append(whole.Children, f.part(n, s.complete.minus(s.noticed).times(active)))
-		if partial := s.outages.minus(s.complete); partial.share > 1e-9*s.outages.share {
-			if f.sharesMatter() {
-				return f.refuse("it matters for how many requests its stacks fail")
-			}
-			covers := model.ProbOf(min(1, max(0, 1-(s.lost-s.complete.share)/partial.share)))
-			whole.Children = append(whole.Children, f.add(model.Node{Kind: model.Else, Children: []int{f.part(n, partial.times(active)), f.part(n)}, Covers: covers}))
-		}
-		lost, noticed, allDown = lost+active*(s.lost-s.noticed.share), noticed+active*s.noticed.rate, allDown*s.noticed.share
+		standby.Children = append(standby.Children, f.add(model.Node{Kind: model.Series, Children: []int{f.part(n.Name, n.Pos, s.lengths...)}}))
+		unnoticed, partial = unnoticed.plus(active, s.complete.minus(s.noticed)), partial.plus(active, s.outages.minus(s.complete))
+		lost, noticed, allDown = lost+active*max(0, s.lost-s.noticed.share), noticed+active*s.noticed.rate, allDown*s.noticed.share
 		f.image.Error = max(f.image.Error, failoverError+s.error+s.outages.share)
 	}
 	if allDown > 0 {
 		f.image.Error += f.together * allDown / (lost + noticed*w.Switch.Mean() + allDown)
 	}
 	f.to.Standbys[node] = f.add(standby)
-	whole.Children = append(whole.Children, f.to.Standbys[node])
+	whole.Children = []int{f.to.Standbys[node], f.part(f.node.Name+": not noticed", f.node.Pos, unnoticed)}
+	if partial.share > 1e-9*(unnoticed.share+allDown) {
+		if f.sharesMatter() {
+			return f.refuse("it matters for how many requests its stacks fail")
+		}
+		some := []int{f.part(f.node.Name+": partly down", f.node.Pos, partial), f.part(f.node.Name, f.node.Pos)}
+		covers := model.ProbOf(min(1, max(0, 1-(lost-unnoticed.share)/partial.share)))
+		whole.Children = append(whole.Children, f.add(model.Node{Kind: model.Else, Children: some, Covers: covers}))
+	}
 	if len(f.common.parts)+len(f.common.nodes) > 0 {
 		if len(f.given.Shocks) > 0 {
 			return f.refuse("the stacks have parts in common, beside shocks")
@@ -336,8 +338,8 @@ func (f *failover) activeShares(stacks []stack) []float64 {
 	return shares
 }
 
-// part adds a part with the name of a node that is down for some spells, and gives its leaf.
-func (f *failover) part(like *model.Node, spells ...spell) int {
+// part adds a part that is down for some spells, and gives its leaf.
+func (f *failover) part(name string, pos model.Pos, spells ...spell) int {
 	var modes []model.Mode
 	up := 1.0
 	for _, s := range spells {
@@ -346,19 +348,19 @@ func (f *failover) part(like *model.Node, spells ...spell) int {
 	for _, s := range spells {
 		if s.share > 0 {
 			rate := math.Max(s.rate, 1e-6*s.share/model.Year)
-			modes = append(modes, model.Mode{Every: dist.Exponential{MeanTime: up / rate}, Repair: dist.Exponential{MeanTime: s.share / rate}, Pos: like.Pos})
+			modes = append(modes, model.Mode{Every: dist.Exponential{MeanTime: up / rate}, Repair: dist.Exponential{MeanTime: s.share / rate}, Pos: pos})
 		}
 	}
 	p := len(f.to.Parts)
 	f.to.Parts = append(f.to.Parts, model.Part{
-		Name: like.Name, Title: like.Title, Template: like.Name, Bought: true, Owner: model.None, Place: model.None,
-		Modes: modes, Automaton: model.NewAutomaton(modes), Pos: like.Pos,
+		Name: name, Template: name, Bought: true, Owner: model.None, Place: model.None,
+		Modes: modes, Automaton: model.NewAutomaton(modes), Pos: pos,
 	})
 	if f.image.Cells == nil {
 		f.image.Cells = [][]int{nil}
 	}
 	f.image.Cells[0] = append(f.image.Cells[0], p)
-	leaf := f.add(model.Node{Kind: model.Leaf, Pos: like.Pos})
+	leaf := f.add(model.Node{Kind: model.Leaf, Pos: pos})
 	f.to.Nodes[leaf].Part = p
 	return leaf
 }

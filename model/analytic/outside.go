@@ -21,7 +21,9 @@ type spell struct {
 
 func (s spell) minus(t spell) spell { return spell{max(0, s.share-t.share), max(0, s.rate-t.rate)} }
 
-func (s spell) times(factor float64) spell { return spell{factor * s.share, factor * s.rate} }
+func (s spell) plus(weight float64, t spell) spell {
+	return spell{s.share + weight*t.share, s.rate + weight*t.rate}
+}
 
 // An outside is a subsystem as those see it who know nothing of its parts: how often it is down, and for how long.
 type outside struct {
@@ -79,15 +81,18 @@ func (e *evaluation) timeDown(f bdd.Ref) float64 {
 	return down
 }
 
-// olderThan gives for some times the share of the time in which a complete outage has lasted so long.
-func (o *outside) olderThan(times ...float64) ([]float64, error) {
-	older, err := o.e.downTwice(o.answer, times)
+// olderThan gives for some times the share of the time in which a complete outage has lasted so long, and the rough part of that, see downTwice.
+func (o *outside) olderThan(times ...float64) (older, rough []float64, err error) {
+	older, rough, err = o.e.downTwice(o.answer, times)
 	down := o.complete.share
 	for k := range older { // without two outages that have nothing to do with each other
 		older[k] = max(0, older[k]-down*down) / (1 - down)
 	}
-	return older, err
+	return older, rough, err
 }
+
+// roughError is what the rough part of the two-time function may be off by, relative.
+const roughError = 0.1
 
 // outlasting is what is left of the complete outages after a time with some law: how often one lasts longer, and the share of the
 // time after it. It adds to the error of o.
@@ -103,14 +108,14 @@ func (o *outside) outlasting(law dist.Law) (spell, error) {
 		}
 		times = slices.Compact(times)
 	}
-	older, err := o.olderThan(times...)
+	older, rough, err := o.olderThan(times...)
 	if err != nil {
 		return spell{}, err
 	}
 	o.error += math.Abs(older[0]/o.complete.share - 1)
 	left := spell{share: o.complete.share}
 	for k := range times[1:] { // the function is taken to fall exponentially from one time to the next
-		const steps = 8
+		const steps = 9
 		from, step, factor := times[k], (times[k+1]-times[k])/steps, math.Pow(older[k+1]/older[k], 1./steps)
 		for i, now := 0, older[k]; i < steps && now > 0; i, from, now = i+1, from+step, now*factor {
 			ended := now - now*factor
@@ -121,6 +126,8 @@ func (o *outside) outlasting(law dist.Law) (spell, error) {
 	if left.rate <= 0 || left.share <= 0 {
 		return spell{}, nil
 	}
+	k, _ := slices.BinarySearch(times[:len(times)-1], law.Mean())
+	o.error += roughError * rough[k] / times[k] / left.rate
 	return left, nil
 }
 
@@ -131,7 +138,7 @@ func (o *outside) lengths(left spell, after float64) ([]spell, error) {
 		return nil, nil
 	}
 	step := 3 * left.share / left.rate
-	older, err := o.olderThan(after, after+step, after+2*step)
+	older, _, err := o.olderThan(after, after+step, after+2*step)
 	if err != nil || !(0 < older[2] && older[2] < older[1]) {
 		return []spell{left}, err
 	}

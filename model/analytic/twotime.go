@@ -30,8 +30,9 @@ const (
 )
 
 // downTwice gives the probability that f does not hold now, nor after each of some times. Cells in the same domains are taken
-// to be independent given the scenario now and the states of the domains then.
-func (e *evaluation) downTwice(f bdd.Ref, times []float64) ([]float64, error) {
+// to be independent given the scenario now and the states of the domains then. They are not where these have changed, as that was at
+// one moment for all; rough is this part of the probability.
+func (e *evaluation) downTwice(f bdd.Ref, times []float64) (down, rough []float64, err error) {
 	blocks, whole := e.support(f), e.timeDown(f)
 	scenarios, domains := []scenario{always}, []environment.Domain(nil)
 	if e.environment != nil {
@@ -49,13 +50,14 @@ func (e *evaluation) downTwice(f bdd.Ref, times []float64) ([]float64, error) {
 		}
 		found, err := m.seenTwice(e.ctx, starts, times, leastState*whole)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if groups[b] = found; b.inDomains() {
 			ofKind[m.kind] = found
 		}
 	}
-	down, left := make([]float64, len(times)), mostPairs*len(times)
+	down, rough = make([]float64, len(times)), make([]float64, len(times))
+	left := mostPairs * len(times)
 	for k, t := range times {
 		joint, passes := map[*block][][]float64{}, make([][][]float64, len(domains))
 		for _, b := range blocks {
@@ -69,7 +71,7 @@ func (e *evaluation) downTwice(f bdd.Ref, times []float64) ([]float64, error) {
 			passes[d] = twice(domains[d].Pi, flows(&domains[d]), t)
 		}
 		for i, s := range scenarios {
-			eachLater(passes, s.domains, s.weight, leastState*whole, func(then []int, weight float64) {
+			eachLater(passes, s.domains, s.weight, 1e-2*leastState*whole, func(then []int, weight float64) {
 				for _, b := range blocks {
 					if d := slices.Index(e.domains, b.part); d >= 0 {
 						joint[b] = square(len(b.Pi))
@@ -84,14 +86,17 @@ func (e *evaluation) downTwice(f bdd.Ref, times []float64) ([]float64, error) {
 						}
 					}
 				}
-				down[k] += weight * e.lost(f.Not(), f, joint, nil, &left)
+				p := weight * e.lost(f.Not(), f, joint, nil, &left)
+				if down[k] += p; !slices.Equal(then, s.domains) {
+					rough[k] += p
+				}
 			})
 		}
 		if left <= 0 {
-			return nil, fmt.Errorf("%w: %d pairs of functions", markov.ErrWork, mostPairs)
+			return nil, nil, fmt.Errorf("%w: %d pairs of functions", markov.ErrWork, mostPairs)
 		}
 	}
-	return down, e.ctx.Err()
+	return down, rough, e.ctx.Err()
 }
 
 // byDomains has the probabilities of the values of a group now and then, given the states of the domains around it then.
