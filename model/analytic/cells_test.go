@@ -191,3 +191,39 @@ standby common { (left, right) detect exponential(mean 5m) switch 10m }`)
 		}
 	}
 }
+
+// TestFixedRounds holds planned work of a fixed length, for which phases stand, against the closed form for two parts of which one is needed.
+func TestFixedRounds(t *testing.T) {
+	const life, repair, every, out = 100 * 86400., 7200., 7 * 86400., 1200.
+	sys := load(t, "component part { fails every 100d repair 2h }  system pair = any of part x 2  maintenance patch { takes part every 1w for fixed(20m) }")
+	results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true}.Without("joint"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	u := repair / (life + repair)
+	want := u*u + 2/every*repair/life*(out-repair*(1-math.Exp(-out/repair))) // both have failed, or one does while the other is out
+	got, _ := results[0].Find(model.Unavailability)
+	if !got.Estimated || got.Low > want || want > got.High || got.High > 1.1*got.Low {
+		t.Errorf("got %s, want %g", modeltest.Text(got), want)
+	}
+}
+
+// TestHiddenInStacks wants no estimate of a failover whose takeovers find failures that would be hidden for long, or fail on them.
+func TestHiddenInStacks(t *testing.T) {
+	for _, standby := range []string{"(dormant, plain) %s switch 1m", "(plain, dormant) %s switch 1m returns"} {
+		var found [2]model.Value
+		for i, detect := range []string{"detect exponential(mean 3m)", "detect weibull(shape 1.0001, mean 3m)"} {
+			sys := load(t, `component disk { fails silent every 20y detect 100d repair 9d }  component web { fails every 100d repair 80m }
+component db { fails every 5y repair 1d }  service dormant { needs disk, web }  service plain { needs db }
+standby site { `+fmt.Sprintf(standby, detect)+" }")
+			results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, Targets: []string{"site"}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			found[i], _ = results[0].Find(model.Unavailability)
+		}
+		if !modeltest.AtMost(found[0], found[1]) || !modeltest.AtMost(found[1], found[0]) {
+			t.Errorf("%s: %s, and %s with nearly the same law", standby, modeltest.Text(found[0]), modeltest.Text(found[1]))
+		}
+	}
+}

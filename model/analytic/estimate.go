@@ -53,7 +53,30 @@ func (e *evaluation) imageErrors(f bdd.Ref) (share, rate float64) {
 		share += image.Error*due + image.Together*together/whole
 		rate += image.RateError + image.Together*together/whole
 	}
-	return share, rate
+	if e.apart == nil {
+		e.apart = e.weigh(withoutCoincidences)
+	}
+	coinciding := 1 - e.apart.Prob(f).Q/whole
+	return share + coincidenceError*math.Abs(coinciding), rate
+}
+
+// coincidenceError is what phases for the length of planned work are off by, of the failures that come while it goes on.
+const coincidenceError = 0.08
+
+// withoutCoincidences gives the probabilities of the values of a block if nothing failed during such work, see coupled.Chain.Coincides.
+func withoutCoincidences(b *block) []float64 {
+	m := b.dependence
+	if m == nil || !m.chain.HasPhases() {
+		return b.Pi
+	}
+	pi := make([]float64, len(b.Pi))
+	for i, v := range m.values {
+		if m.chain.Coincides(m.chain.State(i)) {
+			v = 0
+		}
+		pi[v] += m.steady[i]
+	}
+	return pi
 }
 
 // cellsIn numbers the cells of an image that some blocks have parts of, and gives that number for each such block.

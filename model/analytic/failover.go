@@ -118,6 +118,7 @@ type stack struct {
 	*outside
 	noticed spell   // what is left of the outages that the standby notices
 	lengths []spell // of these
+	hidden  float64 // share of the time in which it is down unknown to the standby
 }
 
 func (f *failover) replace(node int) error {
@@ -145,8 +146,8 @@ func (f *failover) replace(node int) error {
 		lost, noticed, allDown = lost+active*max(0, s.lost-s.noticed.share), noticed+active*s.noticed.rate, allDown*s.noticed.share
 		f.image.Error = max(f.image.Error, failoverError+s.error+s.outages.share)
 	}
-	if allDown > 0 {
-		f.image.Error += f.together * allDown / (lost + noticed*w.Switch.Mean() + allDown)
+	if down := lost + noticed*w.Switch.Mean() + allDown; down > 0 {
+		f.image.Error += f.together*allDown/down + f.hiddenError(stacks, down)
 	}
 	f.to.Standbys[node] = f.add(standby)
 	whole.Children = []int{f.to.Standbys[node], f.part(f.node.Name+": not noticed", f.node.Pos, unnoticed)}
@@ -175,6 +176,24 @@ func (f *failover) replace(node int) error {
 	f.image.RateError = f.image.Error
 	f.to.Images = append(f.to.Images, f.image)
 	return nil
+}
+
+// hiddenError is the relative error of leaving out what takeovers have to do with hidden failures, where the standby is down for a share
+// of the time: they find them before they would be noticed, and fail on them.
+func (f *failover) hiddenError(stacks []stack, down float64) float64 {
+	var noticed spell
+	hidden, longest := 0.0, 0.0
+	for _, s := range stacks {
+		noticed, hidden = noticed.plus(1, s.noticed), max(hidden, s.hidden)
+	}
+	for p := range f.own.parts {
+		for _, m := range f.given.Parts[p].Modes {
+			if m.Kind.Hidden() {
+				longest = max(longest, m.Detect.Mean())
+			}
+		}
+	}
+	return noticed.rate*longest + noticed.share*hidden/down
 }
 
 // sharesMatter says whether anything in the system is up while it fails some of its requests.
@@ -307,10 +326,7 @@ func (f *failover) stacks() ([]stack, error) {
 		if s.lengths, err = seen.lengths(s.noticed, f.node.Waiting.Detect.Mean()); err != nil {
 			return nil, err
 		}
-		s.outside, o.error = o, max(o.error, seen.error)
-		if hidden := o.outages.minus(seen.complete); seen != o && hidden.rate > 0 { // a takeover would find such failures
-			o.error += s.noticed.rate * hidden.share / hidden.rate
-		}
+		s.outside, s.hidden, o.error = o, max(0, o.complete.share-seen.complete.share), max(o.error, seen.error)
 	}
 	return all, nil
 }

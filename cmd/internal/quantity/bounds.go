@@ -110,6 +110,9 @@ func mark(all bool) string {
 // end writes a bound with so many digits or a few more, rounded up or, with a sign below 0, down.
 func (s scale) end(x float64, most int, sign float64) string {
 	at := decimals(x, max(most, leastDigits))
+	if sign < 0 && digits(x, at) < max(most, leastDigits) { // just below a power of ten
+		at++
+	}
 	x = outward(x, at, sign)
 	return s.write(x, digits(x, at))
 }

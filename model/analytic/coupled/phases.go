@@ -113,6 +113,9 @@ func newPhases(c *model.Coupled, clockwork bool) phases {
 			if s.Condition.Hidden() && c.System.Parts[part].Modes[s.Mode].Inspection != nil {
 				continue
 			}
+			if k > 0 && inRound(&c.System.Parts[part], k) {
+				what = plannedWork
+			}
 			for rank, clock := range s.Clocks {
 				add(clock.Law, what, c.System.Parts[part].Name, i, rank)
 			}
@@ -185,10 +188,10 @@ func (p *phases) of(l dist.Law) *phaseType {
 func (c *Chain) HasPhases() bool { return c.phases.words > 0 }
 
 // Approximated names the times whose laws are not those of their phases, which have the
-// same mean and variance, and says whether lives are among them.
+// same mean and variance, and says whether lives are among them. For planned work at random times see Coincides.
 func (c *Chain) Approximated() (names []string, lives bool) {
 	for _, t := range c.phases.timings {
-		if dist.Memoryless(t.law) || c.phases.of(t.law).exact {
+		if dist.Memoryless(t.law) || c.phases.of(t.law).exact || t.what == plannedWork {
 			continue
 		}
 		law := t.law
@@ -202,4 +205,26 @@ func (c *Chain) Approximated() (names []string, lives bool) {
 		lives = lives || t.what == "failure" || t.what == "time"
 	}
 	return names, lives
+}
+
+// plannedWork is what the timing of planned work at random times is of.
+const plannedWork = "planned work"
+
+// inRound says whether a state of a part is one of planned work at random times.
+func inRound(p *model.Part, state int) bool {
+	mode := p.Automaton.States[state].Mode
+	return mode != model.None && mode < len(p.Modes) && p.Modes[mode].Round != nil
+}
+
+// Coincides says whether in a state something has failed while a part is out for planned work at random times, for whose length phases stand.
+// The probability of such states goes with the second moment of that length, which for a fixed time is a tenth too large.
+func (c *Chain) Coincides(s model.Joint) bool {
+	for i, part := range c.Parts {
+		if p := &c.System.Parts[part]; s[i] != 0 && inRound(p, int(s[i])) {
+			if law := p.Modes[p.Automaton.States[s[i]].Mode].Repair; !dist.Memoryless(law) && !c.phases.of(law).exact {
+				return c.Failed(s) > 1
+			}
+		}
+	}
+	return false
 }

@@ -31,12 +31,13 @@ func (d *Division) maintain(sys *model.System, m *model.Maintenance, cell model.
 			p.Modes = append(slices.Clone(p.Modes), work)
 			p.Automaton = model.NewAutomaton(p.Modes)
 		}
-		image.Error = max(image.Error, float64(len(parts))*lasts.Mean()/m.Every)
+		image.Error = max(image.Error, float64(len(parts))*lasts.Mean()/m.Every/4)
 	}
 	// Who is active after a round decides what the next failure of a domain does, and two rounds are always equally far apart.
 	often := 0.0
+	takesOver := slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Waiting != nil || n.Elect != nil })
 	for i := range sys.Parts {
-		if p := &sys.Parts[i]; p.Kind == model.Domain {
+		if p := &sys.Parts[i]; p.Kind == model.Domain && takesOver {
 			for k := range p.Modes {
 				often = max(often, 1/p.Modes[k].Every.Mean())
 			}
