@@ -73,6 +73,7 @@ system mixed = parallel(old, new)
 system shop = parallel(mill, lathe)
 system backed = spares
 system trio   = parallel(old, mill, lathe)
+system nested = parallel(parallel(p1, p2), parallel(p3, p4))
 service front { runs hung x 3 retry 1 }
 service edge  { runs stuck x 3 retry 1  up at 50% }
 `

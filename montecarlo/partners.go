@@ -10,10 +10,11 @@ import (
 const mostDepth = 12
 
 // chooseAims chooses how many failures branches must see: two, as of a domain and a part beside it, and as many as harm a node that can do
-// without some of its children.
+// without some of its children, or a target that has one such node within another.
 func (p *program) chooseAims() {
 	var sizes []int
-	for n := range p.graph.nodes {
+	order := make([]int, len(p.graph.nodes)) // failures that take a node down, were nothing below it shared
+	for _, n := range slices.Concat(p.graph.st.Components...) {
 		rule := p.graph.nodes[n].rule
 		size, all := 1, len(rule.Children)
 		switch rule.Kind {
@@ -26,6 +27,19 @@ func (p *program) chooseAims() {
 		}
 		if 1 < size && size <= mostDepth {
 			sizes = append(sizes, 2, size)
+		}
+		var orders []int
+		for _, child := range rule.Children {
+			orders = append(orders, max(1, order[child]))
+		}
+		slices.Sort(orders)
+		for _, failures := range orders[:max(0, min(size, all))] {
+			order[n] = min(order[n]+failures, mostDepth)
+		}
+	}
+	for _, t := range p.sys.Targets {
+		if sizes != nil && order[t.Node] > slices.Max(sizes) {
+			sizes = append(sizes, order[t.Node])
 		}
 	}
 	sizes = distinct(sizes)
