@@ -71,7 +71,7 @@ func (d *decision) adviseTogether(ctx context.Context, failed []*model.Verdict) 
 	opts, planned := d.decideFlags.options(nil), 0
 	for _, v := range failed {
 		allowed := improve.Allowed(d.sys, v.Requirement)
-		if v.Remedy == nil || v.Enough || math.IsInf(allowed, 1) || planned == mostPlanned {
+		if v.Enough || math.IsInf(allowed, 1) || planned == mostPlanned {
 			continue
 		}
 		planned++
@@ -79,6 +79,9 @@ func (d *decision) adviseTogether(ctx context.Context, failed []*model.Verdict) 
 		plan, err := improve.Find(ctx, d.sys, name, improve.Options{Options: opts, Text: d.text, Allowed: allowed, Most: mostTogether, Quick: true})
 		if err == nil && plan.Reached && plan.Steps != nil {
 			v.Together = plan
+			if v.Remedy == nil { // explain has nothing for what goes by the week, counts long outages, or is tolerated
+				v.Remedy, v.Enough = &plan.Steps[0].Improvement, len(plan.Steps) == 1
+			}
 		}
 	}
 }

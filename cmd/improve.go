@@ -170,7 +170,7 @@ func (f *improveFlags) known(sys *model.System, scenarios []string) error {
 	}
 	for _, name := range f.keep {
 		plain := model.Unindexed(name)
-		if !slices.ContainsFunc(names, func(s string) bool { return s == name || s == plain || strings.HasSuffix(s, "."+plain) }) {
+		if !slices.ContainsFunc(names, func(s string) bool { return s == name || improve.Keeps(plain, s) }) {
 			return wrong(didYouMean(name, lists.Unique(lists.Filter(names, func(s string) bool { return s != "" }))), "--keep %s is not in the model", name)
 		}
 	}

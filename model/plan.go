@@ -7,13 +7,14 @@ type Plan struct {
 	Before  Value   // unavailability as it is
 	After   Value   // with all steps
 	Reached bool
-	Proven  bool     // no fewer of the changes that are known are enough, as long as each only helps
-	Steps   []Step   // the one that saves most first; where the target is out of reach all that help
-	Priced  bool     // prices count: it is the least work, then the least money
-	Cost    float64  // more a month, with all steps
-	Bought  float64  // the unavailability that all changes with a price leave
-	Breaks  []string // requirements that hold, and that all changes that reach the target break
-	Left    []Cost   // out of reach: where the rest of the downtime comes from
+	Proven  bool          // no fewer of the changes that are known are enough, as long as each only helps
+	Steps   []Step        // the one that saves most first; where the target is out of reach all that help
+	Priced  bool          // prices count: it is the least work, then the least money
+	Cost    float64       // more a month, with all steps
+	Bought  float64       // the unavailability that all changes with a price leave
+	Breaks  []string      // requirements that hold, and that all changes that reach the target break
+	Left    []Cost        // out of reach: where the rest of the downtime comes from
+	Open    []Improvement // changes that are left out, since only a simulation can tell what they save
 }
 
 // A Step is one change of a Plan; what it saves and leaves is with the steps before it.
@@ -42,3 +43,11 @@ func (p *Plan) Edits() []Edit {
 
 // CountsOutages says whether a measure goes by how often there is an outage, however short it is.
 func CountsOutages(m Measure) bool { return m == Outages || m == MTTF || m == Reliability }
+
+// Most is what plans go by: the upper bound of a figure where it has one, else its value.
+func (v Value) Most() float64 {
+	if v.Bounded {
+		return v.High
+	}
+	return v.Value
+}

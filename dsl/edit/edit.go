@@ -235,6 +235,11 @@ func (t *Text) statements(list []syntax.Statement) {
 		switch s := s.(type) {
 		case *syntax.Component:
 			t.note(s.Name.Span, s)
+			for _, name := range s.More {
+				one := *s
+				one.Name = name
+				t.note(name.Span, &one)
+			}
 			t.clauses(s.Clauses)
 			t.statements(s.Inside)
 		case *syntax.Service:

@@ -1,6 +1,7 @@
 package edit
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"slices"
@@ -66,7 +67,7 @@ func (t *Text) pair(c *syntax.Component, takeover string) []model.Edit {
 	switch {
 	case len(uses) == 0:
 		return nil
-	case !slices.ContainsFunc(uses, func(u use) bool { return !u.listed }):
+	case c.More == nil && !slices.ContainsFunc(uses, func(u use) bool { return !u.listed }):
 		edits := insert(c.Name.EndPos, "[2]")
 		if place != "" {
 			edits = append(edits, model.Edit{At: position(c.Place.Span), Text: strings.TrimPrefix(place, " in ")})
@@ -85,7 +86,11 @@ func (t *Text) pair(c *syntax.Component, takeover string) []model.Edit {
 	for i := 2; t.index().Taken(name, both) != nil; i++ {
 		both = fmt.Sprintf("%s-pair%d", c.Name.Text, i)
 	}
-	edits := insert(c.Pos, fmt.Sprintf(declaration+"\n%s", both, strings.Repeat(" ", c.Pos.Column-1)))
+	end := "\n"
+	if bytes.Contains(t.files[c.Pos.Filename], []byte("\r\n")) {
+		end = "\r\n"
+	}
+	edits := insert(c.Pos, fmt.Sprintf(declaration, both)+end+strings.Repeat(" ", c.Pos.Column-1))
 	for _, u := range uses {
 		at := position(u.name.Span)
 		at.EndLine, at.EndColumn = at.Line, at.Column+len([]rune(u.name.Text)) // without the index

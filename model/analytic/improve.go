@@ -78,6 +78,12 @@ func (a *adviser) try(c candidate, how model.Change) {
 			return
 		}
 	}
+	if names := a.alongWith(c); edits != nil && len(names) > 1 {
+		subject := a.change(c, how, "", a.total).Subject
+		subject.Name, subject.Title = list(names, "and"), ""
+		a.rewritten(c, how, edits, subject, 1)
+		return
+	}
 	down, ok := 0.0, true
 	switch {
 	case a.opts.asked != nil:
@@ -97,6 +103,25 @@ func (a *adviser) try(c candidate, how model.Change) {
 	if ok {
 		a.add(c, how, "", down, edits)
 	}
+}
+
+// alongWith names the parts of a candidate, and all whose failures the file tells in the same words: `component a, b`, `like`.
+func (a *adviser) alongWith(c candidate) (names []string) {
+	if len(c.parts) == 0 || a.opts.Text == nil {
+		return nil
+	}
+	modes := a.sys.Parts[c.parts[0]].Modes
+	for i := range a.sys.Parts {
+		p := &a.sys.Parts[i]
+		if len(p.Modes) == 0 || len(modes) == 0 || p.Modes[0].Pos != modes[0].Pos {
+			continue
+		}
+		_, among := slices.BinarySearch(c.parts, i)
+		if name := model.Unindexed(cmp.Or(p.Template, p.Name)); (i == c.parts[0] || !among) && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // promise keeps a change if it is known what it does to what is required.

@@ -86,9 +86,12 @@ func (p *planner) proposed(before float64) ([]candidate, error) {
 	found, _, err := analytic.Explain(p.ctx, plain, analytic.ExplainOptions{Options: opts, Order: 1, Advise: true, Text: p.opts.Text})
 	switch {
 	case answer.IsLimit(err):
-		found, plain = []model.Explanation{{Improvements: p.obvious(), Untried: 1}}, nil
+		found, plain = []model.Explanation{{Untried: 1}}, nil
 	case err != nil:
 		return nil, err
+	}
+	if plain != p.sys {
+		found[0].Improvements = p.withObvious(found[0].Improvements)
 	}
 	p.untried = found[0].Untried * before
 	var list []candidate
@@ -99,26 +102,39 @@ func (p *planner) proposed(before float64) ([]candidate, error) {
 		}
 		if saves := before - p.with(i.Edits).down; saves > 0 {
 			list = append(list, candidate{i, saves, saves})
+		} else if math.IsInf(saves, 0) {
+			p.leaveOpen(i, before)
 		}
 	}
 	for _, i := range found[0].Improvements { // but for what a scenario does in the words of the file
 		among := func(all model.Improvement) bool { return slices.Contains(all.Edits, i.Edits[0]) }
-		if i.Edits != nil && !p.kept(i.Subject.Name) && !slices.ContainsFunc(alike, among) {
-			saves := i.Saved / model.Year
-			if plain != p.sys {
-				saves = before - p.with(i.Edits).down
-			}
-			same := func(c candidate) bool { return c.Change == model.Adopt && p.same(c.Edits, i.Edits, c.alone, saves) }
-			if !math.IsInf(saves, 0) && !slices.ContainsFunc(list, same) {
-				list = append(list, candidate{i, saves, saves})
-			}
+		if i.Edits == nil || p.kept(i.Subject.Name) || slices.ContainsFunc(alike, among) || p.changesKept(i.Edits) {
+			continue
+		}
+		saves := i.Saved / model.Year
+		if plain != p.sys {
+			saves = before - p.with(i.Edits).down
+		}
+		same := func(c candidate) bool { return c.Change == model.Adopt && p.same(c.Edits, i.Edits, c.alone, saves) }
+		if math.IsInf(saves, 0) {
+			p.leaveOpen(i, before)
+		} else if !slices.ContainsFunc(list, same) {
+			list = append(list, candidate{i, saves, saves})
 		}
 	}
 	return list, nil
 }
 
-// obvious are changes to a target that cannot be explained: one more of each component, and half the time to repair it.
-func (p *planner) obvious() (list []model.Improvement) {
+// leaveOpen notes a change with which the engine has no figure, and which may save all.
+func (p *planner) leaveOpen(i model.Improvement, before float64) {
+	if p.ctx.Err() == nil && p.opts.Text.Load(i.Edits) != nil {
+		p.open, p.untried = append(p.open, i), p.untried+before
+	}
+}
+
+// withObvious adds to the changes to a target that cannot be explained as it is: one more of each component, and half the time to repair it.
+func (p *planner) withObvious(list []model.Improvement) []model.Improvement {
+	had := len(list)
 	add := func(i model.Improvement, at ...model.Pos) {
 		i.Edits = p.opts.Text.Edits(i.Change, at)
 		if i.Edits != nil && !slices.ContainsFunc(list, func(other model.Improvement) bool { return slices.Equal(other.Edits, i.Edits) }) {
@@ -142,7 +158,7 @@ func (p *planner) obvious() (list []model.Improvement) {
 			add(i, part.Pos)
 		}
 	}
-	for k := range list {
+	for k := had; k < len(list); k++ {
 		if i := &list[k]; i.Change.Adds() {
 			if changed := p.opts.Text.Load(i.Edits); changed != nil {
 				i.Takeover = takeover(p.sys, changed)
@@ -171,12 +187,19 @@ func (p *planner) same(a, b []model.Edit, savesA, savesB float64) bool {
 	return x != nil && y != nil && slices.EqualFunc(x.Parts, y.Parts, func(one, other model.Part) bool { return one.Name == other.Name })
 }
 
-// plain is the system with a target for which all outages count, and all times alike: only of that can it be explained.
+// plain is the system in which nothing is tolerated, all outages count, and all times alike: only that is explained down to its parts.
 func (p *planner) plain() *model.System {
-	if p.target.Over == 0 && p.target.Hours == nil && p.target.Traffic == nil {
+	tolerant := func(n model.Node) bool { return n.Kind == model.Tolerant }
+	if p.target.Over == 0 && p.target.Hours == nil && p.target.Traffic == nil && !slices.ContainsFunc(p.sys.Nodes, tolerant) {
 		return p.sys
 	}
 	sys := *p.sys
+	sys.Nodes = lists.Map(sys.Nodes, func(n model.Node) model.Node {
+		if tolerant(n) {
+			n.Kind, n.Tolerates = model.Series, 0
+		}
+		return n
+	})
 	sys.Targets = lists.Map(sys.Targets, func(t model.Target) model.Target {
 		t.Over, t.Hours, t.Traffic = 0, nil, nil
 		return t
@@ -186,8 +209,13 @@ func (p *planner) plain() *model.System {
 
 // kept says whether something is to stay as it is.
 func (p *planner) kept(name string) bool {
-	plain := model.Unindexed(name)
-	return slices.ContainsFunc(p.opts.Keep, func(keep string) bool { return keep == name || keep == plain || strings.HasSuffix(plain, "."+keep) })
+	return slices.ContainsFunc(p.opts.Keep, func(keep string) bool { return Keeps(keep, name) })
+}
+
+// Keeps says whether what is to be kept names something, or the service, domain or file that it is declared in.
+func Keeps(keep, name string) bool {
+	in := func(name string) bool { return strings.Contains("."+name+".", "."+keep+".") }
+	return in(name) || in(model.Unindexed(name))
 }
 
 // changesKept says whether some edits change how many there are of what is to be kept, or how often these are down.
@@ -265,12 +293,13 @@ func editsOf(list []candidate) []model.Edit {
 	return joined(lists.Map(list, func(c candidate) []model.Edit { return c.Edits }))
 }
 
-// overlap says whether two changes write different things into the same place.
+// overlap says whether two changes write different things into the same place. New lines may stand one above the other.
 func overlap(a, b []model.Edit) bool {
 	before := func(line, column, line2, column2 int) bool { return cmp.Or(line-line2, column-column2) < 0 }
+	isLine := func(e model.Edit) bool { return strings.HasSuffix(strings.TrimRight(e.Text, " "), "\n") }
 	return slices.ContainsFunc(a, func(x model.Edit) bool {
 		return slices.ContainsFunc(b, func(y model.Edit) bool {
-			return x != y && x.At.File == y.At.File &&
+			return x != y && x.At.File == y.At.File && !(isLine(x) && isLine(y)) &&
 				(before(x.At.Line, x.At.Column, y.At.EndLine, y.At.EndColumn) && before(y.At.Line, y.At.Column, x.At.EndLine, x.At.EndColumn) ||
 					x.At.Line == y.At.Line && x.At.Column == y.At.Column)
 		})

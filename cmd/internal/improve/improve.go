@@ -81,6 +81,7 @@ type planner struct {
 	held    *promises
 	list    []model.Improvement // the candidates
 	untried float64             // the most unavailability that other changes could save
+	open    []model.Improvement // changes of which it is not known what they save
 	costs   []float64           // of each candidate a month, NaN for work; nil where prices do not count
 	search
 }
@@ -166,15 +167,16 @@ func (p *planner) plan() (*model.Plan, error) {
 		return nil, fmt.Errorf("%s is never repaired, so %w", p.target.Name, ErrUnknown)
 	}
 	if p.opts.Next {
-		p.opts.Allowed = p.aim(high(before))
+		p.opts.Allowed = p.aim(before.Most())
 	}
 	plan := &model.Plan{Target: p.target, Before: before, After: before, Allowed: p.opts.Allowed, Proven: true}
-	if plan.Reached = high(before) <= plan.Allowed; plan.Reached {
+	if plan.Reached = before.Most() <= plan.Allowed; plan.Reached {
 		return plan, nil
 	}
-	if err := p.candidates(high(before)); err != nil {
+	if err := p.candidates(before.Most()); err != nil {
 		return nil, err
 	}
+	plan.Open = p.open
 	best := p.choose(plan)
 	if p.ctx.Err() != nil || !plan.Reached && p.opts.Most > 0 {
 		return plan, nil
@@ -204,19 +206,11 @@ func (p *planner) choose(plan *model.Plan) (best set) {
 		}
 	}
 	if plan.Reached || plan.Breaks != nil {
-		plan.Proven = plan.Proven && p.untried < negligible*high(plan.Before)
+		plan.Proven = plan.Proven && p.untried < negligible*plan.Before.Most()
 	} else {
 		plan.Proven = plan.Proven && p.left(p.all())-p.untried > plan.Allowed
 	}
 	return best
-}
-
-// high is the most that an unavailability may be.
-func high(v model.Value) float64 {
-	if v.Bounded {
-		return v.High
-	}
-	return v.Value
 }
 
 // options are those of the engine for the target.
@@ -266,7 +260,7 @@ func (p *planner) with(edits []model.Edit) outcome {
 	}
 	if sys := p.opts.Text.Load(edits); sys != nil {
 		if v, err := p.evaluate(sys); err == nil {
-			o = outcome{high(v), p.dearer(sys)}
+			o = outcome{v.Most(), p.dearer(sys)}
 		}
 	}
 	p.known[key] = o

@@ -221,10 +221,10 @@ func (m *written) try(sys *model.System) trial {
 		return t
 	}
 	if v, known := results[0].Find(model.Unavailability); known {
-		t.down = high(v)
+		t.down = v.Most()
 	}
 	if v, known := results[0].Find(model.Outages); known {
-		t.outages = high(v)
+		t.outages = v.Most()
 	}
 	return t
 }
@@ -236,7 +236,7 @@ func (m *written) holds(plan *model.Plan, as trial, outages float64) {
 		return
 	}
 	with, promised := m.try(m.load(string(m.of.Apply(plan.Edits())[name]))), plan.Steps[len(plan.Steps)-1].Unavailability
-	if quantity.Number(with.down) != quantity.Number(promised) || quantity.Number(with.down) != quantity.Number(high(plan.After)) {
+	if quantity.Number(with.down) != quantity.Number(promised) || quantity.Number(with.down) != quantity.Number(plan.After.Most()) {
 		m.Errorf("seed %d, %s: down %v, promised were %v and %v", m.seed, m.target, with.down, promised, plan.After)
 	}
 	if plan.Reached && with.outages > outages || plan.Priced && math.Abs(with.cost-as.cost-plan.Cost) > 1e-4 {

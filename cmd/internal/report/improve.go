@@ -30,11 +30,31 @@ func (r *Improved) formats() []format {
 func (r *Improved) document() *document {
 	d := &document{title: r.System.Title, file: r.File, about: r.headline(), notes: r.remarks(func(model.Measure) bool { return true })}
 	for i := range r.Plans {
+		if p := &r.Plans[i]; p.Before.Method != model.Exact || p.After.Method != model.Exact {
+			d.about = append(variant(r.File, r.Scenario, r.settings()), "approximate")
+			d.notes = append(d.notes, approximation(p))
+		}
+		if open := r.Plans[i].Open; open != nil {
+			names := lists.Map(open, func(i model.Improvement) string { return chart.Clean(i.String()) })
+			d.notes = append(d.notes, "not tried, since only a simulation can tell what it saves: "+strings.Join(lists.Few(names, mostNames), "; "))
+		}
 		summary := r.summary(&r.Plans[i])
 		summary.after = said(summary.after)
 		d.tables = append(d.tables, summary, r.steps(&r.Plans[i]))
 	}
 	return d
+}
+
+// approximation tells of a plan whose figures are not exact what they are.
+func approximation(p *model.Plan) string {
+	note := "the downtime of " + chart.Clean(p.Target.Name) + " is approximate"
+	if p.Before.Bounded || p.After.Bounded {
+		note += ", and told by its upper bound"
+	}
+	if why := cmp.Or(p.After.Note, p.Before.Note); why != "" {
+		note += " (" + why + ")"
+	}
+	return note
 }
 
 // said leaves out lines that are empty.
@@ -49,13 +69,13 @@ func yearly(p *model.Plan, down float64) string { return quantity.Duration(down 
 func (r *Improved) summary(p *model.Plan) table {
 	name, to, n := full(p.Target)+":", quantity.ShortShare(model.ProbOf(p.Allowed).Not()), len(p.Steps)
 	allowed := yearly(p, p.Allowed) + " is allowed."
-	becomes := fmt.Sprintf("%s of downtime a year becomes %s; %s", yearly(p, p.Before.Value), yearly(p, p.After.Value), allowed)
+	becomes := fmt.Sprintf("%s of downtime a year becomes %s; %s", yearly(p, p.Before.Most()), yearly(p, p.After.Most()), allowed)
 	if p.Priced && p.Reached && n > 0 {
 		return r.priced(p, name, to, becomes)
 	}
 	switch {
 	case p.Reached && n == 0:
-		return table{caption: []string{name, to + " holds", "without a change."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearly(p, p.Before.Value), allowed)}}
+		return table{caption: []string{name, to + " holds", "without a change."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearly(p, p.Before.Most()), allowed)}}
 	case p.Reached && n == 1:
 		return table{caption: []string{name, to + " takes 1 change."}, after: []string{becomes}}
 	case p.Reached && p.Proven:
@@ -70,14 +90,14 @@ func (r *Improved) summary(p *model.Plan) table {
 	case !p.Proven && n > 0:
 		return table{
 			caption: []string{name, "no changes were found that reach " + to + "."},
-			after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The best one leaves", "The best %d leave together"), yearly(p, p.After.Value), allowed), inTheWay(p)},
+			after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The best one leaves", "The best %d leave together"), yearly(p, p.After.Most()), allowed), inTheWay(p)},
 		}
 	case n == 0:
-		return table{caption: []string{name, "no change is known that brings it nearer to " + to + "."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearly(p, p.Before.Value), allowed), inTheWay(p)}}
+		return table{caption: []string{name, "no change is known that brings it nearer to " + to + "."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearly(p, p.Before.Most()), allowed), inTheWay(p)}}
 	}
 	return table{
 		caption: []string{name, "no changes reach " + to + "."},
-		after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The only one that helps leaves", "All %d that help leave together"), yearly(p, p.After.Value), allowed), inTheWay(p)},
+		after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The only one that helps leaves", "All %d that help leave together"), yearly(p, p.After.Most()), allowed), inTheWay(p)},
 	}
 }
 
@@ -92,6 +112,9 @@ func (r *Improved) priced(p *model.Plan, name, to, becomes string) table {
 		t.caption[1] += " and no money" + end
 	} else {
 		t.caption = append(t.caption, "and "+r.money(math.Abs(p.Cost))+" a month "+map[bool]string{true: "more", false: "less"}[p.Cost > 0]+end)
+	}
+	if now := p.Target.Money.Running * model.Month; p.Cost != 0 {
+		t.after = append(t.after, fmt.Sprintf("All that has a price then costs %s a month, not %s.", r.money(now+p.Cost), quantity.Money(now)))
 	}
 	work := len(lists.Filter(p.Steps, func(s model.Step) bool { return math.IsNaN(s.Cost) }))
 	if work > 0 && work < len(p.Steps) {
@@ -129,7 +152,7 @@ func inTheWay(p *model.Plan) string {
 	const most = 3
 	list, _ := causes(p.Left, false)
 	names := lists.Map(list[:min(len(list), most)], func(c cause) string {
-		return c.label() + " " + yearly(p, c.Share*p.After.Value)
+		return c.label() + " " + yearly(p, c.Share*p.After.Most())
 	})
 	if names == nil {
 		return ""
@@ -194,7 +217,7 @@ func price(p *model.Plan, s *model.Step) (cost, pays string) {
 // Chart shows how the downtime falls with each step of a plan.
 func (r *Improved) Chart(p *model.Plan) *chart.Fall {
 	g := &chart.Fall{
-		From: chart.Bar{Length: p.Before.Value, Text: yearly(p, p.Before.Value)}, To: chart.Bar{Length: p.After.Value, Text: yearly(p, p.After.Value)},
+		From: chart.Bar{Length: p.Before.Most(), Text: yearly(p, p.Before.Most())}, To: chart.Bar{Length: p.After.Most(), Text: yearly(p, p.After.Most())},
 		Goal: chart.Bar{Length: p.Allowed, Text: quantity.ShortShare(model.ProbOf(p.Allowed).Not()) + " allows " + yearly(p, p.Allowed)},
 	}
 	g.Head, g.Below = strings.TrimSuffix(strings.Join(r.summary(p).caption, " "), "."), "downtime a year, and what each change saves after those above it"
@@ -231,16 +254,17 @@ type (
 		Plans []jsonPlan `json:"plans"`
 	}
 	jsonPlan struct {
-		Name           string     `json:"name"`                                // of the system or service
-		To             float64    `json:"to" schema:"probability"`             // availability that is wanted
-		Allowed        float64    `json:"allowed" schema:"probability"`        // unavailability
-		Before         float64    `json:"before" schema:"probability"`         // unavailability as it is
-		Unavailability float64    `json:"unavailability" schema:"probability"` // with all changes
-		Reached        bool       `json:"reached"`
-		Proven         bool       `json:"proven"`         // fewer are not enough
-		Cost           *float64   `json:"cost,omitempty"` // more a month with all changes; absent where prices do not count
-		Changes        []jsonStep `json:"changes"`
-		InTheWay       []jsonLeft `json:"in_the_way,omitempty"` // what the downtime comes from that is left
+		Name           string       `json:"name"`                                // of the system or service
+		To             float64      `json:"to" schema:"probability"`             // availability that is wanted
+		Allowed        float64      `json:"allowed" schema:"probability"`        // unavailability
+		Before         float64      `json:"before" schema:"probability"`         // unavailability as it is
+		Unavailability float64      `json:"unavailability" schema:"probability"` // with all changes
+		Method         model.Method `json:"method" schema:"method"`              // of these two
+		Reached        bool         `json:"reached"`
+		Proven         bool         `json:"proven"`         // fewer are not enough
+		Cost           *float64     `json:"cost,omitempty"` // more a month with all changes; absent where prices do not count
+		Changes        []jsonStep   `json:"changes"`
+		InTheWay       []jsonLeft   `json:"in_the_way,omitempty"` // what the downtime comes from that is left
 	}
 	jsonStep struct {
 		Change         model.Change `json:"change" schema:"change"`
@@ -272,6 +296,9 @@ func (r *Improved) json() string {
 	for _, p := range r.Plans {
 		to := jsonPlan{
 			Name: p.Target.Name, To: 1 - p.Allowed, Allowed: p.Allowed, Before: p.Before.Value, Unavailability: p.After.Value, Reached: p.Reached, Proven: p.Proven, Changes: newSteps(&p),
+		}
+		if to.Method = p.After.Method; to.Method == model.Exact {
+			to.Method = p.Before.Method
 		}
 		if p.Priced {
 			to.Cost = &p.Cost
