@@ -89,7 +89,7 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 		}
 		p.watch("looking for changes")
 		for _, g := range goals {
-			plan, err := improve.Find(p.ctx, sys, g.name, improve.Options{Options: f.options(nil), Text: text, Allowed: g.allowed, Keep: f.keep, Fewest: f.fewest, Tried: p.tried})
+			plan, err := improve.Find(p.ctx, sys, g.name, improve.Options{Options: f.options(nil), Text: text, Allowed: g.allowed, Keep: f.keep, Fewest: f.fewest, Simulate: true, Tried: p.tried})
 			if errors.Is(err, improve.ErrUnknown) {
 				return &failure{exitUndecided, err, "--system NAME picks another; nines explain says what is known"}
 			}

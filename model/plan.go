@@ -14,7 +14,15 @@ type Plan struct {
 	Bought  float64       // the unavailability that all changes with a price leave
 	Breaks  []string      // requirements that hold, and that all changes that reach the target break
 	Left    []Cost        // out of reach: where the rest of the downtime comes from
-	Open    []Improvement // changes that are left out, since only a simulation can tell what they save
+	Open    []Improvement // changes that are left out, since it is not known what they save
+}
+
+// Method is the least certain by which the figures before and after were found.
+func (p *Plan) Method() Method {
+	if p.Before.Method == Exact || p.After.Method == Simulated {
+		return p.After.Method
+	}
+	return p.Before.Method
 }
 
 // A Step is one change of a Plan; what it saves and leaves is with the steps before it.

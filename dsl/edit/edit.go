@@ -232,6 +232,10 @@ func (t *Text) statements(list []syntax.Statement) {
 				t.votes[m] = named && (k.Text == "majority" || k.Text == "quorum") || quorum && m.K == nil
 			}
 		})
+		_, troubles := syntax.Group(s)
+		for _, trouble := range troubles {
+			t.clauses([]syntax.Clause{trouble.Clause})
+		}
 		switch s := s.(type) {
 		case *syntax.Component:
 			t.note(s.Name.Span, s)
@@ -264,7 +268,7 @@ func (t *Text) statements(list []syntax.Statement) {
 func (t *Text) clauses(list []syntax.Clause) {
 	for _, c := range list {
 		switch c := c.(type) {
-		case *syntax.Fails, *syntax.Deploys, *syntax.Calls, *syntax.Partition:
+		case *syntax.Fails, *syntax.Deploys, *syntax.Calls, *syntax.Partition, *syntax.Maintenance:
 			t.note(c.Extent(), c)
 		case *syntax.Link:
 			t.clauses(c.Clauses)

@@ -111,6 +111,10 @@ func (p *planner) proposed(before float64) ([]candidate, error) {
 		if i.Edits == nil || p.kept(i.Subject.Name) || slices.ContainsFunc(alike, among) || p.changesKept(i.Edits) {
 			continue
 		}
+		if p.events > 0 && p.used() > 0.5 {
+			p.untried += before
+			continue
+		}
 		saves := i.Saved / model.Year
 		if plain != p.sys {
 			saves = before - p.with(i.Edits).down
@@ -132,7 +136,8 @@ func (p *planner) leaveOpen(i model.Improvement, before float64) {
 	}
 }
 
-// withObvious adds to the changes to a target that cannot be explained as it is: one more of each component, and half the time to repair it.
+// withObvious adds to the changes to a target that cannot be explained as it is: one more of each component, half the time to repair it,
+// and half as much of bad deploys and of planned work.
 func (p *planner) withObvious(list []model.Improvement) []model.Improvement {
 	had := len(list)
 	add := func(i model.Improvement, at ...model.Pos) {
@@ -156,6 +161,18 @@ func (p *planner) withObvious(list []model.Improvement) []model.Improvement {
 		}
 		if part.Kind == model.Component {
 			add(i, part.Pos)
+		}
+	}
+	for _, d := range p.sys.Deploys[:min(len(p.sys.Deploys), mostCandidates)] {
+		subject := model.Event{Name: model.Unindexed(p.sys.Nodes[d.Service].Name), Cause: "deploys", Pos: d.Pos}
+		for _, how := range []model.Change{model.HalfBad, model.HalfRepair, model.HalfDetect} {
+			add(model.Improvement{Subject: subject, Parts: 1, Change: how}, d.Pos)
+		}
+	}
+	for _, m := range lists.Filter(p.sys.Maintenances, func(m model.Maintenance) bool { return !m.Inspects }) {
+		subject := model.Event{Name: model.Unindexed(m.Name), Cause: model.PlannedWork.Cause(), Pos: m.Pos}
+		for _, how := range []model.Change{model.HalfRepair, model.HalfOften} {
+			add(model.Improvement{Subject: subject, Parts: 1, Change: how}, m.Pos)
 		}
 	}
 	for k := had; k < len(list); k++ {

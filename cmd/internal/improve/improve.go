@@ -14,6 +14,7 @@ import (
 	"nines/cmd/internal/lists"
 	"nines/model"
 	"nines/model/analytic"
+	"nines/montecarlo"
 )
 
 // A Text is what a system was read from.
@@ -32,6 +33,7 @@ type Options struct {
 	Fewest           bool     // the fewest changes, although prices are known
 	Most             int      // changes that a plan may have, which are then the fewest; 0: any number
 	Quick            bool     // it is an aside to another answer: about a second of work, else ErrLong
+	Simulate         bool     // what the exact engine has no figure for
 
 	candidates int // that are tried together at most; 0: mostCandidates
 
@@ -50,13 +52,15 @@ var (
 )
 
 const (
-	readingSteps = 60_000 // for each part of a model that is read and evaluated, beside those that the engine counts
-	setsAnAnswer = 4      // how many sets may take the work of one answer, unless the model as it is takes more
+	readingSteps = 60_000  // for each part of a model that is read and evaluated, beside those that the engine counts
+	eventSteps   = 300     // for each event that is simulated
+	setEvents    = 400_000 // that are simulated for a set at most
+	setsAnAnswer = 4       // how many sets may take the work of one answer, unless the model as it is takes more
 )
 
 var (
 	// ErrUnknown says that there is no figure to compare changes by.
-	ErrUnknown = errors.New("no availability in the long run is known exactly")
+	ErrUnknown = errors.New("no availability in the long run is known")
 	// ErrLong says that a plan is not to be had quickly.
 	ErrLong = errors.New("trying the changes takes long")
 )
@@ -76,6 +80,7 @@ type planner struct {
 	opts   Options
 	budget
 	spent   func() int64 // steps of the engine so far
+	events  int64        // that have been simulated
 	work    int64        // steps of the engine for each set
 	known   map[string]outcome
 	held    *promises
@@ -94,6 +99,7 @@ func newPlanner(ctx context.Context, sys *model.System, target string, opts Opti
 	ctx, p.spent = analytic.Metered(ctx)
 	p.ctx, p.stop = context.WithCancelCause(ctx)
 	p.target = *lists.Find(sys.Targets, func(t model.Target) bool { return t.Name == target })
+	p.target.Money = cmp.Or(p.target.Money, sys.Targets[0].Money) // one that counts long outages has none of its own
 	p.held = &promises{sys: sys, opts: opts.Options, quick: opts.Quick, held: map[int]bool{}, kept: map[set]bool{}}
 	return p
 }
@@ -155,7 +161,7 @@ func Find(ctx context.Context, sys *model.System, target string, opts Options) (
 }
 
 func (p *planner) plan() (*model.Plan, error) {
-	before, err := p.evaluate(p.sys)
+	before, err := p.calculate(p.sys)
 	if !p.opts.Quick && (errors.Is(err, ErrUnknown) || before.Bounded) {
 		p.work *= setsAnAnswer
 		before, err = p.evaluate(p.sys)
@@ -205,6 +211,7 @@ func (p *planner) choose(plan *model.Plan) (best set) {
 			best, plan.Breaks = first, p.held.broken(p.ctx, p.load(first))
 		}
 	}
+	plan.Proven = plan.Proven && p.events == 0
 	if plan.Reached || plan.Breaks != nil {
 		plan.Proven = plan.Proven && p.untried < negligible*plan.Before.Most()
 	} else {
@@ -220,8 +227,26 @@ func (p *planner) options() analytic.Options {
 	return opts
 }
 
-// evaluate is the unavailability of the target in a system, as results tell it.
+// evaluate is the unavailability of the target in a system: by the exact engine, else by a short simulation.
 func (p *planner) evaluate(sys *model.System) (model.Value, error) {
+	u, unknown := p.calculate(sys)
+	if !errors.Is(unknown, ErrUnknown) || !p.opts.Simulate {
+		return u, unknown
+	}
+	opts := p.options()
+	found, err := montecarlo.Simulate(p.ctx, sys, montecarlo.Options{Targets: opts.Targets, Measures: opts.Measures, Until: 0.01, Events: setEvents, Seed: answer.Seed})
+	if err != nil {
+		return u, err
+	}
+	p.events += found.Events
+	if u, known := found.Results[0].Find(model.Unavailability); known && u.Bounded {
+		return u, nil
+	}
+	return u, unknown
+}
+
+// calculate is what the exact engine says of it.
+func (p *planner) calculate(sys *model.System) (model.Value, error) {
 	results, _, err := answer.Calculate(p.ctx, sys, p.options())
 	if err != nil && !answer.IsLimit(err) {
 		return model.Value{}, err
@@ -275,7 +300,7 @@ func (p *planner) used() float64 {
 	if p.ctx.Err() != nil {
 		return math.Inf(1)
 	}
-	steps := p.spent() + readingSteps*int64(len(p.known)*len(p.sys.Parts))
+	steps := p.spent() + eventSteps*p.events + readingSteps*int64(len(p.known)*len(p.sys.Parts))
 	return max(float64(len(p.known))/float64(p.sets-3*mostCandidates), float64(steps)/float64(p.steps))
 }
 
@@ -303,7 +328,7 @@ func (p *planner) order(plan *model.Plan, of set) (done set) {
 		}
 		step := model.Step{Improvement: p.list[best], Cost: math.NaN()}
 		step.Unavailability, step.Saved, step.Nines = after.down, (before.down-after.down)*p.target.Year(), math.Log10(before.down/after.down)
-		step.Needed = plan.Reached && p.opts.Most == 0 && p.needed(best)
+		step.Needed = plan.Reached && p.opts.Most == 0 && p.events == 0 && p.needed(best)
 		if p.costs != nil && !math.IsNaN(p.costs[best]) {
 			step.Cost = after.cost - before.cost
 		}

@@ -30,13 +30,13 @@ func (r *Improved) formats() []format {
 func (r *Improved) document() *document {
 	d := &document{title: r.System.Title, file: r.File, about: r.headline(), notes: r.remarks(func(model.Measure) bool { return true })}
 	for i := range r.Plans {
-		if p := &r.Plans[i]; p.Before.Method != model.Exact || p.After.Method != model.Exact {
-			d.about = append(variant(r.File, r.Scenario, r.settings()), "approximate")
+		if p := &r.Plans[i]; p.Method() != model.Exact {
+			d.about = append(variant(r.File, r.Scenario, r.settings()), string(p.Method()))
 			d.notes = append(d.notes, approximation(p))
 		}
 		if open := r.Plans[i].Open; open != nil {
 			names := lists.Map(open, func(i model.Improvement) string { return chart.Clean(i.String()) })
-			d.notes = append(d.notes, "not tried, since only a simulation can tell what it saves: "+strings.Join(lists.Few(names, mostNames), "; "))
+			d.notes = append(d.notes, "not tried, since it is not known what it saves: "+strings.Join(lists.Few(names, mostNames), "; "))
 		}
 		summary := r.summary(&r.Plans[i])
 		summary.after = said(summary.after)
@@ -47,7 +47,7 @@ func (r *Improved) document() *document {
 
 // approximation tells of a plan whose figures are not exact what they are.
 func approximation(p *model.Plan) string {
-	note := "the downtime of " + chart.Clean(p.Target.Name) + " is approximate"
+	note := "the downtime of " + chart.Clean(p.Target.Name) + " is " + string(p.Method())
 	if p.Before.Bounded || p.After.Bounded {
 		note += ", and told by its upper bound"
 	}
@@ -295,10 +295,8 @@ func (r *Improved) json() string {
 	out := jsonImproved{jsonReport: newJSONReport(&r.Report), Plans: []jsonPlan{}}
 	for _, p := range r.Plans {
 		to := jsonPlan{
-			Name: p.Target.Name, To: 1 - p.Allowed, Allowed: p.Allowed, Before: p.Before.Value, Unavailability: p.After.Value, Reached: p.Reached, Proven: p.Proven, Changes: newSteps(&p),
-		}
-		if to.Method = p.After.Method; to.Method == model.Exact {
-			to.Method = p.Before.Method
+			Name: p.Target.Name, To: 1 - p.Allowed, Allowed: p.Allowed, Before: p.Before.Value, Unavailability: p.After.Value, Method: p.Method(),
+			Reached: p.Reached, Proven: p.Proven, Changes: newSteps(&p),
 		}
 		if p.Priced {
 			to.Cost = &p.Cost
