@@ -223,6 +223,7 @@ func (p *program) writeImproved(file, to string, text *edit.Text, r *report.Impr
 	if canonical, _ := dsl.Format(file, source); bytes.Equal(canonical, source) {
 		changed[file], _ = dsl.Format(file, changed[file])
 	}
+	p.ends[to] = p.ends[file]
 	if err := p.write(to, changed[file]); err != nil {
 		return err
 	}
