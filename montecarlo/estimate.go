@@ -127,7 +127,11 @@ func (s sample) odds(figure int) estimate {
 		b := s.unseen()
 		return atLeast((1 - b) / b)
 	}
-	return s.ratio(only(figure), lengthBut(figure), min(s.count(figure), s.less[figure]), 2)
+	e := s.ratio(only(figure), lengthBut(figure), min(s.count(figure), s.less[figure]), 2)
+	if s.kind == branched && s.count(figure) <= 2 { // one or two branches tell nothing of the weights of others
+		e.high = max(e.high, oddsOfShare(s.unseen()))
+	}
+	return e
 }
 
 // failing estimates the requests that get no right answer, against the others.

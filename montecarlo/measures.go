@@ -254,9 +254,9 @@ func (s *study) forecastMission(t int, confidence float64) forecast {
 	}
 	p := forecast{seen.chance(failures), seen.failingAtEnd(), seen.failing()}
 	// Where often a few requests fail, and all do seldom, the missions may have met only the
-	// first; nor need they have met a part that is seldom down from the start. The long run has met more.
+	// first; nor need they have met a part that is seldom down from the start, or an outage that is rare and long. The long run has met more.
 	if s.long != nil && s.long.runs > 1 && p.odds.side == 0 {
-		if far := s.long.sample(t, confidence); far.mean[unserved] != far.mean[downTime] || s.program.scopes[t].drawn {
+		if far := s.long.sample(t, confidence); far.mean[unserved] != far.mean[downTime] || s.program.scopes[t].drawn || patient*delay <= 1 && !s.program.hasMemory() {
 			longRun := far.failing()
 			p.odds.high = max(p.odds.high, longRun.high)
 			if p.atEnd.side == 0 {

@@ -195,7 +195,7 @@ func better(simulated, before *model.Result) bool {
 // target is down in other words is all of one kind.
 func replace(r, simulated *model.Result) {
 	kept := lists.Filter(r.Values, func(v model.Value) bool {
-		down := v.Measure == model.Availability || v.Measure.Basis() == model.Unavailability
+		down := v.Measure == model.Availability || v.Measure == model.Nines || v.Measure.Basis() == model.Unavailability
 		return v.Method == model.Exact || !down && !rough(v)
 	})
 	for _, v := range simulated.Values {
