@@ -326,6 +326,10 @@ func (p *planner) order(plan *model.Plan, of set) (done set) {
 		if !plan.Reached && plan.Breaks == nil && !(p.left(of) < before.down*(1-negligible)) {
 			break
 		}
+		if !plan.Reached && plan.Breaks == nil && p.events > 0 && after.down >= before.down { // it saves less than a simulation sees
+			of &^= 1 << best
+			continue
+		}
 		step := model.Step{Improvement: p.list[best], Cost: math.NaN()}
 		step.Unavailability, step.Saved, step.Nines = after.down, (before.down-after.down)*p.target.Year(), math.Log10(before.down/after.down)
 		step.Needed = plan.Reached && p.opts.Most == 0 && p.events == 0 && p.needed(best)
