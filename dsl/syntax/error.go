@@ -188,6 +188,7 @@ var instead = []struct {
 	{"travel", "the way is a part of the repair, as in repair 2h travel 1h", false},
 	{"start", "how long a start takes is said in the standby: standby s { a, b switch 15s }", true},
 	{"battery", "what bridges an outage is said of the need, as in needs grid tolerates 10m", false},
+	{"lasts", "what bridges an outage is said of the need, as in needs grid tolerates 8h; a lifetime is fails every 8y", false},
 	{"nothing", "what does not fail as it waits in a standby says fails every 1000h while running", false},
 	{"while", "what does not fail as it waits in a standby says fails every 1000h while running", false},
 	{"deadline", "there are no jobs, only requests: ask for outages and mean_outage", false},

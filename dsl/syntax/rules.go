@@ -349,6 +349,9 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 		if name, err = r.name(); err != nil {
 			return nil, err
 		}
+		if e := r.threshold(true); e != nil {
+			return nil, e
+		}
 		if r.word() != "" {
 			m := r.mismatch(`">=", "<=" or "survives"`)
 			m.words = []string{"survives"}
@@ -360,7 +363,12 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 			q.Measure.Span, q.Span = r.span(name.Pos), r.span(from)
 			return q, err
 		}
-		if q.Measure, err = measures(lex); q.Measure != nil {
+		here := r.MakeCheckpoint()
+		q.Measure, err = measures(lex)
+		if e := r.lateThreshold(here, err != nil); e != nil {
+			return nil, e
+		}
+		if q.Measure != nil {
 			q.Measure.Name, q.Measure.Pos = name, name.Pos
 			if subject, is := q.Measure.Bound.(*Name); is && err == nil && r.take(".") {
 				q.Measure.Against = &Ref{Path: []Segment{{Span: subject.Span, Text: subject.Text}, {}}}

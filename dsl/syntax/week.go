@@ -62,22 +62,58 @@ func (r *reader) isHours(n int) bool {
 	return count > 0 || r.isClock(n)
 }
 
-// clock reads a time of the day, in seconds.
+// isRange says whether times of the day come next, with minutes or without.
+func (r *reader) isRange() bool {
+	return r.isClock(0) || r.Peek().Type == numberToken && r.after(1).Value == "-"
+}
+
+// clock reads a time of the day, in seconds. A number alone is a full hour.
 func (r *reader) clock() (text string, at float64, err error) {
 	wrong := r.mismatch("a time of the day such as 08:00")
-	if !r.isClock(0) {
+	if r.Peek().Type != numberToken {
 		return "", 0, wrong
 	}
-	hours, minutes := r.Next().Value, r.after(1).Value
+	hours, minutes, long := r.Peek().Value, "00", r.isClock(0)
+	if r.Next(); long {
+		minutes = r.after(1).Value
+	}
 	h, badHours := strconv.Atoi(hours)
 	m, badMinutes := strconv.Atoi(minutes)
 	if badHours != nil || badMinutes != nil || len(minutes) != 2 || m > 59 || h > 24 || h == 24 && m > 0 {
 		wrong.help = "the day goes from 00:00 to 24:00"
 		return "", 0, wrong
 	}
-	r.Next()
-	r.Next()
+	if long {
+		r.Next()
+		r.Next()
+	}
 	return hours + ":" + minutes, float64(3600*h + 60*m), nil
+}
+
+// times reads from when to when of a day, in seconds; over night the end is in the next.
+func (r *reader) times() (text string, from, to float64, err error) {
+	start := r.Peek().Pos
+	opens, from, err := r.clock()
+	if err == nil {
+		err = r.expect("-")
+	}
+	if err != nil {
+		return "", 0, 0, err
+	}
+	short := !r.isClock(0)
+	closes, to, err := r.clock()
+	if err != nil {
+		return "", 0, 0, err
+	}
+	if short && to <= from && (from <= day/2 || from == day) { // 9-5, 24-7
+		e := problem(r.span(start), codeUnexpected, "these hours end before they begin, expected those of a day of 24 hours")
+		e.Help = "nine to five is 9:00-17:00, a night 22:00-6:00, and all the time needs no hours"
+		return "", 0, 0, e
+	}
+	for to <= from {
+		to += day
+	}
+	return opens + "-" + closes, from, to, nil
 }
 
 // Parse reads hours, if there are any; it implements participle.Parseable.
@@ -86,6 +122,10 @@ func (h *Hours) Parse(lex *lexer.PeekingLexer) error {
 	if !r.isHours(0) {
 		return participle.NextMatch
 	}
+	return h.read(r)
+}
+
+func (h *Hours) read(r *reader) error {
 	start := r.Peek().Pos
 	var texts []string
 	var spans []model.Span
@@ -98,23 +138,13 @@ func (h *Hours) Parse(lex *lexer.PeekingLexer) error {
 			count = len(days)
 		}
 		from, to := 0.0, float64(day)
-		if r.Peek().Type == numberToken && (r.isClock(0) || r.after(1).Value == "-") {
-			var opens, closes string
+		if r.isRange() {
+			var text string
 			var err error
-			if opens, from, err = r.clock(); err == nil {
-				if err = r.expect("-"); err == nil {
-					closes, to, err = r.clock()
-				}
-			}
-			if err != nil {
+			if text, from, to, err = r.times(); err != nil {
 				return err
 			}
-			if words = append(words, opens+"-"+closes); to <= from { // over night
-				to += day
-			}
-			if to == from { // 24:00-00:00
-				to += day
-			}
+			words = append(words, text)
 		}
 		for d := range count {
 			begin := float64((first+d)%7) * day
@@ -153,8 +183,18 @@ func (d *Date) Parse(lex *lexer.PeekingLexer) error {
 
 // hours reads those that must come next.
 func (r *reader) hours() (*Hours, error) {
-	if h := new(Hours); r.isHours(0) {
-		return h, h.Parse(r.PeekingLexer)
+	if h := new(Hours); r.isHours(0) || r.isRange() {
+		return h, h.read(r)
+	}
+	if r.word() != "" && r.after(1).Value == "hours" && !r.isHours(2) { // working hours
+		const usual = "mon-fri 08:00-18:00"
+		e := problem(Span{r.Peek().Pos, extent(r.after(1)).EndPos}, codeUnexpected, "unexpected %s, expected days and times of the day", quote(r.word()+" hours"))
+		if e.Help = "say which hours they are, as in " + usual; fits(*r.Peek(), "working business office work") {
+			e.Edit = Edit{Span{e.Pos, e.End}, usual}
+		}
+		r.Next()
+		r.Next()
+		return nil, e
 	}
 	return nil, r.mismatch("hours such as mon-fri 08:00-18:00")
 }
