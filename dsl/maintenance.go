@@ -3,6 +3,7 @@ package dsl
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"nines/dsl/syntax"
 	"nines/model"
@@ -40,14 +41,15 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 	dates := b.dates(s.Every, s.From)
 	m := model.Maintenance{Name: sym.full, Every: dates.Every, First: cmp.Or(b.first(s, dates.Every), dates.First), Together: 1, Pos: b.pos(s.Name.Span)}
 	out := b.time(s.For, "for", lasting)
+	way := b.wayOf(s)
 	for _, ref := range s.Takes {
-		for _, part := range b.taken(ref, s.Whole) {
+		for _, part := range b.taken(ref, way) {
 			if !slices.Contains(m.Takes, part) {
 				m.Takes = append(m.Takes, part)
 			}
 		}
 	}
-	m.Anyway = s.Whole
+	m.Anyway = way == asWhole
 	if s.Together != nil {
 		if m.Together = len(m.Takes); s.Together.Count != nil {
 			m.Together = b.whole(s.Together.Count, "at a time", 1, maxParts)
@@ -58,6 +60,10 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 	}
 	if b.mistakes > mistakes || len(m.Takes) == 0 {
 		return
+	}
+	if p := &b.sys.Parts[m.Takes[0]]; len(m.Takes) == 1 && p.Kind == model.ServiceItself && (way == inTurn || counts(s)) {
+		b.report("N315", s.Span, "nothing of `%s` goes in turn: all of it is taken out", p.Name).
+			help("say `maintenance` in the component that is meant; `rolling` takes the copies that a service makes, as in `needs 2 of pod x 3`")
 	}
 	if len(m.Takes) > m.Together && !m.Anyway {
 		for _, part := range m.Takes {
@@ -124,29 +130,94 @@ func (b *builder) plan(m model.Maintenance, out dist.Law, s syntax.Node) {
 	b.sys.Maintenances = append(b.sys.Maintenances, m)
 }
 
-// taken lists what a maintenance takes out by a name: the parts that it stands for, and of a
-// service its instances or, without any, itself.
-func (b *builder) taken(ref *syntax.Ref, whole bool) []int {
+// A way is how services and groups are taken out.
+type way int
+
+const (
+	asRun   way = iota // what they run or, without any, they themselves
+	asWhole            // they themselves
+	inTurn             // what they run and the other copies that they make or, without any, they themselves
+)
+
+// counts says whether planned work says a number that is out at a time.
+func counts(s *syntax.Maintenance) bool { return s.Together != nil && s.Together.Count != nil }
+
+// wayOf reads the way of planned work. `1 at a time` in a service can only mean its instances, unless there are copies of the service.
+func (b *builder) wayOf(s *syntax.Maintenance) way {
+	switch {
+	case slices.ContainsFunc(s.Manner, func(m *syntax.Manner) bool { return m.Word == "rolling" }):
+		return inTurn
+	case !s.Whole:
+		return asRun
+	case !counts(s):
+		return asWhole
+	}
+	var all []*symbol
+	for _, ref := range s.Takes {
+		if r := b.resolve(ref); r != nil {
+			all = append(all, r.all...)
+		}
+	}
+	if len(all) < 2 {
+		return inTurn
+	}
+	if parts, copies := b.instancesOf(all[0], inTurn); len(parts)+len(copies) > 1 {
+		b.report("N315", s.Together.Span, "`at a time` counts the %d copies of `%s`, and each is taken out as a whole", len(all), all[0].name.Text).
+			help("for one instance after the other say `rolling`")
+	}
+	return asWhole
+}
+
+// instancesOf lists the parts of a service or group that are taken out in some way, and its copies of other services and groups.
+func (b *builder) instancesOf(sym *symbol, how way) (parts []int, copies []*symbol) {
+	if how == asWhole {
+		return nil, nil
+	}
+	parts = slices.DeleteFunc(slices.Clone(sym.members), func(part int) bool { return b.sys.Parts[part].Kind == model.ServiceItself })
+	if how == asRun {
+		return parts, nil
+	}
+	for _, made := range sym.made {
+		for i := range made.count {
+			parts = append(parts, made.first+i)
+		}
+	}
+	for _, domain := range sym.space.list {
+		if !strings.HasPrefix(domain.name.Text, sym.name.Text+".") {
+			continue
+		}
+		for _, inner := range domain.inner {
+			for _, root := range inner.list {
+				if root.node != model.None && strings.HasSuffix(root.full, "]") {
+					copies = append(copies, root)
+				}
+			}
+		}
+	}
+	slices.Sort(parts)
+	return slices.Compact(parts), copies
+}
+
+// taken lists what a maintenance takes out by a name: the parts that it stands for, or those of a service or group in some way.
+func (b *builder) taken(ref *syntax.Ref, how way) []int {
 	mistakes := b.mistakes
 	r := b.resolve(ref)
-	if b.mistakes > mistakes || r == nil || r.nodes == nil || r.symbol.kind != serviceKind && !whole {
+	if b.mistakes > mistakes || r == nil || r.nodes == nil {
+		return b.partsOf(ref)
+	}
+	if kind := r.symbol.kind; kind != serviceKind && (how == asRun || kind == systemKind || kind == letKind) {
 		return b.partsOf(ref)
 	}
 	var taken []int
 	for _, sym := range r.all {
-		itself := func(part int) bool { return b.sys.Parts[part].Kind == model.ServiceItself }
-		if whole {
-			taken = append(taken, b.itself(sym, ref))
-			continue
+		parts, copies := b.instancesOf(sym, how)
+		if len(parts)+len(copies) == 0 {
+			copies = []*symbol{sym}
 		}
-		if instances := slices.DeleteFunc(slices.Clone(sym.members), itself); len(instances) > 0 {
-			taken = append(taken, instances...)
-			continue
+		taken = append(taken, parts...)
+		for _, whole := range copies {
+			taken = append(taken, b.itself(whole, ref))
 		}
-		if len(sym.members) == 0 {
-			b.itself(sym, ref)
-		}
-		taken = append(taken, sym.members...)
 	}
 	return taken
 }

@@ -390,9 +390,8 @@ func (b *builder) hoist(clauses []syntax.Clause, of *syntax.Ref, in syntax.State
 		case *syntax.Maintenance:
 			own := *c
 			own.Takes = []*syntax.Ref{of}
-			if _, part := in.(*syntax.Component); !part {
-				own.Whole = !slices.ContainsFunc(c.Manner, func(m *syntax.Manner) bool { return m.Word == "rolling" })
-			}
+			_, part := in.(*syntax.Component)
+			own.Whole = !part
 			own.Name = &syntax.Name{Span: c.Span, Text: "maintenance of " + refText(of)}
 			*out = append(*out, &own)
 		case *syntax.CommonCause:

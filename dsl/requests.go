@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"nines/dsl/syntax"
 	"nines/model"
@@ -43,6 +44,11 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	unlike := slices.ContainsFunc(n.Children, func(child int) bool { return b.errorsOf(child) != share })
 	cache := slices.ContainsFunc(b.symbols, func(sym *symbol) bool { return sym.kind == cacheKind && sym.node == node })
 	if unlike || share.P > 0 && (cache || n.Kind != model.Pool && (n.Kind != model.Standby || n.K > 1)) {
+		if waits, made := strings.CutPrefix(n.Name, startOf); made {
+			b.reportAt("E094", n.Pos, "`%s` starts when the others have failed, and `errors` are understood there only if all have the same", waits).
+				help("say `errors` of a service that needs them")
+			return model.Prob{}
+		}
 		b.reportAt("E094", n.Pos, "`errors` are understood of the members of a pool or standby that all have the same, and not of those of `%s`", b.sys.NameOf(node)).
 			help("say `errors` of a service that needs it")
 		return model.Prob{}

@@ -231,7 +231,7 @@ func (b *builder) need(sym *symbol, need *syntax.Need) int {
 	}
 	if need.Via != nil && need.Tolerates != nil {
 		b.report("E093", need.Tolerates.Extent(), "a need has a cache or tolerates outages, got both").help("put the need `via` the cache into a service, and tolerate that")
-	} else if node = b.tolerated(node, need.Tolerates); need.Hits != nil && !switched {
+	} else if node = b.tolerated(node, need.Tolerates); need.Hits != nil && !switched && !b.refuseLength(need) {
 		node = b.partly(node, need.Hits)
 	}
 	if via := need.Via; via != nil {

@@ -62,6 +62,9 @@ func (b *builder) startWhenNeeded() {
 	}
 }
 
+// startOf begins the name of a standby that is made of alternatives.
+const startOf = "start of "
+
 // takeTurns makes a standby of alternatives, if some run anyway and fail in time. It gives that, or else the node.
 func (b *builder) takeTurns(node int) *model.Node {
 	n := &b.sys.Nodes[node]
@@ -80,7 +83,7 @@ func (b *builder) takeTurns(node int) *model.Node {
 	}
 	standby := model.NewNode(model.Standby, append(running, slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool { return !b.starts(child) })...)...)
 	standby.Waiting, standby.Pos = &model.Waiting{Rate: 1, Detect: dist.Fixed{}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}, n.Pos
-	standby.Name = "start of " + b.sys.NameOf(standby.Children[len(running)])
+	standby.Name = startOf + b.sys.NameOf(standby.Children[len(running)])
 	n.Kind, n.K, n.Covers, n.Children = model.Series, 0, model.Prob{}, []int{len(b.sys.Nodes)}
 	added := b.addLike(standby, node)
 	return &b.sys.Nodes[added]

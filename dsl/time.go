@@ -22,6 +22,21 @@ func (b *builder) tolerated(node int, time syntax.Quantity) int {
 	return b.add(n, time)
 }
 
+// refuseLength refuses `needs grid else battery for 8h`, where `for` is read as the share of the requests, and says whether it has.
+func (b *builder) refuseLength(need *syntax.Need) bool {
+	if got := b.eval(need.Hits); got.value == nil || got.dim != duration {
+		return false
+	}
+	bridged, help := need.X, "an outage that is bridged for so long is `needs %s`"
+	if fallback, is := need.X.(*syntax.Else); is {
+		bridged, help = fallback.X, "a fallback lasts as long as it works; one that is empty after some time is `needs %s`, without a part for it"
+	}
+	meant := syntax.Written(bridged) + " tolerates " + syntax.Written(need.Hits)
+	b.report("E031", need.Hits.Extent(), "`for` and `hits` expect a share of the requests, got a duration").help(help, meant).
+		edit(b.pos(syntax.Span{Pos: need.Pos, EndPos: need.Hits.Extent().EndPos}), meant)
+	return true
+}
+
 // checkTolerated refuses what goes by time where that has no meaning, and notes where nothing is tolerated.
 func (b *builder) checkTolerated() {
 	switch node := b.sys.Misplaced(); {

@@ -32,7 +32,7 @@ func groupMembers(decl syntax.Statement) *syntax.Members {
 func (b *builder) failTogether(sym *symbol) {
 	at := sym.decl.Extent()
 	clauses := slices.DeleteFunc(clausesOf(sym.decl), func(c syntax.Clause) bool { _, fails := c.(*syntax.Fails); return !fails })
-	if clauses == nil {
+	if len(clauses) == 0 {
 		return
 	}
 	part := b.behaviour(subject{sym.kind, sym.name.Text, sym.name.Span, at}, clauses)

@@ -326,7 +326,7 @@ type Maintenance struct {
 	On       *Date     `parser:"| @@"`         // in place of From
 	Manner   []*Manner `parser:"| @@"`
 	Together *Together `parser:"| @@ )* '}'"` // nil: one at a time
-	Whole    bool      // it takes services and groups as they are, and not their instances
+	Whole    bool      // it stood in a service or group, which it takes as it is unless it says otherwise
 }
 
 func (*Maintenance) clause() {} // of what it stands in
