@@ -77,6 +77,9 @@ func TestTimeByFormula(t *testing.T) {
 			"s", model.Unavailability, 1.0/51/51 + 0.9*2*50/51/51*4/9, exact},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.name == "replaced" && !modeltest.Long() {
+				t.Skip("it waits for LONG")
+			}
 			sys := loadTimed(t, c.text)
 			results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: []string{c.target}})
 			if err != nil {

@@ -40,7 +40,16 @@ func Explain(ctx context.Context, sys *model.System, opts analytic.ExplainOption
 	if err != nil {
 		return nil, nil, nil, err
 	}
+	divided := budgets(ctx, sys, opts.Options, open)
 	for _, r := range found.Results {
+		if i := slices.IndexFunc(divided, func(d model.Result) bool { return d.Target.Name == r.Target.Name }); i >= 0 {
+			r.Budget, r.Values = divided[i].Budget, slices.Clone(r.Values)
+			for k, v := range r.Values {
+				if calculated, known := divided[i].Find(v.Measure); known {
+					r.Values[k] = calculated
+				}
+			}
+		}
 		x := model.Explanation{Result: r, Down: math.NaN()}
 		if u, known := r.Find(model.Unavailability); known {
 			x.Down = u.Value
@@ -53,4 +62,20 @@ func Explain(ctx context.Context, sys *model.System, opts analytic.ExplainOption
 		Summary: fmt.Sprintf("simulated (±), and so without cut sets and changes to try: %s", strings.Join(lists.Few(open, named), ", ")),
 		Help:    "--system NAME explains what it needs",
 	}), found, nil
+}
+
+// budgets gives the long run of those of some targets that go by time, and whose downtime the exact engine divides though it has no
+// explanation.
+func budgets(ctx context.Context, sys *model.System, opts analytic.Options, targets []string) []model.Result {
+	if sys.Timeless() {
+		return nil
+	}
+	half, cancel := HalfTime(ctx)
+	defer cancel()
+	opts.Targets, opts.Budget, opts.LongRun = targets, true, true
+	results, _, err := analytic.Evaluate(half, sys, opts)
+	if err != nil { // the simulation has answered
+		return nil
+	}
+	return slices.DeleteFunc(results, func(r model.Result) bool { return r.Budget == nil })
 }

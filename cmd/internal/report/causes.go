@@ -175,7 +175,10 @@ func (r *Report) budgets() (all []table, leftOut bool) {
 			t.head[1] = "DOWN/YEAR"
 			down := quantity.Of(res, model.Downtime)
 			t.caption[1] = fmt.Sprintf("where the %s of downtime a year comes from", down)
-			wide = strings.Contains(down, " – ") || strings.HasPrefix(down, "<")
+			if down == "" {
+				t.caption[1] = "where the downtime comes from"
+			}
+			wide = down == "" || strings.Contains(down, " – ") || strings.HasPrefix(down, "<")
 		}
 		for _, c := range list {
 			row := []string{c.label(), r.amount(c), fmt.Sprintf("%7s", percent(c.Share)), ""} // the same width in all tables

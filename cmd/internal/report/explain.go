@@ -38,7 +38,14 @@ const (
 func (r *Explained) tables(x *model.Explanation) []table {
 	v := subject{r, x}
 	if x.Spread != nil {
-		return []table{v.summary(), beginsAndEnds("What begins and ends its outages", x.Spread)}
+		list := []table{v.summary()}
+		if x.Budget != nil {
+			list = append(list, v.causes())
+		}
+		if len(x.Spread.Causes) > 0 {
+			list = append(list, beginsAndEnds("What begins and ends its outages", x.Spread))
+		}
+		return list
 	}
 	list := []table{v.summary(), v.causes(), v.sensitivity(), v.jointCutSets(), v.paths(), v.losses(), v.overloads(), v.changes(), v.importance()}
 	return slices.DeleteFunc(list, func(p table) bool { return p.caption == nil })
@@ -63,7 +70,7 @@ func (v subject) down(p float64) string {
 	case math.IsNaN(p):
 		return ""
 	}
-	return quantity.Duration(p * model.Year)
+	return quantity.Duration(p * v.Target.Year())
 }
 
 // shareIfKnown writes a probability, "" if it is not known.

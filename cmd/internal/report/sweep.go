@@ -108,6 +108,30 @@ func (s *Sweep) document() *document {
 	return &document{s.System.Title, s.File, s.headline(), "", []table{t}, s.remarks(func(m model.Measure) bool { return slices.Contains(s.Measures, m) })}
 }
 
+// headline tells of the figures of the sweep, some of which may be simulated.
+func (s *Sweep) headline() []string {
+	words, calculated := s.Report.headline(), false
+	var simulated *model.Value
+	for _, p := range s.Points {
+		for i := range p.Results {
+			for _, v := range s.wanted(&p.Results[i]) {
+				if v.Method == model.Simulated {
+					simulated = &v
+				} else {
+					calculated = true
+				}
+			}
+		}
+	}
+	if simulated == nil {
+		return words
+	}
+	if !calculated {
+		words = variant(s.File, s.Scenario, s.settings())
+	}
+	return append(words, "± simulated, intervals at "+confidence(simulated.Confidence))
+}
+
 // totalCost is the total cost, NaN where it is not known.
 func totalCost(r *model.Result) float64 {
 	if v, known := r.Find(model.TotalCost); known {

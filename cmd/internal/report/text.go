@@ -306,6 +306,7 @@ func (t table) lines(row []string, widths []int) []string {
 		parts := []string{row[i]}
 		if lipgloss.Width(row[i]) > width {
 			parts = wrap(row[i], width-gap)
+			parts[0] = strings.TrimSuffix(row[i], strings.TrimLeft(row[i], " ")) + parts[0]
 		}
 		for k, part := range parts {
 			if k > 0 {
