@@ -73,6 +73,18 @@ func (x *Index) file(src *Source, prefix string) *space {
 	return x.files[src.name]
 }
 
+// add declares a name in a space.
+func (x *Index) add(s *space, keyword string, name *syntax.Name, statement syntax.Statement) *symbol {
+	sym := &symbol{kind: kind(keyword), name: name, decl: statement, space: s, full: s.prefix + name.Text}
+	if _, twice := s.names[name.Text]; !twice {
+		s.names[name.Text] = len(s.list)
+	}
+	s.list = append(s.list, sym)
+	x.names[sym] = &Name{Kind: keyword, Text: name.Text, Full: sym.full, symbol: sym}
+	x.mention(sym, name.Span)
+	return sym
+}
+
 // declare declares the names of a space, and in one copy what its domains and the files hold
 // that it uses.
 func (x *Index) declare(s *space, statements []syntax.Statement) {
@@ -82,16 +94,14 @@ func (x *Index) declare(s *space, statements []syntax.Statement) {
 		if name == nil {
 			continue
 		}
-		sym := &symbol{kind: kind(keyword), name: name, decl: statement, space: s, full: s.prefix + name.Text}
-		if _, twice := s.names[name.Text]; !twice {
-			s.names[name.Text] = len(s.list)
-		}
-		s.list = append(s.list, sym)
-		x.names[sym] = &Name{Kind: keyword, Text: name.Text, Full: sym.full, symbol: sym}
-		x.mention(sym, name.Span)
+		sym := x.add(s, keyword, name, statement)
 		switch d := statement.(type) {
 		case *syntax.Component:
-			if d.Inside != nil {
+			if d.Inside == nil { // the others of "component a, b"
+				for _, name := range d.More {
+					x.add(s, keyword, name, statement)
+				}
+			} else {
 				inner := &space{around: s, of: sym, prefix: sym.full + "."}
 				sym.inner = []*space{inner}
 				x.declare(inner, d.Inside)
