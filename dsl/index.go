@@ -126,6 +126,9 @@ func (x *Index) declare(s *space, statements []syntax.Statement) {
 
 func (x *Index) mention(sym *symbol, at syntax.Span) {
 	name, place := x.names[sym], position(at)
+	if len(name.Places) > 0 && name.Places[0] == place { // the second of "component a, b" is met as a reference too
+		return
+	}
 	name.Places = append(name.Places, place)
 	x.list[place.File] = append(x.list[place.File], mention{place, name})
 }
