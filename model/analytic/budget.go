@@ -469,11 +469,7 @@ func (e *evaluation) budgets(reports []*report) []*report {
 // budgetsIn adds up what the causes take in each scenario of a situation.
 func (e *evaluation) budgetsIn(of *situation, reports []*report) []*report {
 	var open []*report
-	costs := make([][]model.Cost, len(of.reports))
-	index := make([]map[model.Cost]int, len(of.reports))
-	for i := range index {
-		index[i] = map[model.Cost]int{}
-	}
+	costs := make([]tally, len(of.reports))
 	w := e.m.Weigh(e.average)
 	for _, s := range of.scenarios {
 		if e.ctx.Err() != nil {
@@ -494,33 +490,13 @@ func (e *evaluation) budgetsIn(of *situation, reports []*report) []*report {
 			}
 		}
 		for i, part := range parts {
-			for _, c := range part.Budget {
-				down := s.weight * c.Down
-				c.Share, c.Down = 0, 0
-				at, known := index[i][c]
-				if !known {
-					at = len(costs[i])
-					index[i][c], costs[i] = at, append(costs[i], c)
-				}
-				costs[i][at].Down += down
-			}
+			costs[i].add(part.Budget, s.weight)
 		}
 	}
 	for i, k := range of.reports {
-		r, total := reports[k], 0.0
-		if slices.Contains(open, r) || r.down == 0 {
-			continue
+		if r := reports[k]; !slices.Contains(open, r) && r.down > 0 {
+			r.Budget = costs[i].budget(r.down * model.Year)
 		}
-		for _, c := range costs[i] {
-			total += c.Down
-		}
-		for k := range costs[i] {
-			c := &costs[i][k]
-			c.Share = c.Down / total
-			c.Down = c.Share * r.down * model.Year
-		}
-		sortCosts(costs[i])
-		r.Budget = costs[i]
 	}
 	return open
 }

@@ -56,7 +56,12 @@ func TestExamplesExplained(t *testing.T) {
 				if i == nil || x.At > 0 && !once {
 					continue
 				}
-				after := rankedAlone(t, changed, target)
+				var after model.Explanation
+				if u, _ := x.Find(model.Unavailability); u.Estimated { // by the same method
+					after = explain(t, changed, ExplainOptions{Options: Options{Targets: []string{name}}})[name]
+				} else {
+					after = rankedAlone(t, changed, target)
+				}
 				j := find(after, e)
 				u, u1, q1 := x.Down, after.Down, 0.0
 				if j != nil {

@@ -14,6 +14,7 @@ import (
 
 const (
 	toldApart   = 2     // last events of the domains around cells
+	hitTogether = 0.02  // share of its unavailability that a target owes to cells which a domain hits together, from which on pasts are told apart finely
 	mostMerged  = 1e-10 // what merging two scenarios may add to a probability
 	leastMerged = 1e-15
 	mergedShare = 1e-5 // the same beside the least unavailability of a target
@@ -31,6 +32,7 @@ type sharedDomains struct {
 	counts  []int     // of the cells of each kind
 	leftOut []float64 // by kind: the probability of the states that are left out
 	key     string    // of all that the scenarios follow from
+	detail  environment.Detail
 	found   *environment.Environment
 }
 
@@ -39,7 +41,7 @@ func (e *evaluation) findEnvironment() error {
 	if e.domains == nil {
 		return nil
 	}
-	s := &sharedDomains{}
+	s := &sharedDomains{detail: environment.Coarse}
 	for _, part := range e.domains {
 		a := &e.sys.Parts[part].Automaton
 		d := environment.Domain{Pi: renewal.LongRun(a).Pi}
@@ -135,7 +137,7 @@ func (m *dependenceGroup) without(stands []int) error {
 // inEnvironment gives scenarios of the shared domains, which are kept under a name.
 func (e *evaluation) inEnvironment(name string, find func(*environment.Environment) []environment.Scenario) (all []scenario, merged float64) {
 	s := e.environment
-	found, _ := e.cache.scenarios.Get(e.ctx, s.key+name, func(context.Context) ([]environment.Scenario, error) {
+	found, _ := e.cache.scenarios.Get(e.ctx, fmt.Sprint(s.key, s.detail, name), func(context.Context) ([]environment.Scenario, error) {
 		if s.found == nil {
 			var kinds []*environment.Kind
 			for _, c := range s.kinds {
@@ -144,7 +146,7 @@ func (e *evaluation) inEnvironment(name string, find func(*environment.Environme
 				})
 				kinds = append(kinds, kind)
 			}
-			s.found = environment.New(e.ctx, s.domains, kinds, s.counts)
+			s.found = environment.New(e.ctx, s.domains, kinds, s.counts, s.detail)
 		}
 		all := find(s.found)
 		return all, e.ctx.Err()
@@ -198,6 +200,12 @@ func (e *evaluation) inDomains(all []longRun, reports []*report, rates []bool, d
 	if e.environment.scenarios = e.addEvents(rough, reports, rates, degraded, toldApart-1, tolerance); e.oneEvent {
 		copy(all, rough)
 		return nil
+	}
+	for i, r := range reports {
+		if rough[i].right.Q > (1+hitTogether)*e.weights.Prob(r.right).Q && e.environment.detail != environment.Fine {
+			e.environment.detail, e.environment.found = environment.Fine, nil
+			return e.inDomains(all, reports, rates, degraded)
+		}
 	}
 	e.environment.scenarios = e.addEvents(all, reports, rates, degraded, toldApart, tolerance)
 	for i, r := range reports {

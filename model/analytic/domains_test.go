@@ -84,6 +84,7 @@ func TestReversals(t *testing.T) {
 // TestSharedDomains holds groups that are independent given the last events of the domains
 // around them against the joint chain of all.
 func TestSharedDomains(t *testing.T) {
+	var compared, outside int
 	for seed := range uint64(modeltest.Cases(2, 100)) {
 		s, cache := zoned(rand.New(rand.NewPCG(seed, 1))), new(Cache)
 		evaluate := func(targets []model.Target, budget, divided bool) []*report {
@@ -93,7 +94,8 @@ func TestSharedDomains(t *testing.T) {
 			}
 			return reports
 		}
-		compareReports(t, evaluate(s.Targets, false, true), evaluate(s.Targets, false, false), fmt.Sprint("seed ", seed))
+		all, some := compareReports(t, evaluate(s.Targets, false, true), evaluate(s.Targets, false, false), fmt.Sprint("seed ", seed))
+		compared, outside = compared+all, outside+some
 		r, other := evaluate(s.Targets[:1], true, false)[0], evaluate(s.Targets[:1], true, true)[0]
 		costs, total := map[string]float64{}, 0.0
 		for _, c := range r.Budget {
@@ -110,24 +112,29 @@ func TestSharedDomains(t *testing.T) {
 		}
 		compareImportance(t, s, cache, fmt.Sprint("seed ", seed))
 	}
+	if t.Log(outside, "of", compared, "figures are outside of their error, or of 1 %"); 100*outside > compared {
+		t.Fail()
+	}
 }
 
-// compareReports holds figures that come from cells against those of the joint chain.
-func compareReports(t *testing.T, divided, joint []*report, what string) {
+// compareReports holds figures that come from cells against those of the joint chain. They are within three times the error that they state, at which
+// `check` decides by them; it gives how many there are, and how many of them are outside of that error itself or more than 1 % off.
+func compareReports(t *testing.T, divided, joint []*report, what string) (compared, outside int) {
 	t.Helper()
 	for i, r := range joint {
 		for _, v := range r.Values {
 			got, ok := divided[i].Find(v.Measure)
-			if v.Measure == model.Nines && !ok { // the bounds reach down to none
-				continue
-			}
 			low, high := modeltest.Ends(got)
-			// The guess is far better than the bounds.
-			if slack := 1e-6 * v.Value; !ok || v.Value < low-slack || v.Value > high+slack || math.Abs(got.Value-v.Value) > (high-low)/5+slack {
+			off, stated := math.Abs(got.Value-v.Value), (high-low)/2
+			if compared++; off > stated || off > 0.01*v.Value {
+				outside++
+			}
+			if !ok || off > 3*stated {
 				t.Errorf("%s: %s.%s: %s, and %s by the joint chain", what, r.Target.Name, v.Measure, modeltest.Text(got), modeltest.Text(v))
 			}
 		}
 	}
+	return compared, outside
 }
 
 // severalModes has a quorum and a standby in common zones, whose members fail in two ways, so many times
@@ -160,7 +167,9 @@ func TestUnlikelyStates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	compareReports(t, divided, joint, "several modes")
+	if _, outside := compareReports(t, divided, joint, "several modes"); outside > 0 {
+		t.Errorf("%d figures are outside of their error", outside)
+	}
 	down, _ := divided[0].Find(model.Unavailability)
 	if low, high := modeltest.Ends(down); low == high || high > 1.01*low {
 		t.Errorf("both are down %s, want a narrow range", modeltest.Text(down))

@@ -249,12 +249,15 @@ func TestImproveStandby(t *testing.T) {
 
 // Of alike domains some may have members of a standby and others none.
 func TestImproveSomeCoupled(t *testing.T) {
-	zones := func(repair float64) *sketch {
+	zones := func(perfect bool) *sketch {
 		s := &sketch{}
 		var members, pods []int
 		for i := range 3 {
-			z := s.part(fmt.Sprintf("zone[%d]", i+1), stop(30*day, repair))
+			z := s.part(fmt.Sprintf("zone[%d]", i+1), stop(30*day, 5*hour))
 			s.Parts[z].Kind, s.Parts[z].Template = model.Domain, "zone"
+			if perfect {
+				s.Parts[z].Modes, s.Parts[z].Automaton = nil, model.NewAutomaton(nil)
+			}
 			if i < 2 {
 				members = append(members, s.leaf(s.in(z, fmt.Sprintf("pg[%d]", i+1), stop(30*day, hour))))
 			}
@@ -266,10 +269,10 @@ func TestImproveSomeCoupled(t *testing.T) {
 		s.system("shop", s.series(db, s.atLeast(2, pods...)))
 		return s
 	}
-	x := explain(t, &zones(5*hour).System, ExplainOptions{Advise: true})["shop"]
-	half := evaluate(t, &zones(2.5*hour).System, Options{LongRun: true})["shop"]
-	u, _ := half.Find(model.Unavailability)
-	if got, ok := improvement(x, "zone[1]", model.HalfRepair); !ok || got.Parts != 3 || !near(got.Unavailability, u.Value, 1e-9) {
+	x := explain(t, &zones(false).System, ExplainOptions{Advise: true})["shop"]
+	without := evaluate(t, &zones(true).System, Options{LongRun: true})["shop"]
+	u, _ := without.Find(model.Unavailability)
+	if got, ok := improvement(x, "zone[1]", model.Perfect); !ok || got.Parts != 3 || !near(got.Unavailability, u.Value, 1e-9) {
 		t.Errorf("got %v %+v, want %v", ok, got, u.Value)
 	}
 }

@@ -125,14 +125,25 @@ func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 	return next
 }
 
-// afterStay gives the probabilities of the states after some time in the same surroundings, from those before.
-func (c *Kind) afterStay(p []float64, at int, time float64) []float64 {
+// after gives the probabilities of the states after a transition matrix, from those before.
+func after(p []float64, m blas64.General) []float64 {
 	next := make([]float64, len(p))
-	blas64.Gemv(blas.Trans, 1, c.stay(at, time), blas64.Vector{N: len(p), Inc: 1, Data: p}, 0, blas64.Vector{N: len(p), Inc: 1, Data: next})
+	blas64.Gemv(blas.Trans, 1, m, vector(p), 0, vector(next))
 	return next
 }
 
-// stay is the transition matrix of such a time. All is a sum of positive terms: short times by uniformisation (Jensen 1953),
+func vector(p []float64) blas64.Vector { return blas64.Vector{N: len(p), Inc: 1, Data: p} }
+
+// meanStay is the mean of stay over some times.
+func (c *Kind) meanStay(at int, times, weights []float64) blas64.General {
+	mean := zeros(len(c.members[at]), len(c.members[at]))
+	for k, t := range times {
+		blas64.Axpy(weights[k], vector(c.stay(at, t).Data), vector(mean.Data))
+	}
+	return mean
+}
+
+// stay is the transition matrix of a time in the same surroundings. All is a sum of positive terms: short times by uniformisation (Jensen 1953),
 // the others as powers of these.
 func (c *Kind) stay(at int, time float64) blas64.General {
 	key := stay{at, time}

@@ -12,12 +12,15 @@
 //
 // where the state of the cells before c is a mixture of the same form, over the event before. Each term is a Scenario, in
 // which the cells are taken to be independent. What is linear in one cell is exact; what two cells have in common
-// from before the events that are told apart is lost. So the difference between one and two events estimates the error.
+// from before the events that are told apart is kept only by which domains have changed, without when. So the difference between one
+// and two events estimates the error.
 package environment
 
 import (
 	"context"
 	"slices"
+
+	"gonum.org/v1/gonum/blas/blas64"
 
 	"nines/model/markov"
 )
@@ -46,21 +49,26 @@ type Cell struct {
 
 // An Environment is a set of domains with the cells in them. It is for one goroutine.
 type Environment struct {
+	Detail
+	work    int // steps that it takes to follow all cells for one time
 	domains []Domain
 	cells   []*Kind
 	counts  []int   // of the cells of each kind
 	soon    float64 // s: until the first of all cells has changed its state
 	pasts   map[string][]past
+	means   map[string][]blas64.General // by states of the domains and cell: the transition matrix of a stay of any length
 	ctx     context.Context
 }
 
 // New prepares to list scenarios for so many cells of each kind. The lists are cut short where ctx ends.
-func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int) *Environment {
+func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, detail Detail) *Environment {
+	e := &Environment{Detail: detail, domains: domains, cells: kinds, counts: counts, pasts: map[string][]past{}, means: map[string][]blas64.General{}, ctx: ctx}
 	fastest, count := 0.0, 0
 	for i, c := range kinds {
-		fastest, count = max(fastest, c.fastest), count+counts[i]
+		fastest, count, e.work = max(fastest, c.fastest), count+counts[i], e.work+len(c.members[0])*len(c.members[0])/4
 	}
-	return &Environment{domains: domains, cells: kinds, counts: counts, soon: 2 / (fastest * float64(count)), pasts: map[string][]past{}, ctx: ctx}
+	e.soon = 2 / (fastest * float64(count))
+	return e
 }
 
 // leastPresent is the probability below which a state of the domains is left out.

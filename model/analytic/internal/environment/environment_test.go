@@ -50,7 +50,7 @@ func TestManyCells(t *testing.T) {
 		}
 		down := fails / (fails + isBack)
 		domains := []Domain{{Pi: []float64{1 - down, down}, Moves: []Move{{0, 1, fails}, {1, 0, isBack}}}}
-		e := New(t.Context(), domains, []*Kind{NewKind(c, domains)}, []int{n})
+		e := New(t.Context(), domains, []*Kind{NewKind(c, domains)}, []int{n}, Coarse)
 		joint, want := steady(t, n)
 		var some, every float64 // are broken
 		for i, s := range joint.States {

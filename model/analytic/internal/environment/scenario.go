@@ -4,11 +4,22 @@ import (
 	"fmt"
 	"math"
 	"slices"
+
+	"nines/model/internal/effort"
 )
 
-const (
-	leastRecent = 1e-7 // probability of a state of the domains below which its last events are not told apart
-	likePast    = 1e-3 // by how much two pasts may differ and still be merged, relative to their weights
+// leastRecent is the probability of a state of the domains below which its last events are not told apart.
+const leastRecent = 1e-7
+
+// A Detail says how well pasts are told apart. They decide who is active in each cell, and so which cells a failure hits together.
+type Detail struct {
+	ageless int     // events before those with an age, of which only counts which domain has changed
+	alike   float64 // by how much two pasts may differ and still be merged, relative to their weights
+}
+
+var (
+	Coarse = Detail{8, 1e-3}  // is enough where one cell takes a target down by itself
+	Fine   = Detail{20, 1e-5} // takes up to thirty times the work
 )
 
 // A Scenario is a part of the long run in which the cells are independent of each other.
@@ -27,7 +38,7 @@ func (e *Environment) Scenarios(events int, tolerance float64) []Scenario {
 	var all []Scenario
 	for _, now := range e.presents() {
 		var some []Scenario
-		e.eachPast(now.states, events, func(p past) {
+		e.eachPast(now.states, events+e.ageless, func(p past) {
 			some = e.merge(some, e.scenario(now.weight*p.weight, now.states, p.cells), tolerance)
 		})
 		all = append(all, some...)
@@ -47,8 +58,8 @@ func (e *Environment) AfterMoves(events int, counts func(domain int, m Move) boo
 				}
 				var some []Scenario
 				rate := before.weight * m.Rate
-				for _, p := range e.mergedPasts(before.states, events) {
-					some = e.merge(some, e.scenario(rate*p.weight, now, e.afterEvent(p.cells, before.states, now)), likePast*rate)
+				for _, p := range e.mergedPasts(before.states, events+e.ageless) {
+					some = e.merge(some, e.scenario(rate*p.weight, now, e.afterEvent(p.cells, before.states, now)), e.alike*rate)
 				}
 				all = append(all, some...)
 			}
@@ -63,7 +74,7 @@ type past struct {
 	cells  [][]float64 // by cell: the probabilities of its states with the domains as they are
 }
 
-// eachPast visits the pasts of some states of the domains, by so many events and their ages, the oldest first.
+// eachPast visits the pasts of some states of the domains, by so many events and the ages of the later ones.
 func (e *Environment) eachPast(at []int, events int, visit func(past)) {
 	arrivals, total := e.arrivals(at)
 	weight := 1.0
@@ -75,15 +86,28 @@ func (e *Environment) eachPast(at []int, events int, visit func(past)) {
 		return
 	}
 	ages, weights := ages(total, e.soon)
+	means := e.means[fmt.Sprint(at)]
+	if means == nil {
+		for _, c := range e.cells {
+			means = append(means, c.meanStay(c.local(at), ages, weights))
+		}
+		e.means[fmt.Sprint(at)] = means
+	}
 	for _, a := range arrivals {
 		for _, older := range e.mergedPasts(a.before, events-1) {
 			if e.ctx.Err() != nil {
 				return
 			}
 			start := e.afterEvent(older.cells, a.before, at)
+			if events <= e.ageless {
+				effort.Spend(e.ctx, e.work)
+				visit(past{a.rate / total * older.weight, e.eachCell(func(i int, _ *Kind) []float64 { return after(start[i], means[i]) })})
+				continue
+			}
+			effort.Spend(e.ctx, e.work*len(ages))
 			for k, age := range slices.Backward(ages) {
 				visit(past{a.rate / total * older.weight * weights[k], e.eachCell(func(i int, c *Kind) []float64 {
-					return c.afterStay(start[i], c.local(at), age)
+					return after(start[i], c.stay(c.local(at), age))
 				})})
 			}
 		}
@@ -109,7 +133,7 @@ func (e *Environment) mergedPasts(at []int, events int) []past {
 				least, nearest = x, k
 			}
 		}
-		if least > likePast {
+		if least > e.alike {
 			all = append(all, p)
 			return
 		}
