@@ -201,8 +201,10 @@ func (e *evaluation) inDomains(all []longRun, reports []*report, rates []bool, d
 		copy(all, rough)
 		return nil
 	}
-	for i, r := range reports {
-		if rough[i].right.Q > (1+hitTogether)*e.weights.Prob(r.right).Q && e.environment.detail != environment.Fine {
+	if e.environment.detail != environment.Fine {
+		apart := newLongRuns(len(reports))
+		e.addEvents(apart, reports, make([]bool, len(reports)), false, 0, tolerance)
+		if !slices.EqualFunc(rough, apart, func(l, apart longRun) bool { return l.right.Q <= (1+hitTogether)*apart.right.Q }) {
 			e.environment.detail, e.environment.found = environment.Fine, nil
 			return e.inDomains(all, reports, rates, degraded)
 		}

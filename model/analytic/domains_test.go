@@ -206,7 +206,9 @@ func compareImportance(t *testing.T, s *sketch, cache *Cache, what string) {
 			t.Fatalf("%s: %v", what, err)
 		}
 		f, _ := e.newFailure(reports[0])
-		f.condition()
+		if f.condition(); !near(f.total, reports[0].down, 1e-9) { // which compareReports holds against the joint chain
+			t.Errorf("%s: the unavailability is %g in the explanation, and %g in the report", what, f.total, reports[0].down)
+		}
 		all = map[string]model.Importance{}
 		for _, i := range f.importance() {
 			all[i.String()] = i
@@ -215,9 +217,6 @@ func compareImportance(t *testing.T, s *sketch, cache *Cache, what string) {
 	}
 	joint, down := importance(false)
 	divided, other := importance(true)
-	if math.Abs(other-down) > 1e-3*down {
-		t.Errorf("%s: unavailability %g, and %g by the joint chain", what, other, down)
-	}
 	for name, i := range divided {
 		want, both := joint[name]
 		if !both {

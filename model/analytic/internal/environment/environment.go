@@ -65,11 +65,17 @@ func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, det
 	e := &Environment{Detail: detail, domains: domains, cells: kinds, counts: counts, pasts: map[string][]past{}, means: map[string][]blas64.General{}, ctx: ctx}
 	fastest, count := 0.0, 0
 	for i, c := range kinds {
-		fastest, count, e.work = max(fastest, c.fastest), count+counts[i], e.work+len(c.members[0])*len(c.members[0])/4
+		fastest, count, e.work = max(fastest, c.fastest), count+counts[i], e.work+len(c.members[0])*len(c.members[0])/2
+	}
+	if e.work < littleWork {
+		e.Detail = Fine
 	}
 	e.soon = 2 / (fastest * float64(count))
 	return e
 }
+
+// littleWork is that of cells which are always worked out finely.
+const littleWork = 1500
 
 // leastPresent is the probability below which a state of the domains is left out.
 const leastPresent = 1e-13

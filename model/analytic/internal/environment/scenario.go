@@ -18,7 +18,7 @@ type Detail struct {
 }
 
 var (
-	Coarse = Detail{8, 1e-3}  // is enough where one cell takes a target down by itself
+	Coarse = Detail{0, 1e-3}  // is enough where one cell takes a target down by itself
 	Fine   = Detail{20, 1e-5} // takes up to thirty times the work
 )
 
@@ -32,13 +32,16 @@ type Scenario struct {
 	seen [][]float64 // by cell: the probabilities of its values
 }
 
-// Scenarios divides the long run by the last events of the domains and their ages. Two scenarios are merged if that adds
+// Scenarios divides the long run by the last events of the domains and their ages, with none by their states alone. Two scenarios are merged if that adds
 // no more than tolerance to the error.
 func (e *Environment) Scenarios(events int, tolerance float64) []Scenario {
+	if events > 0 {
+		events += e.ageless
+	}
 	var all []Scenario
 	for _, now := range e.presents() {
 		var some []Scenario
-		e.eachPast(now.states, events+e.ageless, func(p past) {
+		e.eachPast(now.states, events, func(p past) {
 			some = e.merge(some, e.scenario(now.weight*p.weight, now.states, p.cells), tolerance)
 		})
 		all = append(all, some...)
