@@ -111,7 +111,7 @@ func reference(t *testing.T, text string, sys *model.System) (figures [2]struct{
 }
 
 // TestCells holds what is worked out by cells against the chain of all parts, or a long simulation: it is within 1 %, and within the
-// error that it states but for one figure of twenty.
+// error that it states, but for one figure of twenty; and always within one of the two.
 func TestCells(t *testing.T) {
 	var compared, outside, left int
 	for seed := range uint64(modeltest.Cases(6, 200)) {
@@ -131,16 +131,16 @@ func TestCells(t *testing.T) {
 				}
 				off, noise, stated := math.Abs(got.Value/want-1), right[i].noise/want, (got.High-got.Low)/2/got.Value
 				t.Logf("%s: %+.2f %% off, ±%.2f %% stated, reference ±%.2f %%", m, 100*(got.Value/want-1), 100*stated, 100*noise)
-				if compared++; off > stated+noise+1e-9 {
+				if compared++; off > min(0.01, stated)+noise+1e-9 {
 					outside++
 				}
-				if off > 0.01+2*noise { // 99.99 % of the simulations
+				if off > max(0.01, stated)+2*noise { // 99.99 % of the simulations
 					t.Errorf("%s is %s, want %g ± %g", m, modeltest.Text(got), want, right[i].noise)
 				}
 			}
 		})
 	}
-	t.Logf("%d of %d figures are off by more than they say; %d designs are left to the simulator", outside, compared, left)
+	t.Logf("%d of %d figures are off by more than they say, or than 1 %%; %d designs are left to the simulator", outside, compared, left)
 	if 20*outside > max(compared, 20) || 20*left > compared {
 		t.Fail()
 	}

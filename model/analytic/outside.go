@@ -82,8 +82,9 @@ func (e *evaluation) timeDown(f bdd.Ref) float64 {
 }
 
 // olderThan gives for some times the share of the time in which a complete outage has lasted so long, and the rough part of that, see downTwice.
-func (o *outside) olderThan(times ...float64) (older, rough []float64, err error) {
-	older, rough, err = o.e.downTwice(o.answer, times)
+// Outages that end within some time are what matters.
+func (o *outside) olderThan(within float64, times ...float64) (older, rough []float64, err error) {
+	older, rough, err = o.e.downTwice(o.answer, times, min(o.complete.share, o.complete.rate*within))
 	down := o.complete.share
 	for k := range older { // without two outages that have nothing to do with each other
 		older[k] = max(0, older[k]-down*down) / (1 - down)
@@ -108,7 +109,7 @@ func (o *outside) outlasting(law dist.Law) (spell, error) {
 		}
 		times = slices.Compact(times)
 	}
-	older, rough, err := o.olderThan(times...)
+	older, rough, err := o.olderThan(law.Mean(), times...)
 	if err != nil {
 		return spell{}, err
 	}
@@ -138,7 +139,7 @@ func (o *outside) lengths(left spell, after float64) ([]spell, error) {
 		return nil, nil
 	}
 	step := 3 * left.share / left.rate
-	older, _, err := o.olderThan(after, after+step, after+2*step)
+	older, _, err := o.olderThan(step, after, after+step, after+2*step)
 	if err != nil || !(0 < older[2] && older[2] < older[1]) {
 		return []spell{left}, err
 	}

@@ -23,7 +23,7 @@ import (
 //	-C'(t)	is how often per second an outage becomes t old, and
 //	C(t)	the share of the time in which an outage is older than t.
 
-// Beside the probability of being down:
+// Beside the probability that matters:
 const (
 	leastState  = 1e-5 // that of a state, of a group or of the domains, below which it is not followed
 	mergedTwice = 1e-4 // what merging two scenarios may add
@@ -31,9 +31,9 @@ const (
 
 // downTwice gives the probability that f does not hold now, nor after each of some times. Cells in the same domains are taken
 // to be independent given the scenario now and the states of the domains then. They are not where these have changed, as that was at
-// one moment for all; rough is this part of the probability.
-func (e *evaluation) downTwice(f bdd.Ref, times []float64) (down, rough []float64, err error) {
-	blocks, whole := e.support(f), e.timeDown(f)
+// one moment for all; rough is this part of the probability. Differences that matter are of the size of whole.
+func (e *evaluation) downTwice(f bdd.Ref, times []float64, whole float64) (down, rough []float64, err error) {
+	blocks := e.support(f)
 	scenarios, domains := []scenario{always}, []environment.Domain(nil)
 	if e.environment != nil {
 		scenarios, _ = e.byEvents(toldApart, mergedTwice*whole)

@@ -43,7 +43,25 @@ func (d *Division) maintain(sys *model.System, m *model.Maintenance, cell model.
 			}
 		}
 	}
+	if slices.ContainsFunc(image.Cells, func(parts []int) bool { return len(parts) > 3 && groupsOf(sys, parts) > 1 }) {
+		// These stand in for each other, and a round puts their first members in charge at one time.
+		moved := 0.0 // since the last round, about
+		for _, mode := range sys.Parts[taken[0]].Modes {
+			moved += m.Every / mode.Every.Mean()
+		}
+		image.Error += 0.1 * min(0.9, moved)
+	}
 	image.RateError = image.Error + 0.1*often*m.Every
 	image.Error += 0.03 * often * m.Every
 	d.Images = append(d.Images, image)
+}
+
+// groupsOf counts the standbys and electing quorums that have some of the parts.
+func groupsOf(sys *model.System, parts []int) (count int) {
+	for node := range sys.Nodes {
+		if sys.Timed(node) && !sys.Stacked(node) && slices.ContainsFunc(sys.Inside(node), func(p int) bool { return slices.Contains(parts, p) }) {
+			count++
+		}
+	}
+	return count
 }
