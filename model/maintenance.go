@@ -177,9 +177,9 @@ func (c *Coupled) StartAt(time float64) (s Joint, left float64) {
 	return s, dues[n].At - time
 }
 
-// PutBack is s with everything in its place that announced work has taken out.
-func (c *Coupled) PutBack(s Joint) Joint {
-	s = slices.Clone(s)
+// PutBack is s with everything in its place that announced work has taken out. A group that was only waiting for that goes on with it.
+func (c *Coupled) PutBack(out Joint) Joint {
+	s := slices.Clone(out)
 	for k := range c.Maintenances {
 		for _, slot := range c.planned.slots[k] {
 			if c.maintenance(k).Announced {
@@ -192,7 +192,32 @@ func (c *Coupled) PutBack(s Joint) Joint {
 			s[i] = 0
 		}
 	}
+	if !slices.Equal(s, out) {
+		for p := range c.slots {
+			c.refill(out, s, p)
+		}
+	}
 	return s
+}
+
+// refill gives slot p a member that is back in s, if it had none for want of one while that was out.
+func (c *Coupled) refill(out, s Joint, p int) {
+	w := c.words(s, p)
+	if c.node(p).Kind == Quorum {
+		if counting, _ := c.counting(s, p); w[phaseWord] == noQuorum && len(counting) >= c.node(p).K {
+			w[phaseWord], w[memberWord] = led, uint16(counting[0])
+		}
+		return
+	}
+	if w[phaseWord] != waiting && w[phaseWord] != pending || !c.canSwitch(s, p) {
+		return
+	}
+	for m := range uint16(len(c.members[c.slots[p].group])) {
+		if c.condition(s, p, m).Answers() && !c.taken(s, p, m) && (!c.condition(out, p, m).Answers() || !c.canSwitch(out, p)) {
+			w[phaseWord], w[memberWord], w[candidateWord], w[formerWord] = running, m, 0, 0
+			return
+		}
+	}
 }
 
 // Begin lets rounds fall due in s. One of which a round waits still has no second one.

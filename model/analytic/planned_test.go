@@ -1,0 +1,48 @@
+package analytic_test
+
+import (
+	"errors"
+	"math"
+	"strings"
+	"testing"
+
+	"nines/model"
+	"nines/model/analytic"
+	"nines/model/markov"
+)
+
+// TestPlannedInGroups holds what announced work takes from groups with a state of their own against what the same work adds to the
+// downtime where it is not announced. They differ by the takeovers that the work spares, a few percent here.
+func TestPlannedInGroups(t *testing.T) {
+	for _, group := range []string{"standby a { pg x 2 switch 2m }", "standby a { pg x 2 switch 2m returns }", "quorum a { pg x 3 elect 2m }"} {
+		text := "component pg { fails every 10d repair 4h }\n" + group + "\nmaintenance p { takes a every 1w for 2h announced }  system s = a"
+		find := func(text string, m model.Measure) float64 {
+			results, _, err := analytic.Evaluate(t.Context(), load(t, text), analytic.Options{LongRun: true})
+			if err != nil {
+				t.Fatal(err)
+			}
+			v, _ := results[0].Find(m)
+			return v.Value
+		}
+		got, want := find(text, model.Planned), find(strings.Replace(text, "announced", "", 1), model.Downtime)-find(text, model.Downtime)
+		if !(math.Abs(got/want-1) < 0.1) {
+			t.Errorf("%s: planned is %g s, and the work adds %g s", group, got, want)
+		}
+	}
+}
+
+// TestPlannedOutOfWork wants the other figures, or a limit, where the work ends at any point.
+func TestPlannedOutOfWork(t *testing.T) {
+	sys := load(t, "component pg { fails every 10d repair 4h }  standby a { pg x 2 switch 2m }  maintenance p { takes a every 1w for 2h announced }  system s = a")
+	answered := 0
+	for work := int64(1000); work < 1e8; work *= 2 {
+		if _, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, Work: work}); err == nil {
+			answered++
+		} else if !errors.Is(err, markov.ErrWork) {
+			t.Errorf("after %d steps: %v", work, err)
+		}
+	}
+	if answered == 0 {
+		t.Error("there is never an answer")
+	}
+}
