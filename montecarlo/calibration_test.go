@@ -16,7 +16,7 @@ func TestCalibration(t *testing.T) {
 	want := pairMeasures(100*hour, 10*hour, 0.6)
 	for name, c := range map[string]Options{
 		"cycles":      {Runs: 60},
-		"windows":     {Runs: 150, Horizon: 1000 * hour},
+		"windows":     {Runs: 400, Horizon: 1000 * hour}, // the interval of a count of fewer lives is too coarse to hold in less than 97 %
 		"ten outages": {Runs: 100, Horizon: 60 * hour},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -222,7 +222,7 @@ func TestRandomCalibration(t *testing.T) {
 		n := len(y.widths[name])
 		median := y.widths[name][n/2]
 		t.Logf("%-40s %4d, median width %.2f", name, n, median)
-		if modeltest.Long() && median > 1.5 {
+		if modeltest.Long() && n >= 10 && median > 1.5 { // fewer tell of their models, not of the method
 			t.Errorf("%s: the median width is %.2f times that of plain simulation, want 1.5 at most", name, median)
 		}
 	}
