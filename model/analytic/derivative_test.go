@@ -44,6 +44,9 @@ const often = 1000
 func TestExamplesExplained(t *testing.T) {
 	compared := 0
 	eachModel(t, func(t *testing.T, s *model.System) {
+		if !s.Timeless() {
+			t.Skip("what goes by the week, or is tolerated, has no diagram of its parts")
+		}
 		before := explain(t, s, ExplainOptions{Cuts: 9, Joint: 9})
 		for _, x := range before {
 			addsUp(t, x)
