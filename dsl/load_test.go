@@ -49,7 +49,7 @@ func TestModels(t *testing.T) {
 // TestOneMistake makes each value of each model one that cannot be read, and
 // wants nothing said of what follows from that.
 func TestOneMistake(t *testing.T) {
-	value := regexp.MustCompile(`#.*|"[^"\n]*"|partial \S+|[ (\[]\d(e-|[\w.%])*( nines| FIT| rps)?`)
+	value := regexp.MustCompile(`#.*|"[^"\n]*"|partial \S+|[a-z] \d+:\d\d|[ (\[]\d(e-|[\w.%])*( nines| FIT| rps)?`)
 	examples, _ := filepath.Glob("../examples/*.nines")
 	tried := 0
 	for _, file := range append(models(t), examples...) {
