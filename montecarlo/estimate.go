@@ -297,7 +297,7 @@ func intervalFactor(m *moments, variance float64, hits int, least, confidence fl
 	f := math.Exp(student(known-1, p) * math.Sqrt(variance))
 	if hits < few && !math.IsInf(f, 1) {
 		rare := least * (1 - float64(hits)/m.runs) / float64(hits)
-		if s := max(variance, rare); s > 0 {
+		if s := max(variance, rare); s > 1e-8 { // below that F is as the normal law, and its quantile is not found
 			f = max(f, distuv.F{D1: 4 / s, D2: 4 / s}.Quantile(p))
 		}
 	}

@@ -57,7 +57,7 @@ func (p *parser) partly(clauses *[]Clause) bool {
 	}
 	for _, need := range needs.Items {
 		if need.Hits == nil {
-			need.Hits = &Number{extent(share), share.Value}
+			need.Hits, need.Pos = &Number{extent(share), share.Value}, share.Pos
 		}
 	}
 	needs.Pos, needs.words = share.Pos, nil

@@ -208,7 +208,10 @@ func (p *planner) choose(plan *model.Plan) (best set) {
 		first := best
 		p.may = p.keeps
 		if best, plan.Reached, plan.Proven = p.run(); !plan.Reached {
-			best, plan.Breaks = first, p.held.broken(p.ctx, p.load(first))
+			best = first
+			if changed := p.load(first); changed != nil {
+				plan.Breaks = p.held.broken(p.ctx, changed)
+			}
 		}
 	}
 	plan.Proven = plan.Proven && p.events == 0
