@@ -189,6 +189,9 @@ func (p *planner) plan() (*model.Plan, error) {
 	}
 	best = p.order(plan, best)
 	changed := p.load(best)
+	if changed == nil {
+		return nil, cmp.Or(context.Cause(p.ctx), errors.New("the changes leave no model"))
+	}
 	if plan.After, err = p.evaluate(changed); err != nil {
 		return nil, err
 	}
