@@ -112,7 +112,7 @@ func (b *builder) addParts(part *model.Part, count int, at syntax.Node) span {
 		b.mistakes++
 		return span{}
 	}
-	b.sys.Parts = slices.Grow(b.sys.Parts, count)
+	b.sys.Parts = withRoom(b.sys.Parts, count)
 	for range count {
 		b.sys.Parts = append(b.sys.Parts, *part)
 	}

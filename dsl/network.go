@@ -152,10 +152,11 @@ func (b *builder) readTopology() {
 				b.report("E022", ref.Span, "a network joins domains or components, got the %s `%s`", r.symbol.kind, refText(ref)).second(b.declared(r.symbol))
 				continue
 			}
-			for _, part := range b.parts(r, ref) {
-				if _, twice := net.nodes[part]; !twice {
-					net.nodes[part] = len(net.leaves)
-					net.leaves = append(net.leaves, b.leaf(part, ref))
+			parts := b.parts(r, ref)
+			for i, leaf := range b.leavesOf(parts, ref) {
+				if _, twice := net.nodes[parts[i]]; !twice {
+					net.nodes[parts[i]] = len(net.leaves)
+					net.leaves = append(net.leaves, leaf)
 				}
 			}
 		}

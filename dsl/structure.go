@@ -218,12 +218,20 @@ func (b *builder) leaf(part int, at syntax.Node) int {
 }
 
 func (b *builder) leavesOf(parts []int, at syntax.Node) []int {
-	b.sys.Nodes = slices.Grow(b.sys.Nodes, len(parts))
+	b.sys.Nodes = withRoom(b.sys.Nodes, len(parts))
 	nodes := make([]int, len(parts))
 	for i, part := range parts {
 		nodes[i] = b.leaf(part, at)
 	}
 	return nodes
+}
+
+// withRoom makes room for n more elements and the few that follow them, so that an array of a million is not copied again.
+func withRoom[E any](list []E, n int) []E {
+	if n <= cap(list)-len(list) {
+		return list
+	}
+	return slices.Grow(list, n+n/100)
 }
 
 // unparen takes the parentheses off.

@@ -4,7 +4,7 @@
 // no figure that is none. It takes the program and leaves the models that fail in
 // a folder.
 //
-//	go run ./.ci/mutate -for 1m ./nines
+//	go run ./.ci/mutate -n 1500 ./nines
 package main
 
 import (
@@ -62,10 +62,10 @@ diff ORIGINAL`, "\n")
 func main() {
 	log.SetFlags(0)
 	seed := flag.Uint64("seed", 1, "seed `N` of the random numbers")
-	length := flag.Duration("for", time.Minute, "stop after the time `T`")
+	count := flag.Int64("n", 1500, "try `N` models, the same on every machine")
 	flag.Parse()
 	if flag.NArg() != 1 {
-		log.Fatal("usage: mutate [-for 1m] [-seed 1] NINES")
+		log.Fatal("usage: mutate [-n 1500] [-seed 1] NINES")
 	}
 	program, err := filepath.Abs(flag.Arg(0))
 	check(err)
@@ -73,14 +73,12 @@ func main() {
 	check(err)
 	files := read()
 	log.Printf("seed %d, %d files", *seed, len(files))
-	end := time.Now().Add(*length)
 	var next, bad atomic.Int64
 	var codes [256]atomic.Int64
 	var workers sync.WaitGroup
 	for range runtime.NumCPU() {
 		workers.Go(func() {
-			for time.Now().Before(end) {
-				number := next.Add(1)
+			for number := next.Add(1); number <= *count; number = next.Add(1) {
 				r := rand.New(rand.NewPCG(*seed, uint64(number)))
 				from := files[r.IntN(len(files))]
 				model := filepath.Join(folder, strconv.FormatInt(number, 10)+filepath.Ext(from.name))
