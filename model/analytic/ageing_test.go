@@ -21,8 +21,8 @@ func TestAgeingGroups(t *testing.T) {
 			continue // of constant rates
 		}
 		ageing := life.ReplaceAllString(text, "every weibull(shape 1, mean $1)")
-		want := evaluate(t, load(t, text), analytic.Options{LongRun: true})
-		for _, r := range evaluate(t, load(t, ageing), analytic.Options{LongRun: true}) {
+		want := evaluateSmall(t, parse(t, text), analytic.Options{LongRun: true})
+		for _, r := range evaluateSmall(t, parse(t, ageing), analytic.Options{LongRun: true}) {
 			exact := find(want, r.Target.Name)
 			for _, v := range r.Values {
 				w, known := exact.Find(v.Measure)

@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/analytic"
 )
 
 // TestColdPair: of two of which one waits, and one repairer, the mean time to
@@ -35,7 +36,7 @@ func TestColdPair(t *testing.T) {
 		if sys == nil {
 			t.Fatal(diagnostics)
 		}
-		r := evaluate(t, sys, Options{})["s"]
+		r := evaluate(t, sys, analytic.Options{})["s"]
 		got, _ := r.Find(model.MTTF)
 		if want := (1 + 1/(1-c.transform)) / lambda; got.Method != c.method || !near(got.Value, want, c.tolerance) {
 			t.Errorf("%s: got %v, %s, want %v", c.repair, got.Value, got.Method, want)

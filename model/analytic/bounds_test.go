@@ -9,15 +9,16 @@ import (
 	"time"
 
 	"nines/model"
+	"nines/model/modeltest/sketch"
 )
 
 // tangle is a random fault tree in layers, whose gates share much.
-func tangle(seed uint64, parts, layers int) *sketch {
+func tangle(seed uint64, parts, layers int) *sketch.Builder {
 	rng := rand.New(rand.NewPCG(seed, 3))
-	s := &sketch{}
+	s := &sketch.Builder{}
 	var below []int
 	for i := range parts {
-		below = append(below, s.leaf(s.static(fmt.Sprint("e", i), 0.3*rng.Float64())))
+		below = append(below, s.Leaf(s.Static(fmt.Sprint("e", i), 0.3*rng.Float64())))
 	}
 	for range layers {
 		var layer []int
@@ -27,14 +28,14 @@ func tangle(seed uint64, parts, layers int) *sketch {
 				children = append(children, below[i])
 			}
 			if rng.IntN(6) == 0 {
-				children[0] = s.add(model.Node{Kind: model.Not, Children: []int{children[0]}})
+				children[0] = s.Add(model.Node{Kind: model.Not, Children: []int{children[0]}})
 			}
-			layer = append(layer, s.atLeast(1+rng.IntN(3), children...))
+			layer = append(layer, s.AtLeast(1+rng.IntN(3), children...))
 		}
 		below = layer
 	}
-	s.system("top", below[0])
-	s.system("next", below[1])
+	s.Target("top", below[0])
+	s.Target("next", below[1])
 	return s
 }
 
@@ -86,9 +87,9 @@ func TestBoundsOfLarge(t *testing.T) {
 }
 
 func TestBoundsOfNothing(t *testing.T) {
-	s := &sketch{}
-	p := s.part("a", stop(day, hour))
-	s.system("s", s.fallback(s.leaf(p), s.leaf(p), 0.5))
+	s := &sketch.Builder{}
+	p := s.Part("a", sketch.Stop(day, hour))
+	s.Target("s", s.Fallback(s.Leaf(p), s.Leaf(p), 0.5))
 	if _, err := Bounds(t.Context(), &s.System, Options{}); !errors.Is(err, ErrBounds) {
 		t.Errorf("got %v, want %v", err, ErrBounds)
 	}
@@ -105,7 +106,7 @@ func TestBoundsOfNothing(t *testing.T) {
 func TestBoundsOfRandom(t *testing.T) {
 	compared := 0
 	for seed := range uint64(400) {
-		d := roll(seed)
+		d := sketch.NewRandom(seed)
 		exact := evaluate(t, &d.System, Options{LongRun: true})
 		for name, x := range exact {
 			results, err := Bounds(t.Context(), &d.System, Options{Targets: []string{name}})
@@ -130,10 +131,10 @@ func TestBoundsOfRandom(t *testing.T) {
 
 // Members that a network cuts off do not count, whatever they do by themselves.
 func TestNoBoundsOverNetworks(t *testing.T) {
-	s := &sketch{}
-	members := s.copies(3, "m", stop(day, hour))
-	node := s.group(model.Quorum, 2, members...)
-	s.system("top", node)
+	s := &sketch.Builder{}
+	members := s.Copies(3, "m", sketch.Stop(day, hour))
+	node := s.Group(model.Quorum, 2, members...)
+	s.Target("top", node)
 	if !HasBounds(&s.System, Options{}) {
 		t.Error("a quorum has no bounds")
 	}

@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"errors"
@@ -6,8 +6,10 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/renewal"
+	"nines/model/modeltest/sketch"
 )
 
 // A wheel is one independent cause of randomness of a system by itself: a part
@@ -180,11 +182,11 @@ func (f *figures) add(e *model.Evaluation, t model.Target, p float64) (up bool, 
 }
 
 // judge compares the engine with the sums over all states.
-func judge(t *testing.T, s *sketch, describe func(target int) string) {
+func judge(t *testing.T, s *sketch.Builder, describe func(target int) string) {
 	t.Helper()
 	c, wantErr := enumerate(&s.System)
 	want := c.figures
-	results, _, err := Evaluate(t.Context(), &s.System, Options{LongRun: true})
+	results, _, err := analytic.Evaluate(t.Context(), &s.System, analytic.Options{LongRun: true})
 	if (err == nil) != (wantErr == nil) || wantErr != nil && !errors.Is(err, model.ErrUnsettled) {
 		t.Fatalf("got error %v, want %v", err, wantErr)
 	}

@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -8,7 +8,9 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/modeltest"
+	"nines/model/modeltest/sketch"
 )
 
 // worths are, for each set of wheels, the share of requests to a target that get no right
@@ -77,15 +79,15 @@ func costName(c model.Cost) string {
 func TestBudget(t *testing.T) {
 	divided, seeds := 0, modeltest.Cases(100, 300)
 	for seed := range uint64(seeds) {
-		d := roll(seed)
-		if d.states > 2000 || len(d.Parts)+len(d.Deploys) > 9 {
+		d := sketch.NewRandom(seed)
+		if d.States > 2000 || len(d.Parts)+len(d.Deploys) > 9 {
 			continue
 		}
 		c, err := enumerate(lossAsParts(&d.System))
 		if err != nil {
 			t.Fatal(err)
 		}
-		results, notes, err := Evaluate(t.Context(), &d.System, Options{Budget: true, LongRun: true})
+		results, notes, err := analytic.Evaluate(t.Context(), &d.System, analytic.Options{Budget: true, LongRun: true})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -163,13 +165,13 @@ func (c *census) compareBudget(t *testing.T, s *model.System, target int, r mode
 // Of a request that nobody answered messages and time-outs bear their shares of
 // the tries that were lost.
 func TestBudgetLate(t *testing.T) {
-	s := &sketch{}
+	s := &sketch.Builder{}
 	s.Networks = []model.Network{{Name: "wan", Loss: model.ProbOf(0.2)}}
-	called := model.NewNode(model.Called, s.leaf(s.static("db", 0)))
+	called := model.NewNode(model.Called, s.Leaf(s.Static("db", 0)))
 	called.Call = &model.Call{Retry: 1, Timeout: 1, Late: model.ProbOf(0.1)}
-	s.system("called", s.add(called))
+	s.Target("called", s.Add(called))
 	const messages, late = 0.36, 0.64 * 0.1 // of the tries
-	budget := evaluate(t, &s.System, Options{Budget: true})["called"].Budget
+	budget := evaluate(t, &s.System, analytic.Options{Budget: true})["called"].Budget
 	if len(budget) < 2 || math.Abs(budget[0].Share-messages/(messages+late)) > 1e-12 || math.Abs(budget[1].Share-late/(messages+late)) > 1e-12 ||
 		budget[0].Cause != "messages" || budget[1].Cause != "timeout" || budget[1].Name != "db" {
 		t.Errorf("the budget is %v", budget)
@@ -178,19 +180,19 @@ func TestBudgetLate(t *testing.T) {
 
 // What belongs to a service is its own, and to a system what belongs to none.
 func TestBudgetOwn(t *testing.T) {
-	s := &sketch{}
-	login := s.service("login", 0)
-	s.own(login, stop(30*day, hour))
-	shop := s.service("shop", 0, login, s.leaf(s.part("db", stop(90*day, hour))))
-	s.own(shop, stop(60*day, hour))
-	s.deploys(shop, model.Deploys{Rate: 1 / day, Detect: exp(minute), Rollback: exp(minute), Hits: model.Prob{P: 1}})
-	s.report(shop)
-	s.system("all", shop)
+	s := &sketch.Builder{}
+	login := s.Service("login", 0)
+	s.OwnFailures(login, sketch.Stop(30*day, hour))
+	shop := s.Service("shop", 0, login, s.Leaf(s.Part("db", sketch.Stop(90*day, hour))))
+	s.OwnFailures(shop, sketch.Stop(60*day, hour))
+	s.AddDeploys(shop, model.Deploys{Rate: 1 / day, Detect: sketch.Exp(minute), Rollback: sketch.Exp(minute), Hits: model.Prob{P: 1}})
+	s.Report(shop)
+	s.Target("all", shop)
 	want := map[string]map[string]bool{
 		"shop": {"itself of login": false, "db": false, "itself of shop": true, "deploys of shop": true},
 		"all":  {"itself of login": false, "db": true, "itself of shop": false, "deploys of shop": false},
 	}
-	results := evaluate(t, &s.System, Options{Budget: true})
+	results := evaluate(t, &s.System, analytic.Options{Budget: true})
 	for name, own := range want {
 		if n := len(results[name].Budget); n != len(own) {
 			t.Errorf("%s has %d causes, want %d", name, n, len(own))
@@ -206,9 +208,9 @@ func TestBudgetOwn(t *testing.T) {
 // Two hundred parts, each down with the probability 1/2, of which half are
 // needed: the derivative of U is concentrated in a narrow range of t.
 func TestBudgetOfLikelyFailures(t *testing.T) {
-	s := &sketch{}
-	s.system("half", s.atLeast(100, s.copies(200, "part", stop(1, 1))...))
-	for _, c := range evaluate(t, &s.System, Options{Budget: true})["half"].Budget {
+	s := &sketch.Builder{}
+	s.Target("half", s.AtLeast(100, s.Copies(200, "part", sketch.Stop(1, 1))...))
+	for _, c := range evaluate(t, &s.System, analytic.Options{Budget: true})["half"].Budget {
 		if !near(c.Share, 1.0/200, 1e-9) {
 			t.Fatalf("%s has the share %v, want 1/200", c.Name, c.Share)
 		}

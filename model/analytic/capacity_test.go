@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/modeltest"
 )
 
@@ -281,7 +282,7 @@ func TestCapacities(t *testing.T) {
 				}
 			}
 		})
-		for name, r := range evaluate(t, sys, Options{LongRun: true}) {
+		for name, r := range evaluate(t, sys, analytic.Options{LongRun: true}) {
 			for measure, want := range map[model.Measure]float64{model.Availability: right[name], model.TimeUp: up[name]} {
 				if got, _ := r.Find(measure); !near(got.Value, want, 1e-10) {
 					t.Errorf("seed %d: %s.%s: got %v, want %v\n%s", seed, name, measure, got.Value, want, text)

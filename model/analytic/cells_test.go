@@ -149,7 +149,7 @@ func TestCells(t *testing.T) {
 // TestFailover holds stacks that are seen from outside against the chain of all their parts: with short and long outages, hidden and partial ones,
 // and with parts in common.
 func TestFailover(t *testing.T) {
-	sys := load(t, `
+	sys := parse(t, `
 component web  { fails stop every 24d repair 4h  fails restart every 4d repair 12s }
 component db   { fails every 46d repair 2h }
 component disk { fails every 200d repair 6h }
@@ -195,7 +195,7 @@ standby common { (left, right) detect exponential(mean 5m) switch 10m }`)
 // TestFixedRounds holds planned work of a fixed length, for which phases stand, against the closed form for two parts of which one is needed.
 func TestFixedRounds(t *testing.T) {
 	const life, repair, every, out = 100 * 86400., 7200., 7 * 86400., 1200.
-	sys := load(t, "component part { fails every 100d repair 2h }  system pair = any of part x 2  maintenance patch { takes part every 1w for fixed(20m) }")
+	sys := parse(t, "component part { fails every 100d repair 2h }  system pair = any of part x 2  maintenance patch { takes part every 1w for fixed(20m) }")
 	results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true}.Without("joint"))
 	if err != nil {
 		t.Fatal(err)
@@ -213,7 +213,7 @@ func TestHiddenInStacks(t *testing.T) {
 	for _, standby := range []string{"(dormant, plain) %s switch 1m", "(plain, dormant) %s switch 1m returns"} {
 		var found [2]model.Value
 		for i, detect := range []string{"detect exponential(mean 3m)", "detect weibull(shape 1.0001, mean 3m)"} {
-			sys := load(t, `component disk { fails silent every 20y detect 100d repair 9d }  component web { fails every 100d repair 80m }
+			sys := parse(t, `component disk { fails silent every 20y detect 100d repair 9d }  component web { fails every 100d repair 80m }
 component db { fails every 5y repair 1d }  service dormant { needs disk, web }  service plain { needs db }
 standby site { `+fmt.Sprintf(standby, detect)+" }")
 			results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, Targets: []string{"site"}})

@@ -1,44 +1,18 @@
 package analytic
 
 import (
-	"fmt"
 	"math"
 	"reflect"
 	"testing"
 
 	"nines/model"
-	"nines/model/dist"
+	"nines/model/modeltest/sketch"
 )
-
-// cloud has standbys in the same two zones, each a system of its own, and if
-// both says so some of the first two together.
-func cloud(standbys int, both bool) *sketch {
-	s := &sketch{}
-	zones := []int{s.part("zone[1]", stop(900, 3)), s.part("zone[2]", stop(900, 3))}
-	var groups []int
-	for i := range standbys {
-		name := fmt.Sprintf("db%d", i)
-		members := s.leaves(s.in(zones[0], name+"[1]", stop(100, 2)), s.in(zones[1], name+"[2]", stop(100, 2)))
-		groups = append(groups, s.add(model.Node{
-			Kind: model.Standby, Name: name, Children: members, Waiting: &model.Waiting{
-				Rate: 1, Detect: dist.Fixed{}, Switch: exp(0.1), Succeeds: model.Prob{P: 0.9, Q: 0.1}, Else: exp(1),
-			},
-		}))
-		s.system(name, groups[i])
-	}
-	s.system("zone[1]", s.leaf(zones[0]))
-	if both {
-		s.system("both", s.series(groups[:2]...))
-		s.system("either", s.atLeast(1, groups[:2]...))
-		s.system("last", s.series(groups[standbys-1]))
-	}
-	return s
-}
 
 // TestClusters holds targets apart that share zones alone, and evaluates them
 // together where a target depends on both. The figures are the same.
 func TestClusters(t *testing.T) {
-	apart, together := cloud(3, false), cloud(3, true)
+	apart, together := sketch.Standbys(3, false), sketch.Standbys(3, true)
 	divided := func(sys *model.System) (lists [][]int) {
 		for _, s := range jointProblems(t, sys) {
 			lists = append(lists, s.index)
@@ -75,7 +49,7 @@ func TestClusters(t *testing.T) {
 // TestClustersLimit evaluates ten standbys in the same zones, whose chain would
 // have more than 1e9 states.
 func TestClustersLimit(t *testing.T) {
-	s := cloud(10, false)
+	s := sketch.Standbys(10, false)
 	results, _, err := Evaluate(t.Context(), &s.System, Options{Targets: []string{"db3", "db7"}, MaxStates: 100})
 	if err != nil {
 		t.Fatal(err)

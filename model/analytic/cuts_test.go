@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -6,17 +6,19 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
+	"nines/model/modeltest/sketch"
 )
 
 // Cut sets of parts that one person repairs are those of the structure, with the probability that they are down together: two alike, one repair at a
 // time, 1 - .9998039600078416 (birth-death process, lambda .001/h, mu .1/h).
 func TestCutsOfCrew(t *testing.T) {
-	s := &sketch{}
-	leaves := s.copies(2, "m", stop(1000*hour, 10*hour))
+	s := &sketch.Builder{}
+	leaves := s.Copies(2, "m", sketch.Stop(1000*hour, 10*hour))
 	s.Crews = []model.Crew{{Name: "ops", Size: 1, Parts: []int{0, 1}}}
-	lone := s.leaf(s.static("lb", 1e-3))
-	s.system("pair", s.series(s.atLeast(1, leaves...), lone))
-	x := explain(t, &s.System, ExplainOptions{Cuts: 9, Joint: 9, Paths: 9})["pair"]
+	lone := s.Leaf(s.Static("lb", 1e-3))
+	s.Target("pair", s.Series(s.AtLeast(1, leaves...), lone))
+	x := explain(t, &s.System, analytic.ExplainOptions{Cuts: 9, Joint: 9, Paths: 9})["pair"]
 	if got := fmt.Sprint(x.Cuts.Count, len(x.Singles), names(x.Cuts.Joint[0].Events), x.Cuts.Paths); got != "2 1 [m[1] m[2]] 2" {
 		t.Fatalf("got %s", got)
 	}
@@ -36,15 +38,15 @@ func TestCutsOfCrew(t *testing.T) {
 
 // A standby is down while all of its members are or while it takes over: the two exclude each other.
 func TestCutsOfStandby(t *testing.T) {
-	s := &sketch{}
-	zone := s.part("zone", stop(90*day, hour))
+	s := &sketch.Builder{}
+	zone := s.Part("zone", sketch.Stop(90*day, hour))
 	s.Parts[zone].Kind = model.Domain
-	a, b := s.in(zone, "a", stop(30*day, 2*hour)), s.part("b", stop(30*day, 2*hour))
-	db := s.group(model.Standby, 0, s.leaves(a, b)...)
+	a, b := s.In(zone, "a", sketch.Stop(30*day, 2*hour)), s.Part("b", sketch.Stop(30*day, 2*hour))
+	db := s.Group(model.Standby, 0, s.Leaves(a, b)...)
 	s.Nodes[db].Name = "db"
-	s.Nodes[db].Waiting = &model.Waiting{Rate: 1, Detect: exp(minute), Switch: exp(minute), Succeeds: model.Prob{P: 1}}
-	s.system("db", s.series(db))
-	x := explain(t, &s.System, ExplainOptions{Cuts: 9})["db"]
+	s.Nodes[db].Waiting = &model.Waiting{Rate: 1, Detect: sketch.Exp(minute), Switch: sketch.Exp(minute), Succeeds: model.Prob{P: 1}}
+	s.Target("db", s.Series(db))
+	x := explain(t, &s.System, analytic.ExplainOptions{Cuts: 9})["db"]
 	var got []string
 	for _, c := range x.Cuts.Listed {
 		got = append(got, fmt.Sprint(names(c.Events)))
@@ -65,10 +67,10 @@ func TestCutsOfStandby(t *testing.T) {
 	if i, ok := improvement(x, "takeover of db", model.HalfRepair); ok {
 		t.Errorf("advice that was not asked for: %+v", i)
 	}
-	x = explain(t, &s.System, ExplainOptions{Advise: true})["db"]
+	x = explain(t, &s.System, analytic.ExplainOptions{Advise: true})["db"]
 	fast := changed(t, &s.System, 0, func(c *model.System) {
 		w := *c.Nodes[db].Waiting
-		w.Detect, w.Switch = exp(minute/2), exp(minute/2)
+		w.Detect, w.Switch = sketch.Exp(minute/2), sketch.Exp(minute/2)
 		c.Nodes[db].Waiting = &w
 	})
 	if i, ok := improvement(x, "takeover of db", model.HalfRepair); !ok || !near(i.Unavailability, fast, 1e-9) {

@@ -10,41 +10,42 @@ import (
 	"nines/model"
 	"nines/model/analytic/internal/cells"
 	"nines/model/modeltest"
+	"nines/model/modeltest/sketch"
 )
 
 // zoned has two groups in common zones, among them a quorum that elects its leader, and a
 // part beside them; all rates are drawn.
-func zoned(rng *rand.Rand) *sketch {
-	s := &sketch{}
+func zoned(rng *rand.Rand) *sketch.Builder {
+	s := &sketch.Builder{}
 	between := func(low, high float64) float64 { return low * math.Pow(high/low, rng.Float64()) }
 	var zones []int
 	for i := range 2 + rng.IntN(2) {
-		zones = append(zones, s.part(fmt.Sprintf("zone[%d]", i+1), stop(between(30*day, 1000*day), between(hour, 10*hour))))
+		zones = append(zones, s.Part(fmt.Sprintf("zone[%d]", i+1), sketch.Stop(between(30*day, 1000*day), between(hour, 10*hour))))
 	}
-	failure := func() model.Mode { return stop(between(10*day, 1000*day), between(10*minute, 2*day)) }
+	failure := func() model.Mode { return sketch.Stop(between(10*day, 1000*day), between(10*minute, 2*day)) }
 	var groups []int
 	for i := range 2 {
 		name, mode := fmt.Sprintf("db%d", i), failure()
-		members := s.leaves(s.in(zones[0], name+"[1]", mode), s.in(zones[1], name+"[2]", mode))
+		members := s.Leaves(s.In(zones[0], name+"[1]", mode), s.In(zones[1], name+"[2]", mode))
 		node := model.Node{Kind: model.Standby, Name: name, Children: members, Waiting: &model.Waiting{
-			Rate: rng.Float64(), Detect: exp(between(1, 100)), Switch: exp(between(1, 100)), Succeeds: model.Prob{P: 0.9, Q: 0.1}, Else: exp(hour),
+			Rate: rng.Float64(), Detect: sketch.Exp(between(1, 100)), Switch: sketch.Exp(between(1, 100)), Succeeds: model.Prob{P: 0.9, Q: 0.1}, Else: sketch.Exp(hour),
 		}}
 		if rng.IntN(3) == 0 {
-			node.Children = append(members, s.leaf(s.in(zones[len(zones)-1], name+"[3]", mode)))
-			node.Kind, node.K, node.Waiting, node.Elect = model.Quorum, 2, nil, exp(between(1, 100))
+			node.Children = append(members, s.Leaf(s.In(zones[len(zones)-1], name+"[3]", mode)))
+			node.Kind, node.K, node.Waiting, node.Elect = model.Quorum, 2, nil, sketch.Exp(between(1, 100))
 		}
-		groups = append(groups, s.add(node))
+		groups = append(groups, s.Add(node))
 	}
-	beside := s.leaf(s.in(zones[1], "beside", failure()))
-	s.system("all", s.series(groups...))
-	s.system("any", s.atLeast(1, groups...))
-	s.system("most", s.atLeast(2, groups[0], groups[1], beside))
-	s.system("fallback", s.fallback(groups[0], s.series(groups[1], beside), 0.7))
+	beside := s.Leaf(s.In(zones[1], "beside", failure()))
+	s.Target("all", s.Series(groups...))
+	s.Target("any", s.AtLeast(1, groups...))
+	s.Target("most", s.AtLeast(2, groups[0], groups[1], beside))
+	s.Target("fallback", s.Fallback(groups[0], s.Series(groups[1], beside), 0.7))
 	return s
 }
 
 // inDomainsIf is the plan that works out groups as cells in their domains, or else in one chain.
-func inDomainsIf(s *sketch, divided bool) plan {
+func inDomainsIf(s *sketch.Builder, divided bool) plan {
 	if !divided {
 		return plan{}
 	}
@@ -54,15 +55,15 @@ func inDomainsIf(s *sketch, divided bool) plan {
 // TestReversals holds outages that begin when a domain is back, as one of a pool hangs there,
 // or when it fails, as something is not to work, against the joint chain.
 func TestReversals(t *testing.T) {
-	s := &sketch{}
-	a, b := s.part("zone[1]", stop(5*day, 12*hour)), s.part("zone[2]", stop(9*day, 6*hour))
-	members := func(name string, m model.Mode) []int { return s.leaves(s.in(a, name+"[1]", m), s.in(b, name+"[2]", m)) }
+	s := &sketch.Builder{}
+	a, b := s.Part("zone[1]", sketch.Stop(5*day, 12*hour)), s.Part("zone[2]", sketch.Stop(9*day, 6*hour))
+	members := func(name string, m model.Mode) []int { return s.Leaves(s.In(a, name+"[1]", m), s.In(b, name+"[2]", m)) }
 	standby := func(name string, m model.Mode) int {
-		return s.add(model.Node{Kind: model.Standby, Name: name, Children: members(name, m), Waiting: &model.Waiting{Rate: 1, Switch: exp(60), Succeeds: model.ProbOf(1)}})
+		return s.Add(model.Node{Kind: model.Standby, Name: name, Children: members(name, m), Waiting: &model.Waiting{Rate: 1, Switch: sketch.Exp(60), Succeeds: model.ProbOf(1)}})
 	}
-	first, second := standby("first", stop(20*day, hour)), standby("second", stop(10*day, 5*hour))
-	s.system("pool", s.series(first, second, s.group(model.Pool, 1, members("pod", silent(5*day, 12*hour, hour))...)))
-	s.system("inverted", s.series(second, s.add(model.Node{Kind: model.Not, Children: []int{first}})))
+	first, second := standby("first", sketch.Stop(20*day, hour)), standby("second", sketch.Stop(10*day, 5*hour))
+	s.Target("pool", s.Series(first, second, s.Group(model.Pool, 1, members("pod", sketch.Silent(5*day, 12*hour, hour))...)))
+	s.Target("inverted", s.Series(second, s.Add(model.Node{Kind: model.Not, Children: []int{first}})))
 	var found [2][]*report
 	for i := range found {
 		var err error
@@ -139,20 +140,20 @@ func compareReports(t *testing.T, divided, joint []*report, what string) (compar
 
 // severalModes has a quorum and a standby in common zones, whose members fail in two ways, so many times
 // as seldom as every few days.
-func severalModes(seldom float64) *sketch {
-	s := &sketch{}
-	a, b := s.part("zone[1]", stop(seldom*100*day, 2*hour)), s.part("zone[2]", stop(seldom*100*day, 2*hour))
+func severalModes(seldom float64) *sketch.Builder {
+	s := &sketch.Builder{}
+	a, b := s.Part("zone[1]", sketch.Stop(seldom*100*day, 2*hour)), s.Part("zone[2]", sketch.Stop(seldom*100*day, 2*hour))
 	members := func(name string, zones ...int) []int {
 		var all []int
 		for i, zone := range zones {
-			all = append(all, s.in(zone, fmt.Sprintf("%s[%d]", name, i+1), restart(seldom*6*day, 20, 0), stop(seldom*13*day, 370)))
+			all = append(all, s.In(zone, fmt.Sprintf("%s[%d]", name, i+1), sketch.Restart(seldom*6*day, 20, 0), sketch.Stop(seldom*13*day, 370)))
 		}
-		return s.leaves(all...)
+		return s.Leaves(all...)
 	}
-	quorum := s.add(model.Node{Kind: model.Quorum, Name: "quorum", K: 2, Children: members("voter", a, a, b), Elect: exp(5)})
-	standby := s.add(model.Node{Kind: model.Standby, Name: "standby", Children: members("db", a, b), Waiting: &model.Waiting{Rate: 1, Detect: exp(30), Switch: exp(5), Succeeds: model.ProbOf(1)}})
-	s.system("both", s.series(quorum, standby))
-	s.system("either", s.atLeast(1, quorum, standby))
+	quorum := s.Add(model.Node{Kind: model.Quorum, Name: "quorum", K: 2, Children: members("voter", a, a, b), Elect: sketch.Exp(5)})
+	standby := s.Add(model.Node{Kind: model.Standby, Name: "standby", Children: members("db", a, b), Waiting: &model.Waiting{Rate: 1, Detect: sketch.Exp(30), Switch: sketch.Exp(5), Succeeds: model.ProbOf(1)}})
+	s.Target("both", s.Series(quorum, standby))
+	s.Target("either", s.AtLeast(1, quorum, standby))
 	return s
 }
 
@@ -198,7 +199,7 @@ func TestRareJointFailure(t *testing.T) {
 }
 
 // compareImportance does the same with the importance of parts and domains.
-func compareImportance(t *testing.T, s *sketch, cache *Cache, what string) {
+func compareImportance(t *testing.T, s *sketch.Builder, cache *Cache, what string) {
 	t.Helper()
 	importance := func(divided bool) (all map[string]model.Importance, down float64) {
 		e, reports, err := evaluateTogether(t.Context(), &s.System, s.Targets[:1], Options{LongRun: true, Cache: cache, plan: inDomainsIf(s, divided)})

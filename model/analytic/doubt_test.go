@@ -1,22 +1,24 @@
-package analytic
+package analytic_test
 
 import (
 	"math"
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/dist"
+	"nines/model/modeltest/sketch"
 )
 
 // doubted is a standby of two whose active member is taken for dead at the rate
 // r while it is up, for a mean of l.
-func doubted(r, l, change float64, fenced bool, modes ...model.Mode) *sketch {
-	s := &sketch{}
+func doubted(r, l, change float64, fenced bool, modes ...model.Mode) *sketch.Builder {
+	s := &sketch.Builder{}
 	s.Detectors = []model.Detector{{Name: "other"}, {Name: "hb", Quality: model.Quality{Rate: r, Lasting: l}}}
-	node := s.group(model.Standby, 0, s.copies(2, "pg", modes...)...)
+	node := s.Group(model.Standby, 0, s.Copies(2, "pg", modes...)...)
 	s.Nodes[node].Name = "db"
-	s.Nodes[node].Waiting = &model.Waiting{Rate: 1, Detect: dist.Fixed{}, By: "hb", Switch: exp(change), Succeeds: model.Prob{P: 1}, Fenced: fenced}
-	s.system("db", node)
+	s.Nodes[node].Waiting = &model.Waiting{Rate: 1, Detect: dist.Fixed{}, By: "hb", Switch: sketch.Exp(change), Succeeds: model.Prob{P: 1}, Fenced: fenced}
+	s.Target("db", node)
 	return s
 }
 
@@ -28,7 +30,7 @@ func TestMistakes(t *testing.T) {
 		down   float64
 	}{{false, 50 + 20}, {true, 20}} {
 		s := doubted(1e-6, 50, 20, c.fenced)
-		list, _, err := Evaluate(t.Context(), &s.System, Options{})
+		list, _, err := analytic.Evaluate(t.Context(), &s.System, analytic.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -78,8 +80,8 @@ func TestMistakesAndFailures(t *testing.T) {
 			}
 		}
 	}
-	s := doubted(r, l, 1/change, false, stop(1/fails, 1/repair))
-	list, _, err := Evaluate(t.Context(), &s.System, Options{})
+	s := doubted(r, l, 1/change, false, sketch.Stop(1/fails, 1/repair))
+	list, _, err := analytic.Evaluate(t.Context(), &s.System, analytic.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

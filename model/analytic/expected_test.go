@@ -1,47 +1,13 @@
-package analytic
+package analytic_test
 
 import (
 	"encoding/json"
-	"math"
 	"os"
-	"path/filepath"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
+	"nines/model/analytic"
 )
-
-// near compares with a relative tolerance.
-func near(got, want, tolerance float64) bool {
-	return got == want || math.Abs(got-want) <= tolerance*math.Abs(want)
-}
-
-func evaluate(t *testing.T, s *model.System, opts Options) map[string]model.Result {
-	t.Helper()
-	results, _, err := Evaluate(t.Context(), s, opts)
-	if err != nil {
-		t.Fatal(err)
-	}
-	byName := map[string]model.Result{}
-	for _, r := range results {
-		byName[r.Target.Name] = r
-	}
-	return byName
-}
-
-// load reads a model of testdata.
-func load(t *testing.T, name string) *model.System {
-	t.Helper()
-	text, err := os.ReadFile(filepath.Join("testdata", name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	sys, diagnostics := dsl.Load(name, text, dsl.Options{})
-	if sys == nil {
-		t.Fatal(diagnostics)
-	}
-	return sys
-}
 
 // TestExpected holds the engine against figures that were computed by brute
 // force over every state. Those of repairable systems that need first passages
@@ -58,7 +24,7 @@ func TestExpected(t *testing.T) {
 		t.Fatal(err)
 	}
 	for file, targets := range want.Expected {
-		results := evaluate(t, load(t, file), Options{})
+		results := evaluate(t, loadFile(t, file), analytic.Options{})
 		for name, measures := range targets {
 			r := results[name]
 			for m, v := range measures {

@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -11,21 +11,10 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/modeltest"
+	"nines/model/modeltest/sketch"
 )
-
-func explain(t *testing.T, s *model.System, opts ExplainOptions) map[string]model.Explanation {
-	t.Helper()
-	list, _, err := Explain(t.Context(), s, opts)
-	if err != nil {
-		t.Fatal(err)
-	}
-	byName := map[string]model.Explanation{}
-	for _, x := range list {
-		byName[x.Target.Name] = x
-	}
-	return byName
-}
 
 func importanceOf(t *testing.T, x model.Explanation, event string) model.Importance {
 	t.Helper()
@@ -41,13 +30,13 @@ func importanceOf(t *testing.T, x model.Explanation, event string) model.Importa
 // TestImportanceOfStorm: F = x1 and (x2 or x3) and (x4 or x5 or x6) fails, with
 // the values of ImportanceTest of the model checker Storm.
 func TestImportanceOfStorm(t *testing.T) {
-	s := &sketch{}
+	s := &sketch.Builder{}
 	var x []int
 	for i, rate := range []float64{math.Ln2, math.Ln2, 0.2, math.Ln2, 0.6, 1} {
-		x = append(x, s.leaf(s.static(fmt.Sprint("x", i+1), -math.Expm1(-rate))))
+		x = append(x, s.Leaf(s.Static(fmt.Sprint("x", i+1), -math.Expm1(-rate))))
 	}
-	s.system("f", s.atLeast(1, x[0], s.series(x[1], x[2]), s.series(x[3], x[4], x[5])))
-	f := explain(t, &s.System, ExplainOptions{})["f"]
+	s.Target("f", s.AtLeast(1, x[0], s.Series(x[1], x[2]), s.Series(x[3], x[4], x[5])))
+	f := explain(t, &s.System, analytic.ExplainOptions{})["f"]
 	if u, _ := f.Find(model.Unavailability); !near(u.Value, 0.2655055433, 1e-9) {
 		t.Errorf("unavailability: got %v", u.Value)
 	}
@@ -68,10 +57,10 @@ func TestImportanceOfStorm(t *testing.T) {
 
 // Parts that never or always are down have an importance like others.
 func TestImportanceOfCertain(t *testing.T) {
-	s := &sketch{}
-	never, always, some := s.leaf(s.static("never", 0)), s.leaf(s.static("always", 1)), s.leaf(s.static("some", 0.1))
-	s.system("f", s.series(never, s.atLeast(1, always, some)))
-	f := explain(t, &s.System, ExplainOptions{})["f"]
+	s := &sketch.Builder{}
+	never, always, some := s.Leaf(s.Static("never", 0)), s.Leaf(s.Static("always", 1)), s.Leaf(s.Static("some", 0.1))
+	s.Target("f", s.Series(never, s.AtLeast(1, always, some)))
+	f := explain(t, &s.System, analytic.ExplainOptions{})["f"]
 	want := map[string]model.Importance{
 		"never":  {Birnbaum: 0.9, RAW: 10, RRW: 1},
 		"always": {Birnbaum: 0.1, Criticality: 1, FussellVesely: 1, RAW: 1, RRW: math.Inf(1), DIF: 1},
@@ -89,20 +78,20 @@ func TestImportanceOfCertain(t *testing.T) {
 // bridge has five links that work with probability .9: Birnbaum importance .1062
 // and .0162 (Hardy, Lucet, Limnios 2007), four minimal cut sets and path sets.
 func TestImportanceOfBridge(t *testing.T) {
-	s := &sketch{}
+	s := &sketch.Builder{}
 	leaf := map[string]int{}
 	for _, name := range []string{"a", "b", "c", "d", "e"} {
-		leaf[name] = s.leaf(s.static(name, 0.1))
+		leaf[name] = s.Leaf(s.Static(name, 0.1))
 	}
 	way := func(links ...string) int {
 		var all []int
 		for _, l := range links {
 			all = append(all, leaf[l])
 		}
-		return s.series(all...)
+		return s.Series(all...)
 	}
-	s.system("bridge", s.atLeast(1, way("a", "c"), way("b", "d"), way("a", "e", "d"), way("b", "e", "c")))
-	x := explain(t, &s.System, ExplainOptions{Cuts: 10, Paths: 10})["bridge"]
+	s.Target("bridge", s.AtLeast(1, way("a", "c"), way("b", "d"), way("a", "e", "d"), way("b", "e", "c")))
+	x := explain(t, &s.System, analytic.ExplainOptions{Cuts: 10, Paths: 10})["bridge"]
 	for name := range leaf {
 		want := .1062
 		if name == "e" {
@@ -227,15 +216,15 @@ const tooMany = 1e-15
 func TestCuts(t *testing.T) {
 	incoherent, many, seeds := 0, 0, modeltest.Cases(30, 150)
 	for seed := range uint64(seeds) {
-		d := roll(seed)
-		if d.states > 2000 {
+		d := sketch.NewRandom(seed)
+		if d.States > 2000 {
 			continue
 		}
 		c, err := enumerate(&d.System)
 		if err != nil {
 			t.Fatal(err)
 		}
-		list, _, err := Explain(t.Context(), &d.System, ExplainOptions{Cuts: 1000})
+		list, _, err := analytic.Explain(t.Context(), &d.System, analytic.ExplainOptions{Cuts: 1000})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -311,11 +300,11 @@ func (c *census) compareBounds(t *testing.T, s *model.System, what string, targe
 // probability: four machines, one of them repaired at a time, have .991714467813894
 // down on average (machine repair model), all alike.
 func TestImportanceInModule(t *testing.T) {
-	s := &sketch{}
-	leaves := s.copies(4, "m", stop(10, 2))
+	s := &sketch.Builder{}
+	leaves := s.Copies(4, "m", sketch.Stop(10, 2))
 	s.Crews = []model.Crew{{Name: "ops", Size: 1, Parts: []int{0, 1, 2, 3}}}
-	s.system("two", s.atLeast(2, leaves...))
-	x := explain(t, &s.System, ExplainOptions{Cuts: 5, Advise: true})["two"]
+	s.Target("two", s.AtLeast(2, leaves...))
+	x := explain(t, &s.System, analytic.ExplainOptions{Cuts: 5, Advise: true})["two"]
 	u, _ := x.Find(model.Unavailability)
 	for i := range 4 {
 		got := importanceOf(t, x, fmt.Sprintf("m[%d]", i+1))

@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -7,25 +7,27 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/analytic/coupled"
 	"nines/model/markov"
+	"nines/model/modeltest/sketch"
 )
 
 // duplex is a standby of two in a zone, with one person to repair them, and two
 // web servers of which one is needed.
-func duplex() *sketch {
-	s := &sketch{}
-	zone := s.part("zone", stop(40*day, 2*hour))
+func duplex() *sketch.Builder {
+	s := &sketch.Builder{}
+	zone := s.Part("zone", sketch.Stop(40*day, 2*hour))
 	s.Parts[zone].Kind = model.Domain
 	var members []int
 	for i := range 2 {
-		members = append(members, s.leaf(s.in(zone, fmt.Sprintf("pg[%d]", i+1), stop(9*day, 3*hour), silent(7*day, hour, 2*hour))))
+		members = append(members, s.Leaf(s.In(zone, fmt.Sprintf("pg[%d]", i+1), sketch.Stop(9*day, 3*hour), sketch.Silent(7*day, hour, 2*hour))))
 	}
-	db := s.group(model.Standby, 0, members...)
+	db := s.Group(model.Standby, 0, members...)
 	s.Nodes[db].Name = "db"
-	s.Nodes[db].Waiting = &model.Waiting{Rate: 0.5, Detect: exp(10 * minute), Switch: exp(5 * minute), Else: exp(hour), Succeeds: model.Prob{P: .9, Q: .1}}
+	s.Nodes[db].Waiting = &model.Waiting{Rate: 0.5, Detect: sketch.Exp(10 * minute), Switch: sketch.Exp(5 * minute), Else: sketch.Exp(hour), Succeeds: model.Prob{P: .9, Q: .1}}
 	s.Crews = []model.Crew{{Name: "ops", Size: 1, Parts: []int{1, 2}}}
-	s.system("shop", s.series(db, s.atLeast(1, s.copies(2, "web", stop(5*day, 5*hour))...)))
+	s.Target("shop", s.Series(db, s.AtLeast(1, s.Copies(2, "web", sketch.Stop(5*day, 5*hour))...)))
 	return s
 }
 
@@ -75,7 +77,7 @@ func TestImportanceOfCoupled(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	x := explain(t, &s.System, ExplainOptions{})["shop"]
+	x := explain(t, &s.System, analytic.ExplainOptions{})["shop"]
 	if len(x.Importance) != 11 {
 		t.Errorf("got %d events, want 11", len(x.Importance))
 	}

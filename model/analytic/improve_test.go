@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/dist"
 	"nines/model/modeltest"
+	"nines/model/modeltest/sketch"
 )
 
 // changed is the unavailability of a target after a change to its system.
@@ -17,12 +19,12 @@ func changed(t *testing.T, s *model.System, target int, change func(*model.Syste
 	c := *s
 	c.Parts, c.Nodes, c.Deploys = slices.Clone(s.Parts), slices.Clone(s.Nodes), slices.Clone(s.Deploys)
 	change(&c)
-	r := evaluate(t, &c, Options{LongRun: true})[s.Targets[target].Name]
+	r := evaluate(t, &c, analytic.Options{LongRun: true})[s.Targets[target].Name]
 	u, _ := r.Find(model.Unavailability)
 	return u.Value
 }
 
-func halfOf(l dist.Law) dist.Law { return exp(l.Mean() / 2) }
+func halfOf(l dist.Law) dist.Law { return sketch.Exp(l.Mean() / 2) }
 
 func improvement(x model.Explanation, subject string, change model.Change) (model.Improvement, bool) {
 	for _, i := range x.Improvements {
@@ -38,12 +40,12 @@ func improvement(x model.Explanation, subject string, change model.Change) (mode
 func TestImprovements(t *testing.T) {
 	compared, seeds := map[model.Change]int{}, modeltest.Cases(15, 60)
 	for seed := range uint64(seeds) {
-		d := roll(seed)
+		d := sketch.NewRandom(seed)
 		s := &d.System
 		for i := range s.Parts {
 			s.Parts[i].Template = fmt.Sprint("template ", i)
 		}
-		list, _, err := Explain(t.Context(), s, ExplainOptions{Advise: true})
+		list, _, err := analytic.Explain(t.Context(), s, analytic.ExplainOptions{Advise: true})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -127,30 +129,30 @@ func improve(s *model.System, i model.Improvement) {
 // TestOneMore: a member more in its group, or one more beside a part that
 // stands alone, against closed forms.
 func TestOneMore(t *testing.T) {
-	s := &sketch{}
+	s := &sketch.Builder{}
 	var zones []int
 	for i := range 3 {
-		z := s.part(fmt.Sprintf("zone[%d]", i+1), stop(365*day, 3*hour))
+		z := s.Part(fmt.Sprintf("zone[%d]", i+1), sketch.Stop(365*day, 3*hour))
 		s.Parts[z].Kind, s.Parts[z].Template = model.Domain, "zone"
 		zones = append(zones, z)
 	}
 	array := func(name string, places ...int) []int {
 		var parts []int
 		for i, place := range places {
-			p := s.in(place, fmt.Sprintf("%s[%d]", name, i+1), stop(30*day, hour))
+			p := s.In(place, fmt.Sprintf("%s[%d]", name, i+1), sketch.Stop(30*day, hour))
 			s.Parts[p].Template = name
 			parts = append(parts, p)
 		}
 		return parts
 	}
 	none := model.None
-	s.system("lone", s.series(s.leaves(array("lone", none)...)...))
-	s.system("placed", s.series(s.leaves(array("placed", zones[2])...)...))
-	s.system("pool", s.group(model.Pool, 2, s.leaves(array("pod", none, none)...)...))
-	s.system("quorum", s.group(model.Quorum, 2, s.leaves(array("voter", none, none, none)...)...))
-	s.system("any", s.atLeast(1, s.leaves(array("web", zones[0], zones[1])...)...))
-	s.system("same zone", s.atLeast(1, s.leaves(array("rack", zones[0], zones[0])...)...))
-	s.system("all", s.series(s.leaves(array("shard", none, none)...)...))
+	s.Target("lone", s.Series(s.Leaves(array("lone", none)...)...))
+	s.Target("placed", s.Series(s.Leaves(array("placed", zones[2])...)...))
+	s.Target("pool", s.Group(model.Pool, 2, s.Leaves(array("pod", none, none)...)...))
+	s.Target("quorum", s.Group(model.Quorum, 2, s.Leaves(array("voter", none, none, none)...)...))
+	s.Target("any", s.AtLeast(1, s.Leaves(array("web", zones[0], zones[1])...)...))
+	s.Target("same zone", s.AtLeast(1, s.Leaves(array("rack", zones[0], zones[0])...)...))
+	s.Target("all", s.Series(s.Leaves(array("shard", none, none)...)...))
 	q, z := 1.0/(1+30*24), 3.0/(3+365*24)
 	down := func(n, least int) float64 { // at least so many of n
 		sum := 0.0
@@ -172,7 +174,7 @@ func TestOneMore(t *testing.T) {
 		{"same zone", "rack[1]", "zone[1]", z + (1-z)*q*q*q},
 		{"all", "shard[1]", "", -1},
 	}
-	all := explain(t, &s.System, ExplainOptions{Advise: true})
+	all := explain(t, &s.System, analytic.ExplainOptions{Advise: true})
 	for _, test := range tests {
 		got, ok := improvement(all[test.system], test.subject, model.OneMore)
 		if ok != (test.want >= 0) || ok && (!near(got.Unavailability, test.want, 1e-12) || got.Where != test.where) {
@@ -190,14 +192,14 @@ func combinations(n, k int) float64 {
 
 // Where nothing is repaired all is told at the end of the mission.
 func TestExplainMission(t *testing.T) {
-	s := &sketch{}
+	s := &sketch.Builder{}
 	s.Mission = 1000
-	leaves := s.copies(3, "cpu", model.Mode{Kind: model.FailStop, Every: exp(1000)})
+	leaves := s.Copies(3, "cpu", model.Mode{Kind: model.FailStop, Every: sketch.Exp(1000)})
 	for i := range s.Parts {
 		s.Parts[i].Template = "cpu"
 	}
-	s.system("tmr", s.atLeast(2, leaves...))
-	x := explain(t, &s.System, ExplainOptions{Cuts: 3, Advise: true})["tmr"]
+	s.Target("tmr", s.AtLeast(2, leaves...))
+	x := explain(t, &s.System, analytic.ExplainOptions{Cuts: 3, Advise: true})["tmr"]
 	p := math.Exp(-1)
 	q := 1 - p
 	if x.At != 1000 || len(x.Budget) != 3 || !near(x.Budget[0].Share, 1.0/3, 1e-12) || len(x.Cuts.Listed) != 3 || !near(x.Cuts.Listed[0].Probability, q*q, 1e-12) {
@@ -218,24 +220,24 @@ func TestExplainMission(t *testing.T) {
 
 // Parts that interact in time are changed in systems of their own.
 func TestImproveStandby(t *testing.T) {
-	standby := func(members int, detect, repair float64) *sketch {
-		s := &sketch{}
-		leaves := s.copies(members, "pg", stop(30*day, repair), silent(60*day, detect, repair))
+	standby := func(members int, detect, repair float64) *sketch.Builder {
+		s := &sketch.Builder{}
+		leaves := s.Copies(members, "pg", sketch.Stop(30*day, repair), sketch.Silent(60*day, detect, repair))
 		for i := range s.Parts {
 			s.Parts[i].Template, s.Parts[i].Group = "pg", "db"
 		}
-		db := s.group(model.Standby, 0, leaves...)
+		db := s.Group(model.Standby, 0, leaves...)
 		s.Nodes[db].Name = "db"
-		s.Nodes[db].Waiting = &model.Waiting{Rate: 1, Detect: exp(minute), Switch: exp(minute), Succeeds: model.Prob{P: 1}}
-		s.system("db", s.series(db))
+		s.Nodes[db].Waiting = &model.Waiting{Rate: 1, Detect: sketch.Exp(minute), Switch: sketch.Exp(minute), Succeeds: model.Prob{P: 1}}
+		s.Target("db", s.Series(db))
 		return s
 	}
-	down := func(s *sketch) float64 {
-		r := evaluate(t, &s.System, Options{LongRun: true})["db"]
+	down := func(s *sketch.Builder) float64 {
+		r := evaluate(t, &s.System, analytic.Options{LongRun: true})["db"]
 		u, _ := r.Find(model.Unavailability)
 		return u.Value
 	}
-	x := explain(t, &standby(2, hour, 5*hour).System, ExplainOptions{Advise: true})["db"]
+	x := explain(t, &standby(2, hour, 5*hour).System, analytic.ExplainOptions{Advise: true})["db"]
 	want := map[model.Change]float64{
 		model.Perfect: 0, model.HalfRepair: down(standby(2, hour, 2.5*hour)), model.HalfDetect: down(standby(2, hour/2, 5*hour)),
 		model.OneMore: down(standby(3, hour, 5*hour)),
@@ -249,28 +251,28 @@ func TestImproveStandby(t *testing.T) {
 
 // Of alike domains some may have members of a standby and others none.
 func TestImproveSomeCoupled(t *testing.T) {
-	zones := func(perfect bool) *sketch {
-		s := &sketch{}
+	zones := func(perfect bool) *sketch.Builder {
+		s := &sketch.Builder{}
 		var members, pods []int
 		for i := range 3 {
-			z := s.part(fmt.Sprintf("zone[%d]", i+1), stop(30*day, 5*hour))
+			z := s.Part(fmt.Sprintf("zone[%d]", i+1), sketch.Stop(30*day, 5*hour))
 			s.Parts[z].Kind, s.Parts[z].Template = model.Domain, "zone"
 			if perfect {
 				s.Parts[z].Modes, s.Parts[z].Automaton = nil, model.NewAutomaton(nil)
 			}
 			if i < 2 {
-				members = append(members, s.leaf(s.in(z, fmt.Sprintf("pg[%d]", i+1), stop(30*day, hour))))
+				members = append(members, s.Leaf(s.In(z, fmt.Sprintf("pg[%d]", i+1), sketch.Stop(30*day, hour))))
 			}
-			pods = append(pods, s.leaf(s.in(z, fmt.Sprintf("pod[%d]", i+1), stop(10*day, hour))))
+			pods = append(pods, s.Leaf(s.In(z, fmt.Sprintf("pod[%d]", i+1), sketch.Stop(10*day, hour))))
 		}
-		db := s.group(model.Standby, 0, members...)
+		db := s.Group(model.Standby, 0, members...)
 		s.Nodes[db].Name = "db"
-		s.Nodes[db].Waiting = &model.Waiting{Rate: 1, Detect: exp(minute), Switch: exp(minute), Succeeds: model.Prob{P: 1}}
-		s.system("shop", s.series(db, s.atLeast(2, pods...)))
+		s.Nodes[db].Waiting = &model.Waiting{Rate: 1, Detect: sketch.Exp(minute), Switch: sketch.Exp(minute), Succeeds: model.Prob{P: 1}}
+		s.Target("shop", s.Series(db, s.AtLeast(2, pods...)))
 		return s
 	}
-	x := explain(t, &zones(false).System, ExplainOptions{Advise: true})["shop"]
-	without := evaluate(t, &zones(true).System, Options{LongRun: true})["shop"]
+	x := explain(t, &zones(false).System, analytic.ExplainOptions{Advise: true})["shop"]
+	without := evaluate(t, &zones(true).System, analytic.Options{LongRun: true})["shop"]
 	u, _ := without.Find(model.Unavailability)
 	if got, ok := improvement(x, "zone[1]", model.Perfect); !ok || got.Parts != 3 || !near(got.Unavailability, u.Value, 1e-9) {
 		t.Errorf("got %v %+v, want %v", ok, got, u.Value)
@@ -280,22 +282,22 @@ func TestImproveSomeCoupled(t *testing.T) {
 // What is advised for bought parts, lossy networks and overloads, against closed
 // forms.
 func TestImproveOther(t *testing.T) {
-	s := &sketch{}
-	paypal, queue := s.static("paypal", 0.02), s.part("queue", stop(30*day, hour))
+	s := &sketch.Builder{}
+	paypal, queue := s.Static("paypal", 0.02), s.Part("queue", sketch.Stop(30*day, hour))
 	for _, part := range []int{paypal, queue} {
 		s.Parts[part].Bought, s.Parts[part].Template = true, s.Parts[part].Name
 	}
-	s.system("bought", s.series(s.leaves(paypal, queue)...))
+	s.Target("bought", s.Series(s.Leaves(paypal, queue)...))
 	s.Networks = []model.Network{{Name: "wan", Loss: model.ProbOf(0.1)}}
-	called := model.NewNode(model.Called, s.leaf(s.part("db", stop(30*day, minute))))
+	called := model.NewNode(model.Called, s.Leaf(s.Part("db", sketch.Stop(30*day, minute))))
 	called.Call = &model.Call{}
-	s.system("called", s.add(called))
-	pod := s.part("pod", stop(30*day, hour))
+	s.Target("called", s.Add(called))
+	pod := s.Part("pod", sketch.Stop(30*day, hour))
 	s.Parts[pod].Capacity = 30
-	full := model.NewNode(model.Pool, s.leaf(pod))
+	full := model.NewNode(model.Pool, s.Leaf(pod))
 	full.K, full.Loads = 1, []model.Load{{Demand: 100}}
-	s.system("full", s.add(full))
-	all := explain(t, &s.System, ExplainOptions{Advise: true})
+	s.Target("full", s.Add(full))
+	all := explain(t, &s.System, analytic.ExplainOptions{Advise: true})
 	q, lost := 1.0/(1+30*24), 1-0.9*0.9
 	up := 1 - 1.0/(1+30*24*60)
 	for _, test := range []struct {

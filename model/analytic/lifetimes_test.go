@@ -16,31 +16,6 @@ import (
 	"nines/model/modeltest"
 )
 
-const (
-	hour = 3600.0
-	year = model.Year
-)
-
-// exactly holds figures that are called exact against what they should be.
-func exactly(t *testing.T, r model.Result, tolerance float64, want map[model.Measure]float64) {
-	t.Helper()
-	for m, x := range want {
-		if v, known := r.Find(m); !known || v.Method != model.Exact || !(math.Abs(v.Value-x) <= tolerance*math.Abs(x)) {
-			t.Errorf("%s.%s: got %v, want %v", r.Target.Name, m, modeltest.Text(v), x)
-		}
-	}
-}
-
-// byName gives the results of a text by the names of the targets.
-func byName(t *testing.T, text string, opts analytic.Options) map[string]model.Result {
-	t.Helper()
-	all := map[string]model.Result{}
-	for _, r := range evaluate(t, load(t, text), opts) {
-		all[r.Target.Name] = r
-	}
-	return all
-}
-
 // TestColdSpares: parts that age and take over from each other last as long as all of them one after the other. The sum of gamma
 // laws of one scale is a gamma law, that of normal ones a normal law, and that of two of weibull(2, s) is longer than t = xs with
 // the probability e^(-x²) (1 + x √(π/2) e^(x²/2) erf(x/√2)).

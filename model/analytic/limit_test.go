@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"context"
@@ -8,19 +8,13 @@ import (
 	"time"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/bdd"
+	"nines/model/modeltest/sketch"
 )
 
-// hostile is a pool whose members can be in four conditions: some 10^10
-// tallies for 700 members.
-func hostile() *sketch {
-	s := &sketch{}
-	s.system("pool", s.group(model.Pool, 1, s.copies(700, "pod", silent(day, hour, hour), byzantine(day, hour, hour))...))
-	return s
-}
-
 func TestNodeLimit(t *testing.T) {
-	_, _, err := Evaluate(t.Context(), &hostile().System, Options{MaxNodes: 200_000})
+	_, _, err := analytic.Evaluate(t.Context(), &sketch.HugePool().System, analytic.Options{MaxNodes: 200_000})
 	if !errors.Is(err, bdd.ErrNodes) || !strings.Contains(err.Error(), "200000") {
 		t.Errorf("got error %v, want %v", err, bdd.ErrNodes)
 	}
@@ -29,40 +23,40 @@ func TestNodeLimit(t *testing.T) {
 func TestCancel(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	_, _, err := Evaluate(ctx, &hostile().System, Options{})
+	_, _, err := analytic.Evaluate(ctx, &sketch.HugePool().System, analytic.Options{})
 	if !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("got error %v, want %v", err, context.DeadlineExceeded)
 	}
 }
 
 func TestManyDeploys(t *testing.T) {
-	s := &sketch{}
-	shop := s.service("shop", 0.95)
-	s.deploys(shop, model.Deploys{Rate: 1, Detect: exp(50), Rollback: exp(50), Hits: model.ProbOf(0.01)})
-	s.report(shop)
-	if _, _, err := Evaluate(t.Context(), &s.System, Options{}); !errors.Is(err, ErrDeploys) {
-		t.Errorf("got error %v, want %v", err, ErrDeploys)
+	s := &sketch.Builder{}
+	shop := s.Service("shop", 0.95)
+	s.AddDeploys(shop, model.Deploys{Rate: 1, Detect: sketch.Exp(50), Rollback: sketch.Exp(50), Hits: model.ProbOf(0.01)})
+	s.Report(shop)
+	if _, _, err := analytic.Evaluate(t.Context(), &s.System, analytic.Options{}); !errors.Is(err, analytic.ErrDeploys) {
+		t.Errorf("got error %v, want %v", err, analytic.ErrDeploys)
 	}
 }
 
 // unsettled is a cycle in which a wrong answer goes round for ever: while the
 // part liar is wrong and the part weak is down, the answer of p is gone after
 // the first round, and with it the wrong answer that has reached a by then.
-func unsettled() *sketch {
-	s := &sketch{}
-	liar, weak := s.leaf(s.part("liar", byzantine(9, 1, 1))), s.leaf(s.part("weak", stop(9, 1)))
-	good := s.leaf(s.part("good"))
-	a, b, p := s.service("a", 0), s.service("b", 0), s.service("p", 0)
-	s.Nodes[a].Children = []int{b, s.fallback(s.series(p, liar), good, 1)}
+func unsettled() *sketch.Builder {
+	s := &sketch.Builder{}
+	liar, weak := s.Leaf(s.Part("liar", sketch.Byzantine(9, 1, 1))), s.Leaf(s.Part("weak", sketch.Stop(9, 1)))
+	good := s.Leaf(s.Part("good"))
+	a, b, p := s.Service("a", 0), s.Service("b", 0), s.Service("p", 0)
+	s.Nodes[a].Children = []int{b, s.Fallback(s.Series(p, liar), good, 1)}
 	s.Nodes[b].Children = []int{a}
 	s.Nodes[p].Children = []int{weak, a}
-	s.report(a)
+	s.Report(a)
 	return s
 }
 
 func TestUnsettled(t *testing.T) {
 	s := unsettled()
-	if _, _, err := Evaluate(t.Context(), &s.System, Options{}); !errors.Is(err, model.ErrUnsettled) {
+	if _, _, err := analytic.Evaluate(t.Context(), &s.System, analytic.Options{}); !errors.Is(err, model.ErrUnsettled) {
 		t.Errorf("got error %v, want %v", err, model.ErrUnsettled)
 	}
 	judge(t, s, func(int) string { return "" })

@@ -1,47 +1,49 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/modeltest"
+	"nines/model/modeltest/sketch"
 )
 
 // loaded gives a random system capacities, loads, and caches before some of
 // its nodes.
-func loaded(seed uint64) *dice {
-	d := roll(seed)
-	d.states = 3000 // no new parts that fail
+func loaded(seed uint64) *sketch.Random {
+	d := sketch.NewRandom(seed)
+	d.States = 3000 // no new parts that fail
 	for i := range d.Parts {
 		if d.IntN(4) > 0 {
 			d.Parts[i].Capacity = 50 + 100*d.Float64()
 		}
 	}
 	n := len(d.Nodes)
-	caches := []int{d.group(model.Pool, 1, d.members(1+d.IntN(2))...), d.group(model.Pool, 1, d.members(2)...)}
-	d.Nodes[caches[1]].Loads = d.loads(nil)
+	caches := []int{d.Group(model.Pool, 1, d.Members(1+d.IntN(2))...), d.Group(model.Pool, 1, d.Members(2)...)}
+	d.Nodes[caches[1]].Loads = randomLoads(d, nil)
 	for i := range n {
 		switch node := &d.Nodes[i]; node.Kind {
 		case model.Pool:
-			node.Loads = d.loads(caches)
+			node.Loads = randomLoads(d, caches)
 		case model.Quorum, model.Vote, model.BFT, model.Service:
 			if d.IntN(2) == 0 {
-				node.Loads, node.Capacity = d.loads(caches), 150*d.Float64()+1
+				node.Loads, node.Capacity = randomLoads(d, caches), 150*d.Float64()+1
 			}
 		}
 	}
 	for i := range 2 {
 		hit := []float64{0, 0.5, 0.9, 1}[d.IntN(4)]
-		cached := d.add(model.Node{Kind: model.Cached, Children: []int{caches[i], d.IntN(n)}, Hit: model.ProbOf(hit)})
-		d.system(fmt.Sprint("cached", i), cached)
-		d.report(d.service(fmt.Sprint("cached service", i), d.level(), cached, d.IntN(n)))
+		cached := d.Add(model.Node{Kind: model.Cached, Children: []int{caches[i], d.IntN(n)}, Hit: model.ProbOf(hit)})
+		d.Target(fmt.Sprint("cached", i), cached)
+		d.Report(d.Service(fmt.Sprint("cached service", i), d.UpAt(), cached, d.IntN(n)))
 	}
 	return d
 }
 
-// loads are one or two, behind some of the caches.
-func (d *dice) loads(caches []int) []model.Load {
+// randomLoads are one or two, behind some of the caches.
+func randomLoads(d *sketch.Random, caches []int) []model.Load {
 	var list []model.Load
 	for range 1 + d.IntN(2) {
 		l := model.Load{Demand: 120 * d.Float64()}
@@ -59,7 +61,7 @@ func (d *dice) loads(caches []int) []model.Load {
 func TestLoads(t *testing.T) {
 	for seed := range uint64(modeltest.Cases(20, 150)) {
 		d := loaded(seed)
-		judge(t, &d.sketch, func(i int) string { return fmt.Sprintf("seed %d, %s", seed, d.Targets[i].Name) })
+		judge(t, &d.Builder, func(i int) string { return fmt.Sprintf("seed %d, %s", seed, d.Targets[i].Name) })
 		if t.Failed() {
 			return
 		}
@@ -69,14 +71,14 @@ func TestLoads(t *testing.T) {
 // TestExplainOverload: a cache before a part that cannot carry the full load is
 // what alone overloads it. It is up 9 of 10, the part 19 of 20.
 func TestExplainOverload(t *testing.T) {
-	s := &sketch{}
-	cache := s.group(model.Pool, 1, s.leaf(s.part("redis", stop(90, 10))))
-	db := s.part("db", stop(95, 5))
+	s := &sketch.Builder{}
+	cache := s.Group(model.Pool, 1, s.Leaf(s.Part("redis", sketch.Stop(90, 10))))
+	db := s.Part("db", sketch.Stop(95, 5))
 	s.Parts[db].Capacity = 400
-	behind := s.group(model.Pool, 1, s.leaf(db))
+	behind := s.Group(model.Pool, 1, s.Leaf(db))
 	s.Nodes[behind].Loads = []model.Load{{Demand: 1000, Fronts: []model.Front{{Cache: cache, Hit: model.ProbOf(0.9)}}}}
-	s.report(s.service("site", 0, s.add(model.Node{Kind: model.Cached, Children: []int{cache, behind}, Hit: model.ProbOf(0.9)})))
-	list, _, err := Explain(t.Context(), &s.System, ExplainOptions{})
+	s.Report(s.Service("site", 0, s.Add(model.Node{Kind: model.Cached, Children: []int{cache, behind}, Hit: model.ProbOf(0.9)})))
+	list, _, err := analytic.Explain(t.Context(), &s.System, analytic.ExplainOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -180,7 +180,7 @@ func TestInspectedAgeing(t *testing.T) {
 // TestOneMoreInspected: one more part is inspected by itself, as if it was written down.
 func TestOneMoreInspected(t *testing.T) {
 	const part = "fails silent every weibull(shape 3, mean 5y) detect every 1y repair fixed(60d)"
-	sys := load(t, "component a { "+part+" }  component b[2] { "+part+" }  system one = series(a)  system two = any of b")
+	sys := parse(t, "component a { "+part+" }  component b[2] { "+part+" }  system one = series(a)  system two = any of b")
 	all, _, err := analytic.Explain(t.Context(), sys, analytic.ExplainOptions{Advise: true, Options: analytic.Options{LongRun: true}})
 	if err != nil {
 		t.Fatal(err)

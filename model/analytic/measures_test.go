@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"path/filepath"
@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
+	"nines/model/modeltest/sketch"
 )
 
 // TestMeasures asks for one measure after the other and wants each to be as
@@ -15,12 +17,12 @@ func TestMeasures(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("%d models, %v", len(files), err)
 	}
-	systems := map[string]*model.System{"three standbys": &cloud(3, true).System}
+	systems := map[string]*model.System{"three standbys": &sketch.Standbys(3, true).System}
 	for _, file := range files {
-		systems[filepath.Base(file)] = load(t, filepath.Base(file))
+		systems[filepath.Base(file)] = loadFile(t, filepath.Base(file))
 	}
 	for name, sys := range systems {
-		opts := Options{MaxStates: 500}
+		opts := analytic.Options{MaxStates: 500}
 		if name == "three standbys" {
 			opts.MaxStates = 100 // has bounds for as many values, and takes a tenth of the time
 		}

@@ -19,7 +19,7 @@ func TestMethods(t *testing.T) {
 			if err != nil {
 				t.Fatal("a method needs a model that needs it: ", err)
 			}
-			sys := load(t, string(text))
+			sys := parse(t, string(text))
 			results := func(opts analytic.Options) []model.Result {
 				all, _, err := analytic.Evaluate(t.Context(), sys, opts)
 				if err != nil {

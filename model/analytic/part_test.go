@@ -1,10 +1,11 @@
-package analytic
+package analytic_test
 
 import (
 	"math"
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/dist"
 )
 
@@ -23,12 +24,12 @@ func TestDown(t *testing.T) {
 	}
 	for _, c := range cases {
 		p := &model.Part{Modes: c.modes, Automaton: model.NewAutomaton(c.modes)}
-		if got := Down(p); math.Abs(got-c.want) > 1e-14*c.want {
+		if got := analytic.Down(p); math.Abs(got-c.want) > 1e-14*c.want {
 			t.Errorf("%v: got %v, want %v", c.modes, got, c.want)
 		}
 	}
 	static := &model.Part{Static: &model.Prob{P: 1, Q: 1e-40}, Automaton: model.StaticAutomaton()}
-	if got := Down(static); got != 1e-40 {
+	if got := analytic.Down(static); got != 1e-40 {
 		t.Errorf("a static part: got %v", got)
 	}
 }

@@ -17,7 +17,7 @@ func TestPlannedInGroups(t *testing.T) {
 	for _, group := range []string{"standby a { pg x 2 switch 2m }", "standby a { pg x 2 switch 2m returns }", "quorum a { pg x 3 elect 2m }"} {
 		text := "component pg { fails every 10d repair 4h }\n" + group + "\nmaintenance p { takes a every 1w for 2h announced }  system s = a"
 		find := func(text string, m model.Measure) float64 {
-			results, _, err := analytic.Evaluate(t.Context(), load(t, text), analytic.Options{LongRun: true})
+			results, _, err := analytic.Evaluate(t.Context(), parse(t, text), analytic.Options{LongRun: true})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -33,7 +33,7 @@ func TestPlannedInGroups(t *testing.T) {
 
 // TestPlannedOutOfWork wants the other figures, or a limit, where the work ends at any point.
 func TestPlannedOutOfWork(t *testing.T) {
-	sys := load(t, "component pg { fails every 10d repair 4h }  standby a { pg x 2 switch 2m }  maintenance p { takes a every 1w for 2h announced }  system s = a")
+	sys := parse(t, "component pg { fails every 10d repair 4h }  standby a { pg x 2 switch 2m }  maintenance p { takes a every 1w for 2h announced }  system s = a")
 	answered := 0
 	for work := int64(1000); work < 1e8; work *= 2 {
 		if _, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, Work: work}); err == nil {

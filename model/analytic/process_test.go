@@ -1,11 +1,13 @@
-package analytic
+package analytic_test
 
 import (
 	"math"
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/dist"
+	"nines/model/modeltest/sketch"
 )
 
 func law(t *testing.T) func(l dist.Law, err error) dist.Law {
@@ -39,11 +41,11 @@ func TestDeploys(t *testing.T) {
 		{0.01, 0.95, 1}, {0.01, 0.9, 2}, {1e-4, 0.5, 7}, {1e-40, 0.5, 7}, {3, 0.5, 7}, {7.9, 0.01, 44}, {0.5, 1, 1},
 	}
 	for _, c := range cases {
-		s := &sketch{}
-		shop := s.service("shop", c.upAt)
-		s.deploys(shop, model.Deploys{Rate: c.mean / 100, Detect: exp(40), Rollback: dist.Fixed{Time: 60}, Hits: model.Prob{P: 0.1, Q: 0.9}})
-		s.report(shop)
-		r := evaluate(t, &s.System, Options{})["shop"]
+		s := &sketch.Builder{}
+		shop := s.Service("shop", c.upAt)
+		s.AddDeploys(shop, model.Deploys{Rate: c.mean / 100, Detect: sketch.Exp(40), Rollback: dist.Fixed{Time: 60}, Hits: model.Prob{P: 0.1, Q: 0.9}})
+		s.Report(shop)
+		r := evaluate(t, &s.System, analytic.Options{})["shop"]
 		if r, _ := r.Find(model.TimeUp); !near(r.Complement.Value, poisson(c.mean, c.down), 1e-12) {
 			t.Errorf("time up: got %+v, want %v less than 1", r, poisson(c.mean, c.down))
 		}
@@ -59,11 +61,11 @@ func TestDeploys(t *testing.T) {
 func TestAnyDeploys(t *testing.T) {
 	for _, mean := range []float64{1e-300, 1e-9, 1, 50, 1e6} {
 		for _, hits := range []model.Prob{{P: 1}, {P: 0.3, Q: 0.7}, {P: 1e-7, Q: 1 - 1e-7}, {Q: 1}} {
-			s := &sketch{}
-			shop := s.service("shop", 0)
-			s.deploys(shop, model.Deploys{Rate: mean, Detect: dist.Fixed{Time: 1}, Rollback: dist.Fixed{}, Hits: hits})
-			s.report(shop)
-			r := evaluate(t, &s.System, Options{})["shop"]
+			s := &sketch.Builder{}
+			shop := s.Service("shop", 0)
+			s.AddDeploys(shop, model.Deploys{Rate: mean, Detect: dist.Fixed{Time: 1}, Rollback: dist.Fixed{}, Hits: hits})
+			s.Report(shop)
+			r := evaluate(t, &s.System, analytic.Options{})["shop"]
 			measure(t, r, model.Availability, math.Exp(-mean*hits.P), 1e-13)
 			measure(t, r, model.Unavailability, -math.Expm1(-mean*hits.P), 1e-13)
 			if hits.P > 0 {

@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"math"
@@ -9,6 +9,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/analytic"
 )
 
 // TestPublished holds the engine against values from elsewhere.
@@ -36,7 +37,7 @@ func published(t *testing.T, block string) {
 	if sys == nil {
 		t.Fatal(diagnostics)
 	}
-	results := evaluate(t, sys, Options{})
+	results := evaluate(t, sys, analytic.Options{})
 	for _, line := range values {
 		f := strings.Fields(line)
 		r := results[f[0]]

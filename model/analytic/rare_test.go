@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -6,6 +6,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/analytic"
 )
 
 // TestRare: k of n with one repairer, repairs a million and a thousand million
@@ -23,7 +24,7 @@ func TestRare(t *testing.T) {
 			}
 			what := fmt.Sprintf("%d of %d, %g", c.k, c.n, every)
 			down, first := birthDeath(c.k, c.n, 1/every)
-			r := evaluate(t, sys, Options{})["s"]
+			r := evaluate(t, sys, analytic.Options{})["s"]
 			for m, want := range map[model.Measure]float64{model.Unavailability: down, model.MTTF: first * hour} {
 				got, ok := r.Find(m)
 				if !ok || got.Method != model.Exact || !near(got.Value, want, 1e-12) {

@@ -35,8 +35,8 @@ func TestRandomModels(t *testing.T) {
 	for seed := range modeltest.Cases(2, 10) * modeltest.Constructs {
 		text := modeltest.Random(uint64(seed), modeltest.Telling{})
 		at := []float64{3600, 86400, 30 * 86400, model.Year, 100 * model.Year}[seed%5]
-		sys := load(t, text)
-		results := evaluate(t, sys, analytic.Options{At: at})
+		sys := parse(t, text)
+		results := evaluateSmall(t, sys, analytic.Options{At: at})
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			modeltest.Sound(t, sys, at, results)
 			if seed < modeltest.Constructs || modeltest.Long() {
@@ -57,7 +57,7 @@ func TestRandomModels(t *testing.T) {
 					opts.Targets, opts.Measures = []string{modeltest.Line}, []model.Measure{model.MTTF, model.Reliability}
 				}
 				other := modeltest.Random(uint64(seed), relation.how)
-				told := evaluate(t, load(t, other), opts)
+				told := evaluateSmall(t, parse(t, other), opts)
 				for i := range results {
 					name := results[i].Target.Name
 					if relation.how.Name != nil {
@@ -86,8 +86,8 @@ func TestTwins(t *testing.T) {
 	for seed := range uint64(modeltest.Cases(1, 10) * modeltest.Constructs) {
 		text := modeltest.Random(seed, modeltest.Telling{})
 		both := text + modeltest.Random(seed, modeltest.Telling{Name: renamed}) + "system both = series(line, xline)\n"
-		alone := evaluate(t, load(t, text), analytic.Options{})
-		twins := evaluate(t, load(t, both), analytic.Options{})
+		alone := evaluateSmall(t, parse(t, text), analytic.Options{})
+		twins := evaluateSmall(t, parse(t, both), analytic.Options{})
 		for i := range alone {
 			c.alike(&alone[i], find(twins, alone[i].Target.Name))
 			c.alike(&alone[i], find(twins, renamed(alone[i].Target.Name)))

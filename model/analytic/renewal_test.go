@@ -1,11 +1,13 @@
-package analytic
+package analytic_test
 
 import (
 	"math"
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/dist"
+	"nines/model/modeltest/sketch"
 )
 
 func fixedRepairs(d float64) func(t float64) float64 {
@@ -26,15 +28,15 @@ func fixedRepairs(d float64) func(t float64) float64 {
 // where a law is one of phases but not known to be.
 func TestRenewalsOverTime(t *testing.T) {
 	const end = 400 * hour
-	s := &sketch{}
-	fixed := model.Mode{Every: exp(100 * hour), Repair: dist.Fixed{Time: 10 * hour}}
-	gamma := model.Mode{Every: law(t)(dist.NewGamma(2, 50*hour)), Repair: exp(10 * hour)}
-	staged := model.Mode{Every: law(t)(dist.NewErlang(2, 100*hour)), Repair: exp(10 * hour)}
-	leaves := s.leaves(s.part("fixed", fixed), s.part("gamma", gamma), s.part("staged", staged))
+	s := &sketch.Builder{}
+	fixed := model.Mode{Every: sketch.Exp(100 * hour), Repair: dist.Fixed{Time: 10 * hour}}
+	gamma := model.Mode{Every: law(t)(dist.NewGamma(2, 50*hour)), Repair: sketch.Exp(10 * hour)}
+	staged := model.Mode{Every: law(t)(dist.NewErlang(2, 100*hour)), Repair: sketch.Exp(10 * hour)}
+	leaves := s.Leaves(s.Part("fixed", fixed), s.Part("gamma", gamma), s.Part("staged", staged))
 	for i, name := range []string{"fixed", "gamma", "staged"} {
-		s.system(name, leaves[i])
+		s.Target(name, leaves[i])
 	}
-	results := evaluate(t, &s.System, Options{At: end})
+	results := evaluate(t, &s.System, analytic.Options{At: end})
 	up := func(at float64) float64 { return fixedRepairs(0.1)(at / (100 * hour)) }
 	var kinks []float64
 	for n := range 40 {

@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -7,17 +7,19 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/analytic/internal/process"
 	"nines/model/modeltest"
+	"nines/model/modeltest/sketch"
 )
 
 // shock gives parts a failure mode in which they are struck together.
-func (s *sketch) shock(every, repair, each float64, parts ...int) {
-	k := model.Shock{Name: fmt.Sprint("shock", len(s.Shocks)), Parts: parts, Each: model.ProbOf(each), Strikes: []model.Strike{{Every: exp(every)}}}
+func addShock(s *sketch.Builder, every, repair, each float64, parts ...int) {
+	k := model.Shock{Name: fmt.Sprint("shock", len(s.Shocks)), Parts: parts, Each: model.ProbOf(each), Strikes: []model.Strike{{Every: sketch.Exp(every)}}}
 	for _, i := range parts {
 		p := &s.Parts[i]
 		k.Strikes[0].Modes = append(k.Strikes[0].Modes, len(p.Modes))
-		p.Modes = append(slices.Clone(p.Modes), model.Mode{Every: exp(every / each), Repair: exp(repair)})
+		p.Modes = append(slices.Clone(p.Modes), model.Mode{Every: sketch.Exp(every / each), Repair: sketch.Exp(repair)})
 		p.Automaton = model.NewAutomaton(p.Modes)
 	}
 	s.Shocks = append(s.Shocks, k)
@@ -203,28 +205,28 @@ func (p *lattice) conditions(state int) []model.Condition {
 func TestShocks(t *testing.T) {
 	first, seeds := 0, modeltest.Cases(15, 60)
 	for seed := range uint64(seeds) {
-		d := &dice{Rand: rand.New(rand.NewPCG(seed, 11)), places: []int{model.None, model.None}, states: 12}
-		place := d.in(model.None, "domain", stop(d.time(90), d.time(3)))
-		d.Parts[place].Kind, d.places = model.Domain, append(d.places, place)
-		like := []model.Mode{stop(d.time(50), d.time(5))}
+		d := &sketch.Random{Rand: rand.New(rand.NewPCG(seed, 11)), Places: []int{model.None, model.None}, States: 12}
+		place := d.In(model.None, "domain", sketch.Stop(d.Time(90), d.Time(3)))
+		d.Parts[place].Kind, d.Places = model.Domain, append(d.Places, place)
+		like := []model.Mode{sketch.Stop(d.Time(50), d.Time(5))}
 		for i := range 2 + d.IntN(2) {
-			d.in(d.pick(d.places), fmt.Sprint("part", i), like...)
-			d.states *= 2
+			d.In(d.Pick(d.Places), fmt.Sprint("part", i), like...)
+			d.States *= 2
 		}
-		d.in(d.pick(d.places), "other", byzantine(d.time(60), d.time(4), d.time(4)))
-		d.shock(d.time(70), d.time(6), []float64{0.3, 0.7, 1}[d.IntN(3)], d.Perm(len(d.Parts))[:2+d.IntN(2)]...)
+		d.In(d.Pick(d.Places), "other", sketch.Byzantine(d.Time(60), d.Time(4), d.Time(4)))
+		addShock(&d.Builder, d.Time(70), d.Time(6), []float64{0.3, 0.7, 1}[d.IntN(3)], d.Perm(len(d.Parts))[:2+d.IntN(2)]...)
 		if seed%3 == 0 {
-			d.shock(d.time(70), d.time(6), 1, d.Perm(len(d.Parts))[:2]...)
+			addShock(&d.Builder, d.Time(70), d.Time(6), 1, d.Perm(len(d.Parts))[:2]...)
 		}
 		for i := range 3 {
-			d.states = 3000 // no new parts that fail
-			d.system(fmt.Sprint("system", i), d.expression(2, false))
+			d.States = 3000 // no new parts that fail
+			d.Target(fmt.Sprint("system", i), d.Expression(2, false))
 		}
 		p := &lattice{&d.System, 1}
 		for i := range d.Parts {
 			p.states *= len(d.Parts[i].Automaton.States)
 		}
-		results, _, err := Evaluate(t.Context(), &d.System, Options{})
+		results, _, err := analytic.Evaluate(t.Context(), &d.System, analytic.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -253,13 +255,13 @@ func TestShocks(t *testing.T) {
 // TestStaticCommonCause compares with the closed form: of an unavailability of
 // 1 % a tenth is common to both of a pair.
 func TestStaticCommonCause(t *testing.T) {
-	s := &sketch{}
-	a, b := s.static("a", 0.009), s.static("b", 0.009)
-	cause := s.static("a, b", 0.001)
+	s := &sketch.Builder{}
+	a, b := s.Static("a", 0.009), s.Static("b", 0.009)
+	cause := s.Static("a, b", 0.001)
 	s.Parts[cause].Kind = model.CommonCause
 	s.Parts[a].Causes, s.Parts[b].Causes = []int{cause}, []int{cause}
-	s.system("pair", s.atLeast(1, s.leaves(a, b)...))
-	results, _, err := Evaluate(t.Context(), &s.System, Options{})
+	s.Target("pair", s.AtLeast(1, s.Leaves(a, b)...))
+	results, _, err := analytic.Evaluate(t.Context(), &s.System, analytic.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -272,11 +274,11 @@ func TestStaticCommonCause(t *testing.T) {
 // With all failures of a pair common, at the rate l, both are down together for
 // 1/2m: P(both) = (1/2m) / (1/l + 1/2m + 1/m).
 func TestExplainShock(t *testing.T) {
-	s := &sketch{}
-	pair := []int{s.part("a", stop(1000, 5)), s.part("b", stop(1000, 5))}
-	s.shock(200, 10, 1, pair...)
-	s.system("pair", s.atLeast(1, s.leaves(pair...)...))
-	list, _, err := Explain(t.Context(), &s.System, ExplainOptions{Cuts: 10, Advise: true})
+	s := &sketch.Builder{}
+	pair := []int{s.Part("a", sketch.Stop(1000, 5)), s.Part("b", sketch.Stop(1000, 5))}
+	addShock(s, 200, 10, 1, pair...)
+	s.Target("pair", s.AtLeast(1, s.Leaves(pair...)...))
+	list, _, err := analytic.Explain(t.Context(), &s.System, analytic.ExplainOptions{Cuts: 10, Advise: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -294,8 +296,8 @@ func TestExplainShock(t *testing.T) {
 	if c := x.Budget[0]; c.Cause != "shock" || c.Share < 0.5 {
 		t.Errorf("the first cause is %+v", c)
 	}
-	without := &sketch{}
-	without.system("pair", without.atLeast(1, without.copies(2, "a", stop(1000, 5))...))
+	without := &sketch.Builder{}
+	without.Target("pair", without.AtLeast(1, without.Copies(2, "a", sketch.Stop(1000, 5))...))
 	want := unavailability(t, &without.System)
 	found := false
 	for _, i := range x.Improvements {
@@ -313,7 +315,7 @@ func TestExplainShock(t *testing.T) {
 
 func unavailability(t *testing.T, sys *model.System) float64 {
 	t.Helper()
-	results, _, err := Evaluate(t.Context(), sys, Options{})
+	results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/markov"
 	"nines/model/modeltest"
 )
@@ -55,7 +56,7 @@ type phase int8
 
 const (
 	served phase = iota
-	unnoticed
+	unseen
 	switching
 	nobody
 )
@@ -121,7 +122,7 @@ func (y *yard) follow(s *scene, found int) {
 	case found == active, y.knownDown(s, active) && y.detect == 0:
 		y.promote(s)
 	case y.knownDown(s, active):
-		s.phase = unnoticed
+		s.phase = unseen
 	}
 }
 
@@ -161,7 +162,7 @@ func (y *yard) moves(from scene, visit func(to scene, rate float64)) {
 		visit(s, 1/mean)
 	}
 	speed := func(i int) float64 {
-		if i < y.members && !y.pool && (from.phase > unnoticed || int(from.active) != i) {
+		if i < y.members && !y.pool && (from.phase > unseen || int(from.active) != i) {
 			return y.waits
 		}
 		return 1
@@ -206,7 +207,7 @@ func (y *yard) moves(from scene, visit func(to scene, rate float64)) {
 		}
 	}
 	switch from.phase {
-	case unnoticed:
+	case unseen:
 		then(y.detect, y.promote)
 	case switching:
 		then(y.change, y.look)
@@ -225,7 +226,7 @@ func (y *yard) figures(t *testing.T) (f [2]figures, states int) {
 		t.Fatal(err)
 	}
 	up := func(s scene) [2]bool {
-		group := s.phase <= unnoticed && y.answers(&s, int(s.active))
+		group := s.phase <= unseen && y.answers(&s, int(s.active))
 		for i := range y.members {
 			group = group || y.pool && y.answers(&s, i)
 		}
@@ -333,12 +334,12 @@ func TestSimultaneousFailures(t *testing.T) {
 		if sys == nil {
 			t.Fatalf("seed %d: %v\n%s", seed, list, text)
 		}
-		exact, _, err := Evaluate(t.Context(), sys, Options{LongRun: true})
+		exact, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true})
 		if err != nil {
 			t.Fatal(err)
 		}
 		want, states := y.figures(t)
-		few, _, _ := Evaluate(t.Context(), sys, Options{LongRun: true, MaxStates: states / 2}) // may be too few for any
+		few, _, _ := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, MaxStates: states / 2}) // may be too few for any
 		for k, want := range want {
 			name := exact[k].Target.Name
 			for m, want := range map[model.Measure]float64{model.TimeUp: want.down, model.Outages: want.outages} {

@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/analytic"
 	"nines/model/markov"
 )
 
@@ -189,7 +190,7 @@ func TestSurvivors(t *testing.T) {
 		if sys == nil {
 			t.Fatalf("%v\n%s", list, c.text)
 		}
-		v, err := Survives(t.Context(), sys, &sys.Requirements[0], Options{})
+		v, err := analytic.Survives(t.Context(), sys, &sys.Requirements[0], analytic.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -205,7 +206,7 @@ func standbyG(t *testing.T, text string) (unavailability, takeovers float64) {
 	if sys == nil {
 		t.Fatalf("%v\n%s", list, text)
 	}
-	r := evaluate(t, sys, Options{Measures: []model.Measure{model.Unavailability, model.Takeovers}})["g"]
+	r := evaluate(t, sys, analytic.Options{Measures: []model.Measure{model.Unavailability, model.Takeovers}})["g"]
 	u, _ := r.Find(model.Unavailability)
 	n, found := r.Find(model.Takeovers)
 	if !found || u.Bounded || n.Bounded {
@@ -227,7 +228,7 @@ system house = supply`
 		t.Fatal(diagnostics)
 	}
 	const neither, cycle = 0.02 * 0.3, 60*day + 3*hour
-	r := evaluate(t, sys, Options{})["house"]
+	r := evaluate(t, sys, analytic.Options{})["house"]
 	measure(t, r, model.Outages, neither*model.Year/cycle, 1e-12)
 	measure(t, r, model.Unavailability, neither*3*hour/cycle, 1e-12)
 	measure(t, r, model.MTTF, cycle/neither-3*hour, 1e-12)
@@ -240,7 +241,7 @@ func TestOthersNotBlamed(t *testing.T) {
 	if sys == nil {
 		t.Fatal(list)
 	}
-	for _, c := range evaluate(t, sys, Options{Budget: true})["alone"].Budget {
+	for _, c := range evaluate(t, sys, analytic.Options{Budget: true})["alone"].Budget {
 		if !near(c.Share, 0.5, 1e-9) {
 			t.Errorf("%s has the share %g of the downtime, want a and c with 0.5 each", c.Name, c.Share)
 		}
@@ -306,7 +307,7 @@ require second.takeovers <= 1000/y`
 	if err != nil {
 		t.Fatal(err)
 	}
-	results := evaluate(t, sys, Options{Measures: []model.Measure{model.Unavailability}})
+	results := evaluate(t, sys, analytic.Options{Measures: []model.Measure{model.Unavailability}})
 	for name, out := range map[string]string{"first": firstWaits, "second": secondWaits} {
 		want, _ := space.Where(func(s string) bool { return s == out }).Split(long.Prob)
 		r := results[name]

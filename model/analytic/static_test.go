@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest/sketch"
 )
 
 // summed reports on a system without a diagram.
@@ -66,22 +67,22 @@ func TestStaticReports(t *testing.T) {
 func TestSummedOutages(t *testing.T) {
 	rng := rand.New(rand.NewPCG(51, 52))
 	for round := range 40 {
-		s := &sketch{}
-		zones := []int{s.part("a", stop(1000*day, hour)), s.part("b", stop(500*day, 3*hour))}
+		s := &sketch.Builder{}
+		zones := []int{s.Part("a", sketch.Stop(1000*day, hour)), s.Part("b", sketch.Stop(500*day, 3*hour))}
 		var below []int
 		for i := range 10 {
-			below = append(below, s.leaf(s.in(zones[i%2], fmt.Sprint("p", i), stop(day*float64(1+rng.IntN(100)), hour*rng.Float64()))))
+			below = append(below, s.Leaf(s.In(zones[i%2], fmt.Sprint("p", i), sketch.Stop(day*float64(1+rng.IntN(100)), hour*rng.Float64()))))
 		}
-		pool := s.group(model.Pool, 2, below[:4]...)
+		pool := s.Group(model.Pool, 2, below[:4]...)
 		for range 3 {
 			layer := []int{pool}
 			for range 6 {
 				k := rng.Perm(len(below))
-				layer = append(layer, s.atLeast(1+rng.IntN(3), below[k[0]], below[k[1]], below[k[2]]))
+				layer = append(layer, s.AtLeast(1+rng.IntN(3), below[k[0]], below[k[1]], below[k[2]]))
 			}
 			below = layer
 		}
-		s.system("top", below[1])
+		s.Target("top", below[1])
 		want, _, err := Evaluate(t.Context(), &s.System, Options{Budget: true})
 		if err != nil {
 			t.Fatal(err)

@@ -5,20 +5,21 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/modeltest/sketch"
 )
 
 // TestStudies lets a service need one standby and use another in the same zones.
 // It is evaluated without the other, but for the time that it is degraded, which
 // is what the joint chain says.
 func TestStudies(t *testing.T) {
-	s := cloud(2, false)
+	s := sketch.Standbys(2, false)
 	a, b := s.Targets[0].Node, s.Targets[1].Node
-	needs := s.add(model.Node{Kind: model.Service, Name: "needs", Deploys: model.None, Children: []int{a}})
-	uses := s.add(model.Node{Kind: model.Service, Name: "uses", Deploys: model.None, Children: []int{a}, Uses: []int{b}})
+	needs := s.Add(model.Node{Kind: model.Service, Name: "needs", Deploys: model.None, Children: []int{a}})
+	uses := s.Add(model.Node{Kind: model.Service, Name: "uses", Deploys: model.None, Children: []int{a}, Uses: []int{b}})
 	s.Targets = nil
-	s.system("needs", needs)
-	s.system("uses", uses)
-	s.system("both", s.series(a, b))
+	s.Target("needs", needs)
+	s.Target("uses", uses)
+	s.Target("both", s.Series(a, b))
 	all := jointProblems(t, &s.System)
 	if got := [][]int{all[0].index, all[1].index, all[2].index}; !reflect.DeepEqual(got, [][]int{{0}, {1}, {2}}) || len(all[1].sys.Nodes[uses].Uses) > 0 {
 		t.Errorf("got %v", got)

@@ -1,4 +1,4 @@
-package analytic
+package analytic_test
 
 import (
 	"fmt"
@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
+	"nines/model/modeltest/sketch"
 )
 
 // verdict decides a survival by taking every combination of parts down in turn.
@@ -75,13 +77,13 @@ func struck(s *model.System, down []int) model.Snapshot {
 func TestSurvives(t *testing.T) {
 	answers, partial := map[bool]int{}, 0
 	for seed := range uint64(150) {
-		d := roll(seed)
+		d := sketch.NewRandom(seed)
 		s := &d.System
 		for i, target := range s.Targets {
 			parts := d.Perm(len(s.Parts))[:1+d.IntN(min(len(s.Parts), 6))]
 			slices.Sort(parts)
 			r := &model.Requirement{Target: i, Survives: &model.Survival{Count: 1 + d.IntN(len(parts)), Parts: parts}}
-			got, err := Survives(t.Context(), s, r, Options{})
+			got, err := analytic.Survives(t.Context(), s, r, analytic.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -90,7 +92,7 @@ func TestSurvives(t *testing.T) {
 			if (got.Status == model.Pass) != holds || len(got.Broken) < min(len(broken), 1) {
 				t.Fatalf("seed %d, %s, %d of %v: got %+v, want %v", seed, target.Name, r.Survives.Count, parts, got, broken)
 			}
-			if listed := int64(len(got.Broken)); listed < mostBroken && !holds && got.Ways.Int64() != listed {
+			if listed := int64(len(got.Broken)); listed < analytic.MostBroken && !holds && got.Ways.Int64() != listed {
 				t.Fatalf("seed %d, %s: %d ways listed of %v", seed, target.Name, listed, got.Ways)
 			}
 			if !holds {
@@ -119,15 +121,15 @@ func TestSurvives(t *testing.T) {
 
 // Combinations are not gone through: there are 1e29 of fifty in a hundred.
 func TestSurvivesMany(t *testing.T) {
-	s := &sketch{}
+	s := &sketch.Builder{}
 	var parts []int
 	for i := range 100 {
-		parts = append(parts, s.part(fmt.Sprint("p", i), stop(day, hour)))
+		parts = append(parts, s.Part(fmt.Sprint("p", i), sketch.Stop(day, hour)))
 	}
-	s.system("half", s.atLeast(50, s.leaves(parts...)...))
+	s.Target("half", s.AtLeast(50, s.Leaves(parts...)...))
 	for count, holds := range map[int]bool{50: true, 51: false} {
 		r := &model.Requirement{Survives: &model.Survival{Count: count, Parts: parts}}
-		v, err := Survives(t.Context(), &s.System, r, Options{})
+		v, err := analytic.Survives(t.Context(), &s.System, r, analytic.Options{})
 		if err != nil || (v.Status == model.Pass) != holds {
 			t.Errorf("%d of 100: got %v and error %v, want %v", count, v.Status, err, holds)
 		}
@@ -140,17 +142,17 @@ func TestSurvivesMany(t *testing.T) {
 // After the takeover: a standby is up while any member is, a quorum elects
 // while enough members count, a crew does not matter.
 func TestSurvivesTakeover(t *testing.T) {
-	s := &sketch{}
-	zone := s.part("zone", stop(day, hour))
+	s := &sketch.Builder{}
+	zone := s.Part("zone", sketch.Stop(day, hour))
 	s.Parts[zone].Kind = model.Domain
-	a, b := s.in(zone, "a", stop(day, hour)), s.part("b", stop(day, hour))
-	standby := s.group(model.Standby, 0, s.leaves(a, b)...)
-	s.Nodes[standby].Waiting = &model.Waiting{Rate: 1, Detect: exp(minute), Switch: exp(minute), Succeeds: model.Prob{P: 1}}
-	s.system("db", standby)
-	v := []int{s.part("v1", stop(day, hour)), s.part("v2", stop(day, hour)), s.in(zone, "v3", stop(day, hour))}
-	quorum := s.group(model.Quorum, 2, s.leaves(v...)...)
-	s.Nodes[quorum].Elect = exp(minute)
-	s.system("raft", quorum)
+	a, b := s.In(zone, "a", sketch.Stop(day, hour)), s.Part("b", sketch.Stop(day, hour))
+	standby := s.Group(model.Standby, 0, s.Leaves(a, b)...)
+	s.Nodes[standby].Waiting = &model.Waiting{Rate: 1, Detect: sketch.Exp(minute), Switch: sketch.Exp(minute), Succeeds: model.Prob{P: 1}}
+	s.Target("db", standby)
+	v := []int{s.Part("v1", sketch.Stop(day, hour)), s.Part("v2", sketch.Stop(day, hour)), s.In(zone, "v3", sketch.Stop(day, hour))}
+	quorum := s.Group(model.Quorum, 2, s.Leaves(v...)...)
+	s.Nodes[quorum].Elect = sketch.Exp(minute)
+	s.Target("raft", quorum)
 	s.Crews = []model.Crew{{Name: "ops", Size: 1, Parts: []int{a, v[0]}}}
 	tests := []struct {
 		target, count int
@@ -163,7 +165,7 @@ func TestSurvivesTakeover(t *testing.T) {
 		{1, 2, []int{v[0], zone}, "[[zone v1]]"},
 	}
 	for _, test := range tests {
-		got, err := Survives(t.Context(), &s.System, &model.Requirement{Target: test.target, Survives: &model.Survival{Count: test.count, Parts: test.parts}}, Options{})
+		got, err := analytic.Survives(t.Context(), &s.System, &model.Requirement{Target: test.target, Survives: &model.Survival{Count: test.count, Parts: test.parts}}, analytic.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -178,10 +180,10 @@ func TestSurvivesTakeover(t *testing.T) {
 func TestLosses(t *testing.T) {
 	seen := 0
 	for seed := range uint64(150) {
-		d := roll(seed)
+		d := sketch.NewRandom(seed)
 		s := &d.System
 		st := model.NewStructure(s)
-		list, _, err := Explain(t.Context(), s, ExplainOptions{})
+		list, _, err := analytic.Explain(t.Context(), s, analytic.ExplainOptions{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,23 +1,25 @@
-package analytic
+package analytic_test
 
 import (
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic"
+	"nines/model/modeltest/sketch"
 )
 
 // TestLimited evaluates three standbys in two zones that fail often, following
 // few failures at once. The bounds hold what the whole chain gives, and close as
 // more are followed.
 func TestLimited(t *testing.T) {
-	s := cloud(3, true)
-	want, _, err := Evaluate(t.Context(), &s.System, Options{Targets: []string{"both"}, At: 50})
+	s := sketch.Standbys(3, true)
+	want, _, err := analytic.Evaluate(t.Context(), &s.System, analytic.Options{Targets: []string{"both"}, At: 50})
 	if err != nil {
 		t.Fatal(err)
 	}
 	last := 1.0
 	for _, states := range []int{100, 1000, 2600} {
-		got, _, err := Evaluate(t.Context(), &s.System, Options{Targets: []string{"both"}, At: 50, MaxStates: states})
+		got, _, err := analytic.Evaluate(t.Context(), &s.System, analytic.Options{Targets: []string{"both"}, At: 50, MaxStates: states})
 		if err != nil {
 			t.Fatal(err)
 		}

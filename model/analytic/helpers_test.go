@@ -1,0 +1,126 @@
+package analytic_test
+
+import (
+	"errors"
+	"math"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"nines/dsl"
+	"nines/model"
+	"nines/model/analytic"
+	"nines/model/markov"
+	"nines/model/modeltest"
+)
+
+const (
+	minute = 60.0
+	hour   = 60 * minute
+	day    = 24 * hour
+	year   = model.Year
+)
+
+// near compares with a relative tolerance.
+func near(got, want, tolerance float64) bool {
+	return got == want || math.Abs(got-want) <= tolerance*math.Abs(want)
+}
+
+func evaluate(t *testing.T, s *model.System, opts analytic.Options) map[string]model.Result {
+	t.Helper()
+	results, _, err := analytic.Evaluate(t.Context(), s, opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	byName := map[string]model.Result{}
+	for _, r := range results {
+		byName[r.Target.Name] = r
+	}
+	return byName
+}
+
+func explain(t *testing.T, s *model.System, opts analytic.ExplainOptions) map[string]model.Explanation {
+	t.Helper()
+	list, _, err := analytic.Explain(t.Context(), s, opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	byName := map[string]model.Explanation{}
+	for _, x := range list {
+		byName[x.Target.Name] = x
+	}
+	return byName
+}
+
+// loadFile reads a model of testdata.
+func loadFile(t *testing.T, name string) *model.System {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("testdata", name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	sys, diagnostics := dsl.Load(name, text, dsl.Options{})
+	if sys == nil {
+		t.Fatal(diagnostics)
+	}
+	return sys
+}
+
+func parse(t *testing.T, text string) *model.System {
+	t.Helper()
+	sys, mistakes := dsl.Load("x.nines", []byte(text), dsl.Options{})
+	if sys == nil {
+		t.Fatalf("%v\n%s", mistakes, text)
+	}
+	return sys
+}
+
+// evaluateSmall gives no results where parts that interact have too many states for a
+// test.
+func evaluateSmall(t *testing.T, sys *model.System, opts analytic.Options) []model.Result {
+	t.Helper()
+	opts.MaxStates = modeltest.Cases(10_000, 30_000)
+	results, _, err := analytic.Evaluate(t.Context(), sys, opts)
+	if err != nil && !errors.Is(err, markov.ErrSize) {
+		t.Fatal(err)
+	}
+	return results
+}
+
+// exactly holds figures that are called exact against what they should be.
+func exactly(t *testing.T, r model.Result, tolerance float64, want map[model.Measure]float64) {
+	t.Helper()
+	for m, x := range want {
+		if v, known := r.Find(m); !known || v.Method != model.Exact || !(math.Abs(v.Value-x) <= tolerance*math.Abs(x)) {
+			t.Errorf("%s.%s: got %v, want %v", r.Target.Name, m, modeltest.Text(v), x)
+		}
+	}
+}
+
+// byName gives the results of a text by the names of the targets.
+func byName(t *testing.T, text string, opts analytic.Options) map[string]model.Result {
+	t.Helper()
+	all := map[string]model.Result{}
+	for _, r := range evaluateSmall(t, parse(t, text), opts) {
+		all[r.Target.Name] = r
+	}
+	return all
+}
+
+func measure(t *testing.T, r model.Result, m model.Measure, want, tolerance float64) {
+	t.Helper()
+	got, ok := r.Find(m)
+	if !ok || !near(got.Value, want, tolerance) {
+		t.Errorf("%s.%s: got %v, want %v", r.Target.Name, m, got.Value, want)
+	}
+}
+
+// chance holds a probability and its complement against what is wanted, both to
+// their own digits.
+func chance(t *testing.T, r model.Result, m model.Measure, want model.Prob, tolerance float64) {
+	t.Helper()
+	measure(t, r, m, want.P, tolerance)
+	if v, _ := r.Find(m); !near(v.Complement.Value, want.Q, tolerance) {
+		t.Errorf("%s.%s: got 1 - %v, want 1 - %v", r.Target.Name, m, v.Complement.Value, want.Q)
+	}
+}

@@ -1,0 +1,76 @@
+package sketch
+
+import (
+	"fmt"
+	"math/rand/v2"
+
+	"nines/model"
+	"nines/model/dist"
+)
+
+// Shop is a graph of services as they are: pools in three zones with unnoticed
+// failures and retries, deploys, fallbacks, soft dependencies, levels.
+func Shop(services int) *Builder {
+	s := &Builder{}
+	rng := rand.New(rand.NewPCG(13, 14))
+	var zones, all []int
+	for i := range 3 {
+		zone := s.Part(fmt.Sprint("zone", i), Stop(3*model.Year, 2*hour))
+		s.Parts[zone].Kind = model.Domain
+		zones = append(zones, zone)
+	}
+	for i := range services {
+		var pods []int
+		for k := range 3 {
+			pods = append(pods, s.Leaf(s.In(zones[k], fmt.Sprintf("pod%d.%d", i, k), Restart(15*day, 40, minute), Silent(model.Year, 3*minute, 40))))
+		}
+		pool := s.Group(model.Pool, 1, pods...)
+		s.Nodes[pool].Retry = 1
+		needs := []int{pool}
+		for range min(1+rng.IntN(3), len(all)) {
+			needs = append(needs, all[rng.IntN(len(all))])
+		}
+		if i > 4 && rng.IntN(3) == 0 {
+			needs = append(needs, s.Fallback(all[rng.IntN(len(all))], all[rng.IntN(len(all))], 0.8))
+		}
+		service := s.Service(fmt.Sprint("s", i), []float64{0, 0.5, 0.95}[rng.IntN(3)], needs...)
+		s.OwnFailures(service, Stop(60*day, 12*minute))
+		s.AddDeploys(service, model.Deploys{Rate: 3 * 0.02 / (7 * day), Detect: Exp(4 * minute), Rollback: Exp(6 * minute), Hits: model.ProbOf(0.2)})
+		all = append(all, service)
+		s.Report(service)
+	}
+	return s
+}
+
+// Standbys has standbys in the same two zones, each a system of its own, and if
+// both says so some of the first two together.
+func Standbys(standbys int, both bool) *Builder {
+	s := &Builder{}
+	zones := []int{s.Part("zone[1]", Stop(900, 3)), s.Part("zone[2]", Stop(900, 3))}
+	var groups []int
+	for i := range standbys {
+		name := fmt.Sprintf("db%d", i)
+		members := s.Leaves(s.In(zones[0], name+"[1]", Stop(100, 2)), s.In(zones[1], name+"[2]", Stop(100, 2)))
+		groups = append(groups, s.Add(model.Node{
+			Kind: model.Standby, Name: name, Children: members, Waiting: &model.Waiting{
+				Rate: 1, Detect: dist.Fixed{}, Switch: Exp(0.1), Succeeds: model.Prob{P: 0.9, Q: 0.1}, Else: Exp(1),
+			},
+		}))
+		s.Target(name, groups[i])
+	}
+	s.Target("zone[1]", s.Leaf(zones[0]))
+	if both {
+		s.Target("both", s.Series(groups[:2]...))
+		s.Target("either", s.AtLeast(1, groups[:2]...))
+		s.Target("last", s.Series(groups[standbys-1]))
+	}
+	return s
+}
+
+// HugePool is a pool whose members can be in four conditions: some 10^10
+// tallies for 700 members.
+func HugePool() *Builder {
+	s := &Builder{}
+	s.Target("pool", s.Group(model.Pool, 1, s.Copies(700, "pod", Silent(day, hour, hour), Byzantine(day, hour, hour))...))
+	return s
+}
