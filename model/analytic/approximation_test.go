@@ -5,7 +5,6 @@ import (
 	"math"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 )
@@ -32,10 +31,7 @@ func TestColdPair(t *testing.T) {
 		{"fixed(10h)", math.Exp(-0.01), model.Approximate, 1e-3},
 	} {
 		text := fmt.Sprintf("component part { fails every 1000h repair %s }\nstandby pair { part x 2 cold }\ncrew one x 1 { repairs part }\nsystem s = pair\n", c.repair)
-		sys, diagnostics := dsl.Load("case", []byte(text), dsl.Options{})
-		if sys == nil {
-			t.Fatal(diagnostics)
-		}
+		sys := parse(t, text)
 		r := evaluate(t, sys, analytic.Options{})["s"]
 		got, _ := r.Find(model.MTTF)
 		if want := (1 + 1/(1-c.transform)) / lambda; got.Method != c.method || !near(got.Value, want, c.tolerance) {

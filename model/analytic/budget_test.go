@@ -1,7 +1,6 @@
 package analytic_test
 
 import (
-	"fmt"
 	"math"
 	"math/bits"
 	"slices"
@@ -9,59 +8,53 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
-	"nines/model/modeltest"
+	"nines/model/modeltest/reference"
 	"nines/model/modeltest/sketch"
 )
 
-// worths are, for each set of wheels, the share of requests to a target that get no right
-// answer if only those ever leave their first value. One wheel after the other is summed out,
-// and becomes the highest bit of the set.
-func (c *census) worths(target int) []float64 {
-	worths := make([]float64, len(c.refused))
-	for state := range worths {
-		worths[state] = c.refused[state][target]
+// shapley divides the unavailability of a target among its causes by the definition: the mean, over all orders in which they may join, of
+// what each adds. The worth of a set of causes is the unavailability given that no other has gone wrong.
+func shapley(states []*reference.State, target model.Target) []float64 {
+	n := len(causes(states[0]))
+	time, lost := make([]float64, 1<<n), make([]float64, 1<<n) // by the set that has gone wrong, and then by one that it lies within
+	for _, s := range states {
+		set := 0
+		for i, v := range causes(s) {
+			set |= int(min(v, 1)) << i
+		}
+		shares, _ := s.Shares(target.Node)
+		time[set] += s.Probability
+		lost[set] += s.Probability * (shares.Wrong + shares.None)
 	}
-	for _, w := range c.wheels {
-		values := len(w.Pi)
-		rest := len(worths) / values
-		next := make([]float64, 2*rest)
-		for i := range rest {
-			next[i] = worths[i*values]
-			for value, p := range w.Pi {
-				next[rest+i] += p * worths[i*values+value]
+	for i := range n {
+		for set := range time {
+			if set>>i&1 == 1 {
+				time[set], lost[set] = time[set]+time[set^1<<i], lost[set]+lost[set^1<<i]
 			}
 		}
-		worths = next
 	}
-	return worths
-}
-
-// shapley is the mean, over all orders in which the wheels may join, of what
-// each adds: the definition.
-func (c *census) shapley(target int) []float64 {
-	n, worth := len(c.wheels), c.worths(target)
 	values := make([]float64, n)
-	for set := range worth {
+	for set := range time {
 		k := bits.OnesCount(uint(set))
 		orders := math.Gamma(float64(k+1)) * math.Gamma(float64(n-k)) / math.Gamma(float64(n+1))
 		for i := range values {
-			if set>>i&1 == 0 {
-				values[i] += orders * (worth[set|1<<i] - worth[set])
+			if with := set | 1<<i; with != set {
+				values[i] += orders * (lost[with]/time[with] - lost[set]/time[set])
 			}
 		}
 	}
 	return values
 }
 
-func (c *census) name(s *model.System, i int) string {
-	w := c.wheels[i]
+// causeName is what costName calls one of the causes.
+func causeName(s *model.System, i int) string {
 	switch {
-	case w.part == model.None:
-		return "deploys of " + s.Nodes[s.Deploys[w.deploys].Service].Name
-	case s.Parts[w.part].Kind == model.ServiceItself:
-		return "itself of " + s.Nodes[s.Parts[w.part].Owner].Name
+	case i >= len(s.Parts):
+		return "deploys of " + s.Nodes[s.Deploys[i-len(s.Parts)].Service].Name
+	case s.Parts[i].Kind == model.ServiceItself:
+		return "itself of " + s.Nodes[s.Parts[i].Owner].Name
 	}
-	return s.Parts[w.part].Name
+	return s.Parts[i].Name
 }
 
 func costName(c model.Cost) string {
@@ -74,35 +67,29 @@ func costName(c model.Cost) string {
 	return c.Name
 }
 
-// TestBudget compares the shares of random systems with the definition of the
-// Shapley value.
+// TestBudget compares the shares of random systems with the definition of the Shapley value.
 func TestBudget(t *testing.T) {
-	divided, seeds := 0, modeltest.Cases(100, 300)
-	for seed := range uint64(seeds) {
+	divided := 0
+	seeds := eachSeed(t, 100, 300, func(t *testing.T, seed uint64) {
 		d := sketch.NewRandom(seed)
 		if d.States > 2000 || len(d.Parts)+len(d.Deploys) > 9 {
-			continue
-		}
-		c, err := enumerate(lossAsParts(&d.System))
-		if err != nil {
-			t.Fatal(err)
+			t.Skip("too many states")
 		}
 		results, notes, err := analytic.Evaluate(t.Context(), &d.System, analytic.Options{Budget: true, LongRun: true})
 		if err != nil {
 			t.Fatal(err)
 		}
-		for i, r := range results {
-			what := fmt.Sprintf("seed %d, %s", seed, r.Target.Name)
-			if c.refused[0][i] > 0 {
-				if r.Budget != nil || !hasCode(notes, "N207") {
-					t.Errorf("%s is down with nothing failed and has the budget %v", what, r.Budget)
-				}
-				continue
+		sys := lossAsParts(&d.System)
+		o := newOracle(t, sys)
+		for _, r := range results {
+			if allUp, _ := o.states()[0].Shares(r.Target.Node); allUp.Wrong+allUp.None == 0 {
+				divided++
+				checkBudget(t, sys, o, r)
+			} else if r.Budget != nil || !hasCode(notes, "N207") {
+				t.Errorf("%s is down with nothing failed and has the budget %v", r.Target.Name, r.Budget)
 			}
-			divided++
-			c.compareBudget(t, lossAsParts(&d.System), i, r)
 		}
-	}
+	})
 	if divided < seeds/3 {
 		t.Errorf("only %d budgets compared", divided)
 	}
@@ -127,15 +114,10 @@ func lossAsParts(s *model.System) *model.System {
 const lostMessages = "lost messages"
 
 func hasCode(notes []model.Diagnostic, code string) bool {
-	for _, n := range notes {
-		if n.Code == code {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(notes, func(n model.Diagnostic) bool { return n.Code == code })
 }
 
-func (c *census) compareBudget(t *testing.T, s *model.System, target int, r model.Result) {
+func checkBudget(t *testing.T, s *model.System, o oracle, r model.Result) {
 	t.Helper()
 	got := map[string]model.Cost{}
 	total := 0.0
@@ -144,13 +126,13 @@ func (c *census) compareBudget(t *testing.T, s *model.System, target int, r mode
 		got[costName(cost)] = model.Cost{Share: of.Share + cost.Share, Down: of.Down + cost.Down}
 		total += cost.Share
 	}
-	u := c.figures[target].refused
+	u := o.value(r.Target, model.Unavailability, 0).Value
 	if u > 0 && math.Abs(total-1) > 1e-9 {
 		t.Errorf("%s: the shares add up to %v", r.Target.Name, total)
 	}
 	costs := map[string]float64{}
-	for i, share := range c.shapley(target) {
-		costs[c.name(s, i)] += share
+	for i, share := range shapley(o.states(), r.Target) {
+		costs[causeName(s, i)] += share
 	}
 	for name, want := range costs {
 		if math.Abs(got[name].Share*u-want) > 1e-11*u {

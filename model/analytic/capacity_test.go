@@ -7,84 +7,83 @@ import (
 	"slices"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/modeltest"
 )
 
-// A market is a random model of services with demands and capacities. What is
-// right for it is worked out from what dsl/LANGUAGE.md says, without the engine.
-type market struct {
+// A callGraph is a random model of services with demands and capacities. Its loads are worked out here from what
+// dsl/LANGUAGE.md says: the interpreter cannot judge them, since it gets them ready-made in a model.System.
+type callGraph struct {
 	*rand.Rand
-	stalls []*stall
-	asks   []*ask
+	servers      []*server
+	dependencies []*dependency
 }
 
-// A stall answers requests: a component, a pool of equal ones, or a service.
-type stall struct {
+// A server answers requests: a component, a pool of equal ones, or a service.
+type server struct {
+	name         string
+	members      int     // 0: a service
+	down         float64 // unavailability of a member
+	capacity     float64 // of a member, or of the service; 0: any
+	demand       float64 // that a service says of itself; 0: none
+	dependencies []*dependency
+	up           int  // members
+	kept         bool // the request at hand is not turned away
+}
+
+// A dependency is what a service needs, calls or uses.
+type dependency struct {
 	name     string
-	members  int     // 0: a service
-	down     float64 // unavailability of a member
-	capacity float64 // of a member, or of the service; 0: any
-	demand   float64 // that a service says of itself; 0: none
-	asks     []*ask
-	up       int  // members
-	kept     bool // the request at hand is not turned away
+	how      string // "needs", "uses", "mix", "else", "calls", "via"
+	of       []*server
+	share    int     // percent
+	demand   float64 // that it says of itself
+	retry    int
+	cached   bool // the cache before it is up
+	succeeds bool // of the request at hand
 }
 
-// An ask is what a service needs, calls or uses.
-type ask struct {
-	name   string
-	how    string // "needs", "uses", "mix", "else", "calls", "via"
-	of     []*stall
-	share  int     // percent
-	demand float64 // that it says of itself
-	retry  int
-	cached bool // the cache before it is up
-	luck   bool // of the request at hand
-}
-
-func newMarket(seed uint64) *market {
-	m := &market{Rand: rand.New(rand.NewPCG(seed, 3))}
+func newCallGraph(seed uint64) *callGraph {
+	m := &callGraph{Rand: rand.New(rand.NewPCG(seed, 3))}
 	rate := func() float64 { return float64(m.IntN(3) / 2 * (10 + m.IntN(300))) }
 	for i := range 4 {
-		m.stalls = append(m.stalls, &stall{
+		m.servers = append(m.servers, &server{
 			name: fmt.Sprint("part", i), members: 1 + i/2*m.IntN(3), down: 0.25 * float64(i%2), capacity: float64(m.IntN(5) * 50),
 		})
 	}
 	for i := range 3 + m.IntN(3) {
-		s := &stall{name: fmt.Sprint("service", i), capacity: rate(), demand: rate()}
+		s := &server{name: fmt.Sprint("service", i), capacity: rate(), demand: rate()}
 		for range 1 + m.IntN(3) {
-			m.ask(s)
+			m.depend(s)
 		}
-		m.stalls = append(m.stalls, s)
+		m.servers = append(m.servers, s)
 	}
-	for _, s := range m.stalls {
-		if other := m.stalls[m.IntN(len(m.stalls))]; s.members == 0 && other.demand > 0 && other != s {
-			s.asks = append(s.asks, &ask{how: "uses", of: []*stall{other}}) // in a circle, perhaps
+	for _, s := range m.servers {
+		if other := m.servers[m.IntN(len(m.servers))]; s.members == 0 && other.demand > 0 && other != s {
+			s.dependencies = append(s.dependencies, &dependency{how: "uses", of: []*server{other}}) // in a circle, perhaps
 		}
 	}
 	return m
 }
 
-// ask lets a service ask stalls that were there before it.
-func (m *market) ask(s *stall) {
-	a := &ask{name: fmt.Sprint("ask", len(m.asks)), how: "needs", demand: float64(m.IntN(3) / 2 * (10 + m.IntN(90))), share: 25, retry: m.IntN(3)}
-	if len(m.asks) < 6 {
+// depend lets a service depend on servers that were there before it.
+func (m *callGraph) depend(s *server) {
+	a := &dependency{name: fmt.Sprint("cache", len(m.dependencies)), how: "needs", demand: float64(m.IntN(3) / 2 * (10 + m.IntN(90))), share: 25, retry: m.IntN(3)}
+	if len(m.dependencies) < 6 {
 		a.how = []string{"needs", "uses", "mix", "else", "calls", "via"}[m.IntN(6)]
 	}
-	for _, i := range m.Perm(len(m.stalls))[:2] {
-		a.of = append(a.of, m.stalls[i])
+	for _, i := range m.Perm(len(m.servers))[:2] {
+		a.of = append(a.of, m.servers[i])
 	}
 	if a.how != "mix" && a.how != "else" {
 		a.of = a.of[:1]
 	}
-	s.asks, m.asks = append(s.asks, a), append(m.asks, a)
+	s.dependencies, m.dependencies = append(s.dependencies, a), append(m.dependencies, a)
 }
 
 // String writes the model, in any order.
-func (m *market) String() string {
+func (m *callGraph) String() string {
 	text := "network wan { loss 20% }\ncomponent redis { unavailability 10% }\n"
 	rate := func(word string, r float64) string {
 		if r == 0 {
@@ -92,12 +91,12 @@ func (m *market) String() string {
 		}
 		return fmt.Sprintf(" %s %g rps", word, r)
 	}
-	for _, i := range m.Perm(len(m.stalls)) {
-		s := m.stalls[i]
+	for _, i := range m.Perm(len(m.servers)) {
+		s := m.servers[i]
 		switch s.members {
 		case 0:
 			text += fmt.Sprintf("service %s {%s%s", s.name, rate("demand", s.demand), rate("capacity", s.capacity))
-			for _, a := range s.asks {
+			for _, a := range s.dependencies {
 				text += " " + a.String() + rate("demand", a.demand)
 			}
 			text += " }\n"
@@ -107,7 +106,7 @@ func (m *market) String() string {
 			text += fmt.Sprintf("component %s-one { unavailability %g%s }\npool %[1]s { %[1]s-one x %[4]d }\n", s.name, s.down, rate("capacity", s.capacity), s.members)
 		}
 	}
-	for _, a := range m.asks {
+	for _, a := range m.dependencies {
 		if a.how == "via" {
 			text += fmt.Sprintf("cache %s { redis x 1 hit %d%% before %s }\n", a.name, a.share, a.of[0].name)
 		}
@@ -115,7 +114,7 @@ func (m *market) String() string {
 	return text
 }
 
-func (a *ask) String() string {
+func (a *dependency) String() string {
 	switch a.how {
 	case "mix":
 		return fmt.Sprintf("needs mix(%d%% %s, %d%% %s)", a.share, a.of[0].name, 100-a.share, a.of[1].name)
@@ -129,15 +128,15 @@ func (a *ask) String() string {
 	return a.how + " " + a.of[0].name
 }
 
-// load is how many requests a second reach a stall: as many as it says itself,
+// load is how many requests a second reach a server: as many as it says itself,
 // else those of all who ask it.
-func (m *market) load(s *stall) float64 {
+func (m *callGraph) load(s *server) float64 {
 	if s.demand > 0 {
 		return s.demand
 	}
 	total := 0.0
-	for _, user := range m.stalls {
-		for _, a := range user.asks {
+	for _, user := range m.servers {
+		for _, a := range user.dependencies {
 			if i := slices.Index(a.of, s); i >= 0 {
 				rate := a.demand
 				if rate == 0 {
@@ -154,8 +153,8 @@ func (m *market) load(s *stall) float64 {
 // request or the answer is lost.
 const arrives, fails = 0.8, 1 - 0.8*0.8
 
-// passes is how many requests reach a side of an ask for each one made.
-func (a *ask) passes(side int) float64 {
+// passes is how many requests reach a side of a dependency for each one made.
+func (a *dependency) passes(side int) float64 {
 	share := float64(a.share) / 100
 	switch {
 	case a.how == "mix":
@@ -168,9 +167,9 @@ func (a *ask) passes(side int) float64 {
 	return 1
 }
 
-// luckily is the chance that the request at hand is lucky with an ask: the first
+// success is the chance that the request at hand succeeds with a dependency: the first
 // side of a mix, a fallback that covers it, a call that gets through, a hit.
-func (a *ask) luckily() float64 {
+func (a *dependency) success() float64 {
 	switch a.how {
 	case "needs", "uses":
 		return 1
@@ -180,40 +179,40 @@ func (a *ask) luckily() float64 {
 	return float64(a.share) / 100
 }
 
-func (s *stall) answers() bool {
-	return s.kept && (s.members == 0 || s.up > 0) && !slices.ContainsFunc(s.asks, func(a *ask) bool { return !a.answered() })
+func (s *server) answers() bool {
+	return s.kept && (s.members == 0 || s.up > 0) && !slices.ContainsFunc(s.dependencies, func(a *dependency) bool { return !a.answered() })
 }
 
-func (a *ask) answered() bool {
+func (a *dependency) answered() bool {
 	switch a.how {
 	case "uses":
 		return true
 	case "mix":
-		return a.luck && a.of[0].answers() || !a.luck && a.of[1].answers()
+		return a.succeeds && a.of[0].answers() || !a.succeeds && a.of[1].answers()
 	case "else":
-		return a.of[0].answers() || a.luck && a.of[1].answers()
+		return a.of[0].answers() || a.succeeds && a.of[1].answers()
 	case "calls":
-		return a.luck && a.of[0].answers()
+		return a.succeeds && a.of[0].answers()
 	case "via":
-		return a.cached && a.luck || a.of[0].answers()
+		return a.cached && a.succeeds || a.of[0].answers()
 	}
 	return a.of[0].answers()
 }
 
 // states visits all that can be up and down.
-func (m *market) states(visit func(p float64)) {
+func (m *callGraph) states(visit func(p float64)) {
 	next := func(p float64) { visit(p) }
-	for _, a := range m.asks {
+	for _, a := range m.dependencies {
 		if rest := next; a.how == "via" {
-			next = func(p float64) { toss(0.9, &a.cached, p, rest) }
+			next = func(p float64) { branch(0.9, &a.cached, p, rest) }
 		}
 	}
-	for _, s := range m.stalls {
+	for _, s := range m.servers {
 		for range s.members {
 			rest := next
 			next = func(p float64) {
 				var up bool
-				toss(1-s.down, &up, p, func(p float64) {
+				branch(1-s.down, &up, p, func(p float64) {
 					if up {
 						s.up++
 						defer func() { s.up-- }()
@@ -226,49 +225,46 @@ func (m *market) states(visit func(p float64)) {
 	next(1)
 }
 
-// requests visits all that can befall a request in the state at hand.
-func (m *market) requests(visit func(p float64)) {
+// requests visits all that can happen to a request in the state at hand.
+func (m *callGraph) requests(visit func(p float64)) {
 	next := visit
-	for _, a := range m.asks {
+	for _, a := range m.dependencies {
 		rest := next
-		next = func(p float64) { toss(a.luckily(), &a.luck, p, rest) }
+		next = func(p float64) { branch(a.success(), &a.succeeds, p, rest) }
 	}
-	for _, s := range m.stalls {
+	for _, s := range m.servers {
 		rest, kept := next, 1.0
 		if load := m.load(s); s.capacity > 0 && load > 0 {
 			kept = min(1, s.capacity*float64(max(s.up, 1-s.members))/load)
 		}
-		next = func(p float64) { toss(kept, &s.kept, p, rest) }
+		next = func(p float64) { branch(kept, &s.kept, p, rest) }
 	}
 	next(1)
 }
 
-// toss visits both sides of a coin that can show.
-func toss(chance float64, shows *bool, p float64, visit func(p float64)) {
-	if *shows = true; chance > 0 {
+// branch visits both outcomes of a chance, as far as they are possible.
+func branch(chance float64, outcome *bool, p float64, visit func(p float64)) {
+	if *outcome = true; chance > 0 {
 		visit(p * chance)
 	}
-	if *shows = false; chance < 1 {
+	if *outcome = false; chance < 1 {
 		visit(p * (1 - chance))
 	}
 }
 
 // TestCapacities holds random services with demands and capacities against the
-// sums over all states and all that can befall a request there.
+// sums over all states and all that can happen to a request there.
 func TestCapacities(t *testing.T) {
 	for seed := range uint64(modeltest.Cases(60, 1000)) {
-		m := newMarket(seed)
+		m := newCallGraph(seed)
 		text := m.String()
-		sys, list := dsl.Load("", []byte(text), dsl.Options{})
-		if sys == nil {
-			t.Fatalf("seed %d: %v\n%s", seed, list, text)
-		}
+		sys := parse(t, text)
 		right, up := map[string]float64{}, map[string]float64{}
 		m.states(func(p float64) {
 			fails := map[string]bool{} // some request, without being lost on its way
 			m.requests(func(q float64) {
-				lost := slices.ContainsFunc(m.asks, func(a *ask) bool { return a.how == "calls" && !a.luck })
-				for _, s := range m.stalls {
+				lost := slices.ContainsFunc(m.dependencies, func(a *dependency) bool { return a.how == "calls" && !a.succeeds })
+				for _, s := range m.servers {
 					if s.answers() {
 						right[s.name] += p * q
 					} else if !lost && q > 0 {
@@ -276,7 +272,7 @@ func TestCapacities(t *testing.T) {
 					}
 				}
 			})
-			for _, s := range m.stalls {
+			for _, s := range m.servers {
 				if !fails[s.name] {
 					up[s.name] += p
 				}

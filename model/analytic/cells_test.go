@@ -74,7 +74,7 @@ var downAndOutages = []model.Measure{model.Unavailability, model.Outages}
 // what the chain of all parts says, or a long simulation where that is too large. UPDATE=1 adds those that are missing, which takes seconds each.
 const references = "testdata/designs.txt"
 
-func reference(t *testing.T, text string, sys *model.System) (figures [2]struct{ value, noise float64 }) {
+func recorded(t *testing.T, text string, sys *model.System) (figures [2]struct{ value, noise float64 }) {
 	name := fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(text)))
 	known, err := os.ReadFile(references)
 	if err != nil {
@@ -116,7 +116,7 @@ func TestCells(t *testing.T) {
 	var compared, outside, left int
 	for seed := range uint64(modeltest.Cases(6, 200)) {
 		each(t, seed, design(seed), func(t *testing.T, sys *model.System) {
-			right := reference(t, design(seed), sys)
+			right := recorded(t, design(seed), sys)
 			results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages, Work: 3e9}.Without("joint"))
 			if err != nil {
 				t.Log("left to the simulator:", err)
@@ -172,10 +172,7 @@ standby common { (left, right) detect exponential(mean 5m) switch 10m }`)
 	for _, target := range sys.Targets[6:] {
 		var found [2]model.Result
 		for i, left := range []string{"cells", "joint"} {
-			results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, Targets: []string{target.Name}}.Without(left))
-			if err != nil {
-				t.Fatal(err)
-			}
+			results := evaluateAll(t, sys, analytic.Options{LongRun: true, Targets: []string{target.Name}}.Without(left))
 			found[i] = results[0]
 		}
 		for _, m := range []model.Measure{model.Unavailability, model.TimeUp, model.Degraded, model.Outages, model.CompleteOutages, model.Takeovers} {
@@ -196,10 +193,7 @@ standby common { (left, right) detect exponential(mean 5m) switch 10m }`)
 func TestFixedRounds(t *testing.T) {
 	const life, repair, every, out = 100 * 86400., 7200., 7 * 86400., 1200.
 	sys := parse(t, "component part { fails every 100d repair 2h }  system pair = any of part x 2  maintenance patch { takes part every 1w for fixed(20m) }")
-	results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true}.Without("joint"))
-	if err != nil {
-		t.Fatal(err)
-	}
+	results := evaluateAll(t, sys, analytic.Options{LongRun: true}.Without("joint"))
 	u := repair / (life + repair)
 	want := u*u + 2/every*repair/life*(out-repair*(1-math.Exp(-out/repair))) // both have failed, or one does while the other is out
 	got, _ := results[0].Find(model.Unavailability)
@@ -216,10 +210,7 @@ func TestHiddenInStacks(t *testing.T) {
 			sys := parse(t, `component disk { fails silent every 20y detect 100d repair 9d }  component web { fails every 100d repair 80m }
 component db { fails every 5y repair 1d }  service dormant { needs disk, web }  service plain { needs db }
 standby site { `+fmt.Sprintf(standby, detect)+" }")
-			results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, Targets: []string{"site"}})
-			if err != nil {
-				t.Fatal(err)
-			}
+			results := evaluateAll(t, sys, analytic.Options{LongRun: true, Targets: []string{"site"}})
 			found[i], _ = results[0].Find(model.Unavailability)
 		}
 		if !modeltest.AtMost(found[0], found[1]) || !modeltest.AtMost(found[1], found[0]) {

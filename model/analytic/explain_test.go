@@ -2,6 +2,7 @@ package analytic_test
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"math/big"
 	"slices"
@@ -9,10 +10,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
+	"gonum.org/v1/gonum/floats"
 
 	"nines/model"
 	"nines/model/analytic"
-	"nines/model/modeltest"
+	"nines/model/modeltest/reference"
 	"nines/model/modeltest/sketch"
 )
 
@@ -126,173 +128,116 @@ func names(events []model.Event) []string {
 	return all
 }
 
-// cutsOf finds the minimal cut sets of a target in all its states: the
-// smallest sets of values other than the first in which it is down, values that
-// it does not tell apart taken as one. It gives the sorted probabilities.
-func (c *census) cutsOf(target int) []float64 {
-	class := make([][]int, len(c.wheels))
-	for i := range c.wheels {
-		class[i] = c.alike(target, i)
+// causes has the value of each thing that may go wrong in a state: the conditions of the parts, then how many bad deploys are live. 0 is the best.
+func causes(s *reference.State) (values []byte) {
+	for _, c := range s.Conditions {
+		values = append(values, byte(c))
 	}
-	type cut struct {
-		values []int
-		p      float64
+	for _, n := range s.Live {
+		values = append(values, byte(n))
 	}
-	var cuts []cut
-	for state := range c.up {
-		values, p, rest, first := make([]int, len(c.wheels)), 1.0, state, true
-		for i, w := range c.wheels {
-			values[i] = rest % len(w.Pi)
-			rest /= len(w.Pi)
-			first = first && class[i][values[i]] == values[i]
-			if values[i] > 0 {
-				p *= w.classProbability(class[i], values[i])
+	return values
+}
+
+// cutSets finds the minimal cut sets of a target by their definition: the smallest sets of values other than 0 with which some requests
+// fail, values that make no difference to that taken as one. It gives their sorted probabilities, whether no failure
+// ever helps, and the share of the time in which some requests fail.
+func cutSets(states []*reference.State, target model.Target) (minimal []float64, coherent bool, down float64) {
+	type event struct{ cause, value byte }
+	target.UpAt = 0
+	fails, probability := map[string]bool{}, map[event]float64{}
+	for _, s := range states {
+		up, _ := s.Up(target)
+		values := causes(s)
+		if fails[string(values)] = !up; !up {
+			down += s.Probability
+		}
+		for i, v := range values {
+			probability[event{byte(i), v}] += s.Probability
+		}
+	}
+	failsWith := func(values string, e event) bool {
+		changed := []byte(values)
+		changed[e.cause] = e.value
+		return fails[string(changed)]
+	}
+	all, classes := slices.Collect(maps.Keys(fails)), map[event]float64{} // by the least value of each
+	coherent = true
+	for e, p := range probability {
+		coherent = coherent && !slices.ContainsFunc(all, func(x string) bool { return x[e.cause] == 0 && fails[x] && !failsWith(x, e) })
+		least := event{e.cause, 0}
+		for probability[least] == 0 || slices.ContainsFunc(all, func(x string) bool { return x[e.cause] == e.value && fails[x] != failsWith(x, least) }) {
+			least.value++
+		}
+		classes[least] += p
+	}
+	cuts := map[string]float64{}
+	for _, x := range all {
+		p := 1.0
+		for i, v := range []byte(x) {
+			if v > 0 {
+				p *= classes[event{byte(i), v}]
 			}
 		}
-		if first && !c.whole[state][target] {
-			cuts = append(cuts, cut{values, p})
+		if fails[x] && p > 0 {
+			cuts[x] = p
 		}
 	}
-	var minimal []float64
-	for _, x := range cuts {
-		smaller := func(y cut) bool {
-			less := false
-			for i := range y.values {
-				if y.values[i] != 0 && y.values[i] != x.values[i] {
+	all = slices.Collect(maps.Keys(cuts))
+	for x, p := range cuts {
+		if !slices.ContainsFunc(all, func(y string) bool {
+			for i := range len(y) {
+				if y[i] != 0 && y[i] != x[i] {
 					return false
 				}
-				less = less || y.values[i] != x.values[i]
 			}
-			return less
-		}
-		if !slices.ContainsFunc(cuts, smaller) {
-			minimal = append(minimal, x.p)
+			return y != x
+		}) {
+			minimal = append(minimal, p)
 		}
 	}
 	slices.Sort(minimal)
-	return minimal
+	return minimal, coherent, down
 }
 
-// alike gives for each value of a wheel the first one that makes no difference
-// to the target, whatever the others.
-func (c *census) alike(target, wheel int) []int {
-	place := 1
-	for _, w := range c.wheels[:wheel] {
-		place *= len(w.Pi)
-	}
-	n := len(c.wheels[wheel].Pi)
-	rows := make([]string, n)
-	for state := range c.up {
-		row := &rows[state/place%n]
-		if c.whole[state][target] {
-			*row += "1"
-		} else {
-			*row += "0"
-		}
-	}
-	first := make([]int, n)
-	for i, row := range rows {
-		first[i] = slices.Index(rows, row)
-	}
-	return first
-}
-
-func (w *wheel) classProbability(class []int, value int) float64 {
-	p := 0.0
-	for v := range w.Pi {
-		if class[v] == value {
-			p += w.Pi[v]
-		}
-	}
-	return p
-}
-
-// tooMany is less likely than any cut set but those of more bad deploys at once
-// than the enumeration tells apart.
-const tooMany = 1e-15
-
-// TestCuts compares the cut sets of random systems with those found in all of
-// their states.
+// TestCuts compares the cut sets of random systems with those found in all of their states.
 func TestCuts(t *testing.T) {
-	incoherent, many, seeds := 0, 0, modeltest.Cases(30, 150)
-	for seed := range uint64(seeds) {
+	negligible := func(p float64) bool { return p < 1e-15 } // only cut sets of more bad deploys at once than the interpreter has
+	incoherent, many := 0, 0
+	seeds := eachSeed(t, 30, 150, func(t *testing.T, seed uint64) {
 		d := sketch.NewRandom(seed)
 		if d.States > 2000 {
-			continue
+			t.Skip("too many states")
 		}
-		c, err := enumerate(&d.System)
-		if err != nil {
-			t.Fatal(err)
-		}
-		list, _, err := analytic.Explain(t.Context(), &d.System, analytic.ExplainOptions{Cuts: 1000})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for i, x := range list {
-			want := c.cutsOf(i)
+		states := newOracle(t, &d.System).states()
+		for name, x := range explain(t, &d.System, analytic.ExplainOptions{Cuts: 1000}) {
+			want, coherent, down := cutSets(states, x.Target)
 			var got []float64
-			sum := 0.0
 			for _, cut := range x.Cuts.Listed {
 				got = append(got, cut.Probability)
 			}
-			got = slices.DeleteFunc(got, func(p float64) bool { return p < tooMany })
-			want = slices.DeleteFunc(want, func(p float64) bool { return p < tooMany })
+			got, want = slices.DeleteFunc(got, negligible), slices.DeleteFunc(want, negligible)
 			slices.Sort(got)
-			for _, p := range want {
-				sum += p
+			if !slices.EqualFunc(got, want, func(a, b float64) bool { return near(a, b, 1e-8) }) || x.Cuts.Coherent != coherent {
+				t.Fatalf("%s: got cut sets of %v, coherent %v, want %v, %v", name, got, x.Cuts.Coherent, want, coherent)
 			}
-			what := fmt.Sprintf("seed %d, %s", seed, x.Target.Name)
-			if !slices.EqualFunc(got, want, func(a, b float64) bool { return near(a, b, 1e-8) }) {
-				t.Fatalf("%s: got cut sets of %v, want %v", what, got, want)
+			bound := x.Cuts.Bound
+			if math.IsNaN(bound) { // none is known
+				bound = x.Cuts.Sum
 			}
-			if x.Cuts.Count.Cmp(big.NewInt(int64(len(x.Cuts.Listed)))) != 0 || !near(x.Cuts.Sum, sum, 1e-9) {
-				t.Fatalf("%s: got %v cut sets of %v, want %d of %v", what, x.Cuts.Count, x.Cuts.Sum, len(want), sum)
+			if x.Cuts.Count.Cmp(big.NewInt(int64(len(x.Cuts.Listed)))) != 0 || !near(x.Cuts.Sum, floats.Sum(want), 1e-9) || !between(down, bound, x.Cuts.Sum, 1e-9) {
+				t.Fatalf("%s: got %v cut sets of %v with the bound %v, want %v, down with %v", name, x.Cuts.Count, x.Cuts.Sum, x.Cuts.Bound, want, down)
 			}
-			c.compareBounds(t, &d.System, what, i, x.Cuts)
-			if x.Cuts.Coherent != c.coherent(i) {
-				t.Fatalf("%s: coherent is %v", what, x.Cuts.Coherent)
-			}
-			if !x.Cuts.Coherent {
+			if !coherent {
 				incoherent++
 			}
 			if len(want) > 3 {
 				many++
 			}
 		}
-	}
+	})
 	if incoherent < seeds/15 || many < seeds/5 {
 		t.Errorf("only %d structures are not coherent, %d have more than three cut sets", incoherent, many)
-	}
-}
-
-// coherent takes every wheel from its first value to every other in all states.
-func (c *census) coherent(target int) bool {
-	for state := range c.up {
-		place := 1
-		for _, w := range c.wheels {
-			if state/place%len(w.Pi) == 0 {
-				for v := 1; v < len(w.Pi); v++ {
-					if !c.whole[state][target] && c.whole[state+v*place][target] {
-						return false
-					}
-				}
-			}
-			place *= len(w.Pi)
-		}
-	}
-	return true
-}
-
-func (c *census) compareBounds(t *testing.T, s *model.System, what string, target int, cuts model.Cuts) {
-	t.Helper()
-	down := 0.0 // the share of the time in which some requests fail
-	for state := range c.whole {
-		if _, p := look(s, c.wheels, state); !c.whole[state][target] {
-			down += p
-		}
-	}
-	if cuts.Sum < down*(1-1e-9) || cuts.Bound < down*(1-1e-9) || cuts.Bound > cuts.Sum*(1+1e-9) {
-		t.Errorf("%s: down with %v, bound %v, sum %v", what, down, cuts.Bound, cuts.Sum)
 	}
 }
 

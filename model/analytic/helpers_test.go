@@ -3,6 +3,7 @@ package analytic_test
 import (
 	"errors"
 	"math"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"testing"
@@ -28,12 +29,8 @@ func near(got, want, tolerance float64) bool {
 
 func evaluate(t *testing.T, s *model.System, opts analytic.Options) map[string]model.Result {
 	t.Helper()
-	results, _, err := analytic.Evaluate(t.Context(), s, opts)
-	if err != nil {
-		t.Fatal(err)
-	}
 	byName := map[string]model.Result{}
-	for _, r := range results {
+	for _, r := range evaluateAll(t, s, opts) {
 		byName[r.Target.Name] = r
 	}
 	return byName
@@ -59,18 +56,20 @@ func loadFile(t *testing.T, name string) *model.System {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sys, diagnostics := dsl.Load(name, text, dsl.Options{})
-	if sys == nil {
-		t.Fatal(diagnostics)
-	}
-	return sys
+	return parse(t, string(text))
 }
 
+// parse loads a model, and shows its text if the test fails.
 func parse(t *testing.T, text string) *model.System {
 	t.Helper()
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(text)
+		}
+	})
 	sys, mistakes := dsl.Load("x.nines", []byte(text), dsl.Options{})
 	if sys == nil {
-		t.Fatalf("%v\n%s", mistakes, text)
+		t.Fatal(mistakes)
 	}
 	return sys
 }
@@ -124,3 +123,20 @@ func chance(t *testing.T, r model.Result, m model.Measure, want model.Prob, tole
 		t.Errorf("%s.%s: got 1 - %v, want 1 - %v", r.Target.Name, m, v.Complement.Value, want.Q)
 	}
 }
+
+func valueOf(r model.Result, m model.Measure) float64 {
+	v, _ := r.Find(m)
+	return v.Value
+}
+
+// evaluateAll gives the results in the order of the targets.
+func evaluateAll(t *testing.T, sys *model.System, opts analytic.Options) []model.Result {
+	t.Helper()
+	results, _, err := analytic.Evaluate(t.Context(), sys, opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return results
+}
+
+func oneOf[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }

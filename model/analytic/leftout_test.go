@@ -110,10 +110,7 @@ func TestLeftOut(t *testing.T) {
 			lostToRounds(3, 10./60/(30*day+0.25), 5./60/(30*day+0.25), 0.5/(7*day)) * model.Year},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			results, _, err := analytic.Evaluate(t.Context(), parse(t, c.text), analytic.Options{MaxStates: c.states})
-			if err != nil {
-				t.Fatal(err)
-			}
+			results := evaluateAll(t, parse(t, c.text), analytic.Options{MaxStates: c.states})
 			for _, r := range results {
 				if r.Target.Name != c.target {
 					continue

@@ -108,7 +108,7 @@ func untilDone[S comparable](t *testing.T, start S, at float64, next func(s S, e
 // TestTriads: two triads with a cold spare each, of which a network element takes down one processor each when it fails. Nobody
 // repairs, so there is no long run of the element to look for.
 func TestTriads(t *testing.T) {
-	r := byName(t, `
+	sys := parse(t, `
 domain element { fails every 60h }
 component a[2] in element { fails every 9h }
 component b[2] { fails every 9h }
@@ -120,50 +120,11 @@ standby c1 { (c[1], s[1]) cold }
 standby a2 { (a[2], s[2]) cold }
 standby b2 { (b[2], s[2]) cold }
 standby c2 { (c[2], s[2]) cold }
-system both = series(2 of (a1, b1, c1), 2 of (a2, b2, c2))`, analytic.Options{At: hour})["both"]
-	type triad struct {
-		first, spare bool // the processor in the element; the spare waits
-		others       int
+system both = series(2 of (a1, b1, c1), 2 of (a2, b2, c2))`)
+	r, o := evaluateSmall(t, sys, analytic.Options{At: hour})[0], newOracle(t, sys)
+	if exact, _ := o.checkKnown(r, 1e-9, model.MTTF, model.Reliability); exact < 2 {
+		t.Errorf("got %v, want exact figures", r.Values)
 	}
-	type state struct {
-		element bool
-		triads  [2]triad
-	}
-	fail := func(x triad, first bool) triad { // the spare takes the place of what fails
-		switch {
-		case first:
-			x.first = false
-		default:
-			x.others--
-		}
-		if x.spare {
-			x.spare, x.others = false, x.others+1
-		}
-		return x
-	}
-	start := triad{true, true, 2}
-	exactly(t, r, 1e-9, untilDone(t, state{true, [2]triad{start, start}}, hour, func(s state, emit func(state, float64)) {
-		for i, x := range s.triads {
-			next := s
-			if next.triads[i] = fail(x, true); x.first {
-				emit(next, 1/(9*hour))
-			}
-			if next.triads[i] = fail(x, false); x.others > 0 {
-				emit(next, float64(x.others)/(9*hour))
-			}
-		}
-		if next := s; s.element {
-			next.element = false
-			for i, x := range s.triads {
-				if x.first {
-					next.triads[i] = fail(x, true)
-				}
-			}
-			emit(next, 1/(60*hour))
-		}
-	}, func(s state) bool {
-		return slices.ContainsFunc(s.triads[:], func(x triad) bool { n := x.others; return n < 1 || n < 2 && !x.first })
-	}))
 }
 
 // TestMeanOfUnrepaired: computers with a processor, two disks and a memory for which all of them share one spare. That of one

@@ -59,5 +59,5 @@ func TestUnsettled(t *testing.T) {
 	if _, _, err := analytic.Evaluate(t.Context(), &s.System, analytic.Options{}); !errors.Is(err, model.ErrUnsettled) {
 		t.Errorf("got error %v, want %v", err, model.ErrUnsettled)
 	}
-	judge(t, s, func(int) string { return "" })
+	checkLongRun(t, &s.System)
 }

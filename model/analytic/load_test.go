@@ -6,7 +6,6 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
-	"nines/model/modeltest"
 	"nines/model/modeltest/sketch"
 )
 
@@ -57,15 +56,9 @@ func randomLoads(d *sketch.Random, caches []int) []model.Load {
 	return list
 }
 
-// TestLoads holds systems with capacities against the sums over all states.
+// TestLoads holds systems with capacities against the interpreter.
 func TestLoads(t *testing.T) {
-	for seed := range uint64(modeltest.Cases(20, 150)) {
-		d := loaded(seed)
-		judge(t, &d.Builder, func(i int) string { return fmt.Sprintf("seed %d, %s", seed, d.Targets[i].Name) })
-		if t.Failed() {
-			return
-		}
-	}
+	eachSeed(t, 20, 150, func(t *testing.T, seed uint64) { checkLongRun(t, &loaded(seed).System) })
 }
 
 // TestExplainOverload: a cache before a part that cannot carry the full load is

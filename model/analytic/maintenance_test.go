@@ -7,7 +7,6 @@ import (
 	"slices"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/dist"
@@ -39,14 +38,8 @@ func TestPlannedWork(t *testing.T) {
 			1 - up*(1-lost), outages*(1-lost) + up/(7*day), 0},
 	} {
 		text := "component a { fails every 30d repair 2h }\ncomponent b { fails every 30d repair 2h }\n" + test.text
-		sys, diagnostics := dsl.Load("m", []byte(text), dsl.Options{})
-		if sys == nil {
-			t.Fatal(diagnostics)
-		}
-		results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		sys := parse(t, text)
+		results := evaluateAll(t, sys, analytic.Options{})
 		for m, want := range map[model.Measure]float64{
 			model.Unavailability: test.unavailability, model.Outages: test.rate * model.Year, model.Planned: test.planned * model.Year,
 		} {
@@ -72,15 +65,9 @@ func TestPlannedWorkOverTime(t *testing.T) {
 		both := 1 / (1/m + 1/r)
 		up += a*m*math.Expm1(-left/m) + (1-a)*both*math.Exp(-date/r)*math.Expm1(-left/both)
 	}
-	sys, diagnostics := dsl.Load("m", []byte("mission 90d  component a { fails every 30d repair 2h }  "+
-		"maintenance m { takes a every 1w for 3m }  system s = series(a)"), dsl.Options{})
-	if sys == nil {
-		t.Fatal(diagnostics)
-	}
-	results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	sys := parse(t, "mission 90d  component a { fails every 30d repair 2h }  "+
+		"maintenance m { takes a every 1w for 3m }  system s = series(a)")
+	results := evaluateAll(t, sys, analytic.Options{})
 	if got, _ := results[0].Find(model.IntervalAvailability); !(math.Abs(got.Value-up/end) <= 1e-12) {
 		t.Errorf("got %.15g, want %.15g", got.Value, up/end)
 	}
@@ -89,11 +76,8 @@ func TestPlannedWorkOverTime(t *testing.T) {
 // TestInspectedLate has a part whose life of five years ends right after an inspection each time, so that it is down
 // for a year: the bounds hold that.
 func TestInspectedLate(t *testing.T) {
-	sys, _ := dsl.Load("m", []byte("component a { fails silent every fixed(5y) detect every 1y repair fixed(1m) }  system s = series(a)"), dsl.Options{})
-	results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	sys := parse(t, "component a { fails silent every fixed(5y) detect every 1y repair fixed(1m) }  system s = series(a)")
+	results := evaluateAll(t, sys, analytic.Options{LongRun: true})
 	if got, known := results[0].Find(model.Availability); !known || !got.Bounded || got.Low > 5./6 || got.High < 5./6 {
 		t.Errorf("the availability is %v, want bounds around 5/6", got)
 	}
@@ -118,14 +102,8 @@ func TestInspections(t *testing.T) {
 	} {
 		const parts = "component a { fails silent every 5y detect every 1y repair 1us }\ncomponent b { fails silent every 5y detect every 1y repair 1us }\n" +
 			"component c { fails silent every 5y detect every 1y from 6mo repair 1us }\n"
-		sys, diagnostics := dsl.Load("m", []byte(parts+test.text), dsl.Options{})
-		if sys == nil {
-			t.Fatal(diagnostics)
-		}
-		results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		sys := parse(t, parts+test.text)
+		results := evaluateAll(t, sys, analytic.Options{})
 		if test.name == "one" { // in the first year as in all others, since repairs take no time
 			for m, want := range map[model.Measure]float64{model.PointAvailability: math.Exp(-x), model.IntervalAvailability: survives(x)} {
 				if got, _ := results[0].Find(m); got.Method != model.Exact || math.Abs(got.Value-want) > 1e-9 {
@@ -154,14 +132,8 @@ func TestInspectedAgeing(t *testing.T) {
 	for _, system := range []string{"series(a)", "any of (a, b)", "2 of (a, b, c)", "not(parallel(a, c))", "mix(30% a, 70% b)", "any of (a, d)"} {
 		var results [2]model.Result
 		for i, text := range []string{parts, regexp.MustCompile(`every (\dy) detect`).ReplaceAllString(parts, "every weibull(shape 1, mean $1) detect")} {
-			sys, diagnostics := dsl.Load("m", []byte(text+"system s = "+system), dsl.Options{})
-			if sys == nil {
-				t.Fatal(diagnostics)
-			}
-			found, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})
-			if err != nil {
-				t.Fatal(err)
-			}
+			sys := parse(t, text+"system s = "+system)
+			found := evaluateAll(t, sys, analytic.Options{})
 			results[i] = found[0]
 		}
 		for _, want := range results[0].Values {
@@ -196,14 +168,8 @@ func TestOtherRounds(t *testing.T) {
 	const text = "component a { fails every 30d repair 2h }  component b { fails every 30d repair 2h }\n" +
 		"maintenance m { takes a every 1w for 1h }  system s = series(a)\n"
 	for more, want := range map[string]bool{"": true, "maintenance n { takes b every 1w for 1h }  system u = series(b)": false} {
-		sys, diagnostics := dsl.Load("m", []byte(text+more), dsl.Options{})
-		if sys == nil {
-			t.Fatal(diagnostics)
-		}
-		results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		sys := parse(t, text+more)
+		results := evaluateAll(t, sys, analytic.Options{})
 		for _, m := range []model.Measure{model.MTTF, model.Reliability, model.PointAvailability, model.IntervalAvailability} {
 			if v, known := results[0].Find(m); !known || v.Method == model.Exact != want {
 				t.Errorf("with %q: %s is %s", more, m, v.Method)

@@ -21,10 +21,7 @@ func TestMethods(t *testing.T) {
 			}
 			sys := parse(t, string(text))
 			results := func(opts analytic.Options) []model.Result {
-				all, _, err := analytic.Evaluate(t.Context(), sys, opts)
-				if err != nil {
-					t.Fatal(err)
-				}
+				all := evaluateAll(t, sys, opts)
 				return all
 			}
 			with, without := results(analytic.Options{}), results(analytic.Options{}.Without(name))

@@ -17,10 +17,7 @@ func TestPlannedInGroups(t *testing.T) {
 	for _, group := range []string{"standby a { pg x 2 switch 2m }", "standby a { pg x 2 switch 2m returns }", "quorum a { pg x 3 elect 2m }"} {
 		text := "component pg { fails every 10d repair 4h }\n" + group + "\nmaintenance p { takes a every 1w for 2h announced }  system s = a"
 		find := func(text string, m model.Measure) float64 {
-			results, _, err := analytic.Evaluate(t.Context(), parse(t, text), analytic.Options{LongRun: true})
-			if err != nil {
-				t.Fatal(err)
-			}
+			results := evaluateAll(t, parse(t, text), analytic.Options{LongRun: true})
 			v, _ := results[0].Find(m)
 			return v.Value
 		}

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 )
@@ -33,10 +32,7 @@ func published(t *testing.T, block string) {
 			lines = append(lines, line)
 		}
 	}
-	sys, diagnostics := dsl.Load("case", []byte(strings.Join(lines, "")), dsl.Options{})
-	if sys == nil {
-		t.Fatal(diagnostics)
-	}
+	sys := parse(t, strings.Join(lines, ""))
 	results := evaluate(t, sys, analytic.Options{})
 	for _, line := range values {
 		f := strings.Fields(line)

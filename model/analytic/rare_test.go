@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 )
@@ -18,10 +17,7 @@ func TestRare(t *testing.T) {
 	for _, c := range []struct{ k, n int }{{1, 2}, {1, 3}, {2, 4}, {8, 10}, {45, 50}, {1, 20}} {
 		for _, every := range []float64{1e6, 1e9} { // h, repairs take one
 			text := fmt.Sprintf("component part { fails every %.0fh repair 1h }\nsystem s = %d of part x %d\ncrew one x 1 { repairs part }\n", every, c.k, c.n)
-			sys, diagnostics := dsl.Load("case", []byte(text), dsl.Options{})
-			if sys == nil {
-				t.Fatal(diagnostics)
-			}
+			sys := parse(t, text)
 			what := fmt.Sprintf("%d of %d, %g", c.k, c.n, every)
 			down, first := birthDeath(c.k, c.n, 1/every)
 			r := evaluate(t, sys, analytic.Options{})["s"]

@@ -6,10 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
-	"nines/model/markov"
 )
 
 // TestSameStandby: models that say the same in other words have the same figures.
@@ -69,104 +67,44 @@ func TestSameStandby(t *testing.T) {
 	}
 }
 
-// TestPlaces holds a standby with two active members against its chain written out: a place whose
-// member has failed is given, after detect, to the next in turn that is up and free; without one it
-// waits, after the places that wait already, for any to be so or for its own member to be back. After
-// a promotion that has failed it has none, and begins with the first.
-func TestPlaces(t *testing.T) {
-	const detect, takes, repair = 3, 4, 5 // h
-	for _, fails := range [][]float64{{9, 9, 9}, {9, 20, 30}, {9, 9, 30, 30}, {9, 20, 30, 40}} {
-		type place struct{ phase, member, turn int } // of the phases below
-		const (
-			running, noticing, pending, switching, waiting = 0, 1, 2, 3, 4
-		)
-		type state struct {
-			down   [4]bool
-			places [2]place
+// TestStandbys holds each rule of standbys and elections against the interpreter.
+func TestStandbys(t *testing.T) {
+	parts := func(lives ...int) (text string) {
+		for i, life := range lives {
+			text += fmt.Sprintf("component %c { fails every %dh repair 5h }\n", 'a'+i, life)
 		}
-		next := func(s *state, p int) {
-			at := &s.places[p]
-			for step := 1; step <= len(fails); step++ {
-				m, other := (at.member+step)%len(fails), s.places[1-p]
-				if !s.down[m] && (other.phase == waiting || other.member != m) {
-					*at = place{phase: switching, member: m}
-					return
+		return text
+	}
+	const hidden = "domain z { fails silent every 50h detect 1h repair 3h }\ncomponent a in z { fails every 9h repair 5h }\n" +
+		"component b { fails silent every 20h detect 2h repair 4h  fails restart every 30h repair 1h resync 2h }\ncomponent c { fails byzantine every 30h detect 2h repair 4h }\n"
+	for name, text := range map[string]string{
+		"two of three alike": parts(9, 9, 9) + "standby g { 2 of (a, b, c) detect 3h switch 4h }",
+		"two of three":       parts(9, 20, 30) + "standby g { 2 of (a, b, c) detect 3h switch 4h }",
+		"two of two pairs":   parts(9, 9, 30, 30) + "standby g { 2 of (a, b, c, d) detect 3h switch 4h }",
+		"two of four":        parts(9, 20, 30, 40) + "standby g { 2 of (a, b, c, d) detect 3h switch 4h }",
+		"a person helps":     parts(9, 20, 30) + "standby g { (a, b, c) warm 30% detect 1h switch 2h succeeds 80% else 6h }",
+		"needs":              parts(9, 20, 30) + "standby g { (a, b) detect 1h switch 2h needs c }",
+		"returns":            parts(9, 20, 30) + "standby g { (a, b, c) detect 1h switch 2h returns }",
+		"a shared spare":     parts(9, 20, 30) + "standby g { (a, c) cold switch 2h }  standby h { (b, c) cold switch 1h }  system both = series(g, h)",
+		"all come back at once": "domain z { fails every 30h repair 5h }  component a in z { fails every 9h repair 2h }  component b in z { fails every 20h repair 2h }\n" +
+			"standby g { (a, b) detect 1h switch 2h }",
+		"hidden failures":  hidden + "standby g { (a, b, c) detect 1h switch 2h }",
+		"a switch at once": hidden + "standby g { (a, b, c) detect 1h }",
+		"an election":      hidden + "quorum q { (a, b, c) elect 1h }  system led = q  component d { fails every 9h repair 5h }  standby g { d x 2 }",
+		// A hall on a diesel that has started leaves the van to the other hall, which may need it.
+		"a shared spare stays free": `component grid { fails every 10d repair 4d }  component other { fails every 8d repair 3d }
+			component van { never fails }  component diesel { unavailability 30% }
+			standby g { (grid, van, diesel) }  standby h { (other, van) }  require h.takeovers <= 1/y`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			sys := parse(t, text+"\nrequire g.takeovers <= 1/y")
+			o, measures := newOracle(t, sys), []model.Measure{model.Unavailability, model.Outages, model.WrongShare, model.MTTF}
+			for _, r := range evaluateAll(t, sys, analytic.Options{Measures: append(measures, model.Takeovers)}) {
+				if o.check(r, 1e-9, measures...); r.Target.Kind == "standby" {
+					o.check(r, 1e-9, model.Takeovers)
 				}
 			}
-			if at.phase == noticing {
-				at.phase = pending
-			} else if at.phase == switching {
-				at.phase, at.member = waiting, len(fails)-1 // the first is the next
-			}
-		}
-		chain, err := markov.Explore(state{places: [2]place{{member: 0}, {member: 1}}}, func(s state, emit func(state, float64)) {
-			follow := func(s state, mean float64) {
-				var vacant []int
-				for p := range s.places {
-					at := &s.places[p]
-					switch {
-					case at.phase < switching && !s.down[at.member]:
-						*at = place{member: at.member}
-					case at.phase == running:
-						at.phase = noticing
-					case at.phase == pending || at.phase == waiting:
-						vacant = append(vacant, p)
-					}
-				}
-				slices.SortStableFunc(vacant, func(p, q int) int { return (s.places[p].turn+2)%3 - (s.places[q].turn+2)%3 }) // 0 is last
-				turn := 1
-				for _, p := range vacant {
-					if next(&s, p); s.places[p].phase != switching {
-						s.places[p].turn = turn
-						turn++
-					}
-				}
-				emit(s, 1/mean)
-			}
-			for m, every := range fails {
-				after := s
-				after.down[m] = !s.down[m]
-				if s.down[m] {
-					every = repair
-				}
-				follow(after, every)
-			}
-			for p, at := range s.places {
-				after := s
-				switch {
-				case at.phase == noticing:
-					next(&after, p)
-					follow(after, detect)
-				case at.phase == switching && s.down[at.member]:
-					next(&after, p)
-					follow(after, takes)
-				case at.phase == switching:
-					after.places[p] = place{member: at.member}
-					follow(after, takes)
-				}
-			}
-		}, markov.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		steady, err := chain.Steady(nil, markov.Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		want := 0.0
-		for i, s := range chain.States {
-			if s.places[0].phase != running || s.places[1].phase != running {
-				want += steady.Prob[i]
-			}
-		}
-		text, names := "", []string{"a", "b", "c", "d"}[:len(fails)]
-		for i, name := range names {
-			text += fmt.Sprintf("component %s { fails every %gh repair %dh }\n", name, fails[i], repair)
-		}
-		text += fmt.Sprintf("standby g { 2 of (%s) detect %dh switch %dh }", strings.Join(names, ", "), detect, takes)
-		if got, _ := standbyG(t, text); !near(got, want, 1e-9) {
-			t.Errorf("members that fail every %v h: got unavailability %v, want %v", fails, got, want)
-		}
+		})
 	}
 }
 
@@ -186,10 +124,7 @@ func TestSurvivors(t *testing.T) {
 		{partly, "a", false}, // nobody leaves a site that answers 60 %
 		{partly, "any 2 of component except c", true},
 	} {
-		sys, list := dsl.Load("", []byte(c.text+"require g survives "+c.without+"\n"), dsl.Options{})
-		if sys == nil {
-			t.Fatalf("%v\n%s", list, c.text)
-		}
+		sys := parse(t, c.text+"require g survives "+c.without+"\n")
 		v, err := analytic.Survives(t.Context(), sys, &sys.Requirements[0], analytic.Options{})
 		if err != nil {
 			t.Fatal(err)
@@ -202,10 +137,7 @@ func TestSurvivors(t *testing.T) {
 
 // standbyG gives the unavailability of standby g of a model, and its takeovers.
 func standbyG(t *testing.T, text string) (unavailability, takeovers float64) {
-	sys, list := dsl.Load("", []byte(text+"\nrequire g.takeovers <= 1/y\n"), dsl.Options{})
-	if sys == nil {
-		t.Fatalf("%v\n%s", list, text)
-	}
+	sys := parse(t, text+"\nrequire g.takeovers <= 1/y\n")
 	r := evaluate(t, sys, analytic.Options{Measures: []model.Measure{model.Unavailability, model.Takeovers}})["g"]
 	u, _ := r.Find(model.Unavailability)
 	n, found := r.Find(model.Takeovers)
@@ -223,10 +155,7 @@ component first { unavailability 2% }
 component other { unavailability 30% }
 standby supply { (grid, first, other) }
 system house = supply`
-	sys, diagnostics := dsl.Load("s.nines", []byte(text), dsl.Options{})
-	if sys == nil {
-		t.Fatal(diagnostics)
-	}
+	sys := parse(t, text)
 	const neither, cycle = 0.02 * 0.3, 60*day + 3*hour
 	r := evaluate(t, sys, analytic.Options{})["house"]
 	measure(t, r, model.Outages, neither*model.Year/cycle, 1e-12)
@@ -236,83 +165,11 @@ system house = supply`
 
 // TestOthersNotBlamed: who waits in a standby costs a target nothing that needs the active member alone.
 func TestOthersNotBlamed(t *testing.T) {
-	sys, list := dsl.Load("", []byte("component a { fails every 60d repair 3h }\ncomponent b { fails every 6d repair 3h }\ncomponent c { fails every 9d repair 3h }\n"+
-		"standby g { (a, b) }\nsystem other = g\nsystem alone = any of (a, c)\n"), dsl.Options{})
-	if sys == nil {
-		t.Fatal(list)
-	}
+	sys := parse(t, "component a { fails every 60d repair 3h }\ncomponent b { fails every 6d repair 3h }\ncomponent c { fails every 9d repair 3h }\n"+
+		"standby g { (a, b) }\nsystem other = g\nsystem alone = any of (a, c)\n")
 	for _, c := range evaluate(t, sys, analytic.Options{Budget: true})["alone"].Budget {
 		if !near(c.Share, 0.5, 1e-9) {
 			t.Errorf("%s has the share %g of the downtime, want a and c with 0.5 each", c.Name, c.Share)
-		}
-	}
-}
-
-// TestSharedSpareStaysFree: a hall on a diesel that has started leaves the van to the other hall, which may need
-// it. The chain is worked out by hand; all switches take no time.
-func TestSharedSpareStaysFree(t *testing.T) {
-	const text = `
-component grid   { fails every 10d repair 4d }
-component other  { fails every 8d repair 3d }
-component van    { never fails }
-component diesel { unavailability 30% }
-standby first  { (grid, van, diesel) }
-standby second { (other, van) }
-require first.takeovers <= 1000/y
-require second.takeovers <= 1000/y`
-	sys, diagnostics := dsl.Load("s.nines", []byte(text), dsl.Options{})
-	if sys == nil {
-		t.Fatal(diagnostics)
-	}
-	grid, gridBack, other, otherBack := 1/(10*day), 1/(4*day), 1/(8*day), 1/(3*day)
-	const (
-		bothUp       = "both on their own"
-		firstOnVan   = "the first on the van"
-		secondOnVan  = "the second on the van"
-		secondWaits  = "the first on the van, the second out"
-		onDiesel     = "the first on the diesel, the second on the van"
-		firstWaits   = "the first out, the second on the van"
-		onDieselFree = "the first on the diesel, the van free"
-	)
-	space, err := markov.Explore(bothUp, func(s string, emit func(string, float64)) {
-		switch s {
-		case bothUp:
-			emit(firstOnVan, grid)
-			emit(secondOnVan, other)
-		case firstOnVan:
-			emit(bothUp, gridBack)
-			emit(secondWaits, other)
-		case secondOnVan:
-			emit(bothUp, otherBack)
-			emit(onDiesel, grid*0.7)
-			emit(firstWaits, grid*0.3)
-		case secondWaits:
-			emit(secondOnVan, gridBack)
-			emit(firstOnVan, otherBack)
-		case onDiesel:
-			emit(secondOnVan, gridBack)
-			emit(onDieselFree, otherBack)
-		case firstWaits:
-			emit(secondOnVan, gridBack)
-			emit(firstOnVan, otherBack)
-		case onDieselFree:
-			emit(bothUp, gridBack)
-			emit(onDiesel, other)
-		}
-	}, markov.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	long, err := space.Steady(nil, markov.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	results := evaluate(t, sys, analytic.Options{Measures: []model.Measure{model.Unavailability}})
-	for name, out := range map[string]string{"first": firstWaits, "second": secondWaits} {
-		want, _ := space.Where(func(s string) bool { return s == out }).Split(long.Prob)
-		r := results[name]
-		if got, _ := r.Find(model.Unavailability); !near(got.Value, want, 1e-9) {
-			t.Errorf("%s: got an unavailability of %v, want %v", name, got.Value, want)
 		}
 	}
 }

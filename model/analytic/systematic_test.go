@@ -9,15 +9,10 @@ import (
 )
 
 // A gallery has one target for each structure, over the same parts.
-type gallery struct {
-	sketch.Builder
-	texts []string
-}
+type gallery struct{ sketch.Builder }
 
-func (g *gallery) show(node int, text string, args ...any) int {
-	g.Target(fmt.Sprint(len(g.Targets)), node)
-	g.texts = append(g.texts, fmt.Sprintf(text, args...))
-	return node
+func (g *gallery) show(node int, name string, args ...any) {
+	g.Target(fmt.Sprintf(name, args...), node)
 }
 
 // four has one part of each behaviour.
@@ -72,14 +67,13 @@ func TestEveryGate(t *testing.T) {
 			g.showService(upAt, leaves[:1], leaves[1:], "service needs the first, uses the rest of %v", set)
 		}
 	}
-	judge(t, &g.Builder, func(i int) string { return g.texts[i] })
+	checkLongRun(t, &g.System)
 }
 
 func (g *gallery) showService(upAt float64, needs, uses []int, text string, args ...any) {
-	node := g.Service(fmt.Sprintf("service %d", len(g.Nodes)), upAt, needs...)
+	node := g.Service(fmt.Sprintf("%d: %s", len(g.Nodes), fmt.Sprintf(text, args...)), upAt, needs...)
 	g.Nodes[node].Uses = uses
 	g.Report(node)
-	g.texts = append(g.texts, fmt.Sprintf(text, args...))
 }
 
 // TestEveryPair takes the gates of two branches over all pairs of a choice of
@@ -122,5 +116,5 @@ func TestEveryPair(t *testing.T) {
 			}
 		}
 	}
-	judge(t, &g.Builder, func(i int) string { return g.texts[i] })
+	checkLongRun(t, &g.System)
 }

@@ -13,16 +13,10 @@ import (
 // more are followed.
 func TestLimited(t *testing.T) {
 	s := sketch.Standbys(3, true)
-	want, _, err := analytic.Evaluate(t.Context(), &s.System, analytic.Options{Targets: []string{"both"}, At: 50})
-	if err != nil {
-		t.Fatal(err)
-	}
+	want := evaluateAll(t, &s.System, analytic.Options{Targets: []string{"both"}, At: 50})
 	last := 1.0
 	for _, states := range []int{100, 1000, 2600} {
-		got, _, err := analytic.Evaluate(t.Context(), &s.System, analytic.Options{Targets: []string{"both"}, At: 50, MaxStates: states})
-		if err != nil {
-			t.Fatal(err)
-		}
+		got := evaluateAll(t, &s.System, analytic.Options{Targets: []string{"both"}, At: 50, MaxStates: states})
 		for i, r := range got {
 			for _, v := range r.Values {
 				exact, ok := want[i].Find(v.Measure)
