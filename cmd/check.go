@@ -109,10 +109,9 @@ func (f *checkFlags) outcome(c *report.Checks) error {
 	return nil
 }
 
-// checkAll checks every file in every scenario that is wanted. That a model is wrong
-// is a result.
+// checkAll checks every file in every scenario that was asked for. A model with errors does not end it.
 func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error) {
-	var list []report.Checked
+	var list []report.Check
 	var left []string
 	for _, file := range models(files) {
 		if p.ctx.Err() != nil {
@@ -124,31 +123,11 @@ func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error
 			return nil, err
 		}
 		for _, scenario := range scenarios {
-			flags := f.modelFlags
-			flags.scenario = scenario
-			m := report.Checked{Report: p.newReport("check", file, &flags, &model.System{})}
-			sys, diagnostics, err := p.open(file, &flags)
-			if unkept(diagnostics) {
-				sys = nil
-			}
-			m.Diagnostics, m.Wrong = diagnostics, sys == nil
-			if err == nil && sys != nil {
-				err = checkTargets(sys, copiesOf(sys, f.systems))
-			}
-			if err == nil && sys != nil {
-				m.System = sys
-				err = p.decide(p.ctx, &m, copiesOf(sys, f.systems), &f.decideFlags, p.text(file, &flags))
-				m.Diagnostics = append(m.Diagnostics, p.readings(sys, m.Diagnostics)...)
-				if f.sure.p.P > 0 || uncertainty.Quick(sys) {
-					m.Diagnostics = append(m.Diagnostics, p.addCases(file, &flags, &m, f.options(nil), f.sure.p.P)...)
-				} else if slices.ContainsFunc(m.Verdicts, func(v model.Verdict) bool { return v.Requirement.Survives == nil }) {
-					m.Diagnostics = append(m.Diagnostics, rangesLeftOut(sys, "--sure 90% asks for it")...)
-				}
-			}
-			p.show(slices.DeleteFunc(slices.Clone(m.Diagnostics), func(d model.Diagnostic) bool {
+			m, err := p.check(file, scenario, f)
+			p.show(lists.Filter(m.Diagnostics, func(d model.Diagnostic) bool {
 				shown := f.shown[d]
 				f.shown[d] = true
-				return shown
+				return !shown
 			}), model.Warning)
 			if err != nil && p.ctx.Err() != nil {
 				left = append(left, file[0])
@@ -165,7 +144,36 @@ func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error
 		p.line.Load().end()
 		report.Failure(p.stderr, fmt.Sprintf("%v, not checked: %s", p.reason(f.stopped), strings.Join(left, ", ")), "", p.style(p.stderr))
 	}
-	return report.NewChecks(list, f.strict, rules()), nil
+	return report.NewChecks(list, rules()), nil
+}
+
+// check decides the requirements of one model in one scenario.
+func (p *program) check(files []string, scenario string, f *checkFlags) (report.Check, error) {
+	flags := f.inScenario(scenario)
+	sys, diagnostics, err := p.open(files, flags)
+	m := report.Check{Strict: f.strict, Wrong: unkept(diagnostics) || sys == nil}
+	if m.Wrong {
+		sys = &model.System{}
+	}
+	m.Report = p.newReport("check", files, flags, sys)
+	m.Diagnostics = diagnostics
+	if m.Wrong {
+		m.SetVerdicts(nil)
+		return m, err
+	}
+	systems := copiesOf(sys, f.systems)
+	if err := checkTargets(sys, systems); err != nil {
+		return m, err
+	}
+	verdicts, err := p.decide(p.ctx, &m, systems, &f.decideFlags, p.text(files, flags))
+	m.Diagnostics = append(m.Diagnostics, p.readings(sys, m.Diagnostics)...)
+	if f.sure.p.P > 0 || uncertainty.Quick(sys) {
+		m.Diagnostics = append(m.Diagnostics, p.addCases(files, flags, sys, verdicts, f.options(nil), f.sure.p.P)...)
+	} else if slices.ContainsFunc(verdicts, func(v model.Verdict) bool { return v.Requirement.Survives == nil }) {
+		m.Diagnostics = append(m.Diagnostics, rangesLeftOut(sys, "--sure 90% asks for it")...)
+	}
+	m.SetVerdicts(verdicts)
+	return m, err
 }
 
 // fix writes the edits of the mistakes in a file into it, and says what it changed.
@@ -208,11 +216,11 @@ func unkept(diagnostics []model.Diagnostic) bool {
 
 // addCases finds out in how many cases each requirement on a measure holds, as far as params have
 // ranges. If a share of them is wanted, that decides, and what is not known of it stays undecided.
-func (p *program) addCases(files []string, f *modelFlags, m *report.Checked, opts analytic.Options, wanted float64) []model.Diagnostic {
-	names := uncertainty.Params(m.System)
+func (p *program) addCases(files []string, f *modelFlags, sys *model.System, verdicts []model.Verdict, opts analytic.Options, wanted float64) []model.Diagnostic {
+	names := uncertainty.Params(sys)
 	groups := map[float64][]*model.Verdict{}
-	for i := range m.Verdicts {
-		v := &m.Verdicts[i]
+	for i := range verdicts {
+		v := &verdicts[i]
 		if names == nil || v.Requirement.Survives != nil {
 			continue
 		}
@@ -226,7 +234,7 @@ func (p *program) addCases(files []string, f *modelFlags, m *report.Checked, opt
 	for _, at := range slices.Sorted(maps.Keys(groups)) {
 		opts.At, opts.Targets, opts.Measures = at, nil, nil
 		for _, v := range groups[at] {
-			opts.Targets = append(opts.Targets, m.System.Targets[v.Requirement.Target].Name)
+			opts.Targets = append(opts.Targets, sys.Targets[v.Requirement.Target].Name)
 			opts.Measures = append(opts.Measures, v.Requirement.Measure)
 		}
 		opts.Targets = lists.Unique(opts.Targets)
@@ -237,8 +245,7 @@ func (p *program) addCases(files []string, f *modelFlags, m *report.Checked, opt
 		for _, v := range groups[at] {
 			held, known := 0, 0
 			for _, results := range cases {
-				result := lists.Find(results, func(r model.Result) bool { return r.Target.Name == m.System.Targets[v.Requirement.Target].Name })
-				switch v.Requirement.Judge(result).Status {
+				switch v.Requirement.Judge(uncertainty.Of(sys.Targets[v.Requirement.Target], results)).Status {
 				case model.Pass:
 					held, known = held+1, known+1
 				case model.Fail:

@@ -68,7 +68,7 @@ func (p *program) timeCurves(ctx context.Context, variants []report.Variant, f *
 				return found.Results, ctx.Err()
 			})
 			if err == nil {
-				v.Simulation = &report.Simulation{Seed: f.seed, Runs: found[0].Values[fewSteps].Runs, Confidence: plotConfidence}
+				v.SetSimulation(&report.Simulation{Seed: f.seed, Runs: found[0].Values[fewSteps].Runs, Confidence: plotConfidence})
 			}
 		}
 		if err != nil {
@@ -257,8 +257,9 @@ func (p *program) distributions(ctx context.Context, variants []report.Variant, 
 		if found.Partial {
 			return nil, ctx.Err()
 		}
-		v.Simulation = p.simulated(found, opts)
-		r := &found.Results[0]
+		v.SetSimulation(p.simulated(found, opts))
+		v.SetResults(found.Results)
+		r := &v.Results[0]
 		switch d := r.Spread; {
 		case f.kind.value == downtimeKind && len(d.Windows) > 0:
 			charts = append(charts, report.DowntimeChart(v, r))
@@ -267,7 +268,7 @@ func (p *program) distributions(ctx context.Context, variants []report.Variant, 
 		case f.kind.value == firstOutageKind && d.FirstFailure != nil:
 			charts = append(charts, report.SimulatedLifetimeChart(v, r))
 		default:
-			return nil, unknown("nothing was seen of %s of %s in %d runs", f.kind.value, r.Target.Name, v.Simulation.Runs)
+			return nil, unknown("nothing was seen of %s of %s in %d runs", f.kind.value, r.Name, v.Simulation.Runs)
 		}
 	}
 	if len(charts) == 1 && len(charts[0].Above) < 2 {

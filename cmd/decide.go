@@ -54,7 +54,7 @@ type decision struct {
 // decide gives the verdicts on a model: exactly where there is a method, else
 // by simulation. What it has no answer for stays undecided, with a reason.
 // Only what is required of some systems is decided, if they are named.
-func (p *program) decide(ctx context.Context, m *report.Checked, systems []string, f *decideFlags, text *edit.Text) error {
+func (p *program) decide(ctx context.Context, m *report.Check, systems []string, f *decideFlags, text *edit.Text) ([]model.Verdict, error) {
 	d := &decision{program: p, decideFlags: f, sys: m.System, text: text}
 	for i := range m.System.Requirements {
 		q := &m.System.Requirements[i]
@@ -71,7 +71,7 @@ func (p *program) decide(ctx context.Context, m *report.Checked, systems []strin
 	limited, err := d.exactly(ctx, all, answer.Work(m.System))
 	if err != nil {
 		m.Wrong, m.Diagnostics = true, append(m.Diagnostics, model.Diagnostic{Summary: err.Error(), Help: unsettledHint, Pos: model.Pos{File: m.File}})
-		return nil
+		return nil, nil
 	}
 	var open []*model.Verdict // which simulation decides
 	var list []*model.Requirement
@@ -87,7 +87,7 @@ func (p *program) decide(ctx context.Context, m *report.Checked, systems []strin
 		if failed != nil {
 			err = p.leaveOpen(failed, open...)
 		} else {
-			m.Simulation = p.simulated(done, opts)
+			m.SetSimulation(p.simulated(done, opts))
 		}
 		for i := range found {
 			switch v := open[i]; {
@@ -103,8 +103,9 @@ func (p *program) decide(ctx context.Context, m *report.Checked, systems []strin
 		_, err = d.exactly(ctx, tight, 0)
 	}
 	d.addRemedies(ctx)
-	m.Verdicts, m.Results, m.Partial = d.verdicts, d.results, errors.Is(ctx.Err(), context.Canceled)
-	return err
+	m.SetResults(d.results)
+	m.Partial = errors.Is(ctx.Err(), context.Canceled)
+	return d.verdicts, err
 }
 
 // optionsFor are those of the exact engine for some requirements.

@@ -16,7 +16,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/answer"
-	"nines/cmd/internal/lists"
 	"nines/cmd/internal/report"
 	"nines/cmd/internal/uncertainty"
 	"nines/dsl"
@@ -80,8 +79,7 @@ Where bounds leave open whether a measure moves so far, the exit code is 3.`,
 			return err
 		}
 		before, after := args[0], args[len(args)-1]
-		was := &report.Side{}
-		was.System = &model.System{} // of a model that is new
+		was := &report.Side{Check: report.Check{Report: report.Report{System: &model.System{}}}} // of a model that is new
 		if f.against != "" {
 			before = f.against + ":" + after
 			if text, err := gitShow(f.against, after); err == nil {
@@ -105,7 +103,7 @@ Where bounds leave open whether a measure moves so far, the exit code is 3.`,
 		d := report.NewDiff(was, is, changes(p.declarations(before), p.declarations(after)))
 		p.addDiffRanges(d, was, is, f)
 		p.addDifferences(d, was, is)
-		failed, open := f.failIf.check(d, was.Results, is.Results)
+		failed, open := f.failIf.check(d, &was.Report, &is.Report)
 		d.Failed = failed
 		if err := p.publishAll(outputs, d); err != nil {
 			return err
@@ -126,18 +124,13 @@ Where bounds leave open whether a measure moves so far, the exit code is 3.`,
 // addDifferences simulates both versions with the same random numbers, as far as both were simulated and
 // differ in figures alone.
 func (p *program) addDifferences(d *report.Diff, was, is *report.Side) {
-	simulated := func(results []model.Result, name string) bool {
-		r := lists.Find(results, func(r model.Result) bool { return r.Target.Name == name })
-		if r == nil {
-			return false
-		}
-		u, known := r.Find(model.Unavailability)
-		return known && u.Method == model.Simulated
+	simulated := func(r *report.Result) bool {
+		return r != nil && r.Measures[model.Unavailability].Method == model.Simulated
 	}
 	var names []string
-	for i := range is.Results {
-		if name := is.Results[i].Target.Name; len(d.Changes) > 0 && simulated(is.Results, name) && simulated(was.Results, name) {
-			names = append(names, name)
+	for _, r := range is.Results {
+		if len(d.Changes) > 0 && simulated(&r) && simulated(was.ResultOf(r.Name)) {
+			names = append(names, r.Name)
 		}
 	}
 	const events = 4_000_000 // of all
@@ -220,9 +213,11 @@ func (p *program) version(ctx context.Context, file string, f *diffFlags) (*repo
 	}
 	s := &report.Side{}
 	s.Report, s.Diagnostics = p.newReport("diff", []string{file}, &f.modelFlags, sys), diagnostics
-	if err := p.decide(ctx, &s.Checked, f.systems, &f.decideFlags, p.text([]string{file}, &f.modelFlags)); err != nil {
+	verdicts, err := p.decide(ctx, &s.Check, f.systems, &f.decideFlags, p.text([]string{file}, &f.modelFlags))
+	if err != nil {
 		return nil, err
 	}
+	s.SetVerdicts(verdicts)
 	if s.Wrong {
 		p.show(s.Diagnostics[len(diagnostics):], model.Error)
 		return nil, &failure{code: exitWrong}
@@ -233,7 +228,7 @@ func (p *program) version(ctx context.Context, file string, f *diffFlags) (*repo
 	if err != nil {
 		return nil, err
 	}
-	s.Results = found.Results
+	s.SetResults(found.Results)
 	opts.Targets, opts.LongRun, opts.Work = f.targets(sys), true, answer.Work(sys)
 	const listed = 1000
 	s.Explanations, _, err = analytic.Explain(ctx, sys, analytic.ExplainOptions{Options: opts, Cuts: listed})
@@ -365,7 +360,7 @@ const conditionHint = `write it like "availability drops", "availability drops 1
 
 // check lists the conditions that came true, and where, and those of which that
 // is not known.
-func (c conditions) check(d *report.Diff, before, after []model.Result) (failed, open []string) {
+func (c conditions) check(d *report.Diff, before, after *report.Report) (failed, open []string) {
 	failed = []string{}
 	for _, one := range c {
 		var where, perhaps []string
@@ -391,18 +386,18 @@ func (c conditions) check(d *report.Diff, before, after []model.Result) (failed,
 // moved names the targets of which the measure moves further in the wrong direction
 // than is allowed, and those of which it may. The change of what is near 1 is that of
 // its complement, which has the digits.
-func (c *condition) moved(before, after []model.Result, edited bool) (certain, perhaps []string) {
-	for i := range after {
-		is := &after[i]
-		was := lists.Find(before, func(was model.Result) bool { return was.Target.Name == is.Target.Name })
-		if was == nil {
+func (c *condition) moved(before, after *report.Report, edited bool) (certain, perhaps []string) {
+	for _, result := range after.Results {
+		old := before.ResultOf(result.Name)
+		if old == nil {
 			continue
 		}
+		was, is := old.Measures, result.Measures
 		a, known := was.Find(c.measure)
 		b, still := is.Find(c.measure)
 		if !known || !still {
 			if edited && (unsure(was) || unsure(is)) {
-				perhaps = append(perhaps, is.Target.Name)
+				perhaps = append(perhaps, result.Name)
 			}
 			continue
 		}
@@ -425,9 +420,9 @@ func (c *condition) moved(before, after []model.Result, edited bool) (certain, p
 		moved := report.Moved(was, is, c.measure)
 		switch {
 		case least > allowed.High && moved:
-			certain = append(certain, is.Target.Name)
+			certain = append(certain, result.Name)
 		case most > allowed.Low && (moved || report.Hides(was, is, c.measure, edited)):
-			perhaps = append(perhaps, is.Target.Name)
+			perhaps = append(perhaps, result.Name)
 		}
 	}
 	return certain, perhaps
@@ -435,7 +430,7 @@ func (c *condition) moved(before, after []model.Result, edited bool) (certain, p
 
 // unsure says whether the down time of a target is not known, or between bounds:
 // then what it lacks is something that could not be found out.
-func unsure(r *model.Result) bool {
+func unsure(r report.Measures) bool {
 	v, known := r.Find(model.Unavailability)
 	return !known || v.Bounded
 }

@@ -85,34 +85,30 @@ func (p *program) evalCommand() *cobra.Command {
 			notes = append(append(notes, independence(sys, results)...), p.readings(sys, diagnostics)...)
 			notes = append(notes, p.firstYears(sys, results, f.seed)...)
 		}
-		r.Results, r.Selected, r.Timed, r.Each, r.Diagnostics = results, len(f.systems) > 0, f.timed(), f.each, append(diagnostics, notes...)
+		r.SetResults(results)
+		r.Selected, r.Timed, r.Each, r.Diagnostics = len(f.systems) > 0, f.timed(), f.each, append(diagnostics, notes...)
 		if found.Simulation != nil {
-			r.Simulation = p.simulated(found.Simulation, montecarlo.Options{Seed: f.seed, Confidence: answer.Confidence})
+			r.SetSimulation(p.simulated(found.Simulation, montecarlo.Options{Seed: f.seed, Confidence: answer.Confidence}))
 		}
 		if f.verify {
-			opts := montecarlo.Options{At: f.at.seconds, Targets: f.systems, Seed: f.seed}
-			if r.Verification, err = p.verify(sys, results, opts); err != nil {
+			if err := p.verify(&r, montecarlo.Options{At: f.at.seconds, Targets: f.systems, Seed: f.seed}); err != nil {
 				return err
 			}
 		}
 		if err := p.publish(&r, &f.outputFlags); err != nil {
 			return err
 		}
-		switch v := r.Verification; {
-		case v != nil && v.Disagreements() > 0:
+		switch disagreements, approximate := r.Disagreements(); {
+		case disagreements > 0:
 			hint := "one of the two engines is wrong, please report it"
-			if r.Rough() {
+			if approximate == disagreements {
 				hint = "approximations alone (≈): by how much they are off is seen above, what was assumed in the notes"
 			}
-			return &failure{exitUnmet, fmt.Errorf("the simulation disagrees with %d figures", v.Disagreements()), hint}
-		case v != nil && v.Partial:
-			return &failure{exitInterrupted, fmt.Errorf("interrupted, the simulation is of %d runs", v.Runs), ""}
-		case v != nil && v.Unfinished != "":
-			return &failure{exitUndecided, fmt.Errorf("%s, the simulation is of %d runs", v.Unfinished, v.Runs), ""}
+			return &failure{exitUnmet, fmt.Errorf("the simulation disagrees with %d figures", disagreements), hint}
 		case r.Simulation != nil && r.Simulation.Partial:
-			return &failure{exitInterrupted, fmt.Errorf("interrupted, what is simulated is of %d runs", r.Simulation.Runs), ""}
+			return &failure{exitInterrupted, fmt.Errorf("interrupted, the simulation is of %d runs", r.Simulation.Runs), ""}
 		case r.Simulation != nil && r.Simulation.Unfinished != "":
-			return &failure{exitUndecided, fmt.Errorf("%s, what is simulated is of %d runs", r.Simulation.Unfinished, r.Simulation.Runs), "allow more with --timeout"}
+			return &failure{exitUndecided, fmt.Errorf("%s, the simulation is of %d runs", r.Simulation.Unfinished, r.Simulation.Runs), "allow more with --timeout"}
 		case len(open) > 0:
 			return p.incomplete(len(open), len(results))
 		case refused > 0:
@@ -188,26 +184,28 @@ func (p *program) incomplete(missing, all int) *failure {
 // none.
 const falseAlarm = 0.001
 
-// verify simulates what has been worked out and holds one against the other.
-// Each interval is so wide that all hold together but for falseAlarm. Few rare
-// outages of great weight make that more (montecarlo/METHODS.md), so what
-// disagrees is simulated once more, with other random numbers, which decide.
-func (p *program) verify(sys *model.System, results []model.Result, opts montecarlo.Options) (*report.Verification, error) {
+// verify simulates the model and compares the results of a report with that. The intervals are so wide that all of
+// them hold together with probability 1 - falseAlarm. Rare, long outages make a false alarm likelier (see
+// montecarlo/METHODS.md), so after a disagreement a second simulation with another seed decides.
+func (p *program) verify(r *report.Report, opts montecarlo.Options) error {
 	figures := 0
-	for i := range results {
-		figures += len(results[i].Values)
+	for _, result := range r.Results {
+		figures += len(result.Measures)
 	}
 	opts.Confidence = 1 - falseAlarm/float64(max(1, figures))
-	for first := true; ; first = false {
+	for range 2 {
 		opts.Progress = p.simulationProgress("auto", stoppingRule{})
-		found, err := montecarlo.Simulate(p.ctx, sys, opts)
+		found, err := montecarlo.Simulate(p.ctx, r.System, opts)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		v := &report.Verification{Simulation: *p.simulated(found, opts), Error: falseAlarm, Results: report.Verify(results, found.Results)}
-		if !first || found.Partial || v.Disagreements() == 0 {
-			return v, nil
+		s := p.simulated(found, opts)
+		s.Error = falseAlarm
+		r.Verify(found.Results, s)
+		if disagreements, _ := r.Disagreements(); found.Partial || disagreements == 0 {
+			break
 		}
 		opts.Seed++
 	}
+	return nil
 }

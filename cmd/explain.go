@@ -136,13 +136,14 @@ func (f *explainFlags) explain(ctx context.Context, r *report.Explained, text *e
 		return nil, err
 	}
 	if simulated != nil {
-		r.Simulation = &report.Simulation{Seed: answer.Seed, Runs: simulated.Runs, Events: simulated.Events, Confidence: answer.Confidence}
+		r.SetSimulation(&report.Simulation{Seed: answer.Seed, Runs: simulated.Runs, Events: simulated.Events, Confidence: answer.Confidence})
 	}
 	report.SortAsked(r.System, list, func(x *model.Explanation) string { return x.Target.Name })
 	r.Explanations, r.Helpers, r.Columns, r.Rows = list, helpers, f.importance.chosen, f.cuts
-	r.Results = lists.Map(list, func(x model.Explanation) model.Result { return x.Result })
+	results := lists.Map(list, func(x model.Explanation) model.Result { return x.Result })
+	r.SetResults(results)
 	if !r.FaultTree {
-		notes = append(notes, independence(r.System, r.Results)...)
+		notes = append(notes, independence(r.System, results)...)
 	}
 	for i := range r.System.Requirements {
 		q := &r.System.Requirements[i]

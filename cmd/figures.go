@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"bytes"
 	"errors"
 	"io/fs"
 	"os"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/report"
 	"nines/dsl/draft"
@@ -42,14 +40,18 @@ of a model. A team keeps its own figures in ` + ownFigures + `, with the columns
 			if len(found) == 0 {
 				return wrong("nines known lists all figures", "no figure is known of %s", strings.Join(args, " "))
 			}
-			text, err := p.figuresAs(out.format.value, found)
-			if err != nil {
-				return err
+			entries := lists.Map(found, func(f figures.Figure) report.Figure { return report.Figure{Figure: f} })
+			for i := range found {
+				lines, mistake := draft.Figure(&found[i])
+				if mistake != nil && out.format.value != "csv" { // which has no lines of a model
+					return p.refuse([]string{found[i].Pos.File}, *mistake)
+				}
+				entries[i].Model = string(lines)
 			}
-			return p.write(out.file, text)
+			return p.publish(report.NewFigures(entries), &out)
 		},
 	}
-	out.bind(c, "text", "json", "csv")
+	out.bind(c, report.Formats(new(report.Figures))...)
 	return c
 }
 
@@ -72,31 +74,4 @@ func (p *program) figures(beside string) ([]figures.Figure, error) {
 		list = append(list, own...)
 	}
 	return lists.UniqueBy(append(list, figures.Known()...), func(f figures.Figure) string { return f.Key }), nil
-}
-
-// figuresAs writes figures in a format.
-func (p *program) figuresAs(format string, list []figures.Figure) ([]byte, error) {
-	var text bytes.Buffer
-	if format == "csv" {
-		err := figures.Write(&text, list)
-		return text.Bytes(), err
-	}
-	all := report.Figures{FormatVersion: report.FormatVersion, Command: "known"}
-	for i := range list {
-		lines, mistake := draft.Figure(&list[i])
-		if mistake != nil {
-			return nil, p.refuse([]string{list[i].Pos.File}, *mistake)
-		}
-		all.Figures = append(all.Figures, report.Figure{Figure: list[i], Model: string(lines)})
-		if i > 0 {
-			text.WriteByte('\n')
-		}
-		for line := range strings.Lines(string(lines)) {
-			text.WriteString(chart.Clean(strings.TrimSuffix(line, "\n")) + "\n")
-		}
-	}
-	if format == "json" {
-		return []byte(report.JSON(all)), nil
-	}
-	return text.Bytes(), nil
 }

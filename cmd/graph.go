@@ -92,7 +92,8 @@ func (f *graphFlags) graph(ctx context.Context, sys *model.System, files []strin
 	if err != nil {
 		return nil, caption, err
 	}
-	r := report.Report{File: strings.Join(files, " "), Scenario: f.scenario, Set: f.set, System: sys, Results: s.Results}
+	r := report.New("graph", report.NewInput(strings.Join(files, " "), f.scenario, f.set, sys), sys)
+	r.SetResults(s.Results)
 	caption = report.GraphCaption(&r, s.Explanations, f.down)
 	caption.Below = cmp.Or(caption.Below, unknown)
 	switch f.view.value {

@@ -66,6 +66,12 @@ func (f *modelFlags) bindMission(c *cobra.Command) {
 	c.Flags().Var(&f.mission, "mission", "let the mission last `T`")
 }
 
+// inScenario returns a copy of the flags with another scenario.
+func (f modelFlags) inScenario(name string) *modelFlags {
+	f.scenario = name
+	return &f
+}
+
 // timed says whether a time was asked for.
 func (f *modelFlags) timed() bool { return f.at.seconds > 0 || f.mission.seconds > 0 }
 
@@ -90,11 +96,11 @@ func (f *modelFlags) target(sys *model.System, what string) (string, error) {
 	return names[0], nil
 }
 
-// newReport is a report of nothing yet on a model.
+// newReport returns a report on a model, without results.
 func (p *program) newReport(command string, files []string, f *modelFlags, sys *model.System) report.Report {
-	return report.Report{
-		Command: command, File: strings.Join(files, " "), FaultTree: p.formatOf(files[0]).faultTree, Scenario: f.scenario, Set: f.set, System: sys,
-	}
+	r := report.New(command, report.NewInput(strings.Join(files, " "), f.scenario, f.set, sys), sys)
+	r.FaultTree = p.formatOf(files[0]).faultTree
+	return r
 }
 
 // load reads a model, in one file or a fault tree in several. Errors are shown

@@ -1,15 +1,12 @@
 package cmd
 
 import (
-	"bytes"
 	"cmp"
-	"fmt"
 	"math"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/quantity"
 	"nines/cmd/internal/report"
 	"nines/dsl"
 	"nines/model"
@@ -31,31 +28,10 @@ func (p *program) ninesCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var text bytes.Buffer
-			if out.format.value == "json" {
-				result := report.Equivalents{FormatVersion: report.FormatVersion, Command: "nines", Availability: a.P, Unavailability: a.Q}
-				if a.Q > 0 {
-					nines := -math.Log10(a.Q) + 0
-					result.Nines = &nines
-				}
-				d := &result.Downtime
-				for i, in := range [len(periods)]*float64{&d.Day, &d.Week, &d.Days28, &d.Days30, &d.Month, &d.Quarter, &d.Year} {
-					*in = a.Q * periods[i].seconds
-				}
-				return p.write(out.file, []byte(report.JSON(result)))
-			}
-			text.WriteString(quantity.ShortShare(a) + " available")
-			if a.Q > 0 {
-				text.WriteString(", " + quantity.Nines(-math.Log10(a.Q)) + " nines")
-			}
-			for _, p := range periods {
-				fmt.Fprintf(&text, "\n  %10s of downtime %s", quantity.Duration(a.Q*p.seconds), p.name)
-			}
-			text.WriteByte('\n')
-			return p.write(out.file, text.Bytes())
+			return p.publish(report.NewEquivalents(a), &out)
 		},
 	}
-	out.bind(c, "text", "json")
+	out.bind(c, report.Formats(new(report.Equivalents))...)
 	return c
 }
 
@@ -90,13 +66,4 @@ func availability(text string) (model.Prob, error) {
 		return p, wrong(ninesHint, "%s: expected a unit, as in %s%% or \"%s nines\"", text, text, text)
 	}
 	return percent, nil
-}
-
-// periods for which downtime is told, in seconds.
-var periods = [...]struct {
-	name    string
-	seconds float64
-}{
-	{"a day", 86400}, {"a week", 7 * 86400}, {"in 28 days", 28 * 86400}, {"in 30 days", 30 * 86400}, {"a month", model.Year / 12}, {"a quarter", model.Year / 4},
-	{"a year", model.Year},
 }

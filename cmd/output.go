@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -77,29 +76,22 @@ func checkFile(flag, file string, sources []string) error {
 	return nil
 }
 
-// publish writes a result in the format that was asked for. CSV has no place for
-// the notes of a report.
-func (p *program) publish(r report.Result, f *outputFlags) error {
-	if r, is := r.(*report.Report); is && f.format.value == "csv" {
+// publish writes a result in the format that was asked for.
+func (p *program) publish(r report.Output, f *outputFlags) error {
+	if r, is := r.(*report.Report); is && f.format.value == "csv" { // which has no place for notes
 		p.show(r.Diagnostics, model.Note)
 	}
 	return p.publishAll([]output{{f.format.value, f.file}}, r)
 }
 
-// publishAll writes a result in every format, if it can be written in all.
-func (p *program) publishAll(list []output, r report.Result) error {
-	texts := make([]bytes.Buffer, len(list))
-	for i, o := range list {
+// publishAll writes a result to each of the outputs.
+func (p *program) publishAll(list []output, r report.Output) error {
+	for _, o := range list {
 		style := report.NewStyle(report.DefaultWidth, false)
 		if o.file == stdio {
 			style = p.style(p.stdout)
 		}
-		if err := report.Write(&texts[i], r, o.format, style); err != nil {
-			return wrong("", "cannot write %s: %v", o.file, err)
-		}
-	}
-	for i, o := range list {
-		if err := p.write(o.file, texts[i].Bytes()); err != nil {
+		if err := p.write(o.file, []byte(report.Render(r, o.format, style))); err != nil {
 			return err
 		}
 	}

@@ -159,13 +159,12 @@ func (p *program) variants(files []string, f *plotFlags) ([]report.Variant, erro
 			return nil, err
 		}
 		for _, scenario := range scenarios {
-			flags := f.modelFlags
-			flags.scenario = scenario
-			sys, diagnostics, err := p.load(file, &flags)
+			flags := f.inScenario(scenario)
+			sys, diagnostics, err := p.load(file, flags)
 			if err != nil {
 				return nil, err
 			}
-			r := &report.Explained{Report: p.newReport("plot", file, &flags, sys)}
+			r := &report.Explained{Report: p.newReport("plot", file, flags, sys)}
 			r.Diagnostics = diagnostics
 			name := cmp.Or(scenario, "as written") // what tells it apart: the scenario, the file, or both
 			if several {
@@ -216,29 +215,52 @@ func (p *program) scenarios(file string, names []string) ([]string, error) {
 	return list, nil
 }
 
-// ninesPicture evaluates every target in the long run.
+// ninesPicture draws the availability of every target.
 func (p *program) ninesPicture(ctx context.Context, variants []report.Variant, f *plotFlags) (chart.Picture, error) {
-	err := p.parallel(ctx, len(variants), func(ctx context.Context, i int) error {
-		v := &variants[i]
-		if v.Results != nil {
-			return nil
-		}
-		opts := f.options(f.systems)
-		opts.LongRun = true
-		found, err := answer.Evaluate(ctx, v.System, answer.Options{Options: opts})
-		if err == nil {
-			v.Results = found.Results
-		}
-		return err
-	})
-	if err != nil {
+	if err := p.evaluateVariants(ctx, variants, f, func(report.Variant) ([]string, error) { return f.systems, nil }); err != nil {
 		return nil, err
 	}
-	known := func(r model.Result) bool { _, ok := r.Find(model.Unavailability); return ok }
+	known := func(r report.Result) bool { _, ok := r.Measures[model.Unavailability]; return ok }
 	if !slices.ContainsFunc(variants, func(v report.Variant) bool { return slices.ContainsFunc(v.Results, known) }) {
 		return nil, unknown("no availability is known")
 	}
 	return report.NinesChart(variants), nil
+}
+
+// costs draws what every variant costs, including the downtime of one target.
+func (p *program) costs(ctx context.Context, variants []report.Variant, f *plotFlags) (chart.Picture, error) {
+	err := p.evaluateVariants(ctx, variants, f, func(v report.Variant) ([]string, error) {
+		targets, _ := f.explained(v.System)
+		if _, err := f.only(v.System); len(targets) != 1 {
+			return nil, err
+		}
+		if money := v.System.Targets[0].Money; money == nil || !money.Priced {
+			return nil, &failure{exitUndecided, fmt.Errorf("nothing in %s has a price", v.File), "write `costs 420/mo` into a component"}
+		}
+		return targets, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return report.CostChart(variants), nil
+}
+
+// evaluateVariants gives every variant that has no results yet those of the long run, for the targets chosen for it.
+func (p *program) evaluateVariants(ctx context.Context, variants []report.Variant, f *plotFlags, choose func(report.Variant) ([]string, error)) error {
+	return p.parallel(ctx, len(variants), func(ctx context.Context, i int) error {
+		v := variants[i]
+		targets, err := choose(v)
+		if err != nil || len(v.Results) > 0 {
+			return err
+		}
+		opts := f.options(targets)
+		opts.LongRun = true
+		found, err := answer.Evaluate(ctx, v.System, answer.Options{Options: opts})
+		if err == nil {
+			v.SetResults(found.Results)
+		}
+		return err
+	})
 }
 
 // causes explains one target of every variant.
@@ -254,7 +276,7 @@ func (p *program) causes(ctx context.Context, variants []report.Variant, f *plot
 		if v.Explanations, _, err = analytic.Explain(ctx, v.System, analytic.ExplainOptions{Options: opts}); err != nil {
 			return err
 		}
-		v.Results = []model.Result{v.Explanations[0].Result}
+		v.SetResults([]model.Result{v.Explanations[0].Result})
 		return nil
 	})
 	if err != nil {
@@ -287,20 +309,19 @@ func (p *program) ranges(_ context.Context, variants []report.Variant, f *plotFl
 	case uncertainty.Params(v.System) == nil:
 		return nil, wrong("write `param undo = 30m (10m to 90m)`", "no param of %s has a range", v.File)
 	}
-	flags := f.modelFlags
-	flags.scenario = v.Scenario
+	flags := f.inScenario(v.Scenario)
 	opts := f.options([]string{target})
-	as, err := p.evaluateChoices([]string{v.File}, &flags, opts, []uncertainty.Choice{nil})
+	as, err := p.evaluateChoices([]string{v.File}, flags, opts, []uncertainty.Choice{nil})
 	if err != nil {
 		return nil, err
 	}
-	v.Results = as[0]
-	notes := append(p.addRanges([]string{v.File}, &flags, v.System, v.Results, opts),
-		p.addSensitivity([]string{v.File}, &flags, v.System, []*model.Result{&v.Results[0]}, opts)...)
+	results := as[0]
+	notes := append(p.addRanges([]string{v.File}, flags, v.System, results, opts),
+		p.addSensitivity([]string{v.File}, flags, v.System, []*model.Result{&results[0]}, opts)...)
 	if notes != nil {
 		return nil, unknown("%s", notes[0].Summary)
 	}
-	return report.RangesChart(v), nil
+	return report.RangesChart(v, &results[0]), nil
 }
 
 // only is the one target of a picture that has room for one.

@@ -66,7 +66,7 @@ It exits with 0 also if a requirement fails: nines check is for CI.`,
 		if err != nil {
 			return err
 		}
-		s := &reportPage{p, f, files, sys, &report.Page{}}
+		s := &reportPage{p, f, files, sys, &report.Page{}, nil}
 		var interrupted error
 		// a thing that cannot be known is left out, and the page says so
 		for _, step := range []struct {
@@ -99,9 +99,10 @@ It exits with 0 also if a requirement fails: nines check is for CI.`,
 type reportPage struct {
 	*program
 	*reportFlags
-	files []string
-	sys   *model.System
-	page  *report.Page
+	files   []string
+	sys     *model.System
+	page    *report.Page
+	results []model.Result // of the engine, for page.Answer
 }
 
 // report is one of nothing yet.
@@ -124,14 +125,16 @@ func (s *reportPage) answer() error {
 	if err != nil {
 		return err
 	}
-	r.Results, r.Diagnostics = found.Results, found.Notes
-	report.SortAsked(s.sys, r.Results, func(r *model.Result) string { return r.Target.Name })
-	s.page.Answer = &r
-	m := report.Checked{Report: s.report()}
-	if err := s.decide(s.ctx, &m, s.systems, &decideFlags{limitFlags: s.limitFlags, confidence: decideConfidence, seed: s.seed}, s.text(s.files, &s.modelFlags)); err != nil {
+	report.SortAsked(s.sys, found.Results, func(r *model.Result) string { return r.Target.Name })
+	r.SetResults(found.Results)
+	s.results, r.Diagnostics, s.page.Answer = found.Results, found.Notes, &r
+	m := report.Check{Report: s.report()}
+	verdicts, err := s.decide(s.ctx, &m, s.systems, &decideFlags{limitFlags: s.limitFlags, confidence: decideConfidence, seed: s.seed}, s.text(s.files, &s.modelFlags))
+	if err != nil {
 		return err
 	}
-	s.page.Required = report.NewChecks([]report.Checked{m}, false, nil)
+	m.SetVerdicts(verdicts)
+	s.page.Required = report.NewChecks([]report.Check{m}, nil)
 	f := &explainFlags{modelFlags: s.modelFlags, limitFlags: s.limitFlags, cuts: defaultCuts}
 	names, helpers := f.explained(s.sys)
 	f.systems = names[:min(len(names), mostExplained)]
@@ -206,7 +209,8 @@ func (s *reportPage) sample() error {
 		return s.ctx.Err()
 	}
 	r := s.report()
-	r.Results, r.Simulation = found.Results, s.simulated(found, opts)
+	r.SetResults(found.Results)
+	r.SetSimulation(s.simulated(found, opts))
 	s.page.Simulated = &r
 	return nil
 }
@@ -311,9 +315,8 @@ func (s *reportPage) compare() error {
 		if s.scenario != "" {
 			break
 		}
-		flags := s.modelFlags
-		flags.scenario = name
-		sys, _, err := s.open(s.files, &flags)
+		flags := s.inScenario(name)
+		sys, _, err := s.open(s.files, flags)
 		if err != nil {
 			return err
 		}
@@ -321,8 +324,7 @@ func (s *reportPage) compare() error {
 			s.leave("scenario %s is not compared: the model is wrong in it", name)
 			continue
 		}
-		r := s.report()
-		r.System, r.Scenario = sys, name
+		r := s.newReport("report", s.files, flags, sys)
 		variants = append(variants, report.Variant{Name: name, Explained: &report.Explained{Report: r}})
 	}
 	if len(variants) == 1 && len(s.page.Answer.Results) < 2 {
@@ -340,7 +342,7 @@ func (s *reportPage) compare() error {
 func (s *reportPage) follow() error {
 	for _, m := range []model.Measure{model.Reliability, model.PointAvailability} {
 		targets := slices.DeleteFunc(s.explained(), func(name string) bool {
-			return !slices.ContainsFunc(s.page.Answer.Results, func(r model.Result) bool {
+			return !slices.ContainsFunc(s.results, func(r model.Result) bool {
 				v, known := r.Find(m)
 				return known && v.Method != model.Simulated && !v.Estimated && r.Target.Name == name // `nines plot` simulates each time
 			})

@@ -153,8 +153,9 @@ func (s *simulation) run(opts montecarlo.Options) error {
 func (s *simulation) present(found *montecarlo.Report) error {
 	s.show(found.Diagnostics, model.Warning)
 	r := s.newReport("simulate", s.files, &s.modelFlags, s.sys)
-	r.Results, r.Selected, r.Timed, r.Diagnostics = found.Results, len(s.systems) > 0, s.timed(), append(s.diagnostics, found.Diagnostics...)
-	r.Simulation = s.simulated(found, s.options(s.sys))
+	r.SetResults(found.Results)
+	r.Selected, r.Timed, r.Diagnostics = len(s.systems) > 0, s.timed(), append(s.diagnostics, found.Diagnostics...)
+	r.SetSimulation(s.simulated(found, s.options(s.sys)))
 	r.Simulation.Methods = found.Methods
 	if !found.Converged && !found.Partial {
 		r.Simulation.Unfinished = fmt.Sprintf("stopped before --until %s was reached", s.until.text)
@@ -238,7 +239,7 @@ func (s *simulation) tell() error {
 	if err != nil {
 		return err
 	}
-	r := &report.StoryReport{File: strings.Join(s.files, " "), Title: s.sys.Title, Seed: s.seed, Story: story}
+	r := report.NewStory(strings.Join(s.files, " "), s.sys.Title, s.seed, story)
 	if s.trace != "" {
 		if err := s.publish(r, &outputFlags{choice{value: "csv"}, s.trace}); err != nil {
 			return err

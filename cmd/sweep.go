@@ -92,7 +92,7 @@ digit.`,
 		if err != nil {
 			return err
 		}
-		if err := p.evaluateSweep(p.ctx, s, f); err != nil {
+		if err := p.evaluateSweep(s, f); err != nil {
 			return err
 		}
 		if f.picture.file != "" {
@@ -117,16 +117,10 @@ func (p *program) newSweep(files []string, f *sweepFlags) (*report.Sweep, error)
 	if err != nil {
 		return nil, err
 	}
-	s := &report.Sweep{Report: p.newReport("sweep", files, &f.modelFlags, sys)}
-	s.Diagnostics = diagnostics
-	for _, m := range f.measures.chosen {
-		s.Measures = append(s.Measures, p.today(m))
-	}
-	s.Measures = lists.Unique(s.Measures)
-	var names []string
-	for _, param := range sys.Params {
-		names = append(names, param.Name)
-	}
+	r := p.newReport("sweep", files, &f.modelFlags, sys)
+	s := &report.Sweep{Header: r.Header, Input: r.Input, Diagnostics: diagnostics, System: sys}
+	s.Measures = lists.Unique(lists.Map(f.measures.chosen, p.today))
+	names := lists.Map(sys.Params, func(p model.Param) string { return p.Name })
 	for _, v := range f.varied {
 		switch {
 		case names == nil:
@@ -134,7 +128,7 @@ func (p *program) newSweep(files []string, f *sweepFlags) (*report.Sweep, error)
 		case !slices.Contains(names, v.name):
 			return nil, wrong(didYouMean(v.name, names), "the model has no param %s", v.name)
 		}
-		s.Varied = append(s.Varied, report.Varied{Name: v.name, Values: v.values, Base: make([]float64, len(v.values))})
+		s.Varied = append(s.Varied, report.Varied{Name: v.name, Written: v.values, Values: make([]float64, len(v.values))})
 	}
 	if len(f.varied) > 1 && f.picture.file != "" {
 		_, err = f.target(sys, "a chart over two params is that")
@@ -142,95 +136,65 @@ func (p *program) newSweep(files []string, f *sweepFlags) (*report.Sweep, error)
 	return s, err
 }
 
-// evaluateSweep works out all points. Targets that are evaluated together share a
-// diagram, whose order of variables decides how their last digits are rounded: so
-// the targets are those of eval, also where fewer are shown.
-func (p *program) evaluateSweep(ctx context.Context, s *report.Sweep, f *sweepFlags) error {
-	s.Points = []report.SweepPoint{{}}
-	for _, v := range s.Varied { // all choices of values
-		var more []report.SweepPoint
-		for _, point := range s.Points {
-			for i := range v.Values {
-				more = append(more, report.SweepPoint{At: append(slices.Clone(point.At), i)})
-			}
-		}
-		s.Points = more
-	}
-	shown := f.targets(s.System)
+// evaluateSweep works out all points. It evaluates the same targets as eval, even where fewer are shown: they share a
+// decision diagram, whose order of variables decides how the last digits are rounded.
+func (p *program) evaluateSweep(s *report.Sweep, f *sweepFlags) error {
 	opts := f.options(f.systems)
 	opts.At, opts.Measures = f.at.seconds, s.Measures
-	systems := make([]*model.System, len(s.Points))
-	notes := make([][]model.Diagnostic, len(s.Points))
-	err := p.parallel(ctx, len(s.Points), func(ctx context.Context, i int) error {
+	systems, found := make([]*model.System, s.Size()), make([]*answer.Answer, s.Size())
+	err := p.parallel(p.ctx, s.Size(), func(ctx context.Context, i int) (err error) {
 		flags := f.modelFlags
 		flags.set = maps.Clone(f.set)
-		for k, v := range s.Varied {
-			flags.set[v.Name] = v.Values[s.Points[i].At[k]]
-		}
-		sys, diagnostics := p.parse([]string{s.File}, &flags)
-		if sys == nil {
-			notes[i] = diagnostics
-			return cmp.Or(ctx.Err(), errInvalid)
-		}
-		systems[i] = sys
-		found, err := answer.Evaluate(ctx, sys, answer.Options{Options: opts})
-		if err != nil {
-			return err
-		}
-		notes[i] = found.Notes
-		s.Points[i].Results = slices.DeleteFunc(found.Results, func(r model.Result) bool { return !slices.Contains(shown, r.Target.Name) })
-		return nil
-	})
-	if err == errInvalid {
-		first := slices.Index(systems, nil)
-		p.show(notes[first], model.Error)
 		var values []string
-		for k, v := range s.Varied {
-			values = append(values, v.Name+" = "+v.Values[s.Points[first].At[k]])
+		for k, at := range s.Choice(i) {
+			v := &s.Varied[k]
+			flags.set[v.Name], values = v.Written[at], append(values, v.Name+" = "+v.Written[at])
 		}
-		return wrong("leave these values out", "there is no model with %s", strings.Join(values, " and "))
+		var mistakes []model.Diagnostic
+		if systems[i], mistakes = p.parse([]string{s.File}, &flags); systems[i] == nil {
+			found[i] = &answer.Answer{Notes: mistakes}
+			return cmp.Or[error](ctx.Err(), wrong("leave these values out", "there is no model with %s", strings.Join(values, " and ")))
+		}
+		found[i], err = answer.Evaluate(ctx, systems[i], answer.Options{Options: opts})
+		return err
+	})
+	if _, invalid := err.(*failure); invalid {
+		p.show(found[slices.Index(systems, nil)].Notes, model.Error)
 	}
 	if err != nil {
 		return err
 	}
-	for i, point := range s.Points {
-		for k := range s.Varied {
-			v := &s.Varied[k]
-			at := slices.IndexFunc(systems[i].Params, func(param model.Param) bool { return param.Name == v.Name })
-			v.Base[point.At[k]] = systems[i].Params[at].Value
-		}
-		s.Results = append(s.Results, point.Results...)
+	shown := f.targets(s.System)
+	for i, sys := range systems {
+		s.Add(sys, lists.Filter(found[i].Results, func(r model.Result) bool { return slices.Contains(shown, r.Target.Name) }))
 	}
 	for k := range s.Varied {
-		// the axis: one of time, or of numbers in the unit that they are written in
-		v := &s.Varied[k]
-		v.Axis = chart.Axis{Label: v.Name, Log: f.varied[k].log}
-		numbers, unit := quantities(v.Values...)
-		noTime := func(text string) bool { _, err := dsl.Duration(text); return err != nil }
-		switch {
-		case !slices.ContainsFunc(v.Values, noTime):
-			v.Axis.Of, v.Places = chart.Time, v.Base
-		case numbers != nil:
-			v.Places = numbers
-			v.Axis.Whole = !slices.ContainsFunc(numbers, func(x float64) bool { return x != math.Trunc(x) })
-			if unit = strings.TrimSpace(unit); unit != "" {
-				v.Axis.Label += " (" + unit + ")"
-			}
-		default:
-			v.Places = v.Base
-		}
+		setAxis(&s.Varied[k], f.varied[k].log)
 	}
 	for _, m := range s.Measures {
-		has := func(r model.Result) bool { _, ok := r.Find(m); return ok }
-		if !slices.ContainsFunc(s.Results, has) {
-			p.show(notes[0], model.Note)
+		has := func(r report.Result) bool { _, ok := r.Measures[m]; return ok }
+		if !slices.ContainsFunc(s.Points, func(p report.Point) bool { return slices.ContainsFunc(p.Results, has) }) {
+			p.show(found[0].Notes, model.Note)
 			return unknown("no %s at any point", m)
 		}
 	}
 	return nil
 }
 
-var errInvalid = errors.New("there is no model at a point")
+// setAxis gives a param an axis of time, or one of numbers in the unit in which its values are written.
+func setAxis(v *report.Varied, log bool) {
+	v.Axis, v.Places = chart.Axis{Label: v.Name, Log: log}, v.Values
+	noTime := func(text string) bool { _, err := dsl.Duration(text); return err != nil }
+	if numbers, unit := quantities(v.Written...); !slices.ContainsFunc(v.Written, noTime) {
+		v.Axis.Of = chart.Time
+	} else if numbers != nil {
+		v.Places = numbers
+		v.Axis.Whole = !slices.ContainsFunc(numbers, func(x float64) bool { return x != math.Trunc(x) })
+		if unit = strings.TrimSpace(unit); unit != "" {
+			v.Axis.Label += " (" + unit + ")"
+		}
+	}
+}
 
 // addRanges adds to results what they are where the params with ranges have other values.
 // What cannot be said is a note.

@@ -24,7 +24,7 @@ func TestVerify(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := newProgram(strings.NewReader(""), &bytes.Buffer{}, &bytes.Buffer{})
-	verify := func(mttf float64, seed uint64) *report.Verification {
+	verify := func(mttf float64, seed uint64) *report.Report {
 		results := slices.Clone(right)
 		results[0].Values = slices.Clone(right[0].Values)
 		for i := range results[0].Values {
@@ -32,35 +32,37 @@ func TestVerify(t *testing.T) {
 				v.Value = mttf
 			}
 		}
-		v, err := p.verify(sys, results, montecarlo.Options{Seed: seed, Runs: 1000})
-		if err != nil {
+		v := report.New("eval", report.Input{}, sys)
+		v.SetResults(results)
+		if err := p.verify(&v, montecarlo.Options{Seed: seed, Runs: 1000}); err != nil {
 			t.Fatal(err)
 		}
-		return v
+		return &v
 	}
-	interval := func(v *report.Verification) (low, high float64) {
-		for _, verdict := range v.Results[0] {
-			if verdict.Simulated.Measure == model.MTTF {
-				return verdict.Simulated.Low, verdict.Simulated.High
+	disagreements := func(r *report.Report) int { all, _ := r.Disagreements(); return all }
+	interval := func(v *report.Report) (low, high float64) {
+		for _, verdict := range v.Results[0].Verified {
+			if verdict.Measure == model.MTTF {
+				return *verdict.Simulated.Low, *verdict.Simulated.High
 			}
 		}
 		t.Fatal("no mttf was simulated")
 		return 0, 0
 	}
 	first := verify(0, 1)
-	if first.Disagreements() > 0 || first.Seed != 1 {
-		t.Errorf("%d disagreements with seed %d", first.Disagreements(), first.Seed)
+	if disagreements(first) > 0 || *first.Seed != 1 {
+		t.Errorf("%d disagreements with seed %d", disagreements(first), *first.Seed)
 	}
 	low, high := interval(first)
-	if v := verify(2*high, 1); v.Disagreements() != 1 || v.Seed != 2 {
-		t.Errorf("%d disagreements with seed %d where the figure is wrong", v.Disagreements(), v.Seed)
+	if v := verify(2*high, 1); disagreements(v) != 1 || *v.Seed != 2 {
+		t.Errorf("%d disagreements with seed %d where the figure is wrong", disagreements(v), *v.Seed)
 	}
 	other, above := interval(verify(0, 2))
 	between := (other + low) / 2 // in the one that reaches further down
 	if above > high {
 		between = (above + high) / 2
 	}
-	if v := verify(between, 1); v.Disagreements() > 0 || v.Seed != 2 {
-		t.Errorf("%d disagreements with seed %d where %g is out of %g to %g by chance", v.Disagreements(), v.Seed, between, low, high)
+	if v := verify(between, 1); disagreements(v) > 0 || *v.Seed != 2 {
+		t.Errorf("%d disagreements with seed %d where %g is out of %g to %g by chance", disagreements(v), *v.Seed, between, low, high)
 	}
 }

@@ -55,3 +55,25 @@ func Few(names []string, most int) []string {
 	}
 	return names
 }
+
+// Group divides a list by key, in the order in which the keys first occur.
+func Group[T any, K comparable](list []T, key func(T) K) (groups [][]T) {
+	index := map[K]int{}
+	for _, x := range list {
+		k := key(x)
+		if _, seen := index[k]; !seen {
+			index[k], groups = len(groups), append(groups, nil)
+		}
+		groups[index[k]] = append(groups[index[k]], x)
+	}
+	return groups
+}
+
+// Indexes returns 0, 1, ..., n-1.
+func Indexes(n int) []int {
+	list := make([]int, n)
+	for i := range list {
+		list[i] = i
+	}
+	return list
+}

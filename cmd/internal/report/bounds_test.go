@@ -6,7 +6,6 @@ import (
 	"math"
 	"math/rand/v2"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -40,25 +39,25 @@ func TestSameDigitsEverywhere(t *testing.T) {
 		before := bounded(low/50, low/49)
 		sys := &model.System{Targets: []model.Target{r.Target}}
 		q := &model.Requirement{Text: "require shop.availability >= 99.99999999999999%", Measure: model.Availability, AtLeast: true, Bound: model.Prob{P: 1, Q: 1e-16}}
-		side := func(r model.Result) Checked {
-			return Checked{Report: Report{Command: "check", File: "shop.nines", System: sys, Results: []model.Result{r}}, Verdicts: []model.Verdict{q.Judge(&r)}}
+		side := func(r model.Result) Check {
+			c := Check{Report: *newReport("check", "shop.nines", sys, r)}
+			c.SetVerdicts([]model.Verdict{q.Judge(&r)})
+			return c
 		}
 		report := side(r).Report
 		explanation := model.Explanation{Result: r, Down: r.Values[1].Value}
 		explained := &Explained{Report: report, Explanations: []model.Explanation{explanation}}
 		var page bytes.Buffer
-		if err := (&Page{Answer: &report, Explained: explained, Required: NewChecks([]Checked{side(r)}, false, nil)}).HTML(&page); err != nil {
+		if err := (&Page{Answer: &report, Explained: explained, Required: NewChecks([]Check{side(r)}, nil)}).HTML(&page); err != nil {
 			t.Fatal(err)
 		}
 		wide := NewStyle(maxWidth, false)
 		texts := map[string]string{
-			"html": html.UnescapeString(page.String()), "eval": report.formats()[0].text(wide), "explain": explained.formats()[0].text(wide),
-			"check": NewChecks([]Checked{side(r)}, false, nil).text(wide), "diff": NewDiff(&Side{Checked: side(before)}, &Side{Checked: side(r)}, nil).text(wide),
+			"html": html.UnescapeString(page.String()), "eval": Render(&report, "text", wide), "explain": Render(explained, "text", wide),
+			"check": NewChecks([]Check{side(r)}, nil).text(wide), "diff": NewDiff(&Side{Check: side(before)}, &Side{Check: side(r)}, nil).text(wide),
 		}
-		for _, f := range slices.Concat(report.formats(), explained.formats()) {
-			if f.name == "markdown" {
-				texts[f.name+" of "+f.text(wide)[:8]] = strings.ReplaceAll(strings.ReplaceAll(f.text(wide), "&lt;", "<"), `\>`, ">")
-			}
+		for name, o := range map[string]Output{"eval": &report, "explain": explained} {
+			texts["markdown of "+name] = strings.NewReplacer("&lt;", "<", `\>`, ">").Replace(Render(o, "markdown", wide))
 		}
 		for format, text := range texts {
 			text = spaces.ReplaceAllString(text, " ")

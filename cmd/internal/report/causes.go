@@ -11,6 +11,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/model"
 )
@@ -23,9 +24,9 @@ const (
 	maxNameWidth = 32
 )
 
-// A cause is one line of a budget: one entry, alike parts with equal shares, or
+// A budgetLine is one line of a budget: one entry, alike parts with equal shares, or
 // all entries of a kind.
-type cause struct {
+type budgetLine struct {
 	model.Cost // the first, with the share and the downtime of all
 	entries    []model.Cost
 }
@@ -41,9 +42,9 @@ const fewAlike = 3
 // causes lists what a budget consists of, the largest first: causes of the same kind
 // in one line where there are too many to list them, unless each is wanted. What is
 // left is the rest, if it matters.
-func causes(budget []model.Cost, each bool) (list []cause, rest cause) {
-	matter := func(list []cause) int {
-		small := slices.IndexFunc(list, func(c cause) bool { return c.Share < leastShare })
+func causes(budget []model.Cost, each bool) (list []budgetLine, rest budgetLine) {
+	matter := func(list []budgetLine) int {
+		small := slices.IndexFunc(list, func(c budgetLine) bool { return c.Share < leastShare })
 		if small < 0 {
 			return len(list)
 		}
@@ -65,14 +66,14 @@ func causes(budget []model.Cost, each bool) (list []cause, rest cause) {
 		}
 	}
 	if rest.Share < leastShare {
-		rest = cause{}
+		rest = budgetLine{}
 	}
 	return list[:keep], rest
 }
 
 // lines puts the members of an array together that cost the same, and causes of the
 // same kind if that is wanted.
-func lines(budget []model.Cost, byKind bool) (list []cause) {
+func lines(budget []model.Cost, byKind bool) (list []budgetLine) {
 	type kind struct {
 		own   bool
 		cause string
@@ -98,17 +99,17 @@ func lines(budget []model.Cost, byKind bool) (list []cause) {
 		if !seen {
 			i = len(list)
 			index[key] = i
-			list = append(list, cause{Cost: c})
+			list = append(list, budgetLine{Cost: c})
 			list[i].Share, list[i].Down = 0, 0
 		}
 		list[i].add(c)
 	}
-	rounded := func(c cause) float64 { return math.Round(1e9 * c.Share) }
-	slices.SortStableFunc(list, func(a, b cause) int { return cmp.Compare(rounded(b), rounded(a)) })
+	rounded := func(c budgetLine) float64 { return math.Round(1e9 * c.Share) }
+	slices.SortStableFunc(list, func(a, b budgetLine) int { return cmp.Compare(rounded(b), rounded(a)) })
 	return list
 }
 
-func (c *cause) add(entry model.Cost) {
+func (c *budgetLine) add(entry model.Cost) {
 	c.entries = append(c.entries, entry)
 	c.Share += entry.Share
 	c.Down += entry.Down
@@ -137,7 +138,7 @@ func common(entries []model.Cost) string {
 }
 
 // label names a cause as it is shown.
-func (c cause) label() string {
+func (c budgetLine) label() string {
 	name := chart.Clean(c.Name)
 	if n := len(c.entries); n > 1 && kinds[c.Cause] != "" {
 		return fmt.Sprintf(kinds[c.Cause], n)
@@ -156,12 +157,14 @@ func (c cause) label() string {
 // left out since there are many. Where parts stay down for good, or all downtime
 // has one cause, there is nothing to tell.
 func (r *Report) budgets() (all []table, leftOut bool) {
-	if r.missionFirst() {
+	if r.Unrepaired {
 		return nil, false
 	}
 	for i := range r.Results {
 		res := &r.Results[i]
-		list, rest := causes(res.Budget, r.Each)
+		list, rest := causes(lists.Map(res.Budget, func(c cost) model.Cost {
+			return model.Cost{Name: c.Name, Cause: c.Cause, Own: c.Own, Share: c.Share, Down: orElse(c.Downtime, math.NaN())}
+		}), r.Each)
 		if len(list) < 2 {
 			continue
 		}
@@ -169,11 +172,11 @@ func (r *Report) budgets() (all []table, leftOut bool) {
 			leftOut = true
 			continue
 		}
-		t := table{caption: []string{full(res.Target) + ":", "where the unavailability comes from"}, align: "lrrl", head: []string{"CAUSE", "PROBABILITY", "SHARE", "ORIGIN"}, plain: true}
+		t := table{caption: []string{res.label() + ":", "where the unavailability comes from"}, align: "lrrl", head: []string{"CAUSE", "PROBABILITY", "SHARE", "ORIGIN"}, plain: true}
 		wide := false // so that it is not known what the shares are of
 		if !r.FaultTree {
 			t.head[1] = "DOWN/YEAR"
-			down := quantity.Of(res, model.Downtime)
+			down := res.Measures.text(model.Downtime)
 			t.caption[1] = fmt.Sprintf("where the %s of downtime a year comes from", down)
 			if down == "" {
 				t.caption[1] = "where the downtime comes from"
@@ -182,7 +185,7 @@ func (r *Report) budgets() (all []table, leftOut bool) {
 		}
 		for _, c := range list {
 			row := []string{c.label(), r.amount(c), fmt.Sprintf("%7s", percent(c.Share)), ""} // the same width in all tables
-			if res.Target.Kind == "service" {
+			if res.Kind == "service" {
 				row[3] = origin(c)
 			}
 			if wide {
@@ -203,13 +206,13 @@ func (r *Report) budgets() (all []table, leftOut bool) {
 
 // detailed says whether a result is shown with all that is known of it: not
 // a service among many, unless it was asked for.
-func (r *Report) detailed(res *model.Result) bool {
-	return res.Target.Kind == "system" || r.Selected || len(r.Results) <= fewTargets
+func (r *Report) detailed(res *Result) bool {
+	return res.Kind == "system" || r.Selected || len(r.Results) <= fewTargets
 }
 
 // amount writes the downtime of a cause in a year, of a fault tree its part of
 // the probability.
-func (r *Report) amount(c cause) string {
+func (r *Report) amount(c budgetLine) string {
 	if r.FaultTree {
 		return quantity.Number(c.Down / model.Year)
 	}
@@ -224,7 +227,7 @@ func full(t model.Target) string {
 	return chart.Clean(t.Name + " (" + t.Title + ")")
 }
 
-func origin(c cause) string {
+func origin(c budgetLine) string {
 	if c.Own {
 		return "own"
 	}
@@ -426,10 +429,10 @@ func gather(cuts []model.Cut) []kind {
 
 // sure says how sure the downtime of the results is that are shown in detail.
 func (r *Report) sure() (t table) {
-	for i := range r.Results {
-		if down, _ := r.Results[i].Find(model.Downtime); down.Range != nil && r.detailed(&r.Results[i]) {
+	for _, res := range r.Results {
+		if down := res.Measures[model.Downtime]; down.Range != nil && r.detailed(&res) {
 			t.after = append(t.after, fmt.Sprintf("%s: %s of downtime a year; %s to %s as far as the params are known",
-				full(r.Results[i].Target), quantity.Duration(down.Value), quantity.Duration(down.Range.Low), quantity.Duration(down.Range.High)))
+				res.label(), quantity.Duration(down.Value), quantity.Duration(down.Range.P5), quantity.Duration(down.Range.P95)))
 		}
 	}
 	return t

@@ -25,20 +25,17 @@ func names(list []Variant) []string {
 	return lists.Map(list, func(v Variant) string { return v.Name })
 }
 
-// source says where a picture comes from, and how its figures were come by.
+// source is the last line of a chart: the model that it comes from, and the method of its figures.
 func source(list []Variant, method string) string {
 	if len(list) == 1 {
-		r := list[0].Report
-		r.Simulation = nil
-		words := r.headline()
-		words[len(words)-1] = method
-		if title := list[0].System.Title; title != "" {
-			words = append([]string{chart.Clean(title)}, words...)
-		}
-		return strings.Join(words, " · ")
+		return list[0].source(method)
 	}
 	files := lists.Unique(lists.Map(list, func(v Variant) string { return v.File }))
 	return strings.Join(append(files, method), " · ")
+}
+
+func (in Input) source(method string) string {
+	return strings.Join(said(slices.Concat([]string{chart.Clean(in.Model)}, in.words(), []string{method})), " · ")
 }
 
 // method says how some figures were come by.
@@ -62,7 +59,7 @@ func longRunSource(list []Variant) string {
 	var values []model.Value
 	for _, v := range list {
 		for i := range v.Results {
-			if value, ok := v.Results[i].Find(model.Unavailability); ok {
+			if value, ok := v.Results[i].Measures.Find(model.Unavailability); ok {
 				values = append(values, value)
 			}
 		}
@@ -74,7 +71,7 @@ func longRunSource(list []Variant) string {
 func NinesChart(list []Variant) *chart.Dots {
 	g := &chart.Dots{X: chart.Axis{Of: chart.Down, PerYear: true}, Groups: names(list)}
 	g.Head, g.Below, g.Source = "Availability", "in the long run, and what it means in expected downtime a year", longRunSource(list)
-	if title := list[0].System.Title; title != "" {
+	if title := list[0].Model; title != "" {
 		g.Head = title
 		g.Below = "availability " + g.Below
 	}
@@ -82,17 +79,17 @@ func NinesChart(list []Variant) *chart.Dots {
 	for k, v := range list {
 		for i := range v.Results {
 			r := &v.Results[i]
-			at, seen := rows[r.Target.Name]
+			at, seen := rows[r.Name]
 			if !seen {
 				at = len(g.Rows)
-				rows[r.Target.Name] = at
+				rows[r.Name] = at
 				unknown := chart.Dot{Value: math.NaN()}
 				g.Rows = append(g.Rows, chart.DotRow{
-					Name: r.Target.Name, Required: most[r.Target.Name],
+					Name: r.Name, Required: most[r.Name],
 					Dots: slices.Repeat([]chart.Dot{unknown}, len(list)), Texts: make([]string, len(list)),
 				})
 			}
-			if u, ok := r.Find(model.Unavailability); ok {
+			if u, ok := r.Measures.Find(model.Unavailability); ok {
 				row := &g.Rows[at]
 				row.Dots[k], row.Texts[k] = dot(u), quantity.Share(model.ProbOf(u.Value).Not())
 				if len(list) == 1 {
@@ -110,23 +107,23 @@ func NinesChart(list []Variant) *chart.Dots {
 func CostChart(list []Variant) *chart.Bars {
 	g := &chart.Bars{}
 	r := &list[0].Results[0]
-	g.Head, g.Below, g.Source = full(r.Target)+": what it costs", strings.TrimSpace(list[0].currency()+" a month"), longRunSource(list)
+	g.Head, g.Below, g.Source = r.label()+": what it costs", strings.TrimSpace(list[0].currency()+" a month"), longRunSource(list)
 	measures := lists.Filter([]model.Measure{model.RunningCost, model.DowntimeCost, model.TotalCost}, func(m model.Measure) bool {
-		_, known := r.Find(m)
+		_, known := r.Measures.Find(m)
 		return known
 	})
 	g.Groups = lists.Map(measures, func(m model.Measure) string { return strings.TrimSuffix(m.Called(), " a month") })
 	lowest := math.Inf(1)
 	for _, v := range list {
-		if total := totalCost(&v.Results[0]); total < lowest {
+		if total := totalCost(v.Results[0].Measures); total < lowest {
 			lowest = total
 		}
 	}
 	for _, v := range list {
 		row := chart.Row{Name: v.Name}
 		for _, m := range measures {
-			value, _ := v.Results[0].Find(m)
-			bar := chart.Bar{Length: value.Value, Text: quantity.Of(&v.Results[0], m)}
+			value, _ := v.Results[0].Measures.Find(m)
+			bar := chart.Bar{Length: value.Value, Text: v.Results[0].Measures.text(m)}
 			if m == model.TotalCost && value.Value == lowest && len(list) > 1 {
 				bar.Text += ", the lowest"
 			}
@@ -171,11 +168,11 @@ func dot(v model.Value) chart.Dot {
 
 // RangesChart shows how available the first target is as far as the params are known: all that
 // have ranges together, then each by itself.
-func RangesChart(v *Variant) *chart.Dots {
-	r := &v.Results[0]
+func RangesChart(v *Variant, r *model.Result) *chart.Dots {
 	g := &chart.Dots{X: chart.Axis{Of: chart.Down, PerYear: true}, Groups: names([]Variant{*v})}
-	g.Head, g.Below, g.Source = full(r.Target)+": how sure its downtime is", "with 90 %, as far as the params are known; each of them by itself", longRunSource([]Variant{*v})
 	u, _ := r.Find(model.Unavailability)
+	g.Head, g.Below, g.Source = full(r.Target)+": how sure its downtime is", "with 90 %, as far as the params are known; each of them by itself", v.source(method([]model.Value{u}))
+
 	row := func(name string, low, high float64) {
 		g.Rows = append(g.Rows, chart.DotRow{Name: name, Dots: []chart.Dot{{Value: u.Value, Low: min(low, high), High: max(low, high)}}, Texts: []string{
 			quantity.Duration(min(low, high)*model.Year) + " to " + quantity.Duration(max(low, high)*model.Year)}})
@@ -307,7 +304,7 @@ func CourseChart(list []Variant, m model.Measure, courses []Course) *chart.Curve
 	var values []model.Value
 	for _, c := range courses {
 		if c.Target.Name != courses[0].Target.Name {
-			head = cmp.Or(chart.Clean(list[0].System.Title), chart.Clean(list[0].File))
+			head = cmp.Or(chart.Clean(list[0].Model), chart.Clean(list[0].File))
 		}
 		l := chart.Line{Name: c.Target.Name}
 		switch {
@@ -338,7 +335,7 @@ func moment(v model.Value) chart.Point {
 // at equal steps from 0 on, and from it how likely each stretch of time is.
 func LifetimeChart(v Variant, c Course, mttf model.Value) *chart.Distribution {
 	const stretch = 3 // steps in a bin
-	g := lifetime(v, c.Target, method(c.Values))
+	g := lifetime(v, full(c.Target), method(c.Values))
 	for i, value := range c.Values {
 		g.Above = append(g.Above, moment(value))
 		if from := i - stretch; from >= 0 && i%stretch == 0 {
@@ -360,9 +357,9 @@ func LifetimeChart(v Variant, c Course, mttf model.Value) *chart.Distribution {
 }
 
 // lifetime is the empty chart of the time to the first outage.
-func lifetime(v Variant, t model.Target, method string) *chart.Distribution {
+func lifetime(v Variant, name string, method string) *chart.Distribution {
 	g := &chart.Distribution{X: chart.Axis{Label: "time", Of: chart.Time}, BinNote: "when it comes, share of all in each stretch of time"}
-	g.Head, g.Below, g.Source = full(t)+": time to the first outage", subtitles[model.Reliability], source([]Variant{v}, method)
+	g.Head, g.Below, g.Source = name+": time to the first outage", subtitles[model.Reliability], v.source(method)
 	return g
 }
 
@@ -370,7 +367,7 @@ func lifetime(v Variant, t model.Target, method string) *chart.Distribution {
 // are shares of, or what has failed.
 func GraphCaption(r *Report, list []model.Explanation, down []string) chart.Caption {
 	variants := []Variant{{Explained: &Explained{Report: *r}}}
-	k := chart.Caption{Head: cmp.Or(chart.Clean(r.System.Title), chart.Clean(r.File)), Source: longRunSource(variants)}
+	k := chart.Caption{Head: cmp.Or(chart.Clean(r.Model), chart.Clean(r.File)), Source: longRunSource(variants)}
 	if len(down) > 0 {
 		k.Below = "what goes down with " + chart.Clean(strings.Join(down, ", "))
 		return k

@@ -11,65 +11,50 @@ import (
 	"nines/model"
 )
 
-// A Checked is what check has found out about one model, as it is written or
-// as one scenario has it.
-type Checked struct {
+// A Check is the outcome of check for one model, as written or in one scenario.
+type Check struct {
 	Report
-	Verdicts []model.Verdict // in the order of the file
-	Wrong    bool            // the model cannot be checked, diagnostics say why
-	Partial  bool            // it was interrupted
+	Requirements []requirement `json:"requirements"`
+	Strict       bool          `json:"strict,omitempty"`  // warnings fail
+	Wrong        bool          `json:"wrong,omitempty"`   // the model is wrong, diagnostics say why
+	Partial      bool          `json:"partial,omitempty"` // it was interrupted
+}
+
+// SetVerdicts takes over the verdicts on the requirements.
+func (c *Check) SetVerdicts(verdicts []model.Verdict) {
+	c.Requirements = newRequirements(verdicts, c.System)
 }
 
 // A Rule is a kind of diagnostic; the text is Markdown.
 type Rule struct{ ID, Title, Text string }
 
-// Checks are the outcome of check for some models, one after the other, as all
-// of its formats tell it.
+// Checks is the output of check for several models.
 type Checks struct {
-	FormatVersion string  `json:"format_version" schema:"version"`
-	Command       string  `json:"command"`
-	Reports       []check `json:"reports"`
-	kinds         []Rule
+	Header
+	Reports []Check `json:"reports"`
+
+	kinds []Rule
 }
 
-// A check is the outcome for one model.
-type check struct {
-	jsonReport
-	Requirements []jsonRequirement `json:"requirements"`
-	Strict       bool              `json:"strict,omitempty"`  // warnings fail
-	Wrong        bool              `json:"wrong,omitempty"`   // the model is wrong, diagnostics say why
-	Partial      bool              `json:"partial,omitempty"` // it was interrupted
-}
-
-// NewChecks gathers what was found out; if strict, warnings fail. Rules are the
-// kinds of diagnostics, for formats that explain them.
-func NewChecks(list []Checked, strict bool, rules []Rule) *Checks {
-	return &Checks{FormatVersion, "check", lists.Map(list, func(m Checked) check {
-		return check{newJSONReport(&m.Report), newRequirements(m.Verdicts, m.System), strict, m.Wrong, m.Partial}
-	}), rules}
-}
-
-func (c *Checks) formats() []format {
-	return []format{
-		{"text", c.text}, {"json", plain(c.json)}, {"junit", plain(c.junit)}, {"sarif", plain(c.sarif)}, {"github", plain(c.github)},
-		{"gitlab", plain(c.gitlab)}, {"markdown", plain(c.markdown)},
-	}
+// NewChecks returns the output of check. Rules describe the kinds of diagnostics, for the formats that explain them.
+func NewChecks(list []Check, rules []Rule) *Checks {
+	return &Checks{Header{FormatVersion, "check"}, list, rules}
 }
 
 // json writes the outcome for programs: that of one model by itself, of
 // several in a list.
 func (c *Checks) json() string {
 	if len(c.Reports) == 1 {
-		return JSON(c.Reports[0])
+		return toJSON(c.Reports[0])
 	}
-	return JSON(c)
+	return toJSON(c)
 }
 
 // A tally counts requirements by their status, wrong models and warnings.
 type tally struct{ pass, fail, undecided, wrong, warnings int }
 
 func (c *Checks) tally() tally {
-	t := tally{warnings: len(c.diagnostics("warning"))}
+	t := tally{warnings: len(c.diagnostics(model.Warning)) - len(c.diagnostics(model.Error))}
 	for i := range c.Reports {
 		m := &c.Reports[i]
 		for _, q := range m.Requirements {
@@ -89,13 +74,15 @@ func (c *Checks) tally() tally {
 	return t
 }
 
-// diagnostics are those of all models, each once though several scenarios give it.
-func (c *Checks) diagnostics(severities ...string) []jsonDiagnostic {
-	var all []jsonDiagnostic
-	for i := range c.Reports {
-		all = append(all, c.Reports[i].Diagnostics...)
-	}
-	return lists.Unique(lists.Filter(all, func(d jsonDiagnostic) bool { return slices.Contains(severities, d.Severity) }))
+// diagnostics lists those of all models that are at least so severe, each once though several scenarios give it.
+func (c *Checks) diagnostics(least model.Severity) []model.Diagnostic {
+	all := slices.Concat(lists.Map(c.Reports, func(m Check) []model.Diagnostic { return m.Diagnostics })...)
+	return lists.UniqueBy(lists.Filter(all, func(d model.Diagnostic) bool { return d.Severity <= least }), newDiagnostic)
+}
+
+// sentenceOf joins the summary of a diagnostic and its help.
+func sentenceOf(d model.Diagnostic) string {
+	return chart.Clean(strings.TrimSuffix(d.Summary+"; "+d.Help, "; "))
 }
 
 func (c *Checks) strict() bool { return len(c.Reports) > 0 && c.Reports[0].Strict }
@@ -105,7 +92,7 @@ func (c *Checks) Wrong() bool { return c.tally().wrong > 0 }
 
 // Partial says whether it was interrupted.
 func (c *Checks) Partial() bool {
-	return slices.ContainsFunc(c.Reports, func(m check) bool { return m.Partial })
+	return slices.ContainsFunc(c.Reports, func(m Check) bool { return m.Partial })
 }
 
 // Unmet says whether some requirement fails, or a warning counts as failure.
@@ -173,8 +160,8 @@ func plural(n int, one, many string) string {
 }
 
 // headline says what was checked and how.
-func (c *check) headline() []string {
-	words := variant(c.File, c.Scenario, c.Set)
+func (c *Check) headline() []string {
+	words := c.words()
 	switch {
 	case c.Wrong:
 		return words
@@ -185,7 +172,7 @@ func (c *check) headline() []string {
 }
 
 // how says by which methods the requirements were decided.
-func (c *check) how() (words []string) {
+func (c *Check) how() (words []string) {
 	used := map[model.Method]bool{}
 	for _, q := range c.Requirements {
 		how := q.Method
@@ -207,7 +194,7 @@ func (c *check) how() (words []string) {
 }
 
 // caveat says why the outcome is not all there could be.
-func (c *check) caveat() string {
+func (c *Check) caveat() string {
 	switch {
 	case c.Wrong:
 		return "the model is wrong"
@@ -243,14 +230,13 @@ func (c *Checks) text(style Style) string {
 }
 
 // readings say how the text was understood where it may have been meant otherwise: what is required rests on that.
-func (c *check) readings() []string {
-	notes := lists.Filter(c.Diagnostics, func(d jsonDiagnostic) bool { return strings.HasPrefix(d.Code, "N3") })
-	return lists.Map(notes, func(d jsonDiagnostic) string { return chart.Clean(strings.TrimSuffix(d.Summary+"; "+d.Help, "; ")) })
+func (c *Check) readings() []string {
+	return lists.Map(lists.Filter(c.Diagnostics, func(d model.Diagnostic) bool { return strings.HasPrefix(d.Code, "N3") }), sentenceOf)
 }
 
 // rows are the requirements that have one of the statuses, of all if there is
 // none.
-func (c *check) rows(statuses ...model.Status) (list []requirementRow) {
+func (c *Check) rows(statuses ...model.Status) (list []requirementRow) {
 	for i := range c.Requirements {
 		if q := &c.Requirements[i]; statuses == nil || slices.Contains(statuses, q.Status) {
 			list = append(list, requirementRow{sign(q.Status), q.required(), q.answer(), string(q.Status), q.Line})
@@ -285,10 +271,10 @@ func (c *Checks) markdown() string {
 		markdownRequirements(&b, "Measured", holding)
 		b.WriteString("\n</details>\n")
 	}
-	if list := c.diagnostics("error", "warning"); len(list) > 0 {
+	if list := c.diagnostics(model.Warning); len(list) > 0 {
 		b.WriteString("\n")
 		for _, d := range list {
-			fmt.Fprintf(&b, "- %s %s %s: %s\n", d.Severity, d.Code, escape(d.place()), escape(d.Summary))
+			fmt.Fprintf(&b, "- %s %s %s: %s\n", d.Severity, d.Code, escape(chart.Clean(d.Pos.String())), escape(d.Summary))
 		}
 	}
 	return b.String()

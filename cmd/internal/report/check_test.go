@@ -15,7 +15,7 @@ import (
 
 // judged has a requirement of every kind, and names from a file that are not
 // to be trusted.
-func judged() []Checked {
+func judged(strict bool, changes ...func([]model.Verdict) []model.Verdict) []Check {
 	evil := "a\x1b[31m<b>|`x`\n::error::]]>,%"
 	sys := &model.System{
 		Title: evil, Targets: []model.Target{{Name: "shop", Kind: "system"}},
@@ -48,12 +48,19 @@ func judged() []Checked {
 		{Requirement: &model.Requirement{Text: "require shop.outages <= 6/y", Measure: model.Outages, Bound: model.Prob{P: 6}, Pos: at(8)}, Status: model.Undecided, Reason: "it has no dynamics"},
 	}
 	doubt := model.Diagnostic{Severity: model.Warning, Code: "W103", Summary: "counted twice " + evil, Pos: at(9), Help: "say it once"}
-	good := Report{Command: "check", File: "shop.nines", Scenario: "two " + evil, Set: map[string]string{"pods": "2"}, System: sys,
-		Diagnostics: []model.Diagnostic{doubt}, Simulation: &Simulation{Seed: 1, Runs: 500, Events: 9999, Confidence: 0.99}}
-	bad := Report{Command: "check", File: "-", System: &model.System{}, Diagnostics: []model.Diagnostic{
+	good := Check{Report: New("check", NewInput("shop.nines", "two "+evil, map[string]string{"pods": "2"}, sys), sys), Strict: strict}
+	good.Diagnostics = []model.Diagnostic{doubt}
+	good.SetSimulation(&Simulation{Seed: 1, Runs: 500, Events: 9999, Confidence: 0.99})
+	for _, change := range changes {
+		verdicts = change(verdicts)
+	}
+	good.SetVerdicts(verdicts)
+	bad := Check{Report: *newReport("check", "-", &model.System{}), Wrong: true, Strict: strict}
+	bad.SetVerdicts(nil)
+	bad.Diagnostics = []model.Diagnostic{
 		{Code: "E021", Summary: "unknown name `bd`", Pos: model.Pos{File: "-", Line: 4, Column: 3, EndLine: 4, EndColumn: 5}, Help: "did you mean `db`?"}, doubt,
-	}}
-	return []Checked{{Report: good, Verdicts: verdicts}, {Report: bad, Wrong: true}}
+	}
+	return []Check{good, bad}
 }
 
 func TestCheckGolden(t *testing.T) {
@@ -63,11 +70,11 @@ func TestCheckGolden(t *testing.T) {
 	} {
 		t.Run(format, func(t *testing.T) {
 			golden(t, file, func(w io.Writer) error {
-				return Write(w, NewChecks(judged(), false, rules), format, NewStyle(DefaultWidth, false))
+				return Write(w, NewChecks(judged(false), rules), format, NewStyle(DefaultWidth, false))
 			})
 		})
 	}
-	if c := NewChecks(judged(), false, nil); !c.Wrong() || !c.Unmet() || !c.Undecided() || c.Partial() {
+	if c := NewChecks(judged(false), nil); !c.Wrong() || !c.Unmet() || !c.Undecided() || c.Partial() {
 		t.Error("not all that is wrong is seen")
 	}
 }
@@ -76,7 +83,7 @@ func TestCheckGolden(t *testing.T) {
 func TestJUnit(t *testing.T) {
 	for _, strict := range []bool{false, true} {
 		var b bytes.Buffer
-		if err := Write(&b, NewChecks(judged(), strict, nil), "junit", Style{}); err != nil {
+		if err := Write(&b, NewChecks(judged(strict), nil), "junit", Style{}); err != nil {
 			t.Fatal(err)
 		}
 		junitKeeps(t, b.Bytes())
@@ -162,7 +169,7 @@ func junitKeeps(t *testing.T, text []byte) {
 // TestGitHub lets no text start a command or a property of its own.
 func TestGitHub(t *testing.T) {
 	var b strings.Builder
-	if err := Write(&b, NewChecks(judged(), false, nil), "github", Style{}); err != nil {
+	if err := Write(&b, NewChecks(judged(false), nil), "github", Style{}); err != nil {
 		t.Fatal(err)
 	}
 	for _, line := range strings.Split(strings.TrimSpace(b.String()), "\n") {
@@ -174,18 +181,15 @@ func TestGitHub(t *testing.T) {
 
 // compared has two versions that differ in everything that can differ.
 func compared() *Diff {
-	list := judged()
-	before, after := &Side{Checked: list[0]}, &Side{Checked: judged()[0]}
+	before := &Side{Check: judged(false, func(v []model.Verdict) []model.Verdict { v[2].Status = model.Pass; return v[1:] })[0]}
+	after := &Side{Check: judged(false, func(v []model.Verdict) []model.Verdict { v[1].Status = model.Fail; return v[:5] })[0]}
 	result := func(name string, u, mttf float64) model.Result {
 		return model.Result{Target: model.Target{Name: name, Kind: "service"}, Values: values(model.Exact, map[model.Measure]float64{
 			model.Availability: 1 - u, model.Unavailability: u, model.Nines: -math.Log10(u), model.Downtime: u * model.Year, model.MTTF: mttf,
 		})}
 	}
-	before.Results = []model.Result{result("web", 1e-4, 1e6), result("gone|", 1e-3, 1e5), result("same", 1e-5, 1e7), result("slight", 1e-3, 1e5)}
-	after.Results = []model.Result{result("web", 3e-4, 5e5), result("new", 1e-3, 1e5), result("same", 1e-5, 1e7), result("slight", 1.0000001e-3, 1e5)}
-	after.Verdicts[1].Status, before.Verdicts[2].Status = model.Fail, model.Pass
-	after.Verdicts = after.Verdicts[:5]
-	before.Verdicts = before.Verdicts[1:]
+	before.SetResults([]model.Result{result("web", 1e-4, 1e6), result("gone|", 1e-3, 1e5), result("same", 1e-5, 1e7), result("slight", 1e-3, 1e5)})
+	after.SetResults([]model.Result{result("web", 3e-4, 5e5), result("new", 1e-3, 1e5), result("same", 1e-5, 1e7), result("slight", 1.0000001e-3, 1e5)})
 	cut := func(p float64, names ...string) model.Cut {
 		c := model.Cut{Probability: p, Failing: 1}
 		for _, name := range names {
@@ -194,7 +198,7 @@ func compared() *Diff {
 		return c
 	}
 	explanation := func(cuts ...model.Cut) []model.Explanation {
-		return []model.Explanation{{Result: before.Results[0], Cuts: model.Cuts{Count: big.NewInt(int64(len(cuts))), Listed: cuts}}}
+		return []model.Explanation{{Result: result("web", 1e-4, 1e6), Cuts: model.Cuts{Count: big.NewInt(int64(len(cuts))), Listed: cuts}}}
 	}
 	before.Explanations = explanation(cut(1e-4, "lb"), cut(1e-8, "a", "b"))
 	after.Explanations = explanation(cut(1e-4, "lb"), cut(1e-5, "a\x1b[31m"), cut(1e-9, "b", "c"))
@@ -217,7 +221,7 @@ func TestDiffGolden(t *testing.T) {
 // TestCheckWidth keeps lines within the terminal.
 func TestCheckWidth(t *testing.T) {
 	for _, columns := range []int{80, 100} {
-		for _, r := range []Result{NewChecks(judged(), true, nil), compared()} {
+		for _, r := range []Output{NewChecks(judged(true), nil), compared()} {
 			var b strings.Builder
 			if err := Write(&b, r, "text", NewStyle(columns, false)); err != nil {
 				t.Fatal(err)

@@ -35,16 +35,14 @@ var (
 // findings lists all there are, each once; what fails only by --strict is an error.
 func (c *Checks) findings() []finding {
 	var list []finding
-	for _, d := range c.diagnostics("error", "warning") {
-		f := finding{d.Code, model.Error, model.Pos(d.jsonPos), chart.Clean(d.Summary)}
-		if d.Severity == "warning" && !c.strict() {
+	for _, d := range c.diagnostics(model.Warning) {
+		f := finding{d.Code, model.Error, d.Pos, sentenceOf(d)}
+		if d.Severity == model.Warning && !c.strict() {
 			f.severity = model.Warning
 		}
-		if d.Help != "" {
-			f.text += "; " + chart.Clean(d.Help)
-		}
+
 		if f.pos.File == "" { // forges take nothing that has no place
-			f.pos.File = lists.Find(c.Reports, func(r check) bool { return slices.Contains(r.Diagnostics, d) }).File
+			f.pos.File = lists.Find(c.Reports, func(r Check) bool { return slices.Contains(r.Diagnostics, d) }).File
 		}
 		list = append(list, f)
 	}
@@ -52,9 +50,9 @@ func (c *Checks) findings() []finding {
 		for n := range c.Reports[k].Requirements {
 			switch r := &c.Reports[k].Requirements[n]; r.Status {
 			case model.Fail:
-				list = append(list, finding{unmetRule.ID, model.Error, model.Pos(r.jsonPos), r.sentence(c.Reports[k].Scenario)})
+				list = append(list, finding{unmetRule.ID, model.Error, model.Pos(r.position), r.sentence(c.Reports[k].Scenario)})
 			case model.Undecided:
-				list = append(list, finding{undecidedRule.ID, model.Warning, model.Pos(r.jsonPos), r.sentence(c.Reports[k].Scenario)})
+				list = append(list, finding{undecidedRule.ID, model.Warning, model.Pos(r.position), r.sentence(c.Reports[k].Scenario)})
 			}
 		}
 	}
@@ -133,8 +131,8 @@ func (c *Checks) junit() string {
 	return xml.Header + string(text) + "\n"
 }
 
-func (c *check) junit() junitSuite {
-	s := junitSuite{Name: strings.Join(variant(c.File, c.Scenario, c.Set), ", "), Out: strings.Join(c.headline(), " · ")}
+func (c *Check) junit() junitSuite {
+	s := junitSuite{Name: strings.Join(c.words(), ", "), Out: strings.Join(c.headline(), " · ")}
 	if c.File != "-" {
 		s.File = chart.Clean(c.File)
 	}
@@ -143,7 +141,7 @@ func (c *check) junit() junitSuite {
 		one, lines := junitCase{Name: r.required(), Class: s.Name}, r.answer()
 		p := &junitProblem{
 			Message: strings.Join(lines, "; "),
-			Text:    fmt.Sprintf("%s\n%s\n%s", chart.Clean(r.Text), strings.Join(lines, "\n"), r.place()),
+			Text:    fmt.Sprintf("%s\n%s\n%s", chart.Clean(r.Text), strings.Join(lines, "\n"), chart.Clean(model.Pos(r.position).String())),
 		}
 		switch r.Status {
 		case model.Fail:
@@ -161,14 +159,14 @@ func (c *check) junit() junitSuite {
 		if d.Help != "" {
 			p.Text += "\n" + chart.Clean(d.Help)
 		}
-		p.Text += "\n" + d.place()
+		p.Text += "\n" + chart.Clean(d.Pos.String())
 		switch {
-		case d.Severity == "error":
+		case d.Severity == model.Error:
 			s.add(junitCase{Name: chart.Clean(d.Summary), Class: s.Name, Error: p})
-		case d.Severity == "warning" && c.Strict:
+		case d.Severity == model.Warning && c.Strict:
 			s.add(junitCase{Name: d.Code + " " + chart.Clean(d.Summary), Class: s.Name, Failure: p})
-		case d.Severity == "warning":
-			warnings = append(warnings, d.place()+": "+d.Code+" "+chart.Clean(d.Summary))
+		case d.Severity == model.Warning:
+			warnings = append(warnings, chart.Clean(d.Pos.String())+": "+d.Code+" "+chart.Clean(d.Summary))
 		}
 	}
 	s.Err = strings.Join(warnings, "\n")
@@ -215,7 +213,7 @@ func (c *Checks) sarif() string {
 		}
 		run.Results = append(run.Results, result)
 	}
-	return JSON(log)
+	return toJSON(log)
 }
 
 // As much of SARIF as we write.
@@ -314,7 +312,7 @@ func (c *Checks) gitlab() string {
 		severity := map[model.Severity]string{model.Error: "major", model.Warning: "minor"}[f.severity]
 		list = append(list, issue{f.text, f.rule, prints[k], severity, location{f.pos.File, lines{max(f.pos.Line, 1)}}})
 	}
-	return JSON(list)
+	return toJSON(list)
 }
 
 // fingerprints tell findings apart and stay the same when lines move.

@@ -2,6 +2,7 @@ package report
 
 import (
 	"encoding/csv"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -13,21 +14,25 @@ import (
 // csv writes one row a measure in base units; what is unknown is empty.
 func (r *Report) csv() string {
 	rows := [][]string{{"name", "kind", "measure", "value", "unit", "method", "low", "high", "confidence", "at", "complement", "complement_low", "complement_high"}}
-	for i := range r.Results {
-		res := &r.Results[i]
-		for _, v := range res.Values {
-			if !quantity.Finite(v.Value) {
-				continue
-			}
-			row := []string{res.Target.Name, res.Target.Kind, string(v.Measure), number(v.Value), v.Measure.Unit(), string(v.Method)}
-			row = append(row, known(v.Low, v.Bounded), known(v.High, v.Bounded), known(v.Confidence, v.Confidence != 0), known(v.At, v.Measure.TakesTime()))
-			rows = append(rows, append(row, complement(v)...))
+	for _, res := range r.Results {
+		for _, v := range res.Measures.where(value.finite).values() {
+			rows = append(rows, res.csvRow(v, known(v.Confidence, v.Confidence != 0)))
 		}
 		if res.Spread != nil {
-			rows = append(rows, r.spreadRows(res)...)
+			rows = append(rows, r.spreadRows(&res)...)
 		}
 	}
 	return csvText(rows)
+}
+
+// csvRow writes one value of the target. Further cells follow its bounds.
+func (t target) csvRow(v model.Value, further ...string) []string {
+	near, c := v.Measure.NearOne(), v.Complement
+	return slices.Concat(
+		[]string{t.Name, t.Kind, string(v.Measure), number(v.Value), v.Measure.Unit(), string(v.Method), known(v.Low, v.Bounded), known(v.High, v.Bounded)},
+		further,
+		[]string{known(v.At, v.Measure.TakesTime()), known(c.Value, near), known(c.Low, near && v.Bounded), known(c.High, near && v.Bounded)},
+	)
 }
 
 // csvText writes a table. A text that a spreadsheet would take for a formula
@@ -56,43 +61,35 @@ func known(x float64, is bool) string {
 	return number(x)
 }
 
-// complement are the cells of a complement and its bounds.
-func complement(v model.Value) []string {
-	near, c := v.Measure.NearOne(), v.Complement
-	return []string{known(c.Value, near), known(c.Low, near && v.Bounded), known(c.High, near && v.Bounded)}
-}
-
 // spreadRows lists the figures of distributions; of windows, at their length.
-func (r *Report) spreadRows(res *model.Result) (rows [][]string) {
-	confidence := number(r.Simulation.Confidence)
-	add := func(measure, unit string, e model.Estimate, at string) {
-		rows = append(rows, []string{res.Target.Name, res.Target.Kind, measure, known(e.Value, true), unit, string(model.Simulated),
-			known(e.Low, true), known(e.High, true), confidence, at, "", "", ""})
+func (r *Report) spreadRows(res *Result) (rows [][]string) {
+	add := func(measure, unit, at string, of estimate) {
+		e := of.numbers()
+		rows = append(rows, []string{res.Name, res.Kind, measure, known(e.Value, true), unit, string(model.Simulated),
+			known(e.Low, true), known(e.High, true), number(r.Simulation.Confidence), at, "", "", ""})
 	}
-	spread := func(name, unit, at string, s *model.Spread) {
-		add(name+"_mean", unit, s.Mean, at)
-		for _, q := range s.Quantiles {
-			add(name+"_"+percentile(q.P), unit, q.Estimate, at)
+	addAll := func(name, unit, at string, s *spread) {
+		for i, e := range s.statistics() {
+			add(name+"_"+statisticNames[i], unit, at, *e)
 		}
 	}
-	for i := range res.Spread.Windows {
-		w := &res.Spread.Windows[i]
+	for _, w := range res.Spread.Windows {
 		at := number(w.Length)
-		spread("window_downtime", "s", at, &w.Downtime)
-		spread("window_outages", "1", at, &w.Outages)
+		addAll("window_downtime", "s", at, &w.Downtime)
+		addAll("window_outages", "1", at, &w.Outages)
 		for _, l := range w.Limits {
-			add("window_within "+quantity.Number(l.Downtime)+" s", "1", l.Met, at)
+			add("window_within "+quantity.Number(l.Downtime)+" s", "1", at, l.Kept)
 		}
 	}
 	if res.Spread.Outage != nil {
-		spread("outage", "s", "", res.Spread.Outage)
+		addAll("outage", "s", "", res.Spread.Outage)
 	}
 	if res.Spread.FirstFailure != nil {
-		spread("first_failure", "s", "", res.Spread.FirstFailure)
+		addAll("first_failure", "s", "", res.Spread.FirstFailure)
 	}
 	for _, c := range res.Spread.Causes {
-		add("outages_begun_by "+c.Name, "1", c.Begins, "")
-		add("outages_ended_by "+c.Name, "1", c.Ends, "")
+		add("outages_begun_by "+c.Name, "1", "", c.Begins)
+		add("outages_ended_by "+c.Name, "1", "", c.Ends)
 	}
 	return rows
 }

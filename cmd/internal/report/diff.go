@@ -15,7 +15,7 @@ import (
 
 // A Side is what diff has found out about one version of a model.
 type Side struct {
-	Checked
+	Check
 	Explanations []model.Explanation // of some targets; their cut sets are compared
 }
 
@@ -30,36 +30,30 @@ type Change struct {
 // A Diff is the difference between two versions of a model, as all of its
 // formats tell it.
 type Diff struct {
-	FormatVersion string              `json:"format_version" schema:"version"`
-	Command       string              `json:"command"`
-	Old           diffSide            `json:"old"`
-	New           diffSide            `json:"new"`
-	Changes       []Change            `json:"changes"` // statements that are not the same
-	Results       []resultChange      `json:"results"`
-	Requirements  []requirementChange `json:"requirements"`
-	Cuts          []cutChange         `json:"cuts"`           // minimal cut sets that only one version has; where there are very many, among the likeliest
-	Failed        []string            `json:"failed"`         // conditions of --fail-if that came true, and of what
-	Note          string              `json:"note,omitempty"` // how a result of an earlier version is to be read
+	Header
+	Old          diffSide            `json:"old"`
+	New          diffSide            `json:"new"`
+	Changes      []Change            `json:"changes"` // statements that are not the same
+	Results      []resultChange      `json:"results"`
+	Requirements []requirementChange `json:"requirements"`
+	Cuts         []cutChange         `json:"cuts"`           // minimal cut sets that only one version has; where there are very many, among the likeliest
+	Failed       []string            `json:"failed"`         // conditions of --fail-if that came true, and of what
+	Note         string              `json:"note,omitempty"` // how a result of an earlier version is to be read
 }
 
 type (
 	diffSide struct {
-		File      string        `json:"file"` // with the revision in front where it comes from git; "" if there was none
-		Model     string        `json:"model"`
-		Scenario  string        `json:"scenario,omitempty"`
-		Set       []jsonSetting `json:"set,omitempty"`
-		Currency  string        `json:"currency,omitempty"`
-		FaultTree bool          `json:"fault_tree,omitempty"`
+		Input
+		Currency  string `json:"currency,omitempty"`
+		FaultTree bool   `json:"fault_tree,omitempty"`
 	}
 	// A resultChange is a target before and after; one of them is missing where
 	// it was added or removed.
 	resultChange struct {
-		Name     string          `json:"name"`
-		Title    string          `json:"title,omitempty"`
-		Kind     string          `json:"kind" schema:"kind"`
+		target
 		How      string          `json:"change" schema:"added removed changed unchanged unknown"` // unknown: a figure is missing, or bounds leave room for a change
-		Before   jsonMeasures    `json:"before,omitzero"`
-		After    jsonMeasures    `json:"after,omitzero"`
+		Before   Measures        `json:"before,omitzero"`
+		After    Measures        `json:"after,omitzero"`
 		Downtime *float64        `json:"downtime_change,omitempty"` // seconds per year
 		Range    *changeRange    `json:"downtime_change_range,omitempty"`
 		Interval *changeInterval `json:"downtime_change_interval,omitempty"` // of what is simulated on both sides with the same random numbers
@@ -74,11 +68,11 @@ type (
 		High float64 `json:"high"`
 	}
 	requirementChange struct {
-		Text   string           `json:"text"`
-		Name   string           `json:"name"` // of the result
-		How    string           `json:"change" schema:"added removed breaks repaired unchanged"`
-		Before *jsonRequirement `json:"before,omitempty"`
-		After  *jsonRequirement `json:"after,omitempty"`
+		Text   string       `json:"text"`
+		Name   string       `json:"name"` // of the result
+		How    string       `json:"change" schema:"added removed breaks repaired unchanged"`
+		Before *requirement `json:"before,omitempty"`
+		After  *requirement `json:"after,omitempty"`
 	}
 	cutChange struct {
 		Name        string   `json:"name"`                                              // of the result
@@ -123,28 +117,25 @@ func (d *Diff) AddDifference(target string, change model.Estimate) {
 // NewDiff compares two versions: the targets of the new one in its order, then
 // those that are gone; requirements by their texts.
 func NewDiff(before, after *Side, changes []Change) *Diff {
-	side := func(s *Side) diffSide {
-		return diffSide{s.File, s.System.Title, s.Scenario, s.settings(), s.currency(), s.FaultTree}
-	}
+	side := func(s *Side) diffSide { return diffSide{s.Input, s.currency(), s.FaultTree} }
 	d := &Diff{
-		FormatVersion: FormatVersion, Command: "diff", Old: side(before), New: side(after),
-		Changes: append([]Change{}, changes...), Results: []resultChange{}, Requirements: []requirementChange{}, Cuts: []cutChange{}, Failed: []string{},
+		Header: Header{FormatVersion, "diff"}, Old: side(before), New: side(after),
+		Changes: nonNil(changes), Results: []resultChange{}, Requirements: []requirementChange{}, Cuts: []cutChange{}, Failed: []string{},
 	}
-	for i := range after.Results {
-		is := &after.Results[i]
-		c := resultChange{Name: is.Target.Name, Title: is.Target.Title, Kind: is.Target.Kind, How: "added", After: newJSONMeasures(is.Values)}
-		if was := find(before.Results, is.Target.Name); was != nil {
-			c.Before = newJSONMeasures(was.Values)
-			c.compare(was, is, len(d.Changes) > 0)
+	for _, is := range after.Results {
+		c := resultChange{target: is.target, How: "added", After: is.Measures.where(value.finite)}
+		if was := before.ResultOf(is.Name); was != nil {
+			c.Before = was.Measures.where(value.finite)
+			c.compare(was.Measures, is.Measures, len(d.Changes) > 0)
 		}
 		d.Results = append(d.Results, c)
 	}
-	for i := range before.Results {
-		if was := &before.Results[i]; find(after.Results, was.Target.Name) == nil {
-			d.Results = append(d.Results, resultChange{Name: was.Target.Name, Title: was.Target.Title, Kind: was.Target.Kind, How: "removed", Before: newJSONMeasures(was.Values)})
+	for _, was := range before.Results {
+		if after.ResultOf(was.Name) == nil {
+			d.Results = append(d.Results, resultChange{target: was.target, How: "removed", Before: was.Measures.where(value.finite)})
 		}
 	}
-	d.requirements(newRequirements(before.Verdicts, before.System), newRequirements(after.Verdicts, after.System))
+	d.requirements(before.Requirements, after.Requirements)
 	for i := range before.Explanations {
 		for k := range after.Explanations {
 			if was, is := &before.Explanations[i], &after.Explanations[k]; was.Target.Name == is.Target.Name {
@@ -157,15 +148,7 @@ func NewDiff(before, after *Side, changes []Change) *Diff {
 	return d
 }
 
-func (d *Diff) formats() []format {
-	return []format{{"text", d.text}, {"json", func(Style) string { return JSON(d) }}, {"markdown", plain(d.markdown)}}
-}
-
-func find(results []model.Result, name string) *model.Result {
-	return lists.Find(results, func(r model.Result) bool { return r.Target.Name == name })
-}
-
-func (c *resultChange) compare(was, is *model.Result, edited bool) {
+func (c *resultChange) compare(was, is Measures, edited bool) {
 	u, known := was.Find(model.Unavailability)
 	v, both := is.Find(model.Unavailability)
 	c.How = "unchanged"
@@ -192,7 +175,7 @@ const alike = 1e-9
 
 // Moved says whether a measure differs by more than its error, or its complement
 // where that counts.
-func Moved(was, is *model.Result, m model.Measure) bool {
+func Moved(was, is Measures, m model.Measure) bool {
 	a, before := was.Find(m)
 	b, after := is.Find(m)
 	if !before || !after {
@@ -221,7 +204,7 @@ func differ(x, y float64) bool { return math.Abs(x-y) > alike*max(math.Abs(x), m
 
 // Hides says whether a measure may have changed within its bounds. Those of the long
 // run may be the same for two models, of which one is the other edited.
-func Hides(was, is *model.Result, m model.Measure, edited bool) bool {
+func Hides(was, is Measures, m model.Measure, edited bool) bool {
 	a, before := was.Find(m)
 	b, after := is.Find(m)
 	if m.NearOne() {
@@ -237,9 +220,9 @@ func Hides(was, is *model.Result, m model.Measure, edited bool) bool {
 func vague(v model.Value) bool { return quantity.Bounded(v) && v.High-v.Low > 0.1*v.High }
 
 // requirements pairs them by their texts.
-func (d *Diff) requirements(before, after []jsonRequirement) {
-	old := map[string]*jsonRequirement{}
-	var gone []*jsonRequirement
+func (d *Diff) requirements(before, after []requirement) {
+	old := map[string]*requirement{}
+	var gone []*requirement
 	for i := range before {
 		if was := &before[i]; old[was.required()] == nil { // what is required twice is required once
 			old[was.required()] = was
@@ -256,7 +239,7 @@ func (d *Diff) requirements(before, after []jsonRequirement) {
 			} else if was.Status != model.Pass && is.Status == model.Pass {
 				c.How = "repaired"
 			}
-			gone = slices.DeleteFunc(gone, func(r *jsonRequirement) bool { return r == was })
+			gone = slices.DeleteFunc(gone, func(r *requirement) bool { return r == was })
 		}
 		d.Requirements = append(d.Requirements, c)
 	}
@@ -362,7 +345,7 @@ func (d *Diff) price() string {
 	money := func(x float64) string { return strings.TrimSpace(quantity.Money(x) + " " + d.New.Currency) }
 	for i := range d.Results {
 		c := &d.Results[i]
-		was, is := c.both()
+		was, is := c.Before, c.After
 		before, priced := was.Find(model.RunningCost)
 		after, still := is.Find(model.RunningCost)
 		if !priced || !still {
@@ -393,8 +376,8 @@ func (d *Diff) still() string {
 		if c.Before == nil || c.After == nil || c.Downtime != nil || c.How == "unchanged" {
 			continue
 		}
-		if was, is := c.both(); quantity.Of(was, model.Availability) != "" && quantity.Of(is, model.Availability) != "" && Moved(was, is, model.Availability) {
-			return fmt.Sprintf("availability of %s changes (%s → %s)", chart.Clean(c.Name), quantity.Of(was, model.Availability), quantity.Of(is, model.Availability))
+		if was, is := c.Before, c.After; was.text(model.Availability) != "" && is.text(model.Availability) != "" && Moved(was, is, model.Availability) {
+			return fmt.Sprintf("availability of %s changes (%s → %s)", chart.Clean(c.Name), was.text(model.Availability), is.text(model.Availability))
 		}
 		hidden = true
 	}
@@ -431,38 +414,22 @@ func (c *resultChange) notable() bool {
 	if c.Before == nil || c.After == nil || c.Downtime == nil {
 		return true
 	}
-	was, is := c.both()
-	u, _ := was.Find(model.Unavailability)
-	v, _ := is.Find(model.Unavailability)
-	return math.Abs(u.Value-v.Value) >= 0.0005*max(u.Value, v.Value)
+	u, v := c.Before[model.Unavailability].Value, c.After[model.Unavailability].Value
+	return math.Abs(u-v) >= 0.0005*max(u, v)
 }
 
 // loss tells what becomes of a target.
 func (d *Diff) loss(c *resultChange, verb string) string {
-	was, is := c.both()
+	was, is := c.Before, c.After
 	if !c.notable() {
 		return "hardly any change"
 	}
 	if d.New.FaultTree {
 		return fmt.Sprintf("%s %s (%s → %s)", chart.Clean(c.Name), map[string]string{"loses": "becomes likelier", "gains": "becomes less likely"}[verb],
-			quantity.Of(was, model.Unavailability), quantity.Of(is, model.Unavailability))
+			was.text(model.Unavailability), is.text(model.Unavailability))
 	}
 	return fmt.Sprintf("%s: %s %s downtime a year (%s → %s)", chart.Clean(c.Name), c.change(model.Downtime)(math.Abs(*c.Downtime)), map[string]string{"loses": "more", "gains": "less"}[verb],
-		quantity.Of(was, model.Availability), quantity.Of(is, model.Availability))
-}
-
-// both gives what is known of a target in either version; nothing where it is
-// missing.
-func (c *resultChange) both() (was, is *model.Result) {
-	was = &model.Result{Target: model.Target{Name: c.Name, Title: c.Title, Kind: c.Kind}}
-	is = &model.Result{Target: was.Target}
-	if c.Before != nil {
-		was.Values = c.Before.values()
-	}
-	if c.After != nil {
-		is.Values = c.After.values()
-	}
-	return was, is
+		was.text(model.Availability), is.text(model.Availability))
 }
 
 // Broken lists the requirements that held and do not any more, and if wanted those that are new and do not hold.

@@ -56,9 +56,9 @@ func (d *Diff) text(style Style) string {
 // names says what is compared.
 func (d *Diff) names() string {
 	if d.Old.File == "" {
-		return strings.Join(variant(d.New.File, d.New.Scenario, d.New.Set), ", ")
+		return strings.Join(d.New.words(), ", ")
 	}
-	return strings.Join(variant(d.Old.File, d.Old.Scenario, nil), ", ") + " → " + strings.Join(variant(d.New.File, d.New.Scenario, d.New.Set), ", ")
+	return strings.Join(Input{File: d.Old.File, Scenario: d.Old.Scenario}.words(), ", ") + " → " + strings.Join(d.New.words(), ", ")
 }
 
 // heading names a changed statement.
@@ -108,15 +108,15 @@ func (d *Diff) effect() table {
 			continue
 		}
 		name := chart.Clean(c.Name)
-		was, is := c.both()
+		was, is := c.Before, c.After
 		switch {
 		case c.How == "removed":
-			p.rows = append(p.rows, []string{"- " + name, quantity.Of(was, m), "", "", "", ""})
+			p.rows = append(p.rows, []string{"- " + name, was.text(m), "", "", "", ""})
 			continue
 		case c.How == "added":
-			p.rows = append(p.rows, []string{"+ " + name, "", quantity.Of(is, m), quantity.Of(is, model.Downtime), "", ""})
+			p.rows = append(p.rows, []string{"+ " + name, "", is.text(m), is.text(model.Downtime), "", ""})
 			continue
-		case c.How == "unknown" && quantity.Of(was, m)+quantity.Of(is, m) == "":
+		case c.How == "unknown" && was.text(m)+is.text(m) == "":
 			continue
 		case !Moved(was, is, m) && !Hides(was, is, m, len(d.Changes) > 0):
 			same = append(same, name)
@@ -125,13 +125,11 @@ func (d *Diff) effect() table {
 			slight = append(slight, name)
 			continue
 		}
-		row := []string{name, quantity.Of(was, m), quantity.Of(is, m), "", "", ""}
+		row := []string{name, was.text(m), is.text(m), "", "", ""}
 		if d.New.FaultTree && c.Downtime != nil {
-			u, _ := was.Find(m)
-			v, _ := is.Find(m)
-			row[4] = quantity.Number(v.Value / u.Value)
+			row[4] = quantity.Number(is[m].Value / was[m].Value)
 		} else if c.Downtime != nil {
-			row[3], row[4] = quantity.Of(is, model.Downtime), signed(*c.Downtime, c.change(model.Downtime))
+			row[3], row[4] = is.text(model.Downtime), signed(*c.Downtime, c.change(model.Downtime))
 		}
 		if c.Nines != nil && quantity.Nines(math.Abs(*c.Nines)) != quantity.Nines(0) {
 			row[5] = signed(*c.Nines, c.change(model.Nines))
@@ -210,7 +208,7 @@ func (c *resultChange) change(m model.Measure) func(float64) string {
 		}
 		return func(float64) string { return quantity.Between(model.Value{Measure: m, Low: low, High: high}, 0) }
 	}
-	was, is := c.both()
+	was, is := c.Before, c.After
 	a, _ := was.Find(m)
 	b, _ := is.Find(m)
 	if !quantity.Bounded(a) && !quantity.Bounded(b) {
@@ -240,11 +238,11 @@ func (d *Diff) others() table {
 			}
 			continue
 		}
-		was, is := c.both()
+		was, is := c.Before, c.After
 		name := chart.Clean(c.Name)
 		for _, m := range model.Measures() {
-			before, after := quantity.Of(was, m), quantity.Of(is, m)
-			if m == model.CompleteOutages && before == quantity.Of(was, model.Outages) && after == quantity.Of(is, model.Outages) {
+			before, after := was.text(m), is.text(m)
+			if m == model.CompleteOutages && before == was.text(model.Outages) && after == is.text(model.Outages) {
 				continue // there are no others
 			}
 			if m.Implied() || !Moved(was, is, m) || before == after {

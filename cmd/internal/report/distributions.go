@@ -3,13 +3,112 @@ package report
 import (
 	"fmt"
 	"math"
-	"strconv"
 	"strings"
 
 	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/model"
 )
+
+// distributions say how the simulated figures of a target are spread about their means.
+type distributions struct {
+	Windows      []windows `json:"windows"`
+	Outage       *spread   `json:"outage,omitempty"`        // seconds that an outage lasts
+	FirstFailure *spread   `json:"first_failure,omitempty"` // seconds from as new to the first moment not up
+	Causes       []cause   `json:"causes"`                  // shares of the outages, what begins most first
+}
+
+type windows struct {
+	Length   float64 `json:"length" schema:"positive"` // seconds, from a random moment of the long run
+	Downtime spread  `json:"downtime"`                 // seconds down in a window
+	Outages  spread  `json:"outages"`                  // outages that begin in a window
+	Limits   []limit `json:"limits"`
+}
+
+// A limit is an error budget: the downtime that a window may have.
+type limit struct {
+	Availability float64  `json:"availability,omitempty" schema:"probability"` // a usual target
+	Requirement  string   `json:"requirement,omitempty"`                       // of the model, as written
+	Downtime     float64  `json:"downtime" schema:"amount"`                    // seconds, the limit
+	Kept         estimate `json:"kept"`                                        // share of the windows within the limit
+	Exhausted    estimate `json:"exhausted"`                                   // share of the windows beyond it
+}
+
+type cause struct {
+	Name   string   `json:"name"`
+	Cause  string   `json:"cause" schema:"cause"`
+	Begins estimate `json:"begins"`
+	Ends   estimate `json:"ends"`
+}
+
+// A spread is the mean and the quantiles of one distribution.
+type spread struct {
+	Count int      `json:"count" schema:"count"`
+	Cut   int      `json:"cut,omitempty" schema:"number"` // lives that were not followed to their end
+	Mean  estimate `json:"mean"`
+	P50   estimate `json:"p50"`
+	P90   estimate `json:"p90"`
+	P95   estimate `json:"p95"`
+	P99   estimate `json:"p99"`
+
+	curve []model.Quantile // more quantiles, for charts
+}
+
+// statisticNames name what statistics returns.
+var statisticNames = []string{"mean", "p50", "p90", "p95", "p99"}
+
+func (s *spread) statistics() []*estimate {
+	return []*estimate{&s.Mean, &s.P50, &s.P90, &s.P95, &s.P99}
+}
+
+type estimate struct {
+	Value *float64 `json:"value,omitempty" schema:"amount"` // absent, as high, where it is not known
+	Low   float64  `json:"low" schema:"amount"`
+	High  *float64 `json:"high,omitempty" schema:"amount"`
+}
+
+// numbers returns the estimate with +Inf for what is not known.
+func (e estimate) numbers() model.Estimate {
+	return model.Estimate{Value: orElse(e.Value, math.Inf(1)), Low: e.Low, High: orElse(e.High, math.Inf(1))}
+}
+
+func newEstimate(e model.Estimate) estimate {
+	return estimate{ifFinite(e.Value), e.Low, ifFinite(e.High)}
+}
+
+func newSpread(s *model.Spread) *spread {
+	if s == nil {
+		return nil
+	}
+	out := &spread{Count: s.Count, Cut: s.Cut, Mean: newEstimate(s.Mean), curve: s.Curve}
+	for i, q := range s.Quantiles {
+		*out.statistics()[1+i] = newEstimate(q.Estimate)
+	}
+	return out
+}
+
+func newLimit(l model.Limit) limit {
+	out := limit{Availability: l.Availability, Downtime: l.Downtime, Kept: newEstimate(l.Met), Exhausted: newEstimate(l.Missed)}
+	if l.Requirement != nil {
+		out.Requirement = l.Requirement.Text
+	}
+	return out
+}
+
+func newDistributions(d *model.Distributions) *distributions {
+	if d == nil {
+		return nil
+	}
+	out := &distributions{[]windows{}, newSpread(d.Outage), newSpread(d.FirstFailure), []cause{}}
+	for _, w := range d.Windows {
+		out.Windows = append(out.Windows, windows{w.Length, *newSpread(&w.Downtime), *newSpread(&w.Outages), nonNil(lists.Map(w.Limits, newLimit))})
+	}
+	for _, c := range d.Causes {
+		out.Causes = append(out.Causes, cause{c.Name, c.Kind, newEstimate(c.Begins), newEstimate(c.Ends)})
+	}
+	return out
+}
 
 // spreads lists the tables of the distributions of the results that are shown
 // in full, and says whether there are others.
@@ -23,16 +122,16 @@ func (r *Report) spreads() (all []table, leftOut bool) {
 			leftOut = true
 			continue
 		}
-		name := full(res.Target) + ": "
+		name := res.label() + ": "
 		all = append(all, expectations(name+"what to expect", res.Spread))
 		for _, w := range res.Spread.Windows {
 			s := table{caption: []string{name + "error budgets of " + window(w.Length)}, head: []string{"TARGET", "BUDGET", "KEPT IN", "EXHAUSTED IN"}}
 			for _, l := range w.Limits {
 				target := quantity.ShortShare(model.ProbOf(l.Availability))
-				if q := l.Requirement; q != nil {
-					target = q.Text[max(0, strings.IndexAny(q.Text, "<>")):]
+				if q := l.Requirement; q != "" {
+					target = q[max(0, strings.IndexAny(q, "<>")):]
 				}
-				s.rows = append(s.rows, []string{chart.Clean(target), quantity.Duration(l.Downtime), chance(l.Met), chance(l.Missed)})
+				s.rows = append(s.rows, []string{chart.Clean(target), quantity.Duration(l.Downtime), chance(l.Kept), chance(l.Exhausted)})
 			}
 			all = append(all, s)
 		}
@@ -44,14 +143,14 @@ func (r *Report) spreads() (all []table, leftOut bool) {
 }
 
 // beginsAndEnds lists the causes of outages, that of most first.
-func beginsAndEnds(caption string, d *model.Distributions) table {
+func beginsAndEnds(caption string, d *distributions) table {
 	t := table{caption: []string{caption}, head: []string{"CAUSE", "BEGINS", "ENDS"}}
 	for k, c := range d.Causes {
 		if k == maxCauses {
 			t.rows = append(t.rows, []string{fmt.Sprintf("%d more", len(d.Causes)-k)})
 			break
 		}
-		label := cause{Cost: model.Cost{Name: c.Name, Cause: c.Kind}}.label()
+		label := budgetLine{Cost: model.Cost{Name: c.Name, Cause: c.Cause}}.label()
 		t.rows = append(t.rows, []string{label, chance(c.Begins), chance(c.Ends)})
 	}
 	return t
@@ -59,21 +158,18 @@ func beginsAndEnds(caption string, d *model.Distributions) table {
 
 // expectations have one column for each distribution, one row for the mean and
 // each of the quantiles.
-func expectations(caption string, d *model.Distributions) table {
-	s := table{caption: []string{caption}, head: []string{""}, rows: [][]string{{"mean"}, {"p50"}, {"p90"}, {"p95"}, {"p99"}}}
-	add := func(head string, spread *model.Spread, write func(model.Estimate) string) {
-		s.head = append(s.head, head)
-		s.rows[0] = append(s.rows[0], write(spread.Mean))
-		for i, q := range spread.Quantiles {
-			s.rows[i+1] = append(s.rows[i+1], write(q.Estimate))
+func expectations(caption string, d *distributions) table {
+	t := table{caption: []string{caption}, head: []string{""}, rows: lists.Map(statisticNames, func(name string) []string { return []string{name} })}
+	add := func(head string, s *spread, write func(model.Estimate) string) {
+		t.head = append(t.head, head)
+		for i, e := range s.statistics() {
+			t.rows[i] = append(t.rows[i], write(e.numbers()))
 		}
 	}
-	for i := range d.Windows {
-		w := &d.Windows[i]
+	for _, w := range d.Windows {
 		add("DOWN IN "+window(w.Length), &w.Downtime, howLong)
 	}
-	for i := range d.Windows {
-		w := &d.Windows[i]
+	for _, w := range d.Windows {
 		add("OUTAGES IN "+window(w.Length), &w.Outages, howMany)
 	}
 	if d.Outage != nil {
@@ -82,7 +178,7 @@ func expectations(caption string, d *model.Distributions) table {
 	if d.FirstFailure != nil {
 		add("FIRST FAILURE", d.FirstFailure, howLong)
 	}
-	return s
+	return t
 }
 
 // window writes the length of a window.
@@ -132,125 +228,7 @@ func oneSided(e model.Estimate, write func(float64) string) (string, bool) {
 }
 
 // chance writes an estimate of a probability.
-func chance(e model.Estimate) string {
+func chance(p estimate) string {
+	e := p.numbers()
 	return quantity.Low(model.Value{Value: e.Value, Method: model.Simulated, Bounded: true, Low: e.Low, High: e.High})
-}
-
-// percentile names a quantile, as p95.
-func percentile(p float64) string { return "p" + strconv.FormatFloat(100*p, 'g', 6, 64) }
-
-// drawing says how the figures of a variant were drawn.
-func drawing(v Variant) string {
-	s := v.Simulation
-	return fmt.Sprintf("simulated, %d runs, seed %d, intervals at %g %%", s.Runs, s.Seed, 100*s.Confidence)
-}
-
-// SimulatedLifetimeChart shows the time to the first outage as it was seen.
-func SimulatedLifetimeChart(v Variant, r *model.Result) *chart.Distribution {
-	g := lifetime(v, r.Target, drawing(v))
-	distribute(g, r.Spread.FirstFailure)
-	return g
-}
-
-// OutageChart shows how long outages last.
-func OutageChart(v Variant, r *model.Result) *chart.Distribution {
-	g := &chart.Distribution{X: chart.Axis{Label: "length of an outage", Of: chart.Time}, BinNote: "share of the outages of each length"}
-	g.Head, g.Below, g.Source = full(r.Target)+": how long outages last", "share of the outages that are longer", source([]Variant{v}, drawing(v))
-	distribute(g, r.Spread.Outage)
-	return g
-}
-
-// DowntimeChart shows how downtime is spread over windows, and the budgets
-// that it is held against.
-func DowntimeChart(v Variant, r *model.Result) *chart.Distribution {
-	w := &r.Spread.Windows[0]
-	g := &chart.Distribution{X: chart.Axis{Label: "downtime in " + window(w.Length), Of: chart.Time}, BinNote: "share of the windows with so much"}
-	g.Head, g.Source = full(r.Target)+": downtime in "+window(w.Length), source([]Variant{v}, drawing(v))
-	g.Below = "share of the windows with more downtime"
-	distribute(g, &w.Downtime)
-	none := 0.0 // share that is zero, as near as the quantiles tell
-	for _, q := range w.Downtime.Curve {
-		if q.Value == 0 {
-			none = q.P
-		}
-	}
-	if none > 0 {
-		g.Below += fmt.Sprintf("; about %s have none", percent(none))
-	}
-	g.Marks = g.Marks[:0]
-	for _, l := range w.Limits {
-		name := "budget of " + quantity.ShortShare(model.ProbOf(l.Availability))
-		if l.Requirement != nil {
-			name = chart.Clean(l.Requirement.Text)
-		}
-		g.Marks = append(g.Marks, chart.Mark{Name: fmt.Sprintf("%s, %s: kept in %s", name, quantity.Duration(l.Downtime), chance(l.Met)), At: l.Downtime})
-	}
-	return g
-}
-
-// distribute fills a chart from the quantiles of a distribution, up to that of
-// 99 % or, where that is zero, to the last, and marks its mean and the half.
-func distribute(g *chart.Distribution, s *model.Spread) {
-	const last = 0.99
-	curve := []model.Quantile{{}}
-	for _, q := range s.Curve {
-		if quantity.Finite(q.Value) && (q.P <= last || curve[len(curve)-1].Value == 0) {
-			curve = append(curve, q)
-		}
-	}
-	low := func(q model.Quantile) float64 { return q.Low }
-	high := func(q model.Quantile) float64 { return q.High }
-	value := func(q model.Quantile) float64 { return q.Value }
-	// the share that exceeds a value, with its interval: that between the ends of
-	// the intervals of the quantiles
-	for i, q := range curve {
-		if i+1 == len(curve) || curve[i+1].Value != 0 { // the last of those that are zero
-			above := 1 - q.P
-			g.Above = append(g.Above, chart.Point{
-				X: q.Value, Y: above, Low: min(1-shareAt(curve, low, q.Value), above), High: max(1-shareAt(curve, high, q.Value), above),
-			})
-		}
-		if q.P == 0.5 && q.Value > 0 {
-			g.Marks = append(g.Marks, chart.Mark{Name: "half: " + quantity.Duration(q.Value), At: q.Value})
-		}
-	}
-	const bins = 24 // of the same length; what is zero is in none
-	end := curve[len(curve)-1].Value
-	for i := range bins {
-		from, to := end*float64(i)/bins, end*float64(i+1)/bins
-		if share := shareAt(curve, value, to) - shareAt(curve, value, from); share >= 0 && to > from {
-			g.Bins = append(g.Bins, chart.Bin{From: from, To: to, Share: share})
-		}
-	}
-	if quantity.Finite(s.Mean.Value) && s.Mean.Value > 0 {
-		g.Marks = append(g.Marks, chart.Mark{Name: "mean: " + quantity.Duration(s.Mean.Value), At: s.Mean.Value})
-	}
-}
-
-// shareAt is the share up to x by the values of some quantiles, between which it
-// is linear.
-func shareAt(curve []model.Quantile, value func(model.Quantile) float64, x float64) float64 {
-	before := model.Quantile{}
-	for _, q := range curve {
-		if value(q) > x {
-			if !quantity.Finite(value(q)) {
-				return before.P
-			}
-			return before.P + (q.P-before.P)*(x-value(before))/(value(q)-value(before))
-		}
-		before = q
-	}
-	return before.P
-}
-
-// SpreadCurves compares what is above each value in several variants.
-func SpreadCurves(list []Variant, charts []*chart.Distribution) *chart.Curves {
-	first := charts[0]
-	g := &chart.Curves{Caption: first.Caption, X: first.X, Y: chart.Axis{Of: chart.Share}}
-	g.Below, _, _ = strings.Cut(g.Below, ";")
-	g.Source = source(list, drawing(list[0]))
-	for i, c := range charts {
-		g.Lines = append(g.Lines, chart.Line{Name: list[i].Name, Points: c.Above})
-	}
-	return g
 }

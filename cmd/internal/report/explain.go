@@ -43,7 +43,7 @@ func (r *Explained) tables(x *model.Explanation) []table {
 			list = append(list, v.causes())
 		}
 		if len(x.Spread.Causes) > 0 {
-			list = append(list, beginsAndEnds("What begins and ends its outages", x.Spread))
+			list = append(list, beginsAndEnds("What begins and ends its outages", newDistributions(x.Spread)))
 		}
 		return list
 	}
@@ -221,7 +221,7 @@ func (v subject) failing(name, cause string) (share float64, single bool) {
 
 // alone is failing for all that a line of the budget stands for: whether each of them
 // makes requests fail by itself, and the share that the worst of them does.
-func (v subject) alone(c cause) (share float64, single bool) {
+func (v subject) alone(c budgetLine) (share float64, single bool) {
 	for _, entry := range c.entries {
 		failing, single := v.failing(entry.Name, entry.Cause)
 		if !single {
@@ -285,10 +285,10 @@ func (v subject) causes() table {
 }
 
 // unlisted names the single points of failure that cost too little to be in a list of causes.
-func (v subject) unlisted(list []cause) []string {
+func (v subject) unlisted(list []budgetLine) []string {
 	var names []string
 	for _, s := range v.Singles {
-		listed := slices.ContainsFunc(list, func(c cause) bool {
+		listed := slices.ContainsFunc(list, func(c budgetLine) bool {
 			return slices.ContainsFunc(c.entries, func(c model.Cost) bool { return c.Name == s.Name && c.Cause == s.Cause })
 		})
 		if name := s.String(); !listed && !slices.Contains(names, name) {
@@ -400,21 +400,14 @@ func importanceOf(name string) *importance {
 	return lists.Find(importances, func(m importance) bool { return m.name == name })
 }
 
-func (r *Explained) formats() []format {
-	return []format{
-		{"text", func(style Style) string { return r.document().text(style) }}, {"json", plain(r.json)},
-		{"markdown", func(Style) string { return r.document().markdown() }},
-	}
-}
-
 // document is the whole explanation, target by target.
-func (r *Explained) document() *document {
+func (r *Explained) document(int) *document {
 	r = r.once()
 	// without the notes of what is not shown here: measures of the first failure and of passages, and what is infinite
 	r.Diagnostics = slices.DeleteFunc(slices.Clone(r.Diagnostics), func(d model.Diagnostic) bool {
 		return d.Severity == model.Note && (d.Code >= "N203" && d.Code <= "N206" || d.Code == "N211")
 	})
-	d := &document{title: r.System.Title, file: r.File, about: r.headline(), notes: r.remarks(summarized)}
+	d := &document{title: r.Model, file: r.File, about: r.headline(), notes: r.remarks(summarized)}
 	said := map[string]string{} // names by what is said of them
 	for i := range r.Explanations {
 		name := full(r.Explanations[i].Target)

@@ -13,19 +13,19 @@ import (
 // is that of the result. What is unknown or infinite is absent.
 type (
 	jsonExplanation struct {
-		jsonReport
-		SinglePoints []jsonSinglePoint `json:"single_points"`       // what takes a result down by itself, the likeliest first
-		Cuts         []jsonCut         `json:"cuts"`                // minimal cut sets, the likeliest first
-		Paths        []jsonPath        `json:"paths,omitempty"`     // minimal path sets, the likeliest first
-		Importance   []jsonImportance  `json:"importance"`          // the most critical part first
-		Domains      []jsonDomain      `json:"domains"`             // each domain down in turn, everything else up
-		Improvements []jsonImprovement `json:"improvements"`        // what changes would do, the best first
-		Overloads    []jsonOverload    `json:"overloads,omitempty"` // what more requests reach than it can answer
-		Calls        []jsonCall        `json:"calls,omitempty"`     // what is asked over networks
-		Detectors    []jsonDetector    `json:"detectors,omitempty"` // how good each detector is
-		Requirements []jsonRequirement `json:"requirements"`
+		Report
+		SinglePoints []singlePoint    `json:"single_points"`       // what takes a result down by itself, the likeliest first
+		Cuts         []cut            `json:"cuts"`                // minimal cut sets, the likeliest first
+		Paths        []path           `json:"paths,omitempty"`     // minimal path sets, the likeliest first
+		Importance   []jsonImportance `json:"importance"`          // the most critical part first
+		Domains      []domain         `json:"domains"`             // each domain down in turn, everything else up
+		Improvements []improvement    `json:"improvements"`        // what changes would do, the best first
+		Overloads    []overload       `json:"overloads,omitempty"` // what more requests reach than it can answer
+		Calls        []call           `json:"calls,omitempty"`     // what is asked over networks
+		Detectors    []detector       `json:"detectors,omitempty"` // how good each detector is
+		Requirements []requirement    `json:"requirements"`
 	}
-	jsonCutSets struct {
+	cutSets struct {
 		Count       *big.Int `json:"count,omitempty"`                            // of minimal cut sets, exact and of any size; absent where they are too many
 		Order       int      `json:"order,omitempty" schema:"number"`            // only sets of up to so many events are counted; absent: all
 		Coherent    bool     `json:"coherent"`                                   // false where more failures can bring it up again: then the sets are those of the coherent hull
@@ -36,7 +36,7 @@ type (
 		Probability *float64 `json:"probability,omitempty" schema:"probability"` // of being down, exactly
 		At          float64  `json:"at,omitempty" schema:"positive"`             // probabilities are those at this time, since nothing is repaired; absent: the long run
 	}
-	jsonSinglePoint struct {
+	singlePoint struct {
 		Name        string   `json:"name"` // of the result
 		Event       string   `json:"event"`
 		Title       string   `json:"title,omitempty"`
@@ -49,14 +49,14 @@ type (
 		Line        int      `json:"line,omitempty" schema:"number"`
 		Column      int      `json:"column,omitempty" schema:"number"`
 	}
-	jsonCut struct {
+	cut struct {
 		Name        string   `json:"name"` // of the result
 		Events      []string `json:"events"`
 		Probability *float64 `json:"probability,omitempty" schema:"probability"`
 		Failing     float64  `json:"failing" schema:"probability"`       // share of the requests that fail while nothing else is wrong
 		Downtime    *float64 `json:"downtime,omitempty" schema:"amount"` // seconds per year
 	}
-	jsonPath struct {
+	path struct {
 		Name        string   `json:"name"` // of the result
 		Parts       []string `json:"parts"`
 		Probability *float64 `json:"probability,omitempty" schema:"probability"` // that none of them fails
@@ -76,7 +76,7 @@ type (
 		DIF           *float64 `json:"dif,omitempty" schema:"amount"` // diagnostic importance factor
 		Outages       *float64 `json:"outage_share,omitempty"`        // of the outages that begin with it
 	}
-	jsonDomain struct {
+	domain struct {
 		Name     string   `json:"name"` // of the result
 		Domain   string   `json:"domain"`
 		Up       bool     `json:"up"`
@@ -85,13 +85,13 @@ type (
 		Inside   []string `json:"inside"`                      // parts in it that the result depends on
 		Alone    []string `json:"alone"`                       // those that take it down by themselves
 	}
-	jsonOverload struct {
+	overload struct {
 		Name        string   `json:"name"`       // of the result
 		Overloaded  string   `json:"overloaded"` // the group, service or part
 		Probability *float64 `json:"probability,omitempty" schema:"probability"`
 		Alone       []string `json:"alone"` // events that bring it about by themselves
 	}
-	jsonImprovement struct {
+	improvement struct {
 		Name           string       `json:"name"`                  // of the result
 		Subject        string       `json:"subject"`               // the first of the parts
 		Parts          int          `json:"parts" schema:"number"` // how many alike ones are changed together
@@ -100,9 +100,9 @@ type (
 		Unavailability float64      `json:"unavailability" schema:"probability"` // with the change
 		Saved          *float64     `json:"saved,omitempty"`                     // seconds of downtime per year; negative if it does harm
 		Nines          *float64     `json:"nines,omitempty"`                     // gained; absent where nothing is left that takes it down
-		Edits          []jsonEdit   `json:"edits,omitempty"`                     // that make the change
+		Edits          []edit       `json:"edits,omitempty"`                     // that make the change
 	}
-	jsonCall struct {
+	call struct {
 		Chain     string  `json:"chain"`                               // the callers that multiply the call most, and what it asks
 		Retries   int     `json:"retries" schema:"count"`              // of the last call
 		Lost      float64 `json:"lost" schema:"probability"`           // share of the last calls of which every try is lost
@@ -113,7 +113,7 @@ type (
 		File      string  `json:"file,omitempty"`
 		Line      int     `json:"line,omitempty" schema:"number"`
 	}
-	jsonDetector struct {
+	detector struct {
 		Name              string   `json:"name"`
 		Network           string   `json:"network"`
 		Timing            string   `json:"timing" schema:"timing"`
@@ -130,9 +130,10 @@ type (
 
 func (r *Explained) json() string {
 	out := jsonExplanation{
-		jsonReport: newJSONReport(&r.Report), SinglePoints: []jsonSinglePoint{}, Cuts: []jsonCut{}, Importance: []jsonImportance{},
-		Domains: []jsonDomain{}, Improvements: []jsonImprovement{}, Requirements: newRequirements(r.Verdicts, r.System),
+		Report: r.Report, SinglePoints: []singlePoint{}, Cuts: []cut{}, Importance: []jsonImportance{},
+		Domains: []domain{}, Improvements: []improvement{}, Requirements: newRequirements(r.Verdicts, r.System),
 	}
+	out.Results = slices.Clone(r.Results)
 	wanted := func(measure string, x float64) *float64 {
 		if len(r.Columns) > 0 && !slices.Contains(r.Columns, measure) {
 			return nil
@@ -148,17 +149,17 @@ func (r *Explained) json() string {
 			}
 			return ifFinite(p * model.Year)
 		}
-		out.Results[i].CutSets = &jsonCutSets{c.Count, c.Order, c.Coherent, ifFinite(c.Sum), ifFinite(c.Bound), c.Primes, c.Paths, ifFinite(v.Down), v.At}
+		out.Results[i].CutSets = &cutSets{c.Count, c.Order, c.Coherent, ifFinite(c.Sum), ifFinite(c.Bound), c.Primes, c.Paths, ifFinite(v.Down), v.At}
 		for _, s := range v.Singles {
-			out.SinglePoints = append(out.SinglePoints, jsonSinglePoint{
+			out.SinglePoints = append(out.SinglePoints, singlePoint{
 				name, s.String(), s.Title, s.Cause, ifFinite(s.Probability), s.Failing, perYear(s.Probability * s.Failing), ifFinite(s.Outages), s.Pos.File, s.Pos.Line, s.Pos.Column,
 			})
 		}
 		for _, c := range c.Listed {
-			out.Cuts = append(out.Cuts, jsonCut{name, eventNames(c.Events), ifFinite(c.Probability), c.Failing, perYear(c.Probability * c.Failing)})
+			out.Cuts = append(out.Cuts, cut{name, eventNames(c.Events), ifFinite(c.Probability), c.Failing, perYear(c.Probability * c.Failing)})
 		}
 		for _, p := range c.Works {
-			out.Paths = append(out.Paths, jsonPath{name, eventNames(p.Parts), ifFinite(p.Probability.P), ifFinite(p.Probability.Q)})
+			out.Paths = append(out.Paths, path{name, eventNames(p.Parts), ifFinite(p.Probability.P), ifFinite(p.Probability.Q)})
 		}
 		for _, i := range v.Importance {
 			out.Importance = append(out.Importance, jsonImportance{
@@ -168,15 +169,15 @@ func (r *Explained) json() string {
 			})
 		}
 		for _, l := range v.Losses {
-			out.Domains = append(out.Domains, jsonDomain{
-				name, l.Domain.Name, l.Up, math.Min(l.Answered, 1), math.Min(l.Answered, 1), append([]string{}, l.Inside...), append([]string{}, l.Alone...),
+			out.Domains = append(out.Domains, domain{
+				name, l.Domain.Name, l.Up, math.Min(l.Answered, 1), math.Min(l.Answered, 1), nonNil(l.Inside), nonNil(l.Alone),
 			})
 		}
 		for _, o := range v.Overloads {
-			out.Overloads = append(out.Overloads, jsonOverload{name, o.Name, ifFinite(o.Probability), eventNames(o.Alone)})
+			out.Overloads = append(out.Overloads, overload{name, o.Name, ifFinite(o.Probability), eventNames(o.Alone)})
 		}
 		for _, i := range v.Improvements {
-			out.Improvements = append(out.Improvements, jsonImprovement{
+			out.Improvements = append(out.Improvements, improvement{
 				name, i.Subject.String(), i.Parts, i.Change, i.Where, i.Unavailability, perYear(i.Saved / model.Year), ifFinite(i.Nines), newEdits(i.Edits),
 			})
 		}
@@ -184,14 +185,14 @@ func (r *Explained) json() string {
 	chains := r.System.Chains()
 	for i, c := range chains {
 		n := &r.System.Nodes[c.Call]
-		out.Calls = append(out.Calls, jsonCall{
+		out.Calls = append(out.Calls, call{
 			r.System.Route(chains, i), n.Call.Retry, r.System.Through(n.Call).Q, c.Expected, n.Call.Timeout, n.Call.Late.P, c.Most, n.Pos.File, n.Pos.Line,
 		})
 	}
 	for i := range r.System.Detectors {
 		d := &r.System.Detectors[i]
 		q, network := &d.Quality, &r.System.Networks[d.Network]
-		to := jsonDetector{
+		to := detector{
 			Name: d.Name, Network: network.Name, Timing: network.Timing.String(), Detection: ifFinite(q.Detection.Mean()),
 			Latest: ifFinite(q.Detection.SurvivalQuantile(0)), MistakeRate: q.Rate, Inaccuracy: q.Wrong, File: d.Pos.File, Line: d.Pos.Line,
 		}
@@ -200,9 +201,9 @@ func (r *Explained) json() string {
 		}
 		out.Detectors = append(out.Detectors, to)
 	}
-	return JSON(out)
+	return toJSON(out)
 }
 
 func eventNames(events []model.Event) []string {
-	return append([]string{}, lists.Map(events, model.Event.String)...)
+	return nonNil(lists.Map(events, model.Event.String))
 }

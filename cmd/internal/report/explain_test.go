@@ -12,19 +12,19 @@ import (
 
 func atLine(line int) model.Pos { return model.Pos{File: "shop.nines", Line: line, Column: 3} }
 
-func happening(name, cause string, p float64, line int) model.Event {
+func eventAt(name, cause string, p float64, line int) model.Event {
 	return model.Event{Name: name, Cause: cause, Probability: p, Pos: atLine(line)}
 }
 
 // explained has a service with one of everything, and names from a file that
 // are not to be trusted.
 func explained() *Explained {
-	db := happening("db", "component", 4e-4, 12)
+	db := eventAt("db", "component", 4e-4, 12)
 	db.Title = "Database"
 	zone := func(i int) model.Event {
-		return happening("zone["+string(rune('0'+i))+"]", "domain", 1e-4, 8)
+		return eventAt("zone["+string(rune('0'+i))+"]", "domain", 1e-4, 8)
 	}
-	lost := happening("web[1]", "component", 1e-3, 14)
+	lost := eventAt("web[1]", "component", 1e-3, 14)
 	lost.How = "lost"
 	shop := model.Explanation{
 		Result: model.Result{
@@ -61,27 +61,27 @@ func explained() *Explained {
 			{Domain: zone(1), Inside: []string{"db", "web[1]"}, Alone: []string{"db"}},
 			{Domain: zone(2), Up: true, Answered: 0.8, Inside: []string{"web[2]"}},
 			{Domain: zone(3), Up: true, Answered: 1}, {Domain: zone(4), Up: true, Answered: 1},
-			{Domain: happening("esc\x1b[31m", "domain", 0, 9), Inside: []string{"a", "b", "c", "d", "e", "f", "g", "h"}},
+			{Domain: eventAt("esc\x1b[31m", "domain", 0, 9), Inside: []string{"a", "b", "c", "d", "e", "f", "g", "h"}},
 		},
 		Improvements: []model.Improvement{
 			{Subject: db, Parts: 1, Change: model.Perfect, Unavailability: 1e-4, Saved: 12614, Nines: 0.699},
 			{Subject: db, Parts: 1, Change: model.OneMore, Where: "zone[2]", Unavailability: 1.1e-4, Saved: 12300, Nines: 0.65},
 			{Subject: db, Parts: 1, Change: model.HalfRepair, Unavailability: 3e-4, Saved: 6307, Nines: 0.22},
-			{Subject: happening("shop", "deploys", 0, 20), Parts: 1, Change: model.HalfRepair, Unavailability: 4.9e-4, Saved: 300, Nines: 0.01},
-			{Subject: happening("login", "itself", 0, 30), Parts: 1, Change: model.HalfRepair, Unavailability: 4.9e-4, Saved: 300, Nines: 0.01},
-			{Subject: happening("cart", "itself", 0, 40), Parts: 1, Change: model.HalfRepair, Unavailability: 4.9e-4, Saved: 300, Nines: 0.01},
-			{Subject: happening("pay", "itself", 0, 50), Parts: 1, Change: model.HalfRepair, Unavailability: 4.9e-4, Saved: 300, Nines: 0.01},
-			{Subject: happening("web[1]", "component", 0, 14), Parts: 3, Change: model.OneMore, Unavailability: 6e-4, Saved: -3000, Nines: -0.08},
+			{Subject: eventAt("shop", "deploys", 0, 20), Parts: 1, Change: model.HalfRepair, Unavailability: 4.9e-4, Saved: 300, Nines: 0.01},
+			{Subject: eventAt("login", "itself", 0, 30), Parts: 1, Change: model.HalfRepair, Unavailability: 4.9e-4, Saved: 300, Nines: 0.01},
+			{Subject: eventAt("cart", "itself", 0, 40), Parts: 1, Change: model.HalfRepair, Unavailability: 4.9e-4, Saved: 300, Nines: 0.01},
+			{Subject: eventAt("pay", "itself", 0, 50), Parts: 1, Change: model.HalfRepair, Unavailability: 4.9e-4, Saved: 300, Nines: 0.01},
+			{Subject: eventAt("web[1]", "component", 0, 14), Parts: 3, Change: model.OneMore, Unavailability: 6e-4, Saved: -3000, Nines: -0.08},
 		},
 	}
 	probe := model.Explanation{
 		Result:  model.Result{Target: model.Target{Name: "probe", Kind: "system"}, Values: values(model.Exact, map[model.Measure]float64{model.PointAvailability: 0.75})},
 		At:      5000 * 3600,
 		Down:    0.25,
-		Singles: []model.Single{{Event: happening("valve", "component", 0.25, 50), Failing: 1, Outages: math.NaN()}},
+		Singles: []model.Single{{Event: eventAt("valve", "component", 0.25, 50), Failing: 1, Outages: math.NaN()}},
 		Cuts: model.Cuts{Count: big.NewInt(1), Coherent: true, Sum: 0.25, Bound: math.NaN(), Order: 2,
-			Listed: []model.Cut{{Events: []model.Event{happening("valve", "component", 0.25, 50)}, Probability: 0.25, Failing: 1}}},
-		Improvements: []model.Improvement{{Subject: happening("valve", "component", 0.25, 50), Parts: 1, Change: model.OneMore, Unavailability: 0, Saved: 0.25 * model.Year, Nines: math.Inf(1)}},
+			Listed: []model.Cut{{Events: []model.Event{eventAt("valve", "component", 0.25, 50)}, Probability: 0.25, Failing: 1}}},
+		Improvements: []model.Improvement{{Subject: eventAt("valve", "component", 0.25, 50), Parts: 1, Change: model.OneMore, Unavailability: 0, Saved: 0.25 * model.Year, Nines: math.Inf(1)}},
 	}
 	never := model.Explanation{
 		Result: model.Result{Target: model.Target{Name: "never", Kind: "system"}, Values: values(model.Exact, map[model.Measure]float64{model.Unavailability: 0})},
@@ -105,22 +105,17 @@ func explained() *Explained {
 			{Requirement: &model.Requirement{Text: "require shop survives any zone", Survives: &model.Survival{}, Pos: atLine(60)}, Status: model.Pass},
 		},
 	}
-	r.Report = Report{
-		Command: "explain", File: "shop.nines", System: &model.System{Title: "A \x1b[31mshop", Targets: []model.Target{shop.Target}},
-		Diagnostics: []model.Diagnostic{
-			{Severity: model.Note, Code: "N204", Summary: "no mttf for shop: it is repaired"},
-			{Severity: model.Note, Code: "N207", Summary: "no downtime budget for huge: not all of the downtime is due to parts that fail"},
-		},
-	}
-	for _, x := range r.Explanations {
-		r.Results = append(r.Results, x.Result)
+	r.Report = *newReport("explain", "shop.nines", &model.System{Title: "A \x1b[31mshop", Targets: []model.Target{shop.Target}}, shop.Result, probe.Result, never.Result, untold.Result)
+	r.Diagnostics = []model.Diagnostic{
+		{Severity: model.Note, Code: "N204", Summary: "no mttf for shop: it is repaired"},
+		{Severity: model.Note, Code: "N207", Summary: "no downtime budget for huge: not all of the downtime is due to parts that fail"},
 	}
 	return r
 }
 
 // tree is the top event of a fault tree.
 func tree() *Explained {
-	e := happening("pump", "component", 0.01, 5)
+	e := eventAt("pump", "component", 0.01, 5)
 	r := &Explained{Rows: 5, Explanations: []model.Explanation{{
 		Result: model.Result{
 			Target: model.Target{Name: "top", Kind: "system"},
@@ -129,9 +124,10 @@ func tree() *Explained {
 		},
 		Down:    0.0101,
 		Singles: []model.Single{{Event: e, Failing: 1, Outages: math.NaN()}},
-		Cuts:    model.Cuts{Count: big.NewInt(2), Coherent: true, Sum: 0.0102, Bound: 0.0101, Joint: []model.Cut{{Events: []model.Event{happening("a", "component", 0.1, 6), happening("b", "component", 0.1, 7)}, Probability: 0.01, Failing: 1}}},
+		Cuts:    model.Cuts{Count: big.NewInt(2), Coherent: true, Sum: 0.0102, Bound: 0.0101, Joint: []model.Cut{{Events: []model.Event{eventAt("a", "component", 0.1, 6), eventAt("b", "component", 0.1, 7)}, Probability: 0.01, Failing: 1}}},
 	}}}
-	r.Report = Report{Command: "explain", File: "tree.xml", FaultTree: true, System: &model.System{}, Results: []model.Result{r.Explanations[0].Result}}
+	r.Report = *newReport("explain", "tree.xml", &model.System{}, r.Explanations[0].Result)
+	r.FaultTree = true
 	return r
 }
 

@@ -20,12 +20,12 @@ const (
 func isFormer(version string) bool { return strings.HasPrefix(version, "1.") }
 
 // noteFormer says how a result of then is to be read.
-func noteFormer(list []jsonDiagnostic) []jsonDiagnostic {
-	return append(list, jsonDiagnostic{Severity: model.Note.String(), Summary: formerUp})
+func noteFormer(list diagnostics) diagnostics {
+	return append(list, model.Diagnostic{Severity: model.Note, Summary: formerUp})
 }
 
 // modern gives results of then the names of today.
-func (r *jsonReport) modern() {
+func (r *Report) modern() {
 	for i := range r.Results {
 		of := &r.Results[i]
 		if of.Measures.modern() {
@@ -37,7 +37,7 @@ func (r *jsonReport) modern() {
 
 // modern gives measures of then the names of today, and says whether some requests failed while others did not. Where
 // `served` was not asked for, availability is not known, but time up.
-func (m jsonMeasures) modern() (partly bool) {
+func (m Measures) modern() (partly bool) {
 	for name, v := range m {
 		if name.NearOne() || name == servedBefore {
 			m[name] = v.complemented()
@@ -78,14 +78,14 @@ func (m jsonMeasures) modern() (partly bool) {
 }
 
 // complemented is a probability near 1 with what it lacks of that, which version 1 did not write.
-func (v jsonValue) complemented() jsonValue {
+func (v value) complemented() value {
 	missing := v.as(model.Unavailability, func(p float64) float64 { return 1 - p })
 	v.Complement, v.ComplementLow, v.ComplementHigh = &missing.Value, missing.High, missing.Low
 	return v
 }
 
 // as is a value of another measure that follows from this one, with its ends where these come from.
-func (v jsonValue) as(m model.Measure, follows func(float64) float64) jsonValue {
+func (v value) as(m model.Measure, follows func(float64) float64) value {
 	v.Unit, v.Value = m.Unit(), follows(v.Value)
 	for _, end := range []**float64{&v.Low, &v.High} {
 		if *end != nil {
@@ -96,7 +96,7 @@ func (v jsonValue) as(m model.Measure, follows func(float64) float64) jsonValue 
 }
 
 // modern names the measure as today: the text and the verdict are those of then.
-func (r *jsonRequirement) modern() {
+func (r *requirement) modern() {
 	if r == nil {
 		return
 	}
@@ -138,7 +138,7 @@ func (d *Diff) modern() {
 }
 
 // modern gives a sweep of then the names of today.
-func (s *jsonSweep) modern() {
+func (s *Sweep) modern() {
 	there := map[model.Measure]bool{}
 	for _, p := range s.Points {
 		for _, r := range p.Results {
@@ -148,6 +148,21 @@ func (s *jsonSweep) modern() {
 			}
 		}
 	}
-	s.Measures = lists.Unique(lists.Filter(lists.Map(s.Measures, today), func(m model.Measure) bool { return there[m] }))
+	if s.Measures != nil {
+		s.Measures = nonNil(lists.Unique(lists.Filter(lists.Map(s.Measures, today), func(m model.Measure) bool { return there[m] })))
+	}
 	s.Diagnostics = noteFormer(s.Diagnostics)
+}
+
+func (c *Check) modern() {
+	c.Report.modern()
+	for i := range c.Requirements {
+		c.Requirements[i].modern()
+	}
+}
+
+func (c *Checks) modern() {
+	for i := range c.Reports {
+		c.Reports[i].modern()
+	}
 }

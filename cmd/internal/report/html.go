@@ -133,7 +133,7 @@ type comment struct {
 
 // fill makes all sections; the style comes last, when all colours are known.
 func (v *pageData) fill() {
-	v.Title = cmp.Or(chart.Clean(v.Answer.System.Title), fileName(v.Answer.File))
+	v.Title = cmp.Or(chart.Clean(v.Answer.Model), fileName(v.Answer.File))
 	v.Headline = strings.Join(v.Answer.headline(), " · ")
 	t := v.Required.tally()
 	switch {
@@ -192,7 +192,7 @@ func (v *pageData) style() raw {
 // card shows what counts most of one target.
 func (v *pageData) card(s subject) card {
 	find := func(m model.Measure) string {
-		return strings.ReplaceAll(quantity.Of(v.answer(s.Explanation), m), " ", "\u00a0")
+		return strings.ReplaceAll(v.answer(s.Explanation).Measures.text(m), " ", "\u00a0")
 	}
 	c := card{Name: chart.Clean(s.Target.Name), Title: chart.Clean(s.Target.Title), What: "availability", Figure: find(model.Availability)}
 	switch {
@@ -233,11 +233,11 @@ func (v *pageData) card(s subject) card {
 }
 
 // answer is all that is known of the target of an explanation.
-func (v *pageData) answer(x *model.Explanation) *model.Result {
-	if r := find(v.Answer.Results, x.Target.Name); r != nil {
-		return r
+func (v *pageData) answer(x *model.Explanation) Result {
+	if r := v.Answer.ResultOf(x.Target.Name); r != nil {
+		return *r
 	}
-	return &x.Result
+	return newResult(x.Result)
 }
 
 // pageWide is how wide a picture may be that is not scrolled on a screen, in CSS pixels.

@@ -107,13 +107,13 @@ func (v *pageData) simulated(name string) []block {
 	if v.Simulated == nil {
 		return nil
 	}
-	one := *v.Simulated
-	one.Selected = true
-	one.Results = slices.DeleteFunc(slices.Clone(one.Results), func(r model.Result) bool { return r.Target.Name != name })
-	if len(one.Results) == 0 || one.Results[0].Spread == nil {
+	r := v.Simulated.ResultOf(name)
+	if r == nil || r.Spread == nil {
 		return nil
 	}
-	r, as := &one.Results[0], Variant{Explained: &Explained{Report: one}}
+	one := *v.Simulated
+	one.Selected, one.Results = true, []Result{*r}
+	as := Variant{Explained: &Explained{Report: one}}
 	var charts []*chart.Distribution
 	if len(r.Spread.Windows) > 0 {
 		charts = append(charts, DowntimeChart(as, r))
@@ -140,8 +140,7 @@ func (v *pageData) assumptions() []block {
 	var comments []comment
 	for _, d := range v.Answer.Diagnostics {
 		if d.Severity < model.Note {
-			text := strings.TrimSuffix(d.Summary+"; "+d.Help, "; ")
-			comments = append(comments, comment{d.Severity.String(), d.Code, chart.Clean(text), d.Pos.Line})
+			comments = append(comments, comment{d.Severity.String(), d.Code, sentenceOf(d), d.Pos.Line})
 		}
 	}
 	for _, text := range append(v.Answer.remarks(func(model.Measure) bool { return true }), v.Left...) {
@@ -168,8 +167,8 @@ func (v *pageData) params() table {
 		}
 		_, value, _ := strings.Cut(d.Text, "=")
 		value = strings.TrimSpace(value)
-		if set, is := v.Answer.Set[d.Name]; is {
-			value = fmt.Sprintf("%s (on the command line; %s in the file)", set, value)
+		if set := lists.Find(v.Answer.Set, func(s setting) bool { return s.Name == d.Name }); set != nil {
+			value = fmt.Sprintf("%s (on the command line; %s in the file)", set.Value, value)
 		}
 		t.rows = append(t.rows, []string{d.Name, chart.Clean(value), chart.Clean(d.Said), v.Answer.place(d.Pos)})
 	}
@@ -227,9 +226,9 @@ func (v *pageData) methods() table {
 	t := table{caption: []string{"How each figure was come by"}, head: []string{"MEASURE", "VALUE", "METHOD", "RESTS ON"}, align: "lrll"}
 	for i := range v.Explained.Explanations {
 		r := v.answer(&v.Explained.Explanations[i])
-		t.rows = append(t.rows, []string{full(r.Target)})
-		for _, value := range r.Values {
-			if text := quantity.Of(r, value.Measure); text != "" {
+		t.rows = append(t.rows, []string{r.label()})
+		for _, value := range r.Measures.values() {
+			if text := r.Measures.text(value.Measure); text != "" {
 				name := value.Measure.Called()
 				if value.Measure.TakesTime() {
 					name += " " + quantity.Period(value.At)

@@ -20,18 +20,11 @@ type Improved struct {
 	Written string // the file that has the changes, "" for none
 }
 
-func (r *Improved) formats() []format {
-	return []format{
-		{"text", func(style Style) string { return r.document().text(style) }}, {"json", plain(r.json)},
-		{"markdown", func(Style) string { return r.document().markdown() }},
-	}
-}
-
-func (r *Improved) document() *document {
-	d := &document{title: r.System.Title, file: r.File, about: r.headline(), notes: r.remarks(func(model.Measure) bool { return true })}
+func (r *Improved) document(int) *document {
+	d := &document{title: r.Model, file: r.File, about: r.headline(), notes: r.remarks(func(model.Measure) bool { return true })}
 	for i := range r.Plans {
 		if p := &r.Plans[i]; p.Method() != model.Exact {
-			d.about = append(variant(r.File, r.Scenario, r.settings()), string(p.Method()))
+			d.about = append(r.words(), string(p.Method()))
 			d.notes = append(d.notes, approximation(p))
 		}
 		if open := r.Plans[i].Open; open != nil {
@@ -138,7 +131,7 @@ func (r *Improved) money(x float64) string {
 }
 
 func (r *Report) currency() string {
-	if len(r.System.Targets) == 0 {
+	if r.System == nil || len(r.System.Targets) == 0 {
 		return ""
 	}
 	if money := r.System.Targets[0].Money; money != nil {
@@ -151,7 +144,7 @@ func (r *Report) currency() string {
 func inTheWay(p *model.Plan) string {
 	const most = 3
 	list, _ := causes(p.Left, false)
-	names := lists.Map(list[:min(len(list), most)], func(c cause) string {
+	names := lists.Map(list[:min(len(list), most)], func(c budgetLine) string {
 		return c.label() + " " + yearly(p, c.Share*p.After.Most())
 	})
 	if names == nil {
@@ -221,7 +214,7 @@ func (r *Improved) Chart(p *model.Plan) *chart.Fall {
 		Goal: chart.Bar{Length: p.Allowed, Text: quantity.ShortShare(model.ProbOf(p.Allowed).Not()) + " allows " + yearly(p, p.Allowed)},
 	}
 	g.Head, g.Below = strings.TrimSuffix(strings.Join(r.summary(p).caption, " "), "."), "downtime a year, and what each change saves after those above it"
-	g.Source = source([]Variant{{Explained: &Explained{Report: r.Report}}}, method([]model.Value{p.Before, p.After}))
+	g.Source = r.source(method([]model.Value{p.Before, p.After}))
 	for _, s := range p.Steps {
 		text := quantity.Duration(s.Saved)
 		switch cost, _ := price(p, &s); {
@@ -250,10 +243,10 @@ func rounded(x float64) float64 {
 // The JSON of improve: a report, and after its members the plans.
 type (
 	jsonImproved struct {
-		jsonReport
-		Plans []jsonPlan `json:"plans"`
+		Report
+		Plans []plan `json:"plans"`
 	}
-	jsonPlan struct {
+	plan struct {
 		Name           string       `json:"name"`                                // of the system or service
 		To             float64      `json:"to" schema:"probability"`             // availability that is wanted
 		Allowed        float64      `json:"allowed" schema:"probability"`        // unavailability
@@ -263,10 +256,10 @@ type (
 		Reached        bool         `json:"reached"`
 		Proven         bool         `json:"proven"`         // fewer are not enough
 		Cost           *float64     `json:"cost,omitempty"` // more a month with all changes; absent where prices do not count
-		Changes        []jsonStep   `json:"changes"`
-		InTheWay       []jsonLeft   `json:"in_the_way,omitempty"` // what the downtime comes from that is left
+		Changes        []step       `json:"changes"`
+		InTheWay       []left       `json:"in_the_way,omitempty"` // what the downtime comes from that is left
 	}
-	jsonStep struct {
+	step struct {
 		Change         model.Change `json:"change" schema:"change"`
 		Text           string       `json:"text"`
 		Subject        string       `json:"subject"`
@@ -276,25 +269,25 @@ type (
 		Unavailability float64      `json:"unavailability" schema:"probability"` // with the changes so far
 		Cost           *float64     `json:"cost,omitempty"`                      // more a month; absent for work, which has no price
 		PaysFrom       *float64     `json:"pays_from,omitempty"`                 // what an hour of downtime must cost for it to pay
-		Edits          []jsonEdit   `json:"edits"`
+		Edits          []edit       `json:"edits"`
 	}
-	jsonLeft struct {
+	left struct {
 		Name     string  `json:"name"`
 		Cause    string  `json:"cause" schema:"cause"`
 		Downtime float64 `json:"downtime" schema:"amount"` // seconds per year
 	}
 )
 
-func newSteps(p *model.Plan) []jsonStep {
-	return append([]jsonStep{}, lists.Map(p.Steps, func(s model.Step) jsonStep {
-		return jsonStep{s.Change, s.String(), s.Subject.Name, s.Where, s.Needed, s.Saved, s.Unavailability, ifFinite(s.Cost), ifFinite(s.PaysFrom()), newEdits(s.Edits)}
-	})...)
+func newSteps(p *model.Plan) []step {
+	return nonNil(lists.Map(p.Steps, func(s model.Step) step {
+		return step{s.Change, s.String(), s.Subject.Name, s.Where, s.Needed, s.Saved, s.Unavailability, ifFinite(s.Cost), ifFinite(s.PaysFrom()), newEdits(s.Edits)}
+	}))
 }
 
 func (r *Improved) json() string {
-	out := jsonImproved{jsonReport: newJSONReport(&r.Report), Plans: []jsonPlan{}}
+	out := jsonImproved{Report: r.Report, Plans: []plan{}}
 	for _, p := range r.Plans {
-		to := jsonPlan{
+		to := plan{
 			Name: p.Target.Name, To: 1 - p.Allowed, Allowed: p.Allowed, Before: p.Before.Value, Unavailability: p.After.Value, Method: p.Method(),
 			Reached: p.Reached, Proven: p.Proven, Changes: newSteps(&p),
 		}
@@ -303,10 +296,10 @@ func (r *Improved) json() string {
 		}
 		for _, c := range p.Left {
 			if !math.IsNaN(c.Down) {
-				to.InTheWay = append(to.InTheWay, jsonLeft{c.Name, c.Cause, c.Down})
+				to.InTheWay = append(to.InTheWay, left{c.Name, c.Cause, c.Down})
 			}
 		}
 		out.Plans = append(out.Plans, to)
 	}
-	return JSON(out)
+	return toJSON(out)
 }

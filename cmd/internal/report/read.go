@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,11 +19,10 @@ var ErrNewer = errors.New("a newer nines has made it")
 
 // Read reads a result that was written as JSON by this or another version of
 // nines. Rules are those that check explains.
-func Read(text []byte, rules []Rule) (Result, error) {
+func Read(text []byte, rules []Rule) (Output, error) {
 	var head struct {
-		FormatVersion string `json:"format_version"`
-		Command       string `json:"command"`
-		Reports       []json.RawMessage
+		Header
+		Reports []json.RawMessage
 	}
 	if err := json.Unmarshal(text, &head); err != nil {
 		return nil, fmt.Errorf("it is no JSON of nines: %w", err)
@@ -35,30 +33,42 @@ func Read(text []byte, rules []Rule) (Result, error) {
 	} else if number > 2 {
 		return nil, fmt.Errorf("%w, in version %s of the format; this one reads versions 1 and 2", ErrNewer, head.FormatVersion)
 	}
-	switch head.Command {
-	case "check":
-		return readChecks(text, head.Reports != nil, rules)
-	case "diff":
-		return readDiff(text)
-	case "eval", "simulate":
-		return readReport(text)
-	case "sweep":
-		return readSweep(text)
+	var out readable
+	switch {
+	case head.Command == "check" && head.Reports != nil:
+		out = &Checks{kinds: rules}
+	case head.Command == "check":
+		out = &Check{}
+	case head.Command == "diff":
+		out = &Diff{}
+	case head.Command == "eval" || head.Command == "simulate":
+		out = &Report{}
+	case head.Command == "sweep":
+		out = &Sweep{}
+	default:
+		return nil, fmt.Errorf("results of %s cannot be rendered again, those of eval, simulate, check, diff and sweep can", head.Command)
 	}
-	return nil, fmt.Errorf("results of %s cannot be rendered again, those of eval, simulate, check, diff and sweep can", head.Command)
+	if err := decode(text, out, head.FormatVersion == FormatVersion); err != nil {
+		return nil, err
+	}
+	if isFormer(head.FormatVersion) {
+		out.modern()
+	}
+	if err := out.validate(); err != nil {
+		return nil, err
+	}
+	out.header().FormatVersion = FormatVersion
+	if one, is := out.(*Check); is {
+		return NewChecks([]Check{*one}, rules), nil
+	}
+	return out, nil
 }
 
 // decode reads one kind of result. A member that it does not know is a mistake,
 // unless a later version has written it. Errors say where in the text.
-func decode(text []byte, into any) error {
-	var head struct {
-		FormatVersion string `json:"format_version"`
-	}
-	if err := json.Unmarshal(text, &head); err != nil {
-		return err
-	}
+func decode(text []byte, into any, strict bool) error {
 	d := json.NewDecoder(bytes.NewReader(text))
-	if head.FormatVersion == FormatVersion {
+	if strict {
 		d.DisallowUnknownFields()
 	}
 	err := d.Decode(into)
@@ -78,8 +88,24 @@ func decode(text []byte, into any) error {
 	return fmt.Errorf("line %d, column %d: %s", 1+bytes.Count(before, []byte("\n")), len(before)-bytes.LastIndexByte(before, '\n'), why)
 }
 
-// check refuses measures that do not say what they are.
-func (m jsonMeasures) check() error {
+// A readable output can be read back from JSON.
+type readable interface {
+	Output
+	modern()         // converts it from version 1 of the format
+	validate() error // refuses what a format could not write
+}
+
+// validateAll returns the first error of a list.
+func validateAll[T any](list []T, validate func(*T) error) error {
+	for i := range list {
+		if err := validate(&list[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (m Measures) validate() error {
 	for _, measure := range model.Measures() {
 		if v, there := m[measure]; there && (v.Unit != measure.Unit() || !slices.Contains([]model.Method{model.Exact, model.Approximate, model.Simulated}, v.Method)) {
 			return fmt.Errorf("%s has the unit %q and the method %q", measure, v.Unit, v.Method)
@@ -88,182 +114,86 @@ func (m jsonMeasures) check() error {
 	return nil
 }
 
-func (r *jsonRequirement) check() error {
-	if sign(r.Status) == "" {
+func (r *Result) validate() error {
+	if !slices.Contains([]string{"system", "service", "store", "standby"}, r.Kind) {
+		return fmt.Errorf("%s is of the kind %q", r.Name, r.Kind)
+	}
+	return r.Measures.validate()
+}
+
+func (r *requirement) validate() error {
+	if r != nil && sign(r.Status) == "" {
 		return fmt.Errorf("%s has the status %q", r.Text, r.Status)
 	}
 	return nil
 }
 
-func readChecks(text []byte, several bool, rules []Rule) (*Checks, error) {
-	c := &Checks{FormatVersion: FormatVersion, Command: "check", Reports: make([]check, 1), kinds: rules}
-	var into any = &c.Reports[0]
-	if several {
-		into = c
-	}
-	if err := decode(text, into); err != nil {
-		return nil, err
-	}
-	for i := range c.Reports {
-		r := &c.Reports[i]
-		switch {
-		case r.Requirements == nil:
-			return nil, errors.New("it has no requirements")
-		case r.Simulation != nil && r.Seed == nil:
-			return nil, errors.New("a simulation has no seed")
-		case isFormer(r.FormatVersion):
-			r.modern()
-			for k := range r.Requirements {
-				r.Requirements[k].modern()
-			}
-		}
-		r.FormatVersion = FormatVersion
-		for k := range r.Requirements {
-			if err := r.Requirements[k].check(); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return c, nil
-}
-
-func readDiff(text []byte) (*Diff, error) {
-	d := &Diff{}
-	if err := decode(text, d); err != nil {
-		return nil, err
-	}
-	if isFormer(d.FormatVersion) {
-		d.modern()
-	}
-	d.FormatVersion = FormatVersion
-	for _, c := range d.Changes {
-		if slices.ContainsFunc(c.Lines, func(line string) bool { return !strings.HasPrefix(line, "+ ") && !strings.HasPrefix(line, "- ") }) {
-			return nil, fmt.Errorf("a line of %s has no sign", c.heading())
-		}
-	}
-	// what was added has an after, what was removed a before, and all else both
-	paired := func(how string, before, after bool) bool {
-		return (before || how == "added") && (after || how == "removed")
-	}
-	for _, c := range d.Results {
-		if !paired(c.How, c.Before != nil, c.After != nil) {
-			return nil, fmt.Errorf("%s lacks a side", c.Name)
-		}
-		if err := cmp.Or(c.Before.check(), c.After.check()); err != nil {
-			return nil, err
-		}
-	}
-	for _, c := range d.Requirements {
-		if !paired(c.How, c.Before != nil, c.After != nil) {
-			return nil, fmt.Errorf("%s lacks a side", c.Text)
-		}
-		for _, r := range []*jsonRequirement{c.Before, c.After} {
-			if r != nil && r.check() != nil {
-				return nil, r.check()
-			}
-		}
-	}
-	return d, nil
-}
-
-func readReport(text []byte) (*Report, error) {
-	var in jsonReport
-	if err := decode(text, &in); err != nil {
-		return nil, err
-	}
-	if in.Results == nil {
-		return nil, errors.New("it has no results")
-	}
-	if isFormer(in.FormatVersion) {
-		in.modern()
-	}
-	r := &Report{
-		Command: in.Command, File: in.File, Scenario: in.Scenario, Set: map[string]string{}, System: &model.System{Title: in.Model, Params: in.Params},
-		Selected: in.Selected, Timed: in.Timed, FaultTree: in.FaultTree, unrepaired: in.Unrepaired,
-	}
-	for _, s := range in.Set {
-		r.Set[s.Name] = s.Value
-	}
-	switch s := in.Simulation; {
-	case s == nil:
-	case in.Seed == nil:
-		return nil, errors.New("a simulation has no seed")
-	case s.Error > 0:
-		s.Seed, r.Verification = *in.Seed, s
-	default:
-		s.Seed, r.Simulation = *in.Seed, &s.Simulation
-	}
-	for i := range in.Results {
-		of := &in.Results[i]
-		result, err := of.result()
-		switch {
-		case err != nil:
-			return nil, err
-		case of.Verified != nil && r.Verification == nil:
-			return nil, errors.New("it was verified before such results could be rendered again")
-		case of.Spread != nil && r.Simulation == nil:
-			return nil, fmt.Errorf("distributions of %s without a simulation", of.Name)
-		}
-		r.Results = append(r.Results, result)
-		if r.Verification != nil {
-			r.Verification.Results = append(r.Verification.Results, lists.Map(of.Verified, func(v jsonVerified) Verdict {
-				return Verdict{v.Simulated.value(v.Measure), v.Agrees, v.Seen}
-			}))
-		}
-	}
-	r.Diagnostics = lists.Map(in.Diagnostics, jsonDiagnostic.diagnostic)
-	return r, nil
-}
-
-func (d jsonDiagnostic) diagnostic() model.Diagnostic {
-	severity := model.Note
-	for _, s := range [...]model.Severity{model.Error, model.Warning} {
-		if s.String() == d.Severity {
-			severity = s
-		}
-	}
-	return model.Diagnostic{Severity: severity, Code: d.Code, Summary: d.Summary, Help: d.Help, Pos: model.Pos(d.jsonPos)}
-}
-
-func (r *jsonResult) result() (model.Result, error) {
-	if !slices.Contains([]string{"system", "service", "store", "standby"}, r.Kind) {
-		return model.Result{}, fmt.Errorf("%s is of the kind %q", r.Name, r.Kind)
-	}
-	out := model.Result{Target: model.Target{Name: r.Name, Title: r.Title, Kind: r.Kind}, Values: r.Measures.values()}
-	for _, c := range r.Budget {
-		out.Budget = append(out.Budget, model.Cost{Name: c.Name, Cause: c.Cause, Own: c.Own, Share: c.Share, Down: orElse(c.Downtime, math.NaN())})
-	}
-	if r.Spread != nil {
-		out.Spread = &model.Distributions{Outage: r.Spread.Outage.spread(), FirstFailure: r.Spread.FirstFailure.spread()}
-		for _, w := range r.Spread.Windows {
-			to := model.Windows{Length: w.Length, Downtime: *w.Downtime.spread(), Outages: *w.Outages.spread()}
-			for _, l := range w.Limits {
-				limit := model.Limit{Availability: l.Availability, Downtime: l.Downtime, Met: l.Kept.estimate(), Missed: l.Exhausted.estimate()}
-				if l.Requirement != "" {
-					limit.Requirement = &model.Requirement{Text: l.Requirement, Measure: model.Downtime}
-				}
-				to.Limits = append(to.Limits, limit)
-			}
-			out.Spread.Windows = append(out.Spread.Windows, to)
-		}
-		for _, c := range r.Spread.Causes {
-			out.Spread.Causes = append(out.Spread.Causes, model.Cause{Name: c.Name, Kind: c.Cause, Begins: c.Begins.estimate(), Ends: c.Ends.estimate()})
-		}
-	}
-	return out, r.Measures.check()
-}
-
-func (s *jsonSpread) spread() *model.Spread {
-	if s == nil {
+// takeSeed copies the seed into the simulation, which is written without it.
+func (r *Report) takeSeed() error {
+	if r.Simulation == nil {
 		return nil
 	}
-	out := &model.Spread{Count: s.Count, Cut: s.Cut, Mean: s.Mean.estimate()}
-	for i, q := range s.levels() {
-		out.Quantiles = append(out.Quantiles, model.Quantile{P: quantiles[i], Estimate: q.estimate()})
+	if r.Seed == nil {
+		return errors.New("a simulation has no seed")
 	}
-	return out
+	r.Simulation.Seed = *r.Seed
+	return nil
 }
 
-func (e *jsonEstimate) estimate() model.Estimate {
-	return model.Estimate{Value: orElse(e.Value, math.Inf(1)), Low: e.Low, High: orElse(e.High, math.Inf(1))}
+func (r *Report) validate() error {
+	if r.Results == nil {
+		return errors.New("it has no results")
+	}
+	return cmp.Or(r.takeSeed(), validateAll(r.Results, func(res *Result) error {
+		switch {
+		case res.Verified != nil && r.verification() == nil:
+			return errors.New("it was verified before such results could be rendered again")
+		case res.Spread != nil && r.resultSimulation() == nil:
+			return fmt.Errorf("distributions of %s without a simulation", res.Name)
+		}
+		return res.validate()
+	}))
+}
+
+func (c *Check) validate() error {
+	if c.Requirements == nil {
+		return errors.New("it has no requirements")
+	}
+	c.FormatVersion = FormatVersion
+	return cmp.Or(c.takeSeed(), validateAll(c.Requirements, (*requirement).validate))
+}
+
+func (c *Checks) validate() error { return validateAll(c.Reports, (*Check).validate) }
+
+func (d *Diff) validate() error {
+	// What was added has an after, what was removed a before, and all else both.
+	sides := func(name, how string, before, after bool) error {
+		if !before && how != "added" || !after && how != "removed" {
+			return fmt.Errorf("%s lacks a side", name)
+		}
+		return nil
+	}
+	return cmp.Or(validateAll(d.Changes, func(c *Change) error {
+		if slices.ContainsFunc(c.Lines, func(line string) bool { return !strings.HasPrefix(line, "+ ") && !strings.HasPrefix(line, "- ") }) {
+			return fmt.Errorf("a line of %s has no sign", c.heading())
+		}
+		return nil
+	}), validateAll(d.Results, func(c *resultChange) error {
+		return cmp.Or(sides(c.Name, c.How, c.Before != nil, c.After != nil), c.Before.validate(), c.After.validate())
+	}), validateAll(d.Requirements, func(c *requirementChange) error {
+		return cmp.Or(sides(c.Text, c.How, c.Before != nil, c.After != nil), c.Before.validate(), c.After.validate())
+	}))
+}
+
+func (s *Sweep) validate() error {
+	if s.Measures == nil {
+		return errors.New("it was written before sweeps could be rendered again")
+	}
+	if v := lists.Find(s.Varied, func(v Varied) bool { return len(v.Written) != len(v.Values) }); v != nil {
+		return errors.New("the values of " + v.Name + " are not all written")
+	}
+	if s.Size() != len(s.Points) || len(s.Points) == 0 {
+		return errors.New("it does not have a point for every combination of values")
+	}
+	return validateAll(s.pooled().Results, (*Result).validate)
 }

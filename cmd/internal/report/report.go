@@ -1,20 +1,15 @@
-// Package report writes what a command has found out, one file a format: text
-// for people, json and csv for programs, markdown for a pull request. They all
-// read a Report. Text and markdown lay out the tables of tables.go, whose columns
-// are the rows of model/measure.go. It also shows diagnostics beside the source
-// they speak of.
+// Package report holds the results of the commands and writes them. A result is a struct with JSON tags; text, CSV,
+// Markdown and the formats for CI are all written from that struct, so a result that is read back from JSON gives the
+// same output. formats.go has the table of formats. schema.json is generated from the structs: the comment beside a
+// field describes it, and the tag `schema` names its range. The package also shows diagnostics beside their source.
 //
-// Rules of the texts. A figure never travels without its method: a plain one
-// is exact, "≈" marks an approximation, "±" or a range an interval. It has the
-// digits that its method supports: three of what is missing to 100 % where it
-// is exact, as many as two digits of the half-width allow otherwise. What is
-// unknown is left out and a note says why. Nothing from a model file reaches a
-// terminal with control characters in it.
+// Rules for text: a plain figure is exact, "≈" marks an approximation, "±" or a range an interval. An exact figure has
+// three digits of what is missing to 100 %, an estimate as many as two digits of its half-width allow. What is unknown
+// is left out, and a note says why. No control character from a model file reaches a terminal.
 package report
 
 import (
 	"fmt"
-	"io"
 	"math"
 	"slices"
 	"strconv"
@@ -30,59 +25,85 @@ import (
 // availability was the share of the time in which any request got an answer.
 const FormatVersion = "2.1"
 
-// A Report is what a command has found out.
+// A Report holds the measures of the systems and services of one model. It is the output of eval and simulate, and the
+// first part of that of check, explain and improve.
 type Report struct {
-	Command      string // "eval", "simulate"
-	File         string
-	Scenario     string            // "" if none
-	Set          map[string]string // params that were given on the command line, as written
-	System       *model.System
-	Results      []model.Result
-	Selected     bool               // the results were asked for by name
-	Timed        bool               // a time was asked for
-	Each         bool               // budgets list each cause, also those of the same kind
-	Diagnostics  []model.Diagnostic // warnings and notes
-	Simulation   *Simulation        // nil if the results are analytic
-	Verification *Verification      // nil if they were not verified
-	FaultTree    bool               // the model says what fails: lead with its probability, and nothing depends on time
+	Header
+	Input
+	Selected    bool        `json:"selected,omitempty"`   // the results were asked for by name
+	Timed       bool        `json:"timed,omitempty"`      // a time was asked for
+	FaultTree   bool        `json:"fault_tree,omitempty"` // the model is a fault tree
+	Unrepaired  bool        `json:"unrepaired,omitempty"` // some part is never repaired, so the mission tells more than the long run
+	Seed        *uint64     `json:"seed"`                 // null where nothing is drawn
+	Simulation  *Simulation `json:"simulation,omitempty"`
+	Params      params      `json:"params"` // in base units, in the order of the file
+	Results     []Result    `json:"results"`
+	Diagnostics diagnostics `json:"diagnostics"`
 
-	unrepaired bool // some part is never repaired, though the System does not say so
+	System *model.System `json:"-"` // nil in a report that was read from JSON
+	Each   bool          `json:"-"` // list causes of the same kind one by one
+
+	beforeVerification *Simulation // Simulation as it was before Verify replaced it
 }
 
-// A Result is what a command has found out.
-type Result interface{ formats() []format }
-
-// A format is one that a result can be written in.
-type format struct {
-	name string
-	text func(Style) string
+// New returns a report on a model, without results.
+func New(command string, in Input, sys *model.System) Report {
+	unrepaired := slices.ContainsFunc(sys.Parts, func(p model.Part) bool { return p.Static == nil && !p.Automaton.Repairable() })
+	return Report{Header: Header{FormatVersion, command}, Input: in, Unrepaired: unrepaired, Params: sys.Params, Results: []Result{}, System: sys}
 }
 
-// Formats names those that a result can be written in.
-func Formats(r Result) []string {
-	return lists.Map(r.formats(), func(f format) string { return f.name })
+// SetResults takes over the results of an engine.
+func (r *Report) SetResults(results []model.Result) {
+	r.Results = nonNil(lists.Map(results, newResult))
 }
 
-// Write writes a result in one of its formats.
-func Write(w io.Writer, r Result, name string, style Style) error {
-	_, err := io.WriteString(w, r.formats()[slices.Index(Formats(r), name)].text(style))
-	return err
+// SetSimulation records how the results were simulated.
+func (r *Report) SetSimulation(s *Simulation) { r.Simulation, r.Seed = s, &s.Seed }
+
+// ResultOf returns the result of a target, nil if there is none.
+func (r *Report) ResultOf(target string) *Result {
+	return lists.Find(r.Results, func(res Result) bool { return res.Name == target })
 }
 
-// plain is a format that does not depend on the terminal.
-func plain(text func() string) func(Style) string { return func(Style) string { return text() } }
+// An Input names the model that was read, and the variant of it.
+type Input struct {
+	File     string    `json:"file"`  // as given on the command line, - for standard input; in a diff with the git revision in front, and "" if there was no file
+	Model    string    `json:"model"` // title of the model
+	Scenario string    `json:"scenario,omitempty"`
+	Set      []setting `json:"set,omitempty"` // params that were given on the command line
+}
 
-func (r *Report) formats() []format {
-	return []format{
-		{"text", func(style Style) string { return r.document(style.width - 1).text(style) }}, {"json", plain(r.json)}, {"csv", plain(r.csv)},
-		{"markdown", func(Style) string { return r.document(math.MaxInt).markdown() }},
+type setting struct {
+	Name  string `json:"name"`
+	Value string `json:"value"` // as written
+}
+
+// NewInput describes a system that was read from a file. The params of set are listed in the order of the file.
+func NewInput(file, scenario string, set map[string]string, sys *model.System) Input {
+	in := Input{File: file, Model: sys.Title, Scenario: scenario}
+	for _, p := range sys.Params {
+		for _, name := range []string{p.Name, model.Unindexed(p.Name)} { // region.pods sets those of all regions
+			if text, is := set[name]; is && !slices.Contains(in.Set, setting{name, text}) {
+				in.Set = append(in.Set, setting{name, text})
+			}
+		}
 	}
+	return in
+}
+
+// words names the file, the scenario and the params that were set.
+func (in Input) words() []string {
+	words := []string{fileName(in.File)}
+	if in.Scenario != "" {
+		words = append(words, "scenario "+chart.Clean(in.Scenario))
+	}
+	return append(words, lists.Map(in.Set, func(s setting) string { return chart.Clean(s.Name + " = " + s.Value) })...)
 }
 
 // document is all that a report says, its results in tables up to a width.
 func (r *Report) document(width int) *document {
-	d := &document{r.System.Title, r.File, r.headline(), r.caveat(), slices.Concat(r.results(width), []table{r.sure()}, r.verified()), r.remarks(r.shown)}
-	if v := r.Verification; v != nil {
+	d := &document{r.Model, r.File, r.headline(), r.caveat(), slices.Concat(r.results(width), []table{r.sure()}, r.verified()), r.remarks(r.shown)}
+	if v := r.verification(); v != nil {
 		d.tables = append(d.tables, table{after: []string{fmt.Sprintf("simulated: %d runs, %s events, seed %d; all intervals together are right with %g %%",
 			v.Runs, quantity.Number(float64(v.Events)), v.Seed, 100*(1-v.Error))}})
 	}
@@ -99,36 +120,38 @@ func (r *Report) document(width int) *document {
 	return d
 }
 
-// A Simulation says how simulated results came about.
+// A Simulation describes the runs behind simulated results, or behind a verification.
 type Simulation struct {
 	Seed       uint64   `json:"-"`
 	Runs       int      `json:"runs" schema:"count"`
 	Events     int64    `json:"events" schema:"count"`
 	Confidence float64  `json:"confidence" schema:"probability"`
-	Unfinished string   `json:"unfinished,omitempty"` // why it stopped before what was asked for
-	Partial    bool     `json:"partial,omitempty"`    // it was interrupted
-	Methods    []string `json:"methods,omitempty"`    // how the long run was simulated
+	Unfinished string   `json:"unfinished,omitempty"`                 // why it stopped before what was asked for
+	Partial    bool     `json:"partial,omitempty"`                    // it was interrupted
+	Methods    []string `json:"methods,omitempty"`                    // how the long run was simulated
+	Error      float64  `json:"error,omitempty" schema:"probability"` // eval --verify: chance that any of the intervals is wrong
 }
 
-// missionFirst says whether some part is never repaired, so that the mission
-// tells more than the long run.
-func (r *Report) missionFirst() bool {
-	return r.unrepaired || slices.ContainsFunc(r.System.Parts, func(p model.Part) bool { return p.Static == nil && !p.Automaton.Repairable() })
-}
-
-// variant says what was read.
-func variant(file, scenario string, set []jsonSetting) []string {
-	words := []string{fileName(file)}
-	if scenario != "" {
-		words = append(words, "scenario "+chart.Clean(scenario))
+// verification returns the simulation of eval --verify, nil if there was none.
+func (r *Report) verification() *Simulation {
+	if r.Simulation == nil || r.Simulation.Error == 0 {
+		return nil
 	}
-	return append(words, lists.Map(set, func(s jsonSetting) string { return chart.Clean(s.Name + " = " + s.Value) })...)
+	return r.Simulation
+}
+
+// resultSimulation returns the simulation that results come from, nil if all are analytic.
+func (r *Report) resultSimulation() *Simulation {
+	if r.verification() != nil {
+		return r.beforeVerification
+	}
+	return r.Simulation
 }
 
 // headline says what was read and how the figures were come by.
 func (r *Report) headline() []string {
-	words := variant(r.File, r.Scenario, r.settings())
-	s, how := r.Simulation, r.exactness()
+	words := r.words()
+	s, how := r.resultSimulation(), r.exactness()
 	if s != nil && how == noFigures {
 		if s.Methods != nil {
 			words = append(words, strings.Join(s.Methods, " and "))
@@ -157,9 +180,9 @@ func confidence(p float64) string { return strconv.FormatFloat(100*p, 'g', 6, 64
 func (r *Report) exactness() string {
 	exact, approximate, bounds := false, false, false
 	calculated := *r
-	calculated.Results = lists.Map(r.Results, func(of model.Result) model.Result {
-		of.Values = lists.Filter(of.Values, func(v model.Value) bool { return v.Method != model.Simulated })
-		return of
+	calculated.Results = lists.Map(r.Results, func(res Result) Result {
+		res.Measures = res.Measures.where(func(v value) bool { return v.Method != model.Simulated })
+		return res
 	})
 	for _, t := range calculated.results(math.MaxInt) {
 		for _, row := range t.rows {
@@ -198,7 +221,7 @@ func fileName(file string) string {
 
 // caveat says that a simulation ended before its goal, "" if it did not.
 func (r *Report) caveat() string {
-	switch s := r.Simulation; {
+	switch s := r.resultSimulation(); {
 	case s == nil:
 		return ""
 	case s.Partial:
@@ -225,7 +248,7 @@ func (r *Report) shown(m model.Measure) bool {
 func (r *Report) remarks(shown func(model.Measure) bool) []string {
 	names := map[string]bool{}
 	for i := range r.Results {
-		names[r.Results[i].Target.Name] = true
+		names[r.Results[i].Name] = true
 	}
 	var list []string
 	index := map[string]int{}    // by what is said of a target
@@ -260,15 +283,15 @@ func (r *Report) assumptions(shown func(model.Measure) bool) []string {
 	var notes []string
 	figures := map[string][]string{}
 	for i := range r.Results {
-		for _, v := range r.Results[i].Values {
+		for _, v := range r.Results[i].Measures.values() {
 			sure := v.Method == model.Approximate && !strings.ContainsAny(quantity.Shown(v), "≈<>") // to the digits printed
-			if v.Note == "" || v.Method == model.Simulated || sure || !shown(v.Measure) || hidden(v, &r.Results[i]) {
+			if v.Note == "" || v.Method == model.Simulated || sure || !shown(v.Measure) || hidden(v, r.Results[i].Measures) {
 				continue
 			}
 			if figures[v.Note] == nil {
 				notes = append(notes, v.Note)
 			}
-			name := fmt.Sprintf("%s of %s", v.Measure, r.Results[i].Target.Name)
+			name := fmt.Sprintf("%s of %s", v.Measure, r.Results[i].Name)
 			if slices.ContainsFunc(figures[v.Note], func(told string) bool { return strings.TrimPrefix(told, "≈ ") == name }) {
 				continue
 			}

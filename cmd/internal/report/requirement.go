@@ -15,13 +15,13 @@ import (
 	"nines/model"
 )
 
-// A jsonRequirement is one as it came out. The value is held against the bound
+// A requirement is one as it came out. The value is held against the bound
 // in the same unit; of downtime `with` a share of windows both are such shares,
 // and the limit is what a window may have.
-type jsonRequirement struct {
+type requirement struct {
 	Text string `json:"text"`
 	Name string `json:"name"` // of the result
-	jsonPos
+	position
 	Status     model.Status `json:"status" schema:"status"`
 	Measured   string       `json:"measured"`                     // the answer in words
 	Details    []string     `json:"details,omitempty"`            // by how much it fails, what would help, why it is undecided
@@ -44,13 +44,13 @@ type jsonRequirement struct {
 	Reason     string       `json:"reason,omitempty"` // why it is undecided
 	Broken     [][]string   `json:"broken,omitempty"` // survives: some sets of parts that break it
 	Ways       *big.Int     `json:"ways,omitempty"`   // how many such sets there are; absent where they are not counted
-	Remedy     *jsonRemedy  `json:"remedy,omitempty"`
-	Together   []jsonStep   `json:"together,omitempty"`                    // up to three changes with which it holds, where the remedy is not enough
+	Remedy     *remedy      `json:"remedy,omitempty"`
+	Together   []step       `json:"together,omitempty"`                    // up to three changes with which it holds, where the remedy is not enough
 	Cases      *float64     `json:"cases,omitempty" schema:"probability"`  // share of what the params with ranges may be in which it holds
 	Wanted     float64      `json:"wanted,omitempty" schema:"probability"` // --sure: the share of cases that decides
 }
 
-type jsonRemedy struct {
+type remedy struct {
 	Action         string       `json:"action"`  // what to change first, in words
 	Subject        string       `json:"subject"` // the first of the parts
 	Parts          int          `json:"parts" schema:"number"`
@@ -59,11 +59,11 @@ type jsonRemedy struct {
 	Unavailability *float64     `json:"unavailability,omitempty" schema:"probability"` // with the change; absent where something is to be survived and this takes long
 	Value          *float64     `json:"value,omitempty" schema:"amount"`               // of what is required, with the change; absent of availability and what follows from it
 	Enough         bool         `json:"enough"`                                        // with it the requirement holds
-	Edits          []jsonEdit   `json:"edits,omitempty"`                               // that make it
+	Edits          []edit       `json:"edits,omitempty"`                               // that make it
 }
 
-// A jsonEdit replaces a stretch of a file, from the first character to before the last, by a text.
-type jsonEdit struct {
+// A edit replaces a stretch of a file, from the first character to before the last, by a text.
+type edit struct {
 	File      string `json:"file"`
 	Line      int    `json:"line" schema:"number"`
 	Column    int    `json:"column" schema:"number"`
@@ -72,20 +72,20 @@ type jsonEdit struct {
 	Text      string `json:"text"`
 }
 
-func newEdits(edits []model.Edit) []jsonEdit {
-	return lists.Map(edits, func(e model.Edit) jsonEdit {
-		return jsonEdit{e.At.File, e.At.Line, e.At.Column, e.At.EndLine, e.At.EndColumn, e.Text}
+func newEdits(edits []model.Edit) []edit {
+	return lists.Map(edits, func(e model.Edit) edit {
+		return edit{e.At.File, e.At.Line, e.At.Column, e.At.EndLine, e.At.EndColumn, e.Text}
 	})
 }
 
-func newRequirements(verdicts []model.Verdict, sys *model.System) []jsonRequirement {
-	return append([]jsonRequirement{}, lists.Map(verdicts, func(v model.Verdict) jsonRequirement { return newRequirement(&v, sys) })...)
+func newRequirements(verdicts []model.Verdict, sys *model.System) []requirement {
+	return nonNil(lists.Map(verdicts, func(v model.Verdict) requirement { return newRequirement(&v, sys) }))
 }
 
-func newRequirement(v *model.Verdict, sys *model.System) jsonRequirement {
+func newRequirement(v *model.Verdict, sys *model.System) requirement {
 	q := v.Requirement
-	r := jsonRequirement{
-		Text: q.Text, Name: sys.Targets[q.Target].Name, jsonPos: jsonPos(q.Pos),
+	r := requirement{
+		Text: q.Text, Name: sys.Targets[q.Target].Name, position: position(q.Pos),
 		Status: v.Status, Measured: measured(v), Details: details(v), Reason: v.Reason, Broken: v.Broken, Ways: v.Ways, Cases: v.Cases, Wanted: v.Wanted,
 	}
 	if q.Survives == nil {
@@ -119,7 +119,7 @@ func newRequirement(v *model.Verdict, sys *model.System) jsonRequirement {
 		r.At = cmp.Or(r.At, x.At)
 	}
 	if i := v.Remedy; i != nil {
-		r.Remedy = &jsonRemedy{chart.Clean(i.String()), i.Subject.String(), i.Parts, i.Change, i.Where, ifFinite(i.Unavailability), nil, v.Enough, newEdits(i.Edits)}
+		r.Remedy = &remedy{chart.Clean(i.String()), i.Subject.String(), i.Parts, i.Change, i.Where, ifFinite(i.Unavailability), nil, v.Enough, newEdits(i.Edits)}
 		if i.Value != nil {
 			r.Remedy.Value = ifFinite(i.Value.Value)
 		}
@@ -131,7 +131,7 @@ func newRequirement(v *model.Verdict, sys *model.System) jsonRequirement {
 }
 
 // required is the text of the requirement without its keyword.
-func (r *jsonRequirement) required() string { return required(r.Text, r.Name) }
+func (r *requirement) required() string { return required(r.Text, r.Name) }
 
 // required is the text of a requirement of the given target without its keyword. One
 // that several copies have to meet, or that stands in a file that is used, names the
@@ -152,12 +152,12 @@ func required(text, target string) string {
 }
 
 // answer is what was measured, and then what is to be said of it.
-func (r *jsonRequirement) answer() []string {
+func (r *requirement) answer() []string {
 	return lists.Map(append([]string{r.Measured}, r.Details...), chart.Clean)
 }
 
 // sentence tells all of it, for formats that have one place for it.
-func (r *jsonRequirement) sentence(scenario string) string {
+func (r *requirement) sentence(scenario string) string {
 	text := r.required() + ": " + strings.Join(r.answer(), "; ")
 	if scenario != "" {
 		text = "in scenario " + chart.Clean(scenario) + ": " + text
@@ -240,8 +240,8 @@ func inUnitOfBound(v *model.Verdict) model.Value {
 	return x
 }
 
-// limit gives the bound as a figure would be given.
-func limit(v *model.Verdict) model.Value {
+// boundAsValue gives the bound as a figure would be given.
+func boundAsValue(v *model.Verdict) model.Value {
 	if v.Value.Measure == model.Met {
 		return model.Share(model.Met, v.Requirement.Confidence)
 	}
@@ -251,7 +251,7 @@ func limit(v *model.Verdict) model.Value {
 // sharp writes the figure of a verdict, in nines if these are required. Where
 // it looks like the bound and is not, it has as many digits as it takes to see that.
 func sharp(v *model.Verdict) string {
-	x, b, unit := inUnitOfBound(v), limit(v), ""
+	x, b, unit := inUnitOfBound(v), boundAsValue(v), ""
 	if x.Measure.NearOne() && x.Complement.Value > 0 && strings.HasSuffix(v.Requirement.Text, " nines") {
 		x, b, unit = quantity.InNines(x), quantity.InNines(b), " nines"
 	}
@@ -365,7 +365,7 @@ func details(v *model.Verdict) []string {
 
 // shortfall says by how much a requirement fails.
 func shortfall(v *model.Verdict) string {
-	x, b := inUnitOfBound(v), limit(v)
+	x, b := inUnitOfBound(v), boundAsValue(v)
 	about := ""
 	switch {
 	case x.Method == model.Approximate && x.Measure == model.Met:

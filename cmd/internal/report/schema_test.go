@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -27,14 +28,14 @@ func TestSchema(t *testing.T) {
 			of       reflect.Type
 			commands string
 		}{
-			{"report", reflect.TypeFor[jsonReport](), "eval simulate"},
-			{"check", reflect.TypeFor[check](), "check"},
+			{"report", reflect.TypeFor[Report](), "eval simulate"},
+			{"check", reflect.TypeFor[Check](), "check"},
 			{"checks", reflect.TypeFor[Checks](), "check"},
 			{"explanation", reflect.TypeFor[jsonExplanation](), "explain"},
 			{"improved", reflect.TypeFor[jsonImproved](), "improve"},
 			{"diff", reflect.TypeFor[Diff](), "diff"},
-			{"sweep", reflect.TypeFor[jsonSweep](), "sweep"},
-			{"story", reflect.TypeFor[jsonStory](), "story"},
+			{"sweep", reflect.TypeFor[Sweep](), "sweep"},
+			{"story", reflect.TypeFor[Story](), "story"},
 			{"nines", reflect.TypeFor[Equivalents](), "nines"},
 			{"known", reflect.TypeFor[Figures](), "known"},
 		} {
@@ -134,10 +135,12 @@ func (s *schema) rule(of reflect.Type, tag, inline string) string {
 	switch {
 	case of == reflect.TypeFor[*big.Int]():
 		return rules["count"]
-	case of == reflect.TypeFor[jsonParams]():
+	case of == reflect.TypeFor[params]():
 		return `"type": "object", "additionalProperties": {"type": "number"}`
-	case of == reflect.TypeFor[jsonMeasures]():
+	case of == reflect.TypeFor[Measures]():
 		return `"$ref": "#/$defs/measures"`
+	case of == reflect.TypeFor[diagnostics]():
+		return s.rule(reflect.TypeFor[[]diagnostic](), tag, inline)
 	case of.Kind() == reflect.Pointer:
 		return s.rule(of.Elem(), tag, inline)
 	case of.Kind() == reflect.Slice:
@@ -153,6 +156,7 @@ func (s *schema) rule(of reflect.Type, tag, inline string) string {
 				name += string(unicode.ToLower(c))
 			}
 		}
+		name = cmp.Or(publishedNames[name], name)
 		if !s.seen[name] {
 			s.seen[name] = true
 			s.define(name, of, "")
@@ -221,3 +225,6 @@ func fieldComments(t *testing.T) map[string]string {
 	}
 	return comments
 }
+
+// publishedNames are the definitions whose names are not those of their types.
+var publishedNames = map[string]string{"simulation": "verification", "quantile_range": "range"}

@@ -11,19 +11,70 @@ import (
 	"nines/model"
 )
 
-// A StoryReport is a run that is told.
-type StoryReport struct {
-	File  string
-	Title string // of the model
-	Seed  uint64
-	*model.Story
+type (
+	// A Story is the output of simulate --story: what happens in one run from as-new, in order of time.
+	Story struct {
+		Header
+		File       string      `json:"file"`
+		Model      string      `json:"model"` // title of the model
+		Seed       uint64      `json:"seed"`
+		Run        int         `json:"run" schema:"number"`      // its number
+		Runs       int         `json:"runs" schema:"number"`     // of which it is the worst
+		Length     float64     `json:"length" schema:"positive"` // seconds
+		Results    []storySum  `json:"results"`
+		Happenings []happening `json:"happenings"`
+	}
+	storySum struct {
+		Name     string  `json:"name"`
+		Kind     string  `json:"kind" schema:"kind"`
+		Outages  int     `json:"outages" schema:"count"`
+		Downtime float64 `json:"downtime" schema:"amount"` // seconds
+
+		label string // the name with the title
+	}
+	happening struct {
+		Time     float64  `json:"time" schema:"amount"` // seconds from as-new
+		Name     string   `json:"name"`
+		Cause    string   `json:"cause" schema:"cause"`
+		What     string   `json:"what"`
+		Incident bool     `json:"incident"` // while it is away requests to what depends on it fail
+		Effects  []effect `json:"effects,omitempty"`
+	}
+	effect struct {
+		Name    string  `json:"name"` // of the result
+		Outage  string  `json:"outage,omitempty" schema:"begins ends"`
+		Lasted  float64 `json:"lasted,omitempty" schema:"positive"` // seconds, of the one that ends
+		Failing float64 `json:"failing" schema:"probability"`       // share of its requests that fail from then on
+	}
+)
+
+// NewStory returns the output for one simulated run of a model.
+func NewStory(file, title string, seed uint64, run *model.Story) *Story {
+	s := &Story{Header{FormatVersion, "story"}, file, title, seed, run.Run + 1, run.Runs, run.Length, []storySum{}, []happening{}}
+	for _, sum := range run.Sums {
+		s.Results = append(s.Results, storySum{sum.Target.Name, sum.Target.Kind, sum.Outages, sum.Downtime, full(sum.Target)})
+	}
+	for _, h := range run.Happenings {
+		s.Happenings = append(s.Happenings, happening{h.Time, h.Name, h.Kind, h.What, h.Incident, lists.Map(h.Effects, newEffect)})
+	}
+	return s
+}
+
+func newEffect(e model.Effect) effect {
+	out := effect{Name: e.Target, Lasted: e.Ended, Failing: e.Failing}
+	if e.Begins {
+		out.Outage = "begins"
+	} else if e.Ended > 0 {
+		out.Outage = "ends"
+	}
+	return out
 }
 
 // headline says which run is told.
-func (r *StoryReport) headline() []string {
+func (r *Story) headline() []string {
 	words := []string{fileName(r.File), quantity.Period(r.Length) + " from as new"}
 	if r.Runs > 1 {
-		words = append(words, fmt.Sprintf("the worst of %d, number %d", r.Runs, r.Run+1))
+		words = append(words, fmt.Sprintf("the worst of %d, number %d", r.Runs, r.Run))
 	}
 	return append(words, fmt.Sprintf("seed %d", r.Seed))
 }
@@ -35,17 +86,17 @@ func logTime(seconds float64) string {
 }
 
 // line says what a thing does, and effects what comes of it.
-func line(h *model.Happening) string {
-	if h.Kind == "deploys" {
+func line(h *happening) string {
+	if h.Cause == "deploys" {
 		return "a bad deploy of " + chart.Clean(h.Name) + " " + h.What
 	}
-	return cause{Cost: model.Cost{Name: h.Name, Cause: h.Kind}}.label() + " " + h.What
+	return budgetLine{Cost: model.Cost{Name: h.Name, Cause: h.Cause}}.label() + " " + h.What
 }
 
 const outageBegins = "outage begins"
 
 // effects says what comes of a happening, once for all targets of which it is the same.
-func effects(h *model.Happening) []string {
+func effects(h *happening) []string {
 	var said []string
 	names := map[string][]string{}
 	for _, e := range h.Effects {
@@ -55,31 +106,31 @@ func effects(h *model.Happening) []string {
 		}
 		text := fail
 		switch {
-		case e.Begins && hits(e.Failing) == "":
+		case e.Outage == "begins" && hits(e.Failing) == "":
 			text = outageBegins
-		case e.Begins:
+		case e.Outage == "begins":
 			text = outageBegins + ", " + fail
-		case e.Ended > 0 && e.Failing <= model.UpTolerance:
-			text = "outage ends after " + quantity.Duration(e.Ended)
-		case e.Ended > 0:
-			text = fmt.Sprintf("outage ends after %s, %s", quantity.Duration(e.Ended), fail)
+		case e.Lasted > 0 && e.Failing <= model.UpTolerance:
+			text = "outage ends after " + quantity.Duration(e.Lasted)
+		case e.Lasted > 0:
+			text = fmt.Sprintf("outage ends after %s, %s", quantity.Duration(e.Lasted), fail)
 		case e.Failing <= model.UpTolerance:
 			text = "no more requests fail"
 		}
 		if names[text] == nil {
 			said = append(said, text)
 		}
-		names[text] = append(names[text], chart.Clean(e.Target))
+		names[text] = append(names[text], chart.Clean(e.Name))
 	}
 	return lists.Map(said, func(text string) string { return strings.Join(names[text], ", ") + ": " + text })
 }
 
 // sums tells what the run was for each target.
-func (r *StoryReport) sums() (all []string) {
-	for _, s := range r.Sums {
-		text := fmt.Sprintf("%s: never down", full(s.Target))
+func (r *Story) sums() (all []string) {
+	for _, s := range r.Results {
+		text := fmt.Sprintf("%s: never down", s.label)
 		if s.Outages > 0 || s.Downtime > 0 {
-			text = fmt.Sprintf("%s: %s, %s of downtime, %s available", full(s.Target), plural(s.Outages, "1 outage", "%d outages"), quantity.Duration(s.Downtime),
+			text = fmt.Sprintf("%s: %s, %s of downtime, %s available", s.label, plural(s.Outages, "1 outage", "%d outages"), quantity.Duration(s.Downtime),
 				quantity.Share(model.ProbOf(s.Downtime/r.Length).Not()))
 		}
 		all = append(all, text)
@@ -87,14 +138,10 @@ func (r *StoryReport) sums() (all []string) {
 	return all
 }
 
-func (r *StoryReport) formats() []format {
-	return []format{{"text", r.text}, {"json", plain(r.json)}, {"csv", plain(r.csv)}, {"markdown", plain(r.markdown)}}
-}
-
 // text writes what led to outages and ended them, for people.
-func (r *StoryReport) text(style Style) string {
+func (r *Story) text(style Style) string {
 	var b strings.Builder
-	style.heading(&b, r.Title, r.headline(), "")
+	style.heading(&b, r.Model, r.headline(), "")
 	b.WriteString("\n")
 	const column = 14
 	others := 0 // have to do with no outage
@@ -133,19 +180,19 @@ func (r *StoryReport) text(style Style) string {
 	return b.String()
 }
 
-// markdown writes the same as a table.
-func (r *StoryReport) markdown() string {
+// document has the same as a table, for Markdown.
+func (r *Story) document(int) *document {
 	t := table{head: []string{"TIME", "WHAT HAPPENS", "AND SO"}}
 	for i := range r.Happenings {
 		if h := &r.Happenings[i]; h.Incident {
 			t.rows = append(t.rows, []string{logTime(h.Time), line(h), strings.Join(effects(h), "; ")})
 		}
 	}
-	return (&document{r.Title, r.File, r.headline(), "", []table{t}, r.sums()}).markdown()
+	return &document{r.Model, r.File, r.headline(), "", []table{t}, r.sums()}
 }
 
 // csv writes all that happened, one row a thing and time.
-func (r *StoryReport) csv() string {
+func (r *Story) csv() string {
 	rows := [][]string{{"time", "name", "cause", "what", "incident", "down", "up", "failing"}}
 	for i := range r.Happenings {
 		h := &r.Happenings[i]
@@ -155,71 +202,14 @@ func (r *StoryReport) csv() string {
 		}
 		var down, up, failing []string
 		for _, e := range h.Effects {
-			if e.Begins {
-				down = append(down, e.Target)
-			} else if e.Ended > 0 {
-				up = append(up, e.Target)
+			if e.Outage == "begins" {
+				down = append(down, e.Name)
+			} else if e.Lasted > 0 {
+				up = append(up, e.Name)
 			}
-			failing = append(failing, e.Target+"="+number(e.Failing))
+			failing = append(failing, e.Name+"="+number(e.Failing))
 		}
-		rows = append(rows, []string{number(h.Time), h.Name, h.Kind, h.What, incident, strings.Join(down, " "), strings.Join(up, " "), strings.Join(failing, " ")})
+		rows = append(rows, []string{number(h.Time), h.Name, h.Cause, h.What, incident, strings.Join(down, " "), strings.Join(up, " "), strings.Join(failing, " ")})
 	}
 	return csvText(rows)
-}
-
-// The JSON of a story: what happens in one run from as-new, in order of time.
-type (
-	jsonStory struct {
-		FormatVersion string          `json:"format_version" schema:"version"`
-		Command       string          `json:"command"`
-		File          string          `json:"file"`
-		Model         string          `json:"model"` // title of the model
-		Seed          uint64          `json:"seed"`
-		Run           int             `json:"run" schema:"number"`      // its number
-		Runs          int             `json:"runs" schema:"number"`     // of which it is the worst
-		Length        float64         `json:"length" schema:"positive"` // seconds
-		Results       []jsonStorySum  `json:"results"`
-		Happenings    []jsonHappening `json:"happenings"`
-	}
-	jsonStorySum struct {
-		Name     string  `json:"name"`
-		Kind     string  `json:"kind" schema:"kind"`
-		Outages  int     `json:"outages" schema:"count"`
-		Downtime float64 `json:"downtime" schema:"amount"` // seconds
-	}
-	jsonHappening struct {
-		Time     float64      `json:"time" schema:"amount"` // seconds from as-new
-		Name     string       `json:"name"`
-		Cause    string       `json:"cause" schema:"cause"`
-		What     string       `json:"what"`
-		Incident bool         `json:"incident"` // while it is away requests to what depends on it fail
-		Effects  []jsonEffect `json:"effects,omitempty"`
-	}
-	jsonEffect struct {
-		Name    string  `json:"name"` // of the result
-		Outage  string  `json:"outage,omitempty" schema:"begins ends"`
-		Lasted  float64 `json:"lasted,omitempty" schema:"positive"` // seconds, of the one that ends
-		Failing float64 `json:"failing" schema:"probability"`       // share of its requests that fail from then on
-	}
-)
-
-func (r *StoryReport) json() string {
-	out := jsonStory{FormatVersion, "story", r.File, r.Title, r.Seed, r.Run + 1, r.Runs, r.Length, []jsonStorySum{}, []jsonHappening{}}
-	for _, s := range r.Sums {
-		out.Results = append(out.Results, jsonStorySum{s.Target.Name, s.Target.Kind, s.Outages, s.Downtime})
-	}
-	for _, h := range r.Happenings {
-		to := jsonHappening{h.Time, h.Name, h.Kind, h.What, h.Incident, nil}
-		for _, e := range h.Effects {
-			effect := jsonEffect{Name: e.Target, Lasted: e.Ended, Failing: e.Failing}
-			if e.Begins {
-				effect.Outage = "begins"
-			} else if e.Ended > 0 {
-				effect.Outage = "ends"
-			}
-			to.Effects = append(to.Effects, effect)
-		}
-		out.Happenings = append(out.Happenings, to)
-	}
-	return JSON(out)
 }

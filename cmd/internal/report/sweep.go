@@ -2,7 +2,7 @@ package report
 
 import (
 	"cmp"
-	"errors"
+	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -13,63 +13,86 @@ import (
 	"nines/model"
 )
 
-// A Sweep is what becomes of measures while params take one value after the
-// other.
+// A Sweep is the output of sweep: measures at each combination of the values of one or two params.
 type Sweep struct {
-	Report   // of the model as written; its Results are those of all points
-	Varied   []Varied
-	Points   []SweepPoint // the values of the last of Varied change fastest
-	Measures []model.Measure
+	Header
+	Input
+	Measures    []model.Measure `json:"measures" schema:"measure"` // those that were asked for
+	Varied      []Varied        `json:"varied"`
+	Points      []Point         `json:"points"` // the last of the varied params changes fastest
+	Diagnostics diagnostics     `json:"diagnostics"`
+
+	System *model.System `json:"-"` // as written; nil in a sweep that was read from JSON
 }
 
 // A Varied is a param of a sweep.
 type Varied struct {
-	Name   string
-	Values []string  // as written
-	Base   []float64 // in base units
-	Places []float64 // on Axis
-	Axis   chart.Axis
+	Name    string    `json:"name"`
+	Values  []float64 `json:"values"`  // in base units
+	Written []string  `json:"written"` // the same as written
+
+	Axis   chart.Axis `json:"-"`
+	Places []float64  `json:"-"` // of the values on Axis
 }
 
-// A SweepPoint holds the results for one choice of values.
-type SweepPoint struct {
-	At      []int // which of the Values, for each of Varied
-	Results []model.Result
+// A Point holds the results for one combination of values.
+type Point struct {
+	Params  params   `json:"params"` // the varied ones, in base units
+	Results []Result `json:"results"`
 }
 
-func (s *Sweep) formats() []format {
-	return []format{
-		{"text", func(style Style) string { return s.document().text(style) }}, {"json", plain(s.json)}, {"csv", plain(s.csv)},
-		{"markdown", func(Style) string { return s.document().markdown() }},
+// Size is the number of points.
+func (s *Sweep) Size() int {
+	n := 1
+	for _, v := range s.Varied {
+		n *= len(v.Written)
 	}
+	return n
 }
 
-// json writes a sweep for programs.
+// Choice returns for each varied param the index of its value at a point.
+func (s *Sweep) Choice(point int) []int {
+	at := make([]int, len(s.Varied))
+	for k, v := range slices.Backward(s.Varied) {
+		at[k], point = point%len(v.Written), point/len(v.Written)
+	}
+	return at
+}
+
+// Add appends the next point: the system with its values, and the results of that.
+func (s *Sweep) Add(sys *model.System, results []model.Result) {
+	point := Point{Results: nonNil(lists.Map(results, newResult))}
+	for k, i := range s.Choice(len(s.Points)) {
+		param := lists.Find(sys.Params, func(p model.Param) bool { return p.Name == s.Varied[k].Name })
+		s.Varied[k].Values[i], point.Params = param.Value, append(point.Params, *param)
+	}
+	s.Points = append(s.Points, point)
+}
+
+// json leaves out the measures that were not asked for, but for the unavailability beside the availability.
 func (s *Sweep) json() string {
-	whole := newJSONReport(&s.Report)
-	out := jsonSweep{FormatVersion, "sweep", s.File, s.System.Title, s.Scenario, whole.Set, s.Measures, nil, nil, whole.Diagnostics}
-	out.Varied = lists.Map(s.Varied, func(v Varied) jsonVaried { return jsonVaried{v.Name, v.Base, v.Values} })
-	for _, p := range s.Points {
-		point := jsonPoint{Results: []jsonResult{}}
-		for k, v := range s.Varied {
-			point.Params = append(point.Params, model.Param{Name: v.Name, Value: v.Base[p.At[k]]})
-		}
-		for i := range p.Results {
-			r := p.Results[i]
-			values := s.wanted(&r)
-			if u, known := r.Find(model.Unavailability); known && slices.Contains(s.Measures, model.Availability) && !slices.Contains(s.Measures, model.Unavailability) {
-				values = append(values, u)
-			}
-			r.Values, r.Budget = values, nil
-			point.Results = append(point.Results, newJSONResult(&r))
-		}
-		out.Points = append(out.Points, point)
-	}
-	return JSON(out)
+	out := *s
+	out.Points = lists.Map(s.Points, func(p Point) Point {
+		p.Results = nonNil(lists.Map(p.Results, func(r Result) Result {
+			kept := maps.Clone(r.Measures)
+			maps.DeleteFunc(kept, func(m model.Measure, _ value) bool {
+				return !slices.Contains(s.Measures, m) && (m != model.Unavailability || !slices.Contains(s.Measures, model.Availability))
+			})
+			return Result{target: r.target, Measures: kept}
+		}))
+		return p
+	})
+	return toJSON(out)
+}
+
+// pooled is one report with the results of all points.
+func (s *Sweep) pooled() *Report {
+	results := slices.Concat(lists.Map(s.Points, func(p Point) []Result { return p.Results })...)
+	return &Report{Input: s.Input, Results: results, Diagnostics: s.Diagnostics, System: s.System}
 }
 
 // document is a table with a row for each point and target.
-func (s *Sweep) document() *document {
+func (s *Sweep) document(int) *document {
 	t := table{head: lists.Map(s.names(), chart.Clean)}
 	many := len(s.Points[0].Results) > 1
 	if many {
@@ -80,78 +103,61 @@ func (s *Sweep) document() *document {
 		t.head = append(t.head, cmp.Or(short[m], strings.ToUpper(strings.ReplaceAll(string(m), "_", " "))))
 	}
 	lowest := s.lowest()
-	marked := len(lowest) > 0
-	if marked {
+	if len(lowest) > 0 {
 		t.head = append(t.head, "")
 	}
-	for _, p := range s.Points {
-		for i := range p.Results {
+	for i, p := range s.Points {
+		for _, r := range p.Results {
 			var row []string
-			for k, v := range s.Varied {
-				row = append(row, chart.Clean(v.Values[p.At[k]]))
+			for k, at := range s.Choice(i) {
+				row = append(row, chart.Clean(s.Varied[k].Written[at]))
 			}
 			if many {
-				row = append(row, p.Results[i].Target.Name)
+				row = append(row, r.Name)
 			}
-			for _, m := range s.Measures {
-				row = append(row, quantity.Of(&p.Results[i], m))
-			}
-			if marked {
-				row = append(row, "")
-				if totalCost(&p.Results[i]) == lowest[p.Results[i].Target.Name] {
-					row[len(row)-1] = "← lowest"
-				}
+			row = append(row, lists.Map(s.Measures, r.Measures.text)...)
+			if len(lowest) > 0 && totalCost(r.Measures) == lowest[r.Name] {
+				row = append(row, "← lowest")
 			}
 			t.rows = append(t.rows, row)
 		}
 	}
-	return &document{s.System.Title, s.File, s.headline(), "", []table{t}, s.remarks(func(m model.Measure) bool { return slices.Contains(s.Measures, m) })}
+	notes := s.pooled().remarks(func(m model.Measure) bool { return slices.Contains(s.Measures, m) })
+	return &document{s.Model, s.File, s.headline(), "", []table{t}, notes}
 }
 
-// headline tells of the figures of the sweep, some of which may be simulated.
+// headline says what was read, and by which methods the figures were found.
 func (s *Sweep) headline() []string {
-	words, calculated := s.Report.headline(), false
-	var simulated *model.Value
-	for _, p := range s.Points {
-		for i := range p.Results {
-			for _, v := range s.wanted(&p.Results[i]) {
-				if v.Method == model.Simulated {
-					simulated = &v
-				} else {
-					calculated = true
-				}
-			}
-		}
-	}
+	all := s.pooled()
+	values := slices.Concat(lists.Map(all.Results, s.wanted)...)
+	simulated := lists.Filter(values, func(v model.Value) bool { return v.Method == model.Simulated })
 	if simulated == nil {
-		return words
+		return all.headline()
 	}
-	if !calculated {
-		words = variant(s.File, s.Scenario, s.settings())
+	intervals := "± simulated, intervals at " + confidence(simulated[0].Confidence)
+	if len(simulated) == len(values) {
+		return append(s.words(), intervals)
 	}
-	return append(words, "± simulated, intervals at "+confidence(simulated.Confidence))
+	return append(all.headline(), intervals)
 }
 
-// totalCost is the total cost, NaN where it is not known.
-func totalCost(r *model.Result) float64 {
-	if v, known := r.Find(model.TotalCost); known {
+// totalCost is NaN where it is not known.
+func totalCost(m Measures) float64 {
+	if v, known := m[model.TotalCost]; known {
 		return v.Value
 	}
 	return math.NaN()
 }
 
-// lowest is the least total cost of each target, where that is shown of several points.
+// lowest returns the least total cost of each target, if that measure is shown for several points.
 func (s *Sweep) lowest() map[string]float64 {
 	least := map[string]float64{}
 	if !slices.Contains(s.Measures, model.TotalCost) || len(s.Points) < 2 {
 		return least
 	}
-	for _, p := range s.Points {
-		for i := range p.Results {
-			r := &p.Results[i]
-			if before, known := least[r.Target.Name]; !math.IsNaN(totalCost(r)) && (!known || totalCost(r) < before) {
-				least[r.Target.Name] = totalCost(r)
-			}
+	for _, r := range s.pooled().Results {
+		if before, known := least[r.Name]; !math.IsNaN(totalCost(r.Measures)) && (!known || totalCost(r.Measures) < before) {
+			least[r.Name] = totalCost(r.Measures)
 		}
 	}
 	return least
@@ -160,17 +166,14 @@ func (s *Sweep) lowest() map[string]float64 {
 // csv writes one row a point, target and measure, in base units.
 func (s *Sweep) csv() string {
 	rows := [][]string{append(s.names(), "name", "kind", "measure", "value", "unit", "method", "low", "high", "at", "complement", "complement_low", "complement_high")}
-	for _, p := range s.Points {
-		var at []string
-		for k, v := range s.Varied {
-			at = append(at, number(v.Base[p.At[k]]))
+	for i, p := range s.Points {
+		var values []string
+		for k, at := range s.Choice(i) {
+			values = append(values, number(s.Varied[k].Values[at]))
 		}
-		for i := range p.Results {
-			r := &p.Results[i]
+		for _, r := range p.Results {
 			for _, v := range s.wanted(r) {
-				row := append(slices.Clone(at), r.Target.Name, r.Target.Kind, string(v.Measure), number(v.Value), v.Measure.Unit(),
-					string(v.Method), known(v.Low, v.Bounded), known(v.High, v.Bounded), known(v.At, v.Measure.TakesTime()))
-				rows = append(rows, append(row, complement(v)...))
+				rows = append(rows, slices.Concat(values, r.csvRow(v)))
 			}
 		}
 	}
@@ -183,177 +186,12 @@ func (s *Sweep) names() []string {
 }
 
 // wanted are the finite values of the measures of the sweep.
-func (s *Sweep) wanted(r *model.Result) []model.Value {
+func (s *Sweep) wanted(r Result) []model.Value {
 	var list []model.Value
 	for _, m := range s.Measures {
-		if v, ok := r.Find(m); ok && quantity.Finite(v.Value) {
+		if v, ok := r.Measures.Find(m); ok && quantity.Finite(v.Value) {
 			list = append(list, v)
 		}
 	}
 	return list
-}
-
-// SweepChart draws the first measure of a sweep over its first param: a line
-// for each target, or for each value of the second param.
-func SweepChart(s *Sweep) *chart.Curves {
-	m := s.Measures[0]
-	g := &chart.Curves{X: s.Varied[0].Axis, Ordered: len(s.Varied) > 1, Dotted: true}
-	g.Y, g.Below = axisOf(m, &s.Points[0].Results[0])
-	var values []model.Value
-	lines := map[string]int{}
-	for _, p := range s.Points {
-		for i := range p.Results {
-			r := &p.Results[i]
-			v, has := r.Find(m)
-			if !has {
-				continue
-			}
-			name := r.Target.Name
-			if len(s.Varied) > 1 {
-				name = s.Varied[1].Name + " = " + s.Varied[1].Values[p.At[1]]
-			}
-			at, seen := lines[name]
-			if !seen {
-				at = len(g.Lines)
-				lines[name] = at
-				g.Lines = append(g.Lines, chart.Line{Name: name})
-			}
-			values = append(values, v)
-			q := onAxis(v)
-			g.Lines[at].Points = append(g.Lines[at].Points, chart.Point{X: s.Varied[0].Places[p.At[0]], Y: q.Value, Low: q.Low, High: q.High})
-		}
-	}
-	g.Head = m.Called() + ", by " + strings.Join(s.names(), " and ")
-	g.Source = source([]Variant{{Explained: &Explained{Report: s.Report}}}, method(values))
-	if len(s.Points[0].Results) > 1 {
-		return g
-	}
-	target := s.Points[0].Results[0].Target
-	g.Head = full(target) + ": " + g.Head
-	if least, known := s.lowest()[target.Name]; known && m == model.TotalCost && len(s.Varied) == 1 {
-		g.Marks = append(g.Marks, chart.Mark{Name: "lowest: " + quantity.Money(least), At: least})
-	}
-	for _, q := range s.System.Requirements {
-		if q.Measure != m || s.System.Targets[q.Target].Name != target.Name || q.Confidence.P > 0 {
-			continue
-		}
-		bound := model.Share(m, q.Bound)
-		if m == model.Downtime {
-			bound.Value *= model.Year / cmp.Or(q.Window, model.Year)
-		}
-		g.Marks = append(g.Marks, chart.Mark{Name: q.Text, At: onAxis(bound).Value})
-	}
-	return g
-}
-
-// axisOf is the axis on which a measure is drawn, and what it says.
-func axisOf(m model.Measure, r *model.Result) (chart.Axis, string) {
-	name := m.Called()
-	switch {
-	case m == model.Availability:
-		return chart.Axis{Of: chart.Down, PerYear: true}, "share of requests that get a right answer, and the downtime a year that it means"
-	case m == model.TimeUp:
-		return chart.Axis{Of: chart.Down}, "share of time up in the long run"
-	case m.TakesTime():
-		if v, ok := r.Find(m); ok {
-			name += ", " + quantity.Period(v.At)
-		}
-		return chart.Axis{Of: chart.Down}, name
-	case m.NearOne():
-		return chart.Axis{Of: chart.Down}, name
-	case m == model.Unavailability:
-		return chart.Axis{Log: true}, name + " in the long run"
-	case m == model.DataLoss:
-		return chart.Axis{Log: true}, name + " within a year"
-	case m == model.WrongShare || m == model.Degraded:
-		return chart.Axis{Of: chart.Share}, "share in the long run"
-	case r.Target.Money != nil && (m == model.RunningCost || m == model.DowntimeCost || m == model.TotalCost):
-		return chart.Axis{}, strings.TrimSuffix(name+", in "+r.Target.Money.Currency, ", in ")
-	case m == model.Downtime:
-		return chart.Axis{Of: chart.Time}, "expected " + name
-	case m.Unit() == "s":
-		return chart.Axis{Of: chart.Time, Log: true}, name
-	}
-	return chart.Axis{}, name
-}
-
-// onAxis is a value as its axis shows it: the complement of those near 1.
-func onAxis(v model.Value) chart.Dot {
-	if v.Measure.NearOne() {
-		v = v.Not()
-	}
-	return dot(v)
-}
-
-// The JSON of a Sweep.
-type (
-	jsonSweep struct {
-		FormatVersion string           `json:"format_version" schema:"version"`
-		Command       string           `json:"command"`
-		File          string           `json:"file"`
-		Model         string           `json:"model"`
-		Scenario      string           `json:"scenario,omitempty"`
-		Set           []jsonSetting    `json:"set,omitempty"`             // params that were given on the command line
-		Measures      []model.Measure  `json:"measures" schema:"measure"` // those that were asked for
-		Varied        []jsonVaried     `json:"varied"`
-		Points        []jsonPoint      `json:"points"` // the last of the varied params changes fastest
-		Diagnostics   []jsonDiagnostic `json:"diagnostics"`
-	}
-	jsonVaried struct {
-		Name    string    `json:"name"`
-		Values  []float64 `json:"values"`  // in base units
-		Written []string  `json:"written"` // the same as written
-	}
-	jsonPoint struct {
-		Params  jsonParams   `json:"params"` // the varied ones, in base units
-		Results []jsonResult `json:"results"`
-	}
-)
-
-// readSweep reads a sweep. Its points are all choices of values, the last param
-// changing fastest.
-func readSweep(text []byte) (*Sweep, error) {
-	var in jsonSweep
-	if err := decode(text, &in); err != nil {
-		return nil, err
-	}
-	if in.Measures == nil {
-		return nil, errors.New("it was written before sweeps could be rendered again")
-	}
-	if isFormer(in.FormatVersion) {
-		in.modern()
-	}
-	s := &Sweep{Measures: in.Measures}
-	s.Report = Report{Command: "sweep", File: in.File, Scenario: in.Scenario, Set: map[string]string{}, System: &model.System{Title: in.Model}}
-	for _, set := range in.Set {
-		s.Set[set.Name] = set.Value
-		s.System.Params = append(s.System.Params, model.Param{Name: set.Name})
-	}
-	count := 1
-	for _, v := range in.Varied {
-		if len(v.Written) != len(v.Values) {
-			return nil, errors.New("the values of " + v.Name + " are not all written")
-		}
-		s.Varied = append(s.Varied, Varied{Name: v.Name, Values: v.Written, Base: v.Values})
-		count *= len(v.Values)
-	}
-	if count != len(in.Points) || count == 0 {
-		return nil, errors.New("it has not a point for every choice of values")
-	}
-	for i, p := range in.Points {
-		point := SweepPoint{At: make([]int, len(s.Varied))}
-		for k, rest := len(s.Varied)-1, i; k >= 0; k-- {
-			point.At[k], rest = rest%len(s.Varied[k].Values), rest/len(s.Varied[k].Values)
-		}
-		for _, r := range p.Results {
-			result, err := r.result()
-			if err != nil {
-				return nil, err
-			}
-			point.Results = append(point.Results, result)
-		}
-		s.Points, s.Results = append(s.Points, point), append(s.Results, point.Results...)
-	}
-	s.Diagnostics = lists.Map(in.Diagnostics, jsonDiagnostic.diagnostic)
-	return s, nil
 }

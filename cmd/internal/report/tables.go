@@ -79,7 +79,7 @@ func (r *Report) results(width int) []table {
 	}
 	groups := make([][]column, 5)
 	order := []model.Table{model.LongRun, model.Requests, model.FromNew, model.Data, model.Costs}
-	if r.missionFirst() {
+	if r.Unrepaired {
 		order = []model.Table{model.FromNew, model.Data, model.LongRun, model.Requests, model.Costs}
 	}
 	for _, m := range model.Measures() {
@@ -98,7 +98,7 @@ func (r *Report) results(width int) []table {
 		if len(columns) == 0 {
 			continue
 		}
-		longRun := r.missionFirst() && !r.FaultTree && i >= 2
+		longRun := r.Unrepaired && !r.FaultTree && i >= 2
 		if both := r.table(slices.Concat(last, columns)); last != nil && !(longRun && i == 2) && total(both.widths()) <= width {
 			tables, columns = tables[:len(tables)-1], slices.Concat(last, columns)
 		}
@@ -112,13 +112,13 @@ func (r *Report) results(width int) []table {
 }
 
 // cell writes a figure as its column has it: the loss of data as nines.
-func (c column) cell(r *model.Result) string {
+func (c column) cell(r Measures) string {
 	v, ok := r.Find(c.measure)
 	switch {
 	case ok && hidden(v, r):
 		return "0 %"
 	case !ok || c.measure != model.DataLoss:
-		return quantity.Of(r, c.measure)
+		return r.text(c.measure)
 	case v.Value == 0 && !v.Bounded:
 		return "" // without end
 	}
@@ -130,11 +130,11 @@ func (c column) cell(r *model.Result) string {
 func (r *Report) present(columns []column) []column {
 	var kept []column
 	for _, c := range columns {
-		i := slices.IndexFunc(r.Results, func(res model.Result) bool { return r.telling(&res, c.measure) })
+		i := slices.IndexFunc(r.Results, func(res Result) bool { return r.telling(res.Measures, c.measure) })
 		if i < 0 {
 			continue
 		}
-		if v, _ := r.Results[i].Find(c.measure); c.measure.TakesTime() {
+		if v, _ := r.Results[i].Measures.Find(c.measure); c.measure.TakesTime() {
 			c.head += " " + quantity.Period(v.At)
 		}
 		kept = append(kept, c)
@@ -143,8 +143,8 @@ func (r *Report) present(columns []column) []column {
 }
 
 // telling says whether m is known and tells more than the availability does.
-func (r *Report) telling(res *model.Result, m model.Measure) bool {
-	if quantity.Of(res, m) == "" {
+func (r *Report) telling(res Measures, m model.Measure) bool {
+	if res.text(m) == "" {
 		return false
 	}
 	v, _ := res.Find(m)
@@ -163,7 +163,7 @@ func (r *Report) telling(res *model.Result, m model.Measure) bool {
 
 // hidden says whether a share is 0 as far as anybody can tell from the figures beside it: only what
 // was left out may hold some of it, and that is less than shows in any digit of the unavailability.
-func hidden(v model.Value, res *model.Result) bool {
+func hidden(v model.Value, res Measures) bool {
 	const unseen = 1e-6
 	down, _ := res.Find(model.Unavailability)
 	return (v.Measure == model.WrongShare || v.Measure == model.Degraded) && quantity.Bounded(v) && v.Low == 0 && v.High <= unseen*down.Value
@@ -171,7 +171,7 @@ func hidden(v model.Value, res *model.Result) bool {
 
 // differs says whether the share v is another than that of m, as far as their
 // complements and their intervals tell.
-func differs(v model.Value, res *model.Result, m model.Measure) bool {
+func differs(v model.Value, res Measures, m model.Measure) bool {
 	w, ok := res.Find(m)
 	if !ok {
 		return true
@@ -190,11 +190,11 @@ func (r *Report) table(columns []column) (t table) {
 	kind := ""
 	for i := range r.Results {
 		res := &r.Results[i]
-		row := append([]string{chart.Clean(res.Target.Name)}, lists.Map(columns, func(c column) string { return c.cell(res) })...)
+		row := append([]string{chart.Clean(res.Name)}, lists.Map(columns, func(c column) string { return c.cell(res.Measures) })...)
 		if strings.Join(row[1:], "") == "" {
 			continue
 		}
-		if k := strings.ToUpper(res.Target.Kind); k != kind {
+		if k := strings.ToUpper(res.Kind); k != kind {
 			if kind = k; t.head == nil {
 				t.head = []string{kind}
 			} else {

@@ -66,16 +66,14 @@ func analytic() *Report {
 	last := &catalog.Values[len(catalog.Values)-1]
 	last.Bounded, last.Low, last.High, last.Note = true, 0.49, 0.51, "outages come as a Poisson stream"
 	*last = complete(*last)
-	return &Report{
-		Command: "eval", File: "shop.nines", Scenario: "two_pods",
-		System:  &model.System{Title: "A \x1b[31m<b>shop", Params: []model.Param{{Name: "pods", Value: 4}, {Name: "detect", Value: 30}}},
-		Results: []model.Result{shop, catalog},
-		Diagnostics: []model.Diagnostic{
-			{Severity: model.Warning, Code: "W103", Summary: "counted twice", Pos: model.Pos{File: "shop.nines", Line: 12, Column: 3}, Help: "say it once"},
-			{Severity: model.Note, Code: "N201", Summary: "no mtbf or mttf for shop and catalog: lb has a probability and no dynamics", Help: "give lb a repair time"},
-			{Severity: model.Note, Code: "N202", Summary: "no nines for catalog: it is never down"},
-		},
+	r := newReport("eval", "shop.nines", &model.System{Title: "A \x1b[31m<b>shop", Params: []model.Param{{Name: "pods", Value: 4}, {Name: "detect", Value: 30}}}, shop, catalog)
+	r.Scenario = "two_pods"
+	r.Diagnostics = []model.Diagnostic{
+		{Severity: model.Warning, Code: "W103", Summary: "counted twice", Pos: model.Pos{File: "shop.nines", Line: 12, Column: 3}, Help: "say it once"},
+		{Severity: model.Note, Code: "N201", Summary: "no mtbf or mttf for shop and catalog: lb has a probability and no dynamics", Help: "give lb a repair time"},
+		{Severity: model.Note, Code: "N202", Summary: "no nines for catalog: it is never down"},
 	}
+	return r
 }
 
 // simulated is a report with intervals, bounds and one value that never varied.
@@ -104,10 +102,9 @@ func simulated() *Report {
 		{Measure: model.Nines, Value: math.Inf(1), Method: model.Simulated, Bounded: true, Low: 6.9, High: math.Inf(1), Confidence: 0.95, Runs: 1200},
 		{Measure: model.Downtime, Value: 0, Method: model.Simulated, Bounded: true, Low: 0, High: 3.8, Confidence: 0.95, Runs: 1200},
 	}}
-	return &Report{
-		Command: "simulate", File: "-", System: &model.System{}, Results: []model.Result{site, never},
-		Simulation: &Simulation{Seed: 7, Runs: 1200, Events: 3456789, Confidence: 0.95, Unfinished: "stopped before --until 1% was reached"},
-	}
+	r := newReport("simulate", "-", &model.System{}, site, never)
+	r.SetSimulation(&Simulation{Seed: 7, Runs: 1200, Events: 3456789, Confidence: 0.95, Unfinished: "stopped before --until 1% was reached"})
+	return r
 }
 
 func mission() *Report {
@@ -116,12 +113,12 @@ func mission() *Report {
 		model.Availability: 0, model.Unavailability: 1, model.Nines: 0, model.Downtime: model.Year, model.MTTF: 3e6, model.Reliability: 0.75,
 	}), Budget: []model.Cost{{Name: "cpu", Share: 1, Down: model.Year}}}
 	tmr.Values[len(tmr.Values)-1].At = 5000 * 3600
-	return &Report{Command: "eval", File: "tmr.nines", System: &model.System{Parts: []model.Part{never}}, Results: []model.Result{tmr}}
+	return newReport("eval", "tmr.nines", &model.System{Parts: []model.Part{never}}, tmr)
 }
 
-// spread is a report with distributions: intervals of one side and both, what
+// withDistributions is a report with distributions: intervals of one side and both, what
 // is certain, and what is not known at all.
-func spread() *Report {
+func withDistributions() *Report {
 	r := simulated()
 	few := func(mean model.Estimate, q ...model.Estimate) model.Spread {
 		s := model.Spread{Count: 1000, Mean: mean}
@@ -137,7 +134,7 @@ func spread() *Report {
 	outage := few(of(5916, 5800, 6020), of(2065, 1981, 2157), of(3600, 3600, 3600), of(7200, 3000, inf))
 	life := few(of(1e7, 1e7, inf), of(7.2e6, 7.0e6, 7.4e6), of(inf, 3e7, inf), of(inf, 0, inf))
 	life.Cut = 12
-	r.Results[0].Spread = &model.Distributions{
+	d := &model.Distributions{
 		Windows: []model.Windows{{
 			Length: month, Downtime: few(of(1465, 1236, 1736), of(0, 0, 0), of(2910, 2366, 3669), of(0, 0, 600), of(40000, 30000, month)),
 			Outages: few(of(0.0123, 0, 0.0123), of(0, 0, 0), of(1, 1, 2), of(2, 2, 2), of(3, 2, inf)),
@@ -151,12 +148,13 @@ func spread() *Report {
 	}
 	for i, kind := range []string{"component", "domain", "itself", "deploys", "takeover", "component", "component", "component", "component", "component"} {
 		share := 0.4 / float64(1+i)
-		r.Results[0].Spread.Causes = append(r.Results[0].Spread.Causes, model.Cause{
+		d.Causes = append(d.Causes, model.Cause{
 			Name: strings.Repeat("x", i+1), Kind: kind, Begins: of(share, share-0.01, share+0.01), Ends: of(0.001, 0, 0.001),
 		})
 	}
-	r.Results[1].Target.Kind = "service"
-	r.Results[1].Spread = &model.Distributions{}
+	r.Results[0].Spread = newDistributions(d)
+	r.Results[1].Kind = "service"
+	r.Results[1].Spread = newDistributions(&model.Distributions{})
 	r.Results = append(r.Results, r.Results[1], r.Results[1])
 	return r
 }
@@ -180,10 +178,10 @@ func TestGolden(t *testing.T) {
 		{"simulated.json", simulated(), "json", Style{}},
 		{"simulated.csv", simulated(), "csv", Style{}},
 		{"simulated.md", simulated(), "markdown", Style{}},
-		{"spread.txt", spread(), "text", NewStyle(80, false)},
-		{"spread.json", spread(), "json", Style{}},
-		{"spread.csv", spread(), "csv", Style{}},
-		{"spread.md", spread(), "markdown", Style{}},
+		{"spread.txt", withDistributions(), "text", NewStyle(80, false)},
+		{"spread.json", withDistributions(), "json", Style{}},
+		{"spread.csv", withDistributions(), "csv", Style{}},
+		{"spread.md", withDistributions(), "markdown", Style{}},
 		{"mission.txt", mission(), "text", NewStyle(80, false)},
 	}
 	for _, test := range tests {
@@ -196,7 +194,7 @@ func TestGolden(t *testing.T) {
 // Lines for a terminal are no wider than the terminal and end without space.
 func TestWidth(t *testing.T) {
 	for _, columns := range []int{60, 80, 100} {
-		for _, r := range []*Report{analytic(), simulated(), spread(), mission()} {
+		for _, r := range []*Report{analytic(), simulated(), withDistributions(), mission()} {
 			var b strings.Builder
 			if err := Write(&b, r, "text", NewStyle(columns, false)); err != nil {
 				t.Fatal(err)
@@ -215,7 +213,7 @@ func TestWidth(t *testing.T) {
 func TestRemarks(t *testing.T) {
 	r := &Report{}
 	for _, name := range strings.Fields("a b c d e f g") {
-		r.Results = append(r.Results, model.Result{Target: model.Target{Name: name}})
+		r.Results = append(r.Results, Result{target: target{Name: name}})
 		r.Diagnostics = append(r.Diagnostics, model.Diagnostic{Severity: model.Note, Summary: name + " has no mttf"})
 	}
 	r.Diagnostics[1].Summary = "nothing has no mttf"
@@ -232,11 +230,11 @@ func TestRemarks(t *testing.T) {
 func TestAssumptions(t *testing.T) {
 	r := &Report{}
 	for _, name := range []string{"a", "b", "c", "d", "e", "f"} {
-		r.Results = append(r.Results, model.Result{Target: model.Target{Name: name}, Values: []model.Value{
-			{Measure: model.MTTF, Method: model.Approximate, Note: "one"}, {Measure: model.Downtime, Method: model.Approximate},
+		r.Results = append(r.Results, Result{target: target{Name: name}, Measures: Measures{
+			model.MTTF: {Method: model.Approximate, Note: "one"}, model.Downtime: {Method: model.Approximate},
 		}})
 	}
-	r.Results[3].Values[1].Note = "two"
+	r.Results[3].Measures[model.Downtime] = value{Method: model.Approximate, Note: "two"}
 	got := strings.Join(r.assumptions(func(model.Measure) bool { return true }), "; ")
 	if want := "≈ mttf of a, mttf of b, mttf of c, mttf of d, 2 more: one; ≈ downtime of d: two"; got != want {
 		t.Errorf("got %q, want %q", got, want)
@@ -353,4 +351,17 @@ func golden(t *testing.T, name string, write func(io.Writer) error) {
 	if diff := cmp.Diff(string(want), b.String()); diff != "" {
 		t.Errorf("-want +got\n%s", diff)
 	}
+}
+
+// Write renders an output into w.
+func Write(w io.Writer, o Output, format string, style Style) error {
+	_, err := io.WriteString(w, Render(o, format, style))
+	return err
+}
+
+// newReport is a report on a system with some results.
+func newReport(command, file string, sys *model.System, results ...model.Result) *Report {
+	r := New(command, NewInput(file, "", nil, sys), sys)
+	r.SetResults(results)
+	return &r
 }

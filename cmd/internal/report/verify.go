@@ -1,29 +1,20 @@
 package report
 
 import (
-	"slices"
-
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/model"
 )
 
-// A Verification holds the answer of one engine against that of the other.
-type Verification struct {
-	Simulation             // how the other answer came about; Confidence is that of each interval
-	Error      float64     `json:"error,omitempty" schema:"probability"` // eval --verify: chance that any of the intervals is wrong
-	Results    [][]Verdict `json:"-"`                                    // of each result of the report
+// verified is what the simulation of eval --verify says of one measure.
+type verified struct {
+	Measure   model.Measure `json:"measure" schema:"measure"`
+	Simulated value         `json:"simulated"`
+	Agrees    bool          `json:"agrees"`
+	Seen      bool          `json:"seen"` // false where nothing of what it counts was seen, and the interval is of one side
 }
 
-// A Verdict is what the simulation says to a figure.
-type Verdict struct {
-	Simulated model.Value
-	Agrees    bool
-	Seen      bool // some of what the figure counts was seen
-}
-
-// word says the verdict in a word.
-func (v Verdict) word() string {
+func (v verified) word() string {
 	switch {
 	case !v.Agrees:
 		return "DISAGREE"
@@ -33,62 +24,25 @@ func (v Verdict) word() string {
 	return "agree"
 }
 
-// verified lists the tables of a verification.
-func (r *Report) verified() (all []table) {
-	if r.Verification == nil {
-		return nil
-	}
-	for i, verdicts := range r.Verification.Results {
-		res := &r.Results[i]
-		s := table{caption: []string{full(res.Target) + ": exact and simulated"}, head: []string{"MEASURE", "EXACT", "SIMULATED", ""}}
-		simulated := model.Result{Values: lists.Map(verdicts, func(v Verdict) model.Value { return v.Simulated })}
-		for _, v := range verdicts {
-			m := v.Simulated.Measure
-			s.rows = append(s.rows, []string{string(m), quantity.Of(res, m), quantity.Of(&simulated, m), v.word()})
+// Verify compares the results with those of a simulation, whose Error is set. Of measures that follow from each other
+// it compares one. It replaces an earlier verification.
+func (r *Report) Verify(simulated []model.Result, s *Simulation) {
+	r.beforeVerification = r.resultSimulation()
+	r.SetSimulation(s)
+	for _, other := range simulated {
+		res := r.ResultOf(other.Target.Name)
+		if res == nil {
+			continue
 		}
-		if len(s.rows) > 0 {
-			all = append(all, s)
-		}
-	}
-	return all
-}
-
-// Disagreements counts the figures on which the engines do not agree.
-func (v *Verification) Disagreements() int {
-	return len(lists.Filter(slices.Concat(v.Results...), func(one Verdict) bool { return !one.Agrees }))
-}
-
-// Rough says whether the engines disagree on approximations alone.
-func (r *Report) Rough() bool {
-	for i, verdicts := range r.Verification.Results {
-		for _, one := range verdicts {
-			if v, _ := r.Results[i].Find(one.Simulated.Measure); !one.Agrees && v.Method != model.Approximate {
-				return false
-			}
-		}
-	}
-	return true
-}
-
-// Verify holds results against those of a simulation, measure by measure. Of
-// those that follow from each other one is compared.
-func Verify(results, simulated []model.Result) (all [][]Verdict) {
-	for i := range results {
-		var verdicts []Verdict
-		j := slices.IndexFunc(simulated, func(s model.Result) bool { return s.Target.Name == results[i].Target.Name })
-		for _, v := range results[i].Values {
-			if j < 0 || !v.Measure.Verified() {
-				continue
-			}
-			if s, ok := simulated[j].Find(v.Measure); ok && s.At == v.At && s.Bounded && quantity.Finite(v.Value) {
+		res.Verified = nil
+		for _, v := range res.Measures.where(value.finite).values() {
+			if s, ok := other.Find(v.Measure); ok && v.Measure.Verified() && s.At == v.At && s.Bounded {
 				agrees := meet(v, s) && (!v.Measure.NearOne() || meet(v.Not(), s.Not()))
 				sign, _ := quantity.Bound(s)
-				verdicts = append(verdicts, Verdict{s, agrees, sign == "" || s.Method == model.Exact})
+				res.Verified = append(res.Verified, verified{v.Measure, newValue(s), agrees, sign == ""})
 			}
 		}
-		all = append(all, verdicts)
 	}
-	return all
 }
 
 // meet says whether a value, or its bounds, has something in common with an
@@ -100,4 +54,30 @@ func meet(v, s model.Value) bool {
 		low, high = min(low, v.Low), max(high, v.High)
 	}
 	return low <= s.High*(1+rounding) && high >= s.Low*(1-rounding)
+}
+
+// Disagreements counts the figures that Verify found to disagree, and how many of them are approximations.
+func (r *Report) Disagreements() (all, approximate int) {
+	for _, res := range r.Results {
+		for _, v := range lists.Filter(res.Verified, func(v verified) bool { return !v.Agrees }) {
+			if all++; res.Measures[v.Measure].Method == model.Approximate {
+				approximate++
+			}
+		}
+	}
+	return all, approximate
+}
+
+// verified has a table for each result that was verified.
+func (r *Report) verified() (all []table) {
+	for _, res := range r.Results {
+		t := table{caption: []string{res.label() + ": exact and simulated"}, head: []string{"MEASURE", "EXACT", "SIMULATED", ""}}
+		for _, v := range res.Verified {
+			t.rows = append(t.rows, []string{string(v.Measure), res.Measures.text(v.Measure), Measures{v.Measure: v.Simulated}.text(v.Measure), v.word()})
+		}
+		if len(t.rows) > 0 {
+			all = append(all, t)
+		}
+	}
+	return all
 }

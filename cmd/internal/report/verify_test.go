@@ -24,21 +24,25 @@ func TestVerify(t *testing.T) {
 		interval(model.Unavailability, 0.65, 0.6, 0.7*(1-1e-12)), interval(model.TimeUp, 0.25, 0.2, 0.29), interval(model.Degraded, 1e-3, 0, 1e-3),
 		{Measure: model.Outages, Value: 4}, interval(model.MTTF, 120, 95, 130), interval(model.Reliability, 0.1, 0.05, 0.2),
 	}}}
-	v := &Verification{Results: Verify(results, simulated), Error: 0.001}
-	r := &Report{Results: results, Verification: v}
+	verify := func() *Report {
+		r := newReport("eval", "", &model.System{}, results...)
+		r.Verify(simulated, &Simulation{Error: 0.001})
+		return r
+	}
+	r := verify()
 	var got []string
-	for _, one := range v.Results[1] {
-		got = append(got, string(one.Simulated.Measure)+" "+one.word())
+	for _, one := range r.Results[1].Verified {
+		got = append(got, string(one.Measure)+" "+one.word())
 	}
 	// Outages have no interval, the reliability is of another time.
-	if text, want := strings.Join(got, ", "), "unavailability agree, time_up DISAGREE, degraded not seen, mttf agree"; text != want || len(v.Results[0]) != 0 {
+	if text, want := strings.Join(got, ", "), "unavailability agree, time_up DISAGREE, degraded not seen, mttf agree"; text != want || len(r.Results[0].Verified) != 0 {
 		t.Errorf("got %s, want %s", text, want)
 	}
-	if n := v.Disagreements(); n != 1 || r.Rough() {
-		t.Errorf("got %d disagreements, rough %t, want 1 on an exact figure", n, r.Rough())
+	if all, approximate := r.Disagreements(); all != 1 || approximate != 0 {
+		t.Errorf("got %d disagreements, %d on approximations, want 1 on an exact figure", all, approximate)
 	}
 	results[1].Values[2].Method = model.Approximate
-	if v.Results = Verify(results, simulated); v.Disagreements() != 1 || !r.Rough() {
-		t.Errorf("got %d disagreements, rough %t, want 1 on an approximation", v.Disagreements(), r.Rough())
+	if all, approximate := verify().Disagreements(); all != 1 || approximate != 1 {
+		t.Errorf("got %d disagreements, %d on approximations, want 1 on an approximation", all, approximate)
 	}
 }

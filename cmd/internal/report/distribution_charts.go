@@ -1,0 +1,126 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// drawing says how the figures of a variant were drawn.
+func drawing(v Variant) string {
+	s := v.Simulation
+	return fmt.Sprintf("simulated, %d runs, seed %d, intervals at %g %%", s.Runs, s.Seed, 100*s.Confidence)
+}
+
+// SimulatedLifetimeChart shows the time to the first outage as it was seen.
+func SimulatedLifetimeChart(v Variant, r *Result) *chart.Distribution {
+	g := lifetime(v, r.label(), drawing(v))
+	distribute(g, r.Spread.FirstFailure)
+	return g
+}
+
+// OutageChart shows how long outages last.
+func OutageChart(v Variant, r *Result) *chart.Distribution {
+	g := &chart.Distribution{X: chart.Axis{Label: "length of an outage", Of: chart.Time}, BinNote: "share of the outages of each length"}
+	g.Head, g.Below, g.Source = r.label()+": how long outages last", "share of the outages that are longer", v.source(drawing(v))
+	distribute(g, r.Spread.Outage)
+	return g
+}
+
+// DowntimeChart shows how downtime is spread over windows, and the budgets
+// that it is held against.
+func DowntimeChart(v Variant, r *Result) *chart.Distribution {
+	w := &r.Spread.Windows[0]
+	g := &chart.Distribution{X: chart.Axis{Label: "downtime in " + window(w.Length), Of: chart.Time}, BinNote: "share of the windows with so much"}
+	g.Head, g.Source = r.label()+": downtime in "+window(w.Length), v.source(drawing(v))
+	g.Below = "share of the windows with more downtime"
+	distribute(g, &w.Downtime)
+	none := 0.0 // share that is zero, as near as the quantiles tell
+	for _, q := range w.Downtime.curve {
+		if q.Value == 0 {
+			none = q.P
+		}
+	}
+	if none > 0 {
+		g.Below += fmt.Sprintf("; about %s have none", percent(none))
+	}
+	g.Marks = g.Marks[:0]
+	for _, l := range w.Limits {
+		name := "budget of " + quantity.ShortShare(model.ProbOf(l.Availability))
+		if l.Requirement != "" {
+			name = chart.Clean(l.Requirement)
+		}
+		g.Marks = append(g.Marks, chart.Mark{Name: fmt.Sprintf("%s, %s: kept in %s", name, quantity.Duration(l.Downtime), chance(l.Kept)), At: l.Downtime})
+	}
+	return g
+}
+
+// distribute fills a chart from the quantiles of a distribution, up to that of
+// 99 % or, where that is zero, to the last, and marks its mean and the half.
+func distribute(g *chart.Distribution, s *spread) {
+	const last = 0.99
+	curve := []model.Quantile{{}}
+	for _, q := range s.curve {
+		if quantity.Finite(q.Value) && (q.P <= last || curve[len(curve)-1].Value == 0) {
+			curve = append(curve, q)
+		}
+	}
+	low := func(q model.Quantile) float64 { return q.Low }
+	high := func(q model.Quantile) float64 { return q.High }
+	value := func(q model.Quantile) float64 { return q.Value }
+	// the share that exceeds a value, with its interval: that between the ends of
+	// the intervals of the quantiles
+	for i, q := range curve {
+		if i+1 == len(curve) || curve[i+1].Value != 0 { // the last of those that are zero
+			above := 1 - q.P
+			g.Above = append(g.Above, chart.Point{
+				X: q.Value, Y: above, Low: min(1-shareAt(curve, low, q.Value), above), High: max(1-shareAt(curve, high, q.Value), above),
+			})
+		}
+		if q.P == 0.5 && q.Value > 0 {
+			g.Marks = append(g.Marks, chart.Mark{Name: "half: " + quantity.Duration(q.Value), At: q.Value})
+		}
+	}
+	const bins = 24 // of the same length; what is zero is in none
+	end := curve[len(curve)-1].Value
+	for i := range bins {
+		from, to := end*float64(i)/bins, end*float64(i+1)/bins
+		if share := shareAt(curve, value, to) - shareAt(curve, value, from); share >= 0 && to > from {
+			g.Bins = append(g.Bins, chart.Bin{From: from, To: to, Share: share})
+		}
+	}
+	if mean := orElse(s.Mean.Value, 0); mean > 0 {
+		g.Marks = append(g.Marks, chart.Mark{Name: "mean: " + quantity.Duration(mean), At: mean})
+	}
+}
+
+// shareAt is the share up to x by the values of some quantiles, between which it
+// is linear.
+func shareAt(curve []model.Quantile, value func(model.Quantile) float64, x float64) float64 {
+	before := model.Quantile{}
+	for _, q := range curve {
+		if value(q) > x {
+			if !quantity.Finite(value(q)) {
+				return before.P
+			}
+			return before.P + (q.P-before.P)*(x-value(before))/(value(q)-value(before))
+		}
+		before = q
+	}
+	return before.P
+}
+
+// SpreadCurves compares what is above each value in several variants.
+func SpreadCurves(list []Variant, charts []*chart.Distribution) *chart.Curves {
+	first := charts[0]
+	g := &chart.Curves{Caption: first.Caption, X: first.X, Y: chart.Axis{Of: chart.Share}}
+	g.Below, _, _ = strings.Cut(g.Below, ";")
+	g.Source = source(list, drawing(list[0]))
+	for i, c := range charts {
+		g.Lines = append(g.Lines, chart.Line{Name: list[i].Name, Points: c.Above})
+	}
+	return g
+}

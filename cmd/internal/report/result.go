@@ -1,0 +1,160 @@
+package report
+
+import (
+	"maps"
+	"math"
+
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// A Result is what is known of one system or service.
+type Result struct {
+	target
+	Measures    Measures       `json:"measures"`
+	Budget      []cost         `json:"budget,omitempty"` // where the downtime comes from, largest first
+	CutSets     *cutSets       `json:"cut_sets,omitempty"`
+	Spread      *distributions `json:"distributions,omitempty"` // how figures are spread about their means
+	Verified    []verified     `json:"verified,omitempty"`      // eval --verify: the same measures simulated
+	Sensitivity []sensitivity  `json:"sensitivity,omitempty"`   // of params with ranges, the largest first
+}
+
+type target struct {
+	Name  string `json:"name"`
+	Title string `json:"title,omitempty"`
+	Kind  string `json:"kind" schema:"kind"`
+}
+
+// label is the name with the title.
+func (t target) label() string { return full(model.Target{Name: t.Name, Title: t.Title}) }
+
+type cost struct {
+	Name     string   `json:"name"`
+	Cause    string   `json:"cause" schema:"cause"`
+	Own      bool     `json:"own"`                // it belongs to the target itself; otherwise it is inherited from what the target needs
+	Share    float64  `json:"share"`              // of the unavailability
+	Downtime *float64 `json:"downtime,omitempty"` // seconds per year; absent where the share is of the probability at the end of a mission
+}
+
+// A sensitivity is the downtime in seconds a year with one param at either end of its range.
+type sensitivity struct {
+	Param string  `json:"param"`
+	Low   float64 `json:"low" schema:"amount"`
+	High  float64 `json:"high" schema:"amount"`
+}
+
+func newResult(r model.Result) Result {
+	return Result{
+		target:   target{r.Target.Name, r.Target.Title, r.Target.Kind},
+		Measures: newMeasures(r.Values),
+		Budget:   lists.Map(r.Budget, func(c model.Cost) cost { return cost{c.Name, c.Cause, c.Own, c.Share, ifFinite(c.Down)} }),
+		Spread:   newDistributions(r.Spread),
+		Sensitivity: lists.Map(r.Sensitivity, func(s model.Sensitivity) sensitivity {
+			return sensitivity{s.Param.Name, s.Low * model.Year, s.High * model.Year}
+		}),
+	}
+}
+
+// Measures holds the values of a target. Infinite ones are left out of the JSON.
+type Measures map[model.Measure]value
+
+func newMeasures(values []model.Value) Measures {
+	m := Measures{}
+	for _, v := range values {
+		m[v.Measure] = newValue(v)
+	}
+	return m
+}
+
+// Find returns the value of a measure, and whether there is one.
+func (m Measures) Find(measure model.Measure) (model.Value, bool) {
+	v, known := m[measure]
+	return v.of(measure), known
+}
+
+// text writes the value of a measure with its method, "" if it is unknown or infinite.
+func (m Measures) text(measure model.Measure) string {
+	if v, known := m[measure]; known && v.finite() {
+		return quantity.Shown(v.of(measure))
+	}
+	return ""
+}
+
+// values lists the values in the order of model.Measures.
+func (m Measures) values() (list []model.Value) {
+	for _, measure := range model.Measures() {
+		if v, known := m.Find(measure); known {
+			list = append(list, v)
+		}
+	}
+	return list
+}
+
+// where returns the values for which keep is true.
+func (m Measures) where(keep func(value) bool) Measures {
+	kept := maps.Clone(m)
+	maps.DeleteFunc(kept, func(_ model.Measure, v value) bool { return !keep(v) })
+	return kept
+}
+
+// MarshalJSON keeps the order of model.Measures.
+func (m Measures) MarshalJSON() ([]byte, error) {
+	finite := m.where(value.finite).values()
+	return object(lists.Map(finite, func(v model.Value) member { return member{string(v.Measure), m[v.Measure]} }))
+}
+
+type value struct {
+	Value          float64        `json:"value" schema:"amount"`
+	Complement     *float64       `json:"complement,omitempty" schema:"probability"` // 1 - value, computed as itself
+	Unit           string         `json:"unit" schema:"unit"`
+	Method         model.Method   `json:"method" schema:"method"`
+	At             float64        `json:"at,omitempty" schema:"positive"` // the time that the measure is asked at
+	Low            *float64       `json:"low,omitempty"`
+	High           *float64       `json:"high,omitempty"`
+	ComplementLow  *float64       `json:"complement_low,omitempty" schema:"probability"`  // 1 - high
+	ComplementHigh *float64       `json:"complement_high,omitempty" schema:"probability"` // 1 - low
+	Confidence     float64        `json:"confidence,omitempty" schema:"probability"`
+	Runs           int            `json:"runs,omitempty" schema:"number"`
+	Note           string         `json:"note,omitempty"` // what was assumed
+	Range          *quantileRange `json:"range,omitempty"`
+}
+
+// A quantileRange is where a value lies with 90 %, given the ranges of the params.
+type quantileRange struct {
+	P5  float64 `json:"p5" schema:"amount"`
+	P95 float64 `json:"p95" schema:"amount"`
+}
+
+func newValue(v model.Value) value {
+	out := value{
+		Value: v.Value, Unit: v.Measure.Unit(), Method: v.Method, At: v.At, Confidence: v.Confidence, Runs: v.Runs, Note: v.Note,
+	}
+	if v.Bounded {
+		out.Low, out.High = ifFinite(v.Low), ifFinite(v.High)
+	}
+	if v.Range != nil {
+		out.Range = &quantileRange{v.Range.Low, v.Range.High}
+	}
+	if v.Measure.NearOne() {
+		out.Complement = &v.Complement.Value
+		if v.Bounded {
+			out.ComplementLow, out.ComplementHigh = &v.Complement.Low, &v.Complement.High
+		}
+	}
+	return out
+}
+
+func (v value) finite() bool { return quantity.Finite(v.Value) }
+
+// of returns v in the form that package quantity writes.
+func (v value) of(m model.Measure) model.Value {
+	out := model.Value{
+		Measure: m, Value: v.Value, Method: v.Method, At: v.At, Confidence: v.Confidence, Runs: v.Runs, Note: v.Note,
+		Complement: model.Estimate{Value: orElse(v.Complement, 0), Low: orElse(v.ComplementLow, 0), High: orElse(v.ComplementHigh, 0)},
+	}
+	if v.Low != nil || v.High != nil {
+		out.Bounded, out.Low, out.High = true, orElse(v.Low, math.Inf(-1)), orElse(v.High, math.Inf(1))
+	}
+	return out
+}
