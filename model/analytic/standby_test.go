@@ -85,7 +85,7 @@ func TestStandbys(t *testing.T) {
 		"a person helps":     parts(9, 20, 30) + "standby g { (a, b, c) warm 30% detect 1h switch 2h succeeds 80% else 6h }",
 		"needs":              parts(9, 20, 30) + "standby g { (a, b) detect 1h switch 2h needs c }",
 		"returns":            parts(9, 20, 30) + "standby g { (a, b, c) detect 1h switch 2h returns }",
-		"a shared spare":     parts(9, 20, 30) + "standby g { (a, c) cold switch 2h }  standby h { (b, c) cold switch 1h }  system both = series(g, h)",
+		"a shared spare":     parts(9, 20, 30) + "standby g { (a, c) cold switch 2h }  standby h { (b, c) warm 30% switch 1h }  system both = series(g, h)",
 		"all come back at once": "domain z { fails every 30h repair 5h }  component a in z { fails every 9h repair 2h }  component b in z { fails every 20h repair 2h }\n" +
 			"standby g { (a, b) detect 1h switch 2h }",
 		"hidden failures":  hidden + "standby g { (a, b, c) detect 1h switch 2h }",

@@ -63,21 +63,23 @@ func (in *Interpreter) starting(k int, member uint8) *model.Prob {
 	return in.sys.Parts[in.partOf(k, member)].Static
 }
 
-// speed is how fast a part fails in a mode: 1 unless it waits in a standby.
+// speed is how fast a part fails in a mode: 1 unless it waits in standbys, and then as in the warmest.
 func (in *Interpreter) speed(s *state, i, mode int) float64 {
 	for k, at := range s.slots[:len(in.slots)] {
 		if at.phase <= returning && in.partOf(k, at.member) == i || at.phase == doubled && in.partOf(k, at.candidate) == i {
 			return 1
 		}
 	}
-	switch standbys := in.standbysOf(i); {
-	case standbys == nil:
+	standbys, speed := in.standbysOf(i), 0.0
+	if standbys == nil {
 		return 1
-	case in.sys.Parts[i].Modes[mode].Running:
-		return 0
-	default:
-		return in.sys.Nodes[standbys[0]].Waiting.Rate
 	}
+	for _, node := range standbys {
+		if !in.sys.Parts[i].Modes[mode].Running {
+			speed = max(speed, in.sys.Nodes[node].Waiting.Rate)
+		}
+	}
+	return speed
 }
 
 // answer is what the requests to slot k get.

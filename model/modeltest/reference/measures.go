@@ -134,15 +134,30 @@ func (q *query) fromStart(from start, ends func(*State) bool) ([]*State, chain) 
 	return nil, chain{nil}
 }
 
+// A moment is how likely a state is at a time, and up to it.
+type moment struct {
+	*State
+	point, interval float64
+}
+
 // overTime is the share of right answers at a time, and up to it.
 func (q *query) overTime(at float64) (point, interval model.Prob) {
-	for _, from := range q.starts {
-		states, c := q.fromStart(from, never)
-		now, mean := c.transient(at)
-		for i, s := range states {
-			add(&point, from.probability*now[i], q.right(s))
-			add(&interval, from.probability*mean[i], q.right(s))
+	moments := q.moments[at]
+	if moments == nil {
+		for _, from := range q.starts {
+			states, c := q.fromStart(from, never)
+			now, mean := c.transient(at)
+			for i, s := range states {
+				moments = append(moments, moment{s, from.probability * now[i], from.probability * mean[i]})
+			}
 		}
+		if q.err == nil {
+			q.moments[at] = moments
+		}
+	}
+	for _, m := range moments {
+		add(&point, m.point, q.right(m.State))
+		add(&interval, m.interval, q.right(m.State))
 	}
 	return point, interval
 }

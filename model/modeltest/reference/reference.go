@@ -32,7 +32,8 @@ type Interpreter struct {
 	copies    []int // the parts that hold data
 	starts    []start
 	known     map[state]*State
-	all       []*State // with their long-run probabilities
+	all       []*State             // with their long-run probabilities
+	moments   map[float64][]moment // by time
 }
 
 // A start is a state at time 0. There is one for each way to draw the parts that are known by a probability alone.
@@ -65,7 +66,7 @@ func (s *State) Mode(part int) int { return int(s.state.parts[part].mode) }
 
 // New returns an interpreter of sys, or ErrUnsupported.
 func New(sys *model.System) (*Interpreter, error) {
-	in := &Interpreter{MaxStates: 50_000, sys: sys, structure: model.NewStructure(sys), known: map[state]*State{}}
+	in := &Interpreter{MaxStates: 50_000, sys: sys, structure: model.NewStructure(sys), known: map[state]*State{}, moments: map[float64][]moment{}}
 	for node, n := range sys.Nodes {
 		switch {
 		case n.Waiting != nil:
