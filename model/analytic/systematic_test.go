@@ -8,16 +8,16 @@ import (
 	"nines/model/modeltest/sketch"
 )
 
-// A gallery has one target for each structure, over the same parts.
-type gallery struct{ sketch.Builder }
+// A testBench has one target for each structure, over the same parts.
+type testBench struct{ sketch.Builder }
 
-func (g *gallery) show(node int, name string, args ...any) {
+func (g *testBench) addSystem(node int, name string, args ...any) {
 	g.Target(fmt.Sprintf(name, args...), node)
 }
 
-// four has one part of each behaviour.
-func four() *gallery {
-	g := &gallery{}
+// fourParts has one part of each behaviour.
+func fourParts() *testBench {
+	g := &testBench{}
 	g.Part("stop", sketch.Stop(100, 7))
 	g.Part("silent", sketch.Silent(90, 5, 3))
 	g.Part("byzantine", sketch.Byzantine(80, 4, 6))
@@ -44,33 +44,33 @@ func subsets(n int) [][]int {
 
 // TestEveryGate takes every gate over every set of four unlike parts.
 func TestEveryGate(t *testing.T) {
-	g := four()
+	g := fourParts()
 	for _, set := range subsets(4) {
 		leaves := g.Leaves(set...)
-		g.show(g.Series(leaves...), "series%v", set)
-		g.show(g.Group(model.BFT, 0, leaves...), "bft%v", set)
+		g.addSystem(g.Series(leaves...), "series%v", set)
+		g.addSystem(g.Group(model.BFT, 0, leaves...), "bft%v", set)
 		for k := 1; k <= len(set); k++ {
-			g.show(g.AtLeast(k, leaves...), "%d of %v", k, set)
-			g.show(g.Group(model.Quorum, k, leaves...), "quorum %d of %v", k, set)
+			g.addSystem(g.AtLeast(k, leaves...), "%d of %v", k, set)
+			g.addSystem(g.Group(model.Quorum, k, leaves...), "quorum %d of %v", k, set)
 			if 2*k > len(set) {
-				g.show(g.Group(model.Vote, k, leaves...), "vote %d of %v", k, set)
+				g.addSystem(g.Group(model.Vote, k, leaves...), "vote %d of %v", k, set)
 			}
 			for retry := range 3 {
 				pool := g.Group(model.Pool, k, leaves...)
 				g.Nodes[pool].Retry = retry
-				g.show(pool, "pool %d of %v retry %d", k, set, retry)
+				g.addSystem(pool, "pool %d of %v retry %d", k, set, retry)
 			}
 		}
 		for _, upAt := range []float64{0, 0.4, 0.7, 0.95} {
 			pool := g.Group(model.Pool, 1, leaves...)
-			g.showService(upAt, []int{pool}, nil, "service of a pool of %v up at %v", set, upAt)
-			g.showService(upAt, leaves[:1], leaves[1:], "service needs the first, uses the rest of %v", set)
+			g.addService(upAt, []int{pool}, nil, "service of a pool of %v up at %v", set, upAt)
+			g.addService(upAt, leaves[:1], leaves[1:], "service needs the first, uses the rest of %v", set)
 		}
 	}
 	checkLongRun(t, &g.System)
 }
 
-func (g *gallery) showService(upAt float64, needs, uses []int, text string, args ...any) {
+func (g *testBench) addService(upAt float64, needs, uses []int, text string, args ...any) {
 	node := g.Service(fmt.Sprintf("%d: %s", len(g.Nodes), fmt.Sprintf(text, args...)), upAt, needs...)
 	g.Nodes[node].Uses = uses
 	g.Report(node)
@@ -79,7 +79,7 @@ func (g *gallery) showService(upAt float64, needs, uses []int, text string, args
 // TestEveryPair takes the gates of two branches over all pairs of a choice of
 // structures, most of them with coins, so that branches share parts and coins.
 func TestEveryPair(t *testing.T) {
-	g := four()
+	g := fourParts()
 	l := g.Leaves(0, 1, 2, 3)
 	pool := g.Group(model.Pool, 1, l[0], l[1], l[2])
 	branches := map[string]int{}
@@ -106,13 +106,13 @@ func TestEveryPair(t *testing.T) {
 	for _, a := range names {
 		for _, b := range names {
 			x, y := branches[a], branches[b]
-			g.show(g.Series(x, y), "series(%s, %s)", a, b)
-			g.show(g.AtLeast(1, x, y), "parallel(%s, %s)", a, b)
-			g.show(g.Fallback(x, y, 0.9), "%s else %s", a, b)
-			g.show(g.Add(model.Node{Kind: model.Mix, Children: []int{x, y}, Shares: sketch.Halves(0.2)}), "mix(%s, %s)", a, b)
+			g.addSystem(g.Series(x, y), "series(%s, %s)", a, b)
+			g.addSystem(g.AtLeast(1, x, y), "parallel(%s, %s)", a, b)
+			g.addSystem(g.Fallback(x, y, 0.9), "%s else %s", a, b)
+			g.addSystem(g.Add(model.Node{Kind: model.Mix, Children: []int{x, y}, Shares: sketch.Halves(0.2)}), "mix(%s, %s)", a, b)
 			for _, upAt := range []float64{0, 0.6, 0.75} {
-				g.showService(upAt, []int{x}, []int{y}, "service up at %g needs %s uses %s", upAt, a, b)
-				g.showService(upAt, []int{g.AtLeast(1, x, y)}, nil, "service up at %g needs 1 of (%s, %s)", upAt, a, b)
+				g.addService(upAt, []int{x}, []int{y}, "service up at %g needs %s uses %s", upAt, a, b)
+				g.addService(upAt, []int{g.AtLeast(1, x, y)}, nil, "service up at %g needs 1 of (%s, %s)", upAt, a, b)
 			}
 		}
 	}

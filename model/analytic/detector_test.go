@@ -9,9 +9,9 @@ import (
 	"nines/model/modeltest/sketch"
 )
 
-// doubted is a standby of two whose active member is taken for dead at the rate
+// suspectedPair is a standby of two whose active member is taken for dead at the rate
 // r while it is up, for a mean of l.
-func doubted(r, l, change float64, fenced bool, modes ...model.Mode) *sketch.Builder {
+func suspectedPair(r, l, change float64, fenced bool, modes ...model.Mode) *sketch.Builder {
 	s := &sketch.Builder{}
 	s.Detectors = []model.Detector{{Name: "other"}, {Name: "hb", Quality: model.Quality{Rate: r, Lasting: l}}}
 	node := s.Group(model.Standby, 0, s.Copies(2, "pg", modes...)...)
@@ -28,7 +28,7 @@ func TestMistakes(t *testing.T) {
 		fenced bool
 		down   float64
 	}{{false, 50 + 20}, {true, 20}} {
-		s := doubted(1e-6, 50, 20, c.fenced)
+		s := suspectedPair(1e-6, 50, 20, c.fenced)
 		list := evaluateAll(t, &s.System, analytic.Options{})
 		down := 1e-6 * c.down / (1 + 1e-6*c.down)
 		for m, want := range map[model.Measure]float64{
@@ -47,6 +47,6 @@ func TestMistakes(t *testing.T) {
 // TestMistakesAndFailures holds a pair that also fails against the interpreter.
 func TestMistakesAndFailures(t *testing.T) {
 	for _, fenced := range []bool{false, true} {
-		checkLongRun(t, &doubted(1/30.0, 5, 2, fenced, sketch.Stop(100, 7)).System)
+		checkLongRun(t, &suspectedPair(1/30.0, 5, 2, fenced, sketch.Stop(100, 7)).System)
 	}
 }
