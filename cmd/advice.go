@@ -8,22 +8,21 @@ import (
 	"nines/cmd/internal/answer"
 	"nines/cmd/internal/improve"
 	"nines/cmd/internal/lists"
-	"nines/dsl"
 	"nines/dsl/edit"
 	"nines/model"
 	"nines/model/analytic"
 )
 
-// text is what changes to a model are written into, nil where it is in another format.
-func (p *program) text(files []string, f *modelFlags) *edit.Text {
+// editableText returns the model as a text that advice can edit, nil if it is in another format.
+func (p *program) editableText(files []string, f *modelFlags) *edit.Text {
 	if p.formatOf(files[0]) != native {
 		return nil
 	}
-	return edit.New(files[0], p.sources[files[0]], dsl.Options{Set: f.set, Scenario: f.scenario, Quantiles: f.choice, Context: p.ctx, Open: p.openBeside})
+	return edit.New(files[0], p.sources[files[0]], p.variantOptions(f))
 }
 
-// advised is a text as the engine takes it.
-func advised(text *edit.Text) analytic.Text {
+// engineText converts a text to the engine's interface; nil stays nil.
+func engineText(text *edit.Text) analytic.Text {
 	if text == nil {
 		return nil
 	}
@@ -31,16 +30,16 @@ func advised(text *edit.Text) analytic.Text {
 }
 
 const (
-	mostAdvised  = 20 // requirements for which a remedy is looked for
-	mostPlanned  = 2  // and several changes, where one is not enough
-	mostTogether = 3  // changes that a verdict tells of
+	maxAdvised   = 20 // requirements for which a remedy is looked for
+	maxPlanned   = 2  // requirements for which a plan of several changes is looked for
+	maxPlanSteps = 3  // changes in such a plan
 )
 
-// addRemedies finds for the first requirements that fail what helps, in the time that was allowed.
+// addRemedies looks for the most helpful change for each of the first failing requirements, within --time.
 func (d *decision) addRemedies(ctx context.Context) {
 	var failed []*model.Verdict
 	for i := range d.verdicts {
-		if v := &d.verdicts[i]; v.Status == model.Fail && len(failed) < mostAdvised {
+		if v := &d.verdicts[i]; v.Status == model.Fail && len(failed) < maxAdvised {
 			failed = append(failed, v)
 		}
 	}
@@ -48,38 +47,38 @@ func (d *decision) addRemedies(ctx context.Context) {
 		return
 	}
 	if d.time.seconds > 0 {
-		timed, stop := context.WithTimeout(ctx, seconds(d.time.seconds))
+		timed, stop := context.WithTimeout(ctx, clockTime(d.time.seconds))
 		defer stop()
 		ctx = timed
 	}
-	opts := analytic.ExplainOptions{Options: d.decideFlags.options(nil), Text: advised(d.text)}
+	opts := analytic.ExplainOptions{Options: d.decideFlags.options(nil), Text: engineText(d.text)}
 	if opts.Work = 2 * answer.Work(d.sys); d.text == nil {
 		analytic.Advise(ctx, d.sys, failed, opts)
 		return
 	}
-	// A takeover is an outage too, however short: against these only a second one helps that answers at any time.
+	// Even a short takeover is an outage, so a requirement on their number needs active-active redundancy.
 	counts := func(v *model.Verdict) bool { return model.CountsOutages(v.Requirement.Measure) }
 	d.text.Takeover = ""
 	analytic.Advise(ctx, d.sys, lists.Filter(failed, counts), opts)
 	d.text.Takeover = edit.Takeover
 	analytic.Advise(ctx, d.sys, slices.DeleteFunc(slices.Clone(failed), counts), opts)
-	d.adviseTogether(ctx, failed)
+	d.addPlans(ctx, failed)
 }
 
-// adviseTogether looks for a few changes where the best one is not enough.
-func (d *decision) adviseTogether(ctx context.Context, failed []*model.Verdict) {
+// addPlans looks for a few changes that meet a requirement together, where the best single one does not.
+func (d *decision) addPlans(ctx context.Context, failed []*model.Verdict) {
 	opts, planned := d.decideFlags.options(nil), 0
 	for _, v := range failed {
 		allowed := improve.Allowed(d.sys, v.Requirement)
-		if v.Enough || math.IsInf(allowed, 1) || planned == mostPlanned {
+		if v.Enough || math.IsInf(allowed, 1) || planned == maxPlanned {
 			continue
 		}
 		planned++
 		name := d.sys.Targets[v.Requirement.Target].Name
-		plan, err := improve.Find(ctx, d.sys, name, improve.Options{Options: opts, Text: d.text, Allowed: allowed, Most: mostTogether, Quick: true})
+		plan, err := improve.Find(ctx, d.sys, name, improve.Options{Options: opts, Text: d.text, Allowed: allowed, Most: maxPlanSteps, Quick: true})
 		if err == nil && plan.Reached && plan.Steps != nil {
 			v.Together = plan
-			if v.Remedy == nil { // explain has nothing for what goes by the week, counts long outages, or is tolerated
+			if v.Remedy == nil { // explain has no advice for weekly hours, minimum outage lengths or tolerated outages
 				v.Remedy, v.Enough = &plan.Steps[0].Improvement, len(plan.Steps) == 1
 			}
 		}

@@ -19,7 +19,7 @@ func TestFault(t *testing.T) {
 		"worker":  func(p *program) error { return p.parallel(p.ctx, 3, work) },
 	} {
 		p := newProgram(strings.NewReader(""), io.Discard, io.Discard)
-		f := p.failure(p.guarded(func() error { return run(p) }))
+		f := p.asExitError(p.runGuarded(func() error { return run(p) }))
 		if f.code != exitFault || !strings.Contains(f.Error(), "index out of range") || !strings.Contains(f.Error(), "cmd/bounds_test.go:") {
 			t.Errorf("%s: exit %d, %v", name, f.code, f)
 		}
@@ -30,13 +30,13 @@ func TestFault(t *testing.T) {
 func TestOverdue(t *testing.T) {
 	p := newProgram(strings.NewReader(""), io.Discard, io.Discard)
 	p.timeout = duration{0.01, "10ms"}
-	p.begin()
+	p.startLimits()
 	defer p.end()
 	written := false
 	p.writing.Lock()
-	time.AfterFunc(overtime+100*time.Millisecond, func() { written = true; p.writing.Unlock() })
-	err := p.guarded(func() error { select {} })
-	var f *failure
+	time.AfterFunc(gracePeriod+100*time.Millisecond, func() { written = true; p.writing.Unlock() })
+	err := p.runGuarded(func() error { select {} })
+	var f *exitError
 	if !errors.As(err, &f) || f.code != exitUndecided || f.Error() != "not done after 10ms" || !written {
 		t.Errorf("%v, written %v", err, written)
 	}
@@ -54,7 +54,7 @@ func TestInterrupted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var failed *failure
+	var failed *exitError
 	if err := f.outcome(c); !errors.As(err, &failed) || failed.code != exitInterrupted {
 		t.Errorf("got %v, want exit %d", err, exitInterrupted)
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -15,7 +14,6 @@ import (
 	"nines/cmd/internal/uncertainty"
 	"nines/dsl"
 	"nines/model"
-	"nines/model/analytic"
 )
 
 type checkFlags struct {
@@ -63,7 +61,7 @@ warning), 2 if a model is wrong, 3 if one could not be decided.`,
 			case err != nil:
 				return err
 			case len(found) == 0:
-				return wrong("model files end in "+extension, "%s holds no model files", arg)
+				return usageError("model files end in "+extension, "%s holds no model files", arg)
 			}
 			files = append(files, found...)
 		}
@@ -90,21 +88,20 @@ warning), 2 if a model is wrong, 3 if one could not be decided.`,
 	return c
 }
 
-// outcome is the exit code. What is known to fail comes before what is not
-// known.
+// outcome returns the error that sets the exit code. A failed requirement takes precedence over an undecided one.
 func (f *checkFlags) outcome(c *report.Checks) error {
 	switch {
 	case c.Wrong():
-		return &failure{code: exitWrong}
+		return &exitError{code: exitWrong}
 	case errors.Is(f.stopped, context.Canceled):
-		return &failure{code: exitInterrupted} // it has been said
+		return &exitError{code: exitInterrupted} // the error has been shown
 	case c.Partial():
-		return &failure{exitInterrupted, errors.New("interrupted"), ""}
+		return &exitError{exitInterrupted, errors.New("interrupted"), ""}
 	case f.exitZero:
 	case c.Unmet():
-		return &failure{code: exitUnmet}
+		return &exitError{code: exitUnmet}
 	case c.Undecided() || f.stopped != nil:
-		return &failure{code: exitUndecided}
+		return &exitError{code: exitUndecided}
 	}
 	return nil
 }
@@ -113,7 +110,7 @@ func (f *checkFlags) outcome(c *report.Checks) error {
 func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error) {
 	var list []report.Check
 	var left []string
-	for _, file := range models(files) {
+	for _, file := range groupByModel(files) {
 		if p.ctx.Err() != nil {
 			left = append(left, file[0])
 			continue
@@ -124,7 +121,7 @@ func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error
 		}
 		for _, scenario := range scenarios {
 			m, err := p.check(file, scenario, f)
-			p.show(lists.Filter(m.Diagnostics, func(d model.Diagnostic) bool {
+			p.showDiagnostics(lists.Filter(m.Diagnostics, func(d model.Diagnostic) bool {
 				shown := f.shown[d]
 				f.shown[d] = true
 				return !shown
@@ -141,8 +138,8 @@ func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error
 	}
 	if left != nil {
 		f.stopped = p.ctx.Err()
-		p.line.Load().end()
-		report.Failure(p.stderr, fmt.Sprintf("%v, not checked: %s", p.reason(f.stopped), strings.Join(left, ", ")), "", p.style(p.stderr))
+		p.progressLine.Load().end()
+		report.Failure(p.stderr, fmt.Sprintf("%v, not checked: %s", p.describeError(f.stopped), strings.Join(left, ", ")), "", p.style(p.stderr))
 	}
 	return report.NewChecks(list, rules()), nil
 }
@@ -151,7 +148,7 @@ func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error
 func (p *program) check(files []string, scenario string, f *checkFlags) (report.Check, error) {
 	flags := f.inScenario(scenario)
 	sys, diagnostics, err := p.open(files, flags)
-	m := report.Check{Strict: f.strict, Wrong: unkept(diagnostics) || sys == nil}
+	m := report.Check{Strict: f.strict, Wrong: promoteErrors(diagnostics) || sys == nil}
 	if m.Wrong {
 		sys = &model.System{}
 	}
@@ -161,12 +158,12 @@ func (p *program) check(files []string, scenario string, f *checkFlags) (report.
 		m.SetVerdicts(nil)
 		return m, err
 	}
-	systems := copiesOf(sys, f.systems)
+	systems := expandCopies(sys, f.systems)
 	if err := checkTargets(sys, systems); err != nil {
 		return m, err
 	}
-	verdicts, err := p.decide(p.ctx, &m, systems, &f.decideFlags, p.text(files, flags))
-	m.Diagnostics = append(m.Diagnostics, p.readings(sys, m.Diagnostics)...)
+	verdicts, err := p.decide(p.ctx, &m, systems, &f.decideFlags, p.editableText(files, flags))
+	m.Diagnostics = append(m.Diagnostics, p.ambiguityNotes(sys, m.Diagnostics)...)
 	if f.sure.p.P > 0 || uncertainty.Quick(sys) {
 		m.Diagnostics = append(m.Diagnostics, p.addCases(files, flags, sys, verdicts, f.options(nil), f.sure.p.P)...)
 	} else if slices.ContainsFunc(verdicts, func(v model.Verdict) bool { return v.Requirement.Survives == nil }) {
@@ -176,16 +173,16 @@ func (p *program) check(files []string, scenario string, f *checkFlags) (report.
 	return m, err
 }
 
-// fix writes the edits of the mistakes in a file into it, and says what it changed.
+// fix applies the suggested edits of a file's errors to the file, and lists them.
 func (p *program) fix(file string) error {
 	if file == stdio || p.formatOf(file) != native {
-		return wrong("name a model file", "--fix writes into model files, got %s", file)
+		return usageError("name a model file", "--fix writes into model files, got %s", file)
 	}
 	text, err := p.read(file)
 	if err != nil {
 		return err
 	}
-	fixed, changes := dsl.Fix(file, text, dsl.Options{Context: p.ctx, Open: p.openBeside})
+	fixed, changes := dsl.Fix(file, text, p.dslOptions())
 	if len(changes) == 0 || p.ctx.Err() != nil {
 		return p.ctx.Err()
 	}
@@ -203,8 +200,9 @@ func (p *program) fix(file string) error {
 	return nil
 }
 
-// unkept says if a requirement cannot be read or checked, which is a mistake here and a warning elsewhere.
-func unkept(diagnostics []model.Diagnostic) bool {
+// promoteErrors turns warnings about unreadable requirements into errors, and reports whether the list has any error.
+// Only check needs the requirements; other commands go on without them.
+func promoteErrors(diagnostics []model.Diagnostic) bool {
 	found := false
 	for i := range diagnostics {
 		if d := &diagnostics[i]; strings.HasPrefix(d.Code, "E") {
@@ -212,62 +210,4 @@ func unkept(diagnostics []model.Diagnostic) bool {
 		}
 	}
 	return found
-}
-
-// addCases finds out in how many cases each requirement on a measure holds, as far as params have
-// ranges. If a share of them is wanted, that decides, and what is not known of it stays undecided.
-func (p *program) addCases(files []string, f *modelFlags, sys *model.System, verdicts []model.Verdict, opts analytic.Options, wanted float64) []model.Diagnostic {
-	names := uncertainty.Params(sys)
-	groups := map[float64][]*model.Verdict{}
-	for i := range verdicts {
-		v := &verdicts[i]
-		if names == nil || v.Requirement.Survives != nil {
-			continue
-		}
-		if wanted > 0 {
-			v.Status, v.Reason, v.Remedy, v.Together = model.Undecided, "in how many of the cases it holds is not known, as far as params have ranges", nil, nil
-		}
-		if v.Requirement.Confidence.P == 0 {
-			groups[v.Requirement.At] = append(groups[v.Requirement.At], v)
-		}
-	}
-	for _, at := range slices.Sorted(maps.Keys(groups)) {
-		opts.At, opts.Targets, opts.Measures = at, nil, nil
-		for _, v := range groups[at] {
-			opts.Targets = append(opts.Targets, sys.Targets[v.Requirement.Target].Name)
-			opts.Measures = append(opts.Measures, v.Requirement.Measure)
-		}
-		opts.Targets = lists.Unique(opts.Targets)
-		cases, err := p.evaluateChoices(files, f, opts, uncertainty.Choices(names))
-		if err != nil {
-			return []model.Diagnostic{unknownRange(err)}
-		}
-		for _, v := range groups[at] {
-			held, known := 0, 0
-			for _, results := range cases {
-				switch v.Requirement.Judge(uncertainty.Of(sys.Targets[v.Requirement.Target], results)).Status {
-				case model.Pass:
-					held, known = held+1, known+1
-				case model.Fail:
-					known++
-				}
-			}
-			if known < len(cases) {
-				continue
-			}
-			share := float64(held) / float64(known)
-			if v.Cases, v.Wanted = &share, wanted; wanted > 0 {
-				v.Status, v.Open, v.Reason = model.Fail, false, ""
-				if share >= wanted {
-					v.Status = model.Pass
-				}
-			}
-		}
-	}
-	return nil
-}
-
-// rules say what the kinds of diagnostics mean.
-func rules() []report.Rule {
-	return lists.Map(dsl.Codes(), func(code dsl.Code) report.Rule { return report.Rule(code) })
 }

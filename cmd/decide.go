@@ -17,7 +17,7 @@ import (
 	"nines/montecarlo"
 )
 
-// decideFlags say how requirements are decided.
+// decideFlags control how requirements are decided.
 type decideFlags struct {
 	limitFlags
 	simulate   bool
@@ -27,7 +27,7 @@ type decideFlags struct {
 	workers    int
 }
 
-// decideConfidence is what simulation decides with unless something else is said.
+// decideConfidence is the default confidence of a simulated verdict.
 var decideConfidence = share{model.ProbOf(0.99), "99%"}
 
 func (f *decideFlags) bind(c *cobra.Command) {
@@ -41,7 +41,7 @@ func (f *decideFlags) bind(c *cobra.Command) {
 	f.limitFlags.bind(c)
 }
 
-// A decision is on the way to the verdicts on one model.
+// A decision is the state of deciding the requirements of one model.
 type decision struct {
 	*program
 	*decideFlags
@@ -51,9 +51,9 @@ type decision struct {
 	results  []model.Result
 }
 
-// decide gives the verdicts on a model: exactly where there is a method, else
-// by simulation. What it has no answer for stays undecided, with a reason.
-// Only what is required of some systems is decided, if they are named.
+// decide returns the verdicts on the requirements of a model, or of the named systems: exact where a method applies,
+// otherwise simulated. A requirement without an answer stays undecided, with a reason. The results and the simulation
+// behind the verdicts go into m.
 func (p *program) decide(ctx context.Context, m *report.Check, systems []string, f *decideFlags, text *edit.Text) ([]model.Verdict, error) {
 	d := &decision{program: p, decideFlags: f, sys: m.System, text: text}
 	for i := range m.System.Requirements {
@@ -63,12 +63,12 @@ func (p *program) decide(ctx context.Context, m *report.Check, systems []string,
 		}
 	}
 	slices.SortStableFunc(d.verdicts, func(a, b model.Verdict) int { return a.Requirement.Pos.Line - b.Requirement.Pos.Line })
-	p.watch("checking")
+	p.showProgress("checking")
 	var all []*model.Verdict
 	for i := range d.verdicts {
 		all = append(all, &d.verdicts[i])
 	}
-	limited, err := d.exactly(ctx, all, answer.Work(m.System))
+	limited, err := d.decideExactly(ctx, all, answer.Work(m.System))
 	if err != nil {
 		m.Wrong, m.Diagnostics = true, append(m.Diagnostics, model.Diagnostic{Summary: err.Error(), Help: unsettledHint, Pos: model.Pos{File: m.File}})
 		return nil, nil
@@ -81,13 +81,13 @@ func (p *program) decide(ctx context.Context, m *report.Check, systems []string,
 		}
 	}
 	if list != nil && ctx.Err() == nil {
-		opts := montecarlo.Options{Time: seconds(f.time.seconds), Confidence: f.confidence.p.P, Seed: f.seed, Workers: f.workers}
+		opts := montecarlo.Options{Time: clockTime(f.time.seconds), Confidence: f.confidence.p.P, Seed: f.seed, Workers: f.workers}
 		opts.Progress = p.simulationProgress("", stoppingRule{time: opts.Time})
 		found, done, failed := montecarlo.Decide(ctx, d.sys, list, opts)
 		if failed != nil {
 			err = p.leaveOpen(failed, open...)
 		} else {
-			m.SetSimulation(p.simulated(done, opts))
+			m.SetSimulation(p.describeSimulation(done, opts))
 		}
 		for i := range found {
 			switch v := open[i]; {
@@ -99,8 +99,8 @@ func (p *program) decide(ctx context.Context, m *report.Check, systems []string,
 		}
 	}
 	tight := lists.Filter(limited, func(v *model.Verdict) bool { return v.Status == model.Undecided })
-	if tight != nil && ctx.Err() == nil && err == nil { // for the simulation that was allowed
-		_, err = d.exactly(ctx, tight, 0)
+	if tight != nil && ctx.Err() == nil && err == nil { // the simulation could not decide them: try without a limit of work
+		_, err = d.decideExactly(ctx, tight, 0)
 	}
 	d.addRemedies(ctx)
 	m.SetResults(d.results)
@@ -108,7 +108,7 @@ func (p *program) decide(ctx context.Context, m *report.Check, systems []string,
 	return d.verdicts, err
 }
 
-// optionsFor are those of the exact engine for some requirements.
+// optionsFor returns the options with which the exact engine evaluates some requirements.
 func (d *decision) optionsFor(of []*model.Verdict) analytic.Options {
 	opts := d.decideFlags.options(nil)
 	opts.Measures = []model.Measure{}
@@ -122,16 +122,15 @@ func (d *decision) optionsFor(of []*model.Verdict) analytic.Options {
 	return opts
 }
 
-// exactly decides what analysis decides with so many steps, in half of the time: what is to be
-// survived, then the measures, those at the same time together. It gives those for which the steps
-// are not enough; 0 is no limit. An error is that of a model that is wrong; one of the engine leaves requirements open.
-func (d *decision) exactly(ctx context.Context, of []*model.Verdict, work int64) (limited []*model.Verdict, err error) {
+// decideExactly decides requirements with the exact engine, in half of the remaining time and with at most work steps
+// (0: no limit). It returns those that ran out of steps. An error means that the model is wrong; a failure of the
+// engine only leaves requirements undecided.
+func (d *decision) decideExactly(ctx context.Context, of []*model.Verdict, work int64) (limited []*model.Verdict, err error) {
 	ctx, stop := answer.HalfTime(ctx)
 	defer stop()
-	groups := map[float64][]*model.Verdict{}
-	var times []float64
+	var measured []*model.Verdict
 	for _, v := range of {
-		switch at := v.Requirement.At; {
+		switch {
 		case v.Requirement.Survives != nil:
 			found, err := analytic.Survives(ctx, d.sys, v.Requirement, d.optionsFor(nil))
 			if err == nil {
@@ -139,23 +138,19 @@ func (d *decision) exactly(ctx context.Context, of []*model.Verdict, work int64)
 			} else if err = d.leaveOpen(err, v); err != nil {
 				return nil, err
 			}
-		case d.decideFlags.simulate:
-		default:
-			if groups[at] == nil {
-				times = append(times, at)
-			}
-			groups[at] = append(groups[at], v)
+		case !d.decideFlags.simulate:
+			measured = append(measured, v)
 		}
 	}
-	for _, at := range times {
-		opts := d.optionsFor(groups[at])
+	for _, group := range lists.Group(measured, func(v *model.Verdict) float64 { return v.Requirement.At }) {
+		opts := d.optionsFor(group)
 		opts.Work = work
 		results, _, err := answer.Calculate(ctx, d.sys, opts)
 		if err != nil {
 			if errors.Is(err, markov.ErrWork) {
-				limited = append(limited, groups[at]...)
+				limited = append(limited, group...)
 			}
-			if err := d.leaveOpen(err, groups[at]...); err != nil {
+			if err := d.leaveOpen(err, group...); err != nil {
 				return nil, err
 			}
 			continue
@@ -163,7 +158,7 @@ func (d *decision) exactly(ctx context.Context, of []*model.Verdict, work int64)
 		open := answer.Unanswered(results)
 		for i := range results {
 			r := &results[i]
-			for _, v := range groups[at] {
+			for _, v := range group {
 				if d.sys.Targets[v.Requirement.Target].Name != r.Target.Name {
 					continue
 				}
@@ -189,14 +184,13 @@ func (d *decision) exactly(ctx context.Context, of []*model.Verdict, work int64)
 	return limited, nil
 }
 
-// leaveOpen leaves requirements open for the reason err, unless that is a mistake
-// in the model.
+// leaveOpen records err as the reason why requirements are undecided. It returns err if the model is at fault.
 func (p *program) leaveOpen(err error, open ...*model.Verdict) error {
 	if errors.Is(err, model.ErrUnsettled) {
 		return err
 	}
 	for _, v := range open {
-		v.Reason = p.reason(err).Error()
+		v.Reason = p.describeError(err).Error()
 	}
 	return nil
 }

@@ -3,13 +3,11 @@ package cmd
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/answer"
-	"nines/cmd/internal/lists"
 	"nines/cmd/internal/report"
 	"nines/cmd/internal/uncertainty"
 	"nines/model"
@@ -52,14 +50,11 @@ func (p *program) evalCommand() *cobra.Command {
 	f.limitFlags.bind(c)
 	f.outputFlags.bind(c, report.Formats(new(report.Report))...)
 	c.RunE = func(_ *cobra.Command, files []string) error {
-		if err := f.checkFile(files); err != nil {
-			return err
-		}
 		sys, diagnostics, err := p.load(files, &f.modelFlags)
 		if err != nil {
 			return err
 		}
-		p.watch("evaluating")
+		p.showProgress("evaluating")
 		opts := f.options(f.systems)
 		opts.At, opts.Budget, opts.Progress = f.at.seconds, true, p.answered
 		found, err := p.answer(sys, f.method.value, answer.Options{Options: opts, Until: f.until.p.P, Seed: f.seed})
@@ -67,7 +62,7 @@ func (p *program) evalCommand() *cobra.Command {
 			return err
 		}
 		results, notes := found.Results, found.Notes
-		p.show(notes, model.Warning)
+		p.showDiagnostics(notes, model.Warning)
 		open, refused := answer.Unanswered(results), 0
 		for i := range results {
 			if all := len(results[i].Values); f.method.value == "exact" {
@@ -82,13 +77,13 @@ func (p *program) evalCommand() *cobra.Command {
 		}
 		r := p.newReport("eval", files, &f.modelFlags, sys)
 		if !r.FaultTree {
-			notes = append(append(notes, independence(sys, results)...), p.readings(sys, diagnostics)...)
-			notes = append(notes, p.firstYears(sys, results, f.seed)...)
+			notes = append(append(notes, independenceNote(sys, results)...), p.ambiguityNotes(sys, diagnostics)...)
+			notes = append(notes, p.firstYearNotes(sys, results, f.seed)...)
 		}
 		r.SetResults(results)
 		r.Selected, r.Timed, r.Each, r.Diagnostics = len(f.systems) > 0, f.timed(), f.each, append(diagnostics, notes...)
 		if found.Simulation != nil {
-			r.SetSimulation(p.simulated(found.Simulation, montecarlo.Options{Seed: f.seed, Confidence: answer.Confidence}))
+			r.SetSimulation(p.describeSimulation(found.Simulation, montecarlo.Options{Seed: f.seed, Confidence: answer.Confidence}))
 		}
 		if f.verify {
 			if err := p.verify(&r, montecarlo.Options{At: f.at.seconds, Targets: f.systems, Seed: f.seed}); err != nil {
@@ -104,22 +99,22 @@ func (p *program) evalCommand() *cobra.Command {
 			if approximate == disagreements {
 				hint = "approximations alone (≈): by how much they are off is seen above, what was assumed in the notes"
 			}
-			return &failure{exitUnmet, fmt.Errorf("the simulation disagrees with %d figures", disagreements), hint}
+			return &exitError{exitUnmet, fmt.Errorf("the simulation disagrees with %d figures", disagreements), hint}
 		case r.Simulation != nil && r.Simulation.Partial:
-			return &failure{exitInterrupted, fmt.Errorf("interrupted, the simulation is of %d runs", r.Simulation.Runs), ""}
+			return &exitError{exitInterrupted, fmt.Errorf("interrupted, the simulation is of %d runs", r.Simulation.Runs), ""}
 		case r.Simulation != nil && r.Simulation.Unfinished != "":
-			return &failure{exitUndecided, fmt.Errorf("%s, the simulation is of %d runs", r.Simulation.Unfinished, r.Simulation.Runs), "allow more with --timeout"}
+			return &exitError{exitUndecided, fmt.Errorf("%s, the simulation is of %d runs", r.Simulation.Unfinished, r.Simulation.Runs), "allow more with --timeout"}
 		case len(open) > 0:
 			return p.incomplete(len(open), len(results))
 		case refused > 0:
-			return &failure{exitUndecided, fmt.Errorf("%d figures have no exact method and are left out", refused), "--method auto gives approximations"}
+			return &exitError{exitUndecided, fmt.Errorf("%d figures have no exact method and are left out", refused), "--method auto gives approximations"}
 		}
 		return nil
 	}
 	return c
 }
 
-// answer answers by the method that was asked for.
+// answer evaluates a system by the method of --method.
 func (p *program) answer(sys *model.System, method string, opts answer.Options) (*answer.Answer, error) {
 	calculate := answer.Calculate
 	switch method {
@@ -134,78 +129,4 @@ func (p *program) answer(sys *model.System, method string, opts answer.Options) 
 	}
 	results, notes, err := calculate(p.ctx, sys, opts.Options)
 	return &answer.Answer{Results: results, Notes: notes}, err
-}
-
-// independence notes what results of more nines than anybody has seen rest on: that
-// redundant parts fail independently of each other. It names those that carry them.
-func independence(sys *model.System, results []model.Result) []model.Diagnostic {
-	const (
-		believed = 1e-9 // unavailability: 32 ms a year
-		matters  = 0.05 // share of the downtime
-		named    = 5
-	)
-	fallible := func(name string) bool { // or it carries them by itself
-		p := lists.Find(sys.Parts, func(p model.Part) bool { return p.Name == name })
-		return p != nil && (p.Static != nil && p.Static.Q > believed || slices.ContainsFunc(p.Modes, func(m model.Mode) bool {
-			return m.Repair == nil || m.Repair.Mean() > believed*m.Every.Mean()
-		}))
-	}
-	var parts []string
-	for i := range results {
-		u, _ := results[i].Find(model.Unavailability)
-		if !(u.Value > 0 && u.Value < believed) {
-			continue
-		}
-		for _, c := range results[i].Budget {
-			if name, _, _ := strings.Cut(c.Name, "["); c.Share >= matters && !slices.Contains(parts, name) && fallible(c.Name) {
-				parts = append(parts, name)
-			}
-		}
-	}
-	if parts == nil {
-		return nil
-	}
-	return []model.Diagnostic{{
-		Severity: model.Note, Code: "N217",
-		Summary: "more than 9 nines rest on independent failures of " + strings.Join(lists.Few(parts, named), ", ") + ": nothing here takes all of them down together",
-		Help:    "if something can, add a `common cause` or a domain that they share",
-	}}
-}
-
-// incomplete ends a command that has no answer for some of what it was asked.
-func (p *program) incomplete(missing, all int) *failure {
-	if err := p.ctx.Err(); err != nil {
-		return p.failure(err)
-	}
-	return &failure{exitUndecided, fmt.Errorf("%d of %d have no answer, the notes say why", missing, all), ""}
-}
-
-// falseAlarm is the chance that a verification finds a disagreement where there is
-// none.
-const falseAlarm = 0.001
-
-// verify simulates the model and compares the results of a report with that. The intervals are so wide that all of
-// them hold together with probability 1 - falseAlarm. Rare, long outages make a false alarm likelier (see
-// montecarlo/METHODS.md), so after a disagreement a second simulation with another seed decides.
-func (p *program) verify(r *report.Report, opts montecarlo.Options) error {
-	figures := 0
-	for _, result := range r.Results {
-		figures += len(result.Measures)
-	}
-	opts.Confidence = 1 - falseAlarm/float64(max(1, figures))
-	for range 2 {
-		opts.Progress = p.simulationProgress("auto", stoppingRule{})
-		found, err := montecarlo.Simulate(p.ctx, r.System, opts)
-		if err != nil {
-			return err
-		}
-		s := p.simulated(found, opts)
-		s.Error = falseAlarm
-		r.Verify(found.Results, s)
-		if disagreements, _ := r.Disagreements(); found.Partial || disagreements == 0 {
-			break
-		}
-		opts.Seed++
-	}
-	return nil
 }

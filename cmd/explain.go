@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -11,8 +10,6 @@ import (
 	"nines/cmd/internal/answer"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/report"
-	"nines/cmd/internal/uncertainty"
-	"nines/dsl"
 	"nines/dsl/edit"
 	"nines/model"
 	"nines/model/analytic"
@@ -23,18 +20,18 @@ type explainFlags struct {
 	outputFlags
 	limitFlags
 	cuts, order, paths int
-	importance         words
+	importance         wordList
 	each               bool
 }
 
 // defaultCuts is how many cut sets are listed unless --cuts says so.
 const defaultCuts = 5
 
-// alike is how many cut sets that are alike may stand in one row.
-const alike = 40
+// maxAlikeCuts is how many similar cut sets one row of the list may stand for.
+const maxAlikeCuts = 40
 
 func (p *program) explainCommand() *cobra.Command {
-	f := &explainFlags{importance: words{among: report.ImportanceMeasures()}}
+	f := &explainFlags{importance: wordList{among: report.ImportanceMeasures()}}
 	c := &cobra.Command{
 		Use:   "explain FILE",
 		Short: "Why it is down, and what to change first",
@@ -58,26 +55,23 @@ which something is required, then those that no other one needs.`,
 	f.limitFlags.bind(c)
 	f.outputFlags.bind(c, report.Formats(new(report.Explained))...)
 	c.RunE = func(_ *cobra.Command, files []string) error {
-		if err := f.checkFile(files); err != nil {
-			return err
-		}
 		sys, diagnostics, err := p.load(files, &f.modelFlags)
 		if err != nil {
 			return err
 		}
-		p.watch("explaining")
+		p.showProgress("explaining")
 		r := &report.Explained{Report: p.newReport("explain", files, &f.modelFlags, sys), All: f.cuts != defaultCuts}
-		notes, err := f.explain(p.ctx, r, p.text(files, &f.modelFlags))
+		notes, err := f.explain(p.ctx, r, p.editableText(files, &f.modelFlags))
 		if err != nil {
 			return err
 		}
-		notes = append(notes, p.addDoubt(files, &f.modelFlags, r, &f.limitFlags)...)
-		p.show(notes, model.Warning)
+		notes = append(notes, p.addUncertainty(files, &f.modelFlags, r, &f.limitFlags)...)
+		p.showDiagnostics(notes, model.Warning)
 		r.Selected, r.Each, r.Diagnostics = len(f.systems) > 0, f.each, append(diagnostics, notes...)
 		if err := p.publish(r, &f.outputFlags); err != nil {
 			return err
 		}
-		if names, _ := f.explained(sys); len(r.Explanations) < len(names) {
+		if names, _ := f.explainedTargets(sys); len(r.Explanations) < len(names) {
 			return p.incomplete(len(names)-len(r.Explanations), len(names))
 		}
 		return nil
@@ -85,32 +79,9 @@ which something is required, then those that no other one needs.`,
 	return c
 }
 
-// addDoubt tells of what is explained how sure it is, as far as the params are known, and by
-// which of them.
-func (p *program) addDoubt(files []string, f *modelFlags, r *report.Explained, limits *limitFlags) []model.Diagnostic {
-	var names []string
-	var explained []*model.Result
-	var results []model.Result // with the same values
-	for i := range r.Explanations {
-		x := &r.Explanations[i]
-		names, explained, results = append(names, x.Target.Name), append(explained, &x.Result), append(results, x.Result)
-	}
-	if names == nil {
-		return nil
-	}
-	var notes []model.Diagnostic
-	opts := limits.options(names)
-	if uncertainty.Quick(r.System) {
-		notes = p.addRanges(files, f, r.System, results, opts)
-	} else {
-		notes = rangesLeftOut(r.System, "`nines eval --ranges` says it")
-	}
-	return append(notes, p.addSensitivity(files, f, r.System, explained, opts)...)
-}
-
-// explained are the targets, of services without a system those that one asks for. The
-// others help them.
-func (f *modelFlags) explained(sys *model.System) (names, helpers []string) {
+// explainedTargets returns the targets to explain: those of --system, else the systems, else the top-level services.
+// Helpers are the remaining services, which those need.
+func (f *modelFlags) explainedTargets(sys *model.System) (names, helpers []string) {
 	all := f.targets(sys)
 	if f.systems != nil {
 		return all, nil
@@ -124,13 +95,13 @@ func (f *modelFlags) explained(sys *model.System) (names, helpers []string) {
 	return names, helpers
 }
 
-// explain works out what a report of a system is to tell.
+// explain fills r with the explanations and with the verdicts on `survives`, and returns the notes.
 func (f *explainFlags) explain(ctx context.Context, r *report.Explained, text *edit.Text) ([]model.Diagnostic, error) {
-	names, helpers := f.explained(r.System)
+	names, helpers := f.explainedTargets(r.System)
 	opts := f.options(names)
 	opts.At = f.at.seconds
 	list, notes, simulated, err := answer.Explain(ctx, r.System, analytic.ExplainOptions{
-		Options: opts, Cuts: f.cuts, Joint: alike * f.cuts, Order: f.order, Paths: f.paths, Advise: true, Text: advised(text),
+		Options: opts, Cuts: f.cuts, Joint: maxAlikeCuts * f.cuts, Order: f.order, Paths: f.paths, Advise: true, Text: engineText(text),
 	})
 	if err != nil {
 		return nil, err
@@ -143,7 +114,7 @@ func (f *explainFlags) explain(ctx context.Context, r *report.Explained, text *e
 	results := lists.Map(list, func(x model.Explanation) model.Result { return x.Result })
 	r.SetResults(results)
 	if !r.FaultTree {
-		notes = append(notes, independence(r.System, results)...)
+		notes = append(notes, independenceNote(r.System, results)...)
 	}
 	for i := range r.System.Requirements {
 		q := &r.System.Requirements[i]
@@ -157,35 +128,4 @@ func (f *explainFlags) explain(ctx context.Context, r *report.Explained, text *e
 		r.Verdicts = append(r.Verdicts, v)
 	}
 	return notes, nil
-}
-
-func (p *program) explainCodeCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "explain-code [CODE]",
-		Short: "What an error, a warning or a note means",
-		Example: `  nines explain-code W103
-  nines explain-code`,
-		Args: arguments(0, 1, "one code", "write nines explain-code W103"),
-		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-			return codeIDs(), cobra.ShellCompDirectiveNoFileComp
-		},
-		RunE: func(_ *cobra.Command, args []string) error {
-			if len(args) == 0 {
-				for _, c := range dsl.Codes() {
-					fmt.Fprintf(p.stdout, "%s  %s\n", c.ID, c.Title)
-				}
-				return nil
-			}
-			code := dsl.Explain(args[0])
-			if code == nil {
-				return wrong(nearestOr("nines explain-code lists them", args[0], codeIDs()), "there is no code %s", args[0])
-			}
-			fmt.Fprintf(p.stdout, "%s: %s\n\n%s\n", code.ID, code.Title, code.Text)
-			return nil
-		},
-	}
-}
-
-func codeIDs() []string {
-	return lists.Map(dsl.Codes(), func(c dsl.Code) string { return c.ID })
 }

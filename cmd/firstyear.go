@@ -13,14 +13,15 @@ import (
 )
 
 const (
-	unlikeYears     = 1.5       // the ratio of two downtimes from which on it is told
-	firstYearEvents = 2_000_000 // that are simulated at most
-	mostFirstYears  = 3         // targets of which it is told
+	firstYearRatio    = 1.5       // between first year and long run, from which there is a note
+	firstYearEvents   = 2_000_000 // that are simulated at most
+	maxFirstYearNotes = 3         // targets that get a note
 )
 
-// firstYears notes where parts that age and begin together make the first year unlike the long run.
-func (p *program) firstYears(sys *model.System, results []model.Result, seed uint64) (notes []model.Diagnostic) {
-	if sys.Mission < model.Year { // nobody looks so far
+// firstYearNotes points out targets whose first year differs much from the long run, because parts that age all start
+// as new.
+func (p *program) firstYearNotes(sys *model.System, results []model.Result, seed uint64) (notes []model.Diagnostic) {
+	if sys.Mission < model.Year { // the first year is beyond the mission
 		return nil
 	}
 	ages := sys.Ageing(lists.Map(results, func(r model.Result) model.Target { return r.Target }))
@@ -57,7 +58,7 @@ func (p *program) firstYears(sys *model.System, results []model.Result, seed uin
 		if v.Bounded {
 			low, high = v.Low, v.High
 		}
-		if len(notes) == mostFirstYears || !known || low < unlikeYears*u.Value && unlikeYears*high > u.Value {
+		if len(notes) == maxFirstYearNotes || !known || low < firstYearRatio*u.Value && firstYearRatio*high > u.Value {
 			continue
 		}
 		year, about := r.Target.Year(), ""

@@ -14,7 +14,6 @@ import (
 	"nines/dsl/draft"
 	"nines/dsl/syntax"
 	"nines/model"
-	"nines/model/encoding/textfile"
 	"nines/model/figures"
 	"nines/model/history"
 )
@@ -55,14 +54,11 @@ The ranges are those of Jeffreys' prior. The chi-square bounds of handbooks are 
 	c.Flags().IntVar(&deploys, "deploys", 0, "there were `N` deploys; incidents whose cause is a deploy tell how many were bad")
 	c.Flags().StringArrayVar(&known, "known", nil, "begin with a figure of nines known, `COMPONENT=KEY` (repeatable)")
 	c.Flags().Func("units", "`COMPONENT=N`: the name stands for N of them (repeatable; default as many as the model has)", unitsFlag(units))
-	c.Flags().Var(&dates, "dates", "`ORDER` of dates as 03/04/2025, if no other date tells: "+strings.Join(dates.among, ", "))
-	c.Flags().Var(&decimal, "decimal", "`SIGN` before the decimals of numbers as 2,400, if no other number tells: "+strings.Join(decimal.among, ", "))
+	c.Flags().Var(&dates, "dates", "`ORDER` of dates as 03/04/2025, if no other date tells: "+strings.Join(dates.options, ", "))
+	c.Flags().Var(&decimal, "decimal", "`SIGN` before the decimals of numbers as 2,400, if no other number tells: "+strings.Join(decimal.options, ", "))
 	c.Flags().StringVar(&update, "update", "", "give params of these names in the model `FILE` the new values")
 	c.RunE = func(_ *cobra.Command, args []string) error {
-		if err := out.checkFile(args); err != nil {
-			return err
-		}
-		text, err := p.table(args[0])
+		text, err := p.readTable(args[0])
 		if err != nil {
 			return err
 		}
@@ -74,10 +70,10 @@ The ranges are those of Jeffreys' prior. The chi-square bounds of handbooks are 
 		if incidents == nil {
 			return p.refuse(args, problems...)
 		}
-		p.show(problems, model.Note)
+		p.showDiagnostics(problems, model.Note)
 		for _, name := range slices.Sorted(maps.Keys(units)) {
 			if !slices.ContainsFunc(incidents.Components, func(c string) bool { return strings.EqualFold(c, name) }) {
-				return wrong(didYouMean(name, incidents.Components), "--units %s: there is no component %s", name, name)
+				return usageError(didYouMean(name, incidents.Components), "--units %s: there is no component %s", name, name)
 			}
 		}
 		options := history.Options{From: from, To: to, Deploys: deploys}
@@ -86,7 +82,7 @@ The ranges are those of Jeffreys' prior. The chi-square bounds of handbooks are 
 		}
 		fit, err := incidents.Fit(options)
 		if err != nil {
-			return wrong("", "%s: %w", args[0], err)
+			return usageError("", "%s: %w", args[0], err)
 		}
 		lines, params := draft.History(fit)
 		if update == "" {
@@ -97,29 +93,20 @@ The ranges are those of Jeffreys' prior. The chi-square bounds of handbooks are 
 	return c
 }
 
-// table reads a file of rows and columns, which spreadsheets save in other encodings too.
-func (p *program) table(file string) ([]byte, error) {
-	text, err := p.read(file)
-	if err == nil {
-		text = textfile.FromWindows(text)
-		p.sources[file] = text
-	}
-	return text, err
-}
-
 func unitsFlag(into map[string]int) func(string) error {
 	return func(s string) error {
 		name, digits, _ := strings.Cut(s, "=")
 		n, err := strconv.Atoi(strings.TrimSpace(digits))
 		if err != nil || n < 1 || n > 1e9 || name == "" {
-			return wrong("write it like --units pump=50", "expected component=number, got %s", s)
+			return usageError("write it like --units pump=50", "expected component=number, got %s", s)
 		}
 		into[strings.TrimSpace(name)] = n
 		return nil
 	}
 }
 
-// unitsOf tells for how many units a name stands: as many as were given, else as a model has of it.
+// unitsOf returns a function for the number of units behind a component name: as given by --units, else as in the
+// model, else 1.
 func (p *program) unitsOf(given map[string]int, file string) (func(component string) int, error) {
 	counts := map[string]int{}
 	plain := func(name string) string { return strings.ToLower(syntax.NameFor(name)) }
@@ -128,7 +115,7 @@ func (p *program) unitsOf(given map[string]int, file string) (func(component str
 		if err != nil {
 			return nil, err
 		}
-		if sys, _ := dsl.Load(file, text, dsl.Options{Context: p.ctx, Open: p.openBeside}); sys != nil {
+		if sys, _ := dsl.Load(file, text, p.dslOptions()); sys != nil {
 			for _, part := range sys.Parts {
 				counts[plain(part.Template)]++
 			}
@@ -140,12 +127,12 @@ func (p *program) unitsOf(given map[string]int, file string) (func(component str
 	return func(component string) int { return max(counts[plain(component)], 1) }, nil
 }
 
-// priors are figures for components.
+// priors turns the COMPONENT=KEY pairs of --known into priors.
 func (p *program) priors(pairs, components []string, beside string) (map[string]history.Prior, error) {
 	if pairs == nil {
 		return nil, nil
 	}
-	list, err := p.figures(beside)
+	list, err := p.knownFigures(beside)
 	if err != nil {
 		return nil, err
 	}
@@ -155,12 +142,12 @@ func (p *program) priors(pairs, components []string, beside string) (map[string]
 		i := slices.IndexFunc(list, func(f figures.Figure) bool { return f.Key == key })
 		switch {
 		case !found:
-			return nil, wrong("write it like --known db=host.node", "--known %s: expected component=key", pair)
+			return nil, usageError("write it like --known db=host.node", "--known %s: expected component=key", pair)
 		case !slices.Contains(components, name):
-			return nil, wrong(didYouMean(name, components), "--known %s: there is no component %s", pair, name)
+			return nil, usageError(didYouMean(name, components), "--known %s: there is no component %s", pair, name)
 		case i < 0:
 			keys := lists.Map(list, func(f figures.Figure) string { return f.Key })
-			return nil, wrong(nearestOr("nines known lists them", key, keys), "--known %s: there is no figure %s", pair, key)
+			return nil, usageError(nearestOr("nines known lists them", key, keys), "--known %s: there is no figure %s", pair, key)
 		}
 		f := &list[i]
 		text, mistake := draft.Figure(f)
@@ -169,7 +156,7 @@ func (p *program) priors(pairs, components []string, beside string) (map[string]
 		}
 		sys, _ := dsl.Load("", text, dsl.Options{})
 		if len(sys.Parts) != 1 || len(sys.Parts[0].Modes) != 1 || sys.Parts[0].Bought {
-			return nil, wrong("take one with `fails every`", "--known %s: %s does not say how often something fails", pair, key)
+			return nil, usageError("take one with `fails every`", "--known %s: %s does not say how often something fails", pair, key)
 		}
 		mode := &sys.Parts[0].Modes[0]
 		prior := history.Prior{Every: mode.Every.Mean()}
@@ -185,14 +172,11 @@ func (p *program) priors(pairs, components []string, beside string) (map[string]
 	return priors, nil
 }
 
-// updateParams gives params of a model new values, and says what these rest on.
+// updateParams writes fitted values into the params of a model, and lists the changes and the data behind them.
 func (p *program) updateParams(from, to string, params []draft.Param, fit *history.Fit) error {
-	text, err := p.read(from)
+	text, err := p.readForUpdate(from)
 	if err != nil {
 		return err
-	}
-	if _, mistakes := dsl.Format(from, text); len(mistakes) > 0 {
-		return p.refuse([]string{from}, mistakes...)
 	}
 	if releases := draft.Releases(text, fit); releases != nil {
 		params = append(params, *releases)
@@ -201,7 +185,7 @@ func (p *program) updateParams(from, to string, params []draft.Param, fit *histo
 	updated, changes, absent := draft.Set(updated, params)
 	changes = append(measured, changes...)
 	if len(absent) == len(params) {
-		return wrong("without --update nines fit prints them to paste", "%s has no param %s", from, strings.Join(absent, ", "))
+		return usageError("without --update nines fit prints them to paste", "%s has no param %s", from, strings.Join(absent, ", "))
 	}
 	if absent != nil {
 		changes = append(changes, "it has no param "+strings.Join(absent, ", "))
@@ -209,9 +193,7 @@ func (p *program) updateParams(from, to string, params []draft.Param, fit *histo
 	if len(changes) > 0 {
 		changes = append(draft.Exposures(fit), changes...)
 	}
-	if err := p.checkUpdate(from, text, updated, changes); err != nil {
-		return err
-	}
+
 	return p.writeUpdated(from, to, updated, changes)
 }
 
@@ -219,7 +201,7 @@ func (p *program) updateParams(from, to string, params []draft.Param, fit *histo
 func dateFlag(into *time.Time) func(string) error {
 	return func(s string) (err error) {
 		if *into, err = history.Time(s); err != nil {
-			return wrong("write it like 2026-03-14", "%w", err)
+			return usageError("write it like 2026-03-14", "%w", err)
 		}
 		return nil
 	}

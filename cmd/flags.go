@@ -22,10 +22,10 @@ import (
 // The kinds of flag values. Each says what it wants when it gets something
 // else, with a hint.
 
-// choice is one of some words.
+// A choice is a flag whose value is one of a list of words.
 type choice struct {
-	value string
-	among []string
+	value   string
+	options []string
 }
 
 func (c *choice) String() string { return c.value }
@@ -33,27 +33,27 @@ func (c *choice) String() string { return c.value }
 func (c *choice) Type() string { return "word" }
 
 func (c *choice) Set(s string) error {
-	if !slices.Contains(c.among, s) {
-		return wrong(didYouMean(s, c.among), "expected one of %s", strings.Join(c.among, ", "))
+	if !slices.Contains(c.options, s) {
+		return usageError(didYouMean(s, c.options), "expected one of %s", strings.Join(c.options, ", "))
 	}
 	c.value = s
 	return nil
 }
 
-// words are some of a list of words, separated by commas.
-type words struct {
+// A wordList is a flag whose value is some words of a list, separated by commas.
+type wordList struct {
 	chosen, among []string
-	former        string // one more, which is no longer offered
+	former        string // an outdated word that is still accepted
 }
 
-func (l *words) String() string { return strings.Join(l.chosen, ",") }
+func (l *wordList) String() string { return strings.Join(l.chosen, ",") }
 
-func (l *words) Type() string { return "words" }
+func (l *wordList) Type() string { return "words" }
 
-func (l *words) Set(s string) error {
+func (l *wordList) Set(s string) error {
 	for _, word := range strings.Split(s, ",") {
 		if !slices.Contains(l.among, word) && (word == "" || word != l.former) {
-			return wrong(didYouMean(word, l.among), "expected some of %s", strings.Join(l.among, ", "))
+			return usageError(didYouMean(word, l.among), "expected some of %s", strings.Join(l.among, ", "))
 		}
 		l.chosen = append(l.chosen, word)
 	}
@@ -61,15 +61,15 @@ func (l *words) Set(s string) error {
 	return nil
 }
 
-// served was the name of availability in results of version 1.
-const served = "served"
+// oldAvailability was the name of availability in results of version 1.
+const oldAvailability = "served"
 
-// today is the measure that a name stands for, with a note on one of before.
-func (p *program) today(name string) model.Measure {
-	if name != served {
+// currentMeasure returns the measure of a name, with a note if the name is outdated.
+func (p *program) currentMeasure(name string) model.Measure {
+	if name != oldAvailability {
 		return model.Measure(name)
 	}
-	p.show([]model.Diagnostic{{Severity: model.Note, Summary: "`served` is called `availability` now"}}, model.Note)
+	p.showDiagnostics([]model.Diagnostic{{Severity: model.Note, Summary: "`served` is called `availability` now"}}, model.Note)
 	return model.Availability
 }
 
@@ -93,7 +93,7 @@ func (d *duration) Set(s string) error {
 		err = errors.New("expected more than zero")
 	}
 	if err != nil {
-		return &failure{exitWrong, err, "write a duration like 90s, 1h30m, 30d or 1y"}
+		return &exitError{exitWrong, err, "write a duration like 90s, 1h30m, 30d or 1y"}
 	}
 	d.seconds, d.text = seconds, s
 	return nil
@@ -115,7 +115,7 @@ func (p *share) Set(s string) error {
 		err = errors.New("expected more than 0% and less than 100%")
 	}
 	if err != nil {
-		return &failure{exitWrong, err, "write a share like 1% or 0.01"}
+		return &exitError{exitWrong, err, "write a share like 1% or 0.01"}
 	}
 	p.p, p.text = v, s
 	return nil
@@ -133,13 +133,13 @@ func (m *memory) Set(s string) error {
 	const hint = "write a size like 512MiB or 2GB"
 	parts := memorySize.FindStringSubmatch(s)
 	if parts == nil {
-		return wrong(hint, "expected a size")
+		return usageError(hint, "expected a size")
 	}
 	number, err := strconv.ParseFloat(parts[1], 64)
 	unit := map[string]float64{"": 1000, "i": 1024}[parts[3]]
 	bytes := number * math.Pow(unit, float64(1+strings.Index("kMGT", parts[2])))
 	if err != nil || !(bytes >= 1 && bytes < math.MaxInt64/2) {
-		return wrong(hint, "expected a size above zero")
+		return usageError(hint, "expected a size above zero")
 	}
 	m.bytes, m.text = int64(bytes), s
 	return nil
@@ -161,13 +161,13 @@ func (a assignments) Set(s string) error {
 	name, value, found := strings.Cut(s, "=")
 	name, value = strings.TrimSpace(name), strings.TrimSpace(value)
 	if !found || name == "" || value == "" {
-		return wrong("write it like --set pods=6", "expected name=value")
+		return usageError("write it like --set pods=6", "expected name=value")
 	}
 	a[name] = value
 	return nil
 }
 
-// flagValues are those that a flag was given or has by itself, as written.
+// flagValues returns the values of a flag as written, or its default.
 func flagValues(flags *pflag.FlagSet, name string) []string {
 	value := flags.Lookup(name).Value
 	if list, is := value.(interface{ GetSlice() []string }); is {
@@ -179,8 +179,8 @@ func flagValues(flags *pflag.FlagSet, name string) []string {
 	return []string{value.String()}
 }
 
-// arguments expects from least to most of them, which are what; hint "" is that of
-// commands that read files.
+// arguments accepts from least to most arguments, which the error describes as what. The default hint is for commands
+// that read a file.
 func arguments(least, most int, what, hint string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if least <= len(args) && len(args) <= most {
@@ -190,13 +190,13 @@ func arguments(least, most int, what, hint string) cobra.PositionalArgs {
 		if len(args) > 0 {
 			got = strconv.Itoa(len(args))
 		}
-		return wrong(cmp.Or(hint, fmt.Sprintf("write %s FILE, - for standard input", c.CommandPath())), "%s expects %s, got %s", c.CommandPath(), what, got)
+		return usageError(cmp.Or(hint, fmt.Sprintf("write %s FILE, - for standard input", c.CommandPath())), "%s expects %s, got %s", c.CommandPath(), what, got)
 	}
 }
 
 func noArguments(c *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return wrong("", "%s takes no arguments, got %s", c.CommandPath(), args[0])
+		return usageError("", "%s takes no arguments, got %s", c.CommandPath(), args[0])
 	}
 	return nil
 }

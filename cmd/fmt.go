@@ -3,19 +3,12 @@ package cmd
 import (
 	"bytes"
 	"fmt"
-	"io/fs"
 	"math"
-	"os"
-	"path/filepath"
-	"runtime/debug"
 	"slices"
-	"strings"
 
 	"github.com/rogpeppe/go-internal/diff"
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/lists"
-	"nines/cmd/internal/lsp"
 	"nines/dsl"
 	"nines/model"
 )
@@ -45,9 +38,9 @@ a model uses follow it.`,
 		case err != nil:
 			return err
 		case f.write && f.check:
-			return wrong("", "--write and --check exclude each other")
+			return usageError("", "--write and --check exclude each other")
 		case len(files) != 1 && !f.write && !f.check && !f.diff:
-			return wrong("give it --check, --diff or --write", "nines fmt prints one file, got %d", len(files))
+			return usageError("give it --check, --diff or --write", "nines fmt prints one file, got %d", len(files))
 		}
 		code := 0
 		for i := 0; i < len(files); i++ {
@@ -58,7 +51,7 @@ a model uses follow it.`,
 			}
 			if f.write || f.check || f.diff {
 				for _, name := range dsl.Parse(file, src).Uses() {
-					// What cannot be read is for the other commands to tell.
+					// Other commands report a file that cannot be read.
 					if used, err := p.openBeside(file, name); err == nil && !slices.Contains(files, used.Name) {
 						files = append(files, used.Name)
 					}
@@ -67,9 +60,9 @@ a model uses follow it.`,
 			text, diagnostics := dsl.Format(file, src)
 			failed := slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Severity == model.Error })
 			if failed {
-				code, diagnostics = exitWrong, p.instead(native, []string{file}, diagnostics)
+				code, diagnostics = exitWrong, p.explainWrongFormat(native, []string{file}, diagnostics)
 			}
-			p.show(p.redact([]string{file}, diagnostics), model.Warning)
+			p.showDiagnostics(p.redact([]string{file}, diagnostics), model.Warning)
 			if failed {
 				continue
 			}
@@ -80,7 +73,7 @@ a model uses follow it.`,
 			}
 			switch {
 			case f.write && file == stdio:
-				return wrong("leave --write out", "standard input cannot be written back")
+				return usageError("leave --write out", "standard input cannot be written back")
 			case f.write && !same:
 				if err := p.write(file, text); err != nil {
 					return err
@@ -95,67 +88,9 @@ a model uses follow it.`,
 			}
 		}
 		if code > 0 {
-			return &failure{code: code}
+			return &exitError{code: code}
 		}
 		return nil
 	}
 	return c
-}
-
-func (p *program) lspCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "lsp",
-		Short: "Serve an editor: mistakes, names and figures while one types",
-		Long: `lsp speaks the Language Server Protocol on standard input and output. Editors start it by
-themselves; cmd/internal/lsp/editors says how to tell them.`,
-		Args: noArguments,
-		RunE: func(*cobra.Command, []string) error {
-			debug.SetMemoryLimit(editorMemory)
-			return lsp.Serve(p.stdin, p.stdout, func() func(from, name string) (dsl.File, error) {
-				return newProgram(nil, nil, nil).openBeside
-			})
-		},
-	}
-}
-
-// editorMemory is what the server of an editor takes before it collects more eagerly.
-const editorMemory = 128 << 20
-
-// filesIn replaces patterns that the shell has left alone, and folders by the files with some extensions
-// in them, in the order of their names. Each is there once.
-func filesIn(args []string, extensions ...string) ([]string, error) {
-	var files []string
-	for _, arg := range args {
-		if arg == stdio {
-			files = append(files, arg)
-			continue
-		}
-		found, _ := filepath.Glob(arg)
-		if found == nil {
-			found = []string{arg}
-		}
-		for _, root := range found {
-			err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
-				switch {
-				case err != nil:
-					return unreadable(name, err)
-				case d.IsDir() && name != root && strings.HasPrefix(d.Name(), "."):
-					return fs.SkipDir
-				case !d.IsDir() && (name == root || slices.Contains(extensions, strings.ToLower(filepath.Ext(name))) && !isPipe(name)):
-					files = append(files, name)
-				}
-				return nil
-			})
-			if err != nil {
-				return nil, err
-			}
-		}
-	}
-	return lists.UniqueBy(files, filepath.Clean), nil
-}
-
-// isPipe says whether a file is there and none that has an end, as a pipe in which nobody writes.
-func isPipe(name string) bool {
-	info, err := os.Stat(name)
-	return err == nil && !info.Mode().IsRegular()
 }

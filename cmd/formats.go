@@ -34,65 +34,63 @@ type format struct {
 	about     string         // what is written in it
 	extension string         // of its files
 	start     string         // how its files start; "": only the extension tells
-	like      *regexp.Regexp // what its files have near their beginning, and no model has
-	faultTree bool           // it says what fails: without time, in one file or several that are one model
-	remark    string         // on top of what is imported from it
+	signature *regexp.Regexp // matches near the start of its files, and in no model
+	faultTree bool           // the model has no time, and may be spread over several files
+	header    string         // on top of what is imported from it
 	decode    func(p *program, files []string, f *modelFlags) (*model.System, []model.Diagnostic)
 	encode    func(w io.Writer, s *model.System) error
 
-	// What a team has beside a model, instead of the above: it is imported as a first draft of one.
-	topology func(p *program, files []topology.File) (*topology.Topology, []model.Diagnostic)
-	streams  bool     // its files may be larger than what is kept in memory
-	inside   []string // extensions of the files that are read from a folder
-	named    []string // the file that is read from a folder: the first of these
+	// Formats that describe a deployment have topology in place of decode; they are imported as a draft.
+	topology         func(p *program, files []topology.File) (*topology.Topology, []model.Diagnostic)
+	streams          bool     // its files may be larger than what is kept in memory
+	folderExtensions []string // extensions of the files that are read from a folder
+	folderFiles      []string // the file that is read from a folder: the first of these
 }
 
 var formats = [...]format{
 	{name: "nines", about: "the language of nines", extension: extension, decode: (*program).parse, encode: write.System},
 	{name: "openpsa", about: "fault trees in the Open-PSA Model Exchange Format", extension: ".xml", start: "<", faultTree: true,
-		like:   regexp.MustCompile(`<opsa-mef`),
-		decode: (*program).decodeFaultTree,
-		encode: func(w io.Writer, s *model.System) error { return openpsa.Encode(w, s, analytic.Down) }},
+		signature: regexp.MustCompile(`<opsa-mef`),
+		decode:    (*program).decodeFaultTree,
+		encode:    func(w io.Writer, s *model.System) error { return openpsa.Encode(w, s, analytic.Down) }},
 	{name: "galileo", about: "dynamic fault trees in the Galileo format; times are read as hours", extension: ".dft", start: "toplevel",
-		like:   regexp.MustCompile(`(?m)^toplevel\s[^;]+;`),
-		remark: "# A Galileo file has times without a unit. Here they are hours.\n",
-		decode: (*program).decodeDynamicFaultTree},
-	{name: "backstage", about: "catalog-info.yaml of Backstage, also folders of them", inside: []string{".yaml", ".yml"},
-		like: regexp.MustCompile(`(?m)^apiVersion\s*:\s*["']?backstage\.io/`), // which looks like a manifest, too
+		signature: regexp.MustCompile(`(?m)^toplevel\s[^;]+;`),
+		header:    "# A Galileo file has times without a unit. Here they are hours.\n",
+		decode:    (*program).decodeDynamicFaultTree},
+	{name: "backstage", about: "catalog-info.yaml of Backstage, also folders of them", folderExtensions: []string{".yaml", ".yml"},
+		signature: regexp.MustCompile(`(?m)^apiVersion\s*:\s*["']?backstage\.io/`), // which looks like a manifest, too
 		topology: func(_ *program, files []topology.File) (*topology.Topology, []model.Diagnostic) {
 			return backstage.Decode(files...)
 		}},
-	{name: "kubernetes", about: "manifests, also folders of them", inside: []string{".yaml", ".yml", ".json"},
-		like: regexp.MustCompile(`(?m)^[\s{]*["']?apiVersion["']?\s*:`),
+	{name: "kubernetes", about: "manifests, also folders of them", folderExtensions: []string{".yaml", ".yml", ".json"},
+		signature: regexp.MustCompile(`(?m)^[\s{]*["']?apiVersion["']?\s*:`),
 		topology: func(_ *program, files []topology.File) (*topology.Topology, []model.Diagnostic) {
 			return kubernetes.Decode(files...)
 		}},
-	{name: "compose", about: "compose.yaml, with .env and the files that it names", named: compose.MainFiles,
-		like: regexp.MustCompile(`(?m)^["']?services["']?\s*:`),
+	{name: "compose", about: "compose.yaml, with .env and the files that it names", folderFiles: compose.MainFiles,
+		signature: regexp.MustCompile(`(?m)^["']?services["']?\s*:`),
 		topology: func(p *program, files []topology.File) (*topology.Topology, []model.Diagnostic) {
-			return compose.Decode(beside{p}, files...)
+			return compose.Decode(siblingFiles{p}, files...)
 		}},
 	{name: "traces", about: "who calls whom: spans of OpenTelemetry, Jaeger or Zipkin, their dependencies, metrics of Istio", streams: true,
-		like: regexp.MustCompile(`"(?i:traceID|resourceSpans|callCount)"|traces_service_graph_request_total|(?:istio_requests_total|destination_workload)\b`),
+		signature: regexp.MustCompile(`"(?i:traceID|resourceSpans|callCount)"|traces_service_graph_request_total|(?:istio_requests_total|destination_workload)\b`),
 		topology: func(_ *program, files []topology.File) (*topology.Topology, []model.Diagnostic) {
 			return traces.Decode(files...)
 		}},
 }
 
-// native is the format that all commands are made for: the one with params,
-// scenarios and requirements.
+// native is the language of nines, the only format with params, scenarios and requirements.
 var native = &formats[0]
 
-// expectsParams refuses a file of another format for what there are params for.
+// expectsParams returns an error if the file is in a format without params.
 func (p *program) expectsParams(what, file string) error {
 	if f := p.formatOf(file); f != native {
-		return wrong("nines import "+f.name+" turns it into a model that can have them", "%s a model with params, %s has none", what, file)
+		return usageError("nines import "+f.name+" turns it into a model that can have them", "%s a model with params, %s has none", what, file)
 	}
 	return nil
 }
 
-// formatOf tells in which one a file is that was read: by its name, else by how it
-// starts.
+// formatOf returns the format of a file that has been read, by its extension or its first bytes.
 func (p *program) formatOf(file string) *format {
 	text := bytes.TrimSpace(p.sources[file])
 	for i := range formats[1:] {
@@ -103,14 +101,14 @@ func (p *program) formatOf(file string) *format {
 	return native
 }
 
-// extensionOf is that of the name of a file, which gzip may have made smaller.
+// extensionOf returns the extension of a file name in lower case, ignoring .gz.
 func extensionOf(file string) string {
 	return filepath.Ext(strings.TrimSuffix(strings.ToLower(file), ".gz"))
 }
 
-// instead says that a file is empty, no text, or of another format than was wanted. Where that is not why it was refused,
-// it returns what the parser said.
-func (p *program) instead(wanted *format, files []string, said []model.Diagnostic) []model.Diagnostic {
+// explainWrongFormat replaces the parser's errors by one clear one if the file is empty, binary, or in another format
+// than wanted.
+func (p *program) explainWrongFormat(wanted *format, files []string, said []model.Diagnostic) []model.Diagnostic {
 	if len(files) > 1 {
 		return said
 	}
@@ -122,7 +120,7 @@ func (p *program) instead(wanted *format, files []string, said []model.Diagnosti
 	switch {
 	case len(bytes.TrimSpace(text)) == 0:
 		return because("", "is empty")
-	case remarksAlone.Match(text):
+	case onlyComments.Match(text):
 		return because("", "has nothing but comments")
 	case bytes.IndexByte(text, 0) >= 0 && !utf8.Valid(text):
 		return because("unpack it, or save it as text", "is no text")
@@ -136,32 +134,32 @@ func (p *program) instead(wanted *format, files []string, said []model.Diagnosti
 	case found == nil || found == wanted:
 		return said
 	case wanted == native:
-		return because(found.way(file), "is not in the language of nines")
+		return because(found.importHint(file), "is not in the language of nines")
 	default:
 		return because(fmt.Sprintf("did you mean nines import %s %s?", found.name, file), "is not what nines import %s reads", wanted.name)
 	}
 }
 
-// looksLike is the format that a file is imported from; nil for a model, and where nothing tells.
+// looksLike guesses from its content the format that a file should be imported from; nil if it has no sign of one.
 func (p *program) looksLike(file string) *format {
 	text := p.sources[file]
 	for i := range formats {
-		if f := &formats[i]; extensionOf(file) != extension && f.like != nil && f.like.Match(text[:min(len(text), 64<<10)]) {
+		if f := &formats[i]; extensionOf(file) != extension && f.signature != nil && f.signature.Match(text[:min(len(text), 64<<10)]) {
 			return f
 		}
 	}
 	return nil
 }
 
-// way is the command that makes a model of a file.
-func (f *format) way(file string) string {
+// importHint names the command that imports a file.
+func (f *format) importHint(file string) string {
 	return fmt.Sprintf("nines import %s %s -o %s makes a model of it", f.name, file, strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))+extension)
 }
 
-// remarksAlone matches files of comments.
-var remarksAlone = regexp.MustCompile(`^(?:\s|#[^\n]*(?:\n|$)|---\n)*$`)
+// onlyComments matches files of comments.
+var onlyComments = regexp.MustCompile(`^(?:\s|#[^\n]*(?:\n|$)|---\n)*$`)
 
-// oneFaultTree says whether files are, by their names, those of one.
+// oneFaultTree reports whether all files have the extension of one fault tree format.
 func oneFaultTree(files []string) bool {
 	return slices.ContainsFunc(formats[:], func(f format) bool {
 		other := func(file string) bool { return extensionOf(file) != f.extension }
@@ -174,19 +172,19 @@ func extensions() []string {
 	return lists.Filter(lists.Map(formats[:], func(f format) string { return f.extension }), func(e string) bool { return e != "" })
 }
 
-// foreign are formats beside that of nines, by name: all are imported, some exported.
-type foreign map[string]*format
+// foreignFormats are the formats of import or export, by name.
+type foreignFormats map[string]*format
 
-func imported() foreign {
-	all := foreign{}
+func importFormats() foreignFormats {
+	all := foreignFormats{}
 	for i := range formats[1:] {
 		all[formats[1+i].name] = &formats[1+i]
 	}
 	return all
 }
 
-// help lists what they are, below a text.
-func (all foreign) help() string {
+// help lists the formats for the help text.
+func (all foreignFormats) help() string {
 	var list strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		fmt.Fprintf(&list, "\n  %-10s %s", name, all[name].about)
@@ -194,22 +192,22 @@ func (all foreign) help() string {
 	return list.String()
 }
 
-// arguments are the name of one and files.
-func (all foreign) arguments(c *cobra.Command, args []string) error {
+// arguments accepts the name of a format followed by files.
+func (all foreignFormats) arguments(c *cobra.Command, args []string) error {
 	names := slices.Sorted(maps.Keys(all))
 	switch {
 	case len(args) == 0:
-		return wrong("the formats: "+strings.Join(names, ", "), "%s expects a format and files, got none", c.CommandPath())
+		return usageError("the formats: "+strings.Join(names, ", "), "%s expects a format and files, got none", c.CommandPath())
 	case !slices.Contains(names, args[0]):
-		return wrong(didYouMean(args[0], names), "%s knows no format %s", c.CommandPath(), args[0])
+		return usageError(didYouMean(args[0], names), "%s knows no format %s", c.CommandPath(), args[0])
 	case len(args) == 1:
-		return wrong("write "+c.CommandPath()+" "+args[0]+" FILE, - for standard input", "%s expects a file, got none", c.CommandPath())
+		return usageError("write "+c.CommandPath()+" "+args[0]+" FILE, - for standard input", "%s expects a file, got none", c.CommandPath())
 	}
 	return nil
 }
 
-// complete offers them to the shell, then files.
-func (all foreign) complete(c *cobra.Command, args []string, to string) ([]string, cobra.ShellCompDirective) {
+// complete offers the shell the formats, then files.
+func (all foreignFormats) complete(c *cobra.Command, args []string, to string) ([]string, cobra.ShellCompDirective) {
 	if len(args) > 0 {
 		return completeFile(c, args, to)
 	}

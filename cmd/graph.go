@@ -25,7 +25,7 @@ type graphFlags struct {
 	view choice
 	down []string
 
-	known []model.Explanation // of the same system, which need not be worked out again
+	explanations []model.Explanation // of the same system, which need not be worked out again
 }
 
 // Views of an architecture.
@@ -55,19 +55,19 @@ points of failure stand out. With --down it shows what a failure takes with it.`
 	f.bindModel(c)
 	f.bindScenario(c)
 	f.view = choice{dependsView, []string{dependsView, blocksView, domainsView}}
-	c.Flags().Var(&f.view, "view", "`VIEW`: "+strings.Join(f.view.among, ", "))
+	c.Flags().Var(&f.view, "view", "`VIEW`: "+strings.Join(f.view.options, ", "))
 	c.Flags().StringArrayVar(&f.down, "down", nil, "show what goes down with the part or domain `NAME` (repeatable)")
 	f.limitFlags.bind(c)
 	f.pictureFlags.bind(c, lists.Map(diagram.TextFormats, func(t diagram.TextFormat) string { return t.Name })...)
 	c.RunE = func(_ *cobra.Command, files []string) error {
-		if err := cmp.Or(f.checkFile(files), f.findFormat()); err != nil {
+		if err := f.findFormat(); err != nil {
 			return err
 		}
 		sys, _, err := p.load(files, &f.modelFlags)
 		if err != nil {
 			return err
 		}
-		p.watch("drawing")
+		p.showProgress("drawing")
 		g, caption, err := f.graph(p.ctx, sys, files)
 		if err != nil {
 			return err
@@ -79,14 +79,14 @@ points of failure stand out. With --down it shows what a failure takes with it.`
 		}
 		picture, err := diagram.New(g, caption)
 		if err != nil {
-			return &failure{exitUndecided, err, "ask for less with --system NAME, or for --format dot"}
+			return &exitError{exitUndecided, err, "ask for less with --system NAME, or for --format dot"}
 		}
 		return p.draw(picture, &f.pictureFlags)
 	}
 	return c
 }
 
-// graph shows what is known of the system in the view.
+// graph builds the graph of the chosen view, and its caption.
 func (f *graphFlags) graph(ctx context.Context, sys *model.System, files []string) (g *graph.Graph, caption chart.Caption, err error) {
 	s, unknown, err := f.subject(ctx, sys)
 	if err != nil {
@@ -108,40 +108,39 @@ func (f *graphFlags) graph(ctx context.Context, sys *model.System, files []strin
 	return g, caption, err
 }
 
-// covers says whether all of some targets are explained.
-func covers(list []model.Explanation, names []string) bool {
+// explainsAll reports whether the list has an analytic explanation of each of the targets.
+func explainsAll(list []model.Explanation, names []string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool {
 		return !slices.ContainsFunc(list, func(x model.Explanation) bool { return x.Target.Name == name && x.Spread == nil })
 	})
 }
 
-// subject evaluates all targets and explains those of --system, or the systems. Where that
-// reaches a limit it says what is unknown.
+// subject evaluates all targets, and explains the systems or those of --system. If the explanation reaches a limit,
+// unknown says so.
 func (f *graphFlags) subject(ctx context.Context, sys *model.System) (s *graph.Subject, unknown string, err error) {
 	s = &graph.Subject{System: sys, Own: func(part int) (float64, bool) { return analytic.Down(&sys.Parts[part]), true }}
 	for _, name := range f.down { // a part, or the members of an array
-		var names []string
 		known := len(s.Down)
 		for i := range sys.Parts {
 			p := &sys.Parts[i]
 			if p.Name == name || strings.HasPrefix(p.Name, name+"[") {
 				s.Down = append(s.Down, i)
 			}
-			names = append(names, p.Name)
+
 		}
 		if len(s.Down) == known {
-			return nil, "", wrong(didYouMean(name, names), "--down %s is no part of the model", name)
+			return nil, "", usageError(didYouMean(name, lists.Map(sys.Parts, func(p model.Part) string { return p.Name })), "--down %s is no part of the model", name)
 		}
 	}
 	s.Targets = lists.Filter(sys.Targets, func(t model.Target) bool { return f.systems == nil || slices.Contains(f.systems, t.Name) })
 	if _, err := f.target(sys, "blocks are those"); err != nil && f.view.value == blocksView {
 		return nil, "", err
 	}
-	explained, _ := f.explained(sys)
+	explained, _ := f.explainedTargets(sys)
 	opts := f.options(explained)
 	opts.LongRun, opts.Work = true, answer.Work(sys)
-	if covers(f.known, explained) {
-		s.Explanations = f.known
+	if explainsAll(f.explanations, explained) {
+		s.Explanations = f.explanations
 	} else {
 		s.Explanations, _, err = analytic.Explain(ctx, sys, analytic.ExplainOptions{Options: opts, Order: 1})
 	}

@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -13,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/chart"
 	"nines/cmd/internal/improve"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/report"
@@ -58,40 +56,40 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 	flags.StringArrayVar(&f.keep, "keep", nil, "leave `NAME` as it is, or the scenario of that title untried (repeatable)")
 	flags.BoolVar(&f.fewest, "fewest", false, "the fewest changes, although the file has prices")
 	flags.StringVar(&f.write, "write", "", "write the model with all changes to `FILE`")
-	flags.StringVar(&f.picture.file, "plot", "", "also draw how the downtime falls to `FILE`.svg, .png or .pdf")
-	f.picture.bindLook(c)
+	f.picture.bindPlot(c, "how the downtime falls")
 	f.limitFlags.bind(c)
 	f.outputFlags.bind(c, report.Formats(new(report.Improved))...)
 	c.RunE = func(_ *cobra.Command, files []string) error {
-		if err := errors.Join(f.checkFile(files), checkFile("write", f.write, files), f.checkPicture(files)); err != nil {
+		if err := errors.Join(checkFile("write", f.write, files), f.picture.checkPlot(files, f.file, f.write)); err != nil {
 			return err
 		}
 		if _, err := p.read(files[0]); err != nil {
 			return err
 		}
 		if p.formatOf(files[0]) != native {
-			return wrong("nines import writes other formats as models", "nines improve changes model files, got %s", files[0])
+			return usageError("nines import writes other formats as models", "nines improve changes model files, got %s", files[0])
 		}
 		sys, diagnostics, err := p.load(files, &f.modelFlags)
 		if err != nil {
 			return err
 		}
-		if err := f.known(sys, dsl.Scenarios(files[0], p.sources[files[0]])); err != nil {
+		if err := f.checkKeep(sys, dsl.Scenarios(files[0], p.sources[files[0]])); err != nil {
 			return err
 		}
 		r := &report.Improved{Report: p.newReport("improve", files, &f.modelFlags, sys)}
 		r.Selected, r.Diagnostics = f.systems != nil, diagnostics
-		text := p.text(files, &f.modelFlags)
+		text := p.editableText(files, &f.modelFlags)
 		text.Takeover = f.takeover.text
 		goals, err := f.goals(sys)
 		if err != nil {
 			return err
 		}
-		p.watch("looking for changes")
+		p.showProgress("looking for changes")
+		tried := func(sets int) { p.showCount(fmt.Sprintf("%d sets tried", sets)) }
 		for _, g := range goals {
-			plan, err := improve.Find(p.ctx, sys, g.name, improve.Options{Options: f.options(nil), Text: text, Allowed: g.allowed, Keep: f.keep, Fewest: f.fewest, Simulate: true, Tried: p.tried})
+			plan, err := improve.Find(p.ctx, sys, g.name, improve.Options{Options: f.options(nil), Text: text, Allowed: g.allowed, Keep: f.keep, Fewest: f.fewest, Simulate: true, Tried: tried})
 			if errors.Is(err, improve.ErrUnknown) {
-				return &failure{exitUndecided, err, "--system NAME picks another; nines explain says what is known"}
+				return &exitError{exitUndecided, err, "--system NAME picks another; nines explain says what is known"}
 			}
 			if err != nil {
 				return err
@@ -105,7 +103,11 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 			}
 		}
 		if f.picture.file != "" {
-			if err := p.drawImproved(r, &f.picture); err != nil {
+			plan, err := onlyPlan(r, "--plot draws")
+			if err == nil {
+				err = p.draw(r.Chart(plan), &f.picture)
+			}
+			if err != nil {
 				return err
 			}
 		}
@@ -115,49 +117,28 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 			}
 		}
 		if unreached && f.write != "" {
-			return &failure{exitUnmet, fmt.Errorf("%s is not written: no changes are enough", f.write), ""}
+			return &exitError{exitUnmet, fmt.Errorf("%s is not written: no changes are enough", f.write), ""}
 		}
 		if unreached {
-			return &failure{code: exitUnmet}
+			return &exitError{code: exitUnmet}
 		}
 		return nil
 	}
 	return c
 }
 
-// checkPicture refuses a picture that cannot be written, before any work.
-func (f *improveFlags) checkPicture(files []string) error {
-	switch f.picture.file {
-	case "":
-		return nil
-	case f.file, f.write:
-		return wrong("give --plot a file of its own", "--plot and another output would be written to the same place")
-	}
-	f.picture.format = choice{"", chart.Formats()}
-	return cmp.Or(checkFile("plot", f.picture.file, files), f.picture.findFormat())
-}
-
-// drawImproved draws the only plan that has changes, or else the first.
-func (p *program) drawImproved(r *report.Improved, f *pictureFlags) error {
-	plan, err := onlyPlan(r, "--plot draws")
-	if err != nil {
-		return err
-	}
-	return p.draw(r.Chart(plan), f)
-}
-
-// onlyPlan is the one that has changes, or the first if none has.
+// onlyPlan returns the only plan that has changes, or the first if none has. Several are an error.
 func onlyPlan(r *report.Improved, flag string) (*model.Plan, error) {
 	plans := lists.Filter(r.Plans, func(plan model.Plan) bool { return len(plan.Steps) > 0 })
 	if len(plans) > 1 {
 		names := lists.Map(plans, func(plan model.Plan) string { return plan.Target.Name })
-		return nil, wrong("--system NAME picks one", "%s the changes for one system or service, there are some for %s", flag, strings.Join(names, ", "))
+		return nil, usageError("--system NAME picks one", "%s the changes for one system or service, there are some for %s", flag, strings.Join(names, ", "))
 	}
 	return &append(plans, r.Plans[0])[0], nil
 }
 
-// known refuses names to keep that the model does not have.
-func (f *improveFlags) known(sys *model.System, scenarios []string) error {
+// checkKeep refuses names of --keep that the model does not have.
+func (f *improveFlags) checkKeep(sys *model.System, scenarios []string) error {
 	names := scenarios
 	for i := range sys.Parts {
 		names = append(names, model.Unindexed(sys.Parts[i].Name), sys.Parts[i].Template)
@@ -171,13 +152,13 @@ func (f *improveFlags) known(sys *model.System, scenarios []string) error {
 	for _, name := range f.keep {
 		plain := model.Unindexed(name)
 		if !slices.ContainsFunc(names, func(s string) bool { return s == name || improve.Keeps(plain, s) }) {
-			return wrong(didYouMean(name, lists.Unique(lists.Filter(names, func(s string) bool { return s != "" }))), "--keep %s is not in the model", name)
+			return usageError(didYouMean(name, lists.Unique(lists.Filter(names, func(s string) bool { return s != "" }))), "--keep %s is not in the model", name)
 		}
 	}
 	return nil
 }
 
-// A goal is how often a target may be down.
+// A goal is the unavailability that a target may have.
 type goal struct {
 	name    string
 	allowed float64
@@ -185,7 +166,7 @@ type goal struct {
 
 // goals are those of the command line, else those of the file.
 func (f *improveFlags) goals(sys *model.System) ([]goal, error) {
-	names, _ := f.explained(sys)
+	names, _ := f.explainedTargets(sys)
 	if f.to.text != "" {
 		return lists.Map(names, func(name string) goal { return goal{name, f.to.p.Q} }), nil
 	}
@@ -199,7 +180,7 @@ func (f *improveFlags) goals(sys *model.System) ([]goal, error) {
 		}
 	}
 	if list == nil {
-		return nil, wrong("say what to reach, as in --to 99.99%", "%s requires no availability", strings.Join(names, ", "))
+		return nil, usageError("say what to reach, as in --to 99.99%", "%s requires no availability", strings.Join(names, ", "))
 	}
 	return list, nil
 }
@@ -215,27 +196,18 @@ func (p *program) writeImproved(file, to string, text *edit.Text, r *report.Impr
 	maps.Copy(changed, text.Apply(plan.Edits()))
 	if len(changed) > 1 {
 		names := slices.DeleteFunc(slices.Sorted(maps.Keys(changed)), func(name string) bool { return name == file })
-		return wrong("--format json lists the edits of each file, --keep NAME leaves something as it is", "--write writes one file, and there are changes to %s too", strings.Join(names, ", "))
+		return usageError("--format json lists the edits of each file, --keep NAME leaves something as it is", "--write writes one file, and there are changes to %s too", strings.Join(names, ", "))
 	}
 	if filepath.Dir(file) != filepath.Dir(to) && to != stdio && len(dsl.Parse(file, source).Uses()) > 0 {
-		return wrong("write it to "+filepath.Join(filepath.Dir(file), filepath.Base(to)), "%s uses files beside it, which %s would not find", file, to)
+		return usageError("write it to "+filepath.Join(filepath.Dir(file), filepath.Base(to)), "%s uses files beside it, which %s would not find", file, to)
 	}
 	if canonical, _ := dsl.Format(file, source); bytes.Equal(canonical, source) {
 		changed[file], _ = dsl.Format(file, changed[file])
 	}
-	p.ends[to] = p.ends[file]
+	p.lineEndings[to] = p.lineEndings[file]
 	if err := p.write(to, changed[file]); err != nil {
 		return err
 	}
 	r.Written = to
 	return nil
-}
-
-// tried notes how many sets of changes have been tried, for watch.
-func (p *program) tried(sets int) {
-	if g := p.line.Load(); g != nil {
-		g.mutex.Lock()
-		defer g.mutex.Unlock()
-		g.far = fmt.Sprintf(", %d sets tried,", sets)
-	}
 }

@@ -24,7 +24,7 @@ func (p *program) ninesCommand() *cobra.Command {
   nines nines 43m/30d`,
 		Args: arguments(1, math.MaxInt, "a value", ninesHint),
 		RunE: func(_ *cobra.Command, args []string) error {
-			a, err := availability(strings.Join(args, " "))
+			a, err := parseAvailability(strings.Join(args, " "))
 			if err != nil {
 				return err
 			}
@@ -37,9 +37,8 @@ func (p *program) ninesCommand() *cobra.Command {
 
 const ninesHint = `write it like 99.95%, "3.5 nines", 20m/mo or 43m/30d`
 
-// availability reads a probability, a percentage without its sign, or down
-// time per period.
-func availability(text string) (model.Prob, error) {
+// parseAvailability reads a probability, a percentage with or without its sign, or a downtime per period.
+func parseAvailability(text string) (model.Prob, error) {
 	if down, period, rate := strings.Cut(text, "/"); rate {
 		seconds, err := dsl.Duration(strings.TrimSpace(down))
 		if period = strings.TrimSpace(period); strings.IndexAny(period, "0123456789") != 0 {
@@ -47,10 +46,10 @@ func availability(text string) (model.Prob, error) {
 		}
 		length, err2 := dsl.Duration(period)
 		if err = cmp.Or(err, err2); err != nil {
-			return model.Prob{}, wrong(ninesHint, "%s: %w", text, err)
+			return model.Prob{}, usageError(ninesHint, "%s: %w", text, err)
 		}
 		if !(seconds <= length && length > 0) {
-			return model.Prob{}, wrong(ninesHint, "%s is more than all the time there is", text)
+			return model.Prob{}, usageError(ninesHint, "%s is more than all the time there is", text)
 		}
 		return model.ProbOf(seconds / length).Not(), nil
 	}
@@ -61,9 +60,9 @@ func availability(text string) (model.Prob, error) {
 	percent, bare := dsl.Probability(text + "%")
 	switch {
 	case bare != nil:
-		return p, wrong(ninesHint, "%s: %w", text, err)
+		return p, usageError(ninesHint, "%s: %w", text, err)
 	case percent.P < 0.5:
-		return p, wrong(ninesHint, "%s: expected a unit, as in %s%% or \"%s nines\"", text, text, text)
+		return p, usageError(ninesHint, "%s: expected a unit, as in %s%% or \"%s nines\"", text, text, text)
 	}
 	return percent, nil
 }

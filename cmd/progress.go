@@ -20,11 +20,10 @@ import (
 	"nines/montecarlo"
 )
 
-// patience is how long work may take before its progress is shown.
-const patience = time.Second
+// progressDelay is how long work runs before its progress is shown.
+const progressDelay = time.Second
 
-// A progress is one line on a terminal that is written anew; elsewhere it is
-// silent.
+// A progress is a line on the terminal that is overwritten as work goes on. Without a terminal it shows nothing.
 type progress struct {
 	w       io.Writer // nil: silent
 	columns int
@@ -32,17 +31,17 @@ type progress struct {
 
 	mutex        sync.Mutex
 	shown, ended bool
-	far          string // how far the work is
+	count        string // how far the work is
 }
 
-// progress begins the line of a piece of work, which ends that of the one before.
+// progress ends the current progress line and begins a new one.
 func (p *program) progress() *progress {
-	columns, terminal := size(p.stderr)
+	columns, terminal := terminalSize(p.stderr)
 	g := &progress{columns: columns, start: time.Now()}
 	if terminal && os.Getenv("TERM") != "dumb" {
 		g.w = p.stderr
 	}
-	p.line.Swap(g).end()
+	p.progressLine.Swap(g).end()
 	return g
 }
 
@@ -50,13 +49,13 @@ func (p *program) progress() *progress {
 func (g *progress) show(line string) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	if g.w != nil && !g.ended && time.Since(g.start) >= patience {
+	if g.w != nil && !g.ended && time.Since(g.start) >= progressDelay {
 		fmt.Fprintf(g.w, "\r%s\x1b[K", ansi.Truncate(line, g.columns-1, "…"))
 		g.shown = true
 	}
 }
 
-// end takes the line away for good, if there is one.
+// end erases the line. It may be called on nil.
 func (g *progress) end() {
 	if g == nil {
 		return
@@ -69,38 +68,43 @@ func (g *progress) end() {
 	g.ended = true
 }
 
-// watch shows what is going on, how far it is and for how long, until other work begins
-// or something is written.
-func (p *program) watch(what string) {
+// showProgress shows what is going on and for how long, until other work begins or a result is written.
+func (p *program) showProgress(what string) {
 	g := p.progress()
 	if g.w == nil {
 		return
 	}
 	go func() {
-		for range time.Tick(patience / 4) {
-			if p.line.Load() != g {
+		for range time.Tick(progressDelay / 4) {
+			if p.progressLine.Load() != g {
 				return
 			}
 			g.mutex.Lock()
-			far := g.far
+			far := g.count
 			g.mutex.Unlock()
-			g.show(fmt.Sprintf("%s%s for %s, Ctrl-C stops", what, far, quantity.Duration(time.Since(g.start).Round(patience).Seconds())))
+			g.show(fmt.Sprintf("%s%s for %s, Ctrl-C stops", what, far, quantity.Duration(time.Since(g.start).Round(progressDelay).Seconds())))
 		}
 	}()
 }
 
-// answered notes how many systems and services have an answer, for watch.
+// answered shows how many systems and services have an answer.
 func (p *program) answered(done, all int) {
-	if g := p.line.Load(); g != nil && all > 1 {
-		g.mutex.Lock()
-		defer g.mutex.Unlock()
-		g.far = fmt.Sprintf(", %d of %d done,", done, all)
+	if all > 1 {
+		p.showCount(fmt.Sprintf("%d of %d done", done, all))
 	}
 }
 
-// parallel does n pieces of work on all cores and shows how far it is. After an
-// error no new piece is begun; the error is that of the first piece that
-// failed, in their order.
+// showCount adds to the progress line how far the work is.
+func (p *program) showCount(text string) {
+	if g := p.progressLine.Load(); g != nil {
+		g.mutex.Lock()
+		defer g.mutex.Unlock()
+		g.count = ", " + text + ","
+	}
+}
+
+// parallel calls do for 0 to n-1 on all cores and shows the progress. After an error no new call begins. It returns the
+// error of the lowest index.
 func (p *program) parallel(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
 	var (
 		workers    sync.WaitGroup
@@ -131,12 +135,12 @@ func (p *program) parallel(ctx context.Context, n int, do func(ctx context.Conte
 	return cmp.Or(append(errs, ctx.Err())...)
 }
 
-// seconds turns model time into clock time, the longest there is at most.
-func seconds(s float64) time.Duration {
+// clockTime converts seconds to a time.Duration without overflow.
+func clockTime(s float64) time.Duration {
 	return time.Duration(min(s*float64(time.Second), math.MaxInt64/2))
 }
 
-// A stoppingRule is where a simulation stops.
+// A stoppingRule says when a simulation stops.
 type stoppingRule struct {
 	until float64 // relative half-width of the intervals
 	time  time.Duration
@@ -197,7 +201,7 @@ func (r stoppingRule) json(now montecarlo.Progress) []byte {
 	return append(text, '\n')
 }
 
-// simulationProgress tells how far a simulation is: on a terminal, or for programs.
+// simulationProgress returns the callback that shows the progress of a simulation, as --progress asks.
 func (p *program) simulationProgress(how string, r stoppingRule) func(montecarlo.Progress) {
 	switch how {
 	case "none":
@@ -207,14 +211,14 @@ func (p *program) simulationProgress(how string, r stoppingRule) func(montecarlo
 		p.progress()
 		var last time.Time
 		return func(now montecarlo.Progress) {
-			if time.Since(last) >= patience {
+			if time.Since(last) >= progressDelay {
 				last = time.Now()
-				p.stderr.Write(r.json(now)) // who does not read it does not want it
+				p.stderr.Write(r.json(now)) // progress is not worth an error
 			}
 		}
 	}
-	p.watch("preparing the simulation")
-	before := p.line.Load()
+	p.showProgress("preparing the simulation")
+	before := p.progressLine.Load()
 	line := sync.OnceValue(func() *progress {
 		g := p.progress()
 		g.start = before.start

@@ -12,30 +12,29 @@ import (
 	"nines/model/analytic"
 )
 
-// What the figures of another reading may take. No clock is asked, so that every machine notes the same.
+// Limits of the work for ambiguity notes. They count work, not time, so that every machine prints the same notes.
 const (
-	mostReadings  = 8  // groups that are looked at
-	mostMembers   = 20 // of one
-	readingNodes  = 50_000
-	readingStates = 1_000
-	mostInside    = 100_000 // parts within the members of all groups
+	maxGroupsChecked = 8  // groups that are looked at
+	maxGroupMembers  = 20 // of one
+	readingNodes     = 50_000
+	readingStates    = 1_000
+	maxPartsChecked  = 100_000 // parts within the members of all groups
 )
 
-// soonFound is how long a hidden failure may take to be found where requests are sent to several parts, in seconds. Whoever
-// looks for it once a year means parts of which enough must work.
-const soonFound = 3600
+// quickDetection is the longest detection time, in seconds, that is plausible for a pool behind a load balancer. With a
+// longer one the author probably meant k-out-of-n.
+const quickDetection = 3600
 
-// readings notes what a text may have been meant to say of groups, where that has another figure: that all members are
-// asked, that each has its own of what they share, that the first becomes active again. What was said of copies gets the figure
-// of what they would have in common.
-func (p *program) readings(sys *model.System, said []model.Diagnostic) []model.Diagnostic {
-	r := &reading{program: p, sys: sys, cache: new(analytic.Cache)}
+// ambiguityNotes looks for groups that are easily written with another meaning than intended, and notes the downtime
+// under both readings where they differ much. It also extends the notes on copies in said.
+func (p *program) ambiguityNotes(sys *model.System, said []model.Diagnostic) []model.Diagnostic {
+	r := &ambiguityCheck{program: p, sys: sys, cache: new(analytic.Cache)}
 	var notes []model.Diagnostic
 	looked := 0
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
-		for _, other := range []func(int) *model.Diagnostic{r.allAsked, r.ownParts, r.backToFirst} {
-			if looked == mostReadings || len(n.Children) < 2 || len(n.Children) > mostMembers {
+		for _, other := range []func(int) *model.Diagnostic{r.hiddenFailureNote, r.sharedPartsNote, r.failbackNote} {
+			if looked == maxGroupsChecked || len(n.Children) < 2 || len(n.Children) > maxGroupMembers {
 				break
 			}
 			if note := other(node); note != nil {
@@ -43,8 +42,8 @@ func (p *program) readings(sys *model.System, said []model.Diagnostic) []model.D
 				notes = append(notes, *note)
 			}
 		}
-		if note := r.copies(node, said); note != nil && looked < mostReadings {
-			r.oneForAll(node, note)
+		if note := r.copiesNote(node, said); note != nil && looked < maxGroupsChecked {
+			r.addSharedDowntime(node, note)
 		}
 		if r.down != nil {
 			looked++
@@ -54,8 +53,8 @@ func (p *program) readings(sys *model.System, said []model.Diagnostic) []model.D
 	return notes
 }
 
-// A reading is a look at what else a system may be meant to be.
-type reading struct {
+// An ambiguityCheck evaluates other readings of the groups of one system.
+type ambiguityCheck struct {
 	*program
 	sys   *model.System
 	cache *analytic.Cache
@@ -63,20 +62,20 @@ type reading struct {
 	seen  int      // parts within members
 }
 
-// allAsked is about a pool that sends requests to parts whose failures stay hidden for long: those are lost, though enough parts
-// work.
-func (r *reading) allAsked(node int) *model.Diagnostic {
+// hiddenFailureNote is for a pool whose members fail undetected for long. Requests to them are lost although enough
+// members work, which k-out-of-n would not count.
+func (r *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
 	n := &r.sys.Nodes[node]
-	text, runs := strings.CutPrefix(r.written(n.Pos), "runs ")
+	text, runs := strings.CutPrefix(r.sourceText(n.Pos), "runs ")
 	hidden := func(child int) bool {
 		return r.sys.Nodes[child].Kind == model.Leaf && slices.ContainsFunc(r.sys.Parts[r.sys.Nodes[child].Part].Modes, func(m model.Mode) bool {
-			return m.Kind.Hidden() && m.Detect != nil && m.Detect.Mean() > soonFound
+			return m.Kind.Hidden() && m.Detect != nil && m.Detect.Mean() > quickDetection
 		})
 	}
 	if n.Kind != model.Pool || n.K == len(n.Children) || !runs || !slices.ContainsFunc(n.Children, hidden) {
 		return nil
 	}
-	down, other := r.unlike(node, func(sys *model.System) { sys.Nodes[node].Kind = model.AtLeast })
+	down, other := r.downtimeWith(node, func(sys *model.System) { sys.Nodes[node].Kind = model.AtLeast })
 	if other < 0 || other >= down/2 {
 		return nil
 	}
@@ -88,14 +87,14 @@ func (r *reading) allAsked(node int) *model.Diagnostic {
 	}
 }
 
-// ownParts is about parts that several members need, so that there is no spare for them.
-func (r *reading) ownParts(node int) *model.Diagnostic {
+// sharedPartsNote is for a group whose members share components, which therefore have no redundancy.
+func (r *ambiguityCheck) sharedPartsNote(node int) *model.Diagnostic {
 	n := &r.sys.Nodes[node]
-	shared := r.shared(n)
+	shared := r.sharedParts(n)
 	if shared == nil {
 		return nil
 	}
-	down, other := r.unlike(node, func(sys *model.System) {
+	down, other := r.downtimeWith(node, func(sys *model.System) {
 		for _, part := range shared {
 			p := &sys.Parts[part]
 			p.Modes, p.Static, p.Automaton = nil, nil, model.NewAutomaton(nil)
@@ -106,22 +105,22 @@ func (r *reading) ownParts(node int) *model.Diagnostic {
 	}
 	names := lists.Map(shared, func(part int) string { return "`" + r.sys.Parts[part].Name + "`" })
 	first := r.sys.Parts[shared[0]].Name
-	who, help := several(lists.Map(n.Children, r.name)), fmt.Sprintf("if each has its own, write `component %s[%d]`, then `needs %[1]s[1]` in the first and so on", first, len(n.Children))
+	who, help := joinWithAnd(lists.Map(n.Children, r.name)), fmt.Sprintf("if each has its own, write `component %s[%d]`, then `needs %[1]s[1]` in the first and so on", first, len(n.Children))
 	if of := lists.Unique(lists.Map(n.Children, func(child int) string { return model.Unindexed(r.sys.NameOf(child)) })); len(of) == 1 {
 		who, help = "the copies of `"+of[0]+"`", fmt.Sprintf("if each has its own, nothing else may need `%s`: declare another for that", first)
 	}
 	return &model.Diagnostic{
 		Code: "N304",
 		Summary: fmt.Sprintf("%s share %s, so there is no spare for that: %s of downtime a year, and %s if it never failed",
-			who, several(names), quantity.Duration(down), quantity.Duration(other)),
+			who, joinWithAnd(names), quantity.Duration(down), quantity.Duration(other)),
 		Help: help,
 	}
 }
 
-// copies is the note on the copies that are the members of a group, nil for none.
-func (r *reading) copies(node int, said []model.Diagnostic) *model.Diagnostic {
+// copiesNote finds among said the note on the copies that are the members of a group, nil if there is none.
+func (r *ambiguityCheck) copiesNote(node int, said []model.Diagnostic) *model.Diagnostic {
 	n := &r.sys.Nodes[node]
-	if len(n.Children) < 2 || len(n.Children) > mostMembers || slices.ContainsFunc(n.Children, func(child int) bool {
+	if len(n.Children) < 2 || len(n.Children) > maxGroupMembers || slices.ContainsFunc(n.Children, func(child int) bool {
 		return r.sys.Nodes[child].Kind != model.Service || model.Unindexed(r.sys.Nodes[child].Name) != model.Unindexed(r.sys.Nodes[n.Children[0]].Name)
 	}) {
 		return nil
@@ -140,12 +139,12 @@ func (r *reading) copies(node int, said []model.Diagnostic) *model.Diagnostic {
 	return found
 }
 
-// oneForAll adds to the note on copies what they would be worth if there were one for all of each thing that they need.
-func (r *reading) oneForAll(node int, note *model.Diagnostic) {
+// addSharedDowntime adds to a note on copies their downtime if they shared their dependencies.
+func (r *ambiguityCheck) addSharedDowntime(node int, note *model.Diagnostic) {
 	copies := r.sys.Nodes[node].Children
 	first := r.sys.Nodes[copies[0]].Children
 	needed := -1 // the first of what is needed, and not run
-	down, other := r.unlike(node, func(sys *model.System) {
+	down, other := r.downtimeWith(node, func(sys *model.System) {
 		for _, copied := range copies[1:] {
 			own := slices.Clone(sys.Nodes[copied].Children)
 			for i, child := range own {
@@ -171,8 +170,9 @@ func (r *reading) oneForAll(node int, note *model.Diagnostic) {
 	}
 }
 
-// shared lists the components that so many members of a group need that it has no spare, if there are others too.
-func (r *reading) shared(n *model.Node) []int {
+// sharedParts lists the components whose failure alone takes down too many members of a group. It is nil if all
+// components are such.
+func (r *ambiguityCheck) sharedParts(n *model.Node) []int {
 	k := n.K
 	switch {
 	case n.Kind == model.Standby:
@@ -185,7 +185,7 @@ func (r *reading) shared(n *model.Node) []int {
 	}
 	users := map[int]int{}
 	for _, child := range n.Children {
-		if r.seen > mostInside {
+		if r.seen > maxPartsChecked {
 			return nil
 		}
 		inside := lists.Unique(r.sys.Inside(child))
@@ -209,8 +209,8 @@ func (r *reading) shared(n *model.Node) []int {
 	return shared
 }
 
-// backToFirst is about a standby of unlike members, whose first may be the better one.
-func (r *reading) backToFirst(node int) *model.Diagnostic {
+// failbackNote is for a standby of different members that does not fail back to the first, which may be the better one.
+func (r *ambiguityCheck) failbackNote(node int) *model.Diagnostic {
 	n := &r.sys.Nodes[node]
 	if n.Kind != model.Standby || n.Waiting.Returns || n.Waiting.Switch == nil || n.Waiting.Switch.Mean() == 0 {
 		return nil
@@ -224,7 +224,7 @@ func (r *reading) backToFirst(node int) *model.Diagnostic {
 	if len(names) == 1 {
 		return nil
 	}
-	down, other := r.unlike(node, func(sys *model.System) {
+	down, other := r.downtimeWith(node, func(sys *model.System) {
 		waiting := *sys.Nodes[node].Waiting
 		waiting.Returns = true
 		sys.Nodes[node].Waiting = &waiting
@@ -240,9 +240,9 @@ func (r *reading) backToFirst(node int) *model.Diagnostic {
 	}
 }
 
-// unlike gives the downtime of a node in a year, in seconds, and what it is after a change of the system; -1 where either cannot
-// be told soon.
-func (r *reading) unlike(node int, change func(*model.System)) (down, other float64) {
+// downtimeWith returns the yearly downtime of a node in seconds, before and after a change of the system. The second is
+// -1 if either has no quick exact answer.
+func (r *ambiguityCheck) downtimeWith(node int, change func(*model.System)) (down, other float64) {
 	if r.down == nil {
 		down := r.downtime(r.sys, node)
 		r.down = &down
@@ -256,8 +256,8 @@ func (r *reading) unlike(node int, change func(*model.System)) (down, other floa
 	return *r.down, r.downtime(&changed, node)
 }
 
-// downtime is that of a node in a year, in seconds, -1 where it cannot be told soon.
-func (r *reading) downtime(sys *model.System, node int) float64 {
+// downtime returns the yearly downtime of a node in seconds, -1 if it has no quick exact answer.
+func (r *ambiguityCheck) downtime(sys *model.System, node int) float64 {
 	own := *sys
 	own.Targets = []model.Target{{Name: "a reading", Kind: "system", Node: node}}
 	own.Requirements = nil
@@ -274,8 +274,8 @@ func (r *reading) downtime(sys *model.System, node int) float64 {
 	return v.Value * model.Year
 }
 
-// written is the text of a file at a place of one line, "" where there is none.
-func (r *reading) written(at model.Pos) string {
+// sourceText returns the text at a position within one line, "" if there is none.
+func (r *ambiguityCheck) sourceText(at model.Pos) string {
 	text, known := r.sources[at.File]
 	if !known || at.Line == 0 || at.EndLine != at.Line {
 		return ""
@@ -285,15 +285,15 @@ func (r *reading) written(at model.Pos) string {
 	return string(line[min(at.Column-1, len(line)):min(at.EndColumn-1, len(line))])
 }
 
-func (r *reading) name(node int) string {
+func (r *ambiguityCheck) name(node int) string {
 	if name := r.sys.NameOf(node); name != "" {
 		return "`" + name + "`"
 	}
 	return "the group"
 }
 
-// several joins names for a sentence.
-func several(names []string) string {
+// joinWithAnd joins names for a sentence.
+func joinWithAnd(names []string) string {
 	if last := len(names) - 1; last > 0 {
 		return strings.Join(names[:last], ", ") + " and " + names[last]
 	}

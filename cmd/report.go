@@ -59,7 +59,7 @@ It exits with 0 also if a requirement fails: nines check is for CI.`,
 	f.limitFlags.bind(c)
 	f.bindFile(c)
 	c.RunE = func(_ *cobra.Command, files []string) error {
-		if err := cmp.Or(f.checkFile(files), f.sampleFlags.check()); err != nil {
+		if err := f.sampleFlags.check(); err != nil {
 			return err
 		}
 		sys, diagnostics, err := p.load(files, &f.modelFlags)
@@ -68,15 +68,15 @@ It exits with 0 also if a requirement fails: nines check is for CI.`,
 		}
 		s := &reportPage{p, f, files, sys, &report.Page{}, nil}
 		var interrupted error
-		// a thing that cannot be known is left out, and the page says so
+		// What cannot be computed is left out, and the page says so.
 		for _, step := range []struct {
 			what string
 			do   func() error
-		}{{"evaluating", s.answer}, {"looking for changes", s.plan}, {"drawing", s.draw}, {"comparing systems and scenarios", s.compare}, {"following measures over time", s.follow}, {"simulating", s.sample}} {
-			p.watch("report: " + step.what)
+		}{{"evaluating", s.answer}, {"looking for changes", s.addPlans}, {"drawing", s.draw}, {"comparing systems and scenarios", s.addOverview}, {"following measures over time", s.addTimeCharts}, {"simulating", s.addSimulation}} {
+			p.showProgress("report: " + step.what)
 			err := step.do()
 			if errors.Is(err, context.Canceled) && s.page.Explained != nil && s.page.Required != nil { // it tells what is known
-				s.leave("it was interrupted while %s", step.what)
+				s.noteOmission("it was interrupted while %s", step.what)
 				interrupted = err
 				break
 			}
@@ -85,7 +85,7 @@ It exits with 0 also if a requirement fails: nines check is for CI.`,
 			}
 		}
 		s.page.Answer.Diagnostics = append(diagnostics, s.page.Answer.Diagnostics...)
-		s.quote()
+		s.addSource()
 		var text bytes.Buffer
 		if err := s.page.HTML(&text); err != nil {
 			return err
@@ -95,7 +95,7 @@ It exits with 0 also if a requirement fails: nines check is for CI.`,
 	return c
 }
 
-// A reportPage gathers what a page tells of a model.
+// A reportPage gathers the content of the HTML report.
 type reportPage struct {
 	*program
 	*reportFlags
@@ -105,18 +105,17 @@ type reportPage struct {
 	results []model.Result // of the engine, for page.Answer
 }
 
-// report is one of nothing yet.
+// report returns a report without results.
 func (s *reportPage) report() report.Report {
 	r := s.newReport("report", s.files, &s.modelFlags, s.sys)
 	r.Selected, r.Timed = len(s.systems) > 0, s.timed()
 	return r
 }
 
-// mostExplained is how many systems or services a page explains in full.
-const mostExplained = 8
+// maxExplained is how many systems or services a page explains in full.
+const maxExplained = 8
 
-// answer works out all measures, decides the requirements, and explains the systems as
-// far as there is room.
+// answer evaluates all measures, decides the requirements, and explains up to maxExplained targets.
 func (s *reportPage) answer() error {
 	r := s.report()
 	opts := s.options(s.systems)
@@ -129,60 +128,60 @@ func (s *reportPage) answer() error {
 	r.SetResults(found.Results)
 	s.results, r.Diagnostics, s.page.Answer = found.Results, found.Notes, &r
 	m := report.Check{Report: s.report()}
-	verdicts, err := s.decide(s.ctx, &m, s.systems, &decideFlags{limitFlags: s.limitFlags, confidence: decideConfidence, seed: s.seed}, s.text(s.files, &s.modelFlags))
+	verdicts, err := s.decide(s.ctx, &m, s.systems, &decideFlags{limitFlags: s.limitFlags, confidence: decideConfidence, seed: s.seed}, s.editableText(s.files, &s.modelFlags))
 	if err != nil {
 		return err
 	}
 	m.SetVerdicts(verdicts)
 	s.page.Required = report.NewChecks([]report.Check{m}, nil)
 	f := &explainFlags{modelFlags: s.modelFlags, limitFlags: s.limitFlags, cuts: defaultCuts}
-	names, helpers := f.explained(s.sys)
-	f.systems = names[:min(len(names), mostExplained)]
+	names, helpers := f.explainedTargets(s.sys)
+	f.systems = names[:min(len(names), maxExplained)]
 	if all := len(names) + len(helpers); len(f.systems) < all {
-		s.leave("%d of %d are explained, --system NAME picks others", len(f.systems), all)
+		s.noteOmission("%d of %d are explained, --system NAME picks others", len(f.systems), all)
 	}
 	s.page.Explained = &report.Explained{Report: s.report()}
-	if _, err = f.explain(s.ctx, s.page.Explained, s.text(s.files, &s.modelFlags)); err == nil {
-		r.Diagnostics = append(r.Diagnostics, s.addDoubt(s.files, &s.modelFlags, s.page.Explained, &s.limitFlags)...)
+	if _, err = f.explain(s.ctx, s.page.Explained, s.editableText(s.files, &s.modelFlags)); err == nil {
+		r.Diagnostics = append(r.Diagnostics, s.addUncertainty(s.files, &s.modelFlags, s.page.Explained, &s.limitFlags)...)
 	}
-	return s.without(err, "why it is down is not known")
+	return s.omitIfUnknown(err, "why it is down is not known")
 }
 
-// leave says what is not on the page.
-func (s *reportPage) leave(format string, args ...any) {
-	s.page.Left = append(s.page.Left, fmt.Sprintf(format, args...))
+// noteOmission says what is not on the page.
+func (s *reportPage) noteOmission(format string, args ...any) {
+	s.page.Omitted = append(s.page.Omitted, fmt.Sprintf(format, args...))
 }
 
-// without leaves something out that cannot be known.
-func (s *reportPage) without(err error, what string) error {
-	var f *failure
+// omitIfUnknown turns an error that only means "no answer" into a note on the page, and returns any other.
+func (s *reportPage) omitIfUnknown(err error, what string) error {
+	var f *exitError
 	if answer.IsLimit(err) || errors.Is(err, graph.ErrLarge) || errors.As(err, &f) && f.code == exitUndecided {
-		s.leave("%s: %v", what, s.reason(err))
+		s.noteOmission("%s: %v", what, s.describeError(err))
 		return nil
 	}
 	return err
 }
 
-// explained names what is explained.
-func (s *reportPage) explained() []string {
+// explainedNames names what is explained.
+func (s *reportPage) explainedNames() []string {
 	return lists.Map(s.page.Explained.Explanations, func(x model.Explanation) string { return x.Target.Name })
 }
 
-// plan looks for the way of the first systems to what is required of them, or to the next nine.
-func (s *reportPage) plan() error {
-	text := s.text(s.files, &s.modelFlags)
+// addPlans looks for the changes with which the first targets meet their requirements, or reach the next nine.
+func (s *reportPage) addPlans() error {
+	text := s.editableText(s.files, &s.modelFlags)
 	if text == nil {
 		return nil
 	}
 	s.page.Improved = &report.Improved{Report: s.report()}
-	names := s.explained()
-	for _, name := range names[:min(len(names), mostPlanned)] {
+	names := s.explainedNames()
+	for _, name := range names[:min(len(names), maxPlanned)] {
 		plan, err := improve.Find(s.ctx, s.sys, name, improve.Options{Options: s.options(nil), Text: text, Next: true, Quick: true})
 		switch {
 		case err == nil:
 			s.page.Improved.Plans = append(s.page.Improved.Plans, *plan)
 		case errors.Is(err, improve.ErrLong) || answer.IsLimit(err):
-			s.leave("nines improve finds the way of %s to the next nine, which takes longer", name)
+			s.noteOmission("nines improve finds the way of %s to the next nine, which takes longer", name)
 		case !errors.Is(err, improve.ErrUnknown):
 			return err
 		}
@@ -190,13 +189,13 @@ func (s *reportPage) plan() error {
 	return nil
 }
 
-// sample simulates what is explained.
-func (s *reportPage) sample() error {
-	if !s.simulate || s.explained() == nil {
+// addSimulation simulates what is explained.
+func (s *reportPage) addSimulation() error {
+	if !s.simulate || s.explainedNames() == nil {
 		return nil
 	}
 	opts := montecarlo.Options{
-		Runs: s.runs, Seed: s.seed, Confidence: plotConfidence, At: s.at.seconds, Windows: []float64{s.window.seconds}, Targets: s.explained(),
+		Runs: s.runs, Seed: s.seed, Confidence: plotConfidence, At: s.at.seconds, Windows: []float64{s.window.seconds}, Targets: s.explainedNames(),
 	}
 	if s.window.seconds != model.Year {
 		opts.Windows = append(opts.Windows, model.Year)
@@ -210,17 +209,17 @@ func (s *reportPage) sample() error {
 	}
 	r := s.report()
 	r.SetResults(found.Results)
-	r.SetSimulation(s.simulated(found, opts))
+	r.SetSimulation(s.describeSimulation(found, opts))
 	s.page.Simulated = &r
 	return nil
 }
 
-// mostQuoted is how long a model may be to be shown on the page, in bytes.
-const mostQuoted = 256 << 10
+// maxSourceShown is how long a model may be to be shown on the page, in bytes.
+const maxSourceShown = 256 << 10
 
-// quote tells what the model says, and the command line that makes the page, but for
-// where it goes, each word as a shell expects it.
-func (s *reportPage) quote() {
+// addSource adds the text and the statements of the model, and the command line that reproduces the page, quoted for a
+// shell and without --output.
+func (s *reportPage) addSource() {
 	words := append([]string{"nines", "report"}, s.files...)
 	for _, name := range [...]string{"scenario", "set", "system", "at", "mission", "simulate", "runs", "window", "seed"} {
 		if !s.simulate && (name == "simulate" || name == "runs" || name == "window") {
@@ -239,8 +238,8 @@ func (s *reportPage) quote() {
 	text := s.sources[s.files[0]]
 	switch {
 	case len(s.files) > 1:
-	case len(text) > mostQuoted:
-		s.leave("the text of the model, %d KiB, is not shown", len(text)>>10)
+	case len(text) > maxSourceShown:
+		s.noteOmission("the text of the model, %d KiB, is not shown", len(text)>>10)
 	default:
 		s.page.Source = text
 	}
@@ -264,8 +263,8 @@ func (s *reportPage) quote() {
 	}
 }
 
-// mostDrawn is how many things the pictures of an architecture on a page show.
-const mostDrawn = 2000
+// maxGraphNodes is the size of the largest graph that a page shows.
+const maxGraphNodes = 2000
 
 // draw draws the architecture, and its failure domains if there are any.
 func (s *reportPage) draw() error {
@@ -274,10 +273,10 @@ func (s *reportPage) draw() error {
 		views = append(views, domainsView)
 	}
 	for _, view := range views {
-		f := &graphFlags{modelFlags: s.modelFlags, limitFlags: s.limitFlags, view: choice{value: view}, known: s.page.Explained.Explanations}
+		f := &graphFlags{modelFlags: s.modelFlags, limitFlags: s.limitFlags, view: choice{value: view}, explanations: s.page.Explained.Explanations}
 		g, caption, err := f.graph(s.ctx, s.sys, s.files)
-		if err == nil && len(g.Nodes) > mostDrawn {
-			s.leave("the architecture of %d things is too large for a page, nines graph draws it", len(g.Nodes))
+		if err == nil && len(g.Nodes) > maxGraphNodes {
+			s.noteOmission("the architecture of %d things is too large for a page, nines graph draws it", len(g.Nodes))
 			continue
 		}
 		var picture chart.Picture
@@ -285,8 +284,8 @@ func (s *reportPage) draw() error {
 			picture, err = diagram.New(g, caption)
 		}
 		if err == nil {
-			s.page.Drawn = append(s.page.Drawn, picture)
-		} else if err := s.without(err, "the architecture is not drawn"); err != nil {
+			s.page.Graphs = append(s.page.Graphs, picture)
+		} else if err := s.omitIfUnknown(err, "the architecture is not drawn"); err != nil {
 			return err
 		}
 	}
@@ -296,17 +295,16 @@ func (s *reportPage) draw() error {
 // plotFlags ask for charts of some targets.
 func (s *reportPage) plotFlags(targets []string) *plotFlags {
 	chosen := variantFlags{modelFlags: modelFlags{systems: targets}}
-	return &plotFlags{variantFlags: chosen, limitFlags: s.limitFlags, steps: fewSteps, sampleFlags: sampleFlags{runs: plotRuns, seed: s.seed}}
+	return &plotFlags{variantFlags: chosen, limitFlags: s.limitFlags, steps: coarseSteps, sampleFlags: sampleFlags{runs: plotRuns, seed: s.seed}}
 }
 
-// mostDots is how many systems and services a chart of all shows.
-const mostDots = 60
+// maxOverviewTargets is how many systems and services a chart of all shows.
+const maxOverviewTargets = 60
 
-// compare shows the nines of all systems and services, in every scenario that
-// the file can be read in if the model is taken as written and has some.
-func (s *reportPage) compare() error {
+// addOverview draws the availability of all targets. Without --scenario it compares all scenarios of the file.
+func (s *reportPage) addOverview() error {
 	once := func(x model.Explanation) bool { return x.At > 0 }
-	if s.page.Answer.FaultTree || len(s.page.Answer.Results) > mostDots || slices.ContainsFunc(s.page.Explained.Explanations, once) {
+	if s.page.Answer.FaultTree || len(s.page.Answer.Results) > maxOverviewTargets || slices.ContainsFunc(s.page.Explained.Explanations, once) {
 		return nil // the long run tells nothing
 	}
 	variants := []report.Variant{{Name: cmp.Or(s.scenario, "as written"), Explained: &report.Explained{Report: s.report()}}}
@@ -321,7 +319,7 @@ func (s *reportPage) compare() error {
 			return err
 		}
 		if sys == nil {
-			s.leave("scenario %s is not compared: the model is wrong in it", name)
+			s.noteOmission("scenario %s is not compared: the model is wrong in it", name)
 			continue
 		}
 		r := s.newReport("report", s.files, flags, sys)
@@ -332,16 +330,16 @@ func (s *reportPage) compare() error {
 	}
 	picture, err := s.ninesPicture(s.ctx, variants, s.plotFlags(s.systems))
 	if err != nil {
-		return s.without(err, "the systems are not compared")
+		return s.omitIfUnknown(err, "the systems are not compared")
 	}
 	s.page.Overview = append(s.page.Overview, picture)
 	return nil
 }
 
-// follow shows the measures that depend on time.
-func (s *reportPage) follow() error {
+// addTimeCharts shows the measures that depend on time.
+func (s *reportPage) addTimeCharts() error {
 	for _, m := range []model.Measure{model.Reliability, model.PointAvailability} {
-		targets := slices.DeleteFunc(s.explained(), func(name string) bool {
+		targets := slices.DeleteFunc(s.explainedNames(), func(name string) bool {
 			return !slices.ContainsFunc(s.results, func(r model.Result) bool {
 				v, known := r.Find(m)
 				return known && v.Method != model.Simulated && !v.Estimated && r.Target.Name == name // `nines plot` simulates each time
@@ -351,10 +349,10 @@ func (s *reportPage) follow() error {
 			continue
 		}
 		v := report.Variant{Explained: &report.Explained{Report: s.report()}}
-		picture, err := s.timeCurves(s.ctx, []report.Variant{v}, s.plotFlags(targets), m)
+		picture, err := s.timePicture(s.ctx, []report.Variant{v}, s.plotFlags(targets), m)
 		if err == nil {
-			s.page.Courses = append(s.page.Courses, picture)
-		} else if err := s.without(err, fmt.Sprintf("the %s over time is not known", m)); err != nil {
+			s.page.TimeCharts = append(s.page.TimeCharts, picture)
+		} else if err := s.omitIfUnknown(err, fmt.Sprintf("the %s over time is not known", m)); err != nil {
 			return err
 		}
 	}

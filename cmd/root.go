@@ -4,12 +4,9 @@
 package cmd
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -19,20 +16,9 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"golang.org/x/term"
 
-	"nines/cmd/internal/report"
 	"nines/dsl"
 	"nines/model"
-)
-
-// Exit codes of every command; 0 is fine.
-const (
-	exitUnmet       = 1   // something asked of a model that is fine does not hold
-	exitWrong       = 2   // the model or the command line is wrong
-	exitUndecided   = 3   // not converged, a limit was reached, no method applies
-	exitFault       = 70  // nines is at fault
-	exitInterrupted = 130 // what is known so far was printed
 )
 
 // program is one run of nines.
@@ -41,42 +27,41 @@ type program struct {
 	stdout, stderr io.Writer
 	noColor        bool
 	sources        map[string][]byte // texts of the files read, for diagnostics
-	packed         map[string]bool   // files that gzip has made smaller
-	ends           map[string]string // of the lines of each, if they are others than \n
+	gzipped        map[string]bool   // files that gzip has made smaller
+	lineEndings    map[string]string // of each file, if they are not \n
 	parsed         map[string]*dsl.Source
-	unknown        map[string][]model.Diagnostic // what draft.Unknown says of each that is parsed
+	importNotes    map[string][]model.Diagnostic // what draft.Unknown says of each that is parsed
 	revisions      map[string]string             // of files read from git, named REVISION:FILE
-	folders        map[string]string             // that files used by others must lie in
+	allowedFolders map[string]string             // for each used model, the folder that its own uses must stay in
 
-	timeout   duration
-	maxMemory memory
-	ctx       context.Context // of the command
-	end       func()          // frees what ctx takes
-	abandoned context.Context // ended by abandon where a command is given up that does not end by itself
-	abandon   context.CancelCauseFunc
-	writing   sync.Mutex // held while a result is written
-	line      atomic.Pointer[progress]
+	timeout      duration
+	maxMemory    memory
+	ctx          context.Context // of the command
+	end          func()          // frees what ctx takes
+	abandoned    context.Context // ends when a command does not stop in time, or takes too much memory
+	abandon      context.CancelCauseFunc
+	writing      sync.Mutex // held while a result is written
+	progressLine atomic.Pointer[progress]
 }
 
 func newProgram(stdin io.Reader, stdout, stderr io.Writer) *program {
 	p := &program{
-		stdin: stdin, stdout: stdout, stderr: stderr, sources: map[string][]byte{}, packed: map[string]bool{}, ends: map[string]string{}, parsed: map[string]*dsl.Source{}, unknown: map[string][]model.Diagnostic{}, revisions: map[string]string{}, folders: map[string]string{},
+		stdin: stdin, stdout: stdout, stderr: stderr, sources: map[string][]byte{}, gzipped: map[string]bool{}, lineEndings: map[string]string{}, parsed: map[string]*dsl.Source{}, importNotes: map[string][]model.Diagnostic{}, revisions: map[string]string{}, allowedFolders: map[string]string{},
 		ctx: context.Background(), end: func() {},
 	}
 	p.abandoned, p.abandon = context.WithCancelCause(p.ctx)
 	return p
 }
 
-// reserve is bytes that are asked for and never touched, so they take no
-// memory. They count when the collector sets its next goal: what a small model
-// needs is never collected, which saves a fifth of the time.
-const reserve = 64 << 20
+// ballastSize is the size of an allocation that is never touched and so takes no memory. It raises the collector's next
+// goal, so that small models never collect garbage, which saves a fifth of the time.
+const ballastSize = 64 << 20
 
-var reserved = sync.OnceValue(func() []byte { return make([]byte, reserve) })
+var ballast = sync.OnceValue(func() []byte { return make([]byte, ballastSize) })
 
 // Run is the whole program; args leave out its name. It returns the exit code.
 func Run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	defer runtime.KeepAlive(reserved())
+	defer runtime.KeepAlive(ballast())
 	out := &standardOutput{Writer: stdout}
 	p := newProgram(stdin, out, stderr)
 	defer func() { p.end() }()
@@ -88,7 +73,7 @@ func Run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		}
 	}
 	root.SetArgs(args)
-	err := p.guarded(func() error {
+	err := p.runGuarded(func() error {
 		called, err := root.ExecuteC()
 		switch {
 		case out.failed != nil:
@@ -98,20 +83,11 @@ func Run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		}
 		return err
 	})
-	p.line.Load().end()
+	p.progressLine.Load().end()
 	if err == nil {
 		return 0
 	}
-	return p.say(err)
-}
-
-// say tells the user why a command has failed, and returns its exit code.
-func (p *program) say(err error) int {
-	f := p.failure(err)
-	if f.err != nil {
-		report.Failure(p.stderr, f.err.Error(), f.hint, p.style(p.stderr))
-	}
-	return f.code
+	return p.printError(err)
 }
 
 func (p *program) root() *cobra.Command {
@@ -127,10 +103,10 @@ their parts: how each fails and is repaired, and what needs what.`,
 		PersistentPreRunE: func(c *cobra.Command, _ []string) (err error) {
 			c.Flags().Visit(func(f *pflag.Flag) {
 				if f.Value.Type() == "int" && strings.HasPrefix(f.Value.String(), "-") {
-					err = wrong("leave the flag out for the default", "--%s expects a number above zero, or 0", f.Name)
+					err = usageError("leave the flag out for the default", "--%s expects a number above zero, or 0", f.Name)
 				}
 			})
-			p.begin()
+			p.startLimits()
 			return err
 		},
 		SilenceErrors: true,
@@ -203,78 +179,4 @@ func version() string {
 		return "(devel)"
 	}
 	return info.Main.Version
-}
-
-// manual is the page for man, with the help of every command.
-func manual(root *cobra.Command) []byte {
-	var b bytes.Buffer
-	plain := strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n.", "\n\\&.", "\n'", "\n\\&'")
-	fmt.Fprintf(&b, ".TH NINES 1\n.SH NAME\nnines \\- %s\n.SH DESCRIPTION\n%s\n", plain.Replace(root.Short), plain.Replace(root.Long))
-	for _, c := range root.Commands() {
-		if !c.IsAvailableCommand() {
-			continue
-		}
-		var text strings.Builder
-		c.SetOut(&text)
-		help(c, nil)
-		fmt.Fprintf(&b, ".SH %s\n.nf\n%s.fi\n", strings.ToUpper(c.CommandPath()), plain.Replace(text.String()))
-	}
-	return b.Bytes()
-}
-
-// help writes what a command is for and how it is used, in 80 columns.
-func help(c *cobra.Command, _ []string) {
-	var b strings.Builder
-	use := c.UseLine()
-	if !c.Runnable() {
-		use = c.CommandPath() + " COMMAND [flags]"
-	}
-	fmt.Fprintf(&b, "%s\n\n  %s\n", cmp.Or(c.Long, c.Short), use)
-	if c.Example != "" {
-		fmt.Fprintf(&b, "\nExamples:\n%s\n", c.Example)
-	}
-	if c.HasAvailableSubCommands() {
-		b.WriteString("\nCommands:\n")
-		for _, sub := range c.Commands() {
-			if sub.IsAvailableCommand() || sub.Name() == "help" {
-				fmt.Fprintf(&b, "  %-*s  %s\n", sub.NamePadding(), sub.Name(), sub.Short)
-			}
-		}
-	}
-	const slack = 5 // pflag leaves so much free at the end of a line
-	fmt.Fprintf(&b, "\nFlags:\n%s\n", strings.TrimSuffix(c.Flags().FlagUsagesWrapped(report.DefaultWidth+slack), "\n"))
-	fmt.Fprint(c.OutOrStdout(), b.String())
-}
-
-// style is how text is shown on w: in colour only on a terminal, see
-// no-color.org and bixense.com/clicolors.
-func (p *program) style(w io.Writer) report.Style {
-	columns, terminal := size(w)
-	return report.NewStyle(columns, !p.noColor && colour(terminal, os.Getenv))
-}
-
-func colour(terminal bool, env func(string) string) bool {
-	switch force := env("CLICOLOR_FORCE"); {
-	case env("NO_COLOR") != "":
-		return false
-	case force != "" && force != "0":
-		return true
-	}
-	return terminal && env("CLICOLOR") != "0" && env("TERM") != "dumb"
-}
-
-// size is the number of columns of the terminal w, or the default if it is
-// none.
-func size(w io.Writer) (columns int, terminal bool) {
-	if out, ok := w.(*standardOutput); ok {
-		w = out.Writer
-	}
-	f, ok := w.(*os.File)
-	if !ok || !term.IsTerminal(int(f.Fd())) {
-		return report.DefaultWidth, false
-	}
-	if columns, _, err := term.GetSize(int(f.Fd())); err == nil && columns > 0 {
-		return columns, true
-	}
-	return report.DefaultWidth, true
 }

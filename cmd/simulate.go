@@ -42,7 +42,7 @@ func newSimulateFlags(c *cobra.Command) *simulateFlags {
 		flags:      c.Flags(),
 		confidence: share{model.ProbOf(0.95), "95%"},
 		method:     choice{string(montecarlo.Auto), []string{string(montecarlo.Auto), string(montecarlo.Plain), string(montecarlo.Rare)}},
-		story:      choice{among: []string{"first", "worst"}},
+		story:      choice{options: []string{"first", "worst"}},
 		progress:   choice{"auto", []string{"auto", "json", "none"}},
 	}
 	f.modelFlags.bind(c)
@@ -57,7 +57,7 @@ func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	flags.Uint64Var(&f.seed, "seed", 1, "seed `N` of the random numbers")
 	flags.IntVar(&f.workers, "workers", 0, "use `N` cores; the result is the same (default all)")
 	flags.Var(&f.story, "story", "tell what happens in one `RUN` instead: first, or worst of --runs")
-	flags.Lookup("story").NoOptDefVal = f.story.among[0]
+	flags.Lookup("story").NoOptDefVal = f.story.options[0]
 	flags.StringVar(&f.trace, "trace", "", "write all that happens in the run of --story to `FILE`, as csv")
 	flags.Func("shard", "do the share `I/N` of --runs and write a part for nines merge;\nauto or auto/N takes I from the job array that this is one of", f.shard.Set)
 	flags.StringVar(&f.checkpoint, "checkpoint", "", "save to `FILE` every few seconds")
@@ -80,7 +80,7 @@ func (f *simulateFlags) options(sys *model.System) montecarlo.Options {
 		windows = lists.Unique(append(windows, model.Year))
 	}
 	return montecarlo.Options{
-		Runs: f.runs, Until: f.until.p.P, Time: seconds(f.time.seconds), Horizon: f.horizon.seconds, Method: montecarlo.Method(f.method.value),
+		Runs: f.runs, Until: f.until.p.P, Time: clockTime(f.time.seconds), Horizon: f.horizon.seconds, Method: montecarlo.Method(f.method.value),
 		At: f.at.seconds, Windows: windows, Confidence: f.confidence.p.P, Seed: f.seed, Workers: f.workers, Targets: f.systems,
 	}
 }
@@ -100,13 +100,13 @@ func (p *program) simulateCommand() *cobra.Command {
 		resumable, story := f.checkpoint != "" || f.resume != "", f.story.value != "" || f.trace != ""
 		switch {
 		case f.shard.count > 0 && (f.runs == 0 || f.until.text != "" || f.time.seconds > 0):
-			return wrong("as in --shard 3/10 --runs 1000000", "--shard expects --runs, and neither --until nor --time")
+			return usageError("as in --shard 3/10 --runs 1000000", "--shard expects --runs, and neither --until nor --time")
 		case f.shard.count > 0 && (resumable || story):
-			return wrong("", "--shard goes with none of --checkpoint, --resume, --story and --trace")
+			return usageError("", "--shard goes with none of --checkpoint, --resume, --story and --trace")
 		case resumable && story:
-			return wrong("", "--story and --trace go with neither --checkpoint nor --resume")
+			return usageError("", "--story and --trace go with neither --checkpoint nor --resume")
 		}
-		if err := cmp.Or(f.checkFile(files), checkFile("trace", f.trace, files), checkFile("checkpoint", f.checkpoint, files)); err != nil {
+		if err := cmp.Or(checkFile("trace", f.trace, files), checkFile("checkpoint", f.checkpoint, files)); err != nil {
 			return err
 		}
 		sys, diagnostics, err := p.load(files, &f.modelFlags)
@@ -115,7 +115,7 @@ func (p *program) simulateCommand() *cobra.Command {
 		}
 		s := &simulation{p, f, files, sys, diagnostics}
 		if story {
-			if err := s.tell(); err != nil || f.story.value != "" {
+			if err := s.tellStory(); err != nil || f.story.value != "" {
 				return err
 			}
 		}
@@ -151,11 +151,11 @@ func (s *simulation) run(opts montecarlo.Options) error {
 
 // present shows what was found.
 func (s *simulation) present(found *montecarlo.Report) error {
-	s.show(found.Diagnostics, model.Warning)
+	s.showDiagnostics(found.Diagnostics, model.Warning)
 	r := s.newReport("simulate", s.files, &s.modelFlags, s.sys)
 	r.SetResults(found.Results)
 	r.Selected, r.Timed, r.Diagnostics = len(s.systems) > 0, s.timed(), append(s.diagnostics, found.Diagnostics...)
-	r.SetSimulation(s.simulated(found, s.options(s.sys)))
+	r.SetSimulation(s.describeSimulation(found, s.options(s.sys)))
 	r.Simulation.Methods = found.Methods
 	if !found.Converged && !found.Partial {
 		r.Simulation.Unfinished = fmt.Sprintf("stopped before --until %s was reached", s.until.text)
@@ -165,25 +165,24 @@ func (s *simulation) present(found *montecarlo.Report) error {
 	}
 	switch {
 	case r.Simulation.Partial:
-		return &failure{exitInterrupted, fmt.Errorf("interrupted, the result is that of %d runs", found.Runs), ""}
+		return &exitError{exitInterrupted, fmt.Errorf("interrupted, the result is that of %d runs", found.Runs), ""}
 	case r.Simulation.Unfinished != "":
-		return &failure{exitUndecided, errors.New(r.Simulation.Unfinished), "give it more --runs, --time or --timeout, or ask for less with --until"}
+		return &exitError{exitUndecided, errors.New(r.Simulation.Unfinished), "give it more --runs, --time or --timeout, or ask for less with --until"}
 	}
 	return nil
 }
 
-// simulated tells of a simulation how much of it there was, and whether it was
-// interrupted or its time was up.
-func (p *program) simulated(found *montecarlo.Report, opts montecarlo.Options) *report.Simulation {
+// describeSimulation summarizes a simulation for a report, and tells an interruption from a timeout.
+func (p *program) describeSimulation(found *montecarlo.Report, opts montecarlo.Options) *report.Simulation {
 	s := &report.Simulation{Seed: opts.Seed, Runs: found.Runs, Events: found.Events, Confidence: opts.Confidence, Partial: found.Partial}
 	if err := p.ctx.Err(); s.Partial && errors.Is(err, context.DeadlineExceeded) {
-		s.Partial, s.Unfinished = false, p.reason(err).Error()
+		s.Partial, s.Unfinished = false, p.describeError(err).Error()
 	}
 	return s
 }
 
-// resumable simulates and saves what has been done now and then; it goes on from
-// what was saved before, which need not be there if it is also to be written.
+// resumable simulates and saves checkpoints, starting from that of --resume. That file may be missing if --checkpoint
+// names it too.
 func (s *simulation) resumable() error {
 	opts := s.options(s.sys)
 	r := s.record()
@@ -195,12 +194,12 @@ func (s *simulation) resumable() error {
 		case err != nil:
 			return err
 		case old.Shard > 0:
-			return wrong("nines merge joins parts", "%s is a part, expected a checkpoint", s.resume)
+			return usageError("nines merge joins parts", "%s is a part, expected a checkpoint", s.resume)
 		}
 		if what := old.difference(r); what != "" {
-			return wrong("go on with the flags that it was begun with", "%s is of another simulation: %s", s.resume, what)
+			return usageError("go on with the flags that it was begun with", "%s is of another simulation: %s", s.resume, what)
 		}
-		if opts.Resume = old.state; old.former {
+		if opts.Resume = old.state; old.otherVersion {
 			fmt.Fprintf(s.stderr, "%s is of another nines, %s: its simulation begins anew\n", s.resume, chart.Clean(old.Version))
 			opts.Resume = nil
 		}
@@ -223,18 +222,18 @@ func (s *simulation) resumable() error {
 	if err := s.run(opts); err != nil || failed == nil {
 		return err
 	}
-	return &failure{code: exitWrong} // it has been said
+	return &exitError{code: exitWrong} // the error has been shown
 }
 
-// tell tells one run, and writes its trace.
-func (s *simulation) tell() error {
+// tellStory reports one run event by event, and writes its trace.
+func (s *simulation) tellStory() error {
 	const runs = 1000 // of which the worst is told, if nothing else is said
 	opts := s.options(s.sys)
 	if s.story.value != "worst" {
 		opts.Runs = 1
 	}
 	opts.Runs = cmp.Or(opts.Runs, runs)
-	s.watch("simulating")
+	s.showProgress("simulating")
 	story, err := montecarlo.Tell(s.ctx, s.sys, opts)
 	if err != nil {
 		return err

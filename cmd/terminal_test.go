@@ -35,7 +35,7 @@ func TestColour(t *testing.T) {
 			}
 			return ""
 		}
-		if got := colour(test.terminal, env); got != test.want {
+		if got := useColour(test.terminal, env); got != test.want {
 			t.Errorf("%s, terminal %v: got %v", test.env, test.terminal, got)
 		}
 	}
@@ -80,7 +80,7 @@ func TestProgress(t *testing.T) {
 	if out.Len() > 0 {
 		t.Errorf("too early: %q", out.String())
 	}
-	g.start = g.start.Add(-patience)
+	g.start = g.start.Add(-progressDelay)
 	g.show("a line that is too long")
 	g.end()
 	g.end()

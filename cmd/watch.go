@@ -35,15 +35,15 @@ and watch the downtime. Only this machine can see the page.`,
 	c.RunE = func(_ *cobra.Command, files []string) error {
 		file := files[0]
 		if file == stdio {
-			return wrong("", "nines watch follows a file, not standard input")
+			return usageError("", "nines watch follows a file, not standard input")
 		}
 		if _, err := p.read(file); err != nil {
 			return err
 		}
 		if f := cmp.Or(p.looksLike(file), p.formatOf(file)); f != native {
-			return wrong(f.way(file), "%s is not in the language of nines", file)
+			return usageError(f.importHint(file), "%s is not in the language of nines", file)
 		}
-		model := &followed{file: file, beside: map[string]bool{}}
+		model := &watchedModel{file: file, used: map[string]bool{}}
 		if terminal {
 			watch.Follow(p.ctx, model.read, func([]byte) {
 				const clear = "\x1b[H\x1b[2J\x1b[3J"
@@ -54,9 +54,9 @@ and watch the downtime. Only this machine can see the page.`,
 				c.SetArgs([]string{file})
 				c.SilenceErrors, c.SilenceUsage = true, true
 				if err := c.Execute(); err != nil {
-					p.say(err)
+					p.printError(err)
 				}
-				model.names(evaluation)
+				model.noteUsedFiles(evaluation)
 			})
 			return nil
 		}
@@ -65,18 +65,12 @@ and watch the downtime. Only this machine can see the page.`,
 			Read:  model.read,
 			Write: model.write,
 			Answer: func(ctx context.Context, text []byte) live.Answer {
-				fresh := newProgram(nil, io.Discard, io.Discard) // it reads anew what the model names
-				defer model.names(fresh)
-				if typed, err := fresh.keep(file, text); err == nil { // also what was copied from elsewhere
-					text = typed
-				}
+				fresh, text := fromPage(file, text)
+				defer model.noteUsedFiles(fresh)
 				return live.Of(ctx, file, text, fresh.openBeside)
 			},
 			Plan: func(ctx context.Context, text []byte, target string) live.Plan {
-				fresh := newProgram(nil, io.Discard, io.Discard)
-				if typed, err := fresh.keep(file, text); err == nil {
-					text = typed
-				}
+				fresh, text := fromPage(file, text)
 				return live.PlanOf(ctx, file, text, target, fresh.openBeside)
 			},
 		}
@@ -90,29 +84,29 @@ and watch the downtime. Only this machine can see the page.`,
 	return c
 }
 
-// followed is a model file with those that it names.
-type followed struct {
-	file   string
-	mutex  sync.Mutex
-	beside map[string]bool
-	ends   string // of its lines
+// watchedModel is the file that nines watch follows, with the files that it uses.
+type watchedModel struct {
+	file  string
+	mutex sync.Mutex
+	used  map[string]bool
+	ends  string // of its lines
 }
 
-// names notes the files that a program has read for the model.
-func (f *followed) names(p *program) {
+// noteUsedFiles remembers the files that p has read for the model.
+func (f *watchedModel) noteUsedFiles(p *program) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
 	for name := range p.sources {
-		f.beside[name] = name != f.file
+		f.used[name] = name != f.file
 	}
 }
 
-// read gives the text of the model, and what the other files say now.
-func (f *followed) read() (text, others []byte, err error) {
+// read returns the text of the model, and the current texts of the files that it uses, joined.
+func (f *watchedModel) read() (text, others []byte, err error) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	for _, name := range slices.Sorted(maps.Keys(f.beside)) {
-		if f.beside[name] {
+	for _, name := range slices.Sorted(maps.Keys(f.used)) {
+		if f.used[name] {
 			text, _ := os.ReadFile(name) // one that is gone says nothing
 			others = append(append(others, text...), 0)
 		}
@@ -121,13 +115,23 @@ func (f *followed) read() (text, others []byte, err error) {
 	if _, err = fresh.read(f.file); fresh.sources[f.file] != nil {
 		err = nil // the page says what is wrong with it, even with a merge that was not finished
 	}
-	f.ends = fresh.ends[f.file]
+	f.ends = fresh.lineEndings[f.file]
 	return fresh.sources[f.file], others, err
 }
 
-// write saves the model, with the ends of lines that it has had.
-func (f *followed) write(text []byte) error {
+// write saves the model with its original line endings.
+func (f *watchedModel) write(text []byte) error {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
 	return replaceFile(f.file, textfile.WithEnds(text, f.ends))
+}
+
+// fromPage normalizes a text from the page as if it were read from the file. It also returns a program with empty caches,
+// which reads the files that the model uses anew.
+func fromPage(file string, text []byte) (*program, []byte) {
+	fresh := newProgram(nil, io.Discard, io.Discard)
+	if normal, err := fresh.remember(file, text); err == nil {
+		text = normal
+	}
+	return fresh, text
 }

@@ -9,7 +9,7 @@ import (
 // A model that is followed has one text, whatever saves it, and keeps its ends of lines.
 func TestFollowed(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "shop.nines")
-	f := &followed{file: file, beside: map[string]bool{}}
+	f := &watchedModel{file: file, used: map[string]bool{}}
 	for _, ends := range []string{"\r\n", "\n"} {
 		if err := os.WriteFile(file, []byte("a"+ends+"b"+ends), 0o666); err != nil {
 			t.Fatal(err)

@@ -13,12 +13,12 @@ type tick struct {
 	Label string
 }
 
-// axes are what stands about the inside of a plot: below it a line with marks and labels, on its left labels alone. Without marks
-// there is nothing below.
+// axes are the frame of a plot: a line with ticks and labels below it, and labels alone on its left. Without x ticks
+// nothing is drawn below.
 type axes struct {
-	x, y        span
-	across, up  []tick
-	label, unit string // below the labels of x, and turned beside those of y
+	x, y           span
+	xTicks, yTicks []tick
+	label, unit    string // below the labels of x, and turned beside those of y
 }
 
 const (
@@ -30,59 +30,59 @@ const (
 // place is where a value lies between the ends of a span, as a share.
 func (s span) place(x float64) float64 { return (x - s.low) / (s.high - s.low) }
 
-// line is how high a line of labels is, and how far its baseline is above the lower end.
-func line(t Type) (height, baseline vg.Length) {
+// lineMetrics returns the height of a line of labels, and that of its baseline above its lower edge.
+func lineMetrics(t Type) (height, baseline vg.Length) {
 	e := t.style().FontExtents()
 	return e.Ascent + e.Descent, t.Size + e.Descent - e.Ascent
 }
 
-// beside is how wide the labels of y are.
-func (a *axes) beside(t Type) vg.Length {
+// labelWidth is the width of the widest label of y.
+func (a *axes) labelWidth(t Type) vg.Length {
 	widest := vg.Length(0)
-	for _, k := range a.up {
+	for _, k := range a.yTicks {
 		widest = max(widest, t.Width(k.Label))
 	}
 	return widest
 }
 
-// inside is what the axes leave of a canvas.
+// inside returns the part of a canvas that is left for the plot.
 func (a *axes) inside(c draw.Canvas) draw.Canvas {
 	t := Type{Size: labelSize}
-	height, _ := line(t)
+	height, _ := lineMetrics(t)
 	c.Min.X += axisGap
 	if a.unit != "" {
 		c.Min.X += height + t.style().FontExtents().Descent + axisGap
 	}
-	if w := a.beside(t); w > 0 {
+	if w := a.labelWidth(t); w > 0 {
 		c.Min.X += w + t.Width(" ")
 	}
-	if len(a.across) > 0 {
+	if len(a.xTicks) > 0 {
 		c.Min.Y += height + markLength + axisWidth/2
 	}
 	if a.label != "" {
 		c.Min.Y += height + axisGap
 	}
-	right, top := []reach{{0.5, t.Width(a.label) / 2}}, []reach{{0.5, t.Width(a.unit) / 2}}
-	for _, k := range a.across {
-		right = append(right, reach{a.x.place(k.Value), t.Width(k.Label) / 2})
+	right, top := []overhang{{0.5, t.Width(a.label) / 2}}, []overhang{{0.5, t.Width(a.unit) / 2}}
+	for _, k := range a.xTicks {
+		right = append(right, overhang{a.x.place(k.Value), t.Width(k.Label) / 2})
 	}
-	for _, k := range a.up {
+	for _, k := range a.yTicks {
 		if k.Label != "" {
-			top = append(top, reach{a.y.place(k.Value), height / 2})
+			top = append(top, overhang{a.y.place(k.Value), height / 2})
 		}
 	}
-	c.Max.X, c.Max.Y = end(c.Min.X, c.Max.X, right), end(c.Min.Y, c.Max.Y, top)
+	c.Max.X, c.Max.Y = axisEnd(c.Min.X, c.Max.X, right), axisEnd(c.Min.Y, c.Max.Y, top)
 	return c
 }
 
-// A reach is how far a label goes beyond the place that it marks.
-type reach struct {
+// An overhang is how far a label extends beyond the place that it marks.
+type overhang struct {
 	place  float64
 	beyond vg.Length
 }
 
-// end is where an axis from low must end for all labels to end at high.
-func end(low, high vg.Length, labels []reach) vg.Length {
+// axisEnd is where an axis from low must end for all labels to end at high.
+func axisEnd(low, high vg.Length, labels []overhang) vg.Length {
 	farthest, last := high, high
 	for _, r := range labels {
 		if at := low + vg.Length(r.place)*(high-low) + r.beyond; at > farthest && r.place > 0 && r.place <= 1 {
@@ -96,27 +96,27 @@ func end(low, high vg.Length, labels []reach) vg.Length {
 func (a *axes) draw(c draw.Canvas, theme *Theme) {
 	in := a.inside(c)
 	ink, muted := Type{labelSize, false, theme.Ink}, Type{labelSize, false, theme.Muted}
-	height, baseline := line(ink)
+	height, baseline := lineMetrics(ink)
 	stroke := draw.LineStyle{Color: theme.Muted, Width: axisWidth}
 	y := c.Min.Y
 	if a.label != "" {
 		ink.Write(c, vg.Point{X: in.Center().X, Y: y + baseline}, About, a.label)
 		y += height + axisGap
 	}
-	for _, k := range a.across {
+	for _, k := range a.xTicks {
 		if k.Label != "" {
 			muted.Write(c, vg.Point{X: in.X(a.x.place(k.Value)), Y: y + baseline}, About, k.Label)
 		}
 	}
 	y += height
-	for _, k := range a.across {
+	for _, k := range a.xTicks {
 		x, from := in.X(a.x.place(k.Value)), y
 		if k.Label == "" {
 			from += markLength / 2
 		}
 		c.StrokeLine2(stroke, x, from, x, y+markLength)
 	}
-	if len(a.across) > 0 {
+	if len(a.xTicks) > 0 {
 		c.StrokeLine2(stroke, in.Min.X, y+markLength, in.Max.X, y+markLength)
 	}
 
@@ -129,8 +129,8 @@ func (a *axes) draw(c draw.Canvas, theme *Theme) {
 		c.Pop()
 		x += height + descent + axisGap
 	}
-	x += a.beside(muted)
-	for _, k := range a.up {
+	x += a.labelWidth(muted)
+	for _, k := range a.yTicks {
 		if k.Label != "" {
 			muted.Write(c, vg.Point{X: x, Y: in.Y(a.y.place(k.Value)) + baseline - height/2}, Left, k.Label)
 		}

@@ -33,7 +33,7 @@ type Bar struct {
 
 const (
 	spacing = 9   // between rows
-	widest  = 0.4 // share of the width that names may take
+	maxNameShare  = 0.4 // share of the width that names may take
 )
 
 // barHeight fits one bar of a row or several.
@@ -54,7 +54,7 @@ func (b *Bars) Size() (width, height vg.Length) {
 
 // Narrow is a shape for a phone.
 func (b *Bars) Narrow() (width, height vg.Length) {
-	return narrow, vg.Length(len(b.Rows))*b.rowHeight() + b.FrameHeight(narrow, b.legend(ThemeOf("light")))
+	return phoneWidth, vg.Length(len(b.Rows))*b.rowHeight() + b.FrameHeight(phoneWidth, b.legend(ThemeOf("light")))
 }
 
 func (b *Bars) legend(t *Theme) []Key {
@@ -81,7 +81,7 @@ func (b *Bars) Draw(c draw.Canvas, t *Theme) (drawn bool) {
 			texts, longest = max(texts, amount.Width(bar.Text)), max(longest, bar.Length)
 		}
 	}
-	names = min(names, widest*(c.Max.X-c.Min.X))
+	names = min(names, maxNameShare*(c.Max.X-c.Min.X))
 	left, room := c.Min.X+names+gap, c.Max.X-c.Min.X-names-2*gap-texts
 	y, height := c.Max.Y, b.barHeight()
 	for _, r := range b.Rows {

@@ -9,9 +9,8 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// canvas is what pdf and svg have in common: how to draw, and the
-// map from the coordinates in use, y upwards, to those of the document, y
-// downwards.
+// canvas is the state that pdf and svg share: the pen, and the transform from drawing coordinates (y up) to those of
+// the document (y down).
 type canvas struct {
 	width, height vg.Length
 	pen           pen
@@ -19,18 +18,18 @@ type canvas struct {
 }
 
 type pen struct {
-	width  vg.Length
-	dashes []vg.Length
-	offset vg.Length
-	colour color.NRGBA
-	moved  matrix
+	width     vg.Length
+	dashes    []vg.Length
+	offset    vg.Length
+	colour    color.NRGBA
+	transform matrix
 }
 
 // matrix is an affine map: x' = a x + c y + e, y' = b x + d y + f.
 type matrix struct{ a, b, c, d, e, f float64 }
 
-// after is the map that does n first.
-func (m matrix) after(n matrix) matrix {
+// times returns the transform that applies n first, then m.
+func (m matrix) times(n matrix) matrix {
 	return matrix{
 		m.a*n.a + m.c*n.b, m.b*n.a + m.d*n.b, m.a*n.c + m.c*n.d, m.b*n.c + m.d*n.d,
 		m.a*n.e + m.c*n.f + m.e, m.b*n.e + m.d*n.f + m.f,
@@ -40,20 +39,20 @@ func (m matrix) after(n matrix) matrix {
 // angle in degrees, clockwise in the document, by which text is turned.
 func (m matrix) angle() float64 { return math.Atan2(m.b, m.a)*180/math.Pi + 0 }
 
-// stretched is a length in the document.
-func (s *canvas) stretched(l vg.Length) float64 {
-	m := s.pen.moved
+// scaled converts a length to the units of the document.
+func (s *canvas) scaled(l vg.Length) float64 {
+	m := s.pen.transform
 	return float64(l) * math.Sqrt(math.Abs(m.a*m.d-m.b*m.c))
 }
 
 // at is a point of the document.
 func (s *canvas) at(p vg.Point) (x, y float64) {
-	m, x, y := s.pen.moved, float64(p.X), float64(p.Y)
+	m, x, y := s.pen.transform, float64(p.X), float64(p.Y)
 	return m.a*x + m.c*y + m.e, m.b*x + m.d*y + m.f
 }
 
 func newCanvas(width, height vg.Length) canvas {
-	return canvas{width: width, height: height, pen: pen{width: 1, colour: color.NRGBA{A: 255}, moved: matrix{1, 0, 0, -1, 0, float64(height)}}}
+	return canvas{width: width, height: height, pen: pen{width: 1, colour: color.NRGBA{A: 255}, transform: matrix{1, 0, 0, -1, 0, float64(height)}}}
 }
 
 func (s *canvas) Size() (vg.Length, vg.Length) { return s.width, s.height }
@@ -73,14 +72,16 @@ func (s *canvas) SetColor(c color.Color) {
 
 func (s *canvas) Rotate(radians float64) {
 	sin, cos := math.Sincos(radians)
-	s.pen.moved = s.pen.moved.after(matrix{cos, sin, -sin, cos, 0, 0})
+	s.pen.transform = s.pen.transform.times(matrix{cos, sin, -sin, cos, 0, 0})
 }
 
 func (s *canvas) Translate(p vg.Point) {
-	s.pen.moved = s.pen.moved.after(matrix{1, 0, 0, 1, float64(p.X), float64(p.Y)})
+	s.pen.transform = s.pen.transform.times(matrix{1, 0, 0, 1, float64(p.X), float64(p.Y)})
 }
 
-func (s *canvas) Scale(x, y float64) { s.pen.moved = s.pen.moved.after(matrix{x, 0, 0, y, 0, 0}) }
+func (s *canvas) Scale(x, y float64) {
+	s.pen.transform = s.pen.transform.times(matrix{x, 0, 0, y, 0, 0})
+}
 
 func (s *canvas) Push() { s.stack = append(s.stack, s.pen) }
 

@@ -38,8 +38,8 @@ type Responsive interface {
 	Narrow() (width, height vg.Length)
 }
 
-// narrow is the width of pictures for phones.
-const narrow = 360
+// phoneWidth is the width of pictures for phones.
+const phoneWidth = 360
 
 // A format is one that a picture can be written in.
 type format struct {
@@ -60,8 +60,8 @@ var formats = []format{
 // Formats lists their names.
 func Formats() []string { return lists.Map(formats, func(f format) string { return f.name }) }
 
-// largest side of a picture, in units; a PNG then takes 256 MB of memory.
-const largest = 4000
+// maxSide side of a picture, in units; a PNG then takes 256 MB of memory.
+const maxSide = 4000
 
 // Options say how a picture is written. Width and Height of 0 leave the size
 // to the picture.
@@ -80,8 +80,8 @@ func Write(w io.Writer, p Picture, o Options) error {
 	if o.Width > 0 {
 		width, height = vg.Length(o.Width), vg.Length(o.Height)
 	}
-	if width > largest || height > largest {
-		return fmt.Errorf("a picture of %.0f x %.0f, at most %d x %d are drawn", width, height, largest, largest)
+	if width > maxSide || height > maxSide {
+		return fmt.Errorf("a picture of %.0f x %.0f, at most %d x %d are drawn", width, height, maxSide, maxSide)
 	}
 	c := formats[slices.Index(Formats(), o.Format)].canvas(width, height, p.Title())
 	if !paint(c, p, o.Theme) {

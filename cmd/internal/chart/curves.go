@@ -42,7 +42,7 @@ func (g *Curves) Size() (width, height vg.Length) { return 800, 450 }
 
 // Narrow is a shape for a phone.
 func (g *Curves) Narrow() (width, height vg.Length) {
-	return narrow, 260 + g.FrameHeight(narrow, g.legend(ThemeOf("light")))
+	return phoneWidth, 260 + g.FrameHeight(phoneWidth, g.legend(ThemeOf("light")))
 }
 
 // style of line i.
@@ -106,15 +106,15 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 
 // spans are the stretches of both axes that are shown.
 func (g *Curves) spans() (x, y span) {
-	x, y = empty(), empty()
+	x, y = emptySpan(), emptySpan()
 	for _, l := range g.Lines {
 		for _, p := range l.Points {
-			x.take(&g.X, p.X, 0, 0)
-			y.take(&g.Y, p.Y, p.Low, p.High)
+			x.include(&g.X, p.X, 0, 0)
+			y.include(&g.Y, p.Y, p.Low, p.High)
 		}
 	}
 	for _, m := range g.Marks {
-		y.take(&g.Y, m.At, 0, 0)
+		y.include(&g.Y, m.At, 0, 0)
 	}
 	y = y.padded(0.06)
 	if x.low >= x.high {
@@ -135,13 +135,13 @@ func (g *Curves) spans() (x, y span) {
 func (g *Curves) axes(x, y span, width, height vg.Length) *axes {
 	const lineRoom = 42 // for each label of Y
 	across, unit := g.X.ticks(x, max(2, int(width/labelRoom)))
-	thin(across, x, width-labelRoom, labelWidth)
-	a := &axes{x: x, y: y, across: across, label: Clean(g.X.Label)}
+	thinLabels(across, x, width-labelRoom, labelWidth)
+	a := &axes{x: x, y: y, xTicks: across, label: Clean(g.X.Label)}
 	if unit != "" && g.X.Label != "" {
 		a.label += " (" + unit + ")"
 	}
-	a.up, a.unit = g.Y.ticks(y, max(2, int(height/lineRoom)))
-	thin(a.up, y, max(height-lineRoom, 1), func(string) vg.Length { return labelSize * leading })
+	a.yTicks, a.unit = g.Y.ticks(y, max(2, int(height/lineRoom)))
+	thinLabels(a.yTicks, y, max(height-lineRoom, 1), func(string) vg.Length { return labelSize * leading })
 	return a
 }
 
@@ -165,7 +165,7 @@ func (g *Curves) plane(c draw.Canvas, t *Theme, a *axes) *plane {
 
 // labels are the ticks of Y that have one.
 func (n *plane) labels() []tick {
-	return lists.Filter(n.axes.up, func(k tick) bool { return k.Label != "" })
+	return lists.Filter(n.axes.yTicks, func(k tick) bool { return k.Label != "" })
 }
 
 // at is the point of the canvas for a value, and whether there is one.
@@ -190,7 +190,7 @@ func (n *plane) band(t *Theme, i int) {
 		}
 		return math.Pow(10, n.axes.y.low)
 	}
-	for _, points := range pieces(n.g.Lines[i].Points, func(p Point) bool { return p.Low < p.High }) {
+	for _, points := range runs(n.g.Lines[i].Points, func(p Point) bool { return p.Low < p.High }) {
 		var upper, lower []vg.Point
 		for _, p := range points {
 			if high, ok := n.at(p.X, inside(p.High)); ok {
@@ -203,8 +203,8 @@ func (n *plane) band(t *Theme, i int) {
 	}
 }
 
-// pieces cuts points where keep does not hold.
-func pieces(points []Point, keep func(Point) bool) [][]Point {
+// runs splits points into the longest runs for which keep holds.
+func runs(points []Point, keep func(Point) bool) [][]Point {
 	var list [][]Point
 	for i, p := range points {
 		switch {
@@ -223,7 +223,7 @@ func (n *plane) line(t *Theme, i int) {
 	c, d := n.g.style(t, i)
 	all := n.g.Lines[i].Points
 	placed := func(p Point) bool { _, ok := n.at(p.X, p.Y); return ok }
-	for _, points := range pieces(all, placed) {
+	for _, points := range runs(all, placed) {
 		var line []vg.Point
 		for _, p := range points {
 			q, _ := n.at(p.X, p.Y)

@@ -7,8 +7,7 @@ import (
 	"nines/cmd/internal/lists"
 )
 
-// A Distribution is that of a time: the share above it, and below that the
-// share in each stretch.
+// A Distribution is a chart of the distribution of a time: the survival function above, a histogram below.
 type Distribution struct {
 	Caption
 	X       Axis
@@ -26,7 +25,7 @@ func (g *Distribution) Size() (width, height vg.Length) { return 800, 560 }
 
 // Narrow is a shape for a phone.
 func (g *Distribution) Narrow() (width, height vg.Length) {
-	return narrow, 400 + g.FrameHeight(narrow, nil)
+	return phoneWidth, 400 + g.FrameHeight(phoneWidth, nil)
 }
 
 // Draw puts the chart on c.
@@ -43,7 +42,7 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 	const upper = 0.6 // share of the height that the shares above take
 	width, height := c.Max.X-c.Min.X, c.Max.Y-c.Min.Y
 	top, bottom := curves.axes(x, span{0, 1}, width, upper*height), bins.axes(x, span{0, mass.high}, width, (1-upper)*height)
-	top.across, top.label = nil, ""
+	top.xTicks, top.label = nil, ""
 	split := c.Min.Y + (1-upper)*height
 	above, below := c, c
 	above.Min.Y, below.Max.Y = split+2*gap, split-noteSize*leading

@@ -46,7 +46,7 @@ func (g *Dots) Size() (width, height vg.Length) {
 
 // Narrow is a shape for a phone.
 func (g *Dots) Narrow() (width, height vg.Length) {
-	return narrow, g.room(narrow)
+	return phoneWidth, g.room(phoneWidth)
 }
 
 // room is the height that is needed at a width; a single row has that of two, or
@@ -92,17 +92,17 @@ func (g *Dots) Draw(c draw.Canvas, t *Theme) (drawn bool) {
 		return false
 	}
 	name, label := Type{textSize, false, t.Ink}, Type{labelSize, false, t.Muted}
-	names, s := vg.Length(0), empty()
+	names, s := vg.Length(0), emptySpan()
 	for _, r := range g.Rows {
 		names = max(names, name.Width(r.Name))
 		for _, d := range r.Dots {
-			s.take(&g.X, d.Value, d.Low, d.High)
+			s.include(&g.X, d.Value, d.Low, d.High)
 		}
 		if r.Required > 0 {
-			s.take(&g.X, r.Required, 0, 0)
+			s.include(&g.X, r.Required, 0, 0)
 		}
 	}
-	names = min(names, widest*(c.Max.X-c.Min.X))
+	names = min(names, maxNameShare*(c.Max.X-c.Min.X))
 	columns, texts := g.columns(c.Max.X - c.Min.X)
 	area := draw.Crop(c, names+2*gap, -2*gap-texts, axisRoom, 0)
 	if g.X.PerYear {
@@ -120,7 +120,7 @@ func (g *Dots) Draw(c draw.Canvas, t *Theme) (drawn bool) {
 
 	width := area.Max.X - area.Min.X
 	list, _ := g.X.ticks(s, max(2, int(width/labelRoom)))
-	thin(list, s, width, labelWidth)
+	thinLabels(list, s, width, labelWidth)
 	for _, tick := range list {
 		if tick.Label == "" {
 			continue

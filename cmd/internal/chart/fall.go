@@ -8,7 +8,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// A Fall is an amount that goes down step by step towards a goal: each bar reaches from what was left before to what is left after.
+// A Fall is a waterfall chart: an amount that goes down step by step towards a goal.
 type Fall struct {
 	Caption
 	From, To, Goal Bar
@@ -45,7 +45,7 @@ func (f *Fall) Size() (width, height vg.Length) {
 }
 
 // Narrow is a shape for a phone.
-func (f *Fall) Narrow() (width, height vg.Length) { return narrow, f.height(narrow) }
+func (f *Fall) Narrow() (width, height vg.Length) { return phoneWidth, f.height(phoneWidth) }
 
 func (f *Fall) legend(t *Theme) []Key {
 	list := []Key{{Name: f.Goal.Text, Colour: t.Alarm, Upright: true}}
@@ -72,7 +72,7 @@ func (f *Fall) Draw(c draw.Canvas, t *Theme) bool {
 	for _, d := range f.Steps {
 		names = max(names, name.Width(d.Name))
 	}
-	names = min(names, widest*(c.Max.X-c.Min.X))
+	names = min(names, maxNameShare*(c.Max.X-c.Min.X))
 	left := c.Min.X + names + gap
 	if above {
 		left, names = c.Min.X, c.Max.X-c.Min.X

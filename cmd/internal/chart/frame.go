@@ -7,7 +7,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// A Caption is what a chart says around itself.
+// A Caption is the text around a chart.
 type Caption struct {
 	Head   string // what is shown
 	Below  string // what is measured, in which unit; may be ""
@@ -69,7 +69,7 @@ func (k Caption) Frame(c draw.Canvas, t *Theme, legend []Key) (inner draw.Canvas
 
 // FrameHeight is the height that Frame takes of a canvas so wide.
 func (k Caption) FrameHeight(width vg.Length, legend []Key) vg.Length {
-	const tall = 10 * largest
+	const tall = 10 * maxSide
 	inner, _ := k.Frame(draw.New(newSVG(width, tall, "")), ThemeOf("light"), legend)
 	return tall - (inner.Max.Y - inner.Min.Y)
 }

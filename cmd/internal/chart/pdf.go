@@ -46,8 +46,8 @@ func (d *pdf) Stroke(p vg.Path) {
 		return
 	}
 	d.ink(d.doc.SetDrawColor)
-	d.doc.SetLineWidth(d.stretched(d.pen.width))
-	d.doc.SetDashPattern(lists.Map(d.pen.dashes, d.stretched), d.stretched(d.pen.offset))
+	d.doc.SetLineWidth(d.scaled(d.pen.width))
+	d.doc.SetDashPattern(lists.Map(d.pen.dashes, d.scaled), d.scaled(d.pen.offset))
 	d.path(p)
 	d.doc.DrawPath("D")
 }
@@ -88,11 +88,11 @@ func (d *pdf) FillString(f font.Face, at vg.Point, text string) {
 		}
 		d.doc.AddUTF8FontFromBytes("sans", style, typeface.Bytes())
 	}
-	d.doc.SetFont("sans", style, d.stretched(f.Font.Size))
+	d.doc.SetFont("sans", style, d.scaled(f.Font.Size))
 	d.ink(d.doc.SetTextColor)
 	x, y := d.at(at)
 	d.doc.TransformBegin()
-	d.doc.TransformRotate(-d.pen.moved.angle(), x, y)
+	d.doc.TransformRotate(-d.pen.transform.angle(), x, y)
 	d.doc.Text(x, y, text)
 	d.doc.TransformEnd()
 }

@@ -38,8 +38,7 @@ type Axis struct {
 	Whole   bool // only whole numbers make sense
 }
 
-// place maps a value to the plane of the chart, to NaN where it has no place:
-// 0 on a scale of ratios, and 100 % on one of nines.
+// place maps a value to its coordinate, or to NaN if it has none: 0 on a log scale, 100 % on a scale of nines.
 func (a *Axis) place(x float64) float64 {
 	switch {
 	case a.Of == Down:
@@ -55,14 +54,14 @@ func (a *Axis) place(x float64) float64 {
 	return x
 }
 
-// span is a stretch of an axis, in its plane.
+// span is an interval of coordinates on an axis.
 type span struct{ low, high float64 }
 
-// empty takes in nothing yet.
-func empty() span { return span{math.Inf(1), math.Inf(-1)} }
+// emptySpan returns a span that includes nothing.
+func emptySpan() span { return span{math.Inf(1), math.Inf(-1)} }
 
-// take makes room for a value, and for its interval where there is one.
-func (s *span) take(a *Axis, x, low, high float64) {
+// include widens the span to a value, and to its interval if it has one.
+func (s *span) include(a *Axis, x, low, high float64) {
 	for i, x := range []float64{x, low, high} {
 		if x = a.place(x); !math.IsNaN(x) && (i == 0 || low < high) {
 			s.low, s.high = min(s.low, x), max(s.high, x)
@@ -85,15 +84,15 @@ func (a *Axis) ticks(s span, wanted int) (list []tick, unit string) {
 	const few = 0.5 // powers of ten: less is labelled in equal steps
 	switch near := s.high-s.low < few; {
 	case a.Of == Down:
-		list = a.nines(s, wanted)
+		list = a.ninesTicks(s, wanted)
 	case a.Log && near && a.Of == Time:
-		list = a.equal(span{math.Pow(10, s.low), math.Pow(10, s.high)}, wanted, duration)
+		list = a.linearTicks(span{math.Pow(10, s.low), math.Pow(10, s.high)}, wanted, duration)
 	case a.Log && near:
-		list = a.equal(span{math.Pow(10, s.low), math.Pow(10, s.high)}, wanted, short)
+		list = a.linearTicks(span{math.Pow(10, s.low), math.Pow(10, s.high)}, wanted, short)
 	case a.Log && a.Of == Time:
-		list = logTimes(s, wanted)
+		list = logTimeTicks(s, wanted)
 	case a.Log:
-		list = decades(s, wanted)
+		list = decadeTicks(s, wanted)
 	case a.Of == Time:
 		u := timeUnits[len(timeUnits)-1]
 		for _, longer := range slices.Backward(timeUnits) {
@@ -102,28 +101,25 @@ func (a *Axis) ticks(s span, wanted int) (list []tick, unit string) {
 				u = longer
 			}
 		}
-		list, unit = steps(s, wanted, u.seconds, u.steps, ""), u.plural
+		list, unit = stepTicks(s, wanted, u.seconds, u.steps, ""), u.plural
 	case a.Of == Share:
-		list = steps(s, wanted, 0.01, nil, " %")
+		list = stepTicks(s, wanted, 0.01, nil, " %")
 	case a.Of == Complement:
-		list = a.equal(span{-s.high, -s.low}, wanted, remainder)
+		list = a.linearTicks(span{-s.high, -s.low}, wanted, oneMinus)
 	case a.Whole:
-		list = steps(s, min(wanted, max(1, int(s.high-s.low))), 1, nil, "")
+		list = stepTicks(s, min(wanted, max(1, int(s.high-s.low))), 1, nil, "")
 	default:
-		list = steps(s, wanted, 1, nil, "")
+		list = stepTicks(s, wanted, 1, nil, "")
 	}
 	slices.SortFunc(list, func(s, t tick) int { return cmp.Compare(s.Value, t.Value) })
 	return list, unit
 }
 
-// thin takes the labels away that would touch others on an axis so long. The
-// shortest stay, since they are the roundest; room is what a label takes.
-func thin(list []tick, s span, length vg.Length, room func(label string) vg.Length) {
+// thinLabels removes the labels that would touch others on an axis of some length. The shortest stay, as they are the
+// roundest; room gives the space that a label takes.
+func thinLabels(list []tick, s span, length vg.Length, room func(label string) vg.Length) {
 	at := func(i int) vg.Length { return length * vg.Length((list[i].Value-s.low)/(s.high-s.low)) }
-	order := make([]int, len(list))
-	for i := range order {
-		order[i] = i
-	}
+	order := lists.Indexes(len(list))
 	slices.SortStableFunc(order, func(i, j int) int {
 		return cmp.Compare(utf8.RuneCountInString(list[i].Label), utf8.RuneCountInString(list[j].Label))
 	})
@@ -173,20 +169,19 @@ func multiples(s span, step float64) []float64 {
 	return list
 }
 
-// steps marks multiples of a round number of units: the first of those known that
-// is long enough, if there is one.
-func steps(s span, wanted int, unit float64, known []float64, name string) []tick {
+// stepTicks marks multiples of a round number of units. The step is the first of known that is long enough, or else
+// niceStep.
+func stepTicks(s span, wanted int, unit float64, known []float64, name string) []tick {
 	s = span{s.low / unit, s.high / unit}
 	step, decimals := niceStep(s.high-s.low, wanted)
 	if i := slices.IndexFunc(known, func(k float64) bool { return (s.high-s.low)/k <= float64(wanted) }); i >= 0 {
 		step, decimals = known[i], 0
 	}
-	return lists.Map(multiples(s, step), func(x float64) tick { return tick{Value: x * unit, Label: plain(x, decimals) + name} })
+	return lists.Map(multiples(s, step), func(x float64) tick { return tick{Value: x * unit, Label: fixedPoint(x, decimals) + name} })
 }
 
-// equal marks values that are equally far from each other, wherever the scale has
-// them.
-func (a *Axis) equal(values span, wanted int, label func(float64) string) []tick {
+// linearTicks marks equally spaced values, whatever the scale of the axis.
+func (a *Axis) linearTicks(values span, wanted int, label func(float64) string) []tick {
 	step, _ := niceStep(values.high-values.low, wanted)
 	var list []tick
 	for _, x := range multiples(values, step) {
@@ -197,9 +192,9 @@ func (a *Axis) equal(values span, wanted int, label func(float64) string) []tick
 	return list
 }
 
-// decades marks powers of ten, and twice and five times them where there are
+// decadeTicks marks powers of ten, and twice and five times them where there are
 // few; s is in logarithms.
-func decades(s span, wanted int) []tick {
+func decadeTicks(s span, wanted int) []tick {
 	every := int(math.Ceil((s.high - s.low) / float64(wanted)))
 	var list []tick
 	for e := int(math.Floor(s.low)); e <= int(math.Ceil(s.high)); e++ {
@@ -214,9 +209,9 @@ func decades(s span, wanted int) []tick {
 	return within(s, list)
 }
 
-// nines marks whole nines where there are several within s. Closer up it marks
+// ninesTicks marks whole nines where there are several within s. Closer up it marks
 // what is missing in steps of 1, 2, 5, and closer still in equal steps.
-func (a *Axis) nines(s span, wanted int) []tick {
+func (a *Axis) ninesTicks(s span, wanted int) []tick {
 	whole := math.Floor(s.high) - math.Ceil(s.low) + 1
 	every := max(1, int(math.Ceil(whole/float64(wanted))))
 	for _, mantissas := range [][]float64{{1}, {1, 2, 5}, {1, 2, 3, 4, 5, 6, 7, 8, 9}} {
@@ -232,23 +227,23 @@ func (a *Axis) nines(s span, wanted int) []tick {
 			return list
 		}
 	}
-	return a.equal(span{math.Pow(10, -s.high), min(math.Pow(10, -s.low), 1)}, wanted, remainder)
+	return a.linearTicks(span{math.Pow(10, -s.high), min(math.Pow(10, -s.low), 1)}, wanted, oneMinus)
 }
 
 // availability writes 1 - u for a round u. Past nine nines it counts them.
 func availability(u float64) string {
-	if n := -math.Log10(u); u > 0 && n > mostWritten+1e-9 && math.Abs(n-math.Round(n)) < 1e-9 {
+	if n := -math.Log10(u); u > 0 && n > maxNinesWritten+1e-9 && math.Abs(n-math.Round(n)) < 1e-9 {
 		return fmt.Sprintf("%.0f nines", n)
 	}
-	return remainder(u)
+	return oneMinus(u)
 }
 
-// mostWritten is how many nines are written out.
-const mostWritten = 9
+// maxNinesWritten is how many nines are written out.
+const maxNinesWritten = 9
 
-// remainder writes 1 - u for a round u, with all its digits: "99.95 %".
-func remainder(u float64) string {
-	if u > 0 && -math.Log10(u) > mostWritten+1e-9 {
+// oneMinus writes 1 - u for a round u, with all its digits: "99.95 %".
+func oneMinus(u float64) string {
+	if u > 0 && -math.Log10(u) > maxNinesWritten+1e-9 {
 		return "1 - " + short(u)
 	}
 	const digits = 1e12 // after the point, all of a round one

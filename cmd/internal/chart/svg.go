@@ -36,12 +36,12 @@ func (s *svg) Stroke(p vg.Path) {
 	if s.pen.width <= 0 {
 		return
 	}
-	fmt.Fprintf(&s.body, `<path d="%s" fill="none" %s stroke-width="%s"`, s.path(p), s.ink("stroke"), decimals(s.stretched(s.pen.width)))
+	fmt.Fprintf(&s.body, `<path d="%s" fill="none" %s stroke-width="%s"`, s.path(p), s.ink("stroke"), decimals(s.scaled(s.pen.width)))
 	if len(s.pen.dashes) > 0 {
-		fmt.Fprintf(&s.body, ` stroke-dasharray="%s"`, decimals(lists.Map(s.pen.dashes, s.stretched)...))
+		fmt.Fprintf(&s.body, ` stroke-dasharray="%s"`, decimals(lists.Map(s.pen.dashes, s.scaled)...))
 	}
 	if s.pen.offset != 0 {
-		fmt.Fprintf(&s.body, ` stroke-dashoffset="%s"`, decimals(s.stretched(s.pen.offset)))
+		fmt.Fprintf(&s.body, ` stroke-dashoffset="%s"`, decimals(s.scaled(s.pen.offset)))
 	}
 	s.body.WriteString("/>\n")
 }
@@ -63,14 +63,14 @@ func (s *svg) FillString(f font.Face, at vg.Point, text string) {
 		return
 	}
 	x, y := s.at(at)
-	fmt.Fprintf(&s.body, `<text x="%s" y="%s" font-size="%s"`, decimals(x), decimals(y), decimals(s.stretched(f.Font.Size)))
-	if width := s.stretched(f.Width(text)); width > 0 {
+	fmt.Fprintf(&s.body, `<text x="%s" y="%s" font-size="%s"`, decimals(x), decimals(y), decimals(s.scaled(f.Font.Size)))
+	if width := s.scaled(f.Width(text)); width > 0 {
 		fmt.Fprintf(&s.body, ` textLength="%s" lengthAdjust="spacingAndGlyphs"`, decimals(width))
 	}
 	if bold(f.Font) {
 		s.body.WriteString(` font-weight="bold"`)
 	}
-	if angle := s.pen.moved.angle(); angle != 0 {
+	if angle := s.pen.transform.angle(); angle != 0 {
 		fmt.Fprintf(&s.body, ` transform="rotate(%s)"`, decimals(angle, x, y))
 	}
 	fmt.Fprintf(&s.body, " %s>%s</text>\n", s.ink("fill"), escaped(text))

@@ -24,8 +24,8 @@ const (
 	noteSize  = 9.5
 )
 
-// letters are the two faces that pictures are written in.
-var letters = sync.OnceValue(func() text.Plain {
+// fonts are the two faces that pictures are written in.
+var fonts = sync.OnceValue(func() text.Plain {
 	var faces font.Collection
 	for weight, file := range map[stdfont.Weight][]byte{stdfont.WeightNormal: liberationsansregular.TTF, stdfont.WeightBold: liberationsansbold.TTF} {
 		face, err := opentype.Parse(file)
@@ -37,7 +37,7 @@ var letters = sync.OnceValue(func() text.Plain {
 	return text.Plain{Fonts: font.NewCache(faces)}
 })
 
-// A Type is how letters look. What it writes is clean.
+// A Type is a font size, weight and colour. It writes text through Clean.
 type Type struct {
 	Size   vg.Length
 	Bold   bool
@@ -50,7 +50,7 @@ func (t Type) style() text.Style {
 	if t.Bold {
 		f.Weight = stdfont.WeightBold
 	}
-	return text.Style{Color: t.Colour, Font: f, Handler: letters()}
+	return text.Style{Color: t.Colour, Font: f, Handler: fonts()}
 }
 
 // Width of a text.

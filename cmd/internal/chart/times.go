@@ -25,9 +25,8 @@ var timeUnits = []struct {
 	{"ns", "nanoseconds", 1e-9, nil},
 }
 
-// logTimes marks times that one would say, on a scale of ratios: multiples of
-// every unit up to the next longer one.
-func logTimes(s span, wanted int) []tick {
+// logTimeTicks marks round times on a log scale: multiples of each unit up to the next longer one.
+func logTimeTicks(s span, wanted int) []tick {
 	var list []tick
 	for _, pick := range [][]float64{{1, 2, 5, 10, 20, 30, 100}, {1, 10, 30, 100}, {1, 10, 100}, {1}} {
 		list = nil
@@ -42,7 +41,7 @@ func logTimes(s span, wanted int) []tick {
 					if power > 1 && u.name != "y" || x >= 0.9*limit {
 						break
 					}
-					label := plain(m*power, 0)
+					label := fixedPoint(m*power, 0)
 					if m*power >= 1e9 {
 						label = short(m * power)
 					}
@@ -67,7 +66,7 @@ func duration(seconds float64) string {
 		switch x := seconds / u.seconds; {
 		case x < 0.995 || u.name == "mo":
 		case x >= 9.95:
-			return plain(x, 0) + " " + u.name
+			return fixedPoint(x, 0) + " " + u.name
 		default:
 			return strings.TrimSuffix(strconv.FormatFloat(x, 'f', 1, 64), ".0") + " " + u.name
 		}
@@ -75,8 +74,8 @@ func duration(seconds float64) string {
 	return short(seconds) + " s"
 }
 
-// plain writes x with so many decimals, thousands apart from ten thousand on.
-func plain(x float64, decimals int) string {
+// fixedPoint writes x with a number of decimals, and from 10 000 on with spaces between thousands.
+func fixedPoint(x float64, decimals int) string {
 	text := strconv.FormatFloat(x+0, 'f', decimals, 64)
 	whole, fraction, _ := strings.Cut(text, ".")
 	if len(strings.TrimPrefix(whole, "-")) > 4 {

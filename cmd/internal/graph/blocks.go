@@ -30,21 +30,20 @@ func Blocks(s *Subject, target model.Target) (*Graph, error) {
 	if again {
 		d.out.Note = "* one thing, drawn more than once"
 	}
-	d.tellHidden(&d.out)
-	d.tellShares(&d.out)
+	d.noteHidden(&d.out)
+	d.addShareLines(&d.out)
 	return &d.out, nil
 }
 
-// A diagram is a block diagram in the making. Its builder describes the blocks.
-//
-// What is drawn so far ends in edges that lead nowhere yet.
+// A diagram is a block diagram being built. Its methods take and return ways: the dangling edges at the end of what is
+// drawn so far.
 type diagram struct {
 	*builder
 	out   Graph
 	drawn map[string][]int // the blocks of each thing, by its ID
 }
 
-// add leads all ways to a new node.
+// add appends a node, connects all ways to it, and returns its outgoing way.
 func (d *diagram) add(n Node, ways []Edge) []Edge {
 	to := len(d.out.Nodes)
 	d.out.Nodes = append(d.out.Nodes, n)
@@ -89,7 +88,7 @@ func (d *diagram) single(node int, ways []Edge) []Edge {
 // draw draws a node of the structure: one with a name of its own as one block.
 func (d *diagram) draw(node int, ways []Edge) []Edge {
 	n := &d.System.Nodes[node]
-	if n.Kind == model.Service || n.Name != "" && groups[n.Kind] == "" {
+	if n.Kind == model.Service || n.Name != "" && groupNames[n.Kind] == "" {
 		return d.single(node, ways)
 	}
 	return d.open(node, ways)

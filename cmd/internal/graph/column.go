@@ -4,19 +4,17 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"nines/cmd/internal/lists"
 )
 
-// Column lays a graph out for a phone, where letters keep their size: what was placed in ranks
-// stands in one column, and what a node needs is written into its box; what stands in each other
-// has as many boxes side by side as fit. wrap breaks a line of text.
+// Column lays a graph out for a phone without shrinking its text. A layered graph becomes one column, with the edges
+// written into the boxes; a nested graph gets as many boxes in a row as fit. Wrap breaks a line of text.
 func (g *Graph) Column(in *Layout, measure Measure, wrap func(text string, width float64) []string, width float64) (*Graph, *Layout) {
 	if g.Nested {
 		return g, g.nest(measure, width)
 	}
-	order := make([]int, len(g.Nodes))
-	for i := range order {
-		order[i] = i
-	}
+	order := lists.Indexes(len(g.Nodes))
 	slices.SortStableFunc(order, func(i, j int) int {
 		return cmp.Or(cmp.Compare(in.Nodes[i].Y, in.Nodes[j].Y), cmp.Compare(in.Nodes[i].X, in.Nodes[j].X))
 	})
@@ -46,7 +44,7 @@ func (g *Graph) Column(in *Layout, measure Measure, wrap func(text string, width
 		}
 		height := n.extent(measure).height
 		out.Nodes = append(out.Nodes, Box{Y: out.Height, Width: width, Height: height})
-		out.Height += height + aside
+		out.Height += height + boxGap
 		column.Nodes = append(column.Nodes, n)
 	}
 	return &column, out

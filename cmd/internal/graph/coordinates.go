@@ -8,7 +8,7 @@ func (s *layering) assignCoordinates() {
 		x := 0.0
 		for k, i := range rank {
 			if k > 0 {
-				x += apart(&s.vertices[rank[k-1]], &s.vertices[i])
+				x += minDistance(&s.vertices[rank[k-1]], &s.vertices[i])
 			}
 			s.vertices[i].x = x
 		}
@@ -24,11 +24,11 @@ func (s *layering) assignCoordinates() {
 	}
 }
 
-// apart is the least distance between the centres of neighbours in a rank.
-func apart(a, b *vertex) float64 {
-	gap := beside
+// minDistance is the least distance between the centres of neighbours in a rank.
+func minDistance(a, b *vertex) float64 {
+	gap := nodeGap
 	if !a.node && !b.node {
-		gap = hair
+		gap = edgeGap
 	}
 	return (a.width+b.width)/2 + gap
 }
@@ -61,18 +61,18 @@ func (s *layering) align(rank []int, up, down bool) {
 		}
 		wish[k], weight[k] = sum/total, total
 		if k > 0 {
-			least[k] = apart(&s.vertices[rank[k-1]], v)
+			least[k] = minDistance(&s.vertices[rank[k-1]], v)
 		}
 	}
-	for k, x := range nearest(wish, weight, least) {
+	for k, x := range isotonic(wish, weight, least) {
 		s.vertices[rank[k]].x = x
 	}
 }
 
-// nearest finds the places x nearest to the wishes, by weighted squares, with
+// isotonic finds the places x nearest to the wishes, by weighted squares, with
 // x[k] >= x[k-1] + least[k]: isotonic regression by pooling adjacent violators
 // (Barlow, Bartholomew, Bremner, Brunk 1972) of the wishes less the distances.
-func nearest(wish, weight, least []float64) []float64 {
+func isotonic(wish, weight, least []float64) []float64 {
 	type pool struct {
 		mean, weight float64
 		count        int

@@ -2,7 +2,6 @@ package graph
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -10,14 +9,12 @@ import (
 	"nines/model"
 )
 
-// fewCopies are drawn one by one: two regions beside each other tell more than one that
-// counts twice.
-const fewCopies = 4
+// minFolded is the number of copies from which they are drawn as one node. Two regions are clearer side by side.
+const minFolded = 4
 
-// fold draws copies of the same thing once, where there are many: twenty cells that look
-// the same, need the same, and are needed alike. It divides the nodes into classes by
-// how they look, and then by the classes of those around them until nothing changes
-// (partition refinement).
+// fold draws many identical copies as one node, such as twenty cells with the same figures and the same edges. It finds
+// them by partition refinement: nodes start in classes by their look, which are split by the classes of their
+// neighbours until nothing changes.
 func (g *Graph) fold() {
 	if !slices.ContainsFunc(g.Nodes, func(n Node) bool { return model.Unindexed(n.Name) != n.Name }) {
 		return
@@ -63,31 +60,25 @@ func (g *Graph) fold() {
 			return
 		}
 	}
-	members := map[int][]int{}
-	for i := range g.Nodes {
-		members[class[i]] = append(members[class[i]], i)
-	}
-	stands := make([]int, len(g.Nodes)) // for each node, the one that is drawn
-	for i := range stands {
-		stands[i] = i
-	}
-	for _, c := range slices.Sorted(maps.Keys(members)) {
-		names := lists.Map(members[c], func(i int) string { return g.Nodes[i].Name })
+
+	stands := lists.Indexes(len(g.Nodes)) // for each node, the one that is drawn
+	for _, members := range lists.Group(lists.Indexes(len(g.Nodes)), func(i int) int { return class[i] }) {
+		names := lists.Map(members, func(i int) string { return g.Nodes[i].Name })
 		name := model.JointName(names)
-		if len(names) < fewCopies || name == "" {
+		if len(names) < minFolded || name == "" {
 			continue
 		}
-		first := &g.Nodes[members[c][0]]
+		first := &g.Nodes[members[0]]
 		first.Name, first.Share = name, min(1, first.Share*float64(len(names)))
-		for _, i := range members[c] {
-			stands[i] = members[c][0]
+		for _, i := range members {
+			stands[i] = members[0]
 		}
 	}
-	g.keep(stands)
+	g.merge(stands)
 }
 
-// keep draws only the nodes that stand for themselves; the others' edges are theirs.
-func (g *Graph) keep(stands []int) {
+// merge replaces each node i by stands[i], and drops the duplicate edges.
+func (g *Graph) merge(stands []int) {
 	index, nodes, many := make([]int, len(stands)), []Node(nil), map[int]bool{}
 	for i, n := range g.Nodes {
 		if stands[i] == i {
@@ -116,13 +107,12 @@ func (g *Graph) keep(stands []int) {
 	g.Nodes, g.Edges = nodes, edges
 }
 
-// findAlike finds for each part the members of its array that are drawn with it, those
-// that the same things need: where primary needs alb[1] and secondary alb[2], no one alb
-// takes both down.
+// findAlike groups the members of each array that have the same users, to be drawn as one node. If primary needs alb[1]
+// and secondary alb[2], they stay apart: no single alb takes both down.
 func (b *builder) findAlike() {
 	users := make([][]int, len(b.System.Parts))
 	for i := range b.System.Nodes {
-		if n := &b.System.Nodes[i]; n.Name == "" && groups[n.Kind] == "" || n.Kind == model.Leaf {
+		if n := &b.System.Nodes[i]; n.Name == "" && groupNames[n.Kind] == "" || n.Kind == model.Leaf {
 			continue
 		}
 		seen := map[int]bool{i: true}
@@ -132,10 +122,10 @@ func (b *builder) findAlike() {
 			for _, c := range slices.Concat(n.Children, n.Uses) {
 				child := &b.System.Nodes[c]
 				switch {
-				case seen[c], b.joined(n, c):
+				case seen[c], b.viaNetwork(n, c):
 				case child.Kind == model.Leaf:
 					users[child.Part] = append(users[child.Part], i)
-				case child.Name == "" && groups[child.Kind] == "":
+				case child.Name == "" && groupNames[child.Kind] == "":
 					open = append(open, c)
 				}
 				seen[c] = true
@@ -144,15 +134,7 @@ func (b *builder) findAlike() {
 	}
 	b.alike = make([][]int, len(b.System.Parts))
 	for _, parts := range b.arrays {
-		members := map[string][]int{}
-		for _, part := range parts {
-			by := ""
-			if len(parts) > 1 {
-				by = fmt.Sprint(users[part])
-			}
-			members[by] = append(members[by], part)
-		}
-		for _, list := range members {
+		for _, list := range lists.Group(parts, func(part int) string { return fmt.Sprint(users[part]) }) {
 			for _, part := range list {
 				b.alike[part] = list
 			}

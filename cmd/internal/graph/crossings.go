@@ -79,8 +79,8 @@ func (s *layering) transpose() {
 		for _, rank := range s.ranks {
 			for k := range len(rank) - 1 {
 				a, b := &s.vertices[rank[k]], &s.vertices[rank[k+1]]
-				now := s.inverted(a.up, b.up) + s.inverted(a.down, b.down)
-				then := s.inverted(b.up, a.up) + s.inverted(b.down, a.down)
+				now := s.crossingsBetween(a.up, b.up) + s.crossingsBetween(a.down, b.down)
+				then := s.crossingsBetween(b.up, a.up) + s.crossingsBetween(b.down, a.down)
 				if then < now {
 					rank[k], rank[k+1] = rank[k+1], rank[k]
 					a.place, b.place = b.place, a.place
@@ -91,8 +91,8 @@ func (s *layering) transpose() {
 	}
 }
 
-// inverted counts the links of a vertex that cross those of one to its right.
-func (s *layering) inverted(left, right []int) int {
+// crossingsBetween counts the links of a vertex that cross those of one to its right.
+func (s *layering) crossingsBetween(left, right []int) int {
 	n := 0
 	for _, l := range left {
 		for _, r := range right {

@@ -22,9 +22,9 @@ func Depends(s *Subject) (*Graph, error) {
 	for _, t := range s.Targets {
 		b.visit(t.Node)
 	}
-	b.tellHidden(b.g)
+	b.noteHidden(b.g)
 	b.g.fold()
-	b.tellShares(b.g)
+	b.addShareLines(b.g)
 	return b.g, nil
 }
 
@@ -61,7 +61,7 @@ func newBuilder(s *Subject) (*builder, error) {
 	b.buildIndexes()
 	divided := func(x model.Explanation) bool { return len(x.Budget) > 0 }
 	b.g.Heat = !b.g.Failed && slices.ContainsFunc(s.Explanations, divided)
-	b.g.Once = slices.ContainsFunc(s.Explanations, func(x model.Explanation) bool { return x.At > 0 })
+	b.g.AtMissionEnd = slices.ContainsFunc(s.Explanations, func(x model.Explanation) bool { return x.At > 0 })
 
 	own := make([]model.Condition, len(s.System.Parts))
 	for _, p := range s.Down {
@@ -79,8 +79,7 @@ func newBuilder(s *Subject) (*builder, error) {
 	return b, nil
 }
 
-// buildIndexes finds once what each node is asked for, or time would grow with the
-// square of their number.
+// buildIndexes fills the lookup tables, which keep the time from growing with the square of the number of nodes.
 func (b *builder) buildIndexes() {
 	b.results, b.owned, b.arrays, b.crews = map[int][]int{}, map[int][]int{}, map[arrayOf][]int{}, map[int]*model.Crew{}
 	b.shares, b.singles = map[event][]float64{}, map[event]bool{}
@@ -128,7 +127,7 @@ func (b *builder) parts(leaves []int) []int {
 	return lists.Map(leaves, func(leaf int) int { return b.System.Nodes[leaf].Part })
 }
 
-// up counts the parts that are.
+// up counts the parts that are up.
 func (b *builder) up(parts []int) int {
 	return len(lists.Filter(parts, func(p int) bool { return b.effects[p] == model.Up }))
 }
@@ -154,8 +153,8 @@ func (b *builder) node(id string, kind Kind) (index int, fresh bool) {
 	return i, true
 }
 
-// visit gives the node for a place of the structure that has a name or is a
-// part, with all that it needs.
+// visit adds the graph node for a named node or a leaf of the structure, with all its dependencies, and returns its
+// index.
 func (b *builder) visit(node int) int {
 	n := &b.System.Nodes[node]
 	switch {
@@ -163,7 +162,7 @@ func (b *builder) visit(node int) int {
 		return b.part(n.Part)
 	case n.Kind == model.Service:
 		return b.service(node)
-	case groups[n.Kind] != "":
+	case groupNames[n.Kind] != "":
 		return b.group(node)
 	}
 	i, fresh := b.node(n.Name, System)
@@ -174,10 +173,10 @@ func (b *builder) visit(node int) int {
 	return i
 }
 
-// need draws edges from a node to what an expression means.
+// need adds the edges from a graph node to a node of the structure; to its children if that has no name.
 func (b *builder) need(from, node int, how Edge) {
 	n := &b.System.Nodes[node]
-	if n.Name == "" && n.Kind != model.Leaf && groups[n.Kind] == "" {
+	if n.Name == "" && n.Kind != model.Leaf && groupNames[n.Kind] == "" {
 		b.children(from, n, how)
 		return
 	}
@@ -185,12 +184,11 @@ func (b *builder) need(from, node int, how Edge) {
 	b.link(how)
 }
 
-// children draws edges from a node to what n needs: its children, but for those
-// that it only reaches over a network, and the network.
+// children adds edges to the children of n. Those that are nodes of its network are reached through the network's node.
 func (b *builder) children(from int, n *model.Node, how Edge) {
 	for i, c := range n.Children {
-		if !b.joined(n, c) {
-			b.need(from, c, through(n, i, how))
+		if !b.viaNetwork(n, c) {
+			b.need(from, c, edgeToChild(n, i, how))
 		}
 	}
 	if n.Over != nil {
@@ -207,14 +205,13 @@ func (b *builder) link(e Edge) {
 	}
 }
 
-// joined says whether a network leads to a child of n.
-func (b *builder) joined(n *model.Node, child int) bool {
+// viaNetwork says whether a network leads to a child of n.
+func (b *builder) viaNetwork(n *model.Node, child int) bool {
 	return n.Kind == model.Connected && slices.Contains(b.System.Networks[n.Over.Network].Nodes, child)
 }
 
-// result says of a node what was found out about a target, if it is one, and
-// whether it is up: its availability and downtime in the long run, or where
-// nothing is repaired, its availability at the end of the mission.
+// result writes into a graph node its state and, for a target, its availability and downtime; where nothing is
+// repaired, its availability at the end of the mission.
 func (b *builder) result(i, node int) {
 	g := &b.g.Nodes[i]
 	for _, k := range b.results[node] {
@@ -256,9 +253,9 @@ func (b *builder) service(node int) int {
 	b.result(i, node)
 	for _, c := range n.Children {
 		child := &b.System.Nodes[c]
-		if groups[child.Kind] != "" && child.Name == "" {
+		if groupNames[child.Kind] != "" && child.Name == "" {
 			if first := &b.System.Parts[b.System.Nodes[child.Children[0]].Part]; first.Owner == node {
-				b.g.Nodes[i].Lines = append(b.g.Nodes[i].Lines, members(first.Template, child.K, len(child.Children))+b.missing(child.Children))
+				b.g.Nodes[i].Lines = append(b.g.Nodes[i].Lines, members(first.Template, child.K, len(child.Children))+b.downCount(child.Children))
 				continue
 			}
 		}
@@ -295,8 +292,8 @@ func (b *builder) membersOf(parts []int, k int) string {
 	return text
 }
 
-// missing counts the leaves that are down.
-func (b *builder) missing(leaves []int) string {
+// downCount counts the leaves that are down.
+func (b *builder) downCount(leaves []int) string {
 	if down := len(leaves) - b.up(b.parts(leaves)); down > 0 {
 		return fmt.Sprintf(", %d down", down)
 	}
@@ -331,7 +328,7 @@ func (b *builder) group(node int) int {
 	}
 	b.g.Nodes[i].Name = name
 	b.result(i, node)
-	lines := append(b.g.Nodes[i].Lines, strings.TrimSuffix(groups[n.Kind]+", "+text, ", ")+b.missing(n.Children))
+	lines := append(b.g.Nodes[i].Lines, strings.TrimSuffix(groupNames[n.Kind]+", "+text, ", ")+b.downCount(n.Children))
 	b.g.Nodes[i].Lines = append(lines, b.crew(parts[0])...)
 	if n.Over != nil {
 		b.link(Edge{From: i, To: b.network(n.Over.Network)})

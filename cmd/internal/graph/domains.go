@@ -48,13 +48,13 @@ func Domains(s *Subject) (*Graph, error) {
 	for i := range s.System.Networks {
 		home := b.domain(model.None)
 		node, _ := b.node("network "+s.System.Networks[i].Name, Part)
-		b.wires(&b.g.Nodes[node], i)
+		b.describeNetwork(&b.g.Nodes[node], i)
 		b.g.Nodes[node].Parent = home
 	}
 	const most = 8 // things that stand nowhere, such as deploys
 	nowhere, _ := b.hidden(b.g)
 	for k, c := range nowhere {
-		if k == most || c.Share < least {
+		if k == most || c.Share < minShare {
 			break
 		}
 		home := b.domain(model.None)
@@ -63,9 +63,9 @@ func Domains(s *Subject) (*Graph, error) {
 		b.g.Nodes[node].Parent = home
 		b.attribute(&b.g.Nodes[node], event{c.Name, c.Cause})
 	}
-	b.tellHidden(b.g)
+	b.noteHidden(b.g)
 	b.g.fold()
-	b.tellShares(b.g)
+	b.addShareLines(b.g)
 	return b.g, nil
 }
 

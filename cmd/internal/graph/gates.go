@@ -9,12 +9,12 @@ import (
 )
 
 // Groups of members, as a reader knows them.
-var groups = map[model.NodeKind]string{
+var groupNames = map[model.NodeKind]string{
 	model.Pool: "pool", model.Quorum: "quorum", model.Vote: "vote", model.BFT: "byzantine agreement", model.Standby: "standby",
 }
 
-// through is the edge to child i of a node, where how led to the node.
-func through(n *model.Node, i int, how Edge) Edge {
+// edgeToChild returns the edge to child i of n, with its label and relation; how is the edge that led to n.
+func edgeToChild(n *model.Node, i int, how Edge) Edge {
 	switch {
 	case n.Kind == model.Else && i == 1:
 		how.Relation, how.Label = Fallback, "else"
@@ -60,12 +60,12 @@ func (d *diagram) open(node int, ways []Edge) []Edge {
 		return ways
 	case model.Called, model.Tolerant:
 		for i := range ways {
-			ways[i] = through(n, 0, ways[i])
+			ways[i] = edgeToChild(n, 0, ways[i])
 		}
 		return d.draw(n.Children[0], ways)
 	case model.Connected:
 		for _, c := range n.Children {
-			if len(n.Children) <= most || !d.joined(n, c) {
+			if len(n.Children) <= most || !d.viaNetwork(n, c) {
 				ways = d.draw(c, ways)
 			}
 		}
@@ -95,7 +95,7 @@ func (d *diagram) parallel(n *model.Node, ways []Edge) []Edge {
 	for i, c := range n.Children {
 		way := Edge{From: ways[0].From}
 		if n.Kind != model.AtLeast { // that says so where they meet
-			way = through(n, i, way)
+			way = edgeToChild(n, i, way)
 		}
 		ends = append(ends, d.draw(c, []Edge{way})...)
 	}

@@ -78,12 +78,12 @@ type Graph struct {
 	Nested   bool   // nodes stand in each other
 	Failed   bool   // something has failed: colours show what is down
 	Heat     bool   // colours show shares of the downtime
-	Once     bool   // or of the failures by the end of a mission
+	AtMissionEnd     bool   // or of the failures by the end of a mission
 }
 
 // Caused is what shares are of.
 func (g *Graph) Caused() string {
-	if g.Once {
+	if g.AtMissionEnd {
 		return "failures"
 	}
 	return "downtime"

@@ -27,11 +27,11 @@ type link struct {
 
 // Space between things.
 const (
-	beside   = 22.0 // nodes of a rank
-	hair     = 14.0 // links that pass through a rank
-	leastGap = 44.0 // ranks
-	mostGap  = 120.0
-	around   = 24.0 // a label
+	nodeGap   = 22.0 // nodes of a rank
+	edgeGap     = 14.0 // links that pass through a rank
+	minRankGap = 44.0 // ranks
+	maxRankGap  = 120.0
+	labelMargin   = 24.0 // a label
 )
 
 // A vertex is a node, or the place where a link passes through a rank.
@@ -51,14 +51,14 @@ type layering struct {
 	ranks    [][]int  // of the component at hand, from the top
 }
 
-// mostVertices is how many nodes, and places where links pass through a rank,
+// maxVertices is how many nodes, and places where links pass through a rank,
 // are laid out within some seconds.
-const mostVertices = 500_000
+const maxVertices = 500_000
 
 // layered lays out nodes, or gives nil if there are too many. Links from a node
 // to itself are left out.
 func layered(nodes []size, links []link) *Layout {
-	if len(nodes) > mostVertices {
+	if len(nodes) > maxVertices {
 		return nil
 	}
 	l := &Layout{}
@@ -71,7 +71,7 @@ func layered(nodes []size, links []link) *Layout {
 			continue
 		}
 		chains[i] = []int{k.from}
-		if len(s.vertices)+rank[k.to]-rank[k.from] > mostVertices {
+		if len(s.vertices)+rank[k.to]-rank[k.from] > maxVertices {
 			return nil
 		}
 		for r := rank[k.from] + 1; r < rank[k.to]; r++ {
@@ -94,10 +94,10 @@ func layered(nodes []size, links []link) *Layout {
 		s.reduceCrossings()
 		s.assignCoordinates()
 		frame := s.assignHeights()
-		frames[i] = size{frame.width + 2*beside - aside, frame.height + beside}
+		frames[i] = size{frame.width + 2*nodeGap - boxGap, frame.height + nodeGap}
 	}
 	corners, whole := rows(frames, 0, math.Inf(1))
-	l.Width, l.Height = max(whole.width-2*beside+aside, 0), max(whole.height-beside, 0)
+	l.Width, l.Height = max(whole.width-2*nodeGap+boxGap, 0), max(whole.height-nodeGap, 0)
 	for i, ranks := range components {
 		for _, v := range slices.Concat(ranks...) {
 			v := &s.vertices[v]
@@ -254,13 +254,13 @@ func (s *layering) assignHeights() size {
 			}
 		}
 		if label > 0 {
-			y += max(0, label+around-leastGap)
+			y += max(0, label+labelMargin-minRankGap)
 		}
 		for _, i := range rank {
 			s.vertices[i].top, s.vertices[i].tall = y, height
 		}
 		total = y + height
-		y = total + min(max(leastGap, 0.22*farthest), mostGap)
+		y = total + min(max(minRankGap, 0.22*farthest), maxRankGap)
 	}
 	for _, i := range slices.Concat(s.ranks...) {
 		s.vertices[i].x -= left

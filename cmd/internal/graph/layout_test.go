@@ -178,7 +178,7 @@ func TestNearest(t *testing.T) {
 		for i := range n {
 			wish[i], weight[i], least[i] = 10*rng.Float64(), 0.1+rng.Float64(), 2*rng.Float64()
 		}
-		x := nearest(wish, weight, least)
+		x := isotonic(wish, weight, least)
 		cost := func(x []float64) float64 {
 			sum := 0.0
 			for i := range x {

@@ -4,10 +4,10 @@ import "math"
 
 // Space in a box of nodes.
 const (
-	inset  = 12.0
-	aside  = 10.0
-	aspect = 1.5 // of a box with many nodes, width to height
-	shape  = 0.3 // how much that matters beside what is wasted
+	inset        = 12.0
+	boxGap       = 10.0
+	aspect       = 1.5 // of a box with many nodes, width to height
+	aspectWeight = 0.3 // how much that matters beside what is wasted
 )
 
 // nest lays out nodes that stand in each other, in rows as far as they fit into a width.
@@ -20,8 +20,8 @@ func (g *Graph) nest(measure Measure, most float64) *Layout {
 	return &Layout{Width: all.width, Height: all.height, Nodes: boxes}
 }
 
-// pack puts the nodes in a parent into rows below its texts and gives the size of
-// it, which is at most so wide if its boxes are; their places are in it.
+// pack lays out the children of a node in rows below its text, at positions relative to it, and returns its size. Most
+// is the width not to exceed.
 func (g *Graph) pack(measure Measure, nodes []Box, inside [][]int, parent int, most float64) size {
 	own, edge := size{}, 0.0
 	if parent < len(g.Nodes) {
@@ -59,9 +59,8 @@ func shift(nodes []Box, inside [][]int, node int, by Box) {
 	}
 }
 
-// rows puts boxes side by side as far as there is room, at least so much, and
-// below each other, at most so much unless a box is wider. It tries to end the first row after every box, and takes the
-// room that wastes least for a whole of a good shape.
+// rows packs boxes into rows whose width lies between least and most, unless a box is wider. It tries ending the first
+// row after each box, and keeps the width with the least area at a good aspect ratio.
 func rows(boxes []size, least, most float64) (corners []Point, whole size) {
 	corners = make([]Point, len(boxes))
 	room, cost, width := 0.0, math.Inf(1), 0.0
@@ -71,10 +70,10 @@ func rows(boxes []size, least, most float64) (corners []Point, whole size) {
 		}
 		all := fill(boxes, max(width, least), corners)
 		all.width = max(all.width, least)
-		if c := all.width * all.height * (1 + shape*math.Abs(math.Log(all.width/all.height/aspect))); c < cost {
+		if c := all.width * all.height * (1 + aspectWeight*math.Abs(math.Log(all.width/all.height/aspect))); c < cost {
 			room, cost = max(width, least), c
 		}
-		width += aside
+		width += boxGap
 	}
 	return corners, fill(boxes, room, corners)
 }
@@ -84,12 +83,12 @@ func fill(boxes []size, room float64, corners []Point) size {
 	x, y, height, all := 0.0, 0.0, 0.0, size{}
 	for i, b := range boxes {
 		if x > 0 && x+b.width > room+1e-9 {
-			x, y, height = 0, y+height+aside, 0
+			x, y, height = 0, y+height+boxGap, 0
 		}
 		corners[i] = Point{x, y}
 		height = max(height, b.height)
 		all.width, all.height = max(all.width, x+b.width), y+height
-		x += b.width + aside
+		x += b.width + boxGap
 	}
 	return all
 }

@@ -13,7 +13,7 @@ func (b *builder) network(index int) int {
 	net := &b.System.Networks[index]
 	i, fresh := b.node("network "+net.Name, Group)
 	if fresh {
-		b.wires(&b.g.Nodes[i], index)
+		b.describeNetwork(&b.g.Nodes[i], index)
 		for _, leaf := range net.Nodes {
 			b.need(i, leaf, Edge{})
 		}
@@ -21,8 +21,8 @@ func (b *builder) network(index int) int {
 	return i
 }
 
-// wires says of a node what is known of the links of a network.
-func (b *builder) wires(g *Node, index int) {
+// describeNetwork writes the links of a network and their share of the downtime into a node.
+func (b *builder) describeNetwork(g *Node, index int) {
 	net := &b.System.Networks[index]
 	links := lists.Map(net.Links, func(l model.Link) int { return l.Leaf })
 	g.Name = net.Name
@@ -30,31 +30,31 @@ func (b *builder) wires(g *Node, index int) {
 	if len(links) == 1 {
 		text = "network, 1 link"
 	}
-	missing := b.missing(links)
+	missing := b.downCount(links)
 	g.Lines, g.State = []string{text + missing}, state(true, missing == "")
 
 	// Links of other networks may have the same names: what counts is the down
 	// time of those targets that are over this one.
 	for i := range b.Explanations {
-		if x := &b.Explanations[i]; b.over(x.Target.Node, index) {
+		if x := &b.Explanations[i]; b.usesNetwork(x.Target.Node, index) {
 			share := 0.0
 			for _, c := range x.Budget {
-				if wired(c.Cause) {
+				if isNetworkCause(c.Cause) {
 					g.events = append(g.events, event{c.Name, c.Cause})
 					share += c.Share
 				}
 			}
 			g.Share = max(g.Share, share)
-			g.Single = g.Single || slices.ContainsFunc(x.Singles, func(s model.Single) bool { return wired(s.Cause) })
+			g.Single = g.Single || slices.ContainsFunc(x.Singles, func(s model.Single) bool { return isNetworkCause(s.Cause) })
 		}
 	}
 }
 
-// wired says whether a cause of downtime is of a network.
-func wired(cause string) bool { return cause == "link" || cause == "partition" }
+// isNetworkCause says whether a cause of downtime is of a network.
+func isNetworkCause(cause string) bool { return cause == "link" || cause == "partition" }
 
-// over says whether a node of the structure, or what it needs, is over a network.
-func (b *builder) over(node, network int) bool {
+// usesNetwork says whether a node of the structure, or what it needs, is over a network.
+func (b *builder) usesNetwork(node, network int) bool {
 	for i, below := range b.System.Below(node) {
 		if n := &b.System.Nodes[i]; below && n.Over != nil && n.Over.Network == network {
 			return true

@@ -12,8 +12,8 @@ const (
 	Lead      = 1.35 // from line to line, in sizes of letters
 	PadX      = 12.0
 	PadY      = 8.0
-	leastWide = 86.0
-	mostWide  = 260.0
+	minWidth = 86.0
+	maxWidth  = 260.0
 )
 
 // A Measure is the width of a text in letters of some size.
@@ -54,11 +54,11 @@ func (n *Node) extent(measure Measure) size {
 		width = max(width, measure(l, LineSize, false))
 	}
 	height := 2*PadY + NameSize*1.1 + float64(len(n.Lines))*LineSize*Lead
-	least := leastWide
+	least := minWidth
 	if n.Kind == Junction {
 		least = 0
 	}
-	return size{min(max(width+2*PadX, least), mostWide), height}
+	return size{min(max(width+2*PadX, least), maxWidth), height}
 }
 
 // Place lays the graph out.

@@ -10,8 +10,8 @@ import (
 	"nines/model"
 )
 
-// attribute gives a node its share of the downtime that is explained, and marks
-// it if what belongs to it takes something down by itself.
+// attribute gives a node the share of the downtime that its events cause, and marks it if one of them is a single point
+// of failure.
 func (b *builder) attribute(g *Node, events ...event) {
 	for i := range b.Explanations {
 		share := 0.0
@@ -26,10 +26,10 @@ func (b *builder) attribute(g *Node, events ...event) {
 	g.events = append(g.events, events...)
 }
 
-// tellHidden says below the title how much of the downtime comes from what g does not show.
-func (b *builder) tellHidden(g *Graph) {
+// noteHidden notes how much of the downtime comes from causes that g does not show.
+func (b *builder) noteHidden(g *Graph) {
 	list, share := b.hidden(g)
-	if share < least {
+	if share < minShare {
 		return
 	}
 	names := lists.Map(list, func(c model.Cost) string { return model.Event{Name: c.Name, Cause: c.Cause}.String() })
@@ -45,11 +45,11 @@ func (b *builder) tellHidden(g *Graph) {
 	g.Note = strings.TrimPrefix(fmt.Sprintf("%s; %s%s comes from %s, not drawn", g.Note, about, percent(share), text), "; ")
 }
 
-// least is the share of the downtime that is told.
-const least = 0.001
+// minShare is the least share of the downtime that is mentioned.
+const minShare = 0.001
 
-// hidden lists what no node of g stands for, of the downtime that gives the colours, the largest
-// first, and what it comes to: of several systems, in the one where that is most.
+// hidden lists the causes of downtime that no node of g stands for, the largest first, and their total share; with
+// several targets, the largest total.
 func (b *builder) hidden(g *Graph) (list []model.Cost, share float64) {
 	if !b.g.Heat {
 		return nil, 0
@@ -82,8 +82,8 @@ func (b *builder) hidden(g *Graph) (list []model.Cost, share float64) {
 	return list, share
 }
 
-// tellShares writes into the nodes of g how much of the downtime each causes.
-func (b *builder) tellShares(g *Graph) {
+// addShareLines writes into the nodes of g how much of the downtime each causes.
+func (b *builder) addShareLines(g *Graph) {
 	const told = 0.01
 	for i := range g.Nodes {
 		if n := &g.Nodes[i]; b.g.Heat && len(b.Explanations) == 1 && n.Share >= told {

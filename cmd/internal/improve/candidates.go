@@ -14,52 +14,52 @@ import (
 )
 
 const (
-	mostCandidates = 24
-	mostRivals     = 4    // candidates that exclude better ones
+	maxCandidates  = 24
+	maxConflicting = 4    // candidates that exclude better ones
 	negligible     = 1e-3 // of the downtime, that a change saves
 )
 
 // A candidate is a change with the unavailability that it saves.
 type candidate struct {
 	model.Improvement
-	alone float64
-	most  float64 // alone, or as the last of all
+	alone     float64
+	maxSaving float64 // the larger of its saving alone and its saving after all others
 }
 
 // candidates picks the changes that save most, and sets up the search among them.
 func (p *planner) candidates(before float64) error {
-	list, err := p.proposed(before)
+	list, err := p.propose(before)
 	if err != nil {
 		return err
 	}
 	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(float32(b.alone), float32(a.alone)) })
-	together, rivals := p.fitting(p.first(list, 2*mostCandidates))
-	// What stands in one domain with other things saves little alone, and much as the last of them.
-	all := p.with(editsOf(together)).down
+	together, rivals := p.splitCompatible(p.truncate(list, 2*maxCandidates))
+	// A part that shares a domain with others saves little alone, but much once the others are redundant too.
+	all := p.outcomeOf(editsOf(together)).down
 	for i := range together {
 		c := &together[i]
-		if c.Change.Adds() && p.used() < 0.25 || c.Where != "" {
-			if saves := p.with(editsOf(slices.Concat(together[:i], together[i+1:]))).down - all; saves > c.most && !math.IsInf(saves, 0) {
-				c.most = saves
+		if c.Change.Adds() && p.budgetUsed() < 0.25 || c.Where != "" {
+			if saves := p.outcomeOf(editsOf(slices.Concat(together[:i], together[i+1:]))).down - all; saves > c.maxSaving && !math.IsInf(saves, 0) {
+				c.maxSaving = saves
 			}
 		}
 	}
 	least := negligible * min(before, max(all, p.opts.Allowed))
-	list = lists.Filter(append(together, rivals...), func(c candidate) bool { return c.most >= least })
-	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(float32(b.most), float32(a.most)) })
-	list = p.first(list, cmp.Or(p.opts.candidates, mostCandidates))
+	list = lists.Filter(append(together, rivals...), func(c candidate) bool { return c.maxSaving >= least })
+	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(float32(b.maxSaving), float32(a.maxSaving)) })
+	list = p.truncate(list, cmp.Or(p.opts.candidates, maxCandidates))
 
 	p.list = lists.Map(list, func(c candidate) model.Improvement { return c.Improvement })
 	p.search = search{
-		goal: p.opts.Allowed, most: p.opts.Most, may: func(set) bool { return true }, used: p.used,
-		down:   func(of set) float64 { return p.with(p.edits(of)).down },
-		savers: lists.Map(list, func(c candidate) float64 { return c.most }),
-		rivals: make([]set, len(list)),
+		goal: p.opts.Allowed, maxChanges: p.opts.Most, acceptable: func(set) bool { return true }, used: p.budgetUsed,
+		down:       func(of set) float64 { return p.outcomeOf(p.edits(of)).down },
+		maxSavings: lists.Map(list, func(c candidate) float64 { return c.maxSaving }),
+		conflicts:  make([]set, len(list)),
 	}
 	for i := range list {
 		for j := range list {
 			if overlap(list[i].Edits, list[j].Edits) && i != j {
-				p.rivals[i] |= 1 << j
+				p.conflicts[i] |= 1 << j
 			}
 		}
 	}
@@ -67,22 +67,23 @@ func (p *planner) candidates(before float64) error {
 	return nil
 }
 
-// first keeps the first n of a list, and notes what the others could save.
-func (p *planner) first(list []candidate, n int) []candidate {
+// truncate keeps the first n candidates, and adds what the others could save to untried.
+func (p *planner) truncate(list []candidate, n int) []candidate {
 	n = min(n, len(list))
 	for _, c := range list[n:] {
-		p.untried += max(c.most, 0)
+		p.untried += max(c.maxSaving, 0)
 	}
 	return list[:n]
 }
 
-// proposed are the scenarios of the file and the changes that explain has, but for those to what is to be kept.
-func (p *planner) proposed(before float64) ([]candidate, error) {
+// propose lists the scenarios of the file and the changes that explain advises, without those that touch what is to be
+// kept.
+func (p *planner) propose(before float64) ([]candidate, error) {
 	opts := p.options()
 	if opts.Work = 2 * answer.Work(p.sys); p.opts.Quick {
 		opts.Work = p.steps
 	}
-	plain := p.plain()
+	plain := p.explainable()
 	found, _, err := analytic.Explain(p.ctx, plain, analytic.ExplainOptions{Options: opts, Order: 1, Advise: true, Text: p.opts.Text})
 	switch {
 	case answer.IsLimit(err):
@@ -91,35 +92,37 @@ func (p *planner) proposed(before float64) ([]candidate, error) {
 		return nil, err
 	}
 	if plain != p.sys {
-		found[0].Improvements = p.withObvious(found[0].Improvements)
+		found[0].Improvements = p.addStandardChanges(found[0].Improvements)
 	}
 	p.untried = found[0].Untried * before
 	var list []candidate
-	alike := p.alike()
+	alike := p.bulkChanges()
 	for _, i := range append(p.opts.Text.Scenarios(), alike...) {
 		if p.kept(i.Subject.Name) || p.changesKept(i.Edits) {
 			continue
 		}
-		if saves := before - p.with(i.Edits).down; saves > 0 {
+		if saves := before - p.outcomeOf(i.Edits).down; saves > 0 {
 			list = append(list, candidate{i, saves, saves})
 		} else if math.IsInf(saves, 0) {
 			p.leaveOpen(i, before)
 		}
 	}
-	for _, i := range found[0].Improvements { // but for what a scenario does in the words of the file
+	for _, i := range found[0].Improvements { // skipping those that a scenario of the file makes already
 		among := func(all model.Improvement) bool { return slices.Contains(all.Edits, i.Edits[0]) }
 		if i.Edits == nil || p.kept(i.Subject.Name) || slices.ContainsFunc(alike, among) || p.changesKept(i.Edits) {
 			continue
 		}
-		if p.events > 0 && p.used() > 0.5 {
+		if p.events > 0 && p.budgetUsed() > 0.5 {
 			p.untried += before
 			continue
 		}
 		saves := i.Saved / model.Year
 		if plain != p.sys {
-			saves = before - p.with(i.Edits).down
+			saves = before - p.outcomeOf(i.Edits).down
 		}
-		same := func(c candidate) bool { return c.Change == model.Adopt && p.same(c.Edits, i.Edits, c.alone, saves) }
+		same := func(c candidate) bool {
+			return c.Change == model.Adopt && p.equivalent(c.Edits, i.Edits, c.alone, saves)
+		}
 		if math.IsInf(saves, 0) {
 			p.leaveOpen(i, before)
 		} else if !slices.ContainsFunc(list, same) {
@@ -129,16 +132,16 @@ func (p *planner) proposed(before float64) ([]candidate, error) {
 	return list, nil
 }
 
-// leaveOpen notes a change with which the engine has no figure, and which may save all.
+// leaveOpen records a valid change that the engine cannot evaluate. It might save all the downtime.
 func (p *planner) leaveOpen(i model.Improvement, before float64) {
 	if p.ctx.Err() == nil && p.opts.Text.Load(i.Edits) != nil {
 		p.open, p.untried = append(p.open, i), p.untried+before
 	}
 }
 
-// withObvious adds to the changes to a target that cannot be explained as it is: one more of each component, half the time to repair it,
-// and half as much of bad deploys and of planned work.
-func (p *planner) withObvious(list []model.Improvement) []model.Improvement {
+// addStandardChanges adds the usual changes for a target that explain cannot handle as it is: one more of each
+// component, half its repair time, and halved bad deploys and maintenance.
+func (p *planner) addStandardChanges(list []model.Improvement) []model.Improvement {
 	had := len(list)
 	add := func(i model.Improvement, at ...model.Pos) {
 		i.Edits = p.opts.Text.Edits(i.Change, at)
@@ -148,7 +151,7 @@ func (p *planner) withObvious(list []model.Improvement) []model.Improvement {
 	}
 	for _, k := range p.sys.Relevant([]model.Target{p.target}) {
 		part := &p.sys.Parts[k]
-		if len(list) >= mostCandidates || part.Kind != model.Component && part.Kind != model.ServiceItself {
+		if len(list) >= maxCandidates || part.Kind != model.Component && part.Kind != model.ServiceItself {
 			continue
 		}
 		alike := lists.Filter(p.sys.Parts, func(other model.Part) bool { return other.Pos == part.Pos && other.Group == part.Group })
@@ -163,7 +166,7 @@ func (p *planner) withObvious(list []model.Improvement) []model.Improvement {
 			add(i, part.Pos)
 		}
 	}
-	for _, d := range p.sys.Deploys[:min(len(p.sys.Deploys), mostCandidates)] {
+	for _, d := range p.sys.Deploys[:min(len(p.sys.Deploys), maxCandidates)] {
 		subject := model.Event{Name: model.Unindexed(p.sys.Nodes[d.Service].Name), Cause: "deploys", Pos: d.Pos}
 		for _, how := range []model.Change{model.HalfBad, model.HalfRepair, model.HalfDetect} {
 			add(model.Improvement{Subject: subject, Parts: 1, Change: how}, d.Pos)
@@ -185,7 +188,7 @@ func (p *planner) withObvious(list []model.Improvement) []model.Improvement {
 	return list
 }
 
-// takeover is how long a standby takes to switch that only a changed system has, 0 if there is none.
+// takeover returns the switch time of the standby that a change has added, 0 if there is none.
 func takeover(sys, changed *model.System) float64 {
 	for _, n := range changed.Nodes {
 		if n.Kind == model.Standby && !slices.ContainsFunc(sys.Nodes, func(had model.Node) bool { return had.Name == n.Name }) {
@@ -195,8 +198,8 @@ func takeover(sys, changed *model.System) float64 {
 	return 0
 }
 
-// same says whether two ways to write a change save the same, and have as many of each thing.
-func (p *planner) same(a, b []model.Edit, savesA, savesB float64) bool {
+// equivalent reports whether two lists of edits save the same and give the same parts.
+func (p *planner) equivalent(a, b []model.Edit, savesA, savesB float64) bool {
 	if math.Abs(savesA-savesB) > 1e-9*savesA {
 		return false
 	}
@@ -204,8 +207,9 @@ func (p *planner) same(a, b []model.Edit, savesA, savesB float64) bool {
 	return x != nil && y != nil && slices.EqualFunc(x.Parts, y.Parts, func(one, other model.Part) bool { return one.Name == other.Name })
 }
 
-// plain is the system in which nothing is tolerated, all outages count, and all times alike: only that is explained down to its parts.
-func (p *planner) plain() *model.System {
+// explainable returns the system without tolerated outages, minimum outage lengths, opening hours and weekly traffic.
+// Explain can only attribute downtime to parts without these.
+func (p *planner) explainable() *model.System {
 	tolerant := func(n model.Node) bool { return n.Kind == model.Tolerant }
 	if p.target.Over == 0 && p.target.Hours == nil && p.target.Traffic == nil && !slices.ContainsFunc(p.sys.Nodes, tolerant) {
 		return p.sys
@@ -229,13 +233,13 @@ func (p *planner) kept(name string) bool {
 	return slices.ContainsFunc(p.opts.Keep, func(keep string) bool { return Keeps(keep, name) })
 }
 
-// Keeps says whether what is to be kept names something, or the service, domain or file that it is declared in.
+// Keeps reports whether a name of --keep covers a part: it names the part, or the service, domain or file around it.
 func Keeps(keep, name string) bool {
 	in := func(name string) bool { return strings.Contains("."+name+".", "."+keep+".") }
 	return in(name) || in(model.Unindexed(name))
 }
 
-// changesKept says whether some edits change how many there are of what is to be kept, or how often these are down.
+// changesKept reports whether edits change the number or the unavailability of parts that are to be kept.
 func (p *planner) changesKept(edits []model.Edit) bool {
 	if p.opts.Keep == nil {
 		return false
@@ -252,8 +256,8 @@ func (p *planner) changesKept(edits []model.Edit) bool {
 	return changed == nil || slices.Compare(down(p.sys), down(changed)) != 0
 }
 
-// alike are changes to all services at once, where these are too many to be tried one by one.
-func (p *planner) alike() (list []model.Improvement) {
+// bulkChanges returns changes to all services at once, where there are too many to try one by one.
+func (p *planner) bulkChanges() (list []model.Improvement) {
 	var own, deploys []model.Pos
 	services := map[string]bool{}
 	for _, i := range p.sys.Relevant([]model.Target{p.target}) {
@@ -272,7 +276,7 @@ func (p *planner) alike() (list []model.Improvement) {
 		}
 	}
 	add := func(how model.Change, cause string, n int, places []model.Pos) {
-		if edits := p.opts.Text.Edits(how, lists.Unique(places)); len(edits) > mostCandidates {
+		if edits := p.opts.Text.Edits(how, lists.Unique(places)); len(edits) > maxCandidates {
 			list = append(list, model.Improvement{Subject: model.Event{Name: fmt.Sprintf("%d services", n), Cause: cause}, Parts: 1, Change: how, Edits: edits})
 		}
 	}
@@ -281,8 +285,9 @@ func (p *planner) alike() (list []model.Improvement) {
 	return list
 }
 
-// fitting divides changes into those that can be made together, and a few of those that exclude one of them.
-func (p *planner) fitting(list []candidate) (together, rivals []candidate) {
+// splitCompatible divides candidates into a set that can be applied together, and a few that conflict with one of
+// those.
+func (p *planner) splitCompatible(list []candidate) (together, rivals []candidate) {
 	for _, c := range list {
 		switch {
 		case !slices.ContainsFunc(together, func(other candidate) bool { return overlap(other.Edits, c.Edits) }):
@@ -291,26 +296,26 @@ func (p *planner) fitting(list []candidate) (together, rivals []candidate) {
 			rivals = append(rivals, c)
 		}
 	}
-	rivals = p.first(rivals, mostRivals)
+	rivals = p.truncate(rivals, maxConflicting)
 	if p.opts.Text.Load(editsOf(together)) != nil {
 		return together, rivals
 	}
-	var fit []candidate // some leave no model with each other
+	var fit []candidate // some combinations have errors
 	for _, c := range together {
 		if p.opts.Text.Load(editsOf(append(fit, c))) != nil {
 			fit = append(fit, c)
 		} else {
-			p.untried += max(c.most, 0)
+			p.untried += max(c.maxSaving, 0)
 		}
 	}
 	return fit, rivals
 }
 
 func editsOf(list []candidate) []model.Edit {
-	return joined(lists.Map(list, func(c candidate) []model.Edit { return c.Edits }))
+	return mergeEdits(lists.Map(list, func(c candidate) []model.Edit { return c.Edits }))
 }
 
-// overlap says whether two changes write different things into the same place. New lines may stand one above the other.
+// overlap reports whether two lists of edits conflict. Two inserted lines at the same place do not.
 func overlap(a, b []model.Edit) bool {
 	before := func(line, column, line2, column2 int) bool { return cmp.Or(line-line2, column-column2) < 0 }
 	isLine := func(e model.Edit) bool { return strings.HasSuffix(strings.TrimRight(e.Text, " "), "\n") }

@@ -23,7 +23,7 @@ type Text interface {
 	Scenarios() []model.Improvement // as changes to the params
 }
 
-// Options say what is wanted of a target.
+// Options describe the goal of a search and its limits.
 type Options struct {
 	analytic.Options // of which Targets, Measures and Work are not used
 	Text             Text
@@ -32,8 +32,8 @@ type Options struct {
 	Keep             []string // names of what stays as it is
 	Fewest           bool     // the fewest changes, although prices are known
 	Most             int      // changes that a plan may have, which are then the fewest; 0: any number
-	Quick            bool     // it is an aside to another answer: about a second of work, else ErrLong
-	Simulate         bool     // what the exact engine has no figure for
+	Quick            bool     // take about a second of work, or fail with ErrLong
+	Simulate         bool     // simulate where the exact engine has no answer
 
 	candidates int // that are tried together at most; 0: mostCandidates
 
@@ -52,16 +52,16 @@ var (
 )
 
 const (
-	readingSteps = 60_000  // for each part of a model that is read and evaluated, beside those that the engine counts
-	eventSteps   = 300     // for each event that is simulated
-	setEvents    = 400_000 // that are simulated for a set at most
-	setsAnAnswer = 4       // how many sets may take the work of one answer, unless the model as it is takes more
+	stepsPerPart  = 60_000  // for each part of a model that is read and evaluated, beside those that the engine counts
+	stepsPerEvent = 300     // for each event that is simulated
+	eventsPerSet  = 400_000 // that are simulated for a set at most
+	setsPerAnswer = 4       // how many sets may take the work of one answer, unless the model as it is takes more
 )
 
 var (
-	// ErrUnknown says that there is no figure to compare changes by.
+	// ErrUnknown means that the target has no long-run unavailability to compare changes by.
 	ErrUnknown = errors.New("no availability in the long run is known")
-	// ErrLong says that a plan is not to be had quickly.
+	// ErrLong means that a Quick search ran out of its budget.
 	ErrLong = errors.New("trying the changes takes long")
 )
 
@@ -71,7 +71,7 @@ type outcome struct {
 	cost float64 // more a month
 }
 
-// A planner knows what sets of changes leave.
+// A planner evaluates sets of changes for one target, and caches the outcomes.
 type planner struct {
 	ctx    context.Context
 	stop   context.CancelCauseFunc
@@ -79,20 +79,20 @@ type planner struct {
 	target model.Target
 	opts   Options
 	budget
-	spent   func() int64 // steps of the engine so far
-	events  int64        // that have been simulated
-	work    int64        // steps of the engine for each set
-	known   map[string]outcome
-	held    *promises
-	list    []model.Improvement // the candidates
-	untried float64             // the most unavailability that other changes could save
-	open    []model.Improvement // changes of which it is not known what they save
-	costs   []float64           // of each candidate a month, NaN for work; nil where prices do not count
+	spent        func() int64 // steps of the engine so far
+	events       int64        // that have been simulated
+	work         int64        // steps of the engine for each set
+	known        map[string]outcome
+	requirements *requirementCheck
+	list         []model.Improvement // the candidates
+	untried      float64             // the most unavailability that other changes could save
+	open         []model.Improvement // changes of which it is not known what they save
+	costs        []float64           // of each candidate a month, NaN for work; nil where prices do not count
 	search
 }
 
 func newPlanner(ctx context.Context, sys *model.System, target string, opts Options) *planner {
-	p := &planner{sys: sys, opts: opts, budget: thorough, known: map[string]outcome{}, work: answer.Work(sys) / setsAnAnswer}
+	p := &planner{sys: sys, opts: opts, budget: thorough, known: map[string]outcome{}, work: answer.Work(sys) / setsPerAnswer}
 	if opts.Quick {
 		p.budget = quick
 	}
@@ -100,7 +100,7 @@ func newPlanner(ctx context.Context, sys *model.System, target string, opts Opti
 	p.ctx, p.stop = context.WithCancelCause(ctx)
 	p.target = *lists.Find(sys.Targets, func(t model.Target) bool { return t.Name == target })
 	p.target.Money = cmp.Or(p.target.Money, sys.Targets[0].Money) // one that counts long outages has none of its own
-	p.held = &promises{sys: sys, opts: opts.Options, quick: opts.Quick, held: map[int]bool{}, kept: map[set]bool{}}
+	p.requirements = &requirementCheck{sys: sys, opts: opts.Options, quick: opts.Quick, held: map[int]bool{}, kept: map[set]bool{}}
 	return p
 }
 
@@ -108,7 +108,7 @@ func newPlanner(ctx context.Context, sys *model.System, target string, opts Opti
 func Allowed(sys *model.System, q *model.Requirement) float64 {
 	switch {
 	case q.Survives != nil || q.Confidence.P > 0:
-	case q.AtLeast != (q.Measure == model.Availability || q.Measure == model.Nines): // it must not be too good
+	case q.AtLeast != (q.Measure == model.Availability || q.Measure == model.Nines): // a bound from the good side
 	case q.Measure == model.Availability:
 		return q.Bound.Q
 	case q.Measure == model.Unavailability:
@@ -121,8 +121,8 @@ func Allowed(sys *model.System, q *model.Requirement) float64 {
 	return math.Inf(1)
 }
 
-// aim is the least unavailability that is required and not had, or else the next nine.
-func (p *planner) aim(down float64) float64 {
+// defaultGoal returns the required unavailability if the target misses it, or else the next nine.
+func (p *planner) defaultGoal(down float64) float64 {
 	allowed := Required(p.sys, p.target.Name)
 	if allowed < down {
 		return allowed
@@ -146,7 +146,8 @@ func nextNine(down float64) float64 {
 	return 1 / math.Pow(10, math.Floor(1e-9-math.Log10(down))+1)
 }
 
-// Find looks for the fewest changes with which a target is down no more than is allowed, and keeps what is required and holds.
+// Find looks for the fewest changes that bring a target's unavailability down to what is allowed, without breaking a
+// requirement that holds.
 func Find(ctx context.Context, sys *model.System, target string, opts Options) (*model.Plan, error) {
 	p := newPlanner(ctx, sys, target, opts)
 	defer p.stop(nil)
@@ -163,7 +164,7 @@ func Find(ctx context.Context, sys *model.System, target string, opts Options) (
 func (p *planner) plan() (*model.Plan, error) {
 	before, err := p.calculate(p.sys)
 	if !p.opts.Quick && (errors.Is(err, ErrUnknown) || before.Bounded) {
-		p.work *= setsAnAnswer
+		p.work *= setsPerAnswer
 		before, err = p.evaluate(p.sys)
 	}
 	if err != nil {
@@ -173,7 +174,7 @@ func (p *planner) plan() (*model.Plan, error) {
 		return nil, fmt.Errorf("%s is never repaired, so %w", p.target.Name, ErrUnknown)
 	}
 	if p.opts.Next {
-		p.opts.Allowed = p.aim(before.Most())
+		p.opts.Allowed = p.defaultGoal(before.Most())
 	}
 	plan := &model.Plan{Target: p.target, Before: before, After: before, Allowed: p.opts.Allowed, Proven: true}
 	if plan.Reached = before.Most() <= plan.Allowed; plan.Reached {
@@ -196,24 +197,25 @@ func (p *planner) plan() (*model.Plan, error) {
 		return nil, err
 	}
 	if p.costs != nil {
-		plan.Priced, plan.Cost, plan.Bought = true, p.with(p.edits(best)).cost, p.left(p.bought())
+		plan.Priced, plan.Cost, plan.Bought = true, p.outcomeOf(p.edits(best)).cost, p.unavailability(p.priced())
 	}
 	if !plan.Reached && plan.Breaks == nil {
-		plan.Left = p.obstacles(changed)
+		plan.Left = p.remainingBudget(changed)
 	}
 	return plan, nil
 }
 
-// choose gives the changes that reach the target, or else all, and notes in the plan what is known of them.
+// choose returns the changes that reach the goal, or all compatible ones if none do, and sets Reached, Proven and
+// Breaks of the plan.
 func (p *planner) choose(plan *model.Plan) (best set) {
 	best, plan.Reached, plan.Proven = p.run()
-	if plan.Reached && !p.keeps(best) { // looks again, and asks of each set that would do
+	if plan.Reached && !p.keepsRequirements(best) { // search again, checking the requirements for each set that reaches the goal
 		first := best
-		p.may = p.keeps
+		p.acceptable = p.keepsRequirements
 		if best, plan.Reached, plan.Proven = p.run(); !plan.Reached {
 			best = first
 			if changed := p.load(first); changed != nil {
-				plan.Breaks = p.held.broken(p.ctx, changed)
+				plan.Breaks = p.requirements.broken(p.ctx, changed)
 			}
 		}
 	}
@@ -221,7 +223,7 @@ func (p *planner) choose(plan *model.Plan) (best set) {
 	if plan.Reached || plan.Breaks != nil {
 		plan.Proven = plan.Proven && p.untried < negligible*plan.Before.Most()
 	} else {
-		plan.Proven = plan.Proven && p.left(p.all())-p.untried > plan.Allowed
+		plan.Proven = plan.Proven && p.unavailability(p.all())-p.untried > plan.Allowed
 	}
 	return best
 }
@@ -240,7 +242,7 @@ func (p *planner) evaluate(sys *model.System) (model.Value, error) {
 		return u, unknown
 	}
 	opts := p.options()
-	found, err := montecarlo.Simulate(p.ctx, sys, montecarlo.Options{Targets: opts.Targets, Measures: opts.Measures, Until: 0.01, Events: setEvents, Seed: answer.Seed})
+	found, err := montecarlo.Simulate(p.ctx, sys, montecarlo.Options{Targets: opts.Targets, Measures: opts.Measures, Until: 0.01, Events: eventsPerSet, Seed: answer.Seed})
 	if err != nil {
 		return u, err
 	}
@@ -251,7 +253,7 @@ func (p *planner) evaluate(sys *model.System) (model.Value, error) {
 	return u, unknown
 }
 
-// calculate is what the exact engine says of it.
+// calculate returns the unavailability of the target by the exact engine.
 func (p *planner) calculate(sys *model.System) (model.Value, error) {
 	results, _, err := answer.Calculate(p.ctx, sys, p.options())
 	if err != nil && !answer.IsLimit(err) {
@@ -265,16 +267,16 @@ func (p *planner) calculate(sys *model.System) (model.Value, error) {
 	return model.Value{}, fmt.Errorf("of %s %w", p.target.Name, ErrUnknown)
 }
 
-func joined(all [][]model.Edit) []model.Edit { return lists.Unique(slices.Concat(all...)) }
+func mergeEdits(all [][]model.Edit) []model.Edit { return lists.Unique(slices.Concat(all...)) }
 
 func (p *planner) edits(of set) []model.Edit {
-	return joined(lists.Map(of.members(), func(i int) []model.Edit { return p.list[i].Edits }))
+	return mergeEdits(lists.Map(of.members(), func(i int) []model.Edit { return p.list[i].Edits }))
 }
 
 func (p *planner) load(of set) *model.System { return p.opts.Text.Load(p.edits(of)) }
 
-// with reads the text with some edits, and evaluates it.
-func (p *planner) with(edits []model.Edit) outcome {
+// outcomeOf loads the text with some edits and evaluates it, once for each set of edits.
+func (p *planner) outcomeOf(edits []model.Edit) outcome {
 	edits = slices.SortedFunc(slices.Values(edits), func(a, b model.Edit) int {
 		return cmp.Or(cmp.Compare(a.At.File, b.At.File), a.At.Line-b.At.Line, a.At.Column-b.At.Column, cmp.Compare(a.Text, b.Text))
 	})
@@ -283,7 +285,7 @@ func (p *planner) with(edits []model.Edit) outcome {
 	if known {
 		return o
 	}
-	if p.opts.Quick && (len(p.known) >= p.sets || p.used() > 2) {
+	if p.opts.Quick && (len(p.known) >= p.sets || p.budgetUsed() > 2) {
 		p.stop(ErrLong)
 	}
 	if o.down = math.Inf(1); p.ctx.Err() != nil {
@@ -291,7 +293,7 @@ func (p *planner) with(edits []model.Edit) outcome {
 	}
 	if sys := p.opts.Text.Load(edits); sys != nil {
 		if v, err := p.evaluate(sys); err == nil {
-			o = outcome{v.Most(), p.dearer(sys)}
+			o = outcome{v.Most(), p.extraCost(sys)}
 		}
 	}
 	p.known[key] = o
@@ -301,35 +303,35 @@ func (p *planner) with(edits []model.Edit) outcome {
 	return o
 }
 
-// used is the share of the budget that is spent. Some sets are kept back, to put the changes in order.
-func (p *planner) used() float64 {
+// budgetUsed is the share of the budget that is spent. Some sets are kept back, to put the changes in order.
+func (p *planner) budgetUsed() float64 {
 	if p.ctx.Err() != nil {
 		return math.Inf(1)
 	}
-	steps := p.spent() + eventSteps*p.events + readingSteps*int64(len(p.known)*len(p.sys.Parts))
-	return max(float64(len(p.known))/float64(p.sets-3*mostCandidates), float64(steps)/float64(p.steps))
+	steps := p.spent() + stepsPerEvent*p.events + stepsPerPart*int64(len(p.known)*len(p.sys.Parts))
+	return max(float64(len(p.known))/float64(p.sets-3*maxCandidates), float64(steps)/float64(p.steps))
 }
 
-// keeps says whether a set of changes leaves what is required and holds.
-func (p *planner) keeps(of set) bool {
-	kept, known := p.held.kept[of]
+// keepsRequirements reports whether a set of changes breaks no requirement that holds.
+func (p *planner) keepsRequirements(of set) bool {
+	kept, known := p.requirements.kept[of]
 	if !known {
 		changed := p.load(of)
-		kept = changed != nil && p.held.broken(p.ctx, changed) == nil
-		p.held.kept[of] = kept
+		kept = changed != nil && p.requirements.broken(p.ctx, changed) == nil
+		p.requirements.kept[of] = kept
 	}
 	return kept
 }
 
-// order puts changes one after the other, each time the one that saves most. It gives those that it has put; where they are not enough, only
-// as long as the rest saves something that is worth it.
+// order adds the changes to the plan as steps, always the one that saves most next, and returns those that it added. If
+// the goal is out of reach, it stops when the rest saves next to nothing.
 func (p *planner) order(plan *model.Plan, of set) (done set) {
-	saves := slices.Clone(p.savers)
+	saves := slices.Clone(p.maxSavings)
 	for done != of {
 		best := p.next(done, of, saves, func(i int) float64 { return saves[i] })
 		with := done | 1<<best
-		before, after := p.with(p.edits(done)), p.with(p.edits(with))
-		if !plan.Reached && plan.Breaks == nil && !(p.left(of) < before.down*(1-negligible)) {
+		before, after := p.outcomeOf(p.edits(done)), p.outcomeOf(p.edits(with))
+		if !plan.Reached && plan.Breaks == nil && !(p.unavailability(of) < before.down*(1-negligible)) {
 			break
 		}
 		if !plan.Reached && plan.Breaks == nil && p.events > 0 && after.down >= before.down { // it saves less than a simulation sees
@@ -338,7 +340,7 @@ func (p *planner) order(plan *model.Plan, of set) (done set) {
 		}
 		step := model.Step{Improvement: p.list[best], Cost: math.NaN()}
 		step.Unavailability, step.Saved, step.Nines = after.down, (before.down-after.down)*p.target.Year(), math.Log10(before.down/after.down)
-		step.Needed = plan.Reached && p.opts.Most == 0 && p.events == 0 && p.needed(best)
+		step.Needed = plan.Reached && p.opts.Most == 0 && p.events == 0 && p.indispensable(best)
 		if p.costs != nil && !math.IsNaN(p.costs[best]) {
 			step.Cost = after.cost - before.cost
 		}
@@ -347,17 +349,17 @@ func (p *planner) order(plan *model.Plan, of set) (done set) {
 	return done
 }
 
-// needed says whether all other changes together are not enough, also those that were not tried.
-func (p *planner) needed(i int) bool {
-	if p.left(p.all())+slack*p.savers[i]-p.untried <= p.goal && p.untried > 0 {
+// indispensable reports whether all other changes together, tried or not, miss the goal.
+func (p *planner) indispensable(i int) bool {
+	if p.unavailability(p.all())+synergy*p.maxSavings[i]-p.untried <= p.goal && p.untried > 0 {
 		return false
 	}
-	others := p.left(p.all() &^ (1 << i))
+	others := p.unavailability(p.all() &^ (1 << i))
 	return !math.IsInf(others, 1) && others-p.untried > p.goal
 }
 
-// obstacles are what most of the downtime comes from that is left, the first few.
-func (p *planner) obstacles(changed *model.System) []model.Cost {
+// remainingBudget returns the causes of the downtime of the changed system.
+func (p *planner) remainingBudget(changed *model.System) []model.Cost {
 	opts := p.options()
 	opts.Budget, opts.Measures, opts.Work = true, nil, 2*p.work
 	results, _, err := answer.Calculate(p.ctx, changed, opts)

@@ -131,7 +131,7 @@ func (m *written) allSets(candidates int, n *counts) {
 	n.byCandidates[len(p.list)]++
 	tried, least := map[set]trial{0: as}, as.down
 	for of := set(1); of <= p.all(); of++ {
-		if !slices.ContainsFunc(of.members(), func(i int) bool { return p.rivals[i]&of != 0 }) {
+		if !slices.ContainsFunc(of.members(), func(i int) bool { return p.conflicts[i]&of != 0 }) {
 			tried[of] = m.try(m.load(string(m.of.Apply(p.edits(of))[name])))
 			least = min(least, tried[of].down)
 		}
@@ -146,7 +146,7 @@ func (m *written) allSets(candidates int, n *counts) {
 				}
 				price := work * float64(len(of.members()))
 				if p.costs != nil && !opts.Fewest {
-					price = work*float64(len((of&^p.bought()).members())) + with.cost - as.cost
+					price = work*float64(len((of&^p.priced()).members())) + with.cost - as.cost
 				}
 				want = min(want, price)
 			}

@@ -3,7 +3,6 @@ package improve
 import (
 	"cmp"
 	"context"
-	"slices"
 	"strings"
 
 	"nines/cmd/internal/answer"
@@ -16,8 +15,8 @@ import (
 // quickEvents are simulated in a tenth of a second.
 const quickEvents = 300_000
 
-// promises are the requirements of a model that hold.
-type promises struct {
+// requirementCheck finds the requirements that hold in a model and fail after changes.
+type requirementCheck struct {
 	sys   *model.System
 	opts  analytic.Options
 	quick bool         // nothing is simulated for long
@@ -25,10 +24,11 @@ type promises struct {
 	kept  map[set]bool // whether some changes keep all
 }
 
-// broken lists what holds, and does not in a changed system. What cannot be decided there does not count against it.
-func (p *promises) broken(ctx context.Context, changed *model.System) []string {
+// broken lists the requirements that hold in the original system and fail in the changed one. Undecided ones do not
+// count.
+func (p *requirementCheck) broken(ctx context.Context, changed *model.System) []string {
 	var list []string
-	for i, status := range p.decide(ctx, changed, indexes(len(changed.Requirements))) {
+	for i, status := range p.decide(ctx, changed, lists.Indexes(len(changed.Requirements))) {
 		if status != model.Fail {
 			continue
 		}
@@ -43,39 +43,27 @@ func (p *promises) broken(ctx context.Context, changed *model.System) []string {
 }
 
 // decide gives the verdicts on some requirements: exactly where there is a method, else by a short simulation.
-func (p *promises) decide(ctx context.Context, sys *model.System, which []int) []model.Status {
+func (p *requirementCheck) decide(ctx context.Context, sys *model.System, which []int) []model.Status {
 	status := make([]model.Status, len(sys.Requirements))
 	var left []int
-	type group struct {
-		at       float64
-		targets  []string
-		measures []model.Measure
-		of       []int
-	}
-	var groups []group
+	var measured []int
 	for _, i := range which {
 		q := &sys.Requirements[i]
 		status[i] = model.Undecided
-		if q.Survives != nil {
-			if v, err := analytic.Survives(ctx, sys, q, p.opts); err == nil {
-				status[i] = v.Status
-			}
-			continue
+		if q.Survives == nil {
+			measured = append(measured, i)
+		} else if v, err := analytic.Survives(ctx, sys, q, p.opts); err == nil {
+			status[i] = v.Status
 		}
-		k := slices.IndexFunc(groups, func(g group) bool { return g.at == q.At })
-		if k < 0 {
-			k, groups = len(groups), append(groups, group{at: q.At})
-		}
-		g := &groups[k]
-		g.targets, g.measures, g.of = append(g.targets, sys.Targets[q.Target].Name), append(g.measures, q.Measure), append(g.of, i)
 	}
-	for _, g := range groups {
+	target := func(i int) string { return sys.Targets[sys.Requirements[i].Target].Name }
+	for _, group := range lists.Group(measured, func(i int) float64 { return sys.Requirements[i].At }) {
 		opts := p.opts
-		opts.At, opts.Targets, opts.Measures, opts.Work = g.at, lists.Unique(g.targets), lists.Unique(g.measures), cmp.Or(opts.Work, answer.Work(sys))
+		opts.At, opts.Targets, opts.Work = sys.Requirements[group[0]].At, lists.Unique(lists.Map(group, target)), cmp.Or(opts.Work, answer.Work(sys))
+		opts.Measures = lists.Unique(lists.Map(group, func(i int) model.Measure { return sys.Requirements[i].Measure }))
 		results, _, err := answer.Calculate(ctx, sys, opts)
-		for _, i := range g.of {
-			name := sys.Targets[sys.Requirements[i].Target].Name
-			r := lists.Find(results, func(r model.Result) bool { return r.Target.Name == name })
+		for _, i := range group {
+			r := lists.Find(results, func(r model.Result) bool { return r.Target.Name == target(i) })
 			if err == nil && r != nil {
 				status[i] = sys.Requirements[i].Judge(r).Status
 			}

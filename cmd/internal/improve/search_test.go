@@ -24,10 +24,10 @@ func cheapest(prices []float64, goal float64, down func(set) float64) (best floa
 
 // newSearch is one that may try so many sets.
 func newSearch(prices []float64, goal float64, down func(set) float64, sets int) *search {
-	s := &search{prices: prices, goal: goal, down: down, may: func(set) bool { return true }}
+	s := &search{prices: prices, goal: goal, down: down, acceptable: func(set) bool { return true }}
 	s.used = func() float64 { return float64(len(s.seen)) / float64(sets) }
 	for i := range prices {
-		s.savers = append(s.savers, max(down(0)-down(1<<i), down(s.all()&^(1<<i))-down(s.all())))
+		s.maxSavings = append(s.maxSavings, max(down(0)-down(1<<i), down(s.all()&^(1<<i))-down(s.all())))
 	}
 	return s
 }
@@ -91,7 +91,7 @@ func TestSearch(t *testing.T) {
 		never := r.IntN(n) // with another one
 		may := func(of set) bool { return seed%2 == 0 || !of.has(never) || !of.has((never+1)%n) }
 		s := newSearch(prices, goal, down, 10_000)
-		s.may = may
+		s.acceptable = may
 		best, found, proven := s.run()
 		want := cheapest(prices, goal, func(of set) float64 {
 			if !may(of) {

@@ -4,6 +4,7 @@ package lists
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // Filter gives the elements that are so.
@@ -77,3 +78,6 @@ func Indexes(n int) []int {
 	}
 	return list
 }
+
+// Join writes the first few names with commas between them, and counts the rest.
+func Join(names []string, most int) string { return strings.Join(Few(names, most), ", ") }

@@ -40,11 +40,11 @@ var (
 	relations = [...]string{graph.Needs: "needs", graph.SomeOf: "needs", graph.Fallback: "fallback", graph.Uses: "uses"}
 )
 
-// mostDrawn is how many boxes still tell something.
-const mostDrawn = 150
+// maxGraphNodes is how many boxes still tell something.
+const maxGraphNodes = 150
 
-// drawn gives the graph of a system with its results; nil if there is none.
-func drawn(ctx context.Context, sys *model.System, results []model.Result, options analytic.Options) *Graph {
+// layOut gives the graph of a system with its results; nil if there is none.
+func layOut(ctx context.Context, sys *model.System, results []model.Result, options analytic.Options) *Graph {
 	if len(results) == 0 {
 		return nil
 	}
@@ -57,10 +57,10 @@ func drawn(ctx context.Context, sys *model.System, results []model.Result, optio
 		System: sys, Targets: sys.Targets, Results: results, Explanations: explained,
 		Own: func(part int) (float64, bool) { return analytic.Down(&sys.Parts[part]), explained[0].At == 0 }, // of a mission it says nothing
 	})
-	if err != nil || len(g.Nodes) > mostDrawn {
+	if err != nil || len(g.Nodes) > maxGraphNodes {
 		return nil
 	}
-	layout, err := g.Place(width)
+	layout, err := g.Place(textWidth)
 	if err != nil {
 		return nil
 	}
@@ -76,9 +76,9 @@ func drawn(ctx context.Context, sys *model.System, results []model.Result, optio
 	return out
 }
 
-// width is about that of a text in Helvetica, and not less: a font would be larger than all else
-// that the page loads.
-func width(text string, size float64, bold bool) float64 {
+// textWidth estimates the width of a text in Helvetica, rather too high than too low. A font would be larger than
+// everything else that the page loads.
+func textWidth(text string, size float64, bold bool) float64 {
 	ems := 0.0
 	for _, r := range text {
 		switch {

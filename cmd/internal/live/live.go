@@ -99,18 +99,18 @@ type Requirement struct {
 	Is     string `json:"is"`     // what it is, or why that is not known
 }
 
-// What an answer while typing may take; whoever wants more asks a command.
+// Limits of an answer while typing. The commands allow more.
 const (
-	maxNodes  = 1_000_000
-	maxStates = 20_000
-	work      = 500_000_000 // steps of the exact engine
-	events    = 500_000     // that are simulated where it has no answer
-	mostBars  = 9
-	mostDone  = 4
-	fewStates = 300 // of a system that is changed: each change works it out again
+	maxNodes     = 1_000_000
+	maxStates    = 20_000
+	work         = 500_000_000 // steps of the exact engine
+	events       = 500_000     // that are simulated where it has no answer
+	maxCauses    = 9
+	maxChanges   = 4
+	adviceStates = 300 // of a system that is changed: each change works it out again
 )
 
-// Of answers for the text of a file. Open reads what the file names, as that of dsl.Options.
+// Of evaluates the text of a file for the page. Open is that of dsl.Options.
 func Of(ctx context.Context, file string, text []byte, open func(from, name string) (dsl.File, error)) (a Answer) {
 	source := dsl.Parse(file, text)
 	a = Answer{Diagnostics: []Diagnostic{}, Targets: []Target{}, Requirements: []Requirement{}, Params: params(source, text)}
@@ -126,7 +126,7 @@ func Of(ctx context.Context, file string, text []byte, open func(from, name stri
 	a.add(file, list)
 	if sys == nil {
 		if ctx.Err() != nil {
-			a.tooMuch(ctx.Err())
+			a.reportLimit(ctx.Err())
 		}
 		return a
 	}
@@ -135,21 +135,21 @@ func Of(ctx context.Context, file string, text []byte, open func(from, name stri
 	options.Work = work
 	found, err := answer.Evaluate(ctx, sys, answer.Options{Options: options, Events: events})
 	if err != nil {
-		a.tooMuch(err)
+		a.reportLimit(err)
 		return a
 	}
 	results := found.Results
 	a.add(file, found.Notes)
 	a.Targets = targets(file, sys, results)
-	a.weigh(file, results)
+	a.rankParams(file, results)
 	if len(results) > 0 {
 		a.Targets[0].Changes = changes(ctx, file, sys, results[0].Target.Name, edit.New(file, text, dsl.Options{Context: ctx, Open: open}), options)
-		a.Graph = drawn(ctx, sys, results, options)
+		a.Graph = layOut(ctx, sys, results, options)
 	}
 	for i := range sys.Requirements {
 		q := &sys.Requirements[i]
 		v := decide(ctx, sys, q, results, options)
-		a.Requirements = append(a.Requirements, Requirement{place(file, q.Pos), q.Text, string(v.Status), outcome(q, &v)})
+		a.Requirements = append(a.Requirements, Requirement{place(file, q.Pos), q.Text, string(v.Status), verdictText(q, &v)})
 	}
 	return a
 }
@@ -179,7 +179,7 @@ func decide(ctx context.Context, sys *model.System, q *model.Requirement, result
 	return q.Judge(&results[0])
 }
 
-// add takes what is to be said about the text.
+// add appends diagnostics.
 func (a *Answer) add(file string, list []model.Diagnostic) {
 	for _, d := range list {
 		text := d.Summary
@@ -194,8 +194,8 @@ func (a *Answer) add(file string, list []model.Diagnostic) {
 	}
 }
 
-// tooMuch says that there is no answer within the limits.
-func (a *Answer) tooMuch(err error) {
+// reportLimit says that there is no answer within the limits.
+func (a *Answer) reportLimit(err error) {
 	text, help := err.Error(), "`nines eval` may take longer, `nines simulate` has no limit"
 	switch {
 	case errors.Is(err, context.Canceled):
@@ -215,7 +215,7 @@ func place(file string, p model.Pos) Place {
 	return Place{p.Line, p.Column, p.EndLine, p.EndColumn}
 }
 
-// targets puts what nobody needs first: that is what the model is about.
+// targets sorts the results, those that nothing else needs first, and converts them for the page.
 func targets(file string, sys *model.System, results []model.Result) []Target {
 	needed, all := sys.Needed(), []Target{}
 	slices.SortStableFunc(results, func(a, b model.Result) int {
@@ -287,9 +287,9 @@ func target(file string, r *model.Result) Target {
 	return t
 }
 
-// weigh says of the params how much of the downtime of the first target comes from what they
-// tell about.
-func (a *Answer) weigh(file string, results []model.Result) {
+// rankParams gives each number the share of the first target's downtime that its line causes, so that the page can list
+// those that matter first.
+func (a *Answer) rankParams(file string, results []model.Result) {
 	if len(results) == 0 {
 		return
 	}
@@ -327,7 +327,7 @@ func causes(file string, budget []model.Cost) []Cause {
 	list := []Cause{}
 	for i, b := range bars {
 		const least = 0.0005
-		if i == mostBars || b.Share < least {
+		if i == maxCauses || b.Share < least {
 			rest := Cause{Name: fmt.Sprintf("%d more", len(bars)-i)}
 			down := 0.0
 			for _, b := range bars[i:] {
@@ -349,14 +349,14 @@ func causes(file string, budget []model.Cost) []Cause {
 // changes are those that save most, of those that are quickly worked out.
 func changes(ctx context.Context, file string, sys *model.System, target string, text *edit.Text, options analytic.Options) []Change {
 	list := []Change{}
-	options.Targets, options.MaxStates = []string{target}, fewStates
+	options.Targets, options.MaxStates = []string{target}, adviceStates
 	explained, _, err := analytic.Explain(ctx, sys, analytic.ExplainOptions{Options: options, Order: 1, Advise: true, Text: text})
 	if err != nil || len(explained) == 0 || explained[0].At != 0 { // of a mission there is no downtime a year
 		return list
 	}
 	const least = 0.01
 	for _, i := range explained[0].Improvements {
-		if i.Change == model.Perfect || i.Saved <= least*explained[0].Down*model.Year || len(list) == mostDone {
+		if i.Change == model.Perfect || i.Saved <= least*explained[0].Down*model.Year || len(list) == maxChanges {
 			continue
 		}
 		list = append(list, newChange(file, i))
@@ -364,8 +364,8 @@ func changes(ctx context.Context, file string, sys *model.System, target string,
 	return list
 }
 
-// outcome says what is known of what is required.
-func outcome(q *model.Requirement, v *model.Verdict) string {
+// verdictText says what is known of what is required.
+func verdictText(q *model.Requirement, v *model.Verdict) string {
 	switch {
 	case v.Status == model.Undecided:
 		return strings.TrimPrefix(v.Reason+"; nines check decides it by simulation", "; ")

@@ -24,8 +24,8 @@ type Param struct {
 	declared model.Pos // of the statement that it stands in
 }
 
-// mostParams is how many of them are listed.
-const mostParams = 60
+// maxParams is how many of them are listed.
+const maxParams = 60
 
 var (
 	tokens = sync.OnceValue(func() *regexp.Regexp {
@@ -35,7 +35,7 @@ var (
 		return regexp.MustCompile(`^\s*=\s*([\d.]+[a-z%]*(?:/\d*[a-z]+)?)\s*(?:\((.*)\))?\s*(?:#.*)?$`)
 	})
 	simple = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\d.]+[a-z%]*(?:/\d*[a-z]+)?$`) })
-	what   = []string{"require", "model", "mission", "scenario", "set", "use"} // is asked, not what is
+	unadjustable   = []string{"require", "model", "mission", "scenario", "set", "use"} // is asked, not what is
 )
 
 // params lists the numbers of a text, those of params first.
@@ -43,7 +43,7 @@ func params(source *dsl.Source, text []byte) []Param {
 	lines := strings.Split(string(text), "\n")
 	declared, others := []Param{}, []Param{}
 	for _, d := range source.Declarations() {
-		if slices.Contains(what, d.Kind) {
+		if slices.Contains(unadjustable, d.Kind) {
 			continue
 		}
 		for n := d.Pos.Line; n <= min(d.Pos.EndLine, len(lines)); n++ {
@@ -89,5 +89,5 @@ func params(source *dsl.Source, text []byte) []Param {
 		}
 	}
 	all := append(declared, others...)
-	return all[:min(len(all), mostParams)]
+	return all[:min(len(all), maxParams)]
 }

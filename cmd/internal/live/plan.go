@@ -14,8 +14,8 @@ import (
 	"nines/model/analytic"
 )
 
-// A Plan is what together reaches what is required of a target, or else the next nine. It takes longer than an Answer, and is asked for
-// after it. Without a Title there is nothing to show.
+// A Plan is the changes that together meet the requirement of a target, or reach the next nine. It takes longer than an
+// Answer, so the page asks for it afterwards. Without a Title there is nothing to show.
 type Plan struct {
 	Title   string  `json:"title"` // "What reaches 99.99 %"
 	Says    string  `json:"says"`
@@ -48,7 +48,7 @@ func PlanOf(ctx context.Context, file string, text []byte, target string, open f
 	if err != nil || len(p.Steps) == 0 {
 		return shown
 	}
-	shown.Title, shown.Says = "The way to "+quantity.ShortShare(model.ProbOf(p.Allowed).Not()), says(p)
+	shown.Title, shown.Says = "The way to "+quantity.ShortShare(model.ProbOf(p.Allowed).Not()), planSummary(p)
 	shown.Allowed, shown.Edits = p.Allowed/p.Before.Value, editsIn(file, p.Edits())
 	for _, s := range p.Steps {
 		step := Step{Change: newChange(file, s.Improvement), Needed: s.Needed, Leaves: s.Unavailability / p.Before.Value}
@@ -66,8 +66,8 @@ func PlanOf(ctx context.Context, file string, text []byte, target string, open f
 	return shown
 }
 
-// says tells what a plan takes, and what it leaves.
-func says(p *model.Plan) string {
+// planSummary tells what a plan takes, and what it leaves.
+func planSummary(p *model.Plan) string {
 	changes := fmt.Sprintf("these %d changes", len(p.Steps))
 	if len(p.Steps) == 1 {
 		changes = "this change"
@@ -111,7 +111,7 @@ func newChange(file string, i model.Improvement) Change {
 	return Change{text, quantity.Duration(i.Saved), editsIn(file, i.Edits)}
 }
 
-// editsIn are some edits as the page makes them, none if one is to another file.
+// editsIn converts edits for the page; it returns none if one of them is in another file.
 func editsIn(file string, edits []model.Edit) []Edit {
 	list := []Edit{}
 	for _, e := range edits {

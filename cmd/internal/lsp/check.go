@@ -27,26 +27,26 @@ const (
 
 var maxTime = 30 * time.Second
 
-// A check is what was found out about a state of a document, first what is wrong with it.
+// A check is a message from the background check of a document: first its diagnostics, then its evaluation.
 type check struct {
 	*document
 	diagnostics []model.Diagnostic
-	finding     *finding // nil: none yet
+	finding     *evaluation // nil: none yet
 	done        bool
 }
 
-// A finding is what is known of a model.
-type finding struct {
+// An evaluation holds the figures of a model that hovers show.
+type evaluation struct {
 	old     bool                     // the document has changed since
 	results map[string]*model.Result // of systems, services and stores, by their names without indexes: the worst of all copies
 	parts   map[string]*model.Part   // the first of each kind, by the names that they are declared by
 	params  map[string]model.Param
-	burdens map[string][]burden // by the names of what is declared
-	why     string              // there are no results
+	burdens map[string][]downtimeShare // by the names of what is declared
+	why     string                     // there are no results
 }
 
-// A burden is a share of the downtime of a target.
-type burden struct {
+// A downtimeShare is a share of the downtime of a target.
+type downtimeShare struct {
 	target string
 	share  float64
 }
@@ -84,7 +84,7 @@ func (s *server) start() {
 		var err error
 		defer func() {
 			if err != nil {
-				last.finding = &finding{why: err.Error()}
+				last.finding = &evaluation{why: err.Error()}
 			}
 		}()
 		defer model.Catch(&err)
@@ -110,8 +110,8 @@ func (s *server) start() {
 	}()
 }
 
-// learn takes in what a check has found, unless the document has changed since.
-func (s *server) learn(c check) (err error) {
+// applyCheck stores and publishes the result of a check, unless the document has changed since.
+func (s *server) applyCheck(c check) (err error) {
 	defer model.Catch(&err)
 	if c.done {
 		s.checking = nil
@@ -122,17 +122,17 @@ func (s *server) learn(c check) (err error) {
 	switch {
 	case !c.done:
 		c.before = nil
-		s.told[c.path] = c.diagnostics
+		s.diagnostics[c.path] = c.diagnostics
 		s.publish(c.document, c.diagnostics)
 	case c.finding != nil:
-		s.found[c.path] = c.finding
+		s.evaluations[c.path] = c.finding
 	}
 	return nil
 }
 
 // evaluate works out what a model answers.
-func evaluate(ctx context.Context, sys *model.System) *finding {
-	f := &finding{results: map[string]*model.Result{}, parts: map[string]*model.Part{}, params: map[string]model.Param{}, burdens: map[string][]burden{}}
+func evaluate(ctx context.Context, sys *model.System) *evaluation {
+	f := &evaluation{results: map[string]*model.Result{}, parts: map[string]*model.Part{}, params: map[string]model.Param{}, burdens: map[string][]downtimeShare{}}
 	for _, p := range slices.Backward(sys.Params) {
 		f.params[model.Unindexed(p.Name)] = p
 	}
@@ -175,11 +175,13 @@ func evaluate(ctx context.Context, sys *model.System) *finding {
 		}
 		delete(shares, model.Unindexed(r.Target.Name))
 		for name, share := range shares {
-			f.burdens[name] = append(f.burdens[name], burden{r.Target.Name, share})
+			f.burdens[name] = append(f.burdens[name], downtimeShare{r.Target.Name, share})
 		}
 	}
 	for _, list := range f.burdens {
-		slices.SortFunc(list, func(a, b burden) int { return cmp.Or(cmp.Compare(b.share, a.share), cmp.Compare(a.target, b.target)) })
+		slices.SortFunc(list, func(a, b downtimeShare) int {
+			return cmp.Or(cmp.Compare(b.share, a.share), cmp.Compare(a.target, b.target))
+		})
 	}
 	return f
 }

@@ -11,14 +11,14 @@ import (
 )
 
 var (
-	typed    = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`[\pL_][\pL\pN\pM_-]*$`) })                           // a part of a name
-	led      = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`((?:[\pL_][\pL\pN\pM_-]*(?:\[[^\]\[]*\])?\.)+)$`) }) // the path to it
-	required = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\brequire\s+(?:[^\s()]*\.)?$`) })
+	trailingName    = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`[\pL_][\pL\pN\pM_-]*$`) })                           // a part of a name
+	trailingPath      = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`((?:[\pL_][\pL\pN\pM_-]*(?:\[[^\]\[]*\])?\.)+)$`) }) // the path to it
+	afterRequire = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\brequire\s+(?:[^\s()]*\.)?$`) })
 	indexes  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\[[^\]]*\]`) })
 )
 
-// notAnswering are the kinds of names that cannot stand in a structure.
-var notAnswering = map[string]bool{"param": true, "network": true, "detector": true, "crew": true, "maintenance": true, "cache": true}
+// notInStructures are the kinds of names that cannot stand in a structure.
+var notInStructures = map[string]bool{"param": true, "network": true, "detector": true, "crew": true, "maintenance": true, "cache": true}
 
 // The kinds of the protocol for what is offered.
 const (
@@ -28,9 +28,9 @@ const (
 )
 
 // complete lists the words that the grammar allows at a place, and the names of the right kind.
-func (s *server) complete(d *document, at *where) (any, error) {
+func (s *server) complete(d *document, at *requestParams) (any, error) {
 	before := d.text[:offset(d.lines(), at.Position)]
-	before = before[:len(before)-len(typed().FindString(before))]
+	before = before[:len(before)-len(trailingName().FindString(before))]
 	items := []object{}
 	offer := func(label, detail, about string, kind int) {
 		item := object{"label": label, "kind": kind}
@@ -46,14 +46,14 @@ func (s *server) complete(d *document, at *where) (any, error) {
 	if strings.ContainsRune(before[row:], '#') {
 		return items, nil
 	}
-	if required().MatchString(before[row:]) {
+	if afterRequire().MatchString(before[row:]) {
 		for _, m := range model.Measures() {
 			offer(string(m), "measure", dsl.About(string(m)), propertyItem)
 		}
 	}
 	var path []string
 	next := syntax.Continuation{Names: "part"}
-	if m := led().FindString(before); m != "" {
+	if m := trailingPath().FindString(before); m != "" {
 		path = strings.Split(strings.TrimSuffix(indexes().ReplaceAllString(m, ""), "."), ".")
 	} else {
 		next = syntax.Next(before)
@@ -65,9 +65,9 @@ func (s *server) complete(d *document, at *where) (any, error) {
 		return items, nil
 	}
 	const few = 200 // names that are shown with their declarations
-	names, seen := d.known().index().Visible(d.path, at.Position.Line+1, column(line(d.lines(), at.Position.Line+1), at.Position.Character), path...), map[string]bool{}
+	names, seen := d.lastIndexed().index().Visible(d.path, at.Position.Line+1, column(line(d.lines(), at.Position.Line+1), at.Position.Character), path...), map[string]bool{}
 	for _, n := range names {
-		fits := n.Kind == next.Names || path != nil || next.Names == "part" && !notAnswering[n.Kind] || next.Names == "param" && n.Kind == "detector" && strings.HasSuffix(strings.TrimSpace(before), "detect")
+		fits := n.Kind == next.Names || path != nil || next.Names == "part" && !notInStructures[n.Kind] || next.Names == "param" && n.Kind == "detector" && strings.HasSuffix(strings.TrimSpace(before), "detect")
 		if fits && !seen[n.Text] {
 			seen[n.Text] = true
 			about := ""

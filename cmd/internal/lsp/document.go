@@ -31,7 +31,7 @@ type document struct {
 func newDocument(uri string, version int, text string, open opener, before *document) *document {
 	d := &document{uri: uri, path: pathOf(uri), version: version, text: text, open: open}
 	if before != nil {
-		if d.before = before.known(); !d.before.indexed.Load() {
+		if d.before = before.lastIndexed(); !d.before.indexed.Load() {
 			d.before = nil
 		}
 		before.before = nil
@@ -45,22 +45,22 @@ func newDocument(uri string, version int, text string, open opener, before *docu
 	return d
 }
 
-// known is the newest state that has an index; where there is none it is this one, which will have.
-func (d *document) known() *document {
+// lastIndexed returns the newest version of the document that has an index, or this one if none has yet.
+func (d *document) lastIndexed() *document {
 	if d.before == nil || d.indexed.Load() {
 		return d
 	}
 	return d.before
 }
 
-// unchanged is the known state and where a place was in it, or this one if the line has changed since.
-func (d *document) unchanged(at position) (*document, position) {
-	known := d.known()
+// mapToIndexed returns the last indexed version and the position in it, or this version if the line has changed since.
+func (d *document) mapToIndexed(at position) (*document, position) {
+	known := d.lastIndexed()
 	if known == d {
 		return d, at
 	}
 	was, now := known.lines(), d.lines()
-	first, last := same(was, now)
+	first, last := commonLines(was, now)
 	switch {
 	case at.Line >= 0 && at.Line < first:
 		return known, at
@@ -70,8 +70,8 @@ func (d *document) unchanged(at position) (*document, position) {
 	return d, at
 }
 
-// same counts the lines that two texts have in common, at the start and at the end.
-func same(a, b []string) (first, last int) {
+// commonLines counts the lines that two texts have in common, at the start and at the end.
+func commonLines(a, b []string) (first, last int) {
 	most := min(len(a), len(b))
 	for first < most && a[first] == b[first] {
 		first++

@@ -10,13 +10,13 @@ import (
 )
 
 // format gives the canonical form, as one change of all lines between the first and the last that differ.
-func (s *server) format(d *document, _ *where) (any, error) {
+func (s *server) format(d *document, _ *requestParams) (any, error) {
 	text, _ := dsl.Format(d.path, []byte(d.text))
 	if text == nil { // what is wrong has been said
 		return nil, nil
 	}
 	was, now := d.lines(), strings.Split(string(text), "\n")
-	first, last := same(was, now)
+	first, last := commonLines(was, now)
 	switch {
 	case first == len(was) && first == len(now):
 		return []edit{}, nil
@@ -56,9 +56,9 @@ func (s *server) publish(d *document, diagnostics []model.Diagnostic) {
 }
 
 // actions offers the edits of what is said of the lines that are asked about.
-func (s *server) actions(d *document, at *where) (any, error) {
+func (s *server) actions(d *document, at *requestParams) (any, error) {
 	offers := []object{}
-	for _, said := range s.told[d.path] {
+	for _, said := range s.diagnostics[d.path] {
 		where, change := spanOf(d.lines(), said.Pos), said.Edit
 		if change.At.Line == 0 || change.At.File != d.path || where.End.Line < at.Range.Start.Line || where.Start.Line > at.Range.End.Line {
 			continue

@@ -22,13 +22,13 @@ func (d *document) name(at position) (*dsl.Name, model.Pos) {
 }
 
 // hover tells what stands at a place: of a name how available it is, of a word what it means.
-func (s *server) hover(d *document, at *where) (any, error) {
-	known, was := d.unchanged(at.Position)
+func (s *server) hover(d *document, at *requestParams) (any, error) {
+	known, was := d.mapToIndexed(at.Position)
 	name, place := known.name(was)
 	if name == nil {
 		text := line(d.lines(), at.Position.Line+1)
 		end := offset([]string{text}, position{0, at.Position.Character})
-		start := end - len(typed().FindString(text[:end]))
+		start := end - len(trailingName().FindString(text[:end]))
 		for end < len(text) && (text[end] == '_' || 'a' <= text[end]|0x20 && text[end]|0x20 <= 'z') {
 			end++
 		}
@@ -39,7 +39,7 @@ func (s *server) hover(d *document, at *where) (any, error) {
 		return object{"contents": markdown(about)}, nil
 	}
 	said := []string{"```nines\n" + shorten(name.String()) + "\n```"}
-	if f := s.found[d.path]; f != nil {
+	if f := s.evaluations[d.path]; f != nil {
 		if told := f.about(name); told != "" {
 			if f.old {
 				told += " (before the last change)"
@@ -52,7 +52,7 @@ func (s *server) hover(d *document, at *where) (any, error) {
 	return object{"contents": markdown(strings.Join(said, "\n")), "range": spanOf(d.lines(), place)}, nil
 }
 
-// shorten leaves out what is more than a glance can take in.
+// shorten cuts a text to a dozen lines.
 func shorten(text string) string {
 	const most = 12
 	if lines := strings.Split(text, "\n"); len(lines) > most {
@@ -61,8 +61,8 @@ func shorten(text string) string {
 	return text
 }
 
-// about says how available something is and what it does to others, or what a param is worth.
-func (f *finding) about(name *dsl.Name) string {
+// about describes a name: the availability of a part or target and its shares of downtime, or the value of a param.
+func (f *evaluation) about(name *dsl.Name) string {
 	// one tells which of several copies is meant, as they may have other params
 	one := func(full string) string {
 		if full == name.Full {
@@ -80,7 +80,7 @@ func (f *finding) about(name *dsl.Name) string {
 	if result != nil {
 		own = one(result.Target.Name)
 	} else if part := f.parts[name.Full]; part != nil {
-		result, own = alone(part), " by itself"+one(part.Template)
+		result, own = evaluateAlone(part), " by itself"+one(part.Template)
 	}
 	var said []string
 	if result != nil {
@@ -112,8 +112,8 @@ func (f *finding) about(name *dsl.Name) string {
 	return strings.Join(said, ", ")
 }
 
-// alone evaluates a part without anything around it, nil if that takes long.
-func alone(part *model.Part) *model.Result {
+// evaluateAlone evaluates a part without anything around it, nil if that takes long.
+func evaluateAlone(part *model.Part) *model.Result {
 	var b model.Builder
 	if part.Static != nil {
 		b.Report(part.Name, b.Static(part.Name, *part.Static))

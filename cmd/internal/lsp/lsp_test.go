@@ -194,13 +194,13 @@ func TestUnchanged(t *testing.T) {
 	was.index()
 	now := newDocument("a", 2, "# new\ncomponent a { never fails }\n\nservice s { needs a, a }\nservice t { needs a }\n", nil, was)
 	for line, want := range []int{-1, -1, -1, -1, 3, 4} {
-		known, at := now.unchanged(position{line, 18})
+		known, at := now.mapToIndexed(position{line, 18})
 		if want < 0 && known != now || want >= 0 && (known != was || at != position{want, 18}) {
 			t.Errorf("line %d: got %v of state %d, want %d", line, at, known.version, want)
 		}
 	}
 	now.index()
-	if known, _ := now.unchanged(position{4, 18}); known != now {
+	if known, _ := now.mapToIndexed(position{4, 18}); known != now {
 		t.Error("the state before goes on being asked")
 	}
 }

@@ -27,7 +27,7 @@ type edit struct {
 	NewText string `json:"newText"`
 }
 
-func (s *server) definition(d *document, at *where) (any, error) {
+func (s *server) definition(d *document, at *requestParams) (any, error) {
 	if name, _ := d.name(at.Position); name != nil {
 		return s.locations(d.index())(name.Places[0]), nil
 	}
@@ -52,7 +52,7 @@ func (s *server) locations(x *dsl.Index) func(model.Pos) location {
 	}
 }
 
-func (s *server) references(d *document, at *where) (any, error) {
+func (s *server) references(d *document, at *requestParams) (any, error) {
 	places, _ := s.places(d, at.Position)
 	if len(places) > 0 && !at.Context.IncludeDeclaration {
 		places = places[1:]
@@ -69,7 +69,7 @@ func (s *server) places(d *document, at position) (places []location, known []*d
 	}
 	declared := name.Places[0]
 	seen := map[model.Pos]bool{}
-	for _, x := range append([]*dsl.Index{d.index()}, s.others(d)...) {
+	for _, x := range append([]*dsl.Index{d.index()}, s.usingIndexes(d)...) {
 		same, _ := x.At(declared.File, declared.Line, declared.Column)
 		if same == nil || same.Places[0] != declared {
 			continue
@@ -92,11 +92,11 @@ const (
 	maxRead  = 64 << 20 // bytes in all
 )
 
-var using = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\buse\s*"`) })
+var useStatement = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\buse\s*"`) })
 
-// others are the indexes of other files that use some: those that are open, and those in the folders that
-// the editor works in, or else beside the document.
-func (s *server) others(d *document) (list []*dsl.Index) {
+// usingIndexes returns the indexes of the other files that have a `use`: the open ones, and those in the workspace
+// folders or else beside the document.
+func (s *server) usingIndexes(d *document) (list []*dsl.Index) {
 	texts := map[string]string{}
 	for path, other := range s.documents {
 		texts[path] = other.text
@@ -124,7 +124,7 @@ func (s *server) others(d *document) (list []*dsl.Index) {
 			}
 			text, err := os.ReadFile(path)
 			size += int64(len(text))
-			if err == nil && using().Match(text) {
+			if err == nil && useStatement().Match(text) {
 				if source := dsl.Parse(path, text); len(source.Uses()) > 0 {
 					list = append(list, source.Index(open))
 				}
@@ -135,7 +135,7 @@ func (s *server) others(d *document) (list []*dsl.Index) {
 	return list
 }
 
-func (s *server) prepareRename(d *document, at *where) (any, error) {
+func (s *server) prepareRename(d *document, at *requestParams) (any, error) {
 	name, place := d.name(at.Position)
 	if name == nil {
 		return nil, nil
@@ -144,21 +144,21 @@ func (s *server) prepareRename(d *document, at *where) (any, error) {
 }
 
 // rename changes a name in all files that know it, if nothing else has the new one there.
-func (s *server) rename(d *document, at *where) (any, error) {
+func (s *server) rename(d *document, at *requestParams) (any, error) {
 	places, known := s.places(d, at.Position)
 	if places == nil {
-		return nil, &problem{requestFailed, "no name stands here"}
+		return nil, &rpcError{requestFailed, "no name stands here"}
 	}
 	if !syntax.IsName(at.NewName) {
-		return nil, &problem{requestFailed, fmt.Sprintf("%q is a word of the language, or no name", at.NewName)}
+		return nil, &rpcError{requestFailed, fmt.Sprintf("%q is a word of the language, or no name", at.NewName)}
 	}
 	name, _ := d.name(at.Position)
 	for _, x := range known {
 		if other := x.Taken(name, at.NewName); other != nil {
-			return nil, &problem{requestFailed, fmt.Sprintf("the %s in line %d is called %s", other.Kind, other.Places[0].Line, at.NewName)}
+			return nil, &rpcError{requestFailed, fmt.Sprintf("the %s in line %d is called %s", other.Kind, other.Places[0].Line, at.NewName)}
 		}
 		if file := x.Broken(); file != "" {
-			return nil, &problem{requestFailed, filepath.Base(file) + " has places that cannot be read; mend them first"}
+			return nil, &rpcError{requestFailed, filepath.Base(file) + " has places that cannot be read; mend them first"}
 		}
 	}
 	changes := map[string][]edit{}
@@ -172,7 +172,7 @@ func (s *server) rename(d *document, at *where) (any, error) {
 var kinds = map[string]int{"param": 14, "component": 19, "domain": 3, "service": 12, "system": 5, "let": 13, "use": 2}
 
 // symbols lists what a document declares, and within that what domains do.
-func (s *server) symbols(d *document, _ *where) (any, error) {
+func (s *server) symbols(d *document, _ *requestParams) (any, error) {
 	x := d.index()
 	var list func(in *dsl.Name) []object
 	list = func(in *dsl.Name) []object {

@@ -31,7 +31,7 @@ type opener = func(from, name string) (dsl.File, error)
 // Serve answers an editor until it says `exit` or is gone. Files gives what reads those that models use;
 // it is called for each state of a document.
 func Serve(in io.Reader, out io.Writer, files func() opener) error {
-	s := &server{out: out, files: files, documents: map[string]*document{}, found: map[string]*finding{}, told: map[string][]model.Diagnostic{}}
+	s := &server{out: out, files: files, documents: map[string]*document{}, evaluations: map[string]*evaluation{}, diagnostics: map[string][]model.Diagnostic{}}
 	type arrival struct {
 		*message
 		error
@@ -47,7 +47,7 @@ func Serve(in io.Reader, out io.Writer, files func() opener) error {
 			case <-done:
 				return
 			}
-			if bad := new(problem); err != nil && !errors.As(err, &bad) {
+			if bad := new(rpcError); err != nil && !errors.As(err, &bad) {
 				return
 			}
 		}
@@ -58,7 +58,7 @@ func Serve(in io.Reader, out io.Writer, files func() opener) error {
 		s.start()
 		select {
 		case m := <-messages:
-			bad := new(problem)
+			bad := new(rpcError)
 			switch {
 			case errors.As(m.error, &bad):
 				s.send(&message{ID: json.RawMessage("null"), Error: bad})
@@ -68,7 +68,7 @@ func Serve(in io.Reader, out io.Writer, files func() opener) error {
 				s.answer(m.message)
 			}
 		case c := <-s.checks:
-			if err := s.learn(c); err != nil {
+			if err := s.applyCheck(c); err != nil {
 				s.notify("window/logMessage", object{"type": 1, "message": err.Error()})
 			}
 		}
@@ -80,19 +80,19 @@ func Serve(in io.Reader, out io.Writer, files func() opener) error {
 
 // server is the state of a conversation.
 type server struct {
-	out       io.Writer
-	failed    error // of writing
-	files     func() opener
-	folders   []string // that the editor works in
-	started   bool
-	ended     bool
-	documents map[string]*document          // by path
-	found     map[string]*finding           // what was last evaluated of each
-	told      map[string][]model.Diagnostic // what was last said of each
-	waiting   []string                      // paths of documents to check, the next one first
-	checking  *document
-	stop      context.CancelFunc
-	checks    chan check
+	out         io.Writer
+	failed      error // of writing
+	files       func() opener
+	folders     []string // that the editor works in
+	started     bool
+	ended       bool
+	documents   map[string]*document          // by path
+	evaluations map[string]*evaluation        // what was last evaluated of each
+	diagnostics map[string][]model.Diagnostic // what was last said of each
+	waiting     []string                      // paths of documents to check, the next one first
+	checking    *document
+	stop        context.CancelFunc
+	checks      chan check
 }
 
 func (s *server) send(m *message) {
@@ -119,12 +119,12 @@ func (s *server) answer(m *message) {
 		return
 	}
 	reply := &message{ID: m.ID}
-	bad := new(problem)
+	bad := new(rpcError)
 	switch {
 	case errors.As(err, &bad):
 		reply.Error = bad
 	case err != nil:
-		reply.Error = &problem{internalError, err.Error()}
+		reply.Error = &rpcError{internalError, err.Error()}
 	default:
 		if reply.Result, err = json.Marshal(result); err != nil {
 			panic(err) // of types of ours
@@ -134,7 +134,7 @@ func (s *server) answer(m *message) {
 }
 
 // methods are what can be asked about a place in a document.
-var methods = map[string]func(*server, *document, *where) (any, error){
+var methods = map[string]func(*server, *document, *requestParams) (any, error){
 	"textDocument/hover":          (*server).hover,
 	"textDocument/completion":     (*server).complete,
 	"textDocument/definition":     (*server).definition,
@@ -146,8 +146,8 @@ var methods = map[string]func(*server, *document, *where) (any, error){
 	"textDocument/codeAction":     (*server).actions,
 }
 
-// where is a place in a document, and what some of the methods want to know beside it.
-type where struct {
+// requestParams has the parameters of all requests and notifications about a document.
+type requestParams struct {
 	TextDocument struct {
 		URI     string `json:"uri"`
 		Version int    `json:"version"`
@@ -170,9 +170,9 @@ func (s *server) do(m *message) (result any, err error) {
 	case m.Method == "initialize":
 		return s.initialize(m.Params)
 	case !s.started:
-		return nil, &problem{notStarted, "expected initialize first"}
+		return nil, &rpcError{notStarted, "expected initialize first"}
 	case s.ended:
-		return nil, &problem{badRequest, "expected exit after shutdown"}
+		return nil, &rpcError{badRequest, "expected exit after shutdown"}
 	case m.Method == "shutdown":
 		s.ended = true
 		s.stop()
@@ -181,18 +181,18 @@ func (s *server) do(m *message) (result any, err error) {
 	method := methods[m.Method]
 	change := slices.Contains([]string{"textDocument/didOpen", "textDocument/didChange", "textDocument/didClose", "textDocument/didSave"}, m.Method)
 	if method == nil && !change {
-		return nil, &problem{unknownMethod, "unknown method " + m.Method}
+		return nil, &rpcError{unknownMethod, "unknown method " + m.Method}
 	}
-	at := &where{}
+	at := &requestParams{}
 	if err := json.Unmarshal(m.Params, at); err != nil {
-		return nil, &problem{badParams, err.Error()}
+		return nil, &rpcError{badParams, err.Error()}
 	}
 	d := s.documents[pathOf(at.TextDocument.URI)]
 	switch {
 	case m.Method == "textDocument/didOpen":
 		s.change(at.TextDocument.URI, at.TextDocument.Version, at.TextDocument.Text)
 	case d == nil:
-		return nil, &problem{badParams, "no document " + at.TextDocument.URI + " is open"}
+		return nil, &rpcError{badParams, "no document " + at.TextDocument.URI + " is open"}
 	case method != nil:
 		return method(s, d, at)
 	case m.Method == "textDocument/didChange":
@@ -203,8 +203,8 @@ func (s *server) do(m *message) (result any, err error) {
 		s.recheck()
 	case m.Method == "textDocument/didClose":
 		delete(s.documents, d.path)
-		delete(s.found, d.path)
-		delete(s.told, d.path)
+		delete(s.evaluations, d.path)
+		delete(s.diagnostics, d.path)
 		s.publish(d, nil)
 		s.recheck()
 	}
@@ -219,7 +219,7 @@ func (s *server) initialize(params json.RawMessage) (any, error) {
 		} `json:"workspaceFolders"`
 	}
 	if err := json.Unmarshal(params, &client); err != nil {
-		return nil, &problem{badParams, err.Error()}
+		return nil, &rpcError{badParams, err.Error()}
 	}
 	s.started = true
 	for _, folder := range client.WorkspaceFolders {
@@ -247,13 +247,13 @@ func (s *server) initialize(params json.RawMessage) (any, error) {
 // change gives a document another text.
 func (s *server) change(uri string, version int, text string) {
 	path := pathOf(uri)
-	delete(s.told, path)
+	delete(s.diagnostics, path)
 	s.documents[path] = newDocument(uri, version, text, nil, s.documents[path])
 	s.waiting = append([]string{path}, s.waiting...)
 	s.recheck()
 }
 
-// recheck has all documents checked that use others, beside those that wait for it already.
+// recheck queues again the waiting documents and all that use other files.
 func (s *server) recheck() {
 	s.stop()
 	if s.checking != nil {
@@ -267,7 +267,7 @@ func (s *server) recheck() {
 		d := s.documents[path]
 		if slices.Contains(s.waiting, path) || len(d.source().Uses()) > 0 {
 			s.documents[path] = newDocument(d.uri, d.version, d.text, s.opener(texts), d)
-			if f := s.found[path]; f != nil {
+			if f := s.evaluations[path]; f != nil {
 				f.old = true
 			}
 			s.waiting = append(s.waiting, path)

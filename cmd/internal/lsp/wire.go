@@ -22,16 +22,16 @@ type message struct {
 	Method  string          `json:"method,omitempty"`
 	Params  json.RawMessage `json:"params,omitempty"`
 	Result  json.RawMessage `json:"result,omitempty"`
-	Error   *problem        `json:"error,omitempty"`
+	Error   *rpcError       `json:"error,omitempty"`
 }
 
-// A problem is why there is no result.
-type problem struct {
+// A rpcError is why there is no result.
+type rpcError struct {
 	Code    int    `json:"code"`
 	Message string `json:"message"`
 }
 
-func (p *problem) Error() string { return p.Message }
+func (p *rpcError) Error() string { return p.Message }
 
 // The codes of JSON-RPC and of the protocol.
 const (
@@ -44,12 +44,12 @@ const (
 	requestFailed = -32803
 )
 
-// header is the one that counts, also right behind the rest of a message that is longer than it said.
+// header matches Content-Length anywhere in a line, so that it is also found behind the rest of a message whose length
+// was too small.
 var header = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?i).*content-length:\s*(\S+)`) })
 
-// read gives the next message. What is between messages and not one is passed over, so that a wrong
-// length costs a message or two and no more. The error is that of in, or a problem with
-// what came.
+// read returns the next message. It skips garbage between messages, so that a wrong length loses only one or two. The
+// error is that of in, or an rpcError.
 func read(in *bufio.Reader) (*message, error) {
 	length := 0
 	for {
@@ -66,7 +66,7 @@ func read(in *bufio.Reader) (*message, error) {
 			break
 		}
 		if length > maxMessage {
-			return nil, &problem{badRequest, fmt.Sprintf("a message of %d bytes, expected at most %d", length, maxMessage)}
+			return nil, &rpcError{badRequest, fmt.Sprintf("a message of %d bytes, expected at most %d", length, maxMessage)}
 		}
 	}
 	text, err := io.ReadAll(io.LimitReader(in, int64(length))) // grows with what comes, not with what is said to come
@@ -75,7 +75,7 @@ func read(in *bufio.Reader) (*message, error) {
 	}
 	m := &message{}
 	if err := json.Unmarshal(text, m); err != nil {
-		return nil, &problem{badJSON, "no message in JSON: " + err.Error()}
+		return nil, &rpcError{badJSON, "no message in JSON: " + err.Error()}
 	}
 	return m, nil
 }

@@ -15,17 +15,17 @@ import (
 // away from each other. A bound that says nothing is left out:
 // that a share is not below 0, or not above 1.
 
-// leastDigits are those of a figure that is off by 5 % at most.
-const leastDigits = 2
+// minDigits are those of a figure that is off by 5 % at most.
+const minDigits = 2
 
-// wholeBelow is up to where numbers are written out, with a digit for each unit.
+// wholeBelow is the size up to which numbers are written without an exponent.
 const wholeBelow = 1e5
 
 // A scale says how numbers that are not negative are written.
 type scale struct {
-	most  int  // digits
-	falls bool // what is written is the less the more the number is
-	write func(x float64, digits int) string
+	maxDigits  int  // digits
+	decreasing bool // what is written is the less the more the number is
+	write      func(x float64, digits int) string
 }
 
 var (
@@ -38,7 +38,7 @@ var (
 		return strconv.FormatFloat(100*p, 'f', Decimals(100*p, digits), 64) + " %"
 	}}
 	// of 1 - q
-	lacking = scale{3, true, func(q float64, digits int) string {
+	complement = scale{3, true, func(q float64, digits int) string {
 		if q < Tiny {
 			return "1 - " + Significant(q, digits)
 		}
@@ -47,7 +47,7 @@ var (
 	}}
 )
 
-// Between writes what the bounds of a figure say of it, with up to so many digits more than usual.
+// Between writes a figure of which only bounds are known, with up to more digits beyond the usual ones.
 func Between(v model.Value, more int) string {
 	shares := func(low, high model.Prob) string { return betweenShares(low, high, more) }
 	switch m := v.Measure; {
@@ -69,51 +69,51 @@ func Between(v model.Value, more int) string {
 
 func (s scale) between(low, high float64, more int) string {
 	below, above := "< ", "> "
-	if s.falls {
+	if s.decreasing {
 		below, above = above, below
 	}
 	switch {
 	case low <= 0:
-		return below + s.end(high, leastDigits, 1)
+		return below + s.bound(high, minDigits, 1)
 	case math.IsInf(high, 1):
-		return above + s.end(low, leastDigits, -1)
+		return above + s.bound(low, minDigits, -1)
 	}
-	finest := decimals(high, s.most+more)
+	finest := decimals(high, s.maxDigits+more)
 	if high < wholeBelow {
 		finest = max(finest, 0)
 	}
-	coarsest := leastDigits - 1 - int(math.Floor(math.Log10(low)))
+	coarsest := minDigits - 1 - int(math.Floor(math.Log10(low)))
 	if high < wholeBelow {
 		coarsest = max(coarsest, 0)
 	}
 	for at := finest; at >= coarsest; at-- {
 		if x := rounded(high, at); x == rounded(low, at) {
-			return mark(at == finest) + s.write(x, digits(x, at))
+			return approxSign(at == finest) + s.write(x, digits(x, at))
 		}
 	}
-	at := min(decimals(high-low, leastDigits), finest) // which shows how far they are apart
-	from, to := s.end(low, digits(low, at), -1), s.end(high, digits(high, at), 1)
-	if s.falls {
+	at := min(decimals(high-low, minDigits), finest) // which shows how far they are apart
+	from, to := s.bound(low, digits(low, at), -1), s.bound(high, digits(high, at), 1)
+	if s.decreasing {
 		from, to = to, from
 	}
 	return span(from, to)
 }
 
-// mark tells a figure that has fewer digits than usual.
-func mark(all bool) string {
+// approxSign marks a figure that has fewer digits than usual.
+func approxSign(all bool) string {
 	if all {
 		return ""
 	}
 	return "≈ "
 }
 
-// end writes a bound with so many digits or a few more, rounded up or, with a sign below 0, down.
-func (s scale) end(x float64, most int, sign float64) string {
-	at := decimals(x, max(most, leastDigits))
-	if sign < 0 && digits(x, at) < max(most, leastDigits) { // just below a power of ten
+// bound writes a bound with so many digits or a few more, rounded up or, with a sign below 0, down.
+func (s scale) bound(x float64, most int, sign float64) string {
+	at := decimals(x, max(most, minDigits))
+	if sign < 0 && digits(x, at) < max(most, minDigits) { // just below a power of ten
 		at++
 	}
-	x = outward(x, at, sign)
+	x = roundOutward(x, at, sign)
 	return s.write(x, digits(x, at))
 }
 
@@ -140,8 +140,8 @@ func rounded(x float64, decimals int) float64 {
 	return x
 }
 
-// outward rounds x up, or down. What rounding errors have moved off a round number stays on it.
-func outward(x float64, decimals int, sign float64) float64 {
+// roundOutward rounds x up, or down. What rounding errors have moved off a round number stays on it.
+func roundOutward(x float64, decimals int, sign float64) float64 {
 	y := rounded(x, decimals)
 	if (y-x)*sign < -1e-12*x {
 		y = rounded(y+sign*math.Pow10(-decimals), decimals)
@@ -154,21 +154,21 @@ func betweenShares(low, high model.Prob, more int) string {
 	case low.P <= 0 && high.Q <= 0:
 		return "≈ 0 – 100 %" // nothing is known
 	case low.Q <= 0.5:
-		return lacking.between(high.Q, low.Q, more)
+		return complement.between(high.Q, low.Q, more)
 	case high.Q > 0.1:
 		return share.between(low.P, high.P, more)
 	case low.P <= 0:
-		return "< " + lacking.end(high.Q, leastDigits, -1)
+		return "< " + complement.bound(high.Q, minDigits, -1)
 	case high.Q <= 0:
-		return "> " + share.end(low.P, leastDigits, -1)
+		return "> " + share.bound(low.P, minDigits, -1)
 	}
-	return span(share.end(low.P, leastDigits, -1), lacking.end(high.Q, leastDigits, -1))
+	return span(share.bound(low.P, minDigits, -1), complement.bound(high.Q, minDigits, -1))
 }
 
 // betweenNines has decimals in place of digits: each nine is worth as much as the one before.
 func betweenNines(low, high float64, most int) string {
 	write := func(x float64, sign float64) string {
-		return strconv.FormatFloat(outward(x, most, sign), 'f', most, 64)
+		return strconv.FormatFloat(roundOutward(x, most, sign), 'f', most, 64)
 	}
 	switch {
 	case low <= 0:
@@ -178,7 +178,7 @@ func betweenNines(low, high float64, most int) string {
 	}
 	for decimals := most; decimals > 0; decimals-- {
 		if x := rounded(high, decimals); x == rounded(low, decimals) {
-			return mark(decimals == most) + strconv.FormatFloat(x, 'f', decimals, 64)
+			return approxSign(decimals == most) + strconv.FormatFloat(x, 'f', decimals, 64)
 		}
 	}
 	return span(write(low, -1), write(high, 1))
@@ -194,7 +194,7 @@ func betweenTimes(low, high float64, more int) string {
 	}
 	name, unit := TimeUnit(high)
 	if below, part := TimeUnit(low); low > 0 && below != name && high > 2*low && !math.IsInf(high, 1) {
-		return span(in(below).end(low/part, leastDigits, -1), in(name).end(high/unit, leastDigits, 1))
+		return span(in(below).bound(low/part, minDigits, -1), in(name).bound(high/unit, minDigits, 1))
 	}
 	return in(name).between(low/unit, high/unit, more)
 }
@@ -208,7 +208,7 @@ func bound(p model.Prob, sign float64) string {
 	case p.P == 0 || p.Q == 0:
 		return Share(p)
 	case p.Q < 0.5:
-		return lacking.end(p.Q, lacking.most, -sign)
+		return complement.bound(p.Q, complement.maxDigits, -sign)
 	}
-	return share.end(p.P, share.most, sign)
+	return share.bound(p.P, share.maxDigits, sign)
 }

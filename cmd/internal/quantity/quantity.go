@@ -149,9 +149,9 @@ func Decimals(x float64, digits int) int {
 	return max(0, digits-1-exponent(x, digits))
 }
 
-// lopsided is how much longer than the other one arm of an interval may be
+// maxAsymmetry is how much longer than the other one arm of an interval may be
 // before "±" would mislead.
-const lopsided = 1.25
+const maxAsymmetry = 1.25
 
 // Interval writes an estimate x in [low, high]: "5.03 ± 0.19" with two digits
 // of the half-width, "4.8 – 6.1" where the arms differ.
@@ -168,7 +168,7 @@ func Interval(x, low, high float64) string {
 	}
 	d := Decimals(arm/scale, 2)
 	digits := func(v float64) string { return strconv.FormatFloat(v/scale, 'f', d, 64) }
-	if max(below, above) > lopsided*min(below, above) {
+	if max(below, above) > maxAsymmetry*min(below, above) {
 		return digits(low) + suffix + " – " + digits(high) + suffix
 	}
 	if suffix != "" {
@@ -301,8 +301,8 @@ func Bounded(v model.Value) bool {
 	return v.Bounded && Finite(v.Low) && Finite(v.High) && v.Low <= v.Value && v.Value <= v.High && v.Low < v.High
 }
 
-// Bound gives x and a sign where all that is known of v is v < x or v > x: the
-// value is an end of its interval. The sign is "" elsewhere.
+// Bound returns "< " or "> " and x where a simulation has found only one side of the interval of v; otherwise the sign
+// is "".
 func Bound(v model.Value) (sign string, x float64) {
 	switch {
 	case v.Method != model.Simulated || !v.Bounded || v.Low == v.High:

@@ -20,8 +20,8 @@ type Variant struct {
 	*Explained
 }
 
-// names of the variants, for a legend.
-func names(list []Variant) []string {
+// variantNames of the variants, for a legend.
+func variantNames(list []Variant) []string {
 	return lists.Map(list, func(v Variant) string { return v.Name })
 }
 
@@ -35,11 +35,11 @@ func source(list []Variant, method string) string {
 }
 
 func (in Input) source(method string) string {
-	return strings.Join(said(slices.Concat([]string{chart.Clean(in.Model)}, in.words(), []string{method})), " · ")
+	return strings.Join(nonEmpty(slices.Concat([]string{chart.Clean(in.Model)}, in.words(), []string{method})), " · ")
 }
 
-// method says how some figures were come by.
-func method(values []model.Value) string {
+// methodOf names the least exact method among some values.
+func methodOf(values []model.Value) string {
 	said := string(model.Exact)
 	for _, v := range values {
 		switch {
@@ -54,7 +54,7 @@ func method(values []model.Value) string {
 	return said
 }
 
-// longRunSource is the source of what says how often some variants are down.
+// longRunSource is the source line of a chart of the unavailability of some variants.
 func longRunSource(list []Variant) string {
 	var values []model.Value
 	for _, v := range list {
@@ -64,18 +64,18 @@ func longRunSource(list []Variant) string {
 			}
 		}
 	}
-	return source(list, method(values))
+	return source(list, methodOf(values))
 }
 
 // NinesChart shows the availability of every system and service.
 func NinesChart(list []Variant) *chart.Dots {
-	g := &chart.Dots{X: chart.Axis{Of: chart.Down, PerYear: true}, Groups: names(list)}
+	g := &chart.Dots{X: chart.Axis{Of: chart.Down, PerYear: true}, Groups: variantNames(list)}
 	g.Head, g.Below, g.Source = "Availability", "in the long run, and what it means in expected downtime a year", longRunSource(list)
 	if title := list[0].Model; title != "" {
 		g.Head = title
 		g.Below = "availability " + g.Below
 	}
-	rows, most := map[string]int{}, mostDown(list[0].System)
+	rows, most := map[string]int{}, allowedUnavailability(list[0].System)
 	for k, v := range list {
 		for i := range v.Results {
 			r := &v.Results[i]
@@ -134,8 +134,8 @@ func CostChart(list []Variant) *chart.Bars {
 	return g
 }
 
-// mostDown is the unavailability that each target may have by its requirements.
-func mostDown(sys *model.System) map[string]float64 {
+// allowedUnavailability is the unavailability that each target may have by its requirements.
+func allowedUnavailability(sys *model.System) map[string]float64 {
 	most := map[string]float64{}
 	for _, q := range sys.Requirements {
 		down := 0.0
@@ -169,9 +169,9 @@ func dot(v model.Value) chart.Dot {
 // RangesChart shows how available the first target is as far as the params are known: all that
 // have ranges together, then each by itself.
 func RangesChart(v *Variant, r *model.Result) *chart.Dots {
-	g := &chart.Dots{X: chart.Axis{Of: chart.Down, PerYear: true}, Groups: names([]Variant{*v})}
+	g := &chart.Dots{X: chart.Axis{Of: chart.Down, PerYear: true}, Groups: variantNames([]Variant{*v})}
 	u, _ := r.Find(model.Unavailability)
-	g.Head, g.Below, g.Source = full(r.Target)+": how sure its downtime is", "with 90 %, as far as the params are known; each of them by itself", v.source(method([]model.Value{u}))
+	g.Head, g.Below, g.Source = titled(r.Target)+": how sure its downtime is", "with 90 %, as far as the params are known; each of them by itself", v.source(methodOf([]model.Value{u}))
 
 	row := func(name string, low, high float64) {
 		g.Rows = append(g.Rows, chart.DotRow{Name: name, Dots: []chart.Dot{{Value: u.Value, Low: min(low, high), High: max(low, high)}}, Texts: []string{
@@ -189,29 +189,29 @@ func RangesChart(v *Variant, r *model.Result) *chart.Dots {
 // BudgetChart shows where the downtime of one target comes from: the first of
 // every variant.
 func BudgetChart(list []Variant) *chart.Bars {
-	first := subject{list[0].Explained, &list[0].Explanations[0]}
-	b := &chart.Bars{Groups: names(list), Alarm: "makes requests fail by itself", Calm: "only together with others"}
-	b.Head, b.Below, b.Source = full(first.Target)+": where the "+first.down(first.Down)+" of downtime a year comes from", "expected downtime a year, share of all", longRunSource(list)
+	first := targetView{list[0].Explained, &list[0].Explanations[0]}
+	b := &chart.Bars{Groups: variantNames(list), Alarm: "makes requests fail by itself", Calm: "only together with others"}
+	b.Head, b.Below, b.Source = titled(first.Target)+": where the "+first.downText(first.Down)+" of downtime a year comes from", "expected downtime a year, share of all", longRunSource(list)
 	switch {
-	case first.At > 0 && someAnswered(first.Explanation):
-		b.Head, b.Below = full(first.Target)+": where its failures come from", "probability that a request fails at "+quantity.Period(first.At)+", share of all"
+	case first.At > 0 && hasPartialFailures(first.Explanation):
+		b.Head, b.Below = titled(first.Target)+": where its failures come from", "probability that a request fails at "+quantity.Period(first.At)+", share of all"
 	case first.At > 0:
-		b.Head, b.Below = full(first.Target)+": where its failures come from", "probability to have failed by "+quantity.Period(first.At)+", share of all"
+		b.Head, b.Below = titled(first.Target)+": where its failures come from", "probability to have failed by "+quantity.Period(first.At)+", share of all"
 	case first.FaultTree:
-		b.Head, b.Below = full(first.Target)+": where its failures come from", "probability, share of all"
+		b.Head, b.Below = titled(first.Target)+": where its failures come from", "probability, share of all"
 	case len(list) > 1:
-		b.Head = full(first.Target) + ": where the downtime comes from"
+		b.Head = titled(first.Target) + ": where the downtime comes from"
 	}
 	if len(list) > 1 {
 		b.Below = strings.TrimSuffix(b.Below, ", share of all")
 	}
-	rows := rowsOf{b, map[string]int{}}
+	rows := barIndex{b, map[string]int{}}
 	for k, v := range list {
-		s := subject{v.Explained, &v.Explanations[0]}
-		some, rest := causes(s.Budget, false)
+		s := targetView{v.Explained, &v.Explanations[0]}
+		some, rest := budgetLines(s.Budget, false)
 		times := map[string]int{} // causes may look the same: alike parts that cost different times
 		for _, c := range some {
-			text := s.down(c.Share * s.Down)
+			text := s.downText(c.Share * s.Down)
 			if len(list) == 1 {
 				text += " · " + percent(c.Share)
 			}
@@ -219,25 +219,25 @@ func BudgetChart(list []Variant) *chart.Bars {
 			times[name]++
 			row := rows.row(name, times[name])
 			row.Bars[k] = chart.Bar{Length: c.Share * s.Down, Text: text}
-			_, row.Alarm = s.alone(c)
+			_, row.Alarm = s.failsAlone(c)
 		}
 		if n := len(rest.entries); n > 0 && len(list) == 1 {
 			row := rows.row(fmt.Sprintf("%d more", n), 1)
 			row.Rest = true
-			row.Bars[k] = chart.Bar{Length: rest.Share * s.Down, Text: s.down(rest.Share*s.Down) + " · " + percent(rest.Share)}
+			row.Bars[k] = chart.Bar{Length: rest.Share * s.Down, Text: s.downText(rest.Share*s.Down) + " · " + percent(rest.Share)}
 		}
 	}
 	return b
 }
 
-// rowsOf finds the rows of bars by their names, and by which of that name they
+// barIndex finds the rows of bars by their names, and by which of that name they
 // are.
-type rowsOf struct {
+type barIndex struct {
 	*chart.Bars
 	index map[string]int
 }
 
-func (r rowsOf) row(name string, which int) *chart.Row {
+func (r barIndex) row(name string, which int) *chart.Row {
 	key := fmt.Sprint(name, which)
 	i, seen := r.index[key]
 	if !seen {
@@ -248,17 +248,17 @@ func (r rowsOf) row(name string, which int) *chart.Row {
 	return &r.Rows[i]
 }
 
-// mostBars is how many parts a chart of importance shows.
-const mostBars = 15
+// maxBars is how many parts a chart of importance shows.
+const maxBars = 15
 
 // ImportanceChart shows what matters most for one target, the first of every
 // variant. What is infinite or unknown is left out.
 func ImportanceChart(list []Variant, measure string) *chart.Bars {
-	b := &chart.Bars{Groups: names(list), Alarm: "single point of failure", Calm: "only together with others"}
-	b.Head, b.Below, b.Source = full(list[0].Explanations[0].Target)+": what matters most", importanceOf(measure).meaning, longRunSource(list)
-	rows := rowsOf{b, map[string]int{}}
+	b := &chart.Bars{Groups: variantNames(list), Alarm: "single point of failure", Calm: "only together with others"}
+	b.Head, b.Below, b.Source = titled(list[0].Explanations[0].Target)+": what matters most", importanceOf(measure).meaning, longRunSource(list)
+	rows := barIndex{b, map[string]int{}}
 	for k, v := range list {
-		s := subject{v.Explained, &v.Explanations[0]}
+		s := targetView{v.Explained, &v.Explanations[0]}
 		for _, i := range s.Importance {
 			worth := importanceOf(measure).of(&i)
 			if i.Mode || !quantity.Finite(worth) || worth <= 0 {
@@ -274,11 +274,11 @@ func ImportanceChart(list []Variant, measure string) *chart.Bars {
 		return slices.MaxFunc(r.Bars, func(a, b chart.Bar) int { return cmp.Compare(a.Length, b.Length) }).Length
 	}
 	slices.SortStableFunc(b.Rows, func(r, s chart.Row) int { return cmp.Compare(longest(s), longest(r)) })
-	small := func(r chart.Row) bool { return longest(r) < leastShare*longest(b.Rows[0]) }
+	small := func(r chart.Row) bool { return longest(r) < minShare*longest(b.Rows[0]) }
 	if cut := slices.IndexFunc(b.Rows, small); cut > 0 {
 		b.Rows = b.Rows[:cut]
 	}
-	b.Rows = b.Rows[:min(len(b.Rows), mostBars)]
+	b.Rows = b.Rows[:min(len(b.Rows), maxBars)]
 	return b
 }
 
@@ -296,11 +296,10 @@ var subtitles = map[model.Measure]string{
 	model.IntervalAvailability: "share of requests answered until then",
 }
 
-// CourseChart shows a measure over time. Each line is named for what is special
-// about it.
+// CourseChart shows a measure over time. A line is named by its target, its variant, or both.
 func CourseChart(list []Variant, m model.Measure, courses []Course) *chart.Curves {
 	g := &chart.Curves{X: chart.Axis{Label: "time", Of: chart.Time}, Y: chart.Axis{Of: chart.Complement}}
-	head := full(courses[0].Target)
+	head := titled(courses[0].Target)
 	var values []model.Value
 	for _, c := range courses {
 		if c.Target.Name != courses[0].Target.Name {
@@ -314,19 +313,19 @@ func CourseChart(list []Variant, m model.Measure, courses []Course) *chart.Curve
 		default:
 			l.Name = list[c.Variant].Name + ": " + c.Target.Name
 		}
-		l.Points = lists.Map(c.Values, func(v model.Value) chart.Point { return moment(v.Not()) })
+		l.Points = lists.Map(c.Values, func(v model.Value) chart.Point { return pointAt(v.Not()) })
 		g.Lines = append(g.Lines, l)
 		values = append(values, c.Values...)
 	}
-	how := method(values)
+	how := methodOf(values)
 	if list[0].Simulation != nil {
-		how = drawing(list[0])
+		how = simulationNote(list[0])
 	}
 	g.Head, g.Below, g.Source = head+": "+m.Called(), subtitles[m], source(list, how)
 	return g
 }
 
-func moment(v model.Value) chart.Point {
+func pointAt(v model.Value) chart.Point {
 	d := dot(v)
 	return chart.Point{X: v.At, Y: d.Value, Low: d.Low, High: d.High}
 }
@@ -335,9 +334,9 @@ func moment(v model.Value) chart.Point {
 // at equal steps from 0 on, and from it how likely each stretch of time is.
 func LifetimeChart(v Variant, c Course, mttf model.Value) *chart.Distribution {
 	const stretch = 3 // steps in a bin
-	g := lifetime(v, full(c.Target), method(c.Values))
+	g := newLifetimeChart(v, titled(c.Target), methodOf(c.Values))
 	for i, value := range c.Values {
-		g.Above = append(g.Above, moment(value))
+		g.Above = append(g.Above, pointAt(value))
 		if from := i - stretch; from >= 0 && i%stretch == 0 {
 			before := c.Values[from]
 			g.Bins = append(g.Bins, chart.Bin{From: before.At, To: value.At, Share: math.Max(value.Complement.Value-before.Complement.Value, 0)})
@@ -356,15 +355,14 @@ func LifetimeChart(v Variant, c Course, mttf model.Value) *chart.Distribution {
 	return g
 }
 
-// lifetime is the empty chart of the time to the first outage.
-func lifetime(v Variant, name string, method string) *chart.Distribution {
+// newLifetimeChart is the empty chart of the time to the first outage.
+func newLifetimeChart(v Variant, name string, method string) *chart.Distribution {
 	g := &chart.Distribution{X: chart.Axis{Label: "time", Of: chart.Time}, BinNote: "when it comes, share of all in each stretch of time"}
 	g.Head, g.Below, g.Source = name+": time to the first outage", subtitles[model.Reliability], v.source(method)
 	return g
 }
 
-// GraphCaption says what a drawing of the architecture shows: what the colours
-// are shares of, or what has failed.
+// GraphCaption returns the caption of an architecture diagram: what its colours mean, or what has failed.
 func GraphCaption(r *Report, list []model.Explanation, down []string) chart.Caption {
 	variants := []Variant{{Explained: &Explained{Report: *r}}}
 	k := chart.Caption{Head: cmp.Or(chart.Clean(r.Model), chart.Clean(r.File)), Source: longRunSource(variants)}
@@ -378,14 +376,14 @@ func GraphCaption(r *Report, list []model.Explanation, down []string) chart.Capt
 	x := &list[0]
 	time, _ := x.Find(model.Downtime)
 	switch {
-	case x.At > 0 && someAnswered(x):
+	case x.At > 0 && hasPartialFailures(x):
 		k.Below = "probability that a request is answered at the end of the mission of " + quantity.Period(x.At) + "; colours: where the rest comes from"
 	case x.At > 0:
 		k.Below = "probability to be up at the end of the mission of " + quantity.Period(x.At) + "; colours: where the rest comes from"
 	case len(x.Budget) == 0:
 		return k
 	case len(list) > 1:
-		names := lists.Few(lists.Map(list, func(x model.Explanation) string { return x.Target.Name }), mostNames)
+		names := lists.Few(lists.Map(list, func(x model.Explanation) string { return x.Target.Name }), maxNames)
 		last := len(names) - 1
 		k.Below = "colours: share of the downtime of " + strings.Join(names[:last], ", ") + " or " + names[last] + ", the largest of these"
 	default:

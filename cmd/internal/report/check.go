@@ -33,7 +33,7 @@ type Checks struct {
 	Header
 	Reports []Check `json:"reports"`
 
-	kinds []Rule
+	rules []Rule
 }
 
 // NewChecks returns the output of check. Rules describe the kinds of diagnostics, for the formats that explain them.
@@ -168,11 +168,11 @@ func (c *Check) headline() []string {
 	case len(c.Requirements) == 0:
 		return append(words, "nothing is required")
 	}
-	return append(words, c.how()...)
+	return append(words, c.methods()...)
 }
 
-// how says by which methods the requirements were decided.
-func (c *Check) how() (words []string) {
+// methods names the methods by which the requirements were decided.
+func (c *Check) methods() (words []string) {
 	used := map[model.Method]bool{}
 	for _, q := range c.Requirements {
 		how := q.Method
@@ -193,7 +193,7 @@ func (c *Check) how() (words []string) {
 	return words
 }
 
-// caveat says why the outcome is not all there could be.
+// caveat says why the outcome is incomplete, "" if it is not.
 func (c *Check) caveat() string {
 	switch {
 	case c.Wrong:
@@ -217,7 +217,7 @@ func (c *Checks) text(style Style) string {
 			b.WriteString("\n")
 			style.requirements(&b, " ", "     ", m.rows())
 		}
-		for i, text := range m.readings() {
+		for i, text := range m.ambiguityNotes() {
 			if i == 0 {
 				b.WriteString("\n")
 			}
@@ -229,13 +229,12 @@ func (c *Checks) text(style Style) string {
 	return b.String()
 }
 
-// readings say how the text was understood where it may have been meant otherwise: what is required rests on that.
-func (c *Check) readings() []string {
+// ambiguityNotes lists the notes on how ambiguous text was read, since the verdicts depend on that.
+func (c *Check) ambiguityNotes() []string {
 	return lists.Map(lists.Filter(c.Diagnostics, func(d model.Diagnostic) bool { return strings.HasPrefix(d.Code, "N3") }), sentenceOf)
 }
 
-// rows are the requirements that have one of the statuses, of all if there is
-// none.
+// rows lists the requirements with one of the statuses, or all without any.
 func (c *Check) rows(statuses ...model.Status) (list []requirementRow) {
 	for i := range c.Requirements {
 		if q := &c.Requirements[i]; statuses == nil || slices.Contains(statuses, q.Status) {

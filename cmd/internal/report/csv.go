@@ -16,7 +16,7 @@ func (r *Report) csv() string {
 	rows := [][]string{{"name", "kind", "measure", "value", "unit", "method", "low", "high", "confidence", "at", "complement", "complement_low", "complement_high"}}
 	for _, res := range r.Results {
 		for _, v := range res.Measures.where(value.finite).values() {
-			rows = append(rows, res.csvRow(v, known(v.Confidence, v.Confidence != 0)))
+			rows = append(rows, res.csvRow(v, numberIf(v.Confidence, v.Confidence != 0)))
 		}
 		if res.Spread != nil {
 			rows = append(rows, r.spreadRows(&res)...)
@@ -29,9 +29,9 @@ func (r *Report) csv() string {
 func (t target) csvRow(v model.Value, further ...string) []string {
 	near, c := v.Measure.NearOne(), v.Complement
 	return slices.Concat(
-		[]string{t.Name, t.Kind, string(v.Measure), number(v.Value), v.Measure.Unit(), string(v.Method), known(v.Low, v.Bounded), known(v.High, v.Bounded)},
+		[]string{t.Name, t.Kind, string(v.Measure), number(v.Value), v.Measure.Unit(), string(v.Method), numberIf(v.Low, v.Bounded), numberIf(v.High, v.Bounded)},
 		further,
-		[]string{known(v.At, v.Measure.TakesTime()), known(c.Value, near), known(c.Low, near && v.Bounded), known(c.High, near && v.Bounded)},
+		[]string{numberIf(v.At, v.Measure.TakesTime()), numberIf(c.Value, near), numberIf(c.Low, near && v.Bounded), numberIf(c.High, near && v.Bounded)},
 	)
 }
 
@@ -54,7 +54,7 @@ func csvText(rows [][]string) string {
 // number writes x with all its digits.
 func number(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
 
-func known(x float64, is bool) string {
+func numberIf(x float64, is bool) string {
 	if !is || !quantity.Finite(x) {
 		return ""
 	}
@@ -65,8 +65,8 @@ func known(x float64, is bool) string {
 func (r *Report) spreadRows(res *Result) (rows [][]string) {
 	add := func(measure, unit, at string, of estimate) {
 		e := of.numbers()
-		rows = append(rows, []string{res.Name, res.Kind, measure, known(e.Value, true), unit, string(model.Simulated),
-			known(e.Low, true), known(e.High, true), number(r.Simulation.Confidence), at, "", "", ""})
+		rows = append(rows, []string{res.Name, res.Kind, measure, numberIf(e.Value, true), unit, string(model.Simulated),
+			numberIf(e.Low, true), numberIf(e.High, true), number(r.Simulation.Confidence), at, "", "", ""})
 	}
 	addAll := func(name, unit, at string, s *spread) {
 		for i, e := range s.statistics() {

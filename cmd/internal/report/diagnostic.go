@@ -13,8 +13,7 @@ import (
 	"nines/model"
 )
 
-// Source gives the text of a file that positions speak of, nil if it is not at
-// hand.
+// Source returns the text of a file, nil if it is not available.
 type Source func(file string) []byte
 
 // Diagnostics shows each diagnostic beside the source it speaks of, then a
@@ -27,12 +26,12 @@ func Diagnostics(w io.Writer, list []model.Diagnostic, source Source, style Styl
 	for _, d := range list {
 		p.diagnostic(d)
 	}
-	fmt.Fprintln(&p.out, count(list))
+	fmt.Fprintln(&p.out, countBySeverity(list))
 	io.WriteString(w, p.out.String())
 }
 
-// count says how many there are of each severity.
-func count(list []model.Diagnostic) string {
+// countBySeverity says how many there are of each severity.
+func countBySeverity(list []model.Diagnostic) string {
 	var n [3]int
 	for _, d := range list {
 		n[d.Severity]++
@@ -142,8 +141,8 @@ type view struct {
 }
 
 const (
-	tabWidth = 4
-	context  = 20 // columns kept before the stretch when a long line is cut
+	tabWidth    = 4
+	leadColumns = 20 // columns kept before the stretch when a long line is cut
 )
 
 // newView lays out a line in at most room columns around the stretch pos.
@@ -156,42 +155,42 @@ func newView(runes []rune, pos model.Pos, room int) view {
 	}
 	before, marked, after := runes[:from], runes[from:to], runes[to:]
 	lead, tail := "", ""
-	if len(runes) > 10*room || lipgloss.Width(expand(string(runes))) > room {
-		keep := min(context, room/3)
+	if len(runes) > 10*room || lipgloss.Width(expandTabs(string(runes))) > room {
+		keep := min(leadColumns, room/3)
 		before = before[max(0, len(before)-keep):]
-		for lipgloss.Width(expand(string(before))) > keep { // tabs and wide characters
+		for lipgloss.Width(expandTabs(string(before))) > keep { // tabs and wide characters
 			before = before[1:]
 		}
 		if len(before) < from {
 			lead = "…"
 		}
-		marked, tail = cutBack(marked, room-lipgloss.Width(expand(string(before)))-2)
+		marked, tail = truncate(marked, room-lipgloss.Width(expandTabs(string(before)))-2)
 		if tail == "" {
-			after, tail = cutBack(after, room-lipgloss.Width(expand(string(before)+string(marked)))-2)
+			after, tail = truncate(after, room-lipgloss.Width(expandTabs(string(before)+string(marked)))-2)
 		} else {
 			after = nil
 		}
 	}
-	prefix := lead + expand(string(before))
-	through := expand(string(before) + string(marked))
-	v := view{offset: lipgloss.Width(prefix), text: strings.TrimRight(lead+expand(string(before)+string(marked)+string(after))+tail, " ")}
+	prefix := lead + expandTabs(string(before))
+	through := expandTabs(string(before) + string(marked))
+	v := view{offset: lipgloss.Width(prefix), text: strings.TrimRight(lead+expandTabs(string(before)+string(marked)+string(after))+tail, " ")}
 	v.length = max(1, lipgloss.Width(lead+through)-v.offset)
 	return v
 }
 
-// cutBack keeps the first runes that fit into width columns.
-func cutBack(r []rune, width int) ([]rune, string) {
+// truncate keeps the first runes that fit into width columns.
+func truncate(r []rune, width int) ([]rune, string) {
 	used := 0
 	for i, c := range r {
-		if used += lipgloss.Width(expand(string(c))); used > width {
+		if used += lipgloss.Width(expandTabs(string(c))); used > width {
 			return r[:i], "…"
 		}
 	}
 	return r, ""
 }
 
-// expand makes a line safe and replaces tabs by the spaces up to the next stop.
-func expand(s string) string {
+// expandTabs makes a line safe and replaces tabs by the spaces up to the next stop.
+func expandTabs(s string) string {
 	var b strings.Builder
 	column := 0
 	for i, part := range strings.Split(s, "\t") {
@@ -207,7 +206,7 @@ func expand(s string) string {
 	return b.String()
 }
 
-// Failure shows an error that is about no file, and a way out if there is one.
+// Failure shows an error that has no position, with its help.
 func Failure(w io.Writer, summary, help string, style Style) {
 	p := printer{style: style}
 	p.diagnostic(model.Diagnostic{Summary: summary, Help: help})

@@ -101,7 +101,7 @@ error[E001]: �]0;hi
 
 func TestCount(t *testing.T) {
 	list := []model.Diagnostic{{Severity: model.Warning}, {Severity: model.Error}, {Severity: model.Error}}
-	if got := count(list); got != "2 errors, 1 warning" {
+	if got := countBySeverity(list); got != "2 errors, 1 warning" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -29,8 +29,8 @@ func (d *Diff) text(style Style) string {
 	}
 	style.paragraph(&b, "", text, colour)
 	d.writeChanges(&b, style)
-	d.effect().text(&b, style)
-	turned, failing := d.turned(), d.failing()
+	d.effectTable().text(&b, style)
+	turned, failing := d.changedRequirements(), d.stillFailing()
 	if len(turned) > 0 || failing != "" {
 		fmt.Fprintf(&b, "\n %s\n", style.title.Render("Requirements"))
 		style.requirements(&b, margin, margin+"     ", turned)
@@ -38,7 +38,7 @@ func (d *Diff) text(style Style) string {
 	if failing != "" {
 		fmt.Fprintf(&b, "%s%s\n", margin, style.dim.Render(failing))
 	}
-	d.others().text(&b, style)
+	d.otherMeasures().text(&b, style)
 	d.cutSets().text(&b, style)
 	for i, text := range d.Failed {
 		if i == 0 {
@@ -92,8 +92,8 @@ func (d *Diff) writeChanges(b *strings.Builder, style Style) {
 	}
 }
 
-// effect shows the downtime of the targets that changed.
-func (d *Diff) effect() table {
+// effectTable shows the downtime of the targets that changed.
+func (d *Diff) effectTable() table {
 	p := table{align: "lrrrrr", head: []string{"", "BEFORE", "AFTER", "DOWN/YEAR", "CHANGE", "NINES"}}
 	m := model.Availability
 	if d.New.FaultTree {
@@ -101,7 +101,7 @@ func (d *Diff) effect() table {
 		p.head[3], p.head[4] = "", "FACTOR"
 	}
 	var same, slight, ranges []string
-	large := d.largest(mostRows)
+	large := d.largest(maxRows)
 	for i := range d.Results {
 		c := &d.Results[i]
 		if !large[c] {
@@ -118,7 +118,7 @@ func (d *Diff) effect() table {
 			continue
 		case c.How == "unknown" && was.text(m)+is.text(m) == "":
 			continue
-		case !Moved(was, is, m) && !Hides(was, is, m, len(d.Changes) > 0):
+		case !Moved(was, is, m) && !MayHaveMoved(was, is, m, len(d.Changes) > 0):
 			same = append(same, name)
 			continue
 		case !c.notable():
@@ -129,43 +129,40 @@ func (d *Diff) effect() table {
 		if d.New.FaultTree && c.Downtime != nil {
 			row[4] = quantity.Number(is[m].Value / was[m].Value)
 		} else if c.Downtime != nil {
-			row[3], row[4] = is.text(model.Downtime), signed(*c.Downtime, c.change(model.Downtime))
+			row[3], row[4] = is.text(model.Downtime), signed(*c.Downtime, c.changeWriter(model.Downtime))
 		}
 		if c.Nines != nil && quantity.Nines(math.Abs(*c.Nines)) != quantity.Nines(0) {
-			row[5] = signed(*c.Nines, c.change(model.Nines))
+			row[5] = signed(*c.Nines, c.changeWriter(model.Nines))
 		}
 		p.rows = append(p.rows, row)
 		if c.Range != nil {
 			ranges = append(ranges, fmt.Sprintf("%s: %s to %s, as far as the params are known", name, signed(c.Range.P5, quantity.Duration), signed(c.Range.P95, quantity.Duration)))
 		}
 	}
-	p.after = ranges[:min(len(ranges), mostOther)]
+	p.after = ranges[:min(len(ranges), maxOtherTargets)]
 	if len(p.rows)+len(slight) == 0 {
 		return table{}
 	}
-	p.more(len(d.Results) - len(large))
+	p.noteOmitted(len(d.Results) - len(large))
 	if len(slight) > 0 {
-		p.after = append(p.after, "hardly changed: "+strings.Join(lists.Few(slight, mostNames), ", "))
+		p.after = append(p.after, "hardly changed: "+lists.Join(slight, maxNames))
 	}
 	if len(same) > 0 {
-		p.after = append(p.after, "as before: "+strings.Join(lists.Few(same, mostNames), ", "))
+		p.after = append(p.after, "as before: "+lists.Join(same, maxNames))
 	}
 	p.caption = []string{"What it does"}
-	return p.narrow()
+	return p.dropEmptyColumns()
 }
 
 // Most targets of a table.
 const (
-	mostRows  = 20
-	mostOther = 4
+	maxRows         = 20
+	maxOtherTargets = 4
 )
 
 // largest picks the targets that are added, removed or change most.
 func (d *Diff) largest(n int) map[*resultChange]bool {
-	var list []*resultChange
-	for i := range d.Results {
-		list = append(list, &d.Results[i])
-	}
+	list := lists.Map(lists.Indexes(len(d.Results)), func(i int) *resultChange { return &d.Results[i] })
 	size := func(c *resultChange) float64 {
 		if c.Downtime == nil {
 			return math.Inf(1)
@@ -180,8 +177,8 @@ func (d *Diff) largest(n int) map[*resultChange]bool {
 	return picked
 }
 
-// more says how many targets a table leaves out.
-func (p *table) more(n int) {
+// noteOmitted says how many targets a table leaves out.
+func (p *table) noteOmitted(n int) {
 	if n > 0 {
 		p.after = append(p.after, plural(n, "%d target more, with a smaller change; --format json has all", "%d targets more, with smaller changes; --format json has all"))
 	}
@@ -199,8 +196,8 @@ func signed(x float64, write func(float64) string) string {
 	return sign + text
 }
 
-// change writes how large the change of a measure is: of bounds the digits that are sure.
-func (c *resultChange) change(m model.Measure) func(float64) string {
+// changeWriter returns the function that writes the size of a change, with only the digits that the bounds support.
+func (c *resultChange) changeWriter(m model.Measure) func(float64) string {
 	if e := c.Interval; e != nil && m == model.Downtime {
 		low, high := e.Low, e.High
 		if high <= 0 {
@@ -214,7 +211,7 @@ func (c *resultChange) change(m model.Measure) func(float64) string {
 	if !quantity.Bounded(a) && !quantity.Bounded(b) {
 		return func(x float64) string { return quantity.Shown(model.Value{Measure: m, Value: x, Method: model.Exact}) }
 	}
-	a, b = Ends(a), Ends(b)
+	a, b = WithBounds(a), WithBounds(b)
 	if b.Value < a.Value {
 		a, b = b, a
 	}
@@ -223,10 +220,10 @@ func (c *resultChange) change(m model.Measure) func(float64) string {
 	}
 }
 
-// others lists further measures that changed.
-func (d *Diff) others() table {
+// otherMeasures lists further measures that changed.
+func (d *Diff) otherMeasures() table {
 	p := table{align: "llrr", head: []string{"", "", "BEFORE", "AFTER"}}
-	large, left := d.largest(mostOther), 0
+	large, left := d.largest(maxOtherTargets), 0
 	for i := range d.Results {
 		c := &d.Results[i]
 		switch {
@@ -252,16 +249,16 @@ func (d *Diff) others() table {
 			name = ""
 		}
 	}
-	p.more(left)
-	return p.under("Other measures")
+	p.noteOmitted(left)
+	return p.withCaption("Other measures")
 }
 
-// turned lists the requirements that break or hold again, and those that are
+// changedRequirements lists the requirements that break or hold again, and those that are
 // added or removed.
-func (d *Diff) turned() []requirementRow {
+func (d *Diff) changedRequirements() []requirementRow {
 	var list []requirementRow
 	for _, c := range d.Requirements {
-		r := requirementRow{Text: required(c.Text, c.Name)}
+		r := requirementRow{Text: requirementText(c.Text, c.Name)}
 		switch {
 		case c.How == "unchanged":
 			continue
@@ -281,8 +278,8 @@ func (d *Diff) turned() []requirementRow {
 	return foldRequirements(list)
 }
 
-// failing counts the requirements that fail as before.
-func (d *Diff) failing() string {
+// stillFailing counts the requirements that fail as before.
+func (d *Diff) stillFailing() string {
 	n := len(lists.Filter(d.Requirements, func(c requirementChange) bool { return c.How == "unchanged" && c.After.Status == model.Fail }))
 	if n == 0 {
 		return ""
@@ -290,8 +287,8 @@ func (d *Diff) failing() string {
 	return plural(n, "%d requirement fails as before", "%d requirements fail as before")
 }
 
-// mostCutChanges is how many cut sets that come or go are told of a target.
-const mostCutChanges = 6
+// maxCutChanges is how many cut sets that come or go are told of a target.
+const maxCutChanges = 6
 
 // unavailability is the larger one of a target in both versions, 0 if it is not known.
 func (d *Diff) unavailability(name string) float64 {
@@ -311,13 +308,13 @@ func (d *Diff) cutSets() table {
 	})
 	if !d.New.FaultTree { // without those that hardly matter
 		list = slices.DeleteFunc(list, func(c cutChange) bool {
-			return c.Probability != nil && *c.Probability*c.Failing < leastShare*d.unavailability(c.Name)
+			return c.Probability != nil && *c.Probability*c.Failing < minShare*d.unavailability(c.Name)
 		})
 	}
 	shown, title := map[string]int{}, "Cut sets that appear (+) or vanish (-)"
 	for _, c := range list {
 		sign := map[string]string{"appears": "+", "vanishes": "-", "worsens": "~", "improves": "~"}[c.How]
-		if shown[c.Name+sign]++; shown[c.Name+sign] > mostCutChanges {
+		if shown[c.Name+sign]++; shown[c.Name+sign] > maxCutChanges {
 			continue
 		}
 		text := chart.Clean(strings.Join(c.Events, " + "))
@@ -343,5 +340,187 @@ func (d *Diff) cutSets() table {
 	if more := len(list) - len(p.rows); more > 0 {
 		p.after = append(p.after, fmt.Sprintf("and %d more", more))
 	}
-	return p.under(title)
+	return p.withCaption(title)
+}
+
+// headline sums up the largest loss, or else the largest gain, the change of cost, and the requirements that break or
+// hold again.
+func (d *Diff) headline() (text string, worse, better bool) {
+	var parts []string
+	if d.Old.File == "" {
+		parts = append(parts, "a new model")
+	} else if c := d.largestChange(1); c != nil {
+		worse = c.notable()
+		parts = append(parts, d.changeText(c, "loses"))
+	} else if c := d.largestChange(-1); c != nil {
+		better = c.notable()
+		parts = append(parts, d.changeText(c, "gains"))
+	} else {
+		parts = append(parts, d.noChangeText())
+	}
+	if price := d.costChange(); price != "" {
+		parts = append(parts, price)
+	}
+	counts := map[string]int{}
+	for _, c := range d.Requirements {
+		if c.How == "added" && c.After.Status != model.Pass {
+			counts["new"]++
+		}
+		counts[c.How]++
+	}
+	if n := counts["breaks"]; n > 0 {
+		worse = true
+		parts = append(parts, plural(n, "%d requirement breaks", "%d requirements break"))
+	}
+	if n := counts["new"]; n > 0 {
+		worse = true
+		parts = append(parts, plural(n, "%d new requirement does not hold", "%d new requirements do not hold"))
+	}
+	if n := counts["repaired"]; n > 0 {
+		better = true
+		parts = append(parts, plural(n, "%d requirement holds now", "%d requirements hold now"))
+	}
+	return strings.Join(parts, ", "), worse, better
+}
+
+// costChange says how the monthly cost changes, and from which cost of an hour of downtime that pays off; "" if it does
+// not change.
+func (d *Diff) costChange() string {
+	best, more := 0.0, 0.0 // downtime that it saves where it saves most
+	money := func(x float64) string { return strings.TrimSpace(quantity.Money(x) + " " + d.New.Currency) }
+	for i := range d.Results {
+		c := &d.Results[i]
+		was, is := c.Before, c.After
+		before, priced := was.Find(model.RunningCost)
+		after, still := is.Find(model.RunningCost)
+		if !priced || !still {
+			continue
+		}
+		if more = after.Value - before.Value; c.Downtime != nil {
+			best = max(best, -*c.Downtime)
+		}
+	}
+	switch {
+	case quantity.Money(math.Abs(more)) == "0":
+		return ""
+	case more < 0:
+		return "for " + money(-more) + " less a month"
+	case best > 0:
+		return fmt.Sprintf("for %s more a month: pays from %s an hour", money(more), money(threeDigits(more*model.Year/model.Month/(best/3600))))
+	}
+	return "for " + money(more) + " more a month"
+}
+
+// noChangeText is the headline when no downtime changes by a known amount.
+func (d *Diff) noChangeText() string {
+	ways := map[string]bool{}
+	hidden := false
+	for i := range d.Results {
+		c := &d.Results[i]
+		ways[c.How] = true
+		if c.Before == nil || c.After == nil || c.Downtime != nil || c.How == "unchanged" {
+			continue
+		}
+		if was, is := c.Before, c.After; was.text(model.Availability) != "" && is.text(model.Availability) != "" && Moved(was, is, model.Availability) {
+			return fmt.Sprintf("availability of %s changes (%s → %s)", chart.Clean(c.Name), was.text(model.Availability), is.text(model.Availability))
+		}
+		hidden = true
+	}
+	switch {
+	case hidden:
+		return "whether availability changes is not known"
+	case ways["changed"] || ways["added"] || ways["removed"]:
+		return "no availability changes"
+	case ways["unknown"]:
+		return "no measure is known to change"
+	}
+	return "no measure changes"
+}
+
+// nearlyMost is the fraction of the largest change from which a change counts as equally large.
+const nearlyMost = 0.99
+
+// largestChange is the first target with about the largest change of its downtime of
+// that sign, nil if there is none.
+func (d *Diff) largestChange(sign float64) *resultChange {
+	most := 0.0
+	for _, c := range d.Results {
+		if c.How == "changed" && c.Downtime != nil {
+			most = max(most, *c.Downtime*sign)
+		}
+	}
+	return lists.Find(d.Results, func(c resultChange) bool {
+		return most > 0 && c.How == "changed" && c.Downtime != nil && *c.Downtime*sign >= nearlyMost*most
+	})
+}
+
+// notable says whether a change of the downtime shows in three digits.
+func (c *resultChange) notable() bool {
+	if c.Before == nil || c.After == nil || c.Downtime == nil {
+		return true
+	}
+	u, v := c.Before[model.Unavailability].Value, c.After[model.Unavailability].Value
+	return math.Abs(u-v) >= 0.0005*max(u, v)
+}
+
+// changeText describes the change of one target.
+func (d *Diff) changeText(c *resultChange, verb string) string {
+	was, is := c.Before, c.After
+	if !c.notable() {
+		return "hardly any change"
+	}
+	if d.New.FaultTree {
+		return fmt.Sprintf("%s %s (%s → %s)", chart.Clean(c.Name), map[string]string{"loses": "becomes likelier", "gains": "becomes less likely"}[verb],
+			was.text(model.Unavailability), is.text(model.Unavailability))
+	}
+	return fmt.Sprintf("%s: %s %s downtime a year (%s → %s)", chart.Clean(c.Name), c.changeWriter(model.Downtime)(math.Abs(*c.Downtime)), map[string]string{"loses": "more", "gains": "less"}[verb],
+		was.text(model.Availability), is.text(model.Availability))
+}
+
+// markdown writes a comment for a pull request: the headline, what it does, and
+// all else folded away.
+func (d *Diff) markdown() string {
+	var b strings.Builder
+	text, worse, better := d.headline()
+	sign := "➖"
+	switch {
+	case worse:
+		sign = "📉"
+	case better:
+		sign = "📈"
+	}
+	fmt.Fprintf(&b, "### %s %s\n\n%s\n", sign, escape(text), escape(d.names()))
+	for _, text := range d.Failed {
+		fmt.Fprintf(&b, "\n**failed: %s**\n", escape(text))
+	}
+	if d.Note != "" {
+		fmt.Fprintf(&b, "\n%s\n", escape(d.Note))
+	}
+	d.effectTable().markdown(&b)
+	markdownRequirements(&b, "", d.changedRequirements())
+	if text := d.stillFailing(); text != "" {
+		fmt.Fprintf(&b, "\n%s\n", escape(text))
+	}
+	if len(d.Changes) > 0 {
+		b.WriteString("\n<details><summary>What changed</summary>\n\n```diff\n")
+		for _, c := range d.Changes {
+			if c.How == "changed" {
+				fmt.Fprintf(&b, "@@ %s @@\n", fenced(c.heading()))
+			}
+			for _, line := range c.Lines {
+				fmt.Fprintln(&b, fenced(line))
+			}
+		}
+		b.WriteString("```\n\n</details>\n")
+	}
+	for _, p := range []table{d.otherMeasures(), d.cutSets()} {
+		if p.caption == nil {
+			continue
+		}
+		fmt.Fprintf(&b, "\n<details><summary>%s</summary>\n", escape(strings.Join(p.caption, " ")))
+		p.caption = nil
+		p.markdown(&b)
+		b.WriteString("\n</details>\n")
+	}
+	return b.String()
 }

@@ -9,24 +9,24 @@ import (
 	"nines/model"
 )
 
-// drawing says how the figures of a variant were drawn.
-func drawing(v Variant) string {
+// simulationNote describes the simulation of a variant, for the source line of a chart.
+func simulationNote(v Variant) string {
 	s := v.Simulation
 	return fmt.Sprintf("simulated, %d runs, seed %d, intervals at %g %%", s.Runs, s.Seed, 100*s.Confidence)
 }
 
 // SimulatedLifetimeChart shows the time to the first outage as it was seen.
 func SimulatedLifetimeChart(v Variant, r *Result) *chart.Distribution {
-	g := lifetime(v, r.label(), drawing(v))
-	distribute(g, r.Spread.FirstFailure)
+	g := newLifetimeChart(v, r.label(), simulationNote(v))
+	fillDistribution(g, r.Spread.FirstFailure)
 	return g
 }
 
 // OutageChart shows how long outages last.
 func OutageChart(v Variant, r *Result) *chart.Distribution {
 	g := &chart.Distribution{X: chart.Axis{Label: "length of an outage", Of: chart.Time}, BinNote: "share of the outages of each length"}
-	g.Head, g.Below, g.Source = r.label()+": how long outages last", "share of the outages that are longer", v.source(drawing(v))
-	distribute(g, r.Spread.Outage)
+	g.Head, g.Below, g.Source = r.label()+": how long outages last", "share of the outages that are longer", v.source(simulationNote(v))
+	fillDistribution(g, r.Spread.Outage)
 	return g
 }
 
@@ -34,10 +34,10 @@ func OutageChart(v Variant, r *Result) *chart.Distribution {
 // that it is held against.
 func DowntimeChart(v Variant, r *Result) *chart.Distribution {
 	w := &r.Spread.Windows[0]
-	g := &chart.Distribution{X: chart.Axis{Label: "downtime in " + window(w.Length), Of: chart.Time}, BinNote: "share of the windows with so much"}
-	g.Head, g.Source = r.label()+": downtime in "+window(w.Length), v.source(drawing(v))
+	g := &chart.Distribution{X: chart.Axis{Label: "downtime in " + windowLength(w.Length), Of: chart.Time}, BinNote: "share of the windows with so much"}
+	g.Head, g.Source = r.label()+": downtime in "+windowLength(w.Length), v.source(simulationNote(v))
 	g.Below = "share of the windows with more downtime"
-	distribute(g, &w.Downtime)
+	fillDistribution(g, &w.Downtime)
 	none := 0.0 // share that is zero, as near as the quantiles tell
 	for _, q := range w.Downtime.curve {
 		if q.Value == 0 {
@@ -53,14 +53,14 @@ func DowntimeChart(v Variant, r *Result) *chart.Distribution {
 		if l.Requirement != "" {
 			name = chart.Clean(l.Requirement)
 		}
-		g.Marks = append(g.Marks, chart.Mark{Name: fmt.Sprintf("%s, %s: kept in %s", name, quantity.Duration(l.Downtime), chance(l.Kept)), At: l.Downtime})
+		g.Marks = append(g.Marks, chart.Mark{Name: fmt.Sprintf("%s, %s: kept in %s", name, quantity.Duration(l.Downtime), shareEstimate(l.Kept)), At: l.Downtime})
 	}
 	return g
 }
 
-// distribute fills a chart from the quantiles of a distribution, up to that of
-// 99 % or, where that is zero, to the last, and marks its mean and the half.
-func distribute(g *chart.Distribution, s *spread) {
+// fillDistribution fills a chart from the quantiles of a distribution, up to that of 99 % or, if that is zero, to the
+// first that is not. It marks the mean and the median.
+func fillDistribution(g *chart.Distribution, s *spread) {
 	const last = 0.99
 	curve := []model.Quantile{{}}
 	for _, q := range s.curve {
@@ -97,8 +97,7 @@ func distribute(g *chart.Distribution, s *spread) {
 	}
 }
 
-// shareAt is the share up to x by the values of some quantiles, between which it
-// is linear.
+// shareAt is the distribution function at x, interpolated linearly between quantiles.
 func shareAt(curve []model.Quantile, value func(model.Quantile) float64, x float64) float64 {
 	before := model.Quantile{}
 	for _, q := range curve {
@@ -113,12 +112,12 @@ func shareAt(curve []model.Quantile, value func(model.Quantile) float64, x float
 	return before.P
 }
 
-// SpreadCurves compares what is above each value in several variants.
+// SpreadCurves compares the survival functions of several variants.
 func SpreadCurves(list []Variant, charts []*chart.Distribution) *chart.Curves {
 	first := charts[0]
 	g := &chart.Curves{Caption: first.Caption, X: first.X, Y: chart.Axis{Of: chart.Share}}
 	g.Below, _, _ = strings.Cut(g.Below, ";")
-	g.Source = source(list, drawing(list[0]))
+	g.Source = source(list, simulationNote(list[0]))
 	for i, c := range charts {
 		g.Lines = append(g.Lines, chart.Line{Name: list[i].Name, Points: c.Above})
 	}

@@ -110,8 +110,7 @@ func newDistributions(d *model.Distributions) *distributions {
 	return out
 }
 
-// spreads lists the tables of the distributions of the results that are shown
-// in full, and says whether there are others.
+// spreads returns the tables of the distributions of the detailed results, and whether other results have some.
 func (r *Report) spreads() (all []table, leftOut bool) {
 	for i := range r.Results {
 		res := &r.Results[i]
@@ -123,15 +122,15 @@ func (r *Report) spreads() (all []table, leftOut bool) {
 			continue
 		}
 		name := res.label() + ": "
-		all = append(all, expectations(name+"what to expect", res.Spread))
+		all = append(all, statisticsTable(name+"what to expect", res.Spread))
 		for _, w := range res.Spread.Windows {
-			s := table{caption: []string{name + "error budgets of " + window(w.Length)}, head: []string{"TARGET", "BUDGET", "KEPT IN", "EXHAUSTED IN"}}
+			s := table{caption: []string{name + "error budgets of " + windowLength(w.Length)}, head: []string{"TARGET", "BUDGET", "KEPT IN", "EXHAUSTED IN"}}
 			for _, l := range w.Limits {
 				target := quantity.ShortShare(model.ProbOf(l.Availability))
 				if q := l.Requirement; q != "" {
 					target = q[max(0, strings.IndexAny(q, "<>")):]
 				}
-				s.rows = append(s.rows, []string{chart.Clean(target), quantity.Duration(l.Downtime), chance(l.Kept), chance(l.Exhausted)})
+				s.rows = append(s.rows, []string{chart.Clean(target), quantity.Duration(l.Downtime), shareEstimate(l.Kept), shareEstimate(l.Exhausted)})
 			}
 			all = append(all, s)
 		}
@@ -142,7 +141,7 @@ func (r *Report) spreads() (all []table, leftOut bool) {
 	return all, leftOut
 }
 
-// beginsAndEnds lists the causes of outages, that of most first.
+// beginsAndEnds lists the causes that begin and end outages, the most frequent first.
 func beginsAndEnds(caption string, d *distributions) table {
 	t := table{caption: []string{caption}, head: []string{"CAUSE", "BEGINS", "ENDS"}}
 	for k, c := range d.Causes {
@@ -151,14 +150,13 @@ func beginsAndEnds(caption string, d *distributions) table {
 			break
 		}
 		label := budgetLine{Cost: model.Cost{Name: c.Name, Cause: c.Cause}}.label()
-		t.rows = append(t.rows, []string{label, chance(c.Begins), chance(c.Ends)})
+		t.rows = append(t.rows, []string{label, shareEstimate(c.Begins), shareEstimate(c.Ends)})
 	}
 	return t
 }
 
-// expectations have one column for each distribution, one row for the mean and
-// each of the quantiles.
-func expectations(caption string, d *distributions) table {
+// statisticsTable has a column for each distribution, and a row for the mean and for each quantile.
+func statisticsTable(caption string, d *distributions) table {
 	t := table{caption: []string{caption}, head: []string{""}, rows: lists.Map(statisticNames, func(name string) []string { return []string{name} })}
 	add := func(head string, s *spread, write func(model.Estimate) string) {
 		t.head = append(t.head, head)
@@ -167,30 +165,30 @@ func expectations(caption string, d *distributions) table {
 		}
 	}
 	for _, w := range d.Windows {
-		add("DOWN IN "+window(w.Length), &w.Downtime, howLong)
+		add("DOWN IN "+windowLength(w.Length), &w.Downtime, timeEstimate)
 	}
 	for _, w := range d.Windows {
-		add("OUTAGES IN "+window(w.Length), &w.Outages, howMany)
+		add("OUTAGES IN "+windowLength(w.Length), &w.Outages, countEstimate)
 	}
 	if d.Outage != nil {
-		add("AN OUTAGE", d.Outage, howLong)
+		add("AN OUTAGE", d.Outage, timeEstimate)
 	}
 	if d.FirstFailure != nil {
-		add("FIRST FAILURE", d.FirstFailure, howLong)
+		add("FIRST FAILURE", d.FirstFailure, timeEstimate)
 	}
 	return t
 }
 
-// window writes the length of a window.
-func window(seconds float64) string {
+// windowLength writes the length of a window.
+func windowLength(seconds float64) string {
 	if quantity.Same(seconds, model.Year/12) {
 		return "1 mo"
 	}
 	return quantity.Period(seconds)
 }
 
-// howLong writes an estimate of a time, howMany that of a number.
-func howLong(e model.Estimate) string {
+// timeEstimate writes an estimate of a time.
+func timeEstimate(e model.Estimate) string {
 	if text, is := oneSided(e, quantity.Duration); is {
 		return text
 	}
@@ -201,7 +199,7 @@ func howLong(e model.Estimate) string {
 	return quantity.Interval(e.Value/unit, e.Low/unit, e.High/unit) + " " + name
 }
 
-func howMany(e model.Estimate) string {
+func countEstimate(e model.Estimate) string {
 	if text, is := oneSided(e, quantity.Short); is {
 		return text
 	}
@@ -227,8 +225,8 @@ func oneSided(e model.Estimate, write func(float64) string) (string, bool) {
 	return "", false
 }
 
-// chance writes an estimate of a probability.
-func chance(p estimate) string {
+// shareEstimate writes an estimate of a probability.
+func shareEstimate(p estimate) string {
 	e := p.numbers()
 	return quantity.Low(model.Value{Value: e.Value, Method: model.Simulated, Bounded: true, Low: e.Low, High: e.High})
 }

@@ -141,10 +141,10 @@ func (r *Explained) json() string {
 		return ifFinite(x)
 	}
 	for i := range r.Explanations {
-		v := subject{r, &r.Explanations[i]}
+		v := targetView{r, &r.Explanations[i]}
 		name, c := v.Target.Name, &v.Cuts
 		perYear := func(p float64) *float64 {
-			if v.odds() {
+			if v.inProbabilities() {
 				return nil // there is no time
 			}
 			return ifFinite(p * model.Year)

@@ -19,19 +19,19 @@ import (
 // A Page is all that is known of one model, to be written as one page of HTML
 // that needs nothing else: no network, no script, no font.
 type Page struct {
-	Answer    *Report         // of every system and service
-	Required  *Checks         // the verdicts on the one model
-	Explained *Explained      // of the systems, or of the services if there are none
-	Improved  *Improved       // the way to what is required, or to the next nine; nil if none is known
-	Simulated *Report         // nil if nothing was simulated
-	Overview  []chart.Picture // of all systems and services
-	Drawn     []chart.Picture // the architecture
-	Courses   []chart.Picture // measures over time
-	Declared  []Declared      // what the model says, in the order of the file
-	Source    []byte          // text of the model, nil if it is not shown
-	Left      []string        // what is not on the page, and why
-	Version   string          // of nines
-	Command   string          // that makes the page
+	Answer     *Report         // of every system and service
+	Required   *Checks         // the verdicts on the one model
+	Explained  *Explained      // of the systems, or of the services if there are none
+	Improved   *Improved       // the way to what is required, or to the next nine; nil if none is known
+	Simulated  *Report         // nil if nothing was simulated
+	Overview   []chart.Picture // of all systems and services
+	Graphs     []chart.Picture // the architecture
+	TimeCharts []chart.Picture // measures over time
+	Declared   []Declared      // what the model says, in the order of the file
+	Source     []byte          // text of the model, nil if it is not shown
+	Omitted    []string        // what is not on the page, and why
+	Version    string          // of nines
+	Command    string          // that makes the page
 }
 
 // A Declared is one statement of the model file.
@@ -83,14 +83,14 @@ type part struct {
 
 // A block is one thing of a section: one of its fields is set.
 type block struct {
-	Head     string
-	Text     []string
-	Table    *htmlTable
-	Figure   *figureBlock
-	Lines    []sourceLine // of the model
-	Folded   bool         // Lines are many
-	Judged   []requirementRow
-	Comments []comment
+	Head         string
+	Text         []string
+	Table        *htmlTable
+	Figure       *figureBlock
+	Lines        []sourceLine // of the model
+	Folded       bool         // Lines are many
+	Requirements []requirementRow
+	Comments     []comment
 }
 
 // An htmlTable is a table whose first cells name its rows.
@@ -144,20 +144,20 @@ func (v *pageData) fill() {
 	case t.pass > 0:
 		v.Status = model.Pass
 	}
-	v.Explained = v.Explained.once()
+	v.Explained = v.Explained.foldCopies()
 	t.warnings = 0
 	v.Summary = t.text(false)
 	for i := range v.Explained.Explanations {
-		v.Cards = append(v.Cards, v.card(subject{v.Explained, &v.Explained.Explanations[i]}))
+		v.Cards = append(v.Cards, v.card(targetView{v.Explained, &v.Explained.Explanations[i]}))
 	}
 	v.add("requirements", "Requirements", v.requirements())
 	results := lists.Map(v.Answer.results(pageWidth), tableBlock)
-	v.add("architecture", "Architecture", v.figures(v.Drawn))
+	v.add("architecture", "Architecture", v.figures(v.Graphs))
 	for i := range v.Explained.Explanations {
 		v.explain(i)
 	}
 	v.add("results", "All systems and services", append(results, v.figures(v.Overview)...))
-	v.add("time", "Over time", v.figures(v.Courses))
+	v.add("time", "Over time", v.figures(v.TimeCharts))
 	v.add("assumptions", "Assumptions, and where each number comes from", v.assumptions())
 	if v.Source != nil {
 		var lines []sourceLine
@@ -190,7 +190,7 @@ func (v *pageData) style() raw {
 }
 
 // card shows what counts most of one target.
-func (v *pageData) card(s subject) card {
+func (v *pageData) card(s targetView) card {
 	find := func(m model.Measure) string {
 		return strings.ReplaceAll(v.answer(s.Explanation).Measures.text(m), " ", "\u00a0")
 	}
@@ -201,7 +201,7 @@ func (v *pageData) card(s subject) card {
 		return c
 	case s.At > 0:
 		c.What, c.Figure = "reliability over "+quantity.Period(s.At), quantity.Share(model.ProbOf(s.Down).Not())
-		if someAnswered(s.Explanation) {
+		if hasPartialFailures(s.Explanation) {
 			c.What = "availability at " + quantity.Period(s.At)
 		}
 		if text := find(model.MTTF); text != "" {
@@ -232,7 +232,7 @@ func (v *pageData) card(s subject) card {
 	return c
 }
 
-// answer is all that is known of the target of an explanation.
+// answer returns the result for an explained target, with all its measures if the page has them.
 func (v *pageData) answer(x *model.Explanation) Result {
 	if r := v.Answer.ResultOf(x.Target.Name); r != nil {
 		return *r
@@ -240,8 +240,8 @@ func (v *pageData) answer(x *model.Explanation) Result {
 	return newResult(x.Result)
 }
 
-// pageWide is how wide a picture may be that is not scrolled on a screen, in CSS pixels.
-const pageWide = 1100
+// maxPictureWidth is how wide a picture may be that is not scrolled on a screen, in CSS pixels.
+const maxPictureWidth = 1100
 
 // figures puts pictures on the page.
 func (v *pageData) figures(list []chart.Picture) []block {
@@ -253,7 +253,7 @@ func (v *pageData) figures(list []chart.Picture) []block {
 		if r, is := p.(chart.Responsive); is {
 			width, height := r.Narrow()
 			element, more := chart.Inline(p, width, height)
-			f.Narrow, f.Scrolls = raw(element), f.Width > pageWide
+			f.Narrow, f.Scrolls = raw(element), f.Width > maxPictureWidth
 			shades = append(shades, more...)
 		}
 		for _, s := range shades {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// A markup is HTML in the making. It takes no html/template: that finds methods by their names, for which the linker keeps every method of the
-// program, a fifth of its size.
+// A markup is HTML being written. It avoids html/template, whose use of reflection makes the linker keep every method
+// of the program: a fifth of its size.
 type markup struct{ strings.Builder }
 
 // A raw text is markup already.
@@ -23,15 +23,15 @@ func (b *markup) put(format string, args ...any) {
 	fmt.Fprintf(b, format, args...)
 }
 
-// some writes a format with a text, unless that is empty.
-func (b *markup) some(format, text string) {
+// putIfSet writes a format with a text, unless the text is empty.
+func (b *markup) putIfSet(format, text string) {
 	if text != "" {
 		b.put(format, text)
 	}
 }
 
-// place leads to a line of the model, if there is one.
-func (b *markup) place(format string, line int) {
+// lineLink writes a link to a line of the model, if there is one.
+func (b *markup) lineLink(format string, line int) {
 	if line > 0 {
 		b.put(format, line, line)
 	}
@@ -61,7 +61,7 @@ func (b *markup) page(v *pageData) {
 	}
 	for _, c := range v.Cards {
 		b.put("<li><h2>%s", c.Name)
-		b.some(" <small>%s</small>", c.Title)
+		b.putIfSet(" <small>%s</small>", c.Title)
 		b.put("</h2>\n<p><strong>%s</strong> <span class=\"muted\">%s</span></p>\n", c.Figure, c.What)
 		b.lines("<p>%s</p>\n", c.Lines)
 		b.put("</li>\n")
@@ -88,7 +88,7 @@ func (b *markup) lines(format string, list []string) {
 }
 
 func (b *markup) block(x *block) {
-	b.some("<h3>%s</h3>\n", x.Head)
+	b.putIfSet("<h3>%s</h3>\n", x.Head)
 	b.lines("<p>%s</p>\n", x.Text)
 	if x.Table != nil {
 		b.table(x.Table)
@@ -107,16 +107,16 @@ func (b *markup) block(x *block) {
 		}
 		b.put("</figure>\n")
 	}
-	if len(x.Judged) > 0 {
-		b.judged(x.Judged)
+	if len(x.Requirements) > 0 {
+		b.requirements(x.Requirements)
 	}
 	if len(x.Comments) > 0 {
 		b.put("<ul class=\"comments\">\n")
 		for _, c := range x.Comments {
 			b.put("<li class=\"%s\"><b>%s", c.Severity, c.Severity)
-			b.some(" %s", c.Code)
+			b.putIfSet(" %s", c.Code)
 			b.put("</b> %s", c.Text)
-			b.place(` <a href="#L%d">line %d</a>`, c.Line)
+			b.lineLink(` <a href="#L%d">line %d</a>`, c.Line)
 			b.put("</li>\n")
 		}
 		b.put("</ul>\n")
@@ -134,7 +134,7 @@ func (b *markup) block(x *block) {
 	}
 }
 
-func (b *markup) judged(list []requirementRow) {
+func (b *markup) requirements(list []requirementRow) {
 	b.put(`<div class="table"><table>
 <caption>What is required, and what was found</caption>
 <thead><tr><th scope="col"><span class="unseen">verdict</span></th><th scope="col">REQUIRED</th><th scope="col">FOUND</th><th scope="col"><span class="unseen">where</span></th></tr></thead>
@@ -145,7 +145,7 @@ func (b *markup) judged(list []requirementRow) {
 			r.Status, r.Mark, r.Status, r.Text, r.Answer[0])
 		b.lines(`<br/><span class="muted">%s</span>`, r.Answer[1:])
 		b.put("</td><td>")
-		b.place(`<a href="#L%d">line %d</a>`, r.Line)
+		b.lineLink(`<a href="#L%d">line %d</a>`, r.Line)
 		b.put("</td></tr>\n")
 	}
 	b.put("</tbody>\n</table></div>\n")
@@ -157,12 +157,12 @@ func (b *markup) table(t *htmlTable) {
 		stacks = " stacks"
 	}
 	b.put("<div class=\"table%s\"><table>\n", stacks)
-	b.some("<caption>%s</caption>\n", t.Caption)
+	b.putIfSet("<caption>%s</caption>\n", t.Caption)
 	if len(t.Head) > 0 {
 		b.put("<thead><tr>")
 		for _, c := range t.Head {
 			b.put(`<th scope="col"`)
-			b.some(` class="%s"`, c.Class)
+			b.putIfSet(` class="%s"`, c.Class)
 			b.put(">%s</th>", c.Text)
 		}
 		b.put("</tr></thead>\n")
@@ -196,9 +196,9 @@ func (b *markup) cell(c *cell, first bool) {
 	} else {
 		b.put("<td")
 	}
-	b.some(` class="%s"`, c.Class)
+	b.putIfSet(` class="%s"`, c.Class)
 	if !first {
-		b.some(` data-head="%s"`, c.Head)
+		b.putIfSet(` data-head="%s"`, c.Head)
 	}
 	b.put(">")
 	switch {

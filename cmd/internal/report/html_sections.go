@@ -25,8 +25,8 @@ func (v *pageData) requirements() []block {
 	if list == nil {
 		return nil
 	}
-	blocks := []block{{Judged: list}}
-	if how := v.Required.Reports[0].how(); how != nil {
+	blocks := []block{{Requirements: list}}
+	if how := v.Required.Reports[0].methods(); how != nil {
 		blocks = append(blocks, block{Text: []string{"Decided by: " + strings.Join(how, " · ")}})
 	}
 	return blocks
@@ -80,12 +80,12 @@ func (v *pageData) explain(i int) {
 			blocks = append(blocks, tableBlock(t))
 		}
 	}
-	blocks = slices.Concat(blocks, v.way(x.Target.Name), v.simulated(x.Target.Name))
-	v.add("target-"+strconv.Itoa(i+1), full(x.Target), blocks)
+	blocks = slices.Concat(blocks, v.planBlocks(x.Target.Name), v.simulated(x.Target.Name))
+	v.add("target-"+strconv.Itoa(i+1), titled(x.Target), blocks)
 }
 
-// way shows the changes that together reach what is required of a target, or the next nine.
-func (v *pageData) way(name string) []block {
+// planBlocks shows the changes that together reach what is required of a target, or the next nine.
+func (v *pageData) planBlocks(name string) []block {
 	if v.Improved == nil {
 		return nil
 	}
@@ -96,7 +96,7 @@ func (v *pageData) way(name string) []block {
 	summary := v.Improved.summary(p)
 	blocks := []block{{
 		Head: "The way to " + quantity.ShortShare(model.ProbOf(p.Allowed).Not()),
-		Text: append([]string{strings.Join(summary.caption, " ")}, said(summary.after)...),
+		Text: append([]string{strings.Join(summary.caption, " ")}, nonEmpty(summary.after)...),
 	}, tableBlock(v.Improved.steps(p))}
 	return append(blocks, v.figures([]chart.Picture{v.Improved.Chart(p)})...)
 }
@@ -134,8 +134,8 @@ func (v *pageData) simulated(name string) []block {
 	return append(blocks, lists.Map(tables, tableBlock)...)
 }
 
-// assumptions tell what the figures rest on: warnings and notes, what is left
-// out, params, what parts do, and the method of each figure.
+// assumptions lists what the figures rest on: warnings, notes, omissions, params, failure data, and the method of each
+// figure.
 func (v *pageData) assumptions() []block {
 	var comments []comment
 	for _, d := range v.Answer.Diagnostics {
@@ -143,7 +143,7 @@ func (v *pageData) assumptions() []block {
 			comments = append(comments, comment{d.Severity.String(), d.Code, sentenceOf(d), d.Pos.Line})
 		}
 	}
-	for _, text := range append(v.Answer.remarks(func(model.Measure) bool { return true }), v.Left...) {
+	for _, text := range append(v.Answer.notes(func(model.Measure) bool { return true }), v.Omitted...) {
 		comments = append(comments, comment{Severity: "note", Text: text})
 	}
 	var blocks []block
@@ -175,14 +175,14 @@ func (v *pageData) params() table {
 	return t
 }
 
-// shape lists the statements that say no numbers about what can fail.
-var shape = []string{"model", "param", "let", "require", "system"}
+// structuralKinds lists the statements that carry no failure data.
+var structuralKinds = []string{"model", "param", "let", "require", "system"}
 
 // statements are what the file says of parts, services and what joins them.
 func (v *pageData) statements() table {
 	t := table{caption: []string{"What is assumed, as the model says it"}, head: []string{"WHAT", "ASSUMED", "UP BY ITSELF", "WHY", ""}, align: "ccrll"}
 	for _, d := range v.Declared {
-		if slices.Contains(shape, d.Kind) {
+		if slices.Contains(structuralKinds, d.Kind) {
 			continue
 		}
 		head, body, _ := strings.Cut(cleanLines(d.Text), "{")
@@ -221,7 +221,7 @@ func (v *pageData) events() table {
 	return t
 }
 
-// methods tell how each figure of the explained targets was come by.
+// methods lists the method of each figure of the explained targets.
 func (v *pageData) methods() table {
 	t := table{caption: []string{"How each figure was come by"}, head: []string{"MEASURE", "VALUE", "METHOD", "RESTS ON"}, align: "lrll"}
 	for i := range v.Explained.Explanations {

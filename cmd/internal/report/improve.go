@@ -13,7 +13,7 @@ import (
 	"nines/model"
 )
 
-// An Improved is what improve has found out.
+// An Improved is the output of improve.
 type Improved struct {
 	Report
 	Plans   []model.Plan
@@ -21,25 +21,25 @@ type Improved struct {
 }
 
 func (r *Improved) document(int) *document {
-	d := &document{title: r.Model, file: r.File, about: r.headline(), notes: r.remarks(func(model.Measure) bool { return true })}
+	d := &document{title: r.Model, file: r.File, about: r.headline(), notes: r.notes(func(model.Measure) bool { return true })}
 	for i := range r.Plans {
 		if p := &r.Plans[i]; p.Method() != model.Exact {
 			d.about = append(r.words(), string(p.Method()))
-			d.notes = append(d.notes, approximation(p))
+			d.notes = append(d.notes, approximationNote(p))
 		}
 		if open := r.Plans[i].Open; open != nil {
 			names := lists.Map(open, func(i model.Improvement) string { return chart.Clean(i.String()) })
-			d.notes = append(d.notes, "not tried, since it is not known what it saves: "+strings.Join(lists.Few(names, mostNames), "; "))
+			d.notes = append(d.notes, "not tried, since it is not known what it saves: "+strings.Join(lists.Few(names, maxNames), "; "))
 		}
 		summary := r.summary(&r.Plans[i])
-		summary.after = said(summary.after)
+		summary.after = nonEmpty(summary.after)
 		d.tables = append(d.tables, summary, r.steps(&r.Plans[i]))
 	}
 	return d
 }
 
-// approximation tells of a plan whose figures are not exact what they are.
-func approximation(p *model.Plan) string {
+// approximationNote says in what way the figures of a plan are not exact.
+func approximationNote(p *model.Plan) string {
 	note := "the downtime of " + chart.Clean(p.Target.Name) + " is " + string(p.Method())
 	if p.Before.Bounded || p.After.Bounded {
 		note += ", and told by its upper bound"
@@ -50,25 +50,27 @@ func approximation(p *model.Plan) string {
 	return note
 }
 
-// said leaves out lines that are empty.
-func said(lines []string) []string {
+// nonEmpty leaves out lines that are empty.
+func nonEmpty(lines []string) []string {
 	return lists.Filter(lines, func(line string) bool { return line != "" })
 }
 
-// yearly is the downtime in a year that an unavailability means for the target of a plan.
-func yearly(p *model.Plan, down float64) string { return quantity.Duration(down * p.Target.Year()) }
+// yearlyDowntime is the downtime in a year that an unavailability means for the target of a plan.
+func yearlyDowntime(p *model.Plan, down float64) string {
+	return quantity.Duration(down * p.Target.Year())
+}
 
 // summary says in a sentence what a plan takes.
 func (r *Improved) summary(p *model.Plan) table {
-	name, to, n := full(p.Target)+":", quantity.ShortShare(model.ProbOf(p.Allowed).Not()), len(p.Steps)
-	allowed := yearly(p, p.Allowed) + " is allowed."
-	becomes := fmt.Sprintf("%s of downtime a year becomes %s; %s", yearly(p, p.Before.Most()), yearly(p, p.After.Most()), allowed)
+	name, to, n := titled(p.Target)+":", quantity.ShortShare(model.ProbOf(p.Allowed).Not()), len(p.Steps)
+	allowed := yearlyDowntime(p, p.Allowed) + " is allowed."
+	becomes := fmt.Sprintf("%s of downtime a year becomes %s; %s", yearlyDowntime(p, p.Before.Most()), yearlyDowntime(p, p.After.Most()), allowed)
 	if p.Priced && p.Reached && n > 0 {
 		return r.priced(p, name, to, becomes)
 	}
 	switch {
 	case p.Reached && n == 0:
-		return table{caption: []string{name, to + " holds", "without a change."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearly(p, p.Before.Most()), allowed)}}
+		return table{caption: []string{name, to + " holds", "without a change."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearlyDowntime(p, p.Before.Most()), allowed)}}
 	case p.Reached && n == 1:
 		return table{caption: []string{name, to + " takes 1 change."}, after: []string{becomes}}
 	case p.Reached && p.Proven:
@@ -78,23 +80,23 @@ func (r *Improved) summary(p *model.Plan) table {
 	case p.Breaks != nil:
 		return table{
 			caption: []string{name, "no changes reach " + to, "and keep what is required."},
-			after:   []string{becomes, "These break " + chart.Clean(strings.Join(lists.Few(p.Breaks, mostNames), ", ")) + "."},
+			after:   []string{becomes, "These break " + chart.Clean(lists.Join(p.Breaks, maxNames)) + "."},
 		}
 	case !p.Proven && n > 0:
 		return table{
 			caption: []string{name, "no changes were found that reach " + to + "."},
-			after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The best one leaves", "The best %d leave together"), yearly(p, p.After.Most()), allowed), inTheWay(p)},
+			after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The best one leaves", "The best %d leave together"), yearlyDowntime(p, p.After.Most()), allowed), remainingCauses(p)},
 		}
 	case n == 0:
-		return table{caption: []string{name, "no change is known that brings it nearer to " + to + "."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearly(p, p.Before.Most()), allowed), inTheWay(p)}}
+		return table{caption: []string{name, "no change is known that brings it nearer to " + to + "."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearlyDowntime(p, p.Before.Most()), allowed), remainingCauses(p)}}
 	}
 	return table{
 		caption: []string{name, "no changes reach " + to + "."},
-		after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The only one that helps leaves", "All %d that help leave together"), yearly(p, p.After.Most()), allowed), inTheWay(p)},
+		after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The only one that helps leaves", "All %d that help leave together"), yearlyDowntime(p, p.After.Most()), allowed), remainingCauses(p)},
 	}
 }
 
-// priced is the summary of a plan of which something is bought.
+// priced is the summary of a plan that has prices.
 func (r *Improved) priced(p *model.Plan, name, to, becomes string) table {
 	t := table{caption: []string{name, to + " takes " + plural(len(p.Steps), "1 change", "%d changes")}, after: []string{becomes}}
 	end := "."
@@ -140,12 +142,12 @@ func (r *Report) currency() string {
 	return ""
 }
 
-// inTheWay names what most of the downtime comes from that is left.
-func inTheWay(p *model.Plan) string {
+// remainingCauses names the largest causes of the downtime that a plan leaves.
+func remainingCauses(p *model.Plan) string {
 	const most = 3
-	list, _ := causes(p.Left, false)
+	list, _ := budgetLines(p.Left, false)
 	names := lists.Map(list[:min(len(list), most)], func(c budgetLine) string {
-		return c.label() + " " + yearly(p, c.Share*p.After.Most())
+		return c.label() + " " + yearlyDowntime(p, c.Share*p.After.Most())
 	})
 	if names == nil {
 		return ""
@@ -165,8 +167,8 @@ func (r *Improved) steps(p *model.Plan) table {
 		if s.Needed {
 			mark, needed = "● ", true
 		}
-		cost, pays := price(p, &s)
-		t.rows = append(t.rows, []string{mark + chart.Clean(s.String()), quantity.Duration(s.Saved), yearly(p, s.Unavailability), cost, pays, r.place(s.Subject.Pos)})
+		cost, pays := stepPrice(p, &s)
+		t.rows = append(t.rows, []string{mark + chart.Clean(s.String()), quantity.Duration(s.Saved), yearlyDowntime(p, s.Unavailability), cost, pays, r.place(s.Subject.Pos)})
 	}
 	if needed {
 		t.after = append(t.after, "● no way around it: without this one no other changes are enough")
@@ -175,7 +177,7 @@ func (r *Improved) steps(p *model.Plan) table {
 	if r.Command == "improve" {
 		flag = " (--takeover)"
 	}
-	t.after = append(t.after, assumed(lists.Map(p.Steps, func(s model.Step) model.Improvement { return s.Improvement }), flag)...)
+	t.after = append(t.after, adviceAssumptions(lists.Map(p.Steps, func(s model.Step) model.Improvement { return s.Improvement }), flag)...)
 	if p.Reached && len(p.Steps) > 4 {
 		half := len(p.Steps) / 2
 		t.after = append(t.after, fmt.Sprintf("The first %d reach %s.", half, quantity.Share(model.ProbOf(p.Steps[half-1].Unavailability).Not())))
@@ -187,11 +189,11 @@ func (r *Improved) steps(p *model.Plan) table {
 	case p.Reached:
 		t.after = append(t.after, "--write FILE writes the model with "+with)
 	}
-	return t.narrow()
+	return t.dropEmptyColumns()
 }
 
-// price is what a step costs more a month, and from which price of an hour of downtime on it pays.
-func price(p *model.Plan, s *model.Step) (cost, pays string) {
+// stepPrice writes the monthly cost of a step, and the cost of an hour of downtime from which it pays off.
+func stepPrice(p *model.Plan, s *model.Step) (cost, pays string) {
 	switch {
 	case !p.Priced:
 		return "", ""
@@ -202,7 +204,7 @@ func price(p *model.Plan, s *model.Step) (cost, pays string) {
 	case s.Cost < 0:
 		return "-" + quantity.Money(-s.Cost), ""
 	case s.Saved > 0:
-		pays = quantity.Money(rounded(s.PaysFrom())) + "/h"
+		pays = quantity.Money(threeDigits(s.PaysFrom())) + "/h"
 	}
 	return "+" + quantity.Money(s.Cost), pays
 }
@@ -210,14 +212,14 @@ func price(p *model.Plan, s *model.Step) (cost, pays string) {
 // Chart shows how the downtime falls with each step of a plan.
 func (r *Improved) Chart(p *model.Plan) *chart.Fall {
 	g := &chart.Fall{
-		From: chart.Bar{Length: p.Before.Most(), Text: yearly(p, p.Before.Most())}, To: chart.Bar{Length: p.After.Most(), Text: yearly(p, p.After.Most())},
-		Goal: chart.Bar{Length: p.Allowed, Text: quantity.ShortShare(model.ProbOf(p.Allowed).Not()) + " allows " + yearly(p, p.Allowed)},
+		From: chart.Bar{Length: p.Before.Most(), Text: yearlyDowntime(p, p.Before.Most())}, To: chart.Bar{Length: p.After.Most(), Text: yearlyDowntime(p, p.After.Most())},
+		Goal: chart.Bar{Length: p.Allowed, Text: quantity.ShortShare(model.ProbOf(p.Allowed).Not()) + " allows " + yearlyDowntime(p, p.Allowed)},
 	}
 	g.Head, g.Below = strings.TrimSuffix(strings.Join(r.summary(p).caption, " "), "."), "downtime a year, and what each change saves after those above it"
-	g.Source = r.source(method([]model.Value{p.Before, p.After}))
+	g.Source = r.source(methodOf([]model.Value{p.Before, p.After}))
 	for _, s := range p.Steps {
 		text := quantity.Duration(s.Saved)
-		switch cost, _ := price(p, &s); {
+		switch cost, _ := stepPrice(p, &s); {
 		case cost == "":
 		case !math.IsNaN(s.Cost):
 			text += " · " + strings.TrimSpace(cost+" "+r.currency()) + "/mo"
@@ -231,8 +233,8 @@ func (r *Improved) Chart(p *model.Plan) *chart.Fall {
 	return g
 }
 
-// rounded leaves three digits.
-func rounded(x float64) float64 {
+// threeDigits leaves three digits.
+func threeDigits(x float64) float64 {
 	if x == 0 {
 		return 0
 	}

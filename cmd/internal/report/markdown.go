@@ -71,17 +71,16 @@ func markdownRequirements(b *strings.Builder, last string, list []requirementRow
 	}
 }
 
-// literal takes their meaning from the characters that Markdown and HTML give
-// one. GitHub and GitLab look for @someone and #1 in what Markdown has made, where a
-// backslash is gone: a space of no width keeps them from telling people.
-var literal = strings.NewReplacer(
+// markdownEscaper escapes the characters that mean something in Markdown or HTML. GitHub and GitLab look for @name and
+// #1 after rendering, when backslashes are gone, so a zero-width space keeps them from notifying people.
+var markdownEscaper = strings.NewReplacer(
 	"&", "&amp;", "<", "&lt;", ">", `\>`, "@", "@&#8203;", "#", "#&#8203;",
 	`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "|", `\|`, "~", `\~`,
 )
 
 // escape writes text as it is, on one line.
 func escape(s string) string {
-	return literal.Replace(chart.Clean(strings.Join(strings.Fields(s), " ")))
+	return markdownEscaper.Replace(chart.Clean(strings.Join(strings.Fields(s), " ")))
 }
 
 // code writes text between backticks, as many as it takes, on one line; a bar would

@@ -14,7 +14,7 @@ import (
 	"nines/model"
 )
 
-// ErrNewer is that of a result which this version cannot know.
+// ErrNewer means that a result has a format version that this program does not know.
 var ErrNewer = errors.New("a newer nines has made it")
 
 // Read reads a result that was written as JSON by this or another version of
@@ -36,7 +36,7 @@ func Read(text []byte, rules []Rule) (Output, error) {
 	var out readable
 	switch {
 	case head.Command == "check" && head.Reports != nil:
-		out = &Checks{kinds: rules}
+		out = &Checks{rules: rules}
 	case head.Command == "check":
 		out = &Check{}
 	case head.Command == "diff":
@@ -51,8 +51,8 @@ func Read(text []byte, rules []Rule) (Output, error) {
 	if err := decode(text, out, head.FormatVersion == FormatVersion); err != nil {
 		return nil, err
 	}
-	if isFormer(head.FormatVersion) {
-		out.modern()
+	if isVersion1(head.FormatVersion) {
+		out.upgrade()
 	}
 	if err := out.validate(); err != nil {
 		return nil, err
@@ -64,8 +64,7 @@ func Read(text []byte, rules []Rule) (Output, error) {
 	return out, nil
 }
 
-// decode reads one kind of result. A member that it does not know is a mistake,
-// unless a later version has written it. Errors say where in the text.
+// decode unmarshals an output. If strict, unknown members are errors. Errors have a line and a column where possible.
 func decode(text []byte, into any, strict bool) error {
 	d := json.NewDecoder(bytes.NewReader(text))
 	if strict {
@@ -91,7 +90,7 @@ func decode(text []byte, into any, strict bool) error {
 // A readable output can be read back from JSON.
 type readable interface {
 	Output
-	modern()         // converts it from version 1 of the format
+	upgrade()        // converts it from version 1 of the format
 	validate() error // refuses what a format could not write
 }
 

@@ -102,7 +102,7 @@ func (in Input) words() []string {
 
 // document is all that a report says, its results in tables up to a width.
 func (r *Report) document(width int) *document {
-	d := &document{r.Model, r.File, r.headline(), r.caveat(), slices.Concat(r.results(width), []table{r.sure()}, r.verified()), r.remarks(r.shown)}
+	d := &document{r.Model, r.File, r.headline(), r.caveat(), slices.Concat(r.results(width), []table{r.rangeSummary()}, r.verified()), r.notes(r.shown)}
 	if v := r.verification(); v != nil {
 		d.tables = append(d.tables, table{after: []string{fmt.Sprintf("simulated: %d runs, %s events, seed %d; all intervals together are right with %g %%",
 			v.Runs, quantity.Number(float64(v.Events)), v.Seed, 100*(1-v.Error))}})
@@ -148,7 +148,7 @@ func (r *Report) resultSimulation() *Simulation {
 	return r.Simulation
 }
 
-// headline says what was read and how the figures were come by.
+// headline names the input and the methods of the figures.
 func (r *Report) headline() []string {
 	words := r.words()
 	s, how := r.resultSimulation(), r.exactness()
@@ -171,12 +171,12 @@ func (r *Report) headline() []string {
 
 const noFigures = "no figures"
 
-// callsMissing is the code of a note on an imported model that may lack some.
+// callsMissing is the code of the note that an imported model may lack calls.
 const callsMissing = "N232"
 
 func confidence(p float64) string { return strconv.FormatFloat(100*p, 'g', 6, 64) + " %" }
 
-// exactness says how the figures that are shown were come by, apart from those that are simulated.
+// exactness says whether the analytic figures in the tables are exact, approximate or bounds.
 func (r *Report) exactness() string {
 	exact, approximate, bounds := false, false, false
 	calculated := *r
@@ -232,7 +232,7 @@ func (r *Report) caveat() string {
 	return ""
 }
 
-// noDynamics is the code of a note that a fault tree needs none of.
+// noDynamics is the code of the note that parts have no failure rates, which is normal in a fault tree.
 const noDynamics = "N201"
 
 // shown says whether the tables have a measure.
@@ -241,11 +241,12 @@ func (r *Report) shown(m model.Measure) bool {
 		return m == model.Unavailability || m == model.Nines
 	}
 	table, head := m.Column()
-	return table != model.Untold && len(r.present([]column{{head, m}})) > 0
+	return table != model.Untold && len(r.informativeColumns([]column{{head, m}})) > 0
 }
 
-// remarks are the notes of the diagnostics and of the approximate values that are shown.
-func (r *Report) remarks(shown func(model.Measure) bool) []string {
+// notes lists the notes among the diagnostics, merging those that differ only in their target, then the assumptions of
+// the values that are shown.
+func (r *Report) notes(shown func(model.Measure) bool) []string {
 	names := map[string]bool{}
 	for i := range r.Results {
 		names[r.Results[i].Name] = true
@@ -270,22 +271,21 @@ func (r *Report) remarks(shown func(model.Measure) bool) []string {
 	}
 	for i := range list {
 		if len(others[i]) > 0 {
-			list[i] += fmt.Sprintf(" (same for %s)", strings.Join(lists.Few(others[i], mostAlike), ", "))
+			list[i] += fmt.Sprintf(" (same for %s)", lists.Join(others[i], maxSameFor))
 		}
 		list[i] = chart.Clean(list[i])
 	}
 	return append(list, r.assumptions(shown)...)
 }
 
-// assumptions says for each note what was approximated, or is to be known of it, figures of the same
-// name together.
+// assumptions lists each note of the shown values once, with the values that it applies to.
 func (r *Report) assumptions(shown func(model.Measure) bool) []string {
 	var notes []string
 	figures := map[string][]string{}
 	for i := range r.Results {
 		for _, v := range r.Results[i].Measures.values() {
 			sure := v.Method == model.Approximate && !strings.ContainsAny(quantity.Shown(v), "≈<>") // to the digits printed
-			if v.Note == "" || v.Method == model.Simulated || sure || !shown(v.Measure) || hidden(v, r.Results[i].Measures) {
+			if v.Note == "" || v.Method == model.Simulated || sure || !shown(v.Measure) || negligible(v, r.Results[i].Measures) {
 				continue
 			}
 			if figures[v.Note] == nil {
@@ -302,6 +302,6 @@ func (r *Report) assumptions(shown func(model.Measure) bool) []string {
 		}
 	}
 	return lists.Map(notes, func(note string) string {
-		return chart.Clean(fmt.Sprintf("%s: %s", strings.Join(lists.Few(figures[note], mostAlike), ", "), note))
+		return chart.Clean(fmt.Sprintf("%s: %s", lists.Join(figures[note], maxSameFor), note))
 	})
 }

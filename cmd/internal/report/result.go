@@ -27,7 +27,7 @@ type target struct {
 }
 
 // label is the name with the title.
-func (t target) label() string { return full(model.Target{Name: t.Name, Title: t.Title}) }
+func (t target) label() string { return titled(model.Target{Name: t.Name, Title: t.Title}) }
 
 type cost struct {
 	Name     string   `json:"name"`

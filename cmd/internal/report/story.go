@@ -52,7 +52,7 @@ type (
 func NewStory(file, title string, seed uint64, run *model.Story) *Story {
 	s := &Story{Header{FormatVersion, "story"}, file, title, seed, run.Run + 1, run.Runs, run.Length, []storySum{}, []happening{}}
 	for _, sum := range run.Sums {
-		s.Results = append(s.Results, storySum{sum.Target.Name, sum.Target.Kind, sum.Outages, sum.Downtime, full(sum.Target)})
+		s.Results = append(s.Results, storySum{sum.Target.Name, sum.Target.Kind, sum.Outages, sum.Downtime, titled(sum.Target)})
 	}
 	for _, h := range run.Happenings {
 		s.Happenings = append(s.Happenings, happening{h.Time, h.Name, h.Kind, h.What, h.Incident, lists.Map(h.Effects, newEffect)})
@@ -85,8 +85,8 @@ func logTime(seconds float64) string {
 	return fmt.Sprintf("%.0f d %02d:%02d:%02d", math.Floor(seconds/86400), rest/3600, rest/60%60, rest%60)
 }
 
-// line says what a thing does, and effects what comes of it.
-func line(h *happening) string {
+// happeningText describes an event.
+func happeningText(h *happening) string {
 	if h.Cause == "deploys" {
 		return "a bad deploy of " + chart.Clean(h.Name) + " " + h.What
 	}
@@ -95,34 +95,31 @@ func line(h *happening) string {
 
 const outageBegins = "outage begins"
 
-// effects says what comes of a happening, once for all targets of which it is the same.
+// effects describes the effects of an event, in one line for all targets with the same effect.
 func effects(h *happening) []string {
-	var said []string
-	names := map[string][]string{}
-	for _, e := range h.Effects {
-		fail := quantity.ShortShare(model.ProbOf(e.Failing)) + " of the requests fail"
-		if hits(e.Failing) == "" {
-			fail = "all requests fail"
-		}
-		text := fail
-		switch {
-		case e.Outage == "begins" && hits(e.Failing) == "":
-			text = outageBegins
-		case e.Outage == "begins":
-			text = outageBegins + ", " + fail
-		case e.Lasted > 0 && e.Failing <= model.UpTolerance:
-			text = "outage ends after " + quantity.Duration(e.Lasted)
-		case e.Lasted > 0:
-			text = fmt.Sprintf("outage ends after %s, %s", quantity.Duration(e.Lasted), fail)
-		case e.Failing <= model.UpTolerance:
-			text = "no more requests fail"
-		}
-		if names[text] == nil {
-			said = append(said, text)
-		}
-		names[text] = append(names[text], chart.Clean(e.Name))
+	return lists.Map(lists.Group(h.Effects, effect.text), func(same []effect) string {
+		return strings.Join(lists.Map(same, func(e effect) string { return chart.Clean(e.Name) }), ", ") + ": " + same[0].text()
+	})
+}
+
+func (e effect) text() string {
+	fail := quantity.ShortShare(model.ProbOf(e.Failing)) + " of the requests fail"
+	if partialShare(e.Failing) == "" {
+		fail = "all requests fail"
 	}
-	return lists.Map(said, func(text string) string { return strings.Join(names[text], ", ") + ": " + text })
+	switch {
+	case e.Outage == "begins" && partialShare(e.Failing) == "":
+		return outageBegins
+	case e.Outage == "begins":
+		return outageBegins + ", " + fail
+	case e.Lasted > 0 && e.Failing <= model.UpTolerance:
+		return "outage ends after " + quantity.Duration(e.Lasted)
+	case e.Lasted > 0:
+		return fmt.Sprintf("outage ends after %s, %s", quantity.Duration(e.Lasted), fail)
+	case e.Failing <= model.UpTolerance:
+		return "no more requests fail"
+	}
+	return fail
 }
 
 // sums tells what the run was for each target.
@@ -144,14 +141,14 @@ func (r *Story) text(style Style) string {
 	style.heading(&b, r.Model, r.headline(), "")
 	b.WriteString("\n")
 	const column = 14
-	others := 0 // have to do with no outage
+	others := 0 // events that belong to no outage
 	for i := range r.Happenings {
 		h := &r.Happenings[i]
 		if !h.Incident {
 			others++
 			continue
 		}
-		for k, part := range wrap(line(h), style.width-column-2) {
+		for k, part := range wrap(happeningText(h), style.width-column-2) {
 			lead := ""
 			if k == 0 {
 				lead = logTime(h.Time)
@@ -185,7 +182,7 @@ func (r *Story) document(int) *document {
 	t := table{head: []string{"TIME", "WHAT HAPPENS", "AND SO"}}
 	for i := range r.Happenings {
 		if h := &r.Happenings[i]; h.Incident {
-			t.rows = append(t.rows, []string{logTime(h.Time), line(h), strings.Join(effects(h), "; ")})
+			t.rows = append(t.rows, []string{logTime(h.Time), happeningText(h), strings.Join(effects(h), "; ")})
 		}
 	}
 	return &document{r.Model, r.File, r.headline(), "", []table{t}, r.sums()}

@@ -25,7 +25,7 @@ type Sweep struct {
 	System *model.System `json:"-"` // as written; nil in a sweep that was read from JSON
 }
 
-// A Varied is a param of a sweep.
+// A Varied is a param of a sweep, with its values.
 type Varied struct {
 	Name    string    `json:"name"`
 	Values  []float64 `json:"values"`  // in base units
@@ -122,7 +122,7 @@ func (s *Sweep) document(int) *document {
 			t.rows = append(t.rows, row)
 		}
 	}
-	notes := s.pooled().remarks(func(m model.Measure) bool { return slices.Contains(s.Measures, m) })
+	notes := s.pooled().notes(func(m model.Measure) bool { return slices.Contains(s.Measures, m) })
 	return &document{s.Model, s.File, s.headline(), "", []table{t}, notes}
 }
 

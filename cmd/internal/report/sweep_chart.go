@@ -40,7 +40,7 @@ func SweepChart(s *Sweep) *chart.Curves {
 		}
 	}
 	g.Head = m.Called() + ", by " + strings.Join(s.names(), " and ")
-	g.Source = s.source(method(values))
+	g.Source = s.source(methodOf(values))
 	if len(s.Points[0].Results) > 1 {
 		return g
 	}

@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -24,26 +23,26 @@ type document struct {
 
 // A table has rows below a caption, bars beside them and lines below.
 type table struct {
-	caption []string   // pieces that stay whole as far as they fit
+	caption []string   // pieces between which lines may break
 	head    []string   // nil for none
-	plain   bool       // lines go without the head
+	plain   bool       // the text format omits the head
 	align   string     // of each column: l, r, or c for code; "" is l for the first and r for all others
 	rows    [][]string // one of a single cell heads those below it
 	bars    []float64  // where there is room, nil for none
 	after   []string
 }
 
-// under puts a table under its caption. Without rows there is nothing to tell.
-func (t table) under(caption ...string) table {
+// withCaption sets the caption and drops empty columns. A table without rows becomes empty.
+func (t table) withCaption(caption ...string) table {
 	if len(t.rows) == 0 {
 		return table{}
 	}
 	t.caption = caption
-	return t.narrow()
+	return t.dropEmptyColumns()
 }
 
-// narrow takes away columns without content.
-func (t table) narrow() table {
+// dropEmptyColumns takes away columns without content.
+func (t table) dropEmptyColumns() table {
 	for c := len(t.align) - 1; c >= 0; c-- {
 		if slices.ContainsFunc(t.rows, func(row []string) bool { return row[c] != "" }) {
 			continue
@@ -71,8 +70,8 @@ type column struct {
 	measure model.Measure
 }
 
-// results are the tables of what is known, without what no result has. They are
-// laid side by side as far as they fit.
+// results returns the tables of measures, without empty columns. Neighbouring tables are merged as far as they fit the
+// width.
 func (r *Report) results(width int) []table {
 	if len(r.Results) == 0 {
 		return nil
@@ -94,12 +93,12 @@ func (r *Report) results(width int) []table {
 	var tables []table
 	var last []column // of the last table
 	for i, group := range groups {
-		columns := r.present(group)
+		columns := r.informativeColumns(group)
 		if len(columns) == 0 {
 			continue
 		}
 		longRun := r.Unrepaired && !r.FaultTree && i >= 2
-		if both := r.table(slices.Concat(last, columns)); last != nil && !(longRun && i == 2) && total(both.widths()) <= width {
+		if both := r.table(slices.Concat(last, columns)); last != nil && !(longRun && i == 2) && lineWidth(both.widths()) <= width {
 			tables, columns = tables[:len(tables)-1], slices.Concat(last, columns)
 		}
 		t := r.table(columns)
@@ -115,7 +114,7 @@ func (r *Report) results(width int) []table {
 func (c column) cell(r Measures) string {
 	v, ok := r.Find(c.measure)
 	switch {
-	case ok && hidden(v, r):
+	case ok && negligible(v, r):
 		return "0 %"
 	case !ok || c.measure != model.DataLoss:
 		return r.text(c.measure)
@@ -125,12 +124,12 @@ func (c column) cell(r Measures) string {
 	return quantity.Shown(quantity.InNines(v.Not()))
 }
 
-// present keeps the columns that tell something of some result. Those that
-// depend on a time get it into their head.
-func (r *Report) present(columns []column) []column {
+// informativeColumns keeps the columns that are informative for some result. Measures at a time get that time in their
+// head.
+func (r *Report) informativeColumns(columns []column) []column {
 	var kept []column
 	for _, c := range columns {
-		i := slices.IndexFunc(r.Results, func(res Result) bool { return r.telling(res.Measures, c.measure) })
+		i := slices.IndexFunc(r.Results, func(res Result) bool { return r.informative(res.Measures, c.measure) })
 		if i < 0 {
 			continue
 		}
@@ -142,8 +141,8 @@ func (r *Report) present(columns []column) []column {
 	return kept
 }
 
-// telling says whether m is known and tells more than the availability does.
-func (r *Report) telling(res Measures, m model.Measure) bool {
+// informative reports whether m is known and adds something to the availability.
+func (r *Report) informative(res Measures, m model.Measure) bool {
 	if res.text(m) == "" {
 		return false
 	}
@@ -156,21 +155,20 @@ func (r *Report) telling(res Measures, m model.Measure) bool {
 	case model.IntervalAvailability:
 		return r.Timed || differs(v, res, model.Availability)
 	case model.WrongShare, model.Degraded:
-		return !hidden(v, res) && (v.Value != 0 || quantity.Bounded(v))
+		return !negligible(v, res) && (v.Value != 0 || quantity.Bounded(v))
 	}
 	return true
 }
 
-// hidden says whether a share is 0 as far as anybody can tell from the figures beside it: only what
-// was left out may hold some of it, and that is less than shows in any digit of the unavailability.
-func hidden(v model.Value, res Measures) bool {
+// negligible reports whether a share of wrong or degraded answers is 0 but for a truncation error too small to show in
+// the unavailability.
+func negligible(v model.Value, res Measures) bool {
 	const unseen = 1e-6
 	down, _ := res.Find(model.Unavailability)
 	return (v.Measure == model.WrongShare || v.Measure == model.Degraded) && quantity.Bounded(v) && v.Low == 0 && v.High <= unseen*down.Value
 }
 
-// differs says whether the share v is another than that of m, as far as their
-// complements and their intervals tell.
+// differs reports whether the probability v differs from measure m, judged by complements and intervals.
 func differs(v model.Value, res Measures, m model.Measure) bool {
 	w, ok := res.Find(m)
 	if !ok {
@@ -206,72 +204,4 @@ func (r *Report) table(columns []column) (t table) {
 	t.rows = foldRows(t.rows)
 	t.head = append(t.head, lists.Map(columns, func(c column) string { return c.head })...)
 	return t
-}
-
-// Copies of the same thing, as each region has its own shop, are told once where the
-// same is to be said of them: region[1..2].shop.
-
-// fold tells once what is the same for copies: of a list those become one that differ
-// in the indexes of their names.
-func fold[T any](list []T, parts func(*T) (name *string, rest string)) []T {
-	alike := map[string][]int{}
-	for i := range list {
-		name, rest := parts(&list[i])
-		if key := model.Unindexed(*name); key != *name {
-			alike[key+"\n"+rest] = append(alike[key+"\n"+rest], i)
-		}
-	}
-	told := make([]bool, len(list))
-	for _, group := range alike {
-		var names []string
-		for _, i := range group {
-			name, _ := parts(&list[i])
-			names = append(names, *name)
-		}
-		if all := model.JointName(names); all != "" {
-			name, _ := parts(&list[group[0]])
-			*name = all
-			for _, i := range group[1:] {
-				told[i] = true
-			}
-		}
-	}
-	i := -1
-	return slices.DeleteFunc(list, func(T) bool { i++; return told[i] })
-}
-
-// foldRows folds the rows of a table, whose first cells name what they are about.
-func foldRows(rows [][]string) [][]string {
-	return fold(rows, func(row *[]string) (*string, string) { return &(*row)[0], strings.Join((*row)[1:], "\n") })
-}
-
-func foldRequirements(list []requirementRow) []requirementRow {
-	return fold(list, func(r *requirementRow) (*string, string) {
-		return &r.Text, fmt.Sprint(r.Mark, r.Line, strings.Join(r.Answer, "\n"))
-	})
-}
-
-// once leaves out what is explained of copies: the title of the first names those of
-// which the same is to be said.
-func (r *Explained) once() *Explained {
-	once, first, others := *r, map[string]int{}, map[int][]string{}
-	once.Explanations = nil
-	for i := range r.Explanations {
-		x := &r.Explanations[i]
-		if name := x.Target.Name; model.Unindexed(name) != name {
-			said := model.Unindexed(fmt.Sprint(r.tables(x)))
-			if k, known := first[said]; known {
-				others[k] = append(others[k], name)
-				continue
-			}
-			first[said] = len(once.Explanations)
-		}
-		once.Explanations = append(once.Explanations, *x)
-	}
-	for k, names := range others {
-		all := cmp.Or(model.JointName(names), strings.Join(lists.Few(names, mostNames), ", "))
-		t := &once.Explanations[k].Target
-		t.Title = strings.TrimPrefix(t.Title+"; same for "+all, "; ")
-	}
-	return &once
 }

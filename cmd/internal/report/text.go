@@ -185,8 +185,7 @@ const (
 	margin    = "   "
 )
 
-// text lays a table out as lines. One of figures that is too wide becomes some
-// with the same first column.
+// text lays a table out as lines. A table of figures that is too wide is split, and the first column repeated.
 func (t table) text(b *strings.Builder, style Style) {
 	if t.caption == nil && t.rows == nil && t.after == nil {
 		return
@@ -214,9 +213,9 @@ func (t table) text(b *strings.Builder, style Style) {
 	}
 	room := style.width - len(margin)
 	var rest *table
-	if columns := len(t.head); t.align == "" && total(t.widths()) > room && columns > 2 {
+	if columns := len(t.head); t.align == "" && lineWidth(t.widths()) > room && columns > 2 {
 		n := columns - 1
-		for n > 2 && total(t.widths()[:n]) > room {
+		for n > 2 && lineWidth(t.widths()[:n]) > room {
 			n--
 		}
 		more := t.columns(n, columns)
@@ -235,7 +234,7 @@ func (t table) text(b *strings.Builder, style Style) {
 				line = names.Render(row[0]) + name
 			}
 			if k == 0 && t.bars != nil {
-				line = padRight(line, total(widths)+gap)
+				line = padRight(line, lineWidth(widths)+gap)
 				line += style.own.Render(bar(t.bars[i], room-1-lipgloss.Width(line)))
 			}
 			fmt.Fprintf(b, "%s%s\n", margin, strings.TrimRight(line, " "))
@@ -262,7 +261,7 @@ func (t table) columns(from, to int) table {
 func (t table) fitted(room int) (table, []int) {
 	t.align = t.aligned()
 	widths := t.widths()
-	for last := len(widths) - 1; last > 1 && t.align[last] == 'l' && total(widths) > room && widths[last] < leastText; last-- {
+	for last := len(widths) - 1; last > 1 && t.align[last] == 'l' && lineWidth(widths) > room && widths[last] < leastText; last-- {
 		widths = widths[:last]
 		t.align = t.align[:last]
 	}
@@ -272,7 +271,7 @@ func (t table) fitted(room int) (table, []int) {
 			widest = i
 		}
 	}
-	if over := total(widths) - room; over > 0 {
+	if over := lineWidth(widths) - room; over > 0 {
 		widths[widest] = max(leastText, widths[widest]-over)
 	}
 	return t, widths
@@ -289,8 +288,8 @@ func (t table) widths() []int {
 	return widths
 }
 
-// total is the width of a line.
-func total(widths []int) int {
+// lineWidth is the width of a line.
+func lineWidth(widths []int) int {
 	sum := gap * (len(widths) - 1)
 	for _, width := range widths {
 		sum += width

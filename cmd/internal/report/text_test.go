@@ -220,7 +220,7 @@ func TestRemarks(t *testing.T) {
 	r.Diagnostics[2].Severity = model.Warning
 	r.Diagnostics[3].Help = "help it"
 	r.Results = r.Results[:6]
-	got := strings.Join(r.remarks(r.shown), "; ")
+	got := strings.Join(r.notes(r.shown), "; ")
 	if want := "a has no mttf (same for e, f); nothing has no mttf; d has no mttf; help it; g has no mttf"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -291,7 +291,7 @@ func TestCauses(t *testing.T) {
 	for i := range 12 {
 		budget = append(budget, cost(string(rune('a'+i)), 0.01*float64(12-i)/6))
 	}
-	list, rest := causes(budget, false)
+	list, rest := budgetLines(budget, false)
 	if got := list[0].label() + ", " + list[1].label(); got != "zone[1], zone x 2" {
 		t.Errorf("got %s", got)
 	}
@@ -299,22 +299,22 @@ func TestCauses(t *testing.T) {
 		t.Errorf("%d causes and %d more, want %d and 6", len(list), len(rest.entries), maxCauses)
 	}
 	links := []model.Cost{{Name: "zone[1] - zone[2]", Cause: "link", Share: 0.5}, {Name: "zone[1] - zone[3]", Cause: "link", Share: 0.5}}
-	if apart, _ := causes(links, false); len(apart) != 2 || apart[1].label() != "link zone[1] - zone[3]" {
+	if apart, _ := budgetLines(links, false); len(apart) != 2 || apart[1].label() != "link zone[1] - zone[3]" {
 		t.Errorf("links are %v", apart)
 	}
 	deploys := []model.Cost{cost("lb", 0.25)}
 	for i := range 12 {
 		deploys = append(deploys, model.Cost{Name: string(rune('a' + i)), Cause: "deploys", Share: 0.0625})
 	}
-	if together, _ := causes(deploys, false); len(together) != 2 || together[0].label() != "deploys of 12 services" || together[0].Share != 0.75 {
+	if together, _ := budgetLines(deploys, false); len(together) != 2 || together[0].label() != "deploys of 12 services" || together[0].Share != 0.75 {
 		t.Errorf("deploys are %v", together)
 	}
 	for _, few := range [][]model.Cost{deploys[:5], deploys[1:]} { // or there is nothing else
-		if apart, _ := causes(few, false); apart[1].label() != "deploys of a" && apart[1].label() != "deploys of b" {
+		if apart, _ := budgetLines(few, false); apart[1].label() != "deploys of a" && apart[1].label() != "deploys of b" {
 			t.Errorf("%d causes are %v", len(few), apart)
 		}
 	}
-	if each, _ := causes(deploys, true); len(each) != 13 {
+	if each, _ := budgetLines(deploys, true); len(each) != 13 {
 		t.Errorf("each of the deploys is %v", each)
 	}
 	sum := rest.Share

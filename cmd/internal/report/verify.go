@@ -37,7 +37,7 @@ func (r *Report) Verify(simulated []model.Result, s *Simulation) {
 		res.Verified = nil
 		for _, v := range res.Measures.where(value.finite).values() {
 			if s, ok := other.Find(v.Measure); ok && v.Measure.Verified() && s.At == v.At && s.Bounded {
-				agrees := meet(v, s) && (!v.Measure.NearOne() || meet(v.Not(), s.Not()))
+				agrees := overlap(v, s) && (!v.Measure.NearOne() || overlap(v.Not(), s.Not()))
 				sign, _ := quantity.Bound(s)
 				res.Verified = append(res.Verified, verified{v.Measure, newValue(s), agrees, sign == ""})
 			}
@@ -45,9 +45,8 @@ func (r *Report) Verify(simulated []model.Result, s *Simulation) {
 	}
 }
 
-// meet says whether a value, or its bounds, has something in common with an
-// interval. Both may be off by the error of their last digits.
-func meet(v, s model.Value) bool {
+// overlap reports whether a value, or its bounds, overlaps the interval of s, allowing for rounding.
+func overlap(v, s model.Value) bool {
 	const rounding = 1e-9
 	low, high := v.Value, v.Value
 	if v.Bounded {

@@ -51,15 +51,14 @@ func Quick(s *model.System) bool {
 	}
 	states := 0.0
 	for _, c := range model.Couplings(s, s.Targets) {
-		states += about(c)
+		states += estimateStates(c)
 	}
 	return states <= most
 }
 
-// about is how many states a set of parts that interact has, up to some factor: of the members of a
-// group each counts by itself, and which of them is active; of others that are alike only how many
-// are in which state.
-func about(c *model.Coupled) float64 {
+// estimateStates estimates the number of states of a set of interacting parts. Members of a group count one by one,
+// times the choice of the active one; other identical parts are lumped.
+func estimateStates(c *model.Coupled) float64 {
 	states, members := 1.0, map[int]bool{}
 	for _, g := range c.Groups {
 		inside := c.System.Inside(g)
@@ -81,12 +80,12 @@ func about(c *model.Coupled) float64 {
 	return states
 }
 
-// mostParams is how many coordinates the sequence has.
-const mostParams = 1000
+// maxParams is how many coordinates the sequence has.
+const maxParams = 1000
 
-// Choices are Points of them, the same for the same params; none for more than a thousand params.
+// Choices returns Points choices, always the same for the same params; nil for more than maxParams.
 func Choices(params []string) []Choice {
-	if len(params) > mostParams {
+	if len(params) > maxParams {
 		return nil
 	}
 	source := rand.NewPCG(1, 1)
@@ -110,8 +109,7 @@ func Of(t model.Target, results []model.Result) *model.Result {
 	return &model.Result{}
 }
 
-// Spread adds to each value the range that it has over all choices. What has no value in some
-// has no range.
+// Spread sets the range of each value over all choices. A value that is missing in some choice gets none.
 func Spread(results []model.Result, choices [][]model.Result) {
 	for i := range results {
 		r := &results[i]
@@ -132,7 +130,7 @@ func Spread(results []model.Result, choices [][]model.Result) {
 	}
 }
 
-// RangeOf tells where a value lies that is one of some in each of all Points choices.
+// RangeOf returns the 5 % and 95 % quantiles of Points values.
 func RangeOf(all []float64) *model.Range {
 	sorted := slices.Sorted(slices.Values(all))
 	quantile := func(share float64) float64 {

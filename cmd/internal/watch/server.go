@@ -26,15 +26,14 @@ import (
 
 // Limits of what the page may ask.
 const (
-	often      = 25 * time.Millisecond // the file is looked at
-	patience   = 10 * time.Second      // an answer may take
-	mostText   = 4 << 20
-	tokenBytes = 16
+	pollInterval  = 25 * time.Millisecond // the file is looked at
+	answerTimeout = 10 * time.Second      // an answer may take
+	maxText       = 4 << 20
+	tokenBytes    = 16
 )
 
-// A Server shows the answer for a file on a page of this machine, and follows the file. Whoever
-// does not know its token, which is part of the address, gets nothing; neither do the pages of
-// others, which a browser would let in: they have another origin, or have come by another name.
+// A Server serves the page for one file on the loopback interface. A request needs the secret token in the address.
+// Requests with another Origin or Host are refused, so that other web pages cannot reach it through the browser.
 type Server struct {
 	File   string
 	Read   func() (text, others []byte, err error)            // the file as it is now, and those that it names
@@ -59,7 +58,7 @@ func (s *Server) Serve(ctx context.Context, ready func(address string)) error {
 	rand.Read(secret) // never fails
 	s.token, s.host, s.files = fmt.Sprintf("%x", secret), listener.Addr().String(), Files()
 	s.files["engine.js"] = s.files["server.js"]
-	server := &http.Server{Handler: s, ReadHeaderTimeout: patience, BaseContext: func(net.Listener) context.Context { return ctx }}
+	server := &http.Server{Handler: s, ReadHeaderTimeout: answerTimeout, BaseContext: func(net.Listener) context.Context { return ctx }}
 	stop := context.AfterFunc(ctx, func() { server.Close() })
 	defer stop()
 	ready("http://" + s.host + "/" + s.token + "/")
@@ -105,12 +104,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // answer works something out for the text of a request.
 func answer(w http.ResponseWriter, r *http.Request, of func(ctx context.Context, text []byte) any) {
-	text, err := io.ReadAll(http.MaxBytesReader(w, r.Body, mostText))
+	text, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxText))
 	if err != nil {
 		http.Error(w, "the model is too large for the page", http.StatusRequestEntityTooLarge)
 		return
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
 	defer cancel()
 	w.Header().Set("Content-Type", "application/json")
 	json.NewEncoder(w).Encode(of(ctx, text))
@@ -119,7 +118,7 @@ func answer(w http.ResponseWriter, r *http.Request, of func(ctx context.Context,
 // save writes the file, unless somebody else has changed it meanwhile.
 func (s *Server) save(w http.ResponseWriter, r *http.Request) {
 	var change struct{ Text, Before string }
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 3*mostText)).Decode(&change); err != nil {
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 3*maxText)).Decode(&change); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
@@ -140,7 +139,7 @@ func (s *Server) follow(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream")
 	out := http.NewResponseController(w)
 	Follow(r.Context(), s.Read, func(text []byte) {
-		ctx, cancel := context.WithTimeout(r.Context(), patience)
+		ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
 		defer cancel()
 		data, err := json.Marshal(struct {
 			Name   string      `json:"name"`
@@ -154,8 +153,8 @@ func (s *Server) follow(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// Follow gives the text of a file, now and whenever it or one that it names has changed, until ctx
-// ends. While it is not there, as between the two steps in which editors write, it is waited for.
+// Follow calls changed with the text of a file, now and whenever it or a file that it uses changes, until ctx ends.
+// While the file is missing, as when an editor replaces it, it waits.
 func Follow(ctx context.Context, read func() (text, others []byte, err error), changed func(text []byte)) {
 	var last, beside []byte
 	for first := true; ctx.Err() == nil; {
@@ -165,7 +164,7 @@ func Follow(ctx context.Context, read func() (text, others []byte, err error), c
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(often):
+		case <-time.After(pollInterval):
 		}
 	}
 }

@@ -86,7 +86,7 @@ func TestServer(t *testing.T) {
 		{"POST", address + "answer", shop, "Origin", "http://shop.example", 403, ""},
 		{"POST", address + "answer", shop, "Origin", "null", 403, ""},
 		{"POST", address + "answer", shop, "Origin", "http://" + strings.TrimSuffix(host, "/"), 200, "shop is down 1 h 16 m a year"},
-		{"POST", address + "answer", strings.Repeat(" ", mostText+1), "", "", 413, ""},
+		{"POST", address + "answer", strings.Repeat(" ", maxText+1), "", "", 413, ""},
 		{"POST", address + "save", `{"text": "new", "before": "else"}`, "", "", 409, "has changed"},
 		{"POST", address + "save", `{"text": "new", "before": "component db { fails every 120d repair 25m }\nservice shop { needs db }\n"}`, "", "", 200, ""},
 	} {

@@ -7,9 +7,8 @@ import (
 	"nines/model"
 )
 
-// Asked lists the systems and services that a reader asks for: first those of which
-// something is required, then those that no other one needs, systems before services.
-// Helpers are the others.
+// Asked returns the targets that a reader most likely wants: first those with requirements, then those that no other
+// needs, systems before services. Helpers are the remaining services.
 func Asked(sys *model.System) (names, helpers []string) {
 	needed, ranks := sys.Needed(), map[string]int{}
 	for i, t := range sys.Targets {
@@ -30,8 +29,7 @@ func Asked(sys *model.System) (names, helpers []string) {
 	return names, helpers
 }
 
-// SortAsked puts what has the name of a system or service into the order of Asked, then the
-// helpers, then what is unknown.
+// SortAsked sorts a list by target name: in the order of Asked, then the helpers, then unknown names.
 func SortAsked[T any](sys *model.System, list []T, name func(*T) string) {
 	names, helpers := Asked(sys)
 	names = append(names, helpers...)

@@ -32,13 +32,13 @@ of a model. A team keeps its own figures in ` + ownFigures + `, with the columns
   nines known aws zone
   nines known --format csv`,
 		RunE: func(_ *cobra.Command, args []string) error {
-			list, err := p.figures("")
+			list, err := p.knownFigures("")
 			if err != nil {
 				return err
 			}
 			found := figures.Search(list, strings.Fields(strings.Join(args, " "))...)
 			if len(found) == 0 {
-				return wrong("nines known lists all figures", "no figure is known of %s", strings.Join(args, " "))
+				return usageError("nines known lists all figures", "no figure is known of %s", strings.Join(args, " "))
 			}
 			entries := lists.Map(found, func(f figures.Figure) report.Figure { return report.Figure{Figure: f} })
 			for i := range found {
@@ -55,15 +55,15 @@ of a model. A team keeps its own figures in ` + ownFigures + `, with the columns
 	return c
 }
 
-// figures are the team's own, in the working directory or beside a model, then those that come
-// with the program.
-func (p *program) figures(beside string) ([]figures.Figure, error) {
+// knownFigures returns the team's figures, from the working directory and beside a model, followed by the built-in
+// ones.
+func (p *program) knownFigures(beside string) ([]figures.Figure, error) {
 	var list []figures.Figure
 	for _, file := range []string{ownFigures, filepath.Join(filepath.Dir(beside), ownFigures)} {
 		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		text, err := p.table(file)
+		text, err := p.readTable(file)
 		if err != nil {
 			return nil, err
 		}

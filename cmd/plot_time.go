@@ -17,18 +17,16 @@ import (
 	"nines/montecarlo"
 )
 
-// steps in which a measure is followed over time, by a chart and by one of many
-// on a page.
+// Numbers of points on a curve over time.
 const (
-	steps    = 60
-	fewSteps = 24
-	fewDates = 16 // that are worth steps of their own
+	curveSteps          = 60
+	coarseSteps         = 24
+	maxMaintenanceDates = 16 // starts of maintenance that get points of their own
 )
 
-// timeCurves follows a measure of the targets of all variants over the mission:
-// exactly, or by simulation where that is wanted or there is no other way. The same
-// runs are simulated for every time, so that curves are smooth.
-func (p *program) timeCurves(ctx context.Context, variants []report.Variant, f *plotFlags, m model.Measure) (chart.Picture, error) {
+// timePicture draws a measure over the mission for the targets of all variants. It simulates with --simulate and where
+// there is no exact method, with the same random numbers at every time, so that the curves are smooth.
+func (p *program) timePicture(ctx context.Context, variants []report.Variant, f *plotFlags, m model.Measure) (chart.Picture, error) {
 	const most = 8 // curves that can be told apart
 	var curves []report.Course
 	left := 0
@@ -54,13 +52,13 @@ func (p *program) timeCurves(ctx context.Context, variants []report.Variant, f *
 		var found []report.Course
 		var err error
 		if !simulate {
-			found, err = p.follow(ctx, opts, m, withDates(v.System, moments(opts.At, cmp.Or(f.steps, steps), m)), exactly(v.System))
+			found, err = p.evaluateOverTime(ctx, opts, m, withMaintenanceDates(v.System, sampleTimes(opts.At, cmp.Or(f.steps, curveSteps), m)), exactEngine(v.System))
 		}
-		var undecided *failure
+		var undecided *exitError
 		if simulate || limited(err) || errors.As(err, &undecided) && undecided.code == exitUndecided {
-			found, err = p.follow(ctx, opts, m, moments(opts.At, fewSteps, m), func(ctx context.Context, opts analytic.Options) ([]model.Result, error) {
+			found, err = p.evaluateOverTime(ctx, opts, m, sampleTimes(opts.At, coarseSteps, m), func(ctx context.Context, opts analytic.Options) ([]model.Result, error) {
 				found, err := montecarlo.Simulate(ctx, v.System, montecarlo.Options{
-					Runs: f.runs, Seed: f.seed, Confidence: plotConfidence, At: opts.At, Targets: opts.Targets, Measures: opts.Measures, Workers: 1, Events: mostEvents,
+					Runs: f.runs, Seed: f.seed, Confidence: plotConfidence, At: opts.At, Targets: opts.Targets, Measures: opts.Measures, Workers: 1, Events: maxCurveEvents,
 				})
 				if err != nil {
 					return nil, err
@@ -68,7 +66,7 @@ func (p *program) timeCurves(ctx context.Context, variants []report.Variant, f *
 				return found.Results, ctx.Err()
 			})
 			if err == nil {
-				v.SetSimulation(&report.Simulation{Seed: f.seed, Runs: found[0].Values[fewSteps].Runs, Confidence: plotConfidence})
+				v.SetSimulation(&report.Simulation{Seed: f.seed, Runs: found[0].Values[coarseSteps].Runs, Confidence: plotConfidence})
 			}
 		}
 		if err != nil {
@@ -86,12 +84,12 @@ func (p *program) timeCurves(ctx context.Context, variants []report.Variant, f *
 	return g, nil
 }
 
-const mostEvents = 300_000 // that are simulated for each time of a curve
+const maxCurveEvents = 300_000 // that are simulated for each time of a curve
 
-// An engine works out what options ask for.
+// An engine evaluates a system, exactly or by simulation.
 type engine func(ctx context.Context, opts analytic.Options) ([]model.Result, error)
 
-func exactly(sys *model.System) engine {
+func exactEngine(sys *model.System) engine {
 	return func(ctx context.Context, opts analytic.Options) ([]model.Result, error) {
 		results, _, err := analytic.Evaluate(ctx, sys, opts)
 		for _, r := range results {
@@ -103,8 +101,9 @@ func exactly(sys *model.System) engine {
 	}
 }
 
-// moments are equal steps up to the end, or growing ones for a measure that soon settles.
-func moments(end float64, steps int, m model.Measure) (times []float64) {
+// sampleTimes returns equally spaced times up to end; for point availability, which settles early, they are denser at
+// the start.
+func sampleTimes(end float64, steps int, m model.Measure) (times []float64) {
 	for i := range steps {
 		share := float64(i+1) / float64(steps)
 		if m == model.PointAvailability {
@@ -115,11 +114,11 @@ func moments(end float64, steps int, m model.Measure) (times []float64) {
 	return times
 }
 
-// withDates adds those at which planned work begins, and what is right behind them, if they are few.
-func withDates(sys *model.System, times []float64) []float64 {
+// withMaintenanceDates adds the start of each maintenance and a moment right after it, unless there are too many.
+func withMaintenanceDates(sys *model.System, times []float64) []float64 {
 	calendar, ok := model.NewCalendar(sys.Maintenances)
 	end := times[len(times)-1]
-	if !ok || len(calendar.Dues) == 0 || end/calendar.Period*float64(len(calendar.Dues)) > fewDates {
+	if !ok || len(calendar.Dues) == 0 || end/calendar.Period*float64(len(calendar.Dues)) > maxMaintenanceDates {
 		return times
 	}
 	for begin := 0.0; begin < end; begin += calendar.Period {
@@ -135,8 +134,8 @@ func withDates(sys *model.System, times []float64) []float64 {
 	return slices.Compact(times)
 }
 
-// follow asks for a measure of some targets at some times. At time 0 everything is up.
-func (p *program) follow(ctx context.Context, opts analytic.Options, m model.Measure, times []float64, ask engine) ([]report.Course, error) {
+// evaluateOverTime evaluates a measure at each of the times. At time 0 everything is up.
+func (p *program) evaluateOverTime(ctx context.Context, opts analytic.Options, m model.Measure, times []float64, ask engine) ([]report.Course, error) {
 	results := make([][]model.Result, len(times))
 	err := p.parallel(ctx, len(times), func(ctx context.Context, i int) (err error) {
 		at := opts
@@ -153,7 +152,7 @@ func (p *program) follow(ctx context.Context, opts analytic.Options, m model.Mea
 		for i := range results {
 			value, ok := results[i][t].Find(m)
 			if !ok {
-				return nil, unknown("no %s of %s", m, c.Target.Name)
+				return nil, noAnswer("no %s of %s", m, c.Target.Name)
 			}
 			c.Values = append(c.Values, value)
 		}
@@ -162,13 +161,13 @@ func (p *program) follow(ctx context.Context, opts analytic.Options, m model.Mea
 	return curves, nil
 }
 
-// firstOutage follows the reliability of one target until little is left.
-func (p *program) firstOutage(ctx context.Context, variants []report.Variant, f *plotFlags) (chart.Picture, error) {
+// firstOutagePicture draws the distribution of the time to the first outage of one target.
+func (p *program) firstOutagePicture(ctx context.Context, variants []report.Variant, f *plotFlags) (chart.Picture, error) {
 	if len(variants) != 1 {
-		return nil, wrong("--kind reliability compares several", "a chart of %s is that of one model, got %d", f.kind.value, len(variants))
+		return nil, usageError("--kind reliability compares several", "a chart of %s is that of one model, got %d", f.kind.value, len(variants))
 	}
 	v := variants[0]
-	target, err := f.only(v.System)
+	target, err := f.onlyTarget(v.System)
 	if err != nil {
 		return nil, err
 	}
@@ -180,12 +179,12 @@ func (p *program) firstOutage(ctx context.Context, variants []report.Variant, f 
 	}
 	mttf, known := results[0].Find(model.MTTF)
 	if opts.At == 0 && known { // a time that few outlast
-		for opts.At = mttf.Value; opts.At < longest*mttf.Value; opts.At *= 1.25 {
+		for opts.At = mttf.Value; opts.At < maxMeanMultiple*mttf.Value; opts.At *= 1.25 {
 			results, _, err := analytic.Evaluate(ctx, v.System, opts)
 			if err != nil {
 				return nil, err
 			}
-			if r, ok := results[0].Find(model.Reliability); !ok || r.Value < little {
+			if r, ok := results[0].Find(model.Reliability); !ok || r.Value < tailShare {
 				break
 			}
 		}
@@ -193,34 +192,33 @@ func (p *program) firstOutage(ctx context.Context, variants []report.Variant, f 
 		opts.At = v.System.Mission
 	}
 	if _, known := results[0].Find(model.Reliability); !known {
-		return p.distributions(ctx, variants, f)
+		return p.distributionPicture(ctx, variants, f)
 	}
-	curves, err := p.follow(ctx, opts, model.Reliability, moments(opts.At, steps, model.Reliability), exactly(v.System))
+	curves, err := p.evaluateOverTime(ctx, opts, model.Reliability, sampleTimes(opts.At, curveSteps, model.Reliability), exactEngine(v.System))
 	if err != nil {
 		return nil, err
 	}
 	return report.LifetimeChart(v, curves[0], mttf), nil
 }
 
-// settlingTime is the part of the mission in which a measure of one of the targets
-// at least still changes: the half of it is taken as long as after that half
-// next to nothing is left of what it falls by.
+// settlingTime returns how much of the mission is worth drawing. It halves the time as long as the measure of every
+// target changes by less than tailShare in the second half.
 func settlingTime(ctx context.Context, sys *model.System, opts analytic.Options, m model.Measure) (float64, error) {
 	const most = 40 // halvings
-	end, err := exactly(sys)(ctx, opts)
+	end, err := exactEngine(sys)(ctx, opts)
 	if err != nil {
 		return 0, err
 	}
 	for range most {
 		half := opts
 		half.At /= 2
-		results, err := exactly(sys)(ctx, half)
+		results, err := exactEngine(sys)(ctx, half)
 		if err != nil {
 			return 0, err
 		}
 		for i := range results {
 			last, known := end[i].Find(m)
-			if now, ok := results[i].Find(m); !ok || !known || last.Complement.Value-now.Complement.Value >= little*last.Complement.Value {
+			if now, ok := results[i].Find(m); !ok || !known || last.Complement.Value-now.Complement.Value >= tailShare*last.Complement.Value {
 				return opts.At, nil
 			}
 		}
@@ -229,20 +227,20 @@ func settlingTime(ctx context.Context, sys *model.System, opts analytic.Options,
 	return opts.At, nil
 }
 
-// Until little is left, and how much longer than the mean that may take.
+// A curve ends when tailShare of its change is left, at the latest at maxMeanMultiple times the MTTF.
 const (
-	little  = 0.02
-	longest = 32
+	tailShare       = 0.02
+	maxMeanMultiple = 32
 )
 
-// confidence of the bands of a picture.
+// plotConfidence is the confidence of the bands in a chart.
 const plotConfidence = 0.95
 
-// distributions simulates one target of every variant and shows a distribution.
-func (p *program) distributions(ctx context.Context, variants []report.Variant, f *plotFlags) (chart.Picture, error) {
+// distributionPicture simulates one target of every variant and draws a distribution.
+func (p *program) distributionPicture(ctx context.Context, variants []report.Variant, f *plotFlags) (chart.Picture, error) {
 	var charts []*chart.Distribution
 	for _, v := range variants {
-		target, err := f.only(v.System)
+		target, err := f.onlyTarget(v.System)
 		if err != nil {
 			return nil, err
 		}
@@ -257,7 +255,7 @@ func (p *program) distributions(ctx context.Context, variants []report.Variant, 
 		if found.Partial {
 			return nil, ctx.Err()
 		}
-		v.SetSimulation(p.simulated(found, opts))
+		v.SetSimulation(p.describeSimulation(found, opts))
 		v.SetResults(found.Results)
 		r := &v.Results[0]
 		switch d := r.Spread; {
@@ -268,11 +266,11 @@ func (p *program) distributions(ctx context.Context, variants []report.Variant, 
 		case f.kind.value == firstOutageKind && d.FirstFailure != nil:
 			charts = append(charts, report.SimulatedLifetimeChart(v, r))
 		default:
-			return nil, unknown("nothing was seen of %s of %s in %d runs", f.kind.value, r.Name, v.Simulation.Runs)
+			return nil, noAnswer("nothing was seen of %s of %s in %d runs", f.kind.value, r.Name, v.Simulation.Runs)
 		}
 	}
 	if len(charts) == 1 && len(charts[0].Above) < 2 {
-		return nil, unknown("next to no downtime was seen in %s", quantity.Period(f.window.seconds))
+		return nil, noAnswer("next to no downtime was seen in %s", quantity.Period(f.window.seconds))
 	}
 	if len(charts) == 1 {
 		return charts[0], nil

@@ -1,0 +1,47 @@
+package cmd
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/report"
+	"nines/dsl"
+)
+
+func (p *program) explainCodeCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "explain-code [CODE]",
+		Short: "What an error, a warning or a note means",
+		Example: `  nines explain-code W103
+  nines explain-code`,
+		Args: arguments(0, 1, "one code", "write nines explain-code W103"),
+		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+			return codeIDs(), cobra.ShellCompDirectiveNoFileComp
+		},
+		RunE: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				for _, c := range dsl.Codes() {
+					fmt.Fprintf(p.stdout, "%s  %s\n", c.ID, c.Title)
+				}
+				return nil
+			}
+			code := dsl.Explain(args[0])
+			if code == nil {
+				return usageError(nearestOr("nines explain-code lists them", args[0], codeIDs()), "there is no code %s", args[0])
+			}
+			fmt.Fprintf(p.stdout, "%s: %s\n\n%s\n", code.ID, code.Title, code.Text)
+			return nil
+		},
+	}
+}
+
+func codeIDs() []string {
+	return lists.Map(dsl.Codes(), func(c dsl.Code) string { return c.ID })
+}
+
+// rules describes the diagnostic codes, for the formats of check that explain them.
+func rules() []report.Rule {
+	return lists.Map(dsl.Codes(), func(code dsl.Code) report.Rule { return report.Rule(code) })
+}

@@ -1,0 +1,116 @@
+package report
+
+import (
+	"encoding/xml"
+	"fmt"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/model"
+)
+
+// The elements of JUnit's XML as its viewers read them, and as the schema of
+// the xUnit plugin of Jenkins (version 10) has them: a suite a model, a case a
+// requirement. A requirement that fails is a failure, one that is undecided
+// an error. There are no times and no dates, so that the same outcome is the
+// same bytes.
+type (
+	junitSuites struct {
+		XMLName  xml.Name     `xml:"testsuites"`
+		Name     string       `xml:"name,attr"`
+		Tests    int          `xml:"tests,attr"`
+		Failures int          `xml:"failures,attr"`
+		Errors   int          `xml:"errors,attr"`
+		Suites   []junitSuite `xml:"testsuite"`
+	}
+	junitSuite struct {
+		Name     string      `xml:"name,attr"`
+		Tests    int         `xml:"tests,attr"`
+		Failures int         `xml:"failures,attr"`
+		Errors   int         `xml:"errors,attr"`
+		Skipped  int         `xml:"skipped,attr"`
+		File     string      `xml:"file,attr,omitempty"`
+		Cases    []junitCase `xml:"testcase"`
+		Out      string      `xml:"system-out,omitempty"`
+		Err      string      `xml:"system-err,omitempty"`
+	}
+	junitCase struct {
+		Name    string        `xml:"name,attr"`
+		Class   string        `xml:"classname,attr"`
+		Failure *junitProblem `xml:"failure"`
+		Error   *junitProblem `xml:"error"`
+		Out     string        `xml:"system-out,omitempty"`
+	}
+	junitProblem struct {
+		Message string `xml:"message,attr"`
+		Type    string `xml:"type,attr"`
+		Text    string `xml:",cdata"`
+	}
+)
+
+func (c *Checks) junit() string {
+	all := junitSuites{Name: "nines"}
+	for i := range c.Reports {
+		s := c.Reports[i].junit()
+		all.Tests, all.Failures, all.Errors = all.Tests+s.Tests, all.Failures+s.Failures, all.Errors+s.Errors
+		all.Suites = append(all.Suites, s)
+	}
+	text, err := xml.MarshalIndent(all, "", "  ")
+	if err != nil {
+		panic(err) // everything here can be written
+	}
+	return xml.Header + string(text) + "\n"
+}
+
+func (c *Check) junit() junitSuite {
+	s := junitSuite{Name: strings.Join(c.words(), ", "), Out: strings.Join(c.headline(), " · ")}
+	if c.File != "-" {
+		s.File = chart.Clean(c.File)
+	}
+	for i := range c.Requirements {
+		r := &c.Requirements[i]
+		one, lines := junitCase{Name: r.required(), Class: s.Name}, r.answer()
+		p := &junitProblem{
+			Message: strings.Join(lines, "; "),
+			Text:    fmt.Sprintf("%s\n%s\n%s", chart.Clean(r.Text), strings.Join(lines, "\n"), chart.Clean(model.Pos(r.position).String())),
+		}
+		switch r.Status {
+		case model.Fail:
+			p.Type, one.Failure = "requirement", p
+		case model.Undecided:
+			p.Type, one.Error = "undecided", p
+		default:
+			one.Out = chart.Clean(r.Measured)
+		}
+		s.add(one)
+	}
+	var warnings []string
+	for _, d := range c.Diagnostics {
+		p := &junitProblem{Message: chart.Clean(d.Summary), Type: d.Code, Text: chart.Clean(d.Summary)}
+		if d.Help != "" {
+			p.Text += "\n" + chart.Clean(d.Help)
+		}
+		p.Text += "\n" + chart.Clean(d.Pos.String())
+		switch {
+		case d.Severity == model.Error:
+			s.add(junitCase{Name: chart.Clean(d.Summary), Class: s.Name, Error: p})
+		case d.Severity == model.Warning && c.Strict:
+			s.add(junitCase{Name: d.Code + " " + chart.Clean(d.Summary), Class: s.Name, Failure: p})
+		case d.Severity == model.Warning:
+			warnings = append(warnings, chart.Clean(d.Pos.String())+": "+d.Code+" "+chart.Clean(d.Summary))
+		}
+	}
+	s.Err = strings.Join(warnings, "\n")
+	return s
+}
+
+func (s *junitSuite) add(c junitCase) {
+	s.Cases = append(s.Cases, c)
+	s.Tests++
+	if c.Failure != nil {
+		s.Failures++
+	}
+	if c.Error != nil {
+		s.Errors++
+	}
+}

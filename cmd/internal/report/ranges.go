@@ -1,0 +1,39 @@
+package report
+
+import (
+	"fmt"
+	"math"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// rangeSummary gives the range of the downtime of each detailed result, if params have ranges.
+func (r *Report) rangeSummary() (t table) {
+	for _, res := range r.Results {
+		if down := res.Measures[model.Downtime]; down.Range != nil && r.detailed(&res) {
+			t.after = append(t.after, fmt.Sprintf("%s: %s of downtime a year; %s to %s as far as the params are known",
+				res.label(), quantity.Duration(down.Value), quantity.Duration(down.Range.P5), quantity.Duration(down.Range.P95)))
+		}
+	}
+	return t
+}
+
+// sensitivity lists the params whose ranges affect the downtime most.
+func (v targetView) sensitivity() table {
+	t := table{align: "llrr", head: []string{"", "", "IF LOW", "IF HIGH"}}
+	effect := func(s model.Sensitivity) float64 { return math.Abs(s.High - s.Low) }
+	for i, s := range v.Sensitivity {
+		if i == maxCauses || effect(s) < minGain*effect(v.Sensitivity[0]) {
+			break
+		}
+		t.rows = append(t.rows, []string{s.Param.Declared, chart.Clean(s.Param.Text), v.downText(s.Low), v.downText(s.High)})
+		t.bars = append(t.bars, effect(s)/effect(v.Sensitivity[0]))
+	}
+	caption := "What decides how sure that is"
+	if down, _ := v.Find(model.Downtime); down.Range != nil {
+		caption = fmt.Sprintf("%s to %s of downtime, as far as the params are known. What decides it", quantity.Duration(down.Range.Low), quantity.Duration(down.Range.High))
+	}
+	return t.withCaption(caption)
+}

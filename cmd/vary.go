@@ -1,0 +1,165 @@
+package cmd
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"nines/cmd/internal/lists"
+	"nines/dsl"
+)
+
+// A sweptParam is a param and the values that it takes in turn, as they are written.
+type sweptParam struct {
+	name   string
+	values []string
+	log    bool // they are a range by equal ratios
+}
+
+// sweptParams are those of a sweep.
+type sweptParams []sweptParam
+
+// Bounds of a sweep.
+const (
+	maxVaried     = 2
+	maxValues     = 1000
+	defaultValues = 20 // of a range that is not one of whole numbers
+	maxWholeSteps = 100
+)
+
+const varyHint = "write it like --vary pods=1..8, detect=1s..5m:log:20 or zones=1,2,3"
+
+func (v *sweptParams) String() string {
+	return strings.Join(lists.Map(*v, func(one sweptParam) string { return one.name + "=" + strings.Join(one.values, ",") }), " ")
+}
+
+func (v *sweptParams) Type() string { return "name=values" }
+
+func (v *sweptParams) Set(s string) error {
+	name, list, found := strings.Cut(s, "=")
+	name = strings.TrimSpace(name)
+	switch {
+	case !found || name == "":
+		return usageError(varyHint, "expected name=values")
+	case len(*v) == maxVaried:
+		return usageError("--set NAME=VALUE gives the others one value", "at most %d params can be varied", maxVaried)
+	case slices.ContainsFunc(*v, func(one sweptParam) bool { return one.name == name }):
+		return usageError("give all its values at once", "%s is varied twice", name)
+	}
+	one := sweptParam{name: name}
+	for _, item := range strings.Split(list, ",") { // a value, or FROM..TO with :log and a number of values
+		ends, options, _ := strings.Cut(strings.TrimSpace(item), ":")
+		from, to, isRange := strings.Cut(ends, "..")
+		if !isRange {
+			if ends == "" || strings.Contains(item, ":") {
+				return usageError(varyHint, "expected a value or a range, got %q", strings.TrimSpace(item))
+			}
+			one.values = append(one.values, ends)
+			continue
+		}
+		count, log := 0, false
+		for _, option := range strings.FieldsFunc(options, func(r rune) bool { return r == ':' }) {
+			n, bad := strconv.Atoi(option)
+			switch {
+			case option == "log":
+				log, one.log = true, true
+			case option == "lin":
+			case bad != nil || n < 2 || n > maxValues:
+				return usageError(varyHint, "expected log, lin or a number of values from 2 to %d, got %s", maxValues, option)
+			default:
+				count = n
+			}
+		}
+		values, err := valuesBetween(strings.TrimSpace(from), strings.TrimSpace(to), count, log)
+		if err != nil {
+			return err
+		}
+		one.values = append(one.values, values...)
+	}
+	if len(one.values) > maxValues {
+		return usageError("ask for fewer, as in :20", "%d values, at most %d", len(one.values), maxValues)
+	}
+	*v = append(*v, one)
+	return nil
+}
+
+// numberAndUnit is a number and its unit.
+var numberAndUnit = regexp.MustCompile(`^([0-9.]+(?:[eE][+-]?[0-9]+)?)(\s*[^0-9.].*)?$`)
+
+// parseSameUnit returns the numbers of texts that all have the same unit, and that unit; otherwise nil.
+func parseSameUnit(texts ...string) (numbers []float64, unit string) {
+	for i, text := range texts {
+		m := numberAndUnit.FindStringSubmatch(text)
+		if m == nil || i > 0 && m[2] != unit {
+			return nil, ""
+		}
+		x, err := strconv.ParseFloat(m[1], 64)
+		if err != nil {
+			return nil, ""
+		}
+		numbers, unit = append(numbers, x), m[2]
+	}
+	return numbers, unit
+}
+
+// valuesBetween lists count values from one quantity to another, both included. With count 0 it takes every whole
+// number if there are few, else defaultValues.
+func valuesBetween(from, to string, count int, log bool) ([]string, error) {
+	if !numberAndUnit.MatchString(from) || !numberAndUnit.MatchString(to) {
+		return nil, usageError(varyHint, "expected a range of quantities, got %s..%s", from, to)
+	}
+	ends, unit := parseSameUnit(from, to)
+	written := func(x float64) string { return strconv.FormatFloat(fourDigits(x), 'g', -1, 64) + unit }
+	if ends == nil { // durations, each written in the largest unit that it is one of at least
+		low, badLow := dsl.Duration(from)
+		high, badHigh := dsl.Duration(to)
+		if badLow != nil || badHigh != nil {
+			return nil, usageError("give both the same unit", "%s and %s are not of one kind", from, to)
+		}
+		ends = []float64{low, high}
+		written = func(seconds float64) string {
+			for i, size := range []float64{86400, 3600, 60, 1, 1e-3} {
+				if seconds >= size {
+					return fmt.Sprintf("%g%s", fourDigits(seconds/size), [...]string{"d", "h", "m", "s", "ms"}[i])
+				}
+			}
+			return fmt.Sprintf("%gs", seconds)
+		}
+	}
+	low, high := ends[0], ends[1]
+	if log && min(low, high) <= 0 {
+		return nil, usageError("start above zero", "a range by equal ratios from %s to %s has no end", from, to)
+	}
+	whole := low == math.Trunc(low) && high == math.Trunc(high) && written(1) == "1"
+	if steps := math.Abs(high - low); count == 0 && whole && !log && steps <= maxWholeSteps {
+		count = int(steps) + 1
+	} else if count == 0 {
+		count = defaultValues
+	}
+	list := []string{from}
+	for i := 1; i < count-1; i++ {
+		share := float64(i) / float64(count-1)
+		x := low + share*(high-low)
+		if log {
+			x = low * math.Pow(high/low, share)
+		}
+		if log && whole {
+			x = math.Round(x)
+		}
+		list = append(list, written(x))
+	}
+	return slices.Compact(append(list, to)), nil
+}
+
+// fourDigits rounds a number that is not whole to four significant digits, so that the value that is shown is the one
+// that was evaluated.
+func fourDigits(x float64) float64 {
+	if x == math.Trunc(x) {
+		return x
+	}
+	y, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', 4, 64), 64) // what was just formatted
+	return y
+}
