@@ -32,8 +32,8 @@ type Bar struct {
 }
 
 const (
-	spacing = 9   // between rows
-	maxNameShare  = 0.4 // share of the width that names may take
+	spacing      = 9   // between rows
+	maxNameShare = 0.4 // share of the width that names may take
 )
 
 // barHeight fits one bar of a row or several.

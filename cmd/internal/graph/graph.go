@@ -71,14 +71,14 @@ type Edge struct {
 
 // A Graph is what is drawn.
 type Graph struct {
-	Nodes    []Node
-	Edges    []Edge
-	Note     string // what is to be said below it
-	Sideways bool   // it reads from left to right
-	Nested   bool   // nodes stand in each other
-	Failed   bool   // something has failed: colours show what is down
-	Heat     bool   // colours show shares of the downtime
-	AtMissionEnd     bool   // or of the failures by the end of a mission
+	Nodes        []Node
+	Edges        []Edge
+	Note         string // what is to be said below it
+	Sideways     bool   // it reads from left to right
+	Nested       bool   // nodes stand in each other
+	Failed       bool   // something has failed: colours show what is down
+	Heat         bool   // colours show shares of the downtime
+	AtMissionEnd bool   // or of the failures by the end of a mission
 }
 
 // Caused is what shares are of.

@@ -27,11 +27,11 @@ type link struct {
 
 // Space between things.
 const (
-	nodeGap   = 22.0 // nodes of a rank
+	nodeGap     = 22.0 // nodes of a rank
 	edgeGap     = 14.0 // links that pass through a rank
-	minRankGap = 44.0 // ranks
+	minRankGap  = 44.0 // ranks
 	maxRankGap  = 120.0
-	labelMargin   = 24.0 // a label
+	labelMargin = 24.0 // a label
 )
 
 // A vertex is a node, or the place where a link passes through a rank.

@@ -7,13 +7,13 @@ import (
 
 // Letters and boxes of nodes: the name, and below it the lines.
 const (
-	NameSize  = 13.0 // of the letters
-	LineSize  = 10.5
-	Lead      = 1.35 // from line to line, in sizes of letters
-	PadX      = 12.0
-	PadY      = 8.0
+	NameSize = 13.0 // of the letters
+	LineSize = 10.5
+	Lead     = 1.35 // from line to line, in sizes of letters
+	PadX     = 12.0
+	PadY     = 8.0
 	minWidth = 86.0
-	maxWidth  = 260.0
+	maxWidth = 260.0
 )
 
 // A Measure is the width of a text in letters of some size.

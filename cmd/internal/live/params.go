@@ -34,8 +34,8 @@ var (
 	literal = sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile(`^\s*=\s*([\d.]+[a-z%]*(?:/\d*[a-z]+)?)\s*(?:\((.*)\))?\s*(?:#.*)?$`)
 	})
-	simple = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\d.]+[a-z%]*(?:/\d*[a-z]+)?$`) })
-	unadjustable   = []string{"require", "model", "mission", "scenario", "set", "use"} // is asked, not what is
+	simple       = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\d.]+[a-z%]*(?:/\d*[a-z]+)?$`) })
+	unadjustable = []string{"require", "model", "mission", "scenario", "set", "use"} // is asked, not what is
 )
 
 // params lists the numbers of a text, those of params first.

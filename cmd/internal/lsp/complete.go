@@ -11,10 +11,10 @@ import (
 )
 
 var (
-	trailingName    = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`[\pL_][\pL\pN\pM_-]*$`) })                           // a part of a name
-	trailingPath      = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`((?:[\pL_][\pL\pN\pM_-]*(?:\[[^\]\[]*\])?\.)+)$`) }) // the path to it
+	trailingName = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`[\pL_][\pL\pN\pM_-]*$`) })                           // a part of a name
+	trailingPath = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`((?:[\pL_][\pL\pN\pM_-]*(?:\[[^\]\[]*\])?\.)+)$`) }) // the path to it
 	afterRequire = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\brequire\s+(?:[^\s()]*\.)?$`) })
-	indexes  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\[[^\]]*\]`) })
+	indexes      = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\[[^\]]*\]`) })
 )
 
 // notInStructures are the kinds of names that cannot stand in a structure.
