@@ -166,9 +166,12 @@ func (x *process) look() int32 {
 	return x.lookUp(x.key)
 }
 
+// slot is the place of a state in the cache.
+func (a *answers) slot(key uint64) *knownAnswer { return &a.known[(key^key>>32)&(knownAnswers-1)] }
+
 func (x *process) lookUp(key uint64) int32 {
 	a := x.answers
-	e := &a.known[(key^key>>32)&(knownAnswers-1)]
+	e := a.slot(key)
 	if e.key != key || e.row == 0 {
 		x.tell()
 		*e = knownAnswer{key, a.settle() + 1}

@@ -3,7 +3,6 @@ package montecarlo
 import (
 	"context"
 	"fmt"
-	"math"
 	"testing"
 
 	"nines/model"
@@ -96,12 +95,10 @@ func benchmarkEvents(b *testing.B, sys *model.System, k kind) {
 	x.begin(true)
 	b.ReportAllocs()
 	first, started := x.events, cpuTime()
-	for b.Loop() {
-		x.advance(math.Inf(1))
+	for span := 1000 / p.eventRate(); b.Loop(); {
+		x.runFor(span)
 	}
-	n := float64(x.events - first)
-	b.ReportMetric(n/b.Elapsed().Seconds()/1e6, "Mevents/s")
-	b.ReportMetric((cpuTime()-started)*1e9/n, "cpu-ns/event")
+	b.ReportMetric((cpuTime()-started)*1e9/float64(x.events-first), "cpu-ns/event")
 }
 
 func BenchmarkBranches(b *testing.B) {

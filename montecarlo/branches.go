@@ -161,7 +161,10 @@ const stride = 7919
 func (x *process) branchNumber(row int32, n int, offset, aims float64) {
 	plan := &x.p.branching
 	_, aim := math.Modf(aims + float64(n)*0.5698402909980532)
-	i := plan.begin.at((float64(n*stride%plan.count) + offset) / float64(plan.count))
+	if len(plan.path.modules) > 0 { // else they stay in order, and the structure need not be told of a large domain again and again
+		n *= stride
+	}
+	i := plan.begin.at((float64(n%plan.count) + offset) / float64(plan.count))
 	o := &x.p.initiators[i]
 	m := &x.modules[o.module]
 	s := &x.states[m.state]
@@ -261,7 +264,7 @@ func (x *process) followBranch(row int32, weight float64) {
 			x.answers.spend(row, counts*stay)
 			b.spent += counts * stay
 			if p := math.Abs(weight) * left * some * fail / rate; p > 0 {
-				at := moment{len(x.undos), x.now, rate, some, 1}
+				at := moment{len(x.undos), x.now, rate, some, 1 / p}
 				if deep > 2 {
 					for range min(len(x.away)-1, deep) {
 						at.worth *= worthMore
@@ -311,11 +314,15 @@ func (x *process) followBranch(row int32, weight float64) {
 		if !(total > 0) || x.stopped {
 			return
 		}
-		if !b.goOn(x.p.branching.aims, failures, total/math.Abs(weight), &x.stream) {
+		chance := total / math.Abs(weight)
+		if !b.goOn(x.p.branching.aims, failures, chance, &x.stream) {
 			return
 		}
+		// Where one more failure is likely anyway, from a chance of 1/5 on, many follow and their weights multiply: they are biased less.
+		bias := min(1, max(1.0/3, 1.25*(1-chance)))
+		bias *= bias * bias
 		if apart.total > 0 {
-			share := 0.5 * x.otherwise()
+			share := 0.5 * bias * x.otherwise()
 			if x.stream.Float64() < share {
 				at = &apart.moment
 			}
@@ -323,7 +330,7 @@ func (x *process) followBranch(row int32, weight float64) {
 		}
 		x.goBack(at)
 		row = x.look()
-		weight = math.Copysign(total, weight) * x.failNext()
+		weight = math.Copysign(total, weight) * x.failNext(bias)
 		if weight == 0 {
 			return
 		}
@@ -427,12 +434,19 @@ func (x *process) pass(row int32, weight float64) int32 {
 	return now
 }
 
+// drawAway picks the module that recovers next, u being uniform up to the rate of all.
+func (x *process) drawAway(u float64) (module int32) {
+	for i := 0; i < len(x.away) && u >= 0; i++ {
+		if a := &x.away[i]; a.back > 0 {
+			module, u = a.module, u-a.back
+		}
+	}
+	return module
+}
+
 // recover lets one of what is away go on, u being uniform up to the rate of all.
 func (x *process) recover(u float64) {
-	module := x.away[0].module
-	if len(x.away) > 1 {
-		module = x.away[drawBy(len(x.away), u, func(i int) float64 { return x.away[i].back })].module
-	}
+	module := x.drawAway(u)
 	s := &x.states[x.modules[module].state]
 	if !s.uneven || !x.logging {
 		x.take(module, x.drawWay(s.first+s.failures, s.others))

@@ -3,7 +3,9 @@ package montecarlo
 import (
 	"context"
 	"fmt"
+	"testing"
 
+	"nines/dsl"
 	"nines/model"
 	"nines/model/dist"
 )
@@ -129,4 +131,14 @@ func (b *builder) target(name string, node int) *model.System {
 
 func newProgram(ctx context.Context, sys *model.System) (*program, error) {
 	return compile(ctx, &subsystem{System: sys})
+}
+
+// Load is the system of a text without mistakes.
+func Load(t testing.TB, text string) *model.System {
+	t.Helper()
+	sys, mistakes := dsl.Load("test.nines", []byte(text), dsl.Options{})
+	if sys == nil {
+		t.Fatalf("%v in\n%s", mistakes, text)
+	}
+	return sys
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 )
@@ -18,10 +17,7 @@ func TestCompare(t *testing.T) {
 		standby db { pg x 2 detect 30s switch 1m succeeds 98% else 40m }
 		system shop = series(lb, any of pod x 2, db)`
 	load := func(text string) *model.System {
-		sys, mistakes := dsl.Load("", []byte(text), dsl.Options{})
-		if sys == nil {
-			t.Fatal(mistakes)
-		}
+		sys := Load(t, text)
 		return sys
 	}
 	before := load(text)

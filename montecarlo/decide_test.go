@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/modeltest"
 )
@@ -163,14 +162,11 @@ func TestUndecided(t *testing.T) {
 
 // TestDecideForEver: what takes 1e297 s to be elected anew is down for good.
 func TestDecideForEver(t *testing.T) {
-	sys, mistakes := dsl.Load("", []byte(`domain z[3] { fails every 3y repair 3h }
+	sys := Load(t, `domain z[3] { fails every 3y repair 3h }
 		component voter { fails restart every 30d repair 80s fails every 130d repair 5m }
 		quorum q { voter x 5 in z elect 1e297s }
 		system s = q
-		require s.downtime <= 30s/y`), dsl.Options{})
-	if sys == nil {
-		t.Fatal(mistakes)
-	}
+		require s.downtime <= 30s/y`)
 	verdicts, _ := decide(t, sys, []*model.Requirement{&sys.Requirements[0]}, Options{Runs: 40, Seed: 1, Workers: 1})
 	if v := verdicts[0]; v.Status != model.Fail {
 		t.Errorf("got %+v, want a fail", v)

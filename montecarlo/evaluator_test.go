@@ -206,7 +206,7 @@ func compare(t *testing.T, ev *evaluator) (int, bool) {
 	seen := 0
 	for n := range ev.nodes {
 		sent := &ev.nodes[ev.g.delivered[n]]
-		if sent.value.Up(0) && !sent.full && ev.g.plain(n) {
+		if sent.value.Up(0) && !sent.full && !slices.ContainsFunc(ev.g.cone(n).nodes, ev.g.degrades) {
 			t.Fatalf("node %d %+v: plain, and up but not full", n, *ev.g.nodes[n].rule)
 		}
 		want, err := reference.Shares(n)

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/markov"
@@ -24,10 +23,7 @@ func TestFailover(t *testing.T) {
 	var told strings.Builder
 	for seed := range uint64(modeltest.Cases(16, 400)) {
 		text := failover(rand.New(rand.NewPCG(seed, 7)))
-		sys, problems := dsl.Load("random.nines", []byte(text), dsl.Options{})
-		if sys == nil {
-			t.Fatalf("seed %d: %v\n%s", seed, problems, text)
-		}
+		sys := montecarlo.Load(t, text)
 		want, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{LongRun: true, MaxStates: modeltest.Cases(1500, 50_000)})
 		if errors.Is(err, markov.ErrSize) {
 			continue

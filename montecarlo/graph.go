@@ -239,26 +239,18 @@ func (g *graph) cone(from int) *cone {
 	return c
 }
 
-// plain says whether a node is full whenever all requests get ok: nothing that
-// it depends on has a fallback, a cache, a soft dependency, or a choice or bad
-// deploys that concern no request.
-func (g *graph) plain(n int) bool {
-	for _, i := range g.cone(n).nodes {
-		rule := g.nodes[i].rule
-		switch rule.Kind {
-		case model.Else, model.Cached, model.Not:
-			return false
-		case model.Mix:
-			if slices.ContainsFunc(rule.Shares, func(share model.Prob) bool { return share.P == 0 }) {
-				return false
-			}
-		case model.Service:
-			if len(rule.Uses) > 0 || rule.Deploys != model.None && g.st.System.Deploys[rule.Deploys].Hits.P == 0 {
-				return false
-			}
-		}
+// degrades says whether a node may not be full though all requests get ok: it has a fallback, a cache, a soft
+// dependency, or a choice or bad deploys that concern no request.
+func (g *graph) degrades(n int) bool {
+	switch rule := g.nodes[n].rule; rule.Kind {
+	case model.Else, model.Cached, model.Not:
+		return true
+	case model.Mix:
+		return slices.ContainsFunc(rule.Shares, func(share model.Prob) bool { return share.P == 0 })
+	case model.Service:
+		return len(rule.Uses) > 0 || rule.Deploys != model.None && g.st.System.Deploys[rule.Deploys].Hits.P == 0
 	}
-	return true
+	return false
 }
 
 func distinct[N cmp.Ordered](set []N) []N {

@@ -19,6 +19,17 @@ func TestStudent(t *testing.T) {
 	}
 }
 
+// TestAllButAlike wants a narrow interval of a few runs that differ by rounding alone.
+func TestAllButAlike(t *testing.T) {
+	s := sample{moments: &moments{}, confidence: 0.95, kind: longRun}
+	for i := range 8 {
+		s.add(&vector{length: 10, downTime: 1 + float64(i)*1e-12})
+	}
+	if e := s.odds(downTime); !(e.low <= e.value && e.value <= e.high && e.high < 1.001*e.low) {
+		t.Errorf("got %+v", e)
+	}
+}
+
 // TestOneRun wants numbers of what one run tells, with intervals that say nothing.
 func TestOneRun(t *testing.T) {
 	for _, failed := range []float64{0, 1} {

@@ -1,7 +1,6 @@
 package montecarlo
 
 import (
-	"math"
 	"slices"
 
 	"nines/model"
@@ -189,8 +188,8 @@ func (p *program) addImpactsOfStrata(x *process) {
 		x.enter(s, i)
 		share := shares(treeWeights(s.flows))[i]
 		for _, impact := range p.tryInitiators(x) {
-			impact.harm *= share
-			p.addImpact(impact, share*math.Min(p.initiators[impact.initiator].rate, sum(s.flows[i])))
+			impact.harm, impact.rate = share*impact.harm, share*min(impact.rate, sum(s.flows[i]))
+			p.addImpact(impact)
 		}
 	}
 	p.initiators = initiators

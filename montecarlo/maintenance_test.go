@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"nines/dsl"
 	"nines/model/analytic"
 	"nines/model/markov"
 	"nines/model/modeltest"
@@ -121,10 +120,7 @@ func TestEveryday(t *testing.T) {
 	compared := 0
 	for seed := range uint64(modeltest.Cases(3, 100)) {
 		text := everyday(rand.New(rand.NewPCG(seed, 7)))
-		sys, diagnostics := dsl.Load("", []byte(text), dsl.Options{})
-		if sys == nil {
-			t.Fatal(text, diagnostics)
-		}
+		sys := montecarlo.Load(t, text)
 		if _, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true, MaxStates: 1000}); errors.Is(err, markov.ErrSize) || errors.Is(err, markov.ErrWork) {
 			continue
 		}

@@ -30,7 +30,7 @@ const (
 
 // failNext lets something else fail, given that something does, and gives its true chance over that by which it was
 // drawn.
-func (x *process) failNext() float64 {
+func (x *process) failNext(bias float64) float64 {
 	p, b := x.p, &x.branches
 	b.parts = b.parts[:0]
 	for i := range x.away {
@@ -42,7 +42,7 @@ func (x *process) failNext() float64 {
 	}
 	b.partners.reset(p, b.parts)
 	_, rate := x.rates(&p.branching.all)
-	otherwise := x.otherwise()
+	otherwise := bias * x.otherwise()
 	original, partner := 1-(1-byRate)*otherwise, byPartner*otherwise
 	if len(b.partners.members) == 0 {
 		original, partner = original+partner/2, 0

@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/modeltest"
@@ -69,10 +68,7 @@ func TestPartialOutcomes(t *testing.T) {
 	targets, missed, compared := 0, 0, map[model.Measure]int{}
 	for seed := range modeltest.Cases(partials, 20*partials) {
 		text := partialModel(seed)
-		sys, diagnostics := dsl.Load("partial.nines", []byte(text), dsl.Options{})
-		if sys == nil {
-			t.Fatal(text, diagnostics)
-		}
+		sys := Load(t, text)
 		exact, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})
 		if err != nil {
 			t.Fatal(text, err)

@@ -201,7 +201,7 @@ func (p *program) planBranching(x *process, effort float64) {
 		b.warm += p.warmUps[set].events
 	}
 	b.count = min(max(fewBranches, len(p.initiators), int(b.warm/4)), mostBranches)
-	if few := effort / firstStage / b.events / p.cost; effort > 0 && few < float64(b.count) {
+	if few := effort / warmRuns / b.events / p.cost; effort > 0 && few < float64(b.count) {
 		b.count = max(leastBranches, int(few))
 	}
 	if len(p.statics) > 0 {

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"nines/dsl"
 	"nines/model/modeltest"
 	"nines/montecarlo"
 )
@@ -15,10 +14,7 @@ import (
 func TestSound(t *testing.T) {
 	for seed := range uint64(modeltest.Cases(1, 3) * modeltest.Constructs) {
 		text := modeltest.Random(seed, modeltest.Telling{})
-		sys, mistakes := dsl.Load("x.nines", []byte(text), dsl.Options{})
-		if sys == nil {
-			t.Fatal(mistakes)
-		}
+		sys := montecarlo.Load(t, text)
 		for _, method := range []montecarlo.Method{montecarlo.Plain, montecarlo.Rare} {
 			t.Run(fmt.Sprint(seed, "/", method), func(t *testing.T) {
 				runs := 1 + 49*int(seed%2)

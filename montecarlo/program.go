@@ -23,6 +23,7 @@ type program struct {
 	targets      []int   // in the whole system, of each of its own
 	data         bool    // the system is that of the data of a store
 	programs     int     // programs of the same simulation
+	effort       float64 // events for its first figures; 0: as many as it takes
 	unplanned    *graph  // that without announced work, which alone counts; else nil
 	sets         []*model.Coupled
 	warmUps      []warmUp // of the sets
@@ -45,7 +46,7 @@ type program struct {
 	initiators     []initiator
 	firstInitiator []int32          // of each module, and the number of all
 	byImpact       initiatorSampler // what may fail, whatever is away
-	impacts        []map[int]vector // of the targets: what initiating events do by themselves a second, by the order of their rates
+	impacts        [][]impact       // of the targets, summed by figure and magnitude
 	branching      branching
 	cost           float64  // of an event, beside that of one in a small system
 	planner        *process // that all this was found out with, for the first worker
@@ -61,7 +62,7 @@ type part struct {
 
 func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	sys := piece.System
-	p := &program{sys: sys, graph: newGraph(sys), targets: piece.targets, data: piece.data, programs: piece.beside, cost: 1}
+	p := &program{sys: sys, graph: newGraph(sys), targets: piece.targets, data: piece.data, programs: piece.beside, effort: piece.effort, cost: 1}
 	if piece.planned {
 		p.unplanned = newGraph(sys.Unannounced())
 	}
@@ -133,8 +134,8 @@ func (p *program) mortal() bool {
 }
 
 func (p *program) scope(t *model.Target) scope {
-	s := scope{history: true, degrades: t.UpAt > 0 || !p.graph.plain(t.Node)}
 	cone := p.graph.cone(t.Node)
+	s := scope{history: true, degrades: t.UpAt > 0 || slices.ContainsFunc(cone.nodes, p.graph.degrades)}
 	changes := len(cone.deploys) > 0
 	for _, i := range cone.parts {
 		at, chance := &p.parts[i], p.sys.Parts[i].Static

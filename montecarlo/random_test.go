@@ -8,9 +8,9 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/modeltest"
@@ -99,36 +99,20 @@ func (w *writer) model(joined bool) string {
 	return w.text.String()
 }
 
-// A tally is how often intervals held the exact value, by method and measure, and how
-// wide those of rare events were beside those of plain simulation of as many events.
-type tally struct {
-	held, all map[string]int
-	widths    map[string][]float64
-}
-
-// methodOf names the way in which a measure of a target was simulated, and gives the
-// events that it took.
-func (s *simulation) methodOf(target int, m model.Measure) (string, float64) {
-	name, events := "", int64(0)
+// studyOf names the study that has told a measure of a target, and gives the events that it took.
+func (s *simulation) studyOf(target int, m model.Measure) (name string, events float64) {
 	for _, study := range s.studies {
-		if !slices.Contains(study.program.targets, target) {
-			continue
-		}
-		switch m {
-		case model.Reliability, model.PointAvailability, model.IntervalAvailability:
-			if study.kind == mission {
-				return "missions", float64(study.events)
-			}
-		case model.MTTF:
-			if study.kind == lifetime && !study.abandoned[slices.Index(study.program.targets, target)] {
-				return "lives", float64(study.events)
-			}
-		}
-		if study.kind.long() {
-			name, events = study.kind.method(), study.events
+		switch t := slices.Index(study.program.targets, target); {
+		case t < 0:
+		case study.kind == mission && m.TakesTime():
+			return "missions", float64(study.events)
+		case study.kind == lifetime && m == model.MTTF && !study.abandoned[t]:
+			return "lives", float64(study.events)
+		case study.kind.long():
+			name, events = study.kind.method(), float64(study.events)
 		}
 	}
-	return name, float64(events)
+	return name, events
 }
 
 // random simulates a model by a method with so many runs of each study. Lives are cut
@@ -150,93 +134,142 @@ func random(t *testing.T, sys *model.System, o Options) (*simulation, *Report) {
 	return s, s.conclude(chosen)
 }
 
-func (y *tally) model(t *testing.T, seed, runs int) {
-	w := &writer{Rand: rand.New(rand.NewPCG(uint64(seed), 7)), ageing: seed%3 == 1}
-	text := w.model(seed%3 == 2)
-	sys, diagnostics := dsl.Load("random.nines", []byte(text), dsl.Options{})
-	if sys == nil {
-		t.Fatal(text, diagnostics)
+// A coverage counts intervals, and those that hold the exact value.
+type coverage struct{ all, held int }
+
+func (c coverage) share() float64 { return float64(c.held) / float64(c.all) }
+
+// A tally is what the intervals of random models have shown.
+type tally struct {
+	sync.Mutex
+	byStudy  map[string]coverage  // all, by study and measure
+	twoSided map[string]coverage  // by measure, without the bounds of what no run has seen
+	widths   map[string][]float64 // of branches beside those of plain runs of as many events, by measure
+}
+
+func count(counts map[string]coverage, name string, held bool) {
+	c := counts[name]
+	if c.all++; held {
+		c.held++
 	}
+	counts[name] = c
+}
+
+// model simulates a random model by both methods from some seeds.
+func (y *tally) model(t *testing.T, number, seeds int) {
+	w := &writer{Rand: rand.New(rand.NewPCG(uint64(number), 7)), ageing: number%3 == 1}
+	text := w.model(number%3 == 2)
+	if !w.ageing { // of which the exact engine takes long to tell the number of failures
+		text += "require s0.failures <= 1000\n"
+	}
+	sys := Load(t, text)
 	exact, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})
 	if err != nil {
 		t.Fatal(text, err)
 	}
-	widths := map[[2]any]float64{}
-	for _, method := range []Method{Plain, Rare} {
-		s, r := random(t, sys, Options{Runs: runs, Seed: uint64(seed), Method: method, Workers: 1})
-		if s == nil {
-			continue
-		}
-		told := false
-		for i := range r.Results {
-			for _, v := range r.Results[i].Values {
-				want, ok := exact[i].Find(v.Measure)
-				if !ok || v.Method != model.Simulated || want.Method != model.Exact || want.Bounded {
-					continue
-				}
-				name, events := s.methodOf(i, v.Measure)
-				width := (v.High - v.Low) * math.Sqrt(events)
-				if key := [2]any{i, v.Measure}; method == Plain && v.Note == "" && v.High > v.Low {
-					widths[key] = width
-				} else if plain := widths[key]; plain > 0 && name != "missions" && name != "lives" {
-					y.widths[name+" "+string(v.Measure)] = append(y.widths[name+" "+string(v.Measure)], width/plain)
-				}
-				name += " " + string(v.Measure)
-				y.all[name]++
-				const rounding = 1e-9
-				if v.Low <= want.Value*(1+rounding) && want.Value <= v.High*(1+rounding) {
-					y.held[name]++
-					continue
-				}
-				if !told {
-					t.Logf("model %d\n%s", seed, text)
-				}
-				told = true
-				t.Logf("%s %s: %.5g in %.5g to %.5g, want %.5g", r.Results[i].Target.Name, name, v.Value, v.Low, v.High, want.Value)
+	for seed := range seeds {
+		plainWidths := map[[2]any]float64{}
+		for _, method := range []Method{Plain, Rare} {
+			s, r := random(t, sys, Options{Runs: 100, Seed: uint64(number + 1000*seed), Method: method, Workers: 1})
+			if s == nil { // branches do not apply
+				continue
 			}
+			y.Lock()
+			for i := range r.Results {
+				for _, v := range r.Results[i].Values {
+					want, known := exact[i].Find(v.Measure)
+					if !known || v.Method != model.Simulated || want.Method != model.Exact || want.Bounded {
+						continue
+					}
+					if v.Measure.NearOne() { // whose own digits hide an error
+						v, want = v.Not(), want.Not()
+					}
+					study, events := s.studyOf(i, v.Measure)
+					measure, held := string(v.Measure), v.Low <= want.Value*(1+1e-9) && want.Value <= v.High*(1+1e-9)
+					if count(y.byStudy, study+" "+measure, held); v.Note == "" {
+						count(y.twoSided, measure, held)
+					}
+					width := (v.High - v.Low) * math.Sqrt(events)
+					if key := [2]any{i, v.Measure}; study == "plain" && v.Note == "" {
+						plainWidths[key] = width
+					} else if plainWidths[key] > 0 && study == "excursions" {
+						y.widths[measure] = append(y.widths[measure], width/plainWidths[key])
+					}
+				}
+			}
+			y.Unlock()
 		}
 	}
 }
 
-// TestRandomCalibration: of the 95 % intervals at least 92 % hold the exact value, for
-// each measure by each method, and those of rare events are in the median at most half
-// as wide again as those of plain simulation. Few models tell that only roughly.
+// TestRandomCalibration: of the 95 % intervals of each measure 93 to 97 % hold the exact value. Where no run has seen what
+// a measure counts there is only a bound on one side, which mostly lies far beyond the value and cannot miss in 5 %: with
+// these at least 93 % hold, by each study. Intervals of branches are in the median at most half as wide again as those of plain runs.
 func TestRandomCalibration(t *testing.T) {
-	y := tally{map[string]int{}, map[string]int{}, map[string][]float64{}}
-	for seed := range modeltest.Cases(4, 500) {
-		y.model(t, seed, 100)
-	}
-	for _, name := range slices.Sorted(maps.Keys(y.all)) {
-		n := float64(y.all[name])
-		share, least := float64(y.held[name])/n, 0.92
-		if !modeltest.Long() {
-			least -= 3 * math.Sqrt(0.05*0.95/n)
+	y := &tally{byStudy: map[string]coverage{}, twoSided: map[string]coverage{}, widths: map[string][]float64{}}
+	t.Run("models", func(t *testing.T) {
+		for number := range modeltest.Cases(4, 500) {
+			t.Run(fmt.Sprint(number), func(t *testing.T) {
+				t.Parallel()
+				y.model(t, number, modeltest.Cases(1, 4))
+			})
 		}
-		t.Logf("%-40s %4.0f, %.1f %% held", name, n, 100*share)
-		if share < least {
-			t.Errorf("%s: of %.0f intervals %.1f %% hold the exact value, want %.1f", name, n, 100*share, 100*least)
+	})
+	for most, counts := range map[float64]map[string]coverage{0.97: y.twoSided, 1: y.byStudy} {
+		for _, name := range slices.Sorted(maps.Keys(counts)) {
+			c := counts[name]
+			t.Logf("%-40s %5d, %.1f %% held", name, c.all, 100*c.share())
+			slack := 0.0
+			if c.all < 100 { // so few tell only of gross errors
+				slack = 3 * math.Sqrt(0.05*0.95/float64(c.all))
+			}
+			if c.share() < 0.93-slack || c.share() > most+slack {
+				t.Errorf("%s: of %d intervals %.1f %% hold the exact value, want 93 to %.0f", name, c.all, 100*c.share(), 100*most)
+			}
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(y.widths)) {
-		slices.Sort(y.widths[name])
-		n := len(y.widths[name])
-		median := y.widths[name][n/2]
-		t.Logf("%-40s %4d, median width %.2f", name, n, median)
-		if modeltest.Long() && n >= 10 && median > 1.5 { // fewer tell of their models, not of the method
-			t.Errorf("%s: the median width is %.2f times that of plain simulation, want 1.5 at most", name, median)
+	for name, widths := range y.widths {
+		if slices.Sort(widths); len(widths) >= 100 && widths[len(widths)/2] > 1.5 { // fewer tell of their models, not of the method
+			t.Errorf("%s: the median width is %.2f times that of plain runs, want 1.5 at most", name, widths[len(widths)/2])
+		}
+	}
+}
+
+// TestSeldomTogether: most of the down time comes of failures that seldom meet. Plain runs mostly see none of that, and their
+// intervals hold it all the same; branches find it, though something else fails far more often.
+func TestSeldomTogether(t *testing.T) {
+	const often = "component a { fails every 1d repair 1s }\n"
+	for name, c := range map[string]struct {
+		method Method
+		text   string
+	}{
+		"waiting for the crew": {Plain, "component a { fails every 330y repair 150s }\ncomponent b { fails every 40d repair 2d }\ncrew ops x 1 { repairs a, b }\nsystem s = a"},
+		"a pair":               {Plain, often + "component b, c { fails every 100y repair 1y }\nsystem s = series(a, any of (b, c))"},
+		"a switch that fails":  {Plain, "component m { fails every 1d repair 1m }\nstandby g { m x 2 hot switch 1s succeeds 99.9999% else 100d }\nsystem s = g"},
+		"three unlike parts": {Rare, "component a { fails every 80y repair 14s }\ncomponent b { fails every 750000y repair 4h }\n" +
+			"component c { fails every 2d repair 100m }\nsystem s = any of (a, b, c)"},
+	} {
+		sys, wanted := Load(t, c.text), []model.Measure{model.Unavailability}
+		exact, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Measures: wanted})
+		if err != nil {
+			t.Fatal(err)
+		}
+		want, _ := exact[0].Find(model.Unavailability)
+		for seed := range uint64(4) {
+			r := simulate(t, sys, Options{Runs: 50, Seed: seed + 1, Method: c.method, Measures: wanted, Confidence: 0.99})
+			if v, _ := r.Results[0].Find(model.Unavailability); v.Low > want.Value || want.Value > v.High {
+				t.Errorf("%s: got %s, want %g", name, modeltest.Text(v), want.Value)
+			}
 		}
 	}
 }
 
 // TestWornMeanwhile: a part that may wear out while another one is repaired fails by its age, which no branch tells.
 func TestWornMeanwhile(t *testing.T) {
-	sys, list := dsl.Load("worn.nines", []byte(`
+	sys := Load(t, `
 component pump { fails every weibull(shape 3.7, mean 8d) repair 5h }
 component motor { fails every 80y repair 10d }
-system s = any of (pump, motor)`), dsl.Options{})
-	if sys == nil {
-		t.Fatal(list)
-	}
+system s = any of (pump, motor)`)
 	if s, _ := random(t, sys, Options{Runs: 100, Seed: 1, Method: Rare, Workers: 1}); s != nil {
 		t.Error("branches are followed")
 	}
@@ -253,12 +286,9 @@ system s = any of (pump, motor)`), dsl.Options{})
 
 // TestHarmless: much that loses no data fails while a copy is made anew, and yet the loss of data is told.
 func TestHarmless(t *testing.T) {
-	sys, list := dsl.Load("store.nines", []byte(`
+	sys := Load(t, `
 component drive { fails every 3y repair 2d loses data  fails restart every 20d repair 3h }
-store s { drive x 3 read 2 write 2 }`), dsl.Options{})
-	if sys == nil {
-		t.Fatal(list)
-	}
+store s { drive x 3 read 2 write 2 }`)
 	exact, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{})
 	if err != nil {
 		t.Fatal(err)

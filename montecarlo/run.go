@@ -147,7 +147,51 @@ func (x *process) die(target int32, time float64) {
 
 // runFor runs for a time.
 func (x *process) runFor(span float64) {
-	for end := x.elapsed + span; x.advance(end - x.elapsed); {
+	end := x.elapsed + span
+	if len(x.timed) == 0 && !x.inTime && x.log == nil && x.answers.ledgers == nil {
+		x.runMemoryless(end)
+		return
+	}
+	for x.advance(end - x.elapsed) {
+	}
+}
+
+// runMemoryless is the loop over advance up to a time, without all that timers, the week and logs need.
+func (x *process) runMemoryless(end float64) {
+	all, a := &x.p.branching.all, x.answers
+	for x.events < x.check || x.goesOn() {
+		if x.kept >= x.room {
+			x.trim()
+		}
+		back, fail := x.rates(all)
+		stay := x.ahead
+		if x.ahead = 1; !x.meanStays {
+			stay = x.stream.laws.ExpFloat64()
+		}
+		if stay /= fail + back; !(stay <= end-x.elapsed) {
+			a.spend(x.row, end-x.elapsed)
+			x.elapsed = end
+			return
+		}
+		a.spend(x.row, stay)
+		x.elapsed += stay
+		var module, way int32
+		if u := x.stream.Float64() * (fail + back); u < back {
+			module = x.drawAway(u)
+			s := &x.states[x.modules[module].state]
+			way = x.drawWay(s.first+s.failures, s.others)
+		} else {
+			module, way = x.drawFailure(all, fail)
+		}
+		if to := x.ways[way].to; to >= 0 && x.modules[module].simple && x.states[to].open {
+			x.events++
+			x.put(module, to)
+		} else {
+			x.take(module, way)
+		}
+		if e := a.slot(x.key); e.key != x.key || e.row != x.row+1 || len(x.taken) > 0 {
+			x.observe()
+		}
 	}
 }
 

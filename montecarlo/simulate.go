@@ -400,7 +400,7 @@ func (s *simulation) effort() float64 {
 // stageOf is the number of runs to do before the results are looked at again. Each study that is not done gets as much of
 // what may still be spent as the others.
 func (s *simulation) stageOf(next *study) int {
-	n, open := max(firstStage-next.runs, int(stageGrowth*float64(next.runs))), 0.0
+	n, open := max(min(firstStage-next.runs, 3*next.runs), int(stageGrowth*float64(next.runs))), 0.0
 	for _, study := range s.studies {
 		if !study.done {
 			open += 1 / study.patience()
@@ -414,7 +414,7 @@ func (s *simulation) stageOf(next *study) int {
 		n = trialLives
 		next.most = max(leastLife, int64(min(float64(next.most), share/trialLives/next.program.cost)))
 	default:
-		n = max(leastRuns, int(min(float64(n), share/next.expected())))
+		n = max(leastRuns, int(min(firstStage, min(share, next.program.effort/4)/next.expected())))
 	}
 	if s.Runs > 0 && (s.questions == nil && s.goal() == 0 && next.runs > 0 || n > s.Runs-next.runs) {
 		n = s.Runs - next.runs

@@ -137,16 +137,9 @@ func (s *study) sample(target int, confidence float64) sample {
 		// The branches are spread so evenly that as many may begin with a failure in each run, but for one in a few.
 		found.least = rounding + unseen(found.runs*float64(s.program.branching.count), confidence)
 	case longRun, mission:
-		// Initiating events that come less than a few times in all runs may not have been met:
-		// what they do by themselves to the target, a run. What is away for a time x of a second
-		// up is so for the share x/(1+x) of what is left.
+		// What is away for a time x of a second up is so for the share x/(1+x) of what is left.
 		m := found.moments
-		var more vector
-		for order := range rateOrder(4 / (m.runs * m.mean[length])) {
-			for f, harm := range s.program.impacts[target][order] {
-				more[f] += harm
-			}
-		}
+		more := s.program.unobserved(target, m.runs*m.mean[length], confidence)
 		for f := range more {
 			if f == outages || f == completeOutages {
 				more[f] *= m.mean[length]
@@ -271,13 +264,13 @@ type stage struct {
 	next          int // the batch of it to be added next
 }
 
-// A stage has fewBatches at least, if it has as many runs. A batch has mostRuns
-// at most, fewer if they take more than mostEvents, so that it takes about a
-// second.
+// A stage has fewBatches at least, if it has as many runs; down to leastBatches where there are many targets, since each batch has
+// sums of each. A batch has mostRuns at most, fewer if they take more than mostEvents, so that it takes about a second.
 const (
-	fewBatches = 256
-	mostRuns   = 1 << 12
-	mostEvents = 1 << 21
+	leastBatches = 16
+	fewBatches   = 256
+	mostRuns     = 1 << 12
+	mostEvents   = 1 << 21
 )
 
 // underWay says whether a stage has been begun and is not over.
@@ -307,7 +300,7 @@ func (s *study) expected() float64 {
 func (s *study) beginStage(runs int) {
 	last := &s.stage
 	size := min(mostRuns, max(1, int(mostEvents/s.expected())))
-	s.stage = stage{first: s.runs, runs: runs, base: last.base + last.batches, batches: min(runs, max(fewBatches, (runs+size-1)/size))}
+	s.stage = stage{first: s.runs, runs: runs, base: last.base + last.batches, batches: min(runs, max(fewBatches/len(s.totals), leastBatches, (runs+size-1)/size))}
 }
 
 // bound is the first run of a batch.

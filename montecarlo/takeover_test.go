@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/markov"
@@ -96,10 +95,7 @@ func TestTakeoversByHand(t *testing.T) {
 		{"plain", "component p { fails every 20h repair 6h }\nstandby g { p x 2 detect 3h switch 2h }", plain, answers, 0},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			sys, list := dsl.Load("", []byte(test.text+"\nsystem s = g\n"), dsl.Options{})
-			if sys == nil {
-				t.Fatal(list)
-			}
+			sys := montecarlo.Load(t, test.text+"\nsystem s = g\n")
 			want := test.down
 			if test.chain != nil {
 				want = 1 - test.chain.share(t, test.up)
