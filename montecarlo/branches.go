@@ -357,11 +357,7 @@ type aim struct {
 
 // aimAt is the aim at a share of all branches.
 func (b *branching) aimAt(u float64) int {
-	i := 0
-	for ; i < len(b.aims)-1 && u >= b.aims[i].share; i++ {
-		u -= b.aims[i].share
-	}
-	return i
+	return drawBy(len(b.aims), u, func(i int) float64 { return b.aims[i].share })
 }
 
 func (b *branching) deepest() int { return b.aims[len(b.aims)-1].failures }
@@ -435,20 +431,15 @@ func (x *process) pass(row int32, weight float64) int32 {
 }
 
 // drawAway picks the module that recovers next, u being uniform up to the rate of all.
-func (x *process) drawAway(u float64) (module int32) {
-	for i := 0; i < len(x.away) && u >= 0; i++ {
-		if a := &x.away[i]; a.back > 0 {
-			module, u = a.module, u-a.back
-		}
-	}
-	return module
+func (x *process) drawAway(u float64) int32 {
+	return x.away[drawBy(len(x.away), u, func(i int) float64 { return x.away[i].back })].module
 }
 
-// recover lets one of what is away go on, u being uniform up to the rate of all.
+// recover lets a module recover in a branch, u being uniform up to the rate of all.
 func (x *process) recover(u float64) {
 	module := x.drawAway(u)
 	s := &x.states[x.modules[module].state]
-	if !s.uneven || !x.logging {
+	if !s.uneven {
 		x.take(module, x.drawWay(s.first+s.failures, s.others))
 		return
 	}

@@ -3,6 +3,7 @@ package montecarlo
 import (
 	"context"
 	"fmt"
+	"math"
 	"testing"
 
 	"nines/dsl"
@@ -130,7 +131,7 @@ func (b *builder) target(name string, node int) *model.System {
 }
 
 func newProgram(ctx context.Context, sys *model.System) (*program, error) {
-	return compile(ctx, &subsystem{System: sys})
+	return compile(ctx, &subsystem{sys: sys, effort: math.Inf(1)})
 }
 
 // Load is the system of a text without mistakes.

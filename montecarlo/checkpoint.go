@@ -101,9 +101,13 @@ func (s *study) code(c *coder) {
 	for t := range s.records {
 		r := &s.records[t]
 		for _, d := range []*quantileSketch{&r.downtimes, &r.outageCounts, &r.outage, &r.ended, &r.cut} {
-			d.compact()
+			bins := d.sorted()
 			c.numbers(&d.runs, &d.count, &d.squares)
-			list(c, &d.bins, func(b *bin) { b.code(c) })
+			list(c, &bins, func(b *bin) {
+				if b.code(c); c.read {
+					d.put(*b)
+				}
+			})
 		}
 		list(c, &r.met, func(b *bin) { b.code(c) })
 		things := slices.Sorted(maps.Keys(r.causes))

@@ -171,8 +171,8 @@ func TestExtractCoupled(t *testing.T) {
 	_, second := b.one(stop(10*hour, 2*hour)), b.one(stop(10*hour, 2*hour))
 	b.target("second", b.series(second))
 	b.crew(1, 1, 2)
-	if piece := extract(&b.sys, []int{0}); len(piece.Parts) != 2 || !slices.Equal(piece.Crews[0].Parts, []int{0, 1}) {
-		t.Fatalf("got %+v, want the two that share a crew", piece.System)
+	if piece := extract(&b.sys, []int{0}); len(piece.sys.Parts) != 2 || !slices.Equal(piece.sys.Crews[0].Parts, []int{0, 1}) {
+		t.Fatalf("got %+v, want the two that share a crew", piece.sys)
 	}
 	// Machine repair, two machines, one repairer, r = 0.2: P(0) = 1/(1 + 2r + 2r²),
 	// one is up with P(0) + r P(0).

@@ -109,16 +109,16 @@ func TestNoAllocations(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		x := newProcess(p)
+		x, log := newProcess(p), newEventLog(p)
 		run := uint64(0)
 		var m moments
 		for name, work := range map[string]func(){
 			"stretch": func() { x.begin(true); x.runFor(p.horizon(0)) },
 			"windows": func() {
-				x.keepLog(true)
+				x.log = log
 				x.runWindows(30*day, 3)
 				x.finishOutages(1000)
-				x.keepLog(false)
+				x.log = nil
 			},
 			"mission": func() { x.begin(false); x.runFor(30 * day) },
 			"life":    func() { x.begin(false); x.untilFailure(1000) },

@@ -145,7 +145,7 @@ func (s sample) failing() estimate {
 // failingAtEnd estimates the share of the requests at the end of a run that get no
 // right answer.
 func (s sample) failingAtEnd() estimate {
-	e := chance(float64(s.hits[ending]), s.runs, s.confidence)
+	e := s.chance(ending)
 	if s.hits[ending]+s.less[ending] != int(s.runs) { // not all or none in each run
 		e = s.odds(ending).rising(shareOfOdds)
 		// More may fail at a time than in any run, but seldom.
@@ -246,28 +246,27 @@ func (s sample) chance(figure int) estimate {
 	return chance(float64(s.hits[figure]), s.runs, s.confidence)
 }
 
-// chance estimates the probability of what came true k times in n.
+// chance estimates the probability of what came true k times in n, with the exact interval of Clopper and Pearson (1934).
+// If none or all did it is one-sided.
 func chance(k, n, confidence float64) estimate {
-	low, high := proportion(k, n, confidence)
 	switch k {
 	case 0:
-		return atMost(high)
+		return atMost(unseen(n, confidence))
 	case n:
-		return estimate{low, low, high, -1}
+		return chance(0, n, confidence).falling(complement)
 	}
-	return estimate{k / n, low, high, 0}
+	tail := (1 - confidence) / 2
+	return estimate{k / n, mathext.InvRegIncBeta(k, n-k+1, tail), mathext.InvRegIncBeta(k+1, n-k, 1-tail), 0}
 }
 
 // only is the combination of one figure.
-func only(figure int) vector {
-	var c vector
+func only(figure int) (c vector) {
 	c[figure] = 1
 	return c
 }
 
 // lengthBut is the length of the run but for what a figure counts.
-func lengthBut(figure int) vector {
-	var c vector
+func lengthBut(figure int) (c vector) {
 	c[length], c[figure] = 1, -1
 	return c
 }
@@ -331,19 +330,6 @@ func student(degrees, p float64) float64 {
 		((5*y+16)*y+3)/96/degrees+
 		(((3*y+19)*y+17)*y-15)/384/(degrees*degrees)+
 		((((79*y+776)*y+1482)*y-1920)*y-945)/92160/(degrees*degrees*degrees))/degrees)
-}
-
-// proportion is the exact interval of a probability of which k in n trials
-// came true (Clopper and Pearson 1934). If none or all did it is one-sided.
-func proportion(k, n, confidence float64) (low, high float64) {
-	tail := (1 - confidence) / 2
-	switch k {
-	case 0:
-		return 0, unseen(n, confidence)
-	case n:
-		return math.Pow(1-confidence, 1/n), 1
-	}
-	return mathext.InvRegIncBeta(k, n-k+1, tail), mathext.InvRegIncBeta(k+1, n-k, 1-tail)
 }
 
 // unseen is the upper bound of a probability of which none in n trials came

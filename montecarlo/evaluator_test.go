@@ -228,7 +228,7 @@ func compare(t *testing.T, ev *evaluator) (int, bool) {
 			t.Fatalf("node %d %+v: got %+v full %v, want %+v full %v\nparts %v live %v", n, *ev.g.nodes[n].rule, got.value, sent.full, want, full, ev.own, ev.live)
 		}
 	}
-	for _, w := range (&program{sys: ev.g.st.System, graph: ev.g}).newObservers() {
+	for _, w := range (&program{subsystem: &subsystem{sys: ev.g.st.System}, graph: ev.g}).newObservers() {
 		w.read([]*evaluator{ev})
 		if up, _ := reference.Up(model.Target{Node: int(w.node), UpAt: w.upAt}); w.up != up {
 			t.Fatalf("node %d %+v: got up %v, want %v at %g", w.node, *ev.g.nodes[w.node].rule, w.up, up, w.upAt)

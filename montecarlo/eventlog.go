@@ -79,17 +79,6 @@ func (p *program) nodeThing(node int) int { return len(p.parts) + len(p.sys.Depl
 
 func (p *program) shockThing(shock int) int { return p.nodeThing(len(p.graph.nodes)) + shock }
 
-// keepLog says whether an event log is kept from the next run on.
-func (x *process) keepLog(keep bool) {
-	if x.log = nil; !keep {
-		return
-	}
-	if x.spare == nil {
-		x.spare = newEventLog(x.p)
-	}
-	x.log = x.spare
-}
-
 // begin begins a run.
 func (j *eventLog) begin() {
 	j.changes, j.open, j.closed = j.changes[:0], 0, false
@@ -282,7 +271,8 @@ func Tell(ctx context.Context, sys *model.System, opts Options) (*model.Story, e
 	if err != nil {
 		return nil, err
 	}
-	t := &narrator{Options: opts, program: p, runs: max(1, opts.Runs)}
+	opts.Runs = max(1, opts.Runs)
+	t := &narrator{opts, p}
 	run, err := t.worstRun(ctx)
 	if err != nil {
 		return nil, err
@@ -299,23 +289,22 @@ var errTooLong = fmt.Errorf("more than %d things happen in the run, too many to 
 type narrator struct {
 	Options
 	program *program
-	runs    int
 }
 
 // worstRun is the run in which the most requests fail, the first one of several.
 func (t *narrator) worstRun(ctx context.Context) (int, error) {
-	if t.runs == 1 {
+	if t.Runs == 1 {
 		return 0, nil
 	}
 	var next atomic.Int64
 	var workers sync.WaitGroup
-	lost, faults := make([]float64, t.runs), make([]error, t.Workers)
+	lost, faults := make([]float64, t.Runs), make([]error, t.Workers)
 	for w := range t.Workers {
 		workers.Go(func() {
 			defer model.Catch(&faults[w])
 			x := newProcess(t.program)
 			x.ctx = ctx
-			for run := int(next.Add(1)) - 1; run < t.runs && !x.stopped && faults[w] == nil; run = int(next.Add(1)) - 1 {
+			for run := int(next.Add(1)) - 1; run < t.Runs && !x.stopped && faults[w] == nil; run = int(next.Add(1)) - 1 {
 				lost[run], faults[w] = t.run(x, run), x.err()
 			}
 		})
@@ -343,13 +332,13 @@ func (t *narrator) narrate(ctx context.Context, run int) (*model.Story, error) {
 	ctx, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	x.ctx = ctx
-	x.keepLog(true)
+	x.log = newEventLog(t.program)
 	x.log.story, x.log.overflow = true, func() { end(errTooLong) }
 	t.run(x, run)
 	if x.stopped || x.err() != nil {
 		return nil, cmp.Or(x.err(), context.Cause(ctx))
 	}
-	s := &model.Story{Run: run, Runs: t.runs, Length: t.At}
+	s := &model.Story{Run: run, Runs: t.Runs, Length: t.At}
 	for i := range t.program.parts {
 		if t.program.parts[i].static && x.answers.evs[0].own[i] == model.Down {
 			name, kind := t.program.name(int32(i))

@@ -83,16 +83,12 @@ const (
 // tryInitiators finds the impacts of all initiating events, and how long each of them lasts.
 func (p *program) tryInitiators(x *process) []impact {
 	var all []impact
-	type class struct { // alike parts of a group do the same
-		factor uint64
-		clock  int32
-	}
 	type result struct{ initiator, first, end int }
-	tried := map[class]result{}
+	tried := map[[2]uint64]result{} // by factor and clock: alike parts of a group do the same
 	x.logging = true
 	for n := range p.initiators {
 		o, first := &p.initiators[n], len(all)
-		like := class{x.modules[o.module].factor, o.clock}
+		like := [2]uint64{x.modules[o.module].factor, uint64(o.clock)}
 		if same, known := tried[like]; known {
 			all = append(all, all[same.first:same.end]...)
 			o.stay, o.looks = p.initiators[same.initiator].stay, p.initiators[same.initiator].looks

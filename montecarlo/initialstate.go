@@ -177,7 +177,7 @@ const (
 type warmUp struct{ time, events float64 }
 
 // planWarmUps chooses the lengths of the warm-ups.
-func (p *program) planWarmUps(effort float64) {
+func (p *program) planWarmUps() {
 	for _, set := range p.sets {
 		rate := 0.0 // about, of changes of state
 		for _, part := range set.Parts {
@@ -191,10 +191,7 @@ func (p *program) planWarmUps(effort float64) {
 		}
 		time := warmCycles * p.relaxationTime(set)
 		if rate > 0 {
-			time = min(time, mostWarm/float64(len(p.sets))/rate)
-			if effort > 0 {
-				time = min(time, effort/warmRuns/(1+newStates(set))/rate)
-			}
+			time = min(time, mostWarm/float64(len(p.sets))/rate, p.effort/warmRuns/(1+newStates(set))/rate)
 		}
 		p.warmUps = append(p.warmUps, warmUp{time, meanWarm * time * rate})
 		p.warmUpEvents += meanWarm * time * rate
@@ -204,7 +201,7 @@ func (p *program) planWarmUps(effort float64) {
 
 // planLead finds the time that a plain run of the long run takes to forget that no deploy was bad before it began, no repair waited
 // for its shift, and no outage had a length.
-func (p *program) planLead(effort float64) {
+func (p *program) planLead() {
 	const forgotten = 1e-9 // the chance that a bad deploy stays for longer
 	slowest, queue, deploys := 0.0, 0.0, 0.0
 	for _, d := range p.sys.Deploys {
@@ -225,7 +222,7 @@ func (p *program) planLead(effort float64) {
 			slowest = max(slowest, time)
 		}
 	}
-	if p.lead = min(deploys+warmCycles*(slowest+queue), min(mostWarm, effort/warmRuns)/p.eventRate()); p.weekly {
+	if p.lead = min(deploys+warmCycles*(slowest+queue), min(mostWarm, p.effort/warmRuns)/p.eventRate()); p.weekly {
 		p.lead += model.Week
 	}
 	longest := 0.0

@@ -105,21 +105,16 @@ func (o *initiatorSampler) at(u float64) int {
 func (p *program) chooseInitiators(x *process) {
 	p.impacts = make([][]impact, len(p.sys.Targets))
 	p.listInitiators(x)
-	kinds, some := map[int32]float64{}, false
-	for i := range p.initiators {
-		if o := &p.initiators[i]; o.law == nil {
-			kinds[o.kind] += p.concerns(o)
-			some = true
+	n, kinds, singles := len(p.initiators), map[int32]float64{}, p.singleImpacts(x)
+	for _, o := range p.initiators {
+		if p.failureRate, p.longestStay = p.failureRate+o.rate, max(p.longestStay, o.stay); o.law == nil {
+			kinds[o.kind] += p.concerns(&o)
 		}
 	}
-	if len(p.initiators) == 0 {
+	if len(kinds) == 0 {
 		return
 	}
-	singles := p.singleImpacts(x)
-	if !some {
-		return
-	}
-	wide, begin, often, recovering := make([]float64, len(p.initiators)), make([]float64, len(p.initiators)), make([]float64, len(p.initiators)), make([]float64, len(p.initiators))
+	wide, begin, often, recovering := make([]float64, n), make([]float64, n), make([]float64, n), make([]float64, n)
 	for i, o := range p.initiators {
 		if o.law == nil {
 			wide[i] = (p.concerns(&o)/kinds[o.kind]/float64(len(kinds)) + singles[i]) / 2
@@ -127,18 +122,12 @@ func (p *program) chooseInitiators(x *process) {
 		}
 	}
 	wide, often, recovering = shares(wide), shares(often), shares(recovering)
-	for i := range begin {
-		if p.initiators[i].law == nil {
-			begin[i] = often[i]/2 + recovering[i]/6 + wide[i]/3
-		}
-	}
-	rate := 0.0
-	for _, o := range p.initiators {
-		rate += o.rate
-	}
 	p.branching.events = leastEvents
 	for i, o := range p.initiators {
-		p.branching.events += 2 * begin[i] * o.stay * rate // others fail, and are repaired
+		if o.law == nil {
+			begin[i] = often[i]/2 + recovering[i]/6 + wide[i]/3
+		}
+		p.branching.events += 2 * begin[i] * o.stay * p.failureRate // others fail, and are repaired
 		p.cost += begin[i] * o.looks / looksPerEvent
 		if set := p.rules[p.modules[o.module].rule].set; set != nil {
 			p.cost += begin[i] * newStates(set)

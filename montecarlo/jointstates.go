@@ -5,6 +5,7 @@ import (
 	"math"
 	"reflect"
 	"slices"
+	"sort"
 
 	"nines/model"
 	"nines/model/dist"
@@ -15,7 +16,6 @@ type jointTable struct {
 	*rule
 	index map[string]int32
 	home  int32
-	every []int32 // its states
 }
 
 // A jointState is what an event needs of a state of a module.
@@ -110,11 +110,11 @@ func (x *process) fillTables() {
 	x.states, x.known, x.ways, x.kept = x.states[:0], x.known[:0], x.ways[:0], 0
 	for i := range x.tables {
 		t := &x.tables[i]
-		t.index, t.every = map[string]int32{}, nil
+		t.index = map[string]int32{}
 		t.home = x.state(int32(i), t.start())
 		x.open(int32(i), t.home)
 	}
-	x.room = x.kept + max(mostKept/8, mostKept/max(1, x.p.programs/4))
+	x.room = x.kept + max(mostKept/8, mostKept/max(1, x.p.beside/4))
 }
 
 // state is the number of a state of a rule.
@@ -224,16 +224,9 @@ func asAlias(all []transition) float64 {
 
 // wayOf is the transition of a state by a clock, -1 if that does not run. Those of a kind stand in the order of the clocks.
 func (x *process) wayOf(first, count, clock int32) int32 {
-	for count > 0 {
-		half := count / 2
-		switch c := x.ways[first+half].clock; {
-		case c == clock:
-			return first + half
-		case c < clock:
-			first, count = first+half+1, count-half-1
-		default:
-			count = half
-		}
+	i, found := sort.Find(int(count), func(i int) int { return int(clock - x.ways[int(first)+i].clock) })
+	if found {
+		return first + int32(i)
 	}
 	return -1
 }

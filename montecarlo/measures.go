@@ -272,10 +272,7 @@ func complement(p float64) float64 { return 1 - p }
 // longestRecovery is the longest mean time in which everything is as new again, s; for
 // sets of parts that interact the sum of those of all.
 func (p *program) longestRecovery() float64 {
-	longest := 0.0
-	for i := range p.initiators {
-		longest = max(longest, p.initiators[i].stay)
-	}
+	longest := p.longestStay
 	for _, set := range p.sets {
 		queue := 0.0
 		for _, part := range set.Parts {

@@ -41,10 +41,10 @@ type rule struct {
 }
 
 // addModules divides the system into modules.
-func (p *program) addModules(planned bool) {
+func (p *program) addModules() {
 	inSet := make([]bool, len(p.parts))
 	add := func(m module, r *rule) {
-		r.graph, r.planned, r.timed = p.graph, planned, r.remembers()
+		r.graph, r.planned, r.timed = p.graph, p.planned, r.remembers()
 		if m.set == model.None && r.set != nil {
 			r.findFirst()
 		}

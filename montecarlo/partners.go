@@ -145,16 +145,12 @@ func (l *partnerSet) has(part int32) bool { return l.seen != nil && l.seen[part]
 func (l *partnerSet) draw(p *program, s *stream) int32 {
 	kind := l.kinds[s.laws.IntN(len(l.kinds))]
 	left := s.laws.IntN(int(l.count[kind]))
-	for _, part := range l.members {
-		if p.kinds[part] != kind {
-			continue
+	return l.members[slices.IndexFunc(l.members, func(part int32) bool {
+		if p.kinds[part] == kind {
+			left--
 		}
-		if left == 0 {
-			return part
-		}
-		left--
-	}
-	panic("unreachable: so many are of the kind")
+		return left < 0
+	})]
 }
 
 // share is the chance of draw.

@@ -36,11 +36,7 @@ func (x *process) step(p *pool, most float64) bool {
 		x.trim()
 	}
 	back, fail := x.rates(p)
-	stay := x.ahead
-	if x.ahead = 1; !x.meanStays {
-		stay = x.stream.laws.ExpFloat64()
-	}
-	stay /= fail + back
+	stay := x.nextStay(fail + back)
 	if x.passed = stay; len(x.timed) > 0 {
 		x.passed = min(stay, x.next-x.now, max(0, x.nextWear()-x.now))
 	}
@@ -58,16 +54,39 @@ func (x *process) step(p *pool, most float64) bool {
 		x.wearOut()
 	default:
 		x.now += stay
-		if u := x.stream.Float64() * (fail + back); u < back {
-			x.recover(u)
-		} else if module, way := x.drawFailure(p, fail); !x.ways[way].wears { // which comes at its time
-			x.take(module, way)
-		}
+		x.jump(p, back, fail)
 	}
 	if len(x.timed) > 0 {
 		x.settle()
 	}
 	return x.events < x.check || x.goesOn()
+}
+
+// nextStay is the time to the next event that has no memory, all of which come at a rate.
+func (x *process) nextStay(rate float64) float64 {
+	stay := x.ahead
+	if x.ahead = 1; !x.meanStays {
+		stay = x.stream.laws.ExpFloat64()
+	}
+	return stay / rate
+}
+
+// jump draws that event, a recovery or a failure in a pool, and lets it happen.
+func (x *process) jump(p *pool, back, fail float64) {
+	var module, way int32
+	if u := x.stream.Float64() * (fail + back); u < back {
+		module = x.drawAway(u)
+		s := &x.states[x.modules[module].state]
+		way = x.drawWay(s.first+s.failures, s.others)
+	} else if module, way = x.drawFailure(p, fail); x.ways[way].wears { // which comes at its time
+		return
+	}
+	if to := x.ways[way].to; to >= 0 && x.modules[module].simple && x.states[to].open && x.log == nil { // all that take would do
+		x.events++
+		x.put(module, to)
+	} else {
+		x.take(module, way)
+	}
 }
 
 // rates are those of all recoveries and of all failures in a pool. What is away outside of it must be held.
@@ -143,10 +162,11 @@ const (
 	leastBranches    = 16 // where there is much to simulate
 	fewBranches      = 256
 	mostBranches     = 2048
-	leastEvents      = 8 // of a branch, about
+	firstRuns        = 16 // that the effort for the first figures must pay for
+	leastEvents      = 8  // of a branch, about
 )
 
-func (p *program) planBranching(x *process, effort float64) {
+func (p *program) planBranching(x *process) {
 	b := &p.branching
 	b.clusters, b.sets, b.warm = nil, nil, 0
 	var all, path []int32
@@ -200,10 +220,8 @@ func (p *program) planBranching(x *process, effort float64) {
 	for _, set := range b.sets {
 		b.warm += p.warmUps[set].events
 	}
-	b.count = min(max(fewBranches, len(p.initiators), int(b.warm/4)), mostBranches)
-	if few := effort / warmRuns / b.events / p.cost; effort > 0 && few < float64(b.count) {
-		b.count = max(leastBranches, int(few))
-	}
+	affordable := max(leastBranches, p.effort/firstRuns/b.events/p.cost)
+	b.count = int(min(max(fewBranches, float64(len(p.initiators)), b.warm/4), mostBranches, affordable))
 	if len(p.statics) > 0 {
 		b.count = min(b.count, 2*leastBranches)
 	}

@@ -70,7 +70,6 @@ type process struct {
 	sums      []vector  // of the targets
 	window    []vector  // and of a window
 	log       *eventLog // nil: none is kept
-	spare     *eventLog // one for later
 
 	branches branches
 	comes    func(model.Prob) bool // decides what is left to chance
@@ -166,10 +165,6 @@ func (x *process) change(module, to, clock int32) {
 	m := &x.modules[module]
 	if !x.states[to].open {
 		x.open(m.rule, to)
-	}
-	if m.simple && !x.logging && x.log == nil {
-		x.put(module, to)
-		return
 	}
 	if r := x.tables[m.rule].rule; r.standbys != nil && int(clock) >= len(r.set.Parts)*clocksPerPart {
 		if group := r.set.Takeover(x.known[m.state].joint, x.known[to].joint, int(clock)); group != model.None {

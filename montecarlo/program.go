@@ -13,17 +13,13 @@ import (
 
 // A program is a system laid out for the event loop.
 type program struct {
-	sys          *model.System
+	*subsystem
 	graph        *graph
 	parts        []part
 	statics      []int   // parts that are drawn at the start
 	everySet     []int   // numbers of the sets
 	soon         float64 // s, after which time is counted anew for the sake of what is short
 	scopes       []scope // of the targets
-	targets      []int   // in the whole system, of each of its own
-	data         bool    // the system is that of the data of a store
-	programs     int     // programs of the same simulation
-	effort       float64 // events for its first figures; 0: as many as it takes
 	unplanned    *graph  // that without announced work, which alone counts; else nil
 	sets         []*model.Coupled
 	warmUps      []warmUp // of the sets
@@ -44,6 +40,8 @@ type program struct {
 	kinds          []int32   // of the parts
 	partners       [][]int32 // of each part
 	initiators     []initiator
+	failureRate    float64          // of all initiators together
+	longestStay    float64          // s, of any of them
 	firstInitiator []int32          // of each module, and the number of all
 	byImpact       initiatorSampler // what may fail, whatever is away
 	impacts        [][]impact       // of the targets, summed by figure and magnitude
@@ -61,8 +59,8 @@ type part struct {
 }
 
 func compile(ctx context.Context, piece *subsystem) (*program, error) {
-	sys := piece.System
-	p := &program{sys: sys, graph: newGraph(sys), targets: piece.targets, data: piece.data, programs: piece.beside, effort: piece.effort, cost: 1}
+	sys := piece.sys
+	p := &program{subsystem: piece, graph: newGraph(sys), cost: 1}
 	if piece.planned {
 		p.unplanned = newGraph(sys.Unannounced())
 	}
@@ -87,27 +85,27 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 			p.statics = append(p.statics, i)
 		}
 	}
-	p.planWarmUps(piece.effort)
+	p.planWarmUps()
 	for i := range sys.Targets {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
 		p.scopes = append(p.scopes, p.scope(&sys.Targets[i]))
 	}
-	p.addModules(piece.planned)
+	p.addModules()
 	p.findSoon()
 	p.addBuffers()
 	p.planWeek()
-	p.planLead(cmp.Or(piece.effort, math.Inf(1)))
+	p.planLead()
 	p.findPartners()
 	p.chooseAims()
 	x := newProcess(p)
 	x.planning = true
 	p.chooseInitiators(x)
-	p.planBranching(x, piece.effort)
+	p.planBranching(x)
 	if p.branching.strata = p.chooseStrata(x); p.branching.strata.states != nil {
 		p.addImpactsOfStrata(x)
-		p.planBranching(x, piece.effort)
+		p.planBranching(x)
 	}
 	if x.planning = false; x.err() == nil { // else a run may never come to where it does not settle
 		p.planner = x

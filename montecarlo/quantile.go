@@ -2,6 +2,7 @@ package montecarlo
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"sort"
@@ -32,14 +33,12 @@ type step struct {
 // 1998). They may be more than the numbers: to cut them there would make the
 // intervals of numbers that are independent too wide.
 func (d *quantileSketch) curve(confidence float64) curve {
-	d.compact()
 	var c curve
 	var sum bin
 	worth := d.worth(confidence)
-	for i := range d.bins {
-		b := &d.bins[i]
+	for _, b := range d.sorted() {
 		before := d.share(sum.count)
-		sum.add(b)
+		sum.add(&b)
 		c = append(c, step{b.low, b.high, before, d.share(sum.count), d.trials(&sum, worth), b.count})
 	}
 	return c
@@ -64,7 +63,7 @@ func (d *quantileSketch) worth(confidence float64) float64 {
 		return 1
 	}
 	q := 0.5 + confidence/2
-	ratio := distuv.UnitNormal.Quantile(q) / distuv.StudentsT{Sigma: 1, Nu: max(1, float64(d.runs-1))}.Quantile(q)
+	ratio := distuv.UnitNormal.Quantile(q) / student(float64(d.runs-1), q)
 	return ratio * ratio
 }
 
@@ -72,14 +71,11 @@ func (d *quantileSketch) worth(confidence float64) float64 {
 // (Kaplan and Meier 1958). The trials are those that Greenwood's variance
 // leaves (Dorey and Korn 1987); without cut times they are the numbers.
 func survivors(ended, cut *quantileSketch) curve {
-	ended.compact()
-	cut.compact()
 	var c curve
 	alive, ones := 1.0, 0.0
 	risk, all := float64(ended.count+cut.count), float64(ended.count+cut.count)
-	left := cut.bins
-	for i := range ended.bins {
-		b := &ended.bins[i]
+	left := cut.sorted()
+	for i, b := range ended.sorted() {
 		for len(left) > 0 && left[0].low < b.low {
 			risk -= float64(left[0].count)
 			left = left[1:]
@@ -201,9 +197,8 @@ func (c curve) first(is func(*step) bool) int {
 type quantileSketch struct {
 	runs    int64 // those with no number too
 	count   int64
-	squares int64 // sum over the runs of N²
-	bins    []bin // in rising order
-	fresh   []bin // numbers that are not in the bins yet
+	squares int64          // sum over the runs of N²
+	bins    map[uint64]bin // by the leading bits of their numbers
 }
 
 // A bin of a quantile sketch. The sums are of what C, C² and C N gain from bin to bin.
@@ -215,73 +210,42 @@ type bin struct {
 // binBits are the bits of a number that do not choose its bin.
 const binBits = 52 - 10
 
-func (b *bin) key() uint64 { return math.Float64bits(b.low) >> binBits }
-
 // add adds the sums of another bin.
 func (b *bin) add(more *bin) {
 	b.count, b.square, b.cross = b.count+more.count, b.square+more.square, b.cross+more.cross
 }
 
-// mostFresh is large enough that sorting in costs little beside sorting.
-const mostFresh = 1 << 10
-
 // add adds the numbers of a run, which it sorts.
 func (d *quantileSketch) add(run ...float64) {
 	slices.Sort(run)
 	n := int64(len(run))
-	d.runs++
-	d.count += n
-	d.squares += n * n
+	d.runs, d.count, d.squares = d.runs+1, d.count+n, d.squares+n*n
 	for i, x := range run {
-		d.fresh = append(d.fresh, bin{x + 0, x + 0, 1, 2*int64(i) + 1, n}) // -0 + 0 is 0
+		d.put(bin{x + 0, x + 0, 1, 2*int64(i) + 1, n}) // -0 + 0 is 0
 	}
-	if len(d.fresh) >= mostFresh {
-		d.compact()
-	}
-}
-
-// compact puts the fresh numbers into the bins.
-func (d *quantileSketch) compact() {
-	slices.SortFunc(d.fresh, func(a, b bin) int { return cmp.Compare(a.low, b.low) })
-	d.join(d.fresh)
-	d.fresh = d.fresh[:0]
 }
 
 // merge adds the sample of other.
 func (d *quantileSketch) merge(other *quantileSketch) {
-	other.compact()
-	d.compact()
-	d.runs += other.runs
-	d.count += other.count
-	d.squares += other.squares
-	d.join(other.bins)
-}
-
-// join merges bins in rising order with those that there are.
-func (d *quantileSketch) join(more []bin) {
-	if len(more) == 0 {
-		return
-	}
-	old := d.bins
-	d.bins = make([]bin, 0, len(old)+min(len(more), mostFresh))
-	for len(old) > 0 || len(more) > 0 {
-		if len(more) == 0 || len(old) > 0 && old[0].low <= more[0].low {
-			d.put(&old[0])
-			old = old[1:]
-		} else {
-			d.put(&more[0])
-			more = more[1:]
-		}
+	d.runs, d.count, d.squares = d.runs+other.runs, d.count+other.count, d.squares+other.squares
+	for _, b := range other.bins {
+		d.put(b)
 	}
 }
 
-// put appends a bin, or adds it to the last one if that is the same.
-func (d *quantileSketch) put(b *bin) {
-	if last := len(d.bins) - 1; last >= 0 && d.bins[last].key() == b.key() {
-		to := &d.bins[last]
-		to.high = max(to.high, b.high)
-		to.add(b)
-		return
+// put adds a bin to that of the same numbers.
+func (d *quantileSketch) put(b bin) {
+	key := math.Float64bits(b.low) >> binBits
+	if old, found := d.bins[key]; found {
+		b.low, b.high = min(b.low, old.low), max(b.high, old.high)
+		b.add(&old)
+	} else if d.bins == nil {
+		d.bins = map[uint64]bin{}
 	}
-	d.bins = append(d.bins, *b)
+	d.bins[key] = b
+}
+
+// sorted gives the bins in rising order.
+func (d *quantileSketch) sorted() []bin {
+	return slices.SortedFunc(maps.Values(d.bins), func(a, b bin) int { return cmp.Compare(a.low, b.low) })
 }

@@ -30,8 +30,6 @@ func TestDigest(t *testing.T) {
 	for _, i := range r.Perm(5) {
 		joined.merge(&pieces[i])
 	}
-	whole.compact()
-	joined.fresh, whole.fresh = nil, nil
 	if !reflect.DeepEqual(joined, whole) {
 		t.Error("the pieces make another digest than the whole")
 	}

@@ -164,31 +164,15 @@ func (x *process) runMemoryless(end float64) {
 			x.trim()
 		}
 		back, fail := x.rates(all)
-		stay := x.ahead
-		if x.ahead = 1; !x.meanStays {
-			stay = x.stream.laws.ExpFloat64()
-		}
-		if stay /= fail + back; !(stay <= end-x.elapsed) {
+		stay := x.nextStay(fail + back)
+		if !(stay <= end-x.elapsed) {
 			a.spend(x.row, end-x.elapsed)
 			x.elapsed = end
 			return
 		}
 		a.spend(x.row, stay)
 		x.elapsed += stay
-		var module, way int32
-		if u := x.stream.Float64() * (fail + back); u < back {
-			module = x.drawAway(u)
-			s := &x.states[x.modules[module].state]
-			way = x.drawWay(s.first+s.failures, s.others)
-		} else {
-			module, way = x.drawFailure(all, fail)
-		}
-		if to := x.ways[way].to; to >= 0 && x.modules[module].simple && x.states[to].open {
-			x.events++
-			x.put(module, to)
-		} else {
-			x.take(module, way)
-		}
+		x.jump(all, back, fail)
 		if e := a.slot(x.key); e.key != x.key || e.row != x.row+1 || len(x.taken) > 0 {
 			x.observe()
 		}

@@ -258,9 +258,7 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 				continue
 			}
 			if first.renews && p.mortal() {
-				lives := s.add(lifetime, p, first.processes)
-				lives.distributionOnly = true
-				lives.keep(true)
+				s.add(lifetime, p, first.processes).distributionOnly = true
 			}
 			for _, length := range s.Windows {
 				study := s.add(windows, p, first.processes)
@@ -297,7 +295,6 @@ func (s *simulation) planLong(p *program, processes []*process) (first *study, e
 	first.renews = kind == branched && p.renews()
 	if !first.renews && p.mortal() && s.wants(nil, model.MTTF, model.MTTDL) {
 		first.lives = s.add(lifetime, p, processes)
-		first.lives.keep(s.Windows != nil)
 		first.lives.fallback = kind == branched
 	}
 	return first, nil
@@ -312,7 +309,9 @@ func (s *simulation) add(k kind, p *program, processes []*process) *study {
 	for _, t := range p.sys.Targets {
 		study.counts = append(study.counts, s.questions != nil || s.counted[t.Name] || slices.Contains(s.Measures, model.Failures))
 	}
-	if k == longRun {
+	if k == lifetime && s.Windows != nil && !p.data {
+		study.records = make([]record, n)
+	} else if k == longRun {
 		study.end, study.anyLength = p.horizon(s.Horizon), s.Horizon == 0
 	}
 	s.studies = append(s.studies, study)

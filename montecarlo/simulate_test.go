@@ -187,18 +187,18 @@ func TestExtract(t *testing.T) {
 	}
 	for k, cluster := range all {
 		p := extract(sys, cluster)
-		if want := [...]int{3, 2, 2}[k]; len(p.Parts) != want {
-			t.Errorf("%s: got %d parts, want %d", p.Targets[0].Name, len(p.Parts), want)
+		if want := [...]int{3, 2, 2}[k]; len(p.sys.Parts) != want {
+			t.Errorf("%s: got %d parts, want %d", p.sys.Targets[0].Name, len(p.sys.Parts), want)
 		}
-		for i := range p.Parts {
-			if in := p.Parts[i].Place; in != model.None && p.Parts[in].Name != "p1" {
-				t.Errorf("%s is in %s, want p1", p.Parts[i].Name, p.Parts[in].Name)
+		for i := range p.sys.Parts {
+			if in := p.sys.Parts[i].Place; in != model.None && p.sys.Parts[in].Name != "p1" {
+				t.Errorf("%s is in %s, want p1", p.sys.Parts[i].Name, p.sys.Parts[in].Name)
 			}
 		}
-		for i := range p.Nodes {
-			for _, child := range p.Nodes[i].Children {
-				if child >= len(p.Nodes) {
-					t.Errorf("node %d has the child %d of %d", i, child, len(p.Nodes))
+		for i := range p.sys.Nodes {
+			for _, child := range p.sys.Nodes[i].Children {
+				if child >= len(p.sys.Nodes) {
+					t.Errorf("node %d has the child %d of %d", i, child, len(p.sys.Nodes))
 				}
 			}
 		}

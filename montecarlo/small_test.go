@@ -119,7 +119,8 @@ func TestProportion(t *testing.T) {
 		{9, 10, 0.95, 0.554984, 0.99747142145554},
 		{0, 1e9, 0.99, 0, 4.60517018e-9},
 	} {
-		low, high := proportion(c.k, c.n, c.confidence)
+		e := chance(c.k, c.n, c.confidence)
+		low, high := e.low, e.high
 		if math.Abs(low-c.low) > 1e-6*c.low || math.Abs(high-c.high) > 1e-6*c.high {
 			t.Errorf("%g of %g: got %.15g to %.15g, want %.15g to %.15g", c.k, c.n, low, high, c.low, c.high)
 		}

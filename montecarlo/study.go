@@ -4,8 +4,6 @@ import (
 	"context"
 	"math"
 	"slices"
-	"sync"
-	"sync/atomic"
 
 	"nines/model"
 )
@@ -314,8 +312,9 @@ type batch struct {
 	moments []moments
 	records []record
 	events  int64
-	cut     bool // by the context, or by a fault
+	cut     bool // by the context
 	fault   error
+	done    chan struct{} // closed when it is
 }
 
 // ahead is how many batches for each worker may be done before an earlier one is.
@@ -324,51 +323,42 @@ const ahead = 16
 // runStage goes on with the stage to before a batch, or until ctx is done: then its first
 // batches have been added, without gaps. It calls told after each.
 func (s *study) runStage(ctx context.Context, end int, seed uint64, told func()) {
-	results, tickets, stop := make(chan *batch), make(chan struct{}, ahead*len(s.processes)), make(chan struct{})
-	var taken atomic.Int64
-	taken.Store(int64(s.stage.next))
-	var workers sync.WaitGroup
-	for w := range s.processes {
-		workers.Go(func() {
-			for {
-				select {
-				case tickets <- struct{}{}:
-				case <-stop:
-					return
-				}
-				c := &batch{index: int(taken.Add(1)) - 1}
-				if c.index >= end {
-					return
-				}
-				s.runBatch(ctx, w, c, seed)
-				results <- c
-			}
-		})
-	}
-	go func() {
-		workers.Wait()
-		close(results)
-	}()
-	early, cut := map[int]*batch{}, false
-	for c := range results {
-		early[c.index] = c
-		for c := early[s.stage.next]; c != nil && !cut; c = early[s.stage.next] {
-			if cut = c.cut; cut {
-				s.fault = c.fault
-				close(stop)
-				break
-			}
-			delete(early, c.index)
-			s.events += c.events
-			s.batchSums.push(block{first: s.stage.base + c.index, sums: c.moments})
-			for t := range c.records {
-				s.records[t].merge(&c.records[t])
-			}
-			s.stage.next = c.index + 1
-			s.runs = s.stage.bound(s.stage.next)
-			<-tickets
-			told()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	todo, inOrder := make(chan *batch, ahead*len(s.processes)), make(chan *batch, ahead*len(s.processes))
+	go func(index int) {
+		for ; index < end && ctx.Err() == nil; index++ {
+			c := &batch{index: index, done: make(chan struct{})}
+			inOrder <- c
+			todo <- c
 		}
+		close(todo)
+		close(inOrder)
+	}(s.stage.next)
+	for worker := range s.processes {
+		go func() {
+			for c := range todo {
+				s.runBatch(ctx, worker, c, seed)
+				close(c.done)
+			}
+		}()
+	}
+	for c := range inOrder {
+		if <-c.done; c.index != s.stage.next { // an earlier one was cut
+			continue
+		}
+		if s.fault = c.fault; c.cut || c.fault != nil {
+			stop()
+			continue
+		}
+		s.events += c.events
+		s.batchSums.push(block{first: s.stage.base + c.index, sums: c.moments})
+		for t := range c.records {
+			s.records[t].merge(&c.records[t])
+		}
+		s.stage.next = c.index + 1
+		s.runs = s.stage.bound(s.stage.next)
+		told()
 	}
 	s.sum()
 }
@@ -388,13 +378,16 @@ func (s *study) failure() error {
 
 // runBatch does the runs of a batch.
 func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64) {
-	defer func() { c.cut = c.cut || c.fault != nil }()
 	defer model.Catch(&c.fault)
 	if s.processes[worker] == nil {
 		s.processes[worker] = newProcess(s.program)
 	}
 	x := s.processes[worker]
-	x.keepLog(s.kind == windows)
+	if s.kind != windows {
+		x.log = nil
+	} else if x.log == nil {
+		x.log = newEventLog(s.program)
+	}
 	x.meanStays, x.weighted = s.meanStays(), s.kind == longRun
 	x.ctx, x.check, x.stopped = ctx, 0, ctx.Err() != nil
 	for t := range x.lives {
@@ -408,50 +401,17 @@ func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64)
 	}
 	for run := s.stage.bound(c.index); run < s.stage.bound(c.index+1) && !x.stopped; run++ {
 		x.stream.start(seed, s.number, uint64(run))
-		s.run(x)
-		for t := range x.sums {
-			if !x.stopped && !s.abandoned[t] {
+		if s.run(x); s.kind == windows && !x.stopped {
+			x.finishOutages(s.most)
+		}
+		for t := range x.sums { // of a batch that is cut nothing counts
+			if !s.abandoned[t] {
 				c.moments[t].add(&x.sums[t])
 			}
-		}
-		if s.records != nil {
-			if s.kind == windows && !x.stopped {
-				x.finishOutages(s.most)
-			}
-			for t := range x.sums {
-				switch {
-				case x.stopped:
-				case s.kind == windows:
-					r, j, limits := &c.records[t], x.log, s.limits[t]
-					down := j.downtimes[t]
-					if r.met == nil {
-						r.met = make([]bin, len(limits))
-					}
-					for i, l := range limits {
-						met := int64(0)
-						for _, d := range down {
-							if l.atLeast && d >= l.time*(1-slack) || !l.atLeast && d <= l.time*(1+slack) {
-								met++
-							}
-						}
-						r.met[i].add(&bin{count: met, square: met * met, cross: met * int64(len(down))})
-					}
-					r.downtimes.add(down...)
-					r.outageCounts.add(j.outageCounts[t]...)
-					j.lengths = j.lengths[:0]
-					for _, o := range j.done[t] {
-						j.lengths = append(j.lengths, o.lasts)
-						r.add(o.by, causeCount{begins: 1})
-						r.add(o.to, causeCount{ends: 1})
-					}
-					if o := j.present[t]; o.begin >= 0 {
-						j.lengths = append(j.lengths, math.Inf(1))
-						r.add(o.by, causeCount{begins: 1})
-					}
-					r.outage.add(j.lengths...)
-				case x.lives[t].mortal:
-					c.records[t].addLife(&x.lives[t], x.sums[t][endless] > 0)
-				}
+			if s.kind == windows {
+				c.records[t].addWindows(x.log, t, s.limits[t])
+			} else if s.records != nil && x.lives[t].mortal {
+				c.records[t].addLife(&x.lives[t], x.sums[t][endless] > 0)
 			}
 		}
 	}

@@ -8,12 +8,12 @@ import (
 
 // A subsystem is what some targets of a system depend on, as a system of its own.
 type subsystem struct {
-	*model.System
+	sys     *model.System
 	targets []int   // in the whole, of each of its own
 	data    bool    // it is that of the data of a store
 	planned bool    // it tells what announced work takes, and nothing else
 	beside  int     // subsystems that are simulated
-	effort  float64 // events for its first figures; 0: as many as it takes
+	effort  float64 // events for its first figures
 }
 
 // extract cuts out of sys what some targets depend on.
@@ -24,7 +24,7 @@ func extract(sys *model.System, targets []int) *subsystem {
 		r.add(sys.Targets[t].Node)
 		own = append(own, sys.Targets[t])
 	}
-	return &subsystem{System: sys.Extract(indices(r.parts), indices(r.nodes), own), targets: targets}
+	return &subsystem{sys: sys.Extract(indices(r.parts), indices(r.nodes), own), targets: targets, effort: math.Inf(1)}
 }
 
 // indices are those of what is true.

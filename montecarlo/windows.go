@@ -8,13 +8,6 @@ import (
 	"nines/model"
 )
 
-// keep lets a study keep records, if they are wanted.
-func (s *study) keep(records bool) {
-	if records {
-		s.records = make([]record, len(s.totals))
-	}
-}
-
 // budgets are the shares of the requests that may fail by the usual targets of
 // availability.
 var budgets = [...]float64{0.01, 0.005, 0.001, 0.0005, 0.0001}
@@ -24,8 +17,8 @@ const mostPerRun = 1 << 12
 
 // lasts gives the windows of a study their length. Where runs must warm up first each has as many as take as many changes of state.
 func (s *study) lasts(length float64) {
-	s.each, s.perRun, s.limits = length, 1, make([][]limit, len(s.totals))
-	if s.keep(true); s.program.warmUpEvents > 0 {
+	s.each, s.perRun, s.limits, s.records = length, 1, make([][]limit, len(s.totals)), make([]record, len(s.totals))
+	if s.program.warmUpEvents > 0 {
 		s.perRun = int(max(1, min(math.Ceil(s.program.warmUpEvents/s.program.eventRate()/length), mostPerRun)))
 	}
 }
@@ -77,7 +70,7 @@ func (f *finding) addDistributions(s *study, t int, confidence float64) {
 		}
 	case s.program.scopes[t].history && r.ended.count > 0:
 		c := survivors(&r.ended, &r.cut)
-		if last := len(r.cut.bins) - 1; last >= 0 && math.IsInf(r.cut.bins[last].high, 1) {
+		if slices.ContainsFunc(r.cut.sorted(), func(b bin) bool { return math.IsInf(b.high, 1) }) {
 			return // some never fail
 		}
 		spread := c.spread(r.ended.count+r.cut.count, s.sample(t, confidence).life(), confidence, math.Inf(1))
@@ -145,10 +138,7 @@ func (r *record) add(thing int32, more causeCount) {
 	if r.causes == nil {
 		r.causes = map[int32]causeCount{}
 	}
-	b := r.causes[thing]
-	b.begins += more.begins
-	b.ends += more.ends
-	r.causes[thing] = b
+	r.causes[thing] = causeCount{r.causes[thing].begins + more.begins, r.causes[thing].ends + more.ends}
 }
 
 // A limit is what the down time of a window is held against.
@@ -160,6 +150,36 @@ type limit struct {
 
 // slack is the relative error of a time that is a sum of times.
 const slack = 1e-12
+
+// addWindows adds the windows and the outages of a target in a run.
+func (r *record) addWindows(log *eventLog, target int, limits []limit) {
+	down := log.downtimes[target]
+	if r.met == nil {
+		r.met = make([]bin, len(limits))
+	}
+	for i, l := range limits {
+		met := int64(0)
+		for _, d := range down {
+			if l.atLeast && d >= l.time*(1-slack) || !l.atLeast && d <= l.time*(1+slack) {
+				met++
+			}
+		}
+		r.met[i].add(&bin{count: met, square: met * met, cross: met * int64(len(down))})
+	}
+	r.downtimes.add(down...)
+	r.outageCounts.add(log.outageCounts[target]...)
+	log.lengths = log.lengths[:0]
+	for _, o := range log.done[target] {
+		log.lengths = append(log.lengths, o.lasts)
+		r.add(o.by, causeCount{begins: 1})
+		r.add(o.to, causeCount{ends: 1})
+	}
+	if o := log.present[target]; o.begin >= 0 {
+		log.lengths = append(log.lengths, math.Inf(1))
+		r.add(o.by, causeCount{begins: 1})
+	}
+	r.outage.add(log.lengths...)
+}
 
 // addLife adds the life of a target that has had one.
 func (r *record) addLife(l *life, endless bool) {
