@@ -36,7 +36,7 @@ type knownAnswer struct {
 	row int32 // from 1 on, 0: none is known
 }
 
-// An answerRow has the targets that are not up and full, or of which requests fail.
+// An answerRow is what the targets get in a state. It lists only those that are down, degraded, or lose requests.
 type answerRow struct {
 	targets    []targetAnswer
 	unanswered []float64 // by the children of the buffers
@@ -74,7 +74,7 @@ func newAnswers(p *program) *answers {
 	return a
 }
 
-// hash stands for what a target gets, 0 for nothing to tell.
+// hash identifies the answer of a target; it is 0 for a healthy one.
 func (w *targetAnswer) hash() uint64 {
 	h := uint64(0)
 	for i, rate := range w.rates {
@@ -102,26 +102,26 @@ func (a *answers) forget() {
 	a.row = a.find()
 }
 
-// mostRows bounds the numbers that are kept of answers from one run to the next.
-const mostRows = 1 << 21
+// maxRows bounds the numbers that are kept of answers from one run to the next.
+const maxRows = 1 << 21
 
 // full says whether too much is remembered.
 func (a *answers) full() bool {
-	return len(a.rows)*(1+len(a.observers)) > mostRows || len(a.passages) > mostRows/16
+	return len(a.rows)*(1+len(a.observers)) > maxRows || len(a.passages) > maxRows/16
 }
 
 // find gives the row of what the targets get.
 func (a *answers) find() int32 {
 	hash := a.hash
 	for i, b := range a.buffers {
-		hash += mix(math.Float64bits(a.evs[b.evaluator].unanswered(b.node)) ^ mix(uint64(i)))
+		hash += mix(math.Float64bits(a.evs[b.evaluator].unansweredShare(b.node)) ^ mix(uint64(i)))
 	}
 	if row, known := a.alike[hash]; known {
 		return row
 	}
 	r := answerRow{}
 	for _, b := range a.buffers {
-		r.unanswered = append(r.unanswered, a.evs[b.evaluator].unanswered(b.node))
+		r.unanswered = append(r.unanswered, a.evs[b.evaluator].unansweredShare(b.node))
 	}
 	for t := range a.observers {
 		if w := &a.observers[t]; !w.up || w.dead || w.rates != (timeRates{}) {
@@ -158,22 +158,22 @@ func (a *answers) read(t int32) {
 	a.hash, a.hashes[t] = a.hash-a.hashes[t]+hash, hash
 }
 
-// look gives the row of the present state.
-func (x *process) look() int32 {
-	if x.inTime {
-		return x.lookInTime()
+// currentRow gives the row of the present state.
+func (x *process) currentRow() int32 {
+	if x.timeDependent {
+		return x.currentRowInTime()
 	}
-	return x.lookUp(x.key)
+	return x.rowOf(x.key)
 }
 
 // slot is the place of a state in the cache.
 func (a *answers) slot(key uint64) *knownAnswer { return &a.known[(key^key>>32)&(knownAnswers-1)] }
 
-func (x *process) lookUp(key uint64) int32 {
+func (x *process) rowOf(key uint64) int32 {
 	a := x.answers
 	e := a.slot(key)
 	if e.key != key || e.row == 0 {
-		x.tell()
+		x.syncStructure()
 		*e = knownAnswer{key, a.settle() + 1}
 	}
 	return e.row - 1
@@ -185,20 +185,20 @@ func (a *answers) of(row, target int32) *targetAnswer {
 	if i := sort.Search(len(all), func(i int) bool { return all[i].target >= target }); i < len(all) && all[i].target == target {
 		return &all[i]
 	}
-	return &well
+	return &healthy
 }
 
-// tell tells the structure of the modules that have changed.
-func (x *process) tell() {
+// syncStructure passes the changes of the modules on to the evaluators.
+func (x *process) syncStructure() {
 	for _, b := range x.p.buffers {
-		x.answers.evs[b.evaluator].setLasted(b.node, x.lasted(&b))
+		x.answers.evs[b.evaluator].setLasted(b.node, x.bufferedShare(&b))
 	}
 	for i, ev := range x.answers.evs {
 		ev.setPeriod(x.period)
 		for _, module := range x.changed {
 			m, at := &x.modules[module], &x.p.modules[module]
-			switch now, r := x.known[m.state].joint, x.tables[m.rule].rule; {
-			case m.state == m.told:
+			switch now, r := x.details[m.state].joint, x.tables[m.rule].rule; {
+			case m.state == m.synced:
 			case r.set == nil:
 				ev.addLive(int(at.deploys), r.live(now)-ev.live[at.deploys])
 			case at.part != model.None: // alike parts have the rule of one of them
@@ -212,7 +212,7 @@ func (x *process) tell() {
 	}
 	for _, module := range x.changed {
 		m := &x.modules[module]
-		m.late, m.told = false, m.state
+		m.changed, m.synced = false, m.state
 	}
 	x.changed = x.changed[:0]
 }
@@ -226,7 +226,7 @@ func (a *answers) spend(row int32, time float64) {
 	r.time += time
 }
 
-// pass counts a passage between two rows that are not the same, and gives its number.
+// pass counts a passage between two different rows, and returns it.
 func (a *answers) pass(from, to int32, weight float64) *passage {
 	slot := &a.quick[(uint32(from)*0x9e3779b1^uint32(to)*0x85ebca6b)>>22]
 	if *slot == 0 || a.passages[*slot-1].from != from || a.passages[*slot-1].to != to {
@@ -259,10 +259,10 @@ func (a *answers) newPassage(from, to int32) passage {
 	return p
 }
 
-// well is what a target gets of which there is nothing to tell.
-var well = targetAnswer{up: true}
+// healthy is the answer of a target that a row does not list.
+var healthy = targetAnswer{up: true}
 
-// compare gives the targets of which something may be told in one of two rows.
+// compare visits the targets that are listed in either of two different rows.
 func (a *answers) compare(from, to int32, visit func(target int32, was, now *targetAnswer)) {
 	if from == to {
 		return
@@ -271,8 +271,8 @@ func (a *answers) compare(from, to int32, visit func(target int32, was, now *tar
 		visit(t.target, a.of(from, t.target), a.of(to, t.target))
 	}
 	for _, t := range a.rows[to].targets {
-		if a.of(from, t.target) == &well {
-			visit(t.target, &well, a.of(to, t.target))
+		if a.of(from, t.target) == &healthy {
+			visit(t.target, &healthy, a.of(to, t.target))
 		}
 	}
 }

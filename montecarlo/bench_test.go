@@ -92,7 +92,7 @@ func benchmarkEvents(b *testing.B, sys *model.System, k kind) {
 	x := newProcess(p)
 	x.meanStays = (&study{kind: k, program: p, anyLength: true}).meanStays()
 	x.stream.start(1, 2, 3)
-	x.begin(true)
+	x.beginRun(true)
 	b.ReportAllocs()
 	first, started := x.events, cpuTime()
 	for span := 1000 / p.eventRate(); b.Loop(); {
@@ -110,7 +110,7 @@ func BenchmarkBranches(b *testing.B) {
 	b.ReportAllocs()
 	started := cpuTime()
 	for b.Loop() {
-		x.explore()
+		x.runBranches()
 	}
 	b.ReportMetric((cpuTime()-started)*1e9/float64(x.events), "cpu-ns/event")
 }

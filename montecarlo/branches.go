@@ -18,27 +18,27 @@ import (
 // (conditional expectation; forced transitions, Lewis and Böhm, Nuclear Engineering and Design 77, 1984; Russian
 // roulette, Kahn 1956). States count with their mean stay.
 
-// branches are what the branches of a run need.
+// branches is the state of the branches of a run.
 type branches struct {
-	seed     uint64    // of the last branch
-	chance   float64   // true chance of what was drawn otherwise, over that by which it was, since it was 1
-	draws    int       // by other chances than their own
-	aim      int       // of program.branching.aims
-	goesOn   []float64 // for each aim: the chance to have gone on so far
-	counts   float64   // how much the branch counts for that: 1 over the mean of these chances
-	parts    []int32   // that are away
-	partners partnerSet
-	spent    float64   // s, counted on this segment
-	fallen   []fallen  // targets that have been down on the branch
-	failed   []bool    // of each target: it is among them
-	lost     []float64 // s, of each target: time after it has been down
-	first    []float64 // of each target: branches on which it goes down
+	seed            uint64    // of the last branch
+	likelihoodRatio float64   // of the biased draws since it was set to 1
+	draws           int       // biased ones of this branch
+	aim             int       // of program.branching.aims
+	survival        []float64 // for each aim: the chance to have survived the roulette so far
+	balanceWeight   float64   // 1 over the mean of these chances
+	parts           []int32   // that are away
+	partners        partnerSet
+	spent           float64   // s, counted on this segment
+	fallen          []fallen  // targets that have been down on the branch
+	failed          []bool    // of each target: it is among them
+	afterFailure    []float64 // s, of each target: time after it has been down
+	firstFailures   []float64 // of each target: branches on which it goes down
 
-	strata    *strata                 // nil: there are none
-	learns    bool                    // those that are met are added
-	from      int                     // that in which the branches begin
-	flows     [mostStrata + 1]float64 // of each other one: what the branches that end in it count
-	handovers int                     // and how many they are
+	strata    *strata                // nil: there are none
+	discovers bool                   // new strata are added as they are met
+	from      int                    // that in which the branches begin
+	flows     [maxStrata + 1]float64 // of each other one: what the branches that end in it count
+	handovers int                    // and how many they are
 }
 
 // fallen is a target that has been down on a branch.
@@ -50,27 +50,27 @@ type fallen struct {
 
 // A moment of a segment at which something may fail.
 type moment struct {
-	log   int
-	now   float64 // s, the beginning of the state
-	rate  float64 // of all that may happen in it
-	some  float64 // the chance that it does before the next ring
-	worth float64 // how much more often it is drawn, where much must be away
+	undos       int
+	now         float64 // s, the beginning of the state
+	rate        float64 // of all that may happen in it
+	eventChance float64 // the chance that it does before the next ring
+	bias        float64 // factor on its chance in the biased draw
 }
 
-// A draw picks one of some moments, each in proportion to what it counts, as they are met.
-type draw struct {
+// A reservoir picks one of a sequence of moments in proportion to their weights (weighted reservoir sampling).
+type reservoir struct {
 	moment
 	total float64
 }
 
-func (d *draw) meet(at *moment, counts float64, s *stream) {
+func (d *reservoir) offer(at *moment, counts float64, s *stream) {
 	if d.total += counts; d.total == counts || s.Float64()*d.total < counts {
 		d.moment = *at
 	}
 }
 
-// exploreFrom follows the branches of a run that begin in one of the strata.
-func (x *process) exploreFrom(stratum int) {
+// runBranchesFrom follows the branches of a run that begin in one of the strata.
+func (x *process) runBranchesFrom(stratum int) {
 	b, plan := &x.branches, &x.p.branching
 	b.seed = x.stream.Uint64()
 	x.reset()
@@ -79,24 +79,24 @@ func (x *process) exploreFrom(stratum int) {
 	x.enter(&plan.strata, stratum)
 	x.hold(plan.strata.modules)
 	x.startTogether()
-	clear(b.lost)
-	clear(b.first)
+	clear(b.afterFailure)
+	clear(b.firstFailures)
 	n := plan.count
 	offset, shift, aims := x.stream.Float64(), x.stream.Float64(), x.stream.Float64()
 	left, due, next := float64(n)*plan.gap, shift*plan.gap, 0
 	idle := 0.0
-	start := x.look()
-	for left > 0 && x.goesOn() {
+	start := x.currentRow()
+	for left > 0 && x.mayContinue() {
 		for _, b := range x.p.buffers { // which the path does not follow
 			x.modules[b.module].timers = x.modules[b.module].timers[:0]
 		}
-		row := x.look()
+		row := x.currentRow()
 		_, fail := x.rates(&plan.path)
 		stay := 1 / fail
 		if len(x.timed) > 0 && fail > 0 {
 			stay *= x.stream.laws.ExpFloat64()
 		}
-		rings, wears := x.next-x.now, x.nextWear()-x.now
+		rings, wears := x.nextRing-x.now, x.nextWear()-x.now
 		for until := max(0, min(stay, rings, wears)); ; {
 			passed := min(until, due, left)
 			x.answers.spend(row, passed)
@@ -111,7 +111,7 @@ func (x *process) exploreFrom(stratum int) {
 			}
 			due = plan.gap
 			if next < n {
-				x.branchNumber(row, next, offset, aims)
+				x.nthBranch(row, next, offset, aims)
 				next++
 			}
 		}
@@ -120,7 +120,7 @@ func (x *process) exploreFrom(stratum int) {
 			continue
 		case rings <= min(stay, wears):
 			x.rebase()
-			x.now = x.next
+			x.now = x.nextRing
 			x.branchAt(row, 1, plan.aimAt(x.stream.Float64()), x.ring)
 			x.ring()
 		case wears <= stay:
@@ -129,13 +129,13 @@ func (x *process) exploreFrom(stratum int) {
 		default:
 			x.rates(&plan.path)
 			module, way := x.drawFailure(&plan.path, fail)
-			if x.ways[way].wears {
+			if x.transitions[way].wears {
 				continue
 			}
-			if x.p.initiatorOf(module, x.ways[way].clock) < 0 { // no branch begins with it otherwise
-				x.branchAt(row, 1, plan.aimAt(x.stream.Float64()), func() { x.take(module, way) })
+			if x.p.initiatorOf(module, x.transitions[way].clock) < 0 { // no branch begins with it otherwise
+				x.branchAt(row, 1, plan.aimAt(x.stream.Float64()), func() { x.fire(module, way) })
 			}
-			x.take(module, way)
+			x.fire(module, way)
 			x.settle()
 		}
 		for x.busy > 0 && x.step(&plan.path, math.Inf(1)) {
@@ -144,7 +144,7 @@ func (x *process) exploreFrom(stratum int) {
 	sums := x.sums
 	x.answers.add(sums)
 	for t := range sums {
-		sums[t][asNew], sums[t][span], sums[t][failures] = idle, max(0, sums[t][length]-b.lost[t]), b.first[t]
+		sums[t][asNew], sums[t][span], sums[t][failures] = idle, max(0, sums[t][length]-b.afterFailure[t]), b.firstFailures[t]
 	}
 	for _, t := range x.answers.rows[start].targets {
 		if !t.up { // from the start
@@ -157,8 +157,8 @@ func (x *process) exploreFrom(stratum int) {
 // stride leads from one beginning of a run to the next, and so to all: a prime above their number.
 const stride = 7919
 
-// branchNumber begins the nth branch of a run. What fails, and the aims, are spread evenly from two uniform numbers on.
-func (x *process) branchNumber(row int32, n int, offset, aims float64) {
+// nthBranch begins the nth branch of a run. What fails, and the aims, are spread evenly from two uniform numbers on.
+func (x *process) nthBranch(row int32, n int, offset, aims float64) {
 	plan := &x.p.branching
 	_, aim := math.Modf(aims + float64(n)*0.5698402909980532)
 	if len(plan.path.modules) > 0 { // else they stay in order, and the structure need not be told of a large domain again and again
@@ -168,27 +168,27 @@ func (x *process) branchNumber(row int32, n int, offset, aims float64) {
 	o := &x.p.initiators[i]
 	m := &x.modules[o.module]
 	s := &x.states[m.state]
-	clock := x.inItsRole(o)
-	way := x.wayOf(s.first, s.failures, clock)
+	clock := x.clockByRole(o)
+	way := x.transitionOf(s.first, s.failures, clock)
 	if way < 0 {
 		return
 	}
-	rate := x.ways[way].rate
-	if x.ways[way].wears && x.tables[m.rule].laws == nil {
+	rate := x.transitions[way].rate
+	if x.transitions[way].wears && x.tables[m.rule].laws == nil {
 		x.rebase()
 		rate = x.hazard(o.module, clock)
 	}
 	if rate > 0 {
-		x.branchAt(row, plan.gap*rate/plan.begin.share[i], plan.aimAt(aim), func() { x.take(o.module, way) })
+		x.branchAt(row, plan.gap*rate/plan.begin.share[i], plan.aimAt(aim), func() { x.fire(o.module, way) })
 	}
 }
 
-// inItsRole is the clock of the member that leads its group now, of an initiating event of that which does at the start, and the other
-// way round: what a failure does depends on who leads.
-func (x *process) inItsRole(o *initiator) int32 {
+// clockByRole maps an initiating event of the initial leader of a group to the present leader, and the other way round: what a
+// failure does depends on who leads.
+func (x *process) clockByRole(o *initiator) int32 {
 	m := &x.modules[o.module]
 	r := x.tables[m.rule].rule
-	if m.state == m.home || r.set == nil || len(r.set.Groups) == 0 || o.part == model.None {
+	if m.state == m.initial || r.set == nil || len(r.set.Groups) == 0 || o.part == model.None {
 		return o.clock
 	}
 	i := o.clock / clocksPerPart
@@ -196,7 +196,7 @@ func (x *process) inItsRole(o *initiator) int32 {
 	if len(roles) != 1 {
 		return o.clock
 	}
-	led, leads := x.leader(r, m.home, roles[0].Group), x.leader(r, m.state, roles[0].Group)
+	led, leads := x.leader(r, m.initial, roles[0].Group), x.leader(r, m.state, roles[0].Group)
 	if led < 0 || leads < 0 || x.p.kinds[r.set.Parts[led]] != x.p.kinds[r.set.Parts[leads]] {
 		return o.clock
 	}
@@ -216,23 +216,23 @@ func (x *process) branchAt(row int32, weight float64, aim int, event func()) {
 		x.rebase()
 	}
 	now := x.now
-	x.taken = x.taken[:0]
+	x.takeovers = x.takeovers[:0]
 	// Each branch has random numbers of its own, so that one that differs in another model leaves the others alike.
 	path := x.stream.state
 	b.seed++
 	x.stream.state = mix(b.seed)
-	x.logging = true
-	b.chance, b.draws, b.aim, b.counts, b.goesOn = 1, 0, aim, 1, b.goesOn[:0]
+	x.inBranch = true
+	b.likelihoodRatio, b.draws, b.aim, b.balanceWeight, b.survival = 1, 0, aim, 1, b.survival[:0]
 	for range x.p.branching.aims {
-		b.goesOn = append(b.goesOn, 1)
+		b.survival = append(b.survival, 1)
 	}
 	x.release(x.p.branching.strata.modules)
 	event()
 	x.settle()
-	x.followBranch(row, weight*b.chance)
+	x.followBranch(row, weight*b.likelihoodRatio)
 	x.rollBack(0)
 	x.hold(x.p.branching.strata.modules)
-	x.logging = false
+	x.inBranch = false
 	x.stream.state = path
 	x.now = now
 	for _, f := range b.fallen {
@@ -246,13 +246,13 @@ func (x *process) followBranch(row int32, weight float64) {
 	b, deep := &x.branches, x.p.branching.deepest()
 	for failures := 1; ; failures++ {
 		b.spent = 0
-		b.chance = 1
+		b.likelihoodRatio = 1
 		left := 1.0
-		row = x.pass(row, weight*b.counts)
-		var there, apart draw // as they come, and more likely where much is away
-		for x.busy > 0 && x.goesOn() {
+		row = x.pass(row, weight*b.balanceWeight)
+		var there, apart reservoir // as they come, and more likely where much is away
+		for x.busy > 0 && x.mayContinue() {
 			back, fail := x.rates(&x.p.branching.all)
-			rate, until := back+fail, x.next-x.now
+			rate, until := back+fail, x.nextRing-x.now
 			some, stay := 1.0, 1/rate
 			if rate*until < neverWins {
 				some = -math.Expm1(-rate * until)
@@ -260,31 +260,31 @@ func (x *process) followBranch(row int32, weight float64) {
 					stay = until
 				}
 			}
-			counts := weight * left * b.counts
+			counts := weight * left * b.balanceWeight
 			x.answers.spend(row, counts*stay)
 			b.spent += counts * stay
 			if p := math.Abs(weight) * left * some * fail / rate; p > 0 {
 				at := moment{len(x.undos), x.now, rate, some, 1 / p}
 				if deep > 2 {
 					for range min(len(x.away)-1, deep) {
-						at.worth *= worthMore
+						at.bias *= biasPerAway
 					}
-					apart.meet(&at, p*at.worth, &x.stream)
+					apart.offer(&at, p*at.bias, &x.stream)
 				}
-				there.meet(&at, p, &x.stream)
+				there.offer(&at, p, &x.stream)
 			}
 			switch {
 			case back == 0 && math.IsInf(until, 1): // until something fails
 				left = 0
 			case back == 0:
 				left *= 1 - some
-				x.now = x.next
+				x.now = x.nextRing
 				x.ring()
 			default:
 				if len(x.timed) > 0 {
 					stay := x.drawStay(rate, until)
 					if stay >= until {
-						x.now = x.next
+						x.now = x.nextRing
 						x.ring()
 						break
 					}
@@ -297,39 +297,39 @@ func (x *process) followBranch(row int32, weight float64) {
 			if left == 0 {
 				break
 			}
-			weight *= b.chance
-			b.chance = 1
-			row = x.pass(row, weight*left*b.counts)
+			weight *= b.likelihoodRatio
+			b.likelihoodRatio = 1
+			row = x.pass(row, weight*left*b.balanceWeight)
 		}
 		if b.strata != nil && x.busy == 0 {
 			if to := x.stratum(); to != b.from {
-				b.flows[to] += weight * left * b.counts
+				b.flows[to] += weight * left * b.balanceWeight
 				b.handovers++
 			}
 		}
 		for i := range b.fallen {
-			b.lost[b.fallen[i].target] += b.spent - b.fallen[i].since
+			b.afterFailure[b.fallen[i].target] += b.spent - b.fallen[i].since
 		}
 		total, at := there.total, &there.moment
 		if !(total > 0) || x.stopped {
 			return
 		}
 		chance := total / math.Abs(weight)
-		if !b.goOn(x.p.branching.aims, failures, chance, &x.stream) {
+		if !b.survivesRoulette(x.p.branching.aims, failures, chance, &x.stream) {
 			return
 		}
 		// Where one more failure is likely anyway, from a chance of 1/5 on, many follow and their weights multiply: they are biased less.
 		bias := min(1, max(1.0/3, 1.25*(1-chance)))
 		bias *= bias * bias
 		if apart.total > 0 {
-			share := 0.5 * bias * x.otherwise()
+			share := 0.5 * bias * x.biasShare()
 			if x.stream.Float64() < share {
 				at = &apart.moment
 			}
-			total = 1 / ((1-share)/total + share*at.worth/apart.total)
+			total = 1 / ((1-share)/total + share*at.bias/apart.total)
 		}
 		x.goBack(at)
-		row = x.look()
+		row = x.currentRow()
 		weight = math.Copysign(total, weight) * x.failNext(bias)
 		if weight == 0 {
 			return
@@ -337,19 +337,19 @@ func (x *process) followBranch(row int32, weight float64) {
 	}
 }
 
-// otherwise is how much of the next draw of a branch may be made by other chances than its own. The weight of a branch is the product of those of
-// its draws: without an end to that the weights of long branches would all but vanish, and their mean be made of very few.
-func (x *process) otherwise() float64 {
+// biasShare is the factor on the bias of the next draw of a branch. It falls off after some draws: the weight is the product of
+// their likelihood ratios, whose variance would grow without bound.
+func (x *process) biasShare() float64 {
 	x.branches.draws++
 	more := float64(max(1, x.branches.draws-freeDraws*(1+x.p.branching.deepest())))
 	return 1 / (more * more)
 }
 
-// freeDraws is how many draws of a branch are made by other chances in full, for each failure that it may take.
+// freeDraws is how many draws of a branch are fully biased, for each failure of the deepest aim.
 const freeDraws = 5
 
-// An aim is how many failures a branch is to see in any case. Whatever the aim of a branch, it counts by the mean of
-// the chances that all aims give to its course (balance heuristic: Veach and Guibas, SIGGRAPH 1995).
+// An aim is a number of failures that a branch is forced to have. A branch is weighted by the mean of the probabilities that all
+// aims give to its path (balance heuristic: Veach and Guibas, SIGGRAPH 1995).
 type aim struct {
 	failures int
 	share    float64 // of the branches
@@ -362,41 +362,41 @@ func (b *branching) aimAt(u float64) int {
 
 func (b *branching) deepest() int { return b.aims[len(b.aims)-1].failures }
 
-// oneMore is the least chance that a branch goes back to one more failure, where none need be.
-const oneMore = 0.25
+// minSurvival is the least chance that a branch goes back to one more failure, where none need be.
+const minSurvival = 0.25
 
-// goOn decides whether a branch goes back to one more failure, after so many, where the chance that there is one
-// is given.
-func (b *branches) goOn(aims []aim, failures int, chance float64, s *stream) bool {
+// survivesRoulette decides by Russian roulette whether a branch with so many failures gets another one, which has the given chance.
+func (b *branches) survivesRoulette(aims []aim, failures int, chance float64, s *stream) bool {
 	mean, own := 0.0, 1.0
 	for i := range aims {
 		next := 1.0
 		if more := float64(failures - aims[i].failures + 1); more > 0 {
-			next = min(1, max(oneMore/(more*more), chance))
+			next = min(1, max(minSurvival/(more*more), chance))
 		}
-		b.goesOn[i] *= next
-		mean += aims[i].share * b.goesOn[i]
+		b.survival[i] *= next
+		mean += aims[i].share * b.survival[i]
 		if i == b.aim {
 			own = next
 		}
 	}
-	b.counts = 1 / mean
+	b.balanceWeight = 1 / mean
 	return own == 1 || s.Float64() < own
 }
 
-// worthMore is how much more a moment is worth at which one more is away, where it takes several failures.
-const worthMore = 30
+// biasPerAway is how much more often the biased draw picks a moment for each further module that is away. It ignores how long the
+// moment lasts and how often anything fails in it: the last of several failures may be by far the rarest.
+const biasPerAway = 30
 
 // goBack returns to a moment of the segment, at a time in its state.
 func (x *process) goBack(at *moment) {
 	b := &x.branches
-	x.rollBack(at.log)
+	x.rollBack(at.undos)
 	if len(x.timed) > 0 {
-		x.now = at.now - math.Log1p(-x.stream.Float64()*at.some)/at.rate
+		x.now = at.now - math.Log1p(-x.stream.Float64()*at.eventChance)/at.rate
 	}
 	kept := b.fallen[:0]
 	for _, f := range b.fallen {
-		if f.after <= at.log {
+		if f.after <= at.undos {
 			kept = append(kept, fallen{f.target, f.after, 0})
 		} else {
 			b.failed[f.target] = false
@@ -406,16 +406,16 @@ func (x *process) goBack(at *moment) {
 }
 
 func (x *process) countTakeovers(weight float64) {
-	for _, t := range x.taken {
+	for _, t := range x.takeovers {
 		x.sums[t][promotions] += weight
 	}
-	x.taken = x.taken[:0]
+	x.takeovers = x.takeovers[:0]
 }
 
 // pass goes from a row to that of the present state.
 func (x *process) pass(row int32, weight float64) int32 {
 	x.countTakeovers(weight)
-	now := x.look()
+	now := x.currentRow()
 	if now == row {
 		return now
 	}
@@ -423,7 +423,7 @@ func (x *process) pass(row int32, weight float64) int32 {
 	for _, t := range x.answers.pass(row, now, weight).down {
 		if !b.failed[t] {
 			b.failed[t] = true
-			b.first[t] += weight
+			b.firstFailures[t] += weight
 			b.fallen = append(b.fallen, fallen{t, len(x.undos), b.spent})
 		}
 	}
@@ -432,7 +432,7 @@ func (x *process) pass(row int32, weight float64) int32 {
 
 // drawAway picks the module that recovers next, u being uniform up to the rate of all.
 func (x *process) drawAway(u float64) int32 {
-	return x.away[drawBy(len(x.away), u, func(i int) float64 { return x.away[i].back })].module
+	return x.away[drawBy(len(x.away), u, func(i int) float64 { return x.away[i].recoveryRate })].module
 }
 
 // recover lets a module recover in a branch, u being uniform up to the rate of all.
@@ -440,32 +440,32 @@ func (x *process) recover(u float64) {
 	module := x.drawAway(u)
 	s := &x.states[x.modules[module].state]
 	if !s.uneven {
-		x.take(module, x.drawWay(s.first+s.failures, s.others))
+		x.fire(module, x.drawTransition(s.first+s.failures, s.others))
 		return
 	}
-	even, way := evenRaces*x.otherwise(), s.first+s.failures
+	even, way := evenRaces*x.biasShare(), s.first+s.failures
 	if x.stream.Float64() < even {
 		way += int32(x.stream.laws.IntN(int(s.others)))
 	} else {
-		way = x.drawWay(way, s.others)
+		way = x.drawTransition(way, s.others)
 	}
-	x.branches.chance /= 1 - even + even*s.back/float64(s.others)/x.ways[way].rate
-	x.take(module, way)
+	x.branches.likelihoodRatio /= 1 - even + even*s.recoveryRate/float64(s.others)/x.transitions[way].rate
+	x.fire(module, way)
 }
 
-// drawStay draws the time to what comes at a rate, in a branch in which a timer rings after some time. If that seldom wins the race, it
-// does so more often: an outage outlasts a buffer or a threshold.
+// drawStay draws an exponential time in a branch in which a timer rings after until. If the timer seldom comes first the draw is
+// biased towards that, so that outages outlast buffers and thresholds.
 func (x *process) drawStay(rate, until float64) float64 {
 	if rate*until > neverWins || rate*until < -math.Log(seldomWins) {
 		return x.stream.laws.ExpFloat64() / rate
 	}
 	wins := math.Exp(-rate * until)
-	drawn := max(wins, evenRaces/2*x.otherwise())
+	drawn := max(wins, evenRaces/2*x.biasShare())
 	if x.stream.Float64() < drawn {
-		x.branches.chance *= wins / drawn
+		x.branches.likelihoodRatio *= wins / drawn
 		return until
 	}
-	x.branches.chance *= (1 - wins) / (1 - drawn)
+	x.branches.likelihoodRatio *= (1 - wins) / (1 - drawn)
 	return -math.Log1p(-x.stream.Float64()*(1-wins)) / rate
 }
 

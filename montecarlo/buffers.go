@@ -37,21 +37,21 @@ func (p *program) addTimers() int32 {
 	return int32(len(p.modules) - 1)
 }
 
-// lasted is the share that a buffer passes on at most.
-func (x *process) lasted(b *buffer) float64 {
+// bufferedShare is the share that a buffer passes on at most.
+func (x *process) bufferedShare(b *buffer) float64 {
 	if timers := x.modules[b.module].timers; len(timers) > 0 {
 		return timers[0].share
 	}
 	return 1
 }
 
-// lookInTime is look where what the targets get also depends on buffers, which it brings up to date, or on the time of the week.
-func (x *process) lookInTime() int32 {
+// currentRowInTime is look where what the targets get also depends on buffers, which it brings up to date, or on the time of the week.
+func (x *process) currentRowInTime() int32 {
 	key := x.key + mix(uint64(x.period))
 	for i := range x.p.buffers {
-		key += mix(math.Float64bits(x.lasted(&x.p.buffers[i])) ^ mix(uint64(i)))
+		key += mix(math.Float64bits(x.bufferedShare(&x.p.buffers[i])) ^ mix(uint64(i)))
 	}
-	row := x.lookUp(key)
+	row := x.rowOf(key)
 	for i, now := range x.answers.rows[row].unanswered {
 		b := &x.p.buffers[i]
 		m := &x.modules[b.module]
@@ -65,17 +65,17 @@ func (x *process) lookInTime() int32 {
 		for ; n > 0 && m.timers[n-1].share >= now; n-- {
 			ring = m.timers[n-1].ring
 		}
-		x.remember(b.module)
+		x.saveUndo(b.module)
 		m.timers = append(m.timers[:n], timer{share: now, ring: ring})
-		x.list(b.module)
+		x.listTimers(b.module)
 		x.findNext()
 	}
 	return row
 }
 
-// runOut lets the next share of the buffer of a module have lasted.
-func (x *process) runOut(module int32) {
-	x.remember(module)
+// exhaustBuffer lets the next share of the buffer of a module have lasted.
+func (x *process) exhaustBuffer(module int32) {
+	x.saveUndo(module)
 	m := &x.modules[module]
 	m.timers = slices.Delete(m.timers, 0, 1)
 	m.timers[0].ring = math.Inf(1)
@@ -87,8 +87,8 @@ func (x *process) runOut(module int32) {
 	}
 }
 
-// unanswered is the share of the requests that the child of a Tolerant node does not answer, were no call lost on its way.
-func (ev *evaluator) unanswered(n int32) float64 {
+// unansweredShare is the share of the requests that the child of a Tolerant node does not answer, were no call lost on its way.
+func (ev *evaluator) unansweredShare(n int32) float64 {
 	return ev.nodes[ev.g.delivered[ev.g.nodes[n].rule.Children[0]]].value.None
 }
 
@@ -104,8 +104,8 @@ func (ev *evaluator) setLasted(n int32, share float64) {
 
 // spared is the chance that a Tolerant node answers a request which its child does not.
 func (ev *evaluator) spared(n int32) model.Prob {
-	if lasted, told := ev.lasted[int(n)]; told && lasted < ev.unanswered(n) {
-		return model.Prob{P: (ev.unanswered(n) - lasted) / ev.unanswered(n), Q: lasted / ev.unanswered(n)}
+	if lasted, told := ev.lasted[int(n)]; told && lasted < ev.unansweredShare(n) {
+		return model.Prob{P: (ev.unansweredShare(n) - lasted) / ev.unansweredShare(n), Q: lasted / ev.unansweredShare(n)}
 	}
 	return model.Prob{Q: 1}
 }

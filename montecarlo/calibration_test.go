@@ -84,8 +84,8 @@ func TestUntilCalibration(t *testing.T) {
 			}
 			for _, m := range measures {
 				share := float64(held[m]) / float64(n)
-				figure := only(downTime)
-				bias, dev := errs[m].of(&figure), math.Sqrt(errs[m].variance(&figure))
+				figure := unit(downTime)
+				bias, dev := errs[m].meanOf(&figure), math.Sqrt(errs[m].variance(&figure))
 				t.Logf("%s: %.1f %%, mean error %.2g ± %.2g %%", m, 100*share, 100*bias, 100*dev)
 				if !calibrated(share, n) || math.Abs(bias) > 4*dev {
 					t.Errorf("%s: the interval holds the value in %.1f %% of %d runs, want 93 to 97; mean error %g ± %g", m, 100*share, n, bias, dev)

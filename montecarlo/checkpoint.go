@@ -77,7 +77,7 @@ func (b *bin) code(c *coder) {
 // code walks over what a study has found. What it is must be known.
 func (s *study) code(c *coder) {
 	things := s.program.shockThing(len(s.program.sys.Shocks))
-	for _, x := range []uint64{uint64(s.kind), s.number, uint64(len(s.totals)), uint64(things), math.Float64bits(s.end), math.Float64bits(s.each), uint64(s.perRun)} {
+	for _, x := range []uint64{uint64(s.kind), s.number, uint64(len(s.totals)), uint64(things), math.Float64bits(s.end), math.Float64bits(s.windowLength), uint64(s.perRun)} {
 		c.same(x)
 	}
 	g := &s.stage
@@ -94,7 +94,7 @@ func (s *study) code(c *coder) {
 			m := &b.sums[t]
 			c.numbers(&m.runs)
 			for i := range m.mean {
-				c.numbers(&m.mean[i], &m.cube[i], &m.peak[i], &m.hits[i], &m.less[i], m.co[i][i:])
+				c.numbers(&m.mean[i], &m.third[i], &m.peak[i], &m.nonzero[i], &m.belowLength[i], m.comoments[i][i:])
 			}
 		}
 	})

@@ -24,8 +24,8 @@ const (
 	rightAnswer  = coinFunction(model.OK)
 	valuesOfCoin = 1 << 16 // room for them in the order of the coins
 
-	manyPicks = 1 << 18 // of functions, after which all is forgotten
-	mostPicks = 1 << 21 // after which a state is left to the reference
+	picksKept = 1 << 18 // of functions, after which all is forgotten
+	maxPicks  = 1 << 21 // after which a state is left to the reference
 )
 
 // A coinBranch goes by whether one of the values of a coin is drawn.
@@ -98,7 +98,7 @@ func (c *coinFunctions) pick(f, none, wrong, ok coinFunction) coinFunction {
 	if found, known := c.picks[of]; known {
 		return found
 	}
-	if c.full = c.full || len(c.picks) >= mostPicks; c.full {
+	if c.full = c.full || len(c.picks) >= maxPicks; c.full {
 		return noAnswer
 	}
 	top := f
@@ -173,7 +173,7 @@ func (ev *evaluator) compose(n int32) coinFunction {
 	case model.Series, model.Standby:
 		return all
 	case model.Service:
-		hit := ev.hit(n)
+		hit := ev.admitted(n)
 		return c.branch(coin(0), model.Prob{P: hit.OK, Q: hit.None}, all, noAnswer)
 	case model.AtLeast: // enough[k] is what k answers of the children seen so far are
 		enough := make([]coinFunction, node.rule.K+1)
@@ -213,7 +213,7 @@ func (ev *evaluator) compose(n int32) coinFunction {
 
 // byCoins is the value of a node by what it answers as a function of the coins.
 func (ev *evaluator) byCoins(n int32) value {
-	if len(ev.coins.picks) > manyPicks {
+	if len(ev.coins.picks) > picksKept {
 		ev.coins.forget()
 	}
 	f := ev.compose(n)

@@ -54,8 +54,8 @@ type twins struct {
 	moments   // of both: the figures up to outages, those of the second behind those of the first
 }
 
-// behind is by how many figures.
-const behind = outages + 1
+// secondOffset is by how many figures.
+const secondOffset = outages + 1
 
 func newTwins(ctx context.Context, before, after *model.System, target int) (*twins, error) {
 	p := &twins{}
@@ -88,11 +88,11 @@ func (p *twins) run(ctx context.Context, opts *Options) error {
 			for i, x := range p.processes {
 				clear(x.sums)
 				x.stream.start(opts.Seed, 0, uint64(p.runs))
-				if x.explore(); x.err() != nil || x.stopped {
+				if x.runBranches(); x.err() != nil || x.stopped {
 					return cmp.Or(x.err(), ctx.Err())
 				}
 				x.sums[0][unserved] = x.sums[0].downtime()
-				copy(both[i*behind:], x.sums[0][:behind])
+				copy(both[i*secondOffset:], x.sums[0][:secondOffset])
 			}
 			p.add(&both)
 		}
@@ -108,7 +108,7 @@ func (p *twins) change(target string, m model.Measure, figure int, scale, confid
 	var values [2]float64
 	var slopes vector
 	for i, sign := range [...]float64{-1, 1} {
-		of, time := i*behind+figure, i*behind+length
+		of, time := i*secondOffset+figure, i*secondOffset+length
 		values[i] = scale * p.mean[of] / p.mean[time]
 		slopes[of], slopes[time] = sign*scale/p.mean[time], -sign*values[i]/p.mean[time]
 	}

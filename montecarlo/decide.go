@@ -81,7 +81,7 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 	if err != nil {
 		return err
 	}
-	renews := long == branched && p.renews()
+	renews := long == branched && p.regenerative()
 	first := len(s.studies)
 	for _, q := range s.questions {
 		r := q.verdict.Requirement
@@ -89,7 +89,7 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 		kind, can := lifetime, func(s scope) bool { return s.history } // study that tells the answer; what the target must have for it
 		switch {
 		case r.Confidence.P > 0:
-			kind, can = windows, func(s scope) bool { return s.history || s.longOnly }
+			kind, can = windows, func(s scope) bool { return s.history || s.longRunOnly }
 		case measure.TakesTime(), measure.OfData() && measure != model.MTTDL:
 			kind, can = mission, scope.changes
 		case measure != model.MTTF && measure != model.MTTDL:
@@ -102,16 +102,16 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 		}
 		q.target = target
 		for _, study := range s.studies[first:] {
-			if study.kind == kind && (kind != mission || study.end == q.at) && (kind != windows || study.each == r.Window) {
+			if study.kind == kind && (kind != mission || study.end == q.at) && (kind != windows || study.windowLength == r.Window) {
 				q.study = study
 			}
 		}
 		if q.study == nil {
 			q.study = s.add(kind, p, processes)
-			if q.study.renews = kind == branched && renews; kind == mission {
+			if q.study.regenerative = kind == branched && renews; kind == mission {
 				q.study.end = q.at
 			} else if kind == windows {
-				q.study.lasts(r.Window)
+				q.study.setWindows(r.Window)
 			}
 		}
 		q.verdict.Reason = unfinished
@@ -138,7 +138,7 @@ func (s *simulation) judge(study *study) bool {
 			found := &finding{Result: model.Result{Target: study.program.sys.Targets[q.target]}}
 			if study.kind == windows && study.runs > 0 {
 				met := study.records[q.target].within(q.limit, confidence)
-				found.share(model.Met, met, met.falling(complement), study.sample(q.target, confidence))
+				found.share(model.Met, met, met.mapDecreasing(complement), study.sample(q.target, confidence))
 			} else {
 				found.addStudy(study, q.target, confidence, q.at)
 			}

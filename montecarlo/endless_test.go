@@ -31,8 +31,8 @@ func TestEndless(t *testing.T) {
 
 // TestEndlessStory: what is too long to be told is refused, and not kept.
 func TestEndlessStory(t *testing.T) {
-	defer func(n int) { mostLines = n }(mostLines)
-	mostLines = modeltest.Cases(1000, mostLines)
+	defer func(n int) { maxLines = n }(maxLines)
+	maxLines = modeltest.Cases(1000, maxLines)
 	b := newBuilder()
 	if _, err := Tell(t.Context(), b.target("s", b.one(stop(1e-9, 1e-9))), Options{At: day}); err != errTooLong {
 		t.Errorf("got %v, want %v", err, errTooLong)

@@ -34,7 +34,7 @@ func TestLog(t *testing.T) {
 	}
 	x := newProcess(p)
 	x.stream.start(1, 2, 3)
-	x.begin(false)
+	x.beginRun(false)
 	var log []string
 	for up := true; x.advance(180*hour - x.elapsed); {
 		if x.upNow(0) != up {
@@ -42,7 +42,7 @@ func TestLog(t *testing.T) {
 			log = append(log, fmt.Sprintf("%gh up=%v", x.elapsed/hour, up))
 		}
 	}
-	x.finish()
+	x.finishRun()
 	want := []string{"50h up=false", "60h up=true", "110h up=false", "120h up=true", "170h up=false", "180h up=true"}
 	if !slices.Equal(log, want) {
 		t.Errorf("got %v, want %v", log, want)
@@ -113,15 +113,15 @@ func TestNoAllocations(t *testing.T) {
 		run := uint64(0)
 		var m moments
 		for name, work := range map[string]func(){
-			"stretch": func() { x.begin(true); x.runFor(p.horizon(0)) },
+			"stretch": func() { x.beginRun(true); x.runFor(p.horizon(0)) },
 			"windows": func() {
 				x.log = log
 				x.runWindows(30*day, 3)
 				x.finishOutages(1000)
 				x.log = nil
 			},
-			"mission": func() { x.begin(false); x.runFor(30 * day) },
-			"life":    func() { x.begin(false); x.untilFailure(1000) },
+			"mission": func() { x.beginRun(false); x.runFor(30 * day) },
+			"life":    func() { x.beginRun(false); x.untilFailure(1000) },
 		} {
 			once := func() {
 				run = (run + 1) % 30

@@ -8,9 +8,8 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
-// An estimate is a number with its interval. Side is 0, or 1 where nothing
-// was seen but the upper bound that then holds for the number, or -1 for a
-// lower bound.
+// An estimate is a number with its confidence interval. Side is 0 for a two-sided interval. Where nothing was observed the value is
+// only a bound: side is 1 for an upper bound, -1 for a lower one.
 type estimate struct {
 	value, low, high float64
 	side             int
@@ -20,18 +19,18 @@ func atMost(x float64) estimate { return estimate{x, 0, x, 1} }
 
 func atLeast(x float64) estimate { return estimate{x, x, math.Inf(1), -1} }
 
-// rising gives the estimate of an increasing function of the number.
-func (e estimate) rising(f func(float64) float64) estimate {
+// mapIncreasing gives the estimate of an increasing function of the number.
+func (e estimate) mapIncreasing(f func(float64) float64) estimate {
 	return estimate{f(e.value), f(e.low), f(e.high), e.side}
 }
 
 // times gives the estimate of a multiple of the number.
 func (e estimate) times(factor float64) estimate {
-	return e.rising(func(x float64) float64 { return x * factor })
+	return e.mapIncreasing(func(x float64) float64 { return x * factor })
 }
 
-// falling gives the estimate of a decreasing function of the number.
-func (e estimate) falling(f func(float64) float64) estimate {
+// mapDecreasing gives the estimate of a decreasing function of the number.
+func (e estimate) mapDecreasing(f func(float64) float64) estimate {
 	return estimate{f(e.value), f(e.high), f(e.low), -e.side}
 }
 
@@ -44,14 +43,13 @@ func (e estimate) precision() float64 {
 	case e.high == e.low:
 		return 0
 	}
-	return e.width() / e.value
+	return e.halfWidth() / e.value
 }
 
-// width is half of the interval.
-func (e estimate) width() float64 { return (e.high - e.low) / 2 }
+// halfWidth is half of the interval.
+func (e estimate) halfWidth() float64 { return (e.high - e.low) / 2 }
 
-// plus adds another share, that of something else. Of what was not seen only the
-// bound counts.
+// plus adds the share of another, disjoint event. An upper bound adds to the interval but not to the value.
 func (e estimate) plus(more estimate) estimate {
 	if e.side > 0 {
 		e.value = 0
@@ -70,111 +68,103 @@ func restOfOdds(x float64) float64 { return 1 / (1 + x) }
 // A sample is what the runs of a study tell of one target.
 type sample struct {
 	*moments
-	asNew      float64 // s of each run that are as new for certain
-	unobserved vector  // what may not have been met, a run
-	kind       kind
-	least      float64 // half-width of an interval at least, beside the value: for what no run may have met
-	confidence float64
+	asNew        float64 // s of each run in which everything is known to be as new
+	unobserved   vector  // per run: expected harm of events so rare that all runs may have missed them
+	kind         kind
+	minHalfWidth float64 // least relative half-width, for variation that no run may have shown
+	confidence   float64
 }
 
-// count is the number of runs that a figure comes from: those in which it is
-// not 0. Much of it may come from a few of great weight, or in which something
-// rare and long happens beside what is frequent and short; then the number of
-// exponential times of equal mean that would vary as much, twice the square of
-// the sum over the sum of the squares, or of which the greatest would be as much
-// of the sum, if that is less.
-func (s sample) count(figure int) int {
-	n := s.hits[figure]
-	if s.kind == branched && n > 0 || n >= few {
+// effectiveRuns is the effective sample size of a figure: the number of runs in which it is not 0, or less where a few runs dominate
+// the sum. Then it is the number of exponential times that would vary as much, 2(Σx)²/Σx², or whose maximum would be as large a part
+// of the sum, whichever is less.
+func (s sample) effectiveRuns(figure int) int {
+	n := s.nonzero[figure]
+	if s.kind == branched && n > 0 || n >= fewRuns {
 		mean := s.mean[figure]
 		share := s.peak[figure] / (s.runs * mean)
 		alike := 1 / share // of n exponential times the greatest is (log n + Euler's constant)/n of the sum in the mean, about
 		for range 4 {
 			alike = (math.Log(alike) + 0.5772) / share
 		}
-		n = min(n, max(1, int(2*s.runs*mean*mean/(mean*mean+s.co[figure][figure]/s.runs))), max(1, int(alike)))
+		n = min(n, max(1, int(2*s.runs*mean*mean/(mean*mean+s.comoments[figure][figure]/s.runs))), max(1, int(alike)))
 	}
 	return n
 }
 
-// doubtful says whether a figure is met in enough runs and yet comes from a few of
-// them, so that there may be others like these that no run has met.
+// doubtful says whether many runs show a figure but a few dominate it, so that the variance may be underestimated.
 func (s sample) doubtful(figure int) bool {
-	return s.hits[figure] >= few && s.count(figure) < few
+	return s.nonzero[figure] >= fewRuns && s.effectiveRuns(figure) < fewRuns
 }
 
-// enough is the number of runs that a figure must come from before its
-// precision is believed.
-const enough = 50
+// trustedRuns is the effective sample size from which on the precision of a figure may stop the simulation.
+const trustedRuns = 50
 
-// precision of an estimate that is made of a figure, +Inf if it is not to be
-// believed.
+// precision is the relative half-width of an estimate of a figure, +Inf while the sample is too small to trust it.
 func (s sample) precision(figure int, e estimate) float64 {
-	if e.side == 0 && s.count(figure) < enough {
+	if e.side == 0 && s.effectiveRuns(figure) < trustedRuns {
 		return math.Inf(1)
 	}
 	return e.precision()
 }
 
-// odds estimates the time that a figure is the integral of, against the rest
-// of the time.
+// odds estimates p/(1-p), where p is the share of the time that a figure counts.
 func (s sample) odds(figure int) estimate {
 	switch {
-	case s.hits[figure] == 0:
-		b := min(1, s.unseen()+s.unobserved[figure]/s.mean[length])
+	case s.nonzero[figure] == 0:
+		b := min(1, s.unseenShare()+s.unobserved[figure]/s.mean[length])
 		return atMost(b / (1 - b))
-	case s.less[figure] == 0:
-		b := s.unseen()
+	case s.belowLength[figure] == 0:
+		b := s.unseenShare()
 		return atLeast((1 - b) / b)
 	}
-	e := s.ratio(only(figure), lengthBut(figure), min(s.count(figure), s.less[figure]), 2)
-	if s.kind == branched && s.count(figure) <= 2 { // one or two branches tell nothing of the weights of others
-		e.high = max(e.high, oddsOfShare(s.unseen()))
+	e := s.ratio(unit(figure), lengthBut(figure), min(s.effectiveRuns(figure), s.belowLength[figure]), 2)
+	if s.kind == branched && s.effectiveRuns(figure) <= 2 { // one or two branches tell nothing of the weights of others
+		e.high = max(e.high, oddsOfShare(s.unseenShare()))
 	}
 	return e
 }
 
-// failing estimates the requests that get no right answer, against the others.
-func (s sample) failing() estimate {
-	if s.hits[enRoute] == 0 {
+// failedOdds estimates the odds that a request gets no right answer.
+func (s sample) failedOdds() estimate {
+	if s.nonzero[enRoute] == 0 {
 		return s.odds(unserved)
 	}
-	return s.odds(unserved).rising(shareOfOdds).plus(s.odds(enRoute).rising(shareOfOdds)).rising(oddsOfShare)
+	return s.odds(unserved).mapIncreasing(shareOfOdds).plus(s.odds(enRoute).mapIncreasing(shareOfOdds)).mapIncreasing(oddsOfShare)
 }
 
-// failingAtEnd estimates the share of the requests at the end of a run that get no
+// failedAtEnd estimates the share of the requests at the end of a run that get no
 // right answer.
-func (s sample) failingAtEnd() estimate {
+func (s sample) failedAtEnd() estimate {
 	e := s.chance(ending)
-	if s.hits[ending]+s.less[ending] != int(s.runs) { // not all or none in each run
-		e = s.odds(ending).rising(shareOfOdds)
+	if s.nonzero[ending]+s.belowLength[ending] != int(s.runs) { // not all or none in each run
+		e = s.odds(ending).mapIncreasing(shareOfOdds)
 		// More may fail at a time than in any run, but seldom.
 		e.high = min(1, e.high+unseen(s.runs, s.confidence)*max(0, 1-s.peak[ending]/s.mean[length]))
 	}
-	if s.hits[endingEnRoute] > 0 {
-		e = e.plus(s.odds(endingEnRoute).rising(shareOfOdds))
+	if s.nonzero[endingEnRoute] > 0 {
+		e = e.plus(s.odds(endingEnRoute).mapIncreasing(shareOfOdds))
 	}
 	return e
 }
 
-// rate estimates the number of events in the time that another figure counts.
+// rate estimates how many events there are per second of the time that another figure counts.
 func (s sample) rate(events, time int) estimate {
-	if s.hits[events] == 0 {
+	if s.nonzero[events] == 0 {
 		return atMost(-math.Log1p(-s.confidence)/(s.runs*s.mean[time]) + s.unobserved[events]/s.mean[time])
 	}
-	return s.ratio(only(events), only(time), s.count(events), 1)
+	return s.ratio(unit(events), unit(time), s.effectiveRuns(events), 1)
 }
 
 // number estimates how many events a run has.
 func (s sample) number(events int) estimate { return s.rate(events, length).times(s.mean[length]) }
 
-// rounding is the relative error of weighted sums, which take part of their
-// figures from formulas and so may have no other.
+// rounding is the least relative half-width of weighted sums, which may have no sampling error at all.
 const rounding = 1e-12
 
 // ratio estimates a/b, which comes from hits runs; see intervalFactor.
 func (s sample) ratio(a, b vector, hits int, least float64) estimate {
-	overA, overB := s.of(&a), s.of(&b)
+	overA, overB := s.meanOf(&a), s.meanOf(&b)
 	if overA <= 0 || overB <= 0 { // weights that cancel each other tell nothing, nor does how much they vary
 		return atMost(math.Inf(1))
 	}
@@ -190,8 +180,8 @@ func (s sample) ratio(a, b vector, hits int, least float64) estimate {
 		variance *= wider * wider
 	}
 	f := intervalFactor(s.moments, variance, hits, least, s.confidence)
-	f = max(f, 1+s.least)
-	with := (s.of(&a) + a.times(&s.unobserved)) / (s.of(&b) + b.times(&s.unobserved)) / value
+	f = max(f, 1+s.minHalfWidth)
+	with := (s.meanOf(&a) + a.dot(&s.unobserved)) / (s.meanOf(&b) + b.dot(&s.unobserved)) / value
 	return estimate{value, value / f * min(1, with), value * f * max(1, with), 0}
 }
 
@@ -201,19 +191,18 @@ func (s sample) ratio(a, b vector, hits int, least float64) estimate {
 func (s sample) skewness(a, b *vector) float64 {
 	worst := 0.0
 	for i := downTime; i <= failures; i++ {
-		if spread := s.co[i][i]; (a[i] != 0 || b[i] != 0) && spread > 0 {
-			worst = max(worst, s.cube[i]*s.cube[i]/(spread*spread*spread))
+		if spread := s.comoments[i][i]; (a[i] != 0 || b[i] != 0) && spread > 0 {
+			worst = max(worst, s.third[i]*s.third[i]/(spread*spread*spread))
 		}
 	}
 	z := distuv.UnitNormal.Quantile(0.5 + s.confidence/2)
 	return (z*z*(z*z+2) - 3) / 18 * min(1, worst)
 }
 
-// unseen bounds a share of the time that was never seen. It can only lie in
-// the pieces of time that are not as new for certain. A random moment of these
-// is a trial; their lengths, of the mean x, make for runs x²/E(x²) of them.
-func (s sample) unseen() float64 {
-	all := only(length)
+// unseenShare is the upper confidence bound of a share of time that no run has shown. It can only lie in the time x of a run that is
+// not known to be as new, and the runs count as runs·E(x)²/E(x²) Bernoulli trials.
+func (s sample) unseenShare() float64 {
+	all := unit(length)
 	x := s.mean[length] - s.asNew
 	if x <= 0 {
 		return 0
@@ -225,25 +214,24 @@ func (s sample) unseen() float64 {
 	return x / s.mean[length] * unseen(n, s.confidence)
 }
 
-// life estimates the mean time to the first failure. Of lives of which some
-// were not followed to their end the mean, as far as they were, bounds it; at the
-// least by Markov's inequality.
+// life estimates the mean time to the first failure. If some lives are censored it is a lower bound: the lower confidence limit of
+// the censored mean, or what Markov's inequality gives if that is more.
 func (s sample) life() estimate {
 	switch {
-	case s.mean[span] == 0 && s.hits[failures] > 0:
+	case s.mean[span] == 0 && s.nonzero[failures] > 0:
 		return estimate{}
 	case s.kind != lifetime:
-		return s.rate(failures, span).falling(inverse)
-	case s.hits[failures] == int(s.runs):
-		return s.ratio(only(span), only(failures), s.hits[failures], 1)
+		return s.rate(failures, span).mapDecreasing(inverse)
+	case s.nonzero[failures] == int(s.runs):
+		return s.ratio(unit(span), unit(failures), s.nonzero[failures], 1)
 	}
-	one := only(span)
+	one := unit(span)
 	return atLeast(max((1-s.confidence)*s.mean[span], s.mean[span]-student(s.runs-1, s.confidence)*math.Sqrt(s.variance(&one))))
 }
 
 // chance estimates the probability that a figure is 1 and not 0.
 func (s sample) chance(figure int) estimate {
-	return chance(float64(s.hits[figure]), s.runs, s.confidence)
+	return chance(float64(s.nonzero[figure]), s.runs, s.confidence)
 }
 
 // chance estimates the probability of what came true k times in n, with the exact interval of Clopper and Pearson (1934).
@@ -253,14 +241,14 @@ func chance(k, n, confidence float64) estimate {
 	case 0:
 		return atMost(unseen(n, confidence))
 	case n:
-		return chance(0, n, confidence).falling(complement)
+		return chance(0, n, confidence).mapDecreasing(complement)
 	}
 	tail := (1 - confidence) / 2
 	return estimate{k / n, mathext.InvRegIncBeta(k, n-k+1, tail), mathext.InvRegIncBeta(k+1, n-k, 1-tail), 0}
 }
 
-// only is the combination of one figure.
-func only(figure int) (c vector) {
+// unit is the linear combination that picks one figure.
+func unit(figure int) (c vector) {
 	c[figure] = 1
 	return c
 }
@@ -271,30 +259,22 @@ func lengthBut(figure int) (c vector) {
 	return c
 }
 
-// few is the number of runs with an outage below which the variance that was
-// seen is not believed to be all.
-const few = 30
+// fewRuns is the sample size below which the observed variance gets a lower limit.
+const fewRuns = 30
 
-// An intervalFactor is a factor: the interval of a positive figure x is x/f to x·f,
-// that of a share the same for its odds.
-//
-// It is exp(t s) with Student's t for the number of runs that the figure comes from,
-// 30 at the least, and the standard deviation s of log x. Of rare events the few that
-// were seen may be too much alike; n of them then leave a variance of log x of least/n
-// at the least, with 1 for a count and 2 for a time made of that many exponential ones,
-// and the factor is the quantile of the F distribution with (4/s², 4/s²) degrees
-// of freedom, whose logarithm has that variance. For a share of time with n
-// exponential outages that is the classical exact interval with F(2n, 2n)
-// (Trivedi and Bobbio, Reliability and Availability Engineering, 2017,
-// section 10.2).
+// intervalFactor gives f such that the interval of a positive figure x is x/f to x·f, and that of a share the same for its odds. It
+// is exp(t s), with s the standard deviation of log x and Student's t for the effective sample size, 30 at least. A few rare events
+// may be alike by chance, so n of them leave s² at least/n or more (least is 1 for a count, 2 for a sum of exponential times), and f
+// is the quantile of F(4/s², 4/s²), whose logarithm has that variance. For n exponential outages that is the exact F(2n, 2n)
+// interval (Trivedi and Bobbio, Reliability and Availability Engineering, 2017, section 10.2).
 func intervalFactor(m *moments, variance float64, hits int, least, confidence float64) float64 {
 	if math.IsInf(variance, 1) {
 		return variance
 	}
 	p := 0.5 + confidence/2
-	known := min(m.runs, float64(max(hits, few))) // runs that the variance comes from
+	known := min(m.runs, float64(max(hits, fewRuns))) // runs that the variance comes from
 	f := math.Exp(student(known-1, p) * math.Sqrt(variance))
-	if hits < few && !math.IsInf(f, 1) {
+	if hits < fewRuns && !math.IsInf(f, 1) {
 		rare := least * (1 - float64(hits)/m.runs) / float64(hits)
 		if s := max(variance, rare); s > 1e-8 { // below that F is as the normal law, and its quantile is not found
 			f = max(f, distuv.F{D1: 4 / s, D2: 4 / s}.Quantile(p))
@@ -306,8 +286,7 @@ func intervalFactor(m *moments, variance float64, hits int, least, confidence fl
 // manyDegrees of freedom are enough for the expansion of student.
 const manyDegrees = 100
 
-// studentQuantiles are those of Student's t with few degrees of freedom that were asked for, by these
-// and the probability: all targets ask for the same, again and again.
+// studentQuantiles caches quantiles of Student's t by degrees of freedom and probability.
 var studentQuantiles sync.Map
 
 // student is the quantile of Student's t. With many degrees of freedom it is
@@ -342,13 +321,13 @@ func unseen(n, confidence float64) float64 {
 // updated and merged by the formulas of Welford and of Chan, Golub and LeVeque
 // (1983), so that figures that are all alike have a variance of exactly 0.
 type moments struct {
-	runs float64
-	mean vector
-	co   [figures]vector // sums of products of deviations from the mean; upper half
-	cube vector          // sums of the cubes of deviations from the mean
-	peak vector          // the greatest
-	hits [figures]int    // runs in which the figure is not 0
-	less [figures]int    // runs in which it is less than the length of the run, by more than sums are rounded
+	runs        float64
+	mean        vector
+	comoments   [figures]vector // sums of products of deviations from the mean; upper half
+	third       vector          // sums of the cubes of deviations from the mean
+	peak        vector          // the greatest
+	nonzero     [figures]int    // runs in which the figure is not 0
+	belowLength [figures]int    // runs in which it is less than the length of the run, by more than sums are rounded
 }
 
 func (m *moments) add(x *vector) {
@@ -358,16 +337,16 @@ func (m *moments) add(x *vector) {
 	more := (m.runs - 1) * (m.runs - 2) * each
 	for i := range x {
 		if off[i] = x[i] - m.mean[i]; off[i] != 0 {
-			m.cube[i] += off[i] * each * (off[i]*off[i]*more - 3*m.co[i][i])
+			m.third[i] += off[i] * each * (off[i]*off[i]*more - 3*m.comoments[i][i])
 			m.mean[i] += off[i] * each
 			moved[i] = x[i] - m.mean[i]
 		}
 		if x[i] != 0 {
 			m.peak[i] = max(m.peak[i], x[i])
-			m.hits[i]++
+			m.nonzero[i]++
 		}
-		if x[i] < x[length]*(1-slack) {
-			m.less[i]++
+		if x[i] < x[length]*(1-sumTolerance) {
+			m.belowLength[i]++
 		}
 	}
 	for i := range off {
@@ -375,7 +354,7 @@ func (m *moments) add(x *vector) {
 			continue
 		}
 		for j := i; j < figures; j++ {
-			m.co[i][j] += off[i] * moved[j]
+			m.comoments[i][j] += off[i] * moved[j]
 		}
 	}
 }
@@ -389,25 +368,25 @@ func (m *moments) merge(other *moments) {
 	var off vector
 	for i := range off {
 		off[i] = other.mean[i] - m.mean[i]
-		m.cube[i] += other.cube[i] + off[i]/runs*(off[i]*off[i]*m.runs*other.runs*(m.runs-other.runs)/runs+3*(m.runs*other.co[i][i]-other.runs*m.co[i][i]))
+		m.third[i] += other.third[i] + off[i]/runs*(off[i]*off[i]*m.runs*other.runs*(m.runs-other.runs)/runs+3*(m.runs*other.comoments[i][i]-other.runs*m.comoments[i][i]))
 		m.mean[i] += off[i] * (other.runs / runs)
 		m.peak[i] = max(m.peak[i], other.peak[i])
-		m.hits[i] += other.hits[i]
-		m.less[i] += other.less[i]
+		m.nonzero[i] += other.nonzero[i]
+		m.belowLength[i] += other.belowLength[i]
 	}
 	for i := range off {
 		for j := i; j < figures; j++ {
-			m.co[i][j] += other.co[i][j] + off[i]*off[j]*(m.runs*other.runs/runs)
+			m.comoments[i][j] += other.comoments[i][j] + off[i]*off[j]*(m.runs*other.runs/runs)
 		}
 	}
 	m.runs = runs
 }
 
-// of is the mean of a combination of figures.
-func (m *moments) of(c *vector) float64 { return c.times(&m.mean) }
+// meanOf is the mean of a linear combination of figures.
+func (m *moments) meanOf(c *vector) float64 { return c.dot(&m.mean) }
 
-// times is the sum of the products of two vectors.
-func (v *vector) times(other *vector) float64 {
+// dot is the scalar product.
+func (v *vector) dot(other *vector) float64 {
 	total := 0.0
 	for i := range v {
 		total += v[i] * other[i]
@@ -415,14 +394,13 @@ func (v *vector) times(other *vector) float64 {
 	return total
 }
 
-// variance of the mean of a combination of figures, +Inf where it is beyond all
-// numbers, or not known from one run.
+// variance is that of the mean of a linear combination of figures; +Inf where it overflows or there is only one run.
 func (m *moments) variance(c *vector) float64 {
 	total := 0.0
 	for i := range c {
-		total += c[i] * c[i] * m.co[i][i]
+		total += c[i] * c[i] * m.comoments[i][i]
 		for j := i + 1; j < figures; j++ {
-			total += 2 * c[i] * c[j] * m.co[i][j]
+			total += 2 * c[i] * c[j] * m.comoments[i][j]
 		}
 	}
 	if math.IsNaN(total) || m.runs < 2 {

@@ -92,7 +92,7 @@ func (j *eventLog) begin() {
 // note notes what changes with the ring of a clock of a module.
 func (j *eventLog) note(x *process, module, from, to, clock int32) {
 	m := &j.p.modules[module]
-	r, before, now := j.p.rules[m.rule], x.known[from].joint, x.known[to].joint
+	r, before, now := j.p.rules[m.rule], x.details[from].joint, x.details[to].joint
 	if r.set == nil {
 		j.add(len(j.p.parts)+int(m.deploys), int32(r.live(before)), int32(r.live(now)))
 		return
@@ -111,7 +111,7 @@ func (j *eventLog) note(x *process, module, from, to, clock int32) {
 		j.add(j.p.nodeThing(r.set.Groups[group]), 0, 0)
 	case shock != model.None:
 		j.add(j.p.shockThing(r.set.Shocks[shock]), 0, 1)
-	case first != model.None && !r.heard(int(clock)):
+	case first != model.None && !r.foreign(int(clock)):
 		member(first)
 	}
 	for i := range r.set.Parts {
@@ -280,10 +280,10 @@ func Tell(ctx context.Context, sys *model.System, opts Options) (*model.Story, e
 	return t.narrate(ctx, run)
 }
 
-// mostLines bounds the memory that a story takes, to some hundred megabytes.
-var mostLines = 1 << 21
+// maxLines bounds the memory that a story takes, to some hundred megabytes.
+var maxLines = 1 << 21
 
-var errTooLong = fmt.Errorf("more than %d things happen in the run, too many to tell: ask for an earlier time or fewer targets", mostLines)
+var errTooLong = fmt.Errorf("more than %d things happen in the run, too many to tell: ask for an earlier time or fewer targets", maxLines)
 
 // A narrator looks for a run to tell.
 type narrator struct {
@@ -317,9 +317,9 @@ func (t *narrator) worstRun(ctx context.Context) (int, error) {
 func (t *narrator) run(x *process, run int) (down float64) {
 	x.stream.start(t.Seed, storyStudy, uint64(run))
 	clear(x.sums)
-	x.begin(false)
+	x.beginRun(false)
 	x.runFor(t.At)
-	x.finish()
+	x.finishRun()
 	for i := range x.sums {
 		down += x.sums[i].downtime()
 	}
@@ -380,7 +380,7 @@ func (t *narrator) narrate(ctx context.Context, run int) (*model.Story, error) {
 // narrate writes down what a thing does at the present moment.
 func (j *eventLog) narrate(thing int, fresh bool, what string) {
 	j.lines = append(j.lines, line{thing: int32(thing), fresh: fresh, what: what})
-	if len(j.lines) > mostLines {
+	if len(j.lines) > maxLines {
 		j.overflow()
 	}
 }

@@ -20,7 +20,7 @@ func (ev *evaluator) value(n int32) value {
 		return ev.shed(n, model.Always(ev.groups[n]))
 	case node.kind == model.Leaf:
 		return certain(ev.effective[node.rule.Part].Outcome())
-	case node.kind == model.Series, node.kind == model.Service && ev.hit(n).None == 0:
+	case node.kind == model.Series, node.kind == model.Service && ev.admitted(n).None == 0:
 		return ev.atLeast(n, len(node.rule.Children))
 	case node.kind == model.AtLeast:
 		return ev.atLeast(n, node.rule.K)
@@ -28,7 +28,7 @@ func (ev *evaluator) value(n int32) value {
 		return certain(model.OK)
 	case node.kind.IsGroup() || node.kind == model.Connected:
 		if node.rule.Over != nil {
-			s.tally = ev.g.st.System.Tally(node.rule, ev.seen)
+			s.tally = ev.g.st.System.Tally(node.rule, ev.condition)
 		}
 		return ev.shed(n, node.rule.Group(s.tally))
 	}
@@ -75,9 +75,9 @@ func (ev *evaluator) full(n int32, v value, fulls int32) bool {
 	return v.Up(0) && !ev.overloaded(n)
 }
 
-// hit gives the shares of the requests to a service that its bad deploys and
+// admitted gives the shares of the requests to a service that its bad deploys and
 // its capacity let through and stop.
-func (ev *evaluator) hit(n int32) model.Shares {
+func (ev *evaluator) admitted(n int32) model.Shares {
 	if rule := ev.g.nodes[n].rule; rule.Deploys != model.None || rule.Loads != nil {
 		return ev.shed(n, ev.deployed(rule)).Shares
 	}
@@ -102,7 +102,7 @@ func (ev *evaluator) deployed(rule *model.Node) model.Shares {
 // shed is what the capacity of a node leaves of its shares.
 func (ev *evaluator) shed(n int32, s model.Shares) value {
 	if node := &ev.g.nodes[n]; node.loaded {
-		s = s.Shed(ev.g.st.System.Carries(node.rule, ev.seen), ev.g.periods[ev.period].System.Nodes[n].Load(func(cache int) model.Shares { return ev.nodes[cache].value.Shares }))
+		s = s.Shed(ev.g.st.System.Carries(node.rule, ev.condition), ev.g.periods[ev.period].System.Nodes[n].Load(func(cache int) model.Shares { return ev.nodes[cache].value.Shares }))
 	}
 	return valueOf(s)
 }
@@ -125,5 +125,5 @@ func (ev *evaluator) overloaded(n int32) bool {
 	return ev.shed(n, own).Shares != own
 }
 
-// seen is the condition of a part as its users see it.
-func (ev *evaluator) seen(part int) model.Condition { return ev.effective[part] }
+// condition is the condition of a part as its users see it.
+func (ev *evaluator) condition(part int) model.Condition { return ev.effective[part] }

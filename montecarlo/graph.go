@@ -86,7 +86,7 @@ func newGraph(sys *model.System) *graph {
 		g.link(i)
 	}
 	for i := range sys.Parts {
-		g.places = append(g.places, place{in: int32(sys.Parts[i].Place), causes: narrow(sys.Parts[i].Causes), leaves: narrow(st.Places[i]), inside: narrow(st.Inside[i])})
+		g.places = append(g.places, place{in: int32(sys.Parts[i].Place), causes: toInt32(sys.Parts[i].Causes), leaves: toInt32(st.Places[i]), inside: toInt32(st.Inside[i])})
 	}
 	for t, target := range sys.Targets {
 		node, sent := &g.nodes[target.Node], &g.nodes[delivered[target.Node]]
@@ -174,7 +174,7 @@ func withDelivered(sys *model.System) (*model.System, []int32) {
 	return &whole, delivered
 }
 
-func narrow(xs []int) []int32 {
+func toInt32(xs []int) []int32 {
 	out := make([]int32, len(xs))
 	for i, x := range xs {
 		out[i] = int32(x)

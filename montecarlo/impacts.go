@@ -75,9 +75,9 @@ type trial struct {
 }
 
 const (
-	mostSteps  = 16      // of a trial
-	mostTrials = 1 << 11 // of further failures, for all initiating events together
-	trialDepth = 3       // failures in a sequence
+	maxTrialSteps = 16      // of a trial
+	maxTrials     = 1 << 11 // of further failures, for all initiating events together
+	trialDepth    = 3       // failures in a sequence
 )
 
 // tryInitiators finds the impacts of all initiating events, and how long each of them lasts.
@@ -85,22 +85,22 @@ func (p *program) tryInitiators(x *process) []impact {
 	var all []impact
 	type result struct{ initiator, first, end int }
 	tried := map[[2]uint64]result{} // by factor and clock: alike parts of a group do the same
-	x.logging = true
+	x.inBranch = true
 	for n := range p.initiators {
 		o, first := &p.initiators[n], len(all)
-		like := [2]uint64{x.modules[o.module].factor, uint64(o.clock)}
+		like := [2]uint64{x.modules[o.module].keyFactor, uint64(o.clock)}
 		if same, known := tried[like]; known {
 			all = append(all, all[same.first:same.end]...)
 			o.stay, o.looks = p.initiators[same.initiator].stay, p.initiators[same.initiator].looks
 		} else {
-			o.stay, o.looks = x.try(trial{o.module, o.clock, o.rate, o.rate, math.Inf(1), 0, mostTrials / len(p.initiators), false}, &all)
+			o.stay, o.looks = x.try(trial{o.module, o.clock, o.rate, o.rate, math.Inf(1), 0, maxTrials / len(p.initiators), false}, &all)
 			tried[like] = result{n, first, len(all)}
 		}
 		for i := range all[first:] {
 			all[first+i].initiator = int32(n)
 		}
 	}
-	x.logging = false
+	x.inBranch = false
 	return all
 }
 
@@ -112,7 +112,7 @@ func (x *process) try(t trial, all *[]impact) (lasts, looks float64) {
 		chance, stay float64
 	}
 	var steps []step
-	chance, undos, start := 1.0, len(x.undos), x.look()
+	chance, undos, start := 1.0, len(x.undos), x.currentRow()
 	decide := func(p model.Prob) bool { // all of it is as likely as the least likely
 		if !t.unlucky || p.Q == 0 {
 			chance = min(chance, p.P)
@@ -127,16 +127,16 @@ func (x *process) try(t trial, all *[]impact) (lasts, looks float64) {
 		}
 	}
 	m, row, looked := &x.modules[t.module], start, x.answers.evs[0].looks
-	for clock, stay := t.clock, 0.0; clock >= 0 && len(steps) < mostSteps && (steps == nil || x.busy > 0); {
-		x.change(t.module, x.state(m.rule, x.p.rules[m.rule].next(x.known[m.state].joint, int(clock), decide)), clock)
-		passage := x.answers.newPassage(row, x.look())
+	for clock, stay := t.clock, 0.0; clock >= 0 && len(steps) < maxTrialSteps && (steps == nil || x.busy > 0); {
+		x.change(t.module, x.state(m.rule, x.p.rules[m.rule].next(x.details[m.state].joint, int(clock), decide)), clock)
+		passage := x.answers.newPassage(row, x.currentRow())
 		for _, target := range passage.down {
 			add(target, outages, 1)
 		}
 		for _, target := range passage.dead {
 			add(target, completeOutages, 1)
 		}
-		if clock, stay = x.usualNext(t.module); clock < 0 {
+		if clock, stay = x.typicalNext(t.module); clock < 0 {
 			stay = 0
 		}
 		row, lasts, steps = passage.to, lasts+chance*stay, append(steps, step{len(x.undos), chance, min(stay, t.longest)})
@@ -170,7 +170,7 @@ func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[
 	}
 	for _, module := range slices.DeleteFunc(distinct(modules), func(m int32) bool { return m == model.None }) {
 		s := &x.states[x.modules[module].state]
-		for _, way := range x.ways[s.first : s.first+s.failures] {
+		for _, way := range x.transitions[s.first : s.first+s.failures] {
 			longest := min(t.longest, 1/way.rate)
 			if module != t.module {
 				longest = min(longest, stay)
@@ -185,19 +185,19 @@ func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[
 	}
 }
 
-// usualNext is the clock of a module that rings next if each takes its mean time, but for failures, and that
+// typicalNext is the clock of a module that rings next if each takes its mean time, but for failures, and that
 // time; -1 if there is none.
-func (x *process) usualNext(module int32) (clock int32, stay float64) {
+func (x *process) typicalNext(module int32) (clock int32, stay float64) {
 	m := &x.modules[module]
 	s := &x.states[m.state]
 	clock, stay = -1, math.Inf(1)
-	for _, way := range x.ways[s.first+s.failures : s.first+s.failures+s.others] {
+	for _, way := range x.transitions[s.first+s.failures : s.first+s.failures+s.others] {
 		if time := 1 / way.rate; time < stay {
 			clock, stay = way.clock, time
 		}
 	}
-	for _, t := range x.known[m.state].timers {
-		if time := meanRepair(t.shift, t.Mean()) / t.speed; time < stay && !x.tables[m.rule].fails(x.known[m.state].joint, int(t.clock)) {
+	for _, t := range x.details[m.state].timers {
+		if time := meanRepair(t.shift, t.Mean()) / t.speed; time < stay && !x.tables[m.rule].fails(x.details[m.state].joint, int(t.clock)) {
 			clock, stay = t.clock, time
 		}
 	}

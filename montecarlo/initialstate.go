@@ -28,8 +28,8 @@ type equilibrium struct {
 
 // newEquilibrium works out the long run of a part with these states.
 func newEquilibrium(states []model.State) *equilibrium {
-	chain, stay := embedded(states)
-	e := &equilibrium{share: visits(chain), ages: make([]*ageLaw, len(states))}
+	chain, stay := embeddedChain(states)
+	e := &equilibrium{share: stationary(chain), ages: make([]*ageLaw, len(states))}
 	ends := make([]float64, len(states))
 	for i, visited := range e.share {
 		if len(states[i].Clocks) == 0 {
@@ -53,9 +53,9 @@ func newEquilibrium(states []model.State) *equilibrium {
 	return e
 }
 
-// embedded gives the chain of the states and the mean stay in each. From a
+// embeddedChain gives the chain of the states and the mean stay in each. From a
 // state that is never left the chain goes on as new.
-func embedded(states []model.State) (chain [][]float64, stay []float64) {
+func embeddedChain(states []model.State) (chain [][]float64, stay []float64) {
 	n := len(states)
 	chain, stay = make([][]float64, n), make([]float64, n)
 	for i := range states {
@@ -72,10 +72,10 @@ func embedded(states []model.State) (chain [][]float64, stay []float64) {
 	return chain, stay
 }
 
-// visits is the stationary vector of a chain by elimination without
+// stationary is the stationary vector of a chain by elimination without
 // subtractions (Grassmann, Taksar, Heyman 1985). Every state is reached from
 // state 0 and state 0 from every state.
-func visits(chain [][]float64) []float64 {
+func stationary(chain [][]float64) []float64 {
 	n := len(chain)
 	for k := n - 1; k > 0; k-- {
 		out := sum(chain[k][:k])
@@ -118,7 +118,7 @@ type ageLaw struct {
 
 // newAgeLaw is nil where no clock has a memory.
 func newAgeLaw(laws []dist.Law) *ageLaw {
-	if !remember(laws...) {
+	if !anyHasMemory(laws...) {
 		return nil
 	}
 	a := &ageLaw{laws: laws}
@@ -165,12 +165,12 @@ func (a *ageLaw) draw(s *stream) float64 {
 // What a set does in the long run has no simple law, so it starts as new and warms
 // up, for warmCycles of its slowest cycles at least. It is at most twice as long, by
 // chance, so that parts of fixed times are found at any moment of their cycle. No more
-// than some mostWarm changes of state of all sets together go into it.
+// than some maxWarmUpEvents changes of state of all sets together go into it.
 const (
-	warmCycles = 10
-	meanWarm   = 1.5
-	mostWarm   = 1 << 20
-	warmRuns   = 16 // that there must be time for
+	warmCycles      = 10
+	meanWarm        = 1.5
+	maxWarmUpEvents = 1 << 20
+	warmRuns        = 16 // that there must be time for
 )
 
 // A warmUp is the least time until a set counts as in its long run, s, and about how many changes of state it takes.
@@ -191,7 +191,7 @@ func (p *program) planWarmUps() {
 		}
 		time := warmCycles * p.relaxationTime(set)
 		if rate > 0 {
-			time = min(time, mostWarm/float64(len(p.sets))/rate, p.effort/warmRuns/(1+newStates(set))/rate)
+			time = min(time, maxWarmUpEvents/float64(len(p.sets))/rate, p.effort/warmRuns/(1+newStateCost(set))/rate)
 		}
 		p.warmUps = append(p.warmUps, warmUp{time, meanWarm * time * rate})
 		p.warmUpEvents += meanWarm * time * rate
@@ -199,9 +199,9 @@ func (p *program) planWarmUps() {
 	}
 }
 
-// planLead finds the time that a plain run of the long run takes to forget that no deploy was bad before it began, no repair waited
-// for its shift, and no outage had a length.
-func (p *program) planLead() {
+// planLeadIn chooses how long a plain run is simulated before it counts, so that bad deploys, repairs that wait for a shift, and
+// outages under way are in their steady state.
+func (p *program) planLeadIn() {
 	const forgotten = 1e-9 // the chance that a bad deploy stays for longer
 	slowest, queue, deploys := 0.0, 0.0, 0.0
 	for _, d := range p.sys.Deploys {
@@ -222,18 +222,18 @@ func (p *program) planLead() {
 			slowest = max(slowest, time)
 		}
 	}
-	if p.lead = min(deploys+warmCycles*(slowest+queue), min(mostWarm, p.effort/warmRuns)/p.eventRate()); p.weekly {
-		p.lead += model.Week
+	if p.leadIn = min(deploys+warmCycles*(slowest+queue), min(maxWarmUpEvents, p.effort/warmRuns)/p.eventRate()); p.weekly {
+		p.leadIn += model.Week
 	}
 	longest := 0.0
 	for _, t := range p.sys.Targets {
 		longest = max(longest, t.Over/t.Hours.Share())
 	}
-	p.lead += longest
+	p.leadIn += longest
 	for _, b := range p.buffers {
-		p.lead += p.sys.Nodes[b.node].Tolerates
+		p.leadIn += p.sys.Nodes[b.node].Tolerates
 	}
-	p.warmUpEvents += p.lead * p.eventRate()
+	p.warmUpEvents += p.leadIn * p.eventRate()
 }
 
 // relaxationTime is about the time in which a set forgets how it started: the slowest
@@ -257,7 +257,7 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 			cycle = r.away
 		}
 		if r.ends {
-			cycle *= deadline
+			cycle *= absorptionFactor
 		} else {
 			queue += r.away
 		}
@@ -266,7 +266,7 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 				cycle *= float64(len(n.Children))
 			}
 		}
-		if !r.ends && !inGroup[part] && !remember(p.statesOf(part)[0].Laws()...) {
+		if !r.ends && !inGroup[part] && !anyHasMemory(p.statesOf(part)[0].Laws()...) {
 			brisk = max(brisk, cycle)
 		} else {
 			slowest = max(slowest, cycle)
@@ -275,14 +275,14 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 	return max(slowest, min(brisk, idleRecoveries*queue)) + queue
 }
 
-// forgets is the time in which the system forgets that it began as new, s, but for recoveries.
-func (p *program) forgets() float64 {
+// mixingTime is the time in which the system forgets that it began as new, s, without the recoveries.
+func (p *program) mixingTime() float64 {
 	longest := 0.0
 	for _, set := range slices.Concat(p.branching.sets, p.branching.strata.sets) {
 		longest = max(longest, p.relaxationTime(p.sets[set]))
 	}
 	for i := range p.parts {
-		if at := &p.parts[i]; !at.static && !at.coupled && remember(p.statesOf(i)[0].Laws()...) {
+		if at := &p.parts[i]; !at.static && !at.coupled && anyHasMemory(p.statesOf(i)[0].Laws()...) {
 			longest = max(longest, at.cycle)
 		}
 	}
@@ -293,6 +293,6 @@ func (p *program) forgets() float64 {
 // for them not to queue.
 const idleRecoveries = 10
 
-// deadline is how much longer the warm-up lasts where a part ends up somewhere
+// absorptionFactor is how much longer the warm-up lasts where a part ends up somewhere
 // for good, so that it has.
-const deadline = 4
+const absorptionFactor = 4

@@ -9,12 +9,10 @@ import (
 	"nines/model/dist"
 )
 
-// What fails seldom may do most of what a target suffers: what else fails often
-// harms others, or does little. So failures are drawn not only as often as they come,
-// but also by what they do by themselves to each target, and each kind as often as
-// the other.
+// A rare failure may cause most of the down time of a target. So initiating events are drawn by a mixture: by their rates, by their
+// impact on each target, and evenly over the kinds of parts.
 
-// An initiator is a clock that runs while everything is as new, and lets something fail.
+// An initiator is an initiating event: a failure that can occur while everything is as new.
 type initiator struct {
 	module int32
 	clock  int32 // its number there
@@ -32,15 +30,15 @@ func (p *program) listInitiators(x *process) {
 	for i := range x.modules {
 		m := &x.modules[i]
 		p.firstInitiator = append(p.firstInitiator, int32(len(p.initiators)))
-		joint, r := x.known[m.home].joint, p.rules[m.rule]
+		joint, r := x.details[m.initial].joint, p.rules[m.rule]
 		for _, c := range r.running(joint, nil) {
 			// One that is held now may run while another member leads.
 			o := initiator{module: int32(i), clock: int32(c.Clock), rate: 1 / c.Law.Mean()}
-			if !r.fails(joint, c.Clock) || r.calendar(c.Clock) || r.heard(c.Clock) || !(o.rate > 0) || math.IsInf(o.rate, 1) {
+			if !r.fails(joint, c.Clock) || r.calendar(c.Clock) || r.foreign(c.Clock) || !(o.rate > 0) || math.IsInf(o.rate, 1) {
 				continue
 			}
-			if way := x.wayOf(x.states[m.home].first, x.states[m.home].failures, o.clock); way >= 0 {
-				o.rate = x.ways[way].rate
+			if way := x.transitionOf(x.states[m.initial].first, x.states[m.initial].failures, o.clock); way >= 0 {
+				o.rate = x.transitions[way].rate
 			} else if !memoryless(c.Law) && !x.wears(c.Law) {
 				o.law = c.Law
 			}
@@ -99,16 +97,15 @@ func (o *initiatorSampler) at(u float64) int {
 	return i
 }
 
-// chooseInitiators chooses how failures are drawn: widely, by what they do by themselves and by kind; and how often a branch begins with each: half as often as it
-// comes, so that nothing counts more than twice, and else in proportion to the time
-// that it then takes to be as new again, in which others can fail, and widely.
+// chooseInitiators sets up two proposals. byImpact draws half by single impact and half evenly by kind. That of the first failure of
+// a branch draws half by rate, which bounds its weight by 2, a sixth by rate times recovery time, and a third as byImpact.
 func (p *program) chooseInitiators(x *process) {
 	p.impacts = make([][]impact, len(p.sys.Targets))
 	p.listInitiators(x)
 	n, kinds, singles := len(p.initiators), map[int32]float64{}, p.singleImpacts(x)
 	for _, o := range p.initiators {
 		if p.failureRate, p.longestStay = p.failureRate+o.rate, max(p.longestStay, o.stay); o.law == nil {
-			kinds[o.kind] += p.concerns(&o)
+			kinds[o.kind] += p.relevance(&o)
 		}
 	}
 	if len(kinds) == 0 {
@@ -117,12 +114,12 @@ func (p *program) chooseInitiators(x *process) {
 	wide, begin, often, recovering := make([]float64, n), make([]float64, n), make([]float64, n), make([]float64, n)
 	for i, o := range p.initiators {
 		if o.law == nil {
-			wide[i] = (p.concerns(&o)/kinds[o.kind]/float64(len(kinds)) + singles[i]) / 2
+			wide[i] = (p.relevance(&o)/kinds[o.kind]/float64(len(kinds)) + singles[i]) / 2
 			often[i], recovering[i] = o.rate, o.rate*o.stay
 		}
 	}
 	wide, often, recovering = shares(wide), shares(often), shares(recovering)
-	p.branching.events = leastEvents
+	p.branching.events = minBranchEvents
 	for i, o := range p.initiators {
 		if o.law == nil {
 			begin[i] = often[i]/2 + recovering[i]/6 + wide[i]/3
@@ -130,14 +127,14 @@ func (p *program) chooseInitiators(x *process) {
 		p.branching.events += 2 * begin[i] * o.stay * p.failureRate // others fail, and are repaired
 		p.cost += begin[i] * o.looks / looksPerEvent
 		if set := p.rules[p.modules[o.module].rule].set; set != nil {
-			p.cost += begin[i] * newStates(set)
+			p.cost += begin[i] * newStateCost(set)
 		}
 	}
 	p.byImpact, p.branching.begin = newInitiatorSampler(wide), newInitiatorSampler(begin)
 }
 
-// concerns is less for what only keeps a crew busy than for what something else stands beside.
-func (p *program) concerns(o *initiator) float64 {
+// relevance is low for a part that is in no redundant group, and may only keep a crew busy.
+func (p *program) relevance(o *initiator) float64 {
 	if o.part != model.None && len(p.partners[o.part]) == 0 {
 		return 0.05
 	}
@@ -147,8 +144,8 @@ func (p *program) concerns(o *initiator) float64 {
 // looksPerEvent is how many components of the structure are looked at in the time of an event.
 const looksPerEvent = 4
 
-// newStates is what it costs beside an event that in sets of many parts most states are met but once.
-func newStates(set *model.Coupled) float64 { return math.Pow(float64(len(set.Parts))/50, 2) }
+// newStateCost is the extra cost of an event in a large set, where most states are met only once.
+func newStateCost(set *model.Coupled) float64 { return math.Pow(float64(len(set.Parts))/50, 2) }
 
 // shares are numbers as shares of their sum, all alike if that is 0.
 func shares(xs []float64) []float64 {

@@ -14,26 +14,26 @@ import (
 // A jointTable has the states of a rule, by their words.
 type jointTable struct {
 	*rule
-	index map[string]int32
-	home  int32
+	index   map[string]int32
+	initial int32
 }
 
-// A jointState is what an event needs of a state of a module.
+// A jointState is a state of a module, with all that drawing an event needs.
 type jointState struct {
-	back     float64 // rate of recoveries and of all else that is no failure
-	fail     float64 // rate of failures, by wear at their mean
-	lost     float64 // by how much that is less than at the start
-	key      uint64  // of what the structure sees
-	first    int32   // its ways: failures, what else has no memory, rings of clocks that have one or belong to others
-	failures int32
-	others   int32
-	rings    int32
-	busy     int32 // 1: something goes on
-	uneven   bool  // one of the others seldom comes first
-	open     bool  // its ways are known
+	recoveryRate float64 // rate of recoveries and of all else that is no failure
+	failureRate  float64 // rate of failures, by wear at their mean
+	rateDeficit  float64 // the failure rate of the initial state less this one's
+	key          uint64  // hash of what the structure function depends on
+	first        int32   // index of its transitions: failures, then other exponential ones, then timers and clocks of other modules
+	failures     int32
+	others       int32
+	rings        int32
+	busy         int32 // 1: some recovery is under way
+	uneven       bool  // one of the other transitions is much rarer than the rest
+	expanded     bool  // its transitions are listed
 }
 
-// A jointDetail is what else is known of it.
+// A jointDetail holds what is seldom needed of a state.
 type jointDetail struct {
 	joint  model.Joint
 	timers []stateTimer
@@ -43,7 +43,7 @@ type jointDetail struct {
 
 // leader is the first active member of a group in a state of a rule.
 func (x *process) leader(r *rule, state int32, group int) int32 {
-	s := &x.known[state]
+	s := &x.details[state]
 	if s.leads == nil {
 		s.leads = slices.Repeat([]int32{-1}, len(r.set.Groups))
 		for i := len(r.set.Parts) - 1; i >= 0; i-- {
@@ -79,17 +79,17 @@ const (
 	uncertain                   // it is left to chance
 )
 
-// mostKept bounds the memory that the tables of a program take, in bytes, about; of many programs each has less. A state of a large
+// maxTableBytes bounds the memory that the tables of a program take, in bytes, about; of many programs each has less. A state of a large
 // set takes much.
-const mostKept = 1 << 25
+const maxTableBytes = 1 << 25
 
-// trim begins the tables anew, with the states in which the modules are, where they take too much.
-func (x *process) trim() {
-	x.tell()
+// resetTables begins the tables anew, with the states in which the modules are, where they take too much.
+func (x *process) resetTables() {
+	x.syncStructure()
 	joints := map[int]model.Joint{}
 	for i := range x.modules {
-		if m := &x.modules[i]; m.state != m.home {
-			joints[i] = x.known[m.state].joint
+		if m := &x.modules[i]; m.state != m.initial {
+			joints[i] = x.details[m.state].joint
 		}
 	}
 	x.fillTables()
@@ -97,24 +97,24 @@ func (x *process) trim() {
 		m := &x.modules[i]
 		if joint, away := joints[i]; away {
 			m.state = x.state(m.rule, joint)
-			if !x.states[m.state].open {
-				x.open(m.rule, m.state)
+			if !x.states[m.state].expanded {
+				x.expand(m.rule, m.state)
 			}
 		}
-		m.told = m.state
+		m.synced = m.state
 	}
 }
 
 // fillTables begins anew with the states at the start.
 func (x *process) fillTables() {
-	x.states, x.known, x.ways, x.kept = x.states[:0], x.known[:0], x.ways[:0], 0
+	x.states, x.details, x.transitions, x.tableBytes = x.states[:0], x.details[:0], x.transitions[:0], 0
 	for i := range x.tables {
 		t := &x.tables[i]
 		t.index = map[string]int32{}
-		t.home = x.state(int32(i), t.start())
-		x.open(int32(i), t.home)
+		t.initial = x.state(int32(i), t.start())
+		x.expand(int32(i), t.initial)
 	}
-	x.room = x.kept + max(mostKept/8, mostKept/max(1, x.p.beside/4))
+	x.tableLimit = x.tableBytes + max(maxTableBytes/8, maxTableBytes/max(1, x.p.subsystems/4))
 }
 
 // state is the number of a state of a rule.
@@ -130,8 +130,8 @@ func (x *process) state(r int32, s model.Joint) int32 {
 	}
 	i := int32(len(x.states))
 	t.index[string(name)] = i
-	x.kept += 200 + 8*len(s)
-	x.states, x.known = append(withRoom(x.states, 1), jointState{key: t.key(s)}), append(withRoom(x.known, 1), jointDetail{joint: s, away: t.away(s)})
+	x.tableBytes += 200 + 8*len(s)
+	x.states, x.details = append(withRoom(x.states, 1), jointState{key: t.key(s)}), append(withRoom(x.details, 1), jointDetail{joint: s, away: t.away(s)})
 	return i
 }
 
@@ -143,16 +143,16 @@ func withRoom[T any](table []T, more int) []T {
 	return slices.Grow(table, len(table)+more)
 }
 
-// open finds the clocks that run in a state.
-func (x *process) open(r, i int32) {
-	t, joint := &x.tables[r], x.known[i].joint
+// expand lists the transitions and timers of a state.
+func (x *process) expand(r, i int32) {
+	t, joint := &x.tables[r], x.details[i].joint
 	failures, others, rings := x.drafts[0][:0], x.drafts[1][:0], x.drafts[2][:0]
 	s := &x.states[i]
 	fresh := t.laws != nil && joint[0] == 0
 	x.running = t.running(joint, x.running)
 	for k, c := range x.running {
 		way := transition{clock: int32(c.Clock), to: notAsked}
-		if t.heard(c.Clock) {
+		if t.foreign(c.Clock) {
 			rings = append(rings, way)
 			continue
 		}
@@ -162,7 +162,7 @@ func (x *process) open(r, i int32) {
 		}
 		if way.rate = c.Speed / c.Law.Mean(); !memoryless(c.Law) || c.Shift != nil {
 			timer := stateTimer{c.Law, int32(c.Clock), c.Speed, c.Shift, fails && x.wears(c.Law)}
-			x.known[i].timers = append(x.known[i].timers, timer)
+			x.details[i].timers = append(x.details[i].timers, timer)
 			if !timer.wears {
 				rings = append(rings, way)
 			}
@@ -181,27 +181,27 @@ func (x *process) open(r, i int32) {
 			others = append(others, way)
 		}
 	}
-	s.first, s.failures, s.others, s.rings, s.open = int32(len(x.ways)), int32(len(failures)), int32(len(others)), int32(len(rings)), true
-	s.fail, s.back = asAlias(failures), asAlias(others)
-	s.uneven = slices.ContainsFunc(others, func(way transition) bool { return way.rate < seldomWins*s.back })
-	if home := &x.states[t.home]; math.Abs(home.fail-s.fail) > 1e-12*home.fail {
-		s.lost = home.fail - s.fail
+	s.first, s.failures, s.others, s.rings, s.expanded = int32(len(x.transitions)), int32(len(failures)), int32(len(others)), int32(len(rings)), true
+	s.failureRate, s.recoveryRate = asAlias(failures), asAlias(others)
+	s.uneven = slices.ContainsFunc(others, func(way transition) bool { return way.rate < seldomWins*s.recoveryRate })
+	if home := &x.states[t.initial]; math.Abs(home.failureRate-s.failureRate) > 1e-12*home.failureRate {
+		s.rateDeficit = home.failureRate - s.failureRate
 	}
-	x.ways = append(append(append(withRoom(x.ways, len(x.running)), failures...), others...), rings...)
+	x.transitions = append(append(append(withRoom(x.transitions, len(x.running)), failures...), others...), rings...)
 	x.drafts = [3][]transition{failures, others, rings}
-	x.kept += 40 * len(x.running)
-	x.check -= int64(len(x.running)) // as long as so many events take
+	x.tableBytes += 40 * len(x.running)
+	x.nextCheck -= int64(len(x.running)) // as long as so many events take
 }
 
-// wears is the function of that name, remembered.
+// wears caches the function of that name.
 func (x *process) wears(l dist.Law) bool {
 	if !reflect.ValueOf(l).Comparable() { // a list of times, which has no hazard
 		return false
 	}
-	if _, found := x.laws[l]; !found {
-		x.laws[l] = wears(l)
+	if _, found := x.wearLaws[l]; !found {
+		x.wearLaws[l] = wears(l)
 	}
-	return x.laws[l]
+	return x.wearLaws[l]
 }
 
 // asAlias makes an alias table of transitions and gives the sum of their rates.
@@ -222,18 +222,18 @@ func asAlias(all []transition) float64 {
 	return total
 }
 
-// wayOf is the transition of a state by a clock, -1 if that does not run. Those of a kind stand in the order of the clocks.
-func (x *process) wayOf(first, count, clock int32) int32 {
-	i, found := sort.Find(int(count), func(i int) int { return int(clock - x.ways[int(first)+i].clock) })
+// transitionOf is the transition of a state by a clock, -1 if that does not run. Those of a kind stand in the order of the clocks.
+func (x *process) transitionOf(first, count, clock int32) int32 {
+	i, found := sort.Find(int(count), func(i int) int { return int(clock - x.transitions[int(first)+i].clock) })
 	if found {
 		return first + int32(i)
 	}
 	return -1
 }
 
-// follow gives the state that follows on a transition of a module, and keeps it unless something is left to chance.
-func (x *process) follow(m *moduleState, way int32) int32 {
-	t, joint, w := &x.tables[m.rule], x.known[m.state].joint, &x.ways[way]
+// successor gives the state that follows on a transition of a module, and keeps it unless something is left to chance.
+func (x *process) successor(m *moduleState, way int32) int32 {
+	t, joint, w := &x.tables[m.rule], x.details[m.state].joint, &x.transitions[way]
 	if w.to == notAsked {
 		next := t.next(joint, int(w.clock), func(p model.Prob) bool {
 			if p.P > 0 && p.Q > 0 {
@@ -246,5 +246,5 @@ func (x *process) follow(m *moduleState, way int32) int32 {
 			return w.to
 		}
 	}
-	return x.state(m.rule, x.drawAnew(t.set, joint, int(w.clock)))
+	return x.state(m.rule, x.drawOutcome(t.set, joint, int(w.clock)))
 }

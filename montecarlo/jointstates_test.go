@@ -16,23 +16,23 @@ func TestTrim(t *testing.T) {
 	for i := range all {
 		all[i] = newProcess(p)
 		all[i].stream.start(1, 2, 3)
-		all[i].begin(true)
+		all[i].beginRun(true)
 	}
 	kept, trimmed := all[0], all[1]
 	for range 3000 {
-		trimmed.room = 0
+		trimmed.tableLimit = 0
 		kept.advance(math.Inf(1))
 		trimmed.advance(math.Inf(1))
 		if kept.elapsed != trimmed.elapsed || kept.key != trimmed.key {
 			t.Fatalf("after %d events: got %g s and the state %x, want %g s and %x", kept.events, trimmed.elapsed, trimmed.key, kept.elapsed, kept.key)
 		}
 	}
-	kept.finish()
-	trimmed.finish()
+	kept.finishRun()
+	trimmed.finishRun()
 	if kept.sums[0] != trimmed.sums[0] || kept.sums[0][outages] == 0 {
 		t.Errorf("got %v, want %v", trimmed.sums[0], kept.sums[0])
 	}
-	if trimmed.kept >= kept.kept/2 {
-		t.Errorf("got %d bytes in tables begun anew, %d in those that were not", trimmed.kept, kept.kept)
+	if trimmed.tableBytes >= kept.tableBytes/2 {
+		t.Errorf("got %d bytes in tables begun anew, %d in those that were not", trimmed.tableBytes, kept.tableBytes)
 	}
 }

@@ -21,22 +21,22 @@ type strata struct {
 }
 
 const (
-	mostStrata    = 8
-	fewHandovers  = 8       // of a trial: with fewer the rates that a run finds would mostly be 0
+	maxStrata     = 8
+	minHandovers  = 8       // of a trial: with fewer the rates that a run finds would mostly be 0
 	strataEvents  = 1 << 18 // of a trial, about
-	mostStrataSet = 4       // sets that are tried
+	maxStrataSets = 4       // sets that are tried
 )
 
 // chooseStrata finds the sets of which every way to lead gets its own branches.
 func (p *program) chooseStrata(x *process) (chosen strata) {
-	if !p.branchesApply() || p.meanwhile() > strataEvents/16 {
+	if !p.branchesApply() || p.failuresPerRecovery() > strataEvents/16 {
 		return chosen
 	}
 	tried := 0
 	for i, set := range p.sets {
 		modules := p.branching.clusters[i].modules
-		ages := slices.ContainsFunc(modules, func(m int32) bool { return len(x.known[x.modules[m].home].timers) > 0 })
-		if ages || tried == mostStrataSet || !slices.ContainsFunc(set.Groups, p.unlike) {
+		ages := slices.ContainsFunc(modules, func(m int32) bool { return len(x.details[x.modules[m].initial].timers) > 0 })
+		if ages || tried == maxStrataSets || !slices.ContainsFunc(set.Groups, p.mixedStandby) {
 			continue
 		}
 		tried++
@@ -48,8 +48,8 @@ func (p *program) chooseStrata(x *process) (chosen strata) {
 	return chosen
 }
 
-// unlike says whether a node is a standby whose members, or the domains around them, may behave differently.
-func (p *program) unlike(node int) bool {
+// mixedStandby says whether a node is a standby whose members, or the domains around them, may behave differently.
+func (p *program) mixedStandby(node int) bool {
 	n := &p.sys.Nodes[node]
 	return n.Kind == model.Standby && slices.ContainsFunc(n.Children, func(child int) bool {
 		first, member := &p.sys.Nodes[n.Children[0]], &p.sys.Nodes[child]
@@ -70,7 +70,7 @@ func (x *process) tryStrata(s *strata) bool {
 	plan, b := &x.p.branching, &x.branches
 	defer func() { b.strata = nil }()
 	x.reset()
-	b.strata, b.learns = s, true
+	b.strata, b.discovers = s, true
 	x.stratum()
 	seldom := 0
 	for i := 0; i < len(s.states); i++ {
@@ -79,19 +79,19 @@ func (x *process) tryStrata(s *strata) bool {
 		for _, module := range s.modules {
 			state := x.modules[module].state
 			at := &x.states[state]
-			if len(x.known[state].timers) > 0 || slices.ContainsFunc(x.ways[at.first:at.first+at.failures], func(w transition) bool { return x.p.initiatorOf(module, w.clock) < 0 }) {
+			if len(x.details[state].timers) > 0 || slices.ContainsFunc(x.transitions[at.first:at.first+at.failures], func(w transition) bool { return x.p.initiatorOf(module, w.clock) < 0 }) {
 				return false
 			}
 		}
-		n, row, end := 0, x.look(), x.events+strataEvents
+		n, row, end := 0, x.currentRow(), x.events+strataEvents
 		for ; n < 2*plan.count && x.events < end; n++ {
-			x.branchNumber(row, n, 0.5, 0.5)
+			x.nthBranch(row, n, 0.5, 0.5)
 		}
 		x.answers.add(x.window)
-		if b.handovers < fewHandovers {
+		if b.handovers < minHandovers {
 			seldom++
 		}
-		if len(s.states) > mostStrata || seldom > 1 {
+		if len(s.states) > maxStrata || seldom > 1 {
 			return false
 		}
 		flows := slices.Clone(b.flows[:])
@@ -108,41 +108,43 @@ func (x *process) enter(s *strata, i int) {
 	for k, module := range s.modules {
 		x.goTo(module, x.state(x.modules[module].rule, s.states[i][k]))
 	}
-	x.branches.from, x.branches.flows, x.branches.handovers = i, [mostStrata + 1]float64{}, 0
+	x.branches.from, x.branches.flows, x.branches.handovers = i, [maxStrata + 1]float64{}, 0
 }
 
 // stratum is the one in which the modules are. One that the trial has not met counts as that from which the branch began.
 func (x *process) stratum() int {
 	b := &x.branches
-	is := func(module int32, s model.Joint) bool { return slices.Equal(x.known[x.modules[module].state].joint, s) }
+	is := func(module int32, s model.Joint) bool {
+		return slices.Equal(x.details[x.modules[module].state].joint, s)
+	}
 	for i, states := range b.strata.states {
 		if slices.EqualFunc(b.strata.modules, states, is) {
 			return i
 		}
 	}
-	if !b.learns || len(b.strata.states) > mostStrata {
+	if !b.discovers || len(b.strata.states) > maxStrata {
 		return b.from
 	}
 	var states []model.Joint
 	for _, module := range b.strata.modules {
-		states = append(states, x.known[x.modules[module].state].joint)
+		states = append(states, x.details[x.modules[module].state].joint)
 	}
 	b.strata.states = append(b.strata.states, states)
 	return len(b.strata.states) - 1
 }
 
-// explore does a run of branches: from each of the strata, if there are any.
-func (x *process) explore() {
+// runBranches does a run of branches: from each of the strata, if there are any.
+func (x *process) runBranches() {
 	plan, b := &x.p.branching, &x.branches
 	if plan.strata.states == nil {
-		x.exploreFrom(0)
+		x.runBranchesFrom(0)
 		return
 	}
-	b.strata, b.learns = &plan.strata, false
+	b.strata, b.discovers = &plan.strata, false
 	n := len(plan.strata.states)
 	flows, sums := make([][]float64, n), make([][]vector, n)
 	for i := range n {
-		x.exploreFrom(i)
+		x.runBranchesFrom(i)
 		sums[i], flows[i] = slices.Clone(x.sums), slices.Clone(b.flows[:])
 		clear(x.sums)
 		for to := range flows[i] {
@@ -157,8 +159,8 @@ func (x *process) explore() {
 	}
 }
 
-// leastFlow stands for a rate of 0, a second, in which elimination would get stuck.
-const leastFlow = 1e-35
+// minFlow stands for a rate of 0, a second, in which elimination would get stuck.
+const minFlow = 1e-35
 
 // treeWeights gives for each state of a chain the sum over the spanning trees that lead to it of the products of their rates.
 // That of the first is the product of the pivots.
@@ -166,10 +168,10 @@ func treeWeights(rates [][]float64) []float64 {
 	chain := make([][]float64, len(rates))
 	for i := range chain {
 		for _, rate := range rates[i][:len(rates)] {
-			chain[i] = append(chain[i], rate+leastFlow)
+			chain[i] = append(chain[i], rate+minFlow)
 		}
 	}
-	weights, pivots := visits(chain), 1.0
+	weights, pivots := stationary(chain), 1.0
 	for k := 1; k < len(chain); k++ {
 		pivots *= sum(chain[k][:k])
 	}

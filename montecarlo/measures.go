@@ -12,7 +12,7 @@ import (
 // A finding is all that is known of one target.
 type finding struct {
 	model.Result
-	model.Problems // notes, of what it lacks
+	model.Problems // notes on the measures that are absent
 }
 
 func (f *finding) add(m model.Measure, e estimate, s sample) {
@@ -35,7 +35,7 @@ func (f *finding) share(m model.Measure, p, complement estimate, s sample) {
 	f.Values[len(f.Values)-1].Complement = complement.public()
 }
 
-// addIf adds what can be, and else an exact 0.
+// addIf adds the estimate of a measure that is possible, and else an exact 0.
 func (f *finding) addIf(can bool, m model.Measure, e estimate, s sample) {
 	if can {
 		f.add(m, e, s)
@@ -44,7 +44,7 @@ func (f *finding) addIf(can bool, m model.Measure, e estimate, s sample) {
 	}
 }
 
-// passages adds what follows from the number of outages.
+// passages adds the measures that follow from the frequency of outages.
 func (f *finding) passages(s sample, drawn bool) {
 	rate := s.rate(outages, length)
 	f.add(model.Outages, rate.times(f.Target.Year()), s)
@@ -53,31 +53,31 @@ func (f *finding) passages(s sample, drawn bool) {
 		f.lacks("N201", overDraws, model.MTBF, model.MeanOutage, model.MeanUp, model.MTTF)
 		return
 	}
-	f.add(model.MTBF, rate.falling(inverse), s)
+	f.add(model.MTBF, rate.mapDecreasing(inverse), s)
 	if rate.side != 0 {
 		f.lacks("N222", "no outage was seen", model.MeanOutage, model.MeanUp)
 		return
 	}
-	f.add(model.MeanOutage, s.ratio(only(downTime), only(outages), s.count(outages), 1), s)
-	f.add(model.MeanUp, s.ratio(lengthBut(downTime), only(outages), s.count(outages), 1), s)
+	f.add(model.MeanOutage, s.ratio(unit(downTime), unit(outages), s.effectiveRuns(outages), 1), s)
+	f.add(model.MeanUp, s.ratio(lengthBut(downTime), unit(outages), s.effectiveRuns(outages), 1), s)
 }
 
 // firstFailure adds the mean time to the first moment not up, as m.
 func (f *finding) firstFailure(s sample, m model.Measure) {
-	if s.hits[endless] > 0 {
+	if s.nonzero[endless] > 0 {
 		f.lacks(neverEnds, "it may stay up for ever", m)
 		return
 	}
 	f.add(m, s.life(), s)
-	if cut := int(s.runs) - s.hits[failures]; s.kind == lifetime && cut > 0 {
+	if cut := int(s.runs) - s.nonzero[failures]; s.kind == lifetime && cut > 0 {
 		f.Values[len(f.Values)-1].Note = fmt.Sprintf("%d of %.0f runs were ended before a failure: a lower bound", cut, s.runs)
 	}
 }
 
-// failureInterval adds the mean time to the first failure, which no life has met, as
-// that between failing busy periods, as m.
+// failureInterval adds as m the mean time between busy periods with a failure. It stands for the mean time to the first failure
+// where lives are too long to simulate; the interval is widened by the mixing time.
 func (f *finding) failureInterval(s sample, m model.Measure, forgets float64) {
-	e := s.rate(failures, length).falling(inverse)
+	e := s.rate(failures, length).mapDecreasing(inverse)
 	late := forgets / e.value
 	e.low, e.high = e.low/(1+late), e.high*(1+late)
 	f.add(m, e, s)
@@ -103,14 +103,14 @@ func (f *finding) lacks(code, why string, measures ...model.Measure) {
 	f.Report(model.Note, code, f.Target.Pos, "", "%s has no %s: %s", f.Target.Name, list, why)
 }
 
-// static says what a target without history lacks.
+// Reasons why measures are absent.
 const (
 	static     = "it depends on a part of which only a probability is known, not how often it fails"
 	overDraws  = "parts known by a probability alone are up or down from the start, so that mean times have no meaning"
 	unfinished = "no run was finished"
 )
 
-// conclude takes away what is no number.
+// conclude removes the values that are undefined for the target or are not numbers.
 func (f *finding) conclude() {
 	f.Values = slices.DeleteFunc(f.Values, func(v model.Value) bool { return !f.Target.Defines(v.Measure) })
 	if lost := f.Conclude(); lost != nil {
@@ -131,7 +131,7 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	switch {
 	case s.distributionOnly:
 	case s.program.unplanned != nil:
-		f.add(model.Planned, found.failing().rising(shareOfOdds).times(f.Target.Year()), found)
+		f.add(model.Planned, found.failedOdds().mapIncreasing(shareOfOdds).times(f.Target.Year()), found)
 	case s.program.data:
 		switch {
 		case !can.fails && s.kind == mission:
@@ -141,20 +141,20 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 			f.lacks("N214", "nothing that fails loses its data", model.MTTDL)
 		case s.kind == mission:
 			loss := s.forecastMission(t, found.confidence).failure
-			f.share(model.Durability, loss.falling(complement), loss, found)
+			f.share(model.Durability, loss.mapDecreasing(complement), loss, found)
 			f.add(model.DataLoss, loss, found)
-		case s.kind == branched && s.tellsLives(t):
-			f.failureInterval(found, model.MTTDL, s.program.forgets())
-		case s.renews, s.kind == lifetime && !(s.fallback && s.abandoned[t]):
+		case s.kind == branched && s.estimatesMTTF(t):
+			f.failureInterval(found, model.MTTDL, s.program.mixingTime())
+		case s.regenerative, s.kind == lifetime && !(s.fallback && s.abandoned[t]):
 			f.firstFailure(found, model.MTTDL)
 		}
 	case s.kind == mission && can.changes():
 		p := s.forecastMission(t, confidence)
 		first := len(f.Values)
-		f.share(model.Reliability, p.failure.falling(complement), p.failure, found)
-		f.share(model.PointAvailability, p.atEnd.falling(complement), p.atEnd, found)
-		f.share(model.IntervalAvailability, p.odds.falling(restOfOdds), p.odds.rising(shareOfOdds), found)
-		if s.counts[t] {
+		f.share(model.Reliability, p.failure.mapDecreasing(complement), p.failure, found)
+		f.share(model.PointAvailability, p.atEnd.mapDecreasing(complement), p.atEnd, found)
+		f.share(model.IntervalAvailability, p.odds.mapDecreasing(restOfOdds), p.odds.mapIncreasing(shareOfOdds), found)
+		if s.countsOutages[t] {
 			f.add(model.Failures, found.number(outages), found)
 		}
 		for i := range f.Values[first:] {
@@ -166,33 +166,33 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 		if slices.ContainsFunc([]int{downTime, unserved, outages, failures}, found.doubtful) {
 			f.Report(model.Note, "N223", f.Target.Pos, "simulate for longer", "the figures of %s come from a few of the runs: their intervals may be too narrow", f.Target.Name)
 		}
-		if s.kind == branched && s.program.tooSeldom(found.runs*s.program.branching.time(), confidence) {
+		if s.kind == branched && s.program.missesFixedFailures(found.runs*s.program.branching.time(), confidence) {
 			f.Report(model.Note, "N223", f.Target.Pos, "simulate for longer, or compare with nines eval",
 				"%s: something fails at fixed times and too seldom to be met in the time simulated; what begins with it may be missing from the figures", f.Target.Name)
 		}
-		down, refused := found.odds(downTime), found.failing()
-		unavailability := refused.rising(shareOfOdds)
-		f.share(model.Availability, refused.falling(restOfOdds), unavailability, found)
+		down, refused := found.odds(downTime), found.failedOdds()
+		unavailability := refused.mapIncreasing(shareOfOdds)
+		f.share(model.Availability, refused.mapDecreasing(restOfOdds), unavailability, found)
 		f.add(model.Unavailability, unavailability, found)
-		f.add(model.Nines, unavailability.falling(func(u float64) float64 { return math.Abs(math.Log10(u)) }), found)
-		f.share(model.TimeUp, down.falling(restOfOdds), down.rising(shareOfOdds), found)
-		f.addIf(can.lies, model.WrongShare, found.odds(wronged).rising(shareOfOdds), found)
-		f.addIf(can.degrades, model.Degraded, found.odds(degraded).rising(shareOfOdds), found)
-		if !can.changes() && !can.longOnly {
+		f.add(model.Nines, unavailability.mapDecreasing(func(u float64) float64 { return math.Abs(math.Log10(u)) }), found)
+		f.share(model.TimeUp, down.mapDecreasing(restOfOdds), down.mapIncreasing(shareOfOdds), found)
+		f.addIf(can.canBeWrong, model.WrongShare, found.odds(wronged).mapIncreasing(shareOfOdds), found)
+		f.addIf(can.degrades, model.Degraded, found.odds(degraded).mapIncreasing(shareOfOdds), found)
+		if !can.changes() && !can.longRunOnly {
 			f.lacks("N201", static,
 				model.Outages, model.MTBF, model.MeanOutage, model.MeanUp, model.MTTF, model.Reliability, model.PointAvailability, model.IntervalAvailability)
 			return
 		}
-		f.passages(found, can.drawn)
+		f.passages(found, can.hasStatics)
 		if s.program.sys.StandbyOf(s.program.sys.Targets[t]) != model.None {
 			f.add(model.Takeovers, found.rate(promotions, length).times(f.Target.Year()), found)
 		}
 		switch {
-		case can.drawn:
-		case s.renews:
+		case can.hasStatics:
+		case s.regenerative:
 			f.firstFailure(found, model.MTTF)
-		case s.kind == branched && s.tellsLives(t):
-			f.failureInterval(found, model.MTTF, s.program.forgets())
+		case s.kind == branched && s.estimatesMTTF(t):
+			f.failureInterval(found, model.MTTF, s.program.mixingTime())
 		}
 	}
 }
@@ -212,22 +212,22 @@ func (s *study) measures() []model.Measure {
 		return []model.Measure{model.MTTF}
 	}
 	return slices.DeleteFunc(model.Measures(), func(m model.Measure) bool {
-		return m.OfData() || m.TakesTime() || m == model.Planned || m.Basis() == model.MTTF && !s.renews
+		return m.OfData() || m.TakesTime() || m == model.Planned || m.Basis() == model.MTTF && !s.regenerative
 	})
 }
 
-// A forecast is what a mission is to expect.
+// A forecast holds the estimates for a mission.
 type forecast struct {
 	failure estimate // the chance of a moment not up
 	atEnd   estimate // the share of the requests at the end that get no right answer
 	odds    estimate // of all requests that get none to those that do
 }
 
-// patient is how many mean recoveries a mission must last for the long run to tell
-// of it, and late is how many its first failure may be late.
+// The long run tells of a mission that lasts for missionRecoveries mean recovery times or more. Starting as new delays its first
+// failure by startRecoveries of them at most.
 const (
-	patient = 40
-	late    = 4
+	missionRecoveries = 40
+	startRecoveries   = 4
 )
 
 // forecastMission estimates what a mission of a target is to expect. Where no mission has
@@ -238,29 +238,29 @@ const (
 func (s *study) forecastMission(t int, confidence float64) forecast {
 	seen := s.sample(t, confidence)
 	delay := s.program.longestRecovery() / s.end
-	if s.long != nil && s.program.scopes[t].history && s.long.kind == branched && seen.hits[failures] == 0 && patient*delay <= 1 && !s.program.hasMemory() {
-		if far := s.long.sample(t, confidence); far.runs > 1 && far.hits[failures] > 0 && far.hits[downTime] > 0 {
+	if s.long != nil && s.program.scopes[t].history && s.long.kind == branched && seen.nonzero[failures] == 0 && missionRecoveries*delay <= 1 && !s.program.hasMemory() {
+		if far := s.long.sample(t, confidence); far.runs > 1 && far.nonzero[failures] > 0 && far.nonzero[downTime] > 0 {
 			time := length
-			if s.long.renews {
+			if s.long.regenerative {
 				time = span
 			}
-			p := forecast{odds: far.failing()}
-			p.failure = far.rate(failures, time).rising(func(r float64) float64 { return -math.Expm1(-r * s.end) })
-			p.atEnd = p.odds.rising(shareOfOdds)
-			p.failure.low *= 1 - late*delay
-			p.odds.low *= 1 - late*delay
+			p := forecast{odds: far.failedOdds()}
+			p.failure = far.rate(failures, time).mapIncreasing(func(r float64) float64 { return -math.Expm1(-r * s.end) })
+			p.atEnd = p.odds.mapIncreasing(shareOfOdds)
+			p.failure.low *= 1 - startRecoveries*delay
+			p.odds.low *= 1 - startRecoveries*delay
 			return p
 		}
 	}
-	p := forecast{seen.chance(failures), seen.failingAtEnd(), seen.failing()}
-	// Where often a few requests fail, and all do seldom, the missions may have met only the
-	// first; nor need they have met a part that is seldom down from the start, or an outage that is rare and long. The long run has met more.
+	p := forecast{seen.chance(failures), seen.failedAtEnd(), seen.failedOdds()}
+	// The missions may have missed a rare long outage, a rare total one beside frequent partial ones, or a static part that is seldom
+	// down. The long run has seen more, so the intervals reach as far as its own.
 	if s.long != nil && s.long.runs > 1 && p.odds.side == 0 {
-		if far := s.long.sample(t, confidence); far.mean[unserved] != far.mean[downTime] || s.program.scopes[t].drawn || patient*delay <= 1 && !s.program.hasMemory() {
-			longRun := far.failing()
+		if far := s.long.sample(t, confidence); far.mean[unserved] != far.mean[downTime] || s.program.scopes[t].hasStatics || missionRecoveries*delay <= 1 && !s.program.hasMemory() {
+			longRun := far.failedOdds()
 			p.odds.high = max(p.odds.high, longRun.high)
 			if p.atEnd.side == 0 {
-				p.atEnd.high = max(p.atEnd.high, longRun.rising(shareOfOdds).high)
+				p.atEnd.high = max(p.atEnd.high, longRun.mapIncreasing(shareOfOdds).high)
 			}
 		}
 	}
@@ -283,16 +283,16 @@ func (p *program) longestRecovery() float64 {
 	return longest
 }
 
-// hasMemory says whether something as new has a memory.
+// hasMemory says whether some time to failure is not exponential.
 func (p *program) hasMemory() bool {
 	for i := range p.parts {
-		if !p.parts[i].static && remember(p.statesOf(i)[0].Laws()...) {
+		if !p.parts[i].static && anyHasMemory(p.statesOf(i)[0].Laws()...) {
 			return true
 		}
 	}
 	for i := range p.sys.Shocks {
 		for _, strike := range p.sys.Shocks[i].Strikes {
-			if remember(strike.Every) {
+			if anyHasMemory(strike.Every) {
 				return true
 			}
 		}

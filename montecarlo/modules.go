@@ -12,7 +12,7 @@ import (
 // deploys of a service, or parts that interact in time.
 type module struct {
 	rule      int32      // of program.rules
-	factor    uint64     // odd: of its state in the key of the system
+	keyFactor uint64     // odd: of its state in the key of the system
 	part      int32      // that it is by itself, or model.None
 	deploys   int32      // whose bad ones it is, or model.None
 	set       int32      // of program.sets that it belongs to, or model.None
@@ -25,7 +25,7 @@ type follower struct{ module, part int32 } // part: its local index there
 // clocksPerPart separates the clocks of the parts of a set.
 const clocksPerPart = 1 << 16
 
-// A rule tells what may follow in a module: what model.Coupled does, or for bad deploys how many are live.
+// A rule gives the transitions of a module: those of model.Coupled, or of the number of bad deploys that are live.
 type rule struct {
 	set     *model.Coupled // nil: bad deploys
 	shared  []bool         // of the parts of the set: they are modules of their own
@@ -44,12 +44,12 @@ type rule struct {
 func (p *program) addModules() {
 	inSet := make([]bool, len(p.parts))
 	add := func(m module, r *rule) {
-		r.graph, r.planned, r.timed = p.graph, p.planned, r.remembers()
+		r.graph, r.planned, r.timed = p.graph, p.planned, r.hasMemory()
 		if m.set == model.None && r.set != nil {
 			r.findFirst()
 		}
 		r.findStandbys(p.sys)
-		m.rule, m.factor = int32(len(p.rules)), mix(uint64(len(p.modules)))|1
+		m.rule, m.keyFactor = int32(len(p.rules)), mix(uint64(len(p.modules)))|1
 		p.rules, p.modules = append(p.rules, r), append(p.modules, m)
 	}
 	for s, set := range p.sets {
@@ -96,7 +96,7 @@ func (p *program) addModules() {
 		}
 		m := module{part: int32(i), deploys: model.None, set: model.None}
 		if known, found := rules[at.like]; found && !struck[i] {
-			m.rule, m.factor = known, mix(uint64(len(p.modules)))|1
+			m.rule, m.keyFactor = known, mix(uint64(len(p.modules)))|1
 			p.modules = append(p.modules, m)
 		} else {
 			add(m, &rule{set: model.Alone(p.sys, i)})
@@ -107,9 +107,9 @@ func (p *program) addModules() {
 		if place.counted && len(place.causes) == 0 { // which of the members it is makes no difference
 			m, like := &p.modules[len(p.modules)-1], class{place.group.node, place.in, at.like}
 			if factors[like] == 0 {
-				factors[like] = m.factor
+				factors[like] = m.keyFactor
 			}
-			m.factor = factors[like]
+			m.keyFactor = factors[like]
 		}
 	}
 	for d := range p.sys.Deploys {
@@ -159,9 +159,9 @@ func (r *rule) findFirst() {
 	r.first = dist.Race(r.laws)
 }
 
-// hazard is the rate at which a clock of a part by itself rings that was found as new at a random moment of the
-// long run, so long ago, and is so still. With S the chance that no clock has rung by an age it is that the clock
-// rings first, and after the time, over the integral of S from there on.
+// hazard is the failure rate by one clock of an independent part, a time after it was found working at a random moment of the steady
+// state: the chance that this clock ends the life, and later than that time, over the integral of the survival function from there
+// on.
 func (r *rule) hazard(number int32, time float64) float64 {
 	clock := slices.Index(r.clocks, number)
 	survival := func(age float64, but int) float64 {
@@ -182,15 +182,15 @@ func (r *rule) hazard(number int32, time float64) float64 {
 
 func memoryless(l dist.Law) bool { return dist.Memoryless(l) && l.Mean() > 0 }
 
-// remember says whether one of some laws has a memory.
-func remember(laws ...dist.Law) bool {
+// anyHasMemory says whether one of some laws has a memory.
+func anyHasMemory(laws ...dist.Law) bool {
 	return slices.ContainsFunc(laws, func(l dist.Law) bool { return l != nil && !memoryless(l) })
 }
 
-// remembers says whether some clock may have a memory, or goes by the calendar or the week.
-func (r *rule) remembers() bool {
+// hasMemory says whether some clock may have a memory, or goes by the calendar or the week.
+func (r *rule) hasMemory() bool {
 	weekly := func(part int) bool { return r.set.System.Parts[part].Weekly() }
-	return remember(r.everyLaw()...) || r.set != nil && (len(r.set.Maintenances) > 0 || slices.ContainsFunc(r.set.Parts, weekly))
+	return anyHasMemory(r.everyLaw()...) || r.set != nil && (len(r.set.Maintenances) > 0 || slices.ContainsFunc(r.set.Parts, weekly))
 }
 
 // everyLaw lists the laws of the clocks; some are nil.
@@ -272,8 +272,8 @@ func (r *rule) fails(s model.Joint, clock int) bool {
 	return shock != model.None || part == model.None || s[part] == 0
 }
 
-// heard says whether a clock belongs to a part that is a module of its own.
-func (r *rule) heard(clock int) bool {
+// foreign says whether a clock belongs to a part that is a module of its own.
+func (r *rule) foreign(clock int) bool {
 	if r.shared == nil {
 		return false
 	}
@@ -326,7 +326,7 @@ func (r *rule) live(s model.Joint) int {
 	return n
 }
 
-// key stands for all that the structure sees of a state.
+// key is a hash of all that the structure function depends on in a state.
 func (r *rule) key(s model.Joint) uint64 {
 	if r.set == nil {
 		return uint64(r.live(s))
@@ -368,11 +368,11 @@ func (r *rule) away(s model.Joint) []int32 {
 	return parts
 }
 
-// mostUneven bounds how uneven the hazard of a law may be for failures to be forced by it.
-const mostUneven = 16
+// maxHazardSpread bounds how uneven the hazard of a law may be for failures to be forced by it.
+const maxHazardSpread = 16
 
-// wears says whether failures by a law have a hazard at each age that is not too uneven: the mean of its square
-// over the ages with which they are met, to the square of the mean, is E(h(T)) E(T).
+// wears says whether a law has a hazard rate that is even enough to force failures by it. The measure is E(h(T)) E(T): the mean
+// square of the hazard over the steady-state ages, divided by its squared mean.
 func wears(l dist.Law) bool {
 	if !(l.Mean() > 0) || math.IsInf(l.Mean(), 1) {
 		return false
@@ -383,5 +383,5 @@ func wears(l dist.Law) bool {
 		uneven += l.Hazard(l.Quantile((float64(i)+0.5)/n)) / n
 	}
 	last := l.Hazard(l.SurvivalQuantile(1e-9)) * l.Mean()
-	return uneven*l.Mean() > 0.5 && uneven*l.Mean() < mostUneven && last < 100*mostUneven
+	return uneven*l.Mean() > 0.5 && uneven*l.Mean() < maxHazardSpread && last < 100*maxHazardSpread
 }

@@ -15,21 +15,20 @@ func (x *process) hazard(module, clock int32) float64 {
 	}
 	for i := range m.timers {
 		if t := &m.timers[i]; t.clock == clock && t.wears {
-			return t.speed * x.known[m.state].timers[i].Hazard(t.age+t.speed*(x.origin+x.now-t.since))
+			return t.speed * x.details[m.state].timers[i].Hazard(t.age+t.speed*(x.origin+x.now-t.since))
 		}
 	}
 	return 0
 }
 
-// Of what fails next three tenths are drawn by its rate, so that nothing counts more than 3.3 times what it would else, most of the rest among the
-// partners of what is away, and a part by what it may do, however seldom it comes.
+// Failure biasing: three tenths of the next failures are drawn by their rates, which bounds the likelihood ratio by 3.3, six tenths
+// among the partners of what is away, and the rest by impact, however rare.
 const (
 	byRate    = 0.3
 	byPartner = 0.6
 )
 
-// failNext lets something else fail, given that something does, and gives its true chance over that by which it was
-// drawn.
+// failNext draws one more failure, with the given share of the full bias, and returns its likelihood ratio.
 func (x *process) failNext(bias float64) float64 {
 	p, b := x.p, &x.branches
 	b.parts = b.parts[:0]
@@ -37,12 +36,12 @@ func (x *process) failNext(bias float64) float64 {
 		if part := p.modules[x.away[i].module].part; part != model.None { // alike parts share a rule
 			b.parts = append(b.parts, part)
 		} else {
-			b.parts = append(b.parts, x.known[x.modules[x.away[i].module].state].away...)
+			b.parts = append(b.parts, x.details[x.modules[x.away[i].module].state].away...)
 		}
 	}
 	b.partners.reset(p, b.parts)
 	_, rate := x.rates(&p.branching.all)
-	otherwise := bias * x.otherwise()
+	otherwise := bias * x.biasShare()
 	original, partner := 1-(1-byRate)*otherwise, byPartner*otherwise
 	if len(b.partners.members) == 0 {
 		original, partner = original+partner/2, 0
@@ -56,23 +55,23 @@ func (x *process) failNext(bias float64) float64 {
 		part := b.partners.draw(p, &x.stream)
 		module = p.moduleOf[part]
 		if first, n := x.failuresOf(module, part); n > 0 {
-			way = first + int32(drawBy(int(n), x.stream.Float64()*x.lasting(module, first, n), func(i int) float64 { return x.lasting(module, first+int32(i), 1) }))
+			way = first + int32(drawBy(int(n), x.stream.Float64()*x.downShare(module, first, n), func(i int) float64 { return x.downShare(module, first+int32(i), 1) }))
 		}
 	default:
 		o := &p.initiators[p.byImpact.at(x.stream.Float64())]
 		module = o.module
 		s := &x.states[x.modules[module].state]
-		way = x.wayOf(s.first, s.failures, o.clock)
+		way = x.transitionOf(s.first, s.failures, o.clock)
 	}
 	if way < 0 { // it is away
 		return 0
 	}
-	w := x.ways[way]
+	w := x.transitions[way]
 	density := original * w.rate / rate
 	part := x.partOf(module, w.clock)
 	if part != model.None && partner > 0 && b.partners.has(part) {
 		first, n := x.failuresOf(module, part)
-		density += partner * b.partners.share(p, part) * x.lasting(module, way, 1) / x.lasting(module, first, n)
+		density += partner * b.partners.share(p, part) * x.downShare(module, way, 1) / x.downShare(module, first, n)
 	}
 	if i := p.initiatorOf(module, w.clock); i >= 0 {
 		density += impact * p.byImpact.share[i]
@@ -86,10 +85,10 @@ func (x *process) failNext(bias float64) float64 {
 		}
 		weight *= all
 	}
-	b.chance = 1
-	x.take(module, way)
+	b.likelihoodRatio = 1
+	x.fire(module, way)
 	x.settle()
-	return weight * b.chance
+	return weight * b.likelihoodRatio
 }
 
 // partOf is the part of a module whose clock this is, or model.None.
@@ -113,17 +112,17 @@ func (x *process) failuresOf(module, part int32) (first, count int32) {
 		return s.first, s.failures
 	}
 	low := int32(x.p.rules[m.rule].set.Local(int(part))) * clocksPerPart
-	for first = s.first; first < s.first+s.failures && x.ways[first].clock < low; first++ {
+	for first = s.first; first < s.first+s.failures && x.transitions[first].clock < low; first++ {
 	}
-	for count = 0; first+count < s.first+s.failures && x.ways[first+count].clock < low+clocksPerPart; count++ {
+	for count = 0; first+count < s.first+s.failures && x.transitions[first+count].clock < low+clocksPerPart; count++ {
 	}
 	return first, count
 }
 
-// lasting is how much of the time something is away by some ways to fail, about.
-func (x *process) lasting(module, first, count int32) float64 {
+// downShare is about the share of the time that some failure transitions keep a part away.
+func (x *process) downShare(module, first, count int32) float64 {
 	total := 0.0
-	for _, way := range x.ways[first : first+count] {
+	for _, way := range x.transitions[first : first+count] {
 		total += way.rate * 1e-3
 		if i := x.p.initiatorOf(module, way.clock); i >= 0 {
 			total += way.rate * x.p.initiators[i].stay

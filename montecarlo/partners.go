@@ -6,11 +6,11 @@ import (
 	"nines/model"
 )
 
-// mostDepth bounds the failures in a row that a branch is made to have.
-const mostDepth = 12
+// maxAim bounds the failures in a row that a branch is made to have.
+const maxAim = 12
 
-// chooseAims chooses how many failures branches must see: two, as of a domain and a part beside it, and as many as harm a node that can do
-// without some of its children, or a target that has one such node within another.
+// chooseAims chooses the numbers of failures that branches are forced to have: two, for a domain and a part beside it, the size of
+// the smallest cut set of each redundant node, and that of each target with nested redundancy.
 func (p *program) chooseAims() {
 	var sizes []int
 	order := make([]int, len(p.graph.nodes)) // failures that take a node down, were nothing below it shared
@@ -25,7 +25,7 @@ func (p *program) chooseAims() {
 		case model.Else, model.Cached:
 			size = 2
 		}
-		if 1 < size && size <= mostDepth {
+		if 1 < size && size <= maxAim {
 			sizes = append(sizes, 2, size)
 		}
 		var orders []int
@@ -34,7 +34,7 @@ func (p *program) chooseAims() {
 		}
 		slices.Sort(orders)
 		for _, failures := range orders[:max(0, min(size, all))] {
-			order[n] = min(order[n]+failures, mostDepth)
+			order[n] = min(order[n]+failures, maxAim)
 		}
 	}
 	for _, t := range p.sys.Targets {
@@ -50,9 +50,9 @@ func (p *program) chooseAims() {
 	}
 }
 
-// mostPartners bounds the partners of a part of one kind. Among more, what fails by itself is a
+// maxPartners bounds the partners of a part of one kind. Among more, what fails by itself is a
 // partner often enough.
-const mostPartners = 256
+const maxPartners = 256
 
 // findPartners finds the partners of each part: those that stand beside it in a place
 // with redundancy, with the domains around them.
@@ -76,14 +76,14 @@ func (p *program) findPartners() {
 			})
 			total += len(sides[i])
 		}
-		if total > mostPartners {
+		if total > maxPartners {
 			continue
 		}
 		for i, side := range sides {
 			for _, part := range side {
 				for j, others := range sides {
 					if i != j {
-						p.partners[part] = append(p.partners[part], narrow(others)...)
+						p.partners[part] = append(p.partners[part], toInt32(others)...)
 					}
 				}
 			}
@@ -95,7 +95,7 @@ func (p *program) findPartners() {
 		for _, peer := range all {
 			count[p.kinds[peer]]++
 		}
-		p.partners[part] = slices.DeleteFunc(slices.Clone(all), func(peer int32) bool { return count[p.kinds[peer]] > mostPartners })
+		p.partners[part] = slices.DeleteFunc(slices.Clone(all), func(peer int32) bool { return count[p.kinds[peer]] > maxPartners })
 		for _, peer := range all {
 			count[p.kinds[peer]] = 0
 		}

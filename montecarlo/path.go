@@ -9,8 +9,8 @@ import (
 
 // A plain path is what happens to some modules one thing after the other, at random times.
 
-// A pool is the stream of the failures of some modules at the rates that they have with everything as new. What is
-// drawn of a module that fails more seldom now is passed over as often (thinning).
+// A pool is the Poisson stream of the failures of some modules at their initial rates. Where a module now fails at a lower rate,
+// draws are rejected in proportion (thinning).
 type pool struct {
 	modules []int32
 	pick    alias
@@ -21,7 +21,7 @@ func (x *process) newPool(modules []int32) pool {
 	p := pool{modules: modules}
 	odds := make([]float64, len(modules))
 	for i, module := range modules {
-		odds[i] = x.states[x.modules[module].home].fail
+		odds[i] = x.states[x.modules[module].initial].failureRate
 	}
 	if p.rate = sum(odds); p.rate > 0 {
 		p.pick = newAlias(odds)
@@ -32,25 +32,25 @@ func (x *process) newPool(modules []int32) pool {
 // step goes to the next event among the modules of a pool, and is false if there is none within a time. Only these
 // may be away.
 func (x *process) step(p *pool, most float64) bool {
-	if x.kept >= x.room {
-		x.trim()
+	if x.tableBytes >= x.tableLimit {
+		x.resetTables()
 	}
 	back, fail := x.rates(p)
 	stay := x.nextStay(fail + back)
-	if x.passed = stay; len(x.timed) > 0 {
-		x.passed = min(stay, x.next-x.now, max(0, x.nextWear()-x.now))
+	if x.lastStay = stay; len(x.timed) > 0 {
+		x.lastStay = min(stay, x.nextRing-x.now, max(0, x.nextWear()-x.now))
 	}
 	switch {
-	case x.passed > most || x.passed > math.MaxFloat64:
-		if x.passed = most; math.IsInf(most, 1) {
-			x.passed = 0
+	case x.lastStay > most || x.lastStay > math.MaxFloat64:
+		if x.lastStay = most; math.IsInf(most, 1) {
+			x.lastStay = 0
 		}
-		x.now += x.passed
+		x.now += x.lastStay
 		return false
-	case len(x.timed) > 0 && x.passed == x.next-x.now:
+	case len(x.timed) > 0 && x.lastStay == x.nextRing-x.now:
 		x.ring()
-	case x.passed < stay:
-		x.now += x.passed
+	case x.lastStay < stay:
+		x.now += x.lastStay
 		x.wearOut()
 	default:
 		x.now += stay
@@ -59,13 +59,13 @@ func (x *process) step(p *pool, most float64) bool {
 	if len(x.timed) > 0 {
 		x.settle()
 	}
-	return x.events < x.check || x.goesOn()
+	return x.events < x.nextCheck || x.mayContinue()
 }
 
 // nextStay is the time to the next event that has no memory, all of which come at a rate.
 func (x *process) nextStay(rate float64) float64 {
-	stay := x.ahead
-	if x.ahead = 1; !x.meanStays {
+	stay := x.stayLeft
+	if x.stayLeft = 1; !x.meanStays {
 		stay = x.stream.laws.ExpFloat64()
 	}
 	return stay / rate
@@ -77,31 +77,31 @@ func (x *process) jump(p *pool, back, fail float64) {
 	if u := x.stream.Float64() * (fail + back); u < back {
 		module = x.drawAway(u)
 		s := &x.states[x.modules[module].state]
-		way = x.drawWay(s.first+s.failures, s.others)
-	} else if module, way = x.drawFailure(p, fail); x.ways[way].wears { // which comes at its time
+		way = x.drawTransition(s.first+s.failures, s.others)
+	} else if module, way = x.drawFailure(p, fail); x.transitions[way].wears { // which comes at its time
 		return
 	}
-	if to := x.ways[way].to; to >= 0 && x.modules[module].simple && x.states[to].open && x.log == nil { // all that take would do
+	if to := x.transitions[way].to; to >= 0 && x.modules[module].simple && x.states[to].expanded && x.log == nil { // all that take would do
 		x.events++
-		x.put(module, to)
+		x.setState(module, to)
 	} else {
-		x.take(module, way)
+		x.fire(module, way)
 	}
 }
 
-// rates are those of all recoveries and of all failures in a pool. What is away outside of it must be held.
+// rates are the total rates of recovery and of failure in a pool. Modules outside of it that are away must be on hold.
 func (x *process) rates(p *pool) (back, fail float64) {
-	fail, x.more = p.rate, 0
+	fail, x.excessRate = p.rate, 0
 	for i := range x.away {
 		a := &x.away[i]
-		if back, fail = back+a.back, fail-a.lost; a.lost < 0 {
-			x.more -= a.lost
+		if back, fail = back+a.recoveryRate, fail-a.rateDeficit; a.rateDeficit < 0 {
+			x.excessRate -= a.rateDeficit
 		}
 	}
-	if fail <= 1e-3*p.rate { // what is left is too little beside it to be a difference
+	if fail <= 1e-3*p.rate { // the subtraction has lost too many digits
 		fail = 0
 		for _, module := range p.modules {
-			fail += x.states[x.modules[module].state].fail
+			fail += x.states[x.modules[module].state].failureRate
 		}
 	}
 	return back, fail
@@ -110,15 +110,15 @@ func (x *process) rates(p *pool) (back, fail float64) {
 // hold takes some modules out of the rates, until they are released.
 func (x *process) hold(modules []int32) {
 	for _, module := range modules {
-		if i := x.modules[module].place; i >= 0 {
-			x.away[i].back, x.away[i].lost = 0, 0
+		if i := x.modules[module].awayIndex; i >= 0 {
+			x.away[i].recoveryRate, x.away[i].rateDeficit = 0, 0
 		}
 	}
 }
 
 func (x *process) release(modules []int32) {
 	for _, module := range modules {
-		x.put(module, x.modules[module].state)
+		x.setState(module, x.modules[module].state)
 	}
 }
 
@@ -127,18 +127,18 @@ func (x *process) drawFailure(p *pool, rate float64) (module, way int32) {
 	for module = -1; module < 0; {
 		switch {
 		case rate <= p.rate/16: // most draws would be passed over
-			module = p.modules[drawBy(len(p.modules), x.stream.Float64()*rate, func(i int) float64 { return x.states[x.modules[p.modules[i]].state].fail })]
-		case x.more > 0 && x.stream.Float64()*(p.rate+x.more) < x.more:
-			module = x.away[drawBy(len(x.away), x.stream.Float64()*x.more, func(i int) float64 { return -x.away[i].lost })].module
+			module = p.modules[drawBy(len(p.modules), x.stream.Float64()*rate, func(i int) float64 { return x.states[x.modules[p.modules[i]].state].failureRate })]
+		case x.excessRate > 0 && x.stream.Float64()*(p.rate+x.excessRate) < x.excessRate:
+			module = x.away[drawBy(len(x.away), x.stream.Float64()*x.excessRate, func(i int) float64 { return -x.away[i].rateDeficit })].module
 		default:
 			module = p.modules[p.pick.draw(&x.stream)]
-			if s := &x.states[x.modules[module].state]; s.lost > 0 && x.stream.Float64()*(s.fail+s.lost) >= s.fail {
+			if s := &x.states[x.modules[module].state]; s.rateDeficit > 0 && x.stream.Float64()*(s.failureRate+s.rateDeficit) >= s.failureRate {
 				module = -1
 			}
 		}
 	}
 	s := &x.states[x.modules[module].state]
-	return module, x.drawWay(s.first, s.failures)
+	return module, x.drawTransition(s.first, s.failures)
 }
 
 // branching is how the runs of branches of a program are.
@@ -159,11 +159,11 @@ type branching struct {
 // How many branches begin for each event of the plain path, and in a run.
 const (
 	branchesPerEvent = 8
-	leastBranches    = 16 // where there is much to simulate
-	fewBranches      = 256
-	mostBranches     = 2048
+	minBranches      = 16 // where there is much to simulate
+	usualBranches    = 256
+	maxBranches      = 2048
 	firstRuns        = 16 // that the effort for the first figures must pay for
-	leastEvents      = 8  // of a branch, about
+	minBranchEvents  = 8  // of a branch, about
 )
 
 func (p *program) planBranching(x *process) {
@@ -173,7 +173,7 @@ func (p *program) planBranching(x *process) {
 	events := 0.0 // of the plain path, per second
 	onPath := make([]bool, len(p.modules))
 	for i := range p.modules {
-		m, s := &p.modules[i], &x.known[x.modules[i].home]
+		m, s := &p.modules[i], &x.details[x.modules[i].initial]
 		all = append(all, int32(i))
 		if m.set == model.None || slices.Contains(b.strata.sets, int(m.set)) {
 			continue // what it remembers then concerns nobody else
@@ -220,20 +220,20 @@ func (p *program) planBranching(x *process) {
 	for _, set := range b.sets {
 		b.warm += p.warmUps[set].events
 	}
-	affordable := max(leastBranches, p.effort/firstRuns/b.events/p.cost)
-	b.count = int(min(max(fewBranches, float64(len(p.initiators)), b.warm/4), mostBranches, affordable))
+	affordable := max(minBranches, p.effort/firstRuns/b.events/p.cost)
+	b.count = int(min(max(usualBranches, float64(len(p.initiators)), b.warm/4), maxBranches, affordable))
 	if len(p.statics) > 0 {
-		b.count = min(b.count, 2*leastBranches)
+		b.count = min(b.count, 2*minBranches)
 	}
 }
 
-// findSoon finds the time after which time is counted anew, so that the shortest stays are not lost beside it.
-func (p *program) findSoon() {
-	p.soon = math.Inf(1)
+// planRebase chooses the time after which the clock is set back to 0, so that rounding does not lose the shortest stays.
+func (p *program) planRebase() {
+	p.rebaseAfter = math.Inf(1)
 	for _, r := range p.rules {
 		for _, l := range r.everyLaw() {
 			if l != nil && l.Mean() > 0 {
-				p.soon = min(p.soon, 1e5*l.Mean())
+				p.rebaseAfter = min(p.rebaseAfter, 1e5*l.Mean())
 			}
 		}
 	}
@@ -241,23 +241,23 @@ func (p *program) findSoon() {
 
 // reset puts everything back to the start, and time to 0.
 func (x *process) reset() {
-	x.logging = false
+	x.inBranch = false
 	x.undos, x.saved = x.undos[:0], x.saved[:0]
 	for i := range x.modules {
-		if m := &x.modules[i]; m.state != m.home {
-			x.put(int32(i), m.home)
+		if m := &x.modules[i]; m.state != m.initial {
+			x.setState(int32(i), m.initial)
 		}
 	}
-	if x.kept >= x.room {
-		x.trim()
+	if x.tableBytes >= x.tableLimit {
+		x.resetTables()
 	}
 	if x.answers.full() {
-		x.tell()
+		x.syncStructure()
 		x.answers.settle()
 		x.answers.forget()
 	}
-	x.now, x.origin, x.week, x.blur, x.next, x.ahead = 0, 0, 0, x.p.blur, math.Inf(1), 1
-	x.timers, x.worn = x.timers[:0], x.worn[:0]
+	x.now, x.origin, x.week, x.tolerance, x.nextRing, x.stayLeft = 0, 0, 0, x.p.minTolerance, math.Inf(1), 1
+	x.timers, x.wearQueue = x.timers[:0], x.wearQueue[:0]
 	for _, module := range x.timed {
 		m := &x.modules[module]
 		m.timers, m.listed, m.wear = m.timers[:0], false, math.Inf(1)
@@ -267,8 +267,8 @@ func (x *process) reset() {
 // evenStatics is the share of the runs of the long run in which parts known by a probability alone are down more often.
 const evenStatics = 0.25
 
-// drawStatics draws the parts known by a probability alone, and gives the weight of the run. If it may have one, then in some
-// runs about one of them is down, however seldom that is.
+// drawStatics draws the state of the parts known by a probability alone, and gives the weight of the run. If weighted, some runs are
+// biased so that about one such part is down.
 func (x *process) drawStatics(weighted bool) float64 {
 	if len(x.p.statics) == 0 {
 		return 1
@@ -295,17 +295,17 @@ func (x *process) drawStatics(weighted bool) float64 {
 	return 1 / (1 - share + share*ratio)
 }
 
-// warmUp lets sets of modules start as new and warm up by themselves, since some take a million times as long as others; if
-// they are to be idle, until they are.
+// warmUp simulates each of some sets from as new for its own warm-up time, since these may differ a millionfold. With idle it goes
+// on until nothing in the set is away.
 func (x *process) warmUp(sets []int, idle bool) {
 	for _, set := range sets {
 		cluster := &x.p.branching.clusters[set]
 		for _, module := range cluster.modules {
 			x.startTimers(module, true)
 		}
-		for more := true; more; more = idle && x.busy > 0 && x.goesOn() {
+		for more := true; more; more = idle && x.busy > 0 && x.mayContinue() {
 			x.rebase()
-			for left := x.p.warmUps[set].time * (1 + x.stream.Float64()); x.step(cluster, left); left -= x.passed {
+			for left := x.p.warmUps[set].time * (1 + x.stream.Float64()); x.step(cluster, left); left -= x.lastStay {
 			}
 		}
 		x.rebase()
@@ -321,7 +321,7 @@ func (x *process) warmUp(sets []int, idle bool) {
 		if len(x.p.sets[set].Maintenances) > 0 {
 			x.week += x.origin
 		}
-		x.origin, x.next, x.timers, x.worn = 0, math.Inf(1), x.timers[:0], x.worn[:0]
+		x.origin, x.nextRing, x.timers, x.wearQueue = 0, math.Inf(1), x.timers[:0], x.wearQueue[:0]
 		x.hold(cluster.modules)
 	}
 	for _, set := range sets {
@@ -334,12 +334,12 @@ func (x *process) startTogether() {
 	if len(x.timed) == 0 {
 		return
 	}
-	x.timers, x.worn = x.timers[:0], x.worn[:0]
+	x.timers, x.wearQueue = x.timers[:0], x.wearQueue[:0]
 	for _, module := range x.timed {
 		if m := &x.modules[module]; len(m.timers) > 0 {
 			m.listed, m.wear = false, math.Inf(1)
-			x.list(module)
-			x.expectWear(module)
+			x.listTimers(module)
+			x.scheduleWear(module)
 		}
 	}
 	x.findNext()
@@ -362,7 +362,7 @@ func (x *process) startTimers(module int32, anywhere bool) {
 		}
 		x.goTo(module, x.state(m.rule, s))
 	}
-	x.reclock(module, m.state, m.state, -1)
+	x.updateTimers(module, m.state, m.state, -1)
 	if left >= 0 {
 		m.timers[len(m.timers)-1].ring = x.now + left
 		x.findNext()

@@ -18,7 +18,7 @@ type program struct {
 	parts        []part
 	statics      []int   // parts that are drawn at the start
 	everySet     []int   // numbers of the sets
-	soon         float64 // s, after which time is counted anew for the sake of what is short
+	rebaseAfter  float64 // s, after which time is counted anew for the sake of what is short
 	scopes       []scope // of the targets
 	unplanned    *graph  // that without announced work, which alone counts; else nil
 	sets         []*model.Coupled
@@ -26,11 +26,11 @@ type program struct {
 	warmUpEvents float64  // about how many changes of state that takes a run
 	coupledRate  float64  // about how often the parts of the sets change their states, per second
 
-	buffers []buffer
-	weekly  bool    // something goes by the time of the week
-	dial    int32   // the module that tells the periods of the week, or model.None
-	blur    float64 // s, within which rings are at the same moment in any case
-	lead    float64 // s, that a plain run of the long run is simulated before it counts
+	buffers      []buffer
+	weekly       bool    // something goes by the time of the week
+	weekModule   int32   // the module that tells the periods of the week, or model.None
+	minTolerance float64 // s, within which rings are at the same moment in any case
+	leadIn       float64 // s, that a plain run of the long run is simulated before it counts
 
 	rules    []*rule
 	modules  []module
@@ -93,10 +93,10 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 		p.scopes = append(p.scopes, p.scope(&sys.Targets[i]))
 	}
 	p.addModules()
-	p.findSoon()
+	p.planRebase()
 	p.addBuffers()
 	p.planWeek()
-	p.planLead()
+	p.planLeadIn()
 	p.findPartners()
 	p.chooseAims()
 	x := newProcess(p)
@@ -113,21 +113,21 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	return p, nil
 }
 
-// A scope is what can happen to a target at all.
+// A scope says which measures have a meaning for a target.
 type scope struct {
-	history  bool // chance decides at the start about no part of it, so it has moments and not only shares
-	drawn    bool // it does about some, and others have dynamics: figures are means over the draws
-	longOnly bool // it has a history, of which only the long run means something
-	lies     bool // it can answer wrongly
-	degrades bool // it can be up and not full
-	fails    bool // some part of it can be down
+	history     bool // it has no static part, so it has times to failure and not only probabilities
+	hasStatics  bool // it has static and dynamic parts: figures are means over the draws of the static ones
+	longRunOnly bool // it has a history, of which only the long run means something
+	canBeWrong  bool // it can answer wrongly
+	degrades    bool // it can be up and not full
+	fails       bool // some part of it can be down
 }
 
 // changes says whether something can happen to a target in the course of time.
-func (s scope) changes() bool { return s.history || s.drawn }
+func (s scope) changes() bool { return s.history || s.hasStatics }
 
-// mortal says whether some target has a time to failure.
-func (p *program) mortal() bool {
+// hasLifetime says whether some target has a time to failure.
+func (p *program) hasLifetime() bool {
 	return slices.ContainsFunc(p.scopes, func(s scope) bool { return s.history })
 }
 
@@ -140,18 +140,18 @@ func (p *program) scope(t *model.Target) scope {
 		s.history = s.history && !(at.static && chance.P > 0 && chance.Q > 0)
 		changes = changes || !at.static && len(p.statesOf(i)) > 1
 		for _, state := range p.statesOf(i) {
-			s.lies = s.lies || state.Condition == model.Wrong
+			s.canBeWrong = s.canBeWrong || state.Condition == model.Wrong
 			s.fails = s.fails || state.Condition == model.Down
 		}
 	}
 	for _, set := range p.sets {
 		for g, node := range set.Groups {
 			_, twice := set.Mistakes(g)
-			s.lies = s.lies || twice > 0 && slices.Contains(cone.nodes, node)
+			s.canBeWrong = s.canBeWrong || twice > 0 && slices.Contains(cone.nodes, node)
 		}
 	}
-	if s.drawn = changes && !s.history; !t.Defines(model.MTTF) {
-		s.history, s.longOnly = false, s.history
+	if s.hasStatics = changes && !s.history; !t.Defines(model.MTTF) {
+		s.history, s.longRunOnly = false, s.history
 	}
 	return s
 }
@@ -198,7 +198,7 @@ func (p *program) eventRate() float64 {
 // for as many as the warm-up takes. Where parts are drawn at the start many short ones tell more.
 func (p *program) horizon(asked float64) float64 {
 	changes, least := p.eventRate(), 1000.0
-	if slices.ContainsFunc(p.scopes, func(s scope) bool { return s.drawn }) {
+	if slices.ContainsFunc(p.scopes, func(s scope) bool { return s.hasStatics }) {
 		least = 50
 	}
 	length := 1.0

@@ -35,30 +35,29 @@ type step struct {
 func (d *quantileSketch) curve(confidence float64) curve {
 	var c curve
 	var sum bin
-	worth := d.worth(confidence)
+	worth := d.studentFactor(confidence)
 	for _, b := range d.sorted() {
 		before := d.share(sum.count)
 		sum.add(&b)
-		c = append(c, step{b.low, b.high, before, d.share(sum.count), d.trials(&sum, worth), b.count})
+		c = append(c, step{b.low, b.high, before, d.share(sum.count), d.effectiveTrials(&sum, worth), b.count})
 	}
 	return c
 }
 
 func (d *quantileSketch) share(count int64) float64 { return float64(count) / float64(d.count) }
 
-// trials are the independent numbers that would tell the share of a sum as well.
-func (d *quantileSketch) trials(sum *bin, worth float64) float64 {
+// effectiveTrials is the number of independent trials that would estimate the share of a sum of bins as precisely.
+func (d *quantileSketch) effectiveTrials(sum *bin, worth float64) float64 {
 	p, all, trials := d.share(sum.count), float64(d.count), float64(d.count)
 	between := float64(sum.square) - 2*p*float64(sum.cross) + p*p*float64(d.squares)
-	if between > slack*float64(d.squares) {
+	if between > sumTolerance*float64(d.squares) {
 		trials = p * (1 - p) * all * all / between
 	}
 	return max(1, trials*worth)
 }
 
-// worth is how much less trials count where their variance is only that of the
-// runs there were.
-func (d *quantileSketch) worth(confidence float64) float64 {
+// studentFactor reduces the effective number of trials where their variance is estimated from few runs: (z/t)².
+func (d *quantileSketch) studentFactor(confidence float64) float64 {
 	if d.squares == d.count { // one number a run, or none
 		return 1
 	}
@@ -67,10 +66,10 @@ func (d *quantileSketch) worth(confidence float64) float64 {
 	return ratio * ratio
 }
 
-// survivors is the curve of times that were not all followed to their end
+// kaplanMeier is the curve of times that were not all followed to their end
 // (Kaplan and Meier 1958). The trials are those that Greenwood's variance
 // leaves (Dorey and Korn 1987); without cut times they are the numbers.
-func survivors(ended, cut *quantileSketch) curve {
+func kaplanMeier(ended, cut *quantileSketch) curve {
 	var c curve
 	alive, ones := 1.0, 0.0
 	risk, all := float64(ended.count+cut.count), float64(ended.count+cut.count)

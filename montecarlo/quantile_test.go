@@ -112,7 +112,7 @@ func TestQuantileCalibration(t *testing.T) {
 					cut.add(end)
 				}
 			}
-			return survivors(&ended, &cut)
+			return kaplanMeier(&ended, &cut)
 		},
 	}
 	for _, name := range []string{"alone", "runs", "cut"} {

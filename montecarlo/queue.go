@@ -55,6 +55,6 @@ func (q *queue) pop() {
 // eventsPerCheck is how many events pass between two looks at the context.
 const eventsPerCheck = 1 << 14
 
-// instant is the relative difference of two times that count as the same one:
+// timeEpsilon is the relative difference of two times that count as the same one:
 // what rounding may part.
-const instant = 1e-13
+const timeEpsilon = 1e-13

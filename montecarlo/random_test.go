@@ -125,7 +125,7 @@ func random(t *testing.T, sys *model.System, o Options) (*simulation, *Report) {
 	}
 	for _, study := range s.studies {
 		if study.kind == lifetime {
-			study.most = 1 << 12
+			study.lifeEvents = 1 << 12
 		}
 	}
 	if err := s.work(t.Context()); err != nil {

@@ -107,7 +107,7 @@ func (r *rare) estimates(p *program, processes []*process, seed uint64, confiden
 	study.runStage(context.Background(), study.stage.batches, seed, func() {})
 	found := study.sample(0, confidence)
 	return [4]estimate{
-		found.odds(downTime).rising(shareOfOdds), found.odds(unserved).rising(shareOfOdds), found.rate(outages, length), found.rate(failures, length),
+		found.odds(downTime).mapIncreasing(shareOfOdds), found.odds(unserved).mapIncreasing(shareOfOdds), found.rate(outages, length), found.rate(failures, length),
 	}
 }
 

@@ -16,8 +16,8 @@ type life struct {
 	time   float64
 }
 
-// begin puts everything to the start, or somewhere in its long run, and is the beginning of a plain run.
-func (x *process) begin(stationary bool) {
+// beginRun puts everything to the start, or somewhere in its long run, and is the beginning of a plain run.
+func (x *process) beginRun(stationary bool) {
 	x.reset()
 	if x.weight = x.drawStatics(x.weighted); stationary {
 		if x.p.weekly {
@@ -26,31 +26,31 @@ func (x *process) begin(stationary bool) {
 		x.warmUp(x.p.everySet, false)
 		for i := range x.modules {
 			if m := &x.p.modules[i]; m.set == model.None && m.part != model.None {
-				x.startAnywhere(int32(i))
+				x.startStationary(int32(i))
 			}
 		}
-		x.ahead = x.stream.positive()
+		x.stayLeft = x.stream.positive()
 	} else {
 		for _, module := range x.timed {
 			x.startTimers(module, false)
 		}
 	}
-	if x.p.dial != model.None {
-		x.turnDial()
+	if x.p.weekModule != model.None {
+		x.startPeriod()
 	}
 	x.startTogether()
-	x.taken, x.row = x.taken[:0], x.look()
+	x.takeovers, x.row = x.takeovers[:0], x.currentRow()
 	for i := range x.answers.ledgers {
 		l := &x.answers.ledgers[i]
 		l.was, l.lasts, l.open = *x.answers.of(x.row, l.number), math.Inf(1), vector{}
 	}
-	if stationary && x.p.lead > 0 {
+	if stationary && x.p.leadIn > 0 {
 		log := x.log
 		x.log, x.elapsed = nil, 0
-		x.runFor(x.p.lead)
+		x.runFor(x.p.leadIn)
 		x.answers.add(x.window)
 		clear(x.sums)
-		x.log, x.ahead = log, x.stream.positive()
+		x.log, x.stayLeft = log, x.stream.positive()
 	}
 	x.elapsed, x.alive = 0, 0
 	for t := range x.lives {
@@ -71,8 +71,8 @@ func (x *process) begin(stationary bool) {
 	}
 }
 
-// startAnywhere finds a part that is in no set somewhere in its long run.
-func (x *process) startAnywhere(module int32) {
+// startStationary finds a part that is in no set somewhere in its long run.
+func (x *process) startStationary(module int32) {
 	at, m := &x.p.modules[module], &x.modules[module]
 	start := x.p.parts[at.part].equilibrium
 	i := drawBy(len(start.share), x.stream.Float64(), func(i int) float64 { return start.share[i] })
@@ -88,33 +88,33 @@ func (x *process) startAnywhere(module int32) {
 	if law := start.ages[i]; law != nil {
 		age = law.draw(&x.stream)
 	}
-	for _, s := range x.known[m.state].timers {
+	for _, s := range x.details[m.state].timers {
 		m.timers = append(m.timers, timer{clock: s.clock, wears: s.wears, speed: s.speed, ring: drawAged(s.Law, age, &x.stream) / s.speed, rest: math.Inf(1), age: age})
 	}
 }
 
 // goTo puts a module in a state from the start.
 func (x *process) goTo(module, state int32) {
-	if !x.states[state].open {
-		x.open(x.modules[module].rule, state)
+	if !x.states[state].expanded {
+		x.expand(x.modules[module].rule, state)
 	}
-	x.put(module, state)
+	x.setState(module, state)
 }
 
 // advance goes on to the next event, or for a time, and is false if there is none up to then.
 func (x *process) advance(most float64) bool {
-	if x.now > x.p.soon {
-		x.blur = max(instant*x.now, x.p.blur)
+	if x.now > x.p.rebaseAfter {
+		x.tolerance = max(timeEpsilon*x.now, x.p.minTolerance)
 		x.rebase()
 	}
 	began := x.week + x.origin + x.now
 	more := x.step(&x.p.branching.all, most)
-	x.elapsed += x.passed
-	if x.answers.spend(x.row, x.passed); x.answers.ledgers != nil {
+	x.elapsed += x.lastStay
+	if x.answers.spend(x.row, x.lastStay); x.answers.ledgers != nil {
 		x.enterStay(math.Mod(began, model.Week))
 	}
 	if x.log != nil {
-		x.log.pass(x.passed)
+		x.log.pass(x.lastStay)
 	}
 	if more {
 		x.observe()
@@ -125,11 +125,11 @@ func (x *process) advance(most float64) bool {
 // observe sees what has become of the targets.
 func (x *process) observe() {
 	x.countTakeovers(1)
-	row := x.look()
+	row := x.currentRow()
 	if row != x.row {
 		for _, t := range x.answers.pass(x.row, row, 1).down {
 			if x.lives[t].alive && x.p.sys.Targets[t].Hours == nil {
-				x.die(t, x.elapsed)
+				x.endLife(t, x.elapsed)
 			}
 		}
 	}
@@ -139,8 +139,8 @@ func (x *process) observe() {
 	x.row = row
 }
 
-// die ends the life of a target.
-func (x *process) die(target int32, time float64) {
+// endLife ends the life of a target.
+func (x *process) endLife(target int32, time float64) {
 	x.lives[target].alive, x.lives[target].time = false, time
 	x.alive--
 }
@@ -148,7 +148,7 @@ func (x *process) die(target int32, time float64) {
 // runFor runs for a time.
 func (x *process) runFor(span float64) {
 	end := x.elapsed + span
-	if len(x.timed) == 0 && !x.inTime && x.log == nil && x.answers.ledgers == nil {
+	if len(x.timed) == 0 && !x.timeDependent && x.log == nil && x.answers.ledgers == nil {
 		x.runMemoryless(end)
 		return
 	}
@@ -159,9 +159,9 @@ func (x *process) runFor(span float64) {
 // runMemoryless is the loop over advance up to a time, without all that timers, the week and logs need.
 func (x *process) runMemoryless(end float64) {
 	all, a := &x.p.branching.all, x.answers
-	for x.events < x.check || x.goesOn() {
-		if x.kept >= x.room {
-			x.trim()
+	for x.events < x.nextCheck || x.mayContinue() {
+		if x.tableBytes >= x.tableLimit {
+			x.resetTables()
 		}
 		back, fail := x.rates(all)
 		stay := x.nextStay(fail + back)
@@ -173,14 +173,14 @@ func (x *process) runMemoryless(end float64) {
 		a.spend(x.row, stay)
 		x.elapsed += stay
 		x.jump(all, back, fail)
-		if e := a.slot(x.key); e.key != x.key || e.row != x.row+1 || len(x.taken) > 0 {
+		if e := a.slot(x.key); e.key != x.key || e.row != x.row+1 || len(x.takeovers) > 0 {
 			x.observe()
 		}
 	}
 }
 
-// finish gives the figures of a plain run.
-func (x *process) finish() {
+// finishRun gives the figures of a plain run.
+func (x *process) finishRun() {
 	sums := x.sums
 	x.answers.add(sums)
 	for t := range sums {
@@ -208,7 +208,7 @@ func (x *process) untilFailure(most int64) {
 	if forever && x.p.weekly { // what is down now may count only later
 		x.advance(model.Week)
 	}
-	x.finish()
+	x.finishRun()
 	for t := range x.sums { // of a life nobody asks for more
 		s := &x.sums[t]
 		if *s = (vector{span: s[span], failures: s[failures]}); forever && x.lives[t].alive {
@@ -219,7 +219,7 @@ func (x *process) untilFailure(most int64) {
 
 // runWindows runs some windows of the long run, one after the other, and keeps their figures.
 func (x *process) runWindows(each float64, count int) {
-	x.begin(true)
+	x.beginRun(true)
 	for range count {
 		x.runFor(each)
 		clear(x.window)

@@ -193,8 +193,8 @@ const (
 	untilBudget   = 2e9     // events of one that was told only a goal
 	trialLives    = 16      // runs of lives after which those that never end are given up
 	firstStage    = 64      // runs
-	leastRuns     = 4       // where they take too long for more
-	leastLife     = 256     // events
+	minRuns       = 4       // where they take too long for more
+	minLifeEvents = 256     // events
 	firstEffort   = 4e6     // events for the first figures of all studies
 	stageGrowth   = 0.4     // of the runs so far
 	longLife      = 1 << 20 // events
@@ -222,7 +222,7 @@ type simulation struct {
 // that the others have the same streams without them.
 func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 	for _, piece := range pieces {
-		piece.beside, piece.effort = len(pieces), min(firstEffort, s.budget()/3)/float64(len(pieces))
+		piece.subsystems, piece.effort = len(pieces), min(firstEffort, s.budget()/3)/float64(len(pieces))
 		p, err := compile(ctx, piece)
 		if err != nil {
 			return err
@@ -257,13 +257,13 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 			if !first.kind.long() || p.data || p.unplanned != nil {
 				continue
 			}
-			if first.renews && p.mortal() {
+			if first.regenerative && p.hasLifetime() {
 				s.add(lifetime, p, first.processes).distributionOnly = true
 			}
 			for _, length := range s.Windows {
 				study := s.add(windows, p, first.processes)
 				study.distributionOnly = true
-				study.lasts(length)
+				study.setWindows(length)
 				for t, target := range p.targets {
 					for _, b := range budgets {
 						study.limits[t] = append(study.limits[t], limit{time: b * length * s.system.Targets[target].Hours.Share()})
@@ -288,12 +288,12 @@ func (s *simulation) planLong(p *program, processes []*process) (first *study, e
 	}
 	if kind == longRun && p.data {
 		first = s.add(lifetime, p, processes)
-		first.most = dataLife
+		first.lifeEvents = dataLife
 		return first, nil
 	}
 	first = s.add(kind, p, processes)
-	first.renews = kind == branched && p.renews()
-	if !first.renews && p.mortal() && s.wants(nil, model.MTTF, model.MTTDL) {
+	first.regenerative = kind == branched && p.regenerative()
+	if !first.regenerative && p.hasLifetime() && s.wants(nil, model.MTTF, model.MTTDL) {
 		first.lives = s.add(lifetime, p, processes)
 		first.lives.fallback = kind == branched
 	}
@@ -303,11 +303,11 @@ func (s *simulation) planLong(p *program, processes []*process) (first *study, e
 func (s *simulation) add(k kind, p *program, processes []*process) *study {
 	n := len(p.sys.Targets)
 	study := &study{
-		kind: k, program: p, wanted: s.Measures, number: uint64(len(s.studies)), most: longLife,
+		kind: k, program: p, wanted: s.Measures, number: uint64(len(s.studies)), lifeEvents: longLife,
 		processes: processes, totals: make([]moments, n), abandoned: make([]bool, n),
 	}
 	for _, t := range p.sys.Targets {
-		study.counts = append(study.counts, s.questions != nil || s.counted[t.Name] || slices.Contains(s.Measures, model.Failures))
+		study.countsOutages = append(study.countsOutages, s.questions != nil || s.counted[t.Name] || slices.Contains(s.Measures, model.Failures))
 	}
 	if k == lifetime && s.Windows != nil && !p.data {
 		study.records = make([]record, n)
@@ -378,7 +378,7 @@ func (s *simulation) next() *study {
 		if study.underWay() {
 			return study
 		}
-		if !study.done && (least == nil || study.effort()*study.patience() < least.effort()*least.patience()) {
+		if !study.done && (least == nil || study.effort()*study.effortDivisor() < least.effort()*least.effortDivisor()) {
 			least = study
 		}
 	}
@@ -402,18 +402,18 @@ func (s *simulation) stageOf(next *study) int {
 	n, open := max(min(firstStage-next.runs, 3*next.runs), int(stageGrowth*float64(next.runs))), 0.0
 	for _, study := range s.studies {
 		if !study.done {
-			open += 1 / study.patience()
+			open += 1 / study.effortDivisor()
 		}
 	}
-	share := (s.budget() - s.effort()) / open / next.patience()
+	share := (s.budget() - s.effort()) / open / next.effortDivisor()
 	switch {
 	case next.runs > 0:
 		n = max(1, int(min(float64(n), math.Ceil(share/next.effort()*float64(next.runs)))))
 	case next.kind == lifetime:
 		n = trialLives
-		next.most = max(leastLife, int64(min(float64(next.most), share/trialLives/next.program.cost)))
+		next.lifeEvents = max(minLifeEvents, int64(min(float64(next.lifeEvents), share/trialLives/next.program.cost)))
 	default:
-		n = max(leastRuns, int(min(firstStage, min(share, next.program.effort/4)/next.expected())))
+		n = max(minRuns, int(min(firstStage, min(share, next.program.effort/4)/next.expectedEffort())))
 	}
 	if s.Runs > 0 && (s.questions == nil && s.goal() == 0 && next.runs > 0 || n > s.Runs-next.runs) {
 		n = s.Runs - next.runs
@@ -434,7 +434,7 @@ func (s *simulation) report() {
 	for _, study := range s.studies {
 		p.Runs += study.runs
 		p.Events += study.events
-		leads, unfinished := study.leads(), s.goal() > 0 && !study.done
+		leads, unfinished := study.decidesConvergence(), s.goal() > 0 && !study.done
 		if !leads && !unfinished {
 			continue
 		}
@@ -466,7 +466,7 @@ func (s *simulation) conclude(chosen []int) *Report {
 		if name := study.kind.method(); name != "" && !slices.Contains(r.Methods, name) {
 			r.Methods = append(r.Methods, name)
 		}
-		if s.Until > 0 && study.leads() {
+		if s.Until > 0 && study.decidesConvergence() {
 			r.Converged = r.Converged && study.precision(s.Confidence) <= s.Until && (study.fallback || !slices.Contains(study.abandoned, true))
 		}
 		for t, target := range study.program.targets {

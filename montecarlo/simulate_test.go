@@ -100,7 +100,7 @@ func TestCut(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &study{kind: lifetime, program: p, most: 300, processes: make([]*process, 1), totals: make([]moments, 2), abandoned: make([]bool, 2)}
+	s := &study{kind: lifetime, program: p, lifeEvents: 300, processes: make([]*process, 1), totals: make([]moments, 2), abandoned: make([]bool, 2)}
 	s.beginStage(20)
 	s.runStage(context.Background(), s.stage.batches, 1, func() {})
 	s.abandon()

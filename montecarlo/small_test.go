@@ -140,7 +140,7 @@ func TestFewOutages(t *testing.T) {
 		m.add(&quiet)
 	}
 	s := sample{moments: &m, kind: longRun, confidence: 0.95}
-	a := s.odds(downTime).falling(restOfOdds)
+	a := s.odds(downTime).mapDecreasing(restOfOdds)
 	if math.Abs(a.low-0.9624) > 5e-5 || math.Abs(a.high-0.999974) > 1e-6 {
 		t.Errorf("got %g to %g, want 0.9624 to 0.999974", a.low, a.high)
 	}

@@ -27,48 +27,47 @@ func (k kind) method() string {
 // long says whether a study tells of the long run.
 func (k kind) long() bool { return k == branched || k == longRun }
 
-// A study is a number of runs of one program that are alike. What comes of it
-// depends on the seed and the number of runs and not on who did which.
+// A study is a number of independent, identically distributed runs of one program. Its results depend on the seed and the number of
+// runs, not on which worker did which.
 type study struct {
 	kind             kind
 	program          *program
 	number           uint64     // among the studies of a simulation, chooses the streams
 	end              float64    // s: of a plain run of the long run, or a mission
-	anyLength        bool       // nobody has asked for that of the long run
-	most             int64      // events after which a life is cut short
+	anyLength        bool       // no horizon was asked for
+	lifeEvents       int64      // events after which a life is cut short
 	processes        []*process // of the workers, shared with other studies of the program
 	runs             int
 	events           int64
 	stage            stage     // the present one, or the last
 	fault            error     // of a worker
 	batchSums        batchSums // sums of the batches
-	totals           []moments // of the targets, as sum has left them
-	counts           []bool    // of the targets: the outages of a mission are wanted
+	totals           []moments // of the targets, as of the last call of sum
+	countsOutages    []bool    // of the targets: the outages of a mission are wanted
 	abandoned        []bool    // of the targets: given up
 	records          []record  // of the targets; nil if nobody wants them
-	distributionOnly bool      // nobody wants anything else
-	renews           bool      // of branches: they begin from the same state, and so tell lives
+	distributionOnly bool      // it is done for distributions alone
+	regenerative     bool      // of branches: they are regeneration cycles, and so give the mttf
 	lives            *study    // of branches: those of the same program; nil: none
-	fallback         bool      // of lives: branches tell of those that are given up
+	fallback         bool      // of lives: branches give the mttf of the targets that are abandoned
 	long             *study    // of missions: that of the long run
-	each             float64   // s, length of each of the windows
+	windowLength     float64   // s, length of each of the windows
 	perRun           int       // windows
 	limits           [][]limit // of the targets: what the windows are held against
-	looks            int       // at whether it decides
+	looks            int       // how often requirements were held against it
 	done             bool
 	wanted           []model.Measure // nil: all
 }
 
-// abandon leaves out the targets of which no life has ended by itself so far, so
-// that they do not hold up the others; where branches tell as well, those of
-// which some has not. It is false if none are left.
+// abandon gives up the targets whose lives are too long to simulate: none of the trial has ended, or, where branches can stand in,
+// not all have or they take many events. It is false if no target is left.
 func (s *study) abandon() bool {
 	some := false
 	for t := range s.totals {
 		if history := s.program.scopes[t].history; history {
 			found := &s.totals[t]
-			ended := found.hits[failures] + found.hits[endless]
-			long := s.effort() > longLives*found.runs && s.program.forgets() < soonForgotten*found.mean[span]
+			ended := found.nonzero[failures] + found.nonzero[endless]
+			long := s.effort() > longLives*found.runs && s.program.mixingTime() < soonForgotten*found.mean[span]
 			s.abandoned[t] = ended == 0 || s.fallback && (ended < int(found.runs) || long)
 			some = some || !s.abandoned[t]
 		}
@@ -80,34 +79,34 @@ func (s *study) run(x *process) {
 	clear(x.sums)
 	switch s.kind {
 	case branched:
-		x.explore()
+		x.runBranches()
 	case longRun:
-		x.begin(true)
+		x.beginRun(true)
 		x.runFor(s.end)
-		x.finish()
+		x.finishRun()
 		weigh(x.sums, x.weight)
 	case mission:
-		x.begin(false)
+		x.beginRun(false)
 		end := s.end
 		if slices.ContainsFunc(s.program.sets, func(set *model.Coupled) bool { return len(set.Maintenances) > 0 }) {
-			end *= 1 - 2*instant // a round that begins then is not part of it
+			end *= 1 - 2*timeEpsilon // a round that begins then is not part of it
 		}
 		x.runFor(end)
-		x.finish()
+		x.finishRun()
 	case lifetime:
-		x.begin(false)
-		most := s.most
+		x.beginRun(false)
+		most := s.lifeEvents
 		if s.fallback && s.stage.first == 0 && s.stage.runs == trialLives {
 			most = min(most, trialEvents) // it takes few to see that lives are long
 		}
 		x.untilFailure(most)
 	case windows:
-		x.runWindows(s.each, s.perRun)
+		x.runWindows(s.windowLength, s.perRun)
 	}
 }
 
-// meanStays says whether each state of a life, or of a long run of no given length, lasts for its mean time: nothing has a memory, and
-// nobody wants to know how times are spread.
+// meanStays says whether each state counts with its mean holding time in place of a random one (discrete-time conversion). That
+// needs exponential laws alone, and that no distribution of times is asked for.
 func (s *study) meanStays() bool {
 	means := s.kind == lifetime && s.records == nil || s.kind == longRun && s.anyLength
 	return means && s.program.sys.Timeless() && !slices.ContainsFunc(s.program.rules, func(r *rule) bool { return r.timed })
@@ -122,20 +121,20 @@ func (s *study) effort() float64 {
 func (s *study) sample(target int, confidence float64) sample {
 	found := sample{moments: &s.totals[target], kind: s.kind, confidence: confidence}
 	if s.meanStays() && s.runs > 0 {
-		// What comes in none of the lives comes in few, and leaves about as much of a life as there was. So it is with the events of the long run.
+		// With mean holding times the runs may all be alike. What none of n lives or events has shown has a chance of about 3/n.
 		trials := found.runs
 		if s.kind == longRun {
 			trials += float64(s.events)
 		}
-		found.least = rounding + unseen(trials, confidence)
+		found.minHalfWidth = rounding + unseen(trials, confidence)
 	}
 	switch s.kind {
 	case branched:
 		found.asNew = found.mean[asNew]
 		// The branches are spread so evenly that as many may begin with a failure in each run, but for one in a few.
-		found.least = rounding + unseen(found.runs*float64(s.program.branching.count), confidence)
+		found.minHalfWidth = rounding + unseen(found.runs*float64(s.program.branching.count), confidence)
 	case longRun, mission:
-		// What is away for a time x of a second up is so for the share x/(1+x) of what is left.
+		// A harm of x for each second up takes the share x/(1+x) of the time that is left.
 		m := found.moments
 		more := s.program.unobserved(target, m.runs*m.mean[length], confidence)
 		for f := range more {
@@ -151,27 +150,27 @@ func (s *study) sample(target int, confidence float64) sample {
 	return found
 }
 
-// Lives of more than longLives events are left to branches where all is forgotten of the start within the share
-// soonForgotten of one: then it hardly matters that they begin as new.
+// Branches estimate the mttf where a life takes more than longLives events and the mixing time is less than the share soonForgotten
+// of it: then the initial state hardly matters.
 const (
 	longLives     = 64
 	soonForgotten = 0.005
 )
 
-// tellsLives says whether branches must tell the mean time to the first
+// estimatesMTTF says whether branches must tell the mean time to the first
 // failure, since no life has met one.
-func (s *study) tellsLives(target int) bool { return s.lives != nil && s.lives.abandoned[target] }
+func (s *study) estimatesMTTF(target int) bool { return s.lives != nil && s.lives.abandoned[target] }
 
-// patience is how much less is spent on a study than on one of the long run.
-func (s *study) patience() float64 {
+// effortDivisor is how much less is spent on a study than on one of the long run.
+func (s *study) effortDivisor() float64 {
 	if s.kind.long() {
 		return 1
 	}
 	return 4
 }
 
-// leads says whether the simulation has converged only when the study has.
-func (s *study) leads() bool {
+// decidesConvergence says whether the simulation has converged only when the study has.
+func (s *study) decidesConvergence() bool {
 	if !s.fallback {
 		return s.kind != mission && !s.distributionOnly
 	}
@@ -187,7 +186,7 @@ func (s *study) leads() bool {
 // goal is held against, but for targets that were given up. Those of a mission
 // and of distributions are held against 1.
 func (s *study) precision(confidence float64) float64 {
-	if s.runs < enough {
+	if s.runs < trustedRuns {
 		return math.Inf(1)
 	}
 	s.sum()
@@ -206,29 +205,29 @@ func (s *study) precisionOf(t int, confidence float64) float64 {
 	}
 	found, worst := s.sample(t, confidence), 0.0
 	if s.kind.long() && !s.program.data {
-		down, refused := found.odds(downTime), found.failing()
-		worst = max(found.precision(downTime, down.rising(shareOfOdds)), found.precision(unserved, refused.rising(shareOfOdds)))
+		down, refused := found.odds(downTime), found.failedOdds()
+		worst = max(found.precision(downTime, down.mapIncreasing(shareOfOdds)), found.precision(unserved, refused.mapIncreasing(shareOfOdds)))
 	}
 	switch {
 	case s.kind == windows:
 		r := &s.records[t]
-		worst = halfWidth(r.downtimes.count, confidence)
+		worst = medianHalfWidth(r.downtimes.count, confidence)
 		for i := range r.met {
-			worst = max(worst, r.within(i, confidence).width())
+			worst = max(worst, r.within(i, confidence).halfWidth())
 		}
 	case s.kind == mission && s.program.scopes[t].changes():
-		if s.counts[t] {
+		if s.countsOutages[t] {
 			number := found.number(outages)
-			worst = number.width() / max(1, number.value)
+			worst = number.halfWidth() / max(1, number.value)
 		}
-		return max(worst, found.chance(failures).width(), found.failingAtEnd().width())
+		return max(worst, found.chance(failures).halfWidth(), found.failedAtEnd().halfWidth())
 	case !s.program.scopes[t].history:
 		return worst
 	case s.distributionOnly:
-		return halfWidth(int64(s.runs), confidence)
-	case s.kind == branched && s.tellsLives(t):
+		return medianHalfWidth(int64(s.runs), confidence)
+	case s.kind == branched && s.estimatesMTTF(t):
 		return max(worst, found.precision(failures, found.rate(failures, length)))
-	case s.kind == lifetime || s.renews:
+	case s.kind == lifetime || s.regenerative:
 		return max(worst, found.precision(failures, found.life()))
 	}
 	return worst
@@ -262,31 +261,31 @@ type stage struct {
 	next          int // the batch of it to be added next
 }
 
-// A stage has fewBatches at least, if it has as many runs; down to leastBatches where there are many targets, since each batch has
-// sums of each. A batch has mostRuns at most, fewer if they take more than mostEvents, so that it takes about a second.
+// A stage has usualBatches at least, if it has as many runs; down to minBatches where there are many targets, since each batch has
+// sums of each. A batch has maxBatchRuns at most, fewer if they take more than maxBatchEvents, so that it takes about a second.
 const (
-	leastBatches = 16
-	fewBatches   = 256
-	mostRuns     = 1 << 12
-	mostEvents   = 1 << 21
+	minBatches     = 16
+	usualBatches   = 256
+	maxBatchRuns   = 1 << 12
+	maxBatchEvents = 1 << 21
 )
 
 // underWay says whether a stage has been begun and is not over.
 func (s *study) underWay() bool { return s.stage.next < s.stage.batches }
 
-// expected is about how many events a run takes, setting it up included.
-func (s *study) expected() float64 {
+// expectedEffort is about how many events a run takes, setting it up included.
+func (s *study) expectedEffort() float64 {
 	p := s.program
 	events := 0.0
 	switch s.kind {
 	case longRun, mission:
 		events = p.eventRate() * s.end
 	case windows:
-		events = p.eventRate() * s.each * float64(s.perRun)
+		events = p.eventRate() * s.windowLength * float64(s.perRun)
 	case branched:
 		events = (p.branching.warm + p.branching.events*float64(p.branching.count)) * float64(max(1, len(p.branching.strata.states)))
 	case lifetime:
-		events = float64(min(s.most, trialEvents)) // most take less
+		events = float64(min(s.lifeEvents, trialEvents)) // most take less
 	}
 	if s.kind == longRun || s.kind == windows {
 		events += p.warmUpEvents
@@ -297,8 +296,8 @@ func (s *study) expected() float64 {
 // beginStage begins a stage.
 func (s *study) beginStage(runs int) {
 	last := &s.stage
-	size := min(mostRuns, max(1, int(mostEvents/s.expected())))
-	s.stage = stage{first: s.runs, runs: runs, base: last.base + last.batches, batches: min(runs, max(fewBatches/len(s.totals), leastBatches, (runs+size-1)/size))}
+	size := min(maxBatchRuns, max(1, int(maxBatchEvents/s.expectedEffort())))
+	s.stage = stage{first: s.runs, runs: runs, base: last.base + last.batches, batches: min(runs, max(usualBatches/len(s.totals), minBatches, (runs+size-1)/size))}
 }
 
 // bound is the first run of a batch.
@@ -317,15 +316,15 @@ type batch struct {
 	done    chan struct{} // closed when it is
 }
 
-// ahead is how many batches for each worker may be done before an earlier one is.
-const ahead = 16
+// batchesAhead is how many batches for each worker may be begun before an earlier one is added up.
+const batchesAhead = 16
 
-// runStage goes on with the stage to before a batch, or until ctx is done: then its first
-// batches have been added, without gaps. It calls told after each.
+// runStage does the batches of the stage before end, and adds them up in order. If ctx ends it, those that were added have no gaps.
+// It calls told after each.
 func (s *study) runStage(ctx context.Context, end int, seed uint64, told func()) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	todo, inOrder := make(chan *batch, ahead*len(s.processes)), make(chan *batch, ahead*len(s.processes))
+	todo, inOrder := make(chan *batch, batchesAhead*len(s.processes)), make(chan *batch, batchesAhead*len(s.processes))
 	go func(index int) {
 		for ; index < end && ctx.Err() == nil; index++ {
 			c := &batch{index: index, done: make(chan struct{})}
@@ -389,10 +388,10 @@ func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64)
 		x.log = newEventLog(s.program)
 	}
 	x.meanStays, x.weighted = s.meanStays(), s.kind == longRun
-	x.ctx, x.check, x.stopped = ctx, 0, ctx.Err() != nil
+	x.ctx, x.nextCheck, x.stopped = ctx, 0, ctx.Err() != nil
 	for t := range x.lives {
 		can := s.program.scopes[t]
-		x.lives[t].mortal = (can.history || can.drawn && s.kind == mission) && !s.abandoned[t]
+		x.lives[t].mortal = (can.history || can.hasStatics && s.kind == mission) && !s.abandoned[t]
 	}
 	before := x.events
 	c.moments = make([]moments, len(x.sums))
@@ -402,7 +401,7 @@ func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64)
 	for run := s.stage.bound(c.index); run < s.stage.bound(c.index+1) && !x.stopped; run++ {
 		x.stream.start(seed, s.number, uint64(run))
 		if s.run(x); s.kind == windows && !x.stopped {
-			x.finishOutages(s.most)
+			x.finishOutages(s.lifeEvents)
 		}
 		for t := range x.sums { // of a batch that is cut nothing counts
 			if !s.abandoned[t] {

@@ -8,12 +8,12 @@ import (
 
 // A subsystem is what some targets of a system depend on, as a system of its own.
 type subsystem struct {
-	sys     *model.System
-	targets []int   // in the whole, of each of its own
-	data    bool    // it is that of the data of a store
-	planned bool    // it tells what announced work takes, and nothing else
-	beside  int     // subsystems that are simulated
-	effort  float64 // events for its first figures
+	sys        *model.System
+	targets    []int   // in the whole, of each of its own
+	data       bool    // it is that of the data of a store
+	planned    bool    // it tells what announced work takes, and nothing else
+	subsystems int     // subsystems that are simulated
+	effort     float64 // events for its first figures
 }
 
 // extract cuts out of sys what some targets depend on.
@@ -38,14 +38,14 @@ func indices(all []bool) []int {
 	return list
 }
 
-// What others depend on costs time and tells nothing of a target. So fewTargets are simulated one by one, and of more those together that
-// depend on much the same: on parts of which littleAway are away at a time in the mean, and fewMeanwhile fail during the longest recovery.
-// Where that makes many clusters they may be larger.
+// Parts that a target does not depend on cost time and tell nothing of it. So up to fewTargets are simulated one by one. More are
+// clustered, as long as the mean number of failed parts stays below clusterAway and the failures during the longest recovery below
+// clusterFailuresPerRecovery; both limits grow with the number of clusters.
 const (
-	fewTargets   = 8
-	littleAway   = 0.05
-	fewMeanwhile = 0.4
-	fewClusters  = 32
+	fewTargets                 = 8
+	clusterAway                = 0.05
+	clusterFailuresPerRecovery = 0.4
+	fewClusters                = 32
 )
 
 // clusters divides targets into those that are simulated together.
@@ -55,7 +55,7 @@ func clusters(sys *model.System, targets []int) [][]int {
 	for _, t := range targets {
 		r.add(sys.Targets[t].Node)
 		last, more := len(all)-1, math.Pow(1+float64(len(all))/fewClusters, 2)
-		if last < 0 || len(targets) <= fewTargets || !sys.Targets[t].Timeless() || !sys.Targets[all[last][0]].Timeless() || r.away > littleAway*more || r.rate*r.longest > fewMeanwhile*more {
+		if last < 0 || len(targets) <= fewTargets || !sys.Targets[t].Timeless() || !sys.Targets[all[last][0]].Timeless() || r.away > clusterAway*more || r.rate*r.longest > clusterFailuresPerRecovery*more {
 			clear(r.parts)
 			clear(r.nodes)
 			r.away, r.rate, r.longest = 0, 0, 0
@@ -68,7 +68,7 @@ func clusters(sys *model.System, targets []int) [][]int {
 	return all
 }
 
-// A reach is what some nodes depend on.
+// A reach is the set of nodes and parts that some nodes depend on.
 type reach struct {
 	sys          *model.System
 	nodes, parts []bool           // that are in it

@@ -19,35 +19,35 @@ type timer struct {
 	share float64 // of a buffer
 }
 
-// reclock brings the clocks with a memory of a module to its next state. Those that ran before and have not rung go
+// updateTimers brings the clocks with a memory of a module to its next state. Those that ran before and have not rung go
 // on, at their speed there; the others start.
-func (x *process) reclock(module, from, to, rung int32) {
+func (x *process) updateTimers(module, from, to, rung int32) {
 	m := &x.modules[module]
-	timers := x.known[to].timers
+	timers := x.details[to].timers
 	if len(m.timers) == 0 && len(timers) == 0 {
 		return
 	}
-	x.old = append(x.old[:0], m.timers...)
+	x.oldTimers = append(x.oldTimers[:0], m.timers...)
 	m.timers = m.timers[:0]
-	before, next := x.old, 0
+	before, next := x.oldTimers, 0
 	for i := range timers {
 		s := &timers[i]
 		for next < len(before) && before[next].clock < s.clock {
 			next++
 		}
 		t := timer{clock: s.clock, wears: s.wears, ring: math.Inf(1), rest: math.Inf(1), since: x.origin + x.now}
-		if next < len(before) && before[next].clock == s.clock && s.clock != rung && x.tables[m.rule].continues(x.known[from].joint, x.known[to].joint, int(s.clock)) {
+		if next < len(before) && before[next].clock == s.clock && s.clock != rung && x.tables[m.rule].continues(x.details[from].joint, x.details[to].joint, int(s.clock)) {
 			t = before[next]
-		} else if !s.wears || !x.logging {
+		} else if !s.wears || !x.inBranch {
 			t.rest = s.Sample(x.stream.laws)
 		}
 		x.setSpeed(&t, s.speed, s.shift)
 		m.timers = append(m.timers, t)
 	}
-	x.list(module)
+	x.listTimers(module)
 	x.findNext()
-	if !x.logging {
-		x.expectWear(module)
+	if !x.inBranch {
+		x.scheduleWear(module)
 	}
 }
 
@@ -74,12 +74,12 @@ func (x *process) setSpeed(t *timer, speed float64, shift *model.Shift) {
 		t.ring = now + t.rest/speed
 	default:
 		at := x.timeOfWeek()
-		t.ring = now + shift.End(at, max(t.rest/speed, weekBlur/1000)) - at
+		t.ring = now + shift.End(at, max(t.rest/speed, weekTolerance/1000)) - at
 	}
 }
 
-// list notes whether a module has timers that ring.
-func (x *process) list(module int32) {
+// listTimers notes whether a module has timers that ring.
+func (x *process) listTimers(module int32) {
 	m := &x.modules[module]
 	if !m.listed && slices.ContainsFunc(m.timers, func(t timer) bool { return !t.wears }) {
 		m.listed = true
@@ -89,7 +89,7 @@ func (x *process) list(module int32) {
 
 // findNext finds the next ring, but for failures by wear.
 func (x *process) findNext() {
-	x.next = math.Inf(1)
+	x.nextRing = math.Inf(1)
 	kept := x.timers[:0]
 	for _, module := range x.timers {
 		m := &x.modules[module]
@@ -97,7 +97,7 @@ func (x *process) findNext() {
 		for i := range m.timers {
 			if t := &m.timers[i]; !t.wears {
 				m.listed = true
-				x.next = min(x.next, t.ring)
+				x.nextRing = min(x.nextRing, t.ring)
 			}
 		}
 		if m.listed {
@@ -107,8 +107,8 @@ func (x *process) findNext() {
 	x.timers = kept
 }
 
-// expectWear notes the next failure of a module by wear.
-func (x *process) expectWear(module int32) {
+// scheduleWear notes the next failure of a module by wear.
+func (x *process) scheduleWear(module int32) {
 	m := &x.modules[module]
 	next := math.Inf(1)
 	for i := range m.timers {
@@ -118,23 +118,23 @@ func (x *process) expectWear(module int32) {
 	}
 	if next != m.wear {
 		if m.wear = next; !math.IsInf(next, 1) {
-			x.worn.push(entry{next, module})
+			x.wearQueue.push(entry{next, module})
 		}
 	}
 }
 
 // nextWear is the time of the next failure by wear.
 func (x *process) nextWear() float64 {
-	for len(x.worn) > 0 && x.modules[x.worn[0].what].wear != x.worn[0].time {
-		x.worn.pop()
+	for len(x.wearQueue) > 0 && x.modules[x.wearQueue[0].what].wear != x.wearQueue[0].time {
+		x.wearQueue.pop()
 	}
-	return x.worn.next() - x.origin
+	return x.wearQueue.next() - x.origin
 }
 
 // ring lets ring what does so next, and what follows at the same moment.
 func (x *process) ring() {
-	x.now = max(x.now, x.next)
-	for x.next <= x.now+instant*x.now+x.blur && x.goesOn() {
+	x.now = max(x.now, x.nextRing)
+	for x.nextRing <= x.now+timeEpsilon*x.now+x.tolerance && x.mayContinue() {
 		x.ringFirst()
 	}
 }
@@ -143,15 +143,15 @@ func (x *process) ringFirst() {
 	for _, module := range x.timers {
 		m := &x.modules[module]
 		for i := range m.timers {
-			if t := &m.timers[i]; !t.wears && t.ring == x.next {
+			if t := &m.timers[i]; !t.wears && t.ring == x.nextRing {
 				if s, r := &x.states[m.state], x.tables[m.rule].rule; !r.onlyTimers() {
-					x.take(module, x.wayOf(s.first+s.failures+s.others, s.rings, t.clock))
+					x.fire(module, x.transitionOf(s.first+s.failures+s.others, s.rings, t.clock))
 					return
 				}
-				if x.events++; module == x.p.dial {
-					x.turnDial()
+				if x.events++; module == x.p.weekModule {
+					x.startPeriod()
 				} else {
-					x.runOut(module)
+					x.exhaustBuffer(module)
 				}
 				x.findNext()
 				return
@@ -163,19 +163,19 @@ func (x *process) ringFirst() {
 
 // settle does all that follows at the same moment.
 func (x *process) settle() {
-	if x.next <= x.now+instant*x.now+x.blur {
+	if x.nextRing <= x.now+timeEpsilon*x.now+x.tolerance {
 		x.ring()
 	}
 }
 
 // fail lets a module fail by wear that does so next.
 func (x *process) wearOut() {
-	module := x.worn[0].what
+	module := x.wearQueue[0].what
 	m := &x.modules[module]
 	s := &x.states[m.state]
 	for i := range m.timers {
 		if t := &m.timers[i]; t.wears && t.ring == m.wear {
-			x.take(module, x.wayOf(s.first, s.failures, t.clock))
+			x.fire(module, x.transitionOf(s.first, s.failures, t.clock))
 			return
 		}
 	}
@@ -191,14 +191,14 @@ func (x *process) rebase() {
 		m := &x.modules[module]
 		for i := range m.timers {
 			if t := &m.timers[i]; !t.wears {
-				if t.ring -= x.now; t.ring <= instant*x.now {
+				if t.ring -= x.now; t.ring <= timeEpsilon*x.now {
 					t.ring = 0
 				}
 			}
 		}
 	}
-	if x.next -= x.now; x.next <= instant*x.now {
-		x.next = 0
+	if x.nextRing -= x.now; x.nextRing <= timeEpsilon*x.now {
+		x.nextRing = 0
 	}
 	x.origin, x.now = x.origin+x.now, 0
 }

@@ -11,15 +11,15 @@ import (
 // What goes by the time of the week, or by how long an outage lasts, is simulated plainly. The week is no state of a module: a
 // repair finds out when it begins how long it will take, and a target how much of a stay counts. Only loads need events.
 
-// weekBlur is the time, s, within which what the week and what a calendar decide happens at the same moment. They
+// weekTolerance is the time, s, within which what the week and what a calendar decide happens at the same moment. They
 // are counted apart, and rounding parts them.
-const weekBlur = 1e-3
+const weekTolerance = 1e-3
 
 // planWeek finds what goes by the week.
 func (p *program) planWeek() {
-	p.weekly, p.dial = len(p.sys.Changes()) > 1, model.None
+	p.weekly, p.weekModule = len(p.sys.Changes()) > 1, model.None
 	if len(p.graph.periods) > 1 {
-		p.dial, p.blur, p.coupledRate = p.addTimers(), weekBlur, p.coupledRate+float64(len(p.graph.periods))/model.Week
+		p.weekModule, p.minTolerance, p.coupledRate = p.addTimers(), weekTolerance, p.coupledRate+float64(len(p.graph.periods))/model.Week
 	}
 }
 
@@ -40,12 +40,12 @@ func meanRepair(shift *model.Shift, length float64) float64 {
 // timeOfWeek is that of the present moment.
 func (x *process) timeOfWeek() float64 { return math.Mod(x.week+x.origin+x.now, model.Week) }
 
-// turnDial finds the period of the week that the present moment is in, and sets a timer to its end.
-func (x *process) turnDial() {
-	periods, at := x.p.graph.periods, math.Mod(x.timeOfWeek()+2*weekBlur, model.Week)
+// startPeriod finds the period of the week that the present moment is in, and sets a timer to its end.
+func (x *process) startPeriod() {
+	periods, at := x.p.graph.periods, math.Mod(x.timeOfWeek()+2*weekTolerance, model.Week)
 	x.period = sort.Search(len(periods), func(i int) bool { return periods[i].end > at })
-	m := &x.modules[x.p.dial]
-	m.timers = append(m.timers[:0], timer{ring: x.now + periods[x.period].end - at + 2*weekBlur})
+	m := &x.modules[x.p.weekModule]
+	m.timers = append(m.timers[:0], timer{ring: x.now + periods[x.period].end - at + 2*weekTolerance})
 }
 
 // A period of the week is one in which the loads stay the same.
@@ -77,8 +77,8 @@ func (ev *evaluator) setPeriod(period int) {
 	}
 }
 
-// A ledger counts for a target to which not all times or not all outages are alike. An outage is entered, with all that has failed in it,
-// once it has lasted long enough.
+// A ledger keeps the figures of a target that counts only certain hours or only long outages. An outage is entered, with all
+// requests that have failed in it, once it has lasted long enough.
 type ledger struct {
 	*model.Target
 	number   int32
@@ -115,7 +115,7 @@ func (l *ledger) spend(now *targetAnswer, at, stay float64) bool {
 		return h.Until(at+stay) - h.Until(at)
 	}
 	time := within(l.Hours)
-	if time <= min(weekBlur, stay/2) {
+	if time <= min(weekTolerance, stay/2) {
 		return false
 	}
 	requests := time
@@ -158,9 +158,9 @@ func (l *ledger) close(sums *vector) {
 func (x *process) enterStay(at float64) {
 	for i := range x.answers.ledgers {
 		l := &x.answers.ledgers[i]
-		if l.spend(x.answers.of(x.row, l.number), at, x.passed) && x.lives[l.number].alive {
+		if l.spend(x.answers.of(x.row, l.number), at, x.lastStay) && x.lives[l.number].alive {
 			opens := (&model.Shift{Hours: l.Hours, OnCall: true}).End(at, 0)
-			x.die(l.number, x.elapsed-x.passed+opens-at)
+			x.endLife(l.number, x.elapsed-x.lastStay+opens-at)
 		}
 	}
 }

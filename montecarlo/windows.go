@@ -12,27 +12,28 @@ import (
 // availability.
 var budgets = [...]float64{0.01, 0.005, 0.001, 0.0005, 0.0001}
 
-// mostPerRun bounds what a run of windows must remember.
-const mostPerRun = 1 << 12
+// maxWindowsPerRun bounds what a run of windows must remember.
+const maxWindowsPerRun = 1 << 12
 
-// lasts gives the windows of a study their length. Where runs must warm up first each has as many as take as many changes of state.
-func (s *study) lasts(length float64) {
-	s.each, s.perRun, s.limits, s.records = length, 1, make([][]limit, len(s.totals)), make([]record, len(s.totals))
+// setWindows sets the length of the windows of a study. A run that needs a warm-up has enough windows to take as many events as
+// that.
+func (s *study) setWindows(length float64) {
+	s.windowLength, s.perRun, s.limits, s.records = length, 1, make([][]limit, len(s.totals)), make([]record, len(s.totals))
 	if s.program.warmUpEvents > 0 {
-		s.perRun = int(max(1, min(math.Ceil(s.program.warmUpEvents/s.program.eventRate()/length), mostPerRun)))
+		s.perRun = int(max(1, min(math.Ceil(s.program.warmUpEvents/s.program.eventRate()/length), maxWindowsPerRun)))
 	}
 }
 
 // within estimates the share of the windows that are within a limit.
 func (r *record) within(i int, confidence float64) estimate {
 	d, met := &r.downtimes, &r.met[i]
-	n := d.trials(met, d.worth(confidence))
+	n := d.effectiveTrials(met, d.studentFactor(confidence))
 	return chance(d.share(met.count)*n, n, confidence)
 }
 
-// halfWidth of the interval of a median, in shares of a sample of n.
-func halfWidth(n int64, confidence float64) float64 {
-	return chance(float64(n)/2, float64(n), confidence).width()
+// medianHalfWidth of the interval of a median, in shares of a sample of n.
+func medianHalfWidth(n int64, confidence float64) float64 {
+	return chance(float64(n)/2, float64(n), confidence).halfWidth()
 }
 
 // distribution describes the numbers of a quantile sketch, that are most at the most.
@@ -49,16 +50,16 @@ func (f *finding) addDistributions(s *study, t int, confidence float64) {
 	switch r := &s.records[t]; {
 	case s.kind == windows:
 		found := s.sample(t, confidence)
-		down := found.failing().rising(shareOfOdds).times(s.each * f.Target.Hours.Share())
-		falls := found.rate(outages, length).times(s.each * f.Target.Hours.Share())
+		down := found.failedOdds().mapIncreasing(shareOfOdds).times(s.windowLength * f.Target.Hours.Share())
+		falls := found.rate(outages, length).times(s.windowLength * f.Target.Hours.Share())
 		w := model.Windows{
-			Length:   s.each,
-			Downtime: r.downtimes.distribution(down, confidence, s.each),
+			Length:   s.windowLength,
+			Downtime: r.downtimes.distribution(down, confidence, s.windowLength),
 			Outages:  r.outageCounts.distribution(falls, confidence, math.Inf(1)),
 		}
 		for i, l := range s.limits[t] {
 			met := r.within(i, confidence)
-			to := model.Limit{Requirement: l.from, Downtime: l.time, Met: met.public(), Missed: met.falling(complement).public()}
+			to := model.Limit{Requirement: l.from, Downtime: l.time, Met: met.public(), Missed: met.mapDecreasing(complement).public()}
 			if l.from == nil {
 				to.Availability = 1 - budgets[i]
 			}
@@ -69,7 +70,7 @@ func (f *finding) addDistributions(s *study, t int, confidence float64) {
 			f.addOutages(s, t, confidence)
 		}
 	case s.program.scopes[t].history && r.ended.count > 0:
-		c := survivors(&r.ended, &r.cut)
+		c := kaplanMeier(&r.ended, &r.cut)
 		if slices.ContainsFunc(r.cut.sorted(), func(b bin) bool { return math.IsInf(b.high, 1) }) {
 			return // some never fail
 		}
@@ -82,10 +83,10 @@ func (f *finding) addDistributions(s *study, t int, confidence float64) {
 func (f *finding) addOutages(s *study, t int, confidence float64) {
 	r, found := &s.records[t], s.sample(t, confidence)
 	n := r.outage.count
-	if n == 0 || found.hits[downTime] == 0 || f.Spread.Outage != nil && int64(f.Spread.Outage.Count) >= n {
+	if n == 0 || found.nonzero[downTime] == 0 || f.Spread.Outage != nil && int64(f.Spread.Outage.Count) >= n {
 		return
 	}
-	mean := found.ratio(only(downTime), only(outages), found.count(outages), 1)
+	mean := found.ratio(unit(downTime), unit(outages), found.effectiveRuns(outages), 1)
 	spread := r.outage.distribution(mean, confidence, math.Inf(1))
 	f.Spread.Outage, f.Spread.Causes = &spread, nil
 	part := func(k int64) model.Estimate { return chance(float64(k), float64(n), confidence).public() }
@@ -148,8 +149,8 @@ type limit struct {
 	from    *model.Requirement // nil: a usual target
 }
 
-// slack is the relative error of a time that is a sum of times.
-const slack = 1e-12
+// sumTolerance is the relative error of a time that is a sum of times.
+const sumTolerance = 1e-12
 
 // addWindows adds the windows and the outages of a target in a run.
 func (r *record) addWindows(log *eventLog, target int, limits []limit) {
@@ -160,7 +161,7 @@ func (r *record) addWindows(log *eventLog, target int, limits []limit) {
 	for i, l := range limits {
 		met := int64(0)
 		for _, d := range down {
-			if l.atLeast && d >= l.time*(1-slack) || !l.atLeast && d <= l.time*(1+slack) {
+			if l.atLeast && d >= l.time*(1-sumTolerance) || !l.atLeast && d <= l.time*(1+sumTolerance) {
 				met++
 			}
 		}
