@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"strings"
 	"testing"
 
 	"nines/dsl"
@@ -25,19 +26,26 @@ func loadTimed(t *testing.T, text string) *model.System {
 	return sys
 }
 
-// TestTimeByFormula holds what goes by time against what is worked out by hand. Times are hours.
+// TestTimeByFormula holds what both engines tell of what goes by time against what is worked out by hand. Times are hours.
 func TestTimeByFormula(t *testing.T) {
 	const (
-		year  = 8760.0
-		idp   = "component idp { fails every 30d repair 12m }\n"
-		pods  = "component pod { never fails }\n"
-		exact = 1e-8
+		year      = 8760.0
+		idp       = "component idp { fails every 30d repair 12m }\n"
+		pods      = "component pod { never fails }\n"
+		weekly    = "component a { never fails }\nservice s { hours mon-fri 08:00-18:00  needs a  maintenance %s every 1w }"
+		exact     = 1e-8
+		simulated = -1 // the exact engine is not asked
 	)
 	// Nobody works at night: from 22:00 to 8:00 the part fails at the rate l and waits, by day it is repaired at the rate m too.
 	byDay := func(l, m float64) float64 {
 		night, day, level := math.Exp(-10*l), math.Exp(-14*(l+m)), m/(l+m)
 		evening := level * (1 - day) / (1 - night*day) // up
 		return 1 - (evening*(1-night)/l+14*level+(evening*night-level)*(1-day)/(l+m))/24
+	}
+	// What is never repaired is missed at once from 8:00 to 18:00, and else at 8:00: from midnight on at the rate l.
+	missed := func(l float64) float64 {
+		night, day := math.Exp(-14*l), math.Exp(-10*l)
+		return 8 + math.Exp(-8*l)*((1-day)/l+14*day)/(1-night*day)
 	}
 	for _, c := range []struct {
 		name, text, target string
@@ -73,6 +81,16 @@ func TestTimeByFormula(t *testing.T) {
 		{"on call", "component a { fails every 1e6h repair 2h oncall 8:00-22:00 }\nsystem s = a", "s", model.Unavailability, (2 + 10.0/24*5) / 1e6, 1e-4},
 		{"hours", "component a { fails every 100h repair 2h }\nservice s { hours mon-fri 08:00-18:00  needs a  maintenance sat 20:00 for 4h every 4w }", "s", model.Downtime, 3600 * year * 50 / 168 * 2 / 102, exact},
 		{"hours, outages", "component a { fails every 1000h repair 2h }\nservice s { hours 08:00-18:00  needs a }", "s", model.Outages, 365 * (10 + 2*(1-math.Exp(-7))) / 1002, 3e-3},
+		{"rare: a large battery", "component grid { fails every 30d repair 3h }\nservice s { needs grid tolerates 60h }", "s", model.Unavailability, 3.0 / 723 * math.Exp(-20), simulated},
+		{"rare: a threshold", "component a, b { fails every 30d repair 20s }\nservice x { needs a }\nservice y { needs b }\nstandby s { x, y detect 5m switch 1m }", "s", model.Takeovers, year / 720 * math.Exp(-15), simulated},
+		{"two shares", "component a, b { fails every 4h repair fixed(2h) }\nsystem both = mix(50% a, 50% b)\nservice s { needs both tolerates 1000h }", "s", model.Unavailability, 0, simulated},
+		{"lost calls", idp + "network n { loss 1% }\nservice a { calls idp over n }\nservice s { needs a tolerates 10m }", "s", model.Outages, year / 720.2 * math.Exp(-10.0/12), simulated},
+		{"announced", "component a { never fails  maintenance every 1w for 3h announced }\nservice s { needs a tolerates 1h }", "s", model.Planned, 3600 * year / 168 * 2, simulated},
+		{"the first outage", "component a { fails every 100h repair 2h }\nservice s { needs a tolerates 2h }", "s", model.MTTF, 3600 * (102*math.E - 2), simulated},
+		{"after hours", fmt.Sprintf(weekly, "tue 18:00 for 14h"), "s", model.Outages, 0, simulated},
+		{"over night", fmt.Sprintf(weekly, "tue 17:00 for 16h"), "s", model.MeanOutage, 2 * 3600, simulated},
+		{"hours, the first outage", "component a { fails every 20h }\nservice s { hours 08:00-18:00  needs a }", "s", model.MTTF, 3600 * missed(1.0/20), simulated},
+		{"as the demand falls", "component a { never fails  capacity 500 rps  maintenance tue 20:00 for 6h every 1w }\nservice s { runs a x 2  demand 900 rps 8:00-20:00 else 100 rps }", "s", model.Outages, 0, simulated},
 		{"demand by hours", "component a { fails every 100h repair 2h  capacity 500 rps }\nservice s { runs a x 2  demand 900 rps 8:00-20:00 else 100 rps }",
 			"s", model.Unavailability, 1.0/51/51 + 0.9*2*50/51/51*4/9, exact},
 	} {
@@ -81,6 +99,15 @@ func TestTimeByFormula(t *testing.T) {
 				t.Skip("it waits for LONG")
 			}
 			sys := loadTimed(t, c.text)
+			if c.name != "errors" { // millions of runs would only show that nothing fails
+				simulateByFormula(t, sys, montecarlo.Auto, c.target, c.measure, c.want, c.within)
+			}
+			if strings.Contains(c.text, "tolerates") && !strings.HasPrefix(c.name, "rare") {
+				simulateByFormula(t, sys, montecarlo.Plain, c.target, c.measure, c.want, c.within)
+			}
+			if c.within == simulated {
+				return
+			}
 			results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: []string{c.target}})
 			if err != nil {
 				t.Fatal(err)
@@ -101,6 +128,24 @@ func TestTimeByFormula(t *testing.T) {
 				t.Errorf("got %g, and %g as it is written:\n%s", v.Value, w.Value, &written)
 			}
 		})
+	}
+}
+
+// simulateByFormula wants a narrow interval around a value, which may be off by a share of itself.
+func simulateByFormula(t *testing.T, sys *model.System, method montecarlo.Method, target string, m model.Measure, want, off float64) {
+	t.Helper()
+	goal, events := 0.1/float64(modeltest.Cases(1, 10)), int64(1e8)
+	if off = max(off, 1e-9); want == 0 {
+		events = 5e4
+	}
+	r, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{
+		Targets: []string{target}, Measures: []model.Measure{m}, Method: method, Until: goal, Events: events, Confidence: 0.999, Seed: 1,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v, known := r.Results[0].Find(m); !known || v.Low > want*(1+off) || v.High < want*(1-off) || want > 0 && v.High > want*(1+3*goal) {
+		t.Errorf("%s: got %s, want %g", method, modeltest.Text(v), want)
 	}
 }
 
@@ -150,7 +195,7 @@ func TestTimeBothWays(t *testing.T) {
 		for i, r := range exact {
 			for _, v := range r.Values {
 				w, known := simulated.Results[i].Find(v.Measure)
-				if !known || !w.Bounded || !v.Measure.Verified() || v.Method != model.Exact && !v.Bounded {
+				if !known || !w.Bounded || v.Measure.Implied() && !v.Measure.Verified() || v.Method != model.Exact && !v.Bounded {
 					continue
 				}
 				if !v.Bounded {

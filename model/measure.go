@@ -66,7 +66,7 @@ var measures = [...]struct {
 	{WrongShare, "wrong answers", "1", bad | verified, Requests, "WRONG", "", nil},
 	{Degraded, "time degraded", "1", bad | verified, Requests, "DEGRADED", "", nil},
 	{Downtime, "downtime a year", "s/y", bad | implied, LongRun, "DOWN/YEAR", Unavailability, func(t *Target, u float64) float64 { return u * t.Year() }},
-	{Planned, "planned", "s/y", bad, LongRun, "PLANNED/YEAR", "", nil},
+	{Planned, "planned", "s/y", bad | verified, LongRun, "PLANNED/YEAR", "", nil},
 	{Outages, "outages a year", "1/y", bad | verified, LongRun, "OUTAGES/YEAR", "", nil},
 	{CompleteOutages, "complete outages", "1/y", bad, Untold, "", "", nil},
 	{Takeovers, "takeovers", "1/y", bad, Untold, "", "", nil},

@@ -2,6 +2,8 @@ package montecarlo
 
 import (
 	"context"
+	"fmt"
+	"math"
 	"reflect"
 	"strings"
 	"testing"
@@ -170,5 +172,17 @@ func TestDecideForEver(t *testing.T) {
 	verdicts, _ := decide(t, sys, []*model.Requirement{&sys.Requirements[0]}, Options{Runs: 40, Seed: 1, Workers: 1})
 	if v := verdicts[0]; v.Status != model.Fail {
 		t.Errorf("got %+v, want a fail", v)
+	}
+}
+
+// TestMonthlyContract decides how many months have no outage that counts: such outages come as a Poisson stream, nearly.
+func TestMonthlyContract(t *testing.T) {
+	clean := math.Exp(-3 * math.Exp(-1))
+	for share, want := range map[float64]model.Status{0.9 * clean: model.Pass, 1.1 * clean: model.Fail} {
+		sys := Load(t, fmt.Sprintf("component a { fails every 10d repair 5m }\nservice s { needs a }\nrequire s.downtime <= 1m per 30d with %.1f%% counting outages over 5m", 100*share))
+		verdicts, _, err := Decide(t.Context(), sys, []*model.Requirement{&sys.Requirements[0]}, Options{Confidence: 0.99, Seed: 1})
+		if err != nil || verdicts[0].Status != want {
+			t.Errorf("with %g: got %+v, %v; want %s", share, verdicts, err, want)
+		}
 	}
 }
