@@ -91,3 +91,56 @@ func (x *explorer[S]) emit(to S, rate float64) {
 		x.err = fmt.Errorf("%w: more than %d states", ErrSize, x.opts.MaxStates)
 	}
 }
+
+// A Jump is a Shift that is given by a function of the states, for ExplorePeriodic.
+type Jump[S comparable] struct {
+	At   float64                               // since the start of the period
+	Kind string                                // jumps of the same kind have the same effect, which is worked out once
+	Next func(s S, emit func(to S, p float64)) // emits the states that s jumps to, with their probabilities
+}
+
+// ExplorePeriodic is Explore for a chain that also jumps at fixed times of a period. It finds the states as if each jump could happen
+// at any time, and returns the shift of each jump.
+func ExplorePeriodic[S comparable](initial S, next func(s S, emit func(to S, rate float64)), jumps []Jump[S], opts Options) (*Space[S], []Shift, error) {
+	var kinds []Jump[S]
+	rows := map[string][]Row{}
+	for _, j := range jumps {
+		if _, known := rows[j.Kind]; !known {
+			kinds, rows[j.Kind] = append(kinds, j), nil
+		}
+	}
+	space, err := Explore(initial, func(s S, emit func(S, float64)) {
+		next(s, emit)
+		for _, j := range kinds {
+			j.Next(s, emit)
+		}
+	}, opts)
+	if err == nil {
+		space, err = ExploreFrom(space.States, next, opts)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	index := space.Index()
+	for _, j := range kinds {
+		for _, s := range space.States {
+			var row Row
+			j.Next(s, func(to S, p float64) { row.To, row.Prob = append(row.To, int32(index[to])), append(row.Prob, p) })
+			rows[j.Kind] = append(rows[j.Kind], row)
+		}
+	}
+	shifts := make([]Shift, len(jumps))
+	for i, j := range jumps {
+		shifts[i] = Shift{j.At, rows[j.Kind]}
+	}
+	return space, shifts, nil
+}
+
+// Index maps each state to its number.
+func (sp *Space[S]) Index() map[S]int {
+	index := make(map[S]int, len(sp.States))
+	for i, s := range sp.States {
+		index[s] = i
+	}
+	return index
+}

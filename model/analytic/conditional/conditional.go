@@ -1,10 +1,10 @@
-// Package conditional evaluates functions of modules that are independent of each other given a few
-// variables that they share: services whose instances stand in the same zones.
+// Package conditional evaluates functions of modules that are independent given a few shared variables, such as
+// services whose instances stand in the same zones.
 //
-// A module is a function of many variables in one decision diagram, and a variable of another one, with
-// a probability for each state of what is shared. A diagram of all variables repeats a module in each
-// context in which it is met, where that of the modules has a single node. What is wanted is the mean
-// over the states of what is shared, by the law of total probability.
+// It is a two-level decision diagram. A module is a function of many variables in the full diagram, and a single
+// variable in the upper one, with a probability for each state of the shared variables. The full diagram would repeat a
+// module in every context in which it occurs; the upper one has one node there. The result is the mean over the states
+// of the shared variables, by the law of total probability.
 package conditional
 
 import (
@@ -13,25 +13,25 @@ import (
 	"nines/model/bdd"
 )
 
-// MostShared is how many variables may be shared: all their states are gone through.
+// MostShared limits the shared variables, since all their states are enumerated.
 const MostShared = 5
 
-// A Diagram has functions of modules, each of which is a variable.
+// A Diagram is the upper level: each of its variables is a module.
 type Diagram struct {
 	*bdd.Manager
-	Modules []bdd.Ref // by variable: functions in the other diagram
-	Shared  []int     // variables there of several modules, see Share
-	of      *bdd.Manager
-	index   map[bdd.Ref]int // of the modules
-	own     [][]int         // by module: the variables that only it depends on
+	Modules     []bdd.Ref // by variable: the module's function in the full diagram
+	Shared      []int     // the variables of the full diagram that several modules depend on; set by Share
+	full        *bdd.Manager
+	index       map[bdd.Ref]int // inverse of Modules
+	privateVars [][]int         // by module: the variables that only it depends on
 }
 
-// New is a diagram of functions in another one.
+// New returns an empty upper level over the full diagram of.
 func New(of *bdd.Manager, opts bdd.Options) *Diagram {
-	return &Diagram{Manager: bdd.New(opts), of: of, index: map[bdd.Ref]int{}}
+	return &Diagram{Manager: bdd.New(opts), full: of, index: map[bdd.Ref]int{}}
 }
 
-// Module is the variable that stands for a function, which may also be constant.
+// Module returns the variable that stands for a function of the full diagram. Constants stand for themselves.
 func (d *Diagram) Module(f bdd.Ref) bdd.Ref {
 	if f == bdd.True || f == bdd.False {
 		return f
@@ -45,12 +45,12 @@ func (d *Diagram) Module(f bdd.Ref) bdd.Ref {
 	return d.Literal(k)
 }
 
-// Share finds what the modules share, once all are known, and says whether it is little enough.
+// Share finds the shared variables, once all modules are known, and reports whether there are at most MostShared.
 func (d *Diagram) Share() bool {
-	met := make([]int, d.of.Vars())
+	met := make([]int, d.full.Vars())
 	for _, f := range d.Modules {
-		d.own = append(d.own, d.of.Support(f))
-		for _, v := range d.own[len(d.own)-1] {
+		d.privateVars = append(d.privateVars, d.full.Support(f))
+		for _, v := range d.privateVars[len(d.privateVars)-1] {
 			met[v]++
 		}
 	}
@@ -59,26 +59,27 @@ func (d *Diagram) Share() bool {
 			d.Shared = append(d.Shared, v)
 		}
 	}
-	for k, vars := range d.own {
-		d.own[k] = slices.DeleteFunc(vars, func(v int) bool { return met[v] > 1 })
+	for k, vars := range d.privateVars {
+		d.privateVars[k] = slices.DeleteFunc(vars, func(v int) bool { return met[v] > 1 })
 	}
 	return len(d.Shared) <= MostShared
 }
 
-// Slopes are derivatives of the probabilities of some functions of modules.
+// Slopes computes derivatives of the probabilities of functions of modules. It works on cases: a case is one assignment
+// of probabilities to the variables, with the shared variables fixed in one state.
 type Slopes struct {
 	*Diagram
-	Vars    [][]bdd.Prob // probabilities of the variables of the modules in each case: a state of what is shared, under some assignment
-	under   []int        // by case: the index of the assignment
-	state   []int        // by case: bits by shared variable, whether it is false
-	chance  []float64    // by case: of that state
-	modules [][]bdd.Prob // by case and module
-	found   [][]bdd.Prob // by case and function
-	weights []*bdd.Weights
+	Vars          [][]bdd.Prob // by case: the probabilities of the variables of the full diagram
+	assignment    []int        // by case: the index of the assignment
+	sharedState   []int        // by case: bit k is set if the k-th shared variable is false
+	chance        []float64    // by case: the probability of that state
+	moduleProbs   [][]bdd.Prob // by case and module
+	functionProbs [][]bdd.Prob // by case and function
+	weights       []*bdd.Weights
 }
 
-// cases lists those that have a probability.
-func (d *Diagram) cases(under [][]bdd.Prob) *Slopes {
+// conditionOnShared lists the cases of positive probability, with the probabilities of the modules in each.
+func (d *Diagram) conditionOnShared(under [][]bdd.Prob) *Slopes {
 	s := &Slopes{Diagram: d}
 	for i, vars := range under {
 		for state := range 1 << len(d.Shared) {
@@ -91,14 +92,14 @@ func (d *Diagram) cases(under [][]bdd.Prob) *Slopes {
 				}
 			}
 			if chance > 0 {
-				s.Vars, s.under, s.state, s.chance = append(s.Vars, own), append(s.under, i), append(s.state, state), append(s.chance, chance)
+				s.Vars, s.assignment, s.sharedState, s.chance = append(s.Vars, own), append(s.assignment, i), append(s.sharedState, state), append(s.chance, chance)
 			}
 		}
 	}
-	s.modules = d.of.Probs(d.Modules, s.Vars)
-	for _, found := range s.modules {
+	s.moduleProbs = d.full.Probs(d.Modules, s.Vars)
+	for _, found := range s.moduleProbs {
 		for i := range found {
-			if found[i] == (bdd.Prob{}) { // the context has ended, and with it the work: nobody uses what follows
+			if found[i] == (bdd.Prob{}) { // the context has ended; any valid probability will do, as the result is discarded
 				found[i] = bdd.Prob{P: 1}
 			}
 		}
@@ -114,10 +115,10 @@ func (d *Diagram) Probs(fs []bdd.Ref, under [][]bdd.Prob) [][]bdd.Prob {
 		for range some {
 			all = append(all, make([]bdd.Prob, len(fs)))
 		}
-		s := d.cases(some)
-		for c, found := range d.Manager.Probs(fs, s.modules) {
+		s := d.conditionOnShared(some)
+		for c, found := range d.Manager.Probs(fs, s.moduleProbs) {
 			for i, p := range found {
-				to := &all[first+s.under[c]][i]
+				to := &all[first+s.assignment[c]][i]
 				to.P, to.Q = to.P+float64(s.chance[c]*p.P), to.Q+float64(s.chance[c]*p.Q)
 			}
 		}
@@ -125,32 +126,32 @@ func (d *Diagram) Probs(fs []bdd.Ref, under [][]bdd.Prob) [][]bdd.Prob {
 	return all
 }
 
-// Slopes prepares the derivatives of some functions under each of some assignments of probabilities to
-// the variables of the modules.
+// Slopes prepares the derivatives of some functions, for several assignments of probabilities to the variables of the
+// full diagram.
 func (d *Diagram) Slopes(fs []bdd.Ref, under [][]bdd.Prob) *Slopes {
-	s := d.cases(under)
-	s.found = d.Manager.Probs(fs, s.modules)
-	for _, vars := range s.modules {
+	s := d.conditionOnShared(under)
+	s.functionProbs = d.Manager.Probs(fs, s.moduleProbs)
+	for _, vars := range s.moduleProbs {
 		s.weights = append(s.weights, d.Weigh(vars))
 	}
 	return s
 }
 
-// Of gives those of the i-th function f: by case and module, times the chance of the case, and by
-// assignment and variable that is shared.
+// Of returns the derivatives of f, the i-th function: with respect to each module, by case and weighted by its
+// probability, and with respect to each shared variable, by assignment.
 func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 	modules, _ = s.Manager.Birnbaum([]bdd.Ref{f}, s.weights...)
 	for c, slopes := range modules {
 		for k := range slopes {
 			slopes[k] *= s.chance[c]
 		}
-		if c == 0 || s.under[c] != s.under[c-1] {
+		if c == 0 || s.assignment[c] != s.assignment[c-1] {
 			shared = append(shared, make([]float64, len(s.Shared)))
 		}
-		for other := c - 1; other >= 0 && s.under[other] == s.under[c]; other-- {
+		for other := c - 1; other >= 0 && s.assignment[other] == s.assignment[c]; other-- {
 			for k := range s.Shared {
-				if s.state[c]-s.state[other] == 1<<k && s.state[other]>>k&1 == 0 { // that variable is false now, the others are the same
-					shared[s.under[c]][k] += (s.chance[other] + s.chance[c]) * bdd.Rise(s.found[c][i], s.found[other][i])
+				if s.sharedState[c]-s.sharedState[other] == 1<<k && s.sharedState[other]>>k&1 == 0 { // the two cases differ only in variable k
+					shared[s.assignment[c]][k] += (s.chance[other] + s.chance[c]) * bdd.Rise(s.functionProbs[c][i], s.functionProbs[other][i])
 				}
 			}
 		}
@@ -158,20 +159,20 @@ func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 	return modules, shared
 }
 
-// Birnbaum gives the derivatives of the probability of a function, one of some, by those of the variables of
-// the modules, under each of some assignments: the slopes of bdd.Manager.Birnbaum.
+// Birnbaum is bdd.Manager.Birnbaum for functions of modules. The result gives the derivatives of the i-th function by
+// assignment and variable of the full diagram.
 func (d *Diagram) Birnbaum(fs []bdd.Ref, under [][]bdd.Prob) func(i int) [][]float64 {
 	s := d.Slopes(fs, under)
 	inside := make([]*bdd.Weights, len(s.Vars))
 	for c, vars := range s.Vars {
-		inside[c] = d.of.Weigh(vars)
+		inside[c] = d.full.Weigh(vars)
 	}
-	within, _ := d.of.Birnbaum(d.Modules, inside...) // of the only module that depends on a variable
+	within, _ := d.full.Birnbaum(d.Modules, inside...) // a private variable matters to one module only
 	return func(i int) [][]float64 {
 		slopes := make([][]float64, len(under))
 		modules, shared := s.Of(i, fs[i])
 		for i := range slopes {
-			slopes[i] = make([]float64, d.of.Vars())
+			slopes[i] = make([]float64, d.full.Vars())
 			for k, v := range d.Shared {
 				slopes[i][v] = shared[i][k]
 			}
@@ -179,8 +180,8 @@ func (d *Diagram) Birnbaum(fs []bdd.Ref, under [][]bdd.Prob) func(i int) [][]flo
 		for c, by := range modules {
 			for k, slope := range by {
 				if slope != 0 {
-					for _, v := range d.own[k] {
-						slopes[s.under[c]][v] += float64(slope * within[c][v])
+					for _, v := range d.privateVars[k] {
+						slopes[s.assignment[c]][v] += float64(slope * within[c][v])
 					}
 				}
 			}

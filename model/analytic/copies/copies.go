@@ -1,11 +1,9 @@
-// Package copies finds targets that are copies of each other, as region[1].shop and
-// region[2].shop are where both are declared once: what is known of one is known of
-// all.
+// Package copies finds targets that are copies of each other, such as region[1].shop and region[2].shop when both are
+// declared once, so that only one of them has to be evaluated.
 //
-// Two targets are copies if there is a one-to-one map between the parts and nodes that
-// they depend on, under which all that is said of them is the same. The names say which
-// targets may be, and two of them are followed down together. Whatever could make a
-// difference and is not understood here makes them different.
+// Two targets are copies if a one-to-one map between the parts and nodes that they depend on preserves all their
+// properties. Names suggest the candidates, and the two structures are then walked side by side. Any feature that this
+// package does not know makes them different.
 package copies
 
 import (
@@ -16,13 +14,13 @@ import (
 	"nines/model"
 )
 
-// A Copy is a target, and the first one that it is a copy of: perhaps itself.
+// A Copy says which earlier target a target is a copy of. An original is a copy of itself.
 type Copy struct {
-	Of    int               // index of the targets
-	names map[string]string // for each name in the first one, that in this one
+	Of    int               // index of the original among the targets
+	names map[string]string // maps names in the original to names in the copy
 }
 
-// Name is what is called so in the first one.
+// Name translates the name of a part or node of the original to that in the copy.
 func (c *Copy) Name(first string) string {
 	if name, ok := c.names[first]; ok {
 		return name
@@ -30,14 +28,14 @@ func (c *Copy) Name(first string) string {
 	return first
 }
 
-// maxWork bounds the nodes and parts that are compared; targets beyond are copies of
-// none.
+// maxWork limits the nodes and parts that are compared. Targets beyond it count as originals.
 const maxWork = 4_000_000
 
-// understood are the fields of a system that either are looked at or make no difference.
-var understood = []string{"Title", "Mission", "Params", "Parts", "Nodes", "Deploys", "Crews", "Networks", "Detectors", "Stores", "Targets", "Requirements"}
+// knownFields are the fields of model.System that are either compared or irrelevant. A system that uses any other has
+// no copies.
+var knownFields = []string{"Title", "Mission", "Params", "Parts", "Nodes", "Deploys", "Crews", "Networks", "Detectors", "Stores", "Targets", "Requirements"}
 
-// Find finds the copies among targets.
+// Find returns a Copy for each target.
 func Find(sys *model.System, targets []model.Target) []Copy {
 	list := make([]Copy, len(targets))
 	first, indexed := map[string]int{}, false
@@ -47,11 +45,11 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 	}
 	v := reflect.ValueOf(*sys)
 	for i := range v.NumField() {
-		if !indexed || !v.Field(i).IsZero() && !slices.Contains(understood, v.Type().Field(i).Name) {
+		if !indexed || !v.Field(i).IsZero() && !slices.Contains(knownFields, v.Type().Field(i).Name) {
 			return list
 		}
 	}
-	s := newScope(sys)
+	s := newCouplings(sys)
 	pairings := map[[2]string]*pairing{}
 	for i, t := range targets {
 		general := model.Unindexed(t.Name)
@@ -60,15 +58,15 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 			first[general] = i
 			continue
 		}
-		// All targets of two domains are followed by one map.
+		// All targets of the same two domains share one pairing.
 		of := [2]string{targets[k].Name[:strings.LastIndexByte(targets[k].Name, '.')+1], t.Name[:strings.LastIndexByte(t.Name, '.')+1]}
 		p := pairings[of]
 		if p == nil {
-			p = &pairing{scope: s, nodes: newMap(), parts: newMap(), names: map[string]string{}}
+			p = &pairing{couplings: s, nodes: newBijection(), parts: newBijection(), names: map[string]string{}}
 			pairings[of] = p
 		}
-		if p.nodes.failed || targets[k].UpAt != t.UpAt || !p.node(targets[k].Node, t.Node) {
-			p.nodes.failed = true // what was paired on the way may be wrong
+		if p.failed || targets[k].UpAt != t.UpAt || !p.matchNodes(targets[k].Node, t.Node) {
+			p.failed = true // the pairs made so far may be wrong
 			continue
 		}
 		list[i] = Copy{k, p.names}
@@ -76,16 +74,16 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 	return list
 }
 
-// A scope is a system and what ties its parts together.
-type scope struct {
+// couplings indexes what ties the parts of a system together in time.
+type couplings struct {
 	sys    *model.System
-	groups map[int][]int // those with a state of their own that a part matters to
-	crews  map[int]int   // of each part
-	work   int
+	groups map[int][]int // by part: the standbys and electing quorums that depend on it
+	crews  map[int]int   // by part: its crew
+	work   int           // nodes and parts compared so far
 }
 
-func newScope(sys *model.System) *scope {
-	s := &scope{sys: sys, groups: map[int][]int{}, crews: map[int]int{}}
+func newCouplings(sys *model.System) *couplings {
+	s := &couplings{sys: sys, groups: map[int][]int{}, crews: map[int]int{}}
 	for i := range sys.Nodes {
 		if sys.Timed(i) {
 			for _, part := range sys.Inside(i) {
@@ -103,56 +101,40 @@ func newScope(sys *model.System) *scope {
 	return s
 }
 
-// A bijection is a one-to-one map in the making.
-type bijection struct {
-	to, from map[int]int
-	failed   bool
-}
+// A bijection is a partial one-to-one map.
+type bijection struct{ to, from map[int]int }
 
-func newMap() bijection { return bijection{to: map[int]int{}, from: map[int]int{}} }
+func newBijection() bijection { return bijection{map[int]int{}, map[int]int{}} }
 
-// pair maps a to b. It is new if neither was in a pair, and wrong if one was in another.
-func (m *bijection) pair(a, b int) (fresh, ok bool) {
-	to, known := m.to[a]
-	from, taken := m.from[b]
-	if known || taken {
-		return false, known && taken && to == b && from == a
-	}
-	m.to[a], m.from[b] = b, a
-	return true, true
-}
-
-// A pairing maps what the targets of one domain depend on to that of another.
+// A pairing maps the nodes and parts below the targets of one domain to those of another.
 type pairing struct {
-	*scope
+	*couplings
 	nodes, parts bijection
 	names        map[string]string
+	failed       bool
 }
 
-func (p *pairing) lists(a, b []int, pair func(a, b int) bool) bool {
-	if len(a) != len(b) {
-		return false
+// match pairs a with b in m. It reports false if either is already paired otherwise, and asks same about a pair that is
+// new.
+func (p *pairing) match(m bijection, a, b int, same func(a, b int) bool) bool {
+	to, mapped := m.to[a]
+	if _, taken := m.from[b]; mapped || taken {
+		return mapped && to == b
 	}
-	for i := range a {
-		if !pair(a[i], b[i]) {
-			return false
-		}
-	}
-	return true
+	m.to[a], m.from[b] = b, a
+	p.work++
+	return p.work <= maxWork && same(a, b)
 }
 
-// node pairs two nodes and all that they depend on.
-func (p *pairing) node(a, b int) bool {
-	fresh, ok := p.nodes.pair(a, b)
-	if !fresh || !ok {
-		return ok
-	}
-	if p.work++; p.work > maxWork {
-		return false
-	}
+func (p *pairing) matchNodes(a, b int) bool { return p.match(p.nodes, a, b, p.sameNodes) }
+func (p *pairing) matchParts(a, b int) bool { return p.match(p.parts, a, b, p.sameParts) }
+
+// sameNodes compares two nodes and pairs everything that they depend on.
+func (p *pairing) sameNodes(a, b int) bool {
 	m, n := p.sys.Nodes[a], p.sys.Nodes[b]
 	p.names[m.Name] = n.Name
-	if !p.lists(m.Children, n.Children, p.node) || !p.lists(m.Uses, n.Uses, p.node) || m.Kind == model.Leaf && n.Kind == model.Leaf && !p.part(m.Part, n.Part) {
+	if !slices.EqualFunc(m.Children, n.Children, p.matchNodes) || !slices.EqualFunc(m.Uses, n.Uses, p.matchNodes) ||
+		m.Kind == model.Leaf && n.Kind == model.Leaf && !p.matchParts(m.Part, n.Part) {
 		return false
 	}
 	if a == b {
@@ -169,7 +151,7 @@ func (p *pairing) node(a, b int) bool {
 	}
 	if m.Waiting != nil && n.Waiting != nil {
 		w := *m.Waiting
-		if !p.lists(w.Needs, n.Waiting.Needs, p.node) {
+		if !slices.EqualFunc(w.Needs, n.Waiting.Needs, p.matchNodes) {
 			return false
 		}
 		w.Needs, m.Waiting = n.Waiting.Needs, &w
@@ -178,33 +160,24 @@ func (p *pairing) node(a, b int) bool {
 	return reflect.DeepEqual(m, n)
 }
 
-// part pairs two parts, the domains around them, and those that they interact with.
-func (p *pairing) part(a, b int) bool {
-	fresh, ok := p.parts.pair(a, b)
-	if !fresh || !ok {
-		return ok
-	}
-	if p.work++; p.work > maxWork {
-		return false
-	}
+// sameParts compares two parts, and pairs the domains around them and the parts that they interact with.
+func (p *pairing) sameParts(a, b int) bool {
 	m, n := p.sys.Parts[a], p.sys.Parts[b]
 	p.names[m.Name] = n.Name
-	if (m.Place == model.None) != (n.Place == model.None) || m.Place != model.None && !p.part(m.Place, n.Place) || !p.lists(m.Causes, n.Causes, p.part) {
-		return false
-	}
-	if !p.lists(p.groups[a], p.groups[b], p.node) {
+	if (m.Place == model.None) != (n.Place == model.None) || m.Place != model.None && !p.matchParts(m.Place, n.Place) ||
+		!slices.EqualFunc(m.Causes, n.Causes, p.matchParts) || !slices.EqualFunc(p.groups[a], p.groups[b], p.matchNodes) {
 		return false
 	}
 	c, repaired := p.crews[a]
 	d, also := p.crews[b]
-	if repaired != also || repaired && (p.sys.Crews[c].Size != p.sys.Crews[d].Size || !p.lists(p.sys.Crews[c].Parts, p.sys.Crews[d].Parts, p.part)) {
+	if repaired != also || repaired && (p.sys.Crews[c].Size != p.sys.Crews[d].Size || !slices.EqualFunc(p.sys.Crews[c].Parts, p.sys.Crews[d].Parts, p.matchParts)) {
 		return false
 	}
 	if a == b {
 		return true
 	}
 	if len(m.Automaton.States) > 0 && len(n.Automaton.States) > 0 && &m.Automaton.States[0] == &n.Automaton.States[0] {
-		m.Automaton, m.Modes = n.Automaton, n.Modes // of one template
+		m.Automaton, m.Modes = n.Automaton, n.Modes // they share a template, so there is no need to compare them
 	}
 	m.Name, m.Template, m.Group, m.Owner, m.Place, m.Causes, m.Pos = n.Name, n.Template, n.Group, n.Owner, n.Place, n.Causes, n.Pos
 	return reflect.DeepEqual(m, n)

@@ -1,8 +1,7 @@
-// Package coupled finds the Markov chains of parts that interact in time: that wait for
-// the same repair crew, take over from each other or are struck by the same shocks. States
-// that differ by parts which can change places are lumped into one, times that are not
-// exponential are put together from exponential phases, and chains that are too large are
-// truncated to few failures at once.
+// Package coupled builds the Markov chains of parts that interact in time: parts that wait for the same repair crew,
+// take over from each other or are struck by the same shocks. Symmetric states are lumped, laws that are not
+// exponential are replaced by phase-type laws, and chains that are too large are truncated to few simultaneous
+// failures. METHODS.md has the formulas.
 package coupled
 
 import (
@@ -17,79 +16,83 @@ import (
 	"nines/model/markov"
 )
 
-// A Chain is the Markov chain of a model.Coupled. The names of its states are the words of
-// a model.Joint, and behind them the phases of clocks, two bytes each.
+// A Chain is the Markov chain of a model.Coupled. A state is named by the words of its model.Joint followed by the
+// phases of its clocks, two bytes each.
 //
-// Clocks that take no time ring at once, so the states in which they run are passed
-// through and not kept.
+// Clocks of zero duration fire at once, so the states in which they run are passed through and not stored.
 type Chain struct {
 	*markov.Space[string]
 	*model.Coupled
-	Symmetry      Symmetry // what is lumped
-	anyTakesOver  []int    // standbys in which it makes no difference who does: all members can change places
-	MaxFailed     int      // failed parts that are followed; 0: all
-	TruncatedTime float64  // mean time in the truncated state, s
+	Symmetry          Symmetry // the parts that are lumped
+	symmetricStandbys []int    // standbys whose members are all interchangeable, so that it does not matter which takes over
+	MaxFailed         int      // the most simultaneous failures before the truncated state; 0: not truncated
+	TruncatedTime     float64  // mean time in the truncated state, s
 
-	// Of parts that are maintained: what happens at which times of a period. See Maintain.
+	// With planned work or inspections: what happens at fixed times of each period. See Maintain.
 	Shifts []markov.Shift
 	Period float64 // s; 0: nothing is maintained
 
-	mostAtOnce   int  // failures of a cell; 0: any number
-	capped       bool // more could be
-	clockwork    bool // planned work ends at fixed times
-	phases       phases
-	instant      bool // some clocks take no time
-	ignoresOrder bool // parts are lumped although a crew tells them apart, see orderMatters
-	surroundings [][]int
-	ctx          context.Context
-	startName    string
-	fired        func(s, next model.Joint, clock int, rate float64) // is told each ring that Follow follows; nil: nobody
-	here         model.Joint
-	running      []model.Running
-	name         []byte
+	failureCap       int  // in a cell, transitions to more simultaneous failures are dropped; 0: no cap
+	capped           bool // a transition was dropped because of failureCap
+	fixedEnds        bool // planned work ends at fixed times
+	phases           phaseLayout
+	hasInstantClocks bool    // some clocks have zero duration
+	ignoresCrewOrder bool    // parts are lumped although the order of a crew's list tells them apart, see orderMatters
+	groupParts       [][]int // by group: the local indexes of its members and of the domains around them
+	ctx              context.Context
+	startName        string
+	onFire           func(s, next model.Joint, clock int, rate float64) // if not nil, Follow calls it for each clock that fires
+
+	// Buffers that are reused from state to state.
+	current    model.Joint
+	running    []model.Running
+	nameBuffer []byte
 }
 
-// truncated names the state that stands for all with more failures than are followed.
-const truncated = "truncated"
+// truncatedState names the state that stands for all states with more than MaxFailed failures.
+const truncatedState = "truncated"
 
-// Following what happens when a clock rings takes so many steps, and so many more for each part.
+// The effort charged for firing one clock: a fixed amount, and an amount for each part.
 const clockEffort, partEffort = 1000, 30
 
-// mostOutcomes bounds what may follow one shock, or one failure that loses
-// copies by chance.
-const mostOutcomes = 1 << 16
+// maxOutcomes limits the number of outcomes of one shock, or of one failure that loses copies at random.
+const maxOutcomes = 1 << 16
 
-// New finds the states of c, in which parts are lumped that can change places.
+// New builds the chain of c with all its states, lumped by a symmetry.
 func New(c *model.Coupled, symmetry Symmetry, opts markov.Options) (*Chain, error) {
+	return explore(c, symmetry, 0, opts)
+}
+
+// explore builds the chain of c with at most failureCap simultaneous failures, or any number if that is 0.
+func explore(c *model.Coupled, symmetry Symmetry, failureCap int, opts markov.Options) (*Chain, error) {
 	chain, err := newChain(c, symmetry, false, opts.Context)
 	if err == nil {
-		chain.Space, err = markov.Explore(chain.startName, chain.next, opts)
+		chain.failureCap = failureCap
+		chain.Space, err = markov.Explore(chain.startName, chain.transitions, opts)
 	}
 	return chain, err
 }
 
-// newChain is that of New without its states.
-func newChain(coupled *model.Coupled, symmetry Symmetry, clockwork bool, ctx context.Context) (*Chain, error) {
-	c := &Chain{Coupled: coupled, Symmetry: symmetry, clockwork: clockwork, ctx: cmp.Or(ctx, context.Background()), surroundings: make([][]int, len(coupled.Groups))}
+// newChain prepares a chain whose states are still to be explored.
+func newChain(coupled *model.Coupled, symmetry Symmetry, fixedEnds bool, ctx context.Context) (*Chain, error) {
+	c := &Chain{Coupled: coupled, Symmetry: symmetry, fixedEnds: fixedEnds, ctx: cmp.Or(ctx, context.Background()), groupParts: make([][]int, len(coupled.Groups))}
 	for g, node := range c.Groups {
 		for _, p := range c.System.Around(node) {
-			c.surroundings[g] = append(c.surroundings[g], c.Local(p))
+			c.groupParts[g] = append(c.groupParts[g], c.Local(p))
+		}
+		if c.AnyTakesOver(g) && symmetry.coversGroup(coupled, g) {
+			c.symmetricStandbys = append(c.symmetricStandbys, g)
 		}
 	}
-	for g := range c.Groups {
-		if c.AnyTakesOver(g) && symmetry.all(coupled, g) {
-			c.anyTakesOver = append(c.anyTakesOver, g)
-		}
-	}
-	c.phases = newPhases(coupled, clockwork)
-	c.instant = slices.ContainsFunc(c.phases.timings, func(t timing) bool { return t.law.Mean() == 0 })
+	c.phases = newPhases(coupled, fixedEnds)
+	c.hasInstantClocks = slices.ContainsFunc(c.phases.clocks, func(t clockInfo) bool { return t.law.Mean() == 0 })
 	start := append(c.Start(), make([]uint16, c.phases.words)...)
-	outcomes := 1 // that may follow a strike or a failure while all is fully operational
+	outcomes := 1 // the most that one shock or failure has in the initial state
 	count := func(hits []model.Hit) {
 		n := 1
-		for _, group := range c.exchangeable(start, hits) {
+		for _, group := range c.groupHits(start, hits) {
 			if group[0].Chance.Q > 0 {
-				n = min(n*(len(group)+1), mostOutcomes+1)
+				n = min(n*(len(group)+1), maxOutcomes+1)
 			}
 		}
 		outcomes = max(outcomes, n)
@@ -102,39 +105,39 @@ func newChain(coupled *model.Coupled, symmetry Symmetry, clockwork bool, ctx con
 			count(c.RisksOf(i, mode))
 		}
 	}
-	if outcomes > mostOutcomes {
-		return nil, fmt.Errorf("%w: a shock or a failure can strike %d parts in more than %d ways", markov.ErrSize, len(c.Parts), mostOutcomes)
+	if outcomes > maxOutcomes {
+		return nil, fmt.Errorf("%w: a shock or a failure can strike %d parts in more than %d ways", markov.ErrSize, len(c.Parts), maxOutcomes)
 	}
-	c.settle(start, 1, func(s model.Joint, _ float64) { c.startName = c.encode(s) })
+	c.skipInstantStates(start, 1, func(s model.Joint, _ float64) { c.startName = c.encode(s) })
 	return c, nil
 }
 
-// Within has what is asked of the chain from now on end with ctx.
+// Within sets the context for later calculations on the chain.
 func (c *Chain) Within(ctx context.Context) { c.ctx = ctx }
 
-// State gives the words of state i, those of the start for the truncated one.
+// State decodes state i. For the truncated state it returns the initial one.
 func (c *Chain) State(i int) model.Joint {
-	if c.States[i] == truncated {
+	if c.States[i] == truncatedState {
 		i = 0
 	}
 	return decode(c.States[i], nil)
 }
 
-// next emits what follows a state, or part of it where the context ends: a
-// state of very many parts takes long.
-func (c *Chain) next(name string, emit func(string, float64)) {
-	if name == truncated {
+// transitions emits the transitions out of a state. It stops early when the context ends, because a single state of
+// very many parts takes long.
+func (c *Chain) transitions(name string, emit func(string, float64)) {
+	if name == truncatedState {
 		emit(c.startName, 1/c.TruncatedTime)
 		return
 	}
-	c.here = decode(name, c.here)
-	c.Follow(c.here, func(_ int, s model.Joint, rate float64) {
-		if c.mostAtOnce > 0 && c.Failed(s) > c.mostAtOnce {
+	c.current = decode(name, c.current)
+	c.Follow(c.current, func(_ int, s model.Joint, rate float64) {
+		if c.failureCap > 0 && c.Failed(s) > c.failureCap {
 			c.capped = true
 			return
 		}
-		if c.MaxFailed > 0 && c.Failed(s) > c.MaxFailed || c.ignoresOrder && c.orderMatters(s) {
-			emit(truncated, rate)
+		if c.MaxFailed > 0 && c.Failed(s) > c.MaxFailed || c.ignoresCrewOrder && c.orderMatters(s) {
+			emit(truncatedState, rate)
 		} else {
 			emit(c.encode(s), rate)
 		}
@@ -152,8 +155,8 @@ func (c *Chain) DomainsDown(s model.Joint) int {
 	return n
 }
 
-// Follow gives what each clock of s leads to, and at what rate: it rings, or where its law
-// is not exponential a phase of it ends.
+// Follow calls visit for each transition out of s, with the clock that causes it. The clock either fires or, if its law
+// is not exponential, moves on to its next phase.
 func (c *Chain) Follow(s model.Joint, visit func(clock int, next model.Joint, rate float64)) {
 	c.running = c.Running(s, c.running)
 	effort.Spend(c.ctx, (clockEffort+partEffort*len(c.Parts))*len(c.running))
@@ -162,96 +165,95 @@ func (c *Chain) Follow(s model.Joint, visit func(clock int, next model.Joint, ra
 		switch {
 		case c.ctx.Err() != nil:
 			return
-		case clock.Speed == 0 || c.clockwork && c.isPlanned(clock.Clock):
+		case clock.Speed == 0 || c.fixedEnds && c.isPlanned(clock.Clock):
 			continue
 		case dist.Memoryless(clock.Law):
-			c.ring(s, c.running, clock.Clock, clock.Speed/clock.Law.Mean(), visit)
+			c.fireClock(s, c.running, clock.Clock, clock.Speed/clock.Law.Mean(), visit)
 			continue
 		}
-		law, word := c.phases.of(clock.Law), c.word(clock.Clock)
-		rate, on := clock.Speed*law.rate[s[word]], law.more[s[word]]
-		all := c.together(s, clock)
+		law, word := c.phases.fit(clock.Law), c.phaseIndex(clock.Clock)
+		rate, on := clock.Speed*law.rate[s[word]], law.continues[s[word]]
+		all := c.synchronousClocks(s, clock)
 		if all[0] != clock.Clock {
 			continue
 		}
 		if on > 0 {
 			next := slices.Clone(s)
 			for _, clock := range all {
-				next[c.word(clock)]++
+				next[c.phaseIndex(clock)]++
 			}
 			visit(next, rate*on)
 		}
 		if len(all) > 1 {
-			c.end(s, all, rate*(1-on), visit)
+			c.endPlannedWork(s, all, rate*(1-on), visit)
 		} else if on < 1 {
-			c.ring(s, c.running, clock.Clock, rate*(1-on), visit)
+			c.fireClock(s, c.running, clock.Clock, rate*(1-on), visit)
 		}
 	}
 }
 
-// Takeovers is how often per second group g promotes another member after a failure, where the
-// states have the long-run probabilities p.
+// Takeovers returns how often per second group g promotes another member after a failure, given the long-run
+// probabilities p of the states.
 func (c *Chain) Takeovers(p []float64, g int) float64 {
 	total := 0.0
 	for i := range p {
-		if c.States[i] == truncated {
+		if c.States[i] == truncatedState {
 			continue
 		}
-		c.fired = func(s, next model.Joint, clock int, rate float64) {
+		c.onFire = func(s, next model.Joint, clock int, rate float64) {
 			if c.Takeover(s, next, clock) == g {
 				total += p[i] * rate
 			}
 		}
 		c.Follow(c.State(i), func(int, model.Joint, float64) {})
 	}
-	c.fired = nil
+	c.onFire = nil
 	return total
 }
 
-// ring lets a clock of s ring, one of those that run there, and gives the
-// states in which time passes next, each with its part of the weight.
-func (c *Chain) ring(s model.Joint, running []model.Running, clock int, weight float64, visit func(s model.Joint, weight float64)) {
+// fireClock fires one of the running clocks of s and visits the resulting states, each with its share of the weight.
+func (c *Chain) fireClock(s model.Joint, running []model.Running, clock int, weight float64, visit func(s model.Joint, weight float64)) {
 	follow := func(p float64, next model.Joint) {
-		if c.fired != nil {
-			c.fired(s, next, clock, weight*p)
+		if c.onFire != nil {
+			c.onFire(s, next, clock, weight*p)
 		}
-		c.restart(s, next, running, clock)
-		c.settle(next, weight*p, visit)
+		c.resetPhases(s, next, running, clock)
+		c.skipInstantStates(next, weight*p, visit)
 	}
-	lose := func(p float64, next model.Joint) { // copies, by chance
+	lose := func(p float64, next model.Joint) { // a failure may lose copies of data at random
 		if hits := c.Risks(s, next); len(hits) > 0 {
-			c.Lose(next, c.exchangeable(next, hits), func(q float64, lost model.Joint) { follow(p*q, lost) })
+			c.Lose(next, c.groupHits(next, hits), func(q float64, lost model.Joint) { follow(p*q, lost) })
 		} else {
 			follow(p, next)
 		}
 	}
 	if hits := c.Hits(s, clock); len(hits) > 1 {
-		c.Strike(s, c.exchangeable(s, hits), lose)
+		c.Strike(s, c.groupHits(s, hits), lose)
 	} else {
 		c.Fire(s, clock, lose)
 	}
 }
 
-// restart puts the clocks of s that have rung, or do not go on in next, in their first phase again.
-func (c *Chain) restart(s, next model.Joint, running []model.Running, rung int) {
+// resetPhases resets, in next, the phase of the clock that fired and of the clocks of s that have stopped.
+func (c *Chain) resetPhases(s, next model.Joint, running []model.Running, rung int) {
 	for _, r := range running {
-		if c.clockwork && c.isPlanned(r.Clock) { // has no phases
+		if c.fixedEnds && c.isPlanned(r.Clock) { // planned work with a fixed end has no phases
 			continue
 		}
 		if c.phases.words > 0 && !dist.Memoryless(r.Law) && (r.Clock == rung || !c.Continues(s, next, r.Clock)) {
-			next[c.word(r.Clock)] = 0
+			next[c.phaseIndex(r.Clock)] = 0
 		}
 	}
 }
 
-// settle follows the clocks of s that ring at once and gives the states in
-// which time passes, each with its part of the weight.
-func (c *Chain) settle(s model.Joint, weight float64, visit func(s model.Joint, weight float64)) {
-	if c.instant {
+// skipInstantStates fires the clocks of zero duration in s, and visits the states in which time passes again, each with
+// its share of the weight.
+func (c *Chain) skipInstantStates(s model.Joint, weight float64, visit func(s model.Joint, weight float64)) {
+	if c.hasInstantClocks {
 		running := c.Running(s, nil)
 		for _, clock := range running {
 			if clock.Speed > 0 && clock.Law.Mean() == 0 {
-				c.ring(s, running, clock.Clock, weight, visit)
+				c.fireClock(s, running, clock.Clock, weight, visit)
 				return
 			}
 		}
@@ -259,9 +261,9 @@ func (c *Chain) settle(s model.Joint, weight float64, visit func(s model.Joint, 
 	visit(s, weight)
 }
 
-// exchangeable gathers the hits of parts that can change places and are in the same
-// state, so that it only counts how many of them there are.
-func (c *Chain) exchangeable(s model.Joint, hits []model.Hit) [][]model.Hit {
+// groupHits groups the hits on interchangeable parts that are in the same state. Only the number struck in each group
+// matters.
+func (c *Chain) groupHits(s model.Joint, hits []model.Hit) [][]model.Hit {
 	class := make([]int, len(c.Parts))
 	for k, units := range c.Symmetry {
 		for _, u := range units {
@@ -274,7 +276,7 @@ func (c *Chain) exchangeable(s model.Joint, hits []model.Hit) [][]model.Hit {
 	for _, h := range hits {
 		i := slices.IndexFunc(groups, func(g []model.Hit) bool {
 			x, y := []int{g[0].Part}, []int{h.Part}
-			return class[x[0]] > 0 && class[x[0]] == class[y[0]] && !c.less(s, x, y) && !c.less(s, y, x)
+			return class[x[0]] > 0 && class[x[0]] == class[y[0]] && c.compare(s, x, y) == 0
 		})
 		if i < 0 {
 			groups = append(groups, []model.Hit{h})
@@ -285,14 +287,14 @@ func (c *Chain) exchangeable(s model.Joint, hits []model.Hit) [][]model.Hit {
 	return groups
 }
 
-// encode names a state by the one among those lumped with it that is sorted.
+// encode sorts s and returns its name, which all states that are lumped with it share.
 func (c *Chain) encode(s model.Joint) string {
 	c.Sort(s)
-	c.name = c.name[:0]
+	c.nameBuffer = c.nameBuffer[:0]
 	for _, word := range s {
-		c.name = append(c.name, byte(word), byte(word>>8))
+		c.nameBuffer = append(c.nameBuffer, byte(word), byte(word>>8))
 	}
-	return string(c.name)
+	return string(c.nameBuffer)
 }
 
 func decode(name string, s model.Joint) model.Joint {
@@ -303,10 +305,10 @@ func decode(name string, s model.Joint) model.Joint {
 	return s
 }
 
-// Sort puts units that can change places in order: states that are lumped become one.
+// Sort turns s into the canonical representative of its lump, by sorting interchangeable units.
 func (c *Chain) Sort(s model.Joint) {
 	for _, units := range c.Symmetry {
-		units.Sort(func(a, b []int) bool { return c.less(s, a, b) }, func(a, b int) {
+		units.Sort(func(a, b []int) bool { return c.compare(s, a, b) < 0 }, func(a, b int) {
 			c.Swap(s, a, b)
 			x, y := c.phasesOf(s, a), c.phasesOf(s, b)
 			for word := range x {
@@ -314,34 +316,26 @@ func (c *Chain) Sort(s model.Joint) {
 			}
 		})
 	}
-	for _, g := range c.anyTakesOver {
+	for _, g := range c.symmetricStandbys {
 		c.SortSlots(s, g, func(first int) {
-			if at := c.phases.first[len(c.Parts)+g] + first; at+1 < c.phases.first[len(c.Parts)+g+1] {
+			if at := c.phases.offsets[len(c.Parts)+g] + first; at+1 < c.phases.offsets[len(c.Parts)+g+1] {
 				s[at], s[at+1] = s[at+1], s[at]
 			}
 		})
 	}
 }
 
-func (c *Chain) less(s model.Joint, a, b []int) bool {
+// compare orders two units of a class by the states of their parts in s.
+func (c *Chain) compare(s model.Joint, a, b []int) int {
 	parts := len(c.Parts)
-	for k := range a {
-		x, y := a[k], b[k]
-		if s[x] != s[y] {
-			return s[x] < s[y]
+	for k, x := range a {
+		y := b[k]
+		if order := cmp.Or(cmp.Compare(s[x], s[y]), cmp.Compare(s[parts+x], s[parts+y])); order != 0 {
+			return order
 		}
-		if s[parts+x] != s[parts+y] {
-			return s[parts+x] < s[parts+y]
-		}
-		if p, q := c.Gone(s, x), c.Gone(s, y); p != q {
-			return p < q
-		}
-		if order := slices.Compare(c.phasesOf(s, x), c.phasesOf(s, y)); order != 0 {
-			return order < 0
-		}
-		if p, q := c.Role(s, x), c.Role(s, y); p != q {
-			return p > q
+		if order := cmp.Or(cmp.Compare(c.Gone(s, x), c.Gone(s, y)), slices.Compare(c.phasesOf(s, x), c.phasesOf(s, y)), cmp.Compare(c.Role(s, y), c.Role(s, x))); order != 0 {
+			return order
 		}
 	}
-	return false
+	return 0
 }

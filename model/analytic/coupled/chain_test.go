@@ -25,7 +25,7 @@ func TestContextEnds(t *testing.T) {
 		t.Fatal(err)
 	}
 	emits := 0
-	c.next(c.startName, func(string, float64) { emits++; end() })
+	c.transitions(c.startName, func(string, float64) { emits++; end() })
 	if emits != 1 {
 		t.Errorf("got %d transitions after the end of the context, want none", emits-1)
 	}

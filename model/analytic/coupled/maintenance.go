@@ -2,6 +2,7 @@ package coupled
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 
@@ -10,84 +11,53 @@ import (
 	"nines/model/markov"
 )
 
-// Between two moments of the calendar parts that are maintained are a Markov chain like any
-// others, in whose states it is told who is out and whose turn is to come. At these moments the
-// chain is shifted to other states. Where planned work takes fixed times, and nobody is waited
-// for, its ends are such moments too.
+// Between two events of the calendar, maintained parts form an ordinary Markov chain whose states also record which
+// part is out and which is next. At each event the chain jumps ("is shifted") to other states. If planned work has a
+// fixed duration and never waits for a repair, its ends are events too.
 
-// A moment at which the chain is shifted: rounds fall due, or all that is out comes back.
-type moment struct {
-	at   float64 // s
-	dues []int
+// A calendarEvent is a time at which rounds of planned work fall due or, if rounds is nil, the planned work in progress
+// ends.
+type calendarEvent struct {
+	at     float64 // s
+	rounds []int
 }
 
-// Maintain finds the states of c, some parts of which are maintained, and how they are shifted.
+// Maintain builds the chain of parts with planned work or inspections, and the shifts of one period.
 func Maintain(c *model.Coupled, opts markov.Options) (*Chain, error) {
 	chain, err := newChain(c, nil, false, opts.Context)
 	if err != nil {
 		return nil, err
 	}
 	calendar := c.Calendar()
-	var moments []moment
+	var events []calendarEvent
 	for _, due := range calendar.Dues {
-		moments = append(moments, moment{due.At, due.Rounds})
+		events = append(events, calendarEvent{due.At, due.Rounds})
 	}
-	if isClockwork(c) {
-		if all := chain.withEnds(moments, calendar.Period); all != nil {
-			moments = all
+	if hasFixedEnds(c) {
+		if all := chain.addEndEvents(events, calendar.Period); all != nil {
+			events = all
 			if chain, err = newChain(c, nil, true, opts.Context); err != nil {
 				return nil, err
 			}
 		}
 	}
-	var kinds [][]int // of moments
-	kindOf := make([]int, len(moments))
-	for i, m := range moments {
-		kindOf[i] = slices.IndexFunc(kinds, func(dues []int) bool { return slices.Equal(dues, m.dues) })
-		if kindOf[i] < 0 {
-			kindOf[i], kinds = len(kinds), append(kinds, m.dues)
-		}
-	}
-	// All states are found as if each moment could come at any time.
-	found, err := markov.Explore(chain.startName, func(name string, emit func(string, float64)) {
-		chain.next(name, emit)
-		for _, dues := range kinds {
-			chain.shift(decode(name, nil), dues, func(next string, p float64) { emit(next, p) })
-		}
-	}, opts)
-	if err != nil {
-		return nil, err
-	}
-	if chain.Space, err = markov.ExploreFrom(found.States, chain.next, opts); err != nil {
-		return nil, err
-	}
-	index := make(map[string]int32, len(found.States))
-	for i, name := range found.States {
-		index[name] = int32(i)
-	}
-	rows := make([][]markov.Row, len(kinds))
-	for k, dues := range kinds {
-		rows[k] = make([]markov.Row, len(found.States))
-		for i, name := range found.States {
-			row := &rows[k][i]
-			chain.shift(decode(name, nil), dues, func(next string, p float64) {
-				row.To, row.Prob = append(row.To, index[next]), append(row.Prob, p)
-			})
-		}
+	var jumps []markov.Jump[string]
+	for _, e := range events {
+		jumps = append(jumps, markov.Jump[string]{At: e.at, Kind: fmt.Sprint(e.rounds), Next: func(name string, emit func(string, float64)) {
+			chain.shift(decode(name, nil), e.rounds, emit)
+		}})
 	}
 	chain.Period = calendar.Period
-	for i, m := range moments {
-		chain.Shifts = append(chain.Shifts, markov.Shift{At: m.at, Rows: rows[kindOf[i]]})
-	}
-	return chain, nil
+	chain.Space, chain.Shifts, err = markov.ExplorePeriodic(chain.startName, chain.transitions, jumps, opts)
+	return chain, err
 }
 
-// OnlyBegins says whether planned work begins at the shifts, and neither do inspections take place then nor does anything end.
+// OnlyBegins reports whether every shift is the start of planned work, rather than an inspection or an end.
 func (c *Chain) OnlyBegins() bool {
-	return !c.clockwork && !slices.ContainsFunc(c.Maintenances, func(k int) bool { return c.System.Maintenances[k].Inspects })
+	return !c.fixedEnds && !slices.ContainsFunc(c.Maintenances, func(k int) bool { return c.System.Maintenances[k].Inspects })
 }
 
-// Dates are the times of all shifts up to an end.
+// Dates returns the times of all shifts up to end.
 func (c *Chain) Dates(end float64) []float64 {
 	var dates []float64
 	for begin := 0.0; begin < end; begin += c.Period {
@@ -100,28 +70,28 @@ func (c *Chain) Dates(end float64) []float64 {
 	return dates
 }
 
-// shift gives what becomes of s, which it may change, at a moment.
-func (c *Chain) shift(s model.Joint, dues []int, visit func(next string, p float64)) {
+// shift visits the states that a calendar event with these rounds leads to from s. It may overwrite s.
+func (c *Chain) shift(s model.Joint, rounds []int, visit func(next string, p float64)) {
 	encode := func(s model.Joint, p float64) { visit(c.encode(s), p) }
-	if dues == nil {
-		c.end(s, c.out(s), 1, encode)
+	if rounds == nil {
+		c.endPlannedWork(s, c.plannedClocks(s), 1, encode)
 		return
 	}
 	here, running := slices.Clone(s), c.Running(s, nil)
-	c.Begin(s, dues)
-	c.restart(here, s, running, model.None)
-	c.settle(s, 1, encode)
+	c.Begin(s, rounds)
+	c.resetPhases(here, s, running, model.None)
+	c.skipInstantStates(s, 1, encode)
 }
 
-// end lets some planned work end at one moment and gives the states in which time passes next, each with its part
-// of the weight.
-func (c *Chain) end(s model.Joint, clocks []int, weight float64, visit func(s model.Joint, weight float64)) {
+// endPlannedWork fires several clocks of planned work at the same moment and visits the resulting states, each with its
+// share of the weight.
+func (c *Chain) endPlannedWork(s model.Joint, clocks []int, weight float64, visit func(s model.Joint, weight float64)) {
 	running := c.Running(s, nil)
 	var back func(weight float64, next model.Joint, left []int)
 	back = func(weight float64, next model.Joint, left []int) {
 		if len(left) == 0 {
-			c.restart(s, next, running, model.None)
-			c.settle(next, weight, visit)
+			c.resetPhases(s, next, running, model.None)
+			c.skipInstantStates(next, weight, visit)
 			return
 		}
 		c.Fire(next, left[0], func(p float64, next model.Joint) { back(weight*p, next, left[1:]) })
@@ -129,23 +99,23 @@ func (c *Chain) end(s model.Joint, clocks []int, weight float64, visit func(s mo
 	back(weight, slices.Clone(s), clocks)
 }
 
-// together lists the clocks that go through their phases with one of s, itself among them: those of planned work that takes a fixed
-// time, has begun at the same moment and so ends at the same.
-func (c *Chain) together(s model.Joint, clock model.Running) []int {
+// synchronousClocks lists the clocks that pass through their phases together with the given one, including itself.
+// Planned work of a fixed duration that began at the same moment must also end at the same moment.
+func (c *Chain) synchronousClocks(s model.Joint, clock model.Running) []int {
 	if _, fixed := clock.Law.(dist.Fixed); !fixed || !c.isPlanned(clock.Clock) {
 		return []int{clock.Clock}
 	}
 	var all []int
-	for _, other := range c.out(s) {
-		if s[c.word(other)] == s[c.word(clock.Clock)] { // all that is out is of one round
+	for _, other := range c.plannedClocks(s) {
+		if s[c.phaseIndex(other)] == s[c.phaseIndex(clock.Clock)] { // all work in progress belongs to one round
 			all = append(all, other)
 		}
 	}
 	return all
 }
 
-// out lists the clocks of the planned work that goes on in s.
-func (c *Chain) out(s model.Joint) []int {
+// plannedClocks lists the clocks of the planned work in progress in s.
+func (c *Chain) plannedClocks(s model.Joint) []int {
 	var clocks []int
 	for _, clock := range c.Running(s, nil) {
 		if c.isPlanned(clock.Clock) {
@@ -160,9 +130,9 @@ func (c *Chain) isPlanned(clock int) bool {
 	return part != model.None && c.System.Parts[c.Parts[part]].Kind == model.PlannedWork
 }
 
-// isClockwork says whether the rounds of c take fixed times: each part is out for so long, and nobody
-// waits for others that are down.
-func isClockwork(c *model.Coupled) bool {
+// hasFixedEnds reports whether all planned work of c ends at known times: its duration is fixed, and no round waits for
+// parts that are down.
+func hasFixedEnds(c *model.Coupled) bool {
 	for _, m := range c.System.Maintenances {
 		for _, slot := range m.Slots {
 			if m.Inspects || c.Local(slot) == model.None {
@@ -176,32 +146,32 @@ func isClockwork(c *model.Coupled) bool {
 	return true
 }
 
-// withEnds adds the moments at which planned work ends, nil where a round is not over before the
-// first one of the next period.
-func (c *Chain) withEnds(dues []moment, period float64) []moment {
+// addEndEvents adds the times at which planned work ends to the times at which it falls due. It returns nil if a round
+// is not over before the first round of the next period.
+func (c *Chain) addEndEvents(dues []calendarEvent, period float64) []calendarEvent {
 	s, moments, end := c.Start(), slices.Clone(dues), 0.0
 	for k := 0; ; {
-		out := c.out(s)
+		out := c.plannedClocks(s)
 		now := end
 		switch {
 		case len(out) == 0 && k == len(dues):
-			slices.SortStableFunc(moments, func(a, b moment) int { return cmp.Or(cmp.Compare(a.at, b.at), len(a.dues)-len(b.dues)) })
+			slices.SortStableFunc(moments, func(a, b calendarEvent) int { return cmp.Or(cmp.Compare(a.at, b.at), len(a.rounds)-len(b.rounds)) })
 			return moments
 		case len(out) == 0 || k < len(dues) && dues[k].at < end:
 			now = dues[k].at
-			c.Begin(s, dues[k].dues)
+			c.Begin(s, dues[k].rounds)
 			if k++; len(out) > 0 {
 				continue
 			}
 		case end > period+dues[0].at || len(moments) > model.MostDues:
 			return nil
 		default:
-			moments = append(moments, moment{at: math.Mod(end, period)})
+			moments = append(moments, calendarEvent{at: math.Mod(end, period)})
 			for _, clock := range out {
 				c.Fire(s, clock, func(_ float64, next model.Joint) { s = next })
 			}
 		}
-		if out = c.out(s); len(out) > 0 {
+		if out = c.plannedClocks(s); len(out) > 0 {
 			part, _, _ := c.Owner(out[0])
 			end = now + c.System.Parts[c.Parts[part]].Modes[0].Repair.Mean()
 		}

@@ -10,22 +10,20 @@ import (
 	"nines/model/dist"
 )
 
-// A phaseType stands for a law in a Markov chain: a row of exponential phases, each
-// of which is the last with some probability (Cox, "A use of complex
-// probabilities in the theory of stochastic processes", Proc. Cambridge Phil.
-// Soc. 51, 1955).
+// A phaseType is a Coxian law: a sequence of exponential phases, each of which may be the last. It replaces a general
+// law in a Markov chain (Cox, "A use of complex probabilities in the theory of stochastic processes", Proc. Cambridge
+// Phil. Soc. 51, 1955).
 type phaseType struct {
-	rate  []float64 // of each phase
-	more  []float64 // probability that another follows
-	exact bool      // this is the law
+	rate      []float64 // of each phase
+	continues []float64 // by phase: the probability that another phase follows
+	exact     bool      // it equals the law that it replaces
 }
 
-// mostPhases bounds the phases of a law that varies little.
-const mostPhases = 10
+// maxPhases limits the number of phases of a law with little variance.
+const maxPhases = 10
 
-// newPhaseType gives phases of the same mean, and of the same variance unless it
-// is below that of mostPhases equal ones. Erlang laws of up to so many phases
-// and hyperexponential ones of two branches are what they are.
+// newPhaseType fits phases with the mean and the variance of l. The variance is never below that of maxPhases equal
+// phases. Erlang laws of up to maxPhases stages and hyperexponential laws of two branches are exact.
 //
 // With c the coefficient of variation: for c < 1 k-1 or k equal phases, where
 // 1/k <= c^2 <= 1/(k-1) (Tijms, Stochastic Models, 1994, app. B); for c > 1 two
@@ -34,75 +32,68 @@ func newPhaseType(l dist.Law) *phaseType {
 	switch l := l.(type) {
 	case dist.Hyperexponential:
 		if len(l.Branches) == 2 {
-			// The faster one, and with some probability the slower one after it: the transform
-			// p a/(s+a) + q b/(s+b), a > b, is that of another phase with the probability q (a-b)/a.
+			// The faster phase comes first. With rates a > b, the Laplace transform p a/(s+a) + q b/(s+b) is that of
+			// phase a followed by phase b with probability q (a-b)/a.
 			x, y := l.Branches[0], l.Branches[1]
 			if x.MeanTime > y.MeanTime {
 				x, y = y, x
 			}
 			return &phaseType{
-				rate:  []float64{1 / x.MeanTime, 1 / y.MeanTime},
-				more:  []float64{y.P * (y.MeanTime - x.MeanTime) / y.MeanTime, 0},
-				exact: true,
+				rate:      []float64{1 / x.MeanTime, 1 / y.MeanTime},
+				continues: []float64{y.P * (y.MeanTime - x.MeanTime) / y.MeanTime, 0},
+				exact:     true,
 			}
 		}
 	case dist.Erlang:
-		if l.Stages <= mostPhases {
+		if l.Stages <= maxPhases {
 			return equalPhases(l.Stages, l.Mean(), 0, true)
 		}
 	}
 	mean := l.Mean()
-	square := min(l.Variance()/mean/mean, 1e100) // the variance can be beyond float64, and the square of the mean
+	square := min(l.Variance()/mean/mean, 1e100) // the variance and the square of the mean can overflow
 	if square > 1 {
-		return &phaseType{rate: []float64{2 / mean, 1 / (mean * square)}, more: []float64{1 / (2 * square), 0}}
+		return &phaseType{rate: []float64{2 / mean, 1 / (mean * square)}, continues: []float64{1 / (2 * square), 0}}
 	}
-	k := min(math.Ceil(1/square), mostPhases)
+	k := min(math.Ceil(1/square), maxPhases)
 	less := max(0, (k*square-math.Sqrt(max(0, k*(1+square)-k*k*square)))/(1+square))
 	return equalPhases(int(k), mean, less, false)
 }
 
-// equalPhases are k phases, or k-1 with the probability less.
-func equalPhases(k int, mean, less float64, exact bool) *phaseType {
-	s := &phaseType{exact: exact}
-	for i := range k {
-		s.rate, s.more = append(s.rate, (float64(k)-less)/mean), append(s.more, 1)
-		switch {
-		case i == k-1:
-			s.more[i] = 0
-		case i == k-2:
-			s.more[i] = 1 - less
-		}
+// equalPhases returns k phases of the same rate, the last of which is skipped with probability skip.
+func equalPhases(k int, mean, skip float64, exact bool) *phaseType {
+	s := &phaseType{rate: slices.Repeat([]float64{(float64(k) - skip) / mean}, k), continues: slices.Repeat([]float64{1}, k), exact: exact}
+	if s.continues[k-1] = 0; k > 1 {
+		s.continues[k-2] = 1 - skip
 	}
 	return s
 }
 
-// phases are what a Chain knows beside a model.Joint: the phases of the clocks
-// that run and whose laws are not exponential. A word holds the phase of one;
-// 0 is the first, and stands for clocks that do not run too.
-type phases struct {
-	timings []timing
+// A phaseLayout describes the words that a Chain appends to a model.Joint. Each holds the phase of one clock that is
+// not exponential: 0 in its first phase, or while it does not run.
+type phaseLayout struct {
+	clocks  []clockInfo
 	words   int
-	first   []int // the first word of each owner, and at the end that behind all
-	known   map[any]*phaseType
+	offsets []int // the first word of each owner, and finally the end of all words
+	fitted  map[any]*phaseType
 }
 
-// A timing is the law of a clock, with words for what it is the time of.
-type timing struct {
-	law      dist.Law
-	what, of string
-	owner    int // a part, or behind the parts a group, or behind the groups a shock
-	rank     int // among the clocks of a state of the part
+// A clockInfo is the law of a clock, with its description for messages: the "repair" of "db".
+type clockInfo struct {
+	law                 dist.Law
+	activity, ownerName string
+	owner               int // owners are numbered parts first, then groups, then shocks
+	rank                int // position among the clocks of its owner that run together
 }
 
-func newPhases(c *model.Coupled, clockwork bool) phases {
-	p := phases{known: map[any]*phaseType{}}
+func newPhases(c *model.Coupled, fixedEnds bool) phaseLayout {
+	p := phaseLayout{fitted: map[any]*phaseType{}}
 	add := func(law dist.Law, what, of string, owner, rank int) {
 		if law != nil {
-			p.timings = append(p.timings, timing{law, what, of, owner, rank})
+			p.clocks = append(p.clocks, clockInfo{law, what, of, owner, rank})
 		}
 	}
 	for i, part := range c.Parts {
-		if clockwork && c.System.Parts[part].Kind == model.PlannedWork {
+		if fixedEnds && c.System.Parts[part].Kind == model.PlannedWork {
 			continue
 		}
 		for k, s := range c.System.Parts[part].Automaton.States {
@@ -113,7 +104,7 @@ func newPhases(c *model.Coupled, clockwork bool) phases {
 			if s.Condition.Hidden() && c.System.Parts[part].Modes[s.Mode].Inspection != nil {
 				continue
 			}
-			if k > 0 && inRound(&c.System.Parts[part], k) {
+			if k > 0 && isPlannedState(&c.System.Parts[part], k) {
 				what = plannedWork
 			}
 			for rank, clock := range s.Clocks {
@@ -138,27 +129,26 @@ func newPhases(c *model.Coupled, clockwork bool) phases {
 		}
 	}
 	words := make([]int, len(c.Parts)+len(c.Groups)+len(c.Shocks))
-	for _, t := range p.timings {
+	for _, t := range p.clocks {
 		if !dist.Memoryless(t.law) {
 			words[t.owner] = max(words[t.owner], t.rank+1)
 		}
 	}
 	begin := len(c.Start())
-	for _, n := range words {
-		p.first = append(p.first, begin+p.words)
+	for _, n := range append(words, 0) {
+		p.offsets = append(p.offsets, begin+p.words)
 		p.words += n
 	}
-	p.first = append(p.first, begin+p.words)
 	return p
 }
 
-// phasesOf are the words of a part.
+// phasesOf returns the words of s that hold the phases of a part.
 func (c *Chain) phasesOf(s model.Joint, part int) model.Joint {
-	return s[c.phases.first[part]:c.phases.first[part+1]]
+	return s[c.phases.offsets[part]:c.phases.offsets[part+1]]
 }
 
-// word is where the phase of a clock is kept.
-func (c *Chain) word(clock int) int {
+// phaseIndex returns the word that holds the phase of a clock.
+func (c *Chain) phaseIndex(clock int) int {
 	owner, group, shock := c.Owner(clock)
 	switch {
 	case group != model.None:
@@ -166,32 +156,32 @@ func (c *Chain) word(clock int) int {
 	case shock != model.None:
 		owner = len(c.Parts) + len(c.Groups) + shock
 	}
-	return c.phases.first[owner] + c.Rank(clock)
+	return c.phases.offsets[owner] + c.Rank(clock)
 }
 
-// of gives the phases that stand for a law.
-func (p *phases) of(l dist.Law) *phaseType {
+// fit is newPhaseType with a cache.
+func (p *phaseLayout) fit(l dist.Law) *phaseType {
 	var key any = l
-	switch l := l.(type) { // those that are not comparable
+	switch l := l.(type) { // these laws hold slices and cannot be map keys
 	case dist.Empirical:
 		key = &l.Samples[0]
 	case dist.Hyperexponential:
 		key = &l.Branches[0]
 	}
-	if p.known[key] == nil {
-		p.known[key] = newPhaseType(l)
+	if p.fitted[key] == nil {
+		p.fitted[key] = newPhaseType(l)
 	}
-	return p.known[key]
+	return p.fitted[key]
 }
 
-// HasPhases says whether some times are not exponential.
+// HasPhases reports whether any clock is not exponential.
 func (c *Chain) HasPhases() bool { return c.phases.words > 0 }
 
-// Approximated names the times whose laws are not those of their phases, which have the
-// same mean and variance, and says whether lives are among them. For planned work at random times see Coincides.
+// Approximated names the clocks whose phases only match the mean and variance of their law, and reports whether a time
+// to failure is among them. Planned work at random times is left to Coincides.
 func (c *Chain) Approximated() (names []string, lives bool) {
-	for _, t := range c.phases.timings {
-		if dist.Memoryless(t.law) || c.phases.of(t.law).exact || t.what == plannedWork {
+	for _, t := range c.phases.clocks {
+		if dist.Memoryless(t.law) || c.phases.fit(t.law).exact || t.activity == plannedWork {
 			continue
 		}
 		law := t.law
@@ -199,29 +189,30 @@ func (c *Chain) Approximated() (names []string, lives bool) {
 			law = l.Law
 		}
 		family := strings.ToLower(strings.TrimPrefix(fmt.Sprintf("%T", law), "dist."))
-		if name := fmt.Sprintf("%s %s of %s", family, t.what, t.of); !slices.Contains(names, name) {
+		if name := fmt.Sprintf("%s %s of %s", family, t.activity, t.ownerName); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
-		lives = lives || t.what == "failure" || t.what == "time"
+		lives = lives || t.activity == "failure" || t.activity == "time"
 	}
 	return names, lives
 }
 
-// plannedWork is what the timing of planned work at random times is of.
+// plannedWork is the activity of a clock that ends planned work done at random times.
 const plannedWork = "planned work"
 
-// inRound says whether a state of a part is one of planned work at random times.
-func inRound(p *model.Part, state int) bool {
+// isPlannedState reports whether a state of a part is planned work done at random times.
+func isPlannedState(p *model.Part, state int) bool {
 	mode := p.Automaton.States[state].Mode
 	return mode != model.None && mode < len(p.Modes) && p.Modes[mode].Round != nil
 }
 
-// Coincides says whether in a state something has failed while a part is out for planned work at random times, for whose length phases stand.
-// The probability of such states goes with the second moment of that length, which for a fixed time is a tenth too large.
+// Coincides reports whether in s a failure overlaps planned work whose duration is approximated by phases. The
+// probability of such states is proportional to the second moment of that duration, which phases overstate by a tenth
+// for a fixed time.
 func (c *Chain) Coincides(s model.Joint) bool {
 	for i, part := range c.Parts {
-		if p := &c.System.Parts[part]; s[i] != 0 && inRound(p, int(s[i])) {
-			if law := p.Modes[p.Automaton.States[s[i]].Mode].Repair; !dist.Memoryless(law) && !c.phases.of(law).exact {
+		if p := &c.System.Parts[part]; s[i] != 0 && isPlannedState(p, int(s[i])) {
+			if law := p.Modes[p.Automaton.States[s[i]].Mode].Repair; !dist.Memoryless(law) && !c.phases.fit(law).exact {
 				return c.Failed(s) > 1
 			}
 		}

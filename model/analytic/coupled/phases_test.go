@@ -33,8 +33,8 @@ func TestStages(t *testing.T) {
 		s := newPhaseType(l)
 		chain, err := markov.Explore(0, func(i int, emit func(int, float64)) {
 			if i < len(s.rate) {
-				emit(i+1, s.rate[i]*s.more[i])
-				emit(len(s.rate), s.rate[i]*(1-s.more[i]))
+				emit(i+1, s.rate[i]*s.continues[i])
+				emit(len(s.rate), s.rate[i]*(1-s.continues[i]))
 			}
 		}, markov.Options{})
 		if err != nil {
@@ -44,7 +44,7 @@ func TestStages(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		variance := max(l.Variance(), l.Mean()*l.Mean()/mostPhases)
+		variance := max(l.Variance(), l.Mean()*l.Mean()/maxPhases)
 		if !near(p.Mean, l.Mean(), 1e-12) || !near(p.Variance, variance, 1e-10) {
 			t.Errorf("%v: mean %v, variance %v, want %v and %v", l, p.Mean, p.Variance, l.Mean(), variance)
 		}
@@ -64,7 +64,7 @@ func TestExtremeStages(t *testing.T) {
 		s, mean, reached := newPhaseType(l), 0.0, 1.0
 		for i, rate := range s.rate {
 			mean += reached / rate
-			reached *= s.more[i]
+			reached *= s.continues[i]
 		}
 		if !near(mean, l.Mean(), 1e-12) {
 			t.Errorf("%v: mean %v, want %v", l, mean, l.Mean())

@@ -11,18 +11,16 @@ import (
 	"nines/model/markov"
 )
 
-// A Symmetry lists parts that can change places without a difference to anyone. States
-// that differ by such an exchange are lumped into one (Kemeny and Snell, Finite Markov
-// Chains, 1960, sec. 6.3: the exchanges are automorphisms of the chain). Inner classes
-// come first.
+// A Symmetry lists the classes of interchangeable parts, inner classes first. States that differ only by an exchange
+// within a class are lumped into one (Kemeny and Snell, Finite Markov Chains, 1960, sec. 6.3: the exchanges are
+// automorphisms of the chain).
 type Symmetry []Class
 
-// A Class is made of units that are alike: single parts, or domains with all
-// that is in them, in corresponding order; local indexes.
+// A Class is a list of interchangeable units. A unit is a single part, or a domain with everything inside it, given as
+// local indexes in corresponding order.
 type Class [][]int
 
-// Sort puts the units in order by exchanging their parts, by insertion since they mostly
-// are.
+// Sort orders the units by swapping their parts. It is an insertion sort, because they are almost sorted.
 func (c Class) Sort(less func(a, b []int) bool, swap func(a, b int)) {
 	for i := 1; i < len(c); i++ {
 		for j := i; j > 0 && less(c[j], c[j-1]); j-- {
@@ -33,10 +31,9 @@ func (c Class) Sort(less func(a, b []int) bool, swap func(a, b int)) {
 	}
 }
 
-// References gives for each part the places where the structure below some nodes
-// refers to it. A node that treats its children alike is one place for all of
-// them. Members of groups with a state of their own do not count. Soft dependencies
-// count if uses says so.
+// References returns, for each part, the places where the structure below roots refers to it. A node that is symmetric
+// in its children is one place for all of them. Members of standbys and electing quorums are left out, and so are soft
+// dependencies unless uses is set.
 func References(sys *model.System, roots []int, uses bool) map[int][]string {
 	found := map[int][]string{}
 	seen := map[int]bool{}
@@ -58,11 +55,7 @@ func References(sys *model.System, roots []int, uses bool) map[int][]string {
 		}
 		for i, child := range n.Children {
 			from := fmt.Sprint(node)
-			switch n.Kind {
-			case model.Else, model.Mix, model.Not, model.Cached, model.Connected, model.Standby: // children differ by their position
-				from = fmt.Sprintf("%d.%d", node, i)
-			}
-			if n.Over != nil {
+			if n.Over != nil || slices.Contains(positionalKinds, n.Kind) {
 				from = fmt.Sprintf("%d.%d", node, i)
 			}
 			visit(child, from)
@@ -87,23 +80,26 @@ func References(sys *model.System, roots []int, uses bool) map[int][]string {
 	return found
 }
 
-// A finder of symmetries compares parts by their signatures: behaviour, ties, where the
-// structure refers to them, and the signatures of what is inside.
-type finder struct {
+// positionalKinds are the kinds of nodes that are not symmetric in their children.
+var positionalKinds = []model.NodeKind{model.Else, model.Mix, model.Not, model.Cached, model.Connected, model.Standby}
+
+// A symmetryFinder classifies parts by their signatures. A signature holds a part's behaviour, its coupling in time,
+// the places that refer to it, and the signatures of the parts inside it.
+type symmetryFinder struct {
 	sys        *model.System
-	local      map[int]int           // the parts in question, with their local indexes
-	tie        func(part int) string // what couples a part in time
+	local      map[int]int           // the candidates, with their local indexes
+	coupling   func(part int) string // describes how a part is coupled to others in time
 	references map[int][]string
 	inside     [][]int // parts by their domain
-	causes     []bool  // parts that take others down
+	isCause    []bool  // by part: whether it takes others down
 	signatures map[int]string
 	found      Symmetry
 }
 
-// NewSymmetry finds which of some parts, given with their local indexes, can change
-// places, where tie says what couples a part in time.
+// NewSymmetry finds the interchangeable parts among the keys of local, which maps them to their local indexes. Parts
+// can only be exchanged if tie returns the same text for them.
 func NewSymmetry(sys *model.System, local map[int]int, tie func(part int) string, references map[int][]string) Symmetry {
-	f := &finder{sys: sys, local: local, tie: tie, references: references, inside: make([][]int, len(sys.Parts)), causes: make([]bool, len(sys.Parts)), signatures: map[int]string{}}
+	f := &symmetryFinder{sys: sys, local: local, coupling: tie, references: references, inside: make([][]int, len(sys.Parts)), isCause: make([]bool, len(sys.Parts)), signatures: map[int]string{}}
 	var outermost []int
 	for i := range sys.Parts {
 		place := sys.Parts[i].Place
@@ -111,9 +107,9 @@ func NewSymmetry(sys *model.System, local map[int]int, tie func(part int) string
 			f.inside[place] = append(f.inside[place], i)
 		}
 		for _, cause := range sys.Parts[i].Causes {
-			f.causes[cause] = true
+			f.isCause[cause] = true
 		}
-		if f.has(i) && !f.has(place) {
+		if f.isCandidate(i) && !f.isCandidate(place) {
 			outermost = append(outermost, i)
 		}
 	}
@@ -121,18 +117,17 @@ func NewSymmetry(sys *model.System, local map[int]int, tie func(part int) string
 	return f.found
 }
 
-func (f *finder) has(part int) bool {
+func (f *symmetryFinder) isCandidate(part int) bool {
 	_, ok := f.local[part]
 	return ok
 }
 
-// classify puts parts, all that are at one place or within none of those in
-// question, into classes.
-func (f *finder) classify(parts []int) {
+// classify sorts sibling candidates into classes, after doing the same for the candidates inside each of them.
+func (f *symmetryFinder) classify(parts []int) {
 	var classes []Class
 	index := map[string]int{} // by signature
 	for _, p := range parts {
-		f.classify(f.within(p))
+		f.classify(f.candidatesIn(p))
 		i, known := index[f.signature(p)]
 		if !known {
 			i = len(classes)
@@ -147,34 +142,34 @@ func (f *finder) classify(parts []int) {
 	}
 }
 
-// within lists the parts inside a part, those alike side by side.
-func (f *finder) within(part int) []int {
-	parts := slices.DeleteFunc(slices.Clone(f.inside[part]), func(p int) bool { return !f.has(p) })
+// candidatesIn lists the candidates directly inside a domain, ordered by signature.
+func (f *symmetryFinder) candidatesIn(part int) []int {
+	parts := slices.DeleteFunc(slices.Clone(f.inside[part]), func(p int) bool { return !f.isCandidate(p) })
 	slices.SortStableFunc(parts, func(p, q int) int { return cmp.Compare(f.signature(p), f.signature(q)) })
 	return parts
 }
 
-// unit lists a part and all that is in it.
-func (f *finder) unit(part int) []int {
+// unit returns the local indexes of a part and of all candidates inside it.
+func (f *symmetryFinder) unit(part int) []int {
 	all := []int{f.local[part]}
-	for _, p := range f.within(part) {
+	for _, p := range f.candidatesIn(part) {
 		all = append(all, f.unit(p)...)
 	}
 	return all
 }
 
-func (f *finder) signature(part int) string {
+func (f *symmetryFinder) signature(part int) string {
 	if s, known := f.signatures[part]; known {
 		return s
 	}
 	p := &f.sys.Parts[part]
 	place := p.Place
-	if f.has(place) {
-		place = model.None // only parts of one place are compared
+	if f.isCandidate(place) {
+		place = model.None // only siblings are compared
 	}
-	causes := slices.DeleteFunc(slices.Clone(p.Causes), func(cause int) bool { return f.sys.Parts[cause].Modes == nil && f.sys.Parts[cause].Static == nil }) // that never are
+	causes := slices.DeleteFunc(slices.Clone(p.Causes), func(cause int) bool { return f.sys.Parts[cause].Modes == nil && f.sys.Parts[cause].Static == nil }) // causes that never fail
 	var b strings.Builder
-	fmt.Fprintf(&b, "%#v for %v at %d of %v %s from %q", p.Automaton, p.Capacity, place, causes, f.tie(part), f.references[part])
+	fmt.Fprintf(&b, "%#v for %v at %d of %v %s from %q", p.Automaton, p.Capacity, place, causes, f.coupling(part), f.references[part])
 	for i := range p.Modes {
 		if by := p.Modes[i].Inspection; by != nil {
 			fmt.Fprintf(&b, " inspected %v", *by)
@@ -188,62 +183,57 @@ func (f *finder) signature(part int) string {
 			fmt.Fprintf(&b, " loses %v", p.Modes[i].Loses)
 		}
 	}
-	others := func(p int) bool { return !f.has(p) && (f.references[p] != nil || f.holdsAny(p)) } // that matter and are not in question
-	if f.causes[part] || slices.ContainsFunc(f.inside[part], others) {
+	others := func(p int) bool { return !f.isCandidate(p) && (f.references[p] != nil || f.containsRelevant(p)) } // relevant, but no candidate
+	if f.isCause[part] || slices.ContainsFunc(f.inside[part], others) {
 		fmt.Fprintf(&b, " only %d", part)
 	}
-	for _, inside := range f.within(part) {
+	for _, inside := range f.candidatesIn(part) {
 		fmt.Fprintf(&b, " {%s}", f.signature(inside))
 	}
 	f.signatures[part] = b.String()
 	return f.signatures[part]
 }
 
-// holdsAny says whether anything that matters lies within a part.
-func (f *finder) holdsAny(part int) bool {
+// containsRelevant reports whether a candidate, or a part that the structure refers to, lies anywhere inside a domain.
+func (f *symmetryFinder) containsRelevant(part int) bool {
 	return slices.ContainsFunc(f.inside[part], func(p int) bool {
-		return f.references[p] != nil || f.has(p) || f.holdsAny(p)
+		return f.references[p] != nil || f.isCandidate(p) || f.containsRelevant(p)
 	})
 }
 
-// Lump finds the chain of c, lumped by the symmetry of its parts: all states if the limits
-// allow, else those with few failures at once, if these will do. The structure refers to the parts as
-// References says.
+// Lump builds the lumped chain of c. If it is too large and mayTruncate is set, it builds the truncated chain instead.
+// references is the result of References.
 //
-// What fails at one moment a crew takes in the order of its list. So parts that are alike
-// in all else are told apart by it, unless nobody would notice if they changed places or
-// the chain is truncated.
-func Lump(c *model.Coupled, references map[int][]string, opts markov.Options, fewWillDo bool) (*Chain, error) {
+// A crew repairs simultaneous failures in the order of its list, which tells otherwise interchangeable parts apart. The
+// full chain respects this order wherever it can be observed; the truncated chain does not.
+func Lump(c *model.Coupled, references map[int][]string, opts markov.Options, mayTruncate bool) (*Chain, error) {
 	symmetry, strict := symmetries(c, references)
 	chain, err := New(c, strict, opts)
-	if fewWillDo && errors.Is(err, markov.ErrSize) {
+	if mayTruncate && errors.Is(err, markov.ErrSize) {
 		return Truncate(c, symmetry, opts)
 	}
 	return chain, err
 }
 
 const (
-	fewInCell   = 1000   // states of a cell that are all followed
-	manyInCell  = 10_000 // from which on no more failures at once are
-	leastBeyond = 1e-9   // probability of more failures at once that is small enough
+	smallCellStates       = 1000   // a cell with up to this many states keeps all of them
+	largeCellStates       = 10_000 // from this many states on, the cap on failures is not raised further
+	negligibleProbability = 1e-9   // of the states beyond the cap
 )
 
-// Cell is Lump of a group that stands in domains with others, with the long-run probabilities that solve gives. Where it has many
-// states it follows only so many failures at once as matter: what would lead to more does not happen, see Chain.Beyond.
+// Cell builds the lumped chain of a group that shares domains with other groups, and its long-run probabilities by
+// solve. A large cell is capped at the number of simultaneous failures that matters; Chain.Beyond estimates what the
+// cap leaves out.
 func Cell(c *model.Coupled, references map[int][]string, opts markov.Options, solve func(*Chain) ([]float64, error)) (chain *Chain, steady []float64, err error) {
 	_, strict := symmetries(c, references)
-	all := opts
-	all.MaxStates = min(opts.MaxStates, fewInCell)
-	if chain, err = New(c, strict, all); err == nil {
+	small := opts
+	small.MaxStates = min(opts.MaxStates, smallCellStates)
+	if chain, err = New(c, strict, small); err == nil {
 		steady, err = solve(chain)
 		return chain, steady, err
 	}
-	for most := 3; errors.Is(err, markov.ErrSize) || err == nil && chain.Beyond(steady) > leastBeyond && chain.Len() < manyInCell; most++ {
-		if chain, err = newChain(c, strict, false, opts.Context); err != nil {
-			break
-		}
-		chain.mostAtOnce = most
-		if chain.Space, err = markov.Explore(chain.startName, chain.next, opts); err != nil {
+	for limit := 3; errors.Is(err, markov.ErrSize) || err == nil && chain.Beyond(steady) > negligibleProbability && chain.Len() < largeCellStates; limit++ {
+		if chain, err = explore(c, strict, limit, opts); err != nil {
 			break
 		}
 		steady, err = solve(chain)
@@ -251,37 +241,34 @@ func Cell(c *model.Coupled, references map[int][]string, opts markov.Options, so
 	return chain, steady, err
 }
 
-// Beyond estimates the probability of the states with more failures at once than a cell follows, from the long-run probabilities p of
-// those that it has: each failure more is as much less likely as the one before.
+// Beyond estimates the probability of the states that the cap of a cell leaves out, from the long-run probabilities p
+// of the others. It assumes that the probabilities of n failures fall geometrically with n.
 func (c *Chain) Beyond(p []float64) float64 {
 	if !c.capped {
 		return 0
 	}
-	by := make([]float64, c.mostAtOnce+1)
+	by := make([]float64, c.failureCap+1)
 	for i := range p {
 		by[c.Failed(c.State(i))] += p[i]
 	}
-	return by[c.mostAtOnce] * by[c.mostAtOnce] / by[c.mostAtOnce-1]
+	return by[c.failureCap] * by[c.failureCap] / by[c.failureCap-1]
 }
 
-// Distribute gives the states of a chain of the same parts, in which none are lumped, the
-// long-run probabilities p of the states of c that they are lumped into. Those of one such
-// state are equally likely, since exchanges leave the only stationary distribution as it
-// is. It is nil where there may be others, the start being left for good, where states are
-// left out, or lumped by more than exchanges, and where a crew tells apart what fails at one
-// moment.
+// Distribute spreads the long-run probabilities p of the lumped chain c over the states of apart, the chain of the same
+// parts without lumping. The states of one lump are equally likely, because exchanges preserve the unique stationary
+// distribution.
+//
+// It returns nil where this does not hold: the initial state is transient, the chain is truncated or lumped by more
+// than exchanges, or a crew orders simultaneous failures.
 func (c *Chain) Distribute(p []float64, apart *Chain) []float64 {
-	if p[0] == 0 || c.MaxFailed > 0 || c.Rivals() != nil || c.anyTakesOver != nil {
+	if p[0] == 0 || c.MaxFailed > 0 || c.Rivals() != nil || c.symmetricStandbys != nil {
 		return nil
 	}
-	index := make(map[string]int, c.Len())
-	for i, name := range c.States {
-		index[name] = i
-	}
+	index := c.Index()
 	lumped, count := make([]int, apart.Len()), make([]float64, c.Len())
 	for i := range lumped {
 		k, found := index[c.encode(apart.State(i))]
-		if !found { // it goes by another name there: to sort units one by one does not always lead to the same one
+		if !found { // sorting class by class does not always reach the same representative
 			return nil
 		}
 		lumped[i] = k
@@ -294,8 +281,8 @@ func (c *Chain) Distribute(p []float64, apart *Chain) []float64 {
 	return all
 }
 
-// symmetries finds which parts of c can change places, and which can although crews take what
-// fails at one moment in the order of their lists.
+// symmetries returns the symmetry of c that ignores the order in which crews repair simultaneous failures, and the
+// strict one that respects it.
 func symmetries(c *model.Coupled, references map[int][]string) (symmetry, strict Symmetry) {
 	symmetry = symmetryOf(c, references, nil)
 	if order := repairOrder(c, symmetry); order != nil {
@@ -304,17 +291,17 @@ func symmetries(c *model.Coupled, references map[int][]string) (symmetry, strict
 	return symmetry, symmetry
 }
 
-// symmetryOf finds which parts of c can change places, where order tells parts apart, by
-// local index.
+// symmetryOf finds the interchangeable parts of c. Parts with different texts in order, by local index, are kept apart.
+// The members of a standby lose their ranks only if all of them turn out to be interchangeable.
 func symmetryOf(c *model.Coupled, references map[int][]string, order map[int]string) Symmetry {
 	ordered := make([]bool, len(c.Groups))
 	for g := range ordered {
 		ordered[g] = c.Ordered(g) && !c.AnyTakesOver(g)
 	}
 	for {
-		symmetry, again := symmetryIf(ordered, c, references, order), false
+		symmetry, again := symmetryGivenOrdered(ordered, c, references, order), false
 		for g := range ordered {
-			if !ordered[g] && c.AnyTakesOver(g) && !symmetry.all(c, g) {
+			if !ordered[g] && c.AnyTakesOver(g) && !symmetry.coversGroup(c, g) {
 				ordered[g], again = true, true
 			}
 		}
@@ -324,8 +311,8 @@ func symmetryOf(c *model.Coupled, references map[int][]string, order map[int]str
 	}
 }
 
-// all says whether any two members of group g can change places.
-func (s Symmetry) all(c *model.Coupled, g int) bool {
+// coversGroup reports whether all members of group g are in one class.
+func (s Symmetry) coversGroup(c *model.Coupled, g int) bool {
 	return slices.ContainsFunc(s, func(units Class) bool {
 		members := 0
 		for _, u := range units {
@@ -337,13 +324,13 @@ func (s Symmetry) all(c *model.Coupled, g int) bool {
 	})
 }
 
-// symmetryIf is symmetryOf where it is known in which groups it matters which member is which.
-func symmetryIf(ordered []bool, c *model.Coupled, references map[int][]string, order map[int]string) Symmetry {
+// symmetryGivenOrdered is one step of symmetryOf: ordered says in which groups the members keep their ranks.
+func symmetryGivenOrdered(ordered []bool, c *model.Coupled, references map[int][]string, order map[int]string) Symmetry {
 	local := map[int]int{}
 	for i, p := range c.Parts {
 		local[p] = i
 	}
-	wired := map[int]bool{} // parts of the networks that groups are over: each has its place
+	wired := map[int]bool{} // nodes and links of networks, which are never interchangeable
 	for _, node := range c.Groups {
 		if over := c.System.Nodes[node].Over; over != nil {
 			for _, leaf := range c.System.Networks[over.Network].Leaves() {
@@ -380,11 +367,10 @@ func symmetryIf(ordered []bool, c *model.Coupled, references map[int][]string, o
 	}, references)
 }
 
-// repairOrder tells parts apart by when a crew takes them if they fail at the same
-// moment, by local index. Those next to each other in its list that can change
-// places have the same turn; nil if all do.
+// repairOrder labels the parts, by local index, with the turn in which a crew repairs them when they fail together.
+// Interchangeable neighbours in the crew's list share a turn. It returns nil if the order never matters.
 func repairOrder(c *model.Coupled, symmetry Symmetry) map[int]string {
-	class := map[int]int{} // 0: an exchange would show in its role, its domain or what is left of its copy
+	class := map[int]int{} // 0: an exchange would show in the part's role, its domain or the state of its data
 	for k, units := range symmetry {
 		for _, u := range units {
 			waits := slices.ContainsFunc(c.Ties[u[0]].Roles, func(r model.Membership) bool { return c.System.Nodes[c.Groups[r.Group]].Kind == model.Standby })
@@ -409,31 +395,26 @@ func repairOrder(c *model.Coupled, symmetry Symmetry) map[int]string {
 	return order
 }
 
-// orderMatters says whether a crew has got several parts at once between the state at
-// hand and s, in an order that may be another one for the states that are lumped
-// with it. It is not if these are one state, before or but for the order.
+// orderMatters reports whether the transition from the current state to s hands a crew several parts at once, in an
+// order that may differ between the states of a lump. It cannot differ if the current state, or s without the new queue
+// positions, is alone in its lump.
 func (c *Chain) orderMatters(s model.Joint) bool {
 	parts := len(c.Parts)
 	came, crews := slices.Clone(s), map[int]int{}
 	for i := range parts {
-		if s[parts+i] > 0 && c.here[parts+i] == 0 {
+		if s[parts+i] > 0 && c.current[parts+i] == 0 {
 			came[parts+i] = 0
 			crews[c.Ties[i].Crew]++
 		}
 	}
-	alone := func(s model.Joint) bool { // no other state is lumped with it: parts that are alike are in the same state
+	alone := func(s model.Joint) bool { // in its lump: interchangeable parts are all in the same state
 		return !slices.ContainsFunc(c.Symmetry, func(units Class) bool {
-			for i, u := range units[1:] {
-				if c.less(s, u, units[i]) || c.less(s, units[i], u) {
-					return true
-				}
-			}
-			return false
+			return slices.ContainsFunc(units[1:], func(u []int) bool { return c.compare(s, u, units[0]) != 0 })
 		})
 	}
 	for _, n := range crews {
 		if n > 1 {
-			return !alone(c.here) && !alone(came)
+			return !alone(c.current) && !alone(came)
 		}
 	}
 	return false

@@ -13,16 +13,14 @@ import (
 )
 
 const (
-	mostTruncated = 60_000 // states of a chain that is truncated
-	MostLoad      = 0.5    // share of the time that something is repaired, above which nothing is left out
+	maxTruncatedStates = 60_000 // the limit on the states of a truncated chain
+	MostLoad           = 0.5    // the repair load above which a chain is not truncated
 )
 
-// Truncate finds the states of c with few failures at once: as many as keep
-// the chain within opts and mostTruncated. What leads out of these states goes to one
-// more, from which everything is fully operational again after a mean
-// time that is no less than the true one. So the probability of that state is an upper
-// bound, and the true probability of anything differs by it at most (METHODS.md,
-// section 12).
+// Truncate builds the chain of c with as many simultaneous failures as fit within opts and maxTruncatedStates. All
+// further failures lead to one truncated state, which returns to the initial state after a mean time that is no shorter
+// than the true one. So the probability of the truncated state bounds the error of any other probability (METHODS.md,
+// "Truncation").
 func Truncate(c *model.Coupled, symmetry Symmetry, opts markov.Options) (*Chain, error) {
 	var found *Chain
 	for most := 1; most <= len(c.Parts); most++ {
@@ -38,24 +36,24 @@ func Truncate(c *model.Coupled, symmetry Symmetry, opts markov.Options) (*Chain,
 	return found, nil
 }
 
-// WithFailures finds the states of c with so many failures at once at most, see Truncate.
+// WithFailures builds the truncated chain of c with at most the given number of simultaneous failures; see Truncate.
 func WithFailures(c *model.Coupled, symmetry Symmetry, most int, opts markov.Options) (*Chain, error) {
-	opts.MaxStates = min(opts.MaxStates, mostTruncated)
+	opts.MaxStates = min(opts.MaxStates, maxTruncatedStates)
 	chain, err := newChain(c, symmetry, false, opts.Context)
 	if err != nil {
 		return nil, err
 	}
-	chain.MaxFailed, chain.TruncatedTime, chain.ignoresOrder = most, chain.busyPeriod(most+1), repairOrder(c, symmetry) != nil
+	chain.MaxFailed, chain.TruncatedTime, chain.ignoresCrewOrder = most, chain.busyPeriod(most+1), repairOrder(c, symmetry) != nil
 	if math.IsInf(chain.TruncatedTime, 1) {
-		return nil, errTooOften
+		return nil, errLoadTooHigh
 	}
-	chain.Space, err = markov.Explore(chain.startName, chain.next, opts)
+	chain.Space, err = markov.Explore(chain.startName, chain.transitions, opts)
 	return chain, err
 }
 
-var errTooOften = fmt.Errorf("%w, and too much fails too often to leave out any", markov.ErrSize)
+var errLoadTooHigh = fmt.Errorf("%w, and too much fails too often to leave out any", markov.ErrSize)
 
-// Without leaves out the states for which others stand: what leads there goes on in those.
+// Without removes each state i with stands[i] != i, and redirects the transitions into it to stands[i].
 func (c *Chain) Without(stands []int) (*Chain, error) {
 	var kept []int32
 	var names []string
@@ -78,22 +76,22 @@ func (c *Chain) Without(stands []int) (*Chain, error) {
 	return &less, nil
 }
 
-// Truncated is the state that stands for those that are not followed, or model.None.
+// Truncated returns the index of the truncated state, or model.None.
 func (c *Chain) Truncated() int {
 	if c.MaxFailed == 0 {
 		return model.None
 	}
-	return slices.Index(c.States, truncated)
+	return slices.Index(c.States, truncatedState)
 }
 
-// Failed is how many parts are not fully operational, and groups that take over
-// although nothing around them is failed any more.
+// Failed counts the parts that are not fully operational in s, plus the groups that are still taking over although
+// their members and domains have all recovered.
 func (c *Chain) Failed(s model.Joint) int {
 	n := 0
 	for _, state := range s[:len(c.Parts)] {
 		n += min(int(state), 1)
 	}
-	for g, parts := range c.surroundings {
+	for g, parts := range c.groupParts {
 		if c.Busy(s, g) && !slices.ContainsFunc(parts, func(i int) bool { return s[i] != 0 }) {
 			n++
 		}
@@ -101,20 +99,15 @@ func (c *Chain) Failed(s model.Joint) int {
 	return n
 }
 
-// busyPeriod bounds the mean time until all is fully operational, after so many parts
-// have failed. It is no longer than if one repairer did all there is to do, one thing
-// after the other: the busy period of a queue (Kleinrock, Queueing Systems 1,
-// 1975, section 5.8), in which each failure brings what it takes to repair the
-// part and all the groups that it may disturb. Infinite means no bound.
+// busyPeriod bounds the mean time until everything is fully operational again after the given number of failures. It
+// takes no longer than if a single repairer did all the work in sequence. That is the busy period of a queue
+// (Kleinrock, Queueing Systems 1, 1975, section 5.8) in which each failure brings the repair of the part and the
+// takeovers of the groups that it disturbs. The result is infinite if the load is too high for a bound.
 func (c *Chain) busyPeriod(failed int) float64 {
-	load := c.load(func(race []dist.Law, _ bool) float64 { // the rate at which the first clock rings, by their phases
+	load := c.repairLoad(func(race []dist.Law, _ bool) float64 { // no clock fires faster than its fastest phase
 		total := 0.0
 		for _, l := range race {
-			if dist.Memoryless(l) {
-				total += 1 / l.Mean()
-			} else {
-				total += slices.Max(newPhaseType(l).rate)
-			}
+			total += slices.Max(phaseRates(l))
 		}
 		return total
 	})
@@ -135,22 +128,22 @@ func (c *Chain) busyPeriod(failed int) float64 {
 	}
 	for g, node := range c.Groups {
 		_, lasting := c.Mistakes(g)
-		total += takeover(&c.System.Nodes[node]) + lasting
+		total += takeoverTime(&c.System.Nodes[node]) + lasting
 	}
 	return total / (1 - load)
 }
 
-// RepairShare bounds the share of the time that something is not fully operational: the
-// rate of all failures times how long what follows on one of them takes (Little's law).
-func (c *Chain) RepairShare() float64 { return min(1, c.load(highestFrequency)) }
+// RepairShare bounds the share of the time that anything is not fully operational, by Little's law: the rate of each
+// failure times the mean time to recover from it.
+func (c *Chain) RepairShare() float64 { return min(1, c.repairLoad(maxFailureFrequency)) }
 
-// OutageRate bounds how often per second anything can begin that takes the target down, in whatever
-// state: each failure, each step of what follows on it, and each step of the takeovers after that.
+// OutageRate bounds, for any state, the rate of all transitions that could begin an outage: failures, the steps of
+// their repair, and the steps of the takeovers that follow.
 func (c *Chain) OutageRate() float64 {
 	steps := 1.0
 	for g, node := range c.Groups {
 		n := &c.System.Nodes[node]
-		steps += 3 * float64(len(n.Children)) // it is noticed, promoted, promoted by hand
+		steps += 3 * float64(len(n.Children)) // detection, promotion, promotion by hand
 		rate, _ := c.Mistakes(g)
 		if rate > 0 {
 			return math.Inf(1)
@@ -159,7 +152,7 @@ func (c *Chain) OutageRate() float64 {
 	total := 0.0
 	for i, p := range c.Parts {
 		states := c.System.Parts[p].Automaton.States
-		total += highestFrequency(states[0].Laws(), len(c.Ties[i].Roles) > 0) * (steps + float64(len(states)))
+		total += maxFailureFrequency(states[0].Laws(), len(c.Ties[i].Roles) > 0) * (steps + float64(len(states)))
 	}
 	for _, k := range c.Shocks {
 		for _, s := range c.System.Shocks[k].Strikes {
@@ -169,16 +162,15 @@ func (c *Chain) OutageRate() float64 {
 	return total
 }
 
-// load is how long it takes to repair what fails in a second, and all that it
-// disturbs. Often bounds the rate at which the first of some clocks rings, which
-// something else may put back to the start before they do.
-func (c *Chain) load(often func(race []dist.Law, putBack bool) float64) float64 {
+// repairLoad is the repair and takeover time that failures bring per second. often must bound how often the first of
+// some clocks fires; putBack tells it whether other events may reset those clocks.
+func (c *Chain) repairLoad(often func(race []dist.Law, putBack bool) float64) float64 {
 	load := 0.0
-	recovery := func(part int) float64 { // that of the part, and the takeovers after it or a domain around members has failed
+	recovery := func(part int) float64 { // its repair, plus the takeovers of the groups that it disturbs
 		takeovers := 0.0
 		for _, node := range c.Groups {
 			if slices.Contains(c.System.Around(node), part) {
-				takeovers += takeover(&c.System.Nodes[node])
+				takeovers += takeoverTime(&c.System.Nodes[node])
 			}
 		}
 		return c.repairTime(part) + takeovers
@@ -192,7 +184,7 @@ func (c *Chain) load(often func(race []dist.Law, putBack bool) float64) float64 
 		s := &c.System.Shocks[k]
 		each := 0.0
 		for _, p := range s.Parts {
-			each += recovery(p) + longestResidualMean(s.Repair)
+			each += recovery(p) + maxResidualMean(s.Repair)
 		}
 		for _, strike := range s.Strikes {
 			load += often([]dist.Law{strike.Every}, false) * each
@@ -200,24 +192,24 @@ func (c *Chain) load(often func(race []dist.Law, putBack bool) float64) float64 
 	}
 	for g, node := range c.Groups {
 		rate, lasting := c.Mistakes(g)
-		load += rate * (takeover(&c.System.Nodes[node]) + lasting)
+		load += rate * (takeoverTime(&c.System.Nodes[node]) + lasting)
 	}
 	return load
 }
 
 // repairTime bounds the mean time that a part is not fully operational.
 func (c *Chain) repairTime(part int) float64 {
-	if c.System.Parts[part].Static != nil { // once another member is active it is as if it had never been tried
+	if c.System.Parts[part].Static != nil { // a failure on demand ends as soon as another member is active
 		return 0
 	}
 	total := 0.0
 	for _, s := range c.System.Parts[part].Automaton.States[1:] {
 		stay := math.Inf(1)
 		for _, clock := range s.Clocks {
-			stay = min(stay, longestResidualMean(clock.Law))
+			stay = min(stay, maxResidualMean(clock.Law))
 		}
 		if s.Condition.Hidden() {
-			if by := c.System.Parts[part].Modes[s.Mode].Inspection; by != nil { // it may always fail right after one
+			if by := c.System.Parts[part].Modes[s.Mode].Inspection; by != nil { // at worst it fails right after an inspection
 				stay = by.Every
 			}
 		}
@@ -226,37 +218,39 @@ func (c *Chain) repairTime(part int) float64 {
 	return total
 }
 
-// takeover bounds the mean time that a group takes to be as before, whichever of
-// its members are tried in vain, for one active member after the other.
-func takeover(group *model.Node) float64 {
-	total := longestResidualMean(group.Elect)
+// takeoverTime bounds the mean time of a takeover or election in a group. At worst every member is tried in vain, for
+// one active member after the other.
+func takeoverTime(group *model.Node) float64 {
+	total := maxResidualMean(group.Elect)
 	if t := group.Waiting; t != nil {
 		tries := float64(len(group.Children))
-		total += float64(max(group.K, 1)) * (longestResidualMean(t.Detect) + tries*(longestResidualMean(t.Switch)+longestResidualMean(t.Else)))
+		total += float64(max(group.K, 1)) * (maxResidualMean(t.Detect) + tries*(maxResidualMean(t.Switch)+maxResidualMean(t.Else)))
 	}
 	return total
 }
 
-// longestResidualMean bounds the mean time that is left of a law, by its phases; 0 for nil.
-func longestResidualMean(l dist.Law) float64 {
-	switch {
-	case l == nil:
-		return 0
-	case dist.Memoryless(l):
-		return l.Mean()
-	}
-	total := 0.0
-	for _, rate := range newPhaseType(l).rate {
-		total += 1 / rate
+// maxResidualMean bounds the mean remaining time of the phases of a law, at any age. It is 0 for nil.
+func maxResidualMean(l dist.Law) (total float64) {
+	if l != nil {
+		for _, rate := range phaseRates(l) {
+			total += 1 / rate
+		}
 	}
 	return total
 }
 
-// highestFrequency bounds how often per second the first of some clocks rings, if
-// they start anew after that, and may be put back to the start in between. To do so
-// at an age c makes it F(c) / ∫ S(x) dx, x from 0 to c (age replacement: Barlow,
-// Proschan, Mathematical Theory of Reliability, 1965, ch. 4).
-func highestFrequency(race []dist.Law, putBack bool) float64 {
+// phaseRates returns the rates of the phases that stand for a law.
+func phaseRates(l dist.Law) []float64 {
+	if dist.Memoryless(l) {
+		return []float64{1 / l.Mean()}
+	}
+	return newPhaseType(l).rate
+}
+
+// maxFailureFrequency bounds how often per second the first of some clocks fires, if all restart after that. With
+// putBack they may also be reset early; a reset at age c gives the frequency F(c) / ∫ S(x) dx, x from 0 to c (age
+// replacement: Barlow, Proschan, Mathematical Theory of Reliability, 1965, ch. 4).
+func maxFailureFrequency(race []dist.Law, putBack bool) float64 {
 	switch {
 	case len(race) == 0:
 		return 0
@@ -264,14 +258,14 @@ func highestFrequency(race []dist.Law, putBack bool) float64 {
 		return 1 / dist.Race(race).Mean
 	}
 	const (
-		first = 1e-6 // of the mean; before that the frequency must not be higher
+		first = 1e-6 // the first age that is tried, relative to the mean
 		ratio = 1.02
 	)
 	mean := dist.Race(race).Mean
 	at := first * mean
 	most, spent := (1-dist.RaceSurvival(race, at))/(at*dist.RaceSurvival(race, at)), at*dist.RaceSurvival(race, at)
 	if half := (1 - dist.RaceSurvival(race, at/2)) / (at / 2); half > most*(1+1e-6) {
-		return math.Inf(1) // the younger the worse
+		return math.Inf(1) // infant mortality: the frequency grows without bound towards age 0
 	}
 	for ; dist.RaceSurvival(race, at) > 1e-9; at *= ratio {
 		most = max(most, (1-dist.RaceSurvival(race, at*ratio))/spent)

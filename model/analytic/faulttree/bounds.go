@@ -5,57 +5,57 @@ import (
 	"context"
 	"errors"
 	"math"
+	"math/big"
 	"slices"
 
 	"nines/model/bdd"
 	"nines/model/elimination"
 )
 
-// rounding covers the last digits of sums and products of positive numbers, relative.
+// rounding is the relative error allowed for sums and products of positive numbers.
 const rounding = 1e-12
 
-// mostKnown is the number of inputs that may have to be known before a case is cheap: each of them
-// halves the tables at best.
-const mostKnown = 60
+// maxConditioned limits the inputs that may have to be fixed to make a case cheap. Each one at best halves the tables.
+const maxConditioned = 60
 
-var errVariables = errors.New("too many gates to be summed out")
+var errTooManyVariables = errors.New("too many gates to be summed out")
 
-// An Enclosure bounds the probability of a root whose gates cannot be summed out at once, by
-// cases: an input is taken to hold, and to fail, until what is left is cheap enough. Those cases
-// come first that leave most open; what is open at the end counts between its bounds.
+// An Enclosure bounds the probability of a root that is too costly for exact elimination. It conditions on inputs until
+// the remaining tree is cheap enough to solve, always working on the case with the widest weighted gap. Unsolved cases
+// contribute their bounds.
 type Enclosure struct {
-	Low, High float64
-	inputs    []bdd.Prob
-	most      float64
-	open      []*condition
-	solved    float64 // sum of the probabilities of cases times what is known given them
-	errors    float64
-	split     []int // inputs that were taken to be known, in their order
+	Low, High     float64
+	inputs        []bdd.Prob
+	maxCost       float64
+	open          []*subcase // cases that are not solved yet
+	solved        float64    // sum over the solved cases of their probability times that of the root
+	roundingError float64
+	splitInputs   []int // the inputs conditioned on so far, in order
 }
 
-// A condition is a case: the tree that some known inputs leave, and how likely they are.
-type condition struct {
+// A subcase is the tree that remains when some inputs are fixed.
+type subcase struct {
 	*Tree
 	root      Literal
-	mass      float64
+	mass      float64 // the probability that the fixed inputs have their values
 	low, high float64 // of the probability of the root
 
-	covered        []int   // inputs
-	floor, ceiling float64 // bounds that hold whatever values these have
+	boundedInputs  []int   // see floor and ceiling
+	floor, ceiling float64 // bounds that hold for any values of boundedInputs
 }
 
-func (c *condition) gap() float64 { return c.mass * (c.high - c.low) }
+func (c *subcase) gap() float64 { return c.mass * (c.high - c.low) }
 
-// Enclose starts to bound the probability of a root. A case is cheap enough where its tables have
-// no more than most numbers, which take 12 bytes each.
+// Enclose starts to bound the probability of a root. A case is solved if its tables have at most the given number of
+// entries, of 12 bytes each.
 func (t *Tree) Enclose(root Literal, inputs []bdd.Prob, most float64) *Enclosure {
-	e := &Enclosure{High: 1, inputs: inputs, most: most}
-	e.open = append(e.open, e.newCondition(t, root, 1))
-	e.sum()
+	e := &Enclosure{High: 1, inputs: inputs, maxCost: most}
+	e.open = append(e.open, e.newSubcase(t, root, 1))
+	e.updateBounds()
 	return e
 }
 
-// Narrow takes into account what is known from elsewhere.
+// Narrow intersects the bounds with bounds known from elsewhere.
 func (e *Enclosure) Narrow(low, high float64) { e.Low, e.High = max(e.Low, low), min(e.High, high) }
 
 // Gap is how far the bounds are apart, relative to the upper one.
@@ -66,177 +66,158 @@ func (e *Enclosure) Gap() float64 {
 	return 1 - e.Low/e.High
 }
 
-// Improve works on the case that leaves most open. It reports false where none is left, or ctx
-// ends.
+// Improve solves one more case. It returns false if none is left or ctx has ended.
 //
-// Inputs are taken to have their likely values until what is left can be solved. The cases in
-// which one of them has not stay open. Where that makes the root more likely, as a failure does
-// the top event of a coherent tree, it is no less likely in these cases than in the one solved,
-// and no more than where all of these inputs have their unlikely values.
+// It takes the open case with the widest gap and fixes inputs at their likely values until the rest can be solved. The
+// cases in which one of these inputs has its unlikely value stay open. If unlikely values only make the root more
+// likely, as failures do in a coherent tree, those cases are bounded below by the solved one, and above by the case
+// with all these inputs at their unlikely values.
 func (e *Enclosure) Improve(ctx context.Context) bool {
 	if len(e.open) == 0 || ctx.Err() != nil {
 		return false
 	}
-	widest := 0
-	for i, c := range e.open {
-		if c.gap() > e.open[widest].gap() {
-			widest = i
-		}
-	}
-	whole := e.open[widest]
-	solved, left, covered := whole, []*condition(nil), slices.Clone(whole.covered)
+	whole := slices.MaxFunc(e.open, func(a, b *subcase) int { return cmp.Compare(a.gap(), b.gap()) })
+	solved, left, fixed := whole, []*subcase(nil), slices.Clone(whole.boundedInputs)
 	take := func(input int) {
-		left = append(left, e.given(solved, input, e.likely(input).Not()))
-		solved = e.given(solved, input, e.likely(input))
-		if !slices.Contains(covered, input) {
-			covered = append(covered, input)
+		left = append(left, e.given(solved, input, e.likelyValue(input).Not()))
+		solved = e.given(solved, input, e.likelyValue(input))
+		if !slices.Contains(fixed, input) {
+			fixed = append(fixed, input)
 		}
 	}
-	first := whole.covered
+	first := whole.boundedInputs
 	if len(first) == 0 {
-		first = e.split
+		first = e.splitInputs
 	}
-	for _, input := range first { // what made one case cheap does so with the next
-		if solved.has(input) {
+	for _, input := range first { // the inputs that made one case cheap usually do so for the next
+		if solved.dependsOn(input) {
 			take(input)
 		}
 	}
-	p, off, dear, err := e.solve(ctx, solved)
-	for ; err == nil && dear >= 0; p, off, dear, err = e.solve(ctx, solved) {
-		if !slices.Contains(e.split, dear) {
-			e.split = append(e.split, dear)
+	p, off, costly, err := e.solve(ctx, solved)
+	for ; err == nil && costly >= 0; p, off, costly, err = e.solve(ctx, solved) {
+		if !slices.Contains(e.splitInputs, costly) {
+			e.splitInputs = append(e.splitInputs, costly)
 		}
-		take(dear)
+		take(costly)
 	}
 	if err != nil {
 		return false
 	}
 	if len(left) > 0 {
-		e.bound(ctx, whole, left, covered, p-off)
+		e.boundSubcases(ctx, whole, left, fixed, p-off)
 	}
-	e.solved, e.errors = e.solved+solved.mass*p, e.errors+solved.mass*off
-	e.open = append(slices.Delete(e.open, widest, widest+1), left...)
-	e.sum()
+	e.solved, e.roundingError = e.solved+solved.mass*p, e.roundingError+solved.mass*off
+	e.open = append(slices.DeleteFunc(e.open, func(c *subcase) bool { return c == whole }), left...)
+	e.updateBounds()
 	return true
 }
 
-// bound the cases that are left of a whole one, where the covered inputs may have any values, from
-// what is known where all have their likely ones.
-func (e *Enclosure) bound(ctx context.Context, whole *condition, left []*condition, covered []int, floor float64) {
-	rises, worst, ceiling := whole.rises(whole.root), whole, whole.ceiling
-	more := len(covered) > len(whole.covered)
-	for _, input := range covered {
-		with := rises[input]
-		if with == 0 { // it does not matter
-			continue
-		} else if with != 1<<e.likely(input) { // the root is not more likely with the other value
-			return
-		}
-		if more {
-			worst = e.given(worst, input, e.likely(input).Not())
-		}
+// boundSubcases bounds the open cases left of whole, if the root is monotone in the fixed inputs. floor is the
+// probability of the root with all these inputs at their likely values.
+func (e *Enclosure) boundSubcases(ctx context.Context, whole *subcase, left []*subcase, fixed []int, floor float64) {
+	polarity, worst, ceiling := whole.polarities(whole.root), whole, whole.ceiling
+	if slices.ContainsFunc(fixed, func(i int) bool { return polarity[i] != 0 && polarity[i] != 1<<e.likelyValue(i) }) {
+		return
 	}
-	if more {
+	if len(fixed) > len(whole.boundedInputs) {
+		for _, input := range fixed {
+			if polarity[input] != 0 {
+				worst = e.given(worst, input, e.likelyValue(input).Not())
+			}
+		}
 		ceiling = 1
-		if p, off, dear, err := e.solve(ctx, worst); err == nil && dear < 0 {
+		if p, off, costly, err := e.solve(ctx, worst); err == nil && costly < 0 {
 			ceiling = p + off
 		}
 	}
 	for _, c := range left {
-		c.floor, c.ceiling, c.covered = floor, ceiling, covered
-		c.low, c.high = max(c.low, floor), min(c.high, ceiling)
+		c.inherit(floor, ceiling, fixed)
 	}
 }
 
-// likely is the value that an input has most of the time.
-func (e *Enclosure) likely(input int) Literal {
+// inherit narrows a case by bounds that hold for any values of some inputs.
+func (c *subcase) inherit(floor, ceiling float64, inputs []int) {
+	c.floor, c.ceiling, c.boundedInputs = floor, ceiling, inputs
+	c.low, c.high = max(c.low, floor), min(c.high, ceiling)
+}
+
+// likelyValue is the value that an input has most of the time.
+func (e *Enclosure) likelyValue(input int) Literal {
 	if p := e.inputs[input]; p.P < p.Q {
 		return no
 	}
 	return yes
 }
 
-// has says whether the root depends on an input.
-func (c *condition) has(which int) bool {
+// dependsOn says whether the root depends on an input.
+func (c *subcase) dependsOn(which int) bool {
 	return slices.ContainsFunc(c.gates, func(g gate) bool { return g.op == input && g.input == which })
 }
 
-// sum adds up the cases. The last digits are left to rounding.
-func (e *Enclosure) sum() {
-	low, high := e.solved-e.errors, e.solved+e.errors
+// updateBounds adds up the solved and the open cases, allowing for rounding.
+func (e *Enclosure) updateBounds() {
+	low, high := e.solved-e.roundingError, e.solved+e.roundingError
 	for _, c := range e.open {
 		low, high = low+c.mass*c.low, high+c.mass*c.high
 	}
 	e.Low, e.High = max(e.Low, low*(1-rounding)), min(e.High, high*(1+rounding))
 }
 
-// newCondition is the case that a tree is left, which is so likely.
-func (e *Enclosure) newCondition(t *Tree, root Literal, mass float64) *condition {
-	t, root = t.conjunctions(root)
-	c := &condition{Tree: t, root: root, mass: mass}
+// newSubcase returns the case of probability mass in which the tree t remains.
+func (e *Enclosure) newSubcase(t *Tree, root Literal, mass float64) *subcase {
+	t, root = t.asConjunctions(root)
+	c := &subcase{Tree: t, root: root, mass: mass}
 	c.low, c.high = c.bounds(e.inputs)
 	return c
 }
 
-// given takes an input to hold or to fail.
-func (e *Enclosure) given(c *condition, which int, value Literal) *condition {
-	next := New()
-	p := e.inputs[which].P
+// given returns the subcase of c in which an input has a value.
+func (e *Enclosure) given(c *subcase, which int, value Literal) *subcase {
+	next, p := New(), e.inputs[which].P
 	if value == no {
 		p = e.inputs[which].Q
 	}
-	root := c.rebuild(c.root, func(g *gate, args []Literal) Literal {
-		switch {
-		case g.op == all:
-			return next.And(args...)
-		case g.input == which:
+	next, roots := next.Simplify(c.rebuild([]Literal{c.root}, func(_ int, g *gate, args []Literal) Literal {
+		if g.op == input && g.input == which {
 			return value
 		}
-		return next.Input(g.input)
-	})
-	next, roots := next.Simplify([]Literal{root})
-	found := e.newCondition(next, roots[0], c.mass*p)
-	if slices.Contains(c.covered, which) {
-		found.floor, found.ceiling, found.covered = c.floor, c.ceiling, c.covered
-		found.low, found.high = max(found.low, c.floor), min(found.high, c.ceiling)
+		return next.copyGate(g, args)
+	}))
+	found := e.newSubcase(next, roots[0], c.mass*p)
+	if slices.Contains(c.boundedInputs, which) {
+		found.inherit(c.floor, c.ceiling, c.boundedInputs)
 	}
 	return found
 }
 
-// solve gives the probability of the root and how far it may be off, where that is cheap. Else it
-// gives the input by which most of the work would become less: that which stands in the largest
-// tables.
-func (e *Enclosure) solve(ctx context.Context, c *condition) (p, off float64, dear int, err error) {
+// solve returns the probability of the root of a case and its rounding error, with costly = -1. If the case is too
+// costly it returns the input to condition on instead: the one that occurs in the largest tables.
+func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, off float64, costly int, err error) {
 	if c.gates[c.root.gate()].op != all {
 		return c.high, 0, -1, nil
 	}
 	products := c.newProducts(c.root.gate(), e.inputs)
 	search := elimination.NewSearch(products.variables, products.scopes, -1)
 	if search == nil {
-		return 0, 0, -1, errVariables
+		return 0, 0, -1, errTooManyVariables
 	}
-	order := cheapest(ctx, search, e.most, math.Ldexp(e.most, mostKnown))
-	if err := ctx.Err(); err != nil {
-		return 0, 0, -1, err
+	order := cheapestOrder(ctx, search, e.maxCost, math.Ldexp(e.maxCost, maxConditioned))
+	if ctx.Err() != nil || math.IsInf(order.Cost, 1) {
+		return 0, 0, -1, cmp.Or(ctx.Err(), errTooManyVariables)
 	}
-	if math.IsInf(order.Cost, 1) {
-		return 0, 0, -1, errVariables
-	}
-	if order.Cost > e.most {
-		load, most := search.Load(order), -1.0
-		for i, users := range c.parents([]Literal{c.root}) {
-			if c.gates[i].op != input || users == 0 {
-				continue
-			}
+	if order.Cost > e.maxCost {
+		load, largest := search.Load(order), -1.0
+		for i, users := range c.parentCounts([]Literal{c.root}) {
 			size := 0.0
 			if users > 1 {
 				size = load[products.value[i]]
 			}
-			if size > most {
-				dear, most = c.gates[i].input, size
+			if c.gates[i].op == input && users > 0 && size > largest {
+				costly, largest = c.gates[i].input, size
 			}
 		}
-		return 0, 0, dear, nil
+		return 0, 0, costly, nil
 	}
 	sum, err := elimination.NewPlan(products.scopes, order).Enclose(ctx, products.tables)
 	if err != nil {
@@ -249,54 +230,30 @@ func (e *Enclosure) solve(ctx context.Context, c *condition) (p, off float64, de
 	return p, off, -1, nil
 }
 
-// bounds encloses the probability of the root by those of its gates, from the bottom up: a
-// conjunction is no more likely than some of its arguments together that share no input, and
-// fails no more often than all of them in sum.
-func (c *condition) bounds(inputs []bdd.Prob) (low, high float64) {
-	words := (len(inputs) + 63) / 64
-	fails, holds := make([]float64, len(c.gates)), make([]float64, len(c.gates)) // at most
-	below := make([][]uint64, len(c.gates))                                      // inputs, as bits
-	holds[0], fails[0] = 0, 1
-	chance := func(l Literal) (holding, failing float64) {
-		if l.negated() {
-			return fails[l.gate()], holds[l.gate()]
-		}
-		return holds[l.gate()], fails[l.gate()]
-	}
+// bounds encloses the probability of the root from the bottom up. A conjunction holds at most with the product over
+// arguments that share no input, and fails at most with the sum over all arguments.
+func (c *subcase) bounds(inputs []bdd.Prob) (low, high float64) {
+	atMost := make([]float64, 2*len(c.gates)) // by literal: an upper bound on its probability
+	support := make([]big.Int, len(c.gates))  // by gate: the inputs below it, as bits
+	atMost[yes] = 1
 	for _, i := range c.below(c.root) {
-		g := &c.gates[i]
-		below[i] = make([]uint64, words)
-		if g.op == input {
-			holds[i], fails[i] = inputs[g.input].P, inputs[g.input].Q
-			below[i][g.input/64] |= 1 << (g.input % 64)
-			continue
-		}
-		args := slices.SortedFunc(slices.Values(g.args), func(a, b Literal) int {
-			x, _ := chance(a)
-			y, _ := chance(b)
-			return cmp.Or(cmp.Compare(x, y), cmp.Compare(a, b))
-		})
-		if len(args) == 0 {
-			continue
-		}
-		holds[i] = 1
-		used := make([]uint64, words)
-		for _, a := range args {
-			holding, failing := chance(a)
-			fails[i] = min(fails[i]+failing, 1)
-			shares := false
-			for k, word := range below[a.gate()] {
-				shares = shares || used[k]&word != 0
-				below[i][k] |= word
-			}
-			if !shares {
-				holds[i] *= holding
-				for k, word := range below[a.gate()] {
-					used[k] |= word
+		g, holds, fails := &c.gates[i], &atMost[2*i], &atMost[2*i+1]
+		switch g.op {
+		case input:
+			*holds, *fails = inputs[g.input].P, inputs[g.input].Q
+			support[i].SetBit(&support[i], g.input, 1)
+		case all:
+			*holds = 1
+			var used, common big.Int
+			for _, a := range slices.SortedFunc(slices.Values(g.args), func(a, b Literal) int { return cmp.Or(cmp.Compare(atMost[a], atMost[b]), cmp.Compare(a, b)) }) {
+				*fails = min(*fails+atMost[a.Not()], 1)
+				support[i].Or(&support[i], &support[a.gate()])
+				if common.And(&used, &support[a.gate()]).Sign() == 0 {
+					*holds *= atMost[a]
+					used.Or(&used, &support[a.gate()])
 				}
 			}
 		}
 	}
-	holding, failing := chance(c.root)
-	return max(0, 1-failing*(1+rounding)), holding
+	return max(0, 1-atMost[c.root.Not()]*(1+rounding)), atMost[c.root]
 }

@@ -8,46 +8,42 @@ import (
 	"nines/model/bdd"
 )
 
-// Limits on the nodes of diagrams while an order is looked for.
+// Limits on the nodes of a diagram during the search for a variable order.
 const (
-	fewNodes       = 30      // for each argument of a gate, and
-	rootNodes      = 200     // for each function wanted: the order as listed is good enough
-	someNodes      = 1 << 18 // all orders are tried
-	reorderedNodes = 1 << 21 // where variables are reordered as the diagram grows, which takes long for more
-	muchNodes      = 1 << 17 // of the roots without modules: worth trying the other orders
+	nodesPerEdge      = 30      // the order as listed is accepted within so many nodes for each argument of a gate
+	nodesPerRoot      = 200     // plus so many for each root
+	firstRoundNodes   = 1 << 18 // the limit of the first round in which all orders are tried
+	maxReorderedNodes = 1 << 21 // the limit with dynamic reordering, which is too slow beyond it
+	largeDiagram      = 1 << 17 // from this size on, with modules expanded, other orders are worth trying
 )
 
-// A Diagram is a decision diagram of the roots of a tree and of each module, in some
-// order of the inputs, each of them a variable.
+// A Diagram holds the decision diagrams of the roots and modules of a tree, with one variable for each input.
 type Diagram struct {
-	tree    *modular
-	m       *bdd.Manager
-	order   []int // the input of each variable
-	roots   []bdd.Ref
-	modules []bdd.Ref
-	built   int // gates
+	tree       *modularTree
+	m          *bdd.Manager
+	order      []int // the input of each variable
+	roots      []bdd.Ref
+	modules    []bdd.Ref
+	gatesBuilt int // before the node limit was reached
 }
 
-// Diagram builds the diagram of some literals of a tree with so many inputs. It
-// tries one order of the inputs after the other under a limit on the nodes, the most
-// promising first, until one succeeds, and again with a higher limit. In the end
-// variables are reordered as the diagram grows. Where it becomes large the smallest
-// of all orders is looked for. Its error is that of the diagram: bdd.ErrNodes past
-// maxNodes, or that of ctx.
+// Diagram builds the decision diagram of some roots of a tree with the given number of inputs. It tries several
+// variable orders under a rising node limit, the most promising first, and finally dynamic reordering. If the result is
+// large it tries the other orders for a smaller one. The error is bdd.ErrNodes beyond maxNodes, or that of ctx.
 //
-// Where the first two orders are not good, instead is asked whether something else will
-// do. Then there is no diagram.
+// If the first two orders fail it calls instead. If that returns true the caller has another method, and Diagram
+// returns nil.
 func (t *Tree) Diagram(ctx context.Context, roots []Literal, inputs, maxNodes int, instead func() bool) (*Diagram, error) {
 	m := t.modularise(roots, inputs)
 	ends := m.outputs()
-	few := fewNodes*m.edges(ends) + rootNodes*len(ends)
+	few := nodesPerEdge*m.edgeCount(ends) + nodesPerRoot*len(ends)
 	best, err := m.diagram(m.depthFirst(ends, asListed), bdd.Options{MaxNodes: min(few, maxNodes), Context: ctx})
-	if err == nil && best.size() <= muchNodes || err != nil && !errors.Is(err, bdd.ErrNodes) {
+	if err == nil && best.size() <= largeDiagram || err != nil && !errors.Is(err, bdd.ErrNodes) {
 		return best, err
 	}
 	orders := m.orders()
 	if err != nil {
-		best, err = m.diagram(orders[0], bdd.Options{MaxNodes: min(muchNodes, maxNodes), Context: ctx})
+		best, err = m.diagram(orders[0], bdd.Options{MaxNodes: min(largeDiagram, maxNodes), Context: ctx})
 		if errors.Is(err, bdd.ErrNodes) && instead() {
 			return nil, nil
 		}
@@ -56,12 +52,12 @@ func (t *Tree) Diagram(ctx context.Context, roots []Literal, inputs, maxNodes in
 		best, err = m.firstWithin(ctx, orders, maxNodes)
 	}
 	if errors.Is(err, bdd.ErrNodes) {
-		best, err = m.diagram(orders[0], bdd.Options{MaxNodes: min(reorderedNodes, maxNodes), Context: ctx, Reorder: true})
+		best, err = m.diagram(orders[0], bdd.Options{MaxNodes: min(maxReorderedNodes, maxNodes), Context: ctx, Reorder: true})
 	}
 	if err != nil {
 		return nil, err
 	}
-	if best.size() > muchNodes {
+	if best.size() > largeDiagram {
 		for _, o := range orders {
 			if slices.Equal(o, best.order) {
 				continue
@@ -78,11 +74,10 @@ func (t *Tree) Diagram(ctx context.Context, roots []Literal, inputs, maxNodes in
 	return best, best.m.Err()
 }
 
-// firstWithin gives the diagram by the first of some orders that stays within a limit on its
-// nodes, which rises fourfold from round to round. Orders that built most of the gates
-// before they met the last limit come first, and half of the orders drop out of each round but
+// firstWithin returns the diagram of the first order that stays within a node limit, which rises fourfold each round.
+// The orders that built the most gates in the last round are tried first, and half of them drop out of each round but
 // the last.
-func (m *modular) firstWithin(ctx context.Context, orders [][]int, maxNodes int) (*Diagram, error) {
+func (m *modularTree) firstWithin(ctx context.Context, orders [][]int, maxNodes int) (*Diagram, error) {
 	type attempt struct {
 		order []int
 		built int
@@ -92,7 +87,7 @@ func (m *modular) firstWithin(ctx context.Context, orders [][]int, maxNodes int)
 		attempts[i].order = o
 	}
 	tried := len(attempts)
-	for limit := min(someNodes, maxNodes); ; limit = min(4*limit, maxNodes) {
+	for limit := min(firstRoundNodes, maxNodes); ; limit = min(4*limit, maxNodes) {
 		if limit == maxNodes {
 			tried = len(attempts)
 		}
@@ -101,15 +96,15 @@ func (m *modular) firstWithin(ctx context.Context, orders [][]int, maxNodes int)
 			if !errors.Is(err, bdd.ErrNodes) || limit == maxNodes && i == len(attempts)-1 {
 				return d, err
 			}
-			attempts[i].built = d.built
+			attempts[i].built = d.gatesBuilt
 		}
 		slices.SortStableFunc(attempts[:tried], func(a, b attempt) int { return b.built - a.built })
 		tried = (tried + 1) / 2
 	}
 }
 
-// diagram builds that by one order.
-func (m *modular) diagram(order []int, opts bdd.Options) (*Diagram, error) {
+// diagram builds the diagram for one order.
+func (m *modularTree) diagram(order []int, opts bdd.Options) (*Diagram, error) {
 	d := &Diagram{tree: m, m: bdd.New(opts), order: order}
 	inputs := make([]bdd.Ref, m.inputs+len(m.modules))
 	for _, i := range order {
@@ -117,12 +112,12 @@ func (m *modular) diagram(order []int, opts bdd.Options) (*Diagram, error) {
 	}
 	d.m.Keep()
 	var functions []bdd.Ref
-	functions, d.built = m.functions(d.m, m.outputs(), func(i int) bdd.Ref { return inputs[i] })
+	functions, d.gatesBuilt = m.functions(d.m, m.outputs(), func(i int) bdd.Ref { return inputs[i] })
 	d.roots, d.modules = functions[:len(m.roots)], functions[len(m.roots):]
 	return d, d.m.Err()
 }
 
-// size is about how many nodes the diagram will have without modules.
+// size estimates the number of nodes with all modules expanded.
 func (d *Diagram) size() int {
 	of := make([]int, d.tree.inputs+len(d.modules)) // nodes for each input
 	for i := range d.tree.inputs {
@@ -141,8 +136,7 @@ func (d *Diagram) size() int {
 	return count(d.roots...)
 }
 
-// Order lists the inputs of the tree from the top of the diagram to the bottom,
-// those of a module where it stands.
+// Order lists the inputs of the tree from the top of the diagram to the bottom, with each module expanded in its place.
 func (d *Diagram) Order() []int {
 	var found []int
 	var expand func(functions ...bdd.Ref)
@@ -159,7 +153,7 @@ func (d *Diagram) Order() []int {
 	return found
 }
 
-// Compose gives the roots as functions of m, where of says what the inputs are.
+// Compose builds the roots in the manager m, where of gives the function for each input.
 func (d *Diagram) Compose(m *bdd.Manager, of func(input int) bdd.Ref) []bdd.Ref {
 	vars := make([]bdd.Ref, len(d.order))
 	place := make([]int, d.tree.inputs+len(d.modules))

@@ -9,35 +9,34 @@ import (
 	"nines/model/elimination"
 )
 
-// An Elimination gives the probability of the root of a tree by summing the gates out of a
-// product of tables one by one, without a decision diagram. Every gate and every input is a
-// variable; a table says that a gate has the value that follows from its arguments. All
-// numbers are sums of products of the given probabilities, so that each keeps its relative
-// accuracy however small it is.
+// An Elimination computes the probability of a root by variable elimination, without a decision diagram. Every gate and
+// input is a binary variable, and a table ties each gate to its arguments. All numbers are sums of products of the
+// input probabilities, so they keep their relative accuracy however small they are.
 type Elimination struct {
-	plan   *elimination.Plan
-	Cost   float64 // numbers to be worked out for one sum
-	Inputs []int   // those that the root depends on
-	Unate  bool    // no input makes the root true in some cases and false in others
-	tables [][]float64
-	holds  int // value of the last gate for which the root holds
+	plan      *elimination.Plan
+	Cost      float64 // table entries computed for one sum
+	Inputs    []int   // the inputs that the root depends on
+	Unate     bool    // the root is monotone, rising or falling, in each input
+	tables    [][]float64
+	rootValue int // the value of the last gate for which the root is true
 }
 
+// Limits on the search for an elimination order.
 const (
-	mostDraws = 300
-	drawCost  = 4 // numbers in the time that a draw takes, by the square of the variables
-	fewDraws  = 5 // after which others are not tried if the best costs
-	hopeless  = 8 // times the limit
+	maxOrders      = 300
+	orderCost      = 4 // drawing one order costs as much as this many table entries times the variables squared
+	minOrders      = 5 // the search stops after so many orders if
+	hopelessFactor = 8 // the best still costs this many times the limit
 )
 
-// Eliminate looks for an order in which the gates below a root can be summed out, of some the
-// cheapest, and gives nil where all cost more than most numbers.
+// Eliminate plans the elimination of the gates below a root, in the cheapest of several orders. It returns nil if all
+// of them need more than most table entries.
 func (t *Tree) Eliminate(ctx context.Context, root Literal, most float64) *Elimination {
 	unate := true
-	for _, with := range t.rises(root) {
+	for _, with := range t.polarities(root) {
 		unate = unate && with < 3
 	}
-	t, root = t.withoutCounts(root)
+	t, root = t.withoutAtLeast(root)
 	gates := t.below(root)
 	if len(gates) < 2 {
 		return nil
@@ -47,32 +46,31 @@ func (t *Tree) Eliminate(ctx context.Context, root Literal, most float64) *Elimi
 	if search == nil {
 		return nil
 	}
-	order := cheapest(ctx, search, most, hopeless*most)
+	order := cheapestOrder(ctx, search, most, hopelessFactor*most)
 	if order.Cost > most {
 		return nil
 	}
-	return &Elimination{plan: elimination.NewPlan(f.scopes, order), Cost: order.Cost, Inputs: f.inputs, Unate: unate, tables: f.tables, holds: 1 - int(root&1)}
+	return &Elimination{plan: elimination.NewPlan(f.scopes, order), Cost: order.Cost, Inputs: f.inputs, Unate: unate, tables: f.tables, rootValue: 1 - int(root&1)}
 }
 
-// cheapest draws orders as long as that pays, and gives the cheapest. Where the first ones cost
-// many times most there will be none that does not. Orders that cost limit are given up on the way,
-// which takes far less time than following them to the end where all are hopeless.
-func cheapest(ctx context.Context, s *elimination.Search, most, limit float64) elimination.Order {
+// cheapestOrder draws random orders until drawing has cost as much as the best order, or none is likely to cost less
+// than most. An order is abandoned as soon as its cost reaches limit, which saves much time where all are hopeless.
+func cheapestOrder(ctx context.Context, s *elimination.Search, most, limit float64) elimination.Order {
 	best := elimination.Order{Cost: math.Inf(1)}
-	for draw := range mostDraws {
+	for draw := range maxOrders {
 		if o, cheaper := s.Draw(min(best.Cost, limit), uint64(draw)); cheaper {
 			best = o
 		}
 		n := float64(s.Core())
-		if best.Cost < drawCost*n*n*float64(draw+1) || best.Cost > hopeless*most && draw >= fewDraws || ctx.Err() != nil {
+		if best.Cost < orderCost*n*n*float64(draw+1) || best.Cost > hopelessFactor*most && draw >= minOrders || ctx.Err() != nil {
 			break
 		}
 	}
 	return best
 }
 
-// weigh puts the probabilities of the inputs into the tables.
-func (e *Elimination) weigh(inputs []bdd.Prob) [][]float64 {
+// tablesWith returns the tables with the probabilities of the inputs filled in.
+func (e *Elimination) tablesWith(inputs []bdd.Prob) [][]float64 {
 	tables := slices.Clone(e.tables)
 	for i, p := range inputs {
 		tables[i] = []float64{p.Q, p.P}
@@ -82,17 +80,17 @@ func (e *Elimination) weigh(inputs []bdd.Prob) [][]float64 {
 
 // Prob is the probability of the root, given those of Inputs.
 func (e *Elimination) Prob(ctx context.Context, inputs []bdd.Prob) (bdd.Prob, error) {
-	sums, err := e.plan.Sum(ctx, e.weigh(inputs))
+	sums, err := e.plan.Sum(ctx, e.tablesWith(inputs))
 	if err != nil {
 		return bdd.Prob{}, err
 	}
-	return bdd.Prob{P: sums[e.holds], Q: sums[1-e.holds]}, nil
+	return bdd.Prob{P: sums[e.rootValue], Q: sums[1-e.rootValue]}, nil
 }
 
-// Given is the probability that the root fails, and what it is given that each of Inputs
-// holds: P, and that it fails: Q.
+// Given returns the probability that the root is false, and the same given that each of Inputs is true (P) and false
+// (Q).
 func (e *Elimination) Given(ctx context.Context, inputs []bdd.Prob) (fails float64, given []bdd.Prob, err error) {
-	fails, slopes, err := e.plan.Slopes(ctx, e.weigh(inputs), 1-e.holds, len(inputs))
+	fails, slopes, err := e.plan.Slopes(ctx, e.tablesWith(inputs), 1-e.rootValue, len(inputs))
 	if err != nil {
 		return 0, nil, err
 	}
@@ -106,7 +104,7 @@ func (e *Elimination) Given(ctx context.Context, inputs []bdd.Prob) (fails float
 // below lists the gates and inputs below a root, each after its arguments.
 func (t *Tree) below(root Literal) []int {
 	var found []int
-	for i, parents := range t.parents([]Literal{root}) {
+	for i, parents := range t.parentCounts([]Literal{root}) {
 		if parents > 0 {
 			found = append(found, i)
 		}
@@ -114,43 +112,21 @@ func (t *Tree) below(root Literal) []int {
 	return found
 }
 
-// rebuild makes the gates below a root again, as gate says.
-func (t *Tree) rebuild(root Literal, gate func(g *gate, args []Literal) Literal) Literal {
-	now := make([]Literal, len(t.gates))
-	for _, i := range t.below(root) {
-		if i == 0 {
-			continue
-		}
-		g := &t.gates[i]
-		args := make([]Literal, len(g.args))
-		for k, a := range g.args {
-			args[k] = now[a.gate()] ^ a&1
-		}
-		now[i] = gate(g, args)
-	}
-	return now[root.gate()] ^ root&1
-}
-
-// withoutCounts gives the tree below a root with choices in place of gates that count.
-func (t *Tree) withoutCounts(root Literal) (*Tree, Literal) {
+// withoutAtLeast returns the tree below a root with its k-of-n gates expanded into if-then-else gates.
+func (t *Tree) withoutAtLeast(root Literal) (*Tree, Literal) {
 	next := New()
-	return next, t.rebuild(root, func(g *gate, args []Literal) Literal {
-		switch g.op {
-		case input:
-			return next.Input(g.input)
-		case either:
-			return next.ite(args[0], args[1], args[2])
-		case all:
-			return next.And(args...)
+	return next, t.rebuild([]Literal{root}, func(_ int, g *gate, args []Literal) Literal {
+		if g.op == most {
+			return expandAtLeast(g.k, args, next.ite)
 		}
-		return counted(g.k, args, next.ite)
-	})
+		return next.copyGate(g, args)
+	})[0]
 }
 
-// counted is whether k of the arguments hold, made of gates that do not count: choose gives its second
-// argument where the first holds, else the third, which implies the second.
-func counted(k int, args []Literal, choose func(x, y, z Literal) Literal) Literal {
-	atLeast := make([]Literal, k+1) // so many of the arguments seen, from the last on
+// expandAtLeast builds "at least k of args" from calls of choose(x, y, z), which must return "if x then y else z". In
+// every call z implies y.
+func expandAtLeast(k int, args []Literal, choose func(x, y, z Literal) Literal) Literal {
+	atLeast := make([]Literal, k+1) // by i: at least i of the arguments so far, counted from the last
 	atLeast[0] = yes
 	for _, a := range slices.Backward(args) {
 		for i := k; i > 0; i-- {
@@ -160,17 +136,16 @@ func counted(k int, args []Literal, choose func(x, y, z Literal) Literal) Litera
 	return atLeast[k]
 }
 
-// Factors are the tables whose product is 1 where every gate has the value that follows from
-// its arguments, times the probability of the inputs.
+// factors are the tables of an Elimination. Their product is the probability of the input values if every gate agrees
+// with its arguments, and 0 otherwise.
 type factors struct {
-	variables int     // the gates in their order, and those that stand between the arguments of one
-	inputs    []int   // by table, of the first: the number of the input
+	variables int     // one for each gate, then auxiliary ones inside long conjunctions
+	inputs    []int   // the input of each of the first tables
 	scopes    [][]int // variables of each table
 	tables    [][]float64
 }
 
-// factorize makes the tables of gates. A conjunction of many arguments is a chain of those of
-// two.
+// factorize makes the tables of some gates. A long conjunction becomes a chain of binary ones.
 func (t *Tree) factorize(gates []int) *factors {
 	f := &factors{variables: len(gates)}
 	variable := make([]int, len(t.gates))
@@ -188,23 +163,23 @@ func (t *Tree) factorize(gates []int) *factors {
 		}
 		switch g.op {
 		case either:
-			f.relate(v, args, func(x []bool) bool { return x[0] && x[1] || !x[0] && x[2] })
+			f.addConstraint(v, args, func(x []bool) bool { return x[0] && x[1] || !x[0] && x[2] })
 		case all:
 			slices.Sort(args)
 			both := func(x []bool) bool { return x[0] && x[1] }
 			for ; len(args) > 2; args = args[1:] {
-				f.relate(f.variables, args[:2], both)
+				f.addConstraint(f.variables, args[:2], both)
 				args[1] = Literal(f.variables << 1)
 				f.variables++
 			}
-			f.relate(v, args, both)
+			f.addConstraint(v, args, both)
 		}
 	}
 	return f
 }
 
-// relate adds the table that is 1 where a variable is the function of some literals, else 0.
-func (f *factors) relate(v int, args []Literal, function func([]bool) bool) {
+// addConstraint adds the table that is 1 where variable v equals a function of some literals, and 0 elsewhere.
+func (f *factors) addConstraint(v int, args []Literal, function func([]bool) bool) {
 	scope := []int{v}
 	for _, a := range args {
 		scope = append(scope, a.gate())

@@ -2,21 +2,18 @@ package faulttree
 
 import "slices"
 
-// mostImplied bounds the work on one gate.
-const mostImplied = 1000
+// maxImplied limits the literals that are kept for one gate.
+const maxImplied = 1000
 
-// implied gives for each gate, sorted, literals that hold wherever its value
-// matters to the roots: on every way up some conjunction has the literal as
-// another argument, or a choice has it as its condition. Where such a literal
-// appears again below, it may be taken to hold (Niemela, "On simplification of
-// large fault trees", Reliability Engineering and System Safety 44, 1994,
-// applied to any gates).
+// implied returns for each gate, sorted, the literals that hold whenever the gate matters to the roots: on every path
+// to a root, some conjunction has the literal as another argument or an if-then-else has it as its condition. Below the
+// gate such a literal may be replaced by true (Niemela, "On simplification of large fault trees", Reliability
+// Engineering and System Safety 44, 1994, applied to any gates).
 //
-// A literal keeps its function by this, although several are used at once: the
-// topmost of its appearances on a way stays, so that what lies below the
-// literal itself has a way up on which it is no fact.
+// All these replacements can be made at once. The topmost occurrence of a literal on a path stays, so the gates below
+// the literal itself have a path on which it is not implied.
 func (t *Tree) implied(roots []Literal) [][]Literal {
-	parents := t.parents(roots)
+	parents := t.parentCounts(roots)
 	implied := make([][]Literal, len(t.gates))
 	met := make([]bool, len(t.gates))
 	for _, r := range roots {
@@ -27,9 +24,9 @@ func (t *Tree) implied(roots []Literal) [][]Literal {
 			continue
 		}
 		g := &t.gates[i]
-		var shared []Literal // arguments of a conjunction that something else has too: others appear nowhere below
+		var shared []Literal // only arguments with several parents can occur again below
 		for _, a := range g.args {
-			if g.op == all && parents[a.gate()] > 1 && len(shared) < mostImplied {
+			if g.op == all && parents[a.gate()] > 1 && len(shared) < maxImplied {
 				shared = append(shared, a)
 			}
 		}
@@ -52,7 +49,7 @@ func (t *Tree) implied(roots []Literal) [][]Literal {
 			}
 			slices.Sort(here)
 			here = slices.Compact(here)
-			here = here[:min(len(here), mostImplied)]
+			here = here[:min(len(here), maxImplied)]
 			if met[below] {
 				here = slices.DeleteFunc(here, func(l Literal) bool {
 					_, known := slices.BinarySearch(implied[below], l)

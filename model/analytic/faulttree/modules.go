@@ -2,61 +2,50 @@ package faulttree
 
 import "slices"
 
-// A modular tree is taken apart at its modules, the gates below which nothing else
-// looks (Dutuit, Rauzy, "A linear-time algorithm to find modules of fault trees",
-// IEEE Transactions on Reliability 45, 1996). Where a module is used stands an input
-// in place of it.
-type modular struct {
+// A modularTree is a tree divided into modules: gates whose descendants are used nowhere else (Dutuit, Rauzy, "A
+// linear-time algorithm to find modules of fault trees", IEEE Transactions on Reliability 45, 1996). A new input stands
+// for each module where it is used.
+type modularTree struct {
 	*Tree
-	inputs  int       // those from this number on stand for modules
-	roots   []Literal // what is asked for
-	modules []Literal // each looks at earlier ones only
+	inputs  int // inputs from this number on stand for modules
+	roots   []Literal
+	modules []Literal // each uses earlier modules only
 }
 
-// modularise takes a tree apart. Arguments of a conjunction that nothing else has
-// become a module as well.
-func (t *Tree) modularise(roots []Literal, inputs int) *modular {
-	m := &modular{Tree: New(), inputs: inputs}
-	module := func(l Literal) Literal { // the input that stands for it
+// modularise divides a tree into modules. The arguments that a conjunction shares with no other gate form a module too.
+func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
+	m := &modularTree{Tree: New(), inputs: inputs}
+	module := func(l Literal) Literal { // returns the input that stands for l
 		m.modules = append(m.modules, l)
 		return m.Input(inputs + len(m.modules) - 1)
 	}
-	parents, closed := t.parents(roots), t.isModule(roots)
+	parents, closed := t.parentCounts(roots), t.isModule(roots)
 	for _, r := range roots {
 		closed[r.gate()] = false
 	}
-	now := make([]Literal, len(t.gates))
-	follow := func(l Literal) Literal { return now[l.gate()] ^ l&1 }
-	for i := 1; i < len(t.gates); i++ {
-		g := &t.gates[i]
-		if parents[i] == 0 {
-			continue
-		}
-		var own, args []Literal
-		for _, a := range g.args {
+	m.roots = t.rebuild(roots, func(i int, g *gate, args []Literal) Literal {
+		var private, shared []Literal
+		for k, a := range g.args {
 			if b := a.gate(); g.op == all && parents[b] == 1 && (closed[b] || t.gates[b].op == input) {
-				own = append(own, follow(a))
+				private = append(private, args[k])
 			} else {
-				args = append(args, follow(a))
+				shared = append(shared, args[k])
 			}
 		}
-		if len(own) > 1 && len(args) > 0 {
-			own = []Literal{module(m.add(gate{op: all, args: own}))}
+		if len(private) > 1 && len(shared) > 0 {
+			private = []Literal{module(m.add(gate{op: all, args: private}))}
 		}
-		now[i] = m.add(gate{op: g.op, k: g.k, input: g.input, args: append(own, args...)})
+		l := m.add(gate{op: g.op, k: g.k, input: g.input, args: append(private, shared...)})
 		if closed[i] {
-			now[i] = module(now[i])
+			return module(l)
 		}
-	}
-	for _, r := range roots {
-		m.roots = append(m.roots, follow(r))
-	}
+		return l
+	})
 	return m
 }
 
-// isModule says of each gate with arguments whether all that is below it is used
-// below it only. In a walk from the roots, depth first, all of that is met for
-// the first and for the last time between entering the gate and leaving it.
+// isModule reports for each gate with arguments whether it is a module. It is one if a depth-first walk from the roots
+// makes all its visits to the gate's descendants between entering and leaving the gate.
 func (t *Tree) isModule(roots []Literal) []bool {
 	steps := 0
 	first, last, left := make([]int, len(t.gates)), make([]int, len(t.gates)), make([]int, len(t.gates))
@@ -78,7 +67,7 @@ func (t *Tree) isModule(roots []Literal) []bool {
 		visit(r.gate())
 	}
 	found := make([]bool, len(t.gates))
-	low, high := make([]int, len(t.gates)), make([]int, len(t.gates)) // steps at which what is below is met
+	low, high := make([]int, len(t.gates)), make([]int, len(t.gates)) // the first and last visit to any descendant
 	for i := range t.gates {
 		low[i] = steps
 		for _, a := range t.gates[i].args {
@@ -91,4 +80,4 @@ func (t *Tree) isModule(roots []Literal) []bool {
 }
 
 // outputs are the roots and the modules.
-func (m *modular) outputs() []Literal { return slices.Concat(m.roots, m.modules) }
+func (m *modularTree) outputs() []Literal { return slices.Concat(m.roots, m.modules) }

@@ -48,7 +48,7 @@ func TestModules(t *testing.T) {
 	for round := range 2000 {
 		c, roots := bush(rng, 4+rng.IntN(20))
 		got := c.isModule(roots)
-		parents := c.parents(roots)
+		parents := c.parentCounts(roots)
 		for i := range c.gates {
 			if parents[i] == 0 {
 				continue

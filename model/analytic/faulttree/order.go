@@ -5,16 +5,14 @@ import (
 	"slices"
 )
 
-// asListed leaves arguments as they come.
+// asListed is the comparison that keeps the arguments in their order.
 func asListed(a, b int) int { return 0 }
 
-// orders gives ways to order the inputs, from the shortest spans to the longest:
-// depth first as listed (Rauzy, "New algorithms for fault trees analysis",
-// Reliability Engineering and System Safety 40, 1993), with what is shared
-// first and gates before inputs, by the force that gates have on each other, and with
-// the small first of what is shared alike. Each is far the best for some trees. The
-// inputs of a module stay together.
-func (m *modular) orders() [][]int {
+// orders returns candidate variable orders, sorted by totalSpan. They are: depth first with gates and shared arguments
+// first; by FORCE; depth first by FORCE; depth first with shared and small arguments first; and depth first as listed
+// (Rauzy, "New algorithms for fault trees analysis", Reliability Engineering and System Safety 40, 1993). Each is by
+// far the best for some trees. The inputs of a module stay together.
+func (m *modularTree) orders() [][]int {
 	ends := m.outputs()
 	moduleOf := make([]int, m.inputs+len(m.modules)) // of each input: 0 for the roots, then the modules
 	for i, l := range m.modules {
@@ -22,7 +20,7 @@ func (m *modular) orders() [][]int {
 			moduleOf[input] = i + 1
 		}
 	}
-	sizes := make([]float64, len(m.gates)) // inputs below, once for each way to them
+	sizes := make([]float64, len(m.gates)) // inputs below each gate, counted once for each path
 	for i := range m.gates {
 		if m.gates[i].op == input {
 			sizes[i] = 1
@@ -31,15 +29,15 @@ func (m *modular) orders() [][]int {
 			sizes[i] += sizes[a.gate()]
 		}
 	}
-	parents := m.parents(ends)
+	parents := m.parentCounts(ends)
 	isGate := func(i int) int { return min(len(m.gates[i].args), 1) }
 	shared := func(a, b int) int { return parents[b] - parents[a] }
 	gatesFirst := func(a, b int) int { return cmp.Or(isGate(b)-isGate(a), shared(a, b)) }
 	smallFirst := func(a, b int) int { return cmp.Or(shared(a, b), cmp.Compare(sizes[a], sizes[b])) }
-	places := m.force(m.depthFirst(ends, shared))
+	places := m.forcePositions(m.depthFirst(ends, shared))
 	byForce := func(a, b int) int { return cmp.Compare(places[a], places[b]) }
 	var drawn []int
-	for _, i := range ranked(places) {
+	for _, i := range sortedByPosition(places) {
 		if g := &m.gates[i]; g.op == input {
 			drawn = append(drawn, g.input)
 		}
@@ -50,18 +48,14 @@ func (m *modular) orders() [][]int {
 	for _, o := range orders {
 		slices.SortStableFunc(o, func(a, b int) int { return cmp.Compare(moduleOf[a], moduleOf[b]) })
 	}
-	slices.SortStableFunc(orders, func(a, b []int) int { return cmp.Compare(m.spans(a), m.spans(b)) })
+	slices.SortStableFunc(orders, func(a, b []int) int { return cmp.Compare(m.totalSpan(a), m.totalSpan(b)) })
 	return orders
 }
 
-// spans adds up over the gates how far the inputs below each are from one
-// another. Where the gates that are open at each level are many, so are mostly
-// the nodes.
-func (t *Tree) spans(order []int) int {
-	place := make(map[int]int, len(order))
-	for i, in := range order {
-		place[in] = i
-	}
+// totalSpan adds up, over all gates, the distance between the first and the last input below the gate. Long spans
+// usually mean wide diagrams.
+func (t *Tree) totalSpan(order []int) int {
+	place := positions(order)
 	total := 0
 	low, high := make([]int, len(t.gates)), make([]int, len(t.gates))
 	for i := range t.gates {
@@ -79,9 +73,16 @@ func (t *Tree) spans(order []int) int {
 	return total
 }
 
-// depthFirst lists the inputs below the roots, the arguments of each gate as
-// compare says, equal ones as they are listed. What is below a module stays
-// together.
+// positions maps each input to its index in an order.
+func positions(order []int) map[int]int {
+	place := make(map[int]int, len(order))
+	for i, in := range order {
+		place[in] = i
+	}
+	return place
+}
+
+// depthFirst lists the inputs below the roots, visiting the arguments of each gate in the stable order of compare.
 func (t *Tree) depthFirst(roots []Literal, compare func(a, b int) int) []int {
 	var found []int
 	seen := make([]bool, len(t.gates))
@@ -95,13 +96,8 @@ func (t *Tree) depthFirst(roots []Literal, compare func(a, b int) int) []int {
 		if g.op == input {
 			found = append(found, g.input)
 		}
-		args := make([]int, len(g.args))
-		for k, a := range g.args {
-			args[k] = a.gate()
-		}
-		slices.SortStableFunc(args, compare)
-		for _, a := range args {
-			visit(a)
+		for _, a := range slices.SortedStableFunc(slices.Values(g.args), func(a, b Literal) int { return compare(a.gate(), b.gate()) }) {
+			visit(a.gate())
 		}
 	}
 	for _, r := range roots {
@@ -112,16 +108,12 @@ func (t *Tree) depthFirst(roots []Literal, compare func(a, b int) int) []int {
 
 const forceRounds = 60
 
-// force lets gates draw together what has to do with each other, from an order of
-// the inputs on: in every round each gate and input moves to the mean of the centres
-// of the gates that it is or serves (Aloul, Markov, Sakallah, "FORCE: a fast and
-// easy-to-implement variable-ordering heuristic", GLSVLSI 2003). It gives the places
-// of all after the round in which gates were nearest to their arguments.
-func (t *Tree) force(order []int) []float64 {
-	place := make(map[int]int, len(order))
-	for i, in := range order {
-		place[in] = i
-	}
+// forcePositions places connected gates near each other, starting from an order of the inputs. In each round every gate
+// and input moves to the mean of the centres of the gates that it belongs to (Aloul, Markov, Sakallah, "FORCE: a fast
+// and easy-to-implement variable-ordering heuristic", GLSVLSI 2003). It returns the positions of the round in which
+// gates were closest to their arguments.
+func (t *Tree) forcePositions(order []int) []float64 {
+	place := positions(order)
 	at := make([]float64, len(t.gates))
 	for i := range t.gates {
 		g := &t.gates[i]
@@ -165,7 +157,7 @@ func (t *Tree) force(order []int) []float64 {
 			sum[i] /= max(count[i], 1)
 		}
 		at = make([]float64, len(at))
-		for place, i := range ranked(sum) {
+		for place, i := range sortedByPosition(sum) {
 			at[i] = float64(place)
 		}
 		if d := distance(at); d < least {
@@ -175,8 +167,8 @@ func (t *Tree) force(order []int) []float64 {
 	return best
 }
 
-// ranked lists the gates by their places.
-func ranked(at []float64) []int {
+// sortedByPosition lists the gates in the order of their positions.
+func sortedByPosition(at []float64) []int {
 	order := make([]int, len(at))
 	for i := range order {
 		order[i] = i

@@ -5,25 +5,26 @@ import (
 	"nines/model/elimination"
 )
 
-// Products are the tables whose sum is the probability of a conjunction. Of every conjunction
-// below it a variable says whether the product of its arguments is asked for, 1, or the sum over
-// all their values, which is 1. What has several users has a variable for its value as well;
-// where that is 0 the conjunction counts 1 less the product. So the arguments of one conjunction are
-// tied to one variable each by itself, and tables have far fewer variables than those of
-// factorize; but one of their numbers is -1, by which digits are lost.
+// products are tables whose sum of products is the probability of a conjunction, as an alternative to factorize. Each
+// conjunction below the root has a selector variable: 1 asks for the product of its arguments, 0 for the sum over all
+// their values, which is 1. A gate with several parents also has a variable for its value; where that is 0 it counts 1
+// minus the product.
+//
+// Each argument is thus tied to one selector by a table of its own, so the tables have far fewer variables. The price
+// is entries of -1, which lose digits.
 type products struct {
 	variables int
 	scopes    [][]int
 	tables    []elimination.Rounded
-	value     []int // by gate: the variable for its value, if it has several users
+	value     []int // by gate: the variable for its value, if it has several parents
 }
 
-func (p *products) variable() int {
+func (p *products) newVariable() int {
 	p.variables++
 	return p.variables - 1
 }
 
-// add a table over some variables. Bit i of the index is the value of the i-th.
+// add appends a table over some variables. Bit i of its index is the value of the i-th variable.
 func (p *products) add(table []float64, vars ...int) {
 	if len(vars) == 2 && vars[0] > vars[1] {
 		vars[0], vars[1] = vars[1], vars[0]
@@ -32,37 +33,33 @@ func (p *products) add(table []float64, vars ...int) {
 	p.scopes, p.tables = append(p.scopes, vars), append(p.tables, elimination.Rounded{Values: table})
 }
 
-// conjunctions gives the tree below a root with conjunctions and inputs alone.
-func (t *Tree) conjunctions(root Literal) (*Tree, Literal) {
+// asConjunctions returns the tree below a root, rebuilt from conjunctions and inputs alone.
+func (t *Tree) asConjunctions(root Literal) (*Tree, Literal) {
 	next := New()
-	next.chooses = false
-	or := func(a, b Literal) Literal { return next.And(a.Not(), b.Not()).Not() }
-	return next, t.rebuild(root, func(g *gate, args []Literal) Literal {
+	next.detectsIte = false
+	return next, t.rebuild([]Literal{root}, func(_ int, g *gate, args []Literal) Literal {
 		switch g.op {
-		case input:
-			return next.Input(g.input)
 		case either:
-			return or(next.And(args[0], args[1]), next.And(args[0].Not(), args[2]))
-		case all:
-			return next.And(args...)
+			return next.or(next.And(args[0], args[1]), next.And(args[0].Not(), args[2]))
+		case most:
+			return expandAtLeast(g.k, args, func(x, y, z Literal) Literal { return next.or(next.And(x, y), z) })
 		}
-		return counted(g.k, args, func(x, y, z Literal) Literal { return or(next.And(x, y), z) })
-	})
+		return next.copyGate(g, args)
+	})[0]
 }
 
-// newProducts makes the tables for a gate that is a conjunction, in a tree of conjunctions and
-// inputs alone.
+// newProducts makes the tables for a conjunction in a tree that asConjunctions has returned.
 func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 	p := &products{value: make([]int, len(t.gates))}
-	users := t.parents([]Literal{Literal(root << 1)})
+	users := t.parentCounts([]Literal{Literal(root << 1)})
 	asked, value := make([]int, len(t.gates)), p.value
 	for i, n := range users {
 		if g := &t.gates[i]; n > 0 && i != root {
 			if g.op == all {
-				asked[i] = p.variable()
+				asked[i] = p.newVariable()
 			}
 			if n > 1 {
-				value[i] = p.variable()
+				value[i] = p.newVariable()
 				if g.op == all {
 					p.add([]float64{1, 0, -1, 1}, value[i], asked[i])
 				} else {
@@ -75,8 +72,8 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 		if n == 0 || t.gates[i].op != all {
 			continue
 		}
-		// tie an argument: what it counts by the value of its variable where the product is asked for,
-		// as it always is of the root, and what where it is not and the variable is 1.
+		// tie links variable v of an argument to this gate. If the gate's product is asked for, as the root's always
+		// is, v counts where0 or where1 by its value. Otherwise it counts 1 or otherwise.
 		tie := func(v int, where0, where1, otherwise float64) {
 			if i == root {
 				p.add([]float64{where0, where1}, v)

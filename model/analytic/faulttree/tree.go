@@ -1,7 +1,6 @@
-// Package faulttree builds the decision diagrams of Boolean functions that are given
-// as gates: fault trees, and the structure functions of systems whose parts are up or
-// down. It simplifies the gates, takes them apart at their modules and looks for an
-// order of the variables in which the diagram stays small.
+// Package faulttree computes with Boolean functions that are given as gates: fault trees, and the structure functions
+// of systems of two-state parts. It simplifies the gates, finds modules and a variable order with a small decision
+// diagram, and otherwise uses variable elimination or bounds. METHODS.md describes the methods.
 package faulttree
 
 import (
@@ -11,15 +10,15 @@ import (
 	"nines/model/bdd"
 )
 
-// A Tree has gates over literals, no two of them alike. Its constructors simplify as
-// far as a look at a gate and its arguments tells.
+// A Tree is a set of gates without duplicates. Its constructors apply the simplifications that need only a gate and its
+// arguments.
 type Tree struct {
-	gates   []gate // arguments before their users
-	unique  map[string]Literal
-	chooses bool // a choice is one gate
+	gates      []gate // arguments before their users
+	unique     map[string]Literal
+	detectsIte bool // And recognises if-then-else patterns
 }
 
-// A Literal is the output of a gate, or its negation: then the lowest bit is set.
+// A Literal is the output of a gate or, if its lowest bit is set, the negation of that.
 type Literal uint32
 
 const (
@@ -36,27 +35,26 @@ func (l Literal) negated() bool { return l&1 != 0 }
 type operator uint8
 
 const (
-	truth  operator = iota
-	input           // of the tree
-	all             // of the arguments
-	most            // at least k of the arguments
-	either          // the second argument where the first holds, else the third
+	opConstant operator = iota // gate 0
+	input                      // an input of the tree
+	all                        // the conjunction of the arguments
+	most                       // at least k of the arguments
+	either                     // if the first argument then the second, else the third
 )
 
 type gate struct {
 	op    operator
-	k     int // of most
-	input int // its number
+	k     int // of an at-least gate
+	input int // the number of an input
 	args  []Literal
 }
 
 // New makes a tree without gates.
 func New() *Tree {
-	return &Tree{gates: make([]gate, 1), unique: map[string]Literal{}, chooses: true}
+	return &Tree{gates: make([]gate, 1), unique: map[string]Literal{}, detectsIte: true}
 }
 
-// add gives the gate like g. The order of arguments tells no gates apart
-// unless it matters.
+// add returns the existing gate that equals g, up to the order of commutative arguments, or adds g.
 func (t *Tree) add(g gate) Literal {
 	key := binary.AppendUvarint([]byte{byte(g.op)}, uint64(g.k))
 	key = binary.AppendUvarint(key, uint64(g.input))
@@ -77,12 +75,11 @@ func (t *Tree) add(g gate) Literal {
 	return l
 }
 
-// Input is the input of a number.
+// Input returns the literal of the input with this number.
 func (t *Tree) Input(in int) Literal { return t.add(gate{op: input, input: in}) }
 
-// And is the conjunction: without repetitions, false with an argument and its
-// negation, and with what the others imply left out of each (a and (a or b) is
-// a; a and (not a or b) is a and b).
+// And returns the conjunction of args. It removes constants and repetitions, and applies contradiction (a and not a),
+// absorption (a and (a or b) is a) and resolution (a and (not a or b) is a and b).
 func (t *Tree) And(args ...Literal) Literal {
 	var kept []Literal
 	seen := make(map[Literal]bool, len(args))
@@ -98,7 +95,7 @@ func (t *Tree) And(args ...Literal) Literal {
 	reduced := make([]Literal, 0, len(kept))
 	changed := false
 	for _, a := range kept {
-		r := t.under(a, seen)
+		r := t.simplifyOr(a, seen)
 		changed = changed || r != a
 		reduced = append(reduced, r)
 	}
@@ -110,16 +107,19 @@ func (t *Tree) And(args ...Literal) Literal {
 	case len(kept) == 1:
 		return kept[0]
 	}
-	if t.chooses {
-		if l, ok := t.choice(kept); ok {
+	if t.detectsIte {
+		if l, ok := t.matchIte(kept); ok {
 			return l
 		}
 	}
 	return t.add(gate{op: all, args: kept})
 }
 
-// under gives what is left of a disjunction where other literals hold.
-func (t *Tree) under(l Literal, holds map[Literal]bool) Literal {
+// or returns the disjunction of two literals.
+func (t *Tree) or(a, b Literal) Literal { return t.And(a.Not(), b.Not()).Not() }
+
+// simplifyOr simplifies l, if it is a disjunction, given that the literals in holds are true.
+func (t *Tree) simplifyOr(l Literal, holds map[Literal]bool) Literal {
 	g := &t.gates[l.gate()]
 	if !l.negated() || g.op != all {
 		return l
@@ -139,9 +139,8 @@ func (t *Tree) under(l Literal, holds map[Literal]bool) Literal {
 	return t.And(open...).Not()
 }
 
-// choice recognizes (not x or y) and (x or z): y where x holds, else z. An
-// exclusive disjunction is one of them.
-func (t *Tree) choice(args []Literal) (Literal, bool) {
+// matchIte recognises (not x or y) and (x or z) as "if x then y else z". Exclusive or is a special case.
+func (t *Tree) matchIte(args []Literal) (Literal, bool) {
 	if len(args) != 2 || !args[0].negated() || !args[1].negated() {
 		return no, false
 	}
@@ -159,7 +158,7 @@ func (t *Tree) choice(args []Literal) (Literal, bool) {
 	return no, false
 }
 
-// ite is y where x holds and z elsewhere.
+// ite returns "if x then y else z".
 func (t *Tree) ite(x, y, z Literal) Literal {
 	if x.negated() {
 		x, y, z = x.Not(), z, y
@@ -170,7 +169,7 @@ func (t *Tree) ite(x, y, z Literal) Literal {
 	case y == z:
 		return y
 	case y == yes || y == x:
-		return t.And(x.Not(), z.Not()).Not()
+		return t.or(x, z)
 	case y == no || y == x.Not():
 		return t.And(x.Not(), z)
 	case z == no || z == x:
@@ -186,7 +185,7 @@ func (t *Tree) ite(x, y, z Literal) Literal {
 	return t.add(gate{op: either, args: []Literal{x, y, z}}) ^ sign
 }
 
-// AtLeast is whether k of the arguments hold.
+// AtLeast returns the literal for "at least k of args are true".
 func (t *Tree) AtLeast(k int, args []Literal) Literal {
 	var open []Literal
 	for _, a := range args {
@@ -214,8 +213,8 @@ func (t *Tree) AtLeast(k int, args []Literal) Literal {
 	return t.add(gate{op: most, k: k, args: open})
 }
 
-// parents counts the arguments that each gate is, and the roots.
-func (t *Tree) parents(roots []Literal) []int {
+// parentCounts counts how often each gate is a root, or an argument of a gate below the roots.
+func (t *Tree) parentCounts(roots []Literal) []int {
 	count := make([]int, len(t.gates))
 	for _, r := range roots {
 		count[r.gate()]++
@@ -230,9 +229,9 @@ func (t *Tree) parents(roots []Literal) []int {
 	return count
 }
 
-// rises says of each input that a root depends on with which of its values the root can
-// become true: bit 0 with yes, bit 1 with no.
-func (t *Tree) rises(root Literal) map[int]uint8 {
+// polarities returns, for each input that a root depends on, how it occurs: bit 0 is set if it occurs positively, bit 1
+// if negated.
+func (t *Tree) polarities(root Literal) map[int]uint8 {
 	signs, found := make([]uint8, len(t.gates)), map[int]uint8{}
 	signs[root.gate()] = 1 << (root & 1)
 	for i, s := range slices.Backward(signs) {
@@ -254,35 +253,58 @@ func (t *Tree) rises(root Literal) map[int]uint8 {
 	return found
 }
 
-// edges counts the arguments below the roots.
-func (t *Tree) edges(roots []Literal) int {
+// edgeCount counts the roots and the arguments of the gates below them.
+func (t *Tree) edgeCount(roots []Literal) int {
 	total := 0
-	for _, n := range t.parents(roots) {
+	for _, n := range t.parentCounts(roots) {
 		total += n
 	}
 	return total
 }
 
-const mostRounds = 20 // keeps the time linear in the edges
+const maxSimplifyRounds = 20 // keeps the time linear in the edges
 
-// Simplify builds the gates below some literals again until that takes nothing more
-// from them, and gives the literals in the new tree. Literals that are known where they
-// are used are replaced, and conjunctions that serve one other alone are taken into it.
+// rebuild maps the gates below the roots to new literals, from the bottom up, and returns those of the roots. build is
+// given the index of a gate, the gate, and the new literals of its arguments.
+func (t *Tree) rebuild(roots []Literal, build func(i int, g *gate, args []Literal) Literal) []Literal {
+	built := make([]Literal, len(t.gates))
+	mapped := func(old []Literal) []Literal {
+		literals := make([]Literal, len(old))
+		for k, l := range old {
+			literals[k] = built[l.gate()] ^ l&1
+		}
+		return literals
+	}
+	for i, parents := range t.parentCounts(roots) {
+		if i > 0 && parents > 0 {
+			built[i] = build(i, &t.gates[i], mapped(t.gates[i].args))
+		}
+	}
+	return mapped(roots)
+}
+
+// copyGate returns a gate of the same kind as g, which belongs to another tree, over args.
+func (t *Tree) copyGate(g *gate, args []Literal) Literal {
+	switch g.op {
+	case input:
+		return t.Input(g.input)
+	case most:
+		return t.AtLeast(g.k, args)
+	case either:
+		return t.ite(args[0], args[1], args[2])
+	}
+	return t.And(args...)
+}
+
+// Simplify rebuilds the gates below the roots until the tree stops shrinking, and returns the new tree and roots. It
+// replaces implied literals by constants, and merges a conjunction into its only parent if that is a conjunction too.
 func (t *Tree) Simplify(roots []Literal) (*Tree, []Literal) {
-	for range mostRounds {
-		edges := t.edges(roots)
-		parents, implied := t.parents(roots), t.implied(roots)
-		next := New()
-		now := make([]Literal, len(t.gates))
-		follow := func(l Literal) Literal { return now[l.gate()] ^ l&1 }
-		for i := 1; i < len(t.gates); i++ {
-			g := &t.gates[i]
-			if parents[i] == 0 {
-				continue
-			}
+	for range maxSimplifyRounds {
+		next, edges, parents, implied := New(), t.edgeCount(roots), t.parentCounts(roots), t.implied(roots)
+		roots = t.rebuild(roots, func(i int, g *gate, rebuilt []Literal) Literal {
 			var args []Literal
-			for _, a := range g.args {
-				b := follow(a)
+			for k, a := range g.args {
+				b := rebuilt[k]
 				if _, holds := slices.BinarySearch(implied[i], a); holds {
 					b = yes
 				} else if _, fails := slices.BinarySearch(implied[i], a.Not()); fails {
@@ -294,50 +316,41 @@ func (t *Tree) Simplify(roots []Literal) (*Tree, []Literal) {
 					args = append(args, b)
 				}
 			}
-			switch g.op {
-			case input:
-				now[i] = next.Input(g.input)
-			case most:
-				now[i] = next.AtLeast(g.k, args)
-			case either:
-				now[i] = next.ite(args[0], args[1], args[2])
-			default:
-				now[i] = next.And(args...)
-			}
-		}
-		roots = slices.Clone(roots)
-		for i, r := range roots {
-			roots[i] = follow(r)
-		}
-		if t = next; t.edges(roots) >= edges {
+			return next.copyGate(g, args)
+		})
+		if t = next; t.edgeCount(roots) >= edges {
 			break
 		}
 	}
 	return t, roots
 }
 
-// Functions builds the functions of literals, where of says what the inputs are. What
-// is needed no more is given up on the way, so that it does not count as part
-// of the diagram.
+// Functions builds the literals as functions in m, where of gives the function of each input. Intermediate results are
+// released as soon as they are no longer needed, so that they do not count against the node limit.
 func (t *Tree) Functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd.Ref) []bdd.Ref {
 	found, _ := t.functions(m, wanted, of)
 	return found
 }
 
-// functions also says how many gates are built when the manager meets a limit.
+// functions is Functions that also returns how many gates it built before the manager reached a limit.
 func (t *Tree) functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd.Ref) (found []bdd.Ref, built int) {
-	left := t.parents(wanted)
+	left := t.parentCounts(wanted)
 	functions := make([]bdd.Ref, len(t.gates))
+	refs := func(literals []Literal) []bdd.Ref {
+		fs := make([]bdd.Ref, len(literals))
+		for k, l := range literals {
+			if fs[k] = functions[l.gate()]; l.negated() {
+				fs[k] = fs[k].Not()
+			}
+		}
+		return fs
+	}
 	for i := range t.gates {
 		g := &t.gates[i]
-		if m.Err() != nil || g.op == truth || left[i] == 0 {
+		if m.Err() != nil || g.op == opConstant || left[i] == 0 {
 			continue
 		}
-		args := make([]bdd.Ref, len(g.args))
-		for k, a := range g.args {
-			args[k] = valueOf(a, functions)
-		}
-		switch g.op {
+		switch args := refs(g.args); g.op {
 		case input:
 			functions[i] = of(g.input)
 		case most:
@@ -356,16 +369,5 @@ func (t *Tree) functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd
 		}
 		m.Collect()
 	}
-	found = make([]bdd.Ref, len(wanted))
-	for i, l := range wanted {
-		found[i] = valueOf(l, functions)
-	}
-	return found, built
-}
-
-func valueOf(l Literal, functions []bdd.Ref) bdd.Ref {
-	if l.negated() {
-		return functions[l.gate()].Not()
-	}
-	return functions[l.gate()]
+	return refs(wanted), built
 }

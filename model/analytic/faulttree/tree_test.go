@@ -122,9 +122,9 @@ func TestSimplify(t *testing.T) {
 					}
 				}
 			}
-			edges := c.edges(roots)
+			edges := c.edgeCount(roots)
 			c, roots = c.Simplify(roots)
-			if c.edges(roots) < edges {
+			if c.edgeCount(roots) < edges {
 				smaller++
 			}
 		}
@@ -173,7 +173,7 @@ func TestSimplified(t *testing.T) {
 	deep := c.And(a, or(b, c.And(d, or(e, c.And(a, in[4])))))
 	next, roots := c.Simplify([]Literal{deep})
 	inputs := map[int]int{}
-	for i, n := range next.parents(roots) {
+	for i, n := range next.parentCounts(roots) {
 		if next.gates[i].op == input {
 			inputs[next.gates[i].input] += n
 		}

@@ -10,46 +10,47 @@ import (
 	"nines/model/dist"
 )
 
-// An Inspected is the long run of a part whose failures are found at fixed dates, whatever its laws. Its repair
-// begins at one of them, so what happens from one repair to the next is independent of all before. With R the
-// repair, X the life after it and T the time between two dates, the next repair begins at the first date after
-// R + X. So at the time s after a date the part fails with the density, has failed since, and is in repair with the probabilities
+// An Inspected is a part with any laws whose failures are only found by periodic inspections. Every repair begins at an
+// inspection, so the starts of repairs are renewal points. With R the repair time, X the life after it and T the
+// inspection interval, the next repair begins at the first inspection after R + X. At the time s after an inspection,
+// the failure density, the probability of a hidden failure and the probability of being in repair are
 //
 //	1/C Σ h(nT + s)        1/C ∫ Σ h(nT + v) dv, v from 0 to s        1/C Σ P(R > nT + s)        n = 0, 1, ...
 //
-// h the density of R + X and C the mean number of periods from one repair to the next (renewal-reward; Ross,
+// where h is the density of R + X and C the mean number of intervals from one repair to the next (renewal-reward; Ross,
 // Stochastic Processes, 1996, ch. 3).
 type Inspected struct {
 	Mean [3]float64 // probability that the part is up, has failed unnoticed, and is in repair
 
-	life, repair  dist.Law
-	every, cycles float64                 // s; 1/C
-	lives         *mesh                   // from a date on
-	density       func(t float64) float64 // h
-	ended         func(t float64) float64 // P(R + X <= t)
-	failing       *table                  // Σ h, from one date to the next
-	failed        *integral               // of that
-	sums          sync.Map                // of int: *sumRule
+	life, repair                 dist.Law
+	interval, repairsPerInterval float64                 // T in s, and 1/C
+	cycleMesh                    *mesh                   // covers the range of R + X
+	cycleDensity                 func(t float64) float64 // h
+	cycleCDF                     func(t float64) float64 // P(R + X <= t)
+	failureDensity               *table                  // Σ h(nT + s), for s within one interval
+	failedSince                  func(s float64) float64 // the integral of failureDensity
+	sumRules                     sync.Map                // *sumRule, by the number of terms
 }
 
 const (
-	leastUp = 1e-4 // availability for which an Inspected has enough digits
-	offOne  = 1e-7 // of the integral of h
+	minAvailability  = 1e-4 // below this availability an Inspected loses too many digits
+	densityTolerance = 1e-7 // how far the integral of h may be from 1
 )
 
-// NewInspected gives nil for laws that it is not good for.
+// NewInspected solves a part that is inspected every so many seconds. It returns nil for a discrete life, or where it
+// cannot reach its accuracy.
 func NewInspected(life, repair dist.Law, every float64) *Inspected {
-	if discrete(life) {
+	if isDiscrete(life) {
 		return nil
 	}
 	const tail = 1e-18
-	r := &Inspected{life: life, repair: repair, every: every, density: life.Density}
-	smooth := [2][]float64{} // between these are the two densities
+	r := &Inspected{life: life, repair: repair, interval: every, cycleDensity: life.Density}
+	smooth := [2][]float64{} // the densities of life and repair are smooth between these times
 	for i, l := range [...]dist.Law{life, repair} {
 		smooth[i] = dist.Breaks(l)
 		if begin := l.Quantile(0); math.IsInf(l.Density(begin), 1) {
 			end := l.SurvivalQuantile(tail)
-			for x := end; x > shortestPanel*end; x /= meshRatio {
+			for x := end; x > shortestPanel*end; x /= maxPanelRatio {
 				smooth[i] = append(smooth[i], begin+x)
 			}
 		}
@@ -62,63 +63,52 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 			}
 		}
 	}
-	r.lives = newMesh(panels(life.SurvivalQuantile(tail)+repair.SurvivalQuantile(tail), meshRatio, math.Inf(1), breaks))
+	r.cycleMesh = newMesh(panels(life.SurvivalQuantile(tail)+repair.SurvivalQuantile(tail), maxPanelRatio, math.Inf(1), breaks))
 	for i := range breaks {
 		breaks[i] = math.Mod(breaks[i], every)
 	}
-	period := newMesh(panels(every, meshRatio, every/4, breaks))
-	if len(r.lives.ends) > mostPanels || len(period.ends) > mostPanels {
+	period := newMesh(panels(every, maxPanelRatio, every/4, breaks))
+	if len(r.cycleMesh.ends) > maxPanels || len(period.ends) > maxPanels {
 		return nil
 	}
-	if discrete(repair) {
-		r.density, r.ended = r.afterRepair(life.Density), r.afterRepair(life.CDF)
+	if isDiscrete(repair) {
+		r.cycleDensity, r.cycleCDF = delayed(life.Density, repair), delayed(life.CDF, repair)
 	} else {
-		r.density = r.lives.convolutions(life.Density, repair.Density)[0].at
-		r.ended = r.lives.tabulate(r.lives.integral(r.density).at).at
+		r.cycleDensity = r.cycleMesh.convolutions(life.Density, repair.Density)[0].at
+		r.cycleCDF = r.cycleMesh.tabulate(r.cycleMesh.integral(r.cycleDensity)).at
 	}
-	r.failing = period.tabulate(func(s float64) float64 { return r.sum(r.density, s) })
-	r.failed = period.integral(r.failing.at)
-	r.Mean = [3]float64{life.Mean(), period.integral(r.failed.at).at(every), repair.Mean()}
+	r.failureDensity = period.tabulate(func(s float64) float64 { return r.sumOverDates(r.cycleDensity, s) })
+	r.failedSince = period.integral(r.failureDensity.at)
+	r.Mean = [3]float64{life.Mean(), period.integral(r.failedSince)(every), repair.Mean()}
 	cycle := r.Mean[0] + r.Mean[1] + r.Mean[2]
-	r.cycles = every / cycle
-	if scaled(r.Mean[:], 1/cycle); !(math.Abs(r.failed.at(every)-1) <= offOne) || r.Mean[0] < leastUp {
+	r.repairsPerInterval = every / cycle
+	if scaled(r.Mean[:], 1/cycle); !(math.Abs(r.failedSince(every)-1) <= densityTolerance) || r.Mean[0] < minAvailability {
 		return nil
 	}
 	return r
 }
 
-// afterRepair is the mean of f over how long the part is back at an age, where repairs take one of some times.
-func (r *Inspected) afterRepair(f func(age float64) float64) func(t float64) float64 {
-	times := dist.Breaks(r.repair)
-	return func(t float64) float64 {
-		sum := 0.0
-		for _, d := range times {
-			if d < t {
-				sum += f(t - d)
-			}
-		}
-		return sum / float64(len(times))
-	}
-}
-
-// FromStart gives the same probabilities of a part that is as new at 0 and inspected for the first time at first, at any time t right before
-// what happens then, and if that is wanted how often per second it fails. With u(k) the probability that a repair begins at date k, which
-// is at d(k), it has failed in (a, b] between two dates with the probability P(a < X <= b) + Σ u(k) P(a < d(k) + R + X <= b), and is in repair with Σ u(k) P(d(k) + R > t).
+// FromStart follows a part that is new at time 0 and first inspected at first. The returned function gives the
+// probabilities of up, hidden failure and repair just before t and, if rate is set, the failure intensity.
+//
+// Let u(k) be the probability that a repair begins at the k-th inspection d(k). The part fails within (a, b], between
+// two inspections, with probability P(a < X <= b) + Σ u(k) P(a < d(k) + R + X <= b), and it is in repair with
+// probability Σ u(k) P(d(k) + R > t).
 func (r *Inspected) FromStart(first float64) func(t float64, rate bool) (p [3]float64, fails float64) {
-	end := r.lives.ends[len(r.lives.ends)-1]
-	var begun, before []float64 // u, and for each date the sum of u(k) P(R + X <= ...) over all before
+	end := r.cycleMesh.ends[len(r.cycleMesh.ends)-1]
+	var begun, before []float64 // by inspection j: u(j), and Σ u(k) P(d(k) + R + X <= d(j)) over k < j
 	sum := func(t float64, dates int) float64 {
 		total := 0.0
 		for k, u := range begun[:dates] {
-			total += u * r.ended(min(end, t-first-float64(k)*r.every))
+			total += u * r.cycleCDF(min(end, t-first-float64(k)*r.interval))
 		}
 		return total
 	}
-	failed := func(t float64, dates int) float64 { // since the last of so many dates
+	failed := func(t float64, dates int) float64 { // probability of a failure between the last of so many inspections and t
 		if dates == 0 {
 			return r.life.CDF(t)
 		}
-		last := first + float64(dates-1)*r.every
+		last := first + float64(dates-1)*r.interval
 		p := r.life.CDF(t) - r.life.CDF(last)
 		if r.life.Survival(last) < 0.5 {
 			p = r.life.Survival(last) - r.life.Survival(t)
@@ -126,16 +116,16 @@ func (r *Inspected) FromStart(first float64) func(t float64, rate bool) (p [3]fl
 		return max(0, p+sum(t, dates)-before[dates-1])
 	}
 	return func(t float64, rate bool) (p [3]float64, fails float64) {
-		dates := max(0, int(math.Ceil((t-first)/r.every-1e-12)))
+		dates := max(0, int(math.Ceil((t-first)/r.interval-1e-12)))
 		for k := len(begun); k < dates; k++ {
-			date := first + float64(k)*r.every
+			date := first + float64(k)*r.interval
 			u := failed(date, k)
 			before = append(before, sum(date, k))
 			begun = append(begun, u)
 		}
 		p[1] = failed(t, dates)
 		for k := dates - 1; k >= 0; k-- {
-			left := r.repair.Survival((t - first - float64(k)*r.every) * (1 - 1e-12))
+			left := r.repair.Survival((t - first - float64(k)*r.interval) * (1 - 1e-12))
 			if p[2] += begun[k] * left; left < 1e-20 {
 				break
 			}
@@ -144,8 +134,8 @@ func (r *Inspected) FromStart(first float64) func(t float64, rate bool) (p [3]fl
 		if rate {
 			fails = r.life.Density(t)
 			for k, u := range begun[:dates] {
-				if since := t - first - float64(k)*r.every; since < end {
-					fails += u * r.density(since)
+				if since := t - first - float64(k)*r.interval; since < end {
+					fails += u * r.cycleDensity(since)
 				}
 			}
 		}
@@ -153,24 +143,24 @@ func (r *Inspected) FromStart(first float64) func(t float64, rate bool) (p [3]fl
 	}
 }
 
-// At gives the same probabilities right before a time since a date, up to the next, and how often per second the part fails
-// and is repaired then, but for Ends.
+// At returns the long-run probabilities of up, hidden failure and repair just before the time s after an inspection,
+// and the intensities of failure and recovery. Recoveries at fixed times are listed by Ends instead.
 func (r *Inspected) At(s float64) (p [3]float64, fails, recovers float64) {
 	s -= 1e-12 * s
-	p[1], p[2] = r.cycles*r.failed.at(s), r.cycles*r.sum(r.repair.Survival, s)
+	p[1], p[2] = r.repairsPerInterval*r.failedSince(s), r.repairsPerInterval*r.sumOverDates(r.repair.Survival, s)
 	p[0] = max(0, 1-p[1]-p[2])
-	return p, r.cycles * r.failing.at(s), r.cycles * r.sum(r.repair.Density, s)
+	return p, r.repairsPerInterval * r.failureDensity.at(s), r.repairsPerInterval * r.sumOverDates(r.repair.Density, s)
 }
 
-// An End is a moment at which repairs end, as they take a fixed time or one of some samples.
+// An End is a time at which repairs with a discrete law finish.
 type End struct {
-	After float64 // s; since a date, up to the next
-	Share float64 // of the repairs that go on then
+	After float64 // s after an inspection, at most one interval
+	Share float64 // of the repairs in progress at that time
 }
 
-// Ends lists them.
+// Ends lists the ends of repairs within one interval; it is nil unless the repair law is discrete.
 func (r *Inspected) Ends() []End {
-	if !discrete(r.repair) {
+	if !isDiscrete(r.repair) {
 		return nil
 	}
 	var ends []End
@@ -179,52 +169,52 @@ func (r *Inspected) Ends() []End {
 		if d == 0 {
 			continue
 		}
-		after := math.Mod(d, r.every)
+		after := math.Mod(d, r.interval)
 		if after == 0 {
-			after = r.every
+			after = r.interval
 		}
 		i := slices.IndexFunc(ends, func(e End) bool { return e.After == after })
 		if i < 0 {
 			i, ends = len(ends), append(ends, End{After: after})
 		}
-		ends[i].Share += r.cycles / float64(len(times))
+		ends[i].Share += r.repairsPerInterval / float64(len(times))
 	}
 	for i := range ends {
-		p, _, _ := r.At(ends[i].After)
-		if ends[i].Share /= p[2]; ends[i].Share > 1-1e-9 { // all of them
+		p, _, _ := r.At(ends[i].After)                     // all repairs, up to rounding
+		if ends[i].Share /= p[2]; ends[i].Share > 1-1e-9 { // all repairs, up to rounding
 			ends[i].Share = 1
 		}
 	}
 	return ends
 }
 
-// sum is that of f at the times first + nT, n = 0, 1, ..., as long as a life may last, of f that is smooth on
-// the panels of that.
-func (r *Inspected) sum(f func(float64) float64, first float64) float64 {
-	sum, n := 0.0, 0 // those up to the begin of the panel
-	for _, end := range r.lives.ends[1:] {
-		next := max(n, int(math.Floor((end-first)/r.every))+1)
+// sumOverDates adds f(first + nT) for n = 0, 1, ... over the range of R + X. f must be smooth on the panels of
+// cycleMesh.
+func (r *Inspected) sumOverDates(f func(float64) float64, first float64) float64 {
+	sum, n := 0.0, 0 // n terms lie before the current panel
+	for _, end := range r.cycleMesh.ends[1:] {
+		next := max(n, int(math.Floor((end-first)/r.interval))+1)
 		if next-n <= meshPoints {
 			for ; n < next; n++ {
-				sum += f(first + float64(n)*r.every)
+				sum += f(first + float64(n)*r.interval)
 			}
 			continue
 		}
-		rule, known := r.sums.Load(next - n)
+		rule, known := r.sumRules.Load(next - n)
 		if !known {
 			rule = newSumRule(next - n)
-			r.sums.Store(next-n, rule)
+			r.sumRules.Store(next-n, rule)
 		}
 		for _, x := range rule.(*sumRule) {
-			sum += x.weight * f(first+(float64(n)+x.at)*r.every)
+			sum += x.weight * f(first+(float64(n)+x.at)*r.interval)
 		}
 		n = next
 	}
 	return sum
 }
 
-// A sumRule is the Gaussian quadrature for sums over 0, 1, ..., n-1, of which the orthogonal polynomials are those of
-// Chebyshev for equidistant points (Gautschi, Orthogonal Polynomials, 2004, sec. 1.5.2).
+// A sumRule is the Gaussian quadrature for sums over 0, 1, ..., n-1. Its orthogonal polynomials are the discrete
+// Chebyshev polynomials (Gautschi, Orthogonal Polynomials, 2004, sec. 1.5.2).
 type sumRule [meshPoints]struct{ at, weight float64 }
 
 func newSumRule(count int) *sumRule {

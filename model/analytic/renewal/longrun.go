@@ -5,14 +5,13 @@ import (
 	"nines/model/dist"
 )
 
-// A Process is the long-run behaviour of something that passes between states:
-// the probability of each and how often it passes from one to another.
+// A Process is the long run of a stochastic process: the probability of each state and the frequency of each move.
 type Process struct {
 	Pi    []float64
 	Moves []Move
 }
 
-// A Move is the passage between two states, so many times per second.
+// A Move is a transition between two states, with its frequency per second.
 type Move struct {
 	From, To int
 	Rate     float64
@@ -42,21 +41,21 @@ func LongRun(a *model.Automaton) Process {
 		race := dist.Race(a.States[i].Laws())
 		stays[i] = visits[i] * race.Mean
 		cycle += stays[i]
-		_, lasting := stay(a, i)
+		_, lasting := sojournChances(a, i)
 		for j, c := range clocks {
 			if c.To > i {
 				visits[c.To] += visits[i] * race.Win[j]
 			}
 			to, rate := c.To, visits[i]*lasting*race.Win[j]
 			for {
-				fleeting, lasting := stay(a, to)
+				fleeting, lasting := sojournChances(a, to)
 				if ends := rate * lasting; ends > 0 && i != to {
 					moves = append(moves, Move{i, to, ends})
 				}
 				if rate *= fleeting; !(rate > 0) {
 					break
 				}
-				to = a.States[to].Clocks[0].To // a visit that takes no time is none
+				to = a.States[to].Clocks[0].To // pass through a state of zero duration
 			}
 		}
 	}
@@ -69,9 +68,9 @@ func LongRun(a *model.Automaton) Process {
 	return Process{scaled(stays, 1/cycle), moves}
 }
 
-// stay gives the probabilities that a visit to a state takes no time and that
-// it takes some. A part that is fully operational never fails at once.
-func stay(a *model.Automaton, state int) (fleeting, lasting float64) {
+// sojournChances returns the probabilities that a visit to a state takes no time and that it takes some. A fully
+// operational part never fails at once.
+func sojournChances(a *model.Automaton, state int) (fleeting, lasting float64) {
 	clocks := a.States[state].Clocks
 	if state == 0 || len(clocks) == 0 {
 		return 0, 1

@@ -5,48 +5,44 @@ import (
 	"slices"
 	"sort"
 
+	"nines/model/dist"
+
 	"gonum.org/v1/gonum/integrate/quad"
 )
 
-// A mesh divides [0, end] into panels, on each of which a smooth function is
-// known by its values at a few nodes: the polynomial through them, in the
-// logarithm of time where a panel begins above 0 (interpolation at Chebyshev
-// points: Berrut, Trefethen, SIAM Review 46, 2004).
+// A mesh divides [0, end] into panels. On each panel a smooth function is represented by its interpolating polynomial
+// at Chebyshev points (Berrut, Trefethen, SIAM Review 46, 2004). The variable is the time on the first panel, and its
+// logarithm on all others.
 type mesh struct {
-	ends   []float64 // of the panels, from 0
-	logs   []float64 // of the ratio of the ends of each panel
-	nodes  []float64 // in (0, 1), the same for each panel
-	signs  []float64 // barycentric weights
-	points []float64 // of the quadrature, in (0, 1)
-	shares []float64
+	ends      []float64 // of the panels, starting with 0
+	logRatios []float64 // by panel: log(end / begin)
 }
 
 const (
-	meshNodes     = 14
-	meshPoints    = 16
-	meshRatio     = 4.0 // at most, of the end of a panel to its begin
-	mostPanels    = 160
-	shortestPanel = 1e-18 // of the end; breaks before it make no difference
+	meshNodes     = 14  // interpolation nodes on a panel
+	meshPoints    = 16  // quadrature points on a panel
+	maxPanelRatio = 4.0 // of the end of a panel to its begin
+	maxPanels     = 160
+	shortestPanel = 1e-18 // relative to the end of the mesh; earlier breaks are ignored
 )
 
-// newMesh is that of some panels.
+// The Gauss-Legendre rule on [0, 1].
+var gaussPoints, gaussWeights = legendre(meshPoints)
+
+// chebyshevNode returns the j-th interpolation node, in (0, 1).
+func chebyshevNode(j int) float64 { return (1 - math.Cos((2*float64(j)+1)*math.Pi/(2*meshNodes))) / 2 }
+
+// newMesh returns the mesh whose panels have these ends.
 func newMesh(ends []float64) *mesh {
 	m := &mesh{ends: ends}
-	for i, end := range m.ends[1:] {
-		m.logs = append(m.logs, math.Log(end/m.ends[i]))
-	}
-	m.points, m.shares = legendre(meshPoints)
-	for j := range meshNodes { // Chebyshev points and their barycentric weights
-		angle := (2*float64(j) + 1) * math.Pi / (2 * meshNodes)
-		m.nodes = append(m.nodes, (1-math.Cos(angle))/2)
-		m.signs = append(m.signs, math.Sin(angle)*float64(1-2*(j%2)))
+	for i, end := range ends[1:] {
+		m.logRatios = append(m.logRatios, math.Log(end/ends[i]))
 	}
 	return m
 }
 
-// panels divides [0, end] at some times and further, so that no panel is longer
-// than widest nor, but for the first, than its begin times ratio - 1. It stops at
-// mostPanels.
+// panels divides [0, end] at the breaks, and further so that each panel but the first is at most widest long and ends
+// at most ratio times later than it begins. It stops subdividing at maxPanels.
 func panels(end, ratio, widest float64, breaks []float64) []float64 {
 	ends := []float64{0}
 	breaks = append(slices.Clone(breaks), end)
@@ -56,13 +52,13 @@ func panels(end, ratio, widest float64, breaks []float64) []float64 {
 		if b > end || b <= from*(1+1e-9) || b < shortestPanel*end {
 			continue
 		}
-		for next := min(from*ratio, from+widest); from > 0 && next*(1+1e-9) < b && len(ends) <= mostPanels; next = min(from*ratio, from+widest) {
+		for next := min(from*ratio, from+widest); from > 0 && next*(1+1e-9) < b && len(ends) <= maxPanels; next = min(from*ratio, from+widest) {
 			ends = append(ends, next)
 			from = next
 		}
 		ends = append(ends, b)
 	}
-	ends[len(ends)-1] = end // or next to it
+	ends[len(ends)-1] = end // the last break may be just short of it
 	return ends
 }
 
@@ -76,40 +72,23 @@ func legendre(n int) (points, weights []float64) {
 	return points, weights
 }
 
-// time of a place of a panel, from 0 to 1.
+// time converts a relative place in a panel, from 0 to 1, to a time.
 func (m *mesh) time(panel int, place float64) float64 {
 	a, b := m.ends[panel], m.ends[panel+1]
 	if a == 0 {
 		return place * b
 	}
-	return a * math.Exp(place*m.logs[panel])
+	return a * math.Exp(place*m.logRatios[panel])
 }
 
-// locate gives the panel of a time and its place there.
+// locate is the inverse of time.
 func (m *mesh) locate(t float64) (panel int, place float64) {
 	panel = min(max(sort.SearchFloat64s(m.ends, t)-1, 0), len(m.ends)-2)
 	a, b := m.ends[panel], m.ends[panel+1]
 	if a == 0 {
 		return panel, t / b
 	}
-	return panel, math.Log(t/a) / m.logs[panel]
-}
-
-// barycentric gives the weights of the nodes for the value at a place of a panel.
-func (m *mesh) barycentric(place float64, dst *[meshNodes]float64) {
-	sum := 0.0
-	for j, x := range m.nodes {
-		if place == x {
-			*dst = [meshNodes]float64{}
-			dst[j] = 1
-			return
-		}
-		dst[j] = m.signs[j] / (place - x)
-		sum += dst[j]
-	}
-	for j := range dst {
-		dst[j] /= sum
-	}
+	return panel, math.Log(t/a) / m.logRatios[panel]
 }
 
 // A table holds a function by its Chebyshev coefficients on each panel.
@@ -118,20 +97,23 @@ type table struct {
 	panels [][meshNodes]float64
 }
 
-// tabulate evaluates a function at the nodes.
+// newTable returns the zero function.
+func (m *mesh) newTable() *table { return &table{m, make([][meshNodes]float64, len(m.logRatios))} }
+
+// tabulate interpolates a function.
 func (m *mesh) tabulate(f func(t float64) float64) *table {
-	tab := &table{mesh: m, panels: make([][meshNodes]float64, len(m.ends)-1)}
+	tab := m.newTable()
 	for p := range tab.panels {
 		var values [meshNodes]float64
-		for j, x := range m.nodes {
-			values[j] = f(m.time(p, x))
+		for j := range values {
+			values[j] = f(m.time(p, chebyshevNode(j)))
 		}
 		tab.set(p, values)
 	}
 	return tab
 }
 
-// set gives the function its values at the nodes of a panel.
+// set computes the coefficients of a panel from the values at its nodes.
 func (tab *table) set(panel int, values [meshNodes]float64) {
 	for k := range values {
 		sum := 0.0
@@ -143,7 +125,7 @@ func (tab *table) set(panel int, values [meshNodes]float64) {
 	tab.panels[panel][0] /= 2
 }
 
-// at is the function at a time, by Clenshaw's recurrence.
+// at evaluates the function, by Clenshaw's recurrence.
 func (tab *table) at(t float64) float64 {
 	panel, place := tab.locate(t)
 	c, x := &tab.panels[panel], 2*place-1
@@ -154,63 +136,45 @@ func (tab *table) at(t float64) float64 {
 	return c[0] + x*b1 - b2
 }
 
-// fold calls visit for the points of a quadrature of integrals over u from 0 to
-// t of functions of u and of t-u that are smooth on the panels.
-func (m *mesh) fold(t float64, visit func(u, rest, share float64)) {
-	var early, late []float64 // ends of pieces, by u up to t/2 and by t-u from there
+// convolve visits the points of a quadrature for ∫ f(u) g(t-u) du over [0, t], where f and g are smooth on the panels.
+// Both halves of the range are measured from their outer ends, so that small u and small t-u keep their digits.
+func (m *mesh) convolve(t float64, visit func(u, rest, weight float64)) {
+	ends := []float64{t / 2}
 	for _, end := range m.ends {
-		switch {
-		case end <= t/2:
-			early, late = append(early, end), append(late, end)
-		case end < t:
-			early, late = append(early, t-end), append(late, t-end)
+		if end < t {
+			ends = append(ends, min(end, t-end))
 		}
 	}
-	for _, side := range [...]struct {
-		ends     []float64
-		mirrored bool
-	}{{early, false}, {late, true}} {
-		ends := append(side.ends, t/2)
-		slices.Sort(ends)
-		for i := range len(ends) - 1 {
-			a, b := ends[i], ends[i+1]
-			if b-a <= 1e-15*b {
-				continue
-			}
-			for k, x := range m.points {
-				near := a + (b-a)*x
-				if side.mirrored {
-					visit(t-near, near, (b-a)*m.shares[k])
-				} else {
-					visit(near, t-near, (b-a)*m.shares[k])
-				}
+	slices.Sort(ends)
+	for i, b := range ends[1:] {
+		if a := ends[i]; b-a > 1e-15*b {
+			for k, x := range gaussPoints {
+				near, weight := a+(b-a)*x, (b-a)*gaussWeights[k]
+				visit(near, t-near, weight)
+				visit(t-near, near, weight)
 			}
 		}
 	}
 }
 
-// convolutions tabulates, for each function g, the integral of f(u) g(t-u) over u from 0 to t. What f is at a point is worked out once for
-// all of them.
+// convolutions tabulates the convolution of f with each of gs, evaluating f only once at each point.
 func (m *mesh) convolutions(f func(float64) float64, gs ...func(float64) float64) []*table {
 	tables := make([]*table, len(gs))
 	for i := range tables {
-		tables[i] = &table{mesh: m, panels: make([][meshNodes]float64, len(m.ends)-1)}
+		tables[i] = m.newTable()
 	}
-	sums := make([][meshNodes]float64, len(gs))
-	for p := range len(m.ends) - 1 {
-		clear(sums)
-		for j, x := range m.nodes {
-			m.fold(m.time(p, x), func(u, rest, share float64) {
+	for p := range m.logRatios {
+		sums := make([][meshNodes]float64, len(gs))
+		for j := range meshNodes {
+			m.convolve(m.time(p, chebyshevNode(j)), func(u, rest, weight float64) {
 				early, known := 0.0, false
 				for i, g := range gs {
-					late := g(rest)
-					if late == 0 { // of a repair that takes less
-						continue
+					if late := g(rest); late != 0 { // f is not needed beyond the longest repair
+						if !known {
+							early, known = weight*f(u), true
+						}
+						sums[i][j] += early * late
 					}
-					if !known {
-						early, known = share*f(u), true
-					}
-					sums[i][j] += early * late
 				}
 			})
 		}
@@ -221,26 +185,33 @@ func (m *mesh) convolutions(f func(float64) float64, gs ...func(float64) float64
 	return tables
 }
 
-// An integral is that of a function over time, from 0 on, which is smooth on the panels.
-type integral struct {
-	*mesh
-	f     func(t float64) float64
-	until []float64 // the ends of the panels
+// delayed returns the convolution of f with a discrete law: the mean of f(t - d) over the values d of the law.
+func delayed(f func(float64) float64, law dist.Law) func(t float64) float64 {
+	delays := dist.Breaks(law)
+	return func(t float64) float64 {
+		sum := 0.0
+		for _, d := range delays {
+			if d < t {
+				sum += f(t - d)
+			}
+		}
+		return sum / float64(len(delays))
+	}
 }
 
-func (m *mesh) integral(f func(t float64) float64) *integral {
-	i := &integral{m, f, make([]float64, len(m.ends))}
+// integral returns the integral from 0 to t of a function that is smooth on the panels.
+func (m *mesh) integral(f func(t float64) float64) func(t float64) float64 {
+	upToPanel := make([]float64, len(m.ends))
+	upTo := func(t float64) float64 {
+		panel, _ := m.locate(t)
+		from, sum := m.ends[panel], upToPanel[panel]
+		for k, x := range gaussPoints {
+			sum += (t - from) * gaussWeights[k] * f(from+(t-from)*x)
+		}
+		return sum
+	}
 	for p, end := range m.ends[1:] {
-		i.until[p+1] = i.at(end)
+		upToPanel[p+1] = upTo(end)
 	}
-	return i
-}
-
-func (i *integral) at(t float64) float64 {
-	panel, _ := i.locate(t)
-	from, sum := i.ends[panel], i.until[panel]
-	for k, x := range i.points {
-		sum += (t - from) * i.shares[k] * i.f(from+(t-from)*x)
-	}
-	return sum
+	return upTo
 }

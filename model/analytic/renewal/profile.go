@@ -7,17 +7,17 @@ import (
 	"nines/model/dist"
 )
 
-// A Profile says how a part fails and is repaired, up to some age.
+// A Profile bounds how often a part fails and how long its repairs take, up to some age.
 type Profile struct {
-	Hazards     []float64 // 1/s; by state, the highest rate at which the first is left for it
-	Constant    bool      // the rates are always so high
+	Hazards     []float64 // 1/s; by state: the highest hazard rate of the failure that leads to it
+	Constant    bool      // the hazard rates are constant
 	RepairTime  float64   // s; mean time from a failure until fully operational
-	Square      float64   // s²; mean of its square
-	Residual    float64   // s; what is left of it in the mean when the part is found failed, at most
+	Square      float64   // s²; the second moment of that time
+	Residual    float64   // s; a bound on the mean remaining repair time of a part that is found failed
 	Operational float64   // long-run probability of being fully operational
 }
 
-// NewProfile is that of a part up to an age; false where there are no bounds.
+// NewProfile returns the profile of a part up to an age, and false if a hazard rate or a repair time is unbounded.
 func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 	states := a.States
 	p = Profile{Hazards: make([]float64, len(states)), Constant: true, Operational: 1}
@@ -33,7 +33,7 @@ func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 		switch l := c.Law; {
 		case dist.Memoryless(l):
 			highest = 1 / l.Mean()
-		case !discrete(l):
+		case !isDiscrete(l):
 			start := min(l.Quantile(0), age)
 			highest = max(l.Hazard(start), l.Hazard(age))
 			for at, least := age-start, 1e-9*min(age, l.Mean()); at > least; at *= 0.97 {
@@ -49,7 +49,7 @@ func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 				return p, false // it is never repaired
 			}
 			l := states[i].Clocks[0].Law
-			mean, variance, rest = mean+l.Mean(), variance+l.Variance(), rest+longestResidualLife(l, p.Constant, age)
+			mean, variance, rest = mean+l.Mean(), variance+l.Variance(), rest+maxResidualLife(l, p.Constant, age)
 		}
 		p.RepairTime += first.Win[j] * mean
 		p.Square += first.Win[j] * (variance + mean*mean)
@@ -60,16 +60,14 @@ func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 	return p, !math.IsInf(p.Residual, 1) && !math.IsInf(p.Square, 1)
 }
 
-// longestResidualLife is the mean time that is left of a stay when it is looked at, at
-// most. If it may have begun at any time before with the same likelihood, that
-// is between the mean of the law, right after the start, and E(X²)/2E(X) in the
-// long run; if not, what is left at any age counts.
-func longestResidualLife(l dist.Law, alike bool, age float64) float64 {
+// maxResidualLife bounds the mean remaining time of a stay that is observed in progress. If stays begin at a constant
+// rate, it lies between the mean of the law and the equilibrium value E(X²)/2E(X). Otherwise the worst age counts.
+func maxResidualLife(l dist.Law, constantRate bool, age float64) float64 {
 	mean := l.Mean()
 	switch {
 	case mean == 0 || dist.Memoryless(l):
 		return mean
-	case alike:
+	case constantRate:
 		return max(mean, (l.Variance()/mean+mean)/2)
 	}
 	most := mean

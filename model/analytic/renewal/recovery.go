@@ -8,9 +8,12 @@ import (
 	"nines/model/dist"
 )
 
-// Recovering follows a part from the long run through times that increase, while it does not fail again. Every state of it must
-// be left. An outage that comes ν times a second and ends its j-th state after the time T_j is in that state, and older than t, with
-// the probability ν (E(T_j - t)+ - E(T_j-1 - t)+), and leaves it ν P(T_j > t) times a second (Cox, Renewal Theory, 1962, sec. 5.2).
+// Recovering starts a part in its long run, lets it recover without failing again, and returns its state at each of
+// some increasing times. The automaton must have no absorbing state.
+//
+// Suppose an outage occurs ν times a second and leaves its j-th state at the time T(j). The probability of being in
+// that state with an outage older than t is ν (E(T(j) - t)+ - E(T(j-1) - t)+), and such outages leave it ν P(T(j) > t)
+// times a second (Cox, Renewal Theory, 1962, sec. 5.2).
 func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
 	all := make([]Process, len(times))
 	for k := range all {
@@ -38,7 +41,7 @@ func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
 				p := &all[k]
 				p.Pi[at] = rate * max(0, tail.Excess-before[k].Excess)
 				p.Pi[0] = max(0, p.Pi[0]-p.Pi[at])
-				// What has left the state before counts as back at once, so that both are net.
+				// Net flow: a move on to the next state counts as a return to state 0 here, and is subtracted there.
 				p.Moves = append(p.Moves, Move{From: at, Rate: rate * (tail.Survival - before[k].Survival)})
 			}
 			before = tails
@@ -47,13 +50,13 @@ func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
 	return all, nil
 }
 
-// A Tail is what is left of a duration T after a time t.
+// A Tail describes a duration T beyond a time t.
 type Tail struct {
 	Survival float64 // P(T > t)
 	Excess   float64 // E(T - t)+, s
 }
 
-// Tails are those of the sum of one or two durations after times that increase.
+// Tails returns the tails of the sum of one or two durations at increasing times.
 func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 	survival := func(t float64) float64 {
 		switch {
@@ -85,8 +88,8 @@ func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 			}
 		}
 		breaks, end = append(breaks, sums...), end+l.SurvivalQuantile(1e-30)
-		if len(laws) > 1 && len(breaks) > mostBreaks {
-			return nil, errRough
+		if len(laws) > 1 && len(breaks) > maxBreaks {
+			return nil, errTooManyBreaks
 		}
 	}
 	tails = make([]Tail, len(times))
@@ -104,6 +107,6 @@ func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 	return tails, err
 }
 
-const mostBreaks = 100
+const maxBreaks = 100
 
-var errRough = errors.New("the laws have too many steps to be added up")
+var errTooManyBreaks = errors.New("the laws have too many steps to be added up")

@@ -1,6 +1,6 @@
-// Package renewal follows one part by itself through time, whatever the laws of its
-// failures and repairs: in the long run, while nothing is repaired, and by the renewal
-// equation where it is. A Schedule says when to look for means over time.
+// Package renewal solves a single part with any laws of failure and repair: in the long run, over a mission without
+// repair, and over time with repair by the renewal equation. It also solves inspected parts and standbys of ageing
+// spares, and has the quadrature (Schedule) for means over time. METHODS.md has the formulas.
 package renewal
 
 import (
@@ -14,39 +14,38 @@ import (
 )
 
 const (
-	mostKinks  = 24
-	mostCycles = 40   // that are followed
-	offBalance = 1e-9 // of the sum of all probabilities from 1: then the solution is not trusted
+	maxKinks     = 24
+	maxCycles    = 40   // mean cycles for which the equation is solved
+	sumTolerance = 1e-9 // a solution is rejected if its probabilities miss 1 by more
 )
 
-// A Solution follows a part by itself through time, whatever its laws. It is as
-// new at 0 and again at the rate h(t), the solution of the renewal equation
+// A Solution gives the state probabilities of a repaired part over time, for any laws. The part is new at time 0 and is
+// renewed with the density h(t), which solves the renewal equation
 //
 //	h(t) = f(t) + ∫ h(u) f(t-u) du, u from 0 to t,
 //
-// f the density of the time from one renewal to the next; the probability of a state i
-// is then c_i(t) + ∫ h(u) c_i(t-u) du, where c_i(x) is that of being in state i
-// at the age x and not yet renewed (Cox, Renewal Theory, 1962, ch. 4 and
-// 7). The equations are solved panel by panel by collocation.
+// where f is the density of the time between two renewals. The probability of state i is c_i(t) + ∫ h(u) c_i(t-u) du,
+// where c_i(x) is the probability of being in state i at the age x without having been renewed (Cox, Renewal Theory,
+// 1962, ch. 4 and 7). The equation is solved panel by panel by collocation.
 type Solution struct {
 	*mesh
-	part         *model.Automaton
-	race         []dist.Law                  // of the failures
-	Kinks        []float64                   // where probabilities are not smooth
-	states       []func(age float64) float64 // c
-	cycleDensity *table                      // f
-	rate         *table                      // h
+	part           *model.Automaton
+	failures       []dist.Law                  // the competing laws of the first state
+	Kinks          []float64                   // times at which the probabilities are not smooth
+	stateAtAge     []func(age float64) float64 // c
+	cycleDensity   *table                      // f
+	renewalDensity *table                      // h
 }
 
-// Solve gives nil for a part that is not followed this way: a failure at
-// certain times, too many kinks, or a horizon of very many cycles.
+// Solve solves the renewal equation of a part up to end. It returns nil if a time to failure is discrete or the mesh
+// would need too many panels.
 func Solve(a *model.Automaton, end float64) *Solution {
 	race := a.States[0].Laws()
 	kinks := []float64{0}
 	var breaks []float64
 	mean := dist.Race(race).Mean
 	for _, l := range race {
-		if discrete(l) {
+		if isDiscrete(l) {
 			return nil
 		}
 		breaks = append(breaks, dist.Breaks(l)...)
@@ -56,25 +55,25 @@ func Solve(a *model.Automaton, end float64) *Solution {
 		for _, clock := range s.Clocks {
 			mean += clock.Law.Mean()
 			breaks = append(breaks, dist.Breaks(clock.Law)...)
-			kinks = sums(kinks, dist.Kinks(clock.Law), end)
+			kinks = withPairSums(kinks, dist.Kinks(clock.Law), end)
 		}
 	}
-	end = min(end, mostCycles*mean)
-	for range 3 { // what follows the second recovery, the third
-		kinks = sums(kinks, kinks, end)
+	end = min(end, maxCycles*mean)
+	for range 3 { // kinks recur after each further recovery
+		kinks = withPairSums(kinks, kinks, end)
 	}
-	m := newMesh(panels(end, meshRatio, mean/2, append(breaks, kinks...)))
-	if len(m.ends) > mostPanels {
+	m := newMesh(panels(end, maxPanelRatio, mean/2, append(breaks, kinks...)))
+	if len(m.ends) > maxPanels {
 		return nil
 	}
-	r := &Solution{mesh: m, part: a, race: race, Kinks: kinks}
-	r.ages()
-	r.solve()
+	r := &Solution{mesh: m, part: a, failures: race, Kinks: kinks}
+	r.tabulateCycle()
+	r.solveRenewalEquation()
 	return r
 }
 
-// sums adds to some times their sums with others, the shortest up to end.
-func sums(some, others []float64, end float64) []float64 {
+// withPairSums returns some, plus all sums below end of one of some and one of others. It keeps the smallest maxKinks.
+func withPairSums(some, others []float64, end float64) []float64 {
 	all := slices.Clone(some)
 	for _, x := range some {
 		for _, y := range others {
@@ -85,105 +84,83 @@ func sums(some, others []float64, end float64) []float64 {
 	}
 	slices.Sort(all)
 	all = slices.Compact(all)
-	return all[:min(len(all), mostKinks)]
+	return all[:min(len(all), maxKinks)]
 }
 
-// ages finds what is known of the ages up to the next renewal: each mode is a
-// row of states, entered one from the other.
-func (r *Solution) ages() {
-	r.states = make([]func(float64) float64, len(r.part.States))
-	r.states[0] = func(x float64) float64 { return dist.RaceSurvival(r.race, x) }
-	var back []func(float64) float64 // densities of the ways to be renewed
-	for j, clock := range r.part.States[0].Clocks {
-		entered := func(x float64) float64 { return dist.RaceDensity(r.race, j, x) }
-		at := clock.To
-		for at != 0 && len(r.part.States[at].Clocks) > 0 {
-			next := r.part.States[at].Clocks[0]
-			from := entered
-			if !discrete(next.Law) {
-				both := r.convolutions(from, next.Law.Survival, next.Law.Density)
-				r.states[at], entered = both[0].at, both[1].at
+// tabulateCycle computes c and f. Each failure mode is a sequence of states, so each state is one more convolution.
+func (r *Solution) tabulateCycle() {
+	states := r.part.States
+	r.stateAtAge = make([]func(float64) float64, len(states))
+	r.stateAtAge[0] = func(x float64) float64 { return dist.RaceSurvival(r.failures, x) }
+	var renewals []func(float64) float64 // by failure mode: the density of the renewal that ends it
+	for j, clock := range states[0].Clocks {
+		at, entering := clock.To, func(x float64) float64 { return dist.RaceDensity(r.failures, j, x) }
+		for ; at != 0 && len(states[at].Clocks) > 0; at = states[at].Clocks[0].To {
+			if law := states[at].Clocks[0].Law; isDiscrete(law) {
+				r.stateAtAge[at], entering = r.convolutions(entering, law.Survival)[0].at, r.tabulate(delayed(entering, law)).at
 			} else {
-				r.states[at] = r.convolutions(from, next.Law.Survival)[0].at
-				times := dist.Breaks(next.Law)
-				entered = r.tabulate(func(x float64) float64 {
-					sum := 0.0
-					for _, d := range times {
-						if d < x {
-							sum += from(x - d)
-						}
-					}
-					return sum / float64(len(times))
-				}).at
+				both := r.convolutions(entering, law.Survival, law.Density)
+				r.stateAtAge[at], entering = both[0].at, both[1].at
 			}
-			at = next.To
 		}
-		if at != 0 { // for good
-			from := entered
-			r.states[at] = r.convolutions(from, func(float64) float64 { return 1 })[0].at
-			continue
+		if at == 0 {
+			renewals = append(renewals, entering)
+		} else { // an absorbing state
+			r.stateAtAge[at] = r.convolutions(entering, func(float64) float64 { return 1 })[0].at
 		}
-		back = append(back, entered)
 	}
 	r.cycleDensity = r.tabulate(func(x float64) float64 {
 		sum := 0.0
-		for _, density := range back {
+		for _, density := range renewals {
 			sum += density(x)
 		}
 		return sum
 	})
 }
 
-// solve finds h, from panel to panel: what it is on earlier ones is known, on
-// the panel at hand its values at the nodes are the solution of linear
-// equations.
-func (r *Solution) solve() {
-	r.rate = r.tabulate(func(float64) float64 { return 0 })
-	for p := range r.rate.panels {
-		equations := mat.NewDense(meshNodes, meshNodes, nil)
-		right := mat.NewVecDense(meshNodes, nil)
-		for k, x := range r.nodes {
-			t := r.time(p, x)
-			row := [meshNodes]float64{}
-			known := r.cycleDensity.at(t)
-			r.fold(t, func(u, rest, share float64) {
-				kernel := share * r.cycleDensity.at(rest)
-				if u <= r.ends[p] {
-					known += kernel * r.rate.at(u)
-					return
-				}
-				var w [meshNodes]float64
-				_, place := r.locate(u)
-				r.barycentric(place, &w)
-				for j := range w {
-					row[j] += kernel * w[j]
+// solveRenewalEquation computes h panel by panel. With h known on the earlier panels, the equation at the nodes of a
+// panel is a linear system for its Chebyshev coefficients there.
+func (r *Solution) solveRenewalEquation() {
+	r.renewalDensity = r.newTable()
+	for p := range r.renewalDensity.panels {
+		equations, known := mat.NewDense(meshNodes, meshNodes, nil), make([]float64, meshNodes)
+		for k := range known {
+			t, row := r.time(p, chebyshevNode(k)), equations.RawRowView(k)
+			known[k] = r.cycleDensity.at(t)
+			addChebyshev(row, chebyshevNode(k), 1)
+			r.convolve(t, func(u, rest, weight float64) {
+				if kernel := weight * r.cycleDensity.at(rest); u <= r.ends[p] {
+					known[k] += kernel * r.renewalDensity.at(u)
+				} else {
+					_, place := r.locate(u)
+					addChebyshev(row, place, -kernel)
 				}
 			})
-			for j := range row {
-				row[j] = -row[j]
-			}
-			row[k]++
-			equations.SetRow(k, row[:])
-			right.SetVec(k, known)
 		}
-		var solution mat.VecDense
-		if err := solution.SolveVec(equations, right); err != nil {
-			solution.ReuseAsVec(meshNodes) // the balance shows it
-		}
-		r.rate.set(p, [meshNodes]float64(solution.RawVector().Data))
+		// If the system is singular the probabilities do not add up to 1, which At checks.
+		_ = mat.NewVecDense(meshNodes, r.renewalDensity.panels[p][:]).SolveVec(equations, mat.NewVecDense(meshNodes, known))
 	}
 }
 
-// At gives the probabilities of the states at a time and, if they are wanted, how often
-// per second each clock of the first state rings then. It gives nil where they are not
-// known: the probabilities do not add up to 1, or have not come to rest by the last cycle
-// that was followed.
+// addChebyshev adds to each row[j] the j-th Chebyshev polynomial at a place of a panel, times weight.
+func addChebyshev(row []float64, place, weight float64) {
+	x := 2*place - 1
+	current, previous := weight, weight*x
+	for j := range row {
+		row[j] += current
+		current, previous = 2*x*current-previous, current
+	}
+}
+
+// At returns the probabilities of the states at time t and, if rates is set, the intensity of each failure mode. It
+// returns nil if the probabilities do not add up to 1, or if t lies beyond the solved range and they had not reached
+// the long run by its end.
 func (r *Solution) At(t float64, rates bool) (p, ringing []float64) {
 	if end := r.ends[len(r.ends)-1]; t > end {
 		rest := LongRun(r.part).Pi
 		p, ringing = r.At(end, rates)
 		for i := range p {
-			if math.Abs(p[i]-rest[i]) > offBalance {
+			if math.Abs(p[i]-rest[i]) > sumTolerance {
 				return nil, nil
 			}
 		}
@@ -192,9 +169,9 @@ func (r *Solution) At(t float64, rates bool) (p, ringing []float64) {
 		}
 		return p, ringing
 	}
-	var ages, shares []float64 // since the last renewal
-	r.fold(t, func(u, age, share float64) {
-		ages, shares = append(ages, age), append(shares, share*r.rate.at(u))
+	var ages, shares []float64 // quadrature over the time since the last renewal
+	r.convolve(t, func(u, age, share float64) {
+		ages, shares = append(ages, age), append(shares, share*r.renewalDensity.at(u))
 	})
 	mean := func(f func(age float64) float64) float64 {
 		sum := 0.0
@@ -203,24 +180,24 @@ func (r *Solution) At(t float64, rates bool) (p, ringing []float64) {
 		}
 		return f(t) + sum
 	}
-	p = make([]float64, len(r.states))
+	p = make([]float64, len(r.stateAtAge))
 	all := 0.0
-	for i, c := range r.states {
+	for i, c := range r.stateAtAge {
 		if c != nil {
 			p[i] = max(0, mean(c))
 			all += p[i]
 		}
 	}
-	if !(math.Abs(all-1) <= offBalance) {
+	if !(math.Abs(all-1) <= sumTolerance) {
 		return nil, nil
 	}
-	for i := range r.race {
+	for i := range r.failures {
 		if rates {
-			ringing = append(ringing, mean(func(age float64) float64 { return dist.RaceDensity(r.race, i, age) }))
+			ringing = append(ringing, mean(func(age float64) float64 { return dist.RaceDensity(r.failures, i, age) }))
 		}
 	}
 	return scaled(p, 1/all), ringing
 }
 
-// discrete says whether a law has no density.
-func discrete(l dist.Law) bool { return l.Family().Continuity == dist.Discrete }
+// isDiscrete reports whether a law has no density.
+func isDiscrete(l dist.Law) bool { return l.Family().Continuity == dist.Discrete }

@@ -6,61 +6,54 @@ import (
 	"nines/model"
 )
 
-// A Schedule is at which times to look for a mean over [0, end].
+// A Schedule is a quadrature for the mean of a function of time over [0, end].
 type Schedule struct {
 	Times   []float64 // increasing, the last is the end
-	Weights []float64 // weight of each in the mean; of the end 0
-	ends    []float64 // of the panels, from 0 on, of panelPoints each
+	Weights []float64 // of each time in the mean; that of the end is 0
+	ends    []float64 // of the panels, starting with 0; each panel has panelPoints times
 }
 
 // Panels of the quadrature over time.
 const (
 	panelPoints      = 14
-	roughness        = 1e-11 // error of a mean that is too large
+	meanTolerance    = 1e-11 // a panel is refined if it adds more than this relative error to a mean
 	SmoothRatio      = 10.0  // of the end of a panel to its begin, for sums of exponentials
 	OscillatingRatio = 3.0   // the same where phases let probabilities oscillate
 )
 
-// NewSchedule suits functions that are sums of exponentials with rates from 0
-// to fastest between some breaks: Gauss-Legendre quadrature in the time up to
-// 1/fastest and then in its logarithm, which with SmoothRatio finds the integral
-// of any one of them to 2e-13.
+// NewSchedule returns a quadrature for functions that, between the breaks, are sums of exponentials with rates from 0
+// to fastest. It is Gauss-Legendre quadrature in the time up to 1/fastest, and in the logarithm of time from there.
+// With SmoothRatio it integrates any such exponential to 2e-13.
 func NewSchedule(end, fastest, ratio float64, breaks []float64) Schedule {
 	x, w := legendre(panelPoints)
 	if fastest > 0 {
 		breaks = append(breaks, max(1/fastest, shortestPanel*end))
 	}
-	ends := panels(end, ratio, math.Inf(1), breaks)
-	s := Schedule{ends: ends}
-	add := func(t, weight float64) { s.Times, s.Weights = append(s.Times, t), append(s.Weights, weight) }
-	for p, to := range ends[1:] {
-		from := ends[p]
-		span := math.Log(to / from)
+	m := newMesh(panels(end, ratio, math.Inf(1), breaks))
+	s := Schedule{ends: m.ends}
+	for p, span := range m.logRatios {
 		for i := range x {
+			t := m.time(p, x[i])
+			weight := t / end * span * w[i]
 			if p == 0 {
-				add(to*x[i], to/end*w[i])
-				continue
+				weight = m.ends[1] / end * w[i]
 			}
-			t := from * math.Exp(span*x[i])
-			add(t, t/end*span*w[i])
+			s.Times, s.Weights = append(s.Times, t), append(s.Weights, weight)
 		}
 	}
-	add(end, 0)
+	s.Times, s.Weights = append(s.Times, end), append(s.Weights, 0)
 	return s
 }
 
-// Refinements gives times at which panels should be divided for the means of some
-// probabilities, which are given at all times: functions that are no sums of few
-// exponentials change within a small part of one, as that ten thousand parts have
-// failed often enough does.
+// Refinements returns further breaks for the panels on which the quadrature is too coarse for the Q of some functions,
+// which are given at all Times. A function that is no sum of a few exponentials can change within a small part of a
+// panel, as the probability does that enough of ten thousand parts have failed.
 //
-// In the Legendre series of a smooth function coefficients fall like powers, so
-// that those which the quadrature misses, of twice its degree, are about the
-// square of the last that it sees.
+// The Legendre coefficients of a smooth function decay geometrically. So the first coefficient that the quadrature
+// misses, at twice its degree, is about the square of the last one that it sees.
 func (s *Schedule) Refinements(functions [][]model.Prob) []float64 {
 	x, w := legendre(panelPoints)
-	// The two highest Legendre polynomials that are told apart at the points of a
-	// panel, times their norms.
+	// The two highest Legendre polynomials that the points of a panel resolve, normalised.
 	var last, before [panelPoints]float64
 	for i := range x {
 		u := 2*x[i] - 1
@@ -87,7 +80,7 @@ func (s *Schedule) Refinements(functions [][]model.Prob) []float64 {
 				a, b = a+w[i]*last[i]*y.Q, b+w[i]*before[i]*y.Q
 			}
 			missed := max(math.Abs(a), math.Abs(b))
-			wanted = wanted || missed*missed*(to-s.ends[p]) > roughness*size*means[k]*s.ends[len(s.ends)-1]
+			wanted = wanted || missed*missed*(to-s.ends[p]) > meanTolerance*size*means[k]*s.ends[len(s.ends)-1]
 		}
 		if wanted {
 			from := s.ends[p]

@@ -8,8 +8,8 @@ import (
 	"nines/model/dist"
 )
 
-// Spares take over from each other at once, one after the other, and are never repaired. Their lives X may follow any
-// laws. One that waits grows old at a speed v: 0 if it is cold, 1 if it is hot. So the first i are gone at
+// Spares is a standby whose members take over instantly, in order, and are never repaired. Their lives X may follow any
+// laws. A waiting member ages at the speed v: 0 if it is cold, 1 if it is hot. So the first i members have failed at
 //
 //	T(i) = T(i-1) + max(0, X(i) - v T(i-1)),  T(1) = X(1)
 //
@@ -17,29 +17,41 @@ import (
 //
 //	P(T(i) <= t) = ∫ g(u) F(vt + (1-v)(t-u)) du,  u from 0 to t,
 //
-// a convolution for cold ones (Barlow, Proschan, Mathematical Theory of Reliability, 1965, ch. 6). Densities up to
-// the last but one are kept by their logarithms, which are smooth over that of time however small they are. Error: 1e-10, relative.
+// For cold spares this is a convolution (Barlow, Proschan, Mathematical Theory of Reliability, 1965, ch. 6). The
+// relative error is 1e-10.
 type Spares struct {
-	lives []*life
-	speed float64
-	after float64   // s; before that none can fail: failure-free times, one after the other
-	gone  []*span   // of the first, of the first two, ... but for all
-	Kinks []float64 // s; times between which it changes smoothly
+	Kinks []float64 // s; the survival function is smooth between these times
 
-	middle float64                 // s, after that; until then the table has P(T <= t), and then P(T > t)
-	end    float64                 // s; of the table
-	table  func(t float64) float64 // nil: not needed
+	delay  float64                 // s; the sum of the fixed lives and failure-free times of cold members
+	total  *lifetime               // T of all members, without the delay; nil if all lives are fixed
+	median float64                 // s, roughly; the CDF is computed before it, the survival function after it
+	table  func(t float64) float64 // interpolates these two up to total.end(); nil for a single member
 }
 
-// A life ends by the first of some clocks.
-type life struct {
-	race   []dist.Law
-	scales []float64 // quantiles, about, from the one tail to the other
-	kinks  []float64 // of its density, above 0
+// A lifetime is the law of the life of one member, or of the time until several members have failed.
+type lifetime struct {
+	density, cdf, survival func(t float64) float64
+	scales                 []float64 // rough quantiles, from the left tail to the right one
+	kinks                  []float64 // positive times at which the density is not smooth
 }
 
-func newLife(race []dist.Law) *life {
-	l := &life{race: race}
+// newLifetime returns the law of the first of some competing failures.
+func newLifetime(race []dist.Law) *lifetime {
+	l := &lifetime{survival: func(t float64) float64 { return dist.RaceSurvival(race, t) }}
+	l.density = func(t float64) (sum float64) {
+		for i := range race {
+			sum += dist.RaceDensity(race, i, t)
+		}
+		return sum
+	}
+	l.cdf = func(t float64) (sum float64) {
+		rest := 1.0
+		for _, law := range race {
+			sum += rest * law.CDF(t)
+			rest *= law.Survival(t)
+		}
+		return sum
+	}
 	for _, p := range [...]float64{1e-300, 1e-100, 1e-30, 1e-10, 1e-3, 0.05, 0.25, 0.5} {
 		first, last := math.Inf(1), math.Inf(1)
 		for _, law := range race {
@@ -55,41 +67,18 @@ func newLife(race []dist.Law) *life {
 	return l
 }
 
-func (l *life) density(t float64) (sum float64) {
-	for i := range l.race {
-		sum += dist.RaceDensity(l.race, i, t)
-	}
-	return sum
-}
-
-func (l *life) survival(t float64) float64 { return dist.RaceSurvival(l.race, t) }
-
-func (l *life) cdf(t float64) (sum float64) {
-	rest := 1.0
-	for _, law := range l.race {
-		sum += rest * law.CDF(t)
-		rest *= law.Survival(t)
-	}
-	return sum
-}
-
-// A span is the time until some members are gone.
-type span struct {
-	density, survival func(t float64) float64
-	scales, kinks     []float64 // see life
-}
-
+// The mesh on which a lifetime is tabulated.
 const (
-	spanRatio = 16    // of the end of a panel to its begin, at most
-	spanBegin = 1e-12 // of the end; before that all follows a power of time
-
-	spanError  = 1e-12 // of a logarithm, or of the highest value
-	leastLog   = -600  // of what is told from 0
-	mostHalved = 6     // how often panels are
+	tableRatio     = 16    // the largest ratio of the end of a panel to its begin
+	tableBegin     = 1e-12 // relative to the end; before it the function is extrapolated as a power of time
+	tableTolerance = 1e-12 // of the logarithm, or relative to the highest value
+	minLog         = -600  // smaller logarithms count as those of 0
+	maxHalvings    = 6     // of a panel
 )
 
-// tabulate keeps a positive function between scales and kinks. Panels are divided until the last coefficients make no difference.
-func (s *span) tabulate(f func(t float64) float64) func(t float64) float64 {
+// tabulate interpolates a positive function over the range of s, halving panels until their last coefficients are
+// negligible. Without kinks it interpolates the logarithm, which is smooth however small the function is.
+func (s *lifetime) tabulate(f func(t float64) float64) func(t float64) float64 {
 	end, rough, known := s.end(), len(s.kinks) > 0, map[float64]float64{}
 	value := func(t float64) float64 {
 		y, done := known[t]
@@ -101,17 +90,17 @@ func (s *span) tabulate(f func(t float64) float64) func(t float64) float64 {
 		}
 		return y
 	}
-	breaks := slices.Concat(s.scales, s.kinks, []float64{spanBegin * end})
+	breaks := slices.Concat(s.scales, s.kinks, []float64{tableBegin * end})
 	var tab *table
-	for range mostHalved {
-		m := newMesh(panels(end, spanRatio, math.Inf(1), breaks))
+	for range maxHalvings {
+		m := newMesh(panels(end, tableRatio, math.Inf(1), breaks))
 		tab = m.tabulate(value)
-		n, most := len(breaks), spanError
+		n, most := len(breaks), tableTolerance
 		if rough {
 			most *= slices.MaxFunc(tab.panels, func(a, b [meshNodes]float64) int { return cmp.Compare(a[0], b[0]) })[0]
 		}
 		for p, c := range tab.panels {
-			if p > 0 && max(math.Abs(c[meshNodes-1]), math.Abs(c[meshNodes-2])) > most && (rough || c[0] > leastLog) {
+			if p > 0 && max(math.Abs(c[meshNodes-1]), math.Abs(c[meshNodes-2])) > most && (rough || c[0] > minLog) {
 				breaks = append(breaks, m.time(p, 0.5))
 			}
 		}
@@ -122,7 +111,7 @@ func (s *span) tabulate(f func(t float64) float64) func(t float64) float64 {
 	if rough {
 		return tab.at
 	}
-	first, second := math.Nextafter(tab.ends[1], end), tab.ends[2] // the panel before that has no logarithm at 0
+	first, second := math.Nextafter(tab.ends[1], end), tab.ends[2] // the first panel is useless: the logarithm diverges at 0
 	power := (tab.at(second) - tab.at(first)) / math.Log(second/first)
 	return func(t float64) float64 {
 		if t < first {
@@ -132,155 +121,138 @@ func (s *span) tabulate(f func(t float64) float64) func(t float64) float64 {
 	}
 }
 
-func (s *span) end() float64 { return s.scales[len(s.scales)-1] }
+func (s *lifetime) end() float64 { return s.scales[len(s.scales)-1] }
 
-// NewSpares gives nil for lives that end at certain times, but for cold members with a single fixed one, and for some others
-// whose densities are not smooth.
+// NewSpares solves a standby whose members fail by the first of their laws and age at the given speed while they wait.
+// It returns nil for discrete lives, except a single fixed life of a cold member, and for more than two warm members if
+// a density has kinks.
 func NewSpares(lives [][]dist.Law, speed float64) *Spares {
-	r := &Spares{speed: speed}
-	rough := false
+	r := &Spares{}
+	var members []*lifetime
 	for _, l := range lives {
-		if len(l) == 0 {
-			return nil
-		}
 		if speed == 0 && len(l) == 1 {
 			if shifted, is := l[0].(dist.Shifted); is {
-				r.after, l = r.after+shifted.After, []dist.Law{shifted.Law}
+				r.delay, l = r.delay+shifted.After, []dist.Law{shifted.Law}
 			}
 			if fixed, is := l[0].(dist.Fixed); is {
-				r.after += fixed.Time
+				r.delay += fixed.Time
 				continue
 			}
 		}
-		if slices.ContainsFunc(l, discrete) {
+		if len(l) == 0 || slices.ContainsFunc(l, isDiscrete) {
 			return nil
 		}
-		r.lives = append(r.lives, newLife(l))
-		rough = rough || len(r.lives[len(r.lives)-1].kinks) > 0
+		members = append(members, newLifetime(l))
 	}
-	if rough && speed > 0 && len(r.lives) > 2 {
+	if speed > 0 && len(members) > 2 && slices.ContainsFunc(members, func(l *lifetime) bool { return len(l.kinks) > 0 }) {
 		return nil
 	}
-	r.Kinks = []float64{r.after}
-	if len(r.lives) == 0 {
+	if r.Kinks = []float64{r.delay}; len(members) == 0 {
 		return r
 	}
-	first := r.lives[0]
-	until := &span{first.density, first.survival, first.scales, first.kinks}
-	for _, l := range r.lives[1:] {
-		r.gone = append(r.gone, until)
-		until = r.then(until, l, len(r.gone) < len(r.lives)-1)
-	}
-	for _, t := range append(until.scales, until.kinks...) {
-		r.Kinks = append(r.Kinks, r.after+t)
-	}
-	if len(r.gone) == 0 {
-		return r
-	}
-	r.middle, r.end = until.scales[len(until.scales)/2], until.end()
-	if off := r.within(r.middle) + r.beyond(r.middle) - 1; !(math.Abs(off) <= offBalance) {
-		return nil
-	}
-	r.table = until.tabulate(func(t float64) float64 {
-		if t < r.middle {
-			return r.within(t)
+	r.total = members[0]
+	for i, spare := range members[1:] {
+		if i > 0 {
+			r.total.precompute()
 		}
-		return r.beyond(t)
-	})
+		r.total = r.total.withSpare(spare, speed)
+	}
+	for _, t := range slices.Concat(r.total.scales, r.total.kinks) {
+		r.Kinks = append(r.Kinks, r.delay+t)
+	}
+	if r.median = r.total.scales[len(r.total.scales)/2]; len(members) == 1 {
+		return r
+	}
+	if off := r.total.cdf(r.median) + r.total.survival(r.median) - 1; !(math.Abs(off) <= sumTolerance) {
+		return nil
+	}
+	r.table = r.total.tabulate(r.smallerTail)
 	return r
 }
 
-// then is the time until one more member is gone, with its density if that is wanted.
-func (r *Spares) then(until *span, l *life, density bool) *span {
-	next := &span{kinks: until.kinks}
-	for i, x := range l.scales {
-		t := until.scales[i]
-		next.scales = append(next.scales, t+max(0, x-r.speed*t))
+// withSpare returns the law of the time until s has ended and a spare, which ages at the given speed meanwhile, has failed too.
+func (s *lifetime) withSpare(spare *lifetime, speed float64) *lifetime {
+	next := &lifetime{
+		density: func(t float64) float64 {
+			return s.density(t)*spare.cdf(speed*t) + s.convolve(spare, speed, t, spare.density)
+		},
+		cdf:      func(t float64) float64 { return s.convolve(spare, speed, t, spare.cdf) },
+		survival: func(t float64) float64 { return s.survival(t) + s.convolve(spare, speed, t, spare.survival) },
+		kinks:    s.kinks,
 	}
-	for _, x := range l.kinks {
+	for i, x := range spare.scales {
+		next.scales = append(next.scales, s.scales[i]+max(0, x-speed*s.scales[i]))
+	}
+	for _, x := range spare.kinks {
 		next.kinks = append(next.kinks, x)
-		for _, t := range until.kinks {
+		for _, t := range s.kinks {
 			next.kinks = append(next.kinks, x+t)
 		}
-	}
-	if !density {
-		return next
-	}
-	end, inside := next.end(), next.tabulate(func(t float64) float64 {
-		return until.density(t)*l.cdf(r.speed*t) + r.integrate(until, l, t, func(u, age float64) float64 { return until.density(u) * l.density(age) })
-	})
-	next.density = func(t float64) float64 {
-		if t > end {
-			return 0
-		}
-		return inside(t)
-	}
-	next.survival = func(t float64) float64 {
-		if t >= end {
-			return 0
-		}
-		p, _ := dist.Integrate(next.density, t, end, slices.Concat(next.scales, next.kinks))
-		return p
 	}
 	return next
 }
 
-// integrate is the integral of f over u from 0 to t, where the age at t is that of a member which took over at u. Each
-// half is counted from its end of the range, as both densities may have a singularity at 0.
-func (r *Spares) integrate(until *span, l *life, t float64, f func(u, age float64) float64) float64 {
-	var early, late []float64
-	add := func(u, rest float64) { early, late = append(early, u), append(late, rest) }
-	for _, u := range slices.Concat(until.scales, until.kinks) {
-		add(u, t-u)
+// precompute replaces the density by a table, and the survival function by its integral, so that further spares do not nest integrals.
+func (s *lifetime) precompute() {
+	end, table := s.end(), s.tabulate(s.density)
+	s.density = func(t float64) float64 {
+		if t > end {
+			return 0
+		}
+		return table(t)
 	}
-	if r.speed < 1 {
-		for _, age := range slices.Concat(l.scales, l.kinks) {
-			rest := (age - r.speed*t) / (1 - r.speed)
-			add(t-rest, rest)
+	s.survival = func(t float64) float64 {
+		if t >= end {
+			return 0
+		}
+		p, _ := dist.Integrate(s.density, t, end, slices.Concat(s.scales, s.kinks))
+		return p
+	}
+}
+
+// convolve integrates s.density(u) f(age) over u from 0 to t, where age is the age at t of a spare that took over at u.
+// Each half of the range is measured from its outer end, as both densities may be singular at 0.
+func (s *lifetime) convolve(spare *lifetime, speed, t float64, f func(age float64) float64) float64 {
+	var early, late []float64 // the breaks, as u and as t-u
+	for _, u := range slices.Concat(s.scales, s.kinks) {
+		early, late = append(early, u), append(late, t-u)
+	}
+	if speed < 1 {
+		for _, age := range slices.Concat(spare.scales, spare.kinks) {
+			rest := (age - speed*t) / (1 - speed)
+			early, late = append(early, t-rest), append(late, rest)
 		}
 	}
-	age := func(rest float64) float64 { return r.speed*t + (1-r.speed)*rest }
-	before, _ := dist.Integrate(func(u float64) float64 { return f(u, age(t-u)) }, 0, t/2, early)
-	after, _ := dist.Integrate(func(rest float64) float64 { return f(t-rest, age(rest)) }, 0, t/2, late)
+	integrand := func(u, rest float64) float64 { return s.density(u) * f(speed*t+(1-speed)*rest) }
+	before, _ := dist.Integrate(func(u float64) float64 { return integrand(u, t-u) }, 0, t/2, early)
+	after, _ := dist.Integrate(func(rest float64) float64 { return integrand(t-rest, rest) }, 0, t/2, late)
 	return before + after
 }
 
-// within is the probability that all are gone by t, and beyond that they are not.
-func (r *Spares) within(t float64) float64 {
-	last := r.lives[len(r.lives)-1]
-	if len(r.gone) == 0 {
-		return last.cdf(t)
+// smallerTail is the CDF of the total life before its median, and the survival function from there on.
+func (r *Spares) smallerTail(t float64) float64 {
+	if t < r.median {
+		return r.total.cdf(t)
 	}
-	until := r.gone[len(r.gone)-1]
-	return r.integrate(until, last, t, func(u, age float64) float64 { return until.density(u) * last.cdf(age) })
+	return r.total.survival(t)
 }
 
-func (r *Spares) beyond(t float64) float64 {
-	last := r.lives[len(r.lives)-1]
-	if len(r.gone) == 0 {
-		return last.survival(t)
-	}
-	until := r.gone[len(r.gone)-1]
-	return until.survival(t) + r.integrate(until, last, t, func(u, age float64) float64 { return until.density(u) * last.survival(age) })
-}
-
-// At is the probability that any of them lives at a time, and that none does.
+// At returns the probability that some member is alive at time t, and that none is.
 func (r *Spares) At(t float64) (up, down float64) {
-	t -= r.after
+	t -= r.delay
 	switch {
-	case t < 0 || t == 0 && len(r.lives) > 0:
+	case t < 0 || t == 0 && r.total != nil:
 		return 1, 0
-	case len(r.lives) == 0:
+	case r.total == nil:
 		return 0, 1
 	}
-	within, beyond := r.within, r.beyond
-	if r.table != nil && t <= r.end {
-		within, beyond = r.table, r.table
+	tail := r.smallerTail
+	if r.table != nil && t <= r.total.end() {
+		tail = r.table
 	}
-	if t < r.middle {
-		down = within(t)
-		return 1 - down, down
+	p := tail(t)
+	if t < r.median {
+		return 1 - p, p
 	}
-	up = beyond(t)
-	return up, 1 - up
+	return p, 1 - p
 }

@@ -7,10 +7,9 @@ import (
 	"nines/model/dist"
 )
 
-// Unrepaired gives the probability of each state at time t of a part that is never
-// repaired: a failure comes first of all by t, and was then noticed by t or not.
-// States that are seen as the same are not told apart: the first has the probability
-// of both.
+// Unrepaired returns the state probabilities at time t of a part that is never repaired: each failure mode may have
+// come first, and may have been detected since. If a failure looks the same before and after its detection, according
+// to seen, the undetected state gets the probability of both.
 func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 	p := make([]float64, len(a.States))
 	clocks := a.States[0].Clocks
@@ -28,18 +27,17 @@ func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 			continue
 		}
 		detect := next[0].Law
-		p[c.To] = since(race, j, t, detect, detect.Survival)
-		p[next[0].To] = since(race, j, t, detect, detect.CDF)
+		p[c.To] = meanSinceFailure(race, j, t, detect, detect.Survival)
+		p[next[0].To] = meanSinceFailure(race, j, t, detect, detect.CDF)
 	}
 	return p
 }
 
-// since is the mean of f over the time that has passed at t since clock j rang
-// first of all, counted as 0 where that is not by t; f is a function of law.
-// Each end of the range is integrated from the end on, so that what happens
-// within a tiny part of t there is resolved.
-func since(race []dist.Law, j int, t float64, law dist.Law, f func(float64) float64) float64 {
-	if discrete(race[j]) {
+// meanSinceFailure returns the mean of f(t - T), where T is the time at which clock j wins the race; it counts 0 if
+// clock j has not won by t. f is smooth between the breaks of law. Both halves of the range are measured from their
+// outer ends, so that a delay that is tiny beside t is resolved.
+func meanSinceFailure(race []dist.Law, j int, t float64, law dist.Law, f func(float64) float64) float64 {
+	if isDiscrete(race[j]) {
 		times := dist.Breaks(race[j])
 		slices.Sort(times)
 		total, before := 0.0, 0.0
@@ -58,7 +56,7 @@ func since(race []dist.Law, j int, t float64, law dist.Law, f func(float64) floa
 		early = append(early, dist.Breaks(l)...)
 	}
 	late := dist.Breaks(law)
-	mirrored := func(breaks, backwards []float64) []float64 { // with those that are counted backwards from t
+	mirrored := func(breaks, backwards []float64) []float64 { // breaks, plus those measured backwards from t
 		all := slices.Clone(breaks)
 		for _, u := range backwards {
 			all = append(all, t-u)

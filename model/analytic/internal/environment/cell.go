@@ -7,33 +7,27 @@ import (
 
 	"gonum.org/v1/gonum/blas"
 	"gonum.org/v1/gonum/blas/blas64"
+	"gonum.org/v1/gonum/floats"
 )
 
-// A Kind is a Cell with its states sorted by those of the domains around it, the surroundings. It keeps what was worked out for it, for all
-// environments and goroutines.
+// A Kind is a Cell prepared for evaluation: its states are grouped by their surroundings, the joint state of the
+// domains around the cell. It caches transition matrices for all environments, and is safe for concurrent use.
 type Kind struct {
 	Cell
-	sizes   []int       // numbers of states of the domains around it
-	members [][]int     // by surroundings: the states of the chain
-	place   []int       // by state of the chain: which of these it is
-	at      []int       // by state of the chain: the surroundings
-	steady  [][]float64 // by surroundings: the long-run probabilities in them
-	fastest float64     // the highest rate at which a state is left while the surroundings stay as they are
+	sizes        []int       // by domain around the cell: its number of states
+	statesIn     [][]int     // by surroundings: the states of the chain
+	position     []int       // by state of the chain: its index in statesIn
+	surroundings []int       // by state of the chain: the surroundings
+	steady       [][]float64 // by surroundings: the long-run distribution given them
+	maxRate      float64     // the highest exitRate
 
-	stays sync.Map // transition matrices, by stay
-	jumps sync.Map // see jump, by the surroundings before and after
+	matrices sync.Map // blas64.General, by matrixKey
 }
 
-// A stay is a time in the same surroundings.
-type stay struct {
-	at   int
-	time float64 // s
-}
-
-// A chance is the probability of a state.
-type chance struct {
-	state int
-	p     float64
+// A matrixKey identifies the transition matrix for a time in fixed surroundings.
+type matrixKey struct {
+	surroundings int
+	time         float64 // s
 }
 
 // NewKind prepares a cell that stands in some of the domains.
@@ -44,21 +38,22 @@ func NewKind(of Cell, domains []Domain) *Kind {
 		c.sizes = append(c.sizes, len(domains[d].Pi))
 		count *= len(domains[d].Pi)
 	}
-	c.members, c.steady = make([][]int, count), make([][]float64, count)
+	c.statesIn, c.steady = make([][]int, count), make([][]float64, count)
 	for i, states := range of.States {
 		at := c.index(func(k int) int { return states[k] })
-		c.at, c.place = append(c.at, at), append(c.place, len(c.members[at]))
-		c.members[at], c.steady[at] = append(c.members[at], i), append(c.steady[at], of.Steady[i])
+		c.surroundings, c.position = append(c.surroundings, at), append(c.position, len(c.statesIn[at]))
+		c.statesIn[at], c.steady[at] = append(c.statesIn[at], i), append(c.steady[at], of.Steady[i])
 	}
 	for _, p := range c.steady {
 		normalise(p)
 	}
 	for i := range of.States {
-		c.fastest = max(c.fastest, c.leave(i))
+		c.maxRate = max(c.maxRate, c.exitRate(i))
 	}
 	return c
 }
 
+// index numbers the surroundings in which the k-th domain around the cell has state(k).
 func (c *Kind) index(state func(k int) int) int {
 	at := 0
 	for k, size := range c.sizes {
@@ -67,66 +62,51 @@ func (c *Kind) index(state func(k int) int) int {
 	return at
 }
 
-// local are the surroundings of the cell in a state of the environment.
-func (c *Kind) local(domains []int) int {
+// surroundingsIn returns the surroundings of the cell, given the states of all domains.
+func (c *Kind) surroundingsIn(domains []int) int {
 	return c.index(func(k int) int { return domains[c.Around[k]] })
 }
 
-// leave is the rate at which a state is left while the surroundings stay as they are.
-func (c *Kind) leave(state int) float64 {
+// exitRate is the rate at which a state is left by transitions that do not change the surroundings.
+func (c *Kind) exitRate(state int) float64 {
 	total := 0.0
 	to, rate := c.Chain.Row(state)
 	for k, j := range to {
-		if c.at[j] == c.at[state] {
+		if c.surroundings[j] == c.surroundings[state] {
 			total += rate[k]
 		}
 	}
 	return total
 }
 
-// jump gives the states right after the surroundings have changed, by the state before.
-func (c *Kind) jump(from, to int) [][]chance {
-	if m, known := c.jumps.Load([2]int{from, to}); known {
-		return m.([][]chance)
-	}
-	m := make([][]chance, len(c.members[from]))
-	for i, state := range c.members[from] {
-		next, rate := c.Chain.Row(state)
-		total := 0.0
-		for k, j := range next {
-			if c.at[j] == to {
-				m[i], total = append(m[i], chance{c.place[j], rate[k]}), total+rate[k]
-			}
-		}
-		for k := range m[i] {
-			m[i][k].p /= total
-		}
-		if total == 0 { // it stands for states that were not followed, whatever the domains did
-			p := c.steady[to]
-			m[i] = []chance{{slices.Index(p, slices.Max(p)), 1}}
-		}
-	}
-	c.jumps.Store([2]int{from, to}, m)
-	return m
-}
-
-// afterJump gives the probabilities of the states right after the surroundings have changed, from
-// those before.
+// afterJump returns the distribution right after the surroundings have changed, given the distribution p before.
 func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 	if from == to {
 		return slices.Clone(p)
 	}
-	next := make([]float64, len(c.members[to]))
-	for i, all := range c.jump(from, to) {
-		for _, x := range all {
-			next[x.state] += p[i] * x.p
+	next := make([]float64, len(c.statesIn[to]))
+	for i, state := range c.statesIn[from] {
+		targets, rate := c.Chain.Row(state)
+		total := 0.0
+		for k, j := range targets {
+			if c.surroundings[j] == to {
+				total += rate[k]
+			}
+		}
+		for k, j := range targets {
+			if c.surroundings[j] == to {
+				next[c.position[j]] += p[i] * (rate[k] / total)
+			}
+		}
+		if total == 0 { // the chain has left that transition out; go to the likeliest state instead
+			next[floats.MaxIdx(c.steady[to])] += p[i]
 		}
 	}
 	return next
 }
 
-// after gives the probabilities of the states after a transition matrix, from those before.
-func after(p []float64, m blas64.General) []float64 {
+// advance multiplies a distribution by a transition matrix.
+func advance(p []float64, m blas64.General) []float64 {
 	next := make([]float64, len(p))
 	blas64.Gemv(blas.Trans, 1, m, vector(p), 0, vector(next))
 	return next
@@ -134,72 +114,66 @@ func after(p []float64, m blas64.General) []float64 {
 
 func vector(p []float64) blas64.Vector { return blas64.Vector{N: len(p), Inc: 1, Data: p} }
 
-// meanStay is the mean of stay over some times.
-func (c *Kind) meanStay(at int, times, weights []float64) blas64.General {
-	mean := zeros(len(c.members[at]), len(c.members[at]))
+// meanMatrix returns the weighted mean of the transition matrices for some times.
+func (c *Kind) meanMatrix(at int, times, weights []float64) blas64.General {
+	mean := zeros(len(c.statesIn[at]))
 	for k, t := range times {
-		blas64.Axpy(weights[k], vector(c.stay(at, t).Data), vector(mean.Data))
+		floats.AddScaled(mean.Data, weights[k], c.transitionMatrix(at, t).Data)
 	}
 	return mean
 }
 
-// stay is the transition matrix of a time in the same surroundings. All is a sum of positive terms: short times by uniformisation (Jensen 1953),
-// the others as powers of these.
-func (c *Kind) stay(at int, time float64) blas64.General {
-	key := stay{at, time}
-	if m, known := c.stays.Load(key); known {
+// transitionMatrix returns the transition matrix for a time in fixed surroundings: by uniformisation (Jensen 1953) for
+// a short time, by squaring otherwise. Both only add positive terms.
+func (c *Kind) transitionMatrix(at int, time float64) blas64.General {
+	key := matrixKey{at, time}
+	if m, known := c.matrices.Load(key); known {
 		return m.(blas64.General)
 	}
 	var m blas64.General
-	if time*c.fastest <= 1 {
-		m = c.short(at, time)
+	if time*c.maxRate <= 1 {
+		m = c.uniformise(at, time)
 	} else {
-		m = squared(squared(c.stay(at, time/4)))
+		m = squared(squared(c.transitionMatrix(at, time/4)))
 	}
-	c.stays.Store(key, m)
+	c.matrices.Store(key, m)
 	return m
 }
 
-// squared is a transition matrix for twice the time, with the sums of its rows put right.
+// squared returns the transition matrix for twice the time, with its rows normalised against rounding.
 func squared(m blas64.General) blas64.General {
-	p := zeros(m.Rows, m.Cols)
+	p := zeros(m.Rows)
 	blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, m, m, 0, p)
 	for i := range p.Rows {
-		normalise(p.Data[i*p.Cols : (i+1)*p.Cols])
+		normalise(row(p, i))
 	}
 	return p
 }
 
-// short is the transition matrix over a time in which few states are left.
-func (c *Kind) short(at int, time float64) blas64.General {
-	n := len(c.members[at])
-	total, power := identity(n), identity(n) // of the steps of the uniformised chain
-	weight := math.Exp(-c.fastest * time)
-	for i := range total.Data {
-		total.Data[i] *= weight
+// uniformise returns the transition matrix for a time of at most 1/maxRate.
+func (c *Kind) uniformise(at int, time float64) blas64.General {
+	n, weight := len(c.statesIn[at]), math.Exp(-c.maxRate*time)
+	total, power := zeros(n), zeros(n) // power: of the matrix of the uniformised chain
+	for i := range n {
+		row(total, i)[i], row(power, i)[i] = weight, 1
 	}
 	for k := 1; weight > 1e-20; k++ {
-		weight *= c.fastest * time / float64(k)
+		weight *= c.maxRate * time / float64(k)
 		power = c.step(at, power)
-		for i, p := range power.Data {
-			total.Data[i] += weight * p
-		}
+		floats.AddScaled(total.Data, weight, power.Data)
 	}
 	return total
 }
 
-// step puts a step of the uniformised chain before those of a transition matrix.
-func (c *Kind) step(at int, after blas64.General) blas64.General {
-	next := zeros(after.Rows, after.Cols)
-	row := func(of blas64.General, i int) blas64.Vector {
-		return blas64.Vector{N: of.Cols, Inc: 1, Data: of.Data[i*of.Cols : (i+1)*of.Cols]}
-	}
-	for i, state := range c.members[at] {
-		blas64.Axpy(1-c.leave(state)/c.fastest, row(after, i), row(next, i))
+// step multiplies m from the left by the matrix of the uniformised chain.
+func (c *Kind) step(at int, m blas64.General) blas64.General {
+	next := zeros(m.Rows)
+	for i, state := range c.statesIn[at] {
+		floats.AddScaled(row(next, i), 1-c.exitRate(state)/c.maxRate, row(m, i))
 		to, rate := c.Chain.Row(state)
 		for k, j := range to {
-			if c.at[j] == at {
-				blas64.Axpy(rate[k]/c.fastest, row(after, c.place[j]), row(next, i))
+			if c.surroundings[j] == at {
+				floats.AddScaled(row(next, i), rate[k]/c.maxRate, row(m, c.position[j]))
 			}
 		}
 	}
@@ -216,14 +190,8 @@ func normalise(p []float64) {
 	}
 }
 
-func zeros(rows, cols int) blas64.General {
-	return blas64.General{Rows: rows, Cols: cols, Stride: cols, Data: make([]float64, rows*cols)}
+func zeros(n int) blas64.General {
+	return blas64.General{Rows: n, Cols: n, Stride: n, Data: make([]float64, n*n)}
 }
 
-func identity(n int) blas64.General {
-	m := zeros(n, n)
-	for i := range n {
-		m.Data[i*n+i] = 1
-	}
-	return m
-}
+func row(m blas64.General, i int) []float64 { return m.Data[i*m.Cols : (i+1)*m.Cols] }

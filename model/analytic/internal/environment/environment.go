@@ -10,10 +10,10 @@
 //
 //	Σ π(s) Σ ν(c) ∫ exp(-Λa) f(cells at the age a after c) da
 //
-// where the state of the cells before c is a mixture of the same form, over the event before. Each term is a Scenario, in
-// which the cells are taken to be independent. What is linear in one cell is exact; what two cells have in common
-// from before the events that are told apart is kept only by which domains have changed, without when. So the difference between one
-// and two events estimates the error.
+// where the state of the cells before c is a mixture of the same form over the previous event. Each term is a Scenario,
+// in which the cells are treated as independent. Anything that is linear in one cell is exact. The correlation that two
+// cells inherit from older events is kept only by which domains changed, not when. So the difference between following
+// one and two events estimates the error.
 package environment
 
 import (
@@ -25,7 +25,7 @@ import (
 	"nines/model/markov"
 )
 
-// A Domain is a Markov process that nothing else has an effect on.
+// A Domain is a Markov process that nothing else affects.
 type Domain struct {
 	Pi    []float64 // long-run probabilities of its states
 	Moves []Move
@@ -41,77 +41,78 @@ type Move struct {
 type Cell struct {
 	Chain  *markov.Chain // of one cell together with the domains around it
 	Steady []float64     // its long-run probabilities
-	Around []int         // the domains
-	States [][]int       // by state of the chain: the states of these domains
-	Value  []int         // by state of the chain: what is seen of the cell, below Values
+	Around []int         // the indexes of those domains
+	States [][]int       // by state of the chain: the state of each of those domains
+	Value  []int         // by state of the chain: the value that the rest of the system sees, less than Values
 	Values int
 }
 
-// An Environment is a set of domains with the cells in them. It is for one goroutine.
+// An Environment is a set of domains with the cells in them. It is not safe for concurrent use.
 type Environment struct {
 	Detail
-	work    int // steps that it takes to follow all cells for one time
-	domains []Domain
-	cells   []*Kind
-	counts  []int   // of the cells of each kind
-	soon    float64 // s: until the first of all cells has changed its state
-	pasts   map[string][]past
-	means   map[string][]blas64.General // by states of the domains and cell: the transition matrix of a stay of any length
-	ctx     context.Context
+	work         int // the effort of advancing all kinds of cells once
+	domains      []Domain
+	cells        []*Kind
+	counts       []int   // of the cells of each kind
+	firstChange  float64 // s; roughly the time until the first of all cells changes its state
+	histories    map[string][]history
+	meanMatrices map[string][]blas64.General // by states of the domains and kind: the transition matrix averaged over the age
+	ctx          context.Context
 }
 
 // New prepares to list scenarios for so many cells of each kind. The lists are cut short where ctx ends.
 func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, detail Detail) *Environment {
-	e := &Environment{Detail: detail, domains: domains, cells: kinds, counts: counts, pasts: map[string][]past{}, means: map[string][]blas64.General{}, ctx: ctx}
+	e := &Environment{Detail: detail, domains: domains, cells: kinds, counts: counts, histories: map[string][]history{}, meanMatrices: map[string][]blas64.General{}, ctx: ctx}
 	fastest, count := 0.0, 0
 	for i, c := range kinds {
-		fastest, count, e.work = max(fastest, c.fastest), count+counts[i], e.work+len(c.members[0])*len(c.members[0])/2
+		fastest, count, e.work = max(fastest, c.maxRate), count+counts[i], e.work+len(c.statesIn[0])*len(c.statesIn[0])/2
 	}
-	if e.work < littleWork {
+	if e.work < smallWork {
 		e.Detail = Fine
 	}
-	e.soon = 2 / (fastest * float64(count))
+	e.firstChange = 2 / (fastest * float64(count))
 	return e
 }
 
-// littleWork is that of cells which are always worked out finely.
-const littleWork = 1500
+// smallWork is the work below which the Fine detail is always used.
+const smallWork = 1500
 
-// leastPresent is the probability below which a state of the domains is left out.
-const leastPresent = 1e-13
+// minStateProbability is the probability below which a joint state of the domains is left out.
+const minStateProbability = 1e-13
 
-// A present is a state of all domains.
-type present struct {
+// A domainState is a joint state of all domains, with its probability.
+type domainState struct {
 	weight float64
 	states []int
 }
 
-// presents lists the states of the domains that are likely enough, and for which every cell has states.
-func (e *Environment) presents() []present {
-	all := []present{{1, nil}}
+// domainStates lists the joint states of the domains that are likely enough and covered by all cells.
+func (e *Environment) domainStates() []domainState {
+	all := []domainState{{1, nil}}
 	for _, d := range e.domains {
-		var next []present
+		var next []domainState
 		for _, p := range all {
 			for s, pi := range d.Pi {
-				if w := p.weight * pi; w > leastPresent {
-					next = append(next, present{w, append(slices.Clone(p.states), s)})
+				if w := p.weight * pi; w > minStateProbability {
+					next = append(next, domainState{w, append(slices.Clone(p.states), s)})
 				}
 			}
 		}
 		all = next
 	}
-	return slices.DeleteFunc(all, func(p present) bool { return !e.follows(p.states) })
+	return slices.DeleteFunc(all, func(p domainState) bool { return !e.isCovered(p.states) })
 }
 
-// follows says whether every cell has states for these states of the domains. A large cell has none for many domains down at once.
-func (e *Environment) follows(domains []int) bool {
-	return !slices.ContainsFunc(e.cells, func(c *Kind) bool { return len(c.members[c.local(domains)]) == 0 })
+// isCovered reports whether every cell has states for this joint state of the domains. A capped cell has none when many
+// domains are down at once.
+func (e *Environment) isCovered(domains []int) bool {
+	return !slices.ContainsFunc(e.cells, func(c *Kind) bool { return len(c.statesIn[c.surroundingsIn(domains)]) == 0 })
 }
 
 // An arrival is an event by which the domains came to their present states.
 type arrival struct {
 	before []int   // states of the domains
-	rate   float64 // of the process that runs backwards in time, per second
+	rate   float64 // in the time-reversed process, per second
 }
 
 // arrivals lists the events that lead to some states of the domains, with the sum of their rates.
@@ -123,7 +124,7 @@ func (e *Environment) arrivals(at []int) (all []arrival, total float64) {
 			}
 			before := slices.Clone(at)
 			before[d] = m.From
-			if rate := domain.Pi[m.From] * m.Rate / domain.Pi[at[d]]; rate > 0 && e.follows(before) {
+			if rate := domain.Pi[m.From] * m.Rate / domain.Pi[at[d]]; rate > 0 && e.isCovered(before) {
 				all, total = append(all, arrival{before, rate}), total+rate
 			}
 		}

@@ -63,7 +63,7 @@ func TestManyCells(t *testing.T) {
 		}
 		var weight, merged, gotSome, gotEvery float64
 		for _, s := range e.Scenarios(2, 1e-13) {
-			broken := s.seen[0][1]
+			broken := s.values[0][1]
 			weight, merged = weight+s.Weight, merged+s.Error
 			gotSome -= s.Weight * math.Expm1(float64(n)*math.Log1p(-broken))
 			gotEvery += s.Weight * math.Pow(broken, float64(n))
@@ -80,7 +80,7 @@ func TestManyCells(t *testing.T) {
 		often := 0.0
 		for _, s := range e.AfterMoves(2, func(_ int, m Move) bool { return m.To == 1 }) {
 			often += s.Weight
-			if broken := s.seen[0][1]; math.Abs(broken-1) > 1e-12 {
+			if broken := s.values[0][1]; math.Abs(broken-1) > 1e-12 {
 				t.Errorf("%d cells: one is broken with %g right after the domain has failed", n, broken)
 			}
 		}

@@ -6,11 +6,10 @@ import (
 	"slices"
 )
 
-// Bounds of the probability of all states together that Reduce leaves out.
-const leastLeftOut, mostLeftOut = 1e-13, 1e-7
+// The range of the total probability of the states that Reduce leaves out.
+const minDropped, maxDropped = 1e-13, 1e-7
 
-// Work is what a cell takes, about: the cube of the number of states in each of its
-// surroundings.
+// Work estimates the cost of a cell: the cube of its number of states, summed over its surroundings.
 func (c *Cell) Work() int {
 	in := map[string]int{}
 	for _, domains := range c.States {
@@ -23,22 +22,21 @@ func (c *Cell) Work() int {
 	return total
 }
 
-// Reduce leaves out as many of the states that are hardly ever met as it takes for the work to
-// be no more than most, if that is enough. It says for each state which one stands for it: the
-// one that it leads to, following the most frequent transitions while the surroundings stay as
-// they are. It is nil if none has to be left out.
+// Reduce picks rare states to leave out, so that Work becomes at most most if that is possible. For each state it
+// returns the state that replaces it: the first kept state along the fastest transitions within the same surroundings.
+// It returns nil if the cell is small enough already.
 func (c *Cell) Reduce(most int) []int {
 	if c.Work() <= most {
 		return nil
 	}
-	order, around := make([]int, len(c.Steady)), make([]string, len(c.Steady)) // the likeliest first
+	order, around := make([]int, len(c.Steady)), make([]string, len(c.Steady)) // order: the likeliest state first
 	for i := range order {
 		order[i], around[i] = i, fmt.Sprint(c.States[i])
 	}
 	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(c.Steady[j], c.Steady[i]) })
 	var kept []bool
 	likeliest := map[string]int{} // by surroundings
-	for share := leastLeftOut; share <= mostLeftOut; share *= 10 {
+	for share := minDropped; share <= maxDropped; share *= 10 {
 		met := len(order)
 		for left := share; c.Steady[order[met-1]] <= left; met-- {
 			left -= c.Steady[order[met-1]]

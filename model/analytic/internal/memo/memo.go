@@ -1,4 +1,4 @@
-// Package memo keeps what was found under a key.
+// Package memo caches the results of calculations by key.
 package memo
 
 import (
@@ -9,33 +9,33 @@ import (
 	"nines/model/internal/effort"
 )
 
-// A Memo keeps values up to a total size; then it keeps what it has. The zero value
-// keeps nothing yet, and everything if Most is 0. Several goroutines may use one at once:
-// two that ask for the same key at the same time may both find it.
+// A Memo is a cache that stops growing at a total size. The zero value is empty and unlimited. It is safe for
+// concurrent use; two goroutines that ask for the same key at once may both compute it.
 type Memo[K comparable, V any] struct {
-	Most int         // total size
+	Most int         // the limit on the total size; 0: none
 	Size func(V) int // of a value; nil: 1
 
-	mutex sync.Mutex
-	known map[K]kept[V]
-	size  int
+	mutex   sync.Mutex
+	entries map[K]entry[V]
+	size    int
 }
 
-// What is kept has cost so many steps.
-type kept[V any] struct {
+// An entry is a cached value, with the effort that it took to compute.
+type entry[V any] struct {
 	value V
 	steps int
 }
 
-// Get gives what is known under a key, or finds it. Errors are not kept. What is known counts as much work as it took to find,
-// once for each calculation: where one ends does not depend on what others have found before.
+// Get returns the value cached under key, or computes it by find. Errors are not cached. A cached value is charged the
+// effort that it originally took, once for each calculation, so that where a calculation gives up does not depend on
+// what is in the cache.
 func (m *Memo[K, V]) Get(ctx context.Context, key K, find func(ctx context.Context) (V, error)) (V, error) {
 	type found struct {
 		in  *Memo[K, V]
 		key K
 	}
 	m.mutex.Lock()
-	old, known := m.known[key]
+	old, known := m.entries[key]
 	m.mutex.Unlock()
 	if known {
 		effort.Once(ctx, found{m, key}, old.steps)
@@ -53,19 +53,19 @@ func (m *Memo[K, V]) Get(ctx context.Context, key K, find func(ctx context.Conte
 	}
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	if m.known == nil {
-		m.known = map[K]kept[V]{}
+	if m.entries == nil {
+		m.entries = map[K]entry[V]{}
 	}
 	if m.Most == 0 || m.size+size <= m.Most {
-		m.known[key] = kept[V]{v, int(effort.Spent(counted))}
+		m.entries[key] = entry[V]{v, int(effort.Spent(counted))}
 		m.size += size
 	}
 	return v, nil
 }
 
-// Len is how many values are kept.
+// Len returns the number of cached values.
 func (m *Memo[K, V]) Len() int {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	return len(m.known)
+	return len(m.entries)
 }

@@ -1,7 +1,7 @@
 package process
 
 import (
-	"math"
+	"context"
 	"slices"
 
 	"nines/model"
@@ -10,32 +10,31 @@ import (
 	"nines/model/markov"
 )
 
-// A Chain is the Markov chain of a process, with what its states mean. Processes that do the same over time share one.
+// A Chain is the Markov chain of a process, with the meaning of its states. Processes that behave alike share one.
 type Chain struct {
 	*markov.Chain
-	Values []int    // of the process, by state
+	Values []int    // by state: the value of the process
 	Levels []int    // by state: how many parts are not fully operational, or bad deploys live
-	Phases []string // times that are not exponential, for which phases stand
-	Ageing bool     // lives are among them, of whose beginning phases tell nothing
-	Phased bool     // some times are not exponential
-	Single bool     // it is that of one part
+	Phases []string // names of the laws that are approximated by phases
+	Ageing bool     // a time to failure is among them; phases misjudge how rarely a young part fails
+	Phased bool     // some laws are not exponential
+	Single bool     // the chain is that of one part
 	Dates  *Dates   // nil: nothing happens at fixed times
 
-	repairs func(markov.Options) (*Repairs, error) // nil: from the states
-	known   *Repairs
-	asked   bool
+	repairs      *Repairs // the result of Repairs, if repairsKnown
+	repairsKnown bool
 }
 
-// Dates are fixed times at which a chain is shifted.
+// Dates are the fixed times of each period at which a chain jumps to other states.
 type Dates struct {
 	Period float64
 	Shifts []markov.Shift
-	Until  func(end float64) []float64 // all of them up to an end
-	Works  []model.Maintenance         // that they follow from
-	Still  bool                        // they change nothing as long as nothing has failed: inspections alone
+	Until  func(end float64) []float64 // lists all dates up to an end
+	Works  []model.Maintenance         // the planned work and inspections that cause them
+	Still  bool                        // they leave the initial state as it is, as inspections do
 }
 
-// newChain is that of parts that interact, or of one by itself, where value gives what is seen in each state.
+// newChain wraps a coupled chain, where value gives the value of the process in each state.
 func newChain(chain *coupled.Chain, value func(state int) int) *Chain {
 	c := &Chain{Chain: chain.Chain, Phased: chain.HasPhases()}
 	c.Phases, c.Ageing = chain.Approximated()
@@ -52,32 +51,25 @@ func newChain(chain *coupled.Chain, value func(state int) int) *Chain {
 	return c
 }
 
-// Repairs bound how long a process takes to be fully operational again. Moves
-// that are not failures belong to repairs, see Fails.
+// Repairs bounds how long a process takes to become fully operational again. Every transition that is no failure (see
+// Chain.Fails) counts as a repair.
 type Repairs struct {
 	Operational []int                            // states of level 0 that only failures lead out of
 	Failing     float64                          // the highest rate of failures in any state
-	Times       []float64                        // mean time to one of them if nothing else fails, by state, at most
-	After       func(t float64) (float64, error) // probability of being in one of them after t, from any state, at least
+	Times       []float64                        // by state: a bound on the mean time to an operational state if nothing else fails
+	After       func(t float64) (float64, error) // a lower bound on the probability of being operational after t, from any state
 }
 
-// MostStates bounds the chains that are looked at from every state.
+// MostStates limits the size of the chains that are solved from every starting state.
 const MostStates = 64
 
-// Repairs are nil for a chain that is too large or stays down for good, so that no bounds follow from it.
-func (c *Chain) Repairs(opts markov.Options) (*Repairs, error) {
-	if c.asked {
-		return c.known, nil
+// Repairs returns the bounds on repairs, or nil for a chain that is too large or can stay down for good.
+func (c *Chain) Repairs(opts markov.Options) (_ *Repairs, err error) {
+	if !c.repairsKnown {
+		c.repairs, err = c.findRepairs(opts)
+		c.repairsKnown = err == nil
 	}
-	find := c.repairs
-	if find == nil {
-		find = c.findRepairs
-	}
-	r, err := find(opts)
-	if err == nil {
-		c.known, c.asked = r, true
-	}
-	return r, err
+	return c.repairs, err
 }
 
 func (c *Chain) findRepairs(opts markov.Options) (*Repairs, error) {
@@ -139,12 +131,12 @@ func (c *Chain) findRepairs(opts markov.Options) (*Repairs, error) {
 	return r, nil
 }
 
-// Fails says whether a move is a failure, or brings one that is not exponential nearer.
+// Fails reports whether a transition is a failure, or the next phase of a time to failure.
 func (c *Chain) Fails(from, to int) bool {
 	return c.Levels[to] > c.Levels[from] || c.Single && c.Levels[from] == 0 && c.Levels[to] == 0
 }
 
-// Repaired says whether anything ever is.
+// Repaired reports whether any transition lowers the number of failures.
 func (c *Chain) Repaired() bool {
 	for i, level := range c.Levels {
 		to, _ := c.Row(i)
@@ -155,7 +147,7 @@ func (c *Chain) Repaired() bool {
 	return false
 }
 
-// Moves lists the moves between values that some transitions make.
+// Moves lists the changes of value made by the transitions for which some returns true.
 func (c *Chain) Moves(some func(from, to int) bool) []renewal.Move {
 	var moves []renewal.Move
 	known := map[renewal.Move]bool{}
@@ -171,12 +163,7 @@ func (c *Chain) Moves(some func(from, to int) bool) []renewal.Move {
 	return moves
 }
 
-// moves are those that can happen, or those by repairs alone.
-func (c *Chain) moves(repairs bool) []renewal.Move {
-	return c.Moves(func(from, to int) bool { return !repairs || !c.Fails(from, to) })
-}
-
-// Leaving is the constant rate at which value 0 is left, 0 if it is none.
+// Leaving returns the constant rate at which the process leaves value 0, or 0 if that rate is not constant.
 func (c *Chain) Leaving() float64 {
 	if c.Chain == nil || c.Dates != nil && !c.Dates.Still {
 		return 0
@@ -187,7 +174,41 @@ func (c *Chain) Leaving() float64 {
 			return 0
 		}
 	}
-	return sum(rate)
+	return Sum(rate)
 }
 
-var never = math.Inf(1)
+// A markovian implements the methods of Process that follow from the chain, which it builds on first use.
+type markovian struct {
+	chain *Chain
+	build func(ctx context.Context) (*Chain, error)
+}
+
+func (p *markovian) Chain(ctx context.Context) (_ *Chain, err error) {
+	if p.chain == nil {
+		p.chain, err = p.build(ctx)
+	}
+	return p.chain, err
+}
+
+func (p *markovian) Moves(ctx context.Context, repairs bool) ([]renewal.Move, error) {
+	c, err := p.Chain(ctx)
+	if c == nil {
+		return nil, err
+	}
+	return c.Moves(func(from, to int) bool { return !repairs || !c.Fails(from, to) }), nil
+}
+
+func (p *markovian) Repaired(ctx context.Context) (bool, error) {
+	c, err := p.Chain(ctx)
+	return c != nil && c.Repaired(), err
+}
+
+func (p *markovian) Fastest(ctx context.Context) (float64, error) {
+	c, err := p.Chain(ctx)
+	if c == nil {
+		return 0, err
+	}
+	return Fastest(c.Chain), nil
+}
+
+func (p *markovian) Kinks(float64) ([]float64, bool) { return nil, true }

@@ -7,51 +7,48 @@ import (
 	"nines/model/markov"
 )
 
-// Counted are parts that behave alike and of which only the number that work is seen. Value v is that the first v of some
-// thresholds are not met and all others are.
+// Counted is a set of identical parts of which only the number that work matters. Value v means that the first v
+// thresholds are missed and all others are met.
 type Counted struct {
 	Member     *Part
 	n          int
 	thresholds []Threshold
 	long       renewal.Process
 	values     func(member []float64) []float64
-	chain      *Chain
+	markovian
 }
 
-// A Threshold is that at least so many of so many members work.
+// A Threshold requires that at least Least of Of members work.
 type Threshold struct{ Of, Least int }
 
-// NewCounted counts n members. Values gives the probabilities of the values from those of one member.
+// NewCounted returns the process of n members. values computes its distribution from the distribution of one member.
 func NewCounted(member *Part, n int, thresholds []Threshold, long renewal.Process, values func(member []float64) []float64) *Counted {
-	return &Counted{Member: member, n: n, thresholds: thresholds, long: long, values: values}
+	p := &Counted{Member: member, n: n, thresholds: thresholds, long: long, values: values}
+	p.build = p.buildChain
+	return p
 }
 
 func (p *Counted) LongRun() renewal.Process { return p.long }
 
-// A headcount is how many members are in each state of the chain of one, but for the first.
+// A headcount holds how many members are in each state of one member's chain, from state 1 on.
 type headcount [5]int32
 
-// mostHeadcounts bounds the states.
-const mostHeadcounts = 200_000
+// maxHeadcounts limits the states of the chain.
+const maxHeadcounts = 200_000
 
-// Chain has headcounts as states, since members that are alike can change places. Where these are too many, or domains
-// take down some members and not others, there is no chain: then it is only known
-// what each member does by itself.
-func (p *Counted) Chain(ctx context.Context) (*Chain, error) {
-	if p.chain != nil {
-		return p.chain, nil
-	}
+// buildChain builds the chain of headcounts. If these are too many, or domains take down only some of the members, the
+// result has no markov.Chain.
+func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 	one, err := p.Member.Chain(ctx)
 	if err != nil {
 		return nil, err
 	}
 	c := &Chain{Phased: one.Phased, Phases: one.Phases, Ageing: one.Ageing}
 	n, states := p.n, 1
-	for i := 1; i < one.Len() && states <= mostHeadcounts; i++ {
+	for i := 1; i < one.Len() && states <= maxHeadcounts; i++ {
 		states = states * (n + i) / i
 	}
-	if p.thresholds[0].Of < n || one.Len() > len(headcount{})+1 || states > mostHeadcounts {
-		p.chain = c
+	if p.thresholds[0].Of < n || one.Len() > len(headcount{})+1 || states > maxHeadcounts {
 		return c, nil
 	}
 	s, err := markov.Explore(headcount{}, func(h headcount, emit func(headcount, float64)) {
@@ -87,11 +84,10 @@ func (p *Counted) Chain(ctx context.Context) (*Chain, error) {
 		}
 		c.Values, c.Levels = append(c.Values, v), append(c.Levels, failed)
 	}
-	p.chain = c
 	return c, nil
 }
 
-// in is how many of n members are in a state.
+// in returns how many of n members are in a state.
 func (h headcount) in(state, n int) int {
 	if state > 0 {
 		return int(h[state-1])
@@ -102,16 +98,16 @@ func (h headcount) in(state, n int) int {
 	return n
 }
 
-// Moves are those that a move of one member makes.
+// Moves lists the changes of value that a move of one member can cause.
 func (p *Counted) Moves(ctx context.Context, repairs bool) ([]renewal.Move, error) {
-	if c := p.chain; repairs && c != nil && c.Chain != nil {
-		return c.moves(true), nil
+	if repairs && p.chain != nil && p.chain.Chain != nil {
+		return p.markovian.Moves(ctx, true)
 	}
 	one, err := p.Member.Moves(ctx, repairs)
 	return p.MovesOf(one), err
 }
 
-// MovesOf are the moves that some of one member make.
+// MovesOf lists the changes of value that the given moves of one member can cause.
 func (p *Counted) MovesOf(one []renewal.Move) []renewal.Move {
 	var all []renewal.Move
 	for _, m := range one {

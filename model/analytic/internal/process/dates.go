@@ -8,16 +8,16 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// SameDate is less than there is between two dates, s.
+// SameDate is the distance in seconds below which two dates count as one.
 const SameDate = 1e-6
 
-const ( // of a chain that is followed through a mission
-	fewDates        = 16   // whatever its states
-	mostDatedStates = 1200 // at all dates together
+const ( // Limits on following a chain with dates through a mission.
+	alwaysFollowedDates = 16   // so many dates are followed whatever the number of states
+	maxDatedStates      = 1200 // beyond them, the limit on dates times states
 )
 
-// AllDates are those until an end at which planned work begins, or failures are inspected for, with
-// times after each between which the repairs that follow are smooth. They are nil if they are many.
+// AllDates returns the breaks for a quadrature up to end: the dates of planned work and inspections, with the times
+// that WithRecoveries adds. It returns nil if there are too many.
 func AllDates(ctx context.Context, processes []Process, end float64) []float64 {
 	all, highest := []float64{}, 0.0
 	for _, p := range processes {
@@ -26,7 +26,7 @@ func AllDates(ctx context.Context, processes []Process, end float64) []float64 {
 			continue
 		}
 		dates := end / c.Dates.Period * float64(len(c.Dates.Shifts))
-		if dates > fewDates && dates*float64(c.Len()) > mostDatedStates || TooStiff(c.Chain, end/4) {
+		if dates > alwaysFollowedDates && dates*float64(c.Len()) > maxDatedStates || TooStiff(c.Chain, end/4) {
 			return nil
 		}
 		highest += Fastest(c.Chain)
@@ -35,14 +35,14 @@ func AllDates(ctx context.Context, processes []Process, end float64) []float64 {
 	return WithRecoveries(all, end, highest, renewal.OscillatingRatio)
 }
 
-// Distinct sorts dates, each once.
+// Distinct sorts dates and removes duplicates.
 func Distinct(dates []float64) []float64 {
 	slices.Sort(dates)
 	return slices.CompactFunc(dates, func(a, b float64) bool { return math.Abs(b-a) < SameDate })
 }
 
-// WithRecoveries adds to dates before an end times after each between which what follows on it is smooth, where nothing
-// is left at a higher rate than fastest. The time since the date grows by a ratio from one to the next.
+// WithRecoveries returns the dates before end, each followed by times that resolve the recovery after it. These start
+// 1/fastest after the date, and their distance from it grows by ratio.
 func WithRecoveries(dates []float64, end, fastest, ratio float64) []float64 {
 	all := []float64{}
 	dates = Distinct(dates)

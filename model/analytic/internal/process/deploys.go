@@ -10,113 +10,93 @@ import (
 	"nines/model/markov"
 )
 
-// Deploys are the bad deploys of a service: the value is how many are live, the last standing for all numbers from it on.
+// Deploys is the process of the bad deploys of a service. Its value is the number that are live; the last value
+// includes all higher numbers.
 type Deploys struct {
-	of    *model.Deploys
-	long  renewal.Process
-	chain *Chain
+	markovian
+	deploys *model.Deploys
+	long    renewal.Process
 }
 
 // Limits on bad deploys that are live at once.
 const (
-	MostLive = 63  // numbers that are told apart
-	MostMean = 8.0 // more than MostLive then have a probability below 1e-30
+	MostLive = 63  // the highest number that is told apart
+	MostMean = 8.0 // the highest mean; more than MostLive then have a probability below 1e-30
 )
 
-// NewDeploys is that of deploys with such a long run.
-func NewDeploys(d *model.Deploys, long renewal.Process) *Deploys { return &Deploys{of: d, long: long} }
+// NewDeploys returns the process of some deploys with the given long run.
+func NewDeploys(d *model.Deploys, long renewal.Process) *Deploys {
+	p := &Deploys{deploys: d, long: long}
+	p.build = p.buildChain
+	return p
+}
 
 func (d *Deploys) LongRun() renewal.Process { return d.long }
 
-// live is how many bad deploys are live, not detected yet and detected.
-type live struct{ undetected, detected int }
+// liveDeploys counts the live bad deploys.
+type liveDeploys struct{ undetected, detected int }
 
-// Chain lets bad deploys pass through detection and rollback, each by itself.
-func (p *Deploys) Chain(ctx context.Context) (*Chain, error) {
-	d, last := p.of, len(p.long.Pi)-1
-	if p.chain != nil || !dist.Memoryless(d.Detect) || !dist.Memoryless(d.Rollback) || d.MeanLive() > MostMean {
-		return p.chain, nil
+// buildChain lets each bad deploy pass through detection and rollback independently. There is no chain if these times
+// are not exponential, or too many deploys are live at once.
+func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
+	d, last := p.deploys, len(p.long.Pi)-1
+	if !dist.Memoryless(d.Detect) || !dist.Memoryless(d.Rollback) || d.MeanLive() > MostMean {
+		return nil, nil
 	}
-	// The number live is Poisson in the long run: more than most have less than 1e-17
-	// of the probability of the last value that is told apart.
+	// The number live is Poisson in the long run. Cut it where the rest has less than 1e-17 of the probability of the
+	// last value.
 	most := last
 	for weight := 1.0; weight > 1e-17 && most < MostLive; most++ {
 		weight *= d.MeanLive() / float64(most+1)
 	}
 	detect, rollback := d.Detect.Mean(), d.Rollback.Mean()
-	detected := func(n live) live { // what one deploy more is from the start, and after its detection
+	detected := func(n liveDeploys) liveDeploys { // adds a detected deploy, unless rollback is instant
 		if rollback > 0 {
 			n.detected++
 		}
 		return n
 	}
-	s, err := markov.Explore(live{}, func(n live, emit func(live, float64)) {
+	s, err := markov.Explore(liveDeploys{}, func(n liveDeploys, emit func(liveDeploys, float64)) {
 		switch {
 		case n.undetected+n.detected == most:
 		case detect > 0:
-			emit(live{n.undetected + 1, n.detected}, d.Rate)
+			emit(liveDeploys{n.undetected + 1, n.detected}, d.Rate)
 		default:
 			emit(detected(n), d.Rate)
 		}
 		if n.undetected > 0 {
-			emit(detected(live{n.undetected - 1, n.detected}), float64(n.undetected)/detect)
+			emit(detected(liveDeploys{n.undetected - 1, n.detected}), float64(n.undetected)/detect)
 		}
 		if n.detected > 0 {
-			emit(live{n.undetected, n.detected - 1}, float64(n.detected)/rollback)
+			emit(liveDeploys{n.undetected, n.detected - 1}, float64(n.detected)/rollback)
 		}
 	}, markov.Options{Context: ctx})
 	if err != nil {
 		return nil, err
 	}
-	c := &Chain{Chain: s.Chain}
+	c := &Chain{Chain: s.Chain, repairs: &Repairs{Operational: []int{0}, Failing: d.Rate}, repairsKnown: true}
 	for _, n := range s.States {
 		c.Values = append(c.Values, min(n.undetected+n.detected, last))
 		c.Levels = append(c.Levels, n.undetected+n.detected)
+		c.repairs.Times = append(c.repairs.Times, float64(n.undetected)*(detect+rollback)+float64(n.detected)*rollback)
 	}
-	// After t those live at the start are gone, each by itself, and of those that came since
-	// none is live with the probability of the long run at least.
-	c.repairs = func(markov.Options) (*Repairs, error) {
-		r := &Repairs{Operational: []int{0}, Failing: d.Rate}
-		for _, n := range s.States {
-			r.Times = append(r.Times, float64(n.undetected)*(detect+rollback)+float64(n.detected)*rollback)
-		}
-		r.After = func(t float64) (float64, error) {
-			stays := 2 * math.Exp(-t/(detect+rollback)) // one of two exponential phases takes more than its part of t
-			return math.Exp(-d.MeanLive()) * math.Pow(max(0, 1-stays), float64(most)), nil
-		}
-		return r, nil
+	// None is live after t if each of those live at the start has ended, and none that came since is live. The latter
+	// is at least as likely as in the long run.
+	c.repairs.After = func(t float64) (float64, error) {
+		stays := 2 * math.Exp(-t/(detect+rollback)) // one of the two phases takes more than its share of t
+		return math.Exp(-d.MeanLive()) * math.Pow(max(0, 1-stays), float64(most)), nil
 	}
-	p.chain = c
 	return c, nil
-}
-
-func (p *Deploys) Moves(ctx context.Context, repairs bool) ([]renewal.Move, error) {
-	c, err := p.Chain(ctx)
-	if c == nil || err != nil {
-		return nil, err
-	}
-	return c.moves(repairs), nil
 }
 
 func (p *Deploys) Repaired(context.Context) (bool, error) { return true, nil }
 
-func (p *Deploys) Kinks(float64) ([]float64, bool) { return nil, true }
-
-func (p *Deploys) Fastest(ctx context.Context) (float64, error) {
-	c, err := p.Chain(ctx)
-	if c == nil || err != nil {
-		return 0, err
-	}
-	return Fastest(c.Chain), nil
-}
-
-// Course gives how likely each number is live: the number at t is Poisson, its mean the rate times the
-// mean time that a deploy is live within t of its start (Takács, Introduction to the
-// Theory of Queues, 1962, ch. 3).
+// Course uses that the number live at t is Poisson. Its mean is the rate of bad deploys times the mean time that one is
+// live within t of its start (Takács, Introduction to the Theory of Queues, 1962, ch. 3).
 func (p *Deploys) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
-	d, values := p.of, len(p.long.Pi)
+	d, values := p.deploys, len(p.long.Pi)
 	phases := [3]float64{d.Detect.Mean(), d.Rollback.Mean(), math.Inf(1)}
-	next := func(phase int) int { // of those that take time
+	next := func(phase int) int { // skips the phases that take no time
 		for phases[phase] == 0 {
 			phase++
 		}
@@ -152,8 +132,8 @@ func (p *Deploys) Course(ctx context.Context, times []float64, rates bool) (*Cou
 	return h, nil
 }
 
-// PoissonTail gives the sum of mean^n/n! over n >= from relative to its first
-// term, and the mean chance to be spared over them, which is spared at from.
+// PoissonTail returns the sum of mean^n/n! over n >= from, relative to its first term. It also returns the mean, over
+// these n, of the chance that a request is spared by n bad deploys; spared is that chance for n = from.
 func PoissonTail(mean float64, from int, spared, hits model.Prob) (tail float64, rest model.Prob) {
 	weight := 1.0
 	for n := from; weight > 1e-17*tail; n++ {
@@ -166,7 +146,8 @@ func PoissonTail(mean float64, from int, spared, hits model.Prob) (tail float64,
 	return tail, model.Prob{P: rest.P / tail, Q: rest.Q / tail}
 }
 
-// SpareOneMore is the chance to be spared by one more bad deploy.
+// SpareOneMore updates the chance that a request is spared for one more bad deploy, which hits it with probability
+// hits.
 func SpareOneMore(spared, hits model.Prob) model.Prob {
 	return model.Prob{P: spared.P * hits.Q, Q: spared.Q + spared.P*hits.P}
 }

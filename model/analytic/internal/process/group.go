@@ -9,14 +9,14 @@ import (
 	"nines/model/markov"
 )
 
-// A Group is made of parts that interact in time: a standby and its members, what one crew repairs,
-// what planned work takes out by turns. Its values are the different things that others see of it.
+// A Group is a set of parts that interact in time: a standby and its members, the parts that one crew repairs, or those
+// that planned work takes out in turn. Its values are the states that the rest of the system can tell apart.
 type Group struct {
-	chain *Chain
-	long  renewal.Process
+	markovian
+	long renewal.Process
 }
 
-// NewGroup is that of a chain of parts, where value gives what is seen in each state.
+// NewGroup returns the process of a coupled chain, where value gives the value in each state.
 func NewGroup(chain *coupled.Chain, value func(state int) int, long renewal.Process) *Group {
 	c := newChain(chain, value)
 	if len(chain.Maintenances) > 0 {
@@ -26,23 +26,11 @@ func NewGroup(chain *coupled.Chain, value func(state int) int, long renewal.Proc
 		}
 		c.Dates.Still = !slices.ContainsFunc(chain.Shifts, func(s markov.Shift) bool { return !slices.Equal(s.Rows[0].To, []int32{0}) })
 	}
-	return &Group{c, long}
+	return &Group{markovian{chain: c}, long}
 }
 
 func (g *Group) LongRun() renewal.Process { return g.long }
 
-func (g *Group) Chain(context.Context) (*Chain, error) { return g.chain, nil }
-
-func (g *Group) Moves(_ context.Context, repairs bool) ([]renewal.Move, error) {
-	return g.chain.moves(repairs), nil
-}
-
-func (g *Group) Repaired(context.Context) (bool, error) { return g.chain.Repaired(), nil }
-
-func (g *Group) Kinks(float64) ([]float64, bool) { return nil, true }
-
-func (g *Group) Fastest(context.Context) (float64, error) { return Fastest(g.chain.Chain), nil }
-
 func (g *Group) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
-	return follow(ctx, g.chain, len(g.long.Pi), times, rates)
+	return chainCourse(ctx, g.chain, len(g.long.Pi), times, rates)
 }

@@ -8,22 +8,22 @@ import (
 	"nines/model/dist"
 )
 
-// An Inspected part is by itself but for the dates at which its failures are found.
+// An Inspected is a single part whose failures are only found by inspections at fixed dates.
 type Inspected struct {
 	*Group
-	part *model.Part
-	late model.Automaton
-	seen []int
-	law  *renewal.Inspected // nil: its chain says all
+	part      *model.Part
+	worstCase model.Automaton // it always fails right after an inspection
+	seen      []int
+	exact     *renewal.Inspected // nil: the chain is used
 }
 
-// NewInspected is that of a group of one part.
+// NewInspected returns the process of a group that consists of one inspected part. law may be nil.
 func NewInspected(g *Group, part *model.Part, seen []int, law *renewal.Inspected) *Inspected {
-	return &Inspected{g, part, lateInspections(part.Modes), seen, law}
+	return &Inspected{g, part, worstCaseAutomaton(part.Modes), seen, law}
 }
 
-// lateInspections is the behaviour of a part that fails right after an inspection each time.
-func lateInspections(modes []model.Mode) model.Automaton {
+// worstCaseAutomaton makes every hidden failure last a whole inspection interval.
+func worstCaseAutomaton(modes []model.Mode) model.Automaton {
 	late := append([]model.Mode(nil), modes...)
 	for i := range late {
 		if by := late[i].Inspection; by != nil {
@@ -33,27 +33,22 @@ func lateInspections(modes []model.Mode) model.Automaton {
 	return model.NewAutomaton(late)
 }
 
-// Behaviour is that with the longest time to the next inspection, which bounds it.
-func (p *Inspected) Behaviour() (*model.Automaton, []int) { return &p.late, p.seen }
+// Behaviour returns the worst case, in which every failure waits a whole interval for its inspection.
+func (p *Inspected) Behaviour() (*model.Automaton, []int) { return &p.worstCase, p.seen }
 
-func (p *Inspected) Failures() []dist.Law { return failures(&p.part.Automaton, p.seen) }
+func (p *Inspected) Failures() []dist.Law { return visibleFailures(&p.part.Automaton, p.seen) }
 
-func (p *Inspected) Returns() float64 { return returns(p.part) }
+func (p *Inspected) Returns() float64 { return earliestRepair(p.part) }
 
-// Course follows any law where that is known, else the chain.
+// Course uses the solution for general laws if there is one, and the chain otherwise.
 func (p *Inspected) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
-	if p.law == nil {
+	if p.exact == nil {
 		return p.Group.Course(ctx, times, rates)
 	}
-	h, at := &Course{Exact: true}, p.law.FromStart(p.part.Modes[0].Inspection.First)
-	n := len(p.long.Pi)
+	h, at := &Course{Exact: true}, p.exact.FromStart(p.part.Modes[0].Inspection.First)
 	for _, t := range times {
 		states, fails := at(t, rates)
-		leaving := make([]float64, n)
-		if v := p.seen[1]; v != 0 {
-			leaving[v] = fails
-		}
-		h.Values, h.Leaving = append(h.Values, merge(p.seen, n, states[:len(p.seen)])), append(h.Leaving, leaving)
+		h.add(&p.part.Automaton, p.seen, len(p.long.Pi), states[:len(p.seen)], []float64{fails})
 	}
 	return h, nil
 }

@@ -1,14 +1,16 @@
-// Package process has the independent things that a target is a function of: single parts,
-// the bad deploys of a service, parts that are counted, groups of parts that interact in time, and
-// parts whose failures are found by inspections. Each is one file.
+// Package process defines the independent stochastic processes that a target is a function of: single parts, the bad
+// deploys of a service, counted parts, groups of parts that interact in time, standbys of ageing spares, and inspected
+// parts. Each kind has a file.
 //
-// A process has one of several values at any time, which are what is seen of it. It begins with
-// value 0, that of everything as new.
+// At any time a process has one of several values, the states that the rest of the system can tell apart. It starts
+// with value 0, in which everything is new.
 package process
 
 import (
 	"context"
 	"math"
+
+	"gonum.org/v1/gonum/floats"
 
 	"nines/model"
 	"nines/model/analytic/renewal"
@@ -16,57 +18,59 @@ import (
 	"nines/model/markov"
 )
 
-// A Process is independent of all others.
+// A Process is a stochastic process that is independent of all others.
 type Process interface {
-	// LongRun is how likely each value is in the long run, and how often it goes from one to another.
+	// LongRun returns the long-run probability of each value and the frequency of each move between values.
 	LongRun() renewal.Process
 
-	// Chain is the Markov chain behind the values. Its markov.Chain is nil where it has too many states.
-	// There is none, nil, for some laws.
+	// Chain returns the Markov chain behind the values. It is nil for some laws of bad deploys, and its markov.Chain is
+	// nil if there are too many states.
 	Chain(ctx context.Context) (*Chain, error)
 
-	// Course follows the process from when it is as new through times that do not decrease.
+	// Course follows the process from new through some times, which must not decrease. Course.Leaving is only computed
+	// if rates is set.
 	Course(ctx context.Context, times []float64, rates bool) (*Course, error)
 
-	// Moves are those between values that can happen, whatever their rates; those by repairs alone if repairs says so.
+	// Moves lists the possible changes of value; with repairs, only those that repairs cause.
 	Moves(ctx context.Context, repairs bool) ([]renewal.Move, error)
 
-	// Repaired says whether anything of it ever is.
+	// Repaired reports whether anything in the process is ever repaired.
 	Repaired(ctx context.Context) (bool, error)
 
-	// Kinks are times up to an end at which its course is not smooth, and false where that is not known.
+	// Kinks returns the times up to end at which the course is not smooth, and false if they are unknown.
 	Kinks(end float64) ([]float64, bool)
 
-	// Fastest is the highest rate at which anything changes.
+	// Fastest returns the highest rate at which a state is left.
 	Fastest(ctx context.Context) (float64, error)
 }
 
-// A Single is a process that is one part by itself, so that its laws are known and not only the phases for them.
+// A Single is a process of one part, whose laws are known exactly rather than as phases.
 type Single interface {
 	Process
 
-	// Behaviour is that of the part, with the value of each of its states.
+	// Behaviour returns the automaton of the part and the value of each of its states.
 	Behaviour() (a *model.Automaton, seen []int)
 
-	// Failures are the laws that race to take it from value 0 to others, nil where it can leave unseen.
+	// Failures returns the competing laws by which the part leaves value 0, or nil if it can fail without changing its
+	// value.
 	Failures() []dist.Law
 
-	// Returns is the earliest time at which anything of it can be repaired, +Inf if nothing ever is.
+	// Returns is the earliest time at which a repair can begin, or +Inf if the part is never repaired.
 	Returns() float64
 }
 
-// A Course is what is seen of a process from when it is as new.
+// A Course is the transient solution of a process that starts new.
 type Course struct {
-	Values  [][]float64 // the probability of each value at each of some times
-	Leaving [][]float64 // how often per second the first value is left for each other
-	Exact   bool        // no phases stand for laws
+	Values  [][]float64 // by time and value: the probability
+	Leaving [][]float64 // by time and value: the frequency per second of moves from value 0 to it
+	Exact   bool        // no law was approximated by phases
 }
 
-// Limits on following a chain transition by transition.
+// Limits on transient solutions.
 const (
-	MostFollowed = 400 // states that may be followed whatever the horizon
-	MostSteps    = 1e8
-	MostDated    = 1e9 // multiplications, about, where something happens at dates
+	MostFollowed = 400 // a chain with so few states is solved for any horizon
+	MostSteps    = 1e8 // a larger one up to this many Steps
+	MostDated    = 1e9 // multiplications, roughly, for a chain with dates
 )
 
 // Fastest is the highest rate at which a state is left.
@@ -74,24 +78,24 @@ func Fastest(c *markov.Chain) float64 {
 	most := 0.0
 	for i := range c.Len() {
 		_, rate := c.Row(i)
-		most = max(most, sum(rate))
+		most = max(most, Sum(rate))
 	}
 	return most
 }
 
-// Steps is what it takes to follow a chain transition by transition.
+// Steps is the work of solving a chain up to a time by uniformisation.
 func Steps(c *markov.Chain, at float64) float64 {
 	return Fastest(c) * at * float64(c.Transitions())
 }
 
-// TooStiff says whether it takes too long to follow a chain until a time: transition by transition, or by matrices if it has few states.
+// TooStiff reports whether solving a chain up to a time is too much work both by uniformisation and by matrix squaring.
 func TooStiff(c *markov.Chain, at float64) bool {
 	n := float64(c.Len())
 	return Steps(c, at) > MostDated && 10*n*n*n > MostDated
 }
 
-// follow gives the course of the values of a chain.
-func follow(ctx context.Context, c *Chain, values int, times []float64, rates bool) (*Course, error) {
+// chainCourse computes the course of a process from its chain.
+func chainCourse(ctx context.Context, c *Chain, values int, times []float64, rates bool) (*Course, error) {
 	h := &Course{Exact: len(c.Phases) == 0}
 	add := func(m markov.Moment) {
 		p, leaving := make([]float64, values), make([]float64, values)
@@ -120,24 +124,23 @@ func follow(ctx context.Context, c *Chain, values int, times []float64, rates bo
 	return h, err
 }
 
-func sum(xs []float64) float64 {
-	total := 0.0
-	for _, x := range xs {
-		total += x
+// add appends one time to the course of a part, given the probabilities of the states of its automaton and the
+// intensities of its failure modes. seen maps the states to so many values.
+func (h *Course) add(a *model.Automaton, seen []int, values int, states, intensities []float64) {
+	p, leaving := make([]float64, values), make([]float64, values)
+	for i, q := range states {
+		p[seen[i]] += q
 	}
-	return total
+	for mode, rate := range intensities {
+		if v := seen[a.States[0].Clocks[mode].To]; v != 0 {
+			leaving[v] += rate
+		}
+	}
+	h.Values, h.Leaving = append(h.Values, p), append(h.Leaving, leaving)
 }
 
-func merge(seen []int, values int, states []float64) []float64 {
-	all := make([]float64, values)
-	for i, p := range states {
-		all[seen[i]] += p
-	}
-	return all
-}
-
-// returns is the earliest time at which one of some failures can be repaired.
-func returns(p *model.Part) float64 {
+// earliestRepair returns the earliest time at which a repair of the part can begin.
+func earliestRepair(p *model.Part) float64 {
 	first := math.Inf(1)
 	for _, m := range p.Modes {
 		switch {
@@ -151,7 +154,7 @@ func returns(p *model.Part) float64 {
 	return first
 }
 
-// Sum adds up.
+// Sum returns the sum of xs, added in order.
 func Sum(xs []float64) float64 {
 	total := 0.0
 	for _, x := range xs {
@@ -160,11 +163,7 @@ func Sum(xs []float64) float64 {
 	return total
 }
 
-// Scaled gives each times the same.
+// Scaled returns a copy of xs multiplied by a factor.
 func Scaled(xs []float64, by float64) []float64 {
-	all := make([]float64, len(xs))
-	for i, x := range xs {
-		all[i] = x * by
-	}
-	return all
+	return floats.ScaleTo(make([]float64, len(xs)), by, xs)
 }

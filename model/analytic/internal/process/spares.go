@@ -9,15 +9,15 @@ import (
 	"nines/model/dist"
 )
 
-// Spares are members of a standby that take over from each other at once and are never repaired, whatever the laws of
-// their lives. Value 1 is that none is left.
+// Spares is a standby whose members take over instantly and are never repaired, with lives of any laws. Value 1 means
+// that no member is left.
 type Spares struct {
 	*Group
-	solve func() *renewal.Spares // nil where only the phases of the chain tell
+	solve func() *renewal.Spares // returns nil if only the phases of the chain can be used
 }
 
-// NewSpares is that of a group whose members live so long, in the order in which they take over. They grow old at the
-// given speed as they wait. Those that are alike are solved once.
+// NewSpares returns the process of such a standby. lives holds the failure laws of the members in the order in which
+// they take over, and speed how fast they age while waiting. Equal standbys are solved once.
 func (k *Kinds) NewSpares(g *Group, lives [][]dist.Law, speed float64) *Spares {
 	key := fmt.Sprintf("%#v %v", lives, speed)
 	if k.spares[key] == nil {
