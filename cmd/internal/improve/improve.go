@@ -191,7 +191,7 @@ func (p *planner) plan() (*model.Plan, error) {
 	best = p.order(plan, best)
 	changed := p.load(best)
 	if changed == nil {
-		return nil, cmp.Or(context.Cause(p.ctx), errors.New("the changes leave no model"))
+		return nil, context.Cause(p.ctx)
 	}
 	if plan.After, err = p.evaluate(changed); err != nil {
 		return nil, err
@@ -273,7 +273,15 @@ func (p *planner) edits(of set) []model.Edit {
 	return mergeEdits(lists.Map(of.members(), func(i int) []model.Edit { return p.list[i].Edits }))
 }
 
-func (p *planner) load(of set) *model.System { return p.opts.Text.Load(p.edits(of)) }
+// load reads the text with a set of changes that has been evaluated. That fails only if the context of the text has
+// ended since, which stops the planner too.
+func (p *planner) load(of set) *model.System {
+	sys := p.opts.Text.Load(p.edits(of))
+	if sys == nil {
+		p.stop(errors.New("the changed model could not be read again"))
+	}
+	return sys
+}
 
 // outcomeOf loads the text with some edits and evaluates it, once for each set of edits.
 func (p *planner) outcomeOf(edits []model.Edit) outcome {

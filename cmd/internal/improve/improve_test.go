@@ -1,6 +1,8 @@
 package improve
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -248,6 +250,45 @@ func TestNextNine(t *testing.T) {
 	for down, want := range map[float64]float64{5.3e-4: 1e-4, 1e-3: 1e-4, 1.01e-3: 1e-3, 0.5: 0.1} {
 		if got := nextNine(down); got != want {
 			t.Errorf("after %v comes %v, want %v", down, got, want)
+		}
+	}
+}
+
+// expiring is a text whose context ends at one of its loads.
+type expiring struct {
+	*edit.Text
+	left   *int
+	cancel func()
+}
+
+func (e expiring) Load(edits []model.Edit) *model.System {
+	if *e.left--; *e.left == 0 {
+		e.cancel()
+	}
+	return e.Text.Load(edits)
+}
+
+// TestTimeIsUp ends the context at each load of a changed text in turn. The text then gives no model, and Find the error of the context.
+func TestTimeIsUp(t *testing.T) {
+	source := []byte("component a { fails every 20d repair 3h costs 9/mo }\ncomponent b { fails every 30d repair 2h costs 7/mo }\n" +
+		"service s { needs a, b }\nrequire s.cost <= 17/mo")
+	sys, mistakes := dsl.Load(name, source, dsl.Options{})
+	if len(mistakes) > 0 {
+		t.Fatal(mistakes)
+	}
+	for loads := 1; ; loads++ {
+		ctx, cancel := context.WithCancel(t.Context())
+		left := loads
+		plan, err := Find(ctx, sys, "s", Options{Text: expiring{edit.New(name, source, dsl.Options{Context: ctx}), &left, cancel}, Allowed: 1e-4})
+		cancel()
+		if left > 0 { // it was done before
+			if err != nil || plan.Breaks == nil || !plan.Priced {
+				t.Fatalf("got %+v, %v, want a plan with prices that breaks the requirement", plan, err)
+			}
+			return
+		}
+		if !errors.Is(err, context.Canceled) {
+			t.Errorf("cancelled at load %d: got %v", loads, err)
 		}
 	}
 }

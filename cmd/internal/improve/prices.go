@@ -60,7 +60,7 @@ func (p *planner) extraCost(changed *model.System) float64 {
 
 // cost returns the extra monthly cost of a change, NaN if it is work or the new parts have no price.
 func (p *planner) cost(i model.Improvement) float64 {
-	more := p.extraCost(p.opts.Text.Load(i.Edits))
+	more := p.outcomeOf(i.Edits).cost
 	unknown := slices.ContainsFunc(p.target.Money.Unknown, func(name string) bool { return p.declaredBy(i.Subject.Name, name) })
 	if more != 0 || i.Change.Adds() && !unknown {
 		return more
