@@ -1,101 +1,11 @@
 package dsl
 
 import (
-	"slices"
 	"strconv"
 
 	"nines/dsl/syntax"
 	"nines/model"
 )
-
-// maxNesting is how many domains can lie within each other.
-const maxNesting = 15
-
-// place is where parts are: in the domains, in turn.
-type place struct {
-	symbol  *symbol
-	first   int   // the domains are this one and those behind it,
-	domains []int // or these, where they are several arrays
-	count   int
-	many    bool // an array, named as a whole
-}
-
-// at is the domain of the i-th part of several, from 0.
-func (p *place) at(i int) int {
-	if p.domains != nil {
-		return p.domains[i%p.count]
-	}
-	return p.first + i%p.count
-}
-
-// place resolves what stands after `in`: a domain, a member of one, or an array
-// of domains.
-func (b *builder) place(ref *syntax.Ref) *place {
-	if b.noPlace(ref, "3") {
-		return nil
-	}
-	r := b.resolve(ref)
-	if r == nil {
-		b.misplaced = true
-		return nil
-	}
-	if r.symbol.kind != domainKind {
-		b.misplaced = true
-		b.report("E046", ref.Span, "a place is a domain, got the %s `%s`", r.symbol.kind, refText(ref)).
-			second(b.declared(r.symbol)).help("declare `domain %s { ... }` instead: it can fail like a component", r.symbol.name.Text)
-		return nil
-	}
-	r.symbol.holds = true
-	p := &place{symbol: r.symbol, first: r.spans[0].first, count: r.count(), many: r.many}
-	if len(r.spans) == 1 {
-		return p
-	}
-	// Of arrays in the members of another, each in turn gives its first, then each its
-	// second.
-	left := slices.Clone(r.spans)
-	for len(left) > 0 {
-		for i := range left {
-			p.domains = append(p.domains, left[i].first)
-			left[i].first++
-			left[i].count--
-		}
-		left = slices.DeleteFunc(left, func(s span) bool { return s.count == 0 })
-	}
-	return p
-}
-
-// inDomain says whether a part is in a domain, itself or by what it is in.
-func (b *builder) inDomain(part, domain int) bool {
-	for ; part != model.None; part = b.sys.Parts[part].Place {
-		if part == domain {
-			return true
-		}
-	}
-	return false
-}
-
-// checkPlace refuses parts that are declared in one domain and placed in another.
-func (b *builder) checkPlace(parts span, at syntax.Span, in *space) {
-	for s := in; s != nil; s = s.around {
-		if s.of != nil && s.of.holdsCopies() != "" {
-			return // what is copied may lie where it did
-		}
-	}
-	home := in.home()
-	for i := range parts.count {
-		p := &b.sys.Parts[parts.first+i]
-		if home == model.None || b.inDomain(p.Place, home) {
-			continue
-		}
-		other := "none"
-		if p.Place != model.None {
-			other = "`" + b.sys.Parts[p.Place].Name + "`"
-		}
-		b.report("E087", at, "`%s` is declared in `%s` and placed in %s", p.Name, b.sys.Parts[home].Name, other).
-			second(b.sys.Parts[home].Pos, "what is declared in it is in it").help("name a domain that is in `%s`, or declare it outside", b.sys.Parts[home].Name)
-		return
-	}
-}
 
 // memberName is "disk[3]" for member 2 of an array, counted from 0.
 func memberName(array string, i int) string { return array + "[" + strconv.Itoa(i+1) + "]" }
@@ -119,13 +29,6 @@ func (b *builder) addParts(part *model.Part, count int, at syntax.Node) span {
 	return span{first, count}
 }
 
-// uneven notes that an array of domains does not lie in others as it seems to: so many in each.
-func (b *builder) uneven(sym *symbol, p *place) {
-	name, around, count := sym.name.Text, p.symbol.name.Text, sym.parts.count
-	b.report("N306", sym.name.Span, "`%s` are %d in all, in turn in one `%s` after the other: %d in `%s`", name, count, around, (count+p.count-1)/p.count, b.sys.Parts[p.at(0)].Name).
-		help("for %d in each write `domain %s[%d] { ... domain %s[%[1]d] { ... } }`, and `in %[2]s.%[4]s`", count, around, p.count, name)
-}
-
 // makeParts makes the parts of the components and domains of the file. One that
 // is used only as `P x n` is a template and makes none.
 func (b *builder) makeParts() {
@@ -138,20 +41,18 @@ func (b *builder) makeParts() {
 			if c.Inside == nil || len(c.Clauses) > 0 {
 				part = b.behaviour(self, c.Clauses)
 			} else {
-				perfect := model.NewPart("")
-				part = &perfect
+				part = new(model.NewPart(""))
 			}
 			part.Title, size = c.Title.Value(), c.Size
 			part.Capacity = b.capacity(self, c.Clauses)
-			b.answersIn(sym, self, c.Clauses)
-			b.readErrors(sym, c.Clauses)
+			b.answersIn(sym)
+			b.readErrors(sym)
 			sym.holds = sym.holds || c.Inside != nil
 		case *syntax.Use: // an array of domains; one alone is only a name
 			if size = c.Size; size == nil {
 				continue
 			}
-			perfect := model.NewPart("")
-			part = &perfect
+			part = new(model.NewPart(""))
 			sym.holds = true
 		default:
 			continue
@@ -198,9 +99,7 @@ func (b *builder) makeParts() {
 			continue
 		}
 		sym.place = b.place(at)
-		if p := sym.place; p != nil && p.many && !sym.array && !sym.template() {
-			b.report("E047", at.Span, "`%s` is one %s, got `%s`, an array of %d domains", sym.name.Text, sym.kind, refText(at), p.count).
-				second(b.declared(p.symbol)).help("name one of them, as in `in %s[1]`", p.symbol.name.Text)
+		if p := sym.place; p != nil && b.refuseArray(sym, p, at, "in") {
 			sym.place = nil
 		} else if p != nil && p.many && sym.kind == domainKind && sym.parts.count%p.count > 0 {
 			b.uneven(sym, p)
@@ -235,35 +134,6 @@ func (b *builder) makeParts() {
 			b.checkPlace(sym.parts, sym.name.Span, sym.space)
 		}
 	}
-}
-
-// domainsOf lists a symbol and the domains that it lies in, from the inside out;
-// if it lies in itself, up to itself.
-func domainsOf(sym *symbol) []*symbol {
-	path := []*symbol{sym}
-	for at := sym.around(); at != nil && len(path) <= maxNesting; at = at.around() {
-		path = append(path, at)
-		if at == sym {
-			break
-		}
-	}
-	return path
-}
-
-// around is the domain that a symbol lies in, nil for none.
-func (s *symbol) around() *symbol {
-	if s.place != nil {
-		return s.place.symbol
-	}
-	for in := s.space; in.of != nil; in = in.around {
-		switch {
-		case in.of.kind == domainKind:
-			return in.of
-		case in.of.place != nil:
-			return in.of.place.symbol
-		}
-	}
-	return nil
 }
 
 // copying is a `P x n` in one copy of where it stands.

@@ -23,11 +23,7 @@ type copier struct {
 // level declares the names of some statements and of those in their domains.
 func (p *copier) level(around *level, path []string, statements []syntax.Statement) *level {
 	l := &level{around: around, path: path, statements: statements, names: map[string]*declared{}}
-	for _, s := range statements {
-		_, name := syntax.Declares(s)
-		if name == nil {
-			continue
-		}
+	for s, name := range syntax.Named(statements) {
 		d := &declared{Statement: s, name: name.Text, in: l}
 		if _, twice := l.names[d.name]; !twice {
 			l.names[d.name] = d
@@ -66,11 +62,7 @@ func (l *level) follow(ref *syntax.Ref) *declared {
 
 // link notes who needs whom.
 func (p *copier) link(l *level) {
-	for _, s := range l.statements {
-		_, name := syntax.Declares(s)
-		if name == nil {
-			continue
-		}
+	for s, name := range syntax.Named(l.statements) {
 		d := l.names[name.Text]
 		switch s.(type) {
 		case *syntax.Crew, *syntax.Maintenance: // which mean all copies
@@ -123,17 +115,14 @@ func (d *declared) at(l *level) *declared {
 // own lists what is needed only through d, in the order of the file, and what others need too.
 func own(d *declared) (list, shared []*declared) {
 	l := d.in
-	set, stack := map[*declared]bool{d: true}, []*declared{d}
-	for len(stack) > 0 {
-		next := stack[len(stack)-1]
-		stack = stack[:len(stack)-1]
-		for _, to := range next.all() {
-			if to = to.at(l); to != nil && !set[to] {
-				set[to] = true
-				stack = append(stack, to)
+	set := reachable([]*declared{d}, func(from *declared) (next []*declared) {
+		for _, to := range from.all() {
+			if to = to.at(l); to != nil {
+				next = append(next, to)
 			}
 		}
-	}
+		return next
+	})
 	for again := true; again; {
 		again = false
 		for to := range set {
@@ -144,8 +133,8 @@ func own(d *declared) (list, shared []*declared) {
 			}
 		}
 	}
-	for _, s := range l.statements {
-		if _, name := syntax.Declares(s); name != nil && l.names[name.Text].Statement == s && set[l.names[name.Text]] {
+	for s, name := range syntax.Named(l.statements) {
+		if l.names[name.Text].Statement == s && set[l.names[name.Text]] {
 			list = append(list, l.names[name.Text])
 		}
 	}
@@ -201,10 +190,8 @@ func (d *declared) names(other *declared, running bool) bool {
 	found := false
 	run := map[*syntax.Ref]bool{}
 	if s, ok := d.Statement.(*syntax.Service); ok && !running {
-		for _, c := range s.Clauses {
-			if c, ok := c.(*syntax.Runs); ok {
-				run[c.Members.Part] = true
-			}
+		for _, c := range syntax.OfType[*syntax.Runs](s.Clauses) {
+			run[c.Members.Part] = true
 		}
 	}
 	syntax.Dependencies(d.Statement, func(ref *syntax.Ref, copied *syntax.Members) {
@@ -221,11 +208,7 @@ func (d *declared) names(other *declared, running bool) bool {
 // expand gives the statements of a level with its copies; root is what it was made for, which stays.
 func (p *copier) expand(l *level, root *declared) []syntax.Statement {
 	gone := map[*declared]bool{}
-	for _, s := range l.statements {
-		_, name := syntax.Declares(s)
-		if name == nil {
-			continue
-		}
+	for s, name := range syntax.Named(l.statements) {
 		if d := l.names[name.Text]; d.copied && len(d.by) == 0 && d != root {
 			list, _ := own(d)
 			for _, of := range list {
@@ -491,4 +474,24 @@ func listed(s syntax.Statement) (syntax.Statement, *[]*syntax.Ref) {
 		return &own, &own.Takes
 	}
 	return nil, nil
+}
+
+// A level is a list of statements as it was written, with the names that they declare: a file, or the inside of a domain.
+type level struct {
+	around     *level
+	path       []string // of the domains that lead to it
+	statements []syntax.Statement
+	names      map[string]*declared
+}
+
+// declared is a statement that declares a name, and what it has to do with others.
+type declared struct {
+	syntax.Statement
+	name   string
+	in     *level
+	inner  *level      // of a domain
+	needs  []*declared // what it needs, and what it makes copies of
+	by     []*declared // what needs it, but for those who make copies of it
+	copied bool        // something makes copies of it
+	places [][]string  // paths of the copies, from the outermost level on; nil: it is where it was written
 }

@@ -28,11 +28,7 @@ type traffic struct {
 // capacity reads the capacity among the clauses of a component or service, 0
 // for none.
 func (b *builder) capacity(s subject, clauses []syntax.Clause) float64 {
-	for _, c := range clauses {
-		c, ok := c.(*syntax.Capacity)
-		if !ok {
-			continue
-		}
+	for _, c := range syntax.OfType[*syntax.Capacity](clauses) {
 		if n, literal := c.Rate.(*syntax.Number); literal && strings.HasSuffix(n.Text, "%") && s.kind == componentKind {
 			b.carries[s.name] = &carried{c.Rate, b.probability(c.Rate, "capacity"), false}
 			return 0
@@ -310,24 +306,17 @@ func (b *builder) warnOverload() {
 	for work := 0; len(all) > 0 && work < maxLooked; {
 		worst := all[0]
 		// Up to the services that say the demand, and from these down to all that it reaches.
-		met := map[int]bool{}
-		for stack := []int{worst.node}; len(stack) > 0; work++ {
-			node := stack[len(stack)-1]
-			if stack = stack[:len(stack)-1]; !met[node] {
-				if met[node] = true; b.traffic.demand[node] == 0 {
-					stack = append(stack, askers[node]...)
-				}
+		above := reachable([]int{worst.node}, func(node int) []int {
+			if b.traffic.demand[node] > 0 {
+				return nil
 			}
-		}
-		for stack := slices.Collect(maps.Keys(met)); len(stack) > 0; work++ {
-			n := &b.sys.Nodes[stack[len(stack)-1]]
-			stack = stack[:len(stack)-1]
-			for _, child := range slices.Concat(n.Children, n.Uses) {
-				if !met[child] && b.traffic.demand[child] == 0 {
-					met[child], stack = true, append(stack, child)
-				}
-			}
-		}
+			return askers[node]
+		})
+		met := reachable(slices.Collect(maps.Keys(above)), func(node int) []int {
+			n := &b.sys.Nodes[node]
+			return slices.DeleteFunc(slices.Concat(n.Children, n.Uses), func(child int) bool { return b.traffic.demand[child] > 0 })
+		})
+		work += len(above) + len(met)
 		all = slices.DeleteFunc(all, func(o overload) bool {
 			if n := &b.sys.Nodes[o.node]; met[o.node] && o.node != worst.node {
 				name := n.Name

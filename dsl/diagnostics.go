@@ -177,16 +177,7 @@ func (r *reporter) pos(at syntax.Span) model.Pos {
 	if r.files[at.Pos.Filename] == nil {
 		return model.Pos{File: at.Pos.Filename}
 	}
-	return position(at)
-}
-
-// position is the place of a span of a file.
-func position(at syntax.Span) model.Pos {
-	return model.Pos{
-		File: at.Pos.Filename,
-		Line: at.Pos.Line, Column: at.Pos.Column,
-		EndLine: at.EndPos.Line, EndColumn: at.EndPos.Column,
-	}
+	return at.ModelPos()
 }
 
 // failed says whether there is an error among the diagnostics.

@@ -35,8 +35,7 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 		n, err := literal(q.Terms())
 		if err != nil {
 			d := v.report("E030", q.Span, "%s", err)
-			var mistake *literalError
-			if errors.As(err, &mistake) {
+			if mistake, is := errors.AsType[*literalError](err); is {
 				d.Help = mistake.help
 			}
 		}

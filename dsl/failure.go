@@ -56,7 +56,7 @@ func (b *builder) behaviour(s subject, clauses []syntax.Clause) *model.Part {
 		seen = append(seen, c)
 	}
 	switch {
-	case len(seen) > 0 || s.kind == serviceKind:
+	case len(seen) > 0 || s.kind == serviceKind || syntax.Has[*syntax.Errors](clauses):
 	case b.hasSyntaxError(s.whole):
 		b.mistakes++
 	default:

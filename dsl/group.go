@@ -6,7 +6,6 @@ import (
 
 	"nines/dsl/syntax"
 	"nines/model"
-	"nines/model/dist"
 )
 
 // array lists the parts of `P x n`, or of an array. The members of a group are
@@ -109,11 +108,7 @@ func (b *builder) members(m *syntax.Members, group kind) []int {
 // warnRepeated warns of a part that stands twice in a list.
 func (b *builder) warnRepeated(list []syntax.Expr) {
 	seen := map[string]*syntax.Ref{}
-	for _, x := range list {
-		ref, ok := x.(*syntax.Ref)
-		if !ok {
-			continue
-		}
+	for _, ref := range syntax.OfType[*syntax.Ref](list) {
 		name := refText(ref)
 		if first := seen[name]; first != nil {
 			b.report("W111", ref.Span, "`%s` stands twice in one list, and is one thing", name).
@@ -237,122 +232,6 @@ func (b *builder) quorum(sym *symbol, q *syntax.Quorum) model.Node {
 	return n
 }
 
-// standby builds a group with one active member or k: how the others wait and take
-// over. Its members are parts, or stacks of them.
-func (b *builder) standby(sym *symbol, s *syntax.Standby) model.Node {
-	mistakes := b.mistakes
-	n := model.NewNode(model.Standby, slices.Clone(b.counted(s.Members))...)
-	for m, child := range n.Children {
-		if child == model.None || b.sys.Nodes[child].Kind != model.Leaf {
-			continue
-		}
-		if part := b.sys.Nodes[child].Part; b.sys.Parts[part].Kind == model.Component {
-			if sym.members = append(sym.members, part); m == 0 && b.sys.Parts[part].Static != nil {
-				b.hasDynamics(part, s.Members)
-			}
-		} else {
-			b.report("E026", s.Members.Span, "the members of a standby answer requests, got the domain `%s`", b.sys.Parts[part].Name).
-				help("put the members into it, as in `pod x 3 in %s`", b.sys.Parts[part].Template)
-			break
-		}
-	}
-	if s.Members.K != nil && b.mistakes == mistakes {
-		n.K = b.k(s.Members, len(n.Children), 1)
-	}
-	if b.mistakes == mistakes && len(n.Children) <= max(n.K, 1) {
-		b.report("W117", s.Members.Span, "a standby of %d that are all active has nobody to take over", len(n.Children))
-	}
-	mistakes = b.mistakes
-	w := &model.Waiting{Fenced: s.Fenced != nil, Returns: s.Returns != nil, Rate: 1, Detect: dist.Fixed{}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}
-	n.Waiting = w
-	switch {
-	case s.Waiting == nil || s.Waiting.Mode == "hot":
-	case s.Waiting.Mode == "cold":
-		w.Rate = 0
-	default:
-		w.Rate = b.probability(s.Waiting.Rate, "warm").P
-	}
-	if s.Detect != nil {
-		w.Detect, w.By = b.detect(s.Detect)
-		stack := func(child int) bool { return child != model.None && b.sys.Nodes[child].Kind != model.Leaf }
-		if _, law := s.Detect.(*syntax.Law); !law && w.Detect != nil && w.By == "" && slices.ContainsFunc(n.Children, stack) {
-			w.Detect = dist.Fixed{Time: w.Detect.Mean()} // a threshold: who is down for so long is given up
-		}
-	}
-	if s.Switch != nil {
-		w.Switch = b.time(s.Switch, "switch", maybe0)
-	}
-	if s.Succeeds != nil {
-		w.Succeeds = b.probability(s.Succeeds, "succeeds")
-	}
-	w.Else = b.time(s.Else, "else", maybe0)
-	b.missed(s, &n)
-	for _, x := range s.Needs {
-		w.Needs = append(w.Needs, b.child(x))
-	}
-	if b.mistakes == mistakes && s.Succeeds != nil && w.Succeeds.Q > 0 && w.Else == nil {
-		b.report("E057", s.Succeeds.Extent(), "`succeeds` below 100%% needs `else`, the time until a person has done it").
-			help("as in `succeeds 98%% else 30m`")
-	}
-	return n
-}
-
-// checkStandbys checks those with members that start or not, with stacks among them, or whose switches
-// need something, once all nodes are built: what decides about a takeover has dynamics, and is not decided by it.
-func (b *builder) checkStandbys() {
-	for sym := range b.all() {
-		s, ok := sym.decl.(*syntax.Standby)
-		if !ok || b.sys.Nodes[sym.node].Kind == model.Missing {
-			continue
-		}
-		n := &b.sys.Nodes[sym.node]
-		b.checkStarting(sym, s)
-		stacked := b.sys.Stacked(sym.node)
-		if stacked && s.Waiting != nil && s.Waiting.Mode != "hot" {
-			b.report("E067", s.Waiting.Span, "only components wait %s, got a service or a system", s.Waiting.Mode).help("leave it out: the parts of what waits fail as they always do")
-		}
-		if !stacked && n.Waiting.Needs == nil {
-			continue
-		}
-		for _, part := range b.sys.Inside(sym.node) {
-			if !slices.Contains(sym.members, part) && !b.hasDynamics(part, s.Members) {
-				break
-			}
-		}
-	}
-}
-
-// checkStarting checks the members of a standby of which only the probability is known that they start
-// when they are to take over.
-func (b *builder) checkStarting(sym *symbol, s *syntax.Standby) {
-	n := &b.sys.Nodes[sym.node]
-	for _, leaf := range n.Children {
-		if b.sys.Nodes[leaf].Kind != model.Leaf {
-			continue
-		}
-		p := &b.sys.Parts[b.sys.Nodes[leaf].Part]
-		if p.Static == nil || p.Static.Q == 0 {
-			continue
-		}
-		refuse := func(why, help string) {
-			b.report("E066", s.Members.Span, "`%s` starts or not when it takes over, %s", p.Name, why).help("%s", help)
-		}
-		switch {
-		case n.K > 1:
-			refuse("which takes one active member, got "+fmt.Sprint(n.K), "give it a `repair` time")
-		case n.Waiting.By != "":
-			refuse("and a detector may be mistaken", "say `detect` with a time, or give it a `repair` time")
-		default:
-			for user := range b.sys.Nodes {
-				if user != sym.node && slices.Contains(b.sys.Dependencies(user), leaf) {
-					refuse("and is used elsewhere too", "declare another component for what else uses it")
-					break
-				}
-			}
-		}
-	}
-}
-
 // store builds the nodes of a store: reading, writing, and both. Members that are
 // stale do not count, so each half is a quorum.
 func (b *builder) store(sym *symbol, s *syntax.Store) model.Node {
@@ -399,43 +278,38 @@ func (b *builder) store(sym *symbol, s *syntax.Store) model.Node {
 	return model.NewNode(model.Series, sym.halves["read"], sym.halves["write"])
 }
 
-// checkRoles checks the members of a group with an active member or a leader: a
-// part is a member of one at most, once, and its failures, those of the domains
-// around it and those of the network between them have dynamics.
-func (b *builder) checkRoles(sym *symbol, members *syntax.Members, over *model.Over) {
-	for _, part := range sym.members {
-		if first := b.roles[part]; first != nil && (first == sym || first.kind != standbyKind || sym.kind != standbyKind) {
-			b.report("E065", members.Span, "`%s` is a member of %s `%s` already", b.sys.Parts[part].Name, first.kind, first.name.Text).
-				second(b.declared(first)).help("a part is elected in one group, and stands by in no other")
-			break
-		}
-		b.roles[part] = sym
-		if sym.kind == standbyKind { // it may have to start, see checkStarting
-			part = b.sys.Parts[part].Place
-		}
-		if !b.hasDynamics(part, members) {
-			break
+// clausesOf are those that are said of a group as a whole.
+func clausesOf(s syntax.Statement) (list []syntax.Clause) {
+	_, trouble := syntax.Group(s)
+	for _, t := range trouble {
+		if t.Clause != nil {
+			list = append(list, t.Clause)
 		}
 	}
-	if over == nil {
-		return
-	}
-	for _, leaf := range b.sys.Networks[over.Network].Leaves() {
-		if !b.hasDynamics(b.sys.Nodes[leaf].Part, members) {
-			break
-		}
-	}
+	return list
 }
 
-// hasDynamics refuses a member that is known by a probability alone, or lies in a
-// domain that is.
-func (b *builder) hasDynamics(part int, members *syntax.Members) bool {
-	for p := part; p != model.None; p = b.sys.Parts[p].Place {
-		if s := b.sys.Parts[p].Static; s != nil && s.Q > 0 {
-			b.report("E066", members.Span, "nothing is known of when `%s` fails, which decides when others take over", b.sys.Parts[p].Name).
-				help("give it a `repair` time")
-			return false
-		}
+// groupMembers are those of a group that `k of` may count, nil for anything else.
+func groupMembers(decl syntax.Statement) *syntax.Members {
+	if _, one := decl.(*syntax.Standby); one {
+		return nil
 	}
-	return true
+	members, _ := syntax.Group(decl)
+	return members
+}
+
+// failTogether adds to a group what takes it down as a whole.
+func (b *builder) failTogether(sym *symbol) {
+
+	clauses := slices.DeleteFunc(clausesOf(sym.decl), func(c syntax.Clause) bool { _, fails := c.(*syntax.Fails); return !fails })
+	if len(clauses) == 0 {
+		return
+	}
+	part := b.behaviour(subject{sym.kind, sym.name.Text, sym.name.Span, sym.decl.Extent()}, clauses)
+	part.Name, part.Template, part.Kind, part.Owner, part.Place, part.Pos = sym.full, sym.full, model.ServiceItself, sym.whole, sym.space.home(), b.pos(sym.name.Span)
+	if parts := b.addParts(part, 1, sym.name); parts.count > 0 {
+		leaf := b.leaf(parts.first, sym.name)
+		whole := &b.sys.Nodes[sym.whole]
+		whole.Children = append(whole.Children, leaf)
+	}
 }

@@ -34,7 +34,7 @@ type Name struct {
 func (n *Name) String() string { return syntax.Text(n.symbol.decl) }
 
 // Extent is the place of the whole declaration.
-func (n *Name) Extent() model.Pos { return position(n.symbol.decl.Extent()) }
+func (n *Name) Extent() model.Pos { return n.symbol.decl.Extent().ModelPos() }
 
 // mention is a place that names something.
 type mention struct {
@@ -125,7 +125,7 @@ func (x *Index) declare(s *space, statements []syntax.Statement) {
 }
 
 func (x *Index) mention(sym *symbol, at syntax.Span) {
-	name, place := x.names[sym], position(at)
+	name, place := x.names[sym], at.ModelPos()
 	if len(name.Places) > 0 && name.Places[0] == place { // the second of "component a, b" is met as a reference too
 		return
 	}
@@ -208,12 +208,12 @@ func (x *Index) Text(file string) string {
 }
 
 // Used is the place where the first file uses another one, itself or by a file that it uses.
-func (x *Index) Used(file string) model.Pos { return position(x.via[file]) }
+func (x *Index) Used(file string) model.Pos { return x.via[file].ModelPos() }
 
 // Opened names the file that is used at a place, "" for none.
 func (x *Index) Opened(file string, line, column int) string {
 	for name, at := range x.via {
-		if at := position(at); at.File == file && at.Line == line && at.Column <= column && column <= at.EndColumn {
+		if at := at.ModelPos(); at.File == file && at.Line == line && at.Column <= column && column <= at.EndColumn {
 			return name
 		}
 	}
@@ -270,7 +270,7 @@ func (x *Index) Visible(file string, line, column int, path ...string) []*Name {
 	for inner := s; inner != nil; {
 		s, inner = inner, nil
 		for _, sym := range s.list {
-			at := position(sym.decl.Extent())
+			at := sym.decl.Extent().ModelPos()
 			end := model.Pos{File: file, Line: at.EndLine, Column: at.EndColumn}
 			if _, domain := sym.decl.(*syntax.Component); domain && len(sym.inner) > 0 && compare(at, here) < 0 && compare(here, end) < 0 {
 				inner = sym.inner[0]

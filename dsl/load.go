@@ -202,36 +202,7 @@ func (b *builder) readStatements() {
 	}
 	b.here = b.root
 	b.joinFailures()
-	// The crews stand behind the shocks, which give them work.
-	crewOf := map[int]*symbol{} // of each part
-	for sym := range b.all() {
-		c, ok := sym.decl.(*syntax.Crew)
-		if !ok {
-			continue
-		}
-		crew := model.Crew{Name: sym.full, Size: b.whole(c.Size, "a crew", 1, maxParts), Pos: b.pos(c.Name.Span)}
-		for _, ref := range c.Repairs {
-			parts := b.partsOf(ref)
-			idle := slices.IndexFunc(parts, func(part int) bool {
-				return !b.unread(part) && !slices.ContainsFunc(b.sys.Parts[part].Modes, func(m model.Mode) bool { return m.NeedsRepairer() })
-			})
-			if idle >= 0 {
-				b.report("W126", ref.Span, "`%s` never needs a repairer", b.sys.Parts[parts[idle]].Name).
-					help("take it out of the crew, or give it a failure with `repair`")
-			}
-			for _, part := range parts {
-				if other := crewOf[part]; other == nil {
-					crewOf[part] = sym
-					crew.Parts = append(crew.Parts, part)
-				} else if other != sym {
-					b.report("E059", ref.Span, "crew `%s` already repairs `%s`", other.name.Text, b.sys.Parts[part].Name).
-						second(b.declared(other)).help("a part has one crew")
-					break
-				}
-			}
-		}
-		b.sys.Crews = append(b.sys.Crews, crew)
-	}
+	b.crews() // after the shocks, which give them work
 	b.maintenances()
 	b.money()
 }

@@ -12,10 +12,8 @@ import (
 
 // maintenances reads the planned work of the file.
 func (b *builder) maintenances() {
-	for sym := range b.all() {
-		if s, ok := sym.decl.(*syntax.Maintenance); ok {
-			b.maintenance(sym, s)
-		}
+	for sym, s := range declaredAs[*syntax.Maintenance](b) {
+		b.maintenance(sym, s)
 	}
 	b.inspections()
 	if b.sys == b.sys.Unannounced() && !b.failed() {
@@ -246,4 +244,33 @@ func (b *builder) itself(sym *symbol, at syntax.Node) int {
 	n := &b.sys.Nodes[node]
 	n.Children = append(n.Children, leaf)
 	return parts.first
+}
+
+// crews reads the repair crews. A part has at most one.
+func (b *builder) crews() {
+	crewOf := map[int]*symbol{} // of each part
+	for sym, c := range declaredAs[*syntax.Crew](b) {
+		crew := model.Crew{Name: sym.full, Size: b.whole(c.Size, "a crew", 1, maxParts), Pos: b.pos(c.Name.Span)}
+		for _, ref := range c.Repairs {
+			parts := b.partsOf(ref)
+			idle := slices.IndexFunc(parts, func(part int) bool {
+				return !b.unread(part) && !slices.ContainsFunc(b.sys.Parts[part].Modes, func(m model.Mode) bool { return m.NeedsRepairer() })
+			})
+			if idle >= 0 {
+				b.report("W126", ref.Span, "`%s` never needs a repairer", b.sys.Parts[parts[idle]].Name).
+					help("take it out of the crew, or give it a failure with `repair`")
+			}
+			for _, part := range parts {
+				if other := crewOf[part]; other == nil {
+					crewOf[part] = sym
+					crew.Parts = append(crew.Parts, part)
+				} else if other != sym {
+					b.report("E059", ref.Span, "crew `%s` already repairs `%s`", other.name.Text, b.sys.Parts[part].Name).
+						second(b.declared(other)).help("a part has one crew")
+					break
+				}
+			}
+		}
+		b.sys.Crews = append(b.sys.Crews, crew)
+	}
 }

@@ -133,3 +133,15 @@ func close(x, y string) bool {
 	b, _ := Probability(y)
 	return math.Abs(a.P-b.P) <= 1e-15
 }
+
+// TestErrorsAlone loads components of which only the share of errors is said, without a warning.
+func TestErrorsAlone(t *testing.T) {
+	sys, list := Load("", []byte("component api { errors 1% }\nservice s { runs api x 2 retry 1 }"), Options{})
+	if sys == nil || len(list) > 0 {
+		t.Fatal(list)
+	}
+	shares, err := model.NewStructure(sys).Evaluate(model.Snapshot{Conditions: make([]model.Condition, len(sys.Parts))}).Shares(sys.Targets[0].Node)
+	if err != nil || math.Abs(shares.None/1e-4-1) > 1e-12 {
+		t.Errorf("got %+v, %v, want two errors in a row, 1e-4", shares, err)
+	}
+}

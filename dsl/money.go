@@ -1,6 +1,7 @@
 package dsl
 
 import (
+	"cmp"
 	"slices"
 
 	"nines/dsl/syntax"
@@ -22,7 +23,7 @@ func (b *builder) money() {
 	var unknown []string
 	down := map[int]float64{} // of nodes
 	for sym := range b.all() {
-		restore := b.within(sym.space)
+
 		switch d := sym.decl.(type) {
 		case *syntax.Component:
 			if costs := b.costs(d.Clauses); costs != nil {
@@ -34,10 +35,8 @@ func (b *builder) money() {
 			if costs := b.costs(d.Clauses); costs != nil {
 				price(costs.Rate, 1)
 			}
-			for _, c := range d.Clauses {
-				if c, ok := c.(*syntax.DowntimeCosts); ok {
-					down[sym.node] = b.price(c.Rate)
-				}
+			for _, c := range syntax.OfType[*syntax.DowntimeCosts](d.Clauses) {
+				down[sym.node] = b.price(c.Rate)
 			}
 		case *syntax.System:
 			if d.Costs != nil {
@@ -48,7 +47,7 @@ func (b *builder) money() {
 				price(d.Costs, b.whole(d.Size, "a crew", 1, maxParts))
 			}
 		}
-		restore()
+
 	}
 	if money.Priced {
 		slices.Sort(unknown)
@@ -63,27 +62,13 @@ func (b *builder) money() {
 			continue
 		}
 		t.Money = money
-		node := t.Node
-		for range b.sys.Nodes { // not for ever where names go in a circle
-			if t.DowntimeCosts = down[node]; t.DowntimeCosts != 0 {
-				break
-			}
-			if node = b.only(node); node == model.None {
-				break
-			}
+		for node := range b.namesFor(t.Node) {
+			t.DowntimeCosts = cmp.Or(t.DowntimeCosts, down[node])
 		}
 	}
 	if !b.failed() { // or a price may be what could not be read
 		b.checkMoney()
 	}
-}
-
-// only is the node that another one is a name for, None for none.
-func (b *builder) only(node int) int {
-	if n := &b.sys.Nodes[node]; n.Kind == model.Series && len(n.Children) == 1 {
-		return n.Children[0]
-	}
-	return model.None
 }
 
 // price reads money over time, 0 for what is free.
@@ -106,14 +91,9 @@ func (b *builder) price(q syntax.Quantity) float64 {
 
 // costs finds what a part costs among its clauses, nil for nothing.
 func (b *builder) costs(clauses []syntax.Clause) (first *syntax.Costs) {
-	for _, c := range clauses {
-		c, ok := c.(*syntax.Costs)
-		switch {
-		case !ok:
-		case first != nil:
+	for _, c := range syntax.OfType[*syntax.Costs](clauses) {
+		if first = cmp.Or(first, c); c != first {
 			b.report("E055", c.Span, "a second `costs`").second(b.pos(first.Span), "the first").help("add them up, as in `costs 40/mo + 15/mo`")
-		default:
-			first = c
 		}
 	}
 	return first

@@ -38,11 +38,7 @@ func (b *builder) network(name *syntax.Name) (*symbol, *network) {
 // readDetectors reads what is known of the messages of each network and judges
 // the detectors of the file, whose times depend on it.
 func (b *builder) readDetectors() {
-	for sym := range b.all() {
-		s, ok := sym.decl.(*syntax.Network)
-		if !ok {
-			continue
-		}
+	for sym, s := range declaredAs[*syntax.Network](b) {
 		n, mistakes := model.Network{Name: sym.full, Loss: model.ProbOf(0), Pos: b.pos(sym.name.Span)}, b.mistakes
 		var timing *syntax.Timing
 		for _, c := range s.Clauses {
@@ -74,9 +70,8 @@ func (b *builder) readDetectors() {
 		b.networks[sym] = &network{read: read, nodes: map[int]int{}, index: len(b.sys.Networks)}
 		b.sys.Networks = append(b.sys.Networks, n)
 	}
-	for sym := range b.all() {
-		s, ok := sym.decl.(*syntax.Detector)
-		if !ok || s.Heartbeat == nil || s.Timeout == nil || s.Over == nil {
+	for sym, s := range declaredAs[*syntax.Detector](b) {
+		if s.Heartbeat == nil || s.Timeout == nil || s.Over == nil {
 			continue
 		}
 		mistakes := b.mistakes
@@ -115,11 +110,7 @@ func (b *builder) readDetectors() {
 
 // readTopology reads what the networks of the file join, and by which links.
 func (b *builder) readTopology() {
-	for sym := range b.all() {
-		s, ok := sym.decl.(*syntax.Network)
-		if !ok {
-			continue
-		}
+	for sym, s := range declaredAs[*syntax.Network](b) {
 		net := b.networks[sym]
 		var nodes *syntax.Nodes
 		joins := len(s.Clauses) == 0
@@ -162,11 +153,7 @@ func (b *builder) readTopology() {
 		}
 		net.known = b.mistakes == mistakes && !b.misplaced
 		b.sys.Networks[net.index].Nodes = net.leaves
-		for _, c := range s.Clauses {
-			c, ok := c.(*syntax.Link)
-			if !ok {
-				continue
-			}
+		for _, c := range syntax.OfType[*syntax.Link](s.Clauses) {
 			name, mistakes := refText(c.From)+" - "+refText(c.To), b.mistakes
 			part := b.behaviour(subject{linkKind, name, c.Span, c.Span}, c.Clauses)
 			_, from := b.end(sym, c.From)
@@ -184,10 +171,8 @@ func (b *builder) readTopology() {
 				net.Links = append(net.Links, model.Link{Leaf: b.leaf(parts.first, c), From: from, To: to})
 			}
 		}
-		for _, c := range s.Clauses {
-			if c, ok := c.(*syntax.Partition); ok {
-				b.partition(sym, c)
-			}
+		for _, c := range syntax.OfType[*syntax.Partition](s.Clauses) {
+			b.partition(sym, c)
 		}
 	}
 }

@@ -201,11 +201,7 @@ func namesOf(symbols []*symbol, between string) string {
 // those from outside of the file.
 func (b *builder) chosen(root *space, statements []syntax.Statement, opts Options) []assignment {
 	scenarios := map[string]*syntax.Scenario{}
-	for _, s := range statements {
-		s, ok := s.(*syntax.Scenario)
-		if !ok {
-			continue
-		}
+	for _, s := range syntax.OfType[*syntax.Scenario](statements) {
 		name := s.Title.Value()
 		if first := scenarios[name]; first != nil {
 			b.report("E020", s.Title.Span, "scenario %q is declared twice", name).second(b.pos(first.Title.Span), "first declared here")

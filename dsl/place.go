@@ -18,14 +18,7 @@ type asked struct {
 func (b *builder) findUses() {
 	for owner := range b.all() {
 		b.findPlaces(owner)
-		var runs []*syntax.Members
-		if s, ok := owner.decl.(*syntax.Service); ok {
-			for _, c := range s.Clauses {
-				if r, ok := c.(*syntax.Runs); ok {
-					runs = append(runs, r.Members)
-				}
-			}
-		}
+		runs := syntax.OfType[*syntax.Runs](owner.clauses())
 		syntax.Structures(owner.decl, func(x syntax.Expr) {
 			ref, _ := x.(*syntax.Ref)
 			m, group := x.(*syntax.Members)
@@ -34,7 +27,7 @@ func (b *builder) findUses() {
 				b.findPlace(m.Place, nil)
 				b.findSpread(m.Spread)
 			}
-			copied := group && (m.Size != nil || m.Place != nil || m.Spread != nil || slices.Contains(runs, m) && b.isSingle(m.Part))
+			copied := group && (m.Size != nil || m.Place != nil || m.Spread != nil || slices.ContainsFunc(runs, func(r *syntax.Runs) bool { return r.Members == m }) && b.isSingle(m.Part))
 			if copied {
 				b.copied[m] = true
 				b.templates = append(b.templates, templateUse{owner, m})
@@ -82,10 +75,8 @@ func (b *builder) findPlaces(owner *symbol) {
 
 // needsOf lists what a component says that it needs.
 func needsOf(d *syntax.Component) (list []*syntax.Need) {
-	for _, c := range d.Clauses {
-		if needs, ok := c.(*syntax.Needs); ok {
-			list = append(list, needs.Items...)
-		}
+	for _, needs := range syntax.OfType[*syntax.Needs](d.Clauses) {
+		list = append(list, needs.Items...)
 	}
 	return list
 }
@@ -190,11 +181,7 @@ func (b *builder) spread(s *syntax.Spread) *place {
 // supports lets components lie in what they need: in the first of it if they lie nowhere yet, and what else
 // they need takes them down with it.
 func (b *builder) supports() {
-	for sym := range b.all() {
-		d, ok := sym.decl.(*syntax.Component)
-		if !ok {
-			continue
-		}
+	for sym, d := range declaredAs[*syntax.Component](b) {
 		for _, need := range needsOf(d) {
 			ref, ok := need.X.(*syntax.Ref)
 			if !ok || need.Via != nil || need.Demand != nil || need.Hits != nil || need.Switch != nil || need.Detect != nil || need.Optional != nil {
@@ -203,10 +190,7 @@ func (b *builder) supports() {
 			}
 			p := b.place(ref)
 			switch {
-			case p == nil:
-			case p.many && !sym.array && !sym.template():
-				b.report("E047", ref.Span, "`%s` is one %s, got `%s`, an array of %d domains", sym.name.Text, sym.kind, refText(ref), p.count).
-					second(b.declared(p.symbol)).help("name one of them, as in `needs %s[1]`", p.symbol.name.Text)
+			case p == nil || b.refuseArray(sym, p, ref, "needs"):
 			case sym.place == nil:
 				sym.place = p
 			default:
@@ -221,4 +205,140 @@ func (b *builder) cause(sym *symbol, part *model.Part, i int) {
 	for _, p := range sym.causes {
 		part.Causes = append(part.Causes[:len(part.Causes):len(part.Causes)], p.at(i))
 	}
+}
+
+// refuseArray reports an array of domains as the place of a single thing, and returns whether it has. Keyword is the
+// word before the reference.
+func (b *builder) refuseArray(sym *symbol, p *place, ref *syntax.Ref, keyword string) bool {
+	if !p.many || sym.array || sym.template() {
+		return false
+	}
+	b.report("E047", ref.Span, "`%s` is one %s, got `%s`, an array of %d domains", sym.name.Text, sym.kind, refText(ref), p.count).
+		second(b.declared(p.symbol)).help("name one of them, as in `%s %s[1]`", keyword, p.symbol.name.Text)
+	return true
+}
+
+// maxNesting is how many domains can lie within each other.
+const maxNesting = 15
+
+// place is where parts are: in the domains, in turn.
+type place struct {
+	symbol  *symbol
+	first   int   // the domains are this one and those behind it,
+	domains []int // or these, where they are several arrays
+	count   int
+	many    bool // an array, named as a whole
+}
+
+// at is the domain of the i-th part of several, from 0.
+func (p *place) at(i int) int {
+	if p.domains != nil {
+		return p.domains[i%p.count]
+	}
+	return p.first + i%p.count
+}
+
+// place resolves what stands after `in`: a domain, a member of one, or an array
+// of domains.
+func (b *builder) place(ref *syntax.Ref) *place {
+	if b.noPlace(ref, "3") {
+		return nil
+	}
+	r := b.resolve(ref)
+	if r == nil {
+		b.misplaced = true
+		return nil
+	}
+	if r.symbol.kind != domainKind {
+		b.misplaced = true
+		b.report("E046", ref.Span, "a place is a domain, got the %s `%s`", r.symbol.kind, refText(ref)).
+			second(b.declared(r.symbol)).help("declare `domain %s { ... }` instead: it can fail like a component", r.symbol.name.Text)
+		return nil
+	}
+	r.symbol.holds = true
+	p := &place{symbol: r.symbol, first: r.spans[0].first, count: r.count(), many: r.many}
+	if len(r.spans) == 1 {
+		return p
+	}
+	// Of arrays in the members of another, each in turn gives its first, then each its
+	// second.
+	left := slices.Clone(r.spans)
+	for len(left) > 0 {
+		for i := range left {
+			p.domains = append(p.domains, left[i].first)
+			left[i].first++
+			left[i].count--
+		}
+		left = slices.DeleteFunc(left, func(s span) bool { return s.count == 0 })
+	}
+	return p
+}
+
+// inDomain says whether a part is in a domain, itself or by what it is in.
+func (b *builder) inDomain(part, domain int) bool {
+	for ; part != model.None; part = b.sys.Parts[part].Place {
+		if part == domain {
+			return true
+		}
+	}
+	return false
+}
+
+// checkPlace refuses parts that are declared in one domain and placed in another.
+func (b *builder) checkPlace(parts span, at syntax.Span, in *space) {
+	for s := in; s != nil; s = s.around {
+		if s.of != nil && s.of.holdsCopies() != "" {
+			return // what is copied may lie where it did
+		}
+	}
+	home := in.home()
+	for i := range parts.count {
+		p := &b.sys.Parts[parts.first+i]
+		if home == model.None || b.inDomain(p.Place, home) {
+			continue
+		}
+		other := "none"
+		if p.Place != model.None {
+			other = "`" + b.sys.Parts[p.Place].Name + "`"
+		}
+		b.report("E087", at, "`%s` is declared in `%s` and placed in %s", p.Name, b.sys.Parts[home].Name, other).
+			second(b.sys.Parts[home].Pos, "what is declared in it is in it").help("name a domain that is in `%s`, or declare it outside", b.sys.Parts[home].Name)
+		return
+	}
+}
+
+// uneven notes that an array of domains does not lie in others as it seems to: so many in each.
+func (b *builder) uneven(sym *symbol, p *place) {
+	name, around, count := sym.name.Text, p.symbol.name.Text, sym.parts.count
+	b.report("N306", sym.name.Span, "`%s` are %d in all, in turn in one `%s` after the other: %d in `%s`", name, count, around, (count+p.count-1)/p.count, b.sys.Parts[p.at(0)].Name).
+		help("for %d in each write `domain %s[%d] { ... domain %s[%[1]d] { ... } }`, and `in %[2]s.%[4]s`", count, around, p.count, name)
+}
+
+// domainsOf lists a symbol and the domains that it lies in, from the inside out;
+// if it lies in itself, up to itself.
+func domainsOf(sym *symbol) []*symbol {
+	path := []*symbol{sym}
+	for at := sym.around(); at != nil && len(path) <= maxNesting; at = at.around() {
+		path = append(path, at)
+		if at == sym {
+			break
+		}
+	}
+	return path
+}
+
+// around is the domain that a symbol lies in, nil for none.
+func (s *symbol) around() *symbol {
+	if s.place != nil {
+		return s.place.symbol
+	}
+	for in := s.space; in.of != nil; in = in.around {
+		switch {
+		case in.of.kind == domainKind:
+			return in.of
+		case in.of.place != nil:
+			return in.of.place.symbol
+		}
+	}
+	return nil
 }

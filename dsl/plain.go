@@ -2,32 +2,13 @@ package dsl
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
 	"nines/dsl/syntax"
 	"nines/model"
 )
-
-// A level is a list of statements as it was written, with the names that they declare: a file, or the inside of a domain.
-type level struct {
-	around     *level
-	path       []string // of the domains that lead to it
-	statements []syntax.Statement
-	names      map[string]*declared
-}
-
-// declared is a statement that declares a name, and what it has to do with others.
-type declared struct {
-	syntax.Statement
-	name   string
-	in     *level
-	inner  *level      // of a domain
-	needs  []*declared // what it needs, and what it makes copies of
-	by     []*declared // what needs it, but for those who make copies of it
-	copied bool        // something makes copies of it
-	places [][]string  // paths of the copies, from the outermost level on; nil: it is where it was written
-}
 
 // plain gives the statements of a file in the forms that are read from here on: what was said inside of a part stands by
 // itself, services have the clauses of their templates, and copies of services and groups are what a domain of several
@@ -47,16 +28,6 @@ func (b *builder) plain(file *syntax.File) []syntax.Statement {
 
 // alike declares each of several names by itself.
 func alike(list []syntax.Statement) []syntax.Statement {
-	several := func(s syntax.Statement) bool {
-		c, ok := s.(*syntax.Component)
-		return ok && (c.More != nil || slices.ContainsFunc(c.Inside, func(s syntax.Statement) bool {
-			c, ok := s.(*syntax.Component)
-			return ok && (c.More != nil || c.Inside != nil)
-		}))
-	}
-	if !slices.ContainsFunc(list, several) {
-		return list
-	}
 	var plain []syntax.Statement
 	for _, s := range list {
 		c, ok := s.(*syntax.Component)
@@ -110,9 +81,8 @@ func singular(list []syntax.Statement, copied map[string]bool) ([]syntax.Stateme
 	for _, name := range one {
 		copied[name] = true
 	}
-	plain := make([]syntax.Statement, len(list))
-	for i, s := range list {
-		plain[i] = syntax.Replace(s, func(n syntax.Node) syntax.Node {
+	return mapStatements(list, func(s syntax.Statement) syntax.Statement {
+		return syntax.Replace(s, func(n syntax.Node) syntax.Node {
 			m, ok := n.(*syntax.Members)
 			if !ok || m.Size == nil || m.Part == nil || len(m.Part.Path) > 1 {
 				return n
@@ -135,8 +105,7 @@ func singular(list []syntax.Statement, copied map[string]bool) ([]syntax.Stateme
 			}
 			return &own
 		})
-	}
-	return plain, copied
+	}), copied
 }
 
 // multiplied says if there may be copies of what a statement declares, or of what is declared in it.
@@ -151,17 +120,17 @@ func multiplied(copied map[string]bool, s syntax.Statement) bool {
 	return name != nil && (copied[name.Text] || syntax.Typed(s) == "template")
 }
 
-// apart lets a service run each thing of a list by itself, unless it says how many of them are enough.
+// apart splits each `runs a, b` into a clause for each item, unless it says how many of them are enough.
 func apart(list []syntax.Statement) []syntax.Statement {
-	var plain []syntax.Statement // nil as long as it is the list
-	for i, s := range list {
-		if d, ok := s.(*syntax.Component); ok {
-			if inside := apart(d.Inside); len(inside) > 0 && &inside[0] != &d.Inside[0] {
+	return mapStatements(list, func(s syntax.Statement) syntax.Statement {
+		switch d := s.(type) {
+		case *syntax.Component:
+			if inside := apart(d.Inside); !slices.Equal(inside, d.Inside) {
 				own := *d
-				own.Inside, s = inside, &own
+				own.Inside = inside
+				return &own
 			}
-		}
-		if d, ok := s.(*syntax.Service); ok {
+		case *syntax.Service:
 			own := *d
 			own.Clauses = nil
 			for _, c := range d.Clauses {
@@ -177,20 +146,20 @@ func apart(list []syntax.Statement) []syntax.Statement {
 				}
 			}
 			if len(own.Clauses) > len(d.Clauses) {
-				s = &own
+				return &own
 			}
 		}
-		if s != list[i] && plain == nil {
-			plain = slices.Clone(list)
-		}
-		if plain != nil {
-			plain[i] = s
-		}
+		return s
+	})
+}
+
+// mapStatements returns a list with what f makes of each statement. The tree that was parsed is never changed.
+func mapStatements(list []syntax.Statement, f func(syntax.Statement) syntax.Statement) []syntax.Statement {
+	out := slices.Clone(list)
+	for i, s := range list {
+		out[i] = f(s)
 	}
-	if plain == nil {
-		return list
-	}
-	return plain
+	return out
 }
 
 // each divides a list without brackets as one reads it: "k of" is about copies that follow, else about all up to the next number.
@@ -228,16 +197,12 @@ func each(m *syntax.Members) []*syntax.Members {
 // templated gives services the clauses of what they are like.
 func (b *builder) templated(list []syntax.Statement) []syntax.Statement {
 	services := map[string]*syntax.Service{}
-	like := false
-	for _, s := range list {
-		if s, ok := s.(*syntax.Service); ok {
-			services[s.Name.Text] = s
-			like = like || s.Like != nil
-		}
+
+	for _, s := range syntax.OfType[*syntax.Service](list) {
+		services[s.Name.Text] = s
+
 	}
-	if !like {
-		return list
-	}
+
 	var clauses func(s *syntax.Service, below []*syntax.Service) []syntax.Clause
 	clauses = func(s *syntax.Service, below []*syntax.Service) []syntax.Clause {
 		if s.Like == nil {
@@ -263,259 +228,25 @@ func (b *builder) templated(list []syntax.Statement) []syntax.Statement {
 		}
 		return append(all, s.Clauses...)
 	}
-	plain := slices.Clone(list)
-	for i, s := range list {
-		if s, ok := s.(*syntax.Service); ok && s.Like != nil {
-			own := *s
-			own.Clauses = clauses(s, nil)
-			own.Like = nil
-			plain[i] = &own
+	return mapStatements(list, func(s syntax.Statement) syntax.Statement {
+		service, ok := s.(*syntax.Service)
+		if !ok || service.Like == nil {
+			return s
 		}
-	}
-	return plain
+		own := *service
+		own.Clauses, own.Like = clauses(service, nil), nil
+		return &own
+	})
 }
 
 // instead says if a clause replaces one that a service can say only once.
 func instead(own, of syntax.Clause) bool {
 	switch of.(type) {
-	case *syntax.UpAt:
-		_, ok := own.(*syntax.UpAt)
-		return ok
-	case *syntax.Demand:
-		_, ok := own.(*syntax.Demand)
-		return ok
-	case *syntax.Open:
-		_, ok := own.(*syntax.Open)
-		return ok
-	case *syntax.Errors:
-		_, ok := own.(*syntax.Errors)
-		return ok
-	case *syntax.Capacity:
-		_, ok := own.(*syntax.Capacity)
-		return ok
-	case *syntax.Costs:
-		_, ok := own.(*syntax.Costs)
-		return ok
-	case *syntax.DowntimeCosts:
-		_, ok := own.(*syntax.DowntimeCosts)
-		return ok
-	case *syntax.AnswersIn:
-		_, ok := own.(*syntax.AnswersIn)
-		return ok
+	case *syntax.UpAt, *syntax.Demand, *syntax.Open, *syntax.Errors, *syntax.Capacity, *syntax.Costs, *syntax.DowntimeCosts, *syntax.AnswersIn:
+		return reflect.TypeOf(own) == reflect.TypeOf(of)
 	case *syntax.Deploys:
 		_, ok := own.(*syntax.NoDeploys)
 		return ok
 	}
 	return false
-}
-
-// hoisted lets what is said inside of a part, and means all its copies, stand by itself at the end of the file.
-func (b *builder) hoisted(list []syntax.Statement) []syntax.Statement {
-	var out []syntax.Statement
-	var repaired []repaired
-	b.lone = map[string]bool{}
-	b.groups = func(component string) (groups [][]*syntax.Ref) { return b.copiesOf(component, list) }
-	for _, s := range list {
-		if c, ok := s.(*syntax.Component); ok && c.Kind == "component" {
-			b.lone[c.Name.Text] = c.Size == nil
-		}
-	}
-	var visit func(list []syntax.Statement, path []syntax.Segment) []syntax.Statement
-	visit = func(list []syntax.Statement, path []syntax.Segment) []syntax.Statement {
-		var plain []syntax.Statement // nil as long as it is the list
-		for i, s := range list {
-			_, name := syntax.Declares(s)
-			if name == nil {
-				continue
-			}
-			of := &syntax.Ref{Span: name.Span, Path: append(slices.Clone(path), syntax.Segment{Span: name.Span, Text: name.Text})}
-			replaced := s
-			switch d := s.(type) {
-			case *syntax.Component:
-				own := *d
-				own.Clauses = b.hoist(d.Clauses, of, d, &out, &repaired)
-				own.Inside = visit(d.Inside, of.Path)
-				if len(own.Clauses) < len(d.Clauses) || len(own.Inside) > 0 && &own.Inside[0] != &d.Inside[0] {
-					replaced = &own
-				}
-			case *syntax.Service:
-				own := *d
-				if own.Clauses = b.hoist(d.Clauses, of, d, &out, &repaired); len(own.Clauses) < len(d.Clauses) {
-					replaced = &own
-				}
-			default:
-				b.hoist(clausesOf(s), of, s, &out, &repaired)
-			}
-			if replaced != s {
-				if plain == nil {
-					plain = slices.Clone(list)
-				}
-				plain[i] = replaced
-			}
-		}
-		if plain == nil {
-			return list
-		}
-		return plain
-	}
-	list = visit(list, nil)
-	for _, r := range repaired {
-		i := slices.IndexFunc(list, func(s syntax.Statement) bool {
-			crew, ok := s.(*syntax.Crew)
-			return ok && crew.Name.Text == r.crew.Text
-		})
-		if i < 0 {
-			b.report("E021", r.crew.Span, "there is no crew `%s`", r.crew.Text).help("say how many repair at a time: `crew %s x 1`", r.crew.Text)
-			continue
-		}
-		own := *list[i].(*syntax.Crew)
-		own.Repairs = append(own.Repairs[:len(own.Repairs):len(own.Repairs)], r.parts...)
-		list = slices.Clone(list)
-		list[i] = &own
-	}
-	return append(list[:len(list):len(list)], out...)
-}
-
-// repaired are parts that name their crew.
-type repaired struct {
-	crew  *syntax.Name
-	parts []*syntax.Ref
-}
-
-// hoist takes out of some clauses those that are statements about what they stand in.
-func (b *builder) hoist(clauses []syntax.Clause, of *syntax.Ref, in syntax.Statement, out *[]syntax.Statement, crews *[]repaired) []syntax.Clause {
-	var left []syntax.Clause
-	for i, c := range clauses {
-		switch c := c.(type) {
-		case *syntax.Maintenance:
-			own := *c
-			own.Takes = []*syntax.Ref{of}
-			_, part := in.(*syntax.Component)
-			own.Whole = !part
-			own.Name = &syntax.Name{Span: c.Span, Text: "maintenance of " + refText(of)}
-			*out = append(*out, &own)
-		case *syntax.CommonCause:
-			own := *c
-			if part, ok := in.(*syntax.Component); ok && part.Kind == "component" && part.Size == nil {
-				if groups := b.groups(part.Name.Text); groups != nil {
-					b.report("N308", c.Span, "a common cause takes the copies of `%s` down at once, and each is repaired by itself", part.Name.Text).
-						help("where one repair brings all of them back, put them into a domain that fails: `domain site { fails every 20y repair 6h }` and `%s x 2 in site`", part.Name.Text)
-					for _, among := range groups {
-						one := *c
-						one.Among = among
-						*out = append(*out, &one)
-					}
-					continue
-				}
-			}
-			if own.Among = b.instances(of, in, c.Among); own.Among == nil {
-				own.Among = c.Among
-			}
-			*out = append(*out, &own)
-		case *syntax.RepairedBy:
-			parts := append(b.instances(of, in, nil), b.needed(in)...)
-			switch {
-			case parts == nil:
-				b.report("E056", c.Span, "`%s` runs and needs no component that a crew could repair", refText(of)).help("say it in the components")
-			case c.Crew != nil:
-				*crews = append(*crews, repaired{c.Crew, parts})
-			default:
-				crew := &syntax.Crew{Name: &syntax.Name{Span: c.Span, Text: "crew of " + refText(of)}, Size: c.Size, Repairs: parts}
-				crew.Span = c.Span
-				*out = append(*out, crew)
-			}
-		default:
-			if left != nil {
-				left = append(left, c)
-			}
-			continue
-		}
-		if left == nil {
-			left = append(make([]syntax.Clause, 0, len(clauses)), clauses[:i]...)
-		}
-	}
-	if left == nil {
-		return clauses
-	}
-	return left
-}
-
-// copiesOf lists the copies of a component that each service and each group of a list makes.
-func (b *builder) copiesOf(component string, list []syntax.Statement) (groups [][]*syntax.Ref) {
-	for _, s := range list {
-		_, name := syntax.Declares(s)
-		if name == nil {
-			continue
-		}
-		of := &syntax.Ref{Span: name.Span, Path: []syntax.Segment{{Span: name.Span, Text: name.Text}}}
-		if _, service := s.(*syntax.Service); service {
-			if own := b.instances(of, s, []*syntax.Ref{{Path: []syntax.Segment{{Text: component}}}}); own != nil {
-				groups = append(groups, own)
-			}
-		} else if m, _ := syntax.Group(s); m != nil && m.Size != nil && refText(m.Part) == component {
-			groups = append(groups, []*syntax.Ref{of})
-		}
-	}
-	return groups
-}
-
-// needed lists the components that a service needs by their names, and not as copies of its own.
-func (b *builder) needed(in syntax.Statement) (list []*syntax.Ref) {
-	s, ok := in.(*syntax.Service)
-	if !ok {
-		return nil
-	}
-	for _, clause := range s.Clauses {
-		needs, ok := clause.(*syntax.Needs)
-		if !ok {
-			continue
-		}
-		syntax.Structures(needs, func(x syntax.Expr) {
-			ref, _ := x.(*syntax.Ref)
-			if m, ok := x.(*syntax.Members); ok && m.Size == nil {
-				ref = m.Part
-			}
-			if ref == nil || slices.ContainsFunc(list, func(other *syntax.Ref) bool { return refText(other) == refText(ref) }) {
-				return
-			}
-			if _, component := b.lone[refText(ref)]; component {
-				list = append(list, ref)
-			}
-		})
-	}
-	return list
-}
-
-// instances lists what is meant by something said inside of a part: all of a component or the members of a group, and of a
-// service what it runs, as far as that is among some if they are said.
-func (b *builder) instances(of *syntax.Ref, in syntax.Statement, among []*syntax.Ref) []*syntax.Ref {
-	s, service := in.(*syntax.Service)
-	if !service {
-		return []*syntax.Ref{of}
-	}
-	var members []*syntax.Members
-	for _, clause := range s.Clauses {
-		switch c := clause.(type) {
-		case *syntax.Runs:
-			members = append(members, c.Members)
-		case *syntax.Needs:
-			for _, need := range c.Items {
-				if m, ok := need.X.(*syntax.Members); ok && m.Size != nil {
-					members = append(members, m)
-				}
-			}
-		}
-	}
-	var list []*syntax.Ref
-	for _, m := range members {
-		part := m.Part
-		if part == nil || among != nil && !slices.ContainsFunc(among, func(ref *syntax.Ref) bool { return refText(ref) == refText(part) }) {
-			continue
-		}
-		if m.Size != nil || b.lone[refText(part)] {
-			part = &syntax.Ref{Span: part.Span, Path: append(slices.Clone(of.Path), part.Path[len(part.Path)-1])}
-		}
-		list = append(list, part)
-	}
-	return list
 }

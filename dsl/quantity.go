@@ -244,8 +244,7 @@ func parseNumber(text string) (quantity, error) {
 		return quantity{}, fmt.Errorf("expected a number, got %q", text)
 	}
 	q, err := literal(terms)
-	var mistake *literalError
-	if errors.As(err, &mistake) && mistake.help != "" {
+	if mistake, is := errors.AsType[*literalError](err); is && mistake.help != "" {
 		err = fmt.Errorf("%w; %s", err, mistake.help)
 	}
 	return q, err

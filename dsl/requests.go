@@ -8,25 +8,15 @@ import (
 
 	"nines/dsl/syntax"
 	"nines/model"
-	"nines/model/dist"
 )
 
-// Requests that fail while nothing is down: errors at random, which are calls that get lost, and those that are sent to an instance
-// that is leaving, which are bad deploys of some seconds.
+// Errors at random are modelled as calls that get lost.
 
-// readErrors notes the share of the answers of a component or service that are errors.
-func (b *builder) readErrors(sym *symbol, clauses []syntax.Clause) {
-	var first *syntax.Errors
-	for _, c := range clauses {
-		switch c, ok := c.(*syntax.Errors); {
-		case !ok:
-		case first != nil:
-			b.report("E055", c.Span, "%s `%s` has a second `errors`", sym.kind, sym.name.Text).second(b.pos(first.Span), "the first").help("keep one of them")
-		default:
-			first = c
-			if share := b.probability(c.Share, "errors"); share.P > 0 {
-				b.errors[sym.full] = share
-			}
+// readErrors records the share of the answers of a component or service that are errors.
+func (b *builder) readErrors(sym *symbol) {
+	if c := atMostOne[*syntax.Errors](b, sym, "errors"); c != nil {
+		if share := b.probability(c.Share, "errors"); share.P > 0 {
+			b.errors[sym.full] = share
 		}
 	}
 }
@@ -175,82 +165,4 @@ func (b *builder) hollow(service int) int {
 	}
 	n.Children, n.Uses, n.Deploys = nil, nil, model.None
 	return inner
-}
-
-// dropping is a service that nothing harms but that so often a share of its requests gets no answer for some time.
-func (b *builder) dropping(name string, rate, time float64, share model.Prob, at syntax.Node) int {
-	node := b.add(model.NewNode(model.Service), at)
-	d := model.Deploys{Service: node, Rate: rate, Detect: dist.Fixed{Time: time}, Rollback: dist.Fixed{}, Hits: share, Pos: b.pos(at.Extent())}
-	if d.MeanLive() > 1 {
-		b.report("E034", at.Extent(), "requests are dropped for %s, which is longer than from one time to the next", secondsText(time))
-	}
-	b.sys.Nodes[node].Name, b.sys.Nodes[node].Deploys = name+": drops", len(b.sys.Deploys)
-	b.sys.Deploys = append(b.sys.Deploys, d)
-	return node
-}
-
-// dropped is the share of the requests that a pool loses while so many of its members are leaving.
-func dropped(pool *model.Node, leaving int) model.Prob {
-	any := model.Node{Kind: model.Pool, K: 1, Retry: pool.Retry}
-	s := any.Group(model.Tally{Up: len(pool.Children) - leaving, Lost: leaving})
-	return model.Prob{P: s.None, Q: s.OK}
-}
-
-// deployDrops gives what a service loses as deploys replace one instance after the other, or all of it where it runs none.
-func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (nodes []int) {
-	if d.Drops == nil {
-		return nil
-	}
-	often, time := b.positive(d.Rate, "deploys", rate), b.positive(d.Drops, "drops", duration)
-	if often == 0 || time == 0 {
-		return nil
-	}
-	for _, pool := range pools {
-		if n := b.sys.Nodes[pool]; len(n.Children) > 0 && dropped(&n, 1).P > 0 {
-			nodes = append(nodes, b.dropping(sym.full, often*float64(len(n.Children)), time, dropped(&n, 1), d.Drops))
-		}
-	}
-	if len(pools) == 0 {
-		nodes = append(nodes, b.dropping(sym.full, often, time, model.Prob{P: 1}, d.Drops))
-	}
-	return nodes
-}
-
-// plannedDrops adds what pools lose as planned work takes out their members.
-func (b *builder) plannedDrops(m *model.Maintenance, s *syntax.Maintenance) {
-	time, found := b.positive(s.Drops, "drops", duration), false
-	if m.Announced {
-		b.report("E094", s.Drops.Extent(), "what is dropped counts as downtime, got it in `announced` work").help("leave one of the two out")
-	}
-	if b.failed() {
-		return
-	}
-	for pool := range b.sys.Nodes {
-		n := b.sys.Nodes[pool]
-		if n.Kind != model.Pool {
-			continue
-		}
-		taken := len(slices.DeleteFunc(slices.Clone(n.Children), func(leaf int) bool { return !slices.Contains(m.Takes, b.sys.Nodes[leaf].Part) }))
-		leaving := min(taken, m.Together)
-		if found = found || taken > 0; taken == 0 || len(n.Children)-leaving < n.K || dropped(&n, leaving).P == 0 { // down anyway
-			continue
-		}
-		stream := b.dropping(m.Name, float64(taken)/float64(leaving)/m.Every, time, dropped(&n, leaving), s.Drops)
-		both := b.add(model.NewNode(model.Series, pool, stream), s.Drops)
-		for user := range both {
-			u := &b.sys.Nodes[user]
-			if i := slices.Index(u.Children, pool); i >= 0 && u.Kind == model.Service {
-				u.Children = append(u.Children, stream)
-			} else if i >= 0 {
-				u.Children[i] = both
-			}
-			if i := slices.Index(u.Uses, pool); i >= 0 {
-				u.Uses[i] = both
-			}
-		}
-	}
-	if !found {
-		b.report("E094", s.Drops.Extent(), "requests are dropped by the instances of a service or pool, and none is taken out").
-			help("in a service say `rolling`; what is taken out as a whole is down for all of the time")
-	}
 }

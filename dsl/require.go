@@ -74,7 +74,7 @@ func (b *builder) ofAvailability(r *syntax.Require) *syntax.Require {
 	}
 	name := r.Measure.Name
 	own, measure := *r, *r.Measure
-	own.Subject = &syntax.Ref{Span: name.Span, Path: []syntax.Segment{{Span: name.Span, Text: name.Text}}}
+	own.Subject = name.Ref()
 	measure.Name = &syntax.Name{Span: name.Span, Text: string(model.Availability)}
 	own.Measure = &measure
 	return &own
@@ -96,8 +96,8 @@ func (b *builder) measure(q *model.Requirement, m *syntax.Measure, known bool) {
 			names = append(names, string(m))
 		}
 		d := b.report("E061", m.Name.Span, "unknown measure `%s`", m.Name.Text).help("the measures are %s", strings.Join(names, ", "))
-		if means := formerly[m.Name.Text]; means != "" {
-			d.help("%s", means)
+		if m.Name.Text == "uptime" {
+			d.help("`availability` is the share of requests that get a right answer, `time_up` the share of time in which all of them do")
 		} else if near := model.Nearest(m.Name.Text, names); b.here.lookup(m.Name.Text) != nil {
 			d.help("say what of it, as in `%s.availability`", m.Name.Text)
 		} else if near != "" {
@@ -157,11 +157,6 @@ func (b *builder) measure(q *model.Requirement, m *syntax.Measure, known bool) {
 	case q.AtLeast != q.Measure.MoreIsBetter():
 		b.report("W106", m.Span, "%s is bounded from its good side", q.Measure).help("did you mean `%s`?", map[bool]string{true: "<=", false: ">="}[q.AtLeast])
 	}
-}
-
-// formerly tells what is meant by words that are no measures.
-var formerly = map[string]string{
-	"uptime": "`availability` is the share of requests that get a right answer, `time_up` the share of time in which all of them do",
 }
 
 // bound reads what a measure is held against. That of downtime is a share of

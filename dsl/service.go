@@ -111,8 +111,8 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 	if open, ok := once["hours"].(*syntax.Open); ok {
 		b.hours[sym.node] = hoursOf(open.Hours)
 	}
-	b.readErrors(sym, s.Clauses)
-	b.answersIn(sym, self, s.Clauses)
+	b.readErrors(sym)
+	b.answersIn(sym)
 	if rate := b.capacity(self, s.Clauses); rate > 0 {
 		b.traffic.capacity[sym.node] = rate
 	}
@@ -157,17 +157,6 @@ func (b *builder) isNeed(m *syntax.Members) bool {
 	}
 	sym, rest := b.here.declaration(m.Part.Path)
 	return sym != nil && len(rest) == 1 && sym.node != model.None
-}
-
-// stream is one more stream of deploys of a service: a service of its own, which nothing else can harm.
-func (b *builder) stream(sym *symbol, d *syntax.Deploys) int {
-	node := b.add(model.NewNode(model.Service), d)
-	index := b.deploys(sym, node, d)
-	n := &b.sys.Nodes[node]
-	if n.Deploys, n.Name = index, sym.full; d.Label != nil {
-		n.Name += ": " + d.Label.Text
-	}
-	return node
 }
 
 // upAt is the share of right answers from which something counts as up.
@@ -314,23 +303,13 @@ func (b *builder) switching(node int, x syntax.Expr, detect, change syntax.Time,
 	return b.add(model.NewNode(model.Series, append(all, b.add(mix, x))...), x)
 }
 
-// answersIn reads the time to answer among the clauses of a component or
-// service.
-func (b *builder) answersIn(sym *symbol, s subject, clauses []syntax.Clause) {
-	var first *syntax.AnswersIn
-	for _, c := range clauses {
-		switch c, ok := c.(*syntax.AnswersIn); {
-		case !ok:
-		case first == nil:
-			first = c
-		default:
-			b.report("E055", c.Span, "%s `%s` has a second `answers in`", s.kind, s.name).second(b.pos(first.Span), "the first").help("keep one of them")
-		}
-	}
-	if first == nil {
+// answersIn records the response time of a component or service.
+func (b *builder) answersIn(sym *symbol) {
+	c := atMostOne[*syntax.AnswersIn](b, sym, "answers in")
+	if c == nil {
 		return
 	}
-	if law := b.time(first.Law, "the time to answer", lasting); law != nil {
+	if law := b.time(c.Law, "the time to answer", lasting); law != nil {
 		if b.sys.Answers == nil {
 			b.sys.Answers = map[string]dist.Law{}
 		}
@@ -411,36 +390,14 @@ func (b *builder) call(sym *symbol, c *syntax.Calls) int {
 	return node
 }
 
-// deploys makes the stream of bad deploys, None after a mistake.
-func (b *builder) deploys(sym *symbol, node int, d *syntax.Deploys) int {
-	if d.Bad == nil || d.Detect == nil || d.Rollback == nil {
-		return model.None // a matter of form
+// atMostOne returns the first clause of the type T of a component or service, nil for none, and reports any further one.
+func atMostOne[T syntax.Clause](b *builder, sym *symbol, keyword string) (first T) {
+	for i, c := range syntax.OfType[T](sym.clauses()) {
+		if i == 0 {
+			first = c
+			continue
+		}
+		b.report("E055", c.Extent(), "%s `%s` has a second `%s`", sym.kind, sym.name.Text, keyword).second(b.pos(first.Extent()), "the first").help("keep one of them")
 	}
-	mistakes := b.mistakes
-	every := b.want(d.Rate, "deploys", rate)
-	bad, hits := b.probability(d.Bad, "bad"), model.Prob{P: 1}
-	detect, _ := b.detect(d.Detect)
-	rollback := b.time(d.Rollback, "rollback", maybe0)
-	if d.Hits != nil {
-		hits = b.probability(d.Hits, "hits")
-	}
-	if b.mistakes > mistakes {
-		return model.None
-	}
-	if every.value.Sign() < 0 {
-		b.report("E034", d.Rate.Extent(), "deploys must not be below 0, got %s", every)
-		return model.None
-	}
-	perSecond := b.real(every, d.Rate)
-	if bad.P == 0 || hits.P == 0 || perSecond == 0 {
-		b.report("W115", d.Span, "no deploy of `%s` ever does harm", sym.name.Text)
-	}
-	stream := model.Deploys{Service: node, Rate: perSecond * bad.P, Detect: detect, Rollback: rollback, Hits: hits, Pos: b.pos(d.Span)}
-	if live := stream.MeanLive(); live > model.MostLive {
-		b.report("E048", d.Span, "%.4g bad deploys of `%s` are live on average, at most %d can be", live, sym.name.Text, model.MostLive).
-			help("deploy less often, or detect and roll back sooner")
-		return model.None
-	}
-	b.sys.Deploys = append(b.sys.Deploys, stream)
-	return len(b.sys.Deploys) - 1
+	return first
 }

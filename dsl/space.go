@@ -114,8 +114,7 @@ type stated struct {
 // maxCopied bounds the statements in all copies of domains and files.
 const maxCopied = 300_000
 
-// all goes through the symbols in the order of the file, and looks names up where
-// each stands.
+// all yields the symbols in the order of the file. While one is yielded, names are looked up in its space.
 func (b *builder) all() iter.Seq[*symbol] {
 	return func(yield func(*symbol) bool) {
 		defer b.within(b.here)()
@@ -125,6 +124,28 @@ func (b *builder) all() iter.Seq[*symbol] {
 			}
 		}
 	}
+}
+
+// declaredAs is all for the symbols that a statement of the type T declares.
+func declaredAs[T syntax.Statement](b *builder) iter.Seq2[*symbol, T] {
+	return func(yield func(*symbol, T) bool) {
+		for sym := range b.all() {
+			if s, is := sym.decl.(T); is && !yield(sym, s) {
+				return
+			}
+		}
+	}
+}
+
+// clauses returns the clauses of a component or service, nil for other symbols.
+func (s *symbol) clauses() []syntax.Clause {
+	switch d := s.decl.(type) {
+	case *syntax.Component:
+		return d.Clauses
+	case *syntax.Service:
+		return d.Clauses
+	}
+	return nil
 }
 
 // within looks names up in a space until the function that it gives is called.

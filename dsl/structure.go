@@ -94,38 +94,6 @@ func (b *builder) buildNodes() {
 	}
 }
 
-// reportStandbys adds to the targets the standbys of which something is required, and those of
-// stacks, in the order of the file.
-func (b *builder) reportStandbys() {
-	required := map[*syntax.Name]bool{} // names of declarations
-	for _, s := range b.statements {
-		if r, ok := s.Statement.(*syntax.Require); ok && r.Subject != nil {
-			if sym, _ := s.in.declaration(r.Subject.Path); sym != nil {
-				required[sym.name] = true
-			}
-		}
-	}
-	before := len(b.sys.Targets)
-	for sym := range b.all() {
-		if s, ok := sym.decl.(*syntax.Standby); ok && (required[s.Name] || b.sys.Stacked(sym.node)) {
-			b.addTarget(sym, sym.answers(), "", nil)
-		}
-	}
-	if len(b.sys.Targets) == before {
-		return
-	}
-	slices.SortStableFunc(b.sys.Targets, func(t, u model.Target) int { return t.Node - u.Node })
-	moved := make([]int, len(b.sys.Targets)) // by the old index
-	for i, t := range b.sys.Targets {
-		moved[b.targets[t.Node]], b.targets[t.Node] = i, i
-	}
-	for _, list := range b.reported {
-		for i, old := range list {
-			list[i] = moved[old]
-		}
-	}
-}
-
 // A cachedNeed is a need behind a cache.
 type cachedNeed struct {
 	need  *syntax.Need
@@ -187,12 +155,10 @@ func (b *builder) fallWithDomains() {
 // upAtOf is the `up at` of what is reported: a system that is only another name
 // has that of what it names, unless it says its own.
 func (b *builder) upAtOf(node int) float64 {
-	for range b.sys.Targets { // not for ever where names go in a circle
-		n := &b.sys.Nodes[node]
-		if n.UpAt > 0 || n.Kind != model.Series || len(n.Children) != 1 || n.Children[0] == model.None {
-			return n.UpAt
+	for node := range b.namesFor(node) {
+		if share := b.sys.Nodes[node].UpAt; share > 0 {
+			return share
 		}
-		node = n.Children[0]
 	}
 	return 0
 }

@@ -3,7 +3,6 @@ package dsl
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"nines/dsl/syntax"
 	"nines/model"
@@ -85,15 +84,9 @@ func (b *builder) shift(f *syntax.Fails) *model.Shift {
 
 // weekly gives a target the hours and the traffic of the service that it is, or is only another name for.
 func (b *builder) weekly(t *model.Target) {
-	node := t.Node
-	for range b.sys.Targets { // not for ever where names go in a circle
-		if n := &b.sys.Nodes[node]; n.Kind == model.Series && len(n.Children) == 1 && n.Children[0] != model.None {
-			node = n.Children[0]
-			continue
-		}
-		break
+	for node := range b.namesFor(t.Node) {
+		t.Hours, t.Traffic = b.hours[node], b.traffic.weekly[node]
 	}
-	t.Hours, t.Traffic = b.hours[node], b.traffic.weekly[node]
 }
 
 // first is when the first round of planned work comes that has a date, or a weekday in a model that knows the week; 0 if it has neither.
@@ -137,7 +130,7 @@ func (b *builder) counting(targets []int, m *syntax.Measure, measure model.Measu
 	var list []int
 	for _, of := range targets {
 		t := b.sys.Targets[of]
-		t.Name, t.Title, t.Over = t.Name+" over "+quantityText(over), "", over
+		t.Name, t.Title, t.Over = t.Name+" over "+secondsText(over), "", over
 		at := slices.IndexFunc(b.sys.Targets, func(other model.Target) bool { return other.Name == t.Name })
 		if at < 0 {
 			at, b.sys.Targets = len(b.sys.Targets), append(b.sys.Targets, t)
@@ -145,9 +138,4 @@ func (b *builder) counting(targets []int, m *syntax.Measure, measure model.Measu
 		list = append(list, at)
 	}
 	return list
-}
-
-// quantityText is a duration without spaces.
-func quantityText(seconds float64) string {
-	return strings.ReplaceAll(secondsText(seconds), " ", "")
 }

@@ -61,18 +61,13 @@ func (b *builder) warn() {
 	}
 	// A group of which another can take the place may well be in one domain: it is
 	// the region, and the other is in the next.
-	replaced, stack := map[int]bool{}, []int(nil)
+	var alternatives []int
 	for i := range b.sys.Nodes {
 		if n := &b.sys.Nodes[i]; n.Kind == model.AtLeast && n.K < len(n.Children) || n.Kind == model.Else && n.Covers.P == 1 {
-			stack = append(stack, n.Children...)
+			alternatives = append(alternatives, n.Children...)
 		}
 	}
-	for len(stack) > 0 {
-		node := stack[len(stack)-1]
-		if stack = stack[:len(stack)-1]; !replaced[node] {
-			replaced[node], stack = true, append(stack, b.sys.Nodes[node].Children...)
-		}
-	}
+	replaced := reachable(alternatives, func(node int) []int { return b.sys.Nodes[node].Children })
 	looked, half := 0, map[int]bool{} // of a store
 	for i := range b.sys.Stores {
 		// Of reading and writing what counts takes more copies.
@@ -138,16 +133,8 @@ func (b *builder) warnPatient() {
 		}
 	}
 	for sym := range b.all() {
-		var clauses []syntax.Clause
-		switch s := sym.decl.(type) {
-		case *syntax.Component:
-			clauses = s.Clauses
-		case *syntax.Service:
-			clauses = s.Clauses
-		}
-		i := slices.IndexFunc(clauses, func(c syntax.Clause) bool { _, ok := c.(*syntax.AnswersIn); return ok })
-		if i >= 0 && !waited[sym.full] {
-			b.report("W139", clauses[i].Extent(), "nobody waits for `%s` with a time-out, so it makes no difference how long it takes", sym.name.Text).
+		if said := syntax.OfType[*syntax.AnswersIn](sym.clauses()); said != nil && !waited[sym.full] {
+			b.report("W139", said[0].Span, "nobody waits for `%s` with a time-out, so it makes no difference how long it takes", sym.name.Text).
 				help("call it so, as in `calls %s timeout 500ms retry 1`", sym.name.Text)
 		}
 	}
@@ -180,7 +167,7 @@ func (b *builder) homeOf(node int) int {
 func (b *builder) neverFails(node int) bool {
 	n := &b.sys.Nodes[node]
 	for part := n.Part; part != model.None; part = b.sys.Parts[part].Place {
-		if p := &b.sys.Parts[part]; len(p.Modes) > 0 || p.Static != nil && p.Static.Q > 0 {
+		if p := &b.sys.Parts[part]; len(p.Modes) > 0 || b.errors[p.Template].P > 0 || p.Static != nil && p.Static.Q > 0 {
 			return false
 		}
 	}

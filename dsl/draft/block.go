@@ -159,3 +159,12 @@ func (u *update) remove(c *syntax.Comment) {
 	}
 	u.edits = append(u.edits, e)
 }
+
+// uses counts how often each word stands in the model, outside of comments and titles.
+func (u *update) uses() map[string]int {
+	count := map[string]int{}
+	for _, w := range word().FindAll(u.code, -1) {
+		count[string(w)]++
+	}
+	return count
+}

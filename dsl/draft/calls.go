@@ -26,15 +26,13 @@ func (d *drafter) clauses(s *topology.Service, needs ...string) string {
 		needs = append(needs, lb)
 	}
 	unknown := ""
-	var known []*topology.Call
+
 	for i := range s.Calls {
 		if c := &s.Calls[i]; d.services[c.To] == nil {
 			unknown += absent(c, d.topology) + "\n"
-		} else {
-			known = append(known, c)
 		}
 	}
-	return d.connections(known, needs...) + unknown
+	return d.connections(d.declaredCalls(s), needs...) + unknown
 }
 
 // connections are the clauses about calls. Those about which there is the same to be noted
@@ -81,10 +79,7 @@ func (d *drafter) unconnected() string {
 	for i := range names {
 		names[i] = d.nameOf(names[i])
 	}
-	if len(names) > most {
-		names = append(names[:most-1], fmt.Sprintf("%d more", len(names)-most+1))
-	}
-	return callsUnknown + strings.Join(names, ", ") + ": `nines import traces` does."
+	return callsUnknown + firstFew(names, most) + ": `nines import traces` does."
 }
 
 // absent says that something is called that the files do not declare. See noMention.
@@ -130,4 +125,22 @@ func note(c *topology.Call) string {
 		return fmt.Sprintf("# %.0f calls seen", c.Seen)
 	}
 	return ""
+}
+
+// declaredCalls returns the calls of a service to those that the files declare.
+func (d *drafter) declaredCalls(s *topology.Service) (calls []*topology.Call) {
+	for i := range s.Calls {
+		if d.services[s.Calls[i].To] != nil {
+			calls = append(calls, &s.Calls[i])
+		}
+	}
+	return calls
+}
+
+// firstFew joins at most so many names; if there are more, the last one counts the rest.
+func firstFew(names []string, most int) string {
+	if len(names) > most {
+		names = append(names[:most-1:most-1], fmt.Sprintf("%d more", len(names)-most+1))
+	}
+	return strings.Join(names, ", ")
 }

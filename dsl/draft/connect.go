@@ -155,11 +155,7 @@ func (u *update) disconnect(b *block, to string) bool {
 	if !ok {
 		return false
 	}
-	for _, c := range service.Clauses {
-		needs, ok := c.(*syntax.Needs)
-		if !ok {
-			continue // people write `optional`
-		}
+	for _, needs := range syntax.OfType[*syntax.Needs](service.Clauses) {
 		items := needs.Items
 		for i, n := range items {
 			ref, plain := n.X.(*syntax.Ref)
@@ -173,7 +169,7 @@ func (u *update) disconnect(b *block, to string) bool {
 				u.edits[more] = edit{from, end, strings.TrimPrefix(u.edits[more].text, ", ")}
 				return true
 			case len(items) == 1:
-				from, end = c.Extent().Pos.Offset, c.Extent().EndPos.Offset
+				from, end = needs.Pos.Offset, needs.EndPos.Offset
 				begin, line := u.lineStart(from), u.lineEnd(end)
 				if comments := u.commentsIn(end, line); len(comments) > 0 {
 					if !aNote().MatchString(comments[0].Text) {

@@ -171,10 +171,8 @@ func significant(x float64, digits int) float64 {
 func Set(text []byte, params []Param) (updated []byte, changes, absent []string) {
 	file, _ := syntax.Parse("", text)
 	declared := map[string]*syntax.Param{}
-	for _, s := range file.Statements {
-		if p, ok := s.(*syntax.Param); ok {
-			declared[p.Name.Text] = p
-		}
+	for _, p := range syntax.OfType[*syntax.Param](file.Statements) {
+		declared[p.Name.Text] = p
 	}
 	var edits []edit
 	for _, p := range params {

@@ -187,10 +187,7 @@ func (u *update) respread(b *block, was *recorded, s *topology.Service) {
 // withoutGuesses takes out the assumptions that nothing uses any more, if people left them as they were.
 func withoutGuesses(text []byte) []byte {
 	u := newUpdate(text)
-	uses := map[string]int{}
-	for _, w := range word().FindAll(u.code, -1) {
-		uses[string(w)]++
-	}
+	uses := u.uses()
 	for from := 0; from < len(text); {
 		to := min(u.lineEnd(from)+1, len(text))
 		for _, a := range assumptions {
@@ -212,10 +209,8 @@ func (u *update) members(b *block) *syntax.Members {
 		return nil
 	}
 	if s, ok := b.statement.(*syntax.Service); ok {
-		for _, c := range s.Clauses {
-			if runs, ok := c.(*syntax.Runs); ok {
-				return runs.Members
-			}
+		for _, runs := range syntax.OfType[*syntax.Runs](s.Clauses) {
+			return runs.Members
 		}
 		return u.members(u.find(b.name + "-members"))
 	}

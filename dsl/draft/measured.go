@@ -59,14 +59,9 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 // accept keeps components that nothing uses any more, as people may have changed them, and silences the warning.
 func accept(text []byte, replaced []string) []byte {
 	u := newUpdate(text)
+	uses := u.uses()
 	for _, name := range replaced {
-		uses := 0
-		for _, w := range word().FindAll(u.code, -1) {
-			if string(w) == name {
-				uses++
-			}
-		}
-		if b := u.find(name); b != nil && uses == 1 && !u.added[name] {
+		if b := u.find(name); b != nil && uses[name] == 1 && !u.added[name] {
 			u.added[name] = true
 			at := u.lineStart(b.statement.Extent().Pos.Offset)
 			u.edits = append(u.edits, edit{at, at, "# nines: ignore W101 incidents tell more of the services that ran it\n"})
@@ -107,13 +102,7 @@ func Releases(text []byte, f *history.Fit) *Param {
 			name, is := s.Rate.(*syntax.Name)
 			all = is && name.Text == "releases"
 		case *syntax.Service:
-			if !slices.ContainsFunc(s.Clauses, func(c syntax.Clause) bool {
-				switch c.(type) {
-				case *syntax.Deploys, *syntax.NoDeploys:
-					return true
-				}
-				return false
-			}) {
+			if !syntax.Has[*syntax.Deploys](s.Clauses) && !syntax.Has[*syntax.NoDeploys](s.Clauses) {
 				services++
 			}
 		}

@@ -121,10 +121,8 @@ func (r *record) text(d *drafter) string {
 	for i := range d.topology.Services {
 		s := &d.topology.Services[i]
 		now := recorded{name: d.nameOf(s.Name), instances: max(s.Instances, 1), spread: s.Spread}
-		for _, c := range s.Calls {
-			if d.services[c.To] != nil {
-				now.calls = append(now.calls, d.nameOf(c.To))
-			}
+		for _, c := range d.declaredCalls(s) {
+			now.calls = append(now.calls, d.nameOf(c.To))
 		}
 		if was := r.services[now.name]; was != nil && d.topology.Platform == topology.Unknown {
 			now.calls = append(now.calls, was.calls...)

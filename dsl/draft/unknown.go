@@ -45,11 +45,9 @@ func Unknown(file string, text []byte) []model.Diagnostic {
 	var list []model.Diagnostic
 	add := func(names []string, at model.Pos, format, help string) {
 		const few = 5
-		if len(names) > few {
-			names = append(names[:few-1:few-1], fmt.Sprintf("%d more", len(names)-few+1))
-		}
+
 		if len(names) > 0 {
-			list = append(list, model.Diagnostic{Severity: model.Note, Code: "N232", Pos: at, Summary: fmt.Sprintf(format, strings.Join(names, ", ")), Help: help})
+			list = append(list, model.Diagnostic{Severity: model.Note, Code: "N232", Pos: at, Summary: fmt.Sprintf(format, firstFew(names, few)), Help: help})
 		}
 	}
 	add(alone, aloneAt, "no file told what calls, or is called by, %s: the downtime may be far longer", "add the calls as `needs`, or with `nines import traces`")
@@ -62,13 +60,7 @@ func (u *update) joins(name string) bool {
 	for _, blocks := range u.blocks {
 		for _, b := range blocks {
 			s, service := b.statement.(*syntax.Service)
-			needs := service && slices.ContainsFunc(s.Clauses, func(c syntax.Clause) bool {
-				switch c.(type) {
-				case *syntax.Needs, *syntax.Uses:
-					return true
-				}
-				return false
-			})
+			needs := service && (syntax.Has[*syntax.Needs](s.Clauses) || syntax.Has[*syntax.Uses](s.Clauses))
 			if needs && (b.name == name || b.words[name]) {
 				return true
 			}

@@ -174,10 +174,8 @@ func (u *update) recall(t *topology.Topology) {
 
 // title is that of the model.
 func (u *update) title() string {
-	for _, s := range u.file.Statements {
-		if m, ok := s.(*syntax.Model); ok {
-			return m.Title.Value()
-		}
+	for _, m := range syntax.OfType[*syntax.Model](u.file.Statements) {
+		return m.Title.Value()
 	}
 	return ""
 }
@@ -280,13 +278,7 @@ func (u *update) service(s *topology.Service) {
 func (u *update) add(added []*topology.Service) {
 	var declarations strings.Builder
 	for _, s := range added {
-		var calls []*topology.Call
-		for i := range s.Calls {
-			if u.services[s.Calls[i].To] != nil {
-				calls = append(calls, &s.Calls[i])
-			}
-		}
-		possible := u.possible(u.nameOf(s.Name), nil, calls)
+		possible := u.possible(u.nameOf(s.Name), nil, u.declaredCalls(s))
 		s := *s
 		s.Calls = slices.DeleteFunc(slices.Clone(s.Calls), func(c topology.Call) bool {
 			return u.services[c.To] != nil && !slices.ContainsFunc(possible, func(p *topology.Call) bool { return p.To == c.To })

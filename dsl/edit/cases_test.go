@@ -1,6 +1,7 @@
 package edit_test
 
 import (
+	"fmt"
 	"math"
 	"strings"
 	"testing"
@@ -197,4 +198,29 @@ func evaluate(t *testing.T, sys *model.System, target string) *model.Result {
 		t.Fatal(err)
 	}
 	return &results[0]
+}
+
+// TestEditsLoad wants the edits of a change to leave a model, or to be none.
+func TestEditsLoad(t *testing.T) {
+	const part = "component a { fails every 20d repair 3h\n%s\n}\nsystem s = a"
+	for written, every := range map[string]float64{
+		"maintenance 1/month 5m": 2 * model.Month, "maintenance 3/y 5m": 2 * model.Year / 3, "maintenance weekly for 5m": 2 * model.Week,
+		"maintenance sun 02:00 for 5m": 2 * model.Week, "maintenance every 10d for 5m": 20 * 86400,
+	} {
+		source := fmt.Sprintf(part, written)
+		text := edit.New(name, []byte(source), dsl.Options{})
+		edits := text.Edits(model.HalfOften, []model.Pos{load(t, source).Maintenances[0].Pos})
+		if sys := text.Load(edits); sys == nil || math.Abs(sys.Maintenances[0].Every/every-1) > 1e-12 {
+			t.Errorf("%s: half as often is not every %g s with %v", written, every, edits)
+		}
+	}
+	const network = "component a { fails every 20d repair 3h }\ncomponent b { fails silent every 20d detect hb repair 3h }\n" +
+		"network n { nodes a, b  delay 5ms  link a - b fails every 1y repair 1h }\ndetector hb { heartbeat 1s timeout 5s over n }\nsystem s = a reaches b over n"
+	text, parts := edit.New(name, []byte(network), dsl.Options{}), load(t, network).Parts
+	if edits := text.Edits(model.OneMore, []model.Pos{parts[0].Pos}); edits != nil {
+		t.Errorf("a node of a network is doubled by %v", edits)
+	}
+	if edits := text.Edits(model.HalfDetect, []model.Pos{parts[1].Modes[0].Pos}); edits != nil {
+		t.Errorf("a detector is halved by %v", edits)
+	}
 }

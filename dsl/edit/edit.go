@@ -148,7 +148,7 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 			word := n.Span
 			word.EndPos = word.Pos
 			word.EndPos.Column += len(n.Word)
-			return append(t.more(n.Size, 1), model.Edit{At: position(word), Text: "any"})
+			return append(t.more(n.Size, 1), model.Edit{At: word.ModelPos(), Text: "any"})
 		}
 		return t.more(n.Size, 1)
 	case *syntax.Component:
@@ -173,15 +173,15 @@ func (t *Text) plan(change model.Change, n *syntax.Maintenance) []model.Edit {
 	case model.HalfRepair:
 		return t.scaled(half, n.For)
 	case model.HalfOften:
-		return t.scaled(double, n.Every)
+		return t.halfAsOften(n)
 	case model.Singly:
 		if n.Together != nil {
-			return []model.Edit{{At: position(n.Together.Span)}}
+			return []model.Edit{{At: n.Together.Span.ModelPos()}}
 		}
 	case model.Careful:
 		for _, m := range n.Manner {
 			if m.Word == "anyway" {
-				return []model.Edit{{At: position(m.Span)}}
+				return []model.Edit{{At: m.Span.ModelPos()}}
 			}
 		}
 	}
@@ -190,10 +190,8 @@ func (t *Text) plan(change model.Change, n *syntax.Maintenance) []model.Edit {
 
 // unbounded takes away how much something can carry.
 func (t *Text) unbounded(clauses []syntax.Clause) []model.Edit {
-	for _, c := range clauses {
-		if c, ok := c.(*syntax.Capacity); ok {
-			return []model.Edit{{At: position(c.Span)}}
-		}
+	for _, c := range syntax.OfType[*syntax.Capacity](clauses) {
+		return []model.Edit{{At: c.Span.ModelPos()}}
 	}
 	return nil
 }
@@ -284,13 +282,9 @@ func (t *Text) index() *dsl.Index {
 	return t.names
 }
 
-func position(at syntax.Span) model.Pos {
-	return model.Pos{File: at.Pos.Filename, Line: at.Pos.Line, Column: at.Pos.Column, EndLine: at.EndPos.Line, EndColumn: at.EndPos.Column}
-}
-
 // insert puts a text before a place.
 func insert(at syntax.Position, text string) []model.Edit {
-	return []model.Edit{{At: position(syntax.Span{Pos: at, EndPos: at}), Text: text}}
+	return []model.Edit{{At: syntax.Span{Pos: at, EndPos: at}.ModelPos(), Text: text}}
 }
 
 // text is what a node says.

@@ -3,7 +3,6 @@ package edit
 import (
 	"fmt"
 	"math/big"
-
 	"regexp"
 	"slices"
 	"strconv"
@@ -43,7 +42,10 @@ func (t *Text) scaled(f factor, times ...syntax.Quantity) []model.Edit {
 				}
 			}
 		default:
-			edits = append(edits, model.Edit{At: position(q.Extent()), Text: t.product(q, f)})
+			if t.isDetector(q) { // which has no time of its own to change
+				return nil
+			}
+			edits = append(edits, model.Edit{At: q.Extent().ModelPos(), Text: t.product(q, f)})
 		}
 	}
 	return edits
@@ -58,6 +60,7 @@ var single = regexp.MustCompile(`^(\d+(?:\.\d+)?)([a-z]+|%)$`)
 // product writes a time as one would: half of 1h is 30m.
 func (t *Text) product(q syntax.Quantity, f factor) string {
 	text := t.text(q)
+
 	if m := single.FindStringSubmatch(text); m != nil {
 		value, _ := new(big.Rat).SetString(m[1])
 		if value.Mul(value, f.by); value.IsInt() {
@@ -130,5 +133,32 @@ func (t *Text) more(n syntax.Count, by int) []model.Edit {
 	} else {
 		text = fmt.Sprintf("ceil(%s + %d)", strings.TrimSpace(text), by)
 	}
-	return []model.Edit{{At: position(n.Extent()), Text: text}}
+	return []model.Edit{{At: n.Extent().ModelPos(), Text: text}}
+}
+
+// isDetector reports whether a time is the name of a detector, as in `detect hb`.
+func (t *Text) isDetector(q syntax.Quantity) bool {
+	ref, ok := q.(*syntax.Name)
+	if !ok {
+		return false
+	}
+	name, _ := t.index().At(ref.Pos.Filename, ref.Pos.Line, ref.Pos.Column)
+	return name != nil && name.Kind == "detector"
+}
+
+// halfAsOften doubles the period of a maintenance. The text may give that as a rate or by a date, without `every`.
+func (t *Text) halfAsOften(m *syntax.Maintenance) []model.Edit {
+	at := m.Every.Extent()
+	if m.On != nil && at == m.On.Span { // maintenance sun 02:00
+		return insert(at.Pos, map[bool]string{true: "every 2d ", false: "every 2w "}[m.On.Daily])
+	}
+	inverse, ok := m.Every.(*syntax.Binary)
+	if !ok || inverse.Y.Extent() != at {
+		return t.scaled(double, m.Every)
+	}
+	period := "2 / (" + t.text(inverse) + ")" // maintenance 3/y
+	if rate, ok := inverse.Y.(*syntax.Per); ok && rate.Count == "" && t.text(rate.X) == "1" {
+		period = "2" + rate.Unit.Text
+	}
+	return []model.Edit{{At: at.ModelPos(), Text: "every " + period}}
 }

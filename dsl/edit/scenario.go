@@ -15,21 +15,15 @@ func (t *Text) Scenarios() (list []model.Improvement) {
 		return nil
 	}
 	params := map[string]*syntax.Param{}
-	for _, s := range t.main.Statements {
-		if p, ok := s.(*syntax.Param); ok {
-			params[p.Name.Text] = p
-		}
+	for _, p := range syntax.OfType[*syntax.Param](t.main.Statements) {
+		params[p.Name.Text] = p
 	}
 	for name := range t.opts.Set {
 		delete(params, name)
 	}
-	for _, s := range t.main.Statements {
-		s, ok := s.(*syntax.Scenario)
-		if !ok {
-			continue
-		}
+	for _, s := range syntax.OfType[*syntax.Scenario](t.main.Statements) {
 		if edits := t.settle(s.Settings, params); edits != nil {
-			subject := model.Event{Name: s.Title.Value(), Cause: "scenario", Pos: position(s.Title.Span)}
+			subject := model.Event{Name: s.Title.Value(), Cause: "scenario", Pos: s.Title.Span.ModelPos()}
 			list = append(list, model.Improvement{Subject: subject, Parts: 1, Change: model.Adopt, Edits: edits})
 		}
 	}
@@ -47,7 +41,7 @@ func (t *Text) settle(settings []*syntax.Setting, params map[string]*syntax.Para
 		if p.Range != nil {
 			at.EndPos = p.Range.EndPos
 		}
-		edits = append(edits, model.Edit{At: position(at), Text: t.text(s.Value)})
+		edits = append(edits, model.Edit{At: at.ModelPos(), Text: t.text(s.Value)})
 	}
 	return edits
 }

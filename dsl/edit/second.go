@@ -20,6 +20,7 @@ type use struct {
 	listed bool           // it stands in a list of members, of which some are enough
 	plain  bool           // it may give way to any structure
 	aside  bool           // only the switch of a standby needs it
+	node   bool           // it is a node of a network, which has to be a single part
 	timed  bool           // somebody waits for its answer, and not for ever
 }
 
@@ -65,16 +66,16 @@ func (t *Text) pair(c *syntax.Component, takeover string) []model.Edit {
 	}
 	pair := fmt.Sprintf("any of %s x 2%s", c.Name.Text, place)
 	switch {
-	case len(uses) == 0:
+	case len(uses) == 0 || slices.ContainsFunc(uses, func(u use) bool { return u.node }):
 		return nil
 	case c.More == nil && !slices.ContainsFunc(uses, func(u use) bool { return !u.listed }):
 		edits := insert(c.Name.EndPos, "[2]")
 		if place != "" {
-			edits = append(edits, model.Edit{At: position(c.Place.Span), Text: strings.TrimPrefix(place, " in ")})
+			edits = append(edits, model.Edit{At: c.Place.Span.ModelPos(), Text: strings.TrimPrefix(place, " in ")})
 		}
 		return edits
 	case len(uses) == 1 && uses[0].plain && takeover == "":
-		return []model.Edit{{At: position(uses[0].name.Span), Text: pair}}
+		return []model.Edit{{At: uses[0].name.Span.ModelPos(), Text: pair}}
 	}
 	both := c.Name.Text + "-pair"
 	declaration := "let %s = " + pair
@@ -92,7 +93,7 @@ func (t *Text) pair(c *syntax.Component, takeover string) []model.Edit {
 	}
 	edits := insert(c.Pos, fmt.Sprintf(declaration, both)+end+strings.Repeat(" ", c.Pos.Column-1))
 	for _, u := range uses {
-		at := position(u.name.Span)
+		at := u.name.Span.ModelPos()
 		at.EndLine, at.EndColumn = at.Line, at.Column+len([]rune(u.name.Text)) // without the index
 		edits = append(edits, model.Edit{At: at, Text: both})
 	}
@@ -105,10 +106,8 @@ func (t *Text) uses(name *dsl.Name) []use {
 	seen := map[*syntax.Ref]use{} // references, by what is around them
 	visit := func(x syntax.Expr) {
 		mark := func(u use, list ...syntax.Expr) {
-			for _, x := range list {
-				if ref, ok := x.(*syntax.Ref); ok {
-					seen[ref] = u
-				}
+			for _, ref := range syntax.OfType[*syntax.Ref](list) {
+				seen[ref] = u
 			}
 		}
 		switch x := x.(type) {
@@ -118,6 +117,8 @@ func (t *Text) uses(name *dsl.Name) []use {
 			mark(use{plain: true}, x.Items...)
 		case *syntax.Parallel:
 			mark(use{plain: true}, x.Items...)
+		case *syntax.Reaches:
+			mark(use{node: true}, x.From, x.To)
 		case *syntax.Ref:
 			last := x.Path[len(x.Path)-1]
 			found, _ := t.index().At(x.Pos.Filename, last.Pos.Line, last.Pos.Column)
@@ -151,10 +152,8 @@ func (t *Text) uses(name *dsl.Name) []use {
 					}
 				}
 			case *syntax.Standby:
-				for _, x := range s.Needs {
-					if ref, ok := x.(*syntax.Ref); ok {
-						seen[ref] = use{plain: true, aside: true}
-					}
+				for _, ref := range syntax.OfType[*syntax.Ref](s.Needs) {
+					seen[ref] = use{plain: true, aside: true}
 				}
 			case *syntax.System:
 				if ref, ok := s.Value.(*syntax.Ref); ok {

@@ -382,9 +382,7 @@ func (r *reader) members(group bool) (*Members, error) {
 	case r.is("("):
 		m.List, err = list(r, r.member)
 	default:
-		if m.Part, err = r.ref(); err == nil && r.take("x") {
-			m.Size, err = r.count()
-		}
+		err = r.sizedRef(m)
 		if err == nil && r.is("in") && (m.Size != nil || group && m.K == nil) {
 			err = r.place(m, group && m.Size != nil)
 		}

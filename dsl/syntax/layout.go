@@ -244,11 +244,12 @@ func canonical(n Node) layout {
 		l.body = n.Repairs != nil || n.Costs != nil
 		return l
 	case *Maintenance:
+		options := append([]part{option("every", n.Every), option("from", n.From), option("for", n.For), option("drops", n.Drops),
+			option("", n.On), option("", n.Together)}, each(n.Manner)...)
 		if n.Name == nil {
-			return layout{head: "maintenance"}.with(append([]part{option("every", n.Every), option("from", n.From), option("for", n.For), option("drops", n.Drops), option("", n.On), option("", n.Together)}, each(n.Manner)...)...)
+			return layout{head: "maintenance"}.with(options...)
 		}
-		return group("maintenance", n.Name, append([]part{{"takes", nodesOf(n.Takes)}, option("every", n.Every), option("from", n.From),
-			option("for", n.For), option("drops", n.Drops), option("", n.On), option("", n.Together)}, each(n.Manner)...)...)
+		return group("maintenance", n.Name, append([]part{{"takes", nodesOf(n.Takes)}}, options...)...)
 	case *Detector:
 		return group("detector", n.Name, option("heartbeat", n.Heartbeat), option("timeout", n.Timeout), option("over", n.Over))
 	case *Store:

@@ -63,10 +63,7 @@ func (r *reader) member() (Expr, error) {
 		return r.expr()
 	}
 	m, from := &Members{}, r.Peek().Pos
-	var err error
-	if m.Part, err = r.ref(); err == nil && r.take("x") {
-		m.Size, err = r.count()
-	}
+	err := r.sizedRef(m)
 	if err == nil && r.is("in") {
 		err = r.place(m, false)
 	}
@@ -112,4 +109,12 @@ func (r *reader) bare(m *Members, lines bool) error {
 		m.List = append(m.List, next)
 	}
 	return nil
+}
+
+// sizedRef reads `P` or `P x n` into m.
+func (r *reader) sizedRef(m *Members) (err error) {
+	if m.Part, err = r.ref(); err == nil && r.take("x") {
+		m.Size, err = r.count()
+	}
+	return err
 }

@@ -13,18 +13,13 @@ import (
 	"nines/model"
 )
 
-// Words lists the words of the language, but for the units that touch their number.
+// Words lists the words of the language, without the units that are attached to a number.
 func Words() []string {
-	all := map[string]bool{}
+	all := slices.Concat(functions, wordUnits, timings, laws, labels, model.ModeNames(), []string{"hours", "during", "oncall"})
 	for _, words := range []map[string]bool{clauseStarts, clauseWords, operators, reserved} {
-		maps.Copy(all, words)
+		all = slices.AppendSeq(all, maps.Keys(words))
 	}
-	for word := range statements {
-		all[word] = true
-	}
-	for _, word := range slices.Concat(functions, wordUnits, timings, laws, labels, model.ModeNames(), []string{"hours", "during", "oncall"}) {
-		all[word] = true
-	}
+	all = slices.AppendSeq(all, maps.Keys(statements))
 	seen := map[reflect.Type]bool{}
 	var read func(t reflect.Type)
 	read = func(t reflect.Type) {
@@ -34,19 +29,17 @@ func Words() []string {
 			read(t.Elem())
 		case t.Kind() == reflect.Struct:
 			seen[t] = true
-			for i := range t.NumField() {
-				for _, w := range keyword().FindAllStringSubmatch(t.Field(i).Tag.Get("parser"), -1) {
-					all[w[1]] = true
-				}
-				read(t.Field(i).Type)
+			for field := range t.Fields() {
+				all = append(all, keywordsOf(field)...)
+				read(field.Type)
 			}
 		}
 	}
 	for _, t := range grammars {
 		read(t)
 	}
-	delete(all, "")
-	return slices.Sorted(maps.Keys(all))
+	slices.Sort(all)
+	return slices.DeleteFunc(slices.Compact(all), func(word string) bool { return word == "" })
 }
 
 // A Continuation is what may come next in a source.

@@ -105,11 +105,10 @@ func (p *parser) mend(start lexer.Checkpoint, err error, read func() error) erro
 
 // blamed is the token at which the reading stopped.
 func (p *parser) blamed(err error) lexer.Token {
-	var m *mismatch
-	var unexpected *participle.UnexpectedTokenError
-	if errors.As(err, &m) {
+	if m, is := errors.AsType[*mismatch](err); is {
 		return m.token
-	} else if errors.As(err, &unexpected) {
+	}
+	if unexpected, is := errors.AsType[*participle.UnexpectedTokenError](err); is {
 		return unexpected.Unexpected
 	}
 	return *p.lex.Peek()
@@ -165,21 +164,18 @@ func (p *parser) reread(start lexer.Checkpoint, unexpected lexer.Token) (undo fu
 
 // separator is the index of a comma, at a token or right before it, behind which a clause starts or goes on, -1 for none.
 func separator(tokens []lexer.Token, at int) int {
-	comma, next := at, at
+	skip := func(i, step int) int { // to the next token that is no space
+		for i += step; i > 0 && i < len(tokens) && tokens[i].Type == spaceToken; {
+			i += step
+		}
+		return i
+	}
+	comma, next := skip(at, -1), at
 	if tokens[at].Value == "," {
-		for next++; next < len(tokens) && tokens[next].Type == spaceToken; {
-			next++
-		}
-	} else {
-		for comma--; comma > 0 && tokens[comma].Type == spaceToken; {
-			comma--
-		}
+		comma, next = at, skip(at, 1)
 	}
 	if comma >= 0 && whereClause(tokens[comma].Value) != "" { // "maintenance every", of which the first could be a name
-		next = comma
-		for comma--; comma > 0 && tokens[comma].Type == spaceToken; {
-			comma--
-		}
+		comma, next = skip(comma, -1), comma
 	}
 	if comma < 0 || next == len(tokens) || tokens[comma].Value != "," || !goesOn(tokens[next].Value) {
 		return -1

@@ -161,46 +161,6 @@ func (p *parser) statement() Statement {
 	return s
 }
 
-// asComponent shows how to declare what the next tokens seem to, "" if they do not:
-// "node host x 12", "server web { ... }".
-func (p *parser) asComponent() string {
-	r := reader{PeekingLexer: p.lex}
-	name, next, size := r.after(1), r.after(2), r.after(3)
-	if name.Type != nameToken || next.Type != punctToken && next.Value != "x" && next.Value != "in" && !next.EOF() {
-		return ""
-	}
-	text := name.Value
-	if (next.Value == "x" || next.Value == "[") && size.Type == numberToken {
-		text += "[" + size.Value + "]"
-	}
-	if slices.Contains([]string{"region", "zone", "datacenter", "rack", "cell"}, r.word()) {
-		return "write domain " + text + " { ... }"
-	}
-	return "write component " + text + " { fails every 90d repair 1h }"
-}
-
-// asRequirement shows how to write what others call by the word, "" if it is no promise.
-func asRequirement(word string) string {
-	if slices.Contains([]string{"sla", "slo", "promise", "target", "objective", "goal"}, strings.ToLower(word)) {
-		return "write require NAME.availability >= 99.9%, with the name of a service"
-	}
-	return ""
-}
-
-// whereClause says where a clause with the first word stands, "" for nowhere.
-func whereClause(word string) string {
-	var in []string
-	for _, kind := range []string{"component", "domain", "service", "network"} {
-		if _, ok := bodies[kind][word]; ok {
-			in = append(in, kind)
-		}
-	}
-	if in == nil {
-		return ""
-	}
-	return quote(word) + " stands in the body of a " + either(in)
-}
-
 // body reads clauses, in a domain statements too, up to the closing brace; the
 // opening one is the last token read, of a statement that starts at opened. It
 // returns where the body ends. That of a component onLines has no braces.

@@ -119,8 +119,7 @@ var (
 // explain reports why a statement or clause cannot be read, of which n has been
 // read, and returns the offset of the place.
 func (p *parser) explain(err error, n Node) int {
-	var done *Error
-	if errors.As(err, &done) {
+	if done, is := errors.AsType[*Error](err); is {
 		p.fail(*done)
 		return done.Pos.Offset
 	}
@@ -213,11 +212,16 @@ func options(n Node) []string {
 	if _, ok := n.(*Fails); ok {
 		words = model.ModeNames()
 	}
-	t := reflect.TypeOf(n).Elem()
-	for i := range t.NumField() {
-		for _, w := range keyword().FindAllStringSubmatch(t.Field(i).Tag.Get("parser"), -1) {
-			words = append(words, w[1])
-		}
+	for field := range reflect.TypeOf(n).Elem().Fields() {
+		words = append(words, keywordsOf(field)...)
+	}
+	return words
+}
+
+// keywordsOf returns the keywords in the grammar of a field.
+func keywordsOf(field reflect.StructField) (words []string) {
+	for _, w := range keyword().FindAllStringSubmatch(field.Tag.Get("parser"), -1) {
+		words = append(words, w[1])
 	}
 	return words
 }

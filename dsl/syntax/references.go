@@ -1,6 +1,11 @@
 package syntax
 
-import "reflect"
+import (
+	"iter"
+	"reflect"
+
+	"nines/model"
+)
 
 // structured are the types of fields that hold a structure, or what may have one in it.
 var structured = []reflect.Type{
@@ -35,7 +40,7 @@ func References(n Node, f func(path []Segment)) {
 	var own *Name // a word of the language, or what is declared
 	switch n := n.(type) {
 	case *Name:
-		f([]Segment{{Span: n.Span, Text: n.Text}})
+		f(n.Ref().Path)
 	case *Ref:
 		f(n.Path)
 	case *Law:
@@ -46,7 +51,7 @@ func References(n Node, f func(path []Segment)) {
 		own = n.Name
 	case *Per:
 		if own = n.Unit; n.Word != nil { // which may be a param
-			f([]Segment{{Span: n.Word.Span, Text: n.Word.Text}})
+			f(n.Word.Ref().Path)
 			inner = []Node{n.X}
 		}
 	case *Arg:
@@ -61,4 +66,36 @@ func References(n Node, f func(path []Segment)) {
 			References(c, f)
 		}
 	}
+}
+
+// OfType returns the nodes of a list that have the type T, as the clauses of one kind in a body.
+func OfType[T, N Node](list []N) (found []T) {
+	for _, n := range list {
+		if x, is := Node(n).(T); is {
+			found = append(found, x)
+		}
+	}
+	return found
+}
+
+// Has reports whether a list has a node of the type T.
+func Has[T, N Node](list []N) bool { return OfType[T](list) != nil }
+
+// Named yields the statements that declare a name, each with that name.
+func Named(list []Statement) iter.Seq2[Statement, *Name] {
+	return func(yield func(Statement, *Name) bool) {
+		for _, s := range list {
+			if _, name := Declares(s); name != nil && !yield(s, name) {
+				return
+			}
+		}
+	}
+}
+
+// Ref returns a reference to the name.
+func (n *Name) Ref() *Ref { return &Ref{n.Span, []Segment{{Span: n.Span, Text: n.Text}}} }
+
+// ModelPos returns the span as a position in a model.
+func (s Span) ModelPos() model.Pos {
+	return model.Pos{File: s.Pos.Filename, Line: s.Pos.Line, Column: s.Pos.Column, EndLine: s.EndPos.Line, EndColumn: s.EndPos.Column}
 }

@@ -75,52 +75,32 @@ func Again[N Node](n N) N {
 	return Replace(n, f)
 }
 
-// Dependencies calls f for what a statement needs and for where it lies, but not for what the statements in a domain say
-// of their own: copied says that new ones are made.
+// Dependencies calls f for each reference to what a statement needs or lies in; copied is set where the statement makes
+// new copies of it. The statements inside a domain are left out.
 func Dependencies(s Statement, f func(ref *Ref, copied *Members)) {
 	var walk func(n Node)
 	walk = func(n Node) {
-		switch n := n.(type) {
-		case *Ref:
-			f(n, nil)
-			return
-		case *Members:
-			if n.Part != nil && (n.Size != nil || n.Place != nil || n.Spread != nil) {
-				f(n.Part, n)
-			} else if n.Part != nil {
-				f(n.Part, nil)
-			}
-			if n.Place != nil {
-				f(n.Place, nil)
-			}
-			if n.Spread != nil {
-				walk(n.Spread)
-			}
-			for _, x := range n.List {
-				walk(x)
-			}
-			return
-		case *Need:
-			if n.Via != nil {
-				f(&Ref{Span: n.Via.Span, Path: []Segment{{Span: n.Via.Span, Text: n.Via.Text}}}, nil)
-			}
-		case *CommonCause, *Maintenance, *RepairedBy, Quantity:
-			return
-		}
 		for _, c := range children(n) {
-			if _, own := c.(Statement); own {
-				if _, clause := c.(Clause); !clause {
-					continue
+			switch c := c.(type) {
+			case *CommonCause, *Maintenance, *RepairedBy, Quantity:
+				continue
+			case *Ref:
+				if m, in := n.(*Members); in && m.Part == c && (m.Size != nil || m.Place != nil || m.Spread != nil) {
+					f(c, m)
+				} else {
+					f(c, nil)
 				}
+				continue
+			case *Need:
+				if c.Via != nil {
+					f(c.Via.Ref(), nil)
+				}
+			case Clause:
+			case Statement:
+				continue
 			}
 			walk(c)
 		}
 	}
-	for _, c := range children(s) {
-		if _, own := c.(Statement); !own {
-			walk(c)
-		} else if _, clause := c.(Clause); clause {
-			walk(c)
-		}
-	}
+	walk(s)
 }

@@ -1,0 +1,132 @@
+package dsl
+
+import (
+	"slices"
+
+	"nines/dsl/syntax"
+	"nines/model"
+	"nines/model/dist"
+)
+
+// deploys makes the stream of bad deploys, None after a mistake.
+func (b *builder) deploys(sym *symbol, node int, d *syntax.Deploys) int {
+	if d.Bad == nil || d.Detect == nil || d.Rollback == nil {
+		return model.None // a matter of form
+	}
+	mistakes := b.mistakes
+	every := b.want(d.Rate, "deploys", rate)
+	bad, hits := b.probability(d.Bad, "bad"), model.Prob{P: 1}
+	detect, _ := b.detect(d.Detect)
+	rollback := b.time(d.Rollback, "rollback", maybe0)
+	if d.Hits != nil {
+		hits = b.probability(d.Hits, "hits")
+	}
+	if b.mistakes > mistakes {
+		return model.None
+	}
+	if every.value.Sign() < 0 {
+		b.report("E034", d.Rate.Extent(), "deploys must not be below 0, got %s", every)
+		return model.None
+	}
+	perSecond := b.real(every, d.Rate)
+	if bad.P == 0 || hits.P == 0 || perSecond == 0 {
+		b.report("W115", d.Span, "no deploy of `%s` ever does harm", sym.name.Text)
+	}
+	stream := model.Deploys{Service: node, Rate: perSecond * bad.P, Detect: detect, Rollback: rollback, Hits: hits, Pos: b.pos(d.Span)}
+	if live := stream.MeanLive(); live > model.MostLive {
+		b.report("E048", d.Span, "%.4g bad deploys of `%s` are live on average, at most %d can be", live, sym.name.Text, model.MostLive).
+			help("deploy less often, or detect and roll back sooner")
+		return model.None
+	}
+	b.sys.Deploys = append(b.sys.Deploys, stream)
+	return len(b.sys.Deploys) - 1
+}
+
+// stream is one more stream of deploys of a service: a service of its own, which nothing else can harm.
+func (b *builder) stream(sym *symbol, d *syntax.Deploys) int {
+	node := b.add(model.NewNode(model.Service), d)
+	index := b.deploys(sym, node, d)
+	n := &b.sys.Nodes[node]
+	if n.Deploys, n.Name = index, sym.full; d.Label != nil {
+		n.Name += ": " + d.Label.Text
+	}
+	return node
+}
+
+// dropping is a service that nothing harms but that so often a share of its requests gets no answer for some time.
+func (b *builder) dropping(name string, rate, time float64, share model.Prob, at syntax.Node) int {
+	node := b.add(model.NewNode(model.Service), at)
+	d := model.Deploys{Service: node, Rate: rate, Detect: dist.Fixed{Time: time}, Rollback: dist.Fixed{}, Hits: share, Pos: b.pos(at.Extent())}
+	if d.MeanLive() > 1 {
+		b.report("E034", at.Extent(), "requests are dropped for %s, which is longer than from one time to the next", secondsText(time))
+	}
+	b.sys.Nodes[node].Name, b.sys.Nodes[node].Deploys = name+": drops", len(b.sys.Deploys)
+	b.sys.Deploys = append(b.sys.Deploys, d)
+	return node
+}
+
+// dropped is the share of the requests that a pool loses while so many of its members are leaving.
+func dropped(pool *model.Node, leaving int) model.Prob {
+	any := model.Node{Kind: model.Pool, K: 1, Retry: pool.Retry}
+	s := any.Group(model.Tally{Up: len(pool.Children) - leaving, Lost: leaving})
+	return model.Prob{P: s.None, Q: s.OK}
+}
+
+// deployDrops gives what a service loses as deploys replace one instance after the other, or all of it where it runs none.
+func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (nodes []int) {
+	if d.Drops == nil {
+		return nil
+	}
+	often, time := b.positive(d.Rate, "deploys", rate), b.positive(d.Drops, "drops", duration)
+	if often == 0 || time == 0 {
+		return nil
+	}
+	for _, pool := range pools {
+		if n := b.sys.Nodes[pool]; len(n.Children) > 0 && dropped(&n, 1).P > 0 {
+			nodes = append(nodes, b.dropping(sym.full, often*float64(len(n.Children)), time, dropped(&n, 1), d.Drops))
+		}
+	}
+	if len(pools) == 0 {
+		nodes = append(nodes, b.dropping(sym.full, often, time, model.Prob{P: 1}, d.Drops))
+	}
+	return nodes
+}
+
+// plannedDrops adds what pools lose as planned work takes out their members.
+func (b *builder) plannedDrops(m *model.Maintenance, s *syntax.Maintenance) {
+	time, found := b.positive(s.Drops, "drops", duration), false
+	if m.Announced {
+		b.report("E094", s.Drops.Extent(), "what is dropped counts as downtime, got it in `announced` work").help("leave one of the two out")
+	}
+	if b.failed() {
+		return
+	}
+	for pool := range b.sys.Nodes {
+		n := b.sys.Nodes[pool]
+		if n.Kind != model.Pool {
+			continue
+		}
+		taken := len(slices.DeleteFunc(slices.Clone(n.Children), func(leaf int) bool { return !slices.Contains(m.Takes, b.sys.Nodes[leaf].Part) }))
+		leaving := min(taken, m.Together)
+		if found = found || taken > 0; taken == 0 || len(n.Children)-leaving < n.K || dropped(&n, leaving).P == 0 { // down anyway
+			continue
+		}
+		stream := b.dropping(m.Name, float64(taken)/float64(leaving)/m.Every, time, dropped(&n, leaving), s.Drops)
+		both := b.add(model.NewNode(model.Series, pool, stream), s.Drops)
+		for user := range both {
+			u := &b.sys.Nodes[user]
+			if i := slices.Index(u.Children, pool); i >= 0 && u.Kind == model.Service {
+				u.Children = append(u.Children, stream)
+			} else if i >= 0 {
+				u.Children[i] = both
+			}
+			if i := slices.Index(u.Uses, pool); i >= 0 {
+				u.Uses[i] = both
+			}
+		}
+	}
+	if !found {
+		b.report("E094", s.Drops.Extent(), "requests are dropped by the instances of a service or pool, and none is taken out").
+			help("in a service say `rolling`; what is taken out as a whole is down for all of the time")
+	}
+}

@@ -1,0 +1,185 @@
+package dsl
+
+import (
+	"slices"
+
+	"nines/dsl/syntax"
+)
+
+// hoisted lets what is said inside of a part, and means all its copies, stand by itself at the end of the file.
+func (b *builder) hoisted(list []syntax.Statement) []syntax.Statement {
+	var out []syntax.Statement
+	var repaired []repaired
+	b.lone = map[string]bool{}
+	b.groups = func(component string) (groups [][]*syntax.Ref) { return b.copiesOf(component, list) }
+	for _, s := range list {
+		if c, ok := s.(*syntax.Component); ok && c.Kind == "component" {
+			b.lone[c.Name.Text] = c.Size == nil
+		}
+	}
+	var visit func(list []syntax.Statement, path []syntax.Segment) []syntax.Statement
+	visit = func(list []syntax.Statement, path []syntax.Segment) []syntax.Statement {
+		return mapStatements(list, func(s syntax.Statement) syntax.Statement {
+			_, name := syntax.Declares(s)
+			if name == nil {
+				return s
+			}
+			of := &syntax.Ref{Span: name.Span, Path: slices.Concat(path, name.Ref().Path)}
+			switch d := s.(type) {
+			case *syntax.Component:
+				own := *d
+				own.Clauses, own.Inside = b.hoist(d.Clauses, of, d, &out, &repaired), visit(d.Inside, of.Path)
+				return &own
+			case *syntax.Service:
+				own := *d
+				own.Clauses = b.hoist(d.Clauses, of, d, &out, &repaired)
+				return &own
+			}
+			b.hoist(clausesOf(s), of, s, &out, &repaired)
+			return s
+		})
+	}
+	list = visit(list, nil)
+	for _, r := range repaired {
+		i := slices.IndexFunc(list, func(s syntax.Statement) bool {
+			crew, ok := s.(*syntax.Crew)
+			return ok && crew.Name.Text == r.crew.Text
+		})
+		if i < 0 {
+			b.report("E021", r.crew.Span, "there is no crew `%s`", r.crew.Text).help("say how many repair at a time: `crew %s x 1`", r.crew.Text)
+			continue
+		}
+		own := *list[i].(*syntax.Crew)
+		own.Repairs = append(own.Repairs[:len(own.Repairs):len(own.Repairs)], r.parts...)
+
+		list[i] = &own
+	}
+	return append(list, out...)
+}
+
+// repaired are parts that name their crew.
+type repaired struct {
+	crew  *syntax.Name
+	parts []*syntax.Ref
+}
+
+// hoist takes out of some clauses those that are statements about what they stand in.
+func (b *builder) hoist(clauses []syntax.Clause, of *syntax.Ref, in syntax.Statement, out *[]syntax.Statement, crews *[]repaired) []syntax.Clause {
+	var left []syntax.Clause
+	for _, c := range clauses {
+		switch c := c.(type) {
+		case *syntax.Maintenance:
+			own := *c
+			own.Takes = []*syntax.Ref{of}
+			_, part := in.(*syntax.Component)
+			own.Whole = !part
+			own.Name = &syntax.Name{Span: c.Span, Text: "maintenance of " + refText(of)}
+			*out = append(*out, &own)
+		case *syntax.CommonCause:
+			own := *c
+			if part, ok := in.(*syntax.Component); ok && part.Kind == "component" && part.Size == nil {
+				if groups := b.groups(part.Name.Text); groups != nil {
+					b.report("N308", c.Span, "a common cause takes the copies of `%s` down at once, and each is repaired by itself", part.Name.Text).
+						help("where one repair brings all of them back, put them into a domain that fails: `domain site { fails every 20y repair 6h }` and `%s x 2 in site`", part.Name.Text)
+					for _, among := range groups {
+						one := *c
+						one.Among = among
+						*out = append(*out, &one)
+					}
+					continue
+				}
+			}
+			if own.Among = b.instances(of, in, c.Among); own.Among == nil {
+				own.Among = c.Among
+			}
+			*out = append(*out, &own)
+		case *syntax.RepairedBy:
+			parts := append(b.instances(of, in, nil), b.needed(in)...)
+			switch {
+			case parts == nil:
+				b.report("E056", c.Span, "`%s` runs and needs no component that a crew could repair", refText(of)).help("say it in the components")
+			case c.Crew != nil:
+				*crews = append(*crews, repaired{c.Crew, parts})
+			default:
+				crew := &syntax.Crew{Name: &syntax.Name{Span: c.Span, Text: "crew of " + refText(of)}, Size: c.Size, Repairs: parts}
+				crew.Span = c.Span
+				*out = append(*out, crew)
+			}
+		default:
+			left = append(left, c)
+		}
+	}
+	return left
+}
+
+// copiesOf lists the copies of a component that each service and each group of a list makes.
+func (b *builder) copiesOf(component string, list []syntax.Statement) (groups [][]*syntax.Ref) {
+	for s, name := range syntax.Named(list) {
+		of := name.Ref()
+		if _, service := s.(*syntax.Service); service {
+			if own := b.instances(of, s, []*syntax.Ref{{Path: []syntax.Segment{{Text: component}}}}); own != nil {
+				groups = append(groups, own)
+			}
+		} else if m, _ := syntax.Group(s); m != nil && m.Size != nil && refText(m.Part) == component {
+			groups = append(groups, []*syntax.Ref{of})
+		}
+	}
+	return groups
+}
+
+// needed lists the components that a service needs by their names, and not as copies of its own.
+func (b *builder) needed(in syntax.Statement) (list []*syntax.Ref) {
+	s, ok := in.(*syntax.Service)
+	if !ok {
+		return nil
+	}
+	for _, needs := range syntax.OfType[*syntax.Needs](s.Clauses) {
+		syntax.Structures(needs, func(x syntax.Expr) {
+			ref, _ := x.(*syntax.Ref)
+			if m, ok := x.(*syntax.Members); ok && m.Size == nil {
+				ref = m.Part
+			}
+			if ref == nil || slices.ContainsFunc(list, func(other *syntax.Ref) bool { return refText(other) == refText(ref) }) {
+				return
+			}
+			if _, component := b.lone[refText(ref)]; component {
+				list = append(list, ref)
+			}
+		})
+	}
+	return list
+}
+
+// instances lists what is meant by something said inside of a part: all of a component or the members of a group, and of a
+// service what it runs, as far as that is among some if they are said.
+func (b *builder) instances(of *syntax.Ref, in syntax.Statement, among []*syntax.Ref) []*syntax.Ref {
+	s, service := in.(*syntax.Service)
+	if !service {
+		return []*syntax.Ref{of}
+	}
+	var members []*syntax.Members
+	for _, clause := range s.Clauses {
+		switch c := clause.(type) {
+		case *syntax.Runs:
+			members = append(members, c.Members)
+		case *syntax.Needs:
+			for _, need := range c.Items {
+				if m, ok := need.X.(*syntax.Members); ok && m.Size != nil {
+					members = append(members, m)
+				}
+			}
+		}
+	}
+	var list []*syntax.Ref
+	for _, m := range members {
+		part := m.Part
+		if part == nil || among != nil && !slices.ContainsFunc(among, func(ref *syntax.Ref) bool { return refText(ref) == refText(part) }) {
+			continue
+		}
+		if m.Size != nil || b.lone[refText(part)] {
+			part = &syntax.Ref{Span: part.Span, Path: append(slices.Clone(of.Path), part.Path[len(part.Path)-1])}
+		}
+		list = append(list, part)
+	}
+	return list
+}
