@@ -6,8 +6,7 @@ import (
 	"nines/model/dist"
 )
 
-// Condition is what is visible of a part, to its users and to those who
-// repair it.
+// Condition is the state of a part as its users and repairers see it.
 type Condition uint8
 
 const (
@@ -39,10 +38,9 @@ func (c Condition) Outcome() Outcome {
 	return NoAnswer
 }
 
-// An Automaton is the behaviour of a part: a semi-Markov process that starts
-// in state 0, as new. All clocks of a state start when it is entered and the
-// first that rings decides where to go, the earlier in the list on a tie.
-// Clocks lead to a later state or back to state 0.
+// An Automaton is the behaviour of a part: a semi-Markov process that starts new in state 0. All clocks of a state
+// start when it is entered, and the first to fire decides the next state; on a tie, the earlier in the list. Clocks
+// lead to a later state or back to state 0.
 type Automaton struct {
 	States []State
 }
@@ -54,7 +52,7 @@ type State struct {
 	Clocks    []Clock
 }
 
-// Laws of the clocks.
+// Laws returns the laws of the state's clocks.
 func (s *State) Laws() []dist.Law {
 	all := make([]dist.Law, len(s.Clocks))
 	for i, c := range s.Clocks {
@@ -67,10 +65,10 @@ func (s *State) Laws() []dist.Law {
 type Clock struct {
 	Law   dist.Law
 	To    int
-	Shift *Shift // of a repair: it rings at Shift.End of when it starts and what is drawn from Law; nil for most
+	Shift *Shift // the working hours of a repair, which then ends at Shift.End; usually nil
 
-	// Of a failure, as its Mode says.
-	Starts  Prob // zero: it is one in time
+	// Copied from the Mode, for the clock of a failure.
+	Starts  Prob // see Mode.Starts; zero unless it is a failure on demand
 	Running bool
 }
 
@@ -85,14 +83,13 @@ func NewAutomaton(modes []Mode) Automaton {
 			clock.Starts = *modes[i].Starts
 		}
 		a.States[0].Clocks = append(a.States[0].Clocks, clock)
-		a.States = append(a.States, failure(&modes[i], i, first)...)
+		a.States = append(a.States, failureStates(&modes[i], i, first)...)
 	}
 	return a
 }
 
-// failure lists the states from the failure of mode m to the recovery, the
-// first of which has the index first.
-func failure(m *Mode, index, first int) []State {
+// failureStates lists the states from a failure in mode m to the recovery. The first of them gets the index first.
+func failureStates(m *Mode, index, first int) []State {
 	var states []State
 	next := func(c Condition, law dist.Law) {
 		s := State{Condition: c, Mode: index}
@@ -107,7 +104,7 @@ func failure(m *Mode, index, first int) []State {
 	switch {
 	case m.Repair != nil:
 		next(Down, m.Repair)
-	case m.Starts != nil: // its standby puts it back, and not this clock
+	case m.Starts != nil: // the standby resets this state; the clock never runs
 		next(Down, dist.Exponential{MeanTime: 1})
 	default:
 		next(Down, nil)
@@ -137,10 +134,9 @@ func (a *Automaton) Repairable() bool {
 	return true
 }
 
-// Effective gives the condition of each part as its users see it: while its
-// domain is down or lost, so is what is inside, domains within domains too; and
-// while one of its causes is down, so is the part. The domain's word goes first,
-// the part's own last. dst is reused.
+// Effective returns the condition of each part as its users see it. A part takes the condition of an enclosing domain
+// that is down or lost; otherwise it is down while one of its causes is; otherwise it has its own condition. dst is
+// reused.
 func (s *System) Effective(own, dst []Condition) []Condition {
 	dst = append(dst[:0], own...)
 	for i := range s.Parts {
@@ -179,7 +175,7 @@ var ModeKinds = [...]struct {
 	Name    string
 	First   Condition // right after the failure; Down: it is known at once, else after Mode.Detect
 	Returns bool      // it comes back without a repairer, then perhaps stale for Mode.Resync
-	Does    string    // what a part does that fails so
+	Does    string    // the failure as a verb, for stories
 	About   string    // what its users get, in the reference of the language
 }{
 	FailStop:      {"stop", Down, false, "stops", "no answer"},
@@ -202,48 +198,49 @@ func ModeNames() []string {
 // Hidden says whether the failure is unnoticed at first.
 func (k ModeKind) Hidden() bool { return ModeKinds[k].First != Down }
 
-// NeedsRepairer says whether somebody has to repair what fails so.
+// NeedsRepairer reports whether a failure in this mode occupies a repairer.
 func (m *Mode) NeedsRepairer() bool {
 	return m.Repair != nil && !ModeKinds[m.Kind].Returns && m.Round == nil
 }
 
-// A Mode is one failure mode of a part. All clocks Every of a part start when
-// it is as new and run only while it is up; the first that rings decides.
+// A Mode is one failure mode of a part. The clocks Every of all modes start when the part is new and run only while it
+// is up; the first to fire decides.
 type Mode struct {
 	Name   string // what the file calls it, "" for nothing
 	Kind   ModeKind
 	Every  dist.Law
-	Detect dist.Law // of a hidden failure: until it is noticed; with an Inspection, how long that takes from a random moment
+	Detect dist.Law // of a hidden failure: the time until it is noticed; with an Inspection, the time from a random moment to the next one
 	By     string   // the Detector that notices it, "" for none
 
 	Inspection *Inspection // notices a hidden failure; nil: it is noticed after Detect
-	Repair     dist.Law    // from the notice; nil: it stays down for good
-	Shift      *Shift      // when it is repaired; nil: at any time
-	Resync     dist.Law    // of one that returns: it answers with stale state for so long; nil: not at all
-	Loses      Prob        // P that the copy of data it holds is gone
-	Round      *Round      // this is planned work, which begins at random times; nil: it is not
+	Repair     dist.Law    // starts when the failure is noticed; nil: it stays down for good
+	Shift      *Shift      // the working hours of the repair; nil: at any time
+	Resync     dist.Law    // after a restart it answers with stale state for so long; nil: not at all
+	Loses      Prob        // the probability that the failure destroys the part's copy of the data
+	Round      *Round      // not nil if the mode is planned work at random times rather than a failure
 	Pos        Pos
 
-	// Only members of a standby have these, and Coupled alone needs to know of them.
+	// For members of a standby only; Coupled implements them.
 	Starts  *Prob // see NewStart
-	Running bool  // its clock Every stands still while the part waits
+	Running bool  // the clock Every runs only while the part is active
 }
 
-// NewStart is the mode of a member of a standby that starts with some probability each time that it is to take over. One that has not
-// is repaired; without a law for that it is tried again once another member has been active. Its time to failure is beyond all that matters.
+// NewStart returns the failure on demand of a standby member, which starts with the given probability each time it is
+// to take over. A member that fails to start is repaired; if repair is nil it is tried again after another member has
+// been active. The mode's time to failure is too long to matter.
 func NewStart(starts Prob, repair dist.Law) Mode {
 	return Mode{Name: "start", Every: dist.Exponential{MeanTime: 1e40}, Repair: repair, Starts: &starts, Loses: ProbOf(0)}
 }
 
-// Start is the mode in which a part does not start, None if it has none.
+// Start returns the index of the part's failure on demand, or None.
 func (p *Part) Start() int {
 	return slices.IndexFunc(p.Modes, func(m Mode) bool { return m.Starts != nil })
 }
 
-// A Round is what planned work has to heed that takes out one part after the other at random times.
-// All parts that have it in a mode are of one list.
+// A Round holds the rules of planned work that takes parts out one after the other at random times. Parts whose modes
+// point to the same Round form one list.
 type Round struct {
-	Together  int  // how many are out at a time
-	Anyway    bool // also while another of the list is known to be down
+	Together  int  // how many parts are out at a time
+	Anyway    bool // a part is taken out even while another of the list is known to be down
 	Announced bool
 }

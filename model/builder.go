@@ -23,14 +23,14 @@ func NewStaticPart(name string, up Prob) Part {
 	return p
 }
 
-// NewNode is a node of a kind above others, with nothing else set.
+// NewNode returns a node of a kind with these children and nothing else set.
 func NewNode(kind NodeKind, children ...int) Node {
 	return Node{Kind: kind, Children: children, Part: None, Deploys: None}
 }
 
-// A Builder makes a System by hand: parts, what is needed of them, what is
-// reported. The zero Builder is empty. Its methods take and give Elements, so
-// nothing is referred to by number; a mistake is kept until System tells it.
+// A Builder makes a System in Go code: the parts, the structure over them, and the targets. The zero Builder is empty.
+// Its methods take and return Elements, so nothing is referred to by number. Mistakes are collected and returned by
+// System.
 //
 // Networks, stores, shocks and capacities have no methods. Write such a model in
 // the language, for dsl.Load.
@@ -43,8 +43,7 @@ type Builder struct {
 	errs   []error
 }
 
-// An Element is something that answers: a part or what is made of parts. It
-// belongs to the Builder that made it.
+// An Element is a part or a gate. It belongs to the Builder that made it.
 type Element struct {
 	builder *Builder
 	node    int
@@ -54,7 +53,7 @@ func (b *Builder) fail(format string, args ...any) {
 	b.errs = append(b.errs, fmt.Errorf(format, args...))
 }
 
-// part adds a part, whose name nothing else may have.
+// part adds a part, whose name must be unique.
 func (b *Builder) part(p Part) Element {
 	if p.Name == "" || b.names[p.Name] {
 		b.fail("%q: expected a name that nothing else has", p.Name)
@@ -107,7 +106,7 @@ func (b *Builder) Place(domain Element, holds ...Element) {
 	}
 }
 
-// nodes are those of elements.
+// nodes returns the nodes of some elements; what names their user in errors.
 func (b *Builder) nodes(what string, elements []Element) []int {
 	var nodes []int
 	for _, e := range elements {
@@ -120,7 +119,7 @@ func (b *Builder) nodes(what string, elements []Element) []int {
 	return nodes
 }
 
-// parts are those of elements that are parts.
+// parts returns the parts of some elements, which must all be leaves.
 func (b *Builder) parts(what string, elements []Element) []int {
 	var parts []int
 	for _, node := range b.nodes(what, elements) {
@@ -133,17 +132,17 @@ func (b *Builder) parts(what string, elements []Element) []int {
 	return parts
 }
 
-// Series answers while all of it does.
+// Series adds a gate that answers while all its elements do.
 func (b *Builder) Series(all ...Element) Element { return b.Gate(Node{Kind: Series}, all...) }
 
-// AtLeast answers while k of it do.
+// AtLeast adds a gate that answers while k of its elements do.
 func (b *Builder) AtLeast(k int, of ...Element) Element {
 	return b.Gate(Node{Kind: AtLeast, K: k}, of...)
 }
 
-// Gate answers by the rule of a node, of which Kind is set and what that takes:
-// K, Retry, Elect, Covers, Shares, Waiting, UpAt. A fallback covers everything and
-// a standby notices, switches and succeeds at once unless they say otherwise.
+// Gate adds a gate with the rule of a node. Set Kind and the fields that this kind uses: K, Retry, Elect, Covers,
+// Shares, Waiting, UpAt. By default a fallback covers all requests, and a standby detects and switches instantly and
+// always succeeds.
 func (b *Builder) Gate(rule Node, children ...Element) Element {
 	n := rule
 	n.Children, n.Uses, n.Part, n.Deploys = b.nodes(rule.Name, children), nil, None, None
@@ -162,11 +161,10 @@ func (b *Builder) Gate(rule Node, children ...Element) Element {
 	return b.add(n)
 }
 
-// Needs makes a service, which Gate gave, depend on more, also on what depends on
-// it; Uses on what it can do without.
+// Needs adds hard dependencies to a service made by Gate. They may form cycles.
 func (b *Builder) Needs(service Element, on ...Element) { b.depend(service, on, false) }
 
-// Uses is Needs of what a service is degraded without, and not down.
+// Uses adds soft dependencies to a service: without them it is degraded, not down.
 func (b *Builder) Uses(service Element, on ...Element) { b.depend(service, on, true) }
 
 func (b *Builder) depend(service Element, on []Element, soft bool) {
@@ -195,7 +193,7 @@ func (b *Builder) Report(name string, of Element) {
 	}
 }
 
-// System gives what was built, or all that is wrong with it.
+// System returns the system that was built, or all the mistakes in it.
 func (b *Builder) System() (*System, error) {
 	s := b.system
 	s.Parts, s.Nodes = slices.Clone(s.Parts), slices.Clone(s.Nodes)

@@ -9,18 +9,17 @@ import (
 	"nines/model/dist"
 )
 
-// A Call is what a service asks for by messages that may get lost, or whose
-// answer may come too late.
+// A Call is a request from a service whose messages may get lost, or whose answer may be an error or come too late.
 type Call struct {
 	Network int     // index of System.Networks, or None where none is named
 	Retry   int     // further tries
 	Timeout float64 // of each try, s; 0: it waits for any time
 	Late    Prob    // with a Timeout, the share of the answers that come after it
-	Errors  Prob    // the share of the tries that get an error from what is asked, each by itself; zero: none
+	Errors  Prob    // the share of tries that independently get an error; zero: none
 }
 
-// arrives is the probability that a message of a call arrives.
-func (s *System) arrives(c *Call) Prob {
+// arrivalChance is the probability that a message of a call arrives.
+func (s *System) arrivalChance(c *Call) Prob {
 	if c.Network == None {
 		return Prob{P: 1}
 	}
@@ -28,11 +27,11 @@ func (s *System) arrives(c *Call) Prob {
 	return Prob{P: loss.Q, Q: loss.P}
 }
 
-// Lost is the probability that one try of a call is lost: its request or the
-// answer, 1 - (1-loss)^2, or that the answer is an error or comes too late. late is the share
-// of the lost ones with an answer that does.
+// Lost returns the probability that one try of a call fails: the request or the answer is lost, which has the
+// probability 1 - (1-loss)^2, or the answer is an error or comes too late. late is the share of these failures that are
+// time-outs.
 func (s *System) Lost(c *Call) (lost Prob, late float64) {
-	message := s.arrives(c)
+	message := s.arrivalChance(c)
 	lost = Prob{P: message.Q * (1 + message.P), Q: message.P * message.P}
 	if c.Errors.P > 0 {
 		lost = lost.Not().And(c.Errors.Not()).Not()
@@ -45,20 +44,18 @@ func (s *System) Lost(c *Call) (lost Prob, late float64) {
 	return lost, late
 }
 
-// valid says whether c is lost in a way that is known.
+// valid reports whether c has a way to fail, and valid probabilities for it.
 func (c *Call) valid(s *System) bool {
-	return c != nil && (indexes(len(s.Networks), c.Network) || c.Network == None && (c.Timeout > 0 || c.Errors.P > 0)) && (c.Errors.P == 0 || c.Errors.valid()) && (c.Timeout == 0 || c.Late.valid())
+	return c != nil && (inRange(len(s.Networks), c.Network) || c.Network == None && (c.Timeout > 0 || c.Errors.P > 0)) && (c.Errors.P == 0 || c.Errors.valid()) && (c.Timeout == 0 || c.Late.valid())
 }
 
-// A TryLoss is what loses tries of a call, and the share of the lost ones that
-// it has.
+// A TryLoss is one reason why tries of a call fail, with its share of the failed tries.
 type TryLoss struct {
 	Event
 	Share float64
 }
 
-// TryLosses tells what loses the tries of a call: the messages of its network,
-// errors, and the answers that come too late.
+// TryLosses lists why the tries of a call fail: lost messages, errors, and time-outs.
 func (s *System) TryLosses(node int) []TryLoss {
 	n := &s.Nodes[node]
 	lost, late := s.Lost(n.Call)
@@ -67,11 +64,11 @@ func (s *System) TryLosses(node int) []TryLoss {
 	if asked.Kind == Leaf {
 		pos = s.Parts[asked.Part].Pos
 	}
-	if message := s.arrives(n.Call); n.Call.Errors.P > 0 {
+	if message := s.arrivalChance(n.Call); n.Call.Errors.P > 0 {
 		errors = message.P * message.P * n.Call.Errors.P / lost.P
 	}
 	var all []TryLoss
-	if n.Call.Network != None && late < 1 && (errors == 0 || s.arrives(n.Call).Q > 0) {
+	if n.Call.Network != None && late < 1 && (errors == 0 || s.arrivalChance(n.Call).Q > 0) {
 		net := &s.Networks[n.Call.Network]
 		all = append(all, TryLoss{Event{Name: net.Name, Cause: "messages", Pos: net.Pos}, max(0, 1-late-errors)})
 	}
@@ -84,9 +81,8 @@ func (s *System) TryLosses(node int) []TryLoss {
 	return all
 }
 
-// AnswersIn is the law of the time that a node takes to answer, nil where
-// nothing says it: that of a part or service, and of a pool or standby the one
-// that all its members have, since one of them answers.
+// AnswersIn returns the law of a node's response time, or nil if it is unknown. A pool or standby has one if all its
+// members have the same.
 func (s *System) AnswersIn(node int) dist.Law {
 	switch n := &s.Nodes[node]; n.Kind {
 	case Leaf:
@@ -102,9 +98,8 @@ func (s *System) AnswersIn(node int) dist.Law {
 	}
 }
 
-// RoundTrip lists what a try of a call takes in turn: the delay of the request,
-// the answer of what it asks, and the delay of that; without what nothing is
-// known of.
+// RoundTrip lists the known times that add up to one try of a call: the response time and the network delay in both
+// directions.
 func (s *System) RoundTrip(node int) []dist.Law {
 	n := &s.Nodes[node]
 	var laws []dist.Law
@@ -118,8 +113,7 @@ func (s *System) RoundTrip(node int) []dist.Law {
 	return laws
 }
 
-// Through is the probability that at least one try is not lost, each lost by
-// itself.
+// Through returns the probability that at least one of the independent tries of a call succeeds.
 func (s *System) Through(c *Call) Prob {
 	lost, _ := s.Lost(c)
 	tries := float64(c.Retry + 1)
@@ -133,7 +127,7 @@ func (s *System) Through(c *Call) Prob {
 	return Prob{P: -math.Expm1(tries * log), Q: math.Exp(tries * log)}
 }
 
-// tries is the expected number of tries of a call, while what it asks answers.
+// tries returns the expected number of tries of a call while the callee answers.
 func (s *System) tries(c *Call) float64 {
 	lost, _ := s.Lost(c)
 	if lost.Q == 0 {
@@ -142,88 +136,86 @@ func (s *System) tries(c *Call) float64 {
 	return s.Through(c).P / lost.Q
 }
 
-// Arrivals is the expected number of tries that reach what is called, while it
-// answers.
+// Arrivals returns the expected number of tries that reach the callee while it answers.
 func (s *System) Arrivals(c *Call) float64 {
-	return s.tries(c) * s.arrives(c).P
+	return s.tries(c) * s.arrivalChance(c).P
 }
 
-// A Chain is a call with the calls before it that make the most of it.
+// A Chain is a call together with the chain of earlier calls whose retries amplify it most.
 type Chain struct {
 	Call     int     // node
 	Service  int     // node of the caller
 	Before   int     // the chain that leads to the caller, an index of the same list; None without
 	Expected float64 // tries of the call for one request to the first service of the chain, while all answer
-	Most     int     // the same while what is called gives no answer: the product of 1 + retries
+	Most     int     // the same while the callee gives no answer: the product of 1 + retries
 	Retrying int     // calls of the chain with retries
 }
 
-// Chains gives for each call of s, in the order of the system, the chain that
-// multiplies it most. Within a dependency cycle they begin anew.
+// Chains returns, for each call in the order of the nodes, the chain that amplifies it most. Chains start anew inside a
+// dependency cycle.
 func (s *System) Chains() []Chain {
 	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Called }) {
 		return nil
 	}
-	c := chains{s, NewStructure(s), make([]Chain, len(s.Nodes))}
+	c := callChains{s, NewStructure(s), make([]Chain, len(s.Nodes))}
 	for node := range s.Nodes {
-		c.into[node] = Chain{Call: None, Service: None, Before: None, Expected: 1, Most: 1}
+		c.worst[node] = Chain{Call: None, Service: None, Before: None, Expected: 1, Most: 1}
 	}
 	for node := range s.Nodes {
 		for _, child := range s.Nodes[node].Children {
 			if s.Nodes[child].Kind == Called {
-				c.into[child].Service = node
+				c.worst[child].Service = node
 			}
 		}
 	}
 	for k := len(c.st.Components) - 1; k >= 0; k-- {
 		for _, node := range c.st.Components[k] {
-			c.pass(node)
+			c.propagate(node)
 		}
 	}
 	return c.list()
 }
 
-// chains says of each node which call multiplies the requests to it most, and
-// which service makes them.
-type chains struct {
+// callChains holds, for each node, the chain of calls that amplifies the requests to it most.
+type callChains struct {
 	*System
-	st   *Structure
-	into []Chain
+	st    *Structure
+	worst []Chain
 }
 
-// pass brings the requests to a node on to what it needs.
-func (c *chains) pass(node int) {
+// propagate extends the chain of a node to its dependencies.
+func (c *callChains) propagate(node int) {
 	n := &c.Nodes[node]
-	on := c.into[node]
+	on := c.worst[node]
 	switch n.Kind {
 	case Service:
 		on.Service = node
 	case Called:
 		on.Before, on.Call = on.Call, node
 		on.Expected *= c.tries(n.Call)
-		on.Most = times(on.Most, n.Call.Retry+1)
+		on.Most = saturatingProduct(on.Most, n.Call.Retry+1)
 		if n.Call.Retry > 0 {
 			on.Retrying++
 		}
-		c.into[node] = on
-		on.Expected *= c.arrives(n.Call).P
+		c.worst[node] = on
+		on.Expected *= c.arrivalChance(n.Call).P
 	}
 	for _, child := range c.Dependencies(node) {
-		first := c.into[child].Service == None || c.Nodes[child].Kind == Called
-		if c.st.Component[child] != c.st.Component[node] && (first || on.Most > c.into[child].Most) {
-			c.into[child] = on
+		first := c.worst[child].Service == None || c.Nodes[child].Kind == Called
+		if c.st.Component[child] != c.st.Component[node] && (first || on.Most > c.worst[child].Most) {
+			c.worst[child] = on
 		}
 	}
 }
 
-// list gathers the calls.
-func (c *chains) list() []Chain {
+// list collects the chains of all calls, with Before turned into an index of the list.
+func (c *callChains) list() []Chain {
 	var list []Chain
 	at := map[int]int{None: None}
 	for node := range c.Nodes {
-		if c.Nodes[node].Kind == Called && c.into[node].Call == node {
+		if c.Nodes[node].Kind == Called && c.worst[node].Call == node {
 			at[node] = len(list)
-			list = append(list, c.into[node])
+			list = append(list, c.worst[node])
 		}
 	}
 	for i := range list {
@@ -232,15 +224,15 @@ func (c *chains) list() []Chain {
 	return list
 }
 
-// times is a product, as large as a number can be at most.
-func times(a, b int) int {
+// saturatingProduct returns a times b, or the largest int if that overflows.
+func saturatingProduct(a, b int) int {
 	if a > math.MaxInt/b {
 		return math.MaxInt
 	}
 	return a * b
 }
 
-// Route names the services of chain i of a list and what is called last.
+// Route names the services along chain i of a list, and the final callee.
 func (s *System) Route(list []Chain, i int) string {
 	const most = 12
 	names := []string{s.NameOf(s.Nodes[list[i].Call].Children[0])}

@@ -7,11 +7,9 @@ import (
 	"nines/model/dist"
 )
 
-// Coupled is a set of parts that interact in time, with what couples them:
-// crews that repair one thing after another, standby groups, quorums with a
-// leader, the domains that those stand in, and shocks that strike several of
-// them. It holds the one next-state rule that the chain builder and the
-// simulator share.
+// Coupled is a set of parts that interact in time, together with what couples them: repair crews, standbys, quorums
+// with a leader, the domains around their members, shocks and planned work. It implements the transition rule that the
+// Markov chains and the simulator share.
 type Coupled struct {
 	System       *System
 	Parts        []int // indexes of System.Parts, ascending; a local index is a place in this list
@@ -23,28 +21,28 @@ type Coupled struct {
 	Ties  []Tie // by local index
 	Risky bool  // failures may lose copies by chance
 
-	planned    planned
-	start      Joint
-	behaviour  []Part        // of the system: their conditions decide what happens
-	local      map[int]int   // part -> local index
-	slots      []slot        // of the groups, side by side
-	slotsOf    [][]int       // those of each group
-	members    [][]member    // of each group
-	everyone   [][]int       // the numbers of the members of each group
-	needs      [][]*stack    // of each standby: what its switches need
-	suspicions [][]suspicion // of the members of each standby
-	sharing    []bool        // standbys with members that wait in others too
-	starting   []bool        // standbys with members that start or not when they are to take over
-	counted    []bool        // standbys whose takeovers are
-	competing  bool          // for some member, several slots do
-	linked     bool          // what becomes of one group can matter to another at the same moment
-	final      bool          // nothing ever comes back: a slot that finds nobody never will
-	strikes    []strike      // of the shocks
-	risks      [][]int       // of each part, the parts whose copies its failures may lose by chance
-	struck     [][]bool      // of each part, the clocks as new that ring with a strike and not by themselves
+	plannedWork     maintenanceIndex
+	start           Joint
+	behaviour       []Part        // the parts as crews and takeovers see them: System.Behaviour or System.Parts
+	local           map[int]int   // part -> local index
+	slots           []slot        // of all groups
+	slotsOf         [][]int       // by group: indexes of slots
+	members         [][]member    // by group
+	memberNumbers   [][]int       // by group: 0, 1, ... for all its members
+	switchNeeds     [][]*stack    // by standby: what must be up for a switch
+	suspicions      [][]suspicion // by standby and member
+	sharesSpares    []bool        // by group: some of its members wait in other standbys too
+	startsOnDemand  []bool        // by group: some of its members can fail to start
+	countsTakeovers []bool        // by group: it is a target, so its takeovers are counted
+	slotsCompete    bool          // several slots can want the same member
+	groupsLinked    bool          // a change in one group can affect another at the same moment
+	nothingRecovers bool          // nothing is ever repaired, so a slot that finds no member never will
+	strikes         []strike      // of the shocks
+	risks           [][]int       // by part: the parts whose copies of data its failures may destroy by chance
+	triggered       [][]bool      // by part and failure mode: a shock or the calendar triggers it, not its own clock
 }
 
-// A Tie is what couples a part. An index is None where nothing does.
+// A Tie says how a part is coupled to others. Indexes that do not apply are None.
 type Tie struct {
 	Place int // local index of its domain
 	Crew  int // index of System.Crews
@@ -52,8 +50,7 @@ type Tie struct {
 	Roles []Membership
 }
 
-// A Membership of a part is that of a group with a state of its own. In several of them it is a
-// spare that these share.
+// A Membership is the place of a part in a standby or electing quorum. A part with several is a shared spare.
 type Membership struct {
 	Group  int // index of Coupled.Groups
 	Member int // its number there
@@ -67,17 +64,16 @@ func (c *Coupled) Local(part int) int {
 	return None
 }
 
-// Couplings finds the parts that interact in time: sets that share a crew, a
-// standby, an electing quorum or a shock, with all domains around the members
-// of the groups, joined where they overlap. What is in no set is independent of
-// everything else in its own behaviour. Of the groups and of what shocks strike
-// only that counts which makes a difference to the targets; two groups that share
-// nothing but a domain do not interact for targets that depend on one each. Whatever the calendar decides
-// about is one set.
+// Couplings finds the sets of parts that interact in time. Parts interact if they share a crew, a standby, an electing
+// quorum or a shock; the domains around the members of a group belong to its set, and overlapping sets are joined. All
+// planned work and inspections form one set. A part in no set behaves independently of all others.
+//
+// Only groups and struck parts that matter to the targets count. So two groups that share nothing but a domain do not
+// interact for targets that depend on one of them each.
 func Couplings(s *System, targets []Target) []*Coupled { return couplings(s, targets, true) }
 
-// CouplingsGivenTime are the sets that are independent of each other at any given time: parts that have
-// nothing but the dates of inspections in common are apart.
+// CouplingsGivenTime is Couplings for sets that need only be independent at any given time: parts that share nothing
+// but the dates of inspections stay apart.
 func CouplingsGivenTime(s *System, targets []Target) []*Coupled { return couplings(s, targets, false) }
 
 func couplings(s *System, targets []Target, byDates bool) []*Coupled {
@@ -95,8 +91,7 @@ func couplings(s *System, targets []Target, byDates bool) []*Coupled {
 		tie(s.Queue(k))
 	}
 	for i := range s.Shocks {
-		// A part by itself fails by a shock as by a failure of its own, unless the shock
-		// has a memory.
+		// To a single part a shock is like a failure mode of its own, unless the shock has a memory.
 		if parts := r.relevant(s.Shocks[i].Parts); len(parts) != 1 || !s.Shocks[i].memoryless() {
 			tie(parts)
 		}
@@ -104,7 +99,7 @@ func couplings(s *System, targets []Target, byDates bool) []*Coupled {
 	for _, node := range groups {
 		tie(s.Around(node))
 	}
-	var planned []int // all of it: one round follows the other
+	var planned []int // all planned work is one set, since rounds wait for each other
 	for i := range s.Maintenances {
 		switch m := &s.Maintenances[i]; {
 		case !r.parts[m.Slots[0]]:
@@ -115,9 +110,9 @@ func couplings(s *System, targets []Target, byDates bool) []*Coupled {
 		}
 	}
 	tie(planned)
-	for _, parts := range s.rounds() {
+	for _, parts := range s.randomRounds() {
 		if parts = r.relevant(parts); len(parts) > 1 {
-			tie(s.with(parts))
+			tie(s.withDomainsAndCauses(parts))
 		}
 	}
 	for i := range s.Parts {
@@ -144,22 +139,21 @@ func couplings(s *System, targets []Target, byDates bool) []*Coupled {
 	return sets
 }
 
-// Together couples everything that makes a difference to targets. Its chain is
-// the joint chain of the system.
+// Together returns one set of all parts that matter to the targets. Its chain is the joint chain of the system.
 func Together(s *System, targets []Target) *Coupled {
 	c := &Coupled{System: s, Parts: s.Relevant(targets)}
 	c.index(newRelevance(s, targets).groups(), targets)
 	return c
 }
 
-// Alone is a part that interacts with no other in time, apart from its domain.
+// Alone returns the set of a single part, without its domain.
 func Alone(s *System, part int) *Coupled {
 	c := &Coupled{System: s, Parts: []int{part}}
 	c.index(nil, nil)
 	return c
 }
 
-// In is c in a system that differs only by the laws of its parts.
+// In returns c for another system that differs only in the laws of its parts.
 func (c *Coupled) In(s *System) *Coupled {
 	like := *c
 	like.System, like.behaviour = s, s.Parts
@@ -181,20 +175,20 @@ func (s *System) Queue(k int) []int {
 	return parts
 }
 
-// Timed says whether a node has a state of its own.
+// Timed reports whether a node has a state of its own: it is a standby or an electing quorum.
 func (s *System) Timed(node int) bool {
 	n := &s.Nodes[node]
 	return n.Kind == Standby && n.Waiting != nil || n.Kind == Quorum && n.Elect != nil
 }
 
-// Around lists what the members of a group and its switches depend on, the parts of the network
-// that it is over, and every domain around them and cause of them.
+// Around lists the parts that a group's members and switches depend on, the parts of its network, and all their domains
+// and causes.
 func (s *System) Around(node int) []int {
 	inside := s.Inside(node)
 	if over := s.Nodes[node].Over; over != nil {
 		inside = append(inside, s.partsBelow(s.Networks[over.Network].Leaves())...)
 	}
-	return s.with(inside)
+	return s.withDomainsAndCauses(inside)
 }
 
 // Inside lists the parts that the members of a group and its switches depend on.
@@ -225,7 +219,7 @@ func (s *System) partsBelow(nodes []int) []int {
 	return parts
 }
 
-// index fills what follows from Parts, of the groups among those given.
+// index fills in the fields that follow from Parts. Of the given groups it takes those whose members are in the set.
 func (c *Coupled) index(groups []int, targets []Target) {
 	if c.behaviour = c.System.Behaviour; c.behaviour == nil {
 		c.behaviour = c.System.Parts
@@ -260,12 +254,12 @@ func (c *Coupled) index(groups []int, targets []Target) {
 		}
 	}
 	c.indexMaintenances()
-	c.final = c.isFinal()
+	c.nothingRecovers = c.neverRecovers()
 	c.start = c.newStart()
 }
 
-// isFinal says whether all parts, and members of the groups, that have ceased to answer have done so for good.
-func (c *Coupled) isFinal() bool {
+// neverRecovers reports whether every part and group member that stops answering does so for good.
+func (c *Coupled) neverRecovers() bool {
 	for i := range c.Parts {
 		if slices.ContainsFunc(c.automaton(i).States, func(s State) bool {
 			return slices.ContainsFunc(s.Clocks, func(k Clock) bool { return k.To == 0 })
@@ -276,7 +270,7 @@ func (c *Coupled) isFinal() bool {
 	for g, node := range c.Groups {
 		n := &c.System.Nodes[node]
 		mistaken := slices.ContainsFunc(c.suspicions[g], func(x suspicion) bool { return x.every != nil })
-		if n.Kind != Standby || c.starting[g] || mistaken || len(c.needs[g]) > 0 || c.System.Stacked(node) {
+		if n.Kind != Standby || c.startsOnDemand[g] || mistaken || len(c.switchNeeds[g]) > 0 || c.System.Stacked(node) {
 			return false
 		}
 	}
@@ -297,7 +291,7 @@ func (c *Coupled) indexGroups(groups []int, targets []Target) {
 		for m, child := range n.Children {
 			everyone = append(everyone, m)
 			if c.System.Nodes[child].Kind != Leaf {
-				members, c.linked = append(members, member{None, c.newStack(child)}), true
+				members, c.groupsLinked = append(members, member{None, c.newStack(child)}), true
 				continue
 			}
 			i := c.local[c.System.Nodes[child].Part]
@@ -313,33 +307,33 @@ func (c *Coupled) indexGroups(groups []int, targets []Target) {
 		if n.Kind == Standby {
 			suspicions = c.newSuspicions(n)
 			for _, node := range n.Waiting.Needs {
-				needs, c.linked = append(needs, c.newStack(node)), true
+				needs, c.groupsLinked = append(needs, c.newStack(node)), true
 			}
 			for k := 1; k < n.K; k++ {
 				slots = append(slots, len(c.slots))
-				c.slots, c.competing, c.linked = append(c.slots, slot{g, k}), true, true
+				c.slots, c.slotsCompete, c.groupsLinked = append(c.slots, slot{g, k}), true, true
 			}
-			c.linked = c.linked || n.Waiting.Returns || starting
+			c.groupsLinked = c.groupsLinked || n.Waiting.Returns || starting
 		}
-		c.slotsOf, c.suspicions, c.needs = append(c.slotsOf, slots), append(c.suspicions, suspicions), append(c.needs, needs)
-		c.members, c.everyone, c.starting = append(c.members, members), append(c.everyone, everyone), append(c.starting, starting)
+		c.slotsOf, c.suspicions, c.switchNeeds = append(c.slotsOf, slots), append(c.suspicions, suspicions), append(c.switchNeeds, needs)
+		c.members, c.memberNumbers, c.startsOnDemand = append(c.members, members), append(c.memberNumbers, everyone), append(c.startsOnDemand, starting)
 	}
-	c.sharing, c.counted = make([]bool, len(c.Groups)), make([]bool, len(c.Groups))
+	c.sharesSpares, c.countsTakeovers = make([]bool, len(c.Groups)), make([]bool, len(c.Groups))
 	for _, tie := range c.Ties {
 		for _, r := range tie.Roles {
 			if len(tie.Roles) > 1 {
-				c.sharing[r.Group], c.competing, c.linked = true, true, true
+				c.sharesSpares[r.Group], c.slotsCompete, c.groupsLinked = true, true, true
 			}
 		}
 	}
 	for _, t := range targets {
 		if g := slices.Index(c.Groups, c.System.StandbyOf(t)); g >= 0 {
-			c.counted[g] = true
+			c.countsTakeovers[g] = true
 		}
 	}
 }
 
-// DisjointSets divide the numbers from 0 on: a forest, in which each number has another one of its set or itself.
+// DisjointSets is a union-find structure over 0, 1, ...: it holds the parent of each number in a forest.
 type DisjointSets []int
 
 // NewDisjointSets begins with a set for each of n numbers.
@@ -351,7 +345,7 @@ func NewDisjointSets(n int) DisjointSets {
 	return u
 }
 
-// Find is the same for all numbers of a set, and one of them.
+// Find returns the representative of the set of i.
 func (u DisjointSets) Find(i int) int {
 	for u[i] != i {
 		u[i] = u[u[i]]
@@ -360,25 +354,24 @@ func (u DisjointSets) Find(i int) int {
 	return i
 }
 
-// Join makes one set of those of two numbers.
+// Join merges the sets of i and j.
 func (u DisjointSets) Join(i, j int) { u[u.Find(i)] = u.Find(j) }
 
-// Divide takes out the domains that go their own way, whatever the others do, and stand
-// around several of the rest. What is left falls into sets that are independent of each other
-// given the history of these domains; each has the domains around it too. There are none where
-// something else is between them, or where the domains have a memory of their own, or fail once and for all.
+// Divide splits c at the shared domains: those that nothing else affects and that surround several sets of interacting
+// parts. The sets are independent given the history of these domains, and each includes the domains around it. It
+// returns nothing if the sets are coupled in another way, or a shared domain is not exponential or never repaired.
 func (c *Coupled) Divide() (domains []int, sets []*Coupled) {
 	if len(c.Maintenances) > 0 {
-		return nil, nil // which meet at fixed times
+		return nil, nil // the calendar couples them
 	}
 	return c.DivideAtDomains(nil)
 }
 
-// DivideAtDomains is Divide where parts may be maintained: whatever the calendar decides about is in one set.
-// The sets know the takeovers of the targets.
+// DivideAtDomains is Divide that allows planned work and inspections, and puts all parts that they concern into one
+// set. The sets count the takeovers of the targets.
 func (c *Coupled) DivideAtDomains(targets []Target) (domains []int, sets []*Coupled) {
 	u := NewDisjointSets(len(c.Parts))
-	tied := make([]bool, len(c.Parts)) // to others in time, and not only by a domain
+	tied := make([]bool, len(c.Parts)) // the part interacts with others, and is more than a domain around them
 	tie := func(parts []int) {
 		first := None
 		for _, p := range parts {
@@ -405,7 +398,7 @@ func (c *Coupled) DivideAtDomains(targets []Target) (domains []int, sets []*Coup
 		maintained = slices.Concat(maintained, c.System.Maintenances[k].Slots, c.System.Maintenances[k].Takes)
 	}
 	tie(maintained)
-	for _, parts := range c.System.rounds() {
+	for _, parts := range c.System.randomRounds() {
 		tie(parts)
 	}
 	for _, p := range c.Parts {
@@ -427,7 +420,7 @@ func (c *Coupled) DivideAtDomains(targets []Target) (domains []int, sets []*Coup
 		root := u.Find(c.Local(c.System.Inside(node)[0]))
 		around[root] = append(around[root], c.System.Around(node)...)
 	}
-	users := map[int]int{} // sets that a part is around
+	users := map[int]int{} // by domain: the number of sets inside it
 	for _, root := range slices.Sorted(maps.Keys(inside)) {
 		set := &Coupled{System: c.System, Parts: inside[root]}
 		known := map[int]bool{None: true}

@@ -1,11 +1,10 @@
 package model
 
-// cycle evaluates a node of a dependency cycle. Every coin that the cycle may
-// meet is drawn first, so that what remains is ok, wrong or none everywhere;
-// then the greatest fixed point is found.
+// cycle evaluates a node of a dependency cycle. It first conditions on every coin that the cycle may meet, so that each
+// node has a single outcome, and then finds the greatest fixed point.
 func (e *Evaluation) cycle(component, node int) value {
 	if coin, open := e.openCoin(component); open {
-		return e.condition(node, coin)
+		return e.conditionOn(node, coin)
 	}
 	for n, o := range e.fixedPoint(component) {
 		e.values[n] = value{Shares: Always(o)}
@@ -13,12 +12,11 @@ func (e *Evaluation) cycle(component, node int) value {
 	return e.values[node]
 }
 
-// openCoin finds a coin that the cycle depends on and that is not drawn yet:
-// one of its own, or one of what it needs from outside.
+// openCoin finds a coin that is not drawn yet, in the cycle or in its dependencies outside.
 func (e *Evaluation) openCoin(component int) (int, bool) {
 	for _, node := range e.st.Components[component] {
 		n := &e.st.System.Nodes[node]
-		_, drawn := e.fixed[node]
+		_, drawn := e.drawnCoins[node]
 		if !drawn && e.hasCoin(node) {
 			return node, true
 		}
@@ -53,12 +51,12 @@ func (e *Evaluation) fixedPoint(component int) map[int]Outcome {
 			}
 		}
 		if !changed {
-			return e.complete(component, now)
+			return e.withInnerNodes(component, now)
 		}
 		now = next
 	}
 	e.err = ErrUnsettled
-	return e.complete(component, now)
+	return e.withInnerNodes(component, now)
 }
 
 // Rounds is how often a cycle is evaluated before it counts as unsettled.
@@ -88,8 +86,8 @@ func (e *Evaluation) step(component, node int, services map[int]Outcome) Outcome
 	return o
 }
 
-// complete adds the nodes between the services of a cycle.
-func (e *Evaluation) complete(component int, services map[int]Outcome) map[int]Outcome {
+// withInnerNodes adds the outcomes of the nodes between the services of a cycle.
+func (e *Evaluation) withInnerNodes(component int, services map[int]Outcome) map[int]Outcome {
 	all := map[int]Outcome{}
 	for _, node := range e.st.Components[component] {
 		if o, ok := services[node]; ok {

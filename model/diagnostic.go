@@ -49,13 +49,13 @@ type Diagnostic struct {
 	Edit     Edit   // the way out as a change of the file; its place is the zero Pos where there is none
 }
 
-// An Edit is what is to stand at a place of a file.
+// An Edit replaces a stretch of a file by a text.
 type Edit struct {
 	At   Pos
 	Text string
 }
 
-// Problems collects what is wrong with the files of strangers, and no more than anybody reads.
+// Problems collects the diagnostics of an imported file, up to a limit for each severity.
 type Problems struct {
 	Diagnostics []Diagnostic
 	Failed      bool // one of them is an error
@@ -63,25 +63,25 @@ type Problems struct {
 	kept [Note + 1]int // by severity
 }
 
-const mostProblems = 100 // of each severity
+const maxProblems = 100 // of each severity
 
-// Report adds a diagnostic, unless it is there or there are enough of its severity.
+// Report adds a diagnostic, unless it is a duplicate or the limit of its severity is reached.
 func (p *Problems) Report(severity Severity, code string, at Pos, help, format string, args ...any) {
 	p.Failed = p.Failed || severity == Error
 	d := Diagnostic{Severity: severity, Code: code, Pos: at, Summary: fmt.Sprintf(format, args...), Help: help}
-	if p.kept[severity] < mostProblems && !slices.Contains(p.Diagnostics, d) {
+	if p.kept[severity] < maxProblems && !slices.Contains(p.Diagnostics, d) {
 		p.kept[severity]++
 		p.Diagnostics = append(p.Diagnostics, d)
 	}
 }
 
-// Full says that no further error is kept, so that work on one is wasted.
-func (p *Problems) Full() bool { return p.kept[Error] == mostProblems }
+// Full reports whether the limit of errors is reached, so that looking for more is pointless.
+func (p *Problems) Full() bool { return p.kept[Error] == maxProblems }
 
-// A Fault is a panic as an error: nines is wrong, and not the model.
+// A Fault is a recovered panic: a bug in nines, not a mistake in the model.
 type Fault struct {
 	What  any
-	Where string // file and line of ours in which it began
+	Where string // the file and line of nines in which it happened
 }
 
 func (f *Fault) Error() string { return fmt.Sprintf("%v (%s)", f.What, f.Where) }
@@ -111,17 +111,16 @@ func Catch(err *error) {
 func Nearest(name string, among []string) string {
 	best, bound := "", (len(name)+1)/3
 	for _, candidate := range among {
-		if d := distance(strings.ToLower(name), strings.ToLower(candidate), bound); d <= bound {
+		if d := editDistance(strings.ToLower(name), strings.ToLower(candidate), bound); d <= bound {
 			best, bound = candidate, d-1
 		}
 	}
 	return best
 }
 
-// distance is the number of insertions, deletions, replacements and swaps of
-// neighbours that turn a into b (Damerau, restricted), or something above bound
-// as soon as that is sure.
-func distance(a, b string, bound int) int {
+// editDistance returns the number of insertions, deletions, replacements and transpositions that turn a into b
+// (restricted Damerau-Levenshtein distance), or any number above bound if it exceeds that.
+func editDistance(a, b string, bound int) int {
 	if len(a)-len(b) > bound || len(b)-len(a) > bound {
 		return bound + 1
 	}

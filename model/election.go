@@ -2,8 +2,8 @@ package model
 
 import "slices"
 
-// How a quorum elects its leader: once enough members that count reach each other, after
-// the time Node.Elect, each of them being equally likely to win. Both engines follow it.
+// A quorum elects a leader once enough voters reach each other. The election takes the time Node.Elect, and every voter
+// is equally likely to win. Both engines follow this rule.
 
 // Phases of an electing quorum.
 const (
@@ -12,10 +12,10 @@ const (
 	noQuorum
 )
 
-// counting lists the members of a quorum that reach each other and count, and how many are wrong.
-func (c *Coupled) counting(s Joint, p int) (members []int, wrong int) {
-	reached := c.everyone[c.slots[p].group]
-	if n := c.node(p); n.Over != nil {
+// voters lists the members of a quorum that are up to date and reach each other, and counts those that answer wrongly.
+func (c *Coupled) voters(s Joint, p int) (members []int, wrong int) {
+	reached := c.memberNumbers[c.slots[p].group]
+	if n := c.slotNode(p); n.Over != nil {
 		reached = c.System.joined(n, func(part int) Condition { return c.Condition(s, c.local[part]) })
 	}
 	for _, m := range reached {
@@ -31,10 +31,10 @@ func (c *Coupled) counting(s Joint, p int) (members []int, wrong int) {
 }
 
 func (c *Coupled) reactQuorum(s Joint, p int) {
-	w := c.words(s, p)
-	counting, _ := c.counting(s, p)
+	w := c.slotState(s, p)
+	counting, _ := c.voters(s, p)
 	switch {
-	case len(counting) < c.node(p).K:
+	case len(counting) < c.slotNode(p).K:
 		w[phaseWord], w[memberWord] = noQuorum, 0
 	case w[phaseWord] == noQuorum:
 		w[phaseWord] = electing
@@ -43,12 +43,12 @@ func (c *Coupled) reactQuorum(s Joint, p int) {
 	}
 }
 
-// elected: every member that counts is equally likely to win.
-func (c *Coupled) elected(s Joint, p int, visit func(p float64, next Joint)) {
-	counting, _ := c.counting(s, p)
+// fireElection visits the state after each possible winner.
+func (c *Coupled) fireElection(s Joint, p int, visit func(p float64, next Joint)) {
+	counting, _ := c.voters(s, p)
 	for _, m := range counting {
 		next := append(Joint(nil), s...)
-		w := c.words(next, p)
+		w := c.slotState(next, p)
 		w[phaseWord], w[memberWord] = led, uint16(m)
 		visit(1/float64(len(counting)), next)
 	}

@@ -6,19 +6,18 @@ import (
 	"slices"
 )
 
-// ErrUnsettled says that the services of a dependency cycle have no state
-// that they agree on.
+// ErrUnsettled reports that the outcomes on a dependency cycle reach no fixed point.
 var ErrUnsettled = errors.New("the dependency cycle does not settle")
 
 // A Snapshot is the state of a whole system at one moment.
 type Snapshot struct {
-	Conditions []Condition // of each part, its own
+	Conditions []Condition // by part: its own condition, without that of its domains
 	Live       []int       // bad deploys live, for each of System.Deploys
 	Groups     []Outcome   // of the nodes that have a state of their own (System.Timed), by node; may be nil without any
-	Active     [][]int     // of the standbys over stacks, by node: the members that answer; Groups has their Coupled.Agreement
+	Active     [][]int     // by node of a standby over stacks: its active members; Groups then holds its Coupled.Agreement
 
-	// Lasted has by Tolerant node the least share of requests that its child has not answered in the time that is tolerated, were
-	// no call lost on its way. Of a node that is not in it all that fails has lasted long enough.
+	// Lasted holds, by Tolerant node, the least share of requests that its child has failed throughout the tolerated
+	// time, not counting lost calls. For a node that is not in the map, every failure has outlasted the tolerance.
 	Lasted map[int]float64
 }
 
@@ -30,33 +29,32 @@ type Snapshot struct {
 // so the answer is exact for any sharing; the cost doubles with each coin that
 // is shared and open in the state at hand.
 type Evaluation struct {
-	st        *Structure
-	live      []int
-	groups    []Outcome
-	active    [][]int
-	lasted    map[int]float64 // of the undrawn one
-	effective []Condition
-	fixed     map[int]int // coins already drawn: node -> value
-	undrawn   *Evaluation // of the same state with none drawn
-	lossless  *Evaluation // of the same state where no call is lost on its way, nil: not yet known
-	values    map[int]value
-	full      map[int]bool
-	err       error
+	st         *Structure
+	live       []int
+	groups     []Outcome
+	active     [][]int
+	lasted     map[int]float64 // set in the base evaluation only
+	effective  []Condition
+	drawnCoins map[int]int // coins already drawn: node -> value
+	base       *Evaluation // the evaluation of the same state with no coin drawn
+	lossless   *Evaluation // the evaluation of the same state with no call lost; nil until it is needed
+	values     map[int]value
+	full       map[int]bool
+	err        error
 }
 
-// value is the distribution of a node's outcome and the coins it depends on,
-// sorted nodes.
+// A value is the distribution of a node's outcome, with the sorted nodes of the coins that it depends on.
 type value struct {
 	Shares
 	coins []int
 }
 
-// Evaluate looks at the structure in state s.
+// Evaluate returns the evaluation of the structure in state s.
 func (st *Structure) Evaluate(s Snapshot) *Evaluation {
 	e := &Evaluation{
 		st: st, live: s.Live, groups: s.Groups, active: s.Active, lasted: s.Lasted, effective: st.System.Effective(s.Conditions, nil), values: map[int]value{}, full: map[int]bool{},
 	}
-	e.undrawn = e
+	e.base = e
 	return e
 }
 
@@ -83,33 +81,33 @@ func (e *Evaluation) allDelivered() *Evaluation {
 		switch {
 		case e.st.System.Nodes[node].Kind != Called || !e.hasCoin(node):
 		case e.lossless == e:
-			e.lossless = e.given(node, 1)
+			e.lossless = e.withCoin(node, 1)
 			e.lossless.full = map[int]bool{}
 		default:
-			e.lossless.fixed[node] = 1
+			e.lossless.drawnCoins[node] = 1
 		}
 	}
 	return e.lossless
 }
 
-// given is a fresh evaluation of the same state with one more coin drawn.
-func (e *Evaluation) given(coin, drawn int) *Evaluation {
+// withCoin returns a fresh evaluation of the same state with one more coin drawn.
+func (e *Evaluation) withCoin(coin, drawn int) *Evaluation {
 	g := &Evaluation{
-		st: e.st, live: e.live, groups: e.groups, active: e.active, effective: e.effective, fixed: map[int]int{coin: drawn}, undrawn: e.undrawn, values: map[int]value{},
+		st: e.st, live: e.live, groups: e.groups, active: e.active, effective: e.effective, drawnCoins: map[int]int{coin: drawn}, base: e.base, values: map[int]value{},
 	}
-	maps.Copy(g.fixed, e.fixed)
+	maps.Copy(g.drawnCoins, e.drawnCoins)
 	return g
 }
 
-// condition takes the values of a coin in turn.
-func (e *Evaluation) condition(node, coin int) value {
+// conditionOn evaluates a node by the law of total probability over the values of a coin.
+func (e *Evaluation) conditionOn(node, coin int) value {
 	var total Shares
 	coins := []int{coin}
 	for drawn, p := range e.coin(coin) {
 		if p == 0 {
 			continue
 		}
-		g := e.given(coin, drawn)
+		g := e.withCoin(coin, drawn)
 		v := g.value(node)
 		total = total.plus(v.scaled(p))
 		coins = union(coins, v.coins)
@@ -142,8 +140,8 @@ func union(a, b []int) []int {
 	return slices.Compact(all)
 }
 
-// common finds an element of both sorted sets.
-func common(a, b []int) (int, bool) {
+// firstCommon finds an element of both sorted sets.
+func firstCommon(a, b []int) (int, bool) {
 	for _, x := range a {
 		if _, shared := slices.BinarySearch(b, x); shared {
 			return x, true
@@ -182,7 +180,7 @@ func Always(o Outcome) Shares {
 	return Shares{None: 1}
 }
 
-// Outcome is the one that all requests get, if there is only one.
+// Outcome returns the outcome that all requests get, and false if they do not all get the same.
 func (s Shares) Outcome() (Outcome, bool) {
 	switch {
 	case s.OK == 1:
@@ -198,8 +196,8 @@ func (s Shares) Outcome() (Outcome, bool) {
 // UpTolerance is allowed when a share of requests is held against `up at`.
 const UpTolerance = 1e-12
 
-// Up says whether a target that answers so counts as up, given its `up at`: from
-// that share of right answers on. Where it has none, 0, every request must get one.
+// Up reports whether a target with these shares counts as up: at least the share upAt of the answers is right. If upAt
+// is 0, all must be.
 func (s Shares) Up(upAt float64) bool {
 	if upAt == 0 || upAt == 1 {
 		return s.Wrong == 0 && s.None == 0

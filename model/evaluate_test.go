@@ -43,7 +43,7 @@ func (w *throw) outcome(n *Node, node int) Outcome {
 			wrong = wrong || o == WrongAnswer
 		}
 	}
-	atLeast := func(k int) Outcome { return enough(some, some*btoi(wrong), k) }
+	atLeast := func(k int) Outcome { return kOfN(some, some*btoi(wrong), k) }
 	switch n.Kind {
 	case Leaf:
 		return w.seen[n.Part].Outcome()

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// An Explanation says why a target is down when it is. What is not known of it,
-// with laws for which only phases can stand, is NaN.
+// An Explanation says why a target goes down. Figures that are unknown because laws had to be approximated by phases
+// are NaN.
 type Explanation struct {
 	Result
 	// At is the end of the mission in seconds where nothing that the target
@@ -22,22 +22,21 @@ type Explanation struct {
 	Losses       []Loss        // each domain down in turn, in the order of the file
 	Overloads    []Overload    // what has to shed requests at times
 	Improvements []Improvement // what to change first, the best first
-	Untried      float64       // the most that changes to what was not tried could save, as a share of Down
+	Untried      float64       // the most that the changes which were not tried could save, as a share of Down
 }
 
-// An Event is that a part, or the deploys of a service, are not as they should
-// be: what cut sets are made of.
+// An Event is a basic event of a cut set: a part has failed, or a bad deploy of a service is live.
 type Event struct {
 	Name        string  // the part, or the service for its own failures and deploys
 	Title       string  // of the part
-	Cause       string  // as that of a Cost; "module" for all that interact in time
+	Cause       string  // as in Cost.Cause; "module" for a whole set of parts that interact in time
 	How         string  // which of its conditions or failure modes; "" for any that does harm
 	Probability float64 // share of the time in the long run
 	Pos         Pos
 }
 
-// calledBy is what events are called by their cause, where the name alone does not tell.
-var calledBy = map[string]string{
+// eventFormats has the names of events by cause, where the name of the part alone is not enough.
+var eventFormats = map[string]string{
 	"itself":       "%s itself",
 	"deploys":      "deploys of %s",
 	"takeover":     "takeover of %s",
@@ -52,14 +51,14 @@ var calledBy = map[string]string{
 }
 
 func (e Event) String() string {
-	if e.Cause == "module" && e.How != "" { // it names all that is not as it was
+	if e.Cause == "module" && e.How != "" { // How then names all failed parts
 		return e.How
 	}
 	name := e.Name
 	if name == "" && e.Cause == "deploys" { // of several services
 		return e.Cause
 	}
-	if called := calledBy[e.Cause]; called != "" {
+	if called := eventFormats[e.Cause]; called != "" {
 		name = strings.Replace(called, "%s", name, 1)
 	}
 	return strings.TrimSuffix(name+" "+e.How, " ")
@@ -72,10 +71,9 @@ type Single struct {
 	Outages float64 // outages per year that begin with its part; NaN without dynamics
 }
 
-// Cuts are the minimal cut sets of a target: the smallest sets of events that
-// together make requests fail, everything else as new. Where more failures can bring
-// it up again the structure is not coherent, and they are those of the
-// smallest coherent structure that is down whenever the target is.
+// Cuts are the minimal cut sets of a target: the smallest sets of events that together make requests fail while
+// everything else is new. If a failure can bring the target up again the structure is not coherent, and these are the
+// cut sets of its coherent hull.
 type Cuts struct {
 	Count    *big.Int // nil if they were too many to count
 	Order    int      // only sets of up to so many events are counted; 0: all
@@ -103,8 +101,7 @@ type Path struct {
 	Probability Prob    // that none of them does
 }
 
-// Importance of an event E in P(down), of probability q. All are exact, not
-// over a list of cut sets.
+// Importance holds the importance measures of an event E of probability q. They are exact, not sums over cut sets.
 type Importance struct {
 	Event
 	Mode          bool    // E is one failure mode of a part; else anything that is wrong with it
@@ -127,12 +124,11 @@ type Loss struct {
 	Alone    []string // those among them that take it down by themselves
 }
 
-// An Overload is that more requests reach a group, service or part than it can
-// answer.
+// An Overload says how often more requests reach a group, service or part than it can answer.
 type Overload struct {
 	Name        string
 	Probability float64 // share of the time
-	Alone       []Event // those that bring it about by themselves
+	Alone       []Event // the events that cause it by themselves
 }
 
 // Change is a kind of improvement.
@@ -154,24 +150,24 @@ const (
 	Adopt      Change = "adopt"       // the params get the values that a scenario gives them
 )
 
-// Adds says whether a change makes more of something.
+// Adds reports whether the change adds parts.
 func (c Change) Adds() bool { return c == OneMore || c == TwoMore || c == Fallback }
 
-// An Improvement is what one change to alike parts would do to a target.
+// An Improvement is the effect on a target of one change to a set of identical parts.
 type Improvement struct {
 	Subject        Event // the part, the first of several; without How
 	Parts          int   // how many alike ones are changed together
 	Change         Change
 	Where          string  // OneMore: the domain that the new part stands in, "" for none
-	Takeover       float64 // s, that a second one is assumed to take to take over; 0: either answers at any time
+	Takeover       float64 // s; the assumed takeover time of an added second part; 0: both are active
 	Unavailability float64 // of the target with the change; NaN where only what it survives is known
 	Saved          float64 // seconds of down time per year; negative if it does harm
 	Nines          float64 // gained; +Inf if nothing is left that takes it down
-	Value          *Value  // with the change, of the measure that is required; nil: the unavailability tells
-	Edits          []Edit  // that make the change; nil where there is no text, or nobody can make it
+	Value          *Value  // the required measure after the change; nil: Unavailability is what counts
+	Edits          []Edit  // the change as edits of the model's text; nil without a text, or for Perfect
 }
 
-// String is the change as one would tell somebody to make it.
+// String describes the change as an instruction.
 func (i Improvement) String() string {
 	name := i.Name()
 	deploys := i.Subject.Cause == "deploys"

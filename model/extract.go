@@ -2,9 +2,8 @@ package model
 
 import "slices"
 
-// Extract is the system of some parts and nodes of s alone, in ascending order, with
-// the given targets. What the nodes depend on, the domains around the parts and their
-// causes have to be among them.
+// Extract returns the subsystem of some parts and nodes, both in ascending order, with the given targets. They must
+// include all dependencies of the nodes, and the domains and causes of the parts.
 func (s *System) Extract(parts, nodes []int, targets []Target) *System {
 	if len(parts) == len(s.Parts) && len(nodes) == len(s.Nodes) {
 		whole := *s
@@ -15,7 +14,7 @@ func (s *System) Extract(parts, nodes []int, targets []Target) *System {
 		Title: s.Title, Mission: s.Mission, Detectors: s.Detectors, Networks: slices.Clone(s.Networks), Targets: slices.Clone(targets),
 		Parts: make([]Part, len(parts)), Nodes: make([]Node, len(nodes)),
 	}
-	part, node := make(map[int]int, len(parts)), make(map[int]int, len(nodes)) // their numbers there
+	part, node := make(map[int]int, len(parts)), make(map[int]int, len(nodes)) // old index to new
 	for i, p := range parts {
 		to.Parts[i], part[p] = s.Parts[p], i
 		if s.Behaviour != nil {
@@ -26,7 +25,7 @@ func (s *System) Extract(parts, nodes []int, targets []Target) *System {
 		to.Nodes[i], node[n] = s.Nodes[n], i
 	}
 	outside := func(p int) bool { _, inside := part[p]; return !inside }
-	renumber := func(list []int, numbers map[int]int) []int { // without those that are not there
+	renumber := func(list []int, numbers map[int]int) []int { // drops what is not extracted
 		var found []int
 		for _, i := range list {
 			if n, inside := numbers[i]; inside {
@@ -75,7 +74,7 @@ func (s *System) Extract(parts, nodes []int, targets []Target) *System {
 	for i := range to.Networks {
 		net := &to.Networks[i]
 		leaves := net.Leaves()
-		if net.Partitions = nil; len(renumber(leaves, node)) < len(leaves) { // only calls go over it
+		if net.Partitions = nil; len(renumber(leaves, node)) < len(leaves) { // the network is only used for calls
 			net.Nodes, net.Links = nil, nil
 			continue
 		}
@@ -119,8 +118,8 @@ func (s *System) Extract(parts, nodes []int, targets []Target) *System {
 	return to
 }
 
-// Divide makes of s systems by themselves for some targets each, as many in a row as
-// depend on about size parts and nodes together. All domains are in each of them.
+// Divide splits the targets, in order, into subsystems of about size parts and nodes each. Every subsystem has all
+// domains.
 func (s *System) Divide(targets []Target, size int) []*System {
 	var domains []int
 	for i := range s.Parts {
@@ -132,16 +131,16 @@ func (s *System) Divide(targets []Target, size int) []*System {
 	r := newRelevance(s, nil)
 	for len(targets) > 0 {
 		n := 0
-		for ; n < len(targets) && (n == 0 || len(r.partsHere)+len(r.nodesHere) < size); n++ {
+		for ; n < len(targets) && (n == 0 || len(r.partList)+len(r.nodeList) < size); n++ {
 			r.add(targets[n])
 		}
 		for _, part := range domains {
 			r.part(part)
 		}
-		slices.Sort(r.partsHere)
-		slices.Sort(r.nodesHere)
-		systems = append(systems, s.Extract(r.partsHere, r.nodesHere, targets[:n]))
-		r.forget()
+		slices.Sort(r.partList)
+		slices.Sort(r.nodeList)
+		systems = append(systems, s.Extract(r.partList, r.nodeList, targets[:n]))
+		r.reset()
 		targets = targets[n:]
 	}
 	return systems

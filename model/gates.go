@@ -8,10 +8,9 @@ import (
 	"nines/model/dist"
 )
 
-// NodeKind is the rule by which a Node answers. This file says of each kind when a
-// node is valid, what it answers, when it is full and which coins it has. Both engines
-// have rules of their own in files of the same name; montecarlo/gates_test.go holds all
-// three against each other.
+// NodeKind is the rule by which a Node answers. For each kind this file defines when a node is valid, what it answers,
+// when it is full and which coins it has. Each engine has its own rules in its gates.go; montecarlo/gates_test.go
+// checks all three against each other.
 type NodeKind uint8
 
 const (
@@ -30,8 +29,8 @@ const (
 	Cached                    // children[0], a cache, for the share Hit while it is ok; else children[1]
 	Connected                 // all children answer and Over joins them
 	Called                    // children[0], unless every try is lost on the way
-	Tolerant                  // children[0], but for what has failed for less than Tolerates
-	Missing                   // declared and not built: its statement has a mistake; stays the last
+	Tolerant                  // children[0], ignoring failures that are younger than Tolerates
+	Missing                   // declared but not built, because its statement has a mistake; must stay last
 )
 
 // IsGroup says whether a node of the kind is a group of parts.
@@ -43,9 +42,8 @@ func (k NodeKind) IsGroup() bool {
 	return false
 }
 
-// A Node is one place of the structure. Children of the groups (Pool, Quorum,
-// Vote, BFT, Standby) are always leaves, but for those of a standby: it can have
-// stacks as members, whole structures of which one is active.
+// A Node is one place of the structure. The children of a group (Pool, Quorum, Vote, BFT, Standby) are leaves, except
+// that the members of a standby may be stacks: whole structures, of which one is active.
 type Node struct {
 	Kind     NodeKind
 	Name     string // of a group, service or system; "" for a part of an expression
@@ -67,11 +65,13 @@ type Node struct {
 	Loads    []Load   // of groups and services: the requests that reach them; nil: they carry any number
 	Capacity float64  // with Loads: requests per second; 0: a pool, that of its members
 
-	// Tolerant: a time above 0, s. Of the requests that its child does not answer it fails only the least share that the child has
-	// failed at any moment of that time up to now; an outage of just that length does no harm. Which
-	// requests are spared is a coin. Wrong answers pass at once. Shares are reckoned as if no call were lost on its way: while
-	// nothing else fails, none of those is spared. It is full while all its requests get a right answer. It lies on no cycle, and
-	// not below a Standby or what a switch needs. Before the time 0 all was as it is then.
+	// Tolerates is the time in seconds, above 0, for which a Tolerant node hides failures of its child. The node fails
+	// only the least share of requests that the child has failed throughout that time; an outage of exactly this length
+	// does no harm. A coin decides which requests are spared. Wrong answers pass at once.
+	//
+	// Shares are computed as if no call were lost, so a lost call is never spared while nothing else fails. The node is
+	// full while all its requests get a right answer. It must not lie on a cycle, below a Standby or below what a
+	// switch needs. The state at time 0 is taken to have held for ever.
 	Tolerates float64
 
 	Pos Pos
@@ -80,21 +80,21 @@ type Node struct {
 // Waiting says how a standby group waits and takes over.
 type Waiting struct {
 	Rate     float64  // speed of the clocks of members that wait: 1 hot, 0 cold
-	Detect   dist.Law // from the visible failure of the active to its notice
+	Detect   dist.Law // from the visible failure of the active member until the group notices it
 	Switch   dist.Law // a promotion
 	Succeeds Prob
-	Else     dist.Law // the manual promotion after one that failed; nil: other members are tried, and then the one that has failed is waited for
+	Else     dist.Law // the manual promotion after a failed one; nil: the other members are tried, then the group waits for the failed member
 	By       string   // the Detector that notices, "" for none
-	Fenced   bool     // an active that is replaced stops at once, also one that is up
+	Fenced   bool     // a member that is replaced stops at once, even if it is up
 	Needs    []int    // nodes: a switch begins, and goes on, only while they are up
-	Returns  bool     // to the member that was active at first, as soon as it is up
+	Returns  bool     // the group switches back to its first member as soon as that is up
 }
 
-// validateNode checks the rule of a node and what it is about.
+// validateNode checks the children and fields of a node against its kind.
 func (s *System) validateNode(node int) error {
 	n := &s.Nodes[node]
 	size := len(n.Children)
-	if !indexes(len(s.Nodes), n.Children...) || !indexes(len(s.Nodes), n.Uses...) {
+	if !inRange(len(s.Nodes), n.Children...) || !inRange(len(s.Nodes), n.Uses...) {
 		return errors.New("it needs or uses a node that there is not")
 	}
 	if (n.Kind.IsGroup() || n.Kind == Connected) && !s.Stacked(node) {
@@ -103,7 +103,7 @@ func (s *System) validateNode(node int) error {
 		}
 	}
 	if over := n.Over; n.Kind == Connected || over != nil {
-		if over == nil || !indexes(len(s.Networks), over.Network) || len(over.At) != size || !indexes(len(s.Networks[over.Network].Nodes), over.At...) {
+		if over == nil || !inRange(len(s.Networks), over.Network) || len(over.At) != size || !inRange(len(s.Networks[over.Network].Nodes), over.At...) {
 			return errors.New("it is over a network, and each child needs its node there")
 		}
 	}
@@ -112,7 +112,7 @@ func (s *System) validateNode(node int) error {
 	}
 	switch n.Kind {
 	case Leaf:
-		if !indexes(len(s.Parts), n.Part) || size > 0 {
+		if !inRange(len(s.Parts), n.Part) || size > 0 {
 			return fmt.Errorf("there is no part %d, or it has children", n.Part)
 		}
 	case AtLeast, Pool, Quorum, Vote:
@@ -144,13 +144,13 @@ func (s *System) validateNode(node int) error {
 		switch {
 		case w == nil || w.Detect == nil || w.Switch == nil || !w.Succeeds.valid() || w.Succeeds.Q > 0 && w.Else == nil && (n.K > 1 || w.By != ""):
 			return errors.New("how a standby waits, notices, switches and succeeds is not known")
-		case n.K < 0 || n.K > size || !indexes(len(s.Nodes), w.Needs...):
+		case n.K < 0 || n.K > size || !inRange(len(s.Nodes), w.Needs...):
 			return errors.New("more members are active than it has, or its switches need a node that there is not")
 		case s.Stacked(node) && (w.Rate < 1 || n.Loads != nil):
 			return errors.New("stacks that wait are as busy as the active one, and carry their own load")
 		}
 	case Service:
-		if n.Deploys != None && (!indexes(len(s.Deploys), n.Deploys) || s.Deploys[n.Deploys].Service != node) {
+		if n.Deploys != None && (!inRange(len(s.Deploys), n.Deploys) || s.Deploys[n.Deploys].Service != node) {
 			return fmt.Errorf("the deploys %d are not those of this service; None is without any", n.Deploys)
 		}
 	case Series, BFT, Connected:
@@ -160,11 +160,11 @@ func (s *System) validateNode(node int) error {
 	return nil
 }
 
-// node applies the rule of one node to what of says of its children.
+// node applies the rule of one node to the values of its children, which of returns.
 func (e *Evaluation) node(node int, of func(int) value) value {
 	n := &e.st.System.Nodes[node]
 	if e.st.System.Timed(node) && e.st.System.Stacked(node) { // it answers what its active members do
-		if e.groups[node] == WrongAnswer { // two are where one should be
+		if e.groups[node] == WrongAnswer { // split brain
 			return value{Shares: Always(WrongAnswer)}
 		}
 		var active []int
@@ -174,7 +174,7 @@ func (e *Evaluation) node(node int, of func(int) value) value {
 		if active == nil {
 			return value{Shares: Always(NoAnswer)}
 		}
-		return e.all(node, active, of)
+		return e.series(node, active, of)
 	}
 	if e.st.System.Timed(node) {
 		return e.group(node)
@@ -183,11 +183,11 @@ func (e *Evaluation) node(node int, of func(int) value) value {
 	case Leaf:
 		return value{Shares: Always(e.effective[n.Part].Outcome())}
 	case Series, Service:
-		return e.all(node, n.Children, of)
+		return e.series(node, n.Children, of)
 	case AtLeast:
 		return e.atLeast(node, of)
 	case Standby:
-		return e.kept(node, of)
+		return e.settledStandby(node, of)
 	case Else:
 		return e.fallback(node, of)
 	case Mix:
@@ -227,10 +227,9 @@ func (e *Evaluation) fullOf(node int) bool {
 	return e.value(node).Up(0) && !e.overloaded(node)
 }
 
-// coin gives the probabilities of the values of a node's coin, none if its kind has
-// no coin. These are of a group the Outcome, of a mix the child, of a fallback, a
-// cache, a call and a service 1 for covered, for a hit, for one that gets through and
-// for a request that is neither hit by a bad deploy nor shed, of a Tolerant node 1 for one that is spared.
+// coin returns the distribution of a node's coin, or nil if its kind has none. The value of the coin is the Outcome for
+// a group and the child for a mix. Otherwise 1 means: covered by the fallback, a cache hit, a call that gets through, a
+// request that a service neither sheds nor fails by a bad deploy, a request that a Tolerant node spares.
 func (e *Evaluation) coin(node int) []float64 {
 	n := &e.st.System.Nodes[node]
 	switch n.Kind {
@@ -265,12 +264,12 @@ func (e *Evaluation) hasCoin(node int) bool {
 	return slices.ContainsFunc(e.coin(node), func(p float64) bool { return p > 0 && p < 1 })
 }
 
-func (e *Evaluation) all(node int, children []int, of func(int) value) value {
+func (e *Evaluation) series(node int, children []int, of func(int) value) value {
 	total := value{Shares: Always(OK)}
 	for _, child := range children {
 		v := of(child)
-		if coin, shared := common(total.coins, v.coins); shared {
-			return e.condition(node, coin)
+		if coin, shared := firstCommon(total.coins, v.coins); shared {
+			return e.conditionOn(node, coin)
 		}
 		total = value{inSeries(total.Shares, v.Shares), union(total.coins, v.coins)}
 		if total.None == 1 {
@@ -278,7 +277,7 @@ func (e *Evaluation) all(node int, children []int, of func(int) value) value {
 		}
 	}
 	if e.st.System.Nodes[node].Kind == Service {
-		return e.delivered(node, total)
+		return e.afterDeploysAndShedding(node, total)
 	}
 	return total
 }
@@ -292,14 +291,13 @@ func inSeries(a, b Shares) Shares {
 	}
 }
 
-// delivered is what is left of v after the live bad deploys of a service and by
-// its capacity.
-func (e *Evaluation) delivered(node int, v value) value {
+// afterDeploysAndShedding applies the live bad deploys and the capacity of a service to v.
+func (e *Evaluation) afterDeploysAndShedding(node int, v value) value {
 	kept := e.shares(node)
 	if kept.OK == 1 || v.None == 1 {
 		return v
 	}
-	if drawn, ok := e.fixed[node]; ok {
+	if drawn, ok := e.drawnCoins[node]; ok {
 		kept = Shares{OK: float64(drawn), None: float64(1 - drawn)}
 	} else {
 		v.coins = union(v.coins, []int{node})
@@ -317,8 +315,8 @@ func (e *Evaluation) atLeast(node int, of func(int) value) value {
 	var coins []int
 	for seen, child := range n.Children {
 		v := of(child)
-		if coin, shared := common(coins, v.coins); shared {
-			return e.condition(node, coin)
+		if coin, shared := firstCommon(coins, v.coins); shared {
+			return e.conditionOn(node, coin)
 		}
 		coins = union(coins, v.coins)
 		for i := seen; i >= 0; i-- {
@@ -339,10 +337,10 @@ func (e *Evaluation) atLeast(node int, of func(int) value) value {
 	return value{total, coins}
 }
 
-// draw is the probability by which the coin of a node decides: 1 or 0 if it is drawn. One that is open joins
-// the coins, if it matters.
+// draw returns the probability of a node's coin: p, or 0 or 1 if it is drawn already. A coin that is open and matters
+// is added to coins.
 func (e *Evaluation) draw(node int, p Prob, matters bool, coins []int) (Prob, []int) {
-	if drawn, ok := e.fixed[node]; ok {
+	if drawn, ok := e.drawnCoins[node]; ok {
 		return Prob{P: float64(drawn), Q: float64(1 - drawn)}, coins
 	}
 	if matters && p.P > 0 && p.Q > 0 {
@@ -358,8 +356,8 @@ func (e *Evaluation) fallback(node int, of func(int) value) value {
 		return first
 	}
 	second := of(n.Children[1])
-	if coin, shared := common(first.coins, second.coins); shared {
-		return e.condition(node, coin)
+	if coin, shared := firstCommon(first.coins, second.coins); shared {
+		return e.conditionOn(node, coin)
 	}
 	covered, coins := e.draw(node, n.Covers, second.None < 1, union(first.coins, second.coins))
 	rest := second.scaled(first.None * covered.P)
@@ -371,8 +369,8 @@ func (e *Evaluation) fallback(node int, of func(int) value) value {
 func (e *Evaluation) cached(node int, of func(int) value) value {
 	n := &e.st.System.Nodes[node]
 	cache, behind := of(n.Children[0]), of(n.Children[1])
-	if coin, shared := common(cache.coins, behind.coins); shared {
-		return e.condition(node, coin)
+	if coin, shared := firstCommon(cache.coins, behind.coins); shared {
+		return e.conditionOn(node, coin)
 	}
 	hit, coins := e.draw(node, n.Hit, cache.OK > 0 && behind.OK < 1, union(cache.coins, behind.coins))
 	rest := behind.scaled(hit.Q + hit.P*(cache.Wrong+cache.None))
@@ -381,7 +379,7 @@ func (e *Evaluation) cached(node int, of func(int) value) value {
 
 func (e *Evaluation) mix(node int, of func(int) value) value {
 	n := &e.st.System.Nodes[node]
-	if drawn, ok := e.fixed[node]; ok {
+	if drawn, ok := e.drawnCoins[node]; ok {
 		return of(n.Children[drawn])
 	}
 	total, open := value{}, false
@@ -407,7 +405,7 @@ func (e *Evaluation) group(node int) value {
 	if _, certain := shares.Outcome(); certain {
 		return value{Shares: shares}
 	}
-	if drawn, ok := e.fixed[node]; ok {
+	if drawn, ok := e.drawnCoins[node]; ok {
 		return value{Shares: Always(Outcome(drawn))}
 	}
 	return value{shares, []int{node}}
@@ -425,19 +423,19 @@ func (n *Node) Group(t Tally) Shares {
 	case Pool:
 		return n.pool(t)
 	case Quorum:
-		return Always(enough(t.Up+t.Wrong, t.Wrong, n.K))
+		return Always(kOfN(t.Up+t.Wrong, t.Wrong, n.K))
 	case Vote:
 		return Always(n.vote(t))
 	case BFT:
-		return Always(agreement(t))
+		return Always(byzantineAgreement(t))
 	case Connected:
-		return Always(enough(t.Answering(), 0, len(n.Children)))
+		return Always(kOfN(t.Answering(), 0, len(n.Children)))
 	}
 	panic("model: not a group")
 }
 
-// enough is the rule of k of n: nothing tells a wrong answer from a right one.
-func enough(answering, wrong, k int) Outcome {
+// kOfN is the outcome of k of n members that cannot tell a wrong answer from a right one.
+func kOfN(answering, wrong, k int) Outcome {
 	switch {
 	case answering < k:
 		return NoAnswer
@@ -461,7 +459,7 @@ func (n *Node) vote(t Tally) Outcome {
 // masks, floor((n-1)/3) (Lamport, Shostak, Pease 1982).
 func MaxFaulty(n int) int { return (n - 1) / 3 }
 
-func agreement(t Tally) Outcome {
+func byzantineAgreement(t Tally) Outcome {
 	n := t.Members()
 	f := MaxFaulty(n)
 	switch {
@@ -488,15 +486,15 @@ func (n *Node) pool(t Tally) Shares {
 			break
 		}
 	}
-	// The first member met that answers is any of them alike.
-	some := answered(answering, t.Lost, n.Retry)
+	// Every answering member is equally likely to be the one that is reached.
+	some := answerChance(answering, t.Lost, n.Retry)
 	right, wrong := float64(t.Up+t.Stale)/float64(answering), float64(t.Wrong)/float64(answering)
 	return Shares{OK: some * right, Wrong: some * wrong, None: none}
 }
 
-// answered is 1 - P(all of retry+1 members drawn are lost) as a sum of
+// answerChance is 1 - P(all of retry+1 members drawn are lost) as a sum of
 // positive terms: the i-th try is the first that meets one that answers.
-func answered(answering, lost, retry int) float64 {
+func answerChance(answering, lost, retry int) float64 {
 	if lost <= retry {
 		return 1
 	}

@@ -6,13 +6,13 @@ import (
 	"nines/model/dist"
 )
 
-// A Joint is the state of the parts of a Coupled and of what couples them:
+// A Joint is the state of a Coupled with P parts, as a list of words:
 //
 //	[0, P)   the automaton state of each part
-//	[P, 2P)  its turn with its crew: 1 is first, 0 is not waiting
-//	then for each slot of a group: its phase, the member it is about, the candidate
-//	and, where copies are lost by chance, for each part by what its is gone
-//	and, where parts are maintained, what planned says
+//	[P, 2P)  its position in its crew's queue: 1 is first, 0 is not in it
+//	then slotWords for each slot of a group: phase, member, candidate, former member
+//	then, if copies are lost by chance, for each part what has destroyed its copy
+//	then, if parts are maintained, the words that maintenanceIndex describes
 //
 // Equal slices are equal states.
 type Joint []uint16
@@ -26,15 +26,16 @@ type Running struct {
 	Shift *Shift  // that of its Clock
 }
 
-// Start is the state at time 0: everything up, the first member of each group
-// active or leading. Where the network cuts off the first one of a quorum, the
-// first of those that count leads.
+// Start returns the state at time 0: everything is up, and the first member of each group is active or leads. If the
+// network cuts off the first member of a quorum, the first voter leads.
 func (c *Coupled) Start() Joint { return slices.Clone(c.start) }
 
-// StartOn is the state at time 0, but that another member of standby g is active.
+// StartOn returns the state at time 0 with another member of standby g active.
+//
+// Deprecated: the engines always begin with Start.
 func (c *Coupled) StartOn(g, member int) Joint {
 	s := c.Start()
-	c.words(s, c.slotsOf[g][0])[memberWord] = uint16(member)
+	c.slotState(s, c.slotsOf[g][0])[memberWord] = uint16(member)
 	return s
 }
 
@@ -43,15 +44,15 @@ func (c *Coupled) newStart() Joint {
 	if c.Risky {
 		words += len(c.Parts)
 	}
-	if c.planned.first = words; len(c.Maintenances) > 0 {
+	if c.plannedWork.firstWord = words; len(c.Maintenances) > 0 {
 		words += turnWords + len(c.Maintenances)
 	}
 	s := make(Joint, words)
 	for p := range c.slots {
-		c.words(s, p)[memberWord] = uint16(c.slots[p].number)
-		if c.node(p).Over != nil {
-			if counting, _ := c.counting(s, p); len(counting) > 0 {
-				c.words(s, p)[memberWord] = uint16(counting[0])
+		c.slotState(s, p)[memberWord] = uint16(c.slots[p].number)
+		if c.slotNode(p).Over != nil {
+			if counting, _ := c.voters(s, p); len(counting) > 0 {
+				c.slotState(s, p)[memberWord] = uint16(counting[0])
 			}
 		}
 	}
@@ -62,12 +63,11 @@ func (c *Coupled) automaton(i int) *Automaton { return &c.behaviour[c.Parts[i]].
 
 func (c *Coupled) state(s Joint, i int) *State { return &c.automaton(i).States[s[i]] }
 
-// Condition is the effective condition of part i, a local index: that of the
-// domain around it and of its causes before its own.
+// Condition returns the effective condition of part i, a local index; see System.Effective.
 func (c *Coupled) Condition(s Joint, i int) Condition { return c.effective(c.behaviour, s, i) }
 
-// Seen is what the structure sees of part i, a local index. That is its
-// Condition, but for a system as data sees it.
+// Seen returns the condition of part i, a local index, that the structure sees. It differs from Condition only in a
+// DataView.
 func (c *Coupled) Seen(s Joint, i int) Condition {
 	if c.Gone(s, i) != 0 {
 		return Down
@@ -75,7 +75,7 @@ func (c *Coupled) Seen(s Joint, i int) Condition {
 	return c.effective(c.System.Parts, s, i)
 }
 
-// effective is the condition of part i by what the states of the parts are.
+// effective returns the effective condition of part i, according to the automata of parts.
 func (c *Coupled) effective(parts []Part, s Joint, i int) Condition {
 	if at := c.Ties[i].Place; at != None {
 		if d := c.effective(parts, s, at); d == Down || d == Lost {
@@ -91,7 +91,7 @@ func (c *Coupled) effective(parts []Part, s Joint, i int) Condition {
 	return p.Automaton.States[s[i]].Condition
 }
 
-// Conditions lists those of the states of part i, a local index.
+// Conditions lists the condition of each state of part i, a local index.
 func (c *Coupled) Conditions(i int) []Condition {
 	var list []Condition
 	for _, state := range c.automaton(i).States {
@@ -115,20 +115,20 @@ const clocksPerPart = 1 << 16
 func (c *Coupled) Running(s Joint, dst []Running) []Running {
 	dst = dst[:0]
 	for i := range c.Parts {
-		if !c.served(s, i) {
+		if !c.notQueued(s, i) {
 			continue
 		}
 		for k, clock := range c.state(s, i).Clocks {
 			round := c.roundOf(i, clock.To)
 			switch {
 			case s[i] == 0 && round != nil:
-				if c.mayGo(s, i, round) {
+				if c.mayTakeOut(s, i, round) {
 					dst = append(dst, Running{Clock: i*clocksPerPart + k, Law: clock.Law, Speed: 1})
 				}
-			case clock.Starts != Prob{}, c.unstarted(s, i):
-			case clock.Running && !c.struck[i][k] && len(c.Ties[i].Roles) > 0 && !c.isActive(s, i):
+			case clock.Starts != Prob{}, c.failedToStart(s, i):
+			case clock.Running && !c.triggered[i][k] && len(c.Ties[i].Roles) > 0 && !c.isActive(s, i):
 				dst = append(dst, Running{Clock: i*clocksPerPart + k, Law: clock.Law})
-			case s[i] == 0 && !c.struck[i][k], s[i] > 0 && c.inspected(s, i) == nil:
+			case s[i] == 0 && !c.triggered[i][k], s[i] > 0 && c.inspected(s, i) == nil:
 				dst = append(dst, Running{i*clocksPerPart + k, clock.Law, c.speed(s, i), clock.Shift})
 			}
 		}
@@ -148,8 +148,8 @@ func (c *Coupled) Running(s Joint, dst []Running) []Running {
 
 func (c *Coupled) slotClockNumber(p int) int { return len(c.Parts)*clocksPerPart + p }
 
-// Owner is the part, as a local index, the group or the shock whose clock this
-// is; the others are None. The clock of the calendar belongs to none of them.
+// Owner returns the part (a local index), group or shock that a clock belongs to; the other two are None. The
+// calendar's clock belongs to none.
 func (c *Coupled) Owner(clock int) (part, group, shock int) {
 	if clock == c.calendarClockNumber() {
 		return None, None, None
@@ -165,9 +165,8 @@ func (c *Coupled) Owner(clock int) (part, group, shock int) {
 
 func (c *Coupled) strikeClockNumber(k int) int { return c.slotClockNumber(len(c.slots) + k) }
 
-// Cause is Owner of a clock that runs in s, with the failure mode of the part
-// that begins when it rings, or ends if the part is as new then. Shocks count
-// behind the groups.
+// Cause returns the owner of a clock that runs in s. For a part it adds the failure mode that the clock begins or ends.
+// Shocks are numbered after the groups.
 func (c *Coupled) Cause(s Joint, clock int) (part, mode, group int) {
 	part, group, shock := c.Owner(clock)
 	switch {
@@ -183,8 +182,7 @@ func (c *Coupled) Cause(s Joint, clock int) (part, mode, group int) {
 	return part, here.Mode, None
 }
 
-// Rank is the place of a clock among those of the part's state, or of the group; for
-// that of a shock it is 0.
+// Rank returns the position of a clock among those of its part's state or of its group, and 0 for a shock.
 func (c *Coupled) Rank(clock int) int {
 	switch p := clock - c.slotClockNumber(0); {
 	case p < 0:
@@ -195,27 +193,24 @@ func (c *Coupled) Rank(clock int) int {
 	return 0
 }
 
-// Continues says whether a clock that runs in both s and next, the state after
-// it, and has not rung in between is the same one, which goes on: its part is
-// in the same state, its group in the same phase; a shock goes on always. Else
-// it starts anew.
+// Continues reports whether a clock that runs in s and in its successor next, and did not fire, keeps its age. It does
+// if its part is in the same state or its group in the same phase, and always for a shock.
 func (c *Coupled) Continues(s, next Joint, clock int) bool {
 	switch {
 	case clock == c.calendarClockNumber():
-		return s[c.planned.first] == next[c.planned.first]
+		return s[c.plannedWork.firstWord] == next[c.plannedWork.firstWord]
 	case clock >= c.strikeClockNumber(0):
 		return true
 	}
 	if p := clock - c.slotClockNumber(0); p >= 0 {
-		return c.words(s, p)[phaseWord] == c.words(next, p)[phaseWord]
+		return c.slotState(s, p)[phaseWord] == c.slotState(next, p)[phaseWord]
 	}
 	i := clock / clocksPerPart
 	return s[i] == next[i]
 }
 
-// served says whether the clocks of part i run: while it waits for a repairer
-// they have not started.
-func (c *Coupled) served(s Joint, i int) bool {
+// notQueued reports whether the clocks of part i run. They do not start while it waits for a repairer.
+func (c *Coupled) notQueued(s Joint, i int) bool {
 	turn := s[len(c.Parts)+i]
 	return turn == 0 || int(turn) <= c.System.Crews[c.Ties[i].Crew].Size
 }
@@ -225,7 +220,7 @@ func (c *Coupled) speed(s Joint, i int) float64 {
 	if s[i] != 0 || len(c.Ties[i].Roles) == 0 || c.isActive(s, i) {
 		return 1
 	}
-	speed := 0.0 // as it waits where it does so the warmest
+	speed := 0.0 // a shared spare ages at the highest of its speeds
 	for _, r := range c.Ties[i].Roles {
 		n := &c.System.Nodes[c.Groups[r.Group]]
 		if n.Kind == Quorum {
@@ -236,13 +231,12 @@ func (c *Coupled) speed(s Joint, i int) float64 {
 	return speed
 }
 
-// Fire lets a running clock ring and gives each state that may follow, with
-// its probability, but for the copies that are lost by chance, see Risks. The
-// states are visit's to keep.
+// Fire fires a running clock and visits each possible next state with its probability. Copies that are lost by chance
+// are left to Risks and Lose. visit may keep the states.
 func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 	if clock == c.calendarClockNumber() {
 		next := slices.Clone(s)
-		c.due(next)
+		c.fireCalendar(next)
 		visit(1, next)
 		return
 	}
@@ -266,15 +260,14 @@ func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 		c.move(next, i, to)
 		c.react(s, next)
 		if to == 0 && c.roundOf(i, int(s[i])) != nil {
-			c.resume(next, i)
+			c.reinstateFirst(next, i)
 		}
 	}
-	c.maintain(next)
+	c.advanceRounds(next)
 	visit(1, next)
 }
 
-// move takes part i to another state of its automaton, out of its crew's hands
-// and into its queue as need be.
+// move takes part i to another state of its automaton, and updates its crew's queue.
 func (c *Coupled) move(s Joint, i, to int) {
 	turns := s[len(c.Parts) : 2*len(c.Parts)]
 	if turn := turns[i]; turn > 0 {
@@ -297,8 +290,7 @@ func (c *Coupled) move(s Joint, i, to int) {
 	}
 }
 
-// needsCrew says whether part i does in a state of its automaton: a repair does, a
-// restart by itself does not.
+// needsCrew reports whether part i needs a repairer in a state of its automaton. A restart does not.
 func (c *Coupled) needsCrew(i, at int) bool {
 	state := &c.automaton(i).States[at]
 	return state.Condition == Down && len(state.Clocks) > 0 && c.behaviour[c.Parts[i]].Modes[state.Mode].NeedsRepairer()
@@ -318,7 +310,7 @@ func (c *Coupled) Role(s Joint, i int) Role {
 	var role Role
 	for _, r := range c.Ties[i].Roles {
 		for _, p := range c.slotsOf[r.Group] {
-			w, m := c.words(s, p), uint16(r.Member)
+			w, m := c.slotState(s, p), uint16(r.Member)
 			if c.hasActive(w, p) && w[memberWord] == m {
 				role |= Active
 			}
@@ -333,20 +325,19 @@ func (c *Coupled) Role(s Joint, i int) Role {
 	return role
 }
 
-// Swap lets parts i and j of the same group, or of none, change places: state,
-// turn with the crew, role. Members of a quorum are alike to it, so are the two
-// of a standby; of more the order counts.
+// Swap exchanges the states, queue positions and roles of parts i and j, which must be in the same groups. Ordered says
+// whether a group can tell the difference.
 func (c *Coupled) Swap(s Joint, i, j int) {
 	n := len(c.Parts)
 	s[i], s[j] = s[j], s[i]
 	s[n+i], s[n+j] = s[n+j], s[n+i]
 	if c.Risky {
-		x, y := c.gone(s, i), c.gone(s, j)
+		x, y := c.lossWord(s, i), c.lossWord(s, j)
 		*x, *y = *y, *x
 	}
 	for k, r := range c.Ties[i].Roles {
 		for _, p := range c.slotsOf[r.Group] {
-			w, a, b := c.words(s, p), uint16(r.Member), uint16(c.Ties[j].Roles[k].Member)
+			w, a, b := c.slotState(s, p), uint16(r.Member), uint16(c.Ties[j].Roles[k].Member)
 			if c.hasActive(w, p) {
 				w[memberWord] = swapped(w[memberWord], a, b)
 			}
@@ -360,20 +351,20 @@ func (c *Coupled) Swap(s Joint, i, j int) {
 	}
 }
 
-// hasActive says whether the member word of slot p means a member.
+// hasActive reports whether the member word of slot p names a member.
 func (c *Coupled) hasActive(w Joint, p int) bool {
-	return c.node(p).Kind == Standby || w[phaseWord] == led
+	return c.slotNode(p).Kind == Standby || w[phaseWord] == led
 }
 
 func (c *Coupled) hasCandidate(w Joint, p int) bool {
-	return c.node(p).Kind == Standby && holdsCandidate(w)
+	return c.slotNode(p).Kind == Standby && holdsCandidate(w)
 }
 
 func (c *Coupled) hasFormer(w Joint, p int) bool {
-	return c.node(p).Kind == Standby && !holdsMember(w)
+	return c.slotNode(p).Kind == Standby && !holdsMember(w)
 }
 
-// swapped is m when a and b change places.
+// swapped returns m after a and b are exchanged.
 func swapped(m, a, b uint16) uint16 {
 	switch m {
 	case a:
@@ -384,26 +375,24 @@ func swapped(m, a, b uint16) uint16 {
 	return m
 }
 
-// What a failure loses by chance is no function of where the parts are: in a
-// Joint with parts that have Risks a word of each part tells what has lost its
-// copy, one bit for itself and one for each domain around it.
+// The states of the parts do not tell whether a failure has destroyed a copy by chance. So a Joint with Risks has one
+// more word for each part. It has a bit for the part itself and one for each domain around it, set if that one's
+// failure has destroyed the copy.
 
-// Gone tells by what the copy that part i holds is gone by chance; equal numbers
-// mean the same, 0 by nothing.
+// Gone returns the bits of the failures that have destroyed the copy of part i by chance; 0 if none has.
 func (c *Coupled) Gone(s Joint, i int) uint16 {
 	if !c.Risky {
 		return 0
 	}
-	return *c.gone(s, i)
+	return *c.lossWord(s, i)
 }
 
-func (c *Coupled) gone(s Joint, i int) *uint16 {
+func (c *Coupled) lossWord(s Joint, i int) *uint16 {
 	return &s[2*len(c.Parts)+slotWords*len(c.slots)+i]
 }
 
-// bit is what tells in the word of a copy that a part, itself or a domain around
-// it, has lost it.
-func (c *Coupled) bit(copy, part int) uint16 {
+// lossBit returns the bit of a copy's word that stands for a part: the holder itself or a domain around it.
+func (c *Coupled) lossBit(copy, part int) uint16 {
 	bit := uint16(1)
 	for p := c.Parts[copy]; p != c.Parts[part]; p = c.System.Parts[p].Place {
 		bit <<= 1
@@ -411,16 +400,15 @@ func (c *Coupled) bit(copy, part int) uint16 {
 	return bit
 }
 
-// Risks lists the copies that the failures between s and next, the state that
-// follows it, may lose, each by itself. What is recovered by then has its copies
-// again: they are put back in next.
+// Risks lists the copies that the failures between s and its successor next may destroy, each independently. It also
+// restores, in next, the copies of the parts that have recovered.
 func (c *Coupled) Risks(s, next Joint) []Hit {
 	var hits []Hit
 	for i, copies := range c.risks {
 		switch {
 		case next[i] == 0 && s[i] != 0:
 			for _, copy := range copies {
-				*c.gone(next, copy) &^= c.bit(copy, i)
+				*c.lossWord(next, copy) &^= c.lossBit(copy, i)
 			}
 		case next[i] != 0 && s[i] == 0 && len(copies) > 0:
 			hits = append(hits, c.RisksOf(i, c.state(next, i).Mode)...)
@@ -435,16 +423,16 @@ func (c *Coupled) RisksOf(i, mode int) []Hit {
 	chance := c.behaviour[c.Parts[i]].Modes[mode].Loses
 	for _, copy := range c.risks[i] {
 		if chance.P > 0 && chance.Q > 0 {
-			hits = append(hits, Hit{copy, chance, int(c.bit(copy, i))})
+			hits = append(hits, Hit{copy, chance, int(c.lossBit(copy, i))})
 		}
 	}
 	return hits
 }
 
-// Lose gives what may become of s as copies are lost, with its probability. Of
-// those in a group, which are alike, any so many stand for all others.
+// Lose visits each outcome of destroying copies at random, with its probability. The hits of a group are
+// interchangeable, so only their number is told apart.
 func (c *Coupled) Lose(s Joint, groups [][]Hit, visit func(p float64, next Joint)) {
-	choose(groups, func(p float64, lost []Hit) {
+	eachOutcome(groups, func(p float64, lost []Hit) {
 		next := slices.Clone(s)
 		c.lose(next, lost)
 		visit(p, next)
@@ -453,6 +441,6 @@ func (c *Coupled) Lose(s Joint, groups [][]Hit, visit func(p float64, next Joint
 
 func (c *Coupled) lose(s Joint, lost []Hit) {
 	for _, h := range lost {
-		*c.gone(s, h.Part) |= uint16(h.to)
+		*c.lossWord(s, h.Part) |= uint16(h.to)
 	}
 }

@@ -2,12 +2,11 @@ package model
 
 import "math"
 
-// A Load is what one user brings to a node: requests per second, of which the
-// caches before it answer some.
+// A Load is the demand that one user puts on a node, less what the caches in front of it answer.
 type Load struct {
 	Demand float64 // requests per second
 	Fronts []Front // caches that are asked before the node, the outermost first
-	Hours  *Hours  // in which they come, see System.LoadsAt; nil: always
+	Hours  *Hours  // when the requests come, see System.LoadsAt; nil: always
 }
 
 // A Front is a cache that answers a share of the requests while it is ok.
@@ -16,7 +15,7 @@ type Front struct {
 	Hit   Prob
 }
 
-// Caches lists the nodes whose state decides on the load of n, each once.
+// Caches lists, once each, the caches that the load of n depends on.
 func (n *Node) Caches() []int {
 	var caches []int
 	seen := map[int]bool{}
@@ -71,12 +70,11 @@ func (p *Part) Carries() float64 {
 	return p.Capacity
 }
 
-// loadTolerance is the share of a capacity by which a load may be above it
-// through rounding: a third of the requests at each of three is all of them.
+// loadTolerance is the relative amount by which a load may exceed a capacity through rounding, as when three thirds are
+// added up.
 const loadTolerance = 1e-12
 
-// Shed is what is left of s, shares of the requests that load brings each
-// second, where no more can be answered than capacity.
+// Shed returns the shares s after the requests beyond capacity are turned away. load and capacity are per second.
 func (s Shares) Shed(capacity, load float64) Shares {
 	some := s.OK + s.Wrong
 	if load*some <= capacity*(1+loadTolerance) {
@@ -86,20 +84,20 @@ func (s Shares) Shed(capacity, load float64) Shares {
 	return Shares{OK: s.OK * kept, Wrong: s.Wrong * kept, None: s.None + (load*some-capacity)/load}
 }
 
-// shares of a group or service are its own, as far as its capacity reaches.
+// shares returns what a group or service answers by itself, within its capacity.
 func (e *Evaluation) shares(node int) Shares {
-	n, s := &e.st.System.Nodes[node], e.own(node)
+	n, s := &e.st.System.Nodes[node], e.sharesBeforeShedding(node)
 	if n.Loads == nil {
 		return s
 	}
-	// All requests make the load, whatever one of them meets.
-	load := n.Load(func(cache int) Shares { return e.undrawn.value(cache).Shares })
+	// The load is that of all requests, whatever coins this one has drawn.
+	load := n.Load(func(cache int) Shares { return e.base.value(cache).Shares })
 	return s.Shed(e.st.System.Carries(n, e.seen), load)
 }
 
-// own is what a group answers by its members or its state, and a service but
-// for what it needs: the share of requests that no live bad deploy hits.
-func (e *Evaluation) own(node int) Shares {
+// sharesBeforeShedding returns what a group answers by its members or its state. For a service it is the share of
+// requests that no live bad deploy hits.
+func (e *Evaluation) sharesBeforeShedding(node int) Shares {
 	n := &e.st.System.Nodes[node]
 	switch {
 	case e.st.System.Timed(node):
@@ -115,5 +113,5 @@ func (e *Evaluation) own(node int) Shares {
 
 // overloaded says whether a group or service sheds requests.
 func (e *Evaluation) overloaded(node int) bool {
-	return e.st.System.Nodes[node].Loads != nil && e.shares(node) != e.own(node)
+	return e.st.System.Nodes[node].Loads != nil && e.shares(node) != e.sharesBeforeShedding(node)
 }

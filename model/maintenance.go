@@ -8,19 +8,19 @@ import (
 	"nines/model/dist"
 )
 
-// How parts are taken out by the calendar. Both engines follow it.
+// This file has the rules by which the calendar takes parts out. Both engines follow them.
 
-// A Maintenance is planned work that comes round at fixed times: in each round every part of
-// its list is taken out once, in the order of the list. What is out is down by one more part, of the kind PlannedWork,
-// which is among its Causes; so it goes on failing and being repaired meanwhile.
+// A Maintenance is planned work that recurs at fixed times. Each round takes every part of its list out once, in order.
+// A part is taken out by an extra part of the kind PlannedWork among its Causes, so its own failures and repairs go on
+// meanwhile.
 type Maintenance struct {
 	Name      string
 	Every     float64 // s, from round to round
 	First     float64 // s, the first round; at most Every
 	Takes     []int   // parts; None for one that makes no difference, see Extract
-	Slots     []int   // of each its PlannedWork, whose repair is how long it is out; for inspections it never is
-	Together  int     // how many are out at a time
-	Anyway    bool    // also while another of the list is known to be down
+	Slots     []int   // for each of Takes its PlannedWork part, whose repair time is the duration of the work; inspections never use it
+	Together  int     // how many parts are out at a time
+	Anyway    bool    // a part is taken out even while another of the list is known to be down
 	Inspects  bool    // it only looks for hidden failures, takes no time and takes nothing out
 	Announced bool
 	Pos       Pos
@@ -44,11 +44,11 @@ type Due struct {
 	Rounds []int   // places in the list of the maintenances
 }
 
-// MostDues bounds a calendar.
+// MostDues limits the dues of a calendar.
 const MostDues = 1 << 15
 
-// NewCalendar is that of some maintenances. It is false where they have no common period of
-// whole milliseconds in which rounds begin at MostDues moments at most.
+// NewCalendar returns the calendar of some maintenances. ok is false unless they have a common period of whole
+// milliseconds with at most MostDues dues.
 func NewCalendar(all []Maintenance) (c Calendar, ok bool) {
 	const unit = 1e-3 // s
 	units := func(time float64) int64 { return int64(math.Round(time / unit)) }
@@ -86,17 +86,17 @@ func NewCalendar(all []Maintenance) (c Calendar, ok bool) {
 	return c, true
 }
 
-// planned is what a Coupled knows of its maintenances. In a Joint it has the words
+// A maintenanceIndex describes the maintenances of a Coupled. Their words in a Joint are
 //
-//	the moments of the calendar that have been, 0 at the start and from 1 on again in each period
-//	the maintenance that has a round, from 1 on, 0 for none
-//	how many parts have been taken out in that round
-//	for each maintenance its turn among those that wait for their round, 0 for none
-type planned struct {
+//	duesWord    the dues that have passed in this period; 0 only at the start
+//	roundWord   the maintenance whose round is under way, counted from 1; 0: none
+//	takenWord   how many parts that round has taken out so far
+//	turnWords+k the position of maintenance k among those whose rounds are waiting; 0: none
+type maintenanceIndex struct {
 	Calendar
-	slots [][]int // of each maintenance the local indexes of its PlannedWork,
-	takes [][]int // and of what that takes out, None outside of the set
-	first int     // word
+	slots     [][]int // by maintenance: the local indexes of its PlannedWork parts
+	takes     [][]int // by maintenance: the local indexes of the parts that it takes out; None outside the set
+	firstWord int
 }
 
 const (
@@ -116,72 +116,73 @@ func (c *Coupled) indexMaintenances() {
 		for i, slot := range m.Slots {
 			slots, takes = append(slots, c.Local(slot)), append(takes, c.Local(m.Takes[i]))
 			if !m.Inspects {
-				c.struck[c.Local(slot)][0] = true
+				c.triggered[c.Local(slot)][0] = true
 			}
 		}
-		c.Maintenances, c.planned.slots, c.planned.takes = append(c.Maintenances, k), append(c.planned.slots, slots), append(c.planned.takes, takes)
+		c.Maintenances, c.plannedWork.slots, c.plannedWork.takes = append(c.Maintenances, k), append(c.plannedWork.slots, slots), append(c.plannedWork.takes, takes)
 		all = append(all, m)
 	}
 	if all != nil {
-		c.planned.Calendar, _ = NewCalendar(all)
+		c.plannedWork.Calendar, _ = NewCalendar(all)
 	}
 }
 
-// Calendar says when rounds begin; those of a Due are to be given to Begin.
-func (c *Coupled) Calendar() Calendar { return c.planned.Calendar }
+// Calendar returns when rounds fall due. Pass the Rounds of each Due to Begin.
+func (c *Coupled) Calendar() Calendar { return c.plannedWork.Calendar }
 
 func (c *Coupled) maintenance(k int) *Maintenance { return &c.System.Maintenances[c.Maintenances[k]] }
 
-// NextDue is the clock of the calendar in s, and whether there is one. It is not among those
-// of Running, since it belongs to no state of the parts.
+// NextDue returns the clock of the calendar in s, if there is one. Running does not list it, since it belongs to no
+// part.
 func (c *Coupled) NextDue(s Joint) (clock Running, ok bool) {
-	dues := c.planned.Dues
+	dues := c.plannedWork.Dues
 	if len(dues) == 0 {
 		return clock, false
 	}
-	n := int(s[c.planned.first+duesWord])
+	n := int(s[c.plannedWork.firstWord+duesWord])
 	since := 0.0
 	if n > 0 {
 		since = dues[n-1].At
 	}
 	next := dues[n%len(dues)].At
 	if n == len(dues) {
-		next += c.planned.Period
+		next += c.plannedWork.Period
 	}
 	return Running{c.calendarClockNumber(), dist.Fixed{Time: next - since}, 1, nil}, true
 }
 
 func (c *Coupled) calendarClockNumber() int { return c.strikeClockNumber(len(c.strikes)) }
 
-// due lets the clock of the calendar ring in s.
-func (c *Coupled) due(s Joint) {
-	word := &s[c.planned.first+duesWord]
-	n := int(*word) % len(c.planned.Dues)
+// fireCalendar lets the clock of the calendar ring in s.
+func (c *Coupled) fireCalendar(s Joint) {
+	word := &s[c.plannedWork.firstWord+duesWord]
+	n := int(*word) % len(c.plannedWork.Dues)
 	*word = uint16(n + 1)
-	c.Begin(s, c.planned.Dues[n].Rounds)
+	c.Begin(s, c.plannedWork.Dues[n].Rounds)
 }
 
-// StartAt is the state at a time since the start of a period of the calendar, all up, with what is
-// left until the next moment of it.
+// StartAt returns the state with everything up at a time of the calendar's period, and the time left until the next
+// due.
 func (c *Coupled) StartAt(time float64) (s Joint, left float64) {
 	s = c.Start()
-	dues := c.planned.Dues
+	dues := c.plannedWork.Dues
 	n := 0
 	for n < len(dues) && dues[n].At <= time {
 		n++
 	}
-	s[c.planned.first+duesWord] = uint16(n)
+	s[c.plannedWork.firstWord+duesWord] = uint16(n)
 	if n == len(dues) {
-		return s, c.planned.Period + dues[0].At - time
+		return s, c.plannedWork.Period + dues[0].At - time
 	}
 	return s, dues[n].At - time
 }
 
-// PutBack is s with everything in its place that announced work has taken out. A group that was only waiting for that goes on with it.
+// PutBack returns the state with all announced work undone. A group that was only waiting for such a part resumes with
+// it.
 func (c *Coupled) PutBack(out Joint) Joint {
 	s := slices.Clone(out)
 	for k := range c.Maintenances {
-		for _, slot := range c.planned.slots[k] {
+		for _, slot := range c.plannedWork.slots[k] {
 			if c.maintenance(k).Announced {
 				s[slot] = 0
 			}
@@ -200,11 +201,11 @@ func (c *Coupled) PutBack(out Joint) Joint {
 	return s
 }
 
-// refill gives slot p a member that is back in s, if it had none for want of one while that was out.
+// refill gives slot p a member that is back in s, if the slot was vacant in out for lack of one.
 func (c *Coupled) refill(out, s Joint, p int) {
-	w := c.words(s, p)
-	if c.node(p).Kind == Quorum {
-		if counting, _ := c.counting(s, p); w[phaseWord] == noQuorum && len(counting) >= c.node(p).K {
+	w := c.slotState(s, p)
+	if c.slotNode(p).Kind == Quorum {
+		if counting, _ := c.voters(s, p); w[phaseWord] == noQuorum && len(counting) >= c.slotNode(p).K {
 			w[phaseWord], w[memberWord] = led, uint16(counting[0])
 		}
 		return
@@ -213,16 +214,16 @@ func (c *Coupled) refill(out, s Joint, p int) {
 		return
 	}
 	for m := range uint16(len(c.members[c.slots[p].group])) {
-		if c.condition(s, p, m).Answers() && !c.taken(s, p, m) && (!c.condition(out, p, m).Answers() || !c.canSwitch(out, p)) {
+		if c.condition(s, p, m).Answers() && !c.isTaken(s, p, m) && (!c.condition(out, p, m).Answers() || !c.canSwitch(out, p)) {
 			w[phaseWord], w[memberWord], w[candidateWord], w[formerWord] = running, m, 0, 0
 			return
 		}
 	}
 }
 
-// Begin lets rounds fall due in s. One of which a round waits still has no second one.
+// Begin makes rounds fall due in s. A maintenance whose previous round is still waiting does not get a second one.
 func (c *Coupled) Begin(s Joint, rounds []int) {
-	turns := s[c.planned.first+turnWords:][:len(c.Maintenances)]
+	turns := s[c.plannedWork.firstWord+turnWords:][:len(c.Maintenances)]
 	for _, k := range rounds {
 		if c.maintenance(k).Inspects {
 			c.inspect(s, k)
@@ -232,13 +233,13 @@ func (c *Coupled) Begin(s Joint, rounds []int) {
 			turns[k] = slices.Max(turns) + 1
 		}
 	}
-	c.maintain(s)
+	c.advanceRounds(s)
 }
 
-// inspect finds what has failed unnoticed.
+// inspect reveals the hidden failures that maintenance k looks for.
 func (c *Coupled) inspect(s Joint, k int) {
 	old, m := slices.Clone(s), c.maintenance(k)
-	for _, i := range c.planned.takes[k] {
+	for _, i := range c.plannedWork.takes[k] {
 		if found := c.inspected(s, i); found != nil && *found == (Inspection{m.Every, m.First}) {
 			c.move(s, i, c.state(s, i).Clocks[0].To)
 		}
@@ -246,8 +247,7 @@ func (c *Coupled) inspect(s Joint, k int) {
 	c.react(old, s)
 }
 
-// inspected is what will notice the hidden failure of part i, a local index; nil if there is none, or
-// it is noticed in another way.
+// inspected returns the inspection that will find the hidden failure of part i, a local index, or nil.
 func (c *Coupled) inspected(s Joint, i int) *Inspection {
 	if state := c.state(s, i); state.Condition.Hidden() {
 		return c.behaviour[c.Parts[i]].Modes[state.Mode].Inspection
@@ -255,12 +255,12 @@ func (c *Coupled) inspected(s Joint, i int) *Inspection {
 	return nil
 }
 
-// maintain takes out whoever's turn it is in s, as far as that goes at this moment.
-func (c *Coupled) maintain(s Joint) {
+// advanceRounds takes out the parts whose turn has come in s, as far as the rules allow.
+func (c *Coupled) advanceRounds(s Joint) {
 	for len(c.Maintenances) > 0 {
-		round, taken := &s[c.planned.first+roundWord], &s[c.planned.first+takenWord]
+		round, taken := &s[c.plannedWork.firstWord+roundWord], &s[c.plannedWork.firstWord+takenWord]
 		if *round == 0 {
-			turns := s[c.planned.first+turnWords:][:len(c.Maintenances)]
+			turns := s[c.plannedWork.firstWord+turnWords:][:len(c.Maintenances)]
 			k := slices.Index(turns, 1)
 			if k < 0 {
 				return
@@ -271,8 +271,8 @@ func (c *Coupled) maintain(s Joint) {
 			*round, *taken = uint16(k+1), 0
 		}
 		k, next, out := int(*round)-1, int(*taken), 0
-		m, takes := c.maintenance(k), c.planned.takes[k]
-		for _, slot := range c.planned.slots[k] {
+		m, takes := c.maintenance(k), c.plannedWork.takes[k]
+		for _, slot := range c.plannedWork.slots[k] {
 			out += int(s[slot])
 		}
 		switch {
@@ -285,7 +285,7 @@ func (c *Coupled) maintain(s Joint) {
 			return
 		}
 		*taken++
-		c.takeOut(s, c.planned.slots[k][next], 1)
+		c.takeOut(s, c.plannedWork.slots[k][next], 1)
 	}
 }
 
@@ -303,7 +303,7 @@ func (c *Coupled) knownDown(s Joint, i int) bool {
 	})
 }
 
-// roundOf is that of the planned work at random times by which part i comes to a state, nil if it does not.
+// roundOf returns the Round if state to of part i is planned work at random times, and otherwise nil.
 func (c *Coupled) roundOf(i, to int) *Round {
 	if to == 0 {
 		return nil
@@ -315,8 +315,9 @@ func (c *Coupled) roundOf(i, to int) *Round {
 	return nil
 }
 
-// mayGo says whether part i may be taken out in s: few enough others of its list are, and none has failed.
-func (c *Coupled) mayGo(s Joint, i int, round *Round) bool {
+// mayTakeOut reports whether part i may be taken out in s: few enough others of its list are out, and none is known to
+// be down.
+func (c *Coupled) mayTakeOut(s Joint, i int, round *Round) bool {
 	out := 0
 	for k := range c.Parts {
 		if k == i || !slices.ContainsFunc(c.behaviour[c.Parts[k]].Modes, func(m Mode) bool { return m.Round == round }) {
@@ -331,28 +332,29 @@ func (c *Coupled) mayGo(s Joint, i int, round *Round) bool {
 	return out < round.Together
 }
 
-// resume puts the first member of a standby or a quorum in charge again after one of its members was out: a round takes out one after the
-// other, and each time the next one takes over.
-func (c *Coupled) resume(s Joint, i int) {
+// reinstateFirst makes the first member of a group active again after planned work on part i. That is where a real
+// round ends, which takes the members out in order and hands over to the next each time.
+func (c *Coupled) reinstateFirst(s Joint, i int) {
 	for _, r := range c.Ties[i].Roles {
 		for _, p := range c.slotsOf[r.Group] {
-			if w := c.words(s, p); c.inRounds(r.Group) && w[phaseWord] == running && c.condition(s, p, 0) == Up && !c.taken(s, p, 0) {
+			if w := c.slotState(s, p); c.patchedInTurn(r.Group) && w[phaseWord] == running && c.condition(s, p, 0) == Up && !c.isTaken(s, p, 0) {
 				w[memberWord] = 0
 			}
 		}
 	}
 }
 
-// inRounds says whether planned work at random times takes out all members of a group with one active member, or leader.
-func (c *Coupled) inRounds(g int) bool {
+// patchedInTurn reports whether group g has one active member or leader, and planned work at random times takes out all
+// its members.
+func (c *Coupled) patchedInTurn(g int) bool {
 	n := &c.System.Nodes[c.Groups[g]]
 	return (n.Kind == Standby && n.K <= 1 || n.Kind == Quorum && n.Over == nil) && !slices.ContainsFunc(c.members[g], func(m member) bool {
 		return m.part == None || !slices.ContainsFunc(c.behaviour[c.Parts[m.part]].Modes, func(m Mode) bool { return m.Round != nil })
 	})
 }
 
-// rounds lists the parts of each list of planned work that begins at random times.
-func (s *System) rounds() [][]int {
+// randomRounds lists the parts of each Round.
+func (s *System) randomRounds() [][]int {
 	var all [][]int
 	index := map[*Round]int{}
 	for i := range s.Parts {
@@ -370,21 +372,21 @@ func (s *System) rounds() [][]int {
 	return all
 }
 
-// takeOut begins planned work, by which a part comes to a state. Where that takes the active member of a standby, or a leader,
-// another one has taken its place by then, if any can.
+// takeOut begins planned work, which moves a part to state to. If that removes an active member or a leader, another
+// member takes over without an interruption, if one can.
 func (c *Coupled) takeOut(s Joint, part, to int) {
 	old := slices.Clone(s)
 	s[part] = uint16(to)
 	for p := range c.slots {
-		w, n := c.words(s, p), len(c.members[c.slots[p].group])
-		if w[phaseWord] == returning && !c.condition(s, p, w[candidateWord]).Answers() { // not now
+		w, n := c.slotState(s, p), len(c.members[c.slots[p].group])
+		if w[phaseWord] == returning && !c.condition(s, p, w[candidateWord]).Answers() { // the switch back is called off
 			w[phaseWord], w[candidateWord] = running, 0
 		}
 		if w[phaseWord] != running && w[phaseWord] != returning {
 			continue
 		}
-		if c.node(p).Kind == Quorum {
-			if counting, _ := c.counting(s, p); len(counting) >= c.node(p).K && !slices.Contains(counting, int(w[memberWord])) {
+		if c.slotNode(p).Kind == Quorum {
+			if counting, _ := c.voters(s, p); len(counting) >= c.slotNode(p).K && !slices.Contains(counting, int(w[memberWord])) {
 				w[memberWord] = uint16(counting[0])
 			}
 			continue
@@ -394,7 +396,7 @@ func (c *Coupled) takeOut(s Joint, part, to int) {
 			continue
 		}
 		for step := 1; step < n; step++ {
-			if m := uint16((int(active) + step) % n); c.condition(s, p, m).Answers() && !c.taken(s, p, m) {
+			if m := uint16((int(active) + step) % n); c.condition(s, p, m).Answers() && !c.isTaken(s, p, m) {
 				w[phaseWord], w[memberWord], w[candidateWord] = running, m, 0
 				break
 			}
@@ -403,8 +405,8 @@ func (c *Coupled) takeOut(s Joint, part, to int) {
 	c.react(old, s)
 }
 
-// Maintained lists the parts that decide on the rounds of maintenance k: its PlannedWork and,
-// where one that is down holds up the others, what it takes out with all that can take that down.
+// Maintained lists the parts that the rounds of maintenance k depend on: its PlannedWork parts and, if rounds wait for
+// parts that are down, the parts of its list with their domains and causes.
 func (s *System) Maintained(k int) []int {
 	m := &s.Maintenances[k]
 	parts := slices.Clone(m.Slots)
@@ -414,11 +416,11 @@ func (s *System) Maintained(k int) []int {
 	if m.Anyway || len(m.Takes) < 2 {
 		return parts
 	}
-	return append(parts, s.with(m.Takes)...)
+	return append(parts, s.withDomainsAndCauses(m.Takes)...)
 }
 
-// with lists some parts and all that can take them down.
-func (s *System) with(parts []int) (all []int) {
+// withDomainsAndCauses lists some parts and all that can take them down.
+func (s *System) withDomainsAndCauses(parts []int) (all []int) {
 	for _, p := range parts {
 		for ; p != None; p = s.Parts[p].Place {
 			all = append(append(all, p), s.Parts[p].Causes...)
@@ -427,8 +429,8 @@ func (s *System) with(parts []int) (all []int) {
 	return all
 }
 
-// Unannounced is the system without its announced maintenances, s itself if it has none. All measures but
-// Planned are of it: what is lost only because of these counts in no other.
+// Unannounced returns the system without its announced maintenances, or s if it has none. All measures except Planned
+// refer to this system.
 func (s *System) Unannounced() *System {
 	return s.WithoutMaintenances(func(m *Maintenance) bool { return m.Announced })
 }

@@ -45,9 +45,8 @@ const (
 // Deprecated: use Availability.
 var Served = Availability
 
-// measures is the table of the measures, in the order in which they are reported:
-// requirements, tables, JSON, pictures and completions go by it. To add one that
-// follows from another, add its row; the engines work out all others.
+// measures is the table of all measures, in the order of reports. Requirements, tables, JSON, pictures and completions
+// all read it. A measure that follows from another needs only a row here; the engines compute the rest.
 var measures = [...]struct {
 	measure Measure
 	called  string // in a sentence
@@ -56,34 +55,34 @@ var measures = [...]struct {
 	table   Table
 	head    string // of its column there
 
-	of      Measure                        // what it follows from
-	follows func(*Target, float64) float64 // a function that rises or falls all along
+	of      Measure                        // the measure that it follows from
+	follows func(*Target, float64) float64 // how; must be monotone
 }{
 	{Availability, "availability", "1", nearOne | implied, LongRun, "AVAILABILITY", "", nil},
-	{Unavailability, "unavailability", "1", bad | implied | verified, Untold, "", "", nil},
+	{Unavailability, "unavailability", "1", lowerIsBetter | implied | verified, Untold, "", "", nil},
 	{Nines, "nines", "1", implied, LongRun, "NINES", "", nil},
 	{TimeUp, "time up", "1", nearOne | verified, Requests, "TIME UP", "", nil},
-	{WrongShare, "wrong answers", "1", bad | verified, Requests, "WRONG", "", nil},
-	{Degraded, "time degraded", "1", bad | verified, Requests, "DEGRADED", "", nil},
-	{Downtime, "downtime a year", "s/y", bad | implied, LongRun, "DOWN/YEAR", Unavailability, func(t *Target, u float64) float64 { return u * t.Year() }},
-	{Planned, "planned", "s/y", bad | verified, LongRun, "PLANNED/YEAR", "", nil},
-	{Outages, "outages a year", "1/y", bad | verified, LongRun, "OUTAGES/YEAR", "", nil},
-	{CompleteOutages, "complete outages", "1/y", bad, Untold, "", "", nil},
-	{Takeovers, "takeovers", "1/y", bad, Untold, "", "", nil},
+	{WrongShare, "wrong answers", "1", lowerIsBetter | verified, Requests, "WRONG", "", nil},
+	{Degraded, "time degraded", "1", lowerIsBetter | verified, Requests, "DEGRADED", "", nil},
+	{Downtime, "downtime a year", "s/y", lowerIsBetter | implied, LongRun, "DOWN/YEAR", Unavailability, func(t *Target, u float64) float64 { return u * t.Year() }},
+	{Planned, "planned", "s/y", lowerIsBetter | verified, LongRun, "PLANNED/YEAR", "", nil},
+	{Outages, "outages a year", "1/y", lowerIsBetter | verified, LongRun, "OUTAGES/YEAR", "", nil},
+	{CompleteOutages, "complete outages", "1/y", lowerIsBetter, Untold, "", "", nil},
+	{Takeovers, "takeovers", "1/y", lowerIsBetter, Untold, "", "", nil},
 	{MTBF, "mean time between outages", "s", implied, Untold, "", "", nil},
-	{MeanOutage, "mean outage", "s", bad | verified, LongRun, "MEAN OUTAGE", "", nil},
+	{MeanOutage, "mean outage", "s", lowerIsBetter | verified, LongRun, "MEAN OUTAGE", "", nil},
 	{MeanUp, "mean up", "s", implied, Untold, "", "", nil},
 	{MTTF, "mean time to the first outage", "s", verified, FromNew, "MTTF", "", nil},
 	{Reliability, "reliability", "1", nearOne | takesTime | verified, FromNew, "RELIABILITY", "", nil},
 	{PointAvailability, "point availability", "1", nearOne | takesTime | implied | verified, FromNew, "AVAILABLE AT", "", nil},
 	{IntervalAvailability, "interval availability", "1", nearOne | takesTime | implied | verified, FromNew, "AVAILABLE OVER", "", nil},
-	{Failures, "failures", "outages", bad | takesTime | verified, FromNew, "FAILURES", "", nil},
+	{Failures, "failures", "outages", lowerIsBetter | takesTime | verified, FromNew, "FAILURES", "", nil},
 	{Durability, "durability over a year", "1", nearOne | ofData, Data, "DURABILITY/YEAR", "", nil},
-	{DataLoss, "data loss", "1", bad | ofData | implied | verified, Data, "NINES", "", nil},
+	{DataLoss, "data loss", "1", lowerIsBetter | ofData | implied | verified, Data, "NINES", "", nil},
 	{MTTDL, "mean time to data loss", "s", ofData | verified, Data, "MTTDL", "", nil},
-	{RunningCost, "cost a month", "money/mo", bad, Costs, "COST/MONTH", Unavailability, nil},
-	{DowntimeCost, "cost of the downtime a month", "money/mo", bad | implied, Costs, "DOWNTIME COST", Unavailability, nil},
-	{TotalCost, "total cost a month", "money/mo", bad | implied, Costs, "TOTAL COST", Unavailability, nil},
+	{RunningCost, "cost a month", "money/mo", lowerIsBetter, Costs, "COST/MONTH", Unavailability, nil},
+	{DowntimeCost, "cost of the downtime a month", "money/mo", lowerIsBetter | implied, Costs, "DOWNTIME COST", Unavailability, nil},
+	{TotalCost, "total cost a month", "money/mo", lowerIsBetter | implied, Costs, "TOTAL COST", Unavailability, nil},
 }
 
 // A trait of a measure.
@@ -93,16 +92,16 @@ const (
 	nearOne trait = 1 << iota
 	takesTime
 	ofData
-	bad      // the smaller the better
+	lowerIsBetter
 	implied  // what changes it shows in the downtime or in another measure
-	verified // one engine's is held against the other's; of several that say the same, one is
+	verified // the engines are compared on it; of equivalent measures only one has this trait
 )
 
 // A Table is where results show a measure.
 type Table uint8
 
 const (
-	Untold   Table = iota // only where it is asked for
+	Untold   Table = iota // in no table; shown only on request
 	LongRun               // how often and how long a target is down
 	Requests              // what its requests get
 	FromNew               // what it does after a start with everything new
@@ -141,7 +140,7 @@ func (m Measure) Unit() string {
 	return "1"
 }
 
-// Column says in which table m stands, and below which head.
+// Column returns the table that shows m, and the heading of its column.
 func (m Measure) Column() (Table, string) { return measures[m.index()].table, measures[m.index()].head }
 
 // Basis is the measure from which m follows, m itself if the engines work it out.
@@ -152,7 +151,7 @@ func (m Measure) Basis() Measure {
 	return m
 }
 
-// Called is what a sentence calls m.
+// Called returns the name of m in a sentence.
 func (m Measure) Called() string { return measures[m.index()].called }
 
 // TakesTime says whether m is asked at a time T, as reliability(30d).
@@ -162,7 +161,7 @@ func (m Measure) TakesTime() bool { return m.has(takesTime) }
 func (m Measure) OfData() bool { return m.has(ofData) }
 
 // MoreIsBetter says whether m is the better the larger it is.
-func (m Measure) MoreIsBetter() bool { return !m.has(bad) }
+func (m Measure) MoreIsBetter() bool { return !m.has(lowerIsBetter) }
 
 // Implied says whether what changes m shows in the downtime or in another measure.
 func (m Measure) Implied() bool { return m.has(implied) }
@@ -174,7 +173,7 @@ func (m Measure) Verified() bool { return m.has(verified) }
 // complement is what counts.
 func (m Measure) NearOne() bool { return m == Met || m.has(nearOne) }
 
-// Method says how a value was come by.
+// Method says how a value was obtained.
 type Method string
 
 const (
@@ -190,13 +189,13 @@ type Value struct {
 	Method     Method
 	At         float64 // s; measures that take a time only
 	Bounded    bool    // Low and High hold
-	Estimated  bool    // they hold nearly always, and three times as far away always
+	Estimated  bool    // the bounds are an error estimate: they nearly always hold, and always at three times their distance
 	Low, High  float64
-	Complement Estimate // of a measure near 1: 1 - Value and its ends, which have digits that Value lacks
+	Complement Estimate // of a measure near 1: 1 - Value and its bounds, with the digits that Value lacks
 	Confidence float64  // simulated: of the interval
 	Runs       int      // simulated
 	Note       string
-	Range      *Range // where it lies with 90 %, as far as the params are known; nil: not asked for
+	Range      *Range // its 90 % range, given the ranges of the params; nil: not asked for
 }
 
 // A Range has the quantiles of 5 % and of 95 %.
@@ -226,7 +225,7 @@ type Result struct {
 	Sensitivity []Sensitivity // to each param with a range, the largest first; nil if it was not asked for
 }
 
-// An Absence is that measures of a target have no value.
+// An Absence says why some measures of a target have no value.
 type Absence struct {
 	Measures []Measure
 	Why      string // "nothing can take it down"
@@ -235,9 +234,8 @@ type Absence struct {
 	Limit    bool   // a limit was reached before anything was known of the target
 }
 
-// Conclude adds what follows from the values and puts them in the order of
-// Measures. It takes away those that rounding has left no number of, and gives
-// their measures.
+// Conclude adds the measures that follow from the values, and sorts all in the order of Measures. It removes values
+// that have become NaN and returns their measures.
 func (r *Result) Conclude() (lost []Measure) {
 	for _, m := range measures {
 		v, known := r.Find(m.of)
@@ -274,8 +272,8 @@ func (r *Result) Find(m Measure) (Value, bool) {
 	return Value{}, false
 }
 
-// A Sensitivity is what a param with a range does to a target by itself: its unavailability with the
-// param at the lower and at the upper end, and all others as they are written.
+// A Sensitivity is the unavailability of a target with one param at the low and at the high end of its range, and all
+// others as written.
 type Sensitivity struct {
 	Param     Param
 	Low, High float64
@@ -296,7 +294,7 @@ type Distributions struct {
 	Windows      []Windows // one for each length of window that was asked for
 	Outage       *Spread   // how long an outage lasts, s; nil if none was seen
 	FirstFailure *Spread   // the first moment not up, s; nil if there is none
-	Causes       []Cause   // of the outages, that of most first
+	Causes       []Cause   // of the outages, the most frequent first
 }
 
 // Windows are times of the same length that start at a random moment of the
@@ -308,7 +306,7 @@ type Windows struct {
 	Limits   []Limit // the usual targets, then the requirements about windows of this length
 }
 
-// A Limit is what the down time of a window is held against.
+// A Limit is a bound on the down time of a window, with how often it is met.
 type Limit struct {
 	Availability float64      // the target that it comes from; 0 for a requirement
 	Requirement  *Requirement // nil for a target
@@ -316,10 +314,10 @@ type Limit struct {
 	Met, Missed  Estimate     // shares of the windows
 }
 
-// A Spread is the distribution of a number that was seen often.
+// A Spread is the empirical distribution of a simulated quantity.
 type Spread struct {
-	Count     int // how often
-	Cut       int // lives alone: those that were not followed to their end
+	Count     int // observations
+	Cut       int // of lifetimes: observations that were censored
 	Mean      Estimate
 	Quantiles []Quantile // of rising P
 	Curve     []Quantile // more of them, at near equal steps of P, for a picture
@@ -331,11 +329,10 @@ type Quantile struct {
 	Estimate
 }
 
-// An Estimate is a figure with its interval. What is not known of it is
-// infinite.
+// An Estimate is a figure with its interval. Unknown ends are infinite.
 type Estimate struct{ Value, Low, High float64 }
 
-// A Cause is a thing that begins and ends outages.
+// A Cause is a part, deploy stream or group, with its share in beginning and ending outages.
 type Cause struct {
 	Name         string   // of the part, of the service for its deploys, of the group for its takeovers
 	Kind         string   // "component", "domain", "itself", "deploys", "takeover", ..., as of a Cost

@@ -6,12 +6,12 @@ const Month = Year / 12
 // Money says what a system costs, in one currency.
 type Money struct {
 	Currency string   // "EUR"; "" if nobody says
-	Running  float64  // a second, all together
-	Unknown  []string // components of which nobody says what they cost, while it is known of others
-	Priced   bool     // something is known to cost something, or nothing
+	Running  float64  // per second, in total
+	Unknown  []string // components without a price, if others have one
+	Priced   bool     // at least one price is given, even if it is 0
 }
 
-// addMoney adds what follows from prices to the values.
+// addMoney adds the measures of cost.
 func (r *Result) addMoney() {
 	m, rate := r.Target.Money, r.Target.DowntimeCosts*Month*r.Target.Hours.Share()
 	if m == nil {
@@ -51,7 +51,7 @@ func (r *Result) addMoney() {
 	}
 }
 
-// shortList names the first few.
+// shortList joins the first few names.
 func shortList(names []string) string {
 	const few = 3
 	text := ""

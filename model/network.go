@@ -45,15 +45,14 @@ type Link struct {
 	From, To int // indexes of Nodes
 }
 
-// Over says that a node counts only what a network joins: K of its children at
-// least, in one connected piece.
+// Over restricts a node to the children that a network connects: at least K of them must be in one connected component.
 type Over struct {
 	Network int   // index of System.Networks
 	At      []int // the node of the network, an index of its Nodes, that each child is, or is in
 }
 
-// Pieces gives each node of a network the number of the connected piece that it
-// is in, None if it does not work. works says it of a leaf.
+// Pieces returns the connected component of each node of the network, or None for a node that has failed. works reports
+// whether a leaf does.
 func (n *Network) Pieces(works func(leaf int) bool) []int {
 	u := NewDisjointSets(len(n.Nodes))
 	up := make([]bool, len(n.Nodes))
@@ -74,9 +73,8 @@ func (n *Network) Pieces(works func(leaf int) bool) []int {
 	return pieces
 }
 
-// joined lists the children of n, by number, that a network joins with each
-// other: those that count in the piece of the network with most of them, the
-// first of several.
+// joined lists, by position, the counting children of n in the connected component that has the most of them; on a tie,
+// the first such component.
 func (s *System) joined(n *Node, condition func(part int) Condition) []int {
 	net := &s.Networks[n.Over.Network]
 	pieces := net.Pieces(func(leaf int) bool { return condition(s.Nodes[leaf].Part).Answers() })
@@ -101,8 +99,8 @@ func (n *Node) counts(c Condition) bool {
 	return c.Answers() && (n.Kind != Quorum || c != Stale)
 }
 
-// Tally counts the members of a group by their conditions. Of a node over a
-// network only those count that it joins, the others as down.
+// Tally counts the members of a group by their conditions. Over a network, members outside the largest component count
+// as down.
 func (s *System) Tally(n *Node, condition func(part int) Condition) Tally {
 	var t Tally
 	if n.Over == nil {
@@ -119,8 +117,8 @@ func (s *System) Tally(n *Node, condition func(part int) Condition) Tally {
 	return t
 }
 
-// Dependencies are all nodes that must be known before a node: hard, soft, what its switches need, the
-// caches before it, and the network that it is over.
+// Dependencies lists all nodes that must be evaluated before a node: its children, soft dependencies, caches, network,
+// and what its switches need.
 func (s *System) Dependencies(node int) []int {
 	n := &s.Nodes[node]
 	all := n.Children
@@ -136,7 +134,7 @@ func (s *System) Dependencies(node int) []int {
 	return all
 }
 
-// Leaves lists those of the nodes and links.
+// Leaves lists the leaves of the network's nodes and links.
 func (n *Network) Leaves() []int {
 	all := slices.Clone(n.Nodes)
 	for _, l := range n.Links {
@@ -167,10 +165,10 @@ type Quality struct {
 	Error     float64  // of Lasting and Wrong, relative, by quadrature
 }
 
-// MostHeartbeats bounds the time-out of a detector, in heartbeats.
+// MostHeartbeats limits the time-out of a detector, in heartbeats.
 const MostHeartbeats = 1000
 
-// Bounded is the time above which no delay of n is, +Inf without one.
+// Bounded returns the longest possible delay of n, or +Inf.
 func (n *Network) Bounded() float64 {
 	switch {
 	case n.Bound > 0:
@@ -181,11 +179,10 @@ func (n *Network) Bounded() float64 {
 	return n.Delay.SurvivalQuantile(0)
 }
 
-// Judge works out the quality of a detector over n. Over a synchronous network
-// the time-out is not below the bound and there are no mistakes. Over a
-// partially synchronous one it is doubled after each mistake until it is at the
-// bound, so that there are none in the long run. Else it is NFD-S of the source,
-// heartbeats being lost and late independently.
+// Judge computes the quality of a detector over n. Over a synchronous network the time-out is at least the bound, and
+// there are no mistakes. Over a partially synchronous one the time-out doubles after each mistake until it reaches the
+// bound, so there are none in the long run. Otherwise the detector is NFD-S of Chen, Toueg and Aguilera, with
+// independent losses and delays.
 func (d *Detector) Judge(n *Network) Quality {
 	wait := d.Timeout
 	if bound := n.Bounded(); n.Timing == Partial && wait < bound && !math.IsInf(bound, 1) {
@@ -198,14 +195,14 @@ func (d *Detector) Judge(n *Network) Quality {
 	return q
 }
 
-// heartbeats are sent every eta, and late delta after they were sent.
+// heartbeats are sent every eta seconds, and count as missed delta after they were sent.
 type heartbeats struct {
 	eta, delta float64
 	*Network
 }
 
-// Heard is the probability that a heartbeat comes before the one after it is
-// late. Without it everything is always suspected.
+// Heard returns the probability that a heartbeat arrives before the next one is missed. If it is 0, everything is
+// always suspected.
 func (d *Detector) Heard(n *Network) float64 {
 	if n.Delay == nil {
 		return n.Loss.Q
@@ -213,14 +210,14 @@ func (d *Detector) Heard(n *Network) float64 {
 	return n.Loss.Q * n.Delay.CDF(math.Nextafter(d.Timeout+d.Heartbeat, 0))
 }
 
-// mistakes fills in how often and how long there are any: with
+// mistakes fills in the rate and duration of false suspicions. With
 //
 //	p(j, x) = loss + (1 - loss) P(delay > delta + x - j eta)
 //	u(x) = p(0, x) p(1, x) ... p(k, x)    k = ceil(delta / eta)
 //
-// the chance that x after a heartbeat became due neither it nor a later one has
-// come, and p(S) = q(0) u(0) that it is now suspected and was not before, q(0) =
-// Heard, they begin at the rate p(S) / eta and last ∫ u / p(S) over a period.
+// u(x) is the probability that, x after a heartbeat was missed, neither it nor a later one has arrived. A mistake
+// begins at a heartbeat with probability p(S) = Heard u(0). So mistakes begin at the rate p(S) / eta, and last the
+// integral of u over one period divided by p(S).
 func (h heartbeats) mistakes(q *Quality) {
 	d := Detector{Heartbeat: h.eta, Timeout: h.delta}
 	log, heard := h.logU(0), d.Heard(h.Network)
@@ -229,7 +226,7 @@ func (h heartbeats) mistakes(q *Quality) {
 	}
 	relative := func(x float64) float64 { return math.Exp(h.logU(x) - log) }
 	sum, err := dist.Integrate(relative, 0, h.eta, h.breaks())
-	const leastRate = 1e-300 // a second, that is told from never
+	const leastRate = 1e-300 // per second; lower rates count as 0
 	if q.Rate = heard * math.Exp(log) / h.eta; q.Rate < leastRate {
 		q.Rate = 0
 		return
@@ -241,14 +238,14 @@ func (h heartbeats) mistakes(q *Quality) {
 func (h heartbeats) logU(x float64) float64 {
 	sum := 0.0
 	for j := range int(math.Ceil(h.delta/h.eta)) + 1 {
-		sum += h.logMissing(h.delta + x - float64(j)*h.eta)
+		sum += h.logNotArrived(h.delta + x - float64(j)*h.eta)
 	}
 	return sum
 }
 
-// logMissing is the logarithm of the chance that a heartbeat has not come t
+// logNotArrived is the logarithm of the chance that a heartbeat has not come t
 // after it was sent.
-func (h heartbeats) logMissing(t float64) float64 {
+func (h heartbeats) logNotArrived(t float64) float64 {
 	switch {
 	case t < 0:
 		return 0
@@ -263,7 +260,7 @@ func (h heartbeats) logMissing(t float64) float64 {
 	return math.Log1p(-h.Loss.Q * h.Delay.CDF(t))
 }
 
-// breaks are where u is not smooth, or of what scale it is.
+// breaks returns the break points for integrating u over one period.
 func (h heartbeats) breaks() []float64 {
 	ends := []float64{0}
 	if h.Delay != nil {
@@ -278,17 +275,16 @@ func (h heartbeats) breaks() []float64 {
 	return all
 }
 
-// A suspicion is a false one: a standby takes an active member for dead that is
-// up. Several detectors that watch it are mistaken by turns.
+// A suspicion describes how a standby wrongly takes its active member for dead. The mistakes of several detectors add
+// up.
 type suspicion struct {
 	every   dist.Law // between mistakes, while it is active; nil: never
-	lasting dist.Law // both are active from then until the old one steps down
+	lasting dist.Law // of the split brain, until the old member steps down
 }
 
-// suspicions of the members of a standby: by the detector of the group and those of
-// their own failures, each once. Mistakes are taken for a Poisson stream, and the
-// time until two active members are one for exponential, with the mean of
-// Quality.Lasting and a switch.
+// newSuspicions returns the suspicion of each member of a standby, from the group's detector and those of the member's
+// failure modes, each counted once. Mistakes are taken to be a Poisson stream. The split brain after one is
+// exponential, with the mean of Quality.Lasting plus a switch.
 func (c *Coupled) newSuspicions(n *Node) []suspicion {
 	list := make([]suspicion, len(n.Children))
 	for m, child := range n.Children {
@@ -317,10 +313,10 @@ func (s *System) suspicion(names []string, change float64) suspicion {
 	return suspicion{dist.Exponential{MeanTime: 1 / rate}, dist.Exponential{MeanTime: lasting/rate + change}}
 }
 
-// suspicionOf is what may befall the active member of slot p in s, nil where
-// nothing: it does not answer, or no other could take its place.
+// suspicionOf returns the law of the time until the active member of slot p is wrongly suspected. It is nil if the
+// member does not answer, or no other could replace it.
 func (c *Coupled) suspicionOf(s Joint, p int) dist.Law {
-	active := c.words(s, p)[memberWord]
+	active := c.slotState(s, p)[memberWord]
 	every := c.suspicions[c.slots[p].group][active].every
 	if every == nil || !c.condition(s, p, active).Answers() || !c.canSwitch(s, p) {
 		return nil
@@ -333,21 +329,21 @@ func (c *Coupled) suspicionOf(s Joint, p int) dist.Law {
 	return nil
 }
 
-// mistake takes the active member of a slot for dead. One that is fenced off stops;
-// else it goes on while the next one is promoted.
-func (c *Coupled) mistake(s Joint, p int) {
-	w := c.words(s, p)
+// suspectActive replaces the active member of a slot although it is up. If it is fenced it stops; otherwise it goes on
+// beside the next one.
+func (c *Coupled) suspectActive(s Joint, p int) {
+	w := c.slotState(s, p)
 	active := w[memberWord]
-	if c.promote(s, p); !c.node(p).Waiting.Fenced {
-		w[phaseWord], w[memberWord], w[formerWord] = doubled, active, 0
+	if c.promote(s, p); !c.slotNode(p).Waiting.Fenced {
+		w[phaseWord], w[memberWord], w[formerWord] = splitBrain, active, 0
 	}
 }
 
 // Doubled says whether two members of group g are active and answer where one should.
 func (c *Coupled) Doubled(s Joint, g int) bool {
-	return c.node(c.slotsOf[g][0]).Kind == Standby && slices.ContainsFunc(c.slotsOf[g], func(p int) bool {
-		w := c.words(s, p)
-		return w[phaseWord] == doubled && c.condition(s, p, w[memberWord]).Answers() && c.condition(s, p, w[candidateWord]).Answers()
+	return c.slotNode(c.slotsOf[g][0]).Kind == Standby && slices.ContainsFunc(c.slotsOf[g], func(p int) bool {
+		w := c.slotState(s, p)
+		return w[phaseWord] == splitBrain && c.condition(s, p, w[memberWord]).Answers() && c.condition(s, p, w[candidateWord]).Answers()
 	})
 }
 
@@ -359,31 +355,29 @@ func (c *Coupled) Agreement(s Joint, g int) Outcome {
 	return OK
 }
 
-// Mistaken says whether a clock that runs in s is that of a standby which has nothing to do but
-// to be mistaken about an active member.
+// Mistaken reports whether a clock that runs in s is the false suspicion of an active member.
 func (c *Coupled) Mistaken(s Joint, clock int) bool {
 	p := clock - c.slotClockNumber(0)
-	return p >= 0 && p < len(c.slots) && c.node(p).Kind == Standby && c.words(s, p)[phaseWord] == running
+	return p >= 0 && p < len(c.slots) && c.slotNode(p).Kind == Standby && c.slotState(s, p)[phaseWord] == running
 }
 
-// Mistakes are those of group g about its active members, whoever that is: how
-// many begin per second at most, and for how long at most two are active then,
-// in the mean; 0 if the old one is fenced off.
+// Mistakes bounds, over all members of group g, the rate of false suspicions and the mean duration of the split brain
+// after one. The duration is 0 with fencing.
 func (c *Coupled) Mistakes(g int) (rate, lasting float64) {
 	for _, d := range c.suspicions[g] {
 		if d.every == nil {
 			continue
 		}
 		rate = max(rate, float64(len(c.slotsOf[g]))/d.every.Mean())
-		if !c.node(c.slotsOf[g][0]).Waiting.Fenced {
+		if !c.slotNode(c.slotsOf[g][0]).Waiting.Fenced {
 			lasting = max(lasting, d.lasting.Mean())
 		}
 	}
 	return rate, lasting
 }
 
-// Doubted tells how part i, a local index, is taken for dead while it is up, by
-// the laws of when and how long; nil where it never is.
+// Doubted returns the laws of the false suspicions of part i, a local index: for each of its standbys the time between
+// two and their duration, both nil if there are none.
 func (c *Coupled) Doubted(i int) []dist.Law {
 	var laws []dist.Law
 	for _, r := range c.Ties[i].Roles {

@@ -4,20 +4,20 @@ package model
 type Plan struct {
 	Target  Target
 	Allowed float64 // unavailability that the target may have
-	Before  Value   // unavailability as it is
+	Before  Value   // the unavailability without changes
 	After   Value   // with all steps
 	Reached bool
 	Proven  bool          // no fewer of the changes that are known are enough, as long as each only helps
-	Steps   []Step        // the one that saves most first; where the target is out of reach all that help
-	Priced  bool          // prices count: it is the least work, then the least money
-	Cost    float64       // more a month, with all steps
+	Steps   []Step        // the largest saving first; if the target is out of reach, all steps that help
+	Priced  bool          // the plan minimises work first and then money
+	Cost    float64       // the added cost a month of all steps
 	Bought  float64       // the unavailability that all changes with a price leave
-	Breaks  []string      // requirements that hold, and that all changes that reach the target break
+	Breaks  []string      // requirements that hold now, but that every plan which reaches the target breaks
 	Left    []Cost        // out of reach: where the rest of the downtime comes from
-	Open    []Improvement // changes that are left out, since it is not known what they save
+	Open    []Improvement // changes that were left out because their effect is unknown
 }
 
-// Method is the least certain by which the figures before and after were found.
+// Method returns the less certain of the methods of Before and After.
 func (p *Plan) Method() Method {
 	if p.Before.Method == Exact || p.After.Method == Simulated {
 		return p.After.Method
@@ -25,7 +25,7 @@ func (p *Plan) Method() Method {
 	return p.Before.Method
 }
 
-// A Step is one change of a Plan; what it saves and leaves is with the steps before it.
+// A Step is one change of a Plan. Its figures include the steps before it.
 type Step struct {
 	Improvement
 	Needed bool    // without it no other changes are enough
@@ -35,7 +35,7 @@ type Step struct {
 // PaysFrom is what an hour of downtime must cost for a step to pay, NaN for work.
 func (s *Step) PaysFrom() float64 { return s.Cost * Year / Month / (s.Saved / 3600) }
 
-// Edits are those of all steps.
+// Edits returns the edits of all steps, each once.
 func (p *Plan) Edits() []Edit {
 	var all []Edit
 	seen := map[Edit]bool{}
@@ -49,10 +49,10 @@ func (p *Plan) Edits() []Edit {
 	return all
 }
 
-// CountsOutages says whether a measure goes by how often there is an outage, however short it is.
+// CountsOutages reports whether a measure depends on how often outages occur, however short they are.
 func CountsOutages(m Measure) bool { return m == Outages || m == MTTF || m == Reliability }
 
-// Most is what plans go by: the upper bound of a figure where it has one, else its value.
+// Most returns the upper bound of a figure if it has one, and otherwise its value. Plans are based on it.
 func (v Value) Most() float64 {
 	if v.Bounded {
 		return v.High

@@ -7,15 +7,14 @@ import (
 	"nines/model/dist"
 )
 
-// A Shock strikes several parts at one moment. Each part has failure modes of
-// its own for it, which begin in no other way: the law Every of such a mode has
-// the mean time until the shock takes the part there.
+// A Shock strikes several parts at the same moment. Each part has extra failure modes that only the shock triggers; the
+// law Every of such a mode has the mean time until the shock strikes the part.
 type Shock struct {
 	Name    string // the parts, as the file names them
 	Common  bool   // a common cause
 	Share   Prob   // of a common cause: of each part's failures those that are common to all
 	Parts   []int  // each has dynamics; none: it strikes nothing
-	Each    Prob   // that it takes down a part that is up, independently of the others
+	Each    Prob   // the probability that it takes down a part that is up, independently of the others
 	Strikes []Strike
 	Repair  dist.Law // of what a shock that is no common cause has struck; nil: it stays down
 	Pos     Pos
@@ -45,25 +44,24 @@ func (s *Shock) memoryless() bool {
 	})
 }
 
-// strike is a Strike, by local indexes.
+// A strike is a Strike in terms of local indexes.
 type strike struct {
 	shock int // index of Shocks
 	law   dist.Law
 	hits  []Hit
 }
 
-// A Hit is that a strike takes a part from as new to another state, or that a
-// failure loses the copy that a part holds.
+// A Hit is the possible effect of a strike on a new part, or of a failure on a part's copy of the data.
 type Hit struct {
 	Part   int  // local index
 	Chance Prob // that the part is hit
-	to     int
+	to     int  // the state that the part moves to, or the lossBit of the copy
 }
 
 func (c *Coupled) indexShocks() {
-	c.struck = make([][]bool, len(c.Parts))
+	c.triggered = make([][]bool, len(c.Parts))
 	for i := range c.Parts {
-		c.struck[i] = make([]bool, len(c.automaton(i).States[0].Clocks))
+		c.triggered[i] = make([]bool, len(c.automaton(i).States[0].Clocks))
 	}
 	for k := range c.System.Shocks {
 		shock := &c.System.Shocks[k]
@@ -81,15 +79,14 @@ func (c *Coupled) newStrike(shock *Shock, s Strike) strike {
 	k := strike{shock: len(c.Shocks) - 1, law: s.Every}
 	for n, part := range shock.Parts {
 		if i := c.Local(part); i != None {
-			c.struck[i][s.Modes[n]] = true
+			c.triggered[i][s.Modes[n]] = true
 			k.hits = append(k.hits, Hit{i, shock.Each, c.automaton(i).States[0].Clocks[s.Modes[n]].To})
 		}
 	}
 	return k
 }
 
-// ShockOf is the shock that has taken part i, a local index, to where it is in
-// s: an index of Shocks, or None.
+// ShockOf returns the shock that has taken down part i, a local index, in s: an index of Shocks, or None.
 func (c *Coupled) ShockOf(s Joint, i int) int {
 	mode := c.state(s, i).Mode
 	if mode == None || len(c.Shocks) == 0 {
@@ -100,7 +97,7 @@ func (c *Coupled) ShockOf(s Joint, i int) int {
 
 // ShockOf is the shock that takes a part down in that mode, or None.
 func (s *System) ShockOf(part, mode int) int {
-	for k := range s.Shocks { // each of which is too large to copy
+	for k := range s.Shocks { // by index: a Shock is too large to copy
 		if s.Shocks[k].takes(part, mode) {
 			return k
 		}
@@ -125,8 +122,8 @@ func (c *Coupled) StruckBy(i int) []int {
 	return by
 }
 
-// Rivals lists parts that one strike can bring to a crew at the same moment, each
-// set in the order in which the crew takes them; local indexes.
+// Rivals lists the sets of parts, as local indexes, that one strike can hand to a crew at the same moment. Each set is
+// in the order in which the crew takes them.
 func (c *Coupled) Rivals() [][]int {
 	var sets [][]int
 	for k := range c.strikes {
@@ -146,9 +143,8 @@ func (c *Coupled) Rivals() [][]int {
 	return sets
 }
 
-// Hits lists the parts that a clock may take down together in s, if it is that
-// of a strike. A member that waits warm is struck as much more seldom as it
-// fails, one that waits cold never.
+// Hits lists the parts that the clock of a strike may take down in s, and nil for other clocks. A waiting member is
+// struck less often in proportion to its speed, a cold one never.
 func (c *Coupled) Hits(s Joint, clock int) []Hit {
 	k := clock - c.strikeClockNumber(0)
 	if k < 0 {
@@ -166,15 +162,15 @@ func (c *Coupled) Hits(s Joint, clock int) []Hit {
 	return list
 }
 
-// Strike gives what may follow a strike in s with its probability. Of the hits
-// in a group, which are alike, any so many stand for all others.
+// Strike visits each outcome of a strike in s with its probability. The hits of a group are interchangeable, so only
+// their number is told apart.
 func (c *Coupled) Strike(s Joint, groups [][]Hit, visit func(p float64, next Joint)) {
-	choose(groups, func(p float64, taken []Hit) { visit(p, c.takeDown(s, taken)) })
+	eachOutcome(groups, func(p float64, taken []Hit) { visit(p, c.takeDown(s, taken)) })
 }
 
-// choose gives each choice of hits with its probability: the first so many of
-// each group. The list is valid until the next.
-func choose(groups [][]Hit, visit func(p float64, taken []Hit)) {
+// eachOutcome visits every choice of how many hits of each group come true, with its probability. The list of hits is
+// only valid during the call.
+func eachOutcome(groups [][]Hit, visit func(p float64, taken []Hit)) {
 	var taken []Hit
 	var rest func(p float64, groups [][]Hit)
 	rest = func(p float64, groups [][]Hit) {
@@ -207,8 +203,7 @@ func binomial(n int, p Prob) []float64 {
 	return chances
 }
 
-// takeDown is the state after s in which parts are hit at once. A crew takes them
-// in the order of its list.
+// takeDown returns the state after some parts are hit at once in s. A crew takes them in the order of its list.
 func (c *Coupled) takeDown(s Joint, hits []Hit) Joint {
 	next := append(Joint(nil), s...)
 	hits = slices.SortedStableFunc(slices.Values(hits), func(g, h Hit) int { return cmp.Compare(c.Ties[g.Part].Rank, c.Ties[h.Part].Rank) })
@@ -221,24 +216,24 @@ func (c *Coupled) takeDown(s Joint, hits []Hit) Joint {
 	return next
 }
 
-// Draw picks what follows the ring of a clock. Of what is left to chance comes decides
-// whether it comes true. The state is the caller's to keep.
+// Draw fires a clock and samples the next state, which the caller may keep. comes must return true with the probability
+// that it is given.
 func (c *Coupled) Draw(s Joint, clock int, comes func(Prob) bool) (next Joint) {
 	next = c.draw(s, clock, comes)
 	if c.Risky {
-		c.lose(next, drawn(c.Risks(s, next), comes))
+		c.lose(next, sampleHits(c.Risks(s, next), comes))
 	}
 	return next
 }
 
-// drawn are the hits that come true.
-func drawn(hits []Hit, comes func(Prob) bool) []Hit {
+// sampleHits keeps the hits that come true.
+func sampleHits(hits []Hit, comes func(Prob) bool) []Hit {
 	return slices.DeleteFunc(hits, func(h Hit) bool { return h.Chance.Q > 0 && !comes(h.Chance) })
 }
 
 func (c *Coupled) draw(s Joint, clock int, comes func(Prob) bool) (next Joint) {
 	if clock >= c.strikeClockNumber(0) && clock != c.calendarClockNumber() {
-		return c.takeDown(s, drawn(c.Hits(s, clock), comes))
+		return c.takeDown(s, sampleHits(c.Hits(s, clock), comes))
 	}
 	type outcome struct {
 		p    float64
@@ -266,7 +261,7 @@ func (c *Coupled) draw(s Joint, clock int, comes func(Prob) bool) (next Joint) {
 	return first.next
 }
 
-// Without is the shock among fewer parts, all but those for which out holds.
+// Without returns the shock without the parts for which out is true.
 func (s *Shock) Without(out func(part int) bool) Shock {
 	left := *s
 	left.Parts, left.Strikes = nil, make([]Strike, len(s.Strikes))
@@ -275,23 +270,23 @@ func (s *Shock) Without(out func(part int) bool) Shock {
 	}
 	for n, part := range s.Parts {
 		if !out(part) {
-			left.take(s, part, n)
+			left.addPartLike(s, part, n)
 		}
 	}
 	return left
 }
 
-// With is the shock with one more part, which is like another.
+// With returns the shock with one more part, which it strikes as it does the part like.
 func (s *Shock) With(part, like int) Shock {
 	more := s.Without(func(int) bool { return false })
 	if n := slices.Index(s.Parts, like); n >= 0 {
-		more.take(s, part, n)
+		more.addPartLike(s, part, n)
 	}
 	return more
 }
 
-// take adds a part that a shock strikes as another does its n-th.
-func (s *Shock) take(from *Shock, part, n int) {
+// addPartLike adds a part that is struck in the same modes as the n-th part of from.
+func (s *Shock) addPartLike(from *Shock, part, n int) {
 	s.Parts = append(s.Parts, part)
 	for i := range s.Strikes {
 		s.Strikes[i].Modes = append(s.Strikes[i].Modes, from.Strikes[i].Modes[n])

@@ -5,42 +5,42 @@ import (
 	"sync"
 )
 
-// A member of a group: a part, or a stack of them.
+// A member of a group is either a part or a stack.
 type member struct {
-	part   int // local index; None of a stack
-	*stack     // nil of a part
+	part   int // local index; None for a stack
+	*stack     // nil for a part
 }
 
-// A stack is a structure that takes over as a whole, or that a switch needs. What it answers
-// follows from the joint state.
+// A stack is a substructure that takes over as a whole, or that a switch needs. Its outcome follows from the joint
+// state.
 type stack struct {
-	structure *Structure // of what it depends on alone
-	node      int        // there
+	structure *Structure // of the subsystem that it depends on
+	node      int        // its root in that subsystem
 	upAt      float64
-	parts     []int // local indexes, of the parts there; None of those that are always up
-	groups    []int // indexes of Coupled.Groups, of the nodes there; None of those without a state
-	shares    sync.Map
+	parts     []int    // by part of the subsystem: the local index; None for parts that are always up
+	groups    []int    // by node of the subsystem: the index of Coupled.Groups; None for other nodes
+	shares    sync.Map // cache of stackShares
 }
 
 // newStack cuts out of the system what a node depends on.
 func (c *Coupled) newStack(node int) *stack {
 	r := newRelevance(c.System, nil)
 	r.node(node)
-	slices.Sort(r.partsHere)
-	slices.Sort(r.nodesHere)
-	sys := c.System.Extract(r.partsHere, r.nodesHere, []Target{{Node: node}})
+	slices.Sort(r.partList)
+	slices.Sort(r.nodeList)
+	sys := c.System.Extract(r.partList, r.nodeList, []Target{{Node: node}})
 	x := &stack{structure: NewStructure(sys), node: sys.Targets[0].Node, upAt: c.System.Nodes[node].UpAt}
-	for _, p := range r.partsHere {
+	for _, p := range r.partList {
 		x.parts = append(x.parts, c.Local(p))
 	}
-	for _, n := range r.nodesHere {
+	for _, n := range r.nodeList {
 		x.groups = append(x.groups, slices.Index(c.Groups, n))
 	}
 	return x
 }
 
-// known is a state as it seems to those who use a stack: where nobody has noticed a failure all is well.
-func (c *Coupled) known(s Joint, x *stack) Joint {
+// asNoticed returns the state as the users of a stack believe it to be: without hidden failures and split brains.
+func (c *Coupled) asNoticed(s Joint, x *stack) Joint {
 	hidden := func(i int) bool { return i != None && c.state(s, i).Condition.Hidden() }
 	mistaken := func(g int) bool { return g != None && c.Doubled(s, g) }
 	if !slices.ContainsFunc(x.parts, hidden) && !slices.ContainsFunc(x.groups, mistaken) {
@@ -55,7 +55,7 @@ func (c *Coupled) known(s Joint, x *stack) Joint {
 	for _, g := range x.groups {
 		if mistaken(g) {
 			for _, p := range c.slotsOf[g] {
-				if w := c.words(seems, p); w[phaseWord] == doubled {
+				if w := c.slotState(seems, p); w[phaseWord] == splitBrain {
 					w[phaseWord] = running
 				}
 			}
@@ -64,8 +64,8 @@ func (c *Coupled) known(s Joint, x *stack) Joint {
 	return seems
 }
 
-// serving gives the shares of the requests to a stack that are answered in s.
-func (c *Coupled) serving(s Joint, x *stack) Shares {
+// stackShares gives the shares of the requests to a stack that are answered in s.
+func (c *Coupled) stackShares(s Joint, x *stack) Shares {
 	conditions, groups := make([]Condition, len(x.parts)), make([]Outcome, len(x.groups))
 	key := make([]byte, 0, len(x.parts)+len(x.groups))
 	for k, i := range x.parts {
@@ -97,52 +97,52 @@ func (c *Coupled) serving(s Joint, x *stack) Shares {
 		return shares.(Shares)
 	}
 	e := x.structure.Evaluate(Snapshot{Conditions: conditions, Live: make([]int, len(x.structure.System.Deploys)), Groups: groups, Active: active})
-	shares, _ := e.allDelivered().Shares(x.node) // a cycle that does not settle is told by who evaluates the system
+	shares, _ := e.allDelivered().Shares(x.node) // an unsettled cycle is reported when the whole system is evaluated
 	x.shares.Store(string(key), shares)
 	return shares
 }
 
-// condition of a member of the group of slot p, as those who use it see it. A stack is down
-// when it is known to serve less than its `up at`, or nothing where it has none.
+// condition returns the condition of member m of the group of slot p. A stack is down once it is known to be
+// unacceptable, and lost while that is unnoticed.
 func (c *Coupled) condition(s Joint, p int, m uint16) Condition {
 	of := c.members[c.slots[p].group][m]
 	if of.part != None {
 		return c.Condition(s, of.part)
 	}
 	switch {
-	case !c.serving(c.known(s, of.stack), of.stack).keeps(of.upAt):
+	case !c.stackShares(c.asNoticed(s, of.stack), of.stack).isAcceptable(of.upAt):
 		return Down
-	case !c.serving(s, of.stack).keeps(of.upAt):
+	case !c.stackShares(s, of.stack).isAcceptable(of.upAt):
 		return Lost
 	}
 	return Up
 }
 
-// keeps says whether a standby stays with a stack that answers these shares: at least its `up at`,
-// or anything where it has none.
-func (s Shares) keeps(upAt float64) bool {
+// isAcceptable reports whether a standby stays with a stack that answers these shares: at least its `up at` or, if it
+// has none, any request at all.
+func (s Shares) isAcceptable(upAt float64) bool {
 	if upAt > 0 {
 		return s.Up(upAt)
 	}
 	return s.None < 1
 }
 
-// Selects says whether a node is a standby over stacks that may answer a part of the requests. What
-// it answers is then known by the members that are active, and not by a single outcome.
+// Selects reports whether a node is a standby over stacks that may answer only some of the requests. Its state is then
+// the set of active members rather than a single outcome.
 func (s *System) Selects(node int) bool {
-	return s.Timed(node) && s.Stacked(node) && slices.ContainsFunc(s.Nodes[node].Children, func(child int) bool { return !s.certain(child, map[int]bool{}) })
+	return s.Timed(node) && s.Stacked(node) && slices.ContainsFunc(s.Nodes[node].Children, func(child int) bool { return !s.hasSingleOutcome(child, map[int]bool{}) })
 }
 
-// certain says whether all requests to a node get the same outcome, whatever state its parts
+// hasSingleOutcome says whether all requests to a node get the same outcome, whatever state its parts
 // are in.
-func (s *System) certain(node int, seen map[int]bool) bool {
+func (s *System) hasSingleOutcome(node int, seen map[int]bool) bool {
 	if seen[node] {
 		return true
 	}
 	seen[node] = true
 	n := &s.Nodes[node]
 	share := func(p Prob) bool { return p.P > 0 && p.Q > 0 }
-	hides := func(child int) bool { // a failure, from those who share out requests
+	hides := func(child int) bool { // from the load balancer
 		for p := s.Nodes[child].Part; p != None; p = s.Parts[p].Place {
 			if slices.ContainsFunc(s.Parts[p].Automaton.States, func(state State) bool { return state.Condition.Hidden() }) {
 				return true
@@ -155,7 +155,7 @@ func (s *System) certain(node int, seen map[int]bool) bool {
 		n.Kind == Called && share(s.Through(n.Call)), n.Kind == Service && n.Deploys != None, n.Kind == Pool && slices.ContainsFunc(n.Children, hides):
 		return false
 	}
-	return !slices.ContainsFunc(n.Children, func(child int) bool { return !s.certain(child, seen) })
+	return !slices.ContainsFunc(n.Children, func(child int) bool { return !s.hasSingleOutcome(child, seen) })
 }
 
 // Stacked says whether a node is a standby with stacks among its members. It answers what the
@@ -168,10 +168,10 @@ func (s *System) Stacked(node int) bool {
 // HasStacks says whether stacks take over from each other in the set.
 func (c *Coupled) HasStacks() bool { return slices.ContainsFunc(c.Groups, c.System.Stacked) }
 
-// StandbyOf is the standby that a target is, or is only another name for; None for others.
+// StandbyOf returns the standby that a target is or merely wraps, or None.
 func (s *System) StandbyOf(t Target) int {
 	node := t.Node
-	for range s.Nodes { // not for ever where names go in a circle
+	for range s.Nodes { // bounded, in case the wrappers form a cycle
 		n := &s.Nodes[node]
 		if n.Kind == Standby {
 			return node
@@ -184,8 +184,7 @@ func (s *System) StandbyOf(t Target) int {
 	return None
 }
 
-// CouldAnswer says whether enough members of group g answer in s for it to do so, whatever it knows
-// of them.
+// CouldAnswer reports whether enough members of group g answer in s, whether or not the group knows it.
 func (c *Coupled) CouldAnswer(s Joint, g int) bool {
 	n := &c.System.Nodes[c.Groups[g]]
 	if n.Kind == Quorum {
@@ -206,7 +205,7 @@ func (c *Coupled) CouldAnswer(s Joint, g int) bool {
 func (c *Coupled) Active(s Joint, g int) []int {
 	var active []int
 	for _, p := range c.slotsOf[g] {
-		w := c.words(s, p)
+		w := c.slotState(s, p)
 		if !holdsMember(w) {
 			return nil
 		}
@@ -216,10 +215,9 @@ func (c *Coupled) Active(s Joint, g int) []int {
 	return active
 }
 
-// Settled is the system as it is once all takeovers and elections are over: what has a state
-// of its own answers while enough of its members do. A standby that nobody waits in is one
-// over stacks which may answer a part of the requests: it stays with any of them that does.
-// Nodes keep their numbers; new ones come behind them.
+// Settled returns the system as it is once all takeovers and elections are over: a standby or quorum answers while
+// enough of its members do. A standby that Selects stays a Standby, without Waiting, and uses any acceptable stack.
+// Nodes keep their numbers, and new ones are appended.
 func (s *System) Settled() *System {
 	settled := *s
 	settled.Nodes = slices.Clone(s.Nodes)
@@ -229,7 +227,7 @@ func (s *System) Settled() *System {
 		settled.Nodes = append(settled.Nodes, n)
 		return len(settled.Nodes) - 1
 	}
-	waitsIn := map[int]int{} // in how many standbys, by node
+	waitsIn := map[int]int{} // by node: the number of standbys that it is a member of
 	var standbys []int
 	for node := range s.Nodes {
 		if s.Nodes[node].Kind == Standby {
@@ -246,7 +244,7 @@ func (s *System) Settled() *System {
 		if s.Selects(node) {
 			kind = Standby
 		}
-		// Of spares that several standbys share those take the first that are declared first.
+		// Standbys that are declared earlier get the shared spares first.
 		children, need := slices.Clone(n.Children), max(n.K, 1)
 		for _, before := range standbys[:i] {
 			other := &s.Nodes[before]
@@ -261,10 +259,10 @@ func (s *System) Settled() *System {
 				}
 			}
 		}
-		if own := slices.DeleteFunc(slices.Clone(n.Children), shared); need > max(n.K, 1) && len(own) >= max(n.K, 1) { // who needs no spare
+		if own := slices.DeleteFunc(slices.Clone(n.Children), shared); need > max(n.K, 1) && len(own) >= max(n.K, 1) { // it can also do without shared spares
 			children, need = []int{add(AtLeast, need, children...), add(AtLeast, max(n.K, 1), own...)}, 1
 		}
-		if n.Waiting.Needs != nil { // without these whoever is active has to stay, and that may be any member
+		if n.Waiting.Needs != nil { // while no switch is possible the active member must stay up, and that may be any member
 			switches := add(AtLeast, 1, add(Series, 0, n.Waiting.Needs...), add(Series, 0, n.Children...))
 			children, need, kind = []int{add(kind, need, children...), switches}, 2, AtLeast
 		}
@@ -277,12 +275,12 @@ func (s *System) Settled() *System {
 	return &settled
 }
 
-// kept is what a standby of a Settled system answers.
-func (e *Evaluation) kept(node int, of func(int) value) value {
+// settledStandby evaluates a standby of a Settled system.
+func (e *Evaluation) settledStandby(node int, of func(int) value) value {
 	n := &e.st.System.Nodes[node]
-	answering := slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool { return !of(child).keeps(e.st.System.Nodes[child].UpAt) })
+	answering := slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool { return !of(child).isAcceptable(e.st.System.Nodes[child].UpAt) })
 	if len(answering) < n.K {
 		return value{Shares: Always(NoAnswer)}
 	}
-	return e.all(node, answering, of)
+	return e.series(node, answering, of)
 }

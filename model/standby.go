@@ -8,59 +8,58 @@ import (
 	"nines/model/dist"
 )
 
-// How a standby takes over: it notices that an active member has failed, or takes it
-// for dead while it is up, and promotes another one. Both engines follow it.
+// This file has the rules by which a standby takes over: it notices that an active member has failed, or wrongly
+// suspects it, and promotes another. Both engines follow them.
 //
-// A standby has as many slots as active members. Slots compete for the members that wait, also
-// those of several standbys for a spare that they share.
+// A standby has one slot for each active member. Slots compete for the waiting members, also across standbys that share
+// a spare.
 
-// Phases of a slot. The first is also the phase of a quorum that is led.
+// The phases of a slot. running has the same value as led, the phase of a quorum with a leader.
 const (
-	running   = iota // a member is active
-	noticing         // it is known to have failed, the group has not reacted yet
-	pending          // nobody can take its place, or not now; it goes on if it is back
-	switching        // a promotion
-	manual           // a promotion by a person, after one that failed
-	waiting          // a promotion has failed and nobody is left
-	doubled          // the active member was taken for dead, and goes on beside the next one
-	returning        // a planned switch to a member that is preferred; the active one answers until its end
-	missed           // all promotions have failed and no person helps; the member that has failed goes on when it is back
+	running    = iota // a member is active
+	detecting         // the active member is down, and the group has not reacted yet
+	pending           // no member can replace it at present; it resumes if it recovers
+	switching         // a promotion
+	manual            // a promotion by a person, after one that failed
+	waiting           // a promotion has failed and nobody is left
+	splitBrain        // the active member was wrongly suspected, and runs beside its successor
+	returning         // a planned switch back to a preferred member; the active one answers meanwhile
+	abandoned         // all promotions have failed and no person helps; the failed member resumes when it recovers
 )
 
 // A slot of a group is filled by one member at a time: the leader of a quorum, or an active
 // member of a standby.
 type slot struct {
 	group  int
-	number int // among those of the group, and of the member that fills it at time 0
+	number int // within its group; also the member that fills it at time 0
 }
 
-// reactStandby lets a slot answer to what has changed between old and s.
+// reactStandby lets slot p react to the change from old to s.
 func (c *Coupled) reactStandby(old, s Joint, p int) {
-	w := c.words(s, p)
+	w := c.slotState(s, p)
 	switch w[phaseWord] {
-	case running, noticing, pending, missed:
+	case running, detecting, pending, abandoned:
 		switch active := c.condition(s, p, w[memberWord]); {
 		case active.Answers(), active == Lost && w[phaseWord] != running && c.members[c.slots[p].group][w[memberWord]].part == None:
 			w[phaseWord], w[candidateWord] = running, 0
-		case w[phaseWord] < pending && c.found(old, s, c.members[c.slots[p].group][w[memberWord]].part):
+		case w[phaseWord] < pending && c.failureDetected(old, s, c.members[c.slots[p].group][w[memberWord]].part):
 			c.promote(s, p)
 		case active == Down && w[phaseWord] == running:
-			w[phaseWord] = noticing
+			w[phaseWord] = detecting
 		}
 		if w[phaseWord] == running {
 			c.returnTo(s, p)
 		}
-	case doubled:
+	case splitBrain:
 		if !c.condition(s, p, w[memberWord]).Answers() {
 			c.promote(s, p)
 		}
 	}
 }
 
-// found says whether a hidden failure of a part, or of a domain around it, is noticed between
-// old and s. That takes no more of a standby in which it is active. Of a stack that only says
-// how it is.
-func (c *Coupled) found(old, s Joint, part int) bool {
+// failureDetected reports whether a hidden failure of a part, or of a domain around it, is detected between old and s.
+// The standby then needs no detection time of its own. It is false for a stack.
+func (c *Coupled) failureDetected(old, s Joint, part int) bool {
 	for ; part != None; part = c.Ties[part].Place {
 		if c.state(old, part).Condition.Hidden() && c.state(s, part).Condition == Down {
 			return true
@@ -69,17 +68,16 @@ func (c *Coupled) found(old, s Joint, part int) bool {
 	return false
 }
 
-// promote starts to switch to the next member, in cyclic order after the last
-// one, that can take over; without one the slot waits.
+// promote starts a switch to the next eligible member in cyclic order. If there is none, the slot waits.
 func (c *Coupled) promote(s Joint, p int) { c.promoteFrom(s, p, 1) }
 
-// promoteFrom tries first the member that is so many steps after the last one.
+// promoteFrom is promote that starts first steps after the last active member.
 func (c *Coupled) promoteFrom(s Joint, p, first int) {
-	w, n, resumes := c.words(s, p), len(c.members[c.slots[p].group]), c.resumes(c.slots[p].group)
+	w, n, resumes := c.slotState(s, p), len(c.members[c.slots[p].group]), c.resumes(c.slots[p].group)
 	former := w[formerWord]
 	if holdsMember(w) {
 		former = nobody
-		if c.node(p).K <= 1 && (resumes || c.counted[c.slots[p].group]) {
+		if c.slotNode(p).K <= 1 && (resumes || c.countsTakeovers[c.slots[p].group]) {
 			former = w[memberWord]
 		}
 	}
@@ -92,7 +90,7 @@ func (c *Coupled) promoteFrom(s Joint, p, first int) {
 		}
 	}
 	switch phase := w[phaseWord]; {
-	case phase <= noticing && resumes:
+	case phase <= detecting && resumes:
 		w[phaseWord], w[candidateWord] = pending, 0
 	case phase != pending && phase != waiting:
 		w[phaseWord], w[candidateWord], w[formerWord] = waiting, 0, former
@@ -102,44 +100,43 @@ func (c *Coupled) promoteFrom(s Joint, p, first int) {
 	}
 }
 
-// resumes says whether a member of group g that has failed goes on when it is back, as long as no
-// switch has begun. In a plain standby, a primary with its replicas, it has lost its role.
+// resumes reports whether a failed member of group g becomes active again if it recovers before a switch has begun. In
+// a plain standby, a primary with replicas, it has lost its role.
 func (c *Coupled) resumes(g int) bool {
 	n := &c.System.Nodes[c.Groups[g]]
-	return n.K > 1 || n.Waiting.misses() || c.sharing[g] || len(n.Waiting.Needs) > 0 || n.Waiting.Returns || c.starting[g] || c.System.Stacked(c.Groups[g])
+	return n.K > 1 || n.Waiting.canFailUnaided() || c.sharesSpares[g] || len(n.Waiting.Needs) > 0 || n.Waiting.Returns || c.startsOnDemand[g] || c.System.Stacked(c.Groups[g])
 }
 
-// misses says whether a takeover may fail with nobody to help.
-func (w *Waiting) misses() bool { return w.Succeeds.Q > 0 && w.Else == nil }
+// canFailUnaided reports whether a promotion can fail with no manual promotion to follow.
+func (w *Waiting) canFailUnaided() bool { return w.Succeeds.Q > 0 && w.Else == nil }
 
-// miss goes on after such a one: with the next member that has not been tried, or by waiting for the one that has failed.
-func (c *Coupled) miss(s Joint, p int) {
-	w, n := c.words(s, p), uint16(len(c.members[c.slots[p].group]))
+// afterFailedPromotion tries the next member that has not been tried, or else waits for the member that failed.
+func (c *Coupled) afterFailedPromotion(s Joint, p int) {
+	w, n := c.slotState(s, p), uint16(len(c.members[c.slots[p].group]))
 	for m := w[candidateWord]; m != w[formerWord]; {
 		if m = (m + 1) % n; m != w[formerWord] && c.eligible(s, p, m) {
 			w[candidateWord] = m
 			return
 		}
 	}
-	w[phaseWord], w[memberWord], w[candidateWord], w[formerWord] = missed, w[formerWord], 0, 0
+	w[phaseWord], w[memberWord], w[candidateWord], w[formerWord] = abandoned, w[formerWord], 0, 0
 	c.reactStandby(s, s, p)
 }
 
-// returnTo starts a planned switch from a spare to the member that is preferred, if that is up:
-// the first one where the standby says so, and one of its own in the place of a spare that several standbys
-// share, which another may need, or of one that had to start. That goes on as long as it is wanted, so nobody takes
-// a shared spare for it; the first member is its own whoever else may use it.
+// returnTo starts a planned switch to a preferred member, if one is up. A standby with Returns prefers its first
+// member. Every standby prefers one of its own members to a shared spare, which another may need, and to a member that
+// had to start. The latter can keep running, so no shared spare is taken to relieve it, except the slot's first member.
 func (c *Coupled) returnTo(s Joint, p int) {
-	w, members := c.words(s, p), c.members[c.slots[p].group]
-	started := c.starts(p, w[memberWord]) != nil
-	preferred := !started && c.node(p).Waiting.Returns && int(w[memberWord]) != c.slots[p].number
+	w, members := c.slotState(s, p), c.members[c.slots[p].group]
+	started := c.startChance(p, w[memberWord]) != nil
+	preferred := !started && c.slotNode(p).Waiting.Returns && int(w[memberWord]) != c.slots[p].number
 	if !started && !preferred && !c.shared(members[w[memberWord]]) || !c.canSwitch(s, p) {
 		return
 	}
 	for m := range members {
 		switch {
 		case preferred && m != c.slots[p].number,
-			!preferred && c.starts(p, uint16(m)) != nil, // nobody lets one start that may not while another is up
+			!preferred && c.startChance(p, uint16(m)) != nil, // never leave a working member for one that may fail to start
 			!preferred && c.shared(members[m]) && (!started || m != c.slots[p].number):
 			continue
 		}
@@ -150,10 +147,10 @@ func (c *Coupled) returnTo(s Joint, p int) {
 	}
 }
 
-// starts is the probability that a member starts when it is to take over, nil where nothing is
-// known of it but its behaviour over time. It is drawn at each takeover, and what was drawn holds until
-// a member that has not had to start is active again, or until a repair if one is known.
-func (c *Coupled) starts(p int, m uint16) *Prob {
+// startChance returns the probability that a member starts when it is to take over, or nil if it cannot fail on demand.
+// It is drawn at each takeover. A failure to start lasts until its repair or, without one, until a member that did not
+// have to start is active again.
+func (c *Coupled) startChance(p int, m uint16) *Prob {
 	if i := c.members[c.slots[p].group][m].part; i != None {
 		starts, _ := c.startOf(i)
 		return starts
@@ -161,7 +158,7 @@ func (c *Coupled) starts(p int, m uint16) *Prob {
 	return nil
 }
 
-// startOf is that probability of part i, a local index, and the state in which it has not started.
+// startOf returns the startChance of part i, a local index, and the state in which it has failed to start.
 func (c *Coupled) startOf(i int) (starts *Prob, failed int) {
 	p := &c.behaviour[c.Parts[i]]
 	if mode := p.Start(); mode != None {
@@ -170,8 +167,8 @@ func (c *Coupled) startOf(i int) (starts *Prob, failed int) {
 	return p.Static, 1
 }
 
-// unstarted says whether part i has not started, and waits to be tried again.
-func (c *Coupled) unstarted(s Joint, i int) bool {
+// failedToStart reports whether part i has failed to start and waits to be tried again, rather than for a repair.
+func (c *Coupled) failedToStart(s Joint, i int) bool {
 	if s[i] == 0 {
 		return false
 	}
@@ -182,14 +179,14 @@ func (c *Coupled) unstarted(s Joint, i int) bool {
 
 // activate ends a switch of a slot to its candidate.
 func (c *Coupled) activate(s Joint, p int) {
-	w := c.words(s, p)
+	w := c.slotState(s, p)
 	w[phaseWord], w[memberWord], w[candidateWord], w[formerWord] = running, w[candidateWord], 0, 0
-	if !c.starting[c.slots[p].group] || c.starts(p, w[memberWord]) != nil {
+	if !c.startsOnDemand[c.slots[p].group] || c.startChance(p, w[memberWord]) != nil {
 		return
 	}
 	for m, of := range c.members[c.slots[p].group] {
-		if c.starts(p, uint16(m)) != nil && c.unstarted(s, of.part) {
-			s[of.part] = 0 // it is drawn anew
+		if c.startChance(p, uint16(m)) != nil && c.failedToStart(s, of.part) {
+			s[of.part] = 0 // it may be tried again
 		}
 	}
 }
@@ -197,34 +194,34 @@ func (c *Coupled) activate(s Joint, p int) {
 // shared says whether a member waits in several standbys.
 func (c *Coupled) shared(m member) bool { return m.part != None && len(c.Ties[m.part].Roles) > 1 }
 
-// canSwitch says whether all is up that a switch needs.
+// canSwitch reports whether everything that a switch needs is up.
 func (c *Coupled) canSwitch(s Joint, p int) bool {
-	return !slices.ContainsFunc(c.needs[c.slots[p].group], func(x *stack) bool { return !c.serving(s, x).Up(x.upAt) })
+	return !slices.ContainsFunc(c.switchNeeds[c.slots[p].group], func(x *stack) bool { return !c.stackShares(s, x).Up(x.upAt) })
 }
 
-// eligible: not known to be down, and free. A switch that takes no time passes over a
-// member that has failed by something which it does not find, such as a lost domain, or it
-// would be tried again and again at one moment.
+// eligible reports whether member m may be promoted: it is free and not known to be down. An instant switch also skips
+// a member whose failure it cannot detect, such as a lost domain, since it would otherwise try it endlessly at one
+// moment.
 func (c *Coupled) eligible(s Joint, p int, m uint16) bool {
 	condition := c.condition(s, p, m)
-	if condition == Lost && len(c.unnoticed(s, p, m)) == 0 && c.node(p).Waiting.Switch.Mean() == 0 {
+	if condition == Lost && len(c.hiddenFailures(s, p, m)) == 0 && c.slotNode(p).Waiting.Switch.Mean() == 0 {
 		return false
 	}
-	return condition != Down && !c.taken(s, p, m)
+	return condition != Down && !c.isTaken(s, p, m)
 }
 
-// taken says whether another slot has a member, or is promoting it.
-func (c *Coupled) taken(s Joint, p int, m uint16) bool {
-	if !c.competing {
+// isTaken reports whether another slot holds or is promoting member m.
+func (c *Coupled) isTaken(s Joint, p int, m uint16) bool {
+	if !c.slotsCompete {
 		return false
 	}
 	group := c.slots[p].group
 	wanted := c.members[group][m]
 	for q, slot := range c.slots {
-		if q == p || c.node(q).Kind != Standby {
+		if q == p || c.slotNode(q).Kind != Standby {
 			continue
 		}
-		w := c.words(s, q)
+		w := c.slotState(s, q)
 		for _, word := range []int{memberWord, candidateWord} {
 			if word == memberWord && !holdsMember(w) || word == candidateWord && !holdsCandidate(w) {
 				continue
@@ -237,18 +234,18 @@ func (c *Coupled) taken(s Joint, p int, m uint16) bool {
 	return false
 }
 
-// holdsMember says whether a slot of a standby has the member that it is about.
+// holdsMember reports whether the member word of a standby's slot names a member that holds the slot.
 func holdsMember(w Joint) bool {
-	return w[phaseWord] <= pending || w[phaseWord] == doubled || w[phaseWord] >= returning
+	return w[phaseWord] <= pending || w[phaseWord] == splitBrain || w[phaseWord] >= returning
 }
 
-// holdsCandidate says whether the candidate word of a slot of a standby means a member.
+// holdsCandidate reports whether the candidate word of a standby's slot names a member.
 func holdsCandidate(w Joint) bool {
-	return w[phaseWord] >= switching && w[phaseWord] != waiting && w[phaseWord] != missed
+	return w[phaseWord] >= switching && w[phaseWord] != waiting && w[phaseWord] != abandoned
 }
 
-// unnoticed lists the parts of a member that have failed, which whoever tries it finds out.
-func (c *Coupled) unnoticed(s Joint, p int, m uint16) []int {
+// hiddenFailures lists the parts of a member whose hidden failures an attempt to promote it reveals.
+func (c *Coupled) hiddenFailures(s Joint, p int, m uint16) []int {
 	tried := c.members[c.slots[p].group][m]
 	parts := []int{tried.part}
 	if tried.part == None {
@@ -259,42 +256,42 @@ func (c *Coupled) unnoticed(s Joint, p int, m uint16) []int {
 	})
 }
 
-// find makes known what has failed in the candidate of a slot, and says whether it answers.
-func (c *Coupled) find(s Joint, p int) bool {
-	m := c.words(s, p)[candidateWord]
+// probeCandidate reveals the hidden failures of a slot's candidate, and reports whether it answers.
+func (c *Coupled) probeCandidate(s Joint, p int) bool {
+	m := c.slotState(s, p)[candidateWord]
 	if c.members[c.slots[p].group][m].part != None && c.condition(s, p, m).Answers() {
 		return true
 	}
-	for _, i := range c.unnoticed(s, p, m) {
+	for _, i := range c.hiddenFailures(s, p, m) {
 		c.move(s, i, c.state(s, i).Clocks[0].To)
 	}
 	return c.condition(s, p, m).Answers()
 }
 
-// Ordered says whether it matters which member of group g is which, beside what they are.
+// Ordered reports whether the position of a member in group g matters, even among identical members.
 func (c *Coupled) Ordered(g int) bool {
 	n := &c.System.Nodes[c.Groups[g]]
 	if n.Kind == Quorum {
 		return n.Over != nil
 	}
-	return len(n.Children) > 2 || n.K > 1 || n.Waiting.Returns || c.sharing[g] || c.starting[g] || c.inRounds(g)
+	return len(n.Children) > 2 || n.K > 1 || n.Waiting.Returns || c.sharesSpares[g] || c.startsOnDemand[g] || c.patchedInTurn(g)
 }
 
-// AnyTakesOver says whether it makes no difference which of the members of standby g that could
-// takes over, and in which place, where all of them are alike.
+// AnyTakesOver reports whether, if all members of standby g are identical, it is irrelevant which eligible member takes
+// over and in which slot.
 func (c *Coupled) AnyTakesOver(g int) bool {
 	n := &c.System.Nodes[c.Groups[g]]
-	return n.Kind == Standby && n.K > 1 && !n.Waiting.Returns && !c.sharing[g] && !c.Risky && !slices.ContainsFunc(c.members[g], func(m member) bool {
-		return m.part == None || c.hides(m.part) || slices.ContainsFunc(c.automaton(m.part).States, func(s State) bool {
+	return n.Kind == Standby && n.K > 1 && !n.Waiting.Returns && !c.sharesSpares[g] && !c.Risky && !slices.ContainsFunc(c.members[g], func(m member) bool {
+		return m.part == None || c.canFailSilently(m.part) || slices.ContainsFunc(c.automaton(m.part).States, func(s State) bool {
 			ages := slices.ContainsFunc(s.Clocks, func(k Clock) bool { return !dist.Memoryless(k.Law) })
 			return s.Condition.Answers() && (s.Mode != None || ages)
 		})
 	})
 }
 
-// hides says whether part i, a local index, may be down unnoticed: by itself or with a domain
+// canFailSilently says whether part i, a local index, may be down unnoticed: by itself or with a domain
 // around it.
-func (c *Coupled) hides(i int) bool {
+func (c *Coupled) canFailSilently(i int) bool {
 	for ; i != None; i = c.Ties[i].Place {
 		if slices.ContainsFunc(c.automaton(i).States, func(s State) bool { return s.Condition == Lost }) {
 			return true
@@ -303,13 +300,13 @@ func (c *Coupled) hides(i int) bool {
 	return false
 }
 
-// SortSlots puts the slots of group g in order. Swap is told of each exchange of two neighbours,
-// by the number of the first there.
+// SortSlots sorts the slots of group g by their states. It calls swap for each exchange of two neighbours, with the
+// position of the first.
 func (c *Coupled) SortSlots(s Joint, g int, swap func(first int)) {
 	slots := c.slotsOf[g]
 	for i := 1; i < len(slots); i++ {
-		for j := i; j > 0 && slices.Compare(c.words(s, slots[j]), c.words(s, slots[j-1])) < 0; j-- {
-			a, b := c.words(s, slots[j]), c.words(s, slots[j-1])
+		for j := i; j > 0 && slices.Compare(c.slotState(s, slots[j]), c.slotState(s, slots[j-1])) < 0; j-- {
+			a, b := c.slotState(s, slots[j]), c.slotState(s, slots[j-1])
 			for k := range a {
 				a[k], b[k] = b[k], a[k]
 			}
@@ -318,20 +315,19 @@ func (c *Coupled) SortSlots(s Joint, g int, swap func(first int)) {
 	}
 }
 
-// Takeover says whether the ring of a clock between s and next has made another member active
-// in the place of one that has failed, or was taken for dead, and in which group; None if not. Where
-// several are active it may be the same that fills the place again.
-// Only those of groups that are targets are known.
+// Takeover returns the group in which the clock that fired between s and next completed a takeover, or None. A takeover
+// replaces a failed or suspected member by another; with several active members the same one may fill the slot again.
+// The result is only reliable for groups that are targets.
 func (c *Coupled) Takeover(s, next Joint, clock int) int {
 	p := clock - c.slotClockNumber(0)
-	if p < 0 || p >= len(c.slots) || c.node(p).Kind != Standby {
+	if p < 0 || p >= len(c.slots) || c.slotNode(p).Kind != Standby {
 		return None
 	}
-	before, now, another := c.words(s, p), c.words(next, p), false
+	before, now, another := c.slotState(s, p), c.slotState(next, p), false
 	switch before[phaseWord] {
 	case switching, manual:
-		another = holdsMember(now) && (c.node(p).K > 1 || now[memberWord] != before[formerWord])
-	case doubled:
+		another = holdsMember(now) && (c.slotNode(p).K > 1 || now[memberWord] != before[formerWord])
+	case splitBrain:
 		another = now[phaseWord] == running && now[memberWord] != before[memberWord]
 	}
 	if !another {
@@ -340,33 +336,33 @@ func (c *Coupled) Takeover(s, next Joint, clock int) int {
 	return c.slots[p].group
 }
 
-// What follows is of all groups with a state of their own: standbys and quorums that elect.
+// The rest of this file applies to standbys and electing quorums alike.
 
 // Words of a slot in a Joint.
 const (
 	phaseWord     = iota
-	memberWord    // the active or leading member; of a slot that waits without one: behind which members are tried
-	candidateWord // of one that waits for a member that others want too: its turn, from 1
-	formerWord    // while there is none: the member that was active, if that makes a difference
+	memberWord    // the active member or leader; in a waiting slot, the member after which the search goes on
+	candidateWord // the member being promoted; in a waiting slot, its position in the queue for shared members, from 1
+	formerWord    // in a vacant slot, the member that was active, if that matters
 	slotWords
 )
 
 const nobody = math.MaxUint16 // the member before the first
 
-func (c *Coupled) words(s Joint, p int) Joint {
+func (c *Coupled) slotState(s Joint, p int) Joint {
 	at := 2*len(c.Parts) + slotWords*p
 	return s[at : at+slotWords]
 }
 
-// node is that of the group of a slot.
-func (c *Coupled) node(p int) *Node { return &c.System.Nodes[c.Groups[c.slots[p].group]] }
+// slotNode returns the node of the group of slot p.
+func (c *Coupled) slotNode(p int) *Node { return &c.System.Nodes[c.Groups[c.slots[p].group]] }
 
 // isActive says whether part i, a local index, is active in a standby that it is a member of.
 func (c *Coupled) isActive(s Joint, i int) bool {
 	for _, r := range c.Ties[i].Roles {
 		for _, p := range c.slotsOf[r.Group] {
-			w, m := c.words(s, p), uint16(r.Member)
-			if holdsMember(w) && w[memberWord] == m || w[phaseWord] == doubled && w[candidateWord] == m {
+			w, m := c.slotState(s, p), uint16(r.Member)
+			if holdsMember(w) && w[memberWord] == m || w[phaseWord] == splitBrain && w[candidateWord] == m {
 				return true
 			}
 		}
@@ -377,43 +373,43 @@ func (c *Coupled) isActive(s Joint, i int) bool {
 // Outcome of group g in s, for all requests alike.
 func (c *Coupled) Outcome(s Joint, g int) Outcome {
 	p := c.slotsOf[g][0]
-	if c.node(p).Kind == Quorum {
-		if c.words(s, p)[phaseWord] != led {
+	if c.slotNode(p).Kind == Quorum {
+		if c.slotState(s, p)[phaseWord] != led {
 			return NoAnswer
 		}
-		counting, wrong := c.counting(s, p)
-		return enough(len(counting), wrong, c.node(p).K)
+		counting, wrong := c.voters(s, p)
+		return kOfN(len(counting), wrong, c.slotNode(p).K)
 	}
 	outcome := OK
 	if c.Doubled(s, g) {
 		outcome = WrongAnswer
 	}
 	for _, p := range c.slotsOf[g] {
-		w := c.words(s, p)
+		w := c.slotState(s, p)
 		if !holdsMember(w) {
 			return NoAnswer
 		}
-		if w[phaseWord] == doubled {
+		if w[phaseWord] == splitBrain {
 			continue
 		}
 		answers := c.condition(s, p, w[memberWord]).Outcome()
 		if x := c.members[g][w[memberWord]].stack; x != nil {
-			answers, _ = c.serving(s, x).Outcome()
+			answers, _ = c.stackShares(s, x).Outcome()
 		}
 		outcome = min(outcome, answers)
 	}
 	return outcome
 }
 
-// Busy says whether a group takes over or elects, has nobody to do so with, or
-// has two active members.
+// Busy reports whether a group is in any phase but normal operation: taking over, electing, waiting for a member, or in
+// a split brain.
 func (c *Coupled) Busy(s Joint, g int) bool {
-	return slices.ContainsFunc(c.slotsOf[g], func(p int) bool { return c.words(s, p)[phaseWord] != running })
+	return slices.ContainsFunc(c.slotsOf[g], func(p int) bool { return c.slotState(s, p)[phaseWord] != running })
 }
 
-// slotClock is the clock of the phase of a slot, nil if it has none, and whether it is held.
+// slotClock returns the law of the current phase of a slot, or nil, and whether its clock is paused.
 func (c *Coupled) slotClock(s Joint, p int) (law dist.Law, held bool) {
-	n, phase := c.node(p), c.words(s, p)[phaseWord]
+	n, phase := c.slotNode(p), c.slotState(s, p)[phaseWord]
 	if n.Kind == Quorum {
 		if phase == electing {
 			return n.Elect, false
@@ -423,9 +419,9 @@ func (c *Coupled) slotClock(s Joint, p int) (law dist.Law, held bool) {
 	switch phase {
 	case running:
 		return c.suspicionOf(s, p), false
-	case doubled:
-		return c.suspicions[c.slots[p].group][c.words(s, p)[memberWord]].lasting, false
-	case noticing:
+	case splitBrain:
+		return c.suspicions[c.slots[p].group][c.slotState(s, p)[memberWord]].lasting, false
+	case detecting:
 		return n.Waiting.Detect, false
 	case switching, returning:
 		return n.Waiting.Switch, !c.canSwitch(s, p)
@@ -435,35 +431,35 @@ func (c *Coupled) slotClock(s Joint, p int) (law dist.Law, held bool) {
 	return nil, false
 }
 
-// react lets the groups answer to what has changed in s: those below others first, and
-// slots that wait for a member in the order in which they came to.
+// react lets all groups react to the change from old to s: inner groups first, then the waiting slots in the order in
+// which they began to wait.
 func (c *Coupled) react(old, s Joint) {
 	var waits []int
 	for p := range c.slots {
-		if c.node(p).Kind == Quorum {
+		if c.slotNode(p).Kind == Quorum {
 			c.reactQuorum(s, p)
 			continue
 		}
 		c.reactStandby(old, s, p)
-		if phase := c.words(s, p)[phaseWord]; phase == pending || phase == waiting {
+		if phase := c.slotState(s, p)[phaseWord]; phase == pending || phase == waiting {
 			waits = append(waits, p)
 		}
 	}
-	if !c.competing || c.final {
+	if !c.slotsCompete || c.nothingRecovers {
 		for _, p := range waits {
-			w := c.words(s, p)
-			if c.promote(s, p); c.final && w[phaseWord] != switching { // whoever was active, and since when, makes no difference any more
+			w := c.slotState(s, p)
+			if c.promote(s, p); c.nothingRecovers && w[phaseWord] != switching { // who was active no longer matters, so forget it to save states
 				w[phaseWord], w[memberWord], w[candidateWord], w[formerWord] = waiting, nobody, 0, nobody
 			}
 		}
 		return
 	}
-	slices.SortStableFunc(waits, func(p, q int) int { // one that has no turn yet is the last
-		return cmp.Compare(c.words(s, p)[candidateWord]-1, c.words(s, q)[candidateWord]-1)
+	slices.SortStableFunc(waits, func(p, q int) int { // a slot with position 0 wraps round and comes last
+		return cmp.Compare(c.slotState(s, p)[candidateWord]-1, c.slotState(s, q)[candidateWord]-1)
 	})
 	turn := uint16(0)
 	for _, p := range waits {
-		w := c.words(s, p)
+		w := c.slotState(s, p)
 		if c.promote(s, p); w[phaseWord] != switching {
 			turn++
 			w[candidateWord] = turn
@@ -473,53 +469,53 @@ func (c *Coupled) react(old, s Joint) {
 
 // fireSlot ends the phase of slot p in s, which it may change.
 func (c *Coupled) fireSlot(s Joint, p int, visit func(chance float64, next Joint)) {
-	if c.linked { // what becomes of one group matters to others
+	if c.groupsLinked { // what becomes of one group matters to others
 		leave, old := visit, slices.Clone(s)
 		visit = func(chance float64, next Joint) {
 			c.react(old, next)
 			leave(chance, next)
 		}
 	}
-	if c.node(p).Kind == Quorum {
-		c.elected(s, p, visit)
+	if c.slotNode(p).Kind == Quorum {
+		c.fireElection(s, p, visit)
 		return
 	}
-	w, how, chance := c.words(s, p), c.node(p).Waiting, 1.0
+	w, how, chance := c.slotState(s, p), c.slotNode(p).Waiting, 1.0
 	switch phase := w[phaseWord]; phase {
 	case running:
-		c.mistake(s, p)
-	case noticing:
+		c.suspectActive(s, p)
+	case detecting:
 		c.promote(s, p)
-	case doubled: // the old one steps down, unless the new one is found to have failed
-		if c.find(s, p) {
+	case splitBrain: // the old one steps down, unless the new one is found to have failed
+		if c.probeCandidate(s, p) {
 			w[memberWord] = w[candidateWord]
 		}
 		w[phaseWord], w[candidateWord] = running, 0
 	case returning:
-		if !c.find(s, p) { // the requests have gone there, and have to come back to who answered them
+		if !c.probeCandidate(s, p) { // the requests have moved already, and must be switched back
 			c.promoteFrom(s, p, 0)
 			break
 		}
 		c.activate(s, p)
 	default:
-		if !c.find(s, p) {
+		if !c.probeCandidate(s, p) {
 			w[memberWord] = w[candidateWord]
 			c.promote(s, p)
 			break
 		}
 		if phase == switching && how.Succeeds.Q > 0 {
 			failed := slices.Clone(s)
-			if how.misses() {
-				c.miss(failed, p)
+			if how.canFailUnaided() {
+				c.afterFailedPromotion(failed, p)
 			} else {
-				c.words(failed, p)[phaseWord] = manual
+				c.slotState(failed, p)[phaseWord] = manual
 			}
 			visit(how.Succeeds.Q, failed)
 			chance = how.Succeeds.P
 		}
-		if start := c.starts(p, w[candidateWord]); start != nil && start.Q > 0 && w[candidateWord] != w[formerWord] && chance > 0 {
+		if start := c.startChance(p, w[candidateWord]); start != nil && start.Q > 0 && w[candidateWord] != w[formerWord] && chance > 0 {
 			failed := slices.Clone(s)
-			at := c.words(failed, p)
+			at := c.slotState(failed, p)
 			at[memberWord] = at[candidateWord]
 			part := c.members[c.slots[p].group][at[memberWord]].part
 			_, state := c.startOf(part)

@@ -6,18 +6,16 @@ import (
 	"nines/model/dist"
 )
 
-// A Store is data that several parts hold: copies of it, or fragments of which
-// any K are enough. A part loses what it holds by a failure that loses data, its
-// own or that of a domain around it, and has it again when that is recovered
-// from. The data is lost at the first moment when fewer than K hold it.
+// A Store is data that several parts hold, as copies or as fragments of which any K are enough. A part loses its copy
+// by a destructive failure of its own or of a domain around it, and has it again after the recovery. The data is lost
+// as soon as fewer than K parts hold it.
 type Store struct {
 	Node  int   // the series of reading and writing it
 	Parts []int // that hold it
 	K     int
 }
 
-// StoreOf is the store that a target is, nil for all others, reading and writing
-// among them.
+// StoreOf returns the store that a target stands for, or nil. The targets for reading and writing have none.
 func (s *System) StoreOf(t Target) *Store {
 	i := slices.IndexFunc(s.Stores, func(st Store) bool { return st.Node == t.Node })
 	if i < 0 {
@@ -26,20 +24,18 @@ func (s *System) StoreOf(t Target) *Store {
 	return &s.Stores[i]
 }
 
-// DataView is s as the data of a store sees it: a part that holds it, or is
-// around one that does, is up until it loses the data and down until it is as
-// new again; how it fails and is repaired stays what it is. The one target
-// is up as long as the data is there, so that its mttf is the mean time to data
-// loss.
+// DataView returns the system whose only target is up as long as the data of a store exists, so that its mttf is the
+// mean time to data loss. In it a holder, or a domain around one, is down from a destructive failure until it is new
+// again. How parts fail and are repaired is unchanged; see System.Behaviour.
 func (s *System) DataView(st *Store) *System {
 	h := *s
 	h.Behaviour, h.Parts = slices.Clone(s.Parts), slices.Clone(s.Parts)
 	for _, i := range s.holders(st) {
 		p := &h.Behaviour[i]
 		if s.separateLosses(p, i) {
-			p.Risks = s.inside(i, st.Parts)
+			p.Risks = s.partsInside(i, st.Parts)
 		}
-		h.Parts[i] = p.holding()
+		h.Parts[i] = p.asDataHolder()
 	}
 	leaves := s.Nodes[s.Nodes[st.Node].Children[0]].Children
 	h.Nodes = append(slices.Clip(s.Nodes), Node{Kind: AtLeast, Children: leaves, K: st.K, Part: None, Deploys: None})
@@ -49,8 +45,8 @@ func (s *System) DataView(st *Store) *System {
 	return &h
 }
 
-// inside lists those of some parts that a part is or holds.
-func (s *System) inside(part int, of []int) []int {
+// partsInside lists the parts of a list that are the given part or lie inside it.
+func (s *System) partsInside(part int, of []int) []int {
 	return slices.DeleteFunc(slices.Clone(of), func(p int) bool {
 		for p != None && p != part {
 			p = s.Parts[p].Place
@@ -78,9 +74,8 @@ func (s *System) Loses(st *Store) bool {
 	})
 }
 
-// separateLosses makes of each failure of a copy that loses data now and then, and comes
-// at a constant rate, two: one that does, one that does not. Others are left as
-// they are; it says whether there are any.
+// separateLosses splits each exponential failure mode of a holder that sometimes destroys data into one that always
+// does and one that never does. It reports whether modes remain that could not be split.
 func (s *System) separateLosses(p *Part, index int) (left bool) {
 	p.Modes = slices.Clone(p.Modes)
 	for i := range p.Modes {
@@ -104,9 +99,9 @@ func (s *System) separateLosses(p *Part, index int) (left bool) {
 	return left
 }
 
-// holding is the part as the data that it holds sees it. Causes, and failures of
-// which nothing but their probability is known, lose none.
-func (p Part) holding() Part {
+// asDataHolder returns the part with its conditions redefined: down while its copy is certainly destroyed. Causes and
+// static failures destroy nothing.
+func (p Part) asDataHolder() Part {
 	p.Causes = nil
 	if p.Static != nil {
 		p.Static, p.Automaton = nil, NewAutomaton(nil)

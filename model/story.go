@@ -6,22 +6,22 @@ import (
 	"strings"
 )
 
-// A Story is what happened in one run from as-new, in order of time.
+// A Story is what happened in one simulated run from new, in order of time.
 type Story struct {
 	Run        int     // its number, from 0
-	Runs       int     // among so many, of which it is the worst; 1: it is just one
+	Runs       int     // it is the worst of so many runs
 	Length     float64 // s
 	Happenings []Happening
 	Sums       []StorySum // of the targets
 }
 
-// A Happening is something that one thing does.
+// A Happening is one event of a part, group or service.
 type Happening struct {
 	Time     float64 // s
 	Name     string  // of the thing
 	Kind     string  // of the thing, as of a Cause
 	What     string  // what it does: "stops", "is repaired"
-	Incident bool    // while it is away requests to a target that depends on it fail
+	Incident bool    // requests to some target fail while this lasts
 	Effects  []Effect
 }
 
@@ -30,10 +30,10 @@ type Effect struct {
 	Target  string
 	Failing float64 // share of its requests that fail from then on, but for lost messages
 	Begins  bool    // an outage begins
-	Ended   float64 // s that the outage lasted that ends, 0 if none does
+	Ended   float64 // s; the length of the outage that ends, or 0
 }
 
-// A StorySum is what a run was for a target.
+// A StorySum sums up a run for one target.
 type StorySum struct {
 	Target   Target
 	Outages  int
@@ -80,11 +80,11 @@ func (p *Part) Tell(from, to int) string {
 func (c *Coupled) Tell(old, s Joint, g int) string {
 	var told []string
 	for _, p := range c.slotsOf[g] {
-		before, now := c.words(old, p), c.words(s, p)
-		if slices.Equal(before, now) || before[phaseWord] == now[phaseWord] && !holdsMember(now) && !holdsCandidate(now) && c.node(p).Kind == Standby {
+		before, now := c.slotState(old, p), c.slotState(s, p)
+		if slices.Equal(before, now) || before[phaseWord] == now[phaseWord] && !holdsMember(now) && !holdsCandidate(now) && c.slotNode(p).Kind == Standby {
 			continue
 		}
-		if c.node(p).Kind == Quorum {
+		if c.slotNode(p).Kind == Quorum {
 			return c.tellQuorum(before, now, g)
 		}
 		told = append(told, c.tellSlot(old, s, p))
@@ -93,7 +93,7 @@ func (c *Coupled) Tell(old, s Joint, g int) string {
 }
 
 func (c *Coupled) tellSlot(old, s Joint, p int) string {
-	before, now, g := c.words(old, p), c.words(s, p), c.slots[p].group
+	before, now, g := c.slotState(old, p), c.slotState(s, p), c.slots[p].group
 	last, next := "", ""
 	if holdsMember(before) {
 		last = c.memberName(g, before[memberWord])
@@ -104,24 +104,24 @@ func (c *Coupled) tellSlot(old, s Joint, p int) string {
 	switch now[phaseWord] {
 	case running:
 		switch {
-		case before[phaseWord] == doubled && now[memberWord] == before[memberWord]:
+		case before[phaseWord] == splitBrain && now[memberWord] == before[memberWord]:
 			return fmt.Sprintf("finds %s failed and stays with %s", c.memberName(g, before[candidateWord]), last)
-		case before[phaseWord] == noticing:
+		case before[phaseWord] == detecting:
 			return fmt.Sprintf("has %s back before it noticed", last)
 		case before[phaseWord] == pending:
 			return fmt.Sprintf("has %s back", last)
 		}
 		return "runs on " + c.memberName(g, now[memberWord])
-	case noticing:
+	case detecting:
 		return "loses " + last
 	case manual:
 		return fmt.Sprintf("cannot promote %s, a person is called", next)
 	case pending, waiting:
-		if c.node(p).Waiting.Needs == nil {
+		if c.slotNode(p).Waiting.Needs == nil {
 			return "has no member left and waits for a repair"
 		}
 		return "can promote no member now and waits"
-	case doubled:
+	case splitBrain:
 		return fmt.Sprintf("takes %s for dead and promotes %s beside it", last, next)
 	case returning:
 		return fmt.Sprintf("goes back to %s", next)
@@ -160,7 +160,7 @@ func (c *Coupled) memberName(g int, member uint16) string {
 // TellTurn says in words what becomes of the repair of part i, a local index, as
 // the state goes from old to s, "" if nothing does.
 func (c *Coupled) TellTurn(old, s Joint, i int) string {
-	waited, waits := !c.served(old, i), !c.served(s, i)
+	waited, waits := !c.notQueued(old, i), !c.notQueued(s, i)
 	if waited == waits {
 		return ""
 	}

@@ -113,24 +113,23 @@ func (st *Structure) order() {
 	}
 }
 
-// relevance finds what makes a difference to some targets: what they depend on, the
-// other members of a group with a state of its own, and what may wait for the same crew
-// as one of all these.
+// A relevance collects what matters to some targets: what they depend on, the other members of their standbys and
+// electing quorums, and the parts that share a crew or planned work with any of these.
 type relevance struct {
 	*System
-	timed     [][]int // by part: the nodes with a state of their own that decide about it
-	crew      []int   // by part: index of Crews, or None
-	planned   []int   // by part: index of the Maintenances that it is the PlannedWork of, or None
-	parts     []bool
-	nodes     []bool
-	partsHere []int // the parts and nodes found, in the order in which they were
-	nodesHere []int
-	seen      int // of the parts found, those that have been looked at
+	groupsOf [][]int // by part: the standbys and electing quorums that affect it
+	crew     []int   // by part: index of Crews, or None
+	planned  []int   // by part: index of the Maintenances that it is the PlannedWork of, or None
+	parts    []bool
+	nodes    []bool
+	partList []int // the parts and nodes found, in order
+	nodeList []int
+	expanded int // how many of partList have had their couplings followed
 }
 
 func newRelevance(s *System, targets []Target) *relevance {
 	r := &relevance{
-		System: s, timed: make([][]int, len(s.Parts)), crew: make([]int, len(s.Parts)), planned: make([]int, len(s.Parts)),
+		System: s, groupsOf: make([][]int, len(s.Parts)), crew: make([]int, len(s.Parts)), planned: make([]int, len(s.Parts)),
 		parts: make([]bool, len(s.Parts)), nodes: make([]bool, len(s.Nodes)),
 	}
 	for i := range s.Parts {
@@ -150,9 +149,9 @@ func newRelevance(s *System, targets []Target) *relevance {
 		if s.Timed(node) {
 			for _, child := range s.Nodes[node].Children {
 				for _, part := range s.partsBelow([]int{child}) {
-					// A stack is as it would be alone, but that whoever tries it finds what has failed in it.
+					// A standby affects a part inside a stack only by revealing its hidden failures.
 					if s.Nodes[child].Kind == Leaf || slices.ContainsFunc(s.Parts[part].Modes, func(m Mode) bool { return m.Kind.Hidden() }) {
-						r.timed[part] = append(r.timed[part], node)
+						r.groupsOf[part] = append(r.groupsOf[part], node)
 					}
 				}
 			}
@@ -167,9 +166,9 @@ func newRelevance(s *System, targets []Target) *relevance {
 // add finds what makes a difference to one more target.
 func (r *relevance) add(t Target) {
 	r.node(t.Node)
-	for ; r.seen < len(r.partsHere); r.seen++ {
-		part := r.partsHere[r.seen]
-		for _, g := range r.timed[part] {
+	for ; r.expanded < len(r.partList); r.expanded++ {
+		part := r.partList[r.expanded]
+		for _, g := range r.groupsOf[part] {
 			r.node(g)
 		}
 		if k := r.crew[part]; k != None {
@@ -185,15 +184,15 @@ func (r *relevance) add(t Target) {
 	}
 }
 
-// forget begins again without targets.
-func (r *relevance) forget() {
-	for _, part := range r.partsHere {
+// reset forgets all targets.
+func (r *relevance) reset() {
+	for _, part := range r.partList {
 		r.parts[part] = false
 	}
-	for _, node := range r.nodesHere {
+	for _, node := range r.nodeList {
 		r.nodes[node] = false
 	}
-	r.partsHere, r.nodesHere, r.seen = r.partsHere[:0], r.nodesHere[:0], 0
+	r.partList, r.nodeList, r.expanded = r.partList[:0], r.nodeList[:0], 0
 }
 
 // node notes all that lies below a node.
@@ -202,7 +201,7 @@ func (r *relevance) node(node int) {
 		return
 	}
 	r.nodes[node] = true
-	r.nodesHere = append(r.nodesHere, node)
+	r.nodeList = append(r.nodeList, node)
 	n := &r.Nodes[node]
 	if n.Kind == Leaf {
 		r.part(n.Part)
@@ -216,21 +215,19 @@ func (r *relevance) node(node int) {
 func (r *relevance) part(part int) {
 	for ; part != None && !r.parts[part]; part = r.Parts[part].Place {
 		r.parts[part] = true
-		r.partsHere = append(r.partsHere, part)
+		r.partList = append(r.partList, part)
 		for _, cause := range r.Parts[part].Causes {
 			r.part(cause)
 		}
 	}
 }
 
-// relevant are those of some parts that matter.
+// relevant filters parts down to those that matter.
 func (r *relevance) relevant(parts []int) []int {
 	return slices.DeleteFunc(slices.Clone(parts), func(p int) bool { return !r.parts[p] })
 }
 
-// groups lists the nodes with a state of their own that make a difference to
-// the targets: those that they depend on, and those with a member that does. One
-// that others depend on comes before them.
+// groups lists the standbys and electing quorums that matter to the targets, each after those that it depends on.
 func (r *relevance) groups() []int {
 	var groups []int
 	seen := make([]bool, len(r.Nodes))
@@ -266,7 +263,8 @@ func (s *System) Needed() []bool {
 	return needed
 }
 
-// Below says of each node whether one of some is it, needs it or uses it.
+// Below reports for each node whether it is one of the given nodes or a direct or indirect dependency of one, hard or
+// soft.
 func (s *System) Below(nodes ...int) []bool {
 	below := make([]bool, len(s.Nodes))
 	for open := slices.Clone(nodes); len(open) > 0; {
@@ -284,5 +282,5 @@ func (s *System) Below(nodes ...int) []bool {
 // a group with a state of its own, and what may wait for the same crew as one of
 // all these.
 func (s *System) Relevant(targets []Target) []int {
-	return slices.Sorted(slices.Values(newRelevance(s, targets).partsHere))
+	return slices.Sorted(slices.Values(newRelevance(s, targets).partList))
 }

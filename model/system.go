@@ -51,8 +51,7 @@ type System struct {
 	Targets      []Target // what is reported, in the order of the file
 	Requirements []Requirement
 
-	// Behaviour are the parts of a system as data sees it as they are to crews and
-	// takeovers, see DataView; nil elsewhere.
+	// Behaviour holds, in a DataView, the parts as crews and takeovers see them; nil otherwise.
 	Behaviour []Part
 }
 
@@ -62,8 +61,8 @@ type Param struct {
 	Value float64
 	Worth string // the value in the unit that suits its size, "100 s"
 
-	// Where it lies with a probability of 90 %; 0, 0 if it is known. Params of the copies of a
-	// domain are declared once, and so are off by the same.
+	// Low and High are its 90 % range; both 0 if it is known exactly. The params of the copies of a domain are declared
+	// once, so they vary together.
 	Low, High float64
 	Declared  string // the name without indexes of copies; "" if it is known
 	Text      string // value and range as they are written, "30m (10m to 90m)"
@@ -74,9 +73,9 @@ type PartKind uint8
 
 const (
 	Component     PartKind = iota
-	Domain                 // what goes down together
+	Domain                 // a failure domain: everything in it goes down with it
 	ServiceItself          // a service's own failures, apart from its instances
-	CommonCause            // what takes down parts that are known by probabilities together: a common cause
+	CommonCause            // the common cause of parts that are known by probabilities alone
 	NetworkLink            // a link of a network
 	Partition              // what cuts all links between a node of a network and the rest
 	PlannedWork            // what takes a part out by the calendar, see Maintenance
@@ -105,16 +104,15 @@ type Part struct {
 	Modes     []Mode // none for a static or perfect part
 	Static    *Prob  // P of being up, for a part known by a probability without dynamics
 	Automaton Automaton
-	Risks     []int   // in a system as data sees it: the parts, itself or inside, whose copies a failure may lose by chance, each by itself
+	Risks     []int   // in a DataView: the holders, itself or inside it, whose copies its failures may destroy by chance, independently
 	Capacity  float64 // requests per second that it can answer; 0: not bounded
 	Pos       Pos
 }
 
-var index = regexp.MustCompile(`\[\d+\]`)
+var indexPattern = regexp.MustCompile(`\[\d+\]`)
 
-// Unindexed is a name without indexes: what the members of arrays, and what is declared
-// in them, have in common, as region[1].db and region[2].db.
-func Unindexed(name string) string { return index.ReplaceAllString(name, "") }
+// Unindexed removes all indexes from a name, so that region[1].db and region[2].db become the same.
+func Unindexed(name string) string { return indexPattern.ReplaceAllString(name, "") }
 
 // Array is the name without the index of a member.
 func Array(name string) string {
@@ -124,12 +122,12 @@ func Array(name string) string {
 	return name
 }
 
-// JointName names several things that differ in their indexes, "" if they are not all
-// that lie between the lowest and the highest.
+// JointName abbreviates names that differ only in their indexes, as web[1..3]. It returns "" unless they fill the whole
+// range.
 func JointName(names []string) string {
 	var low, high []int
 	for i, name := range names {
-		for k, text := range index.FindAllString(name, -1) {
+		for k, text := range indexPattern.FindAllString(name, -1) {
 			number, _ := strconv.Atoi(strings.Trim(text, "[]"))
 			if i == 0 {
 				low, high = append(low, number), append(high, number)
@@ -144,7 +142,7 @@ func JointName(names []string) string {
 	if all != len(names) {
 		return ""
 	}
-	return index.ReplaceAllStringFunc(names[0], func(one string) string {
+	return indexPattern.ReplaceAllStringFunc(names[0], func(one string) string {
 		if k++; low[k] == high[k] {
 			return one
 		}
@@ -164,7 +162,7 @@ type Deploys struct {
 	Pos      Pos
 }
 
-// MostLive bounds MeanLive: a simulation follows each live deploy by itself.
+// MostLive limits MeanLive, because a simulation follows each live deploy separately.
 const MostLive = 1000
 
 // MeanLive is the long-run mean number of bad deploys that are live.
@@ -190,27 +188,30 @@ type Target struct {
 	UpAt  float64 // share of right answers from which it counts as up; 0: all requests must get one
 	Pos   Pos
 
-	Money         *Money  // what the file costs, of which a target has no fair share; nil if nobody says
-	DowntimeCosts float64 // while it is down, a second; 0 if nobody says
+	Money         *Money  // what the whole file costs; nil without prices
+	DowntimeCosts float64 // per second of down time; 0 if not given
 
-	// Over is a time, s; 0 for most. Only outages that last longer count, each from its begin, and only the requests that fail within
-	// these; in all other time the target is up and answers all. See Defines. With Hours the length of an outage is counted in them.
+	// Over is the length in seconds that an outage must exceed to count; usually 0. Such an outage counts from its
+	// beginning, with the requests that fail in it. At all other times the target is up and answers everything; see
+	// Defines. With Hours, the length is measured in these hours.
 	Over float64
 
-	// Hours are when time passes for the target; nil: always. Its history is that of these hours, put one behind the other: an outage
-	// that goes on at the next opening is the same one, and one that is over by then has ended, or never was. Shares are of these hours;
-	// Downtime and Planned are what is lost of them in a year of the calendar (see Year), and the downtime of a window likewise; Outages are
-	// those of such a year. MTBF, MeanOutage and MeanUp are in seconds of the hours. T of a measure, MTTF and windows go by the calendar,
-	// and PointAvailability is as without hours.
+	// Hours are the times that count for the target; nil: always. Its history is these hours joined end to end: an
+	// outage that still lasts at the next opening is the same outage, and one that falls entirely between two openings
+	// never happened.
+	//
+	// Shares refer to these hours, and MTBF, MeanOutage and MeanUp are measured in them. Downtime, Planned and Outages
+	// are those within the hours of a calendar year (see Year), and likewise for windows. The T of a measure, MTTF and
+	// the length of windows are calendar time. PointAvailability ignores the hours.
 	Hours *Hours
 
-	// Traffic says how many requests come when; nil: always as many. It weighs all shares of requests, see Weight, and nothing that
-	// goes by the time up. Downtime is Unavailability times the Year all the same. What it asks of capacities is in the Loads.
+	// Traffic says how the demand varies over the week; nil: it is constant. It weights all shares of requests (see
+	// Weight), but no measure of time up. Downtime is still Unavailability times Year. Its effect on capacities is in
+	// the Loads.
 	Traffic *Traffic
 }
 
-// Hard is the system without what services use but do not need. In it they are
-// up, and answer, as in s; only when they are full differs. It may be s itself.
+// Hard returns the system without soft dependencies, or s if it has none. Only whether services are full differs.
 func (s *System) Hard() *System {
 	if soft := func(n Node) bool { return n.Uses != nil }; !slices.ContainsFunc(s.Nodes, soft) {
 		return s
@@ -238,7 +239,7 @@ type Requirement struct {
 	Pos        Pos
 }
 
-// Survival asks that the target is up whatever Count of the Parts are down.
+// Survival requires that the target is up whichever Count of the Parts are down.
 type Survival struct {
 	Count int
 	Parts []int

@@ -6,7 +6,8 @@ import (
 	"nines/model/dist"
 )
 
-// What follows is about what no single state of the parts tells: how long an outage has lasted, and what time of the week it is.
+// This file deals with what the state of the parts does not tell: how long an outage has lasted, and the time of the
+// week.
 
 // Timeless says whether nothing in s depends on either: no node is Tolerant, no target has Over, Hours or Traffic, no
 // failure has a Shift and no load has Hours.
@@ -27,7 +28,7 @@ func (s *System) Timeless() bool {
 // Timeless says whether all times and all outages count alike for a target.
 func (t *Target) Timeless() bool { return t.Over == 0 && t.Hours == nil && t.Traffic == nil }
 
-// Weekly says whether the repair of a part goes by the week.
+// Weekly reports whether the repair of a part depends on the time of the week.
 func (p *Part) Weekly() bool {
 	for i := range p.Modes {
 		if p.Modes[i].Shift != nil {
@@ -37,13 +38,13 @@ func (p *Part) Weekly() bool {
 	return false
 }
 
-// Weekly says whether the load of a node goes by the week.
+// Weekly reports whether the load of a node depends on the time of the week.
 func (n *Node) Weekly() bool {
 	return slices.ContainsFunc(n.Loads, func(l Load) bool { return l.Hours != nil })
 }
 
-// LoadsAt is the system with the loads for ever that it has at a time, s itself if none has Hours. Evaluation knows no time,
-// and is of such a system.
+// LoadsAt returns the system with its loads frozen at time t, or s if no load has Hours. Evaluation knows no time and
+// needs such a system.
 func (s *System) LoadsAt(t float64) *System {
 	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Weekly() }) {
 		return s
@@ -64,7 +65,7 @@ func (s *System) LoadsAt(t float64) *System {
 	return &then
 }
 
-// Busiest is LoadsAt the time at which they are highest together.
+// Busiest returns LoadsAt for the time at which the total load is highest.
 func (s *System) Busiest() *System {
 	most, busiest := -1.0, s
 	for _, t := range s.Changes() {
@@ -122,7 +123,8 @@ func (p *Part) Ages() bool {
 	return false
 }
 
-// Ageing has the names of the targets that depend on parts that age and are replaced. Their first time is unlike the long run.
+// Ageing returns the names of the targets that depend on ageing parts that are replaced. Their early life differs from
+// the long run.
 func (s *System) Ageing(targets []Target) map[string]bool {
 	renewed := func(part int) bool { return s.Parts[part].Ages() && s.Parts[part].Automaton.Repairable() }
 	var r *relevance
@@ -133,16 +135,16 @@ func (s *System) Ageing(targets []Target) map[string]bool {
 	}
 	found := map[string]bool{}
 	for i := 0; i < len(targets) && r != nil; i++ {
-		if r.add(targets[i]); slices.ContainsFunc(r.partsHere, renewed) {
+		if r.add(targets[i]); slices.ContainsFunc(r.partList, renewed) {
 			found[targets[i].Name] = true
 		}
-		r.forget()
+		r.reset()
 	}
 	return found
 }
 
-// Counted has the names of the targets of which the measure Failures is worked out where nobody names the measures that are wanted:
-// those of which it is required, and the Ageing ones of a system with a mission of its own.
+// Counted returns the names of the targets for which the measure Failures is computed by default: those with a
+// requirement on it and, if the system sets its own mission, the Ageing ones.
 func (s *System) Counted(targets []Target) map[string]bool {
 	found := map[string]bool{}
 	if s.Mission != Year && s.Mission != 0 {
@@ -159,19 +161,19 @@ func (s *System) Counted(targets []Target) map[string]bool {
 // Counts is Counted of one target.
 func (s *System) Counts(t Target) bool { return s.Counted([]Target{t})[t.Name] }
 
-// Defines says whether a measure has a meaning for a target. Of one that counts only long outages that is what
-// tells how much, how often and how long it is down in the long run.
+// Defines reports whether a measure has a meaning for a target. If only long outages count, these are just the long-run
+// measures of how much, how often and how long it is down.
 func (t *Target) Defines(m Measure) bool {
 	return t.Over == 0 || slices.Contains([]Measure{Availability, Unavailability, Nines, TimeUp, Downtime, Outages, MTBF, MeanOutage, MeanUp, Met}, m)
 }
 
 // spared is the probability that a Tolerant node answers a request which its child does not.
 func (e *Evaluation) spared(node int) Prob {
-	lasted, told := e.undrawn.lasted[node]
+	lasted, told := e.base.lasted[node]
 	if !told {
 		return Prob{Q: 1}
 	}
-	now := e.undrawn.allDelivered().value(e.st.System.Nodes[node].Children[0]).None
+	now := e.base.allDelivered().value(e.st.System.Nodes[node].Children[0]).None
 	if lasted >= now {
 		return Prob{Q: 1}
 	}
@@ -184,8 +186,9 @@ func (e *Evaluation) tolerated(node int, of func(int) value) value {
 	return value{Shares{v.OK + v.None*spared.P, v.Wrong, v.None * spared.Q}, coins}
 }
 
-// Misplaced finds a node that goes by time where that has no meaning, None if there is none: a Tolerant one on a cycle or in what a standby
-// decides by, and one whose loads have hours where a standby decides by the share of the requests that are answered.
+// Misplaced returns a time-dependent node in a place where it has no meaning, or None. That is a Tolerant node on a
+// cycle or below a standby or its switch, or a node with weekly loads where a standby decides by the share of answered
+// requests.
 func (s *System) Misplaced() int {
 	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Tolerant || n.Weekly() }) {
 		return None

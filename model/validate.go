@@ -6,10 +6,9 @@ import (
 	"slices"
 )
 
-// Validate says what is wrong with a system that the engines cannot answer:
-// what refers to nothing or to the wrong kind of thing, as a Place that is 0 and
-// not None, probabilities that do not add up to 1, laws that are missing, and
-// cycles that mean nothing. What a Builder or dsl.Load gives is valid.
+// Validate reports what makes a system unusable for the engines: references to nothing or to the wrong kind of thing
+// (such as a Place of 0 instead of None), probabilities that do not add up to 1, missing laws, and meaningless cycles.
+// Systems from a Builder or dsl.Load are valid.
 func (s *System) Validate() error {
 	var errs []error
 	for i := range s.Parts {
@@ -25,12 +24,12 @@ func (s *System) Validate() error {
 		}
 	}
 	for _, c := range s.Crews {
-		if c.Size < 1 || !indexes(len(s.Parts), c.Parts...) {
+		if c.Size < 1 || !inRange(len(s.Parts), c.Parts...) {
 			errs = append(errs, fmt.Errorf("crew %q: expected repairers, and parts of the system", c.Name))
 		}
 	}
 	for _, t := range s.Targets {
-		if !indexes(len(s.Nodes), t.Node) {
+		if !inRange(len(s.Nodes), t.Node) {
 			errs = append(errs, fmt.Errorf("target %q: there is no node %d", t.Name, t.Node))
 		}
 		if x := t.Traffic; !(t.Over >= 0) || !t.Hours.valid() || x != nil && !(x.Hours.valid() && x.Within > 0 && x.Outside > 0) {
@@ -70,35 +69,34 @@ func (s *System) Validate() error {
 	return nil
 }
 
-// indexes says whether all of some numbers are indexes of a list of n.
-func indexes(n int, list ...int) bool {
+// inRange reports whether all numbers are valid indexes of a list of length n.
+func inRange(n int, list ...int) bool {
 	return !slices.ContainsFunc(list, func(i int) bool { return i < 0 || i >= n })
 }
 
-// validatePlace checks what takes a part down with it.
+// validatePlace checks the domains, owner and causes of a part.
 func (s *System) validatePlace(part int) error {
 	p := &s.Parts[part]
 	for at, depth := p.Place, 0; at != None; at, depth = s.Parts[at].Place, depth+1 {
 		switch {
-		case !indexes(len(s.Parts), at) || s.Parts[at].Kind != Domain:
+		case !inRange(len(s.Parts), at) || s.Parts[at].Kind != Domain:
 			return fmt.Errorf("its place is part %d, which is no domain; None is nowhere", at)
 		case depth == len(s.Parts):
 			return errors.New("it lies in itself")
 		}
 	}
-	if p.Owner != None && (!indexes(len(s.Nodes), p.Owner) || s.Nodes[p.Owner].Kind != Service) {
+	if p.Owner != None && (!inRange(len(s.Nodes), p.Owner) || s.Nodes[p.Owner].Kind != Service) {
 		return fmt.Errorf("its owner is node %d, which is no service; None is nobody", p.Owner)
 	}
 	for _, cause := range p.Causes {
-		if !indexes(len(s.Parts), cause) || s.Parts[cause].Place != None || s.Parts[cause].Causes != nil {
+		if !inRange(len(s.Parts), cause) || s.Parts[cause].Place != None || s.Parts[cause].Causes != nil {
 			return fmt.Errorf("part %d cannot be a cause: expected one that fails by itself alone", cause)
 		}
 	}
 	return nil
 }
 
-// validateFailures checks how a part fails; known says that its modes were found
-// right.
+// validateFailures checks how a part fails. If known is set, the same modes have been checked already.
 func (p *Part) validateFailures(known bool) error {
 	states := p.Automaton.States
 	switch {
@@ -111,7 +109,7 @@ func (p *Part) validateFailures(known bool) error {
 	}
 	for i := range states {
 		for _, c := range states[i].Clocks {
-			if c.Law == nil || !indexes(len(states), c.To) || i == 0 && !(c.Law.Mean() > 0) {
+			if c.Law == nil || !inRange(len(states), c.To) || i == 0 && !(c.Law.Mean() > 0) {
 				return errors.New("a failure mode has no time, or one of 0")
 			}
 			if c.Shift != nil && (c.Shift.Hours == nil || !c.Shift.Hours.valid()) {

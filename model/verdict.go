@@ -20,23 +20,22 @@ const (
 type Verdict struct {
 	Requirement *Requirement
 	Status      Status
-	Value       *Value       // what was held against the bound; nil if nothing is known or something is to be survived
+	Value       *Value       // the value compared with the bound; nil if there is none, and for a survival
 	Reason      string       // why it is undecided
 	Open        bool         // it is undecided, and simulation may tell
-	Broken      [][]string   // a survival: parts that break it when they are down together, a few ways; no parts where it fails with everything up
+	Broken      [][]string   // a survival: some sets of parts whose joint failure breaks it; an empty set if it fails with everything up
 	AtBest      float64      // a survival: share of the requests that still get a right answer, in the best of these ways
 	Answered    float64      // a survival: the same in the worst case that must be survived, 0 also if that is not known
 	Ways        *big.Int     // how many such ways there are; nil if they are not counted
-	Remedy      *Improvement // of what fails: the first change that helps; nil if none is known
+	Remedy      *Improvement // if it fails: the first change that helps; nil if none is known
 	Enough      bool         // with the remedy it would hold
 	Together    *Plan        // a few changes with which it would hold, where the remedy is not enough; nil if none are known
-	Cases       *float64     // share of what the params with ranges may be in which it holds; nil: not asked for
-	Wanted      float64      // the share that decides instead of the value; 0: none does
+	Cases       *float64     // the share of the cases, over the ranges of the params, in which it holds; nil: not asked for
+	Wanted      float64      // if not 0, it passes when Cases reaches this share, whatever the value
 }
 
-// Judge holds what r knows of the measure of q against the bound. It does not
-// decide where there is no value, where the bound lies between the ends of an
-// interval, and where nobody knows how far off an approximation is.
+// Judge compares the value of q's measure in r with the bound. The verdict is undecided if there is no value, if the
+// bound lies within its interval, or if it is an approximation of unknown error.
 func (q *Requirement) Judge(r *Result) Verdict {
 	v := Verdict{Requirement: q, Status: Undecided, Open: true}
 	found, ok := q.find(r)
@@ -65,13 +64,12 @@ func (q *Requirement) Judge(r *Result) Verdict {
 		v.Status = compare(q.AtLeast, low, high, q.Bound.P)
 	}
 	if v.Open = v.Status == Undecided; v.Open {
-		v.Reason = found.doubt()
+		v.Reason = found.undecidedReason()
 	}
 	return v
 }
 
-// judgeShare holds a probability against its bound, or their complements where
-// these have the digits.
+// judgeShare compares a probability with its bound, or their complements if those have more digits.
 func (q *Requirement) judgeShare(v Value) Status {
 	bound, atLeast := q.Bound, q.AtLeast
 	if v.Measure == Met {
@@ -84,8 +82,8 @@ func (q *Requirement) judgeShare(v Value) Status {
 	return compare(atLeast, low, high, bound.P)
 }
 
-// doubt says why an interval does not decide.
-func (v *Value) doubt() string {
+// undecidedReason says why an interval does not decide.
+func (v *Value) undecidedReason() string {
 	switch {
 	case v.Method == Simulated:
 		return fmt.Sprintf("%d runs are not enough to tell", v.Runs)
@@ -130,10 +128,8 @@ func (r *Result) neverDown() bool {
 	return ok && u.Value == 0 && u.Method == Exact
 }
 
-// windows encloses the share of windows that meet a bound b on their down time
-// D, of which only the mean is known: by Markov's inequality P(D > b) is at most
-// E(D)/b, and, since W - D is not below 0 either, P(D <= b) at most
-// E(W - D)/(W - b).
+// windows bounds the share of windows of length W whose down time D is at most b, from the mean alone. By Markov's
+// inequality P(D > b) <= E(D)/b and, since W - D is not negative either, P(D <= b) <= E(W - D)/(W - b).
 func (q *Requirement) windows(r *Result) (Value, bool) {
 	if v, ok := r.Find(Met); ok {
 		return v, true
@@ -168,14 +164,14 @@ func (v *Value) ends() (low, high float64, known bool) {
 		return v.Value, v.Value, true
 	}
 	if v.Estimated {
-		return max(0, v.Value-certainty*(v.Value-v.Low)), v.Value + certainty*(v.High-v.Value), v.Bounded
+		return max(0, v.Value-estimateFactor*(v.Value-v.Low)), v.Value + estimateFactor*(v.High-v.Value), v.Bounded
 	}
 	return v.Low, v.High, v.Bounded
 }
 
-const certainty = 3 // times as far away as it is estimated a figure surely lies
+const estimateFactor = 3 // a figure surely lies within this many times its estimated error
 
-// compare holds all figures from low to high against a bound.
+// compare compares an interval with a bound.
 func compare(atLeast bool, low, high, bound float64) Status {
 	if !atLeast {
 		low, high, bound = -high, -low, -bound
@@ -190,8 +186,8 @@ func compare(atLeast bool, low, high, bound float64) Status {
 }
 
 const (
-	rounding = 1e-12 // relative error that an exact figure may have, a share that of the smaller of p and 1 - p
-	grain    = 4e-16 // relative distance of neighbours among float64
+	rounding       = 1e-12 // the relative error of an exact figure; for a share, relative to the smaller of p and 1 - p
+	float64Spacing = 4e-16 // relative distance of neighbouring float64 values
 )
 
 // slack is the distance within which a figure is equal to the bound.
@@ -200,7 +196,7 @@ func slack(bound float64) float64 {
 	if size > 1 {
 		return rounding * size
 	}
-	return rounding*min(size, 1-size) + grain*size
+	return rounding*min(size, 1-size) + float64Spacing*size
 }
 
 func (r *Result) absence(m Measure) *Absence {

@@ -10,15 +10,15 @@ import (
 // a mean over the common period of the week and of the Calendar of planned work.
 const Week = 7 * 24 * 3600.0
 
-// Hours are some times of each week. Nil are all of them.
+// Hours are a set of times that repeats every week. Nil means all times.
 type Hours struct {
-	Spans []Span // ascending, within the week, and with time between them; at least one
+	Spans []Span // at least one; ascending, within the week, and not touching
 }
 
-// A Span has the times from From on that lie before To, in seconds since the week began.
+// A Span is the times [From, To), in seconds since the start of the week.
 type Span struct{ From, To float64 }
 
-// NewHours are the times of some spans, none of which is empty. They may overlap, and go on into the next week.
+// NewHours returns the union of some non-empty spans. They may overlap, and extend into the next week.
 func NewHours(spans ...Span) *Hours {
 	var all []Span
 	for _, s := range spans {
@@ -38,7 +38,7 @@ func NewHours(spans ...Span) *Hours {
 	return h
 }
 
-// Others are all other times, of hours that leave some.
+// Others returns the complement of hours that do not cover the whole week.
 func (h *Hours) Others() *Hours {
 	others, from := &Hours{}, 0.0
 	for _, s := range append(slices.Clone(h.Spans), Span{Week, Week}) {
@@ -64,15 +64,15 @@ func (h *Hours) valid() bool {
 	return end > 0
 }
 
-// weeks divides a time into whole weeks and the rest.
-func weeks(t float64) (whole, rest float64) {
+// splitWeeks divides a time into whole weeks and the rest.
+func splitWeeks(t float64) (whole, rest float64) {
 	whole = math.Floor(t / Week)
 	return whole, max(0, t-whole*Week)
 }
 
 // Open says whether a time is one of the hours.
 func (h *Hours) Open(t float64) bool {
-	_, at := weeks(t)
+	_, at := splitWeeks(t)
 	return h == nil || slices.ContainsFunc(h.Spans, func(s Span) bool { return s.From <= at && at < s.To })
 }
 
@@ -81,7 +81,7 @@ func (h *Hours) Next(t float64) float64 {
 	if h == nil {
 		return math.Inf(1)
 	}
-	whole, at := weeks(t)
+	whole, at := splitWeeks(t)
 	for _, s := range h.Spans {
 		switch {
 		case at < s.From:
@@ -93,7 +93,7 @@ func (h *Hours) Next(t float64) float64 {
 	return (whole+1)*Week + h.Spans[0].From
 }
 
-// Share is that of the week which the hours have.
+// Share returns the share of the week that the hours cover.
 func (h *Hours) Share() float64 { return h.Until(Week) / Week }
 
 // Until is how many seconds of the hours lie between the time 0 and t.
@@ -101,7 +101,7 @@ func (h *Hours) Until(t float64) float64 {
 	if h == nil {
 		return t
 	}
-	whole, at := weeks(t)
+	whole, at := splitWeeks(t)
 	sum := 0.0
 	for _, s := range h.Spans {
 		sum += whole*(s.To-s.From) + max(0, min(at, s.To)-s.From)
@@ -109,13 +109,13 @@ func (h *Hours) Until(t float64) float64 {
 	return sum
 }
 
-// After is the first time by which so many seconds of the hours, more than none, have passed since t.
+// After returns the earliest time by which length seconds of the hours, more than 0, have passed since t.
 func (h *Hours) After(t, length float64) float64 {
 	if h == nil {
 		return t + length
 	}
 	weekly := h.Until(Week)
-	whole, at := weeks(t)
+	whole, at := splitWeeks(t)
 	left := h.Until(at) + length
 	more := math.Ceil(left/weekly) - 1
 	left -= more * weekly
@@ -129,13 +129,13 @@ func (h *Hours) After(t, length float64) float64 {
 	return max(t, (whole+more)*Week+end)
 }
 
-// A Shift says when somebody is there to repair. One who has been given a part by a Crew stays with it meanwhile.
+// A Shift is the working hours of repairers. A repairer of a Crew stays assigned to a part outside these hours.
 type Shift struct {
 	Hours  *Hours
-	OnCall bool // a repair only begins in the hours, and is then finished; otherwise it also rests outside of them
+	OnCall bool // a repair must begin in the hours but then runs to its end; otherwise it also pauses outside them
 }
 
-// End is when a repair is over that is wanted from the time t on, and takes so long. Without a shift it begins at once.
+// End returns when a repair of the given length ends that is requested at time t. With a nil Shift it begins at once.
 func (s *Shift) End(t, length float64) float64 {
 	switch {
 	case s == nil:
@@ -147,7 +147,7 @@ func (s *Shift) End(t, length float64) float64 {
 	return t + length
 }
 
-// A Traffic is a demand that goes by the week.
+// A Traffic is a demand that varies over the week.
 type Traffic struct {
 	Hours           *Hours
 	Within, Outside float64 // requests per second, both above 0
