@@ -21,10 +21,10 @@ var conditionNames = [...]string{"up", "stale", "lost", "wrong", "down"}
 
 func (c Condition) String() string { return conditionNames[c] }
 
-// Answers says whether a part in this condition answers, right or wrong.
+// Answers reports whether a part in this condition answers, right or wrong.
 func (c Condition) Answers() bool { return c != Lost && c != Down }
 
-// Hidden says whether it is a failure that nobody has noticed.
+// Hidden reports whether it is a failure that nobody has noticed.
 func (c Condition) Hidden() bool { return c == Lost || c == Wrong }
 
 // Outcome of a request that meets a part in this condition.
@@ -123,7 +123,7 @@ func StaticAutomaton() Automaton {
 	return Automaton{States: []State{{Condition: Up, Mode: None}, {Condition: Down, Mode: None}}}
 }
 
-// Repairable says whether every state can be left, so that the part is up
+// Repairable reports whether every state can be left, so that the part is up
 // again and again.
 func (a *Automaton) Repairable() bool {
 	for i := range a.States {
@@ -195,7 +195,7 @@ func ModeNames() []string {
 	return names
 }
 
-// Hidden says whether the failure is unnoticed at first.
+// Hidden reports whether the failure is unnoticed at first.
 func (k ModeKind) Hidden() bool { return ModeKinds[k].First != Down }
 
 // NeedsRepairer reports whether a failure in this mode occupies a repairer.

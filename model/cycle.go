@@ -99,7 +99,7 @@ func (e *Evaluation) withInnerNodes(component int, services map[int]Outcome) map
 	return all
 }
 
-// Full says whether a node is not degraded: everything it needs and uses is
+// Full reports whether a node is not degraded: everything it needs and uses is
 // there, no fallback is in use and no bad deploy is live.
 func (e *Evaluation) Full(node int) (bool, error) {
 	d := e.allDelivered()

@@ -64,7 +64,7 @@ func (e *Evaluation) Shares(node int) (Shares, error) {
 	return v.Shares, e.err
 }
 
-// Up says whether target t counts as up. Messages lost at random never count
+// Up reports whether target t counts as up. Messages lost at random never count
 // against it.
 func (e *Evaluation) Up(t Target) (bool, error) {
 	d := e.allDelivered()

@@ -33,7 +33,7 @@ const (
 	Missing                   // declared but not built, because its statement has a mistake; must stay last
 )
 
-// IsGroup says whether a node of the kind is a group of parts.
+// IsGroup reports whether a node of the kind is a group of parts.
 func (k NodeKind) IsGroup() bool {
 	switch k {
 	case Pool, Quorum, Vote, BFT, Standby:
@@ -259,7 +259,7 @@ func (e *Evaluation) coin(node int) []float64 {
 	return nil
 }
 
-// hasCoin says whether a node leaves something to chance in the state at hand.
+// hasCoin reports whether a node leaves something to chance in the state at hand.
 func (e *Evaluation) hasCoin(node int) bool {
 	return slices.ContainsFunc(e.coin(node), func(p float64) bool { return p > 0 && p < 1 })
 }
@@ -364,7 +364,7 @@ func (e *Evaluation) fallback(node int, of func(int) value) value {
 	return value{Shares{first.OK + rest.OK, first.Wrong + rest.Wrong, rest.None + first.None*covered.Q}, coins}
 }
 
-// cached gives what a cache answers for the share of hits, and what stands
+// cached returns what a cache answers for the share of hits, and what stands
 // behind it for all other requests.
 func (e *Evaluation) cached(node int, of func(int) value) value {
 	n := &e.st.System.Nodes[node]
@@ -414,7 +414,7 @@ func (e *Evaluation) group(node int) value {
 // seen is the condition of a part as its users see it.
 func (e *Evaluation) seen(part int) Condition { return e.effective[part] }
 
-// Group gives the shares of the requests that node n, a Pool, Quorum without
+// Group returns the shares of the requests that node n, a Pool, Quorum without
 // election, Vote, BFT or Connected, answers with when its members are as t
 // counts them.
 // Only a pool leaves anything to chance.

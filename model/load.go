@@ -111,7 +111,7 @@ func (e *Evaluation) sharesBeforeShedding(node int) Shares {
 	return Shares{OK: math.Pow(hits.Q, live), None: -math.Expm1(live * math.Log1p(-hits.P))}
 }
 
-// overloaded says whether a group or service sheds requests.
+// overloaded reports whether a group or service sheds requests.
 func (e *Evaluation) overloaded(node int) bool {
 	return e.st.System.Nodes[node].Loads != nil && e.shares(node) != e.sharesBeforeShedding(node)
 }

@@ -289,7 +289,7 @@ func (c *Coupled) advanceRounds(s Joint) {
 	}
 }
 
-// knownDown says whether part i is known to be down, and not by planned work alone.
+// knownDown reports whether part i is known to be down, and not by planned work alone.
 func (c *Coupled) knownDown(s Joint, i int) bool {
 	if c.state(s, i).Condition == Down {
 		return true
@@ -458,7 +458,7 @@ func (s *System) WithoutMaintenances(gone func(*Maintenance) bool) *System {
 	return &rest
 }
 
-// Announced says whether announced work takes out anything that makes a difference to a target.
+// Announced reports whether announced work takes out anything that makes a difference to a target.
 func (s *System) Announced(t Target) bool {
 	relevant := newRelevance(s, []Target{t}).parts
 	return slices.ContainsFunc(s.Maintenances, func(m Maintenance) bool { return m.Announced && relevant[m.Slots[0]] })

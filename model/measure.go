@@ -154,22 +154,22 @@ func (m Measure) Basis() Measure {
 // Called returns the name of m in a sentence.
 func (m Measure) Called() string { return measures[m.index()].called }
 
-// TakesTime says whether m is asked at a time T, as reliability(30d).
+// TakesTime reports whether m is asked at a time T, as reliability(30d).
 func (m Measure) TakesTime() bool { return m.has(takesTime) }
 
-// OfData says whether m is a measure of stores alone.
+// OfData reports whether m is a measure of stores alone.
 func (m Measure) OfData() bool { return m.has(ofData) }
 
-// MoreIsBetter says whether m is the better the larger it is.
+// MoreIsBetter reports whether m is the better the larger it is.
 func (m Measure) MoreIsBetter() bool { return !m.has(lowerIsBetter) }
 
-// Implied says whether what changes m shows in the downtime or in another measure.
+// Implied reports whether what changes m shows in the downtime or in another measure.
 func (m Measure) Implied() bool { return m.has(implied) }
 
-// Verified says whether m is compared where one engine is held against the other.
+// Verified reports whether m is compared where one engine is held against the other.
 func (m Measure) Verified() bool { return m.has(verified) }
 
-// NearOne says whether m is a probability that is usually near 1, so that its
+// NearOne reports whether m is a probability that is usually near 1, so that its
 // complement is what counts.
 func (m Measure) NearOne() bool { return m == Met || m.has(nearOne) }
 
@@ -262,7 +262,7 @@ func (r *Result) Conclude() (lost []Measure) {
 	return lost
 }
 
-// Find gives the value of m, if there is one.
+// Find returns the value of m, if there is one.
 func (r *Result) Find(m Measure) (Value, bool) {
 	for _, v := range r.Values {
 		if v.Measure == m {

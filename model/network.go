@@ -93,7 +93,7 @@ func (s *System) joined(n *Node, condition func(part int) Condition) []int {
 	return members[most]
 }
 
-// counts says whether a child in that condition counts for a node over a
+// counts reports whether a child in that condition counts for a node over a
 // network: of a quorum its members with a fresh state, else all that answer.
 func (n *Node) counts(c Condition) bool {
 	return c.Answers() && (n.Kind != Quorum || c != Stale)
@@ -339,7 +339,7 @@ func (c *Coupled) suspectActive(s Joint, p int) {
 	}
 }
 
-// Doubled says whether two members of group g are active and answer where one should.
+// Doubled reports whether two members of group g are active and answer where one should.
 func (c *Coupled) Doubled(s Joint, g int) bool {
 	return c.slotNode(c.slotsOf[g][0]).Kind == Standby && slices.ContainsFunc(c.slotsOf[g], func(p int) bool {
 		w := c.slotState(s, p)

@@ -35,7 +35,7 @@ func (s *Shock) Kind() string {
 	return "shock"
 }
 
-// memoryless says whether the time to the next strike does not depend on when
+// memoryless reports whether the time to the next strike does not depend on when
 // the last one was.
 func (s *Shock) memoryless() bool {
 	return !slices.ContainsFunc(s.Strikes, func(k Strike) bool {
@@ -105,7 +105,7 @@ func (s *System) ShockOf(part, mode int) int {
 	return None
 }
 
-// takes says whether the shock takes a part down in that mode.
+// takes reports whether the shock takes a part down in that mode.
 func (s *Shock) takes(part, mode int) bool {
 	n := slices.Index(s.Parts, part)
 	return n >= 0 && slices.ContainsFunc(s.Strikes, func(k Strike) bool { return k.Modes[n] == mode })
@@ -190,7 +190,7 @@ func eachOutcome(groups [][]Hit, visit func(p float64, taken []Hit)) {
 	rest(1, groups)
 }
 
-// binomial gives the chances that 0 to n of n things happen.
+// binomial returns the chances that 0 to n of n things happen.
 func binomial(n int, p Prob) []float64 {
 	chances := make([]float64, n+1)
 	chances[0] = 1

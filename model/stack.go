@@ -64,7 +64,7 @@ func (c *Coupled) asNoticed(s Joint, x *stack) Joint {
 	return seems
 }
 
-// stackShares gives the shares of the requests to a stack that are answered in s.
+// stackShares returns the shares of the requests to a stack that are answered in s.
 func (c *Coupled) stackShares(s Joint, x *stack) Shares {
 	conditions, groups := make([]Condition, len(x.parts)), make([]Outcome, len(x.groups))
 	key := make([]byte, 0, len(x.parts)+len(x.groups))
@@ -133,7 +133,7 @@ func (s *System) Selects(node int) bool {
 	return s.Timed(node) && s.Stacked(node) && slices.ContainsFunc(s.Nodes[node].Children, func(child int) bool { return !s.hasSingleOutcome(child, map[int]bool{}) })
 }
 
-// hasSingleOutcome says whether all requests to a node get the same outcome, whatever state its parts
+// hasSingleOutcome reports whether all requests to a node get the same outcome, whatever state its parts
 // are in.
 func (s *System) hasSingleOutcome(node int, seen map[int]bool) bool {
 	if seen[node] {
@@ -158,14 +158,14 @@ func (s *System) hasSingleOutcome(node int, seen map[int]bool) bool {
 	return !slices.ContainsFunc(n.Children, func(child int) bool { return !s.hasSingleOutcome(child, seen) })
 }
 
-// Stacked says whether a node is a standby with stacks among its members. It answers what the
+// Stacked reports whether a node is a standby with stacks among its members. It answers what the
 // active ones do.
 func (s *System) Stacked(node int) bool {
 	n := &s.Nodes[node]
 	return n.Kind == Standby && slices.ContainsFunc(n.Children, func(child int) bool { return s.Nodes[child].Kind != Leaf })
 }
 
-// HasStacks says whether stacks take over from each other in the set.
+// HasStacks reports whether stacks take over from each other in the set.
 func (c *Coupled) HasStacks() bool { return slices.ContainsFunc(c.Groups, c.System.Stacked) }
 
 // StandbyOf returns the standby that a target is or merely wraps, or None.

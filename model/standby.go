@@ -191,7 +191,7 @@ func (c *Coupled) activate(s Joint, p int) {
 	}
 }
 
-// shared says whether a member waits in several standbys.
+// shared reports whether a member waits in several standbys.
 func (c *Coupled) shared(m member) bool { return m.part != None && len(c.Ties[m.part].Roles) > 1 }
 
 // canSwitch reports whether everything that a switch needs is up.
@@ -289,7 +289,7 @@ func (c *Coupled) AnyTakesOver(g int) bool {
 	})
 }
 
-// canFailSilently says whether part i, a local index, may be down unnoticed: by itself or with a domain
+// canFailSilently reports whether part i, a local index, may be down unnoticed: by itself or with a domain
 // around it.
 func (c *Coupled) canFailSilently(i int) bool {
 	for ; i != None; i = c.Ties[i].Place {
@@ -357,7 +357,7 @@ func (c *Coupled) slotState(s Joint, p int) Joint {
 // slotNode returns the node of the group of slot p.
 func (c *Coupled) slotNode(p int) *Node { return &c.System.Nodes[c.Groups[c.slots[p].group]] }
 
-// isActive says whether part i, a local index, is active in a standby that it is a member of.
+// isActive reports whether part i, a local index, is active in a standby that it is a member of.
 func (c *Coupled) isActive(s Joint, i int) bool {
 	for _, r := range c.Ties[i].Roles {
 		for _, p := range c.slotsOf[r.Group] {

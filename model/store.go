@@ -67,7 +67,7 @@ func (s *System) holders(st *Store) []int {
 	return list
 }
 
-// Loses says whether some failure loses data of a store.
+// Loses reports whether some failure loses data of a store.
 func (s *System) Loses(st *Store) bool {
 	return slices.ContainsFunc(s.holders(st), func(i int) bool {
 		return slices.ContainsFunc(s.Parts[i].Modes, func(m Mode) bool { return m.Loses.P > 0 })

@@ -57,7 +57,7 @@ func grouped(n int, each func(put func(key, value int))) [][]int {
 	return lists
 }
 
-// Cyclic says whether component c is a dependency cycle.
+// Cyclic reports whether component c is a dependency cycle.
 func (st *Structure) Cyclic(c int) bool {
 	first := st.Components[c][0]
 	n := &st.System.Nodes[first]

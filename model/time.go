@@ -9,7 +9,7 @@ import (
 // This file deals with what the state of the parts does not tell: how long an outage has lasted, and the time of the
 // week.
 
-// Timeless says whether nothing in s depends on either: no node is Tolerant, no target has Over, Hours or Traffic, no
+// Timeless reports whether nothing in s depends on either: no node is Tolerant, no target has Over, Hours or Traffic, no
 // failure has a Shift and no load has Hours.
 func (s *System) Timeless() bool {
 	for i := range s.Nodes {
@@ -25,7 +25,7 @@ func (s *System) Timeless() bool {
 	return !slices.ContainsFunc(s.Targets, func(t Target) bool { return !t.Timeless() })
 }
 
-// Timeless says whether all times and all outages count alike for a target.
+// Timeless reports whether all times and all outages count alike for a target.
 func (t *Target) Timeless() bool { return t.Over == 0 && t.Hours == nil && t.Traffic == nil }
 
 // Weekly reports whether the repair of a part depends on the time of the week.
@@ -113,7 +113,7 @@ func (s *System) Changes() []float64 {
 	return slices.DeleteFunc(slices.Compact(times), func(t float64) bool { return t == Week })
 }
 
-// Ages says whether a part fails more or less often as it gets older.
+// Ages reports whether a part fails more or less often as it gets older.
 func (p *Part) Ages() bool {
 	for i := range p.Modes {
 		if !dist.Memoryless(p.Modes[i].Every) {

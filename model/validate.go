@@ -120,7 +120,7 @@ func (p *Part) validateFailures(known bool) error {
 	return nil
 }
 
-// valid says whether p and its complement are probabilities that add up to 1.
+// valid reports whether p and its complement are probabilities that add up to 1.
 func (p Prob) valid() bool {
 	const rounding = 1e-9
 	sum := p.P + p.Q

@@ -93,7 +93,7 @@ func (v *Value) undecidedReason() string {
 	return "its bounds lie on both sides"
 }
 
-// find gives the value that q asks for.
+// find returns the value that q asks for.
 func (q *Requirement) find(r *Result) (Value, bool) {
 	if q.Confidence.P > 0 {
 		return q.windows(r)
@@ -110,7 +110,7 @@ func (q *Requirement) find(r *Result) (Value, bool) {
 	return endless.Find(q.Measure)
 }
 
-// infinite says whether a measure is absent since it, or what it follows from, would be +Inf.
+// infinite reports whether a measure is absent since it, or what it follows from, would be +Inf.
 func (r *Result) infinite(m Measure) bool {
 	switch m.Basis() {
 	case MTBF, MeanUp, MTTF, Nines:
@@ -122,7 +122,7 @@ func (r *Result) infinite(m Measure) bool {
 	return a != nil && a.Infinite
 }
 
-// neverDown says whether it is certain that nothing takes the target down.
+// neverDown reports whether it is certain that nothing takes the target down.
 func (r *Result) neverDown() bool {
 	u, ok := r.Find(Unavailability)
 	return ok && u.Value == 0 && u.Method == Exact
@@ -158,7 +158,7 @@ func (q *Requirement) windows(r *Result) (Value, bool) {
 	return v, true
 }
 
-// ends gives the interval in which the figure is known to lie.
+// ends returns the interval in which the figure is known to lie.
 func (v *Value) ends() (low, high float64, known bool) {
 	if v.Method == Exact {
 		return v.Value, v.Value, true

@@ -70,7 +70,7 @@ func splitWeeks(t float64) (whole, rest float64) {
 	return whole, max(0, t-whole*Week)
 }
 
-// Open says whether a time is one of the hours.
+// Open reports whether a time is one of the hours.
 func (h *Hours) Open(t float64) bool {
 	_, at := splitWeeks(t)
 	return h == nil || slices.ContainsFunc(h.Spans, func(s Span) bool { return s.From <= at && at < s.To })

@@ -2,9 +2,9 @@ package bdd
 
 import "math/bits"
 
-// cache remembers results of if-then-else, lossily: a new result replaces the one in its place.
-// Conjunctions are kept as (f, g, False), exclusive disjunctions as (f, g, True) and what is possible of f as (f, True, the drawn variables),
-// forms that no other triple takes.
+// cache is the lossy computed table of if-then-else: a new result overwrites the one in its slot. Conjunctions are
+// stored as (f, g, False), exclusive ors as (f, g, True) and existential quantifications as (f, True, the drawn
+// variables), forms that no other triple takes.
 type cache struct {
 	entries []entry // a power of two
 }
@@ -15,7 +15,7 @@ type entry struct {
 }
 
 func (c *cache) at(f, g, h Ref) *entry {
-	return &c.entries[(spread(g, f)+uint32(h)*0x85ebca77)&uint32(len(c.entries)-1)]
+	return &c.entries[(hashPair(g, f)+uint32(h)*0x85ebca77)&uint32(len(c.entries)-1)]
 }
 
 func (c *cache) get(f, g, h Ref) (Ref, bool) {

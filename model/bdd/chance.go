@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// Chance sees some of the variables as drawn by chance anew in every state, and the others as the state. The drawn variables may lie
-// anywhere in the order; best right below those that decide whether they count.
+// Chance divides the variables into state variables and drawn ones, which are random even when the state is given.
+// Drawn variables may lie anywhere in the order, best right below the state variables that decide whether they matter.
 type Chance struct {
 	w     *Weights
 	drawn []bool // by variable
@@ -34,13 +34,13 @@ func (w *Weights) Chance(drawn []int) *Chance {
 // Possible returns the states in which f has a probability above 0.
 func (c *Chance) Possible(f Ref) Ref {
 	if c.all != True {
-		f = c.some(f)
+		f = c.exists(f)
 	}
 	return c.w.m.keep(f)
 }
 
-// some quantifies the drawn variables existentially.
-func (c *Chance) some(f Ref) Ref {
+// exists quantifies the drawn variables existentially.
+func (c *Chance) exists(f Ref) Ref {
 	if f.constant() {
 		return f
 	}
@@ -52,7 +52,7 @@ func (c *Chance) some(f Ref) Ref {
 		return False
 	}
 	d, s := m.nodes[f.node()], f.sign()
-	lo, hi := c.some(d.lo^s), c.some(d.hi^s)
+	lo, hi := c.exists(d.lo^s), c.exists(d.hi^s)
 	g := f
 	switch {
 	case c.drawn[d.v]:
@@ -68,16 +68,17 @@ func (c *Chance) some(f Ref) Ref {
 
 // Likely returns the states in which f has a probability of at least least.
 //
-// States are told apart from the top of the order downwards. What counts of those above is the prospect that chance has left: which
-// functions may remain of f, each with what probability. One whose answer is certain whatever comes ends the search, and tells by how
-// much its probabilities might differ before it is not; so what is found for one prospect answers those near it, and the cost is
-// bounded by the number of prospects that least has to tell apart. Past Options.MaxNodes of them the manager fails with ErrNodes.
+// It branches on the state variables from the top down. All that matters of the variables above is the residual: the
+// functions that may remain of f, each with its probability. The search ends at a residual whose answer is certain, and
+// records by how much its probabilities may change before the answer does. Nearby residuals reuse that answer, so the
+// cost is bounded by the number of residuals that the threshold has to tell apart. Past Options.MaxNodes of them the
+// manager fails with ErrNodes.
 func (c *Chance) Likely(f Ref, least float64) Ref {
-	l := likely{Chance: c, least: least, known: map[string]verdict{}, near: map[string][]verdict{}, best: map[Ref]float64{}}
-	return c.w.m.keep(l.judge(gather([]mass{{f, 1}})).states)
+	l := thresholdSearch{Chance: c, least: least, known: map[string]verdict{}, near: map[string][]verdict{}, best: map[Ref]float64{}}
+	return c.w.m.keep(l.decide(mergeTerms([]weightedRef{{f, 1}})).states)
 }
 
-type likely struct {
+type thresholdSearch struct {
 	*Chance
 	least float64
 	known map[string]verdict   // by functions and probabilities
@@ -85,30 +86,32 @@ type likely struct {
 	best  map[Ref]float64      // by function: no state gives it a larger probability
 }
 
-// A prospect says that f holds with the probability sure whatever the rest of the state, and fails but for what is open.
-type prospect struct {
+// A residual is what remains of f below some level: it is true with the probability sure, one of the open functions
+// with their probabilities, and false otherwise.
+type residual struct {
 	sure float64
-	open []mass // by Ref
+	open []weightedRef // by Ref
 }
 
-// A mass is a function that is left of f with the probability p.
-type mass struct {
+// A weightedRef is a function that remains of f with the probability p.
+type weightedRef struct {
 	f Ref
 	p float64
 }
 
-// A verdict on a prospect holds as well where its probabilities are smaller by no more than less in all, and larger by below more.
+// A verdict is the answer for a residual. It also holds for residuals whose probabilities are smaller by at most less
+// in total, and larger by less than more.
 type verdict struct {
-	prospect
+	residual
 	states     Ref
 	less, more float64
 }
 
-func (l *likely) judge(s prospect) verdict {
+func (l *thresholdSearch) decide(s residual) verdict {
 	m := l.w.m
 	most, level := s.sure, int32(math.MaxInt32)
 	for _, x := range s.open {
-		most += x.p * l.bestOf(x.f)
+		most += x.p * l.maxProb(x.f)
 		level = min(level, m.depth(x.f))
 	}
 	switch {
@@ -133,12 +136,12 @@ func (l *likely) judge(s prospect) verdict {
 	}
 	// Both values of the topmost variable.
 	top := m.varAt[level]
-	var lo, hi []mass
+	var lo, hi []weightedRef
 	for _, x := range s.open {
 		f0, f1 := m.cofactors(x.f, level)
-		lo, hi = append(lo, mass{f0, x.p}), append(hi, mass{f1, x.p})
+		lo, hi = append(lo, weightedRef{f0, x.p}), append(hi, weightedRef{f1, x.p})
 	}
-	sure := []mass{{True, s.sure}}
+	sure := []weightedRef{{True, s.sure}}
 	var v verdict
 	if l.drawn[top] {
 		x := l.w.vars[top]
@@ -146,10 +149,10 @@ func (l *likely) judge(s prospect) verdict {
 			lo[i].p *= x.Q
 			hi[i].p *= x.P
 		}
-		v = l.judge(gather(lo, hi, sure))
-		v.prospect = s
+		v = l.decide(mergeTerms(lo, hi, sure))
+		v.residual = s
 	} else {
-		v0, v1 := l.judge(gather(lo, sure)), l.judge(gather(hi, sure))
+		v0, v1 := l.decide(mergeTerms(lo, sure)), l.decide(mergeTerms(hi, sure))
 		v = verdict{s, m.mk(uint32(top), v0.states, v1.states), min(v0.less, v1.less), min(v0.more, v1.more)}
 	}
 	l.known[all] = v
@@ -164,11 +167,11 @@ func (l *likely) judge(s prospect) verdict {
 	return v
 }
 
-// gather adds up what is the same in the lists of masses.
-func gather(lists ...[]mass) prospect {
+// mergeTerms joins lists of weighted functions, adding up the weights of equal functions.
+func mergeTerms(lists ...[]weightedRef) residual {
 	all := slices.Concat(lists...)
-	slices.SortFunc(all, func(a, b mass) int { return cmp.Compare(a.f, b.f) })
-	s := prospect{open: all[:0]}
+	slices.SortFunc(all, func(a, b weightedRef) int { return cmp.Compare(a.f, b.f) })
+	s := residual{open: all[:0]}
 	for _, x := range all {
 		last := len(s.open) - 1
 		switch {
@@ -184,8 +187,8 @@ func gather(lists ...[]mass) prospect {
 	return s
 }
 
-// bestOf is the largest probability that f may still reach.
-func (l *likely) bestOf(f Ref) float64 {
+// maxProb is the largest probability that f may still reach.
+func (l *thresholdSearch) maxProb(f Ref) float64 {
 	if f.constant() {
 		return float64(f)
 	}
@@ -193,7 +196,7 @@ func (l *likely) bestOf(f Ref) float64 {
 		return p
 	}
 	d, s := l.w.m.nodes[f.node()], f.sign()
-	lo, hi := l.bestOf(d.lo^s), l.bestOf(d.hi^s)
+	lo, hi := l.maxProb(d.lo^s), l.maxProb(d.hi^s)
 	p := max(lo, hi)
 	if l.drawn[d.v] {
 		p = l.w.vars[d.v].Q*lo + l.w.vars[d.v].P*hi
@@ -202,8 +205,9 @@ func (l *likely) bestOf(f Ref) float64 {
 	return p
 }
 
-// key names the functions, and these with the probabilities but for the last 6 of the 52 bits after the point of their mantissas.
-func (s prospect) key() (functions, all string) {
+// key returns two map keys: one of the functions alone, and one with their probabilities, ignoring the last 6 bits of
+// each.
+func (s residual) key() (functions, all string) {
 	key := make([]byte, 0, 12*len(s.open)+8)
 	add := func(p float64) { key = binary.LittleEndian.AppendUint64(key, (math.Float64bits(p)+1<<5)>>6) }
 	for _, x := range s.open {

@@ -25,9 +25,9 @@ func (w *Weights) Entries(f Ref, visit func(Entry)) {
 	})
 }
 
-// Sum returns, for any function, the expected sum of what gain says of the groups and subfunctions that Entries has: each counts with the
-// probability that paths from the root meet it. What is found for one function serves the next, so that the cost for many is that of
-// their nodes together. gain must not make functions.
+// Sum returns a function that computes, for any f, the sum of gain over the Entries of f, weighted by Entry.Reach.
+// Results are shared between functions, so many together cost as much as the union of their nodes. gain must not make
+// functions.
 func (w *Weights) Sum(gain func(group int, f Ref) float64) func(f Ref) float64 {
 	return (&expectation{w: w, gain: gain}).of
 }
@@ -38,8 +38,8 @@ type expectation struct {
 	known pages[[2]expected] // of each node and its negation
 }
 
-// expected is the sum from a subfunction on, where paths meet it in its group first and where they do not, with the rounds of the weights in
-// which these were so last.
+// expected caches the sum below a subfunction, for paths that enter its group there and for paths already inside it,
+// with the rounds of the weights in which each was computed.
 type expected struct {
 	entered, within           float64
 	enteredRound, withinRound uint32
@@ -165,8 +165,9 @@ func (m *Manager) Cases(f Ref, group, n int, dst []Ref) []Ref {
 	return append(dst, f)
 }
 
-// Alike says which cases of the groups f tells apart: for each of the Cases of a group that f depends on the first one of the same effect
-// on f, whatever the other variables are. Groups go by their first variable; nil where f does not depend on one.
+// Alike partitions the Cases of each group by their effect on f: for each case it gives the first case with the same
+// effect, whatever the other variables are. The result is indexed by the first variable of a group, and nil for groups
+// that f does not depend on.
 func (m *Manager) Alike(f Ref) [][]int {
 	nodes := m.reachable(f)
 	entered := make([]bool, len(m.nodes)) // from another group, or as the root
@@ -192,7 +193,7 @@ func (m *Manager) Alike(f Ref) [][]int {
 		}
 		class := classes[g.first]
 		old := slices.Clone(class)
-		for i := range class { // cases of a class that leave different functions part
+		for i := range class { // split each class by the functions that its cases leave
 			for j := range i + 1 {
 				if old[j] == old[i] && left[j] == left[i] {
 					class[i] = j

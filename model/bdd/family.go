@@ -22,7 +22,7 @@ type Families struct {
 	unit    []bool       // by node: whether it holds the empty set
 	buckets []uint32     // a power of two
 	cache   cache
-	lost    int // results that others took the place of since the cache has grown
+	lost    int // cache entries overwritten since the cache last grew
 }
 
 // familyNode holds the sets of lo, and those of hi with v added. hi is not Empty; lo and hi have only elements after v.
@@ -32,7 +32,7 @@ type familyNode struct {
 	next   uint32 // next node of the bucket
 }
 
-// Operations, as the third of what the cache knows results by.
+// Operation codes, the third part of a cache key.
 const (
 	withoutOp Ref = iota
 	minusOp
@@ -54,7 +54,7 @@ func (s *Families) mk(v uint32, lo, hi Family) Family {
 	case hi == Empty:
 		return lo
 	}
-	b := &s.buckets[familySpread(lo, hi, v)&uint32(len(s.buckets)-1)]
+	b := &s.buckets[hashFamilies(lo, hi, v)&uint32(len(s.buckets)-1)]
 	for n := *b; n != 0; n = s.nodes[n].next {
 		if d := &s.nodes[n]; d.lo == lo && d.hi == hi && d.v == v {
 			return Family(n)
@@ -73,7 +73,7 @@ func (s *Families) mk(v uint32, lo, hi Family) Family {
 	return Family(n)
 }
 
-func familySpread(f, g Family, h uint32) uint32 {
+func hashFamilies(f, g Family, h uint32) uint32 {
 	return uint32((uint64(f)<<32|uint64(g))*0x9e3779b97f4a7c15>>32) ^ h*0x85ebca77
 }
 
@@ -82,7 +82,7 @@ func (s *Families) resize(size int) {
 	s.buckets = make([]uint32, size)
 	for n := 2; n < len(s.nodes); n++ {
 		d := &s.nodes[n]
-		b := &s.buckets[familySpread(d.lo, d.hi, d.v)&uint32(size-1)]
+		b := &s.buckets[hashFamilies(d.lo, d.hi, d.v)&uint32(size-1)]
 		d.next, *b = *b, uint32(n)
 	}
 	s.cache.resize(size)
@@ -99,7 +99,7 @@ func (s *Families) remember(f, g Family, op Ref, r Family) Family {
 		s.lost++
 	}
 	*e = entry{Ref(f), Ref(g), op, Ref(r)}
-	// Few nodes can take many operations: those of k of n are some n*n, and their pairs the square of that.
+	// Few nodes can need many cache entries: k of n has about n² nodes, and n⁴ pairs of them.
 	if size := len(s.cache.entries); s.lost > size && size < 1<<22 {
 		s.cache.resize(2 * size)
 		s.lost = 0
@@ -168,8 +168,8 @@ func (s *Families) Minus(f, g Family) Family {
 	return s.remember(f, g, minusOp, r)
 }
 
-// upwards works out a value for each node of f from those of its children, and returns them by node.
-func upwards[T any](s *Families, f Family, ofEmpty, ofUnit T, value func(d *familyNode, lo, hi T) T) []T {
+// foldFamily works out a value for each node of f from those of its children, and returns them by node.
+func foldFamily[T any](s *Families, f Family, ofEmpty, ofUnit T, value func(d *familyNode, lo, hi T) T) []T {
 	values := make([]T, max(f+1, 2))
 	values[Empty], values[unit] = ofEmpty, ofUnit
 	for _, n := range s.below(f) {

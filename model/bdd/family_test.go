@@ -557,7 +557,7 @@ func TestFamilyLimits(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	s = NewFamilies(Options{Context: ctx})
-	s.fuel = 0
+	s.stepsToPoll = 0
 	if f := s.Minimal(m, up.Not(), choices, -1); f != Empty || !errors.Is(s.Err(), context.Canceled) {
 		t.Errorf("got family %d and error %v, want none and %v", f, s.Err(), context.Canceled)
 	}

@@ -21,14 +21,14 @@ func (m *Manager) Release(fs ...Ref) {
 }
 
 // Keep protects every function that an operation has returned since the last Collect.
-func (m *Manager) Keep() { m.lasting = len(m.recent) }
+func (m *Manager) Keep() { m.keptResults = len(m.recent) }
 
 // Collect makes every function invalid that is not protected, nor a variable. Their nodes are reclaimed once they are many, so that it
 // may be called after every step of a construction.
 func (m *Manager) Collect() {
-	m.recent = m.recent[:m.lasting]
+	m.recent = m.recent[:m.keptResults]
 	if m.err == nil && m.live > max(2*m.kept, 1<<13) {
-		m.tidy()
+		m.reclaimAndReorder()
 	}
 }
 
@@ -41,8 +41,8 @@ func (m *Manager) keep(f Ref) Ref {
 	return f
 }
 
-// tidy reclaims nodes and, if that leaves many and it is wanted, reorders. The functions given are roots too.
-func (m *Manager) tidy(more ...Ref) {
+// reclaimAndReorder reclaims nodes and, if that leaves many and it is wanted, reorders. The functions given are roots too.
+func (m *Manager) reclaimAndReorder(more ...Ref) {
 	m.reclaim(more)
 	if m.reorder && m.live > m.siftAt {
 		m.sift(more)

@@ -16,7 +16,7 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 			prob[of.first], rises[of.first] = make([]float64, of.size+1), make([]float64, of.size+1)
 		}
 	}
-	past := make(spans, 2*m.Vars()) // by level: probability of the paths to f that pass it by
+	past := make(segmentTree, 2*m.Vars()) // by level: probability of the paths to f that pass it by
 	edge := func(from int, f Ref, p float64) {
 		to := m.Vars()
 		if !f.constant() {
@@ -52,11 +52,11 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 	return prob, rises
 }
 
-// spans sums numbers that were added to ranges of places: a segment tree, so that nothing is ever subtracted.
-type spans []float64
+// segmentTree sums numbers that were added to ranges of places: a segment tree, so that nothing is ever subtracted.
+type segmentTree []float64
 
 // add x to the places from, ..., to-1.
-func (s spans) add(from, to int, x float64) {
+func (s segmentTree) add(from, to int, x float64) {
 	n := len(s) / 2
 	for l, r := from+n, to+n; l < r; l, r = l/2, r/2 {
 		if l&1 != 0 {
@@ -70,7 +70,7 @@ func (s spans) add(from, to int, x float64) {
 	}
 }
 
-func (s spans) at(place int) float64 {
+func (s segmentTree) at(place int) float64 {
 	sum := 0.0
 	for i := place + len(s)/2; i > 0; i /= 2 {
 		sum += s[i]

@@ -1,18 +1,19 @@
 package bdd
 
-// lanes is how many weights go through a diagram together: it waits for nodes, not for sums.
+// lanes is the number of weights that share one pass over a diagram. A pass is limited by memory, not arithmetic.
 const lanes = 4
 
 // row holds the probabilities of a variable or a node under several weights.
 type row [lanes]Prob
 
-// Birnbaum returns for each of some weights and every variable the derivative of P(f) by the variable's probability: P(f | v) -
-// P(f | not v), negative where v speaks against f (Birnbaum 1969); of several functions, that of the sum of their probabilities. One pass
-// upwards and one downwards over the nodes for every four weights, whatever the number of variables. Of each group it also returns by
-// how much P(f) is less in each of the Cases after the first one than in that: for the second case at the first variable, and so on.
+// Birnbaum returns, for each of some weights and every variable v, the derivative of P(f) with respect to v's
+// probability: P(f | v) - P(f | not v) (Birnbaum 1969). For several functions it is the derivative of the sum of their
+// probabilities. drops holds, for each group, how much lower P(f) is in each later one of its Cases than in the first:
+// for the second case at the group's first variable, and so on. The cost is two passes over the nodes for every four
+// weights, whatever the number of variables.
 //
-// The error of each value is about 1e-16 times its largest possible share of P(f) or of P(not f), whichever is smaller: digits are lost
-// only by a variable that is 1e-10 times less important than the others.
+// The error of each value is about 1e-16 times its largest possible share of P(f) or of P(not f), whichever is smaller:
+// digits are lost only by a variable that is 1e-10 times less important than the others.
 func (m *Manager) Birnbaum(fs []Ref, weights ...*Weights) (slopes, drops [][]float64) {
 	l := layout{m, make([]uint32, len(m.nodes)), make([]placed, 1)}
 	roots := make([]Ref, len(fs))
@@ -21,7 +22,7 @@ func (m *Manager) Birnbaum(fs []Ref, weights ...*Weights) (slopes, drops [][]flo
 	}
 	vars, p := make([]row, m.Vars()), make([]row, len(l.nodes)) // probabilities by variable and by node
 	down := make([][lanes]float64, len(l.nodes))                // derivative of P(f) by that of a node
-	entered := make([][lanes]float64, len(l.nodes))             // what of it is due to paths that meet the group of the node there
+	entered := make([][lanes]float64, len(l.nodes))             // the part of it from paths that enter the node's group at this node
 	slopes, drops = make([][]float64, len(weights)), make([][]float64, len(weights))
 	for i := range slopes {
 		slopes[i], drops[i] = make([]float64, m.Vars()), make([]float64, m.Vars())
@@ -146,8 +147,8 @@ func (l *layout) weigh(vars, p []row) {
 	}
 }
 
-// Probs returns the probabilities of some functions where the variables have each of some probabilities, as Prob does, in one pass over
-// their nodes for every four.
+// Probs returns the probabilities of some functions under each of several assignments of probabilities to the
+// variables. It makes one pass over the nodes for every four assignments.
 func (m *Manager) Probs(fs []Ref, under [][]Prob) [][]Prob {
 	l := layout{m, make([]uint32, len(m.nodes)), make([]placed, 1)}
 	roots := make([]Ref, len(fs))

@@ -24,15 +24,15 @@ type Options struct {
 
 // limits are what Options say, and whether they are reached.
 type limits struct {
-	maxNodes int
-	ctx      context.Context
-	fuel     int  // steps to the next look at the context
-	stop     bool // operations unwind: after a failure, or to tidy up and begin again
-	err      error
+	maxNodes    int
+	ctx         context.Context
+	stepsToPoll int  // steps to the next look at the context
+	stop        bool // operations unwind: after a failure, or to reclaim nodes and start again
+	err         error
 }
 
 func (o Options) limits() limits {
-	l := limits{ctx: o.Context, maxNodes: o.MaxNodes, fuel: pollSteps}
+	l := limits{ctx: o.Context, maxNodes: o.MaxNodes, stepsToPoll: pollSteps}
 	if l.ctx == nil {
 		l.ctx = context.Background()
 	}
@@ -50,19 +50,19 @@ func (l *limits) fail(err error) {
 	if l.err == nil {
 		l.err = err
 	}
-	l.stop, l.fuel = true, 0
+	l.stop, l.stepsToPoll = true, 0
 }
 
 func (l *limits) failNodes() { l.fail(fmt.Errorf("%w: more than %d nodes", ErrNodes, l.maxNodes)) }
 
 // step counts one step of work and reports whether to go on.
 func (l *limits) step() bool {
-	l.fuel--
-	return l.fuel >= 0 || l.poll()
+	l.stepsToPoll--
+	return l.stepsToPoll >= 0 || l.poll()
 }
 
 func (l *limits) poll() bool {
-	l.fuel = 0
+	l.stepsToPoll = 0
 	if l.stop {
 		return false
 	}
@@ -70,6 +70,6 @@ func (l *limits) poll() bool {
 		l.fail(err)
 		return false
 	}
-	l.fuel = pollSteps
+	l.stepsToPoll = pollSteps
 	return true
 }

@@ -32,11 +32,11 @@ type Manager struct {
 	cache  cache
 	marks  []uint64 // scratch bit set over nodes, all zero between operations
 
-	protected map[uint32]int // nodes kept by Protect
-	recent    []Ref          // results since the last Collect, after those that Keep protects
-	lasting   int            // how many these are
-	held      []Ref          // intermediate results of an operation under way
-	epoch     uint           // counts the times that nodes may have come to stand for other functions
+	protected   map[uint32]int // nodes kept by Protect
+	recent      []Ref          // results since the last Collect, after those that Keep protects
+	keptResults int            // how many these are
+	held        []Ref          // intermediate results of an operation under way
+	epoch       uint           // counts the reclaims and reorderings, after which a node may stand for another function
 
 	free uint32 // first unused node of the free list, 0 if none
 	live int    // nodes in use
@@ -62,15 +62,15 @@ func New(opts Options) *Manager {
 	return m
 }
 
-// Renew takes away the variables and all functions, and gives the manager other bounds. The nodes stay, so that functions which are made
-// again, of variables in the same order, are found and not built. Where variables were reordered everything begins anew.
+// Renew removes all variables and functions, and sets new limits. The nodes stay, so functions that are made again over
+// the same order of variables are found rather than built. After a reordering it starts from scratch.
 func (m *Manager) Renew(opts Options) {
 	if !slices.IsSorted(m.varAt) {
 		*m = *New(opts)
 		return
 	}
 	m.limits = opts.limits()
-	m.limit, m.trigger, m.kept, m.lasting = m.maxNodes, m.maxNodes/2, m.live, 0
+	m.limit, m.trigger, m.kept, m.keptResults = m.maxNodes, m.maxNodes/2, m.live, 0
 	m.level, m.varAt, m.groups, m.recent = m.level[:0], m.varAt[:0], m.groups[:0], m.recent[:0]
 	clear(m.protected)
 }
@@ -93,7 +93,7 @@ func (m *Manager) Group(n int) []Ref {
 		m.varAt, m.level = append(m.varAt, v), append(m.level, v)
 		m.groups = append(m.groups, group{int32(first), int32(n)})
 		if int(v) == len(m.tables) {
-			m.tables = append(m.tables, table{buckets: make([]uint32, leastBuckets)})
+			m.tables = append(m.tables, table{buckets: make([]uint32, minBuckets)})
 		}
 		refs[i] = m.mk(uint32(v), False, True)
 	}

@@ -11,9 +11,9 @@ type Choice struct {
 	Values []int
 }
 
-// chooser is the state of one conversion from a function to a family. While it lasts nothing of the manager is reclaimed or reordered,
+// converter is the state of one conversion from a function to a family. While it lasts nothing of the manager is reclaimed or reordered,
 // so that what is left of a function stays valid.
-type chooser struct {
+type converter struct {
 	*Families
 	m       *Manager
 	choices []Choice
@@ -24,8 +24,8 @@ type chooser struct {
 	limited map[uint64]Family // results for a limited number of elements, by function and number
 }
 
-func (s *Families) chooser(m *Manager, choices []Choice) *chooser {
-	c := &chooser{Families: s, m: m, choices: choices, index: make([]int32, m.Vars()), first: make([]uint32, len(choices)), most: m.live + s.maxNodes, limited: map[uint64]Family{}}
+func (s *Families) newConverter(m *Manager, choices []Choice) *converter {
+	c := &converter{Families: s, m: m, choices: choices, index: make([]int32, m.Vars()), first: make([]uint32, len(choices)), most: m.live + s.maxNodes, limited: map[uint64]Family{}}
 	for i := range c.index {
 		c.index[i] = -1
 	}
@@ -43,12 +43,13 @@ func (s *Families) chooser(m *Manager, choices []Choice) *chooser {
 
 const unbounded = 1<<16 - 1 // elements of a set: no limit
 
-// open begins the conversion of f, for sets of up to most elements. It returns the choice that f is about first and what is left of f
-// for each of its values, appended to room; or nothing if the family r is the answer already.
+// open begins to convert f, for sets of up to most elements. It returns the topmost choice of f and the cofactor for
+// each of its values, appended to room; or, if the result r is known already, no cofactors.
 //
-// The error of the manager becomes that of the families. Their limit holds for the nodes that the manager makes for them too, and well
-// before the manager's own, so that a conversion that fails leaves it alone.
-func (c *chooser) open(f Ref, most int, room []Ref) (choice int, left []Ref, r Family) {
+// An error of the manager becomes that of the families. Their node limit also applies to the nodes that the conversion
+// makes in the manager, and is reached well before the manager's own, so that a failed conversion leaves the manager
+// usable.
+func (c *converter) open(f Ref, most int, room []Ref) (choice int, left []Ref, r Family) {
 	switch {
 	case c.err != nil:
 		return 0, nil, Empty
@@ -84,7 +85,7 @@ func (c *chooser) open(f Ref, most int, room []Ref) (choice int, left []Ref, r F
 }
 
 // close notes the result for f.
-func (c *chooser) close(f Ref, most int, r Family) Family {
+func (c *converter) close(f Ref, most int, r Family) Family {
 	switch {
 	case c.err != nil:
 		return Empty
@@ -106,10 +107,10 @@ func (s *Families) Minimal(m *Manager, f Ref, choices []Choice, most int) Family
 	if most < 0 {
 		most = unbounded
 	}
-	return s.chooser(m, choices).minimal(f, min(most, unbounded))
+	return s.newConverter(m, choices).minimal(f, min(most, unbounded))
 }
 
-func (c *chooser) minimal(f Ref, most int) Family {
+func (c *converter) minimal(f Ref, most int) Family {
 	var room [8]Ref
 	choice, left, r := c.open(f, most, room[:0])
 	if left == nil {
@@ -135,10 +136,10 @@ func (c *chooser) minimal(f Ref, most int) Family {
 // Paths returns the smallest sets of groups such that f holds while these are at rest, whatever the others do. The elements are the
 // numbers of the choices. For a coherent function these are its minimal path sets.
 func (s *Families) Paths(m *Manager, f Ref, choices []Choice) Family {
-	return s.chooser(m, choices).paths(f)
+	return s.newConverter(m, choices).paths(f)
 }
 
-func (c *chooser) paths(f Ref) Family {
+func (c *converter) paths(f Ref) Family {
 	var room [8]Ref
 	choice, left, r := c.open(f, unbounded, room[:0])
 	if left == nil {
@@ -164,10 +165,10 @@ func (s *Families) Primes(m *Manager, f Ref, choices []Choice) Family {
 			panic("bdd: prime implicants are of two-valued choices")
 		}
 	}
-	return s.chooser(m, choices).primes(f)
+	return s.newConverter(m, choices).primes(f)
 }
 
-func (c *chooser) primes(f Ref) Family {
+func (c *converter) primes(f Ref) Family {
 	var room [2]Ref
 	choice, left, r := c.open(f, unbounded, room[:0])
 	if left == nil {
@@ -180,10 +181,10 @@ func (c *chooser) primes(f Ref) Family {
 
 // Coherent reports whether f stays true whenever more groups leave their rest.
 func (m *Manager) Coherent(f Ref, choices []Choice) bool {
-	return NewFamilies(Options{Context: m.ctx}).chooser(m, choices).coherent(f)
+	return NewFamilies(Options{Context: m.ctx}).newConverter(m, choices).coherent(f)
 }
 
-func (c *chooser) coherent(f Ref) bool {
+func (c *converter) coherent(f Ref) bool {
 	var room [8]Ref
 	_, left, _ := c.open(f, unbounded, room[:0])
 	if left == nil {

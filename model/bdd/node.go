@@ -17,15 +17,15 @@ type table struct {
 	count   int
 }
 
-const leastBuckets = 4
+const minBuckets = 4
 
 func (t *table) bucket(lo, hi Ref) *uint32 {
-	return &t.buckets[spread(lo, hi)&uint32(len(t.buckets)-1)]
+	return &t.buckets[hashPair(lo, hi)&uint32(len(t.buckets)-1)]
 }
 
-// spread hashes a pair. Neighbours in f with the same g stay neighbours, because functions made one after the other are asked for
-// one after the other: most of the time goes into waiting for memory.
-func spread(f, g Ref) uint32 {
+// hashPair hashes a pair. Neighbouring f with the same g stay neighbours: functions that were made in sequence are
+// looked up in sequence, and most of the time is spent waiting for memory.
+func hashPair(f, g Ref) uint32 {
 	return uint32((uint64(g)<<32|uint64(f&1)<<31|uint64(f>>8))*0x9e3779b97f4a7c15>>32) + uint32(f>>1)
 }
 
@@ -62,11 +62,11 @@ func (m *Manager) find(v uint32, lo, hi Ref) Ref {
 
 // alloc returns an unused node, or 0 where operations must stop.
 func (m *Manager) alloc() uint32 {
-	if m.live >= m.limit { // stop the operation under way: to tidy up and begin again if it can, for good if not
+	if m.live >= m.limit { // stop the operation: to reclaim nodes and start again if possible, otherwise for good
 		if m.limit >= m.maxNodes {
 			m.failNodes()
 		}
-		m.stop, m.fuel = true, 0
+		m.stop, m.stepsToPoll = true, 0
 	}
 	if m.stop {
 		return 0

@@ -15,8 +15,9 @@ func (m *Manager) Or(fs ...Ref) Ref {
 	return m.fold(fs, False, func(f, g Ref) Ref { return m.apply(f, True, g) })
 }
 
-// Chain returns the conjunction of functions that come from the bottom up: each begins where the next one ends, or above. One after the
-// other is put on top of those before it, so that each is gone through once, apart from the variables that it shares with them.
+// Chain returns the conjunction of functions that are given from the bottom of the order upwards and overlap little.
+// Each is put on top of the ones before, so its nodes are visited once, apart from the variables that it shares with
+// them.
 func (m *Manager) Chain(fs ...Ref) Ref {
 	all := True
 	for _, f := range fs {
@@ -25,9 +26,8 @@ func (m *Manager) Chain(fs ...Ref) Ref {
 	return m.keep(all)
 }
 
-// fold combines functions by an associative operation: neighbours in the order of their top variables, from the bottom up, then
-// neighbours among the results. So intermediate results stay near to what they are made of, and each function is gone through as many
-// times as their number has bits.
+// fold combines functions by an associative operation, in a balanced tree over the order of their top variables. So
+// intermediate results stay small, and each function is visited a logarithmic number of times.
 func (m *Manager) fold(fs []Ref, neutral Ref, combine func(f, g Ref) Ref) Ref {
 	switch len(fs) {
 	case 0:
@@ -103,7 +103,7 @@ func (m *Manager) apply(f, g, h Ref) Ref {
 		return False
 	}
 	if m.live >= m.trigger {
-		m.tidy(f, g, h)
+		m.reclaimAndReorder(f, g, h)
 	}
 	for {
 		m.limit = m.trigger
@@ -117,7 +117,7 @@ func (m *Manager) apply(f, g, h Ref) Ref {
 		}
 		m.stop = false
 		m.trigger = min(2*m.trigger, m.maxNodes)
-		m.tidy(f, g, h)
+		m.reclaimAndReorder(f, g, h)
 	}
 }
 

@@ -27,19 +27,19 @@ type Weights struct {
 	round uint32   // counts the changes, from 1
 	since []uint32 // by variable: the last round that changed anything from its level down
 	vars  []Prob
-	node  pages[weighed]
-	both  map[uint64]together // by pair of functions
-	flow  pages[[2]flow]      // scratch: of each node and its negation, all zero between operations
+	node  pages[nodeProb]
+	both  map[uint64]jointProb // by pair of functions
+	flow  pages[[2]flow]       // scratch: of each node and its negation, all zero between operations
 }
 
-// weighed is the probability of a node, and the last round in which it was so; 0: not known.
-type weighed struct {
+// nodeProb is the probability of a node, with the round in which it was computed; 0: not yet.
+type nodeProb struct {
 	Prob
 	round uint32
 }
 
-// together is the probability that two functions hold together, and the last round in which it was so.
-type together struct {
+// jointProb is the probability that two functions both hold, with the round in which it was computed.
+type jointProb struct {
 	p     float64
 	round uint32
 }
@@ -51,8 +51,9 @@ func (m *Manager) Weigh(vars []Prob) *Weights {
 	return w
 }
 
-// Change gives the variables other probabilities, as Weigh does, in the memory that the results so far have taken. Below the group of
-// the variable last, -1 for none, all stays as it was, also what Sum is told of it: what was found there is not worked out again.
+// Change returns the variables new probabilities, as Weigh does, but reuses the memory. The caller promises that nothing
+// changes below the group of the variable last (-1: nothing changes at all), including the gains given to Sum, so
+// results from there are kept.
 func (w *Weights) Change(vars []Prob, last int) {
 	for v, p := range vars {
 		if !(p.P >= 0 && p.Q >= 0 && math.Abs(p.P+p.Q-1) <= 1e-9) {
@@ -81,7 +82,7 @@ func (w *Weights) Prob(f Ref) Prob {
 	return w.prob(f)
 }
 
-// refresh forgets what was found for nodes that may be others by now.
+// refresh forgets the cached results if nodes may have been reused since.
 func (w *Weights) refresh() {
 	if w.epoch != w.m.epoch {
 		w.forget()
@@ -92,7 +93,7 @@ func (w *Weights) forget() {
 	w.epoch = w.m.epoch
 	w.round++
 	w.since = slices.Repeat([]uint32{w.round}, len(w.vars))
-	w.both = map[uint64]together{}
+	w.both = map[uint64]jointProb{}
 }
 
 func (w *Weights) prob(f Ref) Prob {
@@ -169,7 +170,7 @@ func (w *Weights) joint(f, g Ref) float64 {
 		hi := w.joint(f1, g1)
 		p = float64(x.P*hi) + float64(x.Q*lo)
 	}
-	w.both[key] = together{p, w.round}
+	w.both[key] = jointProb{p, w.round}
 	if len(w.both) > w.m.maxNodes {
 		w.m.failNodes()
 	}

@@ -15,18 +15,18 @@ func (m *Manager) Reorder() {
 // are alive and carry counts of their parents, so that nodes die as soon as a swap takes their last parent.
 type sifter struct {
 	*Manager
-	refs  []uint32 // by node: edges from nodes, plus 1 for a root
-	order []group  // from top to bottom
-	among []int32  // by variable: the same for those that a function may depend on together
-	moved []uint32 // scratch of swap
-	work  int      // nodes gone through
+	refs            []uint32 // by node: edges from nodes, plus 1 for a root
+	order           []group  // from top to bottom
+	interactionSets []int32  // by variable: a union-find forest of the variables that occur in a function together
+	moved           []uint32 // scratch of swap
+	work            int      // nodes gone through
 }
 
 // sift must follow reclaim at once: it expects that every node is below a root, and that no results are remembered by node.
 func (m *Manager) sift(more []Ref) {
-	s := sifter{Manager: m, refs: make([]uint32, len(m.nodes), cap(m.nodes)), among: make([]int32, m.Vars())}
+	s := sifter{Manager: m, refs: make([]uint32, len(m.nodes), cap(m.nodes)), interactionSets: make([]int32, m.Vars())}
 	for v, g := range m.groups {
-		s.among[v] = g.first
+		s.interactionSets[v] = g.first
 	}
 	for _, d := range m.nodes[1:] {
 		if d.v == noVar {
@@ -34,13 +34,13 @@ func (m *Manager) sift(more []Ref) {
 		}
 		for _, child := range [...]Ref{d.lo, d.hi} {
 			s.refs[child.node()]++
-			if !child.constant() { // variables of neighbouring nodes have to do with each other, and so on
-				s.among[s.circle(d.v)] = int32(s.circle(m.nodes[child.node()].v))
+			if !child.constant() { // the variables of a node and of its child interact
+				s.interactionSets[s.interactionSet(d.v)] = int32(s.interactionSet(m.nodes[child.node()].v))
 			}
 		}
 	}
-	for v := range s.among {
-		s.among[v] = int32(s.circle(uint32(v)))
+	for v := range s.interactionSets {
+		s.interactionSets[v] = int32(s.interactionSet(uint32(v)))
 	}
 	m.eachRoot(more, func(n uint32) {
 		if m.mark(n) {
@@ -60,7 +60,7 @@ func (m *Manager) sift(more []Ref) {
 			m.fail(err)
 			break
 		}
-		// For each node alive a hundred are gone through, about as many as groups are tried; a fifth of that has to show that it pays.
+		// Visit at most 100 nodes for each live one, and stop after 20 if the size has not fallen by 1 %.
 		if idle := s.work > 20*start && float64(m.live) > 0.99*float64(start); idle || s.work > 100*start {
 			break
 		}
@@ -76,11 +76,11 @@ func (m *Manager) sift(more []Ref) {
 	m.kept = m.live
 }
 
-// circle returns the variable that stands for those that v has to do with.
-func (s *sifter) circle(v uint32) uint32 {
-	for s.among[v] != int32(v) {
-		s.among[v] = s.among[s.among[v]]
-		v = uint32(s.among[v])
+// interactionSet returns the representative of the variables that interact with v.
+func (s *sifter) interactionSet(v uint32) uint32 {
+	for s.interactionSets[v] != int32(v) {
+		s.interactionSets[v] = s.interactionSets[s.interactionSets[v]]
+		v = uint32(s.interactionSets[v])
 	}
 	return v
 }
@@ -158,7 +158,7 @@ func (s *sifter) up(at int, best *place) int {
 	return at
 }
 
-// tolerable says whether to go on in a direction: not when the diagrams are a tenth larger than at the best place.
+// tolerable reports whether to go on in a direction: not when the diagrams are a tenth larger than at the best place.
 func (s *sifter) tolerable(best *place) bool {
 	return s.ctx.Err() == nil && float64(s.live) <= 1.1*float64(best.size)
 }
@@ -181,7 +181,7 @@ func (s *sifter) swap(l int32) {
 	x, y := uint32(s.varAt[l]), uint32(s.varAt[l+1])
 	s.varAt[l], s.varAt[l+1] = int32(y), int32(x)
 	s.level[x], s.level[y] = l+1, l
-	if s.among[x] != s.among[y] || s.unused(x) || s.unused(y) {
+	if s.interactionSets[x] != s.interactionSets[y] || s.unused(x) || s.unused(y) {
 		return
 	}
 	s.moved = s.moved[:0]
@@ -212,7 +212,7 @@ func (s *sifter) swap(l int32) {
 		s.fit(&s.tables[y])
 	}
 	for _, t := range [...]*table{t, &s.tables[y]} { // swaps go through the buckets: keep them in proportion to the nodes
-		if size := len(t.buckets); size > leastBuckets && 8*t.count < size {
+		if size := len(t.buckets); size > minBuckets && 8*t.count < size {
 			s.resizeTable(t, size/4)
 		}
 	}

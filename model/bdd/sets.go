@@ -12,7 +12,7 @@ import (
 // Count returns the number of sets in f, however large.
 func (s *Families) Count(f Family) *big.Int {
 	overflow := uint64(0)
-	small := upwards(s, f, 0, 1, func(_ *familyNode, lo, hi uint64) uint64 {
+	small := foldFamily(s, f, 0, 1, func(_ *familyNode, lo, hi uint64) uint64 {
 		sum, carry := bits.Add64(lo, hi, 0)
 		overflow |= carry
 		return sum
@@ -20,21 +20,21 @@ func (s *Families) Count(f Family) *big.Int {
 	if overflow == 0 {
 		return new(big.Int).SetUint64(small[f])
 	}
-	return upwards(s, f, big.NewInt(0), big.NewInt(1), func(_ *familyNode, lo, hi *big.Int) *big.Int {
+	return foldFamily(s, f, big.NewInt(0), big.NewInt(1), func(_ *familyNode, lo, hi *big.Int) *big.Int {
 		return new(big.Int).Add(lo, hi)
 	})[f]
 }
 
 // Sum returns the sum over the sets of f of the product of their elements' weights.
 func (s *Families) Sum(f Family, weight []float64) float64 {
-	return upwards(s, f, 0, 1, func(d *familyNode, lo, hi float64) float64 { return lo + float64(weight[d.v]*hi) })[f]
+	return foldFamily(s, f, 0, 1, func(d *familyNode, lo, hi float64) float64 { return lo + float64(weight[d.v]*hi) })[f]
 }
 
 // AnyOf returns the probability that at least one of independent things happens, one for each set of f with the product of its elements'
 // weights as its probability: 1 - prod(1 - P). The logarithm of the product is the sum over k of sum(P^k)/k, a pass over the nodes
 // for each k. It is false if a set is so likely, above 0.9, that the series does not converge to 1e-14 in time.
 func (s *Families) AnyOf(f Family, weight []float64) (float64, bool) {
-	largest := upwards(s, f, 0, 1, func(d *familyNode, lo, hi float64) float64 { return max(lo, weight[d.v]*hi) })[f]
+	largest := foldFamily(s, f, 0, 1, func(d *familyNode, lo, hi float64) float64 { return max(lo, weight[d.v]*hi) })[f]
 	if largest >= 1 {
 		return 1, true
 	}
@@ -61,7 +61,7 @@ func (s *Families) Best(f Family, weight []float64, n int) [][]int {
 	for i, w := range weight {
 		logs[i] = max(math.Log(w), -math.MaxFloat32)
 	}
-	below := upwards(s, f, bound{math.Inf(-1), 0}, bound{}, func(d *familyNode, lo, hi bound) bound {
+	below := foldFamily(s, f, bound{math.Inf(-1), 0}, bound{}, func(d *familyNode, lo, hi bound) bound {
 		with := bound{logs[d.v] + hi.log, hi.size + 1}
 		if with.compare(lo) < 0 {
 			return with

@@ -26,8 +26,8 @@ func (w *Weights) Above(f Ref, most int) Ref { return w.Below(f.Not(), most).Not
 
 type trimming struct {
 	*Manager
-	worth map[Ref]float64 // of each Ref below f: the probability that f holds by way of it
-	least float64         // what is worth no more goes
+	worth map[Ref]float64 // by Ref below f: the probability of the paths to True through it
+	least float64         // Refs that are worth no more than this are cut
 	done  map[Ref]Ref
 }
 

@@ -53,8 +53,7 @@ func (l Exponential) Variance() float64 { return l.MeanTime * l.MeanTime }
 
 func (l Exponential) Sample(r *rand.Rand) float64 { return l.MeanTime * r.ExpFloat64() }
 
-// Memoryless says whether a time does not depend on how long it has lasted: it is
-// exponential, or none at all.
+// Memoryless reports whether the remaining time never depends on the age: the law is exponential, or always 0.
 func Memoryless(l Law) bool {
 	_, is := l.(Exponential)
 	return is || l.Mean() == 0

@@ -22,9 +22,9 @@ type Family struct {
 	Forms      []Form // ways to give the parameters, the last by Law.Parameters
 	Continuity Continuity
 	Shifted    *Family // the same laws after a failure-free time, nil for none
-	// Interpolate says for which parameters the quantiles are so smooth, and
-	// Sample so slow, that draws are better taken from a table of quantiles.
-	// nil: for none.
+	// Interpolate reports for which parameters sampling from a table of quantiles would pay; nil: for none.
+	//
+	// Deprecated: no engine samples from such tables.
 	Interpolate func(parameters []float64) bool
 
 	breaks func(parameters []float64) []float64 // nil: as Breaks says

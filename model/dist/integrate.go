@@ -119,15 +119,15 @@ func edges(a, b float64, breaks []float64) []float64 {
 	for step := 1.0; step < 700; step *= 4 {
 		all = append(all, first*math.Exp(-step), last*math.Exp(step))
 	}
-	all = append(all, nearest, width)
-	all = slices.DeleteFunc(all, func(x float64) bool { return !(x >= nearest && x <= width) })
+	all = append(all, minDistance, width)
+	all = slices.DeleteFunc(all, func(x float64) bool { return !(x >= minDistance && x <= width) })
 	slices.Sort(all)
 	return slices.Compact(all)
 }
 
-// nearest is the smallest distance from the start of the range that is seen:
+// minDistance is the smallest distance from the start of the range that is seen:
 // less, as a share of a scale up to 1e50, might underflow.
-const nearest = 1e-250
+const minDistance = 1e-250
 
 // kronrod returns the integrals of g and |g| over [0, width] by the 21 points
 // of Kronrod, and an error estimate from the 10 of Gauss among them: their

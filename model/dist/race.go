@@ -147,5 +147,5 @@ func survivalUpTo(laws []Law, t float64) float64 {
 	return s
 }
 
-// discrete says whether the law consists of atoms.
+// discrete reports whether the law consists of atoms.
 func discrete(l Law) bool { return l.Family().Continuity == Discrete }

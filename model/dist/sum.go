@@ -97,7 +97,7 @@ func asGamma(l Law) (g Gamma, ok bool) {
 // convolution is P(sum > t) if longer, else P(sum <= t).
 type convolution struct {
 	longer bool
-	least  float64 // that it can be: what is far below it need not be known
+	least  float64 // a lower bound on the result; terms far below it need not be accurate
 	rough  bool    // a quadrature is off by more than 1e-9 of its value
 }
 

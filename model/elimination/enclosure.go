@@ -22,7 +22,7 @@ const (
 )
 
 // Enclose is Sum for tables that have negative numbers, where digits are lost in subtractions:
-// it gives the largest possible error as well. Large tables are worked out on all processors.
+// it returns the largest possible error as well. Large tables are worked out on all processors.
 func (p *Plan) Enclose(ctx context.Context, tables []Rounded) (Rounded, error) {
 	values := slices.Grow(slices.Clone(tables), len(p.steps))
 	for i, t := range values {

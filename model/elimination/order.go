@@ -7,9 +7,9 @@ import (
 	"slices"
 )
 
-// mostVariables bounds the memory of the search for an order, which takes a bit for each
+// maxVariables bounds the memory of the search for an order, which takes a bit for each
 // pair of variables.
-const mostVariables = 1 << 13
+const maxVariables = 1 << 13
 
 // An Order says which variable is summed out when.
 type Order struct {
@@ -17,10 +17,9 @@ type Order struct {
 	Cost float64 // numbers in all the tables that are made on the way
 }
 
-// A Search looks for orders in which the variables can be summed out of a product of tables. It
-// begins with those that make no table larger than it has to be: which have two
-// neighbours at most, that is variables in the same tables, or whose neighbours are all neighbours
-// of each other. The rest is the core, from which Draw goes on.
+// A Search looks for elimination orders. It first eliminates the variables that cost nothing extra: those with at most
+// two neighbours (variables that share a table with them), or whose neighbours form a clique. The rest is the core,
+// which Draw orders.
 type Search struct {
 	first Order
 	core  *graph
@@ -28,10 +27,10 @@ type Search struct {
 	all   int   // variables
 }
 
-// NewSearch starts one for n variables but one that is kept, or -1. Scopes are the variables of
-// each table; every variable is in some. It gives nil where there are too many variables.
+// NewSearch starts a search over n variables, all of which are eliminated except kept, which may be -1. scopes lists
+// the variables of each table; every variable must occur. It returns nil if there are too many variables.
 func NewSearch(n int, scopes [][]int, kept int) *Search {
-	if n > mostVariables {
+	if n > maxVariables {
 		return nil
 	}
 	g := newGraph(n)
@@ -76,13 +75,11 @@ func NewSearch(n int, scopes [][]int, kept int) *Search {
 	return s
 }
 
-// Draw gives an order. The next variable is always that whose neighbours lack the fewest edges
-// among them for each neighbour; where several are alike chance decides. (Least fill, Kjærulff,
-// "Triangulation of graphs", 1990, counts the edges alone. Fault trees cost two to eight
-// times as much by it.) Another seed gives another order, and the best of some is often far
-// better than the first.
+// Draw returns a random greedy order. The next variable is always the one with the least fill-in per neighbour, with
+// ties broken by chance. (Kjærulff's least fill, "Triangulation of graphs", 1990, does not divide by the neighbours,
+// and costs two to eight times as much on fault trees.) The best of several seeds is often far better than the first.
 //
-// It gives up, and reports false, where the cost reaches most.
+// It gives up and reports false when the cost reaches most.
 func (s *Search) Draw(most float64, seed uint64) (Order, bool) {
 	draw := rand.New(rand.NewPCG(seed, 0))
 	g := s.core.clone()
@@ -101,8 +98,7 @@ func (s *Search) Draw(most float64, seed uint64) (Order, bool) {
 	return Order{}, false
 }
 
-// Load adds up, for each variable, the numbers in the tables on the way that have it, from the
-// core on.
+// Load returns, for each variable, the total size of the tables of the core's elimination that contain it.
 func (s *Search) Load(o Order) []float64 {
 	load, core := make([]float64, s.all), make([]int, s.all) // core: the place of a variable there
 	for i, v := range s.vars {
@@ -133,12 +129,12 @@ func (o *Order) add(v int, g *graph) {
 
 // A graph joins variables that some table has together.
 type graph struct {
-	words  int      // of a row
-	rows   []uint64 // the neighbours of each variable, as bits
-	degree []int
-	fill   []int // edges that the neighbours lack among them; -1: to be counted again
-	few    []int // variables that had at most two neighbours
-	gone   []bool
+	words     int      // of a row
+	rows      []uint64 // the neighbours of each variable, as bits
+	degree    []int
+	fill      []int // edges that the neighbours lack among them; -1: to be counted again
+	lowDegree []int // variables that had at most two neighbours
+	gone      []bool
 }
 
 func newGraph(n int) *graph {
@@ -147,7 +143,7 @@ func newGraph(n int) *graph {
 }
 
 func (g *graph) clone() *graph {
-	return &graph{g.words, slices.Clone(g.rows), slices.Clone(g.degree), slices.Clone(g.fill), slices.Clone(g.few), slices.Clone(g.gone)}
+	return &graph{g.words, slices.Clone(g.rows), slices.Clone(g.degree), slices.Clone(g.fill), slices.Clone(g.lowDegree), slices.Clone(g.gone)}
 }
 
 func (g *graph) row(v int) []uint64 { return g.rows[v*g.words : (v+1)*g.words] }
@@ -159,16 +155,16 @@ func (g *graph) changed(v int) {
 		g.degree[v] += bits.OnesCount64(word)
 	}
 	if g.degree[v] <= 2 {
-		g.few = append(g.few, v)
+		g.lowDegree = append(g.lowDegree, v)
 	}
 }
 
 // next chooses the variable to be summed out, -1 after the last. Ties fall by chance, or to the
 // first.
 func (g *graph) next(draw *rand.Rand) int {
-	for len(g.few) > 0 {
-		v := g.few[len(g.few)-1]
-		g.few = g.few[:len(g.few)-1]
+	for len(g.lowDegree) > 0 {
+		v := g.lowDegree[len(g.lowDegree)-1]
+		g.lowDegree = g.lowDegree[:len(g.lowDegree)-1]
 		if !g.gone[v] && g.degree[v] <= 2 {
 			return v
 		}
@@ -179,7 +175,7 @@ func (g *graph) next(draw *rand.Rand) int {
 			continue
 		}
 		if g.fill[v] < 0 {
-			g.count(v)
+			g.countFill(v)
 		}
 		if best < 0 {
 			best, ties = v, 1
@@ -197,8 +193,8 @@ func (g *graph) next(draw *rand.Rand) int {
 	return best
 }
 
-// count the edges that the neighbours of a variable lack among them.
-func (g *graph) count(v int) {
+// countFill the edges that the neighbours of a variable lack among them.
+func (g *graph) countFill(v int) {
 	row, present := g.row(v), 0
 	for i, word := range row {
 		for ; word != 0; word &= word - 1 {

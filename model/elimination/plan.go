@@ -6,23 +6,23 @@ import (
 	"slices"
 )
 
-// A Plan multiplies tables and sums out variables in some order. It depends on the variables
-// that the tables have alone, and serves for any numbers in them.
+// A Plan multiplies tables and sums out variables in some order. It depends only on the scopes of the tables, so it
+// serves for any numbers in them.
 type Plan struct {
 	tables int
 	steps  []step
 }
 
-// A step multiplies two tables, the results of earlier steps behind those given, and sums out
-// a variable if it is the last that has it.
+// A step multiplies two tables, and sums out a variable if no other table contains it. The results of steps are
+// numbered after the given tables.
 type step struct {
 	a, b   operand
 	width  int // variables of the result
 	summed bool
 }
 
-// An operand tells where the numbers of a table are that belong to each number of the result:
-// the index is the sum over the variables of the result that are 1.
+// An operand maps the entries of a step's result to those of one of its tables: the index is the sum of the strides of
+// the result's variables that are 1.
 type operand struct {
 	table  int
 	stride []uint32 // by variable of the result
@@ -102,7 +102,7 @@ func NewPlan(scopes [][]int, o Order) *Plan {
 	return p
 }
 
-// Sum gives the sum of the products, by the value of the variable that is kept. Bit i of the
+// Sum returns the sum of the products, by the value of the variable that is kept. Bit i of the
 // index into a table is the value of its i-th variable.
 func (p *Plan) Sum(ctx context.Context, tables [][]float64) ([]float64, error) {
 	values := slices.Grow(slices.Clone(tables), len(p.steps))
@@ -120,7 +120,7 @@ func (p *Plan) Sum(ctx context.Context, tables [][]float64) ([]float64, error) {
 	return values[len(values)-1], nil
 }
 
-// Slopes gives the sum for one value of the variable that is kept, and its derivative by each
+// Slopes returns the sum for one value of the variable that is kept, and its derivative by each
 // number of the first tables: the sum is carried out, and then its derivative by the result
 // of each step, from the last to the first (reverse differentiation; Darwiche, "A differential
 // approach to inference in Bayesian networks", Journal of the ACM 50, 2003).
@@ -151,7 +151,7 @@ func (p *Plan) Slopes(ctx context.Context, tables [][]float64, value, first int)
 		}
 		result := len(tables) + i
 		if s := &p.steps[i]; slopes[result] != nil {
-			s.pass(slopes[result], values, slopes)
+			s.backpropagate(slopes[result], values, slopes)
 		}
 		if i < len(p.steps)-1 {
 			values[result] = nil

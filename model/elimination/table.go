@@ -14,7 +14,7 @@ func (o *operand) of(tables [][]float64) []float64 {
 	return tables[o.table]
 }
 
-// start gives the index that belongs to the first number of a block of the result.
+// start returns the index that belongs to the first number of a block of the result.
 func (o *operand) start(block int) uint32 {
 	index := uint32(0)
 	for ; block != 0; block &= block - 1 {
@@ -45,8 +45,8 @@ func (s *step) result(tables [][]float64) []float64 {
 	return c
 }
 
-// pass adds to the derivatives by the operands what follows from those by the result.
-func (s *step) pass(slopes []float64, tables, all [][]float64) {
+// backpropagate adds to the derivatives by the operands what follows from those by the result.
+func (s *step) backpropagate(slopes []float64, tables, all [][]float64) {
 	a, b := s.a.of(tables), s.b.of(tables)
 	towards := func(to, other *operand, others []float64) {
 		if to.table == none || all[to.table] == nil {

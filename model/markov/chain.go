@@ -61,8 +61,8 @@ func (c *Chain) Row(i int) (to []int32, rate []float64) {
 	return c.to[a:b:b], c.rate[a:b:b]
 }
 
-// leave returns the rate at which state i is left.
-func (c *Chain) leave(i int) float64 {
+// exitRate returns the rate at which state i is left.
+func (c *Chain) exitRate(i int) float64 {
 	_, rate := c.Row(i)
 	return sum(rate)
 }
@@ -77,10 +77,10 @@ func (c *Chain) each(visit func(from, to int32, rate float64)) {
 	}
 }
 
-// A Digest tells chains apart: those that have the same are the same.
+// A Digest is a hash that identifies a chain.
 type Digest [sha256.Size]byte
 
-// Digest returns that of all transitions of the chain.
+// Digest hashes all transitions of the chain.
 func (c *Chain) Digest() Digest {
 	sum := sha256.New()
 	var text []byte
@@ -124,7 +124,7 @@ type Set []bool
 
 // Split returns the sums of p over the states in the set and over the others.
 func (s Set) Split(p []float64) (in, out float64) {
-	var a, b total
+	var a, b kahanSum
 	for i, v := range p {
 		if s[i] {
 			a.add(v)
@@ -181,7 +181,7 @@ func (b *builder) end() error {
 	}
 	b.row = b.row[:0]
 	c.start = append(c.start, len(c.to))
-	if math.IsInf(c.leave(int(self)), 0) {
+	if math.IsInf(c.exitRate(int(self)), 0) {
 		return fmt.Errorf("%w: a state is left at a total rate beyond %g", errRate, math.MaxFloat64)
 	}
 	if len(c.to) > b.opts.MaxTransitions {

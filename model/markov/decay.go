@@ -5,11 +5,11 @@ import (
 	"math"
 )
 
-// A Decay is how the probability that a target has not been entered yet dies out: in the long run as Weight*exp(-Rate*t). What is beside
-// that dies out at the rate Next or faster.
+// A Decay describes the tail of a passage time: the probability that the target has not been entered by t tends to
+// Weight*exp(-Rate*t). All other terms decay at the rate Next or faster.
 type Decay struct {
 	Rate, Weight, Next float64
-	Settled            []float64 // distribution over the states to which it comes as long as the target is not entered: the quasi-stationary one
+	Settled            []float64 // the quasi-stationary distribution: the limit given that the target has not been entered
 }
 
 // Survival returns the probability that the target has not been entered by time t, and an estimate of its absolute error.

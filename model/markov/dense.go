@@ -32,21 +32,21 @@ func (d *dense) eliminate(ctx context.Context) error {
 		effort.Spend(ctx, (end-first)*end*d.n/4)
 		for k := range first {
 			for i := first; i < end; i++ {
-				d.meet(i, k)
+				d.bypass(i, k)
 			}
 		}
 		for i := first; i < end; i++ {
 			for k := first; k < i; k++ {
-				d.meet(i, k)
+				d.bypass(i, k)
 			}
 			out := d.row(i)[i+1:]
-			t := total{sum: d.exit[i]}
+			t := kahanSum{sum: d.exit[i]}
 			for _, v := range out {
 				t.add(v)
 			}
 			d.total[i] = t.value()
 			if !(d.total[i] > 0) {
-				return stuck(i)
+				return stuckError(i)
 			}
 			d.exit[i] /= d.total[i]
 			for j := range out {
@@ -57,8 +57,8 @@ func (d *dense) eliminate(ctx context.Context) error {
 	return nil
 }
 
-// meet lets state i move directly to where it moved through state k.
-func (d *dense) meet(i, k int) {
+// bypass lets state i move directly to where it moved through state k.
+func (d *dense) bypass(i, k int) {
 	rate := d.a[i*d.n+k]
 	if rate == 0 {
 		return

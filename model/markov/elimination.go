@@ -97,8 +97,8 @@ func eliminate(p *sojourn, limit int) (*factor, error) {
 		}
 	}
 	err := f.dense.eliminate(p.ctx)
-	if s, ok := err.(stuck); ok {
-		err = stuck(f.rest[s])
+	if s, ok := err.(stuckError); ok {
+		err = stuckError(f.rest[s])
 	}
 	return f, err
 }
@@ -108,7 +108,7 @@ func (e *eliminator) eliminate(k int32) (*step, error) {
 	out, exit := e.row[k], e.exit[k]
 	total := exit + sum(out.rate)
 	if !(total > 0) {
-		return nil, stuck(k)
+		return nil, stuckError(k)
 	}
 	exit /= total
 	for i := range out.rate {
@@ -166,17 +166,17 @@ func (e *eliminator) eliminate(k int32) (*step, error) {
 // score is how many rates the elimination of a state may add, or gone.
 func (e *eliminator) score(i int32) int {
 	if e.done[i] {
-		return gone
+		return eliminated
 	}
 	return int(e.in[i]) * len(e.row[i].at)
 }
 
-// stuck is the failure to leave a state: all its rates out are too small for floating point.
-type stuck int32
+// stuckError is the failure to leave a state: all its rates out are too small for floating point.
+type stuckError int32
 
-func (s stuck) Error() string { return errRange.Error() }
+func (s stuckError) Error() string { return errRange.Error() }
 
-func (s stuck) Unwrap() error { return errRange }
+func (s stuckError) Unwrap() error { return errRange }
 
 // A factor is an eliminated chain, ready to be solved for any start.
 type factor struct {
@@ -233,7 +233,7 @@ func (f *factor) solve(x []float64) (exponent int, err error) {
 	}
 	for i := len(f.steps) - 1; i >= 0; i-- {
 		s := &f.steps[i]
-		t := total{sum: x[s.state]}
+		t := kahanSum{sum: x[s.state]}
 		for k, j := range s.in.at {
 			t.add(float64(x[j] * s.in.rate[k]))
 		}
@@ -251,8 +251,8 @@ type pivot struct {
 	state int32
 }
 
-// gone is the score of a state that is no longer to be had.
-const gone = -1
+// eliminated is the score of a state that has been taken out.
+const eliminated = -1
 
 func (a pivot) before(b pivot) bool {
 	return a.score < b.score || a.score == b.score && a.state < b.state

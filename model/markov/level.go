@@ -27,8 +27,8 @@ func newLevel(n int) *level {
 	}
 }
 
-// total adds up the rates out of each state.
-func (l *level) total() {
+// sumRates adds up the rates out of each state.
+func (l *level) sumRates() {
 	copy(l.out, l.exit)
 	for e, i := range l.from {
 		l.out[i] += l.rate[e]
@@ -47,7 +47,7 @@ func (l *level) smooth(sweeps int) {
 			for e := l.start[j]; e < l.start[j+1]; e++ {
 				in += float64(l.x[l.from[e]] * l.rate[e])
 			}
-			l.x[j] = max(in/l.out[j], faintest)
+			l.x[j] = max(in/l.out[j], underflowLimit)
 		}
 	}
 }
@@ -81,7 +81,7 @@ func (l *level) restrict(c *level) {
 			c.rate[slot] += float64(l.share[l.from[e]] * l.rate[e])
 		}
 	}
-	c.total()
+	c.sumRates()
 	copy(c.x, c.whole)
 }
 
@@ -119,8 +119,8 @@ func (l *level) aggregate() *level {
 	return c
 }
 
-// gather puts every state into a group with the state from which it is entered most often, or where that has no room with others that
-// come from there. It returns the number of groups, of up to 4 states each.
+// gather puts every state into the group of the state from which it is entered most often or, if that is full, into a
+// group with other states entered from there. It returns the number of groups, which have up to 4 states each.
 func (l *level) gather() int {
 	const alone, most = -1, 4
 	l.group = slices.Repeat([]int32{alone}, len(l.x))
@@ -130,7 +130,7 @@ func (l *level) gather() int {
 		if l.group[j] != alone {
 			continue
 		}
-		source, open := -1, -1 // whence it is entered most often, and the same of those whose group is not full
+		source, open := -1, -1 // the state from which it is entered most often, and the same among states whose group has room
 		flow, openFlow := 0.0, 0.0
 		for e := l.start[j]; e < l.start[j+1]; e++ {
 			i := int(l.from[e])

@@ -38,7 +38,7 @@ func (m *multilevel) solve(x []float64) (exponent int, err error) {
 	if !errors.Is(err, ErrWork) {
 		return 0, err
 	}
-	if f, e := eliminate(m.p, lastResort); e == nil {
+	if f, e := eliminate(m.p, fallbackBudget); e == nil {
 		m.exact = f
 		return f.solve(x)
 	}
@@ -67,7 +67,7 @@ func (m *multilevel) iterate(x []float64, cycles int) error {
 	for i := range x {
 		l.exit[i], l.begin[i] = m.p.exit[i]*unit, x[i]*unit
 	}
-	l.total()
+	l.sumRates()
 	// Without the right orders of magnitude, groups would be formed of states that have little to do with each other.
 	old := make([]float64, len(x))
 	for range 500 {

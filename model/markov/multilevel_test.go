@@ -56,7 +56,7 @@ func TestMultilevelAgainstElimination(t *testing.T) {
 
 func compareSolvers(t *testing.T, name string, p *sojourn) {
 	t.Helper()
-	f, err := eliminate(p, lastResort)
+	f, err := eliminate(p, fallbackBudget)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -34,8 +34,8 @@ func (c *Chain) Passage(initial []float64, target Set, opts Options) (*Passage, 
 	return newSojourn(opts.withDefaults().Context, c, c.before(initial, target)).passage(initial, target)
 }
 
-// From returns the passage to the same target from another distribution over the states that a chain is in on its way, or over those
-// where that ends. It takes little beside the first one.
+// From returns the passage to the same target from another initial distribution, over the states on the way or at its
+// end. It reuses the factorisation and so costs little.
 func (r *Passage) From(initial []float64) (*Passage, error) {
 	initial, err := r.before.chain.initial(initial)
 	if err != nil {
@@ -44,7 +44,7 @@ func (r *Passage) From(initial []float64) (*Passage, error) {
 	return r.before.passage(initial, r.target)
 }
 
-// passage returns that to the target from a distribution over states among those that are asked about, or where they are left.
+// passage computes the Passage from a distribution over the states of the sojourn and those that follow them.
 func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
 	time, hit, loss, err := p.leave(initial)
 	if err != nil {

@@ -26,16 +26,16 @@ type Periodic struct {
 	Error  float64   // estimate of the largest relative error of any of these numbers, however small it is
 }
 
-// Passed is how often per unit of time a shift leads from one state to another.
+// Passed is the frequency with which the shifts move the chain from one state to another.
 type Passed struct {
 	From, To int32
 	Rate     float64
 }
 
 const (
-	mostPeriods  = 1000
-	samePeriod   = 1e-13 // relative, between two periods
-	mostPeriodic = 3e9   // multiplications in one period
+	mostPeriods     = 1000
+	periodTolerance = 1e-13 // relative, between two periods
+	maxPeriodWork   = 3e9   // multiplications in one period
 )
 
 // Periodic follows the chain through one period after the other until they are the same. Shifts are in the order of their times, from 0 to
@@ -56,7 +56,7 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 	}
 	m := Moment{Prob: long.Prob, Time: make([]float64, c.Len())}
 	start := make([]float64, c.Len())
-	was := 0. // how far the period before was from its own start
+	was := 0. // the change over the previous period
 	for n := range most {
 		copy(start, m.Prob)
 		clear(m.Time)
@@ -78,7 +78,7 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 		}
 		same, off := true, 0.
 		for i, p := range m.Prob {
-			same = same && math.Abs(p-start[i]) <= samePeriod*p+r.Error*p+faintest
+			same = same && math.Abs(p-start[i]) <= periodTolerance*p+r.Error*p+underflowLimit
 			off += math.Abs(p - start[i])
 		}
 		if same {
@@ -86,8 +86,8 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 			scale(r.Prob, 1/period)
 			return r, nil
 		}
-		if n > 1 && off > 1e-6 && off*math.Pow(off/was, 2*float64(most-n)) > samePeriod+r.Error {
-			break // as it gets nearer, twice the periods that are left would not do
+		if n > 1 && off > 1e-6 && off*math.Pow(off/was, 2*float64(most-n)) > periodTolerance+r.Error {
+			break // at this speed of convergence even twice the remaining periods would not be enough
 		}
 		was = off
 	}
@@ -136,8 +136,8 @@ func (c *Chain) Follow(initial []float64, period float64, shifts []Shift, times 
 	return nil
 }
 
-// periodic chooses a method that takes the chain through one period after the other, each in some stages, and says through
-// how many it does so in bearable time.
+// periodic chooses the stepper for periods of so many stages, and returns how many periods it can follow within the
+// limit on work.
 func (c *Chain) periodic(period float64, stages int, opts Options) (s stepper, most int, err error) {
 	s, err = c.stepper(4*period, 4*stages, opts)
 	if err != nil {
@@ -145,17 +145,17 @@ func (c *Chain) periodic(period float64, stages int, opts Options) (s stepper, m
 	}
 	n, work := float64(c.Len()), 0.
 	if u, jumps := s.(*uniformised); jumps {
-		work = u.often * period * (float64(len(c.to)) + 3*n)
+		work = u.jumpRate * period * (float64(len(c.to)) + 3*n)
 	} else {
 		work = n * n * float64(stages) * 10 // by the powers of two that make up each stage
 	}
-	if work > mostPeriodic {
+	if work > maxPeriodWork {
 		return nil, 0, fmt.Errorf("%w: %.0f states at %d times", ErrWork, n, stages)
 	}
-	return s, int(min(mostPeriods, 4*mostPeriodic/max(work, 1))), nil
+	return s, int(min(mostPeriods, 4*maxPeriodWork/max(work, 1))), nil
 }
 
-// Apply shifts a distribution and adds what that does to a list, with that weight.
+// Apply shifts a distribution in place, and appends the moves that this makes to passed, scaled by weight.
 func (s *Shift) Apply(p []float64, weight float64, passed []Passed) []Passed {
 	was := make([]float64, len(p))
 	copy(was, p)
@@ -265,11 +265,11 @@ func (c *Chain) PeriodicPassage(period float64, shifts []Shift, target Set, ends
 				m.Prob[i] = 0
 			} else if out > 0 {
 				m.Prob[i] = p / out
-				same = same && math.Abs(m.Prob[i]-before[i]) <= (samePeriod+r.Error)*before[i]+faintest
+				same = same && math.Abs(m.Prob[i]-before[i]) <= (periodTolerance+r.Error)*before[i]+underflowLimit
 			}
 		}
 		r.Mean += left * time
-		if gone, left, at = gone+left*share, left*out, at+period; left < faintest {
+		if gone, left, at = gone+left*share, left*out, at+period; left < underflowLimit {
 			left = 0
 		}
 		if left > 0 && !same {
@@ -303,7 +303,7 @@ func (c *Chain) PeriodicPassage(period float64, shifts []Shift, target Set, ends
 	return nil, fmt.Errorf("%w: not the same after %d periods", ErrWork, most)
 }
 
-// applyOutside is apply for what has not entered a set.
+// applyOutside shifts the probability of the states outside a set.
 func (s *Shift) applyOutside(p []float64, entered Set) {
 	kept := make([]float64, len(p))
 	for i, v := range p {

@@ -10,7 +10,7 @@ func TestPoisson(t *testing.T) {
 	for _, mean := range []float64{1e-200, 1e-9, .3, 1, 17.5, 99.9, 100.1, 750, 1e4 + .5, 1e6, 3.3e7} {
 		w := poisson(mean)
 		what := fmt.Sprintf("mean %g: ", mean)
-		var all, first, second total
+		var all, first, second kahanSum
 		for i, v := range w.weigh {
 			k := float64(w.first + i)
 			all.add(v)
@@ -27,7 +27,7 @@ func TestPoisson(t *testing.T) {
 			weigh, _ := w.at(k)
 			near(t, fmt.Sprint(what, k), weigh, math.Exp(float64(k)*math.Log(mean)-mean-lg), 1e-11)
 		}
-		if last := w.weigh[len(w.weigh)-1]; !(last >= faintest && (last < 1e-290 || mean < 1e-9)) {
+		if last := w.weigh[len(w.weigh)-1]; !(last >= underflowLimit && (last < 1e-290 || mean < 1e-9)) {
 			t.Errorf("%sends at %g", what, last)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 // probabilities of starting in them. Everything the package knows of the long run is such an x. No method that finds it subtracts.
 type sojourn struct {
 	chain  *Chain
-	states []int32   // those that are asked about
+	states []int32   // the states of the sojourn
 	local  []int32   // where a state of the chain stands in states, or outside
 	exit   []float64 // rate out of all of them, by local number
 	start  []float64 // by local number
@@ -28,7 +28,7 @@ func newSojourn(ctx context.Context, c *Chain, states []int32) *sojourn {
 	return p
 }
 
-// choose asks about other states. The caller fills in start.
+// choose sets the states of the sojourn. The caller fills in start.
 func (p *sojourn) choose(states []int32) {
 	for _, i := range p.states {
 		p.local[i] = outside
@@ -76,16 +76,16 @@ type solver interface {
 }
 
 const (
-	patience   = 5_000_000     // rates touched by an elimination before iteration is tried
-	lastResort = 5_000_000_000 // rates touched by an elimination after iteration has failed
-	manyStates = 100_000       // so many that iteration is tried first
+	eliminationBudget = 5_000_000     // rates touched by an elimination before iteration is tried
+	fallbackBudget    = 5_000_000_000 // rates touched by an elimination after iteration has failed
+	manyStates        = 100_000       // so many that iteration is tried first
 )
 
 // times returns the expected time in each state, x times 2^exponent, and an estimate of the largest relative error: by elimination if that
 // is not too much work, else by iteration.
 func (p *sojourn) times() (x []float64, exponent int, loss float64, err error) {
 	if p.solver == nil && len(p.states) <= manyStates {
-		f, err := eliminate(p, patience)
+		f, err := eliminate(p, eliminationBudget)
 		if err == nil {
 			p.solver = f
 		} else if !errors.Is(err, ErrWork) {
@@ -103,7 +103,7 @@ func (p *sojourn) times() (x []float64, exponent int, loss float64, err error) {
 	if err != nil {
 		return nil, 0, 0, err
 	}
-	in, out := make([]total, len(x)), make([]total, len(x)) // flows, which are equal for the exact solution
+	in, out := make([]kahanSum, len(x)), make([]kahanSum, len(x)) // flows, which are equal for the exact solution
 	for k, v := range x {
 		in[k].add(math.Ldexp(p.start[k], -exponent))
 		out[k].add(p.exit[k])

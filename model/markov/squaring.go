@@ -25,7 +25,7 @@ type squaring struct {
 func newSquaring(u *uniformised) (*squaring, error) {
 	n := len(u.leave)
 	p := &squaring{base: u, v: make([]float64, n)}
-	_, exponent := math.Frexp(1 / u.often)
+	_, exponent := math.Frexp(1 / u.jumpRate)
 	p.h = math.Ldexp(1, exponent-1)
 	prob, time := square(n), square(n)
 	for i := range n {
@@ -51,23 +51,23 @@ func (p *squaring) add(prob, time blas64.General) {
 	n, dt := prob.Rows, p.span(len(p.prob))
 	for i := range n {
 		row := prob.Data[i*n : (i+1)*n]
-		clearFaint(row)
+		flushTiny(row)
 		if others := sum(row[:i]) + sum(row[i+1:]); others < 0.5 {
 			row[i] = 1 - others
 		} else {
 			scale(row, 1/(row[i]+others))
 		}
 		row = time.Data[i*n : (i+1)*n]
-		clearFaint(row)
+		flushTiny(row)
 		scale(row, dt/sum(row))
 	}
 	p.prob = append(p.prob, prob)
 	p.time = append(p.time, time)
 }
 
-func clearFaint(row []float64) {
+func flushTiny(row []float64) {
 	for j, v := range row {
-		if v < faintest {
+		if v < underflowLimit {
 			row[j] = 0
 		}
 	}
@@ -88,7 +88,7 @@ func (p *squaring) advance(m *Moment, dt float64) (loss float64, err error) {
 		blas64.Gemm(blas.NoTrans, blas.NoTrans, 1, p.prob[last], p.time[last], 1, time)
 		p.add(prob, time)
 	}
-	loss = min(p.base.often*dt, 700) * roundoff
+	loss = min(p.base.jumpRate*dt, 700) * roundoff
 	for k := len(p.prob) - 1; k >= 0; k-- {
 		span := p.span(k)
 		if dt < span {

@@ -54,11 +54,11 @@ func (c *Chain) Steady(initial []float64, opts Options) (*Stationary, error) {
 		}
 	}
 	for n, class := range classes {
-		// Should the chain practically never come back to the first state from another one, that one is more likely by far and the
-		// better choice.
+		// If the chain practically never returns to the first state from some other state, that one is far more likely
+		// and a better reference.
 		err := r.cycle(p, class, shares[n])
 		for range 4 {
-			if s, ok := err.(stuck); ok {
+			if s, ok := err.(stuckError); ok {
 				class[0], class[s+1] = class[s+1], class[0]
 				err = r.cycle(p, class, shares[n])
 			}
@@ -70,8 +70,8 @@ func (c *Chain) Steady(initial []float64, opts Options) (*Stationary, error) {
 	return r, nil
 }
 
-// cycle adds the stationary distribution of a class with the given share: that of the time between two visits to its first state,
-// started from where the first leads, until it is entered again.
+// cycle adds the stationary distribution of a recurrent class, scaled by share. It is proportional to the times spent
+// in each state between two visits to the first one.
 func (r *Stationary) cycle(p *sojourn, class []int32, share float64) error {
 	first, others := class[0], class[1:]
 	if len(others) == 0 {
@@ -79,7 +79,7 @@ func (r *Stationary) cycle(p *sojourn, class []int32, share float64) error {
 		return nil
 	}
 	p.choose(others)
-	leave := p.chain.leave(int(first))
+	leave := p.chain.exitRate(int(first))
 	to, rate := p.chain.Row(int(first))
 	for e, j := range to {
 		p.start[p.local[j]] = rate[e] / leave

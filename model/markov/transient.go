@@ -110,7 +110,7 @@ const (
 // stepper chooses the method that takes the fewest multiplications to reach the horizon in the given number of stages.
 func (c *Chain) stepper(horizon float64, stages int, opts Options) (stepper, error) {
 	u := newUniformised(opts.withDefaults().Context, c)
-	n, mean, count := float64(c.Len()), u.often*horizon, float64(stages)
+	n, mean, count := float64(c.Len()), u.jumpRate*horizon, float64(stages)
 	jumps := (mean + count*(100+37*math.Sqrt(mean/(count+1)))) * (float64(len(c.to)) + 3*n)
 	squares := (2*n + count) * n * n * max(1, math.Log2(mean)+2) / 4 // a multiplication in a product of matrices takes a quarter
 	switch {

@@ -62,10 +62,10 @@ func TestFromEach(t *testing.T) {
 func steppers(t testing.TB, c *Chain, dt float64) []stepper {
 	u := newUniformised(context.Background(), c)
 	var all []stepper
-	if u.often*dt < 1e4 {
+	if u.jumpRate*dt < 1e4 {
 		all = append(all, u)
 	}
-	if u.often > 0 {
+	if u.jumpRate > 0 {
 		p, err := newSquaring(u)
 		if err != nil {
 			t.Fatal(err)

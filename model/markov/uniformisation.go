@@ -11,12 +11,12 @@ import (
 // A uniformised chain moves at the same rate in every state, by jumps that may lead back to where it is (Jensen 1953): after k jumps its
 // distribution is v P^k, and the number of jumps is Poisson.
 type uniformised struct {
-	often   float64   // rate of jumps
-	columns           // with probabilities of jumps for rates
-	leave   []float64 // probability that a jump leads out of the state
-	ctx     context.Context
+	jumpRate float64   // rate of jumps
+	columns            // with probabilities of jumps for rates
+	leave    []float64 // probability that a jump leads out of the state
+	ctx      context.Context
 
-	jumps map[float64]*weights // by their mean number: steps of a few lengths come again and again
+	jumps map[float64]*poissonWeights // by mean number of jumps; a few step lengths recur
 
 	now, next  []float64 // scratch: the distribution after some jumps, and after one more
 	prob, time []float64 // scratch: sums over the number of jumps
@@ -25,38 +25,38 @@ type uniformised struct {
 func newUniformised(ctx context.Context, c *Chain) *uniformised {
 	n := c.Len()
 	u := &uniformised{
-		columns: newColumns(n, c.each), leave: make([]float64, n), ctx: ctx, jumps: map[float64]*weights{},
+		columns: newColumns(n, c.each), leave: make([]float64, n), ctx: ctx, jumps: map[float64]*poissonWeights{},
 		now: make([]float64, n), next: make([]float64, n), prob: make([]float64, n), time: make([]float64, n),
 	}
 	for i := range n {
-		u.leave[i] = c.leave(i)
-		u.often = max(u.often, 1.02*u.leave[i]) // a little more often than the fastest state needs
+		u.leave[i] = c.exitRate(i)
+		u.jumpRate = max(u.jumpRate, 1.02*u.leave[i]) // a little more often than the fastest state needs
 	}
-	if u.often > 0 {
+	if u.jumpRate > 0 {
 		for e := range u.rate {
-			u.rate[e] /= u.often
+			u.rate[e] /= u.jumpRate
 		}
 		for i := range u.leave {
-			u.leave[i] /= u.often
+			u.leave[i] /= u.jumpRate
 		}
 	}
 	return u
 }
 
-const mostLengths = 8 // of steps whose weights are kept
+const maxCachedWeights = 8 // of steps whose weights are kept
 
 // advance moves m on by dt. Each jump may have added a rounding.
 func (u *uniformised) advance(m *Moment, dt float64) (loss float64, err error) {
-	if u.often*dt < faintest {
+	if u.jumpRate*dt < underflowLimit {
 		for j, v := range m.Prob {
 			m.Time[j] += v * dt
 		}
 		return 0, nil
 	}
-	mean := u.often * dt
+	mean := u.jumpRate * dt
 	w := u.jumps[mean]
 	if w == nil {
-		if len(u.jumps) == mostLengths {
+		if len(u.jumps) == maxCachedWeights {
 			clear(u.jumps)
 		}
 		w = poisson(mean)
@@ -90,10 +90,10 @@ func (u *uniformised) advance(m *Moment, dt float64) (loss float64, err error) {
 	}
 }
 
-// jump adds the distribution at hand to the sums, with these weights, and finds the one after another jump.
+// jump adds the current distribution to the sums with these weights, and advances it by one jump.
 //
-// Where a state is hardly ever left, what stays is v - v leave rather than v times a rounded 1 - leave: that rounding would be the same in
-// every jump and add up.
+// What stays in a state is computed as v - v leave rather than v (1 - leave). For a state that is hardly ever left, the
+// rounding of 1 - leave would be the same in every jump and add up.
 func (u *uniformised) jump(weigh, above float64) {
 	now := u.now
 	next, leave, prob, time, start := u.next[:len(now)], u.leave[:len(now)], u.prob[:len(now)], u.time[:len(now)], u.start[1:][:len(now)]
@@ -112,8 +112,8 @@ func (u *uniformised) jump(weigh, above float64) {
 	}
 }
 
-// settled says whether what more jumps add is negligible for every state, if they add with the probability above. No state that is yet
-// to be reached escapes this: the one before it has just been reached.
+// settled reports whether further jumps, of total probability above, are negligible for every state. A state that has
+// not been reached yet cannot be overlooked, because its predecessor has only just been reached.
 func (u *uniformised) settled(above float64) bool {
 	for j, v := range u.now {
 		if float64(v*above) > 0x1p-60*min(u.prob[j], u.time[j]) {
@@ -123,8 +123,8 @@ func (u *uniformised) settled(above float64) bool {
 	return true
 }
 
-// weights are the probabilities of a Poisson distribution, all of them that are not below the range of floating point.
-type weights struct {
+// poissonWeights are the probabilities of a Poisson distribution, all of them that are not below the range of floating point.
+type poissonWeights struct {
 	first int       // number of events that weigh[0] belongs to
 	weigh []float64 // probability of first, first+1, ... events
 	above []float64 // probability of more than that
@@ -132,7 +132,7 @@ type weights struct {
 
 // poisson returns the weights for the given mean. It starts at the mode, where Stirling's series gives the weight to the last digit,
 // and multiplies its way outwards; nothing is cut off but what underflows, so sums in which the tails matter stay right.
-func poisson(mean float64) *weights {
+func poisson(mean float64) *poissonWeights {
 	mode := math.Floor(mean)
 	top := math.Exp(-mean)
 	if mode < 100 {
@@ -145,16 +145,16 @@ func poisson(mean float64) *weights {
 		d := mean - mode
 		top = math.Exp(mode*(math.Log1p(d/mode)-d/mode)-series) / math.Sqrt(2*math.Pi*mode)
 	}
-	p := &weights{weigh: make([]float64, 0, 200+int(80*math.Sqrt(mean)))} // about as many as there are
+	p := &poissonWeights{weigh: make([]float64, 0, 200+int(80*math.Sqrt(mean)))} // about as many as there are
 	for k, w := mode, top; k > 0; k-- {
-		if w *= k / mean; w < faintest {
+		if w *= k / mean; w < underflowLimit {
 			break
 		}
 		p.weigh = append(p.weigh, w)
 	}
 	p.first = int(mode) - len(p.weigh)
 	slices.Reverse(p.weigh)
-	for k, w := mode, top; w >= faintest; k++ {
+	for k, w := mode, top; w >= underflowLimit; k++ {
 		p.weigh = append(p.weigh, w)
 		w *= mean / (k + 1)
 	}
@@ -166,7 +166,7 @@ func poisson(mean float64) *weights {
 }
 
 // at returns the probabilities of k events and of more than k.
-func (p *weights) at(k int) (weigh, above float64) {
+func (p *poissonWeights) at(k int) (weigh, above float64) {
 	if k < p.first {
 		return 0, 1
 	}

@@ -13,13 +13,13 @@ import (
 // ErrSpent is the cause of the end of a context whose steps are spent.
 var ErrSpent = errors.New("too much work")
 
-// An account has the steps of a context and of all that are made of it.
+// An account counts the steps of a context and of the contexts derived from it.
 type account struct {
 	outer *account
 	most  int64
 	spent atomic.Int64
 	end   context.CancelCauseFunc
-	paid  sync.Map // of the outermost account: what Once was told
+	paid  sync.Map // in the outermost account: the keys that Once has charged
 }
 
 type key struct{}
@@ -29,7 +29,7 @@ func of(ctx context.Context) *account {
 	return a
 }
 
-// Limit gives a context that ends after so many steps, or with ctx.
+// Limit returns a context that ends after so many steps, or with ctx.
 func Limit(ctx context.Context, steps int64) context.Context {
 	limited, end := context.WithCancelCause(ctx)
 	return context.WithValue(limited, key{}, &account{outer: of(ctx), most: steps, end: end})
@@ -44,7 +44,7 @@ func Spend(ctx context.Context, steps int) {
 	}
 }
 
-// Once counts the steps of something that may be met again, the first time that it is met under the outermost limit.
+// Once charges steps for the work identified by what, but only the first time under the outermost limit.
 func Once(ctx context.Context, what any, steps int) {
 	a := of(ctx)
 	if a == nil {
@@ -66,8 +66,8 @@ func Spent(ctx context.Context) int64 {
 	return 0
 }
 
-// Part gives a context that ends after a share of the steps that are left to ctx: so much is
-// left for what comes after it.
+// Part returns a context that ends after a share of the steps that ctx has left, so that the rest remains for later
+// work.
 func Part(ctx context.Context, share float64) context.Context {
 	a := of(ctx)
 	if a == nil {
