@@ -1,9 +1,10 @@
-// Package firstoutage finds how long a target stays up from when everything is as new: the mean time
-// to the first outage, and the chance of none until a mission ends.
+// Package firstoutage computes how long a target stays up from new: the mean time to the first outage (mttf), and the
+// probability of no outage during a mission (reliability).
 //
-// A target is a function of independent processes. It is first divided: what it cannot do without is in series, and
-// so is what remains in independent parts. Each of these is given to the methods, one file each, until one answers; the product of the curves is that of
-// the target. Where its bounds are wide, methods that hold for all of it narrow them.
+// A target is a function of independent processes. It is first divided into a series: its single points of failure, and
+// the independent factors of the rest. Each factor goes to the methods in turn, one file each, until one answers; the
+// target's reliability is the product. If its bounds are wide, methods for the whole target narrow them. METHODS.md has
+// the formulas.
 package firstoutage
 
 import (
@@ -24,65 +25,65 @@ type Target struct {
 	*mdd.Diagram
 	Processes []process.Process // its variables
 
-	// Alike finds which of some processes can change places without a difference to the target.
+	// Alike finds which of some processes are interchangeable for the target.
 	Alike func([]process.Process) coupled.Symmetry
 
-	// Domain says whether others stand in a process; such variables come first.
+	// Domain reports whether a process is a domain around others. Such variables come first.
 	Domain func(process.Process) bool
 }
 
-// An Outage is what is known of the first one.
+// An Outage holds what is known of a target's first outage.
 type Outage struct {
 	Known  bool
-	Why    value.Reason // where it is not, or where the mean is not
+	Why    value.Reason // why it is not Known, or why the mean is unbounded
 	Basis  value.Basis
 	Never  bool // it may stay up for ever
 	Mean   value.Interval
-	End    value.Chance // of none until the mission ends
-	HasEnd bool         // that is known
+	End    value.Chance // Up: no outage until the mission ends
+	HasEnd bool         // End is known
 }
 
-// The work is counted in transitions looked at. With two million it takes about a second for all targets together.
+// Work is counted in transitions visited. Two million take about a second.
 const (
-	AllTargets = 1.5     // what may be spent in all, times MaxStates
-	oneTarget  = 0.5     // on one target
+	AllTargets = 1.5     // the budget of all targets together, times MaxStates
+	perTarget  = 0.5     // the budget of one target, times MaxStates
 	PerNode    = 20      // the price of a node of the structure or the diagram
 	perState   = 50      // the price of a state, beside its transitions
-	slowGrowth = 3       // of the work, from step to step
-	little     = 100_000 // what is spent though the bounds agree
+	slowGrowth = 3       // if a step costs at most this many times the last, the next doubles the failures followed
+	cheapStep  = 100_000 // a step that costs less is taken even if the bounds are close enough
 )
 
-// Gaps of bounds, relative for times and absolute for probabilities.
+// Gaps between bounds that are close enough.
 const (
-	closeTime   = 2e-5 // relative: four digits are known, which is enough to look no further
-	closeChance = 1e-5
-	narrowGap   = 1e-3 // relative, for any
+	meanTolerance        = 2e-5 // relative, for the mean time: four digits
+	reliabilityTolerance = 1e-5 // absolute, for the reliability
+	narrowGap            = 1e-3 // relative; wider bounds are narrowed by counting outages
 )
 
-// A Solver works on the targets of one system, and remembers what they have in common.
+// A Solver finds the first outages of the targets of one system, and caches the subsystems that they share.
 type Solver struct {
 	Context   context.Context
 	At        float64 // s; the end of the mission
-	Rare      bool    // it is the failure by then that counts, however small
+	Rare      bool    // the probability of an outage is wanted to relative accuracy, however small it is
 	MaxStates int
-	Work      int             // what is left of it
-	Waiting   int             // targets that have not had their share
+	Work      int             // the remaining budget
+	Waiting   int             // targets that have not had their share of it
 	Without   map[string]bool // methods that are left out, by name
 
-	lifetimes map[string]*Lifetime // of subsystems, by their kind
+	lifetimes map[string]*Lifetime // of subsystems, by kindOf
 }
 
 // Allowance is what the next target may spend.
 func (s *Solver) Allowance() int {
-	return min(int(oneTarget*float64(s.MaxStates)), s.Work/max(s.Waiting+1, 1))
+	return min(int(perTarget*float64(s.MaxStates)), s.Work/max(s.Waiting+1, 1))
 }
 
-// Series is the outage of a target that is up while all processes have their first values, where each leaves it at the constant rate given.
+// Series returns the first outage of a target that fails at a constant rate.
 func (s *Solver) Series(rate float64) Outage {
 	return Outage{Known: true, Mean: value.Exactly(1 / rate), HasEnd: true, End: value.Exponential(rate, s.At)}
 }
 
-// First bounds the first outage of a target within some work.
+// First bounds the first outage of a target, spending at most the allowance.
 func (s *Solver) First(t *Target, allowance int) Outage {
 	rest, singleRate, ageing := s.withoutSinglePoints(t)
 	if rest.Never() {
@@ -91,14 +92,14 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 	if slices.ContainsFunc(rest.Processes, s.isDated) {
 		return s.firstByDates(rest, singleRate, ageing, allowance)
 	}
-	b := s.inSeries(rest, rest.factors(), singleRate, ageing, allowance)
-	// Bounds may be narrow already, or open what no number of outages tells: a small reliability.
+	b := s.inSeries(rest.factors(), singleRate, ageing, allowance)
+	// Counting outages cannot help if the bounds are narrow already, or if only a small reliability is uncertain.
 	small := func(i value.Interval) bool { return i.High-i.Low <= narrowGap*i.Low }
 	narrow := b.HasEnd && small(b.Mean) && (!s.Rare && (b.End.Up.Low < 0.5 || small(b.End.Up)) || small(b.End.Down))
 	if b.Known && len(ageing) == 0 && len(rest.Processes) > 0 && !narrow && !s.Without["outages"] {
 		if whole := s.countOutages(rest, b.Mean.High/b.Mean.Low-1); whole != nil && whole.cycles != nil {
-			// The mean is one over the sum of the rates of both, that of cycles with an outage
-			// being over all time and not only that when all is fully operational.
+			// The mean is one over the sum of the single points' rate and the rate of cycles with an outage. The latter
+			// is taken over all time here, not only the time when everything is fully operational.
 			c := whole.cycles
 			longest, least := math.Inf(1), 1/(singleRate+c.rate.High)
 			if low := c.rate.Low * c.operational; low > 0 {
@@ -109,7 +110,7 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 			}
 			b.Mean = b.Mean.Intersect(value.Bracket(least, (least+longest)/2, longest))
 			b.End = b.End.Intersect(whole.End.And(value.Exponential(singleRate, s.At)))
-			b.Basis.Note = fromOutages
+			b.Basis.Note = noteByOutages
 		}
 	}
 	if b.Known && !math.IsInf(b.Mean.Low, 1) && math.IsInf(b.Mean.High, 1) && len(ageing) == 0 {
@@ -120,7 +121,7 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 	return b
 }
 
-// factors are the independent parts of a target that must all be up.
+// factors splits a target into independent subsystems in series.
 func (t *Target) factors() []*Target {
 	var all []*Target
 	for _, f := range t.Factors() {
@@ -129,52 +130,49 @@ func (t *Target) factors() []*Target {
 	return all
 }
 
-func (s *Solver) isDated(p process.Process) bool {
-	c, err := p.Chain(s.Context)
-	return err == nil && c != nil && c.Dates != nil
+// chain returns the chain of a process, or nil if it has none or cannot build it.
+func (s *Solver) chain(p process.Process) *process.Chain {
+	c, _ := p.Chain(s.Context)
+	return c
 }
 
-// withoutSinglePoints takes out of a target what it cannot do without, as long as it is
-// up: processes that leave their first value at a constant rate, of which the sum is
-// given, and parts that age, by the laws of their failures.
+// isDated reports whether planned work or inspections affect a process.
+func (s *Solver) isDated(p process.Process) bool {
+	c := s.chain(p)
+	return c != nil && c.Dates != nil
+}
+
+// withoutSinglePoints removes the single points of failure from a target. It returns the total rate of those that fail
+// at a constant rate, and the failure laws of each of those that age.
 func (s *Solver) withoutSinglePoints(t *Target) (rest *Target, rate float64, ageing [][]dist.Law) {
 	single := t.Essential()
 	rest = &Target{Alike: t.Alike, Domain: t.Domain}
 	for i, p := range t.Processes {
-		if single[i] {
-			h := 0.0
-			if c, err := p.Chain(s.Context); c != nil && err == nil {
-				h = c.Leaving()
-			}
-			rate += h
-			single[i] = h > 0
-			if one := s.single(p); h == 0 && one != nil {
-				if laws := one.Failures(); laws != nil {
-					single[i], ageing = true, append(ageing, laws)
-				}
-			}
-		}
-		if !single[i] {
-			rest.Processes = append(rest.Processes, p)
+		if c := s.chain(p); single[i] && c != nil && c.Leaving() > 0 {
+			rate += c.Leaving()
+		} else if one := s.singlePart(p); single[i] && one != nil && one.Failures() != nil {
+			ageing = append(ageing, one.Failures())
+		} else {
+			single[i], rest.Processes = false, append(rest.Processes, p)
 		}
 	}
 	rest.Diagram = t.Without(single)
 	return rest, rate, ageing
 }
 
-// single is a process as a part by itself, nil where it is none, or changes at dates though nothing has failed.
-func (s *Solver) single(p process.Process) process.Single {
-	one, is := p.(process.Single)
-	if c, err := p.Chain(s.Context); !is || err != nil || c.Dates != nil && !c.Dates.Still {
+// singlePart returns a process as a single part. It returns nil for other processes, and for a part that dates affect even
+// while it is up.
+func (s *Solver) singlePart(p process.Process) process.Single {
+	one, _ := p.(process.Single)
+	if c := s.chain(p); c == nil || c.Dates != nil && !c.Dates.Still {
 		return nil
 	}
 	return one
 }
 
-// inSeries bounds the first outage of a target that is up as long as each of
-// some independent things is: single points that fail at the rate singleRate, parts that age, and
-// subsystems with redundancy.
-func (s *Solver) inSeries(whole *Target, parts []*Target, singleRate float64, ageing [][]dist.Law, allowance int) Outage {
+// inSeries bounds the first outage of a series of independent things: single points of failure with the total rate
+// singleRate, parts that age, and redundant subsystems.
+func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.Law, allowance int) Outage {
 	if len(ageing) == 0 && len(parts) == 1 && s.methodsFor(parts[0])[0] == Method(states{}) {
 		_, b := s.boundByStates(parts[0], singleRate, allowance)
 		return b
@@ -186,9 +184,9 @@ func (s *Solver) inSeries(whole *Target, parts []*Target, singleRate float64, ag
 		lives = append(lives, &Lifetime{End: value.Exponential(singleRate, s.At), Scale: 1 / singleRate, Fastest: singleRate, Curve: curve})
 	}
 	for _, failures := range ageing {
-		lives = append(lives, s.firstOf(failures))
+		lives = append(lives, s.ageingLifetime(failures))
 	}
-	// Those that are alike have the same one; what may be spent is divided among those that can be better.
+	// Equal subsystems share one lifetime. The allowance is divided among the kinds whose bounds can still be improved.
 	kinds, open := make([]string, len(parts)), map[string]bool{}
 	for i, part := range parts {
 		kinds[i] = s.kindOf(part)
@@ -228,8 +226,8 @@ func (s *Solver) inSeries(whole *Target, parts []*Target, singleRate float64, ag
 	return b
 }
 
-// firstOf is the lifetime of a part that ages: until the first failure repairs play no role.
-func (s *Solver) firstOf(failures []dist.Law) *Lifetime {
+// ageingLifetime returns the lifetime of an ageing single point of failure. Repairs play no role before its first failure.
+func (s *Solver) ageingLifetime(failures []dist.Law) *Lifetime {
 	_, failed := dist.RaceAt(failures, s.At)
 	l := &Lifetime{End: value.Certainly(dist.RaceSurvival(failures, s.At), process.Sum(failed)), Scale: dist.Race(failures).Mean}
 	l.Curve = pointwise(func(t float64) value.Interval { return value.Exactly(dist.RaceSurvival(failures, t)) })
@@ -239,27 +237,23 @@ func (s *Solver) firstOf(failures []dist.Law) *Lifetime {
 	return l
 }
 
-// courses are those of the processes of a target, nil where one is not known: phases tell nothing of how a life begins.
+// courses returns the course of each process of a target, or nil if one is unknown. Phases are not accepted for a time
+// to failure, since they misjudge how rarely a young part fails.
 func (s *Solver) courses(t *Target, times []float64, rates bool) []*process.Course {
 	known, all := map[*process.Chain]*process.Course{}, make([]*process.Course, len(t.Processes))
 	for i, p := range t.Processes {
 		c, err := p.Chain(s.Context)
-		if err != nil {
+		if err == nil && known[c] == nil {
+			known[c], err = p.Course(s.Context, times, rates)
+		}
+		if all[i] = known[c]; err != nil || !all[i].Exact && (c.Ageing || s.singlePart(p) != nil) {
 			return nil
 		}
-		if known[c] == nil {
-			h, err := p.Course(s.Context, times, rates)
-			if err != nil || !h.Exact && (c.Ageing || s.single(p) != nil) {
-				return nil
-			}
-			known[c] = h
-		}
-		all[i] = known[c]
 	}
 	return all
 }
 
-// reversed turns moves round for mdd.Diagram.Preserved.
+// reversed returns the moves in the opposite direction, for mdd.Diagram.Preserved.
 func reversed(moves []renewal.Move) []mdd.Move {
 	var all []mdd.Move
 	for _, m := range moves {

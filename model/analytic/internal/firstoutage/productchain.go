@@ -13,63 +13,63 @@ import (
 	"nines/model/markov"
 )
 
-// A productChain is the joint chain of independent components while a target is up.
-// Its states name the components that are not in their first state: pairs of
-// two numbers, four bytes each.
+// A productChain is the joint Markov chain of independent components until a target is first down. Components move one
+// at a time, so its generator is the Kronecker sum of theirs (Plateau, ACM SIGMETRICS 1985). A state is named by the
+// components that are not in state 0, as pairs of index and state of four bytes each.
 //
-// Components move one at a time, so the chain of all is the Kronecker sum of
-// theirs (Plateau, ACM SIGMETRICS 1985).
-//
-// It tells when the target is first not up. Where it is too large only states with few
-// failures at once are followed, more and more of them; the bounds are METHODS.md's.
+// A chain that is too large is truncated to few simultaneous failures; METHODS.md derives the bounds.
 type productChain struct {
-	components []*process.Chain
-	symmetry   coupled.Symmetry
-	pools      int     // the first of its classes that has modules
-	price      int     // of a state, beside its transitions
-	classes    [][]int // of like that each component is in, inner ones first
-	structure  *mdd.Diagram
-	singleRate float64 // rate at which what has no component here, a single point of failure, takes the target down
-	limit      int     // how many failures are followed: parts not fully operational, and bad deploys live
-	allowance  int     // transitions that may be looked at
-	opts       markov.Options
-	at         float64
-	rare       bool // it is the failure by then that counts, however small
+	components       []*process.Chain
+	symmetry         coupled.Symmetry
+	firstModuleClass int     // the classes from this index on are of modules, the earlier ones of parts and domains
+	stateCost        int     // the work charged for a state, beside its transitions
+	classes          [][]int // by component: the classes of symmetry that it is in, inner ones first
+	allClasses       []int   // 0, 1, ... for all classes
+	structure        *mdd.Diagram
+	singleRate       float64 // the failure rate of the single points of failure, which have no components
+	limit            int     // the most simultaneous failures that are followed, counting live bad deploys; 0: any number
+	allowance        int     // the work that may be spent
+	opts             markov.Options
+	at               float64
+	rare             bool // see Solver.Rare
 
-	space   *markov.Space[string] // the states that were followed last
-	end     markov.Set            // where that ends
-	passage *markov.Passage       // to there from the start
-	first   absorption            // the same
+	space     *markov.Space[string] // the states of the last exploration
+	absorbing markov.Set            // its absorbing states
+	passage   *markov.Passage       // from the start to those
+	absorbed  absorption            // the summary of passage
 
-	here       []int   // the state at hand, by component
-	alike      []int   // by component: for how many that do the same in that state it stands
-	level      int     // failures in it, as for limit
-	spent      int     // transitions looked at
-	better     int     // what narrower bounds would have taken, beyond the allowance
-	repairTime float64 // mean time until all is repaired, from the state at hand, at most
+	current      []int   // the current state, by component
+	multiplicity []int   // by component: how many interchangeable components in the same state it stands for
+	level        int     // the failures in the current state
+	spent        int     // the work so far
+	neededWork   int     // the work that narrower bounds would have needed, if that was beyond the allowance
+	repairTime   float64 // a bound on the mean time to repair everything in the current state
 
 	repairs          []*process.Repairs // by component; nil where there are no bounds
-	failing          float64            // rate of failures of all together, at most
-	regenerationTime float64            // mean time until all is fully operational, at most, from any state; 0: not known yet
+	maxFailureRate   float64            // a bound on the total failure rate in any state
+	regenerationTime float64            // a bound on the mean time until everything is fully operational, from any state; 0: not computed yet
 	repairsHarmless  bool               // a repair never takes the target down
-	name             []byte
-	before           []int // scratch
+	nameBuffer       []byte
+	unsorted         []int // scratch
 }
 
-// Names of the absorbing states: the target is down, or more has failed than is
-// followed.
+// Names of the absorbing states.
 const (
 	stateDown        = "down"
-	stateTruncated   = "truncated"
-	stateRegenerated = "back" // more has failed, and all of it is repaired before anything else fails
+	stateTruncated   = "truncated" // more has failed than is followed
+	stateRegenerated = "back"      // the same, but all of it is repaired before anything else fails
 )
 
-// newProductChain is that of the processes of a target, beside which
-// single points of failure take the target down at the rate singleRate.
+func isAbsorbing(name string) bool {
+	return name == stateDown || name == stateTruncated || name == stateRegenerated
+}
+
+// newProductChain prepares the joint chain of a target's processes, in series with single points of failure of the
+// total rate singleRate.
 func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, error) {
 	n := len(t.Processes)
-	p := &productChain{singleRate: singleRate, opts: markov.Options{Context: s.Context}, at: s.At, rare: s.Rare, structure: t.Diagram, here: make([]int, n), alike: make([]int, n), classes: make([][]int, n)}
-	repairs, bounded := make([][]mdd.Move, n), true
+	p := &productChain{singleRate: singleRate, opts: markov.Options{Context: s.Context}, at: s.At, rare: s.Rare, structure: t.Diagram, current: make([]int, n), multiplicity: make([]int, n), classes: make([][]int, n)}
+	repairs := make([][]mdd.Move, n)
 	for i, of := range t.Processes {
 		c, err := of.Chain(s.Context)
 		if err == nil && (c == nil || c.Chain == nil) {
@@ -82,29 +82,27 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 		for _, m := range c.Moves(func(from, to int) bool { return !c.Fails(from, to) }) {
 			repairs[i] = append(repairs[i], mdd.Move{From: m.From, To: m.To})
 		}
-		if !bounded {
-			continue
-		}
+	}
+	for _, c := range p.components {
 		r, err := c.Repairs(p.opts)
 		if err != nil {
 			return nil, err
 		}
-		if bounded = r != nil; bounded {
-			p.repairs = append(p.repairs, r)
-			p.failing += r.Failing
+		if r == nil {
+			p.repairs, p.maxFailureRate = nil, 0
+			break
 		}
+		p.repairs, p.maxFailureRate = append(p.repairs, r), p.maxFailureRate+r.Failing
 	}
-	if !bounded {
-		p.repairs, p.failing = nil, 0
-	}
-	p.failing += singleRate
+	p.maxFailureRate += singleRate
 	p.repairsHarmless = t.Preserved(func(i int) []mdd.Move { return repairs[i] })
 	p.symmetry = t.Alike(t.Processes)
-	p.pools, p.price = len(p.symmetry), perState
+	p.firstModuleClass, p.stateCost = len(p.symmetry), perState
 	if pools := s.alikeModules(t); len(pools) > 0 && !s.Without["modules"] { // fewer states, each of which takes more time to solve
-		p.symmetry, p.price = append(p.symmetry, pools...), 2*perState
+		p.symmetry, p.stateCost = append(p.symmetry, pools...), 2*perState
 	}
 	for k, units := range p.symmetry {
+		p.allClasses = append(p.allClasses, k)
 		for _, unit := range units {
 			for _, i := range unit {
 				p.classes[i] = append(p.classes[i], k)
@@ -114,8 +112,8 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 	return p, nil
 }
 
-// alikeModules finds which parts of a target that are independent of each other given the domains
-// that they share, as the instances of services are, can change places.
+// alikeModules finds the interchangeable modules of a target: subsystems that are independent given the domains that
+// they share, such as the instance pools of several services.
 func (s *Solver) alikeModules(t *Target) coupled.Symmetry {
 	domains := slices.IndexFunc(t.Processes, func(p process.Process) bool { return !t.Domain(p) })
 	var found coupled.Symmetry
@@ -124,8 +122,7 @@ func (s *Solver) alikeModules(t *Target) coupled.Symmetry {
 		var unit []int
 		for i := m.From; i < m.To; i++ {
 			unit = append(unit, i)
-			c, _ := t.Processes[i].Chain(s.Context)
-			m.Key += fmt.Sprintf(" %p", c)
+			m.Key += fmt.Sprintf(" %p", s.chain(t.Processes[i]))
 		}
 		k, known := classes[m.Key]
 		if !known {
@@ -137,81 +134,75 @@ func (s *Solver) alikeModules(t *Target) coupled.Symmetry {
 	return slices.DeleteFunc(found, func(c coupled.Class) bool { return len(c) == 1 })
 }
 
-func (p *productChain) value(i int) int { return p.components[i].Values[p.here[i]] }
+func (p *productChain) value(i int) int { return p.components[i].Values[p.current[i]] }
 
 // start names the state in which everything is as new.
 func (p *productChain) start() string {
-	p.enter("")
-	return p.state()
+	p.setState("")
+	return p.stateName()
 }
 
-// state names the state at hand.
-func (p *productChain) state() string {
+// stateName names the current state, which may be down.
+func (p *productChain) stateName() string {
 	if !p.structure.Holds(p.value) {
 		return stateDown
 	}
-	p.before = append(p.before[:0], p.here...)
-	for _, units := range p.symmetry {
-		p.sort(units)
-	}
-	p.encode()
-	copy(p.here, p.before)
-	return string(p.name)
+	return p.lumpedName(p.allClasses)
 }
 
-// explore finds the states with at most limit failures, and how they are left.
+// explore finds the states with at most limit failures, and the passage to the absorbing ones.
 func (p *productChain) explore(limit int) error {
 	p.limit = limit
-	space, err := markov.Explore(p.start(), p.next, p.opts)
+	space, err := markov.Explore(p.start(), p.transitions, p.opts)
 	if err == nil && p.spent > p.allowance {
 		err = markov.ErrWork
 	}
 	if err != nil {
 		return err
 	}
-	end := space.Where(func(name string) bool { return name == stateDown || name == stateTruncated || name == stateRegenerated })
+	end := space.Where(isAbsorbing)
 	passage, err := space.Passage(nil, end, p.opts)
 	if err == nil {
-		p.space, p.end, p.passage, p.first = space, end, passage, absorbedBy(space, passage)
+		p.space, p.absorbing, p.passage, p.absorbed = space, end, passage, absorbedBy(space, passage)
 	}
 	return err
 }
 
-// next emits what follows a state.
-func (p *productChain) next(name string, emit func(string, float64)) {
-	if name == stateDown || name == stateTruncated || name == stateRegenerated || p.spent > p.allowance {
+// transitions emits the transitions out of a state.
+func (p *productChain) transitions(name string, emit func(string, float64)) {
+	if isAbsorbing(name) || p.spent > p.allowance {
 		return
 	}
-	p.enter(name)
+	p.setState(name)
 	p.structure.Holds(p.value)
-	p.spent += p.price
-	for i := range p.alike {
-		p.alike[i] = 1
+	p.spent += p.stateCost
+	for i := range p.multiplicity {
+		p.multiplicity[i] = 1
 	}
-	p.count(p.symmetry[p.pools:])
+	p.mergeAlike(p.symmetry[p.firstModuleClass:])
 	for i, c := range p.components {
-		if p.alike[i] > 0 {
-			to, _ := c.Row(p.here[i])
+		if p.multiplicity[i] > 0 {
+			to, _ := c.Row(p.current[i])
 			p.spent += len(to)
 		}
 	}
-	p.count(p.symmetry[:p.pools])
+	p.mergeAlike(p.symmetry[:p.firstModuleClass])
 	down, truncated, regenerated := p.singleRate, 0.0, 0.0 // rates
 	for i, c := range p.components {
-		if p.alike[i] == 0 {
+		if p.multiplicity[i] == 0 {
 			continue
 		}
-		to, rate := c.Row(p.here[i])
+		to, rate := c.Row(p.current[i])
 		for k, j := range to {
-			rate := rate[k] * float64(p.alike[i])
+			rate := rate[k] * float64(p.multiplicity[i])
 			switch next := p.move(i, int(j)); next {
 			case stateDown:
 				down += rate
 			case stateTruncated:
-				back := 0.0 // regeneration probability, at least: all is repaired before anything else fails
+				back := 0.0 // a lower bound on the probability that everything is repaired before anything else fails
 				if p.repairs != nil && p.repairsHarmless {
 					due := p.repairs[i].Times
-					back = max(0, 1-p.failing*(p.repairTime+due[j]-due[p.here[i]]))
+					back = max(0, 1-p.maxFailureRate*(p.repairTime+due[j]-due[p.current[i]]))
 				}
 				regenerated, truncated = regenerated+rate*back, truncated+rate*(1-back)
 			default:
@@ -224,26 +215,27 @@ func (p *productChain) next(name string, emit func(string, float64)) {
 	emit(stateTruncated, truncated)
 }
 
-// count lets one of the units that do the same in the state at hand stand for all of them.
-func (p *productChain) count(classes coupled.Symmetry) {
+// mergeAlike lets one of several interchangeable units in the same state stand for all of them.
+func (p *productChain) mergeAlike(classes coupled.Symmetry) {
 	for _, units := range classes {
 		for k, unit := range units[1:] {
 			if before := units[k]; p.compare(before, unit) == 0 {
 				for x, i := range before {
-					p.alike[unit[x]], p.alike[i] = p.alike[unit[x]]+p.alike[i], 0
+					p.multiplicity[unit[x]], p.multiplicity[i] = p.multiplicity[unit[x]]+p.multiplicity[i], 0
 				}
 			}
 		}
 	}
 }
 
-// enter takes a state in hand.
-func (p *productChain) enter(name string) {
-	clear(p.here)
+// setState decodes a name into the current state.
+func (p *productChain) setState(name string) {
+	clear(p.current)
 	p.level, p.repairTime = 0, 0
 	for k := 0; k < len(name); k += 8 {
-		i, state := int(word(name[k:])), int(word(name[k+4:]))
-		p.here[i] = state
+		pair := binary.LittleEndian.Uint64([]byte(name[k : k+8]))
+		i, state := int(uint32(pair)), int(pair>>32)
+		p.current[i] = state
 		p.level += p.components[i].Levels[state]
 		if p.repairs != nil {
 			p.repairTime += p.repairs[i].Times[state]
@@ -251,80 +243,74 @@ func (p *productChain) enter(name string) {
 	}
 }
 
-func word(s string) uint32 {
-	return uint32(s[0]) | uint32(s[1])<<8 | uint32(s[2])<<16 | uint32(s[3])<<24
-}
-
-// move names the state after component i has gone to another of its states.
+// move names the state after component i has moved to another state.
 func (p *productChain) move(i, to int) string {
-	c, from := p.components[i], p.here[i]
+	c, from := p.components[i], p.current[i]
 	switch {
 	case c.Values[to] != c.Values[from] && !p.structure.HoldsAfter(i, c.Values[to], p.value):
 		return stateDown
 	case p.limit > 0 && p.level+c.Levels[to]-c.Levels[from] > p.limit:
 		return stateTruncated
-	case len(p.classes[i]) == 0:
-		p.here[i] = to
-		p.encode()
-		p.here[i] = from
-		return string(p.name)
 	}
-	p.before = append(p.before[:0], p.here...)
-	p.here[i] = to
-	for _, k := range p.classes[i] {
-		p.sort(p.symmetry[k])
-	}
-	p.encode()
-	copy(p.here, p.before)
-	return string(p.name)
+	p.current[i] = to
+	name := p.lumpedName(p.classes[i])
+	p.current[i] = from
+	return name
 }
 
-// sort puts units that are alike in order. What was lumped has one name.
+// sort orders interchangeable units by their states.
 func (p *productChain) sort(units coupled.Class) {
-	for i := 1; i < len(units); i++ { // Class.Sort, of which each transition needs some
+	for i := 1; i < len(units); i++ { // as Class.Sort, without closures: this runs for every transition
 		for j := i; j > 0 && p.compare(units[j], units[j-1]) < 0; j-- {
 			for k, a := range units[j] {
 				b := units[j-1][k]
-				p.here[a], p.here[b] = p.here[b], p.here[a]
+				p.current[a], p.current[b] = p.current[b], p.current[a]
 			}
 		}
 	}
 }
 
-// compare the states of two units.
+// compare orders two units by their states.
 func (p *productChain) compare(a, b []int) int {
 	for k := range a {
-		if x, y := p.here[a[k]], p.here[b[k]]; x != y {
+		if x, y := p.current[a[k]], p.current[b[k]]; x != y {
 			return x - y
 		}
 	}
 	return 0
 }
 
-func (p *productChain) encode() {
-	p.name = p.name[:0]
-	for i, state := range p.here {
+// lumpedName returns the name of the current state with some classes sorted. The state itself is left as it is.
+func (p *productChain) lumpedName(classes []int) string {
+	if len(classes) > 0 {
+		p.unsorted = append(p.unsorted[:0], p.current...)
+		defer copy(p.current, p.unsorted)
+	}
+	for _, k := range classes {
+		p.sort(p.symmetry[k])
+	}
+	p.nameBuffer = p.nameBuffer[:0]
+	for i, state := range p.current {
 		if state != 0 {
-			p.name = binary.LittleEndian.AppendUint32(p.name, uint32(i))
-			p.name = binary.LittleEndian.AppendUint32(p.name, uint32(state))
+			p.nameBuffer = binary.LittleEndian.AppendUint64(p.nameBuffer, uint64(state)<<32|uint64(i))
 		}
 	}
+	return string(p.nameBuffer)
 }
 
-// An absorption is the passage to the first outage, or to where states are followed no
-// further.
+// An absorption summarises where the chain is at some time, or in the end.
 type absorption struct {
-	up, down, truncated, regenerated float64 // probabilities of being in a state that is followed, or in each of those that are not
+	up, down, truncated, regenerated float64 // probabilities: still in a followed state, or in each absorbing one
 
-	mean   float64 // time
-	misses bool    // it may go on for ever
-	off    float64 // absolute error of each probability
-	shares float64 // relative error of the last three beside that
+	mean        float64 // s; the mean time to absorption
+	mayNeverEnd bool    // it may never be absorbed
+	absError    float64 // absolute error of each probability
+	relError    float64 // further relative error of down, truncated and regenerated
 }
 
 func absorbedBy(space *markov.Space[string], p *markov.Passage) absorption {
 	a := absorbedIn(space, p.Hit)
-	a.mean, a.misses = p.Mean, p.Miss > 0
+	a.mean, a.mayNeverEnd = p.Mean, p.Miss > 0
 	return a
 }
 
@@ -344,129 +330,122 @@ func absorbedIn(space *markov.Space[string], prob []float64) (a absorption) {
 	return a
 }
 
-// left is the probability that it is not known how things went on.
-func (a absorption) left() float64 { return a.truncated + a.regenerated }
+// unresolved is the probability of having left the followed states without an outage.
+func (a absorption) unresolved() float64 { return a.truncated + a.regenerated }
 
-// Where the slowest decay does not tell what is absorbed by a time, that is followed step by step: chains of
-// so many states whatever the horizon, others while the product of their
-// transitions and of those that take place is no more than so many.
+// Limits on the reliability at a time. It comes from the slowest decay if that is accurate enough, and otherwise from a
+// transient solution within the limits of package process.
 const (
-	fewStates       = 20 // of which the decay is not asked
-	mostFollowed    = process.MostFollowed
-	mostSteps       = process.MostSteps
-	manySteps       = 10 * mostSteps // what it may take if a rare failure is looked for and nothing else is as good
-	asymptoticError = 1e-12          // error of what is told from the decay and taken as exact
-	mostOff         = 0.5            // error that leaves something worth telling
-	oscillation     = 10             // allowance for all decays but the slowest
-	rareChance      = 3e-7           // above it 1 - survival has digits enough
+	tinyChain       = 20                     // a chain this small always gets a transient solution
+	maxRareSteps    = 10 * process.MostSteps // the limit on a transient solution if a rare outage is wanted
+	asymptoticError = 1e-12                  // an error of the slowest decay that counts as exact
+	maxUsefulError  = 0.5                    // the largest relative error that is still worth reporting
+	oscillation     = 10                     // a safety factor for all decays but the slowest
+	rareChance      = 3e-7                   // above it, 1 - survival has enough digits
 )
 
-// survival bounds the probability that the target has not been down by the time
-// at. What has been repaired starts anew, if there is only one state in which all is
-// fully operational; what has been truncated may be down at once, or never.
+// survival bounds the probability of no outage until the mission ends. A regenerated path starts anew, if there is only
+// one fully operational state; a truncated one may go down at once, or never.
 func (p *productChain) survival() (value.Chance, bool) {
-	// The slowest decay tells how the states are left, or the chain is followed step by
-	// step where that is as good as nothing and not too much work.
+	// Try the slowest decay first, then a transient solution if it is needed and affordable.
 	var e absorption
 	ok := false
 	good := func(off float64) bool {
-		return ok && e.off <= off*e.up && (!p.rare || e.off+e.shares*e.down <= off*e.down)
+		return ok && e.absError <= off*e.up && (!p.rare || e.absError+e.relError*e.down <= off*e.down)
 	}
-	if p.space.Len() > fewStates {
+	if p.space.Len() > tinyChain {
 		e, ok = p.asymptotic()
 	}
-	if !good(asymptoticError) || e.off > value.OneNumber*e.down {
-		if work := process.Steps(p.space.Chain, p.at); p.space.Len() <= mostFollowed || work <= mostSteps || p.rare && work <= manySteps {
+	if !good(asymptoticError) || e.absError > value.OneNumber*e.down {
+		if work := process.Steps(p.space.Chain, p.at); p.space.Len() <= process.MostFollowed || work <= process.MostSteps || p.rare && work <= maxRareSteps {
 			_, err := p.space.Transient(nil, []float64{p.at}, p.opts, func(m markov.Moment) { e = absorbedIn(p.space, m.Prob) })
 			ok = err == nil
 		} else {
-			ok = good(mostOff)
+			ok = good(maxUsefulError)
 		}
 	}
 	if !ok {
 		return value.Chance{}, false
 	}
-	left := e.left()
-	if left == 0 && e.off <= asymptoticError*e.up && (!p.rare || e.off <= asymptoticError*e.down) {
-		return value.Chance{Up: value.Exactly(e.up), Down: value.Bracket(max(0, e.down-e.off), e.down, e.down+e.off)}, true
+	left := e.unresolved()
+	if left == 0 && e.absError <= asymptoticError*e.up && (!p.rare || e.absError <= asymptoticError*e.down) {
+		return value.Chance{Up: value.Exactly(e.up), Down: value.Bracket(max(0, e.down-e.absError), e.down, e.down+e.absError)}, true
 	}
-	low := max(e.down*(1-e.shares)-e.off, -math.Expm1(-p.singleRate*p.at))
-	high := min((e.down+left)*(1+e.shares)+e.off, 1)
+	low := max(e.down*(1-e.relError)-e.absError, -math.Expm1(-p.singleRate*p.at))
+	high := min((e.down+left)*(1+e.relError)+e.absError, 1)
 	if states, ok := p.regenerationStates(); ok && len(states) == 1 {
-		high = min(high, ((e.down+e.truncated)*(1+e.shares)+e.off)/(1-e.regenerated))
+		high = min(high, ((e.down+e.truncated)*(1+e.relError)+e.absError)/(1-e.regenerated))
 	}
-	s := value.Chance{Up: value.Bracket(max(e.up*(1-value.Rounding)-e.off, 1-high-value.Rounding, 0), math.Pow(e.up, 1-p.first.left()), min(e.up*(1+value.Rounding)+left+e.off, math.Exp(-p.singleRate*p.at)))}
+	s := value.Chance{Up: value.Bracket(max(e.up*(1-value.Rounding)-e.absError, 1-high-value.Rounding, 0), math.Pow(e.up, 1-p.absorbed.unresolved()), min(e.up*(1+value.Rounding)+left+e.absError, math.Exp(-p.singleRate*p.at)))}
 	s.Down = value.Bracket(low, 1-s.Up.Best, high)
 	if high < rareChance {
 		s.Down = value.Bracket(low, e.down, high)
-		s.Up = value.Bracket(1-s.Down.High, 1-s.Down.Best, 1-s.Down.Low) // without the value.Rounding of a sum
+		s.Up = value.Bracket(1-s.Down.High, 1-s.Down.Best, 1-s.Down.Low) // avoids the rounding error of a sum
 	}
 	return s, true
 }
 
-// asymptotic tells how the states are left once what the chain has forgotten of its
-// start makes no difference any more. The survival is then w exp(-r t), and of what ends later the shares are those that it has from the
-// settled distribution.
+// asymptotic computes the absorption at the end of the mission from the slowest decay, which is accurate once the chain
+// has forgotten its start. The survival is then w exp(-r t), and later absorptions are divided as they are from the
+// quasi-stationary distribution.
 func (p *productChain) asymptotic() (absorption, bool) {
 	d, err := p.passage.Decay()
 	if err != nil {
 		return absorption{}, false
 	}
-	// The logarithm of the weight w of the slowest decay, of the rate r. As
-	// its eigenvector v is 1 in the mean over the settled distribution, and from any
-	// state v is that of the start times E(exp(r T)), T the time until the chain is
-	// at the start, or nothing where it has ended by then,
+	// For a rare outage 1 - w is tiny and needs its own formula. Let T be the time until the chain is back in its initial
+	// state. The eigenvector of r has the mean 1 over the quasi-stationary distribution, and in any state it is its
+	// initial value times E(exp(r T); not absorbed before T). So, from the quasi-stationary distribution,
 	//
-	//	1/w = 1 - P(ends before T) + r E(T) + r² E(T²)/2 + ...
+	//	1/w = 1 - P(absorbed before T) + r E(T) + r² E(T²)/2 + ...
 	//
-	// over the settled distribution: all small, and each known with its digits.
+	// in which every term is small and has its digits.
 	log, ok := math.Log(d.Weight), true
 	if d.Rate*p.at <= rareChance {
-		over := slices.Clone(p.end)
+		over := slices.Clone(p.absorbing)
 		over[0] = true
 		passage, err := p.space.Passage(d.Settled, over, p.opts)
 		if ok = err == nil && passage.Miss == 0; ok {
-			ends, _ := p.end.Split(passage.Hit)
+			ends, _ := p.absorbing.Split(passage.Hit)
 			first := d.Rate * passage.Mean
 			second := d.Rate * d.Rate * (passage.Variance + passage.Mean*passage.Mean) / 2
 			log, ok = -math.Log1p(first+second-ends), math.Sqrt(second) <= d.Rate*p.at
 		}
 	}
 	if log -= d.Rate * p.at; !ok || log >= 0 {
-		if p.first.left() > 0 || p.rare {
+		if p.absorbed.unresolved() > 0 || p.rare {
 			return absorption{}, false
 		}
 		up, off := d.Survival(p.at)
-		return absorption{up: min(up, 1), down: max(1-up, 0), off: off + 0x1p-52}, true
+		return absorption{up: min(up, 1), down: max(1-up, 0), absError: off + 0x1p-52}, true
 	}
-	// The chain forgets its start at the rate that the powers of its inverse tell, or
-	// that of the slowest repair of what is independent of all else.
+	// The chain forgets its start at the rate of the second decay, or at least at that of the slowest repair of an
+	// independent component.
 	forgetting := d.Next
 	if p.repairs != nil {
 		forgetting = max(forgetting, 1/p.longestRepair())
 	}
 	left := -math.Expm1(log)
-	e := absorption{up: math.Exp(log), down: left, off: oscillation * math.Abs(math.Expm1(log+d.Rate*p.at)) * math.Exp(-forgetting*p.at)}
+	e := absorption{up: math.Exp(log), down: left, absError: oscillation * math.Abs(math.Expm1(log+d.Rate*p.at)) * math.Exp(-forgetting*p.at)}
 	switch {
-	case p.first.left() == 0:
-	case !p.rare && d.Rate*p.at > 1: // most that is ever left is left by now
-		e.down, e.truncated = max(0, left-p.first.left()), min(left, p.first.left())
+	case p.absorbed.unresolved() == 0:
+	case !p.rare && d.Rate*p.at > 1: // most paths have been absorbed by now
+		e.down, e.truncated = max(0, left-p.absorbed.unresolved()), min(left, p.absorbed.unresolved())
 	default:
 		passage, err := p.passage.From(d.Settled)
 		if err != nil {
 			return absorption{}, false
 		}
 		later := absorbedBy(p.space, passage)
-		e.down = later.down*left + p.first.down - later.down
-		e.truncated = max(0, later.truncated*left+p.first.truncated-later.truncated)
-		e.regenerated = max(0, later.regenerated*left+p.first.regenerated-later.regenerated)
-		e.shares = 0x1p-50 / left
+		e.down = later.down*left + p.absorbed.down - later.down
+		e.truncated = max(0, later.truncated*left+p.absorbed.truncated-later.truncated)
+		e.regenerated = max(0, later.regenerated*left+p.absorbed.regenerated-later.regenerated)
+		e.relError = 0x1p-50 / left
 	}
 	return e, e.down > 0
 }
 
-// longestRepair is the longest mean time that a component takes to be operational if
-// nothing else fails, from any state.
+// longestRepair returns the longest mean time that any component takes to become operational if nothing else fails.
 func (p *productChain) longestRepair() float64 {
 	longest := 0.0
 	for _, r := range p.repairs {

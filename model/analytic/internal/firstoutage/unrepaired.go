@@ -1,6 +1,8 @@
 package firstoutage
 
 import (
+	"slices"
+
 	"nines/model"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/value"
@@ -8,8 +10,8 @@ import (
 	"nines/model/markov"
 )
 
-// unrepaired is for targets in which nothing is repaired in time, so that nothing that happens to a process brings them
-// up again: they have never been down if they are up.
+// unrepaired is the method for targets in which nothing is repaired during the mission and no move brings the target up
+// again. Such a target has never been down if it is up.
 type unrepaired struct{}
 
 func (unrepaired) String() string { return "unrepaired" }
@@ -17,26 +19,22 @@ func (unrepaired) String() string { return "unrepaired" }
 func (unrepaired) Applies(s *Solver, t *Target) bool {
 	back := make([][]mdd.Move, len(t.Processes))
 	for i, p := range t.Processes {
-		if s.returnsInTime(t.Processes[i]) {
+		moves, err := p.Moves(s.Context, false)
+		if err != nil || s.isRepairedInTime(p) {
 			return false
 		}
-		moves, err := p.Moves(s.Context, false)
-		if err != nil {
-			return false
+		if c := s.chain(p); s.isDated(p) { // its repairs begin after the mission
+			moves = c.Moves(func(from, to int) bool { return c.Levels[from] <= c.Levels[to] })
 		}
 		back[i] = reversed(moves)
-		if s.isDated(p) { // what comes back does so at or after the end
-			back[i] = nil
-			c, _ := p.Chain(s.Context)
-			back[i] = reversed(c.Moves(func(from, to int) bool { return c.Levels[from] <= c.Levels[to] }))
-		}
 	}
 	return t.Preserved(func(i int) []mdd.Move { return back[i] })
 }
 
-// returnsInTime says whether anything of a process can be repaired before the mission ends, or at any time if it has no dates.
-func (s *Solver) returnsInTime(p process.Process) bool {
-	if one := s.single(p); s.isDated(p) {
+// isRepairedInTime reports whether a process can be repaired: before the mission ends if it has dates, and otherwise at
+// any time.
+func (s *Solver) isRepairedInTime(p process.Process) bool {
+	if one := s.singlePart(p); s.isDated(p) {
 		return one == nil || one.Returns() < s.At
 	}
 	repaired, err := p.Repaired(s.Context)
@@ -45,20 +43,13 @@ func (s *Solver) returnsInTime(p process.Process) bool {
 
 func (unrepaired) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
 	l := &Lifetime{Endless: t.Prob(func(i int) []float64 { return t.Processes[i].LongRun().Pi }).P > 0}
-	dated := false
 	for _, p := range t.Processes {
-		c, err := p.Chain(s.Context)
-		if c == nil || err != nil {
-			return nil, value.Present
-		}
 		rate, err := p.Fastest(s.Context)
 		kinks, smooth := p.Kinks(s.At)
-		if err != nil || !smooth {
+		if err != nil || !smooth || s.chain(p) == nil {
 			return nil, value.Present
 		}
-		l.Fastest += rate
-		l.Kinks = append(l.Kinks, kinks...)
-		dated = dated || c.Dates != nil
+		l.Fastest, l.Kinks = l.Fastest+rate, append(l.Kinks, kinks...)
 	}
 	l.Scale = 1 / l.Fastest
 	over := func(times []float64) ([]model.Prob, error) {
@@ -69,8 +60,7 @@ func (unrepaired) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason
 		l.Basis.Phases = nil
 		for i, h := range courses {
 			if !h.Exact {
-				c, _ := t.Processes[i].Chain(s.Context)
-				l.Basis.Phases = append(l.Basis.Phases, c.Phases...)
+				l.Basis.Phases = append(l.Basis.Phases, s.chain(t.Processes[i]).Phases...)
 			}
 		}
 		all := make([]model.Prob, len(times))
@@ -84,10 +74,10 @@ func (unrepaired) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason
 		return nil, value.Present
 	}
 	l.End = value.Certainly(end[0].P, end[0].Q)
-	if dated { // from the first inspection on there are repairs
+	if slices.ContainsFunc(t.Processes, s.isDated) { // repairs begin with the first inspection, so there is no curve
 		return l, value.Present
 	}
-	if c, _ := t.Processes[0].Chain(s.Context); len(t.Processes) == 1 && len(c.Phases) == 0 && c.Chain != nil {
+	if c := s.chain(t.Processes[0]); len(t.Processes) == 1 && len(c.Phases) == 0 && c.Chain != nil {
 		down := make(markov.Set, c.Len())
 		for i, v := range c.Values {
 			down[i] = !t.Holds(func(int) int { return v })

@@ -2,6 +2,7 @@ package firstoutage
 
 import (
 	"math"
+	"slices"
 
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/value"
@@ -9,45 +10,42 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// Where parts age, or are repaired after times that are not exponential, the
-// first outage has no chain of states. But how often a subsystem goes down is
-// known at any time from each part by itself, and so is the expected number N of
-// outages by then, which bounds the probability of any:
+// If parts age, or their repair times are not exponential, the first outage has no Markov chain. But the frequency of
+// outages at any time follows from each part by itself, and so does the expected number N of outages by then. It bounds
+// the probability of at least one:
 //
 //	N (1 - q) <= P(an outage) <= N,
 //
-// q being the expected number of outages that follow on one, at most
-// (Bonferroni's inequality: P(n > 0) >= E(n) - E(n (n-1)/2)).
+// where q bounds the expected number of further outages after one (Bonferroni's inequality:
+// P(n > 0) >= E(n) - E(n (n-1)/2)).
 //
-// Where lives are exponential everything starts anew each time that all is fully
-// operational, and bounds for longer times follow from the cycles in between.
+// If lives are exponential the system regenerates whenever everything is fully operational, and bounds for longer times
+// follow from these cycles.
 
-// outages counts them. Bounds are wide where much fails together.
+// outages bounds the first outage by the expected number of outages. The bounds are wide if failures often overlap.
 type outages struct{}
 
 func (outages) String() string { return "outages" }
 
-// Applies where phases would stand for the laws of a part, or it is inspected at dates.
+// Applies if the laws of a part would be approximated by phases, or it is inspected.
 func (outages) Applies(s *Solver, t *Target) bool {
-	for _, p := range t.Processes {
-		if c, err := p.Chain(s.Context); err == nil && c != nil && (c.Single && len(c.Phases) > 0 || c.Dates != nil) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(t.Processes, func(p process.Process) bool {
+		c := s.chain(p)
+		return c != nil && (c.Single && len(c.Phases) > 0 || c.Dates != nil)
+	})
 }
 
 func (outages) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
 	return s.countOutages(t, math.Inf(1)), value.Present
 }
 
-// countOutages is nil where a target has other processes than parts by themselves, or goes down
-// by a repair, or where bounds would be further apart than worth, relatively.
+// countOutages bounds the lifetime of a target of single parts. It returns nil for other processes, if a repair can
+// take the target down, or if the relative gap of the bounds would exceed worth.
 func (s *Solver) countOutages(t *Target, worth float64) *Lifetime {
 	all, back := make([]renewal.Profile, len(t.Processes)), make([][]mdd.Move, len(t.Processes))
 	failing, rest, itself, busy, square, operational, constant := 0.0, 0.0, 0.0, 0.0, 0.0, 1.0, true
 	for i, p := range t.Processes {
-		one := s.single(p)
+		one := s.singlePart(p)
 		if one == nil {
 			return nil
 		}
@@ -73,15 +71,15 @@ func (s *Solver) countOutages(t *Target, worth float64) *Lifetime {
 			}
 		}
 	}
-	cluster := failing*rest - itself // what fails while anything is still failed since then, and not the only thing that is
+	cluster := failing*rest - itself // expected failures of other parts before the parts that are failed at an outage have recovered
 	if cluster > worth || !t.Preserved(func(i int) []mdd.Move { return back[i] }) {
 		return nil
 	}
-	count, least, counts := s.outagesBy(t)
+	count, least, counts := s.expectedOutages(t)
 	if !counts && !constant {
 		return nil
 	}
-	// At any time after an outage a part is failed with no more than this probability.
+	// An upper bound on the probability that a part is failed, at any time after an outage.
 	failed := func(i int) []float64 {
 		p := min(1, process.Sum(all[i].Hazards)*all[i].RepairTime)
 		values := process.Scaled(all[i].Hazards, p/max(process.Sum(all[i].Hazards), math.SmallestNonzeroFloat64))
@@ -95,17 +93,16 @@ func (s *Solver) countOutages(t *Target, worth float64) *Lifetime {
 		down = value.Bracket(0, 0, 1)
 	}
 	if !constant {
-		return &Lifetime{Basis: value.Basis{Note: fromOutages}, End: value.Chance{Up: down.Complement(), Down: down}}
+		return &Lifetime{Basis: value.Basis{Note: noteByOutages}, End: value.Chance{Up: down.Complement(), Down: down}}
 	}
-	// In a cycle, from when all is fully operational until it is so again, there are outages
-	// in proportion to its length, and after the first of them so many more at most.
+	// A regeneration cycle has outages in proportion to its length, and at most cluster more after the first.
 	if busy < 1 {
 		rest, cluster = rest/(1-busy), cluster/(1-busy)
 	} else {
 		rest, cluster = math.Inf(1), math.Inf(1)
 	}
 	high := t.Losses(func(i int) []float64 { return t.Processes[i].LongRun().Pi }, func(i int) []float64 {
-		rates := make([]float64, len(t.Processes[i].LongRun().Pi)) // at which the block leaves its first value for each other, in the long run
+		rates := make([]float64, len(t.Processes[i].LongRun().Pi)) // the long-run frequency of moves from value 0 to each other value
 		for _, m := range t.Processes[i].LongRun().Moves {
 			if m.From == 0 {
 				rates[m.To] += m.Rate
@@ -114,10 +111,10 @@ func (s *Solver) countOutages(t *Target, worth float64) *Lifetime {
 		return rates
 	}) / operational
 	low := high * max(0, 1-cluster)
-	l := &Lifetime{Basis: value.Basis{Note: fromOutages}, Scale: 1 / high, Fastest: failing, cycles: &cycles{rate: value.Bracket(low, (low+high)/2, high), operational: operational, residual: rest}}
+	l := &Lifetime{Basis: value.Basis{Note: noteByOutages}, Scale: 1 / high, Fastest: failing, cycles: &cycles{rate: value.Bracket(low, (low+high)/2, high), operational: operational, residual: rest}}
 	up := func(t float64) value.Interval {
-		// All repairs together take no longer than x beyond their mean with this
-		// probability (Cantelli's inequality); what is left of t is spent fully operational.
+		// Cantelli's inequality bounds the probability that all repairs together exceed their mean time by more than x.
+		// The rest of t is spent fully operational.
 		most := 1.0
 		for x := math.Sqrt(square * t); x < t && square > 0; x *= 1.5 {
 			most = min(most, square*t/(square*t+x*x)+math.Exp(-low*max(0, t-busy*t-x)))
@@ -131,17 +128,17 @@ func (s *Solver) countOutages(t *Target, worth float64) *Lifetime {
 	return l
 }
 
-// Regeneration cycles of a subsystem go from when all is fully operational until it is
-// so again.
+// cycles describes the regeneration cycles of a subsystem, which last from one moment at which everything is fully
+// operational to the next.
 type cycles struct {
-	rate        value.Interval // 1/s; at which those with an outage begin while all is fully operational
-	operational float64        // share of the time that all is
-	residual    float64        // s; mean time from an outage until it is, at most
+	rate        value.Interval // 1/s; the rate at which cycles with an outage begin, while everything is fully operational
+	operational float64        // the share of the time that everything is fully operational
+	residual    float64        // s; a bound on the mean time from an outage to the end of its cycle
 }
 
-// outagesBy is the expected number of outages of a target until the mission
-// ends, from how each of its processes does by itself. By then it has been down at least as likely as it is at any time.
-func (s *Solver) outagesBy(t *Target) (count, down float64, known bool) {
+// expectedOutages returns the expected number of outages of a target during the mission, and its highest probability of being
+// down at any one time, which is a lower bound on that of an outage.
+func (s *Solver) expectedOutages(t *Target) (count, down float64, known bool) {
 	kinks := process.AllDates(s.Context, t.Processes, s.At)
 	quickest := 0.0
 	for _, p := range t.Processes {
@@ -167,4 +164,4 @@ func (s *Solver) outagesBy(t *Target) (count, down float64, known bool) {
 	return count, down, true
 }
 
-const fromOutages = "bounded by the expected number of outages"
+const noteByOutages = "bounded by the expected number of outages"

@@ -2,13 +2,15 @@ package firstoutage
 
 import (
 	"math"
+	"slices"
 
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/value"
 	"nines/model/markov"
 )
 
-// states follows the joint chain of all processes until the target is down.
+// states is the general method: it follows the joint Markov chain of all processes until the target is down. Standbys,
+// crews and everything else with constant rates end up here.
 type states struct{}
 
 func (states) String() string { return "states" }
@@ -23,18 +25,18 @@ func (states) Lifetime(s *Solver, t *Target, allowance int) (*Lifetime, value.Re
 	case !b.HasEnd:
 		return nil, value.TooLarge
 	}
-	l := &Lifetime{End: b.End, Basis: b.Basis, Better: chain.better, Scale: b.Mean.Best, Endless: b.Never, Fastest: process.Fastest(chain.space.Chain)}
+	l := &Lifetime{End: b.End, Basis: b.Basis, Better: chain.neededWork, Scale: b.Mean.Best, Endless: b.Never, Fastest: process.Fastest(chain.space.Chain)}
 	decay, err := chain.passage.Decay()
 	l.Curve = func(times []float64) ([]value.Interval, error) {
 		all := make([]value.Interval, len(times))
-		late := len(times) // from where on the slowest decay tells
+		late := len(times) // from this index on the slowest decay is accurate
 		for late > 0 && err == nil {
 			p, off := decay.Survival(times[late-1])
 			if off > asymptoticError*p {
 				break
 			}
 			late--
-			all[late] = value.Bracket(p, p, min(1, p+chain.first.left()))
+			all[late] = value.Bracket(p, p, min(1, p+chain.absorbed.unresolved()))
 		}
 		if late == 0 {
 			return all, nil
@@ -45,7 +47,7 @@ func (states) Lifetime(s *Solver, t *Target, allowance int) (*Lifetime, value.Re
 		k := 0
 		_, err := chain.space.Transient(nil, times[:late], chain.opts, func(m markov.Moment) {
 			p := absorbedIn(chain.space, m.Prob)
-			all[k] = value.Bracket(p.up, p.up, p.up+p.left())
+			all[k] = value.Bracket(p.up, p.up, p.up+p.unresolved())
 			k++
 		})
 		return all, err
@@ -53,17 +55,16 @@ func (states) Lifetime(s *Solver, t *Target, allowance int) (*Lifetime, value.Re
 	return l, value.Present
 }
 
-// boundByStates bounds the first outage of a subsystem by its states, beside which
-// single points of failure take the target down at the rate singleRate.
+// boundByStates bounds the first outage of a subsystem by its joint chain, in series with single points of failure of
+// the total rate singleRate.
 //
-// It allows more and more to be failed until nothing more can be, the bounds
-// agree, or the next step would take too much work. The states with n failed are
-// about as many as the n out of those with one. Where parts are alike they are
-// far fewer, and steps become longer.
+// It follows more and more simultaneous failures until none are left out, the bounds agree, or the next step would
+// exceed the allowance. It expects about (m choose n) states with n failures, where m states have one. If lumping makes
+// them grow much more slowly, it doubles n instead.
 func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*productChain, Outage) {
 	var phases []string
 	for _, p := range t.Processes {
-		if c, err := p.Chain(s.Context); err == nil && c != nil {
+		if c := s.chain(p); c != nil {
 			if c.Ageing {
 				return nil, Outage{Why: value.Ages}
 			}
@@ -80,22 +81,22 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 		before := p.spent
 		b := p.boundWithin(limit)
 		if !b.Known {
-			p.better = p.spent
+			p.neededWork = p.spent
 			break
 		}
-		best, p.better = b, 0
+		best, p.neededWork = b, 0
 		if limit == 1 {
 			singles = p.space.Len()
 		}
-		tight := b.Mean.High-b.Mean.Low <= closeTime*b.Mean.Low && b.End.Up.High-b.End.Up.Low <= closeChance &&
-			(!p.rare || b.End.Down.High-b.End.Down.Low <= closeTime*b.End.Down.Low)
+		tight := b.Mean.High-b.Mean.Low <= meanTolerance*b.Mean.Low && b.End.Up.High-b.End.Up.Low <= reliabilityTolerance &&
+			(!p.rare || b.End.Down.High-b.End.Down.Low <= meanTolerance*b.End.Down.Low)
 		cost := p.spent - before
 		next := cost * singles / (limit + 1)
-		if p.first.left() == 0 || tight && next > little {
+		if p.absorbed.unresolved() == 0 || tight && next > cheapStep {
 			break
 		}
 		if p.spent+next > p.allowance {
-			p.better = p.spent + next
+			p.neededWork = p.spent + next
 			break
 		}
 		if limit >= 4 && cost <= slowGrowth*last {
@@ -115,8 +116,8 @@ func (p *productChain) boundWithin(limit int) Outage {
 	if err := p.explore(limit); err != nil {
 		return Outage{}
 	}
-	b := Outage{Known: true, Why: value.TooLarge, Basis: value.Basis{Note: fromFewFailures}, Never: p.first.misses, Mean: value.Exactly(p.first.mean)}
-	if p.first.left() > 0 && !math.IsInf(p.first.mean, 1) {
+	b := Outage{Known: true, Why: value.TooLarge, Basis: value.Basis{Note: noteTruncated}, Never: p.absorbed.mayNeverEnd, Mean: value.Exactly(p.absorbed.mean)}
+	if p.absorbed.unresolved() > 0 && !math.IsInf(p.absorbed.mean, 1) {
 		b.Mean = p.truncatedMean()
 		b.Mean = value.Bracket(b.Mean.Low, b.Mean.Best, min(b.Mean.High, 1/p.singleRate))
 	}
@@ -124,18 +125,17 @@ func (p *productChain) boundWithin(limit int) Outage {
 	return b
 }
 
-// truncatedMean bounds the mean where some paths leave the states that are followed.
-// Whatever happens, after a bounded mean time the path has ended or reached a
-// regeneration state, and is then as good as one of those that start there.
+// truncatedMean bounds the mean time to the first outage if some paths are truncated. Within a bounded mean time such a
+// path goes down or reaches a regeneration state, and from there it behaves like a path that starts there.
 func (p *productChain) truncatedMean() value.Interval {
-	first := p.first
+	first := p.absorbed
 	b := value.Bracket(first.mean, first.mean/first.down, math.Inf(1))
 	states, ok := p.regenerationStates()
 	if !ok {
 		return b
 	}
-	// Every so often all components are operational at once, with some probability at least
-	// from whatever state, since they are independent.
+	// The components are independent, so after a time every they are all operational with at least the product of their
+	// probabilities, from any state.
 	if p.regenerationTime == 0 {
 		longest := p.longestRepair()
 		shortest := math.Inf(1)
@@ -165,45 +165,36 @@ func (p *productChain) truncatedMean() value.Interval {
 			t = absorbedBy(p.space, passage)
 		}
 		least = min(least, t.mean/(t.down+t.truncated))
-		most = max(most, (t.mean+t.left()*p.regenerationTime)/t.down)
+		most = max(most, (t.mean+t.unresolved()*p.regenerationTime)/t.down)
 	}
-	return value.Bracket(first.mean+first.regenerated*least, b.Best, first.mean+first.left()*(p.regenerationTime+most))
+	return value.Bracket(first.mean+first.regenerated*least, b.Best, first.mean+first.unresolved()*(p.regenerationTime+most))
 }
 
-const mostRegenerationStates = 16
+const maxRegenerationStates = 16
 
-// regenerationStates are those in which all is fully operational, if they are few,
-// all up and known.
+// regenerationStates lists the states in which everything is fully operational. It returns false if there are too many,
+// or one of them is down or was not explored.
 func (p *productChain) regenerationStates() ([]int, bool) {
 	if p.repairs == nil {
 		return nil, false
 	}
-	index := map[string]int{}
-	for i, name := range p.space.States {
-		index[name] = i
-	}
-	clear(p.here)
-	found := map[int]bool{}
+	index := p.space.Index()
+	clear(p.current)
 	var all []int
 	ok := true
 	var choose func(i int)
 	choose = func(i int) {
 		if i < len(p.components) {
 			for _, state := range p.repairs[i].Operational {
-				if p.here[i] = state; ok {
+				if p.current[i] = state; ok {
 					choose(i + 1)
 				}
 			}
-			p.here[i] = 0
+			p.current[i] = 0
 			return
 		}
-		for _, units := range p.symmetry {
-			p.sort(units)
-		}
-		p.encode()
-		at, known := index[string(p.name)]
-		if ok = ok && known && len(all) <= mostRegenerationStates; ok && !found[at] {
-			found[at] = true
+		at, known := index[p.lumpedName(p.allClasses)]
+		if ok = ok && known && len(all) <= maxRegenerationStates; ok && !slices.Contains(all, at) {
 			all = append(all, at)
 		}
 	}
@@ -211,9 +202,10 @@ func (p *productChain) regenerationStates() ([]int, bool) {
 	return all, ok
 }
 
-const fromFewFailures = "states with many failures at once are bounded"
+const noteTruncated = "states with many failures at once are bounded"
 
-// Within bounds the first outage by the states with so many failures at once at most, and says whether these are all.
+// Within bounds the first outage by the states with at most limit simultaneous failures, and reports whether these are
+// all states.
 func (s *Solver) Within(t *Target, limit int) (b Outage, complete bool) {
 	rest, rate, _ := s.withoutSinglePoints(t)
 	p, err := s.newProductChain(rest, rate)
@@ -222,5 +214,5 @@ func (s *Solver) Within(t *Target, limit int) (b Outage, complete bool) {
 	}
 	p.allowance = 10_000_000
 	b = p.boundWithin(limit)
-	return b, p.first.left() == 0
+	return b, p.absorbed.unresolved() == 0
 }
