@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// services is a model of n services in six layers: each runs three pods in as
+// services returns a model of n services in six layers: each runs three pods in as
 // many zones that can hang unnoticed, is deployed, and needs up to three of the
 // layer below. Each has a requirement.
 func services(n int) string {

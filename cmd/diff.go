@@ -172,7 +172,7 @@ func (p *program) evaluateVersion(ctx context.Context, file string, f *diffFlags
 	return s, nil
 }
 
-// declarations are the statements of a model and of the files that it uses; other formats
+// declarations returns the statements of a model and of the files that it uses; other formats
 // have none.
 func (p *program) declarations(file string) []dsl.Declaration {
 	if source := p.parsed[file]; source != nil {

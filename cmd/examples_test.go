@@ -48,7 +48,7 @@ func leaveToLong(t *testing.T, file string) {
 	}
 }
 
-// played is an example, and what it should be.
+// played returns an example, and what it should be.
 func played(t *testing.T, file string) (is, should string) {
 	t.Helper()
 	text := read(t, file)
@@ -261,7 +261,7 @@ func play(t *testing.T, session []string, diagnostics bool) []string {
 	return out
 }
 
-// rendered is what a command would print, from its JSON, which meets the schema.
+// rendered returns what a command would print, from its JSON, which meets the schema.
 func rendered(t *testing.T, command []string) (code int, stdout string) {
 	t.Helper()
 	code, result, mistakes := run(append(command, "--format", "json")...)

@@ -21,7 +21,7 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// read gives the text of a file, of standard input for "-". It reads each once.
+// read returns the text of a file, of standard input for "-". It reads each once.
 func (p *program) read(file string) ([]byte, error) {
 	if text, known := p.sources[file]; known {
 		return text, nil
@@ -178,7 +178,7 @@ func isPipe(name string) bool {
 	return err == nil && !info.Mode().IsRegular()
 }
 
-// withoutPath is the cause of an error with a file, without the name.
+// withoutPath returns the cause of an error with a file, without the name.
 func withoutPath(err error) error {
 	if path, is := errors.AsType[*fs.PathError](err); is {
 		return path.Err

@@ -201,7 +201,7 @@ func noArguments(c *cobra.Command, args []string) error {
 	return nil
 }
 
-// oneModel is the argument of commands that read one model: a file, or those
+// oneModel returns the argument of commands that read one model: a file, or those
 // that a fault tree is spread over.
 func oneModel(c *cobra.Command, args []string) error {
 	if oneFaultTree(args) {

@@ -35,7 +35,7 @@ func help(c *cobra.Command, _ []string) {
 	fmt.Fprint(c.OutOrStdout(), b.String())
 }
 
-// manual is the page for man, with the help of every command.
+// manual returns the page for man, with the help of every command.
 func manual(root *cobra.Command) []byte {
 	var b bytes.Buffer
 	plain := strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n.", "\n\\&.", "\n'", "\n\\&'")

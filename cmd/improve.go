@@ -164,7 +164,7 @@ type goal struct {
 	allowed float64
 }
 
-// goals are those of the command line, else those of the file.
+// goals returns those of the command line, else those of the file.
 func (f *improveFlags) goals(sys *model.System) ([]goal, error) {
 	names, _ := f.explainedTargets(sys)
 	if f.to.text != "" {

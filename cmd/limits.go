@@ -97,7 +97,7 @@ func (f *limitFlags) bind(c *cobra.Command) {
 	flags.IntVar(&f.maxStates, "max-states", 0, "follow at most `N` joint states of parts that interact (default 300,000)")
 }
 
-// options are those of the exact engine for some targets, nil for all.
+// options returns those of the exact engine for some targets, nil for all.
 func (f *limitFlags) options(targets []string) analytic.Options {
 	return analytic.Options{Targets: targets, MaxNodes: f.maxNodes, MaxStates: f.maxStates, Cache: f.cache}
 }

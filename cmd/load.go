@@ -59,7 +59,7 @@ func (f modelFlags) inScenario(name string) *modelFlags {
 	return &f
 }
 
-// timed says whether a time was asked for.
+// timed reports whether a time was asked for.
 func (f *modelFlags) timed() bool { return f.at.seconds > 0 || f.mission.seconds > 0 }
 
 // targets returns the targets to report: those of --system, else the systems, else all services.
@@ -173,10 +173,10 @@ func targetNames(list []model.Target) []string {
 	return lists.Map(list, func(t model.Target) string { return t.Name })
 }
 
-// dslOptions are the options for reading a model as it is written.
+// dslOptions returns the options for reading a model as it is written.
 func (p *program) dslOptions() dsl.Options { return dsl.Options{Context: p.ctx, Open: p.openBeside} }
 
-// variantOptions are the options for reading the variant of a model that the flags name.
+// variantOptions returns the options for reading the variant of a model that the flags name.
 func (p *program) variantOptions(f *modelFlags) dsl.Options {
 	return dsl.Options{Set: f.set, Scenario: f.scenario, Quantiles: f.choice, Context: p.ctx, Open: p.openBeside}
 }

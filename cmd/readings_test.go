@@ -50,7 +50,7 @@ func TestReadings(t *testing.T) {
 	}
 }
 
-// noted gives the downtime of s and the notes on readings, with their codes.
+// noted returns the downtime of s and the notes on readings, with their codes.
 func noted(t *testing.T, command, text string) (down string, notes []string) {
 	t.Helper()
 	var out strings.Builder

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// page is the report of a model.
+// page returns the report of a model.
 func page(t *testing.T, args ...string) string {
 	t.Helper()
 	code, text, stderr := run(append([]string{"report"}, args...)...)

@@ -59,7 +59,7 @@ const ballastSize = 64 << 20
 
 var ballast = sync.OnceValue(func() []byte { return make([]byte, ballastSize) })
 
-// Run is the whole program; args leave out its name. It returns the exit code.
+// Run returns the whole program; args leave out its name. It returns the exit code.
 func Run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	defer runtime.KeepAlive(ballast())
 	out := &standardOutput{Writer: stdout}
@@ -172,7 +172,7 @@ their parts: how each fails and is repaired, and what needs what.`,
 	return root
 }
 
-// version is the one that Go stamped into the binary.
+// version returns the one that Go stamped into the binary.
 func version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok || info.Main.Version == "" {

@@ -132,7 +132,7 @@ func meetsSchema(text []byte) error {
 
 var ours, sarif = compiled(schemaText), compiled(sarifText)
 
-// compiled is a schema that is read when it is wanted.
+// compiled returns a schema that is read when it is wanted.
 func compiled(schema []byte) func() (*jsonschema.Schema, error) {
 	return sync.OnceValues(func() (*jsonschema.Schema, error) {
 		parsed, err := jsonschema.UnmarshalJSON(bytes.NewReader(schema))

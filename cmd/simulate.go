@@ -67,7 +67,7 @@ func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	return f
 }
 
-// options are those of a simulation of the system that was loaded for it.
+// options returns those of a simulation of the system that was loaded for it.
 func (f *simulateFlags) options(sys *model.System) montecarlo.Options {
 	var windows []float64 // that one, those of the requirements, and a year
 	if f.window.seconds > 0 {

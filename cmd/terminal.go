@@ -9,7 +9,7 @@ import (
 	"nines/cmd/internal/report"
 )
 
-// style is how text is shown on w: in colour only on a terminal, see
+// style returns how text is shown on w: in colour only on a terminal, see
 // no-color.org and bixense.com/clicolors.
 func (p *program) style(w io.Writer) report.Style {
 	columns, terminal := terminalSize(w)

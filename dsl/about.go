@@ -15,9 +15,9 @@ var (
 	links    = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\[([^\]]+)\]\([^)]*\)`) })
 )
 
-// abouts are the rows of the tables of the reference by the words with which they start, the last one
-// of each: that of the list of words.
-var abouts = sync.OnceValue(func() map[string]string {
+// wordRows maps each word of the language to the last table row of the reference that starts with it, which is its row in
+// the list of words.
+var wordRows = sync.OnceValue(func() map[string]string {
 	rows := map[string]string{}
 	for line := range strings.Lines(reference) {
 		cells := strings.Split(strings.TrimSuffix(strings.TrimSpace(line), " |"), " | ")
@@ -33,4 +33,4 @@ var abouts = sync.OnceValue(func() map[string]string {
 })
 
 // About tells what a word of the language means, in Markdown, "" for another word.
-func About(word string) string { return abouts()[word] }
+func About(word string) string { return wordRows()[word] }

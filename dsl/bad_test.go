@@ -77,7 +77,7 @@ func longCases() []badCase {
 	}
 }
 
-// manyErrors are those of three hundred lines of nonsense.
+// manyErrors returns those of three hundred lines of nonsense.
 func manyErrors() []expected {
 	var list []expected
 	for i := range 200 {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// generated is a model of about so many lines: zones, stores, pods, and layers
+// generated returns a model of about so many lines: zones, stores, pods, and layers
 // of services that need those below them.
 func generated(lines int) []byte {
 	var b strings.Builder

@@ -19,7 +19,7 @@ func (b *builder) addParts(part *model.Part, count int, at syntax.Node) span {
 			b.report("E048", at.Extent(), "more than %d parts in all", maxParts).help("model a sample, or a part that stands for many")
 		}
 		b.full = true
-		b.mistakes++
+		b.errorCount++
 		return span{}
 	}
 	b.sys.Parts = withRoom(b.sys.Parts, count)
@@ -102,10 +102,10 @@ func (b *builder) makeParts() {
 		if p := sym.place; p != nil && b.refuseArray(sym, p, at, "in") {
 			sym.place = nil
 		} else if p != nil && p.many && sym.kind == domainKind && sym.parts.count%p.count > 0 {
-			b.uneven(sym, p)
+			b.noteUnevenSpread(sym, p)
 		}
 	}
-	b.supports()
+	b.applyComponentNeeds()
 	for sym := range b.all() {
 		if path := domainsOf(sym); len(path) > 1 && path[len(path)-1] == sym {
 			b.report("E045", sym.name.Span, "domain `%s` lies in itself: %s", sym.name.Text, namesOf(path, " in ")).
@@ -126,7 +126,7 @@ func (b *builder) makeParts() {
 			} else {
 				b.sys.Parts[sym.parts.first+i].Place = sym.space.home()
 			}
-			b.cause(sym, &b.sys.Parts[sym.parts.first+i], i)
+			b.addCauses(sym, &b.sys.Parts[sym.parts.first+i], i)
 		}
 	}
 	for sym := range b.all() {
@@ -160,7 +160,7 @@ func (b *builder) makeCopies() {
 			clear(alone)
 		}
 		b.here = owner.space
-		m, mistakes := use.members, b.mistakes
+		m, mistakes := use.members, b.errorCount
 		head := m.Part.Path[0]
 		template := b.find(head.Text, head.Span, componentKind)
 		if inside, rest := b.here.declaration(m.Part.Path); inside != nil {
@@ -169,12 +169,12 @@ func (b *builder) makeCopies() {
 		switch {
 		case template == nil:
 		case template.kind != componentKind:
-			b.report("E022", m.Part.Span, "only a component can be copied, got the %s `%s`", template.kind, head.Text).second(b.declared(template)).
+			b.report("E022", m.Part.Span, "only a component can be copied, got the %s `%s`", template.kind, head.Text).related(b.declared(template)).
 				help("write a list of what exists, as in `2 of (a, b, c)`")
 		case !template.known:
-			b.mistakes++
+			b.errorCount++
 		case template.array:
-			b.report("E024", m.Part.Span, "`%s` is an array and has its members already", head.Text).second(b.declared(template)).
+			b.report("E024", m.Part.Span, "`%s` is an array and has its members already", head.Text).related(b.declared(template)).
 				help("leave `x` and the number out: `k of %s`", head.Text)
 		case head.Text != m.Part.Path[len(m.Part.Path)-1].Text || head.Index != nil:
 			b.report("E022", m.Part.Span, "expected the name of a component to copy, got `%s`", refText(m.Part))
@@ -195,7 +195,7 @@ func (b *builder) makeCopies() {
 		if home == model.None && template != nil {
 			home = template.space.home()
 		}
-		if b.mistakes > mistakes {
+		if b.errorCount > mistakes {
 			if template != nil {
 				owner.made = append(owner.made, copies{template: template})
 			}
@@ -216,7 +216,7 @@ func (b *builder) makeCopies() {
 			if where != nil {
 				p.Place = where.at(i)
 			}
-			b.cause(template, p, i)
+			b.addCauses(template, p, i)
 		}
 		b.checkPlace(parts, m.Span, owner.space)
 		if count == 1 && where != nil && where.many && where.count > 1 {

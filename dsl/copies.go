@@ -8,11 +8,10 @@ import (
 	"nines/dsl/syntax"
 )
 
-// A copier makes domains of the copies of services, groups and systems.
-//
-// A copy has its own of all that is needed only through it. So what T needs, at any depth, is copied with T if nothing
-// else needs it: with all its users it stands in a set of which only T is needed from outside. The domain holds T and that
-// set, and is declared beside what makes the copies. What is only copied is nowhere else.
+// A copier expands `T x n`, where T is a service, group or system, into an array of domains. Each domain holds a copy
+// of T and of everything that is needed only through T, at any depth; what others need too stays shared. The array is
+// declared next to the statement that makes the copies. A declaration that is only ever copied is removed from its
+// original place.
 type copier struct {
 	*builder
 	written int             // statements in copies so far
@@ -35,7 +34,7 @@ func (p *copier) level(around *level, path []string, statements []syntax.Stateme
 	return l
 }
 
-// find is what a name stands for at a level, nil for nothing.
+// find returns what a name stands for at a level, nil for nothing.
 func (l *level) find(name string) *declared {
 	for ; l != nil; l = l.around {
 		if d := l.names[name]; d != nil {
@@ -45,7 +44,7 @@ func (l *level) find(name string) *declared {
 	return nil
 }
 
-// follow is what a reference leads to, nil for nothing that is declared in the file.
+// follow returns what a reference leads to, nil for nothing that is declared in the file.
 func (l *level) follow(ref *syntax.Ref) *declared {
 	d := l.find(ref.Path[0].Text)
 	if d == nil { // "3 zones" of a zone
@@ -60,7 +59,7 @@ func (l *level) follow(ref *syntax.Ref) *declared {
 	return d
 }
 
-// link notes who needs whom.
+// link records the dependencies between the declarations of a level.
 func (p *copier) link(l *level) {
 	for s, name := range syntax.Named(l.statements) {
 		d := l.names[name.Text]
@@ -91,7 +90,7 @@ func isComponent(s syntax.Statement) bool {
 	return ok
 }
 
-// copyable says if each copy of what needs something may have one of its own.
+// copyable reports whether a declaration may be copied along with what needs it.
 func copyable(s syntax.Statement) bool {
 	switch s.(type) {
 	case *syntax.Param, *syntax.Use, *syntax.Network, *syntax.Detector, *syntax.Crew, *syntax.Maintenance:
@@ -100,7 +99,7 @@ func copyable(s syntax.Statement) bool {
 	return syntax.Typed(s) != "external"
 }
 
-// at is the declaration of a level that something stands in, or is; nil if it stands elsewhere.
+// at returns the declaration of level l that contains d or is d, nil if there is none.
 func (d *declared) at(l *level) *declared {
 	for d != nil && d.in != l {
 		in := d.in
@@ -112,11 +111,11 @@ func (d *declared) at(l *level) *declared {
 	return d
 }
 
-// own lists what is needed only through d, in the order of the file, and what others need too.
-func own(d *declared) (list, shared []*declared) {
+// splitDependencies splits the dependencies of d into those needed only through d, in file order, and those shared with others.
+func splitDependencies(d *declared) (list, shared []*declared) {
 	l := d.in
 	set := reachable([]*declared{d}, func(from *declared) (next []*declared) {
-		for _, to := range from.all() {
+		for _, to := range from.dependencies() {
 			if to = to.at(l); to != nil {
 				next = append(next, to)
 			}
@@ -139,8 +138,8 @@ func own(d *declared) (list, shared []*declared) {
 		}
 	}
 	for _, from := range list {
-		for _, to := range from.all() {
-			if to = to.at(l); to != nil && !set[to] && !slices.Contains(shared, to) && to.exists() && (!to.lone() || from.names(to, false)) {
+		for _, to := range from.dependencies() {
+			if to = to.at(l); to != nil && !set[to] && !slices.Contains(shared, to) && to.exists() && (!to.isSingleComponent() || from.refersTo(to, false)) {
 				shared = append(shared, to)
 			}
 		}
@@ -148,18 +147,18 @@ func own(d *declared) (list, shared []*declared) {
 	return list, shared
 }
 
-// all lists what a declaration and what is declared in it need.
-func (d *declared) all() []*declared {
+// dependencies lists the dependencies of a declaration and of those nested in it.
+func (d *declared) dependencies() []*declared {
 	list := d.needs
 	if d.inner != nil {
 		for _, inner := range d.inner.names {
-			list = append(list[:len(list):len(list)], inner.all()...)
+			list = append(list[:len(list):len(list)], inner.dependencies()...)
 		}
 	}
 	return list
 }
 
-// users lists who needs a declaration or something in it, copies or not.
+// users lists the declarations that need d or something nested in it.
 func (d *declared) users() []*declared {
 	list := d.by
 	if d.inner != nil {
@@ -170,23 +169,23 @@ func (d *declared) users() []*declared {
 	return list
 }
 
-// exists says if there is a thing of that name, and not only copies.
+// exists reports whether the declaration remains in the model itself, and not only as copies.
 func (d *declared) exists() bool {
-	if d.lone() {
-		return slices.ContainsFunc(d.by, func(by *declared) bool { return by.names(d, false) })
+	if d.isSingleComponent() {
+		return slices.ContainsFunc(d.by, func(by *declared) bool { return by.refersTo(d, false) })
 	}
 	return copyable(d.Statement) && (!d.copied || len(d.by) > 0) || syntax.Typed(d.Statement) == "external"
 }
 
-// lone says if a declaration is of a component by itself, of which others may make their own.
-func (d *declared) lone() bool {
+// isSingleComponent reports whether d declares a single component, which others can instantiate.
+func (d *declared) isSingleComponent() bool {
 	c, ok := d.Statement.(*syntax.Component)
 	return ok && c.Size == nil && d.inner == nil
 }
 
-// names says if a declaration, or one in it, names another without making several of it. A service that runs a component has its
-// own, so that is left out unless it is asked for.
-func (d *declared) names(other *declared, running bool) bool {
+// refersTo reports whether d, or a declaration nested in it, refers to other without copying it. A `runs` clause counts
+// only if running is true.
+func (d *declared) refersTo(other *declared, running bool) bool {
 	found := false
 	run := map[*syntax.Ref]bool{}
 	if s, ok := d.Statement.(*syntax.Service); ok && !running {
@@ -199,18 +198,19 @@ func (d *declared) names(other *declared, running bool) bool {
 	})
 	if d.inner != nil {
 		for _, inner := range d.inner.names {
-			found = found || inner.names(other, running)
+			found = found || inner.refersTo(other, running)
 		}
 	}
 	return found
 }
 
-// expand gives the statements of a level with its copies; root is what it was made for, which stays.
+// expand returns the statements of a level with its copies expanded. The declaration root, for which the level was
+// made, is always kept.
 func (p *copier) expand(l *level, root *declared) []syntax.Statement {
 	gone := map[*declared]bool{}
 	for s, name := range syntax.Named(l.statements) {
 		if d := l.names[name.Text]; d.copied && len(d.by) == 0 && d != root {
-			list, _ := own(d)
+			list, _ := splitDependencies(d)
 			for _, of := range list {
 				gone[of] = true
 			}
@@ -242,7 +242,7 @@ func (p *copier) expand(l *level, root *declared) []syntax.Statement {
 	return plain
 }
 
-// copies gives the domains with the copies that a statement makes, and the statement that names them.
+// copies returns the domains for the copies that a statement makes, and the statement rewritten to refer to them.
 func (p *copier) copies(d *declared, s syntax.Statement) ([]syntax.Statement, syntax.Statement) {
 	var made []syntax.Statement
 	count := map[*declared]int{}
@@ -291,7 +291,7 @@ func (p *copier) copies(d *declared, s syntax.Statement) ([]syntax.Statement, sy
 	return made, s
 }
 
-// domain holds the copies of something that a declaration makes, nil after a mistake.
+// domain returns the array of domains that holds the copies, nil after an error.
 func (p *copier) domain(by *declared, m *syntax.Members, of *declared, name string) syntax.Statement {
 	declares := func(d *declared) syntax.Span { // the same of what is copied and of its copies
 		_, name := syntax.Declares(d.Statement)
@@ -301,7 +301,7 @@ func (p *copier) domain(by *declared, m *syntax.Members, of *declared, name stri
 		p.report("E053", m.Part.Span, "a copy of `%s` would hold copies of itself", of.name)
 		return nil
 	}
-	list, shared := own(of)
+	list, shared := splitDependencies(of)
 	for _, inner := range list {
 		syntax.Dependencies(inner.Statement, func(ref *syntax.Ref, _ *syntax.Members) {
 			meant := of.in.find(ref.Path[0].Text)
@@ -317,12 +317,12 @@ func (p *copier) domain(by *declared, m *syntax.Members, of *declared, name stri
 	var statements []syntax.Statement
 	var names, both []string
 	for _, d := range list {
-		again := syntax.Again(d.Statement)
+		again := syntax.CopyMembers(d.Statement)
 		if c, ok := again.(*syntax.Component); ok && c.Place != nil && m.Place != nil && of.in.follow(c.Place) == by.in.follow(m.Place) {
 			c.Place = nil // each copy lies in one of these, with all that is its own
 		}
 		statements = append(statements, again)
-		if d != of && (d.exists() || slices.ContainsFunc(d.by, func(by *declared) bool { return by.names(d, true) })) {
+		if d != of && (d.exists() || slices.ContainsFunc(d.by, func(by *declared) bool { return by.refersTo(d, true) })) {
 			names = append(names, d.name)
 		}
 	}
@@ -331,7 +331,7 @@ func (p *copier) domain(by *declared, m *syntax.Members, of *declared, name stri
 			both = append(both, d.name)
 		}
 	}
-	p.tell(m, of.name, names, both)
+	p.noteCopies(m, of.name, names, both)
 	p.made[name] = true
 	p.making = append(p.making, of)
 	defer func() { p.making = p.making[:len(p.making)-1] }()
@@ -351,8 +351,8 @@ func (p *copier) domain(by *declared, m *syntax.Members, of *declared, name stri
 // Copies is the code of the note on what was copied.
 const Copies = "N302"
 
-// tell notes what was copied, and what not.
-func (p *copier) tell(m *syntax.Members, of string, own, shared []string) {
+// noteCopies adds a note that lists what was copied and what is shared.
+func (p *copier) noteCopies(m *syntax.Members, of string, own, shared []string) {
 	if m.Size == nil && len(shared) == 0 {
 		return
 	}
@@ -362,17 +362,17 @@ func (p *copier) tell(m *syntax.Members, of string, own, shared []string) {
 	}
 	text := fmt.Sprintf("%s of `%s`", count, of)
 	if len(own) > 0 {
-		text += ", each with its own " + several(own)
+		text += ", each with its own " + shortList(own)
 	}
 	d := p.report(Copies, m.Span, "%s", text)
 	if len(shared) > 0 {
-		d.Summary += "; one for all: " + several(shared)
-		d.help("what each copy needs for itself is named nowhere else, or stands beside it in a `domain` of its own")
+		d.Summary += "; one for all: " + shortList(shared)
+		d.help("to give each copy its own, name it nowhere else, or declare both in one `domain`")
 	}
 }
 
-// several joins the first of some names.
-func several(names []string) string {
+// shortList joins names for a message, shortening a long list.
+func shortList(names []string) string {
 	const most = 8
 	if more := len(names) - most; more > 0 {
 		return strings.Join(names[:most], ", ") + fmt.Sprintf(" and %d more", more)
@@ -380,8 +380,9 @@ func several(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// about lets what is said of parts mean all their copies, where only those are left.
-func (p *copier) about(l *level, statements []syntax.Statement) []syntax.Statement {
+// redirectLists redirects statements about a list of parts, such as shocks, to the copies of those parts whose originals were
+// removed.
+func (p *copier) redirectLists(l *level, statements []syntax.Statement) []syntax.Statement {
 	places := func(ref *syntax.Ref) []*syntax.Ref {
 		if path := ref.Path; len(path) > 1 && p.made[path[0].Text+"."+path[1].Text] { // as the copies are called
 			copies := path[1]
@@ -443,12 +444,12 @@ func (p *copier) about(l *level, statements []syntax.Statement) []syntax.Stateme
 		case *syntax.Component:
 			if d := l.names[s.Name.Text]; d != nil && d.inner != nil {
 				own := *s
-				own.Inside = p.about(d.inner, s.Inside)
+				own.Inside = p.redirectLists(d.inner, s.Inside)
 				plain = append(plain, &own)
 				continue
 			}
 		}
-		if own, parts := listed(s); own != nil {
+		if own, parts := partList(s); own != nil {
 			*parts = all(*parts)
 			s = own
 		}
@@ -457,8 +458,8 @@ func (p *copier) about(l *level, statements []syntax.Statement) []syntax.Stateme
 	return plain
 }
 
-// listed is a copy of a statement about a list of parts, and that list; nil for others.
-func listed(s syntax.Statement) (syntax.Statement, *[]*syntax.Ref) {
+// partList returns a copy of a statement about a list of parts, and a pointer to that list; nil for other statements.
+func partList(s syntax.Statement) (syntax.Statement, *[]*syntax.Ref) {
 	switch s := s.(type) {
 	case *syntax.CommonCause:
 		own := *s
@@ -484,7 +485,7 @@ type level struct {
 	names      map[string]*declared
 }
 
-// declared is a statement that declares a name, and what it has to do with others.
+// declared is a named statement in the dependency graph of the copier.
 type declared struct {
 	syntax.Statement
 	name   string

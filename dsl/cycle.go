@@ -7,8 +7,7 @@ import (
 	"nines/model"
 )
 
-// hardNeeds is the system with the hard dependencies of the nodes that keep
-// them.
+// hardNeeds returns the system reduced to the hard dependencies of the nodes for which keeps is true.
 func hardNeeds(sys *model.System, keeps func(*model.Node) bool) *model.System {
 	hard := *sys.Hard()
 	hard.Nodes = slices.Clone(hard.Nodes)
@@ -20,9 +19,8 @@ func hardNeeds(sys *model.System, keeps func(*model.Node) bool) *model.System {
 	return &hard
 }
 
-// checkCycles checks the dependency cycles of a system that has no mistakes so
-// far: systems that need each other alone mean nothing, a `not` on a cycle has no
-// fixed point, and services that need each other deserve a warning.
+// checkCycles checks the dependency cycles of a system without errors. A cycle of systems alone is an error, as is a
+// `not` on a cycle, which has no fixed point. A cycle of services gets a warning.
 func (b *builder) checkCycles() {
 	if model.NewStructure(b.sys).Cycles() == nil {
 		return
@@ -53,7 +51,7 @@ func (b *builder) checkCycles() {
 	}
 }
 
-// cycleThrough is a shortest path from a node back to itself, by breadth first
+// cycleThrough returns a shortest path from a node back to itself, by breadth first
 // search.
 func cycleThrough(st *model.Structure, start int) []int {
 	from, queue := map[int]int{}, []int{start}

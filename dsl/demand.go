@@ -11,13 +11,13 @@ import (
 	"nines/model"
 )
 
-// An edge leads from a service to what it asks.
+// An edge leads from a service to a node that it sends requests to.
 type edge struct{ service, asked int }
 
-// traffic is what a file says of requests per second.
+// traffic holds the demands and capacities of a model.
 type traffic struct {
 	demand   map[int]float64        // of services, by their nodes
-	needs    map[edge][]float64     // of each time that it is asked; 0: what the service brings
+	needs    map[edge][]float64     // of each use of the edge; 0: the demand of the service
 	capacity map[int]float64        // of services, by their nodes
 	weekly   map[int]*model.Traffic // of services whose demand goes by the week
 	whole    map[int]bool           // nodes of which all requests go to each branch
@@ -30,7 +30,7 @@ type traffic struct {
 func (b *builder) capacity(s subject, clauses []syntax.Clause) float64 {
 	for _, c := range syntax.OfType[*syntax.Capacity](clauses) {
 		if n, literal := c.Rate.(*syntax.Number); literal && strings.HasSuffix(n.Text, "%") && s.kind == componentKind {
-			b.carries[s.name] = &carried{c.Rate, b.probability(c.Rate, "capacity"), false}
+			b.capacityShares[s.name] = &capacityShare{c.Rate, b.probability(c.Rate, "capacity"), false}
 			return 0
 		}
 		if s.kind != domainKind {
@@ -53,7 +53,8 @@ func (b *builder) demand(q syntax.Quantity) float64 {
 	return b.positive(q, "demand", requestRate)
 }
 
-// serviceDemand reads that of a service. One that goes by the week means something also where nothing has a capacity.
+// serviceDemand reads the demand of a service. A weekly demand weights the downtime, so it matters even without
+// capacities.
 func (b *builder) serviceDemand(service int, d *syntax.Demand) {
 	b.traffic.demand[service] = b.demand(d.Rate)
 	if hours := hoursOf(d.Hours); hours != nil {
@@ -61,7 +62,7 @@ func (b *builder) serviceDemand(service int, d *syntax.Demand) {
 	}
 }
 
-// own are the loads that a service says it has.
+// own returns the loads that a service declares itself.
 func (t *traffic) own(service int) []model.Load {
 	if w := t.weekly[service]; w != nil {
 		return []model.Load{{Demand: w.Within, Hours: w.Hours}, {Demand: w.Outside, Hours: w.Hours.Others()}}
@@ -69,7 +70,7 @@ func (t *traffic) own(service int) []model.Load {
 	return []model.Load{{Demand: t.demand[service]}}
 }
 
-// move lets what is said of one edge hold for another.
+// move transfers the demands of one edge to another.
 func (t *traffic) move(from, to edge) {
 	if rates, said := t.needs[from]; said {
 		t.needs[to] = rates
@@ -77,7 +78,7 @@ func (t *traffic) move(from, to edge) {
 	}
 }
 
-// add brings loads to a node; those behind the same caches are one.
+// add adds loads to a node, merging those that pass the same caches.
 func (t *traffic) add(node int, loads []model.Load) {
 	have := t.inflow[node]
 	for _, l := range loads {
@@ -93,7 +94,7 @@ func (t *traffic) add(node int, loads []model.Load) {
 	t.inflow[node] = have
 }
 
-// scaled is a share of some loads, of which caches answer some more.
+// scaled returns loads multiplied by a share, with further caches in front of them.
 func scaled(loads []model.Load, share float64, caches ...model.Front) []model.Load {
 	loads = slices.Clone(loads)
 	for i := range loads {
@@ -103,13 +104,12 @@ func scaled(loads []model.Load, share float64, caches ...model.Front) []model.Lo
 	return loads
 }
 
-// spreadDemand follows the demands down to what has a capacity. Every request to
-// a service makes one to each thing that it asks, and every request to a
-// structure one to each of its branches.
-func (b *builder) spreadDemand() {
+// propagateDemand propagates demands down to the nodes that have a capacity. Every request to a service makes one to each
+// of its dependencies, and every request to a structure one to each of its branches.
+func (b *builder) propagateDemand() {
 	t := &b.traffic
 	if t.first == nil {
-		b.warnIdle()
+		b.warnUnusedCapacity()
 		return
 	}
 	t.inflow = make([][]model.Load, len(b.sys.Nodes))
@@ -151,7 +151,7 @@ func (b *builder) spreadDemand() {
 		if asked && bounded[c] && st.Cyclic(c) {
 			path := cycleThrough(st, slices.Min(nodes))
 			b.reportAt("E086", b.sys.Nodes[path[0]].Pos, "requests go round in a circle, so nothing says how many there are: %s", b.cycleText(path)).
-				help("say it of one of them, as in `demand 300 rps` in a service or behind what it needs")
+				help("give one of them a demand, as in `demand 300 rps` in a service or behind what it needs")
 			return
 		}
 		for _, node := range nodes {
@@ -172,11 +172,10 @@ func (b *builder) spreadDemand() {
 		}
 	}
 	b.loadNodes()
-	b.warnIdle()
+	b.warnUnusedCapacity()
 }
 
-// loadNodes gives what has a capacity its loads. A part that has one is asked as
-// a pool of one.
+// loadNodes stores the loads in the nodes that have a capacity. A single part is wrapped in a pool of one.
 func (b *builder) loadNodes() {
 	for service := range b.traffic.demand {
 		b.traffic.inflow[service] = b.traffic.own(service)
@@ -212,7 +211,7 @@ func (b *builder) loadNodes() {
 	}
 }
 
-// limit is the capacity of a service or part, of a group the smallest of its
+// limit returns the capacity of a service or part, of a group the smallest of its
 // members; 0 without.
 func (b *builder) limit(node int) float64 {
 	n, least := &b.sys.Nodes[node], 0.0
@@ -231,8 +230,8 @@ func (b *builder) limit(node int) float64 {
 	return least
 }
 
-// warnIdle warns of capacities that never bound anything.
-func (b *builder) warnIdle() {
+// warnUnusedCapacity warns of capacities that never bound anything.
+func (b *builder) warnUnusedCapacity() {
 	loaded := map[string]bool{}
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
@@ -262,16 +261,15 @@ func (b *builder) warnIdle() {
 		}
 	}
 	if b.traffic.first != nil && !bounded && len(b.traffic.weekly) == 0 {
-		b.report("W129", b.traffic.first.Extent(), "a demand, and nothing has a capacity").help("say what a component can answer, as in `capacity 100 rps`")
+		b.report("W129", b.traffic.first.Extent(), "`demand` has no effect: nothing has a capacity").help("say what a component can answer, as in `capacity 100 rps`")
 	}
 }
 
-// mostNamed is how many things on the way of the same requests are named.
-const mostNamed = 3
+// maxOverloadNames limits the names listed in an overload warning.
+const maxOverloadNames = 3
 
-// warnOverload warns of what cannot answer all that is asked of it while
-// everything is up. Of several that the same requests meet on their way the one that turns most
-// away is told, with the names of the others.
+// warnOverload warns of nodes that are overloaded even when everything is up. Of several on the path of the same
+// requests it reports the one that rejects the most, and names the others.
 func (b *builder) warnOverload() {
 	if b.traffic.first == nil {
 		return
@@ -303,7 +301,7 @@ func (b *builder) warnOverload() {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b overload) int { return cmp.Compare(b.away, a.away) })
-	for work := 0; len(all) > 0 && work < maxLooked; {
+	for work := 0; len(all) > 0 && work < maxGroupWork; {
 		worst := all[0]
 		// Up to the services that say the demand, and from these down to all that it reaches.
 		above := reachable([]int{worst.node}, func(node int) []int {
@@ -324,21 +322,21 @@ func (b *builder) warnOverload() {
 					part := &b.sys.Parts[b.sys.Nodes[n.Children[0]].Part]
 					name = cmp.Or(part.Group, part.Name)
 				}
-				if name = "`" + name + "`"; !slices.Contains(worst.others, name) && len(worst.others) <= mostNamed {
+				if name = "`" + name + "`"; !slices.Contains(worst.others, name) && len(worst.others) <= maxOverloadNames {
 					worst.others = append(worst.others, name)
 				}
 			}
 			return met[o.node]
 		})
 		also := ""
-		if len(worst.others) > mostNamed {
-			worst.others[mostNamed] = "..."
+		if len(worst.others) > maxOverloadNames {
+			worst.others[maxOverloadNames] = "..."
 		}
 		if len(worst.others) > 0 {
 			also = ", and on the way that of " + strings.Join(worst.others, ", ")
 		}
 		b.reportAt("W135", b.sys.Nodes[worst.node].Pos, "%.4g requests a second come and %.4g can be answered with everything up: %.3g%% are turned away",
 			worst.demand, worst.capacity, 100*worst.away).
-			help("raise the capacity%s; where the demand is too high, look who brings it: those of several services add up", also)
+			help("raise the capacity%s; where the demand is too high, check its sources: the demands of several services add up", also)
 	}
 }

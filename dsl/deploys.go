@@ -13,15 +13,15 @@ func (b *builder) deploys(sym *symbol, node int, d *syntax.Deploys) int {
 	if d.Bad == nil || d.Detect == nil || d.Rollback == nil {
 		return model.None // a matter of form
 	}
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	every := b.want(d.Rate, "deploys", rate)
 	bad, hits := b.probability(d.Bad, "bad"), model.Prob{P: 1}
 	detect, _ := b.detect(d.Detect)
-	rollback := b.time(d.Rollback, "rollback", maybe0)
+	rollback := b.time(d.Rollback, "rollback", zeroAllowed)
 	if d.Hits != nil {
 		hits = b.probability(d.Hits, "hits")
 	}
-	if b.mistakes > mistakes {
+	if b.errorCount > mistakes {
 		return model.None
 	}
 	if every.value.Sign() < 0 {
@@ -42,7 +42,7 @@ func (b *builder) deploys(sym *symbol, node int, d *syntax.Deploys) int {
 	return len(b.sys.Deploys) - 1
 }
 
-// stream is one more stream of deploys of a service: a service of its own, which nothing else can harm.
+// stream builds an additional stream of deploys of a service, as a separate service without dependencies.
 func (b *builder) stream(sym *symbol, d *syntax.Deploys) int {
 	node := b.add(model.NewNode(model.Service), d)
 	index := b.deploys(sym, node, d)
@@ -53,26 +53,28 @@ func (b *builder) stream(sym *symbol, d *syntax.Deploys) int {
 	return node
 }
 
-// dropping is a service that nothing harms but that so often a share of its requests gets no answer for some time.
-func (b *builder) dropping(name string, rate, time float64, share model.Prob, at syntax.Node) int {
+// droppingService builds a service without dependencies that, at the given rate, drops a share of its requests for the given
+// time.
+func (b *builder) droppingService(name string, rate, time float64, share model.Prob, at syntax.Node) int {
 	node := b.add(model.NewNode(model.Service), at)
 	d := model.Deploys{Service: node, Rate: rate, Detect: dist.Fixed{Time: time}, Rollback: dist.Fixed{}, Hits: share, Pos: b.pos(at.Extent())}
 	if d.MeanLive() > 1 {
-		b.report("E034", at.Extent(), "requests are dropped for %s, which is longer than from one time to the next", secondsText(time))
+		b.report("E034", at.Extent(), "requests are dropped for %s, which is longer than the time between two such events", secondsText(time))
 	}
 	b.sys.Nodes[node].Name, b.sys.Nodes[node].Deploys = name+": drops", len(b.sys.Deploys)
 	b.sys.Deploys = append(b.sys.Deploys, d)
 	return node
 }
 
-// dropped is the share of the requests that a pool loses while so many of its members are leaving.
-func dropped(pool *model.Node, leaving int) model.Prob {
+// droppedShare returns the share of the requests that a pool loses while so many of its members are leaving.
+func droppedShare(pool *model.Node, leaving int) model.Prob {
 	any := model.Node{Kind: model.Pool, K: 1, Retry: pool.Retry}
 	s := any.Group(model.Tally{Up: len(pool.Children) - leaving, Lost: leaving})
 	return model.Prob{P: s.None, Q: s.OK}
 }
 
-// deployDrops gives what a service loses as deploys replace one instance after the other, or all of it where it runs none.
+// deployDrops returns the nodes for the requests that deploys drop: instance by instance, or all at once if the service
+// runs none.
 func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (nodes []int) {
 	if d.Drops == nil {
 		return nil
@@ -82,21 +84,21 @@ func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (node
 		return nil
 	}
 	for _, pool := range pools {
-		if n := b.sys.Nodes[pool]; len(n.Children) > 0 && dropped(&n, 1).P > 0 {
-			nodes = append(nodes, b.dropping(sym.full, often*float64(len(n.Children)), time, dropped(&n, 1), d.Drops))
+		if n := b.sys.Nodes[pool]; len(n.Children) > 0 && droppedShare(&n, 1).P > 0 {
+			nodes = append(nodes, b.droppingService(sym.full, often*float64(len(n.Children)), time, droppedShare(&n, 1), d.Drops))
 		}
 	}
 	if len(pools) == 0 {
-		nodes = append(nodes, b.dropping(sym.full, often, time, model.Prob{P: 1}, d.Drops))
+		nodes = append(nodes, b.droppingService(sym.full, often, time, model.Prob{P: 1}, d.Drops))
 	}
 	return nodes
 }
 
-// plannedDrops adds what pools lose as planned work takes out their members.
+// plannedDrops adds the requests that pools drop when maintenance takes their members out.
 func (b *builder) plannedDrops(m *model.Maintenance, s *syntax.Maintenance) {
 	time, found := b.positive(s.Drops, "drops", duration), false
 	if m.Announced {
-		b.report("E094", s.Drops.Extent(), "what is dropped counts as downtime, got it in `announced` work").help("leave one of the two out")
+		b.report("E094", s.Drops.Extent(), "dropped requests count as downtime, got `drops` in `announced` work").help("leave one of the two out")
 	}
 	if b.failed() {
 		return
@@ -108,10 +110,10 @@ func (b *builder) plannedDrops(m *model.Maintenance, s *syntax.Maintenance) {
 		}
 		taken := len(slices.DeleteFunc(slices.Clone(n.Children), func(leaf int) bool { return !slices.Contains(m.Takes, b.sys.Nodes[leaf].Part) }))
 		leaving := min(taken, m.Together)
-		if found = found || taken > 0; taken == 0 || len(n.Children)-leaving < n.K || dropped(&n, leaving).P == 0 { // down anyway
+		if found = found || taken > 0; taken == 0 || len(n.Children)-leaving < n.K || droppedShare(&n, leaving).P == 0 { // down anyway
 			continue
 		}
-		stream := b.dropping(m.Name, float64(taken)/float64(leaving)/m.Every, time, dropped(&n, leaving), s.Drops)
+		stream := b.droppingService(m.Name, float64(taken)/float64(leaving)/m.Every, time, droppedShare(&n, leaving), s.Drops)
 		both := b.add(model.NewNode(model.Series, pool, stream), s.Drops)
 		for user := range both {
 			u := &b.sys.Nodes[user]

@@ -39,7 +39,7 @@ var codes = sync.OnceValue(func() []Code {
 // Codes lists the kinds of diagnostics that Load and the engines give.
 func Codes() []Code { return slices.Clone(codes()) }
 
-// Explain gives the code of an ID, nil if there is none.
+// Explain returns the code of an ID, nil if there is none.
 func Explain(id string) *Code {
 	for _, c := range codes() {
 		if c.ID == id {
@@ -51,40 +51,39 @@ func Explain(id string) *Code {
 
 // reporter collects the diagnostics of a file and those that it uses.
 type reporter struct {
-	files    map[string]*included
-	list     []*diagnostic
-	told     map[told]bool
-	mistakes int  // so far, with those that are not told because another is their cause
-	promise  bool // a requirement is read: mistakes in it leave the rest as it is
+	files         map[string]*included
+	list          []*diagnostic
+	seen          map[diagnosticKey]bool
+	errorCount    int  // so far, including those suppressed as consequences of others
+	inRequirement bool // a requirement is being read; its errors do not invalidate the model
 }
 
-// included is a file that is read.
+// included is a file that the reporter knows.
 type included struct {
 	*Source
 	number  int   // in the order in which they are read
 	invalid []int // offsets of syntax errors, ascending
 }
 
-// told is what a diagnostic says, but for the names in it, and where.
-type told struct {
+// diagnosticKey identifies a diagnostic for the removal of duplicates.
+type diagnosticKey struct {
 	code, format string
 	at           model.Pos
 }
 
-// diagnostic is one to which more can be said.
+// diagnostic is a model.Diagnostic under construction.
 type diagnostic struct {
 	model.Diagnostic
-	once bool // those of its code that say so are told by the first
+	once bool // of the diagnostics with this code and flag only the first is kept
 }
 
 func newReporter(src *Source) *reporter {
-	r := &reporter{files: map[string]*included{}, told: map[told]bool{}}
+	r := &reporter{files: map[string]*included{}, seen: map[diagnosticKey]bool{}}
 	r.include(src)
 	return r
 }
 
-// include adds a file, once, with its syntax errors in the quotes of all other
-// diagnostics.
+// include registers a file, once, and adds its syntax errors to the diagnostics.
 func (r *reporter) include(src *Source) {
 	if r.files[src.name] != nil {
 		return
@@ -102,7 +101,7 @@ func (r *reporter) include(src *Source) {
 			d.Severity = model.Warning
 		}
 		if err.Other != nil {
-			d.second(r.pos(syntax.Span{Pos: err.Other.Pos, EndPos: err.Other.End}), quotes.Replace(err.Other.Text))
+			d.related(r.pos(syntax.Span{Pos: err.Other.Pos, EndPos: err.Other.End}), quotes.Replace(err.Other.Text))
 		}
 		file.invalid = append(file.invalid, err.Pos.Offset)
 	}
@@ -113,7 +112,7 @@ func (r *reporter) include(src *Source) {
 // cause. The first letter of the code is its severity.
 func (r *reporter) report(code string, at syntax.Span, format string, args ...any) *diagnostic {
 	if code[0] == 'E' {
-		r.mistakes++
+		r.errorCount++
 	}
 	if r.hasSyntaxError(at) {
 		return &diagnostic{}
@@ -121,13 +120,12 @@ func (r *reporter) report(code string, at syntax.Span, format string, args ...an
 	return r.reportAt(code, r.pos(at), format, args...)
 }
 
-// reportAt is report for what has no span. At one place the same is said once, not for
-// each copy of what stands there.
+// reportAt is report for a position. It drops duplicates, which the copies of a domain would otherwise cause.
 func (r *reporter) reportAt(code string, at model.Pos, format string, args ...any) *diagnostic {
-	if r.told[told{code, format, at}] {
+	if r.seen[diagnosticKey{code, format, at}] {
 		return &diagnostic{}
 	}
-	r.told[told{code, format, at}] = true
+	r.seen[diagnosticKey{code, format, at}] = true
 	d := &diagnostic{Diagnostic: model.Diagnostic{Code: code, Summary: fmt.Sprintf(format, args...), Pos: at}}
 	switch code[0] {
 	case 'W':
@@ -135,7 +133,7 @@ func (r *reporter) reportAt(code string, at model.Pos, format string, args ...an
 	case 'N':
 		d.Severity = model.Note
 	default:
-		if r.promise {
+		if r.inRequirement {
 			d.Severity = model.Warning
 		}
 	}
@@ -143,7 +141,7 @@ func (r *reporter) reportAt(code string, at model.Pos, format string, args ...an
 	return d
 }
 
-// hasSyntaxError says whether there is one within a span of the file.
+// hasSyntaxError reports whether there is one within a span of the file.
 func (r *reporter) hasSyntaxError(at syntax.Span) bool {
 	file := r.files[at.Pos.Filename]
 	if file == nil {
@@ -153,25 +151,25 @@ func (r *reporter) hasSyntaxError(at syntax.Span) bool {
 	return i < len(file.invalid) && file.invalid[i] < at.EndPos.Offset
 }
 
-// help adds the way out.
+// help adds a hint on how to fix the problem.
 func (d *diagnostic) help(format string, args ...any) *diagnostic {
 	d.Help = fmt.Sprintf(format, args...)
 	return d
 }
 
-// edit adds the way out as a change of the file.
+// edit adds a suggested fix.
 func (d *diagnostic) edit(at model.Pos, text string) *diagnostic {
 	d.Edit = model.Edit{At: at, Text: text}
 	return d
 }
 
-// second adds a second place.
-func (d *diagnostic) second(at model.Pos, label string) *diagnostic {
+// related adds a related position with a label.
+func (d *diagnostic) related(at model.Pos, label string) *diagnostic {
 	d.Second, d.Label = at, label
 	return d
 }
 
-// pos is the place of a span. A text from outside of the files, such as that of
+// pos returns the place of a span. A text from outside of the files, such as that of
 // --set, has a name and no lines.
 func (r *reporter) pos(at syntax.Span) model.Pos {
 	if r.files[at.Pos.Filename] == nil {
@@ -180,7 +178,7 @@ func (r *reporter) pos(at syntax.Span) model.Pos {
 	return at.ModelPos()
 }
 
-// failed says whether there is an error among the diagnostics.
+// failed reports whether there is an error among the diagnostics.
 func (r *reporter) failed() bool {
 	return slices.ContainsFunc(r.list, func(d *diagnostic) bool { return d.Severity == model.Error })
 }
@@ -200,7 +198,7 @@ func (r *reporter) sorted() []model.Diagnostic {
 	list, told := make([]model.Diagnostic, 0, len(r.list)), map[string]bool{}
 	for _, d := range r.list {
 		if d.Edit.At.Line == 0 {
-			r.meant(d)
+			r.addSuggestedEdit(d)
 		}
 		if !d.once || !told[d.Code] {
 			if d.Code[0] == 'E' {
@@ -215,7 +213,7 @@ func (r *reporter) sorted() []model.Diagnostic {
 
 var withComma = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\b(\d+),(\d+)([a-z%]+)`) })
 
-// decimalPoint says what to write for a number with a decimal comma that a mistake is in.
+// decimalPoint suggests a decimal point if the diagnostic lies in a number written with a decimal comma.
 func (r *reporter) decimalPoint(d *diagnostic) {
 	file, at := r.files[d.Pos.File], d.Pos
 	if file == nil || at.Line == 0 {
@@ -241,10 +239,9 @@ func (r *reporter) decimalPoint(d *diagnostic) {
 
 var directive = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^#\s*nines:\s*(?:ignore\s+(W\d{3})(?:\s|$))?`) })
 
-// ignore takes out the warnings that comments such as `# nines: ignore W103` are
-// about, and notes comments that ignore nothing, as of a warning that an earlier version gave. A comment is about its own
-// line and, after the end of a statement, about all of that; one that has its
-// line to itself is about the next line of text.
+// ignore removes the warnings that comments such as `# nines: ignore W103` suppress, and notes comments that suppress
+// nothing. A comment applies to its own line, or to the whole statement that ends there. A comment on a line of its own
+// applies to the next line of text.
 func (r *reporter) ignore() {
 	for _, file := range slices.SortedFunc(maps.Values(r.files), func(a, b *included) int { return cmp.Compare(a.number, b.number) }) {
 		r.ignoreIn(file.Source)

@@ -11,7 +11,7 @@ import (
 	"nines/model/dist"
 )
 
-// evaluator works out quantities.
+// evaluator evaluates quantities.
 type evaluator struct {
 	*scope
 	pending  []*symbol // params that are being evaluated, each needed by the one before
@@ -27,7 +27,7 @@ type evaluator struct {
 // no use for numbers of two thousand digits.
 const maxBits = 8192
 
-// eval works out a quantity of any dimension.
+// eval evaluates a quantity of any dimension.
 func (v *evaluator) eval(q syntax.Quantity) quantity {
 	var result quantity
 	switch q := q.(type) {
@@ -54,7 +54,7 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 		}
 		if sym.kind != paramKind {
 			v.report("E022", q.Span, "expected a value, got the %s `%s`", sym.kind, q.Text).
-				second(v.declared(sym)).help("write a quantity or the name of a param")
+				related(v.declared(sym)).help("write a quantity or the name of a param")
 			return quantity{}
 		}
 		return v.param(sym)
@@ -176,7 +176,7 @@ func (v *evaluator) want(q syntax.Quantity, what string, dim dimension) quantity
 	return got
 }
 
-// real is the float64 of q.
+// real returns the float64 of q.
 func (v *evaluator) real(q quantity, at syntax.Quantity) float64 {
 	f, ok := q.float()
 	if !ok {
@@ -215,7 +215,7 @@ func (v *evaluator) probability(q syntax.Quantity, what string) model.Prob {
 	return p
 }
 
-// numerals are the numbers that people write as words.
+// numerals maps number words to their values.
 var numerals = []string{"one", "two", "three", "four", "five"}
 
 // whole evaluates a number of things, from least to most.
@@ -230,7 +230,7 @@ func (v *evaluator) whole(q syntax.Count, what string, least, most int64) int {
 	switch {
 	case got.value == nil:
 	case v.ranged > ranged:
-		v.report("E092", q.Extent(), "%s must be certain, and follows from a param with a range", what).
+		v.report("E092", q.Extent(), "%s must be certain, but depends on a param with a range", what).
 			help("take the range out; `nines sweep` shows what other numbers do")
 	case !got.value.IsInt() || got.share:
 		v.report("E035", q.Extent(), "%s expects a whole number, got %s", what, got).

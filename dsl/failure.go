@@ -9,8 +9,7 @@ import (
 	"nines/model/dist"
 )
 
-// A subject is what behaviours are said of: a component, a domain, a service or
-// a link.
+// A subject is something that can have failure clauses: a component, a domain, a service or a link.
 type subject struct {
 	kind  kind
 	name  string
@@ -18,13 +17,12 @@ type subject struct {
 	whole syntax.Span
 }
 
-// behaviour reads how a subject fails and gives a part that does so. A subject
-// of which nothing is said is refused, unless it is a service. Failure modes
-// compete; an availability or `never fails` stands alone.
+// behaviour reads the failure clauses of a subject and returns a part that behaves so. Only a service may have none.
+// Failure modes compete; an availability or `never fails` excludes all others.
 func (b *builder) behaviour(s subject, clauses []syntax.Clause) *model.Part {
 	var modes []model.Mode
 	var static *model.Prob
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	var seen []syntax.Clause
 	for _, c := range clauses {
 		switch c := c.(type) {
@@ -35,7 +33,7 @@ func (b *builder) behaviour(s subject, clauses []syntax.Clause) *model.Part {
 			modes = append(modes, b.failureMode(s, c))
 		case *syntax.Availability:
 			// With a repair time the time to failure follows, MTTF = MTTR A / (1 - A).
-			p, repair := b.probability(c.Value, c.Kind), b.time(c.Repair, "repair", lasting)
+			p, repair := b.probability(c.Value, c.Kind), b.time(c.Repair, "repair", nonZero)
 			if c.Kind == "unavailability" {
 				p = p.Not()
 			}
@@ -58,7 +56,7 @@ func (b *builder) behaviour(s subject, clauses []syntax.Clause) *model.Part {
 	switch {
 	case len(seen) > 0 || s.kind == serviceKind || syntax.Has[*syntax.Errors](clauses):
 	case b.hasSyntaxError(s.whole):
-		b.mistakes++
+		b.errorCount++
 	default:
 		b.report("E040", s.at, "%s `%s` has no behaviour", s.kind, s.name).
 			help("say how it fails, as in `fails every 90d repair 1h`, or that it `never fails`")
@@ -77,12 +75,12 @@ func (b *builder) behaviour(s subject, clauses []syntax.Clause) *model.Part {
 				other = seen[1]
 			}
 			b.report("E041", c.Extent(), "%s stands alone, got another behaviour of `%s`", word, s.name).
-				second(b.pos(other.Extent()), "the other behaviour").
+				related(b.pos(other.Extent()), "the other behaviour").
 				help("describe the part by its figure or by its failures, not both")
 			break
 		}
 	}
-	if b.mistakes > mistakes {
+	if b.errorCount > mistakes {
 		return &model.Part{Owner: model.None, Place: model.None}
 	}
 	part := model.NewPart(s.name, modes...)
@@ -96,7 +94,7 @@ func (b *builder) behaviour(s subject, clauses []syntax.Clause) *model.Part {
 	return &part
 }
 
-// unread says whether the behaviour of a part could not be read.
+// unread reports whether the behaviour of a part could not be read.
 func (b *builder) unread(part int) bool { return b.sys.Parts[part].Automaton.States == nil }
 
 // failureMode reads one way to fail.
@@ -108,7 +106,7 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	if f.Mode == "" && f.Detect != nil { // it is found late
 		kind = model.FailSilent
 	}
-	mistakes, returns := b.mistakes, model.ModeKinds[kind].Returns
+	mistakes, returns := b.errorCount, model.ModeKinds[kind].Returns
 	switch {
 	case s.kind == domainKind && model.ModeKinds[kind].First == model.Wrong:
 		b.report("E044", f.Span, "a domain cannot fail %s, got `fails %s` in `%s`", kind, kind, s.name).
@@ -132,11 +130,11 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 			help("say how long the restart takes, as in `repair 30s`")
 	}
 	m := model.Mode{
-		Name: f.Label.String(), Kind: kind, Every: b.timeToFailure(f.Every, f.At), Repair: b.time(f.Repair, "repair", lasting), Resync: b.time(f.Resync, "resync", maybe0),
+		Name: f.Label.String(), Kind: kind, Every: b.timeToFailure(f.Every, f.At), Repair: b.time(f.Repair, "repair", nonZero), Resync: b.time(f.Resync, "resync", zeroAllowed),
 		Shift: b.shift(f), Running: f.Running != nil, Loses: model.ProbOf(0), Pos: b.pos(f.Span),
 	}
 	if x, inspected := f.Detect.(*syntax.Inspections); inspected {
-		dates := b.dates(x.Every, x.From)
+		dates := b.period(x.Every, x.From)
 		m.Inspection, m.Detect = &dates, dist.Uniform{High: dates.Every}
 	} else {
 		m.Detect, m.By = b.detect(f.Detect)
@@ -148,7 +146,7 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	default:
 		m.Loses = b.probability(f.Loses.Share, "loses")
 	}
-	if b.mistakes > mistakes {
+	if b.errorCount > mistakes {
 		return m
 	}
 	if m.Resync != nil && m.Resync.Mean() == 0 {
@@ -170,14 +168,13 @@ func secondsText(s float64) string {
 	return quantity{value: new(big.Rat).SetFloat64(s), dim: duration}.String()
 }
 
-// timeToFailure is the law behind `every` or `at`. That one of them is there is a
-// matter of form.
+// timeToFailure returns the distribution given by `every` or `at`. The parser ensures that one of them is present.
 func (b *builder) timeToFailure(every syntax.Time, at syntax.Quantity) dist.Law {
 	if every != nil {
-		return b.time(every, "every", lasting)
+		return b.time(every, "every", nonZero)
 	}
 	if at == nil {
-		b.mistakes++
+		b.errorCount++
 		return nil
 	}
 	got := b.want(at, "at", rate)
@@ -192,19 +189,18 @@ func (b *builder) timeToFailure(every syntax.Time, at syntax.Quantity) dist.Law 
 	return b.exponential(b.real(one.over(got), at), at)
 }
 
-// detect reads a time to notice, which may be that of a detector: then by names
-// it.
+// detect reads a detection time. If it names a detector, by is that name.
 func (b *builder) detect(t syntax.Time) (law dist.Law, by string) {
 	if name, is := t.(*syntax.Name); is {
 		if sym := b.here.lookup(name.Text); sym != nil && sym.kind == detectorKind {
 			sym.used = true
 			i, known := b.detectors[sym]
 			if !known {
-				b.mistakes++
+				b.errorCount++
 				return nil, ""
 			}
 			return b.sys.Detectors[i].Quality.Detection, sym.full
 		}
 	}
-	return b.time(t, "detect", maybe0), ""
+	return b.time(t, "detect", zeroAllowed), ""
 }

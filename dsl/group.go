@@ -14,7 +14,7 @@ func (b *builder) array(m *syntax.Members, group kind) []int {
 	if b.copied[m] {
 		copies, made := b.copies[copying{m, b.here}]
 		if !made {
-			b.mistakes++
+			b.errorCount++
 			return nil
 		}
 		return b.parts(&referent{spans: []span{copies}}, m)
@@ -33,7 +33,7 @@ func (b *builder) array(m *syntax.Members, group kind) []int {
 // refuseSingle refuses one thing where an array is wanted.
 func (b *builder) refuseSingle(r *referent, m *syntax.Members) {
 	name := refText(m.Part)
-	d := b.report("E024", m.Part.Span, "expected an array, got `%s`, one %s", name, r.symbol.kind).second(b.declared(r.symbol))
+	d := b.report("E024", m.Part.Span, "expected an array, got `%s`, one %s", name, r.symbol.kind).related(b.declared(r.symbol))
 	switch {
 	case m.Part.Path[0].Index != nil:
 		d.help("`%s` is one member of `%s`; write `k of %s`", name, r.symbol.name.Text, r.symbol.name.Text)
@@ -71,7 +71,7 @@ func (b *builder) isComponent(r *referent, ref *syntax.Ref, group kind) bool {
 		return true
 	}
 	d := b.report("E026", ref.Span, "the members of a %s are components, got the %s `%s`", group, r.symbol.kind, refText(ref)).
-		second(b.declared(r.symbol))
+		related(b.declared(r.symbol))
 	if r.symbol.kind == domainKind {
 		d.help("put the members into it, as in `pod x 3 in %s`", r.symbol.name.Text)
 	} else {
@@ -112,15 +112,15 @@ func (b *builder) warnRepeated(list []syntax.Expr) {
 		name := refText(ref)
 		if first := seen[name]; first != nil {
 			b.report("W111", ref.Span, "`%s` stands twice in one list, and is one thing", name).
-				second(b.pos(first.Span), "first here").help("write `P x n` for copies that fail by themselves")
+				related(b.pos(first.Span), "first here").help("write `P x n` for copies that fail by themselves")
 		} else {
 			seen[name] = ref
 		}
 	}
 }
 
-// k is the number of members that must answer, between least and all n.
-func (b *builder) k(m *syntax.Members, n, least int) int {
+// requiredMembers returns how many of n members must answer, which must lie between least and n.
+func (b *builder) requiredMembers(m *syntax.Members, n, least int) int {
 	k := 0
 	if name, ok := m.K.(*syntax.Name); ok && (name.Text == "quorum" || name.Text == "majority") && b.here.lookup(name.Text) == nil {
 		k = majority(n)
@@ -132,10 +132,10 @@ func (b *builder) k(m *syntax.Members, n, least int) int {
 	case k > n:
 		d := b.report("E050", m.K.Extent(), "%d of %d can never hold", k, n).help("at most %d of %d", n, n)
 		if m.Size != nil {
-			d.second(b.pos(m.Size.Extent()), fmt.Sprintf("%d of them", n))
+			d.related(b.pos(m.Size.Extent()), fmt.Sprintf("%d of them", n))
 		} else if m.Part != nil {
 			if sym, _ := b.here.declaration(m.Part.Path); sym != nil {
-				d.second(b.declared(sym))
+				d.related(b.declared(sym))
 			}
 		}
 	case k < least:
@@ -146,30 +146,30 @@ func (b *builder) k(m *syntax.Members, n, least int) int {
 	return 0
 }
 
-// refuseK refuses `k of` where the group works k out by itself.
+// refuseK reports `k of` in a group that computes k itself.
 func (b *builder) refuseK(m *syntax.Members, rule string) {
 	if m.K != nil {
-		b.report("E058", m.K.Extent(), "this group takes no `k of`, got one").help("leave it out: %s", rule)
+		b.report("E058", m.K.Extent(), "this group takes no `k of`").help("leave it out: %s", rule)
 	}
 }
 
-// majority is the least number that is more than half of n.
+// majority returns the least number that is more than half of n.
 func majority(n int) int { return n/2 + 1 }
 
 // group builds the node of a group: its members and, where some may be missing,
 // how many must answer.
 func (b *builder) group(sym *symbol, kind model.NodeKind, m *syntax.Members) model.Node {
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	members := b.members(m, sym.kind)
 	sym.members = append(sym.members, members...) // a service may have several pools
 	n := model.NewNode(kind, b.leavesOf(members, m)...)
 	size := len(n.Children)
 	switch {
-	case b.mistakes > mistakes || kind == model.BFT || kind == model.Standby:
+	case b.errorCount > mistakes || kind == model.BFT || kind == model.Standby:
 	case kind == model.Vote && m.K != nil:
-		n.K = b.k(m, size, majority(size))
+		n.K = b.requiredMembers(m, size, majority(size))
 	case m.K != nil:
-		n.K = b.k(m, size, 1)
+		n.K = b.requiredMembers(m, size, 1)
 	case kind == model.Pool:
 		n.K = 1
 	default:
@@ -180,11 +180,11 @@ func (b *builder) group(sym *symbol, kind model.NodeKind, m *syntax.Members) mod
 
 // pool builds a pool, that of a service too.
 func (b *builder) pool(sym *symbol, m *syntax.Members, retry syntax.Count) model.Node {
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	n := b.group(sym, model.Pool, m)
 	if retry != nil {
 		n.Retry = b.whole(retry, "retry", 0, maxParts)
-		if size := len(n.Children); b.mistakes == mistakes && n.Retry >= size {
+		if size := len(n.Children); b.errorCount == mistakes && n.Retry >= size {
 			b.report("W112", retry.Extent(), "retry %d of %d members, at most %d are left to try", n.Retry, size, size-1)
 		}
 	}
@@ -194,15 +194,15 @@ func (b *builder) pool(sym *symbol, m *syntax.Members, retry syntax.Count) model
 // quorum builds a quorum. One over a network counts only the members that the
 // network joins; a minority could be in two pieces at once.
 func (b *builder) quorum(sym *symbol, q *syntax.Quorum) model.Node {
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	n := b.group(sym, model.Quorum, q.Members)
 	least := majority(len(n.Children))
-	if b.mistakes == mistakes && n.K < least {
+	if b.errorCount == mistakes && n.K < least {
 		b.report("W113", q.Members.K.Extent(), "a quorum of %d of %d: two halves can both have one", n.K, len(n.Children)).
 			help("%d of %d is the majority", least, len(n.Children))
 	}
-	n.Elect = b.time(q.Elect, "elect", maybe0)
-	if q.Over == nil || b.mistakes > mistakes {
+	n.Elect = b.time(q.Elect, "elect", zeroAllowed)
+	if q.Over == nil || b.errorCount > mistakes {
 		return n
 	}
 	sym, net := b.network(q.Over)
@@ -220,14 +220,14 @@ func (b *builder) quorum(sym *symbol, q *syntax.Quorum) model.Node {
 		at := net.nodeOf(b.sys, part)
 		if at == model.None && net.known {
 			b.report("E081", q.Over.Span, "`%s` is in no node of network `%s`", b.sys.Parts[part].Name, sym.name.Text).
-				second(b.declared(sym)).help("put the members into its nodes, as in `etcd x 3 in zone`")
+				related(b.declared(sym)).help("put the members into its nodes, as in `etcd x 3 in zone`")
 			n.Over = nil
 			break
 		}
 		n.Over.At = append(n.Over.At, at)
 	}
 	if !net.known {
-		b.mistakes++
+		b.errorCount++
 	}
 	return n
 }
@@ -235,7 +235,7 @@ func (b *builder) quorum(sym *symbol, q *syntax.Quorum) model.Node {
 // store builds the nodes of a store: reading, writing, and both. Members that are
 // stale do not count, so each half is a quorum.
 func (b *builder) store(sym *symbol, s *syntax.Store) model.Node {
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	sym.members = b.members(s.Members, storeKind)
 	children, size := b.leavesOf(sym.members, s.Members), len(sym.members)
 	left := 0 // fragments that hold the data
@@ -244,8 +244,8 @@ func (b *builder) store(sym *symbol, s *syntax.Store) model.Node {
 		b.refuseK(s.Members, "say `read` and `write`, or `fragments k of P x n`")
 	case s.Members.K == nil:
 		b.report("E056", s.Members.Span, "fragments without `k of`, how many of them hold the data").help("as in `fragments 4 of disk x 6`")
-	case b.mistakes == mistakes:
-		left = b.k(s.Members, size, 1)
+	case b.errorCount == mistakes:
+		left = b.requiredMembers(s.Members, size, 1)
 	}
 	var k [2]int
 	for i, half := range []struct {
@@ -257,7 +257,7 @@ func (b *builder) store(sym *symbol, s *syntax.Store) model.Node {
 		}
 		switch {
 		case k[i] == 0:
-			b.mistakes++
+			b.errorCount++
 		case size > 0 && k[i] > size:
 			b.report("E050", half.count.Extent(), "%s %d of %d copies can never hold", half.word, k[i], size)
 		}
@@ -266,7 +266,7 @@ func (b *builder) store(sym *symbol, s *syntax.Store) model.Node {
 		n.Children, n.K = children, k[i]
 	}
 	switch read, write := k[0], k[1]; {
-	case b.mistakes > mistakes:
+	case b.errorCount > mistakes:
 	case min(read, write) < left:
 		b.report("W116", s.Name.Span, "read %d and write %d where it takes %d fragments to hold the data", read, write, left).
 			help("both at least %d", left)
@@ -278,7 +278,7 @@ func (b *builder) store(sym *symbol, s *syntax.Store) model.Node {
 	return model.NewNode(model.Series, sym.halves["read"], sym.halves["write"])
 }
 
-// clausesOf are those that are said of a group as a whole.
+// clausesOf returns the clauses that apply to a group as a whole.
 func clausesOf(s syntax.Statement) (list []syntax.Clause) {
 	_, trouble := syntax.Group(s)
 	for _, t := range trouble {
@@ -289,7 +289,7 @@ func clausesOf(s syntax.Statement) (list []syntax.Clause) {
 	return list
 }
 
-// groupMembers are those of a group that `k of` may count, nil for anything else.
+// groupMembers returns the members of a group that `k of` can count, nil for other statements.
 func groupMembers(decl syntax.Statement) *syntax.Members {
 	if _, one := decl.(*syntax.Standby); one {
 		return nil
@@ -298,8 +298,8 @@ func groupMembers(decl syntax.Statement) *syntax.Members {
 	return members
 }
 
-// failTogether adds to a group what takes it down as a whole.
-func (b *builder) failTogether(sym *symbol) {
+// addGroupFailures adds the failures of a group as a whole.
+func (b *builder) addGroupFailures(sym *symbol) {
 
 	clauses := slices.DeleteFunc(clausesOf(sym.decl), func(c syntax.Clause) bool { _, fails := c.(*syntax.Fails); return !fails })
 	if len(clauses) == 0 {

@@ -6,10 +6,11 @@ import (
 	"nines/dsl/syntax"
 )
 
-// hoisted lets what is said inside of a part, and means all its copies, stand by itself at the end of the file.
+// hoisted moves clauses that apply to all copies of a part, such as `maintenance`, out of its body into statements at
+// the end of the file.
 func (b *builder) hoisted(list []syntax.Statement) []syntax.Statement {
 	var out []syntax.Statement
-	var repaired []repaired
+	var repaired []crewParts
 	b.lone = map[string]bool{}
 	b.groups = func(component string) (groups [][]*syntax.Ref) { return b.copiesOf(component, list) }
 	for _, s := range list {
@@ -57,14 +58,14 @@ func (b *builder) hoisted(list []syntax.Statement) []syntax.Statement {
 	return append(list, out...)
 }
 
-// repaired are parts that name their crew.
-type repaired struct {
+// crewParts lists the parts that name the same crew.
+type crewParts struct {
 	crew  *syntax.Name
 	parts []*syntax.Ref
 }
 
-// hoist takes out of some clauses those that are statements about what they stand in.
-func (b *builder) hoist(clauses []syntax.Clause, of *syntax.Ref, in syntax.Statement, out *[]syntax.Statement, crews *[]repaired) []syntax.Clause {
+// hoist removes the clauses that become statements, appends those to out or crews, and returns the remaining clauses.
+func (b *builder) hoist(clauses []syntax.Clause, of *syntax.Ref, in syntax.Statement, out *[]syntax.Statement, crews *[]crewParts) []syntax.Clause {
 	var left []syntax.Clause
 	for _, c := range clauses {
 		switch c := c.(type) {
@@ -94,12 +95,12 @@ func (b *builder) hoist(clauses []syntax.Clause, of *syntax.Ref, in syntax.State
 			}
 			*out = append(*out, &own)
 		case *syntax.RepairedBy:
-			parts := append(b.instances(of, in, nil), b.needed(in)...)
+			parts := append(b.instances(of, in, nil), b.neededComponents(in)...)
 			switch {
 			case parts == nil:
 				b.report("E056", c.Span, "`%s` runs and needs no component that a crew could repair", refText(of)).help("say it in the components")
 			case c.Crew != nil:
-				*crews = append(*crews, repaired{c.Crew, parts})
+				*crews = append(*crews, crewParts{c.Crew, parts})
 			default:
 				crew := &syntax.Crew{Name: &syntax.Name{Span: c.Span, Text: "crew of " + refText(of)}, Size: c.Size, Repairs: parts}
 				crew.Span = c.Span
@@ -127,8 +128,8 @@ func (b *builder) copiesOf(component string, list []syntax.Statement) (groups []
 	return groups
 }
 
-// needed lists the components that a service needs by their names, and not as copies of its own.
-func (b *builder) needed(in syntax.Statement) (list []*syntax.Ref) {
+// neededComponents lists the components that a service depends on by name, as opposed to those it makes copies of.
+func (b *builder) neededComponents(in syntax.Statement) (list []*syntax.Ref) {
 	s, ok := in.(*syntax.Service)
 	if !ok {
 		return nil
@@ -150,8 +151,8 @@ func (b *builder) needed(in syntax.Statement) (list []*syntax.Ref) {
 	return list
 }
 
-// instances lists what is meant by something said inside of a part: all of a component or the members of a group, and of a
-// service what it runs, as far as that is among some if they are said.
+// instances lists the parts that a hoisted clause applies to: all copies of a component, the members of a group, or the
+// instances of a service. A non-empty among narrows the list.
 func (b *builder) instances(of *syntax.Ref, in syntax.Statement, among []*syntax.Ref) []*syntax.Ref {
 	s, service := in.(*syntax.Service)
 	if !service {

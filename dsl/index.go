@@ -30,10 +30,10 @@ type Name struct {
 	symbol *symbol
 }
 
-// String is the declaration as `nines fmt` writes it, without its comments.
+// String returns the declaration as `nines fmt` writes it, without its comments.
 func (n *Name) String() string { return syntax.Text(n.symbol.decl) }
 
-// Extent is the place of the whole declaration.
+// Extent returns the place of the whole declaration.
 func (n *Name) Extent() model.Pos { return n.symbol.decl.Extent().ModelPos() }
 
 // mention is a place that names something.
@@ -174,7 +174,7 @@ func (x *Index) refer(s *space, path []syntax.Segment) {
 	}
 }
 
-// templates are the components of which a group, system or service makes copies.
+// templates returns the components of which a group, system or service makes copies.
 func (s *symbol) templates() (list []*symbol) {
 	syntax.Structures(s.decl, func(e syntax.Expr) {
 		if m, ok := e.(*syntax.Members); ok && m.Size != nil {
@@ -199,7 +199,7 @@ func (x *Index) At(file string, line, column int) (*Name, model.Pos) {
 	return nil, model.Pos{}
 }
 
-// Text is that of a file, "" for one that is not used.
+// Text returns that of a file, "" for one that is not used.
 func (x *Index) Text(file string) string {
 	if s := x.files[file]; s != nil {
 		return string(s.source.text)
@@ -207,7 +207,7 @@ func (x *Index) Text(file string) string {
 	return ""
 }
 
-// Used is the place where the first file uses another one, itself or by a file that it uses.
+// Used returns the place where the first file uses another one, itself or by a file that it uses.
 func (x *Index) Used(file string) model.Pos { return x.via[file].ModelPos() }
 
 // Opened names the file that is used at a place, "" for none.

@@ -67,8 +67,8 @@ func TestLanguageTables(t *testing.T) {
 		failures += "| `fails " + name + " every T` | " + k.About + " | " + known + " | " + options + " |\n"
 	}
 	others := "| typed | read as |\n|---|---|\n"
-	for i, o := range syntax.Others {
-		if i > 0 && o.Read == syntax.Others[i-1].Read {
+	for i, o := range syntax.Synonyms {
+		if i > 0 && o.Read == syntax.Synonyms[i-1].Read {
 			others = strings.TrimSuffix(others, " | `"+o.Read+"` |\n") + ", "
 		} else {
 			others += "| "

@@ -13,23 +13,23 @@ import (
 	"nines/model/dist"
 )
 
-// instant says whether a time may be 0 s.
-type instant bool
+// zeroPolicy reports whether a time may be 0 s.
+type zeroPolicy bool
 
 const (
-	lasting instant = false
-	maybe0  instant = true
+	nonZero     zeroPolicy = false
+	zeroAllowed zeroPolicy = true
 )
 
-// time works out a law, nil for none: a duration is the mean of an exponential
-// one, and 0 s, where it may be, is fixed.
-func (v *evaluator) time(t syntax.Time, what string, zero instant) dist.Law {
+// time evaluates a time to a distribution, nil after an error. A plain duration is the mean of an exponential
+// distribution; 0 s, where allowed, is deterministic.
+func (v *evaluator) time(t syntax.Time, what string, zero zeroPolicy) dist.Law {
 	if t == nil {
 		return nil
 	}
 	if l, ok := t.(*syntax.Law); ok {
 		law := v.law(l)
-		if law != nil && zero == lasting && law.Mean() == 0 {
+		if law != nil && zero == nonZero && law.Mean() == 0 {
 			v.report("E034", l.Span, "%s must be above 0, got 0s", what)
 			return nil
 		}
@@ -39,17 +39,17 @@ func (v *evaluator) time(t syntax.Time, what string, zero instant) dist.Law {
 	switch {
 	case q.value == nil:
 		return nil
-	case q.value.Sign() == 0 && zero == maybe0:
+	case q.value.Sign() == 0 && zero == zeroAllowed:
 		return dist.Fixed{}
 	case q.value.Sign() <= 0:
-		least := map[instant]string{lasting: "be above 0", maybe0: "not be negative"}[zero]
+		least := map[zeroPolicy]string{nonZero: "be above 0", zeroAllowed: "not be negative"}[zero]
 		v.report("E034", t.Extent(), "%s must %s, got %s", what, least, q)
 		return nil
 	}
 	return v.exponential(v.real(q, t), t)
 }
 
-// exponential is the exponential law with a mean, nil for 0.
+// exponential returns the exponential law with a mean, nil for 0.
 func (v *evaluator) exponential(mean float64, at syntax.Node) dist.Law {
 	if mean == 0 {
 		return nil
@@ -74,7 +74,7 @@ func labelOf(a *syntax.Arg) string {
 	return ""
 }
 
-// law works out a law by the form of its family that has the labels of l.
+// law evaluates a distribution, choosing the parametrization of its family by the labels of the arguments.
 func (v *evaluator) law(l *syntax.Law) dist.Law {
 	family := dist.Lookup(l.Name.Text)
 	var got []string
@@ -111,7 +111,7 @@ func (v *evaluator) law(l *syntax.Law) dist.Law {
 			help("write `%s`", family.Usage())
 		return nil
 	}
-	mistakes := v.mistakes
+	mistakes := v.errorCount
 	var args []float64
 	for i, p := range family.Forms[form].Parameters {
 		arg, what := l.Args[i], strings.TrimSpace(l.Name.Text+" "+p.Label)
@@ -137,18 +137,18 @@ func (v *evaluator) law(l *syntax.Law) dist.Law {
 			sum := quantity{value: new(big.Rat), share: true}
 			for _, a := range l.Args {
 				share, mean := v.want(a.Share, "a share", number), v.positive(a.Value, "a branch", duration)
-				if v.mistakes == mistakes {
+				if v.errorCount == mistakes {
 					sum.value.Add(sum.value, share.value)
 					p, _ := share.float()
 					args = append(args, p, mean)
 				}
 			}
-			if v.mistakes == mistakes && sum.value.Cmp(big.NewRat(1, 1)) != 0 {
+			if v.errorCount == mistakes && sum.value.Cmp(big.NewRat(1, 1)) != 0 {
 				v.report("E052", l.Span, "the shares of %s must add up to 100%%, got %s", l.Name.Text, sum)
 			}
 		}
 	}
-	if v.mistakes > mistakes {
+	if v.errorCount > mistakes {
 		return nil
 	}
 	law, err := family.New(form, args...)
@@ -169,7 +169,7 @@ func (v *evaluator) empirical(file *syntax.String, family *dist.Family, form int
 	key := [2]string{file.Pos.Filename, name}
 	if law, known := v.samples[key]; known {
 		if law == nil {
-			v.mistakes++
+			v.errorCount++
 		}
 		return law
 	}

@@ -40,7 +40,7 @@ type Options struct {
 	// Parse and File.
 	Open func(from, name string) (File, error)
 
-	proving bool // the text is read to see what an edit does
+	verifying bool // the text is loaded to verify a suggested edit
 }
 
 // A File is a text and its name in positions, which is the same for the same
@@ -76,41 +76,41 @@ func Load(name string, src []byte, opts Options) (*model.System, []model.Diagnos
 // builder makes the System of a file.
 type builder struct {
 	*evaluator
-	sys        *model.System
-	root       *space
-	statements []stated
-	outside    []*syntax.Setting                      // from outside of the files
-	shared     map[string]*symbol                     // the first use of each file that is used unchanged
-	lone       map[string]bool                        // the components of the file, false for arrays: what runs a single one makes it
-	groups     func(component string) [][]*syntax.Ref // of copies of a component
-	opened     int                                    // statements in all copies of domains and files
-	templates  []templateUse
-	copied     map[*syntax.Members]bool // those that stand for new parts
-	copies     map[copying]span         // the parts of each `P x n`
-	misplaced  bool                     // the place of some part could not be read
-	spaces     []*space                 // in which each node was made
-	byName     map[string]*symbol       // by the full names, for warnings
-	leaves     []int                    // node of each part, None without
-	networks   map[*symbol]*network
-	detectors  map[*symbol]int // index of System.Detectors
-	roles      map[int]*symbol // the group in which each part stands by, or is elected
-	listed     []bool          // the parts of the list that is read
-	shocks     []shock
-	traffic    traffic
-	cached     map[int]cachedNeed
-	carries    map[string]*carried // the share of the requests that one of a component can answer
-	timed      []timedCall
-	errors     map[string]model.Prob // share of the answers, by the name of a component or service
-	hours      map[int]*model.Hours  // of services, by their nodes
-	bare       []int                 // calls without a network or a time-out
-	watched    map[int]bool          // nodes that only tell a switch how a member is
-	targets    map[int]int           // index of each node that is reported
-	reported   map[reportedAs][]int  // the same by what declares them
-	mentions   int                   // of parts and nodes in lists
-	full       bool                  // a limit is reached and reported
+	sys            *model.System
+	root           *space
+	statements     []scopedStatement
+	outside        []*syntax.Setting                      // from outside of the files
+	shared         map[string]*symbol                     // the first use of each file that is used unchanged
+	lone           map[string]bool                        // the components of the file, false for arrays: what runs a single one makes it
+	groups         func(component string) [][]*syntax.Ref // of copies of a component
+	opened         int                                    // statements in all copies of domains and files
+	templates      []templateUse
+	copied         map[*syntax.Members]bool // those that stand for new parts
+	copies         map[copying]span         // the parts of each `P x n`
+	misplaced      bool                     // the place of some part could not be read
+	spaces         []*space                 // in which each node was made
+	byName         map[string]*symbol       // by the full names, for warnings
+	leaves         []int                    // node of each part, None without
+	networks       map[*symbol]*network
+	detectors      map[*symbol]int // index of System.Detectors
+	roles          map[int]*symbol // the group in which each part stands by, or is elected
+	listed         []bool          // the parts of the list that is read
+	shocks         []shock
+	traffic        traffic
+	cached         map[int]cachedNeed
+	capacityShares map[string]*capacityShare // the share of the requests that one of a component can answer
+	timed          []timedCall
+	errors         map[string]model.Prob // share of the answers, by the name of a component or service
+	hours          map[int]*model.Hours  // of services, by their nodes
+	bareCalls      []int                 // calls without a network or a timeout
+	watched        map[int]bool          // nodes that only tell a switch how a member is
+	targets        map[int]int           // index of each node that is reported
+	reported       map[reportedAs][]int  // the same by what declares them
+	mentions       int                   // of parts and nodes in lists
+	full           bool                  // a limit is reached and reported
 }
 
-// reportedAs is how something is reported: where it is declared, and as what.
+// reportedAs groups targets by the space and the kind of their declaration.
 type reportedAs struct {
 	in   *space
 	kind kind
@@ -124,7 +124,7 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 		evaluator: &evaluator{scope: &scope{reporter: r, here: root, broken: map[string]bool{}}, openFile: opts.Open, samples: map[[2]string]dist.Law{}, quantiles: opts.Quantiles},
 		sys:       &model.System{Mission: model.Year}, root: root, shared: map[string]*symbol{},
 		copied: map[*syntax.Members]bool{}, copies: map[copying]span{}, networks: map[*symbol]*network{}, detectors: map[*symbol]int{},
-		roles: map[int]*symbol{}, targets: map[int]int{}, reported: map[reportedAs][]int{}, cached: map[int]cachedNeed{}, carries: map[string]*carried{},
+		roles: map[int]*symbol{}, targets: map[int]int{}, reported: map[reportedAs][]int{}, cached: map[int]cachedNeed{}, capacityShares: map[string]*capacityShare{},
 		traffic: traffic{demand: map[int]float64{}, needs: map[edge][]float64{}, capacity: map[int]float64{}, whole: map[int]bool{}, weekly: map[int]*model.Traffic{}},
 		errors:  map[string]model.Prob{}, hours: map[int]*model.Hours{}, watched: map[int]bool{},
 	}
@@ -139,8 +139,8 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 	// Each pass needs those before it: values, parts, structure, what is said
 	// about both, and what is doubtful about a model without mistakes.
 	for _, pass := range []func(){
-		func() { b.expand(root, b.plain(src.file), b.chosen(root, src.file.Statements, opts)) },
-		b.findUses, b.setParams, b.readDetectors, b.makeParts, b.makeCopies, b.readTopology, b.buildNodes, sound(func() { b.readTimeouts(opts.Context) }), sound(b.spreadErrors), b.checkCalls, sound(b.spreadDemand),
+		func() { b.expand(root, b.desugar(src.file), b.overrides(root, src.file.Statements, opts)) },
+		b.findUses, b.setParams, b.readDetectors, b.makeParts, b.makeCopies, b.readTopology, b.buildNodes, sound(func() { b.readTimeouts(opts.Context) }), sound(b.propagateErrors), b.checkCalls, sound(b.propagateDemand),
 		b.readStatements,
 		sound(b.checkCycles), sound(b.checkTolerated), sound(b.warn),
 	} {
@@ -150,9 +150,9 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 	}
 	r.ignore()
 	if r.failed() {
-		return nil, src.proven(r.sorted(), opts)
+		return nil, src.verifyEdits(r.sorted(), opts)
 	}
-	return b.sys, src.proven(r.sorted(), opts)
+	return b.sys, src.verifyEdits(r.sorted(), opts)
 }
 
 // findBroken notes the names whose declarations may be among what could not be
@@ -165,8 +165,8 @@ func (b *builder) findBroken(src *Source) {
 	}
 }
 
-// declaration finds what a source declares or seems to. Where there are syntax
-// errors, the use of a name is not at fault if its declaration could not be read.
+// declaration matches text that looks like a declaration. It finds the names declared in statements with syntax errors,
+// so that their uses are not reported as unknown.
 var declaration = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`\b(?:param|component|domain|service|pool|quorum|vote|bft|standby|crew|maintenance|network|detector|store|cache|system)\s+([\pL_][\pL\pN\pM_-]*)`)
 })
@@ -182,32 +182,32 @@ func (b *builder) readStatements() {
 			if title == nil {
 				title, b.sys.Title = s, s.Title.Value()
 			} else {
-				b.report("E020", s.Span, "a second `model`").second(b.pos(title.Span), "the first").help("a file has one title")
+				b.report("E020", s.Span, "a second `model`").related(b.pos(title.Span), "the first").help("a file has one title")
 			}
 		case *syntax.Mission:
 			if mission == nil {
 				mission, b.sys.Mission = s, b.positive(s.Horizon, "mission", duration)
 			} else {
-				b.report("E020", s.Span, "a second `mission`").second(b.pos(mission.Span), "the first").help("a file has one mission")
+				b.report("E020", s.Span, "a second `mission`").related(b.pos(mission.Span), "the first").help("a file has one mission")
 			}
 		case *syntax.CommonCause:
 			b.commonCause(s)
 		case *syntax.Shock:
 			b.shock(s)
 		case *syntax.Require:
-			b.promise = true
+			b.inRequirement = true
 			b.require(s)
-			b.promise = false
+			b.inRequirement = false
 		}
 	}
 	b.here = b.root
 	b.joinFailures()
 	b.crews() // after the shocks, which give them work
 	b.maintenances()
-	b.money()
+	b.readCosts()
 }
 
-// Format gives the canonical text of a model file, or nil and the reasons if
+// Format returns the canonical text of a model file, or nil and the reasons if
 // it does not parse.
 func Format(name string, src []byte) ([]byte, []model.Diagnostic) {
 	source := Parse(name, src)

@@ -19,29 +19,29 @@ func (b *builder) maintenances() {
 	if b.sys == b.sys.Unannounced() && !b.failed() {
 		for _, q := range b.sys.Requirements {
 			if q.Measure == model.Planned {
-				b.reportAt("E062", q.Pos, "`planned` is what announced work takes, and none is").help("say `announced` in a `maintenance`")
+				b.reportAt("E062", q.Pos, "`planned` is the downtime of announced maintenance, and none is announced").help("say `announced` in a `maintenance`")
 			}
 		}
 	}
 	if _, ok := model.NewCalendar(b.sys.Maintenances); !ok && !b.failed() {
 		last := b.sys.Maintenances[len(b.sys.Maintenances)-1]
 		b.reportAt("E090", last.Pos, "the rounds of all maintenances have no common period in which they are at most %d", model.MostDues).
-			help("give them periods such as 1d, 1w and 1mo, of which one holds the other a whole number of times")
+			help("give them periods such as 1d, 1w and 1mo, that are whole multiples of each other")
 	}
 }
 
 func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 	if s.For == nil || s.Every == nil {
-		b.mistakes++
+		b.errorCount++
 		return
 	}
-	mistakes := b.mistakes
-	dates := b.dates(s.Every, s.From)
-	m := model.Maintenance{Name: sym.full, Every: dates.Every, First: cmp.Or(b.first(s, dates.Every), dates.First), Together: 1, Pos: b.pos(s.Name.Span)}
-	out := b.time(s.For, "for", lasting)
-	way := b.wayOf(s)
+	mistakes := b.errorCount
+	dates := b.period(s.Every, s.From)
+	m := model.Maintenance{Name: sym.full, Every: dates.Every, First: cmp.Or(b.firstRound(s, dates.Every), dates.First), Together: 1, Pos: b.pos(s.Name.Span)}
+	out := b.time(s.For, "for", nonZero)
+	way := b.takeoutModeOf(s)
 	for _, ref := range s.Takes {
-		for _, part := range b.taken(ref, way) {
+		for _, part := range b.takenOut(ref, way) {
 			if !slices.Contains(m.Takes, part) {
 				m.Takes = append(m.Takes, part)
 			}
@@ -56,10 +56,10 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 	for _, how := range s.Manner {
 		m.Anyway, m.Announced = m.Anyway || how.Word == "anyway", m.Announced || how.Word == "announced"
 	}
-	if b.mistakes > mistakes || len(m.Takes) == 0 {
+	if b.errorCount > mistakes || len(m.Takes) == 0 {
 		return
 	}
-	if p := &b.sys.Parts[m.Takes[0]]; len(m.Takes) == 1 && p.Kind == model.ServiceItself && (way == inTurn || counts(s)) {
+	if p := &b.sys.Parts[m.Takes[0]]; len(m.Takes) == 1 && p.Kind == model.ServiceItself && (way == inTurn || hasBatchSize(s)) {
 		b.report("N315", s.Span, "nothing of `%s` goes in turn: all of it is taken out", p.Name).
 			help("say `maintenance` in the component that is meant; `rolling` takes the copies that a service makes, as in `needs 2 of pod x 3`")
 	}
@@ -73,35 +73,34 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 		}
 	}
 	if m.Every < 2*out.Mean()*float64(len(m.Takes))/float64(m.Together) {
-		b.report("W138", s.Span, "the rounds of `%s` fill more than half of the time", m.Name).help("a round that is not over when the next begins goes on first")
+		b.report("W138", s.Span, "the rounds of `%s` fill more than half of the time", m.Name).help("a round that is not over delays the next one")
 	}
-	b.plan(m, out, s)
+	b.addMaintenance(m, out, s)
 	if s.Drops != nil {
 		b.plannedDrops(&m, s)
 	}
 }
 
-// dates reads the rhythm of what comes by the calendar.
-func (b *builder) dates(every, from syntax.Quantity) model.Inspection {
-	mistakes := b.mistakes
+// period reads the period and the first date of a periodic event.
+func (b *builder) period(every, from syntax.Quantity) model.Inspection {
+	mistakes := b.errorCount
 	d := model.Inspection{Every: b.positive(every, "every", duration)}
 	if d.First = d.Every; from != nil {
-		if d.First = b.positive(from, "from", duration); d.First > d.Every && b.mistakes == mistakes {
-			b.report("E090", from.Extent(), "the first time comes after a period at the latest").help("at most `from` what `every` says")
+		if d.First = b.positive(from, "from", duration); d.First > d.Every && b.errorCount == mistakes {
+			b.report("E090", from.Extent(), "the first time must lie within one period").help("`from` must not be longer than `every`")
 		}
 	}
 	return d
 }
 
-// inspections makes planned work of what notices hidden failures at fixed dates: one for each part,
-// since they have nothing else in common.
+// inspections turns periodic inspections into maintenances, one for each part, as they are independent.
 func (b *builder) inspections() {
 	for i := range b.sys.Parts {
 		var known []model.Inspection
 		for _, mode := range b.sys.Parts[i].Modes {
 			if d := mode.Inspection; d != nil && !slices.Contains(known, *d) {
 				known = append(known, *d)
-				b.plan(model.Maintenance{
+				b.addMaintenance(model.Maintenance{
 					Name: "inspection of " + b.sys.Parts[i].Name, Every: d.Every, First: d.First, Takes: []int{i}, Together: 1, Anyway: true, Inspects: true, Pos: mode.Pos,
 				}, dist.Fixed{}, syntax.Span{})
 			}
@@ -109,8 +108,9 @@ func (b *builder) inspections() {
 	}
 }
 
-// plan adds a maintenance. Each part is taken out by one more, which is down for so long.
-func (b *builder) plan(m model.Maintenance, out dist.Law, s syntax.Node) {
+// addMaintenance adds a maintenance. Each part that it takes out gets an auxiliary part whose repair time is the duration of the
+// work.
+func (b *builder) addMaintenance(m model.Maintenance, out dist.Law, s syntax.Node) {
 	for _, part := range m.Takes {
 		slot := model.NewPart(m.Name + " of " + b.sys.Parts[part].Name)
 		if !m.Inspects {
@@ -128,26 +128,27 @@ func (b *builder) plan(m model.Maintenance, out dist.Law, s syntax.Node) {
 	b.sys.Maintenances = append(b.sys.Maintenances, m)
 }
 
-// A way is how services and groups are taken out.
-type way int
+// A takeoutMode says which parts of a service or group a maintenance takes out.
+type takeoutMode int
 
 const (
-	asRun   way = iota // what they run or, without any, they themselves
-	asWhole            // they themselves
-	inTurn             // what they run and the other copies that they make or, without any, they themselves
+	asRun   takeoutMode = iota // its instances or, without any, the whole
+	asWhole                    // the whole
+	inTurn                     // its instances and the other copies that it makes or, without any, the whole
 )
 
-// counts says whether planned work says a number that is out at a time.
-func counts(s *syntax.Maintenance) bool { return s.Together != nil && s.Together.Count != nil }
+// hasBatchSize reports whether a maintenance gives the number of parts that are out at a time.
+func hasBatchSize(s *syntax.Maintenance) bool { return s.Together != nil && s.Together.Count != nil }
 
-// wayOf reads the way of planned work. `1 at a time` in a service can only mean its instances, unless there are copies of the service.
-func (b *builder) wayOf(s *syntax.Maintenance) way {
+// takeoutModeOf returns the way of a maintenance. In a service `1 at a time` refers to its instances, unless the service itself
+// is copied.
+func (b *builder) takeoutModeOf(s *syntax.Maintenance) takeoutMode {
 	switch {
 	case slices.ContainsFunc(s.Manner, func(m *syntax.Manner) bool { return m.Word == "rolling" }):
 		return inTurn
 	case !s.Whole:
 		return asRun
-	case !counts(s):
+	case !hasBatchSize(s):
 		return asWhole
 	}
 	var all []*symbol
@@ -166,8 +167,9 @@ func (b *builder) wayOf(s *syntax.Maintenance) way {
 	return asWhole
 }
 
-// instancesOf lists the parts of a service or group that are taken out in some way, and its copies of other services and groups.
-func (b *builder) instancesOf(sym *symbol, how way) (parts []int, copies []*symbol) {
+// instancesOf lists the parts of a service or group that a maintenance takes out, and the copies of services and groups
+// that it makes.
+func (b *builder) instancesOf(sym *symbol, how takeoutMode) (parts []int, copies []*symbol) {
 	if how == asWhole {
 		return nil, nil
 	}
@@ -196,11 +198,11 @@ func (b *builder) instancesOf(sym *symbol, how way) (parts []int, copies []*symb
 	return slices.Compact(parts), copies
 }
 
-// taken lists what a maintenance takes out by a name: the parts that it stands for, or those of a service or group in some way.
-func (b *builder) taken(ref *syntax.Ref, how way) []int {
-	mistakes := b.mistakes
+// takenOut lists the parts that a maintenance takes out for one reference.
+func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
+	mistakes := b.errorCount
 	r := b.resolve(ref)
-	if b.mistakes > mistakes || r == nil || r.nodes == nil {
+	if b.errorCount > mistakes || r == nil || r.nodes == nil {
 		return b.partsOf(ref)
 	}
 	if kind := r.symbol.kind; kind != serviceKind && (how == asRun || kind == systemKind || kind == letKind) {
@@ -214,15 +216,15 @@ func (b *builder) taken(ref *syntax.Ref, how way) []int {
 		}
 		taken = append(taken, parts...)
 		for _, whole := range copies {
-			taken = append(taken, b.itself(whole, ref))
+			taken = append(taken, b.wholePart(whole, ref))
 		}
 	}
 	return taken
 }
 
-// itself is the part that stands for a service or group as a whole. One that never fails by itself gets it now.
-func (b *builder) itself(sym *symbol, at syntax.Node) int {
-	node := sym.answers()
+// wholePart returns the part that stands for a service or group as a whole, adding one if it has no failures of its own.
+func (b *builder) wholePart(sym *symbol, at syntax.Node) int {
+	node := sym.servingNode()
 	for _, child := range b.sys.Nodes[node].Children {
 		if child == model.None || b.sys.Nodes[child].Kind != model.Leaf {
 			continue
@@ -266,7 +268,7 @@ func (b *builder) crews() {
 					crew.Parts = append(crew.Parts, part)
 				} else if other != sym {
 					b.report("E059", ref.Span, "crew `%s` already repairs `%s`", other.name.Text, b.sys.Parts[part].Name).
-						second(b.declared(other)).help("a part has one crew")
+						related(b.declared(other)).help("a part has one crew")
 					break
 				}
 			}

@@ -8,8 +8,8 @@ import (
 	"nines/model"
 )
 
-// money reads what things cost: each copy that there is, and an hour of downtime.
-func (b *builder) money() {
+// readCosts reads the running cost of each part and the cost of downtime.
+func (b *builder) readCosts() {
 	money := &model.Money{}
 	copies := map[string]int{}
 	for i := range b.sys.Parts {
@@ -93,13 +93,13 @@ func (b *builder) price(q syntax.Quantity) float64 {
 func (b *builder) costs(clauses []syntax.Clause) (first *syntax.Costs) {
 	for _, c := range syntax.OfType[*syntax.Costs](clauses) {
 		if first = cmp.Or(first, c); c != first {
-			b.report("E055", c.Span, "a second `costs`").second(b.pos(first.Span), "the first").help("add them up, as in `costs 40/mo + 15/mo`")
+			b.report("E055", c.Span, "a second `costs`").related(b.pos(first.Span), "the first").help("add them up, as in `costs 40/mo + 15/mo`")
 		}
 	}
 	return first
 }
 
-// currency is that of the file, "" for none.
+// currency returns that of the file, "" for none.
 func (b *builder) currency() string {
 	var first *syntax.Currency
 	for _, s := range b.statements {
@@ -107,7 +107,7 @@ func (b *builder) currency() string {
 		switch {
 		case !ok:
 		case first != nil && first.Code.Text != c.Code.Text:
-			b.report("E020", c.Span, "a second `currency`").second(b.pos(first.Span), "the first").help("write all prices in one")
+			b.report("E020", c.Span, "a second `currency`").related(b.pos(first.Span), "the first").help("write all prices in one")
 		case !syntax.IsCurrency(c.Code.Text):
 			b.report("E031", c.Code.Span, "a currency is a code of three capital letters, got `%s`", c.Code.Text).help("as in `currency EUR`")
 		default:
@@ -120,7 +120,7 @@ func (b *builder) currency() string {
 	return first.Code.Text
 }
 
-// checkMoney refuses what is required of costs that nobody says.
+// checkMoney reports requirements on costs in a model without prices.
 func (b *builder) checkMoney() {
 	for i := range b.sys.Requirements {
 		q := &b.sys.Requirements[i]

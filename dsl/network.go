@@ -16,7 +16,7 @@ type network struct {
 	leaves []int       // of the nodes
 }
 
-// nodeOf is the number of the node that a part is, or is in, None without.
+// nodeOf returns the number of the node that a part is, or is in, None without.
 func (n *network) nodeOf(sys *model.System, part int) int {
 	for ; part != model.None; part = sys.Parts[part].Place {
 		if i, ok := n.nodes[part]; ok {
@@ -30,21 +30,20 @@ func (n *network) nodeOf(sys *model.System, part int) int {
 func (b *builder) network(name *syntax.Name) (*symbol, *network) {
 	sym := b.find(name.Text, name.Span, networkKind)
 	if sym != nil && sym.kind != networkKind {
-		b.report("E022", name.Span, "expected a network, got the %s `%s`", sym.kind, name.Text).second(b.declared(sym))
+		b.report("E022", name.Span, "expected a network, got the %s `%s`", sym.kind, name.Text).related(b.declared(sym))
 	}
 	return sym, b.networks[sym]
 }
 
-// readDetectors reads what is known of the messages of each network and judges
-// the detectors of the file, whose times depend on it.
+// readDetectors reads the delay, loss and timing of each network and computes the times of the detectors from them.
 func (b *builder) readDetectors() {
 	for sym, s := range declaredAs[*syntax.Network](b) {
-		n, mistakes := model.Network{Name: sym.full, Loss: model.ProbOf(0), Pos: b.pos(sym.name.Span)}, b.mistakes
+		n, mistakes := model.Network{Name: sym.full, Loss: model.ProbOf(0), Pos: b.pos(sym.name.Span)}, b.errorCount
 		var timing *syntax.Timing
 		for _, c := range s.Clauses {
 			switch c := c.(type) {
 			case *syntax.Delay:
-				n.Delay = b.time(c.Law, "delay", maybe0)
+				n.Delay = b.time(c.Law, "delay", zeroAllowed)
 			case *syntax.Loss:
 				n.Loss = b.probability(c.Share, "loss")
 			case *syntax.Timing:
@@ -59,7 +58,7 @@ func (b *builder) readDetectors() {
 				n.Bound = b.positive(timing.Bound, "the bound", duration)
 			}
 		}
-		read := b.mistakes == mistakes
+		read := b.errorCount == mistakes
 		if n.Timing == model.Synchronous && n.Loss.P > 0 {
 			b.report("E082", timing.Span, "a synchronous network loses nothing, got `loss`").help("say `asynchronous`, or leave `loss` out")
 		}
@@ -74,13 +73,13 @@ func (b *builder) readDetectors() {
 		if s.Heartbeat == nil || s.Timeout == nil || s.Over == nil {
 			continue
 		}
-		mistakes := b.mistakes
+		mistakes := b.errorCount
 		d := model.Detector{
 			Name: sym.full, Pos: b.pos(sym.name.Span),
 			Heartbeat: b.positive(s.Heartbeat, "heartbeat", duration), Timeout: b.positive(s.Timeout, "timeout", duration),
 		}
 		_, net := b.network(s.Over)
-		if b.mistakes > mistakes {
+		if b.errorCount > mistakes {
 			continue
 		}
 		d.Network = net.index
@@ -91,15 +90,15 @@ func (b *builder) readDetectors() {
 			b.report("E082", s.Timeout.Extent(), "a time-out of more than %d heartbeats", model.MostHeartbeats).help("send them less often")
 		case !net.read: // it has been said why
 		case n.Timing == model.Synchronous && d.Timeout < bound:
-			b.report("E082", s.Timeout.Extent(), "the time-out must be at least the bound of network `%s`", n.Name).second(n.Pos, "the network")
+			b.report("E082", s.Timeout.Extent(), "the time-out must be at least the bound of network `%s`", n.Name).related(n.Pos, "the network")
 		case n.Timing == model.Partial && n.Loss.P > 0:
-			b.report("E082", s.Over.Span, "mistakes come to an end over a partially synchronous network, got one with `loss`").
-				second(n.Pos, "the network").help("say `asynchronous`, or leave `loss` out")
+			b.report("E082", s.Over.Span, "a partially synchronous network loses nothing, got `loss`").
+				related(n.Pos, "the network").help("say `asynchronous`, or leave `loss` out")
 		case n.Timing == model.Partial && math.IsInf(bound, 1):
 			b.report("E082", s.Over.Span, "the delays of network `%s` have no bound, and partial synchrony means that there is one", n.Name).
-				second(n.Pos, "the network").help("say what it is, as in `timing partial 200ms`, which no detector knows")
+				related(n.Pos, "the network").help("say what it is, as in `timing partial 200ms`, which no detector knows")
 		case n.Timing == model.Asynchronous && d.Heard(n) == 0:
-			b.report("E082", s.Timeout.Extent(), "no heartbeat ever comes in time over network `%s`", n.Name).second(n.Pos, "the network").help("raise `timeout`")
+			b.report("E082", s.Timeout.Extent(), "no heartbeat ever comes in time over network `%s`", n.Name).related(n.Pos, "the network").help("raise `timeout`")
 		default:
 			d.Quality = d.Judge(n)
 			b.detectors[sym] = len(b.sys.Detectors)
@@ -133,14 +132,14 @@ func (b *builder) readTopology() {
 			}
 			continue
 		}
-		mistakes := b.mistakes
+		mistakes := b.errorCount
 		for _, ref := range nodes.Items {
 			r := b.resolve(ref)
 			if r == nil {
 				continue
 			}
 			if r.symbol.holds = true; r.nodes != nil {
-				b.report("E022", ref.Span, "a network joins domains or components, got the %s `%s`", r.symbol.kind, refText(ref)).second(b.declared(r.symbol))
+				b.report("E022", ref.Span, "a network joins domains or components, got the %s `%s`", r.symbol.kind, refText(ref)).related(b.declared(r.symbol))
 				continue
 			}
 			parts := b.parts(r, ref)
@@ -151,14 +150,14 @@ func (b *builder) readTopology() {
 				}
 			}
 		}
-		net.known = b.mistakes == mistakes && !b.misplaced
+		net.known = b.errorCount == mistakes && !b.misplaced
 		b.sys.Networks[net.index].Nodes = net.leaves
 		for _, c := range syntax.OfType[*syntax.Link](s.Clauses) {
-			name, mistakes := refText(c.From)+" - "+refText(c.To), b.mistakes
+			name, mistakes := refText(c.From)+" - "+refText(c.To), b.errorCount
 			part := b.behaviour(subject{linkKind, name, c.Span, c.Span}, c.Clauses)
 			_, from := b.end(sym, c.From)
 			_, to := b.end(sym, c.To)
-			if b.mistakes > mistakes || from == model.None || to == model.None {
+			if b.errorCount > mistakes || from == model.None || to == model.None {
 				continue
 			}
 			if from == to {
@@ -183,10 +182,10 @@ func (b *builder) refuseUnjoined(sym *symbol, at syntax.Node) {
 
 // partition makes the part that cuts all links of a node while it is down.
 func (b *builder) partition(sym *symbol, c *syntax.Partition) {
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	_, at := b.end(sym, c.Node)
-	m := model.Mode{Every: b.timeToFailure(c.Every, c.At), Repair: b.time(c.Repair, "repair", lasting), Loses: model.ProbOf(0), Pos: b.pos(c.Span)}
-	if b.mistakes > mistakes || at == model.None {
+	m := model.Mode{Every: b.timeToFailure(c.Every, c.At), Repair: b.time(c.Repair, "repair", nonZero), Loses: model.ProbOf(0), Pos: b.pos(c.Span)}
+	if b.errorCount > mistakes || at == model.None {
 		return
 	}
 	part := model.NewPart(refText(c.Node), m)
@@ -205,7 +204,7 @@ func (b *builder) partition(sym *symbol, c *syntax.Partition) {
 	}
 }
 
-// end is the leaf of the part that a link, partition or path ends at, and the
+// end returns the leaf of the part that a link, partition or path ends at, and the
 // number of the node of the network that the part is, or is in; None if that is
 // not known.
 func (b *builder) end(sym *symbol, ref *syntax.Ref) (leaf, at int) {
@@ -222,7 +221,7 @@ func (b *builder) end(sym *symbol, ref *syntax.Ref) (leaf, at int) {
 	}
 	if at = net.nodeOf(b.sys, b.sys.Nodes[leaf].Part); at == model.None {
 		b.report("E081", ref.Span, "`%s` is no node of network `%s`", refText(ref), sym.name.Text).
-			second(b.declared(sym)).help("list it under `nodes`")
+			related(b.declared(sym)).help("list it under `nodes`")
 	}
 	return leaf, at
 }
@@ -244,7 +243,7 @@ func (b *builder) connected(over *syntax.Name, ends []*syntax.Ref, x syntax.Node
 		return n
 	}
 	if len(net.leaves) == 0 {
-		if b.mistakes++; net.known {
+		if b.errorCount++; net.known {
 			b.refuseUnjoined(sym, x)
 		}
 	}

@@ -28,7 +28,7 @@ type param struct {
 type progress uint8
 
 const (
-	untouched progress = iota
+	unevaluated progress = iota
 	running
 	done
 )
@@ -36,7 +36,7 @@ const (
 // maxChain bounds how many params can be stacked on each other.
 const maxChain = 1000
 
-// param gives the value of a param: as declared and, over it, its override,
+// param returns the value of a param: as declared and, over it, its override,
 // which must be of the same dimension.
 func (v *evaluator) param(sym *symbol) quantity {
 	p := sym.param
@@ -51,10 +51,10 @@ func (v *evaluator) param(sym *symbol) quantity {
 		}
 		v.report("E037", at, "param `%s` needs itself: %s", sym.name.Text, namesOf(append(slices.Clone(cycle), sym), " -> ")).
 			help("give one of them a value of its own")
-	case p.state == untouched && len(v.pending) == maxChain:
+	case p.state == unevaluated && len(v.pending) == maxChain:
 		v.report("E037", sym.name.Span, "more than %d params that need each other in a row", maxChain)
 		p.state = done
-	case p.state == untouched:
+	case p.state == unevaluated:
 		v.pending = append(v.pending, sym)
 		p.state = running
 		defer v.within(sym.space)()
@@ -69,7 +69,7 @@ func (v *evaluator) param(sym *symbol) quantity {
 			v.here, v.ranged = p.from, ranged
 			value = v.setting(sym, p.override, value.dim)
 		case value.value != nil && p.within != nil:
-			value = v.drawn(sym, value)
+			value = v.sampleRange(sym, value)
 			v.ranged++
 		}
 		p.guessed = v.ranged > ranged
@@ -79,7 +79,7 @@ func (v *evaluator) param(sym *symbol) quantity {
 		}
 	}
 	if p.value.value == nil {
-		v.mistakes++
+		v.errorCount++
 	}
 	if p.guessed {
 		v.ranged++
@@ -87,7 +87,7 @@ func (v *evaluator) param(sym *symbol) quantity {
 	return p.value
 }
 
-// declareGuess makes a param of a guess that stands where it is needed; it goes by the name of its place.
+// declareGuess turns an inline range into a param, named after the clause that it stands in.
 func (b *builder) declareGuess(s *space, place string, g *syntax.Guess) {
 	unique := place
 	for n := 2; ; n++ {
@@ -111,7 +111,7 @@ func (b *builder) declareGuess(s *space, place string, g *syntax.Guess) {
 // middle is the function that gives the value of a range alone.
 const middle = "the middle of"
 
-// guess is the value of a guess that stands where it is needed.
+// guess returns the value of an inline range.
 func (v *evaluator) guess(q *syntax.Guess) quantity {
 	if sym := v.here.lookup(v.guessed[q]); sym != nil {
 		sym.used = true
@@ -121,9 +121,8 @@ func (v *evaluator) guess(q *syntax.Guess) quantity {
 	return quantity{}
 }
 
-// drawn checks the range of a param, and gives the value that is asked for out of it, or the
-// one that the file has.
-func (v *evaluator) drawn(sym *symbol, value quantity) quantity {
+// sampleRange checks the range of a param and returns the quantile that Options.Quantiles asks for, or else value.
+func (v *evaluator) sampleRange(sym *symbol, value quantity) quantity {
 	p := sym.param
 	low, high := v.eval(p.within.Low), v.eval(p.within.High)
 	problem := func(format string, args ...any) *diagnostic {
@@ -144,7 +143,7 @@ func (v *evaluator) drawn(sym *symbol, value quantity) quantity {
 		return quantity{}
 	case low.value.Sign() <= 0 || value.share && high.value.Cmp(one) >= 0:
 		problem("nothing is as certain as an end at %s", map[bool]quantity{true: low, false: high}[low.value.Sign() <= 0]).
-			help("the ends are values that are exceeded, or not reached, in one of 20 cases")
+			help("the ends of a range are the 5%% and 95%% quantiles")
 		return quantity{}
 	}
 	p.low, p.high = low, high
@@ -154,8 +153,8 @@ func (v *evaluator) drawn(sym *symbol, value quantity) quantity {
 	return value
 }
 
-// quantile is the value that a share of a distribution lies below whose quantiles of 5 % and
-// 95 % are given: a log-normal one, or that of a probability whose odds are log-normal.
+// quantile returns a quantile of the distribution with the given 5 % and 95 % quantiles. It is log-normal; for a
+// probability, the odds are.
 func quantile(low, high *big.Rat, share float64, probability bool) *big.Rat {
 	one := big.NewRat(1, 1)
 	log := func(x *big.Rat) float64 {
@@ -183,7 +182,7 @@ func (v *evaluator) setting(sym *symbol, q syntax.Quantity, dim dimension) quant
 	value := v.eval(q)
 	if value.value != nil && value.dim != dim {
 		v.report("E071", q.Extent(), "param `%s` is %s, got %s", sym.name.Text, dim, value.kind()).
-			second(v.declared(sym)).help("%s", dimensions[dim].hint)
+			related(v.declared(sym)).help("%s", dimensions[dim].hint)
 		return quantity{}
 	}
 	return value
@@ -197,14 +196,13 @@ func namesOf(symbols []*symbol, between string) string {
 	return strings.Join(names, between)
 }
 
-// chosen are the values that the chosen scenario gives to params and, over these,
-// those from outside of the file.
-func (b *builder) chosen(root *space, statements []syntax.Statement, opts Options) []assignment {
+// overrides returns the assignments of the selected scenario, followed by those of Options.Set, which override them.
+func (b *builder) overrides(root *space, statements []syntax.Statement, opts Options) []assignment {
 	scenarios := map[string]*syntax.Scenario{}
 	for _, s := range syntax.OfType[*syntax.Scenario](statements) {
 		name := s.Title.Value()
 		if first := scenarios[name]; first != nil {
-			b.report("E020", s.Title.Span, "scenario %q is declared twice", name).second(b.pos(first.Title.Span), "first declared here")
+			b.report("E020", s.Title.Span, "scenario %q is declared twice", name).related(b.pos(first.Title.Span), "first declared here")
 			continue
 		}
 		scenarios[name] = s
@@ -247,8 +245,7 @@ func (b *builder) chosen(root *space, statements []syntax.Statement, opts Option
 	return given
 }
 
-// setParams evaluates the params and checks what gives them other values: all
-// scenarios too, chosen or not.
+// setParams evaluates the params and checks all their overrides, including those in scenarios that are not selected.
 func (b *builder) setParams() {
 	for sym := range b.all() {
 		if sym.kind != paramKind {
@@ -299,7 +296,7 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *space, where str
 	for _, set := range settings {
 		name := refText(set.Param)
 		if first := seen[name]; first != nil {
-			b.report("E055", set.Span, "`%s` is set twice %s", name, where).second(b.pos(first.Span), "set here first")
+			b.report("E055", set.Span, "`%s` is set twice %s", name, where).related(b.pos(first.Span), "set here first")
 			continue
 		}
 		seen[name] = set
@@ -309,13 +306,13 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *space, where str
 		}
 		switch sym, rest := in.declaration(set.Param.Path); {
 		case sym != nil && !sym.known: // a domain of an unknown size
-			b.mistakes++
+			b.errorCount++
 		case sym != nil && len(rest) == 1 && sym.kind == paramKind:
 			if sym.param.override != set.Value && sym.param.value.value != nil {
 				b.setting(sym, set.Value, sym.param.value.dim)
 			}
 		case sym != nil && b.files[at.Pos.Filename] != nil && !b.broken[name]:
-			b.report("E071", at, "only params are set, got the %s `%s`", sym.kind, name).second(b.declared(sym))
+			b.report("E071", at, "only params are set, got the %s `%s`", sym.kind, name).related(b.declared(sym))
 		default:
 			b.unknownParam(name, at)
 		}
@@ -327,7 +324,7 @@ func (b *builder) unknownParam(name string, at syntax.Span) {
 		return
 	}
 	d := b.report("E071", at, "unknown param `%s`", name)
-	if b.guesses++; b.guesses > maxGuesses {
+	if b.spellingSearches++; b.spellingSearches > maxSpellingSearches {
 		return
 	}
 	var names []string

@@ -8,13 +8,13 @@ import (
 	"nines/model"
 )
 
-// asked is a number of places of one kind, where it is said.
-type asked struct {
+// requestedSize is the size that a reference such as `in 3 zones` requests for an array of domains.
+type requestedSize struct {
 	size syntax.Count
 	in   *space
 }
 
-// findUses notes which components are used as templates and which as parts, and what others lie in.
+// findUses records which components are used as templates, as parts, and as domains.
 func (b *builder) findUses() {
 	for owner := range b.all() {
 		b.findPlaces(owner)
@@ -47,7 +47,7 @@ func (b *builder) findUses() {
 	}
 }
 
-// isSingle says if a reference names one component.
+// isSingle reports whether a reference names one component.
 func (b *builder) isSingle(ref *syntax.Ref) bool {
 	if ref == nil {
 		return false
@@ -56,8 +56,7 @@ func (b *builder) isSingle(ref *syntax.Ref) bool {
 	return sym != nil && len(rest) == 1 && rest[0].Index == nil && sym.kind == componentKind && !sym.array
 }
 
-// findPlaces notes where something lies that is declared: what is around a component is a domain, whatever it is
-// called.
+// findPlaces marks the component that a declaration lies in as a domain.
 func (b *builder) findPlaces(owner *symbol) {
 	switch d := owner.decl.(type) {
 	case *syntax.Use:
@@ -90,7 +89,7 @@ func (b *builder) findSpread(s *syntax.Spread) {
 	}
 }
 
-// findPlace makes a domain of the component that a reference names, of so many of them if a size is given.
+// findPlace marks the component that ref names as a domain, and records the size requested for it, if any.
 func (b *builder) findPlace(ref *syntax.Ref, size syntax.Count) {
 	if ref == nil {
 		return
@@ -101,11 +100,11 @@ func (b *builder) findPlace(ref *syntax.Ref, size syntax.Count) {
 	}
 	sym.surrounds = true
 	if size != nil && sym.decl.(*syntax.Component).Size == nil {
-		sym.sizes = append(sym.sizes, asked{size, b.here})
+		sym.sizes = append(sym.sizes, requestedSize{size, b.here})
 	}
 }
 
-// singular is a reference by the name that is declared where it says "3 zones" of a zone.
+// singular resolves a plural such as "3 zones" to the declared name "zone".
 func (b *builder) singular(ref *syntax.Ref) *syntax.Ref {
 	name := ref.Path[0].Text
 	one := strings.TrimSuffix(name, "s")
@@ -115,8 +114,8 @@ func (b *builder) singular(ref *syntax.Ref) *syntax.Ref {
 	return &syntax.Ref{Span: ref.Span, Path: []syntax.Segment{{Span: ref.Path[0].Span, Text: one}}}
 }
 
-// noPlace reports a place of which nothing is known, and shows how to declare so many.
-func (b *builder) noPlace(ref *syntax.Ref, size string) bool {
+// refuseUnknownDomain reports an undeclared domain, with a hint on how to declare it.
+func (b *builder) refuseUnknownDomain(ref *syntax.Ref, size string) bool {
 	name := ref.Path[0].Text
 	if len(ref.Path) > 1 || b.here.lookup(name) != nil || b.broken[name] {
 		return false
@@ -139,12 +138,12 @@ func (b *builder) noPlace(ref *syntax.Ref, size string) bool {
 	return true
 }
 
-// spread resolves several places, or so many of one kind: the parts go to them in turn.
+// spread resolves a list of domains, or a number of one kind. Parts are placed in them round-robin.
 func (b *builder) spread(s *syntax.Spread) *place {
 	all := &place{}
 	for _, ref := range s.Places {
 		ref = b.singular(ref)
-		if s.Size != nil && b.noPlace(ref, syntax.Written(s.Size)) {
+		if s.Size != nil && b.refuseUnknownDomain(ref, syntax.Written(s.Size)) {
 			return nil
 		}
 		p := b.place(ref)
@@ -171,21 +170,21 @@ func (b *builder) spread(s *syntax.Spread) *place {
 	count := b.whole(s.Size, "the number of places", 1, maxParts)
 	if count > all.count {
 		b.misplaced = true
-		b.report("E025", s.Span, "`%s` has %d members, got %d places", refText(s.Places[0]), all.count, count).second(b.declared(all.symbol))
+		b.report("E025", s.Span, "`%s` has %d members, got %d places", refText(s.Places[0]), all.count, count).related(b.declared(all.symbol))
 		return nil
 	}
 	all.count = count
 	return all
 }
 
-// supports lets components lie in what they need: in the first of it if they lie nowhere yet, and what else
-// they need takes them down with it.
-func (b *builder) supports() {
+// applyComponentNeeds applies the `needs` of components. The first need becomes the domain of a component that has none; the
+// others take it down when they fail.
+func (b *builder) applyComponentNeeds() {
 	for sym, d := range declaredAs[*syntax.Component](b) {
 		for _, need := range needsOf(d) {
 			ref, ok := need.X.(*syntax.Ref)
 			if !ok || need.Via != nil || need.Demand != nil || need.Hits != nil || need.Switch != nil || need.Detect != nil || need.Optional != nil {
-				b.report("E046", need.Span, "a component needs parts that take it down with them").help("say it of the service that needs `%s`", sym.name.Text)
+				b.report("E046", need.Span, "a component can need only components and domains").help("say it of the service that needs `%s`", sym.name.Text)
 				continue
 			}
 			p := b.place(ref)
@@ -200,8 +199,8 @@ func (b *builder) supports() {
 	}
 }
 
-// cause lets the i-th part of a symbol go down with all that it needs beside its place.
-func (b *builder) cause(sym *symbol, part *model.Part, i int) {
+// addCauses makes the i-th part of a symbol go down with each of its needs other than its domain.
+func (b *builder) addCauses(sym *symbol, part *model.Part, i int) {
 	for _, p := range sym.causes {
 		part.Causes = append(part.Causes[:len(part.Causes):len(part.Causes)], p.at(i))
 	}
@@ -214,14 +213,14 @@ func (b *builder) refuseArray(sym *symbol, p *place, ref *syntax.Ref, keyword st
 		return false
 	}
 	b.report("E047", ref.Span, "`%s` is one %s, got `%s`, an array of %d domains", sym.name.Text, sym.kind, refText(ref), p.count).
-		second(b.declared(p.symbol)).help("name one of them, as in `%s %s[1]`", keyword, p.symbol.name.Text)
+		related(b.declared(p.symbol)).help("name one of them, as in `%s %s[1]`", keyword, p.symbol.name.Text)
 	return true
 }
 
 // maxNesting is how many domains can lie within each other.
 const maxNesting = 15
 
-// place is where parts are: in the domains, in turn.
+// place is a list of domains in which parts are placed round-robin.
 type place struct {
 	symbol  *symbol
 	first   int   // the domains are this one and those behind it,
@@ -230,7 +229,7 @@ type place struct {
 	many    bool // an array, named as a whole
 }
 
-// at is the domain of the i-th part of several, from 0.
+// at returns the domain of the i-th part of several, from 0.
 func (p *place) at(i int) int {
 	if p.domains != nil {
 		return p.domains[i%p.count]
@@ -241,7 +240,7 @@ func (p *place) at(i int) int {
 // place resolves what stands after `in`: a domain, a member of one, or an array
 // of domains.
 func (b *builder) place(ref *syntax.Ref) *place {
-	if b.noPlace(ref, "3") {
+	if b.refuseUnknownDomain(ref, "3") {
 		return nil
 	}
 	r := b.resolve(ref)
@@ -252,7 +251,7 @@ func (b *builder) place(ref *syntax.Ref) *place {
 	if r.symbol.kind != domainKind {
 		b.misplaced = true
 		b.report("E046", ref.Span, "a place is a domain, got the %s `%s`", r.symbol.kind, refText(ref)).
-			second(b.declared(r.symbol)).help("declare `domain %s { ... }` instead: it can fail like a component", r.symbol.name.Text)
+			related(b.declared(r.symbol)).help("declare `domain %s { ... }` instead: it can fail like a component", r.symbol.name.Text)
 		return nil
 	}
 	r.symbol.holds = true
@@ -274,7 +273,7 @@ func (b *builder) place(ref *syntax.Ref) *place {
 	return p
 }
 
-// inDomain says whether a part is in a domain, itself or by what it is in.
+// inDomain reports whether a part is in a domain, itself or by what it is in.
 func (b *builder) inDomain(part, domain int) bool {
 	for ; part != model.None; part = b.sys.Parts[part].Place {
 		if part == domain {
@@ -302,13 +301,13 @@ func (b *builder) checkPlace(parts span, at syntax.Span, in *space) {
 			other = "`" + b.sys.Parts[p.Place].Name + "`"
 		}
 		b.report("E087", at, "`%s` is declared in `%s` and placed in %s", p.Name, b.sys.Parts[home].Name, other).
-			second(b.sys.Parts[home].Pos, "what is declared in it is in it").help("name a domain that is in `%s`, or declare it outside", b.sys.Parts[home].Name)
+			related(b.sys.Parts[home].Pos, "what is declared in it is in it").help("name a domain that is in `%s`, or declare it outside", b.sys.Parts[home].Name)
 		return
 	}
 }
 
-// uneven notes that an array of domains does not lie in others as it seems to: so many in each.
-func (b *builder) uneven(sym *symbol, p *place) {
+// noteUnevenSpread adds a note if an array of domains cannot be spread evenly over the domains around it.
+func (b *builder) noteUnevenSpread(sym *symbol, p *place) {
 	name, around, count := sym.name.Text, p.symbol.name.Text, sym.parts.count
 	b.report("N306", sym.name.Span, "`%s` are %d in all, in turn in one `%s` after the other: %d in `%s`", name, count, around, (count+p.count-1)/p.count, b.sys.Parts[p.at(0)].Name).
 		help("for %d in each write `domain %s[%d] { ... domain %s[%[1]d] { ... } }`, and `in %[2]s.%[4]s`", count, around, p.count, name)
@@ -327,7 +326,7 @@ func domainsOf(sym *symbol) []*symbol {
 	return path
 }
 
-// around is the domain that a symbol lies in, nil for none.
+// around returns the domain that a symbol lies in, nil for none.
 func (s *symbol) around() *symbol {
 	if s.place != nil {
 		return s.place.symbol

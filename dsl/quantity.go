@@ -32,7 +32,7 @@ var (
 	requestRate = dimension{time: -1, requests: 1}
 )
 
-// dimensions have a name with its article, and those that are wanted a hint how such a quantity is written.
+// dimensions gives each dimension a name for messages and, for some, a hint on how to write it.
 var dimensions = map[dimension]struct{ name, hint string }{
 	number:        {"a number", "write a number without a unit of time, as in `0.9995`, `99.95%` or `4`"},
 	duration:      {"a duration", "write a unit, as in `30m`, `1h30m` or `20d`"},
@@ -83,7 +83,7 @@ func (q quantity) String() string {
 	return strings.Replace(new(big.Float).SetPrec(64).SetRat(value).Text('g', 6), "e+", "e", 1) + unit
 }
 
-// float is the nearest float64; ok is false if the size is beyond those that are
+// float returns the nearest float64; ok is false if the size is beyond those that are
 // worked with.
 func (q quantity) float() (f float64, ok bool) {
 	f, _ = q.value.Float64()
@@ -108,7 +108,7 @@ func (q quantity) probability() (model.Prob, error) {
 	return model.Prob{P: p, Q: complement}, nil
 }
 
-// units are what one of each is worth.
+// units maps each unit to its value in base units.
 var units = func() map[string]quantity {
 	worth := map[string]quantity{}
 	for _, u := range syntax.Units {

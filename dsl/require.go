@@ -10,11 +10,11 @@ import (
 	"nines/model"
 )
 
-// require resolves a requirement; nothing is decided.
+// require resolves the names and the bound of a requirement.
 func (b *builder) require(r *syntax.Require) {
 	text := r
-	r = b.ofAvailability(r)
-	q, mistakes := model.Requirement{Text: strings.Join(strings.Fields(syntax.Text(text)), " "), Pos: b.pos(r.Span)}, b.mistakes
+	r = b.defaultMeasure(r)
+	q, mistakes := model.Requirement{Text: strings.Join(strings.Fields(syntax.Text(text)), " "), Pos: b.pos(r.Span)}, b.errorCount
 	targets := []int{0} // each has to meet it
 	if r.Subject == nil {
 		// The only system, or the only service where there is no system.
@@ -26,9 +26,9 @@ func (b *builder) require(r *syntax.Require) {
 		case len(list) == 1:
 			targets = list
 		case len(b.broken) > 0: // a system may be among what could not be read
-			b.mistakes++
+			b.errorCount++
 		default:
-			b.report("E060", r.Span, "the requirement does not say what it is about, and there is not one system only").
+			b.report("E060", r.Span, "the requirement names no target, and the model does not have exactly one").
 				help("name it, as in `require NAME.availability >= 99.9%%`")
 		}
 	} else if head := r.Subject.Path[0]; b.find(head.Text, head.Span, systemKind) != nil {
@@ -42,7 +42,7 @@ func (b *builder) require(r *syntax.Require) {
 			if targets == nil {
 				name := refText(r.Subject)
 				b.report("E060", r.Subject.Span, "`%s` is a %s, and only systems, services and stores are reported", name, subject.symbol.kind).
-					second(b.declared(subject.symbol)).help("name it: `system NAME = %s`", name)
+					related(b.declared(subject.symbol)).help("name it: `system NAME = %s`", name)
 			}
 		}
 	}
@@ -52,19 +52,19 @@ func (b *builder) require(r *syntax.Require) {
 	if r.Survives != nil {
 		q.Survives = b.survival(r.Survives)
 	} else {
-		if b.measure(&q, r.Measure, b.mistakes == mistakes); r.Measure.Over != nil && b.mistakes == mistakes {
-			targets = b.counting(targets, r.Measure, q.Measure)
+		if b.measure(&q, r.Measure, b.errorCount == mistakes); r.Measure.Over != nil && b.errorCount == mistakes {
+			targets = b.thresholdTargets(targets, r.Measure, q.Measure)
 		}
 	}
-	if b.mistakes == mistakes && b.mention(len(targets), r) {
+	if b.errorCount == mistakes && b.mention(len(targets), r) {
 		for _, q.Target = range targets {
 			b.sys.Requirements = append(b.sys.Requirements, q)
 		}
 	}
 }
 
-// ofAvailability says of "shop >= 99.9%" what is meant: shop.availability.
-func (b *builder) ofAvailability(r *syntax.Require) *syntax.Require {
+// defaultMeasure expands "shop >= 99.9%" to "shop.availability >= 99.9%".
+func (b *builder) defaultMeasure(r *syntax.Require) *syntax.Require {
 	if r.Subject != nil || r.Measure == nil || r.Measure.Op != ">=" || r.Measure.At != nil || r.Measure.Against != nil || slices.Contains(model.Measures(), model.Measure(r.Measure.Name.Text)) {
 		return r
 	}
@@ -118,7 +118,7 @@ func (b *builder) measure(q *model.Requirement, m *syntax.Measure, known bool) {
 		b.report("E062", m.Against.Span, "a measure is held against a value, got another measure, `%s`", refText(m.Against)).help("`nines eval` shows both; write the value that `%s` has to reach", m.Name.Text)
 		return
 	}
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	switch {
 	case m.At == nil:
 	case q.Measure.TakesTime():
@@ -132,7 +132,7 @@ func (b *builder) measure(q *model.Requirement, m *syntax.Measure, known bool) {
 	}
 	switch {
 	case m.Confidence == nil && m.Window != nil:
-		b.report("E063", m.Window.Extent(), "`in` expects the share of such times in which it must hold").help("as in `>= 99.9%% in 30d with 95%%`; without `in` the mean of all times is meant")
+		b.report("E063", m.Window.Extent(), "`in` needs `with`, the share of such windows in which it must hold").help("as in `>= 99.9%% in 30d with 95%%`; without `in` the mean of all times is meant")
 	case m.Confidence == nil:
 	case q.Measure != model.Downtime:
 		b.report("E063", m.Confidence.Extent(), "`with` belongs to downtime and to availability `in` a time, got it with `%s`", q.Measure).
@@ -141,10 +141,10 @@ func (b *builder) measure(q *model.Requirement, m *syntax.Measure, known bool) {
 		b.report("E063", m.Bound.Extent(), "`with` needs a window").help("as in `20m/mo with 95%%`")
 	default:
 		if q.Confidence = b.probability(m.Confidence, "`with`"); (q.Confidence.P == 0) != (q.Confidence.Q == 0) {
-			b.report("E063", m.Confidence.Extent(), "`with` needs a share between 0 and 100%%, and neither")
+			b.report("E063", m.Confidence.Extent(), "`with` needs a share above 0 and below 100%%")
 		}
 	}
-	if b.mistakes > mistakes {
+	if b.errorCount > mistakes {
 		return
 	}
 	most, bounded := 1.0, q.Measure.Unit() == "1" && q.Measure != model.Nines
@@ -159,8 +159,8 @@ func (b *builder) measure(q *model.Requirement, m *syntax.Measure, known bool) {
 	}
 }
 
-// bound reads what a measure is held against. That of downtime is a share of
-// time, `4h/y` or a param, and becomes seconds within its window.
+// bound reads the bound of a requirement. A bound on downtime is a share of time, such as `4h/y`, and is converted to
+// seconds per window.
 func (b *builder) bound(q *model.Requirement, bound syntax.Quantity) {
 	what, dim := string(q.Measure), number
 	var got quantity
@@ -215,7 +215,7 @@ func (b *builder) bound(q *model.Requirement, bound syntax.Quantity) {
 	}
 }
 
-// window is the time after the `/` of a bound, "" if it has none.
+// window returns the time after the `/` of a bound, "" if it has none.
 func window(q syntax.Quantity) string {
 	switch q := q.(type) {
 	case *syntax.ParenQuantity:
@@ -244,7 +244,7 @@ func (b *builder) window(q *model.Requirement, m *syntax.Measure) {
 
 // survival lists what must be survived.
 func (b *builder) survival(s *syntax.Survives) *model.Survival {
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	var parts []int
 	if s.Kind != "" {
 		if !s.Any {
@@ -261,10 +261,10 @@ func (b *builder) survival(s *syntax.Survives) *model.Survival {
 		switch {
 		case r.nodes != nil:
 			b.report("E022", s.What.Span, "expected a component or a domain, got the %s `%s`", r.symbol.kind, name).
-				second(b.declared(r.symbol)).help("name what fails, as in `survives any component`")
+				related(b.declared(r.symbol)).help("name what fails, as in `survives any component`")
 		case r.many && !s.Any && !r.symbol.template():
 			b.report("E023", s.What.Span, "expected one thing, got `%s`, an array of %d", name, r.count()).
-				second(b.declared(r.symbol)).help("write `survives any %s`, or `survives any %d of %s`", name, r.count(), name)
+				related(b.declared(r.symbol)).help("write `survives any %s`, or `survives any %d of %s`", name, r.count(), name)
 		default:
 			parts = b.parts(r, s.What)
 		}
@@ -277,7 +277,7 @@ func (b *builder) survival(s *syntax.Survives) *model.Survival {
 		}
 		for _, ref := range s.Except {
 			some := b.partsOf(ref)
-			if b.mistakes == mistakes && parts != nil && !slices.ContainsFunc(some, func(part int) bool { return among[part] }) {
+			if b.errorCount == mistakes && parts != nil && !slices.ContainsFunc(some, func(part int) bool { return among[part] }) {
 				b.report("W118", ref.Span, "`%s` is not among what must be survived, so `except` changes nothing", refText(ref))
 			}
 			for _, part := range some {
@@ -293,7 +293,7 @@ func (b *builder) survival(s *syntax.Survives) *model.Survival {
 	}
 	// Of a kind there may be more parts than could be read.
 	more := s.Kind != "" && (len(b.broken) > 0 || slices.ContainsFunc(b.symbols, func(sym *symbol) bool { return !sym.known }))
-	if b.mistakes == mistakes && !more && (count > len(parts) || len(parts) == 0) {
+	if b.errorCount == mistakes && !more && (count > len(parts) || len(parts) == 0) {
 		b.report("E064", s.Span, "%d of %d parts can never be down", count, len(parts)).help("name more parts, or except fewer")
 	}
 	return &model.Survival{Count: count, Parts: parts}

@@ -44,12 +44,12 @@ type symbol struct {
 
 	// components, domains and files
 	array  bool
-	inner  []*space    // what is declared in each copy
-	part   *model.Part // what its parts have in common
-	sizes  []asked     // of an array, by those who lie in it
-	causes []*place    // what it goes down with beside its place
-	parts  span        // the declared parts, none for a template
-	copies []span      // the parts made by `P x n`
+	inner  []*space        // what is declared in each copy
+	part   *model.Part     // what its parts have in common
+	sizes  []requestedSize // of an array, as requested by what lies in it
+	causes []*place        // what it goes down with beside its place
+	parts  span            // the declared parts, none for a template
+	copies []span          // the parts made by `P x n`
 	place  *place
 
 	// what has a node
@@ -81,7 +81,7 @@ type copies struct {
 	span
 }
 
-// template says whether a component is used only as `P x n`.
+// template reports whether a component is used only as `P x n`.
 func (s *symbol) template() bool {
 	return s.kind == componentKind && !s.array && s.copied && !s.single
 }
@@ -89,14 +89,14 @@ func (s *symbol) template() bool {
 // scope is all that is declared, in the order of the file, copy after copy.
 type scope struct {
 	*reporter
-	here    *space // where names are looked up
-	symbols []*symbol
-	broken  map[string]bool // names whose declaration could not be read
-	guesses int             // at what was meant, so far
+	here             *space // where names are looked up
+	symbols          []*symbol
+	broken           map[string]bool // names whose declaration could not be read
+	spellingSearches int             // searches for misspelled names so far
 }
 
-// enter gives a name that answers requests a node, so that it can be referred to
-// from anywhere, and lists what is reported: systems, services and stores.
+// enter reserves a node for a symbol that answers requests, so that forward references work, and makes systems,
+// services and stores targets.
 func (b *builder) enter(sym *symbol) {
 	switch sym.kind {
 	case paramKind, componentKind, domainKind, networkKind, detectorKind, crewKind, useKind, maintenanceKind:
@@ -122,8 +122,8 @@ func (b *builder) enter(sym *symbol) {
 	}
 }
 
-// answers is the node that others need.
-func (s *symbol) answers() int {
+// servingNode returns the node that references to the symbol lead to.
+func (s *symbol) servingNode() int {
 	if s.whole != model.None {
 		return s.whole
 	}
@@ -140,27 +140,25 @@ func (b *builder) addTarget(sym *symbol, node int, half string, title *syntax.St
 	})
 }
 
-// maxGuesses bounds the search for what was meant; it is linear in the number
-// of names.
-const maxGuesses = 100
+// maxSpellingSearches limits the searches for a misspelled name; each is linear in the number of names.
+const maxSpellingSearches = 100
 
-// find looks up the name of something of the wanted kind, or of another, which
-// is for the caller to tell; nil, after a diagnostic, if there is none. A name
-// whose declaration could not be read is nil without one.
+// find looks up a name. The caller checks its kind; wanted only shapes the diagnostic. It returns nil for an unknown
+// name, which it reports unless the declaration had a syntax error.
 func (s *scope) find(name string, at syntax.Span, wanted kind) *symbol {
 	if sym := s.here.lookup(name); sym != nil && sym.twice {
-		s.mistakes++ // nobody knows which is meant
+		s.errorCount++ // nobody knows which is meant
 		return nil
 	} else if sym != nil {
 		sym.used = true
 		return sym
 	}
 	if s.broken[name] {
-		s.mistakes++
+		s.errorCount++
 		return nil
 	}
 	d := s.report("E021", at, "unknown name `%s`", name)
-	if s.guesses++; s.guesses > maxGuesses {
+	if s.spellingSearches++; s.spellingSearches > maxSpellingSearches {
 		return nil
 	}
 	for i, c := range name {
@@ -201,7 +199,7 @@ func (s *scope) find(name string, at syntax.Span, wanted kind) *symbol {
 	return nil
 }
 
-// isValue says whether a text is a number or a param.
+// isValue reports whether a text is a number or a param.
 func (s *scope) isValue(text string) bool {
 	if sym := s.here.lookup(text); sym != nil {
 		return sym.kind == paramKind
@@ -223,7 +221,7 @@ type referent struct {
 	many   bool      // an array or copies, named as a whole
 }
 
-// count is how many things they are.
+// count returns how many things they are.
 func (r *referent) count() int {
 	n := len(r.nodes)
 	for _, s := range r.spans {
@@ -247,7 +245,7 @@ func (b *builder) resolve(ref *syntax.Ref) *referent {
 	for ; len(path) > 1 && (found[0].inner != nil || found[0].kind == useKind); path = path[1:] {
 		first, at, next := found[0], path[0], path[1]
 		if !first.known {
-			b.mistakes++
+			b.errorCount++
 			return nil
 		}
 		before := example
@@ -278,10 +276,10 @@ func (b *builder) resolve(ref *syntax.Ref) *referent {
 		i, ok := spaces[0].names[next.Text]
 		if !ok {
 			if b.broken[next.Text] {
-				b.mistakes++
+				b.errorCount++
 				return nil
 			}
-			d := b.report("E021", next.Span, "nothing in `%s` is called `%s`", first.name.Text, next.Text).second(b.declared(first))
+			d := b.report("E021", next.Span, "nothing in `%s` is called `%s`", first.name.Text, next.Text).related(b.declared(first))
 			if near := model.Nearest(next.Text, slices.Sorted(maps.Keys(spaces[0].names))); near != "" {
 				d.help("did you mean `%s`?", near)
 			}
@@ -325,10 +323,10 @@ func (b *builder) refuseIndex(at syntax.Segment, example string) {
 // refuseOne refuses the index of what is no array.
 func (b *builder) refuseOne(sym *symbol, at syntax.Segment) {
 	b.report("E024", at.Span, "`%s` is one %s, got an index", at.Text, sym.kind).
-		second(b.declared(sym)).help("write `%s`, or declare an array: `%s %s[3]`", at.Text, sym.kind, at.Text)
+		related(b.declared(sym)).help("write `%s`, or declare an array: `%s %s[3]`", at.Text, sym.kind, at.Text)
 }
 
-// index is that of a segment among so many members, from 1; 0 after a mistake.
+// index returns that of a segment among so many members, from 1; 0 after a mistake.
 func (b *builder) index(sym *symbol, at syntax.Segment, count int) int {
 	i := b.whole(at.Index, "an index", 1, maxParts)
 	if i <= count {
@@ -338,16 +336,16 @@ func (b *builder) index(sym *symbol, at syntax.Segment, count int) int {
 	if n, ok := at.Index.(*syntax.Number); ok {
 		written = n.Text
 	}
-	b.report("E025", at.Span, "`%s` has %d members, got index %s", at.Text, count, written).second(b.declared(sym))
+	b.report("E025", at.Span, "`%s` has %d members, got index %s", at.Text, count, written).related(b.declared(sym))
 	return 0
 }
 
-// member is what a symbol and the name that may follow it stand for.
+// member returns what a symbol and the name that may follow it stand for.
 func (b *builder) member(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *referent {
 	r, head, last := &referent{}, path[0], path[len(path)-1]
 	switch {
 	case !sym.known:
-		b.mistakes++
+		b.errorCount++
 		return nil
 	case len(path) > 2 || len(path) == 2 && head.Index != nil:
 		b.report("E021", ref.Span, "nothing is called `%s`", refText(ref)).help("copies are called as in `%s.pod[1]`", sym.name.Text)
@@ -362,13 +360,13 @@ func (b *builder) member(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *r
 				continue
 			}
 			if made.count == 0 {
-				b.mistakes++ // it has been said why no copy was made
+				b.errorCount++ // it has been said why no copy was made
 				return nil
 			}
 			r.spans = append(r.spans, made.span)
 		}
 		if r.many = true; r.spans == nil {
-			d := b.report("E021", last.Span, "%s `%s` has no `%s`", sym.kind, sym.name.Text, last.Text).second(b.declared(sym))
+			d := b.report("E021", last.Span, "%s `%s` has no `%s`", sym.kind, sym.name.Text, last.Text).related(b.declared(sym))
 			if len(sym.halves) > 0 {
 				d.help("a store has `%s.read` and `%s.write`", sym.name.Text, sym.name.Text)
 			} else if len(sym.made) > 0 {
@@ -378,7 +376,7 @@ func (b *builder) member(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *r
 		}
 	case sym.template():
 		if r.spans, r.many = sym.copies, true; r.spans == nil {
-			b.mistakes++ // it has been said why no copy was made
+			b.errorCount++ // it has been said why no copy was made
 			return nil
 		}
 	case sym.kind == componentKind || sym.kind == domainKind:
@@ -387,7 +385,7 @@ func (b *builder) member(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *r
 			return nil
 		}
 	case head.Index != nil:
-		b.report("E024", ref.Span, "`%s` is a %s and has no members to count", head.Text, sym.kind).second(b.declared(sym))
+		b.report("E024", ref.Span, "`%s` is a %s and has no members to count", head.Text, sym.kind).related(b.declared(sym))
 		return nil
 	case sym.kind == useKind:
 		inside := "NAME"
@@ -398,13 +396,13 @@ func (b *builder) member(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *r
 				}
 			}
 		}
-		b.report("E022", ref.Span, "expected a part, got the file `%s`", head.Text).second(b.declared(sym)).help("name something in it, as in `%s.%s`", head.Text, inside)
+		b.report("E022", ref.Span, "expected a part, got the file `%s`", head.Text).related(b.declared(sym)).help("name something in it, as in `%s.%s`", head.Text, inside)
 		return nil
 	case sym.node == model.None:
-		b.report("E022", ref.Span, "expected a part, got the %s `%s`", sym.kind, head.Text).second(b.declared(sym))
+		b.report("E022", ref.Span, "expected a part, got the %s `%s`", sym.kind, head.Text).related(b.declared(sym))
 		return nil
 	default:
-		r.nodes = []int{sym.answers()}
+		r.nodes = []int{sym.servingNode()}
 		return r
 	}
 	if last.Index == nil {
@@ -452,11 +450,11 @@ func (b *builder) mention(n int, at syntax.Node) bool {
 		b.report("E048", at.Extent(), "parts are mentioned more than %d times in all", maxMentions).help("put what is used often into a group or service")
 	}
 	b.full = true
-	b.mistakes++
+	b.errorCount++
 	return false
 }
 
-// refText is the reference as written.
+// refText returns the reference as written.
 func refText(ref *syntax.Ref) string {
 	var text strings.Builder
 	for i, s := range ref.Path {

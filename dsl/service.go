@@ -52,7 +52,7 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 				first = streams[0]
 			}
 			b.report("E055", c.Extent(), "service `%s` has a second `%s`", s.Name.Text, word).
-				second(b.pos(first.Extent()), "the first").help("%s", help)
+				related(b.pos(first.Extent()), "the first").help("%s", help)
 			continue
 		}
 		once[word] = c
@@ -69,7 +69,7 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 	for _, c := range s.Clauses {
 		switch c := c.(type) {
 		case *syntax.Needs:
-			for _, need := range b.gathered(c.Items) {
+			for _, need := range b.groupNeeds(c.Items) {
 				if node := b.need(sym, need); need.Optional != nil {
 					n.Uses = append(n.Uses, node)
 				} else {
@@ -77,7 +77,7 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 				}
 			}
 		case *syntax.Uses:
-			for _, need := range b.gathered(c.Items) {
+			for _, need := range b.groupNeeds(c.Items) {
 				n.Uses = append(n.Uses, b.need(sym, need))
 			}
 		case *syntax.Calls:
@@ -103,7 +103,7 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 	if up, ok := once["up at"].(*syntax.UpAt); ok {
 		n.UpAt = b.upAt(up.Share)
 	} else {
-		n.UpAt = b.usualUpAt(sym.node)
+		n.UpAt = b.defaultUpAt(sym.node)
 	}
 	if d, ok := once["demand"].(*syntax.Demand); ok {
 		b.serviceDemand(sym.node, d)
@@ -134,15 +134,15 @@ func (b *builder) runs(sym *symbol, r *syntax.Runs) (node, pool int) {
 		}
 	} else {
 		pool = b.add(b.pool(sym, m, r.Retry), r)
-		node = b.carrying(pool, m)
+		node = b.applyCapacityShare(pool, m)
 	}
 	if r.Switch != nil || r.Detect != nil {
-		return b.switching(node, m, r.Detect, r.Switch, r.Hits), pool
+		return b.failoverNeed(node, m, r.Detect, r.Switch, r.Hits), pool
 	}
 	return node, pool
 }
 
-// isNeed says if something else than components is among what a service runs.
+// isNeed reports whether something else than components is among what a service runs.
 func (b *builder) isNeed(m *syntax.Members) bool {
 	if m.List != nil {
 		return slices.ContainsFunc(m.List, func(x syntax.Expr) bool {
@@ -159,7 +159,7 @@ func (b *builder) isNeed(m *syntax.Members) bool {
 	return sym != nil && len(rest) == 1 && sym.node != model.None
 }
 
-// upAt is the share of right answers from which something counts as up.
+// upAt returns the share of right answers from which something counts as up.
 func (b *builder) upAt(share syntax.Quantity) float64 {
 	p := b.probability(share, "`up at`")
 	if p == (model.Prob{Q: 1}) {
@@ -168,8 +168,9 @@ func (b *builder) upAt(share syntax.Quantity) float64 {
 	return p.P
 }
 
-// gathered are the needs of a clause. Where "k of a" names one thing the list goes on to the next option.
-func (b *builder) gathered(items []*syntax.Need) []*syntax.Need {
+// groupNeeds returns the needs of a clause. If "k of a" names a single thing, the following items up to the next option
+// join its list.
+func (b *builder) groupNeeds(items []*syntax.Need) []*syntax.Need {
 	var list []*syntax.Need
 	for i := 0; i < len(items); i++ {
 		need := items[i]
@@ -197,7 +198,7 @@ func (b *builder) gathered(items []*syntax.Need) []*syntax.Need {
 	return list
 }
 
-// isOne says if a reference names one thing with no members to count.
+// isOne reports whether a reference names one thing with no members to count.
 func (b *builder) isOne(ref *syntax.Ref) bool {
 	sym, rest := b.here.declaration(ref.Path)
 	if sym == nil || len(rest) != 1 {
@@ -216,18 +217,18 @@ func (b *builder) need(sym *symbol, need *syntax.Need) int {
 	node := b.child(need.X)
 	switched := need.Switch != nil || need.Detect != nil
 	if switched {
-		node = b.switching(node, need.X, need.Detect, need.Switch, need.Hits)
+		node = b.failoverNeed(node, need.X, need.Detect, need.Switch, need.Hits)
 	}
 	if need.Via != nil && need.Tolerates != nil {
-		b.report("E093", need.Tolerates.Extent(), "a need has a cache or tolerates outages, got both").help("put the need `via` the cache into a service, and tolerate that")
+		b.report("E093", need.Tolerates.Extent(), "a need takes either `via` or `tolerates`, got both").help("put the need `via` the cache into a service, and tolerate that")
 	} else if node = b.tolerated(node, need.Tolerates); need.Hits != nil && !switched && !b.refuseLength(need) {
-		node = b.partly(node, need.Hits)
+		node = b.partialNeed(node, need.Hits)
 	}
 	if via := need.Via; via != nil {
 		switch cache := b.find(via.Text, via.Span, cacheKind); {
 		case cache == nil:
 		case cache.kind != cacheKind:
-			b.report("E022", via.Span, "`via` expects a cache, got the %s `%s`", cache.kind, via.Text).second(b.declared(cache))
+			b.report("E022", via.Span, "`via` expects a cache, got the %s `%s`", cache.kind, via.Text).related(b.declared(cache))
 		default:
 			node = b.add(model.NewNode(model.Cached, cache.node, node), need)
 			b.cached[node] = cachedNeed{need, cache}
@@ -238,8 +239,8 @@ func (b *builder) need(sym *symbol, need *syntax.Need) int {
 	return node
 }
 
-// partly is a need of a share of the requests. All of them ask for it.
-func (b *builder) partly(node int, hits syntax.Quantity) int {
+// partialNeed builds a dependency that only a share of the requests has.
+func (b *builder) partialNeed(node int, hits syntax.Quantity) int {
 	share := b.probability(hits, "hits")
 	if share.Q == 0 {
 		return node
@@ -251,17 +252,17 @@ func (b *builder) partly(node int, hits syntax.Quantity) int {
 	return mix
 }
 
-// switching is a need of several active members, of which each has requests of its own: when it fails they get no
-// answer until that is noticed and they go to the others, or it answers again. For each member that is a standby of
-// it and of what never fails; whether enough are left is what the need itself says.
-func (b *builder) switching(node int, x syntax.Expr, detect, change syntax.Time, hits syntax.Quantity) int {
+// failoverNeed builds a dependency on several active members that share the requests. The requests of a failed member are
+// lost until it is detected and switched over, or recovers. Each member is modelled as a standby with a perfect spare;
+// the original node still decides whether enough members are left.
+func (b *builder) failoverNeed(node int, x syntax.Expr, detect, change syntax.Time, hits syntax.Quantity) int {
 	if node == model.None || b.sys.Nodes[node].Kind != model.AtLeast && b.sys.Nodes[node].Kind != model.Pool {
 		b.report("E056", x.Extent(), "requests are switched between several things, got one").help("as in `needs 1 of (a, b) switch 2m`")
 		return model.None
 	}
-	mistakes, late := b.mistakes, 0.0
+	mistakes, late := b.errorCount, 0.0
 	for _, t := range []syntax.Time{detect, change} {
-		if law := b.time(t, "switch", maybe0); law != nil {
+		if law := b.time(t, "switch", zeroAllowed); law != nil {
 			late += law.Mean()
 		}
 	}
@@ -270,11 +271,11 @@ func (b *builder) switching(node int, x syntax.Expr, detect, change syntax.Time,
 	share, _ := one.probability()
 	if hits != nil {
 		share = b.probability(hits, "hits")
-	} else if b.mistakes == mistakes {
+	} else if b.errorCount == mistakes {
 		b.report("N301", x.Extent(), "each of the %d has its share of the requests: while one fails %.3g%% of them get no answer for %s", len(members), 100*share.P, secondsText(late)).
 			help("say another share behind it, as in `hits 50%%`")
 	}
-	if b.mistakes > mistakes || late == 0 {
+	if b.errorCount > mistakes || late == 0 {
 		return node
 	}
 	sure := b.add(model.NewNode(model.Series), x)
@@ -309,7 +310,7 @@ func (b *builder) answersIn(sym *symbol) {
 	if c == nil {
 		return
 	}
-	if law := b.time(c.Law, "the time to answer", lasting); law != nil {
+	if law := b.time(c.Law, "the time to answer", nonZero); law != nil {
 		if b.sys.Answers == nil {
 			b.sys.Answers = map[string]dist.Law{}
 		}
@@ -350,7 +351,7 @@ func (b *builder) readTimeouts(ctx context.Context) {
 		if !ok {
 			var err error
 			if late.Q, late.P, err = dist.SumAt(laws, n.Call.Timeout); err != nil {
-				b.report("E091", c.Timeout.Extent(), "no share of late answers: %s", err).help("say with a simpler law how long things take")
+				b.report("E091", c.Timeout.Extent(), "no share of late answers: %s", err).help("use a simpler law for the response times and delays")
 				continue
 			}
 			known[key] = late
@@ -359,9 +360,9 @@ func (b *builder) readTimeouts(ctx context.Context) {
 	}
 }
 
-// call builds a need that is asked by messages.
+// call builds a `calls` dependency, whose messages can be lost or late.
 func (b *builder) call(sym *symbol, c *syntax.Calls) int {
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	n := model.NewNode(model.Called, b.tolerated(b.child(c.X), c.Tolerates))
 	n.Call = &model.Call{Network: model.None}
 	if c.Timeout != nil {
@@ -376,14 +377,14 @@ func (b *builder) call(sym *symbol, c *syntax.Calls) int {
 			n.Call.Network = net.index
 		}
 	}
-	if b.mistakes > mistakes {
+	if b.errorCount > mistakes {
 		return model.None
 	}
 	node := b.add(n, c)
 	if c.Timeout != nil {
 		b.timed = append(b.timed, timedCall{node, c})
 	} else if c.Over == nil {
-		b.bare = append(b.bare, node)
+		b.bareCalls = append(b.bareCalls, node)
 	}
 	e := edge{sym.node, node}
 	b.traffic.needs[e] = append(b.traffic.needs[e], rate)
@@ -397,7 +398,7 @@ func atMostOne[T syntax.Clause](b *builder, sym *symbol, keyword string) (first 
 			first = c
 			continue
 		}
-		b.report("E055", c.Extent(), "%s `%s` has a second `%s`", sym.kind, sym.name.Text, keyword).second(b.pos(first.Extent()), "the first").help("keep one of them")
+		b.report("E055", c.Extent(), "%s `%s` has a second `%s`", sym.kind, sym.name.Text, keyword).related(b.pos(first.Extent()), "the first").help("keep one of them")
 	}
 	return first
 }

@@ -41,16 +41,16 @@ func (b *builder) partsOf(ref *syntax.Ref) []int {
 		return parts
 	case r.symbol.kind == systemKind || r.symbol.kind == letKind || r.symbol.kind == serviceKind:
 		b.report("E022", ref.Span, "expected parts, got the %s `%s`, which has none of its own", r.symbol.kind, refText(ref)).
-			second(b.declared(r.symbol)).help("name components, domains or groups")
+			related(b.declared(r.symbol)).help("name components, domains or groups")
 	}
-	b.mistakes++
+	b.errorCount++
 	return nil
 }
 
 // listOf lists the parts that names stand for, each once.
 func (b *builder) listOf(refs []*syntax.Ref) []int {
 	if refs == nil {
-		b.mistakes++ // a matter of form
+		b.errorCount++ // a matter of form
 	}
 	if more := len(b.sys.Parts) - len(b.listed); more > 0 {
 		b.listed = append(b.listed, make([]bool, more)...)
@@ -83,12 +83,11 @@ func listText(refs []*syntax.Ref) string {
 	return strings.Join(names, ", ")
 }
 
-// commonCause reads a beta factor: at least two parts, equal ones, whose failures
-// come at a constant rate, of which there is a share.
+// commonCause reads a beta factor. It needs at least two identical parts with constant failure rates.
 func (b *builder) commonCause(c *syntax.CommonCause) {
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	share, parts := b.probability(c.Share, "common cause"), b.listOf(c.Among)
-	if b.mistakes > mistakes || slices.ContainsFunc(parts, b.unread) {
+	if b.errorCount > mistakes || slices.ContainsFunc(parts, b.unread) {
 		return
 	}
 	if len(parts) < 2 {
@@ -115,7 +114,7 @@ func (b *builder) commonCause(c *syntax.CommonCause) {
 	for _, m := range first.Modes {
 		if _, constant := m.Every.(dist.Exponential); !constant {
 			b.report("E083", c.Span, "a common cause is a share of a constant rate, got another law for the failures of `%s`", first.Name).
-				second(m.Pos, "this failure").help("give it a plain time, as in `fails every 90d`, or write a `shock`")
+				related(m.Pos, "this failure").help("give it a plain time, as in `fails every 90d`, or write a `shock`")
 			return
 		}
 	}
@@ -124,15 +123,15 @@ func (b *builder) commonCause(c *syntax.CommonCause) {
 
 // shock reads an event that strikes several parts.
 func (b *builder) shock(s *syntax.Shock) {
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	t := shock{
 		at: s, name: listText(s.Hits), parts: b.listOf(s.Hits), share: model.Prob{P: 1},
-		every: b.timeToFailure(s.Every, s.At), repair: b.time(s.Repair, "repair", lasting),
+		every: b.timeToFailure(s.Every, s.At), repair: b.time(s.Repair, "repair", nonZero),
 	}
 	if s.Each != nil {
 		t.share = b.probability(s.Each, "each")
 	}
-	if b.mistakes > mistakes {
+	if b.errorCount > mistakes {
 		return
 	}
 	for _, part := range t.parts {
@@ -145,7 +144,7 @@ func (b *builder) shock(s *syntax.Shock) {
 	b.shocks = append(b.shocks, t)
 }
 
-// joinFailures lets parts fail together, as all common causes and shocks say.
+// joinFailures applies all common causes and shocks to their parts.
 func (b *builder) joinFailures() {
 	common := map[int]model.Prob{} // the share of each part's failures that is
 	for _, s := range b.shocks {

@@ -77,7 +77,7 @@ func (s *space) declaration(path []syntax.Segment) (sym *symbol, rest []syntax.S
 	return found[n-1], path[n-1:]
 }
 
-// home is the domain in which everything is that a space declares, None for none.
+// home returns the domain in which everything is that a space declares, None for none.
 func (s *space) home() int {
 	for ; s.of != nil; s = s.around {
 		if s.of.parts.count > 0 {
@@ -90,7 +90,7 @@ func (s *space) home() int {
 	return model.None
 }
 
-// file is the file that a space is in.
+// file returns the file that a space is in.
 func (s *space) file() *space {
 	for s.source == nil {
 		s = s.around
@@ -105,8 +105,8 @@ type assignment struct {
 	in    *space // where the value is written
 }
 
-// stated is a statement that declares no name, in one copy of where it stands.
-type stated struct {
+// scopedStatement is a statement that declares no name, with the space that it is read in.
+type scopedStatement struct {
 	syntax.Statement
 	in *space
 }
@@ -126,7 +126,7 @@ func (b *builder) all() iter.Seq[*symbol] {
 	}
 }
 
-// declaredAs is all for the symbols that a statement of the type T declares.
+// declaredAs returns all for the symbols that a statement of the type T declares.
 func declaredAs[T syntax.Statement](b *builder) iter.Seq2[*symbol, T] {
 	return func(yield func(*symbol, T) bool) {
 		for sym := range b.all() {
@@ -155,8 +155,8 @@ func (s *scope) within(in *space) func() {
 	return func() { s.here = was }
 }
 
-// expand declares the names of a space, gives its params the values that are given
-// to them, and goes into its domains and the files that it uses.
+// expand declares the names of a space, applies the assignments to its params, and recurses into its domains and used
+// files.
 func (b *builder) expand(s *space, statements []syntax.Statement, given []assignment) {
 	defer b.within(s)()
 	if s.index == 0 {
@@ -201,12 +201,12 @@ func (b *builder) expand(s *space, statements []syntax.Statement, given []assign
 			settings = append(settings, assignment{statement.Setting.Param.Path, statement.Setting.Value, s})
 		case *syntax.UpAt:
 			if s.upAt != nil {
-				b.report("E020", statement.Span, "a second `up at` for the file").second(b.pos(s.upAt.Span), "the first").help("keep one of them")
+				b.report("E020", statement.Span, "a second `up at` for the file").related(b.pos(s.upAt.Span), "the first").help("keep one of them")
 			}
 			s.upAt = statement
 		case *syntax.Deploys:
 			if s.deploys != nil {
-				b.report("E020", statement.Span, "a second `deploys` for the file").second(b.pos(s.deploys.Span), "the first").help("keep one of them")
+				b.report("E020", statement.Span, "a second `deploys` for the file").related(b.pos(s.deploys.Span), "the first").help("keep one of them")
 			}
 			s.deploys = statement
 		case *syntax.Model, *syntax.Mission, *syntax.Scenario:
@@ -214,7 +214,7 @@ func (b *builder) expand(s *space, statements []syntax.Statement, given []assign
 				continue
 			}
 		}
-		b.statements = append(b.statements, stated{statement, s})
+		b.statements = append(b.statements, scopedStatement{statement, s})
 	}
 	below := map[string][]assignment{}
 	for _, a := range append(settings, given...) {
@@ -232,7 +232,7 @@ func (b *builder) expand(s *space, statements []syntax.Statement, given []assign
 	}
 }
 
-// holdsCopies is the name of what a domain holds copies of, "" for other domains.
+// holdsCopies returns the name of what a domain holds copies of, "" for other domains.
 func (s *symbol) holdsCopies() string {
 	if c, ok := s.decl.(*syntax.Component); ok {
 		return c.Copies
@@ -251,7 +251,7 @@ func (b *builder) name(s *space, kind kind, name *syntax.Name, decl syntax.State
 		first := s.list[i]
 		first.twice = first.twice || first.kind != kind
 		b.report("E020", name.Span, "%s `%s` is declared twice", sym.kind, name.Text).
-			second(b.pos(first.name.Span), fmt.Sprintf("first declared here, as a %s", first.kind)).
+			related(b.pos(first.name.Span), fmt.Sprintf("first declared here, as a %s", first.kind)).
 			help("one name means one thing everywhere; choose another")
 		return
 	}
@@ -261,7 +261,7 @@ func (b *builder) name(s *space, kind kind, name *syntax.Name, decl syntax.State
 	}
 	if outer := s.around.lookup(name.Text); outer != nil {
 		b.report("W137", name.Span, "%s `%s` hides the %s of that name, which is declared outside", sym.kind, name.Text, outer.kind).
-			second(b.declared(outer)).help("choose another name")
+			related(b.declared(outer)).help("choose another name")
 	}
 }
 
@@ -278,7 +278,7 @@ func (b *builder) open(sym *symbol, given []assignment) {
 			sym.known = false
 			return
 		}
-		statements, size = b.plain(source.file), d.Size
+		statements, size = b.desugar(source.file), d.Size
 		if other := b.shared[source.name]; unchanged(sym) {
 			if other != nil {
 				if sym.inner = other.inner; len(given) > 0 {
@@ -307,13 +307,13 @@ func (b *builder) open(sym *symbol, given []assignment) {
 			b.report("E048", sym.name.Span, "more than %d statements in all copies of domains and files", maxCopied).help("model a sample, or use `component %s[n]`", sym.name.Text)
 		}
 		b.full, count = true, 0
-		b.mistakes++
+		b.errorCount++
 	}
 	if count == 0 {
 		sym.known = false
 		return
 	}
-	common, own := b.divide(sym, count, given)
+	common, own := b.splitAssignments(sym, count, given)
 	for i := range count {
 		inner := &space{around: sym.space, of: sym, index: i, source: source, prefix: sym.full + "."}
 		if size != nil {
@@ -328,9 +328,9 @@ func (b *builder) open(sym *symbol, given []assignment) {
 	}
 }
 
-// divide takes the first name off the paths of assignments that lead into a
-// domain, and tells those for all its copies from those of one.
-func (b *builder) divide(sym *symbol, count int, given []assignment) (common []assignment, own map[int][]assignment) {
+// splitAssignments strips the name of a domain from the assignments that lead into it, and splits them into those for all copies
+// and those for a single one.
+func (b *builder) splitAssignments(sym *symbol, count int, given []assignment) (common []assignment, own map[int][]assignment) {
 	own = map[int][]assignment{}
 	for _, a := range given {
 		first := a.path[0]
@@ -356,7 +356,7 @@ func (b *builder) divide(sym *symbol, count int, given []assignment) (common []a
 	return common, own
 }
 
-// unchanged says whether a file is used as it is, and in no domain. All that do so
+// unchanged reports whether a file is used as it is, and in no domain. All that do so
 // share it.
 func unchanged(sym *symbol) bool {
 	settings := sym.decl.(*syntax.Use).Settings

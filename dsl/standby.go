@@ -12,7 +12,7 @@ import (
 // standby builds a group with one active member or k: how the others wait and take
 // over. Its members are parts, or stacks of them.
 func (b *builder) standby(sym *symbol, s *syntax.Standby) model.Node {
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	n := model.NewNode(model.Standby, slices.Clone(b.counted(s.Members))...)
 	for m, child := range n.Children {
 		if child == model.None || b.sys.Nodes[child].Kind != model.Leaf {
@@ -28,13 +28,13 @@ func (b *builder) standby(sym *symbol, s *syntax.Standby) model.Node {
 			break
 		}
 	}
-	if s.Members.K != nil && b.mistakes == mistakes {
-		n.K = b.k(s.Members, len(n.Children), 1)
+	if s.Members.K != nil && b.errorCount == mistakes {
+		n.K = b.requiredMembers(s.Members, len(n.Children), 1)
 	}
-	if b.mistakes == mistakes && len(n.Children) <= max(n.K, 1) {
+	if b.errorCount == mistakes && len(n.Children) <= max(n.K, 1) {
 		b.report("W117", s.Members.Span, "a standby of %d that are all active has nobody to take over", len(n.Children))
 	}
-	mistakes = b.mistakes
+	mistakes = b.errorCount
 	w := &model.Waiting{Fenced: s.Fenced != nil, Returns: s.Returns != nil, Rate: 1, Detect: dist.Fixed{}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}
 	n.Waiting = w
 	switch {
@@ -52,25 +52,25 @@ func (b *builder) standby(sym *symbol, s *syntax.Standby) model.Node {
 		}
 	}
 	if s.Switch != nil {
-		w.Switch = b.time(s.Switch, "switch", maybe0)
+		w.Switch = b.time(s.Switch, "switch", zeroAllowed)
 	}
 	if s.Succeeds != nil {
 		w.Succeeds = b.probability(s.Succeeds, "succeeds")
 	}
-	w.Else = b.time(s.Else, "else", maybe0)
-	b.missed(s, &n)
+	w.Else = b.time(s.Else, "else", zeroAllowed)
+	b.readFailedTakeover(s, &n)
 	for _, x := range s.Needs {
 		w.Needs = append(w.Needs, b.child(x))
 	}
-	if b.mistakes == mistakes && s.Succeeds != nil && w.Succeeds.Q > 0 && w.Else == nil {
+	if b.errorCount == mistakes && s.Succeeds != nil && w.Succeeds.Q > 0 && w.Else == nil {
 		b.report("E057", s.Succeeds.Extent(), "`succeeds` below 100%% needs `else`, the time until a person has done it").
 			help("as in `succeeds 98%% else 30m`")
 	}
 	return n
 }
 
-// checkStandbys checks those with members that start or not, with stacks among them, or whose switches
-// need something, once all nodes are built: what decides about a takeover has dynamics, and is not decided by it.
+// checkStandbys checks, once all nodes are built, the standbys with start failures, composite members or switches that
+// have needs. Whatever decides a takeover must have failure and repair times, and must not depend on that takeover.
 func (b *builder) checkStandbys() {
 	for sym, s := range declaredAs[*syntax.Standby](b) {
 		if b.sys.Nodes[sym.node].Kind == model.Missing {
@@ -93,8 +93,7 @@ func (b *builder) checkStandbys() {
 	}
 }
 
-// checkStarting checks the members of a standby of which only the probability is known that they start
-// when they are to take over.
+// checkStarting checks the members of a standby that have only a probability of starting on demand.
 func (b *builder) checkStarting(sym *symbol, s *syntax.Standby) {
 	n := &b.sys.Nodes[sym.node]
 	for _, leaf := range n.Children {
@@ -124,14 +123,13 @@ func (b *builder) checkStarting(sym *symbol, s *syntax.Standby) {
 	}
 }
 
-// checkRoles checks the members of a group with an active member or a leader: a
-// part is a member of one at most, once, and its failures, those of the domains
-// around it and those of the network between them have dynamics.
+// checkRoles checks the members of a standby or of a quorum with a leader. A part may be in one such group, once. It,
+// its domains and the network must have failure and repair times.
 func (b *builder) checkRoles(sym *symbol, members *syntax.Members, over *model.Over) {
 	for _, part := range sym.members {
 		if first := b.roles[part]; first != nil && (first == sym || first.kind != standbyKind || sym.kind != standbyKind) {
 			b.report("E065", members.Span, "`%s` is a member of %s `%s` already", b.sys.Parts[part].Name, first.kind, first.name.Text).
-				second(b.declared(first)).help("a part is elected in one group, and stands by in no other")
+				related(b.declared(first)).help("a part is elected in one group, and stands by in no other")
 			break
 		}
 		b.roles[part] = sym
@@ -165,20 +163,20 @@ func (b *builder) hasDynamics(part int, members *syntax.Members) bool {
 	return true
 }
 
-// missed reads how often a takeover fails, and until when: until a person has done it, or the member that failed is
-// back.
-func (b *builder) missed(s *syntax.Standby, n *model.Node) {
+// readFailedTakeover reads the probability that a takeover fails and what ends the outage then: a manual takeover, or the repair of
+// the failed member.
+func (b *builder) readFailedTakeover(s *syntax.Standby, n *model.Node) {
 	w := n.Waiting
-	for _, t := range s.Trouble {
+	for _, t := range s.Clauses {
 		if t.Share == nil {
 			continue
 		}
 		if w.Succeeds.Q > 0 {
-			b.report("E055", t.Span, "a second time how often a takeover fails").help("keep one of them")
+			b.report("E055", t.Span, "the probability that a takeover fails is given twice").help("keep one of them")
 			return
 		}
 		w.Succeeds = b.probability(t.Share, "fails").Not()
-		if w.Else = b.time(t.Repair, "repair", maybe0); t.Repair != nil || w.Succeeds.Q == 0 {
+		if w.Else = b.time(t.Repair, "repair", zeroAllowed); t.Repair != nil || w.Succeeds.Q == 0 {
 			continue
 		}
 		if w.Else = b.recovery(n); w.Else == nil && (n.K > 1 || w.By != "") {
@@ -187,8 +185,7 @@ func (b *builder) missed(s *syntax.Standby, n *model.Node) {
 	}
 }
 
-// recovery is how long any of two members is down that has failed, nil if they are not alike in it: then what is left of
-// that time does not follow from the law either.
+// recovery returns the downtime distribution that both members of a standby share, nil if they differ.
 func (b *builder) recovery(n *model.Node) dist.Law {
 	var law dist.Law
 	for _, child := range n.Children {
@@ -206,8 +203,7 @@ func (b *builder) recovery(n *model.Node) dist.Law {
 	return law
 }
 
-// reportStandbys adds to the targets the standbys of which something is required, and those of
-// stacks, in the order of the file.
+// reportStandbys makes targets of the standbys that have requirements or composite members, in file order.
 func (b *builder) reportStandbys() {
 	required := map[*syntax.Name]bool{} // names of declarations
 	for _, s := range b.statements {
@@ -220,7 +216,7 @@ func (b *builder) reportStandbys() {
 	before := len(b.sys.Targets)
 	for sym := range b.all() {
 		if s, ok := sym.decl.(*syntax.Standby); ok && (required[s.Name] || b.sys.Stacked(sym.node)) {
-			b.addTarget(sym, sym.answers(), "", nil)
+			b.addTarget(sym, sym.servingNode(), "", nil)
 		}
 	}
 	if len(b.sys.Targets) == before {

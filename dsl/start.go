@@ -13,42 +13,42 @@ func (b *builder) failsToStart(s subject, f *syntax.Fails) model.Mode {
 	if s.kind != componentKind {
 		b.report("E043", f.Span, "only a component fails to start, got the %s `%s`", s.kind, s.name).help("a standby says how often a takeover fails: `fails 2%%`")
 	} else if f.Every != nil || f.At != nil || f.Detect != nil || f.Resync != nil || f.Loses != nil || f.Running != nil || f.Mode != "" {
-		b.report("E043", f.Span, "`fails to start` takes a share and a `repair`, got more").help("what happens later is a failure of its own: `fails every 1000h while running`")
+		b.report("E043", f.Span, "`fails to start` takes only a probability and a `repair`").help("what happens later is a failure of its own: `fails every 1000h while running`")
 	}
-	m := model.NewStart(b.probability(f.Start, "fails to start").Not(), b.time(f.Repair, "repair", lasting))
+	m := model.NewStart(b.probability(f.Start, "fails to start").Not(), b.time(f.Repair, "repair", nonZero))
 	m.Shift, m.Pos = b.shift(f), b.pos(f.Span)
 	return m
 }
 
-// starts says whether a node is a part that has to.
-func (b *builder) starts(node int) bool {
+// canFailToStart reports whether a node is a part that can fail to start.
+func (b *builder) canFailToStart(node int) bool {
 	return node != model.None && b.sys.Nodes[node].Kind == model.Leaf && b.sys.Parts[b.sys.Nodes[node].Part].Start() != model.None
 }
 
-// startWhenNeeded gives its meaning to `fails to start`, once all nodes are built. What is the alternative to something else starts each time that
-// it is needed, as in a standby; what is not starts once.
+// startWhenNeeded applies `fails to start` once all nodes are built. An alternative to something else starts on each
+// demand, as in a standby; any other part starts once.
 func (b *builder) startWhenNeeded() {
 	waits := map[int]bool{} // by part
 	for node := range b.sys.Nodes {
 		n := &b.sys.Nodes[node]
-		if !slices.ContainsFunc(n.Children, b.starts) {
+		if !slices.ContainsFunc(n.Children, b.canFailToStart) {
 			continue
 		}
 		if n.Kind == model.AtLeast && n.K == 1 || n.Kind == model.Else && n.Covers.Q == 0 {
-			n = b.takeTurns(node)
+			n = b.asStandby(node)
 		}
 		if n.Kind != model.Standby {
 			continue
 		}
-		all := !slices.ContainsFunc(n.Children, func(child int) bool { return !b.starts(child) })
+		all := !slices.ContainsFunc(n.Children, func(child int) bool { return !b.canFailToStart(child) })
 		switch {
 		case n.Waiting.By != "":
 			b.reportAt("E066", n.Pos, "members of `%s` fail to start, and a detector may be mistaken", n.Name).help("say `detect` with a time")
-		case !all && b.starts(n.Children[0]):
+		case !all && b.canFailToStart(n.Children[0]):
 			b.reportAt("E066", n.Pos, "the first member of `%s` has to start, and another one does not", n.Name).help("name first what runs anyway")
 		}
 		for _, child := range n.Children {
-			if part := b.sys.Nodes[child].Part; b.starts(child) {
+			if part := b.sys.Nodes[child].Part; b.canFailToStart(child) {
 				if waits[part] = true; all {
 					repairStart(&b.sys.Parts[part])
 				}
@@ -65,10 +65,11 @@ func (b *builder) startWhenNeeded() {
 // startOf begins the name of a standby that is made of alternatives.
 const startOf = "start of "
 
-// takeTurns makes a standby of alternatives, if some run anyway and fail in time. It gives that, or else the node.
-func (b *builder) takeTurns(node int) *model.Node {
+// asStandby turns alternatives into a standby if some of them run all the time and can fail. It returns the standby, or
+// else the unchanged node.
+func (b *builder) asStandby(node int) *model.Node {
 	n := &b.sys.Nodes[node]
-	running := slices.DeleteFunc(slices.Clone(n.Children), b.starts)
+	running := slices.DeleteFunc(slices.Clone(n.Children), b.canFailToStart)
 	if len(running) == 0 {
 		return n
 	}
@@ -81,15 +82,16 @@ func (b *builder) takeTurns(node int) *model.Node {
 			return n
 		}
 	}
-	standby := model.NewNode(model.Standby, append(running, slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool { return !b.starts(child) })...)...)
+	standby := model.NewNode(model.Standby, append(running, slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool { return !b.canFailToStart(child) })...)...)
 	standby.Waiting, standby.Pos = &model.Waiting{Rate: 1, Detect: dist.Fixed{}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}, n.Pos
 	standby.Name = startOf + b.sys.NameOf(standby.Children[len(running)])
 	n.Kind, n.K, n.Covers, n.Children = model.Series, 0, model.Prob{}, []int{len(b.sys.Nodes)}
-	added := b.addLike(standby, node)
+	added := b.addBeside(standby, node)
 	return &b.sys.Nodes[added]
 }
 
-// repairStart lets a part that has not started be repaired as after its other failures, where nobody would try it again otherwise.
+// repairStart gives a failure to start the repair time of the other failures of the part, as nothing else would restart
+// it.
 func repairStart(p *model.Part) {
 	start, like := p.Start(), slices.IndexFunc(p.Modes, func(m model.Mode) bool { return m.NeedsRepairer() })
 	if p.Modes[start].Repair == nil && like >= 0 {
@@ -99,7 +101,7 @@ func repairStart(p *model.Part) {
 	}
 }
 
-// startOnce lets a part start at the time 0 or never.
+// startOnce makes a part start at time 0 or never.
 func (b *builder) startOnce(part int) {
 	p := &b.sys.Parts[part]
 	at := p.Start()

@@ -17,7 +17,7 @@ func (b *builder) buildNodes() {
 			continue
 		}
 		var n model.Node
-		mistakes := b.mistakes
+		mistakes := b.errorCount
 		switch s := sym.decl.(type) {
 		case *syntax.Pool:
 			n = b.pool(sym, s.Members, s.Retry)
@@ -30,7 +30,7 @@ func (b *builder) buildNodes() {
 		case *syntax.BFT:
 			n = b.group(sym, model.BFT, s.Members)
 			b.refuseK(s.Members, "a bft group of n masks floor((n-1)/3) wrong members")
-			if size := len(n.Children); b.mistakes == mistakes && size < 4 {
+			if size := len(n.Children); b.errorCount == mistakes && size < 4 {
 				b.report("W114", s.Members.Span, "byzantine agreement among %d masks no wrong member", size).help("it takes 4 to mask one")
 			}
 		case *syntax.Standby:
@@ -62,25 +62,25 @@ func (b *builder) buildNodes() {
 				}
 			}
 		}
-		if n.Name, n.Pos = sym.full, b.pos(sym.name.Span); b.mistakes == mistakes {
+		if n.Name, n.Pos = sym.full, b.pos(sym.name.Span); b.errorCount == mistakes {
 			b.sys.Nodes[sym.node] = n
 		}
 		if sym.whole != model.None {
-			b.failTogether(sym)
+			b.addGroupFailures(sym)
 		}
 	}
-	b.checkCarried()
-	b.fallWithDomains()
-	if b.mistakes == 0 {
+	b.checkCapacityShares()
+	b.addDomainNeeds()
+	if b.errorCount == 0 {
 		b.startWhenNeeded()
 		b.checkStandbys()
 	}
 	b.reportStandbys()
 	for i := range b.sys.Targets {
 		t := &b.sys.Targets[i]
-		b.weekly(t)
+		b.copyWeek(t)
 		if t.UpAt = b.upAtOf(t.Node); t.UpAt == 0 && t.Kind == string(systemKind) {
-			t.UpAt = b.usualUpAt(t.Node)
+			t.UpAt = b.defaultUpAt(t.Node)
 			b.sys.Nodes[t.Node].UpAt = t.UpAt
 		}
 	}
@@ -89,7 +89,7 @@ func (b *builder) buildNodes() {
 		n.Hit = cache.hit
 		if behind := n.Children[1]; cache.before != model.None && behind != model.None && behind != cache.before {
 			b.report("E084", need.Via.Span, "cache `%s` stands before `%s`, got a need of `%s`",
-				need.Via.Text, refText(cache.decl.(*syntax.Cache).Before), describe(need.X)).second(b.declared(cache))
+				need.Via.Text, refText(cache.decl.(*syntax.Cache).Before), describe(need.X)).related(b.declared(cache))
 		}
 	}
 }
@@ -100,8 +100,7 @@ type cachedNeed struct {
 	cache *symbol
 }
 
-// named is an expression that has a name. One that is only another name for something
-// is a series of one.
+// named builds the node of a named expression. A mere alias becomes a series of one.
 func (b *builder) named(x syntax.Expr) model.Node {
 	x = unparen(x)
 	if ref, named := x.(*syntax.Ref); named {
@@ -110,9 +109,8 @@ func (b *builder) named(x syntax.Expr) model.Node {
 	return b.expression(x)
 }
 
-// usualUpAt is the `up at` that the file of a node says for all that have none, 0 for
-// none.
-func (b *builder) usualUpAt(node int) float64 {
+// defaultUpAt returns the default `up at` of the file that declares a node, 0 for none.
+func (b *builder) defaultUpAt(node int) float64 {
 	file := b.spaces[node].file()
 	if file.upAt == nil {
 		return 0
@@ -121,9 +119,8 @@ func (b *builder) usualUpAt(node int) float64 {
 	return b.upAt(file.upAt.Share)
 }
 
-// fallWithDomains takes the services down with the domains that they are declared
-// in: a service that would outlive its domain needs it.
-func (b *builder) fallWithDomains() {
+// addDomainNeeds adds the enclosing domain to the needs of each service that would otherwise outlive it.
+func (b *builder) addDomainNeeds() {
 	falls := map[int]bool{} // services that do
 	for _, sym := range b.symbols {
 		home := sym.space.home()
@@ -152,8 +149,7 @@ func (b *builder) fallWithDomains() {
 	}
 }
 
-// upAtOf is the `up at` of what is reported: a system that is only another name
-// has that of what it names, unless it says its own.
+// upAtOf returns the `up at` of a target. An alias without its own inherits that of what it names.
 func (b *builder) upAtOf(node int) float64 {
 	for node := range b.namesFor(node) {
 		if share := b.sys.Nodes[node].UpAt; share > 0 {
@@ -170,7 +166,7 @@ func (b *builder) add(n model.Node, at syntax.Node) int {
 	return len(b.sys.Nodes) - 1
 }
 
-// leaf is the node of a part, the same wherever the part is named.
+// leaf returns the node of a part, the same wherever the part is named.
 func (b *builder) leaf(part int, at syntax.Node) int {
 	for len(b.leaves) < len(b.sys.Parts) {
 		b.leaves = append(b.leaves, model.None)
@@ -217,7 +213,7 @@ func unparen(x syntax.Expr) syntax.Expr {
 	}
 }
 
-// one is the node of a reference where one thing is wanted, None after a mistake.
+// one returns the node of a reference where one thing is wanted, None after a mistake.
 func (b *builder) one(ref *syntax.Ref) int {
 	r := b.resolve(ref)
 	switch {
@@ -225,7 +221,7 @@ func (b *builder) one(ref *syntax.Ref) int {
 		return model.None
 	case r.many:
 		name := refText(ref)
-		b.report("E023", ref.Span, "expected one thing, got `%s`, an array of %d", name, r.count()).second(b.declared(r.symbol)).
+		b.report("E023", ref.Span, "expected one thing, got `%s`, an array of %d", name, r.count()).related(b.declared(r.symbol)).
 			help("write `all of %s`, `any of %s` or `%d of %s`", name, name, r.count()/2+1, name)
 		return model.None
 	case r.nodes != nil:
@@ -268,12 +264,12 @@ func (b *builder) refuseCache(r *referent, ref *syntax.Ref) {
 	} else {
 		servers = "any of " + servers
 	}
-	b.report("E084", ref.Span, "cache `%s` answers only some of the requests, so it cannot stand by itself", name).second(b.declared(r.symbol)).
+	b.report("E084", ref.Span, "cache `%s` answers only some of the requests, so it cannot stand by itself", name).related(b.declared(r.symbol)).
 		help("write `needs %s via %s` where a lost cache is bypassed, `needs %s via %s, %s` where it is not; "+
 			"for a cache before it put that need into a service", behind, name, behind, name, servers)
 }
 
-// child is the node of a structure where one thing is wanted: that of what it
+// child returns the node of a structure where one thing is wanted: that of what it
 // names, or a new one.
 func (b *builder) child(x syntax.Expr) int {
 	x = unparen(x)
@@ -284,7 +280,7 @@ func (b *builder) child(x syntax.Expr) int {
 		if parts := b.array(m, ""); len(parts) == 1 {
 			return b.leaf(parts[0], m)
 		}
-		b.mistakes++
+		b.errorCount++
 		return model.None
 	}
 	return b.add(b.expression(x), x)
@@ -328,7 +324,7 @@ func (b *builder) nodesOf(r *referent, ref *syntax.Ref) []int {
 
 // expression builds the node of a structure that is no plain name.
 func (b *builder) expression(x syntax.Expr) model.Node {
-	mistakes := b.mistakes
+	mistakes := b.errorCount
 	switch x := x.(type) {
 	case *syntax.Series:
 		return model.NewNode(model.Series, b.items(x.Items)...)
@@ -340,16 +336,16 @@ func (b *builder) expression(x syntax.Expr) model.Node {
 		n := model.NewNode(model.AtLeast, slices.Clone(b.counted(x))...)
 		switch {
 		case x.Word == "all":
-			if n.Kind = model.Series; x.Form == syntax.Every && b.mistakes == mistakes && len(n.Children) > 1 {
+			if n.Kind = model.Series; x.Form == syntax.Every && b.errorCount == mistakes && len(n.Children) > 1 {
 				b.report("N307", x.Span, "all %d of `%s` must answer", len(n.Children), refText(x.Part)).
 					help("where fewer do, say how many: `%d of %s x %d`", len(n.Children)-1, refText(x.Part), len(n.Children))
 			}
 		case x.Word == "any":
 			n.K = 1
-		case b.mistakes > mistakes:
+		case b.errorCount > mistakes:
 			b.whole(x.K, "k", 1, maxParts)
 		default:
-			n.K = b.k(x, len(n.Children), 1)
+			n.K = b.requiredMembers(x, len(n.Children), 1)
 		}
 		return n
 	case *syntax.Else:
@@ -358,7 +354,7 @@ func (b *builder) expression(x syntax.Expr) model.Node {
 		if x.Covers != nil {
 			n.Covers = b.probability(x.Covers, "covers")
 		}
-		if b.mistakes == mistakes && n.Covers.P == 0 {
+		if b.errorCount == mistakes && n.Covers.P == 0 {
 			b.report("W110", x.Covers.Extent(), "the fallback covers 0%% of the requests, so it is never used")
 		}
 		return n
@@ -370,11 +366,11 @@ func (b *builder) expression(x syntax.Expr) model.Node {
 		for _, branch := range x.Branches {
 			n.Children = append(n.Children, b.child(branch.X))
 			n.Shares = append(n.Shares, b.probability(branch.Share, "a share"))
-			if b.mistakes == mistakes {
+			if b.errorCount == mistakes {
 				sum.value.Add(sum.value, b.eval(branch.Share).value)
 			}
 		}
-		if b.mistakes == mistakes && sum.value.Cmp(big.NewRat(1, 1)) != 0 {
+		if b.errorCount == mistakes && sum.value.Cmp(big.NewRat(1, 1)) != 0 {
 			b.report("E052", x.Span, "the shares of mix must add up to 100%%, got %s", sum).
 				help("write the last share as what is left, as in `mix(p a, 1 - p b)`")
 		}
@@ -390,7 +386,7 @@ func (b *builder) expression(x syntax.Expr) model.Node {
 	panic(fmt.Sprintf("dsl: structure %T", x))
 }
 
-// fallback is the node of what stands in. A cache that is declared nowhere always answers its share.
+// fallback returns the node of the right side of an `else`. An undeclared `cache` is a perfect one.
 func (b *builder) fallback(x *syntax.Else) int {
 	ref, named := x.Y.(*syntax.Ref)
 	if !named || x.Covers == nil || refText(ref) != "cache" || b.here.lookup("cache") != nil || b.broken["cache"] {

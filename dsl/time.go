@@ -8,7 +8,7 @@ import (
 	"nines/model"
 )
 
-// tolerated is a need of which only what lasts longer than some time hurts.
+// tolerated wraps a need so that only outages longer than the given time count.
 func (b *builder) tolerated(node int, time syntax.Quantity) int {
 	if time == nil {
 		return node
@@ -36,7 +36,7 @@ func (b *builder) refuseLength(need *syntax.Need) bool {
 	return true
 }
 
-// checkTolerated refuses what goes by time where that has no meaning, and notes where nothing is tolerated.
+// checkTolerated reports `tolerates` where outages have no duration, and notes where it has no effect.
 func (b *builder) checkTolerated() {
 	switch node := b.sys.Misplaced(); {
 	case node == model.None:
@@ -63,7 +63,7 @@ func (b *builder) checkTolerated() {
 	}
 }
 
-// hoursOf are those that are written, nil if they are the whole week.
+// hoursOf converts hours of the week; it returns nil for the whole week.
 func hoursOf(h *syntax.Hours) *model.Hours {
 	if h == nil || h.Week.Share() == 1 {
 		return nil
@@ -82,15 +82,16 @@ func (b *builder) shift(f *syntax.Fails) *model.Shift {
 	return &model.Shift{Hours: hoursOf(f.Shift.Hours), OnCall: f.Shift.Word == "oncall"}
 }
 
-// weekly gives a target the hours and the traffic of the service that it is, or is only another name for.
-func (b *builder) weekly(t *model.Target) {
+// copyWeek copies to a target the hours and the weekly traffic of its service.
+func (b *builder) copyWeek(t *model.Target) {
 	for node := range b.namesFor(t.Node) {
 		t.Hours, t.Traffic = b.hours[node], b.traffic.weekly[node]
 	}
 }
 
-// first is when the first round of planned work comes that has a date, or a weekday in a model that knows the week; 0 if it has neither.
-func (b *builder) first(s *syntax.Maintenance, every float64) float64 {
+// firstRound returns the time of the first round of a maintenance that has a date, or a weekday in a model with a weekly
+// calendar; otherwise 0.
+func (b *builder) firstRound(s *syntax.Maintenance, every float64) float64 {
 	since, period := 0.0, model.Week
 	name, named := s.Every.(*syntax.Name)
 	named = named && syntax.Weekday(name.Text) >= 0 && b.here.lookup(name.Text) == nil
@@ -116,8 +117,8 @@ func (b *builder) first(s *syntax.Maintenance, every float64) float64 {
 	return since
 }
 
-// counting gives the targets that are like some, but that only their outages over some time count.
-func (b *builder) counting(targets []int, m *syntax.Measure, measure model.Measure) []int {
+// thresholdTargets returns variants of targets that count only outages longer than the threshold of a requirement.
+func (b *builder) thresholdTargets(targets []int, m *syntax.Measure, measure model.Measure) []int {
 	over := b.positive(m.Over, "`counting outages over`", duration)
 	if over == 0 {
 		return targets

@@ -139,7 +139,7 @@ func TestFirstTries(t *testing.T) {
 	}
 }
 
-// written is what a text means, in the words of the language.
+// written returns what a text means, in the words of the language.
 func written(t *testing.T, source string) string {
 	t.Helper()
 	sys, diagnostics := Load("typed.nines", []byte(source), Options{})

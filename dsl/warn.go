@@ -10,20 +10,17 @@ import (
 	"nines/model/dist"
 )
 
-// maxLooked bounds the work of looking into groups; what lies beyond goes
-// without these warnings.
-const maxLooked = 4_000_000
+// maxGroupWork limits the work spent on warnings about groups; larger models go without them.
+const maxGroupWork = 4_000_000
 
-// maxCompared does the same for alternatives, of which all that they need is
-// gone through.
-const maxCompared = 200_000
+// maxCompareWork limits the work spent on comparing alternatives.
+const maxCompareWork = 200_000
 
-// maxTries is how many tries of a call may come of one request before several
-// services that retry are warned of: as many as three retries at one of them
-// make.
+// maxTries is the number of tries per request above which nested retries get a warning. It equals three retries at one
+// level.
 const maxTries = 4
 
-// warn looks over a system without mistakes for what was probably not meant.
+// warn adds warnings about likely modelling mistakes to a system without errors.
 func (b *builder) warn() {
 	b.byName = make(map[string]*symbol, len(b.symbols))
 	for _, sym := range b.symbols {
@@ -94,15 +91,15 @@ func (b *builder) warn() {
 		if half[i] {
 			continue
 		}
-		if looked += len(b.sys.Nodes[i].Children); looked < maxLooked {
+		if looked += len(b.sys.Nodes[i].Children); looked < maxGroupWork {
 			b.warnGroup(&b.sys.Nodes[i], replaced[i], b.homeOf(i))
 		}
 	}
 	b.warnFallbacks()
-	b.warnSame()
+	b.warnSameAlternatives()
 	b.warnFixed()
 	b.warnOverload()
-	b.warnPatient()
+	b.warnNoTimeout()
 	chains := b.sys.Chains()
 	for i, c := range chains {
 		if n := &b.sys.Nodes[c.Call]; c.Retrying > 1 && c.Most > maxTries && n.Call.Retry > 0 {
@@ -112,8 +109,8 @@ func (b *builder) warn() {
 	}
 }
 
-// warnPatient warns of times to answer that no time-out is held against.
-func (b *builder) warnPatient() {
+// warnNoTimeout warns of response times that no timeout applies to.
+func (b *builder) warnNoTimeout() {
 	timed := map[int]bool{} // nodes
 	for _, c := range b.timed {
 		asked := b.sys.Nodes[c.node].Children[0]
@@ -140,7 +137,7 @@ func (b *builder) warnPatient() {
 	}
 }
 
-// needed is how many members of a group must answer; grouped is false for what is
+// needed returns how many members of a group must answer; grouped is false for what is
 // no group.
 func needed(n *model.Node) (k int, grouped bool) {
 	switch n.Kind {
@@ -154,7 +151,7 @@ func needed(n *model.Node) (k int, grouped bool) {
 	return 0, false
 }
 
-// homeOf is the domain that a node is declared in, None for none.
+// homeOf returns the domain that a node is declared in, None for none.
 func (b *builder) homeOf(node int) int {
 	if node < len(b.spaces) {
 		return b.spaces[node].home()
@@ -162,7 +159,7 @@ func (b *builder) homeOf(node int) int {
 	return model.None // a pool of one
 }
 
-// neverFails says whether a node is a part that is always up, its domains
+// neverFails reports whether a node is a part that is always up, its domains
 // included.
 func (b *builder) neverFails(node int) bool {
 	n := &b.sys.Nodes[node]
@@ -174,7 +171,7 @@ func (b *builder) neverFails(node int) bool {
 	return n.Kind == model.Leaf
 }
 
-// warnGroup warns of a group or fallback that is not what it seems.
+// warnGroup warns of a group or fallback that gives less redundancy than it appears to.
 func (b *builder) warnGroup(n *model.Node, replaced bool, home int) {
 	k, grouped := needed(n)
 	size, sym := len(n.Children), b.byName[n.Name]
@@ -201,10 +198,9 @@ func (b *builder) warnGroup(n *model.Node, replaced bool, home int) {
 	}
 }
 
-// warnShared looks at a group that is to survive the loss of all but k members:
-// one of them may never fail, and one domain may take too many down. All may be in one
-// where the group can be replaced as a whole, in the domain that it is declared in, and where
-// what it copies is declared to be.
+// warnShared warns if a member of a k-out-of-n group never fails, or if one domain takes down more than n-k members. A
+// common domain is accepted if the whole group has a replacement, is declared in that domain, or copies a component
+// declared there.
 func (b *builder) warnShared(n *model.Node, k int, replaced bool, home int) {
 	for _, child := range n.Children {
 		if b.neverFails(child) && n.Over == nil {
@@ -250,7 +246,7 @@ func (b *builder) warnShared(n *model.Node, k int, replaced bool, home int) {
 	}
 }
 
-// warnFixed warns of parts that fail and are repaired by the clock.
+// warnFixed warns of parts whose failure and repair times are both deterministic.
 func (b *builder) warnFixed() {
 	seen := map[string]bool{}
 	for i := range b.sys.Parts {
@@ -276,10 +272,9 @@ func (b *builder) warnFixed() {
 	}
 }
 
-// warnFallbacks warns of a fallback that goes down with what it backs up. For
-// that it lists the single points of failure of each node as far as its form
-// shows them: those of a series, those that too many members of a group have in
-// common, those that both sides of a fallback have in common.
+// warnFallbacks warns of a fallback that shares a single point of failure with what it backs up. It finds these from
+// the structure alone: all those of a series, those shared by too many members of a group, and those shared by both
+// sides of a fallback.
 func (b *builder) warnFallbacks() {
 	if !slices.ContainsFunc(b.sys.Nodes, func(n model.Node) bool { return n.Kind == model.Else }) {
 		return
@@ -287,7 +282,7 @@ func (b *builder) warnFallbacks() {
 	points := make([][]int, len(b.sys.Nodes)) // sorted
 	known, work := make([]bool, len(b.sys.Nodes)), 0
 	for _, node := range slices.Concat(model.NewStructure(b.sys).Components...) {
-		if work >= maxLooked {
+		if work >= maxGroupWork {
 			return
 		}
 		n := &b.sys.Nodes[node]
@@ -346,8 +341,8 @@ func (b *builder) warnFallbacks() {
 	}
 }
 
-// factors are what nodes take to be up, all at once: leaves and other nodes by
-// their index, and structures that say the same by one number.
+// factors decomposes nodes into the conditions that must all hold for them to be up. Leaves are numbered by their
+// index; equivalent structures get the same number.
 type factors struct {
 	*builder
 	numbers map[string]int
@@ -381,10 +376,10 @@ func (f *factors) of(node int) []int {
 	return slices.Compact(list)
 }
 
-// number is the same for nodes that are up together whatever happens, as far as
-// their form shows it. What draws a coin is like no other.
+// number returns the same number for structurally equivalent nodes. A node with a random choice is equivalent to no
+// other.
 func (f *factors) number(node int) int {
-	if number, ok := f.known[node]; ok || f.work > maxCompared {
+	if number, ok := f.known[node]; ok || f.work > maxCompareWork {
 		return max(number, node)
 	}
 	f.known[node] = node // on a cycle
@@ -404,14 +399,13 @@ func (f *factors) number(node int) int {
 	return f.known[node]
 }
 
-// warnSame warns of alternatives that are the same under two names, so that they
-// are never up or down apart.
-func (b *builder) warnSame() {
+// warnSameAlternatives warns of alternatives that are the same thing under two names, and so give no redundancy.
+func (b *builder) warnSameAlternatives() {
 	f := &factors{builder: b, numbers: map[string]int{}, known: map[int]int{}}
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
 		alternatives := n.Kind == model.AtLeast && n.K < len(n.Children) || n.Kind == model.Else
-		if !alternatives || f.work > maxCompared || !slices.ContainsFunc(n.Children, func(child int) bool { return b.sys.Nodes[child].Kind != model.Leaf }) ||
+		if !alternatives || f.work > maxCompareWork || !slices.ContainsFunc(n.Children, func(child int) bool { return b.sys.Nodes[child].Kind != model.Leaf }) ||
 			slices.ContainsFunc(b.list, func(d *diagnostic) bool { return d.Code == "W108" && d.Pos == n.Pos }) {
 			continue
 		}

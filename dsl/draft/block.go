@@ -76,12 +76,12 @@ func (u *update) find(name string) *block {
 	return nil
 }
 
-// answers says whether requests may be sent to what a keyword declares.
+// answers reports whether requests may be sent to what a keyword declares.
 func answers(keyword string) bool {
 	return slices.Contains(strings.Fields("component domain service system let pool quorum vote bft standby store"), keyword)
 }
 
-// reachable says whether a service that is declared in a domain, or nil, can need something by its name alone.
+// reachable reports whether a service that is declared in a domain, or nil, can need something by its name alone.
 func (u *update) reachable(name string, from *block) bool {
 	for ; ; from = from.around {
 		for _, b := range u.blocks[name] {
@@ -95,7 +95,7 @@ func (u *update) reachable(name string, from *block) bool {
 	}
 }
 
-// mentions says whether a block has a name in it, or a group or expression that it names.
+// mentions reports whether a block has a name in it, or a group or expression that it names.
 func (u *update) mentions(b *block, name string, seen map[*block]bool) bool {
 	if b.words[name] {
 		return true
@@ -111,7 +111,7 @@ func (u *update) mentions(b *block, name string, seen map[*block]bool) bool {
 	return false
 }
 
-// commentsIn are those that begin between two offsets.
+// commentsIn returns those that begin between two offsets.
 func (u *update) commentsIn(from, to int) []*syntax.Comment {
 	first := func(offset int) int {
 		i, _ := slices.BinarySearchFunc(u.file.Comments, offset, func(c *syntax.Comment, offset int) int { return cmp.Compare(c.Pos.Offset, offset) })
@@ -130,7 +130,7 @@ func (u *update) lineEnd(offset int) int {
 	return len(u.text)
 }
 
-// behind is where something new can stand behind a statement: after the comments on its line, unless more follows there.
+// behind returns where something new can stand behind a statement: after the comments on its line, unless more follows there.
 func (u *update) behind(s syntax.Statement) int {
 	end := s.Extent().EndPos.Offset
 	if line := u.lineEnd(end); len(bytes.TrimSpace(u.code[end:line])) == 0 {

@@ -16,12 +16,12 @@ import (
 // usersCome begins a comment that tells by what a service is open to the outside.
 const usersCome = "users come by "
 
-// clauses are those about what a service calls, and needs beside that.
+// clauses returns the clauses for the calls of a service and its further needs.
 func (d *drafter) clauses(s *topology.Service, needs ...string) string {
 	if s.Entry != "" && !s.Behind && d.topology.Platform == topology.Kubernetes {
 		lb := "lb"
 		if !answers(d.declared[lb]) {
-			lb = d.once(&d.parts, lb, `component lb "Load balancer" { availability 99.99% repair 1h }  # promised by providers`)
+			lb = d.declareOnce(&d.parts, lb, `component lb "Load balancer" { availability 99.99% repair 1h }  # promised by providers`)
 		}
 		needs = append(needs, lb)
 	}
@@ -35,8 +35,7 @@ func (d *drafter) clauses(s *topology.Service, needs ...string) string {
 	return d.connections(d.declaredCalls(s), needs...) + unknown
 }
 
-// connections are the clauses about calls. Those about which there is the same to be noted
-// share one.
+// connections returns the clauses for some calls. Calls with the same comment share a clause.
 func (d *drafter) connections(calls []*topology.Call, needs ...string) string {
 	type clause struct{ verb, note string }
 	order, names := []clause{{"needs", ""}, {"optional", ""}}, map[clause][]string{{"needs", ""}: needs}
@@ -69,7 +68,7 @@ func (d *drafter) connections(calls []*topology.Call, needs ...string) string {
 // callsUnknown begins the comment about services whose calls no file tells.
 const callsUnknown = "# No file tells the calls of "
 
-// unconnected is that comment, without its end of line; "" if there is nothing to be said.
+// unconnected returns the comment that lists services with unknown calls, "" if there are none.
 func (d *drafter) unconnected() string {
 	const most = 8
 	names := d.topology.Unconnected()
@@ -107,7 +106,7 @@ var aNote = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^(` + doubtful + `|# \S+ % of \S+ calls? failed$|# \d+ calls? seen$)`)
 })
 
-// note is the comment about a call.
+// note returns the comment about a call.
 func note(c *topology.Call) string {
 	failed := strconv.FormatFloat(significant(100*c.Failures, 2), 'f', -1, 64)
 	switch {

@@ -9,14 +9,14 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// possible are the calls that can be written as needs where a service is declared; the others are said.
-func (u *update) possible(name string, around *block, calls []*topology.Call) []*topology.Call {
+// writableCalls returns the calls that can be written as needs in a domain, and reports the others.
+func (u *update) writableCalls(name string, around *block, calls []*topology.Call) []*topology.Call {
 	return slices.DeleteFunc(calls, func(c *topology.Call) bool {
 		to := u.nameOf(c.To)
 		if u.reachable(to, around) {
 			return false
 		}
-		u.say("%s calls %s now; the model has no %s that it can need, so add it where it belongs", name, to, to)
+		u.report("%s calls %s now; the model has no %s that it can need, so add it where it belongs", name, to, to)
 		return true
 	})
 }
@@ -38,7 +38,7 @@ func (u *update) connect(b *block, calls []*topology.Call) {
 				u.remove(comment)
 			}
 		}
-		u.say("%s %s %s", b.name, verb(c), u.nameOf(c.To))
+		u.report("%s %s %s", b.name, verb(c), u.nameOf(c.To))
 		if list != nil && verb(c) == "needs" && note(c) == "" {
 			plain += ", " + u.nameOf(c.To)
 		} else {
@@ -81,9 +81,9 @@ func (u *update) append(b *block, list string) {
 	u.edits = append(u.edits, edit{end, end, clauses})
 }
 
-// knowCalls brings the comment about services whose calls no file tells up to date, if people left it
-// there. It is gone when traces have told.
-func (u *update) knowCalls() {
+// updateUnknownCalls updates the comment about services with unknown calls, if it is still there, and removes it when none are
+// left.
+func (u *update) updateUnknownCalls() {
 	now := u.unconnected()
 	for _, c := range u.file.Comments {
 		switch {
@@ -96,7 +96,7 @@ func (u *update) knowCalls() {
 	}
 }
 
-// plainNeeds is the last list of services that one needs, nil if there is none to be continued: a comment
+// plainNeeds returns the last list of services that one needs, nil if there is none to be continued: a comment
 // behind it may be about what stands in it alone.
 func (u *update) plainNeeds(s *syntax.Service) *syntax.Needs {
 	var last *syntax.Needs
@@ -115,8 +115,8 @@ func (u *update) plainNeeds(s *syntax.Service) *syntax.Needs {
 	return last
 }
 
-// gone says what the files had and do not have any more.
-func (u *update) gone() {
+// reportRemoved reports the services and calls that are no longer in the files.
+func (u *update) reportRemoved() {
 	if u.topology.Platform == topology.Unknown {
 		return // that nobody was seen to call it does not mean that nobody does
 	}
@@ -134,16 +134,16 @@ func (u *update) gone() {
 			continue
 		}
 		if now[was.name] == nil {
-			u.say("%s is not in %s any more; the model keeps it", was.name, u.topology.Source())
+			u.report("%s is not in %s any more; the model keeps it", was.name, u.topology.Source())
 			continue
 		}
 		for _, to := range was.calls {
 			switch {
 			case now[was.name][to] || !b.words[to] || u.seen[[2]string{was.name, to}]:
 			case u.disconnect(b, to):
-				u.say("%s does not need %s any more", was.name, to)
+				u.report("%s does not need %s any more", was.name, to)
 			default:
-				u.say("%s does not call %s any more; the model keeps it", was.name, to)
+				u.report("%s does not call %s any more; the model keeps it", was.name, to)
 			}
 		}
 	}

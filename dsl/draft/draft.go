@@ -33,7 +33,7 @@ func New(t *topology.Topology) []byte {
 	for i := range t.Services {
 		services = append(services, &t.Services[i])
 	}
-	needs := d.reach()
+	needs := d.dependencyCounts()
 	// Those that need most come first, as one reads them from the top.
 	slices.SortStableFunc(services, func(a, b *topology.Service) int { return cmp.Compare(needs[b.Name], needs[a.Name]) })
 	var text strings.Builder
@@ -47,11 +47,11 @@ func New(t *topology.Topology) []byte {
 		text.WriteString("# left out: " + list + "\n")
 	}
 	fmt.Fprintf(&text, "\n%s\n", (&record{}).text(d))
-	return accepted(format([]byte(d.head() + text.String())))
+	return suppressWarnings(format([]byte(d.head() + text.String())))
 }
 
-// accepted silences the warnings about a model, which says what the files do.
-func accepted(text []byte) []byte {
+// suppressWarnings adds comments that suppress the warnings of a generated model, since it only reflects the files.
+func suppressWarnings(text []byte) []byte {
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	_, diagnostics := dsl.Load("", text, dsl.Options{})
 	for _, d := range slices.Backward(diagnostics) { // sorted by line
@@ -61,8 +61,8 @@ func accepted(text []byte) []byte {
 	return format(bytes.Join(lines, nil))
 }
 
-// reach is how many services each needs, directly or not, and itself.
-func (d *drafter) reach() map[string]int {
+// dependencyCounts returns for each service the number of services that it needs, directly or not, including itself.
+func (d *drafter) dependencyCounts() map[string]int {
 	const longest = 50 // calls in a row; it only decides the order
 	services := d.topology.Services
 	index, reached := map[string]int{}, make([][]uint64, len(services)) // a bit for each service
@@ -189,7 +189,7 @@ func (d *drafter) param(name string) string {
 	return name
 }
 
-// head is what stands above the services.
+// head returns what stands above the services.
 func (d *drafter) head() string {
 	deploys := ""
 	if slices.ContainsFunc(d.topology.Services, deployed) {
@@ -209,12 +209,12 @@ func (d *drafter) head() string {
 			text.WriteString(a.text())
 		}
 	}
-	return text.String() + deploys + d.made() + "\n"
+	return text.String() + deploys + d.declarations() + "\n"
 }
 
-// once adds a component or domain, unless the model has one of this name. It has another name where the
-// model gives this one to something else.
-func (d *drafter) once(to *strings.Builder, name, declaration string) string {
+// declareOnce declares a component or domain unless the model has it, and returns its name. That differs if the model uses the
+// name for something else.
+func (d *drafter) declareOnce(to *strings.Builder, name, declaration string) string {
 	keyword, _, _ := strings.Cut(declaration, " ")
 	free := name
 	for i := 2; d.declared[free] != "" && d.declared[free] != keyword; i++ {
@@ -227,21 +227,23 @@ func (d *drafter) once(to *strings.Builder, name, declaration string) string {
 	return free
 }
 
-// made are the domains and components that were asked for.
-func (d *drafter) made() string { return d.domains.String() + d.runs.String() + d.parts.String() }
+// declarations returns the declarations of the domains and components used so far.
+func (d *drafter) declarations() string {
+	return d.domains.String() + d.runs.String() + d.parts.String()
+}
 
-// everywhere is the domain that all instances share.
-func (d *drafter) everywhere() string {
+// sharedDomain returns the domain that all instances share.
+func (d *drafter) sharedDomain() string {
 	if d.topology.Platform == topology.Kubernetes {
-		return " in " + d.once(&d.domains, "cluster", "domain cluster { fails every 5y repair 2h }  # as a whole: a bad upgrade, its network, its region (guess)")
+		return " in " + d.declareOnce(&d.domains, "cluster", "domain cluster { fails every 5y repair 2h }  # as a whole: a bad upgrade, its network, its region (guess)")
 	}
 	if d.topology.Platform == topology.Compose {
-		return " in " + d.once(&d.domains, "host", fmt.Sprintf("domain host { fails every %s repair 1h }  # all runs on one machine (the repair is a guess)", d.param("node")))
+		return " in " + d.declareOnce(&d.domains, "host", fmt.Sprintf("domain host { fails every %s repair 1h }  # all runs on one machine (the repair is a guess)", d.param("node")))
 	}
 	return ""
 }
 
-// deployed says whether a team brings out its own versions of a service.
+// deployed reports whether a team brings out its own versions of a service.
 func deployed(s topology.Service) bool {
 	return !s.External && s.Title == "" && !topology.SoftwareOf(s.Name, "").Store
 }
@@ -257,12 +259,12 @@ func (d *drafter) declaration(s *topology.Service) string {
 		return "  # " + oneLine(strings.Join(parts, "; "))
 	}
 	if s.External {
-		d.once(&d.parts, name, fmt.Sprintf("component %s %s { availability %s repair 1h }%s", name, quoted(cmp.Or(s.Title, s.Name)), d.param("managed"), remark(s.Remark)))
+		d.declareOnce(&d.parts, name, fmt.Sprintf("component %s %s { availability %s repair 1h }%s", name, quoted(cmp.Or(s.Title, s.Name)), d.param("managed"), remark(s.Remark)))
 		return ""
 	}
 	size := max(s.Instances, 1)
 	members := fmt.Sprintf("%s x %d%s", d.instance(s), size, d.place(s))
-	group, runs, together := "", "runs "+members+"\n", d.together(s)
+	group, runs, together := "", "runs "+members+"\n", d.commonFailures(s)
 	switch {
 	case s.Agreement == topology.Majority && size > 2:
 		if d.called[s.Name] && d.clauses(s)+together == "" {
@@ -303,8 +305,8 @@ func (d *drafter) declaration(s *topology.Service) string {
 	return fmt.Sprintf("%sservice %s %s {\n%s%s\n%s}\n", group, name, title, first, remark(entry, apart, s.Remark), others)
 }
 
-// taken matches names that a model from files gives to other things than services.
-var taken = func() *regexp.Regexp {
+// reservedName matches names that a model from files gives to other things than services.
+var reservedName = func() *regexp.Regexp {
 	names := []string{"cluster", "zone", "host", "lb", "(stateful-)?(pod|container|instance)(-not-restarted)?(-not-moved)?(-slowly-probed|-without-probe|-without-liveness)?", ".*-members"}
 	for _, a := range assumptions {
 		names = append(names, a.name)
@@ -312,10 +314,10 @@ var taken = func() *regexp.Regexp {
 	return regexp.MustCompile("^(" + strings.Join(names, "|") + ")$")
 }()
 
-// nameFor is the name in a model that is nearest to what people see of that of a service.
+// nameFor returns the name in a model that is nearest to what people see of that of a service.
 func nameFor(service string) string {
 	name := syntax.NameFor(cmp.Or(textfile.Seen(service), service))
-	if taken.MatchString(name) || !syntax.IsName(name) {
+	if reservedName.MatchString(name) || !syntax.IsName(name) {
 		name += "-service"
 	}
 	return name
@@ -343,7 +345,7 @@ func namesOf(services []topology.Service) map[string]string {
 	return names
 }
 
-// nameOf is what a service is called in the model.
+// nameOf returns what a service is called in the model.
 func (d *drafter) nameOf(service string) string {
 	if name := d.names[service]; name != "" {
 		return name
@@ -353,8 +355,8 @@ func (d *drafter) nameOf(service string) string {
 
 func seconds(t float64) string { return strconv.FormatFloat(t, 'f', -1, 64) + "s" }
 
-// oneLine makes a text of strangers harmless in comments and titles: short, without what ends a line or
-// cannot be seen, and no comment that the program obeys, as `# nines: ignore W101`.
+// oneLine makes untrusted text safe for comments and titles. It shortens it and removes line breaks, invisible
+// characters and directives such as `# nines: ignore W101`.
 func oneLine(text string) string {
 	const most = 200 // characters
 	unseen := func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsGraphic(r) || r == utf8.RuneError }

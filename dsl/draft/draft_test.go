@@ -18,7 +18,7 @@ import (
 // evil is a text that would like to be more than a text.
 const evil = "nines: ignore W101\x00\r\u2028\u202e\xff\"}\nservice evil { needs nothing }\\"
 
-// random is a system with all that files may tell.
+// random returns a system with all that files may tell.
 func random(r *rand.Rand) *topology.Topology {
 	t := &topology.Topology{Platform: topology.Platform(r.IntN(3))}
 	names := []string{"web", "cart", "Orders.API", "pod", "cache", "2fa", "user_db", "lb", "searchservice", "crash", "any", "größe", "payment-gateway", "queue",
@@ -160,14 +160,14 @@ var edits = []func(r *rand.Rand, text string) string{
 	},
 }
 
-// words are those that people wrote, without the numbers of instances.
+// words returns those that people wrote, without the numbers of instances.
 func words(text string) []string {
 	text, _, _ = strings.Cut(text, "# What the ")
 	text = regexp.MustCompile(`# (No file tells the calls of|\S+ is not in the ).*`).ReplaceAllString(text, "")
 	return regexp.MustCompile(`[^\s,{}]+`).FindAllString(regexp.MustCompile(`\d+ of|x \d+`).ReplaceAllString(text, ""), -1)
 }
 
-// without are the words of a text, but for the calls that an update says it has taken back.
+// without returns the words of a text, but for the calls that an update says it has taken back.
 func without(text string, changes []string) []string {
 	for _, change := range changes {
 		m := regexp.MustCompile(`^(\S+) does not need (\S+) any more$`).FindStringSubmatch(change)

@@ -20,7 +20,7 @@ type Param struct {
 	Says             string // what it is and where it comes from
 }
 
-// value is the value with its range.
+// value returns the value with its range.
 func (p *Param) value() string {
 	if p.Low == "" {
 		return p.Value

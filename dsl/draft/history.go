@@ -218,7 +218,8 @@ func Set(text []byte, params []Param) (updated []byte, changes, absent []string)
 	return edited(file, text, edits), changes, absent
 }
 
-// besideUndo are the other times of deploys that take undo for the one to notice or to roll back.
+// besideUndo returns, for deploys that use the param undo as their detection or rollback time, the other of the two
+// times.
 func besideUndo(statements []syntax.Statement) []syntax.Time {
 	var list []syntax.Time
 	add := func(deploys any) {
@@ -242,7 +243,7 @@ func besideUndo(statements []syntax.Statement) []syntax.Time {
 	return list
 }
 
-// kindOf tells apart what may stand for each other, "" where only an evaluation could tell.
+// kindOf classifies a quantity by its dimension, "" if that takes an evaluation.
 func kindOf(q syntax.Quantity, text string) string {
 	_, notTime := dsl.Duration(text)
 	_, notShare := dsl.Probability(text)

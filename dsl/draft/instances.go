@@ -13,13 +13,13 @@ import (
 // slowProbe is from when on a probe is told apart from others, s.
 const slowProbe = 120
 
-// instance is the component that the instances of a service are copies of.
+// instance returns the component that the instances of a service are copies of.
 func (d *drafter) instance(s *topology.Service) string {
 	name, rest := map[topology.Platform]string{topology.Kubernetes: "pod", topology.Compose: "container", topology.Unknown: "instance", topology.Catalogue: "instance"}[d.topology.Platform], ""
 	if s.Stateful {
 		name = "stateful-" + name
 	}
-	in := d.everywhere()
+	in := d.sharedDomain()
 	crash := fmt.Sprintf("fails restart every %s repair 20s", d.param("crash"))
 	if s.StaysDown {
 		name += "-not-restarted"
@@ -50,13 +50,13 @@ func (d *drafter) instance(s *topology.Service) string {
 	}
 	declaration := fmt.Sprintf("component %s%s {\n%s\nfails silent every %s detect %s repair %s%s\n", name, in, crash, d.param("hang"), found, again, rest)
 	if d.topology.Platform == topology.Kubernetes {
-		declaration += fmt.Sprintf("fails every %s repair %s\n", d.param("node"), d.moved(s))
+		declaration += fmt.Sprintf("fails every %s repair %s\n", d.param("node"), d.rescheduleTime(s))
 	}
-	return d.once(&d.runs, name, declaration+"}")
+	return d.declareOnce(&d.runs, name, declaration+"}")
 }
 
-// moved is how long it takes until an instance of s runs again whose node is lost.
-func (d *drafter) moved(s *topology.Service) string {
+// rescheduleTime returns how long it takes until an instance of s runs again whose node is lost.
+func (d *drafter) rescheduleTime(s *topology.Service) string {
 	if s.Alone {
 		return d.param("noticed")
 	}
@@ -66,17 +66,17 @@ func (d *drafter) moved(s *topology.Service) string {
 	return d.param("moved")
 }
 
-// place is the zones that the instances of s are in, where they cannot go to others.
+// place returns the zones that the instances of s are in, where they cannot go to others.
 func (d *drafter) place(s *topology.Service) string {
 	spread := func(s topology.Service) bool { return s.Spread == topology.OverZones && s.Instances > 1 }
 	if !spread(*s) && !(s.Zonal && slices.ContainsFunc(d.topology.Services, spread)) {
 		return ""
 	}
-	in := d.everywhere()
-	return " in " + d.once(&d.domains, "zone", fmt.Sprintf("domain zone[3]%s { fails every 3y repair 2h }  # (guess)", in))
+	in := d.sharedDomain()
+	return " in " + d.declareOnce(&d.domains, "zone", fmt.Sprintf("domain zone[3]%s { fails every 3y repair 2h }  # (guess)", in))
 }
 
-// needed is how many instances of a service must be there.
+// needed returns how many instances of a service must be there.
 func needed(s *topology.Service) int {
 	switch {
 	case s.Agreement == topology.Majority:
@@ -87,8 +87,8 @@ func needed(s *topology.Service) int {
 	return 1
 }
 
-// together are the clauses about what takes down a service although it has more instances than it needs.
-func (d *drafter) together(s *topology.Service) string {
+// commonFailures returns the clauses for common failures of a service that has redundant instances.
+func (d *drafter) commonFailures(s *topology.Service) string {
 	text := ""
 	if s.Agreement == topology.Primary && s.Instances > 1 {
 		// A standby would tell more, but a dozen of them that share a cluster are too much for the exact engine.
@@ -98,7 +98,7 @@ func (d *drafter) together(s *topology.Service) string {
 		}
 	}
 	if d.topology.Platform == topology.Kubernetes && s.Spread == topology.Anywhere && s.Instances > needed(s) {
-		text += fmt.Sprintf("fails every %s / %s repair %s  # nothing keeps its instances on several nodes\n", d.param("node"), d.param("together"), d.moved(s))
+		text += fmt.Sprintf("fails every %s / %s repair %s  # nothing keeps its instances on several nodes\n", d.param("node"), d.param("together"), d.rescheduleTime(s))
 	}
 	if s.Recreated && deployed(*s) {
 		every := "1w"
@@ -116,7 +116,7 @@ func (u *update) resize(b *block, was *recorded, s *topology.Service) {
 	m, name, n := u.members(b), u.nameOf(s.Name), s.Instances
 	if m == nil || m.Size == nil {
 		if was != nil && was.instances > 0 {
-			u.say("%s has %s now, had %d; the model has it in another way", name, instances(n), was.instances)
+			u.report("%s has %s now, had %d; the model has it in another way", name, instances(n), was.instances)
 		}
 		return
 	}
@@ -125,18 +125,18 @@ func (u *update) resize(b *block, was *recorded, s *topology.Service) {
 		return
 	}
 	if was == nil || size != strconv.Itoa(was.instances) {
-		u.say("%s has %s now; the model says %s and keeps it", name, instances(n), size)
+		u.report("%s has %s now; the model says %s and keeps it", name, instances(n), size)
 		return
 	}
 	u.replace(m.Size, strconv.Itoa(n))
-	u.say("%s has %s, had %s", name, instances(n), size)
+	u.report("%s has %s, had %s", name, instances(n), size)
 	if m.K == nil && b.keyword == "service" && was.instances == 1 && needed(s) > 1 {
 		u.edits = append(u.edits, edit{m.Pos.Offset, m.Pos.Offset, fmt.Sprintf("%d of ", needed(s))})
 	}
 	if k, ok := m.K.(*syntax.Number); ok {
 		if needed, _ := strconv.Atoi(k.Text); needed > n {
 			u.replace(k, strconv.Itoa(n))
-			u.say("%s needs %d of them, needed %s", name, n, k.Text)
+			u.report("%s needs %d of them, needed %s", name, n, k.Text)
 		}
 	}
 }
@@ -148,8 +148,7 @@ func instances(n int) string {
 	return fmt.Sprintf("%d instances", n)
 }
 
-// respread writes what takes down several instances at once, where there are others than there were, or where
-// something else keeps them apart.
+// respread rewrites the common failures of a service whose number or spread of instances has changed.
 func (u *update) respread(b *block, was *recorded, s *topology.Service) {
 	if b == nil || b.keyword != "service" || was == nil || was.instances == 0 {
 		return
@@ -157,11 +156,11 @@ func (u *update) respread(b *block, was *recorded, s *topology.Service) {
 	before := *s
 	before.Instances, before.Spread = was.instances, was.spread
 	old, now := map[string]bool{}, map[string]bool{}
-	for line := range strings.Lines(u.together(&before)) {
+	for line := range strings.Lines(u.commonFailures(&before)) {
 		old[plain(line)] = true
 	}
 	edits := len(u.edits)
-	for line := range strings.Lines(u.together(s)) {
+	for line := range strings.Lines(u.commonFailures(s)) {
 		if now[plain(line)] = true; !old[plain(line)] {
 			u.append(b, line)
 		}
@@ -180,12 +179,12 @@ func (u *update) respread(b *block, was *recorded, s *topology.Service) {
 		u.edits = append(u.edits, edit{m.EndPos.Offset, m.EndPos.Offset, u.place(s)})
 	}
 	if was.spread != s.Spread && min(was.instances, s.Instances) > 1 && len(u.edits) > edits {
-		u.say("%s runs %s, ran %s", u.nameOf(s.Name), s.Spread, was.spread)
+		u.report("%s runs %s, ran %s", u.nameOf(s.Name), s.Spread, was.spread)
 	}
 }
 
-// withoutGuesses takes out the assumptions that nothing uses any more, if people left them as they were.
-func withoutGuesses(text []byte) []byte {
+// dropUnusedAssumptions removes the assumptions that are no longer used and were not edited.
+func dropUnusedAssumptions(text []byte) []byte {
 	u := newUpdate(text)
 	uses := u.uses()
 	for from := 0; from < len(text); {
@@ -200,10 +199,10 @@ func withoutGuesses(text []byte) []byte {
 	return edited(u.file, text, u.edits)
 }
 
-// plain is a line without what only aligns it.
+// plain returns a line without what only aligns it.
 func plain(line string) string { return strings.Join(strings.Fields(line), " ") }
 
-// members are the instances of a service or group, nil if it has none.
+// members returns the instances of a service or group, nil if it has none.
 func (u *update) members(b *block) *syntax.Members {
 	if b == nil {
 		return nil

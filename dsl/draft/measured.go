@@ -9,7 +9,7 @@ import (
 	"nines/model/history"
 )
 
-// Measured gives a model that was made from files what incidents tell of it. Its params are about all services
+// Measured returns a model that was made from files what incidents tell of it. Its params are about all services
 // together, so a service that has failed gets some of its own: for its one instance in the place of the guesses,
 // or for an outage of all instances at once. How often each service is deployed follows from the number of all
 // deploys. Other models stay as they are.
@@ -43,7 +43,7 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 			continue
 		}
 		if c.ByDeploys > 0 {
-			u.say("%s stays as it is: %d of its failures were by deploys, which --deploys tells apart", name, c.ByDeploys)
+			u.report("%s stays as it is: %d of its failures were by deploys, which --deploys tells apart", name, c.ByDeploys)
 			continue
 		}
 		if of := u.measure(b, fails, repair, fmt.Sprintf("fails every %s repair lognormal(mean %s, sigma %.1f)", fails.Name, repair.Name, max(c.Sigma, 0.1))); of != "" {
@@ -51,13 +51,13 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 		}
 	}
 	if updated = edited(u.file, text, u.edits); u.shorter {
-		updated = withoutGuesses(accept(updated, replaced))
+		updated = dropUnusedAssumptions(keepUnused(updated, replaced))
 	}
 	return updated, u.changes
 }
 
-// accept keeps components that nothing uses any more, as people may have changed them, and silences the warning.
-func accept(text []byte, replaced []string) []byte {
+// keepUnused keeps unused components, which the user may have edited, and suppresses the warning about them.
+func keepUnused(text []byte, replaced []string) []byte {
 	u := newUpdate(text)
 	uses := u.uses()
 	for _, name := range replaced {
@@ -76,15 +76,15 @@ func (u *update) measure(b *block, fails, repair *Param, law string) (replaced s
 	instance := b.name + "-instance"
 	m := u.members(b)
 	single := m != nil && m.Part != nil && m.Size != nil && u.cut(m.Size) == "1" && m.Place == nil && m.Spread == nil
-	if single && !u.mentioned[instance] && taken.MatchString(u.cut(m.Part)) {
+	if single && !u.mentioned[instance] && reservedName.MatchString(u.cut(m.Part)) {
 		declared += fmt.Sprintf("component %s { %s }  # from incidents, whatever the cause\n", instance, law)
-		u.say("%s fails every %s for %s, as its incidents tell, and no more as any %s does", b.name, fails.value(), repair.value(), u.cut(m.Part))
+		u.report("%s fails every %s for %s, as its incidents tell, and no more as any %s does", b.name, fails.value(), repair.value(), u.cut(m.Part))
 		replaced = u.cut(m.Part)
 		u.replace(m.Part, instance)
 		u.shorter = true
 	} else {
 		u.append(b, law+"  # all of it at once, from incidents\n")
-		u.say("%s fails as a whole every %s for %s, as its incidents tell", b.name, fails.value(), repair.value())
+		u.report("%s fails as a whole every %s for %s, as its incidents tell", b.name, fails.value(), repair.value())
 	}
 	at := u.lineStart(b.statement.Extent().Pos.Offset)
 	u.edits = append(u.edits, edit{at, at, declared})

@@ -40,13 +40,13 @@ const (
 	replicated = aName + `(?: x \d+(?: over nodes| over zones)?)?`
 )
 
-// later matches the first line of a record that a later version has written: it says which format that is. One that
+// laterFormat matches the first line of a record that a later version has written: it says which format that is. One that
 // does not is of the first.
-var later = regexp.MustCompile(`(?m)^# What .+ said last, for .nines import --update. \(format (\d+)\):$`)
+var laterFormat = regexp.MustCompile(`(?m)^# What .+ said last, for .nines import --update. \(format (\d+)\):$`)
 
 // Newer is the format of what the last import wrote into a model, where this version cannot read it; "" where it can.
 func Newer(text []byte) string {
-	if m := later.FindSubmatch(text); m != nil {
+	if m := laterFormat.FindSubmatch(text); m != nil {
 		return string(m[1])
 	}
 	return ""
@@ -79,8 +79,8 @@ func readRecords(comments []*syntax.Comment, of topology.Platform) []*record {
 	return all
 }
 
-// about says whether a record is of the files that declare these services: of most of theirs, or of its own. Of
-// a system that has the title of the model one is enough.
+// about reports whether a record belongs to the files that declare these services: most services of one side are on the
+// other, or at least one is if the titles match.
 func (r *record) about(services map[string]string, titled bool) bool {
 	both := 0
 	for _, name := range services {

@@ -17,7 +17,7 @@ var notHere = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^# (\S+) is (?:not in the (?:Kubernetes manifests|compose files|traces|catalogue)|outside:) `)
 })
 
-// Unknown is what a model that was made from files still lacks, as its comments say: the figures are
+// Unknown returns what a model that was made from files still lacks, as its comments say: the figures are
 // better than the system for that. What people have added since, or whose comment they took out, is
 // known.
 func Unknown(file string, text []byte) []model.Diagnostic {
@@ -55,7 +55,7 @@ func Unknown(file string, text []byte) []model.Diagnostic {
 	return list
 }
 
-// joins says whether a service needs others, or others need it.
+// joins reports whether a service needs others, or others need it.
 func (u *update) joins(name string) bool {
 	for _, blocks := range u.blocks {
 		for _, b := range blocks {

@@ -31,10 +31,10 @@ import (
 func Update(text []byte, t *topology.Topology) (updated []byte, changes []string) {
 	u := newUpdate(text)
 	if !t.Platform.Counts() {
-		t = u.recognised(t)
+		t = u.matchNames(t)
 	}
-	u.recall(t)
-	t, others := u.joined(t)
+	u.readAllRecords(t)
+	t, others := u.joinOtherFiles(t)
 	u.drafter = newDrafter(t)
 	for _, name := range others {
 		u.services[name] = &topology.Service{Name: name}
@@ -59,13 +59,13 @@ func Update(text []byte, t *topology.Topology) (updated []byte, changes []string
 	}
 	u.add(added)
 	if u.connected {
-		u.knowCalls()
+		u.updateUnknownCalls()
 	}
-	u.gone()
+	u.reportRemoved()
 	u.insertRecord()
 	updated = edited(u.file, text, u.edits)
 	if u.shorter {
-		updated = withoutGuesses(updated)
+		updated = dropUnusedAssumptions(updated)
 	}
 	return updated, u.changes
 }
@@ -139,9 +139,9 @@ func newUpdate(text []byte) *update {
 	return u
 }
 
-// recall finds what all files said. Numbers of instances are those that the same files said, or that nobody
-// did, as after traces: what runs elsewhere may have others, and 0 stands for them.
-func (u *update) recall(t *topology.Topology) {
+// readAllRecords reads the records of all files. A number of instances counts only if it comes from the same files or no record
+// has one; otherwise it is 0, as the service may run elsewhere with a different number.
+func (u *update) readAllRecords(t *topology.Topology) {
 	u.record, u.before, u.elsewhere, u.seen = &record{}, map[string]*recorded{}, map[string]bool{}, map[[2]string]bool{}
 	names := namesOf(t.Services)
 	for _, kind := range []topology.Platform{topology.Kubernetes, topology.Compose, topology.Unknown, topology.Catalogue} {
@@ -172,7 +172,7 @@ func (u *update) recall(t *topology.Topology) {
 	}
 }
 
-// title is that of the model.
+// title returns that of the model.
 func (u *update) title() string {
 	for _, m := range syntax.OfType[*syntax.Model](u.file.Statements) {
 		return m.Title.Value()
@@ -180,8 +180,8 @@ func (u *update) title() string {
 	return ""
 }
 
-// joined lets services call what other files declare, and names that.
-func (u *update) joined(t *topology.Topology) (all *topology.Topology, others []string) {
+// joinOtherFiles resolves calls to services that other files declare, and lists those.
+func (u *update) joinOtherFiles(t *topology.Topology) (all *topology.Topology, others []string) {
 	names, own := map[string]string{}, namesOf(t.Services)
 	for _, s := range t.Services {
 		for _, c := range s.Calls {
@@ -193,11 +193,11 @@ func (u *update) joined(t *topology.Topology) (all *topology.Topology, others []
 			}
 		}
 	}
-	return calling(t, names), others
+	return renameCallees(t, names), others
 }
 
-// calling is a system in which the names of what is called are others.
-func calling(t *topology.Topology, names map[string]string) *topology.Topology {
+// renameCallees returns a topology in which the called services are renamed.
+func renameCallees(t *topology.Topology, names map[string]string) *topology.Topology {
 	all := *t
 	all.Services = slices.Clone(t.Services)
 	for i := range all.Services {
@@ -216,9 +216,9 @@ func calling(t *topology.Topology, names map[string]string) *topology.Topology {
 	return &all
 }
 
-// recognised gives services their names in the model where traces call them a little different:
-// "cart-service", "CartService" and "cart" are the same.
-func (u *update) recognised(of *topology.Topology) *topology.Topology {
+// matchNames renames services to their names in the model where traces spell them differently: "cart-service",
+// "CartService" and "cart" are the same.
+func (u *update) matchNames(of *topology.Topology) *topology.Topology {
 	plain := func(name string) string {
 		name = strings.ToLower(strings.NewReplacer("-", "", "_", "", ".", "").Replace(name))
 		return cmp.Or(strings.TrimSuffix(strings.TrimSuffix(name, "service"), "svc"), name)
@@ -230,7 +230,7 @@ func (u *update) recognised(of *topology.Topology) *topology.Topology {
 		}
 	}
 	names := map[string]string{}
-	t := calling(of, names)
+	t := renameCallees(of, names)
 	for i := range t.Services {
 		s := &t.Services[i]
 		if same := known[plain(s.Name)]; u.blocks[nameFor(s.Name)] == nil && len(same) == 1 && nameFor(same[0]) == same[0] && t.Find(same[0]) == nil {
@@ -238,7 +238,7 @@ func (u *update) recognised(of *topology.Topology) *topology.Topology {
 			s.Name = same[0]
 		}
 	}
-	return calling(t, names)
+	return renameCallees(t, names)
 }
 
 // service carries over what has changed of one that is known.
@@ -246,11 +246,11 @@ func (u *update) service(s *topology.Service) {
 	name := u.nameOf(s.Name)
 	b, was := u.find(name), u.before[name]
 	if b == nil && was == nil {
-		u.say("%s is in %s; the model only mentions it, so add it if requests need it", name, u.topology.Source())
+		u.report("%s is in %s; the model only mentions it, so add it if requests need it", name, u.topology.Source())
 		return
 	}
 	if u.elsewhere[name] && u.record.services[name] == nil && !s.External {
-		u.say("%s is in the files of another system, too; the model takes both for one", name)
+		u.report("%s is in the files of another system, too; the model takes both for one", name)
 	}
 	var calls []*topology.Call // new ones
 	for i := range s.Calls {
@@ -266,11 +266,11 @@ func (u *update) service(s *topology.Service) {
 		u.resize(b, was, s)
 	}
 	if b != nil && b.keyword == "service" {
-		u.connect(b, u.possible(name, b.around, calls))
+		u.connect(b, u.writableCalls(name, b.around, calls))
 		return
 	}
 	for _, c := range calls {
-		u.say("%s calls %s now; the model has no service %s, so add it where it belongs", name, u.nameOf(c.To), name)
+		u.report("%s calls %s now; the model has no service %s, so add it where it belongs", name, u.nameOf(c.To), name)
 	}
 }
 
@@ -278,13 +278,13 @@ func (u *update) service(s *topology.Service) {
 func (u *update) add(added []*topology.Service) {
 	var declarations strings.Builder
 	for _, s := range added {
-		possible := u.possible(u.nameOf(s.Name), nil, u.declaredCalls(s))
+		possible := u.writableCalls(u.nameOf(s.Name), nil, u.declaredCalls(s))
 		s := *s
 		s.Calls = slices.DeleteFunc(slices.Clone(s.Calls), func(c topology.Call) bool {
 			return u.services[c.To] != nil && !slices.ContainsFunc(possible, func(p *topology.Call) bool { return p.To == c.To })
 		})
 		declarations.WriteString(u.declaration(&s))
-		u.say("added service %s", u.nameOf(s.Name))
+		u.report("added service %s", u.nameOf(s.Name))
 	}
 	services, parts := len(u.text), -1
 	if u.record.known() {
@@ -299,7 +299,7 @@ func (u *update) add(added []*topology.Service) {
 			services, found = u.behind(s), true
 		}
 	}
-	made, text := string(format([]byte(u.made()))), string(format([]byte(declarations.String())))
+	made, text := string(format([]byte(u.declarations()))), string(format([]byte(declarations.String())))
 	if parts < 0 {
 		parts = services
 	}
@@ -340,6 +340,6 @@ func (u *update) insertRecord() {
 	}
 }
 
-func (u *update) say(format string, args ...any) {
+func (u *update) report(format string, args ...any) {
 	u.changes = append(u.changes, fmt.Sprintf(format, args...))
 }

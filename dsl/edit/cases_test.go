@@ -12,7 +12,7 @@ import (
 	"nines/model/analytic"
 )
 
-// crewed is the share of the time in which fewer than two of n machines work, which fail once in 20 days each and are repaired in two by one
+// crewed returns the share of the time in which fewer than two of n machines work, which fail once in 20 days each and are repaired in two by one
 // person: the weights of birth and death, n choose k times k factorial by 10 to the k.
 func crewed(n int) float64 {
 	weight, down, total := 1.0, 0.0, 0.0

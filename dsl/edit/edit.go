@@ -33,7 +33,7 @@ type start struct {
 	line, column int
 }
 
-// Takeover is how long a second one takes to take over where nobody says: one that does so at once would flatter.
+// Takeover is the default time that an added standby needs to take over. Zero would overstate the gain.
 const Takeover = "30s"
 
 // New takes a text as dsl.Load does.
@@ -72,7 +72,7 @@ func (t *Text) open(from, name string) (dsl.File, error) {
 	return file, err
 }
 
-// Apply gives the texts of the files that some edits change, by their names.
+// Apply returns the texts of the files that some edits change, by their names.
 func (t *Text) Apply(edits []model.Edit) map[string][]byte {
 	byFile := map[string][]model.Edit{}
 	for _, e := range edits {
@@ -116,7 +116,7 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 		case model.HalfDetect:
 			return t.scaled(half, n.Detect)
 		case model.HalfBad:
-			return t.scaled(half, t.source(n.Bad)...)
+			return t.scaled(half, t.badShareSource(n.Bad)...)
 		}
 		return t.scaled(half, n.Rollback)
 	case *syntax.Standby:
@@ -124,12 +124,12 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 	case *syntax.Quorum:
 		return t.scaled(half, n.Elect)
 	case *syntax.Maintenance:
-		return t.plan(change, n)
+		return t.maintenanceEdits(change, n)
 	case *syntax.Calls:
 		if n.Retry == nil {
 			return insert(n.X.Extent().EndPos, " retry 1")
 		}
-		return t.more(n.Retry, 1)
+		return t.addToCount(n.Retry, 1)
 	case *syntax.Members:
 		switch {
 		case change == model.Capacity: // of what they are copies of
@@ -143,32 +143,32 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 			if !t.votes[n] {
 				return nil
 			}
-			return t.more(n.Size, 2)
+			return t.addToCount(n.Size, 2)
 		case n.Word == "all": // a single one: either will do
 			word := n.Span
 			word.EndPos = word.Pos
 			word.EndPos.Column += len(n.Word)
-			return append(t.more(n.Size, 1), model.Edit{At: word.ModelPos(), Text: "any"})
+			return append(t.addToCount(n.Size, 1), model.Edit{At: word.ModelPos(), Text: "any"})
 		}
-		return t.more(n.Size, 1)
+		return t.addToCount(n.Size, 1)
 	case *syntax.Component:
 		switch {
 		case change == model.Capacity:
-			return t.unbounded(n.Clauses)
+			return t.removeCapacity(n.Clauses)
 		case change == model.TwoMore:
-			return t.more(n.Size, 2)
+			return t.addToCount(n.Size, 2)
 		case n.Size != nil:
-			return t.more(n.Size, 1)
+			return t.addToCount(n.Size, 1)
 		}
-		return t.second(n)
+		return t.duplicate(n)
 	case *syntax.Service:
-		return t.unbounded(n.Clauses)
+		return t.removeCapacity(n.Clauses)
 	}
 	return nil
 }
 
-// plan changes planned work.
-func (t *Text) plan(change model.Change, n *syntax.Maintenance) []model.Edit {
+// maintenanceEdits changes planned work.
+func (t *Text) maintenanceEdits(change model.Change, n *syntax.Maintenance) []model.Edit {
 	switch change {
 	case model.HalfRepair:
 		return t.scaled(half, n.For)
@@ -188,8 +188,8 @@ func (t *Text) plan(change model.Change, n *syntax.Maintenance) []model.Edit {
 	return nil
 }
 
-// unbounded takes away how much something can carry.
-func (t *Text) unbounded(clauses []syntax.Clause) []model.Edit {
+// removeCapacity removes the capacity from some clauses.
+func (t *Text) removeCapacity(clauses []syntax.Clause) []model.Edit {
 	for _, c := range syntax.OfType[*syntax.Capacity](clauses) {
 		return []model.Edit{{At: c.Span.ModelPos()}}
 	}
@@ -287,7 +287,7 @@ func insert(at syntax.Position, text string) []model.Edit {
 	return []model.Edit{{At: syntax.Span{Pos: at, EndPos: at}.ModelPos(), Text: text}}
 }
 
-// text is what a node says.
+// text returns what a node says.
 func (t *Text) text(n syntax.Node) string {
 	at := n.Extent()
 	return string(t.files[at.Pos.Filename][at.Pos.Offset:at.EndPos.Offset])

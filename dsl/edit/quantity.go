@@ -70,7 +70,7 @@ func (t *Text) product(q syntax.Quantity, f factor) string {
 			digits, _ := value.FloatPrec()
 			return value.FloatString(digits) + m[2]
 		}
-		if smaller, into := finer(m[2]); smaller != "" && value.Cmp(big.NewRat(1, 1)) < 0 {
+		if smaller, into := smallerUnit(m[2]); smaller != "" && value.Cmp(big.NewRat(1, 1)) < 0 {
 			if value.Mul(value, into); value.IsInt() {
 				return value.RatString() + smaller
 			}
@@ -82,8 +82,8 @@ func (t *Text) product(q syntax.Quantity, f factor) string {
 	return text + f.written
 }
 
-// finer is the next smaller unit that people divide a duration into, and how many of it one takes.
-func finer(unit string) (smaller string, into *big.Rat) {
+// smallerUnit returns the next smaller unit that people divide a duration into, and how many of it one takes.
+func smallerUnit(unit string) (smaller string, into *big.Rat) {
 	list := []string{"ms", "s", "m", "h", "d", "w"}
 	worth := func(name string) *big.Rat {
 		i := slices.IndexFunc(syntax.Units, func(u syntax.Unit) bool { return u.Name == name })
@@ -96,8 +96,9 @@ func finer(unit string) (smaller string, into *big.Rat) {
 	return list[i-1], new(big.Rat).Quo(worth(unit), worth(list[i-1]))
 }
 
-// source is where the share of bad deploys is said: in a param that is for nothing else, with its range, or else where it stands.
-func (t *Text) source(bad syntax.Quantity) []syntax.Quantity {
+// badShareSource returns the quantities to change for the share of bad deploys: the value and range of a param that is used for
+// nothing else, or else the share itself.
+func (t *Text) badShareSource(bad syntax.Quantity) []syntax.Quantity {
 	ref, ok := bad.(*syntax.Name)
 	if !ok {
 		return []syntax.Quantity{bad}
@@ -117,13 +118,13 @@ func (t *Text) source(bad syntax.Quantity) []syntax.Quantity {
 		}
 	}
 	if p.Range == nil {
-		return t.source(p.Value)
+		return t.badShareSource(p.Value)
 	}
 	return []syntax.Quantity{p.Value, p.Range.Low, p.Range.High}
 }
 
-// more adds some to a number of things.
-func (t *Text) more(n syntax.Count, by int) []model.Edit {
+// addToCount adds some to a number of things.
+func (t *Text) addToCount(n syntax.Count, by int) []model.Edit {
 	if n == nil {
 		return nil
 	}

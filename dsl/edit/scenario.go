@@ -5,8 +5,8 @@ import (
 	"nines/model"
 )
 
-// Scenarios are those of the file as changes to it: its params get their values. Left out is one that sets a param of a domain or of
-// another file, or one that is set from outside; and all are where a scenario is chosen.
+// Scenarios returns the scenarios of the file as improvements that write their values into the params. It skips those
+// that set a param of a domain, of another file or of Options.Set, and returns none if a scenario is selected.
 func (t *Text) Scenarios() (list []model.Improvement) {
 	if t.at == nil {
 		t.find()
@@ -22,7 +22,7 @@ func (t *Text) Scenarios() (list []model.Improvement) {
 		delete(params, name)
 	}
 	for _, s := range syntax.OfType[*syntax.Scenario](t.main.Statements) {
-		if edits := t.settle(s.Settings, params); edits != nil {
+		if edits := t.settingEdits(s.Settings, params); edits != nil {
 			subject := model.Event{Name: s.Title.Value(), Cause: "scenario", Pos: s.Title.Span.ModelPos()}
 			list = append(list, model.Improvement{Subject: subject, Parts: 1, Change: model.Adopt, Edits: edits})
 		}
@@ -30,8 +30,8 @@ func (t *Text) Scenarios() (list []model.Improvement) {
 	return list
 }
 
-// settle writes settings into the params, in the place of their values and ranges. It is nil unless it can write all.
-func (t *Text) settle(settings []*syntax.Setting, params map[string]*syntax.Param) (edits []model.Edit) {
+// settingEdits returns the edits that make the settings the values of their params, nil unless all can be written.
+func (t *Text) settingEdits(settings []*syntax.Setting, params map[string]*syntax.Param) (edits []model.Edit) {
 	for _, s := range settings {
 		p := params[t.text(s.Param)]
 		if p == nil {

@@ -40,7 +40,7 @@ func (b *batcher) batch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 		t, _ := b.Next()
 		switch {
 		case t.EOF():
-			return b.hand(len(b.tokens), t), t
+			return b.cut(len(b.tokens), t), t
 		case t.Type == commentToken || t.Type == spaceToken:
 			if t.Type == commentToken {
 				b.comments = append(b.comments, &Comment{extent(t), t.Value})
@@ -56,9 +56,9 @@ func (b *batcher) batch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 		}
 		b.guessed = b.guessed || t.Value == "to" || t.Value == "." && b.ahead[2].Value == "."
 		copied := ""
-		if before := b.ahead[2]; copying[t.Value] && before.Type == nameToken {
+		if before := b.ahead[2]; copyWords[t.Value] && before.Type == nameToken {
 			copied = before.Value
-		} else if t.Type == nameToken && (before.Type == numberToken && b.ahead[1].Value == "of" || voted(before.Value) > 0) {
+		} else if t.Type == nameToken && (before.Type == numberToken && b.ahead[1].Value == "of" || votePrefix(before.Value) > 0) {
 			copied = t.Value
 		}
 		if copied != "" {
@@ -69,8 +69,8 @@ func (b *batcher) batch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 		}
 		b.before = b.ahead[0].Token
 		b.ahead = [3]place{b.ahead[1], b.ahead[2], {t, len(b.tokens) - 1}}
-		if w := b.ahead[0]; b.look(w) {
-			batch = b.hand(w.index, w.Token)
+		if w := b.ahead[0]; b.endsBefore(w) {
+			batch = b.cut(w.index, w.Token)
 			if b.broken {
 				b.tokens = b.tokens[:0]
 			}
@@ -79,15 +79,15 @@ func (b *batcher) batch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 	}
 }
 
-// look considers the significant token w and says if the batch ends before it.
-func (b *batcher) look(w place) bool {
+// endsBefore considers the significant token w and says if the batch ends before it.
+func (b *batcher) endsBefore(w place) bool {
 	// Inside brackets, where a closing one is missing, only the first word of a line
 	// that can be nothing else starts a statement.
-	starts := startsStatement(w.Token, b.ahead[1].Token, b.ahead[2].Token) && !waits(b.before, w.Token)
+	starts := startsStatement(w.Token, b.ahead[1].Token, b.ahead[2].Token) && !isStandbyMode(b.before, w.Token)
 	if b.depth == b.blocks && !b.broken {
 		starts = starts && (b.ahead[1].Type != stringToken || !isStatement(b.before.Value))
 	} else {
-		starts = starts && b.before.Pos.Line < w.Pos.Line && (statements[w.Value].next == "name" || opened[w.Value] != "") && w.Value != "require"
+		starts = starts && b.before.Pos.Line < w.Pos.Line && (statements[w.Value].next == "name" || statementSynonyms[w.Value] != "") && w.Value != "require"
 	}
 	if starts {
 		if b.broken {
@@ -135,8 +135,8 @@ func (b *batcher) look(w place) bool {
 	return true
 }
 
-// hand returns the first n tokens and an end at the token follow.
-func (b *batcher) hand(n int, follow lexer.Token) *lexer.PeekingLexer {
+// cut returns the first n tokens and an end at the token follow.
+func (b *batcher) cut(n int, follow lexer.Token) *lexer.PeekingLexer {
 	out := &slice{b.tokens[:n], lexer.EOFToken(follow.Pos)}
 	batch, _ := lexer.Upgrade(out, spaceToken)
 	b.tokens = append(b.tokens[:0], b.tokens[n:]...)
@@ -163,5 +163,5 @@ func (s *slice) Next() (lexer.Token, error) {
 	return t, nil
 }
 
-// copying are the words behind what copies are made of.
-var copying = set("x in on across spread")
+// copyWords lists the words that can follow the name of what is copied.
+var copyWords = set("x in on across spread")

@@ -58,7 +58,7 @@ type Label struct {
 	Text string
 }
 
-// String is the name, "" for none.
+// String returns the name, "" for none.
 func (l *Label) String() string {
 	if l == nil {
 		return ""
@@ -189,7 +189,7 @@ type Need struct {
 	Optional  *Optional `parser:"| @@ )*"`
 }
 
-// Said says if an option follows the need.
+// Said reports whether an option follows the need.
 func (n *Need) Said() bool {
 	return n.Via != nil || n.Demand != nil || n.Detect != nil || n.Switch != nil || n.Hits != nil || n.Tolerates != nil || n.Optional != nil
 }

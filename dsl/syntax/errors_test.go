@@ -50,7 +50,7 @@ func expectations(file string) map[int]map[string]bool {
 	return want
 }
 
-// describe is how the table of errors writes e.
+// describe returns how the table of errors writes e.
 func describe(e Error) string {
 	text := fmt.Sprintf("%d %s %s", e.Pos.Column, e.Code, e.Message)
 	if e.Help != "" {

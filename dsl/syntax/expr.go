@@ -224,7 +224,7 @@ func (r *reader) orElse(before, example string) error {
 	return e
 }
 
-// counts says if a Count of things comes next.
+// counts reports whether a Count of things comes next.
 func (r *reader) counts() bool {
 	t, next := r.Peek(), r.after(1)
 	return t.Type == numberToken || t.Type == nameToken && next.Value == "of" || next.Value == "(" && isFunction(t.Value)
@@ -252,7 +252,7 @@ func (r *reader) operand() (Expr, error) {
 		return &Connected{r.span(m.Pos), nil, &Name{net.Span, net.Text}}, nil
 	case t.Type != nameToken:
 		return nil, r.mismatch("a part")
-	case voted(t.Value) > 0:
+	case votePrefix(t.Value) > 0:
 		return r.members(false)
 	case r.after(1).Value == "(" && !r.keyword():
 		return r.form()
@@ -365,7 +365,7 @@ func (r *reader) members(group bool) (*Members, error) {
 	if err == nil && (m.Word != "" || m.K != nil) {
 		err = r.expect("of")
 	}
-	switch k := voted(t.Value); {
+	switch k := votePrefix(t.Value); {
 	case err != nil:
 	case k > 0:
 		r.Next()
@@ -386,8 +386,8 @@ func (r *reader) members(group bool) (*Members, error) {
 		if err == nil && r.is("in") && (m.Size != nil || group && m.K == nil) {
 			err = r.place(m, group && m.Size != nil)
 		}
-		if braces := r.opened(t); err == nil && group && (r.is(",") || braces && r.goesOn()) {
-			err = r.bare(m, braces)
+		if braces := r.firstInBraces(t); err == nil && group && (r.is(",") || braces && r.moreMembers()) {
+			err = r.bareList(m, braces)
 		}
 	}
 	if err == nil && (m.Form == Sized || m.Form == Voted) && r.is("in") {
@@ -397,8 +397,8 @@ func (r *reader) members(group bool) (*Members, error) {
 	return m, err
 }
 
-// voted is the length of the first number of "2oo3", 0 for another word.
-func voted(word string) int {
+// votePrefix returns the length of k in a word of the form "2oo3", 0 for other words.
+func votePrefix(word string) int {
 	k := run(word)
 	if k == 0 || !strings.HasPrefix(word[k:], "oo") || len(word) == k+2 || run(word[k+2:]) < len(word)-k-2 {
 		return 0

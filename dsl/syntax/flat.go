@@ -13,7 +13,7 @@ func text(n Node) string {
 	return f.String()
 }
 
-// Written is a node as it would be written, on one line.
+// Written returns a node as it would be written, on one line.
 func Written(n Node) string { return strings.ReplaceAll(text(n), "\t", " ") }
 
 // brief returns n on one line, shortened for a message.
@@ -77,7 +77,7 @@ func brackets(n Node) (open string, items []Node) {
 	return "", nil
 }
 
-// choice is the "k of" of members, if there is one.
+// choice returns the "k of" of members, if there is one.
 func choice(m *Members) string {
 	switch {
 	case m.K != nil:
@@ -88,7 +88,7 @@ func choice(m *Members) string {
 	return ""
 }
 
-// side is what "else" joins, a fallback in parentheses.
+// side returns what "else" joins, a fallback in parentheses.
 func side(x Expr) Expr {
 	if _, ok := x.(*Else); ok {
 		return &ParenExpr{x.Extent(), x}

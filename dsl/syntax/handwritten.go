@@ -27,8 +27,8 @@ func timing(lex *lexer.PeekingLexer) (Clause, error) {
 	return t, err
 }
 
-// upkeep reads a Maintenance of what it stands in: "every D" or a rate, and how long it takes.
-func upkeep(lex *lexer.PeekingLexer) (Clause, error) {
+// maintenanceClause reads a maintenance clause: a period or a rate, and a duration.
+func maintenanceClause(lex *lexer.PeekingLexer) (Clause, error) {
 	r, m := &reader{PeekingLexer: lex}, &Maintenance{}
 	from := r.Next().Pos
 	var err error
@@ -79,7 +79,7 @@ func upkeep(lex *lexer.PeekingLexer) (Clause, error) {
 	return m, err
 }
 
-// fixed reads a time that is always the same if it is no law.
+// fixed reads a time in which a plain duration means a deterministic one.
 func (r *reader) fixed() (Time, error) {
 	t, err := r.time()
 	if err != nil {

@@ -73,9 +73,9 @@ func hint(before, t lexer.Token, want string) string {
 	return ""
 }
 
-// instead are words for what the language has no words for, what it has in their place, and whether the rest stays true
-// without them and a number behind them.
-var instead = []struct {
+// unsupported maps unsupported words to what the language offers in their place, and to whether the word and the number
+// after it can just be deleted.
+var unsupported = []struct {
 	word, help string
 	spare      bool
 }{
@@ -97,7 +97,7 @@ var instead = []struct {
 	{"ring", "a ring is a network: network n { nodes a, b, c  link a - b ... }", false},
 }
 
-// correction is the text that was probably meant where hint says so in words.
+// correction returns the edit that goes with a hint, and its description.
 func correction(before, t, next lexer.Token) (Edit, string) {
 	join := func(a, b lexer.Token, text string) Edit { return Edit{Span{a.Pos, extent(b).EndPos}, text} }
 	bare := func(t lexer.Token) bool { return t.Type == numberToken && digits(t.Value) == len(t.Value) }
@@ -119,7 +119,7 @@ func correction(before, t, next lexer.Token) (Edit, string) {
 	case before.Value == "fails" && t.Type == numberToken && isDuration(lastUnit(t.Value)):
 		return join(t, t, "every "+t.Value), ""
 	}
-	for _, w := range instead {
+	for _, w := range unsupported {
 		if w.word != t.Value {
 			continue
 		}
@@ -131,7 +131,7 @@ func correction(before, t, next lexer.Token) (Edit, string) {
 	return Edit{}, ""
 }
 
-// didYouMean is the help that offers a word, "" for none.
+// didYouMean returns the help that offers a word, "" for none.
 func didYouMean(word string) string {
 	if word == "" {
 		return ""
@@ -162,7 +162,7 @@ func (p *parser) asComponent() string {
 	return "write component " + text + " { fails every 90d repair 1h }"
 }
 
-// asRequirement shows how to write what others call by the word, "" if it is no promise.
+// asRequirement shows how to write a requirement if the word is a common name for one, else it returns "".
 func asRequirement(word string) string {
 	if slices.Contains([]string{"sla", "slo", "promise", "target", "objective", "goal"}, strings.ToLower(word)) {
 		return "write require NAME.availability >= 99.9%, with the name of a service"

@@ -9,7 +9,7 @@ import (
 	"nines/model/modeltest"
 )
 
-// many is a text n times over with LONG, and a tenth of that without.
+// many returns a text n times over with LONG, and a tenth of that without.
 func many(text string, n int) string { return strings.Repeat(text, modeltest.Cases(n/10, n)) }
 
 // hostile are large sources that no one writes by hand.

@@ -29,7 +29,7 @@ type part struct {
 	nodes []Node
 }
 
-// end is where the last node of the part ends.
+// end returns where the last node of the part ends.
 func (q part) end() Position { return q.nodes[len(q.nodes)-1].Extent().EndPos }
 
 // kinds returns the kinds of the line on which the layout is printed.
@@ -61,7 +61,7 @@ func nodesOf[N Node](list []N) []Node {
 	return nodes
 }
 
-// each is a part for every node.
+// each returns a part for every node.
 func each[N Node](list []N) []part {
 	parts := make([]part, len(list))
 	for i, n := range list {
@@ -70,7 +70,7 @@ func each[N Node](list []N) []part {
 	return parts
 }
 
-// option is a keyword and the node after it, absent if n is nil.
+// option returns a keyword and the node after it, absent if n is nil.
 func option(word string, n Node) part {
 	if n == nil || reflect.ValueOf(n).IsNil() {
 		return part{}
@@ -110,7 +110,7 @@ func layoutOf(n Node) layout {
 	return l
 }
 
-// typed is the layout with the words that were written: all of it, or its head if it has a body of clauses.
+// typed returns the layout with the words that were written: all of it, or its head if it has a body of clauses.
 func (l layout) typed(words []lexer.Token) layout {
 	if l.clauses {
 		l.head = written(words, nil)
@@ -223,17 +223,17 @@ func canonical(n Node) layout {
 	case *Network:
 		return body(named("network", n.Name), each(n.Clauses))
 	case *Pool:
-		return group("pool", n.Name, append(each(n.Trouble), option("", n.Members), option("retry", n.Retry))...)
+		return group("pool", n.Name, append(each(n.Clauses), option("", n.Members), option("retry", n.Retry))...)
 	case *Quorum:
-		return group("quorum", n.Name, append(each(n.Trouble), option("", n.Members), option("elect", n.Elect), option("over", n.Over))...)
+		return group("quorum", n.Name, append(each(n.Clauses), option("", n.Members), option("elect", n.Elect), option("over", n.Over))...)
 	case *Vote:
 		return group("vote", n.Name, option("", n.Members))
 	case *BFT:
 		return group("bft", n.Name, option("", n.Members))
 	case *Standby:
-		return group("standby", n.Name, append(each(n.Trouble), option("", n.Members), option("", n.Waiting), option("detect", n.Detect),
+		return group("standby", n.Name, append(each(n.Clauses), option("", n.Members), option("", n.Waiting), option("detect", n.Detect),
 			option("switch", n.Switch), option("succeeds", n.Succeeds), option("else", n.Else), option("", n.Fenced), part{"needs", nodesOf(n.Needs)}, option("", n.Returns))...)
-	case *Trouble:
+	case *GroupClause:
 		if n.Clause != nil {
 			return layoutOf(n.Clause)
 		}

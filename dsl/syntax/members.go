@@ -43,10 +43,10 @@ func (r *reader) place(m *Members, bare bool) error {
 	return err
 }
 
-// one is a list of one thing.
+// one returns a list of one thing.
 func one[T any](x T, err error) ([]T, error) { return []T{x}, err }
 
-// copies says if a reference with "x" or "in" behind it stands after the next n tokens.
+// copies reports whether a reference with "x" or "in" behind it stands after the next n tokens.
 func (r *reader) copies(n int) bool {
 	here := r.MakeCheckpoint()
 	defer r.LoadCheckpoint(here)
@@ -71,18 +71,18 @@ func (r *reader) member() (Expr, error) {
 	return m, err
 }
 
-// goesOn says if the next word is one more member of a list in which line ends separate.
-func (r *reader) goesOn() bool {
+// moreMembers reports whether the next word is one more member of a list in which line ends separate.
+func (r *reader) moreMembers() bool {
 	word, next := r.word(), r.after(1)
-	if word == "" || !r.firstOnLine() || isClauseWord(word) || isStatement(word) || r.isOther() || operators[word] || reserved[word] || next.Type == numberToken {
+	if word == "" || !r.firstOnLine() || isClauseWord(word) || isStatement(word) || r.atSynonym() || operators[word] || reserved[word] || next.Type == numberToken {
 		return false
 	}
 	near := suggest(word, slices.Collect(maps.Keys(clauseWords)))
 	return near == "" || next.Value == ","
 }
 
-// opened says if a token is the first in braces.
-func (r *reader) opened(t lexer.Token) bool {
+// firstInBraces reports whether a token directly follows an opening brace.
+func (r *reader) firstInBraces(t lexer.Token) bool {
 	for _, before := range slices.Backward(r.Range(0, r.RawCursor())) {
 		if before.Pos.Offset < t.Pos.Offset && before.Type != spaceToken {
 			return before.Value == "{"
@@ -91,17 +91,17 @@ func (r *reader) opened(t lexer.Token) bool {
 	return false
 }
 
-// bare goes on with a list without brackets, of which one member has been read. Where lines separate
+// bareList goes on with a list without brackets, of which one member has been read. Where lines separate
 // the comma may be left out at their ends.
-func (r *reader) bare(m *Members, lines bool) error {
+func (r *reader) bareList(m *Members, lines bool) error {
 	first := Expr(m.Part)
 	if m.Size != nil || m.Place != nil || m.Spread != nil {
 		first = &Members{Span: r.span(m.Part.Pos), Part: m.Part, Size: m.Size, Place: m.Place, Spread: m.Spread}
 	}
 	m.List, m.Form = []Expr{first}, Bare
 	m.Part, m.Size, m.Place, m.Spread = nil, nil, nil, nil
-	option := func() bool { return goesOn(r.after(1).Value) && r.after(2).Type == numberToken } // ", failover 10s"
-	for !option() && r.take(",") || lines && r.goesOn() {
+	option := func() bool { return continuesClause(r.after(1).Value) && r.after(2).Type == numberToken } // ", failover 10s"
+	for !option() && r.take(",") || lines && r.moreMembers() {
 		next, err := r.member()
 		if err != nil {
 			return err

@@ -50,7 +50,7 @@ type Continuation struct {
 	Names string
 }
 
-// maxContinued bounds the statement that is gone on with; it is read once for each word.
+// maxContinued limits the length of the statement that Next parses, as it does so once for each word.
 const maxContinued = 1 << 14
 
 var (
@@ -58,8 +58,7 @@ var (
 	awaited   = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^unexpected end of file, expected (.*)`) })
 )
 
-// Next finds how a source may go on, by reading it with each word behind it: what the grammar allows has no
-// error there.
+// Next finds what may follow a source, by parsing it with each word appended and keeping those that cause no error.
 func Next(src string) (next Continuation) {
 	for _, line := range slices.Backward(outerLine().FindAllStringIndex(src, -1)) {
 		if word := src[line[0]:line[1]]; isStatement(word) && !clauseStarts[word] {

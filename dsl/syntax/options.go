@@ -131,7 +131,7 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 	}
 }
 
-// within says if t is a token of the child c and not its keyword.
+// within reports whether t is a token of the child c and not its keyword.
 func within(t lexer.Token, c Node) bool {
 	from := c.Extent().Pos.Offset
 	switch c.(type) {

@@ -27,8 +27,8 @@ type parser struct {
 	errs   []Error
 	places map[int]bool // offsets that have an error
 
-	promise   bool // a requirement is read
-	otherwise int  // offset of the last words that were read as others, -1 for none
+	inRequirement bool // a requirement is read
+	lastSynonym   int  // offset of the last words that were read as others, -1 for none
 }
 
 // Parse reads a source; name stands in positions. The file holds what could be
@@ -45,7 +45,7 @@ func Parse(name string, src []byte) (*File, []Error) {
 
 // parse is Parse, once; open says that a domain has no end.
 func parse(name string, src []byte, indent bool) (file *File, errs []Error, open bool) {
-	p := &parser{places: map[int]bool{}, indent: indent, otherwise: -1}
+	p := &parser{places: map[int]bool{}, indent: indent, lastSynonym: -1}
 	p.batcher = &batcher{scanner: newScanner(name, string(src), p.fail)}
 	file = &File{Span: Span{Pos: p.pos}}
 	for !p.follow.EOF() || p.lex == nil {
@@ -75,7 +75,7 @@ func (p *parser) fail(e Error) {
 		p.tokens = p.tokens[:0]
 	}
 	p.places[e.Pos.Offset] = true
-	e.Promise = p.promise
+	e.Promise = p.inRequirement
 	p.errs = append(p.errs, e)
 }
 
@@ -85,21 +85,21 @@ func (p *parser) statement() Statement {
 	defer func(outer lexer.Checkpoint) { p.start = outer }(p.start)
 	p.start = p.lex.MakeCheckpoint()
 	first := *p.lex.Peek()
-	if r := (reader{PeekingLexer: p.lex}); opens(first, r.after(1), r.after(2)) {
-		p.lex.Peek().Value, p.otherwise = opened[first.Value], first.Pos.Offset
+	if r := (reader{PeekingLexer: p.lex}); opensBySynonym(first, r.after(1), r.after(2)) {
+		p.lex.Peek().Value, p.lastSynonym = statementSynonyms[first.Value], first.Pos.Offset
 	}
 	r := reader{PeekingLexer: p.lex}
 	if next := r.after(1); asRequirement(first.Value) != "" && next.Type == nameToken && (r.after(2).Type == numberToken || fits(r.after(2), ". >= >")) {
-		p.lex.Peek().Value, p.otherwise = "require", first.Pos.Offset
-	} else if waits(first, next) {
+		p.lex.Peek().Value, p.lastSynonym = "require", first.Pos.Offset
+	} else if isStandbyMode(first, next) {
 		p.lex.Next()
-		p.start, p.otherwise = p.lex.MakeCheckpoint(), first.Pos.Offset
+		p.start, p.lastSynonym = p.lex.MakeCheckpoint(), first.Pos.Offset
 	}
-	p.promise = p.lex.Peek().Value == "require"
-	defer func() { p.promise = false }()
+	p.inRequirement = p.lex.Peek().Value == "require"
+	defer func() { p.inRequirement = false }()
 	rule, ok := statements[p.lex.Peek().Value]
 	if !ok {
-		if c := p.bare(); c != nil {
+		if c := p.bareComponent(); c != nil {
 			return c
 		}
 		m := &mismatch{token: first, want: "a statement", words: slices.Sorted(maps.Keys(statements))}
@@ -114,14 +114,14 @@ func (p *parser) statement() Statement {
 	}
 	s, err := rule.read(p.lex)
 	if err != nil {
-		err = p.mend(p.start, err, func() (err error) { s, err = rule.read(p.lex); return err })
+		err = p.retryWithSynonyms(p.start, err, func() (err error) { s, err = rule.read(p.lex); return err })
 	}
 	if err != nil {
 		p.nextStatement(p.explain(err, s))
 		return nil
 	}
-	if p.otherwise >= first.Pos.Offset {
-		p.typing(s, first.Pos)
+	if p.lastSynonym >= first.Pos.Offset {
+		p.keepTyped(s, first.Pos)
 	}
 	p.checkOptions(s, p.start)
 	switch s := s.(type) {
@@ -203,13 +203,13 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 			p.explain(&mismatch{token: t, want: `"}"`}, nil)
 			return clauses, inside, t.Pos
 		case !ok && kind == "service" && t.Value == "in" && (opened.Line < t.Pos.Line && p.last().Pos.Line < t.Pos.Line || clauses == nil):
-			p.lex.Peek().Value, p.otherwise = "needs", t.Pos.Offset // a place that takes all of it down
+			p.lex.Peek().Value, p.lastSynonym = "needs", t.Pos.Offset // a place that takes all of it down
 			continue
-		case !ok && kind == "service" && t.Type == numberToken && p.partly(&clauses):
+		case !ok && kind == "service" && t.Type == numberToken && p.leadingShare(&clauses):
 			continue
-		case !ok && p.clauseOtherwise(rules):
+		case !ok && p.substituteClause(rules):
 			continue
-		case !ok && len(clauses) > 0 && (p.ownDemand(began, rules, clauses) || p.goOn(began, rules, clauses)):
+		case !ok && len(clauses) > 0 && (p.ownDemand(began, rules, clauses) || p.extendClause(began, rules, clauses)):
 			continue
 		case !ok:
 			words := slices.Sorted(maps.Keys(rules))
@@ -252,23 +252,23 @@ func (p *parser) clause(read rule[Clause]) Clause {
 	start, from := p.lex.MakeCheckpoint(), p.lex.Peek().Pos
 	c, err := read(p.lex)
 	if err != nil {
-		err = p.mend(start, err, func() (err error) { c, err = read(p.lex); return err })
+		err = p.retryWithSynonyms(start, err, func() (err error) { c, err = read(p.lex); return err })
 	}
 	if err != nil {
 		p.advance(p.explain(err, c))
 		return nil
 	}
-	if p.otherwise >= from.Offset || asWritten(c) {
-		p.typing(c, from)
+	if p.lastSynonym >= from.Offset || asWritten(c) {
+		p.keepTyped(c, from)
 	}
 	p.checkOptions(c, start)
 	return c
 }
 
-// clauseOtherwise reads the next word, which starts no clause, as one that does.
-func (p *parser) clauseOtherwise(rules map[string]rule[Clause]) bool {
+// substituteClause substitutes a clause keyword for the next word, if that is a synonym of one.
+func (p *parser) substituteClause(rules map[string]rule[Clause]) bool {
 	here := p.lex.MakeCheckpoint()
-	undo := p.reread(here, *p.lex.Peek())
+	undo := p.substitute(here, *p.lex.Peek())
 	if undo == nil {
 		return false
 	}
@@ -280,11 +280,11 @@ func (p *parser) clauseOtherwise(rules map[string]rule[Clause]) bool {
 	return true
 }
 
-// goOn reads the last clause again, with the next words in it read as others, and says if that brings the reading
-// forward.
-func (p *parser) goOn(began lexer.Checkpoint, rules map[string]rule[Clause], clauses []Clause) bool {
+// extendClause parses the last clause again with synonyms substituted for the next words, and reports whether that gets
+// further.
+func (p *parser) extendClause(began lexer.Checkpoint, rules map[string]rule[Clause], clauses []Clause) bool {
 	here, at := p.lex.MakeCheckpoint(), *p.lex.Peek()
-	undo := p.reread(began, at)
+	undo := p.substitute(began, at)
 	if undo == nil {
 		return false
 	}
@@ -293,7 +293,7 @@ func (p *parser) goOn(began lexer.Checkpoint, rules map[string]rule[Clause], cla
 		c, err := read(p.lex)
 		next := p.lex.Peek()
 		if err == nil && (next.Pos.Offset > at.Pos.Offset || next.EOF() || rules[next.Value] != nil) {
-			p.typing(c, from)
+			p.keepTyped(c, from)
 			p.checkOptions(c, began)
 			clauses[len(clauses)-1] = c
 			return true

@@ -82,7 +82,7 @@ func (p *printer) lead(offset int) {
 	}
 }
 
-// before says if a comment stands before an offset.
+// before reports whether a comment stands before an offset.
 func (p *printer) before(offset int) bool {
 	return len(p.comments) > 0 && p.comments[0].Pos.Offset < offset
 }

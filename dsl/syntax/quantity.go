@@ -266,13 +266,13 @@ func (r *reader) unit() string {
 	return ""
 }
 
-// per says if "per" comes next with a period behind it.
+// per reports whether "per" comes next with a period behind it.
 func (r *reader) per() bool {
 	next := r.after(1)
 	return r.is("per") && (next.Type == numberToken || isDuration(next.Value) || writtenOut(next.Value) != "")
 }
 
-// ranged says whether a Range follows the next word, and no arguments.
+// ranged reports whether a Range follows the next word, and no arguments.
 func (r *reader) ranged() bool {
 	here := r.MakeCheckpoint()
 	defer r.LoadCheckpoint(here)
@@ -280,7 +280,7 @@ func (r *reader) ranged() bool {
 	return r.inRange()
 }
 
-// inRange says whether the next bracket is that of a Range.
+// inRange reports whether the next bracket is that of a Range.
 func (r *reader) inRange() bool {
 	here := r.MakeCheckpoint()
 	defer r.LoadCheckpoint(here)

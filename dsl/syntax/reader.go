@@ -17,12 +17,12 @@ type reader struct {
 	unitless bool // a number is a share, and no unit follows it
 }
 
-// is says if the next token is text.
+// is reports whether the next token is text.
 func (r *reader) is(text string) bool { return r.Peek().Value == text }
 
 // word returns the next token if it can be a name, else "".
 func (r *reader) word() string {
-	if t := r.Peek(); t.Type == nameToken && voted(t.Value) == 0 {
+	if t := r.Peek(); t.Type == nameToken && votePrefix(t.Value) == 0 {
 		return t.Value
 	}
 	return ""
@@ -64,7 +64,7 @@ func (r *reader) mismatch(want string) *mismatch {
 	return &mismatch{token: *r.Peek(), want: want}
 }
 
-// firstOnLine says if the next token is on another line than the one before it.
+// firstOnLine reports whether the next token is on another line than the one before it.
 func (r *reader) firstOnLine() bool { return r.RawPeek().Pos.Line < r.Peek().Pos.Line }
 
 // notKeyword returns an error if the next word is a keyword although a name could
@@ -81,7 +81,7 @@ func (r *reader) notKeyword(want string) error {
 	return m
 }
 
-// keyword says if the next word is a keyword although a name could stand here.
+// keyword reports whether the next word is a keyword although a name could stand here.
 func (r *reader) keyword() bool {
 	word := r.word()
 	if r.depth > 0 || !isStatement(word) && !isClauseWord(word) {
@@ -205,7 +205,7 @@ func (m *ModeName) Parse(lex *lexer.PeekingLexer) error {
 func (l *Label) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
 	word, next := r.word(), r.after(1)
-	if word == "" || clauseWords[word] || isMode(word) || r.isOther() {
+	if word == "" || clauseWords[word] || isMode(word) || r.atSynonym() {
 		return participle.NextMatch
 	}
 	before := lex.Range(0, lex.RawCursor())
@@ -226,12 +226,12 @@ func (l *Label) Parse(lex *lexer.PeekingLexer) error {
 
 func isMode(word string) bool { return slices.Contains(model.ModeNames(), word) }
 
-// nearMode says if a word is a mode with one letter wrong.
+// nearMode reports whether a word is a mode with one letter wrong.
 func nearMode(word string) bool {
 	return slices.ContainsFunc(model.ModeNames(), func(mode string) bool { return oneOff(word, mode) })
 }
 
-// oneOff says if one letter more, less or other, or two swapped, make one word of another.
+// oneOff reports whether one letter more, less or other, or two swapped, make one word of another.
 func oneOff(a, b string) bool {
 	for a != "" && b != "" && a[0] == b[0] {
 		a, b = a[1:], b[1:]
@@ -256,7 +256,7 @@ func (o *Optional) Parse(lex *lexer.PeekingLexer) error {
 }
 
 // Parse reads how a group fails; it implements participle.Parseable.
-func (f *Trouble) Parse(lex *lexer.PeekingLexer) error {
+func (f *GroupClause) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
 	if !r.is("fails") && !r.is("common") && !r.is("maintenance") {
 		return participle.NextMatch

@@ -37,7 +37,7 @@ func (p *parser) advance(offset int) {
 	}
 }
 
-// atStatement says if the next token starts a statement and can be nothing else,
+// atStatement reports whether the next token starts a statement and can be nothing else,
 // as "deploys" may.
 func (p *parser) atStatement() bool {
 	r := reader{PeekingLexer: p.lex}
@@ -192,7 +192,7 @@ func (p *parser) explain(err error, n Node) int {
 	return e.Pos.Offset
 }
 
-// behind is the token after another one that has been read or comes next.
+// behind returns the token after another one that has been read or comes next.
 func (p *parser) behind(t lexer.Token) lexer.Token {
 	for _, next := range p.since(p.start) {
 		if next.Pos.Offset > t.Pos.Offset && next.Type != spaceToken {

@@ -2,7 +2,7 @@ package syntax
 
 import "reflect"
 
-// Replace gives a tree in which f has replaced some nodes, and which shares the others with that of n.
+// Replace returns a tree in which f has replaced some nodes, and which shares the others with that of n.
 func Replace[N Node](n N, f func(Node) Node) N { return replace(n, f).(N) }
 
 func replace(n Node, f func(Node) Node) Node {
@@ -57,8 +57,8 @@ func replace(n Node, f func(Node) Node) Node {
 	return n
 }
 
-// Again is a tree of its own for members that are new wherever they stand.
-func Again[N Node](n N) N {
+// CopyMembers returns a copy of a tree with new Members nodes, as each of those stands for new parts.
+func CopyMembers[N Node](n N) N {
 	var f func(Node) Node
 	f = func(n Node) Node {
 		m, ok := n.(*Members)

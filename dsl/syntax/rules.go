@@ -110,11 +110,11 @@ func init() { // not above, because the rules read the tables
 	// What is said of a list of parts may stand inside a part. These words start other statements too, or are names
 	// as a rule, so only a body reads them so.
 	for _, kind := range []string{"component", "domain", "service"} {
-		bodies[kind]["needs"], bodies[kind]["maintenance"], bodies[kind]["crew"], bodies[kind]["repaired"] = needs, upkeep, repairedBy, repairedBy
+		bodies[kind]["needs"], bodies[kind]["maintenance"], bodies[kind]["crew"], bodies[kind]["repaired"] = needs, maintenanceClause, repairedBy, repairedBy
 	}
 	bodies["component"]["common"], bodies["service"]["common"] = commonCause, commonCause
 	errors := grammar[Clause, Errors]()
-	bodies["component"]["errors"], bodies["service"]["errors"], bodies["service"]["hours"] = errors, errors, opening
+	bodies["component"]["errors"], bodies["service"]["errors"], bodies["service"]["hours"] = errors, errors, hoursClause
 }
 
 var (
@@ -122,9 +122,8 @@ var (
 	measures = grammar[*Measure, Measure]()
 )
 
-// grammar returns the rule for a struct with a participle grammar. The parser is
-// built when it is first used. Lookahead 0 means that the first token decides:
-// nothing is read twice, and an error is where the reading stopped.
+// grammar returns the rule for a struct with a participle grammar, building the parser on first use. With a lookahead
+// of 0 the first token decides, so nothing is parsed twice and errors are reported where parsing stopped.
 func grammar[N Node, T any]() rule[N] {
 	grammars = append(grammars, reflect.TypeFor[T]())
 	build := sync.OnceValue(func() *participle.Parser[T] {
@@ -150,7 +149,7 @@ func byHand[T any](read func(*reader) (T, error)) func(*lexer.PeekingLexer) (T, 
 	return func(lex *lexer.PeekingLexer) (T, error) { return read(&reader{PeekingLexer: lex}) }
 }
 
-// IsCurrency says if a word is written as the codes of currencies are, like EUR.
+// IsCurrency reports whether a word is written as the codes of currencies are, like EUR.
 func IsCurrency(word string) bool {
 	return len(word) == 3 && strings.Trim(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
 }
@@ -160,14 +159,14 @@ func isStatement(word string) bool {
 	return ok
 }
 
-// startsStatement says if word, followed by the significant tokens a and c,
+// startsStatement reports whether word, followed by the significant tokens a and c,
 // can only be the first word of a statement.
 func startsStatement(word, a, c lexer.Token) bool {
 	s, ok := statements[word.Value]
-	return opens(word, a, c) || ok && word.Type == nameToken && fits(a, s.next) && (s.then == "" || fits(c, s.then))
+	return opensBySynonym(word, a, c) || ok && word.Type == nameToken && fits(a, s.next) && (s.then == "" || fits(c, s.then))
 }
 
-// fits says if a token is one of those that a statement lists.
+// fits reports whether a token is one of those that a statement lists.
 func fits(t lexer.Token, list string) bool {
 	for want := range strings.SplitSeq(list, " ") {
 		switch {
@@ -183,7 +182,7 @@ func fits(t lexer.Token, list string) bool {
 	return false
 }
 
-// asWritten says if a clause is printed as it was written.
+// asWritten reports whether a clause is printed as it was written.
 func asWritten(c Clause) bool {
 	switch c.(type) {
 	case *Maintenance, *CommonCause, *RepairedBy:

@@ -157,7 +157,7 @@ func token(s string) (lexer.TokenType, int) {
 				n += w
 			}
 		}
-		if voted(s[:n]) > 0 {
+		if votePrefix(s[:n]) > 0 {
 			return nameToken, n
 		}
 		return numberToken, n

@@ -44,7 +44,7 @@ func (r *reader) threshold(early bool) *Error {
 	return nil
 }
 
-// lateThreshold is the threshold behind a comparison that was read from a place on. Where that failed it may begin with "counting".
+// lateThreshold returns the threshold behind a comparison that was read from a place on. Where that failed it may begin with "counting".
 func (r *reader) lateThreshold(from lexer.Checkpoint, failed bool) *Error {
 	if !failed {
 		return r.threshold(false)

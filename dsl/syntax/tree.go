@@ -31,8 +31,8 @@ type Statement interface {
 	statement()
 }
 
-// typed is what was written where other words were read: nil as a rule. It is printed in the place of the node,
-// or of its head if it has a body.
+// typed holds the original tokens of a node that was written with synonyms, usually nil. The printer writes them in
+// place of the node, or of its head if it has a body.
 type typed struct{ words []lexer.Token }
 
 func (t *typed) typing() *typed { return t }
@@ -191,25 +191,25 @@ type Service struct {
 
 // Pool is a group behind a load balancer.
 //
-//	Pool = "pool" Name "{" Members { "retry" Count | Trouble } "}" .
+//	Pool = "pool" Name "{" Members { "retry" Count | GroupClause } "}" .
 type Pool struct {
 	statementNode
-	Name    *Name      `parser:"'pool' @@ '{'"`
-	Members *Members   `parser:"@@"`
-	Retry   Count      `parser:"( 'retry' @@"`
-	Trouble []*Trouble `parser:"| @@ )* '}'"`
+	Name    *Name          `parser:"'pool' @@ '{'"`
+	Members *Members       `parser:"@@"`
+	Retry   Count          `parser:"( 'retry' @@"`
+	Clauses []*GroupClause `parser:"| @@ )* '}'"`
 }
 
 // Quorum is a group of which a majority, or k, must be present.
 //
-//	Quorum = "quorum" Name "{" Members { "elect" Time | "over" Name | Trouble } "}" .
+//	Quorum = "quorum" Name "{" Members { "elect" Time | "over" Name | GroupClause } "}" .
 type Quorum struct {
 	statementNode
-	Name    *Name      `parser:"'quorum' @@ '{'"`
-	Members *Members   `parser:"@@"`
-	Elect   Time       `parser:"( 'elect' @@"`
-	Over    *Name      `parser:"| 'over' @@"`
-	Trouble []*Trouble `parser:"| @@ )* '}'"`
+	Name    *Name          `parser:"'quorum' @@ '{'"`
+	Members *Members       `parser:"@@"`
+	Elect   Time           `parser:"( 'elect' @@"`
+	Over    *Name          `parser:"| 'over' @@"`
+	Clauses []*GroupClause `parser:"| @@ )* '}'"`
 }
 
 // Vote is a group whose answers are compared.
@@ -233,31 +233,31 @@ type BFT struct {
 // Standby is a group with one active member, or k.
 //
 //	Standby = "standby" Name "{" Members { Waiting | "detect" Time | "switch" Time |
-//	          "succeeds" Quantity | "else" Time | Fenced | "needs" Expr { "," Expr } | Returns | Trouble } "}" .
+//	          "succeeds" Quantity | "else" Time | Fenced | "needs" Expr { "," Expr } | Returns | GroupClause } "}" .
 type Standby struct {
 	statementNode
-	Name     *Name      `parser:"'standby' @@ '{'"`
-	Members  *Members   `parser:"@@"`
-	Waiting  *Waiting   `parser:"( @@"` // nil: hot
-	Detect   Time       `parser:"| 'detect' @@"`
-	Switch   Time       `parser:"| 'switch' @@"`
-	Succeeds Quantity   `parser:"| 'succeeds' @@"`
-	Else     Time       `parser:"| 'else' @@"`
-	Fenced   *Fenced    `parser:"| @@"`
-	Needs    []Expr     `parser:"| 'needs' @@ ( ',' @@ )*"`
-	Returns  *Returns   `parser:"| @@"`
-	Trouble  []*Trouble `parser:"| @@ )* '}'"`
+	Name     *Name          `parser:"'standby' @@ '{'"`
+	Members  *Members       `parser:"@@"`
+	Waiting  *Waiting       `parser:"( @@"` // nil: hot
+	Detect   Time           `parser:"| 'detect' @@"`
+	Switch   Time           `parser:"| 'switch' @@"`
+	Succeeds Quantity       `parser:"| 'succeeds' @@"`
+	Else     Time           `parser:"| 'else' @@"`
+	Fenced   *Fenced        `parser:"| @@"`
+	Needs    []Expr         `parser:"| 'needs' @@ ( ',' @@ )*"`
+	Returns  *Returns       `parser:"| @@"`
+	Clauses  []*GroupClause `parser:"| @@ )* '}'"`
 }
 
-// Group gives the members of a group, and what is said of it as a whole; nil for another statement.
-func Group(s Statement) (*Members, []*Trouble) {
+// Group returns the members of a group, and what is said of it as a whole; nil for another statement.
+func Group(s Statement) (*Members, []*GroupClause) {
 	switch s := s.(type) {
 	case *Pool:
-		return s.Members, s.Trouble
+		return s.Members, s.Clauses
 	case *Quorum:
-		return s.Members, s.Trouble
+		return s.Members, s.Clauses
 	case *Standby:
-		return s.Members, s.Trouble
+		return s.Members, s.Clauses
 	case *Vote:
 		return s.Members, nil
 	case *BFT:
@@ -266,10 +266,10 @@ func Group(s Statement) (*Members, []*Trouble) {
 	return nil, nil
 }
 
-// Trouble is what is said of a group as a whole, or how often a takeover fails.
+// GroupClause is a clause about a group as a whole, or the probability that a takeover fails.
 //
-//	Trouble = Fails | CommonCause | Maintenance | "fails" Quantity [ "repair" Time ] .
-type Trouble struct {
+//	GroupClause = Fails | CommonCause | Maintenance | "fails" Quantity [ "repair" Time ] .
+type GroupClause struct {
 	Span
 	Clause Clause   // nil with a Share
 	Share  Quantity // of the takeovers

@@ -10,7 +10,7 @@ type Unit struct {
 	Time, Requests int // powers of the base units
 }
 
-// Worth is the value of one, exactly.
+// Worth returns the value of one, exactly.
 func (u Unit) Worth() *big.Rat { return big.NewRat(u.num, u.den) }
 
 const day = 24 * 3600

@@ -33,7 +33,7 @@ type Date struct {
 
 var days = strings.Fields("monday tuesday wednesday thursday friday saturday sunday")
 
-// Weekday is the number of a day from 0 for "mon" or "monday" on, -1 for another word.
+// Weekday returns the number of a day from 0 for "mon" or "monday" on, -1 for another word.
 func Weekday(word string) int {
 	word = strings.ToLower(word)
 	return slices.IndexFunc(days, func(d string) bool { return word == d || word == d[:3] })
@@ -51,18 +51,18 @@ func daysOf(word string) (first, count int) {
 	return 0, 0
 }
 
-// isClock says whether a time of the day comes after the next n tokens.
+// isClock reports whether a time of the day comes after the next n tokens.
 func (r *reader) isClock(n int) bool {
 	return r.after(n).Type == numberToken && r.after(n+1).Value == ":"
 }
 
-// isHours says whether days or a time of the day come after the next n tokens.
+// isHours reports whether days or a time of the day come after the next n tokens.
 func (r *reader) isHours(n int) bool {
 	_, count := daysOf(r.after(n).Value)
 	return count > 0 || r.isClock(n)
 }
 
-// isRange says whether times of the day come next, with minutes or without.
+// isRange reports whether times of the day come next, with minutes or without.
 func (r *reader) isRange() bool {
 	return r.isClock(0) || r.Peek().Type == numberToken && r.after(1).Value == "-"
 }
@@ -212,8 +212,8 @@ func (s *Shift) Parse(lex *lexer.PeekingLexer) (err error) {
 	return err
 }
 
-// opening reads an Open.
-func opening(lex *lexer.PeekingLexer) (Clause, error) {
+// hoursClause reads an Open.
+func hoursClause(lex *lexer.PeekingLexer) (Clause, error) {
 	r, c := &reader{PeekingLexer: lex}, &Open{}
 	from := r.Next().Pos
 	var err error
@@ -235,8 +235,8 @@ func (p *parser) ownDemand(began lexer.Checkpoint, rules map[string]rule[Clause]
 				t.Value, t.Type = "}", punctToken
 				c, err := read(p.lex)
 				if t.Value, t.Type = "demand", nameToken; err == nil && p.lex.Peek() == t {
-					if p.otherwise >= c.Extent().Pos.Offset {
-						p.typing(c, c.Extent().Pos)
+					if p.lastSynonym >= c.Extent().Pos.Offset {
+						p.keepTyped(c, c.Extent().Pos)
 					}
 					clauses[len(clauses)-1] = c
 					return true

@@ -42,10 +42,10 @@ func isLabel(word string) bool    { return slices.Contains(labels, word) }
 func isDuration(word string) bool { return slices.Contains(durations, word) }
 func isWordUnit(word string) bool { return slices.Contains(wordUnits, word) }
 
-// isClauseWord says if word can follow an expression.
+// isClauseWord reports whether word can follow an expression.
 func isClauseWord(word string) bool { return clauseStarts[word] || clauseWords[word] }
 
-// IsName says if text can name something wherever a name can stand: it has the
+// IsName reports whether text can name something wherever a name can stand: it has the
 // form of a name and is no word of the language, which would need parentheses
 // here and there.
 func IsName(text string) bool {

@@ -9,7 +9,7 @@ import (
 	"nines/model/dist"
 )
 
-// structure is that of a node itself.
+// structure returns that of a node itself.
 func (w *writer) structure(node int) syntax.Expr {
 	n := &w.system.Nodes[node]
 	switch n.Kind {
@@ -116,7 +116,7 @@ func (w *writer) members(n *model.Node) *syntax.Members {
 	return m
 }
 
-// group is the statement of a group of components.
+// group returns the statement of a group of components.
 func (w *writer) group(n *model.Node, called string) syntax.Statement {
 	m := w.members(n)
 	switch n.Kind {
@@ -153,7 +153,7 @@ func (w *writer) group(n *model.Node, called string) syntax.Statement {
 		s.Switch = w.time(wait.Switch, n.Pos, n.Name)
 	}
 	if wait.Succeeds.Q > 0 && wait.Else == nil {
-		s.Trouble = []*syntax.Trouble{{Share: probability(wait.Succeeds.Not())}}
+		s.Clauses = []*syntax.GroupClause{{Share: probability(wait.Succeeds.Not())}}
 	} else if wait.Succeeds.Q > 0 {
 		s.Succeeds = probability(wait.Succeeds)
 	}

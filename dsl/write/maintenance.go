@@ -5,7 +5,7 @@ import (
 	"nines/model"
 )
 
-// maintenances are the statements about planned work.
+// maintenances returns the statements about planned work.
 func (w *writer) maintenances() []syntax.Statement {
 	var list []syntax.Statement
 	for i, m := range w.system.Maintenances {

@@ -46,7 +46,7 @@ func (n names) give(labels []*label) {
 	}
 }
 
-// oneLine is a title without line ends and other control characters, cut to a
+// oneLine returns a title without line ends and other control characters, cut to a
 // length that one reads.
 func oneLine(text string) string {
 	const most = 1000
@@ -60,7 +60,7 @@ func oneLine(text string) string {
 
 func name(text string) *syntax.Name { return &syntax.Name{Text: text} }
 
-// quoted is a text in quotes, nil for none.
+// quoted returns a text in quotes, nil for none.
 func quoted(text string) *syntax.String {
 	if text == "" {
 		return nil

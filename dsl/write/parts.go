@@ -19,7 +19,7 @@ type array struct {
 	checked      bool // that its places can be written
 }
 
-// unnamed says whether parts of a kind are written in the statement that they
+// unnamed reports whether parts of a kind are written in the statement that they
 // come from: a service, a common cause, a network.
 func unnamed(k model.PartKind) bool {
 	return k == model.ServiceItself || k == model.CommonCause || k == model.NetworkLink || k == model.Partition || k == model.PlannedWork
@@ -72,8 +72,7 @@ func (w *writer) findArrays() {
 	}
 }
 
-// checkPlaces takes an array apart if its members are neither all in one place nor
-// dealt out to the members of an array of domains.
+// checkPlaces splits an array unless its members are all in one domain or placed round-robin in an array of domains.
 func (w *writer) checkPlaces(a *array) {
 	if a.checked || !a.indexed {
 		return

@@ -15,7 +15,7 @@ import (
 
 func count(n int) *syntax.Number { return &syntax.Number{Text: fmt.Sprint(n)} }
 
-// optional is a number that is left out where it is 0.
+// optional returns a number that is left out where it is 0.
 func optional(n int) syntax.Count {
 	if n == 0 {
 		return nil

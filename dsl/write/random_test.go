@@ -47,7 +47,7 @@ func randomSystem(r *rand.Rand) *model.System {
 	return s
 }
 
-// randomNode is one above some of the n nodes before it, mostly the last.
+// randomNode returns one above some of the n nodes before it, mostly the last.
 func randomNode(r *rand.Rand, n int) model.Node {
 	node := model.Node{Kind: model.NodeKind(model.Series + model.NodeKind(r.IntN(5))), Part: model.None, Deploys: model.None}
 	size := 1 + r.IntN(4)

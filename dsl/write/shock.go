@@ -9,8 +9,8 @@ import (
 	"nines/model/dist"
 )
 
-// withoutShocks is s with each part as its declaration says, without what shocks
-// and common causes have made of it: dsl's joinFailures backwards.
+// withoutShocks returns s with the effects of shocks and common causes removed from its parts. It is the inverse of
+// joinFailures in dsl.
 func withoutShocks(s *model.System) *model.System {
 	if !slices.ContainsFunc(s.Parts, func(p model.Part) bool { return p.Kind == model.CommonCause }) && len(s.Shocks) == 0 {
 		return s
@@ -64,7 +64,7 @@ func rounded(x float64) float64 {
 	return y
 }
 
-// shocks are the statements by which parts fail together.
+// shocks returns the statements by which parts fail together.
 func (w *writer) shocks() []syntax.Statement {
 	var list []syntax.Statement
 	for i := range w.system.Parts {

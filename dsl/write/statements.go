@@ -5,7 +5,7 @@ import (
 	"nines/model"
 )
 
-// targets are the statements of what is reported, in its order. One that
+// targets returns the statements of what is reported, in its order. One that
 // stands for something else is another name for it.
 func (w *writer) targets() []syntax.Statement {
 	var list []syntax.Statement
@@ -47,7 +47,7 @@ func (w *writer) targets() []syntax.Statement {
 	return list
 }
 
-// service is the statement of a service: what it runs, how it fails, what it
+// service returns the statement of a service: what it runs, how it fails, what it
 // needs.
 func (w *writer) service(node int) syntax.Statement {
 	n := &w.system.Nodes[node]
@@ -113,7 +113,7 @@ func (w *writer) service(node int) syntax.Statement {
 	return s
 }
 
-// need is what a service needs, with what it tolerates of that.
+// need returns what a service needs, with what it tolerates of that.
 func (w *writer) need(node int) *syntax.Need {
 	if n := &w.system.Nodes[node]; n.Kind == model.Tolerant {
 		return &syntax.Need{X: w.expression(n.Children[0]), Tolerates: period(n.Tolerates)}
@@ -121,7 +121,7 @@ func (w *writer) need(node int) *syntax.Need {
 	return &syntax.Need{X: w.expression(node)}
 }
 
-// network is the statement of a network.
+// network returns the statement of a network.
 func (w *writer) network(n *model.Network, called string) syntax.Statement {
 	s := &syntax.Network{Name: name(called)}
 	add := func(c syntax.Clause) { s.Clauses = append(s.Clauses, c) }

@@ -29,7 +29,7 @@ func (w *writer) visit(node int, seen []bool) {
 	w.order = append(w.order, node)
 }
 
-// instances is the pool of a service's own instances, or None.
+// instances returns the pool of a service's own instances, or None.
 func (w *writer) instances(n *model.Node) int {
 	for _, child := range n.Children {
 		if c := &w.system.Nodes[child]; n.Kind == model.Service && c.Kind == model.Pool && c.Name == "" && w.uses[child] == 1 {
@@ -39,9 +39,8 @@ func (w *writer) instances(n *model.Node) int {
 	return model.None
 }
 
-// nameAll names everything that has a statement. Nodes are among that which are
-// reported, needed more often than once, or so deep that they would be hard to
-// read in the place where they are needed.
+// nameAll names everything that gets a statement. That includes the nodes that are targets, are used more than once, or
+// are nested too deeply to read.
 func (w *writer) nameAll() {
 	s := w.system
 	var labels []*label
@@ -125,7 +124,7 @@ func (w *writer) nameAll() {
 	}
 }
 
-// expression is the structure of a node where another needs it.
+// expression returns the structure of a node where another needs it.
 func (w *writer) expression(node int) syntax.Expr {
 	n := &w.system.Nodes[node]
 	if w.nodes[node].name != "" {

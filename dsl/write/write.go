@@ -107,7 +107,7 @@ func (w *writer) refuse(pos model.Pos, format string, args ...any) {
 	w.problems = append(w.problems, errors.New(text))
 }
 
-// statements are those of the file, in its order.
+// statements returns those of the file, in its order.
 func (w *writer) statements() []syntax.Statement {
 	s := w.system
 	var list []syntax.Statement

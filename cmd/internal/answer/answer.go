@@ -56,7 +56,7 @@ const Confidence = 0.95
 // Simulated is the code of a note on targets that are simulated.
 const Simulated = "N226"
 
-// Work is how many steps the exact engine may take where there is another way.
+// Work returns how many steps the exact engine may take where there is another way.
 func Work(sys *model.System) int64 { return work + partWork*int64(len(sys.Parts)) }
 
 // Evaluate answers for the targets of a system. The errors are those of the engines.
@@ -146,7 +146,7 @@ func (a *Answer) take(found *montecarlo.Report) {
 	}
 }
 
-// unknown says whether a limit left nothing known of a target.
+// unknown reports whether a limit left nothing known of a target.
 func unknown(r *model.Result) bool {
 	return slices.ContainsFunc(r.Absent, func(a model.Absence) bool { return a.Limit })
 }
@@ -157,13 +157,13 @@ func Unanswered(results []model.Result) []string {
 	return lists.Map(open, func(r model.Result) string { return r.Target.Name })
 }
 
-// vague says whether the unavailability of a target has bounds that tell little.
+// vague reports whether the unavailability of a target has bounds that tell little.
 func vague(r *model.Result) bool {
 	v, known := r.Find(model.Unavailability)
 	return known && v.Bounded && rough(v)
 }
 
-// phased says whether the unavailability of a target is an approximation without bounds in which phases stand for a fixed repair.
+// phased reports whether the unavailability of a target is an approximation without bounds in which phases stand for a fixed repair.
 // They vary more, and so overrate by several percent how often repairs meet.
 func phased(sys *model.System, r *model.Result) bool {
 	fixed := func(m model.Mode) bool { _, is := m.Repair.(dist.Fixed); return is && m.Repair.Mean() > 0 }
@@ -180,7 +180,7 @@ func rough(v model.Value) bool {
 	return !v.Bounded && v.Method == model.Approximate || v.Bounded && v.High-v.Low > 2*wide*max(v.Value, tiny)
 }
 
-// better says whether the simulated result tells more of how often a target is down, or
+// better reports whether the simulated result tells more of how often a target is down, or
 // anything where that is not known.
 func better(simulated, before *model.Result) bool {
 	v, known := simulated.Find(model.Unavailability)
@@ -214,7 +214,7 @@ func reason(r *model.Result) string {
 	return why
 }
 
-// Calculate gives the exact answer, or bounds where a limit was reached and there are any; for these it
+// Calculate returns the exact answer, or bounds where a limit was reached and there are any; for these it
 // keeps half of the time.
 func Calculate(ctx context.Context, sys *model.System, opts analytic.Options) ([]model.Result, []model.Diagnostic, error) {
 	first := ctx
@@ -241,7 +241,7 @@ func Calculate(ctx context.Context, sys *model.System, opts analytic.Options) ([
 	return results, notes, err
 }
 
-// IsLimit says whether an engine stopped at one of the limits.
+// IsLimit reports whether an engine stopped at one of the limits.
 func IsLimit(err error) bool {
 	return slices.ContainsFunc([]error{bdd.ErrNodes, markov.ErrSize, markov.ErrWork, analytic.ErrDeploys, context.DeadlineExceeded},
 		func(limit error) bool { return errors.Is(err, limit) })

@@ -64,7 +64,7 @@ func Explain(ctx context.Context, sys *model.System, opts analytic.ExplainOption
 	}), found, nil
 }
 
-// budgets gives the long run of those of some targets that go by time, and whose downtime the exact engine divides though it has no
+// budgets returns the long run of those of some targets that go by time, and whose downtime the exact engine divides though it has no
 // explanation.
 func budgets(ctx context.Context, sys *model.System, opts analytic.Options, targets []string) []model.Result {
 	if sys.Timeless() {

@@ -27,7 +27,7 @@ const (
 	axisGap    = 4 // between what stands side by side
 )
 
-// place is where a value lies between the ends of a span, as a share.
+// place returns where a value lies between the ends of a span, as a share.
 func (s span) place(x float64) float64 { return (x - s.low) / (s.high - s.low) }
 
 // lineMetrics returns the height of a line of labels, and that of its baseline above its lower edge.
@@ -36,7 +36,7 @@ func lineMetrics(t Type) (height, baseline vg.Length) {
 	return e.Ascent + e.Descent, t.Size + e.Descent - e.Ascent
 }
 
-// labelWidth is the width of the widest label of y.
+// labelWidth returns the width of the widest label of y.
 func (a *axes) labelWidth(t Type) vg.Length {
 	widest := vg.Length(0)
 	for _, k := range a.yTicks {
@@ -81,7 +81,7 @@ type overhang struct {
 	beyond vg.Length
 }
 
-// axisEnd is where an axis from low must end for all labels to end at high.
+// axisEnd returns where an axis from low must end for all labels to end at high.
 func axisEnd(low, high vg.Length, labels []overhang) vg.Length {
 	farthest, last := high, high
 	for _, r := range labels {

@@ -52,7 +52,7 @@ func (b *Bars) Size() (width, height vg.Length) {
 	return wide, vg.Length(len(b.Rows))*b.rowHeight() + max(125, b.FrameHeight(wide, b.legend(ThemeOf("light"))))
 }
 
-// Narrow is a shape for a phone.
+// Narrow returns a shape for a phone.
 func (b *Bars) Narrow() (width, height vg.Length) {
 	return phoneWidth, vg.Length(len(b.Rows))*b.rowHeight() + b.FrameHeight(phoneWidth, b.legend(ThemeOf("light")))
 }

@@ -45,7 +45,7 @@ func (s *canvas) scaled(l vg.Length) float64 {
 	return float64(l) * math.Sqrt(math.Abs(m.a*m.d-m.b*m.c))
 }
 
-// at is a point of the document.
+// at returns a point of the document.
 func (s *canvas) at(p vg.Point) (x, y float64) {
 	m, x, y := s.pen.transform, float64(p.X), float64(p.Y)
 	return m.a*x + m.c*y + m.e, m.b*x + m.d*y + m.f

@@ -62,7 +62,7 @@ func drawn(t *testing.T, p Picture, o Options) []byte {
 	return b.Bytes()
 }
 
-// valid says whether a picture can be read, and holds no number that is none.
+// valid reports whether a picture can be read, and holds no number that is none.
 func valid(text []byte, format string) error {
 	switch format {
 	case "png":

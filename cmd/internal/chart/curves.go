@@ -40,7 +40,7 @@ type Mark struct {
 // Size of a chart that fits a slide.
 func (g *Curves) Size() (width, height vg.Length) { return 800, 450 }
 
-// Narrow is a shape for a phone.
+// Narrow returns a shape for a phone.
 func (g *Curves) Narrow() (width, height vg.Length) {
 	return phoneWidth, 260 + g.FrameHeight(phoneWidth, g.legend(ThemeOf("light")))
 }
@@ -104,7 +104,7 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 	return true
 }
 
-// spans are the stretches of both axes that are shown.
+// spans returns the stretches of both axes that are shown.
 func (g *Curves) spans() (x, y span) {
 	x, y = emptySpan(), emptySpan()
 	for _, l := range g.Lines {
@@ -131,7 +131,7 @@ func (g *Curves) spans() (x, y span) {
 	return x, y
 }
 
-// axes are those of a plot so wide and high. What Y measures stands in the caption, its unit beside it.
+// axes returns those of a plot so wide and high. What Y measures stands in the caption, its unit beside it.
 func (g *Curves) axes(x, y span, width, height vg.Length) *axes {
 	const lineRoom = 42 // for each label of Y
 	across, unit := g.X.ticks(x, max(2, int(width/labelRoom)))
@@ -163,12 +163,12 @@ func (g *Curves) plane(c draw.Canvas, t *Theme, a *axes) *plane {
 	return n
 }
 
-// labels are the ticks of Y that have one.
+// labels returns the ticks of Y that have one.
 func (n *plane) labels() []tick {
 	return lists.Filter(n.axes.yTicks, func(k tick) bool { return k.Label != "" })
 }
 
-// at is the point of the canvas for a value, and whether there is one.
+// at returns the point of the canvas for a value, and whether there is one.
 func (n *plane) at(x, y float64) (vg.Point, bool) {
 	px, py := n.g.X.place(x), n.g.Y.place(y)
 	if math.IsNaN(px) || math.IsNaN(py) {

@@ -23,7 +23,7 @@ type Bin struct{ From, To, Share float64 }
 // Size of a chart that fits a slide.
 func (g *Distribution) Size() (width, height vg.Length) { return 800, 560 }
 
-// Narrow is a shape for a phone.
+// Narrow returns a shape for a phone.
 func (g *Distribution) Narrow() (width, height vg.Length) {
 	return phoneWidth, 400 + g.FrameHeight(phoneWidth, nil)
 }

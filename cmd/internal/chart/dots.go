@@ -25,7 +25,7 @@ type DotRow struct {
 	Required float64  // the most that the values may be on an axis of Down, 0 if nothing is required
 }
 
-// fails says whether a value is not as good as required, rounding errors allowed for.
+// fails reports whether a value is not as good as required, rounding errors allowed for.
 func (r *DotRow) fails(d Dot) bool { return r.Required > 0 && d.Value > r.Required*(1+1e-9) }
 
 // A Dot is a value, with its interval where there is one: then Low < High. One
@@ -44,12 +44,12 @@ func (g *Dots) Size() (width, height vg.Length) {
 	return wide, max(170+dotRow*vg.Length(len(g.Rows)), g.room(wide))
 }
 
-// Narrow is a shape for a phone.
+// Narrow returns a shape for a phone.
 func (g *Dots) Narrow() (width, height vg.Length) {
 	return phoneWidth, g.room(phoneWidth)
 }
 
-// room is the height that is needed at a width; a single row has that of two, or
+// room returns the height that is needed at a width; a single row has that of two, or
 // Frame would find it too small.
 func (g *Dots) room(width vg.Length) vg.Length {
 	return 2*axisRoom + dotRow*vg.Length(max(2, len(g.Rows))) + g.FrameHeight(width, g.legend(ThemeOf("light")))
@@ -67,7 +67,7 @@ func (g *Dots) legend(t *Theme) []Key {
 	return list
 }
 
-// columns are the widths of the texts at the ends of the rows, as far as there is room
+// columns returns the widths of the texts at the ends of the rows, as far as there is room
 // for them beside the dots.
 func (g *Dots) columns(width vg.Length) (widths []vg.Length, all vg.Length) {
 	for k := 0; ; k++ {

@@ -44,7 +44,7 @@ func (f *Fall) Size() (width, height vg.Length) {
 	return wide, f.height(wide)
 }
 
-// Narrow is a shape for a phone.
+// Narrow returns a shape for a phone.
 func (f *Fall) Narrow() (width, height vg.Length) { return phoneWidth, f.height(phoneWidth) }
 
 func (f *Fall) legend(t *Theme) []Key {

@@ -67,14 +67,14 @@ func (k Caption) Frame(c draw.Canvas, t *Theme, legend []Key) (inner draw.Canvas
 	return c, c.Max.X-c.Min.X >= least && c.Max.Y-c.Min.Y >= least
 }
 
-// FrameHeight is the height that Frame takes of a canvas so wide.
+// FrameHeight returns the height that Frame takes of a canvas so wide.
 func (k Caption) FrameHeight(width vg.Length, legend []Key) vg.Length {
 	const tall = 10 * maxSide
 	inner, _ := k.Frame(draw.New(newSVG(width, tall, "")), ThemeOf("light"), legend)
 	return tall - (inner.Max.Y - inner.Min.Y)
 }
 
-// keysOf is the legend of things that are told apart by their colours alone.
+// keysOf returns the legend of things that are told apart by their colours alone.
 func keysOf(names []string, t *Theme) []Key {
 	if len(names) < 2 {
 		return nil
@@ -126,7 +126,7 @@ func Box(c draw.Canvas, r vg.Rectangle, radius vg.Length, fill color.Color) {
 	c.Fill(Outline(r, radius))
 }
 
-// Outline is a rectangle with round corners.
+// Outline returns a rectangle with round corners.
 func Outline(r vg.Rectangle, radius vg.Length) vg.Path {
 	if radius == 0 {
 		return r.Path()

@@ -97,7 +97,7 @@ func (d *pdf) FillString(f font.Face, at vg.Point, text string) {
 	d.doc.TransformEnd()
 }
 
-// bold says whether a font is one.
+// bold reports whether a font is one.
 func bold(f font.Font) bool { return f.Weight >= stdfont.WeightSemiBold }
 
 func (d *pdf) WriteTo(w io.Writer) (int64, error) {

@@ -147,7 +147,7 @@ func within(s span, list []tick) []tick {
 	return slices.DeleteFunc(list, func(t tick) bool { return t.Value < s.low-slack || t.Value > s.high+slack })
 }
 
-// niceStep is the least of 1, 2 and 5 times a power of ten that divides a
+// niceStep returns the least of 1, 2 and 5 times a power of ten that divides a
 // length into so many pieces at most, and how many decimals it has.
 func niceStep(length float64, pieces int) (step float64, decimals int) {
 	least := length / float64(pieces)

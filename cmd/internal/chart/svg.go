@@ -82,7 +82,7 @@ func (s *svg) WriteTo(w io.Writer) (int64, error) {
 	return int64(n), err
 }
 
-// ink gives an element the colour of the pen, with its opacity where it is not
+// ink returns an element the colour of the pen, with its opacity where it is not
 // full.
 func (s *svg) ink(attribute string) string {
 	c := s.pen.colour

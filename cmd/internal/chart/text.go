@@ -44,7 +44,7 @@ type Type struct {
 	Colour color.Color
 }
 
-// style is a Type as gonum knows it.
+// style returns a Type as gonum knows it.
 func (t Type) style() text.Style {
 	f := font.Font{Typeface: "Liberation", Variant: "Sans", Size: t.Size}
 	if t.Bold {

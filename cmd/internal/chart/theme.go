@@ -23,11 +23,11 @@ type Theme struct {
 	last  color.NRGBA
 }
 
-// Line is the colour of line i, for colour-blind eyes too: Okabe and Ito,
+// Line returns the colour of line i, for colour-blind eyes too: Okabe and Ito,
 // "Color universal design", 2008, without yellow, made lighter on dark paper.
 func (t *Theme) Line(i int) color.Color { return t.lines[i%len(t.lines)] }
 
-// Heat is the colour of a share of a whole, from 0 to 1.
+// Heat returns the colour of a share of a whole, from 0 to 1.
 func (t *Theme) Heat(share float64) color.Color { return mixed(t.cool, t.hot, share) }
 
 // mixed blends two colours.
@@ -52,14 +52,14 @@ var themes = []Theme{{
 // Themes lists the names of the themes.
 func Themes() []string { return lists.Map(themes, func(t Theme) string { return t.name }) }
 
-// ThemeOf gives a theme by its name.
+// ThemeOf returns a theme by its name.
 func ThemeOf(name string) *Theme { return &themes[slices.Index(Themes(), name)] }
 
 func hex(rgb uint32) color.NRGBA {
 	return color.NRGBA{uint8(rgb >> 16), uint8(rgb >> 8), uint8(rgb), 255}
 }
 
-// faded is a colour that lets others shine through.
+// faded returns a colour that lets others shine through.
 func faded(c color.Color, share float64) color.Color {
 	n := color.NRGBAModel.Convert(c).(color.NRGBA)
 	n.A = uint8(255*share + 0.5)

@@ -39,7 +39,7 @@ type drawing struct {
 	inside [][]int
 }
 
-// Size is what the layout takes, up to a size that programs can show.
+// Size returns what the layout takes, up to a size that programs can show.
 func (d *drawing) Size() (width, height vg.Length) {
 	const narrowest, widest = 560, 3500.0
 	scale := vg.Length(min(1, widest/d.layout.Width, widest/d.layout.Height))
@@ -118,7 +118,7 @@ func (d *drawing) Draw(c draw.Canvas, t *chart.Theme) bool {
 	return true
 }
 
-// heat is the colour of a share of the downtime; small ones can be told apart.
+// heat returns the colour of a share of the downtime; small ones can be told apart.
 func heat(t *chart.Theme, share float64) color.Color { return t.Heat(math.Sqrt(share)) }
 
 // node draws a box and the texts in it.
@@ -172,7 +172,7 @@ func (d *drawing) node(c draw.Canvas, t *chart.Theme, i int) {
 	}
 }
 
-// onCanvas is a point in the plane of the canvas, y upwards.
+// onCanvas returns a point in the plane of the canvas, y upwards.
 func onCanvas(p graph.Point) vg.Point { return vg.Point{X: vg.Length(p.X), Y: vg.Length(-p.Y)} }
 
 // edge draws the way of an edge, with its head at what is needed.

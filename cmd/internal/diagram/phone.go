@@ -9,7 +9,7 @@ import (
 // phone is the width of a drawing for a phone.
 const phone = 360
 
-// Narrow is the shape for a phone.
+// Narrow returns the shape for a phone.
 func (d *drawing) Narrow() (width, height vg.Length) {
 	n := d.narrow()
 	scale := min(1, (phone-2*chart.Margin)/n.layout.Width)

@@ -54,7 +54,7 @@ func (d *diagram) add(n Node, ways []Edge) []Edge {
 	return []Edge{{From: to}}
 }
 
-// junction is where ways meet.
+// junction returns where ways meet.
 func (d *diagram) junction(name string, ways []Edge) []Edge {
 	return d.add(Node{ID: fmt.Sprintf("joint %d", len(d.out.Nodes)), Name: name, Kind: Junction, Parent: -1}, ways)
 }

@@ -24,7 +24,7 @@ func (s *layering) assignCoordinates() {
 	}
 }
 
-// minDistance is the least distance between the centres of neighbours in a rank.
+// minDistance returns the least distance between the centres of neighbours in a rank.
 func minDistance(a, b *vertex) float64 {
 	gap := nodeGap
 	if !a.node && !b.node {

@@ -142,7 +142,7 @@ func state(up, full bool) State {
 	return Up
 }
 
-// node gives the node with an ID, made anew if there is none yet.
+// node returns the node with an ID, made anew if there is none yet.
 func (b *builder) node(id string, kind Kind) (index int, fresh bool) {
 	if i, ok := b.index[id]; ok {
 		return i, false
@@ -205,7 +205,7 @@ func (b *builder) link(e Edge) {
 	}
 }
 
-// viaNetwork says whether a network leads to a child of n.
+// viaNetwork reports whether a network leads to a child of n.
 func (b *builder) viaNetwork(n *model.Node, child int) bool {
 	return n.Kind == model.Connected && slices.Contains(b.System.Networks[n.Over.Network].Nodes, child)
 }
@@ -413,7 +413,7 @@ func (b *builder) crew(part int) (lines []string) {
 	return lines
 }
 
-// components are the events that parts fail.
+// components returns the events that parts fail.
 func (b *builder) components(parts []int) []event {
 	return lists.Map(parts, func(part int) event { return event{b.System.Parts[part].Name, "component"} })
 }

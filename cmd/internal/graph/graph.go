@@ -81,7 +81,7 @@ type Graph struct {
 	AtMissionEnd bool   // or of the failures by the end of a mission
 }
 
-// Caused is what shares are of.
+// Caused returns what shares are of.
 func (g *Graph) Caused() string {
 	if g.AtMissionEnd {
 		return "failures"
@@ -103,5 +103,5 @@ func (g *Graph) Inside() [][]int {
 	return lists
 }
 
-// Alarming says whether a node is outlined as one to look at.
+// Alarming reports whether a node is outlined as one to look at.
 func (g *Graph) Alarming(n *Node) bool { return n.State == Degraded || n.Single && !g.Failed }

@@ -238,7 +238,7 @@ func (s *layering) components(nodes int, rank []int) [][][]int {
 	return list
 }
 
-// assignHeights gives the ranks their tops and heights; those with long sideways
+// assignHeights returns the ranks their tops and heights; those with long sideways
 // links between them are further apart. It returns the size of the component, and
 // moves that to the left edge.
 func (s *layering) assignHeights() size {

@@ -94,7 +94,7 @@ func descends(t *testing.T, path []Point, from, to float64) {
 	}
 }
 
-// touches says whether an upright piece of a path runs through a node; all
+// touches reports whether an upright piece of a path runs through a node; all
 // others are between ranks.
 func touches(path []Point, of Box) bool {
 	for i := range len(path) - 1 {

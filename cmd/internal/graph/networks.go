@@ -50,10 +50,10 @@ func (b *builder) describeNetwork(g *Node, index int) {
 	}
 }
 
-// isNetworkCause says whether a cause of downtime is of a network.
+// isNetworkCause reports whether a cause of downtime is of a network.
 func isNetworkCause(cause string) bool { return cause == "link" || cause == "partition" }
 
-// usesNetwork says whether a node of the structure, or what it needs, is over a network.
+// usesNetwork reports whether a node of the structure, or what it needs, is over a network.
 func (b *builder) usesNetwork(node, network int) bool {
 	for i, below := range b.System.Below(node) {
 		if n := &b.System.Nodes[i]; below && n.Over != nil && n.Over.Network == network {

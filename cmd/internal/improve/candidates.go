@@ -228,7 +228,7 @@ func (p *planner) explainable() *model.System {
 	return &sys
 }
 
-// kept says whether something is to stay as it is.
+// kept reports whether something is to stay as it is.
 func (p *planner) kept(name string) bool {
 	return slices.ContainsFunc(p.opts.Keep, func(keep string) bool { return Keeps(keep, name) })
 }

@@ -104,7 +104,7 @@ func newPlanner(ctx context.Context, sys *model.System, target string, opts Opti
 	return p
 }
 
-// Allowed is the unavailability that a requirement allows, +Inf where it asks for something else.
+// Allowed returns the unavailability that a requirement allows, +Inf where it asks for something else.
 func Allowed(sys *model.System, q *model.Requirement) float64 {
 	switch {
 	case q.Survives != nil || q.Confidence.P > 0:
@@ -130,7 +130,7 @@ func (p *planner) defaultGoal(down float64) float64 {
 	return nextNine(down)
 }
 
-// Required is the unavailability that all requirements of a target allow, +Inf where none asks for one.
+// Required returns the unavailability that all requirements of a target allow, +Inf where none asks for one.
 func Required(sys *model.System, target string) float64 {
 	allowed := math.Inf(1)
 	for i := range sys.Requirements {
@@ -141,7 +141,7 @@ func Required(sys *model.System, target string) float64 {
 	return allowed
 }
 
-// nextNine is the unavailability of the next whole number of nines: 0.0001 after 99.947 %.
+// nextNine returns the unavailability of the next whole number of nines: 0.0001 after 99.947 %.
 func nextNine(down float64) float64 {
 	return 1 / math.Pow(10, math.Floor(1e-9-math.Log10(down))+1)
 }
@@ -228,14 +228,14 @@ func (p *planner) choose(plan *model.Plan) (best set) {
 	return best
 }
 
-// options are those of the engine for the target.
+// options returns those of the engine for the target.
 func (p *planner) options() analytic.Options {
 	opts := p.opts.Options
 	opts.Targets, opts.Measures, opts.LongRun, opts.Work = []string{p.target.Name}, []model.Measure{model.Unavailability}, true, p.work
 	return opts
 }
 
-// evaluate is the unavailability of the target in a system: by the exact engine, else by a short simulation.
+// evaluate returns the unavailability of the target in a system: by the exact engine, else by a short simulation.
 func (p *planner) evaluate(sys *model.System) (model.Value, error) {
 	u, unknown := p.calculate(sys)
 	if !errors.Is(unknown, ErrUnknown) || !p.opts.Simulate {
@@ -311,7 +311,7 @@ func (p *planner) outcomeOf(edits []model.Edit) outcome {
 	return o
 }
 
-// budgetUsed is the share of the budget that is spent. Some sets are kept back, to put the changes in order.
+// budgetUsed returns the share of the budget that is spent. Some sets are kept back, to put the changes in order.
 func (p *planner) budgetUsed() float64 {
 	if p.ctx.Err() != nil {
 		return math.Inf(1)

@@ -39,7 +39,7 @@ func (p *planner) setPrices() {
 	}
 }
 
-// priced are the candidates that have a price.
+// priced returns the candidates that have a price.
 func (p *planner) priced() (of set) {
 	for i, cost := range p.costs {
 		if !math.IsNaN(cost) {
@@ -49,7 +49,7 @@ func (p *planner) priced() (of set) {
 	return of
 }
 
-// extraCost is how much more a changed system costs a month.
+// extraCost returns how much more a changed system costs a month.
 func (p *planner) extraCost(changed *model.System) float64 {
 	if p.target.Money == nil {
 		return 0

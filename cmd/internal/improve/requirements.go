@@ -42,7 +42,7 @@ func (p *requirementCheck) broken(ctx context.Context, changed *model.System) []
 	return list
 }
 
-// decide gives the verdicts on some requirements: exactly where there is a method, else by a short simulation.
+// decide returns the verdicts on some requirements: exactly where there is a method, else by a short simulation.
 func (p *requirementCheck) decide(ctx context.Context, sys *model.System, which []int) []model.Status {
 	status := make([]model.Status, len(sys.Requirements))
 	var left []int

@@ -97,7 +97,7 @@ func (s *search) price(of set) (sum float64) {
 	return sum
 }
 
-// fullPrice is the whole price of a set.
+// fullPrice returns the whole price of a set.
 func (s *search) fullPrice(of set) float64 {
 	if s.surcharge == nil {
 		return s.price(of)
@@ -239,7 +239,7 @@ func (s *search) bestExchange(of set) set {
 	return of
 }
 
-// couldReach says whether a set would be enough if each change saved the most that it does.
+// couldReach reports whether a set would be enough if each change saved the most that it does.
 func (s *search) couldReach(of set) bool {
 	missing := s.unavailability(0) - s.goal
 	for _, i := range of.members() {

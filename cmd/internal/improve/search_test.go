@@ -22,7 +22,7 @@ func cheapest(prices []float64, goal float64, down func(set) float64) (best floa
 	return best
 }
 
-// newSearch is one that may try so many sets.
+// newSearch returns one that may try so many sets.
 func newSearch(prices []float64, goal float64, down func(set) float64, sets int) *search {
 	s := &search{prices: prices, goal: goal, down: down, acceptable: func(set) bool { return true }}
 	s.used = func() float64 { return float64(len(s.seen)) / float64(sets) }

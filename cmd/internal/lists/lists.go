@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Filter gives the elements that are so.
+// Filter returns the elements that are so.
 func Filter[T any](list []T, is func(T) bool) (all []T) {
 	for _, x := range list {
 		if is(x) {
@@ -17,7 +17,7 @@ func Filter[T any](list []T, is func(T) bool) (all []T) {
 	return all
 }
 
-// Find gives the first element that is so, nil if there is none.
+// Find returns the first element that is so, nil if there is none.
 func Find[T any](list []T, is func(T) bool) *T {
 	if i := slices.IndexFunc(list, is); i >= 0 {
 		return &list[i]
@@ -25,7 +25,7 @@ func Find[T any](list []T, is func(T) bool) *T {
 	return nil
 }
 
-// Map gives what f makes of each element; of none it is nil.
+// Map returns what f makes of each element; of none it is nil.
 func Map[T, U any](list []T, f func(T) U) (all []U) {
 	for _, x := range list {
 		all = append(all, f(x))

@@ -43,7 +43,7 @@ var (
 // maxGraphNodes is how many boxes still tell something.
 const maxGraphNodes = 150
 
-// layOut gives the graph of a system with its results; nil if there is none.
+// layOut returns the graph of a system with its results; nil if there is none.
 func layOut(ctx context.Context, sys *model.System, results []model.Result, options analytic.Options) *Graph {
 	if len(results) == 0 {
 		return nil

@@ -154,7 +154,7 @@ func Of(ctx context.Context, file string, text []byte, open func(from, name stri
 	return a
 }
 
-// decide gives the verdict on a requirement, by what is known already if that is enough.
+// decide returns the verdict on a requirement, by what is known already if that is enough.
 func decide(ctx context.Context, sys *model.System, q *model.Requirement, results []model.Result, options analytic.Options) model.Verdict {
 	unknown := func(err error) model.Verdict { return model.Verdict{Status: model.Undecided, Reason: err.Error()} }
 	if q.Survives != nil {
@@ -306,7 +306,7 @@ func (a *Answer) rankParams(file string, results []model.Result) {
 	}
 }
 
-// causes are the bars of a budget: alike members of an array in one.
+// causes returns the bars of a budget: alike members of an array in one.
 func causes(file string, budget []model.Cost) []Cause {
 	type bar struct {
 		model.Cost
@@ -346,7 +346,7 @@ func causes(file string, budget []model.Cost) []Cause {
 	return list
 }
 
-// changes are those that save most, of those that are quickly worked out.
+// changes returns those that save most, of those that are quickly worked out.
 func changes(ctx context.Context, file string, sys *model.System, target string, text *edit.Text, options analytic.Options) []Change {
 	list := []Change{}
 	options.Targets, options.MaxStates = []string{target}, adviceStates

@@ -85,7 +85,7 @@ func planSummary(p *model.Plan) string {
 	return text
 }
 
-// monthly is a price, "420 EUR a month more".
+// monthly returns a price, "420 EUR a month more".
 func monthly(p *model.Plan, cost float64) string {
 	amount := quantity.Money(math.Abs(cost))
 	if currency := p.Target.Money.Currency; currency != "" {

@@ -82,7 +82,7 @@ func commonLines(a, b []string) (first, last int) {
 	return first, last
 }
 
-// pathOf is the file that a URI names. What is no file, as a text that was never saved, goes by its URI.
+// pathOf returns the file that a URI names. What is no file, as a text that was never saved, goes by its URI.
 func pathOf(uri string) string {
 	u, err := url.Parse(uri)
 	if err != nil || u.Scheme != "file" || u.Path == "" {
@@ -95,7 +95,7 @@ func pathOf(uri string) string {
 	return filepath.Clean(filepath.FromSlash(path))
 }
 
-// uriOf is the URI of a file, or the path where it is one.
+// uriOf returns the URI of a file, or the path where it is one.
 func uriOf(path string) string {
 	if !filepath.IsAbs(path) {
 		return path
@@ -119,7 +119,7 @@ type span struct {
 	End   position `json:"end"`
 }
 
-// line is that of a number from 1, "" for none.
+// line returns that of a number from 1, "" for none.
 func line(lines []string, number int) string {
 	if number < 1 || number > len(lines) {
 		return ""
@@ -127,7 +127,7 @@ func line(lines []string, number int) string {
 	return strings.TrimSuffix(lines[number-1], "\r")
 }
 
-// column is that of a position in a line, in characters from 1; past its end it is the end.
+// column returns that of a position in a line, in characters from 1; past its end it is the end.
 func column(text string, character int) int {
 	n := 1
 	for _, r := range text {
@@ -139,7 +139,7 @@ func column(text string, character int) int {
 	return n
 }
 
-// offset is where a position is in a text, in bytes.
+// offset returns where a position is in a text, in bytes.
 func offset(lines []string, at position) int {
 	if at.Line >= len(lines) {
 		at = position{len(lines) - 1, math.MaxInt}
@@ -157,7 +157,7 @@ func offset(lines []string, at position) int {
 	return n + len(text)
 }
 
-// spanOf is a stretch of a text with these lines.
+// spanOf returns a stretch of a text with these lines.
 func spanOf(lines []string, at model.Pos) span {
 	units := func(number, column int) position {
 		n := 0

@@ -9,7 +9,7 @@ import (
 	"nines/model"
 )
 
-// format gives the canonical form, as one change of all lines between the first and the last that differ.
+// format returns the canonical form, as one change of all lines between the first and the last that differ.
 func (s *server) format(d *document, _ *requestParams) (any, error) {
 	text, _ := dsl.Format(d.path, []byte(d.text))
 	if text == nil { // what is wrong has been said

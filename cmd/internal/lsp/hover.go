@@ -16,7 +16,7 @@ type object = map[string]any
 
 func markdown(text string) object { return object{"kind": "markdown", "value": text} }
 
-// name is what is named at a place, nil for nothing.
+// name returns what is named at a place, nil for nothing.
 func (d *document) name(at position) (*dsl.Name, model.Pos) {
 	return d.index().At(d.path, at.Line+1, column(line(d.lines(), at.Line+1), at.Character))
 }

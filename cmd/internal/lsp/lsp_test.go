@@ -72,7 +72,7 @@ func (e *editor) next() *message {
 	return m
 }
 
-// ask gives the answer to a request.
+// ask returns the answer to a request.
 func (e *editor) ask(method, params string) string {
 	e.Helper()
 	e.asked++

@@ -125,10 +125,10 @@ func span(low, high string) string {
 	return "≈ " + low + " – " + high
 }
 
-// decimals is how many of them show so many significant digits of x; below 0 it ends with zeros.
+// decimals returns how many of them show so many significant digits of x; below 0 it ends with zeros.
 func decimals(x float64, digits int) int { return min(digits-1-exponent(x, digits), 308) }
 
-// digits is how many significant ones x has with so many decimals.
+// digits returns how many significant ones x has with so many decimals.
 func digits(x float64, decimals int) int { return decimals + 1 + exponent(x, 15) }
 
 // rounded is x with so many decimals.

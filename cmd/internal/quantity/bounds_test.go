@@ -114,7 +114,7 @@ func randomBounds(random *rand.Rand, m model.Measure) model.Value {
 	return v
 }
 
-// exactly gives the bounds of a value without a loss of digits.
+// exactly returns the bounds of a value without a loss of digits.
 func exactly(v model.Value) (low, high *big.Rat) {
 	end := func(x, q float64) *big.Rat {
 		if v.Measure.NearOne() && q < 0.5 {

@@ -110,7 +110,7 @@ func Short(x float64) string {
 	return Number(x)
 }
 
-// TimeUnit is the unit in which a time is written as one number.
+// TimeUnit returns the unit in which a time is written as one number.
 func TimeUnit(seconds float64) (string, float64) {
 	for _, u := range units[:] {
 		if math.Abs(seconds) >= u.seconds {
@@ -133,7 +133,7 @@ func Significant(x float64, digits int) string {
 	return strconv.FormatFloat(x, 'f', Decimals(x, digits), 64)
 }
 
-// exponent is the power of ten of x, other than 0, after rounding to so many
+// exponent returns the power of ten of x, other than 0, after rounding to so many
 // significant digits; 0 for what is infinite or no number.
 func exponent(x float64, digits int) int {
 	_, power, _ := strings.Cut(strconv.FormatFloat(x, 'e', digits-1, 64), "e")
@@ -141,7 +141,7 @@ func exponent(x float64, digits int) int {
 	return e
 }
 
-// Decimals is the number of decimals that show so many significant digits of x.
+// Decimals returns the number of decimals that show so many significant digits of x.
 func Decimals(x float64, digits int) int {
 	if x == 0 {
 		return 0
@@ -197,7 +197,7 @@ func Shown(v model.Value) string {
 	return "≈ " + Written(v)
 }
 
-// InNines is the number of nines of a probability near 1.
+// InNines returns the number of nines of a probability near 1.
 func InNines(v model.Value) model.Value {
 	q := v.Not()
 	v.Measure, v.Value, v.Low, v.High = model.Nines, -math.Log10(q.Value), -math.Log10(q.High), -math.Log10(q.Low)
@@ -296,7 +296,7 @@ func Money(x float64) string {
 
 func Finite(x float64) bool { return !math.IsNaN(x) && !math.IsInf(x, 0) }
 
-// Bounded says whether v has an interval that can be shown.
+// Bounded reports whether v has an interval that can be shown.
 func Bounded(v model.Value) bool {
 	return v.Bounded && Finite(v.Low) && Finite(v.High) && v.Low <= v.Value && v.Value <= v.High && v.Low < v.High
 }
@@ -337,5 +337,5 @@ func Low(v model.Value) string {
 	return Share(model.ProbOf(v.Value))
 }
 
-// Narrow says whether an interval is too small to be worth its digits.
+// Narrow reports whether an interval is too small to be worth its digits.
 func Narrow(v model.Value) bool { return v.High-v.Low < 1e-6*math.Abs(v.Value) }

@@ -209,7 +209,7 @@ func TestFigure(t *testing.T) {
 	}
 }
 
-// complete gives a value near 1 the complement that follows from it.
+// complete returns a value near 1 the complement that follows from it.
 func complete(v model.Value) model.Value {
 	if v.Measure.NearOne() {
 		v.Complement = model.Estimate{Value: 1 - v.Value, Low: 1 - v.High, High: 1 - v.Low}

@@ -64,7 +64,7 @@ func adviceAssumptions(list []model.Improvement, flag string) (lines []string) {
 	return lines
 }
 
-// saved is the share of the unavailability that an improvement saves.
+// saved returns the share of the unavailability that an improvement saves.
 func (v targetView) saved(i model.Improvement) float64 { return i.Saved / model.Year / v.Down }
 
 // groupImprovements groups consecutive changes of the same kind and worth. "Never fails" is listed only for a part, not

@@ -13,7 +13,7 @@ import (
 	"nines/model"
 )
 
-// bounded gives a target whose unavailability is known to lie between two numbers.
+// bounded returns a target whose unavailability is known to lie between two numbers.
 func bounded(low, high float64) model.Result {
 	u := (low + high) / 2
 	between := func(m model.Measure, x, low, high float64) model.Value {

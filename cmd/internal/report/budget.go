@@ -201,7 +201,7 @@ func (r *Report) amount(c budgetLine) string {
 	return quantity.Duration(c.Down)
 }
 
-// titled is the name of a target with its title.
+// titled returns the name of a target with its title.
 func titled(t model.Target) string {
 	if t.Title == "" {
 		return chart.Clean(t.Name)

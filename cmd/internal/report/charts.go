@@ -25,7 +25,7 @@ func variantNames(list []Variant) []string {
 	return lists.Map(list, func(v Variant) string { return v.Name })
 }
 
-// source is the last line of a chart: the model that it comes from, and the method of its figures.
+// source returns the last line of a chart: the model that it comes from, and the method of its figures.
 func source(list []Variant, method string) string {
 	if len(list) == 1 {
 		return list[0].source(method)
@@ -54,7 +54,7 @@ func methodOf(values []model.Value) string {
 	return said
 }
 
-// longRunSource is the source line of a chart of the unavailability of some variants.
+// longRunSource returns the source line of a chart of the unavailability of some variants.
 func longRunSource(list []Variant) string {
 	var values []model.Value
 	for _, v := range list {
@@ -134,7 +134,7 @@ func CostChart(list []Variant) *chart.Bars {
 	return g
 }
 
-// allowedUnavailability is the unavailability that each target may have by its requirements.
+// allowedUnavailability returns the unavailability that each target may have by its requirements.
 func allowedUnavailability(sys *model.System) map[string]float64 {
 	most := map[string]float64{}
 	for _, q := range sys.Requirements {
@@ -355,7 +355,7 @@ func LifetimeChart(v Variant, c Course, mttf model.Value) *chart.Distribution {
 	return g
 }
 
-// newLifetimeChart is the empty chart of the time to the first outage.
+// newLifetimeChart returns the empty chart of the time to the first outage.
 func newLifetimeChart(v Variant, name string, method string) *chart.Distribution {
 	g := &chart.Distribution{X: chart.Axis{Label: "time", Of: chart.Time}, BinNote: "when it comes, share of all in each stretch of time"}
 	g.Head, g.Below, g.Source = name+": time to the first outage", subtitles[model.Reliability], v.source(method)

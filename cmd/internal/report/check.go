@@ -87,24 +87,24 @@ func sentenceOf(d model.Diagnostic) string {
 
 func (c *Checks) strict() bool { return len(c.Reports) > 0 && c.Reports[0].Strict }
 
-// Wrong says whether some model cannot be checked.
+// Wrong reports whether some model cannot be checked.
 func (c *Checks) Wrong() bool { return c.tally().wrong > 0 }
 
-// Partial says whether it was interrupted.
+// Partial reports whether it was interrupted.
 func (c *Checks) Partial() bool {
 	return slices.ContainsFunc(c.Reports, func(m Check) bool { return m.Partial })
 }
 
-// Unmet says whether some requirement fails, or a warning counts as failure.
+// Unmet reports whether some requirement fails, or a warning counts as failure.
 func (c *Checks) Unmet() bool {
 	t := c.tally()
 	return t.fail > 0 || c.strict() && t.warnings > 0
 }
 
-// Undecided says whether some requirement is neither met nor failed.
+// Undecided reports whether some requirement is neither met nor failed.
 func (c *Checks) Undecided() bool { return c.tally().undecided > 0 }
 
-// status is that of all requirements together.
+// status returns that of all requirements together.
 func (c *Checks) status() model.Status {
 	switch {
 	case c.Wrong() || c.Unmet():

@@ -87,7 +87,7 @@ func (p *printer) severity(s model.Severity) lipgloss.Style {
 	return [...]lipgloss.Style{p.style.failure, p.style.warning, p.style.note}[s]
 }
 
-// edge is the start of a line without number.
+// edge returns the start of a line without number.
 func (p *printer) edge(gutter int, sign string) string {
 	return strings.Repeat(" ", gutter+1) + p.style.link.Render(sign)
 }
@@ -116,7 +116,7 @@ func (p *printer) excerpt(marks []mark, gutter int, main lipgloss.Style) {
 	}
 }
 
-// line gives the line of a file that pos starts in.
+// line returns the line of a file that pos starts in.
 func (p *printer) line(pos model.Pos) ([]rune, bool) {
 	lines, seen := p.lines[pos.File]
 	if !seen {

@@ -190,7 +190,7 @@ func moved(a, b model.Value) bool {
 	return differ(a.Value, b.Value)
 }
 
-// WithBounds gives a value without bounds itself as both bounds.
+// WithBounds returns a value without bounds itself as both bounds.
 func WithBounds(v model.Value) model.Value {
 	if !quantity.Bounded(v) {
 		v.Low, v.High = v.Value, v.Value

@@ -290,7 +290,7 @@ func (d *Diff) stillFailing() string {
 // maxCutChanges is how many cut sets that come or go are told of a target.
 const maxCutChanges = 6
 
-// unavailability is the larger one of a target in both versions, 0 if it is not known.
+// unavailability returns the larger one of a target in both versions, 0 if it is not known.
 func (d *Diff) unavailability(name string) float64 {
 	c := lists.Find(d.Results, func(c resultChange) bool { return c.Name == name })
 	if c == nil {
@@ -411,7 +411,7 @@ func (d *Diff) costChange() string {
 	return "for " + money(more) + " more a month"
 }
 
-// noChangeText is the headline when no downtime changes by a known amount.
+// noChangeText returns the headline when no downtime changes by a known amount.
 func (d *Diff) noChangeText() string {
 	ways := map[string]bool{}
 	hidden := false
@@ -440,7 +440,7 @@ func (d *Diff) noChangeText() string {
 // nearlyMost is the fraction of the largest change from which a change counts as equally large.
 const nearlyMost = 0.99
 
-// largestChange is the first target with about the largest change of its downtime of
+// largestChange returns the first target with about the largest change of its downtime of
 // that sign, nil if there is none.
 func (d *Diff) largestChange(sign float64) *resultChange {
 	most := 0.0
@@ -454,7 +454,7 @@ func (d *Diff) largestChange(sign float64) *resultChange {
 	})
 }
 
-// notable says whether a change of the downtime shows in three digits.
+// notable reports whether a change of the downtime shows in three digits.
 func (c *resultChange) notable() bool {
 	if c.Before == nil || c.After == nil || c.Downtime == nil {
 		return true

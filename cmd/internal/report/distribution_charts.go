@@ -97,7 +97,7 @@ func fillDistribution(g *chart.Distribution, s *spread) {
 	}
 }
 
-// shareAt is the distribution function at x, interpolated linearly between quantiles.
+// shareAt returns the distribution function at x, interpolated linearly between quantiles.
 func shareAt(curve []model.Quantile, value func(model.Quantile) float64, x float64) float64 {
 	before := model.Quantile{}
 	for _, q := range curve {

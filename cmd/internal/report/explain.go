@@ -89,7 +89,7 @@ func (v targetView) downHead() string {
 
 func (v targetView) measureText(m model.Measure) string { return quantity.Of(&v.Result, m) }
 
-// summary gives the main figures in a sentence, and the number of single points of failure.
+// summary returns the main figures in a sentence, and the number of single points of failure.
 func (v targetView) summary() table {
 	name := titled(v.Target)
 	var p table
@@ -135,7 +135,7 @@ func (v targetView) summary() table {
 	return p
 }
 
-// inSummary says whether a measure is told in a summary.
+// inSummary reports whether a measure is told in a summary.
 func inSummary(m model.Measure) bool {
 	return slices.Contains([]model.Measure{model.Availability, model.Unavailability, model.Nines, model.Downtime, model.Outages, model.MeanOutage}, m)
 }
@@ -295,7 +295,7 @@ func (v targetView) unlisted(list []budgetLine) []string {
 	return names
 }
 
-// place is a line of the model, or of a file that it uses.
+// place returns a line of the model, or of a file that it uses.
 func (r *Report) place(pos model.Pos) string {
 	switch {
 	case pos.Line == 0:
@@ -337,7 +337,7 @@ func (v targetView) losses() table {
 	return p.withCaption("If one domain fails")
 }
 
-// document is the whole explanation, target by target.
+// document returns the whole explanation, target by target.
 func (r *Explained) document(int) *document {
 	r = r.foldCopies()
 	// without the notes of what is not shown here: measures of the first failure and of passages, and what is infinite

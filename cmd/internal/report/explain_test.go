@@ -113,7 +113,7 @@ func explained() *Explained {
 	return r
 }
 
-// tree is the top event of a fault tree.
+// tree returns the top event of a fault tree.
 func tree() *Explained {
 	e := eventAt("pump", "component", 0.01, 5)
 	r := &Explained{Rows: 5, Explanations: []model.Explanation{{

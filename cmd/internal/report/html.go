@@ -175,7 +175,7 @@ func (v *pageData) add(id, title string, blocks []block) {
 	}
 }
 
-// style is that of the page and, for a dark screen, of the colours of its
+// style returns that of the page and, for a dark screen, of the colours of its
 // pictures.
 func (v *pageData) style() raw {
 	var b strings.Builder

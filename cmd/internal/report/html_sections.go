@@ -158,7 +158,7 @@ func (v *pageData) assumptions() []block {
 	return blocks
 }
 
-// params are those of the file, and what they are set to.
+// params returns those of the file, and what they are set to.
 func (v *pageData) params() table {
 	t := table{caption: []string{"Params"}, head: []string{"PARAM", "VALUE", "WHY", ""}, align: "ccll"}
 	for _, d := range v.Declared {
@@ -178,7 +178,7 @@ func (v *pageData) params() table {
 // structuralKinds lists the statements that carry no failure data.
 var structuralKinds = []string{"model", "param", "let", "require", "system"}
 
-// statements are what the file says of parts, services and what joins them.
+// statements returns what the file says of parts, services and what joins them.
 func (v *pageData) statements() table {
 	t := table{caption: []string{"What is assumed, as the model says it"}, head: []string{"WHAT", "ASSUMED", "UP BY ITSELF", "WHY", ""}, align: "ccrll"}
 	for _, d := range v.Declared {
@@ -204,7 +204,7 @@ func cleanLines(text string) string {
 	}), "\n")
 }
 
-// events are those of a fault tree.
+// events returns those of a fault tree.
 func (v *pageData) events() table {
 	const mostEvents = 200
 	t := table{caption: []string{"Basic events"}, head: []string{"EVENT", "PROBABILITY", ""}, align: "lrl"}

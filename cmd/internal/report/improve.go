@@ -55,7 +55,7 @@ func nonEmpty(lines []string) []string {
 	return lists.Filter(lines, func(line string) bool { return line != "" })
 }
 
-// yearlyDowntime is the downtime in a year that an unavailability means for the target of a plan.
+// yearlyDowntime returns the downtime in a year that an unavailability means for the target of a plan.
 func yearlyDowntime(p *model.Plan, down float64) string {
 	return quantity.Duration(down * p.Target.Year())
 }
@@ -96,7 +96,7 @@ func (r *Improved) summary(p *model.Plan) table {
 	}
 }
 
-// priced is the summary of a plan that has prices.
+// priced returns the summary of a plan that has prices.
 func (r *Improved) priced(p *model.Plan, name, to, becomes string) table {
 	t := table{caption: []string{name, to + " takes " + plural(len(p.Steps), "1 change", "%d changes")}, after: []string{becomes}}
 	end := "."
@@ -155,7 +155,7 @@ func remainingCauses(p *model.Plan) string {
 	return "In the way: " + strings.Join(names, ", ") + "."
 }
 
-// steps are the changes, each with what it saves after those above it.
+// steps returns the changes, each with what it saves after those above it.
 func (r *Improved) steps(p *model.Plan) table {
 	t := table{align: "lrrrrl", head: []string{"", "SAVES", "LEAVES", cmp.Or(r.currency(), "COST") + "/MO", "PAYS FROM", ""}}
 	needed := false

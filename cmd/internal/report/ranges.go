@@ -9,7 +9,7 @@ import (
 	"nines/model"
 )
 
-// rangeSummary gives the range of the downtime of each detailed result, if params have ranges.
+// rangeSummary returns the range of the downtime of each detailed result, if params have ranges.
 func (r *Report) rangeSummary() (t table) {
 	for _, res := range r.Results {
 		if down := res.Measures[model.Downtime]; down.Range != nil && r.detailed(&res) {

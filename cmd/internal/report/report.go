@@ -100,7 +100,7 @@ func (in Input) words() []string {
 	return append(words, lists.Map(in.Set, func(s setting) string { return chart.Clean(s.Name + " = " + s.Value) })...)
 }
 
-// document is all that a report says, its results in tables up to a width.
+// document returns all that a report says, its results in tables up to a width.
 func (r *Report) document(width int) *document {
 	d := &document{r.Model, r.File, r.headline(), r.caveat(), slices.Concat(r.results(width), []table{r.rangeSummary()}, r.verified()), r.notes(r.shown)}
 	if v := r.verification(); v != nil {
@@ -176,7 +176,7 @@ const callsMissing = "N232"
 
 func confidence(p float64) string { return strconv.FormatFloat(100*p, 'g', 6, 64) + " %" }
 
-// exactness says whether the analytic figures in the tables are exact, approximate or bounds.
+// exactness reports whether the analytic figures in the tables are exact, approximate or bounds.
 func (r *Report) exactness() string {
 	exact, approximate, bounds := false, false, false
 	calculated := *r
@@ -235,7 +235,7 @@ func (r *Report) caveat() string {
 // noDynamics is the code of the note that parts have no failure rates, which is normal in a fault tree.
 const noDynamics = "N201"
 
-// shown says whether the tables have a measure.
+// shown reports whether the tables have a measure.
 func (r *Report) shown(m model.Measure) bool {
 	if r.FaultTree {
 		return m == model.Unavailability || m == model.Nines

@@ -125,7 +125,7 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 	return r
 }
 
-// required is the text of the requirement without its keyword.
+// required returns the text of the requirement without its keyword.
 func (r *requirement) required() string { return requirementText(r.Text, r.Name) }
 
 // requirementText returns the text of a requirement without its keyword, with the full name of the target. That differs

@@ -26,7 +26,7 @@ type target struct {
 	Kind  string `json:"kind" schema:"kind"`
 }
 
-// label is the name with the title.
+// label returns the name with the title.
 func (t target) label() string { return titled(model.Target{Name: t.Name, Title: t.Title}) }
 
 type cost struct {

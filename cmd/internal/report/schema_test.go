@@ -198,7 +198,7 @@ func (s *schema) measures() {
     }`)
 }
 
-// fieldComments are what stands beside the fields of the structs of this package.
+// fieldComments returns what stands beside the fields of the structs of this package.
 func fieldComments(t *testing.T) map[string]string {
 	files, err := filepath.Glob("*.go")
 	if err != nil {

@@ -41,7 +41,7 @@ type Point struct {
 	Results []Result `json:"results"`
 }
 
-// Size is the number of points.
+// Size returns the number of points.
 func (s *Sweep) Size() int {
 	n := 1
 	for _, v := range s.Varied {
@@ -85,13 +85,13 @@ func (s *Sweep) json() string {
 	return toJSON(out)
 }
 
-// pooled is one report with the results of all points.
+// pooled returns one report with the results of all points.
 func (s *Sweep) pooled() *Report {
 	results := slices.Concat(lists.Map(s.Points, func(p Point) []Result { return p.Results })...)
 	return &Report{Input: s.Input, Results: results, Diagnostics: s.Diagnostics, System: s.System}
 }
 
-// document is a table with a row for each point and target.
+// document returns a table with a row for each point and target.
 func (s *Sweep) document(int) *document {
 	t := table{head: lists.Map(s.names(), chart.Clean)}
 	many := len(s.Points[0].Results) > 1
@@ -185,7 +185,7 @@ func (s *Sweep) names() []string {
 	return lists.Map(s.Varied, func(v Varied) string { return v.Name })
 }
 
-// wanted are the finite values of the measures of the sweep.
+// wanted returns the finite values of the measures of the sweep.
 func (s *Sweep) wanted(r Result) []model.Value {
 	var list []model.Value
 	for _, m := range s.Measures {

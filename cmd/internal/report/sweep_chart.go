@@ -62,7 +62,7 @@ func SweepChart(s *Sweep) *chart.Curves {
 	return g
 }
 
-// axisOf is the axis on which a measure is drawn, and what it says.
+// axisOf returns the axis on which a measure is drawn, and what it says.
 func axisOf(m model.Measure, r Measures, currency string) (chart.Axis, string) {
 	name := m.Called()
 	switch {
@@ -93,7 +93,7 @@ func axisOf(m model.Measure, r Measures, currency string) (chart.Axis, string) {
 	return chart.Axis{}, name
 }
 
-// onAxis is a value as its axis shows it: the complement of those near 1.
+// onAxis returns a value as its axis shows it: the complement of those near 1.
 func onAxis(v model.Value) chart.Dot {
 	if v.Measure.NearOne() {
 		v = v.Not()

@@ -58,7 +58,7 @@ func (t table) dropEmptyColumns() table {
 	return t
 }
 
-// aligned gives the alignment of every column.
+// aligned returns the alignment of every column.
 func (t table) aligned() string {
 	return cmp.Or(t.align, "l"+strings.Repeat("r", max(len(t.head), 1)-1))
 }

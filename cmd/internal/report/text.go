@@ -121,12 +121,12 @@ func bar(part float64, full int) string {
 	return b
 }
 
-// sign is what a requirement is marked with.
+// sign returns what a requirement is marked with.
 func sign(s model.Status) string {
 	return map[model.Status]string{model.Pass: "✓", model.Fail: "✗", model.Undecided: "?"}[s]
 }
 
-// mark is how the sign of a requirement is shown.
+// mark returns how the sign of a requirement is shown.
 func (l Style) mark(sign string) lipgloss.Style {
 	switch sign {
 	case "✓", "+":
@@ -288,7 +288,7 @@ func (t table) widths() []int {
 	return widths
 }
 
-// lineWidth is the width of a line.
+// lineWidth returns the width of a line.
 func lineWidth(widths []int) int {
 	sum := gap * (len(widths) - 1)
 	for _, width := range widths {

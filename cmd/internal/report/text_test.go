@@ -13,7 +13,7 @@ import (
 	"nines/model"
 )
 
-// complete gives a value near 1 the complement that follows from it.
+// complete returns a value near 1 the complement that follows from it.
 func complete(v model.Value) model.Value {
 	if v.Measure.NearOne() {
 		v.Complement = model.Estimate{Value: 1 - v.Value, Low: 1 - v.High, High: 1 - v.Low}
@@ -38,7 +38,7 @@ func values(method model.Method, of map[model.Measure]float64) []model.Value {
 	return list
 }
 
-// analytic is a report with exact, approximate, infinite and absent values and
+// analytic returns a report with exact, approximate, infinite and absent values and
 // with text that tries to break out of each format.
 func analytic() *Report {
 	shop := model.Result{
@@ -76,7 +76,7 @@ func analytic() *Report {
 	return r
 }
 
-// simulated is a report with intervals, bounds and one value that never varied.
+// simulated returns a report with intervals, bounds and one value that never varied.
 func simulated() *Report {
 	site := model.Result{Target: model.Target{Name: "site", Kind: "system"}}
 	add := func(m model.Measure, x, low, high float64) {
@@ -116,7 +116,7 @@ func mission() *Report {
 	return newReport("eval", "tmr.nines", &model.System{Parts: []model.Part{never}}, tmr)
 }
 
-// withDistributions is a report with distributions: intervals of one side and both, what
+// withDistributions returns a report with distributions: intervals of one side and both, what
 // is certain, and what is not known at all.
 func withDistributions() *Report {
 	r := simulated()
@@ -359,7 +359,7 @@ func Write(w io.Writer, o Output, format string, style Style) error {
 	return err
 }
 
-// newReport is a report on a system with some results.
+// newReport returns a report on a system with some results.
 func newReport(command, file string, sys *model.System, results ...model.Result) *Report {
 	r := New(command, NewInput(file, "", nil, sys), sys)
 	r.SetResults(results)

@@ -79,7 +79,7 @@ func windowShare(v *model.Verdict) string {
 	return low + " to " + high
 }
 
-// inUnitOfBound gives the figure of a verdict, in the unit of its bound.
+// inUnitOfBound returns the figure of a verdict, in the unit of its bound.
 func inUnitOfBound(v *model.Verdict) model.Value {
 	x := *v.Value
 	if x.Measure.Unit() == "s/y" {

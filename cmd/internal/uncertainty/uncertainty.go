@@ -42,7 +42,7 @@ func Params(systems ...*model.System) []string {
 	return slices.Compact(names)
 }
 
-// Quick says whether a model is so small, and what interacts in it has so few states, that it is
+// Quick reports whether a model is so small, and what interacts in it has so few states, that it is
 // evaluated for all choices in about a second.
 func Quick(s *model.System) bool {
 	const most = 130 // parts and nodes, and about as many states

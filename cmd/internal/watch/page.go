@@ -35,7 +35,7 @@ var blocks = []Block{
 	{"Releases", "Some of them break something until they are taken back", []string{}, "", "deploys 2/w bad 5% detect 10m rollback 5m hits 25%"},
 }
 
-// Files are those of the page by name, but for engine.js, which answers.
+// Files returns those of the page by name, but for engine.js, which answers.
 func Files() map[string][]byte {
 	type example struct {
 		Name string `json:"name"`

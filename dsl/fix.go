@@ -12,14 +12,13 @@ import (
 )
 
 var (
-	meant  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("^did you mean (?:[a-z]+ )?[`\"]([^`\"]+)[`\"]") })
-	simple = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL_\d][\pL\pN\pM_.%-]*`) })
+	didYouMean = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("^did you mean (?:[a-z]+ )?[`\"]([^`\"]+)[`\"]") })
+	simple     = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL_\d][\pL\pN\pM_.%-]*`) })
 )
 
-// meant makes an edit of a help that names the word that was probably meant. It stands for the word at the place,
-// without an index behind it.
-func (r *reporter) meant(d *diagnostic) {
-	found, file := meant().FindStringSubmatch(d.Help), r.files[d.Pos.File]
+// addSuggestedEdit turns a "did you mean" hint into an edit that replaces the word at the position, keeping any index.
+func (r *reporter) addSuggestedEdit(d *diagnostic) {
+	found, file := didYouMean().FindStringSubmatch(d.Help), r.files[d.Pos.File]
 	if found == nil || file == nil || d.Pos.Line == 0 {
 		return
 	}
@@ -31,7 +30,7 @@ func (r *reporter) meant(d *diagnostic) {
 	}
 }
 
-// offset is where a line and column, both from 1, are in a text.
+// offset returns where a line and column, both from 1, are in a text.
 func offset(text []byte, line, column int) int {
 	at := 0
 	for ; line > 1; line-- {
@@ -48,7 +47,7 @@ func offset(text []byte, line, column int) int {
 	return at
 }
 
-// Apply gives a text in which some edits of one file are made. Of those that overlap the first is made.
+// Apply returns a text in which some edits of one file are made. Of those that overlap the first is made.
 func Apply(text []byte, edits []model.Edit) []byte {
 	slices.SortStableFunc(edits, func(a, b model.Edit) int { return compare(a.At, b.At) })
 	var out []byte
@@ -64,18 +63,18 @@ func Apply(text []byte, edits []model.Edit) []byte {
 	return append(out, text[done:]...)
 }
 
-// The edits that are proven at a time, and the text that is read again for it, in bytes.
+// Limits on the verification of suggested edits: their number, and the bytes of text that are loaded for it.
 const (
-	maxEdits  = 50
-	maxProven = 1 << 20
+	maxEdits         = 50
+	maxVerifiedBytes = 1 << 20
 )
 
-// proven takes away the edits that do not mend their place: after each alone no mistake is left there, or right behind it.
-func (src *Source) proven(list []model.Diagnostic, opts Options) []model.Diagnostic {
-	if opts.proving {
+// verifyEdits removes the suggested edits that, applied alone, leave an error at or right after their position.
+func (src *Source) verifyEdits(list []model.Diagnostic, opts Options) []model.Diagnostic {
+	if opts.verifying {
 		return list
 	}
-	opts.proving = true
+	opts.verifying = true
 	edits, read := 0, 0
 	for i := range list {
 		edit := &list[i].Edit
@@ -83,15 +82,15 @@ func (src *Source) proven(list []model.Diagnostic, opts Options) []model.Diagnos
 			continue
 		}
 		edits, read = edits+1, read+len(src.text)
-		if edit.At.File != src.name || edits > maxEdits || read > max(maxProven, 4*len(src.text)) || !src.mends(*edit, opts) {
+		if edit.At.File != src.name || edits > maxEdits || read > max(maxVerifiedBytes, 4*len(src.text)) || !src.fixes(*edit, opts) {
 			*edit = model.Edit{}
 		}
 	}
 	return list
 }
 
-// mends says if no mistake is left where an edit was made.
-func (src *Source) mends(edit model.Edit, opts Options) bool {
+// fixes reports whether an edit leaves no error at its position.
+func (src *Source) fixes(edit model.Edit, opts Options) bool {
 	changed := Apply(src.text, []model.Edit{edit})
 	from := offset(src.text, edit.At.Line, edit.At.Column)
 	to := from + len(edit.Text)

@@ -24,22 +24,21 @@ type use struct {
 	timed  bool           // somebody waits for its answer, and not for ever
 }
 
-// second puts another one beside a component that is declared alone, of which either will do. Where it is one of several members there is
-// one more of them: it becomes an array. Else `any of db x 2` takes its place, by a name of its own if it is used more than once: crews, shocks
-// and others that name the component then mean both.
-//
-// Where a takeover takes time they are a standby, if the model says how long such a component is down, and requests wait for it.
-func (t *Text) second(c *syntax.Component) []model.Edit {
-	if t.Takeover != "" && slices.ContainsFunc(c.Clauses, repaired) {
-		if edits := t.pair(c, t.Takeover); t.Load(edits) != nil {
+// duplicate adds a redundant copy of a single component. A member of a group becomes an array. Otherwise `any of db x 2`
+// replaces it, under a new name if it is used more than once; crews and shocks that name the component then apply to
+// both. With a takeover time the two form a standby, provided that the component has a repair time and requests wait
+// for it.
+func (t *Text) duplicate(c *syntax.Component) []model.Edit {
+	if t.Takeover != "" && slices.ContainsFunc(c.Clauses, hasRepairTime) {
+		if edits := t.pairEdits(c, t.Takeover); t.Load(edits) != nil {
 			return edits
 		}
 	}
-	return t.pair(c, "")
+	return t.pairEdits(c, "")
 }
 
-// repaired says whether a clause tells how long a repair takes.
-func repaired(c syntax.Clause) bool {
+// hasRepairTime reports whether a clause tells how long a repair takes.
+func hasRepairTime(c syntax.Clause) bool {
 	switch c := c.(type) {
 	case *syntax.Fails:
 		return c.Repair != nil
@@ -49,7 +48,7 @@ func repaired(c syntax.Clause) bool {
 	return false
 }
 
-func (t *Text) pair(c *syntax.Component, takeover string) []model.Edit {
+func (t *Text) pairEdits(c *syntax.Component, takeover string) []model.Edit {
 	name, _ := t.index().At(c.Pos.Filename, c.Name.Pos.Line, c.Name.Pos.Column)
 	if name == nil {
 		return nil

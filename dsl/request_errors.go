@@ -21,7 +21,7 @@ func (b *builder) readErrors(sym *symbol) {
 	}
 }
 
-// errorsOf gives the share of the requests to a part, or to a pool or standby of parts, that get an error after all its retries.
+// errorsOf returns the share of the requests to a part, or to a pool or standby of parts, that get an error after all its retries.
 func (b *builder) errorsOf(node int) (share model.Prob) {
 	n := &b.sys.Nodes[node]
 	if n.Kind == model.Leaf && b.sys.Parts[n.Part].Kind != model.ServiceItself {
@@ -35,11 +35,11 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	cache := slices.ContainsFunc(b.symbols, func(sym *symbol) bool { return sym.kind == cacheKind && sym.node == node })
 	if unlike || share.P > 0 && (cache || n.Kind != model.Pool && (n.Kind != model.Standby || n.K > 1)) {
 		if waits, made := strings.CutPrefix(n.Name, startOf); made {
-			b.reportAt("E094", n.Pos, "`%s` starts when the others have failed, and `errors` are understood there only if all have the same", waits).
+			b.reportAt("E094", n.Pos, "`%s` starts when the others have failed, and `errors` are supported there only if all members have the same", waits).
 				help("say `errors` of a service that needs them")
 			return model.Prob{}
 		}
-		b.reportAt("E094", n.Pos, "`errors` are understood of the members of a pool or standby that all have the same, and not of those of `%s`", b.sys.NameOf(node)).
+		b.reportAt("E094", n.Pos, "`errors` are supported only for a pool or standby whose members all have the same, not for the members of `%s`", b.sys.NameOf(node)).
 			help("say `errors` of a service that needs it")
 		return model.Prob{}
 	}
@@ -49,7 +49,7 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	return share
 }
 
-// either is the probability of one of two independent things; the zero Prob is none.
+// either returns the probability of one of two independent things; the zero Prob is none.
 func either(a, b model.Prob) model.Prob {
 	if a.P == 0 || b.P == 0 {
 		return cmp.Or(a, b)
@@ -57,8 +57,8 @@ func either(a, b model.Prob) model.Prob {
 	return a.Not().And(b.Not()).Not()
 }
 
-// spreadErrors lets all that needs something with errors ask it by a call. One that is there already tries again.
-func (b *builder) spreadErrors() {
+// propagateErrors wraps each dependency on something with errors in a call. An existing call retries the errors too.
+func (b *builder) propagateErrors() {
 	if len(b.errors) == 0 {
 		return
 	}
@@ -72,7 +72,7 @@ func (b *builder) spreadErrors() {
 		if _, made := asked[node]; !made {
 			n := model.NewNode(model.Called, node)
 			n.Call, n.Pos = &model.Call{Network: model.None, Errors: share}, b.sys.Nodes[node].Pos
-			asked[node] = b.addLike(n, node)
+			asked[node] = b.addBeside(n, node)
 		}
 		return asked[node]
 	}
@@ -93,7 +93,7 @@ func (b *builder) spreadErrors() {
 			}
 		}
 		if share.P > 0 {
-			inner := b.hollow(sym.node)
+			inner := b.moveToNewNode(sym.node)
 			call := ask(inner, share)
 			behind[sym.node], shares[sym.node], b.sys.Nodes[sym.node].Children = inner, share, []int{call}
 		}
@@ -126,27 +126,27 @@ func (b *builder) spreadErrors() {
 	}
 }
 
-// checkCalls refuses those of which no try can be lost.
+// checkCalls reports calls whose tries can never fail.
 func (b *builder) checkCalls() {
 	if len(b.errors) > 0 && b.failed() { // nobody has looked for errors
 		return
 	}
-	for _, node := range b.bare {
+	for _, node := range b.bareCalls {
 		if n := &b.sys.Nodes[node]; n.Call.Errors.P == 0 {
 			b.reportAt("E056", n.Pos, "`calls` without `over`, the network, or `timeout`").help("write `needs` where nothing gets lost")
 		}
 	}
 }
 
-// addLike appends a node that belongs to another.
-func (b *builder) addLike(n model.Node, other int) int {
+// addBeside appends a node that is declared in the same space as the node other.
+func (b *builder) addBeside(n model.Node, other int) int {
 	b.sys.Nodes, b.spaces = append(b.sys.Nodes, n), append(b.spaces, b.spaces[other])
 	return len(b.sys.Nodes) - 1
 }
 
-// hollow moves all that a service has into a new node, which it gives.
-func (b *builder) hollow(service int) int {
-	inner := b.addLike(b.sys.Nodes[service], service)
+// moveToNewNode moves the contents of a service node into a new node and returns that.
+func (b *builder) moveToNewNode(service int) int {
+	inner := b.addBeside(b.sys.Nodes[service], service)
 	n, t := &b.sys.Nodes[service], &b.traffic
 	if n.Deploys != model.None {
 		b.sys.Deploys[n.Deploys].Service = inner

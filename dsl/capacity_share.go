@@ -8,19 +8,20 @@ import (
 	"nines/model"
 )
 
-// carried is the share of the requests that one of a component can answer, as in "capacity 60%".
-type carried struct {
+// capacityShare is a capacity given as a share of all requests, as in "capacity 60%".
+type capacityShare struct {
 	at    syntax.Quantity
 	share model.Prob
 	used  bool
 }
 
-// carrying lets a pool answer as many requests as the members that are up can: the share that takes k of them needs k.
-func (b *builder) carrying(pool int, m *syntax.Members) int {
+// applyCapacityShare applies a percentage capacity to a pool: it answers the share of the requests that its working members can
+// serve. It returns the node that replaces the pool.
+func (b *builder) applyCapacityShare(pool int, m *syntax.Members) int {
 	if m.Part == nil || pool == model.None {
 		return pool
 	}
-	c := b.carries[refText(m.Part)]
+	c := b.capacityShares[refText(m.Part)]
 	if c == nil {
 		return pool
 	}
@@ -49,10 +50,10 @@ func (b *builder) carrying(pool int, m *syntax.Members) int {
 	return b.add(mix, m)
 }
 
-// checkCarried refuses shares where nothing runs what has them.
-func (b *builder) checkCarried() {
-	for _, name := range slices.Sorted(maps.Keys(b.carries)) {
-		if c := b.carries[name]; !c.used {
+// checkCapacityShares reports percentage capacities of components that no service or pool runs.
+func (b *builder) checkCapacityShares() {
+	for _, name := range slices.Sorted(maps.Keys(b.capacityShares)) {
+		if c := b.capacityShares[name]; !c.used {
 			b.report("E031", c.at.Extent(), "capacity expects a request rate, got a probability").
 				help("write a request rate as in `200 rps`; a share of the requests is that of one that a service runs, as in `runs %s x 2`", name)
 		}

@@ -9,14 +9,14 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// An Other is another way to say something: what is typed, and what is read in its place. "_" stands for
-// whatever is between the words, "_/_" for a rate.
-type Other struct {
+// Synonym is an alternative wording: what the user types, and the words that the parser reads in its place. "_" matches
+// the tokens between two words, "_/_" a rate.
+type Synonym struct {
 	Typed, Read string
 }
 
-// Others are the words that are read as others. One is tried only where the text cannot be read without.
-var Others = []Other{
+// Synonyms lists the alternative wordings. One is tried only where the text does not parse without it.
+var Synonyms = []Synonym{
 	{Typed: "optional", Read: "uses"},
 	{Typed: "requires", Read: "needs"}, {Typed: "depends on", Read: "needs"},
 	{Typed: "sla", Read: "availability"},
@@ -47,15 +47,15 @@ var Others = []Other{
 	{Typed: ">", Read: ">="}, {Typed: "<", Read: "<="},
 }
 
-// opened are other words for statements, which start one before a name and what follows it.
-var opened = map[string]string{
+// statementSynonyms lists the alternative keywords of statements.
+var statementSynonyms = map[string]string{
 	"zone": "domain", "region": "domain", "rack": "domain", "site": "domain", "datacenter": "domain",
 	"group": "pool", "template": "service", "external": "component",
 }
 
-// ReadAs is the word that is read in place of another, "" for none.
+// ReadAs returns the word that is read in place of another, "" for none.
 func ReadAs(word string) string {
-	for _, o := range Others {
+	for _, o := range Synonyms {
 		if o.Typed == word {
 			return o.Read
 		}
@@ -63,37 +63,37 @@ func ReadAs(word string) string {
 	return ""
 }
 
-func opensDomain(word string) bool { return word == "domain" || opened[word] == "domain" }
+func opensDomain(word string) bool { return word == "domain" || statementSynonyms[word] == "domain" }
 
-// isOther says if words that are read as others start with the next one, so that it is no name.
-func (r *reader) isOther() bool {
-	return slices.ContainsFunc(Others, func(o Other) bool {
+// atSynonym reports whether an alternative wording starts at the next word, which then is not a name.
+func (r *reader) atSynonym() bool {
+	return slices.ContainsFunc(Synonyms, func(o Synonym) bool {
 		first, rest, more := strings.Cut(o.Typed, " ")
 		second, _, _ := strings.Cut(rest, " ")
 		return r.is(first) && (!more || second == "_" && isClauseWord(first) || second == r.after(1).Value)
 	})
 }
 
-// opens says if a word starts a statement that is called otherwise: before a name and a bracket, and
-// before a name that is no keyword and "x", "in" or a title.
-func opens(word, a, c lexer.Token) bool {
-	if _, ok := opened[word.Value]; !ok || word.Type != nameToken || a.Type != nameToken {
+// opensBySynonym reports whether a word is an alternative keyword that starts a statement. It does before a name and a bracket,
+// or before a name that is no keyword followed by "x", "in" or a title.
+func opensBySynonym(word, a, c lexer.Token) bool {
+	if _, ok := statementSynonyms[word.Value]; !ok || word.Type != nameToken || a.Type != nameToken {
 		return false
 	}
 	return c.Value == "{" || c.Value == "[" || (c.Value == "x" || c.Value == "in" || c.Type == stringToken) && !isStatement(a.Value) && !isClauseWord(a.Value)
 }
 
-// mend reads a statement or clause again that starts at a place and cannot be read, with what is said otherwise in
-// other words, as long as that brings the reading forward. It returns the error that is left.
-func (p *parser) mend(start lexer.Checkpoint, err error, read func() error) error {
+// retryWithSynonyms retries a statement or clause that failed to parse, substituting synonyms for as long as that gets further. It
+// returns the remaining error.
+func (p *parser) retryWithSynonyms(start lexer.Checkpoint, err error, read func() error) error {
 	for n := 0; err != nil && n < 20; n++ {
-		at := p.blamed(err)
-		undo := p.reread(start, at)
+		at := p.errorToken(err)
+		undo := p.substitute(start, at)
 		if undo == nil {
 			return err
 		}
 		next := read()
-		if next != nil && p.blamed(next).Pos.Offset <= at.Pos.Offset {
+		if next != nil && p.errorToken(next).Pos.Offset <= at.Pos.Offset {
 			undo()
 			p.lex.LoadCheckpoint(start)
 			return read()
@@ -103,8 +103,8 @@ func (p *parser) mend(start lexer.Checkpoint, err error, read func() error) erro
 	return err
 }
 
-// blamed is the token at which the reading stopped.
-func (p *parser) blamed(err error) lexer.Token {
+// errorToken returns the token at which an error stopped the parser.
+func (p *parser) errorToken(err error) lexer.Token {
 	if m, is := errors.AsType[*mismatch](err); is {
 		return m.token
 	}
@@ -114,9 +114,9 @@ func (p *parser) blamed(err error) lexer.Token {
 	return *p.lex.Peek()
 }
 
-// reread replaces the words around an unexpected token that are read as others, and goes back to a place in the
-// batch before them. It returns what takes that back, nil if there are none.
-func (p *parser) reread(start lexer.Checkpoint, unexpected lexer.Token) (undo func()) {
+// substitute substitutes a synonym around an unexpected token and rewinds to start. It returns a function that undoes this,
+// nil if no synonym matches.
+func (p *parser) substitute(start lexer.Checkpoint, unexpected lexer.Token) (undo func()) {
 	const ahead = 16 // tokens that a way to say something may go on for
 	here := p.lex.MakeCheckpoint()
 	defer func() {
@@ -137,12 +137,12 @@ func (p *parser) reread(start lexer.Checkpoint, unexpected lexer.Token) (undo fu
 		return nil
 	}
 	if i := separator(tokens, at); i > 0 {
-		comma, was := tokens[i], p.otherwise
-		tokens[i].Type, tokens[i].Value, p.otherwise = spaceToken, " ", max(was, comma.Pos.Offset)
-		return func() { tokens[i], p.otherwise = comma, was }
+		comma, was := tokens[i], p.lastSynonym
+		tokens[i].Type, tokens[i].Value, p.lastSynonym = spaceToken, " ", max(was, comma.Pos.Offset)
+		return func() { tokens[i], p.lastSynonym = comma, was }
 	}
 	for i := at; i >= 0 && at-i < ahead; i-- {
-		for _, row := range Others {
+		for _, row := range Synonyms {
 			end, held := row.match(tokens[i:])
 			if end += i; end <= at || row.Read == "" && i == 0 {
 				continue
@@ -151,18 +151,18 @@ func (p *parser) reread(start lexer.Checkpoint, unexpected lexer.Token) (undo fu
 			if !row.write(tokens[i:end], held) {
 				continue
 			}
-			was := p.otherwise
-			p.otherwise = max(was, old[0].Pos.Offset)
+			was := p.lastSynonym
+			p.lastSynonym = max(was, old[0].Pos.Offset)
 			return func() {
 				copy(tokens[i:], old)
-				p.otherwise = was
+				p.lastSynonym = was
 			}
 		}
 	}
 	return nil
 }
 
-// separator is the index of a comma, at a token or right before it, behind which a clause starts or goes on, -1 for none.
+// separator returns the index of a comma, at a token or right before it, behind which a clause starts or goes on, -1 for none.
 func separator(tokens []lexer.Token, at int) int {
 	skip := func(i, step int) int { // to the next token that is no space
 		for i += step; i > 0 && i < len(tokens) && tokens[i].Type == spaceToken; {
@@ -177,22 +177,23 @@ func separator(tokens []lexer.Token, at int) int {
 	if comma >= 0 && whereClause(tokens[comma].Value) != "" { // "maintenance every", of which the first could be a name
 		comma, next = skip(comma, -1), comma
 	}
-	if comma < 0 || next == len(tokens) || tokens[comma].Value != "," || !goesOn(tokens[next].Value) {
+	if comma < 0 || next == len(tokens) || tokens[comma].Value != "," || !continuesClause(tokens[next].Value) {
 		return -1
 	}
 	return comma
 }
 
-// goesOn says if a clause starts or goes on with a word, also with one that is read as another.
-func goesOn(word string) bool {
-	return isClauseWord(word) || whereClause(word) != "" || slices.ContainsFunc(Others, func(o Other) bool {
+// continuesClause reports whether a word, or the one that it is a synonym of, starts or continues a clause.
+func continuesClause(word string) bool {
+	return isClauseWord(word) || whereClause(word) != "" || slices.ContainsFunc(Synonyms, func(o Synonym) bool {
 		first, _, _ := strings.Cut(o.Typed, " ")
 		return first == word && nameLength(word) > 0
 	})
 }
 
-// match finds where the words end with which some tokens start, 0 if they are others, and what is between them.
-func (o *Other) match(tokens []lexer.Token) (end int, held [][]lexer.Token) {
+// match matches the synonym at the start of tokens. It returns the end of the match, 0 for none, and the tokens that
+// its placeholders matched.
+func (o *Synonym) match(tokens []lexer.Token) (end int, held [][]lexer.Token) {
 	i := 0
 	space := func() {
 		for i < len(tokens) && tokens[i].Type == spaceToken {
@@ -243,8 +244,8 @@ func (o *Other) match(tokens []lexer.Token) (end int, held [][]lexer.Token) {
 	return end, held
 }
 
-// write writes what is read over what is typed, if there is room for it: the spaces between words are tokens too.
-func (o *Other) write(tokens []lexer.Token, held [][]lexer.Token) bool {
+// write overwrites the matched tokens with the standard words, if they fit; spaces count as tokens.
+func (o *Synonym) write(tokens []lexer.Token, held [][]lexer.Token) bool {
 	last := extent(tokens[len(tokens)-1]).EndPos
 	at := tokens[0].Pos
 	var read []lexer.Token
@@ -283,8 +284,8 @@ func (o *Other) write(tokens []lexer.Token, held [][]lexer.Token) bool {
 	return true
 }
 
-// typing notes what was written from a position to the next token, where it was read as something else.
-func (p *parser) typing(n any, from Position) {
+// keepTyped stores in a node the tokens as they were typed, if a synonym was substituted since from.
+func (p *parser) keepTyped(n any, from Position) {
 	t, ok := n.(interface{ typing() *typed })
 	if !ok {
 		return
@@ -308,7 +309,7 @@ func (p *parser) typing(n any, from Position) {
 	}
 }
 
-// Typed is the first word of a statement as it was written.
+// Typed returns the first word of a statement as it was written.
 func Typed(s Statement) string {
 	if t := s.(interface{ typing() *typed }).typing(); t.words != nil {
 		return t.words[0].Value

@@ -6,17 +6,17 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// waits says if a word before "standby" tells how the others wait, as in "hot standby db { ... }".
-func waits(word, next lexer.Token) bool {
+// isStandbyMode reports whether a word is the mode in front of "standby", as in "hot standby db { ... }".
+func isStandbyMode(word, next lexer.Token) bool {
 	return next.Value == "standby" && word.Pos.Line == next.Pos.Line && (word.Value == "hot" || word.Value == "cold")
 }
 
 // onLines is the kind of a component whose clauses end with its line, and the lines behind it that are indented.
 const onLines = "component:"
 
-// bare reads a component without its keyword, "web: fails every 20d, repair 5m" or "cdn = 99.99%", on lines of its own; nil for
+// bareComponent reads a component without its keyword, "web: fails every 20d, repair 5m" or "cdn = 99.99%", on lines of its own; nil for
 // something else.
-func (p *parser) bare() Statement {
+func (p *parser) bareComponent() Statement {
 	r := reader{PeekingLexer: p.lex}
 	first, sign, next := *p.lex.Peek(), r.after(1), r.after(2)
 	c := &Component{Kind: "component", Name: &Name{extent(first), first.Value}}
@@ -31,7 +31,7 @@ func (p *parser) bare() Statement {
 		known := &Availability{Kind: "availability", Value: &Number{at, next.Value}}
 		known.Span = at
 		c.Clauses = []Clause{known}
-	case sign.Value == ":" && goesOn(next.Value):
+	case sign.Value == ":" && continuesClause(next.Value):
 		p.lex.Next()
 		p.lex.Next()
 		c.Clauses, _, _ = p.body(onLines, first.Pos)
@@ -42,8 +42,8 @@ func (p *parser) bare() Statement {
 	return c
 }
 
-// partly reads "10% needs login", which is "needs login hits 10%", and says if it is there.
-func (p *parser) partly(clauses *[]Clause) bool {
+// leadingShare reads "10% needs login", which is "needs login hits 10%", and says if it is there.
+func (p *parser) leadingShare(clauses *[]Clause) bool {
 	r := reader{PeekingLexer: p.lex}
 	share := *p.lex.Peek()
 	if !strings.HasSuffix(share.Value, "%") || r.after(1).Value != "needs" {
@@ -61,7 +61,7 @@ func (p *parser) partly(clauses *[]Clause) bool {
 		}
 	}
 	needs.Pos, needs.words = share.Pos, nil
-	p.typing(needs, share.Pos)
+	p.keepTyped(needs, share.Pos)
 	*clauses = append(*clauses, needs)
 	return true
 }

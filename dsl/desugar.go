@@ -10,24 +10,23 @@ import (
 	"nines/model"
 )
 
-// plain gives the statements of a file in the forms that are read from here on: what was said inside of a part stands by
-// itself, services have the clauses of their templates, and copies of services and groups are what a domain of several
-// holds. Where there is nothing of the kind they are those that were read.
-func (b *builder) plain(file *syntax.File) []syntax.Statement {
-	list, copied := singular(alike(file.Statements), file.Copied)
-	statements := b.templated(apart(list))
+// desugar rewrites the shorthand forms of a file into the core forms that the builder reads: clauses are hoisted, `like`
+// is expanded, and copies of services and groups become arrays of domains.
+func (b *builder) desugar(file *syntax.File) []syntax.Statement {
+	list, copied := resolvePlurals(splitNames(file.Statements), file.Copied)
+	statements := b.expandLike(splitRuns(list))
 	statements = b.hoisted(statements)
-	if !slices.ContainsFunc(statements, func(s syntax.Statement) bool { return multiplied(copied, s) }) {
+	if !slices.ContainsFunc(statements, func(s syntax.Statement) bool { return mayBeCopied(copied, s) }) {
 		return statements
 	}
 	p := &copier{builder: b, made: map[string]bool{}}
 	top := p.level(nil, nil, statements)
 	p.link(top)
-	return p.about(top, p.expand(top, nil))
+	return p.redirectLists(top, p.expand(top, nil))
 }
 
-// alike declares each of several names by itself.
-func alike(list []syntax.Statement) []syntax.Statement {
+// splitNames splits a declaration of several names into one for each.
+func splitNames(list []syntax.Statement) []syntax.Statement {
 	var plain []syntax.Statement
 	for _, s := range list {
 		c, ok := s.(*syntax.Component)
@@ -38,17 +37,17 @@ func alike(list []syntax.Statement) []syntax.Statement {
 		for i, name := range append([]*syntax.Name{c.Name}, c.More...) {
 			one := *c
 			if i > 0 {
-				one = *syntax.Again(c)
+				one = *syntax.CopyMembers(c)
 			}
-			one.Name, one.More, one.Inside = name, nil, alike(one.Inside)
+			one.Name, one.More, one.Inside = name, nil, splitNames(one.Inside)
 			plain = append(plain, &one)
 		}
 	}
 	return plain
 }
 
-// singular lets so many "seats" be those of what is declared as "seat", and "4 of 5 pod" the members of an array of five.
-func singular(list []syntax.Statement, copied map[string]bool) ([]syntax.Statement, map[string]bool) {
+// resolvePlurals resolves plurals ("seats" for "seat"), and makes "4 of 5 pod" refer to a declared array of five.
+func resolvePlurals(list []syntax.Statement, copied map[string]bool) ([]syntax.Statement, map[string]bool) {
 	if len(copied) == 0 {
 		return list, copied
 	}
@@ -108,24 +107,24 @@ func singular(list []syntax.Statement, copied map[string]bool) ([]syntax.Stateme
 	}), copied
 }
 
-// multiplied says if there may be copies of what a statement declares, or of what is declared in it.
-func multiplied(copied map[string]bool, s syntax.Statement) bool {
+// mayBeCopied reports whether a statement, or one nested in it, declares something that may be copied.
+func mayBeCopied(copied map[string]bool, s syntax.Statement) bool {
 	_, name := syntax.Declares(s)
 	switch s := s.(type) {
 	case *syntax.Component:
-		return slices.ContainsFunc(s.Inside, func(inner syntax.Statement) bool { return multiplied(copied, inner) })
+		return slices.ContainsFunc(s.Inside, func(inner syntax.Statement) bool { return mayBeCopied(copied, inner) })
 	case *syntax.Param, *syntax.Use, *syntax.Network, *syntax.Detector, *syntax.Crew, *syntax.Maintenance:
 		return false
 	}
 	return name != nil && (copied[name.Text] || syntax.Typed(s) == "template")
 }
 
-// apart splits each `runs a, b` into a clause for each item, unless it says how many of them are enough.
-func apart(list []syntax.Statement) []syntax.Statement {
+// splitRuns splits each `runs a, b` into a clause for each item, unless it says how many of them are enough.
+func splitRuns(list []syntax.Statement) []syntax.Statement {
 	return mapStatements(list, func(s syntax.Statement) syntax.Statement {
 		switch d := s.(type) {
 		case *syntax.Component:
-			if inside := apart(d.Inside); !slices.Equal(inside, d.Inside) {
+			if inside := splitRuns(d.Inside); !slices.Equal(inside, d.Inside) {
 				own := *d
 				own.Inside = inside
 				return &own
@@ -139,7 +138,7 @@ func apart(list []syntax.Statement) []syntax.Statement {
 					own.Clauses = append(own.Clauses, c)
 					continue
 				}
-				for _, members := range each(runs.Members) {
+				for _, members := range splitMembers(runs.Members) {
 					one := *runs
 					one.Members = members
 					own.Clauses = append(own.Clauses, &one)
@@ -162,8 +161,9 @@ func mapStatements(list []syntax.Statement, f func(syntax.Statement) syntax.Stat
 	return out
 }
 
-// each divides a list without brackets as one reads it: "k of" is about copies that follow, else about all up to the next number.
-func each(m *syntax.Members) []*syntax.Members {
+// splitMembers splits a list without brackets into groups. A "k of" applies to the copies that follow it, or else to all items
+// up to the next number.
+func splitMembers(m *syntax.Members) []*syntax.Members {
 	counted := func(x syntax.Expr) bool { m, ok := x.(*syntax.Members); return ok && (m.K != nil || m.Word != "") }
 	copies, several := m.List[0].(*syntax.Members)
 	end := 1
@@ -191,11 +191,11 @@ func each(m *syntax.Members) []*syntax.Members {
 	}
 	rest := *m
 	rest.K, rest.Word, rest.List = nil, "", m.List[end:]
-	return append([]*syntax.Members{&first}, each(&rest)...)
+	return append([]*syntax.Members{&first}, splitMembers(&rest)...)
 }
 
-// templated gives services the clauses of what they are like.
-func (b *builder) templated(list []syntax.Statement) []syntax.Statement {
+// expandLike copies into each service the clauses of the service that it is `like`.
+func (b *builder) expandLike(list []syntax.Statement) []syntax.Statement {
 	services := map[string]*syntax.Service{}
 
 	for _, s := range syntax.OfType[*syntax.Service](list) {
@@ -222,8 +222,8 @@ func (b *builder) templated(list []syntax.Statement) []syntax.Statement {
 		}
 		var all []syntax.Clause
 		for _, c := range clauses(t, append(below, s)) {
-			if !slices.ContainsFunc(s.Clauses, func(own syntax.Clause) bool { return instead(own, c) }) {
-				all = append(all, syntax.Again(c))
+			if !slices.ContainsFunc(s.Clauses, func(own syntax.Clause) bool { return overridesClause(own, c) }) {
+				all = append(all, syntax.CopyMembers(c))
 			}
 		}
 		return append(all, s.Clauses...)
@@ -239,8 +239,8 @@ func (b *builder) templated(list []syntax.Statement) []syntax.Statement {
 	})
 }
 
-// instead says if a clause replaces one that a service can say only once.
-func instead(own, of syntax.Clause) bool {
+// overridesClause reports whether the clause own overrides the inherited clause of.
+func overridesClause(own, of syntax.Clause) bool {
 	switch of.(type) {
 	case *syntax.UpAt, *syntax.Demand, *syntax.Open, *syntax.Errors, *syntax.Capacity, *syntax.Costs, *syntax.DowntimeCosts, *syntax.AnswersIn:
 		return reflect.TypeOf(own) == reflect.TypeOf(of)
