@@ -76,6 +76,7 @@ func (p *program) addUncertainty(files []string, f *modelFlags, r *report.Explai
 	opts := limits.options(names)
 	if uncertainty.Quick(r.System) {
 		notes = p.addRanges(files, f, r.System, results, opts)
+		r.SetResults(results)
 	} else {
 		notes = rangesLeftOut(r.System, "`nines eval --ranges` says it")
 	}

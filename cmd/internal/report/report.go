@@ -52,7 +52,7 @@ func New(command string, in Input, sys *model.System) Report {
 	return Report{Header: Header{FormatVersion, command}, Input: in, Unrepaired: unrepaired, Params: sys.Params, Results: []Result{}, System: sys}
 }
 
-// SetResults takes over the results of an engine.
+// SetResults copies the results of an engine. Later changes to them do not reach the report.
 func (r *Report) SetResults(results []model.Result) {
 	r.Results = nonNil(lists.Map(results, newResult))
 }
