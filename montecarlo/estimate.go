@@ -72,6 +72,7 @@ type sample struct {
 	unobserved   vector  // per run: expected harm of events so rare that all runs may have missed them
 	kind         kind
 	minHalfWidth float64 // least relative half-width, for variation that no run may have shown
+	decides      bool    // requirements are held against it
 	confidence   float64
 }
 
@@ -229,9 +230,15 @@ func (s sample) life() estimate {
 	return atLeast(max((1-s.confidence)*s.mean[span], s.mean[span]-student(s.runs-1, s.confidence)*math.Sqrt(s.variance(&one))))
 }
 
-// chance estimates the probability that a figure is 1 and not 0.
+// chance estimates the probability that a figure is 1 and not 0. The exact interval is wider than it need be in the mean, so it is kept for
+// verdicts and for the ends of the range; else it is Jeffreys' (Brown, Cai and DasGupta, Statistical Science 16, 2001).
 func (s sample) chance(figure int) estimate {
-	return chance(float64(s.nonzero[figure]), s.runs, s.confidence)
+	k, tail := float64(s.nonzero[figure]), (1-s.confidence)/2
+	e := chance(k, s.runs, s.confidence)
+	if 1 < k && k < s.runs-1 && !s.decides {
+		e.low, e.high = mathext.InvRegIncBeta(k+0.5, s.runs-k+0.5, tail), mathext.InvRegIncBeta(k+0.5, s.runs-k+0.5, 1-tail)
+	}
+	return e
 }
 
 // chance estimates the probability of what came true k times in n, with the exact interval of Clopper and Pearson (1934).

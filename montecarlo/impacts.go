@@ -160,11 +160,11 @@ func (x *process) try(t trial, all *[]impact) (lasts, looks float64) {
 }
 
 // tryMeanwhile tries what else may fail in the module of a trial, or among the partners of its part, during a stay that comes with a
-// chance; but nothing if that takes more trials than the budget.
+// chance; as much of it as the budget allows.
 func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[]impact) {
 	modules, next := []int32{t.module}, []trial(nil)
-	if part := x.partOf(t.module, t.clock); part != model.None && len(x.p.partners[part]) <= budget {
-		for _, partner := range x.p.partners[part] {
+	if part := x.partOf(t.module, t.clock); part != model.None {
+		for _, partner := range x.p.partners[part][:min(len(x.p.partners[part]), budget+1)] {
 			modules = append(modules, x.p.moduleOf[partner])
 		}
 	}
@@ -178,10 +178,10 @@ func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[
 			next = append(next, trial{module, way.clock, t.rate * chance * min(1, way.rate*stay), t.frequency * chance * way.rate * stay, longest, t.depth + 1, 0, false})
 		}
 	}
-	for _, further := range next {
-		if further.budget = budget/len(next) - 1; further.budget >= 0 {
-			x.try(further, all)
-		}
+	x.p.untried = x.p.untried || len(next) > budget || x.p.branching.deepest() > trialDepth
+	for _, further := range next[:min(len(next), budget)] {
+		further.budget = max(0, budget/len(next)-1)
+		x.try(further, all)
 	}
 }
 

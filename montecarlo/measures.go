@@ -253,10 +253,11 @@ func (s *study) forecastMission(t int, confidence float64) forecast {
 		}
 	}
 	p := forecast{seen.chance(failures), seen.failedAtEnd(), seen.failedOdds()}
-	// The missions may have missed a rare long outage, a rare total one beside frequent partial ones, or a static part that is seldom
-	// down. The long run has seen more, so the intervals reach as far as its own.
+	// The missions may have missed a rare total outage beside frequent partial ones, a static part that is seldom down, or a rare long
+	// outage that no trial has allowed for. The long run has seen more, so the intervals reach as far as its own.
 	if s.long != nil && s.long.runs > 1 && p.odds.side == 0 {
-		if far := s.long.sample(t, confidence); far.mean[unserved] != far.mean[downTime] || s.program.scopes[t].hasStatics || missionRecoveries*delay <= 1 && !s.program.hasMemory() {
+		if far := s.long.sample(t, confidence); far.mean[unserved] != far.mean[downTime] || s.program.scopes[t].hasStatics ||
+			s.program.untried && missionRecoveries*delay <= 1 && !s.program.hasMemory() {
 			longRun := far.failedOdds()
 			p.odds.high = max(p.odds.high, longRun.high)
 			if p.atEnd.side == 0 {

@@ -45,6 +45,7 @@ type program struct {
 	firstInitiator []int32          // of each module, and the number of all
 	byImpact       initiatorSampler // what may fail, whatever is away
 	impacts        [][]impact       // of the targets, summed by figure and magnitude
+	untried        bool             // they lack some sequences of failures that may do harm
 	branching      branching
 	cost           float64  // of an event, beside that of one in a small system
 	planner        *process // that all this was found out with, for the first worker

@@ -119,7 +119,7 @@ func (s *study) effort() float64 {
 }
 
 func (s *study) sample(target int, confidence float64) sample {
-	found := sample{moments: &s.totals[target], kind: s.kind, confidence: confidence}
+	found := sample{moments: &s.totals[target], kind: s.kind, decides: s.looks > 0, confidence: confidence}
 	if s.meanStays() && s.runs > 0 {
 		// With mean holding times the runs may all be alike. What none of n lives or events has shown has a chance of about 3/n.
 		trials := found.runs
