@@ -435,11 +435,11 @@ func (x *process) drawAway(u float64) int32 {
 	return x.away[drawBy(len(x.away), u, func(i int) float64 { return x.away[i].recoveryRate })].module
 }
 
-// recover lets a module recover in a branch, u being uniform up to the rate of all.
+// recover lets one of the modules that are away take its next step, u being uniform up to the rate of all.
 func (x *process) recover(u float64) {
 	module := x.drawAway(u)
 	s := &x.states[x.modules[module].state]
-	if !s.uneven {
+	if !s.uneven || !x.inBranch {
 		x.fire(module, x.drawTransition(s.first+s.failures, s.others))
 		return
 	}

@@ -393,8 +393,7 @@ func (m *moments) merge(other *moments) {
 func (m *moments) meanOf(c *vector) float64 { return c.dot(&m.mean) }
 
 // dot is the scalar product.
-func (v *vector) dot(other *vector) float64 {
-	total := 0.0
+func (v *vector) dot(other *vector) (total float64) {
 	for i := range v {
 		total += v[i] * other[i]
 	}

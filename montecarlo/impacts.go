@@ -76,7 +76,7 @@ type trial struct {
 
 const (
 	maxTrialSteps = 16      // of a trial
-	maxTrials     = 1 << 11 // of further failures, for all initiating events together
+	maxTrials     = 1 << 11 // of further failures, for all initiating events together and one target
 	trialDepth    = 3       // failures in a sequence
 )
 
@@ -93,7 +93,7 @@ func (p *program) tryInitiators(x *process) []impact {
 			all = append(all, all[same.first:same.end]...)
 			o.stay, o.looks = p.initiators[same.initiator].stay, p.initiators[same.initiator].looks
 		} else {
-			o.stay, o.looks = x.try(trial{o.module, o.clock, o.rate, o.rate, math.Inf(1), 0, maxTrials / len(p.initiators), false}, &all)
+			o.stay, o.looks = x.try(trial{o.module, o.clock, o.rate, o.rate, math.Inf(1), 0, maxTrials / len(p.initiators) / len(p.sys.Targets), false}, &all)
 			tried[like] = result{n, first, len(all)}
 		}
 		for i := range all[first:] {

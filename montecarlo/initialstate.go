@@ -96,8 +96,7 @@ func stationary(chain [][]float64) []float64 {
 	return v
 }
 
-func sum(xs []float64) float64 {
-	total := 0.0
+func sum(xs []float64) (total float64) {
 	for _, x := range xs {
 		total += x
 	}

@@ -316,8 +316,7 @@ func (r *rule) continues(s, next model.Joint, clock int) bool {
 }
 
 // live is the number of bad deploys that are.
-func (r *rule) live(s model.Joint) int {
-	n := 0
+func (r *rule) live(s model.Joint) (n int) {
 	for _, x := range s {
 		if x > 0 {
 			n++
@@ -356,8 +355,7 @@ func (r *rule) key(s model.Joint) uint64 {
 }
 
 // away lists the parts that are not as new in a state.
-func (r *rule) away(s model.Joint) []int32 {
-	var parts []int32
+func (r *rule) away(s model.Joint) (parts []int32) {
 	if r.set != nil {
 		for i, part := range r.set.Parts {
 			if s[i] != 0 {

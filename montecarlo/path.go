@@ -36,7 +36,11 @@ func (x *process) step(p *pool, most float64) bool {
 		x.resetTables()
 	}
 	back, fail := x.rates(p)
-	stay := x.nextStay(fail + back)
+	stay := x.stayLeft
+	if x.stayLeft = 1; !x.meanStays {
+		stay = x.stream.laws.ExpFloat64()
+	}
+	stay /= fail + back
 	if x.lastStay = stay; len(x.timed) > 0 {
 		x.lastStay = min(stay, x.nextRing-x.now, max(0, x.nextWear()-x.now))
 	}
@@ -54,39 +58,16 @@ func (x *process) step(p *pool, most float64) bool {
 		x.wearOut()
 	default:
 		x.now += stay
-		x.jump(p, back, fail)
+		if u := x.stream.Float64() * (fail + back); u < back {
+			x.recover(u)
+		} else if module, way := x.drawFailure(p, fail); !x.transitions[way].wears { // which comes at its time
+			x.fire(module, way)
+		}
 	}
 	if len(x.timed) > 0 {
 		x.settle()
 	}
 	return x.events < x.nextCheck || x.mayContinue()
-}
-
-// nextStay is the time to the next event that has no memory, all of which come at a rate.
-func (x *process) nextStay(rate float64) float64 {
-	stay := x.stayLeft
-	if x.stayLeft = 1; !x.meanStays {
-		stay = x.stream.laws.ExpFloat64()
-	}
-	return stay / rate
-}
-
-// jump draws that event, a recovery or a failure in a pool, and lets it happen.
-func (x *process) jump(p *pool, back, fail float64) {
-	var module, way int32
-	if u := x.stream.Float64() * (fail + back); u < back {
-		module = x.drawAway(u)
-		s := &x.states[x.modules[module].state]
-		way = x.drawTransition(s.first+s.failures, s.others)
-	} else if module, way = x.drawFailure(p, fail); x.transitions[way].wears { // which comes at its time
-		return
-	}
-	if to := x.transitions[way].to; to >= 0 && x.modules[module].simple && x.states[to].expanded && x.log == nil { // all that take would do
-		x.events++
-		x.setState(module, to)
-	} else {
-		x.fire(module, way)
-	}
 }
 
 // rates are the total rates of recovery and of failure in a pool. Modules outside of it that are away must be on hold.

@@ -148,7 +148,7 @@ func (x *process) endLife(target int32, time float64) {
 // runFor runs for a time.
 func (x *process) runFor(span float64) {
 	end := x.elapsed + span
-	if len(x.timed) == 0 && !x.timeDependent && x.log == nil && x.answers.ledgers == nil {
+	if len(x.timed) == 0 && x.log == nil && x.answers.ledgers == nil {
 		x.runMemoryless(end)
 		return
 	}
@@ -164,15 +164,33 @@ func (x *process) runMemoryless(end float64) {
 			x.resetTables()
 		}
 		back, fail := x.rates(all)
-		stay := x.nextStay(fail + back)
-		if !(stay <= end-x.elapsed) {
+		stay := x.stayLeft
+		if x.stayLeft = 1; !x.meanStays {
+			stay = x.stream.laws.ExpFloat64()
+		}
+		if stay /= fail + back; !(stay <= end-x.elapsed) {
 			a.spend(x.row, end-x.elapsed)
 			x.elapsed = end
 			return
 		}
 		a.spend(x.row, stay)
 		x.elapsed += stay
-		x.jump(all, back, fail)
+		var module, way int32
+		if u := x.stream.Float64() * (fail + back); u < back {
+			if module = x.away[0].module; len(x.away) > 1 {
+				module = x.drawAway(u)
+			}
+			s := &x.states[x.modules[module].state]
+			way = x.drawTransition(s.first+s.failures, s.others)
+		} else {
+			module, way = x.drawFailure(all, fail)
+		}
+		if to := x.transitions[way].to; to >= 0 && x.modules[module].simple && x.states[to].expanded { // all that fire would do
+			x.events++
+			x.setState(module, to)
+		} else {
+			x.fire(module, way)
+		}
 		if e := a.slot(x.key); e.key != x.key || e.row != x.row+1 || len(x.takeovers) > 0 {
 			x.observe()
 		}

@@ -1,6 +1,7 @@
 package montecarlo
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"slices"
@@ -364,15 +365,12 @@ func (s *study) runStage(ctx context.Context, end int, seed uint64, told func())
 
 // failure is the error that an engine has met.
 func (s *study) failure() error {
-	if s.fault != nil {
-		return s.fault
-	}
 	for _, x := range s.processes {
-		if x != nil && x.err() != nil {
-			return x.err()
+		if x != nil {
+			s.fault = cmp.Or(s.fault, x.err())
 		}
 	}
-	return nil
+	return s.fault
 }
 
 // runBatch does the runs of a batch.

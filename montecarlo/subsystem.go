@@ -28,8 +28,7 @@ func extract(sys *model.System, targets []int) *subsystem {
 }
 
 // indices are those of what is true.
-func indices(all []bool) []int {
-	var list []int
+func indices(all []bool) (list []int) {
 	for i, is := range all {
 		if is {
 			list = append(list, i)
