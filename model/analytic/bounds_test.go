@@ -39,26 +39,26 @@ func tangle(seed uint64, parts, layers int) *sketch.Builder {
 	return s
 }
 
-// TestBounds: the exact value lies within bounds of any size, and they close.
+// TestBounds: the exact value lies within the bounds whatever the diagrams may take, and with enough nodes they close.
 func TestBounds(t *testing.T) {
 	open := 0
 	for seed := range uint64(60) {
 		s := tangle(seed, 14, 3)
 		exact := evaluate(t, &s.System, Options{LongRun: true})
-		for _, most := range []int{1, 4, 16, 64, 1 << 20} {
-			b := newBounding(t.Context(), model.NewStructure(&s.System), most, Options{})
-			for _, r := range b.results(s.Targets) {
+		for _, nodes := range []int{200, 400, 800, 1600, 0} {
+			results, err := Bounds(t.Context(), &s.System, Options{MaxNodes: nodes})
+			if err != nil && nodes == 0 {
+				t.Fatal(err)
+			}
+			for _, r := range results {
 				x := exact[r.Target.Name]
 				want, _ := x.Find(model.Unavailability)
 				got, _ := r.Find(model.Unavailability)
-				if got.Low > want.Value*(1+1e-12) || got.High < want.Value*(1-1e-12) {
-					t.Fatalf("seed %d, %s, %d nodes: %v is not in [%v, %v]", seed, r.Target.Name, most, want.Value, got.Low, got.High)
+				if got.Low > want.Value*(1+1e-12) || got.High < want.Value*(1-1e-12) || nodes == 0 && got.High-got.Low > 1e-6*got.High {
+					t.Fatalf("seed %d, %s, %d nodes: got [%v, %v], want %v", seed, r.Target.Name, nodes, got.Low, got.High, want.Value)
 				}
-				if most == 16 && got.High-got.Low > 1e-9 {
+				if got.High-got.Low > 1e-9 {
 					open++
-				}
-				if most == 1<<20 && got.High-got.Low > 1e-12 {
-					t.Fatalf("seed %d, %s: [%v, %v] with nothing left out", seed, r.Target.Name, got.Low, got.High)
 				}
 			}
 		}
@@ -119,7 +119,7 @@ func TestBoundsOfRandom(t *testing.T) {
 			compared++
 			want, _ := x.Find(model.Unavailability)
 			got, _ := results[0].Find(model.Unavailability)
-			if got.Low > want.Value*(1+1e-12) || got.High < want.Value*(1-1e-12) || got.High-got.Low > closeEnough*got.High {
+			if got.Low > want.Value*(1+1e-12) || got.High < want.Value*(1-1e-12) || got.High-got.Low > 1e-6*got.High {
 				t.Errorf("seed %d, %s: got [%v, %v], want %v", seed, name, got.Low, got.High, want.Value)
 			}
 		}

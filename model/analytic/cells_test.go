@@ -11,6 +11,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/analytic/internal/method"
 	"nines/model/modeltest"
 	"nines/montecarlo"
 )
@@ -90,7 +91,7 @@ func recorded(t *testing.T, text string, sys *model.System) (figures [2]struct{ 
 		t.Fatal("no reference; UPDATE=1 works it out")
 	}
 	opts := analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages, MaxStates: 3000, Work: 3e8}
-	results, _, err := analytic.Evaluate(t.Context(), sys, opts.Without("cells"))
+	results, _, err := analytic.Evaluate(method.Without(t.Context(), "cells"), sys, opts)
 	if err != nil || results[0].Values[0].Method != model.Exact {
 		found, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{Targets: opts.Targets, Measures: downAndOutages, Until: 0.005, Events: 8e6, Seed: 1})
 		if err != nil {
@@ -117,7 +118,7 @@ func TestCells(t *testing.T) {
 	for seed := range uint64(modeltest.Cases(6, 200)) {
 		each(t, seed, design(seed), func(t *testing.T, sys *model.System) {
 			right := recorded(t, design(seed), sys)
-			results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages, Work: 3e9}.Without("joint"))
+			results, _, err := analytic.Evaluate(method.Without(t.Context(), "joint"), sys, analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages, Work: 3e9})
 			if err != nil {
 				t.Log("left to the simulator:", err)
 				left++
@@ -172,7 +173,7 @@ standby common { (left, right) detect exponential(mean 5m) switch 10m }`)
 	for _, target := range sys.Targets[6:] {
 		var found [2]model.Result
 		for i, left := range []string{"cells", "joint"} {
-			results := evaluateAll(t, sys, analytic.Options{LongRun: true, Targets: []string{target.Name}}.Without(left))
+			results := evaluateAll(t, sys, analytic.Options{LongRun: true, Targets: []string{target.Name}}, left)
 			found[i] = results[0]
 		}
 		for _, m := range []model.Measure{model.Unavailability, model.TimeUp, model.Degraded, model.Outages, model.CompleteOutages, model.Takeovers} {
@@ -193,7 +194,7 @@ standby common { (left, right) detect exponential(mean 5m) switch 10m }`)
 func TestFixedRounds(t *testing.T) {
 	const life, repair, every, out = 100 * 86400., 7200., 7 * 86400., 1200.
 	sys := parse(t, "component part { fails every 100d repair 2h }  system pair = any of part x 2  maintenance patch { takes part every 1w for fixed(20m) }")
-	results := evaluateAll(t, sys, analytic.Options{LongRun: true}.Without("joint"))
+	results := evaluateAll(t, sys, analytic.Options{LongRun: true}, "joint")
 	u := repair / (life + repair)
 	want := u*u + 2/every*repair/life*(out-repair*(1-math.Exp(-out/repair))) // both have failed, or one does while the other is out
 	got, _ := results[0].Find(model.Unavailability)

@@ -9,6 +9,7 @@ import (
 
 	"nines/dsl"
 	"nines/model"
+	"nines/model/analytic/internal/structure"
 	"nines/model/dist"
 	"nines/model/modeltest"
 )
@@ -47,7 +48,7 @@ func TestExamplesExplained(t *testing.T) {
 		if !s.Timeless() {
 			t.Skip("what goes by the week, or is tolerated, has no diagram of its parts")
 		}
-		before := explain(t, s, ExplainOptions{Cuts: 9, Joint: 9})
+		before := explainAll(t, s, ExplainOptions{Cuts: 9, Joint: 9})
 		for _, x := range before {
 			addsUp(t, x)
 		}
@@ -61,9 +62,9 @@ func TestExamplesExplained(t *testing.T) {
 				}
 				var after model.Explanation
 				if u, _ := x.Find(model.Unavailability); u.Estimated { // by the same method
-					after = explain(t, changed, ExplainOptions{Options: Options{Targets: []string{name}}})[name]
+					after = explainAll(t, changed, ExplainOptions{Options: Options{Targets: []string{name}}})[name]
 				} else {
-					after = rankedAlone(t, changed, target)
+					after = explainByPlan(t, changed.Unannounced(), target, nil, structure.Plan{})
 				}
 				j := find(after, e)
 				u, u1, q1 := x.Down, after.Down, 0.0
@@ -95,20 +96,6 @@ func TestExamplesExplained(t *testing.T) {
 	if compared < 500/modeltest.Cases(24, 1) {
 		t.Errorf("only %d are compared", compared)
 	}
-}
-
-// rankedAlone is what explain says of probabilities and importance alone.
-func rankedAlone(t *testing.T, s *model.System, target model.Target) model.Explanation {
-	t.Helper()
-	e, err := build(t.Context(), s.Unannounced(), []model.Target{target}, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	up, right := e.serves(target.Node, target.UpAt), e.ok(target.Node)
-	f, _ := e.newFailure(&report{Result: model.Result{Target: target}, up: up, right: right, blocks: e.support(up), affecting: e.support(right)})
-	f.given, f.slopes = f.weights.Given(f.down)
-	f.classify()
-	return model.Explanation{Down: f.total, Importance: f.importance()}
 }
 
 // eventOf is that a part is not as new, or that one of its modes is under way.

@@ -9,6 +9,9 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/cells"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/dist"
 	"nines/model/modeltest"
 	"nines/model/modeltest/sketch"
 )
@@ -45,11 +48,11 @@ func zoned(rng *rand.Rand) *sketch.Builder {
 }
 
 // inDomainsIf is the plan that works out groups as cells in their domains, or else in one chain.
-func inDomainsIf(s *sketch.Builder, divided bool) plan {
+func inDomainsIf(s *sketch.Builder, divided bool) structure.Plan {
 	if !divided {
-		return plan{}
+		return structure.Plan{}
 	}
-	return plan{division: cells.Divide(&s.System, s.Targets), everyMember: true}
+	return structure.Plan{Division: cells.Divide(&s.System, s.Targets), EveryMember: true, EveryDomain: true}
 }
 
 // TestReversals holds outages that begin when a domain is back, as one of a pool hangs there,
@@ -59,17 +62,14 @@ func TestReversals(t *testing.T) {
 	a, b := s.Part("zone[1]", sketch.Stop(5*day, 12*hour)), s.Part("zone[2]", sketch.Stop(9*day, 6*hour))
 	members := func(name string, m model.Mode) []int { return s.Leaves(s.In(a, name+"[1]", m), s.In(b, name+"[2]", m)) }
 	standby := func(name string, m model.Mode) int {
-		return s.Add(model.Node{Kind: model.Standby, Name: name, Children: members(name, m), Waiting: &model.Waiting{Rate: 1, Switch: sketch.Exp(60), Succeeds: model.ProbOf(1)}})
+		return s.Add(model.Node{Kind: model.Standby, Name: name, Children: members(name, m), Waiting: &model.Waiting{Rate: 1, Detect: dist.Fixed{}, Switch: sketch.Exp(60), Succeeds: model.ProbOf(1)}})
 	}
 	first, second := standby("first", sketch.Stop(20*day, hour)), standby("second", sketch.Stop(10*day, 5*hour))
 	s.Target("pool", s.Series(first, second, s.Group(model.Pool, 1, members("pod", sketch.Silent(5*day, 12*hour, hour))...)))
 	s.Target("inverted", s.Series(second, s.Add(model.Node{Kind: model.Not, Children: []int{first}})))
-	var found [2][]*report
+	var found [2][]*result.Report
 	for i := range found {
-		var err error
-		if _, found[i], err = evaluateTogether(t.Context(), &s.System, s.Targets, Options{LongRun: true, plan: inDomainsIf(s, i == 1)}); err != nil {
-			t.Fatal(err)
-		}
+		_, found[i] = byPlan(t, &s.System, s.Targets, Options{LongRun: true}, inDomainsIf(s, i == 1))
 	}
 	for i, target := range s.Targets {
 		for _, m := range []model.Measure{model.Outages, model.CompleteOutages} {
@@ -88,11 +88,8 @@ func TestSharedDomains(t *testing.T) {
 	var compared, outside int
 	for seed := range uint64(modeltest.Cases(2, 100)) {
 		s, cache := zoned(rand.New(rand.NewPCG(seed, 1))), new(Cache)
-		evaluate := func(targets []model.Target, budget, divided bool) []*report {
-			_, reports, err := evaluateTogether(t.Context(), &s.System, targets, Options{Budget: budget, LongRun: true, Cache: cache, plan: inDomainsIf(s, divided)})
-			if err != nil {
-				t.Fatalf("seed %d: %v", seed, err)
-			}
+		evaluate := func(targets []model.Target, budget, divided bool) []*result.Report {
+			_, reports := byPlan(t, &s.System, targets, Options{Budget: budget, LongRun: true, Cache: cache}, inDomainsIf(s, divided))
 			return reports
 		}
 		all, some := compareReports(t, evaluate(s.Targets, false, true), evaluate(s.Targets, false, false), fmt.Sprint("seed ", seed))
@@ -120,7 +117,7 @@ func TestSharedDomains(t *testing.T) {
 
 // compareReports holds figures that come from cells against those of the joint chain. They are within three times the error that they state, at which
 // `check` decides by them; it gives how many there are, and how many of them are outside of that error itself or more than 1 % off.
-func compareReports(t *testing.T, divided, joint []*report, what string) (compared, outside int) {
+func compareReports(t *testing.T, divided, joint []*result.Report, what string) (compared, outside int) {
 	t.Helper()
 	for i, r := range joint {
 		for _, v := range r.Values {
@@ -160,14 +157,12 @@ func severalModes(seldom float64) *sketch.Builder {
 // TestUnlikelyStates holds cells of which only the likeliest states are followed against the joint chain.
 func TestUnlikelyStates(t *testing.T) {
 	s := severalModes(1)
-	e, divided, err := evaluateTogether(t.Context(), &s.System, s.Targets, Options{LongRun: true, MaxStates: 1000, plan: inDomainsIf(s, true)})
-	if err != nil || slices.Max(e.environment.leftOut) == 0 {
-		t.Fatalf("no states are left out: %v", err)
+	small, divided := byPlan(t, &s.System, s.Targets, Options{LongRun: true, MaxStates: 1000}, inDomainsIf(s, true))
+	large, _ := byPlan(t, &s.System, s.Targets, Options{Measures: []model.Measure{model.Unavailability}}, inDomainsIf(s, true))
+	if slices.EqualFunc(small.Blocks, large.Blocks, func(a, b *structure.Block) bool { return !a.IsCell() || len(a.Group.Steady) == len(b.Group.Steady) }) {
+		t.Fatal("no states are left out")
 	}
-	_, joint, err := evaluateTogether(t.Context(), &s.System, s.Targets, Options{LongRun: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	_, joint := byPlan(t, &s.System, s.Targets, Options{LongRun: true}, structure.Plan{})
 	if _, outside := compareReports(t, divided, joint, "several modes"); outside > 0 {
 		t.Errorf("%d figures are outside of their error", outside)
 	}
@@ -202,19 +197,15 @@ func TestRareJointFailure(t *testing.T) {
 func compareImportance(t *testing.T, s *sketch.Builder, cache *Cache, what string) {
 	t.Helper()
 	importance := func(divided bool) (all map[string]model.Importance, down float64) {
-		e, reports, err := evaluateTogether(t.Context(), &s.System, s.Targets[:1], Options{LongRun: true, Cache: cache, plan: inDomainsIf(s, divided)})
-		if err != nil {
-			t.Fatalf("%s: %v", what, err)
-		}
-		f, _ := e.newFailure(reports[0])
-		if f.condition(); !near(f.total, reports[0].down, 1e-9) { // which compareReports holds against the joint chain
-			t.Errorf("%s: the unavailability is %g in the explanation, and %g in the report", what, f.total, reports[0].down)
+		x := explainByPlan(t, &s.System, s.Targets[0], cache, inDomainsIf(s, divided))
+		if u, _ := x.Find(model.Unavailability); !near(x.Down, u.Value, 1e-9) { // which compareReports holds against the joint chain
+			t.Errorf("%s: the unavailability is %g in the explanation, and %g in the report", what, x.Down, u.Value)
 		}
 		all = map[string]model.Importance{}
-		for _, i := range f.importance() {
+		for _, i := range x.Importance {
 			all[i.String()] = i
 		}
-		return all, f.total
+		return all, x.Down
 	}
 	joint, down := importance(false)
 	divided, other := importance(true)

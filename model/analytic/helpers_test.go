@@ -11,6 +11,7 @@ import (
 	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
+	"nines/model/analytic/internal/method"
 	"nines/model/markov"
 	"nines/model/modeltest"
 )
@@ -130,9 +131,9 @@ func valueOf(r model.Result, m model.Measure) float64 {
 }
 
 // evaluateAll gives the results in the order of the targets.
-func evaluateAll(t *testing.T, sys *model.System, opts analytic.Options) []model.Result {
+func evaluateAll(t *testing.T, sys *model.System, opts analytic.Options, without ...string) []model.Result {
 	t.Helper()
-	results, _, err := analytic.Evaluate(t.Context(), sys, opts)
+	results, _, err := analytic.Evaluate(method.Without(t.Context(), without...), sys, opts)
 	if err != nil {
 		t.Fatal(err)
 	}

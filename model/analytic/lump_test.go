@@ -11,6 +11,7 @@ import (
 	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic/coupled"
+	"nines/model/analytic/internal/structure"
 	"nines/model/markov"
 	"nines/model/modeltest"
 )
@@ -113,19 +114,19 @@ func TestDistribute(t *testing.T) {
 	for seed := range uint64(modeltest.Cases(40, 400)) {
 		text, _ := interacting(seed)
 		sys, _ := dsl.Load("", []byte(text), dsl.Options{})
-		e, err := build(t.Context(), sys, sys.Targets, Options{MaxStates: 2000})
+		e, err := structure.Build(t.Context(), sys, sys.Targets, structure.Plan{Limits: Options{MaxStates: 2000}.limits()})
 		if err != nil {
 			continue
 		}
-		for _, b := range e.blocks {
-			if b.dependence == nil {
+		for _, b := range e.Blocks {
+			if b.Group == nil {
 				continue
 			}
-			apart, err := coupled.New(b.dependence.coupled, nil, markov.Options{MaxStates: 5000})
-			if err != nil || apart.Len() == b.dependence.chain.Len() {
+			apart, err := coupled.New(b.Group.Coupled, nil, markov.Options{MaxStates: 5000})
+			if err != nil || apart.Len() == b.Group.Chain.Len() {
 				continue
 			}
-			got := b.dependence.chain.Distribute(b.dependence.steady, apart)
+			got := b.Group.Chain.Distribute(b.Group.Steady, apart)
 			if got == nil {
 				continue
 			}

@@ -1,30 +1,47 @@
 package analytic_test
 
 import (
+	"fmt"
 	"os"
+	"slices"
+	"strings"
 	"testing"
 
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/analytic/internal/firstoutage"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/method"
+	"nines/model/analytic/internal/structure"
 	"nines/model/modeltest"
 )
 
-// TestMethods has a model for each method. One without which no figure of its model is lost, other,
-// or less exact is to be deleted.
+// TestMethods has a model for each method; a line "# nodes N" or "# states N" in it sets a limit. A method without which no figure of
+// its model is lost, different, or less exact is to be deleted.
 func TestMethods(t *testing.T) {
-	for _, name := range firstoutage.Methods() {
+	ofDiagrams := []string{"counting", "conditional", "sums"}
+	for _, name := range slices.Concat(ofDiagrams, analytic.Methods(), longrun.Methods(), firstoutage.Methods()) {
 		t.Run(name, func(t *testing.T) {
 			text, err := os.ReadFile("testdata/methods/" + name + ".nines")
 			if err != nil {
 				t.Fatal("a method needs a model that needs it: ", err)
 			}
-			sys := parse(t, string(text))
-			results := func(opts analytic.Options) []model.Result {
-				all := evaluateAll(t, sys, opts)
-				return all
+			opts := analytic.Options{LongRun: !slices.Contains(firstoutage.Methods(), name)}
+			for line := range strings.Lines(string(text)) {
+				fmt.Sscanf(line, "# nodes %d", &opts.MaxNodes)
+				fmt.Sscanf(line, "# states %d", &opts.MaxStates)
 			}
-			with, without := results(analytic.Options{}), results(analytic.Options{}.Without(name))
+			sys := parse(t, string(text))
+			if top := sys.Targets[len(sys.Targets)-1].Name; top == "top" { // the others are its gates
+				opts.Targets = []string{top}
+			}
+			with := evaluateAll(t, sys, opts)
+			without, _, err := analytic.Evaluate(method.Without(t.Context(), name), sys, opts)
+			if structure.IsLimit(err) {
+				without = make([]model.Result, len(with))
+			} else if err != nil {
+				t.Fatal(err)
+			}
 			lost, other, vaguer := 0, 0, 0
 			for i := range with {
 				for _, v := range with[i].Values {

@@ -5,6 +5,10 @@ import (
 	"testing"
 
 	"nines/model"
+	"nines/model/analytic/internal/explain"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
 )
 
 const (
@@ -31,7 +35,7 @@ func evaluate(t *testing.T, s *model.System, opts Options) map[string]model.Resu
 	return byName
 }
 
-func explain(t *testing.T, s *model.System, opts ExplainOptions) map[string]model.Explanation {
+func explainAll(t *testing.T, s *model.System, opts ExplainOptions) map[string]model.Explanation {
 	t.Helper()
 	list, _, err := Explain(t.Context(), s, opts)
 	if err != nil {
@@ -42,4 +46,37 @@ func explain(t *testing.T, s *model.System, opts ExplainOptions) map[string]mode
 		byName[x.Target.Name] = x
 	}
 	return byName
+}
+
+// jobFor is the job of an evaluation of all targets.
+func jobFor(t *testing.T, sys *model.System, opts Options) job {
+	t.Helper()
+	j := opts.job(t.Context())
+	if _, err := j.start(sys, nil); err != nil {
+		t.Fatal(err)
+	}
+	j.sharing = len(sys.Targets)
+	return j
+}
+
+// byPlan evaluates targets in one diagram.
+func byPlan(t *testing.T, sys *model.System, targets []model.Target, opts Options, plan structure.Plan) (*longrun.Solution, []*result.Report) {
+	t.Helper()
+	l, reports, err := jobFor(t, sys, opts).inOneDiagram(sys, targets, plan)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return l, reports
+}
+
+// explainByPlan explains one target in one diagram, whatever the engine would choose.
+func explainByPlan(t *testing.T, sys *model.System, target model.Target, cache *Cache, plan structure.Plan) model.Explanation {
+	t.Helper()
+	j := jobFor(t, sys, Options{LongRun: true, Cache: cache})
+	j.purpose = forExplanation
+	l, _, err := j.inOneDiagram(sys, []model.Target{target}, plan)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return explain.Importance(l, l.Targets[0])
 }

@@ -5,29 +5,28 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/cells"
+	"nines/model/analytic/internal/structure"
 )
 
-// A subproblem is a number of targets that are evaluated together, because the same of their parts interact in time. Two
-// databases that share nothing but zones are a dependence group each for their own targets, and one group for a
-// target that depends on both. So these three targets are evaluated apart: the chain of both databases can have as many
-// states as the product of the two.
+// A subproblem has targets that are evaluated together, because their parts interact in the same sets. Two databases that share only their zones are
+// a dependence group each for their own targets, but one group for a target that needs both. So these three targets are evaluated apart: the chain
+// of both databases can have the product of their states.
 type subproblem struct {
-	sys     *model.System
-	hard    bool // sys lacks what is optional, see needs
-	targets []model.Target
-	index   []int // of the targets, ascending
+	sys             *model.System
+	withoutOptional bool // sys lacks the optional dependencies, see needs
+	targets         []model.Target
+	index           []int           // of the targets, ascending
+	division        *cells.Division // see structure.Plan
+	smallChains     bool            // see structure.Plan
 
-	division    *cells.Division // see plan
-	smallChains bool            // see plan
-
-	set        []int       // by part: the index of the set of interacting parts that it is in, or model.None
+	set        []int       // by part: the index of its set of interacting parts, or model.None
 	size       []int       // of each set
-	struck     map[int]int // by shock: the set that it strikes. One that strikes several would tie them
-	maintained []int       // the parts of the set that planned work ties together; nil: there is none
+	struck     map[int]int // by shock: the set that it strikes; it would tie several together
+	maintained []int       // the set that planned work ties together; nil: there is none
 }
 
-// divide parts some of the targets, in the same order, from the others.
-func (s *subproblem) divide(some []model.Target) (these, others *subproblem) {
+// split divides a subproblem into some of its targets, given in the same order, and the others.
+func (s *subproblem) split(some []model.Target) (these, others *subproblem) {
 	first, second := *s, *s
 	first.targets, first.index, second.targets, second.index = some, nil, nil, nil
 	for i, t := range s.targets {
@@ -40,23 +39,22 @@ func (s *subproblem) divide(some []model.Target) (these, others *subproblem) {
 	return &first, &second
 }
 
-// The needs of a target are the sets of parts that interact in time and decide whether it is up. What is optional only decides whether
-// it is degraded. Where that ties together what is apart otherwise, as two databases in the same zones of which the target needs
-// one, it is left out: the chain of both has many more states, and says nothing more about being up.
+// The needs of a target are the sets of interacting parts that decide whether it is up. Optional dependencies only decide whether it is degraded. They
+// are left out if they tie together sets that are apart otherwise, such as two databases in the same zones of which the target needs one.
 type needs struct {
 	sys       *model.System // the whole, or without what is optional
 	target    int
 	couplings []*model.Coupled
 }
 
-// needsOf finds those of a target of whole. Hard is the same system without what is optional.
+// needsOf returns the needs of a target of whole; hard is the same system without optional dependencies.
 func needsOf(whole, hard *model.System, target int) needs {
 	only := whole.Targets[target : target+1]
-	all := needs{whole, target, dependent(whole, only)}
+	all := needs{whole, target, structure.Couplings(whole, only)}
 	if hard == whole || all.couplings == nil {
 		return all
 	}
-	needed := needs{hard, target, dependent(hard, only)}
+	needed := needs{hard, target, structure.Couplings(hard, only)}
 	if slices.EqualFunc(all.couplings, needed.couplings, func(x, y *model.Coupled) bool {
 		return slices.Equal(x.Parts, y.Parts) && slices.Equal(x.Groups, y.Groups)
 	}) {
@@ -70,7 +68,7 @@ func needsOf(whole, hard *model.System, target int) needs {
 func (n needs) sets() (sets [][]int, maintained []int) {
 	interacts := map[int]bool{}
 	for _, c := range n.couplings {
-		if hasPlannedWork(c) {
+		if structure.HasPlannedWork(c) {
 			maintained = c.Parts
 		}
 		sets = append(sets, c.Parts)
@@ -86,12 +84,7 @@ func (n needs) sets() (sets [][]int, maintained []int) {
 	return sets, maintained
 }
 
-// hasPlannedWork says whether parts of a set are taken out by the calendar, and not only inspected.
-func hasPlannedWork(c *model.Coupled) bool {
-	return slices.ContainsFunc(c.Maintenances, func(k int) bool { return !c.System.Maintenances[k].Inspects })
-}
-
-// wholeProblem has some targets of a system, whatever interacts.
+// wholeProblem puts some targets into one subproblem, whatever interacts.
 func wholeProblem(sys *model.System, index []int) *subproblem {
 	s := &subproblem{sys: sys, index: slices.Clone(index)}
 	for _, i := range index {
@@ -100,7 +93,7 @@ func wholeProblem(sys *model.System, index []int) *subproblem {
 	return s
 }
 
-// subproblems sorts targets of a system into as few subproblems as keep their chains as small as they are for each alone.
+// subproblems sorts targets into few subproblems, in which the chains of each are no larger than if it was alone.
 func subproblems(sys *model.System, targets []needs) (all []*subproblem) {
 	shocks := make([][]int, len(sys.Parts)) // by part: those that strike it
 	for k := range sys.Shocks {
@@ -113,7 +106,7 @@ func subproblems(sys *model.System, targets []needs) (all []*subproblem) {
 		at := slices.IndexFunc(all, func(s *subproblem) bool { return s.sys == n.sys && s.admits(sets, maintained, shocks) })
 		if at < 0 {
 			at = len(all)
-			all = append(all, &subproblem{sys: n.sys, hard: n.sys != sys, struck: map[int]int{}, set: slices.Repeat([]int{model.None}, len(sys.Parts))})
+			all = append(all, &subproblem{sys: n.sys, withoutOptional: n.sys != sys, struck: map[int]int{}, set: slices.Repeat([]int{model.None}, len(sys.Parts))})
 		}
 		s := all[at]
 		if maintained != nil {
@@ -135,7 +128,7 @@ func subproblems(sys *model.System, targets []needs) (all []*subproblem) {
 	return all
 }
 
-// admits says whether each of the sets of one more target is a set of the subproblem, or meets none of them.
+// admits reports whether each set of a further target is either a set of the subproblem or disjoint from all of these.
 func (s *subproblem) admits(sets [][]int, maintained []int, shocks [][]int) bool {
 	if maintained != nil && s.maintained != nil && !slices.Equal(maintained, s.maintained) {
 		return false // the calendar would tie both together

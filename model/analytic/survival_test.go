@@ -92,7 +92,7 @@ func TestSurvives(t *testing.T) {
 			if (got.Status == model.Pass) != holds || len(got.Broken) < min(len(broken), 1) {
 				t.Fatalf("seed %d, %s, %d of %v: got %+v, want %v", seed, target.Name, r.Survives.Count, parts, got, broken)
 			}
-			if listed := int64(len(got.Broken)); listed < analytic.MostBroken && !holds && got.Ways.Int64() != listed {
+			if listed := int64(len(got.Broken)); listed < 6 && !holds && got.Ways.Int64() != listed {
 				t.Fatalf("seed %d, %s: %d ways listed of %v", seed, target.Name, listed, got.Ways)
 			}
 			if !holds {

@@ -25,7 +25,7 @@ func (b Basis) And(other Basis) Basis {
 // A Reason says why a figure is absent. The zero value is that it is not.
 type Reason uint8
 
-// The reasons of first outages.
+// The package result has the text of each reason.
 const (
 	Present Reason = iota
 	NoDynamics
@@ -44,6 +44,7 @@ const (
 	NoNumber
 	InDomains
 	ByCalendar
+	ByTime
 	NoAnswer
 	NotDone
 )

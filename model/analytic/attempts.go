@@ -1,0 +1,106 @@
+package analytic
+
+import (
+	"cmp"
+	"errors"
+
+	"nines/model/analytic/internal/structure"
+	"nines/model/bdd"
+	"nines/model/internal/effort"
+	"nines/model/markov"
+)
+
+// smallDiagram is a number of nodes that takes hardly any time.
+const smallDiagram = 1 << 17
+
+// The attempts to fit targets into one diagram, in the order in which they are made.
+var (
+	allTogether = structure.Plan{Nodes: smallDiagram}
+	byModules   = structure.Plan{Nodes: 1 << 20, ByModules: true, LastFirst: true}
+	asManyAsFit = structure.Plan{Nodes: 1 << 18, EnoughNodes: smallDiagram, LastFirst: true} // the last target often needs the others
+	oneAlone    = structure.Plan{}
+)
+
+// A solver evaluates targets in as few diagrams as have room for them.
+type solver struct {
+	job
+	use     consumer
+	refused map[string]error // see structure.Plan
+	failed  []error          // by target: the limit that it has reached
+	done    int
+}
+
+// solve evaluates a subproblem. If one diagram has no room for it, modules are tried. Then the targets that fit are done, and the rest get another
+// diagram. If none fits they are halved, since an order of the variables that is good for one target may be bad for another. What is left of a
+// subproblem skips the first attempt, and modules if these have turned out to be dependent.
+func (s *solver) solve(p *subproblem, isRest, tryModules bool) error {
+	var answered, rest *subproblem
+	err, single := bdd.ErrNodes, len(p.targets) == 1
+	if !isRest && !single {
+		answered, rest, err = s.attempt(p, allTogether)
+		tryModules = !s.purpose.needsDiagram()
+	}
+	if tryModules && errors.Is(err, bdd.ErrNodes) {
+		answered, rest, err = s.attempt(p, byModules)
+	}
+	if dependent := errors.Is(err, structure.ErrDependent); dependent || errors.Is(err, bdd.ErrNodes) {
+		if tryModules = tryModules && !dependent; single {
+			answered, rest, err = s.attempt(p, oneAlone)
+		} else if !tryModules {
+			answered, rest, err = s.attempt(p, asManyAsFit)
+		}
+	}
+	switch limit := structure.IsLimit(err); {
+	case err == nil, s.ctx.Err() != nil, limit && single:
+		if s.record(answered, err); rest == nil || len(rest.targets) == 0 {
+			return nil
+		}
+		if len(rest.targets) < 2*len(answered.targets) || len(rest.targets) == 1 {
+			return s.solve(rest, true, tryModules)
+		}
+		p = rest // one order does not suit so many
+	case !limit:
+		return err
+	}
+	first, second := p.split(p.targets[:len(p.targets)/2])
+	return cmp.Or(s.solve(first, true, tryModules), s.solve(second, true, tryModules))
+}
+
+// attempt evaluates a subproblem in one diagram. With an error all its targets count as answered.
+func (s *solver) attempt(p *subproblem, plan structure.Plan) (answered, rest *subproblem, err error) {
+	if err := s.ctx.Err(); err != nil {
+		return p, nil, err
+	}
+	plan.Nodes, plan.Division, plan.SmallChains, plan.Refused = min(plan.Nodes, s.MaxNodes), p.division, p.smallChains, s.refused
+	plan.EveryDomain, plan.SameDraws = s.purpose == forExplanation, s.purpose == forPlannedWork
+	if plan.EveryMember = plan.EveryDomain && p.division != nil; plan.EnoughNodes == 0 {
+		plan.Spare = s.Cache.TakeDiagram()
+	}
+	l, reports, err := s.inOneDiagram(p.sys, p.targets, plan)
+	if plan.Spare != nil && plan.Spare.Err() != nil { // there may be room without its old nodes
+		plan.Spare = nil
+		l, reports, err = s.inOneDiagram(p.sys, p.targets, plan)
+	}
+	if err != nil {
+		return p, nil, err
+	}
+	answered, rest = p.split(targetsOf(reports))
+	if err = s.use(answered, l, reports); l != nil && s.purpose != forExplanation && l.M.Nodes() <= smallDiagram {
+		s.Cache.KeepDiagram(l.M)
+	}
+	return answered, rest, err
+}
+
+// record notes how the targets of a subproblem have ended.
+func (s *solver) record(p *subproblem, err error) {
+	if err != nil && errors.Is(effort.Err(s.ctx), effort.ErrSpent) {
+		err = markov.ErrWork
+	}
+	for _, i := range p.index {
+		s.failed[i] = err
+	}
+	if !structure.IsLargeChain(err) && s.progress != nil {
+		s.done += len(p.targets)
+		s.progress(s.done, len(s.failed))
+	}
+}

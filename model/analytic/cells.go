@@ -1,0 +1,215 @@
+package analytic
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/coupled"
+	"nines/model/analytic/internal/cells"
+	"nines/model/analytic/internal/failover"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/dist"
+	"nines/model/markov"
+)
+
+// byCells is the method for groups that share domains, planned work or a crew, and for standbys of stacks. Each cell gets a small chain of its own,
+// see the packages cells and failover. Its cost is linear in the number of cells, and its figures are estimates.
+func (p *planner) byCells(open []int) []*subproblem {
+	var standbys value.Sums[string] // the sets of standbys of stacks that targets depend on, first the empty one
+	standbys.Add("[]", 0)
+	targets := [][]int{nil} // by set
+	for _, n := range p.needsWith(open, smallerChains, onlyWay) {
+		k := standbys.Add(fmt.Sprint(failover.Standbys(p.sys, p.sys.Targets[n.target])), 0)
+		if k == len(targets) {
+			targets = append(targets, nil)
+		}
+		targets[k] = append(targets[k], n.target)
+	}
+	all := inCells(p.division, targets[0])
+	for _, some := range targets[1:] {
+		if p.purpose == forPlannedWork { // what announced work takes cannot be seen from outside of a stack
+			break
+		}
+		if d, some, err := failover.Replace(p.ctx, p.division, some, p.Limits); err == nil {
+			all = append(all, inCells(d, some)...)
+		}
+	}
+	return all
+}
+
+// inCells sorts targets of a divided system into subproblems. All that have several cells in the same domains share the scenarios of these.
+func inCells(d *cells.Division, targets []int) []*subproblem {
+	if len(targets) == 0 {
+		return nil
+	}
+	var sharing []int
+	var others []needs
+	for _, i := range targets {
+		if n := needsOf(d.System, d.System, i); mostCells(n.couplings) > 1 {
+			sharing = append(sharing, i)
+		} else {
+			others = append(others, n)
+		}
+	}
+	all := subproblems(d.System, others)
+	if sharing != nil {
+		all = append(all, wholeProblem(d.System, sharing))
+	}
+	for _, s := range all {
+		s.division = d
+	}
+	return all
+}
+
+// mostCells returns the largest number of cells that one of some couplings has in shared domains.
+func mostCells(couplings []*model.Coupled) (most int) {
+	for _, c := range couplings {
+		_, cells := c.Divide()
+		most = max(most, len(cells))
+	}
+	return most
+}
+
+// A gain is what cells do for a target.
+type gain int
+
+const (
+	noGain        gain = iota // its chains are the same
+	smallerChains             // but the joint chain may be small enough too
+	onlyWay                   // the joint chain is too large, or too inaccurate
+)
+
+// fewTargets is the number up to which each target is worth a larger joint chain.
+const fewTargets = 4
+
+// gainFromCells compares the chains of a target, one of so many, with those of its cells.
+func (p *planner) gainFromCells(n needs, targets int) gain {
+	switch cells := mostCells(n.couplings); {
+	case p.division == nil || n.couplings == nil:
+		return noGain
+	case cells > 3, cells == 3 && targets > fewTargets, slices.ContainsFunc(n.couplings, hasThreshold):
+		return onlyWay
+	case slices.ContainsFunc(n.couplings, (*model.Coupled).HasStacks):
+		return smallerChains
+	}
+	only := p.sys.Targets[n.target : n.target+1]
+	_, all := structure.SplitAtDomains(structure.Couplings(p.division.System, only))
+	found := noGain
+	for _, joint := range n.couplings {
+		own := slices.DeleteFunc(slices.Clone(all), func(cell *model.Coupled) bool {
+			return !slices.ContainsFunc(cell.Parts, func(part int) bool {
+				return cell.System.Parts[part].Kind != model.Domain && joint.Local(part) != model.None
+			})
+		})
+		if len(own) > 1 && p.manyJointStates(own, only[0]) {
+			return onlyWay
+		}
+		if len(own) != 1 || structure.HasPlannedWork(joint) && !structure.HasPlannedWork(own[0]) {
+			found = smallerChains
+		}
+	}
+	return found
+}
+
+// hasThreshold reports whether a standby of stacks notices outages after a time that is not exponential. Phases in its place would let far too many
+// short outages pass it.
+func hasThreshold(c *model.Coupled) bool {
+	return slices.ContainsFunc(c.Groups, func(node int) bool {
+		w := c.System.Nodes[node].Waiting
+		return c.System.Stacked(node) && w.Detect.Mean() > 0 && !dist.Memoryless(w.Detect)
+	})
+}
+
+// A cellSize is the same for cells with the same chain.
+type cellSize struct {
+	chain  markov.Digest
+	states int // while all domains around it are up
+}
+
+// manyJointStates reports whether some cells together have more than structure.FewStates even with lumping, which leaves of n equal cells with s
+// states each the binomial coefficient of n + s - 1 and n.
+func (p *planner) manyJointStates(cells []*model.Coupled, t model.Target) bool {
+	references := coupled.References(p.division.System, []int{t.Node}, true)
+	counts, joint := map[cellSize]int{}, 1.0
+	return slices.ContainsFunc(cells, func(cell *model.Coupled) bool {
+		size := p.sizeOf(cell, references)
+		counts[size]++
+		joint *= float64(size.states+counts[size]-1) / float64(counts[size])
+		return joint > structure.FewStates
+	})
+}
+
+func (p *planner) sizeOf(cell *model.Coupled, references map[int][]string) cellSize {
+	const large = 3000 // states, with which a cell is too large to share a chain with any other
+	size, known := p.sizes[fmt.Sprint(cell.Parts)]
+	if known {
+		return size
+	}
+	size.states = structure.FewStates
+	if chain, err := coupled.Lump(cell, references, markov.Options{MaxStates: large, Context: p.ctx}, false); err == nil {
+		size = cellSize{chain: chain.Digest()}
+		for i := range chain.Len() {
+			if chain.DomainsDown(chain.State(i)) == 0 {
+				size.states++
+			}
+		}
+	}
+	p.sizes[fmt.Sprint(cell.Parts)] = size
+	return size
+}
+
+// addFromStartOfCells adds the measures that start from a new system where cells have given only the long run; l may be nil.
+func (j job) addFromStartOfCells(l *longrun.Solution) error {
+	if l == nil || l.Division == nil || l.Division.Standbys == nil && len(l.Targets) > fewTargets {
+		return nil
+	}
+	for _, t := range l.Targets {
+		absent := t.Lacks(value.InDomains)
+		var err error
+		switch {
+		case absent == nil:
+		case l.Division.Standbys == nil:
+			err = j.addByJointChain(l, t, absent)
+		case j.Wants(model.MTTF, model.Reliability):
+			err = j.addByFirstStacks(l, t)
+		}
+		if err != nil && !structure.IsLimit(err) && j.ctx.Err() == nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addByJointChain takes measures from a small joint chain of the cells, which follows few failures at once.
+func (j job) addByJointChain(l *longrun.Solution, t *structure.Target, absent []model.Measure) error {
+	wanted := j.Measures
+	if wanted == nil {
+		wanted = absent
+	}
+	joint, reports, err := j.inner(forFigures, wanted...).inOneDiagram(l.Sys, []model.Target{t.Target}, structure.Plan{GroupStates: j.StatesOfGroup() / 30, Refused: l.Refused})
+	if err == nil {
+		reports[0].Vague = t.Vague
+		longrun.EstimateFromStart(joint.Targets[0], l.Division.Images, j.At)
+		t.Adopt(reports[0], absent...)
+	}
+	return err
+}
+
+// addByFirstStacks takes the first outage from the system in which each standby of stacks is its first stack.
+func (j job) addByFirstStacks(l *longrun.Solution, t *structure.Target) error {
+	sys := failover.UntilTakeover(l.Structure, t)
+	if sys == nil {
+		return nil
+	}
+	inner := j.inner(forFigures, model.MTTF, model.Reliability)
+	_, err := inner.eachDiagram(sys, []model.Target{t.Target}, func(_ *subproblem, first *longrun.Solution, reports []*result.Report) error {
+		err := inner.addFromStartOfCells(first)
+		t.Adopt(reports[0], inner.Measures...)
+		return err
+	})
+	return err
+}

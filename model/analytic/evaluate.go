@@ -1,0 +1,322 @@
+package analytic
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/model"
+	"nines/model/analytic/copies"
+	"nines/model/analytic/internal/attime"
+	"nines/model/analytic/internal/boolean"
+	"nines/model/analytic/internal/budget"
+	"nines/model/analytic/internal/firstoutage"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/bdd"
+	"nines/model/internal/effort"
+	"nines/model/markov"
+)
+
+// A job says what is wanted and within which limits. How one attempt goes about it is in a structure.Plan, which ends with the attempt.
+type job struct {
+	ctx context.Context
+	result.Request
+	structure.Limits
+	purpose  purpose
+	sharing  int                 // the number of targets that share the work on first outages
+	progress func(done, all int) // may be nil
+}
+
+// A purpose is what diagrams are built for.
+type purpose int
+
+const (
+	forFigures     purpose = iota // only the reports are used
+	forDegraded                   // the same, and optional dependencies must not be left out, see needs
+	forPlannedWork                // states are compared in the diagram
+	forExplanation                // the diagram is used, and all that has a name needs a block
+)
+
+func (p purpose) needsDiagram() bool { return p >= forPlannedWork }
+
+// inner returns the job of an evaluation inside of this one, which adds some measures.
+func (j job) inner(p purpose, measures ...model.Measure) job {
+	return job{ctx: j.ctx, Request: result.Request{At: j.At, Measures: measures}, Limits: j.Limits, purpose: p, sharing: j.sharing}
+}
+
+// start checks a system, settles the end of the mission, and returns the named targets.
+func (j *job) start(sys *model.System, names []string) ([]model.Target, error) {
+	if err := sys.Validate(); err != nil {
+		return nil, err
+	}
+	j.At = cmp.Or(j.At, sys.Mission, model.Year)
+	return choose(sys, names)
+}
+
+// results is Evaluate.
+func (j job) results(sys *model.System, names []string) ([]model.Result, []model.Diagnostic, error) {
+	targets, err := j.start(sys, names)
+	if err != nil {
+		return nil, nil, err
+	}
+	evaluate := j.evaluate
+	if !sys.Timeless() {
+		evaluate = j.evaluateTimed
+	}
+	reports, err := evaluate(sys, targets)
+	if err != nil {
+		return nil, nil, err
+	}
+	notes, results := result.Notes(reports), make([]model.Result, len(reports))
+	for i, r := range reports {
+		results[i] = r.Result
+	}
+	return results, notes, nil
+}
+
+// evaluateOne works out one target of a system that the engine has derived from the user's.
+func evaluateOne(ctx context.Context, sys *model.System, target string, q result.Request, limits structure.Limits) (model.Result, error) {
+	results, _, err := job{ctx: ctx, Request: q, Limits: limits}.results(sys, []string{target})
+	if err != nil {
+		return model.Result{}, err
+	}
+	return results[0], nil
+}
+
+// evaluate reports on targets of a timeless system. Of targets that are copies of each other only the first is worked out.
+func (j job) evaluate(whole *model.System, targets []model.Target) ([]*result.Report, error) {
+	alike := copies.Find(whole, targets)
+	var originals []model.Target
+	for i, t := range targets {
+		if alike[i].Of == i {
+			originals = append(originals, t)
+		}
+	}
+	j.sharing = len(targets)
+	found, err := j.evaluateEach(whole, originals)
+	if err != nil {
+		return nil, err
+	}
+	reports := make([]*result.Report, len(targets))
+	for i, t := range targets {
+		if alike[i].Of == i {
+			reports[i], found = found[0], found[1:]
+		} else {
+			reports[i] = reports[alike[i].Of].Renamed(alike[i].Name)
+			reports[i].Target = t
+		}
+	}
+	return reports, nil
+}
+
+// evaluateEach reports on each target. Announced work counts only for the measure planned.
+func (j job) evaluateEach(whole *model.System, targets []model.Target) ([]*result.Report, error) {
+	sys, reports := whole.Unannounced(), make([]*result.Report, len(targets))
+	var withoutOptional []*result.Report
+	failed, err := j.eachDiagram(sys, targets, func(p *subproblem, l *longrun.Solution, some []*result.Report) error {
+		for k, r := range some {
+			if reports[p.index[k]] = r; p.withoutOptional && r.Has(model.Degraded) {
+				withoutOptional = append(withoutOptional, r)
+			}
+		}
+		return j.addFromStartOfCells(l)
+	})
+	if err != nil {
+		return nil, err
+	}
+	for i, t := range targets {
+		if failed[i] != nil {
+			reports[i] = result.Unanswered(t, failed[i])
+		}
+		reports[i].Target = t
+	}
+	if err := cmp.Or(j.addDegraded(sys, withoutOptional), j.addPlanned(whole, reports)); err != nil {
+		return nil, err
+	}
+	j.addFailures(sys, reports)
+	return reports, nil
+}
+
+// inOneDiagram reports on targets, or on as many as the plan has room for. The solution is nil if no diagram was needed.
+func (j job) inOneDiagram(sys *model.System, targets []model.Target, plan structure.Plan) (l *longrun.Solution, reports []*result.Report, err error) {
+	sum := func(lastResort bool) bool {
+		if !j.purpose.needsDiagram() && !plan.ByModules {
+			reports = boolean.Sum(j.ctx, sys, targets, j.Request, cmp.Or(plan.Nodes, j.MaxNodes), lastResort)
+		}
+		return reports != nil
+	}
+	plan.Limits, plan.Instead = j.Limits, func() bool { return sum(false) }
+	s, err := structure.Build(j.ctx, sys, targets, plan)
+	if errors.Is(err, structure.ErrReplaced) || errors.Is(err, bdd.ErrNodes) && len(targets) == 1 && sum(true) {
+		return nil, reports, nil
+	}
+	if err == nil {
+		l, err = longrun.Solve(s, j.Request)
+	}
+	if err == nil {
+		err = j.addFromStart(l)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, t := range l.Targets {
+		// Where phases stand for laws there are no bounds to show how much a truncation leaves out, so it must be next to nothing.
+		if t.Truncation != nil && t.Truncation.Share > 0.01*t.Down {
+			if phases, _ := s.Phases(t); phases != nil {
+				return nil, nil, fmt.Errorf("%s: %w", t.Target.Name, markov.ErrSize)
+			}
+		}
+		if lost := t.Conclude(); lost != nil {
+			t.Omit(value.NoNumber, lost...)
+		}
+		reports = append(reports, t.Report)
+	}
+	if j.Budget {
+		budget.Add(l)
+	}
+	return l, reports, s.Err()
+}
+
+// addFromStart adds the measures of a system that starts as new.
+func (j job) addFromStart(l *longrun.Solution) error {
+	first := firstoutage.NewReporter(l.Structure, j.At, j.sharing)
+	var overTime []*structure.Target
+	for _, t := range l.Targets {
+		if !j.canFollow(l, t) {
+			continue
+		}
+		if attime.Applies(l.Structure, t, j.At) && j.Wants(model.PointAvailability, model.IntervalAvailability) {
+			overTime = append(overTime, t)
+		}
+		if l.Division != nil && l.Division.Standbys != nil { // the parts that stand for stacks do not know when these first fail
+			t.Omit(value.InDomains, model.MTTF, model.Reliability)
+		} else if j.Wants(model.MTTF, model.Reliability) {
+			first.Add(t)
+		}
+	}
+	attime.AddAvailability(l.Structure, overTime, j.At)
+	for _, t := range l.Targets {
+		if store := l.Sys.StoreOf(t.Target); store != nil && !j.LongRun && j.Wants(firstoutage.DataMeasures...) {
+			if err := first.AddDataLoss(t.Report, store); err != nil {
+				return err
+			}
+		}
+		if l.Division != nil {
+			longrun.EstimateFromStart(t, l.Division.Images, j.At)
+		}
+	}
+	return nil
+}
+
+// canFollow reports whether a target is wanted from the start on, and all its blocks can be followed. If they cannot it notes why.
+func (j job) canFollow(l *longrun.Solution, t *structure.Target) bool {
+	switch {
+	case !j.Wants(result.FromStart...), j.LongRun && l.Division != nil:
+		return false
+	case slices.ContainsFunc(t.Affecting, (*structure.Block).IsCell):
+		t.Omit(value.InDomains, result.FromStart...)
+		return false
+	case !t.HasDynamics(result.FromStart), j.LongRun && t.IsRepaired():
+		return false
+	}
+	i := slices.IndexFunc(t.Affecting, func(b *structure.Block) bool { return l.ChainOf(b) == nil })
+	if i >= 0 {
+		t.OmitFor(strings.TrimSuffix(l.Subject(t.Affecting[i]).Name, ": drops"), value.OtherLaws, result.FromStart...)
+	}
+	return i < 0
+}
+
+// addDegraded replaces the share of the time degraded, in reports that were made without optional dependencies, by that in the whole system.
+func (j job) addDegraded(sys *model.System, reports []*result.Report) error {
+	err := j.inner(forDegraded, model.Degraded).addTo(sys, reports, model.Degraded, func(r *result.Report, _ *longrun.Solution, _ int, whole *result.Report) {
+		r.Adopt(whole, model.Degraded)
+	})
+	if structure.IsLimit(err) || j.ctx.Err() != nil {
+		return nil
+	}
+	return err
+}
+
+// addPlanned adds the time a year that announced work takes from the requests.
+func (j job) addPlanned(sys *model.System, reports []*result.Report) error {
+	if sys == sys.Unannounced() || !j.Wants(model.Planned) {
+		return nil
+	}
+	var open []*result.Report
+	for _, r := range reports {
+		if _, answered := r.Find(model.Unavailability); answered && sys.Announced(r.Target) {
+			open = append(open, r)
+		} else if answered {
+			r.Add(model.Planned, value.Interval{}, value.Basis{})
+			r.Conclude()
+		}
+	}
+	j.inner(forPlannedWork, model.Unavailability).addTo(sys, open, model.Planned, func(r *result.Report, l *longrun.Solution, k int, with *result.Report) {
+		lost, off := l.LostToAnnouncedWork(l.Targets[k]), 0.0
+		if u, _ := with.Find(model.Unavailability); u.Bounded {
+			off = u.High - u.Low
+		}
+		r.Add(model.Planned, value.Interval{Low: max(0, lost-off), Best: lost, High: lost + off}.Times(value.Exactly(model.Year)), with.Basis)
+	})
+	if open == nil || errors.Is(effort.Err(j.ctx), effort.ErrSpent) { // the other figures stand
+		return nil
+	}
+	return j.ctx.Err()
+}
+
+// addTo evaluates the targets of some reports again, so that add can give each a measure; k is its index in the solution. For those that reach a
+// limit the measure is absent.
+func (j job) addTo(sys *model.System, reports []*result.Report, m model.Measure, add func(r *result.Report, l *longrun.Solution, k int, found *result.Report)) error {
+	failed, err := j.eachDiagram(sys, targetsOf(reports), func(p *subproblem, l *longrun.Solution, found []*result.Report) error {
+		for k := range found {
+			add(reports[p.index[k]], l, k, found[k])
+		}
+		return nil
+	})
+	for i, r := range reports {
+		if err != nil || failed[i] != nil {
+			r.Remove(m)
+			r.Omit(value.TooLarge, m)
+		}
+		r.Conclude()
+	}
+	return err
+}
+
+// addFailures adds the expected number of outages in the mission to the reports that want it.
+func (j job) addFailures(sys *model.System, reports []*result.Report) {
+	wanted := j.wantsFailures(sys, targetsOf(reports))
+	for _, r := range reports {
+		if !wanted(r.Target) || len(r.Values) == 0 {
+			continue
+		}
+		if v, known := attime.Failures(j.ctx, sys, r.Target, j.At, j.Limits); known {
+			r.Values = append(r.Values, v)
+			r.Conclude()
+		} else if j.Measures != nil || slices.ContainsFunc(sys.Requirements, func(q model.Requirement) bool { return q.Measure == model.Failures }) {
+			r.Omit(value.TooLarge, model.Failures)
+		}
+	}
+}
+
+// wantsFailures tells of which of some targets that measure is wanted: if it is asked for by name, or else see model.System.Counted.
+func (j job) wantsFailures(sys *model.System, targets []model.Target) func(model.Target) bool {
+	var counted map[string]bool
+	if j.Measures == nil && !j.LongRun {
+		counted = sys.Counted(targets)
+	}
+	return func(t model.Target) bool { return counted[t.Name] || slices.Contains(j.Measures, model.Failures) }
+}
+
+func targetsOf(reports []*result.Report) (targets []model.Target) {
+	for _, r := range reports {
+		targets = append(targets, r.Target)
+	}
+	return targets
+}

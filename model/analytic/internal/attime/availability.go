@@ -1,0 +1,194 @@
+// Package attime works out the measures of a system at a time after it was new: point and interval availability, and the expected
+// number of outages until then. Each block is followed by itself, and the diagram combines them at each time. METHODS.md in this folder has the formulas.
+package attime
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+)
+
+var measures = []model.Measure{model.PointAvailability, model.IntervalAvailability}
+
+// Applies reports whether a target has few enough dates of planned work and inspections until a time. If not, its measures are noted as absent.
+func Applies(s *structure.Structure, t *structure.Target, at float64) bool {
+	if dates(s, t, at) == nil {
+		t.Omit(value.ByCalendar, measures...)
+		return false
+	}
+	return true
+}
+
+func dates(s *structure.Structure, t *structure.Target, at float64) []float64 {
+	var dated []process.Process
+	for _, b := range t.Affecting {
+		if b.IsDated() {
+			dated = append(dated, s.ProcessOf(b))
+		}
+	}
+	return process.AllDates(s.Ctx, dated, at)
+}
+
+// AddAvailability adds the point and interval availability at a time to targets whose blocks all have a chain.
+func AddAvailability(s *structure.Structure, targets []*structure.Target, at float64) {
+	if len(targets) == 0 {
+		return
+	}
+	kinks, ratio := kinksOf(s, targets, at)
+	for round := 0; ; round++ {
+		// The rate is rounded up, so that other evaluations have the same schedule and find the courses in the cache.
+		fastest := math.Pow(ratio, math.Ceil(math.Log(at*fastestRate(s, targets))/math.Log(ratio))) / at
+		schedule := renewal.NewSchedule(at, fastest, ratio, kinks)
+		c := &courses{Structure: s, times: schedule.Times, key: fmt.Sprint(schedule.Times), byChain: map[*process.Chain]*process.Course{}, byBlock: map[*structure.Block]*process.Course{}}
+		targets = slices.DeleteFunc(slices.Clone(targets), func(t *structure.Target) bool { return !c.follow(t) })
+		curves := c.availabilities(targets)
+		if rough := schedule.Refinements(curves); len(rough) > 0 && round < structure.MostRefinements {
+			kinks = append(kinks, rough...)
+			continue
+		}
+		for i, t := range targets {
+			var mean model.Prob
+			for k, p := range curves[i] {
+				mean.P, mean.Q = mean.P+schedule.Weights[k]*p.P, mean.Q+schedule.Weights[k]*p.Q
+			}
+			if mean.Q < mean.P { // the smaller one has the digits
+				mean.P = 1 - mean.Q
+			}
+			basis := c.basis(t)
+			t.AddChance(model.PointAvailability, at, t.Truncation.BoundAt(curves[i][len(c.times)-1]), basis)
+			t.AddChance(model.IntervalAvailability, at, t.Truncation.BoundAt(mean), basis)
+		}
+		return
+	}
+}
+
+// kinksOf returns the times at which the curves of targets may not be smooth, and the ratio by which panels may grow between them.
+func kinksOf(s *structure.Structure, targets []*structure.Target, at float64) (kinks []float64, ratio float64) {
+	ratio, done := renewal.SmoothRatio, map[*process.Chain]bool{}
+	for _, b := range blocksOf(targets) {
+		if c := s.ChainOf(b.Member()); c != nil && c.Phased && !done[c] {
+			more, _ := s.ProcessOf(b.Member()).Kinks(at)
+			done[c], ratio, kinks = true, renewal.OscillatingRatio, append(kinks, more...)
+		}
+	}
+	for _, t := range targets {
+		kinks = append(kinks, dates(s, t, at)...)
+	}
+	slices.Sort(kinks)
+	return slices.Compact(kinks), ratio
+}
+
+// fastestRate is about the highest rate at which anything changes: the highest of one block, plus the failure rates of all.
+func fastestRate(s *structure.Structure, targets []*structure.Target) float64 {
+	highest, failing := 0.0, 0.0
+	for _, b := range blocksOf(targets) {
+		if c := s.ChainOf(b.Member()); c != nil {
+			_, rates := c.Row(0)
+			if highest = max(highest, process.Fastest(c.Chain)); b.Population != nil {
+				rates = process.Scaled(rates, float64(len(b.Parts())))
+			}
+			failing += process.Sum(rates)
+		}
+	}
+	return highest + failing
+}
+
+func blocksOf(targets []*structure.Target) []*structure.Block {
+	var all value.Sums[*structure.Block]
+	for _, t := range targets {
+		for _, b := range t.Affecting {
+			all.Add(b, 0)
+		}
+	}
+	return all.Keys
+}
+
+// courses has the probabilities of the values of blocks at some times.
+type courses struct {
+	*structure.Structure
+	times   []float64
+	key     string // of the times
+	byChain map[*process.Chain]*process.Course
+	byBlock map[*structure.Block]*process.Course
+}
+
+// follow finds the courses of the blocks of a target. If one is not known it notes the measures as absent and reports false.
+func (c *courses) follow(t *structure.Target) bool {
+	for _, b := range t.Affecting {
+		if c.byBlock[b] != nil || b.IsStatic() {
+			continue
+		}
+		chain := c.ChainOf(b)
+		course, err := c.byChain[chain], error(nil)
+		find := func(ctx context.Context) (*process.Course, error) { return c.ProcessOf(b).Course(ctx, c.times, false) }
+		switch {
+		case course != nil:
+		case chain != nil && b.Population == nil && len(chain.Phases) == 0 && chain.Dates == nil:
+			course, err = c.Cache.Courses.Get(c.Ctx, fmt.Sprint(chain.Digest(), chain.Values, c.key), find)
+		default:
+			course, err = find(c.Ctx)
+		}
+		switch {
+		case chain == nil || err != nil:
+			t.Omit(value.TooLarge, measures...)
+			return false
+		case chain.Ageing && !course.Exact:
+			t.Omit(value.Ages, measures...)
+			return false
+		}
+		c.byChain[chain], c.byBlock[b] = course, course
+	}
+	return true
+}
+
+// availabilities returns the probability of a right answer, by target and time.
+func (c *courses) availabilities(targets []*structure.Target) [][]model.Prob {
+	last := len(c.times) - 1
+	differs := func(k int) bool { // from the end
+		for _, course := range c.byChain {
+			if !slices.EqualFunc(course.Values[k], course.Values[last], func(p, end float64) bool { return !(math.Abs(p-end) > 0x1p-50*end) }) {
+				return true
+			}
+		}
+		return false
+	}
+	settled := last // nothing changes from here on
+	for settled > 0 && !differs(settled-1) {
+		settled--
+	}
+	var under [][]bdd.Prob
+	for k := range settled {
+		under = append(under, c.varsAt(k))
+	}
+	return structure.Curves(c.RightProbs(targets, append(under, c.varsAt(last))), len(c.times))
+}
+
+// varsAt returns the probabilities of all variables at the k-th time.
+func (c *courses) varsAt(k int) []bdd.Prob {
+	vars := slices.Clone(c.Average)
+	for b, course := range c.byBlock {
+		pi := course.Values[k]
+		if copy(vars[b.First:], structure.Encode(pi)); b.Coin > 0 && pi[1] > 0 { // the number of live bad deploys is Poisson at any time
+			vars[b.Coin] = bdd.Prob(structure.SparedBySome(-math.Log1p(-pi[1]), c.Sys.Deploys[b.Deploys].Hits))
+		}
+	}
+	return vars
+}
+
+func (c *courses) basis(t *structure.Target) value.Basis {
+	phases, _ := c.Phases(t)
+	for _, b := range t.Affecting {
+		if course := c.byBlock[b]; course != nil && !course.Exact {
+			phases = append(phases, c.ChainOf(b).Phases...)
+		}
+	}
+	return value.Basis{Note: structure.TruncationNote, Phases: phases, Leaves: c.Neglected(t)}
+}

@@ -1,0 +1,85 @@
+package attime
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/renewal"
+	"nines/model/dist"
+)
+
+// Failures returns the expected number of outages of a target until a time: the integral of its failure intensity, which for one part is the
+// renewal function. It is known if every outage begins with the failure of something fully operational, all lifetimes have a density, and the
+// parts are few. Its error is estimated from two quadratures.
+func Failures(ctx context.Context, sys *model.System, target model.Target, at float64, limits structure.Limits) (v model.Value, known bool) {
+	const mostParts = 200
+	parts := sys.Relevant([]model.Target{target})
+	if len(parts) > mostParts || slices.ContainsFunc(parts, func(p int) bool {
+		return slices.ContainsFunc(sys.Parts[p].Modes, func(m model.Mode) bool { return m.Every.Family().Continuity == dist.Discrete })
+	}) {
+		return v, false
+	}
+	s, t, err := structure.BuildExact(ctx, sys, target, limits, false)
+	if err != nil {
+		return v, false
+	}
+	blocks := slices.DeleteFunc(t.Deciding, (*structure.Block).IsStatic)
+	afterFailure, fastest, kinks := map[*structure.Block][]renewal.Move{}, 1e6/at, []float64(nil)
+	for _, b := range blocks {
+		c := s.ChainOf(b)
+		if c == nil || c.Chain == nil || b.Population != nil {
+			return v, false
+		}
+		moves, _ := s.ProcessOf(b).Moves(ctx, false)
+		more, _ := s.ProcessOf(b).Kinks(at)
+		afterFailure[b] = slices.DeleteFunc(slices.Clone(moves), func(m renewal.Move) bool { return m.From == 0 })
+		fastest, kinks = max(fastest, process.Fastest(c.Chain)), append(kinks, more...)
+	}
+	if !s.Preserved(t.Up, afterFailure) {
+		return v, false
+	}
+	slices.Sort(kinks)
+	kinks = slices.Compact(kinks)
+	coarse := at * meanIntensity(s, t, blocks, renewal.NewSchedule(at, fastest, renewal.OscillatingRatio, slices.Clone(kinks)))
+	fine := at * meanIntensity(s, t, blocks, renewal.NewSchedule(at, fastest, 1.5, kinks))
+	v, off := model.Value{Measure: model.Failures, At: at, Value: fine, Method: model.Exact}, math.Abs(fine-coarse)
+	if off > 1e-7*fine {
+		v = result.Widened(v, 2*off, "the error of a quadrature is estimated")
+	}
+	return v, off <= 1e-3*fine && s.M.Err() == nil
+}
+
+// meanIntensity returns the mean over a schedule of how often per second the target goes down, or NaN if a block cannot be followed exactly.
+func meanIntensity(s *structure.Structure, t *structure.Target, blocks []*structure.Block, schedule renewal.Schedule) (mean float64) {
+	byChain, byBlock := map[*process.Chain]*process.Course{}, map[*structure.Block]*process.Course{}
+	for _, b := range blocks {
+		c := s.ChainOf(b)
+		if byChain[c] == nil {
+			course, err := s.ProcessOf(b).Course(s.Ctx, schedule.Times, true)
+			if err != nil || !course.Exact || len(course.Leaving) != len(schedule.Times) {
+				return math.NaN()
+			}
+			byChain[c] = course
+		}
+		byBlock[b] = byChain[c]
+	}
+	for k, weight := range schedule.Weights {
+		_, exits := s.Under(func(b *structure.Block) renewal.Process {
+			if byBlock[b] == nil {
+				return renewal.Process{Pi: b.Pi}
+			}
+			p := renewal.Process{Pi: byBlock[b].Values[k]}
+			for to, rate := range byBlock[b].Leaving[k] {
+				p.Moves = append(p.Moves, renewal.Move{To: to, Rate: rate})
+			}
+			return p
+		})
+		mean += weight * exits(t.Up)
+	}
+	return mean
+}

@@ -1,0 +1,113 @@
+package boolean
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/faulttree"
+	"nines/model/bdd"
+)
+
+// ErrBounds means that the targets are not Boolean, see Applies.
+var ErrBounds = errors.New("there are no bounds for it")
+
+// An enclosure has bounds on the unavailability of a target.
+type enclosure struct{ low, high bdd.Prob }
+
+func (e enclosure) gap() float64 {
+	return (e.high.P - e.low.P) / max(e.high.P, math.SmallestNonzeroFloat64)
+}
+
+// Bounds encloses the unavailabilities of Boolean targets. It builds trimmed diagrams, four times larger in each round, until the
+// bounds are close, a limit is reached or ctx ends. If small diagrams do not suffice it narrows the bounds by cases before it goes on.
+// Without a deadline it stops at sizes that take some seconds.
+func Bounds(ctx context.Context, sys *model.System, targets []model.Target, maxNodes int) ([]model.Result, error) {
+	const (
+		firstSize, sizeForCases, lastSize = 1 << 5, 1 << 11, 1 << 15 // nodes of a trimmed function
+		narrow, narrowByCases             = 1e-6, 1e-3               // relative gaps
+	)
+	t := translate(sys, targets)
+	if t == nil {
+		return nil, ErrBounds
+	}
+	inputs := chances(t.blocks(), 1)
+	known := slices.Repeat([]enclosure{{bdd.Prob{Q: 1}, bdd.Prob{P: 1}}}, len(targets))
+	_, timed := ctx.Deadline()
+	enough, limit := narrow, bdd.ErrNodes
+	isWide := func(e enclosure) bool { return e.gap() > enough }
+	for size := min(firstSize, max(1, maxNodes/64)); (timed || size <= lastSize) && slices.ContainsFunc(known, isWide); size *= 4 {
+		lowUp, highUp, err := t.Trimmed(t.ups, inputs, size, bdd.Options{MaxNodes: maxNodes, Context: ctx})
+		if err != nil {
+			limit = err
+			break
+		}
+		for i := range known {
+			if e := (enclosure{highUp[i].Not(), lowUp[i].Not()}); e.gap() <= known[i].gap() {
+				known[i] = e
+			}
+		}
+		if size >= sizeForCases && enough == narrow {
+			enough = narrowByCases
+			t.byCases(ctx, inputs, known, enough)
+		}
+	}
+	if !slices.ContainsFunc(known, func(e enclosure) bool { return e.low.P > 0 || e.high.P < 1 }) {
+		return nil, limit
+	}
+	results := make([]model.Result, len(targets))
+	for i, e := range known {
+		results[i] = e.result(targets[i])
+	}
+	return results, nil
+}
+
+// byCases narrows the bounds whose gap is larger than enough, see faulttree.Enclosure. The widest is always next.
+func (t tree) byCases(ctx context.Context, inputs []bdd.Prob, known []enclosure, enough float64) {
+	const mostTargets, mostCases, mostNumbers = 50, 200, 1 << 26
+	var wide []int
+	for i, e := range known {
+		if e.gap() > enough {
+			wide = append(wide, i)
+		}
+	}
+	if len(wide) > mostTargets {
+		return
+	}
+	t.simplify() // only this copy: trimmed diagrams do better in the order of the gates as they were written
+	var all []*faulttree.Enclosure
+	for k, i := range wide {
+		all = append(all, t.Enclose(t.ups[i].Not(), inputs, mostNumbers))
+		all[k].Narrow(known[i].low.P, known[i].high.P)
+	}
+	_, timed := ctx.Deadline()
+	for open, cases := slices.Clone(all), 0; len(open) > 0 && (timed || cases < mostCases); cases++ {
+		slices.SortStableFunc(open, func(a, b *faulttree.Enclosure) int { return cmp.Compare(b.Gap(), a.Gap()) })
+		if open[0].Gap() <= enough || !open[0].Improve(ctx) {
+			open = open[1:]
+		}
+	}
+	for k, e := range all {
+		known[wide[k]] = enclosure{bdd.Prob{P: e.Low, Q: 1 - e.Low}, bdd.Prob{P: e.High, Q: 1 - e.High}}
+	}
+}
+
+func (e enclosure) result(t model.Target) model.Result {
+	r := model.Result{Target: t}
+	add := func(m model.Measure, low, high float64) {
+		r.Values = append(r.Values, model.Value{
+			Measure: m, Value: (low + high) / 2, Method: model.Approximate, Bounded: true, Low: low, High: high,
+			Note: "bounds: the exact answer takes too long, so what is least likely is left out, once as up and once as down",
+		})
+	}
+	add(model.Availability, e.high.Q, e.low.Q)
+	r.Values[0].Complement = model.Estimate{Value: (e.low.P + e.high.P) / 2, Low: e.low.P, High: e.high.P}
+	if add(model.Unavailability, e.low.P, e.high.P); e.low.P > 0 {
+		add(model.Nines, math.Abs(math.Log10(e.high.P)), math.Abs(math.Log10(e.low.P)))
+	}
+	r.Conclude()
+	return r
+}

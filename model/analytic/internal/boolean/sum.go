@@ -1,0 +1,120 @@
+package boolean
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/faulttree"
+	"nines/model/analytic/internal/budget"
+	"nines/model/analytic/internal/method"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+)
+
+// Sum reports on Boolean targets without a decision diagram. Their long-run measures follow from their probabilities and the derivatives
+// of these, which variable elimination gives exactly. It returns nil if that takes more memory than a diagram of maxNodes, or if
+// other measures are wanted. As a last resort these are noted as absent instead.
+func Sum(ctx context.Context, sys *model.System, targets []model.Target, q result.Request, maxNodes int, lastResort bool) []*result.Report {
+	t := translate(sys, targets)
+	if t == nil || method.Off(ctx)["sums"] || slices.ContainsFunc(targets, func(t model.Target) bool { return sys.StoreOf(t) != nil }) {
+		return nil
+	}
+	blocks := t.blocks()
+	dynamic := slices.ContainsFunc(blocks, func(b *structure.Block) bool { return !b.IsStatic() })
+	if !lastResort && (dynamic && !q.LongRun && q.Wants(result.FromStart...) || t.optional && q.Wants(model.Degraded)) {
+		return nil
+	}
+	t.simplify()
+	var reports []*result.Report
+	numbers := min(1<<24, 2*float64(maxNodes)) // that the tables of all targets may have
+	for i, root := range targets {
+		sum := t.Eliminate(ctx, t.ups[i], numbers)
+		if sum == nil {
+			return nil
+		}
+		numbers -= sum.Cost
+		var inputs []*structure.Block
+		for _, input := range sum.Inputs {
+			inputs = append(inputs, blocks[input])
+		}
+		target := &structure.Target{Report: result.New(root)}
+		if target.DependOn(inputs); !addLongRun(ctx, target, sum, q, t.optional) {
+			return nil
+		}
+		if q.Wants(result.FromStart...) && target.HasDynamics(result.FromStart) && !(q.LongRun && target.IsRepaired()) {
+			if target.Omit(value.TooLarge, result.FromStart...); !lastResort {
+				return nil
+			}
+		}
+		if target.Conclude(); q.Budget && !addBudget(ctx, sys, target, sum) {
+			return nil
+		}
+		reports = append(reports, target.Report)
+	}
+	return reports
+}
+
+// addLongRun reports false if the sum does not give the measures.
+func addLongRun(ctx context.Context, t *structure.Target, sum *faulttree.Elimination, q result.Request, optional bool) bool {
+	p, err := sum.Prob(ctx, chances(t.Affecting, 1))
+	if err != nil || p.P == 0 || p.Q == 0 { // a sum cannot tell a constant from an underflow
+		return false
+	}
+	up := value.Certainly(p.P, p.Q)
+	switch t.AddShares(up, up, value.Interval{}); {
+	case !q.Wants(model.Degraded):
+	case optional:
+		t.Omit(value.TooLarge, model.Degraded)
+	default:
+		t.Add(model.Degraded, value.Interval{}, t.Basis)
+	}
+	if !q.WantsOutages() || !t.HasDynamics(result.OfOutages) {
+		return true
+	}
+	_, given, err := sum.Given(ctx, chances(t.Affecting, 1))
+	if err != nil || !sum.Unate {
+		return false
+	}
+	rate := 0.0 // the sum of failure frequency times Birnbaum importance
+	for k, b := range t.Affecting {
+		for _, m := range b.Moves {
+			if m.From == 0 {
+				rate += m.Rate * math.Abs(given[k].Q-given[k].P)
+			}
+		}
+	}
+	t.AddOutages(value.Exactly(rate), value.Exactly(rate), up)
+	return true
+}
+
+// addBudget finds the Shapley values as the package budget does, from the derivatives of the sum. It reports false if ctx ends.
+func addBudget(ctx context.Context, sys *model.System, t *structure.Target, sum *faulttree.Elimination) bool {
+	tally := budget.NewTally(sys, t.Target)
+	for _, points := range budget.Points {
+		times, weights := budget.Quadrature([]float64{0, 1}, points)
+		shares, total := make([]float64, len(t.Affecting)), 0.0
+		for k, factor := range times {
+			_, given, err := sum.Given(ctx, chances(t.Affecting, factor))
+			if err != nil {
+				return false
+			}
+			for i, b := range t.Affecting {
+				share := weights[k] * structure.Failed(b.Pi) * (given[i].Q - given[i].P)
+				shares[i], total = shares[i]+share, total+share
+			}
+		}
+		if tally.Incomplete = !budget.AddsUp(total, t.Down, points); !tally.Incomplete {
+			for i, b := range t.Affecting {
+				if math.Abs(shares[i]) > 1e-15*structure.Failed(b.Pi)*t.Down { // less is rounding error
+					tally.AddPart(b.Part, shares[i])
+				}
+			}
+			break
+		}
+	}
+	tally.Report(t.Report, t.Down*model.Year)
+	return true
+}

@@ -1,0 +1,103 @@
+// Package budget divides the unavailability of a target among its causes, by the Shapley value. METHODS.md in this folder has the formula.
+package budget
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/analytic/renewal"
+)
+
+// Add gives each target of a solution its budget, which is divided in each scenario by itself.
+func Add(l *longrun.Solution) {
+	situations := l.Situations
+	if l.SharedDomains() != nil { // fewer scenarios will do for shares
+		largest := slices.MaxFunc(l.Targets, func(a, b *structure.Target) int { return cmp.Compare(a.Down, b.Down) }).Down
+		of, _ := l.ByEvents(longrun.Events-1, 0.03*max(largest, 1e-15))
+		situations = []*longrun.Situation{of}
+	}
+	d := NewDivider(l.Structure)
+	for _, of := range situations {
+		var shares []Share
+		for _, t := range of.Targets {
+			if t.Down > 0 {
+				shares = append(shares, Share{t, t.Down, NewTally(l.Sys, t.Target)})
+			}
+		}
+		w, scenarios := l.Walk(of)
+		for s := range scenarios {
+			for i := range shares {
+				if of.Blocks != nil {
+					shares[i].Down = w.Prob(shares[i].Of.Right).Q
+				}
+			}
+			d.Divide(shares, s)
+		}
+		for _, share := range shares {
+			share.Tally.Report(share.Of.Report, share.Of.Down*model.Year)
+		}
+	}
+}
+
+// A Tally adds up what each cause takes from a target.
+type Tally struct {
+	sys        *model.System
+	own        int                    // the owner of the target's own parts: its service, or model.None for a system
+	costs      value.Sums[model.Cost] // by a cost without figures
+	Incomplete bool                   // some of the unavailability could not be divided
+}
+
+// NewTally returns an empty tally.
+func NewTally(sys *model.System, t model.Target) *Tally {
+	if sys.Nodes[t.Node].Kind == model.Service && t.Kind == "service" {
+		return &Tally{sys: sys, own: t.Node}
+	}
+	return &Tally{sys: sys, own: model.None}
+}
+
+func (t *Tally) add(cause model.Event, owner int, share float64) {
+	t.costs.Add(model.Cost{Name: cause.Name, Cause: cause.Cause, Own: owner == t.own, Pos: cause.Pos}, share)
+}
+
+func (t *Tally) addFailures(part int, share float64) {
+	t.add(structure.PartEvent(t.sys, part), t.sys.Parts[part].Owner, share)
+}
+
+// AddPart adds the share of an independent part. Planned work on it gets as much of that as of the part's own down time.
+func (t *Tally) AddPart(part int, share float64) {
+	p, own := &t.sys.Parts[part], 1.0
+	if slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Round != nil }) {
+		pi := renewal.LongRun(&p.Automaton).Pi
+		for i := range pi {
+			if work := structure.WorkIn(p, i); work != nil {
+				t.add(structure.WorkEvent(work.Name, work.Pos), model.None, share*pi[i]/structure.Failed(pi))
+				own -= pi[i] / structure.Failed(pi)
+			}
+		}
+	}
+	t.addFailures(part, max(0, own)*share)
+}
+
+// Report writes the causes into a report, the largest first, each with its share of a down time.
+func (t *Tally) Report(r *result.Report, downtime float64) {
+	if t.Incomplete {
+		r.Omit(value.Undivided, result.Budget)
+		return
+	}
+	total := 0.0
+	for _, x := range t.costs.Totals {
+		total += x
+	}
+	r.Budget = t.costs.Keys
+	for i, x := range t.costs.Totals {
+		r.Budget[i].Share, r.Budget[i].Down = x/total, x/total*downtime
+	}
+	slices.SortStableFunc(r.Budget, func(a, b model.Cost) int {
+		return cmp.Or(result.Descending(a.Share, b.Share), result.ComparePositions(a.Pos, b.Pos), result.CompareNames(a.Name, b.Name))
+	})
+}

@@ -1,0 +1,130 @@
+package budget
+
+import (
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/structure"
+)
+
+// A dependence group is one player of the game. The cost of each of its values is divided among the states with that value, by their
+// probability, and the cost of a state equally among its causes. Causes are numbered: first the parts of the group, then its Events.
+
+// needs are the nodes that a target depends on, and their parts with all that takes these down.
+type needs struct{ nodes, parts map[int]bool }
+
+func needsOf(sys *model.System, t model.Target) *needs {
+	n := &needs{structure.Below(sys, t.Node, nil), map[int]bool{}}
+	var mark func(part int)
+	mark = func(part int) {
+		if part != model.None && !n.parts[part] {
+			n.parts[part] = true
+			mark(sys.Parts[part].Place)
+			for _, cause := range sys.Parts[part].Causes {
+				mark(cause)
+			}
+		}
+	}
+	for node := range n.nodes {
+		if sys.Nodes[node].Kind == model.Leaf {
+			mark(sys.Nodes[node].Part)
+		}
+	}
+	return n
+}
+
+// A blame has the causes of each state of a group, for targets that need some of its parts and standbys.
+type blame struct {
+	needed []bool // by cause, for the parts and the takeovers
+	events []model.Event
+	causes [][]int // by state
+}
+
+func (d *Divider) blameOf(g *structure.Group, needs *needs) *blame {
+	var needed []bool
+	for _, part := range g.Parts {
+		needed = append(needed, needs.parts[part])
+	}
+	for _, node := range g.Groups {
+		needed = append(needed, needs.nodes[node])
+	}
+	if b := d.blame[g]; b == nil || !slices.Equal(b.needed, needed) {
+		b = &blame{needed: needed, events: g.Events()}
+		for i := range g.Values {
+			b.causes = append(b.causes, b.causesOf(g, g.Chain.State(i)))
+		}
+		d.blame[g] = b
+	}
+	return d.blame[g]
+}
+
+// causesOf lists the causes of a state: the parts that are not fully operational, and the takeovers that are under way. A part that only matters to
+// a standby which is taking over is no cause, since the standby could do without it. A shock or planned work is the cause of the parts that it has taken down.
+func (b *blame) causesOf(g *structure.Group, state model.Joint) (causes []int) {
+	parts := len(g.Parts)
+	blamed := make([]bool, parts+len(b.events))
+	for i := range parts {
+		blamed[i] = b.needed[i] && state[i] != 0
+	}
+	for k, node := range g.Groups {
+		if blamed[parts+k] = b.needed[parts+k] && structure.TakesOver(g.Coupled, state, k); !blamed[parts+k] {
+			continue
+		}
+		for _, p := range g.System.Inside(node) {
+			for ; p != model.None; p = g.System.Parts[p].Place {
+				if i := g.Local(p); !slices.Contains(g.SeenParts, i) && !slices.Contains(g.SeenDomains, i) {
+					blamed[i] = false
+				}
+			}
+		}
+	}
+	for i, part := range g.Parts {
+		if !blamed[i] {
+			continue
+		}
+		if k := g.ShockOf(state, i); k != model.None {
+			blamed[i], blamed[parts+len(g.Groups)+k] = false, true
+		} else if work := structure.WorkIn(&g.System.Parts[part], int(state[i])); work != nil {
+			blamed[i], blamed[parts+slices.Index(b.events, structure.WorkEvent(work.Name, work.Pos))] = false, true
+		}
+	}
+	for k, is := range blamed {
+		if is {
+			causes = append(causes, k)
+		}
+	}
+	return causes
+}
+
+// addGroup adds the causes in a group to a tally, given the cost of each value and the probability of each state.
+func (d *Divider) addGroup(tally *Tally, g *structure.Group, costs, states []float64, needs *needs) {
+	b := d.blameOf(g, needs)
+	shares, byValue := make([]float64, len(g.Parts)+len(b.events)), make([][]float64, len(costs))
+	for v := range byValue {
+		byValue[v] = make([]float64, len(shares))
+	}
+	for i, v := range g.Values {
+		for _, k := range b.causes[i] {
+			byValue[v][k] += states[i] / float64(len(b.causes[i]))
+		}
+	}
+	for v, p := range g.ByValue(states) {
+		if math.IsInf(1/p, 1) { // it hardly ever happens
+			continue
+		}
+		g.AverageLumped(func(part int) *float64 { return &byValue[v][part] })
+		for k, share := range byValue[v] {
+			shares[k] += share / p * costs[v]
+		}
+	}
+	for k, share := range shares {
+		switch {
+		case share == 0:
+		case k < len(g.Parts):
+			tally.addFailures(g.Parts[k], share)
+		default:
+			tally.add(b.events[k-len(g.Parts)], model.None, share)
+		}
+	}
+}

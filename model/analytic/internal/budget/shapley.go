@@ -1,0 +1,226 @@
+package budget
+
+import (
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/integrate/quad"
+
+	"nines/model"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/structure"
+	"nines/model/bdd"
+)
+
+// The share of a block is its Shapley value (Shapley, A value for n-person games, 1953) in the game in which a set of blocks is worth
+// the unavailability U if only they ever fail. By Owen's multilinear extension (Management Science 18, 1972) that of block i is
+//
+//	∫ q_i * dU/dq_i dt, t from 0 to 1, all q scaled by t
+//
+// where q_i is the probability that i has failed. U is a polynomial in t, so Gauss-Legendre quadrature converges fast. A point
+// costs two passes over the diagram, however many blocks there are.
+
+// Points are the sizes of the quadratures that are tried in turn.
+var Points = []int{4, 8, 16, 32, 64}
+
+// AddsUp reports whether the shares that a quadrature gave add up to the unavailability.
+func AddsUp(total, down float64, points int) bool {
+	off := math.Abs(total/down - 1)
+	return off <= 1e-12 || points == Points[len(Points)-1] && off <= 1e-9
+}
+
+// Scaled returns the probabilities of the values of a block with those of its failures scaled by t.
+func Scaled(pi []float64, t float64) []float64 {
+	p := process.Scaled(pi, t)
+	p[0] += 1 - t
+	return p
+}
+
+// A Divider divides unavailabilities in one structure.
+type Divider struct {
+	*structure.Structure
+	blame map[*structure.Group]*blame // as it was for the last target
+}
+
+// NewDivider returns a divider for a structure.
+func NewDivider(s *structure.Structure) *Divider { return &Divider{s, map[*structure.Group]*blame{}} }
+
+// A Share is the unavailability of a target in one scenario, and the tally that it goes to.
+type Share struct {
+	Of    *structure.Target
+	Down  float64
+	Tally *Tally
+}
+
+// Divide divides shares among their causes, and adds these to the tallies with the weight of the scenario.
+func (d *Divider) Divide(shares []Share, s *longrun.Scenario) {
+	open := slices.DeleteFunc(slices.Clone(shares), func(share Share) bool { return !(share.Down > 0) })
+	for _, points := range Points {
+		if len(open) == 0 || d.Ctx.Err() != nil {
+			break
+		}
+		var rest []Share
+		for i, found := range d.shapley(open, s, points) {
+			if share := open[i]; AddsUp(found.total, share.Down, points) {
+				d.addCauses(share.Tally, share.Of, found, s)
+			} else {
+				rest = append(rest, share)
+			}
+		}
+		open = rest
+	}
+	for _, share := range open {
+		share.Tally.Incomplete = true
+	}
+}
+
+// A division has the Shapley values of one target.
+type division struct {
+	blocks [][]float64 // by index of Affecting: of each value of a group, of each section of a population, or of all of another block
+	losses []float64   // by index of Structure.Losses
+	demand float64     // the requests that are shed even when nothing has failed
+	total  float64
+}
+
+// shapley integrates with so many points on each panel.
+func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []division {
+	targets := make([]*structure.Target, len(shares))
+	for i, share := range shares {
+		targets[i] = share.Of
+	}
+	times, weights := Quadrature(panelEnds(targets, s), points)
+	at, under := make([]*bdd.Weights, len(times)), make([][]bdd.Prob, len(times))
+	for k, t := range times {
+		under[k] = d.Vars(d.CoinsLosing(t), func(b *structure.Block) []float64 { return b.FromMember(Scaled(s.Pi(b.Member()), t)) })
+		at[k] = d.M.Weigh(under[k])
+	}
+	birnbaum, all := d.Birnbaum(targets, under, at), make([]division, len(targets))
+	var perfect *bdd.Weights
+	if d.Sheds() {
+		perfect = d.WeighLossless(structure.Perfect)
+	}
+	for i, t := range targets {
+		if d.Ctx.Err() != nil {
+			break
+		}
+		x := &all[i]
+		x.blocks, x.losses = make([][]float64, len(t.Affecting)), make([]float64, len(d.Losses.Keys))
+		slopes, drops := birnbaum(i)
+		for j, b := range t.Affecting {
+			pi := s.Pi(b.Member())
+			if x.blocks[j] = make([]float64, len(b.Pi)); b.Population != nil {
+				x.blocks[j] = make([]float64, len(b.Population.Sections))
+			}
+			for k, slope := range slopes {
+				switch {
+				case b.Population != nil:
+					for n, section := range b.Population.Sections {
+						loses, gains := d.Swings(at[k], d.M.And(t.Right, section.Spared), b, Scaled(pi, times[k]))
+						x.blocks[j][n] += weights[k] * structure.Failed(pi) * (loses - gains) * float64(len(section.Parts))
+					}
+				case b.Group != nil:
+					for v, p := range pi[1:] {
+						x.blocks[j][v+1] += weights[k] * p * drops[k][b.First+v]
+					}
+				default:
+					x.blocks[j][0] += weights[k] * slope[b.First] * structure.Failed(pi)
+				}
+			}
+			x.total += process.Sum(x.blocks[j])
+		}
+		for k, slope := range slopes {
+			for _, call := range d.Lossy {
+				for cause, share := range call.Shares {
+					x.losses[cause] += share * weights[k] * slope[call.Coin] * d.Coins[call.Coin].Q
+				}
+			}
+		}
+		if perfect != nil {
+			x.demand = perfect.Prob(t.Right).Q
+		}
+		x.total += process.Sum(x.losses) + x.demand
+	}
+	return all
+}
+
+// panelEnds divides the range of t where a threshold of a population is crossed, and ten standard deviations before and after that.
+func panelEnds(targets []*structure.Target, s *longrun.Scenario) []float64 {
+	ends := []float64{0, 1}
+	for _, t := range targets {
+		for _, b := range t.Affecting {
+			if b.Population == nil {
+				continue
+			}
+			q, last := structure.Failed(s.Pi(b.Member())), 0.0
+			for _, n := range b.Population.Thresholds {
+				fatal := float64(n.Of-n.Least+1) / float64(n.Of) // share of the members
+				if middle, width := fatal/q, math.Sqrt(fatal*(1-fatal)/float64(n.Of))/q; !(middle-last < width) {
+					ends, last = append(ends, middle-10*width, middle, middle+10*width), middle
+				}
+			}
+		}
+	}
+	ends = slices.DeleteFunc(ends, func(t float64) bool { return !(0 <= t && t <= 1) })
+	slices.Sort(ends)
+	return slices.Compact(ends)
+}
+
+// Quadrature returns the points and weights of Gauss-Legendre rules between some ends.
+func Quadrature(ends []float64, points int) (times, weights []float64) {
+	x, w := make([]float64, points), make([]float64, points)
+	for i, to := range ends[1:] {
+		quad.Legendre{}.FixedLocations(x, w, ends[i], to)
+		times, weights = append(times, x...), append(weights, w...)
+	}
+	return times, weights
+}
+
+// addCauses names the causes of a division and adds them to a tally.
+func (d *Divider) addCauses(tally *Tally, t *structure.Target, x division, s *longrun.Scenario) {
+	var needs *needs
+	for i, b := range t.Affecting {
+		switch shares := process.Scaled(x.blocks[i], s.Weight); {
+		case b.Group != nil:
+			if needs == nil {
+				needs = needsOf(d.Sys, t.Target)
+			}
+			d.addGroup(tally, b.Group, shares, s.StatesOf(b.Group), needs)
+		case b.Population != nil:
+			for k, section := range b.Population.Sections {
+				for _, part := range section.Parts {
+					tally.addFailures(part, shares[k]/float64(len(section.Parts)))
+				}
+			}
+		case b.Part != model.None:
+			tally.AddPart(b.Part, shares[0])
+		default:
+			tally.add(d.Subject(b), d.Sys.Deploys[b.Deploys].Service, shares[0])
+		}
+	}
+	for i, cause := range d.Losses.Keys {
+		owner := model.None
+		if cause.Cause == "errors" && cause.Name == t.Target.Name {
+			owner = tally.own
+		}
+		if x.losses[i] != 0 {
+			tally.add(cause, owner, s.Weight*x.losses[i])
+		}
+	}
+	if x.demand > 0 { // divided among the overloaded nodes by the share that each sheds
+		perfect, nodes := d.WeighLossless(structure.Perfect), d.Overloaded(t.Target)
+		shed := make([]float64, len(nodes))
+		for i, node := range nodes {
+			served := d.Admitted[node]
+			if d.Sys.Nodes[node].Kind != model.Service {
+				served = d.M.And(served, d.OK(node))
+			}
+			shed[i] = perfect.Prob(served).Q
+		}
+		for i, node := range nodes {
+			if shed[i] > 0 {
+				tally.add(model.Event{Name: d.CapacityName(node), Cause: "demand", Pos: d.Sys.Nodes[node].Pos}, model.None, s.Weight*x.demand*shed[i]/process.Sum(shed))
+			}
+		}
+	}
+}

@@ -1,0 +1,134 @@
+// Package cache keeps what evaluations of similar systems can share. Entries are found by all that they were computed
+// from, so no result depends on what was evaluated before.
+package cache
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+
+	"nines/model"
+	"nines/model/analytic/coupled"
+	"nines/model/analytic/internal/environment"
+	"nines/model/analytic/internal/memo"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+	"nines/model/markov"
+)
+
+// A Cache may be used by several evaluations at once.
+type Cache struct {
+	Stationary memo.Memo[markov.Digest, []float64]
+	Courses    memo.Memo[string, *process.Course]
+	Scenarios  memo.Memo[string, []environment.Scenario]
+	Cells      memo.Memo[string, *environment.Kind]
+
+	periodic  memo.Memo[markov.Digest, *markov.Periodic] // nil: it takes too much work
+	inPeriod  memo.Memo[markov.Digest, [][]float64]
+	inspected memo.Memo[string, *renewal.Inspected]
+
+	mutex    sync.Mutex
+	diagrams []*bdd.Manager // not in use
+}
+
+// New returns an empty cache that keeps up to 64 MB of probabilities.
+func New() *Cache {
+	const numbers = 2 << 20 // of each of four kinds
+	c := new(Cache)
+	c.Stationary.Most, c.Stationary.Size = numbers, func(p []float64) int { return len(p) }
+	c.inPeriod.Most, c.inPeriod.Size = numbers, func(at [][]float64) int { return len(at) * len(at[0]) }
+	c.Courses.Most, c.Courses.Size = numbers, func(c *process.Course) int { return len(c.Values) * len(c.Values[0]) }
+	c.periodic.Most, c.periodic.Size = numbers, func(p *markov.Periodic) int {
+		p = cmp.Or(p, new(markov.Periodic))
+		return 1 + 2*len(p.Prob) + 2*len(p.Shifts)
+	}
+	c.Scenarios.Most, c.Cells.Most, c.inspected.Most = 64, 100, 1000
+	return c
+}
+
+// TakeDiagram returns a decision diagram whose nodes may serve again, or nil.
+func (c *Cache) TakeDiagram() (m *bdd.Manager) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if last := len(c.diagrams) - 1; last >= 0 {
+		m, c.diagrams = c.diagrams[last], c.diagrams[:last]
+	}
+	return m
+}
+
+// KeepDiagram keeps a decision diagram that is no longer in use.
+func (c *Cache) KeepDiagram(m *bdd.Manager) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.diagrams = append(c.diagrams, m)
+}
+
+// Inspected returns the long run of a part with one failure mode that is found by inspections, or nil for laws without a density.
+func (c *Cache) Inspected(m *model.Mode) *renewal.Inspected {
+	found, _ := c.inspected.Get(context.Background(), fmt.Sprintf("%#v %#v %g", m.Every, m.Repair, m.Inspection.Every), func(context.Context) (*renewal.Inspected, error) {
+		return renewal.NewInspected(m.Every, m.Repair, m.Inspection.Every), nil
+	})
+	return found
+}
+
+// Steady returns the stationary distribution of a chain.
+func (c *Cache) Steady(chain *markov.Chain, opts markov.Options) ([]float64, error) {
+	return c.Stationary.Get(opts.Context, chain.Digest(), func(ctx context.Context) ([]float64, error) {
+		opts.Context = ctx
+		found, err := chain.Steady(nil, opts)
+		if err != nil {
+			return nil, err
+		}
+		return found.Prob, nil
+	})
+}
+
+// Periodic returns the long run of a chain that jumps at the dates of planned work and inspections.
+func (c *Cache) Periodic(chain *coupled.Chain, opts markov.Options) (*markov.Periodic, error) {
+	found, err := c.periodic.Get(opts.Context, digest(chain, nil), func(ctx context.Context) (*markov.Periodic, error) {
+		opts.Context = ctx
+		found, err := chain.Chain.Periodic(chain.Period, chain.Shifts, opts)
+		if errors.Is(err, markov.ErrWork) { // kept, so that it is not tried again
+			return nil, nil
+		}
+		return found, err
+	})
+	if err == nil && found == nil {
+		err = markov.ErrWork
+	}
+	return found, err
+}
+
+// InPeriod returns the distributions of such a chain at some times, in any order, given the one at the start of a period.
+func (c *Cache) InPeriod(ctx context.Context, chain *coupled.Chain, start, times []float64) ([][]float64, error) {
+	return c.inPeriod.Get(ctx, digest(chain, slices.Concat(start, times)), func(ctx context.Context) ([][]float64, error) {
+		since, order := make([]float64, len(times)), make([]int, len(times)) // since the start of the chain's own period
+		for k, t := range times {
+			if order[k], since[k] = k, math.Mod(t, chain.Period); since[k] == 0 && t > 0 {
+				since[k] = chain.Period
+			}
+		}
+		slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(since[i], since[j]) })
+		slices.Sort(since)
+		all := make([][]float64, len(times))
+		return all, chain.Chain.Follow(start, chain.Period, chain.Shifts, since, markov.Options{Context: ctx}, func(at markov.Moment) {
+			all[order[0]], order = slices.Clone(at.Prob), order[1:]
+		})
+	})
+}
+
+// digest identifies a chain with its dates and some numbers.
+func digest(chain *coupled.Chain, numbers []float64) markov.Digest {
+	key := fmt.Append(nil, chain.Digest(), chain.Period, chain.Shifts)
+	for _, x := range numbers {
+		key = binary.LittleEndian.AppendUint64(key, math.Float64bits(x))
+	}
+	return sha256.Sum256(key)
+}

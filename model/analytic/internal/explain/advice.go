@@ -1,0 +1,312 @@
+package explain
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/model"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/renewal"
+	"nines/model/internal/effort"
+)
+
+const (
+	mostCandidates = 24   // that are tried, and groups of each
+	leastSaved     = 1e-3 // share of the down time below which a change is not worth an evaluation
+)
+
+// An adviser works out what changes would do to a target.
+type adviser struct {
+	*failure
+	opts  Options
+	ctx   context.Context
+	tried map[string]bool // edits, which several candidates may ask for
+	found []model.Improvement
+
+	truncated, truncatedError float64 // see unavailability; 0: not known yet
+}
+
+// improvements works out what each change would do, the best first. Independent parts that fail less or are repaired sooner are only other
+// probabilities in the same diagram. Every other change is another system, read from the changed text. Untried is as in model.Explanation.
+func (f *failure) improvements(opts Options, importance []model.Importance) (found []model.Improvement, untried float64) {
+	a := &adviser{failure: f, opts: opts, ctx: effort.Part(f.Ctx, 0.5), tried: map[string]bool{}}
+	for i, c := range f.candidates(importance) {
+		if i >= mostCandidates {
+			untried += c.weight
+			continue
+		}
+		for _, how := range [...]model.Change{model.Perfect, model.HalfRepair, model.HalfDetect, model.Careful, model.Singly, model.HalfOften} {
+			if c.allows(f.Sys, how) && (opts.Asked == nil || how != model.Perfect) {
+				a.try(c, how)
+			}
+		}
+		a.tryFewerBadDeploys(c)
+		groups := c.byGroup(f.Sys)
+		if len(groups) > mostCandidates {
+			groups, untried = f.weakest(groups), untried+c.weight
+		}
+		for _, g := range groups {
+			if a.tryTwoMore(g); a.tryOneMore(g) && len(groups) > 1 {
+				a.try(g, model.Perfect)
+			}
+		}
+		if a.ctx.Err() != nil {
+			untried += c.weight
+		}
+	}
+	a.tryRetriesAndCapacity()
+	slices.SortStableFunc(a.found, func(a, b model.Improvement) int {
+		return cmp.Or(result.Descending(b.Unavailability, a.Unavailability), result.CompareEvents(a.Subject, b.Subject))
+	})
+	return a.found, min(untried, 1)
+}
+
+// weakest picks the groups that would save most if their members never failed.
+func (f *failure) weakest(groups []*candidate) []*candidate {
+	for _, g := range groups {
+		if !g.coupled {
+			g.weight = -f.reweighted(g.blocks, structure.Perfect)
+		}
+	}
+	slices.SortStableFunc(groups, func(a, b *candidate) int { return result.Descending(a.weight, b.weight) })
+	return groups[:mostCandidates]
+}
+
+// try works out a change to the times or the planned work of a candidate.
+func (a *adviser) try(c *candidate, how model.Change) {
+	i := c.describe(a.Sys, how, nil)
+	if how != model.Perfect && a.opts.Text != nil {
+		if i.Edits = a.write(how, c.places(a.Sys, how)); i.Edits == nil {
+			return
+		}
+	}
+	switch names := a.declaredWith(c); {
+	case i.Edits != nil && len(names) > 1:
+		i.Subject.Name, i.Subject.Title, i.Parts = result.List(names, "and"), "", 1
+		a.consider(i, a.load(i.Edits))
+	case a.opts.Asked == nil && !c.coupled && how == model.Perfect:
+		a.keep(i, a.reweighted(c.blocks, structure.Perfect))
+	case a.opts.Asked == nil && !c.coupled && c.parts != nil:
+		a.keep(i, a.reweighted(c.blocks, func(b *structure.Block) []float64 { return b.FromMember(halved(a.Sys, b.Member(), how)) }))
+	case i.Edits != nil:
+		a.consider(i, a.load(i.Edits))
+	default:
+		a.consider(i, c.applied(a.Sys, how))
+	}
+}
+
+// declaredWith names the parts of a candidate, and all others whose failures the file gives in the same words: `component a, b`, `like`.
+func (a *adviser) declaredWith(c *candidate) (names []string) {
+	if c.parts == nil || a.opts.Text == nil {
+		return nil
+	}
+	modes := a.Sys.Parts[c.parts[0]].Modes
+	for i := range a.Sys.Parts {
+		p := &a.Sys.Parts[i]
+		if len(p.Modes) == 0 || len(modes) == 0 || p.Modes[0].Pos != modes[0].Pos {
+			continue
+		}
+		_, among := slices.BinarySearch(c.parts, i)
+		if name := model.Unindexed(cmp.Or(p.Template, p.Name)); (i == c.parts[0] || !among) && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// halved returns the probabilities of the values of a part whose repair or detection takes half as long. The visits to its states keep their ratio,
+// and only the stays in the states concerned are halved.
+func halved(sys *model.System, b *structure.Block, how model.Change) []float64 {
+	p := &sys.Parts[b.Part]
+	pi := slices.Clone(renewal.LongRun(&p.Automaton).Pi)
+	for i, s := range p.Automaton.States {
+		if structure.WorkIn(p, i) == nil && (how == model.HalfRepair && s.Condition == model.Down || how == model.HalfDetect && s.Condition.Hidden()) {
+			pi[i] /= 2
+		}
+	}
+	return b.Lump(renewal.Process{Pi: process.Scaled(pi, 1/process.Sum(pi))}).Pi
+}
+
+// tryFewerBadDeploys works out half as many bad deploys. If the file gives their share once for several services, the change names none.
+func (a *adviser) tryFewerBadDeploys(c *candidate) {
+	if a.opts.Text == nil || !c.isDeploys() {
+		return
+	}
+	edits := a.write(model.HalfBad, c.places(a.Sys, model.HalfBad))
+	if edits == nil {
+		return
+	}
+	i := model.Improvement{Subject: c.events[0], Parts: 1, Change: model.HalfBad, Edits: edits}
+	i.Subject.Name, i.Subject.Pos = model.Unindexed(i.Subject.Name), edits[0].At
+	if slices.ContainsFunc(a.Sys.Deploys, func(d model.Deploys) bool {
+		return model.Unindexed(a.Sys.Nodes[d.Service].Name) != i.Subject.Name && slices.Equal(a.opts.Text.Edits(model.HalfBad, []model.Pos{d.Pos}), edits)
+	}) {
+		i.Subject.Name, i.Subject.Title = "", ""
+	}
+	a.consider(i, a.load(edits))
+}
+
+// tryRetriesAndCapacity works out one more try for the calls that are lost, and more capacity for what sheds requests with everything up.
+func (a *adviser) tryRetriesAndCapacity() {
+	overloaded := false
+	for _, cost := range a.target.Budget {
+		if cost.Share < leastSaved {
+			continue
+		}
+		i := model.Improvement{Subject: model.Event{Name: cost.Name, Cause: cost.Cause, Pos: cost.Pos}, Parts: 1}
+		var changed *model.System
+		var at []model.Pos
+		switch {
+		case cost.Cause == "messages" || cost.Cause == "timeout" || cost.Cause == "errors":
+			i.Change = model.Retry
+			changed, at = withRetry(a.Sys, i.Subject)
+		case cost.Cause == "demand" && !overloaded: // all overloaded nodes at once
+			var names []string
+			nodes := a.Overloaded(a.target.Target)
+			for _, node := range nodes {
+				names = append(names, a.CapacityName(node))
+			}
+			i.Change, i.Subject.Name, overloaded = model.Capacity, strings.Join(names, ", "), true
+			changed, at = withoutLimits(a.Sys, nodes)
+		}
+		if at != nil && a.opts.Text != nil {
+			i.Edits = a.write(i.Change, at)
+			changed = a.load(i.Edits)
+		}
+		if before := len(a.found); at != nil && a.consider(i, changed) && slices.ContainsFunc(a.found[:before], func(other model.Improvement) bool {
+			return other.Change == i.Change && result.Descending(other.Unavailability, a.found[before].Unavailability) == 0
+		}) { // the same calls lose messages and time out
+			a.found = a.found[:before]
+		}
+	}
+}
+
+// write returns the edits of a change; nil if there are none or they have been tried.
+func (a *adviser) write(how model.Change, at []model.Pos) []model.Edit {
+	edits := a.opts.Text.Edits(how, at)
+	if key := fmt.Sprint(edits); !a.tried[key] {
+		a.tried[key] = true
+		return edits
+	}
+	return nil
+}
+
+// load returns the system of the text with some edits; nil without edits, or if they leave no model.
+func (a *adviser) load(edits []model.Edit) (sys *model.System) {
+	if edits != nil {
+		sys = a.opts.Text.Load(edits)
+	}
+	if sys == nil {
+		return nil
+	}
+	sys.Mission = a.Sys.Mission
+	return ForRequirement(sys, a.opts.Asked)
+}
+
+// ForRequirement returns the system that is explained: the one without announced work, unless that is what a requirement asks about.
+func ForRequirement(sys *model.System, asked *model.Requirement) *model.System {
+	if asked != nil && asked.Measure == model.Planned {
+		return sys
+	}
+	return sys.Unannounced()
+}
+
+// consider evaluates a changed system, which may be nil, and keeps the change if that tells what it does. It reports whether the change was
+// kept for the availability.
+func (a *adviser) consider(i model.Improvement, changed *model.System) bool {
+	if changed == nil {
+		return false
+	}
+	if a.opts.Asked != nil {
+		if i.Unavailability = a.down; predict(a.ctx, &i, a.opts.Asked, a.target.Target.Name, changed, a.opts) {
+			a.found = append(a.found, i)
+		}
+		return false
+	}
+	down, known := a.unavailability(changed)
+	if known {
+		a.keep(i, down)
+	}
+	return known
+}
+
+func (a *adviser) keep(i model.Improvement, down float64) {
+	setEffect(&i, a.down, down)
+	a.found = append(a.found, i)
+}
+
+func setEffect(i *model.Improvement, before, after float64) {
+	i.Unavailability, i.Saved, i.Nines = after, (before-after)*model.Year, math.Log10(before/after)
+}
+
+// reweighted returns the unavailability with other probabilities of some blocks.
+func (f *failure) reweighted(blocks []*structure.Block, pi func(*structure.Block) []float64) (down float64) {
+	if len(blocks) == 1 {
+		for v, p := range pi(blocks[0]) {
+			down += p * f.given[blocks[0].First][v]
+		}
+		return down
+	}
+	for _, s := range f.scenarios {
+		down += s.Weight * f.Weigh(func(b *structure.Block) []float64 {
+			if slices.Contains(blocks, b) {
+				return pi(b)
+			}
+			return s.Pi(b)
+		}).Prob(f.target.Right).Q
+	}
+	return down
+}
+
+// unavailability returns that of the target in a changed system.
+//
+// If chains are truncated, both systems are evaluated with much smaller ones, and their ratio counts. It is then not known unless the change is
+// larger than a fifth of the bounds, which the best guesses are well within.
+func (a *adviser) unavailability(changed *model.System) (down float64, known bool) {
+	limits := a.opts.Limits
+	if a.Division != nil || a.target.Truncation == nil && !a.unrepaired {
+		q := result.Request{Measures: []model.Measure{model.Unavailability}, LongRun: true, Rough: a.RoughWillDo(a.target)}
+		r, _ := a.opts.Evaluate(a.ctx, changed, a.target.Target.Name, q, limits)
+		u, known := r.Find(model.Unavailability)
+		return u.Value, known
+	}
+	if a.target.Truncation == nil {
+		down, _, known = a.inOneDiagram(changed, limits)
+		return down, known
+	}
+	if limits.MaxStates = 5000; a.truncated == 0 {
+		if a.truncated, a.truncatedError, known = a.inOneDiagram(a.Sys, limits); !known {
+			return 0, false
+		}
+	}
+	down, off, known := a.inOneDiagram(changed, limits)
+	return a.down * down / a.truncated, known && a.truncated > 0 && math.Abs(down-a.truncated) >= (off+a.truncatedError)/5
+}
+
+// inOneDiagram returns failure.down of the target in a system, and the share of the time that truncation leaves out.
+func (a *adviser) inOneDiagram(sys *model.System, limits structure.Limits) (down, leftOut float64, known bool) {
+	i := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == a.target.Target.Name })
+	if i < 0 {
+		return 0, 0, false
+	}
+	s, err := structure.Build(a.ctx, sys, sys.Targets[i:i+1], structure.Plan{Limits: limits, Refused: a.Refused})
+	if err != nil {
+		return 0, 0, false
+	}
+	l, err := longrun.Solve(s, result.Request{At: a.Request.At, Measures: []model.Measure{model.Unavailability}})
+	if err != nil {
+		return 0, 0, false
+	}
+	t := l.Targets[0]
+	if s.FindBlocks(t); t.Truncation != nil {
+		leftOut = t.Truncation.Share
+	}
+	return newFailure(l, t).down, leftOut, s.Err() == nil
+}

@@ -1,0 +1,172 @@
+package explain
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/bdd"
+)
+
+// cuts finds the minimal cut sets of up to opts.Order events, lists the likeliest and adds up the probabilities of all. Of a structure that is
+// not coherent it also counts the prime implicants.
+func (e *events) cuts(opts Options) model.Cuts {
+	const (
+		mostPrimeNodes = 5_000_000 // prime implicants can take many times the nodes of the function
+		mostSummed     = 1000      // cut sets of parts that interact, which are summed one by one
+	)
+	// Only with a `not`, or a wrong answer that turns into none, can a failure bring the target up again.
+	doubtful := e.HasNot() || slices.ContainsFunc(e.blocks, func(b *structure.Block) bool { return b.Group != nil || slices.Contains(b.Conditions, model.Wrong) })
+	c := model.Cuts{Coherent: !doubtful || e.M.Coherent(e.top, e.choices), Bound: math.NaN(), Sum: math.NaN()}
+	if !c.Coherent && e.independent() {
+		sets := bdd.NewFamilies(bdd.Options{MaxNodes: mostPrimeNodes, Context: e.Ctx})
+		harmless := func(c bdd.Choice) bool { return len(c.Values) < 2 }
+		if primes := sets.Primes(e.M, e.top, slices.DeleteFunc(slices.Clone(e.choices), harmless)); sets.Err() == nil {
+			c.Primes = sets.Count(primes)
+		}
+	}
+	sets, all, order := e.minimal(opts)
+	if sets == nil {
+		return c
+	}
+	weights := e.probabilities()
+	c.Order, c.Count, c.Listed = order, sets.Count(all), e.describeCuts(sets.Best(all, weights, opts.Cuts))
+	if opts.Joint > 0 {
+		c.Joint = e.describeCuts(sets.Best(sets.Minus(all, e.singleCuts(sets)), weights, opts.Joint))
+	}
+	if e.static == nil {
+		if c.Sum = sets.Sum(all, weights); e.independent() && order == 0 {
+			if bound, ok := sets.AnyOf(all, weights); ok {
+				c.Bound = bound
+			}
+		}
+	} else if listed := sets.Best(all, weights, mostSummed+1); len(listed) <= mostSummed {
+		c.Sum = 0
+		for _, set := range listed {
+			c.Sum += e.probability(set)
+		}
+	}
+	return c
+}
+
+// minimal returns the minimal cut sets up to the order that is asked for, 0 for all. If these take too many nodes it tries the orders from 4 down to 1,
+// and then returns nil.
+func (e *events) minimal(opts Options) (*bdd.Families, bdd.Family, int) {
+	for order := opts.Order; ; order = min(cmp.Or(order, math.MaxInt)-1, 4) {
+		sets := bdd.NewFamilies(bdd.Options{MaxNodes: opts.MaxNodes, Context: e.Ctx})
+		if all := sets.Minimal(e.M, e.top, e.choices, cmp.Or(order, -1)); sets.Err() == nil {
+			return sets, all, order
+		} else if order == 1 {
+			return nil, all, 0
+		}
+	}
+}
+
+func (e *events) describeCuts(sets [][]int) (cuts []model.Cut) {
+	for _, set := range sets {
+		c := model.Cut{Probability: e.probability(set), Failing: e.failing(set)}
+		for _, i := range set {
+			c.Events = append(c.Events, e.list[i].Event)
+		}
+		slices.SortStableFunc(c.Events, result.CompareEvents)
+		cuts = append(cuts, c)
+	}
+	return cuts
+}
+
+// failing returns the share of requests that get no right answer if some events have happened, nothing else has, and no call is lost.
+func (e *events) failing(set []int) float64 {
+	_, values := e.valuesOf(set)
+	w := e.WeighLossless(func(b *structure.Block) []float64 {
+		if values[b] == nil {
+			return structure.Perfect(b)
+		}
+		pi := make([]float64, len(b.Pi))
+		for _, v := range values[b] {
+			pi[v] = e.pi(b)[v]
+		}
+		if total := process.Sum(pi); total > 0 {
+			return process.Scaled(pi, 1/total)
+		}
+		return b.Always(values[b][0])
+	})
+	return min(w.Prob(e.right).Q, 1)
+}
+
+// probability returns the probability that all events of a set happen together.
+func (e *events) probability(set []int) float64 {
+	blocks, values := e.valuesOf(set)
+	return e.together(blocks, func(b *structure.Block, v int) bool { return slices.Contains(values[b], v) }).P
+}
+
+// singles lists the cut sets of one event, the likeliest first; if any member of a population is one, each member is listed. The outages that
+// begin with them follow from their importance and the outages of the target.
+func (e *events) singles(importance []model.Importance, outages float64) (singles []model.Single) {
+	begun := map[[2]string]float64{}
+	for _, i := range importance {
+		if !i.Mode {
+			begun[[2]string{i.Name, i.Cause}] = i.Outages * outages
+		}
+	}
+	sets := bdd.NewFamilies(bdd.Options{Context: e.Ctx})
+	for _, i := range slices.Concat(sets.Best(e.singleCuts(sets), e.probabilities(), len(e.list))...) {
+		alone, failing := []model.Event{e.list[i].Event}, e.failing([]int{i})
+		if p := e.list[i].block.Population; p != nil {
+			alone = nil
+			for k, part := range p.Parts {
+				alone = append(alone, structure.PartEvent(e.Sys, part))
+				alone[k].Probability = structure.Failed(e.pi(p.One))
+			}
+		}
+		for _, event := range alone {
+			rate, known := begun[[2]string{event.Name, event.Cause}]
+			if !known {
+				rate = math.NaN()
+			}
+			singles = append(singles, model.Single{Event: event, Failing: failing, Outages: rate})
+		}
+	}
+	return singles
+}
+
+// singleCuts returns the cut sets of one event, but for the events of populations that take several failures.
+func (e *events) singleCuts(sets *bdd.Families) bdd.Family {
+	choices := slices.Clone(e.choices)
+	for i, b := range e.blocks {
+		choices[i].Values = slices.Clone(choices[i].Values)
+		for k, v := range choices[i].Values {
+			if v > 0 && b.Population != nil && b.Population.FailuresFor(v) > 1 {
+				choices[i].Values[k] = 0
+			}
+		}
+	}
+	return sets.Minimal(e.M, e.top, choices, 1)
+}
+
+// addPaths counts the minimal path sets and lists the likeliest.
+func (e *events) addPaths(c *model.Cuts, opts Options) {
+	sets := bdd.NewFamilies(bdd.Options{MaxNodes: opts.MaxNodes, Context: e.Ctx})
+	all := sets.Paths(e.M, e.top.Not(), e.choices)
+	if sets.Err() != nil {
+		return
+	}
+	c.Paths = sets.Count(all)
+	var weights []float64
+	for _, b := range e.blocks {
+		weights = append(weights, e.pi(b)[0])
+	}
+	for _, set := range sets.Best(all, weights, opts.Paths) {
+		var path model.Path
+		var blocks []*structure.Block
+		for k, i := range set {
+			blocks, path.Parts = append(blocks, e.blocks[i]), append(path.Parts, e.subject(e.blocks[i]))
+			path.Parts[k].Probability = structure.Failed(e.pi(e.blocks[i]))
+		}
+		path.Probability = e.together(blocks, func(_ *structure.Block, v int) bool { return v == 0 })
+		c.Works = append(c.Works, path)
+	}
+}

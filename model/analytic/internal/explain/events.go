@@ -1,0 +1,131 @@
+package explain
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/bdd"
+)
+
+// A view is the structure in which cut sets are sought, with the probabilities of its blocks.
+type view struct {
+	*structure.Structure
+	pi        func(*structure.Block) []float64
+	static    *staticModel // nil: the blocks are independent
+	scenarios []weighted   // with static: those of the structure that it stands for
+}
+
+// events has the basic events of a top event. A basic event is a set of values of a block that the top event does not distinguish; for most parts
+// it is any failure. Values that make no difference to the first one are no event.
+type events struct {
+	*view
+	top     bdd.Ref // the states in which some requests fail
+	right   bdd.Ref // a request gets a right answer
+	blocks  []*structure.Block
+	choices []bdd.Choice // by block
+	list    []basicEvent
+}
+
+type basicEvent struct {
+	model.Event
+	block  *structure.Block
+	values []int
+}
+
+func (v *view) eventsOf(top, right bdd.Ref, blocks []*structure.Block) *events {
+	e, alike := &events{view: v, top: top, right: right, blocks: blocks}, v.M.Alike(top)
+	for _, b := range blocks {
+		choice := bdd.Choice{Group: b.First, Values: []int{0}}
+		for value, first := range alike[b.First] {
+			if first == 0 || first != value {
+				continue
+			}
+			event := basicEvent{Event: v.subject(b), block: b}
+			for other, like := range alike[b.First] {
+				if like == value {
+					event.values, event.Probability = append(event.values, other), event.Probability+v.pi(b)[other]
+				}
+			}
+			if event.Cause == "takeover" && event.Probability == 0 && !v.static.everHappens(b) { // its members only fail together
+				continue
+			}
+			event.How = v.describe(b, event.values)
+			choice.Values, e.list = append(choice.Values, value), append(e.list, event)
+		}
+		e.choices = append(e.choices, choice)
+	}
+	return e
+}
+
+func (v *view) subject(b *structure.Block) model.Event {
+	subject := v.Subject(b)
+	if v.static != nil && v.static.added[b.Part] != nil {
+		subject.Cause = v.static.added[b.Part].cause
+	}
+	return subject
+}
+
+// describe puts some values of a block into words; all values but the first need none.
+func (v *view) describe(b *structure.Block, values []int) string {
+	from, to, last := values[0], values[len(values)-1], len(b.Pi)-1
+	switch {
+	case b.Population != nil:
+		return fmt.Sprintf("(%d or more down)", b.Population.FailuresFor(from))
+	case len(values) == last:
+		return ""
+	case b.Deploys != model.None && to == last:
+		return fmt.Sprintf("(%d or more live)", from)
+	case b.Deploys != model.None && from == to:
+		return fmt.Sprintf("(%d live)", from)
+	case b.Deploys != model.None:
+		return fmt.Sprintf("(%d to %d live)", from, to)
+	}
+	var words []string
+	for _, value := range values {
+		if b.Group == nil {
+			words = append(words, b.Conditions[value].String())
+		} else {
+			words = append(words, "("+result.List(failuresIn(b.Group, b.Group.Visible[value]), "and")+")")
+		}
+	}
+	return result.Names(words, "or")
+}
+
+// failuresIn lists what is seen to be wrong with a group in a state.
+func failuresIn(g *structure.Group, state model.Joint) (all []string) {
+	for _, k := range g.SeenGroups {
+		if o := g.Outcome(state, k); o != model.OK {
+			all = append(all, g.System.Nodes[g.Groups[k]].Name+" "+o.String())
+		}
+	}
+	for k, i := range g.SeenParts {
+		if c := g.Condition(state, k); c != model.Up {
+			all = append(all, g.System.Parts[g.Parts[i]].Name+" "+c.String())
+		}
+	}
+	return all
+}
+
+func (e *events) probabilities() (all []float64) {
+	for _, event := range e.list {
+		all = append(all, event.Probability)
+	}
+	return all
+}
+
+// independent reports whether no block has two events, which would exclude each other.
+func (e *events) independent() bool {
+	return !slices.ContainsFunc(e.choices, func(c bdd.Choice) bool { return len(c.Values) > 2 })
+}
+
+// valuesOf returns the blocks of a set of events with their values.
+func (e *events) valuesOf(set []int) (blocks []*structure.Block, values map[*structure.Block][]int) {
+	values = map[*structure.Block][]int{}
+	for _, i := range set {
+		blocks, values[e.list[i].block] = append(blocks, e.list[i].block), e.list[i].values
+	}
+	return blocks, values
+}

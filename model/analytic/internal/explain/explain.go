@@ -1,0 +1,232 @@
+// Package explain says why a target is down: its minimal cut sets, the importance of its parts, what it survives, and what to change
+// first. METHODS.md in this folder has the formulas.
+package explain
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/budget"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+)
+
+// Options say what to explain, see analytic.ExplainOptions.
+type Options struct {
+	structure.Limits
+	Cuts, Joint, Order, Paths int
+
+	Advise bool
+	Text   Text
+	Asked  *model.Requirement // the requirement that changes are to help; nil: the availability
+
+	// Evaluate works out one target of a changed system.
+	Evaluate func(ctx context.Context, sys *model.System, target string, q result.Request, limits structure.Limits) (model.Result, error)
+}
+
+// A Text is what a system was read from, see analytic.Text.
+type Text interface {
+	Edits(change model.Change, at []model.Pos) []model.Edit
+	Load(edits []model.Edit) *model.System
+}
+
+// Targets explains the targets of a solution, and returns notes on what is absent.
+func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes []model.Diagnostic, err error) {
+	losses, err := newDomainLosses(l.Structure)
+	if err != nil {
+		return nil, nil, err
+	}
+	static, err := newStaticModel(l.Structure)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, t := range l.Targets {
+		x := newFailure(l, t).explain(losses, static, opts)
+		all, notes = append(all, x), append(notes, notesOn(&x, opts)...)
+	}
+	return all, notes, l.Err()
+}
+
+func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
+	name := x.Target.Name
+	note := func(code, format string, args ...any) {
+		notes = append(notes, model.Diagnostic{Severity: model.Note, Code: code, Summary: fmt.Sprintf(format, args...), Pos: x.Target.Pos})
+	}
+	if code, because := result.Because(value.Ages); math.IsNaN(x.Down) {
+		note(code, "no importance or changes of %s, nor how likely its cut sets are: %s", name, because)
+	}
+	var only []string
+	for _, i := range x.Importance {
+		if math.IsInf(i.RRW, 1) {
+			only = append(only, i.String())
+		}
+	}
+	if only != nil {
+		note("N211", "no rrw of %s for %s: it would be infinite, nothing else takes it down", result.Names(only, "or"), name)
+	}
+	switch {
+	case x.Cuts.Count == nil:
+		note("N212", "no minimal cut sets of %s: they take more than %d nodes", name, opts.MaxNodes)
+	case x.Cuts.Order != opts.Order:
+		note("N212", "no minimal cut sets of more than %d events of %s: all take more than %d nodes", x.Cuts.Order, name, opts.MaxNodes)
+	}
+	if !x.Cuts.Coherent && x.Cuts.Primes == nil {
+		note("N213", "the prime implicants of %s are not counted: they are too many, or parts have more than two conditions", name)
+	}
+	return notes
+}
+
+// A failure has the probabilities with which a target is down. They are those of the long run, or those at the end of the mission if nothing
+// that the target depends on is ever repaired.
+type failure struct {
+	*longrun.Solution
+	target     *structure.Target
+	unrepaired bool
+	average    longrun.Scenario // the blocks on average
+	weights    *bdd.Weights     // of average
+	scenarios  []weighted       // one, unless blocks share domains or a calendar
+	blocks     []*structure.Block
+	down       float64 // the share of requests that get no right answer
+
+	given  [][]float64 // by the first variable of a block: the probability of being down under each of its values
+	slopes [][]float64 // the same, less that under the first value
+}
+
+// A weighted scenario has the probabilities of all functions in it.
+type weighted struct {
+	*longrun.Scenario
+	*bdd.Weights
+	given [][]float64 // see failure
+}
+
+func newFailure(l *longrun.Solution, t *structure.Target) *failure {
+	f := &failure{Solution: l, target: t, blocks: t.Affecting, average: longrun.Scenario{Weight: 1, Processes: map[*structure.Block]renewal.Process{}}}
+	f.unrepaired = !t.IsRepaired() && slices.ContainsFunc(f.blocks, func(b *structure.Block) bool { return !b.IsStatic() })
+	for _, b := range f.blocks {
+		if one := b.Member(); f.unrepaired && !b.IsStatic() {
+			p := one.Lump(renewal.Process{Pi: renewal.Unrepaired(&l.Sys.Parts[one.Part].Automaton, l.Request.At, one.ValueOf)})
+			f.average.Processes[b] = renewal.Process{Pi: b.FromMember(p.Pi)}
+			f.average.Processes[one] = p
+		}
+	}
+	f.weights = l.Weigh(f.average.Pi)
+	f.scenarios = []weighted{{Scenario: &f.average, Weights: f.weights}}
+	if of := l.SituationOf(t); of.Blocks != nil && !f.unrepaired {
+		f.scenarios = nil
+		for i := range of.Scenarios {
+			f.scenarios = append(f.scenarios, weighted{Scenario: &of.Scenarios[i], Weights: l.M.Weigh(l.VarsIn(&of.Scenarios[i]))})
+		}
+		for _, b := range of.Blocks { // the domains around the cells of the target count among its blocks
+			around := func(cell *structure.Block) bool {
+				return cell.IsCell() && slices.Contains(cell.Group.Around, slices.Index(l.Domains, b.Part))
+			}
+			if !slices.Contains(f.blocks, b) && slices.ContainsFunc(f.blocks, around) {
+				f.blocks = append(slices.Clip(f.blocks), b)
+			}
+		}
+	}
+	f.down = f.probability(t.Right.Not())
+	return f
+}
+
+func (f *failure) hasScenarios() bool { return f.scenarios[0].Scenario != &f.average }
+
+// probability returns the mean probability of a function over the scenarios.
+func (f *failure) probability(of bdd.Ref) (p float64) {
+	for _, s := range f.scenarios {
+		p += s.Weight * s.Prob(of).P
+	}
+	return p
+}
+
+// Importance returns the part of an explanation that needs no cut sets.
+func Importance(l *longrun.Solution, t *structure.Target) model.Explanation {
+	return newFailure(l, t).ranked()
+}
+
+func (f *failure) ranked() model.Explanation {
+	f.condition()
+	return model.Explanation{Result: f.target.Result, Down: f.down, Importance: f.importance()}
+}
+
+func (f *failure) explain(losses *domainLosses, static *staticModel, opts Options) model.Explanation {
+	t, x := f.target, f.ranked()
+	view := &view{Structure: f.Structure, pi: f.average.Pi}
+	blocks := f.blocks
+	if static != nil {
+		view = static.view(f.scenarios)
+		blocks = view.Support(view.Up(t.Target.Node, 0))
+	}
+	events := view.eventsOf(view.Up(t.Target.Node, 0).Not(), view.OK(t.Target.Node), blocks)
+	outages, _ := t.Find(model.Outages)
+	x.Singles, x.Cuts = events.singles(x.Importance, outages.Value), events.cuts(opts)
+	x.Losses = losses.of(t.Target, events, x.Singles)
+	for _, node := range f.Overloadable(t.Target) {
+		o, sheds := model.Overload{Name: f.CapacityName(node), Probability: f.probability(f.Shedding[node])}, view.Shedding[node]
+		for _, single := range view.eventsOf(sheds, sheds.Not(), view.Support(sheds)).singles(nil, 0) {
+			o.Alone = append(o.Alone, single.Event)
+		}
+		x.Overloads = append(x.Overloads, o)
+	}
+	if f.unrepaired { // the budget divides a probability at the end of the mission, which is no time a year
+		r, tally := result.New(t.Target), budget.NewTally(f.Sys, t.Target)
+		budget.NewDivider(f.Structure).Divide([]budget.Share{{Of: t, Down: f.down, Tally: tally}}, &f.average)
+		tally.Report(r, math.NaN())
+		x.At, x.Budget = f.Request.At, r.Budget
+	}
+	if opts.Advise {
+		x.Improvements, x.Untried = f.improvements(opts, x.Importance)
+	}
+	if opts.Paths > 0 {
+		events.addPaths(&x.Cuts, opts)
+	}
+	if _, ageing := f.Phases(t); ageing != nil {
+		forgetProbabilities(&x, ageing)
+	}
+	return x
+}
+
+// forgetProbabilities takes out of an explanation all that rests on the phases of groups whose parts age.
+func forgetProbabilities(x *model.Explanation, ageing []*structure.Group) {
+	inside := map[string]bool{}
+	for _, g := range ageing {
+		for _, p := range g.Parts {
+			inside[g.System.Parts[p].Name] = true
+		}
+		for _, e := range g.Events()[:len(g.Groups)+len(g.Shocks)] {
+			inside[e.Name] = true
+		}
+	}
+	unknown := math.NaN()
+	forget := func(e *model.Event, also *float64) {
+		if e.Cause == "module" || inside[e.Name] {
+			e.Probability, *also = unknown, unknown
+		}
+	}
+	x.Down, x.Cuts.Sum, x.Cuts.Bound = unknown, unknown, unknown
+	x.Budget, x.Importance, x.Improvements = nil, nil, nil
+	for i := range x.Singles {
+		x.Singles[i].Outages = unknown
+		forget(&x.Singles[i].Event, &x.Singles[i].Outages)
+	}
+	for _, cuts := range [][]model.Cut{x.Cuts.Listed, x.Cuts.Joint} {
+		for i := range cuts {
+			for k := range cuts[i].Events {
+				forget(&cuts[i].Events[k], &cuts[i].Probability)
+			}
+		}
+	}
+	for i := range x.Cuts.Works {
+		x.Cuts.Works[i].Probability = model.Prob{P: unknown, Q: unknown}
+	}
+	for i := range x.Overloads {
+		x.Overloads[i].Probability = unknown
+	}
+}

@@ -1,0 +1,183 @@
+package explain
+
+import (
+	"nines/model"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+	"nines/model/markov"
+)
+
+// A frequency says how often per second a block takes the target down, by cause and under anyCause in all (Barlow and Proschan, 1975).
+type frequency map[cause]float64
+
+// add counts the moves of a part of a group for the part and for its mode.
+func (f frequency) add(c cause, rate float64) {
+	if f[anyCause] += rate; c != anyCause {
+		f[c] += rate
+	}
+	if c.part != model.None && c.mode != model.None {
+		c.mode = model.None
+		f[c] += rate
+	}
+}
+
+// A causedMove is a move between two values of a block, for one cause.
+type causedMove struct {
+	from, to int
+	cause    cause
+}
+
+type causedMoves = value.Sums[causedMove]
+
+// frequencies returns that of each block but populations, and the sum over all blocks. The sum is 0 if frequencies are not known.
+func (f *failure) frequencies() (byBlock map[*structure.Block]frequency, total float64) {
+	if f.unrepaired || f.target.IsStatic() || f.Domains != nil {
+		return nil, 0
+	}
+	byBlock = map[*structure.Block]frequency{}
+	count := func(w *bdd.Weights, weight float64, moves map[*structure.Block]causedMoves) {
+		if len(moves) == 0 {
+			return
+		}
+		w.Entries(f.target.Up, func(x bdd.Entry) {
+			b := f.BlockOf[x.Group]
+			given := f.Cases(x.Func, b, nil)
+			for i, m := range moves[b].Keys {
+				byBlock[b].add(m.cause, weight*x.Reach*moves[b].Totals[i]*w.Diff(given[m.from], given[m.to]))
+			}
+		})
+	}
+	moves, flows := map[*structure.Block]causedMoves{}, map[*structure.Block]*structure.Flows[causedMove]{}
+	for _, b := range f.blocks {
+		if byBlock[b] = (frequency{}); b.Group != nil {
+			flows[b] = flowsOf(b.Group)
+		} else if b.Population == nil {
+			moves[b] = f.movesOf(b)
+		}
+	}
+	for _, s := range f.scenarios {
+		jumps := map[*structure.Block]causedMoves{} // of groups whose dates are not those of the scenarios
+		for b, of := range flows {
+			if leaving := s.Leaving[b.Group]; leaving != nil {
+				moves[b] = of.Under(leaving)
+			} else {
+				moves[b], jumps[b] = of.Under(b.Group.Steady), jumpsOf(b.Group, b.Group.Shifted)
+			}
+		}
+		count(s.Weights, s.Weight, moves)
+		count(s.Weights, s.Weight, jumps)
+	}
+	for _, jumps := range f.SituationOf(f.target).Dates {
+		for _, j := range jumps {
+			if byBlock[j.Block] != nil {
+				count(f.M.Weigh(f.VarsIn(&j.Scenario)), 1, map[*structure.Block]causedMoves{j.Block: jumpsOf(j.Block.Group, j.Passed)})
+			}
+		}
+	}
+	for _, b := range f.blocks {
+		if total += byBlock[b][anyCause]; b.Group != nil {
+			byBlock[b].averageLumped(b.Group)
+		} else if b.Population != nil {
+			for _, s := range b.Population.Sections {
+				total += f.frequencyOfMember(b, s)[anyCause] * float64(len(s.Parts))
+			}
+		}
+	}
+	return byBlock, total
+}
+
+func (f frequency) averageLumped(g *structure.Group) {
+	modes, rates := 0, make([]float64, len(g.Parts))
+	for _, part := range g.Parts {
+		modes = max(modes, len(g.System.Parts[part].Modes))
+	}
+	for mode := model.None; mode < modes; mode++ {
+		for part := range rates {
+			rates[part] = f[cause{part, mode, model.None}]
+		}
+		g.AverageLumped(func(part int) *float64 { return &rates[part] })
+		for part, rate := range rates {
+			f[cause{part, mode, model.None}] = rate
+		}
+	}
+}
+
+// frequencyOfMember returns the frequency of one member of a section of a population.
+func (f *failure) frequencyOfMember(b *structure.Block, s structure.Section) frequency {
+	loses, gains := f.Swings(f.weights, f.M.And(f.target.Up, s.Spared), b, f.average.Pi(b.Member()))
+	member, moves := frequency{}, f.movesOf(b.Member())
+	for i, m := range moves.Keys {
+		switch {
+		case m.from == 0:
+			member.add(m.cause, moves.Totals[i]*loses)
+		case m.to == 0:
+			member.add(m.cause, moves.Totals[i]*gains)
+		}
+	}
+	return member
+}
+
+// movesOf returns the moves of a part or of deploys. A recovery counts for the failure mode that it ends.
+func (f *failure) movesOf(b *structure.Block) (moves causedMoves) {
+	if b.Part == model.None || len(f.Sys.Parts[b.Part].Modes) < 2 {
+		for _, m := range b.Moves {
+			moves.Add(causedMove{m.From, m.To, anyCause}, m.Rate)
+		}
+		return moves
+	}
+	a := &f.Sys.Parts[b.Part].Automaton
+	for _, m := range renewal.LongRun(a).Moves {
+		mode := a.States[m.To].Mode
+		if m.To == 0 {
+			mode = a.States[m.From].Mode
+		}
+		moves.Add(causedMove{b.ValueOf[m.From], b.ValueOf[m.To], cause{model.None, mode, model.None}}, m.Rate)
+	}
+	return moves
+}
+
+// flowsOf sorts the transitions of a group by their causes. The chain does not keep these, so they are generated again.
+func flowsOf(g *structure.Group) *structure.Flows[causedMove] {
+	flows := new(structure.Flows[causedMove])
+	for i, from := range g.Values {
+		state := g.Chain.State(i)
+		g.Chain.Follow(state, func(clock int, next model.Joint, rate float64) {
+			g.Chain.Sort(next)
+			if to, _ := g.ValueIn(next); to != from {
+				var c cause
+				if c.part, c.mode, c.event = g.Cause(state, clock); takenOut(g, state, next) != model.None { // as another part comes back
+					c = cause{takenOut(g, state, next), 0, model.None}
+				}
+				flows.Add(causedMove{from, to, c}, i, rate)
+			}
+		})
+	}
+	return flows
+}
+
+// jumpsOf returns the moves of a group at dates. Their cause is the planned work that begins, or else the one that ends.
+func jumpsOf(g *structure.Group, passed []markov.Passed) (moves causedMoves) {
+	for _, jump := range passed {
+		if from, to := g.Values[jump.From], g.Values[jump.To]; from != to {
+			before, after := g.Chain.State(int(jump.From)), g.Chain.State(int(jump.To))
+			work := takenOut(g, before, after)
+			if work == model.None {
+				work = takenOut(g, after, before)
+			}
+			moves.Add(causedMove{from, to, cause{work, 0, model.None}}, jump.Rate)
+		}
+	}
+	return moves
+}
+
+// takenOut returns the local index of the planned work that has begun between two states, or model.None.
+func takenOut(g *structure.Group, from, to model.Joint) int {
+	for i, part := range g.Parts {
+		if g.System.Parts[part].Kind == model.PlannedWork && from[i] < to[i] {
+			return i
+		}
+	}
+	return model.None
+}

@@ -1,0 +1,268 @@
+package explain
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+)
+
+// condition works out how likely the target is down under each value of each block.
+func (f *failure) condition() {
+	down := f.target.Right.Not()
+	if f.given, f.slopes = f.weights.Given(down); !f.hasScenarios() {
+		return
+	}
+	weight := map[*structure.Block][]float64{} // of each value, over all scenarios
+	for _, b := range f.blocks {
+		f.given[b.First], f.slopes[b.First], weight[b] = make([]float64, len(b.Pi)), make([]float64, len(b.Pi)), make([]float64, len(b.Pi))
+	}
+	for i := range f.scenarios {
+		s := &f.scenarios[i]
+		var slopes [][]float64
+		s.given, slopes = s.Given(down)
+		for _, b := range f.blocks {
+			if s.given[b.First] == nil { // it only acts through the scenarios
+				s.given[b.First] = slices.Repeat([]float64{s.Prob(down).P}, len(b.Pi))
+			}
+			for v, p := range s.given[b.First] {
+				if own, depends := s.Processes[b]; depends { // then its value makes some scenarios likelier than others
+					weight[b][v] += s.Weight * own.Pi[v]
+					f.given[b.First][v] += s.Weight * own.Pi[v] * p
+				} else {
+					f.given[b.First][v] += s.Weight * p
+					f.slopes[b.First][v] += s.Weight * slopes[b.First][v]
+				}
+			}
+		}
+	}
+	for _, b := range f.blocks {
+		if _, depends := f.scenarios[0].Processes[b]; depends {
+			given := f.given[b.First]
+			for v := range given {
+				given[v] /= cmp.Or(weight[b][v], 1)
+				f.slopes[b.First][v] = given[v] - given[0]
+			}
+		}
+	}
+}
+
+// importance returns that of every part and failure mode, the most critical first.
+func (f *failure) importance() []model.Importance {
+	if f.down == 0 {
+		return nil
+	}
+	frequencies, total := f.frequencies()
+	var lists [][]model.Importance // each part with its modes
+	for _, b := range f.blocks {
+		if b.Population != nil {
+			lists = append(lists, f.importanceOfMembers(b, total)...)
+		} else {
+			lists = append(lists, f.importanceOf(b, f.given[b.First], f.slopes[b.First], frequencies[b], total))
+		}
+	}
+	slices.SortStableFunc(lists, func(x, y []model.Importance) int {
+		a, b := &x[0], &y[0]
+		return cmp.Or(result.Descending(a.Criticality, b.Criticality), result.Descending(a.Birnbaum, b.Birnbaum), result.CompareEvents(a.Event, b.Event))
+	})
+	return slices.Concat(lists...)
+}
+
+// importanceOfMembers returns the importance of each member of a population, which is the same within a section.
+func (f *failure) importanceOfMembers(b *structure.Block, total float64) (lists [][]model.Importance) {
+	p, one, right := b.Population, f.average.Pi(b.Member()), f.target.Right
+	given := func(working int) *bdd.Weights { // of one member
+		return f.Weigh(func(other *structure.Block) []float64 {
+			if other == b {
+				return p.ValuesGiven(1, working, one)
+			}
+			return f.average.Pi(other)
+		})
+	}
+	works, fails := given(1), given(0)
+	for _, s := range p.Sections {
+		spared, anyway := f.M.And(right.Not(), s.Spared), f.weights.Prob(f.M.And(right.Not(), s.Spared.Not())).P
+		loses, gains := f.Swings(f.weights, f.M.And(right, s.Spared), b, one)
+		down, slopes := slices.Repeat([]float64{anyway + fails.Prob(spared).P}, len(one)), slices.Repeat([]float64{loses - gains}, len(one))
+		down[0], slopes[0] = anyway+works.Prob(spared).P, 0
+		first := f.importanceOf(p.One, down, slopes, f.frequencyOfMember(b, s), total)
+		for _, part := range s.Parts {
+			list := slices.Clone(first)
+			for i := range list {
+				list[i].Name, list[i].Title = f.Sys.Parts[part].Name, f.Sys.Parts[part].Title
+			}
+			lists = append(lists, list)
+		}
+	}
+	return lists
+}
+
+// importanceOf returns the importance of any failure of a block, and that of its subevents. The target goes down total times a second; 0 if
+// that is not known.
+func (f *failure) importanceOf(b *structure.Block, given, slopes []float64, frequency frequency, total float64) []model.Importance {
+	pi := f.average.Pi(b)
+	// mean returns the probability of some values, and the mean of given and slopes over them; or those of one value if they never occur.
+	mean := func(in []float64, otherwise int) (p, down, slope float64) {
+		if p = process.Sum(in); p == 0 {
+			return 0, given[otherwise], slopes[otherwise]
+		}
+		for v, q := range in {
+			down, slope = down+q/p*given[v], slope+q/p*slopes[v]
+		}
+		return p, down, slope
+	}
+	subevents := append([]subevent{{f.Subject(b), anyCause, append([]float64{0}, pi[1:]...)}}, f.subevents(b)...)
+	var list []model.Importance
+	var conditional [][2]float64
+	if b.Group != nil && f.hasScenarios() {
+		conditional = f.givenSubevents(b, len(subevents)-1)
+	}
+	for k, e := range subevents {
+		p, with, rise := mean(e.in, len(pi)-1)
+		rest, without, fall := mean(complement(e.in, pi), 0)
+		if k > 0 && conditional != nil {
+			with, without = conditional[k-1][0], conditional[k-1][1]
+			rise, fall, rest = with, without, 0
+		}
+		m := model.Importance{Event: e.Event, Mode: e.cause.mode != model.None, RAW: 1, RRW: 1, Outages: math.NaN()}
+		if m.Probability = p; p > 0 || rest > 0 && len(pi) == 2 {
+			m.Birnbaum, m.RAW, m.RRW = rise-fall, with/f.down, f.down/without
+		}
+		m.Criticality = p * m.Birnbaum / f.down
+		if m.FussellVesely, m.DIF = m.Criticality, p*m.RAW; total > 0 {
+			m.Outages = frequency[e.cause] / total
+		}
+		list = append(list, m)
+	}
+	if b.Group != nil && b.Group.OnlyPart() != model.None { // the part says it all
+		return list[1:]
+	}
+	return list
+}
+
+// complement returns the probabilities of the values without an event, given those with it.
+func complement(in, pi []float64) []float64 {
+	out := make([]float64, len(in))
+	for v, p := range in {
+		out[v] = max(pi[v]-p, 0)
+	}
+	return out
+}
+
+// givenSubevents returns the probabilities that the target is down with and without each subevent of a group, over all scenarios.
+func (f *failure) givenSubevents(b *structure.Block, count int) [][2]float64 {
+	down, weight := make([][2]float64, count), make([][2]float64, count)
+	for _, s := range f.scenarios {
+		for k, e := range groupEvents(b.Group, s.StatesOf(b.Group), f.Domains) {
+			for side, pi := range [...][]float64{e.in, complement(e.in, s.Pi(b))} {
+				for v, p := range pi {
+					weight[k][side] += s.Weight * p
+					down[k][side] += s.Weight * p * s.given[b.First][v]
+				}
+			}
+		}
+	}
+	for k := range down {
+		down[k] = [2]float64{down[k][0] / cmp.Or(weight[k][0], 1), down[k][1] / cmp.Or(weight[k][1], 1)}
+	}
+	return down
+}
+
+// A subevent is one way in which a block can have failed: a failure mode of a part with several, or in a dependence group a part, one of its
+// modes, a takeover or a shock.
+type subevent struct {
+	model.Event
+	cause cause
+	in    []float64 // its probability together with each value of the block
+}
+
+// A cause identifies a subevent by a local index of a part, a failure mode, and an index of structure.Group.Events. Those that do not apply are model.None.
+type cause struct{ part, mode, event int }
+
+var anyCause = cause{model.None, model.None, model.None}
+
+func (f *failure) subevents(b *structure.Block) []subevent {
+	if b.Group != nil {
+		return groupEvents(b.Group, b.Group.Steady, f.Domains)
+	}
+	if b.Part == model.None || f.unrepaired {
+		return nil
+	}
+	modes, a := modeEvents(f.Sys, b.Part, model.None, len(b.Pi)), &f.Sys.Parts[b.Part].Automaton
+	if modes != nil {
+		for i, p := range renewal.LongRun(a).Pi {
+			if mode := a.States[i].Mode; mode != model.None {
+				modes[mode].in[b.ValueOf[i]] += p
+			}
+		}
+	}
+	return modes
+}
+
+// modeEvents returns the failure modes of a part that has several, without probabilities.
+func modeEvents(sys *model.System, part, local, values int) (list []subevent) {
+	modes := sys.Parts[part].Modes
+	for i := 0; i < len(modes) && len(modes) > 1; i++ {
+		e := structure.PartEvent(sys, part)
+		if e.How, e.Pos = modes[i].Kind.String(), modes[i].Pos; modes[i].Round != nil {
+			e.How = "by " + modes[i].Name
+		}
+		if k := sys.ShockOf(part, i); k != model.None {
+			e.How = "by " + structure.ShockEvent(&sys.Shocks[k]).String()
+		}
+		list = append(list, subevent{e, cause{local, i, model.None}, make([]float64, values)})
+	}
+	return list
+}
+
+// groupEvents returns the subevents of a group whose states have some probabilities: each part followed by its modes, then the takeovers and shocks.
+// Shared domains are left out, since they have blocks of their own.
+func groupEvents(g *structure.Group, states []float64, shared []int) []subevent {
+	values, ofParts := len(g.Visible), make([][]subevent, len(g.Parts))
+	for i, part := range g.Parts {
+		if !slices.Contains(shared, part) && g.System.Parts[part].Modes != nil {
+			whole := subevent{structure.PartEvent(g.System, part), cause{i, model.None, model.None}, make([]float64, values)}
+			ofParts[i] = append([]subevent{whole}, modeEvents(g.System, part, i, values)...)
+		}
+	}
+	var others []subevent
+	for k, e := range g.Events()[:len(g.Groups)+len(g.Shocks)] {
+		others = append(others, subevent{e, cause{model.None, model.None, k}, make([]float64, values)})
+	}
+	for i, v := range g.Values {
+		state, happens := g.Chain.State(i), make([]bool, len(others))
+		for part, list := range ofParts {
+			if state[part] == 0 || list == nil {
+				continue
+			}
+			if list[0].in[v] += states[i]; len(list) > 1 {
+				list[1+g.System.Parts[g.Parts[part]].Automaton.States[state[part]].Mode].in[v] += states[i]
+			}
+			if k := g.ShockOf(state, part); k != model.None {
+				happens[len(g.Groups)+k] = true
+			}
+		}
+		for k := range others {
+			if happens[k] || k < len(g.Groups) && structure.TakesOver(g.Coupled, state, k) {
+				others[k].in[v] += states[i]
+			}
+		}
+	}
+	for v := range values {
+		for k := range slices.MaxFunc(ofParts, func(a, b []subevent) int { return len(a) - len(b) }) {
+			g.AverageLumped(func(part int) *float64 {
+				if k < len(ofParts[part]) {
+					return &ofParts[part][k].in[v]
+				}
+				return new(float64)
+			})
+		}
+	}
+	return append(slices.Concat(ofParts...), others...)
+}

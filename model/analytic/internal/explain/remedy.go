@@ -1,0 +1,159 @@
+package explain
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+)
+
+// leastHelp is the share of the excess over a requirement that a remedy must take away.
+const leastHelp = 0.001
+
+// An Explainer explains some targets with the changes that help a requirement, or the availability if that is nil. It returns nil at a limit.
+type Explainer func(asked *model.Requirement, targets ...string) []model.Explanation
+
+// AddRemedies gives each failed verdict the change that helps most, see analytic.Advise.
+func AddRemedies(ctx context.Context, sys *model.System, failed []*model.Verdict, opts Options, explain Explainer) {
+	byTarget, names := map[string][]*model.Verdict{}, []string(nil) // of the verdicts on availability
+	loaded := map[string]*model.System{}                            // by edits
+	for _, v := range failed {
+		q := v.Requirement
+		switch name := sys.Targets[q.Target].Name; {
+		case q.Survives == nil && slices.Contains([]model.Measure{model.Availability, model.Unavailability, model.Nines, model.Downtime}, q.Measure):
+			byTarget[name], names = append(byTarget[name], v), append(names, name)
+		case opts.Text == nil:
+		case q.Survives != nil:
+			remedySurvival(ctx, sys, v, opts, loaded)
+		case v.Value != nil:
+			remedyMeasure(ctx, v, name, opts, explain)
+		}
+	}
+	if names == nil {
+		return
+	}
+	for _, x := range explain(nil, names...) {
+		k := slices.IndexFunc(x.Improvements, func(i model.Improvement) bool {
+			return i.Change != model.Perfect && i.Saved >= leastHelp*x.Down*model.Year
+		})
+		if k < 0 {
+			continue
+		}
+		down := model.ProbOf(x.Improvements[k].Unavailability)
+		changed := model.Result{Values: []model.Value{model.Share(model.Availability, down.Not()), model.Share(model.Unavailability, down)}}
+		changed.Conclude()
+		changed.Values = append(changed.Values, model.Value{Measure: model.Nines, Value: -math.Log10(down.P), Method: model.Exact})
+		for _, v := range byTarget[x.Target.Name] {
+			v.Remedy, v.Enough = &x.Improvements[k], v.Requirement.Judge(&changed).Status == model.Pass
+		}
+	}
+}
+
+// remedyMeasure judges changes by the measure that is required. Availabilities over time take long, so for them only the five changes are tried that
+// help the long-run availability most.
+func remedyMeasure(ctx context.Context, v *model.Verdict, target string, opts Options, explain Explainer) {
+	q, asked, best := v.Requirement, v.Requirement, math.Inf(1)
+	if q.Measure == model.PointAvailability || q.Measure == model.IntervalAvailability {
+		asked = nil
+	}
+	for _, x := range explain(asked, target) {
+		for k, i := range slices.DeleteFunc(x.Improvements, func(i model.Improvement) bool { return i.Change == model.Perfect }) {
+			if asked == nil && (k >= 5 || !predict(ctx, &i, q, target, opts.Text.Load(i.Edits), opts)) {
+				continue
+			}
+			if left := badness(q, i.Value); left < best && left <= (1-leastHelp)*badness(q, v.Value) {
+				best, v.Remedy, v.Enough = left, &i, q.Judge(&model.Result{Values: []model.Value{*i.Value}}).Status == model.Pass
+			}
+		}
+	}
+}
+
+// badness is the larger the further a value is from what a requirement wants.
+func badness(q *model.Requirement, v *model.Value) float64 {
+	switch {
+	case !q.AtLeast:
+		return v.Value
+	case v.Measure.NearOne():
+		return v.Complement.Value
+	}
+	return 1 / v.Value
+}
+
+// predict gives a change the value that the required measure has in the changed system, and reports whether that is known.
+func predict(ctx context.Context, i *model.Improvement, q *model.Requirement, target string, changed *model.System, opts Options) bool {
+	if changed == nil {
+		return false
+	}
+	r, err := opts.Evaluate(ctx, changed, target, result.Request{At: q.At, Measures: []model.Measure{q.Measure}}, opts.Limits)
+	if err != nil {
+		return false
+	}
+	if u, known := r.Find(model.Unavailability); known {
+		setEffect(i, i.Unavailability+i.Saved/model.Year, u.Value)
+	}
+	i.Value = q.Judge(&r).Value
+	return i.Value != nil
+}
+
+// remedySurvival tries one more of each part that is down in a way to break the requirement. The first with which it holds is the remedy, or else
+// the one that leaves the fewest ways.
+func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, opts Options, loaded map[string]*model.System) {
+	target, fewest := sys.Targets[v.Requirement.Target], v.Ways
+	asked := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool { return q.Pos == v.Requirement.Pos && q.Target == v.Requirement.Target })
+	for _, p := range lostComponents(sys, target, slices.Concat(v.Broken...)) {
+		var alike []int // in the same group
+		for i := range sys.Parts {
+			if other := &sys.Parts[i]; other.Pos == p.Pos && other.Group == p.Group && other.Template == p.Template {
+				alike = append(alike, i)
+			}
+		}
+		i := model.Improvement{Subject: structure.PartEvent(sys, alike[0]), Parts: len(alike), Change: oneMoreOf(p, len(alike))}
+		if i.Edits = opts.Text.Edits(i.Change, []model.Pos{p.Pos}); i.Edits == nil || allNeeded(sys, alike) || ctx.Err() != nil {
+			continue
+		}
+		key := fmt.Sprint(i.Edits)
+		if _, known := loaded[key]; !known {
+			loaded[key] = opts.Text.Load(i.Edits)
+		}
+		changed := loaded[key]
+		if changed == nil || len(changed.Requirements) != len(sys.Requirements) {
+			continue
+		}
+		found, err := Survives(ctx, changed, &changed.Requirements[asked], opts.Limits)
+		if err != nil || found.Status != model.Pass && (fewest == nil || found.Ways == nil || found.Ways.Cmp(fewest) >= 0) {
+			continue
+		}
+		if fewest = found.Ways; i.Change == model.OneMore {
+			i.Where = newPlaces(sys, changed, p)
+		}
+		if v.Remedy, v.Enough = &i, found.Status == model.Pass; v.Enough {
+			break
+		}
+	}
+	if v.Remedy != nil { // its availability is told only if that is quick
+		quick := structure.Limits{MaxNodes: 1 << 17, MaxStates: 300, Cache: opts.Cache}
+		r, _ := opts.Evaluate(ctx, loaded[fmt.Sprint(v.Remedy.Edits)], target.Name, result.Request{Measures: []model.Measure{model.Unavailability}, LongRun: true}, quick)
+		v.Remedy.Unavailability = math.NaN()
+		if u, _ := r.Find(model.Unavailability); u.Method == model.Exact {
+			v.Remedy.Unavailability = u.Value
+		}
+	}
+}
+
+// lostComponents returns one part of each declaration that a target depends on and that is among the named parts, or in a domain that is.
+func lostComponents(sys *model.System, t model.Target, names []string) (lost []*model.Part) {
+	for _, part := range sys.Relevant([]model.Target{t}) {
+		p, at := &sys.Parts[part], part
+		for at != model.None && !slices.Contains(names, sys.Parts[at].Name) {
+			at = sys.Parts[at].Place
+		}
+		if at != model.None && p.Kind == model.Component && len(lost) < mostCandidates && !slices.ContainsFunc(lost, func(other *model.Part) bool { return other.Pos == p.Pos }) {
+			lost = append(lost, p)
+		}
+	}
+	return lost
+}

@@ -1,0 +1,270 @@
+package explain
+
+import (
+	"errors"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/coupled"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/structure"
+	"nines/model/markov"
+)
+
+// A staticModel is a system without what makes its parts interact in time, so that its cut sets are sets of parts.
+//
+// A standby or electing quorum is up while enough of its members are, in series with an added part for its takeovers. A shock is an added part
+// that is down while it has all of its parts down; fewer count as parts that fail together by chance. The joint probabilities of all these come from
+// the chains of the dependence groups.
+type staticModel struct {
+	*structure.Structure
+	domains []int              // that cells share
+	added   map[int]*addedPart // by index
+	chains  []*unlumped
+}
+
+// An addedPart stands for the takeovers of a node or for a shock.
+type addedPart struct {
+	cause string
+	chain *unlumped // nil: the targets do not depend on it
+	node  int
+	shock *model.Shock
+}
+
+// An unlumped chain is that of a dependence group with every part distinguished.
+type unlumped struct {
+	*coupled.Chain
+	group  *structure.Group
+	states []model.Joint
+	steady []float64
+}
+
+// newStaticModel returns nil if no parts interact, or if a group has too many states without lumping.
+func newStaticModel(s *structure.Structure) (m *staticModel, err error) {
+	m = &staticModel{domains: s.Domains, added: map[int]*addedPart{}}
+	for _, b := range s.Blocks {
+		if b.Group == nil {
+			continue
+		}
+		chain, err := unlump(s, b.Group)
+		if err != nil {
+			return nil, s.Ctx.Err()
+		}
+		m.chains = append(m.chains, chain)
+	}
+	if m.chains == nil {
+		return nil, nil
+	}
+	m.Structure, err = structure.Build(s.Ctx, m.rewrite(s.Sys), s.Roots, structure.Plan{Limits: s.Limits})
+	return m, err
+}
+
+func unlump(s *structure.Structure, g *structure.Group) (u *unlumped, err error) {
+	u = &unlumped{Chain: g.Chain, group: g, steady: g.Steady}
+	if !g.Block.IsDated() { // else nothing is lumped
+		opts := markov.Options{MaxStates: 50_000, Context: s.Ctx}
+		if most := g.Chain.MaxFailed; most > 0 {
+			u.Chain, err = coupled.WithFailures(g.Coupled, nil, most, opts)
+		} else {
+			u.Chain, err = coupled.New(g.Coupled, nil, opts)
+		}
+		if errors.Is(err, markov.ErrSize) && g.Truncated != model.None {
+			u.Chain, err = coupled.Truncate(g.Coupled, nil, opts)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if u.steady = g.Chain.Distribute(g.Steady, u.Chain); u.steady == nil {
+			u.steady, err = s.Cache.Steady(u.Chain.Chain, opts)
+		}
+	}
+	for i := range u.Len() {
+		u.states = append(u.states, u.State(i))
+	}
+	return u, err
+}
+
+// rewrite returns the static system, and notes the parts that it adds.
+func (m *staticModel) rewrite(given *model.System) *model.System {
+	sys := structure.Clone(given)
+	sys.Crews, sys.Shocks, sys.Maintenances = nil, nil, nil
+	for i := range sys.Parts { // planned work counts as a failure
+		p := &sys.Parts[i]
+		p.Modes = slices.Clone(p.Modes)
+		for k := range p.Modes {
+			p.Modes[k].Round = nil
+		}
+	}
+	add := func(e model.Event, kind model.PartKind, added addedPart) (part, leaf int) {
+		p := model.NewStaticPart(e.Name, model.ProbOf(0.5))
+		p.Title, p.Pos, p.Kind, added.cause = e.Title, e.Pos, kind, e.Cause
+		m.added[len(sys.Parts)] = &added
+		return structure.AddPart(sys, p)
+	}
+	chainOf := map[int]*unlumped{} // by node
+	for _, chain := range m.chains {
+		for _, k := range chain.Shocks {
+			shock := &given.Shocks[k]
+			cause, _ := add(structure.ShockEvent(shock), model.CommonCause, addedPart{chain: chain, shock: shock})
+			for _, part := range shock.Parts {
+				sys.Parts[part].Causes = append(slices.Clip(sys.Parts[part].Causes), cause)
+			}
+		}
+		for _, node := range chain.Groups {
+			chainOf[node] = chain
+		}
+	}
+	for node, group := range given.Nodes {
+		if !given.Timed(node) {
+			continue
+		}
+		members := group
+		if members.Elect, members.Waiting, members.Loads = nil, nil, nil; group.Kind == model.Standby {
+			members.Kind, members.K = model.AtLeast, max(group.K, 1)
+		}
+		_, takeovers := add(structure.TakeoverEvent(&group), model.Component, addedPart{chain: chainOf[node], node: node})
+		group.Kind, group.Over, group.Children = model.Series, nil, []int{structure.AddNode(sys, members), takeovers}
+		sys.Nodes[node] = group
+	}
+	return sys
+}
+
+// view returns the static model with the probabilities that its blocks have by the chains.
+func (m *staticModel) view(scenarios []weighted) *view {
+	known := map[*structure.Block][]float64{}
+	return &view{Structure: m.Structure, static: m, scenarios: scenarios, pi: func(b *structure.Block) []float64 {
+		if known[b] != nil {
+			return known[b]
+		}
+		known[b] = b.Pi
+		if chain := m.chainOf(b); chain != nil {
+			known[b] = make([]float64, len(b.Pi))
+			for i, p := range chain.steady {
+				known[b][m.valueIn(chain, b, chain.states[i])] += p
+			}
+		}
+		return known[b]
+	}}
+}
+
+// chainOf returns the chain that a block belongs to, or nil.
+func (m *staticModel) chainOf(b *structure.Block) *unlumped {
+	if added := m.added[b.Part]; added != nil {
+		return added.chain
+	}
+	if i := slices.IndexFunc(m.chains, func(c *unlumped) bool { return c.Local(b.Part) != model.None }); i >= 0 {
+		return m.chains[i]
+	}
+	return nil
+}
+
+// everHappens reports whether the block of an added part is down in any state of its chain.
+func (m *staticModel) everHappens(b *structure.Block) bool {
+	chain := m.chainOf(b)
+	return slices.ContainsFunc(chain.states, func(state model.Joint) bool { return m.valueIn(chain, b, state) != 0 })
+}
+
+// valueIn returns the value of a block in a state of its chain. A part counts as up while a shock has all of its parts down.
+func (m *staticModel) valueIn(c *unlumped, b *structure.Block, state model.Joint) int {
+	added := m.added[b.Part]
+	if added == nil {
+		if shock := c.struckBy(state, b.Part); shock != nil && c.allStruck(state, shock) {
+			return 0
+		}
+		return b.ValueOf[state[c.Local(b.Part)]]
+	}
+	if added.shock != nil && c.allStruck(state, added.shock) || added.shock == nil && structure.TakesOver(c.Coupled, state, slices.Index(c.Groups, added.node)) {
+		return 1
+	}
+	return 0
+}
+
+// struckBy returns the shock that has a part down in a state, or nil.
+func (c *unlumped) struckBy(state model.Joint, part int) *model.Shock {
+	if k := c.ShockOf(state, c.Local(part)); k != model.None {
+		return &c.System.Shocks[c.Shocks[k]]
+	}
+	return nil
+}
+
+func (c *unlumped) allStruck(state model.Joint, shock *model.Shock) bool {
+	return !slices.ContainsFunc(shock.Parts, func(part int) bool { return c.Local(part) != model.None && c.struckBy(state, part) != shock })
+}
+
+// together returns the probability that all of some blocks have values for which in holds. It is NaN for parts of different cells in the same domains.
+func (v *view) together(blocks []*structure.Block, in func(b *structure.Block, value int) bool) model.Prob {
+	if v.static == nil {
+		return v.independently(blocks, in)
+	}
+	byChain, known := v.static.sortByChain(blocks)
+	if !known {
+		return model.Prob{P: math.NaN(), Q: math.NaN()}
+	}
+	scenarios := v.scenarios
+	if v.static.domains != nil { // the chain of a cell has its domains
+		scenarios = []weighted{{Scenario: &longrun.Scenario{Weight: 1}}}
+	}
+	var mean model.Prob
+	for _, s := range scenarios {
+		all := v.independently(byChain[nil], in)
+		for _, chain := range v.static.chains {
+			switch inside := byChain[chain]; {
+			case chain.MaxFailed > 0 && len(inside) > chain.MaxFailed: // more failures than the chain follows
+				all = all.And(v.independently(inside, in))
+			case inside != nil:
+				states := chain.steady
+				if p := s.States[chain.group]; p != nil {
+					states = p
+				}
+				all = all.And(split(states, func(i int) bool {
+					return !slices.ContainsFunc(inside, func(b *structure.Block) bool { return !in(b, v.static.valueIn(chain, b, chain.states[i])) })
+				}))
+			}
+		}
+		mean.P, mean.Q = mean.P+s.Weight*all.P, mean.Q+s.Weight*all.Q
+	}
+	return mean
+}
+
+// sortByChain sorts blocks by their chains, nil for none. A shared domain goes with the cell in it. It reports false if there are several cells.
+func (m *staticModel) sortByChain(blocks []*structure.Block) (map[*unlumped][]*structure.Block, bool) {
+	var cell *unlumped
+	for _, b := range blocks {
+		if c := m.chainOf(b); c != nil && c.group.Around != nil && !slices.Contains(m.domains, b.Part) {
+			if cell != nil && cell != c {
+				return nil, false
+			}
+			cell = c
+		}
+	}
+	byChain := map[*unlumped][]*structure.Block{}
+	for _, b := range blocks {
+		c := m.chainOf(b)
+		if cell != nil && slices.Contains(m.domains, b.Part) && cell.Local(b.Part) != model.None {
+			c = cell
+		}
+		byChain[c] = append(byChain[c], b)
+	}
+	return byChain, true
+}
+
+func (v *view) independently(blocks []*structure.Block, in func(b *structure.Block, value int) bool) model.Prob {
+	all := model.Prob{P: 1}
+	for _, b := range blocks {
+		all = all.And(split(v.pi(b), func(value int) bool { return in(b, value) }))
+	}
+	return all
+}
+
+// split adds up the probabilities whose indexes satisfy in, and the others.
+func split(probabilities []float64, in func(i int) bool) (sum model.Prob) {
+	for i, p := range probabilities {
+		if in(i) {
+			sum.P += p
+		} else {
+			sum.Q += p
+		}
+	}
+	return sum
+}

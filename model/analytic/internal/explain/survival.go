@@ -1,0 +1,171 @@
+package explain
+
+import (
+	"context"
+	"math/big"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/structure"
+	"nines/model/bdd"
+)
+
+// MostWays is how many ways to break a requirement are listed.
+const MostWays = 6
+
+// Survives decides whether a target survives the loss of parts, see analytic.Survives.
+func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limits structure.Limits) (model.Verdict, error) {
+	t, loss := sys.Targets[r.Target], r.Survives
+	s, err := structure.BuildSettled(ctx, sys, loss.Parts, []model.Target{t}, limits)
+	if err != nil {
+		return model.Verdict{}, err
+	}
+	irrelevant := len(loss.Parts) - len(s.Blocks) // parts that can make up the number
+	combinations := s.M.And(s.M.AtLeast(loss.Count+1, areDown(s, s.Blocks)).Not(), s.M.AtLeast(loss.Count-irrelevant, areDown(s, s.Blocks)))
+	down := s.Up(t.Node, t.UpAt).Not()
+	if s.M.And(down, combinations) == bdd.False {
+		return model.Verdict{Requirement: r, Status: model.Pass}, s.M.Err()
+	}
+	ways, count := waysToBreak(s, down, combinations, loss.Count)
+	v := model.Verdict{Requirement: r, Status: model.Fail, Ways: count, Answered: 1}
+	for _, blocks := range ways {
+		answered := answeredWithout(s, t.Node, blocks)
+		v.AtBest, v.Answered = max(v.AtBest, answered), min(v.Answered, answered)
+		names := []string{} // none if it fails with everything up
+		for _, b := range slices.SortedFunc(slices.Values(blocks), byPart) {
+			names = append(names, sys.Parts[b.Part].Name)
+		}
+		v.Broken = append(v.Broken, names)
+	}
+	for tries := 0; v.Answered > 0 && s.M.Err() == nil; tries++ { // look for a combination that is worse than those listed
+		worse := s.M.And(s.Up(t.Node, v.Answered).Not(), combinations)
+		if worse == bdd.False {
+			break
+		}
+		if answered := answeredWithout(s, t.Node, oneCombination(s, worse)); answered < v.Answered && tries < MostWays {
+			v.Answered = answered
+		} else {
+			v.Answered = 0
+		}
+	}
+	return v, s.M.Err()
+}
+
+func byPart(a, b *structure.Block) int { return a.Part - b.Part }
+
+func areDown(s *structure.Structure, blocks []*structure.Block) (all []bdd.Ref) {
+	for _, b := range blocks {
+		all = append(all, s.M.Literal(b.First).Not())
+	}
+	return all
+}
+
+// waysToBreak lists a few minimal cut sets of up to so many parts, and counts all. If the structure is not coherent it lists whole combinations instead,
+// and the count is nil unless they are few.
+func waysToBreak(s *structure.Structure, down, combinations bdd.Ref, order int) (ways [][]*structure.Block, count *big.Int) {
+	blocks := s.Support(down)
+	var choices []bdd.Choice
+	for _, b := range blocks {
+		choices = append(choices, bdd.Choice{Group: b.First, Values: []int{0, 1}})
+	}
+	if s.M.Coherent(down, choices) {
+		sets := bdd.NewFamilies(bdd.Options{Context: s.Ctx})
+		all := sets.Minimal(s.M, down, choices, order)
+		for k, set := range sets.Best(all, slices.Repeat([]float64{0.5}, len(blocks)), MostWays) {
+			ways = append(ways, nil)
+			for _, i := range set {
+				ways[k] = append(ways[k], blocks[i])
+			}
+		}
+		return ways, sets.Count(all)
+	}
+	for left := s.M.And(down, combinations); left != bdd.False; left = s.M.And(left, s.M.And(areDown(s, ways[len(ways)-1])...).Not()) {
+		if len(ways) == MostWays {
+			return ways, nil
+		}
+		ways = append(ways, oneCombination(s, left))
+	}
+	return ways, big.NewInt(int64(len(ways)))
+}
+
+// oneCombination returns the parts that are down in one state in which f holds. It prefers parts that are up.
+func oneCombination(s *structure.Structure, f bdd.Ref) (down []*structure.Block) {
+	for f != bdd.True {
+		b := s.BlockOf[s.M.Top(f)]
+		given := s.Cases(f, b, nil)
+		if f = given[0]; f == bdd.False {
+			f, down = given[1], append(down, b)
+		}
+	}
+	return down
+}
+
+// answeredWithout returns the share of the requests to a node that get a right answer while some parts are down.
+func answeredWithout(s *structure.Structure, node int, down []*structure.Block) float64 {
+	return s.Weigh(func(b *structure.Block) []float64 {
+		if slices.Contains(down, b) {
+			return b.Always(1)
+		}
+		return structure.Perfect(b)
+	}).Prob(s.Delivered(node)).P
+}
+
+// domainLosses is the structure in which only domains can be down. It is nil if there are none.
+type domainLosses struct {
+	*structure.Structure
+	allUp *bdd.Weights
+}
+
+func newDomainLosses(s *structure.Structure) (*domainLosses, error) {
+	var domains []int
+	for i := range s.Sys.Parts {
+		if s.Sys.Parts[i].Kind == model.Domain {
+			domains = append(domains, i)
+		}
+	}
+	if domains == nil {
+		return nil, nil
+	}
+	settled, err := structure.BuildSettled(s.Ctx, s.Sys, domains, s.Roots, s.Limits)
+	if err != nil {
+		return nil, err
+	}
+	return &domainLosses{settled, settled.Weigh(structure.Perfect)}, nil
+}
+
+// of says what the loss of each domain does to a target. Two passes over the diagram serve all domains.
+func (d *domainLosses) of(t model.Target, e *events, singles []model.Single) (losses []model.Loss) {
+	if d == nil {
+		return nil
+	}
+	inside := map[int][]string{} // by domain: the parts in it that the target depends on
+	for _, b := range e.blocks {
+		for _, part := range b.Parts() {
+			for domain := e.Sys.Parts[part].Place; domain != model.None && b.Group == nil; domain = e.Sys.Parts[domain].Place {
+				inside[domain] = append(inside[domain], e.Sys.Parts[part].Name)
+			}
+		}
+	}
+	up, ok := d.Up(t.Node, t.UpAt), d.OK(t.Node)
+	givenUp, _ := d.allUp.Given(up)
+	givenOK, _ := d.allUp.Given(ok)
+	for _, b := range slices.SortedFunc(slices.Values(d.Blocks), byPart) {
+		if inside[b.Part] == nil && givenUp[b.First] == nil {
+			continue
+		}
+		whileDown := func(f bdd.Ref, given [][]float64) float64 {
+			if given[b.First] == nil { // it makes no difference
+				return d.allUp.Prob(f).P
+			}
+			return min(given[b.First][1], 1)
+		}
+		loss := model.Loss{Domain: structure.PartEvent(d.Sys, b.Part), Up: whileDown(up, givenUp) > 0.5, Answered: whileDown(ok, givenOK), Inside: inside[b.Part]}
+		for _, single := range singles {
+			if slices.Contains(loss.Inside, single.Name) {
+				loss.Alone = append(loss.Alone, single.Name)
+			}
+		}
+		losses = append(losses, loss)
+	}
+	return losses
+}

@@ -1,0 +1,271 @@
+// Package failover replaces standbys of whole stacks, such as regions, which have too many states for one chain.
+//
+// Each stack is worked out by itself and seen from outside. The outages that last until the standby notices them become the failures of one
+// part, and a standby of these parts, which notices at once, is a small chain. In series with it is what the active stack loses without
+// a takeover: the time until an outage is noticed, hidden failures and partial outages. So is what all stacks have in common.
+// METHODS.md in this folder has the formulas and the estimate of the error.
+package failover
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/copies"
+	"nines/model/analytic/internal/cells"
+	"nines/model/analytic/internal/outside"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/structure"
+	"nines/model/bdd"
+	"nines/model/dist"
+	"nines/model/markov"
+)
+
+// Standbys lists the standbys of stacks that a target depends on, but for those inside of others.
+func Standbys(sys *model.System, t model.Target) []int {
+	all := structure.Below(sys, t.Node, sys.Stacked)
+	maps.DeleteFunc(all, func(node int, _ bool) bool { return !sys.Stacked(node) })
+	return slices.Sorted(maps.Keys(all))
+}
+
+// Replace returns a division without the standbys of stacks of some targets, which all have the same. It also returns the targets for which that
+// holds: those that depend on the stacks in no other way. The error is markov.ErrSize if the method does not apply.
+func Replace(ctx context.Context, d *cells.Division, targets []int, limits structure.Limits) (*cells.Division, []int, error) {
+	next := &cells.Division{System: structure.Clone(d.System), Given: d.Given, Images: slices.Clone(d.Images), Standbys: map[int]int{}}
+	standbys, inStack := Standbys(d.System, d.Targets[targets[0]]), map[int]bool{}
+	for _, node := range standbys {
+		f := &failover{ctx: ctx, limits: limits, node: &d.Nodes[node], given: withoutStandbys(d, node), next: next, image: cells.Image{Cells: [][]int{nil}}}
+		if err := f.replace(node); err != nil {
+			return nil, nil, err
+		}
+		for p := range f.own.parts {
+			if inStack[p] {
+				return nil, nil, f.refuse(d.Parts[p].Name + " is in another standby of stacks too")
+			}
+			inStack[p] = true
+		}
+	}
+	rest := withoutStandbys(d, standbys...)
+	return next, slices.DeleteFunc(targets, func(i int) bool {
+		return slices.ContainsFunc(rest.Relevant(d.Targets[i:i+1]), func(p int) bool { return inStack[p] })
+	}), nil
+}
+
+// UntilTakeover returns the system in which each replaced standby is its first stack alone. That has the same first outage if every
+// takeover takes the target down; else it returns nil.
+func UntilTakeover(s *structure.Structure, t *structure.Target) *model.System {
+	sys := structure.Clone(s.Division.Given)
+	for node := range s.Division.Standbys {
+		n := &sys.Nodes[node]
+		if n.Waiting.Detect.Mean()+n.Waiting.Switch.Mean() == 0 || s.M.Implies(t.Up, s.Chance.Possible(s.OK(node))) != bdd.True {
+			return nil
+		}
+		n.Kind, n.Children, n.K, n.Waiting = model.Series, n.Children[:1], 0, nil
+	}
+	return sys
+}
+
+// withoutStandbys returns a division in which some standbys are only what their switches need, so that their stacks are independent.
+func withoutStandbys(d *cells.Division, nodes ...int) *cells.Division {
+	apart := *d
+	apart.System = structure.Clone(d.System)
+	for _, node := range nodes {
+		apart.Nodes[node] = model.NewNode(model.Series, d.Nodes[node].Waiting.Needs...)
+	}
+	return &apart
+}
+
+// A failover is a standby of stacks while it is being replaced.
+type failover struct {
+	ctx         context.Context
+	limits      structure.Limits
+	node        *model.Node
+	given, next *cells.Division
+	own, common subset      // of one stack only, and of all stacks
+	together    float64     // sum of Image.Together over the images that reach into several stacks
+	image       cells.Image // of the parts that are added
+}
+
+func (f *failover) refuse(why string) error {
+	return fmt.Errorf("%w: %s: %s", markov.ErrSize, f.node.Name, why)
+}
+
+// A stack is a member of a failover, without what all members have in common.
+type stack struct {
+	*outside.Outages
+	noticed outside.Spell   // what is left of its outages once the standby has noticed them
+	lengths []outside.Spell // the same, divided into short and long ones
+	hidden  float64         // share of the time in which it is down unknown to the standby
+}
+
+func (f *failover) replace(node int) error {
+	w := *f.node.Waiting
+	if f.node.K > 1 || w.Rate != 1 || w.By != "" {
+		return f.refuse("several stacks are active, some wait cold, or a detector watches them")
+	}
+	if err := f.findCommon(); err != nil {
+		return err
+	}
+	stacks, err := f.solveStacks()
+	if err != nil {
+		return err
+	}
+	standby, whole := *f.node, model.NewNode(model.Series)
+	standby.Children, standby.Waiting, w.Detect = nil, &w, dist.Fixed{}
+	whole.Name, whole.Title, whole.UpAt, whole.Pos = f.node.Name, f.node.Title, f.node.UpAt, f.node.Pos
+	var unnoticed, partial outside.Spell
+	lost, takeovers, allDown := 0.0, 0.0, 1.0 // requests without a takeover; per second; share of the time
+	for i, active := range f.activeShares(stacks) {
+		s, n := stacks[i], &f.given.Nodes[f.node.Children[i]]
+		standby.Children = append(standby.Children, structure.AddNode(f.next.System, model.NewNode(model.Series, f.addPart(n.Name, n.Pos, s.lengths...))))
+		unnoticed, partial = unnoticed.Plus(active, s.Complete.Minus(s.noticed)), partial.Plus(active, s.Any.Minus(s.Complete))
+		lost, takeovers, allDown = lost+active*max(0, s.Lost-s.noticed.Share), takeovers+active*s.noticed.Rate, allDown*s.noticed.Share
+		f.image.Error = max(f.image.Error, quadratureError+s.Error+s.Any.Share)
+	}
+	if down := lost + takeovers*w.Switch.Mean() + allDown; down > 0 {
+		f.image.Error += f.together*allDown/down + f.hiddenError(stacks, down)
+	}
+	f.next.Standbys[node] = structure.AddNode(f.next.System, standby)
+	whole.Children = []int{f.next.Standbys[node], f.addPart(f.node.Name+": not noticed", f.node.Pos, unnoticed)}
+	if partial.Share > 1e-9*(unnoticed.Share+allDown) {
+		if hasUpAt(f.next.System) {
+			return f.refuse("it matters for how many requests its stacks fail")
+		}
+		some := model.NewNode(model.Else, f.addPart(f.node.Name+": partly down", f.node.Pos, partial), f.addPart(f.node.Name, f.node.Pos))
+		some.Covers = model.ProbOf(min(1, max(0, 1-(lost-unnoticed.Share)/partial.Share)))
+		whole.Children = append(whole.Children, structure.AddNode(f.next.System, some))
+	}
+	if len(f.common.parts)+len(f.common.nodes) > 0 { // the first stack, with only its common parts left to fail
+		if len(f.given.Shocks) > 0 {
+			return f.refuse("the stacks have parts in common, beside shocks")
+		}
+		whole.Children = append(whole.Children, f.node.Children[0])
+		f.own.makePerfect(f.next.System)
+	}
+	first := stacks[0] // is active at the start, and has not failed
+	if f.image.Memory = first.Any.Share / max(first.Any.Rate, math.SmallestNonzeroFloat64); lost > 0 && takeovers > 0 {
+		f.image.Memory += math.Abs((first.Lost-first.noticed.Share)/lost-1) / takeovers
+	}
+	f.image.RateError = f.image.Error
+	f.next.Nodes[node], f.next.Images = whole, append(f.next.Images, f.image)
+	return nil
+}
+
+// quadratureError is the relative error of the quadrature over the time until an outage is noticed.
+const quadratureError = 3e-3
+
+// hiddenError returns the relative error of neglecting that takeovers find hidden failures early, and fail on them. The standby is down for the given share of the time.
+func (f *failover) hiddenError(stacks []stack, down float64) float64 {
+	var noticed outside.Spell
+	hidden, longest := 0.0, 0.0
+	for _, s := range stacks {
+		noticed, hidden = noticed.Plus(1, s.noticed), max(hidden, s.hidden)
+	}
+	for p := range f.own.parts {
+		for _, m := range f.given.Parts[p].Modes {
+			if m.Kind.Hidden() {
+				longest = max(longest, m.Detect.Mean())
+			}
+		}
+	}
+	return noticed.Rate*longest + noticed.Share*hidden/down
+}
+
+func hasUpAt(sys *model.System) bool {
+	return slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.UpAt > 0 }) || slices.ContainsFunc(sys.Targets, func(t model.Target) bool { return t.UpAt > 0 })
+}
+
+func (f *failover) targets() (all []model.Target) {
+	for _, node := range f.node.Children {
+		all = append(all, model.Target{Name: f.given.Nodes[node].Name, Node: node})
+	}
+	return all
+}
+
+// solveStacks works out each stack, and only one of those that are copies.
+func (f *failover) solveStacks() ([]stack, error) {
+	actual, known := *f.given, *f.given
+	actual.System = structure.Clone(f.given.System)
+	f.common.makePerfect(actual.System)
+	known.System = asKnown(actual.System, f.own.parts)
+	all, alike := make([]stack, len(f.node.Children)), copies.Find(actual.System, f.targets())
+	for i, node := range f.node.Children {
+		if all[i] = all[alike[i].Of]; alike[i].Of != i {
+			continue
+		}
+		o, err := outside.OutagesOf(f.ctx, &actual, node, f.limits)
+		seen, s, detect := o, &all[i], f.node.Waiting.Detect
+		if err == nil && known.System != actual.System {
+			seen, err = outside.OutagesOf(f.ctx, &known, node, f.limits)
+		}
+		if err == nil {
+			s.noticed, err = seen.Outlasting(detect)
+		}
+		if err == nil {
+			s.lengths, err = seen.ShortAndLong(s.noticed, detect.Mean())
+		}
+		if err != nil {
+			return nil, err
+		}
+		s.Outages, s.hidden, o.Error = o, max(0, o.Complete.Share-seen.Complete.Share), max(o.Error, seen.Error)
+	}
+	return all, nil
+}
+
+// asKnown returns a system as the standby sees it: hidden failures of some parts and bad deploys do no harm. It is sys if there are none.
+func asKnown(sys *model.System, parts map[int]bool) *model.System {
+	known, differs := structure.Clone(sys), len(sys.Deploys) > 0
+	known.Behaviour = sys.Parts
+	for i := range known.Nodes {
+		known.Nodes[i].Deploys = model.None
+	}
+	for i := range parts {
+		a := &known.Parts[i].Automaton
+		a.States = slices.Clone(a.States)
+		for k := range a.States {
+			if a.States[k].Condition.Hidden() {
+				a.States[k].Condition, differs = model.Up, true
+			}
+		}
+	}
+	if !differs {
+		return sys
+	}
+	return known
+}
+
+// activeShares returns the share of the time in which each stack is active. Without `returns` they take turns, each until it is noticed to be down.
+func (f *failover) activeShares(stacks []stack) []float64 {
+	shares := make([]float64, len(stacks))
+	if w, first := f.node.Waiting, stacks[0].noticed; w.Returns || first.Rate == 0 {
+		if shares[0] = 1; first.Rate > 0 { // the second is active for what is left after the takeover, and during the switch back
+			left, takeover := first.Share/first.Rate, w.Switch.Mean()
+			shares[1] = first.Rate * (left*left/(left+takeover) + takeover)
+		}
+	} else {
+		for i, s := range stacks {
+			shares[i] = 1 / max(s.noticed.Rate, 1e-100)
+		}
+	}
+	return process.Scaled(shares, 1/process.Sum(shares))
+}
+
+// addPart adds a part that is down for some spells, and returns its leaf.
+func (f *failover) addPart(name string, pos model.Pos, spells ...outside.Spell) int {
+	var modes []model.Mode
+	up := 1.0
+	for _, s := range spells {
+		up -= s.Share
+	}
+	for _, s := range spells {
+		if s.Rate = max(s.Rate, 1e-6*s.Share/model.Year); s.Share > 0 {
+			modes = append(modes, s.Mode(up, pos))
+		}
+	}
+	part, leaf := structure.AddPart(f.next.System, outside.StandIn(name, pos, modes...))
+	f.image.Cells[0] = append(f.image.Cells[0], part)
+	return leaf
+}

@@ -1,0 +1,42 @@
+package firstoutage
+
+import (
+	"errors"
+
+	"nines/model"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/bdd"
+	"nines/model/markov"
+)
+
+// DataMeasures are the measures that only stores have.
+var DataMeasures = []model.Measure{model.Durability, model.DataLoss, model.MTTDL}
+
+// AddDataLoss adds the measures of a store. Data is lost at the first outage of the system as the data sees it, see model.System.DataView.
+func (r *Reporter) AddDataLoss(report *result.Report, store *model.Store) error {
+	sys := r.Sys.DataView(store)
+	s, err := structure.Build(r.Ctx, sys, sys.Targets, structure.Plan{Limits: r.Limits})
+	if errors.Is(err, markov.ErrSize) {
+		report.Omit(value.TooLarge, DataMeasures...)
+		return nil
+	} else if err != nil {
+		return err
+	}
+	data, t := NewReporter(s, model.Year, 1), s.NewTarget(sys.Targets[0])
+	data.solver.Rare, data.solver.Work = true, r.solver.Work
+	s.FindBlocks(t)
+	o := Outage{Why: value.NeverLost}
+	if t.Up != bdd.True || t.Truncation != nil {
+		o = data.outage(t, t.Up)
+	}
+	if r.solver.Work = data.solver.Work; !o.Known {
+		report.Omit(o.Why, DataMeasures...)
+	} else if o.addTo(report, model.MTTDL, model.Durability, 0); o.HasEnd {
+		report.Add(model.DataLoss, o.End.Down, o.Basis)
+	} else {
+		report.Omit(value.TooLarge, model.DataLoss)
+	}
+	return s.M.Err()
+}

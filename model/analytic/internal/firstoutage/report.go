@@ -1,0 +1,160 @@
+package firstoutage
+
+import (
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/coupled"
+	"nines/model/analytic/internal/method"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/analytic/mdd"
+	"nines/model/bdd"
+)
+
+// A Reporter adds the first outage to the reports on the targets of a structure.
+type Reporter struct {
+	*structure.Structure
+	solver *Solver
+	known  map[bdd.Ref]Outage // by the function that is up
+}
+
+// NewReporter prepares a mission that ends at a time. The targets of the structure are some of so many that share the work.
+func NewReporter(s *structure.Structure, at float64, sharing int) *Reporter {
+	work := int(AllTargets * float64(s.StatesUntilOutage()))
+	if s.Modules != nil { // their availability has taken less
+		work *= 2
+	}
+	solver := &Solver{Context: s.Ctx, At: at, MaxStates: s.StatesUntilOutage(), Work: work * len(s.Roots) / sharing, Waiting: len(s.Roots), Without: method.Off(s.Ctx)}
+	return &Reporter{s, solver, map[bdd.Ref]Outage{}}
+}
+
+// Add adds the mean time to the first outage and the reliability.
+func (r *Reporter) Add(t *structure.Target) {
+	r.overDraws(t).addTo(t.Report, model.MTTF, model.Reliability, r.solver.At)
+	if text := r.drawnOnce(t); text != "" {
+		t.Remark(text, model.MTTF, model.Reliability)
+	}
+}
+
+// Within bounds the first outage of a target by the states with at most so many failures, and reports whether these are all. With a limit of 0 it
+// chooses the method itself. Tests hold both against an enumeration.
+func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bool) {
+	if limit == 0 {
+		return r.outage(t, t.Up), true
+	}
+	return r.solver.Within(r.convert(t.Up, r.Support(t.Up), t.Target.Node), limit)
+}
+
+// addTo adds the mean time to an outage, and the probability of none until a time, as two measures.
+func (o Outage) addTo(r *result.Report, mean, none model.Measure, at float64) {
+	switch {
+	case !o.Known:
+		r.Omit(o.Why, mean, none)
+		return
+	case o.Never:
+		r.Omit(value.NeverEnds, mean)
+	case math.IsInf(o.Mean.Low, 1):
+		r.Omit(value.TooLong, mean)
+	case math.IsInf(o.Mean.High, 1):
+		r.Omit(o.Why, mean)
+	default:
+		r.Add(mean, o.Mean, o.Basis)
+	}
+	if o.HasEnd {
+		r.AddChance(none, at, o.End, o.Basis)
+	} else {
+		r.Omit(value.TooLarge, none)
+	}
+}
+
+// outage returns the first time at which up ceases to hold, which is the target's function or what is left of that after draws.
+func (r *Reporter) outage(t *structure.Target, up bdd.Ref) Outage {
+	o := r.solve(t, up)
+	if cut := t.Truncation; cut != nil && o.Known {
+		// The truncated chain counts the target as up past the limit, and as new afterwards, which gives the upper bounds. For the lower ones the
+		// limit is passed no earlier than after an exponential time, and is taken as an outage. The two events are positively correlated, so
+		// the probability of neither is at least the product.
+		if o.Never {
+			o.Never, o.Why, o.Mean = false, value.TooLarge, value.Interval{Low: 1 / cut.Entered, Best: math.Inf(1), High: math.Inf(1)}
+		}
+		within := value.Exponential(cut.Entered, r.solver.At)
+		o.Mean.Low /= 1 + cut.Entered*o.Mean.Low
+		o.End.Up.Low, o.End.Down.High = o.End.Up.Low*within.Up.Low, min(1, o.End.Down.High+o.End.Up.Low*within.Down.High)
+		o.Basis.Note = structure.TruncationNote
+	}
+	if note := r.Neglected(t); note != "" {
+		o.Basis.Leaves = note
+	}
+	return o
+}
+
+// solve hands a function to the solver, with its share of the work.
+func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
+	switch r.solver.Waiting--; up {
+	case bdd.True:
+		return Outage{Known: true, Never: true, HasEnd: true, End: value.Certainly(1, 0)}
+	case bdd.False:
+		return Outage{Known: true, HasEnd: true, End: value.Certainly(0, 1)}
+	}
+	if rate := r.seriesRate(up); rate > 0 {
+		return r.solver.Series(rate)
+	}
+	blocks, allowance := r.Support(up), r.solver.Allowance()
+	price := PerNode * (len(blocks) + r.M.Size(up)) // of converting the diagram
+	if price > allowance {
+		return Outage{Why: value.TooLarge}
+	}
+	r.solver.Work -= price
+	return r.solver.First(r.convert(up, blocks, t.Target.Node), allowance)
+}
+
+// seriesRate returns the failure rate of a series system of blocks that fail at constant rates, and 0 for any other function.
+func (r *Reporter) seriesRate(up bdd.Ref) float64 {
+	b := r.BlockOf[r.M.Top(up)]
+	given := r.Cases(up, b, nil)
+	if slices.ContainsFunc(given[1:], func(f bdd.Ref) bool { return f != bdd.False }) || r.ChainOf(b) == nil {
+		return 0
+	}
+	rate := r.ChainOf(b).Leaving()
+	if rate == 0 || given[0] == bdd.True {
+		return rate
+	}
+	if rest := r.seriesRate(given[0]); rest > 0 {
+		return rate + rest
+	}
+	return 0
+}
+
+// convert turns a function of blocks into one of their processes.
+func (r *Reporter) convert(up bdd.Ref, blocks []*structure.Block, root int) *Target {
+	t, index, partOf := new(Target), map[*structure.Block]int{}, map[process.Process]int{}
+	for i, b := range blocks {
+		index[b], t.Processes = i, append(t.Processes, r.ProcessOf(b))
+		if part := b.SinglePart(); part != model.None {
+			partOf[r.ProcessOf(b)] = part
+		}
+	}
+	t.Diagram = mdd.New(up, len(blocks), func(f bdd.Ref) (int, []bdd.Ref) {
+		b := r.BlockOf[r.M.Top(f)]
+		return index[b], r.Cases(f, b, nil)
+	})
+	references := coupled.References(r.Sys, []int{root}, false)
+	t.Alike = func(some []process.Process) coupled.Symmetry {
+		local := map[int]int{}
+		for i, p := range some {
+			if part, known := partOf[p]; known {
+				local[part] = i
+			}
+		}
+		return coupled.NewSymmetry(r.Sys, local, func(int) string { return "" }, references)
+	}
+	t.Domain = func(p process.Process) bool {
+		part, known := partOf[p]
+		return known && slices.ContainsFunc(r.Sys.Parts, func(inside model.Part) bool { return inside.Place == part })
+	}
+	return t
+}

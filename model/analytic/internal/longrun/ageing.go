@@ -1,0 +1,65 @@
+package longrun
+
+import (
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/coupled"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/bdd"
+)
+
+// boundByRepairShare reports on a target with dependence groups whose parts age.
+//
+// Exponential phases match the mean and variance of a lifetime but not its left tail, so they say nothing about how seldom a second part
+// fails soon after the first. What is certain is an upper bound on the share of the time that anything in the groups is being repaired: the rate
+// of all failures times the duration of a recovery (Little's law). For the rest of the time the groups are fully operational. This bounds
+// the shares; the worse bound is given as the value. Frequencies are absent, and so is everything if the bound is above coupled.MostLoad.
+func (l *Solution) boundByRepairShare(t *structure.Target, ageing []*structure.Group) {
+	repairing := 0.0
+	if t.Truncation != nil {
+		repairing = t.Truncation.Share
+	}
+	for _, g := range ageing {
+		share := g.Chain.RepairShare()
+		for i, v := range g.Values {
+			if v != 0 && v != g.Truncated && g.Chain.Failed(g.Chain.State(i)) == 0 {
+				share = 1 // the group can have another value without any failure
+			}
+		}
+		repairing += share
+	}
+	t.Omit(value.Ages, result.Budget)
+	if repairing > coupled.MostLoad {
+		t.Omit(value.Ages, result.OfOutages...)
+		t.Omit(value.Ages, model.Availability, model.Unavailability, model.Nines, model.TimeUp, model.WrongShare, model.Degraded, model.CompleteOutages)
+		return
+	}
+	operational := l.Weigh(func(b *structure.Block) []float64 {
+		if slices.Contains(ageing, b.Group) {
+			return structure.Perfect(b)
+		}
+		return b.Pi
+	})
+	worst := func(p float64) value.Interval {
+		least := (1 - repairing) * p
+		return value.Bracket(least, 1, min(least+repairing, 1))
+	}
+	bounds := func(f bdd.Ref) value.Chance {
+		p := operational.Prob(f)
+		if f == bdd.True || f == bdd.False {
+			return value.Certainly(p.P, p.Q)
+		}
+		up := worst(p.P)
+		up.Best = up.Low
+		return value.Chance{Up: up, Down: worst(p.Q)}
+	}
+	t.Basis = value.Basis{Note: "bounded by how much of the time something is recovered"}
+	if t.AddShares(bounds(t.Right), bounds(t.Up), bounds(t.Wrong.Not()).Down); l.Request.Wants(model.Degraded) {
+		t.Add(model.Degraded, worst(operational.Diff(t.Up, t.Full)), t.Basis)
+	}
+	t.Down = 0 // a bound cannot be divided among causes
+	t.Omit(value.Ages, append(slices.Clip(result.OfOutages), model.CompleteOutages)...)
+}

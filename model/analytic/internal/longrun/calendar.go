@@ -1,0 +1,227 @@
+package longrun
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+	"nines/model/markov"
+)
+
+// overCalendar is the method for targets with several blocks that follow a calendar of inspections or planned work. These blocks are
+// independent at any given time, but all depend on the time since their last dates. So each figure is an integral over the common period,
+// and the scenarios are the nodes of a quadrature. It is exact to about nine digits, and costs a pass over the diagram for each node.
+func (l *Solution) overCalendar(open []*structure.Target) (all []*Situation, err error) {
+	if !slices.ContainsFunc(l.Blocks, (*structure.Block).IsDated) {
+		return nil, nil
+	}
+	byDates := map[string]*Situation{}
+	for _, t := range open {
+		blocks, dates := l.datedBlocks(t.Functions()...), map[string]bool{}
+		if len(blocks) < 2 {
+			continue
+		}
+		for _, m := range l.maintenancesOf(blocks) {
+			dates[fmt.Sprint(m.Every, m.First)] = true
+		}
+		of := byDates[fmt.Sprint(dates)]
+		if of == nil {
+			of = new(Situation)
+			byDates[fmt.Sprint(dates)], all = of, append(all, of)
+		}
+		of.Targets = append(of.Targets, t)
+		of.Blocks = append(of.Blocks, slices.DeleteFunc(blocks, func(b *structure.Block) bool { return slices.Contains(of.Blocks, b) })...)
+	}
+	for _, of := range all {
+		if err := l.dividePeriod(of); err != nil {
+			return nil, err
+		}
+		l.addUp(of, nil)
+		l.addOutagesAtDates(of)
+	}
+	return all, nil
+}
+
+func (l *Solution) datedBlocks(functions ...bdd.Ref) []*structure.Block {
+	return slices.DeleteFunc(l.Support(functions...), func(b *structure.Block) bool { return !b.IsDated() })
+}
+
+func (l *Solution) maintenancesOf(blocks []*structure.Block) (all []model.Maintenance) {
+	for _, b := range blocks {
+		for _, k := range b.Group.Maintenances {
+			all = append(all, l.Sys.Maintenances[k])
+		}
+	}
+	return all
+}
+
+// dividePeriod finds the scenarios and dates of a situation. It refines the quadrature until the curves of all targets are smooth on each panel.
+func (l *Solution) dividePeriod(of *Situation) (err error) {
+	const mostProbabilities = 1 << 24 // of states at all times: 128 MB
+	calendar, _ := model.NewCalendar(l.maintenancesOf(of.Blocks))
+	var dates []float64
+	fastest, states, ratio, kinds := 0.0, 0, renewal.SmoothRatio, map[string]bool{}
+	for _, b := range of.Blocks {
+		chain := b.Group.Chain
+		dates, fastest = append(dates, chain.Dates(calendar.Period)...), fastest+process.Fastest(chain.Chain)
+		if kind := kindInPeriod(b.Group); !kinds[kind] {
+			kinds[kind], states = true, states+chain.Len()
+		}
+		if chain.HasPhases() {
+			ratio = renewal.OscillatingRatio
+		}
+	}
+	var functions []bdd.Ref
+	for _, t := range of.Targets {
+		functions = append(functions, t.Right, t.Up)
+	}
+	dates = process.Distinct(dates)
+	breaks := process.WithRecoveries(dates, calendar.Period, fastest, ratio)
+	for round := 0; ; round++ {
+		schedule := renewal.NewSchedule(calendar.Period, fastest, ratio, breaks)
+		if len(schedule.Times)*states > mostProbabilities {
+			return fmt.Errorf("%w: %d dates for %d groups of parts", markov.ErrWork, len(dates), len(of.Blocks))
+		}
+		if of.Scenarios, err = l.scenariosAt(of.Blocks, schedule.Times); err != nil {
+			return err
+		}
+		under := make([][]bdd.Prob, len(of.Scenarios))
+		for k := range under {
+			under[k], of.Scenarios[k].Weight = l.VarsIn(&of.Scenarios[k]), schedule.Weights[k]
+		}
+		rough := schedule.Refinements(structure.Curves(l.M.Probs(functions, under), len(under)))
+		if len(rough) == 0 || round == structure.MostRefinements {
+			of.Scenarios = of.Scenarios[:len(under)-1] // the end of the period has no weight
+			of.Dates, err = l.jumpsAt(of.Blocks, dates, calendar.Period)
+			return err
+		}
+		breaks = append(breaks, rough...)
+	}
+}
+
+// kindInPeriod is the same for groups that behave the same over time.
+func kindInPeriod(g *structure.Group) string {
+	if g.Chain.Len() > process.MostStates {
+		return fmt.Sprintf("%p", g)
+	}
+	return fmt.Sprintf("%v %v %v %v %p", g.Chain.Digest(), g.Values, g.Chain.Period, g.Chain.Shifts, g.Inspected)
+}
+
+// scenariosAt returns the blocks as they are at some times of the period, without weights.
+func (l *Solution) scenariosAt(blocks []*structure.Block, times []float64) (all []Scenario, err error) {
+	for range times {
+		all = append(all, Scenario{Processes: map[*structure.Block]renewal.Process{}, States: map[*structure.Group][]float64{}, Leaving: map[*structure.Group][]float64{}})
+	}
+	first := map[string]*structure.Block{} // of each kind
+	for _, b := range blocks {
+		g, kind := b.Group, kindInPeriod(b.Group)
+		if like := first[kind]; like != nil {
+			for _, s := range all {
+				s.Processes[b], s.States[g], s.Leaving[g] = s.Processes[like], s.States[like.Group], s.Leaving[like.Group]
+			}
+			continue
+		}
+		first[kind] = b
+		var states [][]float64
+		if g.Inspected == nil {
+			if states, err = l.Cache.InPeriod(l.Ctx, g.Chain, g.PeriodStart, times); err != nil {
+				return nil, err
+			}
+		}
+		processOf := g.Processes(nil)
+		for k, s := range all {
+			if g.Inspected == nil {
+				s.States[g], s.Leaving[g], s.Processes[b] = states[k], states[k], processOf(states[k])
+			} else {
+				s.States[g], s.Leaving[g] = g.InspectedAt(times[k])
+				s.Processes[b] = renewal.Process{Pi: g.ByValue(s.States[g]), Moves: processOf(s.Leaving[g]).Moves}
+			}
+		}
+	}
+	return all, nil
+}
+
+// A Jump is what a date does to one block. Blocks that change at the same date jump one after the other.
+type Jump struct {
+	Scenario // right before it
+	Block    *structure.Block
+	Passed   []markov.Passed // between states, per second of the period
+
+	joint [][]float64 // probabilities of the block's values right before and after
+}
+
+// jumpsAt lists for each date the jumps that change the value of a block.
+func (l *Solution) jumpsAt(blocks []*structure.Block, dates []float64, period float64) ([][]Jump, error) {
+	before, err := l.scenariosAt(blocks, dates)
+	all := make([][]Jump, len(before))
+	for k, now := range before {
+		for _, b := range blocks {
+			g := b.Group
+			shifts := slices.DeleteFunc(slices.Clone(g.Chain.Shifts), func(s markov.Shift) bool {
+				return math.Abs(math.Remainder(dates[k]-s.At, g.Chain.Period)) >= process.SameDate
+			})
+			after, passed := slices.Clone(now.States[g]), []markov.Passed(nil)
+			for _, shift := range shifts {
+				passed = shift.Apply(after, 1/period, passed)
+			}
+			if len(g.Jumps(passed)) > 0 {
+				all[k] = append(all[k], Jump{Scenario{Weight: 1 / period, Processes: maps.Clone(now.Processes)}, b, passed, jointValues(g, now.States[g], shifts)})
+				now.Processes[b] = renewal.Process{Pi: g.ByValue(after)}
+			}
+		}
+	}
+	return all, err
+}
+
+// jointValues returns the probability of each value before some shifts together with each value after them.
+func jointValues(g *structure.Group, before []float64, shifts []markov.Shift) [][]float64 {
+	joint := make([][]float64, len(g.Visible))
+	for v := range joint {
+		p := g.Restricted(before, v)
+		for _, shift := range shifts {
+			shift.Apply(p, 0, nil)
+		}
+		joint[v] = g.ByValue(p)
+	}
+	return joint
+}
+
+// addOutagesAtDates adds the outages that begin at dates. If some jumps of a date take a target down and others bring it up, all of them
+// are looked at together. If that takes too much work, the smaller of the two frequencies becomes the error.
+func (l *Solution) addOutagesAtDates(of *Situation) {
+	var forth, back structure.Moves
+	w, set := l.weights(of)
+	exits, entries, pairs := l.ExitRates(w, &forth), l.ExitRates(w, &back), structure.MostPairs
+	for _, jumps := range of.Dates {
+		down, up, joint := make([][2]float64, len(of.Targets)), make([][2]float64, len(of.Targets)), map[*structure.Block][][]float64{}
+		for _, j := range jumps {
+			set(&j.Scenario)
+			forth, back, joint[j.Block] = make(structure.Moves, l.M.Vars()), make(structure.Moves, l.M.Vars()), j.joint
+			forth[j.Block.First] = j.Block.Group.Jumps(j.Passed)
+			back[j.Block.First] = structure.Reversed(forth[j.Block.First])
+			for i, t := range of.Targets {
+				for n, f := range [...]bdd.Ref{t.Up, t.Serving} {
+					down[i][n], up[i][n] = down[i][n]+exits(f), up[i][n]+entries(f)
+				}
+			}
+		}
+		for i, t := range of.Targets {
+			for n, f := range [...]bdd.Ref{t.Up, t.Serving} {
+				if min(down[i][n], up[i][n]) > 0 && pairs > 0 {
+					if p := l.ThenNot(f, f, joint, jumps[0].Pi, &pairs); pairs > 0 {
+						down[i][n], up[i][n] = p*jumps[0].Weight, 0
+					}
+				}
+			}
+			x := &of.figures[i]
+			x.Outages, x.Complete = x.Outages+down[i][0], x.Complete+down[i][1]
+			x.rateError += max(min(down[i][0], up[i][0]), min(down[i][1], up[i][1]))
+		}
+	}
+}

@@ -1,0 +1,177 @@
+package longrun
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/model/analytic/internal/environment"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+	"nines/model/markov"
+)
+
+// Events is the number of the latest events of the shared domains that scenarios distinguish.
+const Events = 2
+
+// overDomainEvents is the method for cells that share domains. Cells are independent given the history of the domains, so the scenarios
+// are the latest events of the domains and the times since then, see the package environment. Its figures are estimates. The error is
+// taken to be what the last event that is distinguished has changed. It costs a pass over the diagram for each of some hundred scenarios.
+func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, error) {
+	if l.Domains == nil {
+		return nil, nil
+	}
+	if err := l.findSharedDomains(); err != nil {
+		return nil, err
+	}
+	tolerance := 1e-10 // what merging two scenarios may add to a probability
+	for _, t := range open {
+		if len(l.datedBlocks(t.Up, t.Right)) > 1 { // they would need scenarios of their own
+			return nil, fmt.Errorf("%w: dates beside groups in the same domains", markov.ErrWork)
+		}
+		if down := l.Weights.Prob(t.Right).Q; down > 0 {
+			tolerance = max(1e-15, min(tolerance, 1e-5*down))
+		}
+	}
+	rough := l.solveByEvents(Events-1, tolerance)
+	if l.Request.Rough {
+		return []*Situation{rough}, nil
+	}
+	if l.oftenHitTogether(rough, tolerance) {
+		l.shared.detail, l.shared.environment = environment.Fine, nil
+		rough = l.solveByEvents(Events-1, tolerance)
+	}
+	of := l.solveByEvents(Events, tolerance)
+	for i, t := range of.Targets {
+		x, before := &of.figures[i], &rough.figures[i]
+		x.olderEvents = math.Abs(x.Right.Q - before.Right.Q)
+		x.error, x.rateError = x.error+x.olderEvents, x.rateError+2*math.Abs(x.Outages-before.Outages)
+		if x.olderEvents > 0 { // changes of the frequency may cancel by chance
+			x.rateError += x.Outages * x.olderEvents / max(x.Right.Q, x.olderEvents) / 4
+		}
+		for _, b := range l.Support(t.Up, t.Right) {
+			if b.IsCell() {
+				x.error += l.shared.kinds[b.Group.Kind].leftOut
+			}
+		}
+	}
+	return []*Situation{of}, nil
+}
+
+// RoughWillDo reports whether the last event of the shared domains alone tells the unavailability of a target well enough to compare changes.
+func (l *Solution) RoughWillDo(t *structure.Target) bool {
+	return l.shared != nil && l.Situations[0].figures[slices.Index(l.Targets, t)].olderEvents < leastError/4*t.Down
+}
+
+// oftenHitTogether reports whether a target owes more than 2 % of its unavailability to cells that one event of a domain hits together.
+func (l *Solution) oftenHitTogether(rough *Situation, tolerance float64) bool {
+	var rights []bdd.Ref
+	for _, t := range rough.Targets {
+		rights = append(rights, t.Right)
+	}
+	apart, _ := l.ByEvents(0, tolerance)
+	return !slices.EqualFunc(rough.figures, l.Unless(apart, rights...), func(x figures, down float64) bool { return x.Right.Q <= 1.02*down })
+}
+
+// solveByEvents works out the figures of all targets with scenarios of so many events.
+//
+// An outage begins by a move of one block, or by the failure of a domain, which all its cells notice at once. The frequency of the latter
+// is that of being down right after such a failure, less that of being down right before it. See reversals for the exceptions.
+func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
+	of, merged := l.ByEvents(events, tolerance)
+	counted := slices.ContainsFunc(of.Targets, func(t *structure.Target) bool { return t.Counted })
+	unlikely := 1.0 // the weight of the scenarios that are left out
+	l.addUp(of, func(w *bdd.Weights) func(*Scenario) {
+		var failures, repairs structure.Moves
+		downByRepair, upByFailure, reversals := l.ExitRates(w, &repairs), l.ExitRates(w, &failures), l.reversals()
+		return func(s *Scenario) {
+			if unlikely -= s.Weight; !counted {
+				return
+			}
+			failures, repairs = reversals(s)
+			failing := s.Weight * l.failureRate(s.Domains)
+			for i, t := range of.Targets {
+				if x := &of.figures[i]; t.Counted {
+					x.Outages += s.Weight*downByRepair(t.Up) - failing*w.Prob(t.Up).Q
+					x.Complete += s.Weight*downByRepair(t.Serving) - failing*w.Prob(t.Serving).Q
+					x.rateError += s.Weight * max(downByRepair(t.Up)+upByFailure(t.Up), downByRepair(t.Serving)+upByFailure(t.Serving))
+				}
+			}
+		}
+	})
+	var functions []bdd.Ref
+	for i, t := range of.Targets {
+		of.figures[i].error, functions = merged+max(0, unlikely), append(functions, t.Up, t.Serving)
+	}
+	if counted {
+		after, _ := l.situation(fmt.Sprint("after failures ", events), func(e *environment.Environment) []environment.Scenario { return e.AfterMoves(events, l.fails) })
+		down := l.Unless(after, functions...)
+		for i := range of.figures {
+			of.figures[i].Outages += down[2*i]
+			of.figures[i].Complete += down[2*i+1]
+		}
+	}
+	return of
+}
+
+// reversals returns for a scenario the moves that failures of domains cause, reversed, and those that their other moves cause.
+//
+// A reversal is that a target comes up when a domain fails, or goes down when one is repaired: a hung member of a pool does no harm while
+// its zone is known to be down. Reversals are counted as if one block changed at a time, and all of them are part of the error.
+func (l *Solution) reversals() func(s *Scenario) (failures, repairs structure.Moves) {
+	causedBy := func(g *structure.Group, failure bool) func([]float64) renewal.Process {
+		return g.Processes(func(i, j int) bool {
+			for k, from := range g.DomainStates[i] {
+				if to := g.DomainStates[j][k]; to != from {
+					return l.fails(g.Around[k], environment.Move{From: from, To: to}) == failure
+				}
+			}
+			return false
+		})
+	}
+	var byFailures, byRepairs []func([]float64) renewal.Process // by kind
+	for _, kind := range l.shared.kinds {
+		byFailures, byRepairs = append(byFailures, causedBy(kind.cells[0], true)), append(byRepairs, causedBy(kind.cells[0], false))
+	}
+	return func(s *Scenario) (failures, repairs structure.Moves) {
+		failures, repairs = make(structure.Moves, l.M.Vars()), make(structure.Moves, l.M.Vars())
+		for k, kind := range l.shared.kinds {
+			states := s.StatesOf(kind.cells[0])
+			back, forth := structure.Reversed(byFailures[k](states).Moves), byRepairs[k](states).Moves
+			for _, g := range kind.cells {
+				failures[g.Block.First], repairs[g.Block.First] = back, forth
+			}
+		}
+		for b, k := range l.shared.ownBlocks {
+			for _, m := range l.shared.domains[k].Moves {
+				switch from, to := b.ValueOf[m.From], b.ValueOf[m.To]; {
+				case m.From != s.Domains[k] || from == to:
+				case l.fails(k, m):
+					failures[b.First] = append(failures[b.First], renewal.Move{From: to, To: from, Rate: m.Rate})
+				default:
+					repairs[b.First] = append(repairs[b.First], renewal.Move{From: from, To: to, Rate: m.Rate})
+				}
+			}
+		}
+		return failures, repairs
+	}
+}
+
+// failureRate returns the rate at which any of the shared domains fails, given their states.
+func (l *Solution) failureRate(states []int) (rate float64) {
+	for k, domain := range l.shared.domains {
+		for _, m := range domain.Moves {
+			if m.From == states[k] && l.fails(k, m) {
+				rate += m.Rate
+			}
+		}
+	}
+	return rate
+}
+
+// fails reports whether a shared domain ceases to answer by a move.
+func (l *Solution) fails(domain int, m environment.Move) bool {
+	states := l.Sys.Parts[l.Domains[domain]].Automaton.States
+	return states[m.From].Condition.Answers() && !states[m.To].Condition.Answers()
+}

@@ -1,0 +1,164 @@
+package longrun
+
+import (
+	"math"
+	"math/bits"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/cells"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/bdd"
+)
+
+// The error of figures from cells is estimated, not bounded. Each image has a relative error, which counts for the share of a figure that
+// is due to the cells of the image.
+
+const estimated = "estimated: what interacts in time is worked out in parts"
+
+// Relative errors.
+const (
+	leastError       = 1e-3 // of shares: that of the quadrature over the ages of events
+	leastRateError   = 4e-3 // of frequencies
+	mostError        = 0.1  // a figure with a larger one is not given
+	coincidenceError = 0.08 // of failures during planned work for whose fixed length phases stand
+)
+
+// addImageErrors adds the errors of images to the figures of a target. It reports false if that of the unavailability is too large.
+func (l *Solution) addImageErrors(t *structure.Target, x *figures) bool {
+	share, rate := l.imageErrors(t.Right)
+	upShare := share
+	if t.Up != t.Right {
+		upShare, rate = l.imageErrors(t.Up)
+	}
+	x.upError = x.error + (leastError+upShare)*x.Up.Q
+	x.error += (leastError + share) * x.Right.Q
+	x.rateShare, t.Vague = leastRateError+rate, upShare > mostError
+	return share <= mostError
+}
+
+// imageErrors returns the relative errors that images add to the probability that f does not hold, and to the frequency of that.
+func (l *Solution) imageErrors(f bdd.Ref) (share, rate float64) {
+	whole := l.Weights.Prob(f).Q
+	if whole == 0 {
+		return 0, 0
+	}
+	blocks := l.Support(f)
+	for _, image := range l.Division.Images {
+		cellOf, count := numberCells(&image, blocks)
+		if count == 0 {
+			continue
+		}
+		// without is the probability if some of the cells never fail.
+		without := func(perfect func(cell int) bool) float64 {
+			return l.Weigh(func(b *structure.Block) []float64 {
+				if k, has := cellOf[b]; has && perfect(k) {
+					return structure.Perfect(b)
+				}
+				return b.Pi
+			}).Prob(f).Q
+		}
+		rest := without(func(int) bool { return true })
+		// An outage that takes two cells has them in different halves, for about every second way to halve the cells.
+		together := 0.0
+		for bit := range bits.Len(uint(count - 1)) {
+			half := func(side int) float64 { return without(func(k int) bool { return k>>bit&1 == side }) }
+			together = max(together, min(2, float64(count-1))*math.Abs(whole-half(0)-half(1)+rest))
+		}
+		share += (image.Error*math.Abs(whole-rest) + image.Together*together) / whole
+		rate += image.RateError + image.Together*together/whole
+	}
+	if l.noCoincidences == nil {
+		l.noCoincidences = l.Weigh(withoutCoincidences)
+	}
+	return share + coincidenceError*math.Abs(1-l.noCoincidences.Prob(f).Q/whole), rate
+}
+
+// withoutCoincidences returns the probabilities of the values of a block if nothing failed during planned work, see coupled.Chain.Coincides.
+func withoutCoincidences(b *structure.Block) []float64 {
+	g := b.Group
+	if g == nil || !g.Chain.HasPhases() {
+		return b.Pi
+	}
+	pi := make([]float64, len(b.Pi))
+	for i, v := range g.Values {
+		if g.Chain.Coincides(g.Chain.State(i)) {
+			v = 0
+		}
+		pi[v] += g.Steady[i]
+	}
+	return pi
+}
+
+// numberCells numbers the cells of an image that some blocks belong to, and returns the number for each such block.
+func numberCells(image *cells.Image, blocks []*structure.Block) (cellOf map[*structure.Block]int, count int) {
+	ofPart := map[int]int{}
+	for k, parts := range image.Cells {
+		for _, p := range parts {
+			ofPart[p] = k
+		}
+	}
+	var met value.Sums[int]
+	cellOf = map[*structure.Block]int{}
+	for _, b := range blocks {
+		if i := slices.IndexFunc(b.Parts(), func(p int) bool { _, has := ofPart[p]; return has }); i >= 0 {
+			cellOf[b] = met.Add(ofPart[b.Parts()[i]], 0)
+		}
+	}
+	return cellOf, len(met.Keys)
+}
+
+// EstimateFromStart adds the errors of images to the measures that start from a new system, and removes those that become too vague. Planned
+// work at random times says nothing about one moment, and about a span of time only if that has many rounds.
+func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
+	var share, rate, period float64
+	for _, image := range images {
+		if _, count := numberCells(&image, t.Affecting); count > 0 {
+			share, rate, period = share+image.Error+image.Memory/at, rate+image.RateError, max(period, image.Period)
+		}
+	}
+	if share == 0 {
+		return
+	}
+	share, rate = share+leastError+period/at, rate+leastRateError
+	mttf, known := t.Find(model.MTTF)
+	if known {
+		rate += period / mttf.Value
+	}
+	if t.Vague || !known && period > 0 {
+		rate = math.Inf(1)
+	}
+	why, errs := value.TooLarge, map[model.Measure]float64{model.MTTF: rate, model.Reliability: rate + period/at, model.IntervalAvailability: share, model.PointAvailability: share}
+	if period > 0 {
+		why, errs[model.PointAvailability] = value.ByCalendar, math.Inf(1)
+	}
+	for i := range t.Values {
+		if by := errs[t.Values[i].Measure]; by > 0 {
+			widen(&t.Values[i], by)
+		}
+	}
+	for _, v := range slices.Clone(t.Values) {
+		if errs[v.Measure] > 2*mostError {
+			t.Remove(v.Measure)
+			t.Omit(why, v.Measure)
+		}
+	}
+}
+
+// widen adds to the bounds of a value that outages may be more or less frequent by a share.
+func widen(v *model.Value, by float64) {
+	result.AsEstimate(v, estimated)
+	c := &v.Complement
+	switch v.Note = estimated; v.Measure {
+	case model.MTTF:
+		v.Low, v.High = v.Low*(1-by), v.High*(1+by)
+	case model.Reliability:
+		v.Low, v.High = math.Pow(v.Low, 1+by), math.Pow(v.High, 1-by)
+		c.Low, c.High = -math.Expm1((1-by)*math.Log1p(-c.Low)), -math.Expm1((1+by)*math.Log1p(-c.High))
+	default:
+		c.Low, c.High = c.Low*(1-by), min(1, c.High*(1+by))
+		v.Low, v.High = 1-c.High, 1-c.Low
+	}
+}

@@ -1,0 +1,46 @@
+package longrun
+
+import (
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/analytic/renewal"
+)
+
+// LostToAnnouncedWork returns the share of requests that get no right answer, but would if all that announced work has taken out was
+// back. The structure must have the same draws in every state.
+//
+// Taking things out is written as moves, whose rate is the probability of the state that they lead to. The exit rate is then the share.
+func (l *Solution) LostToAnnouncedWork(t *structure.Target) (share float64) {
+	var moves structure.Moves
+	w, scenarios := l.Walk(l.SituationOf(t))
+	lost := l.ExitRates(w, &moves)
+	for s := range scenarios {
+		moves = l.MovesOf(func(b *structure.Block) []renewal.Move { return l.takenOut(b, s) })
+		share += s.Weight * lost(t.Right)
+	}
+	return share
+}
+
+// takenOut returns moves from the values that a block would have without announced work to those that it has.
+func (l *Solution) takenOut(b *structure.Block, s *Scenario) []renewal.Move {
+	var chances value.Sums[renewal.Move]
+	isWork := func(e model.Event) bool { return e.Cause == model.PlannedWork.Cause() }
+	if g := b.Group; g != nil && slices.ContainsFunc(g.Events(), isWork) {
+		for i, p := range s.StatesOf(g) {
+			if back, known := g.ValueIn(g.PutBack(g.Chain.State(i))); known && back != g.Values[i] {
+				chances.Add(renewal.Move{From: back, To: g.Values[i]}, p)
+			}
+		}
+	} else if b.Part != model.None {
+		part := &l.Sys.Parts[b.Part]
+		for i, p := range renewal.LongRun(&part.Automaton).Pi {
+			if work := structure.WorkIn(part, i); work != nil && work.Round.Announced && b.ValueOf[i] != 0 {
+				chances.Add(renewal.Move{To: b.ValueOf[i]}, p)
+			}
+		}
+	}
+	return structure.Rated(chances)
+}

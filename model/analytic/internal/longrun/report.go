@@ -1,0 +1,91 @@
+package longrun
+
+import (
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/bdd"
+)
+
+// report gives the figures of a target their bounds and adds them to its report.
+func (l *Solution) report(t *structure.Target, x *figures) {
+	if x.Right.Q == 0 { // to tell a target that never fails from an underflow
+		l.FindBlocks(t)
+	}
+	phases, ageing := l.Phases(t)
+	t.Basis = value.Basis{Note: "several things change on one date, in too many ways to follow", Phases: phases}
+	switch {
+	case l.Division != nil:
+		t.Basis.Note, t.Basis.Estimated = estimated, true
+	case t.Truncation != nil:
+		t.Basis.Note = structure.TruncationNote
+	}
+	if ageing != nil {
+		l.boundByRepairShare(t, ageing)
+		return
+	}
+	// within is a figure with an absolute error. One that is 0 is certain, unless it comes from cells.
+	within := func(figure, err float64) value.Interval {
+		if figure = max(0, figure); figure == 0 && (l.Division == nil || t.Right == bdd.True) { // rounding may leave a frequency below 0
+			return value.Interval{}
+		}
+		return value.Interval{Low: max(0, figure-err), Best: figure, High: figure + err}
+	}
+	chance := func(p, followed bdd.Prob, err float64) value.Chance {
+		up, down := value.Exactly(p.P), value.Exactly(p.Q)
+		if p.P > 0 {
+			down = within(p.Q, err)
+			down.High = min(1, down.High)
+			up = value.Interval{Low: max(0, p.P-(down.High-down.Best)), Best: p.P, High: max(p.P, min(1, p.P+down.Best-down.Low))}
+		}
+		return value.Chance{Up: t.Truncation.Bound(up, followed.P), Down: t.Truncation.Bound(down, followed.Q)}
+	}
+	// Other shares have the relative error of the unavailability, and takeovers that of the outages.
+	share := func(p float64) value.Interval { return within(p, p*relative(x.error, x.Right.Q)) }
+	frequency := func(rate, followed float64) value.Interval {
+		return t.Truncation.BoundRate(within(rate, x.rateError+x.rateShare*rate), followed)
+	}
+	up, wrong := chance(x.Up, x.followed.Up, x.upError), share(x.Wrong)
+	if t.Truncation != nil && t.Wrong != bdd.False && l.MayAnswerWrongly(t.Target) {
+		wrong = t.Truncation.Bound(wrong, x.followed.Wrong)
+	}
+	t.AddShares(chance(x.Right, x.followed.Right, x.error), up, wrong)
+	if l.Request.Wants(model.Degraded) {
+		t.Add(model.Degraded, t.Truncation.Bound(share(x.Degraded), x.followed.Degraded), t.Basis)
+	}
+	if t.Vague {
+		t.Remove(model.TimeUp)
+		t.Omit(value.TooLarge, slices.Concat(result.OfOutages, []model.Measure{model.TimeUp, model.CompleteOutages})...)
+	} else if t.Counted {
+		t.AddOutages(frequency(x.Outages, x.followed.Outages), frequency(x.Complete, x.followed.Complete), up)
+	}
+	if node := l.standbyOf(t.Target); node != model.None && l.Request.Wants(model.Takeovers) {
+		g, k := l.GroupOf(node)
+		takeovers := g.Chain.Takeovers(g.Steady, k)
+		rate := t.Truncation.BoundRate(within(takeovers, takeovers*(x.rateShare+relative(x.rateError, x.Outages))), takeovers)
+		if g.Truncated != model.None { // the members that had failed on the way there are still to be replaced
+			p := g.Block.Pi[g.Truncated]
+			rate.High += p / (1 - p) / g.Chain.TruncatedTime * float64(g.Chain.MaxFailed)
+		}
+		t.Add(model.Takeovers, rate.Times(value.Exactly(model.Year)), t.Basis)
+	}
+}
+
+// relative returns an error as a share of a figure, at most 1.
+func relative(err, figure float64) float64 {
+	return err / max(figure, err, math.SmallestNonzeroFloat64)
+}
+
+// standbyOf returns the node whose takeovers are those of a target, or model.None.
+func (l *Solution) standbyOf(t model.Target) int {
+	if d := l.Division; d != nil && t.Node < len(d.Given.Nodes) {
+		if node, replaced := d.Standbys[d.Given.StandbyOf(t)]; replaced {
+			return node
+		}
+	}
+	return l.Sys.StandbyOf(t)
+}

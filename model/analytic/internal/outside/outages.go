@@ -1,0 +1,125 @@
+package outside
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/cells"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/bdd"
+	"nines/model/dist"
+	"nines/model/markov"
+)
+
+// Outages describes those of a subsystem in the long run. Their lengths come from the two-time function, so its cells may share domains.
+type Outages struct {
+	Lost     float64 // share of the requests
+	Any      Spell   // some requests fail
+	Complete Spell   // all requests fail
+	Error    float64 // relative, of all figures
+
+	solution *longrun.Solution
+}
+
+// OutagesOf works out a node of a divided system by itself. The error is markov.ErrSize if the node does more than go down and come up:
+// if it answers wrongly, loses calls, or depends on dates.
+func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structure.Limits) (*Outages, error) {
+	root := model.Target{Name: d.Nodes[node].Name, Node: node}
+	s, err := structure.Build(ctx, d.System, []model.Target{root}, structure.Plan{Limits: limits, Division: d, EveryMember: true})
+	if err != nil {
+		return nil, err
+	}
+	l, err := longrun.Solve(s, result.Request{Measures: []model.Measure{model.Outages}})
+	if err != nil {
+		return nil, err
+	}
+	t := l.Targets[0]
+	t.Conclude()
+	lost, known := t.Find(model.Unavailability)
+	often, counted := t.Find(model.Outages)
+	if !known || !counted || t.Truncation != nil || t.Drawn || s.Lossy != nil || t.Wrong != bdd.False || slices.ContainsFunc(s.Blocks, (*structure.Block).IsDated) {
+		return nil, fmt.Errorf("%w: %s", markov.ErrSize, root.Name)
+	}
+	complete, _ := t.Find(model.CompleteOutages)
+	down := l.Unless(l.Situations[0], t.Up, t.Serving)
+	o := &Outages{Lost: lost.Value, Any: Spell{down[0], often.Value / model.Year}, Complete: Spell{down[1], complete.Value / model.Year}, solution: l}
+	switch {
+	case len(t.Basis.Phases) > 0:
+		o.Error = 0.05 // of exponential phases in the place of other laws
+	case lost.Bounded:
+		o.Error = (lost.High - lost.Low) / 2 / lost.Value
+	}
+	return o, s.Err()
+}
+
+// olderThan returns for some times the share of the time in which a complete outage has lasted that long, and the rough part of it, see
+// downTwice. It is accurate enough to tell how many outages end within the given span.
+func (o *Outages) olderThan(span float64, times ...float64) (older, rough []float64, err error) {
+	down := o.Complete.Share
+	older, rough, err = downTwice(o.solution, o.solution.Targets[0].Serving, times, min(down, o.Complete.Rate*span))
+	for k := range older { // without pairs of unrelated outages
+		older[k] = max(0, older[k]-down*down) / (1 - down)
+	}
+	return older, rough, err
+}
+
+// Outlasting returns how often a complete outage outlasts a random time, and the share of the time that is left of outages after it. It adds to o.Error.
+func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
+	if law.Mean() == 0 || o.Complete.Rate == 0 {
+		return o.Complete, nil
+	}
+	times := []float64{0, 0.99 * law.Mean(), 1.01 * law.Mean()}
+	if law.Variance() > 0 {
+		times = times[:1]
+		for x := 4e-3; x < 16; x *= 1.5 {
+			times = append(times, law.SurvivalQuantile(math.Exp(-x)))
+		}
+		times = slices.Compact(times)
+	}
+	older, rough, err := o.olderThan(law.Mean(), times...)
+	if err != nil {
+		return Spell{}, err
+	}
+	o.Error += math.Abs(older[0]/o.Complete.Share - 1)
+	left := Spell{Share: o.Complete.Share}
+	for k := range times[1:] { // the function is taken to fall exponentially from one time to the next
+		const steps = 9
+		from, step, factor := times[k], (times[k+1]-times[k])/steps, math.Pow(older[k+1]/older[k], 1./steps)
+		for i, now := 0, older[k]; i < steps && now > 0; i, from, now = i+1, from+step, now*factor {
+			ended := now - now*factor
+			left.Share -= ended * law.Survival(from+step/2)
+			left.Rate += ended / step * (law.Survival(from) - law.Survival(from+step))
+		}
+	}
+	if left.Rate <= 0 || left.Share <= 0 {
+		return Spell{}, nil
+	}
+	const roughError = 0.1 // relative, of the rough part
+	k, _ := slices.BinarySearch(times[:len(times)-1], law.Mean())
+	o.Error += roughError * rough[k] / times[k] / left.Rate
+	return left, nil
+}
+
+// ShortAndLong divides what is left of outages after some time into two spells of exponential lengths. The long one fits the two-time function at
+// three and six times the mean length.
+func (o *Outages) ShortAndLong(left Spell, after float64) ([]Spell, error) {
+	if left.Share == 0 || left.Rate == 0 {
+		return nil, nil
+	}
+	step := 3 * left.Share / left.Rate
+	older, _, err := o.olderThan(step, after, after+step, after+2*step)
+	if err != nil || !(0 < older[2] && older[2] < older[1]) {
+		return []Spell{left}, err
+	}
+	share := older[1] * older[1] / older[2] * left.Share / older[0]
+	long := Spell{share, share * math.Log(older[1]/older[2]) / step}
+	if short := left.Minus(long); short.Share > 1e-3*left.Share && short.Rate > 1e-3*left.Rate {
+		return []Spell{short, long}, nil
+	}
+	return []Spell{left}, nil
+}

@@ -1,0 +1,202 @@
+package outside
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+	"nines/model/dist"
+	"nines/model/markov"
+)
+
+// Let everything recover from the long run for a time t while nothing fails anew. What is still down then has been down all the time. So one
+// pass over the diagram gives the share L(t) of the time in which an outage is older than t, and -L'(t) is how often one reaches that age.
+//
+// Unlike the two-time function this is exact for one part with any laws, and holds for outages of some of the requests. For several parts it
+// leaves out that a new failure can prolong an outage. With Q(t) the expected number of blocks that have not recovered, that adds at most about
+//
+//	∫ -L'(s) (Q(t-s) - Q(t)) ds to L(t), and ∫ L'(s) Q'(t-s) ds to the frequency, for s from 0 to t.
+
+// Prolonged is the note on figures with that error.
+const Prolonged = "how long outages that overlap last is estimated"
+
+// A Remainder is what is left of outages after some time.
+type Remainder struct {
+	Any      Spell // some requests fail
+	Complete Spell // all requests fail
+	Lost     Spell // weighted by the share of the requests
+	Error    Spell // by how much each of these may be too small
+}
+
+// A Recovery returns the process of a block after recovering for each of some increasing times.
+type Recovery func(times []float64) ([]renewal.Process, error)
+
+// A Subsystem is one target whose blocks are independent and exact, see structure.BuildExact.
+type Subsystem struct {
+	*structure.Structure
+	Top      *structure.Target
+	StandIns map[int]Recovery // of the parts that stand in for inner subsystems
+	Ignored  map[int]bool     // parts that count as perfect, since the user of the subsystem is down without them anyway
+}
+
+// Recovers reports whether every failure is recovered from, no recovery does harm, and nothing answers wrongly.
+func (s *Subsystem) Recovers() bool {
+	return !s.HasNot() && !s.MayAnswerWrongly(s.Top.Target) &&
+		!slices.ContainsFunc(s.Sys.Relevant(s.Roots), func(part int) bool { return !s.Sys.Parts[part].Automaton.Repairable() })
+}
+
+// Recovering is the Recovery of a block.
+func (s *Subsystem) Recovering(b *structure.Block, times []float64) ([]renewal.Process, error) {
+	switch {
+	case b.Group != nil:
+		return groupRecovering(s.Ctx, b.Group, times)
+	case b.Deploys != model.None:
+		return rollingBack(&s.Sys.Deploys[b.Deploys], len(b.Pi), times)
+	case s.StandIns[b.Part] != nil:
+		return s.StandIns[b.Part](times)
+	}
+	all, err := renewal.Recovering(&s.Sys.Parts[b.Part].Automaton, times)
+	for k := range all {
+		all[k] = b.Lump(all[k])
+	}
+	return all, err
+}
+
+// groupRecovering follows the chain of a group until it has its first value.
+func groupRecovering(ctx context.Context, g *structure.Group, times []float64) ([]renewal.Process, error) {
+	const recovered = -1
+	states, start := []int{recovered}, []float64{0}
+	for i, p := range g.Steady {
+		if g.Values[i] != 0 {
+			states, start = append(states, i), append(start, p)
+		}
+	}
+	failed, opts := process.Sum(start), markov.Options{Context: ctx}
+	if failed == 0 {
+		return slices.Repeat([]renewal.Process{{Pi: g.Block.Pi}}, len(times)), nil
+	}
+	space, err := markov.ExploreFrom(states, func(i int, emit func(int, float64)) {
+		if i == recovered {
+			return
+		}
+		to, rate := g.Chain.Row(i)
+		for k, j := range to {
+			if g.Values[j] == 0 {
+				j = recovered
+			}
+			emit(int(j), rate[k])
+		}
+	}, opts)
+	if err != nil {
+		return nil, err
+	}
+	if space.Len() > process.MostFollowed && process.Steps(space.Chain, times[len(times)-1]) > process.MostSteps {
+		return nil, markov.ErrWork
+	}
+	var all []renewal.Process
+	processOf, p := g.Processes(nil), make([]float64, len(g.Steady))
+	_, err = space.Transient(process.Scaled(start, 1/failed), times, opts, func(now markov.Moment) {
+		for n, i := range states[1:] {
+			p[i] = failed * now.Prob[n+1]
+		}
+		x := processOf(p)
+		x.Pi[0], all = max(0, 1-structure.Failed(x.Pi)), append(all, x)
+	})
+	return all, err
+}
+
+// rollingBack follows the number of live bad deploys, which stays Poisson. The last of the values stands for all larger numbers.
+func rollingBack(d *model.Deploys, values int, times []float64) ([]renewal.Process, error) {
+	tails, err := renewal.Tails([]dist.Law{d.Detect, d.Rollback}, times)
+	all := make([]renewal.Process, len(tails))
+	for k, tail := range tails {
+		mean, p := d.Rate*tail.Excess, &all[k]
+		weight, rest := math.Exp(-mean), -math.Expm1(-mean)
+		for n := 1; n < values; n++ {
+			p.Pi, p.Moves = append(p.Pi, weight), append(p.Moves, renewal.Move{From: n, To: n - 1, Rate: weight * d.Rate * tail.Survival})
+			if weight *= mean / float64(n); n < values-1 {
+				rest = max(0, rest-weight)
+			}
+		}
+		p.Pi = append(p.Pi, rest)
+	}
+	return all, err
+}
+
+// Given returns how likely the subsystem is down, and how fast that falls, where each block follows the given process.
+func (s *Subsystem) Given(of func(*structure.Block) renewal.Process) Remainder {
+	w, exits := s.Under(of)
+	not := func(f bdd.Ref) Spell { return Spell{w.Prob(f).Q, max(0, exits(f.Not())-exits(f))} }
+	return Remainder{Any: not(s.Top.Up), Complete: not(s.Top.Serving), Lost: not(s.Top.Right)}
+}
+
+// After returns what is left of the outages after each of some increasing times. Only the last has an error, which needs equal steps from 0.
+func (s *Subsystem) After(times []float64) ([]Remainder, error) {
+	courses, failed, err := s.courses(times)
+	if err != nil {
+		return nil, err
+	}
+	all, down := make([]Remainder, len(times)), make([]Spell, len(times)) // down: with the ignored parts
+	for k := range all {
+		without := func(perfect map[int]bool) Remainder {
+			return s.Given(func(b *structure.Block) renewal.Process {
+				if courses[b] == nil || perfect[b.Part] {
+					return renewal.Process{Pi: structure.Perfect(b)}
+				}
+				return courses[b][k]
+			})
+		}
+		all[k] = without(nil)
+		if down[k] = all[k].Any; len(s.Ignored) > 0 {
+			all[k] = without(s.Ignored)
+		}
+	}
+	if blocks := s.Top.Affecting; len(blocks) == 1 && blocks[0].Part != model.None {
+		return all, s.M.Err()
+	}
+	last := len(times) - 1
+	off := &all[last].Error
+	for k := range last {
+		ended := max(0, down[k].Share-down[k+1].Share)
+		*off = off.Plus(ended, Spell{max(0, failed[last-k-1].Share-failed[last].Share), failed[last-k-1].Rate})
+	}
+	// The outages that are left can go on beside new ones.
+	*off = off.Plus(min(failed[0].Rate*times[last], failed[0].Share), down[last])
+	off.Rate += down[last].Share * failed[last].Rate
+	return all, s.M.Err()
+}
+
+// courses returns the recovery of each block, and by time the expected number of blocks that have not recovered.
+func (s *Subsystem) courses(times []float64) (map[*structure.Block][]renewal.Process, []Spell, error) {
+	courses, failed := map[*structure.Block][]renewal.Process{}, make([]Spell, len(times))
+	ofCopies := map[*model.State][]renewal.Process{}
+	for _, b := range s.Top.Affecting {
+		var kind *model.State // copies of a part share their automaton
+		if b.Part != model.None && len(b.Pi) == len(b.ValueOf) {
+			kind = &s.Sys.Parts[b.Part].Automaton.States[0]
+		}
+		if kind == nil || ofCopies[kind] == nil {
+			var err error
+			if ofCopies[kind], err = s.Recovering(b, times); structure.IsLimitOrEnd(err) {
+				return nil, nil, err
+			} else if err != nil {
+				return nil, nil, structure.Refusef("%v", err)
+			}
+		}
+		courses[b] = ofCopies[kind]
+		for k, p := range courses[b] {
+			failed[k].Share += structure.Failed(p.Pi)
+			for _, m := range p.Moves {
+				if m.To == 0 {
+					failed[k].Rate += m.Rate
+				}
+			}
+		}
+	}
+	return courses, failed, nil
+}

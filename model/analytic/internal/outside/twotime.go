@@ -1,0 +1,242 @@
+package outside
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"gonum.org/v1/gonum/floats"
+	"gonum.org/v1/gonum/mat"
+
+	"nines/model"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+	"nines/model/dist"
+	"nines/model/markov"
+)
+
+// The two-time function of a subsystem is C(t) = P(down now and down after t), in the long run. Outages are short beside the time between them,
+// so a subsystem that is down at both times has hardly ever been up in between. Therefore
+//
+//	C(t)	is the share of the time in which an outage is older than t, and
+//	-C'(t)	is how often per second an outage reaches the age t.
+
+// A matrix has the probabilities of the values of a block now, by row, and later, by column.
+type matrix = [][]float64
+
+// downTwice returns the probability that f holds neither now nor after each of some times. Probabilities much smaller than scale are neglected.
+//
+// Cells are taken to be independent given the scenario now and the states of the shared domains later. That is not quite so if a domain has
+// changed in between, since it did so at one moment for all cells; rough is that part of the result.
+func downTwice(l *longrun.Solution, f bdd.Ref, times []float64, scale float64) (down, rough []float64, err error) {
+	least, blocks, domains := 1e-5*scale, l.Support(f), l.SharedDomains()
+	average := []longrun.Scenario{{Weight: 1}}
+	scenarios := average
+	if domains != nil {
+		of, _ := l.ByEvents(longrun.Events, 1e-4*scale)
+		scenarios = slices.DeleteFunc(of.Scenarios, func(s longrun.Scenario) bool { return s.Weight < least })
+	}
+	groups, cells := map[*structure.Block][][]byDomains{}, map[int][][]byDomains{} // cells by kind
+	for _, b := range blocks {
+		switch {
+		case b.IsCell() && cells[b.Group.Kind] == nil:
+			cells[b.Group.Kind], err = groupTwice(l.Ctx, b.Group, scenarios, times, least)
+		case !b.IsCell() && b.Group != nil:
+			groups[b], err = groupTwice(l.Ctx, b.Group, average, times, least)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	down, rough = make([]float64, len(times)), make([]float64, len(times))
+	pairs := structure.MostPairs * len(times)
+	for k, t := range times {
+		joint, changes := map[*structure.Block]matrix{}, make([]matrix, len(domains))
+		for _, b := range blocks {
+			if b.Group == nil {
+				joint[b] = blockTwice(l.Sys, b, t)
+			} else if !b.IsCell() {
+				joint[b] = groups[b][0][k][""]
+			}
+		}
+		for d, part := range l.Domains {
+			changes[d] = twice(renewal.LongRun(&l.Sys.Parts[part].Automaton), t)
+		}
+		for i, s := range scenarios {
+			eachLater(changes, s.Domains, nil, s.Weight, least/100, func(later []int, weight float64) {
+				for _, b := range blocks {
+					if d := slices.Index(l.Domains, b.Part); d >= 0 {
+						joint[b] = square(len(b.Pi))
+						joint[b][b.ValueOf[s.Domains[d]]][b.ValueOf[later[d]]] = 1
+					} else if b.IsCell() {
+						var around []int
+						for _, d := range b.Group.Around {
+							around = append(around, later[d])
+						}
+						if joint[b] = cells[b.Group.Kind][i][k][fmt.Sprint(around)]; joint[b] == nil {
+							return // too unlikely for the cell to have followed it
+						}
+					}
+				}
+				p := weight * l.ThenNot(f.Not(), f, joint, nil, &pairs)
+				if down[k] += p; !slices.Equal(later, s.Domains) {
+					rough[k] += p
+				}
+			})
+		}
+		if pairs <= 0 {
+			return nil, nil, fmt.Errorf("%w: %d pairs of functions", markov.ErrWork, structure.MostPairs)
+		}
+	}
+	return down, rough, l.Ctx.Err()
+}
+
+// eachLater visits the states that the domains may have later, with a weight times their probability, as long as that is above least.
+func eachLater(changes []matrix, now, later []int, weight, least float64, visit func(later []int, weight float64)) {
+	d := len(later)
+	if d == len(changes) {
+		visit(later, weight)
+		return
+	}
+	row := changes[d][now[d]]
+	for j, p := range row {
+		if w := weight * p / process.Sum(row); w > least {
+			eachLater(changes, now, append(later, j), w, least, visit)
+		}
+	}
+}
+
+// byDomains has the matrix of a group given the later states of the domains around it; the key is "" if it shares none.
+type byDomains map[string]matrix
+
+// groupTwice returns the matrices of a group by scenario and time. It follows only the states that are more likely than least.
+func groupTwice(ctx context.Context, g *structure.Group, scenarios []longrun.Scenario, times []float64, least float64) ([][]byDomains, error) {
+	var kept []int32
+	var around []string // by index of kept
+	for i, p := range g.Steady {
+		if p <= least {
+			continue
+		}
+		if kept, around = append(kept, int32(i)), append(around, ""); g.Around != nil {
+			around[len(around)-1] = fmt.Sprint(g.DomainStates[i])
+		}
+	}
+	opts := markov.Options{Context: ctx}
+	chain, err := markov.ExploreFrom(kept, func(i int32, emit func(int32, float64)) {
+		to, rate := g.Chain.Row(int(i))
+		for k, j := range to {
+			if g.Steady[j] > least {
+				emit(j, rate[k])
+			}
+		}
+	}, opts)
+	if err != nil {
+		return nil, err
+	}
+	type start struct {
+		scenario, value int
+		weight          float64
+	}
+	var starts []start
+	var initials [][]float64
+	all := make([][]byDomains, len(scenarios))
+	for n, s := range scenarios {
+		for range times {
+			all[n] = append(all[n], byDomains{})
+		}
+		byValue := make([][]float64, len(g.Visible))
+		for v := range byValue {
+			byValue[v] = make([]float64, len(kept))
+		}
+		states := s.StatesOf(g)
+		for k, i := range kept {
+			byValue[g.Values[i]][k] = states[i]
+		}
+		for v, p := range byValue {
+			if weight := process.Sum(p); weight*s.Weight > 1e-3*least {
+				starts, initials = append(starts, start{n, v, weight}), append(initials, process.Scaled(p, 1/weight))
+			}
+		}
+	}
+	k := 0
+	_, err = chain.Transients(initials, times, opts, func(n int, later markov.Moment) {
+		from, matrices := starts[n], all[starts[n].scenario][k]
+		for i, p := range later.Prob {
+			if p == 0 {
+				continue
+			}
+			if matrices[around[i]] == nil {
+				matrices[around[i]] = square(len(g.Visible))
+			}
+			matrices[around[i]][from.value][g.Values[kept[i]]] += p * from.weight
+		}
+		k = (k + 1) % len(times)
+	})
+	for _, matrices := range slices.Concat(all...) {
+		for _, joint := range matrices {
+			total := process.Sum(slices.Concat(joint...))
+			for _, row := range joint {
+				floats.Scale(1/total, row)
+			}
+		}
+	}
+	return all, err
+}
+
+// blockTwice returns the matrix of a block that is no group. For a part it goes by the states, since how soon it recovers depends on how it has failed.
+func blockTwice(sys *model.System, b *structure.Block, t float64) matrix {
+	if b.Part == model.None {
+		return twice(b.Process, t)
+	}
+	a := &sys.Parts[b.Part].Automaton
+	states := renewal.LongRun(a)
+	states.Moves = slices.Clone(states.Moves)
+	for i, m := range states.Moves {
+		states.Moves[i].Rate *= speedUp(&a.States[m.From], t)
+	}
+	joint := square(len(b.Pi))
+	for i, row := range twice(states, t) {
+		for j, p := range row {
+			joint[b.ValueOf[i]][b.ValueOf[j]] += p
+		}
+	}
+	return joint
+}
+
+// speedUp returns the factor for the rates out of a state with which an exponential stay outlasts t as often as the true residual stay does.
+// What is left of a fixed repair is shorter than what is left of an exponential one with the same mean.
+func speedUp(s *model.State, t float64) float64 {
+	laws := s.Laws()
+	if t == 0 || s.Condition == model.Up || !slices.ContainsFunc(laws, func(l dist.Law) bool { return !dist.Memoryless(l) }) {
+		return 1
+	}
+	mean := dist.Race(laws).Mean
+	spent, _ := dist.Integrate(func(x float64) float64 { return dist.RaceSurvival(laws, x) }, 0, t, dist.Breaks(laws[0]))
+	return -math.Log(max(1-spent/mean, 1e-15)) * mean / t
+}
+
+// twice returns the matrix of a process as if it was a Markov chain.
+func twice(p renewal.Process, t float64) matrix {
+	q := mat.NewDense(len(p.Pi), len(p.Pi), nil)
+	for _, m := range p.Moves {
+		if rate := t * m.Rate / p.Pi[m.From]; m.From != m.To && p.Pi[m.From] > 0 {
+			q.Set(m.From, m.To, q.At(m.From, m.To)+rate)
+			q.Set(m.From, m.From, q.At(m.From, m.From)-rate)
+		}
+	}
+	var transitions mat.Dense
+	transitions.Exp(q)
+	joint := square(len(p.Pi))
+	for i := range joint {
+		for j := range joint {
+			joint[i][j] = p.Pi[i] * max(0, transitions.At(i, j))
+		}
+	}
+	return joint
+}
+
+func square(n int) matrix { return slices.Collect(slices.Chunk(make([]float64, n*n), n)) }

@@ -1,0 +1,55 @@
+package result
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"strings"
+
+	"nines/model"
+)
+
+// List joins words as in a sentence, the last two by a conjunction.
+func List[S ~string](words []S, conjunction string) string {
+	var b strings.Builder
+	for i, word := range words {
+		switch i {
+		case 0:
+		case len(words) - 1:
+			b.WriteString(" " + conjunction + " ")
+		default:
+			b.WriteString(", ")
+		}
+		b.WriteString(string(word))
+	}
+	return b.String()
+}
+
+// Names is List for the first few names; the others are counted.
+func Names(names []string, conjunction string) string {
+	const most = 5
+	if len(names) > most {
+		names = append(names[:most:most], fmt.Sprintf("%d more", len(names)-most))
+	}
+	return List(names, conjunction)
+}
+
+// Rounded drops the last digits, so that equal figures that were computed in different ways compare as equal.
+func Rounded(x float64) float64 {
+	fraction, exponent := math.Frexp(x)
+	return math.Ldexp(math.Round(fraction*(1<<30))/(1<<30), exponent)
+}
+
+// Descending orders figures from the largest to the smallest.
+func Descending(a, b float64) int { return cmp.Compare(Rounded(b), Rounded(a)) }
+
+// ComparePositions orders places in the file.
+func ComparePositions(a, b model.Pos) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) }
+
+// CompareNames puts the second member of an array before the tenth.
+func CompareNames(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }
+
+// CompareEvents orders events as they stand in the file.
+func CompareEvents(a, b model.Event) int {
+	return cmp.Or(ComparePositions(a.Pos, b.Pos), CompareNames(a.Name, b.Name))
+}

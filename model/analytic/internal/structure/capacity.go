@@ -1,0 +1,132 @@
+package structure
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/model"
+	"nines/model/bdd"
+)
+
+// A demand is the load on a node, in requests per second, in the states in which when holds.
+type demand struct {
+	load float64
+	when bdd.Ref
+}
+
+// A level is the share of its requests that something answers, in the states in which when holds.
+type level struct {
+	shares model.Shares
+	when   bdd.Ref
+}
+
+var allServed = []level{{model.Shares{OK: 1}, bdd.True}}
+
+// demands divides the states by the load on a node, which depends on how much the caches before it answer.
+func (s *Structure) demands(n *model.Node) (all []demand) {
+	if n.Loads == nil {
+		return []demand{{0, bdd.True}}
+	}
+	shares := map[int]model.Shares{} // by cache
+	var split func(caches []int, when bdd.Ref)
+	split = func(caches []int, when bdd.Ref) {
+		if when == bdd.False {
+			return
+		}
+		if len(caches) > 0 {
+			for _, l := range s.cacheLevels(&s.Sys.Nodes[caches[0]]) {
+				shares[caches[0]] = l.shares
+				split(caches[1:], s.M.And(when, l.when))
+			}
+			return
+		}
+		load := n.Load(func(cache int) model.Shares { return shares[cache] })
+		if i := slices.IndexFunc(all, func(d demand) bool { return d.load == load }); i >= 0 {
+			all[i].when = s.M.Or(all[i].when, when)
+		} else {
+			all = append(all, demand{load, when})
+		}
+	}
+	split(n.Caches(), bdd.True)
+	return all
+}
+
+// cacheLevels divides the states by the share of requests that a cache, which is a pool, answers right.
+func (s *Structure) cacheLevels(n *model.Node) (levels []level) {
+	for _, d := range s.demands(n) {
+		var found []model.Shares
+		s.tally(n, d.load, func(shares model.Shares, _ bool) answer {
+			if !slices.ContainsFunc(found, func(f model.Shares) bool { return f.OK == shares.OK }) {
+				found = append(found, shares)
+			}
+			return answer{}
+		})
+		none := d.when
+		for _, shares := range found {
+			when := s.tally(n, d.load, func(other model.Shares, _ bool) answer { return answer{ok: Constant(other.OK == shares.OK)} }).ok
+			levels, none = append(levels, level{shares, s.M.And(d.when, when)}), s.M.And(none, when.Not())
+		}
+		levels = append(levels, level{model.Always(model.NoAnswer), none})
+	}
+	return levels
+}
+
+// admitted returns the function that a node of fixed capacity answers a request, given the shares that it would answer without a limit.
+func (s *Structure) admitted(node int, unlimited []level) bdd.Ref {
+	n := &s.Sys.Nodes[node]
+	var levels []level
+	var refused []float64
+	for _, d := range s.demands(n) {
+		for _, l := range unlimited {
+			shares, when := l.shares, s.M.And(d.when, l.when)
+			if n.Loads != nil {
+				shares = shares.Shed(n.Capacity, d.load)
+			}
+			if levels, refused = append(levels, level{shares, when}), append(refused, shares.None); shares != l.shares {
+				s.Shedding[node] = s.M.Or(s.Shedding[node], when)
+			}
+		}
+	}
+	coin := s.coinsByChance()
+	if s.SameDraws {
+		below := s.uniform(refused)
+		coin = func(p bdd.Prob) bdd.Ref { return below(p.Q).Not() }
+	}
+	f := bdd.False
+	for _, l := range levels {
+		f = s.M.Or(f, s.M.And(l.when, coin(bdd.Prob{P: l.shares.OK, Q: l.shares.None})))
+	}
+	return f
+}
+
+// Sheds reports whether any node ever sheds requests.
+func (s *Structure) Sheds() bool {
+	return slices.ContainsFunc(s.Shedding, func(f bdd.Ref) bool { return f != bdd.False })
+}
+
+// Overloadable lists the nodes below a target that shed requests in some states.
+func (s *Structure) Overloadable(t model.Target) (nodes []int) {
+	for node := range Below(s.Sys, t.Node, nil) {
+		if s.Shedding[node] != bdd.False {
+			nodes = append(nodes, node)
+		}
+	}
+	slices.Sort(nodes)
+	return nodes
+}
+
+// Overloaded lists the nodes below a target that shed requests even when nothing has failed.
+func (s *Structure) Overloaded(t model.Target) []int {
+	perfect := s.WeighLossless(Perfect)
+	return slices.DeleteFunc(s.Overloadable(t), func(node int) bool { return perfect.Prob(s.Shedding[node]).P < 0.5 })
+}
+
+// CapacityName names a node that has a capacity: a group or service, a part by itself, or the service that runs the instances.
+func (s *Structure) CapacityName(node int) string {
+	n := &s.Sys.Nodes[node]
+	if n.Name != "" {
+		return n.Name
+	}
+	first := &s.Sys.Parts[s.Sys.Nodes[n.Children[0]].Part]
+	return cmp.Or(first.Group, first.Name)
+}

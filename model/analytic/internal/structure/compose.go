@@ -1,0 +1,216 @@
+package structure
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"nines/model"
+	"nines/model/analytic/faulttree"
+	"nines/model/bdd"
+)
+
+// compose works out the answers of all nodes from the bottom up. The Boolean part comes first, from its own diagram if it has one.
+func (s *Structure) compose(diagram *faulttree.Diagram) error {
+	s.M.Keep()
+	var functions []bdd.Ref
+	if diagram != nil {
+		functions = diagram.Compose(s.M, s.inputFunction)
+	} else {
+		functions = s.tree.Functions(s.M, s.tree.roots, s.inputFunction)
+	}
+	s.M.Protect(functions...)
+	s.M.Collect()
+	for i, node := range s.tree.nodes {
+		s.answers[node].ok = functions[i]
+	}
+	isTarget := make([]bool, len(s.Sys.Nodes))
+	for _, t := range s.Roots {
+		isTarget[t.Node] = true
+	}
+	for c, nodes := range s.graph.Components {
+		if s.M.Err() != nil || s.EnoughNodes > 0 && s.M.Nodes() > s.EnoughNodes && s.dropFrom(c) {
+			break
+		}
+		switch node, n := nodes[0], &s.Sys.Nodes[nodes[0]]; {
+		case !s.Reached[node], s.tree.inside[node]:
+		case s.graph.Cyclic(c):
+			if err := s.fixedPoint(nodes); err != nil {
+				return err
+			}
+		case !s.isConjunction(node) || slices.ContainsFunc(n.Children, s.canBeWrong):
+			s.answers[node] = s.applyGate(node, s.answerOf)
+		default:
+			if s.oks.add(node, []bdd.Ref{s.Admitted[node]}, n.Children, s.OK); isTarget[node] {
+				s.OK(node) // builds it, so that its nodes count
+			}
+		}
+	}
+	return s.M.Err()
+}
+
+// dropFrom drops the targets from a component of the graph on, unless that would leave none.
+func (s *Structure) dropFrom(component int) bool {
+	answered := slices.DeleteFunc(slices.Clone(s.Roots), func(t model.Target) bool {
+		return s.graph.Component[t.Node] >= component && !s.tree.inside[t.Node]
+	})
+	if len(answered) == 0 {
+		return false
+	}
+	s.Roots = answered
+	for _, node := range slices.Concat(s.graph.Components[component:]...) {
+		s.Reached[node] = s.Reached[node] && s.tree.inside[node]
+	}
+	return true
+}
+
+func (s *Structure) isConjunction(node int) bool {
+	kind := s.Sys.Nodes[node].Kind
+	return (kind == model.Series || kind == model.Service) && s.countingGates[node] == nil
+}
+
+func (s *Structure) canBeWrong(node int) bool { return s.answers[node].wrong != bdd.False }
+
+// OK returns the function that a request to a node gets a right answer.
+func (s *Structure) OK(node int) bdd.Ref {
+	if f, known := s.oks.function(node); known {
+		return f
+	}
+	return s.answers[node].ok
+}
+
+func (s *Structure) answerOf(node int) answer { return answer{s.OK(node), s.answers[node].wrong} }
+
+// fixedPoint finds the greatest fixed point of a dependency cycle: all its services start with right answers and are evaluated
+// again until nothing changes, for all states and coins at once.
+//
+// Without wrong answers the rules are monotone and any order leads to the same fixed point. Then a service sees what others have
+// become in the same round, which takes far fewer rounds.
+func (s *Structure) fixedPoint(nodes []int) error {
+	now, monotone := map[int]answer{}, true
+	var names []string
+	for _, node := range nodes {
+		n := &s.Sys.Nodes[node]
+		if n.Kind == model.Service {
+			now[node] = answer{ok: bdd.True}
+		}
+		if n.Name != "" {
+			names = append(names, n.Name)
+		}
+		monotone = monotone && n.Kind != model.Not && !slices.ContainsFunc(n.Children, s.canBeWrong)
+	}
+	seen := now
+	var of func(child int) answer
+	of = func(child int) answer {
+		if a, isService := seen[child]; isService {
+			return a
+		}
+		if s.graph.Component[child] == s.graph.Component[nodes[0]] {
+			return s.applyGate(child, of)
+		}
+		return s.answerOf(child)
+	}
+	for range s.graph.Rounds() {
+		if !monotone {
+			seen = maps.Clone(now)
+		}
+		changed := false
+		for _, node := range nodes {
+			if old, isService := now[node]; isService {
+				now[node] = s.applyGate(node, of)
+				changed = changed || now[node] != old
+			}
+		}
+		if !changed {
+			for _, node := range nodes {
+				s.answers[node] = s.applyGate(node, of)
+			}
+			return nil
+		}
+	}
+	slices.Sort(names)
+	return fmt.Errorf("%w: %s", model.ErrUnsettled, strings.Join(names, ", "))
+}
+
+// A booleanPart is the part of a structure that is a plain fault tree over parts that are never wrong. Only the nodes that are
+// targets, or are needed from outside of it, get a function.
+type booleanPart struct {
+	*faulttree.Tree
+	nodes  []int               // that get a function, from the bottom up
+	roots  []faulttree.Literal // of these nodes
+	inside []bool              // by node
+	whole  bool                // all targets are inside
+}
+
+// newBooleanPart finds the Boolean part and simplifies it. Its inputs are the parts, and after them the nodes that count members of a population.
+func (s *Structure) newBooleanPart() *booleanPart {
+	nodes := s.Sys.Nodes
+	p := &booleanPart{Tree: faulttree.New(), inside: make([]bool, len(nodes)), whole: true}
+	literals, needed := make([]faulttree.Literal, len(nodes)), make([]bool, len(nodes))
+	for c, component := range s.graph.Components {
+		for _, node := range component {
+			n, counting := &nodes[node], s.countingGates[node]
+			if !s.Reached[node] {
+				continue
+			}
+			switch p.inside[node] = !s.graph.Cyclic(c) && s.isBoolean(node, p.inside); {
+			case !p.inside[node]:
+				for _, child := range slices.Concat(n.Children, n.Uses) {
+					needed[child] = true
+				}
+			case counting != nil:
+				literals[node] = p.Input(len(s.Sys.Parts) + node)
+			case n.Kind == model.Leaf:
+				literals[node] = p.Input(n.Part)
+			default:
+				literals[node] = BooleanGate(p.Tree, n, each(n.Children, func(child int) faulttree.Literal { return literals[child] }))
+			}
+		}
+	}
+	for _, t := range s.Roots {
+		needed[t.Node], p.whole = true, p.whole && p.inside[t.Node]
+	}
+	for _, component := range s.graph.Components {
+		if node := component[0]; needed[node] && p.inside[node] {
+			p.nodes, p.roots = append(p.nodes, node), append(p.roots, literals[node])
+		}
+	}
+	p.Tree, p.roots = p.Simplify(p.roots)
+	return p
+}
+
+// isBoolean reports whether a node belongs to the Boolean part, given which of its children do.
+func (s *Structure) isBoolean(node int, inside []bool) bool {
+	switch n, counting := &s.Sys.Nodes[node], s.countingGates[node]; {
+	case n.Loads != nil:
+		return false
+	case counting != nil:
+		return len(counting.others) == 0
+	case slices.ContainsFunc(n.Children, func(child int) bool { return !inside[child] }):
+		return false
+	case n.Kind == model.Leaf:
+		return !answersWrongly(&s.Sys.Parts[n.Part])
+	case n.Kind == model.Service:
+		return len(n.Uses) == 0 && n.Deploys == model.None
+	default:
+		return n.Kind == model.AtLeast || n.Kind == model.Not || n.Kind == model.Series
+	}
+}
+
+func answersWrongly(p *model.Part) bool {
+	return slices.ContainsFunc(p.Automaton.States, func(s model.State) bool { return s.Condition == model.Wrong })
+}
+
+// inputOf returns the part, or the counting gate, that an input of the Boolean part stands for.
+func (s *Structure) inputOf(input int) (part int, gate *countingGate) {
+	return input, s.countingGates[input-len(s.Sys.Parts)]
+}
+
+func (s *Structure) inputFunction(input int) bdd.Ref {
+	part, gate := s.inputOf(input)
+	if gate != nil {
+		return s.enough(gate, nil)
+	}
+	return s.works(part)
+}

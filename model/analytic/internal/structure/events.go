@@ -1,0 +1,98 @@
+package structure
+
+import (
+	"slices"
+	"strings"
+
+	"nines/model"
+	"nines/model/analytic/internal/result"
+)
+
+// PartEvent names the failure of a part.
+func PartEvent(sys *model.System, part int) model.Event {
+	p := &sys.Parts[part]
+	event := model.Event{Name: p.Name, Title: p.Title, Cause: p.Kind.Cause(), Pos: p.Pos}
+	if p.Kind == model.ServiceItself {
+		event.Name = sys.Nodes[p.Owner].Name
+	}
+	return event
+}
+
+// TakeoverEvent names the takeovers of a standby or the elections of a quorum.
+func TakeoverEvent(n *model.Node) model.Event {
+	return model.Event{Name: n.Name, Title: n.Title, Cause: "takeover", Pos: n.Pos}
+}
+
+// ShockEvent names a shock or common cause.
+func ShockEvent(s *model.Shock) model.Event {
+	return model.Event{Name: s.Name, Cause: s.Kind(), Pos: s.Pos}
+}
+
+// WorkEvent names planned work: a maintenance, or the failure mode with a Round that stands for it in a cell.
+func WorkEvent(name string, pos model.Pos) model.Event {
+	return model.Event{Name: name, Cause: model.PlannedWork.Cause(), Pos: pos}
+}
+
+// Events lists what can happen in a group beside the failures of parts: the takeovers of each of its Groups, each of its Shocks, and planned work.
+func (g *Group) Events() (all []model.Event) {
+	sys := g.System
+	for _, node := range g.Groups {
+		all = append(all, TakeoverEvent(&sys.Nodes[node]))
+	}
+	for _, k := range g.Shocks {
+		all = append(all, ShockEvent(&sys.Shocks[k]))
+	}
+	for _, k := range g.Maintenances {
+		all = append(all, WorkEvent(sys.Maintenances[k].Name, sys.Maintenances[k].Pos))
+	}
+	for _, part := range g.Parts {
+		for _, m := range sys.Parts[part].Modes {
+			if work := WorkEvent(m.Name, m.Pos); m.Round != nil && !slices.Contains(all, work) {
+				all = append(all, work)
+			}
+		}
+	}
+	return all
+}
+
+// ties lists what makes the parts of a group interact.
+func (g *Group) ties() []model.Event {
+	all := g.Events()
+	for k := range g.Shocks {
+		shock := &all[len(g.Groups)+k]
+		shock.Name = shock.String()
+	}
+	return slices.Insert(all, len(g.Groups), each(g.Crews, func(k int) model.Event {
+		return model.Event{Name: g.System.Crews[k].Name, Pos: g.System.Crews[k].Pos}
+	})...)
+}
+
+func (g *Group) name() string {
+	return result.Names(each(g.ties(), func(e model.Event) string { return e.Name }), "and")
+}
+
+// Subject names what a block stands for.
+func (s *Structure) Subject(b *Block) model.Event {
+	switch {
+	case b.Group != nil && b.Group.OnlyPart() != model.None:
+		return PartEvent(s.Sys, b.Group.OnlyPart())
+	case b.Group != nil:
+		return model.Event{Name: b.Group.name(), Cause: "module", Pos: b.Group.ties()[0].Pos}
+	case b.Deploys != model.None:
+		d := &s.Sys.Deploys[b.Deploys]
+		return model.Event{Name: s.Sys.Nodes[d.Service].Name, Cause: "deploys", Pos: d.Pos}
+	}
+	event := PartEvent(s.Sys, b.Member().Part)
+	if i := strings.LastIndexByte(event.Name, '['); b.Population != nil && i > 0 { // the array, not its first member
+		event.Name = event.Name[:i]
+	}
+	return event
+}
+
+// WorkIn returns the planned work that has taken out a part of a cell in a state of its automaton, or nil.
+func WorkIn(p *model.Part, state int) *model.Mode {
+	if mode := p.Automaton.States[state].Mode; mode != model.None && mode < len(p.Modes) && p.Modes[mode].Round != nil {
+		return &p.Modes[mode]
+	}
+	return nil
+}

@@ -1,0 +1,177 @@
+package structure
+
+import (
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/faulttree"
+	"nines/model/bdd"
+)
+
+// An answer says when a request to a node gets a right answer, and when a wrong one. The zero value is that it gets none.
+type answer struct{ ok, wrong bdd.Ref }
+
+// applyGate applies the rule of a node to the answers of its children.
+func (s *Structure) applyGate(node int, of func(child int) answer) answer {
+	n := &s.Sys.Nodes[node]
+	list, counting := n.Children, s.countingGates[node]
+	if counting != nil {
+		list = counting.others
+	}
+	children := each(list, of)
+	if counting != nil {
+		return s.onlyIf(s.Admitted[node], s.enoughOf(children, func(others []bdd.Ref) bdd.Ref { return s.enough(counting, others) }))
+	}
+	a, coins := s.answers[node], s.nodeCoins[node] // a group got its answer when it was placed
+	switch n.Kind {
+	case model.Leaf:
+		a = answer{s.works(n.Part), s.observed[n.Part].wrong}
+	case model.Series, model.Service:
+		a = s.inSeries(children)
+	case model.AtLeast:
+		a = s.atLeast(n.K, children)
+	case model.Else:
+		a = s.choose(s.answered(children[0]), children[0], s.onlyIf(coins[0], children[1]))
+	case model.Mix:
+		a = children[len(coins)]
+		for i, coin := range slices.Backward(coins) {
+			a = s.choose(coin, children[i], a)
+		}
+	case model.Cached:
+		a = s.choose(s.M.And(coins[0], children[0].ok), answer{ok: bdd.True}, children[1])
+	case model.Called:
+		a = s.onlyIf(coins[0], children[0])
+	case model.Not:
+		a = answer{s.answered(children[0]).Not(), children[0].wrong}
+	case model.Standby:
+		switch {
+		case s.Sys.Selects(node):
+			a = s.activeStacks(node, children)
+		case !s.Sys.Timed(node):
+			a = s.settledStacks(n, children)
+		}
+	}
+	return s.onlyIf(s.Admitted[node], a)
+}
+
+// BooleanGate is applyGate in a fault tree, for a node whose children are only up or down: Not, Series, Service, or one that needs K of them.
+func BooleanGate(tree *faulttree.Tree, n *model.Node, children []faulttree.Literal) faulttree.Literal {
+	switch n.Kind {
+	case model.Not:
+		return children[0].Not()
+	case model.Series, model.Service:
+		return tree.And(children...)
+	case model.AtLeast:
+		return tree.AtLeast(n.K, children)
+	}
+	return tree.AtLeast(max(n.K, 1), children)
+}
+
+// fullGate returns when a node is full, given that of the nodes that it needs and uses.
+func (s *Structure) fullGate(node int) bdd.Ref {
+	n := &s.Sys.Nodes[node]
+	if counting := s.countingGates[node]; counting != nil && !n.Kind.IsGroup() {
+		return s.enough(counting, each(counting.others, s.full))
+	}
+	switch n.Kind {
+	case model.Series, model.Mix, model.Cached, model.Called:
+		return s.M.And(each(n.Children, s.full)...)
+	case model.AtLeast:
+		return s.M.AtLeast(n.K, each(n.Children, s.full))
+	case model.Else:
+		return s.full(n.Children[0])
+	case model.Service:
+		return s.M.And(s.Up(node, n.UpAt), s.noneLive(node), s.Shedding[node].Not(), s.M.And(each(n.Children, s.full)...), s.M.And(each(n.Uses, s.full)...))
+	}
+	return s.M.And(s.Up(node, 0), s.Shedding[node].Not())
+}
+
+// ofMembers returns the answer of a pool, quorum, vote or Byzantine agreement.
+func (s *Structure) ofMembers(node int) answer {
+	n := &s.Sys.Nodes[node]
+	parts := each(n.Children, func(child int) int { return s.Sys.Nodes[child].Part })
+	right, wrong := each(parts, s.works), each(parts, func(part int) bdd.Ref { return s.observed[part].wrong })
+	switch n.Kind {
+	case model.Pool:
+		return s.pool(node, right)
+	case model.Quorum: // stale members do not count
+		return s.atLeast(n.K, each(parts, func(part int) answer { return answer{s.observed[part].up, s.observed[part].wrong} }))
+	case model.Vote:
+		ok := s.M.AtLeast(n.K, right)
+		return answer{ok, s.M.And(s.M.AtLeast(n.K, wrong), ok.Not())}
+	}
+	faulty := model.MaxFaulty(len(parts))
+	outvoted := s.M.AtLeast(faulty+1, wrong)
+	return answer{s.M.And(s.M.AtLeast(len(parts)-faulty, right), outvoted.Not()), outvoted}
+}
+
+// activeStacks returns the answer of a standby of stacks: that of its active members in series.
+func (s *Structure) activeStacks(node int, children []answer) (a answer) {
+	g, k := s.GroupOf(node)
+	var done [][]int
+	for _, state := range g.Visible {
+		active := g.Active(state, k)
+		same := func(other []int) bool { return slices.Equal(other, active) }
+		if active != nil && !slices.ContainsFunc(done, same) {
+			when := s.whenState(g, func(j model.Joint) bool { return same(g.Active(j, k)) })
+			a, done = s.choose(when, s.inSeries(each(active, func(i int) answer { return children[i] })), a), append(done, active)
+		}
+	}
+	return s.choose(s.whenState(g, func(j model.Joint) bool { return g.Doubled(j, k) }), answer{wrong: bdd.True}, a)
+}
+
+// settledStacks returns the answer of a standby of stacks after all takeovers, see model.System.Settled. It may have stayed with any stack
+// that answers enough to be kept, so all of these must give a right answer.
+func (s *Structure) settledStacks(n *model.Node, children []answer) answer {
+	chance := s.Weigh(LongRun).Chance(s.coinVars())
+	kept, ok := make([]bdd.Ref, len(children)), bdd.True
+	for i, a := range children {
+		if upAt := s.Sys.Nodes[n.Children[i]].UpAt; upAt > 0 {
+			kept[i] = chance.Likely(a.ok, upAt-model.UpTolerance)
+		} else {
+			kept[i] = chance.Possible(s.answered(a))
+		}
+		ok = s.M.And(ok, s.M.Or(kept[i].Not(), a.ok))
+	}
+	return answer{ok: s.M.And(s.M.AtLeast(n.K, kept), ok)}
+}
+
+func (s *Structure) inSeries(all []answer) answer {
+	return s.enoughOf(all, func(each []bdd.Ref) bdd.Ref { return s.M.And(each...) })
+}
+
+func (s *Structure) atLeast(k int, all []answer) answer {
+	return s.enoughOf(all, func(each []bdd.Ref) bdd.Ref { return s.M.AtLeast(k, each) })
+}
+
+// enoughOf is right if enough answers are right and none is wrong, and wrong if enough are there otherwise.
+func (s *Structure) enoughOf(all []answer, enough func([]bdd.Ref) bdd.Ref) answer {
+	ok := enough(each(all, func(a answer) bdd.Ref { return a.ok }))
+	wrong := s.M.Or(each(all, func(a answer) bdd.Ref { return a.wrong })...)
+	if wrong == bdd.False {
+		return answer{ok: ok}
+	}
+	ok = s.M.And(ok, wrong.Not())
+	return answer{ok, s.M.And(enough(each(all, s.answered)), ok.Not())}
+}
+
+func (s *Structure) answered(a answer) bdd.Ref { return s.M.Or(a.ok, a.wrong) }
+
+// choose is a where f holds and b elsewhere.
+func (s *Structure) choose(f bdd.Ref, a, b answer) answer {
+	return answer{s.M.Ite(f, a.ok, b.ok), s.M.Ite(f, a.wrong, b.wrong)}
+}
+
+// onlyIf is a where f holds and no answer elsewhere.
+func (s *Structure) onlyIf(f bdd.Ref, a answer) answer {
+	return answer{s.M.And(f, a.ok), s.M.And(f, a.wrong)}
+}
+
+// each applies f to all elements of a list.
+func each[A, B any](list []A, f func(A) B) []B {
+	all := make([]B, len(list))
+	for i, x := range list {
+		all[i] = f(x)
+	}
+	return all
+}

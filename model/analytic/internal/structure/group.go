@@ -1,0 +1,371 @@
+package structure
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/model"
+	"nines/model/analytic/coupled"
+	"nines/model/analytic/internal/method"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/value"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+	"nines/model/internal/effort"
+	"nines/model/markov"
+)
+
+// A Group is a dependence group: parts that interact in time, such as the members of a standby or the customers of a crew. It is one Markov
+// chain, and one block whose values are the different things that the rest of the structure can see of it.
+//
+// Parts that can change places are lumped. A state of the chain stands for all its permutations, which look the same from outside.
+type Group struct {
+	*model.Coupled
+	Block *Block
+	Chain *coupled.Chain
+
+	SeenGroups []int         // indexes of Coupled.Groups whose outcome is seen
+	SeenParts  []int         // local indexes of the parts that are seen by themselves
+	Visible    []model.Joint // by value: one of its states
+	Values     []int         // by state of the chain
+	Truncated  int           // the value for more failures than are followed, which looks like the start; model.None if all are followed
+
+	Steady      []float64          // by state: its probability in the long run
+	PeriodStart []float64          // the same at the start of a period of the calendar
+	Shifted     []markov.Passed    // the jumps at the dates of the calendar
+	Inspected   *renewal.Inspected // see inspected.go; nil: the chain says everything
+
+	// Only of a cell:
+	Around       []int   // indexes of Structure.Domains
+	SeenDomains  []int   // local indexes of the shared domains that also hold something outside of the cells
+	DomainStates [][]int // by state of the chain: the states of the domains around it
+	Kind         int     // the same for cells with the same chain; set by longrun
+
+	observable []Observable   // by index of SeenParts
+	valueOf    map[string]int // by look
+	phased     *coupled.Chain // of an inspected part, with phases for its laws
+}
+
+// Couplings lists the sets of parts that interact in time. Parts that share only the dates of inspections are kept apart, unless the
+// dates are so many and the parts so few that one chain for all is faster.
+func Couplings(sys *model.System, targets []model.Target) []*model.Coupled {
+	const manyDates, fewParts = 50, 4
+	apart := model.CouplingsGivenTime(sys, targets)
+	var planned []model.Maintenance
+	parts, sets := 0, 0
+	for _, c := range apart {
+		if slices.ContainsFunc(c.Parts, func(part int) bool { return isRenewed(&sys.Parts[part]) }) { // for which no chain is exact
+			return apart
+		}
+		if len(c.Maintenances) > 0 {
+			parts, sets = parts+len(c.Parts)-len(c.Maintenances), sets+1
+		}
+		for _, k := range c.Maintenances {
+			planned = append(planned, sys.Maintenances[k])
+		}
+	}
+	if sets > 1 && parts <= fewParts {
+		if calendar, _ := model.NewCalendar(planned); len(calendar.Dues) > manyDates {
+			return model.Couplings(sys, targets)
+		}
+	}
+	return apart
+}
+
+// SplitAtDomains divides couplings into cells at the domains that several cells share.
+func SplitAtDomains(couplings []*model.Coupled) (domains []int, cells []*model.Coupled) {
+	for _, c := range couplings {
+		shared, some := c.Divide()
+		if some == nil {
+			some = []*model.Coupled{c}
+		}
+		domains, cells = append(domains, shared...), append(cells, some...)
+	}
+	return domains, cells
+}
+
+// HasPlannedWork reports whether the calendar takes out parts of a set, and does not only inspect them.
+func HasPlannedWork(c *model.Coupled) bool {
+	return slices.ContainsFunc(c.Maintenances, func(k int) bool { return !c.System.Maintenances[k].Inspects })
+}
+
+// findGroups finds the dependence groups and what the structure sees of each.
+func (s *Structure) findGroups() {
+	couplings := Couplings(s.Sys, s.Roots)
+	if len(couplings) == 0 {
+		return
+	}
+	s.references = coupled.References(s.Sys, each(s.Roots, func(t model.Target) int { return t.Node }), true)
+	if s.Division != nil {
+		s.Domains, couplings = SplitAtDomains(couplings)
+	}
+	for _, c := range couplings {
+		g := &Group{Coupled: c}
+		for _, p := range c.Parts {
+			if k := slices.Index(s.Domains, p); k >= 0 {
+				g.Around = append(g.Around, k)
+			} else {
+				s.groupOf[p] = g
+			}
+		}
+		for k, node := range c.Groups {
+			if s.Reached[node] {
+				g.SeenGroups = append(g.SeenGroups, k)
+			}
+		}
+	}
+	for p := range s.references {
+		s.markSeen(p)
+	}
+	for _, p := range s.Domains { // keeps shared domains from being lumped
+		s.references[p] = append(s.references[p], fmt.Sprint("shared domain ", p))
+	}
+}
+
+// markSeen notes that a part is seen from outside of its dependence group, and with it its causes and domains in other groups.
+func (s *Structure) markSeen(part int) {
+	g := s.groupOf[part]
+	for _, cause := range s.Sys.Parts[part].Causes {
+		if other := s.groupOf[cause]; other != nil && other != g {
+			s.markSeen(cause)
+		}
+	}
+	if g != nil {
+		i, seen := slices.BinarySearch(g.SeenParts, g.Local(part))
+		if seen {
+			return
+		}
+		g.SeenParts = slices.Insert(g.SeenParts, i, g.Local(part))
+	} else if slices.Contains(s.Domains, part) {
+		s.seenDomains[part] = true
+	}
+	if domain := s.outerDomain(part); domain != model.None {
+		s.markSeen(domain)
+	}
+}
+
+// outerDomain returns the innermost domain around a part that does not belong to the part's dependence group.
+func (s *Structure) outerDomain(part int) int {
+	g, domain := s.groupOf[part], s.Sys.Parts[part].Place
+	for g != nil && domain != model.None && s.groupOf[domain] == g {
+		domain = s.Sys.Parts[domain].Place
+	}
+	return domain
+}
+
+// GroupOf returns the dependence group of a standby or electing quorum, and the index of the node in its Groups.
+func (s *Structure) GroupOf(node int) (*Group, int) {
+	g := s.groupOf[s.Sys.Inside(node)[0]]
+	return g, slices.Index(g.Groups, node)
+}
+
+// placeGroup solves the chain of a group and makes its block. States that look alike are one value.
+func (s *Structure) placeGroup(g *Group) {
+	if g.Block != nil || s.err != nil {
+		return
+	}
+	if s.err = s.solve(g); s.err != nil {
+		return
+	}
+	g.Chain.Within(s.Ctx)
+	cmp.Or(g.phased, g.Chain).Within(s.Ctx)
+	g.observable = each(g.SeenParts, func(i int) Observable { return s.observable[g.Parts[i]] })
+	domains := each(g.Around, func(k int) int { return g.Local(s.Domains[k]) })
+	g.SeenDomains = slices.DeleteFunc(slices.Clone(domains), func(i int) bool { return !s.seenDomains[g.Parts[i]] })
+	g.valueOf, g.Values, g.Truncated = map[string]int{}, make([]int, g.Chain.Len()), model.None
+	truncated := g.Chain.Truncated()
+	for i := range g.Values {
+		state := g.Chain.State(i)
+		look := g.look(state)
+		if i == truncated {
+			look, g.Truncated = "truncated", len(g.Visible)
+		}
+		v, known := g.valueOf[look]
+		if !known {
+			v = len(g.Visible)
+			g.valueOf[look], g.Visible = v, append(g.Visible, state)
+		}
+		if g.Values[i] = v; g.Around != nil {
+			g.DomainStates = append(g.DomainStates, each(domains, func(local int) int { return int(state[local]) }))
+		}
+	}
+	g.Block = &Block{Part: model.None, Deploys: model.None, Group: g, Process: g.Processes(nil)(g.Steady)}
+	g.Block.Moves = append(g.Block.Moves, g.Jumps(g.Shifted)...)
+	s.add(g.Block)
+}
+
+// solve builds the chain of a group and finds its long run. A group that was too large before is not tried again.
+func (s *Structure) solve(g *Group) (err error) {
+	const share = 1. / 3 // of the work that is left, so that a hard group leaves enough for the easy ones
+	opts := markov.Options{MaxStates: s.maxStatesOf(g), Context: effort.Part(s.Ctx, share)}
+	key := fmt.Appendf(nil, "%d %t %p", opts.MaxStates, s.SmallChains, s.Division)
+	for _, p := range g.Parts {
+		key = fmt.Append(key, s.Sys.Parts[p].Name, s.references[p])
+	}
+	if err := s.Refused[string(key)]; err != nil {
+		return err
+	}
+	steady := func(c *coupled.Chain) ([]float64, error) { return s.Cache.Steady(c.Chain, opts) }
+	switch {
+	case len(g.Maintenances) > 0:
+		err = s.solvePeriodic(g, opts)
+	case g.Around != nil:
+		g.Chain, g.Steady, err = coupled.Cell(g.Coupled, s.references, opts, steady)
+	default: // stacks are never truncated: nobody would know which one is active afterwards
+		if g.Chain, err = coupled.Lump(g.Coupled, s.references, opts, !s.SmallChains && !g.HasStacks() && !method.Off(s.Ctx)["truncated"]); err == nil {
+			g.Steady, err = steady(g.Chain)
+		}
+	}
+	if opts.Context.Err() != nil && s.Ctx.Err() == nil {
+		err = markov.ErrWork
+	}
+	if err != nil {
+		if err = fmt.Errorf("%s: %w", g.name(), err); s.Refused != nil && IsLargeChain(err) {
+			s.Refused[string(key)] = err
+		}
+	}
+	return err
+}
+
+func (s *Structure) maxStatesOf(g *Group) int {
+	switch {
+	case !s.SmallChains && g.HasStacks() && s.GroupStates == groupStates: // a chain of stacks with more states has far more
+		return FewStates
+	case !s.SmallChains:
+		return s.GroupStates
+	case HasPlannedWork(g.Coupled):
+		return min(s.GroupStates, fewPlannedStates)
+	case g.HasStacks():
+		return min(s.GroupStates, fewStackStates)
+	}
+	return s.GroupStates / (groupStates / FewStates)
+}
+
+// solvePeriodic follows a group through its calendar.
+func (s *Structure) solvePeriodic(g *Group, opts markov.Options) (err error) {
+	if err = s.solveInspected(g, opts); err != nil || g.Inspected != nil {
+		return err
+	}
+	if g.Chain, err = coupled.Maintain(g.Coupled, opts); err != nil {
+		return err
+	}
+	if s.SmallChains && g.Chain.OnlyBegins() && process.TooStiff(g.Chain.Chain, 3*g.Chain.Period) {
+		return markov.ErrWork
+	}
+	found, err := s.Cache.Periodic(g.Chain, opts)
+	if err == nil {
+		g.PeriodStart, g.Steady, g.Shifted = found.Start, found.Prob, found.Shifts
+	}
+	return err
+}
+
+// look returns what the structure sees of a state.
+func (g *Group) look(state model.Joint) string {
+	var b strings.Builder
+	for _, k := range g.SeenGroups {
+		if g.System.Selects(g.Groups[k]) {
+			fmt.Fprint(&b, g.Active(state, k), g.Agreement(state, k))
+		} else {
+			b.WriteByte(byte(g.Outcome(state, k)))
+		}
+	}
+	for k := range g.SeenParts {
+		b.WriteByte(byte(g.Condition(state, k)))
+	}
+	return b.String()
+}
+
+// Condition returns how the k-th of SeenParts looks in a state.
+func (g *Group) Condition(state model.Joint, k int) model.Condition {
+	return g.observable[k].Observe(g.Seen(state, g.SeenParts[k]))
+}
+
+// ValueIn returns the value of the block in a state, and false if no state of the chain looks like it.
+func (g *Group) ValueIn(state model.Joint) (int, bool) {
+	v, known := g.valueOf[g.look(state)]
+	return v, known
+}
+
+// whenState returns the function that a group is in a state for which in holds; in must depend only on what is seen.
+func (s *Structure) whenState(g *Group, in func(model.Joint) bool) bdd.Ref {
+	return s.When(g.Block, func(v int) bool { return in(g.Visible[v]) })
+}
+
+// ByValue adds up probabilities of states by the value of the block.
+func (g *Group) ByValue(p []float64) []float64 {
+	pi := make([]float64, len(g.Visible))
+	for i, v := range g.Values {
+		pi[v] += p[i]
+	}
+	return pi
+}
+
+// Restricted returns probabilities of states with those set to 0 that have another value than v.
+func (g *Group) Restricted(p []float64, v int) []float64 {
+	only := make([]float64, len(p))
+	for i, value := range g.Values {
+		if value == v {
+			only[i] = p[i]
+		}
+	}
+	return only
+}
+
+// Processes returns a function that turns a distribution over the states into a process over the values. Its moves are the transitions for
+// which counts holds, or all if counts is nil. Those to and from the truncated state are left out: their effect is not known.
+func (g *Group) Processes(counts func(from, to int) bool) func(p []float64) renewal.Process {
+	var flows Flows[renewal.Move]
+	for i, v := range g.Values {
+		to, rate := g.Chain.Row(i)
+		for k, j := range to {
+			if w := g.Values[j]; w != v && v != g.Truncated && w != g.Truncated && (counts == nil || counts(i, int(j))) {
+				flows.Add(renewal.Move{From: v, To: w}, i, rate[k])
+			}
+		}
+	}
+	return func(p []float64) renewal.Process {
+		return renewal.Process{Pi: g.ByValue(p), Moves: Rated(flows.Under(p))}
+	}
+}
+
+// Jumps turns jumps between states at dates into moves between values.
+func (g *Group) Jumps(passed []markov.Passed) []renewal.Move {
+	var rates value.Sums[renewal.Move]
+	for _, jump := range passed {
+		if v, w := g.Values[jump.From], g.Values[jump.To]; v != w {
+			rates.Add(renewal.Move{From: v, To: w}, jump.Rate)
+		}
+	}
+	return Rated(rates)
+}
+
+// OnlyPart returns the one part of a group that interacts with nothing but the dates of its inspections, or model.None.
+func (g *Group) OnlyPart() int {
+	failing := slices.DeleteFunc(slices.Clone(g.Parts), func(part int) bool { return g.System.Parts[part].Modes == nil })
+	if len(failing) != 1 || len(g.Groups)+len(g.Crews)+len(g.Shocks) > 0 {
+		return model.None
+	}
+	return failing[0]
+}
+
+// TakesOver reports whether the k-th standby or quorum gives no answer although enough members could, or has two that are active.
+func TakesOver(c *model.Coupled, state model.Joint, k int) bool {
+	return c.Doubled(state, k) || c.CouldAnswer(state, k) && c.Outcome(state, k) == model.NoAnswer
+}
+
+// AverageLumped replaces a figure of each part by the mean over the parts that are lumped with it.
+func (g *Group) AverageLumped(figure func(local int) *float64) {
+	for _, units := range g.Chain.Symmetry {
+		for k := range units[0] {
+			mean := 0.0
+			for _, u := range units {
+				mean += *figure(u[k]) / float64(len(units))
+			}
+			for _, u := range units {
+				*figure(u[k]) = mean
+			}
+		}
+	}
+}

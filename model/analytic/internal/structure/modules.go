@@ -1,0 +1,184 @@
+package structure
+
+import (
+	"errors"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/conditional"
+	"nines/model/analytic/internal/method"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+)
+
+// With many fallbacks a diagram of all variables repeats the instances of a service in every context in which the service is met. But given
+// the shared domains, what belongs to one service alone is an independent module. So right answers are built in a second diagram, whose
+// variables are the modules, see the package conditional. Being up and full stay functions of all variables.
+
+// ErrDependent means that the modules share too many variables for the two-level diagram to pay, or that the system has more than it can express.
+var ErrDependent = errors.New("no independent modules")
+
+// composeModules is compose with right answers as functions of modules. In the first diagram a node is OK if it serves all requests.
+func (s *Structure) composeModules(limits bdd.Options) error {
+	if method.Off(s.Ctx)["conditional"] || s.lowestUpAt > 0 || len(s.Lossy) > 0 || s.Sheds() ||
+		slices.ContainsFunc(s.Blocks, func(b *Block) bool { return b.Group != nil || b.Population != nil }) {
+		return ErrDependent
+	}
+	s.M.Keep()
+	own, err := s.findModules()
+	if err != nil {
+		return err
+	}
+	s.Modules, s.rights = conditional.New(s.M, limits), map[int]bdd.Ref{}
+	var right func(node int) bdd.Ref
+	right = func(node int) bdd.Ref {
+		if f, known := s.rights[node]; known {
+			return f
+		}
+		n, f := &s.Sys.Nodes[node], s.Modules.Module(own[node])
+		switch n.Kind {
+		case model.Else:
+			f = s.Modules.Or(right(n.Children[0]), s.Modules.And(f, right(n.Children[1])))
+		case model.AtLeast:
+			f = s.Modules.And(f, s.Modules.AtLeast(n.K, each(n.Children, right)))
+		case model.Series, model.Service:
+			f = s.Modules.And(append(each(n.Children, right), f)...)
+		}
+		s.rights[node] = f
+		return f
+	}
+	for _, t := range slices.Backward(s.Roots) {
+		right(t.Node)
+	}
+	if !s.Modules.Share() || s.M.Vars() < 2*len(s.Modules.Modules) { // modules of one variable save nothing
+		return ErrDependent
+	}
+	return s.Modules.Err()
+}
+
+// findModules returns for each node the module that it is, or that it has beside its children.
+func (s *Structure) findModules() ([]bdd.Ref, error) {
+	chance := s.Weigh(LongRun).Chance(s.coinVars())
+	forAll := func(f bdd.Ref) bdd.Ref { return chance.Possible(f.Not()).Not() }
+	own, users := slices.Clone(s.Admitted), make([]int, len(s.Sys.Nodes))
+	for _, t := range s.Roots {
+		users[t.Node]++
+	}
+	for i, n := range s.Sys.Nodes {
+		for _, child := range n.Children {
+			if s.Reached[i] {
+				users[child]++
+			}
+		}
+	}
+	for c, component := range s.graph.Components {
+		switch node, n := component[0], &s.Sys.Nodes[component[0]]; {
+		case !s.Reached[node], s.M.Err() != nil:
+		case s.graph.Cyclic(c):
+			return nil, ErrDependent
+		case n.Kind == model.Series || n.Kind == model.Service:
+			s.oks.add(node, []bdd.Ref{forAll(own[node])}, n.Children, s.OK)
+			for _, child := range n.Children {
+				if k := s.Sys.Nodes[child].Kind; users[child] == 1 && (k == model.Leaf || k.IsGroup()) {
+					own[node], own[child] = s.M.And(own[node], own[child]), bdd.True
+				}
+			}
+		case n.Kind == model.AtLeast:
+			s.answers[node].ok = s.M.And(forAll(own[node]), s.M.AtLeast(n.K, each(n.Children, s.OK)))
+		case n.Kind == model.Else && own[node] == bdd.True:
+			own[node] = s.nodeCoins[node][0]
+			first := s.OK(n.Children[0])
+			if s.answers[node].ok = s.M.Or(first, s.M.And(forAll(own[node]), s.OK(n.Children[1]))); s.answers[node].ok == first {
+				s.oks.add(node, nil, n.Children[:1], s.OK)
+			}
+		case n.Kind == model.Leaf || n.Kind.IsGroup() && n.Kind != model.Standby:
+			a := s.applyGate(node, s.answerOf)
+			if a.wrong != bdd.False {
+				return nil, ErrDependent
+			}
+			own[node], s.answers[node].ok = a.ok, forAll(a.ok)
+		default:
+			return nil, ErrDependent
+		}
+	}
+	return own, s.M.Err()
+}
+
+// modulesIndependent reports whether the modules share only domains that are up or down, the repair of such a domain never takes a module down,
+// and everything is repaired.
+func (s *Structure) modulesIndependent() bool {
+	repairs := map[*Block][]renewal.Move{}
+	for _, v := range s.Modules.Shared {
+		b := s.BlockOf[v]
+		if b == nil || len(b.Pi) != 2 {
+			return false
+		}
+		repairs[b] = []renewal.Move{{From: 1, To: 0}}
+	}
+	return !slices.ContainsFunc(s.Modules.Modules, func(f bdd.Ref) bool { return !s.Preserved(s.Chance.Possible(f), repairs) }) &&
+		!slices.ContainsFunc(s.Blocks, func(b *Block) bool { return !b.IsRepaired() })
+}
+
+func (s *Structure) rightsOf(targets []*Target) []bdd.Ref {
+	return each(targets, func(t *Target) bdd.Ref {
+		if s.Modules != nil {
+			return s.rights[t.Target.Node]
+		}
+		return t.Right
+	})
+}
+
+// RightProbs returns the probability of a right answer, by assignment of probabilities to the variables and by target.
+func (s *Structure) RightProbs(targets []*Target, under [][]bdd.Prob) [][]bdd.Prob {
+	if s.Modules != nil {
+		return s.Modules.Probs(s.rightsOf(targets), under)
+	}
+	return s.M.Probs(s.rightsOf(targets), under)
+}
+
+// Birnbaum returns the derivatives of the probability of a right answer of the i-th target under several assignments, see bdd.Manager.Birnbaum.
+// With modules there are no drops, which only dependence groups need.
+func (s *Structure) Birnbaum(targets []*Target, under [][]bdd.Prob, weights []*bdd.Weights) func(i int) (slopes, drops [][]float64) {
+	if s.Modules != nil {
+		of := s.Modules.Birnbaum(s.rightsOf(targets), under)
+		return func(i int) (slopes, drops [][]float64) { return of(i), nil }
+	}
+	return func(i int) (slopes, drops [][]float64) { return s.M.Birnbaum([]bdd.Ref{targets[i].Right}, weights...) }
+}
+
+// CompleteOutages returns for each counted target of a structure with modules how often per second it loses all requests: the sum, over modules and shared
+// domains, of how often each ceases to answer times its Birnbaum importance.
+func (s *Structure) CompleteOutages(targets []*Target) []float64 {
+	rates := make([]float64, len(targets))
+	if !slices.ContainsFunc(targets, func(t *Target) bool { return t.Counted }) {
+		return rates
+	}
+	moves, failures := s.MovesOf(func(b *Block) []renewal.Move { return b.Moves }), make([]float64, len(s.Modules.Shared))
+	for k, v := range s.Modules.Shared {
+		for _, m := range moves[v] {
+			if m.From == 0 {
+				failures[k] += m.Rate
+			}
+		}
+		moves[v] = nil
+	}
+	serving, rights := *s.Modules, s.rightsOf(targets)
+	serving.Modules = each(s.Modules.Modules, s.Chance.Possible)
+	slopes := serving.Slopes(rights, [][]bdd.Prob{s.Average})
+	exits := each(slopes.Vars, func(vars []bdd.Prob) []float64 { return each(serving.Modules, s.ExitRates(s.M.Weigh(vars), &moves)) })
+	for i, t := range targets {
+		if !t.Counted {
+			continue
+		}
+		ofModules, ofShared := slopes.Of(i, rights[i])
+		for k, slope := range ofShared[0] {
+			rates[i] += failures[k] * slope
+		}
+		for c, by := range ofModules {
+			for k, slope := range by {
+				rates[i] += exits[c][k] * slope
+			}
+		}
+	}
+	return rates
+}

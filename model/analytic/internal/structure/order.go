@@ -1,0 +1,247 @@
+package structure
+
+import (
+	"fmt"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/network"
+	"nines/model/bdd"
+)
+
+// This file makes the variables, in the order that keeps the diagram small: depth first from the targets, a domain before its members, and
+// a coin right after the variables that decide whether it is tossed. To place something is to make its variables.
+
+// placeAll places the inputs of the fault tree in the given order, and then all else.
+func (s *Structure) placeAll(inputs []int) {
+	for _, input := range inputs {
+		if part, gate := s.inputOf(input); gate != nil {
+			s.placePopulation(gate.Population)
+		} else {
+			s.placePart(part)
+		}
+	}
+	if s.Domains != nil && s.cellsInSeries() { // first, so that all below them is worked out once for all scenarios
+		s.placeParts(s.Domains)
+		for _, g := range s.groupOf {
+			if g != nil && g.Around != nil {
+				s.placeGroup(g)
+			}
+		}
+	}
+	targets, done := slices.Clone(s.Roots), make([]bool, len(s.Sys.Nodes))
+	if s.LastFirst {
+		slices.Reverse(targets)
+	}
+	for _, t := range targets {
+		s.placeNodes(done, t.Node)
+	}
+	if s.EveryDomain {
+		s.placeParts(s.Domains)
+	}
+}
+
+// cellsInSeries reports whether only conjunctions depend on the cells in shared domains. Then their place in the order makes no
+// difference to the size of the diagram.
+func (s *Structure) cellsInSeries() bool {
+	isCell := func(part int) bool { return s.groupOf[part] != nil && s.groupOf[part].Around != nil }
+	above := make([]bool, len(s.Sys.Nodes)) // by node: depends on a cell
+	for _, nodes := range s.graph.Components {
+		depends := slices.ContainsFunc(nodes, func(node int) bool {
+			switch n := &s.Sys.Nodes[node]; {
+			case !s.Reached[node]:
+				return false
+			case n.Kind == model.Leaf:
+				return isCell(n.Part)
+			case s.Sys.Timed(node):
+				return isCell(s.Sys.Inside(node)[0])
+			}
+			return slices.ContainsFunc(s.Sys.Dependencies(node), func(child int) bool { return above[child] })
+		})
+		for _, node := range nodes {
+			n := &s.Sys.Nodes[node]
+			conjunction := n.Loads == nil && (n.Kind == model.Series || n.Kind == model.Service || n.Kind == model.Called)
+			if above[node] = depends; depends && n.Kind != model.Leaf && !s.hidesMembers(node) && !conjunction {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func (s *Structure) placeNodes(done []bool, nodes ...int) {
+	for _, node := range nodes {
+		if !done[node] && s.Reached[node] && s.err == nil {
+			done[node] = true
+			s.placeNode(node, done)
+		}
+	}
+}
+
+func (s *Structure) placeNode(node int, done []bool) {
+	n := &s.Sys.Nodes[node]
+	s.placeNodes(done, n.Caches()...)
+	if s.Sys.Timed(node) {
+		g, k := s.GroupOf(node)
+		if s.placeGroup(g); s.Sys.Selects(node) {
+			s.placeNodes(done, n.Children...)
+		} else if s.err == nil {
+			answers := func(o model.Outcome) bdd.Ref {
+				return s.whenState(g, func(j model.Joint) bool { return g.Outcome(j, k) == o })
+			}
+			if s.answers[node] = (answer{answers(model.OK), answers(model.WrongAnswer)}); n.Loads != nil {
+				s.Admitted[node] = s.admitted(node, allServed)
+			}
+		}
+		return
+	}
+	if n.Over != nil {
+		for _, step := range s.networkSteps(n) {
+			s.placePart(step.Part)
+		}
+	}
+	if n.Kind == model.Mix {
+		weights := make([]float64, len(n.Shares))
+		for i, share := range n.Shares {
+			weights[i] = share.P
+		}
+		s.nodeCoins[node] = s.newCoins(Encode(weights)...)
+	}
+	for _, child := range n.Children {
+		if c := &s.Sys.Nodes[child]; c.Kind == model.Leaf && s.Reached[child] {
+			s.placePart(s.Sys.Parts[c.Part].Place)
+		}
+	}
+	for i, child := range n.Children {
+		switch {
+		case i == 1 && n.Kind == model.Else:
+			s.nodeCoins[node] = s.newCoins(bdd.Prob(n.Covers))
+		case i == 1 && n.Kind == model.Cached:
+			s.nodeCoins[node] = s.newCoins(bdd.Prob(n.Hit))
+		}
+		s.placeNodes(done, child)
+	}
+	s.placeNodes(done, n.Uses...)
+	if gate := s.countingGates[node]; gate != nil {
+		s.placePopulation(gate.Population)
+	}
+	if s.err == nil {
+		s.placeOwn(node)
+	}
+}
+
+// placeOwn places the variables of the node itself, after those of its children.
+func (s *Structure) placeOwn(node int) {
+	n := &s.Sys.Nodes[node]
+	switch n.Kind {
+	case model.Leaf:
+		s.placePart(n.Part)
+		return
+	case model.Service:
+		s.placeDeploys(node)
+		return
+	case model.Called:
+		s.placeCall(node)
+	case model.Pool, model.Quorum, model.Vote, model.BFT, model.Connected:
+		if n.Over != nil {
+			s.answers[node] = s.overNetwork(n)
+		} else if s.answers[node] = s.ofMembers(node); n.Kind == model.Pool { // whose members have their own capacities
+			return
+		}
+	}
+	if n.Loads != nil {
+		s.Admitted[node] = s.admitted(node, allServed)
+	}
+}
+
+func (s *Structure) networkSteps(n *model.Node) []network.Step {
+	order := &s.networkOrders[n.Over.Network]
+	if *order == nil {
+		*order = network.Order(&s.Sys.Networks[n.Over.Network])
+	}
+	return network.Steps(s.Sys, n, *order)
+}
+
+// overNetwork returns the answer of a group whose members must be joined by a network.
+func (s *Structure) overNetwork(n *model.Node) answer {
+	need, member := n.K, func(part int) network.Answer { return network.Answer{OK: s.responds(part)} }
+	switch n.Kind {
+	case model.Connected:
+		need = len(n.Children)
+	case model.Quorum: // stale members do not count
+		member = func(part int) network.Answer {
+			return network.Answer{OK: s.observed[part].up, Wrong: s.observed[part].wrong}
+		}
+	}
+	a, err := network.Joined(s.Ctx, s.M, s.networkSteps(n), need, s.responds, member)
+	if err != nil {
+		s.err = fmt.Errorf("network %s: %w", s.Sys.Networks[n.Over.Network].Name, err)
+	}
+	return answer{a.OK, a.Wrong}
+}
+
+// observed is the condition of a part as its users see it, the domains around it included. If none of these holds it is down.
+type observed struct{ up, stale, wrong, lost bdd.Ref }
+
+func (s *Structure) placeParts(parts []int) {
+	for _, part := range parts {
+		s.placePart(part)
+	}
+}
+
+// placePart places a part after the domains around it.
+func (s *Structure) placePart(part int) {
+	if part == model.None || s.placed[part] || s.err != nil {
+		return
+	}
+	s.placed[part] = true
+	domain, lost := s.outerDomain(part), bdd.False
+	spared := s.placeSurroundings(part, domain)
+	if domain != model.None {
+		lost = s.observed[domain].lost
+	}
+	var is func(model.Condition) bdd.Ref // apart from its surroundings
+	if g := s.groupOf[part]; g != nil {
+		if s.placeGroup(g); s.err != nil {
+			return
+		}
+		is = func(c model.Condition) bdd.Ref {
+			return s.whenState(g, func(j model.Joint) bool { return s.observable[part].Observe(g.Seen(j, g.Local(part))) == c })
+		}
+	} else {
+		b := NewBlock(s.Sys, part, s.observable[part])
+		s.add(b)
+		is = func(c model.Condition) bdd.Ref { return s.When(b, func(v int) bool { return b.Conditions[v] == c }) }
+	}
+	s.observed[part] = observed{
+		up:    s.M.And(spared, is(model.Up)),
+		stale: s.M.And(spared, is(model.Stale)),
+		wrong: s.M.And(spared, is(model.Wrong)),
+		lost:  s.M.Or(lost, s.M.And(spared, is(model.Lost))),
+	}
+}
+
+// placeSurroundings places the domain and the causes of a part, and returns the function that none of them takes it down.
+func (s *Structure) placeSurroundings(part, domain int) bdd.Ref {
+	s.placePart(domain)
+	spared := s.responds(domain)
+	for _, cause := range s.Sys.Parts[part].Causes {
+		s.placePart(cause)
+		spared = s.M.And(spared, s.works(cause))
+	}
+	return spared
+}
+
+// works is the function that a part gives right answers.
+func (s *Structure) works(part int) bdd.Ref {
+	return s.M.Or(s.observed[part].up, s.observed[part].stale)
+}
+
+// responds is the function that a part gives any answer. It is true of model.None.
+func (s *Structure) responds(part int) bdd.Ref {
+	if part == model.None {
+		return bdd.True
+	}
+	v := s.observed[part]
+	return s.M.Or(v.up, v.stale, v.wrong)
+}

@@ -1,0 +1,95 @@
+package structure
+
+import (
+	"slices"
+
+	"nines/model"
+	"nines/model/bdd"
+)
+
+// pool returns the answer of a pool, in which a request meets members at random.
+func (s *Structure) pool(node int, right []bdd.Ref) (a answer) {
+	n := &s.Sys.Nodes[node]
+	if n.Loads == nil && !slices.ContainsFunc(n.Children, func(child int) bool {
+		v := s.observed[s.Sys.Nodes[child].Part]
+		return v.wrong != bdd.False || v.lost != bdd.False
+	}) {
+		return answer{ok: s.M.AtLeast(max(n.K, 1), right)}
+	}
+	demands := s.demands(n)
+	answers, errs := s.coinsByChance(), s.coinsByChance()
+	draw := func(shares model.Shares, _ bool) answer { // first whether there is an answer, then which
+		some := shares.OK + shares.Wrong
+		answered := answers(bdd.Prob{P: some, Q: shares.None})
+		if answered == bdd.False {
+			return answer{}
+		}
+		wrong := errs(bdd.Prob{P: shares.Wrong / some, Q: shares.OK / some})
+		return s.onlyIf(answered, answer{wrong.Not(), wrong})
+	}
+	if s.SameDraws {
+		var ends []float64
+		for _, d := range demands {
+			s.tally(n, d.load, func(shares model.Shares, _ bool) answer {
+				ends = append(ends, shares.None, shares.None+shares.Wrong)
+				return answer{}
+			})
+		}
+		below := s.uniform(ends)
+		draw = func(shares model.Shares, _ bool) answer {
+			failed := below(shares.None + shares.Wrong)
+			return answer{failed.Not(), s.M.And(failed, below(shares.None).Not())}
+		}
+	}
+	for _, d := range demands {
+		if a = s.choose(d.when, s.tally(n, d.load, draw), a); n.Loads != nil {
+			sheds := s.tally(n, d.load, func(_ model.Shares, shed bool) answer { return answer{ok: Constant(shed)} }).ok
+			s.Shedding[node] = s.M.Or(s.Shedding[node], s.M.And(d.when, sheds))
+		}
+	}
+	return a
+}
+
+// tally counts the conditions of the members of a pool one by one. For each final count it asks end for the answer, given the shares of the
+// requests that the pool serves then under a load, and whether it sheds some.
+func (s *Structure) tally(n *model.Node, load float64, end func(shares model.Shares, shed bool) answer) answer {
+	type count struct {
+		model.Tally
+		capacity float64 // of the members that answer
+	}
+	known := map[count]answer{}
+	var from func(c count) answer
+	from = func(c count) answer {
+		met := c.Members()
+		switch {
+		case c.Answering()+len(n.Children)-met < max(n.K, 1), s.M.Err() != nil:
+			return answer{}
+		case met == len(n.Children):
+			unlimited := n.Group(c.Tally)
+			if n.Loads == nil {
+				return end(unlimited, false)
+			}
+			shares := unlimited.Shed(c.capacity, load)
+			return end(shares, shares != unlimited)
+		}
+		a, done := known[c]
+		if done {
+			return a
+		}
+		part := s.Sys.Nodes[n.Children[met]].Part
+		when := [...]bdd.Ref{bdd.True, s.observed[part].lost, s.observed[part].wrong, s.works(part)}
+		for i, condition := range [...]model.Condition{model.Down, model.Lost, model.Wrong, model.Up} {
+			if when[i] == bdd.False {
+				continue
+			}
+			next := c
+			if next.Add(condition, 1); n.Loads != nil && condition.Answers() {
+				next.capacity += s.Sys.Parts[part].Carries()
+			}
+			a = s.choose(when[i], from(next), a)
+		}
+		known[c] = a
+		return a
+	}
+	return from(count{})
+}

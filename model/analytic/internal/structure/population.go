@@ -1,0 +1,377 @@
+package structure
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/method"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+)
+
+// A Population is a set of independent, identical parts of which gates only ask how many work. One block stands for all of them.
+//
+// The gates ask for a row of thresholds, "at least j of m", each of which implies the next. Which one is asked can depend on the rest of the state,
+// such as the domains that are up. Value v of the block means that the first v thresholds are not met and all others are.
+type Population struct {
+	Parts      []int
+	Sections   []Section
+	Thresholds []process.Threshold
+	One        *Block // of one member; it has no variables
+
+	block *Block
+}
+
+// A Section has the members that are in the same domain and have the same causes.
+type Section struct {
+	Parts  []int
+	Spared bdd.Ref // neither the domain nor a cause takes them down
+}
+
+// A countingGate needs k of its children, which are the members of a population and others.
+type countingGate struct {
+	*Population
+	k      int
+	others []int
+}
+
+// FromMember returns the probabilities of the values of a block, given those of b.Member().
+func (b *Block) FromMember(one []float64) []float64 {
+	if b.Population != nil {
+		return b.Population.ValuesGiven(0, 0, one)
+	}
+	return one
+}
+
+// ValuesGiven returns the probabilities of the values, given that so many of some known members work.
+func (p *Population) ValuesGiven(known, working int, one []float64) []float64 {
+	values := make([]float64, len(p.Thresholds)+1)
+	harder := bdd.Prob{Q: 1} // that the threshold before is met
+	for v, t := range p.Thresholds {
+		below, at, above := binomial(t.Of-known, bdd.Prob{P: one[0], Q: Failed(one)}, t.Least-working)
+		met := bdd.Prob{P: at + above, Q: below}
+		if met.P+harder.P <= met.Q+harder.Q { // subtract the smaller pair
+			values[v] = max(0, met.P-harder.P)
+		} else {
+			values[v] = max(0, harder.Q-met.Q)
+		}
+		harder = met
+	}
+	values[len(p.Thresholds)] = harder.Q
+	return values
+}
+
+// FailuresFor returns how many members must fail for a value of the block, while no domain is down.
+func (p *Population) FailuresFor(value int) int {
+	return p.Thresholds[value-1].Of - p.Thresholds[value-1].Least + 1
+}
+
+// pivotal returns for each threshold the probability that one given member decides whether it is met.
+func (p *Population) pivotal(one []float64) []float64 {
+	return each(p.Thresholds, func(t process.Threshold) float64 {
+		_, at, _ := binomial(t.Of-1, bdd.Prob{P: one[0], Q: Failed(one)}, t.Least-1)
+		return at
+	})
+}
+
+// Swings returns the probabilities that the failure of one given member of a population makes f false, and that it makes f true.
+func (s *Structure) Swings(w *bdd.Weights, f bdd.Ref, b *Block, one []float64) (loses, gains float64) {
+	pivotal := b.Population.pivotal(one)
+	var given []bdd.Ref
+	w.Entries(f, func(x bdd.Entry) {
+		if s.BlockOf[x.Group] != b {
+			return
+		}
+		given = s.Cases(x.Func, b, given)
+		for v, p := range pivotal {
+			loses += x.Reach * p * w.Diff(given[v], given[v+1])
+			gains += x.Reach * p * w.Diff(given[v+1], given[v])
+		}
+	})
+	return loses, gains
+}
+
+// binomial returns the probabilities of fewer than k, exactly k and more than k successes in n trials. Each weight follows from its neighbour's,
+// from the mode outwards, and all are divided by their sum. Nothing is subtracted, so each result keeps its digits however small it is.
+func binomial(n int, p bdd.Prob, k int) (below, at, above float64) {
+	const negligible = 0x1p-60
+	switch {
+	case k < 0 || p.Q == 0 && k < n:
+		return 0, 0, 1
+	case k > n || p.P == 0 && k > 0:
+		return 1, 0, 0
+	}
+	var sums [3]float64 // below, at, above
+	mode := min(int(float64(n+1)*p.P), n)
+	sums[1+cmp.Compare(mode, k)] = 1
+	for i, w := mode, 1.0; i < n && w > 0 && !(i > k && w*float64(n-i) < negligible*sums[2]); i++ {
+		w *= float64(n-i) * p.P / (float64(i+1) * p.Q)
+		sums[1+cmp.Compare(i+1, k)] += w
+	}
+	for i, w := mode, 1.0; i > 0 && w > 0 && !(i < k && w*float64(i) < negligible*sums[0]); i-- {
+		w *= float64(i) * p.Q / (float64(n-i+1) * p.P)
+		sums[1+cmp.Compare(i-1, k)] += w
+	}
+	all := sums[0] + sums[1] + sums[2]
+	return sums[0] / all, sums[1] / all, sums[2] / all
+}
+
+// placePopulation makes the block of a population, after the domains around its members.
+func (s *Structure) placePopulation(p *Population) {
+	if p.block != nil {
+		return
+	}
+	for i, section := range p.Sections {
+		p.Sections[i].Spared = s.placeSurroundings(section.Parts[0], s.Sys.Parts[section.Parts[0]].Place)
+	}
+	b := &Block{Part: model.None, Deploys: model.None, Population: p, Process: renewal.Process{Pi: p.One.Pi}}
+	if len(p.One.Pi) > 1 { // else members never fail
+		b.Pi = b.FromMember(p.One.Pi)
+		var failures, repairs float64
+		for _, m := range p.One.Moves {
+			switch {
+			case m.From == 0:
+				failures += m.Rate
+			case m.To == 0:
+				repairs += m.Rate
+			}
+		}
+		for v, pivotal := range p.pivotal(p.One.Pi) { // a threshold is lost when a pivotal member fails
+			if members := pivotal * float64(p.Thresholds[v].Of); failures+repairs > 0 {
+				b.Moves = append(b.Moves, renewal.Move{From: v, To: v + 1, Rate: members * failures}, renewal.Move{From: v + 1, To: v, Rate: members * repairs})
+			}
+		}
+	}
+	p.block = b
+	s.add(b)
+}
+
+// enough returns the function that enough children of a counting gate hold, given the functions of the children that are no members.
+func (s *Structure) enough(gate *countingGate, others []bdd.Ref) bdd.Ref {
+	type state struct{ step, members, needed int } // others and sections passed, members spared so far, children still needed
+	known := map[state]bdd.Ref{}
+	var from func(state) bdd.Ref
+	from = func(at state) bdd.Ref {
+		f, done := known[at]
+		switch section := at.step - len(others); {
+		case done:
+			return f
+		case at.needed <= 0:
+			return bdd.True
+		case section < 0:
+			f = s.M.Ite(others[at.step], from(state{at.step + 1, 0, at.needed - 1}), from(state{at.step + 1, 0, at.needed}))
+		case section < len(gate.Sections):
+			next := gate.Sections[section]
+			f = s.M.Ite(next.Spared, from(state{at.step + 1, at.members + len(next.Parts), at.needed}), from(state{at.step + 1, at.members, at.needed}))
+		case at.members >= at.needed:
+			threshold := slices.Index(gate.Thresholds, process.Threshold{Of: at.members, Least: at.needed})
+			f = s.When(gate.block, func(v int) bool { return v <= threshold })
+		}
+		known[at] = f
+		return f
+	}
+	return from(state{needed: gate.k})
+}
+
+// Members of small gates are not counted: each then has a place in cut sets, and first outages are known even if they are in several domains.
+const (
+	smallGate       = 5_000     // nodes of the diagram of a gate with a variable for each member
+	smallSpreadGate = 50_000    // the same with several sections
+	mostThresholds  = 5_000     // of one population
+	mostCounts      = 1_000_000 // sections, times the numbers of members that they may leave
+)
+
+// findPopulations finds the parts that can be counted and the gates that count them. Their leaves are no longer reached.
+func (s *Structure) findPopulations() {
+	s.countingGates = map[int]*countingGate{}
+	type kind struct {
+		gates    int // index of sets
+		template string
+	}
+	setOf, sets := s.countedBy()
+	candidates := map[kind][]int{}
+	for p, set := range setOf {
+		part := &s.Sys.Parts[p]
+		if set <= 0 || part.Kind != model.Component || s.groupOf[p] != nil || len(s.graph.Inside[p]) > 0 {
+			continue
+		}
+		if k := (kind{set, part.Template}); candidates[k] == nil || behaveAlike(part, &s.Sys.Parts[candidates[k][0]]) {
+			candidates[k] = append(candidates[k], p)
+		}
+	}
+	member := make([]bool, len(s.Sys.Parts))
+	for _, parts := range slices.SortedFunc(maps.Values(candidates), func(a, b []int) int { return cmp.Or(len(b)-len(a), a[0]-b[0]) }) {
+		mark := func(is bool) {
+			for _, p := range parts {
+				member[p] = is
+			}
+		}
+		mark(true)
+		mark(len(parts) > 1 && s.makePopulation(parts, sets[setOf[parts[0]]], member))
+	}
+	for i := range s.Sys.Nodes {
+		if n := &s.Sys.Nodes[i]; n.Kind == model.Leaf && member[n.Part] {
+			s.Reached[i] = false
+		}
+	}
+}
+
+func behaveAlike(a, b *model.Part) bool {
+	copies := a.Static == b.Static && &a.Automaton.States[0] == &b.Automaton.States[0]
+	return copies || reflect.DeepEqual(a.Static, b.Static) && reflect.DeepEqual(a.Automaton, b.Automaton)
+}
+
+// countedBy returns for each part the set of gates that count it, as an index of sets. The index is 0 if none does, and -1 if anything looks
+// at the part by itself.
+func (s *Structure) countedBy() (setOf []int, sets [][]int) {
+	setOf, sets = make([]int, len(s.Sys.Parts)), [][]int{nil}
+	singleOut := func(nodes ...int) {
+		for _, node := range nodes {
+			if n := &s.Sys.Nodes[node]; n.Kind == model.Leaf {
+				setOf[n.Part] = -1
+			}
+		}
+	}
+	for _, t := range s.Roots {
+		singleOut(t.Node)
+	}
+	isCache := map[int]bool{}
+	for i := range s.Sys.Nodes {
+		for _, cache := range s.Sys.Nodes[i].Caches() {
+			isCache[cache] = true
+		}
+	}
+	extended := map[[2]int]int{} // by set and node: the set with that node added
+	for node := range s.Sys.Nodes {
+		n := &s.Sys.Nodes[node]
+		if !s.Reached[node] {
+			continue
+		}
+		if singleOut(n.Uses...); n.Over != nil {
+			singleOut(s.Sys.Networks[n.Over.Network].Leaves()...)
+		}
+		if isCache[node] || !onlyCounts(n) {
+			singleOut(n.Children...)
+		}
+		for _, child := range n.Children {
+			c := &s.Sys.Nodes[child]
+			if c.Kind != model.Leaf || setOf[c.Part] < 0 {
+				continue
+			}
+			before := setOf[c.Part]
+			next, known := extended[[2]int{before, node}]
+			if set := sets[before]; len(set) > 0 && set[len(set)-1] == node { // it is a child twice
+				next = -1
+			} else if !known {
+				next, sets = len(sets), append(sets, append(slices.Clone(set), node))
+				extended[[2]int{before, node}] = next
+			}
+			setOf[c.Part] = next
+		}
+	}
+	return setOf, sets
+}
+
+// onlyCounts reports whether only the number of its children that answer matters to a node.
+func onlyCounts(n *model.Node) bool {
+	switch n.Kind {
+	case model.Series, model.AtLeast, model.Vote, model.BFT:
+		return true
+	case model.Quorum:
+		return n.Over == nil && n.Elect == nil
+	}
+	return n.Kind == model.Pool && n.Loads == nil
+}
+
+// makePopulation makes a population of identical parts that the same nodes count, if that is possible and worth it.
+func (s *Structure) makePopulation(parts, nodes []int, member []bool) bool {
+	p := &Population{Parts: parts}
+	size, gates := 0, make([]*countingGate, len(nodes))
+	for i, node := range nodes {
+		n := &s.Sys.Nodes[node]
+		gate := &countingGate{Population: p, k: max(n.K, 1)}
+		switch n.Kind {
+		case model.Series:
+			gate.k = len(n.Children)
+		case model.BFT:
+			gate.k = len(n.Children) - model.MaxFaulty(len(n.Children))
+		}
+		gate.others = slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool {
+			return s.Sys.Nodes[child].Kind == model.Leaf && member[s.Sys.Nodes[child].Part]
+		})
+		if s.countingGates[node] != nil || len(gate.others) > 0 && n.Kind != model.Series && n.Kind != model.AtLeast {
+			return false
+		}
+		gates[i], size = gate, max(size, gate.k*(len(n.Children)-gate.k+1))
+	}
+	off := method.Off(s.Ctx)
+	isSmall := func(limit int) bool { return off["counting"] || size <= limit && !(off["listing"] && size > 1) }
+	if isSmall(smallGate) {
+		return false
+	}
+	if p.Sections = s.sectionsOf(parts); len(p.Sections) > 1 && isSmall(smallSpreadGate) {
+		return false
+	}
+	p.One = NewBlock(s.Sys, parts[0], s.observable[parts[0]])
+	if s.EveryMember && len(p.One.Pi) > 1 || !s.onlyUpOrDown(p) || !p.findThresholds(gates) {
+		return false
+	}
+	for i, node := range nodes {
+		s.countingGates[node] = gates[i]
+	}
+	return true
+}
+
+func (s *Structure) sectionsOf(parts []int) (sections []Section) {
+	index := map[string]int{}
+	for _, part := range parts {
+		key := fmt.Sprint(s.Sys.Parts[part].Place, s.Sys.Parts[part].Causes)
+		if _, known := index[key]; !known {
+			index[key], sections = len(sections), append(sections, Section{})
+		}
+		sections[index[key]].Parts = append(sections[index[key]].Parts, part)
+	}
+	return sections
+}
+
+// onlyUpOrDown reports whether the members of a population never look wrong, stale or lost.
+func (s *Structure) onlyUpOrDown(p *Population) bool {
+	lost := func(s model.State) bool { return s.Condition == model.Lost }
+	for _, section := range p.Sections {
+		for at := section.Parts[0]; at != model.None && s.observable[p.Parts[0]]&ObservesLost != 0; at = s.Sys.Parts[at].Place {
+			if slices.ContainsFunc(s.Sys.Parts[at].Automaton.States, lost) {
+				return false
+			}
+		}
+	}
+	return !slices.Contains(p.One.Conditions, model.Wrong) && !slices.Contains(p.One.Conditions, model.Stale)
+}
+
+// findThresholds finds the thresholds that the gates may ask for. It reports false if they are too many or do not imply each other.
+func (p *Population) findThresholds(gates []*countingGate) bool {
+	spared := []int{0} // the numbers of members that the domains may leave
+	for _, section := range p.Sections {
+		spared = append(spared, each(spared, func(n int) int { return n + len(section.Parts) })...)
+		slices.Sort(spared)
+		if spared = slices.Compact(spared); len(spared)*len(p.Sections) > mostCounts {
+			return false
+		}
+	}
+	asked := map[process.Threshold]bool{}
+	for _, gate := range gates {
+		for _, of := range spared {
+			for least := max(gate.k-len(gate.others), 1); least <= min(gate.k, of); least++ {
+				if asked[process.Threshold{Of: of, Least: least}] = true; len(asked) > mostThresholds {
+					return false
+				}
+			}
+		}
+	}
+	p.Thresholds = slices.SortedFunc(maps.Keys(asked), func(a, b process.Threshold) int { return cmp.Or(a.Of-b.Of, b.Least-a.Least) })
+	return len(asked) > 0 && slices.IsSortedFunc(p.Thresholds, func(a, b process.Threshold) int { return b.Least - a.Least })
+}

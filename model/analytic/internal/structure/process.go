@@ -1,0 +1,108 @@
+package structure
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/process"
+	"nines/model/bdd"
+	"nines/model/dist"
+	"nines/model/markov"
+)
+
+// ProcessOf returns the stochastic process behind a block, which says how it behaves over time.
+func (s *Structure) ProcessOf(b *Block) process.Process {
+	p, known := s.processes[b]
+	switch {
+	case known:
+	case b.Group != nil:
+		p = s.groupProcess(b.Group)
+	case b.Deploys != model.None:
+		p = process.NewDeploys(&s.Sys.Deploys[b.Deploys], b.Process)
+	case b.Population != nil:
+		p = process.NewCounted(s.ProcessOf(b.Member()).(*process.Part), len(b.Parts()), b.Population.Thresholds, b.Process, b.FromMember)
+	default:
+		p = s.kinds.NewPart(s.Sys, b.Part, b.ValueOf, b.Process)
+	}
+	s.processes[b] = p
+	return p
+}
+
+// ChainOf returns the Markov chain of a block, or nil if it has none.
+func (s *Structure) ChainOf(b *Block) *process.Chain {
+	if c, err := s.ProcessOf(b).Chain(s.Ctx); err == nil {
+		return c
+	}
+	return nil
+}
+
+// MostRefinements is how often the panels of a quadrature over time may be divided.
+const MostRefinements = 12
+
+// Curves turns probabilities by time and function into curves of so many times. Times that are missing at the end repeat the last.
+func Curves(byTime [][]bdd.Prob, times int) [][]model.Prob {
+	curves := make([][]model.Prob, len(byTime[0]))
+	for i := range curves {
+		for k := range times {
+			curves[i] = append(curves[i], model.Prob(byTime[min(k, len(byTime)-1)][i]))
+		}
+	}
+	return curves
+}
+
+func (s *Structure) groupProcess(g *Group) process.Process {
+	p := process.NewGroup(cmp.Or(g.phased, g.Chain), func(state int) int {
+		if g.phased == nil {
+			return g.Values[state]
+		}
+		v, _ := g.ValueIn(g.phased.State(state))
+		return v
+	}, g.Block.Process)
+	if part := g.OnlyPart(); g.Block.IsDated() && part != model.None {
+		valueOf := make([]int, len(g.System.Parts[part].Automaton.States))
+		for i, v := range g.Values {
+			valueOf[g.Chain.State(i)[g.Local(part)]] = v
+		}
+		return process.NewInspected(p, &s.Sys.Parts[part], valueOf, g.Inspected)
+	}
+	if lives, speed := g.ageingSpares(); lives != nil {
+		return s.kinds.NewSpares(p, lives, speed)
+	}
+	return p
+}
+
+// ageingSpares returns the lifetimes of the members, and how fast they age while they wait, if the group is nothing but a standby
+// of parts that age, take over at once and are never repaired. Else it returns nil.
+func (g *Group) ageingSpares() (lives [][]dist.Law, speed float64) {
+	if _, age := g.Chain.Approximated(); !age || len(g.SeenGroups) != 1 || len(g.SeenParts) > 0 || len(g.Groups) != 1 || len(g.Crews)+len(g.Shocks)+len(g.Maintenances) > 0 || g.System.Behaviour != nil {
+		return nil, 0
+	}
+	n := &g.System.Nodes[g.Groups[0]]
+	w := n.Waiting
+	if n.Kind != model.Standby || n.K > 1 || len(n.Children) != len(g.Parts) || w.Detect.Mean()+w.Switch.Mean() > 0 || w.Succeeds.Q > 0 {
+		return nil, 0
+	}
+	for _, child := range n.Children {
+		if g.System.Nodes[child].Kind != model.Leaf {
+			return nil, 0
+		}
+		p := &g.System.Parts[g.System.Nodes[child].Part]
+		notFinal := func(s model.State) bool { return s.Condition != model.Down || len(s.Clocks) > 0 }
+		onlyRunning := slices.ContainsFunc(p.Automaton.States[0].Clocks, func(k model.Clock) bool { return k.Running })
+		if p.Static != nil || onlyRunning || slices.ContainsFunc(p.Automaton.States[1:], notFinal) {
+			return nil, 0
+		}
+		lives = append(lives, p.Automaton.States[0].Laws())
+	}
+	return lives, w.Rate
+}
+
+// SinglePart returns the part of a block that is one part, even an inspected one, or model.None.
+func (b *Block) SinglePart() int {
+	takesOut := func(s markov.Shift) bool { return !slices.Equal(s.Rows[0].To, []int32{0}) }
+	if b.IsDated() && !slices.ContainsFunc(b.Group.Chain.Shifts, takesOut) {
+		return b.Group.OnlyPart()
+	}
+	return b.Part
+}

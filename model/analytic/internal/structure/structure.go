@@ -1,0 +1,241 @@
+// Package structure translates a system into a binary decision diagram. Whether a request gets a right answer becomes a
+// Boolean function of independent variables of two kinds: blocks, which make up the state of the system, and coins, which are
+// tossed for each request. The packages longrun, attime, firstoutage and explain give these variables probabilities.
+//
+// METHODS.md in this folder has the construction and its sources.
+package structure
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/conditional"
+	"nines/model/analytic/faulttree"
+	"nines/model/analytic/internal/cells"
+	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/value"
+	"nines/model/bdd"
+)
+
+// A Plan describes one attempt to build a structure. Only its limits are needed.
+type Plan struct {
+	Limits
+	Nodes       int              // lower limit on the diagram for this attempt; 0: MaxNodes
+	EnoughNodes int              // past so many nodes the remaining targets are dropped; 0: none are
+	LastFirst   bool             // the variables of the last target come first
+	ByModules   bool             // right answers are functions of modules, see modules.go
+	Division    *cells.Division  // the system is this division into cells; nil: it is as the user gave it
+	SmallChains bool             // large chains are refused, since cells will do
+	GroupStates int              // lower limit on the chain of a dependence group; 0: see Limits.StatesOfGroup
+	Refused     map[string]error // dependence groups that earlier attempts found too large; may be nil
+	EveryMember bool             // no parts are merely counted
+	EveryDomain bool             // each shared domain gets a block, so that an explanation can name it
+	SameDraws   bool             // a request draws the same numbers in every state, so that states can be compared
+	Spare       *bdd.Manager     // a diagram to use again; nil: a new one
+
+	// Instead is asked whether something else will do, if the targets are a fault tree whose diagram is hard to build.
+	// If so the error is ErrReplaced. It may be nil.
+	Instead func() bool
+}
+
+// ErrReplaced means that no diagram was built, see Plan.Instead.
+var ErrReplaced = errors.New("no diagram is needed")
+
+// A Structure has the functions of all nodes that some targets depend on.
+type Structure struct {
+	Plan
+	Ctx   context.Context
+	Sys   *model.System
+	Roots []model.Target // the targets that have a function, see Plan.EnoughNodes
+	M     *bdd.Manager
+
+	Blocks   []*Block                // in the order of their variables
+	BlockOf  []*Block                // by variable; nil for a coin
+	Coins    []bdd.Prob              // by variable; zero for those of blocks
+	Lossy    []LossyCall             // calls that may be lost on their way
+	Losses   value.Sums[model.Event] // Keys: the causes of these losses
+	Domains  []int                   // parts: the domains that several cells share
+	Reached  []bool                  // by node: the targets depend on it
+	Admitted []bdd.Ref               // by node: neither a bad deploy nor an overload of the node itself fails the request
+	Shedding []bdd.Ref               // by node: it sheds requests
+
+	Average []bdd.Prob   // long-run probabilities of all variables
+	Weights *bdd.Weights // of Average
+	Chance  *bdd.Chance  // over all coins
+
+	Modules *conditional.Diagram // has the right answers if Plan.ByModules; else nil
+	rights  map[int]bdd.Ref      // by node, in Modules
+
+	graph         *model.Structure
+	err           error                 // the first one while variables are placed
+	lowestUpAt    float64               // the smallest `up at` below 100 %; 0: there is none
+	references    map[int][]string      // by part: how the structure refers to it, see coupled.References
+	groupOf       []*Group              // by part; nil if it interacts with no other
+	seenDomains   map[int]bool          // shared domains that also hold something outside of the cells
+	exponential   *model.System         // see withExponentialTimes; nil: not needed yet
+	countingGates map[int]*countingGate // by node
+	tree          *booleanPart
+	placed        []bool       // by part: it has its variables
+	observable    []Observable // by part
+	observed      []observed   // by part
+	deploys       []*Block     // by index of System.Deploys
+	networkOrders [][]int      // by network: the order of its nodes
+	nodeCoins     [][]bdd.Ref  // by node
+	answers       []answer     // by node, but for those in oks
+	oks           conjunctions // right answers of series and services
+	fulls         []bdd.Ref    // by node, but for those in fullServices; nil: see FindFull
+	fullServices  conjunctions // when series and services are full
+	calls         *bdd.Chance  // over the coins of lossy calls
+	noneLost      bdd.Ref      // no call is lost
+	ups           map[upKey]bdd.Ref
+	processes     map[*Block]process.Process
+	kinds         process.Kinds
+}
+
+// Build makes the structure of some targets. Its errors are those of IsLimit and of ctx, model.ErrUnsettled, ErrReplaced and ErrDependent.
+func Build(ctx context.Context, sys *model.System, targets []model.Target, plan Plan) (*Structure, error) {
+	if !sys.Timeless() {
+		return nil, ErrTimed
+	}
+	parts, nodes := len(sys.Parts), len(sys.Nodes)
+	plan.GroupStates = cmp.Or(plan.GroupStates, plan.StatesOfGroup())
+	s := &Structure{
+		Plan: plan, Ctx: ctx, Sys: sys, Roots: targets, graph: model.NewStructure(sys),
+		placed: make([]bool, parts), groupOf: make([]*Group, parts), observable: make([]Observable, parts), observed: make([]observed, parts),
+		Reached: make([]bool, nodes), nodeCoins: make([][]bdd.Ref, nodes), answers: make([]answer, nodes),
+		Shedding: slices.Repeat([]bdd.Ref{bdd.False}, nodes), Admitted: slices.Repeat([]bdd.Ref{bdd.True}, nodes),
+		deploys: make([]*Block, len(sys.Deploys)), networkOrders: make([][]int, len(sys.Networks)),
+		seenDomains: map[int]bool{}, ups: map[upKey]bdd.Ref{}, processes: map[*Block]process.Process{},
+	}
+	for _, t := range targets {
+		s.noteUpAt(t.UpAt)
+		s.markReached(t.Node)
+	}
+	s.findGroups()
+	s.findPopulations()
+	if err := s.build(); err != nil {
+		return nil, err
+	}
+	s.weigh()
+	if s.Modules != nil && !s.modulesIndependent() {
+		return nil, ErrDependent
+	}
+	return s, s.M.Err()
+}
+
+// build places the variables and composes the functions. If the targets are a fault tree, that chooses the order of the variables.
+func (s *Structure) build() (err error) {
+	s.tree = s.newBooleanPart()
+	limits := bdd.Options{MaxNodes: cmp.Or(s.Nodes, s.MaxNodes), Context: s.Ctx}
+	var diagram *faulttree.Diagram
+	var order []int
+	if s.tree.whole {
+		if s.ByModules {
+			return ErrDependent
+		}
+		instead := func() bool { return s.Instead != nil && s.Instead() }
+		if diagram, err = s.tree.Diagram(s.Ctx, s.tree.roots, len(s.Sys.Parts)+len(s.Sys.Nodes), limits.MaxNodes, instead); diagram == nil || err != nil {
+			return cmp.Or(err, ErrReplaced)
+		}
+		order = diagram.Order()
+	}
+	if s.M = s.Spare; s.M != nil {
+		s.M.Renew(limits)
+	} else {
+		s.M = bdd.New(limits)
+	}
+	s.oks.m, s.fullServices.m = s.M, s.M
+	switch s.placeAll(order); {
+	case s.err != nil:
+		return s.err
+	case s.ByModules:
+		return s.composeModules(limits)
+	}
+	return s.compose(diagram)
+}
+
+// weigh gives the variables their long-run probabilities.
+func (s *Structure) weigh() {
+	s.Average = s.Vars(s.Coins, LongRun)
+	s.Weights, s.noneLost = s.M.Weigh(s.Average), bdd.True
+	var calls []int
+	for _, c := range s.Lossy {
+		calls, s.noneLost = append(calls, c.Coin), s.M.And(s.noneLost, s.M.Literal(c.Coin))
+	}
+	s.Chance, s.calls = s.Weights.Chance(s.coinVars()), s.Weights.Chance(calls)
+	s.BlockOf = make([]*Block, s.M.Vars())
+	for _, b := range s.Blocks {
+		for i := range b.bits {
+			s.BlockOf[b.First+i] = b
+		}
+	}
+}
+
+// Err returns the limit that the diagram has reached, or the error of the context.
+func (s *Structure) Err() error { return cmp.Or(s.M.Err(), s.Ctx.Err()) }
+
+func (s *Structure) noteUpAt(share float64) {
+	if share > 0 && share < 1 && (s.lowestUpAt == 0 || share < s.lowestUpAt) {
+		s.lowestUpAt = share
+	}
+}
+
+// markReached marks the nodes below a node. It also notes which conditions of parts can be observed: a quorum distinguishes
+// stale members from others, a pool lost members from those that are known to be down.
+func (s *Structure) markReached(node int) {
+	if s.Reached[node] {
+		return
+	}
+	s.Reached[node] = true
+	n := &s.Sys.Nodes[node]
+	s.noteUpAt(n.UpAt)
+	below := n.Caches()
+	if n.Over != nil {
+		below = slices.Concat(below, s.Sys.Networks[n.Over.Network].Leaves())
+	}
+	if !s.hidesMembers(node) {
+		below = slices.Concat(below, n.Children, n.Uses)
+		for _, child := range n.Children {
+			switch part := s.Sys.Nodes[child].Part; n.Kind {
+			case model.Quorum:
+				s.observable[part] |= ObservesStale
+			case model.Pool:
+				for ; part != model.None; part = s.Sys.Parts[part].Place {
+					s.observable[part] |= ObservesLost
+				}
+			}
+		}
+	}
+	for _, child := range below {
+		s.markReached(child)
+	}
+}
+
+// hidesMembers reports whether the answer of a node comes from a Markov chain alone, as that of a standby of parts or an electing quorum does.
+func (s *Structure) hidesMembers(node int) bool { return s.Sys.Timed(node) && !s.Sys.Selects(node) }
+
+// HasNot reports whether the targets depend on a `not`.
+func (s *Structure) HasNot() bool {
+	for node, reached := range s.Reached {
+		if reached && s.Sys.Nodes[node].Kind == model.Not {
+			return true
+		}
+	}
+	return false
+}
+
+// Below returns a node and all nodes that it depends on. It does not look below the nodes for which stop holds; stop may be nil.
+func Below(sys *model.System, root int, stop func(node int) bool) map[int]bool {
+	all := map[int]bool{}
+	for open := []int{root}; len(open) > 0; open = open[1:] {
+		if node := open[0]; !all[node] {
+			if all[node] = true; stop == nil || !stop(node) {
+				open = append(open, sys.Dependencies(node)...)
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,152 @@
+package structure
+
+import (
+	"context"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/value"
+	"nines/model/bdd"
+	"nines/model/markov"
+)
+
+// A Target has the functions of a system, service or store, and the report that is made from them.
+type Target struct {
+	*result.Report
+	Right, Wrong bdd.Ref     // a request gets a right answer, or a wrong one; with modules see Structure.RightProbs
+	Up, Full     bdd.Ref     // states; Full is Up unless Structure.FindFull was called
+	Serving      bdd.Ref     // the states in which some requests get a right answer; see CountOutages
+	Counted      bool        // its outages are counted
+	Deciding     []*Block    // the blocks that Up depends on; see FindBlocks
+	Affecting    []*Block    // the blocks that Right depends on; see FindBlocks
+	Truncation   *Truncation // nil if no states are left out
+}
+
+// NewTarget returns the functions of one of the roots.
+func (s *Structure) NewTarget(root model.Target) *Target {
+	t := &Target{Report: result.New(root), Up: s.Up(root.Node, root.UpAt), Right: s.OK(root.Node), Wrong: s.answers[root.Node].wrong, Truncation: s.truncationOf(root)}
+	if t.Full = t.Up; s.fulls != nil {
+		t.Full = s.full(root.Node)
+	}
+	return t
+}
+
+// FindBlocks lists the blocks that a target depends on. That takes long for thousands of targets, and not all measures need it.
+func (s *Structure) FindBlocks(t *Target) {
+	functions := []bdd.Ref{t.Right}
+	if s.Modules != nil {
+		functions = each(s.Modules.Support(s.rights[t.Target.Node]), func(k int) bdd.Ref { return s.Modules.Modules[k] })
+	}
+	t.Deciding = s.Support(t.Up)
+	t.DependOn(s.Support(functions...))
+}
+
+// DependOn sets the blocks that right answers depend on.
+func (t *Target) DependOn(blocks []*Block) {
+	t.Affecting, t.Drawn = blocks, slices.ContainsFunc(blocks, (*Block).IsDrawn)
+	t.CanFail = slices.ContainsFunc(blocks, func(b *Block) bool { return !b.Member().IsCertain() })
+}
+
+// CountOutages prepares a target for the frequencies of its outages.
+func (s *Structure) CountOutages(t *Target) {
+	if t.Counted = true; s.Modules == nil {
+		t.Serving = s.Chance.Possible(s.Delivered(t.Target.Node))
+	}
+}
+
+// Functions lists the functions that the long-run measures of a target follow from.
+func (t *Target) Functions() []bdd.Ref { return []bdd.Ref{t.Up, t.Right, t.Wrong, t.Full} }
+
+// IsStatic reports whether a target depends on parts known by a probability alone, and on nothing that changes over time.
+func (t *Target) IsStatic() bool {
+	return t.Drawn && !slices.ContainsFunc(t.Affecting, func(b *Block) bool { return !b.IsStatic() })
+}
+
+// HasDynamics reports whether a target is not static. If it is, the measures are noted as absent.
+func (t *Target) HasDynamics(measures []model.Measure) bool {
+	if !t.IsStatic() {
+		return true
+	}
+	first := t.Affecting[slices.IndexFunc(t.Affecting, (*Block).IsDrawn)]
+	t.OmitFor(first.Member().part.Name, value.NoDynamics, measures...)
+	return false
+}
+
+// IsRepaired reports whether anything that a target depends on is repaired.
+func (t *Target) IsRepaired() bool { return slices.ContainsFunc(t.Affecting, (*Block).IsRepaired) }
+
+// MayAnswerWrongly reports whether anything that a target depends on may give wrong answers.
+func (s *Structure) MayAnswerWrongly(t model.Target) bool {
+	return len(s.Sys.Detectors) > 0 || slices.ContainsFunc(s.Sys.Relevant([]model.Target{t}), func(p int) bool { return answersWrongly(&s.Sys.Parts[p]) })
+}
+
+// Phases names the laws for which exponential phases stand in the dependence groups of a target. If lifetimes are among them it
+// also returns these groups, since their figures are then of no use, see longrun.
+func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
+	if s.references == nil {
+		return nil, nil
+	}
+	lifetimes := false
+	for _, f := range t.Functions() {
+		for _, b := range s.Support(f) {
+			if b.Group == nil || b.IsCertain() || slices.Contains(ageing, b.Group) {
+				continue
+			}
+			if names, ages := b.Group.Chain.Approximated(); len(names) > 0 {
+				laws, ageing, lifetimes = append(laws, names...), append(ageing, b.Group), lifetimes || ages
+			}
+		}
+	}
+	if !lifetimes {
+		ageing = nil
+	}
+	return laws, ageing
+}
+
+// Neglected returns a note if rounds of planned work on a target can be put off by work on parts that it does not depend on. That
+// changes nothing in the long run, but it does change what happens until a given time.
+func (s *Structure) Neglected(t *Target) string {
+	var planned []int
+	for k, m := range s.Sys.Maintenances {
+		if !m.Inspects {
+			planned = append(planned, k)
+		}
+	}
+	for _, b := range t.Affecting {
+		if b.Group != nil && HasPlannedWork(b.Group.Coupled) && slices.ContainsFunc(planned, func(k int) bool { return !slices.Contains(b.Group.Maintenances, k) }) {
+			return "planned work on other things may come first and put off its rounds, which is left out"
+		}
+	}
+	return ""
+}
+
+// BuildExact builds one target by itself, with every part in a block of its own or in a dependence group whose chain is exact and has no
+// dates. It refuses all other targets.
+func BuildExact(ctx context.Context, sys *model.System, root model.Target, limits Limits, full bool) (*Structure, *Target, error) {
+	root = model.Target{Name: root.Name, Kind: root.Kind, Node: root.Node, UpAt: root.UpAt}
+	s, err := Build(ctx, sys, []model.Target{root}, Plan{Limits: limits, EveryMember: true})
+	if err == nil && full {
+		err = s.FindFull()
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, b := range s.Blocks {
+		if b.Group == nil {
+			continue
+		}
+		switch laws, _ := b.Group.Chain.Approximated(); {
+		case laws != nil:
+			return nil, nil, Refusef("%s depends on the %s", root.Name, laws[0])
+		case b.IsDated():
+			return nil, nil, Refusef("%s depends on the dates of planned work or inspections", root.Name)
+		case b.Group.Truncated != model.None:
+			return nil, nil, markov.ErrSize
+		}
+	}
+	t := s.NewTarget(root)
+	s.FindBlocks(t)
+	s.CountOutages(t)
+	return s, t, s.M.Err()
+}

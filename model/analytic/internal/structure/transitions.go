@@ -1,0 +1,155 @@
+package structure
+
+import (
+	"slices"
+
+	"nines/model/analytic/internal/value"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+)
+
+// Moves has the moves of each block between its values, by the block's first variable.
+type Moves [][]renewal.Move
+
+// MovesOf collects the moves of all blocks.
+func (s *Structure) MovesOf(of func(*Block) []renewal.Move) Moves {
+	moves := make(Moves, s.M.Vars())
+	for _, b := range s.Blocks {
+		moves[b.First] = of(b)
+	}
+	return moves
+}
+
+// ExitRates returns a function that tells how often per second f ceases to hold: the sum, over all moves of blocks, of their frequency
+// times the probability that f holds before the move and not after it. The moves may be replaced whenever the weights change.
+func (s *Structure) ExitRates(w *bdd.Weights, moves *Moves) func(f bdd.Ref) float64 {
+	var given []bdd.Ref
+	return w.Sum(func(first int, f bdd.Ref) float64 {
+		rate := 0.0
+		if len((*moves)[first]) > 0 {
+			given = s.Cases(f, s.BlockOf[first], given)
+		}
+		for _, m := range (*moves)[first] {
+			rate += m.Rate * w.Diff(given[m.From], given[m.To])
+		}
+		return rate
+	})
+}
+
+// Under returns the weights and exit rates where each block follows the given process.
+func (s *Structure) Under(of func(*Block) renewal.Process) (*bdd.Weights, func(f bdd.Ref) float64) {
+	moves := make(Moves, s.M.Vars())
+	w := s.Weigh(func(b *Block) []float64 {
+		p := of(b)
+		moves[b.First] = p.Moves
+		return p.Pi
+	})
+	return w, s.ExitRates(w, &moves)
+}
+
+// Reversed returns moves in the other direction.
+func Reversed(moves []renewal.Move) []renewal.Move {
+	return each(moves, func(m renewal.Move) renewal.Move { return renewal.Move{From: m.To, To: m.From, Rate: m.Rate} })
+}
+
+// Rated returns moves with the rates that were added up for them.
+func Rated(sums value.Sums[renewal.Move]) []renewal.Move {
+	moves := slices.Clone(sums.Keys)
+	for i, rate := range sums.Totals {
+		moves[i].Rate = rate
+	}
+	return moves
+}
+
+// Flows sorts the transitions of a chain into classes, and tells how often each class occurs under one distribution after the other.
+type Flows[K comparable] struct {
+	classes     value.Sums[K]
+	transitions []transition
+}
+
+type transition struct {
+	from, class int
+	rate        float64
+}
+
+// Add adds a transition out of a state to a class.
+func (f *Flows[K]) Add(class K, from int, rate float64) {
+	f.transitions = append(f.transitions, transition{from, f.classes.Add(class, 0), rate})
+}
+
+// Under returns the frequency of each class, given the probabilities of the states.
+func (f *Flows[K]) Under(p []float64) value.Sums[K] {
+	sums := value.Sums[K]{Keys: f.classes.Keys, Totals: make([]float64, len(f.classes.Keys))}
+	for _, t := range f.transitions {
+		sums.Totals[t.class] += p[t.from] * t.rate
+	}
+	return sums
+}
+
+// Preserved reports whether none of some moves can make f cease to hold, whatever the other blocks do.
+func (s *Structure) Preserved(f bdd.Ref, moves map[*Block][]renewal.Move) bool {
+	seen := map[bdd.Ref]bool{}
+	var broken func(f bdd.Ref) bool
+	broken = func(f bdd.Ref) bool {
+		top := s.M.Top(f)
+		if top < 0 || seen[f] {
+			return false
+		}
+		seen[f] = true
+		b := s.BlockOf[top]
+		given := s.Cases(f, b, nil)
+		s.M.Protect(given...)
+		defer s.M.Release(given...)
+		return slices.ContainsFunc(moves[b], func(m renewal.Move) bool { return s.M.Implies(given[m.From], given[m.To]) != bdd.True }) ||
+			slices.ContainsFunc(given, broken)
+	}
+	return !broken(f)
+}
+
+// MostPairs is how many pairs of functions ThenNot should be allowed.
+const MostPairs = 1 << 20
+
+// ThenNot returns the probability that the function now holds at one time and the function then does not at a later one. For blocks that change in
+// between, joint has the probabilities of their two values; pi gives those of the others. It counts down the pairs of functions that it
+// looks at in left, and the result is wrong if none are left.
+func (s *Structure) ThenNot(now, then bdd.Ref, joint map[*Block][][]float64, pi func(*Block) []float64, left *int) float64 {
+	rank, lastChanging := map[int]int{}, 0
+	for i, v := range s.M.Support(now, then) {
+		if rank[v] = i; joint[s.BlockOf[v]] != nil {
+			lastChanging = i
+		}
+	}
+	known := map[[2]bdd.Ref]float64{}
+	var prob func(now, then bdd.Ref) float64
+	prob = func(now, then bdd.Ref) float64 {
+		p, done := known[[2]bdd.Ref{now, then}]
+		top := s.M.Top(now)
+		if other := s.M.Top(then); top < 0 || other >= 0 && rank[other] < rank[top] {
+			top = other
+		}
+		switch {
+		case done || now == bdd.False || then == bdd.True || *left <= 0 || now == then && rank[top] > lastChanging:
+			return p
+		case top < 0:
+			return 1
+		}
+		*left--
+		b := s.BlockOf[top]
+		ifNow, ifThen := s.Cases(now, b, nil), s.Cases(then, b, nil)
+		if joint[b] == nil {
+			for i, q := range pi(b) {
+				p += q * prob(ifNow[i], ifThen[i])
+			}
+		}
+		for i, row := range joint[b] {
+			for j, q := range row {
+				if q > 0 {
+					p += q * prob(ifNow[i], ifThen[j])
+				}
+			}
+		}
+		known[[2]bdd.Ref{now, then}] = p
+		return p
+	}
+	return prob(now, then)
+}

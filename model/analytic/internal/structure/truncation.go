@@ -1,0 +1,79 @@
+package structure
+
+import (
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/value"
+	"nines/model/bdd"
+)
+
+// TruncationNote is the note on figures whose bounds come from a Truncation.
+const TruncationNote = "states with many failures at once are left out"
+
+// A Truncation bounds what a target misses because chains of dependence groups leave out the states with many failures, see
+// coupled.Truncate. In these states the target may be up or down. Its methods accept nil for a target that misses nothing.
+type Truncation struct {
+	Followed bdd.Ref // the states in which no group is past its limit
+	Share    float64 // of the time that some group is past it, at most
+	Entered  float64 // rate at which a limit is passed, per second of being fully operational, at most
+	outages  float64 // how often per second outages may begin in such states or on entering them
+}
+
+// truncationOf returns nil if no group that the target depends on is truncated. It goes by the system and not by the diagram, since a
+// target can depend on a group even if none of the states that are followed makes a difference to it.
+func (s *Structure) truncationOf(root model.Target) *Truncation {
+	isTruncated := func(b *Block) bool { return b.Group != nil && b.Group.Truncated != model.None }
+	if s.references == nil || !slices.ContainsFunc(s.Blocks, isTruncated) {
+		return nil
+	}
+	relevant := s.Sys.Relevant([]model.Target{root})
+	blocks := slices.DeleteFunc(slices.Clone(s.Blocks), func(b *Block) bool {
+		return b.Deploys == model.None && !slices.ContainsFunc(b.Parts(), func(p int) bool { _, is := slices.BinarySearch(relevant, p); return is })
+	})
+	if !slices.ContainsFunc(blocks, isTruncated) {
+		return nil
+	}
+	t, within := &Truncation{Followed: bdd.True}, 1.0
+	for _, b := range blocks {
+		if g := b.Group; isTruncated(b) {
+			share := b.Pi[g.Truncated]
+			t.Followed = s.M.And(t.Followed, s.When(b, func(v int) bool { return v != g.Truncated }))
+			t.Entered += share / g.Chain.TruncatedTime / g.Steady[0]
+			t.outages += share/(1-share)/g.Chain.TruncatedTime + share*g.Chain.OutageRate()
+			t.Share += share * (1 - t.Share)
+			within *= 1 - share
+		}
+	}
+	for _, b := range blocks { // all blocks go on moving meanwhile
+		for _, m := range b.Moves {
+			t.outages += t.Share / within * m.Rate
+		}
+	}
+	return t
+}
+
+// Bound bounds a long-run share x, of which least falls into the states that are followed.
+func (t *Truncation) Bound(x value.Interval, least float64) value.Interval {
+	if t == nil {
+		return x
+	}
+	return value.Bracket(least, x.Best, min(1, least+t.Share))
+}
+
+// BoundRate is Bound for a frequency. The truncated chain gives the states that are followed too little time, by Share at most.
+func (t *Truncation) BoundRate(x value.Interval, least float64) value.Interval {
+	if t == nil {
+		return x
+	}
+	return value.Bracket(least, x.Best, x.High/(1-t.Share)+t.outages)
+}
+
+// BoundAt bounds a probability at a time after the start, when the limit is passed no more often than in the long run.
+func (t *Truncation) BoundAt(x model.Prob) value.Chance {
+	if t == nil {
+		return value.Certainly(x.P, x.Q)
+	}
+	off := t.Share / (1 - t.Share)
+	return value.Chance{Up: value.Bracket(max(0, x.P-off), x.P, min(1, x.P+off)), Down: value.Bracket(max(0, x.Q-off), x.Q, min(1, x.Q+off))}
+}

@@ -1,0 +1,78 @@
+package structure
+
+import (
+	"context"
+	"slices"
+
+	"nines/model"
+)
+
+// Clone returns a copy of a system whose parts, nodes and targets may be changed.
+func Clone(sys *model.System) *model.System {
+	c := *sys
+	c.Parts, c.Nodes, c.Targets = slices.Clone(sys.Parts), slices.Clone(sys.Nodes), slices.Clone(sys.Targets)
+	return &c
+}
+
+// SetModes gives a part other failure modes. Without any it never fails.
+func SetModes(p *model.Part, modes ...model.Mode) {
+	p.Static, p.Modes, p.Automaton = nil, modes, model.NewAutomaton(modes)
+}
+
+// MakeStatic lets a part be up or down from the start, with probabilities that the caller replaces.
+func MakeStatic(p *model.Part) {
+	p.Static, p.Modes, p.Automaton = &model.Prob{P: 0.5, Q: 0.5}, nil, model.StaticAutomaton()
+}
+
+// AddNode adds a node to a system and returns its index.
+func AddNode(sys *model.System, n model.Node) int {
+	sys.Nodes = append(sys.Nodes, n)
+	return len(sys.Nodes) - 1
+}
+
+// AddPart adds a part to a system and returns its index, and that of a new leaf for it.
+func AddPart(sys *model.System, p model.Part) (part, leaf int) {
+	n := model.NewNode(model.Leaf)
+	n.Part, n.Pos, sys.Parts = len(sys.Parts), p.Pos, append(sys.Parts, p)
+	return n.Part, AddNode(sys, n)
+}
+
+// Timeless returns a system as it is when all outages have lasted too long to be tolerated, repairers are always there, and loads are at their peak.
+func Timeless(whole *model.System) *model.System {
+	if whole.Timeless() {
+		return whole
+	}
+	sys := Clone(whole.Busiest())
+	for i := range sys.Nodes {
+		if n := &sys.Nodes[i]; n.Kind == model.Tolerant {
+			n.Kind = model.Series
+		}
+	}
+	for i := range sys.Parts {
+		if p := &sys.Parts[i]; p.Weekly() {
+			SetModes(p, each(p.Modes, func(m model.Mode) model.Mode { m.Shift = nil; return m })...)
+		}
+	}
+	for i := range sys.Targets {
+		t := &sys.Targets[i]
+		t.Over, t.Hours, t.Traffic = 0, nil, nil
+	}
+	return sys
+}
+
+// BuildSettled builds the structure in which only the given parts can be down, everybody knows it, and all takeovers and elections
+// are over. So a standby is up while any member is, and a quorum while it has enough members.
+func BuildSettled(ctx context.Context, whole *model.System, parts []int, targets []model.Target, limits Limits) (*Structure, error) {
+	sys := Clone(Timeless(whole).Settled())
+	sys.Crews, sys.Shocks, sys.Maintenances, sys.Deploys = nil, nil, nil, nil
+	for i := range sys.Parts {
+		SetModes(&sys.Parts[i])
+	}
+	for _, i := range parts {
+		MakeStatic(&sys.Parts[i])
+	}
+	for i := range sys.Nodes {
+		sys.Nodes[i].Deploys = model.None
+	}
+	return Build(ctx, sys, targets, Plan{Limits: limits, EveryMember: true})
+}

@@ -1,0 +1,133 @@
+package tolerance
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/outside"
+	"nines/model/analytic/internal/structure"
+)
+
+// sourcesOf returns all that happens by chance to a node and to some surrogates: the indexes of parts that can fail, their shocks, and bad deploys.
+func (w *Rewriting) sourcesOf(node int, inner ...*surrogate) map[any]bool {
+	sources := map[any]bool{}
+	for _, part := range w.Sys.Relevant([]model.Target{{Node: node}}) {
+		if len(w.Sys.Parts[part].Automaton.States) > 1 {
+			sources[part] = true
+		}
+	}
+	for i := range w.Sys.Shocks {
+		if s := &w.Sys.Shocks[i]; slices.ContainsFunc(s.Parts, func(part int) bool { return sources[part] }) {
+			sources[s] = true
+		}
+	}
+	below := w.Sys.Below(node)
+	for i := range w.Sys.Deploys {
+		if d := &w.Sys.Deploys[i]; below[d.Service] {
+			sources[d] = true
+		}
+	}
+	for _, x := range inner {
+		maps.Copy(sources, x.sources)
+	}
+	return sources
+}
+
+// surrogatesOf lists the surrogates that a target needs or uses, and those of them that share a source with anything else in it.
+func (w *Rewriting) surrogatesOf(t model.Target) (all, overlapping []*surrogate, err error) {
+	hasUpAt := t.UpAt > 0
+	for node, below := range w.Sys.Below(t.Node) {
+		hasUpAt = hasUpAt || below && w.Sys.Nodes[node].UpAt > 0
+		if x := w.surrogates[node]; below && x != nil {
+			if all = append(all, x); x.refused != nil {
+				return nil, nil, x.refused
+			}
+		}
+	}
+	if all == nil {
+		return nil, nil, nil
+	}
+	taken := w.sourcesOf(t.Node)
+	for _, x := range all {
+		if hasUpAt && len(x.parts) > 1 {
+			return nil, nil, structure.Refusef("outages of %s take different shares of the requests", x.name)
+		}
+		before := len(taken)
+		if maps.Copy(taken, x.sources); len(taken) < before+len(x.sources) {
+			overlapping = append(overlapping, x)
+		}
+	}
+	return all, overlapping, nil
+}
+
+func errOverlap(x *surrogate, t model.Target) error {
+	return structure.Refusef("%s has parts in common with the rest of %s", x.name, t.Name)
+}
+
+// boundOverlaps bounds what is counted twice if surrogates are taken to be independent of a target that shares parts with them. If the
+// target needs them all in series, that is at most what a subsystem and the rest lose together when nothing is tolerated:
+// P(A and B) = P(A) + P(B) - P(A or B), and likewise for the frequencies.
+func (w *Rewriting) boundOverlaps(t *Target, overlapping []*surrogate, evaluate Evaluator) (err error) {
+	const most = 8
+	refusal := errOverlap(overlapping[0], t.Target)
+	if t.UpAt > 0 || len(overlapping) > most || t.Weekly || slices.ContainsFunc(t.surrogates, func(x *surrogate) bool { return !w.inSeries(t.Node, x.node) }) {
+		return refusal
+	}
+	// down bounds the outages of a node if another one, unless that is model.None, never fails.
+	down := func(node, perfect int) (low, high outside.Spell) {
+		sys := structure.Clone(structure.Timeless(w.whole))
+		if sys.Targets, sys.Requirements = []model.Target{{Name: t.Name, Node: node}}, nil; perfect != model.None {
+			sys.Nodes[perfect].Children = nil
+		}
+		r, failed := evaluate(sys)
+		bounds := func(m model.Measure) (low, high float64) {
+			v, known := r.Find(m)
+			if !known || v.Method != model.Exact && !v.Bounded {
+				err = cmp.Or(err, failed, refusal)
+			}
+			if m.NearOne() {
+				v = v.Not()
+			}
+			if v.Bounded {
+				return v.Low, v.High
+			}
+			return v.Value, v.Value
+		}
+		low.Share, high.Share = bounds(model.TimeUp)
+		low.Rate, high.Rate = bounds(model.Outages)
+		return low, high
+	}
+	either, _ := down(t.Node, model.None)
+	for _, x := range overlapping {
+		_, own := down(x.node, model.None)
+		_, rest := down(t.Node, x.node)
+		both, all := own.Plus(1, rest).Minus(either), x.spells[0].Plus(1, x.spells[1])
+		x.overlap = outside.Spell{Share: max(x.overlap.Share, min(both.Share, all.Share)), Rate: max(x.overlap.Rate, min(both.Rate/model.Year, all.Rate))}
+		x.settles = math.Inf(1)
+	}
+	return err
+}
+
+// inSeries reports whether every path from top down to a node leads only through gates that need all of their children.
+func (w *Rewriting) inSeries(top, node int) bool {
+	type paths struct{ some, inSeries bool }
+	known := map[int]paths{node: {true, true}}
+	var from func(at int) paths
+	from = func(at int) paths {
+		if p, seen := known[at]; seen {
+			return p
+		}
+		p, n := paths{inSeries: true}, &w.Sys.Nodes[at]
+		known[at] = p
+		for k, child := range slices.Concat(n.Children, n.Uses) {
+			below := from(child)
+			p = paths{p.some || below.some, p.inSeries && below.inSeries && (!below.some || k < len(n.Children) && needsAll(n))}
+		}
+		known[at] = p
+		return p
+	}
+	return from(top).inSeries
+}

@@ -1,0 +1,262 @@
+// Package weekly works out the long run of a target that goes by the week: it has opening hours or varying traffic, or its parts are repaired
+// in some hours only.
+//
+// Parts that wait for the same morning are independent at a given time of the week, so the figures are integrals over the week. Outages
+// are those that begin within the hours of the target, and those that are there at an opening and were not at the closing before it.
+// METHODS.md in this folder has the range and the errors.
+package weekly
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/budget"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/outside"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+	"nines/model/analytic/internal/value"
+	"nines/model/analytic/renewal"
+	"nines/model/bdd"
+	"nines/model/dist"
+)
+
+// A week adds up what a target does in the course of one.
+type week struct {
+	ctx     context.Context
+	sys     *model.System
+	limits  structure.Limits
+	target  model.Target
+	changes []float64                   // the times at which hours begin or end, from 0 to the end of the week
+	parts   map[*model.State]*shiftPart // by the first state of the automaton, which copies share
+	fastest float64                     // rate of these parts
+	loaded  []*outside.Subsystem        // the target under each of the different loads
+
+	longrun.Sums
+	requests, time float64       // the weights of the sums
+	rateError      float64       // outages a week
+	uncounted      bool          // the outages are not known
+	tally          *budget.Tally // nil: no budget is wanted
+}
+
+// Solve returns the report on a target of a system in which nothing is tolerated. Targets that it does not apply to are refused.
+func Solve(ctx context.Context, sys *model.System, t model.Target, wantsBudget bool, limits structure.Limits) (*result.Report, error) {
+	sys = sys.WithoutMaintenances(func(m *model.Maintenance) bool { return afterHours(sys, m, t) })
+	if sys.Announced(t) {
+		return nil, structure.Refusef("%s depends on the dates of planned work", t.Name)
+	}
+	w := &week{ctx: ctx, sys: sys, limits: limits, target: t, changes: append(sys.Changes(), model.Week), parts: map[*model.State]*shiftPart{}}
+	if wantsBudget {
+		w.tally = budget.NewTally(sys, t)
+	}
+	if err := w.findParts(); err != nil {
+		return nil, err
+	}
+	if err := w.addUp(); err != nil {
+		return nil, err
+	}
+	return w.report(), nil
+}
+
+// afterHours reports whether planned work is always over before it makes a difference to a target. Work that waits for other parts may not be.
+func afterHours(sys *model.System, m *model.Maintenance, t model.Target) bool {
+	if m.Inspects || t.Hours == nil || math.Mod(m.Every, model.Week) != 0 && math.Mod(model.Week, m.Every) != 0 {
+		return false
+	}
+	longest := 0.0 // all rounds one after the other
+	for i := range sys.Maintenances {
+		if other := &sys.Maintenances[i]; !other.Inspects {
+			if !other.Anyway && len(other.Takes) > 1 {
+				return false
+			}
+			longest += sys.Parts[other.Slots[0]].Modes[0].Repair.SurvivalQuantile(0) * float64(len(other.Takes))
+		}
+	}
+	for node := range sys.Nodes {
+		if sys.Timed(node) && slices.ContainsFunc(sys.Around(node), func(p int) bool { return slices.Contains(m.Slots, p) }) {
+			return false // another member is active afterwards
+		}
+	}
+	for at := m.First; at < m.First+model.Week; at += m.Every {
+		if !(longest < model.Week) || t.Hours.Until(at+longest) > t.Hours.Until(at) {
+			return false
+		}
+	}
+	return true
+}
+
+// findParts finds the parts that are repaired in some hours, as they are at the start of a week.
+func (w *week) findParts() error {
+	for _, part := range w.sys.Relevant([]model.Target{w.target}) {
+		p := &w.sys.Parts[part]
+		if !p.Weekly() || w.partOf(part) != nil {
+			continue
+		}
+		for _, s := range p.Automaton.States {
+			if len(s.Clocks) == 0 || slices.ContainsFunc(s.Laws(), func(l dist.Law) bool { return !dist.Memoryless(l) }) {
+				return structure.Refusef("%s is repaired in some hours, and not all of its times are exponential", p.Name)
+			}
+			for _, l := range s.Laws() {
+				w.fastest = max(w.fastest, float64(len(s.Clocks))/l.Mean())
+			}
+		}
+		w.parts[&p.Automaton.States[0]] = &shiftPart{Automaton: &p.Automaton}
+		if err := w.partOf(part).startWeek(w.ctx, w.changes); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// partOf returns nil for a part that behaves the same at all times, and for model.None.
+func (w *week) partOf(part int) *shiftPart {
+	if part == model.None {
+		return nil
+	}
+	return w.parts[&w.sys.Parts[part].Automaton.States[0]]
+}
+
+// addUp goes through the week twice. The first time only finds how the week before has ended.
+func (w *week) addUp() error {
+	var sinceClosing map[*shiftPart][]float64 // what is left of the failures at the last closing; nil within the hours
+	var closing float64
+	for round := range 2 {
+		for k, from := range w.changes[:len(w.changes)-1] {
+			length, open := w.changes[k+1]-from, w.target.Hours.Open(from)
+			if open && round == 1 {
+				s, err := w.underLoads(w.sys.LoadsAt(from))
+				if err != nil {
+					return err
+				}
+				if sinceClosing != nil {
+					w.addOpening(s, from, math.Mod(from-closing+model.Week, model.Week), sinceClosing)
+				}
+				if w.addSpan(s, from, length); s.Err() != nil {
+					return s.Err()
+				}
+			}
+			if open {
+				sinceClosing = nil
+			} else if sinceClosing == nil {
+				sinceClosing, closing = map[*shiftPart][]float64{}, from
+				for _, p := range w.parts {
+					sinceClosing[p] = p.now
+				}
+			}
+			for _, p := range w.parts {
+				if p.now = p.advance(p.now, from, length, false); !open {
+					sinceClosing[p] = p.advance(sinceClosing[p], from, length, true)
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// underLoads returns the target in a system that differs from the others only in its loads.
+func (w *week) underLoads(sys *model.System) (s *outside.Subsystem, err error) {
+	timeless := structure.Timeless(sys)
+	if i := slices.IndexFunc(w.loaded, func(other *outside.Subsystem) bool { return sameLoads(timeless, other.Sys, w.target) }); i >= 0 {
+		return w.loaded[i], nil
+	}
+	s = new(outside.Subsystem)
+	if s.Structure, s.Top, err = structure.BuildExact(w.ctx, timeless, w.target, w.limits, true); err != nil {
+		return nil, err
+	}
+	for _, b := range s.Blocks {
+		if i := slices.IndexFunc(b.Parts(), func(part int) bool { return sys.Parts[part].Weekly() }); i >= 0 && b.Group != nil {
+			return nil, structure.Refusef("%s is repaired in some hours, and others wait for it", sys.Parts[b.Parts()[i]].Name)
+		}
+	}
+	w.loaded = append(w.loaded, s)
+	w.uncounted = w.uncounted || len(w.loaded) > 1 || slices.ContainsFunc(s.Blocks, (*structure.Block).IsStatic)
+	return s, nil
+}
+
+func sameLoads(a, b *model.System, t model.Target) bool {
+	for node, below := range a.Below(t.Node) {
+		if below && !slices.EqualFunc(a.Nodes[node].Loads, b.Nodes[node].Loads, func(x, y model.Load) bool { return x.Demand == y.Demand }) {
+			return false
+		}
+	}
+	return true
+}
+
+// scenario returns the blocks at a time of the week, given the distributions of the parts that go by it.
+func (w *week) scenario(s *outside.Subsystem, t float64, distribution func(*shiftPart) []float64) *longrun.Scenario {
+	byPart, now := map[*shiftPart]renewal.Process{}, &longrun.Scenario{Processes: map[*structure.Block]renewal.Process{}}
+	for _, p := range w.parts {
+		byPart[p] = p.process(t, distribution(p))
+	}
+	for _, b := range s.Blocks {
+		if p := w.partOf(b.Part); p != nil {
+			now.Processes[b] = b.Lump(byPart[p])
+		}
+	}
+	return now
+}
+
+// addSpan adds a span of the week in which no hours begin or end.
+func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
+	schedule := renewal.Schedule{Times: []float64{length}, Weights: []float64{1}}
+	if len(w.parts) > 0 {
+		schedule = renewal.NewSchedule(length, w.fastest, renewal.SmoothRatio, nil)
+	}
+	divider := budget.NewDivider(s.Structure)
+	for k, t := range schedule.Times {
+		now, time := w.scenario(s, from, func(p *shiftPart) []float64 { return p.advance(p.now, from, t, false) }), schedule.Weights[k]*length
+		now.Weight = time * w.target.Weight(from)
+		weights, exits := s.Under(now.Process)
+		w.Add(s.M, s.Top, bdd.True, weights, exits, now.Weight, time)
+		if w.requests, w.time = w.requests+now.Weight, w.time+time; w.tally != nil && !w.tally.Incomplete {
+			divider.Divide([]budget.Share{{Of: s.Top, Down: weights.Prob(s.Top.Right).Q, Tally: w.tally}}, now)
+		}
+	}
+}
+
+// addOpening adds the outages that have begun in the night before an opening and still last.
+func (w *week) addOpening(s *outside.Subsystem, at, night float64, sinceClosing map[*shiftPart][]float64) {
+	if w.uncounted = w.uncounted || !s.Recovers(); w.uncounted {
+		return
+	}
+	now, old := w.scenario(s, at, func(p *shiftPart) []float64 { return p.now }), w.scenario(s, at, func(p *shiftPart) []float64 { return sinceClosing[p] })
+	for _, b := range s.Blocks {
+		if w.partOf(b.Part) == nil {
+			course, err := s.Recovering(b, []float64{night})
+			if w.uncounted = err != nil; w.uncounted {
+				return
+			}
+			old.Processes[b] = course[0]
+		}
+	}
+	all, older := s.Given(now.Process), s.Given(old.Process)
+	begun := all.Any.Share - older.Any.Share
+	w.Outages, w.Complete = w.Outages+begun, w.Complete+all.Complete.Share-older.Complete.Share
+	for _, b := range s.Top.Deciding { // an outage that would have ended in the night can go on because of another failure
+		w.rateError += 2 * structure.Failed(now.Pi(b)) * begun
+	}
+}
+
+func (w *week) report() *result.Report {
+	r, up := result.New(w.target), value.Certainly(w.Up.P/w.time, w.Up.Q/w.time)
+	r.AddShares(value.Certainly(w.Right.P/w.requests, w.Right.Q/w.requests), up, value.Exactly(w.Wrong/w.requests))
+	r.Add(model.Degraded, value.Exactly(w.Degraded/w.time), r.Basis)
+	if !w.uncounted {
+		rate := func(x float64) value.Interval {
+			return value.Bracket(max(0, x-w.rateError)/w.time, x/w.time, (x+w.rateError)/w.time)
+		}
+		r.Basis = value.Basis{Note: outside.Prolonged, Estimated: true}
+		r.AddOutages(rate(w.Outages), rate(w.Complete), up)
+		for i := range r.Values {
+			if v, open := &r.Values[i], w.target.Hours.Share(); v.Measure.Unit() == "1/y" { // only a part of a year is within the hours
+				v.Value, v.Low, v.High = open*v.Value, open*v.Low, open*v.High
+			}
+		}
+	}
+	if r.Conclude(); w.tally != nil {
+		w.tally.Report(r, r.Down*w.target.Year())
+	}
+	return r
+}

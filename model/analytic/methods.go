@@ -1,0 +1,101 @@
+package analytic
+
+import (
+	"slices"
+
+	"nines/model"
+	"nines/model/analytic/internal/cells"
+	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/method"
+	"nines/model/analytic/internal/result"
+	"nines/model/analytic/internal/structure"
+)
+
+// These methods deal with parts that interact in time. Each sorts the open targets that it applies to into subproblems. A target goes on to the
+// next method if its Markov chains are too large.
+var methods = []struct {
+	name        string
+	subproblems func(p *planner, open []int) []*subproblem
+}{
+	{"joint", (*planner).jointChains},
+	{"cells", (*planner).byCells},
+	{"truncated", (*planner).truncatedChains},
+}
+
+// A consumer gets the reports on the targets of a subproblem, and their solution, which is nil if no diagram was needed.
+type consumer func(*subproblem, *longrun.Solution, []*result.Report) error
+
+// eachDiagram evaluates targets, each by the first method that can, and hands every diagram to use. For a target that reaches a limit
+// by itself failed has the error. If all do, that of the first is returned.
+func (j job) eachDiagram(sys *model.System, targets []model.Target, use consumer) (failed []error, err error) {
+	const sectionSize = 2048 // parts and nodes that the targets of one section depend on, about
+	s := &solver{job: j, use: use, refused: map[string]error{}, failed: slices.Repeat([]error{structure.ErrLarge}, len(targets))}
+	first := 0 // target of the current section
+	for _, section := range sys.Divide(targets, sectionSize) {
+		p := newPlanner(j, section, len(targets))
+		for _, m := range methods {
+			var open []int
+			for i := range section.Targets {
+				if structure.IsLargeChain(s.failed[first+i]) {
+					open = append(open, i)
+				}
+			}
+			if open == nil || method.Off(j.ctx)[m.name] {
+				continue
+			}
+			for _, problem := range m.subproblems(p, open) {
+				for k := range problem.index {
+					problem.index[k] += first
+				}
+				if err := s.solve(problem, false, false); err != nil {
+					return nil, err
+				}
+			}
+		}
+		first += len(section.Targets)
+	}
+	if len(targets) > 0 && !slices.Contains(s.failed, nil) {
+		return nil, s.failed[0]
+	}
+	return s.failed, nil
+}
+
+// A planner knows which methods suit each target of a system.
+type planner struct {
+	job
+	sys      *model.System
+	needs    []needs         // by target; nil: nothing interacts in time
+	gains    []gain          // by target
+	division *cells.Division // nil: cells are not to be used
+	sizes    map[string]cellSize
+}
+
+// newPlanner prepares the targets of sys, which are some of so many in all.
+func newPlanner(j job, sys *model.System, targets int) *planner {
+	p := &planner{job: j, sys: sys, sizes: map[string]cellSize{}}
+	if structure.Couplings(sys, sys.Targets) == nil {
+		return p
+	}
+	if asksForBounds := j.MaxStates > 0 && j.MaxStates < structure.FewStates; !asksForBounds && !method.Off(j.ctx)["cells"] {
+		p.division = cells.Divide(sys, sys.Targets)
+	}
+	required := sys
+	if j.purpose != forDegraded {
+		required = sys.Hard()
+	}
+	for i := range sys.Targets {
+		p.needs = append(p.needs, needsOf(sys, required, i))
+		p.gains = append(p.gains, p.gainFromCells(p.needs[i], targets))
+	}
+	return p
+}
+
+// needsWith returns the needs of the open targets that have one of some gains.
+func (p *planner) needsWith(open []int, gains ...gain) (all []needs) {
+	for _, i := range open {
+		if p.needs != nil && slices.Contains(gains, p.gains[i]) {
+			all = append(all, p.needs[i])
+		}
+	}
+	return all
+}
