@@ -308,13 +308,17 @@ func decode(name string, s model.Joint) model.Joint {
 // Sort turns s into the canonical representative of its lump, by sorting interchangeable units.
 func (c *Chain) Sort(s model.Joint) {
 	for _, units := range c.Symmetry {
-		units.Sort(func(a, b []int) bool { return c.compare(s, a, b) < 0 }, func(a, b int) {
-			c.Swap(s, a, b)
-			x, y := c.phasesOf(s, a), c.phasesOf(s, b)
-			for word := range x {
-				x[word], y[word] = y[word], x[word]
+		for i := 1; i < len(units); i++ { // by insertion, because they are almost sorted
+			for j := i; j > 0 && c.compare(s, units[j], units[j-1]) < 0; j-- {
+				for k, a := range units[j] {
+					c.Swap(s, a, units[j-1][k])
+					x, y := c.phasesOf(s, a), c.phasesOf(s, units[j-1][k])
+					for word := range x {
+						x[word], y[word] = y[word], x[word]
+					}
+				}
 			}
-		})
+		}
 	}
 	for _, g := range c.symmetricStandbys {
 		c.SortSlots(s, g, func(first int) {

@@ -20,17 +20,6 @@ type Symmetry []Class
 // local indexes in corresponding order.
 type Class [][]int
 
-// Sort orders the units by swapping their parts. It is an insertion sort, because they are almost sorted.
-func (c Class) Sort(less func(a, b []int) bool, swap func(a, b int)) {
-	for i := 1; i < len(c); i++ {
-		for j := i; j > 0 && less(c[j], c[j-1]); j-- {
-			for k, a := range c[j] {
-				swap(a, c[j-1][k])
-			}
-		}
-	}
-}
-
 // References returns, for each part, the places where the structure below roots refers to it. A node that is symmetric
 // in its children is one place for all of them. Members of standbys and electing quorums are left out, and so are soft
 // dependencies unless uses is set.

@@ -150,9 +150,9 @@ func (e *Enclosure) likelyValue(input int) Literal {
 	return yes
 }
 
-// dependsOn says whether the root depends on an input.
+// dependsOn reports whether the root depends on an input.
 func (c *subcase) dependsOn(which int) bool {
-	return slices.ContainsFunc(c.gates, func(g gate) bool { return g.op == input && g.input == which })
+	return slices.ContainsFunc(c.gates, func(g gate) bool { return g.op == opInput && g.input == which })
 }
 
 // updateBounds adds up the solved and the open cases, allowing for rounding.
@@ -179,7 +179,7 @@ func (e *Enclosure) given(c *subcase, which int, value Literal) *subcase {
 		p = e.inputs[which].Q
 	}
 	next, roots := next.Simplify(c.rebuild([]Literal{c.root}, func(_ int, g *gate, args []Literal) Literal {
-		if g.op == input && g.input == which {
+		if g.op == opInput && g.input == which {
 			return value
 		}
 		return next.copyGate(g, args)
@@ -194,7 +194,7 @@ func (e *Enclosure) given(c *subcase, which int, value Literal) *subcase {
 // solve returns the probability of the root of a case and its rounding error, with costly = -1. If the case is too
 // costly it returns the input to condition on instead: the one that occurs in the largest tables.
 func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, off float64, costly int, err error) {
-	if c.gates[c.root.gate()].op != all {
+	if c.gates[c.root.gate()].op != opAnd {
 		return c.high, 0, -1, nil
 	}
 	products := c.newProducts(c.root.gate(), e.inputs)
@@ -213,7 +213,7 @@ func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, off float64, cost
 			if users > 1 {
 				size = load[products.value[i]]
 			}
-			if c.gates[i].op == input && users > 0 && size > largest {
+			if c.gates[i].op == opInput && users > 0 && size > largest {
 				costly, largest = c.gates[i].input, size
 			}
 		}
@@ -239,10 +239,10 @@ func (c *subcase) bounds(inputs []bdd.Prob) (low, high float64) {
 	for _, i := range c.below(c.root) {
 		g, holds, fails := &c.gates[i], &atMost[2*i], &atMost[2*i+1]
 		switch g.op {
-		case input:
+		case opInput:
 			*holds, *fails = inputs[g.input].P, inputs[g.input].Q
 			support[i].SetBit(&support[i], g.input, 1)
-		case all:
+		case opAnd:
 			*holds = 1
 			var used, common big.Int
 			for _, a := range slices.SortedFunc(slices.Values(g.args), func(a, b Literal) int { return cmp.Or(cmp.Compare(atMost[a], atMost[b]), cmp.Compare(a, b)) }) {

@@ -116,7 +116,7 @@ func (t *Tree) below(root Literal) []int {
 func (t *Tree) withoutAtLeast(root Literal) (*Tree, Literal) {
 	next := New()
 	return next, t.rebuild([]Literal{root}, func(_ int, g *gate, args []Literal) Literal {
-		if g.op == most {
+		if g.op == opAtLeast {
 			return expandAtLeast(g.k, args, next.ite)
 		}
 		return next.copyGate(g, args)
@@ -151,7 +151,7 @@ func (t *Tree) factorize(gates []int) *factors {
 	variable := make([]int, len(t.gates))
 	for v, i := range gates {
 		variable[i] = v
-		if g := &t.gates[i]; g.op == input {
+		if g := &t.gates[i]; g.op == opInput {
 			f.inputs, f.scopes, f.tables = append(f.inputs, g.input), append(f.scopes, []int{v}), append(f.tables, nil)
 		}
 	}
@@ -162,9 +162,9 @@ func (t *Tree) factorize(gates []int) *factors {
 			args[k] = Literal(variable[a.gate()]<<1) | a&1
 		}
 		switch g.op {
-		case either:
+		case opIte:
 			f.addConstraint(v, args, func(x []bool) bool { return x[0] && x[1] || !x[0] && x[2] })
-		case all:
+		case opAnd:
 			slices.Sort(args)
 			both := func(x []bool) bool { return x[0] && x[1] }
 			for ; len(args) > 2; args = args[1:] {

@@ -26,7 +26,7 @@ func (t *Tree) implied(roots []Literal) [][]Literal {
 		g := &t.gates[i]
 		var shared []Literal // only arguments with several parents can occur again below
 		for _, a := range g.args {
-			if g.op == all && parents[a.gate()] > 1 && len(shared) < maxImplied {
+			if g.op == opAnd && parents[a.gate()] > 1 && len(shared) < maxImplied {
 				shared = append(shared, a)
 			}
 		}
@@ -37,9 +37,9 @@ func (t *Tree) implied(roots []Literal) [][]Literal {
 			}
 			here := slices.Clone(implied[i])
 			switch {
-			case g.op == either && k == 1:
+			case g.op == opIte && k == 1:
 				here = append(here, g.args[0])
-			case g.op == either && k == 2:
+			case g.op == opIte && k == 2:
 				here = append(here, g.args[0].Not())
 			}
 			for _, b := range shared {

@@ -26,14 +26,14 @@ func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 	m.roots = t.rebuild(roots, func(i int, g *gate, args []Literal) Literal {
 		var private, shared []Literal
 		for k, a := range g.args {
-			if b := a.gate(); g.op == all && parents[b] == 1 && (closed[b] || t.gates[b].op == input) {
+			if b := a.gate(); g.op == opAnd && parents[b] == 1 && (closed[b] || t.gates[b].op == opInput) {
 				private = append(private, args[k])
 			} else {
 				shared = append(shared, args[k])
 			}
 		}
 		if len(private) > 1 && len(shared) > 0 {
-			private = []Literal{module(m.add(gate{op: all, args: private}))}
+			private = []Literal{module(m.add(gate{op: opAnd, args: private}))}
 		}
 		l := m.add(gate{op: g.op, k: g.k, input: g.input, args: append(private, shared...)})
 		if closed[i] {

@@ -22,7 +22,7 @@ func (m *modularTree) orders() [][]int {
 	}
 	sizes := make([]float64, len(m.gates)) // inputs below each gate, counted once for each path
 	for i := range m.gates {
-		if m.gates[i].op == input {
+		if m.gates[i].op == opInput {
 			sizes[i] = 1
 		}
 		for _, a := range m.gates[i].args {
@@ -38,7 +38,7 @@ func (m *modularTree) orders() [][]int {
 	byForce := func(a, b int) int { return cmp.Compare(places[a], places[b]) }
 	var drawn []int
 	for _, i := range sortedByPosition(places) {
-		if g := &m.gates[i]; g.op == input {
+		if g := &m.gates[i]; g.op == opInput {
 			drawn = append(drawn, g.input)
 		}
 	}
@@ -60,7 +60,7 @@ func (t *Tree) totalSpan(order []int) int {
 	low, high := make([]int, len(t.gates)), make([]int, len(t.gates))
 	for i := range t.gates {
 		g := &t.gates[i]
-		if g.op == input {
+		if g.op == opInput {
 			low[i], high[i] = place[g.input], place[g.input]
 			continue
 		}
@@ -93,7 +93,7 @@ func (t *Tree) depthFirst(roots []Literal, compare func(a, b int) int) []int {
 		}
 		seen[i] = true
 		g := &t.gates[i]
-		if g.op == input {
+		if g.op == opInput {
 			found = append(found, g.input)
 		}
 		for _, a := range slices.SortedStableFunc(slices.Values(g.args), func(a, b Literal) int { return compare(a.gate(), b.gate()) }) {
@@ -117,7 +117,7 @@ func (t *Tree) forcePositions(order []int) []float64 {
 	at := make([]float64, len(t.gates))
 	for i := range t.gates {
 		g := &t.gates[i]
-		if g.op == input {
+		if g.op == opInput {
 			at[i] = float64(place[g.input])
 		}
 		for _, a := range g.args {

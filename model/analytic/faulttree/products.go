@@ -39,9 +39,9 @@ func (t *Tree) asConjunctions(root Literal) (*Tree, Literal) {
 	next.detectsIte = false
 	return next, t.rebuild([]Literal{root}, func(_ int, g *gate, args []Literal) Literal {
 		switch g.op {
-		case either:
+		case opIte:
 			return next.or(next.And(args[0], args[1]), next.And(args[0].Not(), args[2]))
-		case most:
+		case opAtLeast:
 			return expandAtLeast(g.k, args, func(x, y, z Literal) Literal { return next.or(next.And(x, y), z) })
 		}
 		return next.copyGate(g, args)
@@ -55,12 +55,12 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 	asked, value := make([]int, len(t.gates)), p.value
 	for i, n := range users {
 		if g := &t.gates[i]; n > 0 && i != root {
-			if g.op == all {
+			if g.op == opAnd {
 				asked[i] = p.newVariable()
 			}
 			if n > 1 {
 				value[i] = p.newVariable()
-				if g.op == all {
+				if g.op == opAnd {
 					p.add([]float64{1, 0, -1, 1}, value[i], asked[i])
 				} else {
 					p.add([]float64{inputs[g.input].Q, inputs[g.input].P}, value[i])
@@ -69,7 +69,7 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 		}
 	}
 	for i, n := range users {
-		if n == 0 || t.gates[i].op != all {
+		if n == 0 || t.gates[i].op != opAnd {
 			continue
 		}
 		// tie links variable v of an argument to this gate. If the gate's product is asked for, as the root's always
@@ -85,9 +85,9 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 		for _, a := range t.gates[i].args {
 			b := a.gate()
 			switch {
-			case users[b] == 1 && t.gates[b].op == input && a.negated():
+			case users[b] == 1 && t.gates[b].op == opInput && a.negated():
 				own *= inputs[t.gates[b].input].Q
-			case users[b] == 1 && t.gates[b].op == input:
+			case users[b] == 1 && t.gates[b].op == opInput:
 				own *= inputs[t.gates[b].input].P
 			case users[b] == 1 && a.negated():
 				tie(asked[b], 1, -1, 0)

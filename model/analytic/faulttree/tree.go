@@ -36,10 +36,10 @@ type operator uint8
 
 const (
 	opConstant operator = iota // gate 0
-	input                      // an input of the tree
-	all                        // the conjunction of the arguments
-	most                       // at least k of the arguments
-	either                     // if the first argument then the second, else the third
+	opInput                    // an input of the tree
+	opAnd                      // the conjunction of the arguments
+	opAtLeast                  // at least k of the arguments
+	opIte                      // if the first argument then the second, else the third
 )
 
 type gate struct {
@@ -59,7 +59,7 @@ func (t *Tree) add(g gate) Literal {
 	key := binary.AppendUvarint([]byte{byte(g.op)}, uint64(g.k))
 	key = binary.AppendUvarint(key, uint64(g.input))
 	args := g.args
-	if g.op != either {
+	if g.op != opIte {
 		args = slices.Clone(args)
 		slices.Sort(args)
 	}
@@ -76,7 +76,7 @@ func (t *Tree) add(g gate) Literal {
 }
 
 // Input returns the literal of the input with this number.
-func (t *Tree) Input(in int) Literal { return t.add(gate{op: input, input: in}) }
+func (t *Tree) Input(in int) Literal { return t.add(gate{op: opInput, input: in}) }
 
 // And returns the conjunction of args. It removes constants and repetitions, and applies contradiction (a and not a),
 // absorption (a and (a or b) is a) and resolution (a and (not a or b) is a and b).
@@ -112,7 +112,7 @@ func (t *Tree) And(args ...Literal) Literal {
 			return l
 		}
 	}
-	return t.add(gate{op: all, args: kept})
+	return t.add(gate{op: opAnd, args: kept})
 }
 
 // or returns the disjunction of two literals.
@@ -121,7 +121,7 @@ func (t *Tree) or(a, b Literal) Literal { return t.And(a.Not(), b.Not()).Not() }
 // simplifyOr simplifies l, if it is a disjunction, given that the literals in holds are true.
 func (t *Tree) simplifyOr(l Literal, holds map[Literal]bool) Literal {
 	g := &t.gates[l.gate()]
-	if !l.negated() || g.op != all {
+	if !l.negated() || g.op != opAnd {
 		return l
 	}
 	var open []Literal
@@ -145,7 +145,7 @@ func (t *Tree) matchIte(args []Literal) (Literal, bool) {
 		return no, false
 	}
 	f, g := &t.gates[args[0].gate()], &t.gates[args[1].gate()]
-	if f.op != all || g.op != all || len(f.args) != 2 || len(g.args) != 2 {
+	if f.op != opAnd || g.op != opAnd || len(f.args) != 2 || len(g.args) != 2 {
 		return no, false
 	}
 	for i, x := range f.args {
@@ -182,7 +182,7 @@ func (t *Tree) ite(x, y, z Literal) Literal {
 	if z == y.Not() && y < x {
 		x, y, z = y, x, x.Not()
 	}
-	return t.add(gate{op: either, args: []Literal{x, y, z}}) ^ sign
+	return t.add(gate{op: opIte, args: []Literal{x, y, z}}) ^ sign
 }
 
 // AtLeast returns the literal for "at least k of args are true".
@@ -210,7 +210,7 @@ func (t *Tree) AtLeast(k int, args []Literal) Literal {
 		}
 		return t.And(open...).Not()
 	}
-	return t.add(gate{op: most, k: k, args: open})
+	return t.add(gate{op: opAtLeast, k: k, args: open})
 }
 
 // parentCounts counts how often each gate is a root, or an argument of a gate below the roots.
@@ -236,12 +236,12 @@ func (t *Tree) polarities(root Literal) map[int]uint8 {
 	signs[root.gate()] = 1 << (root & 1)
 	for i, s := range slices.Backward(signs) {
 		g := &t.gates[i]
-		if g.op == input && s != 0 {
+		if g.op == opInput && s != 0 {
 			found[g.input] = s
 		}
 		for k, a := range g.args {
 			switch {
-			case g.op == either && k == 0 && s != 0:
+			case g.op == opIte && k == 0 && s != 0:
 				signs[a.gate()] = 3
 			case a.negated():
 				signs[a.gate()] |= s>>1 | s<<1&2
@@ -286,11 +286,11 @@ func (t *Tree) rebuild(roots []Literal, build func(i int, g *gate, args []Litera
 // copyGate returns a gate of the same kind as g, which belongs to another tree, over args.
 func (t *Tree) copyGate(g *gate, args []Literal) Literal {
 	switch g.op {
-	case input:
+	case opInput:
 		return t.Input(g.input)
-	case most:
+	case opAtLeast:
 		return t.AtLeast(g.k, args)
-	case either:
+	case opIte:
 		return t.ite(args[0], args[1], args[2])
 	}
 	return t.And(args...)
@@ -310,7 +310,7 @@ func (t *Tree) Simplify(roots []Literal) (*Tree, []Literal) {
 				} else if _, fails := slices.BinarySearch(implied[i], a.Not()); fails {
 					b = no
 				}
-				if g.op == all && parents[a.gate()] == 1 && !b.negated() && next.gates[b.gate()].op == all {
+				if g.op == opAnd && parents[a.gate()] == 1 && !b.negated() && next.gates[b.gate()].op == opAnd {
 					args = append(args, next.gates[b.gate()].args...)
 				} else {
 					args = append(args, b)
@@ -351,11 +351,11 @@ func (t *Tree) functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd
 			continue
 		}
 		switch args := refs(g.args); g.op {
-		case input:
+		case opInput:
 			functions[i] = of(g.input)
-		case most:
+		case opAtLeast:
 			functions[i] = m.AtLeast(g.k, args)
-		case either:
+		case opIte:
 			functions[i] = m.Ite(args[0], args[1], args[2])
 		default:
 			functions[i] = m.And(args...)

@@ -18,13 +18,13 @@ func (c *Tree) values(parts uint) []bool {
 			}
 		}
 		switch g.op {
-		case input:
+		case opInput:
 			values[i] = parts>>g.input&1 != 0
-		case all:
+		case opAnd:
 			values[i] = count == len(g.args)
-		case most:
+		case opAtLeast:
 			values[i] = count >= g.k
-		case either:
+		case opIte:
 			values[i] = holds(g.args[1], values)
 			if !holds(g.args[0], values) {
 				values[i] = holds(g.args[2], values)
@@ -174,7 +174,7 @@ func TestSimplified(t *testing.T) {
 	next, roots := c.Simplify([]Literal{deep})
 	inputs := map[int]int{}
 	for i, n := range next.parentCounts(roots) {
-		if next.gates[i].op == input {
+		if next.gates[i].op == opInput {
 			inputs[next.gates[i].input] += n
 		}
 	}

@@ -17,7 +17,7 @@ func (t *Tree) Trimmed(roots []Literal, inputs []bdd.Prob, size int, opts bdd.Op
 			return
 		}
 		g := &t.gates[l.gate()]
-		if g.op == input {
+		if g.op == opInput {
 			v := b.m.Var()
 			b.m.Protect(v, v)
 			b.built[l.gate()], vars = between{v, v}, append(vars, inputs[g.input])
@@ -69,11 +69,11 @@ func (b *trimmer) build(l Literal) between {
 		args[i] = b.build(arg)
 	}
 	switch g.op {
-	case all:
+	case opAnd:
 		f = b.atLeast(len(args), args)
-	case most:
+	case opAtLeast:
 		f = b.atLeast(g.k, args)
-	case either:
+	case opIte:
 		f = b.orAnd(b.orAnd(between{bdd.False, bdd.False}, args[0], args[1]), args[0].not(), args[2])
 	}
 	b.built[l.gate()] = f

@@ -35,7 +35,7 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 		if c == nil || c.Chain == nil || b.Population != nil {
 			return v, false
 		}
-		moves, _ := s.ProcessOf(b).Moves(ctx, false)
+		moves, _ := s.ProcessOf(b).Moves(ctx)
 		more, _ := s.ProcessOf(b).Kinks(at)
 		afterFailure[b] = slices.DeleteFunc(slices.Clone(moves), func(m renewal.Move) bool { return m.From == 0 })
 		fastest, kinks = max(fastest, process.Fastest(c.Chain)), append(kinks, more...)

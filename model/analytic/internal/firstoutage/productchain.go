@@ -260,7 +260,7 @@ func (p *productChain) move(i, to int) string {
 
 // sort orders interchangeable units by their states.
 func (p *productChain) sort(units coupled.Class) {
-	for i := 1; i < len(units); i++ { // as Class.Sort, without closures: this runs for every transition
+	for i := 1; i < len(units); i++ { // by insertion, because they are almost sorted
 		for j := i; j > 0 && p.compare(units[j], units[j-1]) < 0; j-- {
 			for k, a := range units[j] {
 				b := units[j-1][k]

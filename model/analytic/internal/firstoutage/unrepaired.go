@@ -19,7 +19,7 @@ func (unrepaired) String() string { return "unrepaired" }
 func (unrepaired) Applies(s *Solver, t *Target) bool {
 	back := make([][]mdd.Move, len(t.Processes))
 	for i, p := range t.Processes {
-		moves, err := p.Moves(s.Context, false)
+		moves, err := p.Moves(s.Context)
 		if err != nil || s.isRepairedInTime(p) {
 			return false
 		}

@@ -190,12 +190,12 @@ func (p *markovian) Chain(ctx context.Context) (_ *Chain, err error) {
 	return p.chain, err
 }
 
-func (p *markovian) Moves(ctx context.Context, repairs bool) ([]renewal.Move, error) {
+func (p *markovian) Moves(ctx context.Context) ([]renewal.Move, error) {
 	c, err := p.Chain(ctx)
 	if c == nil {
 		return nil, err
 	}
-	return c.Moves(func(from, to int) bool { return !repairs || !c.Fails(from, to) }), nil
+	return c.Moves(func(int, int) bool { return true }), nil
 }
 
 func (p *markovian) Repaired(ctx context.Context) (bool, error) {

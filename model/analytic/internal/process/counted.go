@@ -99,21 +99,11 @@ func (h headcount) in(state, n int) int {
 }
 
 // Moves lists the changes of value that a move of one member can cause.
-func (p *Counted) Moves(ctx context.Context, repairs bool) ([]renewal.Move, error) {
-	if repairs && p.chain != nil && p.chain.Chain != nil {
-		return p.markovian.Moves(ctx, true)
-	}
-	one, err := p.Member.Moves(ctx, repairs)
-	return p.MovesOf(one), err
-}
-
-// MovesOf lists the changes of value that the given moves of one member can cause.
-func (p *Counted) MovesOf(one []renewal.Move) []renewal.Move {
-	var all []renewal.Move
+func (p *Counted) Moves(ctx context.Context) (all []renewal.Move, err error) {
+	one, err := p.Member.Moves(ctx)
 	for _, m := range one {
 		for v := range p.thresholds {
 			switch {
-			case m.From == m.To:
 			case m.From == 0:
 				all = append(all, renewal.Move{From: v, To: v + 1})
 			case m.To == 0:
@@ -121,7 +111,7 @@ func (p *Counted) MovesOf(one []renewal.Move) []renewal.Move {
 			}
 		}
 	}
-	return all
+	return all, err
 }
 
 func (p *Counted) Kinks(end float64) ([]float64, bool) { return p.Member.Kinks(end) }

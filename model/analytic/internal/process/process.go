@@ -31,8 +31,8 @@ type Process interface {
 	// if rates is set.
 	Course(ctx context.Context, times []float64, rates bool) (*Course, error)
 
-	// Moves lists the possible changes of value; with repairs, only those that repairs cause.
-	Moves(ctx context.Context, repairs bool) ([]renewal.Move, error)
+	// Moves lists the possible changes of value.
+	Moves(ctx context.Context) ([]renewal.Move, error)
 
 	// Repaired reports whether anything in the process is ever repaired.
 	Repaired(ctx context.Context) (bool, error)
