@@ -134,6 +134,13 @@ func (a *Automaton) Repairable() bool {
 	return true
 }
 
+// Renews reports whether some state leads back to state 0, so that the part can become new again.
+func (a *Automaton) Renews() bool {
+	return slices.ContainsFunc(a.States, func(s State) bool {
+		return slices.ContainsFunc(s.Clocks, func(c Clock) bool { return c.To == 0 })
+	})
+}
+
 // Effective returns the condition of each part as its users see it. A part takes the condition of an enclosing domain
 // that is down or lost; otherwise it is down while one of its causes is; otherwise it has its own condition. dst is
 // reused.

@@ -261,9 +261,7 @@ func (c *Coupled) index(groups []int, targets []Target) {
 // neverRecovers reports whether every part and group member that stops answering does so for good.
 func (c *Coupled) neverRecovers() bool {
 	for i := range c.Parts {
-		if slices.ContainsFunc(c.automaton(i).States, func(s State) bool {
-			return slices.ContainsFunc(s.Clocks, func(k Clock) bool { return k.To == 0 })
-		}) {
+		if c.automaton(i).Renews() {
 			return false
 		}
 	}

@@ -36,10 +36,7 @@ func Sum(ctx context.Context, sys *model.System, targets []model.Target, q resul
 			return nil
 		}
 		numbers -= sum.Cost
-		var inputs []*structure.Block
-		for _, input := range sum.Inputs {
-			inputs = append(inputs, blocks[input])
-		}
+		inputs := structure.Each(sum.Inputs, func(input int) *structure.Block { return blocks[input] })
 		target := &structure.Target{Report: result.New(root)}
 		if target.DependOn(inputs); !addLongRun(ctx, target, sum, q, t.optional) {
 			return nil

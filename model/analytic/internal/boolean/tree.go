@@ -51,10 +51,7 @@ func (t *tree) node(node int) faulttree.Literal {
 	if n := &t.graph.System.Nodes[node]; n.Kind == model.Leaf {
 		l = t.part(n.Part)
 	} else {
-		children := make([]faulttree.Literal, len(n.Children))
-		for i, child := range n.Children {
-			children[i] = t.node(child)
-		}
+		children := structure.Each(n.Children, t.node)
 		l, t.optional = structure.BooleanGate(t.Tree, n, children), t.optional || len(n.Uses) > 0
 	}
 	t.nodes[node] = l
@@ -68,10 +65,7 @@ func (t *tree) part(part int) faulttree.Literal {
 	}
 	if _, known := t.inputs[part]; !known {
 		p := &t.graph.System.Parts[part]
-		all := []faulttree.Literal{t.part(p.Place)}
-		for _, cause := range p.Causes {
-			all = append(all, t.part(cause))
-		}
+		all := structure.Each(append([]int{p.Place}, p.Causes...), t.part)
 		if len(p.Automaton.States) > 1 {
 			all, t.parts = append(all, t.Input(len(t.parts))), append(t.parts, part)
 		}
@@ -117,19 +111,14 @@ func upOrDown(sys *model.System, part int, o structure.Observable) bool {
 func (t *tree) simplify() { t.Tree, t.ups = t.Simplify(t.ups) }
 
 // blocks returns those of the inputs.
-func (t *tree) blocks() (blocks []*structure.Block) {
-	for _, part := range t.parts {
-		blocks = append(blocks, structure.NewBlock(t.graph.System, part, 0))
-	}
-	return blocks
+func (t *tree) blocks() []*structure.Block {
+	return structure.Each(t.parts, func(part int) *structure.Block { return structure.NewBlock(t.graph.System, part, 0) })
 }
 
 // chances returns the probabilities that parts are up, with those of their failures scaled by a factor.
 func chances(blocks []*structure.Block, factor float64) []bdd.Prob {
-	all := make([]bdd.Prob, len(blocks))
-	for i, b := range blocks {
+	return structure.Each(blocks, func(b *structure.Block) bdd.Prob {
 		pi := budget.Scaled(b.Pi, factor)
-		all[i] = bdd.Prob{P: pi[0], Q: structure.Failed(pi)}
-	}
-	return all
+		return bdd.Prob{P: pi[0], Q: structure.Failed(pi)}
+	})
 }

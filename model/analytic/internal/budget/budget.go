@@ -7,6 +7,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
@@ -89,10 +90,7 @@ func (t *Tally) Report(r *result.Report, downtime float64) {
 		r.Omit(value.Undivided, result.Budget)
 		return
 	}
-	total := 0.0
-	for _, x := range t.costs.Totals {
-		total += x
-	}
+	total := process.Sum(t.costs.Totals)
 	r.Budget = t.costs.Keys
 	for i, x := range t.costs.Totals {
 		r.Budget[i].Share, r.Budget[i].Down = x/total, x/total*downtime

@@ -42,13 +42,7 @@ type blame struct {
 }
 
 func (d *Divider) blameOf(g *structure.Group, needs *needs) *blame {
-	var needed []bool
-	for _, part := range g.Parts {
-		needed = append(needed, needs.parts[part])
-	}
-	for _, node := range g.Groups {
-		needed = append(needed, needs.nodes[node])
-	}
+	needed := append(structure.Each(g.Parts, func(part int) bool { return needs.parts[part] }), structure.Each(g.Groups, func(node int) bool { return needs.nodes[node] })...)
 	if b := d.blame[g]; b == nil || !slices.Equal(b.needed, needed) {
 		b = &blame{needed: needed, events: g.Events()}
 		for i := range g.Values {

@@ -85,10 +85,7 @@ type division struct {
 
 // shapley integrates with so many points on each panel.
 func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []division {
-	targets := make([]*structure.Target, len(shares))
-	for i, share := range shares {
-		targets[i] = share.Of
-	}
+	targets := structure.Each(shares, func(share Share) *structure.Target { return share.Of })
 	times, weights := Quadrature(panelEnds(targets, s), points)
 	at, under := make([]*bdd.Weights, len(times)), make([][]bdd.Prob, len(times))
 	for k, t := range times {
@@ -209,14 +206,12 @@ func (d *Divider) addCauses(tally *Tally, t *structure.Target, x division, s *lo
 	}
 	if x.demand > 0 { // divided among the overloaded nodes by the share that each sheds
 		perfect, nodes := d.WeighLossless(structure.Perfect), d.Overloaded(t.Target)
-		shed := make([]float64, len(nodes))
-		for i, node := range nodes {
-			served := d.Admitted[node]
-			if d.Sys.Nodes[node].Kind != model.Service {
-				served = d.M.And(served, d.OK(node))
+		shed := structure.Each(nodes, func(node int) float64 {
+			if d.Sys.Nodes[node].Kind == model.Service {
+				return perfect.Prob(d.Admitted[node]).Q
 			}
-			shed[i] = perfect.Prob(served).Q
-		}
+			return perfect.Prob(d.M.And(d.Admitted[node], d.OK(node))).Q
+		})
 		for i, node := range nodes {
 			if shed[i] > 0 {
 				tally.add(model.Event{Name: d.CapacityName(node), Cause: "demand", Pos: d.Sys.Nodes[node].Pos}, model.None, s.Weight*x.demand*shed[i]/process.Sum(shed))

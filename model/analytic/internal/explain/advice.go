@@ -168,12 +168,8 @@ func (a *adviser) tryRetriesAndCapacity() {
 			i.Change = model.Retry
 			changed, at = withRetry(a.Sys, i.Subject)
 		case cost.Cause == "demand" && !overloaded: // all overloaded nodes at once
-			var names []string
 			nodes := a.Overloaded(a.target.Target)
-			for _, node := range nodes {
-				names = append(names, a.CapacityName(node))
-			}
-			i.Change, i.Subject.Name, overloaded = model.Capacity, strings.Join(names, ", "), true
+			i.Change, i.Subject.Name, overloaded = model.Capacity, strings.Join(structure.Each(nodes, a.CapacityName), ", "), true
 			changed, at = withoutLimits(a.Sys, nodes)
 		}
 		if at != nil && a.opts.Text != nil {

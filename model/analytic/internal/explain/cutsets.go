@@ -45,10 +45,7 @@ func (e *events) cuts(opts Options) model.Cuts {
 			}
 		}
 	} else if listed := sets.Best(all, weights, mostSummed+1); len(listed) <= mostSummed {
-		c.Sum = 0
-		for _, set := range listed {
-			c.Sum += e.probability(set)
-		}
+		c.Sum = process.Sum(structure.Each(listed, e.probability))
 	}
 	return c
 }
@@ -155,10 +152,7 @@ func (e *events) addPaths(c *model.Cuts, opts Options) {
 		return
 	}
 	c.Paths = sets.Count(all)
-	var weights []float64
-	for _, b := range e.blocks {
-		weights = append(weights, e.pi(b)[0])
-	}
+	weights := structure.Each(e.blocks, func(b *structure.Block) float64 { return e.pi(b)[0] })
 	for _, set := range sets.Best(all, weights, opts.Paths) {
 		var path model.Path
 		var blocks []*structure.Block

@@ -83,15 +83,12 @@ func (v *view) describe(b *structure.Block, values []int) string {
 	case b.Deploys != model.None:
 		return fmt.Sprintf("(%d to %d live)", from, to)
 	}
-	var words []string
-	for _, value := range values {
+	return result.Names(structure.Each(values, func(value int) string {
 		if b.Group == nil {
-			words = append(words, b.Conditions[value].String())
-		} else {
-			words = append(words, "("+result.List(failuresIn(b.Group, b.Group.Visible[value]), "and")+")")
+			return b.Conditions[value].String()
 		}
-	}
-	return result.Names(words, "or")
+		return "(" + result.List(failuresIn(b.Group, b.Group.Visible[value]), "and") + ")"
+	}), "or")
 }
 
 // failuresIn lists what is seen to be wrong with a group in a state.
@@ -109,11 +106,8 @@ func failuresIn(g *structure.Group, state model.Joint) (all []string) {
 	return all
 }
 
-func (e *events) probabilities() (all []float64) {
-	for _, event := range e.list {
-		all = append(all, event.Probability)
-	}
-	return all
+func (e *events) probabilities() []float64 {
+	return structure.Each(e.list, func(event basicEvent) float64 { return event.Probability })
 }
 
 // independent reports whether no block has two events, which would exclude each other.

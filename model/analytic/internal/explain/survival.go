@@ -31,11 +31,7 @@ func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limi
 	for _, blocks := range ways {
 		answered := answeredWithout(s, t.Node, blocks)
 		v.AtBest, v.Answered = max(v.AtBest, answered), min(v.Answered, answered)
-		names := []string{} // none if it fails with everything up
-		for _, b := range slices.SortedFunc(slices.Values(blocks), byPart) {
-			names = append(names, sys.Parts[b.Part].Name)
-		}
-		v.Broken = append(v.Broken, names)
+		v.Broken = append(v.Broken, structure.Each(slices.SortedFunc(slices.Values(blocks), byPart), func(b *structure.Block) string { return sys.Parts[b.Part].Name }))
 	}
 	for tries := 0; v.Answered > 0 && s.M.Err() == nil; tries++ { // look for a combination that is worse than those listed
 		worse := s.M.And(s.Up(t.Node, v.Answered).Not(), combinations)
@@ -53,29 +49,20 @@ func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limi
 
 func byPart(a, b *structure.Block) int { return a.Part - b.Part }
 
-func areDown(s *structure.Structure, blocks []*structure.Block) (all []bdd.Ref) {
-	for _, b := range blocks {
-		all = append(all, s.M.Literal(b.First).Not())
-	}
-	return all
+func areDown(s *structure.Structure, blocks []*structure.Block) []bdd.Ref {
+	return structure.Each(blocks, func(b *structure.Block) bdd.Ref { return s.M.Literal(b.First).Not() })
 }
 
 // waysToBreak lists a few minimal cut sets of up to so many parts, and counts all. If the structure is not coherent it lists whole combinations instead,
 // and the count is nil unless they are few.
 func waysToBreak(s *structure.Structure, down, combinations bdd.Ref, order int) (ways [][]*structure.Block, count *big.Int) {
 	blocks := s.Support(down)
-	var choices []bdd.Choice
-	for _, b := range blocks {
-		choices = append(choices, bdd.Choice{Group: b.First, Values: []int{0, 1}})
-	}
+	choices := structure.Each(blocks, func(b *structure.Block) bdd.Choice { return bdd.Choice{Group: b.First, Values: []int{0, 1}} })
 	if s.M.Coherent(down, choices) {
 		sets := bdd.NewFamilies(bdd.Options{Context: s.Ctx})
 		all := sets.Minimal(s.M, down, choices, order)
-		for k, set := range sets.Best(all, slices.Repeat([]float64{0.5}, len(blocks)), MostWays) {
-			ways = append(ways, nil)
-			for _, i := range set {
-				ways[k] = append(ways[k], blocks[i])
-			}
+		for _, set := range sets.Best(all, slices.Repeat([]float64{0.5}, len(blocks)), MostWays) {
+			ways = append(ways, structure.Each(set, func(i int) *structure.Block { return blocks[i] }))
 		}
 		return ways, sets.Count(all)
 	}

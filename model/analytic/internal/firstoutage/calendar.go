@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
 	"nines/model/dist"
@@ -38,7 +40,7 @@ const (
 func (s *Solver) firstByDates(rest *Target, singleRate float64, ageing [][]dist.Law, allowance int) Outage {
 	factors := rest.factors()
 	b := Outage{Known: true, Why: value.ByCalendar, HasEnd: true, End: value.Exponential(singleRate, s.At), Mean: value.Interval{High: math.Inf(1)}}
-	if len(ageing) == 0 && !s.Without["dates"] {
+	if len(ageing) == 0 && !method.Off(s.Context)["dates"] {
 		if joint := s.passageByDates(rest, singleRate); joint.Known || len(factors) == 1 && joint.Why != value.Ages {
 			return joint
 		}
@@ -87,10 +89,7 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 			times = append(times, t+float64(k)*calendar.Period)
 		}
 	}
-	up := make([]float64, len(times))
-	for i, t := range times {
-		up[i] = math.Exp(-rate * t)
-	}
+	up := structure.Each(times, func(t float64) float64 { return math.Exp(-rate * t) })
 	for _, c := range all {
 		k := 0
 		if c.Follow(nil, c.period, c.shifts, times, c.opts, func(m markov.Moment) {

@@ -6,7 +6,6 @@ import (
 
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/value"
-	"nines/model/analytic/mdd"
 	"nines/model/analytic/renewal"
 )
 
@@ -42,7 +41,7 @@ func (outages) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
 // countOutages bounds the lifetime of a target of single parts. It returns nil for other processes, if a repair can
 // take the target down, or if the relative gap of the bounds would exceed worth.
 func (s *Solver) countOutages(t *Target, worth float64) *Lifetime {
-	all, back := make([]renewal.Profile, len(t.Processes)), make([][]mdd.Move, len(t.Processes))
+	all, back := make([]renewal.Profile, len(t.Processes)), make([][]renewal.Move, len(t.Processes))
 	failing, rest, itself, busy, square, operational, constant := 0.0, 0.0, 0.0, 0.0, 0.0, 1.0, true
 	for i, p := range t.Processes {
 		one := s.singlePart(p)
@@ -66,13 +65,13 @@ func (s *Solver) countOutages(t *Target, worth float64) *Lifetime {
 		for j, state := range a.States {
 			for _, c := range state.Clocks {
 				if j > 0 {
-					back[i] = append(back[i], mdd.Move{From: values[j], To: values[c.To]})
+					back[i] = append(back[i], renewal.Move{From: values[j], To: values[c.To]})
 				}
 			}
 		}
 	}
 	cluster := failing*rest - itself // expected failures of other parts before the parts that are failed at an outage have recovered
-	if cluster > worth || !t.Preserved(func(i int) []mdd.Move { return back[i] }) {
+	if cluster > worth || !t.Preserved(func(i int) []renewal.Move { return back[i] }) {
 		return nil
 	}
 	count, least, counts := s.expectedOutages(t)

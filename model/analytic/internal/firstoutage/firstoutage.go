@@ -13,10 +13,11 @@ import (
 	"slices"
 
 	"nines/model/analytic/coupled"
+	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/mdd"
-	"nines/model/analytic/renewal"
 	"nines/model/dist"
 )
 
@@ -45,9 +46,9 @@ type Outage struct {
 
 // Work is counted in transitions visited. Two million take about a second.
 const (
-	AllTargets = 1.5     // the budget of all targets together, times MaxStates
-	perTarget  = 0.5     // the budget of one target, times MaxStates
-	PerNode    = 20      // the price of a node of the structure or the diagram
+	allTargets = 1.5     // the budget of all targets together, times the limit on states
+	perTarget  = 0.5     // the budget of one target, times the limit on states
+	perNode    = 20      // the price of a node of the structure or the diagram
 	perState   = 50      // the price of a state, beside its transitions
 	slowGrowth = 3       // if a step costs at most this many times the last, the next doubles the failures followed
 	cheapStep  = 100_000 // a step that costs less is taken even if the bounds are close enough
@@ -62,25 +63,13 @@ const (
 
 // A Solver finds the first outages of the targets of one system, and caches the subsystems that they share.
 type Solver struct {
-	Context   context.Context
-	At        float64 // s; the end of the mission
-	Rare      bool    // the probability of an outage is wanted to relative accuracy, however small it is
-	MaxStates int
-	Work      int             // the remaining budget
-	Waiting   int             // targets that have not had their share of it
-	Without   map[string]bool // methods that are left out, by name
+	Context context.Context
+	At      float64 // s; the end of the mission
+	Rare    bool    // the probability of an outage is wanted to relative accuracy, however small it is
+	Work    int     // the remaining budget
+	Waiting int     // targets that have not had their share of it
 
 	lifetimes map[string]*Lifetime // of subsystems, by kindOf
-}
-
-// Allowance is what the next target may spend.
-func (s *Solver) Allowance() int {
-	return min(int(perTarget*float64(s.MaxStates)), s.Work/max(s.Waiting+1, 1))
-}
-
-// Series returns the first outage of a target that fails at a constant rate.
-func (s *Solver) Series(rate float64) Outage {
-	return Outage{Known: true, Mean: value.Exactly(1 / rate), HasEnd: true, End: value.Exponential(rate, s.At)}
 }
 
 // First bounds the first outage of a target, spending at most the allowance.
@@ -96,7 +85,7 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 	// Counting outages cannot help if the bounds are narrow already, or if only a small reliability is uncertain.
 	small := func(i value.Interval) bool { return i.High-i.Low <= narrowGap*i.Low }
 	narrow := b.HasEnd && small(b.Mean) && (!s.Rare && (b.End.Up.Low < 0.5 || small(b.End.Up)) || small(b.End.Down))
-	if b.Known && len(ageing) == 0 && len(rest.Processes) > 0 && !narrow && !s.Without["outages"] {
+	if b.Known && len(ageing) == 0 && len(rest.Processes) > 0 && !narrow && !method.Off(s.Context)["outages"] {
 		if whole := s.countOutages(rest, b.Mean.High/b.Mean.Low-1); whole != nil && whole.cycles != nil {
 			// The mean is one over the sum of the single points' rate and the rate of cycles with an outage. The latter
 			// is taken over all time here, not only the time when everything is fully operational.
@@ -123,11 +112,7 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 
 // factors splits a target into independent subsystems in series.
 func (t *Target) factors() []*Target {
-	var all []*Target
-	for _, f := range t.Factors() {
-		all = append(all, &Target{f.Diagram, t.Processes[f.From:f.To], t.Alike, t.Domain})
-	}
-	return all
+	return structure.Each(t.Factors(), func(f mdd.Factor) *Target { return &Target{f.Diagram, t.Processes[f.From:f.To], t.Alike, t.Domain} })
 }
 
 // chain returns the chain of a process, or nil if it has none or cannot build it.
@@ -202,7 +187,7 @@ func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.L
 				return Outage{Why: why}
 			}
 			if l.Curve != nil {
-				l.Curve = remembered(l.Curve)
+				l.Curve = cachedCurve(l.Curve)
 			}
 			if s.lifetimes == nil {
 				s.lifetimes = map[string]*Lifetime{}
@@ -221,7 +206,7 @@ func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.L
 	}
 	b.Mean = value.Interval{High: math.Inf(1)}
 	if followed && !b.Never {
-		b.Mean = meanOf(lives)
+		b.Mean = meanOfProduct(lives)
 	}
 	return b
 }
@@ -249,15 +234,6 @@ func (s *Solver) courses(t *Target, times []float64, rates bool) []*process.Cour
 		if all[i] = known[c]; err != nil || !all[i].Exact && (c.Ageing || s.singlePart(p) != nil) {
 			return nil
 		}
-	}
-	return all
-}
-
-// reversed returns the moves in the opposite direction, for mdd.Diagram.Preserved.
-func reversed(moves []renewal.Move) []mdd.Move {
-	var all []mdd.Move
-	for _, m := range moves {
-		all = append(all, mdd.Move{From: m.To, To: m.From})
 	}
 	return all
 }

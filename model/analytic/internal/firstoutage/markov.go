@@ -203,16 +203,3 @@ func (p *productChain) regenerationStates() ([]int, bool) {
 }
 
 const noteTruncated = "states with many failures at once are bounded"
-
-// Within bounds the first outage by the states with at most limit simultaneous failures, and reports whether these are
-// all states.
-func (s *Solver) Within(t *Target, limit int) (b Outage, complete bool) {
-	rest, rate, _ := s.withoutSinglePoints(t)
-	p, err := s.newProductChain(rest, rate)
-	if err != nil {
-		return Outage{}, true
-	}
-	p.allowance = 10_000_000
-	b = p.boundWithin(limit)
-	return b, p.absorbed.unresolved() == 0
-}

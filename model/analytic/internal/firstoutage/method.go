@@ -6,30 +6,32 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/internal/method"
+	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
 )
 
-// A Method finds the lifetime of a target that is no series of others.
+// A Method finds the lifetime of a target that is not a series of independent subsystems.
 type Method interface {
-	// Applies says whether the method suits a target.
+	// Applies reports whether the method suits a target.
 	Applies(s *Solver, t *Target) bool
 
-	// Lifetime may take so much work. It is nil where it is not known, with the reason if it has one.
+	// Lifetime spends at most the given work. If it fails it returns nil, with a reason unless the method just does not hold.
 	Lifetime(s *Solver, t *Target, work int) (*Lifetime, value.Reason)
 
 	String() string
 }
 
-// Methods in the order in which they are asked: cheap and exact ones first.
+// methods are in the order in which they are tried: cheap and exact ones first.
 var methods = []Method{unrepaired{}, dates{}, outages{}, states{}}
 
-// methodsFor a target; there is always one.
+// methodsFor lists the methods that apply to a target; there is always one.
 func (s *Solver) methodsFor(t *Target) []Method {
-	return slices.DeleteFunc(slices.Clone(methods), func(m Method) bool { return s.Without[m.String()] || !m.Applies(s, t) })
+	return slices.DeleteFunc(slices.Clone(methods), func(m Method) bool { return method.Off(s.Context)[m.String()] || !m.Applies(s, t) })
 }
 
-// lifetimeOf a target, or why it is not known.
+// lifetimeOf returns the answer of the first method that has one, or the last reason given.
 func (s *Solver) lifetimeOf(t *Target, work int) (*Lifetime, value.Reason) {
 	reason := value.TooLarge
 	for _, m := range s.methodsFor(t) {
@@ -55,16 +57,16 @@ type Lifetime struct {
 	Kinks   []float64                                       // s; where the curve may not be smooth
 	Endless bool                                            // it may last for ever
 	Basis   value.Basis
-	Better  int // what one with narrower bounds takes; 0: there is none
+	Better  int // the work that narrower bounds would take; 0: there are none
 
-	cycles *cycles // between which the curve lies
+	cycles *cycles // the regeneration cycles that bound the curve; may be nil
 }
 
-// kindOf a target is the same for those that do the same over time.
+// kindOf returns a key that is equal for targets that behave alike.
 func (s *Solver) kindOf(t *Target) string {
 	kind := t.Key()
 	for _, p := range t.Processes {
-		if c, _ := p.Chain(s.Context); c != nil {
+		if c := s.chain(p); c != nil {
 			kind += fmt.Sprintf(" %p", c)
 		} else {
 			kind += fmt.Sprintf(" %p", p)
@@ -75,17 +77,11 @@ func (s *Solver) kindOf(t *Target) string {
 
 // pointwise is the curve of a function of time.
 func pointwise(at func(t float64) value.Interval) func(times []float64) ([]value.Interval, error) {
-	return func(times []float64) ([]value.Interval, error) {
-		all := make([]value.Interval, len(times))
-		for k, t := range times {
-			all[k] = at(t)
-		}
-		return all, nil
-	}
+	return func(times []float64) ([]value.Interval, error) { return structure.Each(times, at), nil }
 }
 
-// remembered is a curve that is worked out once at each time.
-func remembered(curve func(times []float64) ([]value.Interval, error)) func(times []float64) ([]value.Interval, error) {
+// cachedCurve wraps a curve so that each time is computed once.
+func cachedCurve(curve func(times []float64) ([]value.Interval, error)) func(times []float64) ([]value.Interval, error) {
 	known := map[float64]value.Interval{}
 	return func(times []float64) ([]value.Interval, error) {
 		left := slices.DeleteFunc(slices.Clone(times), func(t float64) bool { _, ok := known[t]; return ok })
@@ -98,16 +94,12 @@ func remembered(curve func(times []float64) ([]value.Interval, error)) func(time
 				known[t] = found[k]
 			}
 		}
-		all := make([]value.Interval, len(times))
-		for k, t := range times {
-			all[k] = known[t]
-		}
-		return all, nil
+		return structure.Each(times, func(t float64) value.Interval { return known[t] }), nil
 	}
 }
 
-// meanOf integrates the product of the curves of lifetimes over all time.
-func meanOf(lives []*Lifetime) value.Interval {
+// meanOfProduct integrates the product of the curves of lifetimes over all time.
+func meanOfProduct(lives []*Lifetime) value.Interval {
 	if len(lives) == 1 && lives[0].Mean > 0 {
 		return value.Exactly(lives[0].Mean)
 	}
@@ -160,15 +152,14 @@ func meanOf(lives []*Lifetime) value.Interval {
 			mean = value.Interval{}
 			var survival []model.Prob // the quadrature looks at the Q
 			for k, p := range curve(s.Times) {
-				w := s.Weights[k] * end
-				mean = value.Interval{Low: mean.Low + w*p.Low, Best: mean.Best + w*p.Best, High: mean.High + w*p.High}
+				mean = mean.Plus(p.Times(value.Exactly(s.Weights[k] * end)))
 				survival = append(survival, model.Prob{P: 1 - p.Best, Q: p.Best})
 			}
 			if failed {
 				return unknown
 			}
 			more := s.Refinements([][]model.Prob{survival})
-			if len(more) == 0 || round == mostRefined {
+			if len(more) == 0 || round == structure.MostRefinements {
 				break
 			}
 			breaks = append(breaks, more...)
@@ -187,10 +178,7 @@ func meanOf(lives []*Lifetime) value.Interval {
 	return mean
 }
 
-const mostRefined = 12 // how often panels are divided
-
-// effectiveEnd is a time from which on hardly anything is left of the integral of a
-// decreasing curve, 0 where it is not found.
+// effectiveEnd returns a time beyond which the integral of a decreasing curve is negligible, or 0 if it finds none.
 func effectiveEnd(curve func(times []float64) []value.Interval, scale float64) float64 {
 	for ; scale > 0; scale /= 1 << 10 {
 		if first := curve([]float64{scale / 8}); first == nil {
@@ -199,7 +187,7 @@ func effectiveEnd(curve func(times []float64) []value.Interval, scale float64) f
 			break
 		}
 	}
-	least := 0.0     // the integral is no less
+	least := 0.0     // a lower bound on the integral
 	const atOnce = 4 // times: a chain is followed to the last of them, which may take long if that is late
 	for from := scale / 8; from < math.MaxFloat64/1e40; from *= 1 << atOnce {
 		var times []float64
@@ -219,11 +207,7 @@ func effectiveEnd(curve func(times []float64) []value.Interval, scale float64) f
 	return 0
 }
 
-// Methods names all that can be switched off.
+// Methods names the methods that a test can switch off.
 func Methods() []string {
-	names := []string{"modules"}
-	for _, m := range methods[:len(methods)-1] { // the last one is for what is left
-		names = append(names, m.String())
-	}
-	return names
+	return append([]string{"modules"}, structure.Each(methods[:len(methods)-1], Method.String)...) // the last one is the fallback
 }

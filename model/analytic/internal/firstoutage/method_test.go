@@ -23,7 +23,7 @@ func TestMeanOfHalfKnown(t *testing.T) {
 		}
 		return all, nil
 	}}
-	if got := meanOf([]*Lifetime{l}); got != (value.Interval{High: math.Inf(1)}) {
+	if got := meanOfProduct([]*Lifetime{l}); got != (value.Interval{High: math.Inf(1)}) {
 		t.Errorf("got %v, want what nobody knows", got)
 	}
 }

@@ -7,9 +7,11 @@ import (
 	"slices"
 
 	"nines/model/analytic/coupled"
+	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/mdd"
+	"nines/model/analytic/renewal"
 	"nines/model/markov"
 )
 
@@ -69,7 +71,7 @@ func isAbsorbing(name string) bool {
 func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, error) {
 	n := len(t.Processes)
 	p := &productChain{singleRate: singleRate, opts: markov.Options{Context: s.Context}, at: s.At, rare: s.Rare, structure: t.Diagram, current: make([]int, n), multiplicity: make([]int, n), classes: make([][]int, n)}
-	repairs := make([][]mdd.Move, n)
+	repairs := make([][]renewal.Move, n)
 	for i, of := range t.Processes {
 		c, err := of.Chain(s.Context)
 		if err == nil && (c == nil || c.Chain == nil) {
@@ -79,9 +81,7 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 			return nil, err
 		}
 		p.components = append(p.components, c)
-		for _, m := range c.Moves(func(from, to int) bool { return !c.Fails(from, to) }) {
-			repairs[i] = append(repairs[i], mdd.Move{From: m.From, To: m.To})
-		}
+		repairs[i] = c.Moves(func(from, to int) bool { return !c.Fails(from, to) })
 	}
 	for _, c := range p.components {
 		r, err := c.Repairs(p.opts)
@@ -95,10 +95,10 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 		p.repairs, p.maxFailureRate = append(p.repairs, r), p.maxFailureRate+r.Failing
 	}
 	p.maxFailureRate += singleRate
-	p.repairsHarmless = t.Preserved(func(i int) []mdd.Move { return repairs[i] })
+	p.repairsHarmless = t.Preserved(func(i int) []renewal.Move { return repairs[i] })
 	p.symmetry = t.Alike(t.Processes)
 	p.firstModuleClass, p.stateCost = len(p.symmetry), perState
-	if pools := s.alikeModules(t); len(pools) > 0 && !s.Without["modules"] { // fewer states, each of which takes more time to solve
+	if pools := s.alikeModules(t); len(pools) > 0 && !method.Off(s.Context)["modules"] { // fewer states, each of which takes more time to solve
 		p.symmetry, p.stateCost = append(p.symmetry, pools...), 2*perState
 	}
 	for k, units := range p.symmetry {

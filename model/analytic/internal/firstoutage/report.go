@@ -6,7 +6,6 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/coupled"
-	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
@@ -24,11 +23,11 @@ type Reporter struct {
 
 // NewReporter prepares a mission that ends at a time. The targets of the structure are some of so many that share the work.
 func NewReporter(s *structure.Structure, at float64, sharing int) *Reporter {
-	work := int(AllTargets * float64(s.StatesUntilOutage()))
+	work := int(allTargets * float64(s.StatesUntilOutage()))
 	if s.Modules != nil { // their availability has taken less
 		work *= 2
 	}
-	solver := &Solver{Context: s.Ctx, At: at, MaxStates: s.StatesUntilOutage(), Work: work * len(s.Roots) / sharing, Waiting: len(s.Roots), Without: method.Off(s.Ctx)}
+	solver := &Solver{Context: s.Ctx, At: at, Work: work * len(s.Roots) / sharing, Waiting: len(s.Roots)}
 	return &Reporter{s, solver, map[bdd.Ref]Outage{}}
 }
 
@@ -46,7 +45,14 @@ func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bo
 	if limit == 0 {
 		return r.outage(t, t.Up), true
 	}
-	return r.solver.Within(r.convert(t.Up, r.Support(t.Up), t.Target.Node), limit)
+	rest, rate, _ := r.solver.withoutSinglePoints(r.convert(t.Up, r.Support(t.Up), t.Target.Node))
+	p, err := r.solver.newProductChain(rest, rate)
+	if err != nil {
+		return Outage{}, true
+	}
+	p.allowance = 10_000_000
+	o = p.boundWithin(limit)
+	return o, p.absorbed.unresolved() == 0
 }
 
 // addTo adds the mean time to an outage, and the probability of none until a time, as two measures.
@@ -101,10 +107,10 @@ func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 		return Outage{Known: true, HasEnd: true, End: value.Certainly(0, 1)}
 	}
 	if rate := r.seriesRate(up); rate > 0 {
-		return r.solver.Series(rate)
+		return Outage{Known: true, Mean: value.Exactly(1 / rate), HasEnd: true, End: value.Exponential(rate, r.solver.At)}
 	}
-	blocks, allowance := r.Support(up), r.solver.Allowance()
-	price := PerNode * (len(blocks) + r.M.Size(up)) // of converting the diagram
+	blocks, allowance := r.Support(up), min(int(perTarget*float64(r.StatesUntilOutage())), r.solver.Work/max(r.solver.Waiting+1, 1))
+	price := perNode * (len(blocks) + r.M.Size(up)) // of converting the diagram
 	if price > allowance {
 		return Outage{Why: value.TooLarge}
 	}

@@ -5,8 +5,9 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/process"
+	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
-	"nines/model/analytic/mdd"
+	"nines/model/analytic/renewal"
 	"nines/model/markov"
 )
 
@@ -17,7 +18,7 @@ type unrepaired struct{}
 func (unrepaired) String() string { return "unrepaired" }
 
 func (unrepaired) Applies(s *Solver, t *Target) bool {
-	back := make([][]mdd.Move, len(t.Processes))
+	back := make([][]renewal.Move, len(t.Processes))
 	for i, p := range t.Processes {
 		moves, err := p.Moves(s.Context)
 		if err != nil || s.isRepairedInTime(p) {
@@ -26,9 +27,9 @@ func (unrepaired) Applies(s *Solver, t *Target) bool {
 		if c := s.chain(p); s.isDated(p) { // its repairs begin after the mission
 			moves = c.Moves(func(from, to int) bool { return c.Levels[from] <= c.Levels[to] })
 		}
-		back[i] = reversed(moves)
+		back[i] = structure.Reversed(moves)
 	}
-	return t.Preserved(func(i int) []mdd.Move { return back[i] })
+	return t.Preserved(func(i int) []renewal.Move { return back[i] })
 }
 
 // isRepairedInTime reports whether a process can be repaired: before the mission ends if it has dates, and otherwise at
@@ -88,11 +89,7 @@ func (unrepaired) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason
 	}
 	l.Curve = func(times []float64) ([]value.Interval, error) {
 		up, err := over(times)
-		all := make([]value.Interval, len(up))
-		for k, p := range up {
-			all[k] = value.Exactly(p.P)
-		}
-		return all, err
+		return structure.Each(up, func(p model.Prob) value.Interval { return value.Exactly(p.P) }), err
 	}
 	return l, value.Present
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"slices"
 
 	"nines/model"
 	"nines/model/analytic/coupled"
@@ -69,17 +68,10 @@ func (p *Part) Static() bool { return p.part.Static != nil }
 func (p *Part) Behaviour() (*model.Automaton, []int) { return &p.part.Automaton, p.seen }
 
 func (p *Part) Returns() float64 {
-	if p.isRenewed() {
+	if p.part.Automaton.Renews() {
 		return earliestRepair(p.part)
 	}
 	return math.Inf(1)
-}
-
-// isRenewed reports whether the part can become as good as new again.
-func (p *Part) isRenewed() bool {
-	return slices.ContainsFunc(p.part.Automaton.States, func(s model.State) bool {
-		return slices.ContainsFunc(s.Clocks, func(c model.Clock) bool { return c.To == 0 })
-	})
 }
 
 func (p *Part) Failures() []dist.Law { return visibleFailures(&p.part.Automaton, p.seen) }
@@ -119,7 +111,7 @@ func (p *Part) exactCourse(times []float64, rates bool) *Course {
 		}
 		return renewal.Unrepaired(a, t, p.seen), intensities
 	}
-	if p.isRenewed() {
+	if p.part.Automaton.Renews() {
 		solution := p.solve(times[len(times)-1])
 		if solution == nil {
 			return nil
@@ -147,7 +139,7 @@ func (p *Part) solve(end float64) *renewal.Solution {
 }
 
 func (p *Part) Kinks(end float64) ([]float64, bool) {
-	if !p.isRenewed() {
+	if !p.part.Automaton.Renews() {
 		return breaks(&p.part.Automaton), true
 	}
 	if p.chain == nil || len(p.chain.Phases) == 0 {

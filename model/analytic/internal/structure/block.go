@@ -211,10 +211,7 @@ func (b *Block) IsDrawn() bool { return b.IsStatic() && !b.Member().IsCertain() 
 
 // IsRepaired reports whether a block can return to its first value.
 func (b *Block) IsRepaired() bool {
-	p := b.Member().part
-	return p == nil || slices.ContainsFunc(p.Automaton.States, func(s model.State) bool {
-		return slices.ContainsFunc(s.Clocks, func(c model.Clock) bool { return c.To == 0 })
-	})
+	return b.Member().part == nil || b.Member().part.Automaton.Renews()
 }
 
 // IsDated reports whether the probabilities of a block follow a calendar of planned work or inspections.

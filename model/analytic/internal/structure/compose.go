@@ -164,7 +164,7 @@ func (s *Structure) newBooleanPart() *booleanPart {
 			case n.Kind == model.Leaf:
 				literals[node] = p.Input(n.Part)
 			default:
-				literals[node] = BooleanGate(p.Tree, n, each(n.Children, func(child int) faulttree.Literal { return literals[child] }))
+				literals[node] = BooleanGate(p.Tree, n, Each(n.Children, func(child int) faulttree.Literal { return literals[child] }))
 			}
 		}
 	}

@@ -52,11 +52,7 @@ func (c *conjunctions) function(node int) (f bdd.Ref, known bool) {
 	if !known {
 		return bdd.False, false
 	}
-	functions := make([]bdd.Ref, len(all))
-	for i, f := range all {
-		functions[i] = bdd.Ref(f)
-	}
-	c.built[node] = c.m.Chain(functions...)
+	c.built[node] = c.m.Chain(Each(all, func(f factor) bdd.Ref { return bdd.Ref(f) })...)
 	return c.built[node], true
 }
 

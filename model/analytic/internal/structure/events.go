@@ -2,7 +2,6 @@ package structure
 
 import (
 	"slices"
-	"strings"
 
 	"nines/model"
 	"nines/model/analytic/internal/result"
@@ -62,13 +61,13 @@ func (g *Group) ties() []model.Event {
 		shock := &all[len(g.Groups)+k]
 		shock.Name = shock.String()
 	}
-	return slices.Insert(all, len(g.Groups), each(g.Crews, func(k int) model.Event {
+	return slices.Insert(all, len(g.Groups), Each(g.Crews, func(k int) model.Event {
 		return model.Event{Name: g.System.Crews[k].Name, Pos: g.System.Crews[k].Pos}
 	})...)
 }
 
 func (g *Group) name() string {
-	return result.Names(each(g.ties(), func(e model.Event) string { return e.Name }), "and")
+	return result.Names(Each(g.ties(), func(e model.Event) string { return e.Name }), "and")
 }
 
 // Subject names what a block stands for.
@@ -83,8 +82,8 @@ func (s *Structure) Subject(b *Block) model.Event {
 		return model.Event{Name: s.Sys.Nodes[d.Service].Name, Cause: "deploys", Pos: d.Pos}
 	}
 	event := PartEvent(s.Sys, b.Member().Part)
-	if i := strings.LastIndexByte(event.Name, '['); b.Population != nil && i > 0 { // the array, not its first member
-		event.Name = event.Name[:i]
+	if b.Population != nil { // the array, not its first member
+		event.Name = model.Array(event.Name)
 	}
 	return event
 }

@@ -18,7 +18,7 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	if counting != nil {
 		list = counting.others
 	}
-	children := each(list, of)
+	children := Each(list, of)
 	if counting != nil {
 		return s.onlyIf(s.Admitted[node], s.enoughOf(children, func(others []bdd.Ref) bdd.Ref { return s.enough(counting, others) }))
 	}
@@ -71,17 +71,17 @@ func BooleanGate(tree *faulttree.Tree, n *model.Node, children []faulttree.Liter
 func (s *Structure) fullGate(node int) bdd.Ref {
 	n := &s.Sys.Nodes[node]
 	if counting := s.countingGates[node]; counting != nil && !n.Kind.IsGroup() {
-		return s.enough(counting, each(counting.others, s.full))
+		return s.enough(counting, Each(counting.others, s.full))
 	}
 	switch n.Kind {
 	case model.Series, model.Mix, model.Cached, model.Called:
-		return s.M.And(each(n.Children, s.full)...)
+		return s.M.And(Each(n.Children, s.full)...)
 	case model.AtLeast:
-		return s.M.AtLeast(n.K, each(n.Children, s.full))
+		return s.M.AtLeast(n.K, Each(n.Children, s.full))
 	case model.Else:
 		return s.full(n.Children[0])
 	case model.Service:
-		return s.M.And(s.Up(node, n.UpAt), s.noneLive(node), s.Shedding[node].Not(), s.M.And(each(n.Children, s.full)...), s.M.And(each(n.Uses, s.full)...))
+		return s.M.And(s.Up(node, n.UpAt), s.noneLive(node), s.Shedding[node].Not(), s.M.And(Each(n.Children, s.full)...), s.M.And(Each(n.Uses, s.full)...))
 	}
 	return s.M.And(s.Up(node, 0), s.Shedding[node].Not())
 }
@@ -89,13 +89,13 @@ func (s *Structure) fullGate(node int) bdd.Ref {
 // ofMembers returns the answer of a pool, quorum, vote or Byzantine agreement.
 func (s *Structure) ofMembers(node int) answer {
 	n := &s.Sys.Nodes[node]
-	parts := each(n.Children, func(child int) int { return s.Sys.Nodes[child].Part })
-	right, wrong := each(parts, s.works), each(parts, func(part int) bdd.Ref { return s.observed[part].wrong })
+	parts := Each(n.Children, func(child int) int { return s.Sys.Nodes[child].Part })
+	right, wrong := Each(parts, s.works), Each(parts, func(part int) bdd.Ref { return s.observed[part].wrong })
 	switch n.Kind {
 	case model.Pool:
 		return s.pool(node, right)
 	case model.Quorum: // stale members do not count
-		return s.atLeast(n.K, each(parts, func(part int) answer { return answer{s.observed[part].up, s.observed[part].wrong} }))
+		return s.atLeast(n.K, Each(parts, func(part int) answer { return answer{s.observed[part].up, s.observed[part].wrong} }))
 	case model.Vote:
 		ok := s.M.AtLeast(n.K, right)
 		return answer{ok, s.M.And(s.M.AtLeast(n.K, wrong), ok.Not())}
@@ -114,7 +114,7 @@ func (s *Structure) activeStacks(node int, children []answer) (a answer) {
 		same := func(other []int) bool { return slices.Equal(other, active) }
 		if active != nil && !slices.ContainsFunc(done, same) {
 			when := s.whenState(g, func(j model.Joint) bool { return same(g.Active(j, k)) })
-			a, done = s.choose(when, s.inSeries(each(active, func(i int) answer { return children[i] })), a), append(done, active)
+			a, done = s.choose(when, s.inSeries(Each(active, func(i int) answer { return children[i] })), a), append(done, active)
 		}
 	}
 	return s.choose(s.whenState(g, func(j model.Joint) bool { return g.Doubled(j, k) }), answer{wrong: bdd.True}, a)
@@ -146,13 +146,13 @@ func (s *Structure) atLeast(k int, all []answer) answer {
 
 // enoughOf is right if enough answers are right and none is wrong, and wrong if enough are there otherwise.
 func (s *Structure) enoughOf(all []answer, enough func([]bdd.Ref) bdd.Ref) answer {
-	ok := enough(each(all, func(a answer) bdd.Ref { return a.ok }))
-	wrong := s.M.Or(each(all, func(a answer) bdd.Ref { return a.wrong })...)
+	ok := enough(Each(all, func(a answer) bdd.Ref { return a.ok }))
+	wrong := s.M.Or(Each(all, func(a answer) bdd.Ref { return a.wrong })...)
 	if wrong == bdd.False {
 		return answer{ok: ok}
 	}
 	ok = s.M.And(ok, wrong.Not())
-	return answer{ok, s.M.And(enough(each(all, s.answered)), ok.Not())}
+	return answer{ok, s.M.And(enough(Each(all, s.answered)), ok.Not())}
 }
 
 func (s *Structure) answered(a answer) bdd.Ref { return s.M.Or(a.ok, a.wrong) }
@@ -167,8 +167,8 @@ func (s *Structure) onlyIf(f bdd.Ref, a answer) answer {
 	return answer{s.M.And(f, a.ok), s.M.And(f, a.wrong)}
 }
 
-// each applies f to all elements of a list.
-func each[A, B any](list []A, f func(A) B) []B {
+// Each applies f to all elements of a list.
+func Each[A, B any](list []A, f func(A) B) []B {
 	all := make([]B, len(list))
 	for i, x := range list {
 		all[i] = f(x)

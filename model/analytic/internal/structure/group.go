@@ -97,7 +97,7 @@ func (s *Structure) findGroups() {
 	if len(couplings) == 0 {
 		return
 	}
-	s.references = coupled.References(s.Sys, each(s.Roots, func(t model.Target) int { return t.Node }), true)
+	s.references = coupled.References(s.Sys, Each(s.Roots, func(t model.Target) int { return t.Node }), true)
 	if s.Division != nil {
 		s.Domains, couplings = SplitAtDomains(couplings)
 	}
@@ -171,8 +171,8 @@ func (s *Structure) placeGroup(g *Group) {
 	}
 	g.Chain.Within(s.Ctx)
 	cmp.Or(g.phased, g.Chain).Within(s.Ctx)
-	g.observable = each(g.SeenParts, func(i int) Observable { return s.observable[g.Parts[i]] })
-	domains := each(g.Around, func(k int) int { return g.Local(s.Domains[k]) })
+	g.observable = Each(g.SeenParts, func(i int) Observable { return s.observable[g.Parts[i]] })
+	domains := Each(g.Around, func(k int) int { return g.Local(s.Domains[k]) })
 	g.SeenDomains = slices.DeleteFunc(slices.Clone(domains), func(i int) bool { return !s.seenDomains[g.Parts[i]] })
 	g.valueOf, g.Values, g.Truncated = map[string]int{}, make([]int, g.Chain.Len()), model.None
 	truncated := g.Chain.Truncated()
@@ -188,7 +188,7 @@ func (s *Structure) placeGroup(g *Group) {
 			g.valueOf[look], g.Visible = v, append(g.Visible, state)
 		}
 		if g.Values[i] = v; g.Around != nil {
-			g.DomainStates = append(g.DomainStates, each(domains, func(local int) int { return int(state[local]) }))
+			g.DomainStates = append(g.DomainStates, Each(domains, func(local int) int { return int(state[local]) }))
 		}
 	}
 	g.Block = &Block{Part: model.None, Deploys: model.None, Group: g, Process: g.Processes(nil)(g.Steady)}

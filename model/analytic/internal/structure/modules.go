@@ -40,9 +40,9 @@ func (s *Structure) composeModules(limits bdd.Options) error {
 		case model.Else:
 			f = s.Modules.Or(right(n.Children[0]), s.Modules.And(f, right(n.Children[1])))
 		case model.AtLeast:
-			f = s.Modules.And(f, s.Modules.AtLeast(n.K, each(n.Children, right)))
+			f = s.Modules.And(f, s.Modules.AtLeast(n.K, Each(n.Children, right)))
 		case model.Series, model.Service:
-			f = s.Modules.And(append(each(n.Children, right), f)...)
+			f = s.Modules.And(append(Each(n.Children, right), f)...)
 		}
 		s.rights[node] = f
 		return f
@@ -84,7 +84,7 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 				}
 			}
 		case n.Kind == model.AtLeast:
-			s.answers[node].ok = s.M.And(forAll(own[node]), s.M.AtLeast(n.K, each(n.Children, s.OK)))
+			s.answers[node].ok = s.M.And(forAll(own[node]), s.M.AtLeast(n.K, Each(n.Children, s.OK)))
 		case n.Kind == model.Else && own[node] == bdd.True:
 			own[node] = s.nodeCoins[node][0]
 			first := s.OK(n.Children[0])
@@ -120,7 +120,7 @@ func (s *Structure) modulesIndependent() bool {
 }
 
 func (s *Structure) rightsOf(targets []*Target) []bdd.Ref {
-	return each(targets, func(t *Target) bdd.Ref {
+	return Each(targets, func(t *Target) bdd.Ref {
 		if s.Modules != nil {
 			return s.rights[t.Target.Node]
 		}
@@ -163,9 +163,9 @@ func (s *Structure) CompleteOutages(targets []*Target) []float64 {
 		moves[v] = nil
 	}
 	serving, rights := *s.Modules, s.rightsOf(targets)
-	serving.Modules = each(s.Modules.Modules, s.Chance.Possible)
+	serving.Modules = Each(s.Modules.Modules, s.Chance.Possible)
 	slopes := serving.Slopes(rights, [][]bdd.Prob{s.Average})
-	exits := each(slopes.Vars, func(vars []bdd.Prob) []float64 { return each(serving.Modules, s.ExitRates(s.M.Weigh(vars), &moves)) })
+	exits := Each(slopes.Vars, func(vars []bdd.Prob) []float64 { return Each(serving.Modules, s.ExitRates(s.M.Weigh(vars), &moves)) })
 	for i, t := range targets {
 		if !t.Counted {
 			continue

@@ -101,11 +101,7 @@ func (s *Structure) placeNode(node int, done []bool) {
 		}
 	}
 	if n.Kind == model.Mix {
-		weights := make([]float64, len(n.Shares))
-		for i, share := range n.Shares {
-			weights[i] = share.P
-		}
-		s.nodeCoins[node] = s.newCoins(Encode(weights)...)
+		s.nodeCoins[node] = s.newCoins(Encode(Each(n.Shares, func(share model.Prob) float64 { return share.P }))...)
 	}
 	for _, child := range n.Children {
 		if c := &s.Sys.Nodes[child]; c.Kind == model.Leaf && s.Reached[child] {

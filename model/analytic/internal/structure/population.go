@@ -73,7 +73,7 @@ func (p *Population) FailuresFor(value int) int {
 
 // pivotal returns for each threshold the probability that one given member decides whether it is met.
 func (p *Population) pivotal(one []float64) []float64 {
-	return each(p.Thresholds, func(t process.Threshold) float64 {
+	return Each(p.Thresholds, func(t process.Threshold) float64 {
 		_, at, _ := binomial(t.Of-1, bdd.Prob{P: one[0], Q: Failed(one)}, t.Least-1)
 		return at
 	})
@@ -356,7 +356,7 @@ func (s *Structure) onlyUpOrDown(p *Population) bool {
 func (p *Population) findThresholds(gates []*countingGate) bool {
 	spared := []int{0} // the numbers of members that the domains may leave
 	for _, section := range p.Sections {
-		spared = append(spared, each(spared, func(n int) int { return n + len(section.Parts) })...)
+		spared = append(spared, Each(spared, func(n int) int { return n + len(section.Parts) })...)
 		slices.Sort(spared)
 		if spared = slices.Compact(spared); len(spared)*len(p.Sections) > mostCounts {
 			return false

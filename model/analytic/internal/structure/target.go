@@ -36,7 +36,7 @@ func (s *Structure) NewTarget(root model.Target) *Target {
 func (s *Structure) FindBlocks(t *Target) {
 	functions := []bdd.Ref{t.Right}
 	if s.Modules != nil {
-		functions = each(s.Modules.Support(s.rights[t.Target.Node]), func(k int) bdd.Ref { return s.Modules.Modules[k] })
+		functions = Each(s.Modules.Support(s.rights[t.Target.Node]), func(k int) bdd.Ref { return s.Modules.Modules[k] })
 	}
 	t.Deciding = s.Support(t.Up)
 	t.DependOn(s.Support(functions...))
@@ -107,15 +107,14 @@ func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
 // Neglected returns a note if rounds of planned work on a target can be put off by work on parts that it does not depend on. That
 // changes nothing in the long run, but it does change what happens until a given time.
 func (s *Structure) Neglected(t *Target) string {
-	var planned []int
-	for k, m := range s.Sys.Maintenances {
-		if !m.Inspects {
-			planned = append(planned, k)
-		}
-	}
 	for _, b := range t.Affecting {
-		if b.Group != nil && HasPlannedWork(b.Group.Coupled) && slices.ContainsFunc(planned, func(k int) bool { return !slices.Contains(b.Group.Maintenances, k) }) {
-			return "planned work on other things may come first and put off its rounds, which is left out"
+		if b.Group == nil || !HasPlannedWork(b.Group.Coupled) {
+			continue
+		}
+		for k, m := range s.Sys.Maintenances {
+			if !m.Inspects && !slices.Contains(b.Group.Maintenances, k) {
+				return "planned work on other things may come first and put off its rounds, which is left out"
+			}
 		}
 	}
 	return ""

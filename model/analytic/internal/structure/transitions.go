@@ -49,7 +49,7 @@ func (s *Structure) Under(of func(*Block) renewal.Process) (*bdd.Weights, func(f
 
 // Reversed returns moves in the other direction.
 func Reversed(moves []renewal.Move) []renewal.Move {
-	return each(moves, func(m renewal.Move) renewal.Move { return renewal.Move{From: m.To, To: m.From, Rate: m.Rate} })
+	return Each(moves, func(m renewal.Move) renewal.Move { return renewal.Move{From: m.To, To: m.From, Rate: m.Rate} })
 }
 
 // Rated returns moves with the rates that were added up for them.

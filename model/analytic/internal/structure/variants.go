@@ -50,7 +50,7 @@ func Timeless(whole *model.System) *model.System {
 	}
 	for i := range sys.Parts {
 		if p := &sys.Parts[i]; p.Weekly() {
-			SetModes(p, each(p.Modes, func(m model.Mode) model.Mode { m.Shift = nil; return m })...)
+			SetModes(p, Each(p.Modes, func(m model.Mode) model.Mode { m.Shift = nil; return m })...)
 		}
 	}
 	for i := range sys.Targets {
