@@ -28,18 +28,20 @@ type traffic struct {
 // capacity reads the capacity among the clauses of a component or service, 0
 // for none.
 func (b *builder) capacity(s subject, clauses []syntax.Clause) float64 {
-	for _, c := range syntax.OfType[*syntax.Capacity](clauses) {
-		if n, literal := c.Rate.(*syntax.Number); literal && strings.HasSuffix(n.Text, "%") && s.kind == componentKind {
-			b.capacityShares[s.name] = &capacityShare{c.Rate, b.probability(c.Rate, "capacity"), false}
-			return 0
-		}
-		if s.kind != domainKind {
-			return b.positive(c.Rate, "capacity", requestRate)
-		}
-		b.report("E043", c.Span, "a domain answers no requests, got `capacity` in `%s`", s.name).help("say it of what is inside")
-		break
+	said := syntax.OfType[*syntax.Capacity](clauses)
+	if len(said) == 0 {
+		return 0
 	}
-	return 0
+	c := said[0]
+	if n, literal := c.Rate.(*syntax.Number); literal && strings.HasSuffix(n.Text, "%") && s.kind == componentKind {
+		b.capacityShares[s.name] = &capacityShare{c.Rate, b.probability(c.Rate, "capacity"), false}
+		return 0
+	}
+	if s.kind == domainKind {
+		b.report("E043", c.Span, "a domain answers no requests, got `capacity` in `%s`", s.name).help("say it of what is inside")
+		return 0
+	}
+	return b.positive(c.Rate, "capacity", requestRate)
 }
 
 // demand reads a demand, 0 for none.
