@@ -333,11 +333,12 @@ func (c *Coupled) mayTakeOut(s Joint, i int, round *Round) bool {
 }
 
 // reinstateFirst makes the first member of a group active again after planned work on part i. That is where a real
-// round ends, which takes the members out in order and hands over to the next each time.
+// round ends, which takes the members out in order and hands over to the next each time. Only work on the first two members does so:
+// that is twice a period at random times, so the mean time since then is half a period, as it is with real rounds.
 func (c *Coupled) reinstateFirst(s Joint, i int) {
 	for _, r := range c.Ties[i].Roles {
 		for _, p := range c.slotsOf[r.Group] {
-			if w := c.slotState(s, p); c.patchedInTurn(r.Group) && w[phaseWord] == running && c.condition(s, p, 0) == Up && !c.isTaken(s, p, 0) {
+			if w := c.slotState(s, p); r.Member < 2 && c.patchedInTurn(r.Group) && w[phaseWord] == running && c.condition(s, p, 0) == Up && !c.isTaken(s, p, 0) {
 				w[memberWord] = 0
 			}
 		}

@@ -114,15 +114,13 @@ func recorded(t *testing.T, text string, sys *model.System) (figures [2]struct{ 
 // TestCells holds what is worked out by cells against the chain of all parts, or a long simulation: it is within 1 %, and within the
 // error that it states, but for one figure of twenty; and always within one of the two.
 func TestCells(t *testing.T) {
-	var compared, outside, left int
+	var compared, outside int
 	for seed := range uint64(modeltest.Cases(6, 200)) {
 		each(t, seed, design(seed), func(t *testing.T, sys *model.System) {
 			right := recorded(t, design(seed), sys)
-			results, _, err := analytic.Evaluate(method.Without(t.Context(), "joint"), sys, analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages, Work: 3e9})
+			results, _, err := analytic.Evaluate(method.Without(t.Context(), "joint"), sys, analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages})
 			if err != nil {
-				t.Log("left to the simulator:", err)
-				left++
-				return
+				t.Fatal(err)
 			}
 			for i, m := range downAndOutages {
 				got, known := results[0].Find(m)
@@ -141,8 +139,8 @@ func TestCells(t *testing.T) {
 			}
 		})
 	}
-	t.Logf("%d of %d figures are off by more than they say, or than 1 %%; %d designs are left to the simulator", outside, compared, left)
-	if 20*outside > max(compared, 20) || 20*left > compared {
+	t.Logf("%d of %d figures are off by more than they say, or than 1 %%", outside, compared)
+	if 20*outside > max(compared, 20) {
 		t.Fail()
 	}
 }

@@ -46,8 +46,10 @@ func (d *Division) maintain(sys *model.System, m *model.Maintenance, cell model.
 	if slices.ContainsFunc(image.Cells, func(parts []int) bool { return len(parts) > 3 && groupsOf(sys, parts) > 1 }) {
 		// These stand in for each other, and a round puts their first members in charge at one time.
 		moved := 0.0 // since the last round, about
-		for _, mode := range sys.Parts[taken[0]].Modes {
-			moved += m.Every / mode.Every.Mean()
+		for _, part := range taken {
+			for _, mode := range sys.Parts[part].Modes {
+				moved = max(moved, m.Every/mode.Every.Mean())
+			}
 		}
 		image.Error += 0.1 * min(0.9, moved)
 	}

@@ -1,6 +1,7 @@
 package outside
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -24,6 +25,8 @@ type Outages struct {
 	Error    float64 // relative, of all figures
 
 	solution *longrun.Solution
+	rest     *Outages // without the blackouts; nil: there are none
+	blackout Spell    // a shared domain that takes everything down, such as a region, is down
 }
 
 // OutagesOf works out a node of a divided system by itself. The error is markov.ErrSize if the node does more than go down and come up:
@@ -54,12 +57,48 @@ func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structur
 	case lost.Bounded:
 		o.Error = (lost.High - lost.Low) / 2 / lost.Value
 	}
-	return o, s.Err()
+	return o, cmp.Or(o.separateBlackouts(), s.Err())
+}
+
+// separateBlackouts looks for a shared domain that takes everything down, and works out the subsystem without its failures. All cells recover
+// from such a failure at one moment, which the two-time function gets only roughly.
+func (o *Outages) separateBlackouts() (err error) {
+	l := o.solution
+	for k, domain := range l.SharedDomains() {
+		down := *l.Situations[0]
+		down.Scenarios = slices.DeleteFunc(slices.Clone(down.Scenarios), func(s longrun.Scenario) bool { return s.Domains[k] == 0 })
+		if len(domain.Moves) != 2 || l.Unless(&down, l.Targets[0].Serving.Not())[0] > 0 {
+			continue
+		}
+		d := *l.Division
+		d.System = structure.Clone(d.System)
+		if structure.SetModes(&d.Parts[l.Domains[k]]); d.Behaviour != nil {
+			d.Behaviour = slices.Clone(d.Behaviour)
+			structure.SetModes(&d.Behaviour[l.Domains[k]])
+		}
+		o.rest, err = OutagesOf(l.Ctx, &d, l.Roots[0].Node, l.Limits)
+		o.blackout = Spell{domain.Pi[1], domain.Pi[0] * domain.Moves[0].Rate}
+		break
+	}
+	return err
 }
 
 // olderThan returns for some times the share of the time in which a complete outage has lasted that long, and the rough part of it, see
 // downTwice. It is accurate enough to tell how many outages end within the given span.
 func (o *Outages) olderThan(span float64, times ...float64) (older, rough []float64, err error) {
+	if rest := o.rest; rest != nil && rest.Complete.Rate > 0 {
+		older, rough, err = rest.olderThan(span, times...)
+		scale := max(0, o.Complete.Rate-o.blackout.Rate) / rest.Complete.Rate
+		// A blackout lasts for the repair of the domain and then for a recovery, which is taken as exponential too. That part is rough.
+		repair := o.blackout.Share / o.blackout.Rate
+		recovery := max(0, o.Complete.Share-scale*rest.Complete.Share-o.blackout.Share)/o.blackout.Rate + 1e-9*repair
+		for k, t := range times[:len(older)] {
+			left := (repair*repair*math.Exp(-t/repair) - recovery*recovery*math.Exp(-t/recovery)) / (repair - recovery)
+			older[k] = scale*older[k] + o.blackout.Rate*left
+			rough[k] = scale*rough[k] + o.blackout.Rate*math.Abs((repair+recovery)*math.Exp(-t/(repair+recovery))-left)
+		}
+		return older, rough, err
+	}
 	down := o.Complete.Share
 	older, rough, err = downTwice(o.solution, o.solution.Targets[0].Serving, times, min(down, o.Complete.Rate*span))
 	for k := range older { // without pairs of unrelated outages
