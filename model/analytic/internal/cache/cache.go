@@ -30,7 +30,7 @@ type Cache struct {
 	Scenarios  memo.Memo[string, []environment.Scenario]
 	Cells      memo.Memo[string, *environment.Kind]
 
-	periodic  memo.Memo[markov.Digest, *markov.Periodic] // nil: it takes too much work
+	periodic  memo.Memo[markov.Digest, periodic]
 	inPeriod  memo.Memo[markov.Digest, [][]float64]
 	inspected memo.Memo[string, *renewal.Inspected]
 
@@ -45,10 +45,7 @@ func New() *Cache {
 	c.Stationary.Most, c.Stationary.Size = numbers, func(p []float64) int { return len(p) }
 	c.inPeriod.Most, c.inPeriod.Size = numbers, func(at [][]float64) int { return len(at) * len(at[0]) }
 	c.Courses.Most, c.Courses.Size = numbers, func(c *process.Course) int { return len(c.Values) * len(c.Values[0]) }
-	c.periodic.Most, c.periodic.Size = numbers, func(p *markov.Periodic) int {
-		p = cmp.Or(p, new(markov.Periodic))
-		return 1 + 2*len(p.Prob) + 2*len(p.Shifts)
-	}
+	c.periodic.Most, c.periodic.Size = numbers, func(p periodic) int { return 1 + 2*len(p.Prob) + 2*len(p.Shifts) }
 	c.Scenarios.Most, c.Cells.Most, c.inspected.Most = 64, 100, 1000
 	return c
 }
@@ -90,20 +87,22 @@ func (c *Cache) Steady(chain *markov.Chain, opts markov.Options) ([]float64, err
 	})
 }
 
+type periodic struct {
+	*markov.Periodic
+	refused error // for too much work; kept so that it is not tried again
+}
+
 // Periodic returns the long run of a chain that jumps at the dates of planned work and inspections.
 func (c *Cache) Periodic(chain *coupled.Chain, opts markov.Options) (*markov.Periodic, error) {
-	found, err := c.periodic.Get(opts.Context, digest(chain, nil), func(ctx context.Context) (*markov.Periodic, error) {
+	found, err := c.periodic.Get(opts.Context, digest(chain, nil), func(ctx context.Context) (periodic, error) {
 		opts.Context = ctx
 		found, err := chain.Chain.Periodic(chain.Period, chain.Shifts, opts)
-		if errors.Is(err, markov.ErrWork) { // kept, so that it is not tried again
-			return nil, nil
+		if errors.Is(err, markov.ErrWork) {
+			return periodic{new(markov.Periodic), err}, nil
 		}
-		return found, err
+		return periodic{Periodic: found}, err
 	})
-	if err == nil && found == nil {
-		err = markov.ErrWork
-	}
-	return found, err
+	return found.Periodic, cmp.Or(err, found.refused)
 }
 
 // InPeriod returns the distributions of such a chain at some times, in any order, given the one at the start of a period.
