@@ -121,19 +121,13 @@ func TestCut(t *testing.T) {
 
 // TestStop: what was done by the time that the context ends is reported.
 func TestStop(t *testing.T) {
-	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
+	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	calls := 0
-	r, err := Simulate(ctx, threePods(), Options{Runs: math.MaxInt32, Progress: func(Progress) { calls++ }})
+	r, err := Simulate(ctx, threePods(), Options{Runs: math.MaxInt32, Progress: func(Progress) { cancel() }})
 	if err != nil || !r.Partial || r.Runs == 0 || len(r.Results[0].Values) < 5 {
 		t.Errorf("got %v, %+v", err, r)
 	}
-	if calls == 0 {
-		t.Error("no progress was told")
-	}
-	gone, cancel := context.WithCancel(context.Background())
-	cancel()
-	r, err = Simulate(gone, threePods(), Options{})
+	r, err = Simulate(ctx, threePods(), Options{})
 	if err != nil || !r.Partial || len(r.Results) != 2 || len(r.Diagnostics) == 0 {
 		t.Errorf("at once: got %v, %+v", err, r)
 	}
