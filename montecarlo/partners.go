@@ -10,7 +10,7 @@ import (
 const maxAim = 12
 
 // chooseAims chooses the numbers of failures that branches are forced to have: two, for a domain and a part beside it, the size of
-// the smallest cut set of each redundant node, and that of each target with nested redundancy.
+// the smallest cut set of each redundant node and of each target with nested redundancy, and one more than a crew repairs at a time.
 func (p *program) chooseAims() {
 	var sizes []int
 	order := make([]int, len(p.graph.nodes)) // failures that take a node down, were nothing below it shared
@@ -40,6 +40,11 @@ func (p *program) chooseAims() {
 	for _, t := range p.sys.Targets {
 		if sizes != nil && order[t.Node] > slices.Max(sizes) {
 			sizes = append(sizes, order[t.Node])
+		}
+	}
+	for _, crew := range p.sys.Crews { // for one of a single repairer the roulette leaves enough branches
+		if 1 < crew.Size && crew.Size < min(len(crew.Parts), maxAim) {
+			sizes = append(sizes, 2, crew.Size+1)
 		}
 	}
 	sizes = distinct(sizes)

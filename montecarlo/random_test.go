@@ -246,6 +246,8 @@ func TestSeldomTogether(t *testing.T) {
 		"waiting for the crew": {Plain, "component a { fails every 330y repair 150s }\ncomponent b { fails every 40d repair 2d }\ncrew ops x 1 { repairs a, b }\nsystem s = a"},
 		"a pair":               {Plain, often + "component b, c { fails every 100y repair 1y }\nsystem s = series(a, any of (b, c))"},
 		"a switch that fails":  {Plain, "component m { fails every 1d repair 1m }\nstandby g { m x 2 hot switch 1s succeeds 99.9999% else 100d }\nsystem s = g"},
+		"a crew of two": {Rare, "component a { fails every 46y repair 108s }\ncomponent b { fails every 40d repair 7h }\n" +
+			"component c { fails every 110d repair 2d }\ncrew ops x 2 { repairs a, b, c }\nsystem s = a"},
 		"three unlike parts": {Rare, "component a { fails every 80y repair 14s }\ncomponent b { fails every 750000y repair 4h }\n" +
 			"component c { fails every 2d repair 100m }\nsystem s = any of (a, b, c)"},
 	} {
