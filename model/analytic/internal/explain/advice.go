@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"nines/model"
+	"nines/model/analytic/internal/failover"
 	"nines/model/analytic/internal/longrun"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/result"
@@ -19,12 +20,14 @@ import (
 
 const (
 	mostCandidates = 24   // that are tried, and groups of each
+	mostInStacks   = 8    // of those inside of stacks, each of which takes several evaluations of all
 	leastSaved     = 1e-3 // share of the down time below which a change is not worth an evaluation
 )
 
 // An adviser works out what changes would do to a target.
 type adviser struct {
 	*failure
+	sys   *model.System // that the candidates belong to
 	opts  Options
 	ctx   context.Context
 	tried map[string]bool // edits, which several candidates may ask for
@@ -36,40 +39,47 @@ type adviser struct {
 // improvements works out what each change would do, the best first. Independent parts that fail less or are repaired sooner are only other
 // probabilities in the same diagram. Every other change is another system, read from the changed text. Untried is as in model.Explanation.
 func (f *failure) improvements(opts Options, importance []model.Importance) (found []model.Improvement, untried float64) {
-	a := &adviser{failure: f, opts: opts, ctx: effort.Part(f.Ctx, 0.5), tried: map[string]bool{}}
+	a := &adviser{failure: f, sys: f.Sys, opts: opts, ctx: effort.Part(f.Ctx, 0.5), tried: map[string]bool{}}
 	for i, c := range f.candidates(importance) {
-		if i >= mostCandidates {
-			untried += c.weight
-			continue
-		}
-		for _, how := range [...]model.Change{model.Perfect, model.HalfRepair, model.HalfDetect, model.Careful, model.Singly, model.HalfOften} {
-			if c.allows(f.Sys, how) && (opts.Asked == nil || how != model.Perfect) {
-				a.try(c, how)
-			}
-		}
-		a.tryFewerBadDeploys(c)
-		groups := c.byGroup(f.Sys)
-		if len(groups) > mostCandidates {
-			groups, untried = f.weakest(groups), untried+c.weight
-		}
-		for _, g := range groups {
-			if a.tryTwoMore(g); a.tryOneMore(g) && len(groups) > 1 {
-				a.try(g, model.Perfect)
-			}
-		}
-		if a.ctx.Err() != nil {
+		if i >= mostCandidates || !a.tryAll(c) {
 			untried += c.weight
 		}
 	}
-	a.tryRetriesAndCapacity()
+	if a.tryRetriesAndCapacity(); f.Division != nil && opts.Text != nil {
+		a.sys = f.Division.Given
+		inside := insideStacks(a.sys, failover.Standbys(a.sys, f.target.Target))
+		for _, c := range inside[:min(len(inside), mostInStacks)] {
+			a.tryAll(c)
+		}
+	}
 	slices.SortStableFunc(a.found, func(a, b model.Improvement) int {
 		return cmp.Or(result.Descending(b.Unavailability, a.Unavailability), result.CompareEvents(a.Subject, b.Subject))
 	})
 	return a.found, min(untried, 1)
 }
 
+// tryAll works out all changes to a candidate, and reports whether none was left out.
+func (a *adviser) tryAll(c *candidate) bool {
+	for _, how := range [...]model.Change{model.Perfect, model.HalfRepair, model.HalfDetect, model.Careful, model.Singly, model.HalfOften} {
+		if c.allows(a.sys, how) {
+			a.try(c, how)
+		}
+	}
+	a.tryFewerBadDeploys(c)
+	groups := c.byGroup(a.sys)
+	for _, g := range a.weakest(groups) {
+		if a.tryTwoMore(g); a.tryOneMore(g) && len(groups) > 1 {
+			a.try(g, model.Perfect)
+		}
+	}
+	return len(groups) <= mostCandidates && a.ctx.Err() == nil
+}
+
 // weakest picks the groups that would save most if their members never failed.
 func (f *failure) weakest(groups []*candidate) []*candidate {
+	if len(groups) <= mostCandidates {
+		return groups
+	}
 	for _, g := range groups {
 		if !g.coupled {
 			g.weight = -f.reweighted(g.blocks, structure.Perfect)
@@ -81,9 +91,12 @@ func (f *failure) weakest(groups []*candidate) []*candidate {
 
 // try works out a change to the times or the planned work of a candidate.
 func (a *adviser) try(c *candidate, how model.Change) {
-	i := c.describe(a.Sys, how, nil)
+	if how == model.Perfect && (a.opts.Asked != nil || a.sys != a.Sys) { // no remedy, and no text can say it of a stack
+		return
+	}
+	i := c.describe(a.sys, how, nil)
 	if how != model.Perfect && a.opts.Text != nil {
-		if i.Edits = a.write(how, c.places(a.Sys, how)); i.Edits == nil {
+		if i.Edits = a.write(how, c.places(a.sys, how)); i.Edits == nil {
 			return
 		}
 	}
@@ -94,11 +107,11 @@ func (a *adviser) try(c *candidate, how model.Change) {
 	case a.opts.Asked == nil && !c.coupled && how == model.Perfect:
 		a.keep(i, a.reweighted(c.blocks, structure.Perfect))
 	case a.opts.Asked == nil && !c.coupled && c.parts != nil:
-		a.keep(i, a.reweighted(c.blocks, func(b *structure.Block) []float64 { return b.FromMember(halved(a.Sys, b.Member(), how)) }))
+		a.keep(i, a.reweighted(c.blocks, func(b *structure.Block) []float64 { return b.FromMember(halved(a.sys, b.Member(), how)) }))
 	case i.Edits != nil:
 		a.consider(i, a.load(i.Edits))
 	default:
-		a.consider(i, c.applied(a.Sys, how))
+		a.consider(i, c.applied(a.sys, how))
 	}
 }
 
@@ -107,9 +120,9 @@ func (a *adviser) declaredWith(c *candidate) (names []string) {
 	if c.parts == nil || a.opts.Text == nil {
 		return nil
 	}
-	modes := a.Sys.Parts[c.parts[0]].Modes
-	for i := range a.Sys.Parts {
-		p := &a.Sys.Parts[i]
+	modes := a.sys.Parts[c.parts[0]].Modes
+	for i := range a.sys.Parts {
+		p := &a.sys.Parts[i]
 		if len(p.Modes) == 0 || len(modes) == 0 || p.Modes[0].Pos != modes[0].Pos {
 			continue
 		}
@@ -139,14 +152,14 @@ func (a *adviser) tryFewerBadDeploys(c *candidate) {
 	if a.opts.Text == nil || !c.isDeploys() {
 		return
 	}
-	edits := a.write(model.HalfBad, c.places(a.Sys, model.HalfBad))
+	edits := a.write(model.HalfBad, c.places(a.sys, model.HalfBad))
 	if edits == nil {
 		return
 	}
 	i := model.Improvement{Subject: c.events[0], Parts: 1, Change: model.HalfBad, Edits: edits}
 	i.Subject.Name, i.Subject.Pos = model.Unindexed(i.Subject.Name), edits[0].At
-	if slices.ContainsFunc(a.Sys.Deploys, func(d model.Deploys) bool {
-		return model.Unindexed(a.Sys.Nodes[d.Service].Name) != i.Subject.Name && slices.Equal(a.opts.Text.Edits(model.HalfBad, []model.Pos{d.Pos}), edits)
+	if slices.ContainsFunc(a.sys.Deploys, func(d model.Deploys) bool {
+		return model.Unindexed(a.sys.Nodes[d.Service].Name) != i.Subject.Name && slices.Equal(a.opts.Text.Edits(model.HalfBad, []model.Pos{d.Pos}), edits)
 	}) {
 		i.Subject.Name, i.Subject.Title = "", ""
 	}
@@ -166,11 +179,11 @@ func (a *adviser) tryRetriesAndCapacity() {
 		switch {
 		case cost.Cause == "messages" || cost.Cause == "timeout" || cost.Cause == "errors":
 			i.Change = model.Retry
-			changed, at = withRetry(a.Sys, i.Subject)
+			changed, at = withRetry(a.sys, i.Subject)
 		case cost.Cause == "demand" && !overloaded: // all overloaded nodes at once
 			nodes := a.Overloaded(a.target.Target)
 			i.Change, i.Subject.Name, overloaded = model.Capacity, strings.Join(structure.Each(nodes, a.CapacityName), ", "), true
-			changed, at = withoutLimits(a.Sys, nodes)
+			changed, at = withoutLimits(a.sys, nodes)
 		}
 		if at != nil && a.opts.Text != nil {
 			i.Edits = a.write(i.Change, at)
@@ -202,7 +215,7 @@ func (a *adviser) load(edits []model.Edit) (sys *model.System) {
 	if sys == nil {
 		return nil
 	}
-	sys.Mission = a.Sys.Mission
+	sys.Mission = a.sys.Mission
 	return ForRequirement(sys, a.opts.Asked)
 }
 
@@ -278,7 +291,7 @@ func (a *adviser) unavailability(changed *model.System) (down float64, known boo
 		return down, known
 	}
 	if limits.MaxStates = 5000; a.truncated == 0 {
-		if a.truncated, a.truncatedError, known = a.inOneDiagram(a.Sys, limits); !known {
+		if a.truncated, a.truncatedError, known = a.inOneDiagram(a.sys, limits); !known {
 			return 0, false
 		}
 	}

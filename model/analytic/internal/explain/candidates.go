@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"nines/model"
@@ -33,50 +34,115 @@ type declaration struct {
 	pos         model.Pos
 }
 
+// candidates collects them by their declarations.
+type candidates struct {
+	sys          *model.System
+	declarations value.Sums[declaration]
+	all          []*candidate
+}
+
+func (l *candidates) add(b *structure.Block, e model.Event, name string, pos model.Pos, weight float64) *candidate {
+	key := declaration{e.Cause, model.Unindexed(name), pos}
+	if pos.Line > 0 {
+		key.name = ""
+	}
+	i := l.declarations.Add(key, 0)
+	if i == len(l.all) {
+		l.all = append(l.all, new(candidate))
+	}
+	c := l.all[i]
+	if len(c.blocks) == 0 || c.blocks[len(c.blocks)-1] != b {
+		c.blocks = append(c.blocks, b)
+	}
+	c.events, c.weight, c.coupled = append(c.events, e), c.weight+weight, c.coupled || b.Group != nil
+	return c
+}
+
+func (l *candidates) addPart(b *structure.Block, part int, weight float64) *candidate {
+	p, e := &l.sys.Parts[part], structure.PartEvent(l.sys, part)
+	name, pos := e.Name, p.Pos
+	if p.Kind == model.Component || p.Kind == model.Domain {
+		name, pos = cmp.Or(p.Template, p.Name), model.Pos{}
+	}
+	c := l.add(b, e, name, pos, weight)
+	c.parts, c.coupled = append(c.parts, part), c.coupled || repairedByOthers(l.sys, part)
+	return c
+}
+
+// sorted returns the candidates with the largest weight first.
+func (l *candidates) sorted() []*candidate {
+	for _, c := range l.all {
+		slices.Sort(c.parts)
+		for i, part := range c.parts {
+			c.events[i] = structure.PartEvent(l.sys, part)
+		}
+		c.copies = [][]int{c.parts}
+	}
+	slices.SortStableFunc(l.all, func(a, b *candidate) int { return result.Descending(a.weight, b.weight) })
+	return l.all
+}
+
+// insideStacks lists what can be changed inside of standbys of stacks, of which the diagram has only the view from outside. Their weight
+// is how often they fail.
+func insideStacks(sys *model.System, standbys []int) []*candidate {
+	list := &candidates{sys: sys}
+	for _, standby := range standbys {
+		for _, node := range slices.Sorted(maps.Keys(structure.Below(sys, standby, nil))) {
+			n, b := &sys.Nodes[node], &structure.Block{Part: model.None, Deploys: sys.Nodes[node].Deploys}
+			switch {
+			case n.Kind == model.Leaf:
+				b.Part = n.Part
+				list.addPart(b, n.Part, failureRate(sys, n.Part))
+			case sys.Timed(node) && node != standby:
+				c := list.add(b, structure.TakeoverEvent(n), n.Name, n.Pos, failureRate(sys, sys.Inside(node)[0]))
+				c.groups = append(c.groups, node)
+			case n.Kind == model.Service && n.Deploys != model.None:
+				d := &sys.Deploys[n.Deploys]
+				list.add(b, structure.DeploysEvent(sys, d), n.Name, d.Pos, d.Rate)
+			}
+		}
+	}
+	for _, c := range list.all {
+		c.coupled = true
+	}
+	return list.sorted()
+}
+
+func failureRate(sys *model.System, part int) (rate float64) {
+	for _, m := range sys.Parts[part].Modes {
+		if m.Every != nil {
+			rate += 1 / m.Every.Mean()
+		}
+	}
+	return rate
+}
+
 // candidates lists all that can be changed, the most critical first.
-func (f *failure) candidates(importance []model.Importance) (all []*candidate) {
+func (f *failure) candidates(importance []model.Importance) []*candidate {
 	critical := map[string]float64{}
 	for _, i := range importance {
 		if !i.Mode {
 			critical[i.String()] = i.Criticality
 		}
 	}
-	byDeclaration := map[declaration]*candidate{}
-	add := func(b *structure.Block, e model.Event, name string, pos model.Pos, weight float64) *candidate {
-		key := declaration{e.Cause, model.Unindexed(name), pos}
-		if pos.Line > 0 {
-			key.name = ""
-		}
-		if byDeclaration[key] == nil {
-			byDeclaration[key] = new(candidate)
-			all = append(all, byDeclaration[key])
-		}
-		c := byDeclaration[key]
-		if len(c.blocks) == 0 || c.blocks[len(c.blocks)-1] != b {
-			c.blocks = append(c.blocks, b)
-		}
-		c.events, c.weight, c.coupled = append(c.events, e), c.weight+weight, c.coupled || b.Group != nil
-		return c
-	}
+	list := &candidates{sys: f.Sys}
 	for _, b := range f.blocks {
 		if b.Deploys != model.None {
 			e := f.Subject(b)
-			add(b, e, e.Name, e.Pos, critical[e.String()])
+			list.add(b, e, e.Name, e.Pos, critical[e.String()])
 		}
 		for _, part := range b.Parts() {
-			p, e, shared := &f.Sys.Parts[part], structure.PartEvent(f.Sys, part), slices.Contains(f.Domains, part)
-			if shared && b.Group != nil || p.Kind == model.PlannedWork { // a shared domain has a block of its own
+			p, shared := &f.Sys.Parts[part], slices.Contains(f.Domains, part)
+			standIn := f.Division != nil && part >= len(f.Division.Given.Parts)
+			if standIn || shared && b.Group != nil || p.Kind == model.PlannedWork { // a shared domain has a block of its own
 				continue
 			}
-			name, pos, weight := e.Name, p.Pos, critical[e.String()]
-			if p.Kind == model.Component || p.Kind == model.Domain {
-				name, pos = cmp.Or(p.Template, p.Name), model.Pos{}
-			}
+			weight := critical[structure.PartEvent(f.Sys, part).String()]
 			for domain := p.Place; domain != model.None; domain = f.Sys.Parts[domain].Place {
 				weight += critical[f.Sys.Parts[domain].Name]
 			}
-			c := add(b, e, name, pos, weight)
-			c.parts, c.coupled = append(c.parts, part), c.coupled || shared || repairedByOthers(f.Sys, part)
+			c := list.addPart(b, part, weight)
+			c.coupled = c.coupled || shared
 		}
 		if b.Group == nil {
 			continue
@@ -85,13 +151,13 @@ func (f *failure) candidates(importance []model.Importance) (all []*candidate) {
 		for k, e := range g.Events()[:len(g.Groups)+len(g.Shocks)+len(g.Maintenances)] {
 			switch shock, work := k-len(g.Groups), k-len(g.Groups)-len(g.Shocks); {
 			case shock < 0:
-				c := add(b, e, e.Name, e.Pos, critical[f.Subject(b).String()])
+				c := list.add(b, e, e.Name, e.Pos, critical[f.Subject(b).String()])
 				c.groups = append(c.groups, g.Groups[k])
 			case work < 0:
-				c := add(b, e, e.Name, e.Pos, critical[e.String()])
+				c := list.add(b, e, e.Name, e.Pos, critical[e.String()])
 				c.shocks = append(c.shocks, g.Shocks[shock])
 			case !f.Sys.Maintenances[g.Maintenances[work]].Inspects: // an inspection is changed with its part
-				c := add(b, e, e.Name, e.Pos, 0)
+				c := list.add(b, e, e.Name, e.Pos, 0)
 				c.planned = append(c.planned, g.Maintenances[work])
 				for _, slot := range f.Sys.Maintenances[g.Maintenances[work]].Slots {
 					c.weight += critical[structure.PartEvent(f.Sys, slot).String()]
@@ -99,15 +165,7 @@ func (f *failure) candidates(importance []model.Importance) (all []*candidate) {
 			}
 		}
 	}
-	for _, c := range all {
-		slices.Sort(c.parts)
-		for i, part := range c.parts {
-			c.events[i] = structure.PartEvent(f.Sys, part)
-		}
-		c.copies = [][]int{c.parts}
-	}
-	slices.SortStableFunc(all, func(a, b *candidate) int { return result.Descending(a.weight, b.weight) })
-	return all
+	return list.sorted()
 }
 
 // repairedByOthers reports whether the down time of a part depends on more than its own laws: it is inspected by the calendar, or a shock with a

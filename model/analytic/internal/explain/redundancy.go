@@ -13,16 +13,16 @@ import (
 // tryOneMore works out one more part like those of a candidate: a further member of their group, or a second one beside a part that stands
 // alone. It reports whether the change was kept for the availability.
 func (a *adviser) tryOneMore(c *candidate) bool {
-	part := &a.Sys.Parts[c.parts[0]]
+	part := &a.sys.Parts[c.parts[0]]
 	if part.Kind != model.Component {
 		return false
 	}
-	i := c.describe(a.Sys, oneMoreOf(part, len(c.copies[0])), nil)
+	i := c.describe(a.sys, oneMoreOf(part, len(c.copies[0])), nil)
 	if a.opts.Text != nil {
-		if allNeeded(a.Sys, c.parts) {
+		if allNeeded(a.sys, c.parts) {
 			return false
 		}
-		if i.Edits = a.write(i.Change, c.places(a.Sys, i.Change)); i.Edits == nil {
+		if i.Edits = a.write(i.Change, c.places(a.sys, i.Change)); i.Edits == nil {
 			return false
 		}
 	}
@@ -31,7 +31,7 @@ func (a *adviser) tryOneMore(c *candidate) bool {
 	}
 	changed := a.load(i.Edits)
 	if a.opts.Text == nil && len(c.copies) <= mostCandidates {
-		changed = a.Sys
+		changed = a.sys
 		for k := 0; k < len(c.copies) && changed != nil; k++ {
 			changed = withOneMore(changed, c.copies[k])
 		}
@@ -39,8 +39,8 @@ func (a *adviser) tryOneMore(c *candidate) bool {
 	if changed == nil {
 		return false
 	}
-	if i.Takeover = newTakeover(a.Sys, changed, part); i.Change == model.OneMore {
-		if i.Where = newPlaces(a.Sys, changed, &a.Sys.Parts[c.copies[0][0]]); len(c.copies) > 1 {
+	if i.Takeover = newTakeover(a.sys, changed, part); i.Change == model.OneMore {
+		if i.Where = newPlaces(a.sys, changed, &a.sys.Parts[c.copies[0][0]]); len(c.copies) > 1 {
 			i.Where = strings.TrimPrefix(i.Where[strings.LastIndexByte(i.Where, '.')+1:]+" of each copy", " of ")
 		}
 	}
@@ -69,14 +69,14 @@ func (f *failure) withDomains(c *candidate) []*structure.Block {
 // tryTwoMore works out two more members where a majority is needed: with one more than an odd number, no more may fail than before.
 func (a *adviser) tryTwoMore(c *candidate) {
 	members := c.copies[0]
-	if a.opts.Text == nil || len(c.parts) < 2 || !slices.ContainsFunc(a.Sys.Nodes, func(n model.Node) bool {
-		votes := n.Kind == model.Quorum || n.Kind == model.Vote || a.Sys.Parts[members[0]].Group != ""
-		return votes && len(n.Children) == len(members) && n.K == len(members)/2+1 && leavesOf(a.Sys, &n, members[:1]) != nil
+	if a.opts.Text == nil || len(c.parts) < 2 || !slices.ContainsFunc(a.sys.Nodes, func(n model.Node) bool {
+		votes := n.Kind == model.Quorum || n.Kind == model.Vote || a.sys.Parts[members[0]].Group != ""
+		return votes && len(n.Children) == len(members) && n.K == len(members)/2+1 && leavesOf(a.sys, &n, members[:1]) != nil
 	}) {
 		return
 	}
-	edits := a.write(model.TwoMore, c.places(a.Sys, model.TwoMore))
-	a.consider(c.describe(a.Sys, model.TwoMore, edits), a.load(edits))
+	edits := a.write(model.TwoMore, c.places(a.sys, model.TwoMore))
+	a.consider(c.describe(a.sys, model.TwoMore, edits), a.load(edits))
 }
 
 // leavesOf returns the positions among the children of a node at which it has one of some parts.

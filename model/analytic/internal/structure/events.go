@@ -22,6 +22,11 @@ func TakeoverEvent(n *model.Node) model.Event {
 	return model.Event{Name: n.Name, Title: n.Title, Cause: "takeover", Pos: n.Pos}
 }
 
+// DeploysEvent names the bad deploys of a service.
+func DeploysEvent(sys *model.System, d *model.Deploys) model.Event {
+	return model.Event{Name: sys.Nodes[d.Service].Name, Cause: "deploys", Pos: d.Pos}
+}
+
 // ShockEvent names a shock or common cause.
 func ShockEvent(s *model.Shock) model.Event {
 	return model.Event{Name: s.Name, Cause: s.Kind(), Pos: s.Pos}
@@ -78,8 +83,7 @@ func (s *Structure) Subject(b *Block) model.Event {
 	case b.Group != nil:
 		return model.Event{Name: b.Group.name(), Cause: "module", Pos: b.Group.ties()[0].Pos}
 	case b.Deploys != model.None:
-		d := &s.Sys.Deploys[b.Deploys]
-		return model.Event{Name: s.Sys.Nodes[d.Service].Name, Cause: "deploys", Pos: d.Pos}
+		return DeploysEvent(s.Sys, &s.Sys.Deploys[b.Deploys])
 	}
 	event := PartEvent(s.Sys, b.Member().Part)
 	if b.Population != nil { // the array, not its first member
