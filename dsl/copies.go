@@ -383,7 +383,8 @@ func shortList(names []string) string {
 // redirectLists redirects statements about a list of parts, such as shocks, to the copies of those parts whose originals were
 // removed.
 func (p *copier) redirectLists(l *level, statements []syntax.Statement) []syntax.Statement {
-	places := func(ref *syntax.Ref) []*syntax.Ref {
+	var places func(ref *syntax.Ref) []*syntax.Ref
+	places = func(ref *syntax.Ref) (list []*syntax.Ref) {
 		if path := ref.Path; len(path) > 1 && p.made[path[0].Text+"."+path[1].Text] { // as the copies are called
 			copies := path[1]
 			copies.Text = path[0].Text + "." + path[1].Text
@@ -394,10 +395,15 @@ func (p *copier) redirectLists(l *level, statements []syntax.Statement) []syntax
 			return []*syntax.Ref{to}
 		}
 		d := l.follow(ref)
+		if last := len(ref.Path) - 1; last > 0 && d != nil && d.inner == nil && d == l.follow(&syntax.Ref{Path: ref.Path[:last]}) { // the instances of a service
+			for _, to := range places(&syntax.Ref{Span: ref.Span, Path: ref.Path[:last]}) {
+				list = append(list, &syntax.Ref{Span: ref.Span, Path: slices.Concat(to.Path, ref.Path[last:])})
+			}
+			return list
+		}
 		if d == nil || len(d.places) == 0 || len(d.places) == 1 && len(d.places[0]) <= len(ref.Path)+len(l.path) {
 			return []*syntax.Ref{ref}
 		}
-		var list []*syntax.Ref
 		for _, path := range d.places {
 			if len(path) > len(l.path) && slices.Equal(path[:len(l.path)], l.path) {
 				path = path[len(l.path):]

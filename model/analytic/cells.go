@@ -2,6 +2,7 @@ package analytic
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"nines/model"
@@ -91,7 +92,7 @@ func (p *planner) gainFromCells(n needs, targets int) gain {
 	switch cells := mostCells(n.couplings); {
 	case p.division == nil || n.couplings == nil:
 		return noGain
-	case cells > 3, cells == 3 && targets > fewTargets, slices.ContainsFunc(n.couplings, hasThreshold):
+	case cells > 3, cells == 3 && targets > fewTargets, thresholds(n.couplings) != nil:
 		return onlyWay
 	case slices.ContainsFunc(n.couplings, (*model.Coupled).HasStacks):
 		return smallerChains
@@ -115,13 +116,38 @@ func (p *planner) gainFromCells(n needs, targets int) gain {
 	return found
 }
 
-// hasThreshold reports whether a standby of stacks notices outages after a time that is not exponential. Phases in its place would let far too many
-// short outages pass it.
-func hasThreshold(c *model.Coupled) bool {
-	return slices.ContainsFunc(c.Groups, func(node int) bool {
-		w := c.System.Nodes[node].Waiting
-		return c.System.Stacked(node) && w.Detect.Mean() > 0 && !dist.Memoryless(w.Detect)
-	})
+// thresholds lists the standbys of stacks that notice outages after a time that is not exponential. Phases in its place let too many short
+// outages pass it.
+func thresholds(couplings []*model.Coupled) (standbys []int) {
+	for _, c := range couplings {
+		for _, node := range c.Groups {
+			if w := c.System.Nodes[node].Waiting; c.System.Stacked(node) && w.Detect.Mean() > 0 && !dist.Memoryless(w.Detect) {
+				standbys = append(standbys, node)
+			}
+		}
+	}
+	return standbys
+}
+
+// phasesLeak reports whether such a standby would notice over 5 % more failures of some stack with ten phases than with a fixed time.
+func (n needs) phasesLeak() bool {
+	for _, node := range thresholds(n.couplings) {
+		for _, stack := range n.sys.Nodes[node].Children {
+			fixed, phased := 0.0, 0.0
+			for _, part := range n.sys.Relevant([]model.Target{{Node: stack}}) {
+				for _, m := range n.sys.Parts[part].Modes {
+					if m.Every != nil && m.Repair != nil {
+						x := n.sys.Nodes[node].Waiting.Detect.Mean() / m.Repair.Mean()
+						fixed, phased = fixed+math.Exp(-x)/m.Every.Mean(), phased+math.Pow(1+x/10, -10)/m.Every.Mean()
+					}
+				}
+			}
+			if phased > 1.05*fixed {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // A cellSize is the same for cells with the same chain.

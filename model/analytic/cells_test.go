@@ -217,3 +217,30 @@ standby site { `+fmt.Sprintf(standby, detect)+" }")
 		}
 	}
 }
+
+// TestLeakingPhases: of outages of a minute 0.7 % last for five, and 1.7 % outlast ten phases of that mean. Several active stacks are not seen from outside,
+// so there is no answer rather than one with too many takeovers.
+func TestLeakingPhases(t *testing.T) {
+	for repair, answers := range map[string]bool{"1m": false, "1h": true} {
+		sys := parse(t, "component a, b, c { fails every 100h repair "+repair+" }\nservice one { needs a }\nservice two { needs b }\nservice three { needs c }\nstandby s { 2 of (one, two, three) detect fixed(5m) switch 1h }")
+		if _, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{Targets: []string{"s"}, LongRun: true}); (err == nil) != answers {
+			t.Errorf("repair in %s: got the error %v", repair, err)
+		}
+	}
+}
+
+// TestPlannedOfOptional: planned work on what is only optional takes no request, also where states are left out.
+func TestPlannedOfOptional(t *testing.T) {
+	r := byName(t, `
+component a { fails restart every 30d repair 30s resync 5m  fails every 7y repair fixed(1h) }
+component b { fails silent every 7y detect 1h repair 5m }
+component c { fails byzantine every 20d detect 1h repair 25m }
+network net { delay lognormal(median 50ms, sigma 1) loss 0.5% }
+detector beat { heartbeat 1s timeout 3s over net }
+standby pair { b x 2 detect beat switch 20s }
+let either = a or pair
+service s { optional either  up at 95% }
+crew ops x 1 { repairs a, c }
+maintenance work { takes b every 1w for 3m announced }`, analytic.Options{MaxStates: 500})["s"]
+	measure(t, r, model.Planned, 0, 0)
+}

@@ -16,7 +16,7 @@ func (p *planner) jointChains(open []int) []*subproblem {
 }
 
 // truncatedChains is the last method: joint chains with as many states as the limits allow. Past these only the states with few failures are followed,
-// which gives proven bounds, see structure.Truncation.
+// which gives proven bounds, see structure.Truncation. A target for which phases would be far off is left without an answer.
 func (p *planner) truncatedChains(open []int) []*subproblem {
-	return subproblems(p.sys, p.needsWith(open, noGain, smallerChains, onlyWay))
+	return subproblems(p.sys, slices.DeleteFunc(p.needsWith(open, noGain, smallerChains, onlyWay), needs.phasesLeak))
 }
