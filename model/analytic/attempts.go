@@ -10,21 +10,21 @@ import (
 	"nines/model/markov"
 )
 
-// smallDiagram is a number of nodes that takes hardly any time.
-const smallDiagram = 1 << 17
+// smallDiagramNodes is a number of nodes that takes hardly any time.
+const smallDiagramNodes = 1 << 17
 
 // The attempts to fit targets into one diagram, in the order in which they are made.
 var (
-	allTogether = structure.Plan{Nodes: smallDiagram}
-	byModules   = structure.Plan{Nodes: 1 << 20, ByModules: true, LastFirst: true}
-	asManyAsFit = structure.Plan{Nodes: 1 << 18, EnoughNodes: smallDiagram, LastFirst: true} // the last target often needs the others
-	oneAlone    = structure.Plan{}
+	allTogether  = structure.Plan{Nodes: smallDiagramNodes}
+	byModules    = structure.Plan{Nodes: 1 << 20, ByModules: true, LastFirst: true}
+	asManyAsFit  = structure.Plan{Nodes: 1 << 18, EnoughNodes: smallDiagramNodes, LastFirst: true} // the last target often needs the others
+	singleTarget = structure.Plan{}
 )
 
 // A solver evaluates targets in as few diagrams as have room for them.
 type solver struct {
 	job
-	use     consumer
+	handle  diagramHandler
 	refused map[string]error // see structure.Plan
 	failed  []error          // by target: the limit that it has reached
 	done    int
@@ -45,7 +45,7 @@ func (s *solver) solve(p *subproblem, isRest, tryModules bool) error {
 	}
 	if dependent := errors.Is(err, structure.ErrDependent); dependent || errors.Is(err, bdd.ErrNodes) {
 		if tryModules = tryModules && !dependent; single {
-			answered, rest, err = s.attempt(p, oneAlone)
+			answered, rest, err = s.attempt(p, singleTarget)
 		} else if !tryModules {
 			answered, rest, err = s.attempt(p, asManyAsFit)
 		}
@@ -85,7 +85,7 @@ func (s *solver) attempt(p *subproblem, plan structure.Plan) (answered, rest *su
 		return p, nil, err
 	}
 	answered, rest = p.split(targetsOf(reports))
-	if err = s.use(answered, l, reports); l != nil && s.purpose != forExplanation && l.M.Nodes() <= smallDiagram {
+	if err = s.handle(answered, l, reports); l != nil && s.purpose != forExplanation && l.M.Nodes() <= smallDiagramNodes {
 		s.Cache.KeepDiagram(l.M)
 	}
 	return answered, rest, err

@@ -23,34 +23,34 @@ func (p *planner) byCells(open []int) []*subproblem {
 	var standbys value.Sums[string] // the sets of standbys of stacks that targets depend on, first the empty one
 	standbys.Add("[]", 0)
 	targets := [][]int{nil} // by set
-	for _, n := range p.needsWith(open, smallerChains, onlyWay) {
+	for _, n := range p.openWithBenefit(open, cellsShrinkChains, cellsRequired) {
 		k := standbys.Add(fmt.Sprint(failover.Standbys(p.sys, p.sys.Targets[n.target])), 0)
 		if k == len(targets) {
 			targets = append(targets, nil)
 		}
 		targets[k] = append(targets[k], n.target)
 	}
-	all := inCells(p.division, targets[0])
+	all := cellSubproblems(p.division, targets[0])
 	for _, some := range targets[1:] {
 		if p.purpose == forPlannedWork { // what announced work takes cannot be seen from outside of a stack
 			break
 		}
 		if d, some, err := failover.Replace(p.ctx, p.division, some, p.Limits); err == nil {
-			all = append(all, inCells(d, some)...)
+			all = append(all, cellSubproblems(d, some)...)
 		}
 	}
 	return all
 }
 
-// inCells sorts targets of a divided system into subproblems. All that have several cells in the same domains share the scenarios of these.
-func inCells(d *cells.Division, targets []int) []*subproblem {
+// cellSubproblems sorts targets of a divided system into subproblems. All that have several cells in the same domains share the scenarios of these.
+func cellSubproblems(d *cells.Division, targets []int) []*subproblem {
 	if len(targets) == 0 {
 		return nil
 	}
 	var sharing []int
-	var others []needs
+	var others []dependenceSets
 	for _, i := range targets {
-		if n := needsOf(d.System, d.System, i); mostCells(n.couplings) > 1 {
+		if n := dependenceSetsOf(d.System, d.System, i); maxCellsInDomains(n.couplings) > 1 {
 			sharing = append(sharing, i)
 		} else {
 			others = append(others, n)
@@ -66,8 +66,8 @@ func inCells(d *cells.Division, targets []int) []*subproblem {
 	return all
 }
 
-// mostCells returns the largest number of cells that one of some couplings has in shared domains.
-func mostCells(couplings []*model.Coupled) (most int) {
+// maxCellsInDomains returns the largest number of cells that one of some couplings has in shared domains.
+func maxCellsInDomains(couplings []*model.Coupled) (most int) {
 	for _, c := range couplings {
 		_, cells := c.Divide()
 		most = max(most, len(cells))
@@ -75,31 +75,31 @@ func mostCells(couplings []*model.Coupled) (most int) {
 	return most
 }
 
-// A gain is what cells do for a target.
-type gain int
+// A cellBenefit is what cells do for a target.
+type cellBenefit int
 
 const (
-	noGain        gain = iota // its chains are the same
-	smallerChains             // but the joint chain may be small enough too
-	onlyWay                   // the joint chain is too large, or too inaccurate
+	cellsNoHelp       cellBenefit = iota // its chains are the same
+	cellsShrinkChains                    // but the joint chain may be small enough too
+	cellsRequired                        // the joint chain is too large, or too inaccurate
 )
 
 // fewTargets is the number up to which each target is worth a larger joint chain.
 const fewTargets = 4
 
-// gainFromCells compares the chains of a target, one of so many, with those of its cells.
-func (p *planner) gainFromCells(n needs, targets int) gain {
-	switch cells := mostCells(n.couplings); {
+// benefitOfCells compares the chains of a target, one of so many, with those of its cells.
+func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
+	switch cells := maxCellsInDomains(n.couplings); {
 	case p.division == nil || n.couplings == nil:
-		return noGain
-	case cells > 3, cells == 3 && targets > fewTargets, thresholds(n.couplings) != nil:
-		return onlyWay
+		return cellsNoHelp
+	case cells > 3, cells == 3 && targets > fewTargets, standbysWithThreshold(n.couplings) != nil:
+		return cellsRequired
 	case slices.ContainsFunc(n.couplings, (*model.Coupled).HasStacks):
-		return smallerChains
+		return cellsShrinkChains
 	}
 	only := p.sys.Targets[n.target : n.target+1]
 	_, all := structure.SplitAtDomains(structure.Couplings(p.division.System, only))
-	found := noGain
+	found := cellsNoHelp
 	for _, joint := range n.couplings {
 		own := slices.DeleteFunc(slices.Clone(all), func(cell *model.Coupled) bool {
 			return !slices.ContainsFunc(cell.Parts, func(part int) bool {
@@ -107,18 +107,18 @@ func (p *planner) gainFromCells(n needs, targets int) gain {
 			})
 		})
 		if len(own) > 1 && p.manyJointStates(own, only[0]) {
-			return onlyWay
+			return cellsRequired
 		}
 		if len(own) != 1 || structure.HasPlannedWork(joint) && !structure.HasPlannedWork(own[0]) {
-			found = smallerChains
+			found = cellsShrinkChains
 		}
 	}
 	return found
 }
 
-// thresholds lists the standbys of stacks that notice outages after a time that is not exponential. Phases in its place let too many short
+// standbysWithThreshold lists the standbys of stacks that notice outages after a time that is not exponential. Phases in its place let too many short
 // outages pass it.
-func thresholds(couplings []*model.Coupled) (standbys []int) {
+func standbysWithThreshold(couplings []*model.Coupled) (standbys []int) {
 	for _, c := range couplings {
 		for _, node := range c.Groups {
 			if w := c.System.Nodes[node].Waiting; c.System.Stacked(node) && w.Detect.Mean() > 0 && !dist.Memoryless(w.Detect) {
@@ -129,9 +129,9 @@ func thresholds(couplings []*model.Coupled) (standbys []int) {
 	return standbys
 }
 
-// phasesLeak reports whether such a standby would notice over 5 % more failures of some stack with ten phases than with a fixed time.
-func (n needs) phasesLeak() bool {
-	for _, node := range thresholds(n.couplings) {
+// phasesTooCoarse reports whether such a standby would notice over 5 % more failures of some stack with ten phases than with a fixed time.
+func (n dependenceSets) phasesTooCoarse() bool {
+	for _, node := range standbysWithThreshold(n.couplings) {
 		for _, stack := range n.sys.Nodes[node].Children {
 			fixed, phased := 0.0, 0.0
 			for _, part := range n.sys.Relevant([]model.Target{{Node: stack}}) {

@@ -28,9 +28,9 @@ type job struct {
 	ctx context.Context
 	result.Request
 	structure.Limits
-	purpose  purpose
-	sharing  int                 // the number of targets that share the work on first outages
-	progress func(done, all int) // may be nil
+	purpose            purpose
+	targetsSharingWork int                 // the number of targets that share the work on first outages
+	progress           func(done, all int) // may be nil
 }
 
 // A purpose is what diagrams are built for.
@@ -38,7 +38,7 @@ type purpose int
 
 const (
 	forFigures     purpose = iota // only the reports are used
-	forDegraded                   // the same, and optional dependencies must not be left out, see needs
+	forDegraded                   // the same, and optional dependencies must not be left out, see dependenceSets
 	forPlannedWork                // states are compared in the diagram
 	forExplanation                // the diagram is used, and all that has a name needs a block
 )
@@ -47,7 +47,7 @@ func (p purpose) needsDiagram() bool { return p >= forPlannedWork }
 
 // inner returns the job of an evaluation inside of this one, which adds some measures.
 func (j job) inner(p purpose, measures ...model.Measure) job {
-	return job{ctx: j.ctx, Request: result.Request{At: j.At, Measures: measures}, Limits: j.Limits, purpose: p, sharing: j.sharing}
+	return job{ctx: j.ctx, Request: result.Request{At: j.At, Measures: measures}, Limits: j.Limits, purpose: p, targetsSharingWork: j.targetsSharingWork}
 }
 
 // start checks a system, settles the end of the mission, and returns the named targets.
@@ -98,7 +98,7 @@ func (j job) evaluate(whole *model.System, targets []model.Target) ([]*result.Re
 			originals = append(originals, t)
 		}
 	}
-	j.sharing = len(targets)
+	j.targetsSharingWork = len(targets)
 	found, err := j.evaluateEach(whole, originals)
 	if err != nil {
 		return nil, err
@@ -185,10 +185,10 @@ func (j job) inOneDiagram(sys *model.System, targets []model.Target, plan struct
 
 // addFromStart adds the measures of a system that starts as new.
 func (j job) addFromStart(l *longrun.Solution) error {
-	first := firstoutage.NewReporter(l.Structure, j.At, j.sharing)
+	first := firstoutage.NewReporter(l.Structure, j.At, j.targetsSharingWork)
 	var overTime []*structure.Target
 	for _, t := range l.Targets {
-		if !j.canFollow(l, t) {
+		if !j.hasTransientSolution(l, t) {
 			continue
 		}
 		if attime.Applies(l.Structure, t, j.At) && j.Wants(model.PointAvailability, model.IntervalAvailability) {
@@ -214,8 +214,8 @@ func (j job) addFromStart(l *longrun.Solution) error {
 	return nil
 }
 
-// canFollow reports whether a target is wanted from the start on, and all its blocks can be followed. If they cannot it notes why.
-func (j job) canFollow(l *longrun.Solution, t *structure.Target) bool {
+// hasTransientSolution reports whether a target is wanted from the start on, and all its blocks can be followed. If they cannot it notes why.
+func (j job) hasTransientSolution(l *longrun.Solution, t *structure.Target) bool {
 	switch {
 	case !j.Wants(result.FromStart...), j.LongRun && l.Division != nil:
 		return false
@@ -234,7 +234,7 @@ func (j job) canFollow(l *longrun.Solution, t *structure.Target) bool {
 
 // addDegraded replaces the share of the time degraded, in reports that were made without optional dependencies, by that in the whole system.
 func (j job) addDegraded(sys *model.System, reports []*result.Report) error {
-	err := j.inner(forDegraded, model.Degraded).addTo(sys, reports, model.Degraded, func(r *result.Report, _ *longrun.Solution, _ int, whole *result.Report) {
+	err := j.inner(forDegraded, model.Degraded).addMeasure(sys, reports, model.Degraded, func(r *result.Report, _ *longrun.Solution, _ int, whole *result.Report) {
 		r.Adopt(whole, model.Degraded)
 	})
 	if structure.IsLimit(err) || j.ctx.Err() != nil {
@@ -257,7 +257,7 @@ func (j job) addPlanned(sys *model.System, reports []*result.Report) error {
 			r.Conclude()
 		}
 	}
-	j.inner(forPlannedWork, model.Unavailability).addTo(sys, open, model.Planned, func(r *result.Report, l *longrun.Solution, k int, with *result.Report) {
+	j.inner(forPlannedWork, model.Unavailability).addMeasure(sys, open, model.Planned, func(r *result.Report, l *longrun.Solution, k int, with *result.Report) {
 		lost, off := l.LostToAnnouncedWork(l.Targets[k]), 0.0
 		if u, _ := with.Find(model.Unavailability); u.Bounded {
 			off = u.High - u.Low
@@ -270,9 +270,9 @@ func (j job) addPlanned(sys *model.System, reports []*result.Report) error {
 	return j.ctx.Err()
 }
 
-// addTo evaluates the targets of some reports again, so that add can give each a measure; k is its index in the solution. For those that reach a
+// addMeasure evaluates the targets of some reports again, so that add can give each a measure; k is its index in the solution. For those that reach a
 // limit the measure is absent.
-func (j job) addTo(sys *model.System, reports []*result.Report, m model.Measure, add func(r *result.Report, l *longrun.Solution, k int, found *result.Report)) error {
+func (j job) addMeasure(sys *model.System, reports []*result.Report, m model.Measure, add func(r *result.Report, l *longrun.Solution, k int, found *result.Report)) error {
 	failed, err := j.eachDiagram(sys, targetsOf(reports), func(p *subproblem, l *longrun.Solution, found []*result.Report) error {
 		for k := range found {
 			add(reports[p.index[k]], l, k, found[k])

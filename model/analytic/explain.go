@@ -22,7 +22,7 @@ type ExplainOptions struct {
 
 // A Text is the source of a system. A change is written into it and the model is read again, so a change is worth exactly what the changed text says.
 type Text interface {
-	Edits(change model.Change, at []model.Pos) []model.Edit // nil: the text does not say what is to change
+	Edits(change model.Change, at []model.Pos) []model.Edit // nil if the source has no place for this change
 	Load(edits []model.Edit) *model.System                  // nil: the edits leave no model
 }
 
@@ -62,7 +62,7 @@ func (j job) explanations(sys *model.System, names []string, opts explain.Option
 
 // explain explains targets of a timeless system.
 func (j job) explain(sys *model.System, targets []model.Target, opts explain.Options) (answered []model.Explanation, notes []model.Diagnostic, err error) {
-	j.Budget, j.LongRun, j.Measures, j.purpose, j.sharing = true, true, nil, forExplanation, len(targets)
+	j.Budget, j.LongRun, j.Measures, j.purpose, j.targetsSharingWork = true, true, nil, forExplanation, len(targets)
 	all := make([]model.Explanation, len(targets))
 	failed, err := j.eachDiagram(explain.ForRequirement(sys, opts.Asked), targets, func(p *subproblem, l *longrun.Solution, reports []*result.Report) error {
 		absent := result.Notes(reports)

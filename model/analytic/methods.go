@@ -22,14 +22,14 @@ var methods = []struct {
 	{"truncated", (*planner).truncatedChains},
 }
 
-// A consumer gets the reports on the targets of a subproblem, and their solution, which is nil if no diagram was needed.
-type consumer func(*subproblem, *longrun.Solution, []*result.Report) error
+// A diagramHandler gets the reports on the targets of a subproblem, and their solution, which is nil if no diagram was needed.
+type diagramHandler func(*subproblem, *longrun.Solution, []*result.Report) error
 
 // eachDiagram evaluates targets, each by the first method that can, and hands every diagram to use. For a target that reaches a limit
 // by itself failed has the error. If all do, that of the first is returned.
-func (j job) eachDiagram(sys *model.System, targets []model.Target, use consumer) (failed []error, err error) {
+func (j job) eachDiagram(sys *model.System, targets []model.Target, use diagramHandler) (failed []error, err error) {
 	const sectionSize = 2048 // parts and nodes that the targets of one section depend on, about
-	s := &solver{job: j, use: use, refused: map[string]error{}, failed: slices.Repeat([]error{structure.ErrLarge}, len(targets))}
+	s := &solver{job: j, handle: use, refused: map[string]error{}, failed: slices.Repeat([]error{structure.ErrLarge}, len(targets))}
 	first := 0 // target of the current section
 	for _, section := range sys.Divide(targets, sectionSize) {
 		p := newPlanner(j, section, len(targets))
@@ -63,11 +63,11 @@ func (j job) eachDiagram(sys *model.System, targets []model.Target, use consumer
 // A planner knows which methods suit each target of a system.
 type planner struct {
 	job
-	sys      *model.System
-	needs    []needs         // by target; nil: nothing interacts in time
-	gains    []gain          // by target
-	division *cells.Division // nil: cells are not to be used
-	sizes    map[string]cellSize
+	sys            *model.System
+	dependenceSets []dependenceSets // by target; nil: nothing interacts in time
+	benefits       []cellBenefit    // by target
+	division       *cells.Division  // nil: cells are not to be used
+	sizes          map[string]cellSize
 }
 
 // newPlanner prepares the targets of sys, which are some of so many in all.
@@ -84,17 +84,17 @@ func newPlanner(j job, sys *model.System, targets int) *planner {
 		required = sys.Hard()
 	}
 	for i := range sys.Targets {
-		p.needs = append(p.needs, needsOf(sys, required, i))
-		p.gains = append(p.gains, p.gainFromCells(p.needs[i], targets))
+		p.dependenceSets = append(p.dependenceSets, dependenceSetsOf(sys, required, i))
+		p.benefits = append(p.benefits, p.benefitOfCells(p.dependenceSets[i], targets))
 	}
 	return p
 }
 
-// needsWith returns the needs of the open targets that have one of some gains.
-func (p *planner) needsWith(open []int, gains ...gain) (all []needs) {
+// openWithBenefit returns the needs of the open targets that have one of some gains.
+func (p *planner) openWithBenefit(open []int, gains ...cellBenefit) (all []dependenceSets) {
 	for _, i := range open {
-		if p.needs != nil && slices.Contains(gains, p.gains[i]) {
-			all = append(all, p.needs[i])
+		if p.dependenceSets != nil && slices.Contains(gains, p.benefits[i]) {
+			all = append(all, p.dependenceSets[i])
 		}
 	}
 	return all

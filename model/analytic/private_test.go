@@ -55,7 +55,7 @@ func jobFor(t *testing.T, sys *model.System, opts Options) job {
 	if _, err := j.start(sys, nil); err != nil {
 		t.Fatal(err)
 	}
-	j.sharing = len(sys.Targets)
+	j.targetsSharingWork = len(sys.Targets)
 	return j
 }
 

@@ -13,16 +13,16 @@ import (
 // of both databases can have the product of their states.
 type subproblem struct {
 	sys             *model.System
-	withoutOptional bool // sys lacks the optional dependencies, see needs
+	withoutOptional bool // sys lacks the optional dependencies, see dependenceSets
 	targets         []model.Target
 	index           []int           // of the targets, ascending
 	division        *cells.Division // see structure.Plan
 	smallChains     bool            // see structure.Plan
 
-	set        []int       // by part: the index of its set of interacting parts, or model.None
-	size       []int       // of each set
-	struck     map[int]int // by shock: the set that it strikes; it would tie several together
-	maintained []int       // the set that planned work ties together; nil: there is none
+	setOfPart     []int       // by part: the index of its set of interacting parts, or model.None
+	setSize       []int       // of each set
+	setOfShock    map[int]int // by shock: the set that it strikes; it would tie several together
+	maintainedSet []int       // the set that planned work ties together; nil: there is none
 }
 
 // split divides a subproblem into some of its targets, given in the same order, and the others.
@@ -39,22 +39,22 @@ func (s *subproblem) split(some []model.Target) (these, others *subproblem) {
 	return &first, &second
 }
 
-// The needs of a target are the sets of interacting parts that decide whether it is up. Optional dependencies only decide whether it is degraded. They
+// The dependenceSets of a target are the sets of interacting parts that decide whether it is up. Optional dependencies only decide whether it is degraded. They
 // are left out if they tie together sets that are apart otherwise, such as two databases in the same zones of which the target needs one.
-type needs struct {
-	sys       *model.System // the whole, or without what is optional
+type dependenceSets struct {
+	sys       *model.System // the whole system, or the one without optional dependencies
 	target    int
 	couplings []*model.Coupled
 }
 
-// needsOf returns the needs of a target of whole; hard is the same system without optional dependencies.
-func needsOf(whole, hard *model.System, target int) needs {
+// dependenceSetsOf returns the sets of a target of whole; hard is the same system without optional dependencies.
+func dependenceSetsOf(whole, hard *model.System, target int) dependenceSets {
 	only := whole.Targets[target : target+1]
-	all := needs{whole, target, structure.Couplings(whole, only)}
+	all := dependenceSets{whole, target, structure.Couplings(whole, only)}
 	if hard == whole || all.couplings == nil {
 		return all
 	}
-	needed := needs{hard, target, structure.Couplings(hard, only)}
+	needed := dependenceSets{hard, target, structure.Couplings(hard, only)}
 	if slices.EqualFunc(all.couplings, needed.couplings, func(x, y *model.Coupled) bool {
 		return slices.Equal(x.Parts, y.Parts) && slices.Equal(x.Groups, y.Groups)
 	}) {
@@ -65,7 +65,7 @@ func needsOf(whole, hard *model.System, target int) needs {
 
 // sets lists the parts that make a difference to the target: those that interact together, each other one by itself. It also gives
 // the set that planned work ties together.
-func (n needs) sets() (sets [][]int, maintained []int) {
+func (n dependenceSets) sets() (sets [][]int, maintained []int) {
 	interacts := map[int]bool{}
 	for _, c := range n.couplings {
 		if structure.HasPlannedWork(c) {
@@ -94,8 +94,8 @@ func wholeProblem(sys *model.System, index []int) *subproblem {
 }
 
 // subproblems sorts targets into few subproblems, in which the chains of each are no larger than if it was alone.
-func subproblems(sys *model.System, targets []needs) (all []*subproblem) {
-	shocks := make([][]int, len(sys.Parts)) // by part: those that strike it
+func subproblems(sys *model.System, targets []dependenceSets) (all []*subproblem) {
+	shocks := make([][]int, len(sys.Parts)) // by part: the shocks that strike it
 	for k := range sys.Shocks {
 		for _, p := range sys.Shocks[k].Parts {
 			shocks[p] = append(shocks[p], k)
@@ -106,23 +106,23 @@ func subproblems(sys *model.System, targets []needs) (all []*subproblem) {
 		at := slices.IndexFunc(all, func(s *subproblem) bool { return s.sys == n.sys && s.admits(sets, maintained, shocks) })
 		if at < 0 {
 			at = len(all)
-			all = append(all, &subproblem{sys: n.sys, withoutOptional: n.sys != sys, struck: map[int]int{}, set: slices.Repeat([]int{model.None}, len(sys.Parts))})
+			all = append(all, &subproblem{sys: n.sys, withoutOptional: n.sys != sys, setOfShock: map[int]int{}, setOfPart: slices.Repeat([]int{model.None}, len(sys.Parts))})
 		}
 		s := all[at]
 		if maintained != nil {
-			s.maintained = maintained
+			s.maintainedSet = maintained
 		}
 		s.targets, s.index = append(s.targets, sys.Targets[n.target]), append(s.index, n.target)
 		for _, parts := range sets {
 			for _, p := range parts {
-				if s.set[p] == model.None {
-					s.set[p] = len(s.size)
+				if s.setOfPart[p] == model.None {
+					s.setOfPart[p] = len(s.setSize)
 				}
 				for _, k := range shocks[p] {
-					s.struck[k] = s.set[p]
+					s.setOfShock[k] = s.setOfPart[p]
 				}
 			}
-			s.size = append(s.size, len(parts))
+			s.setSize = append(s.setSize, len(parts))
 		}
 	}
 	return all
@@ -130,14 +130,14 @@ func subproblems(sys *model.System, targets []needs) (all []*subproblem) {
 
 // admits reports whether each set of a further target is either a set of the subproblem or disjoint from all of these.
 func (s *subproblem) admits(sets [][]int, maintained []int, shocks [][]int) bool {
-	if maintained != nil && s.maintained != nil && !slices.Equal(maintained, s.maintained) {
+	if maintained != nil && s.maintainedSet != nil && !slices.Equal(maintained, s.maintainedSet) {
 		return false // the calendar would tie both together
 	}
 	return !slices.ContainsFunc(sets, func(parts []int) bool {
-		set := s.set[parts[0]]
-		return set != model.None && s.size[set] != len(parts) || slices.ContainsFunc(parts, func(p int) bool {
-			return s.set[p] != set || slices.ContainsFunc(shocks[p], func(k int) bool {
-				by, strikes := s.struck[k]
+		set := s.setOfPart[parts[0]]
+		return set != model.None && s.setSize[set] != len(parts) || slices.ContainsFunc(parts, func(p int) bool {
+			return s.setOfPart[p] != set || slices.ContainsFunc(shocks[p], func(k int) bool {
+				by, strikes := s.setOfShock[k]
 				return strikes && by != set
 			})
 		})

@@ -45,10 +45,10 @@ func (j job) evaluateTimed(whole *model.System, targets []model.Target) ([]*resu
 			continue
 		}
 		reports[i], best[t].Target = best[t], targets[i]
-		if t.HasSurrogates() {
+		if t.HasEquivalents() {
 			t.AddErrors(best[t], cmp.Or(worst[t], new(result.Report)).Result)
 		}
-		if t.HasSurrogates() || t.Weekly {
+		if t.HasEquivalents() || t.Weekly {
 			j.leaveToSimulation(whole, best[t], wantsFailures(targets[i]))
 		}
 	}
@@ -126,7 +126,7 @@ func (j job) explainTimed(whole *model.System, targets []model.Target, opts expl
 		}
 		if t.Refused != nil {
 			refused = append(refused, result.Unanswered(targets[i], t.Refused))
-		} else if plain = append(plain, t.Target); t.HasSurrogates() {
+		} else if plain = append(plain, t.Target); t.HasEquivalents() {
 			estimated = append(estimated, targets[i])
 		}
 	}

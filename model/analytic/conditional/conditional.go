@@ -21,14 +21,14 @@ type Diagram struct {
 	*bdd.Manager
 	Modules     []bdd.Ref // by variable: the module's function in the full diagram
 	Shared      []int     // the variables of the full diagram that several modules depend on; set by Share
-	full        *bdd.Manager
-	index       map[bdd.Ref]int // inverse of Modules
+	fullDiagram *bdd.Manager
+	moduleIndex map[bdd.Ref]int // inverse of Modules
 	privateVars [][]int         // by module: the variables that only it depends on
 }
 
 // New returns an empty upper level over the full diagram of.
 func New(of *bdd.Manager, opts bdd.Options) *Diagram {
-	return &Diagram{Manager: bdd.New(opts), full: of, index: map[bdd.Ref]int{}}
+	return &Diagram{Manager: bdd.New(opts), fullDiagram: of, moduleIndex: map[bdd.Ref]int{}}
 }
 
 // Module returns the variable that stands for a function of the full diagram. Constants stand for themselves.
@@ -36,10 +36,10 @@ func (d *Diagram) Module(f bdd.Ref) bdd.Ref {
 	if f == bdd.True || f == bdd.False {
 		return f
 	}
-	k, known := d.index[f]
+	k, known := d.moduleIndex[f]
 	if !known {
 		k = len(d.Modules)
-		d.index[f], d.Modules = k, append(d.Modules, f)
+		d.moduleIndex[f], d.Modules = k, append(d.Modules, f)
 		d.Var()
 	}
 	return d.Literal(k)
@@ -47,9 +47,9 @@ func (d *Diagram) Module(f bdd.Ref) bdd.Ref {
 
 // Share finds the shared variables, once all modules are known, and reports whether there are at most MostShared.
 func (d *Diagram) Share() bool {
-	met := make([]int, d.full.Vars())
+	met := make([]int, d.fullDiagram.Vars())
 	for _, f := range d.Modules {
-		d.privateVars = append(d.privateVars, d.full.Support(f))
+		d.privateVars = append(d.privateVars, d.fullDiagram.Support(f))
 		for _, v := range d.privateVars[len(d.privateVars)-1] {
 			met[v]++
 		}
@@ -69,13 +69,13 @@ func (d *Diagram) Share() bool {
 // of probabilities to the variables, with the shared variables fixed in one state.
 type Slopes struct {
 	*Diagram
-	Vars          [][]bdd.Prob // by case: the probabilities of the variables of the full diagram
-	assignment    []int        // by case: the index of the assignment
-	sharedState   []int        // by case: bit k is set if the k-th shared variable is false
-	chance        []float64    // by case: the probability of that state
-	moduleProbs   [][]bdd.Prob // by case and module
-	functionProbs [][]bdd.Prob // by case and function
-	weights       []*bdd.Weights
+	Vars            [][]bdd.Prob // by case: the probabilities of the variables of the full diagram
+	assignment      []int        // by case: the index of the assignment
+	sharedState     []int        // by case: bit k is set if the k-th shared variable is false
+	sharedStateProb []float64    // by case: the probability of that state
+	moduleProbs     [][]bdd.Prob // by case and module
+	functionProbs   [][]bdd.Prob // by case and function
+	weights         []*bdd.Weights
 }
 
 // conditionOnShared lists the cases of positive probability, with the probabilities of the modules in each.
@@ -92,11 +92,11 @@ func (d *Diagram) conditionOnShared(under [][]bdd.Prob) *Slopes {
 				}
 			}
 			if chance > 0 {
-				s.Vars, s.assignment, s.sharedState, s.chance = append(s.Vars, own), append(s.assignment, i), append(s.sharedState, state), append(s.chance, chance)
+				s.Vars, s.assignment, s.sharedState, s.sharedStateProb = append(s.Vars, own), append(s.assignment, i), append(s.sharedState, state), append(s.sharedStateProb, chance)
 			}
 		}
 	}
-	s.moduleProbs = d.full.Probs(d.Modules, s.Vars)
+	s.moduleProbs = d.fullDiagram.Probs(d.Modules, s.Vars)
 	for _, found := range s.moduleProbs {
 		for i := range found {
 			if found[i] == (bdd.Prob{}) { // the context has ended; any valid probability will do, as the result is discarded
@@ -107,7 +107,7 @@ func (d *Diagram) conditionOnShared(under [][]bdd.Prob) *Slopes {
 	return s
 }
 
-// Probs is bdd.Manager.Probs for functions of modules.
+// Probs returns the probability of each function under each assignment of probabilities to the variables.
 func (d *Diagram) Probs(fs []bdd.Ref, under [][]bdd.Prob) [][]bdd.Prob {
 	all := make([][]bdd.Prob, 0, len(under))
 	for some := range slices.Chunk(under, 8) { // bounds the memory
@@ -119,7 +119,7 @@ func (d *Diagram) Probs(fs []bdd.Ref, under [][]bdd.Prob) [][]bdd.Prob {
 		for c, found := range d.Manager.Probs(fs, s.moduleProbs) {
 			for i, p := range found {
 				to := &all[first+s.assignment[c]][i]
-				to.P, to.Q = to.P+float64(s.chance[c]*p.P), to.Q+float64(s.chance[c]*p.Q)
+				to.P, to.Q = to.P+float64(s.sharedStateProb[c]*p.P), to.Q+float64(s.sharedStateProb[c]*p.Q)
 			}
 		}
 	}
@@ -143,7 +143,7 @@ func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 	modules, _ = s.Manager.Birnbaum([]bdd.Ref{f}, s.weights...)
 	for c, slopes := range modules {
 		for k := range slopes {
-			slopes[k] *= s.chance[c]
+			slopes[k] *= s.sharedStateProb[c]
 		}
 		if c == 0 || s.assignment[c] != s.assignment[c-1] {
 			shared = append(shared, make([]float64, len(s.Shared)))
@@ -151,7 +151,7 @@ func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 		for other := c - 1; other >= 0 && s.assignment[other] == s.assignment[c]; other-- {
 			for k := range s.Shared {
 				if s.sharedState[c]-s.sharedState[other] == 1<<k && s.sharedState[other]>>k&1 == 0 { // the two cases differ only in variable k
-					shared[s.assignment[c]][k] += (s.chance[other] + s.chance[c]) * bdd.Rise(s.functionProbs[c][i], s.functionProbs[other][i])
+					shared[s.assignment[c]][k] += (s.sharedStateProb[other] + s.sharedStateProb[c]) * bdd.Rise(s.functionProbs[c][i], s.functionProbs[other][i])
 				}
 			}
 		}
@@ -165,14 +165,14 @@ func (d *Diagram) Birnbaum(fs []bdd.Ref, under [][]bdd.Prob) func(i int) [][]flo
 	s := d.Slopes(fs, under)
 	inside := make([]*bdd.Weights, len(s.Vars))
 	for c, vars := range s.Vars {
-		inside[c] = d.full.Weigh(vars)
+		inside[c] = d.fullDiagram.Weigh(vars)
 	}
-	within, _ := d.full.Birnbaum(d.Modules, inside...) // a private variable matters to one module only
+	within, _ := d.fullDiagram.Birnbaum(d.Modules, inside...) // a private variable matters to one module only
 	return func(i int) [][]float64 {
 		slopes := make([][]float64, len(under))
 		modules, shared := s.Of(i, fs[i])
 		for i := range slopes {
-			slopes[i] = make([]float64, d.full.Vars())
+			slopes[i] = make([]float64, d.fullDiagram.Vars())
 			for k, v := range d.Shared {
 				slopes[i][v] = shared[i][k]
 			}

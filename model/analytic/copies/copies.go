@@ -28,12 +28,12 @@ func (c *Copy) Name(first string) string {
 	return first
 }
 
-// maxWork limits the nodes and parts that are compared. Targets beyond it count as originals.
-const maxWork = 4_000_000
+// maxComparisons limits the nodes and parts that are compared. Targets beyond it count as originals.
+const maxComparisons = 4_000_000
 
-// knownFields are the fields of model.System that are either compared or irrelevant. A system that uses any other has
+// comparedFields are the fields of model.System that are either compared or irrelevant. A system that uses any other has
 // no copies.
-var knownFields = []string{"Title", "Mission", "Params", "Parts", "Nodes", "Deploys", "Crews", "Networks", "Detectors", "Stores", "Targets", "Requirements"}
+var comparedFields = []string{"Title", "Mission", "Params", "Parts", "Nodes", "Deploys", "Crews", "Networks", "Detectors", "Stores", "Targets", "Requirements"}
 
 // Find returns a Copy for each target.
 func Find(sys *model.System, targets []model.Target) []Copy {
@@ -45,7 +45,7 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 	}
 	v := reflect.ValueOf(*sys)
 	for i := range v.NumField() {
-		if !indexed || !v.Field(i).IsZero() && !slices.Contains(knownFields, v.Type().Field(i).Name) {
+		if !indexed || !v.Field(i).IsZero() && !slices.Contains(comparedFields, v.Type().Field(i).Name) {
 			return list
 		}
 	}
@@ -65,8 +65,8 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 			p = &pairing{couplings: s, nodes: newBijection(), parts: newBijection(), names: map[string]string{}}
 			pairings[of] = p
 		}
-		if p.failed || targets[k].UpAt != t.UpAt || !p.matchNodes(targets[k].Node, t.Node) {
-			p.failed = true // the pairs made so far may be wrong
+		if p.mismatch || targets[k].UpAt != t.UpAt || !p.matchNodes(targets[k].Node, t.Node) {
+			p.mismatch = true // the pairs made so far may be wrong
 			continue
 		}
 		list[i] = Copy{k, p.names}
@@ -76,10 +76,10 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 
 // couplings indexes what ties the parts of a system together in time.
 type couplings struct {
-	sys    *model.System
-	groups map[int][]int // by part: the standbys and electing quorums that depend on it
-	crews  map[int]int   // by part: its crew
-	work   int           // nodes and parts compared so far
+	sys          *model.System
+	groups       map[int][]int // by part: the standbys and electing quorums that depend on it
+	crews        map[int]int   // by part: its crew
+	maintenances int           // nodes and parts compared so far
 }
 
 func newCouplings(sys *model.System) *couplings {
@@ -111,7 +111,7 @@ type pairing struct {
 	*couplings
 	nodes, parts bijection
 	names        map[string]string
-	failed       bool
+	mismatch     bool
 }
 
 // match pairs a with b in m. It reports false if either is already paired otherwise, and asks same about a pair that is
@@ -122,8 +122,8 @@ func (p *pairing) match(m bijection, a, b int, same func(a, b int) bool) bool {
 		return mapped && to == b
 	}
 	m.to[a], m.from[b] = b, a
-	p.work++
-	return p.work <= maxWork && same(a, b)
+	p.maintenances++
+	return p.maintenances <= maxComparisons && same(a, b)
 }
 
 func (p *pairing) matchNodes(a, b int) bool { return p.match(p.nodes, a, b, p.sameNodes) }

@@ -33,20 +33,20 @@ type Chain struct {
 	Period float64 // s; 0: nothing is maintained
 
 	failureCap       int  // in a cell, transitions to more simultaneous failures are dropped; 0: no cap
-	capped           bool // a transition was dropped because of failureCap
-	fixedEnds        bool // planned work ends at fixed times
+	exceededCap      bool // a transition was dropped because of failureCap
+	workEndsAtDates  bool // planned work ends at fixed times
 	phases           phaseLayout
 	hasInstantClocks bool    // some clocks have zero duration
-	ignoresCrewOrder bool    // parts are lumped although the order of a crew's list tells them apart, see orderMatters
+	ignoresCrewOrder bool    // parts are lumped although the order of a crew's list tells them apart, see repairOrderMatters
 	groupParts       [][]int // by group: the local indexes of its members and of the domains around them
 	ctx              context.Context
 	startName        string
 	onFire           func(s, next model.Joint, clock int, rate float64) // if not nil, Follow calls it for each clock that fires
 
 	// Buffers that are reused from state to state.
-	current    model.Joint
-	running    []model.Running
-	nameBuffer []byte
+	currentState  model.Joint
+	runningClocks []model.Running
+	nameBuffer    []byte
 }
 
 // truncatedState names the state that stands for all states with more than MaxFailed failures.
@@ -55,16 +55,16 @@ const truncatedState = "truncated"
 // The effort charged for firing one clock: a fixed amount, and an amount for each part.
 const clockEffort, partEffort = 1000, 30
 
-// maxOutcomes limits the number of outcomes of one shock, or of one failure that loses copies at random.
-const maxOutcomes = 1 << 16
+// maxShockOutcomes limits the number of outcomes of one shock, or of one failure that loses copies at random.
+const maxShockOutcomes = 1 << 16
 
 // New builds the chain of c with all its states, lumped by a symmetry.
 func New(c *model.Coupled, symmetry Symmetry, opts markov.Options) (*Chain, error) {
-	return explore(c, symmetry, 0, opts)
+	return exploreStates(c, symmetry, 0, opts)
 }
 
-// explore builds the chain of c with at most failureCap simultaneous failures, or any number if that is 0.
-func explore(c *model.Coupled, symmetry Symmetry, failureCap int, opts markov.Options) (*Chain, error) {
+// exploreStates builds the chain of c with at most failureCap simultaneous failures, or any number if that is 0.
+func exploreStates(c *model.Coupled, symmetry Symmetry, failureCap int, opts markov.Options) (*Chain, error) {
 	chain, err := newChain(c, symmetry, false, opts.Context)
 	if err == nil {
 		chain.failureCap = failureCap
@@ -75,7 +75,7 @@ func explore(c *model.Coupled, symmetry Symmetry, failureCap int, opts markov.Op
 
 // newChain prepares a chain whose states are still to be explored.
 func newChain(coupled *model.Coupled, symmetry Symmetry, fixedEnds bool, ctx context.Context) (*Chain, error) {
-	c := &Chain{Coupled: coupled, Symmetry: symmetry, fixedEnds: fixedEnds, ctx: cmp.Or(ctx, context.Background()), groupParts: make([][]int, len(coupled.Groups))}
+	c := &Chain{Coupled: coupled, Symmetry: symmetry, workEndsAtDates: fixedEnds, ctx: cmp.Or(ctx, context.Background()), groupParts: make([][]int, len(coupled.Groups))}
 	for g, node := range c.Groups {
 		for _, p := range c.System.Around(node) {
 			c.groupParts[g] = append(c.groupParts[g], c.Local(p))
@@ -86,13 +86,13 @@ func newChain(coupled *model.Coupled, symmetry Symmetry, fixedEnds bool, ctx con
 	}
 	c.phases = newPhases(coupled, fixedEnds)
 	c.hasInstantClocks = slices.ContainsFunc(c.phases.clocks, func(t clockInfo) bool { return t.law.Mean() == 0 })
-	start := append(c.Start(), make([]uint16, c.phases.words)...)
+	start := append(c.Start(), make([]uint16, c.phases.stateWords)...)
 	outcomes := 1 // the most that one shock or failure has in the initial state
 	count := func(hits []model.Hit) {
 		n := 1
-		for _, group := range c.groupHits(start, hits) {
+		for _, group := range c.lumpShockOutcomes(start, hits) {
 			if group[0].Chance.Q > 0 {
-				n = min(n*(len(group)+1), maxOutcomes+1)
+				n = min(n*(len(group)+1), maxShockOutcomes+1)
 			}
 		}
 		outcomes = max(outcomes, n)
@@ -105,10 +105,10 @@ func newChain(coupled *model.Coupled, symmetry Symmetry, fixedEnds bool, ctx con
 			count(c.RisksOf(i, mode))
 		}
 	}
-	if outcomes > maxOutcomes {
-		return nil, fmt.Errorf("%w: a shock or a failure can strike %d parts in more than %d ways", markov.ErrSize, len(c.Parts), maxOutcomes)
+	if outcomes > maxShockOutcomes {
+		return nil, fmt.Errorf("%w: a shock or a failure can strike %d parts in more than %d ways", markov.ErrSize, len(c.Parts), maxShockOutcomes)
 	}
-	c.skipInstantStates(start, 1, func(s model.Joint, _ float64) { c.startName = c.encode(s) })
+	c.skipInstantStates(start, 1, func(s model.Joint, _ float64) { c.startName = c.encodeState(s) })
 	return c, nil
 }
 
@@ -120,7 +120,7 @@ func (c *Chain) State(i int) model.Joint {
 	if c.States[i] == truncatedState {
 		i = 0
 	}
-	return decode(c.States[i], nil)
+	return decodeState(c.States[i], nil)
 }
 
 // transitions emits the transitions out of a state. It stops early when the context ends, because a single state of
@@ -130,16 +130,16 @@ func (c *Chain) transitions(name string, emit func(string, float64)) {
 		emit(c.startName, 1/c.TruncatedTime)
 		return
 	}
-	c.current = decode(name, c.current)
-	c.Follow(c.current, func(_ int, s model.Joint, rate float64) {
+	c.currentState = decodeState(name, c.currentState)
+	c.Follow(c.currentState, func(_ int, s model.Joint, rate float64) {
 		if c.failureCap > 0 && c.Failed(s) > c.failureCap {
-			c.capped = true
+			c.exceededCap = true
 			return
 		}
-		if c.MaxFailed > 0 && c.Failed(s) > c.MaxFailed || c.ignoresCrewOrder && c.orderMatters(s) {
+		if c.MaxFailed > 0 && c.Failed(s) > c.MaxFailed || c.ignoresCrewOrder && c.repairOrderMatters(s) {
 			emit(truncatedState, rate)
 		} else {
-			emit(c.encode(s), rate)
+			emit(c.encodeState(s), rate)
 		}
 	})
 }
@@ -158,21 +158,21 @@ func (c *Chain) DomainsDown(s model.Joint) int {
 // Follow calls visit for each transition out of s, with the clock that causes it. The clock either fires or, if its law
 // is not exponential, moves on to its next phase.
 func (c *Chain) Follow(s model.Joint, visit func(clock int, next model.Joint, rate float64)) {
-	c.running = c.Running(s, c.running)
-	effort.Spend(c.ctx, (clockEffort+partEffort*len(c.Parts))*len(c.running))
-	for _, clock := range c.running {
+	c.runningClocks = c.Running(s, c.runningClocks)
+	effort.Spend(c.ctx, (clockEffort+partEffort*len(c.Parts))*len(c.runningClocks))
+	for _, clock := range c.runningClocks {
 		visit := func(next model.Joint, rate float64) { visit(clock.Clock, next, rate) }
 		switch {
 		case c.ctx.Err() != nil:
 			return
-		case clock.Speed == 0 || c.fixedEnds && c.isPlanned(clock.Clock):
+		case clock.Speed == 0 || c.workEndsAtDates && c.isPlanned(clock.Clock):
 			continue
 		case dist.Memoryless(clock.Law):
-			c.fireClock(s, c.running, clock.Clock, clock.Speed/clock.Law.Mean(), visit)
+			c.fireClock(s, c.runningClocks, clock.Clock, clock.Speed/clock.Law.Mean(), visit)
 			continue
 		}
 		law, word := c.phases.fit(clock.Law), c.phaseIndex(clock.Clock)
-		rate, on := clock.Speed*law.rate[s[word]], law.continues[s[word]]
+		rate, on := clock.Speed*law.rate[s[word]], law.continueProb[s[word]]
 		all := c.synchronousClocks(s, clock)
 		if all[0] != clock.Clock {
 			continue
@@ -187,7 +187,7 @@ func (c *Chain) Follow(s model.Joint, visit func(clock int, next model.Joint, ra
 		if len(all) > 1 {
 			c.endPlannedWork(s, all, rate*(1-on), visit)
 		} else if on < 1 {
-			c.fireClock(s, c.running, clock.Clock, rate*(1-on), visit)
+			c.fireClock(s, c.runningClocks, clock.Clock, rate*(1-on), visit)
 		}
 	}
 }
@@ -222,13 +222,13 @@ func (c *Chain) fireClock(s model.Joint, running []model.Running, clock int, wei
 	}
 	lose := func(p float64, next model.Joint) { // a failure may lose copies of data at random
 		if hits := c.Risks(s, next); len(hits) > 0 {
-			c.Lose(next, c.groupHits(next, hits), func(q float64, lost model.Joint) { follow(p*q, lost) })
+			c.Lose(next, c.lumpShockOutcomes(next, hits), func(q float64, lost model.Joint) { follow(p*q, lost) })
 		} else {
 			follow(p, next)
 		}
 	}
 	if hits := c.Hits(s, clock); len(hits) > 1 {
-		c.Strike(s, c.groupHits(s, hits), lose)
+		c.Strike(s, c.lumpShockOutcomes(s, hits), lose)
 	} else {
 		c.Fire(s, clock, lose)
 	}
@@ -237,10 +237,10 @@ func (c *Chain) fireClock(s model.Joint, running []model.Running, clock int, wei
 // resetPhases resets, in next, the phase of the clock that fired and of the clocks of s that have stopped.
 func (c *Chain) resetPhases(s, next model.Joint, running []model.Running, rung int) {
 	for _, r := range running {
-		if c.fixedEnds && c.isPlanned(r.Clock) { // planned work with a fixed end has no phases
+		if c.workEndsAtDates && c.isPlanned(r.Clock) { // planned work with a fixed end has no phases
 			continue
 		}
-		if c.phases.words > 0 && !dist.Memoryless(r.Law) && (r.Clock == rung || !c.Continues(s, next, r.Clock)) {
+		if c.phases.stateWords > 0 && !dist.Memoryless(r.Law) && (r.Clock == rung || !c.Continues(s, next, r.Clock)) {
 			next[c.phaseIndex(r.Clock)] = 0
 		}
 	}
@@ -261,9 +261,9 @@ func (c *Chain) skipInstantStates(s model.Joint, weight float64, visit func(s mo
 	visit(s, weight)
 }
 
-// groupHits groups the hits on interchangeable parts that are in the same state. Only the number struck in each group
+// lumpShockOutcomes groups the hits on interchangeable parts that are in the same state. Only the number struck in each group
 // matters.
-func (c *Chain) groupHits(s model.Joint, hits []model.Hit) [][]model.Hit {
+func (c *Chain) lumpShockOutcomes(s model.Joint, hits []model.Hit) [][]model.Hit {
 	class := make([]int, len(c.Parts))
 	for k, units := range c.Symmetry {
 		for _, u := range units {
@@ -276,7 +276,7 @@ func (c *Chain) groupHits(s model.Joint, hits []model.Hit) [][]model.Hit {
 	for _, h := range hits {
 		i := slices.IndexFunc(groups, func(g []model.Hit) bool {
 			x, y := []int{g[0].Part}, []int{h.Part}
-			return class[x[0]] > 0 && class[x[0]] == class[y[0]] && c.compare(s, x, y) == 0
+			return class[x[0]] > 0 && class[x[0]] == class[y[0]] && c.compareStates(s, x, y) == 0
 		})
 		if i < 0 {
 			groups = append(groups, []model.Hit{h})
@@ -287,8 +287,8 @@ func (c *Chain) groupHits(s model.Joint, hits []model.Hit) [][]model.Hit {
 	return groups
 }
 
-// encode sorts s and returns its name, which all states that are lumped with it share.
-func (c *Chain) encode(s model.Joint) string {
+// encodeState sorts s and returns its name, which all states that are lumped with it share.
+func (c *Chain) encodeState(s model.Joint) string {
 	c.Sort(s)
 	c.nameBuffer = c.nameBuffer[:0]
 	for _, word := range s {
@@ -297,7 +297,7 @@ func (c *Chain) encode(s model.Joint) string {
 	return string(c.nameBuffer)
 }
 
-func decode(name string, s model.Joint) model.Joint {
+func decodeState(name string, s model.Joint) model.Joint {
 	s = s[:0]
 	for i := 0; i < len(name); i += 2 {
 		s = append(s, uint16(name[i])|uint16(name[i+1])<<8)
@@ -309,7 +309,7 @@ func decode(name string, s model.Joint) model.Joint {
 func (c *Chain) Sort(s model.Joint) {
 	for _, units := range c.Symmetry {
 		for i := 1; i < len(units); i++ { // by insertion, because they are almost sorted
-			for j := i; j > 0 && c.compare(s, units[j], units[j-1]) < 0; j-- {
+			for j := i; j > 0 && c.compareStates(s, units[j], units[j-1]) < 0; j-- {
 				for k, a := range units[j] {
 					c.Swap(s, a, units[j-1][k])
 					x, y := c.phasesOf(s, a), c.phasesOf(s, units[j-1][k])
@@ -329,8 +329,8 @@ func (c *Chain) Sort(s model.Joint) {
 	}
 }
 
-// compare orders two units of a class by the states of their parts in s.
-func (c *Chain) compare(s model.Joint, a, b []int) int {
+// compareStates orders two units of a class by the states of their parts in s.
+func (c *Chain) compareStates(s model.Joint, a, b []int) int {
 	parts := len(c.Parts)
 	for k, x := range a {
 		y := b[k]

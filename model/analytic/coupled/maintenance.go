@@ -44,7 +44,7 @@ func Maintain(c *model.Coupled, opts markov.Options) (*Chain, error) {
 	var jumps []markov.Jump[string]
 	for _, e := range events {
 		jumps = append(jumps, markov.Jump[string]{At: e.at, Kind: fmt.Sprint(e.rounds), Next: func(name string, emit func(string, float64)) {
-			chain.shift(decode(name, nil), e.rounds, emit)
+			chain.afterCalendarEvent(decodeState(name, nil), e.rounds, emit)
 		}})
 	}
 	chain.Period = calendar.Period
@@ -54,7 +54,7 @@ func Maintain(c *model.Coupled, opts markov.Options) (*Chain, error) {
 
 // OnlyBegins reports whether every shift is the start of planned work, rather than an inspection or an end.
 func (c *Chain) OnlyBegins() bool {
-	return !c.fixedEnds && !slices.ContainsFunc(c.Maintenances, func(k int) bool { return c.System.Maintenances[k].Inspects })
+	return !c.workEndsAtDates && !slices.ContainsFunc(c.Maintenances, func(k int) bool { return c.System.Maintenances[k].Inspects })
 }
 
 // Dates returns the times of all shifts up to end.
@@ -70,9 +70,9 @@ func (c *Chain) Dates(end float64) []float64 {
 	return dates
 }
 
-// shift visits the states that a calendar event with these rounds leads to from s. It may overwrite s.
-func (c *Chain) shift(s model.Joint, rounds []int, visit func(next string, p float64)) {
-	encode := func(s model.Joint, p float64) { visit(c.encode(s), p) }
+// afterCalendarEvent visits the states that a calendar event with these rounds leads to from s. It may overwrite s.
+func (c *Chain) afterCalendarEvent(s model.Joint, rounds []int, visit func(next string, p float64)) {
+	encode := func(s model.Joint, p float64) { visit(c.encodeState(s), p) }
 	if rounds == nil {
 		c.endPlannedWork(s, c.plannedClocks(s), 1, encode)
 		return

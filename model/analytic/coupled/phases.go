@@ -14,9 +14,9 @@ import (
 // law in a Markov chain (Cox, "A use of complex probabilities in the theory of stochastic processes", Proc. Cambridge
 // Phil. Soc. 51, 1955).
 type phaseType struct {
-	rate      []float64 // of each phase
-	continues []float64 // by phase: the probability that another phase follows
-	exact     bool      // it equals the law that it replaces
+	rate         []float64 // of each phase
+	continueProb []float64 // by phase: the probability that another phase follows
+	exact        bool      // it equals the law that it replaces
 }
 
 // maxPhases limits the number of phases of a law with little variance.
@@ -39,9 +39,9 @@ func newPhaseType(l dist.Law) *phaseType {
 				x, y = y, x
 			}
 			return &phaseType{
-				rate:      []float64{1 / x.MeanTime, 1 / y.MeanTime},
-				continues: []float64{y.P * (y.MeanTime - x.MeanTime) / y.MeanTime, 0},
-				exact:     true,
+				rate:         []float64{1 / x.MeanTime, 1 / y.MeanTime},
+				continueProb: []float64{y.P * (y.MeanTime - x.MeanTime) / y.MeanTime, 0},
+				exact:        true,
 			}
 		}
 	case dist.Erlang:
@@ -52,7 +52,7 @@ func newPhaseType(l dist.Law) *phaseType {
 	mean := l.Mean()
 	square := min(l.Variance()/mean/mean, 1e100) // the variance and the square of the mean can overflow
 	if square > 1 {
-		return &phaseType{rate: []float64{2 / mean, 1 / (mean * square)}, continues: []float64{1 / (2 * square), 0}}
+		return &phaseType{rate: []float64{2 / mean, 1 / (mean * square)}, continueProb: []float64{1 / (2 * square), 0}}
 	}
 	k := min(math.Ceil(1/square), maxPhases)
 	less := max(0, (k*square-math.Sqrt(max(0, k*(1+square)-k*k*square)))/(1+square))
@@ -61,9 +61,9 @@ func newPhaseType(l dist.Law) *phaseType {
 
 // equalPhases returns k phases of the same rate, the last of which is skipped with probability skip.
 func equalPhases(k int, mean, skip float64, exact bool) *phaseType {
-	s := &phaseType{rate: slices.Repeat([]float64{(float64(k) - skip) / mean}, k), continues: slices.Repeat([]float64{1}, k), exact: exact}
-	if s.continues[k-1] = 0; k > 1 {
-		s.continues[k-2] = 1 - skip
+	s := &phaseType{rate: slices.Repeat([]float64{(float64(k) - skip) / mean}, k), continueProb: slices.Repeat([]float64{1}, k), exact: exact}
+	if s.continueProb[k-1] = 0; k > 1 {
+		s.continueProb[k-2] = 1 - skip
 	}
 	return s
 }
@@ -71,10 +71,10 @@ func equalPhases(k int, mean, skip float64, exact bool) *phaseType {
 // A phaseLayout describes the words that a Chain appends to a model.Joint. Each holds the phase of one clock that is
 // not exponential: 0 in its first phase, or while it does not run.
 type phaseLayout struct {
-	clocks  []clockInfo
-	words   int
-	offsets []int // the first word of each owner, and finally the end of all words
-	fitted  map[any]*phaseType
+	clocks     []clockInfo
+	stateWords int
+	offsets    []int // the first word of each owner, and finally the end of all words
+	phaseTypes map[any]*phaseType
 }
 
 // A clockInfo is the law of a clock, with its description for messages: the "repair" of "db".
@@ -82,11 +82,11 @@ type clockInfo struct {
 	law                 dist.Law
 	activity, ownerName string
 	owner               int // owners are numbered parts first, then groups, then shocks
-	rank                int // position among the clocks of its owner that run together
+	indexInOwner        int // position among the clocks of its owner that run together
 }
 
 func newPhases(c *model.Coupled, fixedEnds bool) phaseLayout {
-	p := phaseLayout{fitted: map[any]*phaseType{}}
+	p := phaseLayout{phaseTypes: map[any]*phaseType{}}
 	add := func(law dist.Law, what, of string, owner, rank int) {
 		if law != nil {
 			p.clocks = append(p.clocks, clockInfo{law, what, of, owner, rank})
@@ -131,13 +131,13 @@ func newPhases(c *model.Coupled, fixedEnds bool) phaseLayout {
 	words := make([]int, len(c.Parts)+len(c.Groups)+len(c.Shocks))
 	for _, t := range p.clocks {
 		if !dist.Memoryless(t.law) {
-			words[t.owner] = max(words[t.owner], t.rank+1)
+			words[t.owner] = max(words[t.owner], t.indexInOwner+1)
 		}
 	}
 	begin := len(c.Start())
 	for _, n := range append(words, 0) {
-		p.offsets = append(p.offsets, begin+p.words)
-		p.words += n
+		p.offsets = append(p.offsets, begin+p.stateWords)
+		p.stateWords += n
 	}
 	return p
 }
@@ -168,14 +168,14 @@ func (p *phaseLayout) fit(l dist.Law) *phaseType {
 	case dist.Hyperexponential:
 		key = &l.Branches[0]
 	}
-	if p.fitted[key] == nil {
-		p.fitted[key] = newPhaseType(l)
+	if p.phaseTypes[key] == nil {
+		p.phaseTypes[key] = newPhaseType(l)
 	}
-	return p.fitted[key]
+	return p.phaseTypes[key]
 }
 
 // HasPhases reports whether any clock is not exponential.
-func (c *Chain) HasPhases() bool { return c.phases.words > 0 }
+func (c *Chain) HasPhases() bool { return c.phases.stateWords > 0 }
 
 // Approximated names the clocks whose phases only match the mean and variance of their law, and reports whether a time
 // to failure is among them. Planned work at random times is left to Coincides.

@@ -33,8 +33,8 @@ func TestStages(t *testing.T) {
 		s := newPhaseType(l)
 		chain, err := markov.Explore(0, func(i int, emit func(int, float64)) {
 			if i < len(s.rate) {
-				emit(i+1, s.rate[i]*s.continues[i])
-				emit(len(s.rate), s.rate[i]*(1-s.continues[i]))
+				emit(i+1, s.rate[i]*s.continueProb[i])
+				emit(len(s.rate), s.rate[i]*(1-s.continueProb[i]))
 			}
 		}, markov.Options{})
 		if err != nil {
@@ -64,7 +64,7 @@ func TestExtremeStages(t *testing.T) {
 		s, mean, reached := newPhaseType(l), 0.0, 1.0
 		for i, rate := range s.rate {
 			mean += reached / rate
-			reached *= s.continues[i]
+			reached *= s.continueProb[i]
 		}
 		if !near(mean, l.Mean(), 1e-12) {
 			t.Errorf("%v: mean %v, want %v", l, mean, l.Mean())

@@ -44,7 +44,7 @@ func References(sys *model.System, roots []int, uses bool) map[int][]string {
 		}
 		for i, child := range n.Children {
 			from := fmt.Sprint(node)
-			if n.Over != nil || slices.Contains(positionalKinds, n.Kind) {
+			if n.Over != nil || slices.Contains(orderSensitiveKinds, n.Kind) {
 				from = fmt.Sprintf("%d.%d", node, i)
 			}
 			visit(child, from)
@@ -69,31 +69,31 @@ func References(sys *model.System, roots []int, uses bool) map[int][]string {
 	return found
 }
 
-// positionalKinds are the kinds of nodes that are not symmetric in their children.
-var positionalKinds = []model.NodeKind{model.Else, model.Mix, model.Not, model.Cached, model.Connected, model.Standby}
+// orderSensitiveKinds are the kinds of nodes that are not symmetric in their children.
+var orderSensitiveKinds = []model.NodeKind{model.Else, model.Mix, model.Not, model.Cached, model.Connected, model.Standby}
 
 // A symmetryFinder classifies parts by their signatures. A signature holds a part's behaviour, its coupling in time,
 // the places that refer to it, and the signatures of the parts inside it.
 type symmetryFinder struct {
-	sys        *model.System
-	local      map[int]int           // the candidates, with their local indexes
-	coupling   func(part int) string // describes how a part is coupled to others in time
-	references map[int][]string
-	inside     [][]int // parts by their domain
-	isCause    []bool  // by part: whether it takes others down
-	signatures map[int]string
-	found      Symmetry
+	sys         *model.System
+	localIndex  map[int]int           // the candidates, with their local indexes
+	coupling    func(part int) string // describes how a part is coupled to others in time
+	references  map[int][]string
+	partsInside [][]int // parts by their domain
+	isCause     []bool  // by part: whether it takes others down
+	signatures  map[int]string
+	found       Symmetry
 }
 
 // NewSymmetry finds the interchangeable parts among the keys of local, which maps them to their local indexes. Parts
 // can only be exchanged if tie returns the same text for them.
 func NewSymmetry(sys *model.System, local map[int]int, tie func(part int) string, references map[int][]string) Symmetry {
-	f := &symmetryFinder{sys: sys, local: local, coupling: tie, references: references, inside: make([][]int, len(sys.Parts)), isCause: make([]bool, len(sys.Parts)), signatures: map[int]string{}}
+	f := &symmetryFinder{sys: sys, localIndex: local, coupling: tie, references: references, partsInside: make([][]int, len(sys.Parts)), isCause: make([]bool, len(sys.Parts)), signatures: map[int]string{}}
 	var outermost []int
 	for i := range sys.Parts {
 		place := sys.Parts[i].Place
 		if place != model.None {
-			f.inside[place] = append(f.inside[place], i)
+			f.partsInside[place] = append(f.partsInside[place], i)
 		}
 		for _, cause := range sys.Parts[i].Causes {
 			f.isCause[cause] = true
@@ -107,7 +107,7 @@ func NewSymmetry(sys *model.System, local map[int]int, tie func(part int) string
 }
 
 func (f *symmetryFinder) isCandidate(part int) bool {
-	_, ok := f.local[part]
+	_, ok := f.localIndex[part]
 	return ok
 }
 
@@ -122,7 +122,7 @@ func (f *symmetryFinder) classify(parts []int) {
 			i = len(classes)
 			index[f.signature(p)], classes = i, append(classes, nil)
 		}
-		classes[i] = append(classes[i], f.unit(p))
+		classes[i] = append(classes[i], f.exchangeableUnit(p))
 	}
 	for _, c := range classes {
 		if len(c) > 1 {
@@ -133,16 +133,16 @@ func (f *symmetryFinder) classify(parts []int) {
 
 // candidatesIn lists the candidates directly inside a domain, ordered by signature.
 func (f *symmetryFinder) candidatesIn(part int) []int {
-	parts := slices.DeleteFunc(slices.Clone(f.inside[part]), func(p int) bool { return !f.isCandidate(p) })
+	parts := slices.DeleteFunc(slices.Clone(f.partsInside[part]), func(p int) bool { return !f.isCandidate(p) })
 	slices.SortStableFunc(parts, func(p, q int) int { return cmp.Compare(f.signature(p), f.signature(q)) })
 	return parts
 }
 
-// unit returns the local indexes of a part and of all candidates inside it.
-func (f *symmetryFinder) unit(part int) []int {
-	all := []int{f.local[part]}
+// exchangeableUnit returns the local indexes of a part and of all candidates inside it.
+func (f *symmetryFinder) exchangeableUnit(part int) []int {
+	all := []int{f.localIndex[part]}
 	for _, p := range f.candidatesIn(part) {
-		all = append(all, f.unit(p)...)
+		all = append(all, f.exchangeableUnit(p)...)
 	}
 	return all
 }
@@ -173,7 +173,7 @@ func (f *symmetryFinder) signature(part int) string {
 		}
 	}
 	others := func(p int) bool { return !f.isCandidate(p) && (f.references[p] != nil || f.containsRelevant(p)) } // relevant, but no candidate
-	if f.isCause[part] || slices.ContainsFunc(f.inside[part], others) {
+	if f.isCause[part] || slices.ContainsFunc(f.partsInside[part], others) {
 		fmt.Fprintf(&b, " only %d", part)
 	}
 	for _, inside := range f.candidatesIn(part) {
@@ -185,7 +185,7 @@ func (f *symmetryFinder) signature(part int) string {
 
 // containsRelevant reports whether a candidate, or a part that the structure refers to, lies anywhere inside a domain.
 func (f *symmetryFinder) containsRelevant(part int) bool {
-	return slices.ContainsFunc(f.inside[part], func(p int) bool {
+	return slices.ContainsFunc(f.partsInside[part], func(p int) bool {
 		return f.references[p] != nil || f.isCandidate(p) || f.containsRelevant(p)
 	})
 }
@@ -222,7 +222,7 @@ func Cell(c *model.Coupled, references map[int][]string, opts markov.Options, so
 		return chain, steady, err
 	}
 	for limit := 3; errors.Is(err, markov.ErrSize) || err == nil && chain.Beyond(steady) > negligibleProbability && chain.Len() < largeCellStates; limit++ {
-		if chain, err = explore(c, strict, limit, opts); err != nil {
+		if chain, err = exploreStates(c, strict, limit, opts); err != nil {
 			break
 		}
 		steady, err = solve(chain)
@@ -233,7 +233,7 @@ func Cell(c *model.Coupled, references map[int][]string, opts markov.Options, so
 // Beyond estimates the probability of the states that the cap of a cell leaves out, from the long-run probabilities p
 // of the others. It assumes that the probabilities of n failures fall geometrically with n.
 func (c *Chain) Beyond(p []float64) float64 {
-	if !c.capped {
+	if !c.exceededCap {
 		return 0
 	}
 	by := make([]float64, c.failureCap+1)
@@ -256,7 +256,7 @@ func (c *Chain) Distribute(p []float64, apart *Chain) []float64 {
 	index := c.Index()
 	lumped, count := make([]int, apart.Len()), make([]float64, c.Len())
 	for i := range lumped {
-		k, found := index[c.encode(apart.State(i))]
+		k, found := index[c.encodeState(apart.State(i))]
 		if !found { // sorting class by class does not always reach the same representative
 			return nil
 		}
@@ -384,26 +384,26 @@ func repairOrder(c *model.Coupled, symmetry Symmetry) map[int]string {
 	return order
 }
 
-// orderMatters reports whether the transition from the current state to s hands a crew several parts at once, in an
+// repairOrderMatters reports whether the transition from the current state to s hands a crew several parts at once, in an
 // order that may differ between the states of a lump. It cannot differ if the current state, or s without the new queue
 // positions, is alone in its lump.
-func (c *Chain) orderMatters(s model.Joint) bool {
+func (c *Chain) repairOrderMatters(s model.Joint) bool {
 	parts := len(c.Parts)
 	came, crews := slices.Clone(s), map[int]int{}
 	for i := range parts {
-		if s[parts+i] > 0 && c.current[parts+i] == 0 {
+		if s[parts+i] > 0 && c.currentState[parts+i] == 0 {
 			came[parts+i] = 0
 			crews[c.Ties[i].Crew]++
 		}
 	}
 	alone := func(s model.Joint) bool { // in its lump: interchangeable parts are all in the same state
 		return !slices.ContainsFunc(c.Symmetry, func(units Class) bool {
-			return slices.ContainsFunc(units[1:], func(u []int) bool { return c.compare(s, u, units[0]) != 0 })
+			return slices.ContainsFunc(units[1:], func(u []int) bool { return c.compareStates(s, u, units[0]) != 0 })
 		})
 	}
 	for _, n := range crews {
 		if n > 1 {
-			return !alone(c.current) && !alone(came)
+			return !alone(c.currentState) && !alone(came)
 		}
 	}
 	return false

@@ -12,11 +12,11 @@ import (
 	"nines/model/elimination"
 )
 
-// rounding is the relative error allowed for sums and products of positive numbers.
-const rounding = 1e-12
+// roundingUnit is the relative error allowed for sums and products of positive numbers.
+const roundingUnit = 1e-12
 
-// maxConditioned limits the inputs that may have to be fixed to make a case cheap. Each one at best halves the tables.
-const maxConditioned = 60
+// maxConditionedInputs limits the inputs that may have to be fixed to make a case cheap. Each one at best halves the tables.
+const maxConditionedInputs = 60
 
 var errTooManyVariables = errors.New("too many gates to be summed out")
 
@@ -27,8 +27,8 @@ type Enclosure struct {
 	Low, High     float64
 	inputs        []bdd.Prob
 	maxCost       float64
-	open          []*subcase // cases that are not solved yet
-	solved        float64    // sum over the solved cases of their probability times that of the root
+	openCases     []*subcase // cases that are not solved yet
+	solvedCases   float64    // sum over the solved cases of their probability times that of the root
 	roundingError float64
 	splitInputs   []int // the inputs conditioned on so far, in order
 }
@@ -36,21 +36,21 @@ type Enclosure struct {
 // A subcase is the tree that remains when some inputs are fixed.
 type subcase struct {
 	*Tree
-	root      Literal
-	mass      float64 // the probability that the fixed inputs have their values
-	low, high float64 // of the probability of the root
+	root        Literal
+	probability float64 // the probability that the fixed inputs have their values
+	low, high   float64 // of the probability of the root
 
 	boundedInputs  []int   // see floor and ceiling
 	floor, ceiling float64 // bounds that hold for any values of boundedInputs
 }
 
-func (c *subcase) gap() float64 { return c.mass * (c.high - c.low) }
+func (c *subcase) gap() float64 { return c.probability * (c.high - c.low) }
 
 // Enclose starts to bound the probability of a root. A case is solved if its tables have at most the given number of
 // entries, of 12 bytes each.
 func (t *Tree) Enclose(root Literal, inputs []bdd.Prob, most float64) *Enclosure {
 	e := &Enclosure{High: 1, inputs: inputs, maxCost: most}
-	e.open = append(e.open, e.newSubcase(t, root, 1))
+	e.openCases = append(e.openCases, e.newSubcase(t, root, 1))
 	e.updateBounds()
 	return e
 }
@@ -73,10 +73,10 @@ func (e *Enclosure) Gap() float64 {
 // likely, as failures do in a coherent tree, those cases are bounded below by the solved one, and above by the case
 // with all these inputs at their unlikely values.
 func (e *Enclosure) Improve(ctx context.Context) bool {
-	if len(e.open) == 0 || ctx.Err() != nil {
+	if len(e.openCases) == 0 || ctx.Err() != nil {
 		return false
 	}
-	whole := slices.MaxFunc(e.open, func(a, b *subcase) int { return cmp.Compare(a.gap(), b.gap()) })
+	whole := slices.MaxFunc(e.openCases, func(a, b *subcase) int { return cmp.Compare(a.gap(), b.gap()) })
 	solved, left, fixed := whole, []*subcase(nil), slices.Clone(whole.boundedInputs)
 	take := func(input int) {
 		left = append(left, e.given(solved, input, e.likelyValue(input).Not()))
@@ -107,8 +107,8 @@ func (e *Enclosure) Improve(ctx context.Context) bool {
 	if len(left) > 0 {
 		e.boundSubcases(ctx, whole, left, fixed, p-off)
 	}
-	e.solved, e.roundingError = e.solved+solved.mass*p, e.roundingError+solved.mass*off
-	e.open = append(slices.DeleteFunc(e.open, func(c *subcase) bool { return c == whole }), left...)
+	e.solvedCases, e.roundingError = e.solvedCases+solved.probability*p, e.roundingError+solved.probability*off
+	e.openCases = append(slices.DeleteFunc(e.openCases, func(c *subcase) bool { return c == whole }), left...)
 	e.updateBounds()
 	return true
 }
@@ -145,29 +145,29 @@ func (c *subcase) inherit(floor, ceiling float64, inputs []int) {
 // likelyValue is the value that an input has most of the time.
 func (e *Enclosure) likelyValue(input int) Literal {
 	if p := e.inputs[input]; p.P < p.Q {
-		return no
+		return falseLiteral
 	}
-	return yes
+	return trueLiteral
 }
 
 // dependsOn reports whether the root depends on an input.
 func (c *subcase) dependsOn(which int) bool {
-	return slices.ContainsFunc(c.gates, func(g gate) bool { return g.op == opInput && g.input == which })
+	return slices.ContainsFunc(c.gates, func(g gate) bool { return g.op == opInput && g.basicEvent == which })
 }
 
 // updateBounds adds up the solved and the open cases, allowing for rounding.
 func (e *Enclosure) updateBounds() {
-	low, high := e.solved-e.roundingError, e.solved+e.roundingError
-	for _, c := range e.open {
-		low, high = low+c.mass*c.low, high+c.mass*c.high
+	low, high := e.solvedCases-e.roundingError, e.solvedCases+e.roundingError
+	for _, c := range e.openCases {
+		low, high = low+c.probability*c.low, high+c.probability*c.high
 	}
-	e.Low, e.High = max(e.Low, low*(1-rounding)), min(e.High, high*(1+rounding))
+	e.Low, e.High = max(e.Low, low*(1-roundingUnit)), min(e.High, high*(1+roundingUnit))
 }
 
 // newSubcase returns the case of probability mass in which the tree t remains.
 func (e *Enclosure) newSubcase(t *Tree, root Literal, mass float64) *subcase {
 	t, root = t.asConjunctions(root)
-	c := &subcase{Tree: t, root: root, mass: mass}
+	c := &subcase{Tree: t, root: root, probability: mass}
 	c.low, c.high = c.bounds(e.inputs)
 	return c
 }
@@ -175,16 +175,16 @@ func (e *Enclosure) newSubcase(t *Tree, root Literal, mass float64) *subcase {
 // given returns the subcase of c in which an input has a value.
 func (e *Enclosure) given(c *subcase, which int, value Literal) *subcase {
 	next, p := New(), e.inputs[which].P
-	if value == no {
+	if value == falseLiteral {
 		p = e.inputs[which].Q
 	}
 	next, roots := next.Simplify(c.rebuild([]Literal{c.root}, func(_ int, g *gate, args []Literal) Literal {
-		if g.op == opInput && g.input == which {
+		if g.op == opInput && g.basicEvent == which {
 			return value
 		}
 		return next.copyGate(g, args)
 	}))
-	found := e.newSubcase(next, roots[0], c.mass*p)
+	found := e.newSubcase(next, roots[0], c.probability*p)
 	if slices.Contains(c.boundedInputs, which) {
 		found.inherit(c.floor, c.ceiling, c.boundedInputs)
 	}
@@ -202,7 +202,7 @@ func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, off float64, cost
 	if search == nil {
 		return 0, 0, -1, errTooManyVariables
 	}
-	order := cheapestOrder(ctx, search, e.maxCost, math.Ldexp(e.maxCost, maxConditioned))
+	order := cheapestOrder(ctx, search, e.maxCost, math.Ldexp(e.maxCost, maxConditionedInputs))
 	if ctx.Err() != nil || math.IsInf(order.Cost, 1) {
 		return 0, 0, -1, cmp.Or(ctx.Err(), errTooManyVariables)
 	}
@@ -214,7 +214,7 @@ func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, off float64, cost
 				size = load[products.value[i]]
 			}
 			if c.gates[i].op == opInput && users > 0 && size > largest {
-				costly, largest = c.gates[i].input, size
+				costly, largest = c.gates[i].basicEvent, size
 			}
 		}
 		return 0, 0, costly, nil
@@ -235,13 +235,13 @@ func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, off float64, cost
 func (c *subcase) bounds(inputs []bdd.Prob) (low, high float64) {
 	atMost := make([]float64, 2*len(c.gates)) // by literal: an upper bound on its probability
 	support := make([]big.Int, len(c.gates))  // by gate: the inputs below it, as bits
-	atMost[yes] = 1
+	atMost[trueLiteral] = 1
 	for _, i := range c.below(c.root) {
 		g, holds, fails := &c.gates[i], &atMost[2*i], &atMost[2*i+1]
 		switch g.op {
 		case opInput:
-			*holds, *fails = inputs[g.input].P, inputs[g.input].Q
-			support[i].SetBit(&support[i], g.input, 1)
+			*holds, *fails = inputs[g.basicEvent].P, inputs[g.basicEvent].Q
+			support[i].SetBit(&support[i], g.basicEvent, 1)
 		case opAnd:
 			*holds = 1
 			var used, common big.Int
@@ -255,5 +255,5 @@ func (c *subcase) bounds(inputs []bdd.Prob) (low, high float64) {
 			}
 		}
 	}
-	return max(0, 1-atMost[c.root.Not()]*(1+rounding)), atMost[c.root]
+	return max(0, 1-atMost[c.root.Not()]*(1+roundingUnit)), atMost[c.root]
 }

@@ -10,11 +10,11 @@ import (
 
 // Limits on the nodes of a diagram during the search for a variable order.
 const (
-	nodesPerEdge      = 30      // the order as listed is accepted within so many nodes for each argument of a gate
-	nodesPerRoot      = 200     // plus so many for each root
-	firstRoundNodes   = 1 << 18 // the limit of the first round in which all orders are tried
-	maxReorderedNodes = 1 << 21 // the limit with dynamic reordering, which is too slow beyond it
-	largeDiagram      = 1 << 17 // from this size on, with modules expanded, other orders are worth trying
+	nodeBudgetPerArgument = 30      // the order as listed is accepted within so many nodes for each argument of a gate
+	nodeBudgetPerRoot     = 200     // plus so many for each root
+	firstRoundNodes       = 1 << 18 // the limit of the first round in which all orders are tried
+	maxReorderedNodes     = 1 << 21 // the limit with dynamic reordering, which is too slow beyond it
+	largeDiagramNodes     = 1 << 17 // from this size on, with modules expanded, other orders are worth trying
 )
 
 // A Diagram holds the decision diagrams of the roots and modules of a tree, with one variable for each input.
@@ -36,14 +36,14 @@ type Diagram struct {
 func (t *Tree) Diagram(ctx context.Context, roots []Literal, inputs, maxNodes int, instead func() bool) (*Diagram, error) {
 	m := t.modularise(roots, inputs)
 	ends := m.outputs()
-	few := nodesPerEdge*m.edgeCount(ends) + nodesPerRoot*len(ends)
-	best, err := m.diagram(m.depthFirst(ends, asListed), bdd.Options{MaxNodes: min(few, maxNodes), Context: ctx})
-	if err == nil && best.size() <= largeDiagram || err != nil && !errors.Is(err, bdd.ErrNodes) {
+	few := nodeBudgetPerArgument*m.edgeCount(ends) + nodeBudgetPerRoot*len(ends)
+	best, err := m.diagram(m.depthFirst(ends, listedOrder), bdd.Options{MaxNodes: min(few, maxNodes), Context: ctx})
+	if err == nil && best.size() <= largeDiagramNodes || err != nil && !errors.Is(err, bdd.ErrNodes) {
 		return best, err
 	}
 	orders := m.orders()
 	if err != nil {
-		best, err = m.diagram(orders[0], bdd.Options{MaxNodes: min(largeDiagram, maxNodes), Context: ctx})
+		best, err = m.diagram(orders[0], bdd.Options{MaxNodes: min(largeDiagramNodes, maxNodes), Context: ctx})
 		if errors.Is(err, bdd.ErrNodes) && instead() {
 			return nil, nil
 		}
@@ -57,7 +57,7 @@ func (t *Tree) Diagram(ctx context.Context, roots []Literal, inputs, maxNodes in
 	if err != nil {
 		return nil, err
 	}
-	if best.size() > largeDiagram {
+	if best.size() > largeDiagramNodes {
 		for _, o := range orders {
 			if slices.Equal(o, best.order) {
 				continue

@@ -23,10 +23,10 @@ type Elimination struct {
 
 // Limits on the search for an elimination order.
 const (
-	maxOrders      = 300
-	orderCost      = 4 // drawing one order costs as much as this many table entries times the variables squared
-	minOrders      = 5 // the search stops after so many orders if
-	hopelessFactor = 8 // the best still costs this many times the limit
+	maxOrdersTried   = 300
+	orderCost        = 4 // drawing one order costs as much as this many table entries times the variables squared
+	minOrdersTried   = 5 // the search stops after so many orders if
+	giveUpCostFactor = 8 // the best still costs this many times the limit
 )
 
 // Eliminate plans the elimination of the gates below a root, in the cheapest of several orders. It returns nil if all
@@ -46,7 +46,7 @@ func (t *Tree) Eliminate(ctx context.Context, root Literal, most float64) *Elimi
 	if search == nil {
 		return nil
 	}
-	order := cheapestOrder(ctx, search, most, hopelessFactor*most)
+	order := cheapestOrder(ctx, search, most, giveUpCostFactor*most)
 	if order.Cost > most {
 		return nil
 	}
@@ -57,12 +57,12 @@ func (t *Tree) Eliminate(ctx context.Context, root Literal, most float64) *Elimi
 // than most. An order is abandoned as soon as its cost reaches limit, which saves much time where all are hopeless.
 func cheapestOrder(ctx context.Context, s *elimination.Search, most, limit float64) elimination.Order {
 	best := elimination.Order{Cost: math.Inf(1)}
-	for draw := range maxOrders {
+	for draw := range maxOrdersTried {
 		if o, cheaper := s.Draw(min(best.Cost, limit), uint64(draw)); cheaper {
 			best = o
 		}
 		n := float64(s.Core())
-		if best.Cost < orderCost*n*n*float64(draw+1) || best.Cost > hopelessFactor*most && draw >= minOrders || ctx.Err() != nil {
+		if best.Cost < orderCost*n*n*float64(draw+1) || best.Cost > giveUpCostFactor*most && draw >= minOrdersTried || ctx.Err() != nil {
 			break
 		}
 	}
@@ -127,7 +127,7 @@ func (t *Tree) withoutAtLeast(root Literal) (*Tree, Literal) {
 // every call z implies y.
 func expandAtLeast(k int, args []Literal, choose func(x, y, z Literal) Literal) Literal {
 	atLeast := make([]Literal, k+1) // by i: at least i of the arguments so far, counted from the last
-	atLeast[0] = yes
+	atLeast[0] = trueLiteral
 	for _, a := range slices.Backward(args) {
 		for i := k; i > 0; i-- {
 			atLeast[i] = choose(a, atLeast[i-1], atLeast[i])
@@ -152,7 +152,7 @@ func (t *Tree) factorize(gates []int) *factors {
 	for v, i := range gates {
 		variable[i] = v
 		if g := &t.gates[i]; g.op == opInput {
-			f.inputs, f.scopes, f.tables = append(f.inputs, g.input), append(f.scopes, []int{v}), append(f.tables, nil)
+			f.inputs, f.scopes, f.tables = append(f.inputs, g.basicEvent), append(f.scopes, []int{v}), append(f.tables, nil)
 		}
 	}
 	for v, i := range gates {

@@ -2,8 +2,8 @@ package faulttree
 
 import "slices"
 
-// maxImplied limits the literals that are kept for one gate.
-const maxImplied = 1000
+// maxImpliedLiterals limits the literals that are kept for one gate.
+const maxImpliedLiterals = 1000
 
 // implied returns for each gate, sorted, the literals that hold whenever the gate matters to the roots: on every path
 // to a root, some conjunction has the literal as another argument or an if-then-else has it as its condition. Below the
@@ -26,7 +26,7 @@ func (t *Tree) implied(roots []Literal) [][]Literal {
 		g := &t.gates[i]
 		var shared []Literal // only arguments with several parents can occur again below
 		for _, a := range g.args {
-			if g.op == opAnd && parents[a.gate()] > 1 && len(shared) < maxImplied {
+			if g.op == opAnd && parents[a.gate()] > 1 && len(shared) < maxImpliedLiterals {
 				shared = append(shared, a)
 			}
 		}
@@ -49,7 +49,7 @@ func (t *Tree) implied(roots []Literal) [][]Literal {
 			}
 			slices.Sort(here)
 			here = slices.Compact(here)
-			here = here[:min(len(here), maxImplied)]
+			here = here[:min(len(here), maxImpliedLiterals)]
 			if met[below] {
 				here = slices.DeleteFunc(here, func(l Literal) bool {
 					_, known := slices.BinarySearch(implied[below], l)

@@ -35,7 +35,7 @@ func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 		if len(private) > 1 && len(shared) > 0 {
 			private = []Literal{module(m.add(gate{op: opAnd, args: private}))}
 		}
-		l := m.add(gate{op: g.op, k: g.k, input: g.input, args: append(private, shared...)})
+		l := m.add(gate{op: g.op, k: g.k, basicEvent: g.basicEvent, args: append(private, shared...)})
 		if closed[i] {
 			return module(l)
 		}

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// asListed is the comparison that keeps the arguments in their order.
-func asListed(a, b int) int { return 0 }
+// listedOrder is the comparison that keeps the arguments in their order.
+func listedOrder(a, b int) int { return 0 }
 
 // orders returns candidate variable orders, sorted by totalSpan. They are: depth first with gates and shared arguments
 // first; by FORCE; depth first by FORCE; depth first with shared and small arguments first; and depth first as listed
@@ -16,7 +16,7 @@ func (m *modularTree) orders() [][]int {
 	ends := m.outputs()
 	moduleOf := make([]int, m.inputs+len(m.modules)) // of each input: 0 for the roots, then the modules
 	for i, l := range m.modules {
-		for _, input := range m.depthFirst([]Literal{l}, asListed) {
+		for _, input := range m.depthFirst([]Literal{l}, listedOrder) {
 			moduleOf[input] = i + 1
 		}
 	}
@@ -39,11 +39,11 @@ func (m *modularTree) orders() [][]int {
 	var drawn []int
 	for _, i := range sortedByPosition(places) {
 		if g := &m.gates[i]; g.op == opInput {
-			drawn = append(drawn, g.input)
+			drawn = append(drawn, g.basicEvent)
 		}
 	}
 	orders := [][]int{
-		m.depthFirst(ends, gatesFirst), drawn, m.depthFirst(ends, byForce), m.depthFirst(ends, smallFirst), m.depthFirst(ends, asListed),
+		m.depthFirst(ends, gatesFirst), drawn, m.depthFirst(ends, byForce), m.depthFirst(ends, smallFirst), m.depthFirst(ends, listedOrder),
 	}
 	for _, o := range orders {
 		slices.SortStableFunc(o, func(a, b int) int { return cmp.Compare(moduleOf[a], moduleOf[b]) })
@@ -61,7 +61,7 @@ func (t *Tree) totalSpan(order []int) int {
 	for i := range t.gates {
 		g := &t.gates[i]
 		if g.op == opInput {
-			low[i], high[i] = place[g.input], place[g.input]
+			low[i], high[i] = place[g.basicEvent], place[g.basicEvent]
 			continue
 		}
 		low[i], high[i] = len(order), 0
@@ -94,7 +94,7 @@ func (t *Tree) depthFirst(roots []Literal, compare func(a, b int) int) []int {
 		seen[i] = true
 		g := &t.gates[i]
 		if g.op == opInput {
-			found = append(found, g.input)
+			found = append(found, g.basicEvent)
 		}
 		for _, a := range slices.SortedStableFunc(slices.Values(g.args), func(a, b Literal) int { return compare(a.gate(), b.gate()) }) {
 			visit(a.gate())
@@ -118,7 +118,7 @@ func (t *Tree) forcePositions(order []int) []float64 {
 	for i := range t.gates {
 		g := &t.gates[i]
 		if g.op == opInput {
-			at[i] = float64(place[g.input])
+			at[i] = float64(place[g.basicEvent])
 		}
 		for _, a := range g.args {
 			at[i] += at[a.gate()] / float64(len(g.args))

@@ -63,7 +63,7 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 				if g.op == opAnd {
 					p.add([]float64{1, 0, -1, 1}, value[i], asked[i])
 				} else {
-					p.add([]float64{inputs[g.input].Q, inputs[g.input].P}, value[i])
+					p.add([]float64{inputs[g.basicEvent].Q, inputs[g.basicEvent].P}, value[i])
 				}
 			}
 		}
@@ -86,9 +86,9 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 			b := a.gate()
 			switch {
 			case users[b] == 1 && t.gates[b].op == opInput && a.negated():
-				own *= inputs[t.gates[b].input].Q
+				own *= inputs[t.gates[b].basicEvent].Q
 			case users[b] == 1 && t.gates[b].op == opInput:
-				own *= inputs[t.gates[b].input].P
+				own *= inputs[t.gates[b].basicEvent].P
 			case users[b] == 1 && a.negated():
 				tie(asked[b], 1, -1, 0)
 			case users[b] == 1:

@@ -22,8 +22,8 @@ type Tree struct {
 type Literal uint32
 
 const (
-	no  Literal = 0 // the constants, gate 0
-	yes Literal = 1
+	falseLiteral Literal = 0 // the constants, gate 0
+	trueLiteral  Literal = 1
 )
 
 func (l Literal) gate() int { return int(l >> 1) }
@@ -43,10 +43,10 @@ const (
 )
 
 type gate struct {
-	op    operator
-	k     int // of an at-least gate
-	input int // the number of an input
-	args  []Literal
+	op         operator
+	k          int // of an at-least gate
+	basicEvent int // the number of an input
+	args       []Literal
 }
 
 // New makes a tree without gates.
@@ -57,7 +57,7 @@ func New() *Tree {
 // add returns the existing gate that equals g, up to the order of commutative arguments, or adds g.
 func (t *Tree) add(g gate) Literal {
 	key := binary.AppendUvarint([]byte{byte(g.op)}, uint64(g.k))
-	key = binary.AppendUvarint(key, uint64(g.input))
+	key = binary.AppendUvarint(key, uint64(g.basicEvent))
 	args := g.args
 	if g.op != opIte {
 		args = slices.Clone(args)
@@ -76,7 +76,7 @@ func (t *Tree) add(g gate) Literal {
 }
 
 // Input returns the literal of the input with this number.
-func (t *Tree) Input(in int) Literal { return t.add(gate{op: opInput, input: in}) }
+func (t *Tree) Input(in int) Literal { return t.add(gate{op: opInput, basicEvent: in}) }
 
 // And returns the conjunction of args. It removes constants and repetitions, and applies contradiction (a and not a),
 // absorption (a and (a or b) is a) and resolution (a and (not a or b) is a and b).
@@ -85,9 +85,9 @@ func (t *Tree) And(args ...Literal) Literal {
 	seen := make(map[Literal]bool, len(args))
 	for _, a := range args {
 		switch {
-		case a == no || seen[a.Not()]:
-			return no
-		case a != yes && !seen[a]:
+		case a == falseLiteral || seen[a.Not()]:
+			return falseLiteral
+		case a != trueLiteral && !seen[a]:
 			seen[a] = true
 			kept = append(kept, a)
 		}
@@ -103,7 +103,7 @@ func (t *Tree) And(args ...Literal) Literal {
 	case changed:
 		return t.And(reduced...)
 	case len(kept) == 0:
-		return yes
+		return trueLiteral
 	case len(kept) == 1:
 		return kept[0]
 	}
@@ -128,7 +128,7 @@ func (t *Tree) simplifyOr(l Literal, holds map[Literal]bool) Literal {
 	for _, a := range g.args {
 		switch {
 		case holds[a.Not()]:
-			return yes
+			return trueLiteral
 		case !holds[a]:
 			open = append(open, a)
 		}
@@ -142,11 +142,11 @@ func (t *Tree) simplifyOr(l Literal, holds map[Literal]bool) Literal {
 // matchIte recognises (not x or y) and (x or z) as "if x then y else z". Exclusive or is a special case.
 func (t *Tree) matchIte(args []Literal) (Literal, bool) {
 	if len(args) != 2 || !args[0].negated() || !args[1].negated() {
-		return no, false
+		return falseLiteral, false
 	}
 	f, g := &t.gates[args[0].gate()], &t.gates[args[1].gate()]
 	if f.op != opAnd || g.op != opAnd || len(f.args) != 2 || len(g.args) != 2 {
-		return no, false
+		return falseLiteral, false
 	}
 	for i, x := range f.args {
 		for j, y := range g.args {
@@ -155,7 +155,7 @@ func (t *Tree) matchIte(args []Literal) (Literal, bool) {
 			}
 		}
 	}
-	return no, false
+	return falseLiteral, false
 }
 
 // ite returns "if x then y else z".
@@ -164,17 +164,17 @@ func (t *Tree) ite(x, y, z Literal) Literal {
 		x, y, z = x.Not(), z, y
 	}
 	switch {
-	case x == no:
+	case x == falseLiteral:
 		return z
 	case y == z:
 		return y
-	case y == yes || y == x:
+	case y == trueLiteral || y == x:
 		return t.or(x, z)
-	case y == no || y == x.Not():
+	case y == falseLiteral || y == x.Not():
 		return t.And(x.Not(), z)
-	case z == no || z == x:
+	case z == falseLiteral || z == x:
 		return t.And(x, y)
-	case z == yes || z == x.Not():
+	case z == trueLiteral || z == x.Not():
 		return t.And(x, y.Not()).Not()
 	}
 	sign := y & 1
@@ -190,18 +190,18 @@ func (t *Tree) AtLeast(k int, args []Literal) Literal {
 	var open []Literal
 	for _, a := range args {
 		switch a {
-		case yes:
+		case trueLiteral:
 			k--
-		case no:
+		case falseLiteral:
 		default:
 			open = append(open, a)
 		}
 	}
 	switch n := len(open); {
 	case k <= 0:
-		return yes
+		return trueLiteral
 	case k > n:
-		return no
+		return falseLiteral
 	case k == n:
 		return t.And(open...)
 	case k == 1:
@@ -237,7 +237,7 @@ func (t *Tree) polarities(root Literal) map[int]uint8 {
 	for i, s := range slices.Backward(signs) {
 		g := &t.gates[i]
 		if g.op == opInput && s != 0 {
-			found[g.input] = s
+			found[g.basicEvent] = s
 		}
 		for k, a := range g.args {
 			switch {
@@ -287,7 +287,7 @@ func (t *Tree) rebuild(roots []Literal, build func(i int, g *gate, args []Litera
 func (t *Tree) copyGate(g *gate, args []Literal) Literal {
 	switch g.op {
 	case opInput:
-		return t.Input(g.input)
+		return t.Input(g.basicEvent)
 	case opAtLeast:
 		return t.AtLeast(g.k, args)
 	case opIte:
@@ -306,9 +306,9 @@ func (t *Tree) Simplify(roots []Literal) (*Tree, []Literal) {
 			for k, a := range g.args {
 				b := rebuilt[k]
 				if _, holds := slices.BinarySearch(implied[i], a); holds {
-					b = yes
+					b = trueLiteral
 				} else if _, fails := slices.BinarySearch(implied[i], a.Not()); fails {
-					b = no
+					b = falseLiteral
 				}
 				if g.op == opAnd && parents[a.gate()] == 1 && !b.negated() && next.gates[b.gate()].op == opAnd {
 					args = append(args, next.gates[b.gate()].args...)
@@ -352,7 +352,7 @@ func (t *Tree) functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd
 		}
 		switch args := refs(g.args); g.op {
 		case opInput:
-			functions[i] = of(g.input)
+			functions[i] = of(g.basicEvent)
 		case opAtLeast:
 			functions[i] = m.AtLeast(g.k, args)
 		case opIte:

@@ -19,7 +19,7 @@ func (c *Tree) values(parts uint) []bool {
 		}
 		switch g.op {
 		case opInput:
-			values[i] = parts>>g.input&1 != 0
+			values[i] = parts>>g.basicEvent&1 != 0
 		case opAnd:
 			values[i] = count == len(g.args)
 		case opAtLeast:
@@ -57,7 +57,7 @@ func (d *drawing) add(l Literal, of func(setting int) bool) {
 // draw makes parts and then gates of what there is, the latest most often.
 func draw(rng *rand.Rand, gates int) *drawing {
 	d := &drawing{Tree: New()}
-	d.add(no, func(int) bool { return false })
+	d.add(falseLiteral, func(int) bool { return false })
 	for p := range drawnParts {
 		d.add(d.Input(p), func(s int) bool { return s>>p&1 != 0 })
 	}
@@ -154,11 +154,11 @@ func TestSimplified(t *testing.T) {
 	}{
 		{"idempotent", c.And(a, b, a), c.And(a, b)},
 		{"commutative", c.And(b, a), c.And(a, b)},
-		{"contradiction", c.And(a, b, a.Not()), no},
-		{"excluded middle", or(a, b, a.Not()), yes},
+		{"contradiction", c.And(a, b, a.Not()), falseLiteral},
+		{"excluded middle", or(a, b, a.Not()), trueLiteral},
 		{"absorption", c.And(a, or(a, b)), a},
 		{"resolution", c.And(a, or(a.Not(), b)), c.And(a, b)},
-		{"constants", c.AtLeast(3, []Literal{yes, a, no, b, d}), c.AtLeast(2, []Literal{a, b, d})},
+		{"constants", c.AtLeast(3, []Literal{trueLiteral, a, falseLiteral, b, d}), c.AtLeast(2, []Literal{a, b, d})},
 		{"one of", c.AtLeast(1, []Literal{a, b}), or(a, b)},
 		{"choice", or(c.And(a, b), c.And(a.Not(), d)), c.ite(a, b, d)},
 		{"exclusive", c.And(or(a, b), c.And(a, b).Not()), c.ite(a, b.Not(), b)},
@@ -175,7 +175,7 @@ func TestSimplified(t *testing.T) {
 	inputs := map[int]int{}
 	for i, n := range next.parentCounts(roots) {
 		if next.gates[i].op == opInput {
-			inputs[next.gates[i].input] += n
+			inputs[next.gates[i].basicEvent] += n
 		}
 	}
 	if inputs[0] != 1 {
@@ -189,7 +189,7 @@ func TestOrders(t *testing.T) {
 	for range 100 {
 		d := draw(rng, 20)
 		p := d.modularise(d.literals[len(d.literals)-2:], drawnParts)
-		want := p.depthFirst(p.outputs(), asListed)
+		want := p.depthFirst(p.outputs(), listedOrder)
 		slices.Sort(want)
 		for i, order := range p.orders() {
 			got := slices.Clone(order)

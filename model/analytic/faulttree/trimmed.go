@@ -9,18 +9,18 @@ import (
 // Trimmed bounds the probabilities of roots whose diagrams are too large. Each gate is built twice, as a function that implies it and as one
 // that it implies. Whenever one of these has more than size nodes, its least likely parts are cut off. The error is that of the diagram.
 func (t *Tree) Trimmed(roots []Literal, inputs []bdd.Prob, size int, opts bdd.Options) (low, high []bdd.Prob, err error) {
-	b := &trimmer{Tree: t, m: bdd.New(opts), opts: opts, size: size, built: map[int]between{0: {bdd.False, bdd.False}}, users: make([]int, len(t.gates))}
+	b := &trimmer{Tree: t, m: bdd.New(opts), opts: opts, maxFunctionNodes: size, built: map[int]functionBounds{0: {bdd.False, bdd.False}}, parentsLeft: make([]int, len(t.gates))}
 	var vars []bdd.Prob
 	var place func(l Literal) // makes the variables, depth first
 	place = func(l Literal) {
-		if b.users[l.gate()]++; b.users[l.gate()] > 1 {
+		if b.parentsLeft[l.gate()]++; b.parentsLeft[l.gate()] > 1 {
 			return
 		}
 		g := &t.gates[l.gate()]
 		if g.op == opInput {
 			v := b.m.Var()
 			b.m.Protect(v, v)
-			b.built[l.gate()], vars = between{v, v}, append(vars, inputs[g.input])
+			b.built[l.gate()], vars = functionBounds{v, v}, append(vars, inputs[g.basicEvent])
 		}
 		for _, arg := range g.args {
 			place(arg)
@@ -37,25 +37,25 @@ func (t *Tree) Trimmed(roots []Literal, inputs []bdd.Prob, size int, opts bdd.Op
 	return low, high, b.err()
 }
 
-// between has a function that implies a gate, and one that the gate implies.
-type between struct{ low, high bdd.Ref }
+// functionBounds has a function that implies a gate, and one that the gate implies.
+type functionBounds struct{ low, high bdd.Ref }
 
-func (f between) not() between { return between{f.high.Not(), f.low.Not()} }
+func (f functionBounds) not() functionBounds { return functionBounds{f.high.Not(), f.low.Not()} }
 
 type trimmer struct {
 	*Tree
-	m       *bdd.Manager
-	opts    bdd.Options
-	weights *bdd.Weights
-	size    int
-	built   map[int]between // by gate
-	users   []int           // by gate: how many are still to be built
+	m                *bdd.Manager
+	opts             bdd.Options
+	weights          *bdd.Weights
+	maxFunctionNodes int
+	built            map[int]functionBounds // by gate
+	parentsLeft      []int                  // by gate: how many are still to be built
 }
 
 func (b *trimmer) err() error { return cmp.Or(b.m.Err(), b.opts.Context.Err()) }
 
 // build returns the bounds of a literal, and frees the functions that no gate needs any more.
-func (b *trimmer) build(l Literal) between {
+func (b *trimmer) build(l Literal) functionBounds {
 	if l.negated() {
 		return b.build(l.Not()).not()
 	}
@@ -64,7 +64,7 @@ func (b *trimmer) build(l Literal) between {
 		return f
 	}
 	g := &b.gates[l.gate()]
-	args := make([]between, len(g.args))
+	args := make([]functionBounds, len(g.args))
 	for i, arg := range g.args {
 		args[i] = b.build(arg)
 	}
@@ -74,12 +74,12 @@ func (b *trimmer) build(l Literal) between {
 	case opAtLeast:
 		f = b.atLeast(g.k, args)
 	case opIte:
-		f = b.orAnd(b.orAnd(between{bdd.False, bdd.False}, args[0], args[1]), args[0].not(), args[2])
+		f = b.orAnd(b.orAnd(functionBounds{bdd.False, bdd.False}, args[0], args[1]), args[0].not(), args[2])
 	}
 	b.built[l.gate()] = f
 	b.m.Protect(f.low, f.high)
 	for i, arg := range g.args {
-		if b.users[arg.gate()]--; b.users[arg.gate()] == 0 {
+		if b.parentsLeft[arg.gate()]--; b.parentsLeft[arg.gate()] == 0 {
 			b.m.Release(args[i].low, args[i].high)
 		}
 	}
@@ -87,16 +87,16 @@ func (b *trimmer) build(l Literal) between {
 	return f
 }
 
-func (b *trimmer) atLeast(k int, args []between) between {
+func (b *trimmer) atLeast(k int, args []functionBounds) functionBounds {
 	if fail := len(args) - k + 1; fail < k { // counting those that fail takes fewer steps
-		negated := make([]between, len(args))
+		negated := make([]functionBounds, len(args))
 		for i, f := range args {
 			negated[i] = f.not()
 		}
 		return b.atLeast(fail, negated).not()
 	}
-	row := make([]between, k+1) // at least so many of the arguments so far
-	row[0] = between{bdd.True, bdd.True}
+	row := make([]functionBounds, k+1) // at least so many of the arguments so far
+	row[0] = functionBounds{bdd.True, bdd.True}
 	for i, f := range args {
 		for j := min(i+1, k); j > 0 && b.err() == nil; j-- {
 			row[j] = b.orAnd(row[j], row[j-1], f)
@@ -106,6 +106,6 @@ func (b *trimmer) atLeast(k int, args []between) between {
 }
 
 // orAnd returns x or (y and z), trimmed.
-func (b *trimmer) orAnd(x, y, z between) between {
-	return between{b.weights.Below(b.m.Or(x.low, b.m.And(y.low, z.low)), b.size), b.weights.Above(b.m.Or(x.high, b.m.And(y.high, z.high)), b.size)}
+func (b *trimmer) orAnd(x, y, z functionBounds) functionBounds {
+	return functionBounds{b.weights.Below(b.m.Or(x.low, b.m.And(y.low, z.low)), b.maxFunctionNodes), b.weights.Above(b.m.Or(x.high, b.m.And(y.high, z.high)), b.maxFunctionNodes)}
 }

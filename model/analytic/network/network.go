@@ -142,20 +142,20 @@ func Steps(sys *model.System, n *model.Node, order []int) []Step {
 // (Hardy, Lucet, Limnios, "K-terminal network reliability measures with binary decision diagrams", IEEE Transactions on
 // Reliability 56, 2007, for perfect nodes and all terminals).
 type sweep struct {
-	ctx         context.Context
-	m           *bdd.Manager
-	works       func(part int) bdd.Ref
-	members     func(part int) Answer
-	steps       []Step
-	frontiers   [][]int // by step: the nodes of the frontier before it
-	membersLeft []int   // by step: the members still to come
-	need        int     // members that one component must have
-	needsAll    bool    // all members are needed, so it only matters whether a component has any
-	mayBeWrong  bool    // some member can answer wrongly
-	memo        []map[string]Answer
-	states      int
-	calls       int // of answer, to poll the context
-	err         error
+	ctx            context.Context
+	m              *bdd.Manager
+	nodeWorks      func(part int) bdd.Ref
+	members        func(part int) Answer
+	steps          []Step
+	frontiers      [][]int // by step: the nodes of the frontier before it
+	membersLeft    []int   // by step: the members still to come
+	membersNeeded  int     // members that one component must have
+	needsAll       bool    // all members are needed, so it only matters whether a component has any
+	mayBeWrong     bool    // some member can answer wrongly
+	memo           []map[string]Answer
+	states         int
+	recursionCount int // of answer, to poll the context
+	err            error
 }
 
 // An Answer holds the conditions under which the answer is right, and under which it is wrong.
@@ -181,7 +181,7 @@ type frontier struct {
 // answer is wrong if one of these members answers wrongly. The error is that of ctx, or bdd.ErrNodes for a network that
 // is too wide.
 func Joined(ctx context.Context, m *bdd.Manager, steps []Step, need int, works func(part int) bdd.Ref, members func(part int) Answer) (Answer, error) {
-	s := &sweep{ctx: ctx, m: m, works: works, members: members, steps: steps, need: need, memo: make([]map[string]Answer, len(steps)+1), membersLeft: make([]int, len(steps)+1)}
+	s := &sweep{ctx: ctx, m: m, nodeWorks: works, members: members, steps: steps, membersNeeded: need, memo: make([]map[string]Answer, len(steps)+1), membersLeft: make([]int, len(steps)+1)}
 	var open []int // the frontier so far
 	for i, step := range steps {
 		s.frontiers = append(s.frontiers, slices.Clone(open))
@@ -211,7 +211,7 @@ func (s *sweep) answer(i int, f frontier) Answer {
 	possible, pieces := s.membersLeft[i], 0
 	var last component // the last component with members
 	for _, p := range f.components {
-		if !s.needsAll && int(p.members) >= s.need && (!s.mayBeWrong || p.wrong) {
+		if !s.needsAll && int(p.members) >= s.membersNeeded && (!s.mayBeWrong || p.wrong) {
 			return answerOf(p)
 		}
 		if possible += int(p.members); p.members > 0 {
@@ -221,14 +221,14 @@ func (s *sweep) answer(i int, f frontier) Answer {
 	switch {
 	case s.needsAll && s.membersLeft[i] == 0 && pieces == 1:
 		return answerOf(last)
-	case !s.needsAll && possible < s.need:
+	case !s.needsAll && possible < s.membersNeeded:
 		return Answer{}
 	}
-	switch s.calls++; {
+	switch s.recursionCount++; {
 	case s.err != nil:
 	case s.states > maxSweepStates:
 		s.err = fmt.Errorf("%w, too many ways in which its nodes may be joined", bdd.ErrNodes)
-	case s.calls%(1<<12) == 0:
+	case s.recursionCount%(1<<12) == 0:
 		s.err = s.ctx.Err()
 	}
 	if s.err != nil || s.m.Err() != nil {
@@ -275,18 +275,18 @@ func (s *sweep) step(i int, f frontier) Answer {
 		switch {
 		case gone.members > 0 && s.needsAll: // these members are cut off from the others
 			return Answer{}
-		case int(gone.members) >= s.need:
+		case int(gone.members) >= s.membersNeeded:
 			return answerOf(gone)
 		}
 		return s.answer(i+1, frontier{labels, f.components}.canonical())
 	case enterNode:
-		return s.ite(s.works(step.Part), on(f.addNode(true)), on(f.addNode(false)))
+		return s.ite(s.nodeWorks(step.Part), on(f.addNode(true)), on(f.addNode(false)))
 	case visitLink:
 		other := slices.Index(s.frontiers[i], step.other)
 		if a, b := f.labels[at], f.labels[other]; a == 0 || b == 0 || a == b {
 			return s.answer(i+1, f)
 		}
-		return s.ite(s.works(step.Part), on(f.join(at, other, s.needsAll)), on(f))
+		return s.ite(s.nodeWorks(step.Part), on(f.join(at, other, s.needsAll)), on(f))
 	}
 	missed := on(f)
 	if s.needsAll {

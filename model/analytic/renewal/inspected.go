@@ -68,7 +68,7 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 		breaks[i] = math.Mod(breaks[i], every)
 	}
 	period := newMesh(panels(every, maxPanelRatio, every/4, breaks))
-	if len(r.cycleMesh.ends) > maxPanels || len(period.ends) > maxPanels {
+	if len(r.cycleMesh.panelEnds) > maxPanels || len(period.panelEnds) > maxPanels {
 		return nil
 	}
 	if isDiscrete(repair) {
@@ -95,7 +95,7 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 // two inspections, with probability P(a < X <= b) + Σ u(k) P(a < d(k) + R + X <= b), and it is in repair with
 // probability Σ u(k) P(d(k) + R > t).
 func (r *Inspected) FromStart(first float64) func(t float64, rate bool) (p [3]float64, fails float64) {
-	end := r.cycleMesh.ends[len(r.cycleMesh.ends)-1]
+	end := r.cycleMesh.panelEnds[len(r.cycleMesh.panelEnds)-1]
 	var begun, before []float64 // by inspection j: u(j), and Σ u(k) P(d(k) + R + X <= d(j)) over k < j
 	sum := func(t float64, dates int) float64 {
 		total := 0.0
@@ -192,7 +192,7 @@ func (r *Inspected) Ends() []End {
 // cycleMesh.
 func (r *Inspected) sumOverDates(f func(float64) float64, first float64) float64 {
 	sum, n := 0.0, 0 // n terms lie before the current panel
-	for _, end := range r.cycleMesh.ends[1:] {
+	for _, end := range r.cycleMesh.panelEnds[1:] {
 		next := max(n, int(math.Floor((end-first)/r.interval))+1)
 		if next-n <= meshPoints {
 			for ; n < next; n++ {

@@ -14,7 +14,7 @@ import (
 // at Chebyshev points (Berrut, Trefethen, SIAM Review 46, 2004). The variable is the time on the first panel, and its
 // logarithm on all others.
 type mesh struct {
-	ends      []float64 // of the panels, starting with 0
+	panelEnds []float64 // of the panels, starting with 0
 	logRatios []float64 // by panel: log(end / begin)
 }
 
@@ -34,7 +34,7 @@ func chebyshevNode(j int) float64 { return (1 - math.Cos((2*float64(j)+1)*math.P
 
 // newMesh returns the mesh whose panels have these ends.
 func newMesh(ends []float64) *mesh {
-	m := &mesh{ends: ends}
+	m := &mesh{panelEnds: ends}
 	for i, end := range ends[1:] {
 		m.logRatios = append(m.logRatios, math.Log(end/ends[i]))
 	}
@@ -74,7 +74,7 @@ func legendre(n int) (points, weights []float64) {
 
 // time converts a relative place in a panel, from 0 to 1, to a time.
 func (m *mesh) time(panel int, place float64) float64 {
-	a, b := m.ends[panel], m.ends[panel+1]
+	a, b := m.panelEnds[panel], m.panelEnds[panel+1]
 	if a == 0 {
 		return place * b
 	}
@@ -83,8 +83,8 @@ func (m *mesh) time(panel int, place float64) float64 {
 
 // locate is the inverse of time.
 func (m *mesh) locate(t float64) (panel int, place float64) {
-	panel = min(max(sort.SearchFloat64s(m.ends, t)-1, 0), len(m.ends)-2)
-	a, b := m.ends[panel], m.ends[panel+1]
+	panel = min(max(sort.SearchFloat64s(m.panelEnds, t)-1, 0), len(m.panelEnds)-2)
+	a, b := m.panelEnds[panel], m.panelEnds[panel+1]
 	if a == 0 {
 		return panel, t / b
 	}
@@ -140,7 +140,7 @@ func (tab *table) at(t float64) float64 {
 // Both halves of the range are measured from their outer ends, so that small u and small t-u keep their digits.
 func (m *mesh) convolve(t float64, visit func(u, rest, weight float64)) {
 	ends := []float64{t / 2}
-	for _, end := range m.ends {
+	for _, end := range m.panelEnds {
 		if end < t {
 			ends = append(ends, min(end, t-end))
 		}
@@ -201,16 +201,16 @@ func delayed(f func(float64) float64, law dist.Law) func(t float64) float64 {
 
 // integral returns the integral from 0 to t of a function that is smooth on the panels.
 func (m *mesh) integral(f func(t float64) float64) func(t float64) float64 {
-	upToPanel := make([]float64, len(m.ends))
+	upToPanel := make([]float64, len(m.panelEnds))
 	upTo := func(t float64) float64 {
 		panel, _ := m.locate(t)
-		from, sum := m.ends[panel], upToPanel[panel]
+		from, sum := m.panelEnds[panel], upToPanel[panel]
 		for k, x := range gaussPoints {
 			sum += (t - from) * gaussWeights[k] * f(from+(t-from)*x)
 		}
 		return sum
 	}
-	for p, end := range m.ends[1:] {
+	for p, end := range m.panelEnds[1:] {
 		upToPanel[p+1] = upTo(end)
 	}
 	return upTo

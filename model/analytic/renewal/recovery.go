@@ -88,8 +88,8 @@ func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 			}
 		}
 		breaks, end = append(breaks, sums...), end+l.SurvivalQuantile(1e-30)
-		if len(laws) > 1 && len(breaks) > maxBreaks {
-			return nil, errTooManyBreaks
+		if len(laws) > 1 && len(breaks) > maxBreakpoints {
+			return nil, errTooManyBreakpoints
 		}
 	}
 	tails = make([]Tail, len(times))
@@ -107,6 +107,6 @@ func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 	return tails, err
 }
 
-const maxBreaks = 100
+const maxBreakpoints = 100
 
-var errTooManyBreaks = errors.New("the laws have too many steps to be added up")
+var errTooManyBreakpoints = errors.New("the laws have too many steps to be added up")

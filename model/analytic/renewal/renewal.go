@@ -63,7 +63,7 @@ func Solve(a *model.Automaton, end float64) *Solution {
 		kinks = withPairSums(kinks, kinks, end)
 	}
 	m := newMesh(panels(end, maxPanelRatio, mean/2, append(breaks, kinks...)))
-	if len(m.ends) > maxPanels {
+	if len(m.panelEnds) > maxPanels {
 		return nil
 	}
 	r := &Solution{mesh: m, part: a, failures: race, Kinks: kinks}
@@ -129,7 +129,7 @@ func (r *Solution) solveRenewalEquation() {
 			known[k] = r.cycleDensity.at(t)
 			addChebyshev(row, chebyshevNode(k), 1)
 			r.convolve(t, func(u, rest, weight float64) {
-				if kernel := weight * r.cycleDensity.at(rest); u <= r.ends[p] {
+				if kernel := weight * r.cycleDensity.at(rest); u <= r.panelEnds[p] {
 					known[k] += kernel * r.renewalDensity.at(u)
 				} else {
 					_, place := r.locate(u)
@@ -156,7 +156,7 @@ func addChebyshev(row []float64, place, weight float64) {
 // returns nil if the probabilities do not add up to 1, or if t lies beyond the solved range and they had not reached
 // the long run by its end.
 func (r *Solution) At(t float64, rates bool) (p, ringing []float64) {
-	if end := r.ends[len(r.ends)-1]; t > end {
+	if end := r.panelEnds[len(r.panelEnds)-1]; t > end {
 		rest := LongRun(r.part).Pi
 		p, ringing = r.At(end, rates)
 		for i := range p {

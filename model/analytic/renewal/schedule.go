@@ -8,9 +8,9 @@ import (
 
 // A Schedule is a quadrature for the mean of a function of time over [0, end].
 type Schedule struct {
-	Times   []float64 // increasing, the last is the end
-	Weights []float64 // of each time in the mean; that of the end is 0
-	ends    []float64 // of the panels, starting with 0; each panel has panelPoints times
+	Times     []float64 // increasing, the last is the end
+	Weights   []float64 // of each time in the mean; that of the end is 0
+	panelEnds []float64 // of the panels, starting with 0; each panel has panelPoints times
 }
 
 // Panels of the quadrature over time.
@@ -30,13 +30,13 @@ func NewSchedule(end, fastest, ratio float64, breaks []float64) Schedule {
 		breaks = append(breaks, max(1/fastest, shortestPanel*end))
 	}
 	m := newMesh(panels(end, ratio, math.Inf(1), breaks))
-	s := Schedule{ends: m.ends}
+	s := Schedule{panelEnds: m.panelEnds}
 	for p, span := range m.logRatios {
 		for i := range x {
 			t := m.time(p, x[i])
 			weight := t / end * span * w[i]
 			if p == 0 {
-				weight = m.ends[1] / end * w[i]
+				weight = m.panelEnds[1] / end * w[i]
 			}
 			s.Times, s.Weights = append(s.Times, t), append(s.Weights, weight)
 		}
@@ -70,7 +70,7 @@ func (s *Schedule) Refinements(functions [][]model.Prob) []float64 {
 		}
 	}
 	var times []float64
-	for p, to := range s.ends[1:] {
+	for p, to := range s.panelEnds[1:] {
 		first := p * panelPoints
 		wanted := false
 		for k, f := range functions {
@@ -80,10 +80,10 @@ func (s *Schedule) Refinements(functions [][]model.Prob) []float64 {
 				a, b = a+w[i]*last[i]*y.Q, b+w[i]*before[i]*y.Q
 			}
 			missed := max(math.Abs(a), math.Abs(b))
-			wanted = wanted || missed*missed*(to-s.ends[p]) > meanTolerance*size*means[k]*s.ends[len(s.ends)-1]
+			wanted = wanted || missed*missed*(to-s.panelEnds[p]) > meanTolerance*size*means[k]*s.panelEnds[len(s.panelEnds)-1]
 		}
 		if wanted {
-			from := s.ends[p]
+			from := s.panelEnds[p]
 			for _, x := range [...]float64{0.25, 0.5, 0.75} {
 				times = append(times, from+x*(to-from))
 			}

@@ -22,16 +22,16 @@ import (
 type Spares struct {
 	Kinks []float64 // s; the survival function is smooth between these times
 
-	delay  float64                 // s; the sum of the fixed lives and failure-free times of cold members
-	total  *lifetime               // T of all members, without the delay; nil if all lives are fixed
-	median float64                 // s, roughly; the CDF is computed before it, the survival function after it
-	table  func(t float64) float64 // interpolates these two up to total.end(); nil for a single member
+	delay         float64                 // s; the sum of the fixed lives and failure-free times of cold members
+	totalLifetime *lifetime               // T of all members, without the delay; nil if all lives are fixed
+	median        float64                 // s, roughly; the CDF is computed before it, the survival function after it
+	table         func(t float64) float64 // interpolates these two up to total.end(); nil for a single member
 }
 
 // A lifetime is the law of the life of one member, or of the time until several members have failed.
 type lifetime struct {
 	density, cdf, survival func(t float64) float64
-	scales                 []float64 // rough quantiles, from the left tail to the right one
+	timeScales             []float64 // rough quantiles, from the left tail to the right one
 	kinks                  []float64 // positive times at which the density is not smooth
 }
 
@@ -57,9 +57,9 @@ func newLifetime(race []dist.Law) *lifetime {
 		for _, law := range race {
 			first, last = min(first, law.Quantile(p)), min(last, law.SurvivalQuantile(p))
 		}
-		l.scales = append(l.scales, first, last)
+		l.timeScales = append(l.timeScales, first, last)
 	}
-	slices.Sort(l.scales)
+	slices.Sort(l.timeScales)
 	for _, law := range race {
 		l.kinks = append(l.kinks, dist.Kinks(law)...)
 	}
@@ -69,11 +69,11 @@ func newLifetime(race []dist.Law) *lifetime {
 
 // The mesh on which a lifetime is tabulated.
 const (
-	tableRatio     = 16    // the largest ratio of the end of a panel to its begin
-	tableBegin     = 1e-12 // relative to the end; before it the function is extrapolated as a power of time
-	tableTolerance = 1e-12 // of the logarithm, or relative to the highest value
-	minLog         = -600  // smaller logarithms count as those of 0
-	maxHalvings    = 6     // of a panel
+	tablePanelRatio   = 16    // the largest ratio of the end of a panel to its begin
+	tableFirstTime    = 1e-12 // relative to the end; before it the function is extrapolated as a power of time
+	tableTolerance    = 1e-12 // of the logarithm, or relative to the highest value
+	minLogProbability = -600  // smaller logarithms count as those of 0
+	maxHalvings       = 6     // of a panel
 )
 
 // tabulate interpolates a positive function over the range of s, halving panels until their last coefficients are
@@ -90,17 +90,17 @@ func (s *lifetime) tabulate(f func(t float64) float64) func(t float64) float64 {
 		}
 		return y
 	}
-	breaks := slices.Concat(s.scales, s.kinks, []float64{tableBegin * end})
+	breaks := slices.Concat(s.timeScales, s.kinks, []float64{tableFirstTime * end})
 	var tab *table
 	for range maxHalvings {
-		m := newMesh(panels(end, tableRatio, math.Inf(1), breaks))
+		m := newMesh(panels(end, tablePanelRatio, math.Inf(1), breaks))
 		tab = m.tabulate(value)
 		n, most := len(breaks), tableTolerance
 		if rough {
 			most *= slices.MaxFunc(tab.panels, func(a, b [meshNodes]float64) int { return cmp.Compare(a[0], b[0]) })[0]
 		}
 		for p, c := range tab.panels {
-			if p > 0 && max(math.Abs(c[meshNodes-1]), math.Abs(c[meshNodes-2])) > most && (rough || c[0] > minLog) {
+			if p > 0 && max(math.Abs(c[meshNodes-1]), math.Abs(c[meshNodes-2])) > most && (rough || c[0] > minLogProbability) {
 				breaks = append(breaks, m.time(p, 0.5))
 			}
 		}
@@ -111,7 +111,7 @@ func (s *lifetime) tabulate(f func(t float64) float64) func(t float64) float64 {
 	if rough {
 		return tab.at
 	}
-	first, second := math.Nextafter(tab.ends[1], end), tab.ends[2] // the first panel is useless: the logarithm diverges at 0
+	first, second := math.Nextafter(tab.panelEnds[1], end), tab.panelEnds[2] // the first panel is useless: the logarithm diverges at 0
 	power := (tab.at(second) - tab.at(first)) / math.Log(second/first)
 	return func(t float64) float64 {
 		if t < first {
@@ -121,7 +121,7 @@ func (s *lifetime) tabulate(f func(t float64) float64) func(t float64) float64 {
 	}
 }
 
-func (s *lifetime) end() float64 { return s.scales[len(s.scales)-1] }
+func (s *lifetime) end() float64 { return s.timeScales[len(s.timeScales)-1] }
 
 // NewSpares solves a standby whose members fail by the first of their laws and age at the given speed while they wait.
 // It returns nil for discrete lives, except a single fixed life of a cold member, and for more than two warm members if
@@ -150,23 +150,23 @@ func NewSpares(lives [][]dist.Law, speed float64) *Spares {
 	if r.Kinks = []float64{r.delay}; len(members) == 0 {
 		return r
 	}
-	r.total = members[0]
+	r.totalLifetime = members[0]
 	for i, spare := range members[1:] {
 		if i > 0 {
-			r.total.precompute()
+			r.totalLifetime.precompute()
 		}
-		r.total = r.total.withSpare(spare, speed)
+		r.totalLifetime = r.totalLifetime.withSpare(spare, speed)
 	}
-	for _, t := range slices.Concat(r.total.scales, r.total.kinks) {
+	for _, t := range slices.Concat(r.totalLifetime.timeScales, r.totalLifetime.kinks) {
 		r.Kinks = append(r.Kinks, r.delay+t)
 	}
-	if r.median = r.total.scales[len(r.total.scales)/2]; len(members) == 1 {
+	if r.median = r.totalLifetime.timeScales[len(r.totalLifetime.timeScales)/2]; len(members) == 1 {
 		return r
 	}
-	if off := r.total.cdf(r.median) + r.total.survival(r.median) - 1; !(math.Abs(off) <= sumTolerance) {
+	if off := r.totalLifetime.cdf(r.median) + r.totalLifetime.survival(r.median) - 1; !(math.Abs(off) <= sumTolerance) {
 		return nil
 	}
-	r.table = r.total.tabulate(r.smallerTail)
+	r.table = r.totalLifetime.tabulate(r.smallerTail)
 	return r
 }
 
@@ -180,8 +180,8 @@ func (s *lifetime) withSpare(spare *lifetime, speed float64) *lifetime {
 		survival: func(t float64) float64 { return s.survival(t) + s.convolve(spare, speed, t, spare.survival) },
 		kinks:    s.kinks,
 	}
-	for i, x := range spare.scales {
-		next.scales = append(next.scales, s.scales[i]+max(0, x-speed*s.scales[i]))
+	for i, x := range spare.timeScales {
+		next.timeScales = append(next.timeScales, s.timeScales[i]+max(0, x-speed*s.timeScales[i]))
 	}
 	for _, x := range spare.kinks {
 		next.kinks = append(next.kinks, x)
@@ -205,7 +205,7 @@ func (s *lifetime) precompute() {
 		if t >= end {
 			return 0
 		}
-		p, _ := dist.Integrate(s.density, t, end, slices.Concat(s.scales, s.kinks))
+		p, _ := dist.Integrate(s.density, t, end, slices.Concat(s.timeScales, s.kinks))
 		return p
 	}
 }
@@ -214,11 +214,11 @@ func (s *lifetime) precompute() {
 // Each half of the range is measured from its outer end, as both densities may be singular at 0.
 func (s *lifetime) convolve(spare *lifetime, speed, t float64, f func(age float64) float64) float64 {
 	var early, late []float64 // the breaks, as u and as t-u
-	for _, u := range slices.Concat(s.scales, s.kinks) {
+	for _, u := range slices.Concat(s.timeScales, s.kinks) {
 		early, late = append(early, u), append(late, t-u)
 	}
 	if speed < 1 {
-		for _, age := range slices.Concat(spare.scales, spare.kinks) {
+		for _, age := range slices.Concat(spare.timeScales, spare.kinks) {
 			rest := (age - speed*t) / (1 - speed)
 			early, late = append(early, t-rest), append(late, rest)
 		}
@@ -232,22 +232,22 @@ func (s *lifetime) convolve(spare *lifetime, speed, t float64, f func(age float6
 // smallerTail is the CDF of the total life before its median, and the survival function from there on.
 func (r *Spares) smallerTail(t float64) float64 {
 	if t < r.median {
-		return r.total.cdf(t)
+		return r.totalLifetime.cdf(t)
 	}
-	return r.total.survival(t)
+	return r.totalLifetime.survival(t)
 }
 
 // At returns the probability that some member is alive at time t, and that none is.
 func (r *Spares) At(t float64) (up, down float64) {
 	t -= r.delay
 	switch {
-	case t < 0 || t == 0 && r.total != nil:
+	case t < 0 || t == 0 && r.totalLifetime != nil:
 		return 1, 0
-	case r.total == nil:
+	case r.totalLifetime == nil:
 		return 0, 1
 	}
 	tail := r.smallerTail
-	if r.table != nil && t <= r.total.end() {
+	if r.table != nil && t <= r.totalLifetime.end() {
 		tail = r.table
 	}
 	p := tail(t)

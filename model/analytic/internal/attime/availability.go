@@ -16,18 +16,18 @@ import (
 	"nines/model/bdd"
 )
 
-var measures = []model.Measure{model.PointAvailability, model.IntervalAvailability}
+var availabilityMeasures = []model.Measure{model.PointAvailability, model.IntervalAvailability}
 
 // Applies reports whether a target has few enough dates of planned work and inspections until a time. If not, its measures are noted as absent.
 func Applies(s *structure.Structure, t *structure.Target, at float64) bool {
-	if dates(s, t, at) == nil {
-		t.Omit(value.ByCalendar, measures...)
+	if calendarDates(s, t, at) == nil {
+		t.Omit(value.ByCalendar, availabilityMeasures...)
 		return false
 	}
 	return true
 }
 
-func dates(s *structure.Structure, t *structure.Target, at float64) []float64 {
+func calendarDates(s *structure.Structure, t *structure.Target, at float64) []float64 {
 	var dated []process.Process
 	for _, b := range t.Affecting {
 		if b.IsDated() {
@@ -42,13 +42,13 @@ func AddAvailability(s *structure.Structure, targets []*structure.Target, at flo
 	if len(targets) == 0 {
 		return
 	}
-	kinks, ratio := kinksOf(s, targets, at)
+	kinks, ratio := breakpointsOf(s, targets, at)
 	for round := 0; ; round++ {
 		// The rate is rounded up, so that other evaluations have the same schedule and find the courses in the cache.
 		fastest := math.Pow(ratio, math.Ceil(math.Log(at*fastestRate(s, targets))/math.Log(ratio))) / at
 		schedule := renewal.NewSchedule(at, fastest, ratio, kinks)
-		c := &courses{Structure: s, times: schedule.Times, key: fmt.Sprint(schedule.Times), byChain: map[*process.Chain]*process.Course{}, byBlock: map[*structure.Block]*process.Course{}}
-		targets = slices.DeleteFunc(slices.Clone(targets), func(t *structure.Target) bool { return !c.follow(t) })
+		c := &transientSolutions{Structure: s, times: schedule.Times, timesKey: fmt.Sprint(schedule.Times), byChain: map[*process.Chain]*process.Course{}, byBlock: map[*structure.Block]*process.Course{}}
+		targets = slices.DeleteFunc(slices.Clone(targets), func(t *structure.Target) bool { return !c.solveBlocks(t) })
 		curves := c.availabilities(targets)
 		if rough := schedule.Refinements(curves); len(rough) > 0 && round < structure.MostRefinements {
 			kinks = append(kinks, rough...)
@@ -70,8 +70,8 @@ func AddAvailability(s *structure.Structure, targets []*structure.Target, at flo
 	}
 }
 
-// kinksOf returns the times at which the curves of targets may not be smooth, and the ratio by which panels may grow between them.
-func kinksOf(s *structure.Structure, targets []*structure.Target, at float64) (kinks []float64, ratio float64) {
+// breakpointsOf returns the times at which the curves of targets may not be smooth, and the ratio by which panels may grow between them.
+func breakpointsOf(s *structure.Structure, targets []*structure.Target, at float64) (kinks []float64, ratio float64) {
 	ratio, done := renewal.SmoothRatio, map[*process.Chain]bool{}
 	for _, b := range blocksOf(targets) {
 		if c := s.ChainOf(b.Member()); c != nil && c.Phased && !done[c] {
@@ -80,7 +80,7 @@ func kinksOf(s *structure.Structure, targets []*structure.Target, at float64) (k
 		}
 	}
 	for _, t := range targets {
-		kinks = append(kinks, dates(s, t, at)...)
+		kinks = append(kinks, calendarDates(s, t, at)...)
 	}
 	slices.Sort(kinks)
 	return slices.Compact(kinks), ratio
@@ -111,17 +111,17 @@ func blocksOf(targets []*structure.Target) []*structure.Block {
 	return all.Keys
 }
 
-// courses has the probabilities of the values of blocks at some times.
-type courses struct {
+// transientSolutions has the probabilities of the values of blocks at some times.
+type transientSolutions struct {
 	*structure.Structure
-	times   []float64
-	key     string // of the times
-	byChain map[*process.Chain]*process.Course
-	byBlock map[*structure.Block]*process.Course
+	times    []float64
+	timesKey string // of the times
+	byChain  map[*process.Chain]*process.Course
+	byBlock  map[*structure.Block]*process.Course
 }
 
-// follow finds the courses of the blocks of a target. If one is not known it notes the measures as absent and reports false.
-func (c *courses) follow(t *structure.Target) bool {
+// solveBlocks finds the courses of the blocks of a target. If one is not known it notes the measures as absent and reports false.
+func (c *transientSolutions) solveBlocks(t *structure.Target) bool {
 	for _, b := range t.Affecting {
 		if c.byBlock[b] != nil || b.IsStatic() {
 			continue
@@ -132,16 +132,16 @@ func (c *courses) follow(t *structure.Target) bool {
 		switch {
 		case course != nil:
 		case chain != nil && b.Population == nil && len(chain.Phases) == 0 && chain.Dates == nil:
-			course, err = c.Cache.Courses.Get(c.Ctx, fmt.Sprint(chain.Digest(), chain.Values, c.key), find)
+			course, err = c.Cache.Courses.Get(c.Ctx, fmt.Sprint(chain.Digest(), chain.Values, c.timesKey), find)
 		default:
 			course, err = find(c.Ctx)
 		}
 		switch {
 		case chain == nil || err != nil:
-			t.Omit(value.TooLarge, measures...)
+			t.Omit(value.TooLarge, availabilityMeasures...)
 			return false
 		case chain.Ageing && !course.Exact:
-			t.Omit(value.Ages, measures...)
+			t.Omit(value.Ages, availabilityMeasures...)
 			return false
 		}
 		c.byChain[chain], c.byBlock[b] = course, course
@@ -150,7 +150,7 @@ func (c *courses) follow(t *structure.Target) bool {
 }
 
 // availabilities returns the probability of a right answer, by target and time.
-func (c *courses) availabilities(targets []*structure.Target) [][]model.Prob {
+func (c *transientSolutions) availabilities(targets []*structure.Target) [][]model.Prob {
 	last := len(c.times) - 1
 	differs := func(k int) bool { // from the end
 		for _, course := range c.byChain {
@@ -172,7 +172,7 @@ func (c *courses) availabilities(targets []*structure.Target) [][]model.Prob {
 }
 
 // varsAt returns the probabilities of all variables at the k-th time.
-func (c *courses) varsAt(k int) []bdd.Prob {
+func (c *transientSolutions) varsAt(k int) []bdd.Prob {
 	vars := slices.Clone(c.Average)
 	for b, course := range c.byBlock {
 		pi := course.Values[k]
@@ -183,7 +183,7 @@ func (c *courses) varsAt(k int) []bdd.Prob {
 	return vars
 }
 
-func (c *courses) basis(t *structure.Target) value.Basis {
+func (c *transientSolutions) basis(t *structure.Target) value.Basis {
 	phases, _ := c.Phases(t)
 	for _, b := range t.Affecting {
 		if course := c.byBlock[b]; course != nil && !course.Exact {

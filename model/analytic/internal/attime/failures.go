@@ -45,8 +45,8 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 	}
 	slices.Sort(kinks)
 	kinks = slices.Compact(kinks)
-	coarse := at * meanIntensity(s, t, blocks, renewal.NewSchedule(at, fastest, renewal.OscillatingRatio, slices.Clone(kinks)))
-	fine := at * meanIntensity(s, t, blocks, renewal.NewSchedule(at, fastest, 1.5, kinks))
+	coarse := at * meanFailureIntensity(s, t, blocks, renewal.NewSchedule(at, fastest, renewal.OscillatingRatio, slices.Clone(kinks)))
+	fine := at * meanFailureIntensity(s, t, blocks, renewal.NewSchedule(at, fastest, 1.5, kinks))
 	v, off := model.Value{Measure: model.Failures, At: at, Value: fine, Method: model.Exact}, math.Abs(fine-coarse)
 	if off > 1e-7*fine {
 		v = result.Widened(v, 2*off, "the error of a quadrature is estimated")
@@ -54,8 +54,8 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 	return v, off <= 1e-3*fine && s.M.Err() == nil
 }
 
-// meanIntensity returns the mean over a schedule of how often per second the target goes down, or NaN if a block cannot be followed exactly.
-func meanIntensity(s *structure.Structure, t *structure.Target, blocks []*structure.Block, schedule renewal.Schedule) (mean float64) {
+// meanFailureIntensity returns the mean over a schedule of how often per second the target goes down, or NaN if a block cannot be followed exactly.
+func meanFailureIntensity(s *structure.Structure, t *structure.Target, blocks []*structure.Block, schedule renewal.Schedule) (mean float64) {
 	byChain, byBlock := map[*process.Chain]*process.Course{}, map[*structure.Block]*process.Course{}
 	for _, b := range blocks {
 		c := s.ChainOf(b)

@@ -15,10 +15,10 @@ import (
 // ErrBounds means that the targets are not Boolean, see Applies.
 var ErrBounds = errors.New("there are no bounds for it")
 
-// An enclosure has bounds on the unavailability of a target.
-type enclosure struct{ low, high bdd.Prob }
+// An unavailabilityBounds has bounds on the unavailability of a target.
+type unavailabilityBounds struct{ low, high bdd.Prob }
 
-func (e enclosure) gap() float64 {
+func (e unavailabilityBounds) relativeGap() float64 {
 	return (e.high.P - e.low.P) / max(e.high.P, math.SmallestNonzeroFloat64)
 }
 
@@ -30,32 +30,32 @@ func Bounds(ctx context.Context, sys *model.System, targets []model.Target, maxN
 		firstSize, sizeForCases, lastSize = 1 << 5, 1 << 11, 1 << 15 // nodes of a trimmed function
 		narrow, narrowByCases             = 1e-6, 1e-3               // relative gaps
 	)
-	t := translate(sys, targets)
+	t := toFaultTree(sys, targets)
 	if t == nil {
 		return nil, ErrBounds
 	}
-	inputs := chances(t.blocks(), 1)
-	known := slices.Repeat([]enclosure{{bdd.Prob{Q: 1}, bdd.Prob{P: 1}}}, len(targets))
+	inputs := upProbabilities(t.inputBlocks(), 1)
+	known := slices.Repeat([]unavailabilityBounds{{bdd.Prob{Q: 1}, bdd.Prob{P: 1}}}, len(targets))
 	_, timed := ctx.Deadline()
 	enough, limit := narrow, bdd.ErrNodes
-	isWide := func(e enclosure) bool { return e.gap() > enough }
+	isWide := func(e unavailabilityBounds) bool { return e.relativeGap() > enough }
 	for size := min(firstSize, max(1, maxNodes/64)); (timed || size <= lastSize) && slices.ContainsFunc(known, isWide); size *= 4 {
-		lowUp, highUp, err := t.Trimmed(t.ups, inputs, size, bdd.Options{MaxNodes: maxNodes, Context: ctx})
+		lowUp, highUp, err := t.Trimmed(t.targetUp, inputs, size, bdd.Options{MaxNodes: maxNodes, Context: ctx})
 		if err != nil {
 			limit = err
 			break
 		}
 		for i := range known {
-			if e := (enclosure{highUp[i].Not(), lowUp[i].Not()}); e.gap() <= known[i].gap() {
+			if e := (unavailabilityBounds{highUp[i].Not(), lowUp[i].Not()}); e.relativeGap() <= known[i].relativeGap() {
 				known[i] = e
 			}
 		}
 		if size >= sizeForCases && enough == narrow {
 			enough = narrowByCases
-			t.byCases(ctx, inputs, known, enough)
+			t.narrowByCases(ctx, inputs, known, enough)
 		}
 	}
-	if !slices.ContainsFunc(known, func(e enclosure) bool { return e.low.P > 0 || e.high.P < 1 }) {
+	if !slices.ContainsFunc(known, func(e unavailabilityBounds) bool { return e.low.P > 0 || e.high.P < 1 }) {
 		return nil, limit
 	}
 	results := make([]model.Result, len(targets))
@@ -65,12 +65,12 @@ func Bounds(ctx context.Context, sys *model.System, targets []model.Target, maxN
 	return results, nil
 }
 
-// byCases narrows the bounds whose gap is larger than enough, see faulttree.Enclosure. The widest is always next.
-func (t tree) byCases(ctx context.Context, inputs []bdd.Prob, known []enclosure, enough float64) {
+// narrowByCases narrows the bounds whose gap is larger than enough, see faulttree.Enclosure. The widest is always next.
+func (t faultTree) narrowByCases(ctx context.Context, inputs []bdd.Prob, known []unavailabilityBounds, enough float64) {
 	const mostTargets, mostCases, mostNumbers = 50, 200, 1 << 26
 	var wide []int
 	for i, e := range known {
-		if e.gap() > enough {
+		if e.relativeGap() > enough {
 			wide = append(wide, i)
 		}
 	}
@@ -80,7 +80,7 @@ func (t tree) byCases(ctx context.Context, inputs []bdd.Prob, known []enclosure,
 	t.simplify() // only this copy: trimmed diagrams do better in the order of the gates as they were written
 	var all []*faulttree.Enclosure
 	for k, i := range wide {
-		all = append(all, t.Enclose(t.ups[i].Not(), inputs, mostNumbers))
+		all = append(all, t.Enclose(t.targetUp[i].Not(), inputs, mostNumbers))
 		all[k].Narrow(known[i].low.P, known[i].high.P)
 	}
 	_, timed := ctx.Deadline()
@@ -91,11 +91,11 @@ func (t tree) byCases(ctx context.Context, inputs []bdd.Prob, known []enclosure,
 		}
 	}
 	for k, e := range all {
-		known[wide[k]] = enclosure{bdd.Prob{P: e.Low, Q: 1 - e.Low}, bdd.Prob{P: e.High, Q: 1 - e.High}}
+		known[wide[k]] = unavailabilityBounds{bdd.Prob{P: e.Low, Q: 1 - e.Low}, bdd.Prob{P: e.High, Q: 1 - e.High}}
 	}
 }
 
-func (e enclosure) result(t model.Target) model.Result {
+func (e unavailabilityBounds) result(t model.Target) model.Result {
 	r := model.Result{Target: t}
 	add := func(m model.Measure, low, high float64) {
 		r.Values = append(r.Values, model.Value{

@@ -18,27 +18,27 @@ import (
 // of these, which variable elimination gives exactly. It returns nil if that takes more memory than a diagram of maxNodes, or if
 // other measures are wanted. As a last resort these are noted as absent instead.
 func Sum(ctx context.Context, sys *model.System, targets []model.Target, q result.Request, maxNodes int, lastResort bool) []*result.Report {
-	t := translate(sys, targets)
+	t := toFaultTree(sys, targets)
 	if t == nil || method.Off(ctx)["sums"] || slices.ContainsFunc(targets, func(t model.Target) bool { return sys.StoreOf(t) != nil }) {
 		return nil
 	}
-	blocks := t.blocks()
+	blocks := t.inputBlocks()
 	dynamic := slices.ContainsFunc(blocks, func(b *structure.Block) bool { return !b.IsStatic() })
-	if !lastResort && (dynamic && !q.LongRun && q.Wants(result.FromStart...) || t.optional && q.Wants(model.Degraded)) {
+	if !lastResort && (dynamic && !q.LongRun && q.Wants(result.FromStart...) || t.hasOptional && q.Wants(model.Degraded)) {
 		return nil
 	}
 	t.simplify()
 	var reports []*result.Report
 	numbers := min(1<<24, 2*float64(maxNodes)) // that the tables of all targets may have
 	for i, root := range targets {
-		sum := t.Eliminate(ctx, t.ups[i], numbers)
+		sum := t.Eliminate(ctx, t.targetUp[i], numbers)
 		if sum == nil {
 			return nil
 		}
 		numbers -= sum.Cost
 		inputs := structure.Each(sum.Inputs, func(input int) *structure.Block { return blocks[input] })
 		target := &structure.Target{Report: result.New(root)}
-		if target.DependOn(inputs); !addLongRun(ctx, target, sum, q, t.optional) {
+		if target.DependOn(inputs); !addLongRun(ctx, target, sum, q, t.hasOptional) {
 			return nil
 		}
 		if q.Wants(result.FromStart...) && target.HasDynamics(result.FromStart) && !(q.LongRun && target.IsRepaired()) {
@@ -56,7 +56,7 @@ func Sum(ctx context.Context, sys *model.System, targets []model.Target, q resul
 
 // addLongRun reports false if the sum does not give the measures.
 func addLongRun(ctx context.Context, t *structure.Target, sum *faulttree.Elimination, q result.Request, optional bool) bool {
-	p, err := sum.Prob(ctx, chances(t.Affecting, 1))
+	p, err := sum.Prob(ctx, upProbabilities(t.Affecting, 1))
 	if err != nil || p.P == 0 || p.Q == 0 { // a sum cannot tell a constant from an underflow
 		return false
 	}
@@ -71,7 +71,7 @@ func addLongRun(ctx context.Context, t *structure.Target, sum *faulttree.Elimina
 	if !q.WantsOutages() || !t.HasDynamics(result.OfOutages) {
 		return true
 	}
-	_, given, err := sum.Given(ctx, chances(t.Affecting, 1))
+	_, given, err := sum.Given(ctx, upProbabilities(t.Affecting, 1))
 	if err != nil || !sum.Unate {
 		return false
 	}
@@ -94,7 +94,7 @@ func addBudget(ctx context.Context, sys *model.System, t *structure.Target, sum 
 		times, weights := budget.Quadrature([]float64{0, 1}, points)
 		shares, total := make([]float64, len(t.Affecting)), 0.0
 		for k, factor := range times {
-			_, given, err := sum.Given(ctx, chances(t.Affecting, factor))
+			_, given, err := sum.Given(ctx, upProbabilities(t.Affecting, factor))
 			if err != nil {
 				return false
 			}

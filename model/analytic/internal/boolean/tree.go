@@ -12,60 +12,60 @@ import (
 	"nines/model/bdd"
 )
 
-// A tree has targets as Boolean functions of parts that are up.
-type tree struct {
+// A faultTree has targets as Boolean functions of parts that are up.
+type faultTree struct {
 	*faulttree.Tree
-	ups      []faulttree.Literal // by target
-	parts    []int               // by input
-	optional bool                // some service uses what it does not need
+	targetUp    []faulttree.Literal // by target
+	parts       []int               // by input
+	hasOptional bool                // some service uses what it does not need
 
-	graph   *model.Structure
-	inputs  map[int]faulttree.Literal // by part
-	nodes   map[int]faulttree.Literal
-	refused bool
+	nodeGraph  *model.Structure
+	inputs     map[int]faulttree.Literal // by part
+	nodes      map[int]faulttree.Literal
+	notBoolean bool
 }
 
 // Applies reports whether the targets are Boolean functions of parts that are up or down. Nothing below them may serve only some of
 // the requests, answer wrongly, lie on a cycle or interact in time.
-func Applies(sys *model.System, targets []model.Target) bool { return translate(sys, targets) != nil }
+func Applies(sys *model.System, targets []model.Target) bool { return toFaultTree(sys, targets) != nil }
 
-// translate returns the tree of some targets, or nil if they are not Boolean.
-func translate(sys *model.System, targets []model.Target) *tree {
+// toFaultTree returns the tree of some targets, or nil if they are not Boolean.
+func toFaultTree(sys *model.System, targets []model.Target) *faultTree {
 	if len(sys.Crews)+len(sys.Shocks)+len(sys.Maintenances) > 0 || !sys.Timeless() {
 		return nil
 	}
-	t := &tree{Tree: faulttree.New(), graph: model.NewStructure(sys), inputs: map[int]faulttree.Literal{}, nodes: map[int]faulttree.Literal{}}
+	t := &faultTree{Tree: faulttree.New(), nodeGraph: model.NewStructure(sys), inputs: map[int]faulttree.Literal{}, nodes: map[int]faulttree.Literal{}}
 	for _, target := range targets {
-		if t.ups = append(t.ups, t.node(target.Node)); t.refused {
+		if t.targetUp = append(t.targetUp, t.nodeUp(target.Node)); t.notBoolean {
 			return nil
 		}
 	}
 	return t
 }
 
-func (t *tree) node(node int) faulttree.Literal {
+func (t *faultTree) nodeUp(node int) faulttree.Literal {
 	l, known := t.nodes[node]
-	if t.refused = t.refused || !known && !t.isBoolean(node); known || t.refused {
+	if t.notBoolean = t.notBoolean || !known && !t.isBoolean(node); known || t.notBoolean {
 		return l
 	}
-	if n := &t.graph.System.Nodes[node]; n.Kind == model.Leaf {
-		l = t.part(n.Part)
+	if n := &t.nodeGraph.System.Nodes[node]; n.Kind == model.Leaf {
+		l = t.partUp(n.Part)
 	} else {
-		children := structure.Each(n.Children, t.node)
-		l, t.optional = structure.BooleanGate(t.Tree, n, children), t.optional || len(n.Uses) > 0
+		children := structure.Each(n.Children, t.nodeUp)
+		l, t.hasOptional = structure.BooleanGate(t.Tree, n, children), t.hasOptional || len(n.Uses) > 0
 	}
 	t.nodes[node] = l
 	return l
 }
 
-// part returns the literal that a part is up, with the domains around it and its causes.
-func (t *tree) part(part int) faulttree.Literal {
+// partUp returns the literal that a part is up, with the domains around it and its causes.
+func (t *faultTree) partUp(part int) faulttree.Literal {
 	if part == model.None {
 		return t.And()
 	}
 	if _, known := t.inputs[part]; !known {
-		p := &t.graph.System.Parts[part]
-		all := structure.Each(append([]int{p.Place}, p.Causes...), t.part)
+		p := &t.nodeGraph.System.Parts[part]
+		all := structure.Each(append([]int{p.Place}, p.Causes...), t.partUp)
 		if len(p.Automaton.States) > 1 {
 			all, t.parts = append(all, t.Input(len(t.parts))), append(t.parts, part)
 		}
@@ -74,13 +74,13 @@ func (t *tree) part(part int) faulttree.Literal {
 	return t.inputs[part]
 }
 
-func (t *tree) isBoolean(node int) bool {
-	sys := t.graph.System
+func (t *faultTree) isBoolean(node int) bool {
+	sys := t.nodeGraph.System
 	n := &sys.Nodes[node]
 	membersAre := func(o structure.Observable) bool {
 		return !slices.ContainsFunc(n.Children, func(child int) bool { return !upOrDown(sys, sys.Nodes[child].Part, o) })
 	}
-	if n.Loads != nil || n.Over != nil || t.graph.Cyclic(t.graph.Component[node]) {
+	if n.Loads != nil || n.Over != nil || t.nodeGraph.Cyclic(t.nodeGraph.Component[node]) {
 		return false
 	}
 	switch n.Kind {
@@ -108,15 +108,15 @@ func upOrDown(sys *model.System, part int, o structure.Observable) bool {
 	return true
 }
 
-func (t *tree) simplify() { t.Tree, t.ups = t.Simplify(t.ups) }
+func (t *faultTree) simplify() { t.Tree, t.targetUp = t.Simplify(t.targetUp) }
 
-// blocks returns those of the inputs.
-func (t *tree) blocks() []*structure.Block {
-	return structure.Each(t.parts, func(part int) *structure.Block { return structure.NewBlock(t.graph.System, part, 0) })
+// inputBlocks returns those of the inputs.
+func (t *faultTree) inputBlocks() []*structure.Block {
+	return structure.Each(t.parts, func(part int) *structure.Block { return structure.NewBlock(t.nodeGraph.System, part, 0) })
 }
 
-// chances returns the probabilities that parts are up, with those of their failures scaled by a factor.
-func chances(blocks []*structure.Block, factor float64) []bdd.Prob {
+// upProbabilities returns the probabilities that parts are up, with those of their failures scaled by a factor.
+func upProbabilities(blocks []*structure.Block, factor float64) []bdd.Prob {
 	return structure.Each(blocks, func(b *structure.Block) bdd.Prob {
 		pi := budget.Scaled(b.Pi, factor)
 		return bdd.Prob{P: pi[0], Q: structure.Failed(pi)}

@@ -47,22 +47,22 @@ func Add(l *longrun.Solution) {
 
 // A Tally adds up what each cause takes from a target.
 type Tally struct {
-	sys        *model.System
-	own        int                    // the owner of the target's own parts: its service, or model.None for a system
-	costs      value.Sums[model.Cost] // by a cost without figures
-	Incomplete bool                   // some of the unavailability could not be divided
+	sys             *model.System
+	ownerOfOwnParts int                    // the owner of the target's own parts: its service, or model.None for a system
+	costs           value.Sums[model.Cost] // by a cost without figures
+	Incomplete      bool                   // some of the unavailability could not be divided
 }
 
 // NewTally returns an empty tally.
 func NewTally(sys *model.System, t model.Target) *Tally {
 	if sys.Nodes[t.Node].Kind == model.Service && t.Kind == "service" {
-		return &Tally{sys: sys, own: t.Node}
+		return &Tally{sys: sys, ownerOfOwnParts: t.Node}
 	}
-	return &Tally{sys: sys, own: model.None}
+	return &Tally{sys: sys, ownerOfOwnParts: model.None}
 }
 
 func (t *Tally) add(cause model.Event, owner int, share float64) {
-	t.costs.Add(model.Cost{Name: cause.Name, Cause: cause.Cause, Own: owner == t.own, Pos: cause.Pos}, share)
+	t.costs.Add(model.Cost{Name: cause.Name, Cause: cause.Cause, Own: owner == t.ownerOfOwnParts, Pos: cause.Pos}, share)
 }
 
 func (t *Tally) addFailures(part int, share float64) {

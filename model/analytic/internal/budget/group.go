@@ -11,11 +11,11 @@ import (
 // A dependence group is one player of the game. The cost of each of its values is divided among the states with that value, by their
 // probability, and the cost of a state equally among its causes. Causes are numbered: first the parts of the group, then its Events.
 
-// needs are the nodes that a target depends on, and their parts with all that takes these down.
-type needs struct{ nodes, parts map[int]bool }
+// dependencies are the nodes that a target depends on, and their parts with all that takes these down.
+type dependencies struct{ nodes, parts map[int]bool }
 
-func needsOf(sys *model.System, t model.Target) *needs {
-	n := &needs{structure.Below(sys, t.Node, nil), map[int]bool{}}
+func dependenciesOf(sys *model.System, t model.Target) *dependencies {
+	n := &dependencies{structure.Below(sys, t.Node, nil), map[int]bool{}}
 	var mark func(part int)
 	mark = func(part int) {
 		if part != model.None && !n.parts[part] {
@@ -34,28 +34,28 @@ func needsOf(sys *model.System, t model.Target) *needs {
 	return n
 }
 
-// A blame has the causes of each state of a group, for targets that need some of its parts and standbys.
-type blame struct {
+// A stateCauses has the causes of each state of a group, for targets that need some of its parts and standbys.
+type stateCauses struct {
 	needed []bool // by cause, for the parts and the takeovers
 	events []model.Event
 	causes [][]int // by state
 }
 
-func (d *Divider) blameOf(g *structure.Group, needs *needs) *blame {
+func (d *Divider) stateCausesOf(g *structure.Group, needs *dependencies) *stateCauses {
 	needed := append(structure.Each(g.Parts, func(part int) bool { return needs.parts[part] }), structure.Each(g.Groups, func(node int) bool { return needs.nodes[node] })...)
-	if b := d.blame[g]; b == nil || !slices.Equal(b.needed, needed) {
-		b = &blame{needed: needed, events: g.Events()}
+	if b := d.causesByGroup[g]; b == nil || !slices.Equal(b.needed, needed) {
+		b = &stateCauses{needed: needed, events: g.Events()}
 		for i := range g.Values {
 			b.causes = append(b.causes, b.causesOf(g, g.Chain.State(i)))
 		}
-		d.blame[g] = b
+		d.causesByGroup[g] = b
 	}
-	return d.blame[g]
+	return d.causesByGroup[g]
 }
 
 // causesOf lists the causes of a state: the parts that are not fully operational, and the takeovers that are under way. A part that only matters to
 // a standby which is taking over is no cause, since the standby could do without it. A shock or planned work is the cause of the parts that it has taken down.
-func (b *blame) causesOf(g *structure.Group, state model.Joint) (causes []int) {
+func (b *stateCauses) causesOf(g *structure.Group, state model.Joint) (causes []int) {
 	parts := len(g.Parts)
 	blamed := make([]bool, parts+len(b.events))
 	for i := range parts {
@@ -92,8 +92,8 @@ func (b *blame) causesOf(g *structure.Group, state model.Joint) (causes []int) {
 }
 
 // addGroup adds the causes in a group to a tally, given the cost of each value and the probability of each state.
-func (d *Divider) addGroup(tally *Tally, g *structure.Group, costs, states []float64, needs *needs) {
-	b := d.blameOf(g, needs)
+func (d *Divider) addGroup(tally *Tally, g *structure.Group, costs, states []float64, needs *dependencies) {
+	b := d.stateCausesOf(g, needs)
 	shares, byValue := make([]float64, len(g.Parts)+len(b.events)), make([][]float64, len(costs))
 	for v := range byValue {
 		byValue[v] = make([]float64, len(shares))

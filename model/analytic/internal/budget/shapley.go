@@ -40,11 +40,13 @@ func Scaled(pi []float64, t float64) []float64 {
 // A Divider divides unavailabilities in one structure.
 type Divider struct {
 	*structure.Structure
-	blame map[*structure.Group]*blame // as it was for the last target
+	causesByGroup map[*structure.Group]*stateCauses // as it was for the last target
 }
 
 // NewDivider returns a divider for a structure.
-func NewDivider(s *structure.Structure) *Divider { return &Divider{s, map[*structure.Group]*blame{}} }
+func NewDivider(s *structure.Structure) *Divider {
+	return &Divider{s, map[*structure.Group]*stateCauses{}}
+}
 
 // A Share is the unavailability of a target in one scenario, and the tally that it goes to.
 type Share struct {
@@ -75,16 +77,16 @@ func (d *Divider) Divide(shares []Share, s *longrun.Scenario) {
 	}
 }
 
-// A division has the Shapley values of one target.
-type division struct {
-	blocks [][]float64 // by index of Affecting: of each value of a group, of each section of a population, or of all of another block
-	losses []float64   // by index of Structure.Losses
-	demand float64     // the requests that are shed even when nothing has failed
-	total  float64
+// A shapleyValues has the Shapley values of one target.
+type shapleyValues struct {
+	blocks    [][]float64 // by index of Affecting: of each value of a group, of each section of a population, or of all of another block
+	lostCalls []float64   // by index of Structure.Losses
+	overload  float64     // the requests that are shed even when nothing has failed
+	total     float64
 }
 
 // shapley integrates with so many points on each panel.
-func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []division {
+func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []shapleyValues {
 	targets := structure.Each(shares, func(share Share) *structure.Target { return share.Of })
 	times, weights := Quadrature(panelEnds(targets, s), points)
 	at, under := make([]*bdd.Weights, len(times)), make([][]bdd.Prob, len(times))
@@ -92,7 +94,7 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []div
 		under[k] = d.Vars(d.CoinsLosing(t), func(b *structure.Block) []float64 { return b.FromMember(Scaled(s.Pi(b.Member()), t)) })
 		at[k] = d.M.Weigh(under[k])
 	}
-	birnbaum, all := d.Birnbaum(targets, under, at), make([]division, len(targets))
+	birnbaum, all := d.Birnbaum(targets, under, at), make([]shapleyValues, len(targets))
 	var perfect *bdd.Weights
 	if d.Sheds() {
 		perfect = d.WeighLossless(structure.Perfect)
@@ -102,7 +104,7 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []div
 			break
 		}
 		x := &all[i]
-		x.blocks, x.losses = make([][]float64, len(t.Affecting)), make([]float64, len(d.Losses.Keys))
+		x.blocks, x.lostCalls = make([][]float64, len(t.Affecting)), make([]float64, len(d.Losses.Keys))
 		slopes, drops := birnbaum(i)
 		for j, b := range t.Affecting {
 			pi := s.Pi(b.Member())
@@ -129,14 +131,14 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []div
 		for k, slope := range slopes {
 			for _, call := range d.Lossy {
 				for cause, share := range call.Shares {
-					x.losses[cause] += share * weights[k] * slope[call.Coin] * d.Coins[call.Coin].Q
+					x.lostCalls[cause] += share * weights[k] * slope[call.Coin] * d.Coins[call.Coin].Q
 				}
 			}
 		}
 		if perfect != nil {
-			x.demand = perfect.Prob(t.Right).Q
+			x.overload = perfect.Prob(t.Right).Q
 		}
-		x.total += process.Sum(x.losses) + x.demand
+		x.total += process.Sum(x.lostCalls) + x.overload
 	}
 	return all
 }
@@ -174,13 +176,13 @@ func Quadrature(ends []float64, points int) (times, weights []float64) {
 }
 
 // addCauses names the causes of a division and adds them to a tally.
-func (d *Divider) addCauses(tally *Tally, t *structure.Target, x division, s *longrun.Scenario) {
-	var needs *needs
+func (d *Divider) addCauses(tally *Tally, t *structure.Target, x shapleyValues, s *longrun.Scenario) {
+	var needs *dependencies
 	for i, b := range t.Affecting {
 		switch shares := process.Scaled(x.blocks[i], s.Weight); {
 		case b.Group != nil:
 			if needs == nil {
-				needs = needsOf(d.Sys, t.Target)
+				needs = dependenciesOf(d.Sys, t.Target)
 			}
 			d.addGroup(tally, b.Group, shares, s.StatesOf(b.Group), needs)
 		case b.Population != nil:
@@ -198,13 +200,13 @@ func (d *Divider) addCauses(tally *Tally, t *structure.Target, x division, s *lo
 	for i, cause := range d.Losses.Keys {
 		owner := model.None
 		if cause.Cause == "errors" && cause.Name == t.Target.Name {
-			owner = tally.own
+			owner = tally.ownerOfOwnParts
 		}
-		if x.losses[i] != 0 {
-			tally.add(cause, owner, s.Weight*x.losses[i])
+		if x.lostCalls[i] != 0 {
+			tally.add(cause, owner, s.Weight*x.lostCalls[i])
 		}
 	}
-	if x.demand > 0 { // divided among the overloaded nodes by the share that each sheds
+	if x.overload > 0 { // divided among the overloaded nodes by the share that each sheds
 		perfect, nodes := d.WeighLossless(structure.Perfect), d.Overloaded(t.Target)
 		shed := structure.Each(nodes, func(node int) float64 {
 			if d.Sys.Nodes[node].Kind == model.Service {
@@ -214,7 +216,7 @@ func (d *Divider) addCauses(tally *Tally, t *structure.Target, x division, s *lo
 		})
 		for i, node := range nodes {
 			if shed[i] > 0 {
-				tally.add(model.Event{Name: d.CapacityName(node), Cause: "demand", Pos: d.Sys.Nodes[node].Pos}, model.None, s.Weight*x.demand*shed[i]/process.Sum(shed))
+				tally.add(model.Event{Name: d.CapacityName(node), Cause: "demand", Pos: d.Sys.Nodes[node].Pos}, model.None, s.Weight*x.overload*shed[i]/process.Sum(shed))
 			}
 		}
 	}

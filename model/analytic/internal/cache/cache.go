@@ -30,12 +30,12 @@ type Cache struct {
 	Scenarios  memo.Memo[string, []environment.Scenario]
 	Cells      memo.Memo[string, *environment.Kind]
 
-	periodic  memo.Memo[markov.Digest, periodic]
-	inPeriod  memo.Memo[markov.Digest, [][]float64]
-	inspected memo.Memo[string, *renewal.Inspected]
+	periodicSolutions     memo.Memo[markov.Digest, periodicSolution]
+	distributionsInPeriod memo.Memo[markov.Digest, [][]float64]
+	inspectedParts        memo.Memo[string, *renewal.Inspected]
 
-	mutex    sync.Mutex
-	diagrams []*bdd.Manager // not in use
+	mutex         sync.Mutex
+	spareDiagrams []*bdd.Manager // not in use
 }
 
 // New returns an empty cache that keeps up to 64 MB of probabilities.
@@ -43,10 +43,10 @@ func New() *Cache {
 	const numbers = 2 << 20 // of each of four kinds
 	c := new(Cache)
 	c.Stationary.Most, c.Stationary.Size = numbers, func(p []float64) int { return len(p) }
-	c.inPeriod.Most, c.inPeriod.Size = numbers, func(at [][]float64) int { return len(at) * len(at[0]) }
+	c.distributionsInPeriod.Most, c.distributionsInPeriod.Size = numbers, func(at [][]float64) int { return len(at) * len(at[0]) }
 	c.Courses.Most, c.Courses.Size = numbers, func(c *process.Course) int { return len(c.Values) * len(c.Values[0]) }
-	c.periodic.Most, c.periodic.Size = numbers, func(p periodic) int { return 1 + 2*len(p.Prob) + 2*len(p.Shifts) }
-	c.Scenarios.Most, c.Cells.Most, c.inspected.Most = 64, 100, 1000
+	c.periodicSolutions.Most, c.periodicSolutions.Size = numbers, func(p periodicSolution) int { return 1 + 2*len(p.Prob) + 2*len(p.Shifts) }
+	c.Scenarios.Most, c.Cells.Most, c.inspectedParts.Most = 64, 100, 1000
 	return c
 }
 
@@ -54,8 +54,8 @@ func New() *Cache {
 func (c *Cache) TakeDiagram() (m *bdd.Manager) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if last := len(c.diagrams) - 1; last >= 0 {
-		m, c.diagrams = c.diagrams[last], c.diagrams[:last]
+	if last := len(c.spareDiagrams) - 1; last >= 0 {
+		m, c.spareDiagrams = c.spareDiagrams[last], c.spareDiagrams[:last]
 	}
 	return m
 }
@@ -64,12 +64,12 @@ func (c *Cache) TakeDiagram() (m *bdd.Manager) {
 func (c *Cache) KeepDiagram(m *bdd.Manager) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	c.diagrams = append(c.diagrams, m)
+	c.spareDiagrams = append(c.spareDiagrams, m)
 }
 
 // Inspected returns the long run of a part with one failure mode that is found by inspections, or nil for laws without a density.
 func (c *Cache) Inspected(m *model.Mode) *renewal.Inspected {
-	found, _ := c.inspected.Get(context.Background(), fmt.Sprintf("%#v %#v %g", m.Every, m.Repair, m.Inspection.Every), func(context.Context) (*renewal.Inspected, error) {
+	found, _ := c.inspectedParts.Get(context.Background(), fmt.Sprintf("%#v %#v %g", m.Every, m.Repair, m.Inspection.Every), func(context.Context) (*renewal.Inspected, error) {
 		return renewal.NewInspected(m.Every, m.Repair, m.Inspection.Every), nil
 	})
 	return found
@@ -87,27 +87,27 @@ func (c *Cache) Steady(chain *markov.Chain, opts markov.Options) ([]float64, err
 	})
 }
 
-type periodic struct {
+type periodicSolution struct {
 	*markov.Periodic
 	refused error // for too much work; kept so that it is not tried again
 }
 
 // Periodic returns the long run of a chain that jumps at the dates of planned work and inspections.
 func (c *Cache) Periodic(chain *coupled.Chain, opts markov.Options) (*markov.Periodic, error) {
-	found, err := c.periodic.Get(opts.Context, digest(chain, nil), func(ctx context.Context) (periodic, error) {
+	found, err := c.periodicSolutions.Get(opts.Context, digest(chain, nil), func(ctx context.Context) (periodicSolution, error) {
 		opts.Context = ctx
 		found, err := chain.Chain.Periodic(chain.Period, chain.Shifts, opts)
 		if errors.Is(err, markov.ErrWork) {
-			return periodic{new(markov.Periodic), err}, nil
+			return periodicSolution{new(markov.Periodic), err}, nil
 		}
-		return periodic{Periodic: found}, err
+		return periodicSolution{Periodic: found}, err
 	})
 	return found.Periodic, cmp.Or(err, found.refused)
 }
 
 // InPeriod returns the distributions of such a chain at some times, in any order, given the one at the start of a period.
 func (c *Cache) InPeriod(ctx context.Context, chain *coupled.Chain, start, times []float64) ([][]float64, error) {
-	return c.inPeriod.Get(ctx, digest(chain, slices.Concat(start, times)), func(ctx context.Context) ([][]float64, error) {
+	return c.distributionsInPeriod.Get(ctx, digest(chain, slices.Concat(start, times)), func(ctx context.Context) ([][]float64, error) {
 		since, order := make([]float64, len(times)), make([]int, len(times)) // since the start of the chain's own period
 		for k, t := range times {
 			if order[k], since[k] = k, math.Mod(t, chain.Period); since[k] == 0 && t > 0 {

@@ -1,10 +1,9 @@
-// Package cells divides a system where parts that interact in time are too many for one chain.
+// Package cells divides a system whose interacting parts have too many states for one Markov chain.
 //
-// A cell is what interacts strongly: the members of a standby or an electing quorum, what its switch needs, the
-// parts of one shock, and the members of a pool that are taken out or repaired by the same people. Each cell is left alone with an image of
-// what it shares with others: planned work takes out its own parts, at random times as often, and
-// a crew repairs other customers too, which fail as often as those of the other cells. Domains stay as they are, see
-// the package environment.
+// A cell is a set of parts that interact strongly: the members of a standby or an electing quorum with what its switch needs, the parts of one shock,
+// or redundant parts that share a crew or planned work. What cells share is replaced in each cell by an independent stand-in, its image. Planned work
+// takes out the cell's own parts at random times, and a crew also serves virtual customers that bring the load of the other cells. Shared domains
+// stay as they are, see the package environment.
 package cells
 
 import (
@@ -13,26 +12,26 @@ import (
 	"nines/model"
 )
 
-// A Division is a system in which few parts interact.
+// A Division is a system that has been divided into cells.
 type Division struct {
 	*model.System
 	Images   []Image
 	Given    *model.System // the system that was divided
-	Standbys map[int]int   // of the nodes there that are standbys of stacks: the node here that takes over for them
+	Standbys map[int]int   // by standby of stacks in Given: the small standby that replaces it, see the package failover
 }
 
-// An Image stands for something that cells share. It says what the figures that are due to its cells may be off by.
+// An Image describes the stand-in for a crew or planned work that cells share, with the estimated errors that it causes.
 type Image struct {
-	Cells     [][]int // their parts
-	Error     float64 // relative, of shares of the time
-	RateError float64 // relative, of how often anything happens, and of the time until it first does
-	Together  float64 // relative, of what takes several of the cells to be down at once
-	Memory    float64 // s: over a time t from the start on, figures are off by this over t more
+	Cells     [][]int // the parts of each cell that shares it
+	Error     float64 // relative error of probabilities
+	RateError float64 // relative error of frequencies and mean times
+	Together  float64 // relative error of outages that take several cells to be down at once
+	Memory    float64 // s: a mission of length t has the further relative error Memory/t
 	Period    float64 // s: the time between two rounds of planned work, whose dates are lost; 0: there is none
 }
 
-// Divide gives each cell of a system an image of what it shares. What has none stays as it is: crews that have much to do or
-// repair domains, and all planned work if some of it takes out what is known by a probability alone.
+// Divide gives each cell of a system an image of what it shares. Crews with a high load or that repair
+// domains stay shared, and so does all planned work if any of it takes out a part that is known by a probability alone.
 func Divide(sys *model.System, targets []model.Target) *Division {
 	planned := func(m *model.Maintenance) bool { return !m.Inspects }
 	if slices.ContainsFunc(sys.Maintenances, func(m model.Maintenance) bool {
@@ -40,23 +39,23 @@ func Divide(sys *model.System, targets []model.Target) *Division {
 	}) {
 		planned = func(*model.Maintenance) bool { return false }
 	}
-	cell := cellsOf(sys, targets, planned)
+	cell := partitionIntoCells(sys, targets, planned)
 	own := *sys.WithoutMaintenances(planned)
 	own.Parts, own.Crews = slices.Clone(own.Parts), nil
 	d := &Division{System: &own, Given: sys}
 	for i := range sys.Maintenances {
 		if m := &sys.Maintenances[i]; planned(m) {
-			d.maintain(sys, m, cell)
+			d.addPlannedWorkImages(sys, m, cell)
 		}
 	}
 	for k := range sys.Crews {
-		d.employ(sys, k, cell)
+		d.addCrewImages(sys, k, cell)
 	}
 	return d
 }
 
-// cellsOf finds the cell of each part: two of the same have one root.
-func cellsOf(sys *model.System, targets []model.Target, planned func(*model.Maintenance) bool) model.DisjointSets {
+// partitionIntoCells returns the cells as disjoint sets of parts.
+func partitionIntoCells(sys *model.System, targets []model.Target, planned func(*model.Maintenance) bool) model.DisjointSets {
 	cell := model.NewDisjointSets(len(sys.Parts))
 	join := func(parts []int) {
 		first := model.None
@@ -86,7 +85,7 @@ func cellsOf(sys *model.System, targets []model.Target, planned func(*model.Main
 			join(c.Parts)
 		}
 	}
-	// What stands in for each other must not be apart if it waits for the same people.
+	// Redundant parts that share a crew or planned work must stay in one cell.
 	var shared [][]int
 	for k := range sys.Crews {
 		if queue := sys.Queue(k); queue != nil {
@@ -99,7 +98,7 @@ func cellsOf(sys *model.System, targets []model.Target, planned func(*model.Main
 		}
 	}
 	for node := range sys.Nodes {
-		if !standsIn(&sys.Nodes[node]) {
+		if !isRedundant(&sys.Nodes[node]) {
 			continue
 		}
 		below := map[int]bool{}
@@ -113,8 +112,8 @@ func cellsOf(sys *model.System, targets []model.Target, planned func(*model.Main
 	return cell
 }
 
-// standsIn says whether some children of a node stand in for others.
-func standsIn(n *model.Node) bool {
+// isRedundant reports whether a node can do without some of its children.
+func isRedundant(n *model.Node) bool {
 	switch n.Kind {
 	case model.Else, model.Cached:
 		return true
@@ -124,8 +123,8 @@ func standsIn(n *model.Node) bool {
 	return false
 }
 
-// inCells sorts parts by their cells, in the order in which these are met.
-func inCells(parts []int, cellOf func(part int) int) (cells [][]int) {
+// groupByCell sorts parts by their cells, in the order in which these are met.
+func groupByCell(parts []int, cellOf func(part int) int) (cells [][]int) {
 	index := map[int]int{}
 	for _, p := range parts {
 		k, known := index[cellOf(p)]

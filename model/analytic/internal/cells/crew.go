@@ -9,36 +9,36 @@ import (
 )
 
 const (
-	virtual    = 3    // customers more than repairers that stand for those of other cells, at most
-	perVirtual = 0.03 // load of a repairer for which one is enough
-	seldomBusy = 1e-3 // probability that others keep a cell waiting, below which it has its crew for itself
-	mostLoad   = 0.6  // of a crew: above it its image is too rough
-	crewError  = 2e-2 // relative, of the image of a crew that always works
-	together   = 5    // how many times more often cells are down at once where they wait for the same repairer
+	maxVirtualCustomers    = 3    // beyond the number of repairers
+	loadPerVirtualCustomer = 0.03 // load per repairer that one virtual customer can stand for
+	negligibleWaitProb     = 1e-3 // if other cells make a cell wait less often than this, it gets the crew to itself
+	maxCrewLoad            = 0.6  // utilisation of a crew above which its image is too inaccurate
+	crewImageError         = 2e-2 // relative error of the image of a fully loaded crew
+	sharedRepairerFactor   = 5    // by which waiting for the same repairer makes joint outages of cells more likely
 )
 
-// employ gives each cell an image of crew k: a crew of its own, with virtual customers in the place of those from other cells.
-func (d *Division) employ(sys *model.System, k int, cell model.DisjointSets) {
+// addCrewImages gives each cell an image of crew k: a crew of its own, with virtual customers in the place of those from other cells.
+func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSets) {
 	queue, crew := sys.Queue(k), sys.Crews[k]
-	image := Image{Cells: inCells(queue, cell.Find), Together: together}
-	load, residual := demand(sys, queue)
-	if len(image.Cells) < 2 || load > mostLoad*float64(crew.Size) || slices.ContainsFunc(queue, func(p int) bool { return sys.Parts[p].Kind == model.Domain }) {
+	image := Image{Cells: groupByCell(queue, cell.Find), Together: sharedRepairerFactor}
+	load, residual := repairLoad(sys, queue)
+	if len(image.Cells) < 2 || load > maxCrewLoad*float64(crew.Size) || slices.ContainsFunc(queue, func(p int) bool { return sys.Parts[p].Kind == model.Domain }) {
 		d.Crews = append(d.Crews, crew)
 		return
 	}
-	image.Error = crewError * load / float64(crew.Size)
+	image.Error = crewImageError * load / float64(crew.Size)
 	for _, parts := range image.Cells {
 		c := crew
 		c.Parts = slices.Clone(parts)
-		own, ownResidual := demand(sys, parts)
+		own, ownResidual := repairLoad(sys, parts)
 		rest := load - own
 		free := max(0, c.Size-len(parts)+1) // repairers that others may keep busy before the last of its own has to wait
-		if wait := waits(rest, free); wait <= seldomBusy {
+		if wait := waitProbability(rest, free); wait <= negligibleWaitProb {
 			image.Error = max(image.Error, wait)
 		} else {
 			// They keep the crew as busy as the others do, and what is left of a repair is as long: so the mean wait is the
 			// same, by the formula of Pollaczek and Khinchine.
-			customers := min(c.Size+min(virtual, int(math.Ceil(rest/float64(c.Size)/perVirtual))), len(queue)-len(parts))
+			customers := min(c.Size+min(maxVirtualCustomers, int(math.Ceil(rest/float64(c.Size)/loadPerVirtualCustomer))), len(queue)-len(parts))
 			repair := (residual - ownResidual) / rest
 			mode := model.Mode{Every: dist.Exponential{MeanTime: float64(customers) * repair / rest}, Repair: dist.Exponential{MeanTime: repair}}
 			for range customers {
@@ -52,8 +52,8 @@ func (d *Division) employ(sys *model.System, k int, cell model.DisjointSets) {
 	d.Images = append(d.Images, image)
 }
 
-// demand is how many repairers some parts keep busy, and the mean time that is left of these repairs, summed up.
-func demand(sys *model.System, parts []int) (busy, residual float64) {
+// repairLoad returns the mean number of repairers that some parts keep busy, and their mean residual work.
+func repairLoad(sys *model.System, parts []int) (busy, residual float64) {
 	for _, p := range parts {
 		for i := range sys.Parts[p].Modes {
 			if m := &sys.Parts[p].Modes[i]; m.NeedsRepairer() {
@@ -66,8 +66,8 @@ func demand(sys *model.System, parts []int) (busy, residual float64) {
 	return busy, residual
 }
 
-// waits is how likely it is that all of so many repairers are busy, about (a Poisson number of customers).
-func waits(load float64, size int) float64 {
+// waitProbability approximates the probability that all repairers are busy, for a Poisson number of customers.
+func waitProbability(load float64, size int) float64 {
 	p, below := math.Exp(-load), 0.0
 	for n := range size {
 		below += p

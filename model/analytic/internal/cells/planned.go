@@ -7,11 +7,11 @@ import (
 	"nines/model/dist"
 )
 
-// maintain gives each cell an image of planned work: its own parts are taken out at random times, as often as by the calendar. The
+// addPlannedWorkImages gives each cell an image of planned work: its own parts are taken out at random times, as often as by the calendar. The
 // domains of a list count as one cell.
-func (d *Division) maintain(sys *model.System, m *model.Maintenance, cell model.DisjointSets) {
+func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance, cell model.DisjointSets) {
 	taken := slices.DeleteFunc(slices.Clone(m.Takes), func(p int) bool { return p == model.None })
-	image := Image{Period: m.Every, Together: 1, Cells: inCells(taken, func(p int) int {
+	image := Image{Period: m.Every, Together: 1, Cells: groupByCell(taken, func(p int) int {
 		if sys.Parts[p].Kind == model.Domain {
 			return model.None
 		}
@@ -43,9 +43,9 @@ func (d *Division) maintain(sys *model.System, m *model.Maintenance, cell model.
 			}
 		}
 	}
-	if slices.ContainsFunc(image.Cells, func(parts []int) bool { return len(parts) > 3 && groupsOf(sys, parts) > 1 }) {
-		// These stand in for each other, and a round puts their first members in charge at one time.
-		moved := 0.0 // since the last round, about
+	if slices.ContainsFunc(image.Cells, func(parts []int) bool { return len(parts) > 3 && countStandbys(sys, parts) > 1 }) {
+		// Groups that back each other up all get their first members as leaders in the same round.
+		moved := 0.0 // expected changes of a leader between two rounds
 		for _, part := range taken {
 			for _, mode := range sys.Parts[part].Modes {
 				moved = max(moved, m.Every/mode.Every.Mean())
@@ -58,8 +58,8 @@ func (d *Division) maintain(sys *model.System, m *model.Maintenance, cell model.
 	d.Images = append(d.Images, image)
 }
 
-// groupsOf counts the standbys and electing quorums that have some of the parts.
-func groupsOf(sys *model.System, parts []int) (count int) {
+// countStandbys counts the standbys and electing quorums that have some of the parts.
+func countStandbys(sys *model.System, parts []int) (count int) {
 	for node := range sys.Nodes {
 		if sys.Timed(node) && !sys.Stacked(node) && slices.ContainsFunc(sys.Inside(node), func(p int) bool { return slices.Contains(parts, p) }) {
 			count++

@@ -14,12 +14,12 @@ import (
 // domains around the cell. It caches transition matrices for all environments, and is safe for concurrent use.
 type Kind struct {
 	Cell
-	sizes        []int       // by domain around the cell: its number of states
-	statesIn     [][]int     // by surroundings: the states of the chain
-	position     []int       // by state of the chain: its index in statesIn
-	surroundings []int       // by state of the chain: the surroundings
-	steady       [][]float64 // by surroundings: the long-run distribution given them
-	maxRate      float64     // the highest exitRate
+	sizes           []int       // by domain around the cell: its number of states
+	statesIn        [][]int     // by surroundings: the states of the chain
+	position        []int       // by state of the chain: its index in statesIn
+	domainStateSets []int       // by state of the chain: the surroundings
+	steady          [][]float64 // by surroundings: the long-run distribution given them
+	maxRate         float64     // the highest exitRate
 
 	matrices sync.Map // blas64.General, by matrixKey
 }
@@ -30,7 +30,7 @@ type matrixKey struct {
 	time         float64 // s
 }
 
-// NewKind prepares a cell that stands in some of the domains.
+// NewKind prepares the chain of a cell, given the failure domains that it lies in.
 func NewKind(of Cell, domains []Domain) *Kind {
 	c := &Kind{Cell: of}
 	count := 1
@@ -41,7 +41,7 @@ func NewKind(of Cell, domains []Domain) *Kind {
 	c.statesIn, c.steady = make([][]int, count), make([][]float64, count)
 	for i, states := range of.States {
 		at := c.index(func(k int) int { return states[k] })
-		c.surroundings, c.position = append(c.surroundings, at), append(c.position, len(c.statesIn[at]))
+		c.domainStateSets, c.position = append(c.domainStateSets, at), append(c.position, len(c.statesIn[at]))
 		c.statesIn[at], c.steady[at] = append(c.statesIn[at], i), append(c.steady[at], of.Steady[i])
 	}
 	for _, p := range c.steady {
@@ -72,7 +72,7 @@ func (c *Kind) exitRate(state int) float64 {
 	total := 0.0
 	to, rate := c.Chain.Row(state)
 	for k, j := range to {
-		if c.surroundings[j] == c.surroundings[state] {
+		if c.domainStateSets[j] == c.domainStateSets[state] {
 			total += rate[k]
 		}
 	}
@@ -89,12 +89,12 @@ func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 		targets, rate := c.Chain.Row(state)
 		total := 0.0
 		for k, j := range targets {
-			if c.surroundings[j] == to {
+			if c.domainStateSets[j] == to {
 				total += rate[k]
 			}
 		}
 		for k, j := range targets {
-			if c.surroundings[j] == to {
+			if c.domainStateSets[j] == to {
 				next[c.position[j]] += p[i] * (rate[k] / total)
 			}
 		}
@@ -159,20 +159,20 @@ func (c *Kind) uniformise(at int, time float64) blas64.General {
 	}
 	for k := 1; weight > 1e-20; k++ {
 		weight *= c.maxRate * time / float64(k)
-		power = c.step(at, power)
+		power = c.uniformisedStep(at, power)
 		floats.AddScaled(total.Data, weight, power.Data)
 	}
 	return total
 }
 
-// step multiplies m from the left by the matrix of the uniformised chain.
-func (c *Kind) step(at int, m blas64.General) blas64.General {
+// uniformisedStep multiplies m from the left by the matrix of the uniformised chain.
+func (c *Kind) uniformisedStep(at int, m blas64.General) blas64.General {
 	next := zeros(m.Rows)
 	for i, state := range c.statesIn[at] {
 		floats.AddScaled(row(next, i), 1-c.exitRate(state)/c.maxRate, row(m, i))
 		to, rate := c.Chain.Row(state)
 		for k, j := range to {
-			if c.surroundings[j] == at {
+			if c.domainStateSets[j] == at {
 				floats.AddScaled(row(next, i), rate[k]/c.maxRate, row(m, c.position[j]))
 			}
 		}

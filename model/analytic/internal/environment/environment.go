@@ -53,7 +53,7 @@ type Environment struct {
 	work         int // the effort of advancing all kinds of cells once
 	domains      []Domain
 	cells        []*Kind
-	counts       []int   // of the cells of each kind
+	cellsOfKind  []int   // of the cells of each kind
 	firstChange  float64 // s; roughly the time until the first of all cells changes its state
 	histories    map[string][]history
 	meanMatrices map[string][]blas64.General // by states of the domains and kind: the transition matrix averaged over the age
@@ -62,20 +62,20 @@ type Environment struct {
 
 // New prepares to list scenarios for so many cells of each kind. The lists are cut short where ctx ends.
 func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, detail Detail) *Environment {
-	e := &Environment{Detail: detail, domains: domains, cells: kinds, counts: counts, histories: map[string][]history{}, meanMatrices: map[string][]blas64.General{}, ctx: ctx}
+	e := &Environment{Detail: detail, domains: domains, cells: kinds, cellsOfKind: counts, histories: map[string][]history{}, meanMatrices: map[string][]blas64.General{}, ctx: ctx}
 	fastest, count := 0.0, 0
 	for i, c := range kinds {
 		fastest, count, e.work = max(fastest, c.maxRate), count+counts[i], e.work+len(c.statesIn[0])*len(c.statesIn[0])/2
 	}
-	if e.work < smallWork {
+	if e.work < negligibleWork {
 		e.Detail = Fine
 	}
 	e.firstChange = 2 / (fastest * float64(count))
 	return e
 }
 
-// smallWork is the work below which the Fine detail is always used.
-const smallWork = 1500
+// negligibleWork is the work below which the Fine detail is always used.
+const negligibleWork = 1500
 
 // minStateProbability is the probability below which a joint state of the domains is left out.
 const minStateProbability = 1e-13
@@ -109,14 +109,14 @@ func (e *Environment) isCovered(domains []int) bool {
 	return !slices.ContainsFunc(e.cells, func(c *Kind) bool { return len(c.statesIn[c.surroundingsIn(domains)]) == 0 })
 }
 
-// An arrival is an event by which the domains came to their present states.
-type arrival struct {
-	before []int   // states of the domains
-	rate   float64 // in the time-reversed process, per second
+// An lastEvent is an event by which the domains came to their present states.
+type lastEvent struct {
+	stateBefore []int   // states of the domains
+	rate        float64 // in the time-reversed process, per second
 }
 
-// arrivals lists the events that lead to some states of the domains, with the sum of their rates.
-func (e *Environment) arrivals(at []int) (all []arrival, total float64) {
+// lastEvents lists the events that lead to some states of the domains, with the sum of their rates.
+func (e *Environment) lastEvents(at []int) (all []lastEvent, total float64) {
 	for d, domain := range e.domains {
 		for _, m := range domain.Moves {
 			if m.To != at[d] {
@@ -125,7 +125,7 @@ func (e *Environment) arrivals(at []int) (all []arrival, total float64) {
 			before := slices.Clone(at)
 			before[d] = m.From
 			if rate := domain.Pi[m.From] * m.Rate / domain.Pi[at[d]]; rate > 0 && e.isCovered(before) {
-				all, total = append(all, arrival{before, rate}), total+rate
+				all, total = append(all, lastEvent{before, rate}), total+rate
 			}
 		}
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // The range of the total probability of the states that Reduce leaves out.
-const minDropped, maxDropped = 1e-13, 1e-7
+const minDroppedProbability, maxDroppedProbability = 1e-13, 1e-7
 
 // Work estimates the cost of a cell: the cube of its number of states, summed over its surroundings.
 func (c *Cell) Work() int {
@@ -36,7 +36,7 @@ func (c *Cell) Reduce(most int) []int {
 	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(c.Steady[j], c.Steady[i]) })
 	var kept []bool
 	likeliest := map[string]int{} // by surroundings
-	for share := minDropped; share <= maxDropped; share *= 10 {
+	for share := minDroppedProbability; share <= maxDroppedProbability; share *= 10 {
 		met := len(order)
 		for left := share; c.Steady[order[met-1]] <= left; met-- {
 			left -= c.Steady[order[met-1]]

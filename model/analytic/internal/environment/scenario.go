@@ -16,8 +16,8 @@ const minHistoryProbability = 1e-7
 // A Detail says how finely the histories of the domains are told apart. The history decides which member is active in
 // each cell, and so which cells a failure hits together.
 type Detail struct {
-	untimedEvents  int     // older events of which only the domain counts, not the time
-	mergeTolerance float64 // the largest mergeError at which two histories are merged
+	eventsWithoutAge int     // older events of which only the domain counts, not the time
+	mergeTolerance   float64 // the largest mergeError at which two histories are merged
 }
 
 var (
@@ -39,7 +39,7 @@ type Scenario struct {
 // are merged if that adds at most tolerance to the error.
 func (e *Environment) Scenarios(events int, tolerance float64) []Scenario {
 	if events > 0 {
-		events += e.untimedEvents
+		events += e.eventsWithoutAge
 	}
 	var all []Scenario
 	for _, now := range e.domainStates() {
@@ -65,7 +65,7 @@ func (e *Environment) AfterMoves(events int, counts func(domain int, m Move) boo
 				}
 				var some []Scenario
 				rate := before.weight * m.Rate
-				for _, p := range e.mergedHistories(before.states, events+e.untimedEvents) {
+				for _, p := range e.mergedHistories(before.states, events+e.eventsWithoutAge) {
 					some = e.merge(some, e.scenario(rate*p.weight, now, e.afterEvent(p.cells, before.states, now)), e.mergeTolerance*rate)
 				}
 				all = append(all, some...)
@@ -82,9 +82,9 @@ type history struct {
 }
 
 // eachHistory visits the histories of a joint state of the domains, going back so many events. All but the oldest
-// untimedEvents are told apart by their age too.
+// eventsWithoutAge are told apart by their age too.
 func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
-	arrivals, total := e.arrivals(at)
+	arrivals, total := e.lastEvents(at)
 	weight := 1.0
 	for d, s := range at {
 		weight *= e.domains[d].Pi[s]
@@ -102,12 +102,12 @@ func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 		e.meanMatrices[fmt.Sprint(at)] = means
 	}
 	for _, a := range arrivals {
-		for _, older := range e.mergedHistories(a.before, events-1) {
+		for _, older := range e.mergedHistories(a.stateBefore, events-1) {
 			if e.ctx.Err() != nil {
 				return
 			}
-			start := e.afterEvent(older.cells, a.before, at)
-			if events <= e.untimedEvents {
+			start := e.afterEvent(older.cells, a.stateBefore, at)
+			if events <= e.eventsWithoutAge {
 				effort.Spend(e.ctx, e.work)
 				visit(history{a.rate / total * older.weight, e.mapCells(func(i int, _ *Kind) []float64 { return advance(start[i], means[i]) })})
 				continue
@@ -134,8 +134,8 @@ func (e *Environment) mergedHistories(at []int, events int) []history {
 	e.eachHistory(at, events, func(p history) {
 		nearest, least := nearestOf(all, func(other *history) float64 {
 			sum := 0.0
-			for i, n := range e.counts {
-				sum += float64(min(n, 3)) * distance(other.cells[i], p.cells[i])
+			for i, n := range e.cellsOfKind {
+				sum += float64(min(n, 3)) * totalVariation(other.cells[i], p.cells[i])
 			}
 			return mergeError(p.weight, other.weight, sum)
 		})
@@ -182,8 +182,8 @@ func (e *Environment) scenario(weight float64, domains []int, cells [][]float64)
 func (e *Environment) merge(all []Scenario, s Scenario, tolerance float64) []Scenario {
 	to, least := nearestOf(all, func(other *Scenario) float64 {
 		sum := 0.0
-		for i, n := range e.counts {
-			sum += float64(n) * distance(other.values[i], s.values[i])
+		for i, n := range e.cellsOfKind {
+			sum += float64(n) * totalVariation(other.values[i], s.values[i])
 		}
 		return mergeError(other.Weight, s.Weight, sum)
 	})
@@ -220,5 +220,5 @@ func mix(to, from [][]float64, share float64) {
 	}
 }
 
-// distance is the total variation distance of two distributions.
-func distance(p, q []float64) float64 { return floats.Distance(p, q, 1) / 2 }
+// totalVariation is the total variation distance of two distributions.
+func totalVariation(p, q []float64) float64 { return floats.Distance(p, q, 1) / 2 }

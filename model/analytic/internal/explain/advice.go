@@ -19,43 +19,43 @@ import (
 )
 
 const (
-	mostCandidates = 24   // that are tried, and groups of each
-	mostInStacks   = 8    // of those inside of stacks, each of which takes several evaluations of all
-	leastSaved     = 1e-3 // share of the down time below which a change is not worth an evaluation
+	maxCandidates         = 24   // that are tried, and groups of each
+	maxCandidatesInStacks = 8    // of those inside of stacks, each of which takes several evaluations of all
+	minSavedShare         = 1e-3 // share of the down time below which a change is not worth an evaluation
 )
 
 // An adviser works out what changes would do to a target.
 type adviser struct {
-	*failure
-	sys   *model.System // that the candidates belong to
-	opts  Options
-	ctx   context.Context
-	tried map[string]bool // edits, which several candidates may ask for
-	found []model.Improvement
+	*failureAnalysis
+	sys          *model.System // that the candidates belong to
+	opts         Options
+	ctx          context.Context
+	triedEdits   map[string]bool // edits, which several candidates may ask for
+	improvements []model.Improvement
 
-	truncated, truncatedError float64 // see unavailability; 0: not known yet
+	coarseUnavailability, coarseError float64 // see unavailability; 0: not known yet
 }
 
-// improvements works out what each change would do, the best first. Independent parts that fail less or are repaired sooner are only other
+// findImprovements works out what each change would do, the best first. Independent parts that fail less or are repaired sooner are only other
 // probabilities in the same diagram. Every other change is another system, read from the changed text. Untried is as in model.Explanation.
-func (f *failure) improvements(opts Options, importance []model.Importance) (found []model.Improvement, untried float64) {
-	a := &adviser{failure: f, sys: f.Sys, opts: opts, ctx: effort.Part(f.Ctx, 0.5), tried: map[string]bool{}}
+func (f *failureAnalysis) findImprovements(opts Options, importance []model.Importance) (found []model.Improvement, untried float64) {
+	a := &adviser{failureAnalysis: f, sys: f.Sys, opts: opts, ctx: effort.Part(f.Ctx, 0.5), triedEdits: map[string]bool{}}
 	for i, c := range f.candidates(importance) {
-		if i >= mostCandidates || !a.tryAll(c) {
+		if i >= maxCandidates || !a.tryAll(c) {
 			untried += c.weight
 		}
 	}
 	if a.tryRetriesAndCapacity(); f.Division != nil && opts.Text != nil {
 		a.sys = f.Division.Given
-		inside := insideStacks(a.sys, failover.Standbys(a.sys, f.target.Target))
-		for _, c := range inside[:min(len(inside), mostInStacks)] {
+		inside := candidatesInStacks(a.sys, failover.Standbys(a.sys, f.target.Target))
+		for _, c := range inside[:min(len(inside), maxCandidatesInStacks)] {
 			a.tryAll(c)
 		}
 	}
-	slices.SortStableFunc(a.found, func(a, b model.Improvement) int {
+	slices.SortStableFunc(a.improvements, func(a, b model.Improvement) int {
 		return cmp.Or(result.Descending(b.Unavailability, a.Unavailability), result.CompareEvents(a.Subject, b.Subject))
 	})
-	return a.found, min(untried, 1)
+	return a.improvements, min(untried, 1)
 }
 
 // tryAll works out all changes to a candidate, and reports whether none was left out.
@@ -67,26 +67,26 @@ func (a *adviser) tryAll(c *candidate) bool {
 	}
 	a.tryFewerBadDeploys(c)
 	groups := c.byGroup(a.sys)
-	for _, g := range a.weakest(groups) {
+	for _, g := range a.mostCriticalGroups(groups) {
 		if a.tryTwoMore(g); a.tryOneMore(g) && len(groups) > 1 {
 			a.try(g, model.Perfect)
 		}
 	}
-	return len(groups) <= mostCandidates && a.ctx.Err() == nil
+	return len(groups) <= maxCandidates && a.ctx.Err() == nil
 }
 
-// weakest picks the groups that would save most if their members never failed.
-func (f *failure) weakest(groups []*candidate) []*candidate {
-	if len(groups) <= mostCandidates {
+// mostCriticalGroups picks the groups that would save most if their members never failed.
+func (f *failureAnalysis) mostCriticalGroups(groups []*candidate) []*candidate {
+	if len(groups) <= maxCandidates {
 		return groups
 	}
 	for _, g := range groups {
-		if !g.coupled {
-			g.weight = -f.reweighted(g.blocks, structure.Perfect)
+		if !g.needsNewDiagram {
+			g.weight = -f.unavailabilityWith(g.blocks, structure.Perfect)
 		}
 	}
 	slices.SortStableFunc(groups, func(a, b *candidate) int { return result.Descending(a.weight, b.weight) })
-	return groups[:mostCandidates]
+	return groups[:maxCandidates]
 }
 
 // try works out a change to the times or the planned work of a candidate.
@@ -94,29 +94,29 @@ func (a *adviser) try(c *candidate, how model.Change) {
 	if how == model.Perfect && (a.opts.Asked != nil || a.sys != a.Sys) { // no remedy, and no text can say it of a stack
 		return
 	}
-	i := c.describe(a.sys, how, nil)
+	i := c.newImprovement(a.sys, how, nil)
 	if how != model.Perfect && a.opts.Text != nil {
-		if i.Edits = a.write(how, c.places(a.sys, how)); i.Edits == nil {
+		if i.Edits = a.newEdits(how, c.sourcePositions(a.sys, how)); i.Edits == nil {
 			return
 		}
 	}
-	switch names := a.declaredWith(c); {
+	switch names := a.partsDeclaredTogether(c); {
 	case i.Edits != nil && len(names) > 1:
 		i.Subject.Name, i.Subject.Title, i.Parts = result.List(names, "and"), "", 1
-		a.consider(i, a.load(i.Edits))
-	case a.opts.Asked == nil && !c.coupled && how == model.Perfect:
-		a.keep(i, a.reweighted(c.blocks, structure.Perfect))
-	case a.opts.Asked == nil && !c.coupled && c.parts != nil:
-		a.keep(i, a.reweighted(c.blocks, func(b *structure.Block) []float64 { return b.FromMember(halved(a.sys, b.Member(), how)) }))
+		a.evaluateChange(i, a.loadEdited(i.Edits))
+	case a.opts.Asked == nil && !c.needsNewDiagram && how == model.Perfect:
+		a.addImprovement(i, a.unavailabilityWith(c.blocks, structure.Perfect))
+	case a.opts.Asked == nil && !c.needsNewDiagram && c.parts != nil:
+		a.addImprovement(i, a.unavailabilityWith(c.blocks, func(b *structure.Block) []float64 { return b.FromMember(withHalvedTime(a.sys, b.Member(), how)) }))
 	case i.Edits != nil:
-		a.consider(i, a.load(i.Edits))
+		a.evaluateChange(i, a.loadEdited(i.Edits))
 	default:
-		a.consider(i, c.applied(a.sys, how))
+		a.evaluateChange(i, c.applyTo(a.sys, how))
 	}
 }
 
-// declaredWith names the parts of a candidate, and all others whose failures the file gives in the same words: `component a, b`, `like`.
-func (a *adviser) declaredWith(c *candidate) (names []string) {
+// partsDeclaredTogether names the parts of a candidate, and all others whose failures the file gives in the same words: `component a, b`, `like`.
+func (a *adviser) partsDeclaredTogether(c *candidate) (names []string) {
 	if c.parts == nil || a.opts.Text == nil {
 		return nil
 	}
@@ -134,9 +134,9 @@ func (a *adviser) declaredWith(c *candidate) (names []string) {
 	return names
 }
 
-// halved returns the probabilities of the values of a part whose repair or detection takes half as long. The visits to its states keep their ratio,
+// withHalvedTime returns the probabilities of the values of a part whose repair or detection takes half as long. The visits to its states keep their ratio,
 // and only the stays in the states concerned are halved.
-func halved(sys *model.System, b *structure.Block, how model.Change) []float64 {
+func withHalvedTime(sys *model.System, b *structure.Block, how model.Change) []float64 {
 	p := &sys.Parts[b.Part]
 	pi := slices.Clone(renewal.LongRun(&p.Automaton).Pi)
 	for i, s := range p.Automaton.States {
@@ -147,12 +147,12 @@ func halved(sys *model.System, b *structure.Block, how model.Change) []float64 {
 	return b.Lump(renewal.Process{Pi: process.Scaled(pi, 1/process.Sum(pi))}).Pi
 }
 
-// tryFewerBadDeploys works out half as many bad deploys. If the file gives their share once for several services, the change names none.
+// tryFewerBadDeploys evaluates halving the share of bad deploys. If several services share that figure, the advice names no service.
 func (a *adviser) tryFewerBadDeploys(c *candidate) {
 	if a.opts.Text == nil || !c.isDeploys() {
 		return
 	}
-	edits := a.write(model.HalfBad, c.places(a.sys, model.HalfBad))
+	edits := a.newEdits(model.HalfBad, c.sourcePositions(a.sys, model.HalfBad))
 	if edits == nil {
 		return
 	}
@@ -163,14 +163,14 @@ func (a *adviser) tryFewerBadDeploys(c *candidate) {
 	}) {
 		i.Subject.Name, i.Subject.Title = "", ""
 	}
-	a.consider(i, a.load(edits))
+	a.evaluateChange(i, a.loadEdited(edits))
 }
 
 // tryRetriesAndCapacity works out one more try for the calls that are lost, and more capacity for what sheds requests with everything up.
 func (a *adviser) tryRetriesAndCapacity() {
 	overloaded := false
 	for _, cost := range a.target.Budget {
-		if cost.Share < leastSaved {
+		if cost.Share < minSavedShare {
 			continue
 		}
 		i := model.Improvement{Subject: model.Event{Name: cost.Name, Cause: cost.Cause, Pos: cost.Pos}, Parts: 1}
@@ -186,29 +186,29 @@ func (a *adviser) tryRetriesAndCapacity() {
 			changed, at = withoutLimits(a.sys, nodes)
 		}
 		if at != nil && a.opts.Text != nil {
-			i.Edits = a.write(i.Change, at)
-			changed = a.load(i.Edits)
+			i.Edits = a.newEdits(i.Change, at)
+			changed = a.loadEdited(i.Edits)
 		}
-		if before := len(a.found); at != nil && a.consider(i, changed) && slices.ContainsFunc(a.found[:before], func(other model.Improvement) bool {
-			return other.Change == i.Change && result.Descending(other.Unavailability, a.found[before].Unavailability) == 0
+		if before := len(a.improvements); at != nil && a.evaluateChange(i, changed) && slices.ContainsFunc(a.improvements[:before], func(other model.Improvement) bool {
+			return other.Change == i.Change && result.Descending(other.Unavailability, a.improvements[before].Unavailability) == 0
 		}) { // the same calls lose messages and time out
-			a.found = a.found[:before]
+			a.improvements = a.improvements[:before]
 		}
 	}
 }
 
-// write returns the edits of a change; nil if there are none or they have been tried.
-func (a *adviser) write(how model.Change, at []model.Pos) []model.Edit {
+// newEdits returns the edits of a change; nil if there are none or they have been tried.
+func (a *adviser) newEdits(how model.Change, at []model.Pos) []model.Edit {
 	edits := a.opts.Text.Edits(how, at)
-	if key := fmt.Sprint(edits); !a.tried[key] {
-		a.tried[key] = true
+	if key := fmt.Sprint(edits); !a.triedEdits[key] {
+		a.triedEdits[key] = true
 		return edits
 	}
 	return nil
 }
 
-// load returns the system of the text with some edits; nil without edits, or if they leave no model.
-func (a *adviser) load(edits []model.Edit) (sys *model.System) {
+// loadEdited returns the system of the text with some edits; nil without edits, or if they leave no model.
+func (a *adviser) loadEdited(edits []model.Edit) (sys *model.System) {
 	if edits != nil {
 		sys = a.opts.Text.Load(edits)
 	}
@@ -227,39 +227,39 @@ func ForRequirement(sys *model.System, asked *model.Requirement) *model.System {
 	return sys.Unannounced()
 }
 
-// consider evaluates a changed system, which may be nil, and keeps the change if that tells what it does. It reports whether the change was
+// evaluateChange evaluates a changed system, which may be nil, and keeps the change if that tells what it does. It reports whether the change was
 // kept for the availability.
-func (a *adviser) consider(i model.Improvement, changed *model.System) bool {
+func (a *adviser) evaluateChange(i model.Improvement, changed *model.System) bool {
 	if changed == nil {
 		return false
 	}
 	if a.opts.Asked != nil {
-		if i.Unavailability = a.down; predict(a.ctx, &i, a.opts.Asked, a.target.Target.Name, changed, a.opts) {
-			a.found = append(a.found, i)
+		if i.Unavailability = a.downProbability; addRequiredValue(a.ctx, &i, a.opts.Asked, a.target.Target.Name, changed, a.opts) {
+			a.improvements = append(a.improvements, i)
 		}
 		return false
 	}
 	down, known := a.unavailability(changed)
 	if known {
-		a.keep(i, down)
+		a.addImprovement(i, down)
 	}
 	return known
 }
 
-func (a *adviser) keep(i model.Improvement, down float64) {
-	setEffect(&i, a.down, down)
-	a.found = append(a.found, i)
+func (a *adviser) addImprovement(i model.Improvement, down float64) {
+	setEffect(&i, a.downProbability, down)
+	a.improvements = append(a.improvements, i)
 }
 
 func setEffect(i *model.Improvement, before, after float64) {
 	i.Unavailability, i.Saved, i.Nines = after, (before-after)*model.Year, math.Log10(before/after)
 }
 
-// reweighted returns the unavailability with other probabilities of some blocks.
-func (f *failure) reweighted(blocks []*structure.Block, pi func(*structure.Block) []float64) (down float64) {
+// unavailabilityWith returns the unavailability with other probabilities of some blocks.
+func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(*structure.Block) []float64) (down float64) {
 	if len(blocks) == 1 {
 		for v, p := range pi(blocks[0]) {
-			down += p * f.given[blocks[0].First][v]
+			down += p * f.downGivenValue[blocks[0].First][v]
 		}
 		return down
 	}
@@ -290,13 +290,13 @@ func (a *adviser) unavailability(changed *model.System) (down float64, known boo
 		down, _, known = a.inOneDiagram(changed, limits)
 		return down, known
 	}
-	if limits.MaxStates = 5000; a.truncated == 0 {
-		if a.truncated, a.truncatedError, known = a.inOneDiagram(a.sys, limits); !known {
+	if limits.MaxStates = 5000; a.coarseUnavailability == 0 {
+		if a.coarseUnavailability, a.coarseError, known = a.inOneDiagram(a.sys, limits); !known {
 			return 0, false
 		}
 	}
 	down, off, known := a.inOneDiagram(changed, limits)
-	return a.down * down / a.truncated, known && a.truncated > 0 && math.Abs(down-a.truncated) >= (off+a.truncatedError)/5
+	return a.downProbability * down / a.coarseUnavailability, known && a.coarseUnavailability > 0 && math.Abs(down-a.coarseUnavailability) >= (off+a.coarseError)/5
 }
 
 // inOneDiagram returns failure.down of the target in a system, and the share of the time that truncation leaves out.
@@ -317,5 +317,5 @@ func (a *adviser) inOneDiagram(sys *model.System, limits structure.Limits) (down
 	if s.FindBlocks(t); t.Truncation != nil {
 		leftOut = t.Truncation.Share
 	}
-	return newFailure(l, t).down, leftOut, s.Err() == nil
+	return newFailureAnalysis(l, t).downProbability, leftOut, s.Err() == nil
 }

@@ -16,16 +16,16 @@ import (
 // the takeovers of a group, a shock, or planned work.
 type candidate struct {
 	// At most one of these is set; with none it is the deploys of the blocks.
-	parts   []int
-	groups  []int // nodes whose takeovers it is
-	shocks  []int
-	planned []int // maintenances
+	parts        []int
+	standbys     []int // nodes whose takeovers it is
+	shocks       []int
+	maintenances []int // maintenances
 
-	events  []model.Event      // one for each of these, or for each block
-	copies  [][]int            // the parts, by the copy of the domain that they are declared in
-	blocks  []*structure.Block // that it belongs to
-	coupled bool               // a change is more than other probabilities of these blocks
-	weight  float64            // the sum of its criticalities
+	events          []model.Event      // one for each of these, or for each block
+	partsByCopy     [][]int            // the parts, by the copy of the domain that they are declared in
+	blocks          []*structure.Block // that it belongs to
+	needsNewDiagram bool               // a change is more than other probabilities of these blocks
+	weight          float64            // the sum of its criticalities
 }
 
 // A declaration identifies what is changed together: by its place in the file, or by its name if it has none.
@@ -54,7 +54,7 @@ func (l *candidates) add(b *structure.Block, e model.Event, name string, pos mod
 	if len(c.blocks) == 0 || c.blocks[len(c.blocks)-1] != b {
 		c.blocks = append(c.blocks, b)
 	}
-	c.events, c.weight, c.coupled = append(c.events, e), c.weight+weight, c.coupled || b.Group != nil
+	c.events, c.weight, c.needsNewDiagram = append(c.events, e), c.weight+weight, c.needsNewDiagram || b.Group != nil
 	return c
 }
 
@@ -65,7 +65,7 @@ func (l *candidates) addPart(b *structure.Block, part int, weight float64) *cand
 		name, pos = cmp.Or(p.Template, p.Name), model.Pos{}
 	}
 	c := l.add(b, e, name, pos, weight)
-	c.parts, c.coupled = append(c.parts, part), c.coupled || repairedByOthers(l.sys, part)
+	c.parts, c.needsNewDiagram = append(c.parts, part), c.needsNewDiagram || repairedByOthers(l.sys, part)
 	return c
 }
 
@@ -76,15 +76,15 @@ func (l *candidates) sorted() []*candidate {
 		for i, part := range c.parts {
 			c.events[i] = structure.PartEvent(l.sys, part)
 		}
-		c.copies = [][]int{c.parts}
+		c.partsByCopy = [][]int{c.parts}
 	}
 	slices.SortStableFunc(l.all, func(a, b *candidate) int { return result.Descending(a.weight, b.weight) })
 	return l.all
 }
 
-// insideStacks lists what can be changed inside of standbys of stacks, of which the diagram has only the view from outside. Their weight
+// candidatesInStacks lists what can be changed inside of standbys of stacks, of which the diagram has only the view from outside. Their weight
 // is how often they fail.
-func insideStacks(sys *model.System, standbys []int) []*candidate {
+func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
 	list := &candidates{sys: sys}
 	for _, standby := range standbys {
 		for _, node := range slices.Sorted(maps.Keys(structure.Below(sys, standby, nil))) {
@@ -95,7 +95,7 @@ func insideStacks(sys *model.System, standbys []int) []*candidate {
 				list.addPart(b, n.Part, failureRate(sys, n.Part))
 			case sys.Timed(node) && node != standby:
 				c := list.add(b, structure.TakeoverEvent(n), n.Name, n.Pos, failureRate(sys, sys.Inside(node)[0]))
-				c.groups = append(c.groups, node)
+				c.standbys = append(c.standbys, node)
 			case n.Kind == model.Service && n.Deploys != model.None:
 				d := &sys.Deploys[n.Deploys]
 				list.add(b, structure.DeploysEvent(sys, d), n.Name, d.Pos, d.Rate)
@@ -103,7 +103,7 @@ func insideStacks(sys *model.System, standbys []int) []*candidate {
 		}
 	}
 	for _, c := range list.all {
-		c.coupled = true
+		c.needsNewDiagram = true
 	}
 	return list.sorted()
 }
@@ -118,7 +118,7 @@ func failureRate(sys *model.System, part int) (rate float64) {
 }
 
 // candidates lists all that can be changed, the most critical first.
-func (f *failure) candidates(importance []model.Importance) []*candidate {
+func (f *failureAnalysis) candidates(importance []model.Importance) []*candidate {
 	critical := map[string]float64{}
 	for _, i := range importance {
 		if !i.Mode {
@@ -142,7 +142,7 @@ func (f *failure) candidates(importance []model.Importance) []*candidate {
 				weight += critical[f.Sys.Parts[domain].Name]
 			}
 			c := list.addPart(b, part, weight)
-			c.coupled = c.coupled || shared
+			c.needsNewDiagram = c.needsNewDiagram || shared
 		}
 		if b.Group == nil {
 			continue
@@ -152,13 +152,13 @@ func (f *failure) candidates(importance []model.Importance) []*candidate {
 			switch shock, work := k-len(g.Groups), k-len(g.Groups)-len(g.Shocks); {
 			case shock < 0:
 				c := list.add(b, e, e.Name, e.Pos, critical[f.Subject(b).String()])
-				c.groups = append(c.groups, g.Groups[k])
+				c.standbys = append(c.standbys, g.Groups[k])
 			case work < 0:
 				c := list.add(b, e, e.Name, e.Pos, critical[e.String()])
 				c.shocks = append(c.shocks, g.Shocks[shock])
 			case !f.Sys.Maintenances[g.Maintenances[work]].Inspects: // an inspection is changed with its part
 				c := list.add(b, e, e.Name, e.Pos, 0)
-				c.planned = append(c.planned, g.Maintenances[work])
+				c.maintenances = append(c.maintenances, g.Maintenances[work])
 				for _, slot := range f.Sys.Maintenances[g.Maintenances[work]].Slots {
 					c.weight += critical[structure.PartEvent(f.Sys, slot).String()]
 				}
@@ -184,13 +184,13 @@ func (c *candidate) byGroup(sys *model.System) (all []*candidate) {
 		p := &sys.Parts[part]
 		i := groups.Add(declaration{name: model.Unindexed(p.Group), pos: p.Pos}, 0)
 		if i == len(all) {
-			all, copies = append(all, &candidate{coupled: c.coupled}), append(copies, value.Sums[[2]string]{})
+			all, copies = append(all, &candidate{needsNewDiagram: c.needsNewDiagram}), append(copies, value.Sums[[2]string]{})
 		}
 		g, n := all[i], copies[i].Add([2]string{p.Group, p.Template}, 0)
-		if n == len(g.copies) {
-			g.copies = append(g.copies, nil)
+		if n == len(g.partsByCopy) {
+			g.partsByCopy = append(g.partsByCopy, nil)
 		}
-		g.parts, g.events, g.copies[n] = append(g.parts, part), append(g.events, c.events[k]), append(g.copies[n], part)
+		g.parts, g.events, g.partsByCopy[n] = append(g.parts, part), append(g.events, c.events[k]), append(g.partsByCopy[n], part)
 		for _, b := range c.blocks {
 			if slices.Contains(b.Parts(), part) && !slices.Contains(g.blocks, b) {
 				g.blocks = append(g.blocks, b)
@@ -206,14 +206,14 @@ func (c *candidate) isDeploys() bool { return c.blocks[0].Deploys != model.None 
 // a crew does it.
 func (c *candidate) allows(sys *model.System, how model.Change) bool {
 	switch {
-	case c.planned != nil:
-		m := &sys.Maintenances[c.planned[0]]
+	case c.maintenances != nil:
+		m := &sys.Maintenances[c.maintenances[0]]
 		return how != model.HalfDetect && (how != model.Singly || m.Together > 1) && (how != model.Careful || m.Anyway && len(m.Takes) > m.Together)
 	case how == model.Perfect:
 		return true
 	case c.shocks != nil, how != model.HalfRepair && how != model.HalfDetect:
 		return false
-	case c.groups != nil:
+	case c.standbys != nil:
 		return how == model.HalfRepair
 	case c.isDeploys():
 		d := &sys.Deploys[c.blocks[0].Deploys]
@@ -227,8 +227,8 @@ func (c *candidate) allows(sys *model.System, how model.Change) bool {
 	return len(p.Modes) > 0 && !p.Bought && p.Automaton.Repairable() && (how == model.HalfRepair || hidden)
 }
 
-// places returns where the file says what is to change: the failure modes of parts for their times, else the declarations.
-func (c *candidate) places(sys *model.System, how model.Change) (list []model.Pos) {
+// sourcePositions returns where the file says what is to change: the failure modes of parts for their times, else the declarations.
+func (c *candidate) sourcePositions(sys *model.System, how model.Change) (list []model.Pos) {
 	for i, e := range c.events {
 		if c.parts == nil || how != model.HalfRepair && how != model.HalfDetect {
 			list = append(list, e.Pos)
@@ -244,8 +244,8 @@ func (c *candidate) places(sys *model.System, how model.Change) (list []model.Po
 	return slices.Compact(list)
 }
 
-// describe returns a change to a candidate, without its figures.
-func (c *candidate) describe(sys *model.System, how model.Change, edits []model.Edit) model.Improvement {
+// newImprovement describes a change to a candidate. What it saves is filled in later.
+func (c *candidate) newImprovement(sys *model.System, how model.Change, edits []model.Edit) model.Improvement {
 	i := model.Improvement{Subject: c.events[0], Parts: max(len(c.parts), 1), Change: how, Edits: edits}
 	differ := func(by func(name string) string) bool {
 		return slices.ContainsFunc(c.events, func(e model.Event) bool { return by(e.Name) != by(c.events[0].Name) })
@@ -262,7 +262,7 @@ func (c *candidate) describe(sys *model.System, how model.Change, edits []model.
 		i.Parts = len(c.events)
 	}
 	if how == model.OneMore || how == model.TwoMore || how == model.Fallback { // in each copy
-		i.Parts = len(c.copies[0])
+		i.Parts = len(c.partsByCopy[0])
 	}
 	return i
 }

@@ -11,8 +11,8 @@ import (
 // This file applies changes to the system itself. That is needed where there is no text, as for a fault tree or a system that a program has
 // built, and for model.Perfect, which no text can say.
 
-// applied returns the system with a change to a candidate, or nil if that needs half of a law that is neither exponential nor fixed.
-func (c *candidate) applied(given *model.System, how model.Change) *model.System {
+// applyTo returns the system with a change to a candidate, or nil if that needs half of a law that is neither exponential nor fixed.
+func (c *candidate) applyTo(given *model.System, how model.Change) *model.System {
 	sys, known := structure.Clone(given), true
 	sys.Deploys, sys.Shocks, sys.Maintenances = slices.Clone(sys.Deploys), slices.Clone(sys.Shocks), slices.Clone(sys.Maintenances)
 	shorten := func(law *dist.Law) {
@@ -37,10 +37,10 @@ func (c *candidate) applied(given *model.System, how model.Change) *model.System
 			*law = dist.Fixed{Time: (*law).Mean() / 2}
 		}
 	}
-	for _, node := range c.groups {
+	for _, node := range c.standbys {
 		changeTakeovers(&sys.Nodes[node], how, shorten)
 	}
-	for _, k := range slices.Backward(c.planned) { // since perfect ones are deleted
+	for _, k := range slices.Backward(c.maintenances) { // since perfect ones are deleted
 		changePlanned(sys, k, how, shorten)
 	}
 	for _, k := range c.shocks {

@@ -21,15 +21,15 @@ func (e *events) cuts(opts Options) model.Cuts {
 	)
 	// Only with a `not`, or a wrong answer that turns into none, can a failure bring the target up again.
 	doubtful := e.HasNot() || slices.ContainsFunc(e.blocks, func(b *structure.Block) bool { return b.Group != nil || slices.Contains(b.Conditions, model.Wrong) })
-	c := model.Cuts{Coherent: !doubtful || e.M.Coherent(e.top, e.choices), Bound: math.NaN(), Sum: math.NaN()}
+	c := model.Cuts{Coherent: !doubtful || e.M.Coherent(e.topEvent, e.choices), Bound: math.NaN(), Sum: math.NaN()}
 	if !c.Coherent && e.independent() {
 		sets := bdd.NewFamilies(bdd.Options{MaxNodes: mostPrimeNodes, Context: e.Ctx})
 		harmless := func(c bdd.Choice) bool { return len(c.Values) < 2 }
-		if primes := sets.Primes(e.M, e.top, slices.DeleteFunc(slices.Clone(e.choices), harmless)); sets.Err() == nil {
+		if primes := sets.Primes(e.M, e.topEvent, slices.DeleteFunc(slices.Clone(e.choices), harmless)); sets.Err() == nil {
 			c.Primes = sets.Count(primes)
 		}
 	}
-	sets, all, order := e.minimal(opts)
+	sets, all, order := e.minimalCutSets(opts)
 	if sets == nil {
 		return c
 	}
@@ -50,12 +50,12 @@ func (e *events) cuts(opts Options) model.Cuts {
 	return c
 }
 
-// minimal returns the minimal cut sets up to the order that is asked for, 0 for all. If these take too many nodes it tries the orders from 4 down to 1,
+// minimalCutSets returns the minimal cut sets up to the order that is asked for, 0 for all. If these take too many nodes it tries the orders from 4 down to 1,
 // and then returns nil.
-func (e *events) minimal(opts Options) (*bdd.Families, bdd.Family, int) {
+func (e *events) minimalCutSets(opts Options) (*bdd.Families, bdd.Family, int) {
 	for order := opts.Order; ; order = min(cmp.Or(order, math.MaxInt)-1, 4) {
 		sets := bdd.NewFamilies(bdd.Options{MaxNodes: opts.MaxNodes, Context: e.Ctx})
-		if all := sets.Minimal(e.M, e.top, e.choices, cmp.Or(order, -1)); sets.Err() == nil {
+		if all := sets.Minimal(e.M, e.topEvent, e.choices, cmp.Or(order, -1)); sets.Err() == nil {
 			return sets, all, order
 		} else if order == 1 {
 			return nil, all, 0
@@ -65,7 +65,7 @@ func (e *events) minimal(opts Options) (*bdd.Families, bdd.Family, int) {
 
 func (e *events) describeCuts(sets [][]int) (cuts []model.Cut) {
 	for _, set := range sets {
-		c := model.Cut{Probability: e.probability(set), Failing: e.failing(set)}
+		c := model.Cut{Probability: e.probability(set), Failing: e.failedShare(set)}
 		for _, i := range set {
 			c.Events = append(c.Events, e.list[i].Event)
 		}
@@ -75,8 +75,8 @@ func (e *events) describeCuts(sets [][]int) (cuts []model.Cut) {
 	return cuts
 }
 
-// failing returns the share of requests that get no right answer if some events have happened, nothing else has, and no call is lost.
-func (e *events) failing(set []int) float64 {
+// failedShare returns the share of requests that get no right answer if some events have happened, nothing else has, and no call is lost.
+func (e *events) failedShare(set []int) float64 {
 	_, values := e.valuesOf(set)
 	w := e.WeighLossless(func(b *structure.Block) []float64 {
 		if values[b] == nil {
@@ -91,18 +91,18 @@ func (e *events) failing(set []int) float64 {
 		}
 		return b.Always(values[b][0])
 	})
-	return min(w.Prob(e.right).Q, 1)
+	return min(w.Prob(e.success).Q, 1)
 }
 
 // probability returns the probability that all events of a set happen together.
 func (e *events) probability(set []int) float64 {
 	blocks, values := e.valuesOf(set)
-	return e.together(blocks, func(b *structure.Block, v int) bool { return slices.Contains(values[b], v) }).P
+	return e.jointProbability(blocks, func(b *structure.Block, v int) bool { return slices.Contains(values[b], v) }).P
 }
 
-// singles lists the cut sets of one event, the likeliest first; if any member of a population is one, each member is listed. The outages that
+// singlePointsOfFailure lists the cut sets of one event, the likeliest first; if any member of a population is one, each member is listed. The outages that
 // begin with them follow from their importance and the outages of the target.
-func (e *events) singles(importance []model.Importance, outages float64) (singles []model.Single) {
+func (e *events) singlePointsOfFailure(importance []model.Importance, outages float64) (singles []model.Single) {
 	begun := map[[2]string]float64{}
 	for _, i := range importance {
 		if !i.Mode {
@@ -111,7 +111,7 @@ func (e *events) singles(importance []model.Importance, outages float64) (single
 	}
 	sets := bdd.NewFamilies(bdd.Options{Context: e.Ctx})
 	for _, i := range slices.Concat(sets.Best(e.singleCuts(sets), e.probabilities(), len(e.list))...) {
-		alone, failing := []model.Event{e.list[i].Event}, e.failing([]int{i})
+		alone, failing := []model.Event{e.list[i].Event}, e.failedShare([]int{i})
 		if p := e.list[i].block.Population; p != nil {
 			alone = nil
 			for k, part := range p.Parts {
@@ -141,13 +141,13 @@ func (e *events) singleCuts(sets *bdd.Families) bdd.Family {
 			}
 		}
 	}
-	return sets.Minimal(e.M, e.top, choices, 1)
+	return sets.Minimal(e.M, e.topEvent, choices, 1)
 }
 
 // addPaths counts the minimal path sets and lists the likeliest.
 func (e *events) addPaths(c *model.Cuts, opts Options) {
 	sets := bdd.NewFamilies(bdd.Options{MaxNodes: opts.MaxNodes, Context: e.Ctx})
-	all := sets.Paths(e.M, e.top.Not(), e.choices)
+	all := sets.Paths(e.M, e.topEvent.Not(), e.choices)
 	if sets.Err() != nil {
 		return
 	}
@@ -160,7 +160,7 @@ func (e *events) addPaths(c *model.Cuts, opts Options) {
 			blocks, path.Parts = append(blocks, e.blocks[i]), append(path.Parts, e.subject(e.blocks[i]))
 			path.Parts[k].Probability = structure.Failed(e.pi(e.blocks[i]))
 		}
-		path.Probability = e.together(blocks, func(_ *structure.Block, v int) bool { return v == 0 })
+		path.Probability = e.jointProbability(blocks, func(_ *structure.Block, v int) bool { return v == 0 })
 		c.Works = append(c.Works, path)
 	}
 }

@@ -10,23 +10,23 @@ import (
 	"nines/model/bdd"
 )
 
-// A view is the structure in which cut sets are sought, with the probabilities of its blocks.
-type view struct {
+// A cutSetModel is the structure in which cut sets are sought, with the probabilities of its blocks.
+type cutSetModel struct {
 	*structure.Structure
 	pi        func(*structure.Block) []float64
-	static    *staticModel // nil: the blocks are independent
-	scenarios []weighted   // with static: those of the structure that it stands for
+	static    *staticModel       // nil: the blocks are independent
+	scenarios []weightedScenario // with static: those of the structure that it stands for
 }
 
 // events has the basic events of a top event. A basic event is a set of values of a block that the top event does not distinguish; for most parts
 // it is any failure. Values that make no difference to the first one are no event.
 type events struct {
-	*view
-	top     bdd.Ref // the states in which some requests fail
-	right   bdd.Ref // a request gets a right answer
-	blocks  []*structure.Block
-	choices []bdd.Choice // by block
-	list    []basicEvent
+	*cutSetModel
+	topEvent bdd.Ref // the states in which some requests fail
+	success  bdd.Ref // a request gets a right answer
+	blocks   []*structure.Block
+	choices  []bdd.Choice // by block
+	list     []basicEvent
 }
 
 type basicEvent struct {
@@ -35,8 +35,8 @@ type basicEvent struct {
 	values []int
 }
 
-func (v *view) eventsOf(top, right bdd.Ref, blocks []*structure.Block) *events {
-	e, alike := &events{view: v, top: top, right: right, blocks: blocks}, v.M.Alike(top)
+func (v *cutSetModel) eventsOf(top, right bdd.Ref, blocks []*structure.Block) *events {
+	e, alike := &events{cutSetModel: v, topEvent: top, success: right, blocks: blocks}, v.M.Alike(top)
 	for _, b := range blocks {
 		choice := bdd.Choice{Group: b.First, Values: []int{0}}
 		for value, first := range alike[b.First] {
@@ -60,16 +60,16 @@ func (v *view) eventsOf(top, right bdd.Ref, blocks []*structure.Block) *events {
 	return e
 }
 
-func (v *view) subject(b *structure.Block) model.Event {
+func (v *cutSetModel) subject(b *structure.Block) model.Event {
 	subject := v.Subject(b)
-	if v.static != nil && v.static.added[b.Part] != nil {
-		subject.Cause = v.static.added[b.Part].cause
+	if v.static != nil && v.static.addedParts[b.Part] != nil {
+		subject.Cause = v.static.addedParts[b.Part].cause
 	}
 	return subject
 }
 
 // describe puts some values of a block into words; all values but the first need none.
-func (v *view) describe(b *structure.Block, values []int) string {
+func (v *cutSetModel) describe(b *structure.Block, values []int) string {
 	from, to, last := values[0], values[len(values)-1], len(b.Pi)-1
 	switch {
 	case b.Population != nil:

@@ -48,7 +48,7 @@ func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes 
 		return nil, nil, err
 	}
 	for _, t := range l.Targets {
-		x := newFailure(l, t).explain(losses, static, opts)
+		x := newFailureAnalysis(l, t).explain(losses, static, opts)
 		all, notes = append(all, x), append(notes, notesOn(&x, opts)...)
 	}
 	return all, notes, l.Err()
@@ -83,31 +83,31 @@ func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
 	return notes
 }
 
-// A failure has the probabilities with which a target is down. They are those of the long run, or those at the end of the mission if nothing
+// A failureAnalysis has the probabilities with which a target is down. They are those of the long run, or those at the end of the mission if nothing
 // that the target depends on is ever repaired.
-type failure struct {
+type failureAnalysis struct {
 	*longrun.Solution
-	target     *structure.Target
-	unrepaired bool
-	average    longrun.Scenario // the blocks on average
-	weights    *bdd.Weights     // of average
-	scenarios  []weighted       // one, unless blocks share domains or a calendar
-	blocks     []*structure.Block
-	down       float64 // the share of requests that get no right answer
+	target          *structure.Target
+	unrepaired      bool
+	average         longrun.Scenario   // the blocks on average
+	weights         *bdd.Weights       // of average
+	scenarios       []weightedScenario // of shared domains or the calendar; without these there is just one
+	blocks          []*structure.Block
+	downProbability float64 // the share of requests that get no right answer
 
-	given  [][]float64 // by the first variable of a block: the probability of being down under each of its values
-	slopes [][]float64 // the same, less that under the first value
+	downGivenValue     [][]float64 // by the first variable of a block: the probability of being down under each of its values
+	riseOverFirstValue [][]float64 // the same, less that under the first value
 }
 
-// A weighted scenario has the probabilities of all functions in it.
-type weighted struct {
+// A weightedScenario scenario has the probabilities of all functions in it.
+type weightedScenario struct {
 	*longrun.Scenario
 	*bdd.Weights
-	given [][]float64 // see failure
+	downGivenValue [][]float64 // as in failureAnalysis, for this scenario
 }
 
-func newFailure(l *longrun.Solution, t *structure.Target) *failure {
-	f := &failure{Solution: l, target: t, blocks: t.Affecting, average: longrun.Scenario{Weight: 1, Processes: map[*structure.Block]renewal.Process{}}}
+func newFailureAnalysis(l *longrun.Solution, t *structure.Target) *failureAnalysis {
+	f := &failureAnalysis{Solution: l, target: t, blocks: t.Affecting, average: longrun.Scenario{Weight: 1, Processes: map[*structure.Block]renewal.Process{}}}
 	f.unrepaired = !t.IsRepaired() && slices.ContainsFunc(f.blocks, func(b *structure.Block) bool { return !b.IsStatic() })
 	for _, b := range f.blocks {
 		if one := b.Member(); f.unrepaired && !b.IsStatic() {
@@ -117,11 +117,11 @@ func newFailure(l *longrun.Solution, t *structure.Target) *failure {
 		}
 	}
 	f.weights = l.Weigh(f.average.Pi)
-	f.scenarios = []weighted{{Scenario: &f.average, Weights: f.weights}}
+	f.scenarios = []weightedScenario{{Scenario: &f.average, Weights: f.weights}}
 	if of := l.SituationOf(t); of.Blocks != nil && !f.unrepaired {
 		f.scenarios = nil
 		for i := range of.Scenarios {
-			f.scenarios = append(f.scenarios, weighted{Scenario: &of.Scenarios[i], Weights: l.M.Weigh(l.VarsIn(&of.Scenarios[i]))})
+			f.scenarios = append(f.scenarios, weightedScenario{Scenario: &of.Scenarios[i], Weights: l.M.Weigh(l.VarsIn(&of.Scenarios[i]))})
 		}
 		for _, b := range of.Blocks { // the domains around the cells of the target count among its blocks
 			around := func(cell *structure.Block) bool {
@@ -132,14 +132,14 @@ func newFailure(l *longrun.Solution, t *structure.Target) *failure {
 			}
 		}
 	}
-	f.down = f.probability(t.Right.Not())
+	f.downProbability = f.probability(t.Right.Not())
 	return f
 }
 
-func (f *failure) hasScenarios() bool { return f.scenarios[0].Scenario != &f.average }
+func (f *failureAnalysis) hasScenarios() bool { return f.scenarios[0].Scenario != &f.average }
 
 // probability returns the mean probability of a function over the scenarios.
-func (f *failure) probability(of bdd.Ref) (p float64) {
+func (f *failureAnalysis) probability(of bdd.Ref) (p float64) {
 	for _, s := range f.scenarios {
 		p += s.Weight * s.Prob(of).P
 	}
@@ -148,41 +148,41 @@ func (f *failure) probability(of bdd.Ref) (p float64) {
 
 // Importance returns the part of an explanation that needs no cut sets.
 func Importance(l *longrun.Solution, t *structure.Target) model.Explanation {
-	return newFailure(l, t).ranked()
+	return newFailureAnalysis(l, t).withImportance()
 }
 
-func (f *failure) ranked() model.Explanation {
-	f.condition()
-	return model.Explanation{Result: f.target.Result, Down: f.down, Importance: f.importance()}
+func (f *failureAnalysis) withImportance() model.Explanation {
+	f.conditionOnBlocks()
+	return model.Explanation{Result: f.target.Result, Down: f.downProbability, Importance: f.importance()}
 }
 
-func (f *failure) explain(losses *domainLosses, static *staticModel, opts Options) model.Explanation {
-	t, x := f.target, f.ranked()
-	view := &view{Structure: f.Structure, pi: f.average.Pi}
+func (f *failureAnalysis) explain(losses *domainLosses, static *staticModel, opts Options) model.Explanation {
+	t, x := f.target, f.withImportance()
+	view := &cutSetModel{Structure: f.Structure, pi: f.average.Pi}
 	blocks := f.blocks
 	if static != nil {
-		view = static.view(f.scenarios)
+		view = static.asCutSetModel(f.scenarios)
 		blocks = view.Support(view.Up(t.Target.Node, 0))
 	}
 	events := view.eventsOf(view.Up(t.Target.Node, 0).Not(), view.OK(t.Target.Node), blocks)
 	outages, _ := t.Find(model.Outages)
-	x.Singles, x.Cuts = events.singles(x.Importance, outages.Value), events.cuts(opts)
-	x.Losses = losses.of(t.Target, events, x.Singles)
+	x.Singles, x.Cuts = events.singlePointsOfFailure(x.Importance, outages.Value), events.cuts(opts)
+	x.Losses = losses.lossesOf(t.Target, events, x.Singles)
 	for _, node := range f.Overloadable(t.Target) {
 		o, sheds := model.Overload{Name: f.CapacityName(node), Probability: f.probability(f.Shedding[node])}, view.Shedding[node]
-		for _, single := range view.eventsOf(sheds, sheds.Not(), view.Support(sheds)).singles(nil, 0) {
+		for _, single := range view.eventsOf(sheds, sheds.Not(), view.Support(sheds)).singlePointsOfFailure(nil, 0) {
 			o.Alone = append(o.Alone, single.Event)
 		}
 		x.Overloads = append(x.Overloads, o)
 	}
 	if f.unrepaired { // the budget divides a probability at the end of the mission, which is no time a year
 		r, tally := result.New(t.Target), budget.NewTally(f.Sys, t.Target)
-		budget.NewDivider(f.Structure).Divide([]budget.Share{{Of: t, Down: f.down, Tally: tally}}, &f.average)
+		budget.NewDivider(f.Structure).Divide([]budget.Share{{Of: t, Down: f.downProbability, Tally: tally}}, &f.average)
 		tally.Report(r, math.NaN())
 		x.At, x.Budget = f.Request.At, r.Budget
 	}
 	if opts.Advise {
-		x.Improvements, x.Untried = f.improvements(opts, x.Importance)
+		x.Improvements, x.Untried = f.findImprovements(opts, x.Importance)
 	}
 	if opts.Paths > 0 {
 		events.addPaths(&x.Cuts, opts)

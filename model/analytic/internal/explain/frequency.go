@@ -9,11 +9,11 @@ import (
 	"nines/model/markov"
 )
 
-// A frequency says how often per second a block takes the target down, by cause and under anyCause in all (Barlow and Proschan, 1975).
-type frequency map[cause]float64
+// A outageFrequency says how often per second a block takes the target down, by cause and under anyCause in all (Barlow and Proschan, 1975).
+type outageFrequency map[cause]float64
 
 // add counts the moves of a part of a group for the part and for its mode.
-func (f frequency) add(c cause, rate float64) {
+func (f outageFrequency) add(c cause, rate float64) {
 	if f[anyCause] += rate; c != anyCause {
 		f[c] += rate
 	}
@@ -32,11 +32,11 @@ type causedMove struct {
 type causedMoves = value.Sums[causedMove]
 
 // frequencies returns that of each block but populations, and the sum over all blocks. The sum is 0 if frequencies are not known.
-func (f *failure) frequencies() (byBlock map[*structure.Block]frequency, total float64) {
+func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFrequency, total float64) {
 	if f.unrepaired || f.target.IsStatic() || f.Domains != nil {
 		return nil, 0
 	}
-	byBlock = map[*structure.Block]frequency{}
+	byBlock = map[*structure.Block]outageFrequency{}
 	count := func(w *bdd.Weights, weight float64, moves map[*structure.Block]causedMoves) {
 		if len(moves) == 0 {
 			return
@@ -51,7 +51,7 @@ func (f *failure) frequencies() (byBlock map[*structure.Block]frequency, total f
 	}
 	moves, flows := map[*structure.Block]causedMoves{}, map[*structure.Block]*structure.Flows[causedMove]{}
 	for _, b := range f.blocks {
-		if byBlock[b] = (frequency{}); b.Group != nil {
+		if byBlock[b] = (outageFrequency{}); b.Group != nil {
 			flows[b] = flowsOf(b.Group)
 		} else if b.Population == nil {
 			moves[b] = f.movesOf(b)
@@ -88,7 +88,7 @@ func (f *failure) frequencies() (byBlock map[*structure.Block]frequency, total f
 	return byBlock, total
 }
 
-func (f frequency) averageLumped(g *structure.Group) {
+func (f outageFrequency) averageLumped(g *structure.Group) {
 	modes, rates := 0, make([]float64, len(g.Parts))
 	for _, part := range g.Parts {
 		modes = max(modes, len(g.System.Parts[part].Modes))
@@ -105,9 +105,9 @@ func (f frequency) averageLumped(g *structure.Group) {
 }
 
 // frequencyOfMember returns the frequency of one member of a section of a population.
-func (f *failure) frequencyOfMember(b *structure.Block, s structure.Section) frequency {
+func (f *failureAnalysis) frequencyOfMember(b *structure.Block, s structure.Section) outageFrequency {
 	loses, gains := f.Swings(f.weights, f.M.And(f.target.Up, s.Spared), b, f.average.Pi(b.Member()))
-	member, moves := frequency{}, f.movesOf(b.Member())
+	member, moves := outageFrequency{}, f.movesOf(b.Member())
 	for i, m := range moves.Keys {
 		switch {
 		case m.from == 0:
@@ -120,7 +120,7 @@ func (f *failure) frequencyOfMember(b *structure.Block, s structure.Section) fre
 }
 
 // movesOf returns the moves of a part or of deploys. A recovery counts for the failure mode that it ends.
-func (f *failure) movesOf(b *structure.Block) (moves causedMoves) {
+func (f *failureAnalysis) movesOf(b *structure.Block) (moves causedMoves) {
 	if b.Part == model.None || len(f.Sys.Parts[b.Part].Modes) < 2 {
 		for _, m := range b.Moves {
 			moves.Add(causedMove{m.From, m.To, anyCause}, m.Rate)
@@ -147,8 +147,8 @@ func flowsOf(g *structure.Group) *structure.Flows[causedMove] {
 			g.Chain.Sort(next)
 			if to, _ := g.ValueIn(next); to != from {
 				var c cause
-				if c.part, c.mode, c.event = g.Cause(state, clock); takenOut(g, state, next) != model.None { // as another part comes back
-					c = cause{takenOut(g, state, next), 0, model.None}
+				if c.part, c.mode, c.event = g.Cause(state, clock); workBegun(g, state, next) != model.None { // maintenance takes out a part as another returns
+					c = cause{workBegun(g, state, next), 0, model.None}
 				}
 				flows.Add(causedMove{from, to, c}, i, rate)
 			}
@@ -162,9 +162,9 @@ func jumpsOf(g *structure.Group, passed []markov.Passed) (moves causedMoves) {
 	for _, jump := range passed {
 		if from, to := g.Values[jump.From], g.Values[jump.To]; from != to {
 			before, after := g.Chain.State(int(jump.From)), g.Chain.State(int(jump.To))
-			work := takenOut(g, before, after)
+			work := workBegun(g, before, after)
 			if work == model.None {
-				work = takenOut(g, after, before)
+				work = workBegun(g, after, before)
 			}
 			moves.Add(causedMove{from, to, cause{work, 0, model.None}}, jump.Rate)
 		}
@@ -172,8 +172,8 @@ func jumpsOf(g *structure.Group, passed []markov.Passed) (moves causedMoves) {
 	return moves
 }
 
-// takenOut returns the local index of the planned work that has begun between two states, or model.None.
-func takenOut(g *structure.Group, from, to model.Joint) int {
+// workBegun returns the local index of the planned work that has begun between two states, or model.None.
+func workBegun(g *structure.Group, from, to model.Joint) int {
 	for i, part := range g.Parts {
 		if g.System.Parts[part].Kind == model.PlannedWork && from[i] < to[i] {
 			return i

@@ -13,49 +13,49 @@ import (
 	"nines/model/bdd"
 )
 
-// condition works out how likely the target is down under each value of each block.
-func (f *failure) condition() {
+// conditionOnBlocks works out how likely the target is down under each value of each block.
+func (f *failureAnalysis) conditionOnBlocks() {
 	down := f.target.Right.Not()
-	if f.given, f.slopes = f.weights.Given(down); !f.hasScenarios() {
+	if f.downGivenValue, f.riseOverFirstValue = f.weights.Given(down); !f.hasScenarios() {
 		return
 	}
 	weight := map[*structure.Block][]float64{} // of each value, over all scenarios
 	for _, b := range f.blocks {
-		f.given[b.First], f.slopes[b.First], weight[b] = make([]float64, len(b.Pi)), make([]float64, len(b.Pi)), make([]float64, len(b.Pi))
+		f.downGivenValue[b.First], f.riseOverFirstValue[b.First], weight[b] = make([]float64, len(b.Pi)), make([]float64, len(b.Pi)), make([]float64, len(b.Pi))
 	}
 	for i := range f.scenarios {
 		s := &f.scenarios[i]
 		var slopes [][]float64
-		s.given, slopes = s.Given(down)
+		s.downGivenValue, slopes = s.Given(down)
 		for _, b := range f.blocks {
-			if s.given[b.First] == nil { // it only acts through the scenarios
-				s.given[b.First] = slices.Repeat([]float64{s.Prob(down).P}, len(b.Pi))
+			if s.downGivenValue[b.First] == nil { // it only acts through the scenarios
+				s.downGivenValue[b.First] = slices.Repeat([]float64{s.Prob(down).P}, len(b.Pi))
 			}
-			for v, p := range s.given[b.First] {
+			for v, p := range s.downGivenValue[b.First] {
 				if own, depends := s.Processes[b]; depends { // then its value makes some scenarios likelier than others
 					weight[b][v] += s.Weight * own.Pi[v]
-					f.given[b.First][v] += s.Weight * own.Pi[v] * p
+					f.downGivenValue[b.First][v] += s.Weight * own.Pi[v] * p
 				} else {
-					f.given[b.First][v] += s.Weight * p
-					f.slopes[b.First][v] += s.Weight * slopes[b.First][v]
+					f.downGivenValue[b.First][v] += s.Weight * p
+					f.riseOverFirstValue[b.First][v] += s.Weight * slopes[b.First][v]
 				}
 			}
 		}
 	}
 	for _, b := range f.blocks {
 		if _, depends := f.scenarios[0].Processes[b]; depends {
-			given := f.given[b.First]
+			given := f.downGivenValue[b.First]
 			for v := range given {
 				given[v] /= cmp.Or(weight[b][v], 1)
-				f.slopes[b.First][v] = given[v] - given[0]
+				f.riseOverFirstValue[b.First][v] = given[v] - given[0]
 			}
 		}
 	}
 }
 
 // importance returns that of every part and failure mode, the most critical first.
-func (f *failure) importance() []model.Importance {
-	if f.down == 0 {
+func (f *failureAnalysis) importance() []model.Importance {
+	if f.downProbability == 0 {
 		return nil
 	}
 	frequencies, total := f.frequencies()
@@ -64,7 +64,7 @@ func (f *failure) importance() []model.Importance {
 		if b.Population != nil {
 			lists = append(lists, f.importanceOfMembers(b, total)...)
 		} else {
-			lists = append(lists, f.importanceOf(b, f.given[b.First], f.slopes[b.First], frequencies[b], total))
+			lists = append(lists, f.importanceOf(b, f.downGivenValue[b.First], f.riseOverFirstValue[b.First], frequencies[b], total))
 		}
 	}
 	slices.SortStableFunc(lists, func(x, y []model.Importance) int {
@@ -75,7 +75,7 @@ func (f *failure) importance() []model.Importance {
 }
 
 // importanceOfMembers returns the importance of each member of a population, which is the same within a section.
-func (f *failure) importanceOfMembers(b *structure.Block, total float64) (lists [][]model.Importance) {
+func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64) (lists [][]model.Importance) {
 	p, one, right := b.Population, f.average.Pi(b.Member()), f.target.Right
 	given := func(working int) *bdd.Weights { // of one member
 		return f.Weigh(func(other *structure.Block) []float64 {
@@ -105,7 +105,7 @@ func (f *failure) importanceOfMembers(b *structure.Block, total float64) (lists 
 
 // importanceOf returns the importance of any failure of a block, and that of its subevents. The target goes down total times a second; 0 if
 // that is not known.
-func (f *failure) importanceOf(b *structure.Block, given, slopes []float64, frequency frequency, total float64) []model.Importance {
+func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float64, frequency outageFrequency, total float64) []model.Importance {
 	pi := f.average.Pi(b)
 	// mean returns the probability of some values, and the mean of given and slopes over them; or those of one value if they never occur.
 	mean := func(in []float64, otherwise int) (p, down, slope float64) {
@@ -121,20 +121,20 @@ func (f *failure) importanceOf(b *structure.Block, given, slopes []float64, freq
 	var list []model.Importance
 	var conditional [][2]float64
 	if b.Group != nil && f.hasScenarios() {
-		conditional = f.givenSubevents(b, len(subevents)-1)
+		conditional = f.downGivenSubevents(b, len(subevents)-1)
 	}
 	for k, e := range subevents {
-		p, with, rise := mean(e.in, len(pi)-1)
-		rest, without, fall := mean(complement(e.in, pi), 0)
+		p, with, rise := mean(e.jointProbs, len(pi)-1)
+		rest, without, fall := mean(complement(e.jointProbs, pi), 0)
 		if k > 0 && conditional != nil {
 			with, without = conditional[k-1][0], conditional[k-1][1]
 			rise, fall, rest = with, without, 0
 		}
 		m := model.Importance{Event: e.Event, Mode: e.cause.mode != model.None, RAW: 1, RRW: 1, Outages: math.NaN()}
 		if m.Probability = p; p > 0 || rest > 0 && len(pi) == 2 {
-			m.Birnbaum, m.RAW, m.RRW = rise-fall, with/f.down, f.down/without
+			m.Birnbaum, m.RAW, m.RRW = rise-fall, with/f.downProbability, f.downProbability/without
 		}
-		m.Criticality = p * m.Birnbaum / f.down
+		m.Criticality = p * m.Birnbaum / f.downProbability
 		if m.FussellVesely, m.DIF = m.Criticality, p*m.RAW; total > 0 {
 			m.Outages = frequency[e.cause] / total
 		}
@@ -155,15 +155,15 @@ func complement(in, pi []float64) []float64 {
 	return out
 }
 
-// givenSubevents returns the probabilities that the target is down with and without each subevent of a group, over all scenarios.
-func (f *failure) givenSubevents(b *structure.Block, count int) [][2]float64 {
+// downGivenSubevents returns the probabilities that the target is down with and without each subevent of a group, over all scenarios.
+func (f *failureAnalysis) downGivenSubevents(b *structure.Block, count int) [][2]float64 {
 	down, weight := make([][2]float64, count), make([][2]float64, count)
 	for _, s := range f.scenarios {
 		for k, e := range groupEvents(b.Group, s.StatesOf(b.Group), f.Domains) {
-			for side, pi := range [...][]float64{e.in, complement(e.in, s.Pi(b))} {
+			for side, pi := range [...][]float64{e.jointProbs, complement(e.jointProbs, s.Pi(b))} {
 				for v, p := range pi {
 					weight[k][side] += s.Weight * p
-					down[k][side] += s.Weight * p * s.given[b.First][v]
+					down[k][side] += s.Weight * p * s.downGivenValue[b.First][v]
 				}
 			}
 		}
@@ -178,8 +178,8 @@ func (f *failure) givenSubevents(b *structure.Block, count int) [][2]float64 {
 // modes, a takeover or a shock.
 type subevent struct {
 	model.Event
-	cause cause
-	in    []float64 // its probability together with each value of the block
+	cause      cause
+	jointProbs []float64 // its probability together with each value of the block
 }
 
 // A cause identifies a subevent by a local index of a part, a failure mode, and an index of structure.Group.Events. Those that do not apply are model.None.
@@ -187,7 +187,7 @@ type cause struct{ part, mode, event int }
 
 var anyCause = cause{model.None, model.None, model.None}
 
-func (f *failure) subevents(b *structure.Block) []subevent {
+func (f *failureAnalysis) subevents(b *structure.Block) []subevent {
 	if b.Group != nil {
 		return groupEvents(b.Group, b.Group.Steady, f.Domains)
 	}
@@ -198,7 +198,7 @@ func (f *failure) subevents(b *structure.Block) []subevent {
 	if modes != nil {
 		for i, p := range renewal.LongRun(a).Pi {
 			if mode := a.States[i].Mode; mode != model.None {
-				modes[mode].in[b.ValueOf[i]] += p
+				modes[mode].jointProbs[b.ValueOf[i]] += p
 			}
 		}
 	}
@@ -241,8 +241,8 @@ func groupEvents(g *structure.Group, states []float64, shared []int) []subevent 
 			if state[part] == 0 || list == nil {
 				continue
 			}
-			if list[0].in[v] += states[i]; len(list) > 1 {
-				list[1+g.System.Parts[g.Parts[part]].Automaton.States[state[part]].Mode].in[v] += states[i]
+			if list[0].jointProbs[v] += states[i]; len(list) > 1 {
+				list[1+g.System.Parts[g.Parts[part]].Automaton.States[state[part]].Mode].jointProbs[v] += states[i]
 			}
 			if k := g.ShockOf(state, part); k != model.None {
 				happens[len(g.Groups)+k] = true
@@ -250,7 +250,7 @@ func groupEvents(g *structure.Group, states []float64, shared []int) []subevent 
 		}
 		for k := range others {
 			if happens[k] || k < len(g.Groups) && structure.TakesOver(g.Coupled, state, k) {
-				others[k].in[v] += states[i]
+				others[k].jointProbs[v] += states[i]
 			}
 		}
 	}
@@ -258,7 +258,7 @@ func groupEvents(g *structure.Group, states []float64, shared []int) []subevent 
 		for k := range slices.MaxFunc(ofParts, func(a, b []subevent) int { return len(a) - len(b) }) {
 			g.AverageLumped(func(part int) *float64 {
 				if k < len(ofParts[part]) {
-					return &ofParts[part][k].in[v]
+					return &ofParts[part][k].jointProbs[v]
 				}
 				return new(float64)
 			})

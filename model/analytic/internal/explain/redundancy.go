@@ -17,46 +17,46 @@ func (a *adviser) tryOneMore(c *candidate) bool {
 	if part.Kind != model.Component {
 		return false
 	}
-	i := c.describe(a.sys, oneMoreOf(part, len(c.copies[0])), nil)
+	i := c.newImprovement(a.sys, redundancyChange(part, len(c.partsByCopy[0])), nil)
 	if a.opts.Text != nil {
-		if allNeeded(a.sys, c.parts) {
+		if areInSeries(a.sys, c.parts) {
 			return false
 		}
-		if i.Edits = a.write(i.Change, c.places(a.sys, i.Change)); i.Edits == nil {
+		if i.Edits = a.newEdits(i.Change, c.sourcePositions(a.sys, i.Change)); i.Edits == nil {
 			return false
 		}
 	}
-	if !c.coupled && a.opts.Asked == nil && a.down-a.reweighted(a.withDomains(c), structure.Perfect) < leastSaved*a.down {
+	if !c.needsNewDiagram && a.opts.Asked == nil && a.downProbability-a.unavailabilityWith(a.blocksAndTheirDomains(c), structure.Perfect) < minSavedShare*a.downProbability {
 		return false // not even perfect parts in perfect domains would help
 	}
-	changed := a.load(i.Edits)
-	if a.opts.Text == nil && len(c.copies) <= mostCandidates {
+	changed := a.loadEdited(i.Edits)
+	if a.opts.Text == nil && len(c.partsByCopy) <= maxCandidates {
 		changed = a.sys
-		for k := 0; k < len(c.copies) && changed != nil; k++ {
-			changed = withOneMore(changed, c.copies[k])
+		for k := 0; k < len(c.partsByCopy) && changed != nil; k++ {
+			changed = withOneMore(changed, c.partsByCopy[k])
 		}
 	}
 	if changed == nil {
 		return false
 	}
-	if i.Takeover = newTakeover(a.sys, changed, part); i.Change == model.OneMore {
-		if i.Where = newPlaces(a.sys, changed, &a.sys.Parts[c.copies[0][0]]); len(c.copies) > 1 {
+	if i.Takeover = addedSwitchTime(a.sys, changed, part); i.Change == model.OneMore {
+		if i.Where = domainsOfAddedParts(a.sys, changed, &a.sys.Parts[c.partsByCopy[0][0]]); len(c.partsByCopy) > 1 {
 			i.Where = strings.TrimPrefix(i.Where[strings.LastIndexByte(i.Where, '.')+1:]+" of each copy", " of ")
 		}
 	}
-	return a.consider(i, changed)
+	return a.evaluateChange(i, changed)
 }
 
-// oneMoreOf returns the change that adds redundancy to so many parts like one. A part that is bought gets a fallback.
-func oneMoreOf(p *model.Part, count int) model.Change {
+// redundancyChange returns the change that adds redundancy to so many parts like one. A part that is bought gets a fallback.
+func redundancyChange(p *model.Part, count int) model.Change {
 	if p.Bought && p.Group == "" && count == 1 {
 		return model.Fallback
 	}
 	return model.OneMore
 }
 
-// withDomains returns the blocks of a candidate and those of the domains around its parts.
-func (f *failure) withDomains(c *candidate) []*structure.Block {
+// blocksAndTheirDomains returns the blocks of a candidate and those of the domains around its parts.
+func (f *failureAnalysis) blocksAndTheirDomains(c *candidate) []*structure.Block {
 	around := map[int]bool{}
 	for _, part := range c.parts {
 		for domain := f.Sys.Parts[part].Place; domain != model.None; domain = f.Sys.Parts[domain].Place {
@@ -68,15 +68,15 @@ func (f *failure) withDomains(c *candidate) []*structure.Block {
 
 // tryTwoMore works out two more members where a majority is needed: with one more than an odd number, no more may fail than before.
 func (a *adviser) tryTwoMore(c *candidate) {
-	members := c.copies[0]
+	members := c.partsByCopy[0]
 	if a.opts.Text == nil || len(c.parts) < 2 || !slices.ContainsFunc(a.sys.Nodes, func(n model.Node) bool {
 		votes := n.Kind == model.Quorum || n.Kind == model.Vote || a.sys.Parts[members[0]].Group != ""
 		return votes && len(n.Children) == len(members) && n.K == len(members)/2+1 && leavesOf(a.sys, &n, members[:1]) != nil
 	}) {
 		return
 	}
-	edits := a.write(model.TwoMore, c.places(a.sys, model.TwoMore))
-	a.consider(c.describe(a.sys, model.TwoMore, edits), a.load(edits))
+	edits := a.newEdits(model.TwoMore, c.sourcePositions(a.sys, model.TwoMore))
+	a.evaluateChange(c.newImprovement(a.sys, model.TwoMore, edits), a.loadEdited(edits))
 }
 
 // leavesOf returns the positions among the children of a node at which it has one of some parts.
@@ -89,13 +89,13 @@ func leavesOf(sys *model.System, n *model.Node, parts []int) (at []int) {
 	return at
 }
 
-// allNeeded reports whether several of some parts are in series somewhere, so that one more would only be one more to fail.
-func allNeeded(sys *model.System, parts []int) bool {
+// areInSeries reports whether several of some parts are in series somewhere, so that one more would only be one more to fail.
+func areInSeries(sys *model.System, parts []int) bool {
 	return len(parts) > 1 && slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Kind == model.Series && len(leavesOf(sys, &n, parts)) > 1 })
 }
 
-// newTakeover returns the switching time of the standby that a changed system has in the place of a part, or 0 if it has none.
-func newTakeover(sys, changed *model.System, part *model.Part) float64 {
+// addedSwitchTime returns the switching time of the standby that a changed system has in the place of a part, or 0 if it has none.
+func addedSwitchTime(sys, changed *model.System, part *model.Part) float64 {
 	for _, n := range changed.Nodes {
 		if part.Group != "" || n.Kind != model.Standby || slices.ContainsFunc(sys.Nodes, func(old model.Node) bool { return old.Name == n.Name }) {
 			continue
@@ -107,8 +107,8 @@ func newTakeover(sys, changed *model.System, part *model.Part) float64 {
 	return 0
 }
 
-// newPlaces names the domains in which a changed system has more parts like one, unless these are declared in them.
-func newPlaces(sys, changed *model.System, like *model.Part) string {
+// domainsOfAddedParts names the domains in which a changed system has more parts like one, unless these are declared in them.
+func domainsOfAddedParts(sys, changed *model.System, like *model.Part) string {
 	more := map[string]int{}
 	for by, s := range map[int]*model.System{1: changed, -1: sys} {
 		for i := range s.Parts {

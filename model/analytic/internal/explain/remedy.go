@@ -11,8 +11,8 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// leastHelp is the share of the excess over a requirement that a remedy must take away.
-const leastHelp = 0.001
+// minRemedyShare is the share of the excess over a requirement that a remedy must take away.
+const minRemedyShare = 0.001
 
 // An Explainer explains some targets with the changes that help a requirement, or the availability if that is nil. It returns nil at a limit.
 type Explainer func(asked *model.Requirement, targets ...string) []model.Explanation
@@ -38,7 +38,7 @@ func AddRemedies(ctx context.Context, sys *model.System, failed []*model.Verdict
 	}
 	for _, x := range explain(nil, names...) {
 		k := slices.IndexFunc(x.Improvements, func(i model.Improvement) bool {
-			return i.Change != model.Perfect && i.Saved >= leastHelp*x.Down*model.Year
+			return i.Change != model.Perfect && i.Saved >= minRemedyShare*x.Down*model.Year
 		})
 		if k < 0 {
 			continue
@@ -62,18 +62,18 @@ func remedyMeasure(ctx context.Context, v *model.Verdict, target string, opts Op
 	}
 	for _, x := range explain(asked, target) {
 		for k, i := range slices.DeleteFunc(x.Improvements, func(i model.Improvement) bool { return i.Change == model.Perfect }) {
-			if asked == nil && (k >= 5 || !predict(ctx, &i, q, target, opts.Text.Load(i.Edits), opts)) {
+			if asked == nil && (k >= 5 || !addRequiredValue(ctx, &i, q, target, opts.Text.Load(i.Edits), opts)) {
 				continue
 			}
-			if left := badness(q, i.Value); left < best && left <= (1-leastHelp)*badness(q, v.Value) {
+			if left := excessOver(q, i.Value); left < best && left <= (1-minRemedyShare)*excessOver(q, v.Value) {
 				best, v.Remedy, v.Enough = left, &i, q.Judge(&model.Result{Values: []model.Value{*i.Value}}).Status == model.Pass
 			}
 		}
 	}
 }
 
-// badness is the larger the further a value is from what a requirement wants.
-func badness(q *model.Requirement, v *model.Value) float64 {
+// excessOver is the larger the further a value is from what a requirement wants.
+func excessOver(q *model.Requirement, v *model.Value) float64 {
 	switch {
 	case !q.AtLeast:
 		return v.Value
@@ -83,8 +83,8 @@ func badness(q *model.Requirement, v *model.Value) float64 {
 	return 1 / v.Value
 }
 
-// predict gives a change the value that the required measure has in the changed system, and reports whether that is known.
-func predict(ctx context.Context, i *model.Improvement, q *model.Requirement, target string, changed *model.System, opts Options) bool {
+// addRequiredValue gives a change the value that the required measure has in the changed system, and reports whether that is known.
+func addRequiredValue(ctx context.Context, i *model.Improvement, q *model.Requirement, target string, changed *model.System, opts Options) bool {
 	if changed == nil {
 		return false
 	}
@@ -111,8 +111,8 @@ func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, op
 				alike = append(alike, i)
 			}
 		}
-		i := model.Improvement{Subject: structure.PartEvent(sys, alike[0]), Parts: len(alike), Change: oneMoreOf(p, len(alike))}
-		if i.Edits = opts.Text.Edits(i.Change, []model.Pos{p.Pos}); i.Edits == nil || allNeeded(sys, alike) || ctx.Err() != nil {
+		i := model.Improvement{Subject: structure.PartEvent(sys, alike[0]), Parts: len(alike), Change: redundancyChange(p, len(alike))}
+		if i.Edits = opts.Text.Edits(i.Change, []model.Pos{p.Pos}); i.Edits == nil || areInSeries(sys, alike) || ctx.Err() != nil {
 			continue
 		}
 		key := fmt.Sprint(i.Edits)
@@ -128,7 +128,7 @@ func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, op
 			continue
 		}
 		if fewest = found.Ways; i.Change == model.OneMore {
-			i.Where = newPlaces(sys, changed, p)
+			i.Where = domainsOfAddedParts(sys, changed, p)
 		}
 		if v.Remedy, v.Enough = &i, found.Status == model.Pass; v.Enough {
 			break
@@ -151,7 +151,7 @@ func lostComponents(sys *model.System, t model.Target, names []string) (lost []*
 		for at != model.None && !slices.Contains(names, sys.Parts[at].Name) {
 			at = sys.Parts[at].Place
 		}
-		if at != model.None && p.Kind == model.Component && len(lost) < mostCandidates && !slices.ContainsFunc(lost, func(other *model.Part) bool { return other.Pos == p.Pos }) {
+		if at != model.None && p.Kind == model.Component && len(lost) < maxCandidates && !slices.ContainsFunc(lost, func(other *model.Part) bool { return other.Pos == p.Pos }) {
 			lost = append(lost, p)
 		}
 	}

@@ -19,21 +19,21 @@ import (
 // the chains of the dependence groups.
 type staticModel struct {
 	*structure.Structure
-	domains []int              // that cells share
-	added   map[int]*addedPart // by index
-	chains  []*unlumped
+	domains    []int              // that cells share
+	addedParts map[int]*addedPart // by index
+	chains     []*unlumpedChain
 }
 
 // An addedPart stands for the takeovers of a node or for a shock.
 type addedPart struct {
 	cause string
-	chain *unlumped // nil: the targets do not depend on it
+	chain *unlumpedChain // nil: the targets do not depend on it
 	node  int
 	shock *model.Shock
 }
 
-// An unlumped chain is that of a dependence group with every part distinguished.
-type unlumped struct {
+// An unlumpedChain chain is that of a dependence group with every part distinguished.
+type unlumpedChain struct {
 	*coupled.Chain
 	group  *structure.Group
 	states []model.Joint
@@ -42,7 +42,7 @@ type unlumped struct {
 
 // newStaticModel returns nil if no parts interact, or if a group has too many states without lumping.
 func newStaticModel(s *structure.Structure) (m *staticModel, err error) {
-	m = &staticModel{domains: s.Domains, added: map[int]*addedPart{}}
+	m = &staticModel{domains: s.Domains, addedParts: map[int]*addedPart{}}
 	for _, b := range s.Blocks {
 		if b.Group == nil {
 			continue
@@ -60,8 +60,8 @@ func newStaticModel(s *structure.Structure) (m *staticModel, err error) {
 	return m, err
 }
 
-func unlump(s *structure.Structure, g *structure.Group) (u *unlumped, err error) {
-	u = &unlumped{Chain: g.Chain, group: g, steady: g.Steady}
+func unlump(s *structure.Structure, g *structure.Group) (u *unlumpedChain, err error) {
+	u = &unlumpedChain{Chain: g.Chain, group: g, steady: g.Steady}
 	if !g.Block.IsDated() { // else nothing is lumped
 		opts := markov.Options{MaxStates: 50_000, Context: s.Ctx}
 		if most := g.Chain.MaxFailed; most > 0 {
@@ -99,10 +99,10 @@ func (m *staticModel) rewrite(given *model.System) *model.System {
 	add := func(e model.Event, kind model.PartKind, added addedPart) (part, leaf int) {
 		p := model.NewStaticPart(e.Name, model.ProbOf(0.5))
 		p.Title, p.Pos, p.Kind, added.cause = e.Title, e.Pos, kind, e.Cause
-		m.added[len(sys.Parts)] = &added
+		m.addedParts[len(sys.Parts)] = &added
 		return structure.AddPart(sys, p)
 	}
-	chainOf := map[int]*unlumped{} // by node
+	chainOf := map[int]*unlumpedChain{} // by node
 	for _, chain := range m.chains {
 		for _, k := range chain.Shocks {
 			shock := &given.Shocks[k]
@@ -130,10 +130,10 @@ func (m *staticModel) rewrite(given *model.System) *model.System {
 	return sys
 }
 
-// view returns the static model with the probabilities that its blocks have by the chains.
-func (m *staticModel) view(scenarios []weighted) *view {
+// asCutSetModel returns the static model with the probabilities that its blocks have by the chains.
+func (m *staticModel) asCutSetModel(scenarios []weightedScenario) *cutSetModel {
 	known := map[*structure.Block][]float64{}
-	return &view{Structure: m.Structure, static: m, scenarios: scenarios, pi: func(b *structure.Block) []float64 {
+	return &cutSetModel{Structure: m.Structure, static: m, scenarios: scenarios, pi: func(b *structure.Block) []float64 {
 		if known[b] != nil {
 			return known[b]
 		}
@@ -149,11 +149,11 @@ func (m *staticModel) view(scenarios []weighted) *view {
 }
 
 // chainOf returns the chain that a block belongs to, or nil.
-func (m *staticModel) chainOf(b *structure.Block) *unlumped {
-	if added := m.added[b.Part]; added != nil {
+func (m *staticModel) chainOf(b *structure.Block) *unlumpedChain {
+	if added := m.addedParts[b.Part]; added != nil {
 		return added.chain
 	}
-	if i := slices.IndexFunc(m.chains, func(c *unlumped) bool { return c.Local(b.Part) != model.None }); i >= 0 {
+	if i := slices.IndexFunc(m.chains, func(c *unlumpedChain) bool { return c.Local(b.Part) != model.None }); i >= 0 {
 		return m.chains[i]
 	}
 	return nil
@@ -166,8 +166,8 @@ func (m *staticModel) everHappens(b *structure.Block) bool {
 }
 
 // valueIn returns the value of a block in a state of its chain. A part counts as up while a shock has all of its parts down.
-func (m *staticModel) valueIn(c *unlumped, b *structure.Block, state model.Joint) int {
-	added := m.added[b.Part]
+func (m *staticModel) valueIn(c *unlumpedChain, b *structure.Block, state model.Joint) int {
+	added := m.addedParts[b.Part]
 	if added == nil {
 		if shock := c.struckBy(state, b.Part); shock != nil && c.allStruck(state, shock) {
 			return 0
@@ -181,43 +181,43 @@ func (m *staticModel) valueIn(c *unlumped, b *structure.Block, state model.Joint
 }
 
 // struckBy returns the shock that has a part down in a state, or nil.
-func (c *unlumped) struckBy(state model.Joint, part int) *model.Shock {
+func (c *unlumpedChain) struckBy(state model.Joint, part int) *model.Shock {
 	if k := c.ShockOf(state, c.Local(part)); k != model.None {
 		return &c.System.Shocks[c.Shocks[k]]
 	}
 	return nil
 }
 
-func (c *unlumped) allStruck(state model.Joint, shock *model.Shock) bool {
+func (c *unlumpedChain) allStruck(state model.Joint, shock *model.Shock) bool {
 	return !slices.ContainsFunc(shock.Parts, func(part int) bool { return c.Local(part) != model.None && c.struckBy(state, part) != shock })
 }
 
-// together returns the probability that all of some blocks have values for which in holds. It is NaN for parts of different cells in the same domains.
-func (v *view) together(blocks []*structure.Block, in func(b *structure.Block, value int) bool) model.Prob {
+// jointProbability returns the probability that all of some blocks have values for which in holds. It is NaN for parts of different cells in the same domains.
+func (v *cutSetModel) jointProbability(blocks []*structure.Block, in func(b *structure.Block, value int) bool) model.Prob {
 	if v.static == nil {
-		return v.independently(blocks, in)
+		return v.productProbability(blocks, in)
 	}
 	byChain, known := v.static.sortByChain(blocks)
 	if !known {
 		return model.Prob{P: math.NaN(), Q: math.NaN()}
 	}
 	scenarios := v.scenarios
-	if v.static.domains != nil { // the chain of a cell has its domains
-		scenarios = []weighted{{Scenario: &longrun.Scenario{Weight: 1}}}
+	if v.static.domains != nil { // a cell's chain already includes the domains, so do not condition on them again
+		scenarios = []weightedScenario{{Scenario: &longrun.Scenario{Weight: 1}}}
 	}
 	var mean model.Prob
 	for _, s := range scenarios {
-		all := v.independently(byChain[nil], in)
+		all := v.productProbability(byChain[nil], in)
 		for _, chain := range v.static.chains {
 			switch inside := byChain[chain]; {
 			case chain.MaxFailed > 0 && len(inside) > chain.MaxFailed: // more failures than the chain follows
-				all = all.And(v.independently(inside, in))
+				all = all.And(v.productProbability(inside, in))
 			case inside != nil:
 				states := chain.steady
 				if p := s.States[chain.group]; p != nil {
 					states = p
 				}
-				all = all.And(split(states, func(i int) bool {
+				all = all.And(sumByPredicate(states, func(i int) bool {
 					return !slices.ContainsFunc(inside, func(b *structure.Block) bool { return !in(b, v.static.valueIn(chain, b, chain.states[i])) })
 				}))
 			}
@@ -228,8 +228,8 @@ func (v *view) together(blocks []*structure.Block, in func(b *structure.Block, v
 }
 
 // sortByChain sorts blocks by their chains, nil for none. A shared domain goes with the cell in it. It reports false if there are several cells.
-func (m *staticModel) sortByChain(blocks []*structure.Block) (map[*unlumped][]*structure.Block, bool) {
-	var cell *unlumped
+func (m *staticModel) sortByChain(blocks []*structure.Block) (map[*unlumpedChain][]*structure.Block, bool) {
+	var cell *unlumpedChain
 	for _, b := range blocks {
 		if c := m.chainOf(b); c != nil && c.group.Around != nil && !slices.Contains(m.domains, b.Part) {
 			if cell != nil && cell != c {
@@ -238,7 +238,7 @@ func (m *staticModel) sortByChain(blocks []*structure.Block) (map[*unlumped][]*s
 			cell = c
 		}
 	}
-	byChain := map[*unlumped][]*structure.Block{}
+	byChain := map[*unlumpedChain][]*structure.Block{}
 	for _, b := range blocks {
 		c := m.chainOf(b)
 		if cell != nil && slices.Contains(m.domains, b.Part) && cell.Local(b.Part) != model.None {
@@ -249,16 +249,16 @@ func (m *staticModel) sortByChain(blocks []*structure.Block) (map[*unlumped][]*s
 	return byChain, true
 }
 
-func (v *view) independently(blocks []*structure.Block, in func(b *structure.Block, value int) bool) model.Prob {
+func (v *cutSetModel) productProbability(blocks []*structure.Block, in func(b *structure.Block, value int) bool) model.Prob {
 	all := model.Prob{P: 1}
 	for _, b := range blocks {
-		all = all.And(split(v.pi(b), func(value int) bool { return in(b, value) }))
+		all = all.And(sumByPredicate(v.pi(b), func(value int) bool { return in(b, value) }))
 	}
 	return all
 }
 
-// split adds up the probabilities whose indexes satisfy in, and the others.
-func split(probabilities []float64, in func(i int) bool) (sum model.Prob) {
+// sumByPredicate adds up the probabilities whose indexes satisfy in, and the others.
+func sumByPredicate(probabilities []float64, in func(i int) bool) (sum model.Prob) {
 	for i, p := range probabilities {
 		if in(i) {
 			sum.P += p

@@ -120,8 +120,8 @@ func newDomainLosses(s *structure.Structure) (*domainLosses, error) {
 	return &domainLosses{settled, settled.Weigh(structure.Perfect)}, nil
 }
 
-// of says what the loss of each domain does to a target. Two passes over the diagram serve all domains.
-func (d *domainLosses) of(t model.Target, e *events, singles []model.Single) (losses []model.Loss) {
+// lossesOf says what the loss of each domain does to a target. Two passes over the diagram serve all domains.
+func (d *domainLosses) lossesOf(t model.Target, e *events, singles []model.Single) (losses []model.Loss) {
 	if d == nil {
 		return nil
 	}

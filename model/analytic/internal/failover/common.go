@@ -23,70 +23,70 @@ func (s subset) makePerfect(sys *model.System) {
 
 // findCommon finds what belongs to one stack and what all have in common. It refuses stacks that are tied together in other ways.
 func (f *failover) findCommon() error {
-	f.own, f.common = subset{map[int]bool{}, map[int]bool{}}, subset{map[int]bool{}, map[int]bool{}}
-	stacks, stacksOfPart, stacksOfNode := f.targets(), map[int][]int{}, map[int]int{}
+	f.ownOfStacks, f.commonToStacks = subset{map[int]bool{}, map[int]bool{}}, subset{map[int]bool{}, map[int]bool{}}
+	stacks, stacksOfPart, stacksOfNode := f.stackTargets(), map[int][]int{}, map[int]int{}
 	for i, t := range stacks {
-		for _, p := range f.given.Relevant(stacks[i : i+1]) {
+		for _, p := range f.before.Relevant(stacks[i : i+1]) {
 			stacksOfPart[p] = append(stacksOfPart[p], i)
 		}
-		for node := range structure.Below(f.given.System, t.Node, nil) {
+		for node := range structure.Below(f.before.System, t.Node, nil) {
 			stacksOfNode[node]++
 		}
 	}
 	for node, n := range stacksOfNode {
 		if n == len(stacks) {
-			f.common.nodes[node] = true
+			f.commonToStacks.nodes[node] = true
 		} else {
-			f.own.nodes[node] = true
+			f.ownOfStacks.nodes[node] = true
 		}
 	}
 	spans := func(parts []int) bool { // some are in a stack, and not all are in that one alone
 		i := slices.IndexFunc(parts, func(p int) bool { return stacksOfPart[p] != nil })
 		return i >= 0 && slices.ContainsFunc(parts, func(p int) bool { return !slices.Equal(stacksOfPart[p], stacksOfPart[parts[i]][:1]) })
 	}
-	if slices.ContainsFunc(f.given.Shocks, func(s model.Shock) bool { return spans(s.Parts) }) {
+	if slices.ContainsFunc(f.before.Shocks, func(s model.Shock) bool { return spans(s.Parts) }) {
 		return f.refuse("a shock strikes more than one stack")
 	}
-	for _, image := range f.given.Images {
+	for _, image := range f.before.Images {
 		if spans(slices.Concat(image.Cells...)) {
-			f.together += image.Together
+			f.sharedImageError += image.Together
 		}
 	}
 	var doubtful []int
 	for _, p := range slices.Sorted(maps.Keys(stacksOfPart)) {
 		switch len(stacksOfPart[p]) {
 		case 1:
-			f.own.parts[p] = true
+			f.ownOfStacks.parts[p] = true
 		case len(stacks):
-			f.common.parts[p] = true
+			f.commonToStacks.parts[p] = true
 		default:
-			return f.refuse("some stacks have " + f.given.Parts[p].Name + " in common")
+			return f.refuse("some stacks have " + f.before.Parts[p].Name + " in common")
 		}
-		if f.common.parts[p] || slices.ContainsFunc(f.given.Parts[p].Modes, func(m model.Mode) bool { return m.Round != nil }) {
+		if f.commonToStacks.parts[p] || slices.ContainsFunc(f.before.Parts[p].Modes, func(m model.Mode) bool { return m.Round != nil }) {
 			doubtful = append(doubtful, p)
 		}
 	}
 	if doubtful == nil {
 		return nil
 	}
-	return f.check(doubtful)
+	return f.checkCommonParts(doubtful)
 }
 
-// check makes sure of the common parts and of those with planned work that all stacks need the common ones in the same way, that a common domain
+// checkCommonParts makes sure of the common parts and of those with planned work that all stacks need the common ones in the same way, that a common domain
 // takes down the whole of a stack that it holds parts of, and that planned work takes down no whole stack, for which another would take over in time.
-func (f *failover) check(parts []int) error {
-	s, err := structure.BuildSettled(f.ctx, f.given.System, parts, f.targets(), f.limits)
+func (f *failover) checkCommonParts(parts []int) error {
+	s, err := structure.BuildSettled(f.ctx, f.before.System, parts, f.stackTargets(), f.limits)
 	if err != nil {
 		return err
 	}
 	ownUp, holdsOwn := map[int]bool{}, map[int]bool{}
 	for _, b := range s.Blocks {
-		if f.own.parts[b.Part] {
+		if f.ownOfStacks.parts[b.Part] {
 			ownUp[b.First] = true
 		}
 	}
-	for p := range f.own.parts {
-		holdsOwn[f.given.Parts[p].Place] = true
+	for p := range f.ownOfStacks.parts {
+		holdsOwn[f.before.Parts[p].Place] = true
 	}
 	perfect := s.Weigh(structure.Perfect)
 	for _, node := range f.node.Children {
@@ -96,8 +96,8 @@ func (f *failover) check(parts []int) error {
 		given, _ := perfect.Given(s.OK(node))
 		for _, b := range s.Blocks {
 			fatal := given[b.First] != nil && given[b.First][1] == 0
-			if f.own.parts[b.Part] && fatal || f.common.parts[b.Part] && f.given.Parts[b.Part].Kind == model.Domain && !fatal && holdsOwn[b.Part] {
-				return f.refuse(f.given.Parts[b.Part].Name)
+			if f.ownOfStacks.parts[b.Part] && fatal || f.commonToStacks.parts[b.Part] && f.before.Parts[b.Part].Kind == model.Domain && !fatal && holdsOwn[b.Part] {
+				return f.refuse(f.before.Parts[b.Part].Name)
 			}
 		}
 	}

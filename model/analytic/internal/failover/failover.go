@@ -37,11 +37,11 @@ func Replace(ctx context.Context, d *cells.Division, targets []int, limits struc
 	next := &cells.Division{System: structure.Clone(d.System), Given: d.Given, Images: slices.Clone(d.Images), Standbys: map[int]int{}}
 	standbys, inStack := Standbys(d.System, d.Targets[targets[0]]), map[int]bool{}
 	for _, node := range standbys {
-		f := &failover{ctx: ctx, limits: limits, node: &d.Nodes[node], given: withoutStandbys(d, node), next: next, image: cells.Image{Cells: [][]int{nil}}}
+		f := &failover{ctx: ctx, limits: limits, node: &d.Nodes[node], before: withoutStandbys(d, node), after: next, errorEstimate: cells.Image{Cells: [][]int{nil}}}
 		if err := f.replace(node); err != nil {
 			return nil, nil, err
 		}
-		for p := range f.own.parts {
+		for p := range f.ownOfStacks.parts {
 			if inStack[p] {
 				return nil, nil, f.refuse(d.Parts[p].Name + " is in another standby of stacks too")
 			}
@@ -80,13 +80,13 @@ func withoutStandbys(d *cells.Division, nodes ...int) *cells.Division {
 
 // A failover is a standby of stacks while it is being replaced.
 type failover struct {
-	ctx         context.Context
-	limits      structure.Limits
-	node        *model.Node
-	given, next *cells.Division
-	own, common subset      // of one stack only, and of all stacks
-	together    float64     // sum of Image.Together over the images that reach into several stacks
-	image       cells.Image // of the parts that are added
+	ctx                         context.Context
+	limits                      structure.Limits
+	node                        *model.Node
+	before, after               *cells.Division
+	ownOfStacks, commonToStacks subset      // of one stack only, and of all stacks
+	sharedImageError            float64     // sum of Image.Together over the images that reach into several stacks
+	errorEstimate               cells.Image // of the parts that are added
 }
 
 func (f *failover) refuse(why string) error {
@@ -96,9 +96,9 @@ func (f *failover) refuse(why string) error {
 // A stack is a member of a failover, without what all members have in common.
 type stack struct {
 	*outside.Outages
-	noticed outside.Spell   // what is left of its outages once the standby has noticed them
-	lengths []outside.Spell // the same, divided into short and long ones
-	hidden  float64         // share of the time in which it is down unknown to the standby
+	afterDetection  outside.Spell   // what is left of its outages once the standby has noticed them
+	shortAndLong    []outside.Spell // the same, divided into short and long ones
+	undetectedShare float64         // share of the time in which it is down unknown to the standby
 }
 
 func (f *failover) replace(node int) error {
@@ -119,53 +119,53 @@ func (f *failover) replace(node int) error {
 	var unnoticed, partial outside.Spell
 	lost, takeovers, allDown := 0.0, 0.0, 1.0 // requests without a takeover; per second; share of the time
 	for i, active := range f.activeShares(stacks) {
-		s, n := stacks[i], &f.given.Nodes[f.node.Children[i]]
-		standby.Children = append(standby.Children, structure.AddNode(f.next.System, model.NewNode(model.Series, f.addPart(n.Name, n.Pos, s.lengths...))))
-		unnoticed, partial = unnoticed.Plus(active, s.Complete.Minus(s.noticed)), partial.Plus(active, s.Any.Minus(s.Complete))
-		lost, takeovers, allDown = lost+active*max(0, s.Lost-s.noticed.Share), takeovers+active*s.noticed.Rate, allDown*s.noticed.Share
-		f.image.Error = max(f.image.Error, quadratureError+s.Error+s.Any.Share)
+		s, n := stacks[i], &f.before.Nodes[f.node.Children[i]]
+		standby.Children = append(standby.Children, structure.AddNode(f.after.System, model.NewNode(model.Series, f.addEquivalentPart(n.Name, n.Pos, s.shortAndLong...))))
+		unnoticed, partial = unnoticed.Plus(active, s.Complete.Minus(s.afterDetection)), partial.Plus(active, s.Any.Minus(s.Complete))
+		lost, takeovers, allDown = lost+active*max(0, s.Lost-s.afterDetection.Share), takeovers+active*s.afterDetection.Rate, allDown*s.afterDetection.Share
+		f.errorEstimate.Error = max(f.errorEstimate.Error, quadratureError+s.Error+s.Any.Share)
 	}
 	if down := lost + takeovers*w.Switch.Mean() + allDown; down > 0 {
-		f.image.Error += f.together*allDown/down + f.hiddenError(stacks, down)
+		f.errorEstimate.Error += f.sharedImageError*allDown/down + f.hiddenFailureError(stacks, down)
 	}
-	f.next.Standbys[node] = structure.AddNode(f.next.System, standby)
-	whole.Children = []int{f.next.Standbys[node], f.addPart(f.node.Name+": not noticed", f.node.Pos, unnoticed)}
+	f.after.Standbys[node] = structure.AddNode(f.after.System, standby)
+	whole.Children = []int{f.after.Standbys[node], f.addEquivalentPart(f.node.Name+": not noticed", f.node.Pos, unnoticed)}
 	if partial.Share > 1e-9*(unnoticed.Share+allDown) {
-		if hasUpAt(f.next.System) {
+		if hasUpAt(f.after.System) {
 			return f.refuse("it matters for how many requests its stacks fail")
 		}
-		some := model.NewNode(model.Else, f.addPart(f.node.Name+": partly down", f.node.Pos, partial), f.addPart(f.node.Name, f.node.Pos))
+		some := model.NewNode(model.Else, f.addEquivalentPart(f.node.Name+": partly down", f.node.Pos, partial), f.addEquivalentPart(f.node.Name, f.node.Pos))
 		some.Covers = model.ProbOf(min(1, max(0, 1-(lost-unnoticed.Share)/partial.Share)))
-		whole.Children = append(whole.Children, structure.AddNode(f.next.System, some))
+		whole.Children = append(whole.Children, structure.AddNode(f.after.System, some))
 	}
-	if len(f.common.parts)+len(f.common.nodes) > 0 { // the first stack, with only its common parts left to fail
-		if len(f.given.Shocks) > 0 {
+	if len(f.commonToStacks.parts)+len(f.commonToStacks.nodes) > 0 { // the first stack, with only its common parts left to fail
+		if len(f.before.Shocks) > 0 {
 			return f.refuse("the stacks have parts in common, beside shocks")
 		}
 		whole.Children = append(whole.Children, f.node.Children[0])
-		f.own.makePerfect(f.next.System)
+		f.ownOfStacks.makePerfect(f.after.System)
 	}
 	first := stacks[0] // is active at the start, and has not failed
-	if f.image.Memory = first.Any.Share / max(first.Any.Rate, math.SmallestNonzeroFloat64); lost > 0 && takeovers > 0 {
-		f.image.Memory += math.Abs((first.Lost-first.noticed.Share)/lost-1) / takeovers
+	if f.errorEstimate.Memory = first.Any.Share / max(first.Any.Rate, math.SmallestNonzeroFloat64); lost > 0 && takeovers > 0 {
+		f.errorEstimate.Memory += math.Abs((first.Lost-first.afterDetection.Share)/lost-1) / takeovers
 	}
-	f.image.RateError = f.image.Error
-	f.next.Nodes[node], f.next.Images = whole, append(f.next.Images, f.image)
+	f.errorEstimate.RateError = f.errorEstimate.Error
+	f.after.Nodes[node], f.after.Images = whole, append(f.after.Images, f.errorEstimate)
 	return nil
 }
 
 // quadratureError is the relative error of the quadrature over the time until an outage is noticed.
 const quadratureError = 3e-3
 
-// hiddenError returns the relative error of neglecting that takeovers find hidden failures early, and fail on them. The standby is down for the given share of the time.
-func (f *failover) hiddenError(stacks []stack, down float64) float64 {
+// hiddenFailureError returns the relative error of neglecting that takeovers find hidden failures early, and fail on them. The standby is down for the given share of the time.
+func (f *failover) hiddenFailureError(stacks []stack, down float64) float64 {
 	var noticed outside.Spell
 	hidden, longest := 0.0, 0.0
 	for _, s := range stacks {
-		noticed, hidden = noticed.Plus(1, s.noticed), max(hidden, s.hidden)
+		noticed, hidden = noticed.Plus(1, s.afterDetection), max(hidden, s.undetectedShare)
 	}
-	for p := range f.own.parts {
-		for _, m := range f.given.Parts[p].Modes {
+	for p := range f.ownOfStacks.parts {
+		for _, m := range f.before.Parts[p].Modes {
 			if m.Kind.Hidden() {
 				longest = max(longest, m.Detect.Mean())
 			}
@@ -178,20 +178,20 @@ func hasUpAt(sys *model.System) bool {
 	return slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.UpAt > 0 }) || slices.ContainsFunc(sys.Targets, func(t model.Target) bool { return t.UpAt > 0 })
 }
 
-func (f *failover) targets() (all []model.Target) {
+func (f *failover) stackTargets() (all []model.Target) {
 	for _, node := range f.node.Children {
-		all = append(all, model.Target{Name: f.given.Nodes[node].Name, Node: node})
+		all = append(all, model.Target{Name: f.before.Nodes[node].Name, Node: node})
 	}
 	return all
 }
 
 // solveStacks works out each stack, and only one of those that are copies.
 func (f *failover) solveStacks() ([]stack, error) {
-	actual, known := *f.given, *f.given
-	actual.System = structure.Clone(f.given.System)
-	f.common.makePerfect(actual.System)
-	known.System = asKnown(actual.System, f.own.parts)
-	all, alike := make([]stack, len(f.node.Children)), copies.Find(actual.System, f.targets())
+	actual, known := *f.before, *f.before
+	actual.System = structure.Clone(f.before.System)
+	f.commonToStacks.makePerfect(actual.System)
+	known.System = withoutHiddenFailures(actual.System, f.ownOfStacks.parts)
+	all, alike := make([]stack, len(f.node.Children)), copies.Find(actual.System, f.stackTargets())
 	for i, node := range f.node.Children {
 		if all[i] = all[alike[i].Of]; alike[i].Of != i {
 			continue
@@ -202,21 +202,21 @@ func (f *failover) solveStacks() ([]stack, error) {
 			seen, err = outside.OutagesOf(f.ctx, &known, node, f.limits)
 		}
 		if err == nil {
-			s.noticed, err = seen.Outlasting(detect)
+			s.afterDetection, err = seen.Outlasting(detect)
 		}
 		if err == nil {
-			s.lengths, err = seen.ShortAndLong(s.noticed, detect.Mean())
+			s.shortAndLong, err = seen.ShortAndLong(s.afterDetection, detect.Mean())
 		}
 		if err != nil {
 			return nil, err
 		}
-		s.Outages, s.hidden, o.Error = o, max(0, o.Complete.Share-seen.Complete.Share), max(o.Error, seen.Error)
+		s.Outages, s.undetectedShare, o.Error = o, max(0, o.Complete.Share-seen.Complete.Share), max(o.Error, seen.Error)
 	}
 	return all, nil
 }
 
-// asKnown returns a system as the standby sees it: hidden failures of some parts and bad deploys do no harm. It is sys if there are none.
-func asKnown(sys *model.System, parts map[int]bool) *model.System {
+// withoutHiddenFailures returns a system as the standby sees it: hidden failures of some parts and bad deploys do no harm. It is sys if there are none.
+func withoutHiddenFailures(sys *model.System, parts map[int]bool) *model.System {
 	known, differs := structure.Clone(sys), len(sys.Deploys) > 0
 	known.Behaviour = sys.Parts
 	for i := range known.Nodes {
@@ -240,21 +240,21 @@ func asKnown(sys *model.System, parts map[int]bool) *model.System {
 // activeShares returns the share of the time in which each stack is active. Without `returns` they take turns, each until it is noticed to be down.
 func (f *failover) activeShares(stacks []stack) []float64 {
 	shares := make([]float64, len(stacks))
-	if w, first := f.node.Waiting, stacks[0].noticed; w.Returns || first.Rate == 0 {
+	if w, first := f.node.Waiting, stacks[0].afterDetection; w.Returns || first.Rate == 0 {
 		if shares[0] = 1; first.Rate > 0 { // the second is active for what is left after the takeover, and during the switch back
 			left, takeover := first.Share/first.Rate, w.Switch.Mean()
 			shares[1] = first.Rate * (left*left/(left+takeover) + takeover)
 		}
 	} else {
 		for i, s := range stacks {
-			shares[i] = 1 / max(s.noticed.Rate, 1e-100)
+			shares[i] = 1 / max(s.afterDetection.Rate, 1e-100)
 		}
 	}
 	return process.Scaled(shares, 1/process.Sum(shares))
 }
 
-// addPart adds a part that is down for some spells, and returns its leaf.
-func (f *failover) addPart(name string, pos model.Pos, spells ...outside.Spell) int {
+// addEquivalentPart adds a part that is down for some spells, and returns its leaf.
+func (f *failover) addEquivalentPart(name string, pos model.Pos, spells ...outside.Spell) int {
 	var modes []model.Mode
 	up := 1.0
 	for _, s := range spells {
@@ -265,7 +265,7 @@ func (f *failover) addPart(name string, pos model.Pos, spells ...outside.Spell) 
 			modes = append(modes, s.Mode(up, pos))
 		}
 	}
-	part, leaf := structure.AddPart(f.next.System, outside.StandIn(name, pos, modes...))
-	f.image.Cells[0] = append(f.image.Cells[0], part)
+	part, leaf := structure.AddPart(f.after.System, outside.StandIn(name, pos, modes...))
+	f.errorEstimate.Cells[0] = append(f.errorEstimate.Cells[0], part)
 	return leaf
 }

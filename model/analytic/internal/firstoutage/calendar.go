@@ -15,14 +15,16 @@ import (
 	"nines/model/markov"
 )
 
-// dates follows the joint chain of all processes when planned work or inspections shift some of them at fixed times.
-type dates struct{}
+// calendarMethod follows the joint chain of all processes when planned work or inspections shift some of them at fixed times.
+type calendarMethod struct{}
 
-func (dates) String() string { return "dates" }
+func (calendarMethod) String() string { return "dates" }
 
-func (dates) Applies(s *Solver, t *Target) bool { return slices.ContainsFunc(t.Processes, s.isDated) }
+func (calendarMethod) Applies(s *Solver, t *Target) bool {
+	return slices.ContainsFunc(t.Processes, s.isDated)
+}
 
-func (dates) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
+func (calendarMethod) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
 	b := s.passageByDates(t, 0)
 	if !b.Known {
 		return nil, b.Why
@@ -150,7 +152,7 @@ func (s *Solver) chainByDates(t *Target) (*datedChain, value.Reason) {
 		return nil, value.ByCalendar
 	}
 	each := float64(len(t.Processes) * len(t.Processes)) // the work for one state: a sort after the move of each process
-	p.opts.MaxStates, p.allowance = int(min(maxDatedStates, process.MostDated/10/each+1)), math.MaxInt
+	p.opts.MaxStates, p.workAllowed = int(min(maxDatedStates, process.MostDated/10/each+1)), math.MaxInt
 	chain := &datedChain{opts: p.opts}
 	for _, c := range p.components {
 		if chain.phases = append(chain.phases, c.Phases...); c.Ageing { // phases misjudge how rarely a young part fails
@@ -213,11 +215,11 @@ func (p *productChain) applyShifts(shifts []componentShift, weight float64, emit
 		return
 	}
 	i := shifts[0].component
-	from := p.current[i]
+	from := p.currentState[i]
 	row := shifts[0].rows[from]
 	for k, to := range row.To {
-		p.current[i] = int(to)
+		p.currentState[i] = int(to)
 		p.applyShifts(shifts[1:], weight*row.Prob[k], emit)
 	}
-	p.current[i] = from
+	p.currentState[i] = from
 }

@@ -13,9 +13,9 @@ import (
 	"nines/model/bdd"
 )
 
-// overDraws returns the first outage of a target. A part that is known by a probability alone is drawn once, at the start. So the
+// meanOverStaticParts returns the first outage of a target. A part that is known by a probability alone is drawn once, at the start. So the
 // reliability is the mean, over the outcomes of these draws, of the reliability of what is then left of the target.
-func (r *Reporter) overDraws(t *structure.Target) Outage {
+func (r *Reporter) meanOverStaticParts(t *structure.Target) Outage {
 	const mostFunctions = 64
 	var left value.Sums[bdd.Ref] // with their probabilities
 	left.Add(t.Up, 1)
@@ -42,10 +42,10 @@ func (r *Reporter) overDraws(t *structure.Target) Outage {
 	r.solver.Waiting += len(left.Keys) - 1
 	mean := Outage{Known: true, Why: value.OverDraws, HasEnd: true, Mean: value.Interval{High: math.Inf(1)}}
 	for k, up := range left.Keys {
-		o, done := r.known[up]
+		o, done := r.outageByFunction[up]
 		if !done {
 			o = r.outage(t, up)
-			r.known[up] = o
+			r.outageByFunction[up] = o
 		}
 		if len(left.Keys) == 1 || !o.Known {
 			return o
@@ -57,9 +57,9 @@ func (r *Reporter) overDraws(t *structure.Target) Outage {
 	return mean
 }
 
-// drawnOnce returns a warning if parts are drawn once at the start beside others that are repaired. That is hardly ever meant: a valve that
+// drawnOnceWarning returns a warning if parts are drawn once at the start beside others that are repaired. That is hardly ever meant: a valve that
 // fails in 1 % of the demands is drawn at each takeover of a standby. If such a standby can replace a gate, the warning offers its text.
-func (r *Reporter) drawnOnce(t *structure.Target) string {
+func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
 	var names []string
 	for _, b := range t.Deciding {
 		if b.IsDrawn() {
@@ -71,7 +71,7 @@ func (r *Reporter) drawnOnce(t *structure.Target) string {
 	}
 	drawn := result.Names(names, "and")
 	text := fmt.Sprintf("the probability of %s is drawn once, at the start, for the whole time", drawn)
-	members := onDemand(r.Sys, t.Target.Node, map[int]bool{})
+	members := findOnDemandGate(r.Sys, t.Target.Node, map[int]bool{})
 	if members == "" {
 		return fmt.Sprintf("%s; a `repair` time for %s says how long a failure lasts", text, drawn)
 	}
@@ -82,9 +82,9 @@ func (r *Reporter) drawnOnce(t *structure.Target) string {
 	return fmt.Sprintf("%s; to draw it at each demand write `standby %s { (%s) }` and `%[2]s` in place of `any of (%[3]s)`", text, name, members)
 }
 
-// onDemand looks below a node for a parallel gate of single parts, some of which fail over time while the others are known by a probability.
+// findOnDemandGate looks below a node for a parallel gate of single parts, some of which fail over time while the others are known by a probability.
 // It lists their names in that order, or returns "".
-func onDemand(sys *model.System, node int, seen map[int]bool) string {
+func findOnDemandGate(sys *model.System, node int, seen map[int]bool) string {
 	if seen[node] {
 		return ""
 	}
@@ -104,7 +104,7 @@ func onDemand(sys *model.System, node int, seen map[int]bool) string {
 		return strings.Join(append(dynamic, static...), ", ")
 	}
 	for _, child := range sys.Dependencies(node) {
-		if members := onDemand(sys, child, seen); members != "" {
+		if members := findOnDemandGate(sys, child, seen); members != "" {
 			return members
 		}
 	}

@@ -21,20 +21,20 @@ import (
 // If lives are exponential the system regenerates whenever everything is fully operational, and bounds for longer times
 // follow from these cycles.
 
-// outages bounds the first outage by the expected number of outages. The bounds are wide if failures often overlap.
-type outages struct{}
+// expectedOutagesMethod bounds the first outage by the expected number of outages. The bounds are wide if failures often overlap.
+type expectedOutagesMethod struct{}
 
-func (outages) String() string { return "outages" }
+func (expectedOutagesMethod) String() string { return "outages" }
 
 // Applies if the laws of a part would be approximated by phases, or it is inspected.
-func (outages) Applies(s *Solver, t *Target) bool {
+func (expectedOutagesMethod) Applies(s *Solver, t *Target) bool {
 	return slices.ContainsFunc(t.Processes, func(p process.Process) bool {
 		c := s.chain(p)
 		return c != nil && (c.Single && len(c.Phases) > 0 || c.Dates != nil)
 	})
 }
 
-func (outages) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
+func (expectedOutagesMethod) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
 	return s.countOutages(t, math.Inf(1)), value.Present
 }
 
@@ -110,7 +110,7 @@ func (s *Solver) countOutages(t *Target, worth float64) *Lifetime {
 		return rates
 	}) / operational
 	low := high * max(0, 1-cluster)
-	l := &Lifetime{Basis: value.Basis{Note: noteByOutages}, Scale: 1 / high, Fastest: failing, cycles: &cycles{rate: value.Bracket(low, (low+high)/2, high), operational: operational, residual: rest}}
+	l := &Lifetime{Basis: value.Basis{Note: noteByOutages}, Scale: 1 / high, Fastest: failing, cycles: &regenerationCycles{rate: value.Bracket(low, (low+high)/2, high), operational: operational, residual: rest}}
 	up := func(t float64) value.Interval {
 		// Cantelli's inequality bounds the probability that all repairs together exceed their mean time by more than x.
 		// The rest of t is spent fully operational.
@@ -120,16 +120,16 @@ func (s *Solver) countOutages(t *Target, worth float64) *Lifetime {
 		}
 		return value.Bracket(math.Exp(-high*t), math.Exp(-l.cycles.rate.Best*t), most)
 	}
-	l.Curve = pointwise(up)
+	l.Curve = curveOf(up)
 	by := up(s.At)
 	down = value.Bracket(max(down.Low, by.Complement().Low), down.Best, min(down.High, -math.Expm1(-high*s.At)))
 	l.End = value.Chance{Up: down.Complement().Intersect(by), Down: down}
 	return l
 }
 
-// cycles describes the regeneration cycles of a subsystem, which last from one moment at which everything is fully
+// regenerationCycles describes the regeneration cycles of a subsystem, which last from one moment at which everything is fully
 // operational to the next.
-type cycles struct {
+type regenerationCycles struct {
 	rate        value.Interval // 1/s; the rate at which cycles with an outage begin, while everything is fully operational
 	operational float64        // the share of the time that everything is fully operational
 	residual    float64        // s; a bound on the mean time from an outage to the end of its cycle

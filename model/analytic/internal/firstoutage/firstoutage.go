@@ -46,12 +46,12 @@ type Outage struct {
 
 // Work is counted in transitions visited. Two million take about a second.
 const (
-	allTargets = 1.5     // the budget of all targets together, times the limit on states
-	perTarget  = 0.5     // the budget of one target, times the limit on states
-	perNode    = 20      // the price of a node of the structure or the diagram
-	perState   = 50      // the price of a state, beside its transitions
-	slowGrowth = 3       // if a step costs at most this many times the last, the next doubles the failures followed
-	cheapStep  = 100_000 // a step that costs less is taken even if the bounds are close enough
+	workForAllTargets = 1.5     // the budget of all targets together, times the limit on states
+	workPerTarget     = 0.5     // the budget of one target, times the limit on states
+	workPerNode       = 20      // the price of a node of the structure or the diagram
+	workPerState      = 50      // the price of a state, beside its transitions
+	slowGrowth        = 3       // if a step costs at most this many times the last, the next doubles the failures followed
+	cheapStep         = 100_000 // a step that costs less is taken even if the bounds are close enough
 )
 
 // Gaps between bounds that are close enough.
@@ -69,7 +69,7 @@ type Solver struct {
 	Work    int     // the remaining budget
 	Waiting int     // targets that have not had their share of it
 
-	lifetimes map[string]*Lifetime // of subsystems, by kindOf
+	lifetimes map[string]*Lifetime // of subsystems, by behaviourKey
 }
 
 // First bounds the first outage of a target, spending at most the allowance.
@@ -156,16 +156,16 @@ func (s *Solver) singlePart(p process.Process) process.Single {
 }
 
 // inSeries bounds the first outage of a series of independent things: single points of failure with the total rate
-// singleRate, parts that age, and redundant subsystems.
+// singlePointRate, parts that age, and redundant subsystems.
 func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.Law, allowance int) Outage {
-	if len(ageing) == 0 && len(parts) == 1 && s.methodsFor(parts[0])[0] == Method(states{}) {
+	if len(ageing) == 0 && len(parts) == 1 && s.methodsFor(parts[0])[0] == Method(markovMethod{}) {
 		_, b := s.boundByStates(parts[0], singleRate, allowance)
 		return b
 	}
 	b := Outage{Known: true, Why: value.Ages, HasEnd: true, End: value.Certainly(1, 0), Never: true}
 	var lives []*Lifetime
 	if singleRate > 0 {
-		curve := pointwise(func(t float64) value.Interval { return value.Exactly(math.Exp(-singleRate * t)) })
+		curve := curveOf(func(t float64) value.Interval { return value.Exactly(math.Exp(-singleRate * t)) })
 		lives = append(lives, &Lifetime{End: value.Exponential(singleRate, s.At), Scale: 1 / singleRate, Fastest: singleRate, Curve: curve})
 	}
 	for _, failures := range ageing {
@@ -174,7 +174,7 @@ func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.L
 	// Equal subsystems share one lifetime. The allowance is divided among the kinds whose bounds can still be improved.
 	kinds, open := make([]string, len(parts)), map[string]bool{}
 	for i, part := range parts {
-		kinds[i] = s.kindOf(part)
+		kinds[i] = s.behaviourKey(part)
 		if l := s.lifetimes[kinds[i]]; l == nil || l.Better > 0 {
 			open[kinds[i]] = true
 		}
@@ -215,7 +215,7 @@ func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.L
 func (s *Solver) ageingLifetime(failures []dist.Law) *Lifetime {
 	_, failed := dist.RaceAt(failures, s.At)
 	l := &Lifetime{End: value.Certainly(dist.RaceSurvival(failures, s.At), process.Sum(failed)), Scale: dist.Race(failures).Mean}
-	l.Curve = pointwise(func(t float64) value.Interval { return value.Exactly(dist.RaceSurvival(failures, t)) })
+	l.Curve = curveOf(func(t float64) value.Interval { return value.Exactly(dist.RaceSurvival(failures, t)) })
 	for _, law := range failures {
 		l.Kinks = append(l.Kinks, dist.Breaks(law)...)
 	}

@@ -24,7 +24,7 @@ type Method interface {
 }
 
 // methods are in the order in which they are tried: cheap and exact ones first.
-var methods = []Method{unrepaired{}, dates{}, outages{}, states{}}
+var methods = []Method{unrepairedMethod{}, calendarMethod{}, expectedOutagesMethod{}, markovMethod{}}
 
 // methodsFor lists the methods that apply to a target; there is always one.
 func (s *Solver) methodsFor(t *Target) []Method {
@@ -59,11 +59,11 @@ type Lifetime struct {
 	Basis   value.Basis
 	Better  int // the work that narrower bounds would take; 0: there are none
 
-	cycles *cycles // the regeneration cycles that bound the curve; may be nil
+	cycles *regenerationCycles // the regeneration cycles that bound the curve; may be nil
 }
 
-// kindOf returns a key that is equal for targets that behave alike.
-func (s *Solver) kindOf(t *Target) string {
+// behaviourKey returns a key that is equal for targets that behave alike.
+func (s *Solver) behaviourKey(t *Target) string {
 	kind := t.Key()
 	for _, p := range t.Processes {
 		if c := s.chain(p); c != nil {
@@ -75,8 +75,8 @@ func (s *Solver) kindOf(t *Target) string {
 	return kind
 }
 
-// pointwise is the curve of a function of time.
-func pointwise(at func(t float64) value.Interval) func(times []float64) ([]value.Interval, error) {
+// curveOf is the curve of a function of time.
+func curveOf(at func(t float64) value.Interval) func(times []float64) ([]value.Interval, error) {
 	return func(times []float64) ([]value.Interval, error) { return structure.Each(times, at), nil }
 }
 

@@ -28,22 +28,22 @@ type productChain struct {
 	classes          [][]int // by component: the classes of symmetry that it is in, inner ones first
 	allClasses       []int   // 0, 1, ... for all classes
 	structure        *mdd.Diagram
-	singleRate       float64 // the failure rate of the single points of failure, which have no components
-	limit            int     // the most simultaneous failures that are followed, counting live bad deploys; 0: any number
-	allowance        int     // the work that may be spent
+	singlePointRate  float64 // the failure rate of the single points of failure, which have no components
+	failureLimit     int     // the most simultaneous failures that are followed, counting live bad deploys; 0: any number
+	workAllowed      int     // the work that may be spent
 	opts             markov.Options
-	at               float64
-	rare             bool // see Solver.Rare
+	missionEnd       float64
+	failureIsRare    bool // see Solver.Rare
 
 	space     *markov.Space[string] // the states of the last exploration
 	absorbing markov.Set            // its absorbing states
 	passage   *markov.Passage       // from the start to those
 	absorbed  absorption            // the summary of passage
 
-	current      []int   // the current state, by component
+	currentState []int   // the current state, by component
 	multiplicity []int   // by component: how many interchangeable components in the same state it stands for
-	level        int     // the failures in the current state
-	spent        int     // the work so far
+	failureCount int     // the failures in the current state
+	workSpent    int     // the work so far
 	neededWork   int     // the work that narrower bounds would have needed, if that was beyond the allowance
 	repairTime   float64 // a bound on the mean time to repair everything in the current state
 
@@ -67,10 +67,10 @@ func isAbsorbing(name string) bool {
 }
 
 // newProductChain prepares the joint chain of a target's processes, in series with single points of failure of the
-// total rate singleRate.
+// total rate singlePointRate.
 func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, error) {
 	n := len(t.Processes)
-	p := &productChain{singleRate: singleRate, opts: markov.Options{Context: s.Context}, at: s.At, rare: s.Rare, structure: t.Diagram, current: make([]int, n), multiplicity: make([]int, n), classes: make([][]int, n)}
+	p := &productChain{singlePointRate: singleRate, opts: markov.Options{Context: s.Context}, missionEnd: s.At, failureIsRare: s.Rare, structure: t.Diagram, currentState: make([]int, n), multiplicity: make([]int, n), classes: make([][]int, n)}
 	repairs := make([][]renewal.Move, n)
 	for i, of := range t.Processes {
 		c, err := of.Chain(s.Context)
@@ -97,9 +97,9 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 	p.maxFailureRate += singleRate
 	p.repairsHarmless = t.Preserved(func(i int) []renewal.Move { return repairs[i] })
 	p.symmetry = t.Alike(t.Processes)
-	p.firstModuleClass, p.stateCost = len(p.symmetry), perState
+	p.firstModuleClass, p.stateCost = len(p.symmetry), workPerState
 	if pools := s.alikeModules(t); len(pools) > 0 && !method.Off(s.Context)["modules"] { // fewer states, each of which takes more time to solve
-		p.symmetry, p.stateCost = append(p.symmetry, pools...), 2*perState
+		p.symmetry, p.stateCost = append(p.symmetry, pools...), 2*workPerState
 	}
 	for k, units := range p.symmetry {
 		p.allClasses = append(p.allClasses, k)
@@ -134,7 +134,7 @@ func (s *Solver) alikeModules(t *Target) coupled.Symmetry {
 	return slices.DeleteFunc(found, func(c coupled.Class) bool { return len(c) == 1 })
 }
 
-func (p *productChain) value(i int) int { return p.components[i].Values[p.current[i]] }
+func (p *productChain) value(i int) int { return p.components[i].Values[p.currentState[i]] }
 
 // start names the state in which everything is as new.
 func (p *productChain) start() string {
@@ -152,9 +152,9 @@ func (p *productChain) stateName() string {
 
 // explore finds the states with at most limit failures, and the passage to the absorbing ones.
 func (p *productChain) explore(limit int) error {
-	p.limit = limit
+	p.failureLimit = limit
 	space, err := markov.Explore(p.start(), p.transitions, p.opts)
-	if err == nil && p.spent > p.allowance {
+	if err == nil && p.workSpent > p.workAllowed {
 		err = markov.ErrWork
 	}
 	if err != nil {
@@ -170,29 +170,29 @@ func (p *productChain) explore(limit int) error {
 
 // transitions emits the transitions out of a state.
 func (p *productChain) transitions(name string, emit func(string, float64)) {
-	if isAbsorbing(name) || p.spent > p.allowance {
+	if isAbsorbing(name) || p.workSpent > p.workAllowed {
 		return
 	}
 	p.setState(name)
 	p.structure.Holds(p.value)
-	p.spent += p.stateCost
+	p.workSpent += p.stateCost
 	for i := range p.multiplicity {
 		p.multiplicity[i] = 1
 	}
 	p.mergeAlike(p.symmetry[p.firstModuleClass:])
 	for i, c := range p.components {
 		if p.multiplicity[i] > 0 {
-			to, _ := c.Row(p.current[i])
-			p.spent += len(to)
+			to, _ := c.Row(p.currentState[i])
+			p.workSpent += len(to)
 		}
 	}
 	p.mergeAlike(p.symmetry[:p.firstModuleClass])
-	down, truncated, regenerated := p.singleRate, 0.0, 0.0 // rates
+	down, truncated, regenerated := p.singlePointRate, 0.0, 0.0 // rates
 	for i, c := range p.components {
 		if p.multiplicity[i] == 0 {
 			continue
 		}
-		to, rate := c.Row(p.current[i])
+		to, rate := c.Row(p.currentState[i])
 		for k, j := range to {
 			rate := rate[k] * float64(p.multiplicity[i])
 			switch next := p.move(i, int(j)); next {
@@ -202,7 +202,7 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 				back := 0.0 // a lower bound on the probability that everything is repaired before anything else fails
 				if p.repairs != nil && p.repairsHarmless {
 					due := p.repairs[i].Times
-					back = max(0, 1-p.maxFailureRate*(p.repairTime+due[j]-due[p.current[i]]))
+					back = max(0, 1-p.maxFailureRate*(p.repairTime+due[j]-due[p.currentState[i]]))
 				}
 				regenerated, truncated = regenerated+rate*back, truncated+rate*(1-back)
 			default:
@@ -230,13 +230,13 @@ func (p *productChain) mergeAlike(classes coupled.Symmetry) {
 
 // setState decodes a name into the current state.
 func (p *productChain) setState(name string) {
-	clear(p.current)
-	p.level, p.repairTime = 0, 0
+	clear(p.currentState)
+	p.failureCount, p.repairTime = 0, 0
 	for k := 0; k < len(name); k += 8 {
 		pair := binary.LittleEndian.Uint64([]byte(name[k : k+8]))
 		i, state := int(uint32(pair)), int(pair>>32)
-		p.current[i] = state
-		p.level += p.components[i].Levels[state]
+		p.currentState[i] = state
+		p.failureCount += p.components[i].Levels[state]
 		if p.repairs != nil {
 			p.repairTime += p.repairs[i].Times[state]
 		}
@@ -245,16 +245,16 @@ func (p *productChain) setState(name string) {
 
 // move names the state after component i has moved to another state.
 func (p *productChain) move(i, to int) string {
-	c, from := p.components[i], p.current[i]
+	c, from := p.components[i], p.currentState[i]
 	switch {
 	case c.Values[to] != c.Values[from] && !p.structure.HoldsAfter(i, c.Values[to], p.value):
 		return stateDown
-	case p.limit > 0 && p.level+c.Levels[to]-c.Levels[from] > p.limit:
+	case p.failureLimit > 0 && p.failureCount+c.Levels[to]-c.Levels[from] > p.failureLimit:
 		return stateTruncated
 	}
-	p.current[i] = to
+	p.currentState[i] = to
 	name := p.lumpedName(p.classes[i])
-	p.current[i] = from
+	p.currentState[i] = from
 	return name
 }
 
@@ -264,7 +264,7 @@ func (p *productChain) sort(units coupled.Class) {
 		for j := i; j > 0 && p.compare(units[j], units[j-1]) < 0; j-- {
 			for k, a := range units[j] {
 				b := units[j-1][k]
-				p.current[a], p.current[b] = p.current[b], p.current[a]
+				p.currentState[a], p.currentState[b] = p.currentState[b], p.currentState[a]
 			}
 		}
 	}
@@ -273,7 +273,7 @@ func (p *productChain) sort(units coupled.Class) {
 // compare orders two units by their states.
 func (p *productChain) compare(a, b []int) int {
 	for k := range a {
-		if x, y := p.current[a[k]], p.current[b[k]]; x != y {
+		if x, y := p.currentState[a[k]], p.currentState[b[k]]; x != y {
 			return x - y
 		}
 	}
@@ -283,14 +283,14 @@ func (p *productChain) compare(a, b []int) int {
 // lumpedName returns the name of the current state with some classes sorted. The state itself is left as it is.
 func (p *productChain) lumpedName(classes []int) string {
 	if len(classes) > 0 {
-		p.unsorted = append(p.unsorted[:0], p.current...)
-		defer copy(p.current, p.unsorted)
+		p.unsorted = append(p.unsorted[:0], p.currentState...)
+		defer copy(p.currentState, p.unsorted)
 	}
 	for _, k := range classes {
 		p.sort(p.symmetry[k])
 	}
 	p.nameBuffer = p.nameBuffer[:0]
-	for i, state := range p.current {
+	for i, state := range p.currentState {
 		if state != 0 {
 			p.nameBuffer = binary.LittleEndian.AppendUint64(p.nameBuffer, uint64(state)<<32|uint64(i))
 		}
@@ -351,14 +351,14 @@ func (p *productChain) survival() (value.Chance, bool) {
 	var e absorption
 	ok := false
 	good := func(off float64) bool {
-		return ok && e.absError <= off*e.up && (!p.rare || e.absError+e.relError*e.down <= off*e.down)
+		return ok && e.absError <= off*e.up && (!p.failureIsRare || e.absError+e.relError*e.down <= off*e.down)
 	}
 	if p.space.Len() > tinyChain {
 		e, ok = p.asymptotic()
 	}
 	if !good(asymptoticError) || e.absError > value.OneNumber*e.down {
-		if work := process.Steps(p.space.Chain, p.at); p.space.Len() <= process.MostFollowed || work <= process.MostSteps || p.rare && work <= maxRareSteps {
-			_, err := p.space.Transient(nil, []float64{p.at}, p.opts, func(m markov.Moment) { e = absorbedIn(p.space, m.Prob) })
+		if work := process.Steps(p.space.Chain, p.missionEnd); p.space.Len() <= process.MostFollowed || work <= process.MostSteps || p.failureIsRare && work <= maxRareSteps {
+			_, err := p.space.Transient(nil, []float64{p.missionEnd}, p.opts, func(m markov.Moment) { e = absorbedIn(p.space, m.Prob) })
 			ok = err == nil
 		} else {
 			ok = good(maxUsefulError)
@@ -368,15 +368,15 @@ func (p *productChain) survival() (value.Chance, bool) {
 		return value.Chance{}, false
 	}
 	left := e.unresolved()
-	if left == 0 && e.absError <= asymptoticError*e.up && (!p.rare || e.absError <= asymptoticError*e.down) {
+	if left == 0 && e.absError <= asymptoticError*e.up && (!p.failureIsRare || e.absError <= asymptoticError*e.down) {
 		return value.Chance{Up: value.Exactly(e.up), Down: value.Bracket(max(0, e.down-e.absError), e.down, e.down+e.absError)}, true
 	}
-	low := max(e.down*(1-e.relError)-e.absError, -math.Expm1(-p.singleRate*p.at))
+	low := max(e.down*(1-e.relError)-e.absError, -math.Expm1(-p.singlePointRate*p.missionEnd))
 	high := min((e.down+left)*(1+e.relError)+e.absError, 1)
 	if states, ok := p.regenerationStates(); ok && len(states) == 1 {
 		high = min(high, ((e.down+e.truncated)*(1+e.relError)+e.absError)/(1-e.regenerated))
 	}
-	s := value.Chance{Up: value.Bracket(max(e.up*(1-value.Rounding)-e.absError, 1-high-value.Rounding, 0), math.Pow(e.up, 1-p.absorbed.unresolved()), min(e.up*(1+value.Rounding)+left+e.absError, math.Exp(-p.singleRate*p.at)))}
+	s := value.Chance{Up: value.Bracket(max(e.up*(1-value.Rounding)-e.absError, 1-high-value.Rounding, 0), math.Pow(e.up, 1-p.absorbed.unresolved()), min(e.up*(1+value.Rounding)+left+e.absError, math.Exp(-p.singlePointRate*p.missionEnd)))}
 	s.Down = value.Bracket(low, 1-s.Up.Best, high)
 	if high < rareChance {
 		s.Down = value.Bracket(low, e.down, high)
@@ -401,7 +401,7 @@ func (p *productChain) asymptotic() (absorption, bool) {
 	//
 	// in which every term is small and has its digits.
 	log, ok := math.Log(d.Weight), true
-	if d.Rate*p.at <= rareChance {
+	if d.Rate*p.missionEnd <= rareChance {
 		over := slices.Clone(p.absorbing)
 		over[0] = true
 		passage, err := p.space.Passage(d.Settled, over, p.opts)
@@ -409,14 +409,14 @@ func (p *productChain) asymptotic() (absorption, bool) {
 			ends, _ := p.absorbing.Split(passage.Hit)
 			first := d.Rate * passage.Mean
 			second := d.Rate * d.Rate * (passage.Variance + passage.Mean*passage.Mean) / 2
-			log, ok = -math.Log1p(first+second-ends), math.Sqrt(second) <= d.Rate*p.at
+			log, ok = -math.Log1p(first+second-ends), math.Sqrt(second) <= d.Rate*p.missionEnd
 		}
 	}
-	if log -= d.Rate * p.at; !ok || log >= 0 {
-		if p.absorbed.unresolved() > 0 || p.rare {
+	if log -= d.Rate * p.missionEnd; !ok || log >= 0 {
+		if p.absorbed.unresolved() > 0 || p.failureIsRare {
 			return absorption{}, false
 		}
-		up, off := d.Survival(p.at)
+		up, off := d.Survival(p.missionEnd)
 		return absorption{up: min(up, 1), down: max(1-up, 0), absError: off + 0x1p-52}, true
 	}
 	// The chain forgets its start at the rate of the second decay, or at least at that of the slowest repair of an
@@ -426,10 +426,10 @@ func (p *productChain) asymptotic() (absorption, bool) {
 		forgetting = max(forgetting, 1/p.longestRepair())
 	}
 	left := -math.Expm1(log)
-	e := absorption{up: math.Exp(log), down: left, absError: oscillation * math.Abs(math.Expm1(log+d.Rate*p.at)) * math.Exp(-forgetting*p.at)}
+	e := absorption{up: math.Exp(log), down: left, absError: oscillation * math.Abs(math.Expm1(log+d.Rate*p.missionEnd)) * math.Exp(-forgetting*p.missionEnd)}
 	switch {
 	case p.absorbed.unresolved() == 0:
-	case !p.rare && d.Rate*p.at > 1: // most paths have been absorbed by now
+	case !p.failureIsRare && d.Rate*p.missionEnd > 1: // most paths have been absorbed by now
 		e.down, e.truncated = max(0, left-p.absorbed.unresolved()), min(left, p.absorbed.unresolved())
 	default:
 		passage, err := p.passage.From(d.Settled)

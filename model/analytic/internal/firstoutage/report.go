@@ -17,13 +17,13 @@ import (
 // A Reporter adds the first outage to the reports on the targets of a structure.
 type Reporter struct {
 	*structure.Structure
-	solver *Solver
-	known  map[bdd.Ref]Outage // by the function that is up
+	solver           *Solver
+	outageByFunction map[bdd.Ref]Outage // by the function that is up
 }
 
 // NewReporter prepares a mission that ends at a time. The targets of the structure are some of so many that share the work.
 func NewReporter(s *structure.Structure, at float64, sharing int) *Reporter {
-	work := int(allTargets * float64(s.StatesUntilOutage()))
+	work := int(workForAllTargets * float64(s.StatesUntilOutage()))
 	if s.Modules != nil { // their availability has taken less
 		work *= 2
 	}
@@ -33,8 +33,8 @@ func NewReporter(s *structure.Structure, at float64, sharing int) *Reporter {
 
 // Add adds the mean time to the first outage and the reliability.
 func (r *Reporter) Add(t *structure.Target) {
-	r.overDraws(t).addTo(t.Report, model.MTTF, model.Reliability, r.solver.At)
-	if text := r.drawnOnce(t); text != "" {
+	r.meanOverStaticParts(t).addTo(t.Report, model.MTTF, model.Reliability, r.solver.At)
+	if text := r.drawnOnceWarning(t); text != "" {
 		t.Remark(text, model.MTTF, model.Reliability)
 	}
 }
@@ -45,12 +45,12 @@ func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bo
 	if limit == 0 {
 		return r.outage(t, t.Up), true
 	}
-	rest, rate, _ := r.solver.withoutSinglePoints(r.convert(t.Up, r.Support(t.Up), t.Target.Node))
+	rest, rate, _ := r.solver.withoutSinglePoints(r.toProcessFunction(t.Up, r.Support(t.Up), t.Target.Node))
 	p, err := r.solver.newProductChain(rest, rate)
 	if err != nil {
 		return Outage{}, true
 	}
-	p.allowance = 10_000_000
+	p.workAllowed = 10_000_000
 	o = p.boundWithin(limit)
 	return o, p.absorbed.unresolved() == 0
 }
@@ -109,13 +109,13 @@ func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 	if rate := r.seriesRate(up); rate > 0 {
 		return Outage{Known: true, Mean: value.Exactly(1 / rate), HasEnd: true, End: value.Exponential(rate, r.solver.At)}
 	}
-	blocks, allowance := r.Support(up), min(int(perTarget*float64(r.StatesUntilOutage())), r.solver.Work/max(r.solver.Waiting+1, 1))
-	price := perNode * (len(blocks) + r.M.Size(up)) // of converting the diagram
+	blocks, allowance := r.Support(up), min(int(workPerTarget*float64(r.StatesUntilOutage())), r.solver.Work/max(r.solver.Waiting+1, 1))
+	price := workPerNode * (len(blocks) + r.M.Size(up)) // of converting the diagram
 	if price > allowance {
 		return Outage{Why: value.TooLarge}
 	}
 	r.solver.Work -= price
-	return r.solver.First(r.convert(up, blocks, t.Target.Node), allowance)
+	return r.solver.First(r.toProcessFunction(up, blocks, t.Target.Node), allowance)
 }
 
 // seriesRate returns the failure rate of a series system of blocks that fail at constant rates, and 0 for any other function.
@@ -135,8 +135,8 @@ func (r *Reporter) seriesRate(up bdd.Ref) float64 {
 	return 0
 }
 
-// convert turns a function of blocks into one of their processes.
-func (r *Reporter) convert(up bdd.Ref, blocks []*structure.Block, root int) *Target {
+// toProcessFunction turns a function of blocks into one of their processes.
+func (r *Reporter) toProcessFunction(up bdd.Ref, blocks []*structure.Block, root int) *Target {
 	t, index, partOf := new(Target), map[*structure.Block]int{}, map[process.Process]int{}
 	for i, b := range blocks {
 		index[b], t.Processes = i, append(t.Processes, r.ProcessOf(b))

@@ -11,13 +11,13 @@ import (
 	"nines/model/markov"
 )
 
-// unrepaired is the method for targets in which nothing is repaired during the mission and no move brings the target up
+// unrepairedMethod is the method for targets in which nothing is repaired during the mission and no move brings the target up
 // again. Such a target has never been down if it is up.
-type unrepaired struct{}
+type unrepairedMethod struct{}
 
-func (unrepaired) String() string { return "unrepaired" }
+func (unrepairedMethod) String() string { return "unrepaired" }
 
-func (unrepaired) Applies(s *Solver, t *Target) bool {
+func (unrepairedMethod) Applies(s *Solver, t *Target) bool {
 	back := make([][]renewal.Move, len(t.Processes))
 	for i, p := range t.Processes {
 		moves, err := p.Moves(s.Context)
@@ -42,7 +42,7 @@ func (s *Solver) isRepairedInTime(p process.Process) bool {
 	return err != nil || repaired
 }
 
-func (unrepaired) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
+func (unrepairedMethod) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
 	l := &Lifetime{Endless: t.Prob(func(i int) []float64 { return t.Processes[i].LongRun().Pi }).P > 0}
 	for _, p := range t.Processes {
 		rate, err := p.Fastest(s.Context)

@@ -39,10 +39,10 @@ func (l *Solution) overCalendar(open []*structure.Target) (all []*Situation, err
 		of.Blocks = append(of.Blocks, slices.DeleteFunc(blocks, func(b *structure.Block) bool { return slices.Contains(of.Blocks, b) })...)
 	}
 	for _, of := range all {
-		if err := l.dividePeriod(of); err != nil {
+		if err := l.buildPeriodQuadrature(of); err != nil {
 			return nil, err
 		}
-		l.addUp(of, nil)
+		l.averageOverScenarios(of, nil)
 		l.addOutagesAtDates(of)
 	}
 	return all, nil
@@ -61,8 +61,8 @@ func (l *Solution) maintenancesOf(blocks []*structure.Block) (all []model.Mainte
 	return all
 }
 
-// dividePeriod finds the scenarios and dates of a situation. It refines the quadrature until the curves of all targets are smooth on each panel.
-func (l *Solution) dividePeriod(of *Situation) (err error) {
+// buildPeriodQuadrature finds the scenarios and dates of a situation. It refines the quadrature until the curves of all targets are smooth on each panel.
+func (l *Solution) buildPeriodQuadrature(of *Situation) (err error) {
 	const mostProbabilities = 1 << 24 // of states at all times: 128 MB
 	calendar, _ := model.NewCalendar(l.maintenancesOf(of.Blocks))
 	var dates []float64
@@ -70,7 +70,7 @@ func (l *Solution) dividePeriod(of *Situation) (err error) {
 	for _, b := range of.Blocks {
 		chain := b.Group.Chain
 		dates, fastest = append(dates, chain.Dates(calendar.Period)...), fastest+process.Fastest(chain.Chain)
-		if kind := kindInPeriod(b.Group); !kinds[kind] {
+		if kind := periodicBehaviourKey(b.Group); !kinds[kind] {
 			kinds[kind], states = true, states+chain.Len()
 		}
 		if chain.HasPhases() {
@@ -105,8 +105,8 @@ func (l *Solution) dividePeriod(of *Situation) (err error) {
 	}
 }
 
-// kindInPeriod is the same for groups that behave the same over time.
-func kindInPeriod(g *structure.Group) string {
+// periodicBehaviourKey is the same for groups that behave the same over time.
+func periodicBehaviourKey(g *structure.Group) string {
 	if g.Chain.Len() > process.MostStates {
 		return fmt.Sprintf("%p", g)
 	}
@@ -120,7 +120,7 @@ func (l *Solution) scenariosAt(blocks []*structure.Block, times []float64) (all 
 	}
 	first := map[string]*structure.Block{} // of each kind
 	for _, b := range blocks {
-		g, kind := b.Group, kindInPeriod(b.Group)
+		g, kind := b.Group, periodicBehaviourKey(b.Group)
 		if like := first[kind]; like != nil {
 			for _, s := range all {
 				s.Processes[b], s.States[g], s.Leaving[g] = s.Processes[like], s.States[like.Group], s.Leaving[like.Group]
@@ -153,7 +153,7 @@ type Jump struct {
 	Block    *structure.Block
 	Passed   []markov.Passed // between states, per second of the period
 
-	joint [][]float64 // probabilities of the block's values right before and after
+	jointProbs [][]float64 // probabilities of the block's values right before and after
 }
 
 // jumpsAt lists for each date the jumps that change the value of a block.
@@ -196,13 +196,13 @@ func jointValues(g *structure.Group, before []float64, shifts []markov.Shift) []
 // are looked at together. If that takes too much work, the smaller of the two frequencies becomes the error.
 func (l *Solution) addOutagesAtDates(of *Situation) {
 	var forth, back structure.Moves
-	w, set := l.weights(of)
+	w, set := l.scenarioWeights(of)
 	exits, entries, pairs := l.ExitRates(w, &forth), l.ExitRates(w, &back), structure.MostPairs
 	for _, jumps := range of.Dates {
 		down, up, joint := make([][2]float64, len(of.Targets)), make([][2]float64, len(of.Targets)), map[*structure.Block][][]float64{}
 		for _, j := range jumps {
 			set(&j.Scenario)
-			forth, back, joint[j.Block] = make(structure.Moves, l.M.Vars()), make(structure.Moves, l.M.Vars()), j.joint
+			forth, back, joint[j.Block] = make(structure.Moves, l.M.Vars()), make(structure.Moves, l.M.Vars()), j.jointProbs
 			forth[j.Block.First] = j.Block.Group.Jumps(j.Passed)
 			back[j.Block.First] = structure.Reversed(forth[j.Block.First])
 			for i, t := range of.Targets {
@@ -219,7 +219,7 @@ func (l *Solution) addOutagesAtDates(of *Situation) {
 					}
 				}
 			}
-			x := &of.figures[i]
+			x := &of.means[i]
 			x.Outages, x.Complete = x.Outages+down[i][0], x.Complete+down[i][1]
 			x.rateError += max(min(down[i][0], up[i][0]), min(down[i][1], up[i][1]))
 		}

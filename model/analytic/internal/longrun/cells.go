@@ -15,36 +15,36 @@ import (
 
 // sharedDomains describes the shared domains and their cells to the package environment.
 type sharedDomains struct {
-	domains     []environment.Domain
-	kinds       []cellKind
-	blocks      []*structure.Block       // of all cells and domains
-	ownBlocks   map[*structure.Block]int // of the domains, with their indexes
-	key         string                   // of all that the scenarios follow from
-	detail      environment.Detail
-	environment *environment.Environment // nil: not needed yet
+	domains      []environment.Domain
+	kinds        []cellKind
+	blocks       []*structure.Block       // of all cells and domains
+	domainBlocks map[*structure.Block]int // of the domains, with their indexes
+	cacheKey     string                   // of all that the scenarios follow from
+	detail       environment.Detail
+	environment  *environment.Environment // nil: not needed yet
 }
 
 // A cellKind has the cells with the same chain.
 type cellKind struct {
-	cells   []*structure.Group
-	leftOut float64 // the probability of the states that are left out of the chain
+	cells              []*structure.Group
+	droppedProbability float64 // the probability of the states that are left out of the chain
 }
 
-func (k *cellKind) describe() environment.Cell {
+func (k *cellKind) asEnvironmentCell() environment.Cell {
 	g := k.cells[0]
 	return environment.Cell{Chain: g.Chain.Chain, Steady: g.Steady, Around: g.Around, States: g.DomainStates, Value: g.Values, Values: len(g.Visible)}
 }
 
-// count is the number of cells, rounded up to a power of 2 so that a system with one more has the same scenarios.
-func (k *cellKind) count() int { return 1 << bits.Len(uint(len(k.cells)-1)) }
+// roundedCount is the number of cells, rounded up to a power of 2 so that a system with one more has the same scenarios.
+func (k *cellKind) roundedCount() int { return 1 << bits.Len(uint(len(k.cells)-1)) }
 
 func (l *Solution) findSharedDomains() error {
-	s := &sharedDomains{detail: environment.Coarse, ownBlocks: map[*structure.Block]int{}}
+	s := &sharedDomains{detail: environment.Coarse, domainBlocks: map[*structure.Block]int{}}
 	for _, part := range l.Domains {
 		a := &l.Sys.Parts[part].Automaton
 		d := environment.Domain{Pi: renewal.LongRun(a).Pi}
 		for from, state := range a.States {
-			s.key += fmt.Sprint(state.Condition, " ")
+			s.cacheKey += fmt.Sprint(state.Condition, " ")
 			for _, clock := range state.Clocks {
 				d.Moves = append(d.Moves, environment.Move{From: from, To: clock.To, Rate: 1 / clock.Law.Mean()})
 			}
@@ -54,20 +54,20 @@ func (l *Solution) findSharedDomains() error {
 	var keys []string // by kind
 	for _, b := range l.Blocks {
 		if k := slices.Index(l.Domains, b.Part); k >= 0 {
-			s.blocks, s.ownBlocks[b] = append(s.blocks, b), k
+			s.blocks, s.domainBlocks[b] = append(s.blocks, b), k
 		} else if g := b.Group; b.IsCell() {
 			key := fmt.Sprint(g.Chain.Digest(), g.Around, g.Values)
 			if g.Kind = slices.Index(keys, key); g.Kind < 0 {
-				g.Kind, keys, s.kinds = len(keys), append(keys, key), append(s.kinds, cellKind{leftOut: g.Chain.Beyond(g.Steady)})
+				g.Kind, keys, s.kinds = len(keys), append(keys, key), append(s.kinds, cellKind{droppedProbability: g.Chain.Beyond(g.Steady)})
 			}
 			s.blocks, s.kinds[g.Kind].cells = append(s.blocks, b), append(s.kinds[g.Kind].cells, g)
 		}
 	}
 	for k := range s.kinds {
-		s.key += fmt.Sprint(keys[k], s.kinds[k].count())
+		s.cacheKey += fmt.Sprint(keys[k], s.kinds[k].roundedCount())
 	}
-	s.key += fmt.Sprint(s.domains, l.GroupStates)
-	l.shared = s
+	s.cacheKey += fmt.Sprint(s.domains, l.GroupStates)
+	l.sharedDomains = s
 	return l.dropRareStates()
 }
 
@@ -75,13 +75,13 @@ func (l *Solution) findSharedDomains() error {
 func (l *Solution) dropRareStates() error {
 	const little, most = 7, 200 // of environment.Cell.Work, for each state that a chain may have
 	work := 0
-	for k := range l.shared.kinds {
-		kind := &l.shared.kinds[k]
-		cell := kind.describe()
-		if standIns := cell.Reduce(little * l.GroupStates / len(l.shared.kinds)); standIns != nil {
+	for k := range l.sharedDomains.kinds {
+		kind := &l.sharedDomains.kinds[k]
+		cell := kind.asEnvironmentCell()
+		if standIns := cell.Reduce(little * l.GroupStates / len(l.sharedDomains.kinds)); standIns != nil {
 			for i, by := range standIns {
 				if by != i {
-					kind.leftOut += cell.Steady[i]
+					kind.droppedProbability += cell.Steady[i]
 				}
 			}
 			for _, g := range kind.cells {
@@ -89,7 +89,7 @@ func (l *Solution) dropRareStates() error {
 					return err
 				}
 			}
-			cell = kind.describe()
+			cell = kind.asEnvironmentCell()
 		}
 		work += cell.Work()
 	}
@@ -119,23 +119,23 @@ func replaceStates(g *structure.Group, standIns []int) (err error) {
 
 // SharedDomains returns the domains that cells share, in the order of Domains; nil if there are none.
 func (l *Solution) SharedDomains() []environment.Domain {
-	if l.shared == nil {
+	if l.sharedDomains == nil {
 		return nil
 	}
-	return l.shared.domains
+	return l.sharedDomains.domains
 }
 
 // ByEvents returns all targets with the scenarios that distinguish so many events of the shared domains. Two scenarios are merged if that
 // adds less than a tolerance to any probability; merged is what it has added in all.
 func (l *Solution) ByEvents(events int, tolerance float64) (of *Situation, merged float64) {
 	tolerance = math.Pow(10, math.Floor(math.Log10(tolerance))) // so that other evaluations find them in the cache
-	return l.situation(fmt.Sprint(events, tolerance), func(e *environment.Environment) []environment.Scenario { return e.Scenarios(events, tolerance) })
+	return l.situationFromHistories(fmt.Sprint(events, tolerance), func(e *environment.Environment) []environment.Scenario { return e.Scenarios(events, tolerance) })
 }
 
-// situation turns scenarios of the environment, which are cached under a name, into scenarios of the blocks.
-func (l *Solution) situation(name string, find func(*environment.Environment) []environment.Scenario) (of *Situation, merged float64) {
-	s := l.shared
-	found, _ := l.Cache.Scenarios.Get(l.Ctx, fmt.Sprint(s.key, s.detail, name), func(context.Context) ([]environment.Scenario, error) {
+// situationFromHistories turns scenarios of the environment, which are cached under a name, into scenarios of the blocks.
+func (l *Solution) situationFromHistories(name string, find func(*environment.Environment) []environment.Scenario) (of *Situation, merged float64) {
+	s := l.sharedDomains
+	found, _ := l.Cache.Scenarios.Get(l.Ctx, fmt.Sprint(s.cacheKey, s.detail, name), func(context.Context) ([]environment.Scenario, error) {
 		return find(l.environment()), l.Ctx.Err()
 	})
 	var processOf []func([]float64) renewal.Process // by kind, without the moves that domains cause
@@ -146,7 +146,7 @@ func (l *Solution) situation(name string, find func(*environment.Environment) []
 	of = &Situation{Targets: l.Targets, Blocks: s.blocks}
 	for _, history := range found {
 		now := Scenario{Weight: history.Weight, Processes: map[*structure.Block]renewal.Process{}, States: map[*structure.Group][]float64{}, Domains: history.Domains}
-		for b, k := range s.ownBlocks {
+		for b, k := range s.domainBlocks {
 			now.Processes[b] = renewal.Process{Pi: b.Always(b.ValueOf[history.Domains[k]])}
 		}
 		for k, kind := range s.kinds {
@@ -161,16 +161,16 @@ func (l *Solution) situation(name string, find func(*environment.Environment) []
 }
 
 func (l *Solution) environment() *environment.Environment {
-	s := l.shared
+	s := l.sharedDomains
 	if s.environment == nil {
 		var kinds []*environment.Kind
 		var counts []int
 		for _, k := range s.kinds {
-			c := k.describe()
+			c := k.asEnvironmentCell()
 			kind, _ := l.Cache.Cells.Get(l.Ctx, fmt.Sprint(c.Chain.Digest(), c.Around, c.States, c.Value), func(context.Context) (*environment.Kind, error) {
 				return environment.NewKind(c, s.domains), nil
 			})
-			kinds, counts = append(kinds, kind), append(counts, k.count())
+			kinds, counts = append(kinds, kind), append(counts, k.roundedCount())
 		}
 		s.environment = environment.New(l.Ctx, s.domains, kinds, counts, s.detail)
 	}

@@ -38,21 +38,21 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 	if l.Request.Rough {
 		return []*Situation{rough}, nil
 	}
-	if l.oftenHitTogether(rough, tolerance) {
-		l.shared.detail, l.shared.environment = environment.Fine, nil
+	if l.hasStrongCommonCause(rough, tolerance) {
+		l.sharedDomains.detail, l.sharedDomains.environment = environment.Fine, nil
 		rough = l.solveByEvents(Events-1, tolerance)
 	}
 	of := l.solveByEvents(Events, tolerance)
 	for i, t := range of.Targets {
-		x, before := &of.figures[i], &rough.figures[i]
-		x.olderEvents = math.Abs(x.Right.Q - before.Right.Q)
-		x.error, x.rateError = x.error+x.olderEvents, x.rateError+2*math.Abs(x.Outages-before.Outages)
-		if x.olderEvents > 0 { // changes of the frequency may cancel by chance
-			x.rateError += x.Outages * x.olderEvents / max(x.Right.Q, x.olderEvents) / 4
+		x, before := &of.means[i], &rough.means[i]
+		x.olderEventsError = math.Abs(x.Right.Q - before.Right.Q)
+		x.error, x.rateError = x.error+x.olderEventsError, x.rateError+2*math.Abs(x.Outages-before.Outages)
+		if x.olderEventsError > 0 { // changes of the frequency may cancel by chance
+			x.rateError += x.Outages * x.olderEventsError / max(x.Right.Q, x.olderEventsError) / 4
 		}
 		for _, b := range l.Support(t.Up, t.Right) {
 			if b.IsCell() {
-				x.error += l.shared.kinds[b.Group.Kind].leftOut
+				x.error += l.sharedDomains.kinds[b.Group.Kind].droppedProbability
 			}
 		}
 	}
@@ -61,17 +61,17 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 
 // RoughWillDo reports whether the last event of the shared domains alone tells the unavailability of a target well enough to compare changes.
 func (l *Solution) RoughWillDo(t *structure.Target) bool {
-	return l.shared != nil && l.Situations[0].figures[slices.Index(l.Targets, t)].olderEvents < leastError/4*t.Down
+	return l.sharedDomains != nil && l.Situations[0].means[slices.Index(l.Targets, t)].olderEventsError < minRelativeError/4*t.Down
 }
 
-// oftenHitTogether reports whether a target owes more than 2 % of its unavailability to cells that one event of a domain hits together.
-func (l *Solution) oftenHitTogether(rough *Situation, tolerance float64) bool {
+// hasStrongCommonCause reports whether a target owes more than 2 % of its unavailability to cells that one event of a domain hits together.
+func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) bool {
 	var rights []bdd.Ref
 	for _, t := range rough.Targets {
 		rights = append(rights, t.Right)
 	}
 	apart, _ := l.ByEvents(0, tolerance)
-	return !slices.EqualFunc(rough.figures, l.Unless(apart, rights...), func(x figures, down float64) bool { return x.Right.Q <= 1.02*down })
+	return !slices.EqualFunc(rough.means, l.Unless(apart, rights...), func(x scenarioMeans, down float64) bool { return x.Right.Q <= 1.02*down })
 }
 
 // solveByEvents works out the figures of all targets with scenarios of so many events.
@@ -82,17 +82,17 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	of, merged := l.ByEvents(events, tolerance)
 	counted := slices.ContainsFunc(of.Targets, func(t *structure.Target) bool { return t.Counted })
 	unlikely := 1.0 // the weight of the scenarios that are left out
-	l.addUp(of, func(w *bdd.Weights) func(*Scenario) {
+	l.averageOverScenarios(of, func(w *bdd.Weights) func(*Scenario) {
 		var failures, repairs structure.Moves
-		downByRepair, upByFailure, reversals := l.ExitRates(w, &repairs), l.ExitRates(w, &failures), l.reversals()
+		downByRepair, upByFailure, reversals := l.ExitRates(w, &repairs), l.ExitRates(w, &failures), l.nonCoherentMoves()
 		return func(s *Scenario) {
 			if unlikely -= s.Weight; !counted {
 				return
 			}
 			failures, repairs = reversals(s)
-			failing := s.Weight * l.failureRate(s.Domains)
+			failing := s.Weight * l.domainFailureRate(s.Domains)
 			for i, t := range of.Targets {
-				if x := &of.figures[i]; t.Counted {
+				if x := &of.means[i]; t.Counted {
 					x.Outages += s.Weight*downByRepair(t.Up) - failing*w.Prob(t.Up).Q
 					x.Complete += s.Weight*downByRepair(t.Serving) - failing*w.Prob(t.Serving).Q
 					x.rateError += s.Weight * max(downByRepair(t.Up)+upByFailure(t.Up), downByRepair(t.Serving)+upByFailure(t.Serving))
@@ -102,52 +102,54 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	})
 	var functions []bdd.Ref
 	for i, t := range of.Targets {
-		of.figures[i].error, functions = merged+max(0, unlikely), append(functions, t.Up, t.Serving)
+		of.means[i].error, functions = merged+max(0, unlikely), append(functions, t.Up, t.Serving)
 	}
 	if counted {
-		after, _ := l.situation(fmt.Sprint("after failures ", events), func(e *environment.Environment) []environment.Scenario { return e.AfterMoves(events, l.fails) })
+		after, _ := l.situationFromHistories(fmt.Sprint("after failures ", events), func(e *environment.Environment) []environment.Scenario {
+			return e.AfterMoves(events, l.isDomainFailure)
+		})
 		down := l.Unless(after, functions...)
-		for i := range of.figures {
-			of.figures[i].Outages += down[2*i]
-			of.figures[i].Complete += down[2*i+1]
+		for i := range of.means {
+			of.means[i].Outages += down[2*i]
+			of.means[i].Complete += down[2*i+1]
 		}
 	}
 	return of
 }
 
-// reversals returns for a scenario the moves that failures of domains cause, reversed, and those that their other moves cause.
+// nonCoherentMoves returns for a scenario the moves that failures of domains cause, reversed, and those that their other moves cause.
 //
 // A reversal is that a target comes up when a domain fails, or goes down when one is repaired: a hung member of a pool does no harm while
 // its zone is known to be down. Reversals are counted as if one block changed at a time, and all of them are part of the error.
-func (l *Solution) reversals() func(s *Scenario) (failures, repairs structure.Moves) {
+func (l *Solution) nonCoherentMoves() func(s *Scenario) (failures, repairs structure.Moves) {
 	causedBy := func(g *structure.Group, failure bool) func([]float64) renewal.Process {
 		return g.Processes(func(i, j int) bool {
 			for k, from := range g.DomainStates[i] {
 				if to := g.DomainStates[j][k]; to != from {
-					return l.fails(g.Around[k], environment.Move{From: from, To: to}) == failure
+					return l.isDomainFailure(g.Around[k], environment.Move{From: from, To: to}) == failure
 				}
 			}
 			return false
 		})
 	}
 	var byFailures, byRepairs []func([]float64) renewal.Process // by kind
-	for _, kind := range l.shared.kinds {
+	for _, kind := range l.sharedDomains.kinds {
 		byFailures, byRepairs = append(byFailures, causedBy(kind.cells[0], true)), append(byRepairs, causedBy(kind.cells[0], false))
 	}
 	return func(s *Scenario) (failures, repairs structure.Moves) {
 		failures, repairs = make(structure.Moves, l.M.Vars()), make(structure.Moves, l.M.Vars())
-		for k, kind := range l.shared.kinds {
+		for k, kind := range l.sharedDomains.kinds {
 			states := s.StatesOf(kind.cells[0])
 			back, forth := structure.Reversed(byFailures[k](states).Moves), byRepairs[k](states).Moves
 			for _, g := range kind.cells {
 				failures[g.Block.First], repairs[g.Block.First] = back, forth
 			}
 		}
-		for b, k := range l.shared.ownBlocks {
-			for _, m := range l.shared.domains[k].Moves {
+		for b, k := range l.sharedDomains.domainBlocks {
+			for _, m := range l.sharedDomains.domains[k].Moves {
 				switch from, to := b.ValueOf[m.From], b.ValueOf[m.To]; {
 				case m.From != s.Domains[k] || from == to:
-				case l.fails(k, m):
+				case l.isDomainFailure(k, m):
 					failures[b.First] = append(failures[b.First], renewal.Move{From: to, To: from, Rate: m.Rate})
 				default:
 					repairs[b.First] = append(repairs[b.First], renewal.Move{From: from, To: to, Rate: m.Rate})
@@ -158,11 +160,11 @@ func (l *Solution) reversals() func(s *Scenario) (failures, repairs structure.Mo
 	}
 }
 
-// failureRate returns the rate at which any of the shared domains fails, given their states.
-func (l *Solution) failureRate(states []int) (rate float64) {
-	for k, domain := range l.shared.domains {
+// domainFailureRate returns the rate at which any of the shared domains fails, given their states.
+func (l *Solution) domainFailureRate(states []int) (rate float64) {
+	for k, domain := range l.sharedDomains.domains {
 		for _, m := range domain.Moves {
-			if m.From == states[k] && l.fails(k, m) {
+			if m.From == states[k] && l.isDomainFailure(k, m) {
 				rate += m.Rate
 			}
 		}
@@ -170,8 +172,8 @@ func (l *Solution) failureRate(states []int) (rate float64) {
 	return rate
 }
 
-// fails reports whether a shared domain ceases to answer by a move.
-func (l *Solution) fails(domain int, m environment.Move) bool {
+// isDomainFailure reports whether a shared domain ceases to answer by a move.
+func (l *Solution) isDomainFailure(domain int, m environment.Move) bool {
 	states := l.Sys.Parts[l.Domains[domain]].Automaton.States
 	return states[m.From].Condition.Answers() && !states[m.To].Condition.Answers()
 }

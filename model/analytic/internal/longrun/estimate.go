@@ -16,27 +16,27 @@ import (
 // The error of figures from cells is estimated, not bounded. Each image has a relative error, which counts for the share of a figure that
 // is due to the cells of the image.
 
-const estimated = "estimated: what interacts in time is worked out in parts"
+const estimateNote = "estimated: what interacts in time is worked out in parts"
 
 // Relative errors.
 const (
-	leastError       = 1e-3 // of shares: that of the quadrature over the ages of events
-	leastRateError   = 4e-3 // of frequencies
-	mostError        = 0.1  // a figure with a larger one is not given
-	coincidenceError = 0.08 // of failures during planned work for whose fixed length phases stand
+	minRelativeError     = 1e-3 // of shares: that of the quadrature over the ages of events
+	minRelativeRateError = 4e-3 // of frequencies
+	maxRelativeError     = 0.1  // a figure with a larger one is not given
+	overlapError         = 0.08 // of failures during planned work for whose fixed length phases stand
 )
 
 // addImageErrors adds the errors of images to the figures of a target. It reports false if that of the unavailability is too large.
-func (l *Solution) addImageErrors(t *structure.Target, x *figures) bool {
+func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
 	share, rate := l.imageErrors(t.Right)
 	upShare := share
 	if t.Up != t.Right {
 		upShare, rate = l.imageErrors(t.Up)
 	}
-	x.upError = x.error + (leastError+upShare)*x.Up.Q
-	x.error += (leastError + share) * x.Right.Q
-	x.rateShare, t.Vague = leastRateError+rate, upShare > mostError
-	return share <= mostError
+	x.upError = x.error + (minRelativeError+upShare)*x.Up.Q
+	x.error += (minRelativeError + share) * x.Right.Q
+	x.relativeRateError, t.Vague = minRelativeRateError+rate, upShare > maxRelativeError
+	return share <= maxRelativeError
 }
 
 // imageErrors returns the relative errors that images add to the probability that f does not hold, and to the frequency of that.
@@ -70,14 +70,14 @@ func (l *Solution) imageErrors(f bdd.Ref) (share, rate float64) {
 		share += (image.Error*math.Abs(whole-rest) + image.Together*together) / whole
 		rate += image.RateError + image.Together*together/whole
 	}
-	if l.noCoincidences == nil {
-		l.noCoincidences = l.Weigh(withoutCoincidences)
+	if l.weightsWithoutOverlap == nil {
+		l.weightsWithoutOverlap = l.Weigh(withoutOverlapOfWork)
 	}
-	return share + coincidenceError*math.Abs(1-l.noCoincidences.Prob(f).Q/whole), rate
+	return share + overlapError*math.Abs(1-l.weightsWithoutOverlap.Prob(f).Q/whole), rate
 }
 
-// withoutCoincidences returns the probabilities of the values of a block if nothing failed during planned work, see coupled.Chain.Coincides.
-func withoutCoincidences(b *structure.Block) []float64 {
+// withoutOverlapOfWork returns the probabilities of the values of a block if nothing failed during planned work, see coupled.Chain.Coincides.
+func withoutOverlapOfWork(b *structure.Block) []float64 {
 	g := b.Group
 	if g == nil || !g.Chain.HasPhases() {
 		return b.Pi
@@ -122,7 +122,7 @@ func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
 	if share == 0 {
 		return
 	}
-	share, rate = share+leastError+period/at, rate+leastRateError
+	share, rate = share+minRelativeError+period/at, rate+minRelativeRateError
 	mttf, known := t.Find(model.MTTF)
 	if known {
 		rate += period / mttf.Value
@@ -136,22 +136,22 @@ func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
 	}
 	for i := range t.Values {
 		if by := errs[t.Values[i].Measure]; by > 0 {
-			widen(&t.Values[i], by)
+			widenByRateError(&t.Values[i], by)
 		}
 	}
 	for _, v := range slices.Clone(t.Values) {
-		if errs[v.Measure] > 2*mostError {
+		if errs[v.Measure] > 2*maxRelativeError {
 			t.Remove(v.Measure)
 			t.Omit(why, v.Measure)
 		}
 	}
 }
 
-// widen adds to the bounds of a value that outages may be more or less frequent by a share.
-func widen(v *model.Value, by float64) {
-	result.AsEstimate(v, estimated)
+// widenByRateError adds to the bounds of a value that outages may be more or less frequent by a share.
+func widenByRateError(v *model.Value, by float64) {
+	result.AsEstimate(v, estimateNote)
 	c := &v.Complement
-	switch v.Note = estimated; v.Measure {
+	switch v.Note = estimateNote; v.Measure {
 	case model.MTTF:
 		v.Low, v.High = v.Low*(1-by), v.High*(1+by)
 	case model.Reliability:

@@ -42,8 +42,8 @@ type Solution struct {
 	Targets    []*structure.Target // in the order of Roots
 	Situations []*Situation
 
-	shared         *sharedDomains // nil if cells share none
-	noCoincidences *bdd.Weights   // see withoutCoincidences; nil: not needed yet
+	sharedDomains         *sharedDomains // nil if cells share none
+	weightsWithoutOverlap *bdd.Weights   // see withoutOverlapOfWork; nil: not needed yet
 }
 
 // Solve works out the long-run measures that are wanted, and adds them to the reports of the targets.
@@ -78,10 +78,10 @@ func Solve(s *structure.Structure, q result.Request) (*Solution, error) {
 	}
 	for _, of := range l.Situations {
 		for i, t := range of.Targets {
-			if s.Division != nil && !l.addImageErrors(t, &of.figures[i]) {
+			if s.Division != nil && !l.addImageErrors(t, &of.means[i]) {
 				return nil, fmt.Errorf("%s: %w", t.Target.Name, structure.ErrLarge)
 			}
-			l.report(t, &of.figures[i])
+			l.addToReport(t, &of.means[i])
 		}
 	}
 	return l, nil
@@ -136,7 +136,7 @@ type Situation struct {
 	Scenarios []Scenario
 	Dates     [][]Jump // by date of the calendar
 
-	figures []figures // by target
+	means []scenarioMeans // by target
 }
 
 // SituationOf returns the situation of a target.
@@ -149,8 +149,8 @@ func (l *Solution) SituationOf(t *structure.Target) *Situation {
 	return nil
 }
 
-// weights returns weights, and a function that sets them to a scenario of a situation.
-func (l *Solution) weights(of *Situation) (w *bdd.Weights, set func(*Scenario)) {
+// scenarioWeights returns weights, and a function that sets them to a scenario of a situation.
+func (l *Solution) scenarioWeights(of *Situation) (w *bdd.Weights, set func(*Scenario)) {
 	if of.Blocks == nil {
 		return l.Weights, func(*Scenario) {}
 	}
@@ -160,7 +160,7 @@ func (l *Solution) weights(of *Situation) (w *bdd.Weights, set func(*Scenario)) 
 
 // Walk returns weights and an iterator over scenarios that sets the weights to each in turn. It stops early if the context ends.
 func (l *Solution) Walk(of *Situation) (*bdd.Weights, iter.Seq[*Scenario]) {
-	w, set := l.weights(of)
+	w, set := l.scenarioWeights(of)
 	return w, func(yield func(*Scenario) bool) {
 		for i := range of.Scenarios {
 			if set(&of.Scenarios[i]); !yield(&of.Scenarios[i]) || l.Ctx.Err() != nil {
@@ -209,18 +209,18 @@ func (x *Sums) Add(m *bdd.Manager, t *structure.Target, within bdd.Ref, w *bdd.W
 	}
 }
 
-// figures are the means of a target over its scenarios, with their errors.
-type figures struct {
+// scenarioMeans are the means of a target over its scenarios, with their errors.
+type scenarioMeans struct {
 	Sums
-	followed             Sums    // the part of them in the states that a truncation follows
-	error, upError       float64 // absolute, of the shares of requests and of time
-	rateError, rateShare float64 // of frequencies: absolute, and relative
-	olderEvents          float64 // the part of error that is due to events of domains before the last one
+	withinTruncation             Sums    // the part of them in the states that a truncation follows
+	error, upError               float64 // absolute, of the shares of requests and of time
+	rateError, relativeRateError float64 // of frequencies: absolute, and relative
+	olderEventsError             float64 // the part of error that is due to events of domains before the last one
 }
 
-// addUp works out the figures of the targets of a situation. It calls also, unless that is nil, in each scenario.
-func (l *Solution) addUp(of *Situation, also func(*bdd.Weights) func(*Scenario)) {
-	of.figures = make([]figures, len(of.Targets))
+// averageOverScenarios works out the figures of the targets of a situation. It calls also, unless that is nil, in each scenario.
+func (l *Solution) averageOverScenarios(of *Situation, also func(*bdd.Weights) func(*Scenario)) {
+	of.means = make([]scenarioMeans, len(of.Targets))
 	counted := slices.ContainsFunc(of.Targets, func(t *structure.Target) bool { return t.Counted })
 	var moves structure.Moves
 	w, scenarios := l.Walk(of)
@@ -233,8 +233,8 @@ func (l *Solution) addUp(of *Situation, also func(*bdd.Weights) func(*Scenario))
 			moves = l.movesIn(s)
 		}
 		for i, t := range of.Targets {
-			if of.figures[i].Add(l.M, t, bdd.True, w, exits, s.Weight, s.Weight); t.Truncation != nil {
-				of.figures[i].followed.Add(l.M, t, t.Truncation.Followed, w, exits, s.Weight, s.Weight)
+			if of.means[i].Add(l.M, t, bdd.True, w, exits, s.Weight, s.Weight); t.Truncation != nil {
+				of.means[i].withinTruncation.Add(l.M, t, t.Truncation.Followed, w, exits, s.Weight, s.Weight)
 			}
 		}
 		visit(s)

@@ -18,14 +18,14 @@ func (l *Solution) LostToAnnouncedWork(t *structure.Target) (share float64) {
 	w, scenarios := l.Walk(l.SituationOf(t))
 	lost := l.ExitRates(w, &moves)
 	for s := range scenarios {
-		moves = l.MovesOf(func(b *structure.Block) []renewal.Move { return l.takenOut(b, s) })
+		moves = l.MovesOf(func(b *structure.Block) []renewal.Move { return l.plannedWorkMoves(b, s) })
 		share += s.Weight * lost(t.Right)
 	}
 	return share
 }
 
-// takenOut returns moves from the values that a block would have without announced work to those that it has.
-func (l *Solution) takenOut(b *structure.Block, s *Scenario) []renewal.Move {
+// plannedWorkMoves returns moves from the values that a block would have without announced work to those that it has.
+func (l *Solution) plannedWorkMoves(b *structure.Block, s *Scenario) []renewal.Move {
 	var chances value.Sums[renewal.Move]
 	isWork := func(e model.Event) bool { return e.Cause == model.PlannedWork.Cause() }
 	if g := b.Group; g != nil && slices.ContainsFunc(g.Events(), isWork) {

@@ -11,8 +11,8 @@ import (
 	"nines/model/bdd"
 )
 
-// report gives the figures of a target their bounds and adds them to its report.
-func (l *Solution) report(t *structure.Target, x *figures) {
+// addToReport gives the figures of a target their bounds and adds them to its report.
+func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	if x.Right.Q == 0 { // to tell a target that never fails from an underflow
 		l.FindBlocks(t)
 	}
@@ -20,7 +20,7 @@ func (l *Solution) report(t *structure.Target, x *figures) {
 	t.Basis = value.Basis{Note: "several things change on one date, in too many ways to follow", Phases: phases}
 	switch {
 	case l.Division != nil:
-		t.Basis.Note, t.Basis.Estimated = estimated, true
+		t.Basis.Note, t.Basis.Estimated = estimateNote, true
 	case t.Truncation != nil:
 		t.Basis.Note = structure.TruncationNote
 	}
@@ -45,28 +45,28 @@ func (l *Solution) report(t *structure.Target, x *figures) {
 		return value.Chance{Up: t.Truncation.Bound(up, followed.P), Down: t.Truncation.Bound(down, followed.Q)}
 	}
 	// Other shares have the relative error of the unavailability, and takeovers that of the outages.
-	share := func(p float64) value.Interval { return within(p, p*relative(x.error, x.Right.Q)) }
+	share := func(p float64) value.Interval { return within(p, p*relativeError(x.error, x.Right.Q)) }
 	frequency := func(rate, followed float64) value.Interval {
-		return t.Truncation.BoundRate(within(rate, x.rateError+x.rateShare*rate), followed)
+		return t.Truncation.BoundRate(within(rate, x.rateError+x.relativeRateError*rate), followed)
 	}
-	up, wrong := chance(x.Up, x.followed.Up, x.upError), share(x.Wrong)
+	up, wrong := chance(x.Up, x.withinTruncation.Up, x.upError), share(x.Wrong)
 	if t.Truncation != nil && t.Wrong != bdd.False && l.MayAnswerWrongly(t.Target) {
-		wrong = t.Truncation.Bound(wrong, x.followed.Wrong)
+		wrong = t.Truncation.Bound(wrong, x.withinTruncation.Wrong)
 	}
-	t.AddShares(chance(x.Right, x.followed.Right, x.error), up, wrong)
+	t.AddShares(chance(x.Right, x.withinTruncation.Right, x.error), up, wrong)
 	if l.Request.Wants(model.Degraded) {
-		t.Add(model.Degraded, t.Truncation.Bound(share(x.Degraded), x.followed.Degraded), t.Basis)
+		t.Add(model.Degraded, t.Truncation.Bound(share(x.Degraded), x.withinTruncation.Degraded), t.Basis)
 	}
 	if t.Vague {
 		t.Remove(model.TimeUp)
 		t.Omit(value.TooLarge, slices.Concat(result.OfOutages, []model.Measure{model.TimeUp, model.CompleteOutages})...)
 	} else if t.Counted {
-		t.AddOutages(frequency(x.Outages, x.followed.Outages), frequency(x.Complete, x.followed.Complete), up)
+		t.AddOutages(frequency(x.Outages, x.withinTruncation.Outages), frequency(x.Complete, x.withinTruncation.Complete), up)
 	}
 	if node := l.standbyOf(t.Target); node != model.None && l.Request.Wants(model.Takeovers) {
 		g, k := l.GroupOf(node)
 		takeovers := g.Chain.Takeovers(g.Steady, k)
-		rate := t.Truncation.BoundRate(within(takeovers, takeovers*(x.rateShare+relative(x.rateError, x.Outages))), takeovers)
+		rate := t.Truncation.BoundRate(within(takeovers, takeovers*(x.relativeRateError+relativeError(x.rateError, x.Outages))), takeovers)
 		if g.Truncated != model.None { // the members that had failed on the way there are still to be replaced
 			p := g.Block.Pi[g.Truncated]
 			rate.High += p / (1 - p) / g.Chain.TruncatedTime * float64(g.Chain.MaxFailed)
@@ -75,8 +75,8 @@ func (l *Solution) report(t *structure.Target, x *figures) {
 	}
 }
 
-// relative returns an error as a share of a figure, at most 1.
-func relative(err, figure float64) float64 {
+// relativeError returns an error as a share of a figure, at most 1.
+func relativeError(err, figure float64) float64 {
 	return err / max(figure, err, math.SmallestNonzeroFloat64)
 }
 

@@ -9,10 +9,10 @@ import (
 // It also holds for a target with one block that follows a calendar, since each figure is linear in the probabilities of that block.
 func (l *Solution) stationary(open []*structure.Target) ([]*Situation, error) {
 	of := &Situation{Targets: open, Scenarios: []Scenario{{Weight: 1}}}
-	if l.addUp(of, nil); l.Modules != nil {
+	if l.averageOverScenarios(of, nil); l.Modules != nil {
 		rights := l.RightProbs(open, [][]bdd.Prob{l.Average})[0]
 		for i, rate := range l.CompleteOutages(open) {
-			of.figures[i].Right, of.figures[i].Complete = rights[i], rate
+			of.means[i].Right, of.means[i].Complete = rights[i], rate
 		}
 	}
 	return []*Situation{of}, nil

@@ -24,9 +24,9 @@ type Outages struct {
 	Complete Spell   // all requests fail
 	Error    float64 // relative, of all figures
 
-	solution *longrun.Solution
-	rest     *Outages // without the blackouts; nil: there are none
-	blackout Spell    // a shared domain that takes everything down, such as a region, is down
+	solution         *longrun.Solution
+	withoutBlackouts *Outages // without the blackouts; nil: there are none
+	blackout         Spell    // a shared domain that takes everything down, such as a region, is down
 }
 
 // OutagesOf works out a node of a divided system by itself. The error is markov.ErrSize if the node does more than go down and come up:
@@ -76,7 +76,7 @@ func (o *Outages) separateBlackouts() (err error) {
 			d.Behaviour = slices.Clone(d.Behaviour)
 			structure.SetModes(&d.Behaviour[l.Domains[k]])
 		}
-		o.rest, err = OutagesOf(l.Ctx, &d, l.Roots[0].Node, l.Limits)
+		o.withoutBlackouts, err = OutagesOf(l.Ctx, &d, l.Roots[0].Node, l.Limits)
 		o.blackout = Spell{domain.Pi[1], domain.Pi[0] * domain.Moves[0].Rate}
 		break
 	}
@@ -84,9 +84,9 @@ func (o *Outages) separateBlackouts() (err error) {
 }
 
 // olderThan returns for some times the share of the time in which a complete outage has lasted that long, and the rough part of it, see
-// downTwice. It is accurate enough to tell how many outages end within the given span.
+// twoTimeFunction. It is accurate enough to tell how many outages end within the given span.
 func (o *Outages) olderThan(span float64, times ...float64) (older, rough []float64, err error) {
-	if rest := o.rest; rest != nil && rest.Complete.Rate > 0 {
+	if rest := o.withoutBlackouts; rest != nil && rest.Complete.Rate > 0 {
 		older, rough, err = rest.olderThan(span, times...)
 		scale := max(0, o.Complete.Rate-o.blackout.Rate) / rest.Complete.Rate
 		// A blackout lasts for the repair of the domain and then for a recovery, which is taken as exponential too. That part is rough.
@@ -100,7 +100,7 @@ func (o *Outages) olderThan(span float64, times ...float64) (older, rough []floa
 		return older, rough, err
 	}
 	down := o.Complete.Share
-	older, rough, err = downTwice(o.solution, o.solution.Targets[0].Serving, times, min(down, o.Complete.Rate*span))
+	older, rough, err = twoTimeFunction(o.solution, o.solution.Targets[0].Serving, times, min(down, o.Complete.Rate*span))
 	for k := range older { // without pairs of unrelated outages
 		older[k] = max(0, older[k]-down*down) / (1 - down)
 	}

@@ -56,7 +56,7 @@ func (s *Subsystem) Recovering(b *structure.Block, times []float64) ([]renewal.P
 	case b.Group != nil:
 		return groupRecovering(s.Ctx, b.Group, times)
 	case b.Deploys != model.None:
-		return rollingBack(&s.Sys.Deploys[b.Deploys], len(b.Pi), times)
+		return deploysRecovering(&s.Sys.Deploys[b.Deploys], len(b.Pi), times)
 	case s.StandIns[b.Part] != nil:
 		return s.StandIns[b.Part](times)
 	}
@@ -110,8 +110,8 @@ func groupRecovering(ctx context.Context, g *structure.Group, times []float64) (
 	return all, err
 }
 
-// rollingBack follows the number of live bad deploys, which stays Poisson. The last of the values stands for all larger numbers.
-func rollingBack(d *model.Deploys, values int, times []float64) ([]renewal.Process, error) {
+// deploysRecovering follows the number of live bad deploys, which stays Poisson. The last of the values stands for all larger numbers.
+func deploysRecovering(d *model.Deploys, values int, times []float64) ([]renewal.Process, error) {
 	tails, err := renewal.Tails([]dist.Law{d.Detect, d.Rollback}, times)
 	all := make([]renewal.Process, len(tails))
 	for k, tail := range tails {
@@ -137,7 +137,7 @@ func (s *Subsystem) Given(of func(*structure.Block) renewal.Process) Remainder {
 
 // After returns what is left of the outages after each of some increasing times. Only the last has an error, which needs equal steps from 0.
 func (s *Subsystem) After(times []float64) ([]Remainder, error) {
-	courses, failed, err := s.courses(times)
+	courses, failed, err := s.recoveryCurves(times)
 	if err != nil {
 		return nil, err
 	}
@@ -171,8 +171,8 @@ func (s *Subsystem) After(times []float64) ([]Remainder, error) {
 	return all, s.M.Err()
 }
 
-// courses returns the recovery of each block, and by time the expected number of blocks that have not recovered.
-func (s *Subsystem) courses(times []float64) (map[*structure.Block][]renewal.Process, []Spell, error) {
+// recoveryCurves returns the recovery of each block, and by time the expected number of blocks that have not recovered.
+func (s *Subsystem) recoveryCurves(times []float64) (map[*structure.Block][]renewal.Process, []Spell, error) {
 	courses, failed := map[*structure.Block][]renewal.Process{}, make([]Spell, len(times))
 	ofCopies := map[*model.State][]renewal.Process{}
 	for _, b := range s.Top.Affecting {

@@ -25,14 +25,14 @@ import (
 //	C(t)	is the share of the time in which an outage is older than t, and
 //	-C'(t)	is how often per second an outage reaches the age t.
 
-// A matrix has the probabilities of the values of a block now, by row, and later, by column.
-type matrix = [][]float64
+// A jointMatrix has the probabilities of the values of a block now, by row, and later, by column.
+type jointMatrix = [][]float64
 
-// downTwice returns the probability that f holds neither now nor after each of some times. Probabilities much smaller than scale are neglected.
+// twoTimeFunction returns the probability that f holds neither now nor after each of some times. Probabilities much smaller than scale are neglected.
 //
 // Cells are taken to be independent given the scenario now and the states of the shared domains later. That is not quite so if a domain has
 // changed in between, since it did so at one moment for all cells; rough is that part of the result.
-func downTwice(l *longrun.Solution, f bdd.Ref, times []float64, scale float64) (down, rough []float64, err error) {
+func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale float64) (down, rough []float64, err error) {
 	least, blocks, domains := 1e-5*scale, l.Support(f), l.SharedDomains()
 	average := []longrun.Scenario{{Weight: 1}}
 	scenarios := average
@@ -40,13 +40,13 @@ func downTwice(l *longrun.Solution, f bdd.Ref, times []float64, scale float64) (
 		of, _ := l.ByEvents(longrun.Events, 1e-4*scale)
 		scenarios = slices.DeleteFunc(of.Scenarios, func(s longrun.Scenario) bool { return s.Weight < least })
 	}
-	groups, cells := map[*structure.Block][][]byDomains{}, map[int][][]byDomains{} // cells by kind
+	groups, cells := map[*structure.Block][][]matrixByDomainState{}, map[int][][]matrixByDomainState{} // cells by kind
 	for _, b := range blocks {
 		switch {
 		case b.IsCell() && cells[b.Group.Kind] == nil:
-			cells[b.Group.Kind], err = groupTwice(l.Ctx, b.Group, scenarios, times, least)
+			cells[b.Group.Kind], err = groupJointProbs(l.Ctx, b.Group, scenarios, times, least)
 		case !b.IsCell() && b.Group != nil:
-			groups[b], err = groupTwice(l.Ctx, b.Group, average, times, least)
+			groups[b], err = groupJointProbs(l.Ctx, b.Group, average, times, least)
 		}
 		if err != nil {
 			return nil, nil, err
@@ -55,22 +55,22 @@ func downTwice(l *longrun.Solution, f bdd.Ref, times []float64, scale float64) (
 	down, rough = make([]float64, len(times)), make([]float64, len(times))
 	pairs := structure.MostPairs * len(times)
 	for k, t := range times {
-		joint, changes := map[*structure.Block]matrix{}, make([]matrix, len(domains))
+		joint, changes := map[*structure.Block]jointMatrix{}, make([]jointMatrix, len(domains))
 		for _, b := range blocks {
 			if b.Group == nil {
-				joint[b] = blockTwice(l.Sys, b, t)
+				joint[b] = blockJointProbs(l.Sys, b, t)
 			} else if !b.IsCell() {
 				joint[b] = groups[b][0][k][""]
 			}
 		}
 		for d, part := range l.Domains {
-			changes[d] = twice(renewal.LongRun(&l.Sys.Parts[part].Automaton), t)
+			changes[d] = markovJointProbs(renewal.LongRun(&l.Sys.Parts[part].Automaton), t)
 		}
 		for i, s := range scenarios {
-			eachLater(changes, s.Domains, nil, s.Weight, least/100, func(later []int, weight float64) {
+			eachLaterDomainState(changes, s.Domains, nil, s.Weight, least/100, func(later []int, weight float64) {
 				for _, b := range blocks {
 					if d := slices.Index(l.Domains, b.Part); d >= 0 {
-						joint[b] = square(len(b.Pi))
+						joint[b] = zeroMatrix(len(b.Pi))
 						joint[b][b.ValueOf[s.Domains[d]]][b.ValueOf[later[d]]] = 1
 					} else if b.IsCell() {
 						var around []int
@@ -95,8 +95,8 @@ func downTwice(l *longrun.Solution, f bdd.Ref, times []float64, scale float64) (
 	return down, rough, l.Ctx.Err()
 }
 
-// eachLater visits the states that the domains may have later, with a weight times their probability, as long as that is above least.
-func eachLater(changes []matrix, now, later []int, weight, least float64, visit func(later []int, weight float64)) {
+// eachLaterDomainState visits the states that the domains may have later, with a weight times their probability, as long as that is above least.
+func eachLaterDomainState(changes []jointMatrix, now, later []int, weight, least float64, visit func(later []int, weight float64)) {
 	d := len(later)
 	if d == len(changes) {
 		visit(later, weight)
@@ -105,16 +105,16 @@ func eachLater(changes []matrix, now, later []int, weight, least float64, visit 
 	row := changes[d][now[d]]
 	for j, p := range row {
 		if w := weight * p / process.Sum(row); w > least {
-			eachLater(changes, now, append(later, j), w, least, visit)
+			eachLaterDomainState(changes, now, append(later, j), w, least, visit)
 		}
 	}
 }
 
-// byDomains has the matrix of a group given the later states of the domains around it; the key is "" if it shares none.
-type byDomains map[string]matrix
+// matrixByDomainState has the matrix of a group given the later states of the domains around it; the key is "" if it shares none.
+type matrixByDomainState map[string]jointMatrix
 
-// groupTwice returns the matrices of a group by scenario and time. It follows only the states that are more likely than least.
-func groupTwice(ctx context.Context, g *structure.Group, scenarios []longrun.Scenario, times []float64, least float64) ([][]byDomains, error) {
+// groupJointProbs returns the matrices of a group by scenario and time. It follows only the states that are more likely than least.
+func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longrun.Scenario, times []float64, least float64) ([][]matrixByDomainState, error) {
 	var kept []int32
 	var around []string // by index of kept
 	for i, p := range g.Steady {
@@ -143,10 +143,10 @@ func groupTwice(ctx context.Context, g *structure.Group, scenarios []longrun.Sce
 	}
 	var starts []start
 	var initials [][]float64
-	all := make([][]byDomains, len(scenarios))
+	all := make([][]matrixByDomainState, len(scenarios))
 	for n, s := range scenarios {
 		for range times {
-			all[n] = append(all[n], byDomains{})
+			all[n] = append(all[n], matrixByDomainState{})
 		}
 		byValue := make([][]float64, len(g.Visible))
 		for v := range byValue {
@@ -170,7 +170,7 @@ func groupTwice(ctx context.Context, g *structure.Group, scenarios []longrun.Sce
 				continue
 			}
 			if matrices[around[i]] == nil {
-				matrices[around[i]] = square(len(g.Visible))
+				matrices[around[i]] = zeroMatrix(len(g.Visible))
 			}
 			matrices[around[i]][from.value][g.Values[kept[i]]] += p * from.weight
 		}
@@ -187,19 +187,19 @@ func groupTwice(ctx context.Context, g *structure.Group, scenarios []longrun.Sce
 	return all, err
 }
 
-// blockTwice returns the matrix of a block that is no group. For a part it goes by the states, since how soon it recovers depends on how it has failed.
-func blockTwice(sys *model.System, b *structure.Block, t float64) matrix {
+// blockJointProbs returns the matrix of a block that is no group. For a part it goes by the states, since how soon it recovers depends on how it has failed.
+func blockJointProbs(sys *model.System, b *structure.Block, t float64) jointMatrix {
 	if b.Part == model.None {
-		return twice(b.Process, t)
+		return markovJointProbs(b.Process, t)
 	}
 	a := &sys.Parts[b.Part].Automaton
 	states := renewal.LongRun(a)
 	states.Moves = slices.Clone(states.Moves)
 	for i, m := range states.Moves {
-		states.Moves[i].Rate *= speedUp(&a.States[m.From], t)
+		states.Moves[i].Rate *= residualRateFactor(&a.States[m.From], t)
 	}
-	joint := square(len(b.Pi))
-	for i, row := range twice(states, t) {
+	joint := zeroMatrix(len(b.Pi))
+	for i, row := range markovJointProbs(states, t) {
 		for j, p := range row {
 			joint[b.ValueOf[i]][b.ValueOf[j]] += p
 		}
@@ -207,9 +207,9 @@ func blockTwice(sys *model.System, b *structure.Block, t float64) matrix {
 	return joint
 }
 
-// speedUp returns the factor for the rates out of a state with which an exponential stay outlasts t as often as the true residual stay does.
+// residualRateFactor returns the factor for the rates out of a state with which an exponential stay outlasts t as often as the true residual stay does.
 // What is left of a fixed repair is shorter than what is left of an exponential one with the same mean.
-func speedUp(s *model.State, t float64) float64 {
+func residualRateFactor(s *model.State, t float64) float64 {
 	laws := s.Laws()
 	if t == 0 || s.Condition == model.Up || !slices.ContainsFunc(laws, func(l dist.Law) bool { return !dist.Memoryless(l) }) {
 		return 1
@@ -219,8 +219,8 @@ func speedUp(s *model.State, t float64) float64 {
 	return -math.Log(max(1-spent/mean, 1e-15)) * mean / t
 }
 
-// twice returns the matrix of a process as if it was a Markov chain.
-func twice(p renewal.Process, t float64) matrix {
+// markovJointProbs returns the matrix of a process as if it was a Markov chain.
+func markovJointProbs(p renewal.Process, t float64) jointMatrix {
 	q := mat.NewDense(len(p.Pi), len(p.Pi), nil)
 	for _, m := range p.Moves {
 		if rate := t * m.Rate / p.Pi[m.From]; m.From != m.To && p.Pi[m.From] > 0 {
@@ -230,7 +230,7 @@ func twice(p renewal.Process, t float64) matrix {
 	}
 	var transitions mat.Dense
 	transitions.Exp(q)
-	joint := square(len(p.Pi))
+	joint := zeroMatrix(len(p.Pi))
 	for i := range joint {
 		for j := range joint {
 			joint[i][j] = p.Pi[i] * max(0, transitions.At(i, j))
@@ -239,4 +239,4 @@ func twice(p renewal.Process, t float64) matrix {
 	return joint
 }
 
-func square(n int) matrix { return slices.Collect(slices.Chunk(make([]float64, n*n), n)) }
+func zeroMatrix(n int) jointMatrix { return slices.Collect(slices.Chunk(make([]float64, n*n), n)) }

@@ -11,10 +11,10 @@ import (
 // thresholds are missed and all others are met.
 type Counted struct {
 	Member     *Part
-	n          int
+	members    int
 	thresholds []Threshold
-	long       renewal.Process
-	values     func(member []float64) []float64
+	longRun    renewal.Process
+	valueProbs func(member []float64) []float64
 	markovian
 }
 
@@ -23,12 +23,12 @@ type Threshold struct{ Of, Least int }
 
 // NewCounted returns the process of n members. values computes its distribution from the distribution of one member.
 func NewCounted(member *Part, n int, thresholds []Threshold, long renewal.Process, values func(member []float64) []float64) *Counted {
-	p := &Counted{Member: member, n: n, thresholds: thresholds, long: long, values: values}
+	p := &Counted{Member: member, members: n, thresholds: thresholds, longRun: long, valueProbs: values}
 	p.build = p.buildChain
 	return p
 }
 
-func (p *Counted) LongRun() renewal.Process { return p.long }
+func (p *Counted) LongRun() renewal.Process { return p.longRun }
 
 // A headcount holds how many members are in each state of one member's chain, from state 1 on.
 type headcount [5]int32
@@ -44,7 +44,7 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 		return nil, err
 	}
 	c := &Chain{Phased: one.Phased, Phases: one.Phases, Ageing: one.Ageing}
-	n, states := p.n, 1
+	n, states := p.members, 1
 	for i := 1; i < one.Len() && states <= maxHeadcounts; i++ {
 		states = states * (n + i) / i
 	}
@@ -118,7 +118,7 @@ func (p *Counted) Kinks(end float64) ([]float64, bool) { return p.Member.Kinks(e
 
 func (p *Counted) Fastest(ctx context.Context) (float64, error) {
 	one, err := p.Member.Fastest(ctx)
-	return one * float64(p.n), err
+	return one * float64(p.members), err
 }
 
 func (p *Counted) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
@@ -128,7 +128,7 @@ func (p *Counted) Course(ctx context.Context, times []float64, rates bool) (*Cou
 	}
 	h := &Course{Exact: one.Exact, Leaving: one.Leaving}
 	for _, values := range one.Values {
-		h.Values = append(h.Values, p.values(values))
+		h.Values = append(h.Values, p.valueProbs(values))
 	}
 	return h, nil
 }

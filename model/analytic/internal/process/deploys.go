@@ -15,7 +15,7 @@ import (
 type Deploys struct {
 	markovian
 	deploys *model.Deploys
-	long    renewal.Process
+	longRun renewal.Process
 }
 
 // Limits on bad deploys that are live at once.
@@ -26,12 +26,12 @@ const (
 
 // NewDeploys returns the process of some deploys with the given long run.
 func NewDeploys(d *model.Deploys, long renewal.Process) *Deploys {
-	p := &Deploys{deploys: d, long: long}
+	p := &Deploys{deploys: d, longRun: long}
 	p.build = p.buildChain
 	return p
 }
 
-func (d *Deploys) LongRun() renewal.Process { return d.long }
+func (d *Deploys) LongRun() renewal.Process { return d.longRun }
 
 // liveDeploys counts the live bad deploys.
 type liveDeploys struct{ undetected, detected int }
@@ -39,7 +39,7 @@ type liveDeploys struct{ undetected, detected int }
 // buildChain lets each bad deploy pass through detection and rollback independently. There is no chain if these times
 // are not exponential, or too many deploys are live at once.
 func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
-	d, last := p.deploys, len(p.long.Pi)-1
+	d, last := p.deploys, len(p.longRun.Pi)-1
 	if !dist.Memoryless(d.Detect) || !dist.Memoryless(d.Rollback) || d.MeanLive() > MostMean {
 		return nil, nil
 	}
@@ -94,7 +94,7 @@ func (p *Deploys) Repaired(context.Context) (bool, error) { return true, nil }
 // Course uses that the number live at t is Poisson. Its mean is the rate of bad deploys times the mean time that one is
 // live within t of its start (Takács, Introduction to the Theory of Queues, 1962, ch. 3).
 func (p *Deploys) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
-	d, values := p.deploys, len(p.long.Pi)
+	d, values := p.deploys, len(p.longRun.Pi)
 	phases := [3]float64{d.Detect.Mean(), d.Rollback.Mean(), math.Inf(1)}
 	next := func(phase int) int { // skips the phases that take no time
 		for phases[phase] == 0 {

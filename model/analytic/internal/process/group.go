@@ -13,7 +13,7 @@ import (
 // that planned work takes out in turn. Its values are the states that the rest of the system can tell apart.
 type Group struct {
 	markovian
-	long renewal.Process
+	longRun renewal.Process
 }
 
 // NewGroup returns the process of a coupled chain, where value gives the value in each state.
@@ -29,8 +29,8 @@ func NewGroup(chain *coupled.Chain, value func(state int) int, long renewal.Proc
 	return &Group{markovian{chain: c}, long}
 }
 
-func (g *Group) LongRun() renewal.Process { return g.long }
+func (g *Group) LongRun() renewal.Process { return g.longRun }
 
 func (g *Group) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
-	return chainCourse(ctx, g.chain, len(g.long.Pi), times, rates)
+	return chainCourse(ctx, g.chain, len(g.longRun.Pi), times, rates)
 }

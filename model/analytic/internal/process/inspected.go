@@ -11,10 +11,10 @@ import (
 // An Inspected is a single part whose failures are only found by inspections at fixed dates.
 type Inspected struct {
 	*Group
-	part      *model.Part
-	worstCase model.Automaton // it always fails right after an inspection
-	seen      []int
-	exact     *renewal.Inspected // nil: the chain is used
+	part               *model.Part
+	worstCaseAutomaton model.Automaton // it always fails right after an inspection
+	valueOfState       []int
+	renewalSolution    *renewal.Inspected // nil: the chain is used
 }
 
 // NewInspected returns the process of a group that consists of one inspected part. law may be nil.
@@ -34,21 +34,23 @@ func worstCaseAutomaton(modes []model.Mode) model.Automaton {
 }
 
 // Behaviour returns the worst case, in which every failure waits a whole interval for its inspection.
-func (p *Inspected) Behaviour() (*model.Automaton, []int) { return &p.worstCase, p.seen }
+func (p *Inspected) Behaviour() (*model.Automaton, []int) {
+	return &p.worstCaseAutomaton, p.valueOfState
+}
 
-func (p *Inspected) Failures() []dist.Law { return visibleFailures(&p.part.Automaton, p.seen) }
+func (p *Inspected) Failures() []dist.Law { return visibleFailures(&p.part.Automaton, p.valueOfState) }
 
 func (p *Inspected) Returns() float64 { return earliestRepair(p.part) }
 
 // Course uses the solution for general laws if there is one, and the chain otherwise.
 func (p *Inspected) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
-	if p.exact == nil {
+	if p.renewalSolution == nil {
 		return p.Group.Course(ctx, times, rates)
 	}
-	h, at := &Course{Exact: true}, p.exact.FromStart(p.part.Modes[0].Inspection.First)
+	h, at := &Course{Exact: true}, p.renewalSolution.FromStart(p.part.Modes[0].Inspection.First)
 	for _, t := range times {
 		states, fails := at(t, rates)
-		h.add(&p.part.Automaton, p.seen, len(p.long.Pi), states[:len(p.seen)], []float64{fails})
+		h.add(&p.part.Automaton, p.valueOfState, len(p.longRun.Pi), states[:len(p.valueOfState)], []float64{fails})
 	}
 	return h, nil
 }

@@ -15,24 +15,24 @@ import (
 // A Part is a single part that interacts with no other, and fails and is repaired by any laws.
 type Part struct {
 	*behaviour
-	long renewal.Process
+	longRun renewal.Process
 }
 
 // A behaviour is shared by all parts that behave alike, so that they are solved once.
 type behaviour struct {
 	markovian
-	part        *model.Part // one of them
-	seen        []int       // by state of its automaton: the value
-	solution    *renewal.Solution
-	solvedUntil float64 // s
-	attempted   bool    // renewal.Solve has been called
-	kinds       *Kinds
+	part           *model.Part // one of them
+	valueOfState   []int       // by state of its automaton: the value
+	solution       *renewal.Solution
+	solvedUntil    float64 // s
+	solveAttempted bool    // renewal.Solve has been called
+	kinds          *Kinds
 }
 
 // Kinds holds the different behaviours among the parts of a system. The zero value is empty.
 type Kinds struct {
 	behaviours     map[string]*behaviour
-	spares         map[string]func() *renewal.Spares
+	spareSolvers   map[string]func() *renewal.Spares
 	renewalsSolved int // calls of renewal.Solve so far
 }
 
@@ -47,7 +47,7 @@ func (k *Kinds) NewPart(sys *model.System, index int, seen []int, long renewal.P
 		k.behaviours = map[string]*behaviour{}
 	}
 	if k.behaviours[key] == nil {
-		k.behaviours[key] = &behaviour{part: p, seen: seen, kinds: k, markovian: markovian{build: func(ctx context.Context) (*Chain, error) {
+		k.behaviours[key] = &behaviour{part: p, valueOfState: seen, kinds: k, markovian: markovian{build: func(ctx context.Context) (*Chain, error) {
 			chain, err := coupled.New(model.Alone(sys, index), nil, markov.Options{Context: ctx})
 			if err != nil {
 				return nil, err
@@ -60,12 +60,12 @@ func (k *Kinds) NewPart(sys *model.System, index int, seen []int, long renewal.P
 	return &Part{k.behaviours[key], long}
 }
 
-func (p *Part) LongRun() renewal.Process { return p.long }
+func (p *Part) LongRun() renewal.Process { return p.longRun }
 
 // Static reports whether the part is known only by a probability, and so is drawn once at the start.
 func (p *Part) Static() bool { return p.part.Static != nil }
 
-func (p *Part) Behaviour() (*model.Automaton, []int) { return &p.part.Automaton, p.seen }
+func (p *Part) Behaviour() (*model.Automaton, []int) { return &p.part.Automaton, p.valueOfState }
 
 func (p *Part) Returns() float64 {
 	if p.part.Automaton.Renews() {
@@ -74,7 +74,7 @@ func (p *Part) Returns() float64 {
 	return math.Inf(1)
 }
 
-func (p *Part) Failures() []dist.Law { return visibleFailures(&p.part.Automaton, p.seen) }
+func (p *Part) Failures() []dist.Law { return visibleFailures(&p.part.Automaton, p.valueOfState) }
 
 // visibleFailures implements Single.Failures.
 func visibleFailures(a *model.Automaton, seen []int) []dist.Law {
@@ -98,7 +98,7 @@ func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course
 			return h, nil
 		}
 	}
-	return chainCourse(ctx, c, len(p.long.Pi), times, rates)
+	return chainCourse(ctx, c, len(p.longRun.Pi), times, rates)
 }
 
 // exactCourse returns the course from the laws themselves, or nil.
@@ -109,7 +109,7 @@ func (p *Part) exactCourse(times []float64, rates bool) *Course {
 		for i := 0; rates && i < len(race); i++ {
 			intensities = append(intensities, dist.RaceDensity(race, i, t))
 		}
-		return renewal.Unrepaired(a, t, p.seen), intensities
+		return renewal.Unrepaired(a, t, p.valueOfState), intensities
 	}
 	if p.part.Automaton.Renews() {
 		solution := p.solve(times[len(times)-1])
@@ -124,15 +124,15 @@ func (p *Part) exactCourse(times []float64, rates bool) *Course {
 		if states == nil {
 			return nil
 		}
-		h.add(a, p.seen, len(p.long.Pi), states, intensities)
+		h.add(a, p.valueOfState, len(p.longRun.Pi), states, intensities)
 	}
 	return h
 }
 
 // solve returns the solution of the renewal equation up to end, or nil if there is none.
 func (p *Part) solve(end float64) *renewal.Solution {
-	if (!p.attempted || end > p.solvedUntil) && (p.chain.Ageing || p.kinds.renewalsSolved < maxRenewalKinds) {
-		p.solution, p.solvedUntil, p.attempted = renewal.Solve(&p.part.Automaton, end), end, true
+	if (!p.solveAttempted || end > p.solvedUntil) && (p.chain.Ageing || p.kinds.renewalsSolved < maxRenewalKinds) {
+		p.solution, p.solvedUntil, p.solveAttempted = renewal.Solve(&p.part.Automaton, end), end, true
 		p.kinds.renewalsSolved++
 	}
 	return p.solution
@@ -140,7 +140,7 @@ func (p *Part) solve(end float64) *renewal.Solution {
 
 func (p *Part) Kinks(end float64) ([]float64, bool) {
 	if !p.part.Automaton.Renews() {
-		return breaks(&p.part.Automaton), true
+		return breakpoints(&p.part.Automaton), true
 	}
 	if p.chain == nil || len(p.chain.Phases) == 0 {
 		return nil, true
@@ -152,7 +152,7 @@ func (p *Part) Kinks(end float64) ([]float64, bool) {
 	return solution.Kinks, true
 }
 
-func breaks(a *model.Automaton) []float64 {
+func breakpoints(a *model.Automaton) []float64 {
 	var all []float64
 	for _, s := range a.States {
 		for _, c := range s.Clocks {

@@ -13,10 +13,10 @@ import (
 // NoAnswer is the code of the note on a target that a limit left without any figure.
 const NoAnswer = "N218"
 
-const simulate = "`nines simulate` gives it"
+const useSimulation = "`nines simulate` gives it"
 
-// reasons has the note of each reason; %s is the subject. An open measure exists, but this engine cannot compute it.
-var reasons = [...]struct {
+// absenceNotes has the note of each reason; %s is the subject. An open measure exists, but this engine cannot compute it.
+var absenceNotes = [...]struct {
 	code, because, help string
 	open                bool
 }{
@@ -24,28 +24,30 @@ var reasons = [...]struct {
 	value.OverDraws:  {"N201", "parts known by a probability alone are up or down from the start, so that mean times have no meaning", "", false},
 	value.NeverDown:  {"N202", "nothing can take it down", "", false},
 	value.NoOutages:  {"N203", "there are no passages from up to down in the long run", "", false},
-	value.OtherLaws:  {"N204", "the bad deploys or dropped requests of %s are too many at once, or their duration is not exponential; " + simulate, "", true},
+	value.OtherLaws:  {"N204", "the bad deploys or dropped requests of %s are too many at once, or their duration is not exponential; " + useSimulation, "", true},
 	value.NeverEnds:  {"N205", "it may stay up for ever", "", false},
-	value.ComesBack:  {"N206", "it may come up again though nothing is repaired; " + simulate, "", true},
+	value.ComesBack:  {"N206", "it may come up again though nothing is repaired; " + useSimulation, "", true},
 	value.Undivided:  {"N207", "not all of the down time is due to parts that fail", "", false},
 	value.TooRare:    {"N208", "its unavailability is below 1e-308, the least that is told from 0", "", false},
-	value.TooLarge:   {"N209", "it has too many states, " + simulate, "ask for less with --system NAME, or allow more with --max-states", true},
+	value.TooLarge:   {"N209", "it has too many states, " + useSimulation, "ask for less with --system NAME, or allow more with --max-states", true},
 	value.TooLong:    {"N210", "it is above 1e308 s", "", false},
 	value.NeverLost:  {"N214", "nothing that fails loses its data", "", false},
-	value.Ages:       {"N215", "it depends on parts that age; " + simulate, "", true},
-	value.NoNumber:   {"N216", "rounding leaves no number of it; " + simulate, "", true},
-	value.InDomains:  {"N219", "of many groups in the same domains, and of large stacks, only the long run is known; " + simulate, "", true},
-	value.ByCalendar: {"N220", "it depends on the dates of planned work or inspections; " + simulate, "", true},
-	value.ByTime:     {"N220", "it depends on the time of the week or the length of outages; " + simulate, "", true},
+	value.Ages:       {"N215", "it depends on parts that age; " + useSimulation, "", true},
+	value.NoNumber:   {"N216", "rounding leaves no number of it; " + useSimulation, "", true},
+	value.InDomains:  {"N219", "of many groups in the same domains, and of large stacks, only the long run is known; " + useSimulation, "", true},
+	value.ByCalendar: {"N220", "it depends on the dates of planned work or inspections; " + useSimulation, "", true},
+	value.ByTime:     {"N220", "it depends on the time of the week or the length of outages; " + useSimulation, "", true},
 	value.NoAnswer:   {NoAnswer, "%s", "`nines simulate` has no such limit, and `--max-nodes` and `--max-states` allow more", true},
 	value.NotDone:    {NoAnswer, "%s", "", true},
 }
 
 // Because returns the code and the text of a reason that has no subject.
-func Because(why value.Reason) (code, text string) { return reasons[why].code, reasons[why].because }
+func Because(why value.Reason) (code, text string) {
+	return absenceNotes[why].code, absenceNotes[why].because
+}
 
-// A gap lists the measures that a target lacks for one reason.
-type gap struct {
+// A absentMeasures lists the measures that a target lacks for one reason.
+type absentMeasures struct {
 	why      value.Reason
 	measures []model.Measure
 	subject  string // the part that is to blame, where the reason names one
@@ -60,12 +62,12 @@ func (r *Report) OmitFor(subject string, why value.Reason, measures ...model.Mea
 	r.omit(why, measures...).subject = subject
 }
 
-func (r *Report) omit(why value.Reason, measures ...model.Measure) *gap {
-	i := slices.IndexFunc(r.gaps, func(g gap) bool { return g.why == why })
+func (r *Report) omit(why value.Reason, measures ...model.Measure) *absentMeasures {
+	i := slices.IndexFunc(r.absent, func(g absentMeasures) bool { return g.why == why })
 	if i < 0 {
-		i, r.gaps = len(r.gaps), append(r.gaps, gap{why: why})
+		i, r.absent = len(r.absent), append(r.absent, absentMeasures{why: why})
 	}
-	g := &r.gaps[i]
+	g := &r.absent[i]
 	for _, m := range measures {
 		if !slices.Contains(g.measures, m) {
 			g.measures = append(slices.Clip(g.measures), m)
@@ -76,8 +78,8 @@ func (r *Report) omit(why value.Reason, measures ...model.Measure) *gap {
 
 // Lacks returns the measures that are absent for a reason.
 func (r *Report) Lacks(why value.Reason) []model.Measure {
-	if i := slices.IndexFunc(r.gaps, func(g gap) bool { return g.why == why }); i >= 0 {
-		return r.gaps[i].measures
+	if i := slices.IndexFunc(r.absent, func(g absentMeasures) bool { return g.why == why }); i >= 0 {
+		return r.absent[i].measures
 	}
 	return nil
 }
@@ -85,7 +87,7 @@ func (r *Report) Lacks(why value.Reason) []model.Measure {
 // Has reports whether a measure is known, or known to be absent.
 func (r *Report) Has(m model.Measure) bool {
 	_, known := r.Find(m)
-	return known || slices.ContainsFunc(r.gaps, func(g gap) bool { return slices.Contains(g.measures, m) })
+	return known || slices.ContainsFunc(r.absent, func(g absentMeasures) bool { return slices.Contains(g.measures, m) })
 }
 
 // Unanswered returns the report on a target whose evaluation ended with an error.
@@ -109,8 +111,8 @@ func Notes(reports []*Report) []model.Diagnostic {
 	var notes []model.Diagnostic
 	var names [][]string
 	for _, r := range reports {
-		for _, g := range r.gaps {
-			reason := reasons[g.why]
+		for _, g := range r.absent {
+			reason := absenceNotes[g.why]
 			because, help := strings.ReplaceAll(reason.because, "%s", g.subject), strings.ReplaceAll(reason.help, "%s", g.subject)
 			absence := model.Absence{
 				Measures: g.measures, Why: strings.Join(slices.DeleteFunc([]string{because, help, g.remark}, func(s string) bool { return s == "" }), "; "),

@@ -45,7 +45,7 @@ type Report struct {
 	Drawn   bool        // it depends on parts known by a probability alone, which are up or down from the start
 	Vague   bool        // its availability is estimated well enough, but its time up is not
 
-	gaps []gap
+	absent []absentMeasures
 }
 
 // New returns an empty report on a target.
@@ -58,31 +58,31 @@ func (r *Report) Add(m model.Measure, x value.Interval, basis value.Basis) {
 		v.Value = min(x.Best, 1) // a sum may be rounded up
 	}
 	if !x.IsExact() {
-		bound(&v, x, basis)
+		setBounds(&v, x, basis)
 	}
-	r.Values = append(r.Values, approximated(v, basis))
+	r.Values = append(r.Values, markApproximate(v, basis))
 }
 
 // AddChance adds a probability that is usually near 1, together with its complement.
 func (r *Report) AddChance(m model.Measure, at float64, x value.Chance, basis value.Basis) {
 	v := model.Share(m, model.Prob{P: min(x.Up.Best, 1), Q: min(x.Down.Best, 1)})
 	if v.At = at; !x.Up.IsExact() || !x.Down.IsExact() {
-		bound(&v, x.Up, basis)
+		setBounds(&v, x.Up, basis)
 		v.Complement.Low, v.Complement.High = x.Down.Low, x.Down.High
 	}
-	r.Values = append(r.Values, approximated(v, basis))
+	r.Values = append(r.Values, markApproximate(v, basis))
 }
 
-func bound(v *model.Value, x value.Interval, basis value.Basis) {
+func setBounds(v *model.Value, x value.Interval, basis value.Basis) {
 	v.Method, v.Note, v.Bounded, v.Estimated, v.Low, v.High = model.Approximate, basis.Note, true, basis.Estimated, x.Low, x.High
 }
 
-// wideGap is a relative distance of bounds that is larger than the error of phase-type laws.
-const wideGap = 0.1
+// wideRelativeGap is a relative distance of bounds that is larger than the error of phase-type laws.
+const wideRelativeGap = 0.1
 
-// approximated marks a value that was computed for a simplified model. Its bounds hold for that model only, so they are dropped
+// markApproximate marks a value that was computed for a simplified model. Its bounds hold for that model only, so they are dropped
 // unless they are too wide for the simplification to matter.
-func approximated(v model.Value, basis value.Basis) model.Value {
+func markApproximate(v model.Value, basis value.Basis) model.Value {
 	note := basis.Leaves
 	if len(basis.Phases) > 0 {
 		var laws value.Sums[string]
@@ -93,7 +93,7 @@ func approximated(v model.Value, basis value.Basis) model.Value {
 	}
 	switch c := v.Complement; {
 	case note == "":
-	case v.Bounded && (v.High-v.Low > wideGap*v.High || c.High-c.Low > wideGap*c.High):
+	case v.Bounded && (v.High-v.Low > wideRelativeGap*v.High || c.High-c.Low > wideRelativeGap*c.High):
 		v.Note += "; " + note
 	default:
 		v.Method, v.Bounded, v.Low, v.High, v.Note = model.Approximate, false, 0, 0, note
@@ -160,24 +160,24 @@ func (r *Report) Remark(text string, of ...model.Measure) {
 			v.Note = strings.TrimPrefix(v.Note+"; "+text, "; ")
 		}
 	}
-	for i := range r.gaps {
-		if g := &r.gaps[i]; slices.ContainsFunc(g.measures, among(of)) {
+	for i := range r.absent {
+		if g := &r.absent[i]; slices.ContainsFunc(g.measures, isOneOf(of)) {
 			g.remark = text
 		}
 	}
 }
 
-func among(measures []model.Measure) func(model.Measure) bool {
+func isOneOf(measures []model.Measure) func(model.Measure) bool {
 	return func(m model.Measure) bool { return slices.Contains(measures, m) }
 }
 
 // Remove takes measures out of the report, be they known or absent.
 func (r *Report) Remove(measures ...model.Measure) {
 	r.Values = slices.DeleteFunc(r.Values, func(v model.Value) bool { return slices.Contains(measures, v.Measure) })
-	for i := range r.gaps {
-		r.gaps[i].measures = slices.DeleteFunc(slices.Clone(r.gaps[i].measures), among(measures))
+	for i := range r.absent {
+		r.absent[i].measures = slices.DeleteFunc(slices.Clone(r.absent[i].measures), isOneOf(measures))
 	}
-	r.gaps = slices.DeleteFunc(r.gaps, func(g gap) bool { return len(g.measures) == 0 })
+	r.absent = slices.DeleteFunc(r.absent, func(g absentMeasures) bool { return len(g.measures) == 0 })
 }
 
 // Adopt replaces some measures by those of another report on the same target, or by its reasons for their absence.
@@ -187,7 +187,7 @@ func (r *Report) Adopt(from *Report, measures ...model.Measure) {
 		if v, known := from.Find(m); known {
 			r.Values = append(r.Values, v)
 		}
-		for _, g := range from.gaps {
+		for _, g := range from.absent {
 			if slices.Contains(g.measures, m) {
 				own := r.omit(g.why, m)
 				own.subject, own.remark = g.subject, g.remark
@@ -200,12 +200,12 @@ func (r *Report) Adopt(from *Report, measures ...model.Measure) {
 // Renamed returns the same report on a copy of the target, whose parts have other names.
 func (r *Report) Renamed(name func(string) string) *Report {
 	c := *r
-	c.Values, c.Budget, c.gaps = slices.Clone(r.Values), slices.Clone(r.Budget), slices.Clone(r.gaps)
+	c.Values, c.Budget, c.absent = slices.Clone(r.Values), slices.Clone(r.Budget), slices.Clone(r.absent)
 	for i := range c.Budget {
 		c.Budget[i].Name = name(c.Budget[i].Name)
 	}
-	for i := range c.gaps {
-		c.gaps[i].subject = name(c.gaps[i].subject)
+	for i := range c.absent {
+		c.absent[i].subject = name(c.absent[i].subject)
 	}
 	return &c
 }

@@ -25,8 +25,8 @@ type Block struct {
 	ValueOf    []int             // of a part: by state of its automaton
 	Coin       int               // of deploys with the values none and some: the variable that a request is not hit; 0: there is none
 
-	bits []bdd.Ref
-	part *model.Part
+	bits       []bdd.Ref
+	definition *model.Part
 }
 
 // Observable says which conditions of a part its users distinguish beyond the answer to a single request.
@@ -52,7 +52,7 @@ func (o Observable) Observe(c model.Condition) model.Condition {
 // NewBlock returns the block of a part. States of its automaton that look alike are one value.
 func NewBlock(sys *model.System, part int, o Observable) *Block {
 	p := &sys.Parts[part]
-	b := &Block{Part: part, Deploys: model.None, Conditions: []model.Condition{model.Up}, part: p}
+	b := &Block{Part: part, Deploys: model.None, Conditions: []model.Condition{model.Up}, definition: p}
 	for _, state := range p.Automaton.States {
 		c := o.Observe(state.Condition)
 		if !slices.Contains(b.Conditions, c) {
@@ -85,8 +85,8 @@ func (b *Block) Lump(states renewal.Process) renewal.Process {
 	return p
 }
 
-// add gives a block its variables. One with a single value needs none.
-func (s *Structure) add(b *Block) {
+// addBlock gives a block its variables. One with a single value needs none.
+func (s *Structure) addBlock(b *Block) {
 	if len(b.Pi) > 1 {
 		b.First = s.M.Vars()
 		b.bits = s.M.Group(len(b.Pi) - 1)
@@ -204,14 +204,16 @@ func (b *Block) IsCertain() bool {
 }
 
 // IsStatic reports whether a block stands for parts that are known by a probability alone, and are up or down from the start.
-func (b *Block) IsStatic() bool { return b.Member().part != nil && b.Member().part.Static != nil }
+func (b *Block) IsStatic() bool {
+	return b.Member().definition != nil && b.Member().definition.Static != nil
+}
 
 // IsDrawn reports whether chance decides about a block once, at the start.
 func (b *Block) IsDrawn() bool { return b.IsStatic() && !b.Member().IsCertain() }
 
 // IsRepaired reports whether a block can return to its first value.
 func (b *Block) IsRepaired() bool {
-	return b.Member().part == nil || b.Member().part.Automaton.Renews()
+	return b.Member().definition == nil || b.Member().definition.Automaton.Renews()
 }
 
 // IsDated reports whether the probabilities of a block follow a calendar of planned work or inspections.

@@ -8,24 +8,24 @@ import (
 	"nines/model/bdd"
 )
 
-// A demand is the load on a node, in requests per second, in the states in which when holds.
-type demand struct {
+// A loadCase is the load on a node, in requests per second, in the states in which when holds.
+type loadCase struct {
 	load float64
 	when bdd.Ref
 }
 
-// A level is the share of its requests that something answers, in the states in which when holds.
-type level struct {
+// A servedShare is the share of its requests that something answers, in the states in which when holds.
+type servedShare struct {
 	shares model.Shares
 	when   bdd.Ref
 }
 
-var allServed = []level{{model.Shares{OK: 1}, bdd.True}}
+var allServed = []servedShare{{model.Shares{OK: 1}, bdd.True}}
 
-// demands divides the states by the load on a node, which depends on how much the caches before it answer.
-func (s *Structure) demands(n *model.Node) (all []demand) {
+// loadCases divides the states by the load on a node, which depends on how much the caches before it answer.
+func (s *Structure) loadCases(n *model.Node) (all []loadCase) {
 	if n.Loads == nil {
-		return []demand{{0, bdd.True}}
+		return []loadCase{{0, bdd.True}}
 	}
 	shares := map[int]model.Shares{} // by cache
 	var split func(caches []int, when bdd.Ref)
@@ -34,28 +34,28 @@ func (s *Structure) demands(n *model.Node) (all []demand) {
 			return
 		}
 		if len(caches) > 0 {
-			for _, l := range s.cacheLevels(&s.Sys.Nodes[caches[0]]) {
+			for _, l := range s.cacheHitCases(&s.Sys.Nodes[caches[0]]) {
 				shares[caches[0]] = l.shares
 				split(caches[1:], s.M.And(when, l.when))
 			}
 			return
 		}
 		load := n.Load(func(cache int) model.Shares { return shares[cache] })
-		if i := slices.IndexFunc(all, func(d demand) bool { return d.load == load }); i >= 0 {
+		if i := slices.IndexFunc(all, func(d loadCase) bool { return d.load == load }); i >= 0 {
 			all[i].when = s.M.Or(all[i].when, when)
 		} else {
-			all = append(all, demand{load, when})
+			all = append(all, loadCase{load, when})
 		}
 	}
 	split(n.Caches(), bdd.True)
 	return all
 }
 
-// cacheLevels divides the states by the share of requests that a cache, which is a pool, answers right.
-func (s *Structure) cacheLevels(n *model.Node) (levels []level) {
-	for _, d := range s.demands(n) {
+// cacheHitCases divides the states by the share of requests that a cache, which is a pool, answers right.
+func (s *Structure) cacheHitCases(n *model.Node) (levels []servedShare) {
+	for _, d := range s.loadCases(n) {
 		var found []model.Shares
-		s.tally(n, d.load, func(shares model.Shares, _ bool) answer {
+		s.countPoolMembers(n, d.load, func(shares model.Shares, _ bool) answer {
 			if !slices.ContainsFunc(found, func(f model.Shares) bool { return f.OK == shares.OK }) {
 				found = append(found, shares)
 			}
@@ -63,33 +63,33 @@ func (s *Structure) cacheLevels(n *model.Node) (levels []level) {
 		})
 		none := d.when
 		for _, shares := range found {
-			when := s.tally(n, d.load, func(other model.Shares, _ bool) answer { return answer{ok: Constant(other.OK == shares.OK)} }).ok
-			levels, none = append(levels, level{shares, s.M.And(d.when, when)}), s.M.And(none, when.Not())
+			when := s.countPoolMembers(n, d.load, func(other model.Shares, _ bool) answer { return answer{ok: Constant(other.OK == shares.OK)} }).ok
+			levels, none = append(levels, servedShare{shares, s.M.And(d.when, when)}), s.M.And(none, when.Not())
 		}
-		levels = append(levels, level{model.Always(model.NoAnswer), none})
+		levels = append(levels, servedShare{model.Always(model.NoAnswer), none})
 	}
 	return levels
 }
 
-// admitted returns the function that a node of fixed capacity answers a request, given the shares that it would answer without a limit.
-func (s *Structure) admitted(node int, unlimited []level) bdd.Ref {
+// withinCapacity returns the function that a node of fixed capacity answers a request, given the shares that it would answer without a limit.
+func (s *Structure) withinCapacity(node int, unlimited []servedShare) bdd.Ref {
 	n := &s.Sys.Nodes[node]
-	var levels []level
+	var levels []servedShare
 	var refused []float64
-	for _, d := range s.demands(n) {
+	for _, d := range s.loadCases(n) {
 		for _, l := range unlimited {
 			shares, when := l.shares, s.M.And(d.when, l.when)
 			if n.Loads != nil {
 				shares = shares.Shed(n.Capacity, d.load)
 			}
-			if levels, refused = append(levels, level{shares, when}), append(refused, shares.None); shares != l.shares {
+			if levels, refused = append(levels, servedShare{shares, when}), append(refused, shares.None); shares != l.shares {
 				s.Shedding[node] = s.M.Or(s.Shedding[node], when)
 			}
 		}
 	}
 	coin := s.coinsByChance()
 	if s.SameDraws {
-		below := s.uniform(refused)
+		below := s.newUniformDraw(refused)
 		coin = func(p bdd.Prob) bdd.Ref { return below(p.Q).Not() }
 	}
 	f := bdd.False

@@ -29,9 +29,9 @@ func (s *Structure) coinsByChance() func(bdd.Prob) bdd.Ref {
 	}
 }
 
-// uniform makes the coins of one uniform random number per request. It returns the function that the number is below p, for
+// newUniformDraw makes the coins of one uniform random number per request. It returns the function that the number is below p, for
 // each p among the given probabilities.
-func (s *Structure) uniform(probabilities []float64) (below func(p float64) bdd.Ref) {
+func (s *Structure) newUniformDraw(probabilities []float64) (below func(p float64) bdd.Ref) {
 	ends := slices.DeleteFunc(probabilities, func(p float64) bool { return p <= 0 || p >= 1 })
 	slices.Sort(ends)
 	ends = slices.Compact(ends)
@@ -65,8 +65,8 @@ type LossyCall struct {
 	Shares map[int]float64 // of the lost tries, by index of Structure.Losses
 }
 
-// placeCall makes the coin of a call and notes what loses its tries.
-func (s *Structure) placeCall(node int) {
+// addCallVariable makes the coin of a call and notes what loses its tries.
+func (s *Structure) addCallVariable(node int) {
 	s.nodeCoins[node] = s.newCoins(bdd.Prob(s.Sys.Through(s.Sys.Nodes[node].Call)))
 	c := LossyCall{Coin: s.M.Top(s.nodeCoins[node][0]), Shares: map[int]float64{}}
 	if c.Coin < 0 {

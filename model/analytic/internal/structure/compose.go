@@ -11,38 +11,38 @@ import (
 	"nines/model/bdd"
 )
 
-// compose works out the answers of all nodes from the bottom up. The Boolean part comes first, from its own diagram if it has one.
-func (s *Structure) compose(diagram *faulttree.Diagram) error {
+// composeFunctions works out the answers of all nodes from the bottom up. The Boolean part comes first, from its own diagram if it has one.
+func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 	s.M.Keep()
 	var functions []bdd.Ref
 	if diagram != nil {
 		functions = diagram.Compose(s.M, s.inputFunction)
 	} else {
-		functions = s.tree.Functions(s.M, s.tree.roots, s.inputFunction)
+		functions = s.faultTree.Functions(s.M, s.faultTree.roots, s.inputFunction)
 	}
 	s.M.Protect(functions...)
 	s.M.Collect()
-	for i, node := range s.tree.nodes {
+	for i, node := range s.faultTree.nodes {
 		s.answers[node].ok = functions[i]
 	}
 	isTarget := make([]bool, len(s.Sys.Nodes))
 	for _, t := range s.Roots {
 		isTarget[t.Node] = true
 	}
-	for c, nodes := range s.graph.Components {
-		if s.M.Err() != nil || s.EnoughNodes > 0 && s.M.Nodes() > s.EnoughNodes && s.dropFrom(c) {
+	for c, nodes := range s.nodeGraph.Components {
+		if s.M.Err() != nil || s.EnoughNodes > 0 && s.M.Nodes() > s.EnoughNodes && s.dropTargetsFrom(c) {
 			break
 		}
 		switch node, n := nodes[0], &s.Sys.Nodes[nodes[0]]; {
-		case !s.Reached[node], s.tree.inside[node]:
-		case s.graph.Cyclic(c):
+		case !s.Reached[node], s.faultTree.containsNode[node]:
+		case s.nodeGraph.Cyclic(c):
 			if err := s.fixedPoint(nodes); err != nil {
 				return err
 			}
 		case !s.isConjunction(node) || slices.ContainsFunc(n.Children, s.canBeWrong):
 			s.answers[node] = s.applyGate(node, s.answerOf)
 		default:
-			if s.oks.add(node, []bdd.Ref{s.Admitted[node]}, n.Children, s.OK); isTarget[node] {
+			if s.seriesSuccess.add(node, []bdd.Ref{s.Admitted[node]}, n.Children, s.OK); isTarget[node] {
 				s.OK(node) // builds it, so that its nodes count
 			}
 		}
@@ -50,17 +50,17 @@ func (s *Structure) compose(diagram *faulttree.Diagram) error {
 	return s.M.Err()
 }
 
-// dropFrom drops the targets from a component of the graph on, unless that would leave none.
-func (s *Structure) dropFrom(component int) bool {
+// dropTargetsFrom drops the targets from a component of the graph on, unless that would leave none.
+func (s *Structure) dropTargetsFrom(component int) bool {
 	answered := slices.DeleteFunc(slices.Clone(s.Roots), func(t model.Target) bool {
-		return s.graph.Component[t.Node] >= component && !s.tree.inside[t.Node]
+		return s.nodeGraph.Component[t.Node] >= component && !s.faultTree.containsNode[t.Node]
 	})
 	if len(answered) == 0 {
 		return false
 	}
 	s.Roots = answered
-	for _, node := range slices.Concat(s.graph.Components[component:]...) {
-		s.Reached[node] = s.Reached[node] && s.tree.inside[node]
+	for _, node := range slices.Concat(s.nodeGraph.Components[component:]...) {
+		s.Reached[node] = s.Reached[node] && s.faultTree.containsNode[node]
 	}
 	return true
 }
@@ -74,7 +74,7 @@ func (s *Structure) canBeWrong(node int) bool { return s.answers[node].wrong != 
 
 // OK returns the function that a request to a node gets a right answer.
 func (s *Structure) OK(node int) bdd.Ref {
-	if f, known := s.oks.function(node); known {
+	if f, known := s.seriesSuccess.function(node); known {
 		return f
 	}
 	return s.answers[node].ok
@@ -106,12 +106,12 @@ func (s *Structure) fixedPoint(nodes []int) error {
 		if a, isService := seen[child]; isService {
 			return a
 		}
-		if s.graph.Component[child] == s.graph.Component[nodes[0]] {
+		if s.nodeGraph.Component[child] == s.nodeGraph.Component[nodes[0]] {
 			return s.applyGate(child, of)
 		}
 		return s.answerOf(child)
 	}
-	for range s.graph.Rounds() {
+	for range s.nodeGraph.Rounds() {
 		if !monotone {
 			seen = maps.Clone(now)
 		}
@@ -133,29 +133,29 @@ func (s *Structure) fixedPoint(nodes []int) error {
 	return fmt.Errorf("%w: %s", model.ErrUnsettled, strings.Join(names, ", "))
 }
 
-// A booleanPart is the part of a structure that is a plain fault tree over parts that are never wrong. Only the nodes that are
+// A faultTreePart is the part of a structure that is a plain fault tree over parts that are never wrong. Only the nodes that are
 // targets, or are needed from outside of it, get a function.
-type booleanPart struct {
+type faultTreePart struct {
 	*faulttree.Tree
-	nodes  []int               // that get a function, from the bottom up
-	roots  []faulttree.Literal // of these nodes
-	inside []bool              // by node
-	whole  bool                // all targets are inside
+	nodes         []int               // that get a function, from the bottom up
+	roots         []faulttree.Literal // of these nodes
+	containsNode  []bool              // by node
+	hasAllTargets bool                // all targets are inside
 }
 
-// newBooleanPart finds the Boolean part and simplifies it. Its inputs are the parts, and after them the nodes that count members of a population.
-func (s *Structure) newBooleanPart() *booleanPart {
+// newFaultTreePart finds the Boolean part and simplifies it. Its inputs are the parts, and after them the nodes that count members of a population.
+func (s *Structure) newFaultTreePart() *faultTreePart {
 	nodes := s.Sys.Nodes
-	p := &booleanPart{Tree: faulttree.New(), inside: make([]bool, len(nodes)), whole: true}
+	p := &faultTreePart{Tree: faulttree.New(), containsNode: make([]bool, len(nodes)), hasAllTargets: true}
 	literals, needed := make([]faulttree.Literal, len(nodes)), make([]bool, len(nodes))
-	for c, component := range s.graph.Components {
+	for c, component := range s.nodeGraph.Components {
 		for _, node := range component {
 			n, counting := &nodes[node], s.countingGates[node]
 			if !s.Reached[node] {
 				continue
 			}
-			switch p.inside[node] = !s.graph.Cyclic(c) && s.isBoolean(node, p.inside); {
-			case !p.inside[node]:
+			switch p.containsNode[node] = !s.nodeGraph.Cyclic(c) && s.isBoolean(node, p.containsNode); {
+			case !p.containsNode[node]:
 				for _, child := range slices.Concat(n.Children, n.Uses) {
 					needed[child] = true
 				}
@@ -169,10 +169,10 @@ func (s *Structure) newBooleanPart() *booleanPart {
 		}
 	}
 	for _, t := range s.Roots {
-		needed[t.Node], p.whole = true, p.whole && p.inside[t.Node]
+		needed[t.Node], p.hasAllTargets = true, p.hasAllTargets && p.containsNode[t.Node]
 	}
-	for _, component := range s.graph.Components {
-		if node := component[0]; needed[node] && p.inside[node] {
+	for _, component := range s.nodeGraph.Components {
+		if node := component[0]; needed[node] && p.containsNode[node] {
 			p.nodes, p.roots = append(p.nodes, node), append(p.roots, literals[node])
 		}
 	}
@@ -186,7 +186,7 @@ func (s *Structure) isBoolean(node int, inside []bool) bool {
 	case n.Loads != nil:
 		return false
 	case counting != nil:
-		return len(counting.others) == 0
+		return len(counting.otherChildren) == 0
 	case slices.ContainsFunc(n.Children, func(child int) bool { return !inside[child] }):
 		return false
 	case n.Kind == model.Leaf:
@@ -210,7 +210,7 @@ func (s *Structure) inputOf(input int) (part int, gate *countingGate) {
 func (s *Structure) inputFunction(input int) bdd.Ref {
 	part, gate := s.inputOf(input)
 	if gate != nil {
-		return s.enough(gate, nil)
+		return s.enoughChildrenUp(gate, nil)
 	}
 	return s.works(part)
 }

@@ -14,8 +14,8 @@ type conjunctions struct {
 	built   map[int]bdd.Ref
 }
 
-// mostFactors bounds the memory.
-const mostFactors = 5000
+// maxFactors bounds the memory.
+const maxFactors = 5000
 
 // A factor has a function in its lower half. The upper half is the complement of the function's last variable, so that factors sort from the bottom up.
 type factor uint64
@@ -37,7 +37,7 @@ func (c *conjunctions) add(node int, own []bdd.Ref, others []int, of func(int) b
 	}
 	slices.Sort(all)
 	all = slices.Compact(all)
-	if c.factors[node] = all; len(all) > mostFactors {
+	if c.factors[node] = all; len(all) > maxFactors {
 		f, _ := c.function(node)
 		c.factors[node] = c.factor(f)
 	}

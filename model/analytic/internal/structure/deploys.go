@@ -14,21 +14,21 @@ import (
 // ErrDeploys means that too many bad deploys of a service are live at once to follow their number.
 var ErrDeploys = errors.New("too many bad deploys live at once")
 
-// placeDeploys makes the block of the bad deploys of a service, and the coins of the requests that these or an overload fail.
-func (s *Structure) placeDeploys(node int) {
+// addDeployVariables makes the block of the bad deploys of a service, and the coins of the requests that these or an overload fail.
+func (s *Structure) addDeployVariables(node int) {
 	n := &s.Sys.Nodes[node]
 	if n.Deploys == model.None || s.Sys.Deploys[n.Deploys].MeanLive() == 0 {
-		s.Admitted[node] = s.admitted(node, allServed)
+		s.Admitted[node] = s.withinCapacity(node, allServed)
 		return
 	}
 	lowest := s.lowestUpAt // the smallest share of spared requests that makes a difference
-	for _, d := range s.demands(n) {
+	for _, d := range s.loadCases(n) {
 		if carried := n.Capacity / d.load; d.load > 0 && carried < 1 && (lowest == 0 || carried < lowest) {
 			lowest = carried
 		}
 	}
 	d := &s.Sys.Deploys[n.Deploys]
-	pi, spared, err := liveDeploys(d, lowest)
+	pi, spared, err := liveDeployDistribution(d, lowest)
 	if err != nil {
 		s.err = fmt.Errorf("service %s: %w", n.Name, err)
 		return
@@ -37,13 +37,13 @@ func (s *Structure) placeDeploys(node int) {
 	for live, p := range pi[:len(pi)-1] { // the steps up and down are equally frequent
 		b.Moves = append(b.Moves, renewal.Move{From: live, To: live + 1, Rate: d.Rate * p}, renewal.Move{From: live + 1, To: live, Rate: d.Rate * p})
 	}
-	s.deploys[n.Deploys] = b
-	s.add(b)
-	var levels []level
+	s.deployBlocks[n.Deploys] = b
+	s.addBlock(b)
+	var levels []servedShare
 	for live, p := range spared {
-		levels = append(levels, level{model.Shares{OK: p.P, None: p.Q}, s.When(b, func(v int) bool { return v == live })})
+		levels = append(levels, servedShare{model.Shares{OK: p.P, None: p.Q}, s.When(b, func(v int) bool { return v == live })})
 	}
-	if s.Admitted[node] = s.admitted(node, levels); len(levels) == 2 {
+	if s.Admitted[node] = s.withinCapacity(node, levels); len(levels) == 2 {
 		for _, v := range s.M.Support(s.Admitted[node]) {
 			if s.Coins[v].P > 0 {
 				b.Coin = v
@@ -52,14 +52,14 @@ func (s *Structure) placeDeploys(node int) {
 	}
 }
 
-// liveDeploys returns the long-run distribution of the number of live bad deploys, and for each number the probability that a
+// liveDeployDistribution returns the long-run distribution of the number of live bad deploys, and for each number the probability that a
 // request is hit by none of them. The number is Poisson whatever the laws of detection and rollback (the M/G/∞ queue: Takács,
 // Introduction to the Theory of Queues, 1962, ch. 3).
 //
 // The last value stands for all larger numbers, with their mean chance to spare a request, so the availability stays exact. If
 // lowest is 0 the values are none and some. Else they go on until the spared share has fallen below lowest and the tail has less
 // than 1e-17 of the probability of that crossing.
-func liveDeploys(d *model.Deploys, lowest float64) (pi []float64, spared []model.Prob, err error) {
+func liveDeployDistribution(d *model.Deploys, lowest float64) (pi []float64, spared []model.Prob, err error) {
 	mean, hits := d.MeanLive(), d.Hits
 	if lowest == 0 || hits.P == 0 || hits.Q == 0 {
 		return []float64{math.Exp(-mean), -math.Expm1(-mean)}, []model.Prob{{P: 1}, SparedBySome(mean, hits)}, nil
@@ -92,10 +92,10 @@ func SparedBySome(mean float64, hits model.Prob) model.Prob {
 	}
 }
 
-// noneLive is the function that a service has no live bad deploy.
-func (s *Structure) noneLive(node int) bdd.Ref {
-	if i := s.Sys.Nodes[node].Deploys; i != model.None && s.deploys[i] != nil {
-		return s.When(s.deploys[i], func(live int) bool { return live == 0 })
+// noBadDeploy is the function that a service has no live bad deploy.
+func (s *Structure) noBadDeploy(node int) bdd.Ref {
+	if i := s.Sys.Nodes[node].Deploys; i != model.None && s.deployBlocks[i] != nil {
+		return s.When(s.deployBlocks[i], func(live int) bool { return live == 0 })
 	}
 	return bdd.True
 }

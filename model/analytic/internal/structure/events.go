@@ -59,8 +59,8 @@ func (g *Group) Events() (all []model.Event) {
 	return all
 }
 
-// ties lists what makes the parts of a group interact.
-func (g *Group) ties() []model.Event {
+// couplingCauses lists what makes the parts of a group interact.
+func (g *Group) couplingCauses() []model.Event {
 	all := g.Events()
 	for k := range g.Shocks {
 		shock := &all[len(g.Groups)+k]
@@ -72,7 +72,7 @@ func (g *Group) ties() []model.Event {
 }
 
 func (g *Group) name() string {
-	return result.Names(Each(g.ties(), func(e model.Event) string { return e.Name }), "and")
+	return result.Names(Each(g.couplingCauses(), func(e model.Event) string { return e.Name }), "and")
 }
 
 // Subject names what a block stands for.
@@ -81,7 +81,7 @@ func (s *Structure) Subject(b *Block) model.Event {
 	case b.Group != nil && b.Group.OnlyPart() != model.None:
 		return PartEvent(s.Sys, b.Group.OnlyPart())
 	case b.Group != nil:
-		return model.Event{Name: b.Group.name(), Cause: "module", Pos: b.Group.ties()[0].Pos}
+		return model.Event{Name: b.Group.name(), Cause: "module", Pos: b.Group.couplingCauses()[0].Pos}
 	case b.Deploys != model.None:
 		return DeploysEvent(s.Sys, &s.Sys.Deploys[b.Deploys])
 	}

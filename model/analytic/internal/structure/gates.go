@@ -16,29 +16,29 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	n := &s.Sys.Nodes[node]
 	list, counting := n.Children, s.countingGates[node]
 	if counting != nil {
-		list = counting.others
+		list = counting.otherChildren
 	}
 	children := Each(list, of)
 	if counting != nil {
-		return s.onlyIf(s.Admitted[node], s.enoughOf(children, func(others []bdd.Ref) bdd.Ref { return s.enough(counting, others) }))
+		return s.onlyIf(s.Admitted[node], s.quorumAnswer(children, func(others []bdd.Ref) bdd.Ref { return s.enoughChildrenUp(counting, others) }))
 	}
-	a, coins := s.answers[node], s.nodeCoins[node] // a group got its answer when it was placed
+	a, coins := s.answers[node], s.nodeCoins[node] // a group got its answer together with its variables
 	switch n.Kind {
 	case model.Leaf:
-		a = answer{s.works(n.Part), s.observed[n.Part].wrong}
+		a = answer{s.works(n.Part), s.partConditions[n.Part].wrong}
 	case model.Series, model.Service:
 		a = s.inSeries(children)
 	case model.AtLeast:
 		a = s.atLeast(n.K, children)
 	case model.Else:
-		a = s.choose(s.answered(children[0]), children[0], s.onlyIf(coins[0], children[1]))
+		a = s.ifThenElse(s.answered(children[0]), children[0], s.onlyIf(coins[0], children[1]))
 	case model.Mix:
 		a = children[len(coins)]
 		for i, coin := range slices.Backward(coins) {
-			a = s.choose(coin, children[i], a)
+			a = s.ifThenElse(coin, children[i], a)
 		}
 	case model.Cached:
-		a = s.choose(s.M.And(coins[0], children[0].ok), answer{ok: bdd.True}, children[1])
+		a = s.ifThenElse(s.M.And(coins[0], children[0].ok), answer{ok: bdd.True}, children[1])
 	case model.Called:
 		a = s.onlyIf(coins[0], children[0])
 	case model.Not:
@@ -46,9 +46,9 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	case model.Standby:
 		switch {
 		case s.Sys.Selects(node):
-			a = s.activeStacks(node, children)
+			a = s.activeMembersAnswer(node, children)
 		case !s.Sys.Timed(node):
-			a = s.settledStacks(n, children)
+			a = s.settledStandbyAnswer(n, children)
 		}
 	}
 	return s.onlyIf(s.Admitted[node], a)
@@ -67,35 +67,35 @@ func BooleanGate(tree *faulttree.Tree, n *model.Node, children []faulttree.Liter
 	return tree.AtLeast(max(n.K, 1), children)
 }
 
-// fullGate returns when a node is full, given that of the nodes that it needs and uses.
-func (s *Structure) fullGate(node int) bdd.Ref {
+// notDegradedRule returns when a node is full, given that of the nodes that it needs and uses.
+func (s *Structure) notDegradedRule(node int) bdd.Ref {
 	n := &s.Sys.Nodes[node]
 	if counting := s.countingGates[node]; counting != nil && !n.Kind.IsGroup() {
-		return s.enough(counting, Each(counting.others, s.full))
+		return s.enoughChildrenUp(counting, Each(counting.otherChildren, s.notDegradedWhen))
 	}
 	switch n.Kind {
 	case model.Series, model.Mix, model.Cached, model.Called:
-		return s.M.And(Each(n.Children, s.full)...)
+		return s.M.And(Each(n.Children, s.notDegradedWhen)...)
 	case model.AtLeast:
-		return s.M.AtLeast(n.K, Each(n.Children, s.full))
+		return s.M.AtLeast(n.K, Each(n.Children, s.notDegradedWhen))
 	case model.Else:
-		return s.full(n.Children[0])
+		return s.notDegradedWhen(n.Children[0])
 	case model.Service:
-		return s.M.And(s.Up(node, n.UpAt), s.noneLive(node), s.Shedding[node].Not(), s.M.And(Each(n.Children, s.full)...), s.M.And(Each(n.Uses, s.full)...))
+		return s.M.And(s.Up(node, n.UpAt), s.noBadDeploy(node), s.Shedding[node].Not(), s.M.And(Each(n.Children, s.notDegradedWhen)...), s.M.And(Each(n.Uses, s.notDegradedWhen)...))
 	}
 	return s.M.And(s.Up(node, 0), s.Shedding[node].Not())
 }
 
-// ofMembers returns the answer of a pool, quorum, vote or Byzantine agreement.
-func (s *Structure) ofMembers(node int) answer {
+// memberGroupAnswer returns the answer of a pool, quorum, vote or Byzantine agreement.
+func (s *Structure) memberGroupAnswer(node int) answer {
 	n := &s.Sys.Nodes[node]
 	parts := Each(n.Children, func(child int) int { return s.Sys.Nodes[child].Part })
-	right, wrong := Each(parts, s.works), Each(parts, func(part int) bdd.Ref { return s.observed[part].wrong })
+	right, wrong := Each(parts, s.works), Each(parts, func(part int) bdd.Ref { return s.partConditions[part].wrong })
 	switch n.Kind {
 	case model.Pool:
-		return s.pool(node, right)
+		return s.poolAnswer(node, right)
 	case model.Quorum: // stale members do not count
-		return s.atLeast(n.K, Each(parts, func(part int) answer { return answer{s.observed[part].up, s.observed[part].wrong} }))
+		return s.atLeast(n.K, Each(parts, func(part int) answer { return answer{s.partConditions[part].up, s.partConditions[part].wrong} }))
 	case model.Vote:
 		ok := s.M.AtLeast(n.K, right)
 		return answer{ok, s.M.And(s.M.AtLeast(n.K, wrong), ok.Not())}
@@ -105,8 +105,8 @@ func (s *Structure) ofMembers(node int) answer {
 	return answer{s.M.And(s.M.AtLeast(len(parts)-faulty, right), outvoted.Not()), outvoted}
 }
 
-// activeStacks returns the answer of a standby of stacks: that of its active members in series.
-func (s *Structure) activeStacks(node int, children []answer) (a answer) {
+// activeMembersAnswer returns the answer of a standby of stacks: that of its active members in series.
+func (s *Structure) activeMembersAnswer(node int, children []answer) (a answer) {
 	g, k := s.GroupOf(node)
 	var done [][]int
 	for _, state := range g.Visible {
@@ -114,15 +114,15 @@ func (s *Structure) activeStacks(node int, children []answer) (a answer) {
 		same := func(other []int) bool { return slices.Equal(other, active) }
 		if active != nil && !slices.ContainsFunc(done, same) {
 			when := s.whenState(g, func(j model.Joint) bool { return same(g.Active(j, k)) })
-			a, done = s.choose(when, s.inSeries(Each(active, func(i int) answer { return children[i] })), a), append(done, active)
+			a, done = s.ifThenElse(when, s.inSeries(Each(active, func(i int) answer { return children[i] })), a), append(done, active)
 		}
 	}
-	return s.choose(s.whenState(g, func(j model.Joint) bool { return g.Doubled(j, k) }), answer{wrong: bdd.True}, a)
+	return s.ifThenElse(s.whenState(g, func(j model.Joint) bool { return g.Doubled(j, k) }), answer{wrong: bdd.True}, a)
 }
 
-// settledStacks returns the answer of a standby of stacks after all takeovers, see model.System.Settled. It may have stayed with any stack
+// settledStandbyAnswer returns the answer of a standby of stacks after all takeovers, see model.System.Settled. It may have stayed with any stack
 // that answers enough to be kept, so all of these must give a right answer.
-func (s *Structure) settledStacks(n *model.Node, children []answer) answer {
+func (s *Structure) settledStandbyAnswer(n *model.Node, children []answer) answer {
 	chance := s.Weigh(LongRun).Chance(s.coinVars())
 	kept, ok := make([]bdd.Ref, len(children)), bdd.True
 	for i, a := range children {
@@ -137,15 +137,15 @@ func (s *Structure) settledStacks(n *model.Node, children []answer) answer {
 }
 
 func (s *Structure) inSeries(all []answer) answer {
-	return s.enoughOf(all, func(each []bdd.Ref) bdd.Ref { return s.M.And(each...) })
+	return s.quorumAnswer(all, func(each []bdd.Ref) bdd.Ref { return s.M.And(each...) })
 }
 
 func (s *Structure) atLeast(k int, all []answer) answer {
-	return s.enoughOf(all, func(each []bdd.Ref) bdd.Ref { return s.M.AtLeast(k, each) })
+	return s.quorumAnswer(all, func(each []bdd.Ref) bdd.Ref { return s.M.AtLeast(k, each) })
 }
 
-// enoughOf is right if enough answers are right and none is wrong, and wrong if enough are there otherwise.
-func (s *Structure) enoughOf(all []answer, enough func([]bdd.Ref) bdd.Ref) answer {
+// quorumAnswer is right if enough answers are right and none is wrong, and wrong if enough are there otherwise.
+func (s *Structure) quorumAnswer(all []answer, enough func([]bdd.Ref) bdd.Ref) answer {
 	ok := enough(Each(all, func(a answer) bdd.Ref { return a.ok }))
 	wrong := s.M.Or(Each(all, func(a answer) bdd.Ref { return a.wrong })...)
 	if wrong == bdd.False {
@@ -157,8 +157,8 @@ func (s *Structure) enoughOf(all []answer, enough func([]bdd.Ref) bdd.Ref) answe
 
 func (s *Structure) answered(a answer) bdd.Ref { return s.M.Or(a.ok, a.wrong) }
 
-// choose is a where f holds and b elsewhere.
-func (s *Structure) choose(f bdd.Ref, a, b answer) answer {
+// ifThenElse is a where f holds and b elsewhere.
+func (s *Structure) ifThenElse(f bdd.Ref, a, b answer) answer {
 	return answer{s.M.Ite(f, a.ok, b.ok), s.M.Ite(f, a.wrong, b.wrong)}
 }
 

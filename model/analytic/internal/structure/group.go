@@ -43,9 +43,9 @@ type Group struct {
 	DomainStates [][]int // by state of the chain: the states of the domains around it
 	Kind         int     // the same for cells with the same chain; set by longrun
 
-	observable []Observable   // by index of SeenParts
-	valueOf    map[string]int // by look
-	phased     *coupled.Chain // of an inspected part, with phases for its laws
+	observable      []Observable   // by index of SeenParts
+	valueOfObserved map[string]int // by look
+	phaseTypeChain  *coupled.Chain // of an inspected part, with phases for its laws
 }
 
 // Couplings lists the sets of parts that interact in time. Parts that share only the dates of inspections are kept apart, unless the
@@ -56,7 +56,7 @@ func Couplings(sys *model.System, targets []model.Target) []*model.Coupled {
 	var planned []model.Maintenance
 	parts, sets := 0, 0
 	for _, c := range apart {
-		if slices.ContainsFunc(c.Parts, func(part int) bool { return isRenewed(&sys.Parts[part]) }) { // for which no chain is exact
+		if slices.ContainsFunc(c.Parts, func(part int) bool { return isInspectedNonMarkov(&sys.Parts[part]) }) { // for which no chain is exact
 			return apart
 		}
 		if len(c.Maintenances) > 0 {
@@ -97,7 +97,7 @@ func (s *Structure) findGroups() {
 	if len(couplings) == 0 {
 		return
 	}
-	s.references = coupled.References(s.Sys, Each(s.Roots, func(t model.Target) int { return t.Node }), true)
+	s.partReferences = coupled.References(s.Sys, Each(s.Roots, func(t model.Target) int { return t.Node }), true)
 	if s.Division != nil {
 		s.Domains, couplings = SplitAtDomains(couplings)
 	}
@@ -116,20 +116,20 @@ func (s *Structure) findGroups() {
 			}
 		}
 	}
-	for p := range s.references {
-		s.markSeen(p)
+	for p := range s.partReferences {
+		s.markObserved(p)
 	}
 	for _, p := range s.Domains { // keeps shared domains from being lumped
-		s.references[p] = append(s.references[p], fmt.Sprint("shared domain ", p))
+		s.partReferences[p] = append(s.partReferences[p], fmt.Sprint("shared domain ", p))
 	}
 }
 
-// markSeen notes that a part is seen from outside of its dependence group, and with it its causes and domains in other groups.
-func (s *Structure) markSeen(part int) {
+// markObserved notes that a part is seen from outside of its dependence group, and with it its causes and domains in other groups.
+func (s *Structure) markObserved(part int) {
 	g := s.groupOf[part]
 	for _, cause := range s.Sys.Parts[part].Causes {
 		if other := s.groupOf[cause]; other != nil && other != g {
-			s.markSeen(cause)
+			s.markObserved(cause)
 		}
 	}
 	if g != nil {
@@ -139,10 +139,10 @@ func (s *Structure) markSeen(part int) {
 		}
 		g.SeenParts = slices.Insert(g.SeenParts, i, g.Local(part))
 	} else if slices.Contains(s.Domains, part) {
-		s.seenDomains[part] = true
+		s.observedDomains[part] = true
 	}
 	if domain := s.outerDomain(part); domain != model.None {
-		s.markSeen(domain)
+		s.markObserved(domain)
 	}
 }
 
@@ -161,31 +161,31 @@ func (s *Structure) GroupOf(node int) (*Group, int) {
 	return g, slices.Index(g.Groups, node)
 }
 
-// placeGroup solves the chain of a group and makes its block. States that look alike are one value.
-func (s *Structure) placeGroup(g *Group) {
+// addGroupVariables solves the chain of a group and makes its block. States that look alike are one value.
+func (s *Structure) addGroupVariables(g *Group) {
 	if g.Block != nil || s.err != nil {
 		return
 	}
-	if s.err = s.solve(g); s.err != nil {
+	if s.err = s.solveGroup(g); s.err != nil {
 		return
 	}
 	g.Chain.Within(s.Ctx)
-	cmp.Or(g.phased, g.Chain).Within(s.Ctx)
-	g.observable = Each(g.SeenParts, func(i int) Observable { return s.observable[g.Parts[i]] })
+	cmp.Or(g.phaseTypeChain, g.Chain).Within(s.Ctx)
+	g.observable = Each(g.SeenParts, func(i int) Observable { return s.observableConditions[g.Parts[i]] })
 	domains := Each(g.Around, func(k int) int { return g.Local(s.Domains[k]) })
-	g.SeenDomains = slices.DeleteFunc(slices.Clone(domains), func(i int) bool { return !s.seenDomains[g.Parts[i]] })
-	g.valueOf, g.Values, g.Truncated = map[string]int{}, make([]int, g.Chain.Len()), model.None
+	g.SeenDomains = slices.DeleteFunc(slices.Clone(domains), func(i int) bool { return !s.observedDomains[g.Parts[i]] })
+	g.valueOfObserved, g.Values, g.Truncated = map[string]int{}, make([]int, g.Chain.Len()), model.None
 	truncated := g.Chain.Truncated()
 	for i := range g.Values {
 		state := g.Chain.State(i)
-		look := g.look(state)
+		look := g.observedState(state)
 		if i == truncated {
 			look, g.Truncated = "truncated", len(g.Visible)
 		}
-		v, known := g.valueOf[look]
+		v, known := g.valueOfObserved[look]
 		if !known {
 			v = len(g.Visible)
-			g.valueOf[look], g.Visible = v, append(g.Visible, state)
+			g.valueOfObserved[look], g.Visible = v, append(g.Visible, state)
 		}
 		if g.Values[i] = v; g.Around != nil {
 			g.DomainStates = append(g.DomainStates, Each(domains, func(local int) int { return int(state[local]) }))
@@ -193,16 +193,16 @@ func (s *Structure) placeGroup(g *Group) {
 	}
 	g.Block = &Block{Part: model.None, Deploys: model.None, Group: g, Process: g.Processes(nil)(g.Steady)}
 	g.Block.Moves = append(g.Block.Moves, g.Jumps(g.Shifted)...)
-	s.add(g.Block)
+	s.addBlock(g.Block)
 }
 
-// solve builds the chain of a group and finds its long run. A group that was too large before is not tried again.
-func (s *Structure) solve(g *Group) (err error) {
+// solveGroup builds the chain of a group and finds its long run. A group that was too large before is not tried again.
+func (s *Structure) solveGroup(g *Group) (err error) {
 	const share = 1. / 3 // of the work that is left, so that a hard group leaves enough for the easy ones
 	opts := markov.Options{MaxStates: s.maxStatesOf(g), Context: effort.Part(s.Ctx, share)}
 	key := fmt.Appendf(nil, "%d %t %p", opts.MaxStates, s.SmallChains, s.Division)
 	for _, p := range g.Parts {
-		key = fmt.Append(key, s.Sys.Parts[p].Name, s.references[p])
+		key = fmt.Append(key, s.Sys.Parts[p].Name, s.partReferences[p])
 	}
 	if err := s.Refused[string(key)]; err != nil {
 		return err
@@ -212,9 +212,9 @@ func (s *Structure) solve(g *Group) (err error) {
 	case len(g.Maintenances) > 0:
 		err = s.solvePeriodic(g, opts)
 	case g.Around != nil:
-		g.Chain, g.Steady, err = coupled.Cell(g.Coupled, s.references, opts, steady)
+		g.Chain, g.Steady, err = coupled.Cell(g.Coupled, s.partReferences, opts, steady)
 	default: // stacks are never truncated: nobody would know which one is active afterwards
-		if g.Chain, err = coupled.Lump(g.Coupled, s.references, opts, !s.SmallChains && !g.HasStacks() && !method.Off(s.Ctx)["truncated"]); err == nil {
+		if g.Chain, err = coupled.Lump(g.Coupled, s.partReferences, opts, !s.SmallChains && !g.HasStacks() && !method.Off(s.Ctx)["truncated"]); err == nil {
 			g.Steady, err = steady(g.Chain)
 		}
 	}
@@ -231,16 +231,16 @@ func (s *Structure) solve(g *Group) (err error) {
 
 func (s *Structure) maxStatesOf(g *Group) int {
 	switch {
-	case !s.SmallChains && g.HasStacks() && s.GroupStates == groupStates: // a chain of stacks with more states has far more
+	case !s.SmallChains && g.HasStacks() && s.GroupStates == defaultMaxGroupStates: // a chain of stacks with more states has far more
 		return FewStates
 	case !s.SmallChains:
 		return s.GroupStates
 	case HasPlannedWork(g.Coupled):
-		return min(s.GroupStates, fewPlannedStates)
+		return min(s.GroupStates, maxJointStatesPlanned)
 	case g.HasStacks():
-		return min(s.GroupStates, fewStackStates)
+		return min(s.GroupStates, maxJointStatesStacks)
 	}
-	return s.GroupStates / (groupStates / FewStates)
+	return s.GroupStates / (defaultMaxGroupStates / FewStates)
 }
 
 // solvePeriodic follows a group through its calendar.
@@ -261,8 +261,8 @@ func (s *Structure) solvePeriodic(g *Group, opts markov.Options) (err error) {
 	return err
 }
 
-// look returns what the structure sees of a state.
-func (g *Group) look(state model.Joint) string {
+// observedState returns what the structure sees of a state.
+func (g *Group) observedState(state model.Joint) string {
 	var b strings.Builder
 	for _, k := range g.SeenGroups {
 		if g.System.Selects(g.Groups[k]) {
@@ -284,7 +284,7 @@ func (g *Group) Condition(state model.Joint, k int) model.Condition {
 
 // ValueIn returns the value of the block in a state, and false if no state of the chain looks like it.
 func (g *Group) ValueIn(state model.Joint) (int, bool) {
-	v, known := g.valueOf[g.look(state)]
+	v, known := g.valueOfObserved[g.observedState(state)]
 	return v, known
 }
 

@@ -15,8 +15,8 @@ import (
 // A part whose failures are found by inspections has exact figures for any laws, by renewal.Inspected. Its group still gets a chain,
 // with exponential times of the same means. That chain only carries the states and moves; the probabilities come from the renewal equations.
 
-// isRenewed reports whether a part has one failure mode, which is inspected for and repaired, with times that are not all exponential.
-func isRenewed(p *model.Part) bool {
+// isInspectedNonMarkov reports whether a part has one failure mode, which is inspected for and repaired, with times that are not all exponential.
+func isInspectedNonMarkov(p *model.Part) bool {
 	if len(p.Modes) != 1 || p.Modes[0].Inspection == nil || p.Modes[0].Repair == nil {
 		return false
 	}
@@ -26,31 +26,31 @@ func isRenewed(p *model.Part) bool {
 // solveInspected finds the long run of a group that is such a part, if its laws allow. Else it leaves g.Inspected nil.
 func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 	part := g.OnlyPart()
-	if part == model.None || s.Sys.Behaviour != nil || !isRenewed(&s.Sys.Parts[part]) {
+	if part == model.None || s.Sys.Behaviour != nil || !isInspectedNonMarkov(&s.Sys.Parts[part]) {
 		return nil
 	}
 	mode := &s.Sys.Parts[part].Modes[0]
 	if g.Inspected = s.Cache.Inspected(mode); g.Inspected == nil {
 		return nil
 	}
-	if g.phased, err = coupled.Maintain(g.Coupled, opts); err != nil {
+	if g.phaseTypeChain, err = coupled.Maintain(g.Coupled, opts); err != nil {
 		return err
 	}
-	if s.exponential == nil {
-		s.exponential = withExponentialTimes(s.Sys)
+	if s.exponentialSystem == nil {
+		s.exponentialSystem = withExponentialTimes(s.Sys)
 	}
-	g.Coupled = g.In(s.exponential)
+	g.Coupled = g.In(s.exponentialSystem)
 	if g.Chain, err = coupled.Maintain(g.Coupled, opts); err != nil {
 		return err
 	}
-	g.Steady = g.byState(g.Inspected.Mean)
+	g.Steady = g.spreadOverStates(g.Inspected.Mean)
 	before, _ := g.InspectedAt(mode.Inspection.First)
 	g.Shifted = g.Chain.Shifts[0].Apply(before, 1/g.Chain.Period, nil)
-	g.Chain.Shifts = append(g.repairEnds(mode.Inspection.First), g.Chain.Shifts...) // a repair that ends at an inspection has begun before it
+	g.Chain.Shifts = append(g.repairEndJumps(mode.Inspection.First), g.Chain.Shifts...) // a repair that ends at an inspection has begun before it
 	slices.SortStableFunc(g.Chain.Shifts, func(a, b markov.Shift) int { return cmp.Compare(a.At, b.At) })
 	if fixed, is := mode.Repair.(dist.Fixed); is && fixed.Time <= g.Chain.Period && dist.Memoryless(mode.Every) {
 		// All repairs end at dates, so the chain is exact without its transitions for them.
-		exact, inRepair := *g.Chain, g.byState([3]float64{2: 1})
+		exact, inRepair := *g.Chain, g.spreadOverStates([3]float64{2: 1})
 		exact.Space, err = markov.ExploreFrom(g.Chain.States, func(name string, emit func(string, float64)) {
 			if i := slices.Index(g.Chain.States, name); inRepair[i] == 0 {
 				to, rate := g.Chain.Row(i)
@@ -59,13 +59,13 @@ func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 				}
 			}
 		}, opts)
-		g.phased = &exact
+		g.phaseTypeChain = &exact
 	}
 	return err
 }
 
-// repairEnds returns the jumps at which repairs of a fixed length end, given the date of the first inspection.
-func (g *Group) repairEnds(first float64) (ends []markov.Shift) {
+// repairEndJumps returns the jumps at which repairs of a fixed length end, given the date of the first inspection.
+func (g *Group) repairEndJumps(first float64) (ends []markov.Shift) {
 	for _, end := range g.Inspected.Ends() {
 		shift := markov.Shift{At: first}
 		if end.After < g.Chain.Period {
@@ -74,7 +74,7 @@ func (g *Group) repairEnds(first float64) (ends []markov.Shift) {
 		if shift.At > g.Chain.Period {
 			shift.At -= g.Chain.Period
 		}
-		for i, share := range g.byState([3]float64{2: end.Share}) {
+		for i, share := range g.spreadOverStates([3]float64{2: end.Share}) {
 			row := markov.Row{To: []int32{int32(i)}, Prob: []float64{1 - share}}
 			if share > 0 {
 				row.To, row.Prob = append(row.To, 0), append(row.Prob, share)
@@ -86,11 +86,11 @@ func (g *Group) repairEnds(first float64) (ends []markov.Shift) {
 	return ends
 }
 
-// withExponentialTimes returns the system in which the parts of isRenewed have exponential times of the same means.
+// withExponentialTimes returns the system in which the parts of isInspectedNonMarkov have exponential times of the same means.
 func withExponentialTimes(sys *model.System) *model.System {
 	like := Clone(sys)
 	for i := range like.Parts {
-		if p := &like.Parts[i]; isRenewed(p) {
+		if p := &like.Parts[i]; isInspectedNonMarkov(p) {
 			mode := p.Modes[0]
 			mode.Every, mode.Repair = dist.Exponential{MeanTime: mode.Every.Mean()}, dist.Exponential{MeanTime: mode.Repair.Mean()}
 			SetModes(p, mode)
@@ -99,8 +99,8 @@ func withExponentialTimes(sys *model.System) *model.System {
 	return like
 }
 
-// byState spreads figures for up, failed unnoticed and in repair over the states of the chain.
-func (g *Group) byState(figures [3]float64) []float64 {
+// spreadOverStates spreads figures for up, failed unnoticed and in repair over the states of the chain.
+func (g *Group) spreadOverStates(figures [3]float64) []float64 {
 	part, all := g.Local(g.OnlyPart()), make([]float64, g.Chain.Len())
 	for i := range all {
 		all[i] = figures[g.Chain.State(i)[part]]
@@ -117,5 +117,5 @@ func (g *Group) InspectedAt(t float64) (p, leaving []float64) {
 		since = g.Chain.Period
 	}
 	values, fails, recovers := g.Inspected.At(since)
-	return g.byState(values), g.byState([3]float64{fails * mode.Every.Mean(), 0, recovers * mode.Repair.Mean()})
+	return g.spreadOverStates(values), g.spreadOverStates([3]float64{fails * mode.Every.Mean(), 0, recovers * mode.Repair.Mean()})
 }

@@ -20,16 +20,16 @@ type Limits struct {
 
 // Numbers of states of the chain of a dependence group.
 const (
-	groupStates = 300_000 // the default limit
+	defaultMaxGroupStates = 300_000 // the default limit
 
 	// Where cells would do, the joint chain is taken only up to so many states.
-	FewStates        = 30_000
-	fewStackStates   = 12_000 // with standbys of stacks
-	fewPlannedStates = 5000   // with planned work
+	FewStates             = 30_000
+	maxJointStatesStacks  = 12_000 // with standbys of stacks
+	maxJointStatesPlanned = 5000   // with planned work
 )
 
 // StatesOfGroup is the limit on the chain of a dependence group.
-func (l Limits) StatesOfGroup() int { return cmp.Or(l.MaxStates, groupStates) }
+func (l Limits) StatesOfGroup() int { return cmp.Or(l.MaxStates, defaultMaxGroupStates) }
 
 // StatesUntilOutage is the limit on a chain that is followed until the first outage.
 func (l Limits) StatesUntilOutage() int { return cmp.Or(l.MaxStates, 2_000_000) }
@@ -37,17 +37,17 @@ func (l Limits) StatesUntilOutage() int { return cmp.Or(l.MaxStates, 2_000_000) 
 // ErrLarge means that the parts which interact in time have too many states.
 var ErrLarge = fmt.Errorf("%w of parts that interact", markov.ErrSize)
 
-// A refusal says why no method applies to a target. To callers it is a markov.ErrSize, since the way out is the same.
-type refusal string
+// A notApplicable says why no method applies to a target. To callers it is a markov.ErrSize, since the way out is the same.
+type notApplicable string
 
-func (r refusal) Error() string      { return string(r) }
-func (refusal) Is(target error) bool { return target == markov.ErrSize }
+func (r notApplicable) Error() string      { return string(r) }
+func (notApplicable) Is(target error) bool { return target == markov.ErrSize }
 
 // Refusef returns the error for a target that no method applies to.
-func Refusef(format string, args ...any) error { return refusal(fmt.Sprintf(format, args...)) }
+func Refusef(format string, args ...any) error { return notApplicable(fmt.Sprintf(format, args...)) }
 
 // ErrTimed is the refusal of a system that is not model.System.Timeless.
-const ErrTimed = refusal("it depends on how long outages last, or on the time of the week")
+const ErrTimed = notApplicable("it depends on how long outages last, or on the time of the week")
 
 // IsLargeChain reports whether an error means that a Markov chain has too many states or takes too much work.
 func IsLargeChain(err error) bool {

@@ -29,10 +29,10 @@ func (s *Structure) composeModules(limits bdd.Options) error {
 	if err != nil {
 		return err
 	}
-	s.Modules, s.rights = conditional.New(s.M, limits), map[int]bdd.Ref{}
+	s.Modules, s.successByNode = conditional.New(s.M, limits), map[int]bdd.Ref{}
 	var right func(node int) bdd.Ref
 	right = func(node int) bdd.Ref {
-		if f, known := s.rights[node]; known {
+		if f, known := s.successByNode[node]; known {
 			return f
 		}
 		n, f := &s.Sys.Nodes[node], s.Modules.Module(own[node])
@@ -44,7 +44,7 @@ func (s *Structure) composeModules(limits bdd.Options) error {
 		case model.Series, model.Service:
 			f = s.Modules.And(append(Each(n.Children, right), f)...)
 		}
-		s.rights[node] = f
+		s.successByNode[node] = f
 		return f
 	}
 	for _, t := range slices.Backward(s.Roots) {
@@ -71,13 +71,13 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 			}
 		}
 	}
-	for c, component := range s.graph.Components {
+	for c, component := range s.nodeGraph.Components {
 		switch node, n := component[0], &s.Sys.Nodes[component[0]]; {
 		case !s.Reached[node], s.M.Err() != nil:
-		case s.graph.Cyclic(c):
+		case s.nodeGraph.Cyclic(c):
 			return nil, ErrDependent
 		case n.Kind == model.Series || n.Kind == model.Service:
-			s.oks.add(node, []bdd.Ref{forAll(own[node])}, n.Children, s.OK)
+			s.seriesSuccess.add(node, []bdd.Ref{forAll(own[node])}, n.Children, s.OK)
 			for _, child := range n.Children {
 				if k := s.Sys.Nodes[child].Kind; users[child] == 1 && (k == model.Leaf || k.IsGroup()) {
 					own[node], own[child] = s.M.And(own[node], own[child]), bdd.True
@@ -89,7 +89,7 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 			own[node] = s.nodeCoins[node][0]
 			first := s.OK(n.Children[0])
 			if s.answers[node].ok = s.M.Or(first, s.M.And(forAll(own[node]), s.OK(n.Children[1]))); s.answers[node].ok == first {
-				s.oks.add(node, nil, n.Children[:1], s.OK)
+				s.seriesSuccess.add(node, nil, n.Children[:1], s.OK)
 			}
 		case n.Kind == model.Leaf || n.Kind.IsGroup() && n.Kind != model.Standby:
 			a := s.applyGate(node, s.answerOf)
@@ -119,10 +119,10 @@ func (s *Structure) modulesIndependent() bool {
 		!slices.ContainsFunc(s.Blocks, func(b *Block) bool { return !b.IsRepaired() })
 }
 
-func (s *Structure) rightsOf(targets []*Target) []bdd.Ref {
+func (s *Structure) successFunctions(targets []*Target) []bdd.Ref {
 	return Each(targets, func(t *Target) bdd.Ref {
 		if s.Modules != nil {
-			return s.rights[t.Target.Node]
+			return s.successByNode[t.Target.Node]
 		}
 		return t.Right
 	})
@@ -131,16 +131,16 @@ func (s *Structure) rightsOf(targets []*Target) []bdd.Ref {
 // RightProbs returns the probability of a right answer, by assignment of probabilities to the variables and by target.
 func (s *Structure) RightProbs(targets []*Target, under [][]bdd.Prob) [][]bdd.Prob {
 	if s.Modules != nil {
-		return s.Modules.Probs(s.rightsOf(targets), under)
+		return s.Modules.Probs(s.successFunctions(targets), under)
 	}
-	return s.M.Probs(s.rightsOf(targets), under)
+	return s.M.Probs(s.successFunctions(targets), under)
 }
 
 // Birnbaum returns the derivatives of the probability of a right answer of the i-th target under several assignments, see bdd.Manager.Birnbaum.
 // With modules there are no drops, which only dependence groups need.
 func (s *Structure) Birnbaum(targets []*Target, under [][]bdd.Prob, weights []*bdd.Weights) func(i int) (slopes, drops [][]float64) {
 	if s.Modules != nil {
-		of := s.Modules.Birnbaum(s.rightsOf(targets), under)
+		of := s.Modules.Birnbaum(s.successFunctions(targets), under)
 		return func(i int) (slopes, drops [][]float64) { return of(i), nil }
 	}
 	return func(i int) (slopes, drops [][]float64) { return s.M.Birnbaum([]bdd.Ref{targets[i].Right}, weights...) }
@@ -162,7 +162,7 @@ func (s *Structure) CompleteOutages(targets []*Target) []float64 {
 		}
 		moves[v] = nil
 	}
-	serving, rights := *s.Modules, s.rightsOf(targets)
+	serving, rights := *s.Modules, s.successFunctions(targets)
 	serving.Modules = Each(s.Modules.Modules, s.Chance.Possible)
 	slopes := serving.Slopes(rights, [][]bdd.Prob{s.Average})
 	exits := Each(slopes.Vars, func(vars []bdd.Prob) []float64 { return Each(serving.Modules, s.ExitRates(s.M.Weigh(vars), &moves)) })

@@ -10,22 +10,22 @@ import (
 )
 
 // This file makes the variables, in the order that keeps the diagram small: depth first from the targets, a domain before its members, and
-// a coin right after the variables that decide whether it is tossed. To place something is to make its variables.
+// a coin right after the variables that decide whether it is tossed.
 
-// placeAll places the inputs of the fault tree in the given order, and then all else.
-func (s *Structure) placeAll(inputs []int) {
+// addAllVariables makes the variables of the inputs of the fault tree in the given order, and then all others.
+func (s *Structure) addAllVariables(inputs []int) {
 	for _, input := range inputs {
 		if part, gate := s.inputOf(input); gate != nil {
-			s.placePopulation(gate.Population)
+			s.addPopulationVariables(gate.Population)
 		} else {
-			s.placePart(part)
+			s.addPartVariables(part)
 		}
 	}
 	if s.Domains != nil && s.cellsInSeries() { // first, so that all below them is worked out once for all scenarios
-		s.placeParts(s.Domains)
+		s.addVariablesOfParts(s.Domains)
 		for _, g := range s.groupOf {
 			if g != nil && g.Around != nil {
-				s.placeGroup(g)
+				s.addGroupVariables(g)
 			}
 		}
 	}
@@ -34,10 +34,10 @@ func (s *Structure) placeAll(inputs []int) {
 		slices.Reverse(targets)
 	}
 	for _, t := range targets {
-		s.placeNodes(done, t.Node)
+		s.addVariablesBelow(done, t.Node)
 	}
 	if s.EveryDomain {
-		s.placeParts(s.Domains)
+		s.addVariablesOfParts(s.Domains)
 	}
 }
 
@@ -46,7 +46,7 @@ func (s *Structure) placeAll(inputs []int) {
 func (s *Structure) cellsInSeries() bool {
 	isCell := func(part int) bool { return s.groupOf[part] != nil && s.groupOf[part].Around != nil }
 	above := make([]bool, len(s.Sys.Nodes)) // by node: depends on a cell
-	for _, nodes := range s.graph.Components {
+	for _, nodes := range s.nodeGraph.Components {
 		depends := slices.ContainsFunc(nodes, func(node int) bool {
 			switch n := &s.Sys.Nodes[node]; {
 			case !s.Reached[node]:
@@ -61,7 +61,7 @@ func (s *Structure) cellsInSeries() bool {
 		for _, node := range nodes {
 			n := &s.Sys.Nodes[node]
 			conjunction := n.Loads == nil && (n.Kind == model.Series || n.Kind == model.Service || n.Kind == model.Called)
-			if above[node] = depends; depends && n.Kind != model.Leaf && !s.hidesMembers(node) && !conjunction {
+			if above[node] = depends; depends && n.Kind != model.Leaf && !s.answeredByChainAlone(node) && !conjunction {
 				return false
 			}
 		}
@@ -69,35 +69,35 @@ func (s *Structure) cellsInSeries() bool {
 	return true
 }
 
-func (s *Structure) placeNodes(done []bool, nodes ...int) {
+func (s *Structure) addVariablesBelow(done []bool, nodes ...int) {
 	for _, node := range nodes {
 		if !done[node] && s.Reached[node] && s.err == nil {
 			done[node] = true
-			s.placeNode(node, done)
+			s.addNodeVariables(node, done)
 		}
 	}
 }
 
-func (s *Structure) placeNode(node int, done []bool) {
+func (s *Structure) addNodeVariables(node int, done []bool) {
 	n := &s.Sys.Nodes[node]
-	s.placeNodes(done, n.Caches()...)
+	s.addVariablesBelow(done, n.Caches()...)
 	if s.Sys.Timed(node) {
 		g, k := s.GroupOf(node)
-		if s.placeGroup(g); s.Sys.Selects(node) {
-			s.placeNodes(done, n.Children...)
+		if s.addGroupVariables(g); s.Sys.Selects(node) {
+			s.addVariablesBelow(done, n.Children...)
 		} else if s.err == nil {
 			answers := func(o model.Outcome) bdd.Ref {
 				return s.whenState(g, func(j model.Joint) bool { return g.Outcome(j, k) == o })
 			}
 			if s.answers[node] = (answer{answers(model.OK), answers(model.WrongAnswer)}); n.Loads != nil {
-				s.Admitted[node] = s.admitted(node, allServed)
+				s.Admitted[node] = s.withinCapacity(node, allServed)
 			}
 		}
 		return
 	}
 	if n.Over != nil {
 		for _, step := range s.networkSteps(n) {
-			s.placePart(step.Part)
+			s.addPartVariables(step.Part)
 		}
 	}
 	if n.Kind == model.Mix {
@@ -105,7 +105,7 @@ func (s *Structure) placeNode(node int, done []bool) {
 	}
 	for _, child := range n.Children {
 		if c := &s.Sys.Nodes[child]; c.Kind == model.Leaf && s.Reached[child] {
-			s.placePart(s.Sys.Parts[c.Part].Place)
+			s.addPartVariables(s.Sys.Parts[c.Part].Place)
 		}
 	}
 	for i, child := range n.Children {
@@ -115,38 +115,38 @@ func (s *Structure) placeNode(node int, done []bool) {
 		case i == 1 && n.Kind == model.Cached:
 			s.nodeCoins[node] = s.newCoins(bdd.Prob(n.Hit))
 		}
-		s.placeNodes(done, child)
+		s.addVariablesBelow(done, child)
 	}
-	s.placeNodes(done, n.Uses...)
+	s.addVariablesBelow(done, n.Uses...)
 	if gate := s.countingGates[node]; gate != nil {
-		s.placePopulation(gate.Population)
+		s.addPopulationVariables(gate.Population)
 	}
 	if s.err == nil {
-		s.placeOwn(node)
+		s.addOwnVariables(node)
 	}
 }
 
-// placeOwn places the variables of the node itself, after those of its children.
-func (s *Structure) placeOwn(node int) {
+// addOwnVariables makes the variables of the node itself, after those of its children.
+func (s *Structure) addOwnVariables(node int) {
 	n := &s.Sys.Nodes[node]
 	switch n.Kind {
 	case model.Leaf:
-		s.placePart(n.Part)
+		s.addPartVariables(n.Part)
 		return
 	case model.Service:
-		s.placeDeploys(node)
+		s.addDeployVariables(node)
 		return
 	case model.Called:
-		s.placeCall(node)
+		s.addCallVariable(node)
 	case model.Pool, model.Quorum, model.Vote, model.BFT, model.Connected:
 		if n.Over != nil {
-			s.answers[node] = s.overNetwork(n)
-		} else if s.answers[node] = s.ofMembers(node); n.Kind == model.Pool { // whose members have their own capacities
+			s.answers[node] = s.networkAnswer(n)
+		} else if s.answers[node] = s.memberGroupAnswer(node); n.Kind == model.Pool { // whose members have their own capacities
 			return
 		}
 	}
 	if n.Loads != nil {
-		s.Admitted[node] = s.admitted(node, allServed)
+		s.Admitted[node] = s.withinCapacity(node, allServed)
 	}
 }
 
@@ -158,15 +158,15 @@ func (s *Structure) networkSteps(n *model.Node) []network.Step {
 	return network.Steps(s.Sys, n, *order)
 }
 
-// overNetwork returns the answer of a group whose members must be joined by a network.
-func (s *Structure) overNetwork(n *model.Node) answer {
+// networkAnswer returns the answer of a group whose members must be joined by a network.
+func (s *Structure) networkAnswer(n *model.Node) answer {
 	need, member := n.K, func(part int) network.Answer { return network.Answer{OK: s.responds(part)} }
 	switch n.Kind {
 	case model.Connected:
 		need = len(n.Children)
 	case model.Quorum: // stale members do not count
 		member = func(part int) network.Answer {
-			return network.Answer{OK: s.observed[part].up, Wrong: s.observed[part].wrong}
+			return network.Answer{OK: s.partConditions[part].up, Wrong: s.partConditions[part].wrong}
 		}
 	}
 	a, err := network.Joined(s.Ctx, s.M, s.networkSteps(n), need, s.responds, member)
@@ -176,40 +176,40 @@ func (s *Structure) overNetwork(n *model.Node) answer {
 	return answer{a.OK, a.Wrong}
 }
 
-// observed is the condition of a part as its users see it, the domains around it included. If none of these holds it is down.
-type observed struct{ up, stale, wrong, lost bdd.Ref }
+// partCondition is the condition of a part as its users see it, the domains around it included. If none of these holds it is down.
+type partCondition struct{ up, stale, wrong, lost bdd.Ref }
 
-func (s *Structure) placeParts(parts []int) {
+func (s *Structure) addVariablesOfParts(parts []int) {
 	for _, part := range parts {
-		s.placePart(part)
+		s.addPartVariables(part)
 	}
 }
 
-// placePart places a part after the domains around it.
-func (s *Structure) placePart(part int) {
-	if part == model.None || s.placed[part] || s.err != nil {
+// addPartVariables makes the variables of a part, after those of the domains around it.
+func (s *Structure) addPartVariables(part int) {
+	if part == model.None || s.hasVariables[part] || s.err != nil {
 		return
 	}
-	s.placed[part] = true
+	s.hasVariables[part] = true
 	domain, lost := s.outerDomain(part), bdd.False
-	spared := s.placeSurroundings(part, domain)
+	spared := s.addDomainVariables(part, domain)
 	if domain != model.None {
-		lost = s.observed[domain].lost
+		lost = s.partConditions[domain].lost
 	}
 	var is func(model.Condition) bdd.Ref // apart from its surroundings
 	if g := s.groupOf[part]; g != nil {
-		if s.placeGroup(g); s.err != nil {
+		if s.addGroupVariables(g); s.err != nil {
 			return
 		}
 		is = func(c model.Condition) bdd.Ref {
-			return s.whenState(g, func(j model.Joint) bool { return s.observable[part].Observe(g.Seen(j, g.Local(part))) == c })
+			return s.whenState(g, func(j model.Joint) bool { return s.observableConditions[part].Observe(g.Seen(j, g.Local(part))) == c })
 		}
 	} else {
-		b := NewBlock(s.Sys, part, s.observable[part])
-		s.add(b)
+		b := NewBlock(s.Sys, part, s.observableConditions[part])
+		s.addBlock(b)
 		is = func(c model.Condition) bdd.Ref { return s.When(b, func(v int) bool { return b.Conditions[v] == c }) }
 	}
-	s.observed[part] = observed{
+	s.partConditions[part] = partCondition{
 		up:    s.M.And(spared, is(model.Up)),
 		stale: s.M.And(spared, is(model.Stale)),
 		wrong: s.M.And(spared, is(model.Wrong)),
@@ -217,12 +217,12 @@ func (s *Structure) placePart(part int) {
 	}
 }
 
-// placeSurroundings places the domain and the causes of a part, and returns the function that none of them takes it down.
-func (s *Structure) placeSurroundings(part, domain int) bdd.Ref {
-	s.placePart(domain)
+// addDomainVariables makes the variables of the domain and the causes of a part, and returns the function that none of them takes it down.
+func (s *Structure) addDomainVariables(part, domain int) bdd.Ref {
+	s.addPartVariables(domain)
 	spared := s.responds(domain)
 	for _, cause := range s.Sys.Parts[part].Causes {
-		s.placePart(cause)
+		s.addPartVariables(cause)
 		spared = s.M.And(spared, s.works(cause))
 	}
 	return spared
@@ -230,7 +230,7 @@ func (s *Structure) placeSurroundings(part, domain int) bdd.Ref {
 
 // works is the function that a part gives right answers.
 func (s *Structure) works(part int) bdd.Ref {
-	return s.M.Or(s.observed[part].up, s.observed[part].stale)
+	return s.M.Or(s.partConditions[part].up, s.partConditions[part].stale)
 }
 
 // responds is the function that a part gives any answer. It is true of model.None.
@@ -238,6 +238,6 @@ func (s *Structure) responds(part int) bdd.Ref {
 	if part == model.None {
 		return bdd.True
 	}
-	v := s.observed[part]
+	v := s.partConditions[part]
 	return s.M.Or(v.up, v.stale, v.wrong)
 }

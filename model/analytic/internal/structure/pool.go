@@ -7,16 +7,16 @@ import (
 	"nines/model/bdd"
 )
 
-// pool returns the answer of a pool, in which a request meets members at random.
-func (s *Structure) pool(node int, right []bdd.Ref) (a answer) {
+// poolAnswer returns the answer of a pool, in which a request meets members at random.
+func (s *Structure) poolAnswer(node int, right []bdd.Ref) (a answer) {
 	n := &s.Sys.Nodes[node]
 	if n.Loads == nil && !slices.ContainsFunc(n.Children, func(child int) bool {
-		v := s.observed[s.Sys.Nodes[child].Part]
+		v := s.partConditions[s.Sys.Nodes[child].Part]
 		return v.wrong != bdd.False || v.lost != bdd.False
 	}) {
 		return answer{ok: s.M.AtLeast(max(n.K, 1), right)}
 	}
-	demands := s.demands(n)
+	demands := s.loadCases(n)
 	answers, errs := s.coinsByChance(), s.coinsByChance()
 	draw := func(shares model.Shares, _ bool) answer { // first whether there is an answer, then which
 		some := shares.OK + shares.Wrong
@@ -30,29 +30,29 @@ func (s *Structure) pool(node int, right []bdd.Ref) (a answer) {
 	if s.SameDraws {
 		var ends []float64
 		for _, d := range demands {
-			s.tally(n, d.load, func(shares model.Shares, _ bool) answer {
+			s.countPoolMembers(n, d.load, func(shares model.Shares, _ bool) answer {
 				ends = append(ends, shares.None, shares.None+shares.Wrong)
 				return answer{}
 			})
 		}
-		below := s.uniform(ends)
+		below := s.newUniformDraw(ends)
 		draw = func(shares model.Shares, _ bool) answer {
 			failed := below(shares.None + shares.Wrong)
 			return answer{failed.Not(), s.M.And(failed, below(shares.None).Not())}
 		}
 	}
 	for _, d := range demands {
-		if a = s.choose(d.when, s.tally(n, d.load, draw), a); n.Loads != nil {
-			sheds := s.tally(n, d.load, func(_ model.Shares, shed bool) answer { return answer{ok: Constant(shed)} }).ok
+		if a = s.ifThenElse(d.when, s.countPoolMembers(n, d.load, draw), a); n.Loads != nil {
+			sheds := s.countPoolMembers(n, d.load, func(_ model.Shares, shed bool) answer { return answer{ok: Constant(shed)} }).ok
 			s.Shedding[node] = s.M.Or(s.Shedding[node], s.M.And(d.when, sheds))
 		}
 	}
 	return a
 }
 
-// tally counts the conditions of the members of a pool one by one. For each final count it asks end for the answer, given the shares of the
+// countPoolMembers counts the conditions of the members of a pool one by one. For each final count it asks end for the answer, given the shares of the
 // requests that the pool serves then under a load, and whether it sheds some.
-func (s *Structure) tally(n *model.Node, load float64, end func(shares model.Shares, shed bool) answer) answer {
+func (s *Structure) countPoolMembers(n *model.Node, load float64, end func(shares model.Shares, shed bool) answer) answer {
 	type count struct {
 		model.Tally
 		capacity float64 // of the members that answer
@@ -77,7 +77,7 @@ func (s *Structure) tally(n *model.Node, load float64, end func(shares model.Sha
 			return a
 		}
 		part := s.Sys.Nodes[n.Children[met]].Part
-		when := [...]bdd.Ref{bdd.True, s.observed[part].lost, s.observed[part].wrong, s.works(part)}
+		when := [...]bdd.Ref{bdd.True, s.partConditions[part].lost, s.partConditions[part].wrong, s.works(part)}
 		for i, condition := range [...]model.Condition{model.Down, model.Lost, model.Wrong, model.Up} {
 			if when[i] == bdd.False {
 				continue
@@ -86,7 +86,7 @@ func (s *Structure) tally(n *model.Node, load float64, end func(shares model.Sha
 			if next.Add(condition, 1); n.Loads != nil && condition.Answers() {
 				next.capacity += s.Sys.Parts[part].Carries()
 			}
-			a = s.choose(when[i], from(next), a)
+			a = s.ifThenElse(when[i], from(next), a)
 		}
 		known[c] = a
 		return a

@@ -36,8 +36,8 @@ type Section struct {
 // A countingGate needs k of its children, which are the members of a population and others.
 type countingGate struct {
 	*Population
-	k      int
-	others []int
+	k             int
+	otherChildren []int
 }
 
 // FromMember returns the probabilities of the values of a block, given those of b.Member().
@@ -71,8 +71,8 @@ func (p *Population) FailuresFor(value int) int {
 	return p.Thresholds[value-1].Of - p.Thresholds[value-1].Least + 1
 }
 
-// pivotal returns for each threshold the probability that one given member decides whether it is met.
-func (p *Population) pivotal(one []float64) []float64 {
+// criticalProbs returns for each threshold the probability that one given member decides whether it is met.
+func (p *Population) criticalProbs(one []float64) []float64 {
 	return Each(p.Thresholds, func(t process.Threshold) float64 {
 		_, at, _ := binomial(t.Of-1, bdd.Prob{P: one[0], Q: Failed(one)}, t.Least-1)
 		return at
@@ -81,7 +81,7 @@ func (p *Population) pivotal(one []float64) []float64 {
 
 // Swings returns the probabilities that the failure of one given member of a population makes f false, and that it makes f true.
 func (s *Structure) Swings(w *bdd.Weights, f bdd.Ref, b *Block, one []float64) (loses, gains float64) {
-	pivotal := b.Population.pivotal(one)
+	pivotal := b.Population.criticalProbs(one)
 	var given []bdd.Ref
 	w.Entries(f, func(x bdd.Entry) {
 		if s.BlockOf[x.Group] != b {
@@ -121,13 +121,13 @@ func binomial(n int, p bdd.Prob, k int) (below, at, above float64) {
 	return sums[0] / all, sums[1] / all, sums[2] / all
 }
 
-// placePopulation makes the block of a population, after the domains around its members.
-func (s *Structure) placePopulation(p *Population) {
+// addPopulationVariables makes the block of a population, after the domains around its members.
+func (s *Structure) addPopulationVariables(p *Population) {
 	if p.block != nil {
 		return
 	}
 	for i, section := range p.Sections {
-		p.Sections[i].Spared = s.placeSurroundings(section.Parts[0], s.Sys.Parts[section.Parts[0]].Place)
+		p.Sections[i].Spared = s.addDomainVariables(section.Parts[0], s.Sys.Parts[section.Parts[0]].Place)
 	}
 	b := &Block{Part: model.None, Deploys: model.None, Population: p, Process: renewal.Process{Pi: p.One.Pi}}
 	if len(p.One.Pi) > 1 { // else members never fail
@@ -141,18 +141,18 @@ func (s *Structure) placePopulation(p *Population) {
 				repairs += m.Rate
 			}
 		}
-		for v, pivotal := range p.pivotal(p.One.Pi) { // a threshold is lost when a pivotal member fails
+		for v, pivotal := range p.criticalProbs(p.One.Pi) { // a threshold is lost when a pivotal member fails
 			if members := pivotal * float64(p.Thresholds[v].Of); failures+repairs > 0 {
 				b.Moves = append(b.Moves, renewal.Move{From: v, To: v + 1, Rate: members * failures}, renewal.Move{From: v + 1, To: v, Rate: members * repairs})
 			}
 		}
 	}
 	p.block = b
-	s.add(b)
+	s.addBlock(b)
 }
 
-// enough returns the function that enough children of a counting gate hold, given the functions of the children that are no members.
-func (s *Structure) enough(gate *countingGate, others []bdd.Ref) bdd.Ref {
+// enoughChildrenUp returns the function that enough children of a counting gate hold, given the functions of the children that are no members.
+func (s *Structure) enoughChildrenUp(gate *countingGate, others []bdd.Ref) bdd.Ref {
 	type state struct{ step, members, needed int } // others and sections passed, members spared so far, children still needed
 	known := map[state]bdd.Ref{}
 	var from func(state) bdd.Ref
@@ -180,10 +180,10 @@ func (s *Structure) enough(gate *countingGate, others []bdd.Ref) bdd.Ref {
 
 // Members of small gates are not counted: each then has a place in cut sets, and first outages are known even if they are in several domains.
 const (
-	smallGate       = 5_000     // nodes of the diagram of a gate with a variable for each member
-	smallSpreadGate = 50_000    // the same with several sections
-	mostThresholds  = 5_000     // of one population
-	mostCounts      = 1_000_000 // sections, times the numbers of members that they may leave
+	smallGateNodes       = 5_000     // nodes of the diagram of a gate with a variable for each member
+	smallSpreadGateNodes = 50_000    // the same with several sections
+	maxThresholds        = 5_000     // of one population
+	maxSectionCounts     = 1_000_000 // sections, times the numbers of members that they may leave
 )
 
 // findPopulations finds the parts that can be counted and the gates that count them. Their leaves are no longer reached.
@@ -193,11 +193,11 @@ func (s *Structure) findPopulations() {
 		gates    int // index of sets
 		template string
 	}
-	setOf, sets := s.countedBy()
+	setOf, sets := s.gatesCountingParts()
 	candidates := map[kind][]int{}
 	for p, set := range setOf {
 		part := &s.Sys.Parts[p]
-		if set <= 0 || part.Kind != model.Component || s.groupOf[p] != nil || len(s.graph.Inside[p]) > 0 {
+		if set <= 0 || part.Kind != model.Component || s.groupOf[p] != nil || len(s.nodeGraph.Inside[p]) > 0 {
 			continue
 		}
 		if k := (kind{set, part.Template}); candidates[k] == nil || behaveAlike(part, &s.Sys.Parts[candidates[k][0]]) {
@@ -226,9 +226,9 @@ func behaveAlike(a, b *model.Part) bool {
 	return copies || reflect.DeepEqual(a.Static, b.Static) && reflect.DeepEqual(a.Automaton, b.Automaton)
 }
 
-// countedBy returns for each part the set of gates that count it, as an index of sets. The index is 0 if none does, and -1 if anything looks
+// gatesCountingParts returns for each part the set of gates that count it, as an index of sets. The index is 0 if none does, and -1 if anything looks
 // at the part by itself.
-func (s *Structure) countedBy() (setOf []int, sets [][]int) {
+func (s *Structure) gatesCountingParts() (setOf []int, sets [][]int) {
 	setOf, sets = make([]int, len(s.Sys.Parts)), [][]int{nil}
 	singleOut := func(nodes ...int) {
 		for _, node := range nodes {
@@ -255,7 +255,7 @@ func (s *Structure) countedBy() (setOf []int, sets [][]int) {
 		if singleOut(n.Uses...); n.Over != nil {
 			singleOut(s.Sys.Networks[n.Over.Network].Leaves()...)
 		}
-		if isCache[node] || !onlyCounts(n) {
+		if isCache[node] || !dependsOnlyOnCount(n) {
 			singleOut(n.Children...)
 		}
 		for _, child := range n.Children {
@@ -277,8 +277,8 @@ func (s *Structure) countedBy() (setOf []int, sets [][]int) {
 	return setOf, sets
 }
 
-// onlyCounts reports whether only the number of its children that answer matters to a node.
-func onlyCounts(n *model.Node) bool {
+// dependsOnlyOnCount reports whether only the number of its children that answer matters to a node.
+func dependsOnlyOnCount(n *model.Node) bool {
 	switch n.Kind {
 	case model.Series, model.AtLeast, model.Vote, model.BFT:
 		return true
@@ -301,23 +301,23 @@ func (s *Structure) makePopulation(parts, nodes []int, member []bool) bool {
 		case model.BFT:
 			gate.k = len(n.Children) - model.MaxFaulty(len(n.Children))
 		}
-		gate.others = slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool {
+		gate.otherChildren = slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool {
 			return s.Sys.Nodes[child].Kind == model.Leaf && member[s.Sys.Nodes[child].Part]
 		})
-		if s.countingGates[node] != nil || len(gate.others) > 0 && n.Kind != model.Series && n.Kind != model.AtLeast {
+		if s.countingGates[node] != nil || len(gate.otherChildren) > 0 && n.Kind != model.Series && n.Kind != model.AtLeast {
 			return false
 		}
 		gates[i], size = gate, max(size, gate.k*(len(n.Children)-gate.k+1))
 	}
 	off := method.Off(s.Ctx)
 	isSmall := func(limit int) bool { return off["counting"] || size <= limit && !(off["listing"] && size > 1) }
-	if isSmall(smallGate) {
+	if isSmall(smallGateNodes) {
 		return false
 	}
-	if p.Sections = s.sectionsOf(parts); len(p.Sections) > 1 && isSmall(smallSpreadGate) {
+	if p.Sections = s.sectionsOf(parts); len(p.Sections) > 1 && isSmall(smallSpreadGateNodes) {
 		return false
 	}
-	p.One = NewBlock(s.Sys, parts[0], s.observable[parts[0]])
+	p.One = NewBlock(s.Sys, parts[0], s.observableConditions[parts[0]])
 	if s.EveryMember && len(p.One.Pi) > 1 || !s.onlyUpOrDown(p) || !p.findThresholds(gates) {
 		return false
 	}
@@ -343,7 +343,7 @@ func (s *Structure) sectionsOf(parts []int) (sections []Section) {
 func (s *Structure) onlyUpOrDown(p *Population) bool {
 	lost := func(s model.State) bool { return s.Condition == model.Lost }
 	for _, section := range p.Sections {
-		for at := section.Parts[0]; at != model.None && s.observable[p.Parts[0]]&ObservesLost != 0; at = s.Sys.Parts[at].Place {
+		for at := section.Parts[0]; at != model.None && s.observableConditions[p.Parts[0]]&ObservesLost != 0; at = s.Sys.Parts[at].Place {
 			if slices.ContainsFunc(s.Sys.Parts[at].Automaton.States, lost) {
 				return false
 			}
@@ -358,15 +358,15 @@ func (p *Population) findThresholds(gates []*countingGate) bool {
 	for _, section := range p.Sections {
 		spared = append(spared, Each(spared, func(n int) int { return n + len(section.Parts) })...)
 		slices.Sort(spared)
-		if spared = slices.Compact(spared); len(spared)*len(p.Sections) > mostCounts {
+		if spared = slices.Compact(spared); len(spared)*len(p.Sections) > maxSectionCounts {
 			return false
 		}
 	}
 	asked := map[process.Threshold]bool{}
 	for _, gate := range gates {
 		for _, of := range spared {
-			for least := max(gate.k-len(gate.others), 1); least <= min(gate.k, of); least++ {
-				if asked[process.Threshold{Of: of, Least: least}] = true; len(asked) > mostThresholds {
+			for least := max(gate.k-len(gate.otherChildren), 1); least <= min(gate.k, of); least++ {
+				if asked[process.Threshold{Of: of, Least: least}] = true; len(asked) > maxThresholds {
 					return false
 				}
 			}

@@ -23,7 +23,7 @@ func (s *Structure) ProcessOf(b *Block) process.Process {
 	case b.Population != nil:
 		p = process.NewCounted(s.ProcessOf(b.Member()).(*process.Part), len(b.Parts()), b.Population.Thresholds, b.Process, b.FromMember)
 	default:
-		p = s.kinds.NewPart(s.Sys, b.Part, b.ValueOf, b.Process)
+		p = s.processKinds.NewPart(s.Sys, b.Part, b.ValueOf, b.Process)
 	}
 	s.processes[b] = p
 	return p
@@ -52,11 +52,11 @@ func Curves(byTime [][]bdd.Prob, times int) [][]model.Prob {
 }
 
 func (s *Structure) groupProcess(g *Group) process.Process {
-	p := process.NewGroup(cmp.Or(g.phased, g.Chain), func(state int) int {
-		if g.phased == nil {
+	p := process.NewGroup(cmp.Or(g.phaseTypeChain, g.Chain), func(state int) int {
+		if g.phaseTypeChain == nil {
 			return g.Values[state]
 		}
-		v, _ := g.ValueIn(g.phased.State(state))
+		v, _ := g.ValueIn(g.phaseTypeChain.State(state))
 		return v
 	}, g.Block.Process)
 	if part := g.OnlyPart(); g.Block.IsDated() && part != model.None {
@@ -67,7 +67,7 @@ func (s *Structure) groupProcess(g *Group) process.Process {
 		return process.NewInspected(p, &s.Sys.Parts[part], valueOf, g.Inspected)
 	}
 	if lives, speed := g.ageingSpares(); lives != nil {
-		return s.kinds.NewSpares(p, lives, speed)
+		return s.processKinds.NewSpares(p, lives, speed)
 	}
 	return p
 }

@@ -66,33 +66,33 @@ type Structure struct {
 	Weights *bdd.Weights // of Average
 	Chance  *bdd.Chance  // over all coins
 
-	Modules *conditional.Diagram // has the right answers if Plan.ByModules; else nil
-	rights  map[int]bdd.Ref      // by node, in Modules
+	Modules       *conditional.Diagram // has the right answers if Plan.ByModules; else nil
+	successByNode map[int]bdd.Ref      // by node, in Modules
 
-	graph         *model.Structure
-	err           error                 // the first one while variables are placed
-	lowestUpAt    float64               // the smallest `up at` below 100 %; 0: there is none
-	references    map[int][]string      // by part: how the structure refers to it, see coupled.References
-	groupOf       []*Group              // by part; nil if it interacts with no other
-	seenDomains   map[int]bool          // shared domains that also hold something outside of the cells
-	exponential   *model.System         // see withExponentialTimes; nil: not needed yet
-	countingGates map[int]*countingGate // by node
-	tree          *booleanPart
-	placed        []bool       // by part: it has its variables
-	observable    []Observable // by part
-	observed      []observed   // by part
-	deploys       []*Block     // by index of System.Deploys
-	networkOrders [][]int      // by network: the order of its nodes
-	nodeCoins     [][]bdd.Ref  // by node
-	answers       []answer     // by node, but for those in oks
-	oks           conjunctions // right answers of series and services
-	fulls         []bdd.Ref    // by node, but for those in fullServices; nil: see FindFull
-	fullServices  conjunctions // when series and services are full
-	calls         *bdd.Chance  // over the coins of lossy calls
-	noneLost      bdd.Ref      // no call is lost
-	ups           map[upKey]bdd.Ref
-	processes     map[*Block]process.Process
-	kinds         process.Kinds
+	nodeGraph            *model.Structure
+	err                  error                 // the first one while variables are made
+	lowestUpAt           float64               // the smallest `up at` below 100 %; 0: there is none
+	partReferences       map[int][]string      // by part: how the structure refers to it, see coupled.References
+	groupOf              []*Group              // by part; nil if it interacts with no other
+	observedDomains      map[int]bool          // shared domains that also hold something outside of the cells
+	exponentialSystem    *model.System         // see withExponentialTimes; nil: not needed yet
+	countingGates        map[int]*countingGate // by node
+	faultTree            *faultTreePart
+	hasVariables         []bool          // by part: whether its variables exist yet
+	observableConditions []Observable    // by part: which of its conditions the gates distinguish
+	partConditions       []partCondition // by part: when it looks up, stale, wrong or lost
+	deployBlocks         []*Block        // by index of System.Deploys
+	networkOrders        [][]int         // by network: the order of its nodes
+	nodeCoins            [][]bdd.Ref     // by node
+	answers              []answer        // by node, but for those in seriesSuccess
+	seriesSuccess        conjunctions    // right answers of series and services
+	notDegraded          []bdd.Ref       // by node, but for those in seriesNotDegraded; nil: see FindFull
+	seriesNotDegraded    conjunctions    // when series and services are full
+	callChance           *bdd.Chance     // over the coins of lossy calls
+	noCallLost           bdd.Ref         // no call is lost
+	upFunctions          map[upKey]bdd.Ref
+	processes            map[*Block]process.Process
+	processKinds         process.Kinds
 }
 
 // Build makes the structure of some targets. Its errors are those of IsLimit and of ctx, model.ErrUnsettled, ErrReplaced and ErrDependent.
@@ -103,41 +103,41 @@ func Build(ctx context.Context, sys *model.System, targets []model.Target, plan 
 	parts, nodes := len(sys.Parts), len(sys.Nodes)
 	plan.GroupStates = cmp.Or(plan.GroupStates, plan.StatesOfGroup())
 	s := &Structure{
-		Plan: plan, Ctx: ctx, Sys: sys, Roots: targets, graph: model.NewStructure(sys),
-		placed: make([]bool, parts), groupOf: make([]*Group, parts), observable: make([]Observable, parts), observed: make([]observed, parts),
+		Plan: plan, Ctx: ctx, Sys: sys, Roots: targets, nodeGraph: model.NewStructure(sys),
+		hasVariables: make([]bool, parts), groupOf: make([]*Group, parts), observableConditions: make([]Observable, parts), partConditions: make([]partCondition, parts),
 		Reached: make([]bool, nodes), nodeCoins: make([][]bdd.Ref, nodes), answers: make([]answer, nodes),
 		Shedding: slices.Repeat([]bdd.Ref{bdd.False}, nodes), Admitted: slices.Repeat([]bdd.Ref{bdd.True}, nodes),
-		deploys: make([]*Block, len(sys.Deploys)), networkOrders: make([][]int, len(sys.Networks)),
-		seenDomains: map[int]bool{}, ups: map[upKey]bdd.Ref{}, processes: map[*Block]process.Process{},
+		deployBlocks: make([]*Block, len(sys.Deploys)), networkOrders: make([][]int, len(sys.Networks)),
+		observedDomains: map[int]bool{}, upFunctions: map[upKey]bdd.Ref{}, processes: map[*Block]process.Process{},
 	}
 	for _, t := range targets {
-		s.noteUpAt(t.UpAt)
+		s.trackLowestUpAt(t.UpAt)
 		s.markReached(t.Node)
 	}
 	s.findGroups()
 	s.findPopulations()
-	if err := s.build(); err != nil {
+	if err := s.buildFunctions(); err != nil {
 		return nil, err
 	}
-	s.weigh()
+	s.setLongRunWeights()
 	if s.Modules != nil && !s.modulesIndependent() {
 		return nil, ErrDependent
 	}
 	return s, s.M.Err()
 }
 
-// build places the variables and composes the functions. If the targets are a fault tree, that chooses the order of the variables.
-func (s *Structure) build() (err error) {
-	s.tree = s.newBooleanPart()
+// buildFunctions makes the variables and composes the functions. If the targets are a fault tree, that chooses the order of the variables.
+func (s *Structure) buildFunctions() (err error) {
+	s.faultTree = s.newFaultTreePart()
 	limits := bdd.Options{MaxNodes: cmp.Or(s.Nodes, s.MaxNodes), Context: s.Ctx}
 	var diagram *faulttree.Diagram
 	var order []int
-	if s.tree.whole {
+	if s.faultTree.hasAllTargets {
 		if s.ByModules {
 			return ErrDependent
 		}
 		instead := func() bool { return s.Instead != nil && s.Instead() }
-		if diagram, err = s.tree.Diagram(s.Ctx, s.tree.roots, len(s.Sys.Parts)+len(s.Sys.Nodes), limits.MaxNodes, instead); diagram == nil || err != nil {
+		if diagram, err = s.faultTree.Diagram(s.Ctx, s.faultTree.roots, len(s.Sys.Parts)+len(s.Sys.Nodes), limits.MaxNodes, instead); diagram == nil || err != nil {
 			return cmp.Or(err, ErrReplaced)
 		}
 		order = diagram.Order()
@@ -147,25 +147,25 @@ func (s *Structure) build() (err error) {
 	} else {
 		s.M = bdd.New(limits)
 	}
-	s.oks.m, s.fullServices.m = s.M, s.M
-	switch s.placeAll(order); {
+	s.seriesSuccess.m, s.seriesNotDegraded.m = s.M, s.M
+	switch s.addAllVariables(order); {
 	case s.err != nil:
 		return s.err
 	case s.ByModules:
 		return s.composeModules(limits)
 	}
-	return s.compose(diagram)
+	return s.composeFunctions(diagram)
 }
 
-// weigh gives the variables their long-run probabilities.
-func (s *Structure) weigh() {
+// setLongRunWeights gives the variables their long-run probabilities.
+func (s *Structure) setLongRunWeights() {
 	s.Average = s.Vars(s.Coins, LongRun)
-	s.Weights, s.noneLost = s.M.Weigh(s.Average), bdd.True
+	s.Weights, s.noCallLost = s.M.Weigh(s.Average), bdd.True
 	var calls []int
 	for _, c := range s.Lossy {
-		calls, s.noneLost = append(calls, c.Coin), s.M.And(s.noneLost, s.M.Literal(c.Coin))
+		calls, s.noCallLost = append(calls, c.Coin), s.M.And(s.noCallLost, s.M.Literal(c.Coin))
 	}
-	s.Chance, s.calls = s.Weights.Chance(s.coinVars()), s.Weights.Chance(calls)
+	s.Chance, s.callChance = s.Weights.Chance(s.coinVars()), s.Weights.Chance(calls)
 	s.BlockOf = make([]*Block, s.M.Vars())
 	for _, b := range s.Blocks {
 		for i := range b.bits {
@@ -177,7 +177,7 @@ func (s *Structure) weigh() {
 // Err returns the limit that the diagram has reached, or the error of the context.
 func (s *Structure) Err() error { return cmp.Or(s.M.Err(), s.Ctx.Err()) }
 
-func (s *Structure) noteUpAt(share float64) {
+func (s *Structure) trackLowestUpAt(share float64) {
 	if share > 0 && share < 1 && (s.lowestUpAt == 0 || share < s.lowestUpAt) {
 		s.lowestUpAt = share
 	}
@@ -191,20 +191,20 @@ func (s *Structure) markReached(node int) {
 	}
 	s.Reached[node] = true
 	n := &s.Sys.Nodes[node]
-	s.noteUpAt(n.UpAt)
+	s.trackLowestUpAt(n.UpAt)
 	below := n.Caches()
 	if n.Over != nil {
 		below = slices.Concat(below, s.Sys.Networks[n.Over.Network].Leaves())
 	}
-	if !s.hidesMembers(node) {
+	if !s.answeredByChainAlone(node) {
 		below = slices.Concat(below, n.Children, n.Uses)
 		for _, child := range n.Children {
 			switch part := s.Sys.Nodes[child].Part; n.Kind {
 			case model.Quorum:
-				s.observable[part] |= ObservesStale
+				s.observableConditions[part] |= ObservesStale
 			case model.Pool:
 				for ; part != model.None; part = s.Sys.Parts[part].Place {
-					s.observable[part] |= ObservesLost
+					s.observableConditions[part] |= ObservesLost
 				}
 			}
 		}
@@ -214,8 +214,10 @@ func (s *Structure) markReached(node int) {
 	}
 }
 
-// hidesMembers reports whether the answer of a node comes from a Markov chain alone, as that of a standby of parts or an electing quorum does.
-func (s *Structure) hidesMembers(node int) bool { return s.Sys.Timed(node) && !s.Sys.Selects(node) }
+// answeredByChainAlone reports whether the answer of a node comes from a Markov chain alone, as that of a standby of parts or an electing quorum does.
+func (s *Structure) answeredByChainAlone(node int) bool {
+	return s.Sys.Timed(node) && !s.Sys.Selects(node)
+}
 
 // HasNot reports whether the targets depend on a `not`.
 func (s *Structure) HasNot() bool {

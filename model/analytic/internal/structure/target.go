@@ -26,8 +26,8 @@ type Target struct {
 // NewTarget returns the functions of one of the roots.
 func (s *Structure) NewTarget(root model.Target) *Target {
 	t := &Target{Report: result.New(root), Up: s.Up(root.Node, root.UpAt), Right: s.OK(root.Node), Wrong: s.answers[root.Node].wrong, Truncation: s.truncationOf(root)}
-	if t.Full = t.Up; s.fulls != nil {
-		t.Full = s.full(root.Node)
+	if t.Full = t.Up; s.notDegraded != nil {
+		t.Full = s.notDegradedWhen(root.Node)
 	}
 	return t
 }
@@ -36,7 +36,7 @@ func (s *Structure) NewTarget(root model.Target) *Target {
 func (s *Structure) FindBlocks(t *Target) {
 	functions := []bdd.Ref{t.Right}
 	if s.Modules != nil {
-		functions = Each(s.Modules.Support(s.rights[t.Target.Node]), func(k int) bdd.Ref { return s.Modules.Modules[k] })
+		functions = Each(s.Modules.Support(s.successByNode[t.Target.Node]), func(k int) bdd.Ref { return s.Modules.Modules[k] })
 	}
 	t.Deciding = s.Support(t.Up)
 	t.DependOn(s.Support(functions...))
@@ -69,7 +69,7 @@ func (t *Target) HasDynamics(measures []model.Measure) bool {
 		return true
 	}
 	first := t.Affecting[slices.IndexFunc(t.Affecting, (*Block).IsDrawn)]
-	t.OmitFor(first.Member().part.Name, value.NoDynamics, measures...)
+	t.OmitFor(first.Member().definition.Name, value.NoDynamics, measures...)
 	return false
 }
 
@@ -84,7 +84,7 @@ func (s *Structure) MayAnswerWrongly(t model.Target) bool {
 // Phases names the laws for which exponential phases stand in the dependence groups of a target. If lifetimes are among them it
 // also returns these groups, since their figures are then of no use, see longrun.
 func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
-	if s.references == nil {
+	if s.partReferences == nil {
 		return nil, nil
 	}
 	lifetimes := false

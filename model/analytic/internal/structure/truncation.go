@@ -14,17 +14,17 @@ const TruncationNote = "states with many failures at once are left out"
 // A Truncation bounds what a target misses because chains of dependence groups leave out the states with many failures, see
 // coupled.Truncate. In these states the target may be up or down. Its methods accept nil for a target that misses nothing.
 type Truncation struct {
-	Followed bdd.Ref // the states in which no group is past its limit
-	Share    float64 // of the time that some group is past it, at most
-	Entered  float64 // rate at which a limit is passed, per second of being fully operational, at most
-	outages  float64 // how often per second outages may begin in such states or on entering them
+	Followed         bdd.Ref // the states that are kept: no group exceeds its limit of failures
+	Share            float64 // of the time that some group is past it, at most
+	Entered          float64 // rate at which a limit is passed, per second of being fully operational, at most
+	missedOutageRate float64 // how often per second outages may begin in such states or on entering them
 }
 
 // truncationOf returns nil if no group that the target depends on is truncated. It goes by the system and not by the diagram, since a
 // target can depend on a group even if none of the states that are followed makes a difference to it.
 func (s *Structure) truncationOf(root model.Target) *Truncation {
 	isTruncated := func(b *Block) bool { return b.Group != nil && b.Group.Truncated != model.None }
-	if s.references == nil || !slices.ContainsFunc(s.Blocks, isTruncated) {
+	if s.partReferences == nil || !slices.ContainsFunc(s.Blocks, isTruncated) {
 		return nil
 	}
 	relevant := s.Sys.Relevant([]model.Target{root})
@@ -40,14 +40,14 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 			share := b.Pi[g.Truncated]
 			t.Followed = s.M.And(t.Followed, s.When(b, func(v int) bool { return v != g.Truncated }))
 			t.Entered += share / g.Chain.TruncatedTime / g.Steady[0]
-			t.outages += share/(1-share)/g.Chain.TruncatedTime + share*g.Chain.OutageRate()
+			t.missedOutageRate += share/(1-share)/g.Chain.TruncatedTime + share*g.Chain.OutageRate()
 			t.Share += share * (1 - t.Share)
 			within *= 1 - share
 		}
 	}
 	for _, b := range blocks { // all blocks go on moving meanwhile
 		for _, m := range b.Moves {
-			t.outages += t.Share / within * m.Rate
+			t.missedOutageRate += t.Share / within * m.Rate
 		}
 	}
 	return t
@@ -66,7 +66,7 @@ func (t *Truncation) BoundRate(x value.Interval, least float64) value.Interval {
 	if t == nil {
 		return x
 	}
-	return value.Bracket(least, x.Best, x.High/(1-t.Share)+t.outages)
+	return value.Bracket(least, x.Best, x.High/(1-t.Share)+t.missedOutageRate)
 }
 
 // BoundAt bounds a probability at a time after the start, when the limit is passed no more often than in the long run.

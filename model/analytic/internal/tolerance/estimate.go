@@ -10,12 +10,12 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// Worst returns the system in which all surrogates are as bad as they may be, and the targets to which that makes a difference.
+// Worst returns the system in which all equivalent parts are as bad as they may be, and the targets to which that makes a difference.
 func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 	sys = structure.Clone(w.Sys)
 	for _, t := range w.Targets {
 		differs := false
-		for _, x := range t.surrogates {
+		for _, x := range t.equivalents {
 			if t.Refused == nil && x.error.Plus(1, x.overlap) != (outside.Spell{}) {
 				x.setFailures(sys, 1.25)
 				differs = true
@@ -28,7 +28,7 @@ func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 	return sys, uncertain
 }
 
-// AddErrors widens the figures of a target by the errors of its surrogates, given its figures in the worst system if it has any. It drops those that start
+// AddErrors widens the figures of a target by the errors of its equivalent parts, given its figures in the worst system if it has any. It drops those that start
 // from a new system if their error is above a tenth.
 func (t *Target) AddErrors(r *result.Report, worst model.Result) {
 	small := func(v model.Value) float64 { // of a value and its complement
@@ -44,11 +44,11 @@ func (t *Target) AddErrors(r *result.Report, worst model.Result) {
 		}
 		return absolute, absolute / max(small(v), math.SmallestNonzeroFloat64)
 	}
-	var all, early outside.Spell // all that the surrogates lose; the same times the time until they settle
+	var all, early outside.Spell // all that the equivalent parts lose; the same times the time until they settle
 	clustered := 0.0             // outages per second
-	for _, x := range t.surrogates {
+	for _, x := range t.equivalents {
 		lost := x.spells[0].Plus(1, x.spells[1]).Plus(1, x.error)
-		all, early, clustered = all.Plus(1, lost), early.Plus(x.settles, lost), clustered+lost.Rate*x.clusters
+		all, early, clustered = all.Plus(1, lost), early.Plus(x.settlingTime, lost), clustered+lost.Rate*x.clusteringError
 	}
 	var kept []model.Value
 	for _, v := range r.Values {

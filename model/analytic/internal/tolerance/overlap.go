@@ -11,8 +11,8 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// sourcesOf returns all that happens by chance to a node and to some surrogates: the indexes of parts that can fail, their shocks, and bad deploys.
-func (w *Rewriting) sourcesOf(node int, inner ...*surrogate) map[any]bool {
+// failureSources returns all that happens by chance to a node and to some equivalent parts: the indexes of parts that can fail, their shocks, and bad deploys.
+func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) map[any]bool {
 	sources := map[any]bool{}
 	for _, part := range w.Sys.Relevant([]model.Target{{Node: node}}) {
 		if len(w.Sys.Parts[part].Automaton.States) > 1 {
@@ -31,17 +31,17 @@ func (w *Rewriting) sourcesOf(node int, inner ...*surrogate) map[any]bool {
 		}
 	}
 	for _, x := range inner {
-		maps.Copy(sources, x.sources)
+		maps.Copy(sources, x.failureSources)
 	}
 	return sources
 }
 
-// surrogatesOf lists the surrogates that a target needs or uses, and those of them that share a source with anything else in it.
-func (w *Rewriting) surrogatesOf(t model.Target) (all, overlapping []*surrogate, err error) {
+// equivalentsOf lists the equivalent parts that a target needs or uses, and those of them that share a source with anything else in it.
+func (w *Rewriting) equivalentsOf(t model.Target) (all, overlapping []*equivalentPart, err error) {
 	hasUpAt := t.UpAt > 0
 	for node, below := range w.Sys.Below(t.Node) {
 		hasUpAt = hasUpAt || below && w.Sys.Nodes[node].UpAt > 0
-		if x := w.surrogates[node]; below && x != nil {
+		if x := w.equivalentByNode[node]; below && x != nil {
 			if all = append(all, x); x.refused != nil {
 				return nil, nil, x.refused
 			}
@@ -50,35 +50,35 @@ func (w *Rewriting) surrogatesOf(t model.Target) (all, overlapping []*surrogate,
 	if all == nil {
 		return nil, nil, nil
 	}
-	taken := w.sourcesOf(t.Node)
+	taken := w.failureSources(t.Node)
 	for _, x := range all {
 		if hasUpAt && len(x.parts) > 1 {
 			return nil, nil, structure.Refusef("outages of %s take different shares of the requests", x.name)
 		}
 		before := len(taken)
-		if maps.Copy(taken, x.sources); len(taken) < before+len(x.sources) {
+		if maps.Copy(taken, x.failureSources); len(taken) < before+len(x.failureSources) {
 			overlapping = append(overlapping, x)
 		}
 	}
 	return all, overlapping, nil
 }
 
-func errOverlap(x *surrogate, t model.Target) error {
+func errOverlap(x *equivalentPart, t model.Target) error {
 	return structure.Refusef("%s has parts in common with the rest of %s", x.name, t.Name)
 }
 
-// boundOverlaps bounds what is counted twice if surrogates are taken to be independent of a target that shares parts with them. If the
+// boundOverlaps bounds what is counted twice if equivalent parts are taken to be independent of a target that shares parts with them. If the
 // target needs them all in series, that is at most what a subsystem and the rest lose together when nothing is tolerated:
 // P(A and B) = P(A) + P(B) - P(A or B), and likewise for the frequencies.
-func (w *Rewriting) boundOverlaps(t *Target, overlapping []*surrogate, evaluate Evaluator) (err error) {
+func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, evaluate Evaluator) (err error) {
 	const most = 8
 	refusal := errOverlap(overlapping[0], t.Target)
-	if t.UpAt > 0 || len(overlapping) > most || t.Weekly || slices.ContainsFunc(t.surrogates, func(x *surrogate) bool { return !w.inSeries(t.Node, x.node) }) {
+	if t.UpAt > 0 || len(overlapping) > most || t.Weekly || slices.ContainsFunc(t.equivalents, func(x *equivalentPart) bool { return !w.inSeries(t.Node, x.node) }) {
 		return refusal
 	}
 	// down bounds the outages of a node if another one, unless that is model.None, never fails.
 	down := func(node, perfect int) (low, high outside.Spell) {
-		sys := structure.Clone(structure.Timeless(w.whole))
+		sys := structure.Clone(structure.Timeless(w.original))
 		if sys.Targets, sys.Requirements = []model.Target{{Name: t.Name, Node: node}}, nil; perfect != model.None {
 			sys.Nodes[perfect].Children = nil
 		}
@@ -106,7 +106,7 @@ func (w *Rewriting) boundOverlaps(t *Target, overlapping []*surrogate, evaluate 
 		_, rest := down(t.Node, x.node)
 		both, all := own.Plus(1, rest).Minus(either), x.spells[0].Plus(1, x.spells[1])
 		x.overlap = outside.Spell{Share: max(x.overlap.Share, min(both.Share, all.Share)), Rate: max(x.overlap.Rate, min(both.Rate/model.Year, all.Rate))}
-		x.settles = math.Inf(1)
+		x.settlingTime = math.Inf(1)
 	}
 	return err
 }

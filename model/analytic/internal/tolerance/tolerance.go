@@ -1,6 +1,6 @@
 // Package tolerance rewrites a system in which the length of outages matters into one in which it does not.
 //
-// A need that tolerates outages is, to all else, one more part that is down as much and as often: its surrogate. So is a target of which only
+// A need that tolerates outages is, to all else, one more part that is down as much and as often: its equivalent part. So is a target of which only
 // long outages count. If some outages fail only a share of the requests, a second part stands for these. In the long run nothing else of the
 // subsystem matters, as long as it has nothing in common with the rest; see overlap.go where it has. METHODS.md in this folder has the errors.
 package tolerance
@@ -22,12 +22,12 @@ type Rewriting struct {
 	Sys     *model.System
 	Targets []*Target
 
-	ctx        context.Context
-	limits     structure.Limits
-	whole      *model.System      // as it was given
-	surrogates map[int]*surrogate // by node
-	users      map[int][]int      // by node that tolerates
-	standIns   map[int]outside.Recovery
+	ctx              context.Context
+	limits           structure.Limits
+	original         *model.System           // as it was given
+	equivalentByNode map[int]*equivalentPart // by node
+	users            map[int][]int           // by node that tolerates
+	recoveryByPart   map[int]outside.Recovery
 }
 
 // A Target is one of the rewritten system.
@@ -36,17 +36,17 @@ type Target struct {
 	Weekly  bool  // it depends on the time of the week
 	Refused error // a limit or the end of the context; nil: it can be evaluated
 
-	surrogates []*surrogate
+	equivalents []*equivalentPart
 }
 
-// HasSurrogates reports whether the rewriting has changed anything that the target depends on.
-func (t *Target) HasSurrogates() bool { return t.surrogates != nil }
+// HasEquivalents reports whether the rewriting has changed anything that the target depends on.
+func (t *Target) HasEquivalents() bool { return t.equivalents != nil }
 
-// Rewrite puts surrogates into all that some targets depend on, the innermost first.
+// Rewrite puts equivalent parts into all that some targets depend on, the innermost first.
 func Rewrite(ctx context.Context, whole *model.System, targets []model.Target, limits structure.Limits, evaluate Evaluator) (*Rewriting, error) {
 	w := &Rewriting{
-		Sys: structure.Clone(whole), ctx: ctx, limits: limits, whole: whole,
-		surrogates: map[int]*surrogate{}, users: map[int][]int{}, standIns: map[int]outside.Recovery{},
+		Sys: structure.Clone(whole), ctx: ctx, limits: limits, original: whole,
+		equivalentByNode: map[int]*equivalentPart{}, users: map[int][]int{}, recoveryByPart: map[int]outside.Recovery{},
 	}
 	for i := range whole.Nodes {
 		if whole.Nodes[i].Kind == model.Tolerant {
@@ -72,9 +72,9 @@ func Rewrite(ctx context.Context, whole *model.System, targets []model.Target, l
 		w.Targets = append(w.Targets, &Target{Target: t})
 	}
 	for _, t := range w.Targets {
-		var overlapping []*surrogate
-		t.Weekly = !t.Timeless() || w.weekly(t.Target)
-		if t.surrogates, overlapping, t.Refused = w.surrogatesOf(t.Target); overlapping != nil {
+		var overlapping []*equivalentPart
+		t.Weekly = !t.Timeless() || w.dependsOnWeek(t.Target)
+		if t.equivalents, overlapping, t.Refused = w.equivalentsOf(t.Target); overlapping != nil {
 			t.Refused = w.boundOverlaps(t, overlapping, evaluate)
 		}
 		if t.Refused != nil && !structure.IsLimitOrEnd(t.Refused) {
@@ -89,17 +89,17 @@ func (w *Rewriting) replaceBelow(node int, seen []bool) {
 		return
 	}
 	seen[node] = true
-	n := &w.whole.Nodes[node]
+	n := &w.original.Nodes[node]
 	for _, child := range slices.Concat(n.Children, n.Uses) {
 		w.replaceBelow(child, seen)
 	}
 	if n.Kind == model.Tolerant {
-		w.replace(node, model.Target{Name: w.whole.NameOf(node), Node: n.Children[0]}, n.Tolerates)
+		w.replace(node, model.Target{Name: w.original.NameOf(node), Node: n.Children[0]}, n.Tolerates)
 	}
 }
 
-// weekly reports whether anything that a target depends on goes by the week.
-func (w *Rewriting) weekly(t model.Target) bool {
+// dependsOnWeek reports whether anything that a target depends on goes by the week.
+func (w *Rewriting) dependsOnWeek(t model.Target) bool {
 	for node, below := range w.Sys.Below(t.Node) {
 		if below && w.Sys.Nodes[node].Weekly() {
 			return true

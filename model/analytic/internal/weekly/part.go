@@ -10,15 +10,15 @@ import (
 	"nines/model/markov"
 )
 
-// A shiftPart is repaired in some hours only. With exponential times it is a Markov chain whose rates change with the hours. It has each state
+// A partRepairedInShifts is repaired in some hours only. With exponential times it is a Markov chain whose rates change with the hours. It has each state
 // of its automaton twice; in the second it waits for somebody on call.
-type shiftPart struct {
+type partRepairedInShifts struct {
 	*model.Automaton
-	now []float64 // the probabilities of the states at the start of the current span of the week
+	distribution []float64 // the probabilities of the states at the start of the current span of the week
 }
 
 // generator returns the rates at a time of the week, without those of failures if it only recovers.
-func (p *shiftPart) generator(t float64, onlyRecovers bool) *mat.Dense {
+func (p *partRepairedInShifts) generator(t float64, onlyRecovers bool) *mat.Dense {
 	n := len(p.States)
 	q := mat.NewDense(2*n, 2*n, nil)
 	for i, s := range p.States {
@@ -38,7 +38,7 @@ func (p *shiftPart) generator(t float64, onlyRecovers bool) *mat.Dense {
 }
 
 // transitions returns the transition probabilities from right before t until some length after it, within which no hours begin or end.
-func (p *shiftPart) transitions(t, length float64, onlyRecovers bool) *mat.Dense {
+func (p *partRepairedInShifts) transitions(t, length float64, onlyRecovers bool) *mat.Dense {
 	var q, after mat.Dense
 	q.Scale(length, p.generator(t, onlyRecovers))
 	after.Exp(&q)
@@ -52,14 +52,14 @@ func (p *shiftPart) transitions(t, length float64, onlyRecovers bool) *mat.Dense
 }
 
 // advance returns a distribution over the states after such transitions.
-func (p *shiftPart) advance(from []float64, t, length float64, onlyRecovers bool) []float64 {
+func (p *partRepairedInShifts) advance(from []float64, t, length float64, onlyRecovers bool) []float64 {
 	var v mat.VecDense
 	v.MulVec(p.transitions(t, length, onlyRecovers).T(), mat.NewVecDense(len(from), from))
 	return v.RawVector().Data
 }
 
 // startWeek sets the part to its distribution at the start of a week in the long run, given the times at which hours begin or end.
-func (p *shiftPart) startWeek(ctx context.Context, changes []float64) error {
+func (p *partRepairedInShifts) startWeek(ctx context.Context, changes []float64) error {
 	week := p.transitions(0, changes[1], false)
 	for k := 1; k < len(changes)-1; k++ {
 		week.Mul(week, p.transitions(changes[k], changes[k+1]-changes[k], false))
@@ -79,15 +79,15 @@ func (p *shiftPart) startWeek(ctx context.Context, changes []float64) error {
 	if err != nil {
 		return err
 	}
-	p.now = make([]float64, 2*len(p.States))
+	p.distribution = make([]float64, 2*len(p.States))
 	for k, i := range space.States {
-		p.now[i] = found.Prob[k]
+		p.distribution[i] = found.Prob[k]
 	}
 	return nil
 }
 
 // process turns a distribution at a time of the week into a process over the states of the automaton.
-func (p *shiftPart) process(t float64, distribution []float64) renewal.Process {
+func (p *partRepairedInShifts) process(t float64, distribution []float64) renewal.Process {
 	n, q := len(p.States), p.generator(t, false)
 	found := renewal.Process{Pi: make([]float64, n)}
 	for i, x := range distribution {

@@ -25,43 +25,43 @@ import (
 
 // A week adds up what a target does in the course of one.
 type week struct {
-	ctx     context.Context
-	sys     *model.System
-	limits  structure.Limits
-	target  model.Target
-	changes []float64                   // the times at which hours begin or end, from 0 to the end of the week
-	parts   map[*model.State]*shiftPart // by the first state of the automaton, which copies share
-	fastest float64                     // rate of these parts
-	loaded  []*outside.Subsystem        // the target under each of the different loads
+	ctx             context.Context
+	sys             *model.System
+	limits          structure.Limits
+	target          model.Target
+	hourBoundaries  []float64                              // the times at which hours begin or end, from 0 to the end of the week
+	parts           map[*model.State]*partRepairedInShifts // keyed by the automaton's first state, so that copies of a part share one entry
+	fastestRate     float64                                // rate of these parts
+	subsystemByLoad []*outside.Subsystem                   // the target under each of the different loads
 
 	longrun.Sums
-	requests, time float64       // the weights of the sums
-	rateError      float64       // outages a week
-	uncounted      bool          // the outages are not known
-	tally          *budget.Tally // nil: no budget is wanted
+	requestWeight, openTime float64       // the weights of the sums
+	rateError               float64       // outages a week
+	outagesUnknown          bool          // the outages are not known
+	tally                   *budget.Tally // nil: no budget is wanted
 }
 
 // Solve returns the report on a target of a system in which nothing is tolerated. Targets that it does not apply to are refused.
 func Solve(ctx context.Context, sys *model.System, t model.Target, wantsBudget bool, limits structure.Limits) (*result.Report, error) {
-	sys = sys.WithoutMaintenances(func(m *model.Maintenance) bool { return afterHours(sys, m, t) })
+	sys = sys.WithoutMaintenances(func(m *model.Maintenance) bool { return endsOutsideHours(sys, m, t) })
 	if sys.Announced(t) {
 		return nil, structure.Refusef("%s depends on the dates of planned work", t.Name)
 	}
-	w := &week{ctx: ctx, sys: sys, limits: limits, target: t, changes: append(sys.Changes(), model.Week), parts: map[*model.State]*shiftPart{}}
+	w := &week{ctx: ctx, sys: sys, limits: limits, target: t, hourBoundaries: append(sys.Changes(), model.Week), parts: map[*model.State]*partRepairedInShifts{}}
 	if wantsBudget {
 		w.tally = budget.NewTally(sys, t)
 	}
 	if err := w.findParts(); err != nil {
 		return nil, err
 	}
-	if err := w.addUp(); err != nil {
+	if err := w.integrate(); err != nil {
 		return nil, err
 	}
 	return w.report(), nil
 }
 
-// afterHours reports whether planned work is always over before it makes a difference to a target. Work that waits for other parts may not be.
-func afterHours(sys *model.System, m *model.Maintenance, t model.Target) bool {
+// endsOutsideHours reports whether planned work is always over before it makes a difference to a target. Work that waits for other parts may not be.
+func endsOutsideHours(sys *model.System, m *model.Maintenance, t model.Target) bool {
 	if m.Inspects || t.Hours == nil || math.Mod(m.Every, model.Week) != 0 && math.Mod(model.Week, m.Every) != 0 {
 		return false
 	}
@@ -99,11 +99,11 @@ func (w *week) findParts() error {
 				return structure.Refusef("%s is repaired in some hours, and not all of its times are exponential", p.Name)
 			}
 			for _, l := range s.Laws() {
-				w.fastest = max(w.fastest, float64(len(s.Clocks))/l.Mean())
+				w.fastestRate = max(w.fastestRate, float64(len(s.Clocks))/l.Mean())
 			}
 		}
-		w.parts[&p.Automaton.States[0]] = &shiftPart{Automaton: &p.Automaton}
-		if err := w.partOf(part).startWeek(w.ctx, w.changes); err != nil {
+		w.parts[&p.Automaton.States[0]] = &partRepairedInShifts{Automaton: &p.Automaton}
+		if err := w.partOf(part).startWeek(w.ctx, w.hourBoundaries); err != nil {
 			return err
 		}
 	}
@@ -111,20 +111,20 @@ func (w *week) findParts() error {
 }
 
 // partOf returns nil for a part that behaves the same at all times, and for model.None.
-func (w *week) partOf(part int) *shiftPart {
+func (w *week) partOf(part int) *partRepairedInShifts {
 	if part == model.None {
 		return nil
 	}
 	return w.parts[&w.sys.Parts[part].Automaton.States[0]]
 }
 
-// addUp goes through the week twice. The first time only finds how the week before has ended.
-func (w *week) addUp() error {
-	var sinceClosing map[*shiftPart][]float64 // what is left of the failures at the last closing; nil within the hours
+// integrate goes through the week twice. The first time only finds how the week before has ended.
+func (w *week) integrate() error {
+	var sinceClosing map[*partRepairedInShifts][]float64 // what is left of the failures at the last closing; nil within the hours
 	var closing float64
 	for round := range 2 {
-		for k, from := range w.changes[:len(w.changes)-1] {
-			length, open := w.changes[k+1]-from, w.target.Hours.Open(from)
+		for k, from := range w.hourBoundaries[:len(w.hourBoundaries)-1] {
+			length, open := w.hourBoundaries[k+1]-from, w.target.Hours.Open(from)
 			if open && round == 1 {
 				s, err := w.underLoads(w.sys.LoadsAt(from))
 				if err != nil {
@@ -140,13 +140,13 @@ func (w *week) addUp() error {
 			if open {
 				sinceClosing = nil
 			} else if sinceClosing == nil {
-				sinceClosing, closing = map[*shiftPart][]float64{}, from
+				sinceClosing, closing = map[*partRepairedInShifts][]float64{}, from
 				for _, p := range w.parts {
-					sinceClosing[p] = p.now
+					sinceClosing[p] = p.distribution
 				}
 			}
 			for _, p := range w.parts {
-				if p.now = p.advance(p.now, from, length, false); !open {
+				if p.distribution = p.advance(p.distribution, from, length, false); !open {
 					sinceClosing[p] = p.advance(sinceClosing[p], from, length, true)
 				}
 			}
@@ -158,8 +158,8 @@ func (w *week) addUp() error {
 // underLoads returns the target in a system that differs from the others only in its loads.
 func (w *week) underLoads(sys *model.System) (s *outside.Subsystem, err error) {
 	timeless := structure.Timeless(sys)
-	if i := slices.IndexFunc(w.loaded, func(other *outside.Subsystem) bool { return sameLoads(timeless, other.Sys, w.target) }); i >= 0 {
-		return w.loaded[i], nil
+	if i := slices.IndexFunc(w.subsystemByLoad, func(other *outside.Subsystem) bool { return sameLoads(timeless, other.Sys, w.target) }); i >= 0 {
+		return w.subsystemByLoad[i], nil
 	}
 	s = new(outside.Subsystem)
 	if s.Structure, s.Top, err = structure.BuildExact(w.ctx, timeless, w.target, w.limits, true); err != nil {
@@ -170,8 +170,8 @@ func (w *week) underLoads(sys *model.System) (s *outside.Subsystem, err error) {
 			return nil, structure.Refusef("%s is repaired in some hours, and others wait for it", sys.Parts[b.Parts()[i]].Name)
 		}
 	}
-	w.loaded = append(w.loaded, s)
-	w.uncounted = w.uncounted || len(w.loaded) > 1 || slices.ContainsFunc(s.Blocks, (*structure.Block).IsStatic)
+	w.subsystemByLoad = append(w.subsystemByLoad, s)
+	w.outagesUnknown = w.outagesUnknown || len(w.subsystemByLoad) > 1 || slices.ContainsFunc(s.Blocks, (*structure.Block).IsStatic)
 	return s, nil
 }
 
@@ -185,8 +185,8 @@ func sameLoads(a, b *model.System, t model.Target) bool {
 }
 
 // scenario returns the blocks at a time of the week, given the distributions of the parts that go by it.
-func (w *week) scenario(s *outside.Subsystem, t float64, distribution func(*shiftPart) []float64) *longrun.Scenario {
-	byPart, now := map[*shiftPart]renewal.Process{}, &longrun.Scenario{Processes: map[*structure.Block]renewal.Process{}}
+func (w *week) scenario(s *outside.Subsystem, t float64, distribution func(*partRepairedInShifts) []float64) *longrun.Scenario {
+	byPart, now := map[*partRepairedInShifts]renewal.Process{}, &longrun.Scenario{Processes: map[*structure.Block]renewal.Process{}}
 	for _, p := range w.parts {
 		byPart[p] = p.process(t, distribution(p))
 	}
@@ -202,30 +202,30 @@ func (w *week) scenario(s *outside.Subsystem, t float64, distribution func(*shif
 func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
 	schedule := renewal.Schedule{Times: []float64{length}, Weights: []float64{1}}
 	if len(w.parts) > 0 {
-		schedule = renewal.NewSchedule(length, w.fastest, renewal.SmoothRatio, nil)
+		schedule = renewal.NewSchedule(length, w.fastestRate, renewal.SmoothRatio, nil)
 	}
 	divider := budget.NewDivider(s.Structure)
 	for k, t := range schedule.Times {
-		now, time := w.scenario(s, from, func(p *shiftPart) []float64 { return p.advance(p.now, from, t, false) }), schedule.Weights[k]*length
+		now, time := w.scenario(s, from, func(p *partRepairedInShifts) []float64 { return p.advance(p.distribution, from, t, false) }), schedule.Weights[k]*length
 		now.Weight = time * w.target.Weight(from)
 		weights, exits := s.Under(now.Process)
 		w.Add(s.M, s.Top, bdd.True, weights, exits, now.Weight, time)
-		if w.requests, w.time = w.requests+now.Weight, w.time+time; w.tally != nil && !w.tally.Incomplete {
+		if w.requestWeight, w.openTime = w.requestWeight+now.Weight, w.openTime+time; w.tally != nil && !w.tally.Incomplete {
 			divider.Divide([]budget.Share{{Of: s.Top, Down: weights.Prob(s.Top.Right).Q, Tally: w.tally}}, now)
 		}
 	}
 }
 
 // addOpening adds the outages that have begun in the night before an opening and still last.
-func (w *week) addOpening(s *outside.Subsystem, at, night float64, sinceClosing map[*shiftPart][]float64) {
-	if w.uncounted = w.uncounted || !s.Recovers(); w.uncounted {
+func (w *week) addOpening(s *outside.Subsystem, at, night float64, sinceClosing map[*partRepairedInShifts][]float64) {
+	if w.outagesUnknown = w.outagesUnknown || !s.Recovers(); w.outagesUnknown {
 		return
 	}
-	now, old := w.scenario(s, at, func(p *shiftPart) []float64 { return p.now }), w.scenario(s, at, func(p *shiftPart) []float64 { return sinceClosing[p] })
+	now, old := w.scenario(s, at, func(p *partRepairedInShifts) []float64 { return p.distribution }), w.scenario(s, at, func(p *partRepairedInShifts) []float64 { return sinceClosing[p] })
 	for _, b := range s.Blocks {
 		if w.partOf(b.Part) == nil {
 			course, err := s.Recovering(b, []float64{night})
-			if w.uncounted = err != nil; w.uncounted {
+			if w.outagesUnknown = err != nil; w.outagesUnknown {
 				return
 			}
 			old.Processes[b] = course[0]
@@ -240,12 +240,12 @@ func (w *week) addOpening(s *outside.Subsystem, at, night float64, sinceClosing 
 }
 
 func (w *week) report() *result.Report {
-	r, up := result.New(w.target), value.Certainly(w.Up.P/w.time, w.Up.Q/w.time)
-	r.AddShares(value.Certainly(w.Right.P/w.requests, w.Right.Q/w.requests), up, value.Exactly(w.Wrong/w.requests))
-	r.Add(model.Degraded, value.Exactly(w.Degraded/w.time), r.Basis)
-	if !w.uncounted {
+	r, up := result.New(w.target), value.Certainly(w.Up.P/w.openTime, w.Up.Q/w.openTime)
+	r.AddShares(value.Certainly(w.Right.P/w.requestWeight, w.Right.Q/w.requestWeight), up, value.Exactly(w.Wrong/w.requestWeight))
+	r.Add(model.Degraded, value.Exactly(w.Degraded/w.openTime), r.Basis)
+	if !w.outagesUnknown {
 		rate := func(x float64) value.Interval {
-			return value.Bracket(max(0, x-w.rateError)/w.time, x/w.time, (x+w.rateError)/w.time)
+			return value.Bracket(max(0, x-w.rateError)/w.openTime, x/w.openTime, (x+w.rateError)/w.openTime)
 		}
 		r.Basis = value.Basis{Note: outside.Prolonged, Estimated: true}
 		r.AddOutages(rate(w.Outages), rate(w.Complete), up)

@@ -9,15 +9,15 @@ import (
 	"nines/model/markov"
 )
 
-// states is the general method: it follows the joint Markov chain of all processes until the target is down. Standbys,
+// markovMethod is the general method: it follows the joint Markov chain of all processes until the target is down. Standbys,
 // crews and everything else with constant rates end up here.
-type states struct{}
+type markovMethod struct{}
 
-func (states) String() string { return "states" }
+func (markovMethod) String() string { return "states" }
 
-func (states) Applies(s *Solver, t *Target) bool { return true }
+func (markovMethod) Applies(s *Solver, t *Target) bool { return true }
 
-func (states) Lifetime(s *Solver, t *Target, allowance int) (*Lifetime, value.Reason) {
+func (markovMethod) Lifetime(s *Solver, t *Target, allowance int) (*Lifetime, value.Reason) {
 	chain, b := s.boundByStates(t, 0, allowance)
 	switch {
 	case !b.Known:
@@ -56,7 +56,7 @@ func (states) Lifetime(s *Solver, t *Target, allowance int) (*Lifetime, value.Re
 }
 
 // boundByStates bounds the first outage of a subsystem by its joint chain, in series with single points of failure of
-// the total rate singleRate.
+// the total rate singlePointRate.
 //
 // It follows more and more simultaneous failures until none are left out, the bounds agree, or the next step would
 // exceed the allowance. It expects about (m choose n) states with n failures, where m states have one. If lumping makes
@@ -75,13 +75,13 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 	if err != nil {
 		return nil, Outage{Why: value.TooLarge}
 	}
-	p.allowance = allowance
+	p.workAllowed = allowance
 	best := Outage{Why: value.TooLarge}
 	for limit, singles, last := 1, 0, 0; ; {
-		before := p.spent
+		before := p.workSpent
 		b := p.boundWithin(limit)
 		if !b.Known {
-			p.neededWork = p.spent
+			p.neededWork = p.workSpent
 			break
 		}
 		best, p.neededWork = b, 0
@@ -89,14 +89,14 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 			singles = p.space.Len()
 		}
 		tight := b.Mean.High-b.Mean.Low <= meanTolerance*b.Mean.Low && b.End.Up.High-b.End.Up.Low <= reliabilityTolerance &&
-			(!p.rare || b.End.Down.High-b.End.Down.Low <= meanTolerance*b.End.Down.Low)
-		cost := p.spent - before
+			(!p.failureIsRare || b.End.Down.High-b.End.Down.Low <= meanTolerance*b.End.Down.Low)
+		cost := p.workSpent - before
 		next := cost * singles / (limit + 1)
 		if p.absorbed.unresolved() == 0 || tight && next > cheapStep {
 			break
 		}
-		if p.spent+next > p.allowance {
-			p.neededWork = p.spent + next
+		if p.workSpent+next > p.workAllowed {
+			p.neededWork = p.workSpent + next
 			break
 		}
 		if limit >= 4 && cost <= slowGrowth*last {
@@ -107,7 +107,7 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 		last = cost
 	}
 	best.Basis.Phases = phases
-	s.Work -= min(p.spent, allowance)
+	s.Work -= min(p.workSpent, allowance)
 	return p, best
 }
 
@@ -119,7 +119,7 @@ func (p *productChain) boundWithin(limit int) Outage {
 	b := Outage{Known: true, Why: value.TooLarge, Basis: value.Basis{Note: noteTruncated}, Never: p.absorbed.mayNeverEnd, Mean: value.Exactly(p.absorbed.mean)}
 	if p.absorbed.unresolved() > 0 && !math.IsInf(p.absorbed.mean, 1) {
 		b.Mean = p.truncatedMean()
-		b.Mean = value.Bracket(b.Mean.Low, b.Mean.Best, min(b.Mean.High, 1/p.singleRate))
+		b.Mean = value.Bracket(b.Mean.Low, b.Mean.Best, min(b.Mean.High, 1/p.singlePointRate))
 	}
 	b.End, b.HasEnd = p.survival()
 	return b
@@ -179,18 +179,18 @@ func (p *productChain) regenerationStates() ([]int, bool) {
 		return nil, false
 	}
 	index := p.space.Index()
-	clear(p.current)
+	clear(p.currentState)
 	var all []int
 	ok := true
 	var choose func(i int)
 	choose = func(i int) {
 		if i < len(p.components) {
 			for _, state := range p.repairs[i].Operational {
-				if p.current[i] = state; ok {
+				if p.currentState[i] = state; ok {
 					choose(i + 1)
 				}
 			}
-			p.current[i] = 0
+			p.currentState[i] = 0
 			return
 		}
 		at, known := index[p.lumpedName(p.allClasses)]

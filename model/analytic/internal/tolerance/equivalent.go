@@ -12,19 +12,19 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// A surrogate is one or two parts in the place of a subsystem.
-type surrogate struct {
-	name    string // of the subsystem
-	node    int
-	refused error        // nil: all that follows is known
-	sources map[any]bool // see sourcesOf
+// A equivalentPart is one or two parts in the place of a subsystem.
+type equivalentPart struct {
+	name           string // of the subsystem
+	node           int
+	refused        error        // nil: all that follows is known
+	failureSources map[any]bool // what can happen to the subsystem, see Rewriting.failureSources
 
-	parts    []int            // for complete outages, and for partial ones if there are any
-	spells   [2]outside.Spell // of these parts
-	error    outside.Spell    // by how much the first may be too small
-	overlap  outside.Spell    // at most what it loses together with others that it has parts in common with
-	settles  float64          // s until it behaves as in the long run; +Inf if that is not known
-	clusters float64          // relative error of the time to its first outage, because outages come in clusters
+	parts           []int            // for complete outages, and for partial ones if there are any
+	spells          [2]outside.Spell // of these parts
+	error           outside.Spell    // by how much the first may be too small
+	overlap         outside.Spell    // at most what it loses together with others that it has parts in common with
+	settlingTime    float64          // s until it behaves as in the long run; +Inf if that is not known
+	clusteringError float64          // relative error of the time to its first outage, because outages come in clusters
 }
 
 // replace puts into a node what is left of the outages of a subsystem after some time. With t.Over these outages count from their beginning.
@@ -32,9 +32,9 @@ func (w *Rewriting) replace(node int, t model.Target, after float64) {
 	if t.Over == 0 && !w.changesOverTime(t) {
 		return
 	}
-	x := &surrogate{node: node, name: t.Name}
+	x := &equivalentPart{node: node, name: t.Name}
 	s, left, err := w.solve(x, t, after)
-	if w.surrogates[node], x.refused = x, err; err != nil {
+	if w.equivalentByNode[node], x.refused = x, err; err != nil {
 		return
 	}
 	if t.Over > 0 {
@@ -43,12 +43,12 @@ func (w *Rewriting) replace(node int, t model.Target, after float64) {
 		}
 	}
 	var hits float64
-	x.spells, hits = independent(left)
+	x.spells, hits = splitCompleteAndPartial(left)
 	x.error = left.Error
 	addPart := func(name string) (leaf int) {
 		k := len(x.parts)
 		part, leaf := structure.AddPart(w.Sys, outside.StandIn(name, w.Sys.Nodes[node].Pos))
-		x.parts, w.standIns[part] = append(x.parts, part), func(times []float64) ([]renewal.Process, error) { return recovery(s, k, after, times) }
+		x.parts, w.recoveryByPart[part] = append(x.parts, part), func(times []float64) ([]renewal.Process, error) { return recovery(s, k, after, times) }
 		return leaf
 	}
 	children := []int{addPart(t.Name)}
@@ -67,7 +67,7 @@ func (w *Rewriting) replace(node int, t model.Target, after float64) {
 
 // changesOverTime reports whether a target depends on more than parts that are known by a probability alone.
 func (w *Rewriting) changesOverTime(t model.Target) bool {
-	for source := range w.sourcesOf(t.Node) {
+	for source := range w.failureSources(t.Node) {
 		if part, is := source.(int); !is || w.Sys.Parts[part].Modes != nil {
 			return true
 		}
@@ -75,33 +75,33 @@ func (w *Rewriting) changesOverTime(t model.Target) bool {
 	return false
 }
 
-// solve works out what is left of the outages of the subsystem of a surrogate after some time.
-func (w *Rewriting) solve(x *surrogate, t model.Target, after float64) (s *outside.Subsystem, left outside.Remainder, err error) {
-	inner, overlapping, err := w.surrogatesOf(t)
+// solve works out what is left of the outages of the subsystem of an equivalent part after some time.
+func (w *Rewriting) solve(x *equivalentPart, t model.Target, after float64) (s *outside.Subsystem, left outside.Remainder, err error) {
+	inner, overlapping, err := w.equivalentsOf(t)
 	switch {
 	case err != nil:
 		return nil, left, err
 	case overlapping != nil:
 		return nil, left, errOverlap(overlapping[0], t)
-	case t.Hours != nil || t.Traffic != nil || w.weekly(t):
+	case t.Hours != nil || t.Traffic != nil || w.dependsOnWeek(t):
 		return nil, left, structure.Refusef("how long the outages of %s last depends on the time of the week", t.Name)
 	}
-	s = &outside.Subsystem{StandIns: w.standIns, Ignored: map[int]bool{}}
+	s = &outside.Subsystem{StandIns: w.recoveryByPart, Ignored: map[int]bool{}}
 	if s.Structure, s.Top, err = structure.BuildExact(w.ctx, structure.Timeless(w.Sys), t, w.limits, false); err != nil {
 		return nil, left, err
 	}
 	if !s.Recovers() || len(s.Lossy) > 0 {
 		return nil, left, structure.Refusef("%s has more than outages that are repaired", t.Name)
 	}
-	x.sources, x.settles = w.sourcesOf(t.Node, inner...), after
-	needed := w.neededBeside(x.node)
+	x.failureSources, x.settlingTime = w.failureSources(t.Node, inner...), after
+	needed := w.partsNeededAnyway(x.node)
 	for _, b := range s.Blocks {
 		if needed[b.Part] && !slices.ContainsFunc(s.Sys.Parts[b.Part].Modes, func(m model.Mode) bool { return m.Resync != nil }) {
 			s.Ignored[b.Part] = true
-			delete(x.sources, b.Part)
+			delete(x.failureSources, b.Part)
 		}
-		if x.clusters += 1 - b.Pi[0]; b.Group != nil || b.Part != model.None && s.Sys.Parts[b.Part].Ages() {
-			x.settles = math.Inf(1)
+		if x.clusteringError += 1 - b.Pi[0]; b.Group != nil || b.Part != model.None && s.Sys.Parts[b.Part].Ages() {
+			x.settlingTime = math.Inf(1)
 		}
 	}
 	const steps = 16 // of the integrals for the error
@@ -112,11 +112,11 @@ func (w *Rewriting) solve(x *surrogate, t model.Target, after float64) (s *outsi
 	left = all[steps]
 	for _, spell := range []outside.Spell{all[0].Any, left.Any} {
 		if spell.Share > 0 {
-			x.settles += spell.Share / spell.Rate
+			x.settlingTime += spell.Share / spell.Rate
 		}
 	}
 	for _, y := range inner {
-		left.Error, x.settles = left.Error.Plus(1, y.error), x.settles+y.settles
+		left.Error, x.settlingTime = left.Error.Plus(1, y.error), x.settlingTime+y.settlingTime
 	}
 	if left.Any.Share > 0 && !(left.Any.Rate > 0) || left.Any.Share+left.Error.Share >= 0.5 {
 		return nil, left, structure.Refusef("%s is down for most of the time", t.Name)
@@ -124,8 +124,8 @@ func (w *Rewriting) solve(x *surrogate, t model.Target, after float64) (s *outsi
 	return s, left, nil
 }
 
-// neededBeside returns the parts without which the only user of a node gives no answer, whatever that node does.
-func (w *Rewriting) neededBeside(node int) map[int]bool {
+// partsNeededAnyway returns the parts without which the only user of a node gives no answer, whatever that node does.
+func (w *Rewriting) partsNeededAnyway(node int) map[int]bool {
 	needed, seen := map[int]bool{}, map[int]bool{node: true}
 	var visit func(at int)
 	visit = func(at int) {
@@ -133,8 +133,8 @@ func (w *Rewriting) neededBeside(node int) map[int]bool {
 			return
 		}
 		seen[at] = true
-		if n := &w.whole.Nodes[at]; n.Kind == model.Leaf {
-			for part := n.Part; part != model.None; part = w.whole.Parts[part].Place {
+		if n := &w.original.Nodes[at]; n.Kind == model.Leaf {
+			for part := n.Part; part != model.None; part = w.original.Parts[part].Place {
 				needed[part] = true
 			}
 		} else if needsAll(n) {
@@ -143,7 +143,7 @@ func (w *Rewriting) neededBeside(node int) map[int]bool {
 			}
 		}
 	}
-	if users := w.users[node]; len(users) == 1 && w.whole.Nodes[users[0]].Kind == model.Service && slices.Contains(w.whole.Nodes[users[0]].Children, node) {
+	if users := w.users[node]; len(users) == 1 && w.original.Nodes[users[0]].Kind == model.Service && slices.Contains(w.original.Nodes[users[0]].Children, node) {
 		visit(users[0])
 	}
 	return needed
@@ -153,8 +153,8 @@ func needsAll(n *model.Node) bool {
 	return n.Kind == model.Series || n.Kind == model.Service || n.Kind == model.Called
 }
 
-// independent splits a remainder into two independent spells: one fails all requests, the other the share hits of them.
-func independent(r outside.Remainder) (spells [2]outside.Spell, hits float64) {
+// splitCompleteAndPartial splits a remainder into two independent spells: one fails all requests, the other the share hits of them.
+func splitCompleteAndPartial(r outside.Remainder) (spells [2]outside.Spell, hits float64) {
 	partial := r.Any.Share - r.Complete.Share
 	if partial <= 1e-9*r.Any.Share { // rounding
 		return [2]outside.Spell{r.Any}, 1
@@ -164,20 +164,20 @@ func independent(r outside.Remainder) (spells [2]outside.Spell, hits float64) {
 		min(1, max(0, (r.Lost.Share-r.Complete.Share)/partial))
 }
 
-// recovery is the outside.Recovery of the k-th part of a surrogate.
+// recovery is the outside.Recovery of the k-th part of an equivalent part.
 func recovery(s *outside.Subsystem, k int, after float64, times []float64) (all []renewal.Process, err error) {
 	times = slices.Clone(times)
 	floats.AddConst(after, times)
 	left, err := s.After(times)
 	for _, r := range left {
-		spells, _ := independent(r)
+		spells, _ := splitCompleteAndPartial(r)
 		all = append(all, renewal.Process{Pi: []float64{1 - spells[k].Share, spells[k].Share}, Moves: []renewal.Move{{From: 1, Rate: max(0, spells[k].Rate)}}})
 	}
 	return all, err
 }
 
 // setFailures gives the parts their failures in a system, with a multiple of the errors added.
-func (x *surrogate) setFailures(sys *model.System, errors float64) {
+func (x *equivalentPart) setFailures(sys *model.System, errors float64) {
 	spells := x.spells
 	spells[0] = outside.Spell{Share: max(spells[0].Share, x.error.Share/2), Rate: max(spells[0].Rate, x.error.Rate/2)}.Plus(errors, x.error.Plus(1, x.overlap))
 	for k, part := range x.parts {

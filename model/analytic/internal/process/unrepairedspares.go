@@ -20,13 +20,13 @@ type Spares struct {
 // they take over, and speed how fast they age while waiting. Equal standbys are solved once.
 func (k *Kinds) NewSpares(g *Group, lives [][]dist.Law, speed float64) *Spares {
 	key := fmt.Sprintf("%#v %v", lives, speed)
-	if k.spares[key] == nil {
-		if k.spares == nil {
-			k.spares = map[string]func() *renewal.Spares{}
+	if k.spareSolvers[key] == nil {
+		if k.spareSolvers == nil {
+			k.spareSolvers = map[string]func() *renewal.Spares{}
 		}
-		k.spares[key] = sync.OnceValue(func() *renewal.Spares { return renewal.NewSpares(lives, speed) })
+		k.spareSolvers[key] = sync.OnceValue(func() *renewal.Spares { return renewal.NewSpares(lives, speed) })
 	}
-	return &Spares{g, k.spares[key]}
+	return &Spares{g, k.spareSolvers[key]}
 }
 
 func (p *Spares) Kinks(float64) ([]float64, bool) {
