@@ -57,7 +57,7 @@ type remedy struct {
 	Edits          []edit       `json:"edits,omitempty"`                               // that make it
 }
 
-// A edit replaces a stretch of a file, from the first character to before the last, by a text.
+// An edit replaces a stretch of a file, from the first character to before the last, by a text.
 type edit struct {
 	File      string `json:"file"`
 	Line      int    `json:"line" schema:"number"`

@@ -109,7 +109,7 @@ func (e *Environment) isCovered(domains []int) bool {
 	return !slices.ContainsFunc(e.cells, func(c *Kind) bool { return len(c.statesIn[c.surroundingsIn(domains)]) == 0 })
 }
 
-// An lastEvent is an event by which the domains came to their present states.
+// A lastEvent is an event by which the domains came to their present states.
 type lastEvent struct {
 	stateBefore []int   // states of the domains
 	rate        float64 // in the time-reversed process, per second

@@ -9,7 +9,7 @@ import (
 	"nines/model/markov"
 )
 
-// A outageFrequency says how often per second a block takes the target down, by cause and under anyCause in all (Barlow and Proschan, 1975).
+// An outageFrequency says how often per second a block takes the target down, by cause and under anyCause in all (Barlow and Proschan, 1975).
 type outageFrequency map[cause]float64
 
 // add counts the moves of a part of a group for the part and for its mode.

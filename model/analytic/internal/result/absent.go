@@ -46,7 +46,7 @@ func Because(why value.Reason) (code, text string) {
 	return absenceNotes[why].code, absenceNotes[why].because
 }
 
-// A absentMeasures lists the measures that a target lacks for one reason.
+// An absentMeasures lists the measures that a target lacks for one reason.
 type absentMeasures struct {
 	why      value.Reason
 	measures []model.Measure

@@ -12,7 +12,7 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// A equivalentPart is one or two parts in the place of a subsystem.
+// An equivalentPart is one or two parts in the place of a subsystem.
 type equivalentPart struct {
 	name           string // of the subsystem
 	node           int
