@@ -15,10 +15,10 @@ const smallDiagramNodes = 1 << 17
 
 // The attempts to fit targets into one diagram, in the order in which they are made.
 var (
-	allTogether  = structure.Plan{Nodes: smallDiagramNodes}
-	byModules    = structure.Plan{Nodes: 1 << 20, ByModules: true, LastFirst: true}
-	asManyAsFit  = structure.Plan{Nodes: 1 << 18, EnoughNodes: smallDiagramNodes, LastFirst: true} // the last target often needs the others
-	singleTarget = structure.Plan{}
+	allTogether    = structure.Plan{Nodes: smallDiagramNodes}
+	byModules      = structure.Plan{Nodes: 1 << 20, ByModules: true, LastFirst: true}
+	targetsThatFit = structure.Plan{Nodes: 1 << 18, EnoughNodes: smallDiagramNodes, LastFirst: true} // the last target often needs the others
+	singleTarget   = structure.Plan{}
 )
 
 // A solver evaluates targets in as few diagrams as have room for them.
@@ -47,7 +47,7 @@ func (s *solver) solve(p *subproblem, isRest, tryModules bool) error {
 		if tryModules = tryModules && !dependent; single {
 			answered, rest, err = s.attempt(p, singleTarget)
 		} else if !tryModules {
-			answered, rest, err = s.attempt(p, asManyAsFit)
+			answered, rest, err = s.attempt(p, targetsThatFit)
 		}
 	}
 	switch limit := structure.IsLimit(err); {

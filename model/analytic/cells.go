@@ -79,9 +79,9 @@ func maxCellsInDomains(couplings []*model.Coupled) (most int) {
 type cellBenefit int
 
 const (
-	cellsNoHelp       cellBenefit = iota // its chains are the same
-	cellsShrinkChains                    // but the joint chain may be small enough too
-	cellsRequired                        // the joint chain is too large, or too inaccurate
+	cellsChangeNothing cellBenefit = iota // its chains are the same
+	cellsShrinkChains                     // but the joint chain may be small enough too
+	cellsRequired                         // the joint chain is too large, or too inaccurate
 )
 
 // fewTargets is the number up to which each target is worth a larger joint chain.
@@ -91,7 +91,7 @@ const fewTargets = 4
 func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 	switch cells := maxCellsInDomains(n.couplings); {
 	case p.division == nil || n.couplings == nil:
-		return cellsNoHelp
+		return cellsChangeNothing
 	case cells > 3, cells == 3 && targets > fewTargets, standbysWithThreshold(n.couplings) != nil:
 		return cellsRequired
 	case slices.ContainsFunc(n.couplings, (*model.Coupled).HasStacks):
@@ -99,7 +99,7 @@ func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 	}
 	only := p.sys.Targets[n.target : n.target+1]
 	_, all := structure.SplitAtDomains(structure.Couplings(p.division.System, only))
-	found := cellsNoHelp
+	found := cellsChangeNothing
 	for _, joint := range n.couplings {
 		own := slices.DeleteFunc(slices.Clone(all), func(cell *model.Coupled) bool {
 			return !slices.ContainsFunc(cell.Parts, func(part int) bool {

@@ -29,7 +29,7 @@ type Inspected struct {
 	cycleCDF                     func(t float64) float64 // P(R + X <= t)
 	failureDensity               *table                  // Σ h(nT + s), for s within one interval
 	failedSince                  func(s float64) float64 // the integral of failureDensity
-	sumRules                     sync.Map                // *sumRule, by the number of terms
+	sumRules                     sync.Map                // *discreteGaussRule, by the number of terms
 }
 
 const (
@@ -205,7 +205,7 @@ func (r *Inspected) sumOverDates(f func(float64) float64, first float64) float64
 			rule = newSumRule(next - n)
 			r.sumRules.Store(next-n, rule)
 		}
-		for _, x := range rule.(*sumRule) {
+		for _, x := range rule.(*discreteGaussRule) {
 			sum += x.weight * f(first+(float64(n)+x.at)*r.interval)
 		}
 		n = next
@@ -213,11 +213,11 @@ func (r *Inspected) sumOverDates(f func(float64) float64, first float64) float64
 	return sum
 }
 
-// A sumRule is the Gaussian quadrature for sums over 0, 1, ..., n-1. Its orthogonal polynomials are the discrete
+// A discreteGaussRule is the Gaussian quadrature for sums over 0, 1, ..., n-1. Its orthogonal polynomials are the discrete
 // Chebyshev polynomials (Gautschi, Orthogonal Polynomials, 2004, sec. 1.5.2).
-type sumRule [meshPoints]struct{ at, weight float64 }
+type discreteGaussRule [meshPoints]struct{ at, weight float64 }
 
-func newSumRule(count int) *sumRule {
+func newSumRule(count int) *discreteGaussRule {
 	n, jacobi := float64(count), mat.NewSymDense(meshPoints, nil)
 	for i := range meshPoints {
 		if jacobi.SetSym(i, i, (n-1)/2); i > 0 {
@@ -229,7 +229,7 @@ func newSumRule(count int) *sumRule {
 	var vectors mat.Dense
 	eigen.Factorize(jacobi, true)
 	eigen.VectorsTo(&vectors)
-	rule := new(sumRule)
+	rule := new(discreteGaussRule)
 	for i, x := range eigen.Values(nil) {
 		rule[i].at, rule[i].weight = x, n*vectors.At(0, i)*vectors.At(0, i)
 	}

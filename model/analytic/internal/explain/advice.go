@@ -66,9 +66,9 @@ func (a *adviser) tryAll(c *candidate) bool {
 		}
 	}
 	a.tryFewerBadDeploys(c)
-	groups := c.byGroup(a.sys)
+	groups := c.splitByGroup(a.sys)
 	for _, g := range a.mostCriticalGroups(groups) {
-		if a.tryTwoMore(g); a.tryOneMore(g) && len(groups) > 1 {
+		if a.tryTwoMoreVoters(g); a.tryOneMore(g) && len(groups) > 1 {
 			a.try(g, model.Perfect)
 		}
 	}
@@ -149,7 +149,7 @@ func withHalvedTime(sys *model.System, b *structure.Block, how model.Change) []f
 
 // tryFewerBadDeploys evaluates halving the share of bad deploys. If several services share that figure, the advice names no service.
 func (a *adviser) tryFewerBadDeploys(c *candidate) {
-	if a.opts.Text == nil || !c.isDeploys() {
+	if a.opts.Text == nil || !c.standsForDeploys() {
 		return
 	}
 	edits := a.newEdits(model.HalfBad, c.sourcePositions(a.sys, model.HalfBad))

@@ -175,9 +175,9 @@ func repairedByOthers(sys *model.System, part int) bool {
 		slices.ContainsFunc(sys.Shocks, func(s model.Shock) bool { return !s.Common && slices.Contains(s.Parts, part) })
 }
 
-// byGroup divides the parts of a candidate into those that get one more at the same time: the members of a group, in all copies of
+// splitByGroup divides the parts of a candidate into those that get one more at the same time: the members of a group, in all copies of
 // the domain that it is declared in.
-func (c *candidate) byGroup(sys *model.System) (all []*candidate) {
+func (c *candidate) splitByGroup(sys *model.System) (all []*candidate) {
 	var groups value.Sums[declaration]
 	var copies []value.Sums[[2]string] // by group
 	for k, part := range c.parts {
@@ -200,7 +200,7 @@ func (c *candidate) byGroup(sys *model.System) (all []*candidate) {
 	return all
 }
 
-func (c *candidate) isDeploys() bool { return c.blocks[0].Deploys != model.None }
+func (c *candidate) standsForDeploys() bool { return c.blocks[0].Deploys != model.None }
 
 // allows reports whether a change applies to a candidate. The repair after a shock is that of the parts, and a domain is repaired by its provider unless
 // a crew does it.
@@ -215,7 +215,7 @@ func (c *candidate) allows(sys *model.System, how model.Change) bool {
 		return false
 	case c.standbys != nil:
 		return how == model.HalfRepair
-	case c.isDeploys():
+	case c.standsForDeploys():
 		d := &sys.Deploys[c.blocks[0].Deploys]
 		return how == model.HalfRepair && d.Rollback.Mean() > 0 || how == model.HalfDetect && d.Detect.Mean() > 0
 	}

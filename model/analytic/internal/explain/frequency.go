@@ -29,7 +29,7 @@ type causedMove struct {
 	cause    cause
 }
 
-type causedMoves = value.Sums[causedMove]
+type ratesByCause = value.Sums[causedMove]
 
 // frequencies returns that of each block but populations, and the sum over all blocks. The sum is 0 if frequencies are not known.
 func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFrequency, total float64) {
@@ -37,7 +37,7 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 		return nil, 0
 	}
 	byBlock = map[*structure.Block]outageFrequency{}
-	count := func(w *bdd.Weights, weight float64, moves map[*structure.Block]causedMoves) {
+	count := func(w *bdd.Weights, weight float64, moves map[*structure.Block]ratesByCause) {
 		if len(moves) == 0 {
 			return
 		}
@@ -49,7 +49,7 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 			}
 		})
 	}
-	moves, flows := map[*structure.Block]causedMoves{}, map[*structure.Block]*structure.Flows[causedMove]{}
+	moves, flows := map[*structure.Block]ratesByCause{}, map[*structure.Block]*structure.Flows[causedMove]{}
 	for _, b := range f.blocks {
 		if byBlock[b] = (outageFrequency{}); b.Group != nil {
 			flows[b] = flowsOf(b.Group)
@@ -58,7 +58,7 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 		}
 	}
 	for _, s := range f.scenarios {
-		jumps := map[*structure.Block]causedMoves{} // of groups whose dates are not those of the scenarios
+		jumps := map[*structure.Block]ratesByCause{} // of groups whose dates are not those of the scenarios
 		for b, of := range flows {
 			if leaving := s.Leaving[b.Group]; leaving != nil {
 				moves[b] = of.Under(leaving)
@@ -72,7 +72,7 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 	for _, jumps := range f.SituationOf(f.target).Dates {
 		for _, j := range jumps {
 			if byBlock[j.Block] != nil {
-				count(f.M.Weigh(f.VarsIn(&j.Scenario)), 1, map[*structure.Block]causedMoves{j.Block: jumpsOf(j.Block.Group, j.Passed)})
+				count(f.M.Weigh(f.VarsIn(&j.Scenario)), 1, map[*structure.Block]ratesByCause{j.Block: jumpsOf(j.Block.Group, j.Passed)})
 			}
 		}
 	}
@@ -120,7 +120,7 @@ func (f *failureAnalysis) frequencyOfMember(b *structure.Block, s structure.Sect
 }
 
 // movesOf returns the moves of a part or of deploys. A recovery counts for the failure mode that it ends.
-func (f *failureAnalysis) movesOf(b *structure.Block) (moves causedMoves) {
+func (f *failureAnalysis) movesOf(b *structure.Block) (moves ratesByCause) {
 	if b.Part == model.None || len(f.Sys.Parts[b.Part].Modes) < 2 {
 		for _, m := range b.Moves {
 			moves.Add(causedMove{m.From, m.To, anyCause}, m.Rate)
@@ -158,7 +158,7 @@ func flowsOf(g *structure.Group) *structure.Flows[causedMove] {
 }
 
 // jumpsOf returns the moves of a group at dates. Their cause is the planned work that begins, or else the one that ends.
-func jumpsOf(g *structure.Group, passed []markov.Passed) (moves causedMoves) {
+func jumpsOf(g *structure.Group, passed []markov.Passed) (moves ratesByCause) {
 	for _, jump := range passed {
 		if from, to := g.Values[jump.From], g.Values[jump.To]; from != to {
 			before, after := g.Chain.State(int(jump.From)), g.Chain.State(int(jump.To))

@@ -66,8 +66,8 @@ func (f *failureAnalysis) blocksAndTheirDomains(c *candidate) []*structure.Block
 	return slices.DeleteFunc(slices.Clone(f.blocks), func(b *structure.Block) bool { return !around[b.Part] && !slices.Contains(c.blocks, b) })
 }
 
-// tryTwoMore works out two more members where a majority is needed: with one more than an odd number, no more may fail than before.
-func (a *adviser) tryTwoMore(c *candidate) {
+// tryTwoMoreVoters works out two more members where a majority is needed: with one more than an odd number, no more may fail than before.
+func (a *adviser) tryTwoMoreVoters(c *candidate) {
 	members := c.partsByCopy[0]
 	if a.opts.Text == nil || len(c.parts) < 2 || !slices.ContainsFunc(a.sys.Nodes, func(n model.Node) bool {
 		votes := n.Kind == model.Quorum || n.Kind == model.Vote || a.sys.Parts[members[0]].Group != ""

@@ -40,7 +40,7 @@ const (
 // firstByDates finds the first outage of a target with planned work or inspections, given its single points of failure.
 // It follows the joint chain of the rest if that is small enough, and otherwise each independent factor by itself.
 func (s *Solver) firstByDates(rest *Target, singleRate float64, ageing [][]dist.Law, allowance int) Outage {
-	factors := rest.factors()
+	factors := rest.seriesSubsystems()
 	b := Outage{Known: true, Why: value.ByCalendar, HasEnd: true, End: value.Exponential(singleRate, s.At), Mean: value.Interval{High: math.Inf(1)}}
 	if len(ageing) == 0 && !method.Off(s.Context)["dates"] {
 		if joint := s.passageByDates(rest, singleRate); joint.Known || len(factors) == 1 && joint.Why != value.Ages {

@@ -81,7 +81,7 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 	if slices.ContainsFunc(rest.Processes, s.isDated) {
 		return s.firstByDates(rest, singleRate, ageing, allowance)
 	}
-	b := s.inSeries(rest.factors(), singleRate, ageing, allowance)
+	b := s.inSeries(rest.seriesSubsystems(), singleRate, ageing, allowance)
 	// Counting outages cannot help if the bounds are narrow already, or if only a small reliability is uncertain.
 	small := func(i value.Interval) bool { return i.High-i.Low <= narrowGap*i.Low }
 	narrow := b.HasEnd && small(b.Mean) && (!s.Rare && (b.End.Up.Low < 0.5 || small(b.End.Up)) || small(b.End.Down))
@@ -110,8 +110,8 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 	return b
 }
 
-// factors splits a target into independent subsystems in series.
-func (t *Target) factors() []*Target {
+// seriesSubsystems splits a target into independent subsystems in series.
+func (t *Target) seriesSubsystems() []*Target {
 	return structure.Each(t.Factors(), func(f mdd.Factor) *Target { return &Target{f.Diagram, t.Processes[f.From:f.To], t.Alike, t.Domain} })
 }
 

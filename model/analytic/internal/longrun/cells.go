@@ -85,7 +85,7 @@ func (l *Solution) dropRareStates() error {
 				}
 			}
 			for _, g := range kind.cells {
-				if err := replaceStates(g, standIns); err != nil {
+				if err := mergeIntoStandIns(g, standIns); err != nil {
 					return err
 				}
 			}
@@ -99,8 +99,8 @@ func (l *Solution) dropRareStates() error {
 	return nil
 }
 
-// replaceStates replaces each state of a cell by the one that stands in for it.
-func replaceStates(g *structure.Group, standIns []int) (err error) {
+// mergeIntoStandIns replaces each state of a cell by the one that stands in for it.
+func mergeIntoStandIns(g *structure.Group, standIns []int) (err error) {
 	index, n := make([]int, len(standIns)), 0
 	for i, by := range standIns {
 		if i == by {

@@ -83,11 +83,11 @@ func (o *Outages) separateBlackouts() (err error) {
 	return err
 }
 
-// olderThan returns for some times the share of the time in which a complete outage has lasted that long, and the rough part of it, see
+// shareOfOutagesOlderThan returns for some times the share of the time in which a complete outage has lasted that long, and the rough part of it, see
 // twoTimeFunction. It is accurate enough to tell how many outages end within the given span.
-func (o *Outages) olderThan(span float64, times ...float64) (older, rough []float64, err error) {
+func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older, rough []float64, err error) {
 	if rest := o.withoutBlackouts; rest != nil && rest.Complete.Rate > 0 {
-		older, rough, err = rest.olderThan(span, times...)
+		older, rough, err = rest.shareOfOutagesOlderThan(span, times...)
 		scale := max(0, o.Complete.Rate-o.blackout.Rate) / rest.Complete.Rate
 		// A blackout lasts for the repair of the domain and then for a recovery, which is taken as exponential too. That part is rough.
 		repair := o.blackout.Share / o.blackout.Rate
@@ -120,7 +120,7 @@ func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
 		}
 		times = slices.Compact(times)
 	}
-	older, rough, err := o.olderThan(law.Mean(), times...)
+	older, rough, err := o.shareOfOutagesOlderThan(law.Mean(), times...)
 	if err != nil {
 		return Spell{}, err
 	}
@@ -151,7 +151,7 @@ func (o *Outages) ShortAndLong(left Spell, after float64) ([]Spell, error) {
 		return nil, nil
 	}
 	step := 3 * left.Share / left.Rate
-	older, _, err := o.olderThan(step, after, after+step, after+2*step)
+	older, _, err := o.shareOfOutagesOlderThan(step, after, after+step, after+2*step)
 	if err != nil || !(0 < older[2] && older[2] < older[1]) {
 		return []Spell{left}, err
 	}

@@ -14,12 +14,12 @@ import (
 
 // A Part is a single part that interacts with no other, and fails and is repaired by any laws.
 type Part struct {
-	*behaviour
+	*sharedProcess
 	longRun renewal.Process
 }
 
-// A behaviour is shared by all parts that behave alike, so that they are solved once.
-type behaviour struct {
+// A sharedProcess is shared by all parts that behave alike, so that they are solved once.
+type sharedProcess struct {
 	markovian
 	part           *model.Part // one of them
 	valueOfState   []int       // by state of its automaton: the value
@@ -31,7 +31,7 @@ type behaviour struct {
 
 // Kinds holds the different behaviours among the parts of a system. The zero value is empty.
 type Kinds struct {
-	behaviours     map[string]*behaviour
+	behaviours     map[string]*sharedProcess
 	spareSolvers   map[string]func() *renewal.Spares
 	renewalsSolved int // calls of renewal.Solve so far
 }
@@ -44,10 +44,10 @@ func (k *Kinds) NewPart(sys *model.System, index int, seen []int, long renewal.P
 	p := &sys.Parts[index]
 	key := fmt.Sprintf("%v %v %#v", p.Static, seen, p.Automaton)
 	if k.behaviours == nil {
-		k.behaviours = map[string]*behaviour{}
+		k.behaviours = map[string]*sharedProcess{}
 	}
 	if k.behaviours[key] == nil {
-		k.behaviours[key] = &behaviour{part: p, valueOfState: seen, kinds: k, markovian: markovian{build: func(ctx context.Context) (*Chain, error) {
+		k.behaviours[key] = &sharedProcess{part: p, valueOfState: seen, kinds: k, markovian: markovian{build: func(ctx context.Context) (*Chain, error) {
 			chain, err := coupled.New(model.Alone(sys, index), nil, markov.Options{Context: ctx})
 			if err != nil {
 				return nil, err
