@@ -53,7 +53,7 @@ func NewKind(of Cell, domains []Domain) *Kind {
 	return c
 }
 
-// index numbers the surroundings in which the k-th domain around the cell has state(k).
+// index returns the index of the surroundings in which the k-th domain around the cell is in state(k).
 func (c *Kind) index(state func(k int) int) int {
 	at := 0
 	for k, size := range c.sizes {
@@ -79,7 +79,8 @@ func (c *Kind) exitRate(state int) float64 {
 	return total
 }
 
-// afterJump returns the distribution right after the surroundings have changed, given the distribution p before.
+// afterJump returns the state distribution right after the surroundings change between the indexes from and to. p is the distribution
+// before.
 func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 	if from == to {
 		return slices.Clone(p)
@@ -114,7 +115,7 @@ func advance(p []float64, m blas64.General) []float64 {
 
 func vector(p []float64) blas64.Vector { return blas64.Vector{N: len(p), Inc: 1, Data: p} }
 
-// meanMatrix returns the weighted mean of the transition matrices for some times.
+// meanMatrix returns the mean of the transition matrices for times in the surroundings at, weighted by weights.
 func (c *Kind) meanMatrix(at int, times, weights []float64) blas64.General {
 	mean := zeros(len(c.statesIn[at]))
 	for k, t := range times {

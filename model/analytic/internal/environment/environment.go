@@ -53,14 +53,15 @@ type Environment struct {
 	work         int // the effort of advancing all kinds of cells once
 	domains      []Domain
 	cells        []*Kind
-	cellsOfKind  []int   // of the cells of each kind
+	cellsOfKind  []int   // the number of cells of each kind
 	firstChange  float64 // s; roughly the time until the first of all cells changes its state
 	histories    map[string][]history
 	meanMatrices map[string][]blas64.General // by states of the domains and kind: the transition matrix averaged over the age
 	ctx          context.Context
 }
 
-// New prepares to list scenarios for so many cells of each kind. The lists are cut short where ctx ends.
+// New returns an Environment with counts[i] cells of kinds[i] in domains. It uses Fine instead of detail if that costs little. Once ctx
+// ends, the lists of scenarios are incomplete.
 func New(ctx context.Context, domains []Domain, kinds []*Kind, counts []int, detail Detail) *Environment {
 	e := &Environment{Detail: detail, domains: domains, cells: kinds, cellsOfKind: counts, histories: map[string][]history{}, meanMatrices: map[string][]blas64.General{}, ctx: ctx}
 	fastest, count := 0.0, 0
@@ -103,8 +104,8 @@ func (e *Environment) domainStates() []domainState {
 	return slices.DeleteFunc(all, func(p domainState) bool { return !e.isCovered(p.states) })
 }
 
-// isCovered reports whether every cell has states for this joint state of the domains. A capped cell has none when many
-// domains are down at once.
+// isCovered reports whether the chain of every cell has states for domains, a joint state of the domains. A truncated chain has none when
+// many domains are down at once.
 func (e *Environment) isCovered(domains []int) bool {
 	return !slices.ContainsFunc(e.cells, func(c *Kind) bool { return len(c.statesIn[c.surroundingsIn(domains)]) == 0 })
 }
@@ -115,7 +116,7 @@ type lastEvent struct {
 	rate        float64 // in the time-reversed process, per second
 }
 
-// lastEvents lists the events that lead to some states of the domains, with the sum of their rates.
+// lastEvents lists the events that can lead to the joint state at of the domains, and returns the sum of their time-reversed rates.
 func (e *Environment) lastEvents(at []int) (all []lastEvent, total float64) {
 	for d, domain := range e.domains {
 		for _, m := range domain.Moves {

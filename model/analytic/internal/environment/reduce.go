@@ -9,7 +9,7 @@ import (
 // The range of the total probability of the states that Reduce leaves out.
 const minDroppedProbability, maxDroppedProbability = 1e-13, 1e-7
 
-// Work estimates the cost of a cell: the cube of its number of states, summed over its surroundings.
+// Work estimates the cost of evaluating the cell: the cube of its number of states in each joint state of the domains around it, summed.
 func (c *Cell) Work() int {
 	in := map[string]int{}
 	for _, domains := range c.States {
@@ -22,9 +22,9 @@ func (c *Cell) Work() int {
 	return total
 }
 
-// Reduce picks rare states to leave out, so that Work becomes at most most if that is possible. For each state it
-// returns the state that replaces it: the first kept state along the fastest transitions within the same surroundings.
-// It returns nil if the cell is small enough already.
+// Reduce picks rare states to leave out, so that Work does not exceed most, if possible. For each state it returns the state that replaces
+// it: the first kept state along the fastest transitions that change no domain. A kept state replaces itself. Reduce returns nil if the
+// cell is small enough already.
 func (c *Cell) Reduce(most int) []int {
 	if c.Work() <= most {
 		return nil

@@ -29,14 +29,14 @@ var (
 type Scenario struct {
 	Weight  float64     // its probability, or how often per second it occurs
 	Domains []int       // the present states of the domains
-	Cells   [][]float64 // by cell: the probabilities of the states of its chain
+	Cells   [][]float64 // by kind of cell: the probabilities of the states of its chain
 	Error   float64     // a second-order bound on what merging has added to the probability of any event
 
-	values [][]float64 // by cell: the probabilities of its values
+	values [][]float64 // by kind of cell: the probabilities of its values
 }
 
-// Scenarios divides the long run by the state of the domains, their last events and the ages of these. Two scenarios
-// are merged if that adds at most tolerance to the error.
+// Scenarios divides the long run by the joint state of the domains, their latest events, and the times since those events. events is the
+// number of events whose time is distinguished. Two scenarios are merged if that adds at most tolerance to the error.
 func (e *Environment) Scenarios(events int, tolerance float64) []Scenario {
 	if events > 0 {
 		events += e.eventsWithoutAge
@@ -52,8 +52,8 @@ func (e *Environment) Scenarios(events int, tolerance float64) []Scenario {
 	return all
 }
 
-// AfterMoves returns the scenarios right after the moves of domains for which counts is true. Their weights are
-// frequencies per second.
+// AfterMoves returns the scenarios right after each domain move for which counts returns true. Their weights are frequencies per second.
+// events is the number of earlier events whose time is distinguished.
 func (e *Environment) AfterMoves(events int, counts func(domain int, m Move) bool) []Scenario {
 	var all []Scenario
 	for _, before := range e.domainStates() {
@@ -78,11 +78,11 @@ func (e *Environment) AfterMoves(events int, counts func(domain int, m Move) boo
 // A history is one way in which the domains reached their present states.
 type history struct {
 	weight float64     // its probability, given those states
-	cells  [][]float64 // by cell: its distribution within its present surroundings
+	cells  [][]float64 // by kind of cell: its state distribution, given the present states of the domains around it
 }
 
-// eachHistory visits the histories of a joint state of the domains, going back so many events. All but the oldest
-// eventsWithoutAge are told apart by their age too.
+// eachHistory calls visit for each history of the given number of events that leads to the joint state at of the domains. All but the
+// oldest eventsWithoutAge events are also distinguished by how long ago they happened.
 func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 	arrivals, total := e.lastEvents(at)
 	weight := 1.0
@@ -178,7 +178,8 @@ func (e *Environment) scenario(weight float64, domains []int, cells [][]float64)
 	return s
 }
 
-// merge adds s to the nearest of some scenarios with the same states of the domains, or appends it.
+// merge merges s into the nearest scenario in all, or appends s if the error of merging would exceed tolerance. It returns the updated
+// list. All the scenarios must have the same states of the domains.
 func (e *Environment) merge(all []Scenario, s Scenario, tolerance float64) []Scenario {
 	to, least := nearestOf(all, func(other *Scenario) float64 {
 		sum := 0.0
@@ -196,7 +197,7 @@ func (e *Environment) merge(all []Scenario, s Scenario, tolerance float64) []Sce
 	return all
 }
 
-// nearestOf returns the element with the least error, and that error: +Inf if there is none.
+// nearestOf returns the element of all with the least errorOf, and that error. It returns nil and +Inf if all is empty.
 func nearestOf[T any](all []T, errorOf func(*T) float64) (nearest *T, least float64) {
 	least = math.Inf(1)
 	for k := range all {
@@ -211,7 +212,7 @@ func nearestOf[T any](all []T, errorOf func(*T) float64) (nearest *T, least floa
 // summed over all cells. Every function is linear in each cell, so only second-order terms are lost.
 func mergeError(a, b, distance float64) float64 { return a * b / (a + b) * min(1, distance*distance) }
 
-// mix moves distributions a share of the way towards others.
+// mix replaces each distribution to[i] by the mixture (1-share)*to[i] + share*from[i].
 func mix(to, from [][]float64, share float64) {
 	for i := range to {
 		for k := range to[i] {

@@ -8,10 +8,10 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A subset has some parts and nodes of a system.
+// A subset is a set of parts and nodes of a system, by index.
 type subset struct{ parts, nodes map[int]bool }
 
-// makePerfect lets the parts never fail, and takes away the deploys of the nodes.
+// makePerfect changes sys so that the parts of s never fail and the nodes of s have no deploys.
 func (s subset) makePerfect(sys *model.System) {
 	for node := range s.nodes {
 		sys.Nodes[node].Deploys = model.None
@@ -72,8 +72,9 @@ func (f *failover) findCommon() error {
 	return f.checkCommonParts(doubtful)
 }
 
-// checkCommonParts makes sure of the common parts and of those with planned work that all stacks need the common ones in the same way, that a common domain
-// takes down the whole of a stack that it holds parts of, and that planned work takes down no whole stack, for which another would take over in time.
+// checkCommonParts checks parts, which are the parts common to all stacks and those with planned work. It returns an error unless three
+// conditions hold. All stacks need the common parts in the same way. A common domain that holds a stack's own parts takes down that whole
+// stack. Planned work takes down no whole stack, since another stack would then take over in time.
 func (f *failover) checkCommonParts(parts []int) error {
 	s, err := structure.BuildSettled(f.ctx, f.before.System, parts, f.stackTargets(), f.limits)
 	if err != nil {

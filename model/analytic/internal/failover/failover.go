@@ -24,15 +24,17 @@ import (
 	"nines/model/markov"
 )
 
-// Standbys lists the standbys of stacks that a target depends on, but for those inside of others.
+// Standbys returns, sorted, the nodes that t depends on and that are standbys of stacks. Standbys nested in another such standby are left
+// out.
 func Standbys(sys *model.System, t model.Target) []int {
 	all := structure.Below(sys, t.Node, sys.Stacked)
 	maps.DeleteFunc(all, func(node int, _ bool) bool { return !sys.Stacked(node) })
 	return slices.Sorted(maps.Keys(all))
 }
 
-// Replace returns a division without the standbys of stacks of some targets, which all have the same. It also returns the targets for which that
-// holds: those that depend on the stacks in no other way. The error is markov.ErrSize if the method does not apply.
+// Replace returns a copy of d in which the standbys of stacks are replaced by equivalent parts. targets are indexes into d.Targets, and
+// must all have the same Standbys. Replace also filters targets, in place, to those for which the copy is valid: those that depend on the
+// stacks in no other way. It returns markov.ErrSize if the method does not apply.
 func Replace(ctx context.Context, d *cells.Division, targets []int, limits structure.Limits) (*cells.Division, []int, error) {
 	next := &cells.Division{System: structure.Clone(d.System), Given: d.Given, Images: slices.Clone(d.Images), Standbys: map[int]int{}}
 	standbys, inStack := Standbys(d.System, d.Targets[targets[0]]), map[int]bool{}
@@ -54,8 +56,8 @@ func Replace(ctx context.Context, d *cells.Division, targets []int, limits struc
 	}), nil
 }
 
-// UntilTakeover returns the system in which each replaced standby is its first stack alone. That has the same first outage if every
-// takeover takes the target down; else it returns nil.
+// UntilTakeover returns a copy of the given system in which each replaced standby is its first stack alone. The copy has the same time to
+// the first outage of t, provided that every takeover takes t down. Otherwise UntilTakeover returns nil.
 func UntilTakeover(s *structure.Structure, t *structure.Target) *model.System {
 	sys := structure.Clone(s.Division.Given)
 	for node := range s.Division.Standbys {
@@ -68,7 +70,8 @@ func UntilTakeover(s *structure.Structure, t *structure.Target) *model.System {
 	return sys
 }
 
-// withoutStandbys returns a division in which some standbys are only what their switches need, so that their stacks are independent.
+// withoutStandbys returns a copy of d in which each standby in nodes depends only on what its switch needs. Its stacks are then
+// independent.
 func withoutStandbys(d *cells.Division, nodes ...int) *cells.Division {
 	apart := *d
 	apart.System = structure.Clone(d.System)
@@ -84,7 +87,7 @@ type failover struct {
 	limits                      structure.Limits
 	node                        *model.Node
 	before, after               *cells.Division
-	ownOfStacks, commonToStacks subset      // of one stack only, and of all stacks
+	ownOfStacks, commonToStacks subset      // what belongs to one stack only, and what all stacks share
 	sharedImageError            float64     // sum of Image.Together over the images that reach into several stacks
 	errorEstimate               cells.Image // of the parts that are added
 }
@@ -117,7 +120,7 @@ func (f *failover) replace(node int) error {
 	standby.Children, standby.Waiting, w.Detect = nil, &w, dist.Fixed{}
 	whole.Name, whole.Title, whole.UpAt, whole.Pos = f.node.Name, f.node.Title, f.node.UpAt, f.node.Pos
 	var unnoticed, partial outside.Spell
-	lost, takeovers, allDown := 0.0, 0.0, 1.0 // requests without a takeover; per second; share of the time
+	lost, takeovers, allDown := 0.0, 0.0, 1.0 // share of requests lost without a takeover; takeovers per second; share of time all stacks are down
 	for i, active := range f.activeShares(stacks) {
 		s, n := stacks[i], &f.before.Nodes[f.node.Children[i]]
 		standby.Children = append(standby.Children, structure.AddNode(f.after.System, model.NewNode(model.Series, f.addEquivalentPart(n.Name, n.Pos, s.shortAndLong...))))
@@ -157,7 +160,8 @@ func (f *failover) replace(node int) error {
 // quadratureError is the relative error of the quadrature over the time until an outage is noticed.
 const quadratureError = 3e-3
 
-// hiddenFailureError returns the relative error of neglecting that takeovers find hidden failures early, and fail on them. The standby is down for the given share of the time.
+// hiddenFailureError returns the relative error of neglecting that takeovers reveal hidden failures early, and fail because of them. down
+// is the unavailability of the standby.
 func (f *failover) hiddenFailureError(stacks []stack, down float64) float64 {
 	var noticed outside.Spell
 	hidden, longest := 0.0, 0.0
@@ -185,7 +189,7 @@ func (f *failover) stackTargets() (all []model.Target) {
 	return all
 }
 
-// solveStacks works out each stack, and only one of those that are copies.
+// solveStacks computes the outages of each stack. Identical stacks are solved only once.
 func (f *failover) solveStacks() ([]stack, error) {
 	actual, known := *f.before, *f.before
 	actual.System = structure.Clone(f.before.System)
@@ -215,7 +219,8 @@ func (f *failover) solveStacks() ([]stack, error) {
 	return all, nil
 }
 
-// withoutHiddenFailures returns a system as the standby sees it: hidden failures of some parts and bad deploys do no harm. It is sys if there are none.
+// withoutHiddenFailures returns sys as the standby sees it: a copy in which bad deploys and the hidden failures of parts do no harm. It
+// returns sys itself if there are neither.
 func withoutHiddenFailures(sys *model.System, parts map[int]bool) *model.System {
 	known, differs := structure.Clone(sys), len(sys.Deploys) > 0
 	known.Behaviour = sys.Parts
@@ -253,7 +258,7 @@ func (f *failover) activeShares(stacks []stack) []float64 {
 	return process.Scaled(shares, 1/process.Sum(shares))
 }
 
-// addEquivalentPart adds a part that is down for some spells, and returns its leaf.
+// addEquivalentPart adds to f.after a part with one failure mode for each non-empty spell, and returns the index of its leaf node.
 func (f *failover) addEquivalentPart(name string, pos model.Pos, spells ...outside.Spell) int {
 	var modes []model.Mode
 	up := 1.0

@@ -11,7 +11,7 @@ import (
 	"nines/model/bdd"
 )
 
-// boundByRepairShare reports on a target with dependence groups whose parts age.
+// boundByRepairShare reports bounds for t, which depends on the groups in ageing, whose parts age.
 //
 // Exponential phases match the mean and variance of a lifetime but not its left tail, so they say nothing about how seldom a second part
 // fails soon after the first. What is certain is an upper bound on the share of the time that anything in the groups is being repaired: the rate

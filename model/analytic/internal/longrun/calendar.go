@@ -61,7 +61,8 @@ func (l *Solution) maintenancesOf(blocks []*structure.Block) (all []model.Mainte
 	return all
 }
 
-// buildPeriodQuadrature finds the scenarios and dates of a situation. It refines the quadrature until the curves of all targets are smooth on each panel.
+// buildPeriodQuadrature sets of.Scenarios to the nodes of a quadrature over the calendar's period, and fills of.Dates. It refines the
+// quadrature until the curves of all targets are smooth on each panel, at most structure.MostRefinements times.
 func (l *Solution) buildPeriodQuadrature(of *Situation) (err error) {
 	const mostProbabilities = 1 << 24 // of states at all times: 128 MB
 	calendar, _ := model.NewCalendar(l.maintenancesOf(of.Blocks))
@@ -105,7 +106,7 @@ func (l *Solution) buildPeriodQuadrature(of *Situation) (err error) {
 	}
 }
 
-// periodicBehaviourKey is the same for groups that behave the same over time.
+// periodicBehaviourKey returns a key that groups share only if they behave the same over the period. A large group gets a key of its own.
 func periodicBehaviourKey(g *structure.Group) string {
 	if g.Chain.Len() > process.MostStates {
 		return fmt.Sprintf("%p", g)
@@ -113,7 +114,7 @@ func periodicBehaviourKey(g *structure.Group) string {
 	return fmt.Sprintf("%v %v %v %v %p", g.Chain.Digest(), g.Values, g.Chain.Period, g.Chain.Shifts, g.Inspected)
 }
 
-// scenariosAt returns the blocks as they are at some times of the period, without weights.
+// scenariosAt returns one scenario for each of times, with the state of blocks at that time of the period. It leaves Weight unset.
 func (l *Solution) scenariosAt(blocks []*structure.Block, times []float64) (all []Scenario, err error) {
 	for range times {
 		all = append(all, Scenario{Processes: map[*structure.Block]renewal.Process{}, States: map[*structure.Group][]float64{}, Leaving: map[*structure.Group][]float64{}})
@@ -147,9 +148,9 @@ func (l *Solution) scenariosAt(blocks []*structure.Block, times []float64) (all 
 	return all, nil
 }
 
-// A Jump is what a date does to one block. Blocks that change at the same date jump one after the other.
+// A Jump is the instant change of one block at a date of the calendar. Blocks that change at the same date jump one after the other.
 type Jump struct {
-	Scenario // right before it
+	Scenario // the state right before the jump
 	Block    *structure.Block
 	Passed   []markov.Passed // between states, per second of the period
 
@@ -179,7 +180,8 @@ func (l *Solution) jumpsAt(blocks []*structure.Block, dates []float64, period fl
 	return all, err
 }
 
-// jointValues returns the probability of each value before some shifts together with each value after them.
+// jointValues returns the joint distribution of the value of g before shifts (row) and after them (column). before is the state
+// distribution of g before the shifts.
 func jointValues(g *structure.Group, before []float64, shifts []markov.Shift) [][]float64 {
 	joint := make([][]float64, len(g.Visible))
 	for v := range joint {
@@ -192,8 +194,9 @@ func jointValues(g *structure.Group, before []float64, shifts []markov.Shift) []
 	return joint
 }
 
-// addOutagesAtDates adds the outages that begin at dates. If some jumps of a date take a target down and others bring it up, all of them
-// are looked at together. If that takes too much work, the smaller of the two frequencies becomes the error.
+// addOutagesAtDates adds to of.means the outages that begin at calendar dates. If a date has both jumps that take a target down and jumps
+// that bring it up, its jumps are evaluated jointly. If that takes too much work, the smaller of the down and up frequencies is added to
+// the error.
 func (l *Solution) addOutagesAtDates(of *Situation) {
 	var forth, back structure.Moves
 	w, set := l.scenarioWeights(of)

@@ -18,13 +18,13 @@ type sharedDomains struct {
 	domains      []environment.Domain
 	kinds        []cellKind
 	blocks       []*structure.Block       // of all cells and domains
-	domainBlocks map[*structure.Block]int // of the domains, with their indexes
-	cacheKey     string                   // of all that the scenarios follow from
+	domainBlocks map[*structure.Block]int // the block of each domain, mapped to its index in domains
+	cacheKey     string                   // identifies all inputs that determine the scenarios
 	detail       environment.Detail
 	environment  *environment.Environment // nil: not needed yet
 }
 
-// A cellKind has the cells with the same chain.
+// A cellKind is a set of cells with identical Markov chains in the same domains.
 type cellKind struct {
 	cells              []*structure.Group
 	droppedProbability float64 // the probability of the states that are left out of the chain
@@ -35,7 +35,7 @@ func (k *cellKind) asEnvironmentCell() environment.Cell {
 	return environment.Cell{Chain: g.Chain.Chain, Steady: g.Steady, Around: g.Around, States: g.DomainStates, Value: g.Values, Values: len(g.Visible)}
 }
 
-// roundedCount is the number of cells, rounded up to a power of 2 so that a system with one more has the same scenarios.
+// roundedCount returns the number of cells rounded up to a power of 2, so that a system with one more cell can usually reuse the scenarios.
 func (k *cellKind) roundedCount() int { return 1 << bits.Len(uint(len(k.cells)-1)) }
 
 func (l *Solution) findSharedDomains() error {
@@ -71,7 +71,7 @@ func (l *Solution) findSharedDomains() error {
 	return l.dropRareStates()
 }
 
-// dropRareStates leaves the least likely states out of large cells. The error is markov.ErrSize if they take too much work even so.
+// dropRareStates removes the least likely states from large cells. It returns markov.ErrSize if the cells still take too much work.
 func (l *Solution) dropRareStates() error {
 	const little, most = 7, 200 // of environment.Cell.Work, for each state that a chain may have
 	work := 0
@@ -99,7 +99,7 @@ func (l *Solution) dropRareStates() error {
 	return nil
 }
 
-// mergeIntoStandIns replaces each state of a cell by the one that stands in for it.
+// mergeIntoStandIns shrinks the chain of the cell g by merging each state i into the state standIns[i].
 func mergeIntoStandIns(g *structure.Group, standIns []int) (err error) {
 	index, n := make([]int, len(standIns)), 0
 	for i, by := range standIns {
@@ -125,14 +125,15 @@ func (l *Solution) SharedDomains() []environment.Domain {
 	return l.sharedDomains.domains
 }
 
-// ByEvents returns all targets with the scenarios that distinguish so many events of the shared domains. Two scenarios are merged if that
-// adds less than a tolerance to any probability; merged is what it has added in all.
+// ByEvents returns a situation of all targets whose scenarios distinguish the given number of latest events of the shared domains. Two
+// scenarios are merged if that changes no probability by more than tolerance; merged is the total error from merging.
 func (l *Solution) ByEvents(events int, tolerance float64) (of *Situation, merged float64) {
 	tolerance = math.Pow(10, math.Floor(math.Log10(tolerance))) // so that other evaluations find them in the cache
 	return l.situationFromHistories(fmt.Sprint(events, tolerance), func(e *environment.Environment) []environment.Scenario { return e.Scenarios(events, tolerance) })
 }
 
-// situationFromHistories turns scenarios of the environment, which are cached under a name, into scenarios of the blocks.
+// situationFromHistories converts the environment scenarios that find returns into a situation of all targets. The result of find is cached
+// under name. merged is the total error from merging scenarios.
 func (l *Solution) situationFromHistories(name string, find func(*environment.Environment) []environment.Scenario) (of *Situation, merged float64) {
 	s := l.sharedDomains
 	found, _ := l.Cache.Scenarios.Get(l.Ctx, fmt.Sprint(s.cacheKey, s.detail, name), func(context.Context) ([]environment.Scenario, error) {

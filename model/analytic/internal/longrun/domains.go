@@ -15,9 +15,9 @@ import (
 // Events is the number of the latest events of the shared domains that scenarios distinguish.
 const Events = 2
 
-// overDomainEvents is the method for cells that share domains. Cells are independent given the history of the domains, so the scenarios
-// are the latest events of the domains and the times since then, see the package environment. Its figures are estimates. The error is
-// taken to be what the last event that is distinguished has changed. It costs a pass over the diagram for each of some hundred scenarios.
+// overDomainEvents is the method for cells that share domains. Cells are independent given the history of the domains, so the scenarios are
+// the latest events of the domains and the times since then; see package environment. The figures are estimates. Their error is taken to be
+// the difference between following Events and Events-1 events. It costs a pass over the diagram for each of a few hundred scenarios.
 func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, error) {
 	if l.Domains == nil {
 		return nil, nil
@@ -59,7 +59,8 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 	return []*Situation{of}, nil
 }
 
-// RoughWillDo reports whether the last event of the shared domains alone tells the unavailability of a target well enough to compare changes.
+// RoughWillDo reports whether following only the latest event of the shared domains (Request.Rough) gives the unavailability of t
+// accurately enough to compare changes to the system.
 func (l *Solution) RoughWillDo(t *structure.Target) bool {
 	return l.sharedDomains != nil && l.Situations[0].means[slices.Index(l.Targets, t)].olderEventsError < minRelativeError/4*t.Down
 }
@@ -74,10 +75,10 @@ func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) boo
 	return !slices.EqualFunc(rough.means, l.Unless(apart, rights...), func(x scenarioMeans, down float64) bool { return x.Right.Q <= 1.02*down })
 }
 
-// solveByEvents works out the figures of all targets with scenarios of so many events.
+// solveByEvents computes the figures of all targets from the scenarios that ByEvents returns for events and tolerance.
 //
 // An outage begins by a move of one block, or by the failure of a domain, which all its cells notice at once. The frequency of the latter
-// is that of being down right after such a failure, less that of being down right before it. See reversals for the exceptions.
+// is that of being down right after such a failure, less that of being down right before it. See nonCoherentMoves for the exceptions.
 func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	of, merged := l.ByEvents(events, tolerance)
 	counted := slices.ContainsFunc(of.Targets, func(t *structure.Target) bool { return t.Counted })
@@ -117,7 +118,8 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	return of
 }
 
-// nonCoherentMoves returns for a scenario the moves that failures of domains cause, reversed, and those that their other moves cause.
+// nonCoherentMoves returns a function that gives two sets of moves for a scenario: failures, the moves caused by domain failures, reversed;
+// and repairs, the moves caused by all other transitions of domains.
 //
 // A reversal is that a target comes up when a domain fails, or goes down when one is repaired: a hung member of a pool does no harm while
 // its zone is known to be down. Reversals are counted as if one block changed at a time, and all of them are part of the error.
@@ -172,7 +174,7 @@ func (l *Solution) domainFailureRate(states []int) (rate float64) {
 	return rate
 }
 
-// isDomainFailure reports whether a shared domain ceases to answer by a move.
+// isDomainFailure reports whether m takes the shared domain with the given index from a state that answers to a state that does not.
 func (l *Solution) isDomainFailure(domain int, m environment.Move) bool {
 	states := l.Sys.Parts[l.Domains[domain]].Automaton.States
 	return states[m.From].Condition.Answers() && !states[m.To].Condition.Answers()

@@ -23,10 +23,11 @@ const (
 	minRelativeError     = 1e-3 // of shares: that of the quadrature over the ages of events
 	minRelativeRateError = 4e-3 // of frequencies
 	maxRelativeError     = 0.1  // a figure with a larger one is not given
-	overlapError         = 0.08 // of failures during planned work for whose fixed length phases stand
+	overlapError         = 0.08 // of failures during planned work whose fixed length is approximated by exponential phases
 )
 
-// addImageErrors adds the errors of images to the figures of a target. It reports false if that of the unavailability is too large.
+// addImageErrors adds the errors of the images (see cells.Image) to x, the figures of t, and sets t.Vague if the error of the downtime is
+// too large. It returns false if the relative error of the unavailability exceeds maxRelativeError.
 func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
 	share, rate := l.imageErrors(t.Right)
 	upShare := share
@@ -39,7 +40,8 @@ func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
 	return share <= maxRelativeError
 }
 
-// imageErrors returns the relative errors that images add to the probability that f does not hold, and to the frequency of that.
+// imageErrors returns the relative errors that images add to the probability that f is false (share) and to the frequency with which it
+// turns false (rate).
 func (l *Solution) imageErrors(f bdd.Ref) (share, rate float64) {
 	whole := l.Weights.Prob(f).Q
 	if whole == 0 {
@@ -51,7 +53,7 @@ func (l *Solution) imageErrors(f bdd.Ref) (share, rate float64) {
 		if count == 0 {
 			continue
 		}
-		// without is the probability if some of the cells never fail.
+		// without returns the probability that f is false if the cells selected by perfect never fail.
 		without := func(perfect func(cell int) bool) float64 {
 			return l.Weigh(func(b *structure.Block) []float64 {
 				if k, has := cellOf[b]; has && perfect(k) {
@@ -61,7 +63,7 @@ func (l *Solution) imageErrors(f bdd.Ref) (share, rate float64) {
 			}).Prob(f).Q
 		}
 		rest := without(func(int) bool { return true })
-		// An outage that takes two cells has them in different halves, for about every second way to halve the cells.
+		// Estimate the outages that need two cells down. About half of the ways to halve the cells put the two in different halves.
 		together := 0.0
 		for bit := range bits.Len(uint(count - 1)) {
 			half := func(side int) float64 { return without(func(k int) bool { return k>>bit&1 == side }) }
@@ -92,7 +94,8 @@ func withoutOverlapOfWork(b *structure.Block) []float64 {
 	return pi
 }
 
-// numberCells numbers the cells of an image that some blocks belong to, and returns the number for each such block.
+// numberCells numbers, from 0, the cells of image that contain a part of any of blocks. It returns the cell number of each block that has
+// such a part, and the count of numbered cells.
 func numberCells(image *cells.Image, blocks []*structure.Block) (cellOf map[*structure.Block]int, count int) {
 	ofPart := map[int]int{}
 	for k, parts := range image.Cells {
@@ -110,8 +113,9 @@ func numberCells(image *cells.Image, blocks []*structure.Block) (cellOf map[*str
 	return cellOf, len(met.Keys)
 }
 
-// EstimateFromStart adds the errors of images to the measures that start from a new system, and removes those that become too vague. Planned
-// work at random times says nothing about one moment, and about a span of time only if that has many rounds.
+// EstimateFromStart adds the errors of images to the transient measures of t, which start from a new system; at is their time horizon. It
+// removes the measures whose error becomes too large. Planned work that is modelled at random times says nothing about a single moment, and
+// describes an interval only if the interval spans many rounds of work.
 func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
 	var share, rate, period float64
 	for _, image := range images {
@@ -147,7 +151,7 @@ func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
 	}
 }
 
-// widenByRateError adds to the bounds of a value that outages may be more or less frequent by a share.
+// widenByRateError marks v as an estimate and widens its bounds to allow for a relative error of by in the outage frequency.
 func widenByRateError(v *model.Value, by float64) {
 	result.AsEstimate(v, estimateNote)
 	c := &v.Complement

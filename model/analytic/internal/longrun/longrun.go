@@ -17,7 +17,7 @@ import (
 	"nines/model/bdd"
 )
 
-// Methods are asked in this order. Each solves the targets that it applies to, of those that are still open.
+// methods lists the solution methods in the order they are tried. Each solves the still unsolved (open) targets that it applies to.
 var methods = []struct {
 	name  string
 	solve func(l *Solution, open []*structure.Target) ([]*Situation, error)
@@ -27,7 +27,7 @@ var methods = []struct {
 	{"stationary", (*Solution).stationary},
 }
 
-// Methods returns the names of the methods but the last, which takes all that is left.
+// Methods returns the names of the solution methods except the last, which is the fallback for all remaining targets.
 func Methods() (names []string) {
 	for _, m := range methods[:len(methods)-1] {
 		names = append(names, m.name)
@@ -35,7 +35,7 @@ func Methods() (names []string) {
 	return names
 }
 
-// A Solution is the long run of the targets of a structure.
+// A Solution holds the steady-state results for the targets of a structure.
 type Solution struct {
 	*structure.Structure
 	Request    result.Request
@@ -46,7 +46,7 @@ type Solution struct {
 	weightsWithoutOverlap *bdd.Weights   // see withoutOverlapOfWork; nil: not needed yet
 }
 
-// Solve works out the long-run measures that are wanted, and adds them to the reports of the targets.
+// Solve computes the steady-state measures that q asks for, and adds them to the reports of the targets of s.
 func Solve(s *structure.Structure, q result.Request) (*Solution, error) {
 	l := &Solution{Structure: s, Request: q}
 	if q.Wants(model.Degraded) {
@@ -87,12 +87,12 @@ func Solve(s *structure.Structure, q result.Request) (*Solution, error) {
 	return l, nil
 }
 
-// A Scenario is a part of the long run in which the blocks are independent: a recent history of the shared domains, or a time in the
-// period of the calendar. The zero value leaves every block as it is on average.
+// A Scenario is a condition given which the blocks are independent: a recent history of the shared domains, or a time in the period of the
+// calendar. Weight is its long-run probability. The zero value gives every block its long-run average behaviour.
 type Scenario struct {
 	Weight    float64
-	Processes map[*structure.Block]renewal.Process // of the blocks that depend on the scenario
-	States    map[*structure.Group][]float64       // the distributions of their chains
+	Processes map[*structure.Block]renewal.Process // behaviour of each block that depends on the scenario
+	States    map[*structure.Group][]float64       // state distribution of the Markov chain of each such block
 	Leaving   map[*structure.Group][]float64       // with a calendar: see structure.Group.InspectedAt
 	Domains   []int                                // the states of the shared domains
 }
@@ -134,7 +134,7 @@ type Situation struct {
 	Targets   []*structure.Target
 	Blocks    []*structure.Block // that depend on the scenario; nil: there is only one scenario
 	Scenarios []Scenario
-	Dates     [][]Jump // by date of the calendar
+	Dates     [][]Jump // for each date of the calendar, the jumps at that date
 
 	means []scenarioMeans // by target
 }
@@ -149,7 +149,8 @@ func (l *Solution) SituationOf(t *structure.Target) *Situation {
 	return nil
 }
 
-// scenarioWeights returns weights, and a function that sets them to a scenario of a situation.
+// scenarioWeights returns decision diagram weights w, and a function set that updates w to the probabilities in one scenario of the
+// situation.
 func (l *Solution) scenarioWeights(of *Situation) (w *bdd.Weights, set func(*Scenario)) {
 	if of.Blocks == nil {
 		return l.Weights, func(*Scenario) {}
@@ -158,7 +159,8 @@ func (l *Solution) scenarioWeights(of *Situation) (w *bdd.Weights, set func(*Sce
 	return w, func(s *Scenario) { w.Change(l.VarsIn(s), last.First) }
 }
 
-// Walk returns weights and an iterator over scenarios that sets the weights to each in turn. It stops early if the context ends.
+// Walk returns decision diagram weights and an iterator over the scenarios of the situation. The iterator updates the weights to each
+// scenario before yielding it. It stops early if the context ends.
 func (l *Solution) Walk(of *Situation) (*bdd.Weights, iter.Seq[*Scenario]) {
 	w, set := l.scenarioWeights(of)
 	return w, func(yield func(*Scenario) bool) {
@@ -170,7 +172,7 @@ func (l *Solution) Walk(of *Situation) (*bdd.Weights, iter.Seq[*Scenario]) {
 	}
 }
 
-// Unless returns the mean probability that each of some functions does not hold.
+// Unless returns, for each of functions, the probability that it is false, summed over the scenarios of the situation by their weights.
 func (l *Solution) Unless(of *Situation, functions ...bdd.Ref) []float64 {
 	means := make([]float64, len(functions))
 	w, scenarios := l.Walk(of)
@@ -189,8 +191,8 @@ type Sums struct {
 	Outages, Complete float64 // per second: all outages, and those that lose all requests
 }
 
-// Add adds the figures of a target under some weights and exit rates. Shares of requests count with one weight, shares of time and
-// frequencies with another. Only the states count in which within holds.
+// Add adds to x the figures of t, computed from the probabilities w and from exits, the frequency with which a function turns false. Shares
+// of requests are multiplied by requests; shares of time and frequencies by time. Only the states in which within holds are counted.
 func (x *Sums) Add(m *bdd.Manager, t *structure.Target, within bdd.Ref, w *bdd.Weights, exits func(bdd.Ref) float64, requests, time float64) {
 	in := func(f bdd.Ref) bdd.Ref {
 		if within == bdd.True {
@@ -218,7 +220,8 @@ type scenarioMeans struct {
 	olderEventsError             float64 // the part of error that is due to events of domains before the last one
 }
 
-// averageOverScenarios works out the figures of the targets of a situation. It calls also, unless that is nil, in each scenario.
+// averageOverScenarios computes the mean figures of the situation's targets and stores them in of.means. If also is not nil, it is called
+// once with the weights, and the function it returns is called in each scenario.
 func (l *Solution) averageOverScenarios(of *Situation, also func(*bdd.Weights) func(*Scenario)) {
 	of.means = make([]scenarioMeans, len(of.Targets))
 	counted := slices.ContainsFunc(of.Targets, func(t *structure.Target) bool { return t.Counted })

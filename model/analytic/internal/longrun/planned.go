@@ -9,8 +9,8 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// LostToAnnouncedWork returns the share of requests that get no right answer, but would if all that announced work has taken out was
-// back. The structure must have the same draws in every state.
+// LostToAnnouncedWork returns the share of requests to t that get no right answer, but would get one if all parts taken out by announced
+// work were in service. The structure must have the same draws in every state.
 //
 // Taking things out is written as moves, whose rate is the probability of the state that they lead to. The exit rate is then the share.
 func (l *Solution) LostToAnnouncedWork(t *structure.Target) (share float64) {
@@ -24,7 +24,8 @@ func (l *Solution) LostToAnnouncedWork(t *structure.Target) (share float64) {
 	return share
 }
 
-// plannedWorkMoves returns moves from the values that a block would have without announced work to those that it has.
+// plannedWorkMoves returns moves from the value that b would have without announced work to its actual value. The rate of each move is the
+// probability of that case in scenario s.
 func (l *Solution) plannedWorkMoves(b *structure.Block, s *Scenario) []renewal.Move {
 	var chances value.Sums[renewal.Move]
 	isWork := func(e model.Event) bool { return e.Cause == model.PlannedWork.Cause() }

@@ -11,7 +11,7 @@ import (
 	"nines/model/bdd"
 )
 
-// addToReport gives the figures of a target their bounds and adds them to its report.
+// addToReport puts error bounds on x, the mean figures of t, and adds them to the report of t.
 func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	if x.Right.Q == 0 { // to tell a target that never fails from an underflow
 		l.FindBlocks(t)
@@ -75,12 +75,12 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	}
 }
 
-// relativeError returns an error as a share of a figure, at most 1.
+// relativeError returns err divided by figure, capped at 1.
 func relativeError(err, figure float64) float64 {
 	return err / max(figure, err, math.SmallestNonzeroFloat64)
 }
 
-// standbyOf returns the node whose takeovers are those of a target, or model.None.
+// standbyOf returns the standby node whose takeovers are reported for t, or model.None if there is none.
 func (l *Solution) standbyOf(t model.Target) int {
 	if d := l.Division; d != nil && t.Node < len(d.Given.Nodes) {
 		if node, replaced := d.Standbys[d.Given.StandbyOf(t)]; replaced {

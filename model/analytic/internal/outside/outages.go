@@ -17,7 +17,8 @@ import (
 	"nines/model/markov"
 )
 
-// Outages describes those of a subsystem in the long run. Their lengths come from the two-time function, so its cells may share domains.
+// Outages describes the outages of a subsystem in the steady state. Their durations come from the two-time function (see twotime.go), so
+// the cells of the subsystem may share domains.
 type Outages struct {
 	Lost     float64 // share of the requests
 	Any      Spell   // some requests fail
@@ -25,12 +26,12 @@ type Outages struct {
 	Error    float64 // relative, of all figures
 
 	solution         *longrun.Solution
-	withoutBlackouts *Outages // without the blackouts; nil: there are none
-	blackout         Spell    // a shared domain that takes everything down, such as a region, is down
+	withoutBlackouts *Outages // the same subsystem without blackouts; nil if it has none
+	blackout         Spell    // outages of a shared domain, such as a region, that takes the whole subsystem down
 }
 
-// OutagesOf works out a node of a divided system by itself. The error is markov.ErrSize if the node does more than go down and come up:
-// if it answers wrongly, loses calls, or depends on dates.
+// OutagesOf solves the given node of d in isolation and returns its outages. It returns markov.ErrSize if the node does more than go down
+// and come up: if it answers wrongly, loses calls, or depends on dates.
 func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structure.Limits) (*Outages, error) {
 	root := model.Target{Name: d.Nodes[node].Name, Node: node}
 	s, err := structure.Build(ctx, d.System, []model.Target{root}, structure.Plan{Limits: limits, Division: d, EveryMember: true})
@@ -60,8 +61,9 @@ func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structur
 	return o, cmp.Or(o.separateBlackouts(), s.Err())
 }
 
-// separateBlackouts looks for a shared domain that takes everything down, and works out the subsystem without its failures. All cells recover
-// from such a failure at one moment, which the two-time function gets only roughly.
+// separateBlackouts looks for a shared domain whose failure takes the whole subsystem down. If it finds one, it sets o.blackout and solves
+// the subsystem without that domain's failures. The reason is that all cells start to recover from a blackout at the same moment, which the
+// two-time function captures only roughly.
 func (o *Outages) separateBlackouts() (err error) {
 	l := o.solution
 	for k, domain := range l.SharedDomains() {
@@ -83,8 +85,9 @@ func (o *Outages) separateBlackouts() (err error) {
 	return err
 }
 
-// shareOfOutagesOlderThan returns for some times the share of the time in which a complete outage has lasted that long, and the rough part of it, see
-// twoTimeFunction. It is accurate enough to tell how many outages end within the given span.
+// shareOfOutagesOlderThan returns in older, for each of times, the share of time spent in a complete outage that has already lasted that
+// long. rough is the part of older that is only approximate; see twoTimeFunction. The result is accurate enough to tell how many outages
+// end within span.
 func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older, rough []float64, err error) {
 	if rest := o.withoutBlackouts; rest != nil && rest.Complete.Rate > 0 {
 		older, rough, err = rest.shareOfOutagesOlderThan(span, times...)
@@ -107,7 +110,8 @@ func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older
 	return older, rough, err
 }
 
-// Outlasting returns how often a complete outage outlasts a random time, and the share of the time that is left of outages after it. It adds to o.Error.
+// Outlasting returns what remains of the complete outages after a random delay drawn from law. Rate is how often an outage outlasts the
+// delay, and Share is the share of time spent in outages after it. It adds its error to o.Error.
 func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
 	if law.Mean() == 0 || o.Complete.Rate == 0 {
 		return o.Complete, nil
@@ -144,8 +148,9 @@ func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
 	return left, nil
 }
 
-// ShortAndLong divides what is left of outages after some time into two spells of exponential lengths. The long one fits the two-time function at
-// three and six times the mean length.
+// ShortAndLong splits left, the remainder of the outages once they have lasted for the time after, into a short and a long spell with
+// exponential durations. The long spell is fitted to the two-time function at three and six times the mean duration. It returns left alone
+// if no such split fits, and nil if left is empty.
 func (o *Outages) ShortAndLong(left Spell, after float64) ([]Spell, error) {
 	if left.Share == 0 || left.Rate == 0 {
 		return nil, nil

@@ -22,10 +22,10 @@ import (
 //
 //	∫ -L'(s) (Q(t-s) - Q(t)) ds to L(t), and ∫ L'(s) Q'(t-s) ds to the frequency, for s from 0 to t.
 
-// Prolonged is the note on figures with that error.
+// Prolonged is the note on figures whose error comes from new failures that prolong an outage.
 const Prolonged = "how long outages that overlap last is estimated"
 
-// A Remainder is what is left of outages after some time.
+// A Remainder describes the outages that last longer than a given time, counting only their part after that time.
 type Remainder struct {
 	Any      Spell // some requests fail
 	Complete Spell // all requests fail
@@ -33,7 +33,8 @@ type Remainder struct {
 	Error    Spell // by how much each of these may be too small
 }
 
-// A Recovery returns the process of a block after recovering for each of some increasing times.
+// A Recovery returns the process of a block at each of times, which must increase. The block starts in its steady state, recovers, and does
+// not fail again.
 type Recovery func(times []float64) ([]renewal.Process, error)
 
 // A Subsystem is one target whose blocks are independent and exact, see structure.BuildExact.
@@ -50,7 +51,7 @@ func (s *Subsystem) Recovers() bool {
 		!slices.ContainsFunc(s.Sys.Relevant(s.Roots), func(part int) bool { return !s.Sys.Parts[part].Automaton.Repairable() })
 }
 
-// Recovering is the Recovery of a block.
+// Recovering returns the process of b after it has recovered for each of times; see Recovery.
 func (s *Subsystem) Recovering(b *structure.Block, times []float64) ([]renewal.Process, error) {
 	switch {
 	case b.Group != nil:
@@ -67,7 +68,7 @@ func (s *Subsystem) Recovering(b *structure.Block, times []float64) ([]renewal.P
 	return all, err
 }
 
-// groupRecovering follows the chain of a group until it has its first value.
+// groupRecovering is the Recovery of the group g. It solves the chain of g with the states of value 0, fully operational, made absorbing.
 func groupRecovering(ctx context.Context, g *structure.Group, times []float64) ([]renewal.Process, error) {
 	const recovered = -1
 	states, start := []int{recovered}, []float64{0}
@@ -110,7 +111,8 @@ func groupRecovering(ctx context.Context, g *structure.Group, times []float64) (
 	return all, err
 }
 
-// deploysRecovering follows the number of live bad deploys, which stays Poisson. The last of the values stands for all larger numbers.
+// deploysRecovering is the Recovery of a block that counts the live bad deploys of d. The count stays Poisson distributed. values is the
+// number of values of the block; the last also stands for all larger counts.
 func deploysRecovering(d *model.Deploys, values int, times []float64) ([]renewal.Process, error) {
 	tails, err := renewal.Tails([]dist.Law{d.Detect, d.Rollback}, times)
 	all := make([]renewal.Process, len(tails))
@@ -128,14 +130,16 @@ func deploysRecovering(d *model.Deploys, values int, times []float64) ([]renewal
 	return all, err
 }
 
-// Given returns how likely the subsystem is down, and how fast that falls, where each block follows the given process.
+// Given returns the probability that the subsystem is down (Share) and the rate at which that probability falls (Rate), if each block b
+// follows the process of(b).
 func (s *Subsystem) Given(of func(*structure.Block) renewal.Process) Remainder {
 	w, exits := s.Under(of)
 	not := func(f bdd.Ref) Spell { return Spell{w.Prob(f).Q, max(0, exits(f.Not())-exits(f))} }
 	return Remainder{Any: not(s.Top.Up), Complete: not(s.Top.Serving), Lost: not(s.Top.Right)}
 }
 
-// After returns what is left of the outages after each of some increasing times. Only the last has an error, which needs equal steps from 0.
+// After returns the remainder of the outages after each of times, which must increase. Error is set only in the last remainder, and is
+// valid only if times has equal steps from 0.
 func (s *Subsystem) After(times []float64) ([]Remainder, error) {
 	courses, failed, err := s.recoveryCurves(times)
 	if err != nil {
@@ -171,7 +175,8 @@ func (s *Subsystem) After(times []float64) ([]Remainder, error) {
 	return all, s.M.Err()
 }
 
-// recoveryCurves returns the recovery of each block, and by time the expected number of blocks that have not recovered.
+// recoveryCurves returns the process of each block at each of times. It also returns, for each time, the expected number of blocks that
+// have not recovered (Share) and the rate at which they recover (Rate).
 func (s *Subsystem) recoveryCurves(times []float64) (map[*structure.Block][]renewal.Process, []Spell, error) {
 	courses, failed := map[*structure.Block][]renewal.Process{}, make([]Spell, len(times))
 	ofCopies := map[*model.State][]renewal.Process{}

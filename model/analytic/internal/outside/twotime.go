@@ -28,7 +28,8 @@ import (
 // A jointMatrix has the probabilities of the values of a block now, by row, and later, by column.
 type jointMatrix = [][]float64
 
-// twoTimeFunction returns the probability that f holds neither now nor after each of some times. Probabilities much smaller than scale are neglected.
+// twoTimeFunction returns in down, for each of times, the probability that f is false both now and that much later. Probabilities much
+// smaller than scale are neglected.
 //
 // Cells are taken to be independent given the scenario now and the states of the shared domains later. That is not quite so if a domain has
 // changed in between, since it did so at one moment for all cells; rough is that part of the result.
@@ -95,7 +96,9 @@ func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale floa
 	return down, rough, l.Ctx.Err()
 }
 
-// eachLaterDomainState visits the states that the domains may have later, with a weight times their probability, as long as that is above least.
+// eachLaterDomainState calls visit for each joint state that the domains may reach from the states now. changes has the jointMatrix of each
+// domain. visit gets weight times the probability of the state; states for which that is at most least are skipped. later is the prefix
+// built by the recursion; pass nil.
 func eachLaterDomainState(changes []jointMatrix, now, later []int, weight, least float64, visit func(later []int, weight float64)) {
 	d := len(later)
 	if d == len(changes) {
@@ -110,10 +113,11 @@ func eachLaterDomainState(changes []jointMatrix, now, later []int, weight, least
 	}
 }
 
-// matrixByDomainState has the matrix of a group given the later states of the domains around it; the key is "" if it shares none.
+// matrixByDomainState maps the later states of the domains around a group to the group's jointMatrix. The key is "" if it shares no domain.
 type matrixByDomainState map[string]jointMatrix
 
-// groupJointProbs returns the matrices of a group by scenario and time. It follows only the states that are more likely than least.
+// groupJointProbs returns the joint distributions of the value of g now and later, indexed by scenario and then by time. It follows only
+// the states whose steady-state probability exceeds least.
 func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longrun.Scenario, times []float64, least float64) ([][]matrixByDomainState, error) {
 	var kept []int32
 	var around []string // by index of kept
@@ -187,7 +191,8 @@ func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longru
 	return all, err
 }
 
-// blockJointProbs returns the matrix of a block that is no group. For a part it goes by the states, since how soon it recovers depends on how it has failed.
+// blockJointProbs returns the joint distribution of the value of b now and t later; b must not be a group. For a part it works on states
+// rather than values, since the time to recover depends on how the part has failed.
 func blockJointProbs(sys *model.System, b *structure.Block, t float64) jointMatrix {
 	if b.Part == model.None {
 		return markovJointProbs(b.Process, t)
@@ -207,8 +212,9 @@ func blockJointProbs(sys *model.System, b *structure.Block, t float64) jointMatr
 	return joint
 }
 
-// residualRateFactor returns the factor for the rates out of a state with which an exponential stay outlasts t as often as the true residual stay does.
-// What is left of a fixed repair is shorter than what is left of an exponential one with the same mean.
+// residualRateFactor returns a factor for the rates out of s. With it, an exponential sojourn exceeds t with the same probability as the
+// true residual sojourn time. For example, the residual time of a fixed repair is shorter than that of an exponential repair with the same
+// mean.
 func residualRateFactor(s *model.State, t float64) float64 {
 	laws := s.Laws()
 	if t == 0 || s.Condition == model.Up || !slices.ContainsFunc(laws, func(l dist.Law) bool { return !dist.Memoryless(l) }) {
@@ -219,7 +225,7 @@ func residualRateFactor(s *model.State, t float64) float64 {
 	return -math.Log(max(1-spent/mean, 1e-15)) * mean / t
 }
 
-// markovJointProbs returns the matrix of a process as if it was a Markov chain.
+// markovJointProbs returns the joint distribution of the value of p now and t later, treating p as a Markov chain.
 func markovJointProbs(p renewal.Process, t float64) jointMatrix {
 	q := mat.NewDense(len(p.Pi), len(p.Pi), nil)
 	for _, m := range p.Moves {

@@ -12,22 +12,23 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// An equivalentPart is one or two parts in the place of a subsystem.
+// An equivalentPart replaces a subsystem by one part for its complete outages and, if needed, a second for its partial outages.
 type equivalentPart struct {
 	name           string // of the subsystem
 	node           int
-	refused        error        // nil: all that follows is known
+	refused        error        // why the subsystem could not be solved; if nil, the fields below are set
 	failureSources map[any]bool // what can happen to the subsystem, see Rewriting.failureSources
 
 	parts           []int            // for complete outages, and for partial ones if there are any
 	spells          [2]outside.Spell // of these parts
-	error           outside.Spell    // by how much the first may be too small
-	overlap         outside.Spell    // at most what it loses together with others that it has parts in common with
+	error           outside.Spell    // by how much spells[0] may be too small
+	overlap         outside.Spell    // upper bound on the outages counted twice because of shared parts, see boundOverlaps
 	settlingTime    float64          // s until it behaves as in the long run; +Inf if that is not known
 	clusteringError float64          // relative error of the time to its first outage, because outages come in clusters
 }
 
-// replace puts into a node what is left of the outages of a subsystem after some time. With t.Over these outages count from their beginning.
+// replace makes an equivalent part the child of node. The part has the outages of the subsystem t, less their first after seconds. If
+// t.Over is set, outages that last longer than that count in full. A failure to solve t is recorded in the part's refused field.
 func (w *Rewriting) replace(node int, t model.Target, after float64) {
 	if t.Over == 0 && !w.changesOverTime(t) {
 		return
@@ -65,7 +66,7 @@ func (w *Rewriting) replace(node int, t model.Target, after float64) {
 	x.setFailures(w.Sys, 0)
 }
 
-// changesOverTime reports whether a target depends on more than parts that are known by a probability alone.
+// changesOverTime reports whether t has any failure source other than parts that are given only by a fixed probability.
 func (w *Rewriting) changesOverTime(t model.Target) bool {
 	for source := range w.failureSources(t.Node) {
 		if part, is := source.(int); !is || w.Sys.Parts[part].Modes != nil {
@@ -75,7 +76,8 @@ func (w *Rewriting) changesOverTime(t model.Target) bool {
 	return false
 }
 
-// solve works out what is left of the outages of the subsystem of an equivalent part after some time.
+// solve returns t as a subsystem, and the remainder of its outages beyond their first after seconds. It sets the failure sources, settling
+// time and clustering error of x, the equivalent part of t.
 func (w *Rewriting) solve(x *equivalentPart, t model.Target, after float64) (s *outside.Subsystem, left outside.Remainder, err error) {
 	inner, overlapping, err := w.equivalentsOf(t)
 	switch {
@@ -124,7 +126,8 @@ func (w *Rewriting) solve(x *equivalentPart, t model.Target, after float64) (s *
 	return s, left, nil
 }
 
-// partsNeededAnyway returns the parts without which the only user of a node gives no answer, whatever that node does.
+// partsNeededAnyway returns the parts without which the service that uses node gives no answer, whatever the state of node. The set is
+// empty unless node has exactly one user, a service that has it as a child.
 func (w *Rewriting) partsNeededAnyway(node int) map[int]bool {
 	needed, seen := map[int]bool{}, map[int]bool{node: true}
 	var visit func(at int)
@@ -153,7 +156,7 @@ func needsAll(n *model.Node) bool {
 	return n.Kind == model.Series || n.Kind == model.Service || n.Kind == model.Called
 }
 
-// splitCompleteAndPartial splits a remainder into two independent spells: one fails all requests, the other the share hits of them.
+// splitCompleteAndPartial splits r into two independent spells. spells[0] fails all requests; spells[1] fails the fraction hits of them.
 func splitCompleteAndPartial(r outside.Remainder) (spells [2]outside.Spell, hits float64) {
 	partial := r.Any.Share - r.Complete.Share
 	if partial <= 1e-9*r.Any.Share { // rounding
@@ -164,7 +167,8 @@ func splitCompleteAndPartial(r outside.Remainder) (spells [2]outside.Spell, hits
 		min(1, max(0, (r.Lost.Share-r.Complete.Share)/partial))
 }
 
-// recovery is the outside.Recovery of the k-th part of an equivalent part.
+// recovery implements outside.Recovery for the part that stands for the complete (k = 0) or partial (k = 1) outages of s. after is the
+// tolerated time, which is added to each of times.
 func recovery(s *outside.Subsystem, k int, after float64, times []float64) (all []renewal.Process, err error) {
 	times = slices.Clone(times)
 	floats.AddConst(after, times)
@@ -176,7 +180,7 @@ func recovery(s *outside.Subsystem, k int, after float64, times []float64) (all 
 	return all, err
 }
 
-// setFailures gives the parts their failures in a system, with a multiple of the errors added.
+// setFailures sets the failure modes of the parts of x in sys. It adds errors times x.error and x.overlap to the complete outages.
 func (x *equivalentPart) setFailures(sys *model.System, errors float64) {
 	spells := x.spells
 	spells[0] = outside.Spell{Share: max(spells[0].Share, x.error.Share/2), Rate: max(spells[0].Rate, x.error.Rate/2)}.Plus(errors, x.error.Plus(1, x.overlap))

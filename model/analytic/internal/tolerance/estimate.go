@@ -10,7 +10,8 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// Worst returns the system in which all equivalent parts are as bad as they may be, and the targets to which that makes a difference.
+// Worst returns a copy of the rewritten system with the equivalent parts at the pessimistic end of their errors, and the targets that this
+// affects.
 func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 	sys = structure.Clone(w.Sys)
 	for _, t := range w.Targets {
@@ -28,8 +29,8 @@ func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 	return sys, uncertain
 }
 
-// AddErrors widens the figures of a target by the errors of its equivalent parts, given its figures in the worst system if it has any. It drops those that start
-// from a new system if their error is above a tenth.
+// AddErrors widens the figures in r by the errors of the equivalent parts of t. worst is the result of t in the system from Worst, if there
+// is one. Transient measures, which start from a new system, are dropped if their relative error exceeds 10 %.
 func (t *Target) AddErrors(r *result.Report, worst model.Result) {
 	small := func(v model.Value) float64 { // of a value and its complement
 		if v.Measure.NearOne() {

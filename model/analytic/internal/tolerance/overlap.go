@@ -11,7 +11,8 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// failureSources returns all that happens by chance to a node and to some equivalent parts: the indexes of parts that can fail, their shocks, and bad deploys.
+// failureSources returns the set of random causes of failure of node and of the equivalent parts inner. Its keys are the indexes of parts
+// that can fail, the *model.Shock of their shocks, and the *model.Deploys of bad deploys.
 func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) map[any]bool {
 	sources := map[any]bool{}
 	for _, part := range w.Sys.Relevant([]model.Target{{Node: node}}) {
@@ -36,7 +37,7 @@ func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) map[any]b
 	return sources
 }
 
-// equivalentsOf lists the equivalent parts that a target needs or uses, and those of them that share a source with anything else in it.
+// equivalentsOf returns all equivalent parts that t needs or uses. overlapping are those that share a failure source with the rest of t.
 func (w *Rewriting) equivalentsOf(t model.Target) (all, overlapping []*equivalentPart, err error) {
 	hasUpAt := t.UpAt > 0
 	for node, below := range w.Sys.Below(t.Node) {
@@ -67,16 +68,17 @@ func errOverlap(x *equivalentPart, t model.Target) error {
 	return structure.Refusef("%s has parts in common with the rest of %s", x.name, t.Name)
 }
 
-// boundOverlaps bounds what is counted twice if equivalent parts are taken to be independent of a target that shares parts with them. If the
-// target needs them all in series, that is at most what a subsystem and the rest lose together when nothing is tolerated:
-// P(A and B) = P(A) + P(B) - P(A or B), and likewise for the frequencies.
+// boundOverlaps bounds the downtime that is counted twice when the equivalent parts in overlapping are treated as independent of the rest
+// of t. It stores each bound in the part's overlap field. t must need all its equivalent parts in series, or it is refused. The bound is
+// then what the subsystem and the rest lose together when nothing is tolerated: P(A and B) = P(A) + P(B) - P(A or B), and likewise for the
+// frequencies.
 func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, evaluate Evaluator) (err error) {
 	const most = 8
 	refusal := errOverlap(overlapping[0], t.Target)
 	if t.UpAt > 0 || len(overlapping) > most || t.Weekly || slices.ContainsFunc(t.equivalents, func(x *equivalentPart) bool { return !w.inSeries(t.Node, x.node) }) {
 		return refusal
 	}
-	// down bounds the outages of a node if another one, unless that is model.None, never fails.
+	// down bounds the outages of node, given that the node perfect never fails. perfect may be model.None.
 	down := func(node, perfect int) (low, high outside.Spell) {
 		sys := structure.Clone(structure.Timeless(w.original))
 		if sys.Targets, sys.Requirements = []model.Target{{Name: t.Name, Node: node}}, nil; perfect != model.None {

@@ -1,8 +1,9 @@
 // Package tolerance rewrites a system in which the length of outages matters into one in which it does not.
 //
-// A need that tolerates outages is, to all else, one more part that is down as much and as often: its equivalent part. So is a target of which only
-// long outages count. If some outages fail only a share of the requests, a second part stands for these. In the long run nothing else of the
-// subsystem matters, as long as it has nothing in common with the rest; see overlap.go where it has. METHODS.md in this folder has the errors.
+// A need that tolerates short outages is replaced by an equivalent part, which is down as long and as often as the need is. So is a
+// target for which only long outages count. If some outages fail only a share of the requests, a second part stands for those. In the
+// long run nothing else about the subsystem matters, provided it shares nothing with the rest of the system; overlap.go handles the
+// case where it does. METHODS.md in this folder describes the errors.
 package tolerance
 
 import (
@@ -17,7 +18,7 @@ import (
 // An Evaluator returns the long-run time up and outages of the only target of a system.
 type Evaluator func(sys *model.System) (model.Result, error)
 
-// A Rewriting is a system in which nothing is tolerated and all outages count. What goes by the week is still in it.
+// A Rewriting holds a system rewritten so that no outage is tolerated and outages of any length count. Weekly schedules remain in it.
 type Rewriting struct {
 	Sys     *model.System
 	Targets []*Target
@@ -26,11 +27,11 @@ type Rewriting struct {
 	limits           structure.Limits
 	original         *model.System           // as it was given
 	equivalentByNode map[int]*equivalentPart // by node
-	users            map[int][]int           // by node that tolerates
+	users            map[int][]int           // for each Tolerant node, the nodes that depend on it directly
 	recoveryByPart   map[int]outside.Recovery
 }
 
-// A Target is one of the rewritten system.
+// A Target is a target of the rewritten system.
 type Target struct {
 	model.Target
 	Weekly  bool  // it depends on the time of the week
@@ -42,7 +43,8 @@ type Target struct {
 // HasEquivalents reports whether the rewriting has changed anything that the target depends on.
 func (t *Target) HasEquivalents() bool { return t.equivalents != nil }
 
-// Rewrite puts equivalent parts into all that some targets depend on, the innermost first.
+// Rewrite returns a copy of whole in which equivalent parts replace, innermost first, the tolerant needs that targets depend on and the
+// targets that count only long outages. evaluate is used to bound the error where a replaced subsystem shares parts with the rest.
 func Rewrite(ctx context.Context, whole *model.System, targets []model.Target, limits structure.Limits, evaluate Evaluator) (*Rewriting, error) {
 	w := &Rewriting{
 		Sys: structure.Clone(whole), ctx: ctx, limits: limits, original: whole,
@@ -98,7 +100,7 @@ func (w *Rewriting) replaceBelow(node int, seen []bool) {
 	}
 }
 
-// dependsOnWeek reports whether anything that a target depends on goes by the week.
+// dependsOnWeek reports whether t depends on a node or part that follows a weekly schedule.
 func (w *Rewriting) dependsOnWeek(t model.Target) bool {
 	for node, below := range w.Sys.Below(t.Node) {
 		if below && w.Sys.Nodes[node].Weekly() {
