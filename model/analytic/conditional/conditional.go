@@ -26,12 +26,14 @@ type Diagram struct {
 	privateVars [][]int         // by module: the variables that only it depends on
 }
 
-// New returns an empty upper level over the full diagram of.
+// New returns an empty Diagram whose modules will be functions in the manager of, the full diagram. opts configures the new
+// upper level.
 func New(of *bdd.Manager, opts bdd.Options) *Diagram {
 	return &Diagram{Manager: bdd.New(opts), fullDiagram: of, moduleIndex: map[bdd.Ref]int{}}
 }
 
-// Module returns the variable that stands for a function of the full diagram. Constants stand for themselves.
+// Module returns the upper-level variable that stands for f, a function of the full diagram, and creates it if needed. A
+// constant f is returned as is.
 func (d *Diagram) Module(f bdd.Ref) bdd.Ref {
 	if f == bdd.True || f == bdd.False {
 		return f
@@ -45,7 +47,8 @@ func (d *Diagram) Module(f bdd.Ref) bdd.Ref {
 	return d.Literal(k)
 }
 
-// Share finds the shared variables, once all modules are known, and reports whether there are at most MostShared.
+// Share sets d.Shared to the variables that several modules depend on, and reports whether there are at most MostShared. Call
+// it once, after the last call of Module.
 func (d *Diagram) Share() bool {
 	met := make([]int, d.fullDiagram.Vars())
 	for _, f := range d.Modules {
@@ -78,7 +81,8 @@ type Slopes struct {
 	weights         []*bdd.Weights
 }
 
-// conditionOnShared lists the cases of positive probability, with the probabilities of the modules in each.
+// conditionOnShared returns a Slopes with one case for each assignment in under and each state of the shared variables that has
+// positive probability. It computes the probabilities of the modules in each case.
 func (d *Diagram) conditionOnShared(under [][]bdd.Prob) *Slopes {
 	s := &Slopes{Diagram: d}
 	for i, vars := range under {
@@ -107,7 +111,8 @@ func (d *Diagram) conditionOnShared(under [][]bdd.Prob) *Slopes {
 	return s
 }
 
-// Probs returns the probability of each function under each assignment of probabilities to the variables.
+// Probs returns the probabilities of the upper-level functions fs, indexed by assignment and then by function. Each element of
+// under is an assignment: a probability for every variable of the full diagram.
 func (d *Diagram) Probs(fs []bdd.Ref, under [][]bdd.Prob) [][]bdd.Prob {
 	all := make([][]bdd.Prob, 0, len(under))
 	for some := range slices.Chunk(under, 8) { // bounds the memory
@@ -126,8 +131,8 @@ func (d *Diagram) Probs(fs []bdd.Ref, under [][]bdd.Prob) [][]bdd.Prob {
 	return all
 }
 
-// Slopes prepares the derivatives of some functions, for several assignments of probabilities to the variables of the
-// full diagram.
+// Slopes prepares the derivatives of the upper-level functions fs. Each element of under assigns a probability to every
+// variable of the full diagram.
 func (d *Diagram) Slopes(fs []bdd.Ref, under [][]bdd.Prob) *Slopes {
 	s := d.conditionOnShared(under)
 	s.functionProbs = d.Manager.Probs(fs, s.moduleProbs)
@@ -137,8 +142,9 @@ func (d *Diagram) Slopes(fs []bdd.Ref, under [][]bdd.Prob) *Slopes {
 	return s
 }
 
-// Of returns the derivatives of f, the i-th function: with respect to each module, by case and weighted by its
-// probability, and with respect to each shared variable, by assignment.
+// Of returns the derivatives of the probability of f, which must be fs[i] of the call to Diagram.Slopes. modules[c][k] is the
+// derivative with respect to module k in case c, times the probability of that case. shared[a][k] is the derivative with
+// respect to the variable Shared[k] under assignment a.
 func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 	modules, _ = s.Manager.Birnbaum([]bdd.Ref{f}, s.weights...)
 	for c, slopes := range modules {
@@ -159,8 +165,8 @@ func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 	return modules, shared
 }
 
-// Birnbaum is bdd.Manager.Birnbaum for functions of modules. The result gives the derivatives of the i-th function by
-// assignment and variable of the full diagram.
+// Birnbaum computes the Birnbaum importances for the upper-level functions fs, like bdd.Manager.Birnbaum. The returned function
+// gives the derivatives of the probability of fs[i], indexed by assignment in under and then by variable of the full diagram.
 func (d *Diagram) Birnbaum(fs []bdd.Ref, under [][]bdd.Prob) func(i int) [][]float64 {
 	s := d.Slopes(fs, under)
 	inside := make([]*bdd.Weights, len(s.Vars))

@@ -15,7 +15,8 @@ import (
 // roundingUnit is the relative error allowed for sums and products of positive numbers.
 const roundingUnit = 1e-12
 
-// maxConditionedInputs limits the inputs that may have to be fixed to make a case cheap. Each one at best halves the tables.
+// maxConditionedInputs limits how many inputs may have to be fixed to make a case cheap enough to solve. Fixing an input at
+// best halves the size of the elimination tables.
 const maxConditionedInputs = 60
 
 var errTooManyVariables = errors.New("too many gates to be summed out")
@@ -38,16 +39,16 @@ type subcase struct {
 	*Tree
 	root        Literal
 	probability float64 // the probability that the fixed inputs have their values
-	low, high   float64 // of the probability of the root
+	low, high   float64 // bounds on the probability of the root
 
-	boundedInputs  []int   // see floor and ceiling
+	boundedInputs  []int   // the inputs whose values cannot break the bounds floor and ceiling
 	floor, ceiling float64 // bounds that hold for any values of boundedInputs
 }
 
 func (c *subcase) gap() float64 { return c.probability * (c.high - c.low) }
 
-// Enclose starts to bound the probability of a root. A case is solved if its tables have at most the given number of
-// entries, of 12 bytes each.
+// Enclose returns initial bounds on the probability of root, which Improve then narrows. inputs holds the probability of each
+// input. A case is solved exactly if its elimination tables have no more than most entries, of 12 bytes each.
 func (t *Tree) Enclose(root Literal, inputs []bdd.Prob, most float64) *Enclosure {
 	e := &Enclosure{High: 1, inputs: inputs, maxCost: most}
 	e.openCases = append(e.openCases, e.newSubcase(t, root, 1))
@@ -55,7 +56,7 @@ func (t *Tree) Enclose(root Literal, inputs []bdd.Prob, most float64) *Enclosure
 	return e
 }
 
-// Narrow intersects the bounds with bounds known from elsewhere.
+// Narrow intersects [e.Low, e.High] with the bounds [low, high], which the caller has found by another method.
 func (e *Enclosure) Narrow(low, high float64) { e.Low, e.High = max(e.Low, low), min(e.High, high) }
 
 // Gap is how far the bounds are apart, relative to the upper one.
@@ -66,7 +67,8 @@ func (e *Enclosure) Gap() float64 {
 	return 1 - e.Low/e.High
 }
 
-// Improve solves one more case. It returns false if none is left or ctx has ended.
+// Improve narrows the bounds by solving one more case. It returns false if no case is left, ctx has ended, or the case is too
+// large to solve.
 //
 // It takes the open case with the widest gap and fixes inputs at their likely values until the rest can be solved. The
 // cases in which one of these inputs has its unlikely value stay open. If unlikely values only make the root more
@@ -113,8 +115,9 @@ func (e *Enclosure) Improve(ctx context.Context) bool {
 	return true
 }
 
-// boundSubcases bounds the open cases left of whole, if the root is monotone in the fixed inputs. floor is the
-// probability of the root with all these inputs at their likely values.
+// boundSubcases narrows the bounds of the cases in left, which were split off from whole by conditioning on the inputs in
+// fixed. It does nothing unless the unlikely values of those inputs can only make the root more likely. floor is the
+// probability of the root with all of them at their likely values.
 func (e *Enclosure) boundSubcases(ctx context.Context, whole *subcase, left []*subcase, fixed []int, floor float64) {
 	polarity, worst, ceiling := whole.polarities(whole.root), whole, whole.ceiling
 	if slices.ContainsFunc(fixed, func(i int) bool { return polarity[i] != 0 && polarity[i] != 1<<e.likelyValue(i) }) {
@@ -136,13 +139,14 @@ func (e *Enclosure) boundSubcases(ctx context.Context, whole *subcase, left []*s
 	}
 }
 
-// inherit narrows a case by bounds that hold for any values of some inputs.
+// inherit narrows the bounds of c to [floor, ceiling], and records that this interval holds whatever values the listed inputs
+// have.
 func (c *subcase) inherit(floor, ceiling float64, inputs []int) {
 	c.floor, c.ceiling, c.boundedInputs = floor, ceiling, inputs
 	c.low, c.high = max(c.low, floor), min(c.high, ceiling)
 }
 
-// likelyValue is the value that an input has most of the time.
+// likelyValue returns the more probable value of input: trueLiteral or falseLiteral.
 func (e *Enclosure) likelyValue(input int) Literal {
 	if p := e.inputs[input]; p.P < p.Q {
 		return falseLiteral
@@ -150,7 +154,7 @@ func (e *Enclosure) likelyValue(input int) Literal {
 	return trueLiteral
 }
 
-// dependsOn reports whether the root depends on an input.
+// dependsOn reports whether the tree of c contains the input numbered which.
 func (c *subcase) dependsOn(which int) bool {
 	return slices.ContainsFunc(c.gates, func(g gate) bool { return g.op == opInput && g.basicEvent == which })
 }
@@ -164,7 +168,7 @@ func (e *Enclosure) updateBounds() {
 	e.Low, e.High = max(e.Low, low*(1-roundingUnit)), min(e.High, high*(1+roundingUnit))
 }
 
-// newSubcase returns the case of probability mass in which the tree t remains.
+// newSubcase returns the subcase for root in t, with its initial bounds. mass is the probability of the case.
 func (e *Enclosure) newSubcase(t *Tree, root Literal, mass float64) *subcase {
 	t, root = t.asConjunctions(root)
 	c := &subcase{Tree: t, root: root, probability: mass}
@@ -172,7 +176,7 @@ func (e *Enclosure) newSubcase(t *Tree, root Literal, mass float64) *subcase {
 	return c
 }
 
-// given returns the subcase of c in which an input has a value.
+// given returns the subcase of c in which the input numbered which is fixed at value, trueLiteral or falseLiteral.
 func (e *Enclosure) given(c *subcase, which int, value Literal) *subcase {
 	next, p := New(), e.inputs[which].P
 	if value == falseLiteral {
@@ -191,8 +195,9 @@ func (e *Enclosure) given(c *subcase, which int, value Literal) *subcase {
 	return found
 }
 
-// solve returns the probability of the root of a case and its rounding error, with costly = -1. If the case is too
-// costly it returns the input to condition on instead: the one that occurs in the largest tables.
+// solve returns the probability p of the root of c and a bound off on its rounding error, with costly = -1. If solving would
+// cost more than e.maxCost, it returns only costly: the input to condition on, which is the input that occurs in the largest
+// tables.
 func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, off float64, costly int, err error) {
 	if c.gates[c.root.gate()].op != opAnd {
 		return c.high, 0, -1, nil
@@ -230,8 +235,9 @@ func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, off float64, cost
 	return p, off, -1, nil
 }
 
-// bounds encloses the probability of the root from the bottom up. A conjunction holds at most with the product over
-// arguments that share no input, and fails at most with the sum over all arguments.
+// bounds returns a lower and an upper bound on the probability of the root, computed from the bottom up. The probability that a
+// conjunction is true is at most the product over arguments that share no input. The probability that it is false is at most
+// the sum of the probabilities that each argument is false.
 func (c *subcase) bounds(inputs []bdd.Prob) (low, high float64) {
 	atMost := make([]float64, 2*len(c.gates)) // by literal: an upper bound on its probability
 	support := make([]big.Int, len(c.gates))  // by gate: the inputs below it, as bits

@@ -10,8 +10,8 @@ import (
 
 // Limits on the nodes of a diagram during the search for a variable order.
 const (
-	nodeBudgetPerArgument = 30      // the order as listed is accepted within so many nodes for each argument of a gate
-	nodeBudgetPerRoot     = 200     // plus so many for each root
+	nodeBudgetPerArgument = 30      // the order as listed is accepted if it needs at most this many nodes per gate argument
+	nodeBudgetPerRoot     = 200     // nodes added to that budget for each root or module
 	firstRoundNodes       = 1 << 18 // the limit of the first round in which all orders are tried
 	maxReorderedNodes     = 1 << 21 // the limit with dynamic reordering, which is too slow beyond it
 	largeDiagramNodes     = 1 << 17 // from this size on, with modules expanded, other orders are worth trying
@@ -24,15 +24,15 @@ type Diagram struct {
 	order      []int // the input of each variable
 	roots      []bdd.Ref
 	modules    []bdd.Ref
-	gatesBuilt int // before the node limit was reached
+	gatesBuilt int // the number of gates built before the node limit was reached
 }
 
-// Diagram builds the decision diagram of some roots of a tree with the given number of inputs. It tries several
-// variable orders under a rising node limit, the most promising first, and finally dynamic reordering. If the result is
-// large it tries the other orders for a smaller one. The error is bdd.ErrNodes beyond maxNodes, or that of ctx.
+// Diagram builds the decision diagrams of roots. inputs is the number of inputs of t. It tries several variable orders under a
+// rising node limit, the most promising first, and finally dynamic reordering. If the result is large it tries the other orders
+// for a smaller diagram. The error is bdd.ErrNodes if more than maxNodes nodes are needed, or the error of ctx.
 //
-// If the first two orders fail it calls instead. If that returns true the caller has another method, and Diagram
-// returns nil.
+// If the first two orders exceed their node limits, Diagram calls the callback instead. A true result means that the caller
+// will use another method, and Diagram returns nil, nil.
 func (t *Tree) Diagram(ctx context.Context, roots []Literal, inputs, maxNodes int, instead func() bool) (*Diagram, error) {
 	m := t.modularise(roots, inputs)
 	ends := m.outputs()
@@ -74,9 +74,9 @@ func (t *Tree) Diagram(ctx context.Context, roots []Literal, inputs, maxNodes in
 	return best, best.m.Err()
 }
 
-// firstWithin returns the diagram of the first order that stays within a node limit, which rises fourfold each round.
-// The orders that built the most gates in the last round are tried first, and half of them drop out of each round but
-// the last.
+// firstWithin returns the diagram of the first of orders that stays within a node limit. The limit rises fourfold each round,
+// up to maxNodes. The orders that built the most gates in the previous round are tried first, and the worse half is dropped
+// after each round. The last round tries all orders again.
 func (m *modularTree) firstWithin(ctx context.Context, orders [][]int, maxNodes int) (*Diagram, error) {
 	type attempt struct {
 		order []int
@@ -153,7 +153,7 @@ func (d *Diagram) Order() []int {
 	return found
 }
 
-// Compose builds the roots in the manager m, where of gives the function for each input.
+// Compose returns the functions of the roots, rebuilt in the manager m. The callback of gives the function in m for each input.
 func (d *Diagram) Compose(m *bdd.Manager, of func(input int) bdd.Ref) []bdd.Ref {
 	vars := make([]bdd.Ref, len(d.order))
 	place := make([]int, d.tree.inputs+len(d.modules))

@@ -25,8 +25,8 @@ type Elimination struct {
 const (
 	maxOrdersTried   = 300
 	orderCost        = 4 // drawing one order costs as much as this many table entries times the variables squared
-	minOrdersTried   = 5 // the search stops after so many orders if
-	giveUpCostFactor = 8 // the best still costs this many times the limit
+	minOrdersTried   = 5 // the search does not give up before it has tried this many orders
+	giveUpCostFactor = 8 // the search gives up if the best order still costs this many times the limit
 )
 
 // Eliminate plans the elimination of the gates below a root, in the cheapest of several orders. It returns nil if all
@@ -53,8 +53,9 @@ func (t *Tree) Eliminate(ctx context.Context, root Literal, most float64) *Elimi
 	return &Elimination{plan: elimination.NewPlan(f.scopes, order), Cost: order.Cost, Inputs: f.inputs, Unate: unate, tables: f.tables, rootValue: 1 - int(root&1)}
 }
 
-// cheapestOrder draws random orders until drawing has cost as much as the best order, or none is likely to cost less
-// than most. An order is abandoned as soon as its cost reaches limit, which saves much time where all are hopeless.
+// cheapestOrder returns the cheapest of several random elimination orders drawn from s. It stops when the search has cost as
+// much as the best order, or when no order is likely to cost less than most. An order is abandoned as soon as its cost reaches
+// limit, which saves much time if all orders are too costly. If all are abandoned, the Cost of the result is +Inf.
 func cheapestOrder(ctx context.Context, s *elimination.Search, most, limit float64) elimination.Order {
 	best := elimination.Order{Cost: math.Inf(1)}
 	for draw := range maxOrdersTried {
@@ -78,7 +79,7 @@ func (e *Elimination) tablesWith(inputs []bdd.Prob) [][]float64 {
 	return tables
 }
 
-// Prob is the probability of the root, given those of Inputs.
+// Prob returns the probability of the root. inputs[i] is the probability of the input e.Inputs[i].
 func (e *Elimination) Prob(ctx context.Context, inputs []bdd.Prob) (bdd.Prob, error) {
 	sums, err := e.plan.Sum(ctx, e.tablesWith(inputs))
 	if err != nil {
@@ -87,8 +88,8 @@ func (e *Elimination) Prob(ctx context.Context, inputs []bdd.Prob) (bdd.Prob, er
 	return bdd.Prob{P: sums[e.rootValue], Q: sums[1-e.rootValue]}, nil
 }
 
-// Given returns the probability that the root is false, and the same given that each of Inputs is true (P) and false
-// (Q).
+// Given returns the probability fails that the root is false. given[i].P is that probability given that the input e.Inputs[i]
+// is true, and given[i].Q given that it is false. inputs is as for Prob.
 func (e *Elimination) Given(ctx context.Context, inputs []bdd.Prob) (fails float64, given []bdd.Prob, err error) {
 	fails, slopes, err := e.plan.Slopes(ctx, e.tablesWith(inputs), 1-e.rootValue, len(inputs))
 	if err != nil {
@@ -101,7 +102,7 @@ func (e *Elimination) Given(ctx context.Context, inputs []bdd.Prob) (fails float
 	return fails, given, nil
 }
 
-// below lists the gates and inputs below a root, each after its arguments.
+// below returns the indices of root and of all gates and inputs below it, each after its arguments.
 func (t *Tree) below(root Literal) []int {
 	var found []int
 	for i, parents := range t.parentCounts([]Literal{root}) {
@@ -145,7 +146,7 @@ type factors struct {
 	tables    [][]float64
 }
 
-// factorize makes the tables of some gates. A long conjunction becomes a chain of binary ones.
+// factorize returns the tables for the gates with the given indices. A long conjunction becomes a chain of binary conjunctions.
 func (t *Tree) factorize(gates []int) *factors {
 	f := &factors{variables: len(gates)}
 	variable := make([]int, len(t.gates))
@@ -178,7 +179,8 @@ func (t *Tree) factorize(gates []int) *factors {
 	return f
 }
 
-// addConstraint adds the table that is 1 where variable v equals a function of some literals, and 0 elsewhere.
+// addConstraint adds a table that is 1 where the variable v equals function applied to the values of args, and 0 elsewhere. The
+// literals in args refer to variables, not gates.
 func (f *factors) addConstraint(v int, args []Literal, function func([]bool) bool) {
 	scope := []int{v}
 	for _, a := range args {

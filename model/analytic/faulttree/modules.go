@@ -12,7 +12,8 @@ type modularTree struct {
 	modules []Literal // each uses earlier modules only
 }
 
-// modularise divides a tree into modules. The arguments that a conjunction shares with no other gate form a module too.
+// modularise divides the tree below roots into modules. inputs is the number of inputs of t. The arguments that a conjunction
+// shares with no other gate form a module too.
 func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 	m := &modularTree{Tree: New(), inputs: inputs}
 	module := func(l Literal) Literal { // returns the input that stands for l
@@ -79,5 +80,5 @@ func (t *Tree) isModule(roots []Literal) []bool {
 	return found
 }
 
-// outputs are the roots and the modules.
+// outputs returns the roots followed by the modules.
 func (m *modularTree) outputs() []Literal { return slices.Concat(m.roots, m.modules) }

@@ -8,10 +8,10 @@ import (
 // listedOrder is the comparison that keeps the arguments in their order.
 func listedOrder(a, b int) int { return 0 }
 
-// orders returns candidate variable orders, sorted by totalSpan. They are: depth first with gates and shared arguments
-// first; by FORCE; depth first by FORCE; depth first with shared and small arguments first; and depth first as listed
-// (Rauzy, "New algorithms for fault trees analysis", Reliability Engineering and System Safety 40, 1993). Each is by
-// far the best for some trees. The inputs of a module stay together.
+// orders returns five candidate variable orders, sorted by totalSpan. One is the order of the FORCE heuristic. Four are
+// depth-first orders, which visit the arguments of a gate with gates and shared arguments first, by FORCE position, with shared
+// and small arguments first, or as listed (Rauzy, "New algorithms for fault trees analysis", Reliability Engineering and System
+// Safety 40, 1993). Each is by far the best for some trees. The inputs of a module stay together.
 func (m *modularTree) orders() [][]int {
 	ends := m.outputs()
 	moduleOf := make([]int, m.inputs+len(m.modules)) // of each input: 0 for the roots, then the modules
@@ -167,7 +167,7 @@ func (t *Tree) forcePositions(order []int) []float64 {
 	return best
 }
 
-// sortedByPosition lists the gates in the order of their positions.
+// sortedByPosition returns the gate indices i sorted by their positions at[i].
 func sortedByPosition(at []float64) []int {
 	order := make([]int, len(at))
 	for i := range order {

@@ -24,7 +24,7 @@ func (p *products) newVariable() int {
 	return p.variables - 1
 }
 
-// add appends a table over some variables. Bit i of its index is the value of the i-th variable.
+// add appends table as a factor over the variables vars. Bit i of an index into table is the value of vars[i].
 func (p *products) add(table []float64, vars ...int) {
 	if len(vars) == 2 && vars[0] > vars[1] {
 		vars[0], vars[1] = vars[1], vars[0]
@@ -33,7 +33,7 @@ func (p *products) add(table []float64, vars ...int) {
 	p.scopes, p.tables = append(p.scopes, vars), append(p.tables, elimination.Rounded{Values: table})
 }
 
-// asConjunctions returns the tree below a root, rebuilt from conjunctions and inputs alone.
+// asConjunctions rebuilds the tree below root from conjunctions, negations and inputs alone. It returns the new tree and root.
 func (t *Tree) asConjunctions(root Literal) (*Tree, Literal) {
 	next := New()
 	next.detectsIte = false
@@ -48,7 +48,8 @@ func (t *Tree) asConjunctions(root Literal) (*Tree, Literal) {
 	})[0]
 }
 
-// newProducts makes the tables for a conjunction in a tree that asConjunctions has returned.
+// newProducts returns the tables for the conjunction with the gate index root. inputs holds the probability of each input. t
+// must come from asConjunctions.
 func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 	p := &products{value: make([]int, len(t.gates))}
 	users := t.parentCounts([]Literal{Literal(root << 1)})
@@ -72,8 +73,8 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 		if n == 0 || t.gates[i].op != opAnd {
 			continue
 		}
-		// tie links variable v of an argument to this gate. If the gate's product is asked for, as the root's always
-		// is, v counts where0 or where1 by its value. Otherwise it counts 1 or otherwise.
+		// tie links the variable v of an argument to gate i. If the gate's selector is 1, or the gate is the root, the factor is where0
+		// for v = 0 and where1 for v = 1. If the selector is 0, the factor is 1 for v = 0 and the parameter otherwise for v = 1.
 		tie := func(v int, where0, where1, otherwise float64) {
 			if i == root {
 				p.add([]float64{where0, where1}, v)

@@ -28,7 +28,7 @@ const (
 
 func (l Literal) gate() int { return int(l >> 1) }
 
-// Not is the negation.
+// Not returns the negation of l.
 func (l Literal) Not() Literal  { return l ^ 1 }
 func (l Literal) negated() bool { return l&1 != 0 }
 
@@ -44,7 +44,7 @@ const (
 
 type gate struct {
 	op         operator
-	k          int // of an at-least gate
+	k          int // the threshold of an at-least gate
 	basicEvent int // the number of an input
 	args       []Literal
 }
@@ -75,7 +75,7 @@ func (t *Tree) add(g gate) Literal {
 	return l
 }
 
-// Input returns the literal of the input with this number.
+// Input returns the literal of the input (basic event) numbered in.
 func (t *Tree) Input(in int) Literal { return t.add(gate{op: opInput, basicEvent: in}) }
 
 // And returns the conjunction of args. It removes constants and repetitions, and applies contradiction (a and not a),
@@ -229,8 +229,7 @@ func (t *Tree) parentCounts(roots []Literal) []int {
 	return count
 }
 
-// polarities returns, for each input that a root depends on, how it occurs: bit 0 is set if it occurs positively, bit 1
-// if negated.
+// polarities maps each input below root to how it occurs: bit 0 is set if it occurs positively, and bit 1 if it occurs negated.
 func (t *Tree) polarities(root Literal) map[int]uint8 {
 	signs, found := make([]uint8, len(t.gates)), map[int]uint8{}
 	signs[root.gate()] = 1 << (root & 1)
@@ -264,8 +263,8 @@ func (t *Tree) edgeCount(roots []Literal) int {
 
 const maxSimplifyRounds = 20 // keeps the time linear in the edges
 
-// rebuild maps the gates below the roots to new literals, from the bottom up, and returns those of the roots. build is
-// given the index of a gate, the gate, and the new literals of its arguments.
+// rebuild calls build for each gate below roots, from the bottom up, and returns the new literals of roots. build receives the
+// index of a gate, the gate and the new literals of its arguments, and returns the new literal of the gate.
 func (t *Tree) rebuild(roots []Literal, build func(i int, g *gate, args []Literal) Literal) []Literal {
 	built := make([]Literal, len(t.gates))
 	mapped := func(old []Literal) []Literal {
@@ -283,7 +282,7 @@ func (t *Tree) rebuild(roots []Literal, build func(i int, g *gate, args []Litera
 	return mapped(roots)
 }
 
-// copyGate returns a gate of the same kind as g, which belongs to another tree, over args.
+// copyGate returns a gate in t of the same kind as g, with the arguments args. g belongs to another tree.
 func (t *Tree) copyGate(g *gate, args []Literal) Literal {
 	switch g.op {
 	case opInput:
@@ -325,8 +324,8 @@ func (t *Tree) Simplify(roots []Literal) (*Tree, []Literal) {
 	return t, roots
 }
 
-// Functions builds the literals as functions in m, where of gives the function of each input. Intermediate results are
-// released as soon as they are no longer needed, so that they do not count against the node limit.
+// Functions builds the literals in wanted as decision diagrams in m. The callback of gives the function of each input.
+// Intermediate results are released as soon as they are no longer needed, so that they do not count against the node limit.
 func (t *Tree) Functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd.Ref) []bdd.Ref {
 	found, _ := t.functions(m, wanted, of)
 	return found

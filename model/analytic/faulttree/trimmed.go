@@ -6,8 +6,10 @@ import (
 	"nines/model/bdd"
 )
 
-// Trimmed bounds the probabilities of roots whose diagrams are too large. Each gate is built twice, as a function that implies it and as one
-// that it implies. Whenever one of these has more than size nodes, its least likely parts are cut off. The error is that of the diagram.
+// Trimmed returns lower and upper bounds on the probability of each of roots, for trees whose exact diagrams are too large.
+// inputs holds the probability of each input. Each gate is built twice: as a function that implies the gate, and as a function
+// that the gate implies. Whenever either has more than size nodes, its least likely parts are cut off. err is the error of the
+// BDD manager or of opts.Context.
 func (t *Tree) Trimmed(roots []Literal, inputs []bdd.Prob, size int, opts bdd.Options) (low, high []bdd.Prob, err error) {
 	b := &trimmer{Tree: t, m: bdd.New(opts), opts: opts, maxFunctionNodes: size, built: map[int]functionBounds{0: {bdd.False, bdd.False}}, parentsLeft: make([]int, len(t.gates))}
 	var vars []bdd.Prob
@@ -37,7 +39,7 @@ func (t *Tree) Trimmed(roots []Literal, inputs []bdd.Prob, size int, opts bdd.Op
 	return low, high, b.err()
 }
 
-// functionBounds has a function that implies a gate, and one that the gate implies.
+// functionBounds encloses the function of a gate: low implies the gate, and the gate implies high.
 type functionBounds struct{ low, high bdd.Ref }
 
 func (f functionBounds) not() functionBounds { return functionBounds{f.high.Not(), f.low.Not()} }
@@ -49,7 +51,7 @@ type trimmer struct {
 	weights          *bdd.Weights
 	maxFunctionNodes int
 	built            map[int]functionBounds // by gate
-	parentsLeft      []int                  // by gate: how many are still to be built
+	parentsLeft      []int                  // by gate: how many of its parents are still to be built
 }
 
 func (b *trimmer) err() error { return cmp.Or(b.m.Err(), b.opts.Context.Err()) }

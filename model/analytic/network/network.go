@@ -29,8 +29,9 @@ type Step struct {
 	other int // the earlier end of a link
 }
 
-// Order returns an order of the nodes that keeps the frontier small: the nodes with neighbours both before and after
-// the current position. It tries the greedy order from each start, and takes the one with the least sum of 3^width.
+// Order returns an order of the nodes of net that keeps the frontier small. The frontier is the set of visited nodes that have
+// unvisited neighbours. Order tries greedyOrder from each start node, and takes the order with the least sum of 3^width, where
+// width is the size of the frontier at each node.
 func Order(net *model.Network) []int {
 	neighbours := make([][]int, len(net.Nodes))
 	for _, l := range net.Links {
@@ -47,8 +48,8 @@ func Order(net *model.Network) []int {
 	return order
 }
 
-// greedyOrder orders the nodes from start, always taking the neighbour that leaves the smallest frontier. It gives up
-// when the cost reaches limit.
+// greedyOrder orders the nodes from start, always taking next the neighbour that leaves the smallest frontier. cost is the sum
+// of 3^width over the frontier sizes. It returns a nil order as soon as cost reaches limit.
 func greedyOrder(neighbours [][]int, start int, limit float64) (order []int, cost float64) {
 	n := len(neighbours)
 	met, open := make([]bool, n), make([]int, n) // open: by node, its neighbours that are not yet visited
@@ -100,8 +101,9 @@ func greedyOrder(neighbours [][]int, start int, limit float64) (order []int, cos
 	}
 }
 
-// Steps lists the steps of a sweep for a group over a network. Each node, in the given order, is followed by the
-// members on it, by its links to earlier nodes, and by leaving the nodes that have no more links to come.
+// Steps returns the steps of a sweep for the group n over its network. The sweep enters each network node in order. It then
+// visits the group members on that node and the links to earlier nodes, and leaves every node whose links have all been
+// visited.
 func Steps(sys *model.System, n *model.Node, order []int) []Step {
 	net := &sys.Networks[n.Over.Network]
 	place := make([]int, len(order))
@@ -154,11 +156,12 @@ type sweep struct {
 	mayBeWrong     bool    // some member can answer wrongly
 	memo           []map[string]Answer
 	states         int
-	recursionCount int // of answer, to poll the context
+	recursionCount int // counts the calls of answer, to poll the context periodically
 	err            error
 }
 
-// An Answer holds the conditions under which the answer is right, and under which it is wrong.
+// An Answer holds two Boolean functions: OK is true where a member or group gives a correct answer, and Wrong where it gives a
+// wrong answer. Where both are false it does not answer.
 type Answer struct{ OK, Wrong bdd.Ref }
 
 // maxSweepStates limits the states of one sweep.
@@ -177,9 +180,10 @@ type frontier struct {
 	components []component
 }
 
-// Joined returns the conditions under which need members answer and are connected by working nodes and links. The
-// answer is wrong if one of these members answers wrongly. The error is that of ctx, or bdd.ErrNodes for a network that
-// is too wide.
+// Joined returns the conditions under which at least need members answer and are connected by working nodes and links. The
+// answer is wrong if one of those members answers wrongly. steps comes from Steps. works gives the function in m that says a
+// node or link works, and members gives the Answer of a member. The error is that of ctx, or bdd.ErrNodes for a network that is
+// too wide.
 func Joined(ctx context.Context, m *bdd.Manager, steps []Step, need int, works func(part int) bdd.Ref, members func(part int) Answer) (Answer, error) {
 	s := &sweep{ctx: ctx, m: m, nodeWorks: works, members: members, steps: steps, membersNeeded: need, memo: make([]map[string]Answer, len(steps)+1), membersLeft: make([]int, len(steps)+1)}
 	var open []int // the frontier so far
@@ -260,7 +264,8 @@ func answerOf(p component) Answer {
 	return Answer{OK: bdd.True}
 }
 
-// step branches on the node, member or link of step i.
+// step returns the answer for the state f before step i, by branching on the state of that step's node, member or link. A
+// leaveNode step does not branch.
 func (s *sweep) step(i int, f frontier) Answer {
 	step := s.steps[i]
 	at := slices.Index(s.frontiers[i], step.node)
@@ -313,7 +318,7 @@ func (s *sweep) ite(f bdd.Ref, a, b func() Answer) Answer {
 	return Answer{s.m.Ite(f, x.OK, y.OK), s.m.Ite(f, x.Wrong, y.Wrong)}
 }
 
-// addNode appends a node to the frontier: as a new component, or as failed.
+// addNode returns f with a node appended to the frontier: as a new component if works is set, and as failed otherwise.
 func (f frontier) addNode(works bool) frontier {
 	g := frontier{append(slices.Clone(f.labels), 0), f.components}
 	if works {
@@ -323,7 +328,8 @@ func (f frontier) addNode(works bool) frontier {
 	return g
 }
 
-// addMember adds a member to the component of a frontier node. With once the count stops at 1.
+// addMember returns f with a member added to the component of the frontier node at index at. wrong says that the member answers
+// wrongly. If once is set, a component's member count is not raised above 1.
 func (f frontier) addMember(at int, wrong, once bool) frontier {
 	pieces := slices.Clone(f.components)
 	p := &pieces[f.labels[at]-1]
@@ -333,7 +339,8 @@ func (f frontier) addMember(at int, wrong, once bool) frontier {
 	return frontier{f.labels, pieces}
 }
 
-// join merges the components of two frontier nodes. With once the count of members stops at 1.
+// join returns f with the components of the frontier nodes at indices a and b merged. If once is set, the member count is not
+// raised above 1.
 func (f frontier) join(a, b int, once bool) frontier {
 	from, to := f.labels[a], f.labels[b]
 	labels, pieces := slices.Clone(f.labels), slices.Clone(f.components)

@@ -37,8 +37,9 @@ const (
 	densityTolerance = 1e-7 // how far the integral of h may be from 1
 )
 
-// NewInspected solves a part that is inspected every so many seconds. It returns nil for a discrete life, or where it
-// cannot reach its accuracy.
+// NewInspected solves a part with the given laws of life and repair time. every is the inspection interval in seconds. It
+// returns nil if life is discrete, the mesh would need too many panels, or the solution misses densityTolerance or
+// minAvailability.
 func NewInspected(life, repair dist.Law, every float64) *Inspected {
 	if isDiscrete(life) {
 		return nil
@@ -88,8 +89,9 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 	return r
 }
 
-// FromStart follows a part that is new at time 0 and first inspected at first. The returned function gives the
-// probabilities of up, hidden failure and repair just before t and, if rate is set, the failure intensity.
+// FromStart returns the transient solution for a part that is new at time 0 and first inspected at the time first. The returned
+// function gives the probabilities p of up, hidden failure and repair just before t and, if rate is set, the failure intensity
+// fails.
 //
 // Let u(k) be the probability that a repair begins at the k-th inspection d(k). The part fails within (a, b], between
 // two inspections, with probability P(a < X <= b) + Σ u(k) P(a < d(k) + R + X <= b), and it is in repair with
@@ -155,7 +157,7 @@ func (r *Inspected) At(s float64) (p [3]float64, fails, recovers float64) {
 // An End is a time at which repairs with a discrete law finish.
 type End struct {
 	After float64 // s after an inspection, at most one interval
-	Share float64 // of the repairs in progress at that time
+	Share float64 // the fraction of the repairs in progress that finish at this time
 }
 
 // Ends lists the ends of repairs within one interval; it is nil unless the repair law is discrete.
@@ -188,8 +190,8 @@ func (r *Inspected) Ends() []End {
 	return ends
 }
 
-// sumOverDates adds f(first + nT) for n = 0, 1, ... over the range of R + X. f must be smooth on the panels of
-// cycleMesh.
+// sumOverDates returns the sum of f(first + nT) for n = 0, 1, ..., where T is the inspection interval, up to the end of
+// r.cycleMesh. f must be smooth on the panels of that mesh.
 func (r *Inspected) sumOverDates(f func(float64) float64, first float64) float64 {
 	sum, n := 0.0, 0 // n terms lie before the current panel
 	for _, end := range r.cycleMesh.panelEnds[1:] {

@@ -5,7 +5,8 @@ import (
 	"nines/model/dist"
 )
 
-// A Process is the long run of a stochastic process: the probability of each state and the frequency of each move.
+// A Process describes the steady state of a stochastic process: the probability Pi of each state and the frequency of each
+// transition.
 type Process struct {
 	Pi    []float64
 	Moves []Move
@@ -68,8 +69,8 @@ func LongRun(a *model.Automaton) Process {
 	return Process{scaled(stays, 1/cycle), moves}
 }
 
-// sojournChances returns the probabilities that a visit to a state takes no time and that it takes some. A fully
-// operational part never fails at once.
+// sojournChances returns the probabilities that a visit to state takes zero time (fleeting) and positive time (lasting). A
+// visit to state 0, in which the part is fully operational, always takes positive time.
 func sojournChances(a *model.Automaton, state int) (fleeting, lasting float64) {
 	clocks := a.States[state].Clocks
 	if state == 0 || len(clocks) == 0 {

@@ -14,14 +14,14 @@ import (
 // at Chebyshev points (Berrut, Trefethen, SIAM Review 46, 2004). The variable is the time on the first panel, and its
 // logarithm on all others.
 type mesh struct {
-	panelEnds []float64 // of the panels, starting with 0
+	panelEnds []float64 // the panel boundaries, starting with 0
 	logRatios []float64 // by panel: log(end / begin)
 }
 
 const (
 	meshNodes     = 14  // interpolation nodes on a panel
 	meshPoints    = 16  // quadrature points on a panel
-	maxPanelRatio = 4.0 // of the end of a panel to its begin
+	maxPanelRatio = 4.0 // the largest ratio of a panel's end time to its start time
 	maxPanels     = 160
 	shortestPanel = 1e-18 // relative to the end of the mesh; earlier breaks are ignored
 )
@@ -32,7 +32,7 @@ var gaussPoints, gaussWeights = legendre(meshPoints)
 // chebyshevNode returns the j-th interpolation node, in (0, 1).
 func chebyshevNode(j int) float64 { return (1 - math.Cos((2*float64(j)+1)*math.Pi/(2*meshNodes))) / 2 }
 
-// newMesh returns the mesh whose panels have these ends.
+// newMesh returns the mesh with the panel boundaries ends, which increase from 0.
 func newMesh(ends []float64) *mesh {
 	m := &mesh{panelEnds: ends}
 	for i, end := range ends[1:] {
@@ -41,8 +41,8 @@ func newMesh(ends []float64) *mesh {
 	return m
 }
 
-// panels divides [0, end] at the breaks, and further so that each panel but the first is at most widest long and ends
-// at most ratio times later than it begins. It stops subdividing at maxPanels.
+// panels returns the boundaries of panels that divide [0, end] at breaks. It subdivides each panel but the first until it is at
+// most widest long and its end time is at most ratio times its start time. It stops subdividing at maxPanels.
 func panels(end, ratio, widest float64, breaks []float64) []float64 {
 	ends := []float64{0}
 	breaks = append(slices.Clone(breaks), end)
@@ -62,8 +62,7 @@ func panels(end, ratio, widest float64, breaks []float64) []float64 {
 	return ends
 }
 
-// legendre gives the points of the Gauss-Legendre quadrature over [0, 1], in
-// increasing order, and their weights.
+// legendre returns the n points of the Gauss-Legendre quadrature over [0, 1], in increasing order, and their weights.
 func legendre(n int) (points, weights []float64) {
 	points, weights = make([]float64, n), make([]float64, n)
 	quad.Legendre{}.FixedLocations(points, weights, 0, 1)
@@ -81,7 +80,8 @@ func (m *mesh) time(panel int, place float64) float64 {
 	return a * math.Exp(place*m.logRatios[panel])
 }
 
-// locate is the inverse of time.
+// locate returns the panel that contains t and the relative place of t in it, from 0 to 1. It is the inverse of the method
+// time.
 func (m *mesh) locate(t float64) (panel int, place float64) {
 	panel = min(max(sort.SearchFloat64s(m.panelEnds, t)-1, 0), len(m.panelEnds)-2)
 	a, b := m.panelEnds[panel], m.panelEnds[panel+1]
@@ -97,10 +97,10 @@ type table struct {
 	panels [][meshNodes]float64
 }
 
-// newTable returns the zero function.
+// newTable returns a table of the zero function on m.
 func (m *mesh) newTable() *table { return &table{m, make([][meshNodes]float64, len(m.logRatios))} }
 
-// tabulate interpolates a function.
+// tabulate returns the table that interpolates f on every panel of m.
 func (m *mesh) tabulate(f func(t float64) float64) *table {
 	tab := m.newTable()
 	for p := range tab.panels {
@@ -125,7 +125,7 @@ func (tab *table) set(panel int, values [meshNodes]float64) {
 	tab.panels[panel][0] /= 2
 }
 
-// at evaluates the function, by Clenshaw's recurrence.
+// at returns the value of the tabulated function at time t, by Clenshaw's recurrence.
 func (tab *table) at(t float64) float64 {
 	panel, place := tab.locate(t)
 	c, x := &tab.panels[panel], 2*place-1
@@ -136,8 +136,9 @@ func (tab *table) at(t float64) float64 {
 	return c[0] + x*b1 - b2
 }
 
-// convolve visits the points of a quadrature for ∫ f(u) g(t-u) du over [0, t], where f and g are smooth on the panels.
-// Both halves of the range are measured from their outer ends, so that small u and small t-u keep their digits.
+// convolve calls visit for each point u of a quadrature for ∫ f(u) g(t-u) du over [0, t], with rest = t-u and the weight of the
+// point. f and g must be smooth on the panels. The first half of the range is measured from 0 and the second from t, so that
+// small u and small t-u keep their precision.
 func (m *mesh) convolve(t float64, visit func(u, rest, weight float64)) {
 	ends := []float64{t / 2}
 	for _, end := range m.panelEnds {
@@ -199,7 +200,7 @@ func delayed(f func(float64) float64, law dist.Law) func(t float64) float64 {
 	}
 }
 
-// integral returns the integral from 0 to t of a function that is smooth on the panels.
+// integral returns the function that maps t to the integral of f from 0 to t. f must be smooth on the panels.
 func (m *mesh) integral(f func(t float64) float64) func(t float64) float64 {
 	upToPanel := make([]float64, len(m.panelEnds))
 	upTo := func(t float64) float64 {

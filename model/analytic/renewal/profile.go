@@ -17,7 +17,8 @@ type Profile struct {
 	Operational float64   // long-run probability of being fully operational
 }
 
-// NewProfile returns the profile of a part up to an age, and false if a hazard rate or a repair time is unbounded.
+// NewProfile returns the profile of the part a up to age, in seconds. ok is false if a hazard rate or a repair time is
+// unbounded.
 func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 	states := a.States
 	p = Profile{Hazards: make([]float64, len(states)), Constant: true, Operational: 1}
@@ -60,8 +61,9 @@ func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 	return p, !math.IsInf(p.Residual, 1) && !math.IsInf(p.Square, 1)
 }
 
-// maxResidualLife bounds the mean remaining time of a stay that is observed in progress. If stays begin at a constant
-// rate, it lies between the mean of the law and the equilibrium value E(X²)/2E(X). Otherwise the worst age counts.
+// maxResidualLife bounds the mean residual time of a stay with law l that is observed in progress. If stays begin at a constant
+// rate (constantRate), the residual lies between the mean of l and the equilibrium value E(X²)/2E(X). Otherwise the result is
+// the largest mean residual life at a sample of ages up to age.
 func maxResidualLife(l dist.Law, constantRate bool, age float64) float64 {
 	mean := l.Mean()
 	switch {

@@ -8,8 +8,8 @@ import (
 	"nines/model/dist"
 )
 
-// Recovering starts a part in its long run, lets it recover without failing again, and returns its state at each of
-// some increasing times. The automaton must have no absorbing state.
+// Recovering returns the state probabilities and transition frequencies of the part a at each of times, which must increase.
+// The part is in its steady state at time 0, and then recovers without failing again. a must have no absorbing state.
 //
 // Suppose an outage occurs ν times a second and leaves its j-th state at the time T(j). The probability of being in
 // that state with an outage older than t is ν (E(T(j) - t)+ - E(T(j-1) - t)+), and such outages leave it ν P(T(j) > t)
@@ -56,7 +56,8 @@ type Tail struct {
 	Excess   float64 // E(T - t)+, s
 }
 
-// Tails returns the tails of the sum of one or two durations at increasing times.
+// Tails returns the Tail of the sum of one or two independent durations with the given laws, at each of times, which must
+// increase.
 func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 	survival := func(t float64) float64 {
 		switch {

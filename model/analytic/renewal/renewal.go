@@ -15,8 +15,8 @@ import (
 
 const (
 	maxKinks     = 24
-	maxCycles    = 40   // mean cycles for which the equation is solved
-	sumTolerance = 1e-9 // a solution is rejected if its probabilities miss 1 by more
+	maxCycles    = 40   // the renewal equation is solved over at most this many mean cycle lengths
+	sumTolerance = 1e-9 // a solution is rejected if the sum of its probabilities differs from 1 by more than this
 )
 
 // A Solution gives the state probabilities of a repaired part over time, for any laws. The part is new at time 0 and is
@@ -32,13 +32,13 @@ type Solution struct {
 	part           *model.Automaton
 	failures       []dist.Law                  // the competing laws of the first state
 	Kinks          []float64                   // times at which the probabilities are not smooth
-	stateAtAge     []func(age float64) float64 // c
-	cycleDensity   *table                      // f
-	renewalDensity *table                      // h
+	stateAtAge     []func(age float64) float64 // by state i: c_i in the equation above
+	cycleDensity   *table                      // f, the density of the time between two renewals
+	renewalDensity *table                      // h, the solution of the renewal equation
 }
 
-// Solve solves the renewal equation of a part up to end. It returns nil if a time to failure is discrete or the mesh
-// would need too many panels.
+// Solve solves the renewal equation of the part a up to the time end, or over maxCycles mean cycles if that is shorter. It
+// returns nil if a time to failure is discrete or the mesh would need too many panels.
 func Solve(a *model.Automaton, end float64) *Solution {
 	race := a.States[0].Laws()
 	kinks := []float64{0}
@@ -72,7 +72,8 @@ func Solve(a *model.Automaton, end float64) *Solution {
 	return r
 }
 
-// withPairSums returns some, plus all sums below end of one of some and one of others. It keeps the smallest maxKinks.
+// withPairSums returns the values in some together with every sum x+y < end, for x in some and y in others. The result is
+// sorted, has no duplicates and is cut to the maxKinks smallest values.
 func withPairSums(some, others []float64, end float64) []float64 {
 	all := slices.Clone(some)
 	for _, x := range some {
@@ -87,7 +88,8 @@ func withPairSums(some, others []float64, end float64) []float64 {
 	return all[:min(len(all), maxKinks)]
 }
 
-// tabulateCycle computes c and f. Each failure mode is a sequence of states, so each state is one more convolution.
+// tabulateCycle computes r.stateAtAge and r.cycleDensity. Each failure mode is a sequence of states, and each state adds one
+// convolution.
 func (r *Solution) tabulateCycle() {
 	states := r.part.States
 	r.stateAtAge = make([]func(float64) float64, len(states))
@@ -118,8 +120,8 @@ func (r *Solution) tabulateCycle() {
 	})
 }
 
-// solveRenewalEquation computes h panel by panel. With h known on the earlier panels, the equation at the nodes of a
-// panel is a linear system for its Chebyshev coefficients there.
+// solveRenewalEquation computes r.renewalDensity panel by panel. Once the earlier panels are known, the equation at the nodes
+// of a panel is a linear system for the Chebyshev coefficients of that panel.
 func (r *Solution) solveRenewalEquation() {
 	r.renewalDensity = r.newTable()
 	for p := range r.renewalDensity.panels {
@@ -152,9 +154,9 @@ func addChebyshev(row []float64, place, weight float64) {
 	}
 }
 
-// At returns the probabilities of the states at time t and, if rates is set, the intensity of each failure mode. It
-// returns nil if the probabilities do not add up to 1, or if t lies beyond the solved range and they had not reached
-// the long run by its end.
+// At returns the state probabilities p at time t. If rates is set, ringing holds the failure intensity of each failure mode.
+// Both are nil if the probabilities do not add up to 1, or if t lies beyond the solved range and the probabilities had not
+// reached the steady state by its end.
 func (r *Solution) At(t float64, rates bool) (p, ringing []float64) {
 	if end := r.panelEnds[len(r.panelEnds)-1]; t > end {
 		rest := LongRun(r.part).Pi

@@ -9,21 +9,21 @@ import (
 // A Schedule is a quadrature for the mean of a function of time over [0, end].
 type Schedule struct {
 	Times     []float64 // increasing, the last is the end
-	Weights   []float64 // of each time in the mean; that of the end is 0
-	panelEnds []float64 // of the panels, starting with 0; each panel has panelPoints times
+	Weights   []float64 // the weight of each of Times in the mean; the last is 0
+	panelEnds []float64 // the panel boundaries, starting with 0; each panel has panelPoints times
 }
 
 // Panels of the quadrature over time.
 const (
 	panelPoints      = 14
 	meanTolerance    = 1e-11 // a panel is refined if it adds more than this relative error to a mean
-	SmoothRatio      = 10.0  // of the end of a panel to its begin, for sums of exponentials
-	OscillatingRatio = 3.0   // the same where phases let probabilities oscillate
+	SmoothRatio      = 10.0  // the ratio of a panel's end time to its start time, for sums of exponentials
+	OscillatingRatio = 3.0   // replaces SmoothRatio where phases let probabilities oscillate
 )
 
-// NewSchedule returns a quadrature for functions that, between the breaks, are sums of exponentials with rates from 0
-// to fastest. It is Gauss-Legendre quadrature in the time up to 1/fastest, and in the logarithm of time from there.
-// With SmoothRatio it integrates any such exponential to 2e-13.
+// NewSchedule returns a quadrature over [0, end] for functions that, between breaks, are sums of exponentials with rates from 0
+// to fastest. It is Gauss-Legendre quadrature in time up to 1/fastest, and in the logarithm of time from there. ratio limits
+// the ratio of a panel's end time to its start time. With SmoothRatio any such exponential is integrated to within 2e-13.
 func NewSchedule(end, fastest, ratio float64, breaks []float64) Schedule {
 	x, w := legendre(panelPoints)
 	if fastest > 0 {
@@ -45,9 +45,9 @@ func NewSchedule(end, fastest, ratio float64, breaks []float64) Schedule {
 	return s
 }
 
-// Refinements returns further breaks for the panels on which the quadrature is too coarse for the Q of some functions,
-// which are given at all Times. A function that is no sum of a few exponentials can change within a small part of a
-// panel, as the probability does that enough of ten thousand parts have failed.
+// Refinements returns extra breaks that quarter each panel on which the quadrature is too coarse for the mean of Q of any of
+// functions. functions[i][k] is the value of function i at s.Times[k]. A function that is not a sum of a few exponentials can
+// change within a small part of a panel. An example is the probability that a given number of ten thousand parts have failed.
 //
 // The Legendre coefficients of a smooth function decay geometrically. So the first coefficient that the quadrature
 // misses, at twice its degree, is about the square of the last one that it sees.

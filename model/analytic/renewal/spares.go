@@ -25,7 +25,7 @@ type Spares struct {
 	delay         float64                 // s; the sum of the fixed lives and failure-free times of cold members
 	totalLifetime *lifetime               // T of all members, without the delay; nil if all lives are fixed
 	median        float64                 // s, roughly; the CDF is computed before it, the survival function after it
-	table         func(t float64) float64 // interpolates these two up to total.end(); nil for a single member
+	table         func(t float64) float64 // interpolates smallerTail up to totalLifetime.end(); nil for a single member
 }
 
 // A lifetime is the law of the life of one member, or of the time until several members have failed.
@@ -35,7 +35,7 @@ type lifetime struct {
 	kinks                  []float64 // positive times at which the density is not smooth
 }
 
-// newLifetime returns the law of the first of some competing failures.
+// newLifetime returns the lifetime of a member that fails at the earliest of the competing failure times in race.
 func newLifetime(race []dist.Law) *lifetime {
 	l := &lifetime{survival: func(t float64) float64 { return dist.RaceSurvival(race, t) }}
 	l.density = func(t float64) (sum float64) {
@@ -71,13 +71,13 @@ func newLifetime(race []dist.Law) *lifetime {
 const (
 	tablePanelRatio   = 16    // the largest ratio of the end of a panel to its begin
 	tableFirstTime    = 1e-12 // relative to the end; before it the function is extrapolated as a power of time
-	tableTolerance    = 1e-12 // of the logarithm, or relative to the highest value
-	minLogProbability = -600  // smaller logarithms count as those of 0
-	maxHalvings       = 6     // of a panel
+	tableTolerance    = 1e-12 // the interpolation error allowed: in the logarithm or, with kinks, relative to the highest value
+	minLogProbability = -600  // a panel whose logarithm is below this counts as 0 and is not refined
+	maxHalvings       = 6     // the most rounds of halving panels
 )
 
-// tabulate interpolates a positive function over the range of s, halving panels until their last coefficients are
-// negligible. Without kinks it interpolates the logarithm, which is smooth however small the function is.
+// tabulate returns an interpolation of the positive function f on [0, s.end()]. It halves panels until their last Chebyshev
+// coefficients are negligible. If s has no kinks it interpolates the logarithm of f, which is smooth however small f is.
 func (s *lifetime) tabulate(f func(t float64) float64) func(t float64) float64 {
 	end, rough, known := s.end(), len(s.kinks) > 0, map[float64]float64{}
 	value := func(t float64) float64 {
@@ -123,9 +123,10 @@ func (s *lifetime) tabulate(f func(t float64) float64) func(t float64) float64 {
 
 func (s *lifetime) end() float64 { return s.timeScales[len(s.timeScales)-1] }
 
-// NewSpares solves a standby whose members fail by the first of their laws and age at the given speed while they wait.
-// It returns nil for discrete lives, except a single fixed life of a cold member, and for more than two warm members if
-// a density has kinks.
+// NewSpares solves a standby. lives holds the competing failure laws of each member, and speed is how fast a waiting member
+// ages (0 cold, 1 hot). It returns nil if a member has no law or a discrete law, unless the member is cold and its only law is
+// a fixed time. It also returns nil if speed > 0, there are more than two members and a density has kinks, or if the solution
+// misses sumTolerance.
 func NewSpares(lives [][]dist.Law, speed float64) *Spares {
 	r := &Spares{}
 	var members []*lifetime
@@ -170,7 +171,8 @@ func NewSpares(lives [][]dist.Law, speed float64) *Spares {
 	return r
 }
 
-// withSpare returns the law of the time until s has ended and a spare, which ages at the given speed meanwhile, has failed too.
+// withSpare returns the law of the time until both s and spare have failed. The spare takes over when s fails, and ages at
+// speed while it waits.
 func (s *lifetime) withSpare(spare *lifetime, speed float64) *lifetime {
 	next := &lifetime{
 		density: func(t float64) float64 {
@@ -237,7 +239,7 @@ func (r *Spares) smallerTail(t float64) float64 {
 	return r.totalLifetime.survival(t)
 }
 
-// At returns the probability that some member is alive at time t, and that none is.
+// At returns the probability up that at least one member works at time t, and its complement down.
 func (r *Spares) At(t float64) (up, down float64) {
 	t -= r.delay
 	switch {

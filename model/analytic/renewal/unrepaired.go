@@ -7,9 +7,9 @@ import (
 	"nines/model/dist"
 )
 
-// Unrepaired returns the state probabilities at time t of a part that is never repaired: each failure mode may have
-// come first, and may have been detected since. If a failure looks the same before and after its detection, according
-// to seen, the undetected state gets the probability of both.
+// Unrepaired returns the state probabilities at time t of the part a if it is never repaired. The part stays in the failure
+// mode that occurs first, and the failure may be detected later. seen labels each state with how it looks to the caller. If the
+// undetected and detected states of a failure have the same label, the undetected state gets the probability of both.
 func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 	p := make([]float64, len(a.States))
 	clocks := a.States[0].Clocks
@@ -33,9 +33,9 @@ func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 	return p
 }
 
-// meanSinceFailure returns the mean of f(t - T), where T is the time at which clock j wins the race; it counts 0 if
-// clock j has not won by t. f is smooth between the breaks of law. Both halves of the range are measured from their
-// outer ends, so that a delay that is tiny beside t is resolved.
+// meanSinceFailure returns the mean of f(t - T), where T is the time at which race[j] fires first among the competing laws in
+// race. Outcomes in which it has not fired first by t count as 0. f must be smooth between the breaks of law. The two halves of
+// the range are measured from their outer ends, so that a delay much smaller than t is resolved.
 func meanSinceFailure(race []dist.Law, j int, t float64, law dist.Law, f func(float64) float64) float64 {
 	if isDiscrete(race[j]) {
 		times := dist.Breaks(race[j])
