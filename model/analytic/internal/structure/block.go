@@ -14,16 +14,16 @@ import (
 // that of the start, when nothing has failed. In the diagram a block is a row of bits, see Encode.
 type Block struct {
 	renewal.Process     // its values in the long run
-	First           int // its first variable
+	First           int // index of its first variable in the diagram
 
 	// Exactly one of these is set; the others are model.None or nil.
 	Part, Deploys int // indexes in the system
 	Group         *Group
 	Population    *Population
 
-	Conditions []model.Condition // of a part: by value
-	ValueOf    []int             // of a part: by state of its automaton
-	Coin       int               // of deploys with the values none and some: the variable that a request is not hit; 0: there is none
+	Conditions []model.Condition // for a part: the condition that each value stands for
+	ValueOf    []int             // for a part: the value of each state of its automaton
+	Coin       int               // for deploys with two values (none live, some live): the variable "the request is not hit"; else 0
 
 	bits       []bdd.Ref
 	definition *model.Part
@@ -32,13 +32,13 @@ type Block struct {
 // Observable says which conditions of a part its users distinguish beyond the answer to a single request.
 type Observable uint8
 
-// What can be observed.
+// The flags of an Observable.
 const (
-	ObservesStale Observable = 1 << iota // as different from up
-	ObservesLost                         // as different from down
+	ObservesStale Observable = 1 << iota // Stale is distinguished from Up
+	ObservesLost                         // Lost is distinguished from Down
 )
 
-// Observe returns a condition as it looks to the users.
+// Observe returns condition c as the users see it: Stale looks Up unless o has ObservesStale, and Lost looks Down unless o has ObservesLost.
 func (o Observable) Observe(c model.Condition) model.Condition {
 	switch {
 	case c == model.Stale && o&ObservesStale == 0:
@@ -49,7 +49,7 @@ func (o Observable) Observe(c model.Condition) model.Condition {
 	return c
 }
 
-// NewBlock returns the block of a part. States of its automaton that look alike are one value.
+// NewBlock returns the block of sys.Parts[part]. States of the part's automaton whose conditions look the same under o share one value.
 func NewBlock(sys *model.System, part int, o Observable) *Block {
 	p := &sys.Parts[part]
 	b := &Block{Part: part, Deploys: model.None, Conditions: []model.Condition{model.Up}, definition: p}
@@ -68,7 +68,8 @@ func NewBlock(sys *model.System, part int, o Observable) *Block {
 	return b
 }
 
-// Lump turns a process over the states of a part into one over the values of its block.
+// Lump converts a process over the states of a part's automaton into a process over the values of its block b. It adds up the
+// probabilities and rates of states that share a value, and drops moves within a value.
 func (b *Block) Lump(states renewal.Process) renewal.Process {
 	p := renewal.Process{Pi: make([]float64, len(b.Conditions))}
 	for i, pi := range states.Pi {
@@ -85,7 +86,7 @@ func (b *Block) Lump(states renewal.Process) renewal.Process {
 	return p
 }
 
-// addBlock gives a block its variables. One with a single value needs none.
+// addBlock creates the diagram variables of b and appends b to s.Blocks. It skips a block with only one value.
 func (s *Structure) addBlock(b *Block) {
 	if len(b.Pi) > 1 {
 		b.First = s.M.Vars()
@@ -94,7 +95,8 @@ func (s *Structure) addBlock(b *Block) {
 	}
 }
 
-// Encode codes a choice with the given weights by independent bits: bit i says that the choice is the i-th, given that it is none before.
+// Encode represents a random choice with the given weights by len(weights)-1 independent bits, and returns their probabilities. Bit i is
+// true if alternative i is chosen, given that no earlier one is. If all bits are false, the last alternative is chosen.
 func Encode(weights []float64) []bdd.Prob {
 	bits := make([]bdd.Prob, len(weights)-1)
 	rest := weights[len(bits)]
@@ -108,7 +110,7 @@ func Encode(weights []float64) []bdd.Prob {
 	return bits
 }
 
-// When returns the function that a block has one of the values for which in holds.
+// When returns the Boolean function that is true when block b has a value for which in returns true.
 func (s *Structure) When(b *Block, in func(value int) bool) bdd.Ref {
 	f := Constant(in(len(b.bits)))
 	for i, bit := range slices.Backward(b.bits) {
@@ -125,12 +127,13 @@ func Constant(b bool) bdd.Ref {
 	return bdd.False
 }
 
-// Cases returns the cofactors of f for each value of a block at its top, in dst.
+// Cases returns, for each value of block b, the cofactor of f: f with b fixed at that value. No variable of f may come before those of b.
+// The result reuses the storage of dst.
 func (s *Structure) Cases(f bdd.Ref, b *Block, dst []bdd.Ref) []bdd.Ref {
 	return s.M.Cases(f, b.First, len(b.bits), dst)
 }
 
-// Support lists the blocks that some functions depend on, from the top.
+// Support lists the blocks that any of functions depends on, in the variable order of the diagram.
 func (s *Structure) Support(functions ...bdd.Ref) (blocks []*Block) {
 	for _, v := range s.M.Support(functions...) {
 		if b := s.BlockOf[v]; b != nil && (blocks == nil || blocks[len(blocks)-1] != b) {
@@ -140,7 +143,8 @@ func (s *Structure) Support(functions ...bdd.Ref) (blocks []*Block) {
 	return blocks
 }
 
-// Vars returns the probabilities of all variables, given those of the coins and of the values of each block.
+// Vars returns the probability of every variable of the diagram. Those of the coins are copied from coins, which is indexed by variable.
+// Those of each block b encode pi(b), the distribution of its values.
 func (s *Structure) Vars(coins []bdd.Prob, pi func(*Block) []float64) []bdd.Prob {
 	vars := slices.Clone(coins)
 	for _, b := range s.Blocks {
@@ -149,12 +153,12 @@ func (s *Structure) Vars(coins []bdd.Prob, pi func(*Block) []float64) []bdd.Prob
 	return vars
 }
 
-// Weigh prepares the probabilities of functions, given those of the values of each block.
+// Weigh returns the weights with which to compute the probability of any function, when the values of each block b have the distribution pi(b).
 func (s *Structure) Weigh(pi func(*Block) []float64) *bdd.Weights {
 	return s.M.Weigh(s.Vars(s.Coins, pi))
 }
 
-// WeighLossless is Weigh where no call is lost on its way.
+// WeighLossless is like Weigh, but assumes that no call is lost in transit.
 func (s *Structure) WeighLossless(pi func(*Block) []float64) *bdd.Weights {
 	return s.M.Weigh(s.Vars(s.CoinsLosing(0), pi))
 }
@@ -165,17 +169,17 @@ func LongRun(b *Block) []float64 { return b.Pi }
 // Perfect returns the probabilities of the values of a block that never fails.
 func Perfect(b *Block) []float64 { return b.Always(0) }
 
-// Always returns the probabilities of the values of a block that is certain to have one of them.
+// Always returns the distribution over the values of b that gives probability 1 to value.
 func (b *Block) Always(value int) []float64 {
 	pi := make([]float64, len(b.Pi))
 	pi[value] = 1
 	return pi
 }
 
-// Failed returns the probability of all values but the first.
+// Failed returns the probability that a block with the distribution pi has any value but 0, the value in which nothing has failed.
 func Failed(pi []float64) float64 { return process.Sum(pi[1:]) }
 
-// Member returns the block of one member of a population, and any other block itself.
+// Member returns the block of a single member if b is a population, and b itself otherwise.
 func (b *Block) Member() *Block {
 	if b.Population != nil {
 		return b.Population.One
@@ -196,7 +200,7 @@ func (b *Block) Parts() []int {
 	return nil
 }
 
-// IsCertain reports whether only one value of a block has a probability.
+// IsCertain reports whether exactly one value of b has a positive long-run probability.
 func (b *Block) IsCertain() bool {
 	positive := func(p float64) bool { return p > 0 }
 	first := slices.IndexFunc(b.Pi, positive)
@@ -208,7 +212,7 @@ func (b *Block) IsStatic() bool {
 	return b.Member().definition != nil && b.Member().definition.Static != nil
 }
 
-// IsDrawn reports whether chance decides about a block once, at the start.
+// IsDrawn reports whether b is static and its value is random: the value is drawn once, at the start, and never changes.
 func (b *Block) IsDrawn() bool { return b.IsStatic() && !b.Member().IsCertain() }
 
 // IsRepaired reports whether a block can return to its first value.
@@ -219,5 +223,5 @@ func (b *Block) IsRepaired() bool {
 // IsDated reports whether the probabilities of a block follow a calendar of planned work or inspections.
 func (b *Block) IsDated() bool { return b.Group != nil && len(b.Group.Maintenances) > 0 }
 
-// IsCell reports whether a block is a dependence group that shares domains with others.
+// IsCell reports whether b is a cell: a dependence group that shares failure domains with other groups.
 func (b *Block) IsCell() bool { return b.Group != nil && b.Group.Around != nil }

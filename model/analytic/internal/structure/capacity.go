@@ -14,7 +14,7 @@ type loadCase struct {
 	when bdd.Ref
 }
 
-// A servedShare is the share of its requests that something answers, in the states in which when holds.
+// A servedShare gives the fractions of requests that get a right answer, a wrong one or none, in the states in which when holds.
 type servedShare struct {
 	shares model.Shares
 	when   bdd.Ref
@@ -22,7 +22,7 @@ type servedShare struct {
 
 var allServed = []servedShare{{model.Shares{OK: 1}, bdd.True}}
 
-// loadCases divides the states by the load on a node, which depends on how much the caches before it answer.
+// loadCases partitions the system states by the load on n, which depends on how many requests the caches in front of n answer.
 func (s *Structure) loadCases(n *model.Node) (all []loadCase) {
 	if n.Loads == nil {
 		return []loadCase{{0, bdd.True}}
@@ -51,7 +51,7 @@ func (s *Structure) loadCases(n *model.Node) (all []loadCase) {
 	return all
 }
 
-// cacheHitCases divides the states by the share of requests that a cache, which is a pool, answers right.
+// cacheHitCases partitions the system states by the fraction of requests that the cache n answers correctly. The node n is a pool.
 func (s *Structure) cacheHitCases(n *model.Node) (levels []servedShare) {
 	for _, d := range s.loadCases(n) {
 		var found []model.Shares
@@ -71,7 +71,8 @@ func (s *Structure) cacheHitCases(n *model.Node) (levels []servedShare) {
 	return levels
 }
 
-// withinCapacity returns the function that a node of fixed capacity answers a request, given the shares that it would answer without a limit.
+// withinCapacity returns the Boolean function "node answers the request" for a node of fixed capacity. The cases in unlimited give the
+// fractions that it would answer without a capacity limit. The states in which it is overloaded are added to s.Shedding[node].
 func (s *Structure) withinCapacity(node int, unlimited []servedShare) bdd.Ref {
 	n := &s.Sys.Nodes[node]
 	var levels []servedShare
@@ -121,7 +122,8 @@ func (s *Structure) Overloaded(t model.Target) []int {
 	return slices.DeleteFunc(s.Overloadable(t), func(node int) bool { return perfect.Prob(s.Shedding[node]).P < 0.5 })
 }
 
-// CapacityName names a node that has a capacity: a group or service, a part by itself, or the service that runs the instances.
+// CapacityName returns the name to report for a node that has a capacity. For an unnamed node it is the name of the service that runs the
+// node's instances (the Group of its first part), or else the name of that part.
 func (s *Structure) CapacityName(node int) string {
 	n := &s.Sys.Nodes[node]
 	if n.Name != "" {

@@ -6,7 +6,7 @@ import (
 	"nines/model/bdd"
 )
 
-// newCoins makes a coin for each probability. One that always falls the same way is a constant.
+// newCoins returns a coin, a variable that is drawn anew for each request, for each of chances. A probability of 0 or 1 gives a constant instead.
 func (s *Structure) newCoins(chances ...bdd.Prob) []bdd.Ref {
 	coins := make([]bdd.Ref, len(chances))
 	for i, p := range chances {
@@ -17,8 +17,8 @@ func (s *Structure) newCoins(chances ...bdd.Prob) []bdd.Ref {
 	return coins
 }
 
-// coinsByChance returns a function that gives the same coin whenever it is asked for the same probability. A request meets one
-// state only, so different states can share a coin.
+// coinsByChance returns a function that creates one coin per distinct probability and reuses it on later calls. A request meets only one
+// system state, so different states can share a coin.
 func (s *Structure) coinsByChance() func(bdd.Prob) bdd.Ref {
 	coins := map[bdd.Prob]bdd.Ref{}
 	return func(p bdd.Prob) bdd.Ref {
@@ -29,8 +29,8 @@ func (s *Structure) coinsByChance() func(bdd.Prob) bdd.Ref {
 	}
 }
 
-// newUniformDraw makes the coins of one uniform random number per request. It returns the function that the number is below p, for
-// each p among the given probabilities.
+// newUniformDraw creates the coins that represent one uniform random number per request. The result below(p) is the Boolean function "the
+// number is less than p", where p must be 0, 1 or an element of probabilities. The slice probabilities is overwritten.
 func (s *Structure) newUniformDraw(probabilities []float64) (below func(p float64) bdd.Ref) {
 	ends := slices.DeleteFunc(probabilities, func(p float64) bool { return p <= 0 || p >= 1 })
 	slices.Sort(ends)
@@ -59,13 +59,14 @@ func (s *Structure) coinVars() (vars []int) {
 	return vars
 }
 
-// A LossyCall has a coin that says whether it gets through.
+// A LossyCall is a call that may be lost in transit. Coin is the variable that is true if the call gets through.
 type LossyCall struct {
 	Coin   int
-	Shares map[int]float64 // of the lost tries, by index of Structure.Losses
+	Shares map[int]float64 // fraction of the lost tries due to each cause, by index of Structure.Losses
 }
 
-// addCallVariable makes the coin of a call and notes what loses its tries.
+// addCallVariable creates the coin that says whether the call of node gets through. Unless the coin is constant, it records the call in
+// s.Lossy and the causes of its lost tries in s.Losses.
 func (s *Structure) addCallVariable(node int) {
 	s.nodeCoins[node] = s.newCoins(bdd.Prob(s.Sys.Through(s.Sys.Nodes[node].Call)))
 	c := LossyCall{Coin: s.M.Top(s.nodeCoins[node][0]), Shares: map[int]float64{}}
@@ -78,7 +79,7 @@ func (s *Structure) addCallVariable(node int) {
 	s.Lossy = append(s.Lossy, c)
 }
 
-// CoinsLosing returns the coins with the probability of losing each call scaled by a factor.
+// CoinsLosing returns a copy of s.Coins in which the loss probability of each lossy call is multiplied by factor.
 func (s *Structure) CoinsLosing(factor float64) []bdd.Prob {
 	coins := slices.Clone(s.Coins)
 	for _, c := range s.Lossy {

@@ -11,7 +11,8 @@ import (
 	"nines/model/bdd"
 )
 
-// composeFunctions works out the answers of all nodes from the bottom up. The Boolean part comes first, from its own diagram if it has one.
+// composeFunctions computes the answers of all reached nodes, children first. It starts with the nodes of s.faultTree, whose functions
+// are taken from diagram unless that is nil.
 func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 	s.M.Keep()
 	var functions []bdd.Ref
@@ -50,7 +51,8 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 	return s.M.Err()
 }
 
-// dropTargetsFrom drops the targets from a component of the graph on, unless that would leave none.
+// dropTargetsFrom drops the targets in the given strongly connected component of the node graph and in all later ones, except targets in
+// s.faultTree. It returns false and changes nothing if no target would remain.
 func (s *Structure) dropTargetsFrom(component int) bool {
 	answered := slices.DeleteFunc(slices.Clone(s.Roots), func(t model.Target) bool {
 		return s.nodeGraph.Component[t.Node] >= component && !s.faultTree.containsNode[t.Node]
@@ -72,7 +74,7 @@ func (s *Structure) isConjunction(node int) bool {
 
 func (s *Structure) canBeWrong(node int) bool { return s.answers[node].wrong != bdd.False }
 
-// OK returns the function that a request to a node gets a right answer.
+// OK returns the Boolean function "a request to node gets a right answer".
 func (s *Structure) OK(node int) bdd.Ref {
 	if f, known := s.seriesSuccess.function(node); known {
 		return f
@@ -137,13 +139,14 @@ func (s *Structure) fixedPoint(nodes []int) error {
 // targets, or are needed from outside of it, get a function.
 type faultTreePart struct {
 	*faulttree.Tree
-	nodes         []int               // that get a function, from the bottom up
-	roots         []faulttree.Literal // of these nodes
+	nodes         []int               // the nodes that get a function, children first
+	roots         []faulttree.Literal // the literal in Tree of each element of nodes
 	containsNode  []bool              // by node
 	hasAllTargets bool                // all targets are inside
 }
 
-// newFaultTreePart finds the Boolean part and simplifies it. Its inputs are the parts, and after them the nodes that count members of a population.
+// newFaultTreePart finds the nodes that form a plain fault tree, and simplifies the tree. Input i of the tree stands for part i, and
+// input len(s.Sys.Parts)+n for the counting gate at node n.
 func (s *Structure) newFaultTreePart() *faultTreePart {
 	nodes := s.Sys.Nodes
 	p := &faultTreePart{Tree: faulttree.New(), containsNode: make([]bool, len(nodes)), hasAllTargets: true}
@@ -180,7 +183,7 @@ func (s *Structure) newFaultTreePart() *faultTreePart {
 	return p
 }
 
-// isBoolean reports whether a node belongs to the Boolean part, given which of its children do.
+// isBoolean reports whether node belongs to the faultTreePart. The slice inside, indexed by node, says which of its children do.
 func (s *Structure) isBoolean(node int, inside []bool) bool {
 	switch n, counting := &s.Sys.Nodes[node], s.countingGates[node]; {
 	case n.Loads != nil:
@@ -202,7 +205,7 @@ func answersWrongly(p *model.Part) bool {
 	return slices.ContainsFunc(p.Automaton.States, func(s model.State) bool { return s.Condition == model.Wrong })
 }
 
-// inputOf returns the part, or the counting gate, that an input of the Boolean part stands for.
+// inputOf returns the counting gate that an input of s.faultTree stands for. If gate is nil, the input stands for part.
 func (s *Structure) inputOf(input int) (part int, gate *countingGate) {
 	return input, s.countingGates[input-len(s.Sys.Parts)]
 }

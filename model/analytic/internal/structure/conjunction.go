@@ -14,13 +14,14 @@ type conjunctions struct {
 	built   map[int]bdd.Ref
 }
 
-// maxFactors bounds the memory.
+// maxFactors limits the factors kept per node, to bound memory. A longer list is built into a diagram, which becomes a single factor.
 const maxFactors = 5000
 
 // A factor has a function in its lower half. The upper half is the complement of the function's last variable, so that factors sort from the bottom up.
 type factor uint64
 
-// add makes a node the conjunction of its own functions and those of other nodes, which of returns.
+// add records the function of node as the conjunction of the functions in own and those of the nodes in others. It calls of to get the
+// function of a node whose factors are not yet known.
 func (c *conjunctions) add(node int, own []bdd.Ref, others []int, of func(int) bdd.Ref) {
 	if c.factors == nil {
 		c.factors, c.built = map[int][]factor{}, map[int]bdd.Ref{}
@@ -43,7 +44,7 @@ func (c *conjunctions) add(node int, own []bdd.Ref, others []int, of func(int) b
 	}
 }
 
-// function gives the diagram of a node, if it is a conjunction.
+// function returns the conjunction of the factors of node, and builds it on first use. It returns false if no factors are recorded for node.
 func (c *conjunctions) function(node int) (f bdd.Ref, known bool) {
 	if f, known = c.built[node]; known {
 		return f, true

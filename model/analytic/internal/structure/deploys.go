@@ -14,7 +14,8 @@ import (
 // ErrDeploys means that too many bad deploys of a service are live at once to follow their number.
 var ErrDeploys = errors.New("too many bad deploys live at once")
 
-// addDeployVariables makes the block of the bad deploys of a service, and the coins of the requests that these or an overload fail.
+// addDeployVariables creates the block that counts the live bad deploys of the service at node. It also creates the coins that decide
+// whether a bad deploy or an overload fails a request, and sets s.Admitted[node].
 func (s *Structure) addDeployVariables(node int) {
 	n := &s.Sys.Nodes[node]
 	if n.Deploys == model.None || s.Sys.Deploys[n.Deploys].MeanLive() == 0 {
@@ -57,8 +58,8 @@ func (s *Structure) addDeployVariables(node int) {
 // Introduction to the Theory of Queues, 1962, ch. 3).
 //
 // The last value stands for all larger numbers, with their mean chance to spare a request, so the availability stays exact. If
-// lowest is 0 the values are none and some. Else they go on until the spared share has fallen below lowest and the tail has less
-// than 1e-17 of the probability of that crossing.
+// lowest is 0 there are two values: none live, and at least one. Otherwise values are added until the fraction of requests
+// not hit is below lowest, and the tail has less than 1e-17 times the probability of the number at which it fell below.
 func liveDeployDistribution(d *model.Deploys, lowest float64) (pi []float64, spared []model.Prob, err error) {
 	mean, hits := d.MeanLive(), d.Hits
 	if lowest == 0 || hits.P == 0 || hits.Q == 0 {
@@ -81,7 +82,8 @@ func liveDeployDistribution(d *model.Deploys, lowest float64) (pi []float64, spa
 	return process.Scaled(pi, 1/process.Sum(pi)), append(spared, rest), nil
 }
 
-// SparedBySome returns the probability that no bad deploy hits a request, given that some of a Poisson number are live.
+// SparedBySome returns the probability that no bad deploy hits a request, given that at least one is live. The number of live bad deploys
+// is Poisson with the given mean, and each hits a request with probability hits.
 func SparedBySome(mean float64, hits model.Prob) model.Prob {
 	if hits.P == 0 {
 		return model.Prob{P: 1}
@@ -92,7 +94,7 @@ func SparedBySome(mean float64, hits model.Prob) model.Prob {
 	}
 }
 
-// noBadDeploy is the function that a service has no live bad deploy.
+// noBadDeploy returns the Boolean function "the service at node has no live bad deploy".
 func (s *Structure) noBadDeploy(node int) bdd.Ref {
 	if i := s.Sys.Nodes[node].Deploys; i != model.None && s.deployBlocks[i] != nil {
 		return s.When(s.deployBlocks[i], func(live int) bool { return live == 0 })

@@ -32,12 +32,13 @@ func ShockEvent(s *model.Shock) model.Event {
 	return model.Event{Name: s.Name, Cause: s.Kind(), Pos: s.Pos}
 }
 
-// WorkEvent names planned work: a maintenance, or the failure mode with a Round that stands for it in a cell.
+// WorkEvent returns the event for planned work with the given name and source position. The work is a maintenance or, in a cell, the
+// failure mode with a Round that represents the maintenance.
 func WorkEvent(name string, pos model.Pos) model.Event {
 	return model.Event{Name: name, Cause: model.PlannedWork.Cause(), Pos: pos}
 }
 
-// Events lists what can happen in a group beside the failures of parts: the takeovers of each of its Groups, each of its Shocks, and planned work.
+// Events lists the events of g other than failures of parts, in this order: the takeovers of each of g.Groups, g.Shocks, and planned work.
 func (g *Group) Events() (all []model.Event) {
 	sys := g.System
 	for _, node := range g.Groups {
@@ -75,7 +76,7 @@ func (g *Group) name() string {
 	return result.Names(Each(g.couplingCauses(), func(e model.Event) string { return e.Name }), "and")
 }
 
-// Subject names what a block stands for.
+// Subject returns the event under which block b is reported: that of its part, population, dependence group or bad deploys.
 func (s *Structure) Subject(b *Block) model.Event {
 	switch {
 	case b.Group != nil && b.Group.OnlyPart() != model.None:
@@ -92,7 +93,8 @@ func (s *Structure) Subject(b *Block) model.Event {
 	return event
 }
 
-// WorkIn returns the planned work that has taken out a part of a cell in a state of its automaton, or nil.
+// WorkIn returns the mode of planned work that keeps p, a part of a cell, out of service in the given state of its automaton. It returns
+// nil if the state is not due to planned work.
 func WorkIn(p *model.Part, state int) *model.Mode {
 	if mode := p.Automaton.States[state].Mode; mode != model.None && mode < len(p.Modes) && p.Modes[mode].Round != nil {
 		return &p.Modes[mode]

@@ -8,10 +8,11 @@ import (
 	"nines/model/bdd"
 )
 
-// An answer says when a request to a node gets a right answer, and when a wrong one. The zero value is that it gets none.
+// An answer holds two Boolean functions: ok is true when a request to a node gets a right answer, and wrong when it gets a wrong one. The
+// zero value means that the request never gets an answer.
 type answer struct{ ok, wrong bdd.Ref }
 
-// applyGate applies the rule of a node to the answers of its children.
+// applyGate returns the answer of node, by applying the rule of its kind to the answers of its children, which of returns.
 func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	n := &s.Sys.Nodes[node]
 	list, counting := n.Children, s.countingGates[node]
@@ -54,7 +55,8 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	return s.onlyIf(s.Admitted[node], a)
 }
 
-// BooleanGate is applyGate in a fault tree, for a node whose children are only up or down: Not, Series, Service, or one that needs K of them.
+// BooleanGate adds the gate of n over children to tree and returns its literal. It is the counterpart of applyGate for children that are
+// only up or down. The node n is a Not, a Series, a Service, or a k-out-of-n gate.
 func BooleanGate(tree *faulttree.Tree, n *model.Node, children []faulttree.Literal) faulttree.Literal {
 	switch n.Kind {
 	case model.Not:
@@ -67,7 +69,7 @@ func BooleanGate(tree *faulttree.Tree, n *model.Node, children []faulttree.Liter
 	return tree.AtLeast(max(n.K, 1), children)
 }
 
-// notDegradedRule returns when a node is full, given that of the nodes that it needs and uses.
+// notDegradedRule returns the states in which node is full (up and not degraded), computed from those of the nodes that it needs and uses.
 func (s *Structure) notDegradedRule(node int) bdd.Ref {
 	n := &s.Sys.Nodes[node]
 	if counting := s.countingGates[node]; counting != nil && !n.Kind.IsGroup() {
@@ -105,7 +107,8 @@ func (s *Structure) memberGroupAnswer(node int) answer {
 	return answer{s.M.And(s.M.AtLeast(len(parts)-faulty, right), outvoted.Not()), outvoted}
 }
 
-// activeMembersAnswer returns the answer of a standby of stacks: that of its active members in series.
+// activeMembersAnswer returns the answer of a standby whose members are stacks, given their answers in children. The active members
+// answer in series. In states for which Doubled holds (too many are active), the answer is wrong.
 func (s *Structure) activeMembersAnswer(node int, children []answer) (a answer) {
 	g, k := s.GroupOf(node)
 	var done [][]int
@@ -120,8 +123,8 @@ func (s *Structure) activeMembersAnswer(node int, children []answer) (a answer) 
 	return s.ifThenElse(s.whenState(g, func(j model.Joint) bool { return g.Doubled(j, k) }), answer{wrong: bdd.True}, a)
 }
 
-// settledStandbyAnswer returns the answer of a standby of stacks after all takeovers, see model.System.Settled. It may have stayed with any stack
-// that answers enough to be kept, so all of these must give a right answer.
+// settledStandbyAnswer returns the answer of n, a standby of stacks, after all takeovers are over; see model.System.Settled. Any stack
+// that answers well enough not to be replaced may be the active one, so every such stack must give a right answer.
 func (s *Structure) settledStandbyAnswer(n *model.Node, children []answer) answer {
 	chance := s.Weigh(LongRun).Chance(s.coinVars())
 	kept, ok := make([]bdd.Ref, len(children)), bdd.True
@@ -144,7 +147,8 @@ func (s *Structure) atLeast(k int, all []answer) answer {
 	return s.quorumAnswer(all, func(each []bdd.Ref) bdd.Ref { return s.M.AtLeast(k, each) })
 }
 
-// quorumAnswer is right if enough answers are right and none is wrong, and wrong if enough are there otherwise.
+// quorumAnswer combines the answers in all by the gate enough. The result is right if enough of them are right and none is wrong. It is
+// wrong if enough of them answer but the result is not right.
 func (s *Structure) quorumAnswer(all []answer, enough func([]bdd.Ref) bdd.Ref) answer {
 	ok := enough(Each(all, func(a answer) bdd.Ref { return a.ok }))
 	wrong := s.M.Or(Each(all, func(a answer) bdd.Ref { return a.wrong })...)
@@ -157,17 +161,17 @@ func (s *Structure) quorumAnswer(all []answer, enough func([]bdd.Ref) bdd.Ref) a
 
 func (s *Structure) answered(a answer) bdd.Ref { return s.M.Or(a.ok, a.wrong) }
 
-// ifThenElse is a where f holds and b elsewhere.
+// ifThenElse returns the answer that equals a where f is true, and b elsewhere.
 func (s *Structure) ifThenElse(f bdd.Ref, a, b answer) answer {
 	return answer{s.M.Ite(f, a.ok, b.ok), s.M.Ite(f, a.wrong, b.wrong)}
 }
 
-// onlyIf is a where f holds and no answer elsewhere.
+// onlyIf returns the answer that equals a where f is true, and is no answer elsewhere.
 func (s *Structure) onlyIf(f bdd.Ref, a answer) answer {
 	return answer{s.M.And(f, a.ok), s.M.And(f, a.wrong)}
 }
 
-// Each applies f to all elements of a list.
+// Each returns the results of applying f to each element of list, in order.
 func Each[A, B any](list []A, f func(A) B) []B {
 	all := make([]B, len(list))
 	for i, x := range list {

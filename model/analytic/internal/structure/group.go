@@ -28,24 +28,24 @@ type Group struct {
 
 	SeenGroups []int         // indexes of Coupled.Groups whose outcome is seen
 	SeenParts  []int         // local indexes of the parts that are seen by themselves
-	Visible    []model.Joint // by value: one of its states
-	Values     []int         // by state of the chain
+	Visible    []model.Joint // by value of the block: a representative state
+	Values     []int         // by state of the chain: the value of the block
 	Truncated  int           // the value for more failures than are followed, which looks like the start; model.None if all are followed
 
 	Steady      []float64          // by state: its probability in the long run
 	PeriodStart []float64          // the same at the start of a period of the calendar
 	Shifted     []markov.Passed    // the jumps at the dates of the calendar
-	Inspected   *renewal.Inspected // see inspected.go; nil: the chain says everything
+	Inspected   *renewal.Inspected // exact solution for an inspected part (see inspected.go); nil if the chain is used
 
-	// Only of a cell:
+	// The following are set only for a cell, a group that shares failure domains with other groups.
 	Around       []int   // indexes of Structure.Domains
 	SeenDomains  []int   // local indexes of the shared domains that also hold something outside of the cells
 	DomainStates [][]int // by state of the chain: the states of the domains around it
 	Kind         int     // the same for cells with the same chain; set by longrun
 
 	observable      []Observable   // by index of SeenParts
-	valueOfObserved map[string]int // by look
-	phaseTypeChain  *coupled.Chain // of an inspected part, with phases for its laws
+	valueOfObserved map[string]int // the value of the block, by observedState
+	phaseTypeChain  *coupled.Chain // for an inspected part: its chain with phase-type distributions
 }
 
 // Couplings lists the sets of parts that interact in time. Parts that share only the dates of inspections are kept apart, unless the
@@ -74,7 +74,8 @@ func Couplings(sys *model.System, targets []model.Target) []*model.Coupled {
 	return apart
 }
 
-// SplitAtDomains divides couplings into cells at the domains that several cells share.
+// SplitAtDomains splits each of couplings into cells, sets of parts that interact only through shared failure domains. It returns the
+// part indexes of the shared domains, and all cells. A coupling that cannot be split is returned whole among the cells.
 func SplitAtDomains(couplings []*model.Coupled) (domains []int, cells []*model.Coupled) {
 	for _, c := range couplings {
 		shared, some := c.Divide()
@@ -86,7 +87,7 @@ func SplitAtDomains(couplings []*model.Coupled) (domains []int, cells []*model.C
 	return domains, cells
 }
 
-// HasPlannedWork reports whether the calendar takes out parts of a set, and does not only inspect them.
+// HasPlannedWork reports whether any maintenance of c takes parts out of service, rather than only inspecting them.
 func HasPlannedWork(c *model.Coupled) bool {
 	return slices.ContainsFunc(c.Maintenances, func(k int) bool { return !c.System.Maintenances[k].Inspects })
 }
@@ -124,7 +125,8 @@ func (s *Structure) findGroups() {
 	}
 }
 
-// markObserved notes that a part is seen from outside of its dependence group, and with it its causes and domains in other groups.
+// markObserved records that the condition of part matters outside its dependence group. It does the same for the part's causes in other
+// groups and for its outerDomain.
 func (s *Structure) markObserved(part int) {
 	g := s.groupOf[part]
 	for _, cause := range s.Sys.Parts[part].Causes {
@@ -161,7 +163,7 @@ func (s *Structure) GroupOf(node int) (*Group, int) {
 	return g, slices.Index(g.Groups, node)
 }
 
-// addGroupVariables solves the chain of a group and makes its block. States that look alike are one value.
+// addGroupVariables solves the Markov chain of g and creates g.Block. States with the same observedState share one value of the block.
 func (s *Structure) addGroupVariables(g *Group) {
 	if g.Block != nil || s.err != nil {
 		return
@@ -196,7 +198,7 @@ func (s *Structure) addGroupVariables(g *Group) {
 	s.addBlock(g.Block)
 }
 
-// solveGroup builds the chain of a group and finds its long run. A group that was too large before is not tried again.
+// solveGroup builds the Markov chain of g and computes its steady-state distribution. A group recorded in s.Refused as too large is not tried again.
 func (s *Structure) solveGroup(g *Group) (err error) {
 	const share = 1. / 3 // of the work that is left, so that a hard group leaves enough for the easy ones
 	opts := markov.Options{MaxStates: s.maxStatesOf(g), Context: effort.Part(s.Ctx, share)}
@@ -243,7 +245,7 @@ func (s *Structure) maxStatesOf(g *Group) int {
 	return s.GroupStates / (defaultMaxGroupStates / FewStates)
 }
 
-// solvePeriodic follows a group through its calendar.
+// solvePeriodic builds the chain of g, a group with a calendar of planned work or inspections, and computes its periodic steady state.
 func (s *Structure) solvePeriodic(g *Group, opts markov.Options) (err error) {
 	if err = s.solveInspected(g, opts); err != nil || g.Inspected != nil {
 		return err
@@ -261,7 +263,7 @@ func (s *Structure) solvePeriodic(g *Group, opts markov.Options) (err error) {
 	return err
 }
 
-// observedState returns what the structure sees of a state.
+// observedState returns a key for what is visible of state outside g: the outcomes of SeenGroups and the conditions of SeenParts.
 func (g *Group) observedState(state model.Joint) string {
 	var b strings.Builder
 	for _, k := range g.SeenGroups {
@@ -277,7 +279,7 @@ func (g *Group) observedState(state model.Joint) string {
 	return b.String()
 }
 
-// Condition returns how the k-th of SeenParts looks in a state.
+// Condition returns the condition of the part g.SeenParts[k] in state, as its users observe it.
 func (g *Group) Condition(state model.Joint, k int) model.Condition {
 	return g.observable[k].Observe(g.Seen(state, g.SeenParts[k]))
 }
@@ -288,12 +290,13 @@ func (g *Group) ValueIn(state model.Joint) (int, bool) {
 	return v, known
 }
 
-// whenState returns the function that a group is in a state for which in holds; in must depend only on what is seen.
+// whenState returns the Boolean function "g is in a state for which in returns true". The predicate in must give the same result for all
+// states that share a value of the block.
 func (s *Structure) whenState(g *Group, in func(model.Joint) bool) bdd.Ref {
 	return s.When(g.Block, func(v int) bool { return in(g.Visible[v]) })
 }
 
-// ByValue adds up probabilities of states by the value of the block.
+// ByValue converts p, a distribution over the states of the chain, into a distribution over the values of the block.
 func (g *Group) ByValue(p []float64) []float64 {
 	pi := make([]float64, len(g.Visible))
 	for i, v := range g.Values {
@@ -302,7 +305,7 @@ func (g *Group) ByValue(p []float64) []float64 {
 	return pi
 }
 
-// Restricted returns probabilities of states with those set to 0 that have another value than v.
+// Restricted returns a copy of the state probabilities p that is 0 for every state whose block value is not v.
 func (g *Group) Restricted(p []float64, v int) []float64 {
 	only := make([]float64, len(p))
 	for i, value := range g.Values {
@@ -330,7 +333,7 @@ func (g *Group) Processes(counts func(from, to int) bool) func(p []float64) rene
 	}
 }
 
-// Jumps turns jumps between states at dates into moves between values.
+// Jumps converts passed, the jumps between states at calendar dates, into moves between values of the block. Jumps within a value are dropped.
 func (g *Group) Jumps(passed []markov.Passed) []renewal.Move {
 	var rates value.Sums[renewal.Move]
 	for _, jump := range passed {
@@ -341,7 +344,8 @@ func (g *Group) Jumps(passed []markov.Passed) []renewal.Move {
 	return Rated(rates)
 }
 
-// OnlyPart returns the one part of a group that interacts with nothing but the dates of its inspections, or model.None.
+// OnlyPart returns the index of the only part of g that has failure modes, provided that g has no standby, quorum, crew or shock. Such a
+// part depends only on the dates of its inspections. For any other group it returns model.None.
 func (g *Group) OnlyPart() int {
 	failing := slices.DeleteFunc(slices.Clone(g.Parts), func(part int) bool { return g.System.Parts[part].Modes == nil })
 	if len(failing) != 1 || len(g.Groups)+len(g.Crews)+len(g.Shocks) > 0 {
@@ -350,12 +354,14 @@ func (g *Group) OnlyPart() int {
 	return failing[0]
 }
 
-// TakesOver reports whether the k-th standby or quorum gives no answer although enough members could, or has two that are active.
+// TakesOver reports whether the standby or quorum c.Groups[k] is in a takeover in state: it gives no answer although enough members
+// could, or two members are active at once.
 func TakesOver(c *model.Coupled, state model.Joint, k int) bool {
 	return c.Doubled(state, k) || c.CouldAnswer(state, k) && c.Outcome(state, k) == model.NoAnswer
 }
 
-// AverageLumped replaces a figure of each part by the mean over the parts that are lumped with it.
+// AverageLumped replaces a quantity of each part by its mean over the parts that are lumped with that part. The function figure returns a
+// pointer to the quantity of the part with the given index in g.Parts.
 func (g *Group) AverageLumped(figure func(local int) *float64) {
 	for _, units := range g.Chain.Symmetry {
 		for k := range units[0] {

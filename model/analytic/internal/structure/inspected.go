@@ -23,7 +23,8 @@ func isInspectedNonMarkov(p *model.Part) bool {
 	return !dist.Memoryless(p.Modes[0].Every) || !dist.Memoryless(p.Modes[0].Repair)
 }
 
-// solveInspected finds the long run of a group that is such a part, if its laws allow. Else it leaves g.Inspected nil.
+// solveInspected computes the long run of g by renewal equations, if g is a single part for which isInspectedNonMarkov holds and its
+// distributions allow it. Otherwise it leaves g.Inspected nil.
 func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 	part := g.OnlyPart()
 	if part == model.None || s.Sys.Behaviour != nil || !isInspectedNonMarkov(&s.Sys.Parts[part]) {
@@ -86,7 +87,8 @@ func (g *Group) repairEndJumps(first float64) (ends []markov.Shift) {
 	return ends
 }
 
-// withExponentialTimes returns the system in which the parts of isInspectedNonMarkov have exponential times of the same means.
+// withExponentialTimes returns a copy of sys in which each part for which isInspectedNonMarkov holds has exponential failure and repair
+// times with the original means.
 func withExponentialTimes(sys *model.System) *model.System {
 	like := Clone(sys)
 	for i := range like.Parts {
@@ -99,7 +101,8 @@ func withExponentialTimes(sys *model.System) *model.System {
 	return like
 }
 
-// spreadOverStates spreads figures for up, failed unnoticed and in repair over the states of the chain.
+// spreadOverStates returns, for each state of the chain, the element of figures for the state of the group's only part: 0 is up, 1 is
+// failed but undetected, and 2 is in repair.
 func (g *Group) spreadOverStates(figures [3]float64) []float64 {
 	part, all := g.Local(g.OnlyPart()), make([]float64, g.Chain.Len())
 	for i := range all {
@@ -108,8 +111,8 @@ func (g *Group) spreadOverStates(figures [3]float64) []float64 {
 	return all
 }
 
-// InspectedAt returns the probabilities of the states at a time of the period, in the long run. With the weights in leaving in their
-// place, the exponential rates of the chain give the true frequencies of the moves.
+// InspectedAt returns in p the long-run probabilities of the chain's states at time t of the period. The result leaving has a weight for
+// each state: multiplied by the chain's exponential rates out of the state, it gives the true frequencies of those transitions.
 func (g *Group) InspectedAt(t float64) (p, leaving []float64) {
 	mode := &g.System.Parts[g.OnlyPart()].Modes[0]
 	since := math.Mod(t-mode.Inspection.First+g.Chain.Period, g.Chain.Period) // the last inspection

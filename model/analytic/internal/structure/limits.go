@@ -11,7 +11,7 @@ import (
 	"nines/model/markov"
 )
 
-// Limits are what the user allows. They are all that an evaluation passes on to one inside of it.
+// Limits are the size limits set by the user, and a cache. They are the only settings that an evaluation passes on to a nested evaluation.
 type Limits struct {
 	MaxNodes  int // of a decision diagram
 	MaxStates int // of a Markov chain; 0: the defaults below
@@ -22,22 +22,22 @@ type Limits struct {
 const (
 	defaultMaxGroupStates = 300_000 // the default limit
 
-	// Where cells would do, the joint chain is taken only up to so many states.
+	// Limits on the joint chain of a group that could be split into cells instead. FewStates is the general one.
 	FewStates             = 30_000
 	maxJointStatesStacks  = 12_000 // with standbys of stacks
 	maxJointStatesPlanned = 5000   // with planned work
 )
 
-// StatesOfGroup is the limit on the chain of a dependence group.
+// StatesOfGroup returns the maximum number of states in the Markov chain of a dependence group.
 func (l Limits) StatesOfGroup() int { return cmp.Or(l.MaxStates, defaultMaxGroupStates) }
 
-// StatesUntilOutage is the limit on a chain that is followed until the first outage.
+// StatesUntilOutage returns the maximum number of states in a Markov chain that is solved for the time to the first outage.
 func (l Limits) StatesUntilOutage() int { return cmp.Or(l.MaxStates, 2_000_000) }
 
 // ErrLarge means that the parts which interact in time have too many states.
 var ErrLarge = fmt.Errorf("%w of parts that interact", markov.ErrSize)
 
-// A notApplicable says why no method applies to a target. To callers it is a markov.ErrSize, since the way out is the same.
+// A notApplicable is an error that says why no method applies to a target. It matches markov.ErrSize, since callers handle both in the same way.
 type notApplicable string
 
 func (r notApplicable) Error() string      { return string(r) }
@@ -46,7 +46,7 @@ func (notApplicable) Is(target error) bool { return target == markov.ErrSize }
 // Refusef returns the error for a target that no method applies to.
 func Refusef(format string, args ...any) error { return notApplicable(fmt.Sprintf(format, args...)) }
 
-// ErrTimed is the refusal of a system that is not model.System.Timeless.
+// ErrTimed is the error for a system for which model.System.Timeless is false.
 const ErrTimed = notApplicable("it depends on how long outages last, or on the time of the week")
 
 // IsLargeChain reports whether an error means that a Markov chain has too many states or takes too much work.

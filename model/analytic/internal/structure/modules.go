@@ -18,7 +18,8 @@ import (
 // ErrDependent means that the modules share too many variables for the two-level diagram to pay, or that the system has more than it can express.
 var ErrDependent = errors.New("no independent modules")
 
-// composeModules is compose with right answers as functions of modules. In the first diagram a node is OK if it serves all requests.
+// composeModules is the alternative to composeFunctions that builds right answers as functions of modules, in s.Modules. In s.M, OK then
+// means that a node serves all requests. It returns ErrDependent if modules do not apply or save nothing.
 func (s *Structure) composeModules(limits bdd.Options) error {
 	if method.Off(s.Ctx)["conditional"] || s.lowestUpAt > 0 || len(s.Lossy) > 0 || s.Sheds() ||
 		slices.ContainsFunc(s.Blocks, func(b *Block) bool { return b.Group != nil || b.Population != nil }) {
@@ -56,7 +57,8 @@ func (s *Structure) composeModules(limits bdd.Options) error {
 	return s.Modules.Err()
 }
 
-// findModules returns for each node the module that it is, or that it has beside its children.
+// findModules returns, by node, the function in s.M of the node's own module: the whole answer of a leaf or group, or what any other node
+// needs besides its children. It returns ErrDependent if the system cannot be expressed by modules.
 func (s *Structure) findModules() ([]bdd.Ref, error) {
 	chance := s.Weigh(LongRun).Chance(s.coinVars())
 	forAll := func(f bdd.Ref) bdd.Ref { return chance.Possible(f.Not()).Not() }
@@ -128,7 +130,8 @@ func (s *Structure) successFunctions(targets []*Target) []bdd.Ref {
 	})
 }
 
-// RightProbs returns the probability of a right answer, by assignment of probabilities to the variables and by target.
+// RightProbs returns the probability of a right answer, indexed first like under and then like targets. Each element of under assigns a
+// probability to every variable.
 func (s *Structure) RightProbs(targets []*Target, under [][]bdd.Prob) [][]bdd.Prob {
 	if s.Modules != nil {
 		return s.Modules.Probs(s.successFunctions(targets), under)
@@ -136,8 +139,9 @@ func (s *Structure) RightProbs(targets []*Target, under [][]bdd.Prob) [][]bdd.Pr
 	return s.M.Probs(s.successFunctions(targets), under)
 }
 
-// Birnbaum returns the derivatives of the probability of a right answer of the i-th target under several assignments, see bdd.Manager.Birnbaum.
-// With modules there are no drops, which only dependence groups need.
+// Birnbaum returns a function that gives the Birnbaum importances for targets[i]: the derivatives of its probability of a right answer.
+// They are computed for each assignment of probabilities in under (with modules) or weights (without). See bdd.Manager.Birnbaum for
+// slopes and drops. With modules drops is nil; only dependence groups need it.
 func (s *Structure) Birnbaum(targets []*Target, under [][]bdd.Prob, weights []*bdd.Weights) func(i int) (slopes, drops [][]float64) {
 	if s.Modules != nil {
 		of := s.Modules.Birnbaum(s.successFunctions(targets), under)
@@ -146,8 +150,8 @@ func (s *Structure) Birnbaum(targets []*Target, under [][]bdd.Prob, weights []*b
 	return func(i int) (slopes, drops [][]float64) { return s.M.Birnbaum([]bdd.Ref{targets[i].Right}, weights...) }
 }
 
-// CompleteOutages returns for each counted target of a structure with modules how often per second it loses all requests: the sum, over modules and shared
-// domains, of how often each ceases to answer times its Birnbaum importance.
+// CompleteOutages returns, for each of targets, how often per second it ceases to serve any request, or 0 if it is not Counted. The
+// structure must have modules. The frequency is the sum, over modules and shared domains, of failure frequency times Birnbaum importance.
 func (s *Structure) CompleteOutages(targets []*Target) []float64 {
 	rates := make([]float64, len(targets))
 	if !slices.ContainsFunc(targets, func(t *Target) bool { return t.Counted }) {

@@ -126,7 +126,7 @@ func (s *Structure) addNodeVariables(node int, done []bool) {
 	}
 }
 
-// addOwnVariables makes the variables of the node itself, after those of its children.
+// addOwnVariables creates the variables that belong to node itself. Those of its children must already exist.
 func (s *Structure) addOwnVariables(node int) {
 	n := &s.Sys.Nodes[node]
 	switch n.Kind {
@@ -217,7 +217,8 @@ func (s *Structure) addPartVariables(part int) {
 	}
 }
 
-// addDomainVariables makes the variables of the domain and the causes of a part, and returns the function that none of them takes it down.
+// addDomainVariables creates the variables of domain and of the causes of part. It returns the Boolean function "neither the domain nor a
+// cause takes the part down".
 func (s *Structure) addDomainVariables(part, domain int) bdd.Ref {
 	s.addPartVariables(domain)
 	spared := s.responds(domain)
@@ -228,12 +229,12 @@ func (s *Structure) addDomainVariables(part, domain int) bdd.Ref {
 	return spared
 }
 
-// works is the function that a part gives right answers.
+// works returns the Boolean function "part gives right answers", that is, it is up or stale.
 func (s *Structure) works(part int) bdd.Ref {
 	return s.M.Or(s.partConditions[part].up, s.partConditions[part].stale)
 }
 
-// responds is the function that a part gives any answer. It is true of model.None.
+// responds returns the Boolean function "part gives an answer, right or wrong". For model.None it returns bdd.True.
 func (s *Structure) responds(part int) bdd.Ref {
 	if part == model.None {
 		return bdd.True

@@ -7,7 +7,8 @@ import (
 	"nines/model/bdd"
 )
 
-// poolAnswer returns the answer of a pool, in which a request meets members at random.
+// poolAnswer returns the answer of the pool at node, which sends a request to random members. The function right[i] is true when member i
+// works. The states in which the pool is overloaded are added to s.Shedding[node].
 func (s *Structure) poolAnswer(node int, right []bdd.Ref) (a answer) {
 	n := &s.Sys.Nodes[node]
 	if n.Loads == nil && !slices.ContainsFunc(n.Children, func(child int) bool {
@@ -50,8 +51,9 @@ func (s *Structure) poolAnswer(node int, right []bdd.Ref) (a answer) {
 	return a
 }
 
-// countPoolMembers counts the conditions of the members of a pool one by one. For each final count it asks end for the answer, given the shares of the
-// requests that the pool serves then under a load, and whether it sheds some.
+// countPoolMembers builds an answer of pool n by cases, one for each count of its members by condition. For each count with enough
+// answering members, end supplies the answer. It is passed the fractions of requests that the pool serves under load, and whether the
+// pool sheds requests. All other counts give no answer.
 func (s *Structure) countPoolMembers(n *model.Node, load float64, end func(shares model.Shares, shed bool) answer) answer {
 	type count struct {
 		model.Tally

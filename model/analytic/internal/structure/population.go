@@ -27,20 +27,20 @@ type Population struct {
 	block *Block
 }
 
-// A Section has the members that are in the same domain and have the same causes.
+// A Section holds the members of a population that are in the same domain and have the same causes.
 type Section struct {
 	Parts  []int
 	Spared bdd.Ref // neither the domain nor a cause takes them down
 }
 
-// A countingGate needs k of its children, which are the members of a population and others.
+// A countingGate is a k-out-of-n gate whose children are the members of a population and the nodes in otherChildren.
 type countingGate struct {
 	*Population
 	k             int
 	otherChildren []int
 }
 
-// FromMember returns the probabilities of the values of a block, given those of b.Member().
+// FromMember returns the distribution of the values of b, given one, the distribution of b.Member().
 func (b *Block) FromMember(one []float64) []float64 {
 	if b.Population != nil {
 		return b.Population.ValuesGiven(0, 0, one)
@@ -48,7 +48,8 @@ func (b *Block) FromMember(one []float64) []float64 {
 	return one
 }
 
-// ValuesGiven returns the probabilities of the values, given that so many of some known members work.
+// ValuesGiven returns the distribution of the values of the population's block, given the state of known members, of which working are
+// up. Each remaining member has the distribution one.
 func (p *Population) ValuesGiven(known, working int, one []float64) []float64 {
 	values := make([]float64, len(p.Thresholds)+1)
 	harder := bdd.Prob{Q: 1} // that the threshold before is met
@@ -66,12 +67,13 @@ func (p *Population) ValuesGiven(known, working int, one []float64) []float64 {
 	return values
 }
 
-// FailuresFor returns how many members must fail for a value of the block, while no domain is down.
+// FailuresFor returns the least number of members that must fail for the block to reach value, while no domain is down. The value must be at least 1.
 func (p *Population) FailuresFor(value int) int {
 	return p.Thresholds[value-1].Of - p.Thresholds[value-1].Least + 1
 }
 
-// criticalProbs returns for each threshold the probability that one given member decides whether it is met.
+// criticalProbs returns, for each threshold, the probability that a given member is critical: it decides whether the threshold is met.
+// Each member has the distribution one.
 func (p *Population) criticalProbs(one []float64) []float64 {
 	return Each(p.Thresholds, func(t process.Threshold) float64 {
 		_, at, _ := binomial(t.Of-1, bdd.Prob{P: one[0], Q: Failed(one)}, t.Least-1)
@@ -79,7 +81,8 @@ func (p *Population) criticalProbs(one []float64) []float64 {
 	})
 }
 
-// Swings returns the probabilities that the failure of one given member of a population makes f false, and that it makes f true.
+// Swings returns the probabilities, under w, that the failure of a given member of population b turns f from true to false (loses) and
+// from false to true (gains). Each member has the distribution one.
 func (s *Structure) Swings(w *bdd.Weights, f bdd.Ref, b *Block, one []float64) (loses, gains float64) {
 	pivotal := b.Population.criticalProbs(one)
 	var given []bdd.Ref
@@ -151,7 +154,8 @@ func (s *Structure) addPopulationVariables(p *Population) {
 	s.addBlock(b)
 }
 
-// enoughChildrenUp returns the function that enough children of a counting gate hold, given the functions of the children that are no members.
+// enoughChildrenUp returns the Boolean function "at least gate.k children of gate are up". The slice others has the function of each of
+// gate.otherChildren.
 func (s *Structure) enoughChildrenUp(gate *countingGate, others []bdd.Ref) bdd.Ref {
 	type state struct{ step, members, needed int } // others and sections passed, members spared so far, children still needed
 	known := map[state]bdd.Ref{}
@@ -178,7 +182,8 @@ func (s *Structure) enoughChildrenUp(gate *countingGate, others []bdd.Ref) bdd.R
 	return from(state{needed: gate.k})
 }
 
-// Members of small gates are not counted: each then has a place in cut sets, and first outages are known even if they are in several domains.
+// Size limits for populations. The members of a small gate keep their own variables and form no population. Each then appears
+// in cut sets, and first outages can be computed even if the members are in several domains.
 const (
 	smallGateNodes       = 5_000     // nodes of the diagram of a gate with a variable for each member
 	smallSpreadGateNodes = 50_000    // the same with several sections
@@ -186,7 +191,7 @@ const (
 	maxSectionCounts     = 1_000_000 // sections, times the numbers of members that they may leave
 )
 
-// findPopulations finds the parts that can be counted and the gates that count them. Their leaves are no longer reached.
+// findPopulations finds the populations and fills in s.countingGates. It clears s.Reached for the leaves of their members.
 func (s *Structure) findPopulations() {
 	s.countingGates = map[int]*countingGate{}
 	type kind struct {
@@ -226,8 +231,8 @@ func behaveAlike(a, b *model.Part) bool {
 	return copies || reflect.DeepEqual(a.Static, b.Static) && reflect.DeepEqual(a.Automaton, b.Automaton)
 }
 
-// gatesCountingParts returns for each part the set of gates that count it, as an index of sets. The index is 0 if none does, and -1 if anything looks
-// at the part by itself.
+// gatesCountingParts finds the gates that depend on each part only through the number of working children. The gates of part p are the
+// nodes sets[setOf[p]]. The index setOf[p] is 0 if there are none, and -1 if anything depends on p individually.
 func (s *Structure) gatesCountingParts() (setOf []int, sets [][]int) {
 	setOf, sets = make([]int, len(s.Sys.Parts)), [][]int{nil}
 	singleOut := func(nodes ...int) {
@@ -288,7 +293,9 @@ func dependsOnlyOnCount(n *model.Node) bool {
 	return n.Kind == model.Pool && n.Loads == nil
 }
 
-// makePopulation makes a population of identical parts that the same nodes count, if that is possible and worth it.
+// makePopulation makes a population of the identical parts, and a counting gate for each of nodes. It returns false and makes nothing if
+// that is impossible or the gates are too small to gain from it. The slice member, indexed by part, marks the members of populations,
+// including parts.
 func (s *Structure) makePopulation(parts, nodes []int, member []bool) bool {
 	p := &Population{Parts: parts}
 	size, gates := 0, make([]*countingGate, len(nodes))
@@ -352,7 +359,8 @@ func (s *Structure) onlyUpOrDown(p *Population) bool {
 	return !slices.Contains(p.One.Conditions, model.Wrong) && !slices.Contains(p.One.Conditions, model.Stale)
 }
 
-// findThresholds finds the thresholds that the gates may ask for. It reports false if they are too many or do not imply each other.
+// findThresholds sets p.Thresholds to the thresholds that gates may test. It returns false if there are none or too many, or if they
+// cannot be ordered so that each implies the next.
 func (p *Population) findThresholds(gates []*countingGate) bool {
 	spared := []int{0} // the numbers of members that the domains may leave
 	for _, section := range p.Sections {

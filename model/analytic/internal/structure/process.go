@@ -40,7 +40,8 @@ func (s *Structure) ChainOf(b *Block) *process.Chain {
 // MostRefinements is how often the panels of a quadrature over time may be divided.
 const MostRefinements = 12
 
-// Curves turns probabilities by time and function into curves of so many times. Times that are missing at the end repeat the last.
+// Curves transposes byTime, indexed by time and then by function, into one curve per function. Each curve has times points. If byTime has
+// fewer rows, its last row is repeated.
 func Curves(byTime [][]bdd.Prob, times int) [][]model.Prob {
 	curves := make([][]model.Prob, len(byTime[0]))
 	for i := range curves {
@@ -98,7 +99,7 @@ func (g *Group) ageingSpares() (lives [][]dist.Law, speed float64) {
 	return lives, w.Rate
 }
 
-// SinglePart returns the part of a block that is one part, even an inspected one, or model.None.
+// SinglePart returns the index of the part that b stands for, if b is a single part, with or without inspections. Otherwise it returns model.None.
 func (b *Block) SinglePart() int {
 	takesOut := func(s markov.Shift) bool { return !slices.Equal(s.Rows[0].To, []int32{0}) }
 	if b.IsDated() && !slices.ContainsFunc(b.Group.Chain.Shifts, takesOut) {

@@ -20,31 +20,31 @@ import (
 	"nines/model/bdd"
 )
 
-// A Plan describes one attempt to build a structure. Only its limits are needed.
+// A Plan holds the options for one attempt to build a Structure. All fields but Limits are optional.
 type Plan struct {
 	Limits
-	Nodes       int              // lower limit on the diagram for this attempt; 0: MaxNodes
-	EnoughNodes int              // past so many nodes the remaining targets are dropped; 0: none are
+	Nodes       int              // tighter limit on diagram nodes for this attempt; 0: MaxNodes
+	EnoughNodes int              // once the diagram has more nodes, the remaining targets are dropped; 0: never
 	LastFirst   bool             // the variables of the last target come first
 	ByModules   bool             // right answers are functions of modules, see modules.go
-	Division    *cells.Division  // the system is this division into cells; nil: it is as the user gave it
-	SmallChains bool             // large chains are refused, since cells will do
-	GroupStates int              // lower limit on the chain of a dependence group; 0: see Limits.StatesOfGroup
+	Division    *cells.Division  // the division into cells that produced the system; nil: the system is the user's own
+	SmallChains bool             // refuse large chains, since the caller can split them into cells
+	GroupStates int              // tighter limit on the states of a dependence group; 0: see Limits.StatesOfGroup
 	Refused     map[string]error // dependence groups that earlier attempts found too large; may be nil
-	EveryMember bool             // no parts are merely counted
+	EveryMember bool             // parts that can fail form no Population
 	EveryDomain bool             // each shared domain gets a block, so that an explanation can name it
 	SameDraws   bool             // a request draws the same numbers in every state, so that states can be compared
 	Spare       *bdd.Manager     // a diagram to use again; nil: a new one
 
-	// Instead is asked whether something else will do, if the targets are a fault tree whose diagram is hard to build.
-	// If so the error is ErrReplaced. It may be nil.
+	// Instead is called if the targets are a fault tree whose diagram is hard to build. It reports whether the caller can do
+	// without the diagram; Build then returns ErrReplaced. Instead may be nil.
 	Instead func() bool
 }
 
-// ErrReplaced means that no diagram was built, see Plan.Instead.
+// ErrReplaced means that no diagram was built because Plan.Instead returned true.
 var ErrReplaced = errors.New("no diagram is needed")
 
-// A Structure has the functions of all nodes that some targets depend on.
+// A Structure holds, in the binary decision diagram M, the Boolean functions of the targets in Roots and of all nodes that they depend on.
 type Structure struct {
 	Plan
 	Ctx   context.Context
@@ -70,7 +70,7 @@ type Structure struct {
 	successByNode map[int]bdd.Ref      // by node, in Modules
 
 	nodeGraph            *model.Structure
-	err                  error                 // the first one while variables are made
+	err                  error                 // the first error in creating variables
 	lowestUpAt           float64               // the smallest `up at` below 100 %; 0: there is none
 	partReferences       map[int][]string      // by part: how the structure refers to it, see coupled.References
 	groupOf              []*Group              // by part; nil if it interacts with no other
@@ -86,7 +86,7 @@ type Structure struct {
 	nodeCoins            [][]bdd.Ref     // by node
 	answers              []answer        // by node, but for those in seriesSuccess
 	seriesSuccess        conjunctions    // right answers of series and services
-	notDegraded          []bdd.Ref       // by node, but for those in seriesNotDegraded; nil: see FindFull
+	notDegraded          []bdd.Ref       // by node, but for those in seriesNotDegraded; nil until FindFull is called
 	seriesNotDegraded    conjunctions    // when series and services are full
 	callChance           *bdd.Chance     // over the coins of lossy calls
 	noCallLost           bdd.Ref         // no call is lost
@@ -95,7 +95,8 @@ type Structure struct {
 	processKinds         process.Kinds
 }
 
-// Build makes the structure of some targets. Its errors are those of IsLimit and of ctx, model.ErrUnsettled, ErrReplaced and ErrDependent.
+// Build returns the structure of the given targets of sys. The error is one for which IsLimit holds (such as ErrTimed), that of ctx,
+// model.ErrUnsettled, ErrReplaced or ErrDependent.
 func Build(ctx context.Context, sys *model.System, targets []model.Target, plan Plan) (*Structure, error) {
 	if !sys.Timeless() {
 		return nil, ErrTimed
@@ -126,7 +127,8 @@ func Build(ctx context.Context, sys *model.System, targets []model.Target, plan 
 	return s, s.M.Err()
 }
 
-// buildFunctions makes the variables and composes the functions. If the targets are a fault tree, that chooses the order of the variables.
+// buildFunctions creates the variables and composes the functions. If all targets lie in s.faultTree, the diagram of that tree determines
+// the variable order.
 func (s *Structure) buildFunctions() (err error) {
 	s.faultTree = s.newFaultTreePart()
 	limits := bdd.Options{MaxNodes: cmp.Or(s.Nodes, s.MaxNodes), Context: s.Ctx}
@@ -174,7 +176,7 @@ func (s *Structure) setLongRunWeights() {
 	}
 }
 
-// Err returns the limit that the diagram has reached, or the error of the context.
+// Err returns the error of the diagram if it has reached a limit, or else the error of the context, if any.
 func (s *Structure) Err() error { return cmp.Or(s.M.Err(), s.Ctx.Err()) }
 
 func (s *Structure) trackLowestUpAt(share float64) {
@@ -229,7 +231,7 @@ func (s *Structure) HasNot() bool {
 	return false
 }
 
-// Below returns a node and all nodes that it depends on. It does not look below the nodes for which stop holds; stop may be nil.
+// Below returns the set of root and all nodes that it depends on. It does not look below the nodes for which stop holds; stop may be nil.
 func Below(sys *model.System, root int, stop func(node int) bool) map[int]bool {
 	all := map[int]bool{}
 	for open := []int{root}; len(open) > 0; open = open[1:] {

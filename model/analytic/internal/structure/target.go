@@ -11,7 +11,7 @@ import (
 	"nines/model/markov"
 )
 
-// A Target has the functions of a system, service or store, and the report that is made from them.
+// A Target holds the Boolean functions of a system, service or store, and the report that is computed from them.
 type Target struct {
 	*result.Report
 	Right, Wrong bdd.Ref     // a request gets a right answer, or a wrong one; with modules see Structure.RightProbs
@@ -23,7 +23,7 @@ type Target struct {
 	Truncation   *Truncation // nil if no states are left out
 }
 
-// NewTarget returns the functions of one of the roots.
+// NewTarget returns the Target of root, which must be one of s.Roots.
 func (s *Structure) NewTarget(root model.Target) *Target {
 	t := &Target{Report: result.New(root), Up: s.Up(root.Node, root.UpAt), Right: s.OK(root.Node), Wrong: s.answers[root.Node].wrong, Truncation: s.truncationOf(root)}
 	if t.Full = t.Up; s.notDegraded != nil {
@@ -32,7 +32,8 @@ func (s *Structure) NewTarget(root model.Target) *Target {
 	return t
 }
 
-// FindBlocks lists the blocks that a target depends on. That takes long for thousands of targets, and not all measures need it.
+// FindBlocks sets t.Deciding and t.Affecting. It is separate from NewTarget because it is slow for thousands of targets, and not all
+// measures need it.
 func (s *Structure) FindBlocks(t *Target) {
 	functions := []bdd.Ref{t.Right}
 	if s.Modules != nil {
@@ -42,13 +43,13 @@ func (s *Structure) FindBlocks(t *Target) {
 	t.DependOn(s.Support(functions...))
 }
 
-// DependOn sets the blocks that right answers depend on.
+// DependOn sets t.Affecting to blocks, and derives t.Drawn and t.CanFail from them.
 func (t *Target) DependOn(blocks []*Block) {
 	t.Affecting, t.Drawn = blocks, slices.ContainsFunc(blocks, (*Block).IsDrawn)
 	t.CanFail = slices.ContainsFunc(blocks, func(b *Block) bool { return !b.Member().IsCertain() })
 }
 
-// CountOutages prepares a target for the frequencies of its outages.
+// CountOutages marks t as Counted, so that its outage frequencies are computed. Without modules it also sets t.Serving.
 func (s *Structure) CountOutages(t *Target) {
 	if t.Counted = true; s.Modules == nil {
 		t.Serving = s.Chance.Possible(s.Delivered(t.Target.Node))
@@ -63,7 +64,7 @@ func (t *Target) IsStatic() bool {
 	return t.Drawn && !slices.ContainsFunc(t.Affecting, func(b *Block) bool { return !b.IsStatic() })
 }
 
-// HasDynamics reports whether a target is not static. If it is, the measures are noted as absent.
+// HasDynamics reports whether t changes over time, that is, IsStatic is false. For a static target it records measures as omitted from the report.
 func (t *Target) HasDynamics(measures []model.Measure) bool {
 	if !t.IsStatic() {
 		return true
@@ -81,8 +82,9 @@ func (s *Structure) MayAnswerWrongly(t model.Target) bool {
 	return len(s.Sys.Detectors) > 0 || slices.ContainsFunc(s.Sys.Relevant([]model.Target{t}), func(p int) bool { return answersWrongly(&s.Sys.Parts[p]) })
 }
 
-// Phases names the laws for which exponential phases stand in the dependence groups of a target. If lifetimes are among them it
-// also returns these groups, since their figures are then of no use, see longrun.
+// Phases returns in laws the names of the distributions that the dependence groups of t approximate by phase-type distributions. If any
+// of them is a lifetime, ageing lists all groups with an approximation, whose results are then unusable (see package longrun). Otherwise
+// ageing is nil.
 func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
 	if s.partReferences == nil {
 		return nil, nil
@@ -104,8 +106,8 @@ func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
 	return laws, ageing
 }
 
-// Neglected returns a note if rounds of planned work on a target can be put off by work on parts that it does not depend on. That
-// changes nothing in the long run, but it does change what happens until a given time.
+// Neglected returns a note for the report if planned work on t may be delayed by work on parts that t does not depend on, and ""
+// otherwise. The delay does not affect long-run results, but it does affect results up to a given time.
 func (s *Structure) Neglected(t *Target) string {
 	for _, b := range t.Affecting {
 		if b.Group == nil || !HasPlannedWork(b.Group.Coupled) {
@@ -120,8 +122,8 @@ func (s *Structure) Neglected(t *Target) string {
 	return ""
 }
 
-// BuildExact builds one target by itself, with every part in a block of its own or in a dependence group whose chain is exact and has no
-// dates. It refuses all other targets.
+// BuildExact builds the structure and Target of root alone. Every part must have its own block, or be in a dependence group whose chain
+// is exact and has no calendar dates; otherwise it returns an error. If full is true, it also calls FindFull.
 func BuildExact(ctx context.Context, sys *model.System, root model.Target, limits Limits, full bool) (*Structure, *Target, error) {
 	root = model.Target{Name: root.Name, Kind: root.Kind, Node: root.Node, UpAt: root.UpAt}
 	s, err := Build(ctx, sys, []model.Target{root}, Plan{Limits: limits, EveryMember: true})

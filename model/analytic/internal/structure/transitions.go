@@ -11,7 +11,7 @@ import (
 // Moves has the moves of each block between its values, by the block's first variable.
 type Moves [][]renewal.Move
 
-// MovesOf collects the moves of all blocks.
+// MovesOf returns the moves of all blocks, calling of for each block.
 func (s *Structure) MovesOf(of func(*Block) []renewal.Move) Moves {
 	moves := make(Moves, s.M.Vars())
 	for _, b := range s.Blocks {
@@ -47,12 +47,12 @@ func (s *Structure) Under(of func(*Block) renewal.Process) (*bdd.Weights, func(f
 	return w, s.ExitRates(w, &moves)
 }
 
-// Reversed returns moves in the other direction.
+// Reversed returns a copy of moves with From and To swapped.
 func Reversed(moves []renewal.Move) []renewal.Move {
 	return Each(moves, func(m renewal.Move) renewal.Move { return renewal.Move{From: m.To, To: m.From, Rate: m.Rate} })
 }
 
-// Rated returns moves with the rates that were added up for them.
+// Rated returns the moves in sums.Keys, each with its total in sums as its Rate.
 func Rated(sums value.Sums[renewal.Move]) []renewal.Move {
 	moves := slices.Clone(sums.Keys)
 	for i, rate := range sums.Totals {
@@ -61,7 +61,8 @@ func Rated(sums value.Sums[renewal.Move]) []renewal.Move {
 	return moves
 }
 
-// Flows sorts the transitions of a chain into classes, and tells how often each class occurs under one distribution after the other.
+// Flows groups the transitions of a Markov chain into classes of type K. It can then compute the frequency of each class under any number
+// of state distributions.
 type Flows[K comparable] struct {
 	classes     value.Sums[K]
 	transitions []transition
@@ -72,7 +73,7 @@ type transition struct {
 	rate        float64
 }
 
-// Add adds a transition out of a state to a class.
+// Add records in class a transition that leaves the state from at the given rate.
 func (f *Flows[K]) Add(class K, from int, rate float64) {
 	f.transitions = append(f.transitions, transition{from, f.classes.Add(class, 0), rate})
 }
@@ -86,7 +87,7 @@ func (f *Flows[K]) Under(p []float64) value.Sums[K] {
 	return sums
 }
 
-// Preserved reports whether none of some moves can make f cease to hold, whatever the other blocks do.
+// Preserved reports whether no move in moves can turn f from true to false, whatever the values of the other blocks.
 func (s *Structure) Preserved(f bdd.Ref, moves map[*Block][]renewal.Move) bool {
 	seen := map[bdd.Ref]bool{}
 	var broken func(f bdd.Ref) bool
@@ -106,12 +107,12 @@ func (s *Structure) Preserved(f bdd.Ref, moves map[*Block][]renewal.Move) bool {
 	return !broken(f)
 }
 
-// MostPairs is how many pairs of functions ThenNot should be allowed.
+// MostPairs is the recommended budget for ThenNot: the initial value of its counter left.
 const MostPairs = 1 << 20
 
-// ThenNot returns the probability that the function now holds at one time and the function then does not at a later one. For blocks that change in
-// between, joint has the probabilities of their two values; pi gives those of the others. It counts down the pairs of functions that it
-// looks at in left, and the result is wrong if none are left.
+// ThenNot returns the probability that the function now is true at one time and the function then is false at a later time. For a block b
+// that may change in between, joint[b][i][j] is the probability of value i at first and j later. Any other block keeps its value, with
+// the distribution pi(b). Each pair of functions visited decrements *left. The result is invalid if *left reaches 0.
 func (s *Structure) ThenNot(now, then bdd.Ref, joint map[*Block][][]float64, pi func(*Block) []float64, left *int) float64 {
 	rank, lastChanging := map[int]int{}, 0
 	for i, v := range s.M.Support(now, then) {

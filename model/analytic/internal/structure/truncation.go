@@ -15,13 +15,13 @@ const TruncationNote = "states with many failures at once are left out"
 // coupled.Truncate. In these states the target may be up or down. Its methods accept nil for a target that misses nothing.
 type Truncation struct {
 	Followed         bdd.Ref // the states that are kept: no group exceeds its limit of failures
-	Share            float64 // of the time that some group is past it, at most
-	Entered          float64 // rate at which a limit is passed, per second of being fully operational, at most
-	missedOutageRate float64 // how often per second outages may begin in such states or on entering them
+	Share            float64 // upper bound on the fraction of time in which a group exceeds its limit
+	Entered          float64 // upper bound on how often a limit is exceeded, per second of being fully operational
+	missedOutageRate float64 // how often per second outages may begin in the omitted states or on entering them
 }
 
-// truncationOf returns nil if no group that the target depends on is truncated. It goes by the system and not by the diagram, since a
-// target can depend on a group even if none of the states that are followed makes a difference to it.
+// truncationOf returns the Truncation of root, or nil if no group that root depends on is truncated. It takes the dependencies from the
+// system and not from the diagram, since a target can depend on a group even if none of the group's kept states affects it.
 func (s *Structure) truncationOf(root model.Target) *Truncation {
 	isTruncated := func(b *Block) bool { return b.Group != nil && b.Group.Truncated != model.None }
 	if s.partReferences == nil || !slices.ContainsFunc(s.Blocks, isTruncated) {
@@ -53,7 +53,8 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 	return t
 }
 
-// Bound bounds a long-run share x, of which least falls into the states that are followed.
+// Bound returns bounds on the long-run fraction x that allow for the omitted states. The argument least is the part of x that falls in
+// the kept states.
 func (t *Truncation) Bound(x value.Interval, least float64) value.Interval {
 	if t == nil {
 		return x
@@ -61,7 +62,7 @@ func (t *Truncation) Bound(x value.Interval, least float64) value.Interval {
 	return value.Bracket(least, x.Best, min(1, least+t.Share))
 }
 
-// BoundRate is Bound for a frequency. The truncated chain gives the states that are followed too little time, by Share at most.
+// BoundRate is like Bound for a frequency x. The truncated chain underestimates the time in the kept states by at most the fraction t.Share.
 func (t *Truncation) BoundRate(x value.Interval, least float64) value.Interval {
 	if t == nil {
 		return x
@@ -69,7 +70,8 @@ func (t *Truncation) BoundRate(x value.Interval, least float64) value.Interval {
 	return value.Bracket(least, x.Best, x.High/(1-t.Share)+t.missedOutageRate)
 }
 
-// BoundAt bounds a probability at a time after the start, when the limit is passed no more often than in the long run.
+// BoundAt returns bounds on x, a probability at a given time after the start. It assumes that the limit on failures is exceeded no more
+// often than in the long run.
 func (t *Truncation) BoundAt(x model.Prob) value.Chance {
 	if t == nil {
 		return value.Certainly(x.P, x.Q)

@@ -7,7 +7,7 @@ import (
 	"nines/model/bdd"
 )
 
-// Delivered returns the function that a request to a node gets a right answer if no call is lost on its way.
+// Delivered returns the Boolean function "a request to node gets a right answer, provided that no call is lost in transit".
 func (s *Structure) Delivered(node int) bdd.Ref {
 	if s.noCallLost == bdd.True {
 		return s.OK(node)

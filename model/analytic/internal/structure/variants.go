@@ -14,12 +14,13 @@ func Clone(sys *model.System) *model.System {
 	return &c
 }
 
-// SetModes gives a part other failure modes. Without any it never fails.
+// SetModes replaces the failure modes of p and rebuilds its automaton. With no modes, p never fails.
 func SetModes(p *model.Part, modes ...model.Mode) {
 	p.Static, p.Modes, p.Automaton = nil, modes, model.NewAutomaton(modes)
 }
 
-// MakeStatic lets a part be up or down from the start, with probabilities that the caller replaces.
+// MakeStatic turns p into a static part, which is up or down from the start and never changes. Its probability of 0.5 is a placeholder
+// for the caller to replace.
 func MakeStatic(p *model.Part) {
 	p.Static, p.Modes, p.Automaton = &model.Prob{P: 0.5, Q: 0.5}, nil, model.StaticAutomaton()
 }
@@ -30,14 +31,15 @@ func AddNode(sys *model.System, n model.Node) int {
 	return len(sys.Nodes) - 1
 }
 
-// AddPart adds a part to a system and returns its index, and that of a new leaf for it.
+// AddPart adds p and a leaf node for it to sys, and returns the indexes of both.
 func AddPart(sys *model.System, p model.Part) (part, leaf int) {
 	n := model.NewNode(model.Leaf)
 	n.Part, n.Pos, sys.Parts = len(sys.Parts), p.Pos, append(sys.Parts, p)
 	return n.Part, AddNode(sys, n)
 }
 
-// Timeless returns a system as it is when all outages have lasted too long to be tolerated, repairers are always there, and loads are at their peak.
+// Timeless returns a version of whole without dependence on outage durations or the time of the week: no outage is tolerated, repairers
+// are always on duty, and loads are at their peak. It returns whole itself if whole has no such dependence.
 func Timeless(whole *model.System) *model.System {
 	if whole.Timeless() {
 		return whole
@@ -60,8 +62,8 @@ func Timeless(whole *model.System) *model.System {
 	return sys
 }
 
-// BuildSettled builds the structure in which only the given parts can be down, everybody knows it, and all takeovers and elections
-// are over. So a standby is up while any member is, and a quorum while it has enough members.
+// BuildSettled builds the structure of targets for a variant of whole in which only the given parts can be down, every failure is
+// detected, and all takeovers and elections are over. So a standby is up while any member is, and a quorum while it has enough members.
 func BuildSettled(ctx context.Context, whole *model.System, parts []int, targets []model.Target, limits Limits) (*Structure, error) {
 	sys := Clone(Timeless(whole).Settled())
 	sys.Crews, sys.Shocks, sys.Maintenances, sys.Deploys = nil, nil, nil, nil
