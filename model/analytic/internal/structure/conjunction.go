@@ -17,7 +17,8 @@ type conjunctions struct {
 // maxFactors limits the factors kept per node, to bound memory. A longer list is built into a diagram, which becomes a single factor.
 const maxFactors = 5000
 
-// A factor has a function in its lower half. The upper half is the complement of the function's last variable, so that factors sort from the bottom up.
+// A factor is one operand of a conjunction. Its low 32 bits hold a bdd.Ref. Its high 32 bits hold the bitwise complement of that
+// function's last variable, so that factors sort from the bottom of the diagram up.
 type factor uint64
 
 // add records the function of node as the conjunction of the functions in own and those of the nodes in others. It calls of to get the

@@ -36,7 +36,7 @@ func (s *Structure) ExitRates(w *bdd.Weights, moves *Moves) func(f bdd.Ref) floa
 	})
 }
 
-// Under returns the weights and exit rates where each block follows the given process.
+// Under returns the weights, and the result of ExitRates for them, when each block b follows the process of(b).
 func (s *Structure) Under(of func(*Block) renewal.Process) (*bdd.Weights, func(f bdd.Ref) float64) {
 	moves := make(Moves, s.M.Vars())
 	w := s.Weigh(func(b *Block) []float64 {
