@@ -1,5 +1,6 @@
-// Package attime works out the measures of a system at a time after it was new: point and interval availability, and the expected
-// number of outages until then. Each block is followed by itself, and the diagram combines them at each time. METHODS.md in this folder has the formulas.
+// Package attime computes time-dependent measures of a system that is new at time 0: point availability, interval availability, and the
+// expected number of outages. Each independent block is solved separately, and the decision diagram combines the results at each time.
+// METHODS.md in this folder has the formulas.
 package attime
 
 import (
@@ -18,7 +19,8 @@ import (
 
 var availabilityMeasures = []model.Measure{model.PointAvailability, model.IntervalAvailability}
 
-// Applies reports whether a target has few enough dates of planned work and inspections until a time. If not, its measures are noted as absent.
+// Applies reports whether t has few enough dates of planned work and inspections before time at for AddAvailability. If there are too many,
+// it records point and interval availability as omitted in the report of t.
 func Applies(s *structure.Structure, t *structure.Target, at float64) bool {
 	if calendarDates(s, t, at) == nil {
 		t.Omit(value.ByCalendar, availabilityMeasures...)
@@ -37,7 +39,8 @@ func calendarDates(s *structure.Structure, t *structure.Target, at float64) []fl
 	return process.AllDates(s.Ctx, dated, at)
 }
 
-// AddAvailability adds the point and interval availability at a time to targets whose blocks all have a chain.
+// AddAvailability adds the point availability at time at, and the interval availability from 0 to at, to the report of each of targets. If
+// a block of a target has no usable transient solution, both measures are recorded as omitted.
 func AddAvailability(s *structure.Structure, targets []*structure.Target, at float64) {
 	if len(targets) == 0 {
 		return
@@ -59,7 +62,7 @@ func AddAvailability(s *structure.Structure, targets []*structure.Target, at flo
 			for k, p := range curves[i] {
 				mean.P, mean.Q = mean.P+schedule.Weights[k]*p.P, mean.Q+schedule.Weights[k]*p.Q
 			}
-			if mean.Q < mean.P { // the smaller one has the digits
+			if mean.Q < mean.P { // the smaller probability is the more accurate
 				mean.P = 1 - mean.Q
 			}
 			basis := c.basis(t)
@@ -70,7 +73,8 @@ func AddAvailability(s *structure.Structure, targets []*structure.Target, at flo
 	}
 }
 
-// breakpointsOf returns the times at which the curves of targets may not be smooth, and the ratio by which panels may grow between them.
+// breakpointsOf returns the times up to at where the availability of targets may not be smooth, and the ratio by which successive
+// quadrature panels may grow between those times.
 func breakpointsOf(s *structure.Structure, targets []*structure.Target, at float64) (kinks []float64, ratio float64) {
 	ratio, done := renewal.SmoothRatio, map[*process.Chain]bool{}
 	for _, b := range blocksOf(targets) {
@@ -86,7 +90,8 @@ func breakpointsOf(s *structure.Structure, targets []*structure.Target, at float
 	return slices.Compact(kinks), ratio
 }
 
-// fastestRate is about the highest rate at which anything changes: the highest of one block, plus the failure rates of all.
+// fastestRate estimates the highest rate of change in targets: the highest exit rate of any state of a block, plus the failure rates of all
+// blocks.
 func fastestRate(s *structure.Structure, targets []*structure.Target) float64 {
 	highest, failing := 0.0, 0.0
 	for _, b := range blocksOf(targets) {
@@ -111,16 +116,17 @@ func blocksOf(targets []*structure.Target) []*structure.Block {
 	return all.Keys
 }
 
-// transientSolutions has the probabilities of the values of blocks at some times.
+// transientSolutions holds the transient solution of each block: the probability of each of its values at each of times.
 type transientSolutions struct {
 	*structure.Structure
 	times    []float64
-	timesKey string // of the times
+	timesKey string // times as a string, for cache keys
 	byChain  map[*process.Chain]*process.Course
 	byBlock  map[*structure.Block]*process.Course
 }
 
-// solveBlocks finds the courses of the blocks of a target. If one is not known it notes the measures as absent and reports false.
+// solveBlocks computes the transient solutions of the blocks that affect t, and reports whether it found them all. If not, it records point
+// and interval availability as omitted in the report of t.
 func (c *transientSolutions) solveBlocks(t *structure.Target) bool {
 	for _, b := range t.Affecting {
 		if c.byBlock[b] != nil || b.IsStatic() {
@@ -149,10 +155,10 @@ func (c *transientSolutions) solveBlocks(t *structure.Target) bool {
 	return true
 }
 
-// availabilities returns the probability of a right answer, by target and time.
+// availabilities returns the point availability (the probability that a request is answered correctly), indexed by target and then by time.
 func (c *transientSolutions) availabilities(targets []*structure.Target) [][]model.Prob {
 	last := len(c.times) - 1
-	differs := func(k int) bool { // from the end
+	differs := func(k int) bool { // whether any probability at time k differs from that at the last time
 		for _, course := range c.byChain {
 			if !slices.EqualFunc(course.Values[k], course.Values[last], func(p, end float64) bool { return !(math.Abs(p-end) > 0x1p-50*end) }) {
 				return true
@@ -171,7 +177,7 @@ func (c *transientSolutions) availabilities(targets []*structure.Target) [][]mod
 	return structure.Curves(c.RightProbs(targets, append(under, c.varsAt(last))), len(c.times))
 }
 
-// varsAt returns the probabilities of all variables at the k-th time.
+// varsAt returns the probability of each variable of the decision diagram at c.times[k].
 func (c *transientSolutions) varsAt(k int) []bdd.Prob {
 	vars := slices.Clone(c.Average)
 	for b, course := range c.byBlock {

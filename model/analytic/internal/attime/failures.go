@@ -13,9 +13,9 @@ import (
 	"nines/model/dist"
 )
 
-// Failures returns the expected number of outages of a target until a time: the integral of its failure intensity, which for one part is the
-// renewal function. It is known if every outage begins with the failure of something fully operational, all lifetimes have a density, and the
-// parts are few. Its error is estimated from two quadratures.
+// Failures returns the expected number of outages of target from time 0 to time at. This is the integral of the failure intensity, which
+// for a single part is the renewal function. known is true only if every outage begins with the failure of a fully operational block, all
+// lifetimes have a density, and there are at most 200 parts. The error is estimated by comparing two quadratures, and must be within 0.1 %.
 func Failures(ctx context.Context, sys *model.System, target model.Target, at float64, limits structure.Limits) (v model.Value, known bool) {
 	const mostParts = 200
 	parts := sys.Relevant([]model.Target{target})
@@ -54,7 +54,8 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 	return v, off <= 1e-3*fine && s.M.Err() == nil
 }
 
-// meanFailureIntensity returns the mean over a schedule of how often per second the target goes down, or NaN if a block cannot be followed exactly.
+// meanFailureIntensity returns the failure intensity of t, in outages per second, averaged over the times of the quadrature schedule. It
+// returns NaN if any of blocks has no exact transient solution.
 func meanFailureIntensity(s *structure.Structure, t *structure.Target, blocks []*structure.Block, schedule renewal.Schedule) (mean float64) {
 	byChain, byBlock := map[*process.Chain]*process.Course{}, map[*structure.Block]*process.Course{}
 	for _, b := range blocks {

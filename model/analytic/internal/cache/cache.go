@@ -1,5 +1,5 @@
-// Package cache keeps what evaluations of similar systems can share. Entries are found by all that they were computed
-// from, so no result depends on what was evaluated before.
+// Package cache holds intermediate results that evaluations of similar systems can share. The key of an entry covers all the inputs it was
+// computed from, so no result depends on what was evaluated before.
 package cache
 
 import (
@@ -23,7 +23,7 @@ import (
 	"nines/model/markov"
 )
 
-// A Cache may be used by several evaluations at once.
+// A Cache holds solutions of Markov chains and other intermediate results. It is safe for concurrent use by several evaluations.
 type Cache struct {
 	Stationary memo.Memo[markov.Digest, []float64]
 	Courses    memo.Memo[string, *process.Course]
@@ -40,7 +40,7 @@ type Cache struct {
 
 // New returns an empty cache that keeps up to 64 MB of probabilities.
 func New() *Cache {
-	const numbers = 2 << 20 // of each of four kinds
+	const numbers = 2 << 20 // the most float64 values in each of the four memos of probabilities
 	c := new(Cache)
 	c.Stationary.Most, c.Stationary.Size = numbers, func(p []float64) int { return len(p) }
 	c.distributionsInPeriod.Most, c.distributionsInPeriod.Size = numbers, func(at [][]float64) int { return len(at) * len(at[0]) }
@@ -50,7 +50,8 @@ func New() *Cache {
 	return c
 }
 
-// TakeDiagram returns a decision diagram whose nodes may serve again, or nil.
+// TakeDiagram removes and returns a decision diagram stored by KeepDiagram, so that its nodes can be reused. It returns nil if there is
+// none.
 func (c *Cache) TakeDiagram() (m *bdd.Manager) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -60,14 +61,15 @@ func (c *Cache) TakeDiagram() (m *bdd.Manager) {
 	return m
 }
 
-// KeepDiagram keeps a decision diagram that is no longer in use.
+// KeepDiagram stores m for a later TakeDiagram. The caller must no longer use m.
 func (c *Cache) KeepDiagram(m *bdd.Manager) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.spareDiagrams = append(c.spareDiagrams, m)
 }
 
-// Inspected returns the long run of a part with one failure mode that is found by inspections, or nil for laws without a density.
+// Inspected returns the steady-state solution for a part whose only failure mode, m, is found by inspections. It returns nil for laws
+// without a density.
 func (c *Cache) Inspected(m *model.Mode) *renewal.Inspected {
 	found, _ := c.inspectedParts.Get(context.Background(), fmt.Sprintf("%#v %#v %g", m.Every, m.Repair, m.Inspection.Every), func(context.Context) (*renewal.Inspected, error) {
 		return renewal.NewInspected(m.Every, m.Repair, m.Inspection.Every), nil
@@ -89,10 +91,10 @@ func (c *Cache) Steady(chain *markov.Chain, opts markov.Options) ([]float64, err
 
 type periodicSolution struct {
 	*markov.Periodic
-	refused error // for too much work; kept so that it is not tried again
+	refused error // markov.ErrWork if solving was too much work; cached so that it is not tried again
 }
 
-// Periodic returns the long run of a chain that jumps at the dates of planned work and inspections.
+// Periodic returns the periodic steady state of a chain that jumps at the dates of planned work and inspections.
 func (c *Cache) Periodic(chain *coupled.Chain, opts markov.Options) (*markov.Periodic, error) {
 	found, err := c.periodicSolutions.Get(opts.Context, digest(chain, nil), func(ctx context.Context) (periodicSolution, error) {
 		opts.Context = ctx
@@ -105,7 +107,8 @@ func (c *Cache) Periodic(chain *coupled.Chain, opts markov.Options) (*markov.Per
 	return found.Periodic, cmp.Or(err, found.refused)
 }
 
-// InPeriod returns the distributions of such a chain at some times, in any order, given the one at the start of a period.
+// InPeriod returns the state distribution of the periodic chain at each of times, which may be in any order and are taken modulo the
+// period. start is the distribution at the start of a period.
 func (c *Cache) InPeriod(ctx context.Context, chain *coupled.Chain, start, times []float64) ([][]float64, error) {
 	return c.distributionsInPeriod.Get(ctx, digest(chain, slices.Concat(start, times)), func(ctx context.Context) ([][]float64, error) {
 		since, order := make([]float64, len(times)), make([]int, len(times)) // since the start of the chain's own period
@@ -123,7 +126,7 @@ func (c *Cache) InPeriod(ctx context.Context, chain *coupled.Chain, start, times
 	})
 }
 
-// digest identifies a chain with its dates and some numbers.
+// digest returns a cache key that covers chain, its period and shifts, and numbers.
 func digest(chain *coupled.Chain, numbers []float64) markov.Digest {
 	key := fmt.Append(nil, chain.Digest(), chain.Period, chain.Shifts)
 	for _, x := range numbers {

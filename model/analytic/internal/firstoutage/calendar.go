@@ -15,7 +15,8 @@ import (
 	"nines/model/markov"
 )
 
-// calendarMethod follows the joint chain of all processes when planned work or inspections shift some of them at fixed times.
+// calendarMethod solves the joint Markov chain of all processes. It is for targets in which planned work or inspections change the state of
+// a process at fixed times.
 type calendarMethod struct{}
 
 func (calendarMethod) String() string { return "dates" }
@@ -33,12 +34,13 @@ func (calendarMethod) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Re
 }
 
 const (
-	maxDatedStates = 5000 // of the joint chain
+	maxDatedStates = 5000 // the most states that the joint chain may have
 	maxPeriods     = 4    // common periods within which independent subsystems must settle
 )
 
-// firstByDates finds the first outage of a target with planned work or inspections, given its single points of failure.
-// It follows the joint chain of the rest if that is small enough, and otherwise each independent factor by itself.
+// firstByDates finds the first outage of a target with planned work or inspections. rest, singleRate and ageing are the results of
+// withoutSinglePoints. It solves the joint chain of rest if the chain is small enough, and otherwise each independent subsystem separately,
+// dividing the work allowance among them.
 func (s *Solver) firstByDates(rest *Target, singleRate float64, ageing [][]dist.Law, allowance int) Outage {
 	factors := rest.seriesSubsystems()
 	b := Outage{Known: true, Why: value.ByCalendar, HasEnd: true, End: value.Exponential(singleRate, s.At), Mean: value.Interval{High: math.Inf(1)}}
@@ -61,9 +63,10 @@ func (s *Solver) firstByDates(rest *Target, singleRate float64, ageing [][]dist.
 	return b
 }
 
-// meanByDates returns the mean time to the first outage of independent subsystems in series with a constant failure
-// rate. It integrates the product of their reliabilities. Once all have settled, that product falls by the same factor
-// in each common period, so the rest is a geometric series.
+// meanByDates returns the mean time to the first outage of the independent subsystems in factors, in series with each other and with a
+// component that fails at the constant rate. It integrates the product of their reliabilities. Once the transients have died out, the
+// product falls by the same ratio in each common period, so the remaining integral is a geometric series. It returns [0, +Inf] if it cannot
+// find the mean.
 func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 	unknown := value.Interval{High: math.Inf(1)}
 	var all []*datedChain
@@ -120,7 +123,8 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 	return unknown
 }
 
-// A datedChain is the joint chain of a subsystem until it is down, with the shifts of one period.
+// A datedChain is the joint Markov chain of a subsystem with the down state absorbing, and the jumps it makes at fixed times of each
+// period.
 type datedChain struct {
 	*markov.Space[string]
 	down   markov.Set
@@ -131,7 +135,8 @@ type datedChain struct {
 	opts   markov.Options
 }
 
-// passageByDates finds the first outage of a subsystem from its joint chain, in series with a constant failure rate.
+// passageByDates finds the first outage of subsystem t, in series with a component that fails at the constant rate, from the joint chain of
+// t.
 func (s *Solver) passageByDates(t *Target, rate float64) Outage {
 	c, why := s.chainByDates(t)
 	if c == nil {
@@ -178,7 +183,8 @@ type componentShift struct {
 	rows      []markov.Row
 }
 
-// jumps lists the dates of a common period, each with its effect on the joint state.
+// jumps lists the times of planned work and inspections within period, the common period of all components, each with its effect on the
+// joint state.
 func (p *productChain) jumps(period float64) (jumps []markov.Jump[string]) {
 	var dates []float64
 	for _, c := range p.components {
@@ -208,7 +214,8 @@ func (p *productChain) jumps(period float64) (jumps []markov.Jump[string]) {
 	return jumps
 }
 
-// applyShifts emits the states that some shifts lead to from the current one, with weight times their probability.
+// applyShifts calls emit for each state that applying all of shifts to the current state can lead to, with weight times its probability.
+// The current state is left unchanged.
 func (p *productChain) applyShifts(shifts []componentShift, weight float64, emit func(string, float64)) {
 	if len(shifts) == 0 {
 		emit(p.stateName(), weight)

@@ -14,7 +14,8 @@ import (
 // DataMeasures are the measures that only stores have.
 var DataMeasures = []model.Measure{model.Durability, model.DataLoss, model.MTTDL}
 
-// AddDataLoss adds the measures of a store. Data is lost at the first outage of the system as the data sees it, see model.System.DataView.
+// AddDataLoss adds the DataMeasures of store to report. Data loss is computed as the first outage of the system that model.System.DataView
+// returns.
 func (r *Reporter) AddDataLoss(report *result.Report, store *model.Store) error {
 	sys := r.Sys.DataView(store)
 	s, err := structure.Build(r.Ctx, sys, sys.Targets, structure.Plan{Limits: r.Limits})

@@ -13,8 +13,9 @@ import (
 	"nines/model/bdd"
 )
 
-// meanOverStaticParts returns the first outage of a target. A part that is known by a probability alone is drawn once, at the start. So the
-// reliability is the mean, over the outcomes of these draws, of the reliability of what is then left of the target.
+// meanOverStaticParts returns the first outage of t. A static part, which has only a failure probability, is drawn as up or down once, at
+// the start. So the reliability is the mean of the conditional reliabilities, weighted by the probabilities of the outcomes of the draws.
+// The mean time to the outage is found only if all outcomes leave the same structure function.
 func (r *Reporter) meanOverStaticParts(t *structure.Target) Outage {
 	const mostFunctions = 64
 	var left value.Sums[bdd.Ref] // with their probabilities
@@ -57,8 +58,9 @@ func (r *Reporter) meanOverStaticParts(t *structure.Target) Outage {
 	return mean
 }
 
-// drawnOnceWarning returns a warning if parts are drawn once at the start beside others that are repaired. That is hardly ever meant: a valve that
-// fails in 1 % of the demands is drawn at each takeover of a standby. If such a standby can replace a gate, the warning offers its text.
+// drawnOnceWarning returns a warning if t depends both on parts that are drawn once at the start and on repairable parts, and "" otherwise.
+// Such a model is rarely intended: a valve that fails on 1 % of demands should be drawn at each takeover of a standby. If a standby can
+// replace a parallel gate, the warning suggests the model text for that standby.
 func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
 	var names []string
 	for _, b := range t.Deciding {
@@ -82,8 +84,9 @@ func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
 	return fmt.Sprintf("%s; to draw it at each demand write `standby %s { (%s) }` and `%[2]s` in place of `any of (%[3]s)`", text, name, members)
 }
 
-// findOnDemandGate looks below a node for a parallel gate of single parts, some of which fail over time while the others are known by a probability.
-// It lists their names in that order, or returns "".
+// findOnDemandGate searches node and its dependencies for a parallel gate of single parts that has both parts that fail over time and
+// static parts. It returns the names of the gate's parts, comma-separated with the static parts last, or "" if there is no such gate. seen
+// records the nodes already visited.
 func findOnDemandGate(sys *model.System, node int, seen map[int]bool) string {
 	if seen[node] {
 		return ""

@@ -26,7 +26,8 @@ type expectedOutagesMethod struct{}
 
 func (expectedOutagesMethod) String() string { return "outages" }
 
-// Applies if the laws of a part would be approximated by phases, or it is inspected.
+// Applies reports whether t has a single part whose laws would need a phase-type approximation, or a process with planned work or
+// inspections.
 func (expectedOutagesMethod) Applies(s *Solver, t *Target) bool {
 	return slices.ContainsFunc(t.Processes, func(p process.Process) bool {
 		c := s.chain(p)
@@ -38,8 +39,8 @@ func (expectedOutagesMethod) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, v
 	return s.countOutages(t, math.Inf(1)), value.Present
 }
 
-// countOutages bounds the lifetime of a target of single parts. It returns nil for other processes, if a repair can
-// take the target down, or if the relative gap of the bounds would exceed worth.
+// countOutages bounds the lifetime of t by its expected number of outages. It returns nil if a process of t is not a single part, if a
+// repair can take t down, if the relative gap between the bounds would exceed worth, or if the bounds cannot be computed.
 func (s *Solver) countOutages(t *Target, worth float64) *Lifetime {
 	all, back := make([]renewal.Profile, len(t.Processes)), make([][]renewal.Move, len(t.Processes))
 	failing, rest, itself, busy, square, operational, constant := 0.0, 0.0, 0.0, 0.0, 0.0, 1.0, true
@@ -135,8 +136,8 @@ type regenerationCycles struct {
 	residual    float64        // s; a bound on the mean time from an outage to the end of its cycle
 }
 
-// expectedOutages returns the expected number of outages of a target during the mission, and its highest probability of being
-// down at any one time, which is a lower bound on that of an outage.
+// expectedOutages returns count, the expected number of outages of t during the mission, and down, its highest point unavailability. down
+// is a lower bound on the probability of an outage. known is false if the transient solutions are not available.
 func (s *Solver) expectedOutages(t *Target) (count, down float64, known bool) {
 	kinks := process.AllDates(s.Context, t.Processes, s.At)
 	quickest := 0.0

@@ -21,15 +21,15 @@ import (
 	"nines/model/dist"
 )
 
-// A Target is up as long as a function of independent processes holds.
+// A Target is a structure function of independent processes, given as a decision diagram. The target is up while the function is true.
 type Target struct {
 	*mdd.Diagram
-	Processes []process.Process // its variables
+	Processes []process.Process // the variables of the diagram
 
-	// Alike finds which of some processes are interchangeable for the target.
+	// Alike returns the classes of the given processes that are interchangeable in the target.
 	Alike func([]process.Process) coupled.Symmetry
 
-	// Domain reports whether a process is a domain around others. Such variables come first.
+	// Domain reports whether a process is a failure domain that contains other parts. Domains come first in Processes.
 	Domain func(process.Process) bool
 }
 
@@ -38,7 +38,7 @@ type Outage struct {
 	Known  bool
 	Why    value.Reason // why it is not Known, or why the mean is unbounded
 	Basis  value.Basis
-	Never  bool // it may stay up for ever
+	Never  bool // the target may stay up for ever
 	Mean   value.Interval
 	End    value.Chance // Up: no outage until the mission ends
 	HasEnd bool         // End is known
@@ -54,7 +54,7 @@ const (
 	cheapStep         = 100_000 // a step that costs less is taken even if the bounds are close enough
 )
 
-// Gaps between bounds that are close enough.
+// Tolerances for the gap between a lower and an upper bound.
 const (
 	meanTolerance        = 2e-5 // relative, for the mean time: four digits
 	reliabilityTolerance = 1e-5 // absolute, for the reliability
@@ -67,12 +67,12 @@ type Solver struct {
 	At      float64 // s; the end of the mission
 	Rare    bool    // the probability of an outage is wanted to relative accuracy, however small it is
 	Work    int     // the remaining budget
-	Waiting int     // targets that have not had their share of it
+	Waiting int     // the number of targets that have not had their share of Work
 
 	lifetimes map[string]*Lifetime // of subsystems, by behaviourKey
 }
 
-// First bounds the first outage of a target, spending at most the allowance.
+// First returns bounds on the mean time to the first outage of t and on its reliability. allowance is the most work it may spend.
 func (s *Solver) First(t *Target, allowance int) Outage {
 	rest, singleRate, ageing := s.withoutSinglePoints(t)
 	if rest.Never() {
@@ -127,8 +127,9 @@ func (s *Solver) isDated(p process.Process) bool {
 	return c != nil && c.Dates != nil
 }
 
-// withoutSinglePoints removes the single points of failure from a target. It returns the total rate of those that fail
-// at a constant rate, and the failure laws of each of those that age.
+// withoutSinglePoints returns t without its single points of failure, as rest. rate is the total failure rate of the removed processes that
+// fail at a constant rate. ageing has the competing failure laws of each removed part that ages. A single point of failure of neither kind
+// stays in rest.
 func (s *Solver) withoutSinglePoints(t *Target) (rest *Target, rate float64, ageing [][]dist.Law) {
 	single := t.Essential()
 	rest = &Target{Alike: t.Alike, Domain: t.Domain}
@@ -145,8 +146,8 @@ func (s *Solver) withoutSinglePoints(t *Target) (rest *Target, rate float64, age
 	return rest, rate, ageing
 }
 
-// singlePart returns a process as a single part. It returns nil for other processes, and for a part that dates affect even
-// while it is up.
+// singlePart returns p as a process.Single. It returns nil if p is not a single part or has no chain, or if scheduled events can change the
+// part's state while it is up.
 func (s *Solver) singlePart(p process.Process) process.Single {
 	one, _ := p.(process.Single)
 	if c := s.chain(p); c == nil || c.Dates != nil && !c.Dates.Still {
@@ -155,8 +156,8 @@ func (s *Solver) singlePart(p process.Process) process.Single {
 	return one
 }
 
-// inSeries bounds the first outage of a series of independent things: single points of failure with the total rate
-// singlePointRate, parts that age, and redundant subsystems.
+// inSeries bounds the first outage of a series system of independent elements: the redundant subsystems in parts, single points of failure
+// with the total failure rate singleRate, and ageing parts with the failure laws in ageing. allowance is the most work it may spend.
 func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.Law, allowance int) Outage {
 	if len(ageing) == 0 && len(parts) == 1 && s.methodsFor(parts[0])[0] == Method(markovMethod{}) {
 		_, b := s.boundByStates(parts[0], singleRate, allowance)
@@ -222,8 +223,9 @@ func (s *Solver) ageingLifetime(failures []dist.Law) *Lifetime {
 	return l
 }
 
-// courses returns the course of each process of a target, or nil if one is unknown. Phases are not accepted for a time
-// to failure, since they misjudge how rarely a young part fails.
+// courses returns the transient solution of each process of t at times, or nil if any is unknown. If rates is set, the solutions include
+// failure frequencies. A phase-type approximation is rejected for a single part and for any time to failure, since it misjudges how rarely
+// a young part fails.
 func (s *Solver) courses(t *Target, times []float64, rates bool) []*process.Course {
 	known, all := map[*process.Chain]*process.Course{}, make([]*process.Course, len(t.Processes))
 	for i, p := range t.Processes {

@@ -55,12 +55,12 @@ func (markovMethod) Lifetime(s *Solver, t *Target, allowance int) (*Lifetime, va
 	return l, value.Present
 }
 
-// boundByStates bounds the first outage of a subsystem by its joint chain, in series with single points of failure of
-// the total rate singlePointRate.
+// boundByStates bounds the first outage of subsystem t, in series with single points of failure whose total failure rate is singleRate. It
+// also returns the joint chain that it used, or nil if it could not build one.
 //
-// It follows more and more simultaneous failures until none are left out, the bounds agree, or the next step would
-// exceed the allowance. It expects about (m choose n) states with n failures, where m states have one. If lumping makes
-// them grow much more slowly, it doubles n instead.
+// It raises the limit n on simultaneous failures until no state is left out, the bounds agree, or the next step would exceed the work
+// allowance. It expects about (m choose n) states with n failures, where m states have one failure. If lumping makes the number of states
+// grow much more slowly, it doubles n instead of adding 1.
 func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*productChain, Outage) {
 	var phases []string
 	for _, p := range t.Processes {
@@ -111,7 +111,8 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 	return p, best
 }
 
-// boundWithin bounds the first outage by the states with at most limit failures.
+// boundWithin bounds the first outage using only the states with at most limit simultaneous failures. The result is not Known if those
+// states cannot be explored.
 func (p *productChain) boundWithin(limit int) Outage {
 	if err := p.explore(limit); err != nil {
 		return Outage{}
@@ -134,8 +135,8 @@ func (p *productChain) truncatedMean() value.Interval {
 	if !ok {
 		return b
 	}
-	// The components are independent, so after a time every they are all operational with at least the product of their
-	// probabilities, from any state.
+	// The components are independent. So, from any state, the probability that all are operational after the time `every` is at least the
+	// product of their separate probabilities.
 	if p.regenerationTime == 0 {
 		longest := p.longestRepair()
 		shortest := math.Inf(1)
@@ -172,8 +173,8 @@ func (p *productChain) truncatedMean() value.Interval {
 
 const maxRegenerationStates = 16
 
-// regenerationStates lists the states in which everything is fully operational. It returns false if there are too many,
-// or one of them is down or was not explored.
+// regenerationStates returns the indices of the states in which every component is fully operational. It returns false if there are no
+// bounds on repairs, if there are too many such states, or if one of them is down or was not explored.
 func (p *productChain) regenerationStates() ([]int, bool) {
 	if p.repairs == nil {
 		return nil, false

@@ -17,7 +17,8 @@ type Method interface {
 	// Applies reports whether the method suits a target.
 	Applies(s *Solver, t *Target) bool
 
-	// Lifetime spends at most the given work. If it fails it returns nil, with a reason unless the method just does not hold.
+	// Lifetime returns the lifetime of t, spending at most work. On failure it returns nil and the reason. The reason is value.Present if the
+	// method's assumptions do not hold for t.
 	Lifetime(s *Solver, t *Target, work int) (*Lifetime, value.Reason)
 
 	String() string
@@ -26,12 +27,13 @@ type Method interface {
 // methods are in the order in which they are tried: cheap and exact ones first.
 var methods = []Method{unrepairedMethod{}, calendarMethod{}, expectedOutagesMethod{}, markovMethod{}}
 
-// methodsFor lists the methods that apply to a target; there is always one.
+// methodsFor lists the methods that apply to t and are not switched off. The last, markovMethod, applies to every target.
 func (s *Solver) methodsFor(t *Target) []Method {
 	return slices.DeleteFunc(slices.Clone(methods), func(m Method) bool { return method.Off(s.Context)[m.String()] || !m.Applies(s, t) })
 }
 
-// lifetimeOf returns the answer of the first method that has one, or the last reason given.
+// lifetimeOf tries the methods that apply to t in order, and returns the first lifetime found. If all fail it returns nil and the last
+// reason given, or value.TooLarge if none gave a reason.
 func (s *Solver) lifetimeOf(t *Target, work int) (*Lifetime, value.Reason) {
 	reason := value.TooLarge
 	for _, m := range s.methodsFor(t) {
@@ -46,18 +48,17 @@ func (s *Solver) lifetimeOf(t *Target, work int) (*Lifetime, value.Reason) {
 	return nil, reason
 }
 
-// A Lifetime is what is known of how long something stays up from when all is as
-// new.
+// A Lifetime describes the distribution of the time until a part or subsystem first goes down, starting from new.
 type Lifetime struct {
-	End     value.Chance                                    // by the end of the mission
-	Curve   func(times []float64) ([]value.Interval, error) // probability of no outage by each of some times, which do not decrease; nil: unknown
-	Mean    float64                                         // s; 0: it follows from the curve
-	Scale   float64                                         // s; about how long it lasts
+	End     value.Chance                                    // the reliability at the end of the mission
+	Curve   func(times []float64) ([]value.Interval, error) // the reliability at times, which must not decrease; nil if unknown
+	Mean    float64                                         // s; the mean lifetime, or 0 if Curve must be integrated
+	Scale   float64                                         // s; a rough estimate of the lifetime
 	Fastest float64                                         // 1/s; rate of the quickest change
 	Kinks   []float64                                       // s; where the curve may not be smooth
-	Endless bool                                            // it may last for ever
+	Endless bool                                            // the lifetime may be infinite
 	Basis   value.Basis
-	Better  int // the work that narrower bounds would take; 0: there are none
+	Better  int // the work that narrower bounds would take; 0 if the bounds cannot be narrowed
 
 	cycles *regenerationCycles // the regeneration cycles that bound the curve; may be nil
 }
@@ -75,7 +76,7 @@ func (s *Solver) behaviourKey(t *Target) string {
 	return kind
 }
 
-// curveOf is the curve of a function of time.
+// curveOf returns a Lifetime.Curve that evaluates at for each of the times.
 func curveOf(at func(t float64) value.Interval) func(times []float64) ([]value.Interval, error) {
 	return func(times []float64) ([]value.Interval, error) { return structure.Each(times, at), nil }
 }
@@ -98,7 +99,7 @@ func cachedCurve(curve func(times []float64) ([]value.Interval, error)) func(tim
 	}
 }
 
-// meanOfProduct integrates the product of the curves of lifetimes over all time.
+// meanOfProduct returns the mean time to failure of lives in series: the integral over all time of the product of their reliability curves.
 func meanOfProduct(lives []*Lifetime) value.Interval {
 	if len(lives) == 1 && lives[0].Mean > 0 {
 		return value.Exactly(lives[0].Mean)
@@ -178,7 +179,8 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 	return mean
 }
 
-// effectiveEnd returns a time beyond which the integral of a decreasing curve is negligible, or 0 if it finds none.
+// effectiveEnd returns a time beyond which the integral of the decreasing curve is negligible, or 0 if it finds none. scale is a first
+// guess at the time over which the curve falls.
 func effectiveEnd(curve func(times []float64) []value.Interval, scale float64) float64 {
 	for ; scale > 0; scale /= 1 << 10 {
 		if first := curve([]float64{scale / 8}); first == nil {
@@ -188,7 +190,7 @@ func effectiveEnd(curve func(times []float64) []value.Interval, scale float64) f
 		}
 	}
 	least := 0.0     // a lower bound on the integral
-	const atOnce = 4 // times: a chain is followed to the last of them, which may take long if that is late
+	const atOnce = 4 // times per call of curve; few, because solving a chain up to a late time may take long
 	for from := scale / 8; from < math.MaxFloat64/1e40; from *= 1 << atOnce {
 		var times []float64
 		for k := range atOnce {
@@ -207,7 +209,7 @@ func effectiveEnd(curve func(times []float64) []value.Interval, scale float64) f
 	return 0
 }
 
-// Methods names the methods that a test can switch off.
+// Methods returns the names of the methods that a test can switch off with method.Without.
 func Methods() []string {
 	return append([]string{"modules"}, structure.Each(methods[:len(methods)-1], Method.String)...) // the last one is the fallback
 }

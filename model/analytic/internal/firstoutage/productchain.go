@@ -36,8 +36,8 @@ type productChain struct {
 	failureIsRare    bool // see Solver.Rare
 
 	space     *markov.Space[string] // the states of the last exploration
-	absorbing markov.Set            // its absorbing states
-	passage   *markov.Passage       // from the start to those
+	absorbing markov.Set            // the absorbing states of space
+	passage   *markov.Passage       // the first passage from the initial state to the absorbing states
 	absorbed  absorption            // the summary of passage
 
 	currentState []int   // the current state, by component
@@ -58,16 +58,16 @@ type productChain struct {
 // Names of the absorbing states.
 const (
 	stateDown        = "down"
-	stateTruncated   = "truncated" // more has failed than is followed
-	stateRegenerated = "back"      // the same, but all of it is repaired before anything else fails
+	stateTruncated   = "truncated" // there are more simultaneous failures than failureLimit
+	stateRegenerated = "back"      // like stateTruncated, but everything is repaired before anything else fails
 )
 
 func isAbsorbing(name string) bool {
 	return name == stateDown || name == stateTruncated || name == stateRegenerated
 }
 
-// newProductChain prepares the joint chain of a target's processes, in series with single points of failure of the
-// total rate singlePointRate.
+// newProductChain prepares the joint chain of the processes of t, in series with single points of failure whose total failure rate is
+// singleRate.
 func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, error) {
 	n := len(t.Processes)
 	p := &productChain{singlePointRate: singleRate, opts: markov.Options{Context: s.Context}, missionEnd: s.At, failureIsRare: s.Rare, structure: t.Diagram, currentState: make([]int, n), multiplicity: make([]int, n), classes: make([][]int, n)}
@@ -136,13 +136,13 @@ func (s *Solver) alikeModules(t *Target) coupled.Symmetry {
 
 func (p *productChain) value(i int) int { return p.components[i].Values[p.currentState[i]] }
 
-// start names the state in which everything is as new.
+// start resets the current state so that every component is new, and returns the name of that state.
 func (p *productChain) start() string {
 	p.setState("")
 	return p.stateName()
 }
 
-// stateName names the current state, which may be down.
+// stateName returns the name of the current state, or stateDown if the target is down in it.
 func (p *productChain) stateName() string {
 	if !p.structure.Holds(p.value) {
 		return stateDown
@@ -150,7 +150,8 @@ func (p *productChain) stateName() string {
 	return p.lumpedName(p.allClasses)
 }
 
-// explore finds the states with at most limit failures, and the passage to the absorbing ones.
+// explore builds the states with at most limit simultaneous failures and solves the first passage to the absorbing states. It stores the
+// results in p, and returns markov.ErrWork if the allowed work is exceeded.
 func (p *productChain) explore(limit int) error {
 	p.failureLimit = limit
 	space, err := markov.Explore(p.start(), p.transitions, p.opts)
@@ -215,7 +216,8 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 	emit(stateTruncated, truncated)
 }
 
-// mergeAlike lets one of several interchangeable units in the same state stand for all of them.
+// mergeAlike updates p.multiplicity so that, in each of classes, one unit represents all units in the same state. The others get
+// multiplicity 0.
 func (p *productChain) mergeAlike(classes coupled.Symmetry) {
 	for _, units := range classes {
 		for k, unit := range units[1:] {
@@ -243,7 +245,8 @@ func (p *productChain) setState(name string) {
 	}
 }
 
-// move names the state after component i has moved to another state.
+// move returns the name of the state reached if component i moves to its state to, which may be stateDown or stateTruncated. The current
+// state is left unchanged.
 func (p *productChain) move(i, to int) string {
 	c, from := p.components[i], p.currentState[i]
 	switch {
@@ -258,7 +261,7 @@ func (p *productChain) move(i, to int) string {
 	return name
 }
 
-// sort orders interchangeable units by their states.
+// sort permutes the current states of the interchangeable units so that they are in ascending order.
 func (p *productChain) sort(units coupled.Class) {
 	for i := 1; i < len(units); i++ { // by insertion, because they are almost sorted
 		for j := i; j > 0 && p.compare(units[j], units[j-1]) < 0; j-- {
@@ -270,7 +273,8 @@ func (p *productChain) sort(units coupled.Class) {
 	}
 }
 
-// compare orders two units by their states.
+// compare compares the current states of units a and b lexicographically, and returns a negative number, 0 or a positive number. A unit is
+// a list of component indices.
 func (p *productChain) compare(a, b []int) int {
 	for k := range a {
 		if x, y := p.currentState[a[k]], p.currentState[b[k]]; x != y {
@@ -280,7 +284,8 @@ func (p *productChain) compare(a, b []int) int {
 	return 0
 }
 
-// lumpedName returns the name of the current state with some classes sorted. The state itself is left as it is.
+// lumpedName returns the name that the current state has after sorting the units of each of classes, which are indices into p.symmetry.
+// Symmetric states thus get the same name. The current state is left unchanged.
 func (p *productChain) lumpedName(classes []int) string {
 	if len(classes) > 0 {
 		p.unsorted = append(p.unsorted[:0], p.currentState...)
@@ -298,12 +303,12 @@ func (p *productChain) lumpedName(classes []int) string {
 	return string(p.nameBuffer)
 }
 
-// An absorption summarises where the chain is at some time, or in the end.
+// An absorption holds the probabilities that the chain is in a transient state or in each absorbing state, at a given time or in the limit.
 type absorption struct {
 	up, down, truncated, regenerated float64 // probabilities: still in a followed state, or in each absorbing one
 
 	mean        float64 // s; the mean time to absorption
-	mayNeverEnd bool    // it may never be absorbed
+	mayNeverEnd bool    // the chain may never be absorbed
 	absError    float64 // absolute error of each probability
 	relError    float64 // further relative error of down, truncated and regenerated
 }
@@ -330,11 +335,11 @@ func absorbedIn(space *markov.Space[string], prob []float64) (a absorption) {
 	return a
 }
 
-// unresolved is the probability of having left the followed states without an outage.
+// unresolved returns the probability that the chain has exceeded the limit on simultaneous failures before any outage.
 func (a absorption) unresolved() float64 { return a.truncated + a.regenerated }
 
-// Limits on the reliability at a time. It comes from the slowest decay if that is accurate enough, and otherwise from a
-// transient solution within the limits of package process.
+// Limits for computing the reliability at a given time. The reliability comes from the chain's slowest exponential decay (its dominant
+// eigenvalue) if that is accurate enough, and otherwise from a transient solution within the limits of package process.
 const (
 	tinyChain       = 20                     // a chain this small always gets a transient solution
 	maxRareSteps    = 10 * process.MostSteps // the limit on a transient solution if a rare outage is wanted
@@ -344,8 +349,9 @@ const (
 	rareChance      = 3e-7                   // above it, 1 - survival has enough digits
 )
 
-// survival bounds the probability of no outage until the mission ends. A regenerated path starts anew, if there is only
-// one fully operational state; a truncated one may go down at once, or never.
+// survival bounds the probability of no outage until the mission ends, and reports whether it found bounds. A path that ends in
+// stateRegenerated counts as starting anew, provided there is only one fully operational state. A path that ends in stateTruncated may go
+// down at once, or never.
 func (p *productChain) survival() (value.Chance, bool) {
 	// Try the slowest decay first, then a transient solution if it is needed and affordable.
 	var e absorption
@@ -385,9 +391,10 @@ func (p *productChain) survival() (value.Chance, bool) {
 	return s, true
 }
 
-// asymptotic computes the absorption at the end of the mission from the slowest decay, which is accurate once the chain
-// has forgotten its start. The survival is then w exp(-r t), and later absorptions are divided as they are from the
-// quasi-stationary distribution.
+// asymptotic approximates the absorption at the end of the mission by the chain's slowest exponential decay, and reports whether it could.
+// The approximation is accurate once the initial state no longer matters. The survival probability is then w exp(-r t), for the weight w
+// and rate r of the decay. Later absorptions are divided among the absorbing states as if the chain started in its quasi-stationary
+// distribution.
 func (p *productChain) asymptotic() (absorption, bool) {
 	d, err := p.passage.Decay()
 	if err != nil {

@@ -18,20 +18,21 @@ import (
 type Reporter struct {
 	*structure.Structure
 	solver           *Solver
-	outageByFunction map[bdd.Ref]Outage // by the function that is up
+	outageByFunction map[bdd.Ref]Outage // cached results, by structure function
 }
 
-// NewReporter prepares a mission that ends at a time. The targets of the structure are some of so many that share the work.
+// NewReporter returns a Reporter for the targets of s and a mission that ends at time at, in seconds. sharing is the total number of
+// targets that share the work budget, including those of s.
 func NewReporter(s *structure.Structure, at float64, sharing int) *Reporter {
 	work := int(workForAllTargets * float64(s.StatesUntilOutage()))
-	if s.Modules != nil { // their availability has taken less
+	if s.Modules != nil { // computing the availability by modules has taken less work
 		work *= 2
 	}
 	solver := &Solver{Context: s.Ctx, At: at, Work: work * len(s.Roots) / sharing, Waiting: len(s.Roots)}
 	return &Reporter{s, solver, map[bdd.Ref]Outage{}}
 }
 
-// Add adds the mean time to the first outage and the reliability.
+// Add adds the mean time to the first outage and the reliability to the report of t.
 func (r *Reporter) Add(t *structure.Target) {
 	r.meanOverStaticParts(t).addTo(t.Report, model.MTTF, model.Reliability, r.solver.At)
 	if text := r.drawnOnceWarning(t); text != "" {
@@ -39,8 +40,8 @@ func (r *Reporter) Add(t *structure.Target) {
 	}
 }
 
-// Within bounds the first outage of a target by the states with at most so many failures, and reports whether these are all. With a limit of 0 it
-// chooses the method itself. Tests hold both against an enumeration.
+// Within bounds the first outage of t using only the states with at most limit simultaneous failures. complete reports whether no state was
+// left out. If limit is 0, the solver chooses the method as usual. Tests compare both cases with an enumeration of the states.
 func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bool) {
 	if limit == 0 {
 		return r.outage(t, t.Up), true
@@ -55,7 +56,8 @@ func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bo
 	return o, p.absorbed.unresolved() == 0
 }
 
-// addTo adds the mean time to an outage, and the probability of none until a time, as two measures.
+// addTo adds o to r as two measures: the mean time to the outage as mean, and the probability of no outage until time at as none. A measure
+// that is not known is recorded as omitted, with the reason.
 func (o Outage) addTo(r *result.Report, mean, none model.Measure, at float64) {
 	switch {
 	case !o.Known:
@@ -77,7 +79,8 @@ func (o Outage) addTo(r *result.Report, mean, none model.Measure, at float64) {
 	}
 }
 
-// outage returns the first time at which up ceases to hold, which is the target's function or what is left of that after draws.
+// outage returns the first outage of the structure function up, which is t.Up or t.Up conditioned on the states of the static parts. It
+// widens the bounds if the chain of t is truncated.
 func (r *Reporter) outage(t *structure.Target, up bdd.Ref) Outage {
 	o := r.solve(t, up)
 	if cut := t.Truncation; cut != nil && o.Known {
@@ -98,7 +101,8 @@ func (r *Reporter) outage(t *structure.Target, up bdd.Ref) Outage {
 	return o
 }
 
-// solve hands a function to the solver, with its share of the work.
+// solve returns the first outage of the structure function up of t. It handles constant functions and series systems with constant failure
+// rates itself, and passes any other function to the solver with a share of the remaining work.
 func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 	switch r.solver.Waiting--; up {
 	case bdd.True:
@@ -118,7 +122,7 @@ func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 	return r.solver.First(r.toProcessFunction(up, blocks, t.Target.Node), allowance)
 }
 
-// seriesRate returns the failure rate of a series system of blocks that fail at constant rates, and 0 for any other function.
+// seriesRate returns the total failure rate if up is a series system of blocks with constant failure rates, and 0 otherwise.
 func (r *Reporter) seriesRate(up bdd.Ref) float64 {
 	b := r.BlockOf[r.M.Top(up)]
 	given := r.Cases(up, b, nil)
@@ -135,7 +139,8 @@ func (r *Reporter) seriesRate(up bdd.Ref) float64 {
 	return 0
 }
 
-// toProcessFunction turns a function of blocks into one of their processes.
+// toProcessFunction converts up, a function of blocks, into a Target whose variables are the processes of those blocks. root is the
+// target's node in the system, and is used to find interchangeable parts.
 func (r *Reporter) toProcessFunction(up bdd.Ref, blocks []*structure.Block, root int) *Target {
 	t, index, partOf := new(Target), map[*structure.Block]int{}, map[process.Process]int{}
 	for i, b := range blocks {

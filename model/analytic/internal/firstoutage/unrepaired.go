@@ -11,8 +11,8 @@ import (
 	"nines/model/markov"
 )
 
-// unrepairedMethod is the method for targets in which nothing is repaired during the mission and no move brings the target up
-// again. Such a target has never been down if it is up.
+// unrepairedMethod is the method for targets in which nothing is repaired during the mission and no transition brings the target up again.
+// The reliability of such a target equals its point availability.
 type unrepairedMethod struct{}
 
 func (unrepairedMethod) String() string { return "unrepaired" }
@@ -32,8 +32,8 @@ func (unrepairedMethod) Applies(s *Solver, t *Target) bool {
 	return t.Preserved(func(i int) []renewal.Move { return back[i] })
 }
 
-// isRepairedInTime reports whether a process can be repaired: before the mission ends if it has dates, and otherwise at
-// any time.
+// isRepairedInTime reports whether p can be repaired. If p has planned work or inspections, only repairs that can begin before the mission
+// ends count. It returns true when in doubt.
 func (s *Solver) isRepairedInTime(p process.Process) bool {
 	if one := s.singlePart(p); s.isDated(p) {
 		return one == nil || one.Returns() < s.At

@@ -13,7 +13,7 @@ import (
 // concurrent use; two goroutines that ask for the same key at once may both compute it.
 type Memo[K comparable, V any] struct {
 	Most int         // the limit on the total size; 0: none
-	Size func(V) int // of a value; nil: 1
+	Size func(V) int // returns the size of a value; if nil, every value has size 1
 
 	mutex   sync.Mutex
 	entries map[K]entry[V]
@@ -26,9 +26,9 @@ type entry[V any] struct {
 	steps int
 }
 
-// Get returns the value cached under key, or computes it by find. Errors are not cached. A cached value is charged the
-// effort that it originally took, once for each calculation, so that where a calculation gives up does not depend on
-// what is in the cache.
+// Get returns the value cached under key, or calls find to compute it. Errors are not cached. On a cache hit, Get charges ctx the effort
+// that the value originally took, once per calculation (see effort.Once). So the point at which a calculation runs out of effort does not
+// depend on what is in the cache.
 func (m *Memo[K, V]) Get(ctx context.Context, key K, find func(ctx context.Context) (V, error)) (V, error) {
 	type found struct {
 		in  *Memo[K, V]

@@ -14,7 +14,7 @@ func Without(ctx context.Context, names ...string) context.Context {
 	return context.WithValue(ctx, key{}, off)
 }
 
-// Off returns the names of the methods that are switched off.
+// Off returns the set of method names that Without has switched off in ctx.
 func Off(ctx context.Context) map[string]bool {
 	off, _ := ctx.Value(key{}).(map[string]bool)
 	return off

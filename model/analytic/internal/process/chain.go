@@ -16,7 +16,7 @@ type Chain struct {
 	Values []int    // by state: the value of the process
 	Levels []int    // by state: how many parts are not fully operational, or bad deploys live
 	Phases []string // names of the laws that are approximated by phases
-	Ageing bool     // a time to failure is among them; phases misjudge how rarely a young part fails
+	Ageing bool     // Phases includes a time to failure; phases misjudge how rarely a young part fails
 	Phased bool     // some laws are not exponential
 	Single bool     // the chain is that of one part
 	Dates  *Dates   // nil: nothing happens at fixed times
@@ -29,9 +29,9 @@ type Chain struct {
 type Dates struct {
 	Period float64
 	Shifts []markov.Shift
-	Until  func(end float64) []float64 // lists all dates up to an end
-	Works  []model.Maintenance         // the planned work and inspections that cause them
-	Still  bool                        // they leave the initial state as it is, as inspections do
+	Until  func(end float64) []float64 // lists all dates up to end
+	Works  []model.Maintenance         // the planned work and inspections that cause the jumps
+	Still  bool                        // the jumps leave the initial state unchanged, as inspections do
 }
 
 // newChain wraps a coupled chain, where value gives the value of the process in each state.
@@ -63,7 +63,8 @@ type Repairs struct {
 // MostStates limits the size of the chains that are solved from every starting state.
 const MostStates = 64
 
-// Repairs returns the bounds on repairs, or nil for a chain that is too large or can stay down for good.
+// Repairs returns the bounds on the repair times of c, computing them on first use. It returns nil if c has more than MostStates states or
+// can stay failed for ever.
 func (c *Chain) Repairs(opts markov.Options) (_ *Repairs, err error) {
 	if !c.repairsKnown {
 		c.repairs, err = c.findRepairs(opts)
@@ -147,7 +148,7 @@ func (c *Chain) Repaired() bool {
 	return false
 }
 
-// Moves lists the changes of value made by the transitions for which some returns true.
+// Moves lists the distinct changes of value that the transitions of c make. It considers only transitions for which some(from, to) is true.
 func (c *Chain) Moves(some func(from, to int) bool) []renewal.Move {
 	var moves []renewal.Move
 	known := map[renewal.Move]bool{}

@@ -21,7 +21,8 @@ type Counted struct {
 // A Threshold requires that at least Least of Of members work.
 type Threshold struct{ Of, Least int }
 
-// NewCounted returns the process of n members. values computes its distribution from the distribution of one member.
+// NewCounted returns the process of n parts that each behave like member, counted against thresholds. long is its steady-state solution.
+// values computes the probabilities of the values of the process from those of a single member.
 func NewCounted(member *Part, n int, thresholds []Threshold, long renewal.Process, values func(member []float64) []float64) *Counted {
 	p := &Counted{Member: member, members: n, thresholds: thresholds, longRun: long, valueProbs: values}
 	p.build = p.buildChain
@@ -36,8 +37,8 @@ type headcount [5]int32
 // maxHeadcounts limits the states of the chain.
 const maxHeadcounts = 200_000
 
-// buildChain builds the chain of headcounts. If these are too many, or domains take down only some of the members, the
-// result has no markov.Chain.
+// buildChain builds the chain whose states are headcounts. The result has no markov.Chain if there would be too many states, or if failure
+// domains take down only a subset of the members.
 func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 	one, err := p.Member.Chain(ctx)
 	if err != nil {
@@ -87,7 +88,7 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 	return c, nil
 }
 
-// in returns how many of n members are in a state.
+// in returns how many members are in state. n is the total number of members.
 func (h headcount) in(state, n int) int {
 	if state > 0 {
 		return int(h[state-1])

@@ -12,12 +12,12 @@ import (
 const SameDate = 1e-6
 
 const ( // Limits on following a chain with dates through a mission.
-	alwaysFollowedDates = 16   // so many dates are followed whatever the number of states
-	maxDatedStates      = 1200 // beyond them, the limit on dates times states
+	alwaysFollowedDates = 16   // up to this many dates are allowed whatever the number of states
+	maxDatedStates      = 1200 // with more dates, the limit on the number of dates times the number of states
 )
 
-// AllDates returns the breaks for a quadrature up to end: the dates of planned work and inspections, with the times
-// that WithRecoveries adds. It returns nil if there are too many.
+// AllDates returns the breakpoints for a quadrature from 0 to end: the dates of planned work and inspections of processes, and the times
+// that WithRecoveries adds. It returns nil if there are too many dates or a chain is too stiff, and an empty slice if there are no dates.
 func AllDates(ctx context.Context, processes []Process, end float64) []float64 {
 	all, highest := []float64{}, 0.0
 	for _, p := range processes {
@@ -35,14 +35,14 @@ func AllDates(ctx context.Context, processes []Process, end float64) []float64 {
 	return WithRecoveries(all, end, highest, renewal.OscillatingRatio)
 }
 
-// Distinct sorts dates and removes duplicates.
+// Distinct sorts dates in place and returns them without duplicates. Dates closer than SameDate count as duplicates.
 func Distinct(dates []float64) []float64 {
 	slices.Sort(dates)
 	return slices.CompactFunc(dates, func(a, b float64) bool { return math.Abs(b-a) < SameDate })
 }
 
-// WithRecoveries returns the dates before end, each followed by times that resolve the recovery after it. These start
-// 1/fastest after the date, and their distance from it grows by ratio.
+// WithRecoveries returns the dates before end, each followed by extra quadrature breakpoints for the transient that the date causes. The
+// first extra point is 1/fastest after the date. Each further point is ratio times as far from the date, up to the next date.
 func WithRecoveries(dates []float64, end, fastest, ratio float64) []float64 {
 	all := []float64{}
 	dates = Distinct(dates)

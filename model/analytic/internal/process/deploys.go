@@ -20,11 +20,11 @@ type Deploys struct {
 
 // Limits on bad deploys that are live at once.
 const (
-	MostLive = 63  // the highest number that is told apart
-	MostMean = 8.0 // the highest mean; more than MostLive then have a probability below 1e-30
+	MostLive = 63  // the highest number of live bad deploys that has its own value
+	MostMean = 8.0 // the highest mean number; a number above MostLive then has a probability below 1e-30
 )
 
-// NewDeploys returns the process of some deploys with the given long run.
+// NewDeploys returns the process of the bad deploys of d. long is its steady-state solution.
 func NewDeploys(d *model.Deploys, long renewal.Process) *Deploys {
 	p := &Deploys{deploys: d, longRun: long}
 	p.build = p.buildChain
@@ -36,8 +36,8 @@ func (d *Deploys) LongRun() renewal.Process { return d.longRun }
 // liveDeploys counts the live bad deploys.
 type liveDeploys struct{ undetected, detected int }
 
-// buildChain lets each bad deploy pass through detection and rollback independently. There is no chain if these times
-// are not exponential, or too many deploys are live at once.
+// buildChain builds a chain in which each bad deploy passes through detection and rollback independently. It returns nil if the time to
+// detect or to roll back is not exponential, or if the mean number of live bad deploys exceeds MostMean.
 func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 	d, last := p.deploys, len(p.longRun.Pi)-1
 	if !dist.Memoryless(d.Detect) || !dist.Memoryless(d.Rollback) || d.MeanLive() > MostMean {
@@ -91,8 +91,8 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 
 func (p *Deploys) Repaired(context.Context) (bool, error) { return true, nil }
 
-// Course uses that the number live at t is Poisson. Its mean is the rate of bad deploys times the mean time that one is
-// live within t of its start (Takács, Introduction to the Theory of Queues, 1962, ch. 3).
+// Course implements Process.Course. The number of bad deploys live at time t has a Poisson distribution. Its mean is the rate of bad
+// deploys times the mean time that a bad deploy is live within t of its start (Takács, Introduction to the Theory of Queues, 1962, ch. 3).
 func (p *Deploys) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	d, values := p.deploys, len(p.longRun.Pi)
 	phases := [3]float64{d.Detect.Mean(), d.Rollback.Mean(), math.Inf(1)}
@@ -132,8 +132,9 @@ func (p *Deploys) Course(ctx context.Context, times []float64, rates bool) (*Cou
 	return h, nil
 }
 
-// PoissonTail returns the sum of mean^n/n! over n >= from, relative to its first term. It also returns the mean, over
-// these n, of the chance that a request is spared by n bad deploys; spared is that chance for n = from.
+// PoissonTail returns tail, the sum of mean^n/n! over n >= from divided by its first term. rest is the probability that a request is hit by
+// none of n bad deploys, averaged over the same n with Poisson weights. spared is that probability for n = from, and hits is the
+// probability that a single bad deploy hits the request.
 func PoissonTail(mean float64, from int, spared, hits model.Prob) (tail float64, rest model.Prob) {
 	weight := 1.0
 	for n := from; weight > 1e-17*tail; n++ {
@@ -146,8 +147,8 @@ func PoissonTail(mean float64, from int, spared, hits model.Prob) (tail float64,
 	return tail, model.Prob{P: rest.P / tail, Q: rest.Q / tail}
 }
 
-// SpareOneMore updates the chance that a request is spared for one more bad deploy, which hits it with probability
-// hits.
+// SpareOneMore returns the probability that no bad deploy hits a request after one more is added. spared is the probability before, and
+// hits is the probability that the added deploy hits the request.
 func SpareOneMore(spared, hits model.Prob) model.Prob {
 	return model.Prob{P: spared.P * hits.Q, Q: spared.Q + spared.P*hits.P}
 }

@@ -16,7 +16,8 @@ type Group struct {
 	longRun renewal.Process
 }
 
-// NewGroup returns the process of a coupled chain, where value gives the value in each state.
+// NewGroup returns the process of the parts in chain. value maps each state of chain to a value of the process. long is the steady-state
+// solution.
 func NewGroup(chain *coupled.Chain, value func(state int) int, long renewal.Process) *Group {
 	c := newChain(chain, value)
 	if len(chain.Maintenances) > 0 {

@@ -12,17 +12,18 @@ import (
 type Inspected struct {
 	*Group
 	part               *model.Part
-	worstCaseAutomaton model.Automaton // it always fails right after an inspection
+	worstCaseAutomaton model.Automaton // as if the part always failed right after an inspection
 	valueOfState       []int
 	renewalSolution    *renewal.Inspected // nil: the chain is used
 }
 
-// NewInspected returns the process of a group that consists of one inspected part. law may be nil.
+// NewInspected returns the process of group g, whose only member is the inspected part. seen maps each state of the part's automaton to a
+// value. law is the renewal solution for general distributions; if it is nil, the chain of g is used.
 func NewInspected(g *Group, part *model.Part, seen []int, law *renewal.Inspected) *Inspected {
 	return &Inspected{g, part, worstCaseAutomaton(part.Modes), seen, law}
 }
 
-// worstCaseAutomaton makes every hidden failure last a whole inspection interval.
+// worstCaseAutomaton returns the automaton of modes in which every hidden failure stays undetected for a whole inspection interval.
 func worstCaseAutomaton(modes []model.Mode) model.Automaton {
 	late := append([]model.Mode(nil), modes...)
 	for i := range late {
@@ -42,7 +43,7 @@ func (p *Inspected) Failures() []dist.Law { return visibleFailures(&p.part.Autom
 
 func (p *Inspected) Returns() float64 { return earliestRepair(p.part) }
 
-// Course uses the solution for general laws if there is one, and the chain otherwise.
+// Course implements Process.Course. It uses the renewal solution if there is one, and the Markov chain otherwise.
 func (p *Inspected) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	if p.renewalSolution == nil {
 		return p.Group.Course(ctx, times, rates)

@@ -21,25 +21,26 @@ type Part struct {
 // A sharedProcess is shared by all parts that behave alike, so that they are solved once.
 type sharedProcess struct {
 	markovian
-	part           *model.Part // one of them
-	valueOfState   []int       // by state of its automaton: the value
+	part           *model.Part // any one of the parts that share the process
+	valueOfState   []int       // the value of the process in each state of the part's automaton
 	solution       *renewal.Solution
 	solvedUntil    float64 // s
 	solveAttempted bool    // renewal.Solve has been called
 	kinds          *Kinds
 }
 
-// Kinds holds the different behaviours among the parts of a system. The zero value is empty.
+// Kinds lets the parts and standbys of a system that behave alike share one solution. The zero value is ready to use.
 type Kinds struct {
 	behaviours     map[string]*sharedProcess
 	spareSolvers   map[string]func() *renewal.Spares
 	renewalsSolved int // calls of renewal.Solve so far
 }
 
-// maxRenewalKinds limits the renewal equations that are solved for parts that do not age; further ones use phases.
+// maxRenewalKinds limits how many renewal equations are solved. Beyond it, parts that do not age use a phase-type approximation.
 const maxRenewalKinds = 8
 
-// NewPart returns the process of a part of a system, given the value of each of its states and its long run.
+// NewPart returns the process of sys.Parts[index]. seen maps each state of the part's automaton to a value of the process. long is the
+// steady-state solution.
 func (k *Kinds) NewPart(sys *model.System, index int, seen []int, long renewal.Process) *Part {
 	p := &sys.Parts[index]
 	key := fmt.Sprintf("%v %v %#v", p.Static, seen, p.Automaton)
@@ -76,7 +77,8 @@ func (p *Part) Returns() float64 {
 
 func (p *Part) Failures() []dist.Law { return visibleFailures(&p.part.Automaton, p.valueOfState) }
 
-// visibleFailures implements Single.Failures.
+// visibleFailures returns the competing laws by which a leaves its initial state, or nil if any leads to a state with value 0. seen maps
+// states to values. It implements Single.Failures.
 func visibleFailures(a *model.Automaton, seen []int) []dist.Law {
 	for _, c := range a.States[0].Clocks {
 		if seen[c.To] == 0 {
@@ -86,8 +88,8 @@ func visibleFailures(a *model.Automaton, seen []int) []dist.Law {
 	return a.States[0].Laws()
 }
 
-// Course uses the chain if its phases are exact. Otherwise it uses the closed form for a part that is never repaired,
-// or the renewal equation; if that fails, the phases after all.
+// Course implements Process.Course. It solves the Markov chain if no law is approximated by phases. Otherwise it uses the closed form for a
+// part that is never repaired, or the renewal equation for one that is. If that fails, it falls back on the approximate chain.
 func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	c, err := p.Chain(ctx)
 	if err != nil {
@@ -101,7 +103,8 @@ func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course
 	return chainCourse(ctx, c, len(p.longRun.Pi), times, rates)
 }
 
-// exactCourse returns the course from the laws themselves, or nil.
+// exactCourse computes the transient solution at times from the part's laws, without a phase-type approximation. It returns nil if it
+// cannot.
 func (p *Part) exactCourse(times []float64, rates bool) *Course {
 	a := &p.part.Automaton
 	race := a.States[0].Laws()

@@ -23,12 +23,12 @@ type Process interface {
 	// LongRun returns the long-run probability of each value and the frequency of each move between values.
 	LongRun() renewal.Process
 
-	// Chain returns the Markov chain behind the values. It is nil for some laws of bad deploys, and its markov.Chain is
-	// nil if there are too many states.
+	// Chain returns the Markov chain behind the values. It returns nil for bad deploys that have no chain (see Deploys.buildChain). The
+	// embedded markov.Chain is nil if there are too many states.
 	Chain(ctx context.Context) (*Chain, error)
 
-	// Course follows the process from new through some times, which must not decrease. Course.Leaving is only computed
-	// if rates is set.
+	// Course returns the transient solution at times, starting from new. times must not decrease. Course.Leaving is computed only if rates is
+	// set.
 	Course(ctx context.Context, times []float64, rates bool) (*Course, error)
 
 	// Moves lists the possible changes of value.
@@ -55,25 +55,25 @@ type Single interface {
 	// value.
 	Failures() []dist.Law
 
-	// Returns is the earliest time at which a repair can begin, or +Inf if the part is never repaired.
+	// Returns returns the earliest time at which a repair can begin, or +Inf if the part is never repaired.
 	Returns() float64
 }
 
 // A Course is the transient solution of a process that starts new.
 type Course struct {
-	Values  [][]float64 // by time and value: the probability
-	Leaving [][]float64 // by time and value: the frequency per second of moves from value 0 to it
+	Values  [][]float64 // Values[k][v] is the probability of value v at the k-th time
+	Leaving [][]float64 // Leaving[k][v] is the frequency per second of moves from value 0 to v at the k-th time
 	Exact   bool        // no law was approximated by phases
 }
 
 // Limits on transient solutions.
 const (
-	MostFollowed = 400 // a chain with so few states is solved for any horizon
-	MostSteps    = 1e8 // a larger one up to this many Steps
-	MostDated    = 1e9 // multiplications, roughly, for a chain with dates
+	MostFollowed = 400 // a chain with at most this many states is solved for any horizon
+	MostSteps    = 1e8 // a larger chain is solved only if Steps is at most this
+	MostDated    = 1e9 // roughly the most multiplications allowed for a chain with dates
 )
 
-// Fastest is the highest rate at which a state is left.
+// Fastest returns the highest total exit rate of any state of c.
 func Fastest(c *markov.Chain) float64 {
 	most := 0.0
 	for i := range c.Len() {
@@ -83,7 +83,7 @@ func Fastest(c *markov.Chain) float64 {
 	return most
 }
 
-// Steps is the work of solving a chain up to a time by uniformisation.
+// Steps estimates the number of multiplications needed to solve c up to time at by uniformisation.
 func Steps(c *markov.Chain, at float64) float64 {
 	return Fastest(c) * at * float64(c.Transitions())
 }
@@ -94,7 +94,8 @@ func TooStiff(c *markov.Chain, at float64) bool {
 	return Steps(c, at) > MostDated && 10*n*n*n > MostDated
 }
 
-// chainCourse computes the course of a process from its chain.
+// chainCourse computes the transient solution at times of a process with chain c. values is the number of values of the process.
+// Course.Leaving is computed only if rates is set.
 func chainCourse(ctx context.Context, c *Chain, values int, times []float64, rates bool) (*Course, error) {
 	h := &Course{Exact: len(c.Phases) == 0}
 	add := func(m markov.Moment) {
@@ -124,8 +125,8 @@ func chainCourse(ctx context.Context, c *Chain, values int, times []float64, rat
 	return h, err
 }
 
-// add appends one time to the course of a part, given the probabilities of the states of its automaton and the
-// intensities of its failure modes. seen maps the states to so many values.
+// add appends the solution at one more time to h, for a part with automaton a. states has the probability of each state of a, and
+// intensities the failure intensity of each failure mode. seen maps each state to a value, and values is the number of values.
 func (h *Course) add(a *model.Automaton, seen []int, values int, states, intensities []float64) {
 	p, leaving := make([]float64, values), make([]float64, values)
 	for i, q := range states {

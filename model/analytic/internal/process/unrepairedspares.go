@@ -16,8 +16,8 @@ type Spares struct {
 	solve func() *renewal.Spares // returns nil if only the phases of the chain can be used
 }
 
-// NewSpares returns the process of such a standby. lives holds the failure laws of the members in the order in which
-// they take over, and speed how fast they age while waiting. Equal standbys are solved once.
+// NewSpares returns the Spares process of the standby group g. lives holds the failure laws of the members in the order in which they take
+// over, and speed is how fast they age while waiting. Standbys with equal lives and speed share one solution.
 func (k *Kinds) NewSpares(g *Group, lives [][]dist.Law, speed float64) *Spares {
 	key := fmt.Sprintf("%#v %v", lives, speed)
 	if k.spareSolvers[key] == nil {

@@ -5,27 +5,27 @@ import (
 	"slices"
 )
 
-// A Basis is what a figure rests on. The zero value is that of an exact one.
+// A Basis records the methods and approximations behind a result. The zero value describes an exact result.
 type Basis struct {
-	Note   string   // how its bounds were found
-	Phases []string // times for which exponential phases stand: its bounds are those of another model
-	Leaves string   // something else that is left out
+	Note   string   // how the bounds were found
+	Phases []string // names of the laws approximated by exponential phases; the bounds hold only for the approximate model
+	Leaves string   // describes any other effect that the calculation neglects
 
-	Estimated bool // its bounds are, see model.Value
+	Estimated bool // the bounds are estimates rather than guaranteed; see model.Value
 }
 
-// Sound says whether bounds on this basis hold for the model as it is.
+// Sound reports whether bounds with this basis hold for the model as written: no law is approximated by phases and nothing is neglected.
 func (b Basis) Sound() bool { return len(b.Phases) == 0 && b.Leaves == "" }
 
-// And is the basis of what follows from two figures.
+// And returns the basis of a result computed from two results with bases b and other. Where both have a Note or Leaves, that of b is kept.
 func (b Basis) And(other Basis) Basis {
 	return Basis{cmp.Or(b.Note, other.Note), append(slices.Clip(b.Phases), other.Phases...), cmp.Or(b.Leaves, other.Leaves), b.Estimated || other.Estimated}
 }
 
-// A Reason says why a figure is absent. The zero value is that it is not.
+// A Reason says why a result is absent. The zero value, Present, means that the result is not absent.
 type Reason uint8
 
-// The package result has the text of each reason.
+// The reasons. Package result has the text that explains each to the user.
 const (
 	Present Reason = iota
 	NoDynamics

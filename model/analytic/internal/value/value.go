@@ -1,33 +1,34 @@
-// Package value has figures between bounds, what they rest on, and reasons why there are none.
+// Package value provides numbers with lower and upper bounds (Interval, Chance), the approximations behind them (Basis), and the reasons
+// why a result can be absent (Reason).
 //
-// A figure gets its bounds and its basis where it is made. Arithmetic hands both on, so nobody
-// has to find out afterwards whether a result is exact.
+// A result gets its bounds and its Basis where it is computed. Arithmetic propagates both, so callers need not work out afterwards whether
+// a result is exact.
 package value
 
 import "math"
 
-// An Interval holds a number, and the best guess at it.
+// An Interval holds a lower bound, a best estimate and an upper bound for a number.
 type Interval struct{ Low, Best, High float64 }
 
-// Exactly is a number that is known.
+// Exactly returns the interval that contains only x.
 func Exactly(x float64) Interval { return Interval{x, x, x} }
 
-// Bracket is the interval between two bounds with a guess that is held inside.
+// Bracket returns the interval from low to high. Its best estimate is guess, clamped to those bounds.
 func Bracket(low, guess, high float64) Interval {
 	return Interval{low, min(max(low, guess), high), high}
 }
 
-// Relative gaps.
+// Relative tolerances.
 const (
-	Rounding  = 0x1p-50 // what sums may be off by
-	OneNumber = 1e-9    // a gap that makes no difference
+	Rounding  = 0x1p-50 // the rounding error allowed for in a sum
+	OneNumber = 1e-9    // bounds this close count as a single exact number
 )
 
-// IsExact says whether the bounds make no difference.
+// IsExact reports whether the bounds agree to within the relative tolerance OneNumber.
 func (a Interval) IsExact() bool { return a.High-a.Low <= OneNumber*a.Low }
 
-// Intersect is what two intervals that hold the same number have in common. Rounding
-// may leave a gap between them.
+// Intersect returns the intersection of a and b, which must bound the same number. The best estimate is that of a, clamped to the result.
+// If rounding has left a tiny gap between a and b, the result spans the gap.
 func (a Interval) Intersect(b Interval) Interval {
 	low, high := max(a.Low, b.Low), min(a.High, b.High)
 	if low > high && low <= high*(1+Rounding) {
@@ -36,38 +37,38 @@ func (a Interval) Intersect(b Interval) Interval {
 	return Bracket(low, a.Best, high)
 }
 
-// Complement is what a share leaves of 1. Of one near 1 that has few digits.
+// Complement returns 1 - a for a probability a, widened by Rounding. The result has few significant digits if a is near 1.
 func (a Interval) Complement() Interval {
 	return Bracket(max(0, 1-a.High-Rounding), 1-a.Best, min(1, 1-a.Low+Rounding))
 }
 
-// Times is the product of two numbers that are not negative.
+// Times returns the product a * b. Neither may be negative.
 func (a Interval) Times(b Interval) Interval {
 	return Interval{a.Low * b.Low, a.Best * b.Best, a.High * b.High}
 }
 
-// Over is the quotient of two numbers that are not negative.
+// Over returns the quotient a / b. Neither may be negative.
 func (a Interval) Over(b Interval) Interval {
 	return Interval{a.Low / b.High, a.Best / b.Best, a.High / b.Low}
 }
 
-// Plus is the sum of two numbers.
+// Plus returns the sum a + b.
 func (a Interval) Plus(b Interval) Interval {
 	return Interval{a.Low + b.Low, a.Best + b.Best, a.High + b.High}
 }
 
-// A Chance is a probability and its complement, each with its digits.
+// A Chance holds bounds on a probability (Up) and on its complement (Down). Both are stored so that the one near 0 keeps its precision.
 type Chance struct{ Up, Down Interval }
 
-// Certainly is a probability that is known.
+// Certainly returns the Chance with the exactly known probability up and complement down.
 func Certainly(up, down float64) Chance { return Chance{Exactly(up), Exactly(down)} }
 
-// Exponential is the chance that what fails at a constant rate has not failed by t.
+// Exponential returns the reliability at time t for a constant failure rate: Up is exp(-rate*t).
 func Exponential(rate, t float64) Chance {
 	return Certainly(math.Exp(-rate*t), -math.Expm1(-rate*t))
 }
 
-// And is the chance of two things that are independent.
+// And returns the Chance that the independent events a and b both occur.
 func (a Chance) And(b Chance) Chance {
 	return Chance{
 		Up:   a.Up.Times(b.Up),
@@ -75,7 +76,7 @@ func (a Chance) And(b Chance) Chance {
 	}
 }
 
-// Intersect is what two intervals of the same chance have in common.
+// Intersect returns the intersection of a and b, which must bound the same probability.
 func (a Chance) Intersect(b Chance) Chance {
 	return Chance{a.Up.Intersect(b.Up), a.Down.Intersect(b.Down)}
 }
