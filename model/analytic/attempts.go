@@ -10,7 +10,7 @@ import (
 	"nines/model/markov"
 )
 
-// smallDiagramNodes is a number of nodes that takes hardly any time.
+// smallDiagramNodes is the size, in nodes, up to which a decision diagram takes hardly any time to build.
 const smallDiagramNodes = 1 << 17
 
 // The attempts to fit targets into one diagram, in the order in which they are made.
@@ -21,18 +21,21 @@ var (
 	singleTarget   = structure.Plan{}
 )
 
-// A solver evaluates targets in as few diagrams as have room for them.
+// A solver evaluates targets in as few decision diagrams as the node limits allow.
 type solver struct {
 	job
 	handle  diagramHandler
 	refused map[string]error // see structure.Plan
-	failed  []error          // by target: the limit that it has reached
+	failed  []error          // by target: the error of the limit that it reached, or nil once it has a result
 	done    int
 }
 
-// solve evaluates a subproblem. If one diagram has no room for it, modules are tried. Then the targets that fit are done, and the rest get another
-// diagram. If none fits they are halved, since an order of the variables that is good for one target may be bad for another. What is left of a
-// subproblem skips the first attempt, and modules if these have turned out to be dependent.
+// solve evaluates the targets of p and records the outcome of each. It first tries one diagram for all of them, then a decomposition into
+// independent modules. Next it evaluates the targets that fit in one diagram and solves the rest separately. If none fits, it splits the
+// targets in half, since a variable order that is good for one target may be bad for another.
+//
+// isRest marks p as the remainder of an earlier call, which skips the first attempt. tryModules says whether to try modules for such a
+// remainder; it is false once they have turned out to be dependent.
 func (s *solver) solve(p *subproblem, isRest, tryModules bool) error {
 	var answered, rest *subproblem
 	err, single := bdd.ErrNodes, len(p.targets) == 1
@@ -66,7 +69,8 @@ func (s *solver) solve(p *subproblem, isRest, tryModules bool) error {
 	return cmp.Or(s.solve(first, true, tryModules), s.solve(second, true, tryModules))
 }
 
-// attempt evaluates a subproblem in one diagram. With an error all its targets count as answered.
+// attempt evaluates p in one diagram built according to plan, and passes the reports to s.handle. It splits p into the targets that were
+// answered and the rest, which did not fit. If the evaluation fails, answered is all of p, so that the error applies to every target.
 func (s *solver) attempt(p *subproblem, plan structure.Plan) (answered, rest *subproblem, err error) {
 	if err := s.ctx.Err(); err != nil {
 		return p, nil, err
@@ -91,7 +95,8 @@ func (s *solver) attempt(p *subproblem, plan structure.Plan) (answered, rest *su
 	return answered, rest, err
 }
 
-// record notes how the targets of a subproblem have ended.
+// record stores err, which is nil on success, as the outcome of every target of p. It also reports progress, unless err says that a Markov
+// chain was too large, in which case the next method will try these targets.
 func (s *solver) record(p *subproblem, err error) {
 	if err != nil && errors.Is(effort.Err(s.ctx), effort.ErrSpent) {
 		err = markov.ErrWork

@@ -17,8 +17,9 @@ import (
 	"nines/model/markov"
 )
 
-// byCells is the method for groups that share domains, planned work or a crew, and for standbys of stacks. Each cell gets a small chain of its own,
-// see the packages cells and failover. Its cost is linear in the number of cells, and its figures are estimates.
+// byCells returns the subproblems for evaluating the open targets by decomposition into cells. A cell is one redundancy group with a small
+// Markov chain of its own; see the packages cells and failover. The method applies to groups that share domains, planned work or a repair
+// crew, and to standbys whose members are whole stacks. Its cost is linear in the number of cells, and its results are estimates.
 func (p *planner) byCells(open []int) []*subproblem {
 	var standbys value.Sums[string] // the sets of standbys of stacks that targets depend on, first the empty one
 	standbys.Add("[]", 0)
@@ -42,7 +43,8 @@ func (p *planner) byCells(open []int) []*subproblem {
 	return all
 }
 
-// cellSubproblems sorts targets of a divided system into subproblems. All that have several cells in the same domains share the scenarios of these.
+// cellSubproblems groups targets, which are indexes into d.System.Targets, into subproblems. All targets that depend on several cells in
+// shared domains go into one subproblem, so that they share the scenarios of those domains.
 func cellSubproblems(d *cells.Division, targets []int) []*subproblem {
 	if len(targets) == 0 {
 		return nil
@@ -66,7 +68,7 @@ func cellSubproblems(d *cells.Division, targets []int) []*subproblem {
 	return all
 }
 
-// maxCellsInDomains returns the largest number of cells that one of some couplings has in shared domains.
+// maxCellsInDomains divides each of couplings into cells that share domains, and returns the largest number of cells in any one coupling.
 func maxCellsInDomains(couplings []*model.Coupled) (most int) {
 	for _, c := range couplings {
 		_, cells := c.Divide()
@@ -75,19 +77,20 @@ func maxCellsInDomains(couplings []*model.Coupled) (most int) {
 	return most
 }
 
-// A cellBenefit is what cells do for a target.
+// A cellBenefit says how much a target gains from decomposing its joint Markov chains into cells.
 type cellBenefit int
 
 const (
-	cellsChangeNothing cellBenefit = iota // its chains are the same
-	cellsShrinkChains                     // but the joint chain may be small enough too
+	cellsChangeNothing cellBenefit = iota // the chains are the same with and without cells
+	cellsShrinkChains                     // cells give smaller chains, but the joint chain may be small enough too
 	cellsRequired                         // the joint chain is too large, or too inaccurate
 )
 
-// fewTargets is the number up to which each target is worth a larger joint chain.
+// fewTargets is the largest number of targets for which it is worth solving a larger joint chain for each.
 const fewTargets = 4
 
-// benefitOfCells compares the chains of a target, one of so many, with those of its cells.
+// benefitOfCells returns how much the target of n gains from decomposition into cells, by comparing its joint chains with the chains of its
+// cells. targets is the total number of targets being evaluated.
 func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 	switch cells := maxCellsInDomains(n.couplings); {
 	case p.division == nil || n.couplings == nil:
@@ -116,8 +119,8 @@ func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 	return found
 }
 
-// standbysWithThreshold lists the standbys of stacks that notice outages after a time that is not exponential. Phases in its place let too many short
-// outages pass it.
+// standbysWithThreshold returns the nodes in couplings that are standbys of stacks and have a detection time that is positive and not
+// exponential. That time is a threshold that short outages do not reach; a phase-type approximation lets too many of them be detected.
 func standbysWithThreshold(couplings []*model.Coupled) (standbys []int) {
 	for _, c := range couplings {
 		for _, node := range c.Groups {
@@ -129,7 +132,8 @@ func standbysWithThreshold(couplings []*model.Coupled) (standbys []int) {
 	return standbys
 }
 
-// phasesTooCoarse reports whether such a standby would notice over 5 % more failures of some stack with ten phases than with a fixed time.
+// phasesTooCoarse reports whether a phase-type approximation of a detection time is too inaccurate for the target. That is so if one of its
+// standbysWithThreshold would detect over 5 % more failures of a stack with ten phases than with a fixed detection time.
 func (n dependenceSets) phasesTooCoarse() bool {
 	for _, node := range standbysWithThreshold(n.couplings) {
 		for _, stack := range n.sys.Nodes[node].Children {
@@ -150,14 +154,14 @@ func (n dependenceSets) phasesTooCoarse() bool {
 	return false
 }
 
-// A cellSize is the same for cells with the same chain.
+// A cellSize identifies the Markov chain of a cell and gives its size. Cells with the same chain have equal cellSizes.
 type cellSize struct {
 	chain  markov.Digest
-	states int // while all domains around it are up
+	states int // number of states in which all domains around the cell are up
 }
 
-// manyJointStates reports whether some cells together have more than structure.FewStates even with lumping, which leaves of n equal cells with s
-// states each the binomial coefficient of n + s - 1 and n.
+// manyJointStates reports whether the joint chain of cells, for target t, would have more than structure.FewStates states even after lumping.
+// Lumping reduces n identical cells of s states each to C(n+s-1, n) states.
 func (p *planner) manyJointStates(cells []*model.Coupled, t model.Target) bool {
 	references := coupled.References(p.division.System, []int{t.Node}, true)
 	counts, joint := map[cellSize]int{}, 1.0
@@ -188,7 +192,8 @@ func (p *planner) sizeOf(cell *model.Coupled, references map[int][]string) cellS
 	return size
 }
 
-// addFromStartOfCells adds the measures that start from a new system where cells have given only the long run; l may be nil.
+// addFromStartOfCells adds transient measures (those of a system that starts as new) to the targets of l for which decomposition into cells
+// gave only long-run measures. It does nothing if l is nil. If a limit is reached, the measures stay absent without an error.
 func (j job) addFromStartOfCells(l *longrun.Solution) error {
 	if l == nil || l.Division == nil || l.Division.Standbys == nil && len(l.Targets) > fewTargets {
 		return nil
@@ -210,7 +215,7 @@ func (j job) addFromStartOfCells(l *longrun.Solution) error {
 	return nil
 }
 
-// addByJointChain takes measures from a small joint chain of the cells, which follows few failures at once.
+// addByJointChain fills in the absent measures of t from a small joint chain of its cells, truncated to few simultaneous failures.
 func (j job) addByJointChain(l *longrun.Solution, t *structure.Target, absent []model.Measure) error {
 	wanted := j.Measures
 	if wanted == nil {
@@ -225,7 +230,8 @@ func (j job) addByJointChain(l *longrun.Solution, t *structure.Target, absent []
 	return err
 }
 
-// addByFirstStacks takes the first outage from the system in which each standby of stacks is its first stack.
+// addByFirstStacks adds the MTTF and the reliability to t. It computes them on a simplified system in which each standby of stacks is replaced
+// by its first stack.
 func (j job) addByFirstStacks(l *longrun.Solution, t *structure.Target) error {
 	sys := failover.UntilTakeover(l.Structure, t)
 	if sys == nil {

@@ -23,7 +23,7 @@ import (
 	"nines/model/markov"
 )
 
-// A job says what is wanted and within which limits. How one attempt goes about it is in a structure.Plan, which ends with the attempt.
+// A job holds what an evaluation must compute and the limits it must respect. The settings of a single attempt are in a structure.Plan.
 type job struct {
 	ctx context.Context
 	result.Request
@@ -33,24 +33,25 @@ type job struct {
 	progress           func(done, all int) // may be nil
 }
 
-// A purpose is what diagrams are built for.
+// A purpose says what a job builds its decision diagrams for.
 type purpose int
 
 const (
 	forFigures     purpose = iota // only the reports are used
-	forDegraded                   // the same, and optional dependencies must not be left out, see dependenceSets
-	forPlannedWork                // states are compared in the diagram
-	forExplanation                // the diagram is used, and all that has a name needs a block
+	forDegraded                   // like forFigures, but optional dependencies must be kept; see dependenceSets
+	forPlannedWork                // the diagram is used to find the time lost to announced work
+	forExplanation                // the diagram is used for explanations, so everything with a name needs its own structure.Block
 )
 
 func (p purpose) needsDiagram() bool { return p >= forPlannedWork }
 
-// inner returns the job of an evaluation inside of this one, which adds some measures.
+// inner returns a job for a nested evaluation that computes measures for purpose p. It inherits the context, time and limits of j.
 func (j job) inner(p purpose, measures ...model.Measure) job {
 	return job{ctx: j.ctx, Request: result.Request{At: j.At, Measures: measures}, Limits: j.Limits, purpose: p, targetsSharingWork: j.targetsSharingWork}
 }
 
-// start checks a system, settles the end of the mission, and returns the named targets.
+// start validates sys and returns the targets with the given names, or all if names is nil. If j.At is 0, start sets it to the mission time of
+// sys, or to one year if sys has none.
 func (j *job) start(sys *model.System, names []string) ([]model.Target, error) {
 	if err := sys.Validate(); err != nil {
 		return nil, err
@@ -59,7 +60,7 @@ func (j *job) start(sys *model.System, names []string) ([]model.Target, error) {
 	return choose(sys, names)
 }
 
-// results is Evaluate.
+// results implements Evaluate for the targets with the given names, or for all targets if names is nil.
 func (j job) results(sys *model.System, names []string) ([]model.Result, []model.Diagnostic, error) {
 	targets, err := j.start(sys, names)
 	if err != nil {
@@ -80,7 +81,8 @@ func (j job) results(sys *model.System, names []string) ([]model.Result, []model
 	return results, notes, nil
 }
 
-// evaluateOne works out one target of a system that the engine has derived from the user's.
+// evaluateOne computes the measures that q requests for the named target, and drops the diagnostics. It is used on systems that are derived
+// internally from the user's system.
 func evaluateOne(ctx context.Context, sys *model.System, target string, q result.Request, limits structure.Limits) (model.Result, error) {
 	results, _, err := job{ctx: ctx, Request: q, Limits: limits}.results(sys, []string{target})
 	if err != nil {
@@ -89,7 +91,8 @@ func evaluateOne(ctx context.Context, sys *model.System, target string, q result
 	return results[0], nil
 }
 
-// evaluate reports on targets of a timeless system. Of targets that are copies of each other only the first is worked out.
+// evaluate returns one report for each of targets. whole must be timeless (see model.System.Timeless). Where targets are copies of each other,
+// only the first is computed, and its report is reused.
 func (j job) evaluate(whole *model.System, targets []model.Target) ([]*result.Report, error) {
 	alike := copies.Find(whole, targets)
 	var originals []model.Target
@@ -115,7 +118,8 @@ func (j job) evaluate(whole *model.System, targets []model.Target) ([]*result.Re
 	return reports, nil
 }
 
-// evaluateEach reports on each target. Announced work counts only for the measure planned.
+// evaluateEach returns one report for each of targets, without looking for copies. Announced maintenance counts only towards the measure
+// model.Planned; all other measures are computed without it.
 func (j job) evaluateEach(whole *model.System, targets []model.Target) ([]*result.Report, error) {
 	sys, reports := whole.Unannounced(), make([]*result.Report, len(targets))
 	var withoutOptional []*result.Report
@@ -143,7 +147,8 @@ func (j job) evaluateEach(whole *model.System, targets []model.Target) ([]*resul
 	return reports, nil
 }
 
-// inOneDiagram reports on targets, or on as many as the plan has room for. The solution is nil if no diagram was needed.
+// inOneDiagram evaluates targets in a single decision diagram. It returns the long-run solution and a report for each target that fits within
+// plan. The solution is nil if boolean.Sum gave the reports without that diagram.
 func (j job) inOneDiagram(sys *model.System, targets []model.Target, plan structure.Plan) (l *longrun.Solution, reports []*result.Report, err error) {
 	sum := func(lastResort bool) bool {
 		if !j.purpose.needsDiagram() && !plan.ByModules {
@@ -166,7 +171,7 @@ func (j job) inOneDiagram(sys *model.System, targets []model.Target, plan struct
 		return nil, nil, err
 	}
 	for _, t := range l.Targets {
-		// Where phases stand for laws there are no bounds to show how much a truncation leaves out, so it must be next to nothing.
+		// With phase-type approximations there are no bounds on the truncation error, so the truncated share must be negligible.
 		if t.Truncation != nil && t.Truncation.Share > 0.01*t.Down {
 			if phases, _ := s.Phases(t); phases != nil {
 				return nil, nil, fmt.Errorf("%s: %w", t.Target.Name, markov.ErrSize)
@@ -183,7 +188,8 @@ func (j job) inOneDiagram(sys *model.System, targets []model.Target, plan struct
 	return l, reports, s.Err()
 }
 
-// addFromStart adds the measures of a system that starts as new.
+// addFromStart adds to the targets of l the wanted transient measures, which assume that the system starts as new: point and interval
+// availability, MTTF, reliability and data loss.
 func (j job) addFromStart(l *longrun.Solution) error {
 	first := firstoutage.NewReporter(l.Structure, j.At, j.targetsSharingWork)
 	var overTime []*structure.Target
@@ -214,7 +220,8 @@ func (j job) addFromStart(l *longrun.Solution) error {
 	return nil
 }
 
-// hasTransientSolution reports whether a target is wanted from the start on, and all its blocks can be followed. If they cannot it notes why.
+// hasTransientSolution reports whether transient measures are wanted for t and can be computed for every block that affects it. If a block
+// prevents that, the reason is recorded in the report of t.
 func (j job) hasTransientSolution(l *longrun.Solution, t *structure.Target) bool {
 	switch {
 	case !j.Wants(result.FromStart...), j.LongRun && l.Division != nil:
@@ -232,7 +239,8 @@ func (j job) hasTransientSolution(l *longrun.Solution, t *structure.Target) bool
 	return i < 0
 }
 
-// addDegraded replaces the share of the time degraded, in reports that were made without optional dependencies, by that in the whole system.
+// addDegraded recomputes the measure model.Degraded on the whole system sys, for reports that were computed without optional dependencies.
+// Reaching a limit is not an error; the measure is then absent.
 func (j job) addDegraded(sys *model.System, reports []*result.Report) error {
 	err := j.inner(forDegraded, model.Degraded).addMeasure(sys, reports, model.Degraded, func(r *result.Report, _ *longrun.Solution, _ int, whole *result.Report) {
 		r.Adopt(whole, model.Degraded)
@@ -243,7 +251,7 @@ func (j job) addDegraded(sys *model.System, reports []*result.Report) error {
 	return err
 }
 
-// addPlanned adds the time a year that announced work takes from the requests.
+// addPlanned adds the measure model.Planned to reports: the time per year for which requests are lost to announced maintenance.
 func (j job) addPlanned(sys *model.System, reports []*result.Report) error {
 	if sys == sys.Unannounced() || !j.Wants(model.Planned) {
 		return nil
@@ -270,8 +278,8 @@ func (j job) addPlanned(sys *model.System, reports []*result.Report) error {
 	return j.ctx.Err()
 }
 
-// addMeasure evaluates the targets of some reports again, so that add can give each a measure; k is its index in the solution. For those that reach a
-// limit the measure is absent.
+// addMeasure evaluates the targets of reports again on sys, and calls add for each to store measure m. add receives the original report r, the
+// new solution l, the index k of the target in l, and the new report found. m is marked as absent for targets that reach a limit.
 func (j job) addMeasure(sys *model.System, reports []*result.Report, m model.Measure, add func(r *result.Report, l *longrun.Solution, k int, found *result.Report)) error {
 	failed, err := j.eachDiagram(sys, targetsOf(reports), func(p *subproblem, l *longrun.Solution, found []*result.Report) error {
 		for k := range found {
@@ -289,7 +297,7 @@ func (j job) addMeasure(sys *model.System, reports []*result.Report, m model.Mea
 	return err
 }
 
-// addFailures adds the expected number of outages in the mission to the reports that want it.
+// addFailures adds model.Failures, the expected number of outages during the mission, to the reports that wantsFailures selects.
 func (j job) addFailures(sys *model.System, reports []*result.Report) {
 	wanted := j.wantsFailures(sys, targetsOf(reports))
 	for _, r := range reports {
@@ -305,7 +313,8 @@ func (j job) addFailures(sys *model.System, reports []*result.Report) {
 	}
 }
 
-// wantsFailures tells of which of some targets that measure is wanted: if it is asked for by name, or else see model.System.Counted.
+// wantsFailures returns a function that reports whether model.Failures is wanted for one of targets. It is wanted for all if j.Measures lists
+// it. If j.Measures is nil and j.LongRun is not set, model.System.Counted decides.
 func (j job) wantsFailures(sys *model.System, targets []model.Target) func(model.Target) bool {
 	var counted map[string]bool
 	if j.Measures == nil && !j.LongRun {

@@ -12,29 +12,30 @@ import (
 // ExplainOptions say what to explain. The zero value counts the cut sets of every target and lists none.
 type ExplainOptions struct {
 	Options
-	Cuts   int  // cut sets that are listed
-	Joint  int  // cut sets of two events and more that are listed
-	Order  int  // only cut sets of up to so many events; 0: all
-	Paths  int  // path sets that are listed; 0: they are not looked for
+	Cuts   int  // how many cut sets to list
+	Joint  int  // how many cut sets of two or more events to list
+	Order  int  // the most events in a cut set; 0: no limit
+	Paths  int  // how many path sets to list; 0: do not search for path sets
 	Advise bool // also work out what to change
-	Text   Text // that the system was read from; nil: changes are made to the system itself
+	Text   Text // the source that the system was read from; nil: changes are made to the system itself
 }
 
-// A Text is the source of a system. A change is written into it and the model is read again, so a change is worth exactly what the changed text says.
+// A Text is the source text of a system. A proposed change is evaluated by editing the text and loading the model again, so the predicted gain
+// is exactly what the edited text gives.
 type Text interface {
-	Edits(change model.Change, at []model.Pos) []model.Edit // nil if the source has no place for this change
-	Load(edits []model.Edit) *model.System                  // nil: the edits leave no model
+	Edits(change model.Change, at []model.Pos) []model.Edit // returns the edits that make the change, or nil if the source cannot express it
+	Load(edits []model.Edit) *model.System                  // returns the edited system, or nil if the edited text is not a valid model
 }
 
-// Explain says why the targets of sys are down when they are, but for those that a limit leaves without an answer. The diagnostics and errors are
-// those of Evaluate. If the cut sets are too many for opts.MaxNodes only those of a smaller order are counted, see model.Cuts.
+// Explain returns the causes of the down time of each target of sys. Targets that reach a limit are left out. The diagnostics and errors are
+// those of Evaluate. If the cut sets are too many for opts.MaxNodes, only those of a smaller order are counted; see model.Cuts.
 func Explain(ctx context.Context, sys *model.System, opts ExplainOptions) ([]model.Explanation, []model.Diagnostic, error) {
 	return opts.job(ctx).explanations(sys, opts.Targets, explain.Options{Cuts: opts.Cuts, Joint: opts.Joint, Order: opts.Order, Paths: opts.Paths, Advise: opts.Advise, Text: opts.Text})
 }
 
-// Advise finds for each failed requirement the change that helps most, and says whether it is enough. Changes are judged by the measure that is
-// required; a requirement to survive gets one more of a part that is down in a way to break it. If no change helps, or the search reaches a limit,
-// there is no remedy.
+// Advise adds a remedy to each verdict in failed: the change that helps most, and whether it is enough to meet the requirement. Changes are
+// ranked by the required measure. For a requirement to survive failures, the remedy adds a duplicate of a part from a combination of failures
+// that violates it. A verdict gets no remedy if no change helps or the search reaches a limit.
 func Advise(ctx context.Context, sys *model.System, failed []*model.Verdict, opts ExplainOptions) {
 	opts.At = 0
 	advice := explain.Options{Limits: opts.limits(), Order: opts.Order, Advise: true, Text: opts.Text, Evaluate: evaluateOne}
@@ -48,7 +49,7 @@ func Advise(ctx context.Context, sys *model.System, failed []*model.Verdict, opt
 	})
 }
 
-// explanations is Explain.
+// explanations implements Explain for the targets with the given names, or for all targets if names is nil.
 func (j job) explanations(sys *model.System, names []string, opts explain.Options) ([]model.Explanation, []model.Diagnostic, error) {
 	targets, err := j.start(sys, names)
 	if err != nil {
@@ -60,7 +61,8 @@ func (j job) explanations(sys *model.System, names []string, opts explain.Option
 	return j.explain(sys, targets, opts)
 }
 
-// explain explains targets of a timeless system.
+// explain returns the explanations of the targets that stay within the limits, and diagnostics for what is absent. sys must be timeless (see
+// model.System.Timeless).
 func (j job) explain(sys *model.System, targets []model.Target, opts explain.Options) (answered []model.Explanation, notes []model.Diagnostic, err error) {
 	j.Budget, j.LongRun, j.Measures, j.purpose, j.targetsSharingWork = true, true, nil, forExplanation, len(targets)
 	all := make([]model.Explanation, len(targets))

@@ -2,8 +2,9 @@ package analytic
 
 import "slices"
 
-// jointChains is the exact method: one Markov chain for each set of parts that interact. Its cost is the product of the states of the groups in
-// a set, so for a target that cells would help only small chains are tried.
+// jointChains returns the subproblems for evaluating the open targets by the exact method: one Markov chain for each set of interacting parts.
+// The size of a chain is the product of the state counts of the groups in its set. So only small chains are tried for a target that cells
+// would help, and targets that require cells are left out.
 func (p *planner) jointChains(open []int) []*subproblem {
 	if p.dependenceSets == nil {
 		return []*subproblem{wholeProblem(p.sys, open)}
@@ -15,8 +16,9 @@ func (p *planner) jointChains(open []int) []*subproblem {
 	return all
 }
 
-// truncatedChains is the last method: joint chains with as many states as the limits allow. Past these only the states with few failures are followed,
-// which gives proven bounds, see structure.Truncation. A target for which phases would be far off is left without an answer.
+// truncatedChains returns the subproblems for evaluating the open targets by the last resort: joint chains as large as the limits allow. A
+// chain that exceeds the limits keeps only the states with few failures, which gives proven bounds; see structure.Truncation. Targets for
+// which phasesTooCoarse is true are left out and get no result.
 func (p *planner) truncatedChains(open []int) []*subproblem {
 	return subproblems(p.sys, slices.DeleteFunc(p.openWithBenefit(open, cellsChangeNothing, cellsShrinkChains, cellsRequired), dependenceSets.phasesTooCoarse))
 }

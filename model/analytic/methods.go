@@ -11,8 +11,8 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// These methods deal with parts that interact in time. Each sorts the open targets that it applies to into subproblems. A target goes on to the
-// next method if its Markov chains are too large.
+// methods lists the ways to evaluate parts that interact in time, in the order in which they are tried. Each method groups into subproblems
+// the open (still unanswered) targets that it applies to. A target goes on to the next method if its Markov chains are too large.
 var methods = []struct {
 	name        string
 	subproblems func(p *planner, open []int) []*subproblem
@@ -22,15 +22,16 @@ var methods = []struct {
 	{"truncated", (*planner).truncatedChains},
 }
 
-// A diagramHandler gets the reports on the targets of a subproblem, and their solution, which is nil if no diagram was needed.
+// A diagramHandler is called with an evaluated subproblem, its long-run solution, and one report for each of its targets. The solution is nil
+// if no decision diagram was needed.
 type diagramHandler func(*subproblem, *longrun.Solution, []*result.Report) error
 
-// eachDiagram evaluates targets, each by the first method that can, and hands every diagram to use. For a target that reaches a limit
-// by itself failed has the error. If all do, that of the first is returned.
+// eachDiagram evaluates each of targets by the first of methods that succeeds, and calls use for every evaluated subproblem. failed[i] is the
+// error of the limit that targets[i] reached on its own, or nil. If every target fails, err is the error of the first.
 func (j job) eachDiagram(sys *model.System, targets []model.Target, use diagramHandler) (failed []error, err error) {
-	const sectionSize = 2048 // parts and nodes that the targets of one section depend on, about
+	const sectionSize = 2048 // approximate number of parts and nodes that the targets of one section depend on
 	s := &solver{job: j, handle: use, refused: map[string]error{}, failed: slices.Repeat([]error{structure.ErrLarge}, len(targets))}
-	first := 0 // target of the current section
+	first := 0 // index of the first target of the current section
 	for _, section := range sys.Divide(targets, sectionSize) {
 		p := newPlanner(j, section, len(targets))
 		for _, m := range methods {
@@ -60,7 +61,7 @@ func (j job) eachDiagram(sys *model.System, targets []model.Target, use diagramH
 	return s.failed, nil
 }
 
-// A planner knows which methods suit each target of a system.
+// A planner decides which methods suit each target of a system, and groups the targets into subproblems.
 type planner struct {
 	job
 	sys            *model.System
@@ -70,7 +71,8 @@ type planner struct {
 	sizes          map[string]cellSize
 }
 
-// newPlanner prepares the targets of sys, which are some of so many in all.
+// newPlanner returns a planner for the targets of sys. sys may be one section of a larger system; targets is the number of targets in all
+// sections.
 func newPlanner(j job, sys *model.System, targets int) *planner {
 	p := &planner{job: j, sys: sys, sizes: map[string]cellSize{}}
 	if structure.Couplings(sys, sys.Targets) == nil {
@@ -90,7 +92,7 @@ func newPlanner(j job, sys *model.System, targets int) *planner {
 	return p
 }
 
-// openWithBenefit returns the needs of the open targets that have one of some gains.
+// openWithBenefit returns the dependence sets of the targets in open whose cellBenefit is among gains. open holds indexes into p.sys.Targets.
 func (p *planner) openWithBenefit(open []int, gains ...cellBenefit) (all []dependenceSets) {
 	for _, i := range open {
 		if p.dependenceSets != nil && slices.Contains(gains, p.benefits[i]) {

@@ -8,24 +8,26 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A subproblem has targets that are evaluated together, because their parts interact in the same sets. Two databases that share only their zones are
-// a dependence group each for their own targets, but one group for a target that needs both. So these three targets are evaluated apart: the chain
-// of both databases can have the product of their states.
+// A subproblem is a set of targets that are evaluated together, because they agree on which parts interact.
+//
+// For example, take two databases that share only their zones. A target that needs one database has a chain for that database alone. A target
+// that needs both has a joint chain, whose size can be the product of the two. So these three targets go into separate subproblems.
 type subproblem struct {
 	sys             *model.System
 	withoutOptional bool // sys lacks the optional dependencies, see dependenceSets
 	targets         []model.Target
-	index           []int           // of the targets, ascending
+	index           []int           // position of each target among all that are evaluated, ascending
 	division        *cells.Division // see structure.Plan
 	smallChains     bool            // see structure.Plan
 
 	setOfPart     []int       // by part: the index of its set of interacting parts, or model.None
-	setSize       []int       // of each set
-	setOfShock    map[int]int // by shock: the set that it strikes; it would tie several together
+	setSize       []int       // by set: the number of its parts
+	setOfShock    map[int]int // by shock: the set that it strikes; striking a second set would couple the two
 	maintainedSet []int       // the set that planned work ties together; nil: there is none
 }
 
-// split divides a subproblem into some of its targets, given in the same order, and the others.
+// split divides s into a subproblem with the targets in some and a subproblem with the remaining targets. some must be a subsequence of
+// s.targets.
 func (s *subproblem) split(some []model.Target) (these, others *subproblem) {
 	first, second := *s, *s
 	first.targets, first.index, second.targets, second.index = some, nil, nil, nil
@@ -39,15 +41,18 @@ func (s *subproblem) split(some []model.Target) (these, others *subproblem) {
 	return &first, &second
 }
 
-// The dependenceSets of a target are the sets of interacting parts that decide whether it is up. Optional dependencies only decide whether it is degraded. They
-// are left out if they tie together sets that are apart otherwise, such as two databases in the same zones of which the target needs one.
+// dependenceSets holds the sets of interacting parts that decide whether one target is up.
+//
+// Optional dependencies only decide whether the target is degraded. They are left out if they would couple sets that are otherwise
+// independent, such as two databases in the same zones of which the target needs only one.
 type dependenceSets struct {
 	sys       *model.System // the whole system, or the one without optional dependencies
 	target    int
 	couplings []*model.Coupled
 }
 
-// dependenceSetsOf returns the sets of a target of whole; hard is the same system without optional dependencies.
+// dependenceSetsOf returns the dependence sets of whole.Targets[target]. hard is whole without its optional dependencies; it is used instead
+// of whole if that changes the sets.
 func dependenceSetsOf(whole, hard *model.System, target int) dependenceSets {
 	only := whole.Targets[target : target+1]
 	all := dependenceSets{whole, target, structure.Couplings(whole, only)}
@@ -63,8 +68,8 @@ func dependenceSetsOf(whole, hard *model.System, target int) dependenceSets {
 	return needed
 }
 
-// sets lists the parts that make a difference to the target: those that interact together, each other one by itself. It also gives
-// the set that planned work ties together.
+// sets partitions the parts that affect the target: interacting parts share a set, and every other part is a set by itself. maintained is the
+// set that is coupled by planned work, or nil.
 func (n dependenceSets) sets() (sets [][]int, maintained []int) {
 	interacts := map[int]bool{}
 	for _, c := range n.couplings {
@@ -84,7 +89,7 @@ func (n dependenceSets) sets() (sets [][]int, maintained []int) {
 	return sets, maintained
 }
 
-// wholeProblem puts some targets into one subproblem, whatever interacts.
+// wholeProblem returns a single subproblem with the targets of sys that index lists, regardless of which parts interact.
 func wholeProblem(sys *model.System, index []int) *subproblem {
 	s := &subproblem{sys: sys, index: slices.Clone(index)}
 	for _, i := range index {
@@ -93,7 +98,7 @@ func wholeProblem(sys *model.System, index []int) *subproblem {
 	return s
 }
 
-// subproblems sorts targets into few subproblems, in which the chains of each are no larger than if it was alone.
+// subproblems groups targets into few subproblems, such that no target gets larger Markov chains than it would have alone.
 func subproblems(sys *model.System, targets []dependenceSets) (all []*subproblem) {
 	shocks := make([][]int, len(sys.Parts)) // by part: the shocks that strike it
 	for k := range sys.Shocks {
@@ -128,7 +133,9 @@ func subproblems(sys *model.System, targets []dependenceSets) (all []*subproblem
 	return all
 }
 
-// admits reports whether each set of a further target is either a set of the subproblem or disjoint from all of these.
+// admits reports whether another target can join s without enlarging any chain. Each of its sets must equal a set of s or be disjoint from
+// them all, and neither a shock nor planned work may couple different sets. sets and maintained come from dependenceSets.sets; shocks lists,
+// by part, the shocks that strike it.
 func (s *subproblem) admits(sets [][]int, maintained []int, shocks [][]int) bool {
 	if maintained != nil && s.maintainedSet != nil && !slices.Equal(maintained, s.maintainedSet) {
 		return false // the calendar would tie both together

@@ -13,8 +13,8 @@ import (
 	"nines/model/analytic/internal/weekly"
 )
 
-// Diagrams know no time: they are built for systems that are model.System.Timeless. Others are rewritten by the package tolerance, and targets that
-// go by the week are left to the package weekly. A target that these refuse counts as too large.
+// Decision diagrams can be built only for timeless systems (see model.System.Timeless). Package tolerance rewrites other systems, and package
+// weekly solves targets that depend on the time of the week. A target that either package refuses counts as too large.
 
 func (j job) rewrite(whole *model.System, targets []model.Target) (*tolerance.Rewriting, error) {
 	q := result.Request{Measures: []model.Measure{model.Unavailability, model.Outages}, LongRun: true}
@@ -23,7 +23,8 @@ func (j job) rewrite(whole *model.System, targets []model.Target) (*tolerance.Re
 	})
 }
 
-// evaluateTimed is evaluate for a system that is not timeless.
+// evaluateTimed returns one report for each of targets, for a system that is not timeless. It evaluates the system as rewritten by package
+// tolerance, and then the worst case of that rewriting to estimate the errors.
 func (j job) evaluateTimed(whole *model.System, targets []model.Target) ([]*result.Report, error) {
 	w, err := j.rewrite(whole, targets)
 	if err != nil {
@@ -55,7 +56,8 @@ func (j job) evaluateTimed(whole *model.System, targets []model.Target) ([]*resu
 	return reports, nil
 }
 
-// evaluateRewritten reports on the targets that are not refused. Those that reach a limit are refused afterwards.
+// evaluateRewritten returns a report for each of targets whose Refused field is nil. If a target reaches a limit, it gets no report and its
+// Refused field is set to the error.
 func (j job) evaluateRewritten(sys *model.System, targets []*tolerance.Target) (map[*tolerance.Target]*result.Report, error) {
 	reports := map[*tolerance.Target]*result.Report{}
 	if plain := slices.DeleteFunc(slices.Clone(targets), func(t *tolerance.Target) bool { return t.Refused != nil || t.Weekly }); len(plain) > 0 {
@@ -84,7 +86,7 @@ func rewritten(targets []*tolerance.Target) (all []model.Target) {
 	return all
 }
 
-// allRefused returns the refusal of the first target if all are refused.
+// allRefused returns targets[0].Refused if every target was refused, and nil otherwise.
 func allRefused(targets []*tolerance.Target) error {
 	if len(targets) == 0 || slices.ContainsFunc(targets, func(t *tolerance.Target) bool { return t.Refused == nil }) {
 		return nil
@@ -92,7 +94,8 @@ func allRefused(targets []*tolerance.Target) error {
 	return targets[0].Refused
 }
 
-// leaveToSimulation notes the wanted measures that a report says nothing of.
+// leaveToSimulation marks the wanted measures that r lacks as omitted for the reason value.ByTime: only simulation can give them. failures
+// says whether model.Failures is wanted.
 func (j job) leaveToSimulation(sys *model.System, r *result.Report, failures bool) {
 	open := slices.Clone(result.OfOutages)
 	add := func(wanted bool, measures ...model.Measure) {
@@ -111,8 +114,8 @@ func (j job) leaveToSimulation(sys *model.System, r *result.Report, failures boo
 	}
 }
 
-// explainTimed is explain for a system that is not timeless. A need that tolerates outages is one event in it. Targets that go by the week, or
-// count only long outages, have no explanation.
+// explainTimed is like explain, for a system that is not timeless. A dependency that tolerates short outages appears as a single event in the
+// explanation. Targets that depend on the time of the week, or that count only long outages, get no explanation.
 func (j job) explainTimed(whole *model.System, targets []model.Target, opts explain.Options) ([]model.Explanation, []model.Diagnostic, error) {
 	w, err := j.rewrite(whole, targets)
 	if err != nil {

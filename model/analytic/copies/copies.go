@@ -20,7 +20,7 @@ type Copy struct {
 	names map[string]string // maps names in the original to names in the copy
 }
 
-// Name translates the name of a part or node of the original to that in the copy.
+// Name returns the name in the copy of the part or node that is called first in the original. An unknown name is returned unchanged.
 func (c *Copy) Name(first string) string {
 	if name, ok := c.names[first]; ok {
 		return name
@@ -28,14 +28,14 @@ func (c *Copy) Name(first string) string {
 	return first
 }
 
-// maxComparisons limits the nodes and parts that are compared. Targets beyond it count as originals.
+// maxComparisons limits the total number of pairs of nodes and parts that Find compares. Targets that need more count as originals.
 const maxComparisons = 4_000_000
 
-// comparedFields are the fields of model.System that are either compared or irrelevant. A system that uses any other has
-// no copies.
+// comparedFields lists the fields of model.System that Find either compares or can safely ignore. If any other field is set, Find treats every
+// target as an original.
 var comparedFields = []string{"Title", "Mission", "Params", "Parts", "Nodes", "Deploys", "Crews", "Networks", "Detectors", "Stores", "Targets", "Requirements"}
 
-// Find returns a Copy for each target.
+// Find returns a Copy for each of targets, in the same order, which says whether the target duplicates an earlier one.
 func Find(sys *model.System, targets []model.Target) []Copy {
 	list := make([]Copy, len(targets))
 	first, indexed := map[string]int{}, false
@@ -74,7 +74,7 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 	return list
 }
 
-// couplings indexes what ties the parts of a system together in time.
+// couplings records, for each part of a system, the redundancy groups and the repair crew through which it interacts with other parts.
 type couplings struct {
 	sys          *model.System
 	groups       map[int][]int // by part: the standbys and electing quorums that depend on it
@@ -106,7 +106,7 @@ type bijection struct{ to, from map[int]int }
 
 func newBijection() bijection { return bijection{map[int]int{}, map[int]int{}} }
 
-// A pairing maps the nodes and parts below the targets of one domain to those of another.
+// A pairing maps the nodes and parts that the targets of one domain, such as region[1], depend on to their counterparts in another domain.
 type pairing struct {
 	*couplings
 	nodes, parts bijection
@@ -114,8 +114,8 @@ type pairing struct {
 	mismatch     bool
 }
 
-// match pairs a with b in m. It reports false if either is already paired otherwise, and asks same about a pair that is
-// new.
+// match pairs a with b in m and reports whether they correspond. For a new pair it returns same(a, b), or false once maxComparisons is
+// exceeded. If a or b is already paired, it reports whether they are paired with each other.
 func (p *pairing) match(m bijection, a, b int, same func(a, b int) bool) bool {
 	to, mapped := m.to[a]
 	if _, taken := m.from[b]; mapped || taken {
@@ -129,7 +129,7 @@ func (p *pairing) match(m bijection, a, b int, same func(a, b int) bool) bool {
 func (p *pairing) matchNodes(a, b int) bool { return p.match(p.nodes, a, b, p.sameNodes) }
 func (p *pairing) matchParts(a, b int) bool { return p.match(p.parts, a, b, p.sameParts) }
 
-// sameNodes compares two nodes and pairs everything that they depend on.
+// sameNodes reports whether nodes a and b are equivalent. It pairs everything that they depend on as it goes.
 func (p *pairing) sameNodes(a, b int) bool {
 	m, n := p.sys.Nodes[a], p.sys.Nodes[b]
 	p.names[m.Name] = n.Name
@@ -160,7 +160,7 @@ func (p *pairing) sameNodes(a, b int) bool {
 	return reflect.DeepEqual(m, n)
 }
 
-// sameParts compares two parts, and pairs the domains around them and the parts that they interact with.
+// sameParts reports whether parts a and b are equivalent. It pairs their enclosing domains and the parts that they interact with as it goes.
 func (p *pairing) sameParts(a, b int) bool {
 	m, n := p.sys.Parts[a], p.sys.Parts[b]
 	p.names[m.Name] = n.Name

@@ -16,10 +16,10 @@ import (
 	"nines/model/markov"
 )
 
-// A Chain is the Markov chain of a model.Coupled. A state is named by the words of its model.Joint followed by the
-// phases of its clocks, two bytes each.
+// A Chain is the Markov chain of a set of interacting parts, a model.Coupled. Each state is named by a string that encodes its model.Joint and
+// then the phases of its clocks, at two bytes per value. A clock is the timer of one event, such as a failure or a repair.
 //
-// Clocks of zero duration fire at once, so the states in which they run are passed through and not stored.
+// Clocks of zero duration fire at once, so the states in which they run (vanishing states) are not stored.
 type Chain struct {
 	*markov.Space[string]
 	*model.Coupled
@@ -58,7 +58,8 @@ const clockEffort, partEffort = 1000, 30
 // maxShockOutcomes limits the number of outcomes of one shock, or of one failure that loses copies at random.
 const maxShockOutcomes = 1 << 16
 
-// New builds the chain of c with all its states, lumped by a symmetry.
+// New builds the full, untruncated chain of c. States that differ only by an exchange of parts that symmetry lists as interchangeable are
+// lumped.
 func New(c *model.Coupled, symmetry Symmetry, opts markov.Options) (*Chain, error) {
 	return exploreStates(c, symmetry, 0, opts)
 }
@@ -73,7 +74,8 @@ func exploreStates(c *model.Coupled, symmetry Symmetry, failureCap int, opts mar
 	return chain, err
 }
 
-// newChain prepares a chain whose states are still to be explored.
+// newChain returns a Chain with its initial state and phase layout, but no explored states. fixedEnds says that planned work ends at fixed
+// calendar times rather than by a clock. The error wraps markov.ErrSize if a shock or failure has more than maxShockOutcomes outcomes.
 func newChain(coupled *model.Coupled, symmetry Symmetry, fixedEnds bool, ctx context.Context) (*Chain, error) {
 	c := &Chain{Coupled: coupled, Symmetry: symmetry, workEndsAtDates: fixedEnds, ctx: cmp.Or(ctx, context.Background()), groupParts: make([][]int, len(coupled.Groups))}
 	for g, node := range c.Groups {
@@ -115,7 +117,7 @@ func newChain(coupled *model.Coupled, symmetry Symmetry, fixedEnds bool, ctx con
 // Within sets the context for later calculations on the chain.
 func (c *Chain) Within(ctx context.Context) { c.ctx = ctx }
 
-// State decodes state i. For the truncated state it returns the initial one.
+// State returns the joint state of the parts in state i of the chain. For the truncated state it returns the initial state.
 func (c *Chain) State(i int) model.Joint {
 	if c.States[i] == truncatedState {
 		i = 0
@@ -123,8 +125,8 @@ func (c *Chain) State(i int) model.Joint {
 	return decodeState(c.States[i], nil)
 }
 
-// transitions emits the transitions out of a state. It stops early when the context ends, because a single state of
-// very many parts takes long.
+// transitions calls emit with the destination and rate of each transition out of the named state. It stops early when the context ends,
+// because even one state can take long if there are very many parts.
 func (c *Chain) transitions(name string, emit func(string, float64)) {
 	if name == truncatedState {
 		emit(c.startName, 1/c.TruncatedTime)
@@ -144,7 +146,7 @@ func (c *Chain) transitions(name string, emit func(string, float64)) {
 	})
 }
 
-// DomainsDown counts the domains that are not fully operational.
+// DomainsDown returns the number of failure domains that are not fully operational in state s.
 func (c *Chain) DomainsDown(s model.Joint) int {
 	n := 0
 	for i, p := range c.Parts {
@@ -211,7 +213,8 @@ func (c *Chain) Takeovers(p []float64, g int) float64 {
 	return total
 }
 
-// fireClock fires one of the running clocks of s and visits the resulting states, each with its share of the weight.
+// fireClock fires clock in state s and calls visit for each resulting state, with weight times the probability of that state. running lists
+// the clocks that run in s.
 func (c *Chain) fireClock(s model.Joint, running []model.Running, clock int, weight float64, visit func(s model.Joint, weight float64)) {
 	follow := func(p float64, next model.Joint) {
 		if c.onFire != nil {
@@ -234,7 +237,8 @@ func (c *Chain) fireClock(s model.Joint, running []model.Running, clock int, wei
 	}
 }
 
-// resetPhases resets, in next, the phase of the clock that fired and of the clocks of s that have stopped.
+// resetPhases sets clocks back to their first phase in next, the successor of state s. It resets rung, the clock that fired (or model.None),
+// and every clock that has stopped. running lists the clocks that run in s.
 func (c *Chain) resetPhases(s, next model.Joint, running []model.Running, rung int) {
 	for _, r := range running {
 		if c.workEndsAtDates && c.isPlanned(r.Clock) { // planned work with a fixed end has no phases
@@ -246,8 +250,8 @@ func (c *Chain) resetPhases(s, next model.Joint, running []model.Running, rung i
 	}
 }
 
-// skipInstantStates fires the clocks of zero duration in s, and visits the states in which time passes again, each with
-// its share of the weight.
+// skipInstantStates fires clocks of zero duration, starting in s, until none is running. It calls visit for each resulting state, with weight
+// times the probability of that state.
 func (c *Chain) skipInstantStates(s model.Joint, weight float64, visit func(s model.Joint, weight float64)) {
 	if c.hasInstantClocks {
 		running := c.Running(s, nil)
@@ -261,8 +265,8 @@ func (c *Chain) skipInstantStates(s model.Joint, weight float64, visit func(s mo
 	visit(s, weight)
 }
 
-// lumpShockOutcomes groups the hits on interchangeable parts that are in the same state. Only the number struck in each group
-// matters.
+// lumpShockOutcomes partitions hits into groups whose parts are interchangeable and in the same state in s. The outcome of a shock then
+// depends only on how many parts of each group it strikes.
 func (c *Chain) lumpShockOutcomes(s model.Joint, hits []model.Hit) [][]model.Hit {
 	class := make([]int, len(c.Parts))
 	for k, units := range c.Symmetry {
@@ -287,7 +291,7 @@ func (c *Chain) lumpShockOutcomes(s model.Joint, hits []model.Hit) [][]model.Hit
 	return groups
 }
 
-// encodeState sorts s and returns its name, which all states that are lumped with it share.
+// encodeState sorts s in place (see Sort) and returns its name, which is the same for all states that are lumped with s.
 func (c *Chain) encodeState(s model.Joint) string {
 	c.Sort(s)
 	c.nameBuffer = c.nameBuffer[:0]
@@ -305,7 +309,7 @@ func decodeState(name string, s model.Joint) model.Joint {
 	return s
 }
 
-// Sort turns s into the canonical representative of its lump, by sorting interchangeable units.
+// Sort reorders the interchangeable units in s, in place, so that s becomes the canonical representative of the states lumped with it.
 func (c *Chain) Sort(s model.Joint) {
 	for _, units := range c.Symmetry {
 		for i := 1; i < len(units); i++ { // by insertion, because they are almost sorted
@@ -329,7 +333,7 @@ func (c *Chain) Sort(s model.Joint) {
 	}
 }
 
-// compareStates orders two units of a class by the states of their parts in s.
+// compareStates compares units a and b of one Class by the states of their parts in s. It returns -1, 0 or +1, like cmp.Compare.
 func (c *Chain) compareStates(s model.Joint, a, b []int) int {
 	parts := len(c.Parts)
 	for k, x := range a {

@@ -22,7 +22,8 @@ type calendarEvent struct {
 	rounds []int
 }
 
-// Maintain builds the chain of parts with planned work or inspections, and the shifts of one period.
+// Maintain builds the chain of parts with periodic planned work or inspections. It sets Period, and sets Shifts to the jumps between states
+// that happen at fixed times in each period.
 func Maintain(c *model.Coupled, opts markov.Options) (*Chain, error) {
 	chain, err := newChain(c, nil, false, opts.Context)
 	if err != nil {
@@ -52,12 +53,12 @@ func Maintain(c *model.Coupled, opts markov.Options) (*Chain, error) {
 	return chain, err
 }
 
-// OnlyBegins reports whether every shift is the start of planned work, rather than an inspection or an end.
+// OnlyBegins reports whether every entry of c.Shifts starts planned work, so that none is an inspection or the end of planned work.
 func (c *Chain) OnlyBegins() bool {
 	return !c.workEndsAtDates && !slices.ContainsFunc(c.Maintenances, func(k int) bool { return c.System.Maintenances[k].Inspects })
 }
 
-// Dates returns the times of all shifts up to end.
+// Dates returns the times from 0 to end, in seconds, at which c.Shifts occur when they are repeated every c.Period.
 func (c *Chain) Dates(end float64) []float64 {
 	var dates []float64
 	for begin := 0.0; begin < end; begin += c.Period {
@@ -70,7 +71,8 @@ func (c *Chain) Dates(end float64) []float64 {
 	return dates
 }
 
-// afterCalendarEvent visits the states that a calendar event with these rounds leads to from s. It may overwrite s.
+// afterCalendarEvent calls visit with the name and probability of each state that a calendar event leads to from s. The event starts the given
+// rounds of planned work or, if rounds is nil, ends the work in progress. s may be overwritten.
 func (c *Chain) afterCalendarEvent(s model.Joint, rounds []int, visit func(next string, p float64)) {
 	encode := func(s model.Joint, p float64) { visit(c.encodeState(s), p) }
 	if rounds == nil {
@@ -83,8 +85,8 @@ func (c *Chain) afterCalendarEvent(s model.Joint, rounds []int, visit func(next 
 	c.skipInstantStates(s, 1, encode)
 }
 
-// endPlannedWork fires several clocks of planned work at the same moment and visits the resulting states, each with its
-// share of the weight.
+// endPlannedWork fires all of clocks, which time planned work, at the same moment in state s. It calls visit for each resulting state, with
+// weight times the probability of that state.
 func (c *Chain) endPlannedWork(s model.Joint, clocks []int, weight float64, visit func(s model.Joint, weight float64)) {
 	running := c.Running(s, nil)
 	var back func(weight float64, next model.Joint, left []int)
@@ -146,8 +148,8 @@ func hasFixedEnds(c *model.Coupled) bool {
 	return true
 }
 
-// addEndEvents adds the times at which planned work ends to the times at which it falls due. It returns nil if a round
-// is not over before the first round of the next period.
+// addEndEvents returns dues, the events at which planned work falls due, merged in time order with the events at which it ends. It returns nil
+// if a round is not over before the first round of the next period, or if there are more than model.MostDues events.
 func (c *Chain) addEndEvents(dues []calendarEvent, period float64) []calendarEvent {
 	s, moments, end := c.Start(), slices.Clone(dues), 0.0
 	for k := 0; ; {

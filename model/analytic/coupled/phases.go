@@ -14,20 +14,19 @@ import (
 // law in a Markov chain (Cox, "A use of complex probabilities in the theory of stochastic processes", Proc. Cambridge
 // Phil. Soc. 51, 1955).
 type phaseType struct {
-	rate         []float64 // of each phase
+	rate         []float64 // by phase: the rate at which it ends
 	continueProb []float64 // by phase: the probability that another phase follows
-	exact        bool      // it equals the law that it replaces
+	exact        bool      // the phases reproduce the original law exactly
 }
 
 // maxPhases limits the number of phases of a law with little variance.
 const maxPhases = 10
 
-// newPhaseType fits phases with the mean and the variance of l. The variance is never below that of maxPhases equal
-// phases. Erlang laws of up to maxPhases stages and hyperexponential laws of two branches are exact.
+// newPhaseType returns a phase-type law with the mean and variance of l, except that the variance is never below that of maxPhases equal
+// phases. The fit is exact for Erlang laws of up to maxPhases stages and for hyperexponential laws of two branches.
 //
-// With c the coefficient of variation: for c < 1 k-1 or k equal phases, where
-// 1/k <= c^2 <= 1/(k-1) (Tijms, Stochastic Models, 1994, app. B); for c > 1 two
-// phases of the rates 2/mean and 1/(mean c^2) (Marie, SIGMETRICS 1980).
+// Let c be the coefficient of variation. For c < 1 the fit is a mixture of k-1 and k equal phases, where 1/k <= c^2 <= 1/(k-1) (Tijms,
+// Stochastic Models, 1994, app. B). For c > 1 it is two phases with the rates 2/mean and 1/(mean c^2) (Marie, SIGMETRICS 1980).
 func newPhaseType(l dist.Law) *phaseType {
 	switch l := l.(type) {
 	case dist.Hyperexponential:
@@ -59,7 +58,8 @@ func newPhaseType(l dist.Law) *phaseType {
 	return equalPhases(int(k), mean, less, false)
 }
 
-// equalPhases returns k phases of the same rate, the last of which is skipped with probability skip.
+// equalPhases returns a law with the given mean that has k phases of equal rate. The last phase is skipped with probability skip. exact is
+// stored in the result.
 func equalPhases(k int, mean, skip float64, exact bool) *phaseType {
 	s := &phaseType{rate: slices.Repeat([]float64{(float64(k) - skip) / mean}, k), continueProb: slices.Repeat([]float64{1}, k), exact: exact}
 	if s.continueProb[k-1] = 0; k > 1 {
@@ -68,8 +68,8 @@ func equalPhases(k int, mean, skip float64, exact bool) *phaseType {
 	return s
 }
 
-// A phaseLayout describes the words that a Chain appends to a model.Joint. Each holds the phase of one clock that is
-// not exponential: 0 in its first phase, or while it does not run.
+// A phaseLayout describes the extra elements ("words") that a Chain appends to a model.Joint. Each holds the current phase of one
+// non-exponential clock. It is 0 in the first phase and while the clock is stopped.
 type phaseLayout struct {
 	clocks     []clockInfo
 	stateWords int
@@ -77,7 +77,8 @@ type phaseLayout struct {
 	phaseTypes map[any]*phaseType
 }
 
-// A clockInfo is the law of a clock, with its description for messages: the "repair" of "db".
+// A clockInfo holds the law of a clock and the part, group or shock that owns it. activity and ownerName describe the clock in messages, for
+// example as the "repair" of "db".
 type clockInfo struct {
 	law                 dist.Law
 	activity, ownerName string
@@ -142,12 +143,12 @@ func newPhases(c *model.Coupled, fixedEnds bool) phaseLayout {
 	return p
 }
 
-// phasesOf returns the words of s that hold the phases of a part.
+// phasesOf returns the subslice of s that holds the phases of the clocks of part, which is an index into c.Parts.
 func (c *Chain) phasesOf(s model.Joint, part int) model.Joint {
 	return s[c.phases.offsets[part]:c.phases.offsets[part+1]]
 }
 
-// phaseIndex returns the word that holds the phase of a clock.
+// phaseIndex returns the index, within a state, of the element that holds the phase of clock.
 func (c *Chain) phaseIndex(clock int) int {
 	owner, group, shock := c.Owner(clock)
 	switch {
@@ -159,7 +160,7 @@ func (c *Chain) phaseIndex(clock int) int {
 	return c.phases.offsets[owner] + c.Rank(clock)
 }
 
-// fit is newPhaseType with a cache.
+// fit returns the phase-type law that newPhaseType fits to l, and caches it.
 func (p *phaseLayout) fit(l dist.Law) *phaseType {
 	var key any = l
 	switch l := l.(type) { // these laws hold slices and cannot be map keys
@@ -177,8 +178,8 @@ func (p *phaseLayout) fit(l dist.Law) *phaseType {
 // HasPhases reports whether any clock is not exponential.
 func (c *Chain) HasPhases() bool { return c.phases.stateWords > 0 }
 
-// Approximated names the clocks whose phases only match the mean and variance of their law, and reports whether a time
-// to failure is among them. Planned work at random times is left to Coincides.
+// Approximated returns descriptions of the clocks whose phase-type law matches only the mean and variance of the true law. lives reports
+// whether a time to failure is among them. Planned work at random times is not listed; see Coincides.
 func (c *Chain) Approximated() (names []string, lives bool) {
 	for _, t := range c.phases.clocks {
 		if dist.Memoryless(t.law) || c.phases.fit(t.law).exact || t.activity == plannedWork {

@@ -16,13 +16,13 @@ import (
 // automorphisms of the chain).
 type Symmetry []Class
 
-// A Class is a list of interchangeable units. A unit is a single part, or a domain with everything inside it, given as
-// local indexes in corresponding order.
+// A Class is a list of interchangeable units. A unit is a single part, or a domain with everything inside it. Each unit lists its parts by
+// local index (the index in model.Coupled.Parts), so that corresponding parts have the same position in every unit.
 type Class [][]int
 
-// References returns, for each part, the places where the structure below roots refers to it. A node that is symmetric
-// in its children is one place for all of them. Members of standbys and electing quorums are left out, and so are soft
-// dependencies unless uses is set.
+// References returns, for each part, sorted labels of the places where the nodes below roots refer to it. Only parts with equal labels can be
+// interchangeable. A node that is symmetric in its children gives them all the same label. Members of standbys and electing quorums are left
+// out, and so are optional dependencies unless uses is set.
 func References(sys *model.System, roots []int, uses bool) map[int][]string {
 	found := map[int][]string{}
 	seen := map[int]bool{}
@@ -85,8 +85,8 @@ type symmetryFinder struct {
 	found       Symmetry
 }
 
-// NewSymmetry finds the interchangeable parts among the keys of local, which maps them to their local indexes. Parts
-// can only be exchanged if tie returns the same text for them.
+// NewSymmetry finds the classes of interchangeable parts. local maps each part to consider to its local index. tie describes how a part is
+// coupled to other parts, and references is the result of References. Two parts are interchangeable only if they agree in both.
 func NewSymmetry(sys *model.System, local map[int]int, tie func(part int) string, references map[int][]string) Symmetry {
 	f := &symmetryFinder{sys: sys, localIndex: local, coupling: tie, references: references, partsInside: make([][]int, len(sys.Parts)), isCause: make([]bool, len(sys.Parts)), signatures: map[int]string{}}
 	var outermost []int
@@ -111,7 +111,8 @@ func (f *symmetryFinder) isCandidate(part int) bool {
 	return ok
 }
 
-// classify sorts sibling candidates into classes, after doing the same for the candidates inside each of them.
+// classify groups parts, which are candidates in the same domain, by signature, and adds each class of two or more to f.found. It first
+// classifies the candidates inside each part.
 func (f *symmetryFinder) classify(parts []int) {
 	var classes []Class
 	index := map[string]int{} // by signature
@@ -210,9 +211,10 @@ const (
 	negligibleProbability = 1e-9   // of the states beyond the cap
 )
 
-// Cell builds the lumped chain of a group that shares domains with other groups, and its long-run probabilities by
-// solve. A large cell is capped at the number of simultaneous failures that matters; Chain.Beyond estimates what the
-// cap leaves out.
+// Cell builds the lumped chain of c, a redundancy group that shares domains with other groups. It returns the chain and its steady-state
+// probabilities, which it gets from solve. references is the result of References.
+//
+// A large chain is capped: it leaves out the states with more simultaneous failures than matter. Chain.Beyond estimates their probability.
 func Cell(c *model.Coupled, references map[int][]string, opts markov.Options, solve func(*Chain) ([]float64, error)) (chain *Chain, steady []float64, err error) {
 	_, strict := symmetries(c, references)
 	small := opts
@@ -230,8 +232,8 @@ func Cell(c *model.Coupled, references map[int][]string, opts markov.Options, so
 	return chain, steady, err
 }
 
-// Beyond estimates the probability of the states that the cap of a cell leaves out, from the long-run probabilities p
-// of the others. It assumes that the probabilities of n failures fall geometrically with n.
+// Beyond estimates the total probability of the states that Cell left out for having too many simultaneous failures. p holds the steady-state
+// probabilities of c. The estimate assumes that the probability of n failures falls geometrically with n.
 func (c *Chain) Beyond(p []float64) float64 {
 	if !c.exceededCap {
 		return 0
@@ -270,8 +272,7 @@ func (c *Chain) Distribute(p []float64, apart *Chain) []float64 {
 	return all
 }
 
-// symmetries returns the symmetry of c that ignores the order in which crews repair simultaneous failures, and the
-// strict one that respects it.
+// symmetries returns two symmetries of c. symmetry ignores the order in which crews repair simultaneous failures; strict respects it.
 func symmetries(c *model.Coupled, references map[int][]string) (symmetry, strict Symmetry) {
 	symmetry = symmetryOf(c, references, nil)
 	if order := repairOrder(c, symmetry); order != nil {
@@ -280,8 +281,8 @@ func symmetries(c *model.Coupled, references map[int][]string) (symmetry, strict
 	return symmetry, symmetry
 }
 
-// symmetryOf finds the interchangeable parts of c. Parts with different texts in order, by local index, are kept apart.
-// The members of a standby lose their ranks only if all of them turn out to be interchangeable.
+// symmetryOf finds the interchangeable parts of c. order, which may be nil, holds the labels from repairOrder; parts with different labels are
+// not interchangeable. The order of the members of a standby is ignored only if all of them turn out to be interchangeable.
 func symmetryOf(c *model.Coupled, references map[int][]string, order map[int]string) Symmetry {
 	ordered := make([]bool, len(c.Groups))
 	for g := range ordered {
@@ -313,7 +314,8 @@ func (s Symmetry) coversGroup(c *model.Coupled, g int) bool {
 	})
 }
 
-// symmetryGivenOrdered is one step of symmetryOf: ordered says in which groups the members keep their ranks.
+// symmetryGivenOrdered finds the interchangeable parts of c, given that the order of the members of group g matters exactly if ordered[g] is
+// set. The other parameters are those of symmetryOf.
 func symmetryGivenOrdered(ordered []bool, c *model.Coupled, references map[int][]string, order map[int]string) Symmetry {
 	local := map[int]int{}
 	for i, p := range c.Parts {
@@ -384,9 +386,9 @@ func repairOrder(c *model.Coupled, symmetry Symmetry) map[int]string {
 	return order
 }
 
-// repairOrderMatters reports whether the transition from the current state to s hands a crew several parts at once, in an
-// order that may differ between the states of a lump. It cannot differ if the current state, or s without the new queue
-// positions, is alone in its lump.
+// repairOrderMatters reports whether the transition from c.currentState to s gives a crew several failed parts at once, in an order that may
+// differ between lumped states. The order cannot differ if c.currentState, or s without its new queue positions, is lumped with no other
+// state.
 func (c *Chain) repairOrderMatters(s model.Joint) bool {
 	parts := len(c.Parts)
 	came, crews := slices.Clone(s), map[int]int{}

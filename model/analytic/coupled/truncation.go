@@ -36,7 +36,8 @@ func Truncate(c *model.Coupled, symmetry Symmetry, opts markov.Options) (*Chain,
 	return found, nil
 }
 
-// WithFailures builds the truncated chain of c with at most the given number of simultaneous failures; see Truncate.
+// WithFailures builds the chain of c truncated to no more than most simultaneous failures; see Truncate. The error wraps markov.ErrSize if the
+// chain is too large or the repair load exceeds MostLoad.
 func WithFailures(c *model.Coupled, symmetry Symmetry, most int, opts markov.Options) (*Chain, error) {
 	opts.MaxStates = min(opts.MaxStates, maxTruncatedStates)
 	chain, err := newChain(c, symmetry, false, opts.Context)
@@ -53,7 +54,8 @@ func WithFailures(c *model.Coupled, symmetry Symmetry, most int, opts markov.Opt
 
 var errLoadTooHigh = fmt.Errorf("%w, and too much fails too often to leave out any", markov.ErrSize)
 
-// Without removes each state i with stands[i] != i, and redirects the transitions into it to stands[i].
+// Without returns a copy of c with fewer states. stands[i] is the state that replaces state i: if it is not i itself, state i is removed and
+// the transitions into it lead to stands[i].
 func (c *Chain) Without(stands []int) (*Chain, error) {
 	var kept []int32
 	var names []string
@@ -137,8 +139,8 @@ func (c *Chain) busyPeriod(failed int) float64 {
 // failure times the mean time to recover from it.
 func (c *Chain) RepairShare() float64 { return min(1, c.repairLoad(maxFailureFrequency)) }
 
-// OutageRate bounds, for any state, the rate of all transitions that could begin an outage: failures, the steps of
-// their repair, and the steps of the takeovers that follow.
+// OutageRate returns an upper bound, valid in every state, on the total rate of the transitions that could begin an outage: failures, the
+// steps of their repair, and the steps of the takeovers that follow. It is infinite if a group can take over by mistake.
 func (c *Chain) OutageRate() float64 {
 	steps := 1.0
 	for g, node := range c.Groups {
@@ -162,8 +164,8 @@ func (c *Chain) OutageRate() float64 {
 	return total
 }
 
-// repairLoad is the repair and takeover time that failures bring per second. often must bound how often the first of
-// some clocks fires; putBack tells it whether other events may reset those clocks.
+// repairLoad returns the seconds of repair and takeover work that failures cause per second. often must return an upper bound on the frequency
+// with which the first of the competing clocks in race fires; putBack tells it whether other events may reset those clocks.
 func (c *Chain) repairLoad(often func(race []dist.Law, putBack bool) float64) float64 {
 	load := 0.0
 	recovery := func(part int) float64 { // its repair, plus the takeovers of the groups that it disturbs
@@ -229,7 +231,7 @@ func takeoverTime(group *model.Node) float64 {
 	return total
 }
 
-// maxResidualMean bounds the mean remaining time of the phases of a law, at any age. It is 0 for nil.
+// maxResidualMean returns an upper bound on the mean residual life, at any age, of the phase-type law fitted to l. It returns 0 if l is nil.
 func maxResidualMean(l dist.Law) (total float64) {
 	if l != nil {
 		for _, rate := range phaseRates(l) {
@@ -239,7 +241,7 @@ func maxResidualMean(l dist.Law) (total float64) {
 	return total
 }
 
-// phaseRates returns the rates of the phases that stand for a law.
+// phaseRates returns the rate of each phase of the phase-type law fitted to l. An exponential law has a single phase.
 func phaseRates(l dist.Law) []float64 {
 	if dist.Memoryless(l) {
 		return []float64{1 / l.Mean()}
@@ -247,8 +249,8 @@ func phaseRates(l dist.Law) []float64 {
 	return newPhaseType(l).rate
 }
 
-// maxFailureFrequency bounds how often per second the first of some clocks fires, if all restart after that. With
-// putBack they may also be reset early; a reset at age c gives the frequency F(c) / ∫ S(x) dx, x from 0 to c (age
+// maxFailureFrequency returns an upper bound on how often per second the first of the competing clocks in race fires, if all of them restart
+// each time. If putBack is set, they may also be reset early. A reset at age c gives the frequency F(c) / ∫ S(x) dx, x from 0 to c (age
 // replacement: Barlow, Proschan, Mathematical Theory of Reliability, 1965, ch. 4).
 func maxFailureFrequency(race []dist.Law, putBack bool) float64 {
 	switch {
