@@ -22,9 +22,9 @@ func (e unavailabilityBounds) relativeGap() float64 {
 	return (e.high.P - e.low.P) / max(e.high.P, math.SmallestNonzeroFloat64)
 }
 
-// Bounds encloses the unavailabilities of Boolean targets. It builds trimmed diagrams, four times larger in each round, until the
-// bounds are close, a limit is reached or ctx ends. If small diagrams do not suffice it narrows the bounds by cases before it goes on.
-// Without a deadline it stops at sizes that take some seconds.
+// Bounds returns lower and upper bounds on the unavailability of each target, or ErrBounds if the targets are not Boolean. It builds trimmed
+// BDDs, which leave out the least likely states. They grow fourfold each round until the bounds are close, maxNodes is reached or ctx ends. If
+// small BDDs do not suffice, it calls narrowByCases once before it goes on. If ctx has no deadline, it stops at sizes that take a few seconds.
 func Bounds(ctx context.Context, sys *model.System, targets []model.Target, maxNodes int) ([]model.Result, error) {
 	const (
 		firstSize, sizeForCases, lastSize = 1 << 5, 1 << 11, 1 << 15 // nodes of a trimmed function
@@ -65,7 +65,8 @@ func Bounds(ctx context.Context, sys *model.System, targets []model.Target, maxN
 	return results, nil
 }
 
-// narrowByCases narrows the bounds whose gap is larger than enough, see faulttree.Enclosure. The widest is always next.
+// narrowByCases tightens, by case splitting, each entry of known whose relative gap exceeds enough, see faulttree.Enclosure. It always works on
+// the widest next. inputs holds the probability that each input is up.
 func (t faultTree) narrowByCases(ctx context.Context, inputs []bdd.Prob, known []unavailabilityBounds, enough float64) {
 	const mostTargets, mostCases, mostNumbers = 50, 200, 1 << 26
 	var wide []int

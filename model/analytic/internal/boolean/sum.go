@@ -14,9 +14,9 @@ import (
 	"nines/model/analytic/internal/value"
 )
 
-// Sum reports on Boolean targets without a decision diagram. Their long-run measures follow from their probabilities and the derivatives
-// of these, which variable elimination gives exactly. It returns nil if that takes more memory than a diagram of maxNodes, or if
-// other measures are wanted. As a last resort these are noted as absent instead.
+// Sum returns a report on each Boolean target without building a decision diagram. The long-run measures follow from the target's probability and
+// its derivatives, which variable elimination gives exactly. Sum returns nil if that takes more memory than a diagram of maxNodes nodes, or if q
+// wants measures that it cannot give. If lastResort is set, such measures are noted as absent instead.
 func Sum(ctx context.Context, sys *model.System, targets []model.Target, q result.Request, maxNodes int, lastResort bool) []*result.Report {
 	t := toFaultTree(sys, targets)
 	if t == nil || method.Off(ctx)["sums"] || slices.ContainsFunc(targets, func(t model.Target) bool { return sys.StoreOf(t) != nil }) {
@@ -54,7 +54,8 @@ func Sum(ctx context.Context, sys *model.System, targets []model.Target, q resul
 	return reports
 }
 
-// addLongRun reports false if the sum does not give the measures.
+// addLongRun adds to t the long-run measures that q wants, and reports whether sum could give them. optional says that some service has an
+// optional dependency; model.Degraded is then noted as absent.
 func addLongRun(ctx context.Context, t *structure.Target, sum *faulttree.Elimination, q result.Request, optional bool) bool {
 	p, err := sum.Prob(ctx, upProbabilities(t.Affecting, 1))
 	if err != nil || p.P == 0 || p.Q == 0 { // a sum cannot tell a constant from an underflow

@@ -1,5 +1,5 @@
-// Package boolean answers for fault trees whose decision diagram is too large: exactly by summing out the gates, or else between bounds.
-// METHODS.md in this folder has both methods.
+// Package boolean evaluates fault trees whose decision diagram is too large: exactly by variable elimination (Sum), or else within bounds
+// (Bounds). METHODS.md in this folder describes both methods.
 package boolean
 
 import (
@@ -12,12 +12,12 @@ import (
 	"nines/model/bdd"
 )
 
-// A faultTree has targets as Boolean functions of parts that are up.
+// A faultTree expresses "the target is up", for each target, as a Boolean function of which parts are up.
 type faultTree struct {
 	*faulttree.Tree
 	targetUp    []faulttree.Literal // by target
 	parts       []int               // by input
-	hasOptional bool                // some service uses what it does not need
+	hasOptional bool                // some service has an optional dependency
 
 	nodeGraph  *model.Structure
 	inputs     map[int]faulttree.Literal // by part
@@ -29,7 +29,7 @@ type faultTree struct {
 // the requests, answer wrongly, lie on a cycle or interact in time.
 func Applies(sys *model.System, targets []model.Target) bool { return toFaultTree(sys, targets) != nil }
 
-// toFaultTree returns the tree of some targets, or nil if they are not Boolean.
+// toFaultTree returns the fault tree of targets, or nil if they are not Boolean, see Applies.
 func toFaultTree(sys *model.System, targets []model.Target) *faultTree {
 	if len(sys.Crews)+len(sys.Shocks)+len(sys.Maintenances) > 0 || !sys.Timeless() {
 		return nil
@@ -58,7 +58,7 @@ func (t *faultTree) nodeUp(node int) faulttree.Literal {
 	return l
 }
 
-// partUp returns the literal that a part is up, with the domains around it and its causes.
+// partUp returns the literal that is true when part, its enclosing domains and its Causes are all up. For model.None it is always true.
 func (t *faultTree) partUp(part int) faulttree.Literal {
 	if part == model.None {
 		return t.And()
@@ -96,7 +96,7 @@ func (t *faultTree) isBoolean(node int) bool {
 	return n.Kind == model.Series || n.Kind == model.AtLeast || n.Kind == model.Not || n.Kind == model.Vote
 }
 
-// upOrDown reports whether a part and the domains around it always look up or down.
+// upOrDown reports whether every state of part and of its enclosing domains looks either up or down to an observer that can distinguish o.
 func upOrDown(sys *model.System, part int, o structure.Observable) bool {
 	for ; part != model.None; part, o = sys.Parts[part].Place, o&structure.ObservesLost {
 		for _, state := range sys.Parts[part].Automaton.States {
@@ -110,12 +110,12 @@ func upOrDown(sys *model.System, part int, o structure.Observable) bool {
 
 func (t *faultTree) simplify() { t.Tree, t.targetUp = t.Simplify(t.targetUp) }
 
-// inputBlocks returns those of the inputs.
+// inputBlocks returns a block for the part of each input of the tree, in input order.
 func (t *faultTree) inputBlocks() []*structure.Block {
 	return structure.Each(t.parts, func(part int) *structure.Block { return structure.NewBlock(t.nodeGraph.System, part, 0) })
 }
 
-// upProbabilities returns the probabilities that parts are up, with those of their failures scaled by a factor.
+// upProbabilities returns the probability that each of blocks is up, after its failure probabilities are multiplied by factor.
 func upProbabilities(blocks []*structure.Block, factor float64) []bdd.Prob {
 	return structure.Each(blocks, func(b *structure.Block) bdd.Prob {
 		pi := budget.Scaled(b.Pi, factor)

@@ -14,7 +14,8 @@ import (
 	"nines/model/analytic/renewal"
 )
 
-// Add gives each target of a solution its budget, which is divided in each scenario by itself.
+// Add writes the down time budget into the report of each target of l. The unavailability is divided separately in each scenario, and the results
+// are summed.
 func Add(l *longrun.Solution) {
 	situations := l.Situations
 	if l.SharedDomains() != nil { // fewer scenarios will do for shares
@@ -45,11 +46,11 @@ func Add(l *longrun.Solution) {
 	}
 }
 
-// A Tally adds up what each cause takes from a target.
+// A Tally adds up the unavailability of one target by cause.
 type Tally struct {
 	sys             *model.System
 	ownerOfOwnParts int                    // the owner of the target's own parts: its service, or model.None for a system
-	costs           value.Sums[model.Cost] // by a cost without figures
+	costs           value.Sums[model.Cost] // keyed by a model.Cost whose Share and Down are not yet set
 	Incomplete      bool                   // some of the unavailability could not be divided
 }
 
@@ -69,7 +70,8 @@ func (t *Tally) addFailures(part int, share float64) {
 	t.add(structure.PartEvent(t.sys, part), t.sys.Parts[part].Owner, share)
 }
 
-// AddPart adds the share of an independent part. Planned work on it gets as much of that as of the part's own down time.
+// AddPart adds share, the unavailability due to the independent part. Planned work on the part is listed separately, in proportion to its share
+// of the part's own down time.
 func (t *Tally) AddPart(part int, share float64) {
 	p, own := &t.sys.Parts[part], 1.0
 	if slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Round != nil }) {
@@ -84,7 +86,8 @@ func (t *Tally) AddPart(part int, share float64) {
 	t.addFailures(part, max(0, own)*share)
 }
 
-// Report writes the causes into a report, the largest first, each with its share of a down time.
+// Report sets r.Budget to the causes, the largest first, each with its share of downtime. If the tally is Incomplete it notes the budget as
+// absent instead.
 func (t *Tally) Report(r *result.Report, downtime float64) {
 	if t.Incomplete {
 		r.Omit(value.Undivided, result.Budget)

@@ -11,7 +11,8 @@ import (
 // A dependence group is one player of the game. The cost of each of its values is divided among the states with that value, by their
 // probability, and the cost of a state equally among its causes. Causes are numbered: first the parts of the group, then its Events.
 
-// dependencies are the nodes that a target depends on, and their parts with all that takes these down.
+// dependencies holds the nodes and parts that a target depends on. The parts include the enclosing domains and other causes that can take a part
+// down.
 type dependencies struct{ nodes, parts map[int]bool }
 
 func dependenciesOf(sys *model.System, t model.Target) *dependencies {
@@ -34,7 +35,8 @@ func dependenciesOf(sys *model.System, t model.Target) *dependencies {
 	return n
 }
 
-// A stateCauses has the causes of each state of a group, for targets that need some of its parts and standbys.
+// A stateCauses holds the causes to blame in each state of a dependence group. It is valid for targets that depend on exactly the parts and
+// standbys marked in needed.
 type stateCauses struct {
 	needed []bool // by cause, for the parts and the takeovers
 	events []model.Event
@@ -91,7 +93,8 @@ func (b *stateCauses) causesOf(g *structure.Group, state model.Joint) (causes []
 	return causes
 }
 
-// addGroup adds the causes in a group to a tally, given the cost of each value and the probability of each state.
+// addGroup divides the cost of g among its causes and adds them to tally. costs holds the Shapley value of each value of g's block, states the
+// probability of each state of its chain, and needs what the target depends on.
 func (d *Divider) addGroup(tally *Tally, g *structure.Group, costs, states []float64, needs *dependencies) {
 	b := d.stateCausesOf(g, needs)
 	shares, byValue := make([]float64, len(g.Parts)+len(b.events)), make([][]float64, len(costs))

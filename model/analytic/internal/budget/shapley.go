@@ -21,26 +21,28 @@ import (
 // where q_i is the probability that i has failed. U is a polynomial in t, so Gauss-Legendre quadrature converges fast. A point
 // costs two passes over the diagram, however many blocks there are.
 
-// Points are the sizes of the quadratures that are tried in turn.
+// Points lists the numbers of quadrature points that are tried in turn, until AddsUp accepts the result.
 var Points = []int{4, 8, 16, 32, 64}
 
-// AddsUp reports whether the shares that a quadrature gave add up to the unavailability.
+// AddsUp reports whether total, the sum of the shares from a quadrature with the given number of points, matches the unavailability down. The
+// relative tolerance is 1e-12, or 1e-9 for the last of Points.
 func AddsUp(total, down float64, points int) bool {
 	off := math.Abs(total/down - 1)
 	return off <= 1e-12 || points == Points[len(Points)-1] && off <= 1e-9
 }
 
-// Scaled returns the probabilities of the values of a block with those of its failures scaled by t.
+// Scaled returns a copy of pi, the probabilities of a block's values, with every failure probability multiplied by t. The rest goes to value 0
+// (no failure).
 func Scaled(pi []float64, t float64) []float64 {
 	p := process.Scaled(pi, t)
 	p[0] += 1 - t
 	return p
 }
 
-// A Divider divides unavailabilities in one structure.
+// A Divider divides the unavailability of the targets of one structure among its causes.
 type Divider struct {
 	*structure.Structure
-	causesByGroup map[*structure.Group]*stateCauses // as it was for the last target
+	causesByGroup map[*structure.Group]*stateCauses // cache, valid for the most recent target
 }
 
 // NewDivider returns a divider for a structure.
@@ -55,7 +57,8 @@ type Share struct {
 	Tally *Tally
 }
 
-// Divide divides shares among their causes, and adds these to the tallies with the weight of the scenario.
+// Divide divides each of shares among its causes in scenario s, and adds the amounts, times s.Weight, to the share's tally. If the amounts do not
+// add up, or the context ends first, the tally is marked Incomplete.
 func (d *Divider) Divide(shares []Share, s *longrun.Scenario) {
 	open := slices.DeleteFunc(slices.Clone(shares), func(share Share) bool { return !(share.Down > 0) })
 	for _, points := range Points {
@@ -77,15 +80,16 @@ func (d *Divider) Divide(shares []Share, s *longrun.Scenario) {
 	}
 }
 
-// A shapleyValues has the Shapley values of one target.
+// A shapleyValues holds the Shapley values of one target.
 type shapleyValues struct {
-	blocks    [][]float64 // by index of Affecting: of each value of a group, of each section of a population, or of all of another block
+	blocks    [][]float64 // indexed like Target.Affecting, then by value (group) or section (population); other blocks use entry 0
 	lostCalls []float64   // by index of Structure.Losses
 	overload  float64     // the requests that are shed even when nothing has failed
 	total     float64
 }
 
-// shapley integrates with so many points on each panel.
+// shapley returns the Shapley values of the target of each share in scenario s. It uses the given number of quadrature points on each panel, see
+// panelEnds.
 func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []shapleyValues {
 	targets := structure.Each(shares, func(share Share) *structure.Target { return share.Of })
 	times, weights := Quadrature(panelEnds(targets, s), points)
@@ -143,7 +147,8 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []sha
 	return all
 }
 
-// panelEnds divides the range of t where a threshold of a population is crossed, and ten standard deviations before and after that.
+// panelEnds returns the sorted ends of the panels (subintervals) into which the range 0 <= t <= 1 is split for quadrature. It splits where the
+// expected number of failures in a population reaches a threshold, and ten standard deviations before and after.
 func panelEnds(targets []*structure.Target, s *longrun.Scenario) []float64 {
 	ends := []float64{0, 1}
 	for _, t := range targets {
@@ -165,7 +170,7 @@ func panelEnds(targets []*structure.Target, s *longrun.Scenario) []float64 {
 	return slices.Compact(ends)
 }
 
-// Quadrature returns the points and weights of Gauss-Legendre rules between some ends.
+// Quadrature returns the nodes and weights of a composite Gauss-Legendre rule, with the given number of points between each two consecutive ends.
 func Quadrature(ends []float64, points int) (times, weights []float64) {
 	x, w := make([]float64, points), make([]float64, points)
 	for i, to := range ends[1:] {
@@ -175,7 +180,7 @@ func Quadrature(ends []float64, points int) (times, weights []float64) {
 	return times, weights
 }
 
-// addCauses names the causes of a division and adds them to a tally.
+// addCauses attributes x, the Shapley values of t in scenario s, to named causes and adds them to tally, weighted by s.Weight.
 func (d *Divider) addCauses(tally *Tally, t *structure.Target, x shapleyValues, s *longrun.Scenario) {
 	var needs *dependencies
 	for i, b := range t.Affecting {

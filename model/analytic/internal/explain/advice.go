@@ -19,25 +19,26 @@ import (
 )
 
 const (
-	maxCandidates         = 24   // that are tried, and groups of each
-	maxCandidatesInStacks = 8    // of those inside of stacks, each of which takes several evaluations of all
+	maxCandidates         = 24   // limit on the candidates tried, and on the redundancy groups tried per candidate
+	maxCandidatesInStacks = 8    // limit on the candidates inside stacks; each takes several evaluations of the whole system
 	minSavedShare         = 1e-3 // share of the down time below which a change is not worth an evaluation
 )
 
 // An adviser works out what changes would do to a target.
 type adviser struct {
 	*failureAnalysis
-	sys          *model.System // that the candidates belong to
+	sys          *model.System // the system that the candidates belong to
 	opts         Options
 	ctx          context.Context
-	triedEdits   map[string]bool // edits, which several candidates may ask for
+	triedEdits   map[string]bool // the edits already tried; several candidates may ask for the same ones
 	improvements []model.Improvement
 
 	coarseUnavailability, coarseError float64 // see unavailability; 0: not known yet
 }
 
-// findImprovements works out what each change would do, the best first. Independent parts that fail less or are repaired sooner are only other
-// probabilities in the same diagram. Every other change is another system, read from the changed text. Untried is as in model.Explanation.
+// findImprovements evaluates the possible changes and returns them, the best first. If independent parts fail less or are repaired sooner, the
+// same BDD is evaluated with new probabilities. Any other change needs a new system, loaded from the edited text. untried is the summed
+// criticality of the candidates that were left out, see model.Explanation.
 func (f *failureAnalysis) findImprovements(opts Options, importance []model.Importance) (found []model.Improvement, untried float64) {
 	a := &adviser{failureAnalysis: f, sys: f.Sys, opts: opts, ctx: effort.Part(f.Ctx, 0.5), triedEdits: map[string]bool{}}
 	for i, c := range f.candidates(importance) {
@@ -58,7 +59,7 @@ func (f *failureAnalysis) findImprovements(opts Options, importance []model.Impo
 	return a.improvements, min(untried, 1)
 }
 
-// tryAll works out all changes to a candidate, and reports whether none was left out.
+// tryAll evaluates every change that applies to c, and reports whether none was left out.
 func (a *adviser) tryAll(c *candidate) bool {
 	for _, how := range [...]model.Change{model.Perfect, model.HalfRepair, model.HalfDetect, model.Careful, model.Singly, model.HalfOften} {
 		if c.allows(a.sys, how) {
@@ -75,7 +76,7 @@ func (a *adviser) tryAll(c *candidate) bool {
 	return len(groups) <= maxCandidates && a.ctx.Err() == nil
 }
 
-// mostCriticalGroups picks the groups that would save most if their members never failed.
+// mostCriticalGroups returns at most maxCandidates of groups: those that would save the most down time if their members never failed.
 func (f *failureAnalysis) mostCriticalGroups(groups []*candidate) []*candidate {
 	if len(groups) <= maxCandidates {
 		return groups
@@ -89,7 +90,7 @@ func (f *failureAnalysis) mostCriticalGroups(groups []*candidate) []*candidate {
 	return groups[:maxCandidates]
 }
 
-// try works out a change to the times or the planned work of a candidate.
+// try evaluates the change how to the times or the planned work of c, and records the improvement.
 func (a *adviser) try(c *candidate, how model.Change) {
 	if how == model.Perfect && (a.opts.Asked != nil || a.sys != a.Sys) { // no remedy, and no text can say it of a stack
 		return
@@ -115,7 +116,8 @@ func (a *adviser) try(c *candidate, how model.Change) {
 	}
 }
 
-// partsDeclaredTogether names the parts of a candidate, and all others whose failures the file gives in the same words: `component a, b`, `like`.
+// partsDeclaredTogether returns the name of c's parts and the names of all other parts that share their failure declaration, as with `component
+// a, b` or `like`. It returns nil if c has no parts or there is no source text.
 func (a *adviser) partsDeclaredTogether(c *candidate) (names []string) {
 	if c.parts == nil || a.opts.Text == nil {
 		return nil
@@ -134,8 +136,8 @@ func (a *adviser) partsDeclaredTogether(c *candidate) (names []string) {
 	return names
 }
 
-// withHalvedTime returns the probabilities of the values of a part whose repair or detection takes half as long. The visits to its states keep their ratio,
-// and only the stays in the states concerned are halved.
+// withHalvedTime returns the probability of each value of b, the block of a part, when its repair time or detection time (as how says) is halved.
+// The part's states are visited in the same ratio as before; only the time spent in the affected states is halved.
 func withHalvedTime(sys *model.System, b *structure.Block, how model.Change) []float64 {
 	p := &sys.Parts[b.Part]
 	pi := slices.Clone(renewal.LongRun(&p.Automaton).Pi)
@@ -166,7 +168,8 @@ func (a *adviser) tryFewerBadDeploys(c *candidate) {
 	a.evaluateChange(i, a.loadEdited(edits))
 }
 
-// tryRetriesAndCapacity works out one more try for the calls that are lost, and more capacity for what sheds requests with everything up.
+// tryRetriesAndCapacity evaluates one more retry for calls that get lost, and more capacity for nodes that shed requests even when all parts are
+// up.
 func (a *adviser) tryRetriesAndCapacity() {
 	overloaded := false
 	for _, cost := range a.target.Budget {
@@ -197,7 +200,8 @@ func (a *adviser) tryRetriesAndCapacity() {
 	}
 }
 
-// newEdits returns the edits of a change; nil if there are none or they have been tried.
+// newEdits returns the text edits that make the change how at the positions at, and marks them as tried. It returns nil if there are none or they
+// were tried before.
 func (a *adviser) newEdits(how model.Change, at []model.Pos) []model.Edit {
 	edits := a.opts.Text.Edits(how, at)
 	if key := fmt.Sprint(edits); !a.triedEdits[key] {
@@ -207,7 +211,7 @@ func (a *adviser) newEdits(how model.Change, at []model.Pos) []model.Edit {
 	return nil
 }
 
-// loadEdited returns the system of the text with some edits; nil without edits, or if they leave no model.
+// loadEdited applies edits to the source text and loads the system. It returns nil if edits is nil or the edited text is not a valid model.
 func (a *adviser) loadEdited(edits []model.Edit) (sys *model.System) {
 	if edits != nil {
 		sys = a.opts.Text.Load(edits)
@@ -219,7 +223,8 @@ func (a *adviser) loadEdited(edits []model.Edit) (sys *model.System) {
 	return ForRequirement(sys, a.opts.Asked)
 }
 
-// ForRequirement returns the system that is explained: the one without announced work, unless that is what a requirement asks about.
+// ForRequirement returns the system to explain for the requirement asked, which may be nil. That is sys without its announced planned work, or
+// sys itself if asked is about model.Planned.
 func ForRequirement(sys *model.System, asked *model.Requirement) *model.System {
 	if asked != nil && asked.Measure == model.Planned {
 		return sys
@@ -227,8 +232,8 @@ func ForRequirement(sys *model.System, asked *model.Requirement) *model.System {
 	return sys.Unannounced()
 }
 
-// evaluateChange evaluates a changed system, which may be nil, and keeps the change if that tells what it does. It reports whether the change was
-// kept for the availability.
+// evaluateChange evaluates changed, the system with improvement i applied, and records i if its effect can be computed. A nil system is skipped.
+// It reports whether i was recorded for its effect on availability, so it returns false whenever Options.Asked is set.
 func (a *adviser) evaluateChange(i model.Improvement, changed *model.System) bool {
 	if changed == nil {
 		return false
@@ -255,7 +260,7 @@ func setEffect(i *model.Improvement, before, after float64) {
 	i.Unavailability, i.Saved, i.Nines = after, (before-after)*model.Year, math.Log10(before/after)
 }
 
-// unavailabilityWith returns the unavailability with other probabilities of some blocks.
+// unavailabilityWith returns the target's unavailability when each of blocks has the value probabilities that pi returns for it.
 func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(*structure.Block) []float64) (down float64) {
 	if len(blocks) == 1 {
 		for v, p := range pi(blocks[0]) {
@@ -274,10 +279,11 @@ func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(
 	return down
 }
 
-// unavailability returns that of the target in a changed system.
+// unavailability returns the target's unavailability in the system changed, and whether it could be determined.
 //
-// If chains are truncated, both systems are evaluated with much smaller ones, and their ratio counts. It is then not known unless the change is
-// larger than a fifth of the bounds, which the best guesses are well within.
+// If Markov chains are truncated, the original and the changed system are both evaluated with much smaller chains, and the ratio of the two
+// results scales the original unavailability. The result then counts as known only if the two differ by at least a fifth of their summed error
+// bounds. The best estimates are well within that margin.
 func (a *adviser) unavailability(changed *model.System) (down float64, known bool) {
 	limits := a.opts.Limits
 	if a.Division != nil || a.target.Truncation == nil && !a.unrepaired {
@@ -299,7 +305,8 @@ func (a *adviser) unavailability(changed *model.System) (down float64, known boo
 	return a.downProbability * down / a.coarseUnavailability, known && a.coarseUnavailability > 0 && math.Abs(down-a.coarseUnavailability) >= (off+a.coarseError)/5
 }
 
-// inOneDiagram returns failure.down of the target in a system, and the share of the time that truncation leaves out.
+// inOneDiagram evaluates the target in sys with a single BDD. It returns the target's failureAnalysis.downProbability and the share of time that
+// truncation leaves out. known is false if sys lacks the target or the evaluation fails.
 func (a *adviser) inOneDiagram(sys *model.System, limits structure.Limits) (down, leftOut float64, known bool) {
 	i := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == a.target.Target.Name })
 	if i < 0 {

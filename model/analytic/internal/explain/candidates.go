@@ -12,19 +12,19 @@ import (
 	"nines/model/analytic/internal/value"
 )
 
-// A candidate is something that can be changed, in all its copies at once since the file says it once: a component, the deploys of services,
-// the takeovers of a group, a shock, or planned work.
+// A candidate is something that advice may change: a component, the deploys of services, the takeovers of a group, a shock, or planned work. It
+// covers all copies made from one declaration, since an edit to the file changes them all.
 type candidate struct {
-	// At most one of these is set; with none it is the deploys of the blocks.
+	// At most one of the next four fields is set. If none is, the candidate stands for the deploys of its blocks.
 	parts        []int
-	standbys     []int // nodes whose takeovers it is
+	standbys     []int // the nodes whose takeovers are changed
 	shocks       []int
-	maintenances []int // maintenances
+	maintenances []int // indexes into System.Maintenances
 
-	events          []model.Event      // one for each of these, or for each block
+	events          []model.Event      // one per element of the field set above, or one per block for deploys
 	partsByCopy     [][]int            // the parts, by the copy of the domain that they are declared in
-	blocks          []*structure.Block // that it belongs to
-	needsNewDiagram bool               // a change is more than other probabilities of these blocks
+	blocks          []*structure.Block // the blocks that the candidate belongs to
+	needsNewDiagram bool               // a change needs a new BDD, not just new probabilities for blocks
 	weight          float64            // the sum of its criticalities
 }
 
@@ -34,7 +34,7 @@ type declaration struct {
 	pos         model.Pos
 }
 
-// candidates collects them by their declarations.
+// candidates collects the candidates of a system, one per declaration.
 type candidates struct {
 	sys          *model.System
 	declarations value.Sums[declaration]
@@ -82,8 +82,8 @@ func (l *candidates) sorted() []*candidate {
 	return l.all
 }
 
-// candidatesInStacks lists what can be changed inside of standbys of stacks, of which the diagram has only the view from outside. Their weight
-// is how often they fail.
+// candidatesInStacks lists the candidates below standbys, the standby nodes whose members are whole stacks. The BDD sees a stack only from
+// outside, so these candidates are weighted and sorted by failure rate instead of criticality.
 func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
 	list := &candidates{sys: sys}
 	for _, standby := range standbys {
@@ -168,15 +168,15 @@ func (f *failureAnalysis) candidates(importance []model.Importance) []*candidate
 	return list.sorted()
 }
 
-// repairedByOthers reports whether the down time of a part depends on more than its own laws: it is inspected by the calendar, or a shock with a
-// repair time of its own strikes it.
+// repairedByOthers reports whether the down time of part depends on more than its own time distributions: it is inspected on a schedule, or it is
+// struck by a shock that has its own repair time.
 func repairedByOthers(sys *model.System, part int) bool {
 	return slices.ContainsFunc(sys.Parts[part].Modes, func(m model.Mode) bool { return m.Inspection != nil }) ||
 		slices.ContainsFunc(sys.Shocks, func(s model.Shock) bool { return !s.Common && slices.Contains(s.Parts, part) })
 }
 
-// splitByGroup divides the parts of a candidate into those that get one more at the same time: the members of a group, in all copies of
-// the domain that it is declared in.
+// splitByGroup splits c into one candidate per declared redundancy group, the unit to which a member can be added. Each holds the group's members
+// in all copies of the domain that the group is declared in.
 func (c *candidate) splitByGroup(sys *model.System) (all []*candidate) {
 	var groups value.Sums[declaration]
 	var copies []value.Sums[[2]string] // by group
@@ -202,8 +202,8 @@ func (c *candidate) splitByGroup(sys *model.System) (all []*candidate) {
 
 func (c *candidate) standsForDeploys() bool { return c.blocks[0].Deploys != model.None }
 
-// allows reports whether a change applies to a candidate. The repair after a shock is that of the parts, and a domain is repaired by its provider unless
-// a crew does it.
+// allows reports whether the change how applies to c. A shock has no repair to speed up, since that belongs to the parts it strikes. Nor has a
+// domain, which its provider repairs, unless a crew is assigned to it.
 func (c *candidate) allows(sys *model.System, how model.Change) bool {
 	switch {
 	case c.maintenances != nil:
@@ -227,7 +227,8 @@ func (c *candidate) allows(sys *model.System, how model.Change) bool {
 	return len(p.Modes) > 0 && !p.Bought && p.Automaton.Repairable() && (how == model.HalfRepair || hidden)
 }
 
-// sourcePositions returns where the file says what is to change: the failure modes of parts for their times, else the declarations.
+// sourcePositions returns the sorted positions in the file that the change how must edit. For the repair or detection time of parts they are
+// those of the failure modes, otherwise those of the declarations.
 func (c *candidate) sourcePositions(sys *model.System, how model.Change) (list []model.Pos) {
 	for i, e := range c.events {
 		if c.parts == nil || how != model.HalfRepair && how != model.HalfDetect {

@@ -11,7 +11,8 @@ import (
 // This file applies changes to the system itself. That is needed where there is no text, as for a fault tree or a system that a program has
 // built, and for model.Perfect, which no text can say.
 
-// applyTo returns the system with a change to a candidate, or nil if that needs half of a law that is neither exponential nor fixed.
+// applyTo returns a copy of given with the change how applied to c. It returns nil if that means halving a time whose distribution is neither
+// exponential nor fixed.
 func (c *candidate) applyTo(given *model.System, how model.Change) *model.System {
 	sys, known := structure.Clone(given), true
 	sys.Deploys, sys.Shocks, sys.Maintenances = slices.Clone(sys.Deploys), slices.Clone(sys.Shocks), slices.Clone(sys.Maintenances)
@@ -117,7 +118,7 @@ func changePart(sys *model.System, part int, how model.Change, shorten func(*dis
 	structure.SetModes(&sys.Parts[part], modes...)
 }
 
-// withRetry returns the system in which the calls that lose tries to a cause have one more, and the places of these calls.
+// withRetry returns a copy of given with one more retry on every call that loses attempts to cause, and the source positions of those calls.
 func withRetry(given *model.System, cause model.Event) (sys *model.System, at []model.Pos) {
 	sys = structure.Clone(given)
 	for i := range sys.Nodes {
@@ -130,7 +131,7 @@ func withRetry(given *model.System, cause model.Event) (sys *model.System, at []
 	return sys, at
 }
 
-// withoutLimits returns the system in which some nodes carry any load, and the places that give their capacities.
+// withoutLimits returns a copy of given in which nodes have unlimited capacity, and the source positions that state their capacities.
 func withoutLimits(given *model.System, nodes []int) (sys *model.System, at []model.Pos) {
 	sys = structure.Clone(given)
 	for _, node := range nodes {
@@ -145,8 +146,8 @@ func withoutLimits(given *model.System, nodes []int) (sys *model.System, at []mo
 	return sys, at
 }
 
-// withOneMore returns the system with one more part like some, or nil if they are used in a way that more would not help. The new part joins the
-// group of the others; a part that stands alone gets it in parallel.
+// withOneMore returns a copy of given with a duplicate of the last of parts. The duplicate joins their redundancy group, or is put in parallel
+// with a lone part. It returns nil if a duplicate would not help.
 func withOneMore(given *model.System, parts []int) *model.System {
 	sys := structure.Clone(given)
 	leaf := addCopy(sys, parts)
@@ -173,8 +174,8 @@ func withOneMore(given *model.System, parts []int) *model.System {
 	return sys
 }
 
-// addCopy adds a copy of the last of some parts, with its shocks, crew and planned work, and returns its leaf. It stands in the next domain of the
-// array, unless several parts all stand in the same one.
+// addCopy adds to sys a duplicate of the last of parts, with the same shocks, crew and planned work, and returns the duplicate's leaf node. The
+// duplicate goes into the next domain of the domain array, unless parts has several members and all are in one domain.
 func addCopy(sys *model.System, parts []int) int {
 	last := parts[len(parts)-1]
 	p := sys.Parts[last]

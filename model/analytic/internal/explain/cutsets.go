@@ -50,8 +50,8 @@ func (e *events) cuts(opts Options) model.Cuts {
 	return c
 }
 
-// minimalCutSets returns the minimal cut sets up to the order that is asked for, 0 for all. If these take too many nodes it tries the orders from 4 down to 1,
-// and then returns nil.
+// minimalCutSets returns the minimal cut sets of up to opts.Order events (0 means all): the store that holds them, their family, and the order
+// used. If they take too many nodes it tries lower orders, from at most 4 down to 1. The store is nil if even order 1 fails.
 func (e *events) minimalCutSets(opts Options) (*bdd.Families, bdd.Family, int) {
 	for order := opts.Order; ; order = min(cmp.Or(order, math.MaxInt)-1, 4) {
 		sets := bdd.NewFamilies(bdd.Options{MaxNodes: opts.MaxNodes, Context: e.Ctx})
@@ -75,7 +75,7 @@ func (e *events) describeCuts(sets [][]int) (cuts []model.Cut) {
 	return cuts
 }
 
-// failedShare returns the share of requests that get no right answer if some events have happened, nothing else has, and no call is lost.
+// failedShare returns the share of requests that get no right answer when exactly the events in set have happened and no call is lost.
 func (e *events) failedShare(set []int) float64 {
 	_, values := e.valuesOf(set)
 	w := e.WeighLossless(func(b *structure.Block) []float64 {
@@ -100,8 +100,8 @@ func (e *events) probability(set []int) float64 {
 	return e.jointProbability(blocks, func(b *structure.Block, v int) bool { return slices.Contains(values[b], v) }).P
 }
 
-// singlePointsOfFailure lists the cut sets of one event, the likeliest first; if any member of a population is one, each member is listed. The outages that
-// begin with them follow from their importance and the outages of the target.
+// singlePointsOfFailure lists the cut sets of one event, the likeliest first. If one failure in a population is a cut set, every member is
+// listed. outages is the target's outage frequency. Each event gets the share of it that importance states, or NaN if importance lacks the event.
 func (e *events) singlePointsOfFailure(importance []model.Importance, outages float64) (singles []model.Single) {
 	begun := map[[2]string]float64{}
 	for _, i := range importance {
@@ -130,7 +130,7 @@ func (e *events) singlePointsOfFailure(importance []model.Importance, outages fl
 	return singles
 }
 
-// singleCuts returns the cut sets of one event, but for the events of populations that take several failures.
+// singleCuts returns the cut sets of one event. It leaves out population events that stand for more than one failed member.
 func (e *events) singleCuts(sets *bdd.Families) bdd.Family {
 	choices := slices.Clone(e.choices)
 	for i, b := range e.blocks {

@@ -15,11 +15,11 @@ type cutSetModel struct {
 	*structure.Structure
 	pi        func(*structure.Block) []float64
 	static    *staticModel       // nil: the blocks are independent
-	scenarios []weightedScenario // with static: those of the structure that it stands for
+	scenarios []weightedScenario // used if static is set: the scenarios of the original structure
 }
 
-// events has the basic events of a top event. A basic event is a set of values of a block that the top event does not distinguish; for most parts
-// it is any failure. Values that make no difference to the first one are no event.
+// events holds the basic events of a top event. A basic event is a set of values of one block that all have the same effect on the top event; for
+// most parts it is "any failure". Values with the same effect as the block's first value (no failure) form no event.
 type events struct {
 	*cutSetModel
 	topEvent bdd.Ref // the states in which some requests fail
@@ -68,7 +68,8 @@ func (v *cutSetModel) subject(b *structure.Block) model.Event {
 	return subject
 }
 
-// describe puts some values of a block into words; all values but the first need none.
+// describe returns a text for the event that b has one of values. The text is empty if values covers every failure of b, unless b is a
+// population.
 func (v *cutSetModel) describe(b *structure.Block, values []int) string {
 	from, to, last := values[0], values[len(values)-1], len(b.Pi)-1
 	switch {
@@ -91,7 +92,7 @@ func (v *cutSetModel) describe(b *structure.Block, values []int) string {
 	}), "or")
 }
 
-// failuresIn lists what is seen to be wrong with a group in a state.
+// failuresIn describes each node and part of g that is visible from outside the group and is not working in state.
 func failuresIn(g *structure.Group, state model.Joint) (all []string) {
 	for _, k := range g.SeenGroups {
 		if o := g.Outcome(state, k); o != model.OK {
@@ -110,12 +111,12 @@ func (e *events) probabilities() []float64 {
 	return structure.Each(e.list, func(event basicEvent) float64 { return event.Probability })
 }
 
-// independent reports whether no block has two events, which would exclude each other.
+// independent reports whether every block has at most one basic event. Two events of one block exclude each other, so they are not independent.
 func (e *events) independent() bool {
 	return !slices.ContainsFunc(e.choices, func(c bdd.Choice) bool { return len(c.Values) > 2 })
 }
 
-// valuesOf returns the blocks of a set of events with their values.
+// valuesOf returns the block of each event in set, and for each such block the values that make up its event. set holds indexes into e.list.
 func (e *events) valuesOf(set []int) (blocks []*structure.Block, values map[*structure.Block][]int) {
 	values = map[*structure.Block][]int{}
 	for _, i := range set {

@@ -31,13 +31,13 @@ type Options struct {
 	Evaluate func(ctx context.Context, sys *model.System, target string, q result.Request, limits structure.Limits) (model.Result, error)
 }
 
-// A Text is what a system was read from, see analytic.Text.
+// A Text is the source text that a system was read from. It can be edited and loaded again, see analytic.Text.
 type Text interface {
 	Edits(change model.Change, at []model.Pos) []model.Edit
 	Load(edits []model.Edit) *model.System
 }
 
-// Targets explains the targets of a solution, and returns notes on what is absent.
+// Targets returns an explanation of each target of l, and notes that say which figures are missing from them and why.
 func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes []model.Diagnostic, err error) {
 	losses, err := newDomainLosses(l.Structure)
 	if err != nil {
@@ -83,23 +83,23 @@ func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
 	return notes
 }
 
-// A failureAnalysis has the probabilities with which a target is down. They are those of the long run, or those at the end of the mission if nothing
-// that the target depends on is ever repaired.
+// A failureAnalysis holds the probability that one target is down, overall and given the value of each block. The probabilities are long-run
+// ones, or those at the end of the mission if nothing that the target depends on is ever repaired.
 type failureAnalysis struct {
 	*longrun.Solution
 	target          *structure.Target
 	unrepaired      bool
 	average         longrun.Scenario   // the blocks on average
 	weights         *bdd.Weights       // of average
-	scenarios       []weightedScenario // of shared domains or the calendar; without these there is just one
+	scenarios       []weightedScenario // of shared domains or the calendar; otherwise only average
 	blocks          []*structure.Block
 	downProbability float64 // the share of requests that get no right answer
 
 	downGivenValue     [][]float64 // by the first variable of a block: the probability of being down under each of its values
-	riseOverFirstValue [][]float64 // the same, less that under the first value
+	riseOverFirstValue [][]float64 // downGivenValue minus its entry for the block's first value (no failure)
 }
 
-// A weightedScenario scenario has the probabilities of all functions in it.
+// A weightedScenario is a scenario together with the weights that give the probability of any BDD function in that scenario.
 type weightedScenario struct {
 	*longrun.Scenario
 	*bdd.Weights
@@ -146,7 +146,8 @@ func (f *failureAnalysis) probability(of bdd.Ref) (p float64) {
 	return p
 }
 
-// Importance returns the part of an explanation that needs no cut sets.
+// Importance returns an explanation of t with only its result, its probability of being down and the importance measures. It computes no cut
+// sets.
 func Importance(l *longrun.Solution, t *structure.Target) model.Explanation {
 	return newFailureAnalysis(l, t).withImportance()
 }
@@ -193,7 +194,8 @@ func (f *failureAnalysis) explain(losses *domainLosses, static *staticModel, opt
 	return x
 }
 
-// forgetProbabilities takes out of an explanation all that rests on the phases of groups whose parts age.
+// forgetProbabilities clears, or sets to NaN, every figure of x that depends on the groups in ageing. Their parts age, which their chains only
+// approximate by exponential phases.
 func forgetProbabilities(x *model.Explanation, ageing []*structure.Group) {
 	inside := map[string]bool{}
 	for _, g := range ageing {

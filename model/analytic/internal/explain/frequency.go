@@ -9,10 +9,11 @@ import (
 	"nines/model/markov"
 )
 
-// An outageFrequency says how often per second a block takes the target down, by cause and under anyCause in all (Barlow and Proschan, 1975).
+// An outageFrequency holds how often per second a block takes the target down, by cause (Barlow and Proschan, 1975). The key anyCause holds the
+// total.
 type outageFrequency map[cause]float64
 
-// add counts the moves of a part of a group for the part and for its mode.
+// add adds rate to the total and to the cause c. If c is a failure mode of a part in a group, it also adds rate to the part as a whole.
 func (f outageFrequency) add(c cause, rate float64) {
 	if f[anyCause] += rate; c != anyCause {
 		f[c] += rate
@@ -23,7 +24,7 @@ func (f outageFrequency) add(c cause, rate float64) {
 	}
 }
 
-// A causedMove is a move between two values of a block, for one cause.
+// A causedMove is a transition between two values of a block, with its cause.
 type causedMove struct {
 	from, to int
 	cause    cause
@@ -31,7 +32,8 @@ type causedMove struct {
 
 type ratesByCause = value.Sums[causedMove]
 
-// frequencies returns that of each block but populations, and the sum over all blocks. The sum is 0 if frequencies are not known.
+// frequencies returns the outage frequency due to each block, and the target's total per second. Populations count only in the total. It returns
+// nil and 0 if frequencies are not known.
 func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFrequency, total float64) {
 	if f.unrepaired || f.target.IsStatic() || f.Domains != nil {
 		return nil, 0
@@ -104,7 +106,7 @@ func (f outageFrequency) averageLumped(g *structure.Group) {
 	}
 }
 
-// frequencyOfMember returns the frequency of one member of a section of a population.
+// frequencyOfMember returns the outage frequency due to one member of section s of the population b.
 func (f *failureAnalysis) frequencyOfMember(b *structure.Block, s structure.Section) outageFrequency {
 	loses, gains := f.Swings(f.weights, f.M.And(f.target.Up, s.Spared), b, f.average.Pi(b.Member()))
 	member, moves := outageFrequency{}, f.movesOf(b.Member())
@@ -119,7 +121,8 @@ func (f *failureAnalysis) frequencyOfMember(b *structure.Block, s structure.Sect
 	return member
 }
 
-// movesOf returns the moves of a part or of deploys. A recovery counts for the failure mode that it ends.
+// movesOf returns the transition frequencies of b, the block of a part or of deploys, by cause. A recovery counts for the failure mode that it
+// ends.
 func (f *failureAnalysis) movesOf(b *structure.Block) (moves ratesByCause) {
 	if b.Part == model.None || len(f.Sys.Parts[b.Part].Modes) < 2 {
 		for _, m := range b.Moves {
@@ -138,7 +141,7 @@ func (f *failureAnalysis) movesOf(b *structure.Block) (moves ratesByCause) {
 	return moves
 }
 
-// flowsOf sorts the transitions of a group by their causes. The chain does not keep these, so they are generated again.
+// flowsOf groups the transitions of g by cause. The chain does not store causes, so the transitions are generated again.
 func flowsOf(g *structure.Group) *structure.Flows[causedMove] {
 	flows := new(structure.Flows[causedMove])
 	for i, from := range g.Values {
@@ -157,7 +160,8 @@ func flowsOf(g *structure.Group) *structure.Flows[causedMove] {
 	return flows
 }
 
-// jumpsOf returns the moves of a group at dates. Their cause is the planned work that begins, or else the one that ends.
+// jumpsOf returns the frequencies, by cause, of passed: the transitions that g makes on calendar dates. The cause of a transition is the planned
+// work that begins, or else the work that ends.
 func jumpsOf(g *structure.Group, passed []markov.Passed) (moves ratesByCause) {
 	for _, jump := range passed {
 		if from, to := g.Values[jump.From], g.Values[jump.To]; from != to {
@@ -172,7 +176,7 @@ func jumpsOf(g *structure.Group, passed []markov.Passed) (moves ratesByCause) {
 	return moves
 }
 
-// workBegun returns the local index of the planned work that has begun between two states, or model.None.
+// workBegun returns the index in g.Parts of the planned work that begins between the states from and to, or model.None.
 func workBegun(g *structure.Group, from, to model.Joint) int {
 	for i, part := range g.Parts {
 		if g.System.Parts[part].Kind == model.PlannedWork && from[i] < to[i] {

@@ -13,7 +13,8 @@ import (
 	"nines/model/bdd"
 )
 
-// conditionOnBlocks works out how likely the target is down under each value of each block.
+// conditionOnBlocks computes the probability that the target is down given each value of each block. It fills downGivenValue and
+// riseOverFirstValue.
 func (f *failureAnalysis) conditionOnBlocks() {
 	down := f.target.Right.Not()
 	if f.downGivenValue, f.riseOverFirstValue = f.weights.Given(down); !f.hasScenarios() {
@@ -53,7 +54,8 @@ func (f *failureAnalysis) conditionOnBlocks() {
 	}
 }
 
-// importance returns that of every part and failure mode, the most critical first.
+// importance returns the importance measures of every part and failure mode, the most critical part first. It returns nil if the target is never
+// down.
 func (f *failureAnalysis) importance() []model.Importance {
 	if f.downProbability == 0 {
 		return nil
@@ -74,7 +76,8 @@ func (f *failureAnalysis) importance() []model.Importance {
 	return slices.Concat(lists...)
 }
 
-// importanceOfMembers returns the importance of each member of a population, which is the same within a section.
+// importanceOfMembers returns one importanceOf list for each member of the population b. Members of the same section have equal measures. total
+// is as in importanceOf.
 func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64) (lists [][]model.Importance) {
 	p, one, right := b.Population, f.average.Pi(b.Member()), f.target.Right
 	given := func(working int) *bdd.Weights { // of one member
@@ -103,11 +106,13 @@ func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64)
 	return lists
 }
 
-// importanceOf returns the importance of any failure of a block, and that of its subevents. The target goes down total times a second; 0 if
-// that is not known.
+// importanceOf returns the importance measures of the event "b has failed in any way", followed by those of b's subevents. given[v] is the
+// probability that the target is down when b has value v, and slopes[v] is given[v] - given[0]. frequency counts the outages per second that b
+// causes, and total all outages of the target per second (0 if unknown).
 func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float64, frequency outageFrequency, total float64) []model.Importance {
 	pi := f.average.Pi(b)
-	// mean returns the probability of some values, and the mean of given and slopes over them; or those of one value if they never occur.
+	// mean takes an event's joint probability with each value. It returns the event's probability and the conditional means of given and slopes. If
+	// the event never occurs, it returns their entries for the value otherwise.
 	mean := func(in []float64, otherwise int) (p, down, slope float64) {
 		if p = process.Sum(in); p == 0 {
 			return 0, given[otherwise], slopes[otherwise]
@@ -146,7 +151,8 @@ func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float
 	return list
 }
 
-// complement returns the probabilities of the values without an event, given those with it.
+// complement returns, for each value of a block, the probability that the block has the value and an event does not occur. pi holds the
+// probabilities of the values, and in their joint probabilities with the event.
 func complement(in, pi []float64) []float64 {
 	out := make([]float64, len(in))
 	for v, p := range in {
@@ -155,7 +161,8 @@ func complement(in, pi []float64) []float64 {
 	return out
 }
 
-// downGivenSubevents returns the probabilities that the target is down with and without each subevent of a group, over all scenarios.
+// downGivenSubevents returns two probabilities for each of the count subevents of the group block b: that the target is down given the subevent,
+// and given its absence. Both are averaged over the scenarios.
 func (f *failureAnalysis) downGivenSubevents(b *structure.Block, count int) [][2]float64 {
 	down, weight := make([][2]float64, count), make([][2]float64, count)
 	for _, s := range f.scenarios {
@@ -174,15 +181,16 @@ func (f *failureAnalysis) downGivenSubevents(b *structure.Block, count int) [][2
 	return down
 }
 
-// A subevent is one way in which a block can have failed: a failure mode of a part with several, or in a dependence group a part, one of its
-// modes, a takeover or a shock.
+// A subevent is one way in which a block can have failed. For a part with several failure modes it is a mode. For a dependence group it is a
+// member part, a mode of a member, a takeover or a shock.
 type subevent struct {
 	model.Event
 	cause      cause
 	jointProbs []float64 // its probability together with each value of the block
 }
 
-// A cause identifies a subevent by a local index of a part, a failure mode, and an index of structure.Group.Events. Those that do not apply are model.None.
+// A cause identifies a subevent: part is an index into the group's Parts, mode a failure mode, and event an index into structure.Group.Events.
+// Fields that do not apply are model.None.
 type cause struct{ part, mode, event int }
 
 var anyCause = cause{model.None, model.None, model.None}
@@ -205,7 +213,8 @@ func (f *failureAnalysis) subevents(b *structure.Block) []subevent {
 	return modes
 }
 
-// modeEvents returns the failure modes of a part that has several, without probabilities.
+// modeEvents returns a subevent for each failure mode of part, or nil if it has fewer than two. local is the part's index in its group, or
+// model.None. Each jointProbs has length values and is left at zero.
 func modeEvents(sys *model.System, part, local, values int) (list []subevent) {
 	modes := sys.Parts[part].Modes
 	for i := 0; i < len(modes) && len(modes) > 1; i++ {
@@ -221,8 +230,8 @@ func modeEvents(sys *model.System, part, local, values int) (list []subevent) {
 	return list
 }
 
-// groupEvents returns the subevents of a group whose states have some probabilities: each part followed by its modes, then the takeovers and shocks.
-// Shared domains are left out, since they have blocks of their own.
+// groupEvents returns the subevents of g, given the probability of each state of its chain: each part followed by its modes, then the takeovers
+// and shocks. The domains in shared are left out, since they have blocks of their own.
 func groupEvents(g *structure.Group, states []float64, shared []int) []subevent {
 	values, ofParts := len(g.Visible), make([][]subevent, len(g.Parts))
 	for i, part := range g.Parts {

@@ -10,8 +10,8 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// tryOneMore works out one more part like those of a candidate: a further member of their group, or a second one beside a part that stands
-// alone. It reports whether the change was kept for the availability.
+// tryOneMore evaluates adding a part like those of c, as a further member of their group or as a spare for a lone part. It reports whether the
+// change was recorded for its effect on availability, see evaluateChange.
 func (a *adviser) tryOneMore(c *candidate) bool {
 	part := &a.sys.Parts[c.parts[0]]
 	if part.Kind != model.Component {
@@ -47,7 +47,7 @@ func (a *adviser) tryOneMore(c *candidate) bool {
 	return a.evaluateChange(i, changed)
 }
 
-// redundancyChange returns the change that adds redundancy to so many parts like one. A part that is bought gets a fallback.
+// redundancyChange returns the change that adds redundancy to count parts like p: model.Fallback for a lone bought part, otherwise model.OneMore.
 func redundancyChange(p *model.Part, count int) model.Change {
 	if p.Bought && p.Group == "" && count == 1 {
 		return model.Fallback
@@ -66,7 +66,8 @@ func (f *failureAnalysis) blocksAndTheirDomains(c *candidate) []*structure.Block
 	return slices.DeleteFunc(slices.Clone(f.blocks), func(b *structure.Block) bool { return !around[b.Part] && !slices.Contains(c.blocks, b) })
 }
 
-// tryTwoMoreVoters works out two more members where a majority is needed: with one more than an odd number, no more may fail than before.
+// tryTwoMoreVoters evaluates adding two members if c's parts form a group that needs a majority. Adding just one to an odd number of members
+// would tolerate no more failures than before.
 func (a *adviser) tryTwoMoreVoters(c *candidate) {
 	members := c.partsByCopy[0]
 	if a.opts.Text == nil || len(c.parts) < 2 || !slices.ContainsFunc(a.sys.Nodes, func(n model.Node) bool {
@@ -79,7 +80,7 @@ func (a *adviser) tryTwoMoreVoters(c *candidate) {
 	a.evaluateChange(c.newImprovement(a.sys, model.TwoMore, edits), a.loadEdited(edits))
 }
 
-// leavesOf returns the positions among the children of a node at which it has one of some parts.
+// leavesOf returns the indexes in n.Children of the leaves whose part is in parts.
 func leavesOf(sys *model.System, n *model.Node, parts []int) (at []int) {
 	for i, child := range n.Children {
 		if child != model.None && sys.Nodes[child].Kind == model.Leaf && slices.Contains(parts, sys.Nodes[child].Part) {
@@ -89,12 +90,12 @@ func leavesOf(sys *model.System, n *model.Node, parts []int) (at []int) {
 	return at
 }
 
-// areInSeries reports whether several of some parts are in series somewhere, so that one more would only be one more to fail.
+// areInSeries reports whether two or more of parts are children of the same series node. An added part would then only be one more that can fail.
 func areInSeries(sys *model.System, parts []int) bool {
 	return len(parts) > 1 && slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Kind == model.Series && len(leavesOf(sys, &n, parts)) > 1 })
 }
 
-// addedSwitchTime returns the switching time of the standby that a changed system has in the place of a part, or 0 if it has none.
+// addedSwitchTime returns the mean switchover time of the standby that replaces part in changed and is not in sys, or 0 if there is none.
 func addedSwitchTime(sys, changed *model.System, part *model.Part) float64 {
 	for _, n := range changed.Nodes {
 		if part.Group != "" || n.Kind != model.Standby || slices.ContainsFunc(sys.Nodes, func(old model.Node) bool { return old.Name == n.Name }) {
@@ -107,7 +108,8 @@ func addedSwitchTime(sys, changed *model.System, part *model.Part) float64 {
 	return 0
 }
 
-// domainsOfAddedParts names the domains in which a changed system has more parts like one, unless these are declared in them.
+// domainsOfAddedParts lists, as text, the domains in which changed has more copies of the part like than sys has. Parts that are declared inside
+// their domain are not counted.
 func domainsOfAddedParts(sys, changed *model.System, like *model.Part) string {
 	more := map[string]int{}
 	for by, s := range map[int]*model.System{1: changed, -1: sys} {
@@ -122,7 +124,7 @@ func domainsOfAddedParts(sys, changed *model.System, like *model.Part) string {
 	return result.List(slices.SortedFunc(maps.Keys(more), result.CompareNames), "and")
 }
 
-// declaredIn reports whether a part, or its group, is declared inside of a domain and so cannot be in another.
+// declaredIn reports whether p, or its group, is declared inside domain and so cannot be placed in another domain.
 func declaredIn(p, domain *model.Part) bool {
 	return strings.HasPrefix(p.Template, domain.Name+".") || strings.HasPrefix(p.Group, domain.Name+".")
 }

@@ -11,10 +11,11 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// minRemedyShare is the share of the excess over a requirement that a remedy must take away.
+// minRemedyShare is the least relative improvement in the required measure for which a change counts as a remedy.
 const minRemedyShare = 0.001
 
-// An Explainer explains some targets with the changes that help a requirement, or the availability if that is nil. It returns nil at a limit.
+// An Explainer explains the named targets, with the changes that help the requirement asked, or that help availability if asked is nil. It
+// returns nil if it hits a resource limit.
 type Explainer func(asked *model.Requirement, targets ...string) []model.Explanation
 
 // AddRemedies gives each failed verdict the change that helps most, see analytic.Advise.
@@ -53,8 +54,8 @@ func AddRemedies(ctx context.Context, sys *model.System, failed []*model.Verdict
 	}
 }
 
-// remedyMeasure judges changes by the measure that is required. Availabilities over time take long, so for them only the five changes are tried that
-// help the long-run availability most.
+// remedyMeasure sets v.Remedy to the change that most improves the measure that v requires. Point and interval availability are slow to compute,
+// so for them it tries only the five changes that help long-run availability most.
 func remedyMeasure(ctx context.Context, v *model.Verdict, target string, opts Options, explain Explainer) {
 	q, asked, best := v.Requirement, v.Requirement, math.Inf(1)
 	if q.Measure == model.PointAvailability || q.Measure == model.IntervalAvailability {
@@ -72,7 +73,7 @@ func remedyMeasure(ctx context.Context, v *model.Verdict, target string, opts Op
 	}
 }
 
-// excessOver is the larger the further a value is from what a requirement wants.
+// excessOver returns a score of v that is larger the worse v is for the requirement q. It serves only to compare values with each other.
 func excessOver(q *model.Requirement, v *model.Value) float64 {
 	switch {
 	case !q.AtLeast:
@@ -83,7 +84,7 @@ func excessOver(q *model.Requirement, v *model.Value) float64 {
 	return 1 / v.Value
 }
 
-// addRequiredValue gives a change the value that the required measure has in the changed system, and reports whether that is known.
+// addRequiredValue sets i.Value to the value of q's measure for target in the system changed, and reports whether it could be computed.
 func addRequiredValue(ctx context.Context, i *model.Improvement, q *model.Requirement, target string, changed *model.System, opts Options) bool {
 	if changed == nil {
 		return false
@@ -99,8 +100,9 @@ func addRequiredValue(ctx context.Context, i *model.Improvement, q *model.Requir
 	return i.Value != nil
 }
 
-// remedySurvival tries one more of each part that is down in a way to break the requirement. The first with which it holds is the remedy, or else
-// the one that leaves the fewest ways.
+// remedySurvival sets v.Remedy for a failed survival requirement. It tries adding redundancy to each component that is down in one of the
+// combinations in v.Broken. The remedy is the first change that meets the requirement, or else the change that leaves the fewest breaking
+// combinations. loaded caches the changed systems by their edits.
 func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, opts Options, loaded map[string]*model.System) {
 	target, fewest := sys.Targets[v.Requirement.Target], v.Ways
 	asked := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool { return q.Pos == v.Requirement.Pos && q.Target == v.Requirement.Target })
@@ -144,7 +146,8 @@ func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, op
 	}
 }
 
-// lostComponents returns one part of each declaration that a target depends on and that is among the named parts, or in a domain that is.
+// lostComponents returns the components that t depends on and that are listed in names, or lie in a domain listed there. It returns one part per
+// declaration, and at most maxCandidates.
 func lostComponents(sys *model.System, t model.Target, names []string) (lost []*model.Part) {
 	for _, part := range sys.Relevant([]model.Target{t}) {
 		p, at := &sys.Parts[part], part

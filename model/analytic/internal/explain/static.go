@@ -12,15 +12,15 @@ import (
 	"nines/model/markov"
 )
 
-// A staticModel is a system without what makes its parts interact in time, so that its cut sets are sets of parts.
+// A staticModel is a system rewritten without the dynamic dependencies between its parts, so that its cut sets are sets of parts.
 //
-// A standby or electing quorum is up while enough of its members are, in series with an added part for its takeovers. A shock is an added part
-// that is down while it has all of its parts down; fewer count as parts that fail together by chance. The joint probabilities of all these come from
-// the chains of the dependence groups.
+// A standby or an electing quorum becomes a k-out-of-n gate in series with an added part that stands for its takeovers. A shock becomes an added
+// part that is down while the shock holds all of its parts down. If it holds only some down, they count as coincident failures. The joint
+// probabilities of the parts, added or not, come from the Markov chains of the dependence groups.
 type staticModel struct {
 	*structure.Structure
-	domains    []int              // that cells share
-	addedParts map[int]*addedPart // by index
+	domains    []int              // the domains that cells share
+	addedParts map[int]*addedPart // by part index
 	chains     []*unlumpedChain
 }
 
@@ -32,7 +32,7 @@ type addedPart struct {
 	shock *model.Shock
 }
 
-// An unlumpedChain chain is that of a dependence group with every part distinguished.
+// An unlumpedChain is the Markov chain of a dependence group without lumping, so that identical parts are told apart.
 type unlumpedChain struct {
 	*coupled.Chain
 	group  *structure.Group
@@ -40,7 +40,7 @@ type unlumpedChain struct {
 	steady []float64
 }
 
-// newStaticModel returns nil if no parts interact, or if a group has too many states without lumping.
+// newStaticModel returns the static model of s. It returns nil if no parts interact, or if a group has too many states without lumping.
 func newStaticModel(s *structure.Structure) (m *staticModel, err error) {
 	m = &staticModel{domains: s.Domains, addedParts: map[int]*addedPart{}}
 	for _, b := range s.Blocks {
@@ -85,7 +85,7 @@ func unlump(s *structure.Structure, g *structure.Group) (u *unlumpedChain, err e
 	return u, err
 }
 
-// rewrite returns the static system, and notes the parts that it adds.
+// rewrite returns the static version of given, and records the parts that it adds in m.addedParts.
 func (m *staticModel) rewrite(given *model.System) *model.System {
 	sys := structure.Clone(given)
 	sys.Crews, sys.Shocks, sys.Maintenances = nil, nil, nil
@@ -130,7 +130,7 @@ func (m *staticModel) rewrite(given *model.System) *model.System {
 	return sys
 }
 
-// asCutSetModel returns the static model with the probabilities that its blocks have by the chains.
+// asCutSetModel returns m as a cutSetModel. A block that belongs to a chain gets its probabilities from the chain's steady state.
 func (m *staticModel) asCutSetModel(scenarios []weightedScenario) *cutSetModel {
 	known := map[*structure.Block][]float64{}
 	return &cutSetModel{Structure: m.Structure, static: m, scenarios: scenarios, pi: func(b *structure.Block) []float64 {
@@ -180,7 +180,7 @@ func (m *staticModel) valueIn(c *unlumpedChain, b *structure.Block, state model.
 	return 0
 }
 
-// struckBy returns the shock that has a part down in a state, or nil.
+// struckBy returns the shock that holds part down in state, or nil.
 func (c *unlumpedChain) struckBy(state model.Joint, part int) *model.Shock {
 	if k := c.ShockOf(state, c.Local(part)); k != model.None {
 		return &c.System.Shocks[c.Shocks[k]]
@@ -192,7 +192,8 @@ func (c *unlumpedChain) allStruck(state model.Joint, shock *model.Shock) bool {
 	return !slices.ContainsFunc(shock.Parts, func(part int) bool { return c.Local(part) != model.None && c.struckBy(state, part) != shock })
 }
 
-// jointProbability returns the probability that all of some blocks have values for which in holds. It is NaN for parts of different cells in the same domains.
+// jointProbability returns the probability that every block in blocks has a value for which in returns true. It is NaN if the blocks belong to
+// different cells (dependence groups inside shared domains).
 func (v *cutSetModel) jointProbability(blocks []*structure.Block, in func(b *structure.Block, value int) bool) model.Prob {
 	if v.static == nil {
 		return v.productProbability(blocks, in)
@@ -227,7 +228,8 @@ func (v *cutSetModel) jointProbability(blocks []*structure.Block, in func(b *str
 	return mean
 }
 
-// sortByChain sorts blocks by their chains, nil for none. A shared domain goes with the cell in it. It reports false if there are several cells.
+// sortByChain groups blocks by their chain, under the key nil if they have none. A shared domain goes with the chain of the cell inside it. The
+// second result is false if the blocks belong to more than one cell.
 func (m *staticModel) sortByChain(blocks []*structure.Block) (map[*unlumpedChain][]*structure.Block, bool) {
 	var cell *unlumpedChain
 	for _, b := range blocks {
@@ -257,7 +259,7 @@ func (v *cutSetModel) productProbability(blocks []*structure.Block, in func(b *s
 	return all
 }
 
-// sumByPredicate adds up the probabilities whose indexes satisfy in, and the others.
+// sumByPredicate returns in P the sum of the probabilities whose index satisfies in, and in Q the sum of the rest.
 func sumByPredicate(probabilities []float64, in func(i int) bool) (sum model.Prob) {
 	for i, p := range probabilities {
 		if in(i) {

@@ -10,7 +10,7 @@ import (
 	"nines/model/bdd"
 )
 
-// MostWays is how many ways to break a requirement are listed.
+// MostWays is the most combinations of failed parts that a verdict lists as breaking a survival requirement.
 const MostWays = 6
 
 // Survives decides whether a target survives the loss of parts, see analytic.Survives.
@@ -53,8 +53,8 @@ func areDown(s *structure.Structure, blocks []*structure.Block) []bdd.Ref {
 	return structure.Each(blocks, func(b *structure.Block) bdd.Ref { return s.M.Literal(b.First).Not() })
 }
 
-// waysToBreak lists a few minimal cut sets of up to so many parts, and counts all. If the structure is not coherent it lists whole combinations instead,
-// and the count is nil unless they are few.
+// waysToBreak lists up to MostWays minimal cut sets of down that have at most order parts, and counts all such sets. If down is not coherent, it
+// instead lists the failed parts of states in which both down and combinations hold. count is then nil if there are more than MostWays.
 func waysToBreak(s *structure.Structure, down, combinations bdd.Ref, order int) (ways [][]*structure.Block, count *big.Int) {
 	blocks := s.Support(down)
 	choices := structure.Each(blocks, func(b *structure.Block) bdd.Choice { return bdd.Choice{Group: b.First, Values: []int{0, 1}} })
@@ -87,7 +87,7 @@ func oneCombination(s *structure.Structure, f bdd.Ref) (down []*structure.Block)
 	return down
 }
 
-// answeredWithout returns the share of the requests to a node that get a right answer while some parts are down.
+// answeredWithout returns the share of the requests to node that get a right answer while exactly the blocks in down have failed.
 func answeredWithout(s *structure.Structure, node int, down []*structure.Block) float64 {
 	return s.Weigh(func(b *structure.Block) []float64 {
 		if slices.Contains(down, b) {
@@ -97,7 +97,7 @@ func answeredWithout(s *structure.Structure, node int, down []*structure.Block) 
 	}).Prob(s.Delivered(node)).P
 }
 
-// domainLosses is the structure in which only domains can be down. It is nil if there are none.
+// domainLosses is a structure in which only failure domains can be down. A nil *domainLosses stands for a system without domains.
 type domainLosses struct {
 	*structure.Structure
 	allUp *bdd.Weights

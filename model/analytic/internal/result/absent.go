@@ -10,12 +10,13 @@ import (
 	"nines/model/analytic/internal/value"
 )
 
-// NoAnswer is the code of the note on a target that a limit left without any figure.
+// NoAnswer is the diagnostic code for a target that has no figures at all because its evaluation hit a limit or was stopped.
 const NoAnswer = "N218"
 
 const useSimulation = "`nines simulate` gives it"
 
-// absenceNotes has the note of each reason; %s is the subject. An open measure exists, but this engine cannot compute it.
+// absenceNotes holds the note for each value.Reason; %s stands for the subject. open means that the measure exists but this engine cannot compute
+// it.
 var absenceNotes = [...]struct {
 	code, because, help string
 	open                bool
@@ -41,7 +42,7 @@ var absenceNotes = [...]struct {
 	value.NotDone:    {NoAnswer, "%s", "", true},
 }
 
-// Because returns the code and the text of a reason that has no subject.
+// Because returns the diagnostic code and the text for why, which must be a reason whose text names no subject.
 func Because(why value.Reason) (code, text string) {
 	return absenceNotes[why].code, absenceNotes[why].because
 }
@@ -104,7 +105,8 @@ func Unanswered(t model.Target, err error) *Report {
 	return r
 }
 
-// Notes writes into each report what is absent and why. It returns the same as diagnostics, one for all targets that lack the same.
+// Notes appends to each report's Absent field which measures are absent and why. It also returns this as diagnostics. Targets that lack the same
+// measures for the same reason share one diagnostic.
 func Notes(reports []*Report) []model.Diagnostic {
 	type sentence struct{ what, because string }
 	var sentences value.Sums[sentence]

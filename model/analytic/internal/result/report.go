@@ -16,16 +16,16 @@ var (
 	FromStart = []model.Measure{model.MTTF, model.Reliability, model.PointAvailability, model.IntervalAvailability}
 )
 
-// Budget stands in notes for the division of the down time, which is no measure.
+// Budget is a pseudo-measure. It names the division of down time among causes in notes on what is absent.
 const Budget model.Measure = "down time budget"
 
 // A Request says which figures are wanted.
 type Request struct {
 	At       float64         // end of the mission, s
 	Measures []model.Measure // wanted beside the unavailability; nil: all
-	LongRun  bool            // of repairable systems only the long-run measures
-	Budget   bool            // also the causes of the down time
-	Rough    bool            // of shared domains only the last event is distinguished, and its error is not estimated
+	LongRun  bool            // for repairable systems, compute only the long-run measures
+	Budget   bool            // also divide the down time among its causes
+	Rough    bool            // distinguish only the last event of shared domains, and do not estimate the resulting error
 }
 
 // Wants reports whether any of the measures is wanted.
@@ -40,7 +40,7 @@ func (q Request) WantsOutages() bool { return q.Wants(OfOutages...) || q.Wants(m
 type Report struct {
 	model.Result
 	Down    float64     // the unavailability; 0 where it is not known
-	Basis   value.Basis // of the long-run figures
+	Basis   value.Basis // the approximations that the long-run figures rest on
 	CanFail bool        // the target depends on something that can fail
 	Drawn   bool        // it depends on parts known by a probability alone, which are up or down from the start
 	Vague   bool        // its availability is estimated well enough, but its time up is not
@@ -63,7 +63,8 @@ func (r *Report) Add(m model.Measure, x value.Interval, basis value.Basis) {
 	r.Values = append(r.Values, markApproximate(v, basis))
 }
 
-// AddChance adds a probability that is usually near 1, together with its complement.
+// AddChance adds the measure m, a probability that is usually near 1, together with its complement. at is the time that it refers to, or 0 for
+// the long run.
 func (r *Report) AddChance(m model.Measure, at float64, x value.Chance, basis value.Basis) {
 	v := model.Share(m, model.Prob{P: min(x.Up.Best, 1), Q: min(x.Down.Best, 1)})
 	if v.At = at; !x.Up.IsExact() || !x.Down.IsExact() {
@@ -77,11 +78,11 @@ func setBounds(v *model.Value, x value.Interval, basis value.Basis) {
 	v.Method, v.Note, v.Bounded, v.Estimated, v.Low, v.High = model.Approximate, basis.Note, true, basis.Estimated, x.Low, x.High
 }
 
-// wideRelativeGap is a relative distance of bounds that is larger than the error of phase-type laws.
+// wideRelativeGap is the relative width above which bounds are wider than the error of a phase-type approximation.
 const wideRelativeGap = 0.1
 
-// markApproximate marks a value that was computed for a simplified model. Its bounds hold for that model only, so they are dropped
-// unless they are too wide for the simplification to matter.
+// markApproximate returns v marked as approximate if basis says that it was computed for a simplified model. Its bounds hold for that model only,
+// so they are dropped, unless they are so wide that the simplification does not matter.
 func markApproximate(v model.Value, basis value.Basis) model.Value {
 	note := basis.Leaves
 	if len(basis.Phases) > 0 {
@@ -101,7 +102,8 @@ func markApproximate(v model.Value, basis value.Basis) model.Value {
 	return v
 }
 
-// AddShares adds the measures that follow from the shares of right and of wrong answers, and from the share of the time up.
+// AddShares adds availability, unavailability, nines, time up and the share of wrong answers. right and wrong are the shares of requests that get
+// a right and a wrong answer, and up is the share of time that the target is up.
 func (r *Report) AddShares(right, up value.Chance, wrong value.Interval) {
 	r.Down = right.Down.Best
 	r.AddChance(model.Availability, 0, right, r.Basis)
@@ -126,7 +128,8 @@ func nines(down, up float64) float64 {
 	return math.Abs(math.Log10(down))
 }
 
-// AddOutages adds the measures that follow from the frequencies of all outages and of complete ones, per second.
+// AddOutages adds the outage frequencies, MTBF, mean outage and mean up time. rate counts all outages and complete counts complete outages, both
+// per second. up is the share of time that the target is up.
 func (r *Report) AddOutages(rate, complete value.Interval, up value.Chance) {
 	r.Add(model.Outages, rate.Times(value.Exactly(model.Year)), r.Basis)
 	r.Add(model.CompleteOutages, complete.Times(value.Exactly(model.Year)), r.Basis)
@@ -142,7 +145,8 @@ func (r *Report) AddOutages(rate, complete value.Interval, up value.Chance) {
 	}
 }
 
-// whyInfinite returns the reason why a measure is absent that is infinite at x = 0, the lower bound of x.
+// whyInfinite returns the reason for omitting a measure that is infinite at x = 0, when the lower bound of x is 0. It returns never if x is truly
+// 0, and not just loosely bounded or lost to underflow.
 func (r *Report) whyInfinite(x value.Interval, never value.Reason) value.Reason {
 	switch {
 	case x.High > 0:
@@ -153,7 +157,7 @@ func (r *Report) whyInfinite(x value.Interval, never value.Reason) value.Reason 
 	return never
 }
 
-// Remark adds a sentence to the notes of some measures, be they known or absent.
+// Remark adds text to the note of each measure in of, whether the measure is known or absent.
 func (r *Report) Remark(text string, of ...model.Measure) {
 	for i := range r.Values {
 		if v := &r.Values[i]; slices.Contains(of, v.Measure) {
@@ -180,7 +184,7 @@ func (r *Report) Remove(measures ...model.Measure) {
 	r.absent = slices.DeleteFunc(r.absent, func(g absentMeasures) bool { return len(g.measures) == 0 })
 }
 
-// Adopt replaces some measures by those of another report on the same target, or by its reasons for their absence.
+// Adopt replaces the given measures in r by their values in from, another report on the same target, or by from's reasons for their absence.
 func (r *Report) Adopt(from *Report, measures ...model.Measure) {
 	r.Remove(measures...)
 	for _, m := range measures {
@@ -197,7 +201,8 @@ func (r *Report) Adopt(from *Report, measures ...model.Measure) {
 	r.Conclude()
 }
 
-// Renamed returns the same report on a copy of the target, whose parts have other names.
+// Renamed returns a copy of r in which the function name has renamed the budget's causes and the subjects of absent measures. It serves for a
+// copy of the target whose parts have other names.
 func (r *Report) Renamed(name func(string) string) *Report {
 	c := *r
 	c.Values, c.Budget, c.absent = slices.Clone(r.Values), slices.Clone(r.Budget), slices.Clone(r.absent)
@@ -210,7 +215,7 @@ func (r *Report) Renamed(name func(string) string) *Report {
 	return &c
 }
 
-// AsEstimate marks a value as an estimate whose bounds can be widened; an exact one gets bounds of no width.
+// AsEstimate marks v as an estimate whose bounds can be widened. If v has no bounds, it gets bounds of zero width and the given note.
 func AsEstimate(v *model.Value, note string) {
 	if c := &v.Complement; !v.Bounded {
 		v.Low, v.High, c.Low, c.High, v.Note = v.Value, v.Value, c.Value, c.Value, note
@@ -218,7 +223,8 @@ func AsEstimate(v *model.Value, note string) {
 	v.Method, v.Bounded, v.Estimated = model.Approximate, true, true
 }
 
-// Widened returns a value with an estimated absolute error added to its bounds. An approximation without bounds stays as it is.
+// Widened returns v with its bounds widened on each side by the estimated absolute error by. An exact v also gets note. An approximation without
+// bounds is returned unchanged.
 func Widened(v model.Value, by float64, note string) model.Value {
 	if by == 0 || v.Method != model.Exact && !v.Bounded {
 		return v

@@ -25,7 +25,7 @@ func List[S ~string](words []S, conjunction string) string {
 	return b.String()
 }
 
-// Names is List for the first few names; the others are counted.
+// Names joins names as List does, but shows only the first five and counts the rest ("3 more").
 func Names(names []string, conjunction string) string {
 	const most = 5
 	if len(names) > most {
@@ -34,7 +34,7 @@ func Names(names []string, conjunction string) string {
 	return List(names, conjunction)
 }
 
-// Rounded drops the last digits, so that equal figures that were computed in different ways compare as equal.
+// Rounded rounds x to 30 significant bits, so that equal figures that were computed in different ways compare as equal.
 func Rounded(x float64) float64 {
 	fraction, exponent := math.Frexp(x)
 	return math.Ldexp(math.Round(fraction*(1<<30))/(1<<30), exponent)
@@ -46,7 +46,7 @@ func Descending(a, b float64) int { return cmp.Compare(Rounded(b), Rounded(a)) }
 // ComparePositions orders places in the file.
 func ComparePositions(a, b model.Pos) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) }
 
-// CompareNames puts the second member of an array before the tenth.
+// CompareNames orders names by length, then alphabetically, so that the second member of an array comes before the tenth.
 func CompareNames(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) }
 
 // CompareEvents orders events as they stand in the file.

@@ -10,14 +10,14 @@ import (
 	"nines/model/markov"
 )
 
-// A partRepairedInShifts is repaired in some hours only. With exponential times it is a Markov chain whose rates change with the hours. It has each state
-// of its automaton twice; in the second it waits for somebody on call.
+// A partRepairedInShifts is a part that is repaired only in certain hours. With exponential times it is a Markov chain whose rates change with
+// the hours. The chain has two copies of each of the automaton's n states: i, and i+n in which the part waits for somebody on call.
 type partRepairedInShifts struct {
 	*model.Automaton
 	distribution []float64 // the probabilities of the states at the start of the current span of the week
 }
 
-// generator returns the rates at a time of the week, without those of failures if it only recovers.
+// generator returns the chain's generator matrix at time t of the week. If onlyRecovers is set, failures from the up state are left out.
 func (p *partRepairedInShifts) generator(t float64, onlyRecovers bool) *mat.Dense {
 	n := len(p.States)
 	q := mat.NewDense(2*n, 2*n, nil)
@@ -37,7 +37,8 @@ func (p *partRepairedInShifts) generator(t float64, onlyRecovers bool) *mat.Dens
 	return q
 }
 
-// transitions returns the transition probabilities from right before t until some length after it, within which no hours begin or end.
+// transitions returns the matrix of transition probabilities from just before t to t+length. No hours may begin or end inside that interval.
+// onlyRecovers is as in generator.
 func (p *partRepairedInShifts) transitions(t, length float64, onlyRecovers bool) *mat.Dense {
 	var q, after mat.Dense
 	q.Scale(length, p.generator(t, onlyRecovers))
@@ -51,7 +52,7 @@ func (p *partRepairedInShifts) transitions(t, length float64, onlyRecovers bool)
 	return &after
 }
 
-// advance returns a distribution over the states after such transitions.
+// advance returns the state distribution at t+length, given the distribution from just before t. The other parameters are as in transitions.
 func (p *partRepairedInShifts) advance(from []float64, t, length float64, onlyRecovers bool) []float64 {
 	var v mat.VecDense
 	v.MulVec(p.transitions(t, length, onlyRecovers).T(), mat.NewVecDense(len(from), from))
@@ -86,7 +87,8 @@ func (p *partRepairedInShifts) startWeek(ctx context.Context, changes []float64)
 	return nil
 }
 
-// process turns a distribution at a time of the week into a process over the states of the automaton.
+// process converts distribution, the chain's state probabilities at time t of the week, into state probabilities and transition frequencies of
+// the automaton.
 func (p *partRepairedInShifts) process(t float64, distribution []float64) renewal.Process {
 	n, q := len(p.States), p.generator(t, false)
 	found := renewal.Process{Pi: make([]float64, n)}

@@ -1,9 +1,9 @@
-// Package weekly works out the long run of a target that goes by the week: it has opening hours or varying traffic, or its parts are repaired
-// in some hours only.
+// Package weekly computes the long-run measures of a target with a weekly cycle: it has opening hours or varying traffic, or its parts are
+// repaired only in certain hours.
 //
-// Parts that wait for the same morning are independent at a given time of the week, so the figures are integrals over the week. Outages
-// are those that begin within the hours of the target, and those that are there at an opening and were not at the closing before it.
-// METHODS.md in this folder has the range and the errors.
+// At any given time of the week the parts are independent, even if their repairs wait for the same morning. So the figures are integrals over the
+// week. An outage counts if it begins within the target's hours, or if it is under way at an opening and was not at the previous closing.
+// METHODS.md in this folder says where the method applies and what its errors are.
 package weekly
 
 import (
@@ -23,7 +23,7 @@ import (
 	"nines/model/dist"
 )
 
-// A week adds up what a target does in the course of one.
+// A week accumulates the measures of a target over one week.
 type week struct {
 	ctx             context.Context
 	sys             *model.System
@@ -31,17 +31,18 @@ type week struct {
 	target          model.Target
 	hourBoundaries  []float64                              // the times at which hours begin or end, from 0 to the end of the week
 	parts           map[*model.State]*partRepairedInShifts // keyed by the automaton's first state, so that copies of a part share one entry
-	fastestRate     float64                                // rate of these parts
+	fastestRate     float64                                // upper bound on the rate at which any of parts leaves a state
 	subsystemByLoad []*outside.Subsystem                   // the target under each of the different loads
 
 	longrun.Sums
-	requestWeight, openTime float64       // the weights of the sums
-	rateError               float64       // outages a week
+	requestWeight, openTime float64       // the totals that Sums is divided by: traffic-weighted time, and open time
+	rateError               float64       // estimated error of the number of outages per week
 	outagesUnknown          bool          // the outages are not known
 	tally                   *budget.Tally // nil: no budget is wanted
 }
 
-// Solve returns the report on a target of a system in which nothing is tolerated. Targets that it does not apply to are refused.
+// Solve returns the long-run report on t, with a down time budget if wantsBudget is set. sys must have no tolerance for short outages. If the
+// method does not apply to t, the error is a refusal, see structure.Refusef.
 func Solve(ctx context.Context, sys *model.System, t model.Target, wantsBudget bool, limits structure.Limits) (*result.Report, error) {
 	sys = sys.WithoutMaintenances(func(m *model.Maintenance) bool { return endsOutsideHours(sys, m, t) })
 	if sys.Announced(t) {
@@ -60,7 +61,8 @@ func Solve(ctx context.Context, sys *model.System, t model.Target, wantsBudget b
 	return w.report(), nil
 }
 
-// endsOutsideHours reports whether planned work is always over before it makes a difference to a target. Work that waits for other parts may not be.
+// endsOutsideHours reports whether the planned work m always begins and ends outside the hours of t, and so cannot affect t. Work that waits for
+// other parts to be up may run late, so it gives false.
 func endsOutsideHours(sys *model.System, m *model.Maintenance, t model.Target) bool {
 	if m.Inspects || t.Hours == nil || math.Mod(m.Every, model.Week) != 0 && math.Mod(model.Week, m.Every) != 0 {
 		return false
@@ -87,7 +89,8 @@ func endsOutsideHours(sys *model.System, m *model.Maintenance, t model.Target) b
 	return true
 }
 
-// findParts finds the parts that are repaired in some hours, as they are at the start of a week.
+// findParts fills w.parts with the parts that are repaired only in certain hours, each with its state distribution at the start of a week. It
+// refuses such a part if any of its times is not exponential.
 func (w *week) findParts() error {
 	for _, part := range w.sys.Relevant([]model.Target{w.target}) {
 		p := &w.sys.Parts[part]
@@ -110,7 +113,7 @@ func (w *week) findParts() error {
 	return nil
 }
 
-// partOf returns nil for a part that behaves the same at all times, and for model.None.
+// partOf returns the entry of w.parts for part. It returns nil for a part that behaves the same at all times, and for model.None.
 func (w *week) partOf(part int) *partRepairedInShifts {
 	if part == model.None {
 		return nil
@@ -118,7 +121,7 @@ func (w *week) partOf(part int) *partRepairedInShifts {
 	return w.parts[&w.sys.Parts[part].Automaton.States[0]]
 }
 
-// integrate goes through the week twice. The first time only finds how the week before has ended.
+// integrate accumulates the measures over the week. It makes two passes; the first only finds the state in which the previous week ends.
 func (w *week) integrate() error {
 	var sinceClosing map[*partRepairedInShifts][]float64 // what is left of the failures at the last closing; nil within the hours
 	var closing float64
@@ -155,7 +158,7 @@ func (w *week) integrate() error {
 	return nil
 }
 
-// underLoads returns the target in a system that differs from the others only in its loads.
+// underLoads returns the target's subsystem under the loads of sys, which must differ from w.sys only in its loads. Results are cached by load.
 func (w *week) underLoads(sys *model.System) (s *outside.Subsystem, err error) {
 	timeless := structure.Timeless(sys)
 	if i := slices.IndexFunc(w.subsystemByLoad, func(other *outside.Subsystem) bool { return sameLoads(timeless, other.Sys, w.target) }); i >= 0 {
@@ -184,7 +187,8 @@ func sameLoads(a, b *model.System, t model.Target) bool {
 	return true
 }
 
-// scenario returns the blocks at a time of the week, given the distributions of the parts that go by it.
+// scenario returns the processes of the blocks of s at time t of the week. distribution gives the state probabilities of each part that is
+// repaired in shifts.
 func (w *week) scenario(s *outside.Subsystem, t float64, distribution func(*partRepairedInShifts) []float64) *longrun.Scenario {
 	byPart, now := map[*partRepairedInShifts]renewal.Process{}, &longrun.Scenario{Processes: map[*structure.Block]renewal.Process{}}
 	for _, p := range w.parts {
@@ -198,7 +202,7 @@ func (w *week) scenario(s *outside.Subsystem, t float64, distribution func(*part
 	return now
 }
 
-// addSpan adds a span of the week in which no hours begin or end.
+// addSpan adds to the sums the interval of the given length that starts at from. No opening or repair hours may begin or end inside it.
 func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
 	schedule := renewal.Schedule{Times: []float64{length}, Weights: []float64{1}}
 	if len(w.parts) > 0 {
@@ -216,7 +220,8 @@ func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
 	}
 }
 
-// addOpening adds the outages that have begun in the night before an opening and still last.
+// addOpening counts the outages that began while the target was closed and still last when it opens at time at. night is how long it was closed.
+// sinceClosing holds each part's state distribution at the opening had nothing new failed since the closing.
 func (w *week) addOpening(s *outside.Subsystem, at, night float64, sinceClosing map[*partRepairedInShifts][]float64) {
 	if w.outagesUnknown = w.outagesUnknown || !s.Recovers(); w.outagesUnknown {
 		return
