@@ -76,10 +76,10 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 
 // couplings records, for each part of a system, the redundancy groups and the repair crew through which it interacts with other parts.
 type couplings struct {
-	sys          *model.System
-	groups       map[int][]int // by part: the standbys and electing quorums that depend on it
-	crews        map[int]int   // by part: its crew
-	maintenances int           // nodes and parts compared so far
+	sys         *model.System
+	groups      map[int][]int // by part: the standbys and electing quorums that depend on it
+	crews       map[int]int   // by part: its crew
+	comparisons int           // nodes and parts compared so far
 }
 
 func newCouplings(sys *model.System) *couplings {
@@ -122,8 +122,8 @@ func (p *pairing) match(m bijection, a, b int, same func(a, b int) bool) bool {
 		return mapped && to == b
 	}
 	m.to[a], m.from[b] = b, a
-	p.maintenances++
-	return p.maintenances <= maxComparisons && same(a, b)
+	p.comparisons++
+	return p.comparisons <= maxComparisons && same(a, b)
 }
 
 func (p *pairing) matchNodes(a, b int) bool { return p.match(p.nodes, a, b, p.sameNodes) }
