@@ -216,7 +216,11 @@ func (c *Chain) Takeovers(p []float64, g int) float64 {
 // fireClock fires clock in state s and calls visit for each resulting state, with weight times the probability of that state. running lists
 // the clocks that run in s.
 func (c *Chain) fireClock(s model.Joint, running []model.Running, clock int, weight float64, visit func(s model.Joint, weight float64)) {
+	outcomes := 0
 	follow := func(p float64, next model.Joint) {
+		if outcomes++; outcomes > 2 { // Follow has paid for a clock with two outcomes; a shock may have thousands
+			effort.Spend(c.ctx, clockEffort+partEffort*len(c.Parts))
+		}
 		if c.onFire != nil {
 			c.onFire(s, next, clock, weight*p)
 		}
