@@ -138,13 +138,9 @@ func (n dependenceSets) phasesTooCoarse() bool {
 	for _, node := range standbysWithThreshold(n.couplings) {
 		for _, stack := range n.sys.Nodes[node].Children {
 			fixed, phased := 0.0, 0.0
-			for _, part := range n.sys.Relevant([]model.Target{{Node: stack}}) {
-				for _, m := range n.sys.Parts[part].Modes {
-					if m.Every != nil && m.Repair != nil {
-						x := n.sys.Nodes[node].Waiting.Detect.Mean() / m.Repair.Mean()
-						fixed, phased = fixed+math.Exp(-x)/m.Every.Mean(), phased+math.Pow(1+x/10, -10)/m.Every.Mean()
-					}
-				}
+			for _, o := range outagesOfStack(n.sys, stack) {
+				x := n.sys.Nodes[node].Waiting.Detect.Mean() / o.meanLength
+				fixed, phased = fixed+o.rate*math.Exp(-x), phased+o.rate*math.Pow(1+x/10, -10)
 			}
 			if phased > 1.05*fixed {
 				return true
@@ -152,6 +148,39 @@ func (n dependenceSets) phasesTooCoarse() bool {
 		}
 	}
 	return false
+}
+
+// A roughOutage is a rough figure for the outages of a stack that begin with one failure mode.
+type roughOutage struct{ rate, meanLength float64 }
+
+// outagesOfStack lists the outages of a stack by failure mode. The failure of a redundant part counts only while another redundant part is down.
+func outagesOfStack(sys *model.System, stack int) (all []roughOutage) {
+	redundant := map[int]bool{}
+	for node := range structure.Below(sys, stack, nil) {
+		if cells.IsRedundant(&sys.Nodes[node]) {
+			for _, part := range sys.Inside(node) {
+				redundant[part] = true
+			}
+		}
+	}
+	var masked []roughOutage
+	anotherDown := 0.0
+	for _, part := range sys.Relevant([]model.Target{{Node: stack}}) {
+		for _, m := range sys.Parts[part].Modes {
+			if m.Every == nil || m.Repair == nil {
+				continue
+			}
+			if o := (roughOutage{1 / m.Every.Mean(), m.Repair.Mean()}); redundant[part] && !m.Kind.Hidden() {
+				masked, anotherDown = append(masked, o), anotherDown+o.rate*o.meanLength
+			} else {
+				all = append(all, o)
+			}
+		}
+	}
+	for _, o := range masked {
+		all = append(all, roughOutage{o.rate * min(1, anotherDown), o.meanLength})
+	}
+	return all
 }
 
 // A cellSize identifies the Markov chain of a cell and gives its size. Cells with the same chain have equal cellSizes.

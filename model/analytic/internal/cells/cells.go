@@ -98,7 +98,7 @@ func partitionIntoCells(sys *model.System, targets []model.Target, planned func(
 		}
 	}
 	for node := range sys.Nodes {
-		if !isRedundant(&sys.Nodes[node]) {
+		if !IsRedundant(&sys.Nodes[node]) {
 			continue
 		}
 		below := map[int]bool{}
@@ -112,8 +112,8 @@ func partitionIntoCells(sys *model.System, targets []model.Target, planned func(
 	return cell
 }
 
-// isRedundant reports whether a node can do without some of its children.
-func isRedundant(n *model.Node) bool {
+// IsRedundant reports whether a node can do without some of its children.
+func IsRedundant(n *model.Node) bool {
 	switch n.Kind {
 	case model.Else, model.Cached:
 		return true
