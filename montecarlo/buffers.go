@@ -45,7 +45,7 @@ func (x *process) bufferedShare(b *buffer) float64 {
 	return 1
 }
 
-// currentRowInTime is look where what the targets get also depends on buffers, which it brings up to date, or on the time of the week.
+// currentRowInTime is currentRow for targets that also depend on buffers, which it brings up to date, or on the time of the week.
 func (x *process) currentRowInTime() int32 {
 	key := x.key + mix(uint64(x.period))
 	for i := range x.p.buffers {

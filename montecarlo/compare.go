@@ -54,7 +54,7 @@ type twins struct {
 	moments   // of both: the figures up to outages, those of the second behind those of the first
 }
 
-// secondOffset is by how many figures.
+// secondOffset is the index in the moments at which the figures of the second process begin.
 const secondOffset = outages + 1
 
 func newTwins(ctx context.Context, before, after *model.System, target int) (*twins, error) {

@@ -35,7 +35,7 @@ type Options struct {
 	Quick            bool     // take about a second of work, or fail with ErrLong
 	Simulate         bool     // simulate where the exact engine has no answer
 
-	candidates int // that are tried together at most; 0: mostCandidates
+	candidates int // that are tried together at most; 0: maxCandidates
 
 	Tried func(sets int) // is told how many sets of changes have been tried; nil: nobody
 }

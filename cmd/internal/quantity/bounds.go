@@ -11,7 +11,7 @@ import (
 
 // A figure of which only bounds are known is written with the digits in which these agree; of a
 // share near 1 the digits of what is missing to it count. With all the usual ones it is as good as
-// exact, with fewer it has a "≈". Where they agree in fewer than leastDigits, both are told, rounded
+// exact, with fewer it has a "≈". Where they agree in fewer than minDigits, both are told, rounded
 // away from each other. A bound that says nothing is left out:
 // that a share is not below 0, or not above 1.
 

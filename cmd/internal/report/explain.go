@@ -276,7 +276,7 @@ func (v targetView) causes() table {
 	if n := len(rest.entries); n > 0 {
 		p.after = append(p.after, fmt.Sprintf("%d more: %s, %s", n, v.downText(rest.Share*v.Down), percent(rest.Share)))
 	} else if names := v.unlisted(list); names != nil {
-		p.after = append(p.after, "● "+chart.Clean(lists.Join(names, maxNames))+": < 0.1 %") // leastShare
+		p.after = append(p.after, "● "+chart.Clean(lists.Join(names, maxNames))+": < 0.1 %") // minShare
 	}
 	return p.withCaption("Where it comes from")
 }
