@@ -238,7 +238,7 @@ const (
 func (s *study) forecastMission(t int, confidence float64) forecast {
 	seen := s.sample(t, confidence)
 	delay := s.program.longestRecovery() / s.end
-	if s.long != nil && s.program.scopes[t].history && s.long.kind == branched && seen.nonzero[failures] == 0 && missionRecoveries*delay <= 1 && !s.program.hasMemory() {
+	if s.long != nil && s.program.scopes[t].history && s.long.kind == branched && seen.nonzero[failures] == 0 && missionRecoveries*delay <= 1 && !s.program.ages {
 		if far := s.long.sample(t, confidence); far.runs > 1 && far.nonzero[failures] > 0 && far.nonzero[downTime] > 0 {
 			time := length
 			if s.long.regenerative {
@@ -257,7 +257,7 @@ func (s *study) forecastMission(t int, confidence float64) forecast {
 	// outage that no trial has allowed for. The long run has seen more, so the intervals reach as far as its own.
 	if s.long != nil && s.long.runs > 1 && p.odds.side == 0 {
 		if far := s.long.sample(t, confidence); far.mean[unserved] != far.mean[downTime] || s.program.scopes[t].hasStatics ||
-			s.program.untried && missionRecoveries*delay <= 1 && !s.program.hasMemory() {
+			s.program.untried && missionRecoveries*delay <= 1 && !s.program.ages {
 			longRun := far.failedOdds()
 			p.odds.high = max(p.odds.high, longRun.high)
 			if p.atEnd.side == 0 {
@@ -282,23 +282,6 @@ func (p *program) longestRecovery() float64 {
 		longest = max(longest, queue)
 	}
 	return longest
-}
-
-// hasMemory says whether some time to failure is not exponential.
-func (p *program) hasMemory() bool {
-	for i := range p.parts {
-		if !p.parts[i].static && anyHasMemory(p.statesOf(i)[0].Laws()...) {
-			return true
-		}
-	}
-	for i := range p.sys.Shocks {
-		for _, strike := range p.sys.Shocks[i].Strikes {
-			if anyHasMemory(strike.Every) {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // The data of a store is a target of a system of its own, which is up as long as

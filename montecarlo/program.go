@@ -20,6 +20,7 @@ type program struct {
 	everySet     []int   // numbers of the sets
 	rebaseAfter  float64 // s, after which time is counted anew for the sake of what is short
 	scopes       []scope // of the targets
+	ages         bool    // some time to failure is not exponential
 	unplanned    *graph  // that without announced work, which alone counts; else nil
 	sets         []*model.Coupled
 	warmUps      []warmUp // of the sets
@@ -85,6 +86,10 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 		if p.kinds = append(p.kinds, numbers[template]); p.parts[i].static {
 			p.statics = append(p.statics, i)
 		}
+		p.ages = p.ages || !p.parts[i].static && anyHasMemory(p.statesOf(i)[0].Laws()...)
+	}
+	for _, shock := range sys.Shocks {
+		p.ages = p.ages || slices.ContainsFunc(shock.Strikes, func(s model.Strike) bool { return anyHasMemory(s.Every) })
 	}
 	p.planWarmUps()
 	for i := range sys.Targets {

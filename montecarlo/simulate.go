@@ -438,7 +438,10 @@ func (s *simulation) report() {
 		if !leads && !unfinished {
 			continue
 		}
-		precision := study.precision(s.Confidence)
+		if study.shown.runs != study.runs || study.runs == 0 {
+			study.shown.runs, study.shown.precision = study.runs, study.precision(s.Confidence)
+		}
+		precision := study.shown.precision
 		if leads {
 			p.Precision = max(p.Precision, precision)
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"sync"
 
 	"nines/model"
 )
@@ -55,9 +56,13 @@ type study struct {
 	windowLength     float64   // s, length of each of the windows
 	perRun           int       // windows
 	limits           [][]limit // of the targets: what the windows are held against
-	looks            int       // how often requirements were held against it
-	done             bool
-	wanted           []model.Measure // nil: all
+	shown            struct {  // to Progress, last
+		runs      int
+		precision float64
+	}
+	looks  int // how often requirements were held against it
+	done   bool
+	wanted []model.Measure // nil: all
 }
 
 // abandon gives up the targets whose lives are too long to simulate: none of the trial has ended, or, where branches can stand in,
@@ -392,7 +397,7 @@ func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64)
 		x.lives[t].mortal = (can.history || can.hasStatics && s.kind == mission) && !s.abandoned[t]
 	}
 	before := x.events
-	c.moments = make([]moments, len(x.sums))
+	c.moments = newMoments(len(x.sums))
 	if s.records != nil {
 		c.records = make([]record, len(x.sums))
 	}
@@ -437,7 +442,16 @@ type block struct {
 	sums         []moments // of the targets
 }
 
-// push adds a block that follows after those that there are.
+// spareMoments holds the sums of blocks that have been merged into others. With thousands of targets fresh memory for each batch
+// would take a tenth of the time.
+var spareMoments = sync.Pool{New: func() any { return new([]moments) }}
+
+// newMoments gives empty sums for n targets.
+func newMoments(n int) []moments {
+	return append((*spareMoments.Get().(*[]moments))[:0], make([]moments, n)...)
+}
+
+// push adds a block that follows after those that there are. Its sums are no longer the caller's.
 func (p *batchSums) push(b block) {
 	for n := len(*p); n > 0; n-- {
 		last := &(*p)[n-1]
@@ -447,6 +461,8 @@ func (p *batchSums) push(b block) {
 		for t := range b.sums {
 			last.sums[t].merge(&b.sums[t])
 		}
+		merged := b.sums
+		spareMoments.Put(&merged)
 		b = block{last.first, last.level + 1, last.sums}
 		*p = (*p)[:n-1]
 	}

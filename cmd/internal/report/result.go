@@ -1,7 +1,6 @@
 package report
 
 import (
-	"maps"
 	"math"
 
 	"nines/cmd/internal/lists"
@@ -60,7 +59,7 @@ func newResult(r model.Result) Result {
 type Measures map[model.Measure]value
 
 func newMeasures(values []model.Value) Measures {
-	m := Measures{}
+	m := make(Measures, len(values))
 	for _, v := range values {
 		m[v.Measure] = newValue(v)
 	}
@@ -82,10 +81,11 @@ func (m Measures) text(measure model.Measure) string {
 }
 
 // values lists the values in the order of model.Measures.
-func (m Measures) values() (list []model.Value) {
+func (m Measures) values() []model.Value {
+	list := make([]model.Value, 0, len(m))
 	for _, measure := range model.Measures() {
-		if v, known := m.Find(measure); known {
-			list = append(list, v)
+		if v, known := m[measure]; known {
+			list = append(list, v.of(measure))
 		}
 	}
 	return list
@@ -93,8 +93,12 @@ func (m Measures) values() (list []model.Value) {
 
 // where returns the values for which keep is true.
 func (m Measures) where(keep func(value) bool) Measures {
-	kept := maps.Clone(m)
-	maps.DeleteFunc(kept, func(_ model.Measure, v value) bool { return !keep(v) })
+	kept := Measures{}
+	for measure, v := range m {
+		if keep(v) {
+			kept[measure] = v
+		}
+	}
 	return kept
 }
 
