@@ -97,7 +97,7 @@ func fastestRate(s *structure.Structure, targets []*structure.Target) float64 {
 	for _, b := range blocksOf(targets) {
 		if c := s.ChainOf(b.Member()); c != nil {
 			_, rates := c.Row(0)
-			if highest = max(highest, process.Fastest(c.Chain)); b.Population != nil {
+			if highest = max(highest, c.Fastest); b.Population != nil {
 				rates = process.Scaled(rates, float64(len(b.Parts())))
 			}
 			failing += process.Sum(rates)

@@ -35,10 +35,9 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 		if c == nil || c.Chain == nil || b.Population != nil {
 			return v, false
 		}
-		moves, _ := s.ProcessOf(b).Moves(ctx)
 		more, _ := s.ProcessOf(b).Kinks(at)
-		afterFailure[b] = slices.DeleteFunc(slices.Clone(moves), func(m renewal.Move) bool { return m.From == 0 })
-		fastest, kinks = max(fastest, process.Fastest(c.Chain)), append(kinks, more...)
+		afterFailure[b] = slices.DeleteFunc(slices.Clone(c.Changes), func(m renewal.Move) bool { return m.From == 0 })
+		fastest, kinks = max(fastest, c.Fastest), append(kinks, more...)
 	}
 	if !s.Preserved(t.Up, afterFailure) {
 		return v, false

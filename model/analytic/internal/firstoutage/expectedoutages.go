@@ -142,12 +142,11 @@ func (s *Solver) expectedOutages(t *Target) (count, down float64, known bool) {
 	kinks := process.AllDates(s.Context, t.Processes, s.At)
 	quickest := 0.0
 	for _, p := range t.Processes {
-		rate, err := p.Fastest(s.Context)
 		more, smooth := p.Kinks(s.At)
-		if err != nil || kinks == nil || !smooth {
+		if kinks == nil || !smooth {
 			return 0, 0, false
 		}
-		quickest += rate
+		quickest += s.chain(p).Fastest
 		kinks = append(kinks, more...)
 	}
 	plan := renewal.NewSchedule(s.At, quickest, renewal.OscillatingRatio, kinks)

@@ -20,11 +20,12 @@ func (unrepairedMethod) String() string { return "unrepaired" }
 func (unrepairedMethod) Applies(s *Solver, t *Target) bool {
 	back := make([][]renewal.Move, len(t.Processes))
 	for i, p := range t.Processes {
-		moves, err := p.Moves(s.Context)
-		if err != nil || s.isRepairedInTime(p) {
+		c := s.chain(p)
+		if c == nil || s.isRepairedInTime(p) {
 			return false
 		}
-		if c := s.chain(p); s.isDated(p) { // its repairs begin after the mission
+		moves := c.Changes
+		if s.isDated(p) { // its repairs begin after the mission
 			moves = c.Moves(func(from, to int) bool { return c.Levels[from] <= c.Levels[to] })
 		}
 		back[i] = structure.Reversed(moves)
@@ -32,25 +33,23 @@ func (unrepairedMethod) Applies(s *Solver, t *Target) bool {
 	return t.Preserved(func(i int) []renewal.Move { return back[i] })
 }
 
-// isRepairedInTime reports whether p can be repaired. If p has planned work or inspections, only repairs that can begin before the mission
+// isRepairedInTime reports whether p, which must have a chain, can be repaired. If p has planned work or inspections, only repairs that can begin before the mission
 // ends count. It returns true when in doubt.
 func (s *Solver) isRepairedInTime(p process.Process) bool {
 	if one := s.singlePart(p); s.isDated(p) {
 		return one == nil || one.Returns() < s.At
 	}
-	repaired, err := p.Repaired(s.Context)
-	return err != nil || repaired
+	return s.chain(p).Repaired
 }
 
 func (unrepairedMethod) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
 	l := &Lifetime{Endless: t.Prob(func(i int) []float64 { return t.Processes[i].LongRun().Pi }).P > 0}
 	for _, p := range t.Processes {
-		rate, err := p.Fastest(s.Context)
 		kinks, smooth := p.Kinks(s.At)
-		if err != nil || !smooth || s.chain(p) == nil {
+		if !smooth {
 			return nil, value.Present
 		}
-		l.Fastest, l.Kinks = l.Fastest+rate, append(l.Kinks, kinks...)
+		l.Fastest, l.Kinks = l.Fastest+s.chain(p).Fastest, append(l.Kinks, kinks...)
 	}
 	l.Scale = 1 / l.Fastest
 	over := func(times []float64) ([]model.Prob, error) {

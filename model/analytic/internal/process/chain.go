@@ -1,7 +1,6 @@
 package process
 
 import (
-	"context"
 	"slices"
 
 	"nines/model"
@@ -20,6 +19,10 @@ type Chain struct {
 	Phased bool     // some laws are not exponential
 	Single bool     // the chain is that of one part
 	Dates  *Dates   // nil: nothing happens at fixed times
+
+	Changes  []renewal.Move // the possible changes of value
+	Repaired bool           // some transition lowers the level
+	Fastest  float64        // the highest rate at which a state is left
 
 	repairs      *Repairs // the result of Repairs, if repairsKnown
 	repairsKnown bool
@@ -47,6 +50,16 @@ func newChain(chain *coupled.Chain, value func(state int) int) *Chain {
 	}
 	if i := chain.Truncated(); i != model.None {
 		c.Levels[i] = chain.MaxFailed + 1
+	}
+	return c.summarised()
+}
+
+// summarised sets Changes, Repaired and Fastest from the transitions of c, and returns c.
+func (c *Chain) summarised() *Chain {
+	c.Changes, c.Fastest = c.Moves(func(int, int) bool { return true }), Fastest(c.Chain)
+	for i, level := range c.Levels {
+		to, _ := c.Row(i)
+		c.Repaired = c.Repaired || slices.ContainsFunc(to, func(j int32) bool { return c.Levels[j] < level })
 	}
 	return c
 }
@@ -137,17 +150,6 @@ func (c *Chain) Fails(from, to int) bool {
 	return c.Levels[to] > c.Levels[from] || c.Single && c.Levels[from] == 0 && c.Levels[to] == 0
 }
 
-// Repaired reports whether any transition lowers the number of failures.
-func (c *Chain) Repaired() bool {
-	for i, level := range c.Levels {
-		to, _ := c.Row(i)
-		if slices.ContainsFunc(to, func(j int32) bool { return c.Levels[j] < level }) {
-			return true
-		}
-	}
-	return false
-}
-
 // Moves lists the distinct changes of value that the transitions of c make. It considers only transitions for which some(from, to) is true.
 func (c *Chain) Moves(some func(from, to int) bool) []renewal.Move {
 	var moves []renewal.Move
@@ -177,39 +179,3 @@ func (c *Chain) Leaving() float64 {
 	}
 	return Sum(rate)
 }
-
-// A markovian implements the methods of Process that follow from the chain, which it builds on first use.
-type markovian struct {
-	chain *Chain
-	build func(ctx context.Context) (*Chain, error)
-}
-
-func (p *markovian) Chain(ctx context.Context) (_ *Chain, err error) {
-	if p.chain == nil {
-		p.chain, err = p.build(ctx)
-	}
-	return p.chain, err
-}
-
-func (p *markovian) Moves(ctx context.Context) ([]renewal.Move, error) {
-	c, err := p.Chain(ctx)
-	if c == nil {
-		return nil, err
-	}
-	return c.Moves(func(int, int) bool { return true }), nil
-}
-
-func (p *markovian) Repaired(ctx context.Context) (bool, error) {
-	c, err := p.Chain(ctx)
-	return c != nil && c.Repaired(), err
-}
-
-func (p *markovian) Fastest(ctx context.Context) (float64, error) {
-	c, err := p.Chain(ctx)
-	if c == nil {
-		return 0, err
-	}
-	return Fastest(c.Chain), nil
-}
-
-func (p *markovian) Kinks(float64) ([]float64, bool) { return nil, true }

@@ -10,10 +10,9 @@ import (
 // Counted is a set of identical parts of which only the number that work matters. Value v means that the first v
 // thresholds are missed and all others are met.
 type Counted struct {
-	Member     *Part
+	member     *Part
 	members    int
 	thresholds []Threshold
-	longRun    renewal.Process
 	valueProbs func(member []float64) []float64
 	markovian
 }
@@ -24,12 +23,10 @@ type Threshold struct{ Of, Least int }
 // NewCounted returns the process of n parts that each behave like member, counted against thresholds. long is its steady-state solution.
 // values computes the probabilities of the values of the process from those of a single member.
 func NewCounted(member *Part, n int, thresholds []Threshold, long renewal.Process, values func(member []float64) []float64) *Counted {
-	p := &Counted{Member: member, members: n, thresholds: thresholds, longRun: long, valueProbs: values}
-	p.build = p.buildChain
+	p := &Counted{member: member, members: n, thresholds: thresholds, valueProbs: values}
+	p.markovian = markovian{longRun: long, build: p.buildChain}
 	return p
 }
-
-func (p *Counted) LongRun() renewal.Process { return p.longRun }
 
 // A headcount holds how many members are in each state of one member's chain, from state 1 on.
 type headcount [5]int32
@@ -40,11 +37,12 @@ const maxHeadcounts = 200_000
 // buildChain builds the chain whose states are headcounts. The result has no markov.Chain if there would be too many states, or if failure
 // domains take down only a subset of the members.
 func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
-	one, err := p.Member.Chain(ctx)
+	one, err := p.member.Chain(ctx)
 	if err != nil {
 		return nil, err
 	}
-	c := &Chain{Phased: one.Phased, Phases: one.Phases, Ageing: one.Ageing}
+	c := &Chain{Phased: one.Phased, Phases: one.Phases, Ageing: one.Ageing, Repaired: one.Repaired}
+	c.Changes, c.Fastest = p.changes(one.Changes), one.Fastest*float64(p.members)
 	n, states := p.members, 1
 	for i := 1; i < one.Len() && states <= maxHeadcounts; i++ {
 		states = states * (n + i) / i
@@ -74,8 +72,8 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 	for _, h := range s.States {
 		failed, working := 0, 0
 		for state := range one.Len() {
-			if k := h.in(state, n); one.Values[state] == 0 {
-				working += k
+			if one.Values[state] == 0 {
+				working += h.in(state, n)
 			}
 			failed += h.in(state, n) * one.Levels[state]
 		}
@@ -99,9 +97,8 @@ func (h headcount) in(state, n int) int {
 	return n
 }
 
-// Moves lists the changes of value that a move of one member can cause.
-func (p *Counted) Moves(ctx context.Context) (all []renewal.Move, err error) {
-	one, err := p.Member.Moves(ctx)
+// changes lists the changes of value that the changes of one member can cause.
+func (p *Counted) changes(one []renewal.Move) (all []renewal.Move) {
 	for _, m := range one {
 		for v := range p.thresholds {
 			switch {
@@ -112,26 +109,19 @@ func (p *Counted) Moves(ctx context.Context) (all []renewal.Move, err error) {
 			}
 		}
 	}
-	return all, err
+	return all
 }
 
-func (p *Counted) Kinks(end float64) ([]float64, bool) { return p.Member.Kinks(end) }
+func (p *Counted) Kinks(end float64) ([]float64, bool) { return p.member.Kinks(end) }
 
-func (p *Counted) Fastest(ctx context.Context) (float64, error) {
-	one, err := p.Member.Fastest(ctx)
-	return one * float64(p.members), err
-}
-
-func (p *Counted) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
-	one, err := p.Member.Course(ctx, times, rates)
+func (p *Counted) Course(ctx context.Context, times []float64, _ bool) (*Course, error) {
+	one, err := p.member.Course(ctx, times, false)
 	if err != nil {
 		return nil, err
 	}
-	h := &Course{Exact: one.Exact, Leaving: one.Leaving}
+	h := &Course{Exact: one.Exact}
 	for _, values := range one.Values {
 		h.Values = append(h.Values, p.valueProbs(values))
 	}
 	return h, nil
 }
-
-func (p *Counted) Repaired(ctx context.Context) (bool, error) { return p.Member.Repaired(ctx) }

@@ -15,7 +15,6 @@ import (
 type Deploys struct {
 	markovian
 	deploys *model.Deploys
-	longRun renewal.Process
 }
 
 // Limits on bad deploys that are live at once.
@@ -26,12 +25,10 @@ const (
 
 // NewDeploys returns the process of the bad deploys of d. long is its steady-state solution.
 func NewDeploys(d *model.Deploys, long renewal.Process) *Deploys {
-	p := &Deploys{deploys: d, longRun: long}
-	p.build = p.buildChain
+	p := &Deploys{deploys: d}
+	p.markovian = markovian{longRun: long, build: p.buildChain}
 	return p
 }
-
-func (d *Deploys) LongRun() renewal.Process { return d.longRun }
 
 // liveDeploys counts the live bad deploys.
 type liveDeploys struct{ undetected, detected int }
@@ -86,10 +83,8 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 		stays := 2 * math.Exp(-t/(detect+rollback)) // one of the two phases takes more than its share of t
 		return math.Exp(-d.MeanLive()) * math.Pow(max(0, 1-stays), float64(most)), nil
 	}
-	return c, nil
+	return c.summarised(), nil
 }
-
-func (p *Deploys) Repaired(context.Context) (bool, error) { return true, nil }
 
 // Course implements Process.Course. The number of bad deploys live at time t has a Poisson distribution. Its mean is the rate of bad
 // deploys times the mean time that a bad deploy is live within t of its start (Takács, Introduction to the Theory of Queues, 1962, ch. 3).

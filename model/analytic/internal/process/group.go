@@ -11,10 +11,7 @@ import (
 
 // A Group is a set of parts that interact in time: a standby and its members, the parts that one crew repairs, or those
 // that planned work takes out in turn. Its values are the states that the rest of the system can tell apart.
-type Group struct {
-	markovian
-	longRun renewal.Process
-}
+type Group struct{ markovian }
 
 // NewGroup returns the process of the parts in chain. value maps each state of chain to a value of the process. long is the steady-state
 // solution.
@@ -27,11 +24,9 @@ func NewGroup(chain *coupled.Chain, value func(state int) int, long renewal.Proc
 		}
 		c.Dates.Still = !slices.ContainsFunc(chain.Shifts, func(s markov.Shift) bool { return !slices.Equal(s.Rows[0].To, []int32{0}) })
 	}
-	return &Group{markovian{chain: c}, long}
+	return &Group{markovian{longRun: long, chain: c}}
 }
 
-func (g *Group) LongRun() renewal.Process { return g.longRun }
-
 func (g *Group) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
-	return chainCourse(ctx, g.chain, len(g.longRun.Pi), times, rates)
+	return g.chainCourse(ctx, times, rates)
 }

@@ -2,6 +2,7 @@ package process
 
 import (
 	"context"
+	"slices"
 
 	"nines/model"
 	"nines/model/analytic/renewal"
@@ -11,21 +12,19 @@ import (
 // An Inspected is a single part whose failures are only found by inspections at fixed dates.
 type Inspected struct {
 	*Group
-	part               *model.Part
-	worstCaseAutomaton model.Automaton // as if the part always failed right after an inspection
-	valueOfState       []int
-	renewalSolution    *renewal.Inspected // nil: the chain is used
+	onePart
+	renewalSolution *renewal.Inspected // nil: the chain is used
 }
 
 // NewInspected returns the process of group g, whose only member is the inspected part. seen maps each state of the part's automaton to a
 // value. law is the renewal solution for general distributions; if it is nil, the chain of g is used.
 func NewInspected(g *Group, part *model.Part, seen []int, law *renewal.Inspected) *Inspected {
-	return &Inspected{g, part, worstCaseAutomaton(part.Modes), seen, law}
+	return &Inspected{g, onePart{part, new(worstCaseAutomaton(part.Modes)), seen}, law}
 }
 
 // worstCaseAutomaton returns the automaton of modes in which every hidden failure stays undetected for a whole inspection interval.
 func worstCaseAutomaton(modes []model.Mode) model.Automaton {
-	late := append([]model.Mode(nil), modes...)
+	late := slices.Clone(modes)
 	for i := range late {
 		if by := late[i].Inspection; by != nil {
 			late[i].Detect = dist.Fixed{Time: by.Every}
@@ -33,15 +32,6 @@ func worstCaseAutomaton(modes []model.Mode) model.Automaton {
 	}
 	return model.NewAutomaton(late)
 }
-
-// Behaviour returns the worst case, in which every failure waits a whole interval for its inspection.
-func (p *Inspected) Behaviour() (*model.Automaton, []int) {
-	return &p.worstCaseAutomaton, p.valueOfState
-}
-
-func (p *Inspected) Failures() []dist.Law { return visibleFailures(&p.part.Automaton, p.valueOfState) }
-
-func (p *Inspected) Returns() float64 { return earliestRepair(p.part) }
 
 // Course implements Process.Course. It uses the renewal solution if there is one, and the Markov chain otherwise.
 func (p *Inspected) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
@@ -51,7 +41,7 @@ func (p *Inspected) Course(ctx context.Context, times []float64, rates bool) (*C
 	h, at := &Course{Exact: true}, p.renewalSolution.FromStart(p.part.Modes[0].Inspection.First)
 	for _, t := range times {
 		states, fails := at(t, rates)
-		h.add(&p.part.Automaton, p.valueOfState, len(p.longRun.Pi), states[:len(p.valueOfState)], []float64{fails})
+		p.extend(h, len(p.longRun.Pi), states[:], []float64{fails})
 	}
 	return h, nil
 }

@@ -3,7 +3,6 @@ package process
 import (
 	"context"
 	"fmt"
-	"math"
 
 	"nines/model"
 	"nines/model/analytic/coupled"
@@ -13,27 +12,27 @@ import (
 )
 
 // A Part is a single part that interacts with no other, and fails and is repaired by any laws.
-type Part struct {
-	*sharedProcess
-	longRun renewal.Process
-}
+type Part struct{ *sharedProcess }
 
 // A sharedProcess is shared by all parts that behave alike, so that they are solved once.
 type sharedProcess struct {
 	markovian
-	part           *model.Part // any one of the parts that share the process
-	valueOfState   []int       // the value of the process in each state of the part's automaton
-	solution       *renewal.Solution
-	solvedUntil    float64 // s
-	solveAttempted bool    // renewal.Solve has been called
-	kinds          *Kinds
+	onePart     // any one of the parts that share the process
+	solution    *renewal.Solution
+	solvedUntil float64 // s; 0: renewal.Solve has not been called
+	kinds       *Kinds
 }
 
-// Kinds lets the parts and standbys of a system that behave alike share one solution. The zero value is ready to use.
+// Kinds lets the parts and standbys of a system that behave alike share one solution.
 type Kinds struct {
 	behaviours     map[string]*sharedProcess
 	spareSolvers   map[string]func() *renewal.Spares
 	renewalsSolved int // calls of renewal.Solve so far
+}
+
+// NewKinds returns a Kinds that knows no process yet.
+func NewKinds() *Kinds {
+	return &Kinds{behaviours: map[string]*sharedProcess{}, spareSolvers: map[string]func() *renewal.Spares{}}
 }
 
 // maxRenewalKinds limits how many renewal equations are solved. Beyond it, parts that do not age use a phase-type approximation.
@@ -44,11 +43,8 @@ const maxRenewalKinds = 8
 func (k *Kinds) NewPart(sys *model.System, index int, seen []int, long renewal.Process) *Part {
 	p := &sys.Parts[index]
 	key := fmt.Sprintf("%v %v %#v", p.Static, seen, p.Automaton)
-	if k.behaviours == nil {
-		k.behaviours = map[string]*sharedProcess{}
-	}
 	if k.behaviours[key] == nil {
-		k.behaviours[key] = &sharedProcess{part: p, valueOfState: seen, kinds: k, markovian: markovian{build: func(ctx context.Context) (*Chain, error) {
+		build := func(ctx context.Context) (*Chain, error) {
 			chain, err := coupled.New(model.Alone(sys, index), nil, markov.Options{Context: ctx})
 			if err != nil {
 				return nil, err
@@ -56,36 +52,10 @@ func (k *Kinds) NewPart(sys *model.System, index int, seen []int, long renewal.P
 			c := newChain(chain, func(state int) int { return seen[chain.State(state)[0]] })
 			c.Single = true
 			return c, nil
-		}}}
-	}
-	return &Part{k.behaviours[key], long}
-}
-
-func (p *Part) LongRun() renewal.Process { return p.longRun }
-
-// Static reports whether the part is known only by a probability, and so is drawn once at the start.
-func (p *Part) Static() bool { return p.part.Static != nil }
-
-func (p *Part) Behaviour() (*model.Automaton, []int) { return &p.part.Automaton, p.valueOfState }
-
-func (p *Part) Returns() float64 {
-	if p.part.Automaton.Renews() {
-		return earliestRepair(p.part)
-	}
-	return math.Inf(1)
-}
-
-func (p *Part) Failures() []dist.Law { return visibleFailures(&p.part.Automaton, p.valueOfState) }
-
-// visibleFailures returns the competing laws by which a leaves its initial state, or nil if any leads to a state with value 0. seen maps
-// states to values. It implements Single.Failures.
-func visibleFailures(a *model.Automaton, seen []int) []dist.Law {
-	for _, c := range a.States[0].Clocks {
-		if seen[c.To] == 0 {
-			return nil
 		}
+		k.behaviours[key] = &sharedProcess{markovian: markovian{longRun: long, build: build}, onePart: onePart{p, &p.Automaton, seen}, kinds: k}
 	}
-	return a.States[0].Laws()
+	return &Part{k.behaviours[key]}
 }
 
 // Course implements Process.Course. It solves the Markov chain if no law is approximated by phases. Otherwise it uses the closed form for a
@@ -100,7 +70,7 @@ func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course
 			return h, nil
 		}
 	}
-	return chainCourse(ctx, c, len(p.longRun.Pi), times, rates)
+	return p.chainCourse(ctx, times, rates)
 }
 
 // exactCourse computes the transient solution at times from the part's laws, without a phase-type approximation. It returns nil if it
@@ -127,15 +97,15 @@ func (p *Part) exactCourse(times []float64, rates bool) *Course {
 		if states == nil {
 			return nil
 		}
-		h.add(a, p.valueOfState, len(p.longRun.Pi), states, intensities)
+		p.extend(h, len(p.longRun.Pi), states, intensities)
 	}
 	return h
 }
 
 // solve returns the solution of the renewal equation up to end, or nil if there is none.
 func (p *Part) solve(end float64) *renewal.Solution {
-	if (!p.solveAttempted || end > p.solvedUntil) && (p.chain.Ageing || p.kinds.renewalsSolved < maxRenewalKinds) {
-		p.solution, p.solvedUntil, p.solveAttempted = renewal.Solve(&p.part.Automaton, end), end, true
+	if end > p.solvedUntil && (p.chain.Ageing || p.kinds.renewalsSolved < maxRenewalKinds) {
+		p.solution, p.solvedUntil = renewal.Solve(&p.part.Automaton, end), end
 		p.kinds.renewalsSolved++
 	}
 	return p.solution

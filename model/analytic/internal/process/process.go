@@ -8,13 +8,10 @@ package process
 
 import (
 	"context"
-	"math"
 
 	"gonum.org/v1/gonum/floats"
 
-	"nines/model"
 	"nines/model/analytic/renewal"
-	"nines/model/dist"
 	"nines/model/markov"
 )
 
@@ -28,35 +25,11 @@ type Process interface {
 	Chain(ctx context.Context) (*Chain, error)
 
 	// Course returns the transient solution at times, starting from new. times must not decrease. Course.Leaving is computed only if rates is
-	// set.
+	// set, and never for Counted.
 	Course(ctx context.Context, times []float64, rates bool) (*Course, error)
-
-	// Moves lists the possible changes of value.
-	Moves(ctx context.Context) ([]renewal.Move, error)
-
-	// Repaired reports whether anything in the process is ever repaired.
-	Repaired(ctx context.Context) (bool, error)
 
 	// Kinks returns the times up to end at which the course is not smooth, and false if they are unknown.
 	Kinks(end float64) ([]float64, bool)
-
-	// Fastest returns the highest rate at which a state is left.
-	Fastest(ctx context.Context) (float64, error)
-}
-
-// A Single is a process of one part, whose laws are known exactly rather than as phases.
-type Single interface {
-	Process
-
-	// Behaviour returns the automaton of the part and the value of each of its states.
-	Behaviour() (a *model.Automaton, seen []int)
-
-	// Failures returns the competing laws by which the part leaves value 0, or nil if it can fail without changing its
-	// value.
-	Failures() []dist.Law
-
-	// Returns returns the earliest time at which a repair can begin, or +Inf if the part is never repaired.
-	Returns() float64
 }
 
 // A Course is the transient solution of a process that starts new.
@@ -94,9 +67,28 @@ func TooStiff(c *markov.Chain, at float64) bool {
 	return Steps(c, at) > MostDated && 10*n*n*n > MostDated
 }
 
-// chainCourse computes the transient solution at times of a process with chain c. values is the number of values of the process.
-// Course.Leaving is computed only if rates is set.
-func chainCourse(ctx context.Context, c *Chain, values int, times []float64, rates bool) (*Course, error) {
+// A markovian is a process that follows from its chain, which it builds on first use. Each kind of process embeds one, and overrides what
+// it knows better.
+type markovian struct {
+	longRun renewal.Process
+	chain   *Chain
+	build   func(ctx context.Context) (*Chain, error)
+}
+
+func (p *markovian) LongRun() renewal.Process { return p.longRun }
+
+func (p *markovian) Kinks(float64) ([]float64, bool) { return nil, true }
+
+func (p *markovian) Chain(ctx context.Context) (_ *Chain, err error) {
+	if p.chain == nil {
+		p.chain, err = p.build(ctx)
+	}
+	return p.chain, err
+}
+
+// chainCourse implements Process.Course by solving the chain, which must have been built.
+func (p *markovian) chainCourse(ctx context.Context, times []float64, rates bool) (*Course, error) {
+	c, values := p.chain, len(p.longRun.Pi)
 	h := &Course{Exact: len(c.Phases) == 0}
 	add := func(m markov.Moment) {
 		p, leaving := make([]float64, values), make([]float64, values)
@@ -123,36 +115,6 @@ func chainCourse(ctx context.Context, c *Chain, values int, times []float64, rat
 	}
 	_, err := c.Transient(nil, times, opts, add)
 	return h, err
-}
-
-// add appends the solution at one more time to h, for a part with automaton a. states has the probability of each state of a, and
-// intensities the failure intensity of each failure mode. seen maps each state to a value, and values is the number of values.
-func (h *Course) add(a *model.Automaton, seen []int, values int, states, intensities []float64) {
-	p, leaving := make([]float64, values), make([]float64, values)
-	for i, q := range states {
-		p[seen[i]] += q
-	}
-	for mode, rate := range intensities {
-		if v := seen[a.States[0].Clocks[mode].To]; v != 0 {
-			leaving[v] += rate
-		}
-	}
-	h.Values, h.Leaving = append(h.Values, p), append(h.Leaving, leaving)
-}
-
-// earliestRepair returns the earliest time at which a repair of the part can begin.
-func earliestRepair(p *model.Part) float64 {
-	first := math.Inf(1)
-	for _, m := range p.Modes {
-		switch {
-		case m.Repair == nil:
-		case m.Inspection == nil:
-			return 0
-		default:
-			first = min(first, m.Inspection.First)
-		}
-	}
-	return first
 }
 
 // Sum returns the sum of xs, added in order.

@@ -21,9 +21,6 @@ type Spares struct {
 func (k *Kinds) NewSpares(g *Group, lives [][]dist.Law, speed float64) *Spares {
 	key := fmt.Sprintf("%#v %v", lives, speed)
 	if k.spareSolvers[key] == nil {
-		if k.spareSolvers == nil {
-			k.spareSolvers = map[string]func() *renewal.Spares{}
-		}
 		k.spareSolvers[key] = sync.OnceValue(func() *renewal.Spares { return renewal.NewSpares(lives, speed) })
 	}
 	return &Spares{g, k.spareSolvers[key]}

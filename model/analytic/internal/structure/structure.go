@@ -92,7 +92,7 @@ type Structure struct {
 	noCallLost           bdd.Ref         // no call is lost
 	upFunctions          map[upKey]bdd.Ref
 	processes            map[*Block]process.Process
-	processKinds         process.Kinds
+	processKinds         *process.Kinds
 }
 
 // Build returns the structure of the given targets of sys. The error is one for which IsLimit holds (such as ErrTimed), that of ctx,
@@ -109,7 +109,7 @@ func Build(ctx context.Context, sys *model.System, targets []model.Target, plan 
 		Reached: make([]bool, nodes), nodeCoins: make([][]bdd.Ref, nodes), answers: make([]answer, nodes),
 		Shedding: slices.Repeat([]bdd.Ref{bdd.False}, nodes), Admitted: slices.Repeat([]bdd.Ref{bdd.True}, nodes),
 		deployBlocks: make([]*Block, len(sys.Deploys)), networkOrders: make([][]int, len(sys.Networks)),
-		observedDomains: map[int]bool{}, upFunctions: map[upKey]bdd.Ref{}, processes: map[*Block]process.Process{},
+		observedDomains: map[int]bool{}, upFunctions: map[upKey]bdd.Ref{}, processes: map[*Block]process.Process{}, processKinds: process.NewKinds(),
 	}
 	for _, t := range targets {
 		s.trackLowestUpAt(t.UpAt)
