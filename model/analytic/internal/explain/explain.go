@@ -59,8 +59,8 @@ func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
 	note := func(code, format string, args ...any) {
 		notes = append(notes, model.Diagnostic{Severity: model.Note, Code: code, Summary: fmt.Sprintf(format, args...), Pos: x.Target.Pos})
 	}
-	if code, because := result.Because(value.Ages); math.IsNaN(x.Down) {
-		note(code, "no importance or changes of %s, nor how likely its cut sets are: %s", name, because)
+	if math.IsNaN(x.Down) {
+		note(value.Ages.Code, "no importance or changes of %s, nor how likely its cut sets are: %s", name, value.Ages.Because)
 	}
 	var only []string
 	for _, i := range x.Importance {

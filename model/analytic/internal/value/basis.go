@@ -21,30 +21,3 @@ func (b Basis) Sound() bool { return len(b.Phases) == 0 && b.Leaves == "" }
 func (b Basis) And(other Basis) Basis {
 	return Basis{cmp.Or(b.Note, other.Note), append(slices.Clip(b.Phases), other.Phases...), cmp.Or(b.Leaves, other.Leaves), b.Estimated || other.Estimated}
 }
-
-// A Reason says why a result is absent. The zero value, Present, means that the result is not absent.
-type Reason uint8
-
-// The reasons. Package result has the text that explains each to the user.
-const (
-	Present Reason = iota
-	NoDynamics
-	OverDraws
-	NeverDown
-	NoOutages
-	OtherLaws
-	NeverEnds
-	ComesBack
-	Undivided
-	TooRare
-	TooLarge
-	TooLong
-	NeverLost
-	Ages
-	NoNumber
-	InDomains
-	ByCalendar
-	ByTime
-	NoAnswer
-	NotDone
-)
