@@ -9,6 +9,20 @@ import (
 	"nines/model/internal/effort"
 )
 
+// Func returns a function that calls f once for each key and remembers the result. f may call that function with other keys. It is not safe
+// for concurrent use.
+func Func[K comparable, V any](f func(K) V) func(K) V {
+	known := map[K]V{}
+	return func(key K) V {
+		v, done := known[key]
+		if !done {
+			v = f(key)
+			known[key] = v
+		}
+		return v
+	}
+}
+
 // A Memo is a cache that stops growing at a total size. The zero value is empty and unlimited. It is safe for
 // concurrent use; two goroutines that ask for the same key at once may both compute it.
 type Memo[K comparable, V any] struct {
@@ -61,11 +75,4 @@ func (m *Memo[K, V]) Get(ctx context.Context, key K, find func(ctx context.Conte
 		m.size += size
 	}
 	return v, nil
-}
-
-// Len returns the number of cached values.
-func (m *Memo[K, V]) Len() int {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	return len(m.entries)
 }

@@ -3,6 +3,7 @@ package structure
 import (
 	"slices"
 
+	"nines/model/analytic/internal/memo"
 	"nines/model/bdd"
 )
 
@@ -20,13 +21,7 @@ func (s *Structure) newCoins(chances ...bdd.Prob) []bdd.Ref {
 // coinsByChance returns a function that creates one coin per distinct probability and reuses it on later calls. A request meets only one
 // system state, so different states can share a coin.
 func (s *Structure) coinsByChance() func(bdd.Prob) bdd.Ref {
-	coins := map[bdd.Prob]bdd.Ref{}
-	return func(p bdd.Prob) bdd.Ref {
-		if _, known := coins[p]; !known {
-			coins[p] = s.newCoins(p)[0]
-		}
-		return coins[p]
-	}
+	return memo.Func(func(p bdd.Prob) bdd.Ref { return s.newCoins(p)[0] })
 }
 
 // newUniformDraw creates the coins that represent one uniform random number per request. The result below(p) is the Boolean function "the

@@ -43,7 +43,7 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 		case !s.isConjunction(node) || slices.ContainsFunc(n.Children, s.canBeWrong):
 			s.answers[node] = s.applyGate(node, s.answerOf)
 		default:
-			if s.seriesSuccess.add(node, []bdd.Ref{s.Admitted[node]}, n.Children, s.OK); isTarget[node] {
+			if s.right.add(node, []bdd.Ref{s.Admitted[node]}, n.Children); isTarget[node] {
 				s.OK(node) // builds it, so that its nodes count
 			}
 		}
@@ -75,12 +75,7 @@ func (s *Structure) isConjunction(node int) bool {
 func (s *Structure) canBeWrong(node int) bool { return s.answers[node].wrong != bdd.False }
 
 // OK returns the Boolean function "a request to node gets a right answer".
-func (s *Structure) OK(node int) bdd.Ref {
-	if f, known := s.seriesSuccess.function(node); known {
-		return f
-	}
-	return s.answers[node].ok
-}
+func (s *Structure) OK(node int) bdd.Ref { return s.right.of(node) }
 
 func (s *Structure) answerOf(node int) answer { return answer{s.OK(node), s.answers[node].wrong} }
 

@@ -12,6 +12,11 @@ type conjunctions struct {
 	m       *bdd.Manager
 	factors map[int][]factor // by node, in the order of the variables, from the bottom up
 	built   map[int]bdd.Ref
+	other   func(node int) bdd.Ref // gives the function of a node that is no conjunction
+}
+
+func newConjunctions(m *bdd.Manager, other func(node int) bdd.Ref) *conjunctions {
+	return &conjunctions{m, map[int][]factor{}, map[int]bdd.Ref{}, other}
 }
 
 // maxFactors limits the factors kept per node, to bound memory. A longer list is built into a diagram, which becomes a single factor.
@@ -21,41 +26,35 @@ const maxFactors = 5000
 // function's last variable, so that factors sort from the bottom of the diagram up.
 type factor uint64
 
-// add records the function of node as the conjunction of the functions in own and those of the nodes in others. It calls of to get the
-// function of a node whose factors are not yet known.
-func (c *conjunctions) add(node int, own []bdd.Ref, others []int, of func(int) bdd.Ref) {
-	if c.factors == nil {
-		c.factors, c.built = map[int][]factor{}, map[int]bdd.Ref{}
-	}
+// add records the function of node as the conjunction of the functions in own and those of the nodes in children.
+func (c *conjunctions) add(node int, own []bdd.Ref, children []int) {
 	var all []factor
 	for _, f := range own {
 		all = append(all, c.factor(f)...)
 	}
-	for _, other := range others {
-		if _, known := c.factors[other]; !known {
-			c.factors[other] = c.factor(of(other))
+	for _, child := range children {
+		if _, known := c.factors[child]; !known {
+			c.factors[child] = c.factor(c.other(child))
 		}
-		all = append(all, c.factors[other]...)
+		all = append(all, c.factors[child]...)
 	}
 	slices.Sort(all)
 	all = slices.Compact(all)
 	if c.factors[node] = all; len(all) > maxFactors {
-		f, _ := c.function(node)
-		c.factors[node] = c.factor(f)
+		c.factors[node] = c.factor(c.of(node))
 	}
 }
 
-// function returns the conjunction of the factors of node, and builds it on first use. It returns false if no factors are recorded for node.
-func (c *conjunctions) function(node int) (f bdd.Ref, known bool) {
-	if f, known = c.built[node]; known {
-		return f, true
-	}
+// of returns the function of any node. That of a conjunction is built on first use.
+func (c *conjunctions) of(node int) bdd.Ref {
 	all, known := c.factors[node]
 	if !known {
-		return bdd.False, false
+		return c.other(node)
 	}
-	c.built[node] = c.m.Chain(Each(all, func(f factor) bdd.Ref { return bdd.Ref(f) })...)
-	return c.built[node], true
+	if _, built := c.built[node]; !built {
+		c.built[node] = c.m.Chain(Each(all, func(f factor) bdd.Ref { return bdd.Ref(f) })...)
+	}
+	return c.built[node]
 }
 
 // factor returns a function as a list of one factor, or of none if it is true.

@@ -8,14 +8,13 @@ import (
 	"nines/model"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/renewal"
-	"nines/model/bdd"
 )
 
 // ErrDeploys means that too many bad deploys of a service are live at once to follow their number.
 var ErrDeploys = errors.New("too many bad deploys live at once")
 
 // addDeployVariables creates the block that counts the live bad deploys of the service at node. It also creates the coins that decide
-// whether a bad deploy or an overload fails a request, and sets s.Admitted[node].
+// whether a bad deploy or an overload fails a request, and sets s.Admitted[node] and s.badDeploy[node].
 func (s *Structure) addDeployVariables(node int) {
 	n := &s.Sys.Nodes[node]
 	if n.Deploys == model.None || s.Sys.Deploys[n.Deploys].MeanLive() == 0 {
@@ -38,12 +37,12 @@ func (s *Structure) addDeployVariables(node int) {
 	for live, p := range pi[:len(pi)-1] { // the steps up and down are equally frequent
 		b.Moves = append(b.Moves, renewal.Move{From: live, To: live + 1, Rate: d.Rate * p}, renewal.Move{From: live + 1, To: live, Rate: d.Rate * p})
 	}
-	s.deployBlocks[n.Deploys] = b
 	s.addBlock(b)
 	var levels []servedShare
 	for live, p := range spared {
 		levels = append(levels, servedShare{model.Shares{OK: p.P, None: p.Q}, s.When(b, func(v int) bool { return v == live })})
 	}
+	s.badDeploy[node] = levels[0].when.Not()
 	if s.Admitted[node] = s.withinCapacity(node, levels); len(levels) == 2 {
 		for _, v := range s.M.Support(s.Admitted[node]) {
 			if s.Coins[v].P > 0 {
@@ -92,12 +91,4 @@ func SparedBySome(mean float64, hits model.Prob) model.Prob {
 		P: math.Exp(-mean*hits.P) * math.Expm1(-mean*hits.Q) / math.Expm1(-mean),
 		Q: math.Expm1(-mean*hits.P) / math.Expm1(-mean),
 	}
-}
-
-// noBadDeploy returns the Boolean function "the service at node has no live bad deploy".
-func (s *Structure) noBadDeploy(node int) bdd.Ref {
-	if i := s.Sys.Nodes[node].Deploys; i != model.None && s.deployBlocks[i] != nil {
-		return s.When(s.deployBlocks[i], func(live int) bool { return live == 0 })
-	}
-	return bdd.True
 }

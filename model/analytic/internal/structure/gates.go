@@ -69,21 +69,21 @@ func BooleanGate(tree *faulttree.Tree, n *model.Node, children []faulttree.Liter
 	return tree.AtLeast(max(n.K, 1), children)
 }
 
-// notDegradedRule returns the states in which node is full (up and not degraded), computed from those of the nodes that it needs and uses.
-func (s *Structure) notDegradedRule(node int) bdd.Ref {
+// fullRule returns the states in which node is full (up and not degraded), computed from those of the nodes that it needs and uses.
+func (s *Structure) fullRule(node int) bdd.Ref {
 	n := &s.Sys.Nodes[node]
 	if counting := s.countingGates[node]; counting != nil && !n.Kind.IsGroup() {
-		return s.enoughChildrenUp(counting, Each(counting.otherChildren, s.notDegradedWhen))
+		return s.enoughChildrenUp(counting, Each(counting.otherChildren, s.full.of))
 	}
 	switch n.Kind {
 	case model.Series, model.Mix, model.Cached, model.Called:
-		return s.M.And(Each(n.Children, s.notDegradedWhen)...)
+		return s.M.And(Each(n.Children, s.full.of)...)
 	case model.AtLeast:
-		return s.M.AtLeast(n.K, Each(n.Children, s.notDegradedWhen))
+		return s.M.AtLeast(n.K, Each(n.Children, s.full.of))
 	case model.Else:
-		return s.notDegradedWhen(n.Children[0])
+		return s.full.of(n.Children[0])
 	case model.Service:
-		return s.M.And(s.Up(node, n.UpAt), s.noBadDeploy(node), s.Shedding[node].Not(), s.M.And(Each(n.Children, s.notDegradedWhen)...), s.M.And(Each(n.Uses, s.notDegradedWhen)...))
+		return s.M.And(s.Up(node, n.UpAt), s.badDeploy[node].Not(), s.Shedding[node].Not(), s.M.And(Each(n.Children, s.full.of)...), s.M.And(Each(n.Uses, s.full.of)...))
 	}
 	return s.M.And(s.Up(node, 0), s.Shedding[node].Not())
 }

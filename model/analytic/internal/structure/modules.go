@@ -6,6 +6,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/conditional"
+	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/method"
 	"nines/model/analytic/renewal"
 	"nines/model/bdd"
@@ -30,26 +31,21 @@ func (s *Structure) composeModules(limits bdd.Options) error {
 	if err != nil {
 		return err
 	}
-	s.Modules, s.successByNode = conditional.New(s.M, limits), map[int]bdd.Ref{}
-	var right func(node int) bdd.Ref
-	right = func(node int) bdd.Ref {
-		if f, known := s.successByNode[node]; known {
-			return f
-		}
+	s.Modules = conditional.New(s.M, limits)
+	s.rightByModules = memo.Func(func(node int) bdd.Ref {
 		n, f := &s.Sys.Nodes[node], s.Modules.Module(own[node])
 		switch n.Kind {
 		case model.Else:
-			f = s.Modules.Or(right(n.Children[0]), s.Modules.And(f, right(n.Children[1])))
+			return s.Modules.Or(s.rightByModules(n.Children[0]), s.Modules.And(f, s.rightByModules(n.Children[1])))
 		case model.AtLeast:
-			f = s.Modules.And(f, s.Modules.AtLeast(n.K, Each(n.Children, right)))
+			return s.Modules.And(f, s.Modules.AtLeast(n.K, Each(n.Children, s.rightByModules)))
 		case model.Series, model.Service:
-			f = s.Modules.And(append(Each(n.Children, right), f)...)
+			return s.Modules.And(append(Each(n.Children, s.rightByModules), f)...)
 		}
-		s.successByNode[node] = f
 		return f
-	}
+	})
 	for _, t := range slices.Backward(s.Roots) {
-		right(t.Node)
+		s.rightByModules(t.Node)
 	}
 	if !s.Modules.Share() || s.M.Vars() < 2*len(s.Modules.Modules) { // modules of one variable save nothing
 		return ErrDependent
@@ -79,7 +75,7 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 		case s.nodeGraph.Cyclic(c):
 			return nil, ErrDependent
 		case n.Kind == model.Series || n.Kind == model.Service:
-			s.seriesSuccess.add(node, []bdd.Ref{forAll(own[node])}, n.Children, s.OK)
+			s.right.add(node, []bdd.Ref{forAll(own[node])}, n.Children)
 			for _, child := range n.Children {
 				if k := s.Sys.Nodes[child].Kind; users[child] == 1 && (k == model.Leaf || k.IsGroup()) {
 					own[node], own[child] = s.M.And(own[node], own[child]), bdd.True
@@ -91,7 +87,7 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 			own[node] = s.nodeCoins[node][0]
 			first := s.OK(n.Children[0])
 			if s.answers[node].ok = s.M.Or(first, s.M.And(forAll(own[node]), s.OK(n.Children[1]))); s.answers[node].ok == first {
-				s.seriesSuccess.add(node, nil, n.Children[:1], s.OK)
+				s.right.add(node, nil, n.Children[:1])
 			}
 		case n.Kind == model.Leaf || n.Kind.IsGroup() && n.Kind != model.Standby:
 			a := s.applyGate(node, s.answerOf)
@@ -124,7 +120,7 @@ func (s *Structure) modulesIndependent() bool {
 func (s *Structure) successFunctions(targets []*Target) []bdd.Ref {
 	return Each(targets, func(t *Target) bdd.Ref {
 		if s.Modules != nil {
-			return s.successByNode[t.Target.Node]
+			return s.rightByModules(t.Target.Node)
 		}
 		return t.Right
 	})

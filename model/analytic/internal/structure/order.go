@@ -151,11 +151,7 @@ func (s *Structure) addOwnVariables(node int) {
 }
 
 func (s *Structure) networkSteps(n *model.Node) []network.Step {
-	order := &s.networkOrders[n.Over.Network]
-	if *order == nil {
-		*order = network.Order(&s.Sys.Networks[n.Over.Network])
-	}
-	return network.Steps(s.Sys, n, *order)
+	return network.Steps(s.Sys, n, s.networkOrder(&s.Sys.Networks[n.Over.Network]))
 }
 
 // networkAnswer returns the answer of a group whose members must be joined by a network.

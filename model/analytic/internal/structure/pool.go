@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/internal/memo"
 	"nines/model/bdd"
 )
 
@@ -59,9 +60,8 @@ func (s *Structure) countPoolMembers(n *model.Node, load float64, end func(share
 		model.Tally
 		capacity float64 // of the members that answer
 	}
-	known := map[count]answer{}
 	var from func(c count) answer
-	from = func(c count) answer {
+	from = memo.Func(func(c count) (a answer) {
 		met := c.Members()
 		switch {
 		case c.Answering()+len(n.Children)-met < max(n.K, 1), s.M.Err() != nil:
@@ -73,10 +73,6 @@ func (s *Structure) countPoolMembers(n *model.Node, load float64, end func(share
 			}
 			shares := unlimited.Shed(c.capacity, load)
 			return end(shares, shares != unlimited)
-		}
-		a, done := known[c]
-		if done {
-			return a
 		}
 		part := s.Sys.Nodes[n.Children[met]].Part
 		when := [...]bdd.Ref{bdd.True, s.partConditions[part].lost, s.partConditions[part].wrong, s.works(part)}
@@ -90,8 +86,7 @@ func (s *Structure) countPoolMembers(n *model.Node, load float64, end func(share
 			}
 			a = s.ifThenElse(when[i], from(next), a)
 		}
-		known[c] = a
 		return a
-	}
+	})
 	return from(count{})
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/renewal"
@@ -158,27 +159,22 @@ func (s *Structure) addPopulationVariables(p *Population) {
 // gate.otherChildren.
 func (s *Structure) enoughChildrenUp(gate *countingGate, others []bdd.Ref) bdd.Ref {
 	type state struct{ step, members, needed int } // others and sections passed, members spared so far, children still needed
-	known := map[state]bdd.Ref{}
 	var from func(state) bdd.Ref
-	from = func(at state) bdd.Ref {
-		f, done := known[at]
+	from = memo.Func(func(at state) bdd.Ref {
 		switch section := at.step - len(others); {
-		case done:
-			return f
 		case at.needed <= 0:
 			return bdd.True
 		case section < 0:
-			f = s.M.Ite(others[at.step], from(state{at.step + 1, 0, at.needed - 1}), from(state{at.step + 1, 0, at.needed}))
+			return s.M.Ite(others[at.step], from(state{at.step + 1, 0, at.needed - 1}), from(state{at.step + 1, 0, at.needed}))
 		case section < len(gate.Sections):
 			next := gate.Sections[section]
-			f = s.M.Ite(next.Spared, from(state{at.step + 1, at.members + len(next.Parts), at.needed}), from(state{at.step + 1, at.members, at.needed}))
-		case at.members >= at.needed:
-			threshold := slices.Index(gate.Thresholds, process.Threshold{Of: at.members, Least: at.needed})
-			f = s.When(gate.block, func(v int) bool { return v <= threshold })
+			return s.M.Ite(next.Spared, from(state{at.step + 1, at.members + len(next.Parts), at.needed}), from(state{at.step + 1, at.members, at.needed}))
+		case at.members < at.needed:
+			return bdd.False
 		}
-		known[at] = f
-		return f
-	}
+		threshold := slices.Index(gate.Thresholds, process.Threshold{Of: at.members, Least: at.needed})
+		return s.When(gate.block, func(v int) bool { return v <= threshold })
+	})
 	return from(state{needed: gate.k})
 }
 

@@ -11,22 +11,16 @@ import (
 	"nines/model/markov"
 )
 
-// ProcessOf returns the stochastic process behind a block, which says how it behaves over time.
-func (s *Structure) ProcessOf(b *Block) process.Process {
-	p, known := s.processes[b]
+func (s *Structure) newProcess(b *Block) process.Process {
 	switch {
-	case known:
 	case b.Group != nil:
-		p = s.groupProcess(b.Group)
+		return s.groupProcess(b.Group)
 	case b.Deploys != model.None:
-		p = process.NewDeploys(&s.Sys.Deploys[b.Deploys], b.Process)
+		return process.NewDeploys(&s.Sys.Deploys[b.Deploys], b.Process)
 	case b.Population != nil:
-		p = process.NewCounted(s.ProcessOf(b.Member()).(*process.Part), len(b.Parts()), b.Population.Thresholds, b.Process, b.FromMember)
-	default:
-		p = s.processKinds.NewPart(s.Sys, b.Part, b.ValueOf, b.Process)
+		return process.NewCounted(s.ProcessOf(b.Member()).(*process.Part), len(b.Parts()), b.Population.Thresholds, b.Process, b.FromMember)
 	}
-	s.processes[b] = p
-	return p
+	return s.processKinds.NewPart(s.Sys, b.Part, b.ValueOf, b.Process)
 }
 
 // ChainOf returns the Markov chain of a block, or nil if it has none.

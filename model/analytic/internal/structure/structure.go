@@ -15,8 +15,10 @@ import (
 	"nines/model/analytic/conditional"
 	"nines/model/analytic/faulttree"
 	"nines/model/analytic/internal/cells"
+	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/value"
+	"nines/model/analytic/network"
 	"nines/model/bdd"
 )
 
@@ -66,8 +68,10 @@ type Structure struct {
 	Weights *bdd.Weights // of Average
 	Chance  *bdd.Chance  // over all coins
 
-	Modules       *conditional.Diagram // has the right answers if Plan.ByModules; else nil
-	successByNode map[int]bdd.Ref      // by node, in Modules
+	ProcessOf func(*Block) process.Process // returns the stochastic process behind a block, which says how it behaves over time
+
+	Modules        *conditional.Diagram   // has the right answers if Plan.ByModules; else nil
+	rightByModules func(node int) bdd.Ref // in Modules
 
 	nodeGraph            *model.Structure
 	err                  error                 // the first error in creating variables
@@ -78,20 +82,18 @@ type Structure struct {
 	exponentialSystem    *model.System         // see withExponentialTimes; nil: not needed yet
 	countingGates        map[int]*countingGate // by node
 	faultTree            *faultTreePart
-	hasVariables         []bool          // by part: whether its variables exist yet
-	observableConditions []Observable    // by part: which of its conditions the gates distinguish
-	partConditions       []partCondition // by part: when it looks up, stale, wrong or lost
-	deployBlocks         []*Block        // by index of System.Deploys
-	networkOrders        [][]int         // by network: the order of its nodes
-	nodeCoins            [][]bdd.Ref     // by node
-	answers              []answer        // by node, but for those in seriesSuccess
-	seriesSuccess        conjunctions    // right answers of series and services
-	notDegraded          []bdd.Ref       // by node, but for those in seriesNotDegraded; nil until FindFull is called
-	seriesNotDegraded    conjunctions    // when series and services are full
-	callChance           *bdd.Chance     // over the coins of lossy calls
-	noCallLost           bdd.Ref         // no call is lost
+	hasVariables         []bool                     // by part: whether its variables exist yet
+	observableConditions []Observable               // by part: which of its conditions the gates distinguish
+	partConditions       []partCondition            // by part: when it looks up, stale, wrong or lost
+	badDeploy            map[int]bdd.Ref            // by node: a bad deploy of the service is live
+	networkOrder         func(*model.Network) []int // the order of its nodes
+	nodeCoins            [][]bdd.Ref                // by node
+	answers              []answer                   // by node, but for the conjunctions in right
+	right                *conjunctions              // when each node gives a right answer
+	full                 *conjunctions              // when each node is up and not degraded; nil until FindFull is called
+	callChance           *bdd.Chance                // over the coins of lossy calls
+	noCallLost           bdd.Ref                    // no call is lost
 	upFunctions          map[upKey]bdd.Ref
-	processes            map[*Block]process.Process
 	processKinds         *process.Kinds
 }
 
@@ -107,10 +109,11 @@ func Build(ctx context.Context, sys *model.System, targets []model.Target, plan 
 		Plan: plan, Ctx: ctx, Sys: sys, Roots: targets, nodeGraph: model.NewStructure(sys),
 		hasVariables: make([]bool, parts), groupOf: make([]*Group, parts), observableConditions: make([]Observable, parts), partConditions: make([]partCondition, parts),
 		Reached: make([]bool, nodes), nodeCoins: make([][]bdd.Ref, nodes), answers: make([]answer, nodes),
-		Shedding: slices.Repeat([]bdd.Ref{bdd.False}, nodes), Admitted: slices.Repeat([]bdd.Ref{bdd.True}, nodes),
-		deployBlocks: make([]*Block, len(sys.Deploys)), networkOrders: make([][]int, len(sys.Networks)),
-		observedDomains: map[int]bool{}, upFunctions: map[upKey]bdd.Ref{}, processes: map[*Block]process.Process{}, processKinds: process.NewKinds(),
+		Shedding: make([]bdd.Ref, nodes), Admitted: slices.Repeat([]bdd.Ref{bdd.True}, nodes),
+		badDeploy: map[int]bdd.Ref{}, networkOrder: memo.Func(network.Order),
+		observedDomains: map[int]bool{}, upFunctions: map[upKey]bdd.Ref{}, processKinds: process.NewKinds(),
 	}
+	s.ProcessOf = memo.Func(s.newProcess)
 	for _, t := range targets {
 		s.trackLowestUpAt(t.UpAt)
 		s.markReached(t.Node)
@@ -149,7 +152,7 @@ func (s *Structure) buildFunctions() (err error) {
 	} else {
 		s.M = bdd.New(limits)
 	}
-	s.seriesSuccess.m, s.seriesNotDegraded.m = s.M, s.M
+	s.right = newConjunctions(s.M, func(node int) bdd.Ref { return s.answers[node].ok })
 	switch s.addAllVariables(order); {
 	case s.err != nil:
 		return s.err

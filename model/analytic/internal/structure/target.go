@@ -26,8 +26,8 @@ type Target struct {
 // NewTarget returns the Target of root, which must be one of s.Roots.
 func (s *Structure) NewTarget(root model.Target) *Target {
 	t := &Target{Report: result.New(root), Up: s.Up(root.Node, root.UpAt), Right: s.OK(root.Node), Wrong: s.answers[root.Node].wrong, Truncation: s.truncationOf(root)}
-	if t.Full = t.Up; s.notDegraded != nil {
-		t.Full = s.notDegradedWhen(root.Node)
+	if t.Full = t.Up; s.full != nil {
+		t.Full = s.full.of(root.Node)
 	}
 	return t
 }
@@ -37,7 +37,7 @@ func (s *Structure) NewTarget(root model.Target) *Target {
 func (s *Structure) FindBlocks(t *Target) {
 	functions := []bdd.Ref{t.Right}
 	if s.Modules != nil {
-		functions = Each(s.Modules.Support(s.successByNode[t.Target.Node]), func(k int) bdd.Ref { return s.Modules.Modules[k] })
+		functions = Each(s.Modules.Support(s.rightByModules(t.Target.Node)), func(k int) bdd.Ref { return s.Modules.Modules[k] })
 	}
 	t.Deciding = s.Support(t.Up)
 	t.DependOn(s.Support(functions...))

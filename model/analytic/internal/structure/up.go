@@ -41,9 +41,10 @@ func (s *Structure) Up(node int, upAt float64) bdd.Ref {
 
 // FindFull works out in which states each node is full, that is, up and not degraded. On a cycle that is the greatest fixed point.
 func (s *Structure) FindFull() error {
-	s.notDegraded = slices.Repeat([]bdd.Ref{bdd.True}, len(s.Sys.Nodes))
+	full := slices.Repeat([]bdd.Ref{bdd.True}, len(s.Sys.Nodes)) // by node, but for conjunctions
+	s.full = newConjunctions(s.M, func(node int) bdd.Ref { return full[node] })
 	for _, node := range s.faultTree.nodes {
-		s.notDegraded[node] = s.OK(node)
+		full[node] = s.OK(node)
 	}
 	plain := s.lowestUpAt == 0 && len(s.Lossy) == 0
 	for c, nodes := range s.nodeGraph.Components {
@@ -52,25 +53,18 @@ func (s *Structure) FindFull() error {
 		case plain && s.isConjunction(node) && !s.nodeGraph.Cyclic(c): // children that are full also serve all requests
 			var own []bdd.Ref
 			if n.Kind == model.Service {
-				own = []bdd.Ref{s.Chance.Possible(s.Admitted[node].Not()).Not(), s.noBadDeploy(node), s.Shedding[node].Not()}
+				own = []bdd.Ref{s.Chance.Possible(s.Admitted[node].Not()).Not(), s.badDeploy[node].Not(), s.Shedding[node].Not()}
 			}
-			s.seriesNotDegraded.add(node, own, slices.Concat(n.Children, n.Uses), s.notDegradedWhen)
+			s.full.add(node, own, slices.Concat(n.Children, n.Uses))
 		default:
 			for changed := true; changed; changed = changed && s.nodeGraph.Cyclic(c) {
 				changed = false
 				for _, node := range nodes {
-					f := s.notDegradedRule(node)
-					changed, s.notDegraded[node] = changed || f != s.notDegraded[node], f
+					f := s.fullRule(node)
+					changed, full[node] = changed || f != full[node], f
 				}
 			}
 		}
 	}
 	return s.M.Err()
-}
-
-func (s *Structure) notDegradedWhen(node int) bdd.Ref {
-	if f, known := s.seriesNotDegraded.function(node); known {
-		return f
-	}
-	return s.notDegraded[node]
 }
