@@ -78,5 +78,9 @@ func explainByPlan(t *testing.T, sys *model.System, target model.Target, cache *
 	if err != nil {
 		t.Fatal(err)
 	}
-	return explain.Importance(l, l.Targets[0])
+	all, _, err := explain.Targets(l, explain.Options{Limits: j.Limits, Order: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return all[0]
 }

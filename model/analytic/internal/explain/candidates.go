@@ -22,7 +22,7 @@ type candidate struct {
 	maintenances []int // indexes into System.Maintenances
 
 	events          []model.Event      // one per element of the field set above, or one per block for deploys
-	partsByCopy     [][]int            // the parts, by the copy of the domain that they are declared in
+	partsByCopy     [][]int            // after splitByGroup: the parts, by the copy of the domain that they are declared in
 	blocks          []*structure.Block // the blocks that the candidate belongs to
 	needsNewDiagram bool               // a change needs a new BDD, not just new probabilities for blocks
 	weight          float64            // the sum of its criticalities
@@ -37,6 +37,7 @@ type declaration struct {
 // candidates collects the candidates of a system, one per declaration.
 type candidates struct {
 	sys          *model.System
+	inStacks     bool // no block of the diagram stands for them
 	declarations value.Sums[declaration]
 	all          []*candidate
 }
@@ -54,7 +55,7 @@ func (l *candidates) add(b *structure.Block, e model.Event, name string, pos mod
 	if len(c.blocks) == 0 || c.blocks[len(c.blocks)-1] != b {
 		c.blocks = append(c.blocks, b)
 	}
-	c.events, c.weight, c.needsNewDiagram = append(c.events, e), c.weight+weight, c.needsNewDiagram || b.Group != nil
+	c.events, c.weight, c.needsNewDiagram = append(c.events, e), c.weight+weight, c.needsNewDiagram || l.inStacks || b.Group != nil
 	return c
 }
 
@@ -76,7 +77,6 @@ func (l *candidates) sorted() []*candidate {
 		for i, part := range c.parts {
 			c.events[i] = structure.PartEvent(l.sys, part)
 		}
-		c.partsByCopy = [][]int{c.parts}
 	}
 	slices.SortStableFunc(l.all, func(a, b *candidate) int { return result.Descending(a.weight, b.weight) })
 	return l.all
@@ -85,7 +85,7 @@ func (l *candidates) sorted() []*candidate {
 // candidatesInStacks lists the candidates below standbys, the standby nodes whose members are whole stacks. The BDD sees a stack only from
 // outside, so these candidates are weighted and sorted by failure rate instead of criticality.
 func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
-	list := &candidates{sys: sys}
+	list := &candidates{sys: sys, inStacks: true}
 	for _, standby := range standbys {
 		for _, node := range slices.Sorted(maps.Keys(structure.Below(sys, standby, nil))) {
 			n, b := &sys.Nodes[node], &structure.Block{Part: model.None, Deploys: sys.Nodes[node].Deploys}
@@ -101,9 +101,6 @@ func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
 				list.add(b, structure.DeploysEvent(sys, d), n.Name, d.Pos, d.Rate)
 			}
 		}
-	}
-	for _, c := range list.all {
-		c.needsNewDiagram = true
 	}
 	return list.sorted()
 }
@@ -262,7 +259,7 @@ func (c *candidate) newImprovement(sys *model.System, how model.Change, edits []
 	case differ(func(name string) string { return name }): // members of one array
 		i.Parts = len(c.events)
 	}
-	if how == model.OneMore || how == model.TwoMore || how == model.Fallback { // in each copy
+	if how.Adds() { // in each copy
 		i.Parts = len(c.partsByCopy[0])
 	}
 	return i

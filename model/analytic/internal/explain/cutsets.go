@@ -38,14 +38,14 @@ func (e *events) cuts(opts Options) model.Cuts {
 	if opts.Joint > 0 {
 		c.Joint = e.describeCuts(sets.Best(sets.Minus(all, e.singleCuts(sets)), weights, opts.Joint))
 	}
-	if e.static == nil {
+	if e.chains == nil {
 		if c.Sum = sets.Sum(all, weights); e.independent() && order == 0 {
 			if bound, ok := sets.AnyOf(all, weights); ok {
 				c.Bound = bound
 			}
 		}
 	} else if listed := sets.Best(all, weights, mostSummed+1); len(listed) <= mostSummed {
-		c.Sum = process.Sum(structure.Each(listed, e.probability))
+		c.Sum = process.Sum(structure.Each(listed, func(set []int) float64 { return e.jointProbability(e.at(set)).P }))
 	}
 	return c
 }
@@ -64,11 +64,9 @@ func (e *events) minimalCutSets(opts Options) (*bdd.Families, bdd.Family, int) {
 }
 
 func (e *events) describeCuts(sets [][]int) (cuts []model.Cut) {
-	for _, set := range sets {
-		c := model.Cut{Probability: e.probability(set), Failing: e.failedShare(set)}
-		for _, i := range set {
-			c.Events = append(c.Events, e.list[i].Event)
-		}
+	for _, set := range structure.Each(sets, e.at) {
+		c := model.Cut{Probability: e.jointProbability(set).P, Failing: e.failedShare(set...)}
+		c.Events = structure.Each(set, func(x basicEvent) model.Event { return x.Event })
 		slices.SortStableFunc(c.Events, result.CompareEvents)
 		cuts = append(cuts, c)
 	}
@@ -76,28 +74,22 @@ func (e *events) describeCuts(sets [][]int) (cuts []model.Cut) {
 }
 
 // failedShare returns the share of requests that get no right answer when exactly the events in set have happened and no call is lost.
-func (e *events) failedShare(set []int) float64 {
-	_, values := e.valuesOf(set)
+func (e *events) failedShare(set ...basicEvent) float64 {
 	w := e.WeighLossless(func(b *structure.Block) []float64 {
-		if values[b] == nil {
+		k := slices.IndexFunc(set, func(x basicEvent) bool { return x.block == b })
+		if k < 0 {
 			return structure.Perfect(b)
 		}
 		pi := make([]float64, len(b.Pi))
-		for _, v := range values[b] {
+		for _, v := range set[k].values {
 			pi[v] = e.pi(b)[v]
 		}
 		if total := process.Sum(pi); total > 0 {
 			return process.Scaled(pi, 1/total)
 		}
-		return b.Always(values[b][0])
+		return b.Always(set[k].values[0])
 	})
 	return min(w.Prob(e.success).Q, 1)
-}
-
-// probability returns the probability that all events of a set happen together.
-func (e *events) probability(set []int) float64 {
-	blocks, values := e.valuesOf(set)
-	return e.jointProbability(blocks, func(b *structure.Block, v int) bool { return slices.Contains(values[b], v) }).P
 }
 
 // singlePointsOfFailure lists the cut sets of one event, the likeliest first. If one failure in a population is a cut set, every member is
@@ -110,9 +102,9 @@ func (e *events) singlePointsOfFailure(importance []model.Importance, outages fl
 		}
 	}
 	sets := bdd.NewFamilies(bdd.Options{Context: e.Ctx})
-	for _, i := range slices.Concat(sets.Best(e.singleCuts(sets), e.probabilities(), len(e.list))...) {
-		alone, failing := []model.Event{e.list[i].Event}, e.failedShare([]int{i})
-		if p := e.list[i].block.Population; p != nil {
+	for _, x := range e.at(slices.Concat(sets.Best(e.singleCuts(sets), e.probabilities(), len(e.list))...)) {
+		alone, failing := []model.Event{x.Event}, e.failedShare(x)
+		if p := x.block.Population; p != nil {
 			alone = nil
 			for k, part := range p.Parts {
 				alone = append(alone, structure.PartEvent(e.Sys, part))
@@ -155,12 +147,12 @@ func (e *events) addPaths(c *model.Cuts, opts Options) {
 	weights := structure.Each(e.blocks, func(b *structure.Block) float64 { return e.pi(b)[0] })
 	for _, set := range sets.Best(all, weights, opts.Paths) {
 		var path model.Path
-		var blocks []*structure.Block
+		var working []basicEvent
 		for k, i := range set {
-			blocks, path.Parts = append(blocks, e.blocks[i]), append(path.Parts, e.subject(e.blocks[i]))
+			working, path.Parts = append(working, basicEvent{block: e.blocks[i], values: []int{0}}), append(path.Parts, e.subject(e.blocks[i]))
 			path.Parts[k].Probability = structure.Failed(e.pi(e.blocks[i]))
 		}
-		path.Probability = e.jointProbability(blocks, func(_ *structure.Block, v int) bool { return v == 0 })
+		path.Probability = e.jointProbability(working)
 		c.Works = append(c.Works, path)
 	}
 }

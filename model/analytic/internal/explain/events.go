@@ -10,20 +10,13 @@ import (
 	"nines/model/bdd"
 )
 
-// A cutSetModel is the structure in which cut sets are sought, with the probabilities of its blocks.
-type cutSetModel struct {
-	*structure.Structure
-	pi        func(*structure.Block) []float64
-	static    *staticModel       // nil: the blocks are independent
-	scenarios []weightedScenario // used if static is set: the scenarios of the original structure
-}
-
 // events holds the basic events of a top event. A basic event is a set of values of one block that all have the same effect on the top event; for
 // most parts it is "any failure". Values with the same effect as the block's first value (no failure) form no event.
 type events struct {
-	*cutSetModel
-	topEvent bdd.Ref // the states in which some requests fail
-	success  bdd.Ref // a request gets a right answer
+	*staticModel
+	analysis *failureAnalysis // of the target, in the original structure
+	topEvent bdd.Ref          // the states in which some requests fail
+	success  bdd.Ref          // a request gets a right answer
 	blocks   []*structure.Block
 	choices  []bdd.Choice // by block
 	list     []basicEvent
@@ -35,24 +28,25 @@ type basicEvent struct {
 	values []int
 }
 
-func (v *cutSetModel) eventsOf(top, right bdd.Ref, blocks []*structure.Block) *events {
-	e, alike := &events{cutSetModel: v, topEvent: top, success: right, blocks: blocks}, v.M.Alike(top)
+// eventsOf returns the events of top, a function of the given blocks of m.
+func (f *failureAnalysis) eventsOf(m *staticModel, top, right bdd.Ref, blocks []*structure.Block) *events {
+	e, alike := &events{staticModel: m, analysis: f, topEvent: top, success: right, blocks: blocks}, m.M.Alike(top)
 	for _, b := range blocks {
 		choice := bdd.Choice{Group: b.First, Values: []int{0}}
 		for value, first := range alike[b.First] {
 			if first == 0 || first != value {
 				continue
 			}
-			event := basicEvent{Event: v.subject(b), block: b}
+			event := basicEvent{Event: m.subject(b), block: b}
 			for other, like := range alike[b.First] {
 				if like == value {
-					event.values, event.Probability = append(event.values, other), event.Probability+v.pi(b)[other]
+					event.values, event.Probability = append(event.values, other), event.Probability+e.pi(b)[other]
 				}
 			}
-			if event.Cause == "takeover" && event.Probability == 0 && !v.static.everHappens(b) { // its members only fail together
+			if event.Cause == "takeover" && event.Probability == 0 && !m.everHappens(b) { // its members only fail together
 				continue
 			}
-			event.How = v.describe(b, event.values)
+			event.How = describe(b, event.values)
 			choice.Values, e.list = append(choice.Values, value), append(e.list, event)
 		}
 		e.choices = append(e.choices, choice)
@@ -60,17 +54,12 @@ func (v *cutSetModel) eventsOf(top, right bdd.Ref, blocks []*structure.Block) *e
 	return e
 }
 
-func (v *cutSetModel) subject(b *structure.Block) model.Event {
-	subject := v.Subject(b)
-	if v.static != nil && v.static.addedParts[b.Part] != nil {
-		subject.Cause = v.static.addedParts[b.Part].cause
-	}
-	return subject
-}
+// pi returns the probability of each value of b.
+func (e *events) pi(b *structure.Block) []float64 { return e.analysis.average.Pi(b) }
 
 // describe returns a text for the event that b has one of values. The text is empty if values covers every failure of b, unless b is a
 // population.
-func (v *cutSetModel) describe(b *structure.Block, values []int) string {
+func describe(b *structure.Block, values []int) string {
 	from, to, last := values[0], values[len(values)-1], len(b.Pi)-1
 	switch {
 	case b.Population != nil:
@@ -107,6 +96,8 @@ func failuresIn(g *structure.Group, state model.Joint) (all []string) {
 	return all
 }
 
+func (e basicEvent) includes(value int) bool { return slices.Contains(e.values, value) }
+
 func (e *events) probabilities() []float64 {
 	return structure.Each(e.list, func(event basicEvent) float64 { return event.Probability })
 }
@@ -116,11 +107,7 @@ func (e *events) independent() bool {
 	return !slices.ContainsFunc(e.choices, func(c bdd.Choice) bool { return len(c.Values) > 2 })
 }
 
-// valuesOf returns the block of each event in set, and for each such block the values that make up its event. set holds indexes into e.list.
-func (e *events) valuesOf(set []int) (blocks []*structure.Block, values map[*structure.Block][]int) {
-	values = map[*structure.Block][]int{}
-	for _, i := range set {
-		blocks, values[e.list[i].block] = append(blocks, e.list[i].block), e.list[i].values
-	}
-	return blocks, values
+// at returns the events with the given indexes in e.list.
+func (e *events) at(set []int) []basicEvent {
+	return structure.Each(set, func(i int) basicEvent { return e.list[i] })
 }

@@ -39,7 +39,7 @@ type Text interface {
 
 // Targets returns an explanation of each target of l, and notes that say which figures are missing from them and why.
 func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes []model.Diagnostic, err error) {
-	losses, err := newDomainLosses(l.Structure)
+	domains, err := onlyDomainsFail(l.Structure)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -48,7 +48,7 @@ func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes 
 		return nil, nil, err
 	}
 	for _, t := range l.Targets {
-		x := newFailureAnalysis(l, t).explain(losses, static, opts)
+		x := newFailureAnalysis(l, t).explain(domains, static, opts)
 		all, notes = append(all, x), append(notes, notesOn(&x, opts)...)
 	}
 	return all, notes, l.Err()
@@ -146,32 +146,24 @@ func (f *failureAnalysis) probability(of bdd.Ref) (p float64) {
 	return p
 }
 
-// Importance returns an explanation of t with only its result, its probability of being down and the importance measures. It computes no cut
-// sets.
-func Importance(l *longrun.Solution, t *structure.Target) model.Explanation {
-	return newFailureAnalysis(l, t).withImportance()
-}
-
-func (f *failureAnalysis) withImportance() model.Explanation {
-	f.conditionOnBlocks()
-	return model.Explanation{Result: f.target.Result, Down: f.downProbability, Importance: f.importance()}
-}
-
-func (f *failureAnalysis) explain(losses *domainLosses, static *staticModel, opts Options) model.Explanation {
-	t, x := f.target, f.withImportance()
-	view := &cutSetModel{Structure: f.Structure, pi: f.average.Pi}
-	blocks := f.blocks
-	if static != nil {
-		view = static.asCutSetModel(f.scenarios)
-		blocks = view.Support(view.Up(t.Target.Node, 0))
+// explain returns the explanation of the target. domains is as onlyDomainsFail returns it.
+func (f *failureAnalysis) explain(domains *structure.Structure, static *staticModel, opts Options) model.Explanation {
+	t, blocks := f.target, f.blocks
+	x := model.Explanation{Result: t.Result, Down: f.downProbability, Importance: f.importance()}
+	if f.unrepaired { // none of its parts interact, and the static model has the probabilities of the long run
+		static = &staticModel{Structure: f.Structure}
 	}
-	events := view.eventsOf(view.Up(t.Target.Node, 0).Not(), view.OK(t.Target.Node), blocks)
+	unaffected := static.Up(t.Target.Node, 0)
+	if static.chains != nil {
+		blocks = static.Support(unaffected)
+	}
+	events := f.eventsOf(static, unaffected.Not(), static.OK(t.Target.Node), blocks)
 	outages, _ := t.Find(model.Outages)
 	x.Singles, x.Cuts = events.singlePointsOfFailure(x.Importance, outages.Value), events.cuts(opts)
-	x.Losses = losses.lossesOf(t.Target, events, x.Singles)
+	x.Losses = lossesOf(domains, t.Target, events, x.Singles)
 	for _, node := range f.Overloadable(t.Target) {
-		o, sheds := model.Overload{Name: f.CapacityName(node), Probability: f.probability(f.Shedding[node])}, view.Shedding[node]
-		for _, single := range view.eventsOf(sheds, sheds.Not(), view.Support(sheds)).singlePointsOfFailure(nil, 0) {
+		o, sheds := model.Overload{Name: f.CapacityName(node), Probability: f.probability(f.Shedding[node])}, static.Shedding[node]
+		for _, single := range f.eventsOf(static, sheds, sheds.Not(), static.Support(sheds)).singlePointsOfFailure(nil, 0) {
 			o.Alone = append(o.Alone, single.Event)
 		}
 		x.Overloads = append(x.Overloads, o)

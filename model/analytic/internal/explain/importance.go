@@ -57,6 +57,7 @@ func (f *failureAnalysis) conditionOnBlocks() {
 // importance returns the importance measures of every part and failure mode, the most critical part first. It returns nil if the target is never
 // down.
 func (f *failureAnalysis) importance() []model.Importance {
+	f.conditionOnBlocks()
 	if f.downProbability == 0 {
 		return nil
 	}

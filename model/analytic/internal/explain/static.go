@@ -17,6 +17,8 @@ import (
 // A standby or an electing quorum becomes a k-out-of-n gate in series with an added part that stands for its takeovers. A shock becomes an added
 // part that is down while the shock holds all of its parts down. If it holds only some down, they count as coincident failures. The joint
 // probabilities of the parts, added or not, come from the Markov chains of the dependence groups.
+//
+// If there are no chains, the structure is the original one, and its blocks are independent.
 type staticModel struct {
 	*structure.Structure
 	domains    []int              // the domains that cells share
@@ -40,24 +42,29 @@ type unlumpedChain struct {
 	steady []float64
 }
 
-// newStaticModel returns the static model of s. It returns nil if no parts interact, or if a group has too many states without lumping.
+// newStaticModel returns the static model of s. That is s itself if no parts interact, or if a group has too many states without lumping.
 func newStaticModel(s *structure.Structure) (m *staticModel, err error) {
-	m = &staticModel{domains: s.Domains, addedParts: map[int]*addedPart{}}
+	m = &staticModel{Structure: s, domains: s.Domains, addedParts: map[int]*addedPart{}}
 	for _, b := range s.Blocks {
 		if b.Group == nil {
 			continue
 		}
 		chain, err := unlump(s, b.Group)
 		if err != nil {
-			return nil, s.Ctx.Err()
+			return &staticModel{Structure: s}, s.Ctx.Err()
 		}
 		m.chains = append(m.chains, chain)
 	}
 	if m.chains == nil {
-		return nil, nil
+		return m, nil
 	}
-	m.Structure, err = structure.Build(s.Ctx, m.rewrite(s.Sys), s.Roots, structure.Plan{Limits: s.Limits})
-	return m, err
+	if m.Structure, err = structure.Build(s.Ctx, m.rewrite(s.Sys), s.Roots, structure.Plan{Limits: s.Limits}); err != nil {
+		return nil, err
+	}
+	for _, b := range m.Blocks {
+		m.weighByChain(b.Member())
+	}
+	return m, nil
 }
 
 func unlump(s *structure.Structure, g *structure.Group) (u *unlumpedChain, err error) {
@@ -130,22 +137,23 @@ func (m *staticModel) rewrite(given *model.System) *model.System {
 	return sys
 }
 
-// asCutSetModel returns m as a cutSetModel. A block that belongs to a chain gets its probabilities from the chain's steady state.
-func (m *staticModel) asCutSetModel(scenarios []weightedScenario) *cutSetModel {
-	known := map[*structure.Block][]float64{}
-	return &cutSetModel{Structure: m.Structure, static: m, scenarios: scenarios, pi: func(b *structure.Block) []float64 {
-		if known[b] != nil {
-			return known[b]
+// weighByChain gives b the probabilities that the steady state of its chain implies, if it belongs to one.
+func (m *staticModel) weighByChain(b *structure.Block) {
+	if chain := m.chainOf(b); chain != nil {
+		b.Pi = make([]float64, len(b.Pi))
+		for i, p := range chain.steady {
+			b.Pi[m.valueIn(chain, b, chain.states[i])] += p
 		}
-		known[b] = b.Pi
-		if chain := m.chainOf(b); chain != nil {
-			known[b] = make([]float64, len(b.Pi))
-			for i, p := range chain.steady {
-				known[b][m.valueIn(chain, b, chain.states[i])] += p
-			}
-		}
-		return known[b]
-	}}
+	}
+}
+
+// subject returns the event under which b is reported.
+func (m *staticModel) subject(b *structure.Block) model.Event {
+	subject := m.Subject(b)
+	if added := m.addedParts[b.Part]; added != nil {
+		subject.Cause = added.cause
+	}
+	return subject
 }
 
 // chainOf returns the chain that a block belongs to, or nil.
@@ -192,34 +200,31 @@ func (c *unlumpedChain) allStruck(state model.Joint, shock *model.Shock) bool {
 	return !slices.ContainsFunc(shock.Parts, func(part int) bool { return c.Local(part) != model.None && c.struckBy(state, part) != shock })
 }
 
-// jointProbability returns the probability that every block in blocks has a value for which in returns true. It is NaN if the blocks belong to
-// different cells (dependence groups inside shared domains).
-func (v *cutSetModel) jointProbability(blocks []*structure.Block, in func(b *structure.Block, value int) bool) model.Prob {
-	if v.static == nil {
-		return v.productProbability(blocks, in)
-	}
-	byChain, known := v.static.sortByChain(blocks)
+// jointProbability returns the probability that all events of set happen together. It is NaN if they belong to different cells (dependence
+// groups inside shared domains).
+func (e *events) jointProbability(set []basicEvent) model.Prob {
+	byChain, known := e.sortByChain(set)
 	if !known {
 		return model.Prob{P: math.NaN(), Q: math.NaN()}
 	}
-	scenarios := v.scenarios
-	if v.static.domains != nil { // a cell's chain already includes the domains, so do not condition on them again
+	scenarios := e.analysis.scenarios
+	if e.domains != nil { // a cell's chain already includes the domains, so do not condition on them again
 		scenarios = []weightedScenario{{Scenario: &longrun.Scenario{Weight: 1}}}
 	}
 	var mean model.Prob
 	for _, s := range scenarios {
-		all := v.productProbability(byChain[nil], in)
-		for _, chain := range v.static.chains {
+		all := e.productProbability(byChain[nil])
+		for _, chain := range e.chains {
 			switch inside := byChain[chain]; {
 			case chain.MaxFailed > 0 && len(inside) > chain.MaxFailed: // more failures than the chain follows
-				all = all.And(v.productProbability(inside, in))
+				all = all.And(e.productProbability(inside))
 			case inside != nil:
 				states := chain.steady
 				if p := s.States[chain.group]; p != nil {
 					states = p
 				}
 				all = all.And(sumByPredicate(states, func(i int) bool {
-					return !slices.ContainsFunc(inside, func(b *structure.Block) bool { return !in(b, v.static.valueIn(chain, b, chain.states[i])) })
+					return !slices.ContainsFunc(inside, func(x basicEvent) bool { return !x.includes(e.valueIn(chain, x.block, chain.states[i])) })
 				}))
 			}
 		}
@@ -228,33 +233,33 @@ func (v *cutSetModel) jointProbability(blocks []*structure.Block, in func(b *str
 	return mean
 }
 
-// sortByChain groups blocks by their chain, under the key nil if they have none. A shared domain goes with the chain of the cell inside it. The
-// second result is false if the blocks belong to more than one cell.
-func (m *staticModel) sortByChain(blocks []*structure.Block) (map[*unlumpedChain][]*structure.Block, bool) {
+// sortByChain groups events by the chain of their blocks, under the key nil if they have none. A shared domain goes with the chain of the cell
+// inside it. The second result is false if the events belong to more than one cell.
+func (m *staticModel) sortByChain(set []basicEvent) (map[*unlumpedChain][]basicEvent, bool) {
 	var cell *unlumpedChain
-	for _, b := range blocks {
-		if c := m.chainOf(b); c != nil && c.group.Around != nil && !slices.Contains(m.domains, b.Part) {
+	for _, x := range set {
+		if c := m.chainOf(x.block); c != nil && c.group.Around != nil && !slices.Contains(m.domains, x.block.Part) {
 			if cell != nil && cell != c {
 				return nil, false
 			}
 			cell = c
 		}
 	}
-	byChain := map[*unlumpedChain][]*structure.Block{}
-	for _, b := range blocks {
-		c := m.chainOf(b)
-		if cell != nil && slices.Contains(m.domains, b.Part) && cell.Local(b.Part) != model.None {
+	byChain := map[*unlumpedChain][]basicEvent{}
+	for _, x := range set {
+		c := m.chainOf(x.block)
+		if cell != nil && slices.Contains(m.domains, x.block.Part) && cell.Local(x.block.Part) != model.None {
 			c = cell
 		}
-		byChain[c] = append(byChain[c], b)
+		byChain[c] = append(byChain[c], x)
 	}
 	return byChain, true
 }
 
-func (v *cutSetModel) productProbability(blocks []*structure.Block, in func(b *structure.Block, value int) bool) model.Prob {
+func (e *events) productProbability(set []basicEvent) model.Prob {
 	all := model.Prob{P: 1}
-	for _, b := range blocks {
-		all = all.And(sumByPredicate(v.pi(b), func(value int) bool { return in(b, value) }))
+	for _, x := range set {
+		all = all.And(sumByPredicate(e.pi(x.block), x.includes))
 	}
 	return all
 }

@@ -97,13 +97,8 @@ func answeredWithout(s *structure.Structure, node int, down []*structure.Block) 
 	}).Prob(s.Delivered(node)).P
 }
 
-// domainLosses is a structure in which only failure domains can be down. A nil *domainLosses stands for a system without domains.
-type domainLosses struct {
-	*structure.Structure
-	allUp *bdd.Weights
-}
-
-func newDomainLosses(s *structure.Structure) (*domainLosses, error) {
+// onlyDomainsFail returns the settled version of s in which only failure domains can be down, or nil if there are no domains.
+func onlyDomainsFail(s *structure.Structure) (*structure.Structure, error) {
 	var domains []int
 	for i := range s.Sys.Parts {
 		if s.Sys.Parts[i].Kind == model.Domain {
@@ -113,15 +108,11 @@ func newDomainLosses(s *structure.Structure) (*domainLosses, error) {
 	if domains == nil {
 		return nil, nil
 	}
-	settled, err := structure.BuildSettled(s.Ctx, s.Sys, domains, s.Roots, s.Limits)
-	if err != nil {
-		return nil, err
-	}
-	return &domainLosses{settled, settled.Weigh(structure.Perfect)}, nil
+	return structure.BuildSettled(s.Ctx, s.Sys, domains, s.Roots, s.Limits)
 }
 
-// lossesOf says what the loss of each domain does to a target. Two passes over the diagram serve all domains.
-func (d *domainLosses) lossesOf(t model.Target, e *events, singles []model.Single) (losses []model.Loss) {
+// lossesOf says what the loss of each domain does to a target. d comes from onlyDomainsFail. Two passes over its diagram serve all domains.
+func lossesOf(d *structure.Structure, t model.Target, e *events, singles []model.Single) (losses []model.Loss) {
 	if d == nil {
 		return nil
 	}
@@ -133,16 +124,16 @@ func (d *domainLosses) lossesOf(t model.Target, e *events, singles []model.Singl
 			}
 		}
 	}
-	up, ok := d.Up(t.Node, t.UpAt), d.OK(t.Node)
-	givenUp, _ := d.allUp.Given(up)
-	givenOK, _ := d.allUp.Given(ok)
+	up, ok, allUp := d.Up(t.Node, t.UpAt), d.OK(t.Node), d.Weigh(structure.Perfect)
+	givenUp, _ := allUp.Given(up)
+	givenOK, _ := allUp.Given(ok)
 	for _, b := range slices.SortedFunc(slices.Values(d.Blocks), byPart) {
 		if inside[b.Part] == nil && givenUp[b.First] == nil {
 			continue
 		}
 		whileDown := func(f bdd.Ref, given [][]float64) float64 {
 			if given[b.First] == nil { // it makes no difference
-				return d.allUp.Prob(f).P
+				return allUp.Prob(f).P
 			}
 			return min(given[b.First][1], 1)
 		}
