@@ -7,6 +7,7 @@
 package copies
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"strings"
@@ -21,12 +22,7 @@ type Copy struct {
 }
 
 // Name returns the name in the copy of the part or node that is called first in the original. An unknown name is returned unchanged.
-func (c *Copy) Name(first string) string {
-	if name, ok := c.names[first]; ok {
-		return name
-	}
-	return first
-}
+func (c *Copy) Name(first string) string { return cmp.Or(c.names[first], first) }
 
 // maxComparisons limits the total number of pairs of nodes and parts that Find compares. Targets that need more count as originals.
 const maxComparisons = 4_000_000

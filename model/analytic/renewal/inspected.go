@@ -182,7 +182,7 @@ func (r *Inspected) Ends() []End {
 		ends[i].Share += r.repairsPerInterval / float64(len(times))
 	}
 	for i := range ends {
-		p, _, _ := r.At(ends[i].After)                     // all repairs, up to rounding
+		p, _, _ := r.At(ends[i].After)
 		if ends[i].Share /= p[2]; ends[i].Share > 1-1e-9 { // all repairs, up to rounding
 			ends[i].Share = 1
 		}

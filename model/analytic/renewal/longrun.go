@@ -1,6 +1,8 @@
 package renewal
 
 import (
+	"gonum.org/v1/gonum/floats"
+
 	"nines/model"
 	"nines/model/dist"
 )
@@ -79,9 +81,5 @@ func sojournChances(a *model.Automaton, state int) (fleeting, lasting float64) {
 	return clocks[0].Law.CDF(0), clocks[0].Law.Survival(0)
 }
 
-func scaled(xs []float64, by float64) []float64 {
-	for i := range xs {
-		xs[i] *= by
-	}
-	return xs
-}
+// scaled multiplies xs by a factor, in place, and returns it.
+func scaled(xs []float64, by float64) []float64 { return floats.ScaleTo(xs, by, xs) }

@@ -2,6 +2,7 @@ package renewal
 
 import (
 	"math"
+	"slices"
 
 	"nines/model"
 	"nines/model/dist"
@@ -26,9 +27,7 @@ func NewProfile(a *model.Automaton, age float64) (p Profile, ok bool) {
 		return p, true
 	}
 	first := dist.Race(states[0].Laws())
-	for _, c := range states[0].Clocks {
-		p.Constant = p.Constant && dist.Memoryless(c.Law)
-	}
+	p.Constant = !slices.ContainsFunc(states[0].Clocks, func(c model.Clock) bool { return !dist.Memoryless(c.Law) })
 	for j, c := range states[0].Clocks {
 		highest := math.Inf(1) // hazard up to that age
 		switch l := c.Law; {

@@ -21,12 +21,7 @@ func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
 		all[k].Pi[0] = 1
 	}
 	race := dist.Race(a.States[0].Laws())
-	cycle := race.Mean
-	for i, c := range a.States[0].Clocks {
-		for at := c.To; at != 0; at = a.States[at].Clocks[0].To {
-			cycle += race.Win[i] * a.States[at].Clocks[0].Law.Mean()
-		}
-	}
+	cycle := race.Mean / LongRun(a).Pi[0]
 	for i, c := range a.States[0].Clocks {
 		rate := race.Win[i] / cycle
 		var laws []dist.Law
@@ -90,7 +85,7 @@ func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 		}
 		breaks, end = append(breaks, sums...), end+l.SurvivalQuantile(1e-30)
 		if len(laws) > 1 && len(breaks) > maxBreakpoints {
-			return nil, errTooManyBreakpoints
+			return nil, errors.New("the laws have too many steps to be added up")
 		}
 	}
 	tails = make([]Tail, len(times))
@@ -109,5 +104,3 @@ func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 }
 
 const maxBreakpoints = 100
-
-var errTooManyBreakpoints = errors.New("the laws have too many steps to be added up")

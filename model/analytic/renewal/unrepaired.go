@@ -12,15 +12,10 @@ import (
 // undetected and detected states of a failure have the same label, the undetected state gets the probability of both.
 func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 	p := make([]float64, len(a.States))
-	clocks := a.States[0].Clocks
-	if len(clocks) == 0 {
-		p[0] = 1
-		return p
-	}
 	race := a.States[0].Laws()
 	none, first := dist.RaceAt(race, t)
 	p[0] = none
-	for j, c := range clocks {
+	for j, c := range a.States[0].Clocks {
 		next := a.States[c.To].Clocks
 		if len(next) == 0 || seen[next[0].To] == seen[c.To] {
 			p[c.To] = first[j]

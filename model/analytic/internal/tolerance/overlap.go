@@ -75,7 +75,7 @@ func errOverlap(x *equivalentPart, t model.Target) error {
 func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, evaluate Evaluator) (err error) {
 	const most = 8
 	refusal := errOverlap(overlapping[0], t.Target)
-	if t.UpAt > 0 || len(overlapping) > most || t.Weekly || slices.ContainsFunc(t.equivalents, func(x *equivalentPart) bool { return !w.inSeries(t.Node, x.node) }) {
+	if t.UpAt > 0 || len(overlapping) > most || t.Weekly || !w.inSeries(t) {
 		return refusal
 	}
 	// down bounds the outages of node, given that the node perfect never fails. perfect may be model.None.
@@ -113,23 +113,19 @@ func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, eval
 	return err
 }
 
-// inSeries reports whether every path from top down to a node leads only through gates that need all of their children.
-func (w *Rewriting) inSeries(top, node int) bool {
-	type paths struct{ some, inSeries bool }
-	known := map[int]paths{node: {true, true}}
-	var from func(at int) paths
-	from = func(at int) paths {
-		if p, seen := known[at]; seen {
-			return p
+// inSeries reports whether every path from t down to one of its equivalent parts leads only through gates that need all of their children.
+func (w *Rewriting) inSeries(t *Target) bool {
+	var dispensable []int
+	for node, below := range w.Sys.Below(t.Node) {
+		if !below {
+			continue
 		}
-		p, n := paths{inSeries: true}, &w.Sys.Nodes[at]
-		known[at] = p
-		for k, child := range slices.Concat(n.Children, n.Uses) {
-			below := from(child)
-			p = paths{p.some || below.some, p.inSeries && below.inSeries && (!below.some || k < len(n.Children) && needsAll(n))}
+		n := &w.Sys.Nodes[node]
+		dispensable = append(dispensable, n.Uses...)
+		if !needsAll(n) {
+			dispensable = append(dispensable, n.Children...)
 		}
-		known[at] = p
-		return p
 	}
-	return from(top).inSeries
+	below := w.Sys.Below(dispensable...)
+	return !slices.ContainsFunc(t.equivalents, func(x *equivalentPart) bool { return below[x.node] })
 }
