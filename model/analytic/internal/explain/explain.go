@@ -108,7 +108,8 @@ type weightedScenario struct {
 
 func newFailureAnalysis(l *longrun.Solution, t *structure.Target) *failureAnalysis {
 	f := &failureAnalysis{Solution: l, target: t, blocks: t.Affecting, average: longrun.Scenario{Weight: 1, Processes: map[*structure.Block]renewal.Process{}}}
-	f.unrepaired = !t.IsRepaired() && slices.ContainsFunc(f.blocks, func(b *structure.Block) bool { return !b.IsStatic() })
+	interacts := slices.ContainsFunc(f.blocks, func(b *structure.Block) bool { return b.Group != nil }) // only the long run of a group is explained
+	f.unrepaired = !t.IsRepaired() && !interacts && slices.ContainsFunc(f.blocks, func(b *structure.Block) bool { return !b.IsStatic() })
 	for _, b := range f.blocks {
 		if one := b.Member(); f.unrepaired && !b.IsStatic() {
 			p := one.Lump(renewal.Process{Pi: renewal.Unrepaired(&l.Sys.Parts[one.Part].Automaton, l.Request.At, one.ValueOf)})

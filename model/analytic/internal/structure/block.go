@@ -215,9 +215,12 @@ func (b *Block) IsStatic() bool {
 // IsDrawn reports whether b is static and its value is random: the value is drawn once, at the start, and never changes.
 func (b *Block) IsDrawn() bool { return b.IsStatic() && !b.Member().IsCertain() }
 
-// IsRepaired reports whether a block can return to its first value.
+// IsRepaired reports whether anything that a block stands for is ever repaired. Bad deploys are, by their rollback.
 func (b *Block) IsRepaired() bool {
-	return b.Member().definition == nil || b.Member().definition.Automaton.Renews()
+	if g := b.Group; g != nil {
+		return slices.ContainsFunc(g.Parts, func(part int) bool { return g.System.Parts[part].Automaton.Renews() })
+	}
+	return b.Deploys != model.None || b.Member().definition.Automaton.Renews()
 }
 
 // IsDated reports whether the probabilities of a block follow a calendar of planned work or inspections.
