@@ -15,14 +15,11 @@ type answer struct{ ok, wrong bdd.Ref }
 // applyGate returns the answer of node, by applying the rule of its kind to the answers of its children, which of returns.
 func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	n := &s.Sys.Nodes[node]
-	list, counting := n.Children, s.countingGates[node]
-	if counting != nil {
-		list = counting.otherChildren
+	if counting := s.countingGates[node]; counting != nil {
+		enough := func(others []bdd.Ref) bdd.Ref { return s.enoughChildrenUp(counting, others) }
+		return s.onlyIf(s.Admitted[node], s.quorumAnswer(Each(counting.otherChildren, of), enough))
 	}
-	children := Each(list, of)
-	if counting != nil {
-		return s.onlyIf(s.Admitted[node], s.quorumAnswer(children, func(others []bdd.Ref) bdd.Ref { return s.enoughChildrenUp(counting, others) }))
-	}
+	children := Each(n.Children, of)
 	a, coins := s.answers[node], s.nodeCoins[node] // a group got its answer together with its variables
 	switch n.Kind {
 	case model.Leaf:

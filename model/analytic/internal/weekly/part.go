@@ -15,6 +15,7 @@ import (
 type partRepairedInShifts struct {
 	*model.Automaton
 	distribution []float64 // the probabilities of the states at the start of the current span of the week
+	sinceClosing []float64 // the same had nothing new failed since the target last closed
 }
 
 // generator returns the chain's generator matrix at time t of the week. If onlyRecovers is set, failures from the up state are left out.

@@ -123,8 +123,7 @@ func (w *week) partOf(part int) *partRepairedInShifts {
 
 // integrate accumulates the measures over the week. It makes two passes; the first only finds the state in which the previous week ends.
 func (w *week) integrate() error {
-	var sinceClosing map[*partRepairedInShifts][]float64 // what is left of the failures at the last closing; nil within the hours
-	var closing float64
+	night := 0.0 // how long the target has been closed; 0 within its hours
 	for round := range 2 {
 		for k, from := range w.hourBoundaries[:len(w.hourBoundaries)-1] {
 			length, open := w.hourBoundaries[k+1]-from, w.target.Hours.Open(from)
@@ -133,25 +132,23 @@ func (w *week) integrate() error {
 				if err != nil {
 					return err
 				}
-				if sinceClosing != nil {
-					w.addOpening(s, from, math.Mod(from-closing+model.Week, model.Week), sinceClosing)
+				if night > 0 {
+					w.addOpening(s, from, night)
 				}
 				if w.addSpan(s, from, length); s.Err() != nil {
 					return s.Err()
 				}
 			}
-			if open {
-				sinceClosing = nil
-			} else if sinceClosing == nil {
-				sinceClosing, closing = map[*partRepairedInShifts][]float64{}, from
-				for _, p := range w.parts {
-					sinceClosing[p] = p.distribution
+			for _, p := range w.parts {
+				if night == 0 {
+					p.sinceClosing = p.distribution
+				}
+				if p.distribution = p.advance(p.distribution, from, length, false); !open {
+					p.sinceClosing = p.advance(p.sinceClosing, from, length, true)
 				}
 			}
-			for _, p := range w.parts {
-				if p.distribution = p.advance(p.distribution, from, length, false); !open {
-					sinceClosing[p] = p.advance(sinceClosing[p], from, length, true)
-				}
+			if night += length; open {
+				night = 0
 			}
 		}
 	}
@@ -221,12 +218,11 @@ func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
 }
 
 // addOpening counts the outages that began while the target was closed and still last when it opens at time at. night is how long it was closed.
-// sinceClosing holds each part's state distribution at the opening had nothing new failed since the closing.
-func (w *week) addOpening(s *outside.Subsystem, at, night float64, sinceClosing map[*partRepairedInShifts][]float64) {
+func (w *week) addOpening(s *outside.Subsystem, at, night float64) {
 	if w.outagesUnknown = w.outagesUnknown || !s.Recovers(); w.outagesUnknown {
 		return
 	}
-	now, old := w.scenario(s, at, func(p *partRepairedInShifts) []float64 { return p.distribution }), w.scenario(s, at, func(p *partRepairedInShifts) []float64 { return sinceClosing[p] })
+	now, old := w.scenario(s, at, func(p *partRepairedInShifts) []float64 { return p.distribution }), w.scenario(s, at, func(p *partRepairedInShifts) []float64 { return p.sinceClosing })
 	for _, b := range s.Blocks {
 		if w.partOf(b.Part) == nil {
 			course, err := s.Recovering(b, []float64{night})
