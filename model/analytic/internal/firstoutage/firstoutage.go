@@ -183,7 +183,8 @@ func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.L
 	for i, part := range parts {
 		l, most := s.lifetimes[kinds[i]], allowance/max(len(open), 1)
 		if l == nil || l.Better > 0 && most >= l.Better {
-			before, why := s.Work, value.Present
+			var why value.Reason
+			before := s.Work
 			if l, why = s.lifetimeOf(part, most); l == nil {
 				return Outage{Why: why}
 			}
