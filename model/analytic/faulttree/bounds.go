@@ -182,7 +182,7 @@ func (e *Enclosure) given(c *subcase, which int, value Literal) *subcase {
 	if value == falseLiteral {
 		p = e.inputs[which].Q
 	}
-	next, roots := next.Simplify(c.rebuild([]Literal{c.root}, func(_ int, g *gate, args []Literal) Literal {
+	next, roots := next.Simplify(rebuild(c.Tree, []Literal{c.root}, func(_ int, g *gate, args []Literal) Literal {
 		if g.op == opInput && g.basicEvent == which {
 			return value
 		}

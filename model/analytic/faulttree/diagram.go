@@ -155,10 +155,8 @@ func (d *Diagram) Order() []int {
 
 // Compose returns the functions of the roots, rebuilt in the manager m. The callback of gives the function in m for each input.
 func (d *Diagram) Compose(m *bdd.Manager, of func(input int) bdd.Ref) []bdd.Ref {
-	vars := make([]bdd.Ref, len(d.order))
-	place := make([]int, d.tree.inputs+len(d.modules))
+	vars, place := make([]bdd.Ref, len(d.order)), positions(d.order)
 	for v, i := range d.order {
-		place[i] = v
 		if i < d.tree.inputs {
 			vars[v] = of(i)
 		}

@@ -116,7 +116,7 @@ func (t *Tree) below(root Literal) []int {
 // withoutAtLeast returns the tree below a root with its k-of-n gates expanded into if-then-else gates.
 func (t *Tree) withoutAtLeast(root Literal) (*Tree, Literal) {
 	next := New()
-	return next, t.rebuild([]Literal{root}, func(_ int, g *gate, args []Literal) Literal {
+	return next, rebuild(t, []Literal{root}, func(_ int, g *gate, args []Literal) Literal {
 		if g.op == opAtLeast {
 			return expandAtLeast(g.k, args, next.ite)
 		}

@@ -24,7 +24,7 @@ func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 	for _, r := range roots {
 		closed[r.gate()] = false
 	}
-	m.roots = t.rebuild(roots, func(i int, g *gate, args []Literal) Literal {
+	m.roots = rebuild(t, roots, func(i int, g *gate, args []Literal) Literal {
 		var private, shared []Literal
 		for k, a := range g.args {
 			if b := a.gate(); g.op == opAnd && parents[b] == 1 && (closed[b] || t.gates[b].op == opInput) {

@@ -37,7 +37,7 @@ func (p *products) add(table []float64, vars ...int) {
 func (t *Tree) asConjunctions(root Literal) (*Tree, Literal) {
 	next := New()
 	next.detectsIte = false
-	return next, t.rebuild([]Literal{root}, func(_ int, g *gate, args []Literal) Literal {
+	return next, rebuild(t, []Literal{root}, func(_ int, g *gate, args []Literal) Literal {
 		switch g.op {
 		case opIte:
 			return next.or(next.And(args[0], args[1]), next.And(args[0].Not(), args[2]))

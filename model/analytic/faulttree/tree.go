@@ -93,14 +93,11 @@ func (t *Tree) And(args ...Literal) Literal {
 		}
 	}
 	reduced := make([]Literal, 0, len(kept))
-	changed := false
 	for _, a := range kept {
-		r := t.simplifyOr(a, seen)
-		changed = changed || r != a
-		reduced = append(reduced, r)
+		reduced = append(reduced, t.simplifyOr(a, seen))
 	}
 	switch {
-	case changed:
+	case !slices.Equal(reduced, kept):
 		return t.And(reduced...)
 	case len(kept) == 0:
 		return trueLiteral
@@ -263,16 +260,21 @@ func (t *Tree) edgeCount(roots []Literal) int {
 
 const maxSimplifyRounds = 20 // keeps the time linear in the edges
 
-// rebuild calls build for each gate below roots, from the bottom up, and returns the new literals of roots. build receives the
-// index of a gate, the gate and the new literals of its arguments, and returns the new literal of the gate.
-func (t *Tree) rebuild(roots []Literal, build func(i int, g *gate, args []Literal) Literal) []Literal {
-	built := make([]Literal, len(t.gates))
-	mapped := func(old []Literal) []Literal {
-		literals := make([]Literal, len(old))
-		for k, l := range old {
-			literals[k] = built[l.gate()] ^ l&1
+// A function is a Boolean function in any form. Its zero value is the constant false.
+type function[F any] interface{ Not() F }
+
+// rebuild calls build for each gate of t below roots, from the bottom up, and returns the functions of roots. build receives the
+// index of a gate, the gate and the functions of its arguments, and returns the function of the gate.
+func rebuild[F function[F]](t *Tree, roots []Literal, build func(i int, g *gate, args []F) F) []F {
+	built := make([]F, len(t.gates))
+	mapped := func(literals []Literal) []F {
+		functions := make([]F, len(literals))
+		for k, l := range literals {
+			if functions[k] = built[l.gate()]; l.negated() {
+				functions[k] = functions[k].Not()
+			}
 		}
-		return literals
+		return functions
 	}
 	for i, parents := range t.parentCounts(roots) {
 		if i > 0 && parents > 0 {
@@ -300,7 +302,7 @@ func (t *Tree) copyGate(g *gate, args []Literal) Literal {
 func (t *Tree) Simplify(roots []Literal) (*Tree, []Literal) {
 	for range maxSimplifyRounds {
 		next, edges, parents, implied := New(), t.edgeCount(roots), t.parentCounts(roots), t.implied(roots)
-		roots = t.rebuild(roots, func(i int, g *gate, rebuilt []Literal) Literal {
+		roots = rebuild(t, roots, func(i int, g *gate, rebuilt []Literal) Literal {
 			var args []Literal
 			for k, a := range g.args {
 				b := rebuilt[k]
@@ -333,40 +335,36 @@ func (t *Tree) Functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd
 
 // functions is Functions that also returns how many gates it built before the manager reached a limit.
 func (t *Tree) functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd.Ref) (found []bdd.Ref, built int) {
-	left := t.parentCounts(wanted)
-	functions := make([]bdd.Ref, len(t.gates))
-	refs := func(literals []Literal) []bdd.Ref {
-		fs := make([]bdd.Ref, len(literals))
-		for k, l := range literals {
-			if fs[k] = functions[l.gate()]; l.negated() {
-				fs[k] = fs[k].Not()
-			}
-		}
-		return fs
-	}
-	for i := range t.gates {
-		g := &t.gates[i]
-		if m.Err() != nil || g.op == opConstant || left[i] == 0 {
-			continue
-		}
-		switch args := refs(g.args); g.op {
+	found = rebuildIn(m, t, wanted, func(f bdd.Ref) []bdd.Ref { return []bdd.Ref{f} }, func(g *gate, args []bdd.Ref) bdd.Ref {
+		switch built++; g.op {
 		case opInput:
-			functions[i] = of(g.basicEvent)
+			return of(g.basicEvent)
 		case opAtLeast:
-			functions[i] = m.AtLeast(g.k, args)
+			return m.AtLeast(g.k, args)
 		case opIte:
-			functions[i] = m.Ite(args[0], args[1], args[2])
-		default:
-			functions[i] = m.And(args...)
+			return m.Ite(args[0], args[1], args[2])
 		}
-		built++
-		m.Protect(functions[i])
-		for _, a := range g.args {
+		return m.And(args...)
+	})
+	return found, built
+}
+
+// rebuildIn is rebuild for functions that consist of diagrams in m, which refs lists. It releases each function when the last
+// gate that needs it is built, and builds no more once m has reached a limit.
+func rebuildIn[F function[F]](m *bdd.Manager, t *Tree, roots []Literal, refs func(F) []bdd.Ref, build func(g *gate, args []F) F) []F {
+	left := t.parentCounts(roots)
+	return rebuild(t, roots, func(_ int, g *gate, args []F) (f F) {
+		if m.Err() != nil {
+			return f
+		}
+		f = build(g, args)
+		m.Protect(refs(f)...)
+		for k, a := range g.args {
 			if left[a.gate()]--; left[a.gate()] == 0 {
-				m.Release(functions[a.gate()])
+				m.Release(refs(args[k])...)
 			}
 		}
 		m.Collect()
-	}
-	return refs(wanted), built
+		return f
+	})
 }

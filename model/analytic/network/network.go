@@ -25,8 +25,8 @@ const (
 type Step struct {
 	Part  int // the part whose state the step branches on; model.None for leaveNode
 	kind  stepKind
-	node  int // the network node that is entered or left, or the later end of a link
-	other int // the earlier end of a link
+	at    int // the position in the frontier of the node that is left or has the member, or of the later end of a link
+	other int // that of the earlier end of a link
 }
 
 // Order returns an order of the nodes of net that keeps the frontier small. The frontier is the set of visited nodes that have
@@ -120,21 +120,27 @@ func Steps(sys *model.System, n *model.Node, order []int) []Step {
 		last[l.To] = max(last[l.To], place[l.From])
 	}
 	var all []Step
+	var frontier []int
 	for i, v := range order {
-		all = append(all, Step{kind: enterNode, node: v, Part: sys.Nodes[net.Nodes[v]].Part})
+		at := len(frontier)
+		all, frontier = append(all, Step{kind: enterNode, Part: sys.Nodes[net.Nodes[v]].Part}), append(frontier, v)
 		for k, child := range n.Children {
 			if n.Over.At[k] == v {
-				all = append(all, Step{kind: visitMember, node: v, Part: sys.Nodes[child].Part})
+				all = append(all, Step{kind: visitMember, at: at, Part: sys.Nodes[child].Part})
 			}
 		}
 		for _, l := range links[v] {
-			all = append(all, Step{kind: visitLink, node: v, other: l.To, Part: sys.Nodes[l.Leaf].Part})
+			all = append(all, Step{kind: visitLink, at: at, other: slices.Index(frontier, l.To), Part: sys.Nodes[l.Leaf].Part})
 		}
-		for _, w := range order[:i+1] {
+		var staying []int
+		for _, w := range frontier {
 			if last[w] == i {
-				all = append(all, Step{kind: leaveNode, node: w, Part: model.None})
+				all = append(all, Step{kind: leaveNode, at: len(staying), Part: model.None})
+			} else {
+				staying = append(staying, w)
 			}
 		}
+		frontier = staying
 	}
 	return all
 }
@@ -144,20 +150,19 @@ func Steps(sys *model.System, n *model.Node, order []int) []Step {
 // (Hardy, Lucet, Limnios, "K-terminal network reliability measures with binary decision diagrams", IEEE Transactions on
 // Reliability 56, 2007, for perfect nodes and all terminals).
 type sweep struct {
-	ctx            context.Context
-	m              *bdd.Manager
-	nodeWorks      func(part int) bdd.Ref
-	members        func(part int) Answer
-	steps          []Step
-	frontiers      [][]int // by step: the nodes of the frontier before it
-	membersLeft    []int   // by step: the members still to come
-	membersNeeded  int     // members that one component must have
-	needsAll       bool    // all members are needed, so it only matters whether a component has any
-	mayBeWrong     bool    // some member can answer wrongly
-	memo           []map[string]Answer
-	states         int
-	recursionCount int // counts the calls of answer, to poll the context periodically
-	err            error
+	ctx           context.Context
+	m             *bdd.Manager
+	nodeWorks     func(part int) bdd.Ref
+	members       func(part int) Answer
+	steps         []Step
+	membersLeft   []int // by step: the members still to come
+	membersNeeded int   // members that one component must have
+	needsAll      bool  // all members are needed, so it only matters whether a component has any
+	mostCounted   int   // the number of members beyond which those of a component are not counted
+	mayBeWrong    bool  // some member can answer wrongly
+	memo          []map[string]Answer
+	states        int
+	err           error
 }
 
 // An Answer holds two Boolean functions: OK is true where a member or group gives a correct answer, and Wrong where it gives a
@@ -169,7 +174,7 @@ const maxSweepStates = 5_000_000
 
 // A component is a connected part of the network visited so far.
 type component struct {
-	members uint16
+	members int
 	wrong   bool
 }
 
@@ -185,26 +190,17 @@ type frontier struct {
 // node or link works, and members gives the Answer of a member. The error is that of ctx, or bdd.ErrNodes for a network that is
 // too wide.
 func Joined(ctx context.Context, m *bdd.Manager, steps []Step, need int, works func(part int) bdd.Ref, members func(part int) Answer) (Answer, error) {
-	s := &sweep{ctx: ctx, m: m, nodeWorks: works, members: members, steps: steps, membersNeeded: need, memo: make([]map[string]Answer, len(steps)+1), membersLeft: make([]int, len(steps)+1)}
-	var open []int // the frontier so far
-	for i, step := range steps {
-		s.frontiers = append(s.frontiers, slices.Clone(open))
+	s := &sweep{ctx: ctx, m: m, nodeWorks: works, members: members, steps: steps, membersNeeded: need, mostCounted: need, memo: make([]map[string]Answer, len(steps)+1), membersLeft: make([]int, len(steps)+1)}
+	for i, step := range slices.Backward(steps) {
 		s.memo[i] = map[string]Answer{}
-		switch step.kind {
-		case enterNode:
-			open = append(open, step.node)
-		case leaveNode:
-			open = slices.DeleteFunc(open, func(v int) bool { return v == step.node })
-		case visitMember:
+		if s.membersLeft[i] = s.membersLeft[i+1]; step.kind == visitMember {
+			s.membersLeft[i]++
 			s.mayBeWrong = s.mayBeWrong || members(step.Part).Wrong != bdd.False
 		}
 	}
-	for i := len(steps) - 1; i >= 0; i-- {
-		if s.membersLeft[i] = s.membersLeft[i+1]; steps[i].kind == visitMember {
-			s.membersLeft[i]++
-		}
+	if s.needsAll = need == s.membersLeft[0]; s.needsAll {
+		s.mostCounted = 1
 	}
-	s.needsAll = need == s.membersLeft[0]
 	a := s.answer(0, frontier{})
 	return a, s.err
 }
@@ -215,27 +211,17 @@ func (s *sweep) answer(i int, f frontier) Answer {
 	possible, pieces := s.membersLeft[i], 0
 	var last component // the last component with members
 	for _, p := range f.components {
-		if !s.needsAll && int(p.members) >= s.membersNeeded && (!s.mayBeWrong || p.wrong) {
+		if !s.needsAll && p.members >= s.membersNeeded && (!s.mayBeWrong || p.wrong) {
 			return answerOf(p)
 		}
-		if possible += int(p.members); p.members > 0 {
+		if possible += p.members; p.members > 0 {
 			pieces, last = pieces+1, p
 		}
 	}
 	switch {
 	case s.needsAll && s.membersLeft[i] == 0 && pieces == 1:
 		return answerOf(last)
-	case !s.needsAll && possible < s.membersNeeded:
-		return Answer{}
-	}
-	switch s.recursionCount++; {
-	case s.err != nil:
-	case s.states > maxSweepStates:
-		s.err = fmt.Errorf("%w, too many ways in which its nodes may be joined", bdd.ErrNodes)
-	case s.recursionCount%(1<<12) == 0:
-		s.err = s.ctx.Err()
-	}
-	if s.err != nil || s.m.Err() != nil {
+	case !s.needsAll && possible < s.membersNeeded, s.err != nil, s.m.Err() != nil:
 		return Answer{}
 	}
 	state := slices.Clone(f.labels)
@@ -251,7 +237,11 @@ func (s *sweep) answer(i int, f frontier) Answer {
 	if !known {
 		a = s.step(i, f)
 		s.memo[i][key] = a
-		s.states++
+		if s.states++; s.states > maxSweepStates {
+			s.err = fmt.Errorf("%w, too many ways in which its nodes may be joined", bdd.ErrNodes)
+		} else if s.states%(1<<11) == 0 && s.err == nil {
+			s.err = s.ctx.Err()
+		}
 	}
 	return a
 }
@@ -267,8 +257,7 @@ func answerOf(p component) Answer {
 // step returns the answer for the state f before step i, by branching on the state of that step's node, member or link. A
 // leaveNode step does not branch.
 func (s *sweep) step(i int, f frontier) Answer {
-	step := s.steps[i]
-	at := slices.Index(s.frontiers[i], step.node)
+	step, at := s.steps[i], s.steps[i].at
 	on := func(f frontier) func() Answer { return func() Answer { return s.answer(i+1, f) } }
 	switch step.kind {
 	case leaveNode:
@@ -280,18 +269,17 @@ func (s *sweep) step(i int, f frontier) Answer {
 		switch {
 		case gone.members > 0 && s.needsAll: // these members are cut off from the others
 			return Answer{}
-		case int(gone.members) >= s.membersNeeded:
+		case gone.members >= s.membersNeeded:
 			return answerOf(gone)
 		}
 		return s.answer(i+1, frontier{labels, f.components}.canonical())
 	case enterNode:
 		return s.ite(s.nodeWorks(step.Part), on(f.addNode(true)), on(f.addNode(false)))
 	case visitLink:
-		other := slices.Index(s.frontiers[i], step.other)
-		if a, b := f.labels[at], f.labels[other]; a == 0 || b == 0 || a == b {
+		if a, b := f.labels[at], f.labels[step.other]; a == 0 || b == 0 || a == b {
 			return s.answer(i+1, f)
 		}
-		return s.ite(s.nodeWorks(step.Part), on(f.join(at, other, s.needsAll)), on(f))
+		return s.ite(s.nodeWorks(step.Part), on(f.join(at, step.other, s.mostCounted)), on(f))
 	}
 	missed := on(f)
 	if s.needsAll {
@@ -301,8 +289,8 @@ func (s *sweep) step(i int, f frontier) Answer {
 		return missed()
 	}
 	member := s.members(step.Part)
-	return s.ite(member.OK, on(f.addMember(at, false, s.needsAll)), func() Answer {
-		return s.ite(member.Wrong, on(f.addMember(at, true, s.needsAll)), missed)
+	return s.ite(member.OK, on(f.addMember(at, false, s.mostCounted)), func() Answer {
+		return s.ite(member.Wrong, on(f.addMember(at, true, s.mostCounted)), missed)
 	})
 }
 
@@ -329,19 +317,17 @@ func (f frontier) addNode(works bool) frontier {
 }
 
 // addMember returns f with a member added to the component of the frontier node at index at. wrong says that the member answers
-// wrongly. If once is set, a component's member count is not raised above 1.
-func (f frontier) addMember(at int, wrong, once bool) frontier {
+// wrongly. The member count is not raised above most.
+func (f frontier) addMember(at int, wrong bool, most int) frontier {
 	pieces := slices.Clone(f.components)
 	p := &pieces[f.labels[at]-1]
-	if p.wrong = p.wrong || wrong; p.members == 0 || !once {
-		p.members++
-	}
+	p.members, p.wrong = min(p.members+1, most), p.wrong || wrong
 	return frontier{f.labels, pieces}
 }
 
-// join returns f with the components of the frontier nodes at indices a and b merged. If once is set, the member count is not
-// raised above 1.
-func (f frontier) join(a, b int, once bool) frontier {
+// join returns f with the components of the frontier nodes at indices a and b merged. The member count is not raised above
+// most.
+func (f frontier) join(a, b, most int) frontier {
 	from, to := f.labels[a], f.labels[b]
 	labels, pieces := slices.Clone(f.labels), slices.Clone(f.components)
 	for i := range labels {
@@ -349,9 +335,7 @@ func (f frontier) join(a, b int, once bool) frontier {
 			labels[i] = to
 		}
 	}
-	if pieces[to-1].members == 0 || !once {
-		pieces[to-1].members += pieces[from-1].members
-	}
+	pieces[to-1].members = min(pieces[to-1].members+pieces[from-1].members, most)
 	pieces[to-1].wrong = pieces[to-1].wrong || pieces[from-1].wrong
 	return frontier{labels, pieces}.canonical()
 }

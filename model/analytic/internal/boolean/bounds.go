@@ -40,7 +40,7 @@ func Bounds(ctx context.Context, sys *model.System, targets []model.Target, maxN
 	enough, limit := narrow, bdd.ErrNodes
 	isWide := func(e unavailabilityBounds) bool { return e.relativeGap() > enough }
 	for size := min(firstSize, max(1, maxNodes/64)); (timed || size <= lastSize) && slices.ContainsFunc(known, isWide); size *= 4 {
-		lowUp, highUp, err := t.Trimmed(t.targetUp, inputs, size, bdd.Options{MaxNodes: maxNodes, Context: ctx})
+		lowUp, highUp, err := t.Trimmed(ctx, t.targetUp, inputs, size, maxNodes)
 		if err != nil {
 			limit = err
 			break

@@ -3,7 +3,6 @@ package firstoutage
 import (
 	"fmt"
 	"math"
-	"slices"
 
 	"nines/model"
 	"nines/model/analytic/internal/method"
@@ -15,17 +14,9 @@ import (
 	"nines/model/markov"
 )
 
-// calendarMethod solves the joint Markov chain of all processes. It is for targets in which planned work or inspections change the state of
+// lifetimeByDates solves the joint Markov chain of all processes. It is for targets in which planned work or inspections change the state of
 // a process at fixed times.
-type calendarMethod struct{}
-
-func (calendarMethod) String() string { return "dates" }
-
-func (calendarMethod) Applies(s *Solver, t *Target) bool {
-	return slices.ContainsFunc(t.Processes, s.isDated)
-}
-
-func (calendarMethod) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
+func (s *Solver) lifetimeByDates(t *Target, _ int) (*Lifetime, value.Reason) {
 	b := s.passageByDates(t, 0)
 	if !b.Known {
 		return nil, b.Why

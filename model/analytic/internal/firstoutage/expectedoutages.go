@@ -21,21 +21,17 @@ import (
 // If lives are exponential the system regenerates whenever everything is fully operational, and bounds for longer times
 // follow from these cycles.
 
-// expectedOutagesMethod bounds the first outage by the expected number of outages. The bounds are wide if failures often overlap.
-type expectedOutagesMethod struct{}
-
-func (expectedOutagesMethod) String() string { return "outages" }
-
-// Applies reports whether t has a single part whose laws would need a phase-type approximation, or a process with planned work or
+// hasOtherLaws reports whether t has a single part whose laws would need a phase-type approximation, or a process with planned work or
 // inspections.
-func (expectedOutagesMethod) Applies(s *Solver, t *Target) bool {
+func (s *Solver) hasOtherLaws(t *Target) bool {
 	return slices.ContainsFunc(t.Processes, func(p process.Process) bool {
 		c := s.chain(p)
 		return c != nil && (c.Single && len(c.Phases) > 0 || c.Dates != nil)
 	})
 }
 
-func (expectedOutagesMethod) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
+// lifetimeByOutages bounds the first outage by the expected number of outages. The bounds are wide if failures often overlap.
+func (s *Solver) lifetimeByOutages(t *Target, _ int) (*Lifetime, value.Reason) {
 	return s.countOutages(t, math.Inf(1)), value.Present
 }
 

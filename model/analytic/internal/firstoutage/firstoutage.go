@@ -72,13 +72,11 @@ type Solver struct {
 	lifetimes map[string]*Lifetime // of subsystems, by behaviourKey
 }
 
-// First returns bounds on the mean time to the first outage of t and on its reliability. allowance is the most work it may spend.
+// First returns bounds on the mean time to the first outage of t, which is not constant, and on its reliability. allowance is the most work
+// it may spend.
 func (s *Solver) First(t *Target, allowance int) Outage {
 	rest, singleRate, ageing := s.withoutSinglePoints(t)
-	if rest.Never() {
-		return Outage{Known: true, HasEnd: true, End: value.Certainly(0, 1)}
-	}
-	if slices.ContainsFunc(rest.Processes, s.isDated) {
+	if s.hasDates(rest) {
 		return s.firstByDates(rest, singleRate, ageing, allowance)
 	}
 	b := s.inSeries(rest.seriesSubsystems(), singleRate, ageing, allowance)
@@ -127,6 +125,9 @@ func (s *Solver) isDated(p process.Process) bool {
 	return c != nil && c.Dates != nil
 }
 
+// hasDates reports whether planned work or inspections affect any process of t.
+func (s *Solver) hasDates(t *Target) bool { return slices.ContainsFunc(t.Processes, s.isDated) }
+
 // withoutSinglePoints returns t without its single points of failure, as rest. rate is the total failure rate of the removed processes that
 // fail at a constant rate. ageing has the competing failure laws of each removed part that ages. A single point of failure of neither kind
 // stays in rest.
@@ -159,7 +160,7 @@ func (s *Solver) singlePart(p process.Process) process.Single {
 // inSeries bounds the first outage of a series system of independent elements: the redundant subsystems in parts, single points of failure
 // with the total failure rate singleRate, and ageing parts with the failure laws in ageing. allowance is the most work it may spend.
 func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.Law, allowance int) Outage {
-	if len(ageing) == 0 && len(parts) == 1 && s.methodsFor(parts[0])[0] == Method(markovMethod{}) {
+	if len(ageing) == 0 && len(parts) == 1 && len(s.methodsFor(parts[0])) == 1 { // only the Markov chain, which can take the single points along
 		_, b := s.boundByStates(parts[0], singleRate, allowance)
 		return b
 	}
@@ -190,9 +191,6 @@ func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.L
 			}
 			if l.Curve != nil {
 				l.Curve = cachedCurve(l.Curve)
-			}
-			if s.lifetimes == nil {
-				s.lifetimes = map[string]*Lifetime{}
 			}
 			s.lifetimes[kinds[i]], allowance = l, allowance-(before-s.Work)
 		}

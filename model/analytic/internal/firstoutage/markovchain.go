@@ -9,15 +9,9 @@ import (
 	"nines/model/markov"
 )
 
-// markovMethod is the general method: it follows the joint Markov chain of all processes until the target is down. Standbys,
+// lifetimeByStates is the general method: it follows the joint Markov chain of all processes until the target is down. Standbys,
 // crews and everything else with constant rates end up here.
-type markovMethod struct{}
-
-func (markovMethod) String() string { return "states" }
-
-func (markovMethod) Applies(s *Solver, t *Target) bool { return true }
-
-func (markovMethod) Lifetime(s *Solver, t *Target, allowance int) (*Lifetime, value.Reason) {
+func (s *Solver) lifetimeByStates(t *Target, allowance int) (*Lifetime, value.Reason) {
 	chain, b := s.boundByStates(t, 0, allowance)
 	switch {
 	case !b.Known:

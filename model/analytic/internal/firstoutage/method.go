@@ -13,23 +13,26 @@ import (
 )
 
 // A Method finds the lifetime of a target that is not a series of independent subsystems.
-type Method interface {
-	// Applies reports whether the method suits a target.
-	Applies(s *Solver, t *Target) bool
+type Method struct {
+	name    string
+	applies func(s *Solver, t *Target) bool
 
-	// Lifetime returns the lifetime of t, spending at most work. On failure it returns nil and the reason. The reason is value.Present if the
+	// lifetime returns the lifetime of t, spending at most work. On failure it returns nil and the reason. The reason is value.Present if the
 	// method's assumptions do not hold for t.
-	Lifetime(s *Solver, t *Target, work int) (*Lifetime, value.Reason)
-
-	String() string
+	lifetime func(s *Solver, t *Target, work int) (*Lifetime, value.Reason)
 }
 
 // methods are in the order in which they are tried: cheap and exact ones first.
-var methods = []Method{unrepairedMethod{}, calendarMethod{}, expectedOutagesMethod{}, markovMethod{}}
+var methods = []Method{
+	{"unrepaired", (*Solver).staysDown, (*Solver).lifetimeUnrepaired},
+	{"dates", (*Solver).hasDates, (*Solver).lifetimeByDates},
+	{"outages", (*Solver).hasOtherLaws, (*Solver).lifetimeByOutages},
+	{"states", func(*Solver, *Target) bool { return true }, (*Solver).lifetimeByStates},
+}
 
-// methodsFor lists the methods that apply to t and are not switched off. The last, markovMethod, applies to every target.
+// methodsFor lists the methods that apply to t and are not switched off. The last applies to every target.
 func (s *Solver) methodsFor(t *Target) []Method {
-	return slices.DeleteFunc(slices.Clone(methods), func(m Method) bool { return method.Off(s.Context)[m.String()] || !m.Applies(s, t) })
+	return slices.DeleteFunc(slices.Clone(methods), func(m Method) bool { return method.Off(s.Context)[m.name] || !m.applies(s, t) })
 }
 
 // lifetimeOf tries the methods that apply to t in order, and returns the first lifetime found. If all fail it returns nil and the last
@@ -37,7 +40,7 @@ func (s *Solver) methodsFor(t *Target) []Method {
 func (s *Solver) lifetimeOf(t *Target, work int) (*Lifetime, value.Reason) {
 	reason := value.TooLarge
 	for _, m := range s.methodsFor(t) {
-		l, why := m.Lifetime(s, t, work)
+		l, why := m.lifetime(s, t, work)
 		if l != nil {
 			return l, value.Present
 		}
@@ -209,7 +212,7 @@ func effectiveEnd(curve func(times []float64) []value.Interval, scale float64) f
 	return 0
 }
 
-// Methods returns the names of the methods that a test can switch off with method.Without.
+// Methods returns the names of the methods that a test can switch off with method.Without: all but the last.
 func Methods() []string {
-	return append([]string{"modules"}, structure.Each(methods[:len(methods)-1], Method.String)...) // the last one is the fallback
+	return append([]string{"modules"}, structure.Each(methods[:len(methods)-1], func(m Method) string { return m.name })...)
 }

@@ -28,7 +28,7 @@ func NewReporter(s *structure.Structure, at float64, sharing int) *Reporter {
 	if s.Modules != nil { // computing the availability by modules has taken less work
 		work *= 2
 	}
-	solver := &Solver{Context: s.Ctx, At: at, Work: work * len(s.Roots) / sharing, Waiting: len(s.Roots)}
+	solver := &Solver{Context: s.Ctx, At: at, Work: work * len(s.Roots) / sharing, Waiting: len(s.Roots), lifetimes: map[string]*Lifetime{}}
 	return &Reporter{s, solver, map[bdd.Ref]Outage{}}
 }
 
@@ -49,11 +49,11 @@ func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bo
 	rest, rate, _ := r.solver.withoutSinglePoints(r.toProcessFunction(t.Up, r.Support(t.Up), t.Target.Node))
 	p, err := r.solver.newProductChain(rest, rate)
 	if err != nil {
-		return Outage{}, true
+		return Outage{}, false
 	}
 	p.workAllowed = 10_000_000
 	o = p.boundWithin(limit)
-	return o, p.absorbed.unresolved() == 0
+	return o, o.Known && p.absorbed.unresolved() == 0
 }
 
 // addTo adds o to r as two measures: the mean time to the outage as mean, and the probability of no outage until time at as none. A measure

@@ -1,8 +1,6 @@
 package firstoutage
 
 import (
-	"slices"
-
 	"nines/model"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/structure"
@@ -11,13 +9,8 @@ import (
 	"nines/model/markov"
 )
 
-// unrepairedMethod is the method for targets in which nothing is repaired during the mission and no transition brings the target up again.
-// The reliability of such a target equals its point availability.
-type unrepairedMethod struct{}
-
-func (unrepairedMethod) String() string { return "unrepaired" }
-
-func (unrepairedMethod) Applies(s *Solver, t *Target) bool {
+// staysDown reports whether nothing in t is repaired during the mission and no transition brings t up again.
+func (s *Solver) staysDown(t *Target) bool {
 	back := make([][]renewal.Move, len(t.Processes))
 	for i, p := range t.Processes {
 		c := s.chain(p)
@@ -42,7 +35,8 @@ func (s *Solver) isRepairedInTime(p process.Process) bool {
 	return s.chain(p).Repaired
 }
 
-func (unrepairedMethod) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.Reason) {
+// lifetimeUnrepaired is the method for targets that stay down. The reliability of such a target equals its point availability.
+func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) {
 	l := &Lifetime{Endless: t.Prob(func(i int) []float64 { return t.Processes[i].LongRun().Pi }).P > 0}
 	for _, p := range t.Processes {
 		kinks, smooth := p.Kinks(s.At)
@@ -74,7 +68,7 @@ func (unrepairedMethod) Lifetime(s *Solver, t *Target, _ int) (*Lifetime, value.
 		return nil, value.Present
 	}
 	l.End = value.Certainly(end[0].P, end[0].Q)
-	if slices.ContainsFunc(t.Processes, s.isDated) { // repairs begin with the first inspection, so there is no curve
+	if s.hasDates(t) { // repairs begin with the first inspection, so there is no curve
 		return l, value.Present
 	}
 	if c := s.chain(t.Processes[0]); len(t.Processes) == 1 && len(c.Phases) == 0 && c.Chain != nil {
