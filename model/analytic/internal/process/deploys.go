@@ -3,6 +3,7 @@ package process
 import (
 	"context"
 	"math"
+	"slices"
 
 	"nines/model"
 	"nines/model/analytic/renewal"
@@ -90,23 +91,18 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 // deploys times the mean time that a bad deploy is live within t of its start (Takács, Introduction to the Theory of Queues, 1962, ch. 3).
 func (p *Deploys) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	d, values := p.deploys, len(p.longRun.Pi)
-	phases := [3]float64{d.Detect.Mean(), d.Rollback.Mean(), math.Inf(1)}
-	next := func(phase int) int { // skips the phases that take no time
-		for phases[phase] == 0 {
-			phase++
-		}
-		return phase
-	}
+	stages := slices.DeleteFunc([]float64{d.Detect.Mean(), d.Rollback.Mean()}, func(mean float64) bool { return mean == 0 })
+	live := func(stage int) bool { return stage < len(stages) }
 	opts := markov.Options{Context: ctx}
-	single, err := markov.Explore(next(0), func(phase int, emit func(int, float64)) {
-		if phase < 2 {
-			emit(next(phase+1), 1/phases[phase])
+	single, err := markov.Explore(0, func(stage int, emit func(int, float64)) {
+		if live(stage) {
+			emit(stage+1, 1/stages[stage])
 		}
 	}, opts)
 	if err != nil {
 		return nil, err
 	}
-	curve, err := single.Curve(nil, single.Where(func(phase int) bool { return phase < 2 }), times, opts)
+	curve, err := single.Curve(nil, single.Where(live), times, opts)
 	if err != nil {
 		return nil, err
 	}
