@@ -356,8 +356,9 @@ func (u DisjointSets) Find(i int) int {
 func (u DisjointSets) Join(i, j int) { u[u.Find(i)] = u.Find(j) }
 
 // Divide splits c at the shared domains: those that nothing else affects and that surround several sets of interacting
-// parts. The sets are independent given the history of these domains, and each includes the domains around it. It
-// returns nothing if the sets are coupled in another way, or a shared domain is not exponential or never repaired.
+// parts. The sets are independent given the history of these domains and of the shocks that are Shared, and each
+// includes the domains around it. It returns nothing if the sets are coupled in another way, or a shared domain is not
+// exponential or never repaired.
 func (c *Coupled) Divide() (domains []int, sets []*Coupled) {
 	if len(c.Maintenances) > 0 {
 		return nil, nil // the calendar couples them
@@ -389,7 +390,13 @@ func (c *Coupled) DivideAtDomains(targets []Target) (domains []int, sets []*Coup
 		tie(c.System.Queue(k))
 	}
 	for _, k := range c.Shocks {
-		tie(c.System.Shocks[k].Parts)
+		if shock := &c.System.Shocks[k]; shock.Shared {
+			for i := range shock.Parts {
+				tie(shock.Parts[i : i+1])
+			}
+		} else {
+			tie(shock.Parts)
+		}
 	}
 	var maintained []int
 	for _, k := range c.Maintenances {

@@ -6,6 +6,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,6 +70,52 @@ func design(seed uint64) string {
 	return b.String()
 }
 
+// designWithTies writes a design whose groups a shock strikes, or whose stacks take over from each other in the same zones, or both.
+func designWithTies(seed uint64) string {
+	rng := rand.New(rand.NewPCG(seed, 2929))
+	var b strings.Builder
+	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
+	between := func(low, high float64) float64 { return low * math.Pow(high/low, rng.Float64()) }
+	some := func(of ...string) string { return of[rng.IntN(len(of))] }
+	stacks, groups := 1+int(seed%2), 2+rng.IntN(2)
+	var parts []string
+	var kinds []string
+	line("domain zone[3] { fails every %.3gd repair %.3gh }", between(300, 3000), between(0.5, 12))
+	for i := range groups {
+		line("component part%d { fails every %.3gd repair %.3gm }", i, between(20, 400), between(10, 600))
+		parts, kinds = append(parts, fmt.Sprint("part", i)), append(kinds, some(
+			fmt.Sprintf("quorum %%s { part%d x 3 in zone elect %.3gs }", i, between(1, 60)),
+			fmt.Sprintf("pool %%s { 2 of part%d x 3 in zone }", i),
+			fmt.Sprintf("standby %%s { part%d x 2 in zone detect %.3gs switch %.3gs }", i, between(5, 300), between(5, 600)),
+			fmt.Sprintf("standby %%s { part%d x 2 in zone detect %.3gs switch %.3gs }", i, between(5, 60), between(5, 120))))
+	}
+	alone := rng.IntN(3) == 0 // each stack has a part in a zone of its own
+	for k := range stacks {
+		var needed []string
+		for i, kind := range kinds {
+			needed = append(needed, fmt.Sprintf("group%d_%d", k, i))
+			line(kind, needed[i])
+		}
+		if alone {
+			line("component single%d in zone[%d] { fails every %.3gd repair %.3gm }", k, k+1, between(50, 500), between(5, 100))
+			needed = append(needed, fmt.Sprint("single", k))
+		}
+		if stacks == 1 && rng.IntN(2) == 0 {
+			needed = append([]string{needed[0] + " else " + needed[1]}, needed[2:]...)
+		}
+		line("system stack%d = series(%s)", k, strings.Join(needed, ", "))
+	}
+	if stacks == 1 {
+		line("system main = stack0")
+	} else {
+		line("standby main { (stack0, stack1) detect %s switch %.3gm %s }", fmt.Sprintf(some("fixed(%.3gs)", "exponential(mean %.3gs)"), between(20, 900)), between(0.5, 30), some("", "", "returns"))
+	}
+	if stacks == 1 || rng.IntN(3) == 0 {
+		line("shock every %.3gy hits %s each %.3g%% repair %.3gh", between(0.3, 10), strings.Join(parts, ", "), between(5, 100), between(0.1, 8))
+	}
+	return b.String()
+}
+
 var downAndOutages = []model.Measure{model.Unavailability, model.Outages}
 
 // references are the unavailability and the outages of the designs, each with the half width of its 95 % interval, by the checksum of the text. They are
@@ -113,14 +160,23 @@ func recorded(t *testing.T, text string, sys *model.System) (figures [2]struct{ 
 
 // TestCells holds what is worked out by cells against the chain of all parts, or a long simulation: it is within 1 %, and within the
 // error that it states, but for one figure of twenty; and always within one of the two.
-func TestCells(t *testing.T) {
+func TestCells(t *testing.T) { compareCells(t, design, modeltest.Cases(6, 200)) }
+
+// TestCellsWithTies does the same for shocks over several cells, and for stacks in the same zones. Design 59 is nearly always down by a shock
+// to both stacks; its error would be over 10 %, so it must be left to the simulator.
+func TestCellsWithTies(t *testing.T) { compareCells(t, designWithTies, modeltest.Cases(4, 60), 59) }
+
+func compareCells(t *testing.T, design func(seed uint64) string, count int, refused ...uint64) {
 	var compared, outside int
-	for seed := range uint64(modeltest.Cases(6, 200)) {
+	for seed := range uint64(count) {
 		each(t, seed, design(seed), func(t *testing.T, sys *model.System) {
 			right := recorded(t, design(seed), sys)
-			results, _, err := analytic.Evaluate(method.Without(t.Context(), "joint"), sys, analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages})
+			results, _, err := analytic.Evaluate(method.Without(t.Context(), "joint", "truncated"), sys, analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages})
+			if (err != nil) != slices.Contains(refused, seed) {
+				t.Fatalf("got the error %v", err)
+			}
 			if err != nil {
-				t.Fatal(err)
+				return
 			}
 			for i, m := range downAndOutages {
 				got, known := results[0].Find(m)

@@ -223,7 +223,11 @@ func Cell(c *model.Coupled, references map[int][]string, opts markov.Options, so
 		steady, err = solve(chain)
 		return chain, steady, err
 	}
-	for limit := 3; errors.Is(err, markov.ErrSize) || err == nil && chain.Beyond(steady) > negligibleProbability && chain.Len() < largeCellStates; limit++ {
+	struck := 0 // parts that one strike may take down, which is not rare as independent failures of so many are
+	for i := range c.Parts {
+		struck += min(1, len(c.StruckBy(i)))
+	}
+	for limit := max(3, struck+1); errors.Is(err, markov.ErrSize) || err == nil && chain.Beyond(steady) > negligibleProbability && chain.Len() < largeCellStates; limit++ {
 		if chain, err = exploreStates(c, strict, limit, opts); err != nil {
 			break
 		}

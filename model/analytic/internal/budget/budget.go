@@ -18,7 +18,7 @@ import (
 // are summed.
 func Add(l *longrun.Solution) {
 	situations := l.Situations
-	if l.SharedDomains() != nil { // fewer scenarios will do for shares
+	if l.HasCells { // fewer scenarios will do for shares
 		largest := slices.MaxFunc(l.Targets, func(a, b *structure.Target) int { return cmp.Compare(a.Down, b.Down) }).Down
 		of, _ := l.ByEvents(longrun.Events-1, 0.03*max(largest, 1e-15))
 		situations = []*longrun.Situation{of}

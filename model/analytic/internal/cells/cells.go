@@ -1,9 +1,9 @@
 // Package cells divides a system whose interacting parts have too many states for one Markov chain.
 //
-// A cell is a set of parts that interact strongly: the members of a standby or an electing quorum with what its switch needs, the parts of one shock,
+// A cell is a set of parts that interact strongly: the members of a standby or an electing quorum with what its switch needs,
 // or redundant parts that share a crew or planned work. What cells share is replaced in each cell by an independent stand-in, its image. Planned work
 // takes out the cell's own parts at random times, and a crew also serves virtual customers that bring the load of the other cells. Shared domains
-// stay as they are, see the package environment.
+// and shocks stay as they are, see the package environment.
 package cells
 
 import (
@@ -32,7 +32,8 @@ type Image struct {
 
 // Divide gives each cell of a system an image of what it shares. Crews with a high load or that repair
 // domains stay shared, and so does all planned work if any of it takes out a part that is known by a probability alone.
-func Divide(sys *model.System, targets []model.Target) *Division {
+func Divide(given *model.System, targets []model.Target) *Division {
+	sys := withSharedShocks(given)
 	planned := func(m *model.Maintenance) bool { return !m.Inspects }
 	if slices.ContainsFunc(sys.Maintenances, func(m model.Maintenance) bool {
 		return planned(&m) && slices.ContainsFunc(m.Takes, func(p int) bool { return p != model.None && sys.Parts[p].Static != nil })
@@ -42,7 +43,7 @@ func Divide(sys *model.System, targets []model.Target) *Division {
 	cell := partitionIntoCells(sys, targets, planned)
 	own := *sys.WithoutMaintenances(planned)
 	own.Parts, own.Crews = slices.Clone(own.Parts), nil
-	d := &Division{System: &own, Given: sys}
+	d := &Division{System: &own, Given: given}
 	for i := range sys.Maintenances {
 		if m := &sys.Maintenances[i]; planned(m) {
 			d.addPlannedWorkImages(sys, m, cell)

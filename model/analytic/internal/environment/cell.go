@@ -67,12 +67,17 @@ func (c *Kind) surroundingsIn(domains []int) int {
 	return c.index(func(k int) int { return domains[c.Around[k]] })
 }
 
-// exitRate is the rate at which a state is left by transitions that do not change the surroundings.
+// IsOwn reports whether a transition of the chain is caused by the cell itself, not by a domain or a shock.
+func (c *Cell) IsOwn(from, to int) bool {
+	return slices.Equal(c.States[from], c.States[to]) && c.Shock(from, to) < 0
+}
+
+// exitRate is the rate at which a state is left by transitions of the cell's own.
 func (c *Kind) exitRate(state int) float64 {
 	total := 0.0
 	to, rate := c.Chain.Row(state)
 	for k, j := range to {
-		if c.domainStateSets[j] == c.domainStateSets[state] {
+		if c.IsOwn(state, int(j)) {
 			total += rate[k]
 		}
 	}
@@ -102,6 +107,24 @@ func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 		if total == 0 { // the chain has left that transition out; go to the likeliest state instead
 			next[floats.MaxIdx(c.steady[to])] += p[i]
 		}
+	}
+	return next
+}
+
+// afterStrike returns the state distribution right after a shock that strikes at the given rate, in the surroundings at. p is the
+// distribution before.
+func (c *Kind) afterStrike(p []float64, at, shock int, rate float64) []float64 {
+	next := make([]float64, len(p))
+	for i, state := range c.statesIn[at] {
+		spared := 1.0
+		to, rates := c.Chain.Row(state)
+		for k, j := range to {
+			if c.Shock(state, int(j)) == shock && c.domainStateSets[j] == at {
+				next[c.position[j]] += p[i] * rates[k] / rate
+				spared -= rates[k] / rate
+			}
+		}
+		next[i] += p[i] * max(0, spared)
 	}
 	return next
 }
@@ -173,7 +196,7 @@ func (c *Kind) uniformisedStep(at int, m blas64.General) blas64.General {
 		floats.AddScaled(row(next, i), 1-c.exitRate(state)/c.maxRate, row(m, i))
 		to, rate := c.Chain.Row(state)
 		for k, j := range to {
-			if c.domainStateSets[j] == at {
+			if c.IsOwn(state, int(j)) {
 				floats.AddScaled(row(next, i), rate[k]/c.maxRate, row(m, c.position[j]))
 			}
 		}

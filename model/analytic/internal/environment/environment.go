@@ -25,7 +25,7 @@ import (
 	"nines/model/markov"
 )
 
-// A Domain is a Markov process that nothing else affects.
+// A Domain is a Markov process that nothing else affects. A shock counts as one with a single state, and a move from there to there.
 type Domain struct {
 	Pi    []float64 // long-run probabilities of its states
 	Moves []Move
@@ -45,6 +45,19 @@ type Cell struct {
 	States [][]int       // by state of the chain: the state of each of those domains
 	Value  []int         // by state of the chain: the value that the rest of the system sees, less than Values
 	Values int
+	Struck [][]int // by state of the chain and domain: the number of parts that it has taken down, if it is a shock; nil: there is none
+}
+
+// Shock returns the domain that is a shock and causes a transition of the chain, or -1.
+func (c *Cell) Shock(from, to int) int {
+	if c.Struck != nil {
+		for d, n := range c.Struck[to] {
+			if n > c.Struck[from][d] {
+				return d
+			}
+		}
+	}
+	return -1
 }
 
 // An Environment is a set of domains with the cells in them. It is not safe for concurrent use.
@@ -112,6 +125,7 @@ func (e *Environment) isCovered(domains []int) bool {
 
 // A lastEvent is an event by which the domains came to their present states.
 type lastEvent struct {
+	domain      int
 	stateBefore []int   // states of the domains
 	rate        float64 // in the time-reversed process, per second
 }
@@ -126,7 +140,7 @@ func (e *Environment) lastEvents(at []int) (all []lastEvent, total float64) {
 			before := slices.Clone(at)
 			before[d] = m.From
 			if rate := domain.Pi[m.From] * m.Rate / domain.Pi[at[d]]; rate > 0 && e.isCovered(before) {
-				all, total = append(all, lastEvent{before, rate}), total+rate
+				all, total = append(all, lastEvent{d, before, rate}), total+rate
 			}
 		}
 	}

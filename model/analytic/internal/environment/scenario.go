@@ -66,7 +66,7 @@ func (e *Environment) AfterMoves(events int, counts func(domain int, m Move) boo
 				var some []Scenario
 				rate := before.weight * m.Rate
 				for _, p := range e.mergedHistories(before.states, events+e.eventsWithoutAge) {
-					some = e.merge(some, e.scenario(rate*p.weight, now, e.afterEvent(p.cells, before.states, now)), e.mergeTolerance*rate)
+					some = e.merge(some, e.scenario(rate*p.weight, now, e.afterEvent(p.cells, d, before.states, now)), e.mergeTolerance*rate)
 				}
 				all = append(all, some...)
 			}
@@ -106,7 +106,7 @@ func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 			if e.ctx.Err() != nil {
 				return
 			}
-			start := e.afterEvent(older.cells, a.stateBefore, at)
+			start := e.afterEvent(older.cells, a.domain, a.stateBefore, at)
 			if events <= e.eventsWithoutAge {
 				effort.Spend(e.ctx, e.work)
 				visit(history{a.rate / total * older.weight, e.mapCells(func(i int, _ *Kind) []float64 { return advance(start[i], means[i]) })})
@@ -158,8 +158,12 @@ func (e *Environment) mapCells(of func(i int, c *Kind) []float64) [][]float64 {
 	return all
 }
 
-func (e *Environment) afterEvent(cells [][]float64, before, now []int) [][]float64 {
+// afterEvent returns the state distributions of the cells right after a move of a domain.
+func (e *Environment) afterEvent(cells [][]float64, domain int, before, now []int) [][]float64 {
 	return e.mapCells(func(i int, c *Kind) []float64 {
+		if d := e.domains[domain]; len(d.Pi) == 1 {
+			return c.afterStrike(cells[i], c.surroundingsIn(now), domain, d.Moves[0].Rate)
+		}
 		return c.afterJump(cells[i], c.surroundingsIn(before), c.surroundingsIn(now))
 	})
 }

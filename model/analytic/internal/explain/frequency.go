@@ -35,7 +35,7 @@ type ratesByCause = value.Sums[causedMove]
 // frequencies returns the outage frequency due to each block, and the target's total per second. Populations count only in the total. It returns
 // nil and 0 if frequencies are not known.
 func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFrequency, total float64) {
-	if f.unrepaired || f.target.IsStatic() || f.Domains != nil {
+	if f.unrepaired || f.target.IsStatic() || f.HasCells {
 		return nil, 0
 	}
 	byBlock = map[*structure.Block]outageFrequency{}

@@ -19,9 +19,11 @@ func (s subset) makePerfect(sys *model.System) {
 	for part := range s.parts {
 		structure.SetModes(&sys.Parts[part])
 	}
+	sys.Shocks = structure.Each(sys.Shocks, func(shock model.Shock) model.Shock { return shock.Without(func(p int) bool { return s.parts[p] }) })
 }
 
-// findCommon finds what belongs to one stack and what all have in common. It refuses stacks that are tied together in other ways.
+// findCommon finds what all stacks have in common, and counts all else as their own. The stacks are tied if they share something that cannot
+// be put in series with the standby: zones, a shock, or parts that they need in different ways.
 func (f *failover) findCommon() error {
 	f.ownOfStacks, f.commonToStacks = subset{map[int]bool{}, map[int]bool{}}, subset{map[int]bool{}, map[int]bool{}}
 	stacks, stacksOfPart, stacksOfNode := f.stackTargets(), map[int][]int{}, map[int]int{}
@@ -44,8 +46,10 @@ func (f *failover) findCommon() error {
 		i := slices.IndexFunc(parts, func(p int) bool { return stacksOfPart[p] != nil })
 		return i >= 0 && slices.ContainsFunc(parts, func(p int) bool { return !slices.Equal(stacksOfPart[p], stacksOfPart[parts[i]][:1]) })
 	}
-	if slices.ContainsFunc(f.before.Shocks, func(s model.Shock) bool { return spans(s.Parts) }) {
-		return f.refuse("a shock strikes more than one stack")
+	for _, shock := range f.before.Shocks {
+		if spans(shock.Parts) {
+			f.tied, f.reaches = true, append(f.reaches, shock.Parts...)
+		}
 	}
 	for _, image := range f.before.Images {
 		if spans(slices.Concat(image.Cells...)) {
@@ -54,15 +58,12 @@ func (f *failover) findCommon() error {
 	}
 	var doubtful []int
 	for _, p := range slices.Sorted(maps.Keys(stacksOfPart)) {
-		switch len(stacksOfPart[p]) {
-		case 1:
-			f.ownOfStacks.parts[p] = true
-		case len(stacks):
+		if n := len(stacksOfPart[p]); n == len(stacks) {
 			f.commonToStacks.parts[p] = true
-		default:
-			return f.refuse("some stacks have " + f.before.Parts[p].Name + " in common")
+		} else {
+			f.ownOfStacks.parts[p], f.tied = true, f.tied || n > 1
 		}
-		if f.commonToStacks.parts[p] || slices.ContainsFunc(f.before.Parts[p].Modes, func(m model.Mode) bool { return m.Round != nil }) {
+		if f.commonToStacks.parts[p] || isPatched(&f.before.Parts[p]) {
 			doubtful = append(doubtful, p)
 		}
 	}
@@ -72,15 +73,19 @@ func (f *failover) findCommon() error {
 	return f.checkCommonParts(doubtful)
 }
 
-// checkCommonParts checks parts, which are the parts common to all stacks and those with planned work. It returns an error unless three
-// conditions hold. All stacks need the common parts in the same way. A common domain that holds a stack's own parts takes down that whole
-// stack. Planned work takes down no whole stack, since another stack would then take over in time.
+func isPatched(p *model.Part) bool {
+	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Round != nil })
+}
+
+// checkCommonParts checks parts, which are the parts common to all stacks and those with planned work. The stacks are tied unless all need the
+// common parts in the same way, and a common domain that holds a stack's own parts takes down that whole stack. Of tied stacks only what
+// takes down each of them by itself stays common. Planned work must take down no single stack, since another would take over in time.
 func (f *failover) checkCommonParts(parts []int) error {
 	s, err := structure.BuildSettled(f.ctx, f.before.System, parts, f.stackTargets(), f.limits)
 	if err != nil {
 		return err
 	}
-	ownUp, holdsOwn := map[int]bool{}, map[int]bool{}
+	ownUp, holdsOwn, stacksDown := map[int]bool{}, map[int]bool{}, map[int]int{}
 	for _, b := range s.Blocks {
 		if f.ownOfStacks.parts[b.Part] {
 			ownUp[b.First] = true
@@ -91,15 +96,24 @@ func (f *failover) checkCommonParts(parts []int) error {
 	}
 	perfect := s.Weigh(structure.Perfect)
 	for _, node := range f.node.Children {
-		if s.M.Restrict(s.OK(node), ownUp) != s.M.Restrict(s.OK(f.node.Children[0]), ownUp) {
-			return f.refuse("the stacks need their common parts in different ways")
-		}
+		f.tied = f.tied || s.M.Restrict(s.OK(node), ownUp) != s.M.Restrict(s.OK(f.node.Children[0]), ownUp)
 		given, _ := perfect.Given(s.OK(node))
 		for _, b := range s.Blocks {
-			fatal := given[b.First] != nil && given[b.First][1] == 0
-			if f.ownOfStacks.parts[b.Part] && fatal || f.commonToStacks.parts[b.Part] && f.before.Parts[b.Part].Kind == model.Domain && !fatal && holdsOwn[b.Part] {
-				return f.refuse(f.before.Parts[b.Part].Name)
+			if given[b.First] != nil && given[b.First][1] == 0 {
+				stacksDown[b.Part]++
 			}
+		}
+	}
+	for p := range f.commonToStacks.parts {
+		f.tied = f.tied || holdsOwn[p] && stacksDown[p] < len(f.node.Children)
+	}
+	for _, p := range parts {
+		if f.tied && (stacksDown[p] < len(f.node.Children) || slices.Contains(f.reaches, p)) {
+			delete(f.commonToStacks.parts, p)
+			f.ownOfStacks.parts[p] = true
+		}
+		if f.ownOfStacks.parts[p] && stacksDown[p] > 0 && isPatched(&f.before.Parts[p]) {
+			return f.refuse(f.before.Parts[p].Name)
 		}
 	}
 	return nil

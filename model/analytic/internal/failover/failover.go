@@ -88,6 +88,8 @@ type failover struct {
 	node                        *model.Node
 	before, after               *cells.Division
 	ownOfStacks, commonToStacks subset      // what belongs to one stack only, and what all stacks share
+	tied                        bool        // the stacks fail together more often than by chance, even without commonToStacks
+	reaches                     []int       // the parts of the shocks that strike several stacks
 	sharedImageError            float64     // sum of Image.Together over the images that reach into several stacks
 	errorEstimate               cells.Image // of the parts that are added
 }
@@ -116,11 +118,15 @@ func (f *failover) replace(node int) error {
 	if err != nil {
 		return err
 	}
+	tie, err := f.untie(stacks)
+	if err != nil {
+		return err
+	}
 	standby, whole := *f.node, model.NewNode(model.Series)
 	standby.Children, standby.Waiting, w.Detect = nil, &w, dist.Fixed{}
 	whole.Name, whole.Title, whole.UpAt, whole.Pos = f.node.Name, f.node.Title, f.node.UpAt, f.node.Pos
-	var unnoticed, partial outside.Spell
-	lost, takeovers, allDown := 0.0, 0.0, 1.0 // share of requests lost without a takeover; takeovers per second; share of time all stacks are down
+	unnoticed, partial := outside.Spell{Share: tie.wait}, outside.Spell{}
+	lost, takeovers, allDown := tie.wait, 0.0, 1.0 // share of requests lost without a takeover; takeovers per second; share of time all stacks are down
 	for i, active := range f.activeShares(stacks) {
 		s, n := stacks[i], &f.before.Nodes[f.node.Children[i]]
 		standby.Children = append(standby.Children, structure.AddNode(f.after.System, model.NewNode(model.Series, f.addEquivalentPart(n.Name, n.Pos, s.shortAndLong...))))
@@ -129,7 +135,7 @@ func (f *failover) replace(node int) error {
 		f.errorEstimate.Error = max(f.errorEstimate.Error, quadratureError+s.Error+s.Any.Share)
 	}
 	if down := lost + takeovers*w.Switch.Mean() + allDown; down > 0 {
-		f.errorEstimate.Error += f.sharedImageError*allDown/down + f.hiddenFailureError(stacks, down)
+		f.errorEstimate.Error += (f.sharedImageError*allDown+tie.shareError)/down + f.hiddenFailureError(stacks, down)
 	}
 	f.after.Standbys[node] = structure.AddNode(f.after.System, standby)
 	whole.Children = []int{f.after.Standbys[node], f.addEquivalentPart(f.node.Name+": not noticed", f.node.Pos, unnoticed)}
@@ -142,9 +148,6 @@ func (f *failover) replace(node int) error {
 		whole.Children = append(whole.Children, structure.AddNode(f.after.System, some))
 	}
 	if len(f.commonToStacks.parts)+len(f.commonToStacks.nodes) > 0 { // the first stack, with only its common parts left to fail
-		if len(f.before.Shocks) > 0 {
-			return f.refuse("the stacks have parts in common, beside shocks")
-		}
 		whole.Children = append(whole.Children, f.node.Children[0])
 		f.ownOfStacks.makePerfect(f.after.System)
 	}
@@ -152,9 +155,18 @@ func (f *failover) replace(node int) error {
 	if f.errorEstimate.Memory = first.Any.Share / max(first.Any.Rate, math.SmallestNonzeroFloat64); lost > 0 && takeovers > 0 {
 		f.errorEstimate.Memory += math.Abs((first.Lost-first.afterDetection.Share)/lost-1) / takeovers
 	}
-	f.errorEstimate.RateError = f.errorEstimate.Error
+	f.errorEstimate.RateError = max(f.errorEstimate.Error, tie.rateError/max(takeovers, math.SmallestNonzeroFloat64))
 	f.after.Nodes[node], f.after.Images = whole, append(f.after.Images, f.errorEstimate)
 	return nil
+}
+
+// views returns the system without failures of what the stacks have in common: as it is, and as the standby sees it.
+func (f *failover) views() (actual, known cells.Division) {
+	actual, known = *f.before, *f.before
+	actual.System = structure.Clone(f.before.System)
+	f.commonToStacks.makePerfect(actual.System)
+	known.System = withoutHiddenFailures(actual.System, f.ownOfStacks.parts)
+	return actual, known
 }
 
 // quadratureError is the relative error of the quadrature over the time until an outage is noticed.
@@ -191,10 +203,7 @@ func (f *failover) stackTargets() (all []model.Target) {
 
 // solveStacks computes the outages of each stack. Identical stacks are solved only once.
 func (f *failover) solveStacks() ([]stack, error) {
-	actual, known := *f.before, *f.before
-	actual.System = structure.Clone(f.before.System)
-	f.commonToStacks.makePerfect(actual.System)
-	known.System = withoutHiddenFailures(actual.System, f.ownOfStacks.parts)
+	actual, known := f.views()
 	all, alike := make([]stack, len(f.node.Children)), copies.Find(actual.System, f.stackTargets())
 	for i, node := range f.node.Children {
 		if all[i] = all[alike[i].Of]; alike[i].Of != i {

@@ -15,7 +15,8 @@ import (
 
 // sharedDomains describes the shared domains and their cells to the package environment.
 type sharedDomains struct {
-	domains      []environment.Domain
+	domains      []environment.Domain // those of Domains, then the strikes of the shocks that cells share
+	strikes      []strike
 	kinds        []cellKind
 	blocks       []*structure.Block       // of all cells and domains
 	domainBlocks map[*structure.Block]int // the block of each domain, mapped to its index in domains
@@ -24,15 +25,34 @@ type sharedDomains struct {
 	environment  *environment.Environment // nil: not needed yet
 }
 
-// A cellKind is a set of cells with identical Markov chains in the same domains.
+// A strike is one way in which a shared shock comes about.
+type strike struct {
+	parts []int // of the shock
+	modes []int // in which it takes each of them down
+}
+
+// A cellKind is a set of cells with identical Markov chains in the same domains and shocks.
 type cellKind struct {
+	environment.Cell
 	cells              []*structure.Group
 	droppedProbability float64 // the probability of the states that are left out of the chain
 }
 
-func (k *cellKind) asEnvironmentCell() environment.Cell {
-	g := k.cells[0]
-	return environment.Cell{Chain: g.Chain.Chain, Steady: g.Steady, Around: g.Around, States: g.DomainStates, Value: g.Values, Values: len(g.Visible)}
+// asCell describes g to the package environment.
+func (s *sharedDomains) asCell(g *structure.Group) environment.Cell {
+	c := environment.Cell{Chain: g.Chain.Chain, Steady: g.Steady, Around: g.Around, States: g.DomainStates, Value: g.Values, Values: len(g.Visible)}
+	for i := 0; i < len(g.Steady) && s.strikes != nil; i++ {
+		state, struck := g.Chain.State(i), make([]int, len(s.domains))
+		for k, strike := range s.strikes {
+			for local, part := range g.Parts {
+				if n := slices.Index(strike.parts, part); n >= 0 && g.System.Parts[part].Automaton.States[state[local]].Mode == strike.modes[n] {
+					struck[len(s.domains)-len(s.strikes)+k]++
+				}
+			}
+		}
+		c.Struck = append(c.Struck, struck)
+	}
+	return c
 }
 
 // roundedCount returns the number of cells rounded up to a power of 2, so that a system with one more cell can usually reuse the scenarios.
@@ -51,14 +71,23 @@ func (l *Solution) findSharedDomains() error {
 		}
 		s.domains = append(s.domains, d)
 	}
+	for k, shock := range l.Sys.Shocks {
+		if shock.Shared && slices.ContainsFunc(l.Blocks, func(b *structure.Block) bool { return b.IsCell() && slices.Contains(b.Group.Shocks, k) }) {
+			for _, way := range shock.Strikes {
+				s.domains = append(s.domains, environment.Domain{Pi: []float64{1}, Moves: []environment.Move{{Rate: 1 / way.Every.Mean()}}})
+				s.strikes = append(s.strikes, strike{shock.Parts, way.Modes})
+			}
+		}
+	}
 	var keys []string // by kind
 	for _, b := range l.Blocks {
 		if k := slices.Index(l.Domains, b.Part); k >= 0 {
 			s.blocks, s.domainBlocks[b] = append(s.blocks, b), k
 		} else if g := b.Group; b.IsCell() {
-			key := fmt.Sprint(g.Chain.Digest(), g.Around, g.Values)
+			c := s.asCell(g)
+			key := fmt.Sprint(g.Chain.Digest(), g.Around, g.Values, c.Struck)
 			if g.Kind = slices.Index(keys, key); g.Kind < 0 {
-				g.Kind, keys, s.kinds = len(keys), append(keys, key), append(s.kinds, cellKind{droppedProbability: g.Chain.Beyond(g.Steady)})
+				g.Kind, keys, s.kinds = len(keys), append(keys, key), append(s.kinds, cellKind{Cell: c, droppedProbability: g.Chain.Beyond(g.Steady)})
 			}
 			s.blocks, s.kinds[g.Kind].cells = append(s.blocks, b), append(s.kinds[g.Kind].cells, g)
 		}
@@ -77,11 +106,10 @@ func (l *Solution) dropRareStates() error {
 	work := 0
 	for k := range l.sharedDomains.kinds {
 		kind := &l.sharedDomains.kinds[k]
-		cell := kind.asEnvironmentCell()
-		if standIns := cell.Reduce(little * l.GroupStates / len(l.sharedDomains.kinds)); standIns != nil {
+		if standIns := kind.Reduce(little * l.GroupStates / len(l.sharedDomains.kinds)); standIns != nil {
 			for i, by := range standIns {
 				if by != i {
-					kind.droppedProbability += cell.Steady[i]
+					kind.droppedProbability += kind.Steady[i]
 				}
 			}
 			for _, g := range kind.cells {
@@ -89,9 +117,9 @@ func (l *Solution) dropRareStates() error {
 					return err
 				}
 			}
-			cell = kind.asEnvironmentCell()
+			kind.Cell = l.sharedDomains.asCell(kind.cells[0])
 		}
-		work += cell.Work()
+		work += kind.Work()
 	}
 	if work > most*l.GroupStates {
 		return markov.ErrSize
@@ -117,12 +145,12 @@ func mergeIntoStandIns(g *structure.Group, standIns []int) (err error) {
 	return err
 }
 
-// SharedDomains returns the domains that cells share, in the order of Domains; nil if there are none.
+// SharedDomains returns the domains that cells share, in the order of Domains.
 func (l *Solution) SharedDomains() []environment.Domain {
 	if l.sharedDomains == nil {
 		return nil
 	}
-	return l.sharedDomains.domains
+	return l.sharedDomains.domains[:len(l.Domains)]
 }
 
 // ByEvents returns a situation of all targets whose scenarios distinguish the given number of latest events of the shared domains. Two
@@ -141,8 +169,7 @@ func (l *Solution) situationFromHistories(name string, find func(*environment.En
 	})
 	var processOf []func([]float64) renewal.Process // by kind, without the moves that domains cause
 	for _, kind := range s.kinds {
-		g := kind.cells[0]
-		processOf = append(processOf, g.Processes(func(i, j int) bool { return slices.Equal(g.DomainStates[i], g.DomainStates[j]) }))
+		processOf = append(processOf, kind.cells[0].Processes(kind.IsOwn))
 	}
 	of = &Situation{Targets: l.Targets, Blocks: s.blocks}
 	for _, history := range found {
@@ -167,9 +194,8 @@ func (l *Solution) environment() *environment.Environment {
 		var kinds []*environment.Kind
 		var counts []int
 		for _, k := range s.kinds {
-			c := k.asEnvironmentCell()
-			kind, _ := l.Cache.Cells.Get(l.Ctx, fmt.Sprint(c.Chain.Digest(), c.Around, c.States, c.Value), func(context.Context) (*environment.Kind, error) {
-				return environment.NewKind(c, s.domains), nil
+			kind, _ := l.Cache.Cells.Get(l.Ctx, fmt.Sprint(k.Chain.Digest(), k.Around, k.States, k.Value, k.Struck), func(context.Context) (*environment.Kind, error) {
+				return environment.NewKind(k.Cell, s.domains), nil
 			})
 			kinds, counts = append(kinds, kind), append(counts, k.roundedCount())
 		}

@@ -19,7 +19,7 @@ const Events = 2
 // the latest events of the domains and the times since then; see package environment. The figures are estimates. Their error is taken to be
 // the difference between following Events and Events-1 events. It costs a pass over the diagram for each of a few hundred scenarios.
 func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, error) {
-	if l.Domains == nil {
+	if !l.HasCells {
 		return nil, nil
 	}
 	if err := l.findSharedDomains(); err != nil {
@@ -124,19 +124,19 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 // A reversal is that a target comes up when a domain fails, or goes down when one is repaired: a hung member of a pool does no harm while
 // its zone is known to be down. Reversals are counted as if one block changed at a time, and all of them are part of the error.
 func (l *Solution) nonCoherentMoves() func(s *Scenario) (failures, repairs structure.Moves) {
-	causedBy := func(g *structure.Group, failure bool) func([]float64) renewal.Process {
-		return g.Processes(func(i, j int) bool {
-			for k, from := range g.DomainStates[i] {
-				if to := g.DomainStates[j][k]; to != from {
-					return l.isDomainFailure(g.Around[k], environment.Move{From: from, To: to}) == failure
+	causedBy := func(c cellKind, failure bool) func([]float64) renewal.Process {
+		return c.cells[0].Processes(func(i, j int) bool {
+			for k, from := range c.States[i] {
+				if to := c.States[j][k]; to != from {
+					return l.isDomainFailure(c.Around[k], environment.Move{From: from, To: to}) == failure
 				}
 			}
-			return false
+			return failure && c.Shock(i, j) >= 0
 		})
 	}
 	var byFailures, byRepairs []func([]float64) renewal.Process // by kind
 	for _, kind := range l.sharedDomains.kinds {
-		byFailures, byRepairs = append(byFailures, causedBy(kind.cells[0], true)), append(byRepairs, causedBy(kind.cells[0], false))
+		byFailures, byRepairs = append(byFailures, causedBy(kind, true)), append(byRepairs, causedBy(kind, false))
 	}
 	return func(s *Scenario) (failures, repairs structure.Moves) {
 		failures, repairs = make(structure.Moves, l.M.Vars()), make(structure.Moves, l.M.Vars())
@@ -175,7 +175,11 @@ func (l *Solution) domainFailureRate(states []int) (rate float64) {
 }
 
 // isDomainFailure reports whether m takes the shared domain with the given index from a state that answers to a state that does not.
+// So does every strike of a shock.
 func (l *Solution) isDomainFailure(domain int, m environment.Move) bool {
+	if domain >= len(l.Domains) {
+		return true
+	}
 	states := l.Sys.Parts[l.Domains[domain]].Automaton.States
 	return states[m.From].Condition.Answers() && !states[m.To].Condition.Answers()
 }

@@ -34,10 +34,10 @@ type jointMatrix = [][]float64
 // Cells are taken to be independent given the scenario now and the states of the shared domains later. That is not quite so if a domain has
 // changed in between, since it did so at one moment for all cells; rough is that part of the result.
 func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale float64) (down, rough []float64, err error) {
-	least, blocks, domains := 1e-5*scale, l.Support(f), l.SharedDomains()
+	least, blocks := 1e-5*scale, l.Support(f)
 	average := []longrun.Scenario{{Weight: 1}}
 	scenarios := average
-	if domains != nil {
+	if l.HasCells {
 		of, _ := l.ByEvents(longrun.Events, 1e-4*scale)
 		scenarios = slices.DeleteFunc(of.Scenarios, func(s longrun.Scenario) bool { return s.Weight < least })
 	}
@@ -56,7 +56,7 @@ func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale floa
 	down, rough = make([]float64, len(times)), make([]float64, len(times))
 	pairs := structure.MostPairs * len(times)
 	for k, t := range times {
-		joint, changes := map[*structure.Block]jointMatrix{}, make([]jointMatrix, len(domains))
+		joint, changes := map[*structure.Block]jointMatrix{}, make([]jointMatrix, len(l.Domains))
 		for _, b := range blocks {
 			if b.Group == nil {
 				joint[b] = blockJointProbs(l.Sys, b, t)
@@ -84,7 +84,7 @@ func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale floa
 					}
 				}
 				p := weight * l.ThenNot(f.Not(), f, joint, nil, &pairs)
-				if down[k] += p; !slices.Equal(later, s.Domains) {
+				if down[k] += p; !slices.Equal(later, s.Domains[:len(later)]) {
 					rough[k] += p
 				}
 			})
@@ -125,7 +125,7 @@ func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longru
 		if p <= least {
 			continue
 		}
-		if kept, around = append(kept, int32(i)), append(around, ""); g.Around != nil {
+		if kept, around = append(kept, int32(i)), append(around, ""); g.IsCell {
 			around[len(around)-1] = fmt.Sprint(g.DomainStates[i])
 		}
 	}

@@ -226,5 +226,5 @@ func (b *Block) IsRepaired() bool {
 // IsDated reports whether the probabilities of a block follow a calendar of planned work or inspections.
 func (b *Block) IsDated() bool { return b.Group != nil && len(b.Group.Maintenances) > 0 }
 
-// IsCell reports whether b is a cell: a dependence group that shares failure domains with other groups.
-func (b *Block) IsCell() bool { return b.Group != nil && b.Group.Around != nil }
+// IsCell reports whether b is a cell: a dependence group that shares failure domains or shocks with other groups.
+func (b *Block) IsCell() bool { return b.Group != nil && b.Group.IsCell }

@@ -37,7 +37,8 @@ type Group struct {
 	Shifted     []markov.Passed    // the jumps at the dates of the calendar
 	Inspected   *renewal.Inspected // exact solution for an inspected part (see inspected.go); nil if the chain is used
 
-	// The following are set only for a cell, a group that shares failure domains with other groups.
+	// The following are set only for a cell, a group that shares failure domains or shocks with other groups.
+	IsCell       bool
 	Around       []int   // indexes of Structure.Domains
 	SeenDomains  []int   // local indexes of the shared domains that also hold something outside of the cells
 	DomainStates [][]int // by state of the chain: the states of the domains around it
@@ -99,11 +100,13 @@ func (s *Structure) findGroups() {
 		return
 	}
 	s.partReferences = coupled.References(s.Sys, Each(s.Roots, func(t model.Target) int { return t.Node }), true)
+	whole := couplings
 	if s.Division != nil {
 		s.Domains, couplings = SplitAtDomains(couplings)
+		s.HasCells = len(couplings) > len(whole)
 	}
 	for _, c := range couplings {
-		g := &Group{Coupled: c}
+		g := &Group{Coupled: c, IsCell: s.HasCells && !slices.Contains(whole, c)}
 		for _, p := range c.Parts {
 			if k := slices.Index(s.Domains, p); k >= 0 {
 				g.Around = append(g.Around, k)
@@ -189,7 +192,7 @@ func (s *Structure) addGroupVariables(g *Group) {
 			v = len(g.Visible)
 			g.valueOfObserved[look], g.Visible = v, append(g.Visible, state)
 		}
-		if g.Values[i] = v; g.Around != nil {
+		if g.Values[i] = v; g.IsCell {
 			g.DomainStates = append(g.DomainStates, Each(domains, func(local int) int { return int(state[local]) }))
 		}
 	}
@@ -213,7 +216,7 @@ func (s *Structure) solveGroup(g *Group) (err error) {
 	switch {
 	case len(g.Maintenances) > 0:
 		err = s.solvePeriodic(g, opts)
-	case g.Around != nil:
+	case g.IsCell:
 		g.Chain, g.Steady, err = coupled.Cell(g.Coupled, s.partReferences, opts, steady)
 	default: // stacks are never truncated: nobody would know which one is active afterwards
 		if g.Chain, err = coupled.Lump(g.Coupled, s.partReferences, opts, !s.SmallChains && !g.HasStacks() && !method.Off(s.Ctx)["truncated"]); err == nil {

@@ -21,10 +21,10 @@ func (s *Structure) addAllVariables(inputs []int) {
 			s.addPartVariables(part)
 		}
 	}
-	if s.Domains != nil && s.cellsInSeries() { // first, so that all below them is worked out once for all scenarios
+	if s.HasCells && s.cellsInSeries() { // first, so that all below them is worked out once for all scenarios
 		s.addVariablesOfParts(s.Domains)
 		for _, g := range s.groupOf {
-			if g != nil && g.Around != nil {
+			if g != nil && g.IsCell {
 				s.addGroupVariables(g)
 			}
 		}
@@ -44,7 +44,7 @@ func (s *Structure) addAllVariables(inputs []int) {
 // cellsInSeries reports whether only conjunctions depend on the cells in shared domains. Then their place in the order makes no
 // difference to the size of the diagram.
 func (s *Structure) cellsInSeries() bool {
-	isCell := func(part int) bool { return s.groupOf[part] != nil && s.groupOf[part].Around != nil }
+	isCell := func(part int) bool { return s.groupOf[part] != nil && s.groupOf[part].IsCell }
 	above := make([]bool, len(s.Sys.Nodes)) // by node: depends on a cell
 	for _, nodes := range s.nodeGraph.Components {
 		depends := slices.ContainsFunc(nodes, func(node int) bool {

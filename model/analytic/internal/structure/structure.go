@@ -60,6 +60,7 @@ type Structure struct {
 	Lossy    []LossyCall             // calls that may be lost on their way
 	Losses   value.Sums[model.Event] // Keys: the causes of these losses
 	Domains  []int                   // parts: the domains that several cells share
+	HasCells bool                    // some groups share domains or shocks
 	Reached  []bool                  // by node: the targets depend on it
 	Admitted []bdd.Ref               // by node: neither a bad deploy nor an overload of the node itself fails the request
 	Shedding []bdd.Ref               // by node: it sheds requests
