@@ -43,7 +43,7 @@ func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes 
 	if err != nil {
 		return nil, nil, err
 	}
-	static, err := newStaticModel(l.Structure)
+	static, err := newStaticModel(l)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -29,7 +29,7 @@ type staticModel struct {
 // An addedPart stands for the takeovers of a node or for a shock.
 type addedPart struct {
 	cause string
-	chain *unlumpedChain // nil: the targets do not depend on it
+	chain *unlumpedChain // nil: the targets do not depend on it, or it is a shock to several cells
 	node  int
 	shock *model.Shock
 }
@@ -42,8 +42,9 @@ type unlumpedChain struct {
 	steady []float64
 }
 
-// newStaticModel returns the static model of s. That is s itself if no parts interact, or if a group has too many states without lumping.
-func newStaticModel(s *structure.Structure) (m *staticModel, err error) {
+// newStaticModel returns the static model of l. That is its own structure if no parts interact, or if a group has too many states without lumping.
+func newStaticModel(l *longrun.Solution) (m *staticModel, err error) {
+	s := l.Structure
 	m = &staticModel{Structure: s, domains: s.Domains, addedParts: map[int]*addedPart{}}
 	for _, b := range s.Blocks {
 		if b.Group == nil {
@@ -58,7 +59,7 @@ func newStaticModel(s *structure.Structure) (m *staticModel, err error) {
 	if m.chains == nil {
 		return m, nil
 	}
-	if m.Structure, err = structure.Build(s.Ctx, m.rewrite(s.Sys), s.Roots, structure.Plan{Limits: s.Limits}); err != nil {
+	if m.Structure, err = structure.Build(s.Ctx, m.rewrite(l), s.Roots, structure.Plan{Limits: s.Limits}); err != nil {
 		return nil, err
 	}
 	for _, b := range m.Blocks {
@@ -92,9 +93,9 @@ func unlump(s *structure.Structure, g *structure.Group) (u *unlumpedChain, err e
 	return u, err
 }
 
-// rewrite returns the static version of given, and records the parts that it adds in m.addedParts.
-func (m *staticModel) rewrite(given *model.System) *model.System {
-	sys := structure.Clone(given)
+// rewrite returns the static version of the system of l, and records the parts that it adds in m.addedParts.
+func (m *staticModel) rewrite(l *longrun.Solution) *model.System {
+	given, sys := l.Sys, structure.Clone(l.Sys)
 	sys.Crews, sys.Shocks, sys.Maintenances = nil, nil, nil
 	for i := range sys.Parts { // planned work counts as a failure
 		p := &sys.Parts[i]
@@ -109,15 +110,23 @@ func (m *staticModel) rewrite(given *model.System) *model.System {
 		m.addedParts[len(sys.Parts)] = &added
 		return structure.AddPart(sys, p)
 	}
+	for k := range given.Shocks {
+		shock := &given.Shocks[k]
+		struck := slices.DeleteFunc(slices.Clone(m.chains), func(c *unlumpedChain) bool { return !slices.Contains(c.Shocks, k) })
+		if len(struck) == 0 {
+			continue
+		}
+		cause, _ := add(structure.ShockEvent(shock), model.CommonCause, addedPart{chain: struck[0], shock: shock})
+		for _, part := range shock.Parts {
+			sys.Parts[part].Causes = append(slices.Clip(sys.Parts[part].Causes), cause)
+		}
+		if len(struck) > 1 { // cells, none of which knows about the others
+			all := allStruckTogether(l.Situations[0], struck, shock)
+			m.addedParts[cause].chain, sys.Parts[cause].Static = nil, &model.Prob{P: 1 - all, Q: all}
+		}
+	}
 	chainOf := map[int]*unlumpedChain{} // by node
 	for _, chain := range m.chains {
-		for _, k := range chain.Shocks {
-			shock := &given.Shocks[k]
-			cause, _ := add(structure.ShockEvent(shock), model.CommonCause, addedPart{chain: chain, shock: shock})
-			for _, part := range shock.Parts {
-				sys.Parts[part].Causes = append(slices.Clip(sys.Parts[part].Causes), cause)
-			}
-		}
 		for _, node := range chain.Groups {
 			chainOf[node] = chain
 		}
@@ -135,6 +144,18 @@ func (m *staticModel) rewrite(given *model.System) *model.System {
 		sys.Nodes[node] = group
 	}
 	return sys
+}
+
+// allStruckTogether returns the probability that a shock holds all of its parts down in all of some cells.
+func allStruckTogether(of *longrun.Situation, cells []*unlumpedChain, shock *model.Shock) (total float64) {
+	for _, s := range of.Scenarios {
+		p := s.Weight
+		for _, c := range cells {
+			p *= sumByPredicate(s.StatesOf(c.group), func(i int) bool { return c.allStruck(c.group.Chain.State(i), shock) }).P
+		}
+		total += p
+	}
+	return total
 }
 
 // weighByChain gives b the probabilities that the steady state of its chain implies, if it belongs to one.
@@ -173,11 +194,12 @@ func (m *staticModel) everHappens(b *structure.Block) bool {
 	return slices.ContainsFunc(chain.states, func(state model.Joint) bool { return m.valueIn(chain, b, state) != 0 })
 }
 
-// valueIn returns the value of a block in a state of its chain. A part counts as up while a shock has all of its parts down.
+// valueIn returns the value of a block in a state of its chain. A part counts as up while a shock has all of its parts down, unless
+// that depends on other cells.
 func (m *staticModel) valueIn(c *unlumpedChain, b *structure.Block, state model.Joint) int {
 	added := m.addedParts[b.Part]
 	if added == nil {
-		if shock := c.struckBy(state, b.Part); shock != nil && c.allStruck(state, shock) {
+		if shock := c.struckBy(state, b.Part); shock != nil && !shock.Shared && c.allStruck(state, shock) {
 			return 0
 		}
 		return b.ValueOf[state[c.Local(b.Part)]]
@@ -201,14 +223,14 @@ func (c *unlumpedChain) allStruck(state model.Joint, shock *model.Shock) bool {
 }
 
 // jointProbability returns the probability that all events of set happen together. It is NaN if they belong to different cells (dependence
-// groups inside shared domains).
+// groups that share domains or shocks).
 func (e *events) jointProbability(set []basicEvent) model.Prob {
 	byChain, known := e.sortByChain(set)
 	if !known {
 		return model.Prob{P: math.NaN(), Q: math.NaN()}
 	}
 	scenarios := e.analysis.scenarios
-	if e.domains != nil { // a cell's chain already includes the domains, so do not condition on them again
+	if e.analysis.HasCells { // a cell's chain already includes the domains, so do not condition on them again
 		scenarios = []weightedScenario{{Scenario: &longrun.Scenario{Weight: 1}}}
 	}
 	var mean model.Prob
@@ -238,7 +260,7 @@ func (e *events) jointProbability(set []basicEvent) model.Prob {
 func (m *staticModel) sortByChain(set []basicEvent) (map[*unlumpedChain][]basicEvent, bool) {
 	var cell *unlumpedChain
 	for _, x := range set {
-		if c := m.chainOf(x.block); c != nil && c.group.Around != nil && !slices.Contains(m.domains, x.block.Part) {
+		if c := m.chainOf(x.block); c != nil && c.group.IsCell && !slices.Contains(m.domains, x.block.Part) {
 			if cell != nil && cell != c {
 				return nil, false
 			}
