@@ -18,7 +18,7 @@ import (
 )
 
 // byCells returns the subproblems for evaluating the open targets by decomposition into cells. A cell is one redundancy group with a small
-// Markov chain of its own; see the packages cells and failover. The method applies to groups that share domains, planned work or a repair
+// Markov chain of its own; see the packages cells and failover. The method applies to groups that share domains, shocks, planned work or a repair
 // crew, and to standbys whose members are whole stacks. Its cost is linear in the number of cells, and its results are estimates.
 func (p *planner) byCells(open []int) []*subproblem {
 	var standbys value.Sums[string] // the sets of standbys of stacks that targets depend on, first the empty one

@@ -300,3 +300,37 @@ crew ops x 1 { repairs a, c }
 maintenance work { takes b every 1w for 3m announced }`, analytic.Options{MaxStates: 500})["s"]
 	measure(t, r, model.Planned, 0, 0)
 }
+
+// TestShockBeyondCap: a large cell follows few failures at a time, but never leaves out what one strike does.
+func TestShockBeyondCap(t *testing.T) {
+	sys := parse(t, `
+domain zone[3] { fails every 3y repair 2h }
+component broker { fails every 300d repair 1h  fails restart every 90d repair 1m }
+component db { fails every 100d repair 1h }
+quorum log { broker x 5 in zone elect 5s }
+standby store { db x 2 in zone detect 10s switch 30s }
+shock every 1y hits broker repair 6h
+system main = series(log, store)`)
+	got, _ := evaluateAll(t, sys, analytic.Options{LongRun: true, Targets: []string{"main"}}, "joint", "truncated")[0].Find(model.Unavailability)
+	// Three of five repairs of 6 h must be over. All else loses less than a tenth of that.
+	if least := 6 * 3600 * (1./5 + 1./4 + 1./3) / model.Year; got.Value < 0.99*least || got.Value > 1.1*least {
+		t.Errorf("got %s, want a little more than %g", modeltest.Text(got), least)
+	}
+}
+
+// TestSharedShockExplained: a shock over several cells is one single point of failure, as likely as that all four repairs are still going on.
+func TestSharedShockExplained(t *testing.T) {
+	sys := parse(t, `
+component a, b { fails every 10y repair 1m }
+standby first  { a x 2 detect 10s switch 1m }
+standby second { b x 2 detect 20s switch 2m }
+shock every 1y hits a, b each 50% repair 4h
+system main = first else second`)
+	found, _, err := analytic.Explain(method.Without(t.Context(), "joint", "truncated"), sys, analytic.ExplainOptions{Options: analytic.Options{Targets: []string{"main"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if singles, want := found[0].Singles, 3600/model.Year/16; len(singles) != 1 || singles[0].Cause != "shock" || math.Abs(singles[0].Probability/want-1) > 0.01 {
+		t.Errorf("got the single points %+v, want the shock with the probability %g", singles, want)
+	}
+}

@@ -98,7 +98,7 @@ func (v targetView) approximationNotes() (lines []string) {
 	if math.IsNaN(v.Down) || c.Coherent && c.Order == 0 && c.Count.Cmp(big.NewInt(1)) == 0 {
 		return nil
 	}
-	if v.All {
+	if v.All && !math.IsNaN(c.Sum) {
 		line := "they add up to " + quantity.Significant(c.Sum, 4)
 		if !math.IsNaN(c.Bound) {
 			line += ", 1 - Π(1 - p) is " + quantity.Significant(c.Bound, 4)

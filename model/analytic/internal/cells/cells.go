@@ -18,6 +18,8 @@ type Division struct {
 	Images   []Image
 	Given    *model.System // the system that was divided
 	Standbys map[int]int   // by standby of stacks in Given: the small standby that replaces it, see the package failover
+
+	TakeoverErrors map[int]float64 // by such a small standby: an error of its takeovers per second, beyond that of all frequencies
 }
 
 // An Image describes the stand-in for a crew or planned work that cells share, with the estimated errors that it causes.

@@ -146,7 +146,7 @@ func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float
 		}
 		list = append(list, m)
 	}
-	if b.Group != nil && b.Group.OnlyPart() != model.None { // the part says it all
+	if b.Group != nil && len(b.Group.Groups) == 0 && len(list) > 1 && list[1].Name == list[0].Name { // the part says it all
 		return list[1:]
 	}
 	return list
@@ -274,5 +274,5 @@ func groupEvents(g *structure.Group, states []float64, shared []int) []subevent 
 			})
 		}
 	}
-	return append(slices.Concat(ofParts...), others...)
+	return append(slices.Concat(ofParts...), slices.DeleteFunc(others, func(e subevent) bool { return g.SharesShock(e.Event) })...)
 }

@@ -36,7 +36,7 @@ func Standbys(sys *model.System, t model.Target) []int {
 // must all have the same Standbys. Replace also filters targets, in place, to those for which the copy is valid: those that depend on the
 // stacks in no other way. It returns markov.ErrSize if the method does not apply.
 func Replace(ctx context.Context, d *cells.Division, targets []int, limits structure.Limits) (*cells.Division, []int, error) {
-	next := &cells.Division{System: structure.Clone(d.System), Given: d.Given, Images: slices.Clone(d.Images), Standbys: map[int]int{}}
+	next := &cells.Division{System: structure.Clone(d.System), Given: d.Given, Images: slices.Clone(d.Images), Standbys: map[int]int{}, TakeoverErrors: map[int]float64{}}
 	standbys, inStack := Standbys(d.System, d.Targets[targets[0]]), map[int]bool{}
 	for _, node := range standbys {
 		f := &failover{ctx: ctx, limits: limits, node: &d.Nodes[node], before: withoutStandbys(d, node), after: next, errorEstimate: cells.Image{Cells: [][]int{nil}}}
@@ -138,6 +138,7 @@ func (f *failover) replace(node int) error {
 		f.errorEstimate.Error += (f.sharedImageError*allDown+tie.shareError)/down + f.hiddenFailureError(stacks, down)
 	}
 	f.after.Standbys[node] = structure.AddNode(f.after.System, standby)
+	f.after.TakeoverErrors[f.after.Standbys[node]] = tie.rateError
 	whole.Children = []int{f.after.Standbys[node], f.addEquivalentPart(f.node.Name+": not noticed", f.node.Pos, unnoticed)}
 	if partial.Share > 1e-9*(unnoticed.Share+allDown) {
 		if hasUpAt(f.after.System) {
@@ -155,7 +156,7 @@ func (f *failover) replace(node int) error {
 	if f.errorEstimate.Memory = first.Any.Share / max(first.Any.Rate, math.SmallestNonzeroFloat64); lost > 0 && takeovers > 0 {
 		f.errorEstimate.Memory += math.Abs((first.Lost-first.afterDetection.Share)/lost-1) / takeovers
 	}
-	f.errorEstimate.RateError = max(f.errorEstimate.Error, tie.rateError/max(takeovers, math.SmallestNonzeroFloat64))
+	f.errorEstimate.RateError = f.errorEstimate.Error
 	f.after.Nodes[node], f.after.Images = whole, append(f.after.Images, f.errorEstimate)
 	return nil
 }

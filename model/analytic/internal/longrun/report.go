@@ -66,7 +66,11 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	if node := l.standbyOf(t.Target); node != model.None && l.Request.Wants(model.Takeovers) {
 		g, k := l.GroupOf(node)
 		takeovers := g.Chain.Takeovers(g.Steady, k)
-		rate := t.Truncation.BoundRate(within(takeovers, takeovers*(x.relativeRateError+relativeError(x.rateError, x.Outages))), takeovers)
+		err := takeovers * (x.relativeRateError + relativeError(x.rateError, x.Outages))
+		if l.Division != nil {
+			err += l.Division.TakeoverErrors[node]
+		}
+		rate := t.Truncation.BoundRate(within(takeovers, err), takeovers)
 		if g.Truncated != model.None { // the members that had failed on the way there are still to be replaced
 			p := g.Block.Pi[g.Truncated]
 			rate.High += p / (1 - p) / g.Chain.TruncatedTime * float64(g.Chain.MaxFailed)

@@ -60,12 +60,21 @@ func (g *Group) Events() (all []model.Event) {
 	return all
 }
 
-// couplingCauses lists what makes the parts of a group interact.
+// SharesShock reports whether g is a cell and e is a shock that strikes other cells too.
+func (g *Group) SharesShock(e model.Event) bool {
+	return g.IsCell && slices.ContainsFunc(g.Shocks, func(k int) bool { return g.System.Shocks[k].Shared && ShockEvent(&g.System.Shocks[k]) == e })
+}
+
+// couplingCauses lists what makes the parts of a group interact, or the part of a cell that has only one.
 func (g *Group) couplingCauses() []model.Event {
-	all := g.Events()
-	for k := range g.Shocks {
-		shock := &all[len(g.Groups)+k]
-		shock.Name = shock.String()
+	all := slices.DeleteFunc(g.Events(), g.SharesShock)
+	for i, e := range all[len(g.Groups):] {
+		if e.Cause != model.PlannedWork.Cause() { // a shock
+			all[len(g.Groups)+i].Name = e.String()
+		}
+	}
+	if len(all)+len(g.Crews) == 0 {
+		return []model.Event{PartEvent(g.System, g.Parts[max(0, slices.IndexFunc(g.Parts, func(p int) bool { return g.System.Parts[p].Kind != model.Domain }))])}
 	}
 	return slices.Insert(all, len(g.Groups), Each(g.Crews, func(k int) model.Event {
 		return model.Event{Name: g.System.Crews[k].Name, Pos: g.System.Crews[k].Pos}
