@@ -309,7 +309,7 @@ component broker { fails every 300d repair 1h  fails restart every 90d repair 1m
 component db { fails every 100d repair 1h }
 quorum log { broker x 5 in zone elect 5s }
 standby store { db x 2 in zone detect 10s switch 30s }
-shock every 1y hits broker repair 6h
+shock every 1y hits broker each 100% repair 6h
 system main = series(log, store)`)
 	got, _ := evaluateAll(t, sys, analytic.Options{LongRun: true, Targets: []string{"main"}}, "joint", "truncated")[0].Find(model.Unavailability)
 	// Three of five repairs of 6 h must be over. All else loses less than a tenth of that.
