@@ -28,7 +28,7 @@ type checkFlags struct {
 }
 
 func (p *program) checkCommand() *cobra.Command {
-	f := &checkFlags{shown: map[model.Diagnostic]bool{}}
+	f := &checkFlags{decideFlags: decideFlags{verdictsOnly: true}, shown: map[model.Diagnostic]bool{}}
 	c := &cobra.Command{
 		Use:   "check FILE...",
 		Short: "Decide every requirement; for CI",

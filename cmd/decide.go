@@ -25,6 +25,8 @@ type decideFlags struct {
 	time       duration
 	seed       uint64
 	workers    int
+
+	verdictsOnly bool // the figures need be no more precise than it takes to decide
 }
 
 // decideConfidence is the default confidence of a simulated verdict.
@@ -116,7 +118,9 @@ func (d *decision) optionsFor(of []*model.Verdict) analytic.Options {
 		q := v.Requirement
 		opts.At = q.At
 		opts.Targets = append(opts.Targets, d.sys.Targets[q.Target].Name)
-		opts.Measures = append(opts.Measures, q.Measure)
+		if opts.Measures = append(opts.Measures, q.Measure); d.verdictsOnly {
+			opts.Deciding = append(opts.Deciding, q)
+		}
 	}
 	opts.Targets, opts.Measures = lists.Unique(opts.Targets), lists.Unique(opts.Measures)
 	return opts

@@ -86,6 +86,26 @@ func TestBoundsOfLarge(t *testing.T) {
 	}
 }
 
+// Bounds that are to decide a requirement are narrowed until they do, and no further.
+func TestBoundsDeciding(t *testing.T) {
+	s := tangle(3, 40, 3)
+	opts := Options{Targets: []string{s.Targets[0].Name}}
+	narrow, err := Bounds(t.Context(), &s.System, opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want, _ := narrow[0].Find(model.Unavailability)
+	q := &model.Requirement{Measure: model.Unavailability, Bound: model.ProbOf((1 + want.High) / 2)}
+	opts.Deciding = []*model.Requirement{q}
+	enough, err := Bounds(t.Context(), &s.System, opts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, _ := enough[0].Find(model.Unavailability); q.Judge(&enough[0]).Status != model.Pass || got.Low > want.Low || got.High <= want.High {
+		t.Errorf("got [%v, %v], want wider bounds than [%v, %v], below %v", got.Low, got.High, want.Low, want.High, q.Bound.P)
+	}
+}
+
 func TestBoundsOfNothing(t *testing.T) {
 	s := &sketch.Builder{}
 	p := s.Part("a", sketch.Stop(day, hour))

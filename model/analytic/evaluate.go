@@ -203,7 +203,7 @@ func (j job) addFromStart(l *longrun.Solution) error {
 		if l.Division != nil && l.Division.Standbys != nil { // the parts that stand for stacks do not know when these first fail
 			t.Omit(value.InDomains, model.MTTF, model.Reliability)
 		} else if j.Wants(model.MTTF, model.Reliability) {
-			first.Add(t)
+			first.Add(t, j.Request)
 		}
 	}
 	attime.AddAvailability(l.Structure, overTime, j.At)

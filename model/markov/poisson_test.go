@@ -8,7 +8,9 @@ import (
 
 func TestPoisson(t *testing.T) {
 	for _, mean := range []float64{1e-200, 1e-9, .3, 1, 17.5, 99.9, 100.1, 750, 1e4 + .5, 1e6, 3.3e7} {
-		w := poisson(mean)
+		w := new(poissonWeights)
+		w.set(3 * mean) // leaves nothing behind
+		w.set(mean)
 		what := fmt.Sprintf("mean %g: ", mean)
 		var all, first, second kahanSum
 		for i, v := range w.weigh {

@@ -2,6 +2,7 @@ package markov
 
 import (
 	"context"
+	"maps"
 	"math"
 	"slices"
 
@@ -56,10 +57,13 @@ func (u *uniformised) advance(m *Moment, dt float64) (loss float64, err error) {
 	mean := u.jumpRate * dt
 	w := u.jumps[mean]
 	if w == nil {
-		if len(u.jumps) == maxCachedWeights {
-			clear(u.jumps)
+		w = new(poissonWeights)
+		if len(u.jumps) == maxCachedWeights { // the memory of the longest is used again
+			longest := slices.Max(slices.Collect(maps.Keys(u.jumps)))
+			w = u.jumps[longest]
+			delete(u.jumps, longest)
 		}
-		w = poisson(mean)
+		w.set(mean)
 		u.jumps[mean] = w
 	}
 	copy(u.now, m.Prob)
@@ -130,9 +134,9 @@ type poissonWeights struct {
 	above []float64 // probability of more than that
 }
 
-// poisson returns the weights for the given mean. It starts at the mode, where Stirling's series gives the weight to the last digit,
+// set computes the weights for the given mean. It starts at the mode, where Stirling's series gives the weight to the last digit,
 // and multiplies its way outwards; nothing is cut off but what underflows, so sums in which the tails matter stay right.
-func poisson(mean float64) *poissonWeights {
+func (p *poissonWeights) set(mean float64) {
 	mode := math.Floor(mean)
 	top := math.Exp(-mean)
 	if mode < 100 {
@@ -145,7 +149,7 @@ func poisson(mean float64) *poissonWeights {
 		d := mean - mode
 		top = math.Exp(mode*(math.Log1p(d/mode)-d/mode)-series) / math.Sqrt(2*math.Pi*mode)
 	}
-	p := &poissonWeights{weigh: make([]float64, 0, 200+int(80*math.Sqrt(mean)))} // about as many as there are
+	p.weigh = slices.Grow(p.weigh[:0], 200+int(80*math.Sqrt(mean))) // about as many as there are
 	for k, w := mode, top; k > 0; k-- {
 		if w *= k / mean; w < underflowLimit {
 			break
@@ -158,11 +162,10 @@ func poisson(mean float64) *poissonWeights {
 		p.weigh = append(p.weigh, w)
 		w *= mean / (k + 1)
 	}
-	p.above = make([]float64, len(p.weigh))
+	p.above = append(p.above[:0], make([]float64, len(p.weigh))...)
 	for i := len(p.above) - 2; i >= 0; i-- {
 		p.above[i] = p.above[i+1] + p.weigh[i+1]
 	}
-	return p
 }
 
 // at returns the probabilities of k events and of more than k.

@@ -9,6 +9,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/faulttree"
+	"nines/model/analytic/internal/result"
 	"nines/model/bdd"
 )
 
@@ -23,9 +24,9 @@ func (e unavailabilityBounds) relativeGap() float64 {
 }
 
 // Bounds returns lower and upper bounds on the unavailability of each target, or ErrBounds if the targets are not Boolean. It builds trimmed
-// BDDs, which leave out the least likely states. They grow fourfold each round until the bounds are close, maxNodes is reached or ctx ends. If
+// BDDs, which leave out the least likely states. They grow fourfold each round until the bounds are close or decide q, maxNodes is reached or ctx ends. If
 // small BDDs do not suffice, it calls narrowByCases once before it goes on. If ctx has no deadline, it stops at sizes that take a few seconds.
-func Bounds(ctx context.Context, sys *model.System, targets []model.Target, maxNodes int) ([]model.Result, error) {
+func Bounds(ctx context.Context, sys *model.System, targets []model.Target, q result.Request, maxNodes int) ([]model.Result, error) {
 	const (
 		firstSize, sizeForCases, lastSize = 1 << 5, 1 << 11, 1 << 15 // nodes of a trimmed function
 		narrow, narrowByCases             = 1e-6, 1e-3               // relative gaps
@@ -38,7 +39,10 @@ func Bounds(ctx context.Context, sys *model.System, targets []model.Target, maxN
 	known := slices.Repeat([]unavailabilityBounds{{bdd.Prob{Q: 1}, bdd.Prob{P: 1}}}, len(targets))
 	_, timed := ctx.Deadline()
 	enough, limit := narrow, bdd.ErrNodes
-	isWide := func(e unavailabilityBounds) bool { return e.relativeGap() > enough }
+	isWide := func(e unavailabilityBounds) bool {
+		r := e.result(model.Target{})
+		return e.relativeGap() > enough && (e.low.P == 0 && e.high.P == 1 || !q.IsDecidedBy(&r, model.Availability, model.Unavailability, model.Nines))
+	}
 	for size := min(firstSize, max(1, maxNodes/64)); (timed || size <= lastSize) && slices.ContainsFunc(known, isWide); size *= 4 {
 		lowUp, highUp, err := t.Trimmed(ctx, t.targetUp, inputs, size, maxNodes)
 		if err != nil {
@@ -50,7 +54,7 @@ func Bounds(ctx context.Context, sys *model.System, targets []model.Target, maxN
 				known[i] = e
 			}
 		}
-		if size >= sizeForCases && enough == narrow {
+		if size >= sizeForCases && enough == narrow && slices.ContainsFunc(known, isWide) {
 			enough = narrowByCases
 			t.narrowByCases(ctx, inputs, known, enough)
 		}

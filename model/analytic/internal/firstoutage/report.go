@@ -33,11 +33,31 @@ func NewReporter(s *structure.Structure, at float64, sharing int) *Reporter {
 }
 
 // Add adds the mean time to the first outage and the reliability to the report of t.
-func (r *Reporter) Add(t *structure.Target) {
-	r.meanOverStaticParts(t).addTo(t.Report, model.MTTF, model.Reliability, r.solver.At)
+func (r *Reporter) Add(t *structure.Target, q result.Request) {
+	o, decides := r.firstToDecide(t, q)
+	if !decides {
+		o = r.meanOverStaticParts(t)
+	}
+	o.addTo(t.Report, model.MTTF, model.Reliability, r.solver.At)
 	if text := r.drawnOnceWarning(t); text != "" {
 		t.Remark(text, model.MTTF, model.Reliability)
 	}
+}
+
+// firstToDecide bounds the first outage of t with little work and then with more, until the bounds decide the requirements of q and are
+// within a tenth of each other. Estimates from cells are left to the full work, since their error is added later.
+func (r *Reporter) firstToDecide(t *structure.Target, q result.Request) (o Outage, decides bool) {
+	for work := cheapStep / 4; q.Deciding != nil && r.Division == nil && 8*work < r.solver.Work/max(1, r.solver.Waiting); work *= 8 {
+		quick, found := NewReporter(r.Structure, r.solver.At, 1), result.New(t.Target)
+		quick.solver.Work, quick.solver.Waiting = work, 1
+		o = quick.meanOverStaticParts(t)
+		o.addTo(found, model.MTTF, model.Reliability, r.solver.At)
+		if o.Known && o.Mean.High <= 1.1*o.Mean.Low && o.End.Down.High <= 1.1*o.End.Down.Low && q.IsDecidedBy(&found.Result, model.MTTF, model.Reliability) {
+			r.solver.Waiting--
+			return o, true
+		}
+	}
+	return o, false
 }
 
 // Within bounds the first outage of t using only the states with at most limit simultaneous failures. complete reports whether no state was

@@ -26,6 +26,16 @@ type Request struct {
 	LongRun  bool            // for repairable systems, compute only the long-run measures
 	Budget   bool            // also divide the down time among its causes
 	Rough    bool            // distinguish only the last event of shared domains, and do not estimate the resulting error
+
+	Deciding []*model.Requirement // see analytic.Options
+}
+
+// IsDecidedBy reports whether r is enough for each requirement in q.Deciding that is about one of measures. It holds r against the
+// requirements of all targets, since the copies of a target get its result.
+func (q Request) IsDecidedBy(r *model.Result, measures ...model.Measure) bool {
+	return q.Deciding != nil && !slices.ContainsFunc(q.Deciding, func(x *model.Requirement) bool {
+		return slices.Contains(measures, x.Measure.Basis()) && x.Judge(r).Status == model.Undecided
+	})
 }
 
 // Wants reports whether any of the measures is wanted.
