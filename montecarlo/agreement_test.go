@@ -1,6 +1,7 @@
 package montecarlo_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -154,6 +155,30 @@ func TestRareBesideFrequent(t *testing.T) {
 		compared, missed := agreement(t, "beside.nines", []byte(beside), montecarlo.Options{Runs: modeltest.Cases(300, 2000), Confidence: 0.999, Seed: seed})
 		if compared < 50 || missed > 0 {
 			t.Errorf("seed %d: of %d exact values some of %d targets lie outside of their 99.9 %% intervals", seed, compared, missed)
+		}
+	}
+}
+
+// TestFailuresDuringRounds: most outages of a pair are a failure while its other member is patched. Among many such pairs with one
+// calendar, the branch of a round must still find those of each.
+func TestFailuresDuringRounds(t *testing.T) {
+	text := "component vm { fails every 60d repair 10m }\n"
+	for i := range 12 {
+		text += fmt.Sprintf("service s%d { runs 1 of vm x 2  maintenance every week for fixed(10m) rolling }\n", i)
+	}
+	sys, diagnostics := dsl.Load("rounds.nines", []byte(text), dsl.Options{})
+	if sys == nil {
+		t.Fatal(diagnostics)
+	}
+	found, err := montecarlo.Simulate(t.Context(), sys, montecarlo.Options{Runs: 600, Measures: []model.Measure{model.Outages}, Confidence: 0.999, Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	const rate, out = 365. / 60, 600 / model.Year // of failures a year; years
+	want := 2*rate*rate*out + 2*365./7*rate*out   // a second failure, or one during the two turns of a round
+	for _, r := range found.Results {
+		if v, _ := r.Find(model.Outages); v.Low > want || v.High < want || v.High > 2.5*v.Low {
+			t.Errorf("%s has %s outages a year, want %.3g within a narrow interval", r.Target.Name, modeltest.Text(v), want)
 		}
 	}
 }

@@ -94,6 +94,11 @@ func (p *program) findPartners() {
 			}
 		}
 	}
+	for part := range p.parts { // planned work has the partners of what it takes out
+		for _, cause := range p.sys.Parts[part].Causes {
+			p.partners[cause] = append(p.partners[cause], p.partners[part]...)
+		}
+	}
 	count := make([]int, len(p.kinds)) // of each kind
 	for part := range p.partners {
 		all := distinct(p.partners[part])

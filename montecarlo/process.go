@@ -96,7 +96,7 @@ type moduleState struct {
 	timers    []timer
 }
 
-// An awayModule is one whose rates are not those at the start.
+// An awayModule is one that is recovering, or whose rates are not those at the start.
 type awayModule struct {
 	recoveryRate, rateDeficit float64
 	module                    int32
@@ -208,7 +208,7 @@ func (x *process) setState(module, to int32) {
 		m.changed = true
 		x.changed = append(x.changed, module)
 	}
-	apart := s.recoveryRate > 0 || s.rateDeficit != 0
+	apart := s.busy > 0 || s.recoveryRate > 0 || s.rateDeficit != 0
 	switch i := m.awayIndex; {
 	case i < 0 && apart:
 		m.awayIndex = int32(len(x.away))
