@@ -173,18 +173,20 @@ func (c *Check) headline() []string {
 
 // methods names the methods by which the requirements were decided.
 func (c *Check) methods() (words []string) {
-	used := map[model.Method]bool{}
+	used, estimated := map[model.Method]bool{}, false
 	for _, q := range c.Requirements {
 		how := q.Method
 		if how == model.Approximate && q.Status != model.Undecided && !strings.ContainsAny(q.Measured, "≈<>") {
 			how = model.Exact // to the digits printed
 		}
-		used[how] = true
+		used[how], estimated = true, estimated || q.estimated
 	}
 	if used[model.Exact] {
 		words = append(words, "exact")
 	}
-	if used[model.Approximate] {
+	if estimated {
+		words = append(words, "≈ estimated")
+	} else if used[model.Approximate] {
 		words = append(words, "≈ bounds")
 	}
 	if s := c.Simulation; used[model.Simulated] && s != nil {

@@ -43,6 +43,8 @@ type requirement struct {
 	Together   []step       `json:"together,omitempty"`                    // up to three changes with which it holds, where the remedy is not enough
 	Cases      *float64     `json:"cases,omitempty" schema:"probability"`  // share of what the params with ranges may be in which it holds
 	Wanted     float64      `json:"wanted,omitempty" schema:"probability"` // --sure: the share of cases that decides
+
+	estimated bool // the range of the value is an estimate, not a bound
 }
 
 type remedy struct {
@@ -83,7 +85,7 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 		Text: q.Text, Name: sys.Targets[q.Target].Name, position: position(q.Pos),
 		Status: v.Status, Measured: measuredText(v), Details: details(v), Reason: v.Reason, Broken: v.Broken, Ways: v.Ways, Cases: v.Cases, Wanted: v.Wanted,
 	}
-	if q.Survives == nil {
+	if r.estimated = v.Value != nil && v.Value.Estimated; q.Survives == nil {
 		r.Measure, r.At, r.Unit, r.Operator = string(q.Measure), q.At, q.Measure.Unit(), "<="
 		if q.AtLeast {
 			r.Operator = ">="
