@@ -109,7 +109,7 @@ func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 				return cell.System.Parts[part].Kind != model.Domain && joint.Local(part) != model.None
 			})
 		})
-		if len(own) > 1 && p.manyJointStates(own, only[0]) {
+		if len(own) > 1 && p.manyJointStates(own, only[0], len(joint.Shocks) > 0) {
 			return cellsRequired
 		}
 		if len(own) != 1 || structure.HasPlannedWork(joint) && !structure.HasPlannedWork(own[0]) {
@@ -190,15 +190,15 @@ type cellSize struct {
 }
 
 // manyJointStates reports whether the joint chain of cells, for target t, would have more than structure.FewStates states even after lumping.
-// Lumping reduces n identical cells of s states each to C(n+s-1, n) states.
-func (p *planner) manyJointStates(cells []*model.Coupled, t model.Target) bool {
+// Lumping reduces n identical cells of s states each to C(n+s-1, n) states. The limit is that of any chain if the cells are struck by a shock.
+func (p *planner) manyJointStates(cells []*model.Coupled, t model.Target, struck bool) bool {
 	references := coupled.References(p.division.System, []int{t.Node}, true)
 	counts, joint := map[cellSize]int{}, 1.0
 	return slices.ContainsFunc(cells, func(cell *model.Coupled) bool {
 		size := p.sizeOf(cell, references)
 		counts[size]++
 		joint *= float64(size.states+counts[size]-1) / float64(counts[size])
-		return joint > structure.FewStates
+		return joint > structure.FewStates && (!struck || joint > float64(p.StatesOfGroup()))
 	})
 }
 

@@ -116,6 +116,33 @@ func designWithTies(seed uint64) string {
 	return b.String()
 }
 
+// designOnCall writes two or three sites of which one is needed, or two, with the same people on call for all, behind one front door.
+func designOnCall(seed uint64) string {
+	rng := rand.New(rand.NewPCG(seed, 292929))
+	var b strings.Builder
+	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
+	between := func(low, high float64) float64 { return low * math.Pow(high/low, rng.Float64()) }
+	sites, groups, zones := 2+rng.IntN(2), 2+rng.IntN(2), []string{"", " in zone"}[rng.IntN(2)]
+	line("domain site[%d] { fails every %.3gy repair %.3gm", sites, between(3, 100), between(5, 100))
+	if zones != "" {
+		line("domain zone[3] { fails every %.3gd repair %.3gh }", between(300, 3000), between(0.5, 4))
+	}
+	var names, parts []string
+	for i := range groups {
+		line("component part%d { fails every %.3gd repair %.3gm }", i, between(10, 100), between(5, 150))
+		if rng.IntN(3) == 0 {
+			line("quorum group%d { part%[1]d x 3%s elect %.3gs }", i, zones, between(10, 100))
+		} else {
+			line("standby group%d { part%[1]d x 2%s detect %.3gs switch %.3gs }", i, zones, between(5, 100), between(30, 600))
+		}
+		names, parts = append(names, fmt.Sprint("group", i)), append(parts, fmt.Sprint("site.part", i))
+	}
+	line("service app { needs %s }\n}\nsystem sites = %d of site.app", strings.Join(names, ", "), 1+rng.IntN(sites-1))
+	line("component front { fails every %.3gy repair %.3gm }\nsystem main = series(front, sites)", between(1, 30), between(1, 30))
+	line("crew people x %d { repairs %s }", 1+rng.IntN(4)/3, strings.Join(parts, ", "))
+	return b.String()
+}
+
 var downAndOutages = []model.Measure{model.Unavailability, model.Outages}
 
 // references are the unavailability and the outages of the designs, each with the half width of its 95 % interval, by the checksum of the text. They are
@@ -166,17 +193,88 @@ func TestCells(t *testing.T) { compareCells(t, design, modeltest.Cases(6, 200)) 
 // to both stacks; its error would be over 10 %, so it must be left to the simulator.
 func TestCellsWithTies(t *testing.T) { compareCells(t, designWithTies, modeltest.Cases(4, 60), 59) }
 
+// TestCellsOfHardTies has stacks whose ties the method must either account for or refuse. The first is answered.
+func TestCellsOfHardTies(t *testing.T) {
+	const parts = `
+component a, b, c, d { fails every 60d repair 1h }
+service blue { needs a }
+service green { needs b }
+`
+	texts := []string{
+		// Without the stacks' own failures their cells never change.
+		`domain zone[2] { fails every 248d repair 1h }
+component pg, cache { fails every 40d repair 30m }
+component a, b in zone[2] { fails every 20d repair 20m }
+standby db { pg x 2 in zone detect 10s switch 20s }
+standby hot { cache x 2 in zone detect 9s switch 10s }
+service blue { needs a, hot, db }
+service green { needs b, db }
+standby main { (blue, green) detect 4m switch 4m }`,
+		// The shock also strikes what would stand in.
+		parts + `shock every 30d hits a, b, c each 70% repair 2h
+standby site { (blue, green) detect 2m switch 5m }
+system main = site else c`,
+		// The standby passes over the second stack, and stays with the third.
+		parts + `service first { needs blue, c }
+service second { needs green, c }
+service third { needs d }
+standby main { (first, second, third) detect 2m switch 5m }`,
+		// The second stack is active just when it serves less.
+		parts + `service first { needs blue, c }
+service second { needs green, c else d covers 70% }
+standby main { (first, second) detect 2m switch 5m }`,
+		// The outer standby does not notice what is hidden from the inner one.
+		`component a, b { fails every 40d repair 30m  fails silent every 200d detect 10m repair 1h }
+standby one { a x 2 detect 68s switch 4m }
+standby two { b x 2 detect 68s switch 4m }
+service blue { needs one }
+service green { needs two }
+standby main { (blue, green) detect 100s switch 30s }`,
+	}
+	compareCells(t, func(i uint64) string { return texts[i] }, len(texts), 1, 2, 3, 4)
+}
+
+// TestTruncatedByShock: the time beyond a truncation, in which nothing fails, must not lengthen the lower bound of the mttf.
+func TestTruncatedByShock(t *testing.T) {
+	sys := parse(t, `
+component a { fails every 77d repair 1h }
+component b { fails every 139d repair 3h }
+component c { fails every 120d repair 2h }
+component d { fails every 50d repair 30m }
+standby g0 { a x 2 detect 10s switch 2m }
+standby g1 { b x 2 detect 20s switch 1m }
+quorum g2 { c x 3 elect 30s }
+standby g3 { d x 2 detect 30s switch 3m }
+shock every 10d hits a, b, c, d each 100% repair 30s
+system main = series(g0, g1, g2, g3)`)
+	want := 86400 / (1./77 + 1./139 + 1./120 + 1./50 + 1./10) // any failure of an active member, and any strike; two followers add 1e-4
+	got, _ := evaluateAll(t, sys, analytic.Options{Targets: []string{"main"}, Measures: []model.Measure{model.MTTF}}, "joint")[0].Find(model.MTTF)
+	if !got.Bounded || got.Low > want || got.High < 0.999*want {
+		t.Errorf("got %s, want bounds around %g", modeltest.Text(got), want)
+	}
+}
+
+// TestCellsOnCall does the same for groups that back each other up and are too many for one cell, though they share a crew. Where
+// waiting for it may cause much of the down time there must be no estimate.
+func TestCellsOnCall(t *testing.T) {
+	compareCells(t, designOnCall, modeltest.Cases(5, 30), 0, 1, 2, 10, 14, 15, 19, 20, 22, 23)
+}
+
 func compareCells(t *testing.T, design func(seed uint64) string, count int, refused ...uint64) {
 	var compared, outside int
 	for seed := range uint64(count) {
 		each(t, seed, design(seed), func(t *testing.T, sys *model.System) {
-			right := recorded(t, design(seed), sys)
-			results, _, err := analytic.Evaluate(method.Without(t.Context(), "joint", "truncated"), sys, analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages})
-			if (err != nil) != slices.Contains(refused, seed) {
-				t.Fatalf("got the error %v", err)
-			}
-			if err != nil {
+			opts := analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages}
+			if slices.Contains(refused, seed) {
+				if _, _, err := analytic.Evaluate(method.Without(t.Context(), "joint", "truncated"), sys, opts); err == nil {
+					t.Error("got an estimate, want none")
+				}
 				return
+			}
+			right := recorded(t, design(seed), sys)
+			results, _, err := analytic.Evaluate(method.Without(t.Context(), "joint"), sys, opts)
+			if err != nil {
+				t.Fatal(err)
 			}
 			for i, m := range downAndOutages {
 				got, known := results[0].Find(m)

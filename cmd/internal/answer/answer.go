@@ -163,13 +163,14 @@ func vague(r *model.Result) bool {
 	return known && v.Bounded && rough(v)
 }
 
-// phased reports whether the unavailability of a target is an approximation without bounds in which phases stand for a fixed repair.
-// They vary more, and so overrate by several percent how often repairs meet.
+// phased reports whether the unavailability of a target is an approximation without bounds in which phases stand for a fixed repair,
+// or for any time of parts that a shock strikes. They are then off by several percent in how long repairs overlap.
 func phased(sys *model.System, r *model.Result) bool {
 	fixed := func(m model.Mode) bool { _, is := m.Repair.(dist.Fixed); return is && m.Repair.Mean() > 0 }
 	v, known := r.Find(model.Unavailability)
 	return known && rough(v) && slices.ContainsFunc(sys.Relevant([]model.Target{r.Target}), func(p int) bool {
-		return sys.Parts[p].Kind != model.PlannedWork && slices.ContainsFunc(sys.Parts[p].Modes, fixed)
+		struck := slices.ContainsFunc(sys.Shocks, func(s model.Shock) bool { return slices.Contains(s.Parts, p) })
+		return struck || sys.Parts[p].Kind != model.PlannedWork && slices.ContainsFunc(sys.Parts[p].Modes, fixed)
 	})
 }
 

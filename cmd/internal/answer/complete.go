@@ -15,7 +15,7 @@ import (
 const fewEvents = 2_000_000
 
 // missing lists the measures from as-new that the exact engine leaves to a simulation of a target: a number of failures, and all
-// of them where it has only an estimate of the long run.
+// of them where it has only an estimate of the long run, and for them nothing or wide bounds.
 func missing(r *model.Result) (all []model.Measure) {
 	down, _ := r.Find(model.Unavailability)
 	for _, a := range r.Absent {
@@ -23,6 +23,11 @@ func missing(r *model.Result) (all []model.Measure) {
 			if a.Open && (m == model.Failures || down.Estimated && (m == model.MTTF || m == model.Reliability)) {
 				all = append(all, m)
 			}
+		}
+	}
+	for _, v := range r.Values {
+		if down.Estimated && (v.Measure == model.MTTF || v.Measure == model.Reliability) && v.Method == model.Approximate && rough(v) {
+			all = append(all, v.Measure)
 		}
 	}
 	return all
@@ -45,6 +50,7 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 		return err
 	}
 	var reasons []string
+	simulated := false
 	for _, s := range found.Results {
 		r := &a.Results[slices.IndexFunc(a.Results, func(r model.Result) bool { return r.Target.Name == s.Target.Name })]
 		for _, m := range missing(r) {
@@ -52,7 +58,7 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 			if !known || !v.Bounded || rough(v) {
 				continue
 			}
-			r.Values = append(r.Values, v)
+			r.Values, simulated = append(slices.DeleteFunc(r.Values, func(wide model.Value) bool { return wide.Measure == m }), v), true
 			for i := range r.Absent {
 				if lacks := &r.Absent[i]; slices.Contains(lacks.Measures, m) {
 					lacks.Measures = lists.Filter(lacks.Measures, func(other model.Measure) bool { return other != m })
@@ -63,7 +69,7 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 		r.Absent = slices.DeleteFunc(r.Absent, func(x model.Absence) bool { return x.Open && len(x.Measures) == 0 })
 		r.Conclude()
 	}
-	if reasons != nil && a.Simulation == nil {
+	if simulated && a.Simulation == nil {
 		a.Simulation = found
 	}
 	for _, why := range lists.Unique(reasons) {

@@ -28,6 +28,7 @@ type Image struct {
 	Error     float64 // relative error of probabilities
 	RateError float64 // relative error of frequencies and mean times
 	Together  float64 // relative error of outages that take several cells to be down at once
+	Queued    float64 // of a crew: the same for cells that are down until a repair is over; others are down together by chance alone
 	Memory    float64 // s: a mission of length t has the further relative error Memory/t
 	Period    float64 // s: the time between two rounds of planned work, whose dates are lost; 0: there is none
 }
@@ -89,15 +90,13 @@ func partitionIntoCells(sys *model.System, targets []model.Target, planned func(
 		}
 	}
 	// Redundant parts that share a crew or planned work must stay in one cell.
-	var shared [][]int
+	var queues, rounds [][]int
 	for k := range sys.Crews {
-		if queue := sys.Queue(k); queue != nil {
-			shared = append(shared, queue)
-		}
+		queues = append(queues, sys.Queue(k))
 	}
 	for i := range sys.Maintenances {
 		if m := &sys.Maintenances[i]; planned(m) && len(m.Takes) > 1 {
-			shared = append(shared, m.Takes)
+			rounds = append(rounds, m.Takes)
 		}
 	}
 	for node := range sys.Nodes {
@@ -108,12 +107,19 @@ func partitionIntoCells(sys *model.System, targets []model.Target, planned func(
 		for _, p := range sys.Inside(node) {
 			below[p] = true
 		}
-		for _, list := range shared {
-			join(slices.DeleteFunc(slices.Clone(list), func(p int) bool { return !below[p] }))
+		for i, list := range slices.Concat(rounds, queues) {
+			list = slices.DeleteFunc(slices.Clone(list), func(p int) bool { return !below[p] })
+			if i < len(rounds) || len(list) <= maxStandbysInCell || sys.Timed(node) || countStandbys(sys, list) <= maxStandbysInCell {
+				join(list)
+			}
 		}
 	}
 	return cell
 }
+
+// maxStandbysInCell is the number of standbys and electing quorums that a crew may tie into one cell. More have too many states; they stay
+// apart, and Image.Queued tells whether that will do.
+const maxStandbysInCell = 3
 
 // IsRedundant reports whether a node can do without some of its children.
 func IsRedundant(n *model.Node) bool {

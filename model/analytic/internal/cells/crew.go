@@ -22,12 +22,15 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 	queue, crew := sys.Queue(k), sys.Crews[k]
 	image := Image{Cells: groupByCell(queue, cell.Find), Together: sharedRepairerFactor}
 	load, residual := repairLoad(sys, queue)
+	shortest, longest := repairRange(sys, queue)
 	if len(image.Cells) < 2 || load > maxCrewLoad*float64(crew.Size) || slices.ContainsFunc(queue, func(p int) bool { return sys.Parts[p].Kind == model.Domain }) {
 		d.Crews = append(d.Crews, crew)
 		return
 	}
 	image.Error = crewImageError * load / float64(crew.Size)
 	for _, parts := range image.Cells {
+		// While the longest repair keeps the crew busy, each failure of a cell lasts as long, however short its own repair.
+		image.Queued = max(image.Queued, sharedRepairerFactor*math.Pow(longest/shortest, float64(min(len(parts), 3))))
 		c := crew
 		c.Parts = slices.Clone(parts)
 		own, ownResidual := repairLoad(sys, parts)
@@ -64,6 +67,19 @@ func repairLoad(sys *model.System, parts []int) (busy, residual float64) {
 		}
 	}
 	return busy, residual
+}
+
+// repairRange returns the shortest and the longest mean time that a repairer takes for some parts.
+func repairRange(sys *model.System, parts []int) (shortest, longest float64) {
+	shortest = math.Inf(1)
+	for _, p := range parts {
+		for _, m := range sys.Parts[p].Modes {
+			if m.NeedsRepairer() {
+				shortest, longest = min(shortest, max(m.Repair.Mean(), 1)), max(longest, m.Repair.Mean(), 1)
+			}
+		}
+	}
+	return shortest, longest
 }
 
 // waitProbability approximates the probability that all repairers are busy, for a Poisson number of customers.

@@ -43,6 +43,13 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 			}
 		}
 	}
+	for _, shock := range sys.Shocks { // and the next strike
+		for _, strike := range shock.Strikes {
+			if takesOver && shock.Shared {
+				often = max(often, 1/strike.Every.Mean())
+			}
+		}
+	}
 	if slices.ContainsFunc(image.Cells, func(parts []int) bool { return len(parts) > 3 && countStandbys(sys, parts) > 1 }) {
 		// Groups that back each other up all get their first members as leaders in the same round.
 		moved := 0.0 // expected changes of a leader between two rounds

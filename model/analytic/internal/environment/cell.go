@@ -19,10 +19,13 @@ type Kind struct {
 	position        []int       // by state of the chain: its index in statesIn
 	domainStateSets []int       // by state of the chain: the surroundings
 	steady          [][]float64 // by surroundings: the long-run distribution given them
-	maxRate         float64     // the highest exitRate
+	maxRate         float64     // the highest exitRate, or minRate
 
 	matrices sync.Map // blas64.General, by matrixKey
 }
+
+// minRate, per second, stands for the rate of cells that never change by themselves.
+const minRate = 1e-9
 
 // A matrixKey identifies the transition matrix for a time in fixed surroundings.
 type matrixKey struct {
@@ -32,7 +35,7 @@ type matrixKey struct {
 
 // NewKind prepares the chain of a cell, given the failure domains that it lies in.
 func NewKind(of Cell, domains []Domain) *Kind {
-	c := &Kind{Cell: of}
+	c := &Kind{Cell: of, maxRate: minRate}
 	count := 1
 	for _, d := range of.Around {
 		c.sizes = append(c.sizes, len(domains[d].Pi))

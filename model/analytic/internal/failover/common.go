@@ -47,9 +47,13 @@ func (f *failover) findCommon() error {
 		return i >= 0 && slices.ContainsFunc(parts, func(p int) bool { return !slices.Equal(stacksOfPart[p], stacksOfPart[parts[i]][:1]) })
 	}
 	for _, shock := range f.before.Shocks {
-		if spans(shock.Parts) {
-			f.tied, f.reaches = true, append(f.reaches, shock.Parts...)
+		if !spans(shock.Parts) {
+			continue
 		}
+		if slices.ContainsFunc(shock.Parts, func(p int) bool { return stacksOfPart[p] == nil }) {
+			return f.refuse("a shock strikes a stack and something else")
+		}
+		f.tied, f.struck = true, append(f.struck, shock.Parts...)
 	}
 	for _, image := range f.before.Images {
 		if spans(slices.Concat(image.Cells...)) {
@@ -108,7 +112,7 @@ func (f *failover) checkCommonParts(parts []int) error {
 		f.tied = f.tied || holdsOwn[p] && stacksDown[p] < len(f.node.Children)
 	}
 	for _, p := range parts {
-		if f.tied && (stacksDown[p] < len(f.node.Children) || slices.Contains(f.reaches, p)) {
+		if f.tied && (stacksDown[p] < len(f.node.Children) || slices.Contains(f.struck, p)) {
 			delete(f.commonToStacks.parts, p)
 			f.ownOfStacks.parts[p] = true
 		}

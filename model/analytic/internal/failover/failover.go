@@ -89,7 +89,7 @@ type failover struct {
 	before, after               *cells.Division
 	ownOfStacks, commonToStacks subset      // what belongs to one stack only, and what all stacks share
 	tied                        bool        // the stacks fail together more often than by chance, even without commonToStacks
-	reaches                     []int       // the parts of the shocks that strike several stacks
+	struck                      []int       // the parts of the shocks that strike several stacks
 	sharedImageError            float64     // sum of Image.Together over the images that reach into several stacks
 	errorEstimate               cells.Image // of the parts that are added
 }
@@ -114,6 +114,9 @@ func (f *failover) replace(node int) error {
 	if err := f.findCommon(); err != nil {
 		return err
 	}
+	if f.hidesInGroup() {
+		return f.refuse("a failure may be hidden in a standby or quorum of a stack")
+	}
 	stacks, err := f.solveStacks()
 	if err != nil {
 		return err
@@ -125,8 +128,8 @@ func (f *failover) replace(node int) error {
 	standby, whole := *f.node, model.NewNode(model.Series)
 	standby.Children, standby.Waiting, w.Detect = nil, &w, dist.Fixed{}
 	whole.Name, whole.Title, whole.UpAt, whole.Pos = f.node.Name, f.node.Title, f.node.UpAt, f.node.Pos
-	unnoticed, partial := outside.Spell{Share: tie.wait}, outside.Spell{}
-	lost, takeovers, allDown := tie.wait, 0.0, 1.0 // share of requests lost without a takeover; takeovers per second; share of time all stacks are down
+	var unnoticed, partial outside.Spell
+	lost, takeovers, allDown := 0.0, 0.0, 1.0 // share of requests lost without a takeover; takeovers per second; share of time all stacks are down
 	for i, active := range f.activeShares(stacks) {
 		s, n := stacks[i], &f.before.Nodes[f.node.Children[i]]
 		standby.Children = append(standby.Children, structure.AddNode(f.after.System, model.NewNode(model.Series, f.addEquivalentPart(n.Name, n.Pos, s.shortAndLong...))))
@@ -134,12 +137,15 @@ func (f *failover) replace(node int) error {
 		lost, takeovers, allDown = lost+active*max(0, s.Lost-s.afterDetection.Share), takeovers+active*s.afterDetection.Rate, allDown*s.afterDetection.Share
 		f.errorEstimate.Error = max(f.errorEstimate.Error, quadratureError+s.Error+s.Any.Share)
 	}
-	if down := lost + takeovers*w.Switch.Mean() + allDown; down > 0 {
-		f.errorEstimate.Error += (f.sharedImageError*allDown+tie.shareError)/down + f.hiddenFailureError(stacks, down)
+	if down := lost + takeovers*w.Switch.Mean() + allDown + tie.wait.Share; down > 0 {
+		f.errorEstimate.Error += (f.sharedImageError*allDown+tie.shareError)/down + tie.turnError + f.hiddenFailureError(stacks, down)
 	}
 	f.after.Standbys[node] = structure.AddNode(f.after.System, standby)
 	f.after.TakeoverErrors[f.after.Standbys[node]] = tie.rateError
-	whole.Children = []int{f.after.Standbys[node], f.addEquivalentPart(f.node.Name+": not noticed", f.node.Pos, unnoticed)}
+	whole.Children = []int{f.after.Standbys[node], f.addEquivalentPart(f.node.Name+": not noticed", f.node.Pos, unnoticed.Minus(outside.Spell{Rate: tie.wait.Rate}))}
+	if tie.wait.Share > 0 {
+		whole.Children = append(whole.Children, f.addEquivalentPart(f.node.Name+": all stacks down at once", f.node.Pos, tie.wait))
+	}
 	if partial.Share > 1e-9*(unnoticed.Share+allDown) {
 		if hasUpAt(f.after.System) {
 			return f.refuse("it matters for how many requests its stacks fail")
@@ -227,6 +233,18 @@ func (f *failover) solveStacks() ([]stack, error) {
 		s.Outages, s.undetectedShare, o.Error = o, max(0, o.Complete.Share-seen.Complete.Share), max(o.Error, seen.Error)
 	}
 	return all, nil
+}
+
+// hidesInGroup reports whether a part of a standby or electing quorum inside a stack, or a domain around it, can fail unnoticed. Such a
+// group is down meanwhile in every view of it, so the standby of stacks would seem to notice.
+func (f *failover) hidesInGroup() bool {
+	hides := func(p int) bool {
+		return f.ownOfStacks.parts[p] && slices.ContainsFunc(f.before.Parts[p].Modes, func(m model.Mode) bool { return m.Kind.Hidden() })
+	}
+	return slices.ContainsFunc(f.node.Children, func(stack int) bool {
+		inside := slices.Collect(maps.Keys(structure.Below(f.before.System, stack, nil)))
+		return slices.ContainsFunc(inside, func(node int) bool { return f.before.Timed(node) && slices.ContainsFunc(f.before.Around(node), hides) })
+	})
 }
 
 // withoutHiddenFailures returns sys as the standby sees it: a copy in which bad deploys and the hidden failures of parts do no harm. It

@@ -1,6 +1,9 @@
 package failover
 
 import (
+	"math"
+	"slices"
+
 	"nines/model"
 	"nines/model/analytic/internal/outside"
 	"nines/model/analytic/internal/structure"
@@ -8,9 +11,10 @@ import (
 
 // A tie is what it changes for a standby that all its stacks are down at once more often than by chance.
 type tie struct {
-	wait       float64 // share of the time in which the standby waits for any stack to come up
-	shareError float64 // of the time in which it is down
-	rateError  float64 // of its takeovers per second
+	wait       outside.Spell // the share of the time in which it waits for any stack to come up, and how often that ends without a takeover
+	shareError float64       // of the time in which it is down
+	rateError  float64       // of its takeovers per second
+	turnError  float64       // relative, of all figures: for how long each stack is active
 }
 
 // untie works out the outages of all stacks at once, as those of one subsystem. Where the active stack is the first to come up from such an
@@ -19,6 +23,14 @@ type tie struct {
 func (f *failover) untie(stacks []stack) (tie, error) {
 	if !f.tied {
 		return tie{}, nil
+	}
+	near := func(a, b float64) bool { return math.Abs(a-b) <= 0.01*a }
+	alike := !slices.ContainsFunc(stacks, func(s stack) bool {
+		return !near(s.afterDetection.Rate, stacks[0].afterDetection.Rate) || !near(s.Lost, stacks[0].Lost)
+	})
+	// What ties unlike stacks also decides which is active, and how many requests it then serves.
+	if !alike && (len(stacks) > 2 || slices.ContainsFunc(stacks, func(s stack) bool { return !near(s.Any.Share, s.Complete.Share) })) {
+		return tie{}, f.refuse("its stacks are unlike and fail together, and are more than two or can be partly down")
 	}
 	_, known := f.views()
 	known.System = structure.Clone(known.System)
@@ -37,13 +49,16 @@ func (f *failover) untie(stacks []stack) (tie, error) {
 		return tie{shareError: all.Complete.Share - noticed.Share}, err
 	}
 	rate, n := noticed.Rate*(1-byChance/noticed.Share), float64(len(stacks))
+	t := tie{wait: outside.Spell{Share: noticed.Share - byChance, Rate: rate / n}, rateError: rate * (1 - 1/n)}
+	if !alike && !f.node.Waiting.Returns { // the sturdier stack stays active until it fails by itself
+		t.turnError = t.rateError / min(stacks[0].afterDetection.Rate, stacks[1].afterDetection.Rate)
+	}
 	for i := range stacks {
 		s := &stacks[i]
 		left := max(0, 1-rate/n/s.afterDetection.Rate)
 		s.afterDetection.Rate *= left
 		s.shortAndLong = structure.Each(s.shortAndLong, func(x outside.Spell) outside.Spell { return outside.Spell{}.Plus(left, x) })
 	}
-	t := tie{wait: noticed.Share - byChance, rateError: rate * (1 - 1/n)}
 	// A stack that fails while the others are down already costs another detection, one that fails with them does not.
 	t.shareError = all.Error*noticed.Share + t.rateError*f.node.Waiting.Switch.Mean() + (all.Complete.Share-noticed.Share)/2
 	return t, nil

@@ -111,7 +111,10 @@ func (r *Reporter) outage(t *structure.Target, up bdd.Ref) Outage {
 			o.Never, o.Why, o.Mean = false, value.TooLarge, value.Interval{Low: 1 / cut.Entered, Best: math.Inf(1), High: math.Inf(1)}
 		}
 		within := value.Exponential(cut.Entered, r.solver.At)
+		o.Mean.Low *= 1 - cut.Share // nothing fails past the limit, so that time does not count
 		o.Mean.Low /= 1 + cut.Entered*o.Mean.Low
+		o.End.Up.Low = math.Pow(o.End.Up.Low, 1/(1-cut.Share))
+		o.End.Down.High = min(1, o.End.Down.High/(1-cut.Share))
 		o.End.Up.Low, o.End.Down.High = o.End.Up.Low*within.Up.Low, min(1, o.End.Down.High+o.End.Up.Low*within.Down.High)
 		o.Basis.Note = structure.TruncationNote
 	}

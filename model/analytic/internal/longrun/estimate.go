@@ -29,10 +29,10 @@ const (
 // addImageErrors adds the errors of the images (see cells.Image) to x, the figures of t, and sets t.Vague if the error of the downtime is
 // too large. It returns false if the relative error of the unavailability exceeds maxRelativeError.
 func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
-	share, rate := l.imageErrors(t.Right)
+	share, rate := l.imageErrors(t.Right, x.Right.Q)
 	upShare := share
 	if t.Up != t.Right {
-		upShare, rate = l.imageErrors(t.Up)
+		upShare, rate = l.imageErrors(t.Up, x.Up.Q)
 	}
 	x.upError = x.error + (minRelativeError+upShare)*x.Up.Q
 	x.error += (minRelativeError + share) * x.Right.Q
@@ -41,10 +41,10 @@ func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
 }
 
 // imageErrors returns the relative errors that images add to the probability that f is false (share) and to the frequency with which it
-// turns false (rate).
-func (l *Solution) imageErrors(f bdd.Ref) (share, rate float64) {
-	whole := l.Weights.Prob(f).Q
-	if whole == 0 {
+// turns false (rate). down is that probability.
+func (l *Solution) imageErrors(f bdd.Ref, down float64) (share, rate float64) {
+	whole := l.Weights.Prob(f).Q // if cells were independent
+	if whole == 0 || down == 0 {
 		return 0, 0
 	}
 	blocks := l.Support(f)
@@ -53,29 +53,60 @@ func (l *Solution) imageErrors(f bdd.Ref) (share, rate float64) {
 		if count == 0 {
 			continue
 		}
-		// without returns the probability that f is false if the cells selected by perfect never fail.
-		without := func(perfect func(cell int) bool) float64 {
+		// without returns the probability that f is false if the cells selected by perfect never fail, and the others have the probabilities pi.
+		without := func(perfect func(cell int) bool, pi func(*structure.Block) []float64) float64 {
 			return l.Weigh(func(b *structure.Block) []float64 {
-				if k, has := cellOf[b]; has && perfect(k) {
+				switch k, has := cellOf[b]; {
+				case !has:
+					return b.Pi
+				case perfect(k):
 					return structure.Perfect(b)
 				}
-				return b.Pi
+				return pi(b)
 			}).Prob(f).Q
 		}
-		rest := without(func(int) bool { return true })
+		rest, all, pi, factor := without(func(int) bool { return true }, nil), whole, structure.LongRun, image.Together/whole
+		if image.Queued > 0 && count > 1 {
+			pi, factor = l.untilRepaired, image.Queued/down
+			all = without(func(int) bool { return false }, pi)
+		}
 		// Estimate the outages that need two cells down. About half of the ways to halve the cells put the two in different halves.
 		together := 0.0
 		for bit := range bits.Len(uint(count - 1)) {
-			half := func(side int) float64 { return without(func(k int) bool { return k>>bit&1 == side }) }
-			together = max(together, min(2, float64(count-1))*math.Abs(whole-half(0)-half(1)+rest))
+			half := func(side int) float64 { return without(func(k int) bool { return k>>bit&1 == side }, pi) }
+			together = max(together, min(2, float64(count-1))*math.Abs(all-half(0)-half(1)+rest))
 		}
-		share += (image.Error*math.Abs(whole-rest) + image.Together*together) / whole
-		rate += image.RateError + image.Together*together/whole
+		share += image.Error*math.Abs(whole-rest)/whole + factor*together
+		rate += image.RateError + factor*together
 	}
 	if l.weightsWithoutOverlap == nil {
 		l.weightsWithoutOverlap = l.Weigh(withoutOverlapOfWork)
 	}
 	return share + overlapError*math.Abs(1-l.weightsWithoutOverlap.Prob(f).Q/whole), rate
+}
+
+// probabilitiesUntilRepaired returns the probabilities of the values of a block if it failed only by what a crew repairs: neither takeovers
+// nor domains alone take it down.
+func (l *Solution) probabilitiesUntilRepaired(b *structure.Block) []float64 {
+	g, given := b.Group, len(l.Division.Given.Parts) // the parts from there on are virtual customers
+	if g == nil {
+		return b.Pi
+	}
+	pi := make([]float64, len(b.Pi))
+	for i, v := range g.Values {
+		state, failed, takesOver := g.Chain.State(i), false, false
+		for k, part := range g.Parts {
+			failed = failed || state[k] != 0 && g.System.Parts[part].Kind != model.Domain && part < given
+		}
+		for k := range g.Groups {
+			takesOver = takesOver || structure.TakesOver(g.Coupled, state, k)
+		}
+		if !failed || takesOver && len(g.Groups) == 1 {
+			v = 0
+		}
+		pi[v] += g.Steady[i]
+	}
+	return pi
 }
 
 // withoutOverlapOfWork returns the probabilities of the values of a block if nothing failed during planned work, see coupled.Chain.Coincides.

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
@@ -42,13 +43,15 @@ type Solution struct {
 	Targets    []*structure.Target // in the order of Roots
 	Situations []*Situation
 
-	sharedDomains         *sharedDomains // nil if cells share none
-	weightsWithoutOverlap *bdd.Weights   // see withoutOverlapOfWork; nil: not needed yet
+	sharedDomains         *sharedDomains                   // nil if cells share none
+	weightsWithoutOverlap *bdd.Weights                     // see withoutOverlapOfWork; nil: not needed yet
+	untilRepaired         func(*structure.Block) []float64 // remembers probabilitiesUntilRepaired
 }
 
 // Solve computes the steady-state measures that q asks for, and adds them to the reports of the targets of s.
 func Solve(s *structure.Structure, q result.Request) (*Solution, error) {
 	l := &Solution{Structure: s, Request: q}
+	l.untilRepaired = memo.Func(l.probabilitiesUntilRepaired)
 	if q.Wants(model.Degraded) {
 		if err := s.FindFull(); err != nil {
 			return nil, err

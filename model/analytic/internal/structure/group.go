@@ -238,7 +238,7 @@ func (s *Structure) maxStatesOf(g *Group) int {
 	switch {
 	case !s.SmallChains && g.HasStacks() && s.GroupStates == defaultMaxGroupStates: // a chain of stacks with more states has far more
 		return FewStates
-	case !s.SmallChains:
+	case !s.SmallChains, len(g.Shocks) > 0 && !g.HasStacks() && !HasPlannedWork(g.Coupled):
 		return s.GroupStates
 	case HasPlannedWork(g.Coupled):
 		return min(s.GroupStates, maxJointStatesPlanned)
