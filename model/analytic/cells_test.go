@@ -254,6 +254,9 @@ system main = series(g0, g1, g2, g3)`)
 	}
 }
 
+// TestBriefOutages: a large cell leaves out rare states, but not elections after the failure of a zone, however short they are.
+func TestBriefOutages(t *testing.T) { compareCells(t, func(uint64) string { return design(63) }, 1) }
+
 // TestCellsOnCall does the same for groups that back each other up and are too many for one cell, though they share a crew. Where
 // waiting for it may cause much of the down time there must be no estimate.
 func TestCellsOnCall(t *testing.T) {
@@ -284,7 +287,7 @@ func compareCells(t *testing.T, design func(seed uint64) string, count int, refu
 				}
 				off, noise, stated := math.Abs(got.Value/want-1), right[i].noise/want, (got.High-got.Low)/2/got.Value
 				t.Logf("%s: %+.2f %% off, ±%.2f %% stated, reference ±%.2f %%", m, 100*(got.Value/want-1), 100*stated, 100*noise)
-				if compared++; off > min(0.01, stated)+noise+1e-9 {
+				if compared++; off > min(0.01, stated)+noise+5e-7 { // seven digits are recorded
 					outside++
 				}
 				if off > max(0.01, stated)+2*noise { // 99.99 % of the simulations

@@ -174,11 +174,14 @@ func phased(sys *model.System, r *model.Result) bool {
 	})
 }
 
-func rough(v model.Value) bool {
+func rough(v model.Value) bool { return wider(v, wide) }
+
+// wider reports whether a value is an approximation without bounds, or half of its interval is more than a share of it.
+func wider(v model.Value, share float64) bool {
 	if v.Measure.NearOne() {
 		v = v.Not()
 	}
-	return !v.Bounded && v.Method == model.Approximate || v.Bounded && v.High-v.Low > 2*wide*max(v.Value, tiny)
+	return !v.Bounded && v.Method == model.Approximate || v.Bounded && v.High-v.Low > 2*share*max(v.Value, tiny)
 }
 
 // better reports whether the simulated result tells more of how often a target is down, or

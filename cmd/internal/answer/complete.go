@@ -33,7 +33,7 @@ func missing(r *model.Result) (all []model.Measure) {
 	return all
 }
 
-// complete simulates what is missing, and takes what is then known well.
+// complete simulates what is missing, and takes what is then known to a fifth.
 func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
 	wanted := opts.Measures
 	opts.Targets, opts.Measures = nil, nil
@@ -55,7 +55,7 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 		r := &a.Results[slices.IndexFunc(a.Results, func(r model.Result) bool { return r.Target.Name == s.Target.Name })]
 		for _, m := range missing(r) {
 			v, known := s.Find(m)
-			if !known || !v.Bounded || rough(v) {
+			if was, had := r.Find(m); !known || !v.Bounded || wider(v, 2*wide) || had && was.Bounded && was.High-was.Low < v.High-v.Low {
 				continue
 			}
 			r.Values, simulated = append(slices.DeleteFunc(r.Values, func(wide model.Value) bool { return wide.Measure == m }), v), true

@@ -28,7 +28,7 @@ type Image struct {
 	Error     float64 // relative error of probabilities
 	RateError float64 // relative error of frequencies and mean times
 	Together  float64 // relative error of outages that take several cells to be down at once
-	Queued    float64 // of a crew: the same for cells that are down until a repair is over; others are down together by chance alone
+	Queued    float64 // of a crew: the same for cells that back each other up and are down until a repair is over; others are down together by chance alone
 	Memory    float64 // s: a mission of length t has the further relative error Memory/t
 	Period    float64 // s: the time between two rounds of planned work, whose dates are lost; 0: there is none
 }

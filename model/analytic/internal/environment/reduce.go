@@ -4,10 +4,25 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+
+	"gonum.org/v1/gonum/floats"
 )
 
 // The range of the total probability of the states that Reduce leaves out.
 const minDroppedProbability, maxDroppedProbability = 1e-13, 1e-7
+
+// minStay is how long, in seconds, a visit to a state in which the cell is not as new counts at least. An election of a second is rare in time,
+// but each one is an outage.
+const minStay = 300
+
+// Visits returns how often per second the cell is in a state, if the rest of the system sees it there as other than new.
+func (c *Cell) Visits(state int) float64 {
+	if c.Value[state] == 0 {
+		return 0
+	}
+	_, rates := c.Chain.Row(state)
+	return c.Steady[state] * floats.Sum(rates)
+}
 
 // Work estimates the cost of evaluating the cell: the cube of its number of states in each joint state of the domains around it, summed.
 func (c *Cell) Work() int {
@@ -30,16 +45,17 @@ func (c *Cell) Reduce(most int) []int {
 		return nil
 	}
 	order, around := make([]int, len(c.Steady)), make([]string, len(c.Steady)) // order: the likeliest state first
+	weight := make([]float64, len(order))
 	for i := range order {
-		order[i], around[i] = i, fmt.Sprint(c.States[i])
+		order[i], around[i], weight[i] = i, fmt.Sprint(c.States[i]), max(c.Steady[i], c.Visits(i)*minStay)
 	}
-	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(c.Steady[j], c.Steady[i]) })
+	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(weight[j], weight[i]) })
 	var kept []bool
 	likeliest := map[string]int{} // by surroundings
 	for share := minDroppedProbability; share <= maxDroppedProbability; share *= 10 {
 		met := len(order)
-		for left := share; c.Steady[order[met-1]] <= left; met-- {
-			left -= c.Steady[order[met-1]]
+		for left := share; weight[order[met-1]] <= left; met-- {
+			left -= weight[order[met-1]]
 		}
 		less := Cell{}
 		kept = make([]bool, len(order))

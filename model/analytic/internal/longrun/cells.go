@@ -36,6 +36,7 @@ type cellKind struct {
 	environment.Cell
 	cells              []*structure.Group
 	droppedProbability float64 // the probability of the states that are left out of the chain
+	droppedRate        float64 // how often per second outages may begin in them
 }
 
 // asCell describes g to the package environment.
@@ -110,6 +111,9 @@ func (l *Solution) dropRareStates() error {
 			for i, by := range standIns {
 				if by != i {
 					kind.droppedProbability += kind.Steady[i]
+					if kind.Value[i] != kind.Value[by] {
+						kind.droppedRate += kind.Visits(i)
+					}
 				}
 			}
 			for _, g := range kind.cells {

@@ -52,7 +52,8 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 		}
 		for _, b := range l.Support(t.Up, t.Right) {
 			if b.IsCell() {
-				x.error += l.sharedDomains.kinds[b.Group.Kind].droppedProbability
+				kind := &l.sharedDomains.kinds[b.Group.Kind]
+				x.error, x.rateError = x.error+kind.droppedProbability, x.rateError+kind.droppedRate
 			}
 		}
 	}

@@ -65,19 +65,25 @@ func (l *Solution) imageErrors(f bdd.Ref, down float64) (share, rate float64) {
 				return pi(b)
 			}).Prob(f).Q
 		}
-		rest, all, pi, factor := without(func(int) bool { return true }, nil), whole, structure.LongRun, image.Together/whole
+		rest := without(func(int) bool { return true }, nil)
+		// interaction estimates how much more likely f is false for two cells being down at once (more), and how much less since their outages
+		// only overlap (less). About half of the ways to halve the cells put the two in different halves.
+		interaction := func(pi func(*structure.Block) []float64, all float64) (more, less float64) {
+			for bit := range bits.Len(uint(count - 1)) {
+				half := func(side int) float64 { return without(func(k int) bool { return k>>bit&1 == side }, pi) }
+				both := min(2, float64(count-1)) * (all - half(0) - half(1) + rest)
+				more, less = max(more, both), max(less, -both)
+			}
+			return more, less
+		}
+		more, less := interaction(structure.LongRun, whole)
+		together := image.Together * max(more, less) / whole
 		if image.Queued > 0 && count > 1 {
-			pi, factor = l.untilRepaired, image.Queued/down
-			all = without(func(int) bool { return false }, pi)
+			more, _ = interaction(l.untilRepaired, without(func(int) bool { return false }, l.untilRepaired))
+			together = max(image.Together*less/whole, image.Queued*more/down)
 		}
-		// Estimate the outages that need two cells down. About half of the ways to halve the cells put the two in different halves.
-		together := 0.0
-		for bit := range bits.Len(uint(count - 1)) {
-			half := func(side int) float64 { return without(func(k int) bool { return k>>bit&1 == side }, pi) }
-			together = max(together, min(2, float64(count-1))*math.Abs(all-half(0)-half(1)+rest))
-		}
-		share += image.Error*math.Abs(whole-rest)/whole + factor*together
-		rate += image.RateError + factor*together
+		share += image.Error*math.Abs(whole-rest)/whole + together
+		rate += image.RateError + together
 	}
 	if l.weightsWithoutOverlap == nil {
 		l.weightsWithoutOverlap = l.Weigh(withoutOverlapOfWork)
