@@ -333,16 +333,29 @@ func (c *Coupled) mayTakeOut(s Joint, i int, round *Round) bool {
 }
 
 // reinstateFirst makes the first member of a group active again after planned work on part i. That is where a real
-// round ends, which takes the members out in order and hands over to the next each time. Only work on the first two members does so:
-// that is twice a period at random times, so the mean time since then is half a period, as it is with real rounds.
+// round ends, which takes the members out in order and hands over to the next each time. Only work for which endsRound holds does so.
 func (c *Coupled) reinstateFirst(s Joint, i int) {
 	for _, r := range c.Ties[i].Roles {
 		for _, p := range c.slotsOf[r.Group] {
-			if w := c.slotState(s, p); r.Member < 2 && c.patchedInTurn(r.Group) && w[phaseWord] == running && c.condition(s, p, 0) == Up && !c.isTaken(s, p, 0) {
+			if w := c.slotState(s, p); c.patchedInTurn(r.Group) && c.endsRound(r) && w[phaseWord] == running && c.condition(s, p, 0) == Up && !c.isTaken(s, p, 0) {
 				w[memberWord] = 0
 			}
 		}
 	}
+}
+
+// endsRound reports whether planned work at random times on a member stands for the end of a round. That is so for two members, so
+// the mean time since then is half a period, as it is with real rounds: the first two or, of a quorum, the first and those in its domain.
+// A chain may lump these with the first, and then cannot tell which of them was out.
+func (c *Coupled) endsRound(r Membership) bool {
+	members := c.members[r.Group]
+	besideFirst := func(m member) bool {
+		return c.Ties[m.part].Place != None && c.Ties[m.part].Place == c.Ties[members[0].part].Place
+	}
+	if c.System.Nodes[c.Groups[r.Group]].Kind == Quorum && slices.ContainsFunc(members[1:], besideFirst) {
+		return besideFirst(members[r.Member])
+	}
+	return r.Member < 2
 }
 
 // patchedInTurn reports whether group g has one active member or leader, and planned work at random times takes out all

@@ -187,11 +187,11 @@ func recorded(t *testing.T, text string, sys *model.System) (figures [2]struct{ 
 
 // TestCells holds what is worked out by cells against the chain of all parts, or a long simulation: it is within 1 %, and within the
 // error that it states, but for one figure of twenty; and always within one of the two.
-func TestCells(t *testing.T) { compareCells(t, design, modeltest.Cases(6, 200)) }
+func TestCells(t *testing.T) { compareRandom(t, design, modeltest.Cases(6, 200)) }
 
 // TestCellsWithTies does the same for shocks over several cells, and for stacks in the same zones. Design 59 is nearly always down by a shock
 // to both stacks; its error would be over 10 %, so it must be left to the simulator.
-func TestCellsWithTies(t *testing.T) { compareCells(t, designWithTies, modeltest.Cases(4, 60), 59) }
+func TestCellsWithTies(t *testing.T) { compareRandom(t, designWithTies, modeltest.Cases(4, 60), 59) }
 
 // TestCellsOfHardTies has stacks whose ties the method must either account for or refuse. The first is answered.
 func TestCellsOfHardTies(t *testing.T) {
@@ -234,6 +234,71 @@ standby main { (blue, green) detect 100s switch 30s }`,
 	compareCells(t, func(i uint64) string { return texts[i] }, len(texts), 1, 2, 3, 4)
 }
 
+// TestCellsOfHardImages has designs in which an image or a tie is easily misjudged. The last must be refused.
+func TestCellsOfHardImages(t *testing.T) {
+	texts := []string{
+		// Most of the time in which both are down is chance, but most such outages are not.
+		`component a, b { fails every 140d repair 35h }
+service blue { needs a }
+service green { needs b }
+shock every 100d hits a, b each 50% repair 7m
+standby main { (blue, green) detect 15s switch 40m }`,
+		// After the zone that both need is back, each must elect.
+		`domain zone[2] { fails every 200d repair 35m }
+component a, b { fails every 150d repair 6m }
+quorum qa { a x 3 in zone elect 40s }
+quorum qb { b x 3 in zone elect 40s }
+service blue { needs qa }
+service green { needs qb }
+standby main { (blue, green) detect 20s switch 13s }`,
+		// The zone that both need moves the leaders to the other.
+		`domain zone[2] { fails every 40d repair 8h }
+component a, b { fails every 200d repair 4h }
+component la, lb in zone[1] { fails every 80d repair 30m }
+standby da { a x 2 in zone detect 80s switch 14s }
+standby db { b x 2 in zone detect 80s switch 14s }
+service blue { needs da, la }
+service green { needs db, lb }
+standby main { (blue, green) detect 10s switch 7m returns }`,
+		// Cold spares bring no work to the crew.
+		`component a { fails every 12d repair 6h }
+component b { fails every 117d repair 2.6h }
+standby g0 { a x 2 cold detect 20m switch 35m }
+standby g1 { a x 2 cold detect 20m switch 35m }
+standby g2 { a x 2 cold detect 20m switch 35m }
+standby g3 { a x 2 cold detect 20m switch 35m }
+quorum q { b x 3 elect 9m }
+crew ops x 1 { repairs g0, g1, g2, g3, q }
+system main = series(q, any of (g0, g1, g2, g3))`,
+		// Two members of the quorum can change places, and a round must still end at the first.
+		`domain zone[2] { fails every 350d repair 100m }
+component a { fails every 120d repair 8h }
+component b { fails every 140d repair 4h }
+quorum q { a x 3 in zone elect 8s }
+standby s { b x 2 in zone detect 20s switch 9s }
+maintenance mt { takes q every 1w for 25m }
+system main = s or q`,
+		// One repair lasts through several turns.
+		`component c { fails every 320d repair 20m }
+pool g { 2 of c x 3 }
+maintenance m { takes g every 1w for fixed(4m) anyway }
+component d { fails every 450d repair 24m }
+service s { runs 2 of d x 3 maintenance every 1mo for 38m rolling }
+system main = series(g, s)`,
+		// A zone fails during a turn of fixed length.
+		`domain zone[3] { fails every 2y repair 30m }
+component c, d { fails every 500d repair 40m }
+service a { runs 2 of c x 3 in zone maintenance every 1w for 10m rolling }
+service main { runs 2 of d x 3 in zone maintenance every 1w for 10m rolling needs a }`,
+		// The rounds of the zones and of the service never overlap.
+		`domain zone[3] { fails every 4y repair 45m }
+maintenance zp { takes zone every 1mo for 20m }
+component c { fails every 43d repair 130m }
+service main { runs 2 of c x 4 in zone maintenance every 1w for 48m rolling }`,
+	}
+	compareCells(t, func(i uint64) string { return texts[i] }, len(texts), uint64(len(texts)-1))
+}
+
 // TestTruncatedByShock: the time beyond a truncation, in which nothing fails, must not lengthen the lower bound of the mttf.
 func TestTruncatedByShock(t *testing.T) {
 	sys := parse(t, `
@@ -260,11 +325,20 @@ func TestBriefOutages(t *testing.T) { compareCells(t, func(uint64) string { retu
 // TestCellsOnCall does the same for groups that back each other up and are too many for one cell, though they share a crew. Where
 // waiting for it may cause much of the down time there must be no estimate.
 func TestCellsOnCall(t *testing.T) {
-	compareCells(t, designOnCall, modeltest.Cases(5, 30), 0, 1, 2, 10, 14, 15, 19, 20, 22, 23)
+	compareRandom(t, designOnCall, modeltest.Cases(5, 30), 0, 1, 2, 10, 14, 15, 19, 20, 22, 23)
 }
 
-func compareCells(t *testing.T, design func(seed uint64) string, count int, refused ...uint64) {
-	var compared, outside int
+// compareRandom is compareCells for random designs, of whose figures nineteen in twenty must also be within 1 %.
+func compareRandom(t *testing.T, design func(seed uint64) string, count int, refused ...uint64) {
+	compared, outside := compareCells(t, design, count, refused...)
+	t.Logf("%d of %d figures are off by more than they say, or than 1 %%", outside, compared)
+	if 20*outside > max(compared, 20) {
+		t.Fail()
+	}
+}
+
+// compareCells wants each figure within 1 % of its reference or within its stated error, and counts those that are not within both.
+func compareCells(t *testing.T, design func(seed uint64) string, count int, refused ...uint64) (compared, outside int) {
 	for seed := range uint64(count) {
 		each(t, seed, design(seed), func(t *testing.T, sys *model.System) {
 			opts := analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages}
@@ -296,10 +370,7 @@ func compareCells(t *testing.T, design func(seed uint64) string, count int, refu
 			}
 		})
 	}
-	t.Logf("%d of %d figures are off by more than they say, or than 1 %%", outside, compared)
-	if 20*outside > max(compared, 20) {
-		t.Fail()
-	}
+	return compared, outside
 }
 
 // TestFailover holds stacks that are seen from outside against the chain of all their parts: with short and long outages, hidden and partial ones,

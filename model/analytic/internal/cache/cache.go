@@ -128,7 +128,13 @@ func (c *Cache) InPeriod(ctx context.Context, chain *coupled.Chain, start, times
 
 // digest returns a cache key that covers chain, its period and shifts, and numbers.
 func digest(chain *coupled.Chain, numbers []float64) markov.Digest {
-	key := fmt.Append(nil, chain.Digest(), chain.Period, chain.Shifts)
+	key, first := fmt.Append(nil, chain.Digest(), chain.Period), map[*markov.Row]int{}
+	for k, shift := range chain.Shifts { // most dates of a long calendar share their rows
+		if _, known := first[&shift.Rows[0]]; !known {
+			first[&shift.Rows[0]], key = k, fmt.Append(key, shift.Rows)
+		}
+		key = fmt.Append(key, shift.At, first[&shift.Rows[0]], ";")
+	}
 	for _, x := range numbers {
 		key = binary.LittleEndian.AppendUint64(key, math.Float64bits(x))
 	}

@@ -34,13 +34,14 @@ type Image struct {
 }
 
 // Divide gives each cell of a system an image of what it shares. Crews with a high load or that repair
-// domains stay shared, and so does all planned work if any of it takes out a part that is known by a probability alone.
+// domains stay shared, and so does all planned work if any of it takes out a part that is known by a probability alone, or if
+// patchesDomainAndContent.
 func Divide(given *model.System, targets []model.Target) *Division {
 	sys := withSharedShocks(given)
 	planned := func(m *model.Maintenance) bool { return !m.Inspects }
 	if slices.ContainsFunc(sys.Maintenances, func(m model.Maintenance) bool {
 		return planned(&m) && slices.ContainsFunc(m.Takes, func(p int) bool { return p != model.None && sys.Parts[p].Static != nil })
-	}) {
+	}) || patchesDomainAndContent(sys, planned) {
 		planned = func(*model.Maintenance) bool { return false }
 	}
 	cell := partitionIntoCells(sys, targets, planned)

@@ -1,6 +1,7 @@
 package cells
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -21,7 +22,8 @@ const (
 func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSets) {
 	queue, crew := sys.Queue(k), sys.Crews[k]
 	image := Image{Cells: groupByCell(queue, cell.Find), Together: sharedRepairerFactor}
-	load, residual := repairLoad(sys, queue)
+	speed := meanSpeeds(sys)
+	load, residual := repairLoad(sys, queue, speed)
 	shortest, longest := repairRange(sys, queue)
 	if len(image.Cells) < 2 || load > maxCrewLoad*float64(crew.Size) || slices.ContainsFunc(queue, func(p int) bool { return sys.Parts[p].Kind == model.Domain }) {
 		d.Crews = append(d.Crews, crew)
@@ -33,7 +35,7 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 		image.Queued = max(image.Queued, sharedRepairerFactor*math.Pow(longest/shortest, float64(min(len(parts), 3))))
 		c := crew
 		c.Parts = slices.Clone(parts)
-		own, ownResidual := repairLoad(sys, parts)
+		own, ownResidual := repairLoad(sys, parts, speed)
 		rest := load - own
 		free := max(0, c.Size-len(parts)+1) // repairers that others may keep busy before the last of its own has to wait
 		if wait := waitProbability(rest, free); wait <= negligibleWaitProb {
@@ -56,17 +58,31 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 }
 
 // repairLoad returns the mean number of repairers that some parts keep busy, and their mean residual work.
-func repairLoad(sys *model.System, parts []int) (busy, residual float64) {
+// speed is the result of meanSpeeds.
+func repairLoad(sys *model.System, parts []int, speed map[int]float64) (busy, residual float64) {
 	for _, p := range parts {
 		for i := range sys.Parts[p].Modes {
 			if m := &sys.Parts[p].Modes[i]; m.NeedsRepairer() {
 				mean := m.Repair.Mean()
-				rate := 1 / (m.Every.Mean() + mean)
+				rate := 1 / (m.Every.Mean()/cmp.Or(speed[p], 1) + mean)
 				busy, residual = busy+rate*mean, residual+rate*(m.Repair.Variance()+mean*mean)/2
 			}
 		}
 	}
 	return busy, residual
+}
+
+// meanSpeeds returns, by part, how fast the members of standbys fail on average, since those that wait warm or cold do so more slowly.
+func meanSpeeds(sys *model.System) map[int]float64 {
+	speed := map[int]float64{}
+	for _, n := range sys.Nodes {
+		for _, child := range n.Children {
+			if active, all := float64(max(n.K, 1)), float64(len(n.Children)); n.Waiting != nil && sys.Nodes[child].Kind == model.Leaf {
+				speed[sys.Nodes[child].Part] = (active + (all-active)*n.Waiting.Rate) / all
+			}
+		}
+	}
+	return speed
 }
 
 // repairRange returns the shortest and the longest mean time that a repairer takes for some parts.

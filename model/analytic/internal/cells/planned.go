@@ -61,6 +61,9 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 		image.Error += 0.1 * min(0.9, moved)
 	}
 	image.RateError = image.Error + 0.1*often*m.Every
+	if m.Anyway && len(taken) > m.Together { // one repair that lasts through several turns is one outage, but several at random times
+		image.RateError += 0.5
+	}
 	image.Error += 0.03 * often * m.Every
 	d.Images = append(d.Images, image)
 }
@@ -73,4 +76,25 @@ func countStandbys(sys *model.System, parts []int) (count int) {
 		}
 	}
 	return count
+}
+
+// patchesDomainAndContent reports whether one list of planned work takes out a domain, and another a part in it. Their rounds follow one
+// another, but their images would overlap, and take down what survives either.
+func patchesDomainAndContent(sys *model.System, planned func(*model.Maintenance) bool) bool {
+	list := map[int]int{} // by part, from 1 on
+	for k := range sys.Maintenances {
+		for _, p := range sys.Maintenances[k].Takes {
+			if p != model.None && planned(&sys.Maintenances[k]) {
+				list[p] = k + 1
+			}
+		}
+	}
+	for p, k := range list {
+		for at := sys.Parts[p].Place; at != model.None; at = sys.Parts[at].Place {
+			if list[at] > 0 && list[at] != k {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -53,7 +53,7 @@ func (f *failover) findCommon() error {
 		if slices.ContainsFunc(shock.Parts, func(p int) bool { return stacksOfPart[p] == nil }) {
 			return f.refuse("a shock strikes a stack and something else")
 		}
-		f.tied, f.struck = true, append(f.struck, shock.Parts...)
+		f.tied, f.neverCommon = true, append(f.neverCommon, shock.Parts...)
 	}
 	for _, image := range f.before.Images {
 		if spans(slices.Concat(image.Cells...)) {
@@ -83,7 +83,7 @@ func isPatched(p *model.Part) bool {
 
 // checkCommonParts checks parts, which are the parts common to all stacks and those with planned work. The stacks are tied unless all need the
 // common parts in the same way, and a common domain that holds a stack's own parts takes down that whole stack. Of tied stacks only what
-// takes down each of them by itself stays common. Planned work must take down no single stack, since another would take over in time.
+// takes down each of them by itself, and moves no leader, stays common. Planned work must take down no single stack, since another would take over in time.
 func (f *failover) checkCommonParts(parts []int) error {
 	s, err := structure.BuildSettled(f.ctx, f.before.System, parts, f.stackTargets(), f.limits)
 	if err != nil {
@@ -108,11 +108,20 @@ func (f *failover) checkCommonParts(parts []int) error {
 			}
 		}
 	}
+	for node := range f.ownOfStacks.nodes { // a domain around a group moves its leader, and the group may be down for longer
+		if f.before.Timed(node) {
+			for _, p := range f.before.Around(node) {
+				if f.commonToStacks.parts[p] && f.before.Parts[p].Kind == model.Domain {
+					f.tied, f.neverCommon = true, append(f.neverCommon, p)
+				}
+			}
+		}
+	}
 	for p := range f.commonToStacks.parts {
 		f.tied = f.tied || holdsOwn[p] && stacksDown[p] < len(f.node.Children)
 	}
 	for _, p := range parts {
-		if f.tied && (stacksDown[p] < len(f.node.Children) || slices.Contains(f.struck, p)) {
+		if f.tied && (stacksDown[p] < len(f.node.Children) || slices.Contains(f.neverCommon, p)) {
 			delete(f.commonToStacks.parts, p)
 			f.ownOfStacks.parts[p] = true
 		}

@@ -89,7 +89,7 @@ type failover struct {
 	before, after               *cells.Division
 	ownOfStacks, commonToStacks subset      // what belongs to one stack only, and what all stacks share
 	tied                        bool        // the stacks fail together more often than by chance, even without commonToStacks
-	struck                      []int       // the parts of the shocks that strike several stacks
+	neverCommon                 []int       // parts that a shock over several stacks strikes, and domains around their groups
 	sharedImageError            float64     // sum of Image.Together over the images that reach into several stacks
 	errorEstimate               cells.Image // of the parts that are added
 }

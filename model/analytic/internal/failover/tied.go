@@ -17,6 +17,9 @@ type tie struct {
 	turnError  float64       // relative, of all figures: for how long each stack is active
 }
 
+// minWait, in seconds, keeps outages without a takeover from vanishing where their share is lost beside that of chance.
+const minWait = 1e-3
+
 // untie works out the outages of all stacks at once, as those of one subsystem. Where the active stack is the first to come up from such an
 // outage there is no takeover, so untie takes these out of the noticed outages of each stack. It takes each stack to be as likely to be the
 // first; that it may be always or never is the error.
@@ -41,15 +44,19 @@ func (f *failover) untie(stacks []stack) (tie, error) {
 		return tie{}, err
 	}
 	noticed, err := all.Outlasting(f.node.Waiting.Detect)
-	byChance := 1.0
+	if err != nil {
+		return tie{}, err
+	}
+	byChance := outside.Spell{Share: 1}
 	for _, s := range stacks {
-		byChance *= s.afterDetection.Share
+		byChance = outside.Spell{Share: byChance.Share * s.afterDetection.Share, Rate: byChance.Rate*s.afterDetection.Share + byChance.Share*s.afterDetection.Rate}
 	}
-	if err != nil || noticed.Share <= byChance {
-		return tie{shareError: all.Complete.Share - noticed.Share}, err
+	excess, n := noticed.Minus(byChance), float64(len(stacks))
+	rate := excess.Rate
+	t := tie{wait: outside.Spell{Share: max(excess.Share, rate/n*minWait), Rate: rate / n}, rateError: rate * (1 - 1/n)}
+	if rate == 0 {
+		return tie{shareError: all.Complete.Share - noticed.Share + excess.Share}, nil
 	}
-	rate, n := noticed.Rate*(1-byChance/noticed.Share), float64(len(stacks))
-	t := tie{wait: outside.Spell{Share: noticed.Share - byChance, Rate: rate / n}, rateError: rate * (1 - 1/n)}
 	if !alike && !f.node.Waiting.Returns { // the sturdier stack stays active until it fails by itself
 		t.turnError = t.rateError / min(stacks[0].afterDetection.Rate, stacks[1].afterDetection.Rate)
 	}

@@ -88,7 +88,7 @@ func (l *Solution) imageErrors(f bdd.Ref, down float64) (share, rate float64) {
 	if l.weightsWithoutOverlap == nil {
 		l.weightsWithoutOverlap = l.Weigh(withoutOverlapOfWork)
 	}
-	return share + overlapError*math.Abs(1-l.weightsWithoutOverlap.Prob(f).Q/whole), rate
+	return share + overlapError*min(1, math.Abs(whole-l.weightsWithoutOverlap.Prob(f).Q)/min(whole, down)), rate
 }
 
 // probabilitiesUntilRepaired returns the probabilities of the values of a block if it failed only by what a crew repairs: neither takeovers
