@@ -70,8 +70,7 @@ func newAnswers(p *program) *answers {
 	for t := range a.observers {
 		a.read(int32(t))
 	}
-	a.alike, a.numbers = map[uint64]int32{}, map[[2]int32]int32{}
-	a.row = a.find()
+	a.forget()
 	return a
 }
 

@@ -28,18 +28,24 @@ const (
 	byPartner = 0.6
 )
 
+// awayParts lists the parts that are not as new. The list is valid until the next call.
+func (x *process) awayParts() []int32 {
+	parts := x.branches.parts[:0]
+	for i := range x.away {
+		if part := x.p.modules[x.away[i].module].part; part != model.None { // alike parts share a rule
+			parts = append(parts, part)
+		} else {
+			parts = append(parts, x.details[x.modules[x.away[i].module].state].away...)
+		}
+	}
+	x.branches.parts = parts
+	return parts
+}
+
 // failNext draws one more failure, with the given share of the full bias, and returns its likelihood ratio.
 func (x *process) failNext(bias float64) float64 {
 	p, b := x.p, &x.branches
-	b.parts = b.parts[:0]
-	for i := range x.away {
-		if part := p.modules[x.away[i].module].part; part != model.None { // alike parts share a rule
-			b.parts = append(b.parts, part)
-		} else {
-			b.parts = append(b.parts, x.details[x.modules[x.away[i].module].state].away...)
-		}
-	}
-	b.partners.reset(p, b.parts)
+	b.partners.reset(p, x.awayParts())
 	_, rate := x.rates(&p.branching.all)
 	otherwise := bias * x.biasShare()
 	original, partner := 1-(1-byRate)*otherwise, byPartner*otherwise

@@ -438,10 +438,10 @@ func (s *simulation) report() {
 		if !leads && !unfinished {
 			continue
 		}
-		if study.shown.runs != study.runs || study.runs == 0 {
-			study.shown.runs, study.shown.precision = study.runs, study.precision(s.Confidence)
+		if study.shown.Runs != study.runs || study.runs == 0 {
+			study.shown.Runs, study.shown.Precision = study.runs, study.precision(s.Confidence)
 		}
-		precision := study.shown.precision
+		precision := study.shown.Precision
 		if leads {
 			p.Precision = max(p.Precision, precision)
 		}

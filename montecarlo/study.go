@@ -56,13 +56,10 @@ type study struct {
 	windowLength     float64   // s, length of each of the windows
 	perRun           int       // windows
 	limits           [][]limit // of the targets: what the windows are held against
-	shown            struct {  // to Progress, last
-		runs      int
-		precision float64
-	}
-	looks  int // how often requirements were held against it
-	done   bool
-	wanted []model.Measure // nil: all
+	shown            Progress  // its Runs and Precision at the last report
+	looks            int       // how often requirements were held against it
+	done             bool
+	wanted           []model.Measure // nil: all
 }
 
 // abandon gives up the targets whose lives are too long to simulate: none of the trial has ended, or, where branches can stand in,
