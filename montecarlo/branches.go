@@ -2,7 +2,6 @@ package montecarlo
 
 import (
 	"math"
-	"slices"
 
 	"nines/model"
 )
@@ -267,8 +266,7 @@ func (x *process) followBranch(row int32, weight float64) {
 			if p := math.Abs(weight) * left * some * fail / rate; p > 0 {
 				at := moment{len(x.undos), x.now, rate, some, 1 / p}
 				if deep > 2 {
-					matter := slices.DeleteFunc(x.awayParts(), func(part int32) bool { return len(x.p.partners[part]) == 0 })
-					at.bias *= math.Pow(biasPerAway, float64(min(len(matter), deep+1)))
+					at.bias *= math.Pow(biasPerAway, float64(min(x.awayThatMatter(), deep+1)))
 					apart.offer(&at, p*at.bias, &x.stream)
 				}
 				there.offer(&at, p, &x.stream)
@@ -383,7 +381,7 @@ func (b *branches) survivesRoulette(aims []aim, failures int, chance float64, s 
 	return own == 1 || s.Float64() < own
 }
 
-// biasPerAway is how much more often the biased draw picks a moment for each further part that is away and has partners. It ignores how long the
+// biasPerAway is how much more often the biased draw picks a moment for each one more of awayThatMatter. It ignores how long the
 // moment lasts and how often anything fails in it: the last of several failures may be by far the rarest.
 const biasPerAway = 30
 

@@ -28,24 +28,33 @@ const (
 	byPartner = 0.6
 )
 
-// awayParts lists the parts that are not as new. The list is valid until the next call.
-func (x *process) awayParts() []int32 {
-	parts := x.branches.parts[:0]
-	for i := range x.away {
-		if part := x.p.modules[x.away[i].module].part; part != model.None { // alike parts share a rule
-			parts = append(parts, part)
-		} else {
-			parts = append(parts, x.details[x.modules[x.away[i].module].state].away...)
+// awayThatMatter counts the modules that are away, but a set by its parts that are away and have partners, if any part is.
+func (x *process) awayThatMatter() (n int) {
+	for _, a := range x.away {
+		parts := x.details[x.modules[a.module].state].away
+		if x.p.modules[a.module].part != model.None || len(parts) == 0 {
+			n++
+			continue
+		}
+		for _, part := range parts {
+			n += min(1, len(x.p.partners[part]))
 		}
 	}
-	x.branches.parts = parts
-	return parts
+	return n
 }
 
 // failNext draws one more failure, with the given share of the full bias, and returns its likelihood ratio.
 func (x *process) failNext(bias float64) float64 {
 	p, b := x.p, &x.branches
-	b.partners.reset(p, x.awayParts())
+	b.parts = b.parts[:0]
+	for i := range x.away {
+		if part := p.modules[x.away[i].module].part; part != model.None { // alike parts share a rule
+			b.parts = append(b.parts, part)
+		} else {
+			b.parts = append(b.parts, x.details[x.modules[x.away[i].module].state].away...)
+		}
+	}
+	b.partners.reset(p, b.parts)
 	_, rate := x.rates(&p.branching.all)
 	otherwise := bias * x.biasShare()
 	original, partner := 1-(1-byRate)*otherwise, byPartner*otherwise

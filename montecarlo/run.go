@@ -53,17 +53,14 @@ func (x *process) beginRun(stationary bool) {
 		x.log, x.stayLeft = log, x.stream.positive()
 	}
 	x.elapsed, x.alive = 0, 0
-	for t := range x.lives {
-		x.lives[t].alive, x.lives[t].time = x.lives[t].mortal, 0
-	}
-	for _, t := range x.answers.rows[x.row].targets {
-		if !t.up {
-			x.lives[t.target].alive = false
+	for t, l := range x.lives {
+		if x.lives[t] = (life{mortal: l.mortal, alive: l.mortal}); l.mortal {
+			x.alive++
 		}
 	}
-	for t := range x.lives {
-		if x.lives[t].alive {
-			x.alive++
+	for _, t := range x.answers.rows[x.row].targets {
+		if !t.up && x.lives[t.target].alive {
+			x.endLife(t.target, 0)
 		}
 	}
 	if x.log != nil {

@@ -441,11 +441,10 @@ func (s *simulation) report() {
 		if study.shown.Runs != study.runs || study.runs == 0 {
 			study.shown.Runs, study.shown.Precision = study.runs, study.precision(s.Confidence)
 		}
-		precision := study.shown.Precision
 		if leads {
-			p.Precision = max(p.Precision, precision)
+			p.Precision = max(p.Precision, study.shown.Precision)
 		}
-		if ratio := precision / s.goal(); unfinished && ratio > 1 {
+		if ratio := study.shown.Precision / s.goal(); unfinished && ratio > 1 {
 			need += study.effort() * (ratio*ratio - 1)
 		}
 	}

@@ -394,7 +394,7 @@ func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64)
 		x.lives[t].mortal = (can.history || can.hasStatics && s.kind == mission) && !s.abandoned[t]
 	}
 	before := x.events
-	c.moments = newMoments(len(x.sums))
+	c.moments = append((*spareMoments.Get().(*[]moments))[:0], make([]moments, len(x.sums))...)
 	if s.records != nil {
 		c.records = make([]record, len(x.sums))
 	}
@@ -442,11 +442,6 @@ type block struct {
 // spareMoments holds the sums of blocks that have been merged into others. With thousands of targets fresh memory for each batch
 // would take a tenth of the time.
 var spareMoments = sync.Pool{New: func() any { return new([]moments) }}
-
-// newMoments gives empty sums for n targets.
-func newMoments(n int) []moments {
-	return append((*spareMoments.Get().(*[]moments))[:0], make([]moments, n)...)
-}
 
 // push adds a block that follows after those that there are. Its sums are no longer the caller's.
 func (p *batchSums) push(b block) {
