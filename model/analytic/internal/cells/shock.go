@@ -7,7 +7,7 @@ import (
 	"nines/model/dist"
 )
 
-// manyOutcomes is the number of outcomes of one strike from which on its parts are too many for one cell.
+// manyOutcomes is the most outcomes that one strike may have if its parts are to stay in one cell.
 const manyOutcomes = 256
 
 // withSharedShocks returns a copy of sys in which the shocks that would make a cell too large are model.Shock.Shared.

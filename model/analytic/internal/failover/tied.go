@@ -9,7 +9,7 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A tie is what it changes for a standby that all its stacks are down at once more often than by chance.
+// A tie is the correction for a standby whose stacks are all down at once more often than by chance.
 type tie struct {
 	wait       outside.Spell // the share of the time in which it waits for any stack to come up, and how often that ends without a takeover
 	shareError float64       // of the time in which it is down
@@ -21,8 +21,8 @@ type tie struct {
 const minWait = 1e-3
 
 // untie works out the outages of all stacks at once, as those of one subsystem. Where the active stack is the first to come up from such an
-// outage there is no takeover, so untie takes these out of the noticed outages of each stack. It takes each stack to be as likely to be the
-// first; that it may be always or never is the error.
+// outage there is no takeover, so untie takes these out of the noticed outages of each stack. It assumes that each stack is equally likely to
+// come up first. The error covers the extremes: the active stack is always the first, or never.
 func (f *failover) untie(stacks []stack) (tie, error) {
 	if !f.tied {
 		return tie{}, nil
