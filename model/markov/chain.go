@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"iter"
 	"math"
 	"slices"
 )
@@ -61,8 +62,38 @@ func (c *Chain) Row(i int) (to []int32, rate []float64) {
 	return c.to[a:b:b], c.rate[a:b:b]
 }
 
-// exitRate returns the rate at which state i is left.
-func (c *Chain) exitRate(i int) float64 {
+// A Transition leads from one state to another at a rate.
+type Transition struct {
+	From, To int
+	Rate     float64
+}
+
+// From iterates over the states that state i leads to, in increasing order, and the rates at which it does.
+func (c *Chain) From(i int) iter.Seq2[int, float64] {
+	return func(yield func(int, float64) bool) {
+		for e := c.start[i]; e < c.start[i+1]; e++ {
+			if !yield(int(c.to[e]), c.rate[e]) {
+				return
+			}
+		}
+	}
+}
+
+// All iterates over all transitions, ordered by the state that they leave.
+func (c *Chain) All() iter.Seq[Transition] {
+	return func(yield func(Transition) bool) {
+		for i := range c.Len() {
+			for j, rate := range c.From(i) {
+				if !yield(Transition{i, j, rate}) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// ExitRate returns the rate at which state i is left.
+func (c *Chain) ExitRate(i int) float64 {
 	_, rate := c.Row(i)
 	return sum(rate)
 }
@@ -181,7 +212,7 @@ func (b *builder) end() error {
 	}
 	b.row = b.row[:0]
 	c.start = append(c.start, len(c.to))
-	if math.IsInf(c.exitRate(int(self)), 0) {
+	if math.IsInf(c.ExitRate(int(self)), 0) {
 		return fmt.Errorf("%w: a state is left at a total rate beyond %g", errRate, math.MaxFloat64)
 	}
 	if len(c.to) > b.opts.MaxTransitions {

@@ -144,3 +144,23 @@ func (sp *Space[S]) Index() map[S]int {
 	}
 	return index
 }
+
+// Redirect returns the chain that is reached from some states of c if each transition leads to the state via(from, to) instead. A transition
+// for which via returns from is left out. The States of the result are those of c, first the given ones.
+func (c *Chain) Redirect(states []int, via func(from, to int) int, opts Options) (*Space[int], error) {
+	return ExploreFrom(states, func(i int, emit func(int, float64)) {
+		for j, rate := range c.From(i) {
+			emit(via(i, j), rate)
+		}
+	}, opts)
+}
+
+// Only returns the chain of some states of c and those that they lead to, with only the transitions for which keep holds. See Redirect.
+func (c *Chain) Only(states []int, keep func(from, to int) bool, opts Options) (*Space[int], error) {
+	return c.Redirect(states, func(from, to int) int {
+		if keep(from, to) {
+			return to
+		}
+		return from
+	}, opts)
+}

@@ -3,7 +3,10 @@ package markov
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
+
+	"gonum.org/v1/gonum/floats"
 )
 
 // A state with many transitions may take long to write down, so that the end of
@@ -34,5 +37,37 @@ func TestExploreCutShort(t *testing.T) {
 	}, Options{Context: ctx})
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v, want %v", err, context.Canceled)
+	}
+}
+
+// TestDerived holds chains that are derived from a queue of three places against the geometric distributions of shorter queues.
+func TestDerived(t *testing.T) {
+	queue, err := Explore(0, func(n int, emit func(int, float64)) {
+		if n < 3 {
+			emit(n+1, 1)
+		}
+		if n > 0 {
+			emit(n-1, 2)
+		}
+	}, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	check := func(derived *Space[int], err error, states []int, want []float64) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		found, err := derived.Steady(nil, Options{})
+		if err != nil || !slices.Equal(derived.States, states) || !floats.EqualApprox(found.Prob, want, 1e-14) {
+			t.Errorf("got the states %v with %v (%v), want %v with %v", derived.States, found, err, states, want)
+		}
+	}
+	shorter, err := queue.Only([]int{1}, func(_, to int) bool { return to < 3 }, Options{})
+	check(shorter, err, []int{1, 0, 2}, []float64{2. / 7, 4. / 7, 1. / 7})
+	flushed, err := queue.Redirect([]int{0}, func(_, to int) int { return to % 2 }, Options{}) // a second customer empties it
+	check(flushed, err, []int{0, 1}, []float64{3. / 4, 1. / 4})
+	if got := slices.Collect(flushed.All()); !slices.Equal(got, []Transition{{0, 1, 1}, {1, 0, 3}}) {
+		t.Errorf("got the transitions %v", got)
 	}
 }

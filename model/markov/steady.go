@@ -79,7 +79,7 @@ func (r *Stationary) cycle(p *sojourn, class []int32, share float64) error {
 		return nil
 	}
 	p.choose(others)
-	leave := p.chain.exitRate(int(first))
+	leave := p.chain.ExitRate(int(first))
 	to, rate := p.chain.Row(int(first))
 	for e, j := range to {
 		p.start[p.local[j]] = rate[e] / leave

@@ -30,7 +30,7 @@ func newUniformised(ctx context.Context, c *Chain) *uniformised {
 		now: make([]float64, n), next: make([]float64, n), prob: make([]float64, n), time: make([]float64, n),
 	}
 	for i := range n {
-		u.leave[i] = c.exitRate(i)
+		u.leave[i] = c.ExitRate(i)
 		u.jumpRate = max(u.jumpRate, 1.02*u.leave[i]) // a little more often than the fastest state needs
 	}
 	if u.jumpRate > 0 {
