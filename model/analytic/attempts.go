@@ -78,7 +78,7 @@ func (s *solver) attempt(p *subproblem, plan structure.Plan) (answered, rest *su
 	plan.Nodes, plan.Division, plan.SmallChains, plan.Refused = min(plan.Nodes, s.MaxNodes), p.division, p.smallChains, s.refused
 	plan.EveryDomain, plan.SameDraws = s.purpose == forExplanation, s.purpose == forPlannedWork
 	if plan.EveryMember = plan.EveryDomain && p.division != nil; plan.EnoughNodes == 0 {
-		plan.Spare = s.Cache.TakeDiagram()
+		plan.Spare = s.Cache.Spare.Swap(nil)
 	}
 	l, reports, err := s.inOneDiagram(p.sys, p.targets, plan)
 	if plan.Spare != nil && plan.Spare.Err() != nil { // there may be room without its old nodes
@@ -90,7 +90,7 @@ func (s *solver) attempt(p *subproblem, plan structure.Plan) (answered, rest *su
 	}
 	answered, rest = p.split(targetsOf(reports))
 	if err = s.handle(answered, l, reports); l != nil && s.purpose != forExplanation && l.M.Nodes() <= smallDiagramNodes {
-		s.Cache.KeepDiagram(l.M)
+		s.Cache.Spare.Store(l.M)
 	}
 	return answered, rest, err
 }

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/cells"
@@ -20,24 +22,15 @@ import (
 // byCells returns the subproblems for evaluating the open targets by decomposition into cells. A cell is one redundancy group with a small
 // Markov chain of its own; see the packages cells and failover. The method applies to groups that share domains, shocks, planned work or a repair
 // crew, and to standbys whose members are whole stacks. Its cost is linear in the number of cells, and its results are estimates.
-func (p *planner) byCells(open []int) []*subproblem {
-	var standbys value.Sums[string] // the sets of standbys of stacks that targets depend on, first the empty one
-	standbys.Add("[]", 0)
-	targets := [][]int{nil} // by set
-	for _, n := range p.openWithBenefit(open, cellsShrinkChains, cellsRequired) {
-		k := standbys.Add(fmt.Sprint(failover.Standbys(p.sys, p.sys.Targets[n.target])), 0)
-		if k == len(targets) {
-			targets = append(targets, nil)
-		}
-		targets[k] = append(targets[k], n.target)
-	}
-	all := cellSubproblems(p.division, targets[0])
-	for _, some := range targets[1:] {
-		if p.purpose == forPlannedWork { // what announced work takes cannot be seen from outside of a stack
-			break
-		}
-		if d, some, err := failover.Replace(p.ctx, p.division, some, p.Limits); err == nil {
-			all = append(all, cellSubproblems(d, some)...)
+func (p *planner) byCells(open []int) (all []*subproblem) {
+	standbys := func(i int) []int { return failover.Standbys(p.sys, p.sys.Targets[i]) }
+	for _, some := range lists.Group(p.withBenefit(open, cellsShrinkChains, cellsRequired), func(i int) string { return fmt.Sprint(standbys(i)) }) {
+		if standbys(some[0]) == nil {
+			all = append(cellSubproblems(p.division, some), all...)
+		} else if p.purpose != forPlannedWork { // what announced work takes cannot be seen from outside of a stack
+			if d, some, err := failover.Replace(p.ctx, p.division, some, p.Limits); err == nil {
+				all = append(all, cellSubproblems(d, some)...)
+			}
 		}
 	}
 	return all
@@ -46,9 +39,6 @@ func (p *planner) byCells(open []int) []*subproblem {
 // cellSubproblems groups targets, which are indexes into d.System.Targets, into subproblems. All targets that depend on several cells in
 // shared domains go into one subproblem, so that they share the scenarios of those domains.
 func cellSubproblems(d *cells.Division, targets []int) []*subproblem {
-	if len(targets) == 0 {
-		return nil
-	}
 	var sharing []int
 	var others []dependenceSets
 	for _, i := range targets {
@@ -69,12 +59,8 @@ func cellSubproblems(d *cells.Division, targets []int) []*subproblem {
 }
 
 // maxCellsInDomains divides each of couplings into cells that share domains, and returns the largest number of cells in any one coupling.
-func maxCellsInDomains(couplings []*model.Coupled) (most int) {
-	for _, c := range couplings {
-		_, cells := c.Divide()
-		most = max(most, len(cells))
-	}
-	return most
+func maxCellsInDomains(couplings []*model.Coupled) int {
+	return lists.Max(couplings, func(c *model.Coupled) int { _, cells := c.Divide(); return len(cells) })
 }
 
 // A cellBenefit says how much a target gains from decomposing its joint Markov chains into cells.
@@ -95,7 +81,7 @@ func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 	switch cells := maxCellsInDomains(n.couplings); {
 	case p.division == nil || n.couplings == nil:
 		return cellsChangeNothing
-	case cells > 3, cells == 3 && targets > fewTargets, standbysWithThreshold(n.couplings) != nil:
+	case cells > 3, cells == 3 && targets > fewTargets, n.standbysWithThreshold() != nil:
 		return cellsRequired
 	case slices.ContainsFunc(n.couplings, (*model.Coupled).HasStacks):
 		return cellsShrinkChains
@@ -104,8 +90,8 @@ func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 	_, all := structure.SplitAtDomains(structure.Couplings(p.division.System, only))
 	found := cellsChangeNothing
 	for _, joint := range n.couplings {
-		own := slices.DeleteFunc(slices.Clone(all), func(cell *model.Coupled) bool {
-			return !slices.ContainsFunc(cell.Parts, func(part int) bool {
+		own := lists.Filter(all, func(cell *model.Coupled) bool {
+			return slices.ContainsFunc(cell.Parts, func(part int) bool {
 				return cell.System.Parts[part].Kind != model.Domain && joint.Local(part) != model.None
 			})
 		})
@@ -119,23 +105,19 @@ func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 	return found
 }
 
-// standbysWithThreshold returns the nodes in couplings that are standbys of stacks and have a detection time that is positive and not
+// standbysWithThreshold returns the nodes in the couplings that are standbys of stacks and have a detection time that is positive and not
 // exponential. That time is a threshold that short outages do not reach; a phase-type approximation lets too many of them be detected.
-func standbysWithThreshold(couplings []*model.Coupled) (standbys []int) {
-	for _, c := range couplings {
-		for _, node := range c.Groups {
-			if w := c.System.Nodes[node].Waiting; c.System.Stacked(node) && w.Detect.Mean() > 0 && !dist.Memoryless(w.Detect) {
-				standbys = append(standbys, node)
-			}
-		}
-	}
-	return standbys
+func (n dependenceSets) standbysWithThreshold() []int {
+	return lists.Filter(lists.FlatMap(n.couplings, func(c *model.Coupled) []int { return c.Groups }), func(node int) bool {
+		w := n.sys.Nodes[node].Waiting
+		return n.sys.Stacked(node) && w.Detect.Mean() > 0 && !dist.Memoryless(w.Detect)
+	})
 }
 
 // phasesTooCoarse reports whether a phase-type approximation of a detection time is too inaccurate for the target. That is so if one of its
 // standbysWithThreshold would detect over 5 % more failures of a stack with ten phases than with a fixed detection time.
 func (n dependenceSets) phasesTooCoarse() bool {
-	for _, node := range standbysWithThreshold(n.couplings) {
+	for _, node := range n.standbysWithThreshold() {
 		for _, stack := range n.sys.Nodes[node].Children {
 			fixed, phased := 0.0, 0.0
 			for _, o := range outagesOfStack(n.sys, stack) {
@@ -155,14 +137,8 @@ type roughOutage struct{ rate, meanLength float64 }
 
 // outagesOfStack lists the outages of a stack by failure mode. The failure of a redundant part counts only while another redundant part is down.
 func outagesOfStack(sys *model.System, stack int) (all []roughOutage) {
-	redundant := map[int]bool{}
-	for node := range structure.Below(sys, stack, nil) {
-		if cells.IsRedundant(&sys.Nodes[node]) {
-			for _, part := range sys.Inside(node) {
-				redundant[part] = true
-			}
-		}
-	}
+	groups := lists.Filter(structure.Below(sys, stack, nil), func(node int) bool { return cells.IsRedundant(&sys.Nodes[node]) })
+	redundant := lists.Set(lists.FlatMap(groups, sys.Inside))
 	var masked []roughOutage
 	anotherDown := 0.0
 	for _, part := range sys.Relevant([]model.Target{{Node: stack}}) {
@@ -177,10 +153,7 @@ func outagesOfStack(sys *model.System, stack int) (all []roughOutage) {
 			}
 		}
 	}
-	for _, o := range masked {
-		all = append(all, roughOutage{o.rate * min(1, anotherDown), o.meanLength})
-	}
-	return all
+	return append(all, lists.Map(masked, func(o roughOutage) roughOutage { return roughOutage{o.rate * min(1, anotherDown), o.meanLength} })...)
 }
 
 // A cellSize identifies the Markov chain of a cell and gives its size. Cells with the same chain have equal cellSizes.
@@ -210,12 +183,7 @@ func (p *planner) sizeOf(cell *model.Coupled, references map[int][]string) cellS
 	}
 	size.states = structure.FewStates
 	if chain, err := coupled.Lump(cell, references, markov.Options{MaxStates: large, Context: p.ctx}, false); err == nil {
-		size = cellSize{chain: chain.Digest()}
-		for i := range chain.Len() {
-			if chain.DomainsDown(chain.State(i)) == 0 {
-				size.states++
-			}
-		}
+		size = cellSize{chain.Digest(), len(lists.Where(chain.Len(), func(i int) bool { return chain.DomainsDown(chain.State(i)) == 0 }))}
 	}
 	p.sizes[fmt.Sprint(cell.Parts)] = size
 	return size

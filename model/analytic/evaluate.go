@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/copies"
 	"nines/model/analytic/internal/attime"
@@ -74,11 +76,8 @@ func (j job) results(sys *model.System, names []string) ([]model.Result, []model
 	if err != nil {
 		return nil, nil, err
 	}
-	notes, results := result.Notes(reports), make([]model.Result, len(reports))
-	for i, r := range reports {
-		results[i] = r.Result
-	}
-	return results, notes, nil
+	notes := result.Notes(reports)
+	return lists.Map(reports, func(r *result.Report) model.Result { return r.Result }), notes, nil
 }
 
 // evaluateOne computes the measures that q requests for the named target, and drops the diagnostics. It is used on systems that are derived
@@ -95,14 +94,9 @@ func evaluateOne(ctx context.Context, sys *model.System, target string, q result
 // only the first is computed, and its report is reused.
 func (j job) evaluate(whole *model.System, targets []model.Target) ([]*result.Report, error) {
 	alike := copies.Find(whole, targets)
-	var originals []model.Target
-	for i, t := range targets {
-		if alike[i].Of == i {
-			originals = append(originals, t)
-		}
-	}
+	originals := lists.Where(len(targets), func(i int) bool { return alike[i].Of == i })
 	j.targetsSharingWork = len(targets)
-	found, err := j.evaluateEach(whole, originals)
+	found, err := j.evaluateEach(whole, lists.Pick(targets, originals))
 	if err != nil {
 		return nil, err
 	}
@@ -323,9 +317,6 @@ func (j job) wantsFailures(sys *model.System, targets []model.Target) func(model
 	return func(t model.Target) bool { return counted[t.Name] || slices.Contains(j.Measures, model.Failures) }
 }
 
-func targetsOf(reports []*result.Report) (targets []model.Target) {
-	for _, r := range reports {
-		targets = append(targets, r.Target)
-	}
-	return targets
+func targetsOf(reports []*result.Report) []model.Target {
+	return lists.Map(reports, func(r *result.Report) model.Target { return r.Target })
 }

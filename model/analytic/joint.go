@@ -1,6 +1,10 @@
 package analytic
 
-import "slices"
+import (
+	"slices"
+
+	"nines/model/analytic/internal/lists"
+)
 
 // jointChains returns the subproblems for evaluating the open targets by the exact method: one Markov chain for each set of interacting parts.
 // The size of a chain is the product of the state counts of the groups in its set. So only small chains are tried for a target that cells
@@ -9,7 +13,7 @@ func (p *planner) jointChains(open []int) []*subproblem {
 	if p.dependenceSets == nil {
 		return []*subproblem{wholeProblem(p.sys, open)}
 	}
-	all := subproblems(p.sys, p.openWithBenefit(open, cellsChangeNothing, cellsShrinkChains))
+	all := subproblems(p.sys, lists.Pick(p.dependenceSets, p.withBenefit(open, cellsChangeNothing, cellsShrinkChains)))
 	for _, s := range all {
 		s.smallChains = slices.ContainsFunc(s.index, func(i int) bool { return p.benefits[i] == cellsShrinkChains })
 	}
@@ -20,5 +24,6 @@ func (p *planner) jointChains(open []int) []*subproblem {
 // chain that exceeds the limits keeps only the states with few failures, which gives proven bounds; see structure.Truncation. Targets for
 // which phasesTooCoarse is true are left out and get no result.
 func (p *planner) truncatedChains(open []int) []*subproblem {
-	return subproblems(p.sys, slices.DeleteFunc(p.openWithBenefit(open, cellsChangeNothing, cellsShrinkChains, cellsRequired), dependenceSets.phasesTooCoarse))
+	sets := lists.Pick(p.dependenceSets, p.withBenefit(open, cellsChangeNothing, cellsShrinkChains, cellsRequired))
+	return subproblems(p.sys, slices.DeleteFunc(sets, dependenceSets.phasesTooCoarse))
 }

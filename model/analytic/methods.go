@@ -3,6 +3,8 @@ package analytic
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/cells"
 	"nines/model/analytic/internal/longrun"
@@ -35,12 +37,7 @@ func (j job) eachDiagram(sys *model.System, targets []model.Target, use diagramH
 	for _, section := range sys.Divide(targets, sectionSize) {
 		p := newPlanner(j, section, len(targets))
 		for _, m := range methods {
-			var open []int
-			for i := range section.Targets {
-				if structure.IsLargeChain(s.failed[first+i]) {
-					open = append(open, i)
-				}
-			}
+			open := lists.Where(len(section.Targets), func(i int) bool { return structure.IsLargeChain(s.failed[first+i]) })
 			if open == nil || method.Off(j.ctx)[m.name] {
 				continue
 			}
@@ -92,12 +89,7 @@ func newPlanner(j job, sys *model.System, targets int) *planner {
 	return p
 }
 
-// openWithBenefit returns the dependence sets of the targets in open whose cellBenefit is among gains. open holds indexes into p.sys.Targets.
-func (p *planner) openWithBenefit(open []int, gains ...cellBenefit) (all []dependenceSets) {
-	for _, i := range open {
-		if p.dependenceSets != nil && slices.Contains(gains, p.benefits[i]) {
-			all = append(all, p.dependenceSets[i])
-		}
-	}
-	return all
+// withBenefit returns the targets in open whose cellBenefit is among gains. open holds indexes into p.sys.Targets.
+func (p *planner) withBenefit(open []int, gains ...cellBenefit) []int {
+	return lists.Filter(open, func(i int) bool { return p.dependenceSets != nil && slices.Contains(gains, p.benefits[i]) })
 }

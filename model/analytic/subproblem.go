@@ -3,6 +3,8 @@ package analytic
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/cells"
 	"nines/model/analytic/internal/structure"
@@ -71,16 +73,12 @@ func dependenceSetsOf(whole, hard *model.System, target int) dependenceSets {
 // sets partitions the parts that affect the target: interacting parts share a set, and every other part is a set by itself. maintained is the
 // set that is coupled by planned work, or nil.
 func (n dependenceSets) sets() (sets [][]int, maintained []int) {
-	interacts := map[int]bool{}
 	for _, c := range n.couplings {
-		if structure.HasPlannedWork(c) {
+		if sets = append(sets, c.Parts); structure.HasPlannedWork(c) {
 			maintained = c.Parts
 		}
-		sets = append(sets, c.Parts)
-		for _, p := range c.Parts {
-			interacts[p] = true
-		}
 	}
+	interacts := lists.Set(slices.Concat(sets...))
 	for _, p := range n.sys.Relevant(n.sys.Targets[n.target : n.target+1]) {
 		if !interacts[p] {
 			sets = append(sets, []int{p})
@@ -91,11 +89,7 @@ func (n dependenceSets) sets() (sets [][]int, maintained []int) {
 
 // wholeProblem returns a single subproblem with the targets of sys that index lists, regardless of which parts interact.
 func wholeProblem(sys *model.System, index []int) *subproblem {
-	s := &subproblem{sys: sys, index: slices.Clone(index)}
-	for _, i := range index {
-		s.targets = append(s.targets, sys.Targets[i])
-	}
-	return s
+	return &subproblem{sys: sys, index: slices.Clone(index), targets: lists.Pick(sys.Targets, index)}
 }
 
 // subproblems groups targets into few subproblems, such that no target gets larger Markov chains than it would have alone.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/explain"
 	"nines/model/analytic/internal/result"
@@ -60,8 +62,8 @@ func (j job) evaluateTimed(whole *model.System, targets []model.Target) ([]*resu
 // Refused field is set to the error.
 func (j job) evaluateRewritten(sys *model.System, targets []*tolerance.Target) (map[*tolerance.Target]*result.Report, error) {
 	reports := map[*tolerance.Target]*result.Report{}
-	if plain := slices.DeleteFunc(slices.Clone(targets), func(t *tolerance.Target) bool { return t.Refused != nil || t.Weekly }); len(plain) > 0 {
-		found, err := j.evaluate(structure.Timeless(sys), rewritten(plain))
+	if plain := lists.Filter(targets, func(t *tolerance.Target) bool { return t.Refused == nil && !t.Weekly }); plain != nil {
+		found, err := j.evaluate(structure.Timeless(sys), lists.Map(plain, func(t *tolerance.Target) model.Target { return t.Target }))
 		for i, t := range plain {
 			if t.Refused = err; err == nil {
 				reports[t] = found[i]
@@ -77,13 +79,6 @@ func (j job) evaluateRewritten(sys *model.System, targets []*tolerance.Target) (
 		}
 	}
 	return reports, nil
-}
-
-func rewritten(targets []*tolerance.Target) (all []model.Target) {
-	for _, t := range targets {
-		all = append(all, t.Target)
-	}
-	return all
 }
 
 // allRefused returns targets[0].Refused if every target was refused, and nil otherwise.

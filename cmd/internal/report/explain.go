@@ -342,7 +342,7 @@ func (r *Explained) document(int) *document {
 	r = r.foldCopies()
 	// without the notes of what is not shown here: measures of the first failure and of passages, and what is infinite
 	r.Diagnostics = slices.DeleteFunc(slices.Clone(r.Diagnostics), func(d model.Diagnostic) bool {
-		return d.Severity == model.Note && (d.Code >= "N203" && d.Code <= "N206" || d.Code == "N211")
+		return d.Severity == model.Note && (d.Code >= "N203" && d.Code <= "N205" || d.Code == "N211")
 	})
 	d := &document{title: r.Model, file: r.File, about: r.headline(), notes: r.notes(inSummary)}
 	said := map[string]string{} // names by what is said of them

@@ -10,6 +10,8 @@ package conditional
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/bdd"
 )
 
@@ -57,11 +59,7 @@ func (d *Diagram) Share() bool {
 			met[v]++
 		}
 	}
-	for v, n := range met {
-		if n > 1 {
-			d.Shared = append(d.Shared, v)
-		}
-	}
+	d.Shared = lists.Where(len(met), func(v int) bool { return met[v] > 1 })
 	for k, vars := range d.privateVars {
 		d.privateVars[k] = slices.DeleteFunc(vars, func(v int) bool { return met[v] > 1 })
 	}
@@ -135,10 +133,7 @@ func (d *Diagram) Probs(fs []bdd.Ref, under [][]bdd.Prob) [][]bdd.Prob {
 // variable of the full diagram.
 func (d *Diagram) Slopes(fs []bdd.Ref, under [][]bdd.Prob) *Slopes {
 	s := d.conditionOnShared(under)
-	s.functionProbs = d.Manager.Probs(fs, s.moduleProbs)
-	for _, vars := range s.moduleProbs {
-		s.weights = append(s.weights, d.Weigh(vars))
-	}
+	s.functionProbs, s.weights = d.Manager.Probs(fs, s.moduleProbs), lists.Map(s.moduleProbs, d.Weigh)
 	return s
 }
 
@@ -169,10 +164,7 @@ func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 // gives the derivatives of the probability of fs[i], indexed by assignment in under and then by variable of the full diagram.
 func (d *Diagram) Birnbaum(fs []bdd.Ref, under [][]bdd.Prob) func(i int) [][]float64 {
 	s := d.Slopes(fs, under)
-	inside := make([]*bdd.Weights, len(s.Vars))
-	for c, vars := range s.Vars {
-		inside[c] = d.fullDiagram.Weigh(vars)
-	}
+	inside := lists.Map(s.Vars, d.fullDiagram.Weigh)
 	within, _ := d.fullDiagram.Birnbaum(d.Modules, inside...) // a private variable matters to one module only
 	return func(i int) [][]float64 {
 		slopes := make([][]float64, len(under))

@@ -10,6 +10,8 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/dist"
 	"nines/model/internal/effort"
@@ -79,9 +81,7 @@ func exploreStates(c *model.Coupled, symmetry Symmetry, failureCap int, opts mar
 func newChain(coupled *model.Coupled, symmetry Symmetry, fixedEnds bool, ctx context.Context) (*Chain, error) {
 	c := &Chain{Coupled: coupled, Symmetry: symmetry, workEndsAtDates: fixedEnds, ctx: cmp.Or(ctx, context.Background()), groupParts: make([][]int, len(coupled.Groups))}
 	for g, node := range c.Groups {
-		for _, p := range c.System.Around(node) {
-			c.groupParts[g] = append(c.groupParts[g], c.Local(p))
-		}
+		c.groupParts[g] = lists.Map(c.System.Around(node), c.Local)
 		if c.AnyTakesOver(g) && symmetry.coversGroup(coupled, g) {
 			c.symmetricStandbys = append(c.symmetricStandbys, g)
 		}
@@ -148,13 +148,7 @@ func (c *Chain) transitions(name string, emit func(string, float64)) {
 
 // DomainsDown returns the number of failure domains that are not fully operational in state s.
 func (c *Chain) DomainsDown(s model.Joint) int {
-	n := 0
-	for i, p := range c.Parts {
-		if s[i] != 0 && c.System.Parts[p].Kind == model.Domain {
-			n++
-		}
-	}
-	return n
+	return len(lists.Where(len(c.Parts), func(i int) bool { return s[i] != 0 && c.System.Parts[c.Parts[i]].Kind == model.Domain }))
 }
 
 // Follow calls visit for each transition out of s, with the clock that causes it. The clock either fires or, if its law

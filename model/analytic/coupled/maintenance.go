@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/dist"
 	"nines/model/markov"
@@ -30,10 +32,7 @@ func Maintain(c *model.Coupled, opts markov.Options) (*Chain, error) {
 		return nil, err
 	}
 	calendar := c.Calendar()
-	var events []calendarEvent
-	for _, due := range calendar.Dues {
-		events = append(events, calendarEvent{due.At, due.Rounds})
-	}
+	events := lists.Map(calendar.Dues, func(due model.Due) calendarEvent { return calendarEvent{due.At, due.Rounds} })
 	if hasFixedEnds(c) {
 		if all := chain.addEndEvents(events, calendar.Period); all != nil {
 			events = all
@@ -42,12 +41,11 @@ func Maintain(c *model.Coupled, opts markov.Options) (*Chain, error) {
 			}
 		}
 	}
-	var jumps []markov.Jump[string]
-	for _, e := range events {
-		jumps = append(jumps, markov.Jump[string]{At: e.at, Kind: fmt.Sprint(e.rounds), Next: func(name string, emit func(string, float64)) {
+	jumps := lists.Map(events, func(e calendarEvent) markov.Jump[string] {
+		return markov.Jump[string]{At: e.at, Kind: fmt.Sprint(e.rounds), Next: func(name string, emit func(string, float64)) {
 			chain.afterCalendarEvent(decodeState(name, nil), e.rounds, emit)
-		}})
-	}
+		}}
+	})
 	chain.Period = calendar.Period
 	chain.Space, chain.Shifts, err = markov.ExplorePeriodic(chain.startName, chain.transitions, jumps, opts)
 	return chain, err
@@ -107,24 +105,13 @@ func (c *Chain) synchronousClocks(s model.Joint, clock model.Running) []int {
 	if _, fixed := clock.Law.(dist.Fixed); !fixed || !c.isPlanned(clock.Clock) {
 		return []int{clock.Clock}
 	}
-	var all []int
-	for _, other := range c.plannedClocks(s) {
-		if s[c.phaseIndex(other)] == s[c.phaseIndex(clock.Clock)] { // all work in progress belongs to one round
-			all = append(all, other)
-		}
-	}
-	return all
+	phase := s[c.phaseIndex(clock.Clock)] // all work in progress belongs to one round
+	return lists.Filter(c.plannedClocks(s), func(other int) bool { return s[c.phaseIndex(other)] == phase })
 }
 
 // plannedClocks lists the clocks of the planned work in progress in s.
 func (c *Chain) plannedClocks(s model.Joint) []int {
-	var clocks []int
-	for _, clock := range c.Running(s, nil) {
-		if c.isPlanned(clock.Clock) {
-			clocks = append(clocks, clock.Clock)
-		}
-	}
-	return clocks
+	return lists.Filter(lists.Map(c.Running(s, nil), func(r model.Running) int { return r.Clock }), c.isPlanned)
 }
 
 func (c *Chain) isPlanned(clock int) bool {

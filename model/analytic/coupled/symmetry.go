@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/markov"
 )
@@ -89,7 +91,6 @@ type symmetryFinder struct {
 // coupled to other parts, and references is the result of References. Two parts are interchangeable only if they agree in both.
 func NewSymmetry(sys *model.System, local map[int]int, tie func(part int) string, references map[int][]string) Symmetry {
 	f := &symmetryFinder{sys: sys, localIndex: local, coupling: tie, references: references, partsInside: make([][]int, len(sys.Parts)), isCause: make([]bool, len(sys.Parts)), signatures: map[int]string{}}
-	var outermost []int
 	for i := range sys.Parts {
 		place := sys.Parts[i].Place
 		if place != model.None {
@@ -98,11 +99,8 @@ func NewSymmetry(sys *model.System, local map[int]int, tie func(part int) string
 		for _, cause := range sys.Parts[i].Causes {
 			f.isCause[cause] = true
 		}
-		if f.isCandidate(i) && !f.isCandidate(place) {
-			outermost = append(outermost, i)
-		}
 	}
-	f.classify(outermost)
+	f.classify(lists.Where(len(sys.Parts), func(i int) bool { return f.isCandidate(i) && !f.isCandidate(sys.Parts[i].Place) }))
 	return f.found
 }
 
@@ -114,38 +112,26 @@ func (f *symmetryFinder) isCandidate(part int) bool {
 // classify groups parts, which are candidates in the same domain, by signature, and adds each class of two or more to f.found. It first
 // classifies the candidates inside each part.
 func (f *symmetryFinder) classify(parts []int) {
-	var classes []Class
-	index := map[string]int{} // by signature
 	for _, p := range parts {
 		f.classify(f.candidatesIn(p))
-		i, known := index[f.signature(p)]
-		if !known {
-			i = len(classes)
-			index[f.signature(p)], classes = i, append(classes, nil)
-		}
-		classes[i] = append(classes[i], f.exchangeableUnit(p))
 	}
-	for _, c := range classes {
-		if len(c) > 1 {
-			f.found = append(f.found, c)
+	for _, alike := range lists.Group(parts, f.signature) {
+		if len(alike) > 1 {
+			f.found = append(f.found, lists.Map(alike, f.exchangeableUnit))
 		}
 	}
 }
 
 // candidatesIn lists the candidates directly inside a domain, ordered by signature.
 func (f *symmetryFinder) candidatesIn(part int) []int {
-	parts := slices.DeleteFunc(slices.Clone(f.partsInside[part]), func(p int) bool { return !f.isCandidate(p) })
+	parts := lists.Filter(f.partsInside[part], f.isCandidate)
 	slices.SortStableFunc(parts, func(p, q int) int { return cmp.Compare(f.signature(p), f.signature(q)) })
 	return parts
 }
 
 // exchangeableUnit returns the local indexes of a part and of all candidates inside it.
 func (f *symmetryFinder) exchangeableUnit(part int) []int {
-	all := []int{f.localIndex[part]}
-	for _, p := range f.candidatesIn(part) {
-		all = append(all, f.exchangeableUnit(p)...)
-	}
-	return all
+	return append([]int{f.localIndex[part]}, lists.FlatMap(f.candidatesIn(part), f.exchangeableUnit)...)
 }
 
 func (f *symmetryFinder) signature(part int) string {
@@ -223,10 +209,8 @@ func Cell(c *model.Coupled, references map[int][]string, opts markov.Options, so
 		steady, err = solve(chain)
 		return chain, steady, err
 	}
-	struck := 0 // parts that one strike may take down, which is not rare as independent failures of so many are
-	for i := range c.Parts {
-		struck += min(1, len(c.StruckBy(i)))
-	}
+	// One strike may take down so many parts, which is not rare as independent failures of as many are.
+	struck := len(lists.Where(len(c.Parts), func(i int) bool { return len(c.StruckBy(i)) > 0 }))
 	for limit := max(3, struck+1); errors.Is(err, markov.ErrSize) || err == nil && chain.Beyond(steady) > negligibleProbability && chain.Len() < largeCellStates; limit++ {
 		if chain, err = exploreStates(c, strict, limit, opts); err != nil {
 			break
@@ -269,11 +253,7 @@ func (c *Chain) Distribute(p []float64, apart *Chain) []float64 {
 		lumped[i] = k
 		count[k]++
 	}
-	all := make([]float64, apart.Len())
-	for i, k := range lumped {
-		all[i] = p[k] / count[k]
-	}
-	return all
+	return lists.Map(lumped, func(k int) float64 { return p[k] / count[k] })
 }
 
 // symmetries returns two symmetries of c. symmetry ignores the order in which crews repair simultaneous failures; strict respects it.
@@ -288,10 +268,7 @@ func symmetries(c *model.Coupled, references map[int][]string) (symmetry, strict
 // symmetryOf finds the interchangeable parts of c. order, which may be nil, holds the labels from repairOrder; parts with different labels are
 // not interchangeable. The order of the members of a standby is ignored only if all of them turn out to be interchangeable.
 func symmetryOf(c *model.Coupled, references map[int][]string, order map[int]string) Symmetry {
-	ordered := make([]bool, len(c.Groups))
-	for g := range ordered {
-		ordered[g] = c.Ordered(g) && !c.AnyTakesOver(g)
-	}
+	ordered := lists.Tabulate(len(c.Groups), func(g int) bool { return c.Ordered(g) && !c.AnyTakesOver(g) })
 	for {
 		symmetry, again := symmetryGivenOrdered(ordered, c, references, order), false
 		for g := range ordered {
@@ -308,13 +285,10 @@ func symmetryOf(c *model.Coupled, references map[int][]string, order map[int]str
 // coversGroup reports whether all members of group g are in one class.
 func (s Symmetry) coversGroup(c *model.Coupled, g int) bool {
 	return slices.ContainsFunc(s, func(units Class) bool {
-		members := 0
-		for _, u := range units {
-			if len(u) == 1 && slices.ContainsFunc(c.Ties[u[0]].Roles, func(r model.Membership) bool { return r.Group == g }) {
-				members++
-			}
-		}
-		return members == len(c.System.Nodes[c.Groups[g]].Children)
+		members := lists.Filter(units, func(u []int) bool {
+			return len(u) == 1 && slices.ContainsFunc(c.Ties[u[0]].Roles, func(r model.Membership) bool { return r.Group == g })
+		})
+		return len(members) == len(c.System.Nodes[c.Groups[g]].Children)
 	})
 }
 
@@ -326,16 +300,14 @@ func symmetryGivenOrdered(ordered []bool, c *model.Coupled, references map[int][
 		local[p] = i
 	}
 	wired := map[int]bool{} // nodes and links of networks, which are never interchangeable
-	for _, node := range c.Groups {
-		if over := c.System.Nodes[node].Over; over != nil {
-			for _, leaf := range c.System.Networks[over.Network].Leaves() {
-				wired[c.System.Nodes[leaf].Part] = true
-			}
-		}
-	}
 	var stacks []int
 	for _, node := range c.Groups {
 		n := &c.System.Nodes[node]
+		if n.Over != nil {
+			for _, leaf := range c.System.Networks[n.Over.Network].Leaves() {
+				wired[c.System.Nodes[leaf].Part] = true
+			}
+		}
 		if c.System.Stacked(node) {
 			stacks = append(stacks, n.Children...)
 		}

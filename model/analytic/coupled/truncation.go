@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/dist"
 	"nines/model/markov"
@@ -54,28 +56,11 @@ func WithFailures(c *model.Coupled, symmetry Symmetry, most int, opts markov.Opt
 
 var errLoadTooHigh = fmt.Errorf("%w, and too much fails too often to leave out any", markov.ErrSize)
 
-// Without returns a copy of c with fewer states. stands[i] is the state that replaces state i: if it is not i itself, state i is removed and
-// the transitions into it lead to stands[i].
-func (c *Chain) Without(stands []int) (*Chain, error) {
-	var kept []int32
-	var names []string
-	for i, by := range stands {
-		if i == by {
-			kept, names = append(kept, int32(i)), append(names, c.States[i])
-		}
-	}
-	space, err := markov.ExploreFrom(kept, func(i int32, emit func(int32, float64)) {
-		to, rate := c.Row(int(i))
-		for k, j := range to {
-			emit(int32(stands[j]), rate[k])
-		}
-	}, markov.Options{Context: c.ctx})
-	if err != nil {
-		return nil, err
-	}
-	less := *c
-	less.Space = &markov.Space[string]{Chain: space.Chain, States: names}
-	return &less, nil
+// On returns a copy of c that has the states and transitions of space, which was derived from its chain; see markov.Chain.Redirect.
+func (c *Chain) On(space *markov.Space[int]) *Chain {
+	derived := *c
+	derived.Space = &markov.Space[string]{Chain: space.Chain, States: lists.Pick(c.States, space.States)}
+	return &derived
 }
 
 // Truncated returns the index of the truncated state, or model.None.
@@ -107,27 +92,17 @@ func (c *Chain) Failed(s model.Joint) int {
 // takeovers of the groups that it disturbs. The result is infinite if the load is too high for a bound.
 func (c *Chain) busyPeriod(failed int) float64 {
 	load := c.repairLoad(func(race []dist.Law, _ bool) float64 { // no clock fires faster than its fastest phase
-		total := 0.0
-		for _, l := range race {
-			total += slices.Max(phaseRates(l))
-		}
-		return total
+		return lists.Sum(race, func(l dist.Law) float64 { return slices.Max(phaseRates(l)) })
 	})
 	if load > MostLoad {
 		return math.Inf(1)
 	}
-	var repairs []float64
-	for _, p := range c.Parts {
-		repairs = append(repairs, c.repairTime(p))
-	}
+	repairs := lists.Map(c.Parts, c.repairTime)
 	if len(c.Shocks) > 0 {
 		failed = len(repairs)
 	}
 	slices.SortFunc(repairs, func(a, b float64) int { return cmp.Compare(b, a) })
-	total := 0.0
-	for _, t := range repairs[:min(failed, len(repairs))] {
-		total += t
-	}
+	total := lists.Sum(repairs[:min(failed, len(repairs))], func(t float64) float64 { return t })
 	for g, node := range c.Groups {
 		_, lasting := c.Mistakes(g)
 		total += takeoverTime(&c.System.Nodes[node]) + lasting
@@ -169,13 +144,8 @@ func (c *Chain) OutageRate() float64 {
 func (c *Chain) repairLoad(often func(race []dist.Law, putBack bool) float64) float64 {
 	load := 0.0
 	recovery := func(part int) float64 { // its repair, plus the takeovers of the groups that it disturbs
-		takeovers := 0.0
-		for _, node := range c.Groups {
-			if slices.Contains(c.System.Around(node), part) {
-				takeovers += takeoverTime(&c.System.Nodes[node])
-			}
-		}
-		return c.repairTime(part) + takeovers
+		disturbed := lists.Filter(c.Groups, func(node int) bool { return slices.Contains(c.System.Around(node), part) })
+		return c.repairTime(part) + lists.Sum(disturbed, func(node int) float64 { return takeoverTime(&c.System.Nodes[node]) })
 	}
 	for i, p := range c.Parts {
 		tie := &c.Ties[i]
@@ -184,10 +154,7 @@ func (c *Chain) repairLoad(often func(race []dist.Law, putBack bool) float64) fl
 	}
 	for _, k := range c.Shocks {
 		s := &c.System.Shocks[k]
-		each := 0.0
-		for _, p := range s.Parts {
-			each += recovery(p) + maxResidualMean(s.Repair)
-		}
+		each := lists.Sum(s.Parts, func(p int) float64 { return recovery(p) + maxResidualMean(s.Repair) })
 		for _, strike := range s.Strikes {
 			load += often([]dist.Law{strike.Every}, false) * each
 		}
@@ -232,13 +199,11 @@ func takeoverTime(group *model.Node) float64 {
 }
 
 // maxResidualMean returns an upper bound on the mean residual life, at any age, of the phase-type law fitted to l. It returns 0 if l is nil.
-func maxResidualMean(l dist.Law) (total float64) {
-	if l != nil {
-		for _, rate := range phaseRates(l) {
-			total += 1 / rate
-		}
+func maxResidualMean(l dist.Law) float64 {
+	if l == nil {
+		return 0
 	}
-	return total
+	return lists.Sum(phaseRates(l), func(rate float64) float64 { return 1 / rate })
 }
 
 // phaseRates returns the rate of each phase of the phase-type law fitted to l. An exponential law has a single phase.

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/bdd"
 )
 
@@ -82,10 +84,7 @@ func (m *modularTree) firstWithin(ctx context.Context, orders [][]int, maxNodes 
 		order []int
 		built int
 	}
-	attempts := make([]attempt, len(orders))
-	for i, o := range orders {
-		attempts[i].order = o
-	}
+	attempts := lists.Map(orders, func(order []int) attempt { return attempt{order: order} })
 	tried := len(attempts)
 	for limit := min(firstRoundNodes, maxNodes); ; limit = min(4*limit, maxNodes) {
 		if limit == maxNodes {
@@ -119,10 +118,7 @@ func (m *modularTree) diagram(order []int, opts bdd.Options) (*Diagram, error) {
 
 // size estimates the number of nodes with all modules expanded.
 func (d *Diagram) size() int {
-	of := make([]int, d.tree.inputs+len(d.modules)) // nodes for each input
-	for i := range d.tree.inputs {
-		of[i] = 1
-	}
+	of := slices.Repeat([]int{1}, d.tree.inputs+len(d.modules)) // nodes for each input
 	count := func(functions ...bdd.Ref) int {
 		total := 0
 		for v, nodes := range d.m.Widths(functions...) {
@@ -164,9 +160,5 @@ func (d *Diagram) Compose(m *bdd.Manager, of func(input int) bdd.Ref) []bdd.Ref 
 	for i, f := range d.modules {
 		vars[place[d.tree.inputs+i]] = m.Compose(d.m, f, vars)
 	}
-	found := make([]bdd.Ref, len(d.roots))
-	for i, f := range d.roots {
-		found[i] = m.Compose(d.m, f, vars)
-	}
-	return found
+	return lists.Map(d.roots, func(f bdd.Ref) bdd.Ref { return m.Compose(d.m, f, vars) })
 }

@@ -2,8 +2,11 @@ package faulttree
 
 import (
 	"context"
+	"maps"
 	"math"
 	"slices"
+
+	"nines/model/analytic/internal/lists"
 
 	"nines/model/bdd"
 	"nines/model/elimination"
@@ -32,10 +35,7 @@ const (
 // Eliminate plans the elimination of the gates below a root, in the cheapest of several orders. It returns nil if all
 // of them need more than most table entries.
 func (t *Tree) Eliminate(ctx context.Context, root Literal, most float64) *Elimination {
-	unate := true
-	for _, with := range t.polarities(root) {
-		unate = unate && with < 3
-	}
+	unate := !slices.Contains(slices.Collect(maps.Values(t.polarities(root))), 3)
 	t, root = t.withoutAtLeast(root)
 	gates := t.below(root)
 	if len(gates) < 2 {
@@ -95,22 +95,13 @@ func (e *Elimination) Given(ctx context.Context, inputs []bdd.Prob) (fails float
 	if err != nil {
 		return 0, nil, err
 	}
-	given = make([]bdd.Prob, len(inputs))
-	for i, s := range slopes {
-		given[i] = bdd.Prob{P: s[1], Q: s[0]}
-	}
-	return fails, given, nil
+	return fails, lists.Map(slopes, func(s []float64) bdd.Prob { return bdd.Prob{P: s[1], Q: s[0]} }), nil
 }
 
 // below returns the indices of root and of all gates and inputs below it, each after its arguments.
 func (t *Tree) below(root Literal) []int {
-	var found []int
-	for i, parents := range t.parentCounts([]Literal{root}) {
-		if parents > 0 {
-			found = append(found, i)
-		}
-	}
-	return found
+	parents := t.parentCounts([]Literal{root})
+	return lists.Where(len(parents), func(i int) bool { return parents[i] > 0 })
 }
 
 // withoutAtLeast returns the tree below a root with its k-of-n gates expanded into if-then-else gates.
@@ -158,10 +149,7 @@ func (t *Tree) factorize(gates []int) *factors {
 	}
 	for v, i := range gates {
 		g := &t.gates[i]
-		args := make([]Literal, len(g.args)) // with variables in place of gates
-		for k, a := range g.args {
-			args[k] = Literal(variable[a.gate()]<<1) | a&1
-		}
+		args := lists.Map(g.args, func(a Literal) Literal { return Literal(variable[a.gate()]<<1) | a&1 }) // with variables in place of gates
 		switch g.op {
 		case opIte:
 			f.addConstraint(v, args, func(x []bool) bool { return x[0] && x[1] || !x[0] && x[2] })
@@ -182,10 +170,7 @@ func (t *Tree) factorize(gates []int) *factors {
 // addConstraint adds a table that is 1 where the variable v equals function applied to the values of args, and 0 elsewhere. The
 // literals in args refer to variables, not gates.
 func (f *factors) addConstraint(v int, args []Literal, function func([]bool) bool) {
-	scope := []int{v}
-	for _, a := range args {
-		scope = append(scope, a.gate())
-	}
+	scope := append(lists.Map(args, Literal.gate), v)
 	slices.Sort(scope)
 	scope = slices.Compact(scope)
 	table, values := make([]float64, 1<<len(scope)), make([]bool, len(args))

@@ -1,6 +1,10 @@
 package faulttree
 
-import "slices"
+import (
+	"slices"
+
+	"nines/model/analytic/internal/lists"
+)
 
 // maxImpliedLiterals limits the literals that are kept for one gate.
 const maxImpliedLiterals = 1000
@@ -42,11 +46,7 @@ func (t *Tree) implied(roots []Literal) [][]Literal {
 			case g.op == opIte && k == 2:
 				here = append(here, g.args[0].Not())
 			}
-			for _, b := range shared {
-				if b != a {
-					here = append(here, b)
-				}
-			}
+			here = append(here, lists.Filter(shared, func(b Literal) bool { return b != a })...)
 			slices.Sort(here)
 			here = slices.Compact(here)
 			here = here[:min(len(here), maxImpliedLiterals)]

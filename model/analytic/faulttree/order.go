@@ -3,6 +3,8 @@ package faulttree
 import (
 	"cmp"
 	"slices"
+
+	"nines/model/analytic/internal/lists"
 )
 
 // listedOrder is the comparison that keeps the arguments in their order.
@@ -169,10 +171,7 @@ func (t *Tree) forcePositions(order []int) []float64 {
 
 // sortedByPosition returns the gate indices i sorted by their positions at[i].
 func sortedByPosition(at []float64) []int {
-	order := make([]int, len(at))
-	for i := range order {
-		order[i] = i
-	}
+	order := lists.Range(len(at))
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(at[a], at[b]) })
 	return order
 }

@@ -7,6 +7,8 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/bdd"
 )
 
@@ -60,8 +62,7 @@ func (t *Tree) add(g gate) Literal {
 	key = binary.AppendUvarint(key, uint64(g.basicEvent))
 	args := g.args
 	if g.op != opIte {
-		args = slices.Clone(args)
-		slices.Sort(args)
+		args = slices.Sorted(slices.Values(args))
 	}
 	for _, a := range args {
 		key = binary.LittleEndian.AppendUint32(key, uint32(a))
@@ -92,10 +93,7 @@ func (t *Tree) And(args ...Literal) Literal {
 			kept = append(kept, a)
 		}
 	}
-	reduced := make([]Literal, 0, len(kept))
-	for _, a := range kept {
-		reduced = append(reduced, t.simplifyOr(a, seen))
-	}
+	reduced := lists.Map(kept, func(a Literal) Literal { return t.simplifyOr(a, seen) })
 	switch {
 	case !slices.Equal(reduced, kept):
 		return t.And(reduced...)
@@ -202,10 +200,7 @@ func (t *Tree) AtLeast(k int, args []Literal) Literal {
 	case k == n:
 		return t.And(open...)
 	case k == 1:
-		for i, a := range open {
-			open[i] = a.Not()
-		}
-		return t.And(open...).Not()
+		return t.And(lists.Map(open, Literal.Not)...).Not()
 	}
 	return t.add(gate{op: opAtLeast, k: k, args: open})
 }
@@ -251,11 +246,7 @@ func (t *Tree) polarities(root Literal) map[int]uint8 {
 
 // edgeCount counts the roots and the arguments of the gates below them.
 func (t *Tree) edgeCount(roots []Literal) int {
-	total := 0
-	for _, n := range t.parentCounts(roots) {
-		total += n
-	}
-	return total
+	return lists.Sum(t.parentCounts(roots), func(n int) int { return n })
 }
 
 const maxSimplifyRounds = 20 // keeps the time linear in the edges

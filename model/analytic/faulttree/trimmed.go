@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/bdd"
 )
 
@@ -55,11 +57,7 @@ func (b *trimmer) build(g *gate, args []functionBounds) functionBounds {
 
 func (b *trimmer) atLeast(k int, args []functionBounds) functionBounds {
 	if fail := len(args) - k + 1; fail < k { // counting those that fail takes fewer steps
-		negated := make([]functionBounds, len(args))
-		for i, f := range args {
-			negated[i] = f.Not()
-		}
-		return b.atLeast(fail, negated).Not()
+		return b.atLeast(fail, lists.Map(args, functionBounds.Not)).Not()
 	}
 	row := make([]functionBounds, k+1) // at least so many of the arguments so far
 	row[0] = functionBounds{bdd.True, bdd.True}

@@ -8,6 +8,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/bdd"
 )
@@ -52,11 +54,8 @@ func Order(net *model.Network) []int {
 // of 3^width over the frontier sizes. It returns a nil order as soon as cost reaches limit.
 func greedyOrder(neighbours [][]int, start int, limit float64) (order []int, cost float64) {
 	n := len(neighbours)
-	met, open := make([]bool, n), make([]int, n) // open: by node, its neighbours that are not yet visited
-	for v := range neighbours {
-		open[v] = len(neighbours[v])
-	}
-	var edge []int // the candidates: unvisited neighbours of visited nodes, in the order found
+	met, open := make([]bool, n), lists.Map(neighbours, func(of []int) int { return len(of) }) // open: by node, its neighbours that are not yet visited
+	var edge []int                                                                             // the candidates: unvisited neighbours of visited nodes, in the order found
 	found := make([]bool, n)
 	width := 0
 	for v := start; ; {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sort"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/dist"
 
 	"gonum.org/v1/gonum/integrate/quad"
@@ -34,11 +36,7 @@ func chebyshevNode(j int) float64 { return (1 - math.Cos((2*float64(j)+1)*math.P
 
 // newMesh returns the mesh with the panel boundaries ends, which increase from 0.
 func newMesh(ends []float64) *mesh {
-	m := &mesh{panelEnds: ends}
-	for i, end := range ends[1:] {
-		m.logRatios = append(m.logRatios, math.Log(end/ends[i]))
-	}
-	return m
+	return &mesh{ends, lists.Tabulate(len(ends)-1, func(i int) float64 { return math.Log(ends[i+1] / ends[i]) })}
 }
 
 // panels returns the boundaries of panels that divide [0, end] at breaks. It subdivides each panel but the first until it is at
@@ -160,10 +158,7 @@ func (m *mesh) convolve(t float64, visit func(u, rest, weight float64)) {
 
 // convolutions tabulates the convolution of f with each of gs, evaluating f only once at each point.
 func (m *mesh) convolutions(f func(float64) float64, gs ...func(float64) float64) []*table {
-	tables := make([]*table, len(gs))
-	for i := range tables {
-		tables[i] = m.newTable()
-	}
+	tables := lists.Tabulate(len(gs), func(int) *table { return m.newTable() })
 	for p := range m.logRatios {
 		sums := make([][meshNodes]float64, len(gs))
 		for j := range meshNodes {

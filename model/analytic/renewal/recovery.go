@@ -4,6 +4,8 @@ import (
 	"errors"
 	"math"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/dist"
 )
@@ -15,11 +17,7 @@ import (
 // that state with an outage older than t is ν (E(T(j) - t)+ - E(T(j-1) - t)+), and such outages leave it ν P(T(j) > t)
 // times a second (Cox, Renewal Theory, 1962, sec. 5.2).
 func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
-	all := make([]Process, len(times))
-	for k := range all {
-		all[k].Pi = make([]float64, len(a.States))
-		all[k].Pi[0] = 1
-	}
+	all := lists.Map(times, func(float64) Process { return Process{Pi: append([]float64{1}, make([]float64, len(a.States)-1)...)} })
 	race := dist.Race(a.States[0].Laws())
 	cycle := race.Mean / LongRun(a).Pi[0]
 	for i, c := range a.States[0].Clocks {

@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"gonum.org/v1/gonum/mat"
 
 	"nines/model"
@@ -41,16 +43,10 @@ type Solution struct {
 // returns nil if a time to failure is discrete or the mesh would need too many panels.
 func Solve(a *model.Automaton, end float64) *Solution {
 	race := a.States[0].Laws()
-	kinks := []float64{0}
-	var breaks []float64
-	mean := dist.Race(race).Mean
-	for _, l := range race {
-		if isDiscrete(l) {
-			return nil
-		}
-		breaks = append(breaks, dist.Breaks(l)...)
-		kinks = append(kinks, dist.Kinks(l)...)
+	if slices.ContainsFunc(race, isDiscrete) {
+		return nil
 	}
+	mean, breaks, kinks := dist.Race(race).Mean, lists.FlatMap(race, dist.Breaks), append([]float64{0}, lists.FlatMap(race, dist.Kinks)...)
 	for _, s := range a.States[1:] {
 		for _, clock := range s.Clocks {
 			mean += clock.Law.Mean()
@@ -112,11 +108,7 @@ func (r *Solution) tabulateCycle() {
 		}
 	}
 	r.cycleDensity = r.tabulate(func(x float64) float64 {
-		sum := 0.0
-		for _, density := range renewals {
-			sum += density(x)
-		}
-		return sum
+		return lists.Sum(renewals, func(density func(float64) float64) float64 { return density(x) })
 	})
 }
 
@@ -193,10 +185,10 @@ func (r *Solution) At(t float64, rates bool) (p, ringing []float64) {
 	if !(math.Abs(all-1) <= sumTolerance) {
 		return nil, nil
 	}
-	for i := range r.failures {
-		if rates {
-			ringing = append(ringing, mean(func(age float64) float64 { return dist.RaceDensity(r.failures, i, age) }))
-		}
+	if rates {
+		ringing = lists.Tabulate(len(r.failures), func(i int) float64 {
+			return mean(func(age float64) float64 { return dist.RaceDensity(r.failures, i, age) })
+		})
 	}
 	return scaled(p, 1/all), ringing
 }

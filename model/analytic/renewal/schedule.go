@@ -2,6 +2,7 @@ package renewal
 
 import (
 	"math"
+	"slices"
 
 	"nines/model"
 )
@@ -45,13 +46,29 @@ func NewSchedule(end, fastest, ratio float64, breaks []float64) Schedule {
 	return s
 }
 
-// Refinements returns extra breaks that quarter each panel on which the quadrature is too coarse for the mean of Q of any of
+// Refined returns a NewSchedule whose panels are divided until it is fine enough for the mean of Q of some curves, at most twelve times.
+// curves(s)[i][k] is the value of curve i at s.Times[k]; the last call of curves is for the result.
+func Refined(end, fastest, ratio float64, breaks []float64, curves func(Schedule) ([][]model.Prob, error)) (Schedule, error) {
+	for round := 0; ; round++ {
+		s := NewSchedule(end, fastest, ratio, slices.Clip(breaks))
+		found, err := curves(s)
+		if err != nil {
+			return s, err
+		}
+		more := s.refinements(found)
+		if breaks = slices.Concat(breaks, more); len(more) == 0 || round == 12 {
+			return s, nil
+		}
+	}
+}
+
+// refinements returns extra breaks that quarter each panel on which the quadrature is too coarse for the mean of Q of any of
 // functions. functions[i][k] is the value of function i at s.Times[k]. A function that is not a sum of a few exponentials can
 // change within a small part of a panel. An example is the probability that a given number of ten thousand parts have failed.
 //
 // The Legendre coefficients of a smooth function decay geometrically. So the first coefficient that the quadrature
 // misses, at twice its degree, is about the square of the last one that it sees.
-func (s *Schedule) Refinements(functions [][]model.Prob) []float64 {
+func (s *Schedule) refinements(functions [][]model.Prob) []float64 {
 	x, w := legendre(panelPoints)
 	// The two highest Legendre polynomials that the points of a panel resolve, normalised.
 	var last, before [panelPoints]float64

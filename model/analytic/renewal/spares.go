@@ -5,6 +5,9 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/internal/memo"
+
 	"nines/model/dist"
 )
 
@@ -60,10 +63,7 @@ func newLifetime(race []dist.Law) *lifetime {
 		l.timeScales = append(l.timeScales, first, last)
 	}
 	slices.Sort(l.timeScales)
-	for _, law := range race {
-		l.kinks = append(l.kinks, dist.Kinks(law)...)
-	}
-	l.kinks = slices.DeleteFunc(l.kinks, func(t float64) bool { return t <= 0 })
+	l.kinks = lists.Filter(lists.FlatMap(race, dist.Kinks), func(t float64) bool { return t > 0 })
 	return l
 }
 
@@ -79,16 +79,10 @@ const (
 // tabulate returns an interpolation of the positive function f on [0, s.end()]. It halves panels until their last Chebyshev
 // coefficients are negligible. If s has no kinks it interpolates the logarithm of f, which is smooth however small f is.
 func (s *lifetime) tabulate(f func(t float64) float64) func(t float64) float64 {
-	end, rough, known := s.end(), len(s.kinks) > 0, map[float64]float64{}
-	value := func(t float64) float64 {
-		y, done := known[t]
-		if !done {
-			if y = f(t); !rough { // it may be 0 at a kink
-				y = math.Log(max(y, math.SmallestNonzeroFloat64))
-			}
-			known[t] = y
-		}
-		return y
+	end, rough := s.end(), len(s.kinks) > 0
+	value := memo.Func(f)
+	if !rough { // else it may be 0 at a kink
+		value = memo.Func(func(t float64) float64 { return math.Log(max(f(t), math.SmallestNonzeroFloat64)) })
 	}
 	breaks := slices.Concat(s.timeScales, s.kinks, []float64{tableFirstTime * end})
 	var tab *table

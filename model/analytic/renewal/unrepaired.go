@@ -3,6 +3,8 @@ package renewal
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/dist"
 )
@@ -46,17 +48,9 @@ func meanSinceFailure(race []dist.Law, j int, t float64, law dist.Law, f func(fl
 		}
 		return total
 	}
-	var early []float64
-	for _, l := range race {
-		early = append(early, dist.Breaks(l)...)
-	}
-	late := dist.Breaks(law)
+	early, late := lists.FlatMap(race, dist.Breaks), dist.Breaks(law)
 	mirrored := func(breaks, backwards []float64) []float64 { // breaks, plus those measured backwards from t
-		all := slices.Clone(breaks)
-		for _, u := range backwards {
-			all = append(all, t-u)
-		}
-		return all
+		return slices.Concat(breaks, lists.Map(backwards, func(u float64) float64 { return t - u }))
 	}
 	half := max(0, t-race[j].Quantile(0)) / 2
 	begin := dist.IntegrateFirst(race, j, t-half, func(s float64) float64 { return f(t - s) }, mirrored(early, late))

@@ -9,6 +9,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/structure"
@@ -30,13 +32,7 @@ func Applies(s *structure.Structure, t *structure.Target, at float64) bool {
 }
 
 func calendarDates(s *structure.Structure, t *structure.Target, at float64) []float64 {
-	var dated []process.Process
-	for _, b := range t.Affecting {
-		if b.IsDated() {
-			dated = append(dated, s.ProcessOf(b))
-		}
-	}
-	return process.AllDates(s.Ctx, dated, at)
+	return process.AllDates(s.Ctx, lists.Map(lists.Filter(t.Affecting, (*structure.Block).IsDated), s.ProcessOf), at)
 }
 
 // AddAvailability adds the point availability at time at, and the interval availability from 0 to at, to the report of each of targets. If
@@ -46,30 +42,27 @@ func AddAvailability(s *structure.Structure, targets []*structure.Target, at flo
 		return
 	}
 	kinks, ratio := breakpointsOf(s, targets, at)
-	for round := 0; ; round++ {
-		// The rate is rounded up, so that other evaluations have the same schedule and find the courses in the cache.
-		fastest := math.Pow(ratio, math.Ceil(math.Log(at*fastestRate(s, targets))/math.Log(ratio))) / at
-		schedule := renewal.NewSchedule(at, fastest, ratio, kinks)
-		c := &transientSolutions{Structure: s, times: schedule.Times, timesKey: fmt.Sprint(schedule.Times), byChain: map[*process.Chain]*process.Course{}, byBlock: map[*structure.Block]*process.Course{}}
-		targets = slices.DeleteFunc(slices.Clone(targets), func(t *structure.Target) bool { return !c.solveBlocks(t) })
-		curves := c.availabilities(targets)
-		if rough := schedule.Refinements(curves); len(rough) > 0 && round < structure.MostRefinements {
-			kinks = append(kinks, rough...)
-			continue
+	// The rate is rounded up, so that other evaluations have the same schedule and find the courses in the cache.
+	fastest := math.Pow(ratio, math.Ceil(math.Log(at*fastestRate(s, targets))/math.Log(ratio))) / at
+	var c *transientSolutions
+	var curves [][]model.Prob
+	schedule, _ := renewal.Refined(at, fastest, ratio, kinks, func(schedule renewal.Schedule) ([][]model.Prob, error) {
+		c = &transientSolutions{Structure: s, times: schedule.Times, timesKey: fmt.Sprint(schedule.Times), byChain: map[*process.Chain]*process.Course{}, byBlock: map[*structure.Block]*process.Course{}}
+		targets = lists.Filter(targets, c.solveBlocks)
+		curves = c.availabilities(targets)
+		return curves, nil
+	})
+	for i, t := range targets {
+		var mean model.Prob
+		for k, p := range curves[i] {
+			mean.P, mean.Q = mean.P+schedule.Weights[k]*p.P, mean.Q+schedule.Weights[k]*p.Q
 		}
-		for i, t := range targets {
-			var mean model.Prob
-			for k, p := range curves[i] {
-				mean.P, mean.Q = mean.P+schedule.Weights[k]*p.P, mean.Q+schedule.Weights[k]*p.Q
-			}
-			if mean.Q < mean.P { // the smaller probability is the more accurate
-				mean.P = 1 - mean.Q
-			}
-			basis := c.basis(t)
-			t.AddChance(model.PointAvailability, at, t.Truncation.BoundAt(curves[i][len(c.times)-1]), basis)
-			t.AddChance(model.IntervalAvailability, at, t.Truncation.BoundAt(mean), basis)
+		if mean.Q < mean.P { // the smaller probability is the more accurate
+			mean.P = 1 - mean.Q
 		}
-		return
+		basis := c.basis(t)
+		t.AddChance(model.PointAvailability, at, t.Truncation.BoundAt(curves[i][len(c.times)-1]), basis)
+		t.AddChance(model.IntervalAvailability, at, t.Truncation.BoundAt(mean), basis)
 	}
 }
 
@@ -86,8 +79,7 @@ func breakpointsOf(s *structure.Structure, targets []*structure.Target, at float
 	for _, t := range targets {
 		kinks = append(kinks, calendarDates(s, t, at)...)
 	}
-	slices.Sort(kinks)
-	return slices.Compact(kinks), ratio
+	return kinks, ratio
 }
 
 // fastestRate estimates the highest rate of change in targets: the highest exit rate of any state of a block, plus the failure rates of all
@@ -96,11 +88,11 @@ func fastestRate(s *structure.Structure, targets []*structure.Target) float64 {
 	highest, failing := 0.0, 0.0
 	for _, b := range blocksOf(targets) {
 		if c := s.ChainOf(b.Member()); c != nil {
-			_, rates := c.Row(0)
-			if highest = max(highest, c.Fastest); b.Population != nil {
-				rates = process.Scaled(rates, float64(len(b.Parts())))
+			rate := c.ExitRate(0)
+			if b.Population != nil {
+				rate *= float64(len(b.Parts()))
 			}
-			failing += process.Sum(rates)
+			highest, failing = max(highest, c.Fastest), failing+rate
 		}
 	}
 	return highest + failing
@@ -170,11 +162,7 @@ func (c *transientSolutions) availabilities(targets []*structure.Target) [][]mod
 	for settled > 0 && !differs(settled-1) {
 		settled--
 	}
-	var under [][]bdd.Prob
-	for k := range settled {
-		under = append(under, c.varsAt(k))
-	}
-	return structure.Curves(c.RightProbs(targets, append(under, c.varsAt(last))), len(c.times))
+	return structure.Curves(c.RightProbs(targets, append(lists.Tabulate(settled, c.varsAt), c.varsAt(last))), len(c.times))
 }
 
 // varsAt returns the probability of each variable of the decision diagram at c.times[k].

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/result"
@@ -42,8 +44,6 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 	if !s.Preserved(t.Up, afterFailure) {
 		return v, false
 	}
-	slices.Sort(kinks)
-	kinks = slices.Compact(kinks)
 	coarse := at * meanFailureIntensity(s, t, blocks, renewal.NewSchedule(at, fastest, renewal.OscillatingRatio, slices.Clone(kinks)))
 	fine := at * meanFailureIntensity(s, t, blocks, renewal.NewSchedule(at, fastest, 1.5, kinks))
 	v, off := model.Value{Measure: model.Failures, At: at, Value: fine, Method: model.Exact}, math.Abs(fine-coarse)
@@ -56,28 +56,18 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 // meanFailureIntensity returns the failure intensity of t, in outages per second, averaged over the times of the quadrature schedule. It
 // returns NaN if any of blocks has no exact transient solution.
 func meanFailureIntensity(s *structure.Structure, t *structure.Target, blocks []*structure.Block, schedule renewal.Schedule) (mean float64) {
-	byChain, byBlock := map[*process.Chain]*process.Course{}, map[*structure.Block]*process.Course{}
-	for _, b := range blocks {
-		c := s.ChainOf(b)
-		if byChain[c] == nil {
-			course, err := s.ProcessOf(b).Course(s.Ctx, schedule.Times, true)
-			if err != nil || !course.Exact || len(course.Leaving) != len(schedule.Times) {
-				return math.NaN()
-			}
-			byChain[c] = course
-		}
-		byBlock[b] = byChain[c]
+	courses := process.Courses(s.Ctx, lists.Map(blocks, s.ProcessOf), schedule.Times, true)
+	if courses == nil || slices.ContainsFunc(courses, func(c *process.Course) bool { return !c.Exact || len(c.Leaving) != len(schedule.Times) }) {
+		return math.NaN()
 	}
 	for k, weight := range schedule.Weights {
 		_, exits := s.Under(func(b *structure.Block) renewal.Process {
-			if byBlock[b] == nil {
+			i := slices.Index(blocks, b)
+			if i < 0 {
 				return renewal.Process{Pi: b.Pi}
 			}
-			p := renewal.Process{Pi: byBlock[b].Values[k]}
-			for to, rate := range byBlock[b].Leaving[k] {
-				p.Moves = append(p.Moves, renewal.Move{To: to, Rate: rate})
-			}
-			return p
+			leaving := courses[i].Leaving[k]
+			return renewal.Process{Pi: courses[i].Values[k], Moves: lists.Tabulate(len(leaving), func(to int) renewal.Move { return renewal.Move{To: to, Rate: leaving[to]} })}
 		})
 		mean += weight * exits(t.Up)
 	}

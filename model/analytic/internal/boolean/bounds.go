@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/faulttree"
 	"nines/model/analytic/internal/result"
@@ -62,23 +64,14 @@ func Bounds(ctx context.Context, sys *model.System, targets []model.Target, q re
 	if !slices.ContainsFunc(known, func(e unavailabilityBounds) bool { return e.low.P > 0 || e.high.P < 1 }) {
 		return nil, limit
 	}
-	results := make([]model.Result, len(targets))
-	for i, e := range known {
-		results[i] = e.result(targets[i])
-	}
-	return results, nil
+	return lists.Tabulate(len(targets), func(i int) model.Result { return known[i].result(targets[i]) }), nil
 }
 
 // narrowByCases tightens, by case splitting, each entry of known whose relative gap exceeds enough, see faulttree.Enclosure. It always works on
 // the widest next. inputs holds the probability that each input is up.
 func (t faultTree) narrowByCases(ctx context.Context, inputs []bdd.Prob, known []unavailabilityBounds, enough float64) {
 	const mostTargets, mostCases, mostNumbers = 50, 200, 1 << 26
-	var wide []int
-	for i, e := range known {
-		if e.relativeGap() > enough {
-			wide = append(wide, i)
-		}
-	}
+	wide := lists.Where(len(known), func(i int) bool { return known[i].relativeGap() > enough })
 	if len(wide) > mostTargets {
 		return
 	}

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/faulttree"
 	"nines/model/analytic/internal/budget"
@@ -36,7 +38,7 @@ func Sum(ctx context.Context, sys *model.System, targets []model.Target, q resul
 			return nil
 		}
 		numbers -= sum.Cost
-		inputs := structure.Each(sum.Inputs, func(input int) *structure.Block { return blocks[input] })
+		inputs := lists.Map(sum.Inputs, func(input int) *structure.Block { return blocks[input] })
 		target := &structure.Target{Report: result.New(root)}
 		if target.DependOn(inputs); !addLongRun(ctx, target, sum, q, t.hasOptional) {
 			return nil

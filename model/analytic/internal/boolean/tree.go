@@ -5,6 +5,8 @@ package boolean
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/faulttree"
 	"nines/model/analytic/internal/budget"
@@ -51,7 +53,7 @@ func (t *faultTree) nodeUp(node int) faulttree.Literal {
 	if n := &t.nodeGraph.System.Nodes[node]; n.Kind == model.Leaf {
 		l = t.partUp(n.Part)
 	} else {
-		children := structure.Each(n.Children, t.nodeUp)
+		children := lists.Map(n.Children, t.nodeUp)
 		l, t.hasOptional = structure.BooleanGate(t.Tree, n, children), t.hasOptional || len(n.Uses) > 0
 	}
 	t.nodes[node] = l
@@ -65,7 +67,7 @@ func (t *faultTree) partUp(part int) faulttree.Literal {
 	}
 	if _, known := t.inputs[part]; !known {
 		p := &t.nodeGraph.System.Parts[part]
-		all := structure.Each(append([]int{p.Place}, p.Causes...), t.partUp)
+		all := lists.Map(append([]int{p.Place}, p.Causes...), t.partUp)
 		if len(p.Automaton.States) > 1 {
 			all, t.parts = append(all, t.Input(len(t.parts))), append(t.parts, part)
 		}
@@ -112,12 +114,12 @@ func (t *faultTree) simplify() { t.Tree, t.targetUp = t.Simplify(t.targetUp) }
 
 // inputBlocks returns a block for the part of each input of the tree, in input order.
 func (t *faultTree) inputBlocks() []*structure.Block {
-	return structure.Each(t.parts, func(part int) *structure.Block { return structure.NewBlock(t.nodeGraph.System, part, 0) })
+	return lists.Map(t.parts, func(part int) *structure.Block { return structure.NewBlock(t.nodeGraph.System, part, 0) })
 }
 
 // upProbabilities returns the probability that each of blocks is up, after its failure probabilities are multiplied by factor.
 func upProbabilities(blocks []*structure.Block, factor float64) []bdd.Prob {
-	return structure.Each(blocks, func(b *structure.Block) bdd.Prob {
+	return lists.Map(blocks, func(b *structure.Block) bdd.Prob {
 		pi := budget.Scaled(b.Pi, factor)
 		return bdd.Prob{P: pi[0], Q: structure.Failed(pi)}
 	})

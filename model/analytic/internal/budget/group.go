@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/structure"
 )
@@ -16,7 +18,7 @@ import (
 type dependencies struct{ nodes, parts map[int]bool }
 
 func dependenciesOf(sys *model.System, t model.Target) *dependencies {
-	n := &dependencies{structure.Below(sys, t.Node, nil), map[int]bool{}}
+	n := &dependencies{lists.Set(structure.Below(sys, t.Node, nil)), map[int]bool{}}
 	var mark func(part int)
 	mark = func(part int) {
 		if part != model.None && !n.parts[part] {
@@ -44,12 +46,10 @@ type stateCauses struct {
 }
 
 func (d *Divider) stateCausesOf(g *structure.Group, needs *dependencies) *stateCauses {
-	needed := append(structure.Each(g.Parts, func(part int) bool { return needs.parts[part] }), structure.Each(g.Groups, func(node int) bool { return needs.nodes[node] })...)
+	needed := append(lists.Map(g.Parts, func(part int) bool { return needs.parts[part] }), lists.Map(g.Groups, func(node int) bool { return needs.nodes[node] })...)
 	if b := d.causesByGroup[g]; b == nil || !slices.Equal(b.needed, needed) {
 		b = &stateCauses{needed: needed, events: g.Events()}
-		for i := range g.Values {
-			b.causes = append(b.causes, b.causesOf(g, g.Chain.State(i)))
-		}
+		b.causes = lists.Tabulate(len(g.Values), func(i int) []int { return b.causesOf(g, g.Chain.State(i)) })
 		d.causesByGroup[g] = b
 	}
 	return d.causesByGroup[g]
@@ -57,7 +57,7 @@ func (d *Divider) stateCausesOf(g *structure.Group, needs *dependencies) *stateC
 
 // causesOf lists the causes of a state: the parts that are not fully operational, and the takeovers that are under way. A part that only matters to
 // a standby which is taking over is no cause, since the standby could do without it. A shock or planned work is the cause of the parts that it has taken down.
-func (b *stateCauses) causesOf(g *structure.Group, state model.Joint) (causes []int) {
+func (b *stateCauses) causesOf(g *structure.Group, state model.Joint) []int {
 	parts := len(g.Parts)
 	blamed := make([]bool, parts+len(b.events))
 	for i := range parts {
@@ -85,22 +85,15 @@ func (b *stateCauses) causesOf(g *structure.Group, state model.Joint) (causes []
 			blamed[i], blamed[parts+slices.Index(b.events, structure.WorkEvent(work.Name, work.Pos))] = false, true
 		}
 	}
-	for k, is := range blamed {
-		if is {
-			causes = append(causes, k)
-		}
-	}
-	return causes
+	return lists.Where(len(blamed), func(k int) bool { return blamed[k] })
 }
 
 // addGroup divides the cost of g among its causes and adds them to tally. costs holds the Shapley value of each value of g's block, states the
 // probability of each state of its chain, and needs what the target depends on.
 func (d *Divider) addGroup(tally *Tally, g *structure.Group, costs, states []float64, needs *dependencies) {
 	b := d.stateCausesOf(g, needs)
-	shares, byValue := make([]float64, len(g.Parts)+len(b.events)), make([][]float64, len(costs))
-	for v := range byValue {
-		byValue[v] = make([]float64, len(shares))
-	}
+	shares := make([]float64, len(g.Parts)+len(b.events))
+	byValue := lists.Map(costs, func(float64) []float64 { return make([]float64, len(shares)) })
 	for i, v := range g.Values {
 		for _, k := range b.causes[i] {
 			byValue[v][k] += states[i] / float64(len(b.causes[i]))

@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"gonum.org/v1/gonum/integrate/quad"
 
 	"nines/model"
@@ -60,7 +62,7 @@ type Share struct {
 // Divide divides each of shares among its causes in scenario s, and adds the amounts, times s.Weight, to the share's tally. If the amounts do not
 // add up, or the context ends first, the tally is marked Incomplete.
 func (d *Divider) Divide(shares []Share, s *longrun.Scenario) {
-	open := slices.DeleteFunc(slices.Clone(shares), func(share Share) bool { return !(share.Down > 0) })
+	open := lists.Filter(shares, func(share Share) bool { return share.Down > 0 })
 	for _, points := range Points {
 		if len(open) == 0 || d.Ctx.Err() != nil {
 			break
@@ -91,7 +93,7 @@ type shapleyValues struct {
 // shapley returns the Shapley values of the target of each share in scenario s. It uses the given number of quadrature points on each panel, see
 // panelEnds.
 func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []shapleyValues {
-	targets := structure.Each(shares, func(share Share) *structure.Target { return share.Of })
+	targets := lists.Map(shares, func(share Share) *structure.Target { return share.Of })
 	times, weights := Quadrature(panelEnds(targets, s), points)
 	at, under := make([]*bdd.Weights, len(times)), make([][]bdd.Prob, len(times))
 	for k, t := range times {
@@ -213,7 +215,7 @@ func (d *Divider) addCauses(tally *Tally, t *structure.Target, x shapleyValues, 
 	}
 	if x.overload > 0 { // divided among the overloaded nodes by the share that each sheds
 		perfect, nodes := d.WeighLossless(structure.Perfect), d.Overloaded(t.Target)
-		shed := structure.Each(nodes, func(node int) float64 {
+		shed := lists.Map(nodes, func(node int) float64 {
 			if d.Sys.Nodes[node].Kind == model.Service {
 				return perfect.Prob(d.Admitted[node]).Q
 			}

@@ -11,7 +11,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"sync"
+	"sync/atomic"
 
 	"nines/model"
 	"nines/model/analytic/coupled"
@@ -29,13 +29,11 @@ type Cache struct {
 	Courses    memo.Memo[string, *process.Course]
 	Scenarios  memo.Memo[string, []environment.Scenario]
 	Cells      memo.Memo[string, *environment.Kind]
+	Spare      atomic.Pointer[bdd.Manager] // a diagram that is no longer in use, so that its nodes can be reused
 
 	periodicSolutions     memo.Memo[markov.Digest, periodicSolution]
 	distributionsInPeriod memo.Memo[markov.Digest, [][]float64]
 	inspectedParts        memo.Memo[string, *renewal.Inspected]
-
-	mutex         sync.Mutex
-	spareDiagrams []*bdd.Manager // not in use
 }
 
 // New returns an empty cache that keeps up to 64 MB of probabilities.
@@ -48,24 +46,6 @@ func New() *Cache {
 	c.periodicSolutions.Most, c.periodicSolutions.Size = numbers, func(p periodicSolution) int { return 1 + 2*len(p.Prob) + 2*len(p.Shifts) }
 	c.Scenarios.Most, c.Cells.Most, c.inspectedParts.Most = 64, 100, 1000
 	return c
-}
-
-// TakeDiagram removes and returns a decision diagram stored by KeepDiagram, so that its nodes can be reused. It returns nil if there is
-// none.
-func (c *Cache) TakeDiagram() (m *bdd.Manager) {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	if last := len(c.spareDiagrams) - 1; last >= 0 {
-		m, c.spareDiagrams = c.spareDiagrams[last], c.spareDiagrams[:last]
-	}
-	return m
-}
-
-// KeepDiagram stores m for a later TakeDiagram. The caller must no longer use m.
-func (c *Cache) KeepDiagram(m *bdd.Manager) {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	c.spareDiagrams = append(c.spareDiagrams, m)
 }
 
 // Inspected returns the steady-state solution for a part whose only failure mode, m, is found by inspections. It returns nil for laws

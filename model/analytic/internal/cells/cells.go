@@ -9,6 +9,8 @@ package cells
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 )
 
@@ -63,15 +65,9 @@ func Divide(given *model.System, targets []model.Target) *Division {
 func partitionIntoCells(sys *model.System, targets []model.Target, planned func(*model.Maintenance) bool) model.DisjointSets {
 	cell := model.NewDisjointSets(len(sys.Parts))
 	join := func(parts []int) {
-		first := model.None
+		parts = lists.Filter(parts, func(p int) bool { return sys.Parts[p].Kind != model.Domain && sys.Parts[p].Kind != model.PlannedWork })
 		for _, p := range parts {
-			if sys.Parts[p].Kind == model.Domain || sys.Parts[p].Kind == model.PlannedWork {
-				continue
-			}
-			if first == model.None {
-				first = p
-			}
-			cell.Join(first, p)
+			cell.Join(parts[0], p)
 		}
 	}
 	bare := *sys.WithoutMaintenances(planned)
@@ -91,10 +87,8 @@ func partitionIntoCells(sys *model.System, targets []model.Target, planned func(
 		}
 	}
 	// Redundant parts that share a crew or planned work must stay in one cell.
-	var queues, rounds [][]int
-	for k := range sys.Crews {
-		queues = append(queues, sys.Queue(k))
-	}
+	var rounds [][]int
+	queues := lists.Tabulate(len(sys.Crews), sys.Queue)
 	for i := range sys.Maintenances {
 		if m := &sys.Maintenances[i]; planned(m) && len(m.Takes) > 1 {
 			rounds = append(rounds, m.Takes)
@@ -104,12 +98,9 @@ func partitionIntoCells(sys *model.System, targets []model.Target, planned func(
 		if !IsRedundant(&sys.Nodes[node]) {
 			continue
 		}
-		below := map[int]bool{}
-		for _, p := range sys.Inside(node) {
-			below[p] = true
-		}
+		below := lists.Set(sys.Inside(node))
 		for i, list := range slices.Concat(rounds, queues) {
-			list = slices.DeleteFunc(slices.Clone(list), func(p int) bool { return !below[p] })
+			list = lists.Filter(list, func(p int) bool { return below[p] })
 			if i < len(rounds) || len(list) <= maxStandbysInCell || sys.Timed(node) || countStandbys(sys, list) <= maxStandbysInCell {
 				join(list)
 			}
@@ -131,18 +122,4 @@ func IsRedundant(n *model.Node) bool {
 		return n.K < len(n.Children)
 	}
 	return false
-}
-
-// groupByCell sorts parts by their cells, in the order in which these are met.
-func groupByCell(parts []int, cellOf func(part int) int) (cells [][]int) {
-	index := map[int]int{}
-	for _, p := range parts {
-		k, known := index[cellOf(p)]
-		if !known {
-			k = len(cells)
-			index[cellOf(p)], cells = k, append(cells, nil)
-		}
-		cells[k] = append(cells[k], p)
-	}
-	return cells
 }

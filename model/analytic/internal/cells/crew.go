@@ -5,6 +5,10 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
+	"gonum.org/v1/gonum/stat/distuv"
+
 	"nines/model"
 	"nines/model/dist"
 )
@@ -21,10 +25,10 @@ const (
 // addCrewImages gives each cell an image of crew k: a crew of its own, with virtual customers in the place of those from other cells.
 func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSets) {
 	queue, crew := sys.Queue(k), sys.Crews[k]
-	image := Image{Cells: groupByCell(queue, cell.Find), Together: sharedRepairerFactor}
+	image := Image{Cells: lists.Group(queue, cell.Find), Together: sharedRepairerFactor}
 	speed := meanSpeeds(sys)
 	load, residual := repairLoad(sys, queue, speed)
-	shortest, longest := repairRange(sys, queue)
+	repairs := repairTimes(sys, queue)
 	if len(image.Cells) < 2 || load > maxCrewLoad*float64(crew.Size) || slices.ContainsFunc(queue, func(p int) bool { return sys.Parts[p].Kind == model.Domain }) {
 		d.Crews = append(d.Crews, crew)
 		return
@@ -32,7 +36,7 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 	image.Error = crewImageError * load / float64(crew.Size)
 	for _, parts := range image.Cells {
 		// While the longest repair keeps the crew busy, each failure of a cell lasts as long, however short its own repair.
-		image.Queued = max(image.Queued, sharedRepairerFactor*math.Pow(longest/shortest, float64(min(len(parts), 3))))
+		image.Queued = max(image.Queued, sharedRepairerFactor*math.Pow(slices.Max(repairs)/slices.Min(repairs), float64(min(len(parts), 3))))
 		c := crew
 		c.Parts = slices.Clone(parts)
 		own, ownResidual := repairLoad(sys, parts, speed)
@@ -48,7 +52,7 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 			mode := model.Mode{Every: dist.Exponential{MeanTime: float64(customers) * repair / rest}, Repair: dist.Exponential{MeanTime: repair}}
 			for range customers {
 				c.Parts = append(c.Parts, len(d.Parts))
-				d.Parts = append(d.Parts, model.Part{Name: "others", Owner: model.None, Place: model.None, Modes: []model.Mode{mode}, Automaton: model.NewAutomaton([]model.Mode{mode})})
+				d.Parts = append(d.Parts, model.NewPart("others", mode))
 			}
 		}
 		d.Crews = append(d.Crews, c)
@@ -85,25 +89,17 @@ func meanSpeeds(sys *model.System) map[int]float64 {
 	return speed
 }
 
-// repairRange returns the shortest and the longest mean time that a repairer takes for some parts.
-func repairRange(sys *model.System, parts []int) (shortest, longest float64) {
-	shortest = math.Inf(1)
-	for _, p := range parts {
-		for _, m := range sys.Parts[p].Modes {
-			if m.NeedsRepairer() {
-				shortest, longest = min(shortest, max(m.Repair.Mean(), 1)), max(longest, m.Repair.Mean(), 1)
-			}
-		}
-	}
-	return shortest, longest
+// repairTimes lists the mean times, of at least a second, that a repairer takes for some parts.
+func repairTimes(sys *model.System, parts []int) []float64 {
+	modes := lists.Filter(modesOf(sys, parts), func(m model.Mode) bool { return m.NeedsRepairer() })
+	return lists.Map(modes, func(m model.Mode) float64 { return max(m.Repair.Mean(), 1) })
+}
+
+func modesOf(sys *model.System, parts []int) []model.Mode {
+	return lists.FlatMap(parts, func(p int) []model.Mode { return sys.Parts[p].Modes })
 }
 
 // waitProbability approximates the probability that all repairers are busy, for a Poisson number of customers.
 func waitProbability(load float64, size int) float64 {
-	p, below := math.Exp(-load), 0.0
-	for n := range size {
-		below += p
-		p *= load / float64(n+1)
-	}
-	return max(0, 1-below)
+	return distuv.Poisson{Lambda: load}.Survival(float64(size - 1))
 }

@@ -3,6 +3,8 @@ package cells
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/dist"
 )
@@ -10,8 +12,8 @@ import (
 // addPlannedWorkImages gives each cell an image of planned work: its own parts are taken out at random times, as often as by the calendar. The
 // domains of a list count as one cell.
 func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance, cell model.DisjointSets) {
-	taken := slices.DeleteFunc(slices.Clone(m.Takes), func(p int) bool { return p == model.None })
-	image := Image{Period: m.Every, Together: 1, Cells: groupByCell(taken, func(p int) int {
+	taken := lists.Filter(m.Takes, func(p int) bool { return p != model.None })
+	image := Image{Period: m.Every, Together: 1, Cells: lists.Group(taken, func(p int) int {
 		if sys.Parts[p].Kind == model.Domain {
 			return model.None
 		}
@@ -35,30 +37,17 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 	}
 	// Who is active after a round decides what the next failure of a domain does, and two rounds are always equally far apart.
 	often := 0.0
-	takesOver := slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Waiting != nil || n.Elect != nil })
-	for i := range sys.Parts {
-		if p := &sys.Parts[i]; p.Kind == model.Domain && takesOver {
-			for k := range p.Modes {
-				often = max(often, 1/p.Modes[k].Every.Mean())
-			}
-		}
-	}
-	for _, shock := range sys.Shocks { // and the next strike
-		for _, strike := range shock.Strikes {
-			if takesOver && shock.Shared {
-				often = max(often, 1/strike.Every.Mean())
+	if slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Waiting != nil || n.Elect != nil }) {
+		often = highestRate(sys, lists.Where(len(sys.Parts), func(p int) bool { return sys.Parts[p].Kind == model.Domain }))
+		for _, shock := range sys.Shocks { // and the next strike
+			if shock.Shared {
+				often = max(often, lists.Max(shock.Strikes, func(s model.Strike) float64 { return 1 / s.Every.Mean() }))
 			}
 		}
 	}
 	if slices.ContainsFunc(image.Cells, func(parts []int) bool { return len(parts) > 3 && countStandbys(sys, parts) > 1 }) {
 		// Groups that back each other up all get their first members as leaders in the same round.
-		moved := 0.0 // expected changes of a leader between two rounds
-		for _, part := range taken {
-			for _, mode := range sys.Parts[part].Modes {
-				moved = max(moved, m.Every/mode.Every.Mean())
-			}
-		}
-		image.Error += 0.1 * min(0.9, moved)
+		image.Error += 0.1 * min(0.9, m.Every*highestRate(sys, taken)) // by the expected changes of a leader between two rounds
 	}
 	image.RateError = image.Error + 0.1*often*m.Every
 	if m.Anyway && len(taken) > m.Together { // one repair that lasts through several turns is one outage, but several at random times
@@ -68,14 +57,16 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 	d.Images = append(d.Images, image)
 }
 
+// highestRate returns the highest rate of any way in which one of the parts fails.
+func highestRate(sys *model.System, parts []int) float64 {
+	return lists.Max(modesOf(sys, parts), func(m model.Mode) float64 { return 1 / m.Every.Mean() })
+}
+
 // countStandbys counts the standbys and electing quorums that have some of the parts.
-func countStandbys(sys *model.System, parts []int) (count int) {
-	for node := range sys.Nodes {
-		if sys.Timed(node) && !sys.Stacked(node) && slices.ContainsFunc(sys.Inside(node), func(p int) bool { return slices.Contains(parts, p) }) {
-			count++
-		}
-	}
-	return count
+func countStandbys(sys *model.System, parts []int) int {
+	return len(lists.Where(len(sys.Nodes), func(node int) bool {
+		return sys.Timed(node) && !sys.Stacked(node) && slices.ContainsFunc(sys.Inside(node), func(p int) bool { return slices.Contains(parts, p) })
+	}))
 }
 
 // patchesDomainAndContent reports whether one list of planned work takes out a domain, and another a part in it. Their rounds follow one

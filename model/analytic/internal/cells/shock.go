@@ -3,6 +3,8 @@ package cells
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/dist"
 )
@@ -24,28 +26,17 @@ func withSharedShocks(sys *model.System) *model.System {
 // canBeShared reports whether cells are independent given the times at which a shock strikes. It must have no memory and strike no domain.
 // Nor may its parts wait for a crew, whose image knows nothing of customers that come all at once.
 func canBeShared(sys *model.System, shock *model.Shock) bool {
-	for k := range sys.Crews {
-		if slices.ContainsFunc(sys.Queue(k), func(p int) bool { return slices.Contains(shock.Parts, p) }) {
-			return false
-		}
-	}
-	return !slices.ContainsFunc(shock.Parts, func(p int) bool { return sys.Parts[p].Kind == model.Domain }) &&
+	queued := lists.Set(slices.Concat(lists.Tabulate(len(sys.Crews), sys.Queue)...))
+	return !slices.ContainsFunc(shock.Parts, func(p int) bool { return queued[p] || sys.Parts[p].Kind == model.Domain }) &&
 		!slices.ContainsFunc(shock.Strikes, func(s model.Strike) bool { return !dist.Memoryless(s.Every) })
 }
 
 // hasManyOutcomes reports whether a shock strikes several groups, in many ways even if the alike members of each are only counted.
 func hasManyOutcomes(sys *model.System, shock *model.Shock) bool {
-	type class struct {
-		template, group string
-		owner           int
+	classes := lists.Group(lists.Pick(sys.Parts, shock.Parts), func(p model.Part) [3]any { return [3]any{p.Template, p.Group, p.Owner} })
+	outcomes := 1.0
+	for _, alike := range classes {
+		outcomes *= float64(len(alike) + 1)
 	}
-	members, outcomes := map[class]float64{}, 1.0
-	for _, part := range shock.Parts {
-		p := &sys.Parts[part]
-		members[class{p.Template, p.Group, p.Owner}]++
-	}
-	for _, n := range members {
-		outcomes *= n + 1
-	}
-	return len(members) > 1 && outcomes > manyOutcomes
+	return len(classes) > 1 && outcomes > manyOutcomes
 }

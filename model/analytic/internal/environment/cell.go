@@ -5,6 +5,9 @@ import (
 	"slices"
 	"sync"
 
+	"nines/model/analytic/internal/lists"
+	"nines/model/markov"
+
 	"gonum.org/v1/gonum/blas"
 	"gonum.org/v1/gonum/blas/blas64"
 	"gonum.org/v1/gonum/floats"
@@ -14,12 +17,13 @@ import (
 // domains around the cell. It caches transition matrices for all environments, and is safe for concurrent use.
 type Kind struct {
 	Cell
-	sizes           []int       // by domain around the cell: its number of states
-	statesIn        [][]int     // by surroundings: the states of the chain
-	position        []int       // by state of the chain: its index in statesIn
-	domainStateSets []int       // by state of the chain: the surroundings
-	steady          [][]float64 // by surroundings: the long-run distribution given them
-	maxRate         float64     // the highest exitRate, or minRate
+	sizes           []int                // by domain around the cell: its number of states
+	statesIn        [][]int              // by surroundings: the states of the chain
+	position        []int                // by state of the chain: its index in statesIn
+	domainStateSets []int                // by state of the chain: the surroundings
+	steady          [][]float64          // by surroundings: the long-run distribution given them
+	own             []*markov.Space[int] // by surroundings: the chain of the transitions that the cell causes itself
+	maxRate         float64              // the highest rate at which such a chain leaves a state, or minRate
 
 	matrices sync.Map // blas64.General, by matrixKey
 }
@@ -47,11 +51,10 @@ func NewKind(of Cell, domains []Domain) *Kind {
 		c.domainStateSets, c.position = append(c.domainStateSets, at), append(c.position, len(c.statesIn[at]))
 		c.statesIn[at], c.steady[at] = append(c.statesIn[at], i), append(c.steady[at], of.Steady[i])
 	}
-	for _, p := range c.steady {
-		normalise(p)
-	}
-	for i := range of.States {
-		c.maxRate = max(c.maxRate, c.exitRate(i))
+	for at, states := range c.statesIn {
+		own, _ := of.Chain.Only(states, of.IsOwn, markov.Options{}) // a part of a valid chain is valid
+		c.own, c.maxRate = append(c.own, own), max(c.maxRate, lists.Max(lists.Range(own.Len()), own.ExitRate))
+		normalise(c.steady[at])
 	}
 	return c
 }
@@ -75,18 +78,6 @@ func (c *Cell) IsOwn(from, to int) bool {
 	return slices.Equal(c.States[from], c.States[to]) && c.Shock(from, to) < 0
 }
 
-// exitRate is the rate at which a state is left by transitions of the cell's own.
-func (c *Kind) exitRate(state int) float64 {
-	total := 0.0
-	to, rate := c.Chain.Row(state)
-	for k, j := range to {
-		if c.IsOwn(state, int(j)) {
-			total += rate[k]
-		}
-	}
-	return total
-}
-
 // afterJump returns the state distribution right after the surroundings change between the indexes from and to. p is the distribution
 // before.
 func (c *Kind) afterJump(p []float64, from, to int) []float64 {
@@ -95,16 +86,15 @@ func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 	}
 	next := make([]float64, len(c.statesIn[to]))
 	for i, state := range c.statesIn[from] {
-		targets, rate := c.Chain.Row(state)
 		total := 0.0
-		for k, j := range targets {
+		for j, rate := range c.Chain.From(state) {
 			if c.domainStateSets[j] == to {
-				total += rate[k]
+				total += rate
 			}
 		}
-		for k, j := range targets {
+		for j, rate := range c.Chain.From(state) {
 			if c.domainStateSets[j] == to {
-				next[c.position[j]] += p[i] * (rate[k] / total)
+				next[c.position[j]] += p[i] * (rate / total)
 			}
 		}
 		if total == 0 { // the chain has left that transition out; go to the likeliest state instead
@@ -120,11 +110,10 @@ func (c *Kind) afterStrike(p []float64, at, shock int, rate float64) []float64 {
 	next := make([]float64, len(p))
 	for i, state := range c.statesIn[at] {
 		spared := 1.0
-		to, rates := c.Chain.Row(state)
-		for k, j := range to {
-			if c.Shock(state, int(j)) == shock && c.domainStateSets[j] == at {
-				next[c.position[j]] += p[i] * rates[k] / rate
-				spared -= rates[k] / rate
+		for j, struck := range c.Chain.From(state) {
+			if c.Shock(state, j) == shock && c.domainStateSets[j] == at {
+				next[c.position[j]] += p[i] * struck / rate
+				spared -= struck / rate
 			}
 		}
 		next[i] += p[i] * max(0, spared)
@@ -195,27 +184,16 @@ func (c *Kind) uniformise(at int, time float64) blas64.General {
 // uniformisedStep multiplies m from the left by the matrix of the uniformised chain.
 func (c *Kind) uniformisedStep(at int, m blas64.General) blas64.General {
 	next := zeros(m.Rows)
-	for i, state := range c.statesIn[at] {
-		floats.AddScaled(row(next, i), 1-c.exitRate(state)/c.maxRate, row(m, i))
-		to, rate := c.Chain.Row(state)
-		for k, j := range to {
-			if c.IsOwn(state, int(j)) {
-				floats.AddScaled(row(next, i), rate[k]/c.maxRate, row(m, c.position[j]))
-			}
+	for i := range m.Rows {
+		floats.AddScaled(row(next, i), 1-c.own[at].ExitRate(i)/c.maxRate, row(m, i))
+		for j, rate := range c.own[at].From(i) {
+			floats.AddScaled(row(next, i), rate/c.maxRate, row(m, j))
 		}
 	}
 	return next
 }
 
-func normalise(p []float64) {
-	total := 0.0
-	for _, x := range p {
-		total += x
-	}
-	for i := range p {
-		p[i] /= total
-	}
-}
+func normalise(p []float64) { floats.Scale(1/lists.Sum(p, func(x float64) float64 { return x }), p) }
 
 func zeros(n int) blas64.General {
 	return blas64.General{Rows: n, Cols: n, Stride: n, Data: make([]float64, n*n)}

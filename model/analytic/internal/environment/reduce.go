@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"gonum.org/v1/gonum/floats"
+	"nines/model/analytic/internal/lists"
 )
 
 // The range of the total probability of the states that Reduce leaves out.
@@ -20,21 +20,12 @@ func (c *Cell) Visits(state int) float64 {
 	if c.Value[state] == 0 {
 		return 0
 	}
-	_, rates := c.Chain.Row(state)
-	return c.Steady[state] * floats.Sum(rates)
+	return c.Steady[state] * c.Chain.ExitRate(state)
 }
 
 // Work estimates the cost of evaluating the cell: the cube of its number of states in each joint state of the domains around it, summed.
 func (c *Cell) Work() int {
-	in := map[string]int{}
-	for _, domains := range c.States {
-		in[fmt.Sprint(domains)]++
-	}
-	total := 0
-	for _, n := range in {
-		total += n * n * n
-	}
-	return total
+	return lists.Sum(lists.Group(c.States, func(domains []int) string { return fmt.Sprint(domains) }), func(in [][]int) int { return len(in) * len(in) * len(in) })
 }
 
 // Reduce picks rare states to leave out, so that Work does not exceed most, if possible. For each state it returns the state that replaces
@@ -71,20 +62,17 @@ func (c *Cell) Reduce(most int) []int {
 			break
 		}
 	}
-	stands := make([]int, len(order))
-	for i := range stands {
-		path := []int{i}
-		for at := i; !kept[at]; path = append(path, at) {
-			to, rate := c.Chain.Row(at)
+	return lists.Tabulate(len(order), func(i int) int {
+		at := i
+		for path := []int{i}; !kept[at]; path = append(path, at) {
 			next, highest := likeliest[around[i]], 0.0
-			for k, j := range to {
-				if rate[k] > highest && around[j] == around[i] && !slices.Contains(path, int(j)) {
-					next, highest = int(j), rate[k]
+			for j, rate := range c.Chain.From(at) {
+				if rate > highest && around[j] == around[i] && !slices.Contains(path, j) {
+					next, highest = j, rate
 				}
 			}
 			at = next
 		}
-		stands[i] = path[len(path)-1]
-	}
-	return stands
+		return at
+	})
 }

@@ -5,6 +5,9 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
+	"gonum.org/v1/gonum/blas/blas64"
 	"gonum.org/v1/gonum/floats"
 
 	"nines/model/internal/effort"
@@ -90,15 +93,13 @@ func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 		weight *= e.domains[d].Pi[s]
 	}
 	if events == 0 || total == 0 || weight < minHistoryProbability {
-		visit(history{1, e.mapCells(func(_ int, c *Kind) []float64 { return slices.Clone(c.steady[c.surroundingsIn(at)]) })})
+		visit(history{1, lists.Map(e.cells, func(c *Kind) []float64 { return slices.Clone(c.steady[c.surroundingsIn(at)]) })})
 		return
 	}
 	ages, weights := ageQuadrature(total, e.firstChange)
 	means := e.meanMatrices[fmt.Sprint(at)]
 	if means == nil {
-		for _, c := range e.cells {
-			means = append(means, c.meanMatrix(c.surroundingsIn(at), ages, weights))
-		}
+		means = lists.Map(e.cells, func(c *Kind) blas64.General { return c.meanMatrix(c.surroundingsIn(at), ages, weights) })
 		e.meanMatrices[fmt.Sprint(at)] = means
 	}
 	for _, a := range arrivals {
@@ -151,11 +152,7 @@ func (e *Environment) mergedHistories(at []int, events int) []history {
 }
 
 func (e *Environment) mapCells(of func(i int, c *Kind) []float64) [][]float64 {
-	all := make([][]float64, len(e.cells))
-	for i, c := range e.cells {
-		all[i] = of(i, c)
-	}
-	return all
+	return lists.Tabulate(len(e.cells), func(i int) []float64 { return of(i, e.cells[i]) })
 }
 
 // afterEvent returns the state distributions of the cells right after a move of a domain.

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/failover"
 	"nines/model/analytic/internal/longrun"
@@ -185,7 +187,7 @@ func (a *adviser) tryRetriesAndCapacity() {
 			changed, at = withRetry(a.sys, i.Subject)
 		case cost.Cause == "demand" && !overloaded: // all overloaded nodes at once
 			nodes := a.Overloaded(a.target.Target)
-			i.Change, i.Subject.Name, overloaded = model.Capacity, strings.Join(structure.Each(nodes, a.CapacityName), ", "), true
+			i.Change, i.Subject.Name, overloaded = model.Capacity, strings.Join(lists.Map(nodes, a.CapacityName), ", "), true
 			changed, at = withoutLimits(a.sys, nodes)
 		}
 		if at != nil && a.opts.Text != nil {
@@ -269,12 +271,7 @@ func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(
 		return down
 	}
 	for _, s := range f.scenarios {
-		down += s.Weight * f.Weigh(func(b *structure.Block) []float64 {
-			if slices.Contains(blocks, b) {
-				return pi(b)
-			}
-			return s.Pi(b)
-		}).Prob(f.target.Right).Q
+		down += s.Weight * f.Weigh(structure.Override(blocks, pi, s.Pi)).Prob(f.target.Right).Q
 	}
 	return down
 }

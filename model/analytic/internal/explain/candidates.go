@@ -3,8 +3,9 @@ package explain
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
+
+	"nines/model/analytic/internal/lists"
 
 	"nines/model"
 	"nines/model/analytic/internal/result"
@@ -74,8 +75,8 @@ func (l *candidates) addPart(b *structure.Block, part int, weight float64) *cand
 func (l *candidates) sorted() []*candidate {
 	for _, c := range l.all {
 		slices.Sort(c.parts)
-		for i, part := range c.parts {
-			c.events[i] = structure.PartEvent(l.sys, part)
+		if c.parts != nil {
+			c.events = lists.Map(c.parts, func(part int) model.Event { return structure.PartEvent(l.sys, part) })
 		}
 	}
 	slices.SortStableFunc(l.all, func(a, b *candidate) int { return result.Descending(a.weight, b.weight) })
@@ -87,7 +88,7 @@ func (l *candidates) sorted() []*candidate {
 func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
 	list := &candidates{sys: sys, inStacks: true}
 	for _, standby := range standbys {
-		for _, node := range slices.Sorted(maps.Keys(structure.Below(sys, standby, nil))) {
+		for _, node := range structure.Below(sys, standby, nil) {
 			n, b := &sys.Nodes[node], &structure.Block{Part: model.None, Deploys: sys.Nodes[node].Deploys}
 			switch {
 			case n.Kind == model.Leaf:
@@ -105,13 +106,9 @@ func candidatesInStacks(sys *model.System, standbys []int) []*candidate {
 	return list.sorted()
 }
 
-func failureRate(sys *model.System, part int) (rate float64) {
-	for _, m := range sys.Parts[part].Modes {
-		if m.Every != nil {
-			rate += 1 / m.Every.Mean()
-		}
-	}
-	return rate
+func failureRate(sys *model.System, part int) float64 {
+	modes := lists.Filter(sys.Parts[part].Modes, func(m model.Mode) bool { return m.Every != nil })
+	return lists.Sum(modes, func(m model.Mode) float64 { return 1 / m.Every.Mean() })
 }
 
 // candidates lists all that can be changed, the most critical first.
@@ -135,7 +132,7 @@ func (f *failureAnalysis) candidates(importance []model.Importance) []*candidate
 				continue
 			}
 			weight := critical[structure.PartEvent(f.Sys, part).String()]
-			for domain := p.Place; domain != model.None; domain = f.Sys.Parts[domain].Place {
+			for _, domain := range structure.Enclosing(f.Sys, part) {
 				weight += critical[f.Sys.Parts[domain].Name]
 			}
 			c := list.addPart(b, part, weight)
@@ -174,27 +171,21 @@ func repairedByOthers(sys *model.System, part int) bool {
 
 // splitByGroup splits c into one candidate per declared redundancy group, the unit to which a member can be added. Each holds the group's members
 // in all copies of the domain that the group is declared in.
-func (c *candidate) splitByGroup(sys *model.System) (all []*candidate) {
-	var groups value.Sums[declaration]
-	var copies []value.Sums[[2]string] // by group
-	for k, part := range c.parts {
-		p := &sys.Parts[part]
-		i := groups.Add(declaration{name: model.Unindexed(p.Group), pos: p.Pos}, 0)
-		if i == len(all) {
-			all, copies = append(all, &candidate{needsNewDiagram: c.needsNewDiagram}), append(copies, value.Sums[[2]string]{})
-		}
-		g, n := all[i], copies[i].Add([2]string{p.Group, p.Template}, 0)
-		if n == len(g.partsByCopy) {
-			g.partsByCopy = append(g.partsByCopy, nil)
-		}
-		g.parts, g.events, g.partsByCopy[n] = append(g.parts, part), append(g.events, c.events[k]), append(g.partsByCopy[n], part)
-		for _, b := range c.blocks {
-			if slices.Contains(b.Parts(), part) && !slices.Contains(g.blocks, b) {
-				g.blocks = append(g.blocks, b)
-			}
-		}
+func (c *candidate) splitByGroup(sys *model.System) []*candidate {
+	declared := func(part int) declaration {
+		return declaration{name: model.Unindexed(sys.Parts[part].Group), pos: sys.Parts[part].Pos}
 	}
-	return all
+	return lists.Map(lists.Group(c.parts, declared), func(parts []int) *candidate {
+		member := lists.Set(parts)
+		return &candidate{
+			parts: parts, needsNewDiagram: c.needsNewDiagram,
+			events:      lists.Map(parts, func(part int) model.Event { return structure.PartEvent(sys, part) }),
+			partsByCopy: lists.Group(parts, func(part int) [2]string { return [2]string{sys.Parts[part].Group, sys.Parts[part].Template} }),
+			blocks: lists.Unique(lists.Filter(c.blocks, func(b *structure.Block) bool {
+				return slices.ContainsFunc(b.Parts(), func(part int) bool { return member[part] })
+			})),
+		}
+	})
 }
 
 func (c *candidate) standsForDeploys() bool { return c.blocks[0].Deploys != model.None }

@@ -3,6 +3,8 @@ package explain
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/structure"
 	"nines/model/dist"
@@ -182,12 +184,9 @@ func addCopy(sys *model.System, parts []int) int {
 	p.Name, p.Causes = "one more "+p.Template, slices.Clone(p.Causes)
 	spread := len(parts) == 1 || slices.ContainsFunc(parts, func(other int) bool { return sys.Parts[other].Place != p.Place })
 	if p.Place != model.None && !declaredIn(&p, &sys.Parts[p.Place]) && spread {
-		var array []int
-		for i := range sys.Parts {
-			if other := &sys.Parts[i]; other.Kind == model.Domain && other.Template == sys.Parts[p.Place].Template {
-				array = append(array, i)
-			}
-		}
+		array := lists.Where(len(sys.Parts), func(i int) bool {
+			return sys.Parts[i].Kind == model.Domain && sys.Parts[i].Template == sys.Parts[p.Place].Template
+		})
 		p.Place = array[(slices.Index(array, p.Place)+1)%len(array)]
 	}
 	added, leaf := structure.AddPart(sys, p)

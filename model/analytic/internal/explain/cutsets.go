@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/result"
@@ -45,7 +47,7 @@ func (e *events) cuts(opts Options) model.Cuts {
 			}
 		}
 	} else if listed := sets.Best(all, weights, mostSummed+1); len(listed) <= mostSummed {
-		c.Sum = process.Sum(structure.Each(listed, func(set []int) float64 { return e.jointProbability(e.at(set)).P }))
+		c.Sum = process.Sum(lists.Map(listed, func(set []int) float64 { return e.jointProbability(e.at(set)).P }))
 	}
 	return c
 }
@@ -64,9 +66,9 @@ func (e *events) minimalCutSets(opts Options) (*bdd.Families, bdd.Family, int) {
 }
 
 func (e *events) describeCuts(sets [][]int) (cuts []model.Cut) {
-	for _, set := range structure.Each(sets, e.at) {
+	for _, set := range lists.Map(sets, e.at) {
 		c := model.Cut{Probability: e.jointProbability(set).P, Failing: e.failedShare(set...)}
-		c.Events = structure.Each(set, func(x basicEvent) model.Event { return x.Event })
+		c.Events = lists.Map(set, func(x basicEvent) model.Event { return x.Event })
 		slices.SortStableFunc(c.Events, result.CompareEvents)
 		cuts = append(cuts, c)
 	}
@@ -144,7 +146,7 @@ func (e *events) addPaths(c *model.Cuts, opts Options) {
 		return
 	}
 	c.Paths = sets.Count(all)
-	weights := structure.Each(e.blocks, func(b *structure.Block) float64 { return e.pi(b)[0] })
+	weights := lists.Map(e.blocks, func(b *structure.Block) float64 { return e.pi(b)[0] })
 	for _, set := range sets.Best(all, weights, opts.Paths) {
 		var path model.Path
 		var working []basicEvent

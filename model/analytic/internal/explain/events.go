@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/internal/process"
+
 	"nines/model"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
@@ -37,12 +40,8 @@ func (f *failureAnalysis) eventsOf(m *staticModel, top, right bdd.Ref, blocks []
 			if first == 0 || first != value {
 				continue
 			}
-			event := basicEvent{Event: m.subject(b), block: b}
-			for other, like := range alike[b.First] {
-				if like == value {
-					event.values, event.Probability = append(event.values, other), event.Probability+e.pi(b)[other]
-				}
-			}
+			event := basicEvent{Event: m.subject(b), block: b, values: lists.Where(len(b.Pi), func(other int) bool { return alike[b.First][other] == value })}
+			event.Probability = process.Sum(lists.Pick(e.pi(b), event.values))
 			if event.Cause == "takeover" && event.Probability == 0 && !m.everHappens(b) { // its members only fail together
 				continue
 			}
@@ -73,7 +72,7 @@ func describe(b *structure.Block, values []int) string {
 	case b.Deploys != model.None:
 		return fmt.Sprintf("(%d to %d live)", from, to)
 	}
-	return result.Names(structure.Each(values, func(value int) string {
+	return result.Names(lists.Map(values, func(value int) string {
 		if b.Group == nil {
 			return b.Conditions[value].String()
 		}
@@ -99,7 +98,7 @@ func failuresIn(g *structure.Group, state model.Joint) (all []string) {
 func (e basicEvent) includes(value int) bool { return slices.Contains(e.values, value) }
 
 func (e *events) probabilities() []float64 {
-	return structure.Each(e.list, func(event basicEvent) float64 { return event.Probability })
+	return lists.Map(e.list, func(event basicEvent) float64 { return event.Probability })
 }
 
 // independent reports whether every block has at most one basic event. Two events of one block exclude each other, so they are not independent.
@@ -108,6 +107,4 @@ func (e *events) independent() bool {
 }
 
 // at returns the events with the given indexes in e.list.
-func (e *events) at(set []int) []basicEvent {
-	return structure.Each(set, func(i int) basicEvent { return e.list[i] })
-}
+func (e *events) at(set []int) []basicEvent { return lists.Pick(e.list, set) }

@@ -8,6 +8,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/budget"
 	"nines/model/analytic/internal/longrun"
@@ -62,14 +64,8 @@ func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
 	if math.IsNaN(x.Down) {
 		note(value.Ages.Code, "no importance or changes of %s, nor how likely its cut sets are: %s", name, value.Ages.Because)
 	}
-	var only []string
-	for _, i := range x.Importance {
-		if math.IsInf(i.RRW, 1) {
-			only = append(only, i.String())
-		}
-	}
-	if only != nil {
-		note("N211", "no rrw of %s for %s: it would be infinite, nothing else takes it down", result.Names(only, "or"), name)
+	if only := lists.Filter(x.Importance, func(i model.Importance) bool { return math.IsInf(i.RRW, 1) }); only != nil {
+		note("N211", "no rrw of %s for %s: it would be infinite, nothing else takes it down", result.Names(lists.Map(only, model.Importance.String), "or"), name)
 	}
 	switch {
 	case x.Cuts.Count == nil:
@@ -120,10 +116,9 @@ func newFailureAnalysis(l *longrun.Solution, t *structure.Target) *failureAnalys
 	f.weights = l.Weigh(f.average.Pi)
 	f.scenarios = []weightedScenario{{Scenario: &f.average, Weights: f.weights}}
 	if of := l.SituationOf(t); of.Blocks != nil && !f.unrepaired {
-		f.scenarios = nil
-		for i := range of.Scenarios {
-			f.scenarios = append(f.scenarios, weightedScenario{Scenario: &of.Scenarios[i], Weights: l.M.Weigh(l.VarsIn(&of.Scenarios[i]))})
-		}
+		f.scenarios = lists.Map(of.Scenarios, func(s longrun.Scenario) weightedScenario {
+			return weightedScenario{Scenario: &s, Weights: l.M.Weigh(l.VarsIn(&s))}
+		})
 		for _, b := range of.Blocks { // the domains around the cells of the target count among its blocks
 			around := func(cell *structure.Block) bool {
 				return cell.IsCell() && slices.Contains(cell.Group.Around, slices.Index(l.Domains, b.Part))
@@ -140,11 +135,8 @@ func newFailureAnalysis(l *longrun.Solution, t *structure.Target) *failureAnalys
 func (f *failureAnalysis) hasScenarios() bool { return f.scenarios[0].Scenario != &f.average }
 
 // probability returns the mean probability of a function over the scenarios.
-func (f *failureAnalysis) probability(of bdd.Ref) (p float64) {
-	for _, s := range f.scenarios {
-		p += s.Weight * s.Prob(of).P
-	}
-	return p
+func (f *failureAnalysis) probability(of bdd.Ref) float64 {
+	return lists.Sum(f.scenarios, func(s weightedScenario) float64 { return s.Weight * s.Prob(of).P })
 }
 
 // explain returns the explanation of the target. domains is as onlyDomainsFail returns it.

@@ -2,6 +2,7 @@ package explain
 
 import (
 	"nines/model"
+	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
@@ -91,14 +92,9 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 }
 
 func (f outageFrequency) averageLumped(g *structure.Group) {
-	modes, rates := 0, make([]float64, len(g.Parts))
-	for _, part := range g.Parts {
-		modes = max(modes, len(g.System.Parts[part].Modes))
-	}
+	modes := lists.Max(g.Parts, func(part int) int { return len(g.System.Parts[part].Modes) })
 	for mode := model.None; mode < modes; mode++ {
-		for part := range rates {
-			rates[part] = f[cause{part, mode, model.None}]
-		}
+		rates := lists.Tabulate(len(g.Parts), func(part int) float64 { return f[cause{part, mode, model.None}] })
 		g.AverageLumped(func(part int) *float64 { return &rates[part] })
 		for part, rate := range rates {
 			f[cause{part, mode, model.None}] = rate

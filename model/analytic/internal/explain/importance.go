@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/result"
@@ -62,32 +64,27 @@ func (f *failureAnalysis) importance() []model.Importance {
 		return nil
 	}
 	frequencies, total := f.frequencies()
-	var lists [][]model.Importance // each part with its modes
+	var all [][]model.Importance // each part with its modes
 	for _, b := range f.blocks {
 		if b.Population != nil {
-			lists = append(lists, f.importanceOfMembers(b, total)...)
+			all = append(all, f.importanceOfMembers(b, total)...)
 		} else {
-			lists = append(lists, f.importanceOf(b, f.downGivenValue[b.First], f.riseOverFirstValue[b.First], frequencies[b], total))
+			all = append(all, f.importanceOf(b, f.downGivenValue[b.First], f.riseOverFirstValue[b.First], frequencies[b], total))
 		}
 	}
-	slices.SortStableFunc(lists, func(x, y []model.Importance) int {
+	slices.SortStableFunc(all, func(x, y []model.Importance) int {
 		a, b := &x[0], &y[0]
 		return cmp.Or(result.Descending(a.Criticality, b.Criticality), result.Descending(a.Birnbaum, b.Birnbaum), result.CompareEvents(a.Event, b.Event))
 	})
-	return slices.Concat(lists...)
+	return slices.Concat(all...)
 }
 
 // importanceOfMembers returns one importanceOf list for each member of the population b. Members of the same section have equal measures. total
 // is as in importanceOf.
-func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64) (lists [][]model.Importance) {
+func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64) (all [][]model.Importance) {
 	p, one, right := b.Population, f.average.Pi(b.Member()), f.target.Right
 	given := func(working int) *bdd.Weights { // of one member
-		return f.Weigh(func(other *structure.Block) []float64 {
-			if other == b {
-				return p.ValuesGiven(1, working, one)
-			}
-			return f.average.Pi(other)
-		})
+		return f.Weigh(structure.Override([]*structure.Block{b}, func(*structure.Block) []float64 { return p.ValuesGiven(1, working, one) }, f.average.Pi))
 	}
 	works, fails := given(1), given(0)
 	for _, s := range p.Sections {
@@ -101,10 +98,10 @@ func (f *failureAnalysis) importanceOfMembers(b *structure.Block, total float64)
 			for i := range list {
 				list[i].Name, list[i].Title = f.Sys.Parts[part].Name, f.Sys.Parts[part].Title
 			}
-			lists = append(lists, list)
+			all = append(all, list)
 		}
 	}
-	return lists
+	return all
 }
 
 // importanceOf returns the importance measures of the event "b has failed in any way", followed by those of b's subevents. given[v] is the
@@ -155,11 +152,7 @@ func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float
 // complement returns, for each value of a block, the probability that the block has the value and an event does not occur. pi holds the
 // probabilities of the values, and in their joint probabilities with the event.
 func complement(in, pi []float64) []float64 {
-	out := make([]float64, len(in))
-	for v, p := range in {
-		out[v] = max(pi[v]-p, 0)
-	}
-	return out
+	return lists.Tabulate(len(in), func(v int) float64 { return max(pi[v]-in[v], 0) })
 }
 
 // downGivenSubevents returns two probabilities for each of the count subevents of the group block b: that the target is down given the subevent,
@@ -241,10 +234,9 @@ func groupEvents(g *structure.Group, states []float64, shared []int) []subevent 
 			ofParts[i] = append([]subevent{whole}, modeEvents(g.System, part, i, values)...)
 		}
 	}
-	var others []subevent
-	for k, e := range g.Events()[:len(g.Groups)+len(g.Shocks)] {
-		others = append(others, subevent{e, cause{model.None, model.None, k}, make([]float64, values)})
-	}
+	others := lists.Tabulate(len(g.Groups)+len(g.Shocks), func(k int) subevent {
+		return subevent{g.Events()[k], cause{model.None, model.None, k}, make([]float64, values)}
+	})
 	for i, v := range g.Values {
 		state, happens := g.Chain.State(i), make([]bool, len(others))
 		for part, list := range ofParts {

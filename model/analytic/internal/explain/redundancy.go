@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
@@ -57,13 +59,8 @@ func redundancyChange(p *model.Part, count int) model.Change {
 
 // blocksAndTheirDomains returns the blocks of a candidate and those of the domains around its parts.
 func (f *failureAnalysis) blocksAndTheirDomains(c *candidate) []*structure.Block {
-	around := map[int]bool{}
-	for _, part := range c.parts {
-		for domain := f.Sys.Parts[part].Place; domain != model.None; domain = f.Sys.Parts[domain].Place {
-			around[domain] = true
-		}
-	}
-	return slices.DeleteFunc(slices.Clone(f.blocks), func(b *structure.Block) bool { return !around[b.Part] && !slices.Contains(c.blocks, b) })
+	around := lists.Set(lists.FlatMap(c.parts, func(part int) []int { return structure.Enclosing(f.Sys, part) }))
+	return lists.Filter(f.blocks, func(b *structure.Block) bool { return around[b.Part] || slices.Contains(c.blocks, b) })
 }
 
 // tryTwoMoreVoters evaluates adding two members if c's parts form a group that needs a majority. Adding just one to an odd number of members
@@ -81,13 +78,11 @@ func (a *adviser) tryTwoMoreVoters(c *candidate) {
 }
 
 // leavesOf returns the indexes in n.Children of the leaves whose part is in parts.
-func leavesOf(sys *model.System, n *model.Node, parts []int) (at []int) {
-	for i, child := range n.Children {
-		if child != model.None && sys.Nodes[child].Kind == model.Leaf && slices.Contains(parts, sys.Nodes[child].Part) {
-			at = append(at, i)
-		}
-	}
-	return at
+func leavesOf(sys *model.System, n *model.Node, parts []int) []int {
+	return lists.Where(len(n.Children), func(i int) bool {
+		child := n.Children[i]
+		return child != model.None && sys.Nodes[child].Kind == model.Leaf && slices.Contains(parts, sys.Nodes[child].Part)
+	})
 }
 
 // areInSeries reports whether two or more of parts are children of the same series node. An added part would then only be one more that can fail.

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
@@ -107,12 +109,9 @@ func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, op
 	target, fewest := sys.Targets[v.Requirement.Target], v.Ways
 	asked := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool { return q.Pos == v.Requirement.Pos && q.Target == v.Requirement.Target })
 	for _, p := range lostComponents(sys, target, slices.Concat(v.Broken...)) {
-		var alike []int // in the same group
-		for i := range sys.Parts {
-			if other := &sys.Parts[i]; other.Pos == p.Pos && other.Group == p.Group && other.Template == p.Template {
-				alike = append(alike, i)
-			}
-		}
+		alike := lists.Where(len(sys.Parts), func(i int) bool { // in the same group
+			return sys.Parts[i].Pos == p.Pos && sys.Parts[i].Group == p.Group && sys.Parts[i].Template == p.Template
+		})
 		i := model.Improvement{Subject: structure.PartEvent(sys, alike[0]), Parts: len(alike), Change: redundancyChange(p, len(alike))}
 		if i.Edits = opts.Text.Edits(i.Change, []model.Pos{p.Pos}); i.Edits == nil || areInSeries(sys, alike) || ctx.Err() != nil {
 			continue
@@ -148,15 +147,11 @@ func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, op
 
 // lostComponents returns the components that t depends on and that are listed in names, or lie in a domain listed there. It returns one part per
 // declaration, and at most maxCandidates.
-func lostComponents(sys *model.System, t model.Target, names []string) (lost []*model.Part) {
-	for _, part := range sys.Relevant([]model.Target{t}) {
-		p, at := &sys.Parts[part], part
-		for at != model.None && !slices.Contains(names, sys.Parts[at].Name) {
-			at = sys.Parts[at].Place
-		}
-		if at != model.None && p.Kind == model.Component && len(lost) < maxCandidates && !slices.ContainsFunc(lost, func(other *model.Part) bool { return other.Pos == p.Pos }) {
-			lost = append(lost, p)
-		}
-	}
-	return lost
+func lostComponents(sys *model.System, t model.Target, names []string) []*model.Part {
+	named := func(part int) bool { return slices.Contains(names, sys.Parts[part].Name) }
+	lost := lists.Filter(sys.Relevant([]model.Target{t}), func(part int) bool {
+		return sys.Parts[part].Kind == model.Component && (named(part) || slices.ContainsFunc(structure.Enclosing(sys, part), named))
+	})
+	declared := lists.Group(lost, func(part int) model.Pos { return sys.Parts[part].Pos })
+	return lists.Map(declared[:min(len(declared), maxCandidates)], func(copies []int) *model.Part { return &sys.Parts[copies[0]] })
 }

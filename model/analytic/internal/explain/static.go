@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/longrun"
@@ -87,9 +89,7 @@ func unlump(s *structure.Structure, g *structure.Group) (u *unlumpedChain, err e
 			u.steady, err = s.Cache.Steady(u.Chain.Chain, opts)
 		}
 	}
-	for i := range u.Len() {
-		u.states = append(u.states, u.State(i))
-	}
+	u.states = lists.Tabulate(u.Len(), u.State)
 	return u, err
 }
 
@@ -98,11 +98,7 @@ func (m *staticModel) rewrite(l *longrun.Solution) *model.System {
 	given, sys := l.Sys, structure.Clone(l.Sys)
 	sys.Crews, sys.Shocks, sys.Maintenances = nil, nil, nil
 	for i := range sys.Parts { // planned work counts as a failure
-		p := &sys.Parts[i]
-		p.Modes = slices.Clone(p.Modes)
-		for k := range p.Modes {
-			p.Modes[k].Round = nil
-		}
+		sys.Parts[i].Modes = lists.Map(sys.Parts[i].Modes, func(m model.Mode) model.Mode { m.Round = nil; return m })
 	}
 	add := func(e model.Event, kind model.PartKind, added addedPart) (part, leaf int) {
 		p := model.NewStaticPart(e.Name, model.ProbOf(0.5))
@@ -112,7 +108,7 @@ func (m *staticModel) rewrite(l *longrun.Solution) *model.System {
 	}
 	for k := range given.Shocks {
 		shock := &given.Shocks[k]
-		struck := slices.DeleteFunc(slices.Clone(m.chains), func(c *unlumpedChain) bool { return !slices.Contains(c.Shocks, k) })
+		struck := lists.Filter(m.chains, func(c *unlumpedChain) bool { return slices.Contains(c.Shocks, k) })
 		if len(struck) == 0 {
 			continue
 		}
@@ -125,12 +121,6 @@ func (m *staticModel) rewrite(l *longrun.Solution) *model.System {
 			m.addedParts[cause].chain, sys.Parts[cause].Static = nil, &model.Prob{P: 1 - all, Q: all}
 		}
 	}
-	chainOf := map[int]*unlumpedChain{} // by node
-	for _, chain := range m.chains {
-		for _, node := range chain.Groups {
-			chainOf[node] = chain
-		}
-	}
 	for node, group := range given.Nodes {
 		if !given.Timed(node) {
 			continue
@@ -139,7 +129,7 @@ func (m *staticModel) rewrite(l *longrun.Solution) *model.System {
 		if members.Elect, members.Waiting, members.Loads = nil, nil, nil; group.Kind == model.Standby {
 			members.Kind, members.K = model.AtLeast, max(group.K, 1)
 		}
-		_, takeovers := add(structure.TakeoverEvent(&group), model.Component, addedPart{chain: chainOf[node], node: node})
+		_, takeovers := add(structure.TakeoverEvent(&group), model.Component, addedPart{chain: m.chainWith(func(c *unlumpedChain) bool { return slices.Contains(c.Groups, node) }), node: node})
 		group.Kind, group.Over, group.Children = model.Series, nil, []int{structure.AddNode(sys, members), takeovers}
 		sys.Nodes[node] = group
 	}
@@ -182,7 +172,12 @@ func (m *staticModel) chainOf(b *structure.Block) *unlumpedChain {
 	if added := m.addedParts[b.Part]; added != nil {
 		return added.chain
 	}
-	if i := slices.IndexFunc(m.chains, func(c *unlumpedChain) bool { return c.Local(b.Part) != model.None }); i >= 0 {
+	return m.chainWith(func(c *unlumpedChain) bool { return c.Local(b.Part) != model.None })
+}
+
+// chainWith returns the first chain for which has holds, or nil.
+func (m *staticModel) chainWith(has func(*unlumpedChain) bool) *unlumpedChain {
+	if i := slices.IndexFunc(m.chains, has); i >= 0 {
 		return m.chains[i]
 	}
 	return nil

@@ -5,6 +5,8 @@ import (
 	"math/big"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/structure"
 	"nines/model/bdd"
@@ -31,7 +33,7 @@ func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limi
 	for _, blocks := range ways {
 		answered := answeredWithout(s, t.Node, blocks)
 		v.AtBest, v.Answered = max(v.AtBest, answered), min(v.Answered, answered)
-		v.Broken = append(v.Broken, structure.Each(slices.SortedFunc(slices.Values(blocks), byPart), func(b *structure.Block) string { return sys.Parts[b.Part].Name }))
+		v.Broken = append(v.Broken, lists.Map(slices.SortedFunc(slices.Values(blocks), byPart), func(b *structure.Block) string { return sys.Parts[b.Part].Name }))
 	}
 	for tries := 0; v.Answered > 0 && s.M.Err() == nil; tries++ { // look for a combination that is worse than those listed
 		worse := s.M.And(s.Up(t.Node, v.Answered).Not(), combinations)
@@ -50,19 +52,19 @@ func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limi
 func byPart(a, b *structure.Block) int { return a.Part - b.Part }
 
 func areDown(s *structure.Structure, blocks []*structure.Block) []bdd.Ref {
-	return structure.Each(blocks, func(b *structure.Block) bdd.Ref { return s.M.Literal(b.First).Not() })
+	return lists.Map(blocks, func(b *structure.Block) bdd.Ref { return s.M.Literal(b.First).Not() })
 }
 
 // waysToBreak lists up to MostWays minimal cut sets of down that have at most order parts, and counts all such sets. If down is not coherent, it
 // instead lists the failed parts of states in which both down and combinations hold. count is then nil if there are more than MostWays.
 func waysToBreak(s *structure.Structure, down, combinations bdd.Ref, order int) (ways [][]*structure.Block, count *big.Int) {
 	blocks := s.Support(down)
-	choices := structure.Each(blocks, func(b *structure.Block) bdd.Choice { return bdd.Choice{Group: b.First, Values: []int{0, 1}} })
+	choices := lists.Map(blocks, func(b *structure.Block) bdd.Choice { return bdd.Choice{Group: b.First, Values: []int{0, 1}} })
 	if s.M.Coherent(down, choices) {
 		sets := bdd.NewFamilies(bdd.Options{Context: s.Ctx})
 		all := sets.Minimal(s.M, down, choices, order)
 		for _, set := range sets.Best(all, slices.Repeat([]float64{0.5}, len(blocks)), MostWays) {
-			ways = append(ways, structure.Each(set, func(i int) *structure.Block { return blocks[i] }))
+			ways = append(ways, lists.Map(set, func(i int) *structure.Block { return blocks[i] }))
 		}
 		return ways, sets.Count(all)
 	}
@@ -89,22 +91,13 @@ func oneCombination(s *structure.Structure, f bdd.Ref) (down []*structure.Block)
 
 // answeredWithout returns the share of the requests to node that get a right answer while exactly the blocks in down have failed.
 func answeredWithout(s *structure.Structure, node int, down []*structure.Block) float64 {
-	return s.Weigh(func(b *structure.Block) []float64 {
-		if slices.Contains(down, b) {
-			return b.Always(1)
-		}
-		return structure.Perfect(b)
-	}).Prob(s.Delivered(node)).P
+	failed := func(b *structure.Block) []float64 { return b.Always(1) }
+	return s.Weigh(structure.Override(down, failed, structure.Perfect)).Prob(s.Delivered(node)).P
 }
 
 // onlyDomainsFail returns the settled version of s in which only failure domains can be down, or nil if there are no domains.
 func onlyDomainsFail(s *structure.Structure) (*structure.Structure, error) {
-	var domains []int
-	for i := range s.Sys.Parts {
-		if s.Sys.Parts[i].Kind == model.Domain {
-			domains = append(domains, i)
-		}
-	}
+	domains := lists.Where(len(s.Sys.Parts), func(i int) bool { return s.Sys.Parts[i].Kind == model.Domain })
 	if domains == nil {
 		return nil, nil
 	}

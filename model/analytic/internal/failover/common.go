@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/structure"
 )
@@ -19,7 +21,7 @@ func (s subset) makePerfect(sys *model.System) {
 	for part := range s.parts {
 		structure.SetModes(&sys.Parts[part])
 	}
-	sys.Shocks = structure.Each(sys.Shocks, func(shock model.Shock) model.Shock { return shock.Without(func(p int) bool { return s.parts[p] }) })
+	sys.Shocks = lists.Map(sys.Shocks, func(shock model.Shock) model.Shock { return shock.Without(func(p int) bool { return s.parts[p] }) })
 }
 
 // findCommon finds what all stacks have in common, and counts all else as their own. The stacks are tied if they share something that cannot
@@ -31,7 +33,7 @@ func (f *failover) findCommon() error {
 		for _, p := range f.before.Relevant(stacks[i : i+1]) {
 			stacksOfPart[p] = append(stacksOfPart[p], i)
 		}
-		for node := range structure.Below(f.before.System, t.Node, nil) {
+		for _, node := range structure.Below(f.before.System, t.Node, nil) {
 			stacksOfNode[node]++
 		}
 	}

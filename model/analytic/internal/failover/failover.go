@@ -9,9 +9,10 @@ package failover
 import (
 	"context"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
+
+	"nines/model/analytic/internal/lists"
 
 	"nines/model"
 	"nines/model/analytic/copies"
@@ -27,9 +28,7 @@ import (
 // Standbys returns, sorted, the nodes that t depends on and that are standbys of stacks. Standbys nested in another such standby are left
 // out.
 func Standbys(sys *model.System, t model.Target) []int {
-	all := structure.Below(sys, t.Node, sys.Stacked)
-	maps.DeleteFunc(all, func(node int, _ bool) bool { return !sys.Stacked(node) })
-	return slices.Sorted(maps.Keys(all))
+	return lists.Filter(structure.Below(sys, t.Node, sys.Stacked), sys.Stacked)
 }
 
 // Replace returns a copy of d in which the standbys of stacks are replaced by equivalent parts. targets are indexes into d.Targets, and
@@ -201,11 +200,8 @@ func hasUpAt(sys *model.System) bool {
 	return slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.UpAt > 0 }) || slices.ContainsFunc(sys.Targets, func(t model.Target) bool { return t.UpAt > 0 })
 }
 
-func (f *failover) stackTargets() (all []model.Target) {
-	for _, node := range f.node.Children {
-		all = append(all, model.Target{Name: f.before.Nodes[node].Name, Node: node})
-	}
-	return all
+func (f *failover) stackTargets() []model.Target {
+	return lists.Map(f.node.Children, func(node int) model.Target { return model.Target{Name: f.before.Nodes[node].Name, Node: node} })
 }
 
 // solveStacks computes the outages of each stack. Identical stacks are solved only once.
@@ -241,10 +237,8 @@ func (f *failover) hidesInGroup() bool {
 	hides := func(p int) bool {
 		return f.ownOfStacks.parts[p] && slices.ContainsFunc(f.before.Parts[p].Modes, func(m model.Mode) bool { return m.Kind.Hidden() })
 	}
-	return slices.ContainsFunc(f.node.Children, func(stack int) bool {
-		inside := slices.Collect(maps.Keys(structure.Below(f.before.System, stack, nil)))
-		return slices.ContainsFunc(inside, func(node int) bool { return f.before.Timed(node) && slices.ContainsFunc(f.before.Around(node), hides) })
-	})
+	inside := lists.FlatMap(f.node.Children, func(stack int) []int { return structure.Below(f.before.System, stack, nil) })
+	return slices.ContainsFunc(inside, func(node int) bool { return f.before.Timed(node) && slices.ContainsFunc(f.before.Around(node), hides) })
 }
 
 // withoutHiddenFailures returns sys as the standby sees it: a copy in which bad deploys and the hidden failures of parts do no harm. It
@@ -279,9 +273,7 @@ func (f *failover) activeShares(stacks []stack) []float64 {
 			shares[1] = first.Rate * (left*left/(left+takeover) + takeover)
 		}
 	} else {
-		for i, s := range stacks {
-			shares[i] = 1 / max(s.afterDetection.Rate, 1e-100)
-		}
+		shares = lists.Map(stacks, func(s stack) float64 { return 1 / max(s.afterDetection.Rate, 1e-100) })
 	}
 	return process.Scaled(shares, 1/process.Sum(shares))
 }
@@ -289,10 +281,7 @@ func (f *failover) activeShares(stacks []stack) []float64 {
 // addEquivalentPart adds to f.after a part with one failure mode for each non-empty spell, and returns the index of its leaf node.
 func (f *failover) addEquivalentPart(name string, pos model.Pos, spells ...outside.Spell) int {
 	var modes []model.Mode
-	up := 1.0
-	for _, s := range spells {
-		up -= s.Share
-	}
+	up := 1 - lists.Sum(spells, func(s outside.Spell) float64 { return s.Share })
 	for _, s := range spells {
 		if s.Rate = max(s.Rate, 1e-6*s.Share/model.Year); s.Share > 0 {
 			modes = append(modes, s.Mode(up, pos))

@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/outside"
 	"nines/model/analytic/internal/structure"
@@ -64,7 +66,7 @@ func (f *failover) untie(stacks []stack) (tie, error) {
 		s := &stacks[i]
 		left := max(0, 1-rate/n/s.afterDetection.Rate)
 		s.afterDetection.Rate *= left
-		s.shortAndLong = structure.Each(s.shortAndLong, func(x outside.Spell) outside.Spell { return outside.Spell{}.Plus(left, x) })
+		s.shortAndLong = lists.Map(s.shortAndLong, func(x outside.Spell) outside.Spell { return outside.Spell{}.Plus(left, x) })
 	}
 	// A stack that fails while the others are down already costs another detection, one that fails with them does not.
 	t.shareError = all.Error*noticed.Share + t.rateError*f.node.Waiting.Switch.Mean() + (all.Complete.Share-noticed.Share)/2

@@ -4,10 +4,11 @@ import (
 	"fmt"
 	"math"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/process"
-	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
 	"nines/model/dist"
@@ -70,22 +71,19 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 		all, works = append(all, c), append(works, c.works...)
 	}
 	calendar, _ := model.NewCalendar(works)
-	var dates []float64
-	for _, c := range all {
+	dates := lists.FlatMap(all, func(c *datedChain) (dates []float64) {
 		for _, shift := range c.shifts {
 			for at := shift.At; at < calendar.Period; at += c.period {
 				dates = append(dates, at)
 			}
 		}
-	}
+		return dates
+	})
 	one := renewal.NewSchedule(calendar.Period, 0, renewal.SmoothRatio, process.Distinct(dates))
-	var times []float64
-	for k := range maxPeriods {
-		for _, t := range one.Times {
-			times = append(times, t+float64(k)*calendar.Period)
-		}
-	}
-	up := structure.Each(times, func(t float64) float64 { return math.Exp(-rate * t) })
+	times := lists.FlatMap(lists.Range(maxPeriods), func(k int) []float64 {
+		return lists.Map(one.Times, func(t float64) float64 { return t + float64(k)*calendar.Period })
+	})
+	up := lists.Map(times, func(t float64) float64 { return math.Exp(-rate * t) })
 	for _, c := range all {
 		k := 0
 		if c.Follow(nil, c.period, c.shifts, times, c.opts, func(m markov.Moment) {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
@@ -62,13 +64,8 @@ func (r *Reporter) meanOverStaticParts(t *structure.Target) Outage {
 // Such a model is rarely intended: a valve that fails on 1 % of demands should be drawn at each takeover of a standby. If a standby can
 // replace a parallel gate, the warning suggests the model text for that standby.
 func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
-	var names []string
-	for _, b := range t.Deciding {
-		if b.IsDrawn() {
-			names = append(names, r.Sys.Parts[b.Member().Part].Name)
-		}
-	}
-	if names == nil || !slices.ContainsFunc(t.Deciding, func(b *structure.Block) bool { return !b.IsStatic() && b.IsRepaired() }) {
+	names := lists.Map(lists.Filter(t.Deciding, (*structure.Block).IsDrawn), func(b *structure.Block) string { return r.Sys.Parts[b.Member().Part].Name })
+	if len(names) == 0 || !slices.ContainsFunc(t.Deciding, func(b *structure.Block) bool { return !b.IsStatic() && b.IsRepaired() }) {
 		return ""
 	}
 	drawn := result.Names(names, "and")

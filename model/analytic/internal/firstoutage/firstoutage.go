@@ -12,10 +12,11 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/process"
-	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/mdd"
 	"nines/model/dist"
@@ -110,7 +111,7 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 
 // seriesSubsystems splits a target into independent subsystems in series.
 func (t *Target) seriesSubsystems() []*Target {
-	return structure.Each(t.Factors(), func(f mdd.Factor) *Target { return &Target{f.Diagram, t.Processes[f.From:f.To], t.Alike, t.Domain} })
+	return lists.Map(t.Factors(), func(f mdd.Factor) *Target { return &Target{f.Diagram, t.Processes[f.From:f.To], t.Alike, t.Domain} })
 }
 
 // chain returns the chain of a process, or nil if it has none or cannot build it.
@@ -216,9 +217,7 @@ func (s *Solver) ageingLifetime(failures []dist.Law) *Lifetime {
 	_, failed := dist.RaceAt(failures, s.At)
 	l := &Lifetime{End: value.Certainly(dist.RaceSurvival(failures, s.At), process.Sum(failed)), Scale: dist.Race(failures).Mean}
 	l.Curve = curveOf(func(t float64) value.Interval { return value.Exactly(dist.RaceSurvival(failures, t)) })
-	for _, law := range failures {
-		l.Kinks = append(l.Kinks, dist.Breaks(law)...)
-	}
+	l.Kinks = lists.FlatMap(failures, dist.Breaks)
 	return l
 }
 
@@ -226,13 +225,9 @@ func (s *Solver) ageingLifetime(failures []dist.Law) *Lifetime {
 // failure frequencies. A phase-type approximation is rejected for a single part and for any time to failure, since it misjudges how rarely
 // a young part fails.
 func (s *Solver) courses(t *Target, times []float64, rates bool) []*process.Course {
-	known, all := map[*process.Chain]*process.Course{}, make([]*process.Course, len(t.Processes))
-	for i, p := range t.Processes {
-		c, err := p.Chain(s.Context)
-		if err == nil && known[c] == nil {
-			known[c], err = p.Course(s.Context, times, rates)
-		}
-		if all[i] = known[c]; err != nil || !all[i].Exact && (c.Ageing || s.singlePart(p) != nil) {
+	all := process.Courses(s.Context, t.Processes, times, rates)
+	for i, course := range all {
+		if p := t.Processes[i]; !course.Exact && (s.chain(p).Ageing || s.singlePart(p) != nil) {
 			return nil
 		}
 	}

@@ -5,9 +5,12 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/internal/process"
+	"nines/model/markov"
+
 	"nines/model"
 	"nines/model/analytic/internal/method"
-	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
 )
@@ -67,21 +70,23 @@ type Lifetime struct {
 }
 
 // behaviourKey returns a key that is equal for targets that behave alike.
-func (s *Solver) behaviourKey(t *Target) string {
-	kind := t.Key()
-	for _, p := range t.Processes {
+func (s *Solver) behaviourKey(t *Target) string { return t.Key() + s.chainsKey(t.Processes) }
+
+// chainsKey returns a key that is equal for lists of processes that behave alike.
+func (s *Solver) chainsKey(processes []process.Process) (key string) {
+	for _, p := range processes {
 		if c := s.chain(p); c != nil {
-			kind += fmt.Sprintf(" %p", c)
+			key += fmt.Sprintf(" %p", c)
 		} else {
-			kind += fmt.Sprintf(" %p", p)
+			key += fmt.Sprintf(" %p", p)
 		}
 	}
-	return kind
+	return key
 }
 
 // curveOf returns a Lifetime.Curve that evaluates at for each of the times.
 func curveOf(at func(t float64) value.Interval) func(times []float64) ([]value.Interval, error) {
-	return func(times []float64) ([]value.Interval, error) { return structure.Each(times, at), nil }
+	return func(times []float64) ([]value.Interval, error) { return lists.Map(times, at), nil }
 }
 
 // cachedCurve wraps a curve so that each time is computed once.
@@ -98,7 +103,7 @@ func cachedCurve(curve func(times []float64) ([]value.Interval, error)) func(tim
 				known[t] = found[k]
 			}
 		}
-		return structure.Each(times, func(t float64) value.Interval { return known[t] }), nil
+		return lists.Map(times, func(t float64) value.Interval { return known[t] }), nil
 	}
 }
 
@@ -112,8 +117,7 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 		all := slices.Repeat([]value.Interval{value.Exactly(1)}, len(times))
 		for _, l := range lives {
 			c, err := l.Curve(times)
-			if err != nil {
-				failed = true
+			if failed = failed || err != nil; failed {
 				return nil
 			}
 			for k := range all {
@@ -141,32 +145,24 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 	if end == 0 {
 		return unknown
 	}
-	slices.Sort(kinks)
 	mean, rough := value.Interval{}, 0.0
 	for _, ratio := range [...]float64{8, math.Sqrt(8)} {
 		if mean.Best > 0 && len(kinks) == 0 {
 			break // a sum of exponentials
 		}
-		breaks := slices.Clone(kinks)
 		rough = mean.Best
-		for round := 0; ; round++ {
-			slices.Sort(breaks)
-			breaks = slices.Compact(breaks)
-			s := renewal.NewSchedule(end, fastest, ratio, breaks)
-			mean = value.Interval{}
-			var survival []model.Prob // the quadrature looks at the Q
-			for k, p := range curve(s.Times) {
+		_, err := renewal.Refined(end, fastest, ratio, kinks, func(s renewal.Schedule) ([][]model.Prob, error) {
+			survival := curve(s.Times)
+			if mean = (value.Interval{}); failed {
+				return nil, markov.ErrWork
+			}
+			for k, p := range survival {
 				mean = mean.Plus(p.Times(value.Exactly(s.Weights[k] * end)))
-				survival = append(survival, model.Prob{P: 1 - p.Best, Q: p.Best})
 			}
-			if failed {
-				return unknown
-			}
-			more := s.Refinements([][]model.Prob{survival})
-			if len(more) == 0 || round == structure.MostRefinements {
-				break
-			}
-			breaks = append(breaks, more...)
+			return [][]model.Prob{lists.Map(survival, func(p value.Interval) model.Prob { return model.Prob{P: 1 - p.Best, Q: p.Best} })}, nil
+		})
+		if err != nil {
+			return unknown
 		}
 	}
 	if off := math.Abs(mean.Best - rough); rough > 0 && off > value.OneNumber*mean.Best {
@@ -195,10 +191,7 @@ func effectiveEnd(curve func(times []float64) []value.Interval, scale float64) f
 	least := 0.0     // a lower bound on the integral
 	const atOnce = 4 // times per call of curve; few, because solving a chain up to a late time may take long
 	for from := scale / 8; from < math.MaxFloat64/1e40; from *= 1 << atOnce {
-		var times []float64
-		for k := range atOnce {
-			times = append(times, math.Ldexp(from, k))
-		}
+		times := lists.Tabulate(atOnce, func(k int) float64 { return math.Ldexp(from, k) })
 		all := curve(times)
 		if all == nil {
 			return 0
@@ -214,5 +207,5 @@ func effectiveEnd(curve func(times []float64) []value.Interval, scale float64) f
 
 // Methods returns the names of the methods that a test can switch off with method.Without: all but the last.
 func Methods() []string {
-	return append([]string{"modules"}, structure.Each(methods[:len(methods)-1], func(m Method) string { return m.name })...)
+	return append([]string{"modules"}, lists.Map(methods[:len(methods)-1], func(m Method) string { return m.name })...)
 }

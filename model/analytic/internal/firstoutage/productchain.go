@@ -2,9 +2,10 @@ package firstoutage
 
 import (
 	"encoding/binary"
-	"fmt"
 	"math"
 	"slices"
+
+	"nines/model/analytic/internal/lists"
 
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/method"
@@ -116,22 +117,12 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 // they share, such as the instance pools of several services.
 func (s *Solver) alikeModules(t *Target) coupled.Symmetry {
 	domains := slices.IndexFunc(t.Processes, func(p process.Process) bool { return !t.Domain(p) })
-	var found coupled.Symmetry
-	classes := map[string]int{}
-	for _, m := range t.Modules(max(domains, 0)) {
-		var unit []int
-		for i := m.From; i < m.To; i++ {
-			unit = append(unit, i)
-			m.Key += fmt.Sprintf(" %p", s.chain(t.Processes[i]))
-		}
-		k, known := classes[m.Key]
-		if !known {
-			k = len(found)
-			classes[m.Key], found = k, append(found, nil)
-		}
-		found[k] = append(found[k], unit)
-	}
-	return slices.DeleteFunc(found, func(c coupled.Class) bool { return len(c) == 1 })
+	modules := lists.Group(t.Modules(max(domains, 0)), func(m mdd.Module) string {
+		return m.Key + s.chainsKey(t.Processes[m.From:m.To])
+	})
+	return lists.Map(lists.Filter(modules, func(alike []mdd.Module) bool { return len(alike) > 1 }), func(alike []mdd.Module) coupled.Class {
+		return lists.Map(alike, func(m mdd.Module) []int { return lists.Range(m.To)[m.From:] })
+	})
 }
 
 func (p *productChain) value(i int) int { return p.components[i].Values[p.currentState[i]] }
@@ -193,10 +184,9 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 		if p.multiplicity[i] == 0 {
 			continue
 		}
-		to, rate := c.Row(p.currentState[i])
-		for k, j := range to {
-			rate := rate[k] * float64(p.multiplicity[i])
-			switch next := p.move(i, int(j)); next {
+		for j, rate := range c.From(p.currentState[i]) {
+			rate *= float64(p.multiplicity[i])
+			switch next := p.move(i, j); next {
 			case stateDown:
 				down += rate
 			case stateTruncated:
@@ -454,9 +444,5 @@ func (p *productChain) asymptotic() (absorption, bool) {
 
 // longestRepair returns the longest mean time that any component takes to become operational if nothing else fails.
 func (p *productChain) longestRepair() float64 {
-	longest := 0.0
-	for _, r := range p.repairs {
-		longest = max(longest, slices.Max(r.Times))
-	}
-	return longest
+	return lists.Max(p.repairs, func(r *process.Repairs) float64 { return slices.Max(r.Times) })
 }

@@ -2,6 +2,7 @@ package firstoutage
 
 import (
 	"nines/model"
+	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
@@ -57,11 +58,7 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 				l.Basis.Phases = append(l.Basis.Phases, s.chain(t.Processes[i]).Phases...)
 			}
 		}
-		all := make([]model.Prob, len(times))
-		for k := range times {
-			all[k] = t.Prob(func(i int) []float64 { return courses[i].Values[k] })
-		}
-		return all, nil
+		return lists.Tabulate(len(times), func(k int) model.Prob { return t.Prob(func(i int) []float64 { return courses[i].Values[k] }) }), nil
 	}
 	end, err := over([]float64{s.At})
 	if err != nil {
@@ -72,17 +69,14 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 		return l, value.Present
 	}
 	if c := s.chain(t.Processes[0]); len(t.Processes) == 1 && len(c.Phases) == 0 && c.Chain != nil {
-		down := make(markov.Set, c.Len())
-		for i, v := range c.Values {
-			down[i] = !t.Holds(func(int) int { return v })
-		}
+		down := lists.Map(c.Values, func(v int) bool { return !t.Holds(func(int) int { return v }) })
 		if p, err := c.Passage(nil, down, markov.Options{Context: s.Context}); err == nil {
 			l.Mean = p.Mean
 		}
 	}
 	l.Curve = func(times []float64) ([]value.Interval, error) {
 		up, err := over(times)
-		return structure.Each(up, func(p model.Prob) value.Interval { return value.Exactly(p.P) }), err
+		return lists.Map(up, func(p model.Prob) value.Interval { return value.Exactly(p.P) }), err
 	}
 	return l, value.Present
 }

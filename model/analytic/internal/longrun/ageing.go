@@ -3,6 +3,8 @@ package longrun
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/result"
@@ -37,12 +39,8 @@ func (l *Solution) boundByRepairShare(t *structure.Target, ageing []*structure.G
 		t.Omit(value.Ages, model.Availability, model.Unavailability, model.Nines, model.TimeUp, model.WrongShare, model.Degraded, model.CompleteOutages)
 		return
 	}
-	operational := l.Weigh(func(b *structure.Block) []float64 {
-		if slices.Contains(ageing, b.Group) {
-			return structure.Perfect(b)
-		}
-		return b.Pi
-	})
+	groups := lists.Map(ageing, func(g *structure.Group) *structure.Block { return g.Block })
+	operational := l.Weigh(structure.Override(groups, structure.Perfect, structure.LongRun))
 	worst := func(p float64) value.Interval {
 		least := (1 - repairing) * p
 		return value.Bracket(least, 1, min(least+repairing, 1))

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/structure"
@@ -52,18 +54,13 @@ func (l *Solution) datedBlocks(functions ...bdd.Ref) []*structure.Block {
 	return slices.DeleteFunc(l.Support(functions...), func(b *structure.Block) bool { return !b.IsDated() })
 }
 
-func (l *Solution) maintenancesOf(blocks []*structure.Block) (all []model.Maintenance) {
-	for _, b := range blocks {
-		for _, k := range b.Group.Maintenances {
-			all = append(all, l.Sys.Maintenances[k])
-		}
-	}
-	return all
+func (l *Solution) maintenancesOf(blocks []*structure.Block) []model.Maintenance {
+	return lists.Pick(l.Sys.Maintenances, lists.FlatMap(blocks, func(b *structure.Block) []int { return b.Group.Maintenances }))
 }
 
 // buildPeriodQuadrature sets of.Scenarios to the nodes of a quadrature over the calendar's period, and fills of.Dates. It refines the
-// quadrature until the curves of all targets are smooth on each panel, at most structure.MostRefinements times.
-func (l *Solution) buildPeriodQuadrature(of *Situation) (err error) {
+// quadrature until the curves of all targets are smooth on each panel.
+func (l *Solution) buildPeriodQuadrature(of *Situation) error {
 	const mostProbabilities = 1 << 24 // of states at all times: 128 MB
 	calendar, _ := model.NewCalendar(l.maintenancesOf(of.Blocks))
 	var dates []float64
@@ -78,32 +75,28 @@ func (l *Solution) buildPeriodQuadrature(of *Situation) (err error) {
 			ratio = renewal.OscillatingRatio
 		}
 	}
-	var functions []bdd.Ref
-	for _, t := range of.Targets {
-		functions = append(functions, t.Right, t.Up)
-	}
+	functions := lists.FlatMap(of.Targets, func(t *structure.Target) []bdd.Ref { return []bdd.Ref{t.Right, t.Up} })
 	dates = process.Distinct(dates)
 	breaks := process.WithRecoveries(dates, calendar.Period, fastest, ratio)
-	for round := 0; ; round++ {
-		schedule := renewal.NewSchedule(calendar.Period, fastest, ratio, breaks)
-		if len(schedule.Times)*states > mostProbabilities {
-			return fmt.Errorf("%w: %d dates for %d groups of parts", markov.ErrWork, len(dates), len(of.Blocks))
+	schedule, err := renewal.Refined(calendar.Period, fastest, ratio, breaks, func(s renewal.Schedule) (_ [][]model.Prob, err error) {
+		if len(s.Times)*states > mostProbabilities {
+			return nil, fmt.Errorf("%w: %d dates for %d groups of parts", markov.ErrWork, len(dates), len(of.Blocks))
 		}
-		if of.Scenarios, err = l.scenariosAt(of.Blocks, schedule.Times); err != nil {
-			return err
+		if of.Scenarios, err = l.scenariosAt(of.Blocks, s.Times); err != nil {
+			return nil, err
 		}
-		under := make([][]bdd.Prob, len(of.Scenarios))
-		for k := range under {
-			under[k], of.Scenarios[k].Weight = l.VarsIn(&of.Scenarios[k]), schedule.Weights[k]
-		}
-		rough := schedule.Refinements(structure.Curves(l.M.Probs(functions, under), len(under)))
-		if len(rough) == 0 || round == structure.MostRefinements {
-			of.Scenarios = of.Scenarios[:len(under)-1] // the end of the period has no weight
-			of.Dates, err = l.jumpsAt(of.Blocks, dates, calendar.Period)
-			return err
-		}
-		breaks = append(breaks, rough...)
+		under := lists.Tabulate(len(s.Times), func(k int) []bdd.Prob { return l.VarsIn(&of.Scenarios[k]) })
+		return structure.Curves(l.M.Probs(functions, under), len(under)), nil
+	})
+	if err != nil {
+		return err
 	}
+	of.Scenarios = of.Scenarios[:len(schedule.Times)-1] // the end of the period has no weight
+	for k := range of.Scenarios {
+		of.Scenarios[k].Weight = schedule.Weights[k]
+	}
+	of.Dates, err = l.jumpsAt(of.Blocks, dates, calendar.Period)
+	return err
 }
 
 // periodicBehaviourKey returns a key that groups share only if they behave the same over the period. A large group gets a key of its own.
@@ -183,15 +176,13 @@ func (l *Solution) jumpsAt(blocks []*structure.Block, dates []float64, period fl
 // jointValues returns the joint distribution of the value of g before shifts (row) and after them (column). before is the state
 // distribution of g before the shifts.
 func jointValues(g *structure.Group, before []float64, shifts []markov.Shift) [][]float64 {
-	joint := make([][]float64, len(g.Visible))
-	for v := range joint {
+	return lists.Tabulate(len(g.Visible), func(v int) []float64 {
 		p := g.Restricted(before, v)
 		for _, shift := range shifts {
 			shift.Apply(p, 0, nil)
 		}
-		joint[v] = g.ByValue(p)
-	}
-	return joint
+		return g.ByValue(p)
+	})
 }
 
 // addOutagesAtDates adds to of.means the outages that begin at calendar dates. If a date has both jumps that take a target down and jumps

@@ -7,6 +7,8 @@ import (
 	"math/bits"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/analytic/internal/environment"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/renewal"
@@ -132,21 +134,18 @@ func (l *Solution) dropRareStates() error {
 }
 
 // mergeIntoStandIns shrinks the chain of the cell g by merging each state i into the state standIns[i].
-func mergeIntoStandIns(g *structure.Group, standIns []int) (err error) {
-	index, n := make([]int, len(standIns)), 0
-	for i, by := range standIns {
-		if i == by {
-			index[i], g.Values[n], g.DomainStates[n] = n, g.Values[i], g.DomainStates[i]
-			n++
-		}
+func mergeIntoStandIns(g *structure.Group, standIns []int) error {
+	kept := lists.Where(len(standIns), func(i int) bool { return standIns[i] == i })
+	space, err := g.Chain.Redirect(kept, func(_, to int) int { return standIns[to] }, markov.Options{})
+	if err != nil {
+		return err
 	}
-	steady := make([]float64, n)
+	steady := make([]float64, len(standIns))
 	for i, by := range standIns {
-		steady[index[by]] += g.Steady[i]
+		steady[by] += g.Steady[i]
 	}
-	g.Steady, g.Values, g.DomainStates = steady, g.Values[:n], g.DomainStates[:n]
-	g.Chain, err = g.Chain.Without(standIns)
-	return err
+	g.Chain, g.Steady, g.Values, g.DomainStates = g.Chain.On(space), lists.Pick(steady, kept), lists.Pick(g.Values, kept), lists.Pick(g.DomainStates, kept)
+	return nil
 }
 
 // SharedDomains returns the domains that cells share, in the order of Domains.
@@ -171,10 +170,7 @@ func (l *Solution) situationFromHistories(name string, find func(*environment.En
 	found, _ := l.Cache.Scenarios.Get(l.Ctx, fmt.Sprint(s.cacheKey, s.detail, name), func(context.Context) ([]environment.Scenario, error) {
 		return find(l.environment()), l.Ctx.Err()
 	})
-	var processOf []func([]float64) renewal.Process // by kind, without the moves that domains cause
-	for _, kind := range s.kinds {
-		processOf = append(processOf, kind.cells[0].Processes(kind.IsOwn))
-	}
+	processOf := lists.Map(s.kinds, func(k cellKind) func([]float64) renewal.Process { return k.cells[0].Processes(k.IsOwn) }) // without the moves that domains cause
 	of = &Situation{Targets: l.Targets, Blocks: s.blocks}
 	for _, history := range found {
 		now := Scenario{Weight: history.Weight, Processes: map[*structure.Block]renewal.Process{}, States: map[*structure.Group][]float64{}, Domains: history.Domains}

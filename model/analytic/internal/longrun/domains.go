@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/analytic/internal/environment"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/renewal"
@@ -68,10 +70,7 @@ func (l *Solution) RoughWillDo(t *structure.Target) bool {
 
 // hasStrongCommonCause reports whether a target owes more than 2 % of its unavailability to cells that one event of a domain hits together.
 func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) bool {
-	var rights []bdd.Ref
-	for _, t := range rough.Targets {
-		rights = append(rights, t.Right)
-	}
+	rights := lists.Map(rough.Targets, func(t *structure.Target) bdd.Ref { return t.Right })
 	apart, _ := l.ByEvents(0, tolerance)
 	return !slices.EqualFunc(rough.means, l.Unless(apart, rights...), func(x scenarioMeans, down float64) bool { return x.Right.Q <= 1.02*down })
 }

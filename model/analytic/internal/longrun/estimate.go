@@ -98,37 +98,20 @@ func (l *Solution) probabilitiesUntilRepaired(b *structure.Block) []float64 {
 	if g == nil {
 		return b.Pi
 	}
-	pi := make([]float64, len(b.Pi))
-	for i, v := range g.Values {
-		state, failed, takesOver := g.Chain.State(i), false, false
-		for k, part := range g.Parts {
-			failed = failed || state[k] != 0 && g.System.Parts[part].Kind != model.Domain && part < given
-		}
-		for k := range g.Groups {
-			takesOver = takesOver || structure.TakesOver(g.Coupled, state, k)
-		}
-		if !failed || takesOver && len(g.Groups) == 1 {
-			v = 0
-		}
-		pi[v] += g.Steady[i]
-	}
-	return pi
+	return g.WithoutStates(func(state model.Joint) bool {
+		failed := slices.ContainsFunc(g.Parts, func(part int) bool {
+			return state[g.Local(part)] != 0 && g.System.Parts[part].Kind != model.Domain && part < given
+		})
+		return !failed || len(g.Groups) == 1 && structure.TakesOver(g.Coupled, state, 0)
+	})
 }
 
 // withoutOverlapOfWork returns the probabilities of the values of a block if nothing failed during planned work, see coupled.Chain.Coincides.
 func withoutOverlapOfWork(b *structure.Block) []float64 {
-	g := b.Group
-	if g == nil || !g.Chain.HasPhases() {
-		return b.Pi
+	if g := b.Group; g != nil && g.Chain.HasPhases() {
+		return g.WithoutStates(g.Chain.Coincides)
 	}
-	pi := make([]float64, len(b.Pi))
-	for i, v := range g.Values {
-		if g.Chain.Coincides(g.Chain.State(i)) {
-			v = 0
-		}
-		pi[v] += g.Steady[i]
-	}
-	return pi
+	return b.Pi
 }
 
 // numberCells numbers, from 0, the cells of image that contain a part of any of blocks. It returns the cell number of each block that has

@@ -9,6 +9,8 @@ import (
 	"iter"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/method"
@@ -29,11 +31,8 @@ var methods = []struct {
 }
 
 // Methods returns the names of the solution methods except the last, which is the fallback for all remaining targets.
-func Methods() (names []string) {
-	for _, m := range methods[:len(methods)-1] {
-		names = append(names, m.name)
-	}
-	return names
+func Methods() []string {
+	return lists.Tabulate(len(methods)-1, func(i int) string { return methods[i].name })
 }
 
 // A Solution holds the steady-state results for the targets of a structure.

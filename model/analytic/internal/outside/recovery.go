@@ -2,8 +2,9 @@ package outside
 
 import (
 	"context"
-	"math"
 	"slices"
+
+	"nines/model/analytic/internal/lists"
 
 	"nines/model"
 	"nines/model/analytic/internal/process"
@@ -70,28 +71,16 @@ func (s *Subsystem) Recovering(b *structure.Block, times []float64) ([]renewal.P
 
 // groupRecovering is the Recovery of the group g. It solves the chain of g with the states of value 0, fully operational, made absorbing.
 func groupRecovering(ctx context.Context, g *structure.Group, times []float64) ([]renewal.Process, error) {
-	const recovered = -1
-	states, start := []int{recovered}, []float64{0}
-	for i, p := range g.Steady {
-		if g.Values[i] != 0 {
-			states, start = append(states, i), append(start, p)
-		}
-	}
-	failed, opts := process.Sum(start), markov.Options{Context: ctx}
+	states := lists.Where(len(g.Steady), func(i int) bool { return g.Values[i] != 0 })
+	failed, opts := process.Sum(lists.Pick(g.Steady, states)), markov.Options{Context: ctx}
 	if failed == 0 {
 		return slices.Repeat([]renewal.Process{{Pi: g.Block.Pi}}, len(times)), nil
 	}
-	space, err := markov.ExploreFrom(states, func(i int, emit func(int, float64)) {
-		if i == recovered {
-			return
+	space, err := g.Chain.Redirect(append(states, 0), func(from, to int) int {
+		if g.Values[from] == 0 || g.Values[to] == 0 {
+			return 0
 		}
-		to, rate := g.Chain.Row(i)
-		for k, j := range to {
-			if g.Values[j] == 0 {
-				j = recovered
-			}
-			emit(int(j), rate[k])
-		}
+		return to
 	}, opts)
 	if err != nil {
 		return nil, err
@@ -101,9 +90,9 @@ func groupRecovering(ctx context.Context, g *structure.Group, times []float64) (
 	}
 	var all []renewal.Process
 	processOf, p := g.Processes(nil), make([]float64, len(g.Steady))
-	_, err = space.Transient(process.Scaled(start, 1/failed), times, opts, func(now markov.Moment) {
-		for n, i := range states[1:] {
-			p[i] = failed * now.Prob[n+1]
+	_, err = space.Transient(append(process.Scaled(lists.Pick(g.Steady, states), 1/failed), 0), times, opts, func(now markov.Moment) {
+		for n, i := range states {
+			p[i] = failed * now.Prob[n]
 		}
 		x := processOf(p)
 		x.Pi[0], all = max(0, 1-structure.Failed(x.Pi)), append(all, x)
@@ -115,19 +104,12 @@ func groupRecovering(ctx context.Context, g *structure.Group, times []float64) (
 // number of values of the block; the last also stands for all larger counts.
 func deploysRecovering(d *model.Deploys, values int, times []float64) ([]renewal.Process, error) {
 	tails, err := renewal.Tails([]dist.Law{d.Detect, d.Rollback}, times)
-	all := make([]renewal.Process, len(tails))
-	for k, tail := range tails {
-		mean, p := d.Rate*tail.Excess, &all[k]
-		weight, rest := math.Exp(-mean), -math.Expm1(-mean)
-		for n := 1; n < values; n++ {
-			p.Pi, p.Moves = append(p.Pi, weight), append(p.Moves, renewal.Move{From: n, To: n - 1, Rate: weight * d.Rate * tail.Survival})
-			if weight *= mean / float64(n); n < values-1 {
-				rest = max(0, rest-weight)
-			}
-		}
-		p.Pi = append(p.Pi, rest)
-	}
-	return all, err
+	return lists.Map(tails, func(tail renewal.Tail) renewal.Process {
+		pi := process.Poisson(d.Rate*tail.Excess, values)
+		return renewal.Process{Pi: pi, Moves: lists.Tabulate(values-1, func(n int) renewal.Move {
+			return renewal.Move{From: n + 1, To: n, Rate: pi[n] * d.Rate * tail.Survival}
+		})}
+	}), err
 }
 
 // Given returns the probability that the subsystem is down (Share) and the rate at which that probability falls (Rate), if each block b

@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"gonum.org/v1/gonum/floats"
 	"gonum.org/v1/gonum/mat"
 
@@ -56,7 +58,7 @@ func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale floa
 	down, rough = make([]float64, len(times)), make([]float64, len(times))
 	pairs := structure.MostPairs * len(times)
 	for k, t := range times {
-		joint, changes := map[*structure.Block]jointMatrix{}, make([]jointMatrix, len(l.Domains))
+		joint := map[*structure.Block]jointMatrix{}
 		for _, b := range blocks {
 			if b.Group == nil {
 				joint[b] = blockJointProbs(l.Sys, b, t)
@@ -64,9 +66,7 @@ func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale floa
 				joint[b] = groups[b][0][k][""]
 			}
 		}
-		for d, part := range l.Domains {
-			changes[d] = markovJointProbs(renewal.LongRun(&l.Sys.Parts[part].Automaton), t)
-		}
+		changes := lists.Map(l.Domains, func(part int) jointMatrix { return markovJointProbs(renewal.LongRun(&l.Sys.Parts[part].Automaton), t) })
 		for i, s := range scenarios {
 			eachLaterDomainState(changes, s.Domains, nil, s.Weight, least/100, func(later []int, weight float64) {
 				for _, b := range blocks {
@@ -74,11 +74,7 @@ func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale floa
 						joint[b] = zeroMatrix(len(b.Pi))
 						joint[b][b.ValueOf[s.Domains[d]]][b.ValueOf[later[d]]] = 1
 					} else if b.IsCell() {
-						var around []int
-						for _, d := range b.Group.Around {
-							around = append(around, later[d])
-						}
-						if joint[b] = cells[b.Group.Kind][i][k][fmt.Sprint(around)]; joint[b] == nil {
+						if joint[b] = cells[b.Group.Kind][i][k][fmt.Sprint(lists.Pick(later, b.Group.Around))]; joint[b] == nil {
 							return // too unlikely for the cell to have followed it
 						}
 					}
@@ -119,25 +115,12 @@ type matrixByDomainState map[string]jointMatrix
 // groupJointProbs returns the joint distributions of the value of g now and later, indexed by scenario and then by time. It follows only
 // the states whose steady-state probability exceeds least.
 func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longrun.Scenario, times []float64, least float64) ([][]matrixByDomainState, error) {
-	var kept []int32
-	var around []string // by index of kept
-	for i, p := range g.Steady {
-		if p <= least {
-			continue
-		}
-		if kept, around = append(kept, int32(i)), append(around, ""); g.IsCell {
-			around[len(around)-1] = fmt.Sprint(g.DomainStates[i])
-		}
+	kept, opts := lists.Where(len(g.Steady), func(i int) bool { return g.Steady[i] > least }), markov.Options{Context: ctx}
+	around := make([]string, len(kept))
+	if g.IsCell {
+		around = lists.Map(kept, func(i int) string { return fmt.Sprint(g.DomainStates[i]) })
 	}
-	opts := markov.Options{Context: ctx}
-	chain, err := markov.ExploreFrom(kept, func(i int32, emit func(int32, float64)) {
-		to, rate := g.Chain.Row(int(i))
-		for k, j := range to {
-			if g.Steady[j] > least {
-				emit(j, rate[k])
-			}
-		}
-	}, opts)
+	chain, err := g.Chain.Only(kept, func(_, to int) bool { return g.Steady[to] > least }, opts)
 	if err != nil {
 		return nil, err
 	}
@@ -149,18 +132,9 @@ func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longru
 	var initials [][]float64
 	all := make([][]matrixByDomainState, len(scenarios))
 	for n, s := range scenarios {
-		for range times {
-			all[n] = append(all[n], matrixByDomainState{})
-		}
-		byValue := make([][]float64, len(g.Visible))
-		for v := range byValue {
-			byValue[v] = make([]float64, len(kept))
-		}
-		states := s.StatesOf(g)
-		for k, i := range kept {
-			byValue[g.Values[i]][k] = states[i]
-		}
-		for v, p := range byValue {
+		all[n] = lists.Map(times, func(float64) matrixByDomainState { return matrixByDomainState{} })
+		for v := range g.Visible {
+			p := lists.Pick(g.Restricted(s.StatesOf(g), v), kept)
 			if weight := process.Sum(p); weight*s.Weight > 1e-3*least {
 				starts, initials = append(starts, start{n, v, weight}), append(initials, process.Scaled(p, 1/weight))
 			}

@@ -3,6 +3,9 @@ package process
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/internal/value"
+
 	"nines/model"
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/renewal"
@@ -42,10 +45,7 @@ func newChain(chain *coupled.Chain, value func(state int) int) *Chain {
 	c := &Chain{Chain: chain.Chain, Phased: chain.HasPhases()}
 	c.Phases, c.Ageing = chain.Approximated()
 	for i := range chain.States {
-		failed := 0
-		for _, state := range chain.State(i)[:len(chain.Parts)] {
-			failed += min(int(state), 1)
-		}
+		failed := lists.Sum(chain.State(i)[:len(chain.Parts)], func(state uint16) int { return min(int(state), 1) })
 		c.Values, c.Levels = append(c.Values, value(i)), append(c.Levels, failed)
 	}
 	if i := chain.Truncated(); i != model.None {
@@ -57,9 +57,8 @@ func newChain(chain *coupled.Chain, value func(state int) int) *Chain {
 // summarised sets Changes, Repaired and Fastest from the transitions of c, and returns c.
 func (c *Chain) summarised() *Chain {
 	c.Changes, c.Fastest = c.Moves(func(int, int) bool { return true }), Fastest(c.Chain)
-	for i, level := range c.Levels {
-		to, _ := c.Row(i)
-		c.Repaired = c.Repaired || slices.ContainsFunc(to, func(j int32) bool { return c.Levels[j] < level })
+	for t := range c.All() {
+		c.Repaired = c.Repaired || c.Levels[t.To] < c.Levels[t.From]
 	}
 	return c
 }
@@ -90,37 +89,20 @@ func (c *Chain) findRepairs(opts markov.Options) (*Repairs, error) {
 	if c.Len() > MostStates {
 		return nil, nil
 	}
-	r := &Repairs{}
-	operational := make(markov.Set, c.Len())
-	for i := range c.Len() {
-		to, rate := c.Row(i)
-		failing, recovers := 0.0, false
-		for k, j := range to {
-			if c.Fails(i, int(j)) {
-				failing += rate[k]
-			} else {
-				recovers = true
-			}
-		}
-		r.Failing = max(r.Failing, failing)
-		switch {
-		case recovers:
-		case c.Levels[i] > 0:
-			return nil, nil
-		default:
-			operational[i] = true
-			r.Operational = append(r.Operational, i)
+	failing, operational := make([]float64, c.Len()), slices.Repeat(markov.Set{true}, c.Len())
+	for t := range c.All() {
+		if c.Fails(t.From, t.To) {
+			failing[t.From] += t.Rate
+		} else {
+			operational[t.From] = false
 		}
 	}
+	r := &Repairs{Failing: slices.Max(failing), Operational: lists.Where(c.Len(), func(i int) bool { return operational[i] })}
+	if slices.ContainsFunc(r.Operational, func(i int) bool { return c.Levels[i] > 0 }) {
+		return nil, nil
+	}
 	for i := range c.Len() {
-		s, err := markov.Explore(i, func(i int, emit func(int, float64)) {
-			to, rate := c.Row(i)
-			for k, j := range to {
-				if !operational[i] && !c.Fails(i, int(j)) {
-					emit(int(j), rate[k])
-				}
-			}
-		}, opts)
+		s, err := c.Only([]int{i}, func(from, to int) bool { return !c.Fails(from, to) }, opts)
 		if err != nil {
 			return nil, err
 		}
@@ -152,18 +134,13 @@ func (c *Chain) Fails(from, to int) bool {
 
 // Moves lists the distinct changes of value that the transitions of c make. It considers only transitions for which some(from, to) is true.
 func (c *Chain) Moves(some func(from, to int) bool) []renewal.Move {
-	var moves []renewal.Move
-	known := map[renewal.Move]bool{}
-	for i, v := range c.Values {
-		to, _ := c.Row(i)
-		for _, j := range to {
-			if m := (renewal.Move{From: v, To: c.Values[j]}); m.From != m.To && !known[m] && some(i, int(j)) {
-				known[m] = true
-				moves = append(moves, m)
-			}
+	var moves value.Sums[renewal.Move]
+	for t := range c.All() {
+		if m := (renewal.Move{From: c.Values[t.From], To: c.Values[t.To]}); m.From != m.To && some(t.From, t.To) {
+			moves.Add(m, 0)
 		}
 	}
-	return moves
+	return moves.Keys
 }
 
 // Leaving returns the constant rate at which the process leaves value 0, or 0 if that rate is not constant.
@@ -171,11 +148,10 @@ func (c *Chain) Leaving() float64 {
 	if c.Chain == nil || c.Dates != nil && !c.Dates.Still {
 		return 0
 	}
-	to, rate := c.Row(0)
-	for _, j := range to {
+	for j := range c.From(0) {
 		if c.Values[j] == c.Values[0] {
 			return 0
 		}
 	}
-	return Sum(rate)
+	return c.ExitRate(0)
 }

@@ -3,6 +3,8 @@ package process
 import (
 	"context"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/analytic/renewal"
 	"nines/model/markov"
 )
@@ -52,8 +54,7 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 	}
 	s, err := markov.Explore(headcount{}, func(h headcount, emit func(headcount, float64)) {
 		for from := range one.Len() {
-			to, rate := one.Row(from)
-			for i, j := range to {
+			for j, rate := range one.From(from) {
 				next := h
 				if from > 0 {
 					next[from-1]--
@@ -61,7 +62,7 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 				if j > 0 {
 					next[j-1]++
 				}
-				emit(next, float64(h.in(from, n))*rate[i])
+				emit(next, float64(h.in(from, n))*rate)
 			}
 		}
 	}, markov.Options{Context: ctx})
@@ -91,10 +92,7 @@ func (h headcount) in(state, n int) int {
 	if state > 0 {
 		return int(h[state-1])
 	}
-	for _, k := range h {
-		n -= int(k)
-	}
-	return n
+	return n - lists.Sum(h[:], func(k int32) int { return int(k) })
 }
 
 // changes lists the changes of value that the changes of one member can cause.
@@ -119,9 +117,5 @@ func (p *Counted) Course(ctx context.Context, times []float64, _ bool) (*Course,
 	if err != nil {
 		return nil, err
 	}
-	h := &Course{Exact: one.Exact}
-	for _, values := range one.Values {
-		h.Values = append(h.Values, p.valueProbs(values))
-	}
-	return h, nil
+	return &Course{Exact: one.Exact, Values: lists.Map(one.Values, p.valueProbs)}, nil
 }

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"gonum.org/v1/gonum/mathext"
+
 	"nines/model"
 	"nines/model/analytic/renewal"
 	"nines/model/dist"
@@ -108,19 +110,21 @@ func (p *Deploys) Course(ctx context.Context, times []float64, rates bool) (*Cou
 	}
 	h := &Course{Exact: true, Values: make([][]float64, len(times))}
 	for k, t := range curve.TimeIn {
-		mean := d.Rate * t
-		weight := math.Exp(-mean)
-		for n := range values - 1 {
-			h.Values[k] = append(h.Values[k], weight)
-			weight *= mean / float64(n+1)
-		}
-		tail, _ := PoissonTail(mean, values-1, model.Prob{}, model.Prob{})
-		h.Values[k] = append(h.Values[k], weight*tail)
+		h.Values[k] = Poisson(d.Rate*t, values)
 		if rates {
 			h.Leaving = append(h.Leaving, []float64{0, d.Rate * h.Values[k][0]})
 		}
 	}
 	return h, nil
+}
+
+// Poisson returns the distribution of a Poisson number with the given mean. The last of its values stands for all higher numbers too.
+func Poisson(mean float64, values int) []float64 {
+	pi := []float64{math.Exp(-mean)}
+	for n := 1; n < values-1; n++ {
+		pi = append(pi, pi[n-1]*mean/float64(n))
+	}
+	return append(pi, mathext.GammaIncReg(float64(values-1), mean))
 }
 
 // PoissonTail returns tail, the sum of mean^n/n! over n >= from divided by its first term. rest is the probability that a request is hit by

@@ -1,8 +1,9 @@
 package process
 
 import (
-	"context"
 	"slices"
+
+	"nines/model/analytic/internal/lists"
 
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/renewal"
@@ -18,15 +19,8 @@ type Group struct{ markovian }
 func NewGroup(chain *coupled.Chain, value func(state int) int, long renewal.Process) *Group {
 	c := newChain(chain, value)
 	if len(chain.Maintenances) > 0 {
-		c.Dates = &Dates{Period: chain.Period, Shifts: chain.Shifts, Until: chain.Dates}
-		for _, k := range chain.Maintenances {
-			c.Dates.Works = append(c.Dates.Works, chain.System.Maintenances[k])
-		}
+		c.Dates = &Dates{Period: chain.Period, Shifts: chain.Shifts, Until: chain.Dates, Works: lists.Pick(chain.System.Maintenances, chain.Maintenances)}
 		c.Dates.Still = !slices.ContainsFunc(chain.Shifts, func(s markov.Shift) bool { return !slices.Equal(s.Rows[0].To, []int32{0}) })
 	}
 	return &Group{markovian{longRun: long, chain: c}}
-}
-
-func (g *Group) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
-	return g.chainCourse(ctx, times, rates)
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/renewal"
@@ -70,7 +72,7 @@ func (p *Part) Course(ctx context.Context, times []float64, rates bool) (*Course
 			return h, nil
 		}
 	}
-	return p.chainCourse(ctx, times, rates)
+	return p.markovian.Course(ctx, times, rates)
 }
 
 // exactCourse computes the transient solution at times from the part's laws, without a phase-type approximation. It returns nil if it
@@ -113,7 +115,8 @@ func (p *Part) solve(end float64) *renewal.Solution {
 
 func (p *Part) Kinks(end float64) ([]float64, bool) {
 	if !p.part.Automaton.Renews() {
-		return breakpoints(&p.part.Automaton), true
+		laws := lists.FlatMap(p.part.Automaton.States, func(s model.State) []dist.Law { return s.Laws() })
+		return lists.FlatMap(laws, dist.Breaks), true
 	}
 	if p.chain == nil || len(p.chain.Phases) == 0 {
 		return nil, true
@@ -123,14 +126,4 @@ func (p *Part) Kinks(end float64) ([]float64, bool) {
 		return nil, false
 	}
 	return solution.Kinks, true
-}
-
-func breakpoints(a *model.Automaton) []float64 {
-	var all []float64
-	for _, s := range a.States {
-		for _, c := range s.Clocks {
-			all = append(all, dist.Breaks(c.Law)...)
-		}
-	}
-	return all
 }

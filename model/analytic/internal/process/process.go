@@ -8,6 +8,9 @@ package process
 
 import (
 	"context"
+	"slices"
+
+	"nines/model/analytic/internal/lists"
 
 	"gonum.org/v1/gonum/floats"
 
@@ -47,14 +50,7 @@ const (
 )
 
 // Fastest returns the highest total exit rate of any state of c.
-func Fastest(c *markov.Chain) float64 {
-	most := 0.0
-	for i := range c.Len() {
-		_, rate := c.Row(i)
-		most = max(most, Sum(rate))
-	}
-	return most
-}
+func Fastest(c *markov.Chain) float64 { return slices.Max(lists.Tabulate(c.Len(), c.ExitRate)) }
 
 // Steps estimates the number of multiplications needed to solve c up to time at by uniformisation.
 func Steps(c *markov.Chain, at float64) float64 {
@@ -86,8 +82,8 @@ func (p *markovian) Chain(ctx context.Context) (_ *Chain, err error) {
 	return p.chain, err
 }
 
-// chainCourse implements Process.Course by solving the chain, which must have been built.
-func (p *markovian) chainCourse(ctx context.Context, times []float64, rates bool) (*Course, error) {
+// Course implements Process.Course by solving the chain, which must have been built.
+func (p *markovian) Course(ctx context.Context, times []float64, rates bool) (*Course, error) {
 	c, values := p.chain, len(p.longRun.Pi)
 	h := &Course{Exact: len(c.Phases) == 0}
 	add := func(m markov.Moment) {
@@ -97,10 +93,9 @@ func (p *markovian) chainCourse(ctx context.Context, times []float64, rates bool
 			if !rates || c.Values[i] != 0 || q == 0 {
 				continue
 			}
-			to, rate := c.Row(i)
-			for k, j := range to {
+			for j, rate := range c.From(i) {
 				if v := c.Values[j]; v != 0 {
-					leaving[v] += q * rate[k]
+					leaving[v] += q * rate
 				}
 			}
 		}
@@ -117,14 +112,23 @@ func (p *markovian) chainCourse(ctx context.Context, times []float64, rates bool
 	return h, err
 }
 
-// Sum returns the sum of xs, added in order.
-func Sum(xs []float64) float64 {
-	total := 0.0
-	for _, x := range xs {
-		total += x
+// Courses returns the course of each of processes, see Process.Course. Those with the same chain are solved once. It returns nil if any is unknown.
+func Courses(ctx context.Context, processes []Process, times []float64, rates bool) []*Course {
+	known, all := map[*Chain]*Course{}, make([]*Course, len(processes))
+	for i, p := range processes {
+		c, err := p.Chain(ctx)
+		if err == nil && known[c] == nil {
+			known[c], err = p.Course(ctx, times, rates)
+		}
+		if all[i] = known[c]; err != nil {
+			return nil
+		}
 	}
-	return total
+	return all
 }
+
+// Sum returns the sum of xs, added in order.
+func Sum(xs []float64) float64 { return lists.Sum(xs, func(x float64) float64 { return x }) }
 
 // Scaled returns a copy of xs multiplied by a factor.
 func Scaled(xs []float64, by float64) []float64 {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/value"
 )
@@ -35,11 +37,7 @@ func (r *Report) omit(why value.Reason, measures ...model.Measure) *absentMeasur
 		i, r.absent = len(r.absent), append(r.absent, absentMeasures{why: why})
 	}
 	g := &r.absent[i]
-	for _, m := range measures {
-		if !slices.Contains(g.measures, m) {
-			g.measures = append(slices.Clip(g.measures), m)
-		}
-	}
+	g.measures = lists.Unique(slices.Concat(g.measures, measures))
 	return g
 }
 

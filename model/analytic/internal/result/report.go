@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/value"
 )
@@ -96,11 +98,7 @@ const wideRelativeGap = 0.1
 func markApproximate(v model.Value, basis value.Basis) model.Value {
 	note := basis.Leaves
 	if len(basis.Phases) > 0 {
-		var laws value.Sums[string]
-		for _, name := range basis.Phases {
-			laws.Add(name, 0)
-		}
-		note = "exponential phases stand for " + Names(laws.Keys, "and")
+		note = "exponential phases stand for " + Names(lists.Unique(basis.Phases), "and")
 	}
 	switch c := v.Complement; {
 	case note == "":

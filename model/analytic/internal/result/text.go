@@ -6,23 +6,18 @@ import (
 	"math"
 	"strings"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 )
 
 // List joins words as in a sentence, the last two by a conjunction.
 func List[S ~string](words []S, conjunction string) string {
-	var b strings.Builder
-	for i, word := range words {
-		switch i {
-		case 0:
-		case len(words) - 1:
-			b.WriteString(" " + conjunction + " ")
-		default:
-			b.WriteString(", ")
-		}
-		b.WriteString(string(word))
+	all := lists.Map(words, func(word S) string { return string(word) })
+	if last := len(all) - 1; last > 0 {
+		return strings.Join(all[:last], ", ") + " " + conjunction + " " + all[last]
 	}
-	return b.String()
+	return strings.Join(all, "")
 }
 
 // Names joins names as List does, but shows only the first five and counts the rest ("3 more").

@@ -3,6 +3,8 @@ package structure
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/renewal"
@@ -169,6 +171,16 @@ func LongRun(b *Block) []float64 { return b.Pi }
 // Perfect returns the probabilities of the values of a block that never fails.
 func Perfect(b *Block) []float64 { return b.Always(0) }
 
+// Override returns a function that gives the distribution pi(b) for each b of blocks, and otherwise(b) for any other block.
+func Override(blocks []*Block, pi, otherwise func(*Block) []float64) func(*Block) []float64 {
+	return func(b *Block) []float64 {
+		if slices.Contains(blocks, b) {
+			return pi(b)
+		}
+		return otherwise(b)
+	}
+}
+
 // Always returns the distribution over the values of b that gives probability 1 to value.
 func (b *Block) Always(value int) []float64 {
 	pi := make([]float64, len(b.Pi))
@@ -202,9 +214,7 @@ func (b *Block) Parts() []int {
 
 // IsCertain reports whether exactly one value of b has a positive long-run probability.
 func (b *Block) IsCertain() bool {
-	positive := func(p float64) bool { return p > 0 }
-	first := slices.IndexFunc(b.Pi, positive)
-	return first >= 0 && !slices.ContainsFunc(b.Pi[first+1:], positive)
+	return len(lists.Filter(b.Pi, func(p float64) bool { return p > 0 })) == 1
 }
 
 // IsStatic reports whether a block stands for parts that are known by a probability alone, and are up or down from the start.

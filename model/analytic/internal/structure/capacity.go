@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/bdd"
 )
@@ -106,14 +108,8 @@ func (s *Structure) Sheds() bool {
 }
 
 // Overloadable lists the nodes below a target that shed requests in some states.
-func (s *Structure) Overloadable(t model.Target) (nodes []int) {
-	for node := range Below(s.Sys, t.Node, nil) {
-		if s.Shedding[node] != bdd.False {
-			nodes = append(nodes, node)
-		}
-	}
-	slices.Sort(nodes)
-	return nodes
+func (s *Structure) Overloadable(t model.Target) []int {
+	return lists.Filter(Below(s.Sys, t.Node, nil), func(node int) bool { return s.Shedding[node] != bdd.False })
 }
 
 // Overloaded lists the nodes below a target that shed requests even when nothing has failed.

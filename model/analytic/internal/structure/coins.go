@@ -3,6 +3,8 @@ package structure
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/analytic/internal/memo"
 	"nines/model/bdd"
 )
@@ -45,13 +47,8 @@ func (s *Structure) newUniformDraw(probabilities []float64) (below func(p float6
 }
 
 // coinVars lists the variables that are coins.
-func (s *Structure) coinVars() (vars []int) {
-	for v, p := range s.Coins {
-		if p.P > 0 {
-			vars = append(vars, v)
-		}
-	}
-	return vars
+func (s *Structure) coinVars() []int {
+	return lists.Where(len(s.Coins), func(v int) bool { return s.Coins[v].P > 0 })
 }
 
 // A LossyCall is a call that may be lost in transit. Coin is the variable that is true if the call gets through.

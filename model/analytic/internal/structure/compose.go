@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/faulttree"
 	"nines/model/bdd"
@@ -26,10 +28,7 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 	for i, node := range s.faultTree.nodes {
 		s.answers[node].ok = functions[i]
 	}
-	isTarget := make([]bool, len(s.Sys.Nodes))
-	for _, t := range s.Roots {
-		isTarget[t.Node] = true
-	}
+	isTarget := lists.Set(lists.Map(s.Roots, func(t model.Target) int { return t.Node }))
 	for c, nodes := range s.nodeGraph.Components {
 		if s.M.Err() != nil || s.EnoughNodes > 0 && s.M.Nodes() > s.EnoughNodes && s.dropTargetsFrom(c) {
 			break
@@ -54,8 +53,8 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 // dropTargetsFrom drops the targets in the given strongly connected component of the node graph and in all later ones, except targets in
 // s.faultTree. It returns false and changes nothing if no target would remain.
 func (s *Structure) dropTargetsFrom(component int) bool {
-	answered := slices.DeleteFunc(slices.Clone(s.Roots), func(t model.Target) bool {
-		return s.nodeGraph.Component[t.Node] >= component && !s.faultTree.containsNode[t.Node]
+	answered := lists.Filter(s.Roots, func(t model.Target) bool {
+		return s.nodeGraph.Component[t.Node] < component || s.faultTree.containsNode[t.Node]
 	})
 	if len(answered) == 0 {
 		return false
@@ -86,14 +85,10 @@ func (s *Structure) answerOf(node int) answer { return answer{s.OK(node), s.answ
 // become in the same round, which takes far fewer rounds.
 func (s *Structure) fixedPoint(nodes []int) error {
 	now, monotone := map[int]answer{}, true
-	var names []string
 	for _, node := range nodes {
 		n := &s.Sys.Nodes[node]
 		if n.Kind == model.Service {
 			now[node] = answer{ok: bdd.True}
-		}
-		if n.Name != "" {
-			names = append(names, n.Name)
 		}
 		monotone = monotone && n.Kind != model.Not && !slices.ContainsFunc(n.Children, s.canBeWrong)
 	}
@@ -126,8 +121,8 @@ func (s *Structure) fixedPoint(nodes []int) error {
 			return nil
 		}
 	}
-	slices.Sort(names)
-	return fmt.Errorf("%w: %s", model.ErrUnsettled, strings.Join(names, ", "))
+	names := lists.Filter(lists.Map(nodes, func(node int) string { return s.Sys.Nodes[node].Name }), func(name string) bool { return name != "" })
+	return fmt.Errorf("%w: %s", model.ErrUnsettled, strings.Join(slices.Sorted(slices.Values(names)), ", "))
 }
 
 // A faultTreePart is the part of a structure that is a plain fault tree over parts that are never wrong. Only the nodes that are
@@ -162,7 +157,7 @@ func (s *Structure) newFaultTreePart() *faultTreePart {
 			case n.Kind == model.Leaf:
 				literals[node] = p.Input(n.Part)
 			default:
-				literals[node] = BooleanGate(p.Tree, n, Each(n.Children, func(child int) faulttree.Literal { return literals[child] }))
+				literals[node] = BooleanGate(p.Tree, n, lists.Map(n.Children, func(child int) faulttree.Literal { return literals[child] }))
 			}
 		}
 	}

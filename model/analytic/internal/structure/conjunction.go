@@ -3,6 +3,8 @@ package structure
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/bdd"
 )
 
@@ -28,10 +30,7 @@ type factor uint64
 
 // add records the function of node as the conjunction of the functions in own and those of the nodes in children.
 func (c *conjunctions) add(node int, own []bdd.Ref, children []int) {
-	var all []factor
-	for _, f := range own {
-		all = append(all, c.factor(f)...)
-	}
+	all := lists.FlatMap(own, c.factor)
 	for _, child := range children {
 		if _, known := c.factors[child]; !known {
 			c.factors[child] = c.factor(c.other(child))
@@ -52,7 +51,7 @@ func (c *conjunctions) of(node int) bdd.Ref {
 		return c.other(node)
 	}
 	if _, built := c.built[node]; !built {
-		c.built[node] = c.m.Chain(Each(all, func(f factor) bdd.Ref { return bdd.Ref(f) })...)
+		c.built[node] = c.m.Chain(lists.Map(all, func(f factor) bdd.Ref { return bdd.Ref(f) })...)
 	}
 	return c.built[node]
 }

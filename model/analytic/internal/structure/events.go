@@ -3,6 +3,8 @@ package structure
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/result"
 )
@@ -39,17 +41,12 @@ func WorkEvent(name string, pos model.Pos) model.Event {
 }
 
 // Events lists the events of g other than failures of parts, in this order: the takeovers of each of g.Groups, g.Shocks, and planned work.
-func (g *Group) Events() (all []model.Event) {
+func (g *Group) Events() []model.Event {
 	sys := g.System
-	for _, node := range g.Groups {
-		all = append(all, TakeoverEvent(&sys.Nodes[node]))
-	}
-	for _, k := range g.Shocks {
-		all = append(all, ShockEvent(&sys.Shocks[k]))
-	}
-	for _, k := range g.Maintenances {
-		all = append(all, WorkEvent(sys.Maintenances[k].Name, sys.Maintenances[k].Pos))
-	}
+	all := slices.Concat(
+		lists.Map(g.Groups, func(node int) model.Event { return TakeoverEvent(&sys.Nodes[node]) }),
+		lists.Map(g.Shocks, func(k int) model.Event { return ShockEvent(&sys.Shocks[k]) }),
+		lists.Map(g.Maintenances, func(k int) model.Event { return WorkEvent(sys.Maintenances[k].Name, sys.Maintenances[k].Pos) }))
 	for _, part := range g.Parts {
 		for _, m := range sys.Parts[part].Modes {
 			if work := WorkEvent(m.Name, m.Pos); m.Round != nil && !slices.Contains(all, work) {
@@ -76,13 +73,13 @@ func (g *Group) couplingCauses() []model.Event {
 	if len(all)+len(g.Crews) == 0 {
 		return []model.Event{PartEvent(g.System, g.Parts[max(0, slices.IndexFunc(g.Parts, func(p int) bool { return g.System.Parts[p].Kind != model.Domain }))])}
 	}
-	return slices.Insert(all, len(g.Groups), Each(g.Crews, func(k int) model.Event {
+	return slices.Insert(all, len(g.Groups), lists.Map(g.Crews, func(k int) model.Event {
 		return model.Event{Name: g.System.Crews[k].Name, Pos: g.System.Crews[k].Pos}
 	})...)
 }
 
 func (g *Group) name() string {
-	return result.Names(Each(g.couplingCauses(), func(e model.Event) string { return e.Name }), "and")
+	return result.Names(lists.Map(g.couplingCauses(), func(e model.Event) string { return e.Name }), "and")
 }
 
 // Subject returns the event under which block b is reported: that of its part, population, dependence group or bad deploys.

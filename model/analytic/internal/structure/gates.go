@@ -3,6 +3,8 @@ package structure
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/faulttree"
 	"nines/model/bdd"
@@ -17,9 +19,9 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	n := &s.Sys.Nodes[node]
 	if counting := s.countingGates[node]; counting != nil {
 		enough := func(others []bdd.Ref) bdd.Ref { return s.enoughChildrenUp(counting, others) }
-		return s.onlyIf(s.Admitted[node], s.quorumAnswer(Each(counting.otherChildren, of), enough))
+		return s.onlyIf(s.Admitted[node], s.quorumAnswer(lists.Map(counting.otherChildren, of), enough))
 	}
-	children := Each(n.Children, of)
+	children := lists.Map(n.Children, of)
 	a, coins := s.answers[node], s.nodeCoins[node] // a group got its answer together with its variables
 	switch n.Kind {
 	case model.Leaf:
@@ -70,17 +72,17 @@ func BooleanGate(tree *faulttree.Tree, n *model.Node, children []faulttree.Liter
 func (s *Structure) fullRule(node int) bdd.Ref {
 	n := &s.Sys.Nodes[node]
 	if counting := s.countingGates[node]; counting != nil && !n.Kind.IsGroup() {
-		return s.enoughChildrenUp(counting, Each(counting.otherChildren, s.full.of))
+		return s.enoughChildrenUp(counting, lists.Map(counting.otherChildren, s.full.of))
 	}
 	switch n.Kind {
 	case model.Series, model.Mix, model.Cached, model.Called:
-		return s.M.And(Each(n.Children, s.full.of)...)
+		return s.M.And(lists.Map(n.Children, s.full.of)...)
 	case model.AtLeast:
-		return s.M.AtLeast(n.K, Each(n.Children, s.full.of))
+		return s.M.AtLeast(n.K, lists.Map(n.Children, s.full.of))
 	case model.Else:
 		return s.full.of(n.Children[0])
 	case model.Service:
-		return s.M.And(s.Up(node, n.UpAt), s.badDeploy[node].Not(), s.Shedding[node].Not(), s.M.And(Each(n.Children, s.full.of)...), s.M.And(Each(n.Uses, s.full.of)...))
+		return s.M.And(s.Up(node, n.UpAt), s.badDeploy[node].Not(), s.Shedding[node].Not(), s.M.And(lists.Map(n.Children, s.full.of)...), s.M.And(lists.Map(n.Uses, s.full.of)...))
 	}
 	return s.M.And(s.Up(node, 0), s.Shedding[node].Not())
 }
@@ -88,13 +90,13 @@ func (s *Structure) fullRule(node int) bdd.Ref {
 // memberGroupAnswer returns the answer of a pool, quorum, vote or Byzantine agreement.
 func (s *Structure) memberGroupAnswer(node int) answer {
 	n := &s.Sys.Nodes[node]
-	parts := Each(n.Children, func(child int) int { return s.Sys.Nodes[child].Part })
-	right, wrong := Each(parts, s.works), Each(parts, func(part int) bdd.Ref { return s.partConditions[part].wrong })
+	parts := lists.Map(n.Children, func(child int) int { return s.Sys.Nodes[child].Part })
+	right, wrong := lists.Map(parts, s.works), lists.Map(parts, func(part int) bdd.Ref { return s.partConditions[part].wrong })
 	switch n.Kind {
 	case model.Pool:
 		return s.poolAnswer(node, right)
 	case model.Quorum: // stale members do not count
-		return s.atLeast(n.K, Each(parts, func(part int) answer { return answer{s.partConditions[part].up, s.partConditions[part].wrong} }))
+		return s.atLeast(n.K, lists.Map(parts, func(part int) answer { return answer{s.partConditions[part].up, s.partConditions[part].wrong} }))
 	case model.Vote:
 		ok := s.M.AtLeast(n.K, right)
 		return answer{ok, s.M.And(s.M.AtLeast(n.K, wrong), ok.Not())}
@@ -114,7 +116,7 @@ func (s *Structure) activeMembersAnswer(node int, children []answer) (a answer) 
 		same := func(other []int) bool { return slices.Equal(other, active) }
 		if active != nil && !slices.ContainsFunc(done, same) {
 			when := s.whenState(g, func(j model.Joint) bool { return same(g.Active(j, k)) })
-			a, done = s.ifThenElse(when, s.inSeries(Each(active, func(i int) answer { return children[i] })), a), append(done, active)
+			a, done = s.ifThenElse(when, s.inSeries(lists.Map(active, func(i int) answer { return children[i] })), a), append(done, active)
 		}
 	}
 	return s.ifThenElse(s.whenState(g, func(j model.Joint) bool { return g.Doubled(j, k) }), answer{wrong: bdd.True}, a)
@@ -147,13 +149,13 @@ func (s *Structure) atLeast(k int, all []answer) answer {
 // quorumAnswer combines the answers in all by the gate enough. The result is right if enough of them are right and none is wrong. It is
 // wrong if enough of them answer but the result is not right.
 func (s *Structure) quorumAnswer(all []answer, enough func([]bdd.Ref) bdd.Ref) answer {
-	ok := enough(Each(all, func(a answer) bdd.Ref { return a.ok }))
-	wrong := s.M.Or(Each(all, func(a answer) bdd.Ref { return a.wrong })...)
+	ok := enough(lists.Map(all, func(a answer) bdd.Ref { return a.ok }))
+	wrong := s.M.Or(lists.Map(all, func(a answer) bdd.Ref { return a.wrong })...)
 	if wrong == bdd.False {
 		return answer{ok: ok}
 	}
 	ok = s.M.And(ok, wrong.Not())
-	return answer{ok, s.M.And(enough(Each(all, s.answered)), ok.Not())}
+	return answer{ok, s.M.And(enough(lists.Map(all, s.answered)), ok.Not())}
 }
 
 func (s *Structure) answered(a answer) bdd.Ref { return s.M.Or(a.ok, a.wrong) }
@@ -166,13 +168,4 @@ func (s *Structure) ifThenElse(f bdd.Ref, a, b answer) answer {
 // onlyIf returns the answer that equals a where f is true, and is no answer elsewhere.
 func (s *Structure) onlyIf(f bdd.Ref, a answer) answer {
 	return answer{s.M.And(f, a.ok), s.M.And(f, a.wrong)}
-}
-
-// Each returns the results of applying f to each element of list, in order.
-func Each[A, B any](list []A, f func(A) B) []B {
-	all := make([]B, len(list))
-	for i, x := range list {
-		all[i] = f(x)
-	}
-	return all
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/method"
@@ -99,7 +101,7 @@ func (s *Structure) findGroups() {
 	if len(couplings) == 0 {
 		return
 	}
-	s.partReferences = coupled.References(s.Sys, Each(s.Roots, func(t model.Target) int { return t.Node }), true)
+	s.partReferences = coupled.References(s.Sys, lists.Map(s.Roots, func(t model.Target) int { return t.Node }), true)
 	whole := couplings
 	if s.Division != nil {
 		s.Domains, couplings = SplitAtDomains(couplings)
@@ -114,11 +116,7 @@ func (s *Structure) findGroups() {
 				s.groupOf[p] = g
 			}
 		}
-		for k, node := range c.Groups {
-			if s.Reached[node] {
-				g.SeenGroups = append(g.SeenGroups, k)
-			}
-		}
+		g.SeenGroups = lists.Where(len(c.Groups), func(k int) bool { return s.Reached[c.Groups[k]] })
 	}
 	for p := range s.partReferences {
 		s.markObserved(p)
@@ -176,8 +174,8 @@ func (s *Structure) addGroupVariables(g *Group) {
 	}
 	g.Chain.Within(s.Ctx)
 	cmp.Or(g.phaseTypeChain, g.Chain).Within(s.Ctx)
-	g.observable = Each(g.SeenParts, func(i int) Observable { return s.observableConditions[g.Parts[i]] })
-	domains := Each(g.Around, func(k int) int { return g.Local(s.Domains[k]) })
+	g.observable = lists.Map(g.SeenParts, func(i int) Observable { return s.observableConditions[g.Parts[i]] })
+	domains := lists.Map(g.Around, func(k int) int { return g.Local(s.Domains[k]) })
 	g.SeenDomains = slices.DeleteFunc(slices.Clone(domains), func(i int) bool { return !s.observedDomains[g.Parts[i]] })
 	g.valueOfObserved, g.Values, g.Truncated = map[string]int{}, make([]int, g.Chain.Len()), model.None
 	truncated := g.Chain.Truncated()
@@ -193,7 +191,7 @@ func (s *Structure) addGroupVariables(g *Group) {
 			g.valueOfObserved[look], g.Visible = v, append(g.Visible, state)
 		}
 		if g.Values[i] = v; g.IsCell {
-			g.DomainStates = append(g.DomainStates, Each(domains, func(local int) int { return int(state[local]) }))
+			g.DomainStates = append(g.DomainStates, lists.Map(domains, func(local int) int { return int(state[local]) }))
 		}
 	}
 	g.Block = &Block{Part: model.None, Deploys: model.None, Group: g, Process: g.Processes(nil)(g.Steady)}
@@ -308,6 +306,18 @@ func (g *Group) ByValue(p []float64) []float64 {
 	return pi
 }
 
+// WithoutStates returns the long-run distribution over the values of the block if the states for which harmless holds looked like the start.
+func (g *Group) WithoutStates(harmless func(model.Joint) bool) []float64 {
+	pi := make([]float64, len(g.Visible))
+	for i, v := range g.Values {
+		if harmless(g.Chain.State(i)) {
+			v = 0
+		}
+		pi[v] += g.Steady[i]
+	}
+	return pi
+}
+
 // Restricted returns a copy of the state probabilities p that is 0 for every state whose block value is not v.
 func (g *Group) Restricted(p []float64, v int) []float64 {
 	only := make([]float64, len(p))
@@ -323,12 +333,9 @@ func (g *Group) Restricted(p []float64, v int) []float64 {
 // which counts holds, or all if counts is nil. Those to and from the truncated state are left out: their effect is not known.
 func (g *Group) Processes(counts func(from, to int) bool) func(p []float64) renewal.Process {
 	var flows Flows[renewal.Move]
-	for i, v := range g.Values {
-		to, rate := g.Chain.Row(i)
-		for k, j := range to {
-			if w := g.Values[j]; w != v && v != g.Truncated && w != g.Truncated && (counts == nil || counts(i, int(j))) {
-				flows.Add(renewal.Move{From: v, To: w}, i, rate[k])
-			}
+	for t := range g.Chain.All() {
+		if v, w := g.Values[t.From], g.Values[t.To]; w != v && v != g.Truncated && w != g.Truncated && (counts == nil || counts(t.From, t.To)) {
+			flows.Add(renewal.Move{From: v, To: w}, t.From, t.Rate)
 		}
 	}
 	return func(p []float64) renewal.Process {
@@ -350,7 +357,7 @@ func (g *Group) Jumps(passed []markov.Passed) []renewal.Move {
 // OnlyPart returns the index of the only part of g that has failure modes, provided that g has no standby, quorum, crew or shock. Such a
 // part depends only on the dates of its inspections. For any other group it returns model.None.
 func (g *Group) OnlyPart() int {
-	failing := slices.DeleteFunc(slices.Clone(g.Parts), func(part int) bool { return g.System.Parts[part].Modes == nil })
+	failing := lists.Filter(g.Parts, func(part int) bool { return g.System.Parts[part].Modes != nil })
 	if len(failing) != 1 || len(g.Groups)+len(g.Crews)+len(g.Shocks) > 0 {
 		return model.None
 	}
@@ -368,10 +375,7 @@ func TakesOver(c *model.Coupled, state model.Joint, k int) bool {
 func (g *Group) AverageLumped(figure func(local int) *float64) {
 	for _, units := range g.Chain.Symmetry {
 		for k := range units[0] {
-			mean := 0.0
-			for _, u := range units {
-				mean += *figure(u[k]) / float64(len(units))
-			}
+			mean := lists.Sum(units, func(u []int) float64 { return *figure(u[k]) / float64(len(units)) })
 			for _, u := range units {
 				*figure(u[k]) = mean
 			}

@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/process"
@@ -51,18 +53,14 @@ func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 	slices.SortStableFunc(g.Chain.Shifts, func(a, b markov.Shift) int { return cmp.Compare(a.At, b.At) })
 	if fixed, is := mode.Repair.(dist.Fixed); is && fixed.Time <= g.Chain.Period && dist.Memoryless(mode.Every) {
 		// All repairs end at dates, so the chain is exact without its transitions for them.
-		exact, inRepair := *g.Chain, g.spreadOverStates([3]float64{2: 1})
-		exact.Space, err = markov.ExploreFrom(g.Chain.States, func(name string, emit func(string, float64)) {
-			if i := slices.Index(g.Chain.States, name); inRepair[i] == 0 {
-				to, rate := g.Chain.Row(i)
-				for k, j := range to {
-					emit(g.Chain.States[j], rate[k])
-				}
-			}
-		}, opts)
-		g.phaseTypeChain = &exact
+		inRepair := g.spreadOverStates([3]float64{2: 1})
+		exact, err := g.Chain.Only(lists.Range(g.Chain.Len()), func(from, _ int) bool { return inRepair[from] == 0 }, opts)
+		if err != nil {
+			return err
+		}
+		g.phaseTypeChain = g.Chain.On(exact)
 	}
-	return err
+	return nil
 }
 
 // repairEndJumps returns the jumps at which repairs of a fixed length end, given the date of the first inspection.
@@ -104,11 +102,8 @@ func withExponentialTimes(sys *model.System) *model.System {
 // spreadOverStates returns, for each state of the chain, the element of figures for the state of the group's only part: 0 is up, 1 is
 // failed but undetected, and 2 is in repair.
 func (g *Group) spreadOverStates(figures [3]float64) []float64 {
-	part, all := g.Local(g.OnlyPart()), make([]float64, g.Chain.Len())
-	for i := range all {
-		all[i] = figures[g.Chain.State(i)[part]]
-	}
-	return all
+	part := g.Local(g.OnlyPart())
+	return lists.Tabulate(g.Chain.Len(), func(i int) float64 { return figures[g.Chain.State(i)[part]] })
 }
 
 // InspectedAt returns in p the long-run probabilities of the chain's states at time t of the period. The result leaving has a weight for

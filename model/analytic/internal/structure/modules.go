@@ -4,6 +4,8 @@ import (
 	"errors"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/conditional"
 	"nines/model/analytic/internal/memo"
@@ -38,9 +40,9 @@ func (s *Structure) composeModules(limits bdd.Options) error {
 		case model.Else:
 			return s.Modules.Or(s.rightByModules(n.Children[0]), s.Modules.And(f, s.rightByModules(n.Children[1])))
 		case model.AtLeast:
-			return s.Modules.And(f, s.Modules.AtLeast(n.K, Each(n.Children, s.rightByModules)))
+			return s.Modules.And(f, s.Modules.AtLeast(n.K, lists.Map(n.Children, s.rightByModules)))
 		case model.Series, model.Service:
-			return s.Modules.And(append(Each(n.Children, s.rightByModules), f)...)
+			return s.Modules.And(append(lists.Map(n.Children, s.rightByModules), f)...)
 		}
 		return f
 	})
@@ -82,7 +84,7 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 				}
 			}
 		case n.Kind == model.AtLeast:
-			s.answers[node].ok = s.M.And(forAll(own[node]), s.M.AtLeast(n.K, Each(n.Children, s.OK)))
+			s.answers[node].ok = s.M.And(forAll(own[node]), s.M.AtLeast(n.K, lists.Map(n.Children, s.OK)))
 		case n.Kind == model.Else && own[node] == bdd.True:
 			own[node] = s.nodeCoins[node][0]
 			first := s.OK(n.Children[0])
@@ -118,7 +120,7 @@ func (s *Structure) modulesIndependent() bool {
 }
 
 func (s *Structure) successFunctions(targets []*Target) []bdd.Ref {
-	return Each(targets, func(t *Target) bdd.Ref {
+	return lists.Map(targets, func(t *Target) bdd.Ref {
 		if s.Modules != nil {
 			return s.rightByModules(t.Target.Node)
 		}
@@ -163,9 +165,11 @@ func (s *Structure) CompleteOutages(targets []*Target) []float64 {
 		moves[v] = nil
 	}
 	serving, rights := *s.Modules, s.successFunctions(targets)
-	serving.Modules = Each(s.Modules.Modules, s.Chance.Possible)
+	serving.Modules = lists.Map(s.Modules.Modules, s.Chance.Possible)
 	slopes := serving.Slopes(rights, [][]bdd.Prob{s.Average})
-	exits := Each(slopes.Vars, func(vars []bdd.Prob) []float64 { return Each(serving.Modules, s.ExitRates(s.M.Weigh(vars), &moves)) })
+	exits := lists.Map(slopes.Vars, func(vars []bdd.Prob) []float64 {
+		return lists.Map(serving.Modules, s.ExitRates(s.M.Weigh(vars), &moves))
+	})
 	for i, t := range targets {
 		if !t.Counted {
 			continue

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/network"
 	"nines/model/bdd"
@@ -101,7 +103,7 @@ func (s *Structure) addNodeVariables(node int, done []bool) {
 		}
 	}
 	if n.Kind == model.Mix {
-		s.nodeCoins[node] = s.newCoins(Encode(Each(n.Shares, func(share model.Prob) float64 { return share.P }))...)
+		s.nodeCoins[node] = s.newCoins(Encode(lists.Map(n.Shares, func(share model.Prob) float64 { return share.P }))...)
 	}
 	for _, child := range n.Children {
 		if c := &s.Sys.Nodes[child]; c.Kind == model.Leaf && s.Reached[child] {

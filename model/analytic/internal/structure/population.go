@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/method"
@@ -76,7 +78,7 @@ func (p *Population) FailuresFor(value int) int {
 // criticalProbs returns, for each threshold, the probability that a given member is critical: it decides whether the threshold is met.
 // Each member has the distribution one.
 func (p *Population) criticalProbs(one []float64) []float64 {
-	return Each(p.Thresholds, func(t process.Threshold) float64 {
+	return lists.Map(p.Thresholds, func(t process.Threshold) float64 {
 		_, at, _ := binomial(t.Of-1, bdd.Prob{P: one[0], Q: Failed(one)}, t.Least-1)
 		return at
 	})
@@ -241,12 +243,7 @@ func (s *Structure) gatesCountingParts() (setOf []int, sets [][]int) {
 	for _, t := range s.Roots {
 		singleOut(t.Node)
 	}
-	isCache := map[int]bool{}
-	for i := range s.Sys.Nodes {
-		for _, cache := range s.Sys.Nodes[i].Caches() {
-			isCache[cache] = true
-		}
-	}
+	isCache := lists.Set(lists.FlatMap(s.Sys.Nodes, func(n model.Node) []int { return n.Caches() }))
 	extended := map[[2]int]int{} // by set and node: the set with that node added
 	for node := range s.Sys.Nodes {
 		n := &s.Sys.Nodes[node]
@@ -330,16 +327,9 @@ func (s *Structure) makePopulation(parts, nodes []int, member []bool) bool {
 	return true
 }
 
-func (s *Structure) sectionsOf(parts []int) (sections []Section) {
-	index := map[string]int{}
-	for _, part := range parts {
-		key := fmt.Sprint(s.Sys.Parts[part].Place, s.Sys.Parts[part].Causes)
-		if _, known := index[key]; !known {
-			index[key], sections = len(sections), append(sections, Section{})
-		}
-		sections[index[key]].Parts = append(sections[index[key]].Parts, part)
-	}
-	return sections
+func (s *Structure) sectionsOf(parts []int) []Section {
+	alike := lists.Group(parts, func(part int) string { return fmt.Sprint(s.Sys.Parts[part].Place, s.Sys.Parts[part].Causes) })
+	return lists.Map(alike, func(parts []int) Section { return Section{Parts: parts} })
 }
 
 // onlyUpOrDown reports whether the members of a population never look wrong, stale or lost.
@@ -360,7 +350,7 @@ func (s *Structure) onlyUpOrDown(p *Population) bool {
 func (p *Population) findThresholds(gates []*countingGate) bool {
 	spared := []int{0} // the numbers of members that the domains may leave
 	for _, section := range p.Sections {
-		spared = append(spared, Each(spared, func(n int) int { return n + len(section.Parts) })...)
+		spared = append(spared, lists.Map(spared, func(n int) int { return n + len(section.Parts) })...)
 		slices.Sort(spared)
 		if spared = slices.Compact(spared); len(spared)*len(p.Sections) > maxSectionCounts {
 			return false

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/process"
 	"nines/model/bdd"
@@ -31,19 +33,12 @@ func (s *Structure) ChainOf(b *Block) *process.Chain {
 	return nil
 }
 
-// MostRefinements is how often the panels of a quadrature over time may be divided.
-const MostRefinements = 12
-
 // Curves transposes byTime, indexed by time and then by function, into one curve per function. Each curve has times points. If byTime has
 // fewer rows, its last row is repeated.
 func Curves(byTime [][]bdd.Prob, times int) [][]model.Prob {
-	curves := make([][]model.Prob, len(byTime[0]))
-	for i := range curves {
-		for k := range times {
-			curves[i] = append(curves[i], model.Prob(byTime[min(k, len(byTime)-1)][i]))
-		}
-	}
-	return curves
+	return lists.Tabulate(len(byTime[0]), func(i int) []model.Prob {
+		return lists.Tabulate(times, func(k int) model.Prob { return model.Prob(byTime[min(k, len(byTime)-1)][i]) })
+	})
 }
 
 func (s *Structure) groupProcess(g *Group) process.Process {

@@ -9,7 +9,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
+
+	"nines/model/analytic/internal/lists"
 
 	"nines/model"
 	"nines/model/analytic/conditional"
@@ -227,16 +230,11 @@ func (s *Structure) answeredByChainAlone(node int) bool {
 
 // HasNot reports whether the targets depend on a `not`.
 func (s *Structure) HasNot() bool {
-	for node, reached := range s.Reached {
-		if reached && s.Sys.Nodes[node].Kind == model.Not {
-			return true
-		}
-	}
-	return false
+	return lists.Where(len(s.Reached), func(node int) bool { return s.Reached[node] && s.Sys.Nodes[node].Kind == model.Not }) != nil
 }
 
-// Below returns the set of root and all nodes that it depends on. It does not look below the nodes for which stop holds; stop may be nil.
-func Below(sys *model.System, root int, stop func(node int) bool) map[int]bool {
+// Below lists root and all nodes that it depends on, in ascending order. It does not look below the nodes for which stop holds; stop may be nil.
+func Below(sys *model.System, root int, stop func(node int) bool) []int {
 	all := map[int]bool{}
 	for open := []int{root}; len(open) > 0; open = open[1:] {
 		if node := open[0]; !all[node] {
@@ -245,5 +243,13 @@ func Below(sys *model.System, root int, stop func(node int) bool) map[int]bool {
 			}
 		}
 	}
-	return all
+	return slices.Sorted(maps.Keys(all))
+}
+
+// Enclosing lists the domains around a part, the innermost first.
+func Enclosing(sys *model.System, part int) (domains []int) {
+	for at := sys.Parts[part].Place; at != model.None; at = sys.Parts[at].Place {
+		domains = append(domains, at)
+	}
+	return domains
 }

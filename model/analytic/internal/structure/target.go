@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/value"
@@ -37,7 +39,7 @@ func (s *Structure) NewTarget(root model.Target) *Target {
 func (s *Structure) FindBlocks(t *Target) {
 	functions := []bdd.Ref{t.Right}
 	if s.Modules != nil {
-		functions = Each(s.Modules.Support(s.rightByModules(t.Target.Node)), func(k int) bdd.Ref { return s.Modules.Modules[k] })
+		functions = lists.Map(s.Modules.Support(s.rightByModules(t.Target.Node)), func(k int) bdd.Ref { return s.Modules.Modules[k] })
 	}
 	t.Deciding = s.Support(t.Up)
 	t.DependOn(s.Support(functions...))

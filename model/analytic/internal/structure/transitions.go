@@ -3,6 +3,8 @@ package structure
 import (
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
 	"nines/model/bdd"
@@ -49,16 +51,14 @@ func (s *Structure) Under(of func(*Block) renewal.Process) (*bdd.Weights, func(f
 
 // Reversed returns a copy of moves with From and To swapped.
 func Reversed(moves []renewal.Move) []renewal.Move {
-	return Each(moves, func(m renewal.Move) renewal.Move { return renewal.Move{From: m.To, To: m.From, Rate: m.Rate} })
+	return lists.Map(moves, func(m renewal.Move) renewal.Move { return renewal.Move{From: m.To, To: m.From, Rate: m.Rate} })
 }
 
 // Rated returns the moves in sums.Keys, each with its total in sums as its Rate.
 func Rated(sums value.Sums[renewal.Move]) []renewal.Move {
-	moves := slices.Clone(sums.Keys)
-	for i, rate := range sums.Totals {
-		moves[i].Rate = rate
-	}
-	return moves
+	return lists.Tabulate(len(sums.Keys), func(i int) renewal.Move {
+		return renewal.Move{From: sums.Keys[i].From, To: sums.Keys[i].To, Rate: sums.Totals[i]}
+	})
 }
 
 // Flows groups the transitions of a Markov chain into classes of type K. It can then compute the frequency of each class under any number

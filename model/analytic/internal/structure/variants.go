@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"nines/model/analytic/internal/lists"
+
 	"nines/model"
 )
 
@@ -52,7 +54,7 @@ func Timeless(whole *model.System) *model.System {
 	}
 	for i := range sys.Parts {
 		if p := &sys.Parts[i]; p.Weekly() {
-			SetModes(p, Each(p.Modes, func(m model.Mode) model.Mode { m.Shift = nil; return m })...)
+			SetModes(p, lists.Map(p.Modes, func(m model.Mode) model.Mode { m.Shift = nil; return m })...)
 		}
 	}
 	for i := range sys.Targets {

@@ -21,7 +21,6 @@ var (
 	NoOutages  = Reason{"N203", "there are no passages from up to down in the long run", "", false}
 	OtherLaws  = Reason{"N204", "the bad deploys or dropped requests of %s are too many at once, or their duration is not exponential; " + useSimulation, "", true}
 	NeverEnds  = Reason{"N205", "it may stay up for ever", "", false}
-	ComesBack  = Reason{"N206", "it may come up again though nothing is repaired; " + useSimulation, "", true}
 	Undivided  = Reason{"N207", "not all of the down time is due to parts that fail", "", false}
 	TooRare    = Reason{"N208", "its unavailability is below 1e-308, the least that is told from 0", "", false}
 	TooLarge   = Reason{"N209", "it has too many states, " + useSimulation, "ask for less with --system NAME, or allow more with --max-states", true}
