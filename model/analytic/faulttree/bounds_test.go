@@ -52,7 +52,8 @@ func TestEnclose(t *testing.T) {
 			q := math.Pow(10, -rarest*rng.Float64())
 			vars[i], probs[i] = m.Var(), bdd.Prob{P: 1 - q, Q: q}
 		}
-		f := c.Functions(m, roots[:1], func(i int) bdd.Ref { return vars[i] })[0]
+		exact, _ := c.Functions(m, roots[:1], func(i int) bdd.Ref { return vars[i] })
+		f := exact[0]
 		want := m.Weigh(probs).Prob(f)
 		root := roots[0]
 		if want.P > want.Q { // the rare side has the digits to lose

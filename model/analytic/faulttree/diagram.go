@@ -111,7 +111,7 @@ func (m *modularTree) diagram(order []int, opts bdd.Options) (*Diagram, error) {
 	}
 	d.m.Keep()
 	var functions []bdd.Ref
-	functions, d.gatesBuilt = m.functions(d.m, m.outputs(), func(i int) bdd.Ref { return inputs[i] })
+	functions, d.gatesBuilt = m.Functions(d.m, m.outputs(), func(i int) bdd.Ref { return inputs[i] })
 	d.roots, d.modules = functions[:len(m.roots)], functions[len(m.roots):]
 	return d, d.m.Err()
 }

@@ -36,7 +36,7 @@ const (
 // of them need more than most table entries.
 func (t *Tree) Eliminate(ctx context.Context, root Literal, most float64) *Elimination {
 	unate := !slices.Contains(slices.Collect(maps.Values(t.polarities(root))), 3)
-	t, root = t.withoutAtLeast(root)
+	t, root = t.asConjunctions(root)
 	gates := t.below(root)
 	if len(gates) < 2 {
 		return nil
@@ -104,30 +104,6 @@ func (t *Tree) below(root Literal) []int {
 	return lists.Where(len(parents), func(i int) bool { return parents[i] > 0 })
 }
 
-// withoutAtLeast returns the tree below a root with its k-of-n gates expanded into if-then-else gates.
-func (t *Tree) withoutAtLeast(root Literal) (*Tree, Literal) {
-	next := New()
-	return next, rebuild(t, []Literal{root}, func(_ int, g *gate, args []Literal) Literal {
-		if g.op == opAtLeast {
-			return expandAtLeast(g.k, args, next.ite)
-		}
-		return next.copyGate(g, args)
-	})[0]
-}
-
-// expandAtLeast builds "at least k of args" from calls of choose(x, y, z), which must return "if x then y else z". In
-// every call z implies y.
-func expandAtLeast(k int, args []Literal, choose func(x, y, z Literal) Literal) Literal {
-	atLeast := make([]Literal, k+1) // by i: at least i of the arguments so far, counted from the last
-	atLeast[0] = trueLiteral
-	for _, a := range slices.Backward(args) {
-		for i := k; i > 0; i-- {
-			atLeast[i] = choose(a, atLeast[i-1], atLeast[i])
-		}
-	}
-	return atLeast[k]
-}
-
 // factors are the tables of an Elimination. Their product is the probability of the input values if every gate agrees
 // with its arguments, and 0 otherwise.
 type factors struct {
@@ -137,7 +113,8 @@ type factors struct {
 	tables    [][]float64
 }
 
-// factorize returns the tables for the gates with the given indices. A long conjunction becomes a chain of binary conjunctions.
+// factorize returns the tables for the gates with the given indices. t must come from asConjunctions. A long conjunction becomes a chain of
+// binary ones.
 func (t *Tree) factorize(gates []int) *factors {
 	f := &factors{variables: len(gates)}
 	variable := make([]int, len(t.gates))
@@ -148,38 +125,25 @@ func (t *Tree) factorize(gates []int) *factors {
 		}
 	}
 	for v, i := range gates {
-		g := &t.gates[i]
-		args := lists.Map(g.args, func(a Literal) Literal { return Literal(variable[a.gate()]<<1) | a&1 }) // with variables in place of gates
-		switch g.op {
-		case opIte:
-			f.addConstraint(v, args, func(x []bool) bool { return x[0] && x[1] || !x[0] && x[2] })
-		case opAnd:
-			slices.Sort(args)
-			both := func(x []bool) bool { return x[0] && x[1] }
-			for ; len(args) > 2; args = args[1:] {
-				f.addConstraint(f.variables, args[:2], both)
-				args[1] = Literal(f.variables << 1)
-				f.variables++
-			}
-			f.addConstraint(v, args, both)
+		args := lists.Map(t.gates[i].args, func(a Literal) Literal { return Literal(variable[a.gate()]<<1) | a&1 }) // with variables in place of gates
+		for slices.Sort(args); len(args) > 2; args = args[1:] {
+			f.addConjunction(f.variables, args[0], args[1])
+			args[1] = Literal(f.variables << 1)
+			f.variables++
+		}
+		if len(args) == 2 {
+			f.addConjunction(v, args[0], args[1])
 		}
 	}
 	return f
 }
 
-// addConstraint adds a table that is 1 where the variable v equals function applied to the values of args, and 0 elsewhere. The
-// literals in args refer to variables, not gates.
-func (f *factors) addConstraint(v int, args []Literal, function func([]bool) bool) {
-	scope := append(lists.Map(args, Literal.gate), v)
-	slices.Sort(scope)
-	scope = slices.Compact(scope)
-	table, values := make([]float64, 1<<len(scope)), make([]bool, len(args))
+// addConjunction adds a table that is 1 where the variable v is "a and b", and 0 elsewhere. The literals refer to variables, not gates.
+func (f *factors) addConjunction(v int, a, b Literal) {
+	scope, table := slices.Sorted(slices.Values([]int{v, a.gate(), b.gate()})), make([]float64, 8)
 	for i := range table {
-		value := func(v int) bool { return i>>slices.Index(scope, v)&1 != 0 }
-		for k, a := range args {
-			values[k] = value(a.gate()) != a.negated()
-		}
-		if value(v) == function(values) {
+		holds := func(l Literal) bool { return (i>>slices.Index(scope, l.gate())&1 != 0) != l.negated() }
+		if holds(Literal(v<<1)) == (holds(a) && holds(b)) {
 			table[i] = 1
 		}
 	}

@@ -38,7 +38,8 @@ func TestElimination(t *testing.T) {
 				probs[i] = probs[i].Not()
 			}
 		}
-		f := c.Functions(m, roots[:1], func(i int) bdd.Ref { return vars[i] })[0]
+		exact, _ := c.Functions(m, roots[:1], func(i int) bdd.Ref { return vars[i] })
+		f := exact[0]
 		var weights []bdd.Prob
 		for _, i := range e.Inputs {
 			weights = append(weights, probs[i])

@@ -9,10 +9,9 @@ import (
 // maxImpliedLiterals limits the literals that are kept for one gate.
 const maxImpliedLiterals = 1000
 
-// implied returns for each gate, sorted, the literals that hold whenever the gate matters to the roots: on every path
-// to a root, some conjunction has the literal as another argument or an if-then-else has it as its condition. Below the
-// gate such a literal may be replaced by true (Niemela, "On simplification of large fault trees", Reliability
-// Engineering and System Safety 44, 1994, applied to any gates).
+// implied returns for each gate, sorted, the literals that hold whenever the gate matters to the roots: on every path to a root, some
+// conjunction has the literal as another argument. Below the gate such a literal may be replaced by true (Niemela, "On simplification of
+// large fault trees", Reliability Engineering and System Safety 44, 1994, applied to any gates).
 //
 // All these replacements can be made at once. The topmost occurrence of a literal on a path stays, so the gates below
 // the literal itself have a path on which it is not implied.
@@ -34,19 +33,12 @@ func (t *Tree) implied(roots []Literal) [][]Literal {
 				shared = append(shared, a)
 			}
 		}
-		for k, a := range g.args {
+		for _, a := range g.args {
 			below := a.gate()
 			if len(t.gates[below].args) == 0 {
 				continue
 			}
-			here := slices.Clone(implied[i])
-			switch {
-			case g.op == opIte && k == 1:
-				here = append(here, g.args[0])
-			case g.op == opIte && k == 2:
-				here = append(here, g.args[0].Not())
-			}
-			here = append(here, lists.Filter(shared, func(b Literal) bool { return b != a })...)
+			here := slices.Concat(implied[i], lists.Filter(shared, func(b Literal) bool { return b != a }))
 			slices.Sort(here)
 			here = slices.Compact(here)
 			here = here[:min(len(here), maxImpliedLiterals)]

@@ -1,6 +1,8 @@
 package faulttree
 
 import (
+	"slices"
+
 	"nines/model/bdd"
 	"nines/model/elimination"
 )
@@ -36,15 +38,18 @@ func (p *products) add(table []float64, vars ...int) {
 // asConjunctions rebuilds the tree below root from conjunctions, negations and inputs alone. It returns the new tree and root.
 func (t *Tree) asConjunctions(root Literal) (*Tree, Literal) {
 	next := New()
-	next.detectsIte = false
 	return next, rebuild(t, []Literal{root}, func(_ int, g *gate, args []Literal) Literal {
-		switch g.op {
-		case opIte:
-			return next.or(next.And(args[0], args[1]), next.And(args[0].Not(), args[2]))
-		case opAtLeast:
-			return expandAtLeast(g.k, args, func(x, y, z Literal) Literal { return next.or(next.And(x, y), z) })
+		if g.op != opAtLeast {
+			return next.copyGate(g, args)
 		}
-		return next.copyGate(g, args)
+		atLeast := make([]Literal, g.k+1) // by i: at least i of the arguments so far, counted from the last
+		atLeast[0] = trueLiteral
+		for _, a := range slices.Backward(args) {
+			for i := g.k; i > 0; i-- {
+				atLeast[i] = next.or(next.And(a, atLeast[i-1]), atLeast[i])
+			}
+		}
+		return atLeast[g.k]
 	})[0]
 }
 

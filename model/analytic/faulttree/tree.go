@@ -15,9 +15,8 @@ import (
 // A Tree is a set of gates without duplicates. Its constructors apply the simplifications that need only a gate and its
 // arguments.
 type Tree struct {
-	gates      []gate // arguments before their users
-	unique     map[string]Literal
-	detectsIte bool // And recognises if-then-else patterns
+	gates  []gate // arguments before their users
+	unique map[string]Literal
 }
 
 // A Literal is the output of a gate or, if its lowest bit is set, the negation of that.
@@ -41,7 +40,6 @@ const (
 	opInput                    // an input of the tree
 	opAnd                      // the conjunction of the arguments
 	opAtLeast                  // at least k of the arguments
-	opIte                      // if the first argument then the second, else the third
 )
 
 type gate struct {
@@ -52,19 +50,13 @@ type gate struct {
 }
 
 // New makes a tree without gates.
-func New() *Tree {
-	return &Tree{gates: make([]gate, 1), unique: map[string]Literal{}, detectsIte: true}
-}
+func New() *Tree { return &Tree{gates: make([]gate, 1), unique: map[string]Literal{}} }
 
-// add returns the existing gate that equals g, up to the order of commutative arguments, or adds g.
+// add returns the existing gate that equals g, up to the order of the arguments, or adds g.
 func (t *Tree) add(g gate) Literal {
 	key := binary.AppendUvarint([]byte{byte(g.op)}, uint64(g.k))
 	key = binary.AppendUvarint(key, uint64(g.basicEvent))
-	args := g.args
-	if g.op != opIte {
-		args = slices.Sorted(slices.Values(args))
-	}
-	for _, a := range args {
+	for _, a := range slices.Sorted(slices.Values(g.args)) {
 		key = binary.LittleEndian.AppendUint32(key, uint32(a))
 	}
 	l, known := t.unique[string(key)]
@@ -102,11 +94,6 @@ func (t *Tree) And(args ...Literal) Literal {
 	case len(kept) == 1:
 		return kept[0]
 	}
-	if t.detectsIte {
-		if l, ok := t.matchIte(kept); ok {
-			return l
-		}
-	}
 	return t.add(gate{op: opAnd, args: kept})
 }
 
@@ -132,52 +119,6 @@ func (t *Tree) simplifyOr(l Literal, holds map[Literal]bool) Literal {
 		return l
 	}
 	return t.And(open...).Not()
-}
-
-// matchIte recognises (not x or y) and (x or z) as "if x then y else z". Exclusive or is a special case.
-func (t *Tree) matchIte(args []Literal) (Literal, bool) {
-	if len(args) != 2 || !args[0].negated() || !args[1].negated() {
-		return falseLiteral, false
-	}
-	f, g := &t.gates[args[0].gate()], &t.gates[args[1].gate()]
-	if f.op != opAnd || g.op != opAnd || len(f.args) != 2 || len(g.args) != 2 {
-		return falseLiteral, false
-	}
-	for i, x := range f.args {
-		for j, y := range g.args {
-			if x == y.Not() {
-				return t.ite(x, f.args[1-i].Not(), g.args[1-j].Not()), true
-			}
-		}
-	}
-	return falseLiteral, false
-}
-
-// ite returns "if x then y else z".
-func (t *Tree) ite(x, y, z Literal) Literal {
-	if x.negated() {
-		x, y, z = x.Not(), z, y
-	}
-	switch {
-	case x == falseLiteral:
-		return z
-	case y == z:
-		return y
-	case y == trueLiteral || y == x:
-		return t.or(x, z)
-	case y == falseLiteral || y == x.Not():
-		return t.And(x.Not(), z)
-	case z == falseLiteral || z == x:
-		return t.And(x, y)
-	case z == trueLiteral || z == x.Not():
-		return t.And(x, y.Not()).Not()
-	}
-	sign := y & 1
-	y, z = y^sign, z^sign
-	if z == y.Not() && y < x {
-		x, y, z = y, x, x.Not()
-	}
-	return t.add(gate{op: opIte, args: []Literal{x, y, z}}) ^ sign
 }
 
 // AtLeast returns the literal for "at least k of args are true".
@@ -230,13 +171,10 @@ func (t *Tree) polarities(root Literal) map[int]uint8 {
 		if g.op == opInput && s != 0 {
 			found[g.basicEvent] = s
 		}
-		for k, a := range g.args {
-			switch {
-			case g.op == opIte && k == 0 && s != 0:
-				signs[a.gate()] = 3
-			case a.negated():
+		for _, a := range g.args {
+			if a.negated() {
 				signs[a.gate()] |= s>>1 | s<<1&2
-			default:
+			} else {
 				signs[a.gate()] |= s
 			}
 		}
@@ -282,8 +220,6 @@ func (t *Tree) copyGate(g *gate, args []Literal) Literal {
 		return t.Input(g.basicEvent)
 	case opAtLeast:
 		return t.AtLeast(g.k, args)
-	case opIte:
-		return t.ite(args[0], args[1], args[2])
 	}
 	return t.And(args...)
 }
@@ -317,23 +253,16 @@ func (t *Tree) Simplify(roots []Literal) (*Tree, []Literal) {
 	return t, roots
 }
 
-// Functions builds the literals in wanted as decision diagrams in m. The callback of gives the function of each input.
-// Intermediate results are released as soon as they are no longer needed, so that they do not count against the node limit.
-func (t *Tree) Functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd.Ref) []bdd.Ref {
-	found, _ := t.functions(m, wanted, of)
-	return found
-}
-
-// functions is Functions that also returns how many gates it built before the manager reached a limit.
-func (t *Tree) functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd.Ref) (found []bdd.Ref, built int) {
+// Functions builds the literals in wanted as decision diagrams in m, and counts the gates that it built before m reached a limit. The callback
+// of gives the function of each input. Intermediate results are released as soon as they are no longer needed, so that they do not count
+// against the node limit.
+func (t *Tree) Functions(m *bdd.Manager, wanted []Literal, of func(part int) bdd.Ref) (found []bdd.Ref, built int) {
 	found = rebuildIn(m, t, wanted, func(f bdd.Ref) []bdd.Ref { return []bdd.Ref{f} }, func(g *gate, args []bdd.Ref) bdd.Ref {
 		switch built++; g.op {
 		case opInput:
 			return of(g.basicEvent)
 		case opAtLeast:
 			return m.AtLeast(g.k, args)
-		case opIte:
-			return m.Ite(args[0], args[1], args[2])
 		}
 		return m.And(args...)
 	})

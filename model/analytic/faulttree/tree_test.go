@@ -24,15 +24,13 @@ func (c *Tree) values(parts uint) []bool {
 			values[i] = count == len(g.args)
 		case opAtLeast:
 			values[i] = count >= g.k
-		case opIte:
-			values[i] = holds(g.args[1], values)
-			if !holds(g.args[0], values) {
-				values[i] = holds(g.args[2], values)
-			}
 		}
 	}
 	return values
 }
+
+// ite returns "if x then y else z", which is not monotone in x.
+func (t *Tree) ite(x, y, z Literal) Literal { return t.or(t.And(x, y), t.And(x.Not(), z)) }
 
 func holds(l Literal, values []bool) bool { return values[l.gate()] != l.negated() }
 
@@ -160,9 +158,6 @@ func TestSimplified(t *testing.T) {
 		{"resolution", c.And(a, or(a.Not(), b)), c.And(a, b)},
 		{"constants", c.AtLeast(3, []Literal{trueLiteral, a, falseLiteral, b, d}), c.AtLeast(2, []Literal{a, b, d})},
 		{"one of", c.AtLeast(1, []Literal{a, b}), or(a, b)},
-		{"choice", or(c.And(a, b), c.And(a.Not(), d)), c.ite(a, b, d)},
-		{"exclusive", c.And(or(a, b), c.And(a, b).Not()), c.ite(a, b.Not(), b)},
-		{"equivalence", c.ite(a, b, b.Not()), c.ite(b, a, a.Not())},
 	}
 	for _, test := range tests {
 		if test.got != test.want {

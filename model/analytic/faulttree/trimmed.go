@@ -49,8 +49,6 @@ func (b *trimmer) build(g *gate, args []functionBounds) functionBounds {
 		return functionBounds{b.vars[g.basicEvent], b.vars[g.basicEvent]}
 	case opAtLeast:
 		return b.atLeast(g.k, args)
-	case opIte:
-		return b.orAnd(b.orAnd(functionBounds{bdd.False, bdd.False}, args[0], args[1]), args[0].Not(), args[2])
 	}
 	return b.atLeast(len(args), args)
 }

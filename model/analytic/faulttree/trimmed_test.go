@@ -20,7 +20,7 @@ func TestTrimmed(t *testing.T) {
 			q := rng.Float64() / 10
 			vars[i], probs[i] = m.Var(), bdd.Prob{P: 1 - q, Q: q}
 		}
-		exact := c.Functions(m, roots, func(i int) bdd.Ref { return vars[i] })
+		exact, _ := c.Functions(m, roots, func(i int) bdd.Ref { return vars[i] })
 		for _, size := range []int{3, whole} {
 			low, high, err := c.Trimmed(t.Context(), roots, probs, size, whole)
 			if err != nil {

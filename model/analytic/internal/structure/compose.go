@@ -21,7 +21,7 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 	if diagram != nil {
 		functions = diagram.Compose(s.M, s.inputFunction)
 	} else {
-		functions = s.faultTree.Functions(s.M, s.faultTree.roots, s.inputFunction)
+		functions, _ = s.faultTree.Functions(s.M, s.faultTree.roots, s.inputFunction)
 	}
 	s.M.Protect(functions...)
 	s.M.Collect()
