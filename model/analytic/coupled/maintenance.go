@@ -57,10 +57,12 @@ func (c *Chain) OnlyBegins() bool {
 }
 
 // Dates returns the times from 0 to end, in seconds, at which c.Shifts occur when they are repeated every c.Period.
-func (c *Chain) Dates(end float64) []float64 {
-	var dates []float64
-	for begin := 0.0; begin < end; begin += c.Period {
-		for _, shift := range c.Shifts {
+func (c *Chain) Dates(end float64) []float64 { return Dates(c.Shifts, c.Period, end) }
+
+// Dates returns the times from 0 to end at which shifts occur when they are repeated every period.
+func Dates(shifts []markov.Shift, period, end float64) (dates []float64) {
+	for begin := 0.0; begin < end; begin += period {
+		for _, shift := range shifts {
 			if begin+shift.At <= end {
 				dates = append(dates, begin+shift.At)
 			}

@@ -105,7 +105,7 @@ func newPhases(c *model.Coupled, fixedEnds bool) phaseLayout {
 			if s.Condition.Hidden() && c.System.Parts[part].Modes[s.Mode].Inspection != nil {
 				continue
 			}
-			if k > 0 && isPlannedState(&c.System.Parts[part], k) {
+			if k > 0 && WorkIn(&c.System.Parts[part], k) != nil {
 				what = plannedWork
 			}
 			for rank, clock := range s.Clocks {
@@ -201,10 +201,13 @@ func (c *Chain) Approximated() (names []string, lives bool) {
 // plannedWork is the activity of a clock that ends planned work done at random times.
 const plannedWork = "planned work"
 
-// isPlannedState reports whether a state of a part is planned work done at random times.
-func isPlannedState(p *model.Part, state int) bool {
-	mode := p.Automaton.States[state].Mode
-	return mode != model.None && mode < len(p.Modes) && p.Modes[mode].Round != nil
+// WorkIn returns the mode of planned work at random times that keeps p out of service in the given state of its automaton. It returns nil if
+// the state is not due to such work.
+func WorkIn(p *model.Part, state int) *model.Mode {
+	if mode := p.Automaton.States[state].Mode; mode != model.None && mode < len(p.Modes) && p.Modes[mode].Round != nil {
+		return &p.Modes[mode]
+	}
+	return nil
 }
 
 // Coincides reports whether in s a failure overlaps planned work whose duration is approximated by phases. The
@@ -212,10 +215,8 @@ func isPlannedState(p *model.Part, state int) bool {
 // for a fixed time.
 func (c *Chain) Coincides(s model.Joint) bool {
 	for i, part := range c.Parts {
-		if p := &c.System.Parts[part]; s[i] != 0 && isPlannedState(p, int(s[i])) {
-			if law := p.Modes[p.Automaton.States[s[i]].Mode].Repair; !dist.Memoryless(law) && !c.phases.fit(law).exact {
-				return c.Failed(s) > 1
-			}
+		if work := WorkIn(&c.System.Parts[part], int(s[i])); work != nil && !dist.Memoryless(work.Repair) && !c.phases.fit(work.Repair).exact {
+			return c.Failed(s) > 1
 		}
 	}
 	return false

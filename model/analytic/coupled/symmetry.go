@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/internal/memo"
 
 	"nines/model"
 	"nines/model/markov"
@@ -81,16 +82,17 @@ type symmetryFinder struct {
 	localIndex  map[int]int           // the candidates, with their local indexes
 	coupling    func(part int) string // describes how a part is coupled to others in time
 	references  map[int][]string
-	partsInside [][]int // parts by their domain
-	isCause     []bool  // by part: whether it takes others down
-	signatures  map[int]string
+	partsInside [][]int               // parts by their domain
+	isCause     []bool                // by part: whether it takes others down
+	signature   func(part int) string // remembers describe
 	found       Symmetry
 }
 
 // NewSymmetry finds the classes of interchangeable parts. local maps each part to consider to its local index. tie describes how a part is
 // coupled to other parts, and references is the result of References. Two parts are interchangeable only if they agree in both.
 func NewSymmetry(sys *model.System, local map[int]int, tie func(part int) string, references map[int][]string) Symmetry {
-	f := &symmetryFinder{sys: sys, localIndex: local, coupling: tie, references: references, partsInside: make([][]int, len(sys.Parts)), isCause: make([]bool, len(sys.Parts)), signatures: map[int]string{}}
+	f := &symmetryFinder{sys: sys, localIndex: local, coupling: tie, references: references, partsInside: make([][]int, len(sys.Parts)), isCause: make([]bool, len(sys.Parts))}
+	f.signature = memo.Func(f.describe)
 	for i := range sys.Parts {
 		place := sys.Parts[i].Place
 		if place != model.None {
@@ -134,10 +136,8 @@ func (f *symmetryFinder) exchangeableUnit(part int) []int {
 	return append([]int{f.localIndex[part]}, lists.FlatMap(f.candidatesIn(part), f.exchangeableUnit)...)
 }
 
-func (f *symmetryFinder) signature(part int) string {
-	if s, known := f.signatures[part]; known {
-		return s
-	}
+// describe returns the signature of a part.
+func (f *symmetryFinder) describe(part int) string {
 	p := &f.sys.Parts[part]
 	place := p.Place
 	if f.isCandidate(place) {
@@ -166,8 +166,7 @@ func (f *symmetryFinder) signature(part int) string {
 	for _, inside := range f.candidatesIn(part) {
 		fmt.Fprintf(&b, " {%s}", f.signature(inside))
 	}
-	f.signatures[part] = b.String()
-	return f.signatures[part]
+	return b.String()
 }
 
 // containsRelevant reports whether a candidate, or a part that the structure refers to, lies anywhere inside a domain.

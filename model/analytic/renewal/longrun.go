@@ -4,6 +4,7 @@ import (
 	"gonum.org/v1/gonum/floats"
 
 	"nines/model"
+	"nines/model/analytic/internal/lists"
 	"nines/model/dist"
 )
 
@@ -18,6 +19,20 @@ type Process struct {
 type Move struct {
 	From, To int
 	Rate     float64
+}
+
+// Leaving returns how often per second the process leaves a state.
+func (p Process) Leaving(state int) float64 {
+	return p.rateOf(func(m Move) bool { return m.From == state })
+}
+
+// Entering returns how often per second the process enters a state.
+func (p Process) Entering(state int) float64 {
+	return p.rateOf(func(m Move) bool { return m.To == state })
+}
+
+func (p Process) rateOf(is func(Move) bool) float64 {
+	return lists.Sum(lists.Filter(p.Moves, is), func(m Move) float64 { return m.Rate })
 }
 
 // LongRun solves the automaton as a semi-Markov process that is renewed

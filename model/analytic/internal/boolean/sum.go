@@ -80,11 +80,7 @@ func addLongRun(ctx context.Context, t *structure.Target, sum *faulttree.Elimina
 	}
 	rate := 0.0 // the sum of failure frequency times Birnbaum importance
 	for k, b := range t.Affecting {
-		for _, m := range b.Moves {
-			if m.From == 0 {
-				rate += m.Rate * math.Abs(given[k].Q-given[k].P)
-			}
-		}
+		rate += b.Leaving(0) * math.Abs(given[k].Q-given[k].P)
 	}
 	t.AddOutages(value.Exactly(rate), value.Exactly(rate), up)
 	return true

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/internal/memo"
 
 	"nines/model"
 	"nines/model/analytic/faulttree"
@@ -22,8 +23,8 @@ type faultTree struct {
 	hasOptional bool                // some service has an optional dependency
 
 	nodeGraph  *model.Structure
-	inputs     map[int]faulttree.Literal // by part
-	nodes      map[int]faulttree.Literal
+	nodeUp     func(node int) faulttree.Literal // remembers translateNode
+	partUp     func(part int) faulttree.Literal // remembers translatePart
 	notBoolean bool
 }
 
@@ -36,7 +37,8 @@ func toFaultTree(sys *model.System, targets []model.Target) *faultTree {
 	if len(sys.Crews)+len(sys.Shocks)+len(sys.Maintenances) > 0 || !sys.Timeless() {
 		return nil
 	}
-	t := &faultTree{Tree: faulttree.New(), nodeGraph: model.NewStructure(sys), inputs: map[int]faulttree.Literal{}, nodes: map[int]faulttree.Literal{}}
+	t := &faultTree{Tree: faulttree.New(), nodeGraph: model.NewStructure(sys)}
+	t.nodeUp, t.partUp = memo.Func(t.translateNode), memo.Func(t.translatePart)
 	for _, target := range targets {
 		if t.targetUp = append(t.targetUp, t.nodeUp(target.Node)); t.notBoolean {
 			return nil
@@ -45,35 +47,30 @@ func toFaultTree(sys *model.System, targets []model.Target) *faultTree {
 	return t
 }
 
-func (t *faultTree) nodeUp(node int) faulttree.Literal {
-	l, known := t.nodes[node]
-	if t.notBoolean = t.notBoolean || !known && !t.isBoolean(node); known || t.notBoolean {
-		return l
+// translateNode returns the literal that is true when node is up. It means nothing once t.notBoolean is set.
+func (t *faultTree) translateNode(node int) faulttree.Literal {
+	n := &t.nodeGraph.System.Nodes[node]
+	switch t.notBoolean = t.notBoolean || !t.isBoolean(node); {
+	case t.notBoolean:
+		return t.And()
+	case n.Kind == model.Leaf:
+		return t.partUp(n.Part)
 	}
-	if n := &t.nodeGraph.System.Nodes[node]; n.Kind == model.Leaf {
-		l = t.partUp(n.Part)
-	} else {
-		children := lists.Map(n.Children, t.nodeUp)
-		l, t.hasOptional = structure.BooleanGate(t.Tree, n, children), t.hasOptional || len(n.Uses) > 0
-	}
-	t.nodes[node] = l
-	return l
+	t.hasOptional = t.hasOptional || len(n.Uses) > 0
+	return structure.BooleanGate(t.Tree, n, lists.Map(n.Children, t.nodeUp))
 }
 
-// partUp returns the literal that is true when part, its enclosing domains and its Causes are all up. For model.None it is always true.
-func (t *faultTree) partUp(part int) faulttree.Literal {
+// translatePart returns the literal that is true when part, its enclosing domains and its Causes are all up. For model.None it is always true.
+func (t *faultTree) translatePart(part int) faulttree.Literal {
 	if part == model.None {
 		return t.And()
 	}
-	if _, known := t.inputs[part]; !known {
-		p := &t.nodeGraph.System.Parts[part]
-		all := lists.Map(append([]int{p.Place}, p.Causes...), t.partUp)
-		if len(p.Automaton.States) > 1 {
-			all, t.parts = append(all, t.Input(len(t.parts))), append(t.parts, part)
-		}
-		t.inputs[part] = t.And(all...)
+	p := &t.nodeGraph.System.Parts[part]
+	all := lists.Map(append([]int{p.Place}, p.Causes...), t.partUp)
+	if len(p.Automaton.States) > 1 {
+		all, t.parts = append(all, t.Input(len(t.parts))), append(t.parts, part)
 	}
-	return t.inputs[part]
+	return t.And(all...)
 }
 
 func (t *faultTree) isBoolean(node int) bool {

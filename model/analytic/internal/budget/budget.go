@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/longrun"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/result"
@@ -77,7 +78,7 @@ func (t *Tally) AddPart(part int, share float64) {
 	if slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Round != nil }) {
 		pi := renewal.LongRun(&p.Automaton).Pi
 		for i := range pi {
-			if work := structure.WorkIn(p, i); work != nil {
+			if work := coupled.WorkIn(p, i); work != nil {
 				t.add(structure.WorkEvent(work.Name, work.Pos), model.None, share*pi[i]/structure.Failed(pi))
 				own -= pi[i] / structure.Failed(pi)
 			}

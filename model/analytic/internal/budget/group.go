@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/lists"
 
 	"nines/model"
@@ -81,7 +82,7 @@ func (b *stateCauses) causesOf(g *structure.Group, state model.Joint) []int {
 		}
 		if k := g.ShockOf(state, i); k != model.None {
 			blamed[i], blamed[parts+len(g.Groups)+k] = false, true
-		} else if work := structure.WorkIn(&g.System.Parts[part], int(state[i])); work != nil {
+		} else if work := coupled.WorkIn(&g.System.Parts[part], int(state[i])); work != nil {
 			blamed[i], blamed[parts+slices.Index(b.events, structure.WorkEvent(work.Name, work.Pos))] = false, true
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/lists"
 
 	"nines/model"
@@ -144,7 +145,7 @@ func withHalvedTime(sys *model.System, b *structure.Block, how model.Change) []f
 	p := &sys.Parts[b.Part]
 	pi := slices.Clone(renewal.LongRun(&p.Automaton).Pi)
 	for i, s := range p.Automaton.States {
-		if structure.WorkIn(p, i) == nil && (how == model.HalfRepair && s.Condition == model.Down || how == model.HalfDetect && s.Condition.Hidden()) {
+		if coupled.WorkIn(p, i) == nil && (how == model.HalfRepair && s.Condition == model.Down || how == model.HalfDetect && s.Condition.Hidden()) {
 			pi[i] /= 2
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/lists"
 
 	"nines/model"
@@ -71,14 +72,7 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 		all, works = append(all, c), append(works, c.works...)
 	}
 	calendar, _ := model.NewCalendar(works)
-	dates := lists.FlatMap(all, func(c *datedChain) (dates []float64) {
-		for _, shift := range c.shifts {
-			for at := shift.At; at < calendar.Period; at += c.period {
-				dates = append(dates, at)
-			}
-		}
-		return dates
-	})
+	dates := lists.FlatMap(all, func(c *datedChain) []float64 { return coupled.Dates(c.shifts, c.period, calendar.Period) })
 	one := renewal.NewSchedule(calendar.Period, 0, renewal.SmoothRatio, process.Distinct(dates))
 	times := lists.FlatMap(lists.Range(maxPeriods), func(k int) []float64 {
 		return lists.Map(one.Times, func(t float64) float64 { return t + float64(k)*calendar.Period })

@@ -133,19 +133,17 @@ func (p *productChain) truncatedMean() value.Interval {
 	// product of their separate probabilities.
 	if p.regenerationTime == 0 {
 		longest := p.longestRepair()
-		shortest := math.Inf(1)
-		for every := 4 * longest; every <= 32*longest; every *= 2 {
+		p.regenerationTime = math.Inf(1)
+		for _, every := range [...]float64{4 * longest, 8 * longest, 16 * longest, 32 * longest} {
 			all := 1.0
 			for _, r := range p.repairs {
-				q, err := r.After(every)
-				if err != nil {
-					return b
-				}
-				all *= q
+				all *= r.After(every)
 			}
-			shortest = min(shortest, every/all)
+			p.regenerationTime = min(p.regenerationTime, every/all)
 		}
-		p.regenerationTime = shortest
+	}
+	if !(p.regenerationTime < math.Inf(1)) {
+		return b
 	}
 	least, most := math.Inf(1), 0.0
 	for _, state := range states {

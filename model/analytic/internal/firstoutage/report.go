@@ -6,11 +6,11 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/coupled"
+	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
-	"nines/model/analytic/mdd"
 	"nines/model/bdd"
 )
 
@@ -165,17 +165,12 @@ func (r *Reporter) seriesRate(up bdd.Ref) float64 {
 // toProcessFunction converts up, a function of blocks, into a Target whose variables are the processes of those blocks. root is the
 // target's node in the system, and is used to find interchangeable parts.
 func (r *Reporter) toProcessFunction(up bdd.Ref, blocks []*structure.Block, root int) *Target {
-	t, index, partOf := new(Target), map[*structure.Block]int{}, map[process.Process]int{}
-	for i, b := range blocks {
-		index[b], t.Processes = i, append(t.Processes, r.ProcessOf(b))
+	t, partOf := &Target{Diagram: r.ByBlocks(up, blocks), Processes: lists.Map(blocks, r.ProcessOf)}, map[process.Process]int{}
+	for _, b := range blocks {
 		if part := b.SinglePart(); part != model.None {
 			partOf[r.ProcessOf(b)] = part
 		}
 	}
-	t.Diagram = mdd.New(up, len(blocks), func(f bdd.Ref) (int, []bdd.Ref) {
-		b := r.BlockOf[r.M.Top(f)]
-		return index[b], r.Cases(f, b, nil)
-	})
 	references := coupled.References(r.Sys, []int{root}, false)
 	t.Alike = func(some []process.Process) coupled.Symmetry {
 		local := map[int]int{}

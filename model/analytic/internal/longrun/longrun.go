@@ -127,10 +127,6 @@ func (l *Solution) VarsIn(s *Scenario) []bdd.Prob {
 	return vars
 }
 
-func (l *Solution) movesIn(s *Scenario) structure.Moves {
-	return l.MovesOf(func(b *structure.Block) []renewal.Move { return s.Process(b).Moves })
-}
-
 // A Situation is a set of targets that have the same scenarios.
 type Situation struct {
 	Targets   []*structure.Target
@@ -235,7 +231,7 @@ func (l *Solution) averageOverScenarios(of *Situation, also func(*bdd.Weights) f
 	}
 	for s := range scenarios {
 		if counted {
-			moves = l.movesIn(s)
+			moves = l.MovesOf(func(b *structure.Block) []renewal.Move { return s.Process(b).Moves })
 		}
 		for i, t := range of.Targets {
 			if of.means[i].Add(l.M, t, bdd.True, w, exits, s.Weight, s.Weight); t.Truncation != nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
@@ -38,7 +39,7 @@ func (l *Solution) plannedWorkMoves(b *structure.Block, s *Scenario) []renewal.M
 	} else if b.Part != model.None {
 		part := &l.Sys.Parts[b.Part]
 		for i, p := range renewal.LongRun(&part.Automaton).Pi {
-			if work := structure.WorkIn(part, i); work != nil && work.Round.Announced && b.ValueOf[i] != 0 {
+			if work := coupled.WorkIn(part, i); work != nil && work.Round.Announced && b.ValueOf[i] != 0 {
 				chances.Add(renewal.Move{To: b.ValueOf[i]}, p)
 			}
 		}

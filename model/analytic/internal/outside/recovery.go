@@ -177,12 +177,7 @@ func (s *Subsystem) recoveryCurves(times []float64) (map[*structure.Block][]rene
 		}
 		courses[b] = ofCopies[kind]
 		for k, p := range courses[b] {
-			failed[k].Share += structure.Failed(p.Pi)
-			for _, m := range p.Moves {
-				if m.To == 0 {
-					failed[k].Rate += m.Rate
-				}
-			}
+			failed[k] = failed[k].Plus(1, Spell{structure.Failed(p.Pi), p.Entering(0)})
 		}
 	}
 	return courses, failed, nil

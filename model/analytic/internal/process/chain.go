@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/value"
 
 	"nines/model"
@@ -66,10 +67,10 @@ func (c *Chain) summarised() *Chain {
 // Repairs bounds how long a process takes to become fully operational again. Every transition that is no failure (see
 // Chain.Fails) counts as a repair.
 type Repairs struct {
-	Operational []int                            // states of level 0 that only failures lead out of
-	Failing     float64                          // the highest rate of failures in any state
-	Times       []float64                        // by state: a bound on the mean time to an operational state if nothing else fails
-	After       func(t float64) (float64, error) // a lower bound on the probability of being operational after t, from any state
+	Operational []int                   // states of level 0 that only failures lead out of
+	Failing     float64                 // the highest rate of failures in any state
+	Times       []float64               // by state: a bound on the mean time to an operational state if nothing else fails
+	After       func(t float64) float64 // a lower bound on the probability of being operational after t, from any state
 }
 
 // MostStates limits the size of the chains that are solved from every starting state.
@@ -112,18 +113,13 @@ func (c *Chain) findRepairs(opts markov.Options) (*Repairs, error) {
 		}
 		r.Times = append(r.Times, p.Mean)
 	}
-	known := map[float64]float64{}
-	r.After = func(t float64) (float64, error) {
-		if p, ok := known[t]; ok {
-			return p, nil
-		}
+	r.After = memo.Func(func(t float64) float64 {
 		from, err := c.FromEach(operational, t, opts)
 		if err != nil {
-			return 0, err
+			return 0
 		}
-		known[t] = min(1, slices.Min(from))
-		return known[t], nil
-	}
+		return min(1, slices.Min(from))
+	})
 	return r, nil
 }
 

@@ -82,9 +82,9 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 	}
 	// None is live after t if each of those live at the start has ended, and none that came since is live. The latter
 	// is at least as likely as in the long run.
-	c.repairs.After = func(t float64) (float64, error) {
+	c.repairs.After = func(t float64) float64 {
 		stays := 2 * math.Exp(-t/(detect+rollback)) // one of the two phases takes more than its share of t
-		return math.Exp(-d.MeanLive()) * math.Pow(max(0, 1-stays), float64(most)), nil
+		return math.Exp(-d.MeanLive()) * math.Pow(max(0, 1-stays), float64(most))
 	}
 	return c.summarised(), nil
 }

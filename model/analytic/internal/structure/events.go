@@ -98,12 +98,3 @@ func (s *Structure) Subject(b *Block) model.Event {
 	}
 	return event
 }
-
-// WorkIn returns the mode of planned work that keeps p, a part of a cell, out of service in the given state of its automaton. It returns
-// nil if the state is not due to planned work.
-func WorkIn(p *model.Part, state int) *model.Mode {
-	if mode := p.Automaton.States[state].Mode; mode != model.None && mode < len(p.Modes) && p.Modes[mode].Round != nil {
-		return &p.Modes[mode]
-	}
-	return nil
-}

@@ -157,12 +157,7 @@ func (s *Structure) CompleteOutages(targets []*Target) []float64 {
 	}
 	moves, failures := s.MovesOf(func(b *Block) []renewal.Move { return b.Moves }), make([]float64, len(s.Modules.Shared))
 	for k, v := range s.Modules.Shared {
-		for _, m := range moves[v] {
-			if m.From == 0 {
-				failures[k] += m.Rate
-			}
-		}
-		moves[v] = nil
+		failures[k], moves[v] = s.BlockOf[v].Leaving(0), nil
 	}
 	serving, rights := *s.Modules, s.successFunctions(targets)
 	serving.Modules = lists.Map(s.Modules.Modules, s.Chance.Possible)

@@ -138,15 +138,7 @@ func (s *Structure) addPopulationVariables(p *Population) {
 	b := &Block{Part: model.None, Deploys: model.None, Population: p, Process: renewal.Process{Pi: p.One.Pi}}
 	if len(p.One.Pi) > 1 { // else members never fail
 		b.Pi = b.FromMember(p.One.Pi)
-		var failures, repairs float64
-		for _, m := range p.One.Moves {
-			switch {
-			case m.From == 0:
-				failures += m.Rate
-			case m.To == 0:
-				repairs += m.Rate
-			}
-		}
+		failures, repairs := p.One.Leaving(0), p.One.Entering(0)
 		for v, pivotal := range p.criticalProbs(p.One.Pi) { // a threshold is lost when a pivotal member fails
 			if members := pivotal * float64(p.Thresholds[v].Of); failures+repairs > 0 {
 				b.Moves = append(b.Moves, renewal.Move{From: v, To: v + 1, Rate: members * failures}, renewal.Move{From: v + 1, To: v, Rate: members * repairs})

@@ -97,7 +97,7 @@ type Structure struct {
 	full                 *conjunctions              // when each node is up and not degraded; nil until FindFull is called
 	callChance           *bdd.Chance                // over the coins of lossy calls
 	noCallLost           bdd.Ref                    // no call is lost
-	upFunctions          map[upKey]bdd.Ref
+	up                   func(upKey) bdd.Ref        // remembers findUp
 	processKinds         *process.Kinds
 }
 
@@ -115,9 +115,9 @@ func Build(ctx context.Context, sys *model.System, targets []model.Target, plan 
 		Reached: make([]bool, nodes), nodeCoins: make([][]bdd.Ref, nodes), answers: make([]answer, nodes),
 		Shedding: make([]bdd.Ref, nodes), Admitted: slices.Repeat([]bdd.Ref{bdd.True}, nodes),
 		badDeploy: map[int]bdd.Ref{}, networkOrder: memo.Func(network.Order),
-		observedDomains: map[int]bool{}, upFunctions: map[upKey]bdd.Ref{}, processKinds: process.NewKinds(),
+		observedDomains: map[int]bool{}, processKinds: process.NewKinds(),
 	}
-	s.ProcessOf = memo.Func(s.newProcess)
+	s.ProcessOf, s.up = memo.Func(s.newProcess), memo.Func(s.findUp)
 	for _, t := range targets {
 		s.trackLowestUpAt(t.UpAt)
 		s.markReached(t.Node)

@@ -1,9 +1,8 @@
 package structure
 
 import (
-	"slices"
-
 	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/mdd"
 
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
@@ -89,22 +88,20 @@ func (f *Flows[K]) Under(p []float64) value.Sums[K] {
 
 // Preserved reports whether no move in moves can turn f from true to false, whatever the values of the other blocks.
 func (s *Structure) Preserved(f bdd.Ref, moves map[*Block][]renewal.Move) bool {
-	seen := map[bdd.Ref]bool{}
-	var broken func(f bdd.Ref) bool
-	broken = func(f bdd.Ref) bool {
-		top := s.M.Top(f)
-		if top < 0 || seen[f] {
-			return false
-		}
-		seen[f] = true
-		b := s.BlockOf[top]
-		given := s.Cases(f, b, nil)
-		s.M.Protect(given...)
-		defer s.M.Release(given...)
-		return slices.ContainsFunc(moves[b], func(m renewal.Move) bool { return s.M.Implies(given[m.From], given[m.To]) != bdd.True }) ||
-			slices.ContainsFunc(given, broken)
+	blocks := s.Support(f)
+	return s.ByBlocks(f, blocks).Preserved(func(i int) []renewal.Move { return moves[blocks[i]] })
+}
+
+// ByBlocks converts f, a function of states, into a diagram with one variable for each of blocks, its Support.
+func (s *Structure) ByBlocks(f bdd.Ref, blocks []*Block) *mdd.Diagram {
+	index := map[*Block]int{}
+	for i, b := range blocks {
+		index[b] = i
 	}
-	return !broken(f)
+	return mdd.New(f, len(blocks), func(f bdd.Ref) (int, []bdd.Ref) {
+		b := s.BlockOf[s.M.Top(f)]
+		return index[b], s.Cases(f, b, nil)
+	})
 }
 
 // MostPairs is the recommended budget for ThenNot: the initial value of its counter left.

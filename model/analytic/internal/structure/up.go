@@ -22,21 +22,17 @@ type upKey struct {
 
 // Up returns the states in which a node gives at least the share upAt of its requests a right answer; 0 means all requests. Lost calls
 // do not count against it.
-func (s *Structure) Up(node int, upAt float64) bdd.Ref {
-	f, known := s.upFunctions[upKey{node, upAt}]
-	if known {
-		return f
-	}
-	switch f = s.Delivered(node); {
+func (s *Structure) Up(node int, upAt float64) bdd.Ref { return s.up(upKey{node, upAt}) }
+
+func (s *Structure) findUp(of upKey) bdd.Ref {
+	switch f, upAt := s.Delivered(of.node), of.threshold; {
 	case upAt == 0 || upAt == 1:
-		f = s.Chance.Possible(f.Not()).Not()
+		return s.Chance.Possible(f.Not()).Not()
 	case upAt <= model.UpTolerance:
-		f = s.Chance.Possible(f)
+		return s.Chance.Possible(f)
 	default:
-		f = s.Chance.Likely(f, upAt-model.UpTolerance)
+		return s.Chance.Likely(f, upAt-model.UpTolerance)
 	}
-	s.upFunctions[upKey{node, upAt}] = f
-	return f
 }
 
 // FindFull works out in which states each node is full, that is, up and not degraded. On a cycle that is the greatest fixed point.
