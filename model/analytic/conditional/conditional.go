@@ -112,13 +112,10 @@ func (d *Diagram) conditionOnShared(under [][]bdd.Prob) *Slopes {
 // Probs returns the probabilities of the upper-level functions fs, indexed by assignment and then by function. Each element of
 // under is an assignment: a probability for every variable of the full diagram.
 func (d *Diagram) Probs(fs []bdd.Ref, under [][]bdd.Prob) [][]bdd.Prob {
-	all := make([][]bdd.Prob, 0, len(under))
-	for some := range slices.Chunk(under, 8) { // bounds the memory
-		first := len(all)
-		for range some {
-			all = append(all, make([]bdd.Prob, len(fs)))
-		}
-		s := d.conditionOnShared(some)
+	all := lists.Map(under, func([]bdd.Prob) []bdd.Prob { return make([]bdd.Prob, len(fs)) })
+	const atOnce = 8 // bounds the memory
+	for first := 0; first < len(under); first += atOnce {
+		s := d.conditionOnShared(under[first:min(first+atOnce, len(under))])
 		for c, found := range d.Manager.Probs(fs, s.moduleProbs) {
 			for i, p := range found {
 				to := &all[first+s.assignment[c]][i]

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"nines/model"
+	"nines/model/analytic/internal/lists"
 )
 
 // A Copy says which earlier target a target is a copy of. An original is a copy of itself.
@@ -33,20 +34,14 @@ var comparedFields = []string{"Title", "Mission", "Params", "Parts", "Nodes", "D
 
 // Find returns a Copy for each of targets, in the same order, which says whether the target duplicates an earlier one.
 func Find(sys *model.System, targets []model.Target) []Copy {
-	list := make([]Copy, len(targets))
-	first, indexed := map[string]int{}, false
-	for i, t := range targets {
-		list[i].Of = i
-		indexed = indexed || strings.Contains(t.Name, "].")
-	}
-	v := reflect.ValueOf(*sys)
+	list := lists.Tabulate(len(targets), func(i int) Copy { return Copy{Of: i} })
+	v, indexed := reflect.ValueOf(*sys), slices.ContainsFunc(targets, func(t model.Target) bool { return strings.Contains(t.Name, "].") })
 	for i := range v.NumField() {
 		if !indexed || !v.Field(i).IsZero() && !slices.Contains(comparedFields, v.Type().Field(i).Name) {
 			return list
 		}
 	}
-	s := newCouplings(sys)
-	pairings := map[[2]string]*pairing{}
+	s, first, pairings := newCouplings(sys), map[string]int{}, map[[2]string]*pairing{}
 	for i, t := range targets {
 		general := model.Unindexed(t.Name)
 		k, known := first[general]
@@ -82,10 +77,8 @@ func newCouplings(sys *model.System) *couplings {
 	s := &couplings{sys: sys, groups: map[int][]int{}, crews: map[int]int{}}
 	for i := range sys.Nodes {
 		if sys.Timed(i) {
-			for _, part := range sys.Inside(i) {
-				if groups := s.groups[part]; !slices.Contains(groups, i) {
-					s.groups[part] = append(groups, i)
-				}
+			for _, part := range lists.Unique(sys.Inside(i)) {
+				s.groups[part] = append(s.groups[part], i)
 			}
 		}
 	}

@@ -294,10 +294,6 @@ func (s Symmetry) coversGroup(c *model.Coupled, g int) bool {
 // symmetryGivenOrdered finds the interchangeable parts of c, given that the order of the members of group g matters exactly if ordered[g] is
 // set. The other parameters are those of symmetryOf.
 func symmetryGivenOrdered(ordered []bool, c *model.Coupled, references map[int][]string, order map[int]string) Symmetry {
-	local := map[int]int{}
-	for i, p := range c.Parts {
-		local[p] = i
-	}
 	wired := map[int]bool{} // nodes and links of networks, which are never interchangeable
 	var stacks []int
 	for _, node := range c.Groups {
@@ -314,7 +310,7 @@ func symmetryGivenOrdered(ordered []bool, c *model.Coupled, references map[int][
 			stacks = append(stacks, n.Waiting.Needs...)
 		}
 	}
-	below := References(c.System, stacks, false)
+	below, local := References(c.System, stacks, false), lists.Positions(c.Parts)
 	return NewSymmetry(c.System, local, func(part int) string {
 		i := local[part]
 		t := c.Ties[i]

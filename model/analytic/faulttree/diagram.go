@@ -151,7 +151,7 @@ func (d *Diagram) Order() []int {
 
 // Compose returns the functions of the roots, rebuilt in the manager m. The callback of gives the function in m for each input.
 func (d *Diagram) Compose(m *bdd.Manager, of func(input int) bdd.Ref) []bdd.Ref {
-	vars, place := make([]bdd.Ref, len(d.order)), positions(d.order)
+	vars, place := make([]bdd.Ref, len(d.order)), lists.Positions(d.order)
 	for v, i := range d.order {
 		if i < d.tree.inputs {
 			vars[v] = of(i)

@@ -27,12 +27,9 @@ func (t *Tree) implied(roots []Literal) [][]Literal {
 			continue
 		}
 		g := &t.gates[i]
-		var shared []Literal // only arguments with several parents can occur again below
-		for _, a := range g.args {
-			if g.op == opAnd && parents[a.gate()] > 1 && len(shared) < maxImpliedLiterals {
-				shared = append(shared, a)
-			}
-		}
+		// Only arguments with several parents can occur again below.
+		shared := lists.Filter(g.args, func(a Literal) bool { return g.op == opAnd && parents[a.gate()] > 1 })
+		shared = shared[:min(len(shared), maxImpliedLiterals)]
 		for _, a := range g.args {
 			below := a.gate()
 			if len(t.gates[below].args) == 0 {

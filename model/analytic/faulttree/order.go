@@ -23,13 +23,8 @@ func (m *modularTree) orders() [][]int {
 		}
 	}
 	sizes := make([]float64, len(m.gates)) // inputs below each gate, counted once for each path
-	for i := range m.gates {
-		if m.gates[i].op == opInput {
-			sizes[i] = 1
-		}
-		for _, a := range m.gates[i].args {
-			sizes[i] += sizes[a.gate()]
-		}
+	for i, g := range m.gates {
+		sizes[i] = max(1, lists.Sum(g.args, func(a Literal) float64 { return sizes[a.gate()] }))
 	}
 	parents := m.parentCounts(ends)
 	isGate := func(i int) int { return min(len(m.gates[i].args), 1) }
@@ -38,12 +33,8 @@ func (m *modularTree) orders() [][]int {
 	smallFirst := func(a, b int) int { return cmp.Or(shared(a, b), cmp.Compare(sizes[a], sizes[b])) }
 	places := m.forcePositions(m.depthFirst(ends, shared))
 	byForce := func(a, b int) int { return cmp.Compare(places[a], places[b]) }
-	var drawn []int
-	for _, i := range sortedByPosition(places) {
-		if g := &m.gates[i]; g.op == opInput {
-			drawn = append(drawn, g.basicEvent)
-		}
-	}
+	inputs := lists.Filter(lists.Pick(m.gates, sortedByPosition(places)), func(g gate) bool { return g.op == opInput })
+	drawn := lists.Map(inputs, func(g gate) int { return g.basicEvent })
 	orders := [][]int{
 		m.depthFirst(ends, gatesFirst), drawn, m.depthFirst(ends, byForce), m.depthFirst(ends, smallFirst), m.depthFirst(ends, listedOrder),
 	}
@@ -57,7 +48,7 @@ func (m *modularTree) orders() [][]int {
 // totalSpan adds up, over all gates, the distance between the first and the last input below the gate. Long spans
 // usually mean wide diagrams.
 func (t *Tree) totalSpan(order []int) int {
-	place := positions(order)
+	place := lists.Positions(order)
 	total := 0
 	low, high := make([]int, len(t.gates)), make([]int, len(t.gates))
 	for i := range t.gates {
@@ -73,15 +64,6 @@ func (t *Tree) totalSpan(order []int) int {
 		total += max(high[i]-low[i], 0)
 	}
 	return total
-}
-
-// positions maps each input to its index in an order.
-func positions(order []int) map[int]int {
-	place := make(map[int]int, len(order))
-	for i, in := range order {
-		place[in] = i
-	}
-	return place
 }
 
 // depthFirst lists the inputs below the roots, visiting the arguments of each gate in the stable order of compare.
@@ -115,7 +97,7 @@ const forceRounds = 60
 // and easy-to-implement variable-ordering heuristic", GLSVLSI 2003). It returns the positions of the round in which
 // gates were closest to their arguments.
 func (t *Tree) forcePositions(order []int) []float64 {
-	place := positions(order)
+	place := lists.Positions(order)
 	at := make([]float64, len(t.gates))
 	for i := range t.gates {
 		g := &t.gates[i]

@@ -29,7 +29,7 @@ const (
 )
 
 // The Gauss-Legendre rule on [0, 1].
-var gaussPoints, gaussWeights = legendre(meshPoints)
+var gaussPoints, gaussWeights = Gauss([]float64{0, 1}, meshPoints)
 
 // chebyshevNode returns the j-th interpolation node, in (0, 1).
 func chebyshevNode(j int) float64 { return (1 - math.Cos((2*float64(j)+1)*math.Pi/(2*meshNodes))) / 2 }
@@ -60,12 +60,15 @@ func panels(end, ratio, widest float64, breaks []float64) []float64 {
 	return ends
 }
 
-// legendre returns the n points of the Gauss-Legendre quadrature over [0, 1], in increasing order, and their weights.
-func legendre(n int) (points, weights []float64) {
-	points, weights = make([]float64, n), make([]float64, n)
-	quad.Legendre{}.FixedLocations(points, weights, 0, 1)
-	slices.Reverse(points)
-	slices.Reverse(weights)
+// Gauss returns the points, in increasing order, and the weights of a composite Gauss-Legendre quadrature with n points between each two
+// consecutive ends.
+func Gauss(ends []float64, n int) (points, weights []float64) {
+	x, w := make([]float64, n), make([]float64, n)
+	for i, to := range ends[1:] {
+		quad.Legendre{}.FixedLocations(x, w, ends[i], to)
+		slices.Reverse(x) // the weights are symmetric
+		points, weights = append(points, x...), append(weights, w...)
+	}
 	return points, weights
 }
 

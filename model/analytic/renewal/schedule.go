@@ -26,7 +26,7 @@ const (
 // to fastest. It is Gauss-Legendre quadrature in time up to 1/fastest, and in the logarithm of time from there. ratio limits
 // the ratio of a panel's end time to its start time. With SmoothRatio any such exponential is integrated to within 2e-13.
 func NewSchedule(end, fastest, ratio float64, breaks []float64) Schedule {
-	x, w := legendre(panelPoints)
+	x, w := Gauss([]float64{0, 1}, panelPoints)
 	if fastest > 0 {
 		breaks = append(breaks, max(1/fastest, shortestPanel*end))
 	}
@@ -69,7 +69,7 @@ func Refined(end, fastest, ratio float64, breaks []float64, curves func(Schedule
 // The Legendre coefficients of a smooth function decay geometrically. So the first coefficient that the quadrature
 // misses, at twice its degree, is about the square of the last one that it sees.
 func (s *Schedule) refinements(functions [][]model.Prob) []float64 {
-	x, w := legendre(panelPoints)
+	x, w := Gauss([]float64{0, 1}, panelPoints)
 	// The two highest Legendre polynomials that the points of a panel resolve, normalised.
 	var last, before [panelPoints]float64
 	for i := range x {

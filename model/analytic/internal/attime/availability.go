@@ -76,9 +76,7 @@ func breakpointsOf(s *structure.Structure, targets []*structure.Target, at float
 			done[c], ratio, kinks = true, renewal.OscillatingRatio, append(kinks, more...)
 		}
 	}
-	for _, t := range targets {
-		kinks = append(kinks, calendarDates(s, t, at)...)
-	}
+	kinks = append(kinks, lists.FlatMap(targets, func(t *structure.Target) []float64 { return calendarDates(s, t, at) })...)
 	return kinks, ratio
 }
 
@@ -99,13 +97,7 @@ func fastestRate(s *structure.Structure, targets []*structure.Target) float64 {
 }
 
 func blocksOf(targets []*structure.Target) []*structure.Block {
-	var all value.Sums[*structure.Block]
-	for _, t := range targets {
-		for _, b := range t.Affecting {
-			all.Add(b, 0)
-		}
-	}
-	return all.Keys
+	return lists.Unique(lists.FlatMap(targets, func(t *structure.Target) []*structure.Block { return t.Affecting }))
 }
 
 // transientSolutions holds the transient solution of each block: the probability of each of its values at each of times.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/renewal"
 
 	"nines/model"
 	"nines/model/analytic/faulttree"
@@ -90,7 +91,7 @@ func addLongRun(ctx context.Context, t *structure.Target, sum *faulttree.Elimina
 func addBudget(ctx context.Context, sys *model.System, t *structure.Target, sum *faulttree.Elimination) bool {
 	tally := budget.NewTally(sys, t.Target)
 	for _, points := range budget.Points {
-		times, weights := budget.Quadrature([]float64{0, 1}, points)
+		times, weights := renewal.Gauss([]float64{0, 1}, points)
 		shares, total := make([]float64, len(t.Affecting)), 0.0
 		for k, factor := range times {
 			_, given, err := sum.Given(ctx, upProbabilities(t.Affecting, factor))

@@ -7,6 +7,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/coupled"
+	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/longrun"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/result"
@@ -26,12 +27,8 @@ func Add(l *longrun.Solution) {
 	}
 	d := NewDivider(l.Structure)
 	for _, of := range situations {
-		var shares []Share
-		for _, t := range of.Targets {
-			if t.Down > 0 {
-				shares = append(shares, Share{t, t.Down, NewTally(l.Sys, t.Target)})
-			}
-		}
+		failing := lists.Filter(of.Targets, func(t *structure.Target) bool { return t.Down > 0 })
+		shares := lists.Map(failing, func(t *structure.Target) Share { return Share{t, t.Down, NewTally(l.Sys, t.Target)} })
 		w, scenarios := l.Walk(of)
 		for s := range scenarios {
 			for i := range shares {

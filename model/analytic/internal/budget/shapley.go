@@ -5,8 +5,7 @@ import (
 	"slices"
 
 	"nines/model/analytic/internal/lists"
-
-	"gonum.org/v1/gonum/integrate/quad"
+	"nines/model/analytic/renewal"
 
 	"nines/model"
 	"nines/model/analytic/internal/longrun"
@@ -94,7 +93,7 @@ type shapleyValues struct {
 // panelEnds.
 func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []shapleyValues {
 	targets := lists.Map(shares, func(share Share) *structure.Target { return share.Of })
-	times, weights := Quadrature(panelEnds(targets, s), points)
+	times, weights := renewal.Gauss(panelEnds(targets, s), points)
 	at, under := make([]*bdd.Weights, len(times)), make([][]bdd.Prob, len(times))
 	for k, t := range times {
 		under[k] = d.Vars(d.CoinsLosing(t), func(b *structure.Block) []float64 { return b.FromMember(Scaled(s.Pi(b.Member()), t)) })
@@ -170,16 +169,6 @@ func panelEnds(targets []*structure.Target, s *longrun.Scenario) []float64 {
 	ends = slices.DeleteFunc(ends, func(t float64) bool { return !(0 <= t && t <= 1) })
 	slices.Sort(ends)
 	return slices.Compact(ends)
-}
-
-// Quadrature returns the nodes and weights of a composite Gauss-Legendre rule, with the given number of points between each two consecutive ends.
-func Quadrature(ends []float64, points int) (times, weights []float64) {
-	x, w := make([]float64, points), make([]float64, points)
-	for i, to := range ends[1:] {
-		quad.Legendre{}.FixedLocations(x, w, ends[i], to)
-		times, weights = append(times, x...), append(weights, w...)
-	}
-	return times, weights
 }
 
 // addCauses attributes x, the Shapley values of t in scenario s, to named causes and adds them to tally, weighted by s.Weight.

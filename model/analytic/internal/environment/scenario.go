@@ -110,13 +110,13 @@ func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 			start := e.afterEvent(older.cells, a.domain, a.stateBefore, at)
 			if events <= e.eventsWithoutAge {
 				effort.Spend(e.ctx, e.work)
-				visit(history{a.rate / total * older.weight, e.mapCells(func(i int, _ *Kind) []float64 { return advance(start[i], means[i]) })})
+				visit(history{a.rate / total * older.weight, lists.Tabulate(len(start), func(i int) []float64 { return advance(start[i], means[i]) })})
 				continue
 			}
 			effort.Spend(e.ctx, e.work*len(ages))
 			for k, age := range slices.Backward(ages) {
-				visit(history{a.rate / total * older.weight * weights[k], e.mapCells(func(i int, c *Kind) []float64 {
-					return advance(start[i], c.transitionMatrix(c.surroundingsIn(at), age))
+				visit(history{a.rate / total * older.weight * weights[k], lists.Tabulate(len(start), func(i int) []float64 {
+					return advance(start[i], e.cells[i].transitionMatrix(e.cells[i].surroundingsIn(at), age))
 				})})
 			}
 		}
@@ -134,11 +134,7 @@ func (e *Environment) mergedHistories(at []int, events int) []history {
 	var all []history
 	e.eachHistory(at, events, func(p history) {
 		nearest, least := nearestOf(all, func(other *history) float64 {
-			sum := 0.0
-			for i, n := range e.cellsOfKind {
-				sum += float64(min(n, 3)) * totalVariation(other.cells[i], p.cells[i])
-			}
-			return mergeError(p.weight, other.weight, sum)
+			return mergeError(p.weight, other.weight, e.distance(other.cells, p.cells, 3))
 		})
 		if least > e.mergeTolerance {
 			all = append(all, p)
@@ -151,13 +147,10 @@ func (e *Environment) mergedHistories(at []int, events int) []history {
 	return all
 }
 
-func (e *Environment) mapCells(of func(i int, c *Kind) []float64) [][]float64 {
-	return lists.Tabulate(len(e.cells), func(i int) []float64 { return of(i, e.cells[i]) })
-}
-
 // afterEvent returns the state distributions of the cells right after a move of a domain.
 func (e *Environment) afterEvent(cells [][]float64, domain int, before, now []int) [][]float64 {
-	return e.mapCells(func(i int, c *Kind) []float64 {
+	return lists.Tabulate(len(cells), func(i int) []float64 {
+		c := e.cells[i]
 		if d := e.domains[domain]; len(d.Pi) == 1 {
 			return c.afterStrike(cells[i], c.surroundingsIn(now), domain, d.Moves[0].Rate)
 		}
@@ -183,11 +176,7 @@ func (e *Environment) scenario(weight float64, domains []int, cells [][]float64)
 // list. All the scenarios must have the same states of the domains.
 func (e *Environment) merge(all []Scenario, s Scenario, tolerance float64) []Scenario {
 	to, least := nearestOf(all, func(other *Scenario) float64 {
-		sum := 0.0
-		for i, n := range e.cellsOfKind {
-			sum += float64(n) * totalVariation(other.values[i], s.values[i])
-		}
-		return mergeError(other.Weight, s.Weight, sum)
+		return mergeError(other.Weight, s.Weight, e.distance(other.values, s.values, math.MaxInt))
 	})
 	if least > tolerance {
 		return append(all, s)
@@ -222,5 +211,11 @@ func mix(to, from [][]float64, share float64) {
 	}
 }
 
-// totalVariation is the total variation distance of two distributions.
-func totalVariation(p, q []float64) float64 { return floats.Distance(p, q, 1) / 2 }
+// distance adds up the total variation distances of the distributions p[i] and q[i] over the cells of each kind i, but over no more than
+// most of one kind.
+func (e *Environment) distance(p, q [][]float64, most int) (sum float64) {
+	for i, n := range e.cellsOfKind {
+		sum += float64(min(n, most)) * floats.Distance(p[i], q[i], 1) / 2
+	}
+	return sum
+}

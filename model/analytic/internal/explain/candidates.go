@@ -218,16 +218,10 @@ func (c *candidate) allows(sys *model.System, how model.Change) bool {
 // sourcePositions returns the sorted positions in the file that the change how must edit. For the repair or detection time of parts they are
 // those of the failure modes, otherwise those of the declarations.
 func (c *candidate) sourcePositions(sys *model.System, how model.Change) (list []model.Pos) {
-	for i, e := range c.events {
-		if c.parts == nil || how != model.HalfRepair && how != model.HalfDetect {
-			list = append(list, e.Pos)
-			continue
-		}
-		for _, m := range sys.Parts[c.parts[i]].Modes {
-			if m.Round == nil {
-				list = append(list, m.Pos)
-			}
-		}
+	list = lists.Map(c.events, func(e model.Event) model.Pos { return e.Pos })
+	if c.parts != nil && (how == model.HalfRepair || how == model.HalfDetect) {
+		modes := lists.FlatMap(c.parts, func(part int) []model.Mode { return sys.Parts[part].Modes })
+		list = lists.Map(lists.Filter(modes, func(m model.Mode) bool { return m.Round == nil }), func(m model.Mode) model.Pos { return m.Pos })
 	}
 	slices.SortFunc(list, result.ComparePositions)
 	return slices.Compact(list)

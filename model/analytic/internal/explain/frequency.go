@@ -1,6 +1,8 @@
 package explain
 
 import (
+	"slices"
+
 	"nines/model"
 	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/structure"
@@ -174,10 +176,5 @@ func jumpsOf(g *structure.Group, passed []markov.Passed) (moves ratesByCause) {
 
 // workBegun returns the index in g.Parts of the planned work that begins between the states from and to, or model.None.
 func workBegun(g *structure.Group, from, to model.Joint) int {
-	for i, part := range g.Parts {
-		if g.System.Parts[part].Kind == model.PlannedWork && from[i] < to[i] {
-			return i
-		}
-	}
-	return model.None
+	return slices.IndexFunc(lists.Range(len(g.Parts)), func(i int) bool { return g.System.Parts[g.Parts[i]].Kind == model.PlannedWork && from[i] < to[i] })
 }

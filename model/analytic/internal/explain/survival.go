@@ -63,10 +63,8 @@ func waysToBreak(s *structure.Structure, down, combinations bdd.Ref, order int) 
 	if s.M.Coherent(down, choices) {
 		sets := bdd.NewFamilies(bdd.Options{Context: s.Ctx})
 		all := sets.Minimal(s.M, down, choices, order)
-		for _, set := range sets.Best(all, slices.Repeat([]float64{0.5}, len(blocks)), MostWays) {
-			ways = append(ways, lists.Map(set, func(i int) *structure.Block { return blocks[i] }))
-		}
-		return ways, sets.Count(all)
+		listed := sets.Best(all, slices.Repeat([]float64{0.5}, len(blocks)), MostWays)
+		return lists.Map(listed, func(set []int) []*structure.Block { return lists.Pick(blocks, set) }), sets.Count(all)
 	}
 	for left := s.M.And(down, combinations); left != bdd.False; left = s.M.And(left, s.M.And(areDown(s, ways[len(ways)-1])...).Not()) {
 		if len(ways) == MostWays {
@@ -110,9 +108,9 @@ func lossesOf(d *structure.Structure, t model.Target, e *events, singles []model
 		return nil
 	}
 	inside := map[int][]string{} // by domain: the parts in it that the target depends on
-	for _, b := range e.blocks {
+	for _, b := range lists.Filter(e.blocks, func(b *structure.Block) bool { return b.Group == nil }) {
 		for _, part := range b.Parts() {
-			for domain := e.Sys.Parts[part].Place; domain != model.None && b.Group == nil; domain = e.Sys.Parts[domain].Place {
+			for _, domain := range structure.Enclosing(e.Sys, part) {
 				inside[domain] = append(inside[domain], e.Sys.Parts[part].Name)
 			}
 		}
@@ -131,11 +129,7 @@ func lossesOf(d *structure.Structure, t model.Target, e *events, singles []model
 			return min(given[b.First][1], 1)
 		}
 		loss := model.Loss{Domain: structure.PartEvent(d.Sys, b.Part), Up: whileDown(up, givenUp) > 0.5, Answered: whileDown(ok, givenOK), Inside: inside[b.Part]}
-		for _, single := range singles {
-			if slices.Contains(loss.Inside, single.Name) {
-				loss.Alone = append(loss.Alone, single.Name)
-			}
-		}
+		loss.Alone = lists.Filter(lists.Map(singles, func(s model.Single) string { return s.Name }), func(name string) bool { return slices.Contains(loss.Inside, name) })
 		losses = append(losses, loss)
 	}
 	return losses

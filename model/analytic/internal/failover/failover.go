@@ -187,11 +187,8 @@ func (f *failover) hiddenFailureError(stacks []stack, down float64) float64 {
 		noticed, hidden = noticed.Plus(1, s.afterDetection), max(hidden, s.undetectedShare)
 	}
 	for p := range f.ownOfStacks.parts {
-		for _, m := range f.before.Parts[p].Modes {
-			if m.Kind.Hidden() {
-				longest = max(longest, m.Detect.Mean())
-			}
-		}
+		hides := lists.Filter(f.before.Parts[p].Modes, func(m model.Mode) bool { return m.Kind.Hidden() })
+		longest = max(longest, lists.Max(hides, func(m model.Mode) float64 { return m.Detect.Mean() }))
 	}
 	return noticed.Rate*longest + noticed.Share*hidden/down
 }

@@ -70,7 +70,7 @@ func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
 	}
 	drawn := result.Names(names, "and")
 	text := fmt.Sprintf("the probability of %s is drawn once, at the start, for the whole time", drawn)
-	members := findOnDemandGate(r.Sys, t.Target.Node, map[int]bool{})
+	members := findOnDemandGate(r.Sys, t.Target.Node)
 	if members == "" {
 		return fmt.Sprintf("%s; a `repair` time for %s says how long a failure lasts", text, drawn)
 	}
@@ -81,31 +81,23 @@ func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
 	return fmt.Sprintf("%s; to draw it at each demand write `standby %s { (%s) }` and `%[2]s` in place of `any of (%[3]s)`", text, name, members)
 }
 
-// findOnDemandGate searches node and its dependencies for a parallel gate of single parts that has both parts that fail over time and
-// static parts. It returns the names of the gate's parts, comma-separated with the static parts last, or "" if there is no such gate. seen
-// records the nodes already visited.
-func findOnDemandGate(sys *model.System, node int, seen map[int]bool) string {
-	if seen[node] {
-		return ""
-	}
-	seen[node] = true
-	n := &sys.Nodes[node]
-	var dynamic, static []string
-	for _, child := range n.Children {
-		if c := &sys.Nodes[child]; c.Kind == model.Leaf && sys.Parts[c.Part].Group == "" {
-			if p := &sys.Parts[c.Part]; p.Static == nil {
-				dynamic = append(dynamic, p.Name)
-			} else {
-				static = append(static, p.Name)
+// findOnDemandGate searches root and its dependencies for a parallel gate of single parts that has both parts that fail over time and
+// static parts. It returns the names of the gate's parts, comma-separated with the static parts last, or "" if there is no such gate.
+func findOnDemandGate(sys *model.System, root int) string {
+	for _, node := range structure.Below(sys, root, nil) {
+		n := &sys.Nodes[node]
+		var dynamic, static []string
+		for _, c := range lists.Pick(sys.Nodes, n.Children) {
+			switch {
+			case c.Kind != model.Leaf || sys.Parts[c.Part].Group != "":
+			case sys.Parts[c.Part].Static == nil:
+				dynamic = append(dynamic, sys.Parts[c.Part].Name)
+			default:
+				static = append(static, sys.Parts[c.Part].Name)
 			}
 		}
-	}
-	if n.Kind == model.AtLeast && n.K == 1 && dynamic != nil && static != nil && len(dynamic)+len(static) == len(n.Children) {
-		return strings.Join(append(dynamic, static...), ", ")
-	}
-	for _, child := range sys.Dependencies(node) {
-		if members := findOnDemandGate(sys, child, seen); members != "" {
-			return members
+		if n.Kind == model.AtLeast && n.K == 1 && dynamic != nil && static != nil && len(dynamic)+len(static) == len(n.Children) {
+			return strings.Join(append(dynamic, static...), ", ")
 		}
 	}
 	return ""

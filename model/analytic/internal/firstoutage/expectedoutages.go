@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"nines/model"
+	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
@@ -59,12 +61,8 @@ func (s *Solver) countOutages(t *Target, worth float64) *Lifetime {
 		rate := process.Sum(u.Hazards)
 		failing, rest, itself, constant = failing+rate, rest+u.Residual, itself+rate*u.Residual, constant && u.Constant && !s.isDated(p)
 		busy, square, operational = busy+rate*u.RepairTime, square+rate*u.Square, operational*u.Operational
-		for j, state := range a.States {
-			for _, c := range state.Clocks {
-				if j > 0 {
-					back[i] = append(back[i], renewal.Move{From: values[j], To: values[c.To]})
-				}
-			}
+		for j, state := range a.States[1:] {
+			back[i] = append(back[i], lists.Map(state.Clocks, func(c model.Clock) renewal.Move { return renewal.Move{From: values[j+1], To: values[c.To]} })...)
 		}
 	}
 	cluster := failing*rest - itself // expected failures of other parts before the parts that are failed at an outage have recovered

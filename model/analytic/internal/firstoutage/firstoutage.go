@@ -171,9 +171,7 @@ func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.L
 		curve := curveOf(func(t float64) value.Interval { return value.Exactly(math.Exp(-singleRate * t)) })
 		lives = append(lives, &Lifetime{End: value.Exponential(singleRate, s.At), Scale: 1 / singleRate, Fastest: singleRate, Curve: curve})
 	}
-	for _, failures := range ageing {
-		lives = append(lives, s.ageingLifetime(failures))
-	}
+	lives = append(lives, lists.Map(ageing, s.ageingLifetime)...)
 	// Equal subsystems share one lifetime. The allowance is divided among the kinds whose bounds can still be improved.
 	kinds, open := make([]string, len(parts)), map[string]bool{}
 	for i, part := range parts {

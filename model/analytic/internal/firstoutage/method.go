@@ -58,7 +58,6 @@ func (s *Solver) lifetimeOf(t *Target, work int) (*Lifetime, value.Reason) {
 type Lifetime struct {
 	End     value.Chance                                    // the reliability at the end of the mission
 	Curve   func(times []float64) ([]value.Interval, error) // the reliability at times, which must not decrease; nil if unknown
-	Mean    float64                                         // s; the mean lifetime, or 0 if Curve must be integrated
 	Scale   float64                                         // s; a rough estimate of the lifetime
 	Fastest float64                                         // 1/s; rate of the quickest change
 	Kinks   []float64                                       // s; where the curve may not be smooth
@@ -109,9 +108,6 @@ func cachedCurve(curve func(times []float64) ([]value.Interval, error)) func(tim
 
 // meanOfProduct returns the mean time to failure of lives in series: the integral over all time of the product of their reliability curves.
 func meanOfProduct(lives []*Lifetime) value.Interval {
-	if len(lives) == 1 && lives[0].Mean > 0 {
-		return value.Exactly(lives[0].Mean)
-	}
 	unknown, failed := value.Bracket(0, 0, math.Inf(1)), false
 	curve := func(times []float64) []value.Interval {
 		all := slices.Repeat([]value.Interval{value.Exactly(1)}, len(times))

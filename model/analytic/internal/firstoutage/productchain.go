@@ -72,8 +72,7 @@ func isAbsorbing(name string) bool {
 func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, error) {
 	n := len(t.Processes)
 	p := &productChain{singlePointRate: singleRate, opts: markov.Options{Context: s.Context}, missionEnd: s.At, failureIsRare: s.Rare, structure: t.Diagram, currentState: make([]int, n), multiplicity: make([]int, n), classes: make([][]int, n)}
-	repairs := make([][]renewal.Move, n)
-	for i, of := range t.Processes {
+	for _, of := range t.Processes {
 		c, err := of.Chain(s.Context)
 		if err == nil && (c == nil || c.Chain == nil) {
 			err = markov.ErrSize
@@ -82,8 +81,10 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 			return nil, err
 		}
 		p.components = append(p.components, c)
-		repairs[i] = c.Moves(func(from, to int) bool { return !c.Fails(from, to) })
 	}
+	repairs := lists.Map(p.components, func(c *process.Chain) []renewal.Move {
+		return c.Moves(func(from, to int) bool { return !c.Fails(from, to) })
+	})
 	for _, c := range p.components {
 		r, err := c.Repairs(p.opts)
 		if err != nil {
@@ -102,12 +103,10 @@ func (s *Solver) newProductChain(t *Target, singleRate float64) (*productChain, 
 	if pools := s.alikeModules(t); len(pools) > 0 && !method.Off(s.Context)["modules"] { // fewer states, each of which takes more time to solve
 		p.symmetry, p.stateCost = append(p.symmetry, pools...), 2*workPerState
 	}
+	p.allClasses = lists.Range(len(p.symmetry))
 	for k, units := range p.symmetry {
-		p.allClasses = append(p.allClasses, k)
-		for _, unit := range units {
-			for _, i := range unit {
-				p.classes[i] = append(p.classes[i], k)
-			}
+		for _, i := range slices.Concat(units...) {
+			p.classes[i] = append(p.classes[i], k)
 		}
 	}
 	return p, nil

@@ -68,12 +68,6 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 	if s.hasDates(t) { // repairs begin with the first inspection, so there is no curve
 		return l, value.Present
 	}
-	if c := s.chain(t.Processes[0]); len(t.Processes) == 1 && len(c.Phases) == 0 && c.Chain != nil {
-		down := lists.Map(c.Values, func(v int) bool { return !t.Holds(func(int) int { return v }) })
-		if p, err := c.Passage(nil, down, markov.Options{Context: s.Context}); err == nil {
-			l.Mean = p.Mean
-		}
-	}
 	l.Curve = func(times []float64) ([]value.Interval, error) {
 		up, err := over(times)
 		return lists.Map(up, func(p model.Prob) value.Interval { return value.Exactly(p.P) }), err

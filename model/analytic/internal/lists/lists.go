@@ -63,7 +63,12 @@ func Group[T any, K comparable](list []T, key func(T) K) (groups [][]T) {
 
 // Unique returns a list without the repetitions of earlier elements.
 func Unique[T comparable](list []T) []T {
-	return Map(Group(list, func(x T) T { return x }), func(same []T) T { return same[0] })
+	seen := map[T]bool{}
+	return Filter(list, func(x T) bool {
+		isNew := !seen[x]
+		seen[x] = true
+		return isNew
+	})
 }
 
 // Set returns the set of the elements.
@@ -77,3 +82,12 @@ func Set[T comparable](list []T) map[T]bool {
 
 // Pick returns the elements at the given indexes.
 func Pick[T any](list []T, indexes []int) []T { return Map(indexes, func(i int) T { return list[i] }) }
+
+// Positions returns the index of each element.
+func Positions[T comparable](list []T) map[T]int {
+	index := make(map[T]int, len(list))
+	for i, x := range list {
+		index[x] = i
+	}
+	return index
+}

@@ -109,9 +109,9 @@ func periodicBehaviourKey(g *structure.Group) string {
 
 // scenariosAt returns one scenario for each of times, with the state of blocks at that time of the period. It leaves Weight unset.
 func (l *Solution) scenariosAt(blocks []*structure.Block, times []float64) (all []Scenario, err error) {
-	for range times {
-		all = append(all, Scenario{Processes: map[*structure.Block]renewal.Process{}, States: map[*structure.Group][]float64{}, Leaving: map[*structure.Group][]float64{}})
-	}
+	all = lists.Map(times, func(float64) Scenario {
+		return Scenario{Processes: map[*structure.Block]renewal.Process{}, States: map[*structure.Group][]float64{}, Leaving: map[*structure.Group][]float64{}}
+	})
 	first := map[string]*structure.Block{} // of each kind
 	for _, b := range blocks {
 		g, kind := b.Group, periodicBehaviourKey(b.Group)

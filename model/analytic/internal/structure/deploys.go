@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"nines/model"
+	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/renewal"
 )
@@ -38,10 +39,9 @@ func (s *Structure) addDeployVariables(node int) {
 		b.Moves = append(b.Moves, renewal.Move{From: live, To: live + 1, Rate: d.Rate * p}, renewal.Move{From: live + 1, To: live, Rate: d.Rate * p})
 	}
 	s.addBlock(b)
-	var levels []servedShare
-	for live, p := range spared {
-		levels = append(levels, servedShare{model.Shares{OK: p.P, None: p.Q}, s.When(b, func(v int) bool { return v == live })})
-	}
+	levels := lists.Tabulate(len(spared), func(live int) servedShare {
+		return servedShare{model.Shares{OK: spared[live].P, None: spared[live].Q}, s.When(b, func(v int) bool { return v == live })}
+	})
 	s.badDeploy[node] = levels[0].when.Not()
 	if s.Admitted[node] = s.withinCapacity(node, levels); len(levels) == 2 {
 		for _, v := range s.M.Support(s.Admitted[node]) {

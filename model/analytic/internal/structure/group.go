@@ -56,20 +56,17 @@ type Group struct {
 func Couplings(sys *model.System, targets []model.Target) []*model.Coupled {
 	const manyDates, fewParts = 50, 4
 	apart := model.CouplingsGivenTime(sys, targets)
-	var planned []model.Maintenance
-	parts, sets := 0, 0
+	var calendars []*model.Coupled
 	for _, c := range apart {
 		if slices.ContainsFunc(c.Parts, func(part int) bool { return isInspectedNonMarkov(&sys.Parts[part]) }) { // for which no chain is exact
 			return apart
 		}
 		if len(c.Maintenances) > 0 {
-			parts, sets = parts+len(c.Parts)-len(c.Maintenances), sets+1
-		}
-		for _, k := range c.Maintenances {
-			planned = append(planned, sys.Maintenances[k])
+			calendars = append(calendars, c)
 		}
 	}
-	if sets > 1 && parts <= fewParts {
+	if len(calendars) > 1 && lists.Sum(calendars, func(c *model.Coupled) int { return len(c.Parts) - len(c.Maintenances) }) <= fewParts {
+		planned := lists.FlatMap(calendars, func(c *model.Coupled) []model.Maintenance { return lists.Pick(sys.Maintenances, c.Maintenances) })
 		if calendar, _ := model.NewCalendar(planned); len(calendar.Dues) > manyDates {
 			return model.Couplings(sys, targets)
 		}

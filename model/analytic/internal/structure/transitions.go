@@ -94,10 +94,7 @@ func (s *Structure) Preserved(f bdd.Ref, moves map[*Block][]renewal.Move) bool {
 
 // ByBlocks converts f, a function of states, into a diagram with one variable for each of blocks, its Support.
 func (s *Structure) ByBlocks(f bdd.Ref, blocks []*Block) *mdd.Diagram {
-	index := map[*Block]int{}
-	for i, b := range blocks {
-		index[b] = i
-	}
+	index := lists.Positions(blocks)
 	return mdd.New(f, len(blocks), func(f bdd.Ref) (int, []bdd.Ref) {
 		b := s.BlockOf[s.M.Top(f)]
 		return index[b], s.Cases(f, b, nil)
