@@ -16,7 +16,7 @@ const (
 	nodeBudgetPerRoot     = 200     // nodes added to that budget for each root or module
 	firstRoundNodes       = 1 << 18 // the limit of the first round in which all orders are tried
 	maxReorderedNodes     = 1 << 21 // the limit with dynamic reordering, which is too slow beyond it
-	largeDiagramNodes     = 1 << 17 // from this size on, with modules expanded, other orders are worth trying
+	secondOrderNodes      = 1 << 17 // the limit for the most promising order, before another method is considered
 )
 
 // A Diagram holds the decision diagrams of the roots and modules of a tree, with one variable for each input.
@@ -30,8 +30,8 @@ type Diagram struct {
 }
 
 // Diagram builds the decision diagrams of roots. inputs is the number of inputs of t. It tries several variable orders under a
-// rising node limit, the most promising first, and finally dynamic reordering. If the result is large it tries the other orders
-// for a smaller diagram. The error is bdd.ErrNodes if more than maxNodes nodes are needed, or the error of ctx.
+// rising node limit, the most promising first, and finally dynamic reordering. The error is bdd.ErrNodes if more than maxNodes
+// nodes are needed, or the error of ctx.
 //
 // If the first two orders exceed their node limits, Diagram calls the callback instead. A true result means that the caller
 // will use another method, and Diagram returns nil, nil.
@@ -40,35 +40,21 @@ func (t *Tree) Diagram(ctx context.Context, roots []Literal, inputs, maxNodes in
 	ends := m.outputs()
 	few := nodeBudgetPerArgument*m.edgeCount(ends) + nodeBudgetPerRoot*len(ends)
 	best, err := m.diagram(m.depthFirst(ends, listedOrder), bdd.Options{MaxNodes: min(few, maxNodes), Context: ctx})
-	if err == nil && best.size() <= largeDiagramNodes || err != nil && !errors.Is(err, bdd.ErrNodes) {
-		return best, err
-	}
-	orders := m.orders()
-	if err != nil {
-		best, err = m.diagram(orders[0], bdd.Options{MaxNodes: min(largeDiagramNodes, maxNodes), Context: ctx})
+	if errors.Is(err, bdd.ErrNodes) {
+		orders := m.orders()
+		best, err = m.diagram(orders[0], bdd.Options{MaxNodes: min(secondOrderNodes, maxNodes), Context: ctx})
 		if errors.Is(err, bdd.ErrNodes) && instead() {
 			return nil, nil
 		}
-	}
-	if errors.Is(err, bdd.ErrNodes) {
-		best, err = m.firstWithin(ctx, orders, maxNodes)
-	}
-	if errors.Is(err, bdd.ErrNodes) {
-		best, err = m.diagram(orders[0], bdd.Options{MaxNodes: min(maxReorderedNodes, maxNodes), Context: ctx, Reorder: true})
+		if errors.Is(err, bdd.ErrNodes) {
+			best, err = m.firstWithin(ctx, orders, maxNodes)
+		}
+		if errors.Is(err, bdd.ErrNodes) {
+			best, err = m.diagram(orders[0], bdd.Options{MaxNodes: min(maxReorderedNodes, maxNodes), Context: ctx, Reorder: true})
+		}
 	}
 	if err != nil {
 		return nil, err
-	}
-	if best.size() > largeDiagramNodes {
-		for _, o := range orders {
-			if slices.Equal(o, best.order) {
-				continue
-			}
-			d, err := m.diagram(o, bdd.Options{MaxNodes: best.m.Size(slices.Concat(best.roots, best.modules)...), Context: ctx})
-			if err == nil && d.size() < best.size() {
-				best = d
-			}
-		}
 	}
 	if best.size() > maxNodes {
 		best.m.Reorder()

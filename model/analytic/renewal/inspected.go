@@ -75,7 +75,7 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 	if isDiscrete(repair) {
 		r.cycleDensity, r.cycleCDF = delayed(life.Density, repair), delayed(life.CDF, repair)
 	} else {
-		r.cycleDensity = r.cycleMesh.convolutions(life.Density, repair.Density)[0].at
+		r.cycleDensity = r.cycleMesh.convolution(life.Density, repair.Density).at
 		r.cycleCDF = r.cycleMesh.tabulate(r.cycleMesh.integral(r.cycleDensity)).at
 	}
 	r.failureDensity = period.tabulate(func(s float64) float64 { return r.sumOverDates(r.cycleDensity, s) })

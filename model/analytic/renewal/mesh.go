@@ -159,29 +159,16 @@ func (m *mesh) convolve(t float64, visit func(u, rest, weight float64)) {
 	}
 }
 
-// convolutions tabulates the convolution of f with each of gs, evaluating f only once at each point.
-func (m *mesh) convolutions(f func(float64) float64, gs ...func(float64) float64) []*table {
-	tables := lists.Tabulate(len(gs), func(int) *table { return m.newTable() })
-	for p := range m.logRatios {
-		sums := make([][meshNodes]float64, len(gs))
-		for j := range meshNodes {
-			m.convolve(m.time(p, chebyshevNode(j)), func(u, rest, weight float64) {
-				early, known := 0.0, false
-				for i, g := range gs {
-					if late := g(rest); late != 0 { // f is not needed beyond the longest repair
-						if !known {
-							early, known = weight*f(u), true
-						}
-						sums[i][j] += early * late
-					}
-				}
-			})
-		}
-		for i, values := range sums {
-			tables[i].set(p, values)
-		}
-	}
-	return tables
+// convolution tabulates the convolution of f with g.
+func (m *mesh) convolution(f, g func(float64) float64) *table {
+	return m.tabulate(func(t float64) (sum float64) {
+		m.convolve(t, func(u, rest, weight float64) {
+			if late := g(rest); late != 0 { // f is not needed beyond the longest repair
+				sum += weight * f(u) * late
+			}
+		})
+		return sum
+	})
 }
 
 // delayed returns the convolution of f with a discrete law: the mean of f(t - d) over the values d of the law.

@@ -94,17 +94,17 @@ func (r *Solution) tabulateCycle() {
 	for j, clock := range states[0].Clocks {
 		at, entering := clock.To, func(x float64) float64 { return dist.RaceDensity(r.failures, j, x) }
 		for ; at != 0 && len(states[at].Clocks) > 0; at = states[at].Clocks[0].To {
-			if law := states[at].Clocks[0].Law; isDiscrete(law) {
-				r.stateAtAge[at], entering = r.convolutions(entering, law.Survival)[0].at, r.tabulate(delayed(entering, law)).at
+			law := states[at].Clocks[0].Law
+			if r.stateAtAge[at] = r.convolution(entering, law.Survival).at; isDiscrete(law) {
+				entering = r.tabulate(delayed(entering, law)).at
 			} else {
-				both := r.convolutions(entering, law.Survival, law.Density)
-				r.stateAtAge[at], entering = both[0].at, both[1].at
+				entering = r.convolution(entering, law.Density).at
 			}
 		}
 		if at == 0 {
 			renewals = append(renewals, entering)
 		} else { // an absorbing state
-			r.stateAtAge[at] = r.convolutions(entering, func(float64) float64 { return 1 })[0].at
+			r.stateAtAge[at] = r.convolution(entering, func(float64) float64 { return 1 }).at
 		}
 	}
 	r.cycleDensity = r.tabulate(func(x float64) float64 {

@@ -189,7 +189,7 @@ func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.L
 				return Outage{Why: why}
 			}
 			if l.Curve != nil {
-				l.Curve = cachedCurve(l.Curve)
+				l.Curve = l.Curve.cached()
 			}
 			s.lifetimes[kinds[i]], allowance = l, allowance-(before-s.Work)
 		}

@@ -21,7 +21,7 @@ func (s *Solver) lifetimeByStates(t *Target, allowance int) (*Lifetime, value.Re
 	}
 	l := &Lifetime{End: b.End, Basis: b.Basis, Better: chain.neededWork, Scale: b.Mean.Best, Endless: b.Never, Fastest: process.Fastest(chain.space.Chain)}
 	decay, err := chain.passage.Decay()
-	l.Curve = func(times []float64) ([]value.Interval, error) {
+	l.Curve = func(times []float64) []value.Interval {
 		all := make([]value.Interval, len(times))
 		late := len(times) // from this index on the slowest decay is accurate
 		for late > 0 && err == nil {
@@ -32,19 +32,15 @@ func (s *Solver) lifetimeByStates(t *Target, allowance int) (*Lifetime, value.Re
 			late--
 			all[late] = value.Bracket(p, p, min(1, p+chain.absorbed.unresolved()))
 		}
-		if late == 0 {
-			return all, nil
-		}
-		if chain.space.Len() > process.MostFollowed && process.Steps(chain.space.Chain, times[late-1]) > process.MostSteps {
-			return nil, markov.ErrWork
-		}
 		k := 0
-		_, err := chain.space.Transient(nil, times[:late], chain.opts, func(m markov.Moment) {
+		if late > 0 && process.Transient(chain.space.Chain, nil, times[:late], chain.opts, func(m markov.Moment) {
 			p := absorbedIn(chain.space, m.Prob)
 			all[k] = value.Bracket(p.up, p.up, p.up+p.unresolved())
 			k++
-		})
-		return all, err
+		}) != nil {
+			return nil
+		}
+		return all
 	}
 	return l, value.Present
 }

@@ -56,12 +56,12 @@ func (s *Solver) lifetimeOf(t *Target, work int) (*Lifetime, value.Reason) {
 
 // A Lifetime describes the distribution of the time until a part or subsystem first goes down, starting from new.
 type Lifetime struct {
-	End     value.Chance                                    // the reliability at the end of the mission
-	Curve   func(times []float64) ([]value.Interval, error) // the reliability at times, which must not decrease; nil if unknown
-	Scale   float64                                         // s; a rough estimate of the lifetime
-	Fastest float64                                         // 1/s; rate of the quickest change
-	Kinks   []float64                                       // s; where the curve may not be smooth
-	Endless bool                                            // the lifetime may be infinite
+	End     value.Chance // the reliability at the end of the mission
+	Curve   curve        // nil if unknown
+	Scale   float64      // s; a rough estimate of the lifetime
+	Fastest float64      // 1/s; rate of the quickest change
+	Kinks   []float64    // s; where the curve may not be smooth
+	Endless bool         // the lifetime may be infinite
 	Basis   value.Basis
 	Better  int // the work that narrower bounds would take; 0 if the bounds cannot be narrowed
 
@@ -83,37 +83,39 @@ func (s *Solver) chainsKey(processes []process.Process) (key string) {
 	return key
 }
 
-// curveOf returns a Lifetime.Curve that evaluates at for each of the times.
-func curveOf(at func(t float64) value.Interval) func(times []float64) ([]value.Interval, error) {
-	return func(times []float64) ([]value.Interval, error) { return lists.Map(times, at), nil }
+// A curve returns the reliability at times, which must not decrease, or nothing if that is too much work.
+type curve func(times []float64) []value.Interval
+
+// curveOf returns the curve that evaluates at for each of the times.
+func curveOf(at func(t float64) value.Interval) curve {
+	return func(times []float64) []value.Interval { return lists.Map(times, at) }
 }
 
-// cachedCurve wraps a curve so that each time is computed once.
-func cachedCurve(curve func(times []float64) ([]value.Interval, error)) func(times []float64) ([]value.Interval, error) {
+// cached returns the same curve, which computes each time once.
+func (c curve) cached() curve {
 	known := map[float64]value.Interval{}
-	return func(times []float64) ([]value.Interval, error) {
-		left := slices.DeleteFunc(slices.Clone(times), func(t float64) bool { _, ok := known[t]; return ok })
-		if len(left) > 0 {
-			found, err := curve(left)
-			if err != nil {
-				return nil, err
+	return func(times []float64) []value.Interval {
+		if left := lists.Filter(times, func(t float64) bool { _, ok := known[t]; return !ok }); left != nil {
+			found := c(left)
+			if len(found) == 0 {
+				return nil
 			}
 			for k, t := range left {
 				known[t] = found[k]
 			}
 		}
-		return lists.Map(times, func(t float64) value.Interval { return known[t] }), nil
+		return lists.Map(times, func(t float64) value.Interval { return known[t] })
 	}
 }
 
 // meanOfProduct returns the mean time to failure of lives in series: the integral over all time of the product of their reliability curves.
 func meanOfProduct(lives []*Lifetime) value.Interval {
-	unknown, failed := value.Bracket(0, 0, math.Inf(1)), false
-	curve := func(times []float64) []value.Interval {
+	unknown := value.Bracket(0, 0, math.Inf(1))
+	product := func(times []float64) []value.Interval {
 		all := slices.Repeat([]value.Interval{value.Exactly(1)}, len(times))
 		for _, l := range lives {
-			c, err := l.Curve(times)
-			if failed = failed || err != nil; failed {
+			c := l.Curve(times)
+			if len(c) == 0 {
 				return nil
 			}
 			for k := range all {
@@ -136,22 +138,24 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 	}
 	// Powers of two and eight, so that the means of many targets ask for the same times.
 	_, exponent := math.Frexp(scale)
-	end := effectiveEnd(curve, math.Ldexp(1, exponent-1))
+	end := effectiveEnd(product, math.Ldexp(1, exponent-1))
 	fastest = math.Pow(8, math.Ceil(math.Log2(fastest)/3))
 	if end == 0 {
 		return unknown
 	}
-	mean, rough := value.Interval{}, 0.0
+	var mean, atEnd value.Interval
+	rough := 0.0
 	for _, ratio := range [...]float64{8, math.Sqrt(8)} {
 		if mean.Best > 0 && len(kinks) == 0 {
 			break // a sum of exponentials
 		}
 		rough = mean.Best
 		_, err := renewal.Refined(end, fastest, ratio, kinks, func(s renewal.Schedule) ([][]model.Prob, error) {
-			survival := curve(s.Times)
-			if mean = (value.Interval{}); failed {
+			survival := product(s.Times)
+			if len(survival) == 0 {
 				return nil, markov.ErrWork
 			}
+			mean, atEnd = value.Interval{}, survival[len(survival)-1]
 			for k, p := range survival {
 				mean = mean.Plus(p.Times(value.Exactly(s.Weights[k] * end)))
 			}
@@ -164,11 +168,7 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 	if off := math.Abs(mean.Best - rough); rough > 0 && off > value.OneNumber*mean.Best {
 		mean.Low, mean.High = mean.Low-off, mean.High+off
 	}
-	rest := curve([]float64{end})
-	if failed {
-		return unknown
-	}
-	if rest[0].High > value.OneNumber*rest[0].Best && rest[0].High*end > value.OneNumber*mean.Best {
+	if atEnd.High > value.OneNumber*atEnd.Best && atEnd.High*end > value.OneNumber*mean.Best {
 		mean.High = math.Inf(1)
 	}
 	return mean
@@ -176,9 +176,9 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 
 // effectiveEnd returns a time beyond which the integral of the decreasing curve is negligible, or 0 if it finds none. scale is a first
 // guess at the time over which the curve falls.
-func effectiveEnd(curve func(times []float64) []value.Interval, scale float64) float64 {
+func effectiveEnd(curve curve, scale float64) float64 {
 	for ; scale > 0; scale /= 1 << 10 {
-		if first := curve([]float64{scale / 8}); first == nil {
+		if first := curve([]float64{scale / 8}); len(first) == 0 {
 			return 0
 		} else if first[0].Low > 0.5 {
 			break
@@ -189,7 +189,7 @@ func effectiveEnd(curve func(times []float64) []value.Interval, scale float64) f
 	for from := scale / 8; from < math.MaxFloat64/1e40; from *= 1 << atOnce {
 		times := lists.Tabulate(atOnce, func(k int) float64 { return math.Ldexp(from, k) })
 		all := curve(times)
-		if all == nil {
+		if len(all) == 0 {
 			return 0
 		}
 		for k, t := range times {

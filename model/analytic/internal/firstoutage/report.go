@@ -146,20 +146,16 @@ func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 }
 
 // seriesRate returns the total failure rate if up is a series system of blocks with constant failure rates, and 0 otherwise.
-func (r *Reporter) seriesRate(up bdd.Ref) float64 {
-	b := r.BlockOf[r.M.Top(up)]
-	given := r.Cases(up, b, nil)
-	if slices.ContainsFunc(given[1:], func(f bdd.Ref) bool { return f != bdd.False }) || r.ChainOf(b) == nil {
-		return 0
+func (r *Reporter) seriesRate(up bdd.Ref) (total float64) {
+	for up != bdd.True {
+		b := r.BlockOf[r.M.Top(up)]
+		given := r.Cases(up, b, nil)
+		if slices.ContainsFunc(given[1:], func(f bdd.Ref) bool { return f != bdd.False }) || r.ChainOf(b) == nil || r.ChainOf(b).Leaving() == 0 {
+			return 0
+		}
+		up, total = given[0], total+r.ChainOf(b).Leaving()
 	}
-	rate := r.ChainOf(b).Leaving()
-	if rate == 0 || given[0] == bdd.True {
-		return rate
-	}
-	if rest := r.seriesRate(given[0]); rest > 0 {
-		return rate + rest
-	}
-	return 0
+	return total
 }
 
 // toProcessFunction converts up, a function of blocks, into a Target whose variables are the processes of those blocks. root is the

@@ -7,7 +7,6 @@ import (
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
-	"nines/model/markov"
 )
 
 // staysDown reports whether nothing in t is repaired during the mission and no transition brings t up again.
@@ -47,10 +46,10 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 		l.Fastest, l.Kinks = l.Fastest+s.chain(p).Fastest, append(l.Kinks, kinks...)
 	}
 	l.Scale = 1 / l.Fastest
-	over := func(times []float64) ([]model.Prob, error) {
+	over := func(times []float64) []model.Prob {
 		courses := s.courses(t, times, false)
 		if courses == nil {
-			return nil, markov.ErrWork
+			return nil
 		}
 		l.Basis.Phases = nil
 		for i, h := range courses {
@@ -58,19 +57,17 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 				l.Basis.Phases = append(l.Basis.Phases, s.chain(t.Processes[i]).Phases...)
 			}
 		}
-		return lists.Tabulate(len(times), func(k int) model.Prob { return t.Prob(func(i int) []float64 { return courses[i].Values[k] }) }), nil
+		return lists.Tabulate(len(times), func(k int) model.Prob { return t.Prob(func(i int) []float64 { return courses[i].Values[k] }) })
 	}
-	end, err := over([]float64{s.At})
-	if err != nil {
+	end := over([]float64{s.At})
+	if end == nil {
 		return nil, value.Present
 	}
 	l.End = value.Certainly(end[0].P, end[0].Q)
-	if s.hasDates(t) { // repairs begin with the first inspection, so there is no curve
-		return l, value.Present
-	}
-	l.Curve = func(times []float64) ([]value.Interval, error) {
-		up, err := over(times)
-		return lists.Map(up, func(p model.Prob) value.Interval { return value.Exactly(p.P) }), err
+	if !s.hasDates(t) { // else repairs begin with the first inspection
+		l.Curve = func(times []float64) []value.Interval {
+			return lists.Map(over(times), func(p model.Prob) value.Interval { return value.Exactly(p.P) })
+		}
 	}
 	return l, value.Present
 }

@@ -85,12 +85,9 @@ func groupRecovering(ctx context.Context, g *structure.Group, times []float64) (
 	if err != nil {
 		return nil, err
 	}
-	if space.Len() > process.MostFollowed && process.Steps(space.Chain, times[len(times)-1]) > process.MostSteps {
-		return nil, markov.ErrWork
-	}
 	var all []renewal.Process
 	processOf, p := g.Processes(nil), make([]float64, len(g.Steady))
-	_, err = space.Transient(append(process.Scaled(lists.Pick(g.Steady, states), 1/failed), 0), times, opts, func(now markov.Moment) {
+	err = process.Transient(space.Chain, append(process.Scaled(lists.Pick(g.Steady, states), 1/failed), 0), times, opts, func(now markov.Moment) {
 		for n, i := range states {
 			p[i] = failed * now.Prob[n]
 		}

@@ -57,6 +57,15 @@ func Steps(c *markov.Chain, at float64) float64 {
 	return Fastest(c) * at * float64(c.Transitions())
 }
 
+// Transient is markov.Chain.Transient within the limits MostFollowed and MostSteps. Beyond them it returns markov.ErrWork.
+func Transient(c *markov.Chain, initial, times []float64, opts markov.Options, visit func(markov.Moment)) error {
+	if c.Len() > MostFollowed && Steps(c, times[len(times)-1]) > MostSteps {
+		return markov.ErrWork
+	}
+	_, err := c.Transient(initial, times, opts, visit)
+	return err
+}
+
 // TooStiff reports whether solving a chain up to a time is too much work both by uniformisation and by matrix squaring.
 func TooStiff(c *markov.Chain, at float64) bool {
 	n := float64(c.Len())
@@ -105,11 +114,7 @@ func (p *markovian) Course(ctx context.Context, times []float64, rates bool) (*C
 	if c.Dates != nil {
 		return h, c.Follow(nil, c.Dates.Period, c.Dates.Shifts, times, opts, add)
 	}
-	if c.Len() > MostFollowed && Steps(c.Chain, times[len(times)-1]) > MostSteps {
-		return h, markov.ErrWork
-	}
-	_, err := c.Transient(nil, times, opts, add)
-	return h, err
+	return h, Transient(c.Chain, nil, times, opts, add)
 }
 
 // Courses returns the course of each of processes, see Process.Course. Those with the same chain are solved once. It returns nil if any is unknown.
