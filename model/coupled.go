@@ -356,9 +356,8 @@ func (u DisjointSets) Find(i int) int {
 func (u DisjointSets) Join(i, j int) { u[u.Find(i)] = u.Find(j) }
 
 // Divide splits c at the shared domains: those that nothing else affects and that surround several sets of interacting
-// parts. The sets are independent given the history of these domains and of the shocks that are Shared, and each
-// includes the domains around it. It returns nothing if the sets are coupled in another way, or a shared domain is not
-// exponential or never repaired.
+// parts. The sets are independent given the history of these domains, and each includes the domains around it. It
+// returns nothing if the sets are coupled in another way, or a shared domain is not exponential or never repaired.
 func (c *Coupled) Divide() (domains []int, sets []*Coupled) {
 	if len(c.Maintenances) > 0 {
 		return nil, nil // the calendar couples them
@@ -367,8 +366,9 @@ func (c *Coupled) Divide() (domains []int, sets []*Coupled) {
 }
 
 // DivideAtDomains is Divide that allows planned work and inspections, and puts all parts that they concern into one
-// set. The sets count the takeovers of the targets.
-func (c *Coupled) DivideAtDomains(targets []Target) (domains []int, sets []*Coupled) {
+// set. The sets count the takeovers of the targets. The shocks with the indexes in given tie no parts together, so the
+// sets are independent only given the times at which these strike.
+func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int, sets []*Coupled) {
 	u := NewDisjointSets(len(c.Parts))
 	tied := make([]bool, len(c.Parts)) // the part interacts with others, and is more than a domain around them
 	tie := func(parts []int) {
@@ -390,7 +390,7 @@ func (c *Coupled) DivideAtDomains(targets []Target) (domains []int, sets []*Coup
 		tie(c.System.Queue(k))
 	}
 	for _, k := range c.Shocks {
-		if shock := &c.System.Shocks[k]; shock.Shared {
+		if shock := &c.System.Shocks[k]; slices.Contains(given, k) {
 			for i := range shock.Parts {
 				tie(shock.Parts[i : i+1])
 			}

@@ -17,7 +17,6 @@ type Shock struct {
 	Each    Prob   // the probability that it takes down a part that is up, independently of the others
 	Strikes []Strike
 	Repair  dist.Law // of what a shock that is no common cause has struck; nil: it stays down
-	Shared  bool     // set by an engine that follows its strikes by itself, as it does shared domains; see Coupled.Divide
 	Pos     Pos
 }
 

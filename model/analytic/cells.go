@@ -42,7 +42,7 @@ func cellSubproblems(d *cells.Division, targets []int) []*subproblem {
 	var sharing []int
 	var others []dependenceSets
 	for _, i := range targets {
-		if n := dependenceSetsOf(d.System, d.System, i); maxCellsInDomains(n.couplings) > 1 {
+		if n := dependenceSetsOf(d.System, d.System, i); maxCells(n.couplings, d.Split) > 1 {
 			sharing = append(sharing, i)
 		} else {
 			others = append(others, n)
@@ -58,9 +58,9 @@ func cellSubproblems(d *cells.Division, targets []int) []*subproblem {
 	return all
 }
 
-// maxCellsInDomains divides each of couplings into cells that share domains, and returns the largest number of cells in any one coupling.
-func maxCellsInDomains(couplings []*model.Coupled) int {
-	return lists.Max(couplings, func(c *model.Coupled) int { _, cells := c.Divide(); return len(cells) })
+// maxCells returns the largest number of cells into which split divides any one of couplings.
+func maxCells(couplings []*model.Coupled, split func(*model.Coupled) (domains []int, cells []*model.Coupled)) int {
+	return lists.Max(couplings, func(c *model.Coupled) int { _, cells := split(c); return len(cells) })
 }
 
 // A cellBenefit says how much a target gains from decomposing its joint Markov chains into cells.
@@ -78,7 +78,7 @@ const fewTargets = 4
 // benefitOfCells returns how much the target of n gains from decomposition into cells, by comparing its joint chains with the chains of its
 // cells. targets is the total number of targets being evaluated.
 func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
-	switch cells := maxCellsInDomains(n.couplings); {
+	switch cells := maxCells(n.couplings, (*model.Coupled).Divide); {
 	case p.division == nil || n.couplings == nil:
 		return cellsChangeNothing
 	case cells > 3, cells == 3 && targets > fewTargets, n.standbysWithThreshold() != nil:
@@ -87,7 +87,7 @@ func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 		return cellsShrinkChains
 	}
 	only := p.sys.Targets[n.target : n.target+1]
-	_, all := structure.SplitAtDomains(structure.Couplings(p.division.System, only))
+	_, all := structure.SplitAtDomains(p.division, structure.Couplings(p.division.System, only))
 	found := cellsChangeNothing
 	for _, joint := range n.couplings {
 		own := lists.Filter(all, func(cell *model.Coupled) bool {

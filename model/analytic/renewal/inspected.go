@@ -1,12 +1,15 @@
 package renewal
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sync"
 
 	"gonum.org/v1/gonum/mat"
 
+	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/internal/value"
 	"nines/model/dist"
 )
 
@@ -165,22 +168,14 @@ func (r *Inspected) Ends() []End {
 	if !isDiscrete(r.repair) {
 		return nil
 	}
-	var ends []End
+	var shares value.Sums[float64] // by the time after an inspection
 	times := dist.Breaks(r.repair)
 	for _, d := range times {
-		if d == 0 {
-			continue
+		if d > 0 {
+			shares.Add(cmp.Or(math.Mod(d, r.interval), r.interval), r.repairsPerInterval/float64(len(times)))
 		}
-		after := math.Mod(d, r.interval)
-		if after == 0 {
-			after = r.interval
-		}
-		i := slices.IndexFunc(ends, func(e End) bool { return e.After == after })
-		if i < 0 {
-			i, ends = len(ends), append(ends, End{After: after})
-		}
-		ends[i].Share += r.repairsPerInterval / float64(len(times))
 	}
+	ends := lists.Tabulate(len(shares.Keys), func(i int) End { return End{shares.Keys[i], shares.Totals[i]} })
 	for i := range ends {
 		p, _, _ := r.At(ends[i].After)
 		if ends[i].Share /= p[2]; ends[i].Share > 1-1e-9 { // all repairs, up to rounding

@@ -17,9 +17,10 @@ import (
 // A Division is a system that has been divided into cells.
 type Division struct {
 	*model.System
-	Images   []Image
-	Given    *model.System // the system that was divided
-	Standbys map[int]int   // by standby of stacks in Given: the small standby that replaces it, see the package failover
+	Images       []Image
+	SharedShocks []int         // the shocks that tie no parts into one cell, since their strikes are followed as the events of domains are
+	Given        *model.System // the system that was divided
+	Standbys     map[int]int   // by standby of stacks in Given: the small standby that replaces it, see the package failover
 
 	TakeoverErrors map[int]float64 // by such a small standby: an error of its takeovers per second, beyond that of all frequencies
 }
@@ -38,18 +39,17 @@ type Image struct {
 // Divide gives each cell of a system an image of what it shares. Crews with a high load or that repair
 // domains stay shared, and so does all planned work if any of it takes out a part that is known by a probability alone, or if
 // patchesDomainAndContent.
-func Divide(given *model.System, targets []model.Target) *Division {
-	sys := withSharedShocks(given)
+func Divide(sys *model.System, targets []model.Target) *Division {
 	planned := func(m *model.Maintenance) bool { return !m.Inspects }
 	if slices.ContainsFunc(sys.Maintenances, func(m model.Maintenance) bool {
 		return planned(&m) && slices.ContainsFunc(m.Takes, func(p int) bool { return p != model.None && sys.Parts[p].Static != nil })
 	}) || patchesDomainAndContent(sys, planned) {
 		planned = func(*model.Maintenance) bool { return false }
 	}
-	cell := partitionIntoCells(sys, targets, planned)
 	own := *sys.WithoutMaintenances(planned)
 	own.Parts, own.Crews = slices.Clone(own.Parts), nil
-	d := &Division{System: &own, Given: given}
+	d := &Division{System: &own, Given: sys, SharedShocks: sharedShocks(sys)}
+	cell := d.partitionIntoCells(targets, planned)
 	for i := range sys.Maintenances {
 		if m := &sys.Maintenances[i]; planned(m) {
 			d.addPlannedWorkImages(sys, m, cell)
@@ -61,9 +61,21 @@ func Divide(given *model.System, targets []model.Target) *Division {
 	return d
 }
 
-// partitionIntoCells returns the cells as disjoint sets of parts.
-func partitionIntoCells(sys *model.System, targets []model.Target, planned func(*model.Maintenance) bool) model.DisjointSets {
-	cell := model.NewDisjointSets(len(sys.Parts))
+// Split divides c into cells that interact only through domains and d.SharedShocks. It returns the part indexes of the shared
+// domains, and the cells: c alone if it cannot be divided.
+func (d *Division) Split(c *model.Coupled) (domains []int, cells []*model.Coupled) {
+	if len(c.Maintenances) == 0 {
+		domains, cells = c.DivideAtDomains(nil, d.SharedShocks...)
+	}
+	if cells == nil {
+		return domains, []*model.Coupled{c}
+	}
+	return domains, cells
+}
+
+// partitionIntoCells returns the cells of d.Given as disjoint sets of parts.
+func (d *Division) partitionIntoCells(targets []model.Target, planned func(*model.Maintenance) bool) model.DisjointSets {
+	sys, cell := d.Given, model.NewDisjointSets(len(d.Given.Parts))
 	join := func(parts []int) {
 		parts = lists.Filter(parts, func(p int) bool { return sys.Parts[p].Kind != model.Domain && sys.Parts[p].Kind != model.PlannedWork })
 		for _, p := range parts {
@@ -78,22 +90,14 @@ func partitionIntoCells(sys *model.System, targets []model.Target, planned func(
 		}
 	}
 	for _, c := range model.Couplings(&bare, targets) {
-		_, sets := c.Divide()
+		_, sets := d.Split(c)
 		for _, s := range sets {
 			join(s.Parts)
 		}
-		if sets == nil {
-			join(c.Parts)
-		}
 	}
 	// Redundant parts that share a crew or planned work must stay in one cell.
-	var rounds [][]int
 	queues := lists.Tabulate(len(sys.Crews), sys.Queue)
-	for i := range sys.Maintenances {
-		if m := &sys.Maintenances[i]; planned(m) && len(m.Takes) > 1 {
-			rounds = append(rounds, m.Takes)
-		}
-	}
+	rounds := lists.Map(lists.Filter(sys.Maintenances, func(m model.Maintenance) bool { return planned(&m) }), func(m model.Maintenance) []int { return m.Takes })
 	for node := range sys.Nodes {
 		if !IsRedundant(&sys.Nodes[node]) {
 			continue

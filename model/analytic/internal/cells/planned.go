@@ -39,10 +39,8 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 	often := 0.0
 	if slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.Waiting != nil || n.Elect != nil }) {
 		often = highestRate(sys, lists.Where(len(sys.Parts), func(p int) bool { return sys.Parts[p].Kind == model.Domain }))
-		for _, shock := range sys.Shocks { // and the next strike
-			if shock.Shared {
-				often = max(often, lists.Max(shock.Strikes, func(s model.Strike) float64 { return 1 / s.Every.Mean() }))
-			}
+		for _, shock := range lists.Pick(sys.Shocks, d.SharedShocks) { // and the next strike
+			often = max(often, lists.Max(shock.Strikes, func(s model.Strike) float64 { return 1 / s.Every.Mean() }))
 		}
 	}
 	if slices.ContainsFunc(image.Cells, func(parts []int) bool { return len(parts) > 3 && countStandbys(sys, parts) > 1 }) {

@@ -12,15 +12,12 @@ import (
 // manyOutcomes is the most outcomes that one strike may have if its parts are to stay in one cell.
 const manyOutcomes = 256
 
-// withSharedShocks returns a copy of sys in which the shocks that would make a cell too large are model.Shock.Shared.
-func withSharedShocks(sys *model.System) *model.System {
-	with := *sys
-	with.Shocks = slices.Clone(sys.Shocks)
-	for k := range with.Shocks {
-		shock := &with.Shocks[k]
-		shock.Shared = canBeShared(sys, shock) && (countStandbys(sys, shock.Parts) > 1 || hasManyOutcomes(sys, shock))
-	}
-	return &with
+// sharedShocks lists the shocks that would make a cell too large, and can be shared by several instead.
+func sharedShocks(sys *model.System) []int {
+	return lists.Where(len(sys.Shocks), func(k int) bool {
+		shock := &sys.Shocks[k]
+		return canBeShared(sys, shock) && (countStandbys(sys, shock.Parts) > 1 || hasManyOutcomes(sys, shock))
+	})
 }
 
 // canBeShared reports whether cells are independent given the times at which a shock strikes. It must have no memory and strike no domain.

@@ -67,10 +67,9 @@ func (e *events) minimalCutSets(opts Options) (*bdd.Families, bdd.Family, int) {
 
 func (e *events) describeCuts(sets [][]int) (cuts []model.Cut) {
 	for _, set := range lists.Map(sets, e.at) {
-		c := model.Cut{Probability: e.jointProbability(set).P, Failing: e.failedShare(set...)}
-		c.Events = lists.Map(set, func(x basicEvent) model.Event { return x.Event })
-		slices.SortStableFunc(c.Events, result.CompareEvents)
-		cuts = append(cuts, c)
+		events := lists.Map(set, func(x basicEvent) model.Event { return x.Event })
+		slices.SortStableFunc(events, result.CompareEvents)
+		cuts = append(cuts, model.Cut{Events: events, Probability: e.jointProbability(set).P, Failing: e.failedShare(set...)})
 	}
 	return cuts
 }

@@ -194,7 +194,7 @@ func (m *staticModel) everHappens(b *structure.Block) bool {
 func (m *staticModel) valueIn(c *unlumpedChain, b *structure.Block, state model.Joint) int {
 	added := m.addedParts[b.Part]
 	if added == nil {
-		if shock := c.struckBy(state, b.Part); shock != nil && !shock.Shared && c.allStruck(state, shock) {
+		if shock := c.struckBy(state, b.Part); shock != nil && !c.group.SharesShock(structure.ShockEvent(shock)) && c.allStruck(state, shock) {
 			return 0
 		}
 		return b.ValueOf[state[c.Local(b.Part)]]

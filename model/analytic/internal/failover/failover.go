@@ -35,7 +35,7 @@ func Standbys(sys *model.System, t model.Target) []int {
 // must all have the same Standbys. Replace also filters targets, in place, to those for which the copy is valid: those that depend on the
 // stacks in no other way. It returns markov.ErrSize if the method does not apply.
 func Replace(ctx context.Context, d *cells.Division, targets []int, limits structure.Limits) (*cells.Division, []int, error) {
-	next := &cells.Division{System: structure.Clone(d.System), Given: d.Given, Images: slices.Clone(d.Images), Standbys: map[int]int{}, TakeoverErrors: map[int]float64{}}
+	next := &cells.Division{System: structure.Clone(d.System), Given: d.Given, SharedShocks: d.SharedShocks, Images: slices.Clone(d.Images), Standbys: map[int]int{}, TakeoverErrors: map[int]float64{}}
 	standbys, inStack := Standbys(d.System, d.Targets[targets[0]]), map[int]bool{}
 	for _, node := range standbys {
 		f := &failover{ctx: ctx, limits: limits, node: &d.Nodes[node], before: withoutStandbys(d, node), after: next, errorEstimate: cells.Image{Cells: [][]int{nil}}}

@@ -75,7 +75,7 @@ func (l *Solution) findSharedDomains() error {
 		s.domains = append(s.domains, d)
 	}
 	for k, shock := range l.Sys.Shocks {
-		if shock.Shared && slices.ContainsFunc(l.Blocks, func(b *structure.Block) bool { return b.IsCell() && slices.Contains(b.Group.Shocks, k) }) {
+		if slices.ContainsFunc(l.Blocks, func(b *structure.Block) bool { return b.IsCell() && slices.Contains(b.Group.SharedShocks, k) }) {
 			for _, way := range shock.Strikes {
 				s.domains = append(s.domains, environment.Domain{Pi: []float64{1}, Moves: []environment.Move{{Rate: 1 / way.Every.Mean()}}})
 				s.strikes = append(s.strikes, strike{shock.Parts, way.Modes})

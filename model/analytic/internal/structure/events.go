@@ -59,7 +59,7 @@ func (g *Group) Events() []model.Event {
 
 // SharesShock reports whether g is a cell and e is a shock that strikes other cells too.
 func (g *Group) SharesShock(e model.Event) bool {
-	return g.IsCell && slices.ContainsFunc(g.Shocks, func(k int) bool { return g.System.Shocks[k].Shared && ShockEvent(&g.System.Shocks[k]) == e })
+	return slices.ContainsFunc(g.SharedShocks, func(k int) bool { return ShockEvent(&g.System.Shocks[k]) == e })
 }
 
 // couplingCauses lists what makes the parts of a group interact, or the part of a cell that has only one.

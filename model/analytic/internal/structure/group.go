@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"nines/model/analytic/internal/cells"
 	"nines/model/analytic/internal/lists"
 
 	"nines/model"
@@ -42,6 +43,7 @@ type Group struct {
 	// The following are set only for a cell, a group that shares failure domains or shocks with other groups.
 	IsCell       bool
 	Around       []int   // indexes of Structure.Domains
+	SharedShocks []int   // those of Shocks that strike other cells too
 	SeenDomains  []int   // local indexes of the shared domains that also hold something outside of the cells
 	DomainStates [][]int // by state of the chain: the states of the domains around it
 	Kind         int     // the same for cells with the same chain; set by longrun
@@ -74,17 +76,13 @@ func Couplings(sys *model.System, targets []model.Target) []*model.Coupled {
 	return apart
 }
 
-// SplitAtDomains splits each of couplings into cells, sets of parts that interact only through shared failure domains. It returns the
-// part indexes of the shared domains, and all cells. A coupling that cannot be split is returned whole among the cells.
-func SplitAtDomains(couplings []*model.Coupled) (domains []int, cells []*model.Coupled) {
+// SplitAtDomains splits each of couplings into cells, see cells.Division.Split. It returns all shared domains and all cells.
+func SplitAtDomains(d *cells.Division, couplings []*model.Coupled) (domains []int, all []*model.Coupled) {
 	for _, c := range couplings {
-		shared, some := c.Divide()
-		if some == nil {
-			some = []*model.Coupled{c}
-		}
-		domains, cells = append(domains, shared...), append(cells, some...)
+		shared, some := d.Split(c)
+		domains, all = append(domains, shared...), append(all, some...)
 	}
-	return domains, cells
+	return domains, all
 }
 
 // HasPlannedWork reports whether any maintenance of c takes parts out of service, rather than only inspecting them.
@@ -99,13 +97,14 @@ func (s *Structure) findGroups() {
 		return
 	}
 	s.partReferences = coupled.References(s.Sys, lists.Map(s.Roots, func(t model.Target) int { return t.Node }), true)
-	whole := couplings
+	whole, shocks := couplings, []int(nil)
 	if s.Division != nil {
-		s.Domains, couplings = SplitAtDomains(couplings)
-		s.HasCells = len(couplings) > len(whole)
+		s.Domains, couplings = SplitAtDomains(s.Division, couplings)
+		s.HasCells, shocks = len(couplings) > len(whole), s.Division.SharedShocks
 	}
 	for _, c := range couplings {
 		g := &Group{Coupled: c, IsCell: s.HasCells && !slices.Contains(whole, c)}
+		g.SharedShocks = lists.Filter(shocks, func(k int) bool { return g.IsCell && slices.Contains(c.Shocks, k) })
 		for _, p := range c.Parts {
 			if k := slices.Index(s.Domains, p); k >= 0 {
 				g.Around = append(g.Around, k)

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/outside"
 	"nines/model/analytic/internal/structure"
 )
@@ -25,10 +26,9 @@ func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) map[any]b
 			sources[s] = true
 		}
 	}
-	below := w.Sys.Below(node)
-	for i := range w.Sys.Deploys {
-		if d := &w.Sys.Deploys[i]; below[d.Service] {
-			sources[d] = true
+	for _, n := range lists.Pick(w.Sys.Nodes, w.nodesBelow(node)) {
+		if n.Kind == model.Service && n.Deploys != model.None {
+			sources[&w.Sys.Deploys[n.Deploys]] = true
 		}
 	}
 	for _, x := range inner {
@@ -40,9 +40,9 @@ func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) map[any]b
 // equivalentsOf returns all equivalent parts that t needs or uses. overlapping are those that share a failure source with the rest of t.
 func (w *Rewriting) equivalentsOf(t model.Target) (all, overlapping []*equivalentPart, err error) {
 	hasUpAt := t.UpAt > 0
-	for node, below := range w.Sys.Below(t.Node) {
-		hasUpAt = hasUpAt || below && w.Sys.Nodes[node].UpAt > 0
-		if x := w.equivalentByNode[node]; below && x != nil {
+	for _, node := range w.nodesBelow(t.Node) {
+		hasUpAt = hasUpAt || w.Sys.Nodes[node].UpAt > 0
+		if x := w.equivalentByNode[node]; x != nil {
 			if all = append(all, x); x.refused != nil {
 				return nil, nil, x.refused
 			}
@@ -115,17 +115,12 @@ func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, eval
 
 // inSeries reports whether every path from t down to one of its equivalent parts leads only through gates that need all of their children.
 func (w *Rewriting) inSeries(t *Target) bool {
-	var dispensable []int
-	for node, below := range w.Sys.Below(t.Node) {
-		if !below {
-			continue
+	dispensable := lists.FlatMap(lists.Pick(w.Sys.Nodes, w.nodesBelow(t.Node)), func(n model.Node) []int {
+		if needsAll(&n) {
+			return n.Uses
 		}
-		n := &w.Sys.Nodes[node]
-		dispensable = append(dispensable, n.Uses...)
-		if !needsAll(n) {
-			dispensable = append(dispensable, n.Children...)
-		}
-	}
+		return slices.Concat(n.Uses, n.Children)
+	})
 	below := w.Sys.Below(dispensable...)
 	return !slices.ContainsFunc(t.equivalents, func(x *equivalentPart) bool { return below[x.node] })
 }

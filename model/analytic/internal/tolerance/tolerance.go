@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/outside"
 	"nines/model/analytic/internal/structure"
 )
@@ -102,10 +103,12 @@ func (w *Rewriting) replaceBelow(node int, seen []bool) {
 
 // dependsOnWeek reports whether t depends on a node or part that follows a weekly schedule.
 func (w *Rewriting) dependsOnWeek(t model.Target) bool {
-	for node, below := range w.Sys.Below(t.Node) {
-		if below && w.Sys.Nodes[node].Weekly() {
-			return true
-		}
-	}
-	return slices.ContainsFunc(w.Sys.Relevant([]model.Target{t}), func(p int) bool { return w.Sys.Parts[p].Weekly() })
+	return slices.ContainsFunc(w.nodesBelow(t.Node), func(node int) bool { return w.Sys.Nodes[node].Weekly() }) ||
+		slices.ContainsFunc(w.Sys.Relevant([]model.Target{t}), func(p int) bool { return w.Sys.Parts[p].Weekly() })
+}
+
+// nodesBelow lists root and the nodes that it needs or uses in the rewritten system.
+func (w *Rewriting) nodesBelow(root int) []int {
+	below := w.Sys.Below(root)
+	return lists.Where(len(below), func(node int) bool { return below[node] })
 }

@@ -14,6 +14,7 @@ import (
 	"nines/model"
 	"nines/model/analytic/internal/budget"
 	"nines/model/analytic/internal/longrun"
+	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/outside"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
@@ -176,24 +177,19 @@ func (w *week) underLoads(sys *model.System) (s *outside.Subsystem, err error) {
 }
 
 func sameLoads(a, b *model.System, t model.Target) bool {
-	for node, below := range a.Below(t.Node) {
-		if below && !slices.EqualFunc(a.Nodes[node].Loads, b.Nodes[node].Loads, func(x, y model.Load) bool { return x.Demand == y.Demand }) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(structure.Below(a, t.Node, nil), func(node int) bool {
+		return !slices.EqualFunc(a.Nodes[node].Loads, b.Nodes[node].Loads, func(x, y model.Load) bool { return x.Demand == y.Demand })
+	})
 }
 
 // scenario returns the processes of the blocks of s at time t of the week. distribution gives the state probabilities of each part that is
 // repaired in shifts.
 func (w *week) scenario(s *outside.Subsystem, t float64, distribution func(*partRepairedInShifts) []float64) *longrun.Scenario {
-	byPart, now := map[*partRepairedInShifts]renewal.Process{}, &longrun.Scenario{Processes: map[*structure.Block]renewal.Process{}}
-	for _, p := range w.parts {
-		byPart[p] = p.process(t, distribution(p))
-	}
+	now := &longrun.Scenario{Processes: map[*structure.Block]renewal.Process{}}
+	processOf := memo.Func(func(p *partRepairedInShifts) renewal.Process { return p.process(t, distribution(p)) })
 	for _, b := range s.Blocks {
 		if p := w.partOf(b.Part); p != nil {
-			now.Processes[b] = b.Lump(byPart[p])
+			now.Processes[b] = b.Lump(processOf(p))
 		}
 	}
 	return now
