@@ -177,7 +177,7 @@ func recorded(t *testing.T, text string, sys *model.System) (figures [2]struct{ 
 	for i, m := range downAndOutages {
 		v, _ := results[0].Find(m)
 		figures[i].value, figures[i].noise = v.Value, (v.High-v.Low)/2
-		known = fmt.Appendf(known, " %.7g %.2g", figures[i].value, figures[i].noise)
+		known = fmt.Appendf(known, " %.12g %.2g", figures[i].value, figures[i].noise)
 	}
 	if err := os.WriteFile(references, append(known, '\n'), 0o666); err != nil {
 		t.Fatal(err)
@@ -361,7 +361,7 @@ func compareCells(t *testing.T, design func(seed uint64) string, count int, refu
 				}
 				off, noise, stated := math.Abs(got.Value/want-1), right[i].noise/want, (got.High-got.Low)/2/got.Value
 				t.Logf("%s: %+.2f %% off, ±%.2f %% stated, reference ±%.2f %%", m, 100*(got.Value/want-1), 100*stated, 100*noise)
-				if compared++; off > min(0.01, stated)+noise+5e-7 { // seven digits are recorded
+				if compared++; off > min(0.01, stated)+noise+1e-9 {
 					outside++
 				}
 				if off > max(0.01, stated)+2*noise { // 99.99 % of the simulations
