@@ -416,6 +416,27 @@ standby common { (left, right) detect exponential(mean 5m) switch 10m }`)
 	}
 }
 
+// TestSameStacks: stacks that need the very same things are exactly as good as one of them, however they would take over.
+func TestSameStacks(t *testing.T) {
+	sys := parse(t, `
+component lb  { fails every 100d repair 10m }
+component db  { fails every 20d repair 45m  fails silent every 50d detect 5m repair 1h }
+component dns { fails every 30d repair 3h }
+service eu { needs lb, db }
+service us { needs db, lb }
+standby plain { (eu, us) detect 30s switch 60s }
+standby fussy { (eu, us) detect 20m switch 1h succeeds 80% else 2h returns needs dns }`)
+	for _, name := range []string{"plain", "fussy"} {
+		results := evaluateAll(t, sys, analytic.Options{LongRun: true, Targets: []string{"eu", name}})
+		for _, m := range downAndOutages {
+			want, _ := results[0].Find(m)
+			if got, _ := results[1].Find(m); got.Method != model.Exact || !near(got.Value, want.Value, 1e-9) {
+				t.Errorf("%s of %s is %s, want %s", m, name, modeltest.Text(got), modeltest.Text(want))
+			}
+		}
+	}
+}
+
 // TestFixedRounds holds planned work of a fixed length, for which phases stand, against the closed form for two parts of which one is needed.
 func TestFixedRounds(t *testing.T) {
 	const life, repair, every, out = 100 * 86400., 7200., 7 * 86400., 1200.

@@ -3,6 +3,7 @@ package analytic
 import (
 	"slices"
 
+	"nines/model/analytic/internal/failover"
 	"nines/model/analytic/internal/lists"
 
 	"nines/model"
@@ -35,7 +36,7 @@ func (j job) eachDiagram(sys *model.System, targets []model.Target, use diagramH
 	s := &solver{job: j, handle: use, refused: map[string]error{}, failed: slices.Repeat([]error{structure.ErrLarge}, len(targets))}
 	first := 0 // index of the first target of the current section
 	for _, section := range sys.Divide(targets, sectionSize) {
-		p := newPlanner(j, section, len(targets))
+		p := newPlanner(j, failover.WithoutIdleThresholds(section), len(targets))
 		for _, m := range methods {
 			open := lists.Where(len(section.Targets), func(i int) bool { return structure.IsLargeChain(s.failed[first+i]) })
 			if open == nil || method.Off(j.ctx)[m.name] {

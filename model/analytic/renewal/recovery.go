@@ -1,6 +1,7 @@
 package renewal
 
 import (
+	"cmp"
 	"errors"
 	"math"
 
@@ -68,9 +69,7 @@ func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 			return first * (1 + later)
 		}
 		_, p, failed := dist.SumAt(laws, t)
-		if failed != nil {
-			err = failed
-		}
+		err = cmp.Or(err, failed)
 		return p
 	}
 	breaks, end := []float64{0}, 0.0

@@ -99,11 +99,8 @@ func (s *Schedule) refinements(functions [][]model.Prob) []float64 {
 			missed := max(math.Abs(a), math.Abs(b))
 			wanted = wanted || missed*missed*(to-s.panelEnds[p]) > meanTolerance*size*means[k]*s.panelEnds[len(s.panelEnds)-1]
 		}
-		if wanted {
-			from := s.panelEnds[p]
-			for _, x := range [...]float64{0.25, 0.5, 0.75} {
-				times = append(times, from+x*(to-from))
-			}
+		if from := s.panelEnds[p]; wanted {
+			times = append(times, from+0.25*(to-from), from+0.5*(to-from), from+0.75*(to-from))
 		}
 	}
 	return times

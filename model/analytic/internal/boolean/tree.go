@@ -39,10 +39,8 @@ func toFaultTree(sys *model.System, targets []model.Target) *faultTree {
 	}
 	t := &faultTree{Tree: faulttree.New(), nodeGraph: model.NewStructure(sys)}
 	t.nodeUp, t.partUp = memo.Func(t.translateNode), memo.Func(t.translatePart)
-	for _, target := range targets {
-		if t.targetUp = append(t.targetUp, t.nodeUp(target.Node)); t.notBoolean {
-			return nil
-		}
+	if t.targetUp = lists.Map(targets, func(target model.Target) faulttree.Literal { return t.nodeUp(target.Node) }); t.notBoolean {
+		return nil
 	}
 	return t
 }

@@ -35,11 +35,8 @@ func (c *Cell) Reduce(most int) []int {
 	if c.Work() <= most {
 		return nil
 	}
-	order, around := make([]int, len(c.Steady)), make([]string, len(c.Steady)) // order: the likeliest state first
-	weight := make([]float64, len(order))
-	for i := range order {
-		order[i], around[i], weight[i] = i, fmt.Sprint(c.States[i]), max(c.Steady[i], c.Visits(i)*minStay)
-	}
+	order, around := lists.Range(len(c.Steady)), lists.Map(c.States, func(domains []int) string { return fmt.Sprint(domains) }) // order: the likeliest state first
+	weight := lists.Map(order, func(i int) float64 { return max(c.Steady[i], c.Visits(i)*minStay) })
 	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(weight[j], weight[i]) })
 	var kept []bool
 	likeliest := map[string]int{} // by surroundings

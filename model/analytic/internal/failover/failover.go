@@ -31,6 +31,23 @@ func Standbys(sys *model.System, t model.Target) []int {
 	return lists.Filter(structure.Below(sys, t.Node, sys.Stacked), sys.Stacked)
 }
 
+// WithoutIdleThresholds returns sys with instant detection in each standby whose stacks are series of the very same things. Such stacks fail and
+// recover together, so none ever takes over, and the time until it would makes no difference.
+func WithoutIdleThresholds(sys *model.System) *model.System {
+	isThing := func(node int) bool {
+		n := &sys.Nodes[node]
+		return n.Kind != model.Series && n.Kind != model.Service || n.Deploys != model.None || n.Loads != nil || n.Uses != nil || n.UpAt > 0
+	}
+	things := func(stack int) string { return fmt.Sprint(lists.Filter(structure.Below(sys, stack, isThing), isThing)) }
+	for _, node := range lists.Where(len(sys.Nodes), sys.Stacked) {
+		if w := *sys.Nodes[node].Waiting; w.By == "" && len(lists.Group(sys.Nodes[node].Children, things)) == 1 {
+			sys = structure.Clone(sys)
+			w.Detect, sys.Nodes[node].Waiting = dist.Fixed{}, &w
+		}
+	}
+	return sys
+}
+
 // Replace returns a copy of d in which the standbys of stacks are replaced by equivalent parts. targets are indexes into d.Targets, and
 // must all have the same Standbys. Replace also filters targets, in place, to those for which the copy is valid: those that depend on the
 // stacks in no other way. It returns markov.ErrSize if the method does not apply.

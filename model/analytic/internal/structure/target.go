@@ -92,14 +92,12 @@ func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
 		return nil, nil
 	}
 	lifetimes := false
-	for _, f := range t.Functions() {
-		for _, b := range s.Support(f) {
-			if b.Group == nil || b.IsCertain() || slices.Contains(ageing, b.Group) {
-				continue
-			}
-			if names, ages := b.Group.Chain.Approximated(); len(names) > 0 {
-				laws, ageing, lifetimes = append(laws, names...), append(ageing, b.Group), lifetimes || ages
-			}
+	for _, b := range s.Support(t.Functions()...) {
+		if b.Group == nil || b.IsCertain() {
+			continue
+		}
+		if names, ages := b.Group.Chain.Approximated(); len(names) > 0 {
+			laws, ageing, lifetimes = append(laws, names...), append(ageing, b.Group), lifetimes || ages
 		}
 	}
 	if !lifetimes {

@@ -13,6 +13,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/budget"
+	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/longrun"
 	"nines/model/analytic/internal/memo"
 	"nines/model/analytic/internal/outside"
@@ -102,9 +103,7 @@ func (w *week) findParts() error {
 			if len(s.Clocks) == 0 || slices.ContainsFunc(s.Laws(), func(l dist.Law) bool { return !dist.Memoryless(l) }) {
 				return structure.Refusef("%s is repaired in some hours, and not all of its times are exponential", p.Name)
 			}
-			for _, l := range s.Laws() {
-				w.fastestRate = max(w.fastestRate, float64(len(s.Clocks))/l.Mean())
-			}
+			w.fastestRate = max(w.fastestRate, lists.Max(s.Laws(), func(l dist.Law) float64 { return float64(len(s.Clocks)) / l.Mean() }))
 		}
 		w.parts[&p.Automaton.States[0]] = &partRepairedInShifts{Automaton: &p.Automaton}
 		if err := w.partOf(part).startWeek(w.ctx, w.hourBoundaries); err != nil {
