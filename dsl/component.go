@@ -1,6 +1,7 @@
 package dsl
 
 import (
+	"slices"
 	"strconv"
 
 	"nines/dsl/syntax"
@@ -215,6 +216,9 @@ func (b *builder) makeCopies() {
 			p.Name, p.Place = memberName(owner.full+"."+template.name.Text, made[template]+i), home
 			if where != nil {
 				p.Place = where.at(i)
+			}
+			if template.needed && template.place != nil && where != nil && !slices.Contains(domainsOf(where.symbol), template.place.symbol) { // it is needed elsewhere too
+				p.Causes = append(slices.Clip(p.Causes), template.place.at(i))
 			}
 			b.addCauses(template, p, i)
 		}

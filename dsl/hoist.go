@@ -12,6 +12,9 @@ func (b *builder) hoisted(list []syntax.Statement) []syntax.Statement {
 	var out []syntax.Statement
 	var repaired []crewParts
 	b.lone = map[string]bool{}
+	if b.crewed == nil {
+		b.crewed = map[syntax.Span]syntax.Span{}
+	}
 	b.groups = func(component string) (groups [][]*syntax.Ref) { return b.copiesOf(component, list) }
 	for _, s := range list {
 		if c, ok := s.(*syntax.Component); ok && c.Kind == "component" {
@@ -96,6 +99,9 @@ func (b *builder) hoist(clauses []syntax.Clause, of *syntax.Ref, in syntax.State
 			*out = append(*out, &own)
 		case *syntax.RepairedBy:
 			parts := append(b.instances(of, in, nil), b.neededComponents(in)...)
+			if s, ok := in.(*syntax.Service); ok {
+				b.crewed[s.Name.Span] = c.Span
+			}
 			switch {
 			case parts == nil:
 				b.report("E056", c.Span, "`%s` runs and needs no component that a crew could repair", refText(of)).help("say it in the components")

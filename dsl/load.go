@@ -82,6 +82,7 @@ type builder struct {
 	outside        []*syntax.Setting                      // from outside of the files
 	shared         map[string]*symbol                     // the first use of each file that is used unchanged
 	lone           map[string]bool                        // the components of the file, false for arrays: what runs a single one makes it
+	crewed         map[syntax.Span]syntax.Span            // by the name of a service: its clause `crew`
 	groups         func(component string) [][]*syntax.Ref // of copies of a component
 	opened         int                                    // statements in all copies of domains and files
 	templates      []templateUse

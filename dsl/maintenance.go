@@ -276,3 +276,24 @@ func (b *builder) crews() {
 		b.sys.Crews = append(b.sys.Crews, crew)
 	}
 }
+
+// noteGroupWithoutCrew notes a service that names a crew and needs a group whose members no crew repairs.
+func (b *builder) noteGroupWithoutCrew(service *symbol) {
+	clause, said := b.crewed[service.name.Span]
+	if !said {
+		return
+	}
+	waitsForNobody := func(member int) bool {
+		n := &b.sys.Nodes[member]
+		return n.Kind == model.Leaf && slices.ContainsFunc(b.sys.Parts[n.Part].Modes, func(m model.Mode) bool { return m.NeedsRepairer() }) &&
+			!slices.ContainsFunc(b.sys.Crews, func(c model.Crew) bool { return slices.Contains(c.Parts, n.Part) })
+	}
+	for _, need := range b.sys.Nodes[service.node].Children {
+		if n := &b.sys.Nodes[need]; n.Kind.IsGroup() && n.Name != "" && slices.ContainsFunc(n.Children, waitsForNobody) {
+			b.report("N317", clause, "the crew of `%s` does not repair `%s`, nor any other group that a service needs by name", service.name.Text, n.Name).
+				help("list those that wait for it in its `repairs`")
+			clear(b.crewed) // once is enough
+			return
+		}
+	}
+}

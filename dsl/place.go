@@ -191,7 +191,7 @@ func (b *builder) applyComponentNeeds() {
 			switch {
 			case p == nil || b.refuseArray(sym, p, ref, "needs"):
 			case sym.place == nil:
-				sym.place = p
+				sym.place, sym.needed = p, true
 			default:
 				sym.causes = append(sym.causes, p)
 			}
@@ -340,4 +340,21 @@ func (s *symbol) around() *symbol {
 		}
 	}
 	return nil
+}
+
+// noteAbandonedPlace notes a template whose copies were all put elsewhere, if the place that it names is left without any effect.
+func (b *builder) noteAbandonedPlace(template *symbol) {
+	if !template.template() || template.place == nil || template.place.symbol.single || len(template.copies) == 0 {
+		return
+	}
+	domains := template.place.symbol.parts
+	isOne := func(part int) bool { return domains.first <= part && part < domains.first+domains.count }
+	for i := range b.sys.Parts {
+		if p := &b.sys.Parts[i]; isOne(p.Place) || slices.ContainsFunc(p.Causes, isOne) {
+			return
+		}
+	}
+	name, domain := template.name.Text, template.place.symbol.name.Text
+	b.report("N316", template.name.Span, "all copies of `%s` are put elsewhere, so nothing goes down with `%s`", name, domain).
+		help("for what takes them down wherever they are, write `needs %s` in `%s`", domain, name)
 }

@@ -51,6 +51,7 @@ type symbol struct {
 	parts  span            // the declared parts, none for a template
 	copies []span          // the parts made by `P x n`
 	place  *place
+	needed bool // its place is the first thing that it `needs`
 
 	// what has a node
 	node    int            // None without

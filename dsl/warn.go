@@ -41,11 +41,13 @@ func (b *builder) warn() {
 			if !sym.single && !sym.copied && !sym.holds {
 				b.report("W101", sym.name.Span, "component `%s` is in no system or service", name).help("write `needs %s` in a service, or take it out", name)
 			}
+			b.noteAbandonedPlace(sym)
 		case domainKind:
 			if !sym.single && !sym.holds {
 				b.report("W101", sym.name.Span, "nothing is in domain `%s`", name).help("place parts in it: `in %s`", name)
 			}
 		case serviceKind:
+			b.noteGroupWithoutCrew(sym)
 			if n := &b.sys.Nodes[sym.node]; len(n.Children) == 0 && n.Deploys == model.None {
 				b.report("W127", sym.name.Span, "nothing in service `%s` can fail", name).help("say what it runs, how it fails or what it needs")
 			}
