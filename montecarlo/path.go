@@ -67,7 +67,7 @@ func (x *process) step(p *pool, most float64) bool {
 	if len(x.timed) > 0 {
 		x.settle()
 	}
-	return x.events < x.nextCheck || x.mayContinue()
+	return x.events < x.nextCheck && !x.stopped || x.mayContinue()
 }
 
 // rates are the total rates of recovery and of failure in a pool. Modules outside of it that are away must be on hold.

@@ -133,6 +133,22 @@ func TestStop(t *testing.T) {
 	}
 }
 
+// TestStoppedStep: once the context has ended no timer rings any more, so a path that waits for one must not be told to go on.
+func TestStoppedStep(t *testing.T) {
+	b := newBuilder()
+	sys := b.target("late", b.one(byLaw(dist.Exponential{MeanTime: day}, fixed(hour))))
+	p, err := newProgram(t.Context(), sys)
+	if err != nil {
+		t.Fatal(err)
+	}
+	x := newProcess(p)
+	x.reset()
+	x.stopped, x.nextCheck = true, eventsPerCheck
+	if x.step(&p.branching.all, math.Inf(1)) {
+		t.Error("the path goes on")
+	}
+}
+
 func TestRefused(t *testing.T) {
 	b := newBuilder()
 	loop := b.service(nil)
