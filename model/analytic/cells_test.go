@@ -1,6 +1,7 @@
 package analytic_test
 
 import (
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"math"
@@ -13,6 +14,7 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/analytic/internal/method"
+	"nines/model/markov"
 	"nines/model/modeltest"
 	"nines/montecarlo"
 )
@@ -492,6 +494,50 @@ service s { optional either  up at 95% }
 crew ops x 1 { repairs a, c }
 maintenance work { takes b every 1w for 3m announced }`, analytic.Options{MaxStates: 500})["s"]
 	measure(t, r, model.Planned, 0, 0)
+}
+
+// TestShockOverCellsAdvised: the changes that are tried go by cells too, so that there is time for the one that helps most. And for a target
+// that needs one of the cells alone the shock is counted once, so that the cut sets add up to hardly more than the unavailability.
+func TestShockOverCellsAdvised(t *testing.T) {
+	text := "domain z[3] { fails every 200d repair 3h }\nshock every 100d hits p0, p1, p2, p3 each 100% repair 4h\n"
+	for i := range 4 {
+		text += fmt.Sprintf("component p%d { fails every %dd repair 3h }\nstandby g%[1]d { p%[1]d x 2 in z detect 30s switch 2m }\n", i, 20+10*i)
+	}
+	sys := parse(t, text+"system main = series(g0, g1, g2, g3)\nsystem one = g0")
+	found, _, err := analytic.Explain(method.Without(t.Context(), "joint"), sys, analytic.ExplainOptions{Options: analytic.Options{Targets: []string{"one"}}})
+	if err != nil || !near(found[0].Cuts.Sum, found[0].Down, 0.01) {
+		t.Fatalf("got %+v and the error %v, want cut sets that add up", found, err)
+	}
+	found, _, err = analytic.Explain(t.Context(), sys, analytic.ExplainOptions{Options: analytic.Options{Targets: []string{"main"}, Work: 2e10}, Advise: true})
+	if err != nil || found[0].Untried > 0 || found[0].Improvements[0].Subject.Cause != "shock" {
+		t.Errorf("got %+v and the error %v, want all changes tried and the shock first", found, err)
+	}
+}
+
+// TestSeveralAtATime: planned work that takes out both members of a pair at once takes the pair down for all of its length. Images, which
+// take out each part at a time of its own, must not be used for that.
+func TestSeveralAtATime(t *testing.T) {
+	text := "domain z[3] { fails every 200d repair 3h }\nmaintenance m { takes g0, g1 every 1w for 30m 2 at a time }\nsystem main = series(g0, g1)\n"
+	for i := range 2 {
+		text += fmt.Sprintf("component p%d { fails every 30d repair 3h }\nstandby g%[1]d { p%[1]d x 2 in z detect 30s switch 2m }\n", i)
+	}
+	results, _, err := analytic.Evaluate(method.Without(t.Context(), "joint", "truncated"), parse(t, text), analytic.Options{Targets: []string{"main"}, LongRun: true})
+	if !errors.Is(err, markov.ErrSize) && !errors.Is(err, markov.ErrWork) {
+		t.Errorf("got %v and the error %v, want no estimate", results, err)
+	}
+}
+
+// TestCrewOfLittleWork: repairs that are too short to show beside those of the crew's other customers make no virtual ones.
+func TestCrewOfLittleWork(t *testing.T) {
+	compareCells(t, func(uint64) string {
+		return `
+component a { fails every 40d repair 3h }
+component b { fails every 30d repair 1e-9s }
+standby g { a x 2 switch 1m }
+standby h { b x 2 switch 1m }
+crew ops x 1 { repairs g, h }
+system main = series(g, h)`
+	}, 1)
 }
 
 // TestShockBeyondCap: a large cell follows few failures at a time, but never leaves out what one strike does.

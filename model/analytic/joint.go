@@ -13,7 +13,10 @@ func (p *planner) jointChains(open []int) []*subproblem {
 	if p.dependenceSets == nil {
 		return []*subproblem{wholeProblem(p.sys, open)}
 	}
-	all := subproblems(p.sys, lists.Pick(p.dependenceSets, p.withBenefit(open, cellsChangeNothing, cellsShrinkChains)))
+	open = lists.Filter(open, func(i int) bool {
+		return p.benefits[i] == cellsChangeNothing || p.benefits[i] == cellsShrinkChains && !p.ByCells
+	})
+	all := subproblems(p.sys, lists.Pick(p.dependenceSets, open))
 	for _, s := range all {
 		s.smallChains = slices.ContainsFunc(s.index, func(i int) bool { return p.benefits[i] == cellsShrinkChains })
 	}

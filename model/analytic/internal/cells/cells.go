@@ -37,12 +37,13 @@ type Image struct {
 }
 
 // Divide gives each cell of a system an image of what it shares. Crews with a high load or that repair
-// domains stay shared, and so does all planned work if any of it takes out a part that is known by a probability alone, or if
-// patchesDomainAndContent.
+// domains stay shared. So does all planned work if any of it takes out several parts at the same moment, which images would take out apart,
+// or a part that is known by a probability alone, or if patchesDomainAndContent.
 func Divide(sys *model.System, targets []model.Target) *Division {
 	planned := func(m *model.Maintenance) bool { return !m.Inspects }
 	if slices.ContainsFunc(sys.Maintenances, func(m model.Maintenance) bool {
-		return planned(&m) && slices.ContainsFunc(m.Takes, func(p int) bool { return p != model.None && sys.Parts[p].Static != nil })
+		taken := lists.Filter(m.Takes, func(p int) bool { return p != model.None })
+		return planned(&m) && (min(m.Together, len(taken)) > 1 || slices.ContainsFunc(taken, func(p int) bool { return sys.Parts[p].Static != nil }))
 	}) || patchesDomainAndContent(sys, planned) {
 		planned = func(*model.Maintenance) bool { return false }
 	}

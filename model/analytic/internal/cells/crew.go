@@ -44,7 +44,7 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 		free := max(0, c.Size-len(parts)+1) // repairers that others may keep busy before the last of its own has to wait
 		if wait := waitProbability(rest, free); wait <= negligibleWaitProb {
 			image.Error = max(image.Error, wait)
-		} else {
+		} else if rest > 0 && residual > ownResidual { // else the work of the others is lost in rounding
 			// They keep the crew as busy as the others do, and what is left of a repair is as long: so the mean wait is the
 			// same, by the formula of Pollaczek and Khinchine.
 			customers := min(c.Size+min(maxVirtualCustomers, int(math.Ceil(rest/float64(c.Size)/loadPerVirtualCustomer))), len(queue)-len(parts))

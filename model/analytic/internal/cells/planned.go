@@ -22,8 +22,8 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 	lasts := sys.Parts[m.Slots[0]].Modes[0].Repair
 	for _, parts := range image.Cells {
 		round := &model.Round{Together: m.Together, Anyway: m.Anyway, Announced: m.Announced}
-		waiting := (len(parts) + m.Together - 1) / m.Together // turns in which a part is out or has to wait
-		if sys.Parts[parts[0]].Kind == model.Domain {         // few of them may matter to a target, and only these are followed
+		waiting := len(parts)                         // turns in which a part is out or has to wait
+		if sys.Parts[parts[0]].Kind == model.Domain { // few of them may matter to a target, and only these are followed
 			waiting = 1
 		}
 		work := model.Mode{Name: m.Name, Repair: lasts, Round: round, Pos: m.Pos}
@@ -48,7 +48,7 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 		image.Error += 0.1 * min(0.9, m.Every*highestRate(sys, taken)) // by the expected changes of a leader between two rounds
 	}
 	image.RateError = image.Error + 0.1*often*m.Every
-	if m.Anyway && len(taken) > m.Together { // one repair that lasts through several turns is one outage, but several at random times
+	if m.Anyway && len(taken) > 1 { // one repair that lasts through several turns is one outage, but several at random times
 		image.RateError += 0.5
 	}
 	image.Error += 0.03 * often * m.Every

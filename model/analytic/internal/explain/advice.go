@@ -285,7 +285,7 @@ func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(
 func (a *adviser) unavailability(changed *model.System) (down float64, known bool) {
 	limits := a.opts.Limits
 	if a.Division != nil || a.target.Truncation == nil && !a.unrepaired {
-		q := result.Request{Measures: []model.Measure{model.Unavailability}, LongRun: true, Rough: a.RoughWillDo(a.target)}
+		q := result.Request{Measures: []model.Measure{model.Unavailability}, LongRun: true, ByCells: a.Division != nil, Rough: a.RoughWillDo(a.target)}
 		r, _ := a.opts.Evaluate(a.ctx, changed, a.target.Target.Name, q, limits)
 		u, known := r.Find(model.Unavailability)
 		return u.Value, known

@@ -27,6 +27,7 @@ type Request struct {
 	Measures []model.Measure // wanted beside the unavailability; nil: all
 	LongRun  bool            // for repairable systems, compute only the long-run measures
 	Budget   bool            // also divide the down time among its causes
+	ByCells  bool            // take cells wherever they make chains smaller, without trying a joint chain first
 	Rough    bool            // distinguish only the last event of shared domains, and do not estimate the resulting error
 
 	Deciding []*model.Requirement // see analytic.Options
