@@ -1,7 +1,6 @@
 package dsl
 
 import (
-	"slices"
 	"strconv"
 
 	"nines/dsl/syntax"
@@ -192,6 +191,10 @@ func (b *builder) makeCopies() {
 		} else if template != nil {
 			where = template.place
 		}
+		if template != nil && template.needed && where != nil && template.place != nil && !template.place.surrounds(where) {
+			b.report("E046", m.Span, "`%s` needs `%s`, but these copies are put elsewhere, and a part lies in one domain", template.name.Text, template.place.symbol.name.Text).
+				help("say `needs %s` in the service, or put `%s` into it with `in`", template.place.symbol.name.Text, where.symbol.name.Text)
+		}
 		home := owner.space.home()
 		if home == model.None && template != nil {
 			home = template.space.home()
@@ -216,9 +219,6 @@ func (b *builder) makeCopies() {
 			p.Name, p.Place = memberName(owner.full+"."+template.name.Text, made[template]+i), home
 			if where != nil {
 				p.Place = where.at(i)
-			}
-			if template.needed && template.place != nil && where != nil && !slices.Contains(domainsOf(where.symbol), template.place.symbol) { // it is needed elsewhere too
-				p.Causes = append(slices.Clip(p.Causes), template.place.at(i))
 			}
 			b.addCauses(template, p, i)
 		}

@@ -26,10 +26,6 @@ func TestMeaning(t *testing.T) {
 		{abc + "system s = 2 of (a, b, c)", map[string]string{
 			"a down": "1 0 full", "a lost, b down": "0 0 degraded", "a wrong": "0 1 full", "a wrong, b down": "0 1 degraded",
 		}},
-		{"domain zone[2] { fails every 1y repair 1h } domain push { fails every 1y repair 1h }\n" +
-			"component pg { fails every 1d repair 1h  needs push }\nsystem s = any of pg x 2 in zone", map[string]string{
-			"zone[1] down": "1 0 full", "zone[1] down, zone[2] down": "0 0 degraded", "push down": "0 0 degraded",
-		}},
 		{abc + "system s = parallel(a, b)", map[string]string{"a down": "1 0 full", "a wrong, b down": "0 1 degraded", "a down, b down": "0 0 degraded"}},
 		{abc + "system s = a else b covers 80%", map[string]string{
 			"": "1 0 full", "a down": "0.8 0 degraded", "a wrong": "0 1 degraded", "a lost, b wrong": "0 0.8 degraded", "a down, b down": "0 0 degraded",

@@ -229,6 +229,11 @@ type place struct {
 	many    bool // an array, named as a whole
 }
 
+// surrounds reports whether what lies in other is sure to lie in p as well, or in one of p if that is a whole array.
+func (p *place) surrounds(other *place) bool {
+	return p == other || (p.many || !p.symbol.array) && slices.Contains(domainsOf(other.symbol), p.symbol)
+}
+
 // at returns the domain of the i-th part of several, from 0.
 func (p *place) at(i int) int {
 	if p.domains != nil {
@@ -356,5 +361,5 @@ func (b *builder) noteAbandonedPlace(template *symbol) {
 	}
 	name, domain := template.name.Text, template.place.symbol.name.Text
 	b.report("N316", template.name.Span, "all copies of `%s` are put elsewhere, so nothing goes down with `%s`", name, domain).
-		help("for what takes them down wherever they are, write `needs %s` in `%s`", domain, name)
+		help("for what takes them down wherever they are, write `needs %s` in the service", domain)
 }
