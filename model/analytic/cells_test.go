@@ -514,16 +514,42 @@ func TestShockOverCellsAdvised(t *testing.T) {
 	}
 }
 
-// TestSeveralAtATime: planned work that takes out both members of a pair at once takes the pair down for all of its length. Images, which
-// take out each part at a time of its own, must not be used for that.
-func TestSeveralAtATime(t *testing.T) {
-	text := "domain z[3] { fails every 200d repair 3h }\nmaintenance m { takes g0, g1 every 1w for 30m 2 at a time }\nsystem main = series(g0, g1)\n"
-	for i := range 2 {
-		text += fmt.Sprintf("component p%d { fails every 30d repair 3h }\nstandby g%[1]d { p%[1]d x 2 in z detect 30s switch 2m }\n", i)
-	}
-	results, _, err := analytic.Evaluate(method.Without(t.Context(), "joint", "truncated"), parse(t, text), analytic.Options{Targets: []string{"main"}, LongRun: true})
-	if !errors.Is(err, markov.ErrSize) && !errors.Is(err, markov.ErrWork) {
-		t.Errorf("got %v and the error %v, want no estimate", results, err)
+// TestImagesThatMislead has planned work and crews of which images miss something. Cells must give no estimate, or a range that reaches the reference.
+func TestImagesThatMislead(t *testing.T) {
+	const pairs = `
+domain zone[3] { fails every 2y repair 2h }
+component e[6] { fails every 200d repair 1h }
+component slow { fails every 20d repair 20d }
+component pg { fails every 30d repair 2h %s }
+standby a { pg x 2 in zone detect 10s switch 20s }
+standby b { pg x 2 in zone detect 10s switch 20s }
+system main = series(a, b, all of e)
+system other = slow
+%s`
+	for name, c := range map[string][2]string{
+		"both at once":      {"", "maintenance m { takes a, b every 1w for 30m 2 at a time }"},
+		"a list for each":   {"", "maintenance m { takes a.pg[1] every 1w for 4h }\nmaintenance n { takes a.pg[2] every 1w from 3d for 4h }"},
+		"hidden for long":   {"fails silent every 1y detect 7d repair 2h", "maintenance m { takes a, b every 1d for 5m }"},
+		"held up":           {"", "maintenance m { takes e[1], slow every 1w for 4h }"},
+		"one after another": {"", "maintenance m { takes e every 1w for 10m }"},
+		"bursts":            {"", "component f[10] { fails every 5y repair 4h }\ncrew ops x 1 { repairs a, b, f }\nshock every 100d hits f each 100% repair 12h\nsystem t = 5 of f"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := fmt.Sprintf(pairs, c[0], c[1])
+			sys := parse(t, text)
+			right := recorded(t, text, sys)
+			results, _, err := analytic.Evaluate(method.Without(t.Context(), "joint", "truncated"), sys, analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages, Work: 1e9})
+			if errors.Is(err, markov.ErrSize) || errors.Is(err, markov.ErrWork) {
+				return
+			} else if err != nil {
+				t.Fatal(err)
+			}
+			for i, m := range downAndOutages {
+				if got, known := results[0].Find(m); known && (got.Low > right[i].value+2*right[i].noise || got.High < right[i].value-2*right[i].noise) {
+					t.Errorf("%s is %s, want %g ± %g", m, modeltest.Text(got), right[i].value, right[i].noise)
+				}
+			}
+		})
 	}
 }
 

@@ -3,7 +3,6 @@ package renewal
 import (
 	"cmp"
 	"errors"
-	"math"
 
 	"nines/model/analytic/internal/lists"
 
@@ -54,19 +53,8 @@ type Tail struct {
 // increase.
 func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 	survival := func(t float64) float64 {
-		switch {
-		case len(laws) == 1:
+		if len(laws) == 1 {
 			return laws[0].Survival(t)
-		case dist.Memoryless(laws[0]) && dist.Memoryless(laws[1]):
-			slow, fast := max(laws[0].Mean(), laws[1].Mean()), min(laws[0].Mean(), laws[1].Mean())
-			first, later := math.Exp(-t/slow), t/slow
-			if x := t * (1/fast - 1/slow); x > 0 {
-				later *= -math.Expm1(-x) / x
-			}
-			if first == 0 {
-				return 0
-			}
-			return first * (1 + later)
 		}
 		_, p, failed := dist.SumAt(laws, t)
 		err = cmp.Or(err, failed)

@@ -33,23 +33,18 @@ type Image struct {
 	Together  float64 // relative error of outages that take several cells to be down at once
 	Queued    float64 // of a crew: the same for cells that back each other up and are down until a repair is over; others are down together by chance alone
 	Memory    float64 // s: a mission of length t has the further relative error Memory/t
+	InTurn    bool    // work takes out these cells one right after the other, which is one outage if a target needs them all
 	Period    float64 // s: the time between two rounds of planned work, whose dates are lost; 0: there is none
 }
 
-// Divide gives each cell of a system an image of what it shares. Crews with a high load or that repair
-// domains stay shared. So does all planned work if any of it takes out several parts at the same moment, which images would take out apart,
-// or a part that is known by a probability alone, or if patchesDomainAndContent.
+// Divide gives each cell of a system an image of what it shares. A crew stays shared if it has a high load, repairs domains or gets work in
+// bursts. So does all planned work unless images fit it, see inspectLists.
 func Divide(sys *model.System, targets []model.Target) *Division {
-	planned := func(m *model.Maintenance) bool { return !m.Inspects }
-	if slices.ContainsFunc(sys.Maintenances, func(m model.Maintenance) bool {
-		taken := lists.Filter(m.Takes, func(p int) bool { return p != model.None })
-		return planned(&m) && (min(m.Together, len(taken)) > 1 || slices.ContainsFunc(taken, func(p int) bool { return sys.Parts[p].Static != nil }))
-	}) || patchesDomainAndContent(sys, planned) {
-		planned = func(*model.Maintenance) bool { return false }
-	}
+	lone, fit := inspectLists(sys)
+	planned := func(m *model.Maintenance) bool { return fit && !m.Inspects }
 	own := *sys.WithoutMaintenances(planned)
 	own.Parts, own.Crews = slices.Clone(own.Parts), nil
-	d := &Division{System: &own, Given: sys, SharedShocks: sharedShocks(sys)}
+	d := &Division{System: &own, Given: sys, SharedShocks: sharedShocks(sys), Images: []Image{{Cells: lone, InTurn: true}}}
 	cell := d.partitionIntoCells(targets, planned)
 	for i := range sys.Maintenances {
 		if m := &sys.Maintenances[i]; planned(m) {

@@ -29,11 +29,13 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 	speed := meanSpeeds(sys)
 	load, residual := repairLoad(sys, queue, speed)
 	repairs := repairTimes(sys, queue)
-	if len(image.Cells) < 2 || load > maxCrewLoad*float64(crew.Size) || slices.ContainsFunc(queue, func(p int) bool { return sys.Parts[p].Kind == model.Domain }) {
+	if len(image.Cells) < 2 || load > maxCrewLoad*float64(crew.Size) || comeInBursts(sys, queue) ||
+		slices.ContainsFunc(queue, func(p int) bool { return sys.Parts[p].Kind == model.Domain }) {
 		d.Crews = append(d.Crews, crew)
 		return
 	}
-	image.Error = crewImageError * load / float64(crew.Size)
+	// If parts are likely to fail during the longest repair, it takes many cells down at the same time.
+	image.Error = crewImageError*load/float64(crew.Size) + math.Pow(slices.Max(append(repairs, 0))*highestRate(sys, queue), 2)
 	for _, parts := range image.Cells {
 		// While the longest repair keeps the crew busy, each failure of a cell lasts as long, however short its own repair.
 		image.Queued = max(image.Queued, sharedRepairerFactor*math.Pow(slices.Max(repairs)/slices.Min(repairs), float64(min(len(parts), 3))))
@@ -59,6 +61,13 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 	}
 	image.RateError = 2 * image.Error
 	d.Images = append(d.Images, image)
+}
+
+// comeInBursts reports whether a shock or inspections can send more than two of the parts in queue to their crew at once. Virtual customers
+// come one by one.
+func comeInBursts(sys *model.System, queue []int) bool {
+	queued, inspected := lists.Set(queue), lists.Filter(modesOf(sys, queue), func(m model.Mode) bool { return m.Inspection != nil })
+	return len(inspected) > 2 || slices.ContainsFunc(sys.Shocks, func(s model.Shock) bool { return len(lists.Filter(s.Parts, func(p int) bool { return queued[p] })) > 2 })
 }
 
 // repairLoad returns the mean number of repairers that some parts keep busy, and their mean residual work.

@@ -1,6 +1,8 @@
 package cells
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 
 	"nines/model/analytic/internal/lists"
@@ -47,6 +49,10 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 		// Groups that back each other up all get their first members as leaders in the same round.
 		image.Error += 0.1 * min(0.9, m.Every*highestRate(sys, taken)) // by the expected changes of a leader between two rounds
 	}
+	// A round brings failures to light that would stay hidden for a part of the period. And it waits for all of its list, not only for the cell.
+	modes := modesOf(sys, taken)
+	hidden := lists.Filter(modes, func(mode model.Mode) bool { return mode.Kind.Hidden() && mode.Inspection == nil })
+	image.Error += 1.5*lists.Max(hidden, func(mode model.Mode) float64 { return mode.Detect.Mean() })/m.Every + lostRounds(modes, m)
 	image.RateError = image.Error + 0.1*often*m.Every
 	if m.Anyway && len(taken) > 1 { // one repair that lasts through several turns is one outage, but several at random times
 		image.RateError += 0.5
@@ -67,23 +73,40 @@ func countStandbys(sys *model.System, parts []int) int {
 	}))
 }
 
-// patchesDomainAndContent reports whether one list of planned work takes out a domain, and another a part in it. Their rounds follow one
-// another, but their images would overlap, and take down what survives either.
-func patchesDomainAndContent(sys *model.System, planned func(*model.Maintenance) bool) bool {
-	list := map[int]int{} // by part, from 1 on
-	for k := range sys.Maintenances {
-		for _, p := range sys.Maintenances[k].Takes {
-			if p != model.None && planned(&sys.Maintenances[k]) {
-				list[p] = k + 1
+// lostRounds estimates the share of the rounds of m that are lost since a part of its list is down for so long that the next one is due.
+func lostRounds(modes []model.Mode, m *model.Maintenance) float64 {
+	return lists.Sum(modes, func(mode model.Mode) float64 {
+		if mode.Repair == nil {
+			return 1
+		}
+		return mode.Repair.Mean() / (mode.Every.Mean() + mode.Repair.Mean()) * min(1, mode.Repair.Mean()/m.Every)
+	})
+}
+
+// inspectLists reports whether images fit the planned work of sys. If so, lone has the parts that it takes out and that belong to no
+// redundancy, each by itself.
+//
+// Images do not fit a part that is known by a probability alone. Nor work that takes out several parts at once, which they would take out
+// apart. Nor a redundancy whose parts are not all on the same lists: rounds follow one another, but their images would overlap, and take down
+// what survives either.
+func inspectLists(sys *model.System) (lone [][]int, fit bool) {
+	onLists, backed := make([]string, len(sys.Parts)), map[int]bool{}
+	for k, m := range sys.Maintenances {
+		taken := lists.Filter(m.Takes, func(p int) bool { return p != model.None && !m.Inspects })
+		for _, p := range taken {
+			if onLists[p] += fmt.Sprint(k, " "); sys.Parts[p].Static != nil || min(m.Together, len(taken)) > 1 {
+				return nil, false
 			}
 		}
 	}
-	for p, k := range list {
-		for at := sys.Parts[p].Place; at != model.None; at = sys.Parts[at].Place {
-			if list[at] > 0 && list[at] != k {
-				return true
+	isTaken := func(p int) bool { return onLists[p] != "" }
+	for node := range sys.Nodes {
+		if len(sys.Maintenances) > 0 && (IsRedundant(&sys.Nodes[node]) || sys.Timed(node) && !sys.Stacked(node)) {
+			taken := lists.Filter(sys.Around(node), isTaken)
+			if maps.Copy(backed, lists.Set(taken)); len(lists.Unique(lists.Pick(onLists, taken))) > 1 {
+				return nil, false
 			}
 		}
 	}
-	return false
+	return slices.Collect(slices.Chunk(lists.Where(len(sys.Parts), func(p int) bool { return isTaken(p) && !backed[p] }), 1)), true
 }

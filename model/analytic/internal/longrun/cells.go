@@ -148,13 +148,8 @@ func mergeIntoStandIns(g *structure.Group, standIns []int) error {
 	return nil
 }
 
-// SharedDomains returns the domains that cells share, in the order of Domains.
-func (l *Solution) SharedDomains() []environment.Domain {
-	if l.sharedDomains == nil {
-		return nil
-	}
-	return l.sharedDomains.domains[:len(l.Domains)]
-}
+// SharedDomain returns the domain Domains[k], which cells share.
+func (l *Solution) SharedDomain(k int) environment.Domain { return l.sharedDomains.domains[k] }
 
 // ByEvents returns a situation of all targets whose scenarios distinguish the given number of latest events of the shared domains. Two
 // scenarios are merged if that changes no probability by more than tolerance; merged is the total error from merging.

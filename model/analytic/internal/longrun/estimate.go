@@ -83,12 +83,11 @@ func (l *Solution) imageErrors(f bdd.Ref, down float64) (share, rate float64) {
 			together = max(image.Together*less/whole, image.Queued*more/down)
 		}
 		share += image.Error*math.Abs(whole-rest)/whole + together
-		rate += image.RateError + together
+		if rate += image.RateError + together; image.InTurn {
+			rate += 1 - 1/float64(count)
+		}
 	}
-	if l.weightsWithoutOverlap == nil {
-		l.weightsWithoutOverlap = l.Weigh(withoutOverlapOfWork)
-	}
-	return share + overlapError*min(1, math.Abs(whole-l.weightsWithoutOverlap.Prob(f).Q)/min(whole, down)), rate
+	return share + overlapError*min(1, math.Abs(whole-l.weightsWithoutOverlap().Prob(f).Q)/min(whole, down)), rate
 }
 
 // probabilitiesUntilRepaired returns the probabilities of the values of a block if it failed only by what a crew repairs: neither takeovers

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"sync"
 
 	"nines/model/analytic/internal/lists"
 
@@ -43,7 +44,7 @@ type Solution struct {
 	Situations []*Situation
 
 	sharedDomains         *sharedDomains                   // nil if cells share none
-	weightsWithoutOverlap *bdd.Weights                     // see withoutOverlapOfWork; nil: not needed yet
+	weightsWithoutOverlap func() *bdd.Weights              // see withoutOverlapOfWork
 	untilRepaired         func(*structure.Block) []float64 // remembers probabilitiesUntilRepaired
 }
 
@@ -51,6 +52,7 @@ type Solution struct {
 func Solve(s *structure.Structure, q result.Request) (*Solution, error) {
 	l := &Solution{Structure: s, Request: q}
 	l.untilRepaired = memo.Func(l.probabilitiesUntilRepaired)
+	l.weightsWithoutOverlap = sync.OnceValue(func() *bdd.Weights { return l.Weigh(withoutOverlapOfWork) })
 	if q.Wants(model.Degraded) {
 		if err := s.FindFull(); err != nil {
 			return nil, err

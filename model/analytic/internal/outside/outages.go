@@ -66,8 +66,8 @@ func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structur
 // two-time function captures only roughly.
 func (o *Outages) separateBlackouts() (err error) {
 	l := o.solution
-	for k, domain := range l.SharedDomains() {
-		down := *l.Situations[0]
+	for k := range l.Domains {
+		domain, down := l.SharedDomain(k), *l.Situations[0]
 		down.Scenarios = slices.DeleteFunc(slices.Clone(down.Scenarios), func(s longrun.Scenario) bool { return s.Domains[k] == 0 })
 		if len(domain.Moves) != 2 || l.Unless(&down, l.Targets[0].Serving.Not())[0] > 0 {
 			continue

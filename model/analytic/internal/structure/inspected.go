@@ -39,10 +39,7 @@ func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 	if g.phaseTypeChain, err = coupled.Maintain(g.Coupled, opts); err != nil {
 		return err
 	}
-	if s.exponentialSystem == nil {
-		s.exponentialSystem = withExponentialTimes(s.Sys)
-	}
-	g.Coupled = g.In(s.exponentialSystem)
+	g.Coupled = g.In(s.exponentialSystem())
 	if g.Chain, err = coupled.Maintain(g.Coupled, opts); err != nil {
 		return err
 	}

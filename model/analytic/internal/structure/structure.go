@@ -11,6 +11,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"sync"
 
 	"nines/model/analytic/internal/lists"
 
@@ -83,7 +84,7 @@ type Structure struct {
 	partReferences       map[int][]string      // by part: how the structure refers to it, see coupled.References
 	groupOf              []*Group              // by part; nil if it interacts with no other
 	observedDomains      map[int]bool          // shared domains that also hold something outside of the cells
-	exponentialSystem    *model.System         // see withExponentialTimes; nil: not needed yet
+	exponentialSystem    func() *model.System  // see withExponentialTimes
 	countingGates        map[int]*countingGate // by node
 	faultTree            *faultTreePart
 	hasVariables         []bool                     // by part: whether its variables exist yet
@@ -116,6 +117,7 @@ func Build(ctx context.Context, sys *model.System, targets []model.Target, plan 
 		Shedding: make([]bdd.Ref, nodes), Admitted: slices.Repeat([]bdd.Ref{bdd.True}, nodes),
 		badDeploy: map[int]bdd.Ref{}, networkOrder: memo.Func(network.Order),
 		observedDomains: map[int]bool{}, processKinds: process.NewKinds(),
+		exponentialSystem: sync.OnceValue(func() *model.System { return withExponentialTimes(sys) }),
 	}
 	s.ProcessOf, s.up = memo.Func(s.newProcess), memo.Func(s.findUp)
 	for _, t := range targets {
