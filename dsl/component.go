@@ -191,10 +191,7 @@ func (b *builder) makeCopies() {
 		} else if template != nil {
 			where = template.place
 		}
-		if template != nil && template.needed && where != nil && template.place != nil && !template.place.surrounds(where) {
-			b.report("E046", m.Span, "`%s` needs `%s`, but these copies are put elsewhere, and a part lies in one domain", template.name.Text, template.place.symbol.name.Text).
-				help("say `needs %s` in the service, or put `%s` into it with `in`", template.place.symbol.name.Text, where.symbol.name.Text)
-		}
+		b.checkNeededPlace(template, where, count, m.Span)
 		home := owner.space.home()
 		if home == model.None && template != nil {
 			home = template.space.home()

@@ -229,11 +229,6 @@ type place struct {
 	many    bool // an array, named as a whole
 }
 
-// surrounds reports whether what lies in other is sure to lie in p as well, or in one of p if that is a whole array.
-func (p *place) surrounds(other *place) bool {
-	return p == other || (p.many || !p.symbol.array) && slices.Contains(domainsOf(other.symbol), p.symbol)
-}
-
 // at returns the domain of the i-th part of several, from 0.
 func (p *place) at(i int) int {
 	if p.domains != nil {
@@ -308,6 +303,33 @@ func (b *builder) checkPlace(parts span, at syntax.Span, in *space) {
 		b.report("E087", at, "`%s` is declared in `%s` and placed in %s", p.Name, b.sys.Parts[home].Name, other).
 			related(b.sys.Parts[home].Pos, "what is declared in it is in it").help("name a domain that is in `%s`, or declare it outside", b.sys.Parts[home].Name)
 		return
+	}
+}
+
+// checkNeededPlace refuses copies that are put outside of the domain that their template needs.
+func (b *builder) checkNeededPlace(template *symbol, where *place, copies int, at syntax.Span) {
+	if template == nil || !template.needed || template.place == nil || where == nil || b.misplaced {
+		return
+	}
+	needed := template.place
+	name := needed.symbol.name.Text
+	if !needed.many {
+		name = b.sys.Parts[needed.at(0)].Name
+	}
+	isNeeded := map[int]bool{}
+	for i := range needed.count {
+		isNeeded[needed.at(i)] = true
+	}
+	for i := range min(copies, where.count) {
+		around := where.at(i)
+		for around != model.None && !isNeeded[around] {
+			around = b.sys.Parts[around].Place
+		}
+		if around == model.None {
+			b.report("E046", at, "`%s` needs `%s`, but a copy is put into `%s`, and a part lies in one domain", template.name.Text, name, b.sys.Parts[where.at(i)].Name).
+				help("say `needs %s` in the service, or name a place that lies in `%[1]s`", name)
+			return
+		}
 	}
 }
 
