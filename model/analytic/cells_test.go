@@ -518,24 +518,27 @@ func TestShockOverCellsAdvised(t *testing.T) {
 func TestImagesThatMislead(t *testing.T) {
 	const pairs = `
 domain zone[3] { fails every 2y repair 2h }
-component e[6] { fails every 200d repair 1h }
+component e[6]%[3]s { fails every 200d repair 1h }
 component slow { fails every 20d repair 20d }
-component pg { fails every 30d repair 2h %s }
+component pg { fails every 30d repair 2h %[1]s }
 standby a { pg x 2 in zone detect 10s switch 20s }
 standby b { pg x 2 in zone detect 10s switch 20s }
 system main = series(a, b, all of e)
 system other = slow
-%s`
-	for name, c := range map[string][2]string{
+%[2]s`
+	for name, c := range map[string][3]string{
 		"both at once":      {"", "maintenance m { takes a, b every 1w for 30m 2 at a time }"},
 		"a list for each":   {"", "maintenance m { takes a.pg[1] every 1w for 4h }\nmaintenance n { takes a.pg[2] every 1w from 3d for 4h }"},
 		"hidden for long":   {"fails silent every 1y detect 7d repair 2h", "maintenance m { takes a, b every 1d for 5m }"},
 		"held up":           {"", "maintenance m { takes e[1], slow every 1w for 4h }"},
 		"one after another": {"", "maintenance m { takes e every 1w for 10m }"},
+		"needed as well":    {"", "system reads = any of e\nmaintenance m { takes e, a, b every 1w for 10m }"},
+		"hosts in turn":     {"", "domain host[3] in zone { fails every 1y repair 1h }\nmaintenance m { takes host every 1w for 10m }", " in host"},
+		"zones in turn":     {"", "maintenance m { takes zone every 1w for 10m }", " in zone"},
 		"bursts":            {"", "component f[10] { fails every 5y repair 4h }\ncrew ops x 1 { repairs a, b, f }\nshock every 100d hits f each 100% repair 12h\nsystem t = 5 of f"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			text := fmt.Sprintf(pairs, c[0], c[1])
+			text := fmt.Sprintf(pairs, c[0], c[1], c[2])
 			sys := parse(t, text)
 			right := recorded(t, text, sys)
 			results, _, err := analytic.Evaluate(method.Without(t.Context(), "joint", "truncated"), sys, analytic.Options{Targets: []string{"main"}, LongRun: true, Measures: downAndOutages, Work: 1e9})

@@ -33,18 +33,17 @@ type Image struct {
 	Together  float64 // relative error of outages that take several cells to be down at once
 	Queued    float64 // of a crew: the same for cells that back each other up and are down until a repair is over; others are down together by chance alone
 	Memory    float64 // s: a mission of length t has the further relative error Memory/t
-	InTurn    bool    // work takes out these cells one right after the other, which is one outage if a target needs them all
 	Period    float64 // s: the time between two rounds of planned work, whose dates are lost; 0: there is none
 }
 
 // Divide gives each cell of a system an image of what it shares. A crew stays shared if it has a high load, repairs domains or gets work in
-// bursts. So does all planned work unless images fit it, see inspectLists.
+// bursts. So does all planned work unless images fit it, see imagesFitLists.
 func Divide(sys *model.System, targets []model.Target) *Division {
-	lone, fit := inspectLists(sys)
+	fit := imagesFitLists(sys)
 	planned := func(m *model.Maintenance) bool { return fit && !m.Inspects }
 	own := *sys.WithoutMaintenances(planned)
 	own.Parts, own.Crews = slices.Clone(own.Parts), nil
-	d := &Division{System: &own, Given: sys, SharedShocks: sharedShocks(sys), Images: []Image{{Cells: lone, InTurn: true}}}
+	d := &Division{System: &own, Given: sys, SharedShocks: sharedShocks(sys)}
 	cell := d.partitionIntoCells(targets, planned)
 	for i := range sys.Maintenances {
 		if m := &sys.Maintenances[i]; planned(m) {

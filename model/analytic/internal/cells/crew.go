@@ -44,7 +44,8 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 		own, ownResidual := repairLoad(sys, parts, speed)
 		rest := load - own
 		free := max(0, c.Size-len(parts)+1) // repairers that others may keep busy before the last of its own has to wait
-		if wait := waitProbability(rest, free); wait <= negligibleWaitProb {
+		// The probability that so many are busy is taken for a Poisson number of customers.
+		if wait := (distuv.Poisson{Lambda: rest}).Survival(float64(free - 1)); wait <= negligibleWaitProb {
 			image.Error = max(image.Error, wait)
 		} else if rest > 0 && residual > ownResidual { // else the work of the others is lost in rounding
 			// They keep the crew as busy as the others do, and what is left of a repair is as long: so the mean wait is the
@@ -106,9 +107,4 @@ func repairTimes(sys *model.System, parts []int) []float64 {
 
 func modesOf(sys *model.System, parts []int) []model.Mode {
 	return lists.FlatMap(parts, func(p int) []model.Mode { return sys.Parts[p].Modes })
-}
-
-// waitProbability approximates the probability that all repairers are busy, for a Poisson number of customers.
-func waitProbability(load float64, size int) float64 {
-	return distuv.Poisson{Lambda: load}.Survival(float64(size - 1))
 }

@@ -2,7 +2,6 @@ package cells
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"nines/model/analytic/internal/lists"
@@ -83,30 +82,40 @@ func lostRounds(modes []model.Mode, m *model.Maintenance) float64 {
 	})
 }
 
-// inspectLists reports whether images fit the planned work of sys. If so, lone has the parts that it takes out and that belong to no
-// redundancy, each by itself.
+// imagesFitLists reports whether images fit the planned work of sys.
 //
-// Images do not fit a part that is known by a probability alone. Nor work that takes out several parts at once, which they would take out
+// They do not fit a part that is known by a probability alone. Nor work that takes out several parts at once, which they would take out
 // apart. Nor a redundancy whose parts are not all on the same lists: rounds follow one another, but their images would overlap, and take down
 // what survives either.
-func inspectLists(sys *model.System) (lone [][]int, fit bool) {
-	onLists, backed := make([]string, len(sys.Parts)), map[int]bool{}
+func imagesFitLists(sys *model.System) bool {
+	onLists := make([]string, len(sys.Parts))
 	for k, m := range sys.Maintenances {
 		taken := lists.Filter(m.Takes, func(p int) bool { return p != model.None && !m.Inspects })
 		for _, p := range taken {
 			if onLists[p] += fmt.Sprint(k, " "); sys.Parts[p].Static != nil || min(m.Together, len(taken)) > 1 {
-				return nil, false
+				return false
 			}
 		}
 	}
-	isTaken := func(p int) bool { return onLists[p] != "" }
-	for node := range sys.Nodes {
-		if len(sys.Maintenances) > 0 && (IsRedundant(&sys.Nodes[node]) || sys.Timed(node) && !sys.Stacked(node)) {
-			taken := lists.Filter(sys.Around(node), isTaken)
-			if maps.Copy(backed, lists.Set(taken)); len(lists.Unique(lists.Pick(onLists, taken))) > 1 {
-				return nil, false
-			}
-		}
-	}
-	return slices.Collect(slices.Chunk(lists.Where(len(sys.Parts), func(p int) bool { return isTaken(p) && !backed[p] }), 1)), true
+	return len(sys.Maintenances) == 0 || !slices.ContainsFunc(lists.Range(len(sys.Nodes)), func(node int) bool {
+		return (IsRedundant(&sys.Nodes[node]) || sys.Timed(node) && !sys.Stacked(node)) &&
+			len(lists.Unique(lists.Filter(lists.Pick(onLists, sys.Around(node)), func(on string) bool { return on != "" }))) > 1
+	})
+}
+
+// CountVitalTurns counts the turns in the images of planned work each of which takes t down by itself. By the calendar they may follow one
+// another and be one outage, but in the images they are several.
+func (d *Division) CountVitalTurns(t model.Target) int {
+	around, static := lists.Set(d.Relevant([]model.Target{t})), *d.System
+	turns := lists.FlatMap(d.Images, func(image Image) []int {
+		return lists.Filter(slices.Concat(image.Cells...), func(p int) bool { return image.Period > 0 && around[p] })
+	})
+	static.Nodes = lists.Map(static.Nodes, func(n model.Node) model.Node { n.Waiting, n.Elect = nil, nil; return n })
+	structure := model.NewStructure(&static)
+	return len(lists.Filter(turns, func(p int) bool {
+		state := model.Snapshot{Conditions: make([]model.Condition, len(static.Parts)), Live: make([]int, len(static.Deploys))}
+		state.Conditions[p] = model.Down
+		up, err := structure.Evaluate(state).Up(t)
+		return !up || err != nil
+	}))
 }

@@ -165,11 +165,8 @@ func (l *Solution) nonCoherentMoves() func(s *Scenario) (failures, repairs struc
 // domainFailureRate returns the rate at which any of the shared domains fails, given their states.
 func (l *Solution) domainFailureRate(states []int) (rate float64) {
 	for k, domain := range l.sharedDomains.domains {
-		for _, m := range domain.Moves {
-			if m.From == states[k] && l.isDomainFailure(k, m) {
-				rate += m.Rate
-			}
-		}
+		failures := lists.Filter(domain.Moves, func(m environment.Move) bool { return m.From == states[k] && l.isDomainFailure(k, m) })
+		rate += lists.Sum(failures, func(m environment.Move) float64 { return m.Rate })
 	}
 	return rate
 }

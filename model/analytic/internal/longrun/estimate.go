@@ -34,6 +34,9 @@ func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
 	if t.Up != t.Right {
 		upShare, rate = l.imageErrors(t.Up, x.Up.Q)
 	}
+	if t.Counted {
+		rate += 1 - 1/float64(max(1, l.Division.CountVitalTurns(t.Target)))
+	}
 	x.upError = x.error + (minRelativeError+upShare)*x.Up.Q
 	x.error += (minRelativeError + share) * x.Right.Q
 	x.relativeRateError, t.Vague = minRelativeRateError+rate, upShare > maxRelativeError
@@ -83,9 +86,7 @@ func (l *Solution) imageErrors(f bdd.Ref, down float64) (share, rate float64) {
 			together = max(image.Together*less/whole, image.Queued*more/down)
 		}
 		share += image.Error*math.Abs(whole-rest)/whole + together
-		if rate += image.RateError + together; image.InTurn {
-			rate += 1 - 1/float64(count)
-		}
+		rate += image.RateError + together
 	}
 	return share + overlapError*min(1, math.Abs(whole-l.weightsWithoutOverlap().Prob(f).Q)/min(whole, down)), rate
 }

@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"nines/model"
+	"nines/model/analytic/internal/lists"
 	"nines/model/analytic/internal/value"
+	"nines/model/analytic/renewal"
 	"nines/model/bdd"
 )
 
@@ -34,7 +36,7 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 	if !slices.ContainsFunc(blocks, isTruncated) {
 		return nil
 	}
-	t, within := &Truncation{Followed: bdd.True}, 1.0
+	t := &Truncation{Followed: bdd.True}
 	for _, b := range blocks {
 		if g := b.Group; isTruncated(b) {
 			share := b.Pi[g.Truncated]
@@ -42,24 +44,20 @@ func (s *Structure) truncationOf(root model.Target) *Truncation {
 			t.Entered += share / g.Chain.TruncatedTime / g.Steady[0]
 			t.missedOutageRate += share/(1-share)/g.Chain.TruncatedTime + share*g.Chain.OutageRate()
 			t.Share += share * (1 - t.Share)
-			within *= 1 - share
 		}
 	}
-	for _, b := range blocks { // all blocks go on moving meanwhile
-		for _, m := range b.Moves {
-			t.missedOutageRate += t.Share / within * m.Rate
-		}
-	}
+	moves := lists.FlatMap(blocks, func(b *Block) []renewal.Move { return b.Moves }) // all blocks go on moving meanwhile
+	t.missedOutageRate += t.Share / (1 - t.Share) * lists.Sum(moves, func(m renewal.Move) float64 { return m.Rate })
 	return t
 }
 
 // Bound returns bounds on the long-run fraction x that allow for the omitted states. The argument least is the part of x that falls in
-// the kept states.
+// the kept states. The error that x has already is added on both sides.
 func (t *Truncation) Bound(x value.Interval, least float64) value.Interval {
 	if t == nil {
 		return x
 	}
-	return value.Bracket(least, x.Best, min(1, least+t.Share))
+	return value.Bracket(max(0, least-(x.Best-x.Low)), x.Best, min(1, least+t.Share+(x.High-x.Best)))
 }
 
 // BoundRate is like Bound for a frequency x. The truncated chain underestimates the time in the kept states by at most the fraction t.Share.
@@ -67,7 +65,7 @@ func (t *Truncation) BoundRate(x value.Interval, least float64) value.Interval {
 	if t == nil {
 		return x
 	}
-	return value.Bracket(least, x.Best, x.High/(1-t.Share)+t.missedOutageRate)
+	return value.Bracket(max(0, least-(x.Best-x.Low)), x.Best, x.High/(1-t.Share)+t.missedOutageRate)
 }
 
 // BoundAt returns bounds on x, a probability at a given time after the start. It assumes that the limit on failures is exceeded no more
