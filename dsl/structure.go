@@ -180,7 +180,13 @@ func (b *builder) leaf(part int, at syntax.Node) int {
 }
 
 func (b *builder) leavesOf(parts []int, at syntax.Node) []int {
-	b.sys.Nodes = withRoom(b.sys.Nodes, len(parts))
+	missing := 0
+	for _, part := range parts {
+		if part >= len(b.leaves) || b.leaves[part] == model.None {
+			missing++
+		}
+	}
+	b.sys.Nodes = withRoom(b.sys.Nodes, missing)
 	nodes := make([]int, len(parts))
 	for i, part := range parts {
 		nodes[i] = b.leaf(part, at)
