@@ -8,25 +8,42 @@ import (
 	"sync"
 	"unicode/utf8"
 
+	"nines/dsl/syntax"
 	"nines/model"
 )
 
 var (
-	didYouMean = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("^did you mean (?:[a-z]+ )?[`\"]([^`\"]+)[`\"]") })
-	simple     = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL_\d][\pL\pN\pM_.%-]*`) })
+	didYouMean  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("^did you mean (?:[a-z]+ )?[`\"]([^`\"]+)[`\"]") })
+	leadingWord = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL_\d][\pL\pN\pM_.%-]*`) })
 )
 
 // addSuggestedEdit turns a "did you mean" hint into an edit that replaces the word at the position, keeping any index.
 func (r *reporter) addSuggestedEdit(d *diagnostic) {
-	found, file := didYouMean().FindStringSubmatch(d.Help), r.files[d.Pos.File]
-	if found == nil || file == nil || d.Pos.Line == 0 {
+	if found := didYouMean().FindStringSubmatch(d.Help); found != nil {
+		r.replaceWord(d, found[1])
+	}
+}
+
+// replaceWord gives d an edit that replaces the first word at its position. An index after that word is kept.
+func (r *reporter) replaceWord(d *diagnostic, replacement string) {
+	file := r.files[d.Pos.File]
+	if file == nil || d.Pos.Line == 0 {
 		return
 	}
-	from := offset(file.text, d.Pos.Line, d.Pos.Column)
-	word := simple().Find(file.text[from:])
+	word := leadingWord().Find(file.text[offset(file.text, d.Pos.Line, d.Pos.Column):])
 	at := d.Pos
-	if at.EndLine, at.EndColumn = at.Line, at.Column+len([]rune(string(word))); len(word) > 0 && (d.Pos.EndLine > at.Line || at.EndColumn <= d.Pos.EndColumn) {
-		d.edit(at, found[1])
+	at.EndLine = at.Line
+	at.EndColumn = at.Column + utf8.RuneCount(word)
+	if len(word) > 0 && (d.Pos.EndLine > at.Line || at.EndColumn <= d.Pos.EndColumn) {
+		d.edit(at, replacement)
+	}
+}
+
+// correctSpelling gives d an edit that replaces the misspelled word at its position with the nearest candidate.
+// If two candidates are equally near, it adds no edit, because only the user knows which one was meant.
+func (r *reporter) correctSpelling(d *diagnostic, typed string, candidates []string) {
+	if word := syntax.Correction(typed, candidates); word != "" {
+		r.replaceWord(d, word)
 	}
 }
 

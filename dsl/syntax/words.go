@@ -111,6 +111,18 @@ func suggest(got string, words []string) string {
 	return model.Nearest(got, slices.DeleteFunc(slices.Clone(words), func(word string) bool { return word == got }))
 }
 
+// Correction returns the candidate that can safely replace a misspelled word. It returns "" if no candidate is near,
+// or if two are equally near.
+func Correction(typed string, candidates []string) string {
+	// Nearest prefers the first of equally near candidates, so a tie shows when their order is reversed.
+	reversed := slices.Clone(candidates)
+	slices.Reverse(reversed)
+	if word := suggest(typed, candidates); word == suggest(typed, reversed) {
+		return word
+	}
+	return ""
+}
+
 // either joins words for a sentence: "a, b or c".
 func either(words []string) string {
 	last := len(words) - 1
