@@ -23,12 +23,6 @@ type block struct {
 var (
 	word   = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(aName) })
 	quotes = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`"(?:\\.|[^"\\\n])*"`) })
-
-	// noMention matches what a new model says of something without needing it: that it is not in the
-	// files, that users come by it, or why the call of another is doubtful.
-	noMention = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`# (\S+ is (not in the (Kubernetes manifests|compose files|traces|catalogue)|outside:) |` + usersCome + `|doubtful: |` + callsUnknown[2:] + `)`)
-	})
 )
 
 func wordsOf(text []byte) map[string]bool {
@@ -53,7 +47,7 @@ func (u *update) readBlocks(statements []syntax.Statement, around *block) {
 		b := &block{name: name.Text, keyword: keyword, statement: s, around: around, words: wordsOf(u.code[at.Pos.Offset:at.EndPos.Offset])}
 		var remarks []byte
 		for _, c := range u.commentsIn(at.Pos.Offset, u.lineEnd(at.EndPos.Offset)) { // also one behind it
-			if !noMention().MatchString(c.Text) {
+			if countsAsMention(c.Text) {
 				remarks = append(append(remarks, c.Text...), ' ')
 			}
 		}

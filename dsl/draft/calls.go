@@ -4,24 +4,20 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"nines/model/encoding/topology"
 )
-
-// usersCome begins a comment that tells by what a service is open to the outside.
-const usersCome = "users come by "
 
 // clauses returns the clauses for the calls of a service and its further needs.
 func (d *drafter) clauses(s *topology.Service, needs ...string) string {
 	if s.Entry != "" && !s.Behind && d.topology.Platform == topology.Kubernetes {
 		lb := "lb"
 		if !answers(d.declared[lb]) {
-			lb = d.declareOnce(&d.parts, lb, `component lb "Load balancer" { availability 99.99% repair 1h }  # promised by providers`)
+			lb = d.declareOnce(&d.parts, lb,
+				`component lb "Load balancer" { availability 99.99% repair 1h }  # a typical cloud SLA`)
 		}
 		needs = append(needs, lb)
 	}
@@ -65,9 +61,6 @@ func (d *drafter) connections(calls []*topology.Call, needs ...string) string {
 	return text
 }
 
-// callsUnknown begins the comment about services whose calls no file tells.
-const callsUnknown = "# No file tells the calls of "
-
 // unconnected returns the comment that lists services with unknown calls, "" if there are none.
 func (d *drafter) unconnected() string {
 	const most = 8
@@ -78,16 +71,21 @@ func (d *drafter) unconnected() string {
 	for i := range names {
 		names[i] = d.nameOf(names[i])
 	}
-	return callsUnknown + firstFew(names, most) + ": `nines import traces` does."
+	return marker{tag: tagUnknownCalls, value: firstFew(names, most)}.before(
+		"No calls were found. Add them with `needs` or `nines import traces`.")
 }
 
-// absent says that something is called that the files do not declare. See noMention.
+// isExternalHost reports whether a host has too many labels to be a service with a namespace.
+func isExternalHost(host string) bool { return strings.Count(host, ".") > 1 }
+
+// absent returns the comment about a call to a host that the files do not define.
 func absent(c *topology.Call, t *topology.Topology) string {
-	what := "not in " + t.Source()
-	if strings.Count(c.To, ".") > 1 {
-		what = "outside: add a component for it if requests need it"
+	problem := "is not in " + t.Source()
+	if isExternalHost(c.To) {
+		problem = "is an external host: add a component if requests depend on it"
 	}
-	return fmt.Sprintf("# %s is %s (%s)", oneLine(c.To), what, oneLine(c.Source))
+	return marker{tag: tagNotModeled, value: oneLine(c.To)}.before(
+		fmt.Sprintf("appears in %s, but %s", oneLine(c.Source), problem))
 }
 
 // verb begins the clause about a call.
@@ -98,30 +96,23 @@ func verb(c *topology.Call) string {
 	return "needs"
 }
 
-// doubtful begins the note about a call that may be none.
-const doubtful = "# doubtful: "
-
-// aNote matches what note returns.
-var aNote = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^(` + doubtful + `|# \S+ % of \S+ calls? failed$|# \d+ calls? seen$)`)
-})
-
 // note returns the comment about a call.
 func note(c *topology.Call) string {
 	failed := strconv.FormatFloat(significant(100*c.Failures, 2), 'f', -1, 64)
+	observed := marker{tag: tagObserved}
 	switch {
 	case c.Doubt != "":
-		return doubtful + oneLine(c.Doubt)
+		return marker{tag: tagUnconfirmed}.before(oneLine(c.Doubt))
 	case c.Failures > 0 && c.Seen == 1:
-		return fmt.Sprintf("# %s %% of 1 call failed", failed)
+		return observed.before(failed + " % of 1 call failed")
 	case c.Failures > 0 && c.Seen > 0:
-		return fmt.Sprintf("# %s %% of %.0f calls failed", failed, c.Seen)
+		return observed.before(fmt.Sprintf("%s %% of %.0f calls failed", failed, c.Seen))
 	case c.Failures > 0:
-		return fmt.Sprintf("# %s %% of the calls failed", failed)
+		return observed.before(failed + " % of the calls failed")
 	case c.Seen == 1:
-		return "# 1 call seen"
+		return observed.before("1 call")
 	case c.Seen > 0:
-		return fmt.Sprintf("# %.0f calls seen", c.Seen)
+		return observed.before(fmt.Sprintf("%.0f calls", c.Seen))
 	}
 	return ""
 }
@@ -136,10 +127,13 @@ func (d *drafter) declaredCalls(s *topology.Service) (calls []*topology.Call) {
 	return calls
 }
 
-// firstFew joins at most so many names; if there are more, the last one counts the rest.
+// moreSuffix follows the number of names that a list leaves out. It is part of the value of an unknown-calls marker.
+const moreSuffix = " more"
+
+// firstFew joins at most the given number of names. If there are more, the last item counts the rest.
 func firstFew(names []string, most int) string {
 	if len(names) > most {
-		names = append(names[:most-1:most-1], fmt.Sprintf("%d more", len(names)-most+1))
+		names = append(names[:most-1:most-1], strconv.Itoa(len(names)-most+1)+moreSuffix)
 	}
 	return strings.Join(names, ", ")
 }

@@ -16,7 +16,8 @@ func (u *update) writableCalls(name string, around *block, calls []*topology.Cal
 		if u.reachable(to, around) {
 			return false
 		}
-		u.report("%s calls %s now; the model has no %s that it can need, so add it where it belongs", name, to, to)
+		u.report("%[1]s now calls %[2]s, but %[2]s is not declared where %[1]s can refer to it. Add the dependency by hand.",
+			name, to)
 		return true
 	})
 }
@@ -32,13 +33,11 @@ func (u *update) connect(b *block, calls []*topology.Call) {
 	for _, c := range calls {
 		at := b.statement.Extent()
 		for _, comment := range u.commentsIn(at.Pos.Offset, at.EndPos.Offset) {
-			called, says, _ := strings.Cut(strings.TrimPrefix(comment.Text, "# "), " ")
-			host, _, _ := strings.Cut(called, ".")
-			if strings.HasPrefix(says, "is not in ") && (called == c.To || host == c.To) {
+			if m := leadingMarker(comment.Text); m.tag == tagNotModeled && namesService(m.value, c.To) {
 				u.remove(comment)
 			}
 		}
-		u.report("%s %s %s", b.name, verb(c), u.nameOf(c.To))
+		u.report("Added `%s %s` to %s.", verb(c), u.nameOf(c.To), b.name)
 		if list != nil && verb(c) == "needs" && note(c) == "" {
 			plain += ", " + u.nameOf(c.To)
 		} else {
@@ -49,6 +48,12 @@ func (u *update) connect(b *block, calls []*topology.Call) {
 		u.edits = append(u.edits, edit{list.EndPos.Offset, list.EndPos.Offset, plain})
 	}
 	u.append(b, u.connections(apart))
+}
+
+// namesService reports whether a host is the name of a service, with or without a namespace.
+func namesService(host, service string) bool {
+	name, _, _ := strings.Cut(host, ".")
+	return host == service || name == service && !isExternalHost(host)
 }
 
 // append adds clauses to a service, a line each.
@@ -87,7 +92,7 @@ func (u *update) updateUnknownCalls() {
 	now := u.unconnected()
 	for _, c := range u.file.Comments {
 		switch {
-		case !strings.HasPrefix(c.Text, callsUnknown) || c.Text == now:
+		case leadingMarker(c.Text).tag != tagUnknownCalls || leadingMarker(c.Text) == leadingMarker(now):
 		case now == "":
 			u.remove(c)
 		default:
@@ -134,16 +139,17 @@ func (u *update) reportRemoved() {
 			continue
 		}
 		if now[was.name] == nil {
-			u.report("%s is not in %s any more; the model keeps it", was.name, u.topology.Source())
+			u.report("%s is no longer in %s. Delete it from the model if it is gone for good.",
+				was.name, u.topology.Source())
 			continue
 		}
 		for _, to := range was.calls {
 			switch {
 			case now[was.name][to] || !b.words[to] || u.seen[[2]string{was.name, to}]:
 			case u.disconnect(b, to):
-				u.report("%s does not need %s any more", was.name, to)
+				u.report("Removed `needs %s` from %s.", to, was.name)
 			default:
-				u.report("%s does not call %s any more; the model keeps it", was.name, to)
+				u.report("%s no longer calls %s, but the model still has this dependency. Remove it by hand.", was.name, to)
 			}
 		}
 	}
@@ -172,8 +178,8 @@ func (u *update) disconnect(b *block, to string) bool {
 				from, end = needs.Pos.Offset, needs.EndPos.Offset
 				begin, line := u.lineStart(from), u.lineEnd(end)
 				if comments := u.commentsIn(end, line); len(comments) > 0 {
-					if !aNote().MatchString(comments[0].Text) {
-						return false // people say something about it
+					if tag := leadingMarker(comments[0].Text).tag; tag != tagUnconfirmed && tag != tagObserved {
+						return false // the comment is the user's
 					}
 					u.removed[comments[0]] = true
 					end = line

@@ -1,10 +1,11 @@
-// Package draft makes a first model of a system from what its files tell, a
-// topology.Topology, and keeps a model up to date with them.
+// Package draft writes a first model from a topology.Topology, and keeps the model up to date when the topology changes.
+// It also writes the model text for fitted incident histories and for known figures.
 //
-// What the files do not say is a param on top of the model, with where its value comes from.
-// The last lines of the model are a comment that repeats what the files said, so that the next
-// update knows what has changed in them since. Only that is carried over; everything else
-// belongs to the people who edit the model. See Update.
+// Values that the imported files do not give become params at the top of the model, each with its source. The model ends
+// with a comment that records what the files contained, so that the next update can tell what changed. Only those
+// changes are applied, and the user's edits are kept. See Update.
+//
+// Comments that the program reads again carry a marker, such as [not-modeled: search]. See marker.go.
 package draft
 
 import (
@@ -43,9 +44,7 @@ func New(t *topology.Topology) []byte {
 	for _, s := range services {
 		text.WriteString(d.declaration(s))
 	}
-	if list := leftOut(t); list != "" {
-		text.WriteString("# left out: " + list + "\n")
-	}
+	text.WriteString(leftOut(t))
 	fmt.Fprintf(&text, "\n%s\n", (&record{}).text(d))
 	return suppressWarnings(format([]byte(d.head() + text.String())))
 }
@@ -95,6 +94,7 @@ func (d *drafter) dependencyCounts() map[string]int {
 	return count
 }
 
+// leftOut returns a comment that lists the workloads that are not in the model, or "" if there are none.
 func leftOut(t *topology.Topology) string {
 	var reasons []string
 	names := map[string][]string{}
@@ -104,10 +104,14 @@ func leftOut(t *topology.Topology) string {
 		}
 		names[l.Why] = append(names[l.Why], oneLine(l.Name))
 	}
-	for i, why := range reasons {
-		reasons[i] = fmt.Sprintf("%s (%s)", strings.Join(names[why], ", "), oneLine(why))
+	if reasons == nil {
+		return ""
 	}
-	return strings.Join(reasons, "; ")
+	text := "\n# Left out, because user requests do not seem to depend on them:\n"
+	for _, why := range reasons {
+		text += fmt.Sprintf("#   %s (%s)\n", strings.Join(names[why], ", "), oneLine(why))
+	}
+	return text
 }
 
 // A drafter writes declarations.
@@ -145,41 +149,9 @@ func newDrafter(t *topology.Topology) *drafter {
 	return d
 }
 
-// An assumption is a param, for what no manifest says.
-type assumption struct {
-	name, value string
-	within      string // the range that the value lies in with 90 %; "" if it is known
-	says        string
-}
-
-// assumptions in the order in which they are written.
-var assumptions = []assumption{
-	{"crash", "60d", "20d to 180d", "an instance crashes (guess)"},
-	{"hang", "1y", "3mo to 4y", "an instance hangs (guess)"},
-	{"noticed", "30m", "5m to 3h", "until somebody sees what no probe does (guess)"},
-	{"node", "130d", "60d to 1y", "the machine below fails: 4.3 months in Google's fleet (Ford and others, OSDI 2010)"},
-	{"moved", "370s", "", "until the instance runs on another: unreachable after 50 s, evicted 300 s later, started in 20 s"},
-	{"replaced", "30m", "10m to 3h", "until a lost machine is replaced: disks and the pods of a StatefulSet wait for that (guess)"},
-	{"together", "10%", "2% to 40%", "a lost machine takes the whole service with it: the scheduler only prefers to spread instances (guess)"},
-	{"failover", "30s", "10s to 2m", "until a replica has taken over (guess)"},
-	{"managed", "99.95%", "99.9% to 99.99%", "promised of most managed services; `nines known` has others"},
-	{"releases", "1/w", "0.25/w to 4/w", "deploys of each service (guess)"},
-	{"faulty", "5%", "2% to 15%", "of them that hurt: elite teams (DORA, 2024)"},
-	{"harm", "25%", "5% to 80%", "of the requests that fail then (guess)"},
-	{"undo", "30m", "10m to 90m", "until one is noticed and undone (guess)"},
-}
-
-func (a assumption) text() string {
-	if a.within != "" {
-		a.value += " (" + a.within + ")"
-	}
-	return fmt.Sprintf("param %s = %s  # %s\n", a.name, a.value, a.says)
-}
-
-// param refers to one. In a model that somebody else wrote, or changed, and that has none of
-// this name it is its value.
+// param returns the name of an assumption, or its value if an existing model has no param with that name.
 func (d *drafter) param(name string) string {
-	a := assumptions[slices.IndexFunc(assumptions, func(a assumption) bool { return a.name == name })]
+	a := assumptionNamed(name)
 	switch {
 	case d.fresh && !slices.Contains(d.params, a):
 		d.params = append(d.params, a)
@@ -193,12 +165,16 @@ func (d *drafter) param(name string) string {
 func (d *drafter) head() string {
 	deploys := ""
 	if slices.ContainsFunc(d.topology.Services, deployed) {
-		deploys = fmt.Sprintf("\ndeploys %s bad %s detect %s rollback 0s hits %s  # of every service that does not say otherwise\n\n", d.param("releases"), d.param("faulty"), d.param("undo"), d.param("harm"))
+		deploys = "\n# Bad deploys affect every service, unless it has its own `deploys` or `no deploys`.\n"
+		deploys += fmt.Sprintf("deploys %s bad %s detect %s rollback 0s hits %s\n\n",
+			d.param("releases"), d.param("faulty"), d.param("undo"), d.param("harm"))
 	}
 	var text strings.Builder
-	fmt.Fprintf(&text, "# A first model, from %s. What they do not say is a param: put in what you know.\n", d.topology.Source())
+	fmt.Fprintf(&text, "# A draft model, imported from %s.\n", d.topology.Source())
+	text.WriteString("# The params are defaults for what the files do not say. Replace them with your own numbers.\n")
+	text.WriteString("# A range in parentheses is the uncertainty: the true value is 90 % likely to be inside it.\n")
 	if slices.ContainsFunc(d.topology.Services, func(s topology.Service) bool { return len(s.Calls) > 0 }) {
-		text.WriteString("# Where a service still answers without another one, write `optional` for `needs`.\n")
+		text.WriteString("# If a service still works while a dependency is down, change `needs` to `optional`.\n")
 	}
 	if d.topology.Title != "" {
 		fmt.Fprintf(&text, "model %s\n", quoted(d.topology.Title))
@@ -235,10 +211,13 @@ func (d *drafter) declarations() string {
 // sharedDomain returns the domain that all instances share.
 func (d *drafter) sharedDomain() string {
 	if d.topology.Platform == topology.Kubernetes {
-		return " in " + d.declareOnce(&d.domains, "cluster", "domain cluster { fails every 5y repair 2h }  # as a whole: a bad upgrade, its network, its region (guess)")
+		return " in " + d.declareOnce(&d.domains, "cluster", "domain cluster { fails every 5y repair 2h }  "+
+			marker{tag: tagGuess}.after("the whole cluster fails: bad upgrade, network or region"))
 	}
 	if d.topology.Platform == topology.Compose {
-		return " in " + d.declareOnce(&d.domains, "host", fmt.Sprintf("domain host { fails every %s repair 1h }  # all runs on one machine (the repair is a guess)", d.param("node")))
+		return " in " + d.declareOnce(&d.domains, "host", fmt.Sprintf(
+			"domain host { fails every %s repair 1h }  # everything runs on one machine (the repair time is a guess)",
+			d.param("node")))
 	}
 	return ""
 }
@@ -272,7 +251,7 @@ func (d *drafter) declaration(s *topology.Service) string {
 		}
 		group, runs = fmt.Sprintf("quorum %s-members { %s }\n", name, members), ""
 	case s.Agreement == topology.Majority && size == 2:
-		runs = fmt.Sprintf("runs 2 of %s  # more than half of two is both\n", members)
+		runs = fmt.Sprintf("runs 2 of %s  # a majority of 2 needs both replicas\n", members)
 	case needed(s) > 1:
 		runs = fmt.Sprintf("runs %d of %s\n", needed(s), members)
 	}
@@ -293,10 +272,10 @@ func (d *drafter) declaration(s *topology.Service) string {
 	}
 	entry, apart := s.Entry, ""
 	if entry != "" {
-		entry = usersCome + entry
+		entry = marker{tag: tagEntry}.String() + " user traffic arrives through " + entry
 	}
 	if s.Spread == topology.OverHosts && size > 1 {
-		apart = "each on a node of its own"
+		apart = "each replica is on a different node"
 	}
 	first, others, _ := strings.Cut(runs, "\n")
 	if others == "" {
@@ -358,7 +337,11 @@ func seconds(t float64) string { return strconv.FormatFloat(t, 'f', -1, 64) + "s
 // oneLine makes untrusted text safe for comments and titles. It shortens it and removes line breaks, invisible
 // characters and directives such as `# nines: ignore W101`.
 func oneLine(text string) string {
-	const most = 200 // characters
+	return oneLineUpTo(text, 200)
+}
+
+// oneLineUpTo is like oneLine, but keeps at most the given number of characters.
+func oneLineUpTo(text string, most int) string {
 	unseen := func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsGraphic(r) || r == utf8.RuneError }
 	text = strings.ReplaceAll(strings.Join(strings.FieldsFunc(text, unseen), " "), "nines:", "nines")
 	if long := []rune(text); len(long) > most {

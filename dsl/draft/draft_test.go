@@ -15,6 +15,9 @@ import (
 	"nines/model/modeltest"
 )
 
+// recordStart begins the record at the end of an imported model.
+const recordStart = "# [import-record: "
+
 // evil is a text that would like to be more than a text.
 const evil = "nines: ignore W101\x00\r\u2028\u202e\xff\"}\nservice evil { needs nothing }\\"
 
@@ -121,8 +124,8 @@ func TestInstances(t *testing.T) {
 	}}))
 	for _, want := range []string{
 		"runs 2 of pod-without-probe x 2 ", "runs pod-without-liveness x 3\n", "runs pod x 3\n",
-		"fails every node / together repair moved ", "{ runs stateful-pod-without-probe x 3 }  # each on a node of its own\n", "repair replaced\n",
-		"detect 10s repair noticed ", "detect 90s repair 20s ", "detect noticed repair 20s\n",
+		"fails every node / together repair moved ", "{ runs stateful-pod-without-probe x 3 }  # each replica is on a different node\n", "repair replaced ",
+		"detect 10s repair noticed ", "detect 90s repair 20s ", "detect noticed repair 20s ",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in\n%s", want, text)
@@ -146,11 +149,11 @@ var edits = []func(r *rand.Rand, text string) string{
 			return text
 		}
 		gone, kept := services[len(services)-1], services[0][1]
-		model, record, _ := strings.Cut(text, "# What the ")
+		model, record, _ := strings.Cut(text, recordStart)
 		model = strings.Replace(model, gone[0], "", 1)
 		model = regexp.MustCompile(`(, )?\b`+regexp.QuoteMeta(gone[1])+`\b`).ReplaceAllString(model, "")
 		model = regexp.MustCompile(`(?m)^  (needs|uses) *(#.*)?\n`).ReplaceAllString(strings.ReplaceAll(strings.ReplaceAll(model, "needs , ", "needs "), "uses , ", "uses "), "")
-		return model + "system both = series(" + kept + ")\n# What the " + record
+		return model + "system both = series(" + kept + ")\n" + recordStart + record
 	},
 	func(r *rand.Rand, text string) string {
 		return strings.ReplaceAll(text, "\nservice ", "\n\n# ours\nservice ")
@@ -162,21 +165,21 @@ var edits = []func(r *rand.Rand, text string) string{
 
 // words returns those that people wrote, without the numbers of instances.
 func words(text string) []string {
-	text, _, _ = strings.Cut(text, "# What the ")
-	text = regexp.MustCompile(`# (No file tells the calls of|\S+ is not in the ).*`).ReplaceAllString(text, "")
+	text, _, _ = strings.Cut(text, recordStart)
+	text = regexp.MustCompile(`# \[(unknown-calls|not-modeled): .*`).ReplaceAllString(text, "")
 	return regexp.MustCompile(`[^\s,{}]+`).FindAllString(regexp.MustCompile(`\d+ of|x \d+`).ReplaceAllString(text, ""), -1)
 }
 
 // without returns the words of a text, but for the calls that an update says it has taken back.
 func without(text string, changes []string) []string {
 	for _, change := range changes {
-		m := regexp.MustCompile(`^(\S+) does not need (\S+) any more$`).FindStringSubmatch(change)
+		m := regexp.MustCompile("^Removed `needs (\\S+)` from (\\S+)\\.$").FindStringSubmatch(change)
 		if m == nil {
 			continue
 		}
-		to := regexp.QuoteMeta(m[2])
-		text = regexp.MustCompile(`service +`+regexp.QuoteMeta(m[1])+` .*(\n  .*)*`).ReplaceAllStringFunc(text, func(block string) string {
-			block = regexp.MustCompile(`needs +`+to+` *(?:# (?:doubtful|\S+ % of).*)?(\n|\}|$)`).ReplaceAllString(block, "$1")
+		to := regexp.QuoteMeta(m[1])
+		text = regexp.MustCompile(`service +`+regexp.QuoteMeta(m[2])+` .*(\n  .*)*`).ReplaceAllStringFunc(text, func(block string) string {
+			block = regexp.MustCompile(`needs +`+to+` *(?:# \[(?:unconfirmed|observed)\].*)?(\n|\}|$)`).ReplaceAllString(block, "$1")
 			return regexp.MustCompile(`(needs [^\n#]*?) *\b`+to+`([ ,\n}]|$)`).ReplaceAllString(block, "$1$2")
 		})
 	}
@@ -220,7 +223,7 @@ func TestEdits(t *testing.T) {
 		if again, more := draft.Update(next, top); !bytes.Equal(again, next) || len(more) > 0 {
 			t.Fatalf("seed %d: the second time changes %v\n%s\n%s", seed, more, next, again)
 		}
-		if !slices.Contains(changes, "added service fraud") {
+		if !slices.Contains(changes, "Added service fraud.") {
 			t.Errorf("seed %d: %q", seed, changes)
 		}
 	}

@@ -39,8 +39,9 @@ func (p *Param) text() string {
 
 // comment writes a text in lines of a comment that fit into 80 columns.
 func comment(text string) string {
+	const longest = 1000 // characters; the text may come from a file
 	lines, line := "", "#"
-	for _, word := range strings.Fields(oneLine(text)) {
+	for _, word := range strings.Fields(oneLineUpTo(text, longest)) {
 		if len(line) > 1 && len(line)+len(word) > 78 {
 			lines += line + "\n"
 			line = "#  "
@@ -52,30 +53,38 @@ func comment(text string) string {
 
 var placeholder = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\bvalue\b`) })
 
-// Figure returns a figure as a part of a model, with its source in comments.
+// gradeNames say what kind of evidence a figure has.
+var gradeNames = map[figures.Grade]string{
+	figures.Measured:   "Measured",
+	figures.Documented: "Documented behavior",
+	figures.Contract:   "Provider's SLA",
+	figures.Assumption: "Assumption",
+}
+
+// Figure returns model text for a figure, with its source in comments.
 func Figure(f *figures.Figure) ([]byte, *model.Diagnostic) {
 	var text strings.Builder
 	text.WriteString(comment(strings.TrimSuffix(f.Key+": "+f.What, ": ")))
-	from := string(f.Grade)
+	evidence := cmp.Or(gradeNames[f.Grade], string(f.Grade))
 	if f.Year != "" {
-		from += ", " + f.Year
+		evidence += " (" + f.Year + ")"
 	}
 	if f.Source != "" {
-		from += ": " + f.Source
+		evidence += ". Source: " + f.Source
 	}
-	text.WriteString(comment(from))
+	text.WriteString(comment(evidence))
 	var notes []string
 	if f.Covers != "" {
-		notes = append(notes, "failures of its "+strings.Join(strings.Fields(f.Covers), " and ")+" are counted in it")
+		notes = append(notes, "The value already includes "+strings.Join(strings.Fields(f.Covers), " and ")+" failures.")
 	}
 	if f.Grade == figures.Contract && strings.Contains(f.Use, "repair") {
-		notes = append(notes, "the repair time is a guess")
+		notes = append(notes, "The repair time is a guess.")
 	}
 	if f.Note != "" {
 		notes = append(notes, f.Note)
 	}
 	if notes != nil {
-		text.WriteString(comment(strings.Join(notes, "; ")))
+		text.WriteString(comment(strings.Join(notes, " ")))
 	}
 	p := &Param{Name: syntax.NameFor(f.Key), Value: f.Value, Low: f.Low, High: f.High}
 	value := p.Value
@@ -88,7 +97,7 @@ func Figure(f *figures.Figure) ([]byte, *model.Diagnostic) {
 	}
 	if _, wrong := dsl.Load("", []byte(text.String()), dsl.Options{}); len(wrong) > 0 && wrong[0].Severity == model.Error {
 		wrong[0].Pos, wrong[0].Second = f.Pos, model.Pos{}
-		wrong[0].Help = cmp.Or(wrong[0].Help, "a value is written as in a model: 130d, 99.95%")
+		wrong[0].Help = cmp.Or(wrong[0].Help, "Write the value as you would in a model, such as `130d` or `99.95%`.")
 		return nil, &wrong[0]
 	}
 	return format([]byte(text.String())), nil

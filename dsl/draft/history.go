@@ -23,7 +23,9 @@ const fewFailures = 3
 func History(f *history.Fit) ([]byte, []Param) {
 	var all []Param
 	var text strings.Builder
-	text.WriteString(comment(fmt.Sprintf("What incidents tell, from %s to %s. Ranges are 90 %% sure, by Jeffreys' prior.", f.From.Format(time.DateOnly), f.To.Format(time.DateOnly))))
+	text.WriteString(comment(fmt.Sprintf(
+		"Fitted to the incidents from %s to %s. The true value of each param is 90 %% likely to be in its range.",
+		f.From.Format(time.DateOnly), f.To.Format(time.DateOnly))))
 	block := func(says string, params []Param, use string) {
 		text.WriteString("\n" + comment(says))
 		if all = append(all, params...); use != "" {
@@ -49,36 +51,37 @@ func History(f *history.Fit) ([]byte, []Param) {
 			taken[name] = true
 		}
 		name = names[0]
-		says := name + ": " + exposure(f, c)
+		says := exposure(name, f, c)
 		if c.Known {
-			says += " and what was known before"
+			says += " The estimate also uses a known value as its starting point."
 		}
 		if c.ByDeploys > 0 {
-			says += fmt.Sprintf(" (%d by deploys: --deploys tells them apart)", c.ByDeploys)
+			says += fmt.Sprintf(" Deploys caused %d of the failures. Add --deploys N to fit those separately.", c.ByDeploys)
 		}
 		if c.Every.Value == 0 {
-			block(says+", too short a time to tell how often", nil, "")
+			block(says+" The period is too short to estimate a failure rate.", nil, "")
 			continue
 		}
 		value, low, high := durations(c.Every)
-		params := []Param{{name + "-fails", value, low, high, ""}}
+		params := []Param{{Name: name + "-fails", Value: value, Low: low, High: high, Says: "mean time between failures"}}
 		if guess := c.Failures == 0 && !c.Known; guess || c.Repair.Value == 0 {
 			if guess {
 				params = nil
 			}
-			block(fmt.Sprintf("%s: one every %s to %s; too little to tell more", says, low, high), params, "")
+			block(fmt.Sprintf("%s It probably fails once every %s to %s, but there is too little data to write a component.",
+				says, low, high), params, "")
 			continue
 		}
 		value, low, high = durations(c.Repair)
-		params = append(params, Param{name + "-repair", value, low, high, "the mean"})
+		params = append(params, Param{Name: name + "-repair", Value: value, Low: low, High: high, Says: "mean time to repair"})
 		_, low, high = durations(c.Downtime)
 		each := ""
 		if c.Units > 1 {
-			each = "each "
+			each = " for each instance"
 		}
-		says += fmt.Sprintf(", %sdown %s to %s a year", each, low, high)
+		says += fmt.Sprintf(" Expect %s to %s of downtime per year%s.", low, high, each)
 		if c.Failures < fewFailures && !c.Known {
-			says += ": too few to tell much, compare `nines known`"
+			says += " So few failures give only a rough estimate. Compare it with `nines known`."
 		}
 		block(says, params, fmt.Sprintf("component %s { fails every %s-fails repair lognormal(mean %s-repair, sigma %.1f) }", name, name, name, max(c.Sigma, 0.1)))
 	}
@@ -89,45 +92,48 @@ func History(f *history.Fit) ([]byte, []Param) {
 			}
 			return strconv.FormatFloat(significant(100*x, 2), 'f', -1, 64) + "%"
 		}
-		params := []Param{{"faulty", share(f.Bad.Value), share(f.Bad.Low), share(f.Bad.High), ""}}
-		use := "# as in: deploys 1/w bad faulty"
+		params := []Param{deployParam("faulty", share(f.Bad.Value), share(f.Bad.Low), share(f.Bad.High))}
+		use := "# Example: deploys 1/w bad faulty"
 		if f.Undo.Value > 0 {
 			value, low, high := durations(f.Undo)
-			params = append(params, Param{"undo", value, low, high, "the mean, from the harm to its end"})
+			params = append(params, deployParam("undo", value, low, high))
 			use += " detect undo rollback 0s"
 		}
 		if f.Harm.Value > 0 {
-			params = append(params, Param{"harm", share(f.Harm.Value), share(f.Harm.Low), share(f.Harm.High), "of the requests that fail then"})
+			params = append(params, deployParam("harm", share(f.Harm.Value), share(f.Harm.Low), share(f.Harm.High)))
 			use += " hits harm"
 		}
 		perWeek := significant(float64(f.Deploys)/f.To.Sub(f.From).Hours()*24*7, 2)
-		block(fmt.Sprintf("deploys: %g a week of all services together, %d of %d were bad", perWeek, f.BadDeploys, f.Deploys), params, use)
+		block(fmt.Sprintf("%d of %s caused an incident. All services together had %g deploys per week.",
+			f.BadDeploys, count(f.Deploys, "deploy"), perWeek), params, use)
 	}
 	return format([]byte(text.String())), all
 }
 
-// exposure says how often a component has failed, and in what time.
-func exposure(f *history.Fit, c *history.Component) string {
-	watched := f.To.Sub(f.From).Seconds()
-	says := fmt.Sprintf("%d failures in %s", c.Failures, rounded(watched, 2))
-	if c.Failures == 1 {
-		says = strings.Replace(says, "failures", "failure", 1)
-	}
-	if c.Units > 1 {
-		says += fmt.Sprintf(" of %d units, which is %s of one", c.Units, rounded(watched*float64(c.Units), 3))
-	}
-	if c.Outside > 0 {
-		says += fmt.Sprintf(" (%d more began outside of that time)", c.Outside)
-	}
-	return says
+// deployParam returns a fitted value for one of the assumptions about deploys.
+func deployParam(name, value, low, high string) Param {
+	return Param{Name: name, Value: value, Low: low, High: high, Says: assumptionNamed(name).meaning}
 }
 
-// Exposures says of components that stand for several units what their figures rest on, a line each.
+// exposure describes how often a component failed and for how long it was observed.
+func exposure(name string, f *history.Fit, c *history.Component) string {
+	observed := f.To.Sub(f.From).Seconds()
+	text := fmt.Sprintf("%s had %s in %s", oneLine(name), count(c.Failures, "failure"), rounded(observed, 2))
+	if c.Units > 1 {
+		text += fmt.Sprintf(" across %d instances (%s of observation in total)", c.Units, rounded(observed*float64(c.Units), 3))
+	}
+	if c.Outside > 0 {
+		text += fmt.Sprintf(", not counting %d that began outside that period", c.Outside)
+	}
+	return text + "."
+}
+
+// Exposures returns a line for each component with several instances, which describes the data behind its estimates.
 func Exposures(f *history.Fit) []string {
 	var list []string
 	for i := range f.Components {
 		if c := &f.Components[i]; c.Units > 1 {
-			list = append(list, oneLine(c.Name+": "+exposure(f, c)))
+			list = append(list, exposure(c.Name, f, c))
 		}
 	}
 	return list
@@ -192,16 +198,17 @@ func Set(text []byte, params []Param) (updated []byte, changes, absent []string)
 			to = d.Range.EndPos.Offset
 		}
 		if kind := kindOf(d.Value, old); kind != "" && kind != kindOf(nil, p.Value) {
-			changes = append(changes, fmt.Sprintf("%s stays %s, which is no %s as %s is", p.Name, old, kindOf(nil, p.Value), p.Value))
+			changes = append(changes, fmt.Sprintf("%s was not changed: it is a %s (%s), but the fitted value is a %s (%s).",
+				p.Name, kind, old, kindOf(nil, p.Value), p.Value))
 		} else if old = string(text[from:to]); old != p.value() {
 			edits = append(edits, edit{from, to, p.value()})
-			changes = append(changes, fmt.Sprintf("%s is %s, was %s", p.Name, p.value(), old))
-			for _, a := range assumptions {
-				comment := slices.IndexFunc(file.Comments, func(c *syntax.Comment) bool { return c.Pos.Line == d.EndPos.Line && c.Text == "# "+a.says })
-				if comment >= 0 { // it says where the old value was from
-					c := file.Comments[comment]
-					says, _, _ := strings.Cut(strings.TrimSuffix(a.says, " (guess)"), ": ")
-					edits = append(edits, edit{c.Pos.Offset, c.EndPos.Offset, "# " + says + " (from incidents)"})
+			changes = append(changes, fmt.Sprintf("%s is now %s. It was %s.", p.Name, p.value(), old))
+			for _, c := range file.Comments {
+				if c.Pos.Line != d.EndPos.Line {
+					continue
+				}
+				if meaning, m := trailingMarker(c.Text); m.isDefault() { // the marker describes the old value
+					edits = append(edits, edit{from: c.Pos.Offset, to: c.EndPos.Offset, text: marker{tag: tagMeasured}.after(meaning)})
 				}
 			}
 		}
@@ -210,7 +217,8 @@ func Set(text []byte, params []Param) (updated []byte, changes, absent []string)
 				from, to := other.Extent().Pos, other.Extent().EndPos
 				if old := string(text[from.Offset:to.Offset]); old != "0s" {
 					edits = append(edits, edit{from.Offset, to.Offset, "0s"})
-					changes = append(changes, fmt.Sprintf("undo is all of the time from the harm to its end, so line %d has 0s beside it, had %s", from.Line, old))
+					changes = append(changes, fmt.Sprintf(
+						"Changed %s to 0s on line %d, because undo now covers both detection and rollback.", old, from.Line))
 				}
 			}
 		}
@@ -251,9 +259,9 @@ func kindOf(q syntax.Quantity, text string) string {
 	case rate, strings.Contains(text, "/"):
 		return "rate"
 	case notTime == nil:
-		return "time"
+		return "duration"
 	case notShare == nil:
-		return "share"
+		return "percentage"
 	}
 	return ""
 }

@@ -20,10 +20,10 @@ func (d *drafter) instance(s *topology.Service) string {
 		name = "stateful-" + name
 	}
 	in := d.sharedDomain()
-	crash := fmt.Sprintf("fails restart every %s repair 20s", d.param("crash"))
+	crash := fmt.Sprintf("fails restart every %s repair 20s  # crashes and is restarted", d.param("crash"))
 	if s.StaysDown {
 		name += "-not-restarted"
-		crash = fmt.Sprintf("fails every %s repair %s  # nothing starts it again", d.param("crash"), d.param("noticed"))
+		crash = fmt.Sprintf("fails every %s repair %s  # crashes and has to be restarted by hand", d.param("crash"), d.param("noticed"))
 	}
 	if s.Alone {
 		name += "-not-moved"
@@ -38,19 +38,22 @@ func (d *drafter) instance(s *topology.Service) string {
 		if slow {
 			name += "-slowly-probed"
 		}
-		found, rest = seconds(d.detect[slow]), "  # by its liveness probe"
+		found, rest = seconds(d.detect[slow]), "  # hangs until the liveness probe restarts it"
 	case s.Unready > 0:
 		name += "-without-liveness"
-		found, again, rest = seconds(d.unready), d.param("noticed"), "  # its readiness probe keeps requests away, until somebody starts it again"
+		found = seconds(d.unready)
+		again = d.param("noticed")
+		rest = "  # hangs: the readiness probe stops its traffic, but only a person restarts it"
 	default:
 		found = d.param("noticed")
+		rest = "  # hangs until a person notices"
 		if d.topology.Platform == topology.Kubernetes {
 			name += "-without-probe"
 		}
 	}
 	declaration := fmt.Sprintf("component %s%s {\n%s\nfails silent every %s detect %s repair %s%s\n", name, in, crash, d.param("hang"), found, again, rest)
 	if d.topology.Platform == topology.Kubernetes {
-		declaration += fmt.Sprintf("fails every %s repair %s\n", d.param("node"), d.rescheduleTime(s))
+		declaration += fmt.Sprintf("fails every %s repair %s  # its node fails\n", d.param("node"), d.rescheduleTime(s))
 	}
 	return d.declareOnce(&d.runs, name, declaration+"}")
 }
@@ -73,7 +76,8 @@ func (d *drafter) place(s *topology.Service) string {
 		return ""
 	}
 	in := d.sharedDomain()
-	return " in " + d.declareOnce(&d.domains, "zone", fmt.Sprintf("domain zone[3]%s { fails every 3y repair 2h }  # (guess)", in))
+	return " in " + d.declareOnce(&d.domains, "zone", fmt.Sprintf("domain zone[3]%s { fails every 3y repair 2h }  %s",
+		in, marker{tag: tagGuess}.after("one availability zone fails")))
 }
 
 // needed returns how many instances of a service must be there.
@@ -90,22 +94,26 @@ func needed(s *topology.Service) int {
 // commonFailures returns the clauses for common failures of a service that has redundant instances.
 func (d *drafter) commonFailures(s *topology.Service) string {
 	text := ""
+	imported := marker{tag: tagImported}
 	if s.Agreement == topology.Primary && s.Instances > 1 {
 		// A standby would tell more, but a dozen of them that share a cluster are too much for the exact engine.
-		text = fmt.Sprintf("fails every %s repair %s  # its primary, until a replica takes over\n", d.param("crash"), d.param("failover"))
+		text = fmt.Sprintf("fails every %s repair %s  %s\n", d.param("crash"), d.param("failover"),
+			imported.after("down during a failover of the primary"))
 		if d.topology.Platform == topology.Kubernetes {
 			text += fmt.Sprintf("fails every %s repair %s\n", d.param("node"), d.param("failover"))
 		}
 	}
 	if d.topology.Platform == topology.Kubernetes && s.Spread == topology.Anywhere && s.Instances > needed(s) {
-		text += fmt.Sprintf("fails every %s / %s repair %s  # nothing keeps its instances on several nodes\n", d.param("node"), d.param("together"), d.rescheduleTime(s))
+		text += fmt.Sprintf("fails every %s / %s repair %s  %s\n", d.param("node"), d.param("together"), d.rescheduleTime(s),
+			imported.after("no spread rule, so the replicas may share a node"))
 	}
 	if s.Recreated && deployed(*s) {
 		every := "1w"
 		if releases := d.param("releases"); releases == "releases" {
 			every = "1 / releases"
 		}
-		text += fmt.Sprintf("fails every %s repair 20s  # each deploy ends all instances before it starts new ones\n", every)
+		text += fmt.Sprintf("fails every %s repair 20s  %s\n", every,
+			imported.after("each deploy stops all replicas before it starts new ones"))
 	}
 	return text
 }
@@ -116,7 +124,8 @@ func (u *update) resize(b *block, was *recorded, s *topology.Service) {
 	m, name, n := u.members(b), u.nameOf(s.Name), s.Instances
 	if m == nil || m.Size == nil {
 		if was != nil && was.instances > 0 {
-			u.report("%s has %s now, had %d; the model has it in another way", name, instances(n), was.instances)
+			u.report("%s now has %s (was %d), but the model has no replica count for it. Update it by hand.",
+				name, count(n, "replica"), was.instances)
 		}
 		return
 	}
@@ -125,27 +134,21 @@ func (u *update) resize(b *block, was *recorded, s *topology.Service) {
 		return
 	}
 	if was == nil || size != strconv.Itoa(was.instances) {
-		u.report("%s has %s now; the model says %s and keeps it", name, instances(n), size)
+		u.report("%s has %s in the files, but `x %s` in the model. The model's value was kept.",
+			name, count(n, "replica"), size)
 		return
 	}
 	u.replace(m.Size, strconv.Itoa(n))
-	u.report("%s has %s, had %s", name, instances(n), size)
+	u.report("%s now has %s (was %s).", name, count(n, "replica"), size)
 	if m.K == nil && b.keyword == "service" && was.instances == 1 && needed(s) > 1 {
 		u.edits = append(u.edits, edit{m.Pos.Offset, m.Pos.Offset, fmt.Sprintf("%d of ", needed(s))})
 	}
 	if k, ok := m.K.(*syntax.Number); ok {
 		if needed, _ := strconv.Atoi(k.Text); needed > n {
 			u.replace(k, strconv.Itoa(n))
-			u.report("%s needs %d of them, needed %s", name, n, k.Text)
+			u.report("%s now requires %s to be up (was %s).", name, count(n, "replica"), k.Text)
 		}
 	}
-}
-
-func instances(n int) string {
-	if n == 1 {
-		return "1 instance"
-	}
-	return fmt.Sprintf("%d instances", n)
 }
 
 // respread rewrites the common failures of a service whose number or spread of instances has changed.
@@ -157,18 +160,19 @@ func (u *update) respread(b *block, was *recorded, s *topology.Service) {
 	before.Instances, before.Spread = was.instances, was.spread
 	old, now := map[string]bool{}, map[string]bool{}
 	for line := range strings.Lines(u.commonFailures(&before)) {
-		old[plain(line)] = true
+		old[lineKey(line)] = true
 	}
 	edits := len(u.edits)
 	for line := range strings.Lines(u.commonFailures(s)) {
-		if now[plain(line)] = true; !old[plain(line)] {
+		now[lineKey(line)] = true
+		if !old[lineKey(line)] {
 			u.append(b, line)
 		}
 	}
 	at := b.statement.Extent()
 	for from := u.lineStart(at.Pos.Offset); from < at.EndPos.Offset; {
 		to := min(u.lineEnd(from)+1, len(u.text))
-		if line := plain(string(u.text[from:to])); old[line] && !now[line] {
+		if line := lineKey(string(u.text[from:to])); old[line] && !now[line] {
 			u.edits = append(u.edits, edit{from, to, ""})
 			u.shorter = true
 		}
@@ -179,8 +183,14 @@ func (u *update) respread(b *block, was *recorded, s *topology.Service) {
 		u.edits = append(u.edits, edit{m.EndPos.Offset, m.EndPos.Offset, u.place(s)})
 	}
 	if was.spread != s.Spread && min(was.instances, s.Instances) > 1 && len(u.edits) > edits {
-		u.report("%s runs %s, ran %s", u.nameOf(s.Name), s.Spread, was.spread)
+		u.report("The replicas of %s are now %s. They were %s.", u.nameOf(s.Name), spreadNames[s.Spread], spreadNames[was.spread])
 	}
+}
+
+var spreadNames = map[topology.Spread]string{
+	topology.Anywhere:  "free to share a node",
+	topology.OverHosts: "spread over nodes",
+	topology.OverZones: "spread over zones",
 }
 
 // dropUnusedAssumptions removes the assumptions that are no longer used and were not edited.
@@ -190,7 +200,7 @@ func dropUnusedAssumptions(text []byte) []byte {
 	for from := 0; from < len(text); {
 		to := min(u.lineEnd(from)+1, len(text))
 		for _, a := range assumptions {
-			if uses[a.name] == 1 && plain(string(text[from:to])) == plain(a.text()) {
+			if uses[a.name] == 1 && lineKey(string(text[from:to])) == lineKey(a.text()) {
 				u.edits = append(u.edits, edit{from, to, ""})
 			}
 		}
@@ -198,9 +208,6 @@ func dropUnusedAssumptions(text []byte) []byte {
 	}
 	return edited(u.file, text, u.edits)
 }
-
-// plain returns a line without what only aligns it.
-func plain(line string) string { return strings.Join(strings.Fields(line), " ") }
 
 // members returns the instances of a service or group, nil if it has none.
 func (u *update) members(b *block) *syntax.Members {

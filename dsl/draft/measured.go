@@ -15,9 +15,8 @@ import (
 // deploys. Other models stay as they are.
 func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 	u := newUpdate(text)
-	if !slices.ContainsFunc(u.file.Comments, func(c *syntax.Comment) bool {
-		return strings.HasPrefix(c.Text, "# What the ") && strings.HasSuffix(c.Text, " said last, for `nines import --update`:")
-	}) {
+	isRecord := func(c *syntax.Comment) bool { return leadingMarker(c.Text).tag == tagRecord }
+	if !slices.ContainsFunc(u.file.Comments, isRecord) {
 		return text, nil
 	}
 	_, params := History(f)
@@ -43,7 +42,8 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 			continue
 		}
 		if c.ByDeploys > 0 {
-			u.report("%s stays as it is: %d of its failures were by deploys, which --deploys tells apart", name, c.ByDeploys)
+			u.report("%s was not changed: deploys caused %d of its failures. Add --deploys N to fit those separately.",
+				name, c.ByDeploys)
 			continue
 		}
 		if of := u.measure(b, fails, repair, fmt.Sprintf("fails every %s repair lognormal(mean %s, sigma %.1f)", fails.Name, repair.Name, max(c.Sigma, 0.1))); of != "" {
@@ -64,7 +64,7 @@ func keepUnused(text []byte, replaced []string) []byte {
 		if b := u.find(name); b != nil && uses[name] == 1 && !u.added[name] {
 			u.added[name] = true
 			at := u.lineStart(b.statement.Extent().Pos.Offset)
-			u.edits = append(u.edits, edit{at, at, "# nines: ignore W101 incidents tell more of the services that ran it\n"})
+			u.edits = append(u.edits, edit{at, at, "# nines: ignore W101 the services that ran this component now use measured values\n"})
 		}
 	}
 	return edited(u.file, text, u.edits)
@@ -77,14 +77,17 @@ func (u *update) measure(b *block, fails, repair *Param, law string) (replaced s
 	m := u.members(b)
 	single := m != nil && m.Part != nil && m.Size != nil && u.cut(m.Size) == "1" && m.Place == nil && m.Spread == nil
 	if single && !u.mentioned[instance] && reservedName.MatchString(u.cut(m.Part)) {
-		declared += fmt.Sprintf("component %s { %s }  # from incidents, whatever the cause\n", instance, law)
-		u.report("%s fails every %s for %s, as its incidents tell, and no more as any %s does", b.name, fails.value(), repair.value(), u.cut(m.Part))
+		declared += fmt.Sprintf("component %s { %s }  %s\n", instance, law,
+			marker{tag: tagMeasured}.after("incidents of all causes"))
+		u.report("%s now fails every %s for %s, based on its incidents. This replaces the defaults of %s.",
+			b.name, fails.value(), repair.value(), u.cut(m.Part))
 		replaced = u.cut(m.Part)
 		u.replace(m.Part, instance)
 		u.shorter = true
 	} else {
-		u.append(b, law+"  # all of it at once, from incidents\n")
-		u.report("%s fails as a whole every %s for %s, as its incidents tell", b.name, fails.value(), repair.value())
+		u.append(b, law+"  "+marker{tag: tagMeasured}.after("outages of the whole service")+"\n")
+		u.report("%s now also fails as a whole every %s for %s, based on its incidents.",
+			b.name, fails.value(), repair.value())
 	}
 	at := u.lineStart(b.statement.Extent().Pos.Offset)
 	u.edits = append(u.edits, edit{at, at, declared})

@@ -39,7 +39,7 @@ func TestMeasured(t *testing.T) {
 	before := draft.New(top)
 	text, changes := draft.Measured(before, fit)
 	load(t, text)
-	for i, want := range []string{"db fails every 182d ", "web fails as a whole every 1y ", "mail stays as it is: 1 of its failures were by deploys"} {
+	for i, want := range []string{"db now fails every 182d ", "web now also fails as a whole every 1y ", "mail was not changed: deploys caused 1 of its failures"} {
 		if len(changes) != 3 || !strings.HasPrefix(changes[i], want) {
 			t.Fatalf("%q\n%s", changes, text)
 		}

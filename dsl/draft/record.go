@@ -12,11 +12,10 @@ import (
 	"nines/model/encoding/topology"
 )
 
-// A record is what the files of a system said when the model was last brought up to date,
-// in the names of the model. It stands in a comment at the end of the model, one for each set of files, as
-// those of two repositories:
+// A record holds what the imported files contained at the last import or update, using the model's names. It is a
+// comment at the end of the model. Each set of files, such as each repository, has its own record:
 //
-//	# What the compose files said last, for `nines import --update`:
+//	# [import-record: compose] `nines import --update` uses this list to find changes. Do not edit it.
 //	#   web x 3 over zones: orders, cart
 //	#   orders, cart
 type record struct {
@@ -33,21 +32,34 @@ type recorded struct {
 }
 
 const (
-	recordStart = "# What %s said last, for `nines import --update`:"
-	recordLine  = "#   "
+	recordLine = "#   "
 
 	aName      = `[\pL_][\pL\pM\p{Nd}_-]*`
 	replicated = aName + `(?: x \d+(?: over nodes| over zones)?)?`
 )
 
-// laterFormat matches the first line of a record that a later version has written: it says which format that is. One that
-// does not is of the first.
-var laterFormat = regexp.MustCompile(`(?m)^# What .+ said last, for .nines import --update. \(format (\d+)\):$`)
+// recordKinds are the values of the marker that begins a record.
+var recordKinds = map[topology.Platform]string{
+	topology.Kubernetes: "kubernetes",
+	topology.Compose:    "compose",
+	topology.Unknown:    "traces",
+	topology.Catalogue:  "backstage",
+}
 
-// Newer is the format of what the last import wrote into a model, where this version cannot read it; "" where it can.
+// recordMarker returns the marker that begins the record of a kind of files.
+func recordMarker(of topology.Platform) marker { return marker{tag: tagRecord, value: recordKinds[of]} }
+
+// Newer returns the format number of a record that this version cannot read, or "" if it can read them all. A later
+// format announces itself in the marker, as in [import-record: compose, format 2].
 func Newer(text []byte) string {
-	if m := laterFormat.FindSubmatch(text); m != nil {
-		return string(m[1])
+	for line := range strings.Lines(string(text)) {
+		if !strings.HasPrefix(line, "#") {
+			continue
+		}
+		m := leadingMarker(strings.TrimSpace(line))
+		if _, number, found := strings.Cut(m.value, ", format "); found && m.tag == tagRecord {
+			return number
+		}
 	}
 	return ""
 }
@@ -59,11 +71,10 @@ var recordedLine = sync.OnceValue(func() *regexp.Regexp {
 
 // readRecords finds those of some kind of files.
 func readRecords(comments []*syntax.Comment, of topology.Platform) []*record {
-	start := fmt.Sprintf(recordStart, (&topology.Topology{Platform: of}).Source())
 	var all []*record
 	inside, line := false, 0
 	for _, c := range comments {
-		begins := c.Text == start
+		begins := leadingMarker(c.Text) == recordMarker(of)
 		inside = begins || inside && c.Pos.Line == line+1
 		line = c.Pos.Line
 		if begins {
@@ -141,7 +152,8 @@ func (r *record) text(d *drafter) string {
 		}
 	}
 	var text strings.Builder
-	fmt.Fprintf(&text, recordStart, d.topology.Source())
+	text.WriteString(recordMarker(d.topology.Platform).before(
+		"`nines import --update` uses this list to find changes. Do not edit it."))
 	var quiet []string // services that call none
 	for _, s := range all {
 		name := s.name

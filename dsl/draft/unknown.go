@@ -3,59 +3,171 @@ package draft
 import (
 	"bytes"
 	"fmt"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
-	"sync"
 
 	"nines/dsl/syntax"
 	"nines/model"
 )
 
-// notHere matches what absent says in a model.
-var notHere = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^# (\S+) is (?:not in the (?:Kubernetes manifests|compose files|traces|catalogue)|outside:) `)
-})
-
-// Unknown returns what a model that was made from files still lacks, as its comments say: the figures are
-// better than the system for that. What people have added since, or whose comment they took out, is
-// known.
+// Unknown returns notes about the calls that an imported model still lacks, which make its results optimistic. It finds
+// them by the comments that the import wrote, so deleting such a comment removes the note.
 func Unknown(file string, text []byte) []model.Diagnostic {
-	if !bytes.Contains(text, []byte(callsUnknown)) && !bytes.Contains(text, []byte(" is not in the ")) && !bytes.Contains(text, []byte(" is outside: ")) {
+	marked := bytes.Contains(text, []byte("["+tagNotModeled)) || bytes.Contains(text, []byte("["+tagUnknownCalls))
+	if !marked && !mayHaveLegacyGaps(text) {
 		return nil
 	}
 	u := newUpdate(text)
-	var alone, absent []string
-	var aloneAt, absentAt model.Pos
-	for _, c := range u.file.Comments {
-		at := model.Pos{File: file, Line: c.Pos.Line, Column: c.Pos.Column}
-		if names, is := strings.CutPrefix(c.Text, callsUnknown); is {
-			names, _, _ = strings.Cut(names, ":")
-			for name := range strings.SplitSeq(names, ", ") {
-				if !u.joins(name) {
-					alone, aloneAt = append(alone, name), at
-				}
-			}
-		} else if m := notHere().FindStringSubmatch(c.Text); m != nil && !slices.Contains(absent, m[1]) {
-			if absent = append(absent, m[1]); len(absent) == 1 {
-				absentAt = at
-			}
+	var notes []model.Diagnostic
+	for _, note := range []*model.Diagnostic{u.unknownCallsNote(), u.notModeledNote()} {
+		if note != nil {
+			note.Severity = model.Note
+			note.Code = "N232"
+			note.Pos.File = file
+			notes = append(notes, *note)
 		}
 	}
-	var list []model.Diagnostic
-	add := func(names []string, at model.Pos, format, help string) {
-		const few = 5
-
-		if len(names) > 0 {
-			list = append(list, model.Diagnostic{Severity: model.Note, Code: "N232", Pos: at, Summary: fmt.Sprintf(format, firstFew(names, few)), Help: help})
-		}
-	}
-	add(alone, aloneAt, "no file told what calls, or is called by, %s: the downtime may be far longer", "add the calls as `needs`, or with `nines import traces`")
-	add(absent, absentAt, "services call %s, of which nothing is known: the downtime is without theirs", "add components for what requests need, and take out the comments")
-	return list
+	return notes
 }
 
-// joins reports whether a service needs others, or others need it.
+// maxListed is the number of items that a note lists before it counts the rest.
+const maxListed = 5
+
+// unknownCallsNote describes the services that are still not connected to any other. It returns nil if there are none.
+func (u *update) unknownCallsNote() *model.Diagnostic {
+	var names []string
+	var at model.Pos
+	unnamed := 0
+	for _, c := range u.file.Comments {
+		m := leadingMarker(c.Text)
+		if m.tag != tagUnknownCalls || m.value == "" {
+			continue
+		}
+		for name := range strings.SplitSeq(m.value, ", ") {
+			if u.joins(name) {
+				continue
+			}
+			at = model.Pos{Line: c.Pos.Line, Column: c.Pos.Column}
+			if n, err := strconv.Atoi(strings.TrimSuffix(name, moreSuffix)); err == nil {
+				unnamed += n
+			} else {
+				names = append(names, name)
+			}
+		}
+	}
+	services := listOf(names, unnamed)
+	switch {
+	case len(names) > 0:
+	case unnamed > 0:
+		services = count(unnamed, "service")
+	default:
+		return nil
+	}
+	return &model.Diagnostic{
+		Pos:     at,
+		Summary: "Downtime may be far too low: the import found no calls to or from " + services + ".",
+		Help:    fmt.Sprintf("Add the missing dependencies with `needs`, then delete the comment on line %d.", at.Line),
+	}
+}
+
+// notModeledNote describes the calls to hosts that the model does not have. It returns nil if there are none.
+func (u *update) notModeledNote() *model.Diagnostic {
+	var callers, callees, lines []string
+	var at model.Pos
+	for _, c := range u.file.Comments {
+		m := leadingMarker(c.Text)
+		if m.tag != tagNotModeled || m.value == "" {
+			continue
+		}
+		if lines == nil {
+			at = model.Pos{Line: c.Pos.Line, Column: c.Pos.Column}
+		}
+		lines = append(lines, strconv.Itoa(c.Pos.Line))
+		if caller := serviceAround(u.file.Statements, c); !slices.Contains(callers, caller) {
+			callers = append(callers, caller)
+		}
+		if !slices.Contains(callees, m.value) {
+			callees = append(callees, m.value)
+		}
+	}
+	if lines == nil {
+		return nil
+	}
+
+	subject := listOf(callers, 0) + " call"
+	owner := "the services that call it"
+	if len(callees) > 1 {
+		owner = "the services that call them"
+	}
+	switch {
+	case slices.Contains(callers, ""): // a comment was moved out of its service
+		subject = "the system calls"
+	case len(callers) == 1:
+		subject = callers[0] + " calls"
+		owner = callers[0]
+	}
+	verb := "is"
+	action := callees[0] + " as a dependency"
+	if len(callees) > 1 {
+		verb = "are"
+		action = "them as dependencies"
+	}
+	comments := "comment on line"
+	if len(lines) > 1 {
+		comments = "comments on lines"
+	}
+	return &model.Diagnostic{
+		Pos:     at,
+		Summary: fmt.Sprintf("Downtime may be too low: %s %s, which %s not modeled.", subject, listOf(callees, 0), verb),
+		Help:    fmt.Sprintf("Add %s of %s, then delete the %s %s.", action, owner, comments, listOf(lines, 0)),
+	}
+}
+
+// serviceAround returns the name of the service that contains a comment, or "".
+func serviceAround(statements []syntax.Statement, c *syntax.Comment) string {
+	for _, s := range statements {
+		if at := s.Extent(); c.Pos.Offset < at.Pos.Offset || c.Pos.Offset >= at.EndPos.Offset {
+			continue
+		}
+		switch s := s.(type) {
+		case *syntax.Service:
+			_, name := syntax.Declares(s)
+			if name != nil {
+				return name.Text
+			}
+		case *syntax.Component:
+			return serviceAround(s.Inside, c)
+		}
+	}
+	return ""
+}
+
+// listOf joins items as "a, b and c". A long list is cut short, and unnamed further items are added to the count.
+func listOf(items []string, unnamed int) string {
+	if len(items) > maxListed {
+		unnamed += len(items) - (maxListed - 1)
+		items = items[:maxListed-1]
+	}
+	if unnamed > 0 {
+		items = append(slices.Clone(items), strconv.Itoa(unnamed)+moreSuffix)
+	}
+	if len(items) < 2 {
+		return strings.Join(items, "")
+	}
+	last := len(items) - 1
+	return strings.Join(items[:last], ", ") + " and " + items[last]
+}
+
+// count returns a number with a noun in the singular or the plural.
+func count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// joins reports whether a service has dependencies or is a dependency of another service.
 func (u *update) joins(name string) bool {
 	for _, blocks := range u.blocks {
 		for _, b := range blocks {

@@ -132,7 +132,7 @@ func newUpdate(text []byte) *update {
 	u.readBlocks(u.file.Statements, nil)
 	u.mentioned = wordsOf(u.code)
 	for _, c := range u.file.Comments {
-		if !noMention().MatchString(c.Text) {
+		if countsAsMention(c.Text) {
 			maps.Copy(u.mentioned, wordsOf([]byte(c.Text)))
 		}
 	}
@@ -246,11 +246,12 @@ func (u *update) service(s *topology.Service) {
 	name := u.nameOf(s.Name)
 	b, was := u.find(name), u.before[name]
 	if b == nil && was == nil {
-		u.report("%s is in %s; the model only mentions it, so add it if requests need it", name, u.topology.Source())
+		u.report("%s is in %s, but the model does not declare it. Add it if requests depend on it.",
+			name, u.topology.Source())
 		return
 	}
 	if u.elsewhere[name] && u.record.services[name] == nil && !s.External {
-		u.report("%s is in the files of another system, too; the model takes both for one", name)
+		u.report("%s was also imported from another set of files. The model treats the two as one service.", name)
 	}
 	var calls []*topology.Call // new ones
 	for i := range s.Calls {
@@ -270,7 +271,8 @@ func (u *update) service(s *topology.Service) {
 		return
 	}
 	for _, c := range calls {
-		u.report("%s calls %s now; the model has no service %s, so add it where it belongs", name, u.nameOf(c.To), name)
+		u.report("%s now calls %s, but the model has no service named %s. Add the dependency by hand.",
+			name, u.nameOf(c.To), name)
 	}
 }
 
@@ -284,7 +286,7 @@ func (u *update) add(added []*topology.Service) {
 			return u.services[c.To] != nil && !slices.ContainsFunc(possible, func(p *topology.Call) bool { return p.To == c.To })
 		})
 		declarations.WriteString(u.declaration(&s))
-		u.report("added service %s", u.nameOf(s.Name))
+		u.report("Added service %s.", u.nameOf(s.Name))
 	}
 	services, parts := len(u.text), -1
 	if u.record.known() {
@@ -327,11 +329,12 @@ func (u *update) insertRecord() {
 		u.edits = append(u.edits, edit{len(u.text), len(u.text), "\n" + text + "\n"})
 		return
 	}
+	// The first line is not compared, so that a change of its wording does not change the user's file.
 	var was []string
-	for _, c := range u.record.comments {
+	for _, c := range u.record.comments[1:] {
 		was = append(was, c.Text)
 	}
-	if strings.Join(was, "\n") == text {
+	if _, now, _ := strings.Cut(text, "\n"); strings.Join(was, "\n") == now {
 		return
 	}
 	u.replace(u.record.comments[0], text)

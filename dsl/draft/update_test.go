@@ -101,23 +101,23 @@ func TestKeeps(t *testing.T) {
 		return top
 	}
 	first := string(draft.New(web(2, "cart")))
-	record := first[strings.Index(first, "\n# What the "):]
+	record := first[strings.Index(first, "\n"+recordStart):]
 	service := "service web {\n  runs pod-without-probe x 2\n  needs cart\n}\n"
 	tests := []struct {
 		name, old, new string // an edit
 		want, says     string // after an update to three instances that call ads too
 	}{
-		{"a number", "pod-without-probe x 2", "pod-without-probe x 5", "pod-without-probe x 5", "web has 3 instances now; the model says 5 and keeps it"},
-		{"a param", "pod-without-probe x 2", "pod-without-probe x pods }\nparam pods = 4 service w {", "x pods", "web has 3 instances now; the model says pods and keeps it"},
-		{"a region", service, "domain region[2] { component pod { fails every 30d repair 1h }\n" + strings.Replace(service, "-without-probe", "", 1) + "}\n", "needs cart, ads\n", "web needs ads"},
+		{"a number", "pod-without-probe x 2", "pod-without-probe x 5", "pod-without-probe x 5", "web has 3 replicas in the files, but `x 5` in the model. The model's value was kept."},
+		{"a param", "pod-without-probe x 2", "pod-without-probe x pods }\nparam pods = 4 service w {", "x pods", "web has 3 replicas in the files, but `x pods` in the model. The model's value was kept."},
+		{"a region", service, "domain region[2] { component pod { fails every 30d repair 1h }\n" + strings.Replace(service, "-without-probe", "", 1) + "}\n", "needs cart, ads\n", "Added `needs ads` to web."},
 		{"a move", "service ads  { runs pod-without-probe x 1 }", "domain region[2] { service ads { needs cart } }", "needs cart\n",
-			"web calls ads now; the model has no ads that it can need, so add it where it belongs"},
-		{"a name", "service ads ", "service advertising ", "needs cart\n", "web calls ads now; the model has no ads that it can need, so add it where it belongs"},
-		{"a fallback", "needs cart", "needs cart else ads", "needs cart else ads\n", "web has 3 instances, had 2"},
-		{"a remark", "needs cart", "needs cart  # by night", "needs cart  # by night\n  needs ads", "web needs ads"},
-		{"no record", record, "\n", "pod-without-probe x 2", "web has 3 instances now; the model says 2 and keeps it"},
-		{"two records", record, record + strings.Replace(record, "x 2", "x 3", 1), "#   web x 3: ads, cart\n#   cart, ads\n", "web needs ads"},
-		{"a note in the record", "#   cart, ads", "#   ask Ben, he knows\n#   cart, ads", "#   ask Ben, he knows\n", "web needs ads"},
+			"web now calls ads, but ads is not declared where web can refer to it. Add the dependency by hand."},
+		{"a name", "service ads ", "service advertising ", "needs cart\n", "web now calls ads, but ads is not declared where web can refer to it. Add the dependency by hand."},
+		{"a fallback", "needs cart", "needs cart else ads", "needs cart else ads\n", "web now has 3 replicas (was 2)."},
+		{"a remark", "needs cart", "needs cart  # by night", "needs cart  # by night\n  needs ads", "Added `needs ads` to web."},
+		{"no record", record, "\n", "pod-without-probe x 2", "web has 3 replicas in the files, but `x 2` in the model. The model's value was kept."},
+		{"two records", record, record + strings.Replace(record, "x 2", "x 3", 1), "#   web x 3: ads, cart\n#   cart, ads\n", "Added `needs ads` to web."},
+		{"a note in the record", "#   cart, ads", "#   ask Ben, he knows\n#   cart, ads", "#   ask Ben, he knows\n", "Added `needs ads` to web."},
 	}
 	for _, test := range tests {
 		edited := strings.Replace(first, test.old, test.new, 1)
@@ -125,7 +125,7 @@ func TestKeeps(t *testing.T) {
 			t.Fatalf("%v\n%s", diagnostics, edited)
 		}
 		next, changes := draft.Update([]byte(edited), web(3, "cart", "ads"))
-		if !strings.Contains(string(next), test.want) || !slices.Contains(changes, test.says) || strings.Count(string(next), "# What the ") != 1 {
+		if !strings.Contains(string(next), test.want) || !slices.Contains(changes, test.says) || strings.Count(string(next), recordStart) != 1 {
 			t.Errorf("%s: %q\n%s", test.name, changes, next)
 		}
 		follow(t, []byte(edited), web(3, "cart", "ads"))
@@ -140,12 +140,12 @@ func TestKinds(t *testing.T) {
 	}
 	text := draft.New(web(topology.Unknown, 0))
 	text, changes := draft.Update(text, web(topology.Kubernetes, 3))
-	if !slices.Equal(changes, []string{"web has 3 instances, had 1"}) {
+	if !slices.Equal(changes, []string{"web now has 3 replicas (was 1)."}) {
 		t.Errorf("%q", changes)
 	}
 	for on := range topology.Compose + 1 {
 		next, changes := draft.Update(text, web(on, []int{0, 3, 5}[on]))
-		if on == topology.Compose && !slices.Equal(changes, []string{"web has 5 instances now; the model says 3 and keeps it"}) || on < topology.Compose && len(changes) > 0 {
+		if on == topology.Compose && !slices.Equal(changes, []string{"web has 5 replicas in the files, but `x 3` in the model. The model's value was kept."}) || on < topology.Compose && len(changes) > 0 {
 			t.Errorf("%d: %q\n%s", on, changes, next)
 		}
 	}
@@ -212,13 +212,13 @@ func TestRepositories(t *testing.T) {
 		of   *topology.Topology
 		says []string
 	}{
-		{payments, []string{"added service payments", "added service ledger"}},
-		{shop("cart", "payments.team-b"), []string{"web needs payments"}},
+		{payments, []string{"Added service payments.", "Added service ledger."}},
+		{shop("cart", "payments.team-b"), []string{"Added `needs payments` to web."}},
 		{payments, nil},
-		{shop("payments.team-b"), []string{"web does not need cart any more"}},
+		{shop("payments.team-b"), []string{"Removed `needs cart` from web."}},
 		{shop("payments.team-b"), nil},
 		{&topology.Topology{Platform: topology.Kubernetes, Services: []topology.Service{{Name: "cart"}, {Name: "a"}, {Name: "b"}}},
-			[]string{"cart is in the files of another system, too; the model takes both for one", "added service a", "added service b"}},
+			[]string{"cart was also imported from another set of files. The model treats the two as one service.", "Added service a.", "Added service b."}},
 	} {
 		var changes []string
 		text, changes = draft.Update(text, step.of)
@@ -227,7 +227,7 @@ func TestRepositories(t *testing.T) {
 			t.Errorf("%d: %q\n%s", i, changes, text)
 		}
 	}
-	if strings.Contains(string(text), "payments.team-b") || !strings.Contains(string(text), "needs cart\n}") || strings.Count(string(text), "# What the ") != 3 {
+	if strings.Contains(string(text), "payments.team-b") || !strings.Contains(string(text), "needs cart\n}") || strings.Count(string(text), recordStart) != 3 {
 		t.Errorf("got\n%s", text)
 	}
 }
@@ -240,13 +240,13 @@ func TestRenamed(t *testing.T) {
 	}
 	text := string(draft.New(shop("db")))
 	for _, test := range []struct{ old, new, want, says string }{
-		{"", "", "needs orders-db\n}", "orders does not need db any more"},
-		{"needs db", "needs db  # for reports", "needs db  # for reports\n", "orders does not call db any more; the model keeps it"},
-		{"needs db", "uses db", "uses db\n", "orders does not call db any more; the model keeps it"},
-		{"needs db", "needs db else db", "needs db else db\n", "orders does not call db any more; the model keeps it"},
+		{"", "", "needs orders-db\n}", "Removed `needs db` from orders."},
+		{"needs db", "needs db  # for reports", "needs db  # for reports\n", "orders no longer calls db, but the model still has this dependency. Remove it by hand."},
+		{"needs db", "uses db", "uses db\n", "orders no longer calls db, but the model still has this dependency. Remove it by hand."},
+		{"needs db", "needs db else db", "needs db else db\n", "orders no longer calls db, but the model still has this dependency. Remove it by hand."},
 	} {
 		next, changes := draft.Update([]byte(strings.Replace(text, test.old, test.new, 1)), shop("orders-db"))
-		if !strings.Contains(string(next), test.want) || !slices.Contains(changes, test.says) || strings.Count(string(next), "# What the ") != 1 {
+		if !strings.Contains(string(next), test.want) || !slices.Contains(changes, test.says) || strings.Count(string(next), recordStart) != 1 {
 			t.Errorf("%q\n%s", changes, next)
 		}
 		if _, changes = draft.Update(next, shop("orders-db")); changes != nil {
@@ -258,7 +258,7 @@ func TestRenamed(t *testing.T) {
 	alone := shop("db")
 	alone.Services[0].Calls = nil
 	next, _ := draft.Update(draft.New(alone), shop("db"))
-	if !strings.Contains(string(next), "runs container x 1  # users come by port 80\n") {
+	if !strings.Contains(string(next), "runs container x 1  # [entry] user traffic arrives through port 80\n") {
 		t.Errorf("got\n%s", next)
 	}
 }
@@ -274,14 +274,15 @@ func TestUnknown(t *testing.T) {
 		}
 		return all
 	}
-	const alone, absent = "no file told what calls, or is called by, pay: the downtime may be far longer\n", "services call search, of which nothing is known: the downtime is without theirs\n"
+	const alone = "Downtime may be far too low: the import found no calls to or from pay.\n"
+	const absent = "Downtime may be too low: web calls search, which is not modeled.\n"
 	if got := says(text); got != alone+absent {
 		t.Errorf("got %s\n%s", got, text)
 	}
 	if got := says(strings.Replace(text, "needs api", "needs api, pay", 1)); got != absent {
 		t.Errorf("with a call: %s", got)
 	}
-	if got := says(regexp.MustCompile(`(?m)^ *# (No file|search).*\n`).ReplaceAllString(text, "")); got != "" {
+	if got := says(regexp.MustCompile(`(?m)^ *# \[(unknown-calls|not-modeled).*\n`).ReplaceAllString(text, "")); got != "" {
 		t.Errorf("without the comments: %s", got)
 	}
 }
@@ -291,7 +292,12 @@ func TestFailedCalls(t *testing.T) {
 	for _, c := range []struct {
 		failures, seen float64
 		want           string
-	}{{1, 1, "# 100 % of 1 call failed"}, {1. / 3, 3, "# 33 % of 3 calls failed"}, {0.00012, 1e5, "# 0.012 % of 100000 calls failed"}, {1, 0, "# 100 % of the calls failed"}} {
+	}{
+		{1, 1, "# [observed] 100 % of 1 call failed"},
+		{1. / 3, 3, "# [observed] 33 % of 3 calls failed"},
+		{0.00012, 1e5, "# [observed] 0.012 % of 100000 calls failed"},
+		{1, 0, "# [observed] 100 % of the calls failed"},
+	} {
 		top := &topology.Topology{Services: []topology.Service{{Name: "a", Instances: 1, Calls: []topology.Call{{To: "b", Failures: c.failures, Seen: c.seen}}}, {Name: "b", Instances: 1}}}
 		text := draft.New(top)
 		if !strings.Contains(string(text), c.want+"\n") {

@@ -111,7 +111,7 @@ func (t *Topology) Find(name string) *Service {
 
 // NotHere is the remark about a store that the files of a platform do not declare.
 func NotHere(p Platform) string {
-	return "not in " + (&Topology{Platform: p}).Source() + ", so this is a guess"
+	return "not in " + (&Topology{Platform: p}).Source() + ", so it is assumed to be a managed service"
 }
 
 // Source names the files, as in "x is not in the manifests".
@@ -120,9 +120,9 @@ func (t *Topology) Source() string {
 	case Kubernetes:
 		return "the Kubernetes manifests"
 	case Compose:
-		return "the compose files"
+		return "the Compose files"
 	case Catalogue:
-		return "the catalogue"
+		return "the Backstage catalog"
 	}
 	return "the traces"
 }
@@ -172,7 +172,7 @@ func (t *Topology) AdoptStores() {
 		}
 		if of := owners[strings.Join(ownWords(s.Name), "-")]; len(of) == 1 {
 			owner := &t.Services[of[0]]
-			owner.Calls = append(owner.Calls, Call{To: s.Name, Source: "name", Doubt: "only its name says so", Pos: s.Pos})
+			owner.Calls = append(owner.Calls, Call{To: s.Name, Source: "name", Doubt: "inferred only from the similar names", Pos: s.Pos})
 		}
 	}
 }

@@ -1,0 +1,105 @@
+package draft
+
+import (
+	"bytes"
+	"regexp"
+	"strings"
+	"sync"
+
+	"nines/model/encoding/topology"
+)
+
+// Models imported by earlier releases have no markers. Their comments are recognized by their exact wording, and this
+// file is the only place that knows it. Never reword these strings: they are in users' files.
+
+// legacySources are the names that earlier releases had for each kind of files.
+var legacySources = map[string]topology.Platform{
+	"the Kubernetes manifests": topology.Kubernetes,
+	"the compose files":        topology.Compose,
+	"the traces":               topology.Unknown,
+	"the catalogue":            topology.Catalogue,
+}
+
+const legacyUnknownCalls = "# No file tells the calls of "
+
+var (
+	legacyRecord = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile("^# What (.+) said last, for `nines import --update`(?: \\((format \\d+)\\))?:$")
+	})
+	legacyNotModeled = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^# (\S+) is (?:not in the (?:Kubernetes manifests|compose files|traces|catalogue)|outside:) `)
+	})
+	legacyObserved = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^# (?:\S+ % of \S+ calls? failed|\d+ calls? seen)$`)
+	})
+)
+
+// legacyLeadingMarker returns the marker that an old comment would begin with today, or the zero marker.
+func legacyLeadingMarker(comment string) marker {
+	if m := legacyRecord().FindStringSubmatch(comment); m != nil {
+		platform, known := legacySources[m[1]]
+		if m[2] != "" {
+			return marker{tag: tagRecord, value: recordKinds[platform] + ", " + m[2]}
+		}
+		if known {
+			return marker{tag: tagRecord, value: recordKinds[platform]}
+		}
+	}
+	if m := legacyNotModeled().FindStringSubmatch(comment); m != nil {
+		return marker{tag: tagNotModeled, value: m[1]}
+	}
+	if rest, found := strings.CutPrefix(comment, legacyUnknownCalls); found {
+		names, _, _ := strings.Cut(rest, ":")
+		return marker{tag: tagUnknownCalls, value: names}
+	}
+	switch {
+	case strings.HasPrefix(comment, "# users come by "):
+		return marker{tag: tagEntry}
+	case strings.HasPrefix(comment, "# doubtful: "):
+		return marker{tag: tagUnconfirmed}
+	case legacyObserved().MatchString(comment):
+		return marker{tag: tagObserved}
+	}
+	return marker{}
+}
+
+// mayHaveLegacyGaps is a quick test for old comments about calls that the model lacks.
+func mayHaveLegacyGaps(text []byte) bool {
+	return bytes.Contains(text, []byte(legacyUnknownCalls)) ||
+		bytes.Contains(text, []byte(" is not in the ")) ||
+		bytes.Contains(text, []byte(" is outside: "))
+}
+
+// legacyParams maps the old comment of each assumption to its name.
+var legacyParams = map[string]string{
+	"# an instance crashes (guess)":                    "crash",
+	"# an instance hangs (guess)":                      "hang",
+	"# until somebody sees what no probe does (guess)": "noticed",
+	"# until a replica has taken over (guess)":         "failover",
+	"# deploys of each service (guess)":                "releases",
+	"# of them that hurt: elite teams (DORA, 2024)":    "faulty",
+	"# of the requests that fail then (guess)":         "harm",
+	"# until one is noticed and undone (guess)":        "undo",
+
+	"# promised of most managed services; `nines known` has others": "managed",
+
+	"# the machine below fails: 4.3 months in Google's fleet (Ford and others, OSDI 2010)":                     "node",
+	"# until the instance runs on another: unreachable after 50 s, evicted 300 s later, started in 20 s":       "moved",
+	"# until a lost machine is replaced: disks and the pods of a StatefulSet wait for that (guess)":            "replaced",
+	"# a lost machine takes the whole service with it: the scheduler only prefers to spread instances (guess)": "together",
+}
+
+// legacyTrailingMarker returns the text and the marker that an old comment would have today, or zero values.
+func legacyTrailingMarker(comment string) (text string, _ marker) {
+	if name, found := legacyParams[comment]; found {
+		a := assumptionNamed(name)
+		return a.meaning, a.marker()
+	}
+	switch comment {
+	case "# its primary, until a replica takes over",
+		"# nothing keeps its instances on several nodes",
+		"# each deploy ends all instances before it starts new ones":
+		return strings.TrimPrefix(comment, "# "), marker{tag: tagImported}
+	}
+	return "", marker{}
+}

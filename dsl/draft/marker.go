@@ -1,0 +1,96 @@
+package draft
+
+import (
+	"regexp"
+	"strings"
+	"sync"
+)
+
+// A marker is the machine-readable part of a generated comment, written as [tag] or [tag: value]. The text around it is
+// for people and may be reworded freely. Tags are a file format and must never change.
+//
+// Comments written before markers existed are translated in legacy.go.
+type marker struct {
+	tag   string
+	value string
+}
+
+// These tags begin a comment.
+const (
+	tagRecord       = "import-record" // the first line of a record; the value is the kind of files
+	tagNotModeled   = "not-modeled"   // the value is a host that is called, but that the files do not define
+	tagUnknownCalls = "unknown-calls" // the value lists the services whose calls the files do not show
+	tagEntry        = "entry"         // the service receives user traffic
+	tagUnconfirmed  = "unconfirmed"   // the dependency may not be real
+	tagObserved     = "observed"      // call counts from traces
+)
+
+// These tags end a comment, and say where its line came from.
+const (
+	tagGuess    = "guess"    // a default without evidence
+	tagSource   = "source"   // a default; the value is its source
+	tagImported = "imported" // a clause that an update removes when the files no longer call for it
+	tagMeasured = "measured" // a value fitted to incidents
+)
+
+func (m marker) String() string {
+	if m.value == "" {
+		return "[" + m.tag + "]"
+	}
+	return "[" + m.tag + ": " + strings.NewReplacer("[", "(", "]", ")").Replace(m.value) + "]"
+}
+
+// before returns a comment that begins with m.
+func (m marker) before(text string) string { return "# " + m.String() + " " + text }
+
+// after returns a comment that ends with m.
+func (m marker) after(text string) string { return "# " + text + " " + m.String() }
+
+const markerPattern = `\[([a-z-]+)(?:: ([^\[\]]+))?\]`
+
+var (
+	leadingPattern  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^# ` + markerPattern) })
+	trailingPattern = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^# (.*) ` + markerPattern + `$`) })
+)
+
+// leadingMarker returns the marker that begins a comment, or the zero marker.
+func leadingMarker(comment string) marker {
+	if m := leadingPattern().FindStringSubmatch(comment); m != nil {
+		return marker{tag: m[1], value: m[2]}
+	}
+	return legacyLeadingMarker(comment)
+}
+
+// trailingMarker returns the text of a comment and the marker that ends it. Both are zero if there is no marker.
+func trailingMarker(comment string) (text string, _ marker) {
+	if m := trailingPattern().FindStringSubmatch(comment); m != nil {
+		return m[1], marker{tag: m[2], value: m[3]}
+	}
+	return legacyTrailingMarker(comment)
+}
+
+// isDefault reports whether m marks a line that still has the value that the import gave it.
+func (m marker) isDefault() bool {
+	return m.tag == tagGuess || m.tag == tagSource || m.tag == tagImported
+}
+
+// countsAsMention reports whether the names in a comment show that the model's author knows about those services.
+// Generated comments name services for other reasons, such as to say that they are missing.
+func countsAsMention(comment string) bool {
+	switch leadingMarker(comment).tag {
+	case tagNotModeled, tagUnknownCalls, tagEntry, tagUnconfirmed:
+		return false
+	}
+	return true
+}
+
+// lineKey returns a form of a line that is the same for all versions of one generated line, whatever their alignment
+// and the wording of their comment. A line whose code was edited, or that has a user's comment, gets a different key.
+func lineKey(line string) string {
+	line = strings.Join(strings.Fields(line), " ")
+	code, comment, _ := strings.Cut(line, "#")
+	if _, m := trailingMarker("#" + comment); m.isDefault() {
+		return code + "#"
+	}
+	return line
+}
