@@ -56,7 +56,7 @@ func (b *Builder) fail(format string, args ...any) {
 // part adds a part, whose name must be unique.
 func (b *Builder) part(p Part) Element {
 	if p.Name == "" || b.names[p.Name] {
-		b.fail("%q: expected a name that nothing else has", p.Name)
+		b.fail("%q: the name is empty or already in use", p.Name)
 	}
 	if b.names == nil {
 		b.names = map[string]bool{}
@@ -78,7 +78,7 @@ func (b *Builder) add(n Node) Element {
 func (b *Builder) Component(name string, modes ...Mode) Element {
 	for _, m := range modes {
 		if m.Every == nil || m.Kind.Hidden() && m.Detect == nil {
-			b.fail("%q: a failure mode needs Every, and Detect if it is hidden", name)
+			b.fail("%q: a failure mode must set Every, and also Detect if the failure is hidden", name)
 			return Element{}
 		}
 	}
@@ -111,7 +111,7 @@ func (b *Builder) nodes(what string, elements []Element) []int {
 	var nodes []int
 	for _, e := range elements {
 		if e.builder != b {
-			b.fail("%q: got an element that this builder has not made", what)
+			b.fail("%q: an element was not created by this builder", what)
 			continue
 		}
 		nodes = append(nodes, e.node)
@@ -126,7 +126,7 @@ func (b *Builder) parts(what string, elements []Element) []int {
 		if n := &b.system.Nodes[node]; n.Kind == Leaf {
 			parts = append(parts, n.Part)
 		} else {
-			b.fail("%q: expected parts alone", what)
+			b.fail("%q: only components and domains are allowed here", what)
 		}
 	}
 	return parts
@@ -172,7 +172,7 @@ func (b *Builder) depend(service Element, on []Element, soft bool) {
 		n := &b.system.Nodes[node]
 		switch more := b.nodes(n.Name, on); {
 		case n.Kind != Service:
-			b.fail("%q: only a service can be given more to depend on", n.Name)
+			b.fail("%q: dependencies can only be added to a service", n.Name)
 		case soft:
 			n.Uses = append(n.Uses, more...)
 		default:

@@ -25,26 +25,26 @@ func TestBuilder(t *testing.T) {
 			b.Crew("crew", 1, a, zone)
 			b.Report("shop", shop)
 		},
-		"that nothing else has": func(b *model.Builder) { b.Component("a"); b.Component("a") },
-		"Detect if it is hidden": func(b *model.Builder) {
+		"already in use": func(b *model.Builder) { b.Component("a"); b.Component("a") },
+		"Detect if the failure is hidden": func(b *model.Builder) {
 			b.Component("a", model.Mode{Kind: model.FailSilent, Every: dist.Exponential{MeanTime: 1}})
 		},
-		"has not made":                 func(b *model.Builder) { b.Series(model.Element{}) },
-		"3 of 1 can":                   func(b *model.Builder) { b.AtLeast(3, b.Component("a")) },
-		"no domain":                    func(b *model.Builder) { b.Place(b.Component("a"), b.Component("b")) },
-		"it lies in itself":            func(b *model.Builder) { a := b.Domain("a"); b.Place(a, a) },
-		"expected parts alone":         func(b *model.Builder) { b.Crew("c", 1, b.Series(b.Component("a"))) },
-		"members of a group are parts": func(b *model.Builder) { b.Gate(model.Node{Kind: model.Pool, K: 1}, b.Series(b.Component("a"))) },
-		"only a service":               func(b *model.Builder) { a := b.Component("a"); b.Needs(a, a) },
-		"up with probability 2":        func(b *model.Builder) { b.Static("a", model.Prob{P: 2}) },
-		"expected a share for each": func(b *model.Builder) {
+		"not created by this builder": func(b *model.Builder) { b.Series(model.Element{}) },
+		"3 of 1 can":                  func(b *model.Builder) { b.AtLeast(3, b.Component("a")) },
+		"which is not a domain":       func(b *model.Builder) { b.Place(b.Component("a"), b.Component("b")) },
+		"contains itself":             func(b *model.Builder) { a := b.Domain("a"); b.Place(a, a) },
+		"only components and domains": func(b *model.Builder) { b.Crew("c", 1, b.Series(b.Component("a"))) },
+		"members must be components":  func(b *model.Builder) { b.Gate(model.Node{Kind: model.Pool, K: 1}, b.Series(b.Component("a"))) },
+		"only be added to a service":  func(b *model.Builder) { a := b.Component("a"); b.Needs(a, a) },
+		"being up (2)":                func(b *model.Builder) { b.Static("a", model.Prob{P: 2}) },
+		"children needs a share": func(b *model.Builder) {
 			b.Gate(model.Node{Kind: model.Mix, Shares: []model.Prob{model.ProbOf(0.5)}}, b.Component("a"))
 		},
 		model.ErrUnsettled.Error(): func(b *model.Builder) {
 			s := b.Gate(model.Node{Kind: model.Service})
 			b.Needs(s, b.Gate(model.Node{Kind: model.Not}, s))
 		},
-		"expected repairers": func(b *model.Builder) { b.Crew("c", 0, b.Component("a")) },
+		"a size of at least 1": func(b *model.Builder) { b.Crew("c", 0, b.Component("a")) },
 	} {
 		b := &model.Builder{}
 		build(b)
@@ -76,18 +76,18 @@ func TestValidate(t *testing.T) {
 		t.Error(err)
 	}
 	for want, spoil := range map[string]func(s *model.System){
-		"its place is part 0":       func(s *model.System) { s.Parts[1].Place = 0 },
-		"its owner is node 0":       func(s *model.System) { s.Parts[1].Owner = 0 },
-		"cannot be a cause":         func(s *model.System) { s.Parts[1].Causes = []int{7} },
-		"its automaton is not that": func(s *model.System) { s.Parts[1].Automaton = model.Automaton{} },
-		"has no time, or one of 0":  func(s *model.System) { s.Parts[1] = model.NewPart("b", model.Mode{}) },
-		"it needs or uses a node":   func(s *model.System) { s.Nodes[2].Children[0] = 3 },
-		"there is no part 2":        func(s *model.System) { s.Nodes[1].Part = 2 },
-		"the deploys 0 are not":     func(s *model.System) { s.Nodes[2].Kind, s.Nodes[2].Deploys = model.Service, 0 },
-		"declared and not built":    func(s *model.System) { s.Nodes[2].Kind = model.Missing },
-		"over a network":            func(s *model.System) { s.Nodes[2].Kind = model.Connected },
-		"there is no node -1":       func(s *model.System) { s.Targets[0].Node = model.None },
-		"no service lies between":   func(s *model.System) { s.Nodes[2].Children[0] = 2 },
+		"placed in component 0":        func(s *model.System) { s.Parts[1].Place = 0 },
+		"its owner is node 0":          func(s *model.System) { s.Parts[1].Owner = 0 },
+		"cannot be a cause":            func(s *model.System) { s.Parts[1].Causes = []int{7} },
+		"its automaton does not match": func(s *model.System) { s.Parts[1].Automaton = model.Automaton{} },
+		"has a missing time":           func(s *model.System) { s.Parts[1] = model.NewPart("b", model.Mode{}) },
+		"it depends on a node":         func(s *model.System) { s.Nodes[2].Children[0] = 3 },
+		"component (it refers to 2)":   func(s *model.System) { s.Nodes[1].Part = 2 },
+		"Deploys is 0, which does not": func(s *model.System) { s.Nodes[2].Kind, s.Nodes[2].Deploys = model.Service, 0 },
+		"never defined":                func(s *model.System) { s.Nodes[2].Kind = model.Missing },
+		"refer to a network":           func(s *model.System) { s.Nodes[2].Kind = model.Connected },
+		"node -1 does not exist":       func(s *model.System) { s.Targets[0].Node = model.None },
+		"contains no service":          func(s *model.System) { s.Nodes[2].Children[0] = 2 },
 	} {
 		s := valid()
 		spoil(s)

@@ -7,7 +7,7 @@ import (
 )
 
 // ErrUnsettled reports that the outcomes on a dependency cycle reach no fixed point.
-var ErrUnsettled = errors.New("the dependency cycle does not settle")
+var ErrUnsettled = errors.New("a dependency cycle has no stable state")
 
 // A Snapshot is the state of a whole system at one moment.
 type Snapshot struct {

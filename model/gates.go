@@ -95,33 +95,33 @@ func (s *System) validateNode(node int) error {
 	n := &s.Nodes[node]
 	size := len(n.Children)
 	if !inRange(len(s.Nodes), n.Children...) || !inRange(len(s.Nodes), n.Uses...) {
-		return errors.New("it needs or uses a node that there is not")
+		return errors.New("it depends on a node that does not exist")
 	}
 	if (n.Kind.IsGroup() || n.Kind == Connected) && !s.Stacked(node) {
 		if size == 0 || slices.ContainsFunc(n.Children, func(child int) bool { return s.Nodes[child].Kind != Leaf }) {
-			return errors.New("the members of a group are parts, at least one")
+			return errors.New("a group needs at least one member, and all members must be components")
 		}
 	}
 	if over := n.Over; n.Kind == Connected || over != nil {
 		if over == nil || !inRange(len(s.Networks), over.Network) || len(over.At) != size || !inRange(len(s.Networks[over.Network].Nodes), over.At...) {
-			return errors.New("it is over a network, and each child needs its node there")
+			return errors.New("it must refer to a network, and to one node of that network for each child")
 		}
 	}
 	if slices.ContainsFunc(n.Loads, func(l Load) bool { return !l.Hours.valid() }) {
-		return errors.New("the hours of a load are no spans of a week")
+		return errors.New("the hours of a load are not valid time ranges within a week")
 	}
 	switch n.Kind {
 	case Leaf:
 		if !inRange(len(s.Parts), n.Part) || size > 0 {
-			return fmt.Errorf("there is no part %d, or it has children", n.Part)
+			return fmt.Errorf("a leaf must have no children and refer to an existing component (it refers to %d)", n.Part)
 		}
 	case AtLeast, Pool, Quorum, Vote:
 		if n.K < 1 || n.K > size {
-			return fmt.Errorf("%d of %d can always or never answer", n.K, size)
+			return fmt.Errorf("it requires %d of its %d children, but K must be between 1 and the number of children", n.K, size)
 		}
 	case Else, Cached:
 		if p := map[NodeKind]Prob{Else: n.Covers, Cached: n.Hit}[n.Kind]; size != 2 || !p.valid() {
-			return fmt.Errorf("expected two children and a share, got %d and %g", size, p.P)
+			return fmt.Errorf("expected two children and a valid probability, got %d children and probability %g", size, p.P)
 		}
 	case Mix:
 		sum := Prob{Q: 1}
@@ -129,33 +129,33 @@ func (s *System) validateNode(node int) error {
 			sum.P, sum.Q = sum.P+p.P, sum.Q-p.P
 		}
 		if len(n.Shares) != size || slices.ContainsFunc(n.Shares, func(p Prob) bool { return !p.valid() }) || !(Prob{P: sum.P}).valid() {
-			return fmt.Errorf("expected a share for each of %d children, which add up to 1", size)
+			return fmt.Errorf("each of its %d children needs a share, and the shares must add up to 1", size)
 		}
 	case Not, Called:
 		if size != 1 || n.Kind == Called && !n.Call.valid(s) {
-			return errors.New("expected one child, and a network or a time-out for a call")
+			return errors.New("it must have one child, and a call also needs a network, a timeout or an error rate")
 		}
 	case Tolerant:
 		if size != 1 || !(n.Tolerates > 0) {
-			return errors.New("expected one child, and a time that is tolerated")
+			return errors.New("it must have one child and tolerate a time above 0")
 		}
 	case Standby:
 		w := n.Waiting
 		switch {
 		case w == nil || w.Detect == nil || w.Switch == nil || !w.Succeeds.valid() || w.Succeeds.Q > 0 && w.Else == nil && (n.K > 1 || w.By != ""):
-			return errors.New("how a standby waits, notices, switches and succeeds is not known")
+			return errors.New("a standby needs Waiting with valid Detect, Switch and Succeeds, and Else if failover can fail")
 		case n.K < 0 || n.K > size || !inRange(len(s.Nodes), w.Needs...):
-			return errors.New("more members are active than it has, or its switches need a node that there is not")
+			return errors.New("the number of active members is out of range, or failover depends on a node that does not exist")
 		case s.Stacked(node) && (w.Rate < 1 || n.Loads != nil):
-			return errors.New("stacks that wait are as busy as the active one, and carry their own load")
+			return errors.New("a standby of services must be a hot standby and cannot have its own load")
 		}
 	case Service:
 		if n.Deploys != None && (!inRange(len(s.Deploys), n.Deploys) || s.Deploys[n.Deploys].Service != node) {
-			return fmt.Errorf("the deploys %d are not those of this service; None is without any", n.Deploys)
+			return fmt.Errorf("Deploys is %d, which does not belong to this service (use None for no deploys)", n.Deploys)
 		}
 	case Series, BFT, Connected:
 	default:
-		return errors.New("it is declared and not built")
+		return errors.New("it was declared but never defined")
 	}
 	return nil
 }

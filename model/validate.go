@@ -15,7 +15,7 @@ func (s *System) Validate() error {
 		// Members of an array have their modes in common.
 		p, known := &s.Parts[i], i > 0 && len(s.Parts[i].Modes) > 0 && len(s.Parts[i-1].Modes) > 0 && &s.Parts[i].Modes[0] == &s.Parts[i-1].Modes[0]
 		if err := errors.Join(s.validatePlace(i), p.validateFailures(known)); err != nil {
-			errs = append(errs, fmt.Errorf("part %d, %q: %w", i, p.Name, err))
+			errs = append(errs, fmt.Errorf("component %d, %q: %w", i, p.Name, err))
 		}
 	}
 	for i := range s.Nodes {
@@ -25,15 +25,15 @@ func (s *System) Validate() error {
 	}
 	for _, c := range s.Crews {
 		if c.Size < 1 || !inRange(len(s.Parts), c.Parts...) {
-			errs = append(errs, fmt.Errorf("crew %q: expected repairers, and parts of the system", c.Name))
+			errs = append(errs, fmt.Errorf("crew %q: it needs a size of at least 1, and its components must exist", c.Name))
 		}
 	}
 	for _, t := range s.Targets {
 		if !inRange(len(s.Nodes), t.Node) {
-			errs = append(errs, fmt.Errorf("target %q: there is no node %d", t.Name, t.Node))
+			errs = append(errs, fmt.Errorf("target %q: node %d does not exist", t.Name, t.Node))
 		}
 		if x := t.Traffic; !(t.Over >= 0) || !t.Hours.valid() || x != nil && !(x.Hours.valid() && x.Within > 0 && x.Outside > 0) {
-			errs = append(errs, fmt.Errorf("target %q: expected spans of a week, demands above 0 and no time below 0", t.Name))
+			errs = append(errs, fmt.Errorf("target %q: its hours must be within a week, its traffic above 0, and Over at least 0", t.Name))
 		}
 	}
 	if len(errs) > 0 {
@@ -52,18 +52,18 @@ func (s *System) Validate() error {
 	}
 	for node := range s.Nodes {
 		if circular(node) {
-			return fmt.Errorf("node %d, %q: it needs itself, and no service lies between", node, s.Nodes[node].Name)
+			return fmt.Errorf("node %d, %q: it is in a dependency cycle that contains no service", node, s.Nodes[node].Name)
 		}
 	}
 	if node := s.Misplaced(); node != None {
-		return fmt.Errorf("node %d goes by time on a cycle, or below a standby", node)
+		return fmt.Errorf("node %d tolerates outages or has a weekly load, which is not supported in a cycle or under a standby", node)
 	}
 	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Not }) {
 		return nil
 	}
 	for _, nodes := range NewStructure(s.Hard()).Cycles() {
 		if i := slices.IndexFunc(nodes, func(node int) bool { return s.Nodes[node].Kind == Not }); i >= 0 {
-			return fmt.Errorf("node %d is a negation on a cycle: %w", nodes[i], ErrUnsettled)
+			return fmt.Errorf("node %d is a negation inside a cycle: %w", nodes[i], ErrUnsettled)
 		}
 	}
 	return nil
@@ -80,17 +80,17 @@ func (s *System) validatePlace(part int) error {
 	for at, depth := p.Place, 0; at != None; at, depth = s.Parts[at].Place, depth+1 {
 		switch {
 		case !inRange(len(s.Parts), at) || s.Parts[at].Kind != Domain:
-			return fmt.Errorf("its place is part %d, which is no domain; None is nowhere", at)
+			return fmt.Errorf("it is placed in component %d, which is not a domain (use None for no domain)", at)
 		case depth == len(s.Parts):
-			return errors.New("it lies in itself")
+			return errors.New("it is inside a domain that contains itself")
 		}
 	}
 	if p.Owner != None && (!inRange(len(s.Nodes), p.Owner) || s.Nodes[p.Owner].Kind != Service) {
-		return fmt.Errorf("its owner is node %d, which is no service; None is nobody", p.Owner)
+		return fmt.Errorf("its owner is node %d, which is not a service (use None for no owner)", p.Owner)
 	}
 	for _, cause := range p.Causes {
 		if !inRange(len(s.Parts), cause) || s.Parts[cause].Place != None || s.Parts[cause].Causes != nil {
-			return fmt.Errorf("part %d cannot be a cause: expected one that fails by itself alone", cause)
+			return fmt.Errorf("component %d cannot be a cause: a cause must exist and have no domain or causes of its own", cause)
 		}
 	}
 	return nil
@@ -101,19 +101,19 @@ func (p *Part) validateFailures(known bool) error {
 	states := p.Automaton.States
 	switch {
 	case p.Static != nil && !p.Static.valid():
-		return fmt.Errorf("it is up with probability %g and down with %g", p.Static.P, p.Static.Q)
+		return fmt.Errorf("its probabilities of being up (%g) and down (%g) must be at least 0 and add up to 1", p.Static.P, p.Static.Q)
 	case p.Static != nil && len(states) != 2 || p.Static == nil && (len(states) == 0 || len(states[0].Clocks) != len(p.Modes)):
-		return errors.New("its automaton is not that of how it fails; NewPart makes both")
+		return errors.New("its automaton does not match its failure modes (create it with NewPart)")
 	case known:
 		return nil
 	}
 	for i := range states {
 		for _, c := range states[i].Clocks {
 			if c.Law == nil || !inRange(len(states), c.To) || i == 0 && !(c.Law.Mean() > 0) {
-				return errors.New("a failure mode has no time, or one of 0")
+				return errors.New("a failure mode has a missing time, or a mean time to failure of 0")
 			}
 			if c.Shift != nil && (c.Shift.Hours == nil || !c.Shift.Hours.valid()) {
-				return errors.New("the hours of a repair are no spans of a week")
+				return errors.New("the hours of a repair are not valid time ranges within a week")
 			}
 		}
 	}

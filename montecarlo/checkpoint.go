@@ -23,9 +23,8 @@ type coder struct {
 	err  error
 }
 
-// ErrState tells of a state that does not belong to the simulation that it is
-// to be part of, or that is damaged.
-var ErrState = errors.New("the state is damaged or of another simulation")
+// ErrState reports that a saved state is damaged or belongs to a different simulation.
+var ErrState = errors.New("the saved state is damaged or belongs to a different simulation")
 
 func (c *coder) fail() { c.err, c.data = ErrState, nil }
 
@@ -170,9 +169,9 @@ func Shard(ctx context.Context, sys *model.System, opts Options, shard, shards i
 	case err != nil:
 		return nil, err
 	case s.Runs == 0 || s.Until > 0 || s.Time > 0:
-		return nil, fmt.Errorf("a shard needs a number of runs, and no other goal")
+		return nil, fmt.Errorf("a sharded simulation needs a fixed number of runs, without a precision goal or time limit")
 	case shard < 0 || shard >= shards:
-		return nil, fmt.Errorf("got shard %d of %d", shard+1, shards)
+		return nil, fmt.Errorf("shard %d is out of range for %d shards", shard+1, shards)
 	}
 	for _, study := range s.studies {
 		for study.runs < s.Runs && !study.done {

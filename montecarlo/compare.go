@@ -33,7 +33,7 @@ func Compare(ctx context.Context, before, after *model.System, opts Options) ([]
 	var changes []Change
 	for _, t := range chosen {
 		if t >= len(after.Targets) || after.Targets[t].Name != before.Targets[t].Name {
-			return nil, fmt.Errorf("the systems to compare have different targets")
+			return nil, fmt.Errorf("cannot compare models that have different systems or services")
 		}
 		p, err := newTwins(ctx, before, after, t)
 		if err != nil {
@@ -65,14 +65,14 @@ func newTwins(ctx context.Context, before, after *model.System, target int) (*tw
 			return nil, err
 		}
 		if !program.branchesApply() {
-			return nil, fmt.Errorf("%s: two systems are compared only where everything is as new half of the time", sys.Targets[target].Name)
+			return nil, fmt.Errorf("cannot compare the versions of %s: %s", sys.Targets[target].Name, rareConditions)
 		}
 		p.processes[i] = newProcess(program)
 		p.processes[i].ctx = ctx
 	}
 	one, other := p.processes[0].p, p.processes[1].p
 	if len(one.modules) != len(other.modules) || len(one.initiators) != len(other.initiators) {
-		return nil, fmt.Errorf("%s: the systems to compare have different parts", before.Targets[target].Name)
+		return nil, fmt.Errorf("cannot compare the versions of %s: they have different components", before.Targets[target].Name)
 	}
 	// What fails is drawn alike, and counts by its own rate.
 	b := &other.branching

@@ -168,7 +168,7 @@ func (p *program) addParts() error {
 		m := &p.sys.Parts[i]
 		for _, c := range m.Automaton.States[0].Clocks {
 			if c.Law.CDF(0) > 0 {
-				return fmt.Errorf("%v: %s can fail at the moment it is new; give it a time to failure above 0", m.Pos, m.Name)
+				return fmt.Errorf("%v: %s cannot be simulated because its time to failure can be 0 (use a distribution that starts above 0)", m.Pos, m.Name)
 			}
 		}
 		at := part{like: int32(i), static: m.Static != nil}

@@ -167,11 +167,12 @@ func check(sys *model.System, o *Options) ([]int, error) {
 	}
 	switch {
 	case !(o.Confidence > 0 && o.Confidence < 1):
-		return nil, fmt.Errorf("confidence: got %g, expected between 0 and 1", o.Confidence)
+		return nil, fmt.Errorf("the confidence must be between 0 and 1, got %g", o.Confidence)
 	case !(o.Until >= 0) || o.Runs < 0 || o.Time < 0 || o.Events < 0:
-		return nil, fmt.Errorf("got %d runs, until %g, time %v; expected none below 0", o.Runs, o.Until, o.Time)
+		return nil, fmt.Errorf("limits cannot be negative, got %d runs, %d events, precision %g and time %v",
+			o.Runs, o.Events, o.Until, o.Time)
 	case !(o.At > 0) || !(o.Horizon >= 0) || math.IsInf(o.At+o.Horizon, 1):
-		return nil, fmt.Errorf("got the time %g s and the horizon %g s, expected finite numbers above 0", o.At, o.Horizon)
+		return nil, fmt.Errorf("the time and the horizon must be finite and above 0, got %g s and %g s", o.At, o.Horizon)
 	}
 	var chosen []int
 	for i := range sys.Targets {
@@ -181,7 +182,7 @@ func check(sys *model.System, o *Options) ([]int, error) {
 	}
 	for _, name := range o.Targets {
 		if !slices.ContainsFunc(chosen, func(i int) bool { return sys.Targets[i].Name == name }) {
-			return nil, fmt.Errorf("no system, service or store is called %q", name)
+			return nil, fmt.Errorf("the model has no system, service or store named %q", name)
 		}
 	}
 	return chosen, nil

@@ -163,11 +163,11 @@ func TestRefused(t *testing.T) {
 	}{
 		{unsettled, Options{}, model.ErrUnsettled.Error()},
 		{early, Options{}, "new"},
-		{threePods(), Options{Targets: []string{"api", "apo"}}, `no system, service or store is called "apo"`},
+		{threePods(), Options{Targets: []string{"api", "apo"}}, `no system, service or store named "apo"`},
 		{threePods(), Options{Confidence: 1}, "confidence: got 1"},
-		{threePods(), Options{Until: math.NaN()}, "expected none below 0"},
-		{threePods(), Options{Runs: -1}, "expected none below 0"},
-		{threePods(), Options{Horizon: math.Inf(1)}, "expected finite numbers"},
+		{threePods(), Options{Until: math.NaN()}, "cannot be negative"},
+		{threePods(), Options{Runs: -1}, "cannot be negative"},
+		{threePods(), Options{Horizon: math.Inf(1)}, "must be finite"},
 	} {
 		if _, err := Simulate(context.Background(), c.sys, c.opts); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("got %v, want an error with %q", err, c.want)
