@@ -16,8 +16,7 @@ import (
 	"nines/model/analytic"
 )
 
-// Limits of an evaluation in the background. What takes more has no figures in the editor; `nines eval`
-// has them.
+// Limits of the background evaluation. A model that exceeds them has no results in the editor.
 const (
 	maxModel  = 4 << 20 // bytes
 	maxNodes  = 300_000 // of a decision diagram, some 60 MB
@@ -42,7 +41,7 @@ type evaluation struct {
 	parts   map[string]*model.Part   // the first of each kind, by the names that they are declared by
 	params  map[string]model.Param
 	burdens map[string][]downtimeShare // by the names of what is declared
-	why     string                     // there are no results
+	why     string                     // why there are no results
 }
 
 // A downtimeShare is a share of the downtime of a target.
@@ -84,7 +83,7 @@ func (s *server) start() {
 		var err error
 		defer func() {
 			if err != nil {
-				last.finding = &evaluation{why: err.Error()}
+				last.finding = failedEvaluation(err)
 			}
 		}()
 		defer model.Catch(&err)
@@ -92,12 +91,12 @@ func (s *server) start() {
 			checks <- check{document: d, diagnostics: []model.Diagnostic{{Severity: model.Note, Summary: why, Pos: model.Pos{File: d.path}}}}
 		}
 		if len(d.text) > maxModel {
-			unchecked("a model larger than 4 MiB is not checked while it is written")
+			unchecked(fmt.Sprintf("The editor does not check models larger than %d MiB. Run `nines check` instead.", maxModel>>20))
 			return
 		}
 		sys, diagnostics := d.source().Load(dsl.Options{Context: ctx, Open: d.open})
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			unchecked(fmt.Sprintf("not checked while it is written: that takes longer than %v", maxTime))
+			unchecked(fmt.Sprintf("The editor stopped checking this model after %v. Run `nines check` instead.", maxTime))
 		}
 		if ctx.Err() != nil {
 			return
@@ -130,7 +129,16 @@ func (s *server) applyCheck(c check) (err error) {
 	return nil
 }
 
-// evaluate works out what a model answers.
+// failedEvaluation returns an evaluation that has no results and explains why.
+func failedEvaluation(err error) *evaluation {
+	reason := err.Error()
+	if errors.Is(err, context.DeadlineExceeded) {
+		reason = fmt.Sprintf("the calculation takes longer than %v", maxTime)
+	}
+	return &evaluation{why: "No results in the editor: " + reason + ". Run `nines eval` instead."}
+}
+
+// evaluate calculates the results that hovers show.
 func evaluate(ctx context.Context, sys *model.System) *evaluation {
 	f := &evaluation{results: map[string]*model.Result{}, parts: map[string]*model.Part{}, params: map[string]model.Param{}, burdens: map[string][]downtimeShare{}}
 	for _, p := range slices.Backward(sys.Params) {
@@ -146,7 +154,7 @@ func evaluate(ctx context.Context, sys *model.System) *evaluation {
 	}
 	results, _, err := analytic.Evaluate(ctx, sys, opts)
 	if err != nil {
-		f.why = "not worked out while you write: " + err.Error()
+		f.why = failedEvaluation(err).why
 		return f
 	}
 	for i := range results {

@@ -63,11 +63,11 @@ func (s *server) actions(d *document, at *requestParams) (any, error) {
 		if change.At.Line == 0 || change.At.File != d.path || where.End.Line < at.Range.Start.Line || where.Start.Line > at.Range.End.Line {
 			continue
 		}
-		title := "change to " + change.Text
+		title := "Change to `" + change.Text + "`"
 		if strings.TrimSpace(change.Text) == "" {
-			title = "take it out"
+			title = "Remove this text"
 		} else if first, _, more := strings.Cut(change.Text, "\n"); more {
-			title = "change to " + first + " ..."
+			title = "Change to `" + first + " ...`"
 		}
 		offers = append(offers, object{
 			"title": title, "kind": "quickfix", "isPreferred": said.Severity == model.Error,

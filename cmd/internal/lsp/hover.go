@@ -21,7 +21,7 @@ func (d *document) name(at position) (*dsl.Name, model.Pos) {
 	return d.index().At(d.path, at.Line+1, column(line(d.lines(), at.Line+1), at.Character))
 }
 
-// hover tells what stands at a place: of a name how available it is, of a word what it means.
+// hover describes the word at the cursor: the availability of a name, or the meaning of a keyword.
 func (s *server) hover(d *document, at *requestParams) (any, error) {
 	known, was := d.mapToIndexed(at.Position)
 	name, place := known.name(was)
@@ -42,7 +42,7 @@ func (s *server) hover(d *document, at *requestParams) (any, error) {
 	if f := s.evaluations[d.path]; f != nil {
 		if told := f.about(name); told != "" {
 			if f.old {
-				told += " (before the last change)"
+				told += " (Calculated before your last edit.)"
 			}
 			said = append(said, told)
 		}
@@ -61,10 +61,11 @@ func shorten(text string) string {
 	return text
 }
 
-// about describes a name: the availability of a part or target and its shares of downtime, or the value of a param.
+// about describes a name: the value of a param, or the availability of a component or service and the downtime that it
+// causes in others.
 func (f *evaluation) about(name *dsl.Name) string {
-	// one tells which of several copies is meant, as they may have other params
-	one := func(full string) string {
+	// instance says which instance the numbers are for, because instances can have different params.
+	instance := func(full string) string {
 		if full == name.Full {
 			return ""
 		}
@@ -72,44 +73,47 @@ func (f *evaluation) about(name *dsl.Name) string {
 	}
 	if p, ok := f.params[name.Full]; ok {
 		if p.Declared != "" {
-			return p.Text + ", with 90 % certainty in this range" + one(p.Name)
+			return p.Text + instance(p.Name) + ". The true value is in this range with 90 % probability."
 		}
-		return p.Worth + one(p.Name)
+		return p.Worth + instance(p.Name)
 	}
-	result, own := f.results[name.Full], ""
+	result := f.results[name.Full]
+	scope := ""
+	cause := "Causes "
 	if result != nil {
-		own = one(result.Target.Name)
+		scope = instance(result.Target.Name)
+		cause = "Its own failures cause "
 	} else if part := f.parts[name.Full]; part != nil {
-		result, own = evaluateAlone(part), " by itself"+one(part.Template)
+		result = evaluateAlone(part)
+		scope = " on its own" + instance(part.Template)
 	}
-	var said []string
+
+	var sentences []string
 	if result != nil {
 		if up := quantity.Of(result, model.Availability); up != "" {
-			said = append(said, up+own)
-		}
-		if down := quantity.Of(result, model.Downtime); down != "" && down != "0 s" {
-			said = append(said, down+" of downtime a year")
+			sentence := up + " available" + scope
+			if downtime, ok := result.Find(model.Downtime); ok && downtime.Value > 0 {
+				sentence += ", with " + quantity.Of(result, model.Downtime) + " of downtime per year"
+			}
+			sentences = append(sentences, sentence+".")
 		}
 	}
-	const most, little = 3, 0.0005
-	for i, b := range f.burdens[name.Full] {
-		if i == most || b.share < little {
+	const maxShares = 3
+	const minShare = 0.0005 // Anything smaller would print as 0.0 %.
+	var shares []string
+	for _, b := range f.burdens[name.Full] {
+		if len(shares) == maxShares || b.share < minShare {
 			break
 		}
-		of := b.target
-		if i == 0 {
-			of = "the downtime of " + of
-		}
-		share := fmt.Sprintf("%.1f %% of %s", 100*b.share, of)
-		if i == 0 && f.results[name.Full] != nil { // and not what it needs
-			share = "itself " + share
-		}
-		said = append(said, share)
+		shares = append(shares, fmt.Sprintf("%.1f %% of the downtime of %s", 100*b.share, b.target))
 	}
-	if said == nil {
+	if len(shares) > 0 {
+		sentences = append(sentences, cause+strings.Join(shares, ", ")+".")
+	}
+	if len(sentences) == 0 {
 		return f.why
 	}
-	return strings.Join(said, ", ")
+	return strings.Join(sentences, " ")
 }
 
 // evaluateAlone evaluates a part without anything around it, nil if that takes long.

@@ -133,9 +133,9 @@ func TestEditor(t *testing.T) {
 		{"definition", "use \"pay|ments.nines\"", "", `{"uri":"payments.nines",`},
 		{"prepareRename", "needs d|b", "", `"placeholder":"db"`},
 		{"rename", "payments.p|ay", `,"newName":"cards"`, `"payments.nines":[{"range":{"start":{"line":1,"character":8},"end":{"line":1,"character":11}},"newText":"cards"}]`},
-		{"rename", "payments.p|ay", `,"newName":"bank"`, "the component in line 1 is called bank"},
-		{"rename", "needs d|b", `,"newName":"needs"`, "a word of the language"},
-		{"rename", "needs d|b", `,"newName":"shop"`, "is called shop"},
+		{"rename", "payments.p|ay", `,"newName":"bank"`, "The name bank is already used by the component on line 1."},
+		{"rename", "needs d|b", `,"newName":"needs"`, "is a keyword"},
+		{"rename", "needs d|b", `,"newName":"shop"`, "The name shop is already used"},
 		{"references", "component d|b", `,"context":{"includeDeclaration":false}`, `[{"uri":"shop.nines","range":{"start":{"line":5,"character":8},"end":{"line":5,"character":10}}}]`},
 		{"completion", "fails every |", "", `"label":"often"`},
 		{"completion", "fails every |", "", `"label":"weibull"`},
@@ -152,9 +152,9 @@ func TestEditor(t *testing.T) {
 		}
 	}
 	for marked, want := range map[string]string{
-		"component d|b": "99.861 % by itself, 12 h 09 m of downtime a year, 57.9 % of the downtime of shop",
-		"service sh|op": "99.760 %, 20 h 59 m of downtime a year",
-		"param of|ten":  "30d (10d to 90d), with 90 % certainty in this range",
+		"component d|b": "99.861 % available on its own, with 12 h 09 m of downtime per year. Causes 57.9 % of the downtime of shop.",
+		"service sh|op": "99.760 % available, with 20 h 59 m of downtime per year.",
+		"param of|ten":  "30d (10d to 90d). The true value is in this range with 90 % probability.",
 	} {
 		got := ""
 		for strings.Count(got, "\\n") < 3 { // until it is evaluated

@@ -147,18 +147,19 @@ func (s *server) prepareRename(d *document, at *requestParams) (any, error) {
 func (s *server) rename(d *document, at *requestParams) (any, error) {
 	places, known := s.places(d, at.Position)
 	if places == nil {
-		return nil, &rpcError{requestFailed, "no name stands here"}
+		return nil, &rpcError{requestFailed, "There is no name to rename at the cursor."}
 	}
 	if !syntax.IsName(at.NewName) {
-		return nil, &rpcError{requestFailed, fmt.Sprintf("%q is a word of the language, or no name", at.NewName)}
+		return nil, &rpcError{requestFailed, fmt.Sprintf("%q is a keyword or is not a valid name.", at.NewName)}
 	}
 	name, _ := d.name(at.Position)
 	for _, x := range known {
 		if other := x.Taken(name, at.NewName); other != nil {
-			return nil, &rpcError{requestFailed, fmt.Sprintf("the %s in line %d is called %s", other.Kind, other.Places[0].Line, at.NewName)}
+			message := fmt.Sprintf("The name %s is already used by the %s on line %d.", at.NewName, other.Kind, other.Places[0].Line)
+			return nil, &rpcError{requestFailed, message}
 		}
 		if file := x.Broken(); file != "" {
-			return nil, &rpcError{requestFailed, filepath.Base(file) + " has places that cannot be read; mend them first"}
+			return nil, &rpcError{requestFailed, filepath.Base(file) + " has syntax errors. Fix them before renaming."}
 		}
 	}
 	changes := map[string][]edit{}

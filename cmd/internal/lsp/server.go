@@ -170,9 +170,9 @@ func (s *server) do(m *message) (result any, err error) {
 	case m.Method == "initialize":
 		return s.initialize(m.Params)
 	case !s.started:
-		return nil, &rpcError{notStarted, "expected initialize first"}
+		return nil, &rpcError{notStarted, "the first request must be initialize"}
 	case s.ended:
-		return nil, &rpcError{badRequest, "expected exit after shutdown"}
+		return nil, &rpcError{badRequest, "only exit is allowed after shutdown"}
 	case m.Method == "shutdown":
 		s.ended = true
 		s.stop()
@@ -192,7 +192,7 @@ func (s *server) do(m *message) (result any, err error) {
 	case m.Method == "textDocument/didOpen":
 		s.change(at.TextDocument.URI, at.TextDocument.Version, at.TextDocument.Text)
 	case d == nil:
-		return nil, &rpcError{badParams, "no document " + at.TextDocument.URI + " is open"}
+		return nil, &rpcError{badParams, "the document " + at.TextDocument.URI + " is not open"}
 	case method != nil:
 		return method(s, d, at)
 	case m.Method == "textDocument/didChange":

@@ -66,7 +66,7 @@ func read(in *bufio.Reader) (*message, error) {
 			break
 		}
 		if length > maxMessage {
-			return nil, &rpcError{badRequest, fmt.Sprintf("a message of %d bytes, expected at most %d", length, maxMessage)}
+			return nil, &rpcError{badRequest, fmt.Sprintf("the message has %d bytes, but the limit is %d", length, maxMessage)}
 		}
 	}
 	text, err := io.ReadAll(io.LimitReader(in, int64(length))) // grows with what comes, not with what is said to come
@@ -75,7 +75,7 @@ func read(in *bufio.Reader) (*message, error) {
 	}
 	m := &message{}
 	if err := json.Unmarshal(text, m); err != nil {
-		return nil, &rpcError{badJSON, "no message in JSON: " + err.Error()}
+		return nil, &rpcError{badJSON, "the message is not valid JSON-RPC: " + err.Error()}
 	}
 	return m, nil
 }
