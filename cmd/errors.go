@@ -11,13 +11,13 @@ import (
 	"nines/model"
 )
 
-// Exit codes of every command; 0 is fine.
+// The exit codes of all commands. 0 means success.
 const (
-	exitUnmet       = 1   // something asked of a model that is fine does not hold
-	exitWrong       = 2   // the model or the command line is wrong
-	exitUndecided   = 3   // not converged, a limit was reached, no method applies
-	exitFault       = 70  // nines is at fault
-	exitInterrupted = 130 // what is known so far was printed
+	exitUnmet       = 1   // the model is valid, but a requirement or another check failed
+	exitWrong       = 2   // the model or the command line has an error
+	exitUndecided   = 3   // there is no result: it did not converge, a limit was reached, or no method applies
+	exitFault       = 70  // a bug in nines
+	exitInterrupted = 130 // interrupted; the results so far were printed
 )
 
 // An exitError ends a command with an exit code.
@@ -36,57 +36,76 @@ func (f *exitError) Error() string {
 
 func (f *exitError) Unwrap() error { return f.err }
 
-// usageError returns the error for a mistake on the command line or in its files.
+// usageError returns the error for a mistake on the command line or in a file that it names. The message and the hint
+// are full sentences. The hint may be empty if the way out is obvious.
 func usageError(hint, format string, args ...any) *exitError {
-	return &exitError{exitWrong, fmt.Errorf(format, args...), hint}
+	return &exitError{code: exitWrong, err: fmt.Errorf(format, args...), hint: hint}
 }
 
-// noAnswer returns the error of a command that has nothing to show.
+// undecided returns the error of a command that could not reach a result.
+func undecided(hint, format string, args ...any) *exitError {
+	return &exitError{code: exitUndecided, err: fmt.Errorf(format, args...), hint: hint}
+}
+
+// noAnswer returns the error of a command that has no values to show.
 func noAnswer(format string, args ...any) error {
-	return &exitError{exitUndecided, fmt.Errorf(format, args...), "nines eval says why"}
+	return undecided("Run `nines eval --all` to see which values are missing and why.", format, args...)
 }
 
-const unsettledHint = "a service must not do better when what it needs does worse"
+// unsettledHint goes with model.ErrUnsettled.
+const unsettledHint = "Break the cycle, or remove the rule that lets a service in it do better when a dependency fails."
 
 // asExitError gives any error an exit code and a hint.
 func (p *program) asExitError(err error) *exitError {
-	var said *exitError
+	var exit *exitError
 	var fault *model.Fault
 	switch {
-	case errors.As(err, &said):
-		return said
+	case errors.As(err, &exit):
+		return exit
 	case errors.Is(err, model.ErrUnsettled):
-		return &exitError{exitWrong, err, unsettledHint}
+		return usageError(unsettledHint, "The model cannot be evaluated: %w.", err)
 	case errors.As(err, &fault):
-		return &exitError{exitFault, fmt.Errorf("this is a fault of nines, not of the model: %w", fault),
-			"please report it where you have nines from, with the model, the command line and what `nines version` says"}
+		return &exitError{
+			code: exitFault,
+			err:  fmt.Errorf("This is a bug in nines, not an error in your model: %w", fault),
+			hint: "Please report it, and include the model, the command line and the output of `nines version`.",
+		}
 	case errors.Is(err, context.Canceled):
-		return &exitError{exitInterrupted, p.describeError(err), ""}
+		return &exitError{code: exitInterrupted, err: errInterrupted}
 	case errors.Is(err, context.DeadlineExceeded):
-		return &exitError{exitUndecided, p.describeError(err), "ask for less with --system, or allow more with --timeout"}
+		return undecided("Raise --timeout, or select a single service with `--system NAME`.",
+			"Timed out after %s.", p.timeout.text)
 	case answer.IsLimit(err):
-		return &exitError{exitUndecided, err, "nines simulate has no such limit; --system NAME asks for less, --max-nodes and --max-states allow more"}
+		return undecided("Run `nines simulate`, which has no such limit, or raise --max-nodes or --max-states.",
+			"The model is too large for the solver: %w.", err)
 	}
-	return &exitError{exitUndecided, err, ""}
+	return undecided("", "Cannot finish: %w.", err)
 }
 
-// describeError replaces the error of an ended context by one for the user.
+// errInterrupted is the message for Ctrl-C.
+var errInterrupted = errors.New("Interrupted.")
+
+// describeError replaces the error of a context that has ended with a short phrase for use inside another message.
 func (p *program) describeError(err error) error {
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("not done after %s", p.timeout.text)
+		return fmt.Errorf("timed out after %s", p.timeout.text)
 	case errors.Is(err, context.Canceled):
 		return errors.New("interrupted")
 	}
 	return err
 }
 
-// incomplete returns the error of a command that answered only some of its targets.
+// incomplete returns the error of a command that has results for only some of its systems and services.
 func (p *program) incomplete(missing, all int) *exitError {
 	if err := p.ctx.Err(); err != nil {
 		return p.asExitError(err)
 	}
-	return &exitError{exitUndecided, fmt.Errorf("%d of %d have no answer, the notes say why", missing, all), ""}
+	const hint = "See the notes above for the reason."
+	if all == 1 {
+		return undecided(hint, "The result could not be calculated.")
+	}
+	return undecided(hint, "Results are missing for %d of %d systems and services.", missing, all)
 }
 
 // printError shows why a command failed, and returns its exit code.
@@ -104,7 +123,7 @@ func (p *program) refuse(files []string, mistakes ...model.Diagnostic) error {
 	return &exitError{code: exitWrong}
 }
 
-// showDiagnostics writes the diagnostics that are at least so severe to standard error.
+// showDiagnostics writes the diagnostics with at least the given severity to standard error.
 func (p *program) showDiagnostics(list []model.Diagnostic, least model.Severity) {
 	list = slices.DeleteFunc(slices.Clone(list), func(d model.Diagnostic) bool { return d.Severity > least })
 	p.progressLine.Load().end()

@@ -13,10 +13,12 @@ import (
 func (p *program) explainCodeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "explain-code [CODE]",
-		Short: "What an error, a warning or a note means",
+		Short: "Explain the code of an error, warning or note",
+		Long: `Explain the code of an error, warning or note, such as the W103 in
+"warning[W103]". Without CODE, list all codes.`,
 		Example: `  nines explain-code W103
   nines explain-code`,
-		Args: arguments(0, 1, "one code", "write nines explain-code W103"),
+		Args: arguments(0, 1, "one code", "Give one code at a time, as in `nines explain-code W103`."),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return codeIDs(), cobra.ShellCompDirectiveNoFileComp
 		},
@@ -29,7 +31,8 @@ func (p *program) explainCodeCommand() *cobra.Command {
 			}
 			code := dsl.Explain(args[0])
 			if code == nil {
-				return usageError(nearestOr("nines explain-code lists them", args[0], codeIDs()), "there is no code %s", args[0])
+				hint := nearestOr("Run `nines explain-code` to list all codes.", args[0], codeIDs())
+				return usageError(hint, "There is no code `%s`.", args[0])
 			}
 			fmt.Fprintf(p.stdout, "%s: %s\n\n%s\n", code.ID, code.Title, code.Text)
 			return nil

@@ -92,7 +92,8 @@ func (p *program) remember(file string, data []byte) ([]byte, error) {
 	p.sources[file], p.lineEndings[file] = source, ends
 	if i := bytes.Index(source, []byte("<<<<<<< ")); i >= 0 && conflictMarkers.Match(source) {
 		at := bytes.Count(source[:i], []byte("\n")) + 1
-		return nil, usageError("choose what stays, and take out the lines <<<<<<<, ======= and >>>>>>>", "a merge was not finished in line %d of %s", at, file)
+		return nil, usageError("Keep the version you want, and delete the <<<<<<<, ======= and >>>>>>> lines.",
+			"%s has an unresolved merge conflict on line %d.", file, at)
 	}
 	return source, nil
 }
@@ -106,7 +107,7 @@ func readLimited(file string, in io.Reader) ([]byte, error) {
 	case err != nil:
 		return nil, unreadable(file, err)
 	case len(text) > maxFile:
-		return nil, usageError("", "%s is larger than %d MiB", file, maxFile>>20)
+		return nil, usageError("", "%s is too large to read. The limit is %d MiB.", file, maxFile>>20)
 	}
 	return text, nil
 }
@@ -122,11 +123,11 @@ func unreadable(file string, err error) error {
 			beside = append(beside, found...)
 		}
 		if extensionOf(file) == extension {
-			hint = "nines init writes a first one"
+			hint = fmt.Sprintf("Check the path, or create the model with `nines init %s`.", file)
 		}
 		hint = nearestOr(hint, filepath.Clean(file), beside)
 	}
-	return usageError(hint, "cannot read %s: %v", file, err)
+	return usageError(hint, "Cannot read %s: %v.", file, err)
 }
 
 // readTable reads a CSV file, which a spreadsheet may have saved in a Windows encoding.

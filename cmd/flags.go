@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -19,8 +18,8 @@ import (
 	"nines/model"
 )
 
-// The kinds of flag values. Each says what it wants when it gets something
-// else, with a hint.
+// This file has the types of flag values and the checks of positional arguments. When a Set method rejects a value,
+// flagFailure prints its error after a sentence that names the flag and the value.
 
 // A choice is a flag whose value is one of a list of words.
 type choice struct {
@@ -34,7 +33,7 @@ func (c *choice) Type() string { return "word" }
 
 func (c *choice) Set(s string) error {
 	if !slices.Contains(c.options, s) {
-		return usageError(didYouMean(s, c.options), "expected one of %s", strings.Join(c.options, ", "))
+		return usageError(nearestOr("", s, c.options), "Choose from %s.", strings.Join(c.options, ", "))
 	}
 	c.value = s
 	return nil
@@ -53,7 +52,7 @@ func (l *wordList) Type() string { return "words" }
 func (l *wordList) Set(s string) error {
 	for _, word := range strings.Split(s, ",") {
 		if !slices.Contains(l.among, word) && (word == "" || word != l.former) {
-			return usageError(didYouMean(word, l.among), "expected some of %s", strings.Join(l.among, ", "))
+			return usageError(didYouMean(word, l.among), "`%s` is not one of the choices.", word)
 		}
 		l.chosen = append(l.chosen, word)
 	}
@@ -69,7 +68,11 @@ func (p *program) currentMeasure(name string) model.Measure {
 	if name != oldAvailability {
 		return model.Measure(name)
 	}
-	p.showDiagnostics([]model.Diagnostic{{Severity: model.Note, Summary: "`served` is called `availability` now"}}, model.Note)
+	note := model.Diagnostic{
+		Severity: model.Note,
+		Summary:  "The measure `served` has been renamed to `availability`. The old name still works.",
+	}
+	p.showDiagnostics([]model.Diagnostic{note}, model.Note)
 	return model.Availability
 }
 
@@ -89,11 +92,8 @@ func (d *duration) Type() string { return "duration" }
 
 func (d *duration) Set(s string) error {
 	seconds, err := dsl.Duration(s)
-	if err == nil && !(seconds > 0) {
-		err = errors.New("expected more than zero")
-	}
-	if err != nil {
-		return &exitError{exitWrong, err, "write a duration like 90s, 1h30m, 30d or 1y"}
+	if err != nil || !(seconds > 0) {
+		return usageError("Write a number and a unit, such as 90s, 1h30m, 30d or 1y.", "Expected a duration above zero.")
 	}
 	d.seconds, d.text = seconds, s
 	return nil
@@ -111,11 +111,9 @@ func (p *share) Type() string { return "share" }
 
 func (p *share) Set(s string) error {
 	v, err := dsl.Probability(s)
-	if err == nil && (v.P == 0 || v.Q == 0) {
-		err = errors.New("expected more than 0% and less than 100%")
-	}
-	if err != nil {
-		return &exitError{exitWrong, err, "write a share like 1% or 0.01"}
+	if err != nil || v.P == 0 || v.Q == 0 {
+		return usageError("Write a percentage such as 1%, or a fraction such as 0.01.",
+			"Expected a value above 0%% and below 100%%.")
 	}
 	p.p, p.text = v, s
 	return nil
@@ -130,16 +128,16 @@ type memory struct {
 var memorySize = regexp.MustCompile(`^([0-9.]+)([kMGT])(i?)B$`)
 
 func (m *memory) Set(s string) error {
-	const hint = "write a size like 512MiB or 2GB"
+	const hint = "Write a size such as 512MiB or 2GB."
 	parts := memorySize.FindStringSubmatch(s)
 	if parts == nil {
-		return usageError(hint, "expected a size")
+		return usageError(hint, "Expected a number and a unit.")
 	}
 	number, err := strconv.ParseFloat(parts[1], 64)
 	unit := map[string]float64{"": 1000, "i": 1024}[parts[3]]
 	bytes := number * math.Pow(unit, float64(1+strings.Index("kMGT", parts[2])))
 	if err != nil || !(bytes >= 1 && bytes < math.MaxInt64/2) {
-		return usageError(hint, "expected a size above zero")
+		return usageError(hint, "The size is out of range.")
 	}
 	m.bytes, m.text = int64(bytes), s
 	return nil
@@ -161,7 +159,7 @@ func (a assignments) Set(s string) error {
 	name, value, found := strings.Cut(s, "=")
 	name, value = strings.TrimSpace(name), strings.TrimSpace(value)
 	if !found || name == "" || value == "" {
-		return usageError("write it like --set pods=6", "expected name=value")
+		return usageError("Write a param and its new value, such as `--set pods=6`.", "Expected NAME=VALUE.")
 	}
 	a[name] = value
 	return nil
@@ -179,30 +177,45 @@ func flagValues(flags *pflag.FlagSet, name string) []string {
 	return []string{value.String()}
 }
 
-// arguments accepts from least to most arguments, which the error describes as what. The default hint is for commands
-// that read a file.
+// rejectNegativeFlags returns an error if an integer flag of c is negative.
+func rejectNegativeFlags(c *cobra.Command) error {
+	var err error
+	c.Flags().Visit(func(f *pflag.Flag) {
+		if n, notInt := c.Flags().GetInt(f.Name); notInt == nil && n < 0 {
+			err = usageError("Use a positive number, or leave out the flag for the default.",
+				"--%s cannot be negative.", f.Name)
+		}
+	})
+	return err
+}
+
+// arguments accepts between least and most arguments. what is a noun phrase that describes them in the error. An empty
+// hint selects the default, which suits commands that read a file.
 func arguments(least, most int, what, hint string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if least <= len(args) && len(args) <= most {
 			return nil
 		}
-		got := "none"
-		if len(args) > 0 {
-			got = strconv.Itoa(len(args))
+		got := fmt.Sprintf("%d arguments", len(args))
+		switch len(args) {
+		case 0:
+			got = "no arguments"
+		case 1:
+			got = "1 argument"
 		}
-		return usageError(cmp.Or(hint, fmt.Sprintf("write %s FILE, - for standard input", c.CommandPath())), "%s expects %s, got %s", c.CommandPath(), what, got)
+		defaultHint := fmt.Sprintf("Run `%s FILE`. Use - as FILE to read standard input.", c.CommandPath())
+		return usageError(cmp.Or(hint, defaultHint), "`%s` expects %s, but got %s.", c.CommandPath(), what, got)
 	}
 }
 
 func noArguments(c *cobra.Command, args []string) error {
 	if len(args) > 0 {
-		return usageError("", "%s takes no arguments, got %s", c.CommandPath(), args[0])
+		return usageError("", "`%s` takes no arguments, but got `%s`.", c.CommandPath(), args[0])
 	}
 	return nil
 }
 
-// oneModel returns the argument of commands that read one model: a file, or those
-// that a fault tree is spread over.
+// oneModel accepts one model file, or the several files of one fault tree.
 func oneModel(c *cobra.Command, args []string) error {
 	if oneFaultTree(args) {
 		return nil
@@ -210,5 +223,5 @@ func oneModel(c *cobra.Command, args []string) error {
 	return arguments(1, 1, "one model file", "")(c, args)
 }
 
-// someModels is the argument of commands that read one model or several.
+// someModels accepts one or more model files.
 var someModels = arguments(1, math.MaxInt, "a model file", "")

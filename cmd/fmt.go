@@ -19,18 +19,20 @@ func (p *program) fmtCommand() *cobra.Command {
 	var f fmtFlags
 	c := &cobra.Command{
 		Use:   "fmt FILE...",
-		Short: "Canonical form of model files, comments kept",
-		Long: `fmt prints the canonical form of a model file. There are no options of style.
-Folders are searched for *.nines files. With --check, --diff and --write the files that
-a model uses follow it.`,
+		Short: "Format model files",
+		Long: `Format model files in the standard style. Comments are kept.
+
+By default, fmt prints one formatted model and leaves the file unchanged. With
+--write, --check or --diff you can name several files or folders. Folders are
+searched for *.nines files, and files loaded with "use" are included too.`,
 		Example: `  nines fmt shop.nines
   nines fmt -w .
   nines fmt --check --diff models`,
 		Args: arguments(1, math.MaxInt, "files or folders", ""),
 	}
-	c.Flags().BoolVar(&f.check, "check", false, "name the files that are not in canonical form, exit 1 if there are any")
-	c.Flags().BoolVar(&f.diff, "diff", false, "show what would change")
-	c.Flags().BoolVarP(&f.write, "write", "w", false, "write the files instead of printing them")
+	c.Flags().BoolVar(&f.check, "check", false, "list unformatted files, and exit with 1 if there are any")
+	c.Flags().BoolVar(&f.diff, "diff", false, "show the changes as a diff")
+	c.Flags().BoolVarP(&f.write, "write", "w", false, "update the files in place")
 	// fmt goes on after a file that does not parse, so that all errors are seen.
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		files, err := filesIn(args, extension)
@@ -38,9 +40,11 @@ a model uses follow it.`,
 		case err != nil:
 			return err
 		case f.write && f.check:
-			return usageError("", "--write and --check exclude each other")
+			return usageError("Use --write to format the files, or --check to only list them.",
+				"--write and --check cannot be used together.")
 		case len(files) != 1 && !f.write && !f.check && !f.diff:
-			return usageError("give it --check, --diff or --write", "nines fmt prints one file, got %d", len(files))
+			return usageError("Name one file, or add --write, --check or --diff.",
+				"`nines fmt` can print only one model, but found %d.", len(files))
 		}
 		code := 0
 		for i := 0; i < len(files); i++ {
@@ -73,7 +77,7 @@ a model uses follow it.`,
 			}
 			switch {
 			case f.write && file == stdio:
-				return usageError("leave --write out", "standard input cannot be written back")
+				return usageError("Leave out --write to print the formatted model.", "--write cannot update standard input.")
 			case f.write && !same:
 				if err := p.write(file, text); err != nil {
 					return err

@@ -48,31 +48,31 @@ type format struct {
 }
 
 var formats = [...]format{
-	{name: "nines", about: "the language of nines", extension: extension, decode: (*program).parse, encode: write.System},
+	{name: "nines", about: "nines models", extension: extension, decode: (*program).parse, encode: write.System},
 	{name: "openpsa", about: "fault trees in the Open-PSA Model Exchange Format", extension: ".xml", start: "<", faultTree: true,
 		signature: regexp.MustCompile(`<opsa-mef`),
 		decode:    (*program).decodeFaultTree,
 		encode:    func(w io.Writer, s *model.System) error { return openpsa.Encode(w, s, analytic.Down) }},
-	{name: "galileo", about: "dynamic fault trees in the Galileo format; times are read as hours", extension: ".dft", start: "toplevel",
+	{name: "galileo", about: "dynamic fault trees in the Galileo format (times in hours)", extension: ".dft", start: "toplevel",
 		signature: regexp.MustCompile(`(?m)^toplevel\s[^;]+;`),
-		header:    "# A Galileo file has times without a unit. Here they are hours.\n",
+		header:    "# Times in a Galileo file have no unit. They were imported as hours.\n",
 		decode:    (*program).decodeDynamicFaultTree},
-	{name: "backstage", about: "catalog-info.yaml of Backstage, also folders of them", folderExtensions: []string{".yaml", ".yml"},
+	{name: "backstage", about: "Backstage catalog-info.yaml files, or folders of them", folderExtensions: []string{".yaml", ".yml"},
 		signature: regexp.MustCompile(`(?m)^apiVersion\s*:\s*["']?backstage\.io/`), // which looks like a manifest, too
 		topology: func(_ *program, files []topology.File) (*topology.Topology, []model.Diagnostic) {
 			return backstage.Decode(files...)
 		}},
-	{name: "kubernetes", about: "manifests, also folders of them", folderExtensions: []string{".yaml", ".yml", ".json"},
+	{name: "kubernetes", about: "Kubernetes manifests, or folders of them", folderExtensions: []string{".yaml", ".yml", ".json"},
 		signature: regexp.MustCompile(`(?m)^[\s{]*["']?apiVersion["']?\s*:`),
 		topology: func(_ *program, files []topology.File) (*topology.Topology, []model.Diagnostic) {
 			return kubernetes.Decode(files...)
 		}},
-	{name: "compose", about: "compose.yaml, with .env and the files that it names", folderFiles: compose.MainFiles,
+	{name: "compose", about: "a Docker Compose file, with its .env and included files", folderFiles: compose.MainFiles,
 		signature: regexp.MustCompile(`(?m)^["']?services["']?\s*:`),
 		topology: func(p *program, files []topology.File) (*topology.Topology, []model.Diagnostic) {
 			return compose.Decode(siblingFiles{p}, files...)
 		}},
-	{name: "traces", about: "who calls whom: spans of OpenTelemetry, Jaeger or Zipkin, their dependencies, metrics of Istio", streams: true,
+	{name: "traces", about: "OpenTelemetry, Jaeger or Zipkin traces or service graphs,\nor Istio metrics", streams: true,
 		signature: regexp.MustCompile(`"(?i:traceID|resourceSpans|callCount)"|traces_service_graph_request_total|(?:istio_requests_total|destination_workload)\b`),
 		topology: func(_ *program, files []topology.File) (*topology.Topology, []model.Diagnostic) {
 			return traces.Decode(files...)
@@ -82,10 +82,11 @@ var formats = [...]format{
 // native is the language of nines, the only format with params, scenarios and requirements.
 var native = &formats[0]
 
-// expectsParams returns an error if the file is in a format without params.
+// expectsParams returns an error if the file is in a format without params. what is the command or flag that needs them.
 func (p *program) expectsParams(what, file string) error {
 	if f := p.formatOf(file); f != native {
-		return usageError("nines import "+f.name+" turns it into a model that can have them", "%s a model with params, %s has none", what, file)
+		return usageError(f.importHint(file),
+			"%s needs a model with params, but %s is in the %s format, which has none.", what, file, f.name)
 	}
 	return nil
 }
@@ -119,24 +120,25 @@ func (p *program) explainWrongFormat(wanted *format, files []string, said []mode
 	}
 	switch {
 	case len(bytes.TrimSpace(text)) == 0:
-		return because("", "is empty")
+		return because("", "is empty.")
 	case onlyComments.Match(text):
-		return because("", "has nothing but comments")
+		return because("", "contains only comments.")
 	case bytes.IndexByte(text, 0) >= 0 && !utf8.Valid(text):
-		return because("unpack it, or save it as text", "is no text")
+		return because("Unpack it, or save it as UTF-8 text.", "is not a text file.")
 	}
 	start := text[:min(len(text), 100)]
 	switch found := p.looksLike(file); {
 	case wanted == native && bytes.Contains(start, []byte(`"format_version"`)):
-		return because("nines render "+file+" shows it", "is a result, no model")
+		return because("To show it, run `nines render "+file+"`.", "is a saved result, not a model.")
 	case wanted == native && extensionOf(file) == ".csv":
-		return because("nines fit "+file+" reads a table of incidents", "is a table, no model")
+		return because("If it lists incidents, run `nines fit "+file+"`.", "is a CSV table, not a model.")
 	case found == nil || found == wanted:
 		return said
 	case wanted == native:
-		return because(found.importHint(file), "is not in the language of nines")
+		return because(found.importHint(file), "is not a nines model.")
 	default:
-		return because(fmt.Sprintf("did you mean nines import %s %s?", found.name, file), "is not what nines import %s reads", wanted.name)
+		help := fmt.Sprintf("Did you mean `nines import %s %s`?", found.name, file)
+		return because(help, "is not in the %s format.", wanted.name)
 	}
 }
 
@@ -153,7 +155,8 @@ func (p *program) looksLike(file string) *format {
 
 // importHint names the command that imports a file.
 func (f *format) importHint(file string) string {
-	return fmt.Sprintf("nines import %s %s -o %s makes a model of it", f.name, file, strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))+extension)
+	converted := strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)) + extension
+	return fmt.Sprintf("Convert it with `nines import %s %s -o %s`.", f.name, file, converted)
 }
 
 // onlyComments matches files of comments.
@@ -187,7 +190,8 @@ func importFormats() foreignFormats {
 func (all foreignFormats) help() string {
 	var list strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		fmt.Fprintf(&list, "\n  %-10s %s", name, all[name].about)
+		about := strings.ReplaceAll(all[name].about, "\n", "\n             ")
+		fmt.Fprintf(&list, "\n  %-10s %s", name, about)
 	}
 	return list.String()
 }
@@ -197,11 +201,13 @@ func (all foreignFormats) arguments(c *cobra.Command, args []string) error {
 	names := slices.Sorted(maps.Keys(all))
 	switch {
 	case len(args) == 0:
-		return usageError("the formats: "+strings.Join(names, ", "), "%s expects a format and files, got none", c.CommandPath())
+		return usageError("Choose from "+strings.Join(names, ", ")+".",
+			"`%s` needs a format as its first argument.", c.CommandPath())
 	case !slices.Contains(names, args[0]):
-		return usageError(didYouMean(args[0], names), "%s knows no format %s", c.CommandPath(), args[0])
+		return usageError(didYouMean(args[0], names), "`%s` has no format named `%s`.", c.CommandPath(), args[0])
 	case len(args) == 1:
-		return usageError("write "+c.CommandPath()+" "+args[0]+" FILE, - for standard input", "%s expects a file, got none", c.CommandPath())
+		return usageError(fmt.Sprintf("Run `%s %s FILE`. Use - as FILE to read standard input.", c.CommandPath(), args[0]),
+			"`%s %s` needs a file to read.", c.CommandPath(), args[0])
 	}
 	return nil
 }
@@ -232,7 +238,10 @@ func (p *program) decodeFaultTree(files []string, f *modelFlags) (*model.System,
 // decodeDynamicFaultTree reads one in the Galileo format, which is a file.
 func (p *program) decodeDynamicFaultTree(files []string, f *modelFlags) (*model.System, []model.Diagnostic) {
 	if len(files) > 1 {
-		return nil, []model.Diagnostic{{Summary: fmt.Sprintf("expected one file of the Galileo format, got %d", len(files))}}
+		return nil, []model.Diagnostic{{
+			Summary: fmt.Sprintf("A Galileo fault tree must be a single file, but you gave %d files.", len(files)),
+			Help:    "Run the command once for each file.",
+		}}
 	}
 	return galileo.Decode(files[0], p.sources[files[0]], f.mission.seconds)
 }

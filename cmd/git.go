@@ -18,7 +18,8 @@ func gitShow(ref, file string) ([]byte, error) {
 	if err != nil {
 		why, _, _ := strings.Cut(strings.TrimSpace(said.String()), "\n")
 		why = cmp.Or(strings.TrimPrefix(why, "fatal: "), err.Error())
-		return nil, usageError("--against expects a revision as git knows it, such as main or HEAD~1", "cannot read %s of %s: %s", file, ref, why)
+		return nil, usageError("Give --against a branch, tag or commit of this git repository, such as main or HEAD~1.",
+			"Cannot read %s from git revision %s: %s.", file, ref, strings.TrimSuffix(why, "."))
 	}
 	return text, nil
 }

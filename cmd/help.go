@@ -11,35 +11,86 @@ import (
 	"nines/cmd/internal/report"
 )
 
-// help writes what a command is for and how it is used, in 80 columns.
+// helpCommand replaces cobra's help command with one that fails for an unknown command.
+func helpCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:     "help [COMMAND]",
+		Short:   "Show the help for a command",
+		GroupID: otherCommands,
+		RunE: func(c *cobra.Command, args []string) error {
+			topic, _, err := c.Root().Find(args)
+			if err != nil {
+				return explainCobraError(c.Root(), err)
+			}
+			return topic.Help()
+		},
+	}
+}
+
+// help prints the description, usage, examples, subcommands and flags of a command in 80 columns.
 func help(c *cobra.Command, _ []string) {
+	c.InitDefaultHelpFlag() // This also adds the inherited flags, which are missing unless c is the running command.
 	var b strings.Builder
 	use := c.UseLine()
 	if !c.Runnable() {
 		use = c.CommandPath() + " COMMAND [flags]"
 	}
-	fmt.Fprintf(&b, "%s\n\n  %s\n", cmp.Or(c.Long, c.Short), use)
+	fmt.Fprintf(&b, "%s\n\nUsage:\n  %s\n", cmp.Or(c.Long, c.Short+"."), use)
+	if text := c.Annotations[defaultModelHelp]; text != "" {
+		fmt.Fprintf(&b, "\n%s\n", text)
+	}
 	if c.Example != "" {
 		fmt.Fprintf(&b, "\nExamples:\n%s\n", c.Example)
 	}
-	if c.HasAvailableSubCommands() {
-		b.WriteString("\nCommands:\n")
+	b.WriteString(commandList(c))
+	// pflag keeps its lines shorter than the width that it is given.
+	fmt.Fprintf(&b, "\nFlags:\n%s", c.Flags().FlagUsagesWrapped(report.DefaultWidth+1))
+	if !c.HasParent() {
+		b.WriteString("\nRun `nines COMMAND --help` for the flags and examples of a command.\n")
+	}
+	fmt.Fprint(c.OutOrStdout(), b.String())
+}
+
+// commandList lists the subcommands of c under the titles of their groups.
+func commandList(c *cobra.Command) string {
+	if !c.HasAvailableSubCommands() {
+		return ""
+	}
+	groups := c.Groups()
+	if len(groups) == 0 {
+		groups = []*cobra.Group{{Title: "Commands"}}
+	}
+	var b strings.Builder
+	for _, group := range groups {
+		fmt.Fprintf(&b, "\n%s:\n", group.Title)
 		for _, sub := range c.Commands() {
-			if sub.IsAvailableCommand() || sub.Name() == "help" {
+			if sub.GroupID == group.ID && !sub.Hidden {
 				fmt.Fprintf(&b, "  %-*s  %s\n", sub.NamePadding(), sub.Name(), sub.Short)
 			}
 		}
 	}
-	const slack = 5 // pflag leaves so much free at the end of a line
-	fmt.Fprintf(&b, "\nFlags:\n%s\n", strings.TrimSuffix(c.Flags().FlagUsagesWrapped(report.DefaultWidth+slack), "\n"))
-	fmt.Fprint(c.OutOrStdout(), b.String())
+	return b.String()
 }
 
-// manual returns the page for man, with the help of every command.
+func (p *program) manualCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    "manual",
+		Short:  "Print the man page",
+		Hidden: true,
+		RunE:   func(c *cobra.Command, _ []string) error { return p.write(stdio, manual(c.Root())) },
+	}
+}
+
+// manual returns the man page: the description of nines, the list of commands, and the help of each command.
 func manual(root *cobra.Command) []byte {
 	var b bytes.Buffer
-	plain := strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n.", "\n\\&.", "\n'", "\n\\&'")
-	fmt.Fprintf(&b, ".TH NINES 1\n.SH NAME\nnines \\- %s\n.SH DESCRIPTION\n%s\n", plain.Replace(root.Short), plain.Replace(root.Long))
+	escape := strings.NewReplacer(`\`, `\e`, "-", `\-`, "\n.", "\n\\&.", "\n'", "\n\\&'")
+	section := func(title, text string) {
+		fmt.Fprintf(&b, ".SH %s\n.nf\n%s\n.fi\n", title, escape.Replace(strings.TrimSpace(text)))
+	}
+	fmt.Fprintf(&b, ".TH NINES 1\n.SH NAME\nnines \\- %s\n", escape.Replace(root.Short))
+	section("DESCRIPTION", root.Long)
+	section("COMMANDS", commandList(root))
 	for _, c := range root.Commands() {
 		if !c.IsAvailableCommand() {
 			continue
@@ -47,7 +98,7 @@ func manual(root *cobra.Command) []byte {
 		var text strings.Builder
 		c.SetOut(&text)
 		help(c, nil)
-		fmt.Fprintf(&b, ".SH %s\n.nf\n%s.fi\n", strings.ToUpper(c.CommandPath()), plain.Replace(text.String()))
+		section(strings.ToUpper(c.CommandPath()), text.String())
 	}
 	return b.Bytes()
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/signal"
 	"runtime/debug"
@@ -50,7 +49,8 @@ func (p *program) startLimits() {
 			for ; life.Err() == nil; time.Sleep(often) {
 				metrics.Read(samples)
 				if samples[0].Value.Uint64()-samples[1].Value.Uint64() > uint64(p.maxMemory.bytes+ballastSize) {
-					p.abandon(&exitError{exitUndecided, fmt.Errorf("it takes more than %s of memory", p.maxMemory.text), "ask for less with --system, or allow more with --max-memory"})
+					p.abandon(undecided("Raise --max-memory, or select a single service with `--system NAME`.",
+						"Stopped because the calculation needs more than %s of memory.", p.maxMemory.text))
 				}
 			}
 		}()
@@ -93,8 +93,10 @@ type limitFlags struct {
 func (f *limitFlags) bind(c *cobra.Command) {
 	f.cache = new(analytic.Cache)
 	flags := c.Flags()
-	flags.IntVar(&f.maxNodes, "max-nodes", 0, "let decision diagrams have `N` nodes at most (default ten million)")
-	flags.IntVar(&f.maxStates, "max-states", 0, "follow at most `N` joint states of parts that interact (default 300,000)")
+	flags.IntVar(&f.maxNodes, "max-nodes", 0,
+		"limit the solver to `N` decision diagram nodes, which grow with shared dependencies (default 10 million)")
+	flags.IntVar(&f.maxStates, "max-states", 0,
+		"limit the solver to `N` states for components that affect each other, as in a failover (default 300,000)")
 }
 
 // options returns those of the exact engine for some targets, nil for all.

@@ -1,10 +1,12 @@
 package cmd
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/report"
@@ -35,22 +37,32 @@ func (f *modelFlags) bind(c *cobra.Command) {
 	f.bindModel(c)
 	f.bindScenario(c)
 	f.bindMission(c)
-	c.Flags().Var(&f.at, "at", "ask for reliability at time `T` (default the mission)")
+	c.Flags().Var(&f.at, "at", "report reliability, the chance of no outage, over `DURATION` (default: the mission time)")
 }
 
-// bindModel binds the flags that say which model is meant, and what of it.
+// systemAlias is another name for the flag --system.
+const systemAlias = "service"
+
+// bindModel binds the flags that override params and select systems or services.
 func (f *modelFlags) bindModel(c *cobra.Command) {
 	f.set = assignments{}
-	c.Flags().Var(f.set, "set", "`NAME=VALUE` for a param of the file (repeatable)")
-	c.Flags().StringArrayVar(&f.systems, "system", nil, "report the system or service `NAME` alone (repeatable)")
+	c.Flags().Var(f.set, "set", "override a param of the model with `NAME=VALUE` (repeatable)")
+	c.Flags().StringArrayVar(&f.systems, "system", nil,
+		"select the system or service `NAME` (repeatable, alias: --service)")
+	c.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		if name == systemAlias {
+			return "system"
+		}
+		return pflag.NormalizedName(name)
+	})
 }
 
 func (f *modelFlags) bindScenario(c *cobra.Command) {
-	c.Flags().StringVar(&f.scenario, "scenario", "", "apply the scenario `NAME` of the file")
+	c.Flags().StringVar(&f.scenario, "scenario", "", "apply the model's scenario `NAME`")
 }
 
 func (f *modelFlags) bindMission(c *cobra.Command) {
-	c.Flags().Var(&f.mission, "mission", "let the mission last `T`")
+	c.Flags().Var(&f.mission, "mission", "set the mission time, the period that the system must survive, to `DURATION`")
 }
 
 // inScenario returns a copy of the flags with another scenario.
@@ -73,11 +85,17 @@ func (f *modelFlags) targets(sys *model.System) []string {
 	return targetNames(sys.Targets)
 }
 
-// target returns the only target, or an error that begins with what.
+// target returns the only selected system or service. If there are several, it returns an error with what as its
+// subject, such as "A budget chart".
 func (f *modelFlags) target(sys *model.System, what string) (string, error) {
 	names := f.targets(sys)
-	if len(names) != 1 {
-		return "", usageError("--system NAME picks one, there are "+strings.Join(names, ", "), "%s of one system or service, got %d", what, len(names))
+	if len(names) == 0 {
+		return "", usageError("Add a `service` to the model.", "%s shows one system or service, but there are none.", what)
+	}
+	if len(names) > 1 {
+		const listed = 10
+		hint := fmt.Sprintf("Select one with `--system NAME`: %s.", lists.Join(names, listed))
+		return "", usageError(hint, "%s shows one system or service, but there are %d.", what, len(names))
 	}
 	return names[0], nil
 }
@@ -112,13 +130,18 @@ func (p *program) open(files []string, f *modelFlags) (*model.System, []model.Di
 		}
 	}
 	if len(f.set) > 0 || f.scenario != "" {
-		if err := p.expectsParams("--set and --scenario expect", files[0]); err != nil {
+		flag := "--set"
+		if len(f.set) == 0 {
+			flag = "--scenario"
+		}
+		if err := p.expectsParams(flag, files[0]); err != nil {
 			return nil, nil, err
 		}
 	}
 	format := p.formatOf(files[0])
 	if format == native && len(p.sources[files[0]]) > maxModel {
-		return nil, nil, usageError("describe what is alike once, as in `node x 1000`", "model %s is larger than %d MiB", files[0], maxModel>>20)
+		return nil, nil, usageError("Declare identical components once and replicate them, as in `node x 1000`.",
+			"%s is too large. The limit for a model is %d MiB.", files[0], maxModel>>20)
 	}
 	sys, diagnostics := format.decode(p, files, f)
 	if err := p.ctx.Err(); sys == nil && err != nil {
@@ -163,7 +186,7 @@ func checkTargets(sys *model.System, names []string) error {
 	all := targetNames(sys.Targets)
 	for _, name := range names {
 		if !slices.Contains(all, name) {
-			return usageError(didYouMean(name, all), "--system %s is neither a system nor a service of the model", name)
+			return usageError(didYouMean(name, all), "The model has no system or service named `%s`.", name)
 		}
 	}
 	return nil

@@ -12,9 +12,14 @@ import (
 func (p *program) lspCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "lsp",
-		Short: "Serve an editor: mistakes, names and figures while one types",
-		Long: `lsp speaks the Language Server Protocol on standard input and output. Editors start it by
-themselves; cmd/internal/lsp/editors says how to tell them.`,
+		Short: "Run the language server for your editor",
+		Long: `Run the language server. It shows errors as you type, completes and renames
+names, formats models, and shows availability when you hover over a name.
+
+You do not run this command yourself. Configure your editor to start
+"nines lsp" for *.nines files. It uses the Language Server Protocol on standard
+input and output. Setup instructions for common editors are in the nines
+repository, in cmd/internal/lsp/editors.`,
 		Args: noArguments,
 		RunE: func(*cobra.Command, []string) error {
 			debug.SetMemoryLimit(editorMemory)

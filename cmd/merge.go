@@ -18,13 +18,17 @@ func (p *program) mergeCommand() *cobra.Command {
 	out := &outputFlags{}
 	c := &cobra.Command{
 		Use:   "merge PART...",
-		Short: "Join the parts of a simulation that was shared out",
-		Long: `merge joins the parts that nines simulate --shard has written into one result,
-the same as that of one simulation of all runs.`,
+		Short: "Combine the shards of a simulation into one result",
+		Long: `Combine the shards of a simulation that you split across several machines.
+
+Each run of "nines simulate --shard I/N" writes one part file. Give merge all N
+of them, in any order. The result is the same as if one machine had done all
+the runs. The part files contain the model, so you do not need it here.`,
 		Example: `  nines simulate shop.nines --runs 1000000 --shard 1/2
   nines simulate shop.nines --runs 1000000 --shard 2/2
   nines merge shop.*.part`,
-		Args: arguments(1, math.MaxInt, "the parts of a simulation", "nines simulate --shard 1/10 writes one"),
+		Args: arguments(1, math.MaxInt, "the part files of a simulation",
+			"Create them with `nines simulate --runs RUNS --shard I/N`."),
 	}
 	out.bind(c, report.Formats(new(report.Report))...)
 	c.RunE = func(_ *cobra.Command, files []string) error {
@@ -48,7 +52,8 @@ the same as that of one simulation of all runs.`,
 		}
 		var found *montecarlo.Report
 		if former := slices.IndexFunc(parts, func(part *record) bool { return part.otherVersion }); former >= 0 {
-			fmt.Fprintf(p.stderr, "parts of another nines, %s: their simulation is done anew, that version only joins them\n", chart.Clean(parts[former].Version))
+			fmt.Fprintf(p.stderr, "The part files are from another version of nines (%s), so the whole simulation runs again.\n"+
+				"To avoid that, merge them with the version that wrote them.\n", chart.Clean(parts[former].Version))
 			found, err = montecarlo.Simulate(p.ctx, sys, f.options(sys))
 		} else {
 			found, err = montecarlo.Merge(p.ctx, sys, f.options(sys), lists.Map(parts, func(part *record) []byte { return part.state }))
@@ -71,16 +76,20 @@ func readParts(files []string) ([]*record, error) {
 		case err != nil:
 			return nil, err
 		case r.Shard == 0:
-			return nil, usageError("nines simulate --resume goes on from it", "%s is a checkpoint, expected a part", file)
+			return nil, usageError("To continue from it, add `--resume "+file+"` to the original `nines simulate` command.",
+				"%s is a checkpoint, not a part file.", file)
 		case from[r.Shard] != "":
-			return nil, usageError("", "%s and %s are both part %d", from[r.Shard], file, r.Shard)
+			return nil, usageError("List each shard only once.", "%s and %s both contain shard %d.", from[r.Shard], file, r.Shard)
 		}
 		from[r.Shard] = file
-		if parts = append(parts, r); r.Shards != parts[0].Shards {
-			return nil, usageError("", "%s is one of %d parts, %s one of %d", files[0], parts[0].Shards, file, r.Shards)
+		parts = append(parts, r)
+		const hint = "Merge only part files that were written with the same model and flags."
+		if r.Shards != parts[0].Shards {
+			return nil, usageError(hint, "%s is one of %d shards, but %s is one of %d.",
+				files[0], parts[0].Shards, file, r.Shards)
 		}
 		if what := parts[0].difference(r); what != "" {
-			return nil, usageError("merge the parts of one simulation alone", "%s and %s are of different simulations: %s", files[0], file, what)
+			return nil, usageError(hint, "%s and %s are from different simulations: %s.", files[0], file, what)
 		}
 	}
 	var missing []string
@@ -91,7 +100,9 @@ func readParts(files []string) ([]*record, error) {
 	}
 	const listed = 10
 	if missing != nil {
-		return nil, usageError("nines simulate --shard makes them", "of %d parts there is no %s", parts[0].Shards, lists.Join(missing, listed))
+		hint := fmt.Sprintf("List all the part files. To create a missing one, run the simulation with `--shard %s/%d`.",
+			missing[0], parts[0].Shards)
+		return nil, usageError(hint, "The simulation has %d shards. Missing: %s.", parts[0].Shards, lists.Join(missing, listed))
 	}
 	return parts, nil
 }

@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"cmp"
 	"math"
 	"strings"
 
@@ -16,13 +15,17 @@ func (p *program) ninesCommand() *cobra.Command {
 	var out outputFlags
 	c := &cobra.Command{
 		Use:   "nines VALUE",
-		Short: "Availability as nines and downtime, and back",
-		Long:  "nines turns an availability or a downtime per period into the other.",
+		Short: "Convert between availability, nines and downtime",
+		Long: `Convert between availability, nines and downtime. No model is needed.
+
+VALUE is a percentage, a number of nines, or a downtime per period, such as
+20m/mo for 20 minutes per month. The output shows the downtime that this allows
+(the error budget) for periods from a day to a year.`,
 		Example: `  nines nines 99.95%
   nines nines 3.5 nines
   nines nines 20m/mo
   nines nines 43m/30d`,
-		Args: arguments(1, math.MaxInt, "a value", ninesHint),
+		Args: arguments(1, math.MaxInt, "a value to convert", ninesHint),
 		RunE: func(_ *cobra.Command, args []string) error {
 			a, err := parseAvailability(strings.Join(args, " "))
 			if err != nil {
@@ -35,7 +38,7 @@ func (p *program) ninesCommand() *cobra.Command {
 	return c
 }
 
-const ninesHint = `write it like 99.95%, "3.5 nines", 20m/mo or 43m/30d`
+const ninesHint = "Write a value such as `99.95%`, `3.5 nines`, `20m/mo` or `43m/30d`."
 
 // parseAvailability reads a probability, a percentage with or without its sign, or a downtime per period.
 func parseAvailability(text string) (model.Prob, error) {
@@ -45,11 +48,11 @@ func parseAvailability(text string) (model.Prob, error) {
 			period = "1" + period
 		}
 		length, err2 := dsl.Duration(period)
-		if err = cmp.Or(err, err2); err != nil {
-			return model.Prob{}, usageError(ninesHint, "%s: %w", text, err)
+		if err != nil || err2 != nil {
+			return model.Prob{}, usageError(ninesHint, "`%s` is not a downtime per period. Both sides need a time unit.", text)
 		}
 		if !(seconds <= length && length > 0) {
-			return model.Prob{}, usageError(ninesHint, "%s is more than all the time there is", text)
+			return model.Prob{}, usageError(ninesHint, "The downtime in `%s` does not fit in its period.", text)
 		}
 		return model.ProbOf(seconds / length).Not(), nil
 	}
@@ -60,9 +63,9 @@ func parseAvailability(text string) (model.Prob, error) {
 	percent, bare := dsl.Probability(text + "%")
 	switch {
 	case bare != nil:
-		return p, usageError(ninesHint, "%s: %w", text, err)
+		return p, usageError(ninesHint, "`%s` is not an availability between 0%% and 100%%.", text)
 	case percent.P < 0.5:
-		return p, usageError(ninesHint, "%s: expected a unit, as in %s%% or \"%s nines\"", text, text, text)
+		return p, usageError("Write `"+text+"%` or `"+text+" nines`.", "`%s` is ambiguous without a unit.", text)
 	}
 	return percent, nil
 }

@@ -25,7 +25,7 @@ type standardOutput struct {
 func (o *standardOutput) Write(text []byte) (int, error) {
 	n, err := o.Writer.Write(text)
 	if err != nil && o.failed == nil {
-		o.failed = usageError("", "cannot write standard output: %v", withoutPath(err))
+		o.failed = usageError("", "Cannot write standard output: %v.", withoutPath(err))
 	}
 	return n, err
 }
@@ -38,7 +38,7 @@ type outputFlags struct {
 
 func (f *outputFlags) bind(c *cobra.Command, formats ...string) {
 	f.format = choice{formats[0], formats}
-	c.Flags().Var(&f.format, "format", "`FORMAT`: "+strings.Join(formats, ", "))
+	c.Flags().Var(&f.format, "format", "output `FORMAT`: "+strings.Join(formats, ", "))
 	f.bindFile(c)
 }
 
@@ -56,15 +56,15 @@ func checkFile(flag, file string, sources []string) error {
 	dir := filepath.Dir(file)
 	switch in, err := os.Stat(dir); {
 	case errors.Is(err, fs.ErrNotExist):
-		return usageError("mkdir "+dir, "cannot write %s: no such file or directory", file)
+		return usageError("Create it with `mkdir -p "+dir+"`.", "Cannot write %s: the folder %s does not exist.", file, dir)
 	case err == nil && !in.IsDir():
-		return usageError("", "cannot write %s: %s is not a directory", file, dir)
+		return usageError("", "Cannot write %s: %s is not a folder.", file, dir)
 	}
 	out, missing := os.Stat(file)
 	for _, source := range sources {
 		in, err := os.Stat(source)
 		if err == nil && missing == nil && in.Mode().IsRegular() && os.SameFile(in, out) {
-			return usageError("", "--%s %s would overwrite the model", flag, file)
+			return usageError("Choose another file name.", "`--%s %s` would overwrite an input file.", flag, file)
 		}
 	}
 	return nil
@@ -101,12 +101,12 @@ func (p *program) write(file string, text []byte) (err error) {
 	case file == stdio:
 		_, err = p.stdout.Write(text)
 	case p.gzipped[file]:
-		return usageError("gunzip "+file, "cannot write %s: it is compressed", file)
+		return usageError("Unpack it first with `gunzip "+file+"`.", "Cannot update %s because it is compressed.", file)
 	default:
 		err = replaceFile(file, textfile.WithEnds(text, p.lineEndings[file]))
 	}
 	if err != nil {
-		return usageError("", "cannot write %s: %v", file, withoutPath(err))
+		return usageError("", "Cannot write %s: %v.", file, withoutPath(err))
 	}
 	return nil
 }
@@ -122,8 +122,9 @@ type output struct{ format, file string }
 
 func (f *outputsFlags) bind(c *cobra.Command, formats ...string) {
 	f.format = choice{formats[0], formats}
-	c.Flags().Var(&f.format, "format", "`FORMAT` of standard output: "+strings.Join(formats, ", "))
-	c.Flags().StringArrayVarP(&f.files, "output", "o", nil, "write the result to `FILE`, or also in another format to FORMAT:FILE (repeatable)")
+	c.Flags().Var(&f.format, "format", "output `FORMAT`: "+strings.Join(formats, ", "))
+	c.Flags().StringArrayVarP(&f.files, "output", "o", nil,
+		"write the result to `FILE`, or write an extra copy in another format with FORMAT:FILE (repeatable)")
 }
 
 // outputs lists what to write. FORMAT:FILE is written in addition to standard output, a plain FILE in its place.
@@ -137,20 +138,22 @@ func (f *outputsFlags) outputs(sources []string) ([]output, error) {
 		case prefixed && slices.Contains(f.format.options, format):
 			o = output{format, file}
 		case prefixed && len(format) > 1 && strings.Trim(format, "abcdefghijklmnopqrstuvwxyz") == "": // no drive, no path
-			return nil, usageError(didYouMean(format, f.format.options)+"; a file of that name is ./"+name, "--output %s: there is no format %s", name, format)
+			hint := didYouMean(format, f.format.options) + " If the colon is part of the file name, write ./" + name + "."
+			return nil, usageError(hint, "`--output %s` asks for the unknown format `%s`.", name, format)
 		case plain != "":
-			return nil, usageError("write FORMAT:FILE for a further one", "--output names two files for one format, %s and %s", plain, name)
+			return nil, usageError("Give the second file a format, as in `--output json:"+name+"`.",
+				"--output accepts only one file without a format, but got %s and %s.", plain, name)
 		default:
 			plain = name
 		}
 		if o.file == "" {
-			return nil, usageError("write FORMAT:FILE", "--output %s names no file", name)
+			return nil, usageError("Write `--output FILE` or `--output FORMAT:FILE`.", "`--output %s` has no file name.", name)
 		}
 		if err := checkFile("output", o.file, sources); err != nil {
 			return nil, err
 		}
 		if slices.ContainsFunc(list, func(other output) bool { return filepath.Clean(other.file) == filepath.Clean(o.file) }) {
-			return nil, usageError("give each a file of its own", "--output names %s twice", o.file)
+			return nil, usageError("Use a different file for each format.", "--output names %s twice.", o.file)
 		}
 		list = append(list, o)
 	}

@@ -80,7 +80,7 @@ func TestFullDisk(t *testing.T) {
 	for _, line := range lines {
 		var said bytes.Buffer
 		args := strings.Fields(strings.ReplaceAll(line, "FILE", file))
-		if code := Run(args, strings.NewReader(""), fullDisk{}, &said); code != exitWrong || !strings.Contains(said.String(), "cannot write standard output: no space left on device") {
+		if code := Run(args, strings.NewReader(""), fullDisk{}, &said); code != exitWrong || !strings.Contains(said.String(), "Cannot write standard output: no space left on device") {
 			t.Errorf("nines %s: exit %d, %s", line, code, &said)
 		}
 	}

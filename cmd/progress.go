@@ -80,9 +80,10 @@ func (p *program) showProgress(what string) {
 				return
 			}
 			g.mutex.Lock()
-			far := g.count
+			count := g.count
 			g.mutex.Unlock()
-			g.show(fmt.Sprintf("%s%s for %s, Ctrl-C stops", what, far, quantity.Duration(time.Since(g.start).Round(progressDelay).Seconds())))
+			elapsed := quantity.Duration(time.Since(g.start).Round(progressDelay).Seconds())
+			g.show(fmt.Sprintf("%s: %s%s elapsed (Ctrl-C to stop)", what, count, elapsed))
 		}
 	}()
 }
@@ -99,7 +100,7 @@ func (p *program) showCount(text string) {
 	if g := p.progressLine.Load(); g != nil {
 		g.mutex.Lock()
 		defer g.mutex.Unlock()
-		g.count = ", " + text + ","
+		g.count = text + ", "
 	}
 }
 
@@ -126,7 +127,8 @@ func (p *program) parallel(ctx context.Context, n int, do func(ctx context.Conte
 				}
 				count := float64(done.Add(1))
 				left := time.Since(line.start).Seconds() / count * (float64(n) - count)
-				line.show(fmt.Sprintf("%.0f of %d points, %s left, Ctrl-C stops", count, n, quantity.Duration(math.Floor(left+1))))
+				remaining := quantity.Duration(math.Floor(left + 1))
+				line.show(fmt.Sprintf("%.0f of %d evaluations done, %s left (Ctrl-C to stop)", count, n, remaining))
 			}
 		})
 	}
@@ -153,9 +155,9 @@ func (r stoppingRule) describe(now montecarlo.Progress) string {
 		line += fmt.Sprintf(", %.0f k events/s", now.Speed/1000)
 	}
 	if quantity.Finite(now.Precision) {
-		line += fmt.Sprintf(", ± %s %%", quantity.Number(100*now.Precision))
+		line += fmt.Sprintf(", precision ± %s %%", quantity.Number(100*now.Precision))
 		if r.until > 0 {
-			line += fmt.Sprintf(" of %s %%", quantity.Number(100*r.until))
+			line += fmt.Sprintf(" (goal %s %%)", quantity.Number(100*r.until))
 		}
 	}
 	if left := r.left(now); quantity.Finite(left) {

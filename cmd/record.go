@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -38,17 +39,21 @@ func (s *simulation) record() *record {
 	return r
 }
 
-// difference names the first difference between the simulations of two records, "" if there is none.
+// difference describes the first difference between the simulations of two records, as a clause that calls r "the
+// first" and other "the second". It returns "" if they are the same simulation.
 func (r *record) difference(other *record) string {
 	switch {
 	case !slices.Equal(r.Files, other.Files):
-		return fmt.Sprintf("model: %s and %s", strings.Join(r.Files, " "), strings.Join(other.Files, " "))
+		return fmt.Sprintf("the model is %s in the first and %s in the second",
+			strings.Join(r.Files, " "), strings.Join(other.Files, " "))
 	case !maps.EqualFunc(r.Texts, other.Texts, bytes.Equal):
-		return "text of the model"
+		return "the model, or a file that it reads, was edited in between"
 	}
 	for _, name := range recordedFlags {
 		if one, two := r.Flags[name], other.Flags[name]; !slices.Equal(one, two) {
-			return fmt.Sprintf("--%s: %s and %s", name, strings.Join(one, ","), strings.Join(two, ","))
+			first := cmp.Or(strings.Join(one, ","), "not set")
+			second := cmp.Or(strings.Join(two, ","), "not set")
+			return fmt.Sprintf("--%s is %s in the first and %s in the second", name, first, second)
 		}
 	}
 	return ""
@@ -85,15 +90,18 @@ func readRecord(file string) (*record, error) {
 	sum, body, _ := bytes.Cut(text, []byte("\n"))
 	if number, named := bytes.CutPrefix(text, []byte("nines record ")); named {
 		number, _, _ = bytes.Cut(number, []byte("\n"))
-		return nil, usageError("update nines", "a newer nines has made %s, in version %.20s of the format; this one reads versions 1 to 3", file, number)
+		return nil, usageError("Upgrade nines to read it.",
+			"%s was written by a newer version of nines. It has format %.20s, and this version reads formats 1 to 3.",
+			file, number)
 	}
 	if !ours {
-		return nil, usageError("nines simulate --shard writes parts, --checkpoint checkpoints", "%s is neither a part nor a checkpoint of nines", file)
+		return nil, usageError("Use a file written by `nines simulate` with --shard or --checkpoint.",
+			"%s is not a part file or a checkpoint of a simulation.", file)
 	}
 	head, state, _ := bytes.Cut(body, []byte("\n"))
 	got, r := sha256.Sum256(body), &record{state: state, otherVersion: first || second}
 	if hex.EncodeToString(got[:]) != string(sum) || json.Unmarshal(head, r) != nil || first && r.readVersion1(head) != nil {
-		return nil, usageError("make it again", "%s is damaged: its checksum does not match", file)
+		return nil, usageError("Run the simulation that wrote it again.", "%s is damaged: its checksum does not match.", file)
 	}
 	r.otherVersion = r.otherVersion || r.Version != version()
 	return r, nil

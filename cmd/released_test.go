@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -68,7 +69,7 @@ func TestReleased(t *testing.T) {
 	}
 }
 
-// TestNewer names a file of a later version as such.
+// TestNewer checks that a file from a later version of nines is reported as such.
 func TestNewer(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{
@@ -81,9 +82,10 @@ func TestNewer(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	newer := regexp.MustCompile(`(?i)a newer (version of )?nines`)
 	for _, command := range []string{"render result.json", "merge all.part", "simulate model.nines --resume all.part", "import kubernetes k8s.yaml --update model.nines"} {
 		var out, errors bytes.Buffer
-		if code := cmd.Run(strings.Fields(command), strings.NewReader(""), &out, &errors); code != 2 || !strings.Contains(errors.String(), "a newer nines has ") {
+		if code := cmd.Run(strings.Fields(command), strings.NewReader(""), &out, &errors); code != 2 || !newer.MatchString(errors.String()) {
 			t.Errorf("%s: exit code %d\n%s%s", command, code, &out, &errors)
 		}
 	}

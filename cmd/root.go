@@ -1,6 +1,5 @@
-// Package cmd is the command line: a file for each command, what they share beside
-// them. Results go to standard output, progress and diagnostics to standard
-// error.
+// Package cmd implements the nines command line, with one file for each command. Results go to standard output.
+// Progress and diagnostics go to standard error.
 package cmd
 
 import (
@@ -59,7 +58,7 @@ const ballastSize = 64 << 20
 
 var ballast = sync.OnceValue(func() []byte { return make([]byte, ballastSize) })
 
-// Run returns the whole program; args leave out its name. It returns the exit code.
+// Run runs nines and returns its exit code. args does not include the program name.
 func Run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	defer runtime.KeepAlive(ballast())
 	out := &standardOutput{Writer: stdout}
@@ -75,13 +74,10 @@ func Run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	root.SetArgs(args)
 	err := p.runGuarded(func() error {
 		called, err := root.ExecuteC()
-		switch {
-		case out.failed != nil:
+		if out.failed != nil {
 			return out.failed
-		case err != nil && strings.HasPrefix(err.Error(), `unknown command "`): // cobra's, not ours
-			return unknownCommand(called, err)
 		}
-		return err
+		return explainCobraError(called, err)
 	})
 	p.progressLine.Load().end()
 	if err == nil {
@@ -90,24 +86,25 @@ func Run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	return p.printError(err)
 }
 
+const rootHelp = `nines predicts the availability of a distributed system. You describe its
+components, how often they fail and what depends on what in a small model file.
+nines calculates the uptime, the time to failure and the causes of downtime.
+
+To get started:
+  nines init      write an example model to model.nines
+  nines eval      see its availability and whether it meets its SLO
+  nines watch     edit the model and see the results change in your browser`
+
+// root returns the top-level command with all its subcommands.
 func (p *program) root() *cobra.Command {
 	root := &cobra.Command{
-		Use:   "nines",
-		Short: "Availability of distributed systems, from a description of their parts",
-		Long: `nines computes the availability of distributed systems from a description of
-their parts: how each fails and is repaired, and what needs what.`,
-		Example: `  nines eval shop.nines
-  nines simulate shop.nines --until 1%
-  nines nines 99.95%`,
+		Use:     "nines",
+		Short:   "Predict the availability of a distributed system",
+		Long:    rootHelp,
 		Version: version(),
-		PersistentPreRunE: func(c *cobra.Command, _ []string) (err error) {
-			c.Flags().Visit(func(f *pflag.Flag) {
-				if f.Value.Type() == "int" && strings.HasPrefix(f.Value.String(), "-") {
-					err = usageError("leave the flag out for the default", "--%s expects a number above zero, or 0", f.Name)
-				}
-			})
+		PersistentPreRunE: func(c *cobra.Command, _ []string) error {
 			p.startLimits()
-			return err
+			return rejectNegativeFlags(c)
 		},
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -116,63 +113,62 @@ their parts: how each fails and is repaired, and what needs what.`,
 	root.SetOut(p.stdout)
 	root.SetErr(p.stderr)
 	flags := root.PersistentFlags()
-	flags.BoolVar(&p.noColor, "no-color", false, "no colours, on a terminal either")
-	flags.Var(&p.timeout, "timeout", "give up after the time `T`")
-	flags.Func("max-memory", "give up where it takes more than `SIZE`, as in 1GiB", p.maxMemory.Set)
+	flags.BoolP("help", "h", false, "show this help")
+	flags.BoolVar(&p.noColor, "no-color", false, "turn off colored output")
+	flags.Var(&p.timeout, "timeout", "stop after `DURATION`, such as 30s")
+	flags.Func("max-memory", "stop if memory use exceeds `SIZE`, such as 1GiB", p.maxMemory.Set)
+	root.Flags().BoolP("version", "v", false, "print the version")
 	root.SetFlagErrorFunc(flagFailure)
 	root.SetHelpFunc(help)
-	root.SetHelpCommand(&cobra.Command{ // cobra's, with an error for a command that does not exist
-		Use:   "help [COMMAND]",
-		Short: "Explain a command",
-		RunE: func(c *cobra.Command, args []string) error {
-			about, _, err := c.Root().Find(args)
-			if err != nil {
-				return unknownCommand(c.Root(), err)
-			}
-			about.InitDefaultHelpFlag()
-			return about.Help()
-		},
-	})
-	root.AddCommand(
-		p.evalCommand(), p.simulateCommand(), p.mergeCommand(), p.explainCommand(), p.improveCommand(), p.sweepCommand(), p.plotCommand(), p.graphCommand(),
-		p.checkCommand(), p.diffCommand(), p.reportCommand(), p.renderCommand(), p.explainCodeCommand(), p.fmtCommand(), p.lspCommand(), p.initCommand(), p.watchCommand(), p.importCommand(),
-		p.exportCommand(), p.knownCommand(), p.fitCommand(), p.ninesCommand(), &cobra.Command{
-			Use:   "version",
-			Short: "Print the version",
-			Args:  noArguments,
-			Run: func(*cobra.Command, []string) {
-				fmt.Fprintf(p.stdout, "nines %s\n%s %s/%s\n", version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
-			},
-		},
-	)
-	root.AddCommand(&cobra.Command{
-		Use:    "manual",
-		Short:  "The manual page, for packages",
-		Hidden: true,
-		RunE:   func(*cobra.Command, []string) error { return p.write(stdio, manual(root)) },
-	})
+
+	addGroup(root, "Build a model",
+		p.initCommand(), p.watchCommand(), p.importCommand(), p.knownCommand(), p.fitCommand(), p.fmtCommand())
+	addGroup(root, "Analyze it",
+		p.evalCommand(), p.explainCommand(), p.improveCommand(), p.sweepCommand(), p.simulateCommand(), p.mergeCommand())
+	addGroup(root, "Check it in CI", p.checkCommand(), p.diffCommand())
+	addGroup(root, "Share results",
+		p.reportCommand(), p.plotCommand(), p.graphCommand(), p.renderCommand(), p.exportCommand())
+	addGroup(root, otherCommands, p.ninesCommand(), p.explainCodeCommand(), p.lspCommand(), p.versionCommand())
+	root.AddCommand(p.manualCommand())
 	for _, c := range root.Commands() {
+		p.addDefaultModel(c)
 		if c.ValidArgsFunction == nil && strings.Contains(c.Use, "FILE") {
 			c.ValidArgsFunction = completeFile
 		}
 		c.Flags().VisitAll(func(f *pflag.Flag) { completeFlag(c, f) })
 	}
-	root.InitDefaultCompletionCmd()
-	completion, _, err := root.Find([]string{"completion"})
-	if err != nil {
-		panic(err)
-	}
-	completion.Short, completion.Long = "Completions for bash, zsh, fish or powershell", ""
-	completion.RunE = func(c *cobra.Command, args []string) error { // an unknown shell is an error, not a help page
-		if len(args) == 0 {
-			return c.Help()
-		}
-		return unknownCommand(c, fmt.Errorf("unknown command %q", args[0]))
-	}
+	root.SetHelpCommand(helpCommand())
+	addCompletionCommand(root)
 	return root
 }
 
-// version returns the one that Go stamped into the binary.
+// otherCommands is the last group in the help.
+const otherCommands = "Other commands"
+
+// The help lists commands in the order in which they are added, which is the order in which a new user needs them.
+func init() { cobra.EnableCommandSorting = false }
+
+// addGroup adds commands to root under a heading in the help.
+func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title})
+	for _, c := range commands {
+		c.GroupID = title
+		root.AddCommand(c)
+	}
+}
+
+func (p *program) versionCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "version",
+		Short: "Print the version",
+		Args:  noArguments,
+		Run: func(*cobra.Command, []string) {
+			fmt.Fprintf(p.stdout, "nines %s\n%s %s/%s\n", version(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+		},
+	}
+}
+
+// version returns the module version that Go recorded in the binary.
 func version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok || info.Main.Version == "" {

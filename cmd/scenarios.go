@@ -22,7 +22,8 @@ type variantFlags struct {
 func (f *variantFlags) bind(c *cobra.Command) {
 	f.bindModel(c)
 	f.bindMission(c)
-	c.Flags().StringArrayVar(&f.scenarios, "scenario", nil, "apply the scenario `NAME` (repeatable); all: as written and in every scenario")
+	c.Flags().StringArrayVar(&f.scenarios, "scenario", nil,
+		"apply the model's scenario `NAME` (repeatable), or \"all\" for the unchanged model and every scenario")
 }
 
 // variants reads every file in every scenario that is wanted.

@@ -22,7 +22,7 @@ func (s *shard) Set(text string) error {
 			s.count, err = strconv.Atoi(second)
 		}
 		if err != nil || s.index < 1 || s.index > s.count {
-			return usageError("as in --shard 3/10, the third of ten", "expected a number and how many there are")
+			return usageError("For the third of ten shards, write `--shard 3/10`.", "Expected I/N, with I between 1 and N.")
 		}
 		return nil
 	}
@@ -34,20 +34,24 @@ func (s *shard) Set(text string) error {
 		for i, name := range []string{a.index, a.first, a.step} {
 			if text := os.Getenv(name); text != "" {
 				if numbers[i], err = strconv.Atoi(text); err != nil {
-					return usageError("", "%s is %q, expected a number", name, text)
+					return usageError("", "The environment variable %s is %q, which is not a number.", name, text)
 				}
 			}
 		}
 		if s.count, err = strconv.Atoi(cmp.Or(second, os.Getenv(a.count))); err != nil {
-			return usageError(fmt.Sprintf("set %s, or write --shard auto/10", a.count), "%s does not say of how many", a.index)
+			return usageError(fmt.Sprintf("Set %s to the number of jobs, or give it as in `--shard auto/10`.", a.count),
+				"%s is set, but the number of shards is unknown.", a.index)
 		}
 		index, first, step := numbers[0], numbers[1], numbers[2]
 		if s.index = (index-first)/max(1, step) + 1; s.index < 1 || s.index > s.count {
-			return usageError("", "%s is %d, which is none of %d from %d", a.index, index, s.count, first)
+			return usageError("Make the number of shards equal to the number of jobs in the array.",
+				"%s is %d, which is out of range for %d jobs numbered from %d.", a.index, index, s.count, first)
 		}
 		return nil
 	}
-	return usageError("write --shard 3/10", "auto expects a job array, and none of JOB_COMPLETION_INDEX, SLURM_ARRAY_TASK_ID and AWS_BATCH_JOB_ARRAY_INDEX is set")
+	return usageError("Set JOB_COMPLETION_INDEX, SLURM_ARRAY_TASK_ID or AWS_BATCH_JOB_ARRAY_INDEX, "+
+		"or number the shard yourself, as in `--shard 3/10`.",
+		"This process is not part of a Kubernetes, Slurm or AWS Batch job array.")
 }
 
 // jobArrays has for each batch system the environment variables with the index of a job, the first index, the step

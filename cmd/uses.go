@@ -109,7 +109,7 @@ func readInside(folder, place string) ([]byte, error) {
 	}
 	name, err := filepath.Rel(folder, absolute)
 	if err != nil || !filepath.IsLocal(name) {
-		return nil, errors.New("it is outside of the repository")
+		return nil, errors.New("it is outside the repository or folder of the file that refers to it")
 	}
 	root, err := os.OpenRoot(folder)
 	if err != nil {
@@ -125,7 +125,7 @@ func readInside(folder, place string) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case !in.Mode().IsRegular() || filepath.Ext(to) != filepath.Ext(name):
-		return nil, errors.New("it is no regular file")
+		return nil, errors.New("it is not a regular file, or it links to a file of another type")
 	case in.Size() > maxFile:
 		return nil, fmt.Errorf("it is larger than %d MiB", maxFile>>20)
 	}
@@ -146,7 +146,11 @@ func (p *program) redact(files []string, list []model.Diagnostic) []model.Diagno
 			continue
 		}
 		if inside, err := filepath.Rel(dir, to); err != nil || !filepath.IsLocal(inside) {
-			return []model.Diagnostic{{Summary: fmt.Sprintf("%s is a link out of its folder, and no sound model", file), Help: "name " + to + " to see what is wrong with it"}}
+			return []model.Diagnostic{{
+				Summary: fmt.Sprintf("%s is not a valid model. The errors are hidden because it links to a file "+
+					"outside its folder, which might be private.", file),
+				Help: fmt.Sprintf("To see the errors, run the command on %s.", to),
+			}}
 		}
 	}
 	return list

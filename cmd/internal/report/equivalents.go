@@ -25,7 +25,7 @@ type Equivalents struct {
 	} `json:"downtime"`
 }
 
-// A period is one for which the downtime is given.
+// A period is one row of the downtime table.
 type period struct {
 	name     string
 	seconds  float64
@@ -36,8 +36,13 @@ func (e *Equivalents) periods() []period {
 	const day = 86400
 	d := &e.Downtime
 	return []period{
-		{"a day", day, &d.Day}, {"a week", 7 * day, &d.Week}, {"in 28 days", 28 * day, &d.Days28}, {"in 30 days", 30 * day, &d.Days30},
-		{"a month", model.Year / 12, &d.Month}, {"a quarter", model.Year / 4, &d.Quarter}, {"a year", model.Year, &d.Year},
+		{name: "per day", seconds: day, downtime: &d.Day},
+		{name: "per week", seconds: 7 * day, downtime: &d.Week},
+		{name: "per 28 days", seconds: 28 * day, downtime: &d.Days28},
+		{name: "per 30 days", seconds: 30 * day, downtime: &d.Days30},
+		{name: "per month", seconds: model.Year / 12, downtime: &d.Month},
+		{name: "per quarter", seconds: model.Year / 4, downtime: &d.Quarter},
+		{name: "per year", seconds: model.Year, downtime: &d.Year},
 	}
 }
 
