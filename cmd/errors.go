@@ -9,6 +9,7 @@ import (
 	"nines/cmd/internal/answer"
 	"nines/cmd/internal/report"
 	"nines/model"
+	"nines/montecarlo"
 )
 
 // The exit codes of all commands. 0 means success.
@@ -75,6 +76,8 @@ func (p *program) asExitError(err error) *exitError {
 	case errors.Is(err, context.DeadlineExceeded):
 		return undecided("Raise --timeout, or select a single service with `--system NAME`.",
 			"Timed out after %s.", p.timeout.text)
+	case errors.Is(err, montecarlo.ErrRare):
+		return undecided("Leave out --method to let nines choose one.", "Cannot simulate: %w.", err)
 	case answer.IsLimit(err):
 		return undecided("Run `nines simulate`, which has no such limit, or raise --max-nodes or --max-states.",
 			"The model is too large for the solver: %w.", err)

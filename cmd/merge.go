@@ -66,7 +66,7 @@ the runs. The part files contain the model, so you do not need it here.`,
 	return c
 }
 
-// readParts reads all parts of a simulation, whatever their order.
+// readParts reads the part files of a simulation, in any order, and checks that they are complete and belong together.
 func readParts(files []string) ([]*record, error) {
 	var parts []*record
 	from := map[int]string{}

@@ -148,7 +148,7 @@ type stoppingRule struct {
 	time  time.Duration
 }
 
-// describe says how far a simulation is: runs, speed, precision, time left.
+// describe returns the progress line of a simulation: runs, speed, precision and time left.
 func (r stoppingRule) describe(now montecarlo.Progress) string {
 	line := fmt.Sprintf("%d runs", now.Runs)
 	if now.Speed > 0 {
@@ -181,7 +181,7 @@ func (r stoppingRule) left(now montecarlo.Progress) float64 {
 	return max(left, 0)
 }
 
-// json says the same for programs, on a line.
+// json returns the progress as one line of JSON.
 func (r stoppingRule) json(now montecarlo.Progress) []byte {
 	known := func(x float64) *float64 {
 		if quantity.Finite(x) {

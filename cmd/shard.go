@@ -11,7 +11,7 @@ import (
 	"nines/montecarlo"
 )
 
-// A shard is share index of count of a simulation, counted from 1. Count is 0 without --shard.
+// A shard is the value of --shard: index counts from 1, and count is 0 if the flag is not set.
 type shard struct{ index, count int }
 
 func (s *shard) Set(text string) error {
@@ -62,7 +62,7 @@ var jobArrays = [...]struct{ index, first, step, count string }{
 	{"AWS_BATCH_JOB_ARRAY_INDEX", "", "", "AWS_BATCH_JOB_ARRAY_SIZE"},
 }
 
-// writeShard does one share of a simulation and writes its part.
+// writeShard runs one shard of a simulation and writes its part file.
 func (s *simulation) writeShard() error {
 	opts := s.options(s.sys)
 	opts.Progress = s.simulationProgress(s.simulateFlags.progress.value, stoppingRule{})

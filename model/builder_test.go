@@ -30,7 +30,7 @@ func TestBuilder(t *testing.T) {
 			b.Component("a", model.Mode{Kind: model.FailSilent, Every: dist.Exponential{MeanTime: 1}})
 		},
 		"not created by this builder": func(b *model.Builder) { b.Series(model.Element{}) },
-		"3 of 1 can":                  func(b *model.Builder) { b.AtLeast(3, b.Component("a")) },
+		"requires 3 of its 1":         func(b *model.Builder) { b.AtLeast(3, b.Component("a")) },
 		"which is not a domain":       func(b *model.Builder) { b.Place(b.Component("a"), b.Component("b")) },
 		"contains itself":             func(b *model.Builder) { a := b.Domain("a"); b.Place(a, a) },
 		"only components and domains": func(b *model.Builder) { b.Crew("c", 1, b.Series(b.Component("a"))) },

@@ -65,7 +65,7 @@ func newTwins(ctx context.Context, before, after *model.System, target int) (*tw
 			return nil, err
 		}
 		if !program.branchesApply() {
-			return nil, fmt.Errorf("cannot compare the versions of %s: %s", sys.Targets[target].Name, rareConditions)
+			return nil, fmt.Errorf("cannot compare the versions of %s: that %s", sys.Targets[target].Name, rareConditions)
 		}
 		p.processes[i] = newProcess(program)
 		p.processes[i].ctx = ctx

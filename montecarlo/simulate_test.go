@@ -162,9 +162,9 @@ func TestRefused(t *testing.T) {
 		want string
 	}{
 		{unsettled, Options{}, model.ErrUnsettled.Error()},
-		{early, Options{}, "new"},
+		{early, Options{}, "its time to failure can be 0"},
 		{threePods(), Options{Targets: []string{"api", "apo"}}, `no system, service or store named "apo"`},
-		{threePods(), Options{Confidence: 1}, "confidence: got 1"},
+		{threePods(), Options{Confidence: 1}, "the confidence must be between 0 and 1, got 1"},
 		{threePods(), Options{Until: math.NaN()}, "cannot be negative"},
 		{threePods(), Options{Runs: -1}, "cannot be negative"},
 		{threePods(), Options{Horizon: math.Inf(1)}, "must be finite"},

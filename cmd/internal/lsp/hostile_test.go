@@ -33,7 +33,7 @@ func TestHostile(t *testing.T) {
 				t.Errorf("%s %s: %s", method, at, got)
 			}
 		}
-		if got := e.ask(method, `{"textDocument":{"uri":"%zz://"}}`); !strings.Contains(got, "no document") {
+		if got := e.ask(method, `{"textDocument":{"uri":"%zz://"}}`); !strings.Contains(got, "is not open") {
 			t.Error(got)
 		}
 	}
@@ -42,7 +42,7 @@ func TestHostile(t *testing.T) {
 	}
 	e.send(`{"id":"x","method":"shutdown"}`)
 	e.next()
-	if got := e.ask("textDocument/hover", file+`"position":{}}`); got != "expected exit after shutdown" {
+	if got := e.ask("textDocument/hover", file+`"position":{}}`); got != "only exit is allowed after shutdown" {
 		t.Error(got)
 	}
 	e.out.Close()

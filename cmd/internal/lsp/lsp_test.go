@@ -210,7 +210,7 @@ func TestPatience(t *testing.T) {
 	defer func(was time.Duration) { maxTime = was }(maxTime)
 	maxTime = 0
 	e := open(t, nil)
-	if said := e.write("didOpen", "shop.nines", shop); !strings.Contains(said, "not checked while it is written: that takes longer than 0s") {
+	if said := e.write("didOpen", "shop.nines", shop); !strings.Contains(said, "stopped checking this model after 0s") {
 		t.Error(said)
 	}
 	e.ask("shutdown", "null")
