@@ -125,9 +125,13 @@ func (b *batcher) endsBefore(w place) bool {
 	case b.broken:
 		return false
 	case b.depth > maxDepth:
-		b.report(*problem(extent(w.Token), codeDepth, "brackets nested deeper than %d", maxDepth))
+		e := problem(extent(w.Token), codeDepth, "Brackets are nested more than %d levels deep.", maxDepth)
+		e.Help = "Name the inner expressions with `let`, and refer to them by name."
+		b.report(*e)
 	case w.index-b.start > maxStatement:
-		b.report(*problem(extent(w.Token), codeLength, "statement of more than %d tokens", maxStatement))
+		e := problem(extent(w.Token), codeLength, "This statement is too long: it has more than %d tokens.", maxStatement)
+		e.Help = "Split it into several statements with `let`, or use an array."
+		b.report(*e)
 	default:
 		return false
 	}

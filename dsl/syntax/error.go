@@ -9,18 +9,20 @@ import (
 	"github.com/alecthomas/participle/v2/lexer"
 )
 
-// Error is a mistake in a source file.
+// Error is a syntax error in a source file. Its texts are full sentences, with model text in backticks.
 type Error struct {
-	Pos, End Position // what is wrong
-	Code     string   // "E001".."E0xx"
-	Message  string   // one lower-case sentence that says what was expected and what came instead
-	Help     string   // one line, "" for none
-	Other    *Place   // a second place, nil for none
-	Edit     Edit     // the way out as a change; from the zero Position on where there is none
-	Promise  bool     // it is in a requirement, without which the rest means the same
+	Pos, End Position // the text that is wrong
+	Code     string   // "E001" to "E016"
+	Message  string   // what is wrong
+	Help     string   // what to do about it, or "" if that is obvious
+	Other    *Place   // a related position, or nil
+	Edit     Edit     // a correction, or the zero Edit if the text could have more than one meaning
+	Promise  bool     // the error is in a requirement, so the rest of the model keeps its meaning
+
+	awaited expectationKind // what the parser expected, if the error is that the source ends too early
 }
 
-// Edit is what is to stand in a span.
+// Edit replaces a span of the source with a text.
 type Edit struct {
 	Span
 	Text string
@@ -29,7 +31,12 @@ type Edit struct {
 // Place is a second position that explains an Error.
 type Place struct {
 	Pos, End Position
-	Text     string // what is there, such as "opened here"
+	Text     string // a label, such as "opened here"
+}
+
+// placeOf returns the position of t with a label.
+func placeOf(t lexer.Token, label string) *Place {
+	return &Place{Pos: t.Pos, End: extent(t).EndPos, Text: label}
 }
 
 // Error returns "file:line:col: message".
@@ -70,12 +77,16 @@ func extent(t lexer.Token) Span {
 	return Span{t.Pos, end}
 }
 
-// quote returns text in quotes, shortened.
-func quote(text string) string {
-	if strings.HasPrefix(text, `"`) {
-		return shorten(text)
+// quote returns text in backticks, shortened.
+func quote(text string) string { return "`" + shorten(text) + "`" }
+
+// quoteAll quotes each of the words.
+func quoteAll(words []string) []string {
+	quoted := make([]string, len(words))
+	for i, word := range words {
+		quoted[i] = quote(word)
 	}
-	return `"` + shorten(text) + `"`
+	return quoted
 }
 
 // shorten returns text for a message: with its middle left out if it is long,

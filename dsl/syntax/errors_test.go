@@ -3,6 +3,7 @@ package syntax
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -62,6 +63,8 @@ func describe(e Error) string {
 	return text
 }
 
+var sentences = regexp.MustCompile("^[A-Z`][^\n]*[.?]$")
+
 func TestErrorStyle(t *testing.T) {
 	src, err := os.ReadFile("testdata/errors.nines")
 	if err != nil {
@@ -70,9 +73,8 @@ func TestErrorStyle(t *testing.T) {
 	for file := range strings.SplitSeq(string(src), "---\n") {
 		_, errs := Parse("errors.nines", []byte(file))
 		for _, e := range errs {
-			first := e.Message[0]
-			if first >= 'A' && first <= 'Z' || strings.HasSuffix(e.Message, ".") || strings.Contains(e.Message, "\n") {
-				t.Errorf("%v: want one lower-case sentence without a full stop", e)
+			if !sentences.MatchString(e.Message) || !sentences.MatchString(e.Help) {
+				t.Errorf("%v: the message and its help %q must be full sentences on one line", e, e.Help)
 			}
 			if e.End.Offset < e.Pos.Offset || e.End.Line < e.Pos.Line {
 				t.Errorf("%v: ends at %v", e, e.End)
@@ -118,7 +120,71 @@ func TestTooManyErrors(t *testing.T) {
 		t.Fatalf("%d errors, want %d", len(errs), maxErrors+1)
 	}
 	last := errs[maxErrors]
-	if last.Code != codeTooMany || last.Message != "more than 200 errors, reading stops here" {
+	if last.Code != codeTooMany || last.Message != "The rest of the file was not read, because it has more than 200 errors." {
 		t.Errorf("last error: %s %v", last.Code, last)
+	}
+}
+
+func TestEveryKeywordHasAnExample(t *testing.T) {
+	for keyword := range statements {
+		if examples[keyword] == "" {
+			t.Errorf("the statement %s has no example", keyword)
+		}
+	}
+	for _, rules := range bodies {
+		for keyword := range rules {
+			if examples[clauseExample(keyword)] == "" {
+				t.Errorf("the clause %s has no example", keyword)
+			}
+		}
+	}
+}
+
+// TestAmbiguousMistakes checks that no edit is offered for text that could mean two things, or whose correction
+// would have to invent or drop a value.
+func TestAmbiguousMistakes(t *testing.T) {
+	for _, src := range []string{
+		"require s.availability >= 99.95% over 30d",
+		"require s.availability over 30d >= 99.95%",
+		"require s.downtime <= 43m downtime over 30d",
+		"require s.downtime <= 43m counting downtime over 30d",
+		"require s.outages <= 4 outages over 1y",
+		"slo s 99.9% over 30d",
+		"component a { fails every 30d 1h }",
+		"component a { fails every 5M }",
+		"component a { fails every 5mn }",
+		"component a { fails every 1h30sek }",
+		"component a { capacity 600rpm }",
+		"component a { navailability 1% }",
+		"component a { fails every 1y repair 4h during business hours }",
+		"component a { fails every 1y start 15s }",
+		"standby s { a, b fallback 30m }",
+		"service s {\n needs a, b\n fallback c\n}",
+		"service s { needs a else b else c covers 50% }",
+		"param half = 6 // 2",
+	} {
+		_, errs := Parse("f", []byte(src))
+		if len(errs) == 0 {
+			t.Errorf("%s: no error", src)
+		}
+		for _, e := range errs {
+			if e.Edit != (Edit{}) {
+				t.Errorf("%s: offers the edit %q", src, e.Edit.Text)
+			}
+		}
+	}
+}
+
+// TestMisplacedStatementAtEndOfBatch moves a misplaced statement across the boundary between two batches.
+func TestMisplacedStatementAtEndOfBatch(t *testing.T) {
+	const service = "service s {\n  needs a\n  component a { never fails }\n  up at 90%\n  needs b\n}\nparam last = 1"
+	for n := range batchSize / 4 {
+		f, errs := Parse("f", []byte(strings.Repeat("param p = 1\n", n)+service))
+		if len(errs) != 1 || errs[0].Message != "`component` is not allowed inside a service." {
+			t.Errorf("after %d params: got %v", n, errs)
+		}
+		if len(f.Statements) != n+3 {
+			t.Errorf("after %d params: got %d statements, want %d", n, len(f.Statements), n+3)
+		}
 	}
 }

@@ -170,34 +170,18 @@ func (r *reader) expr() (Expr, error) {
 	if err != nil || !r.take("else") {
 		return x, err
 	}
-	e := &Else{X: x}
-	if t := *r.Peek(); t.Type == numberToken && strings.HasSuffix(t.Value, "%") { // what is left then, whatever gives it
-		e.Y = &Series{Span: extent(t)}
-		e.Covers, err = r.binary(1, "a share such as 80%")
-	} else {
-		e.Y, err = r.operand()
-	}
+	f, err := r.fallback()
 	if err != nil {
 		return nil, err
 	}
-	if e.Covers == nil && r.take("covers") {
-		if e.Covers, err = r.binary(1, "a share such as 80%"); err != nil {
-			return nil, err
-		}
+	e := &Else{Span: r.span(from), X: x, Y: f.target, Covers: f.covers}
+	switch {
+	case r.is("or"):
+		return nil, r.mixedChainError(e)
+	case r.is("else"):
+		return nil, r.chainError(x, f)
 	}
-	if e.Span = r.span(from); r.is("or") {
-		return nil, r.orElse(brief(e), "("+brief(e)+") or b")
-	} else if !r.is("else") {
-		return e, nil
-	}
-	at, third := extent(*r.Next()), "..."
-	if z, err := r.operand(); err == nil {
-		third = brief(z)
-	}
-	first, both := brief(e.X), brief(e)
-	chain := problem(at, codeChain, "two readings of %s, expected parentheses", quote(both+" else "+third))
-	chain.Help = "write " + first + " else (" + strings.TrimPrefix(both, first+" else ") + " else " + third + ") or (" + both + ") else " + third
-	return nil, chain
+	return e, nil
 }
 
 // or reads the alternatives of x.
@@ -212,16 +196,9 @@ func (r *reader) or(x Expr) (Expr, error) {
 	}
 	m.Span = r.span(x.Extent().Pos)
 	if r.is("else") {
-		return nil, r.orElse(brief(m), "("+brief(m)+") else b")
+		return nil, r.mixedChainError(m)
 	}
 	return m, nil
-}
-
-// orElse refuses "or" and "else" in one list.
-func (r *reader) orElse(before, example string) error {
-	e := problem(extent(*r.Peek()), codeChain, "two readings of %s, expected parentheses", quote(before+" "+r.word()+" ..."))
-	e.Help = "as in " + example
-	return e
 }
 
 // counts reports whether a Count of things comes next.
@@ -247,11 +224,13 @@ func (r *reader) operand() (Expr, error) {
 		r.Next()
 		net := m.Part.Path[0]
 		if len(m.Part.Path) > 1 || net.Index != nil {
-			return nil, problem(m.Part.Span, codeUnexpected, "unexpected %s, expected the name of a network", quote(brief(m.Part)))
+			e := problem(m.Part.Span, codeUnexpected, "Expected the name of a network, but found %s.", quote(brief(m.Part)))
+			e.Help = "Use a name without a dot or an index, as in `all of wan connected`."
+			return nil, e
 		}
 		return &Connected{r.span(m.Pos), nil, &Name{net.Span, net.Text}}, nil
 	case t.Type != nameToken:
-		return nil, r.mismatch("a part")
+		return nil, r.mismatch(aMember)
 	case votePrefix(t.Value) > 0:
 		return r.members(false)
 	case r.after(1).Value == "(" && !r.keyword():
@@ -314,18 +293,29 @@ func (r *reader) form() (Expr, error) {
 		return &Connected{r.span(t.Pos), nodes, over}, err
 	}
 	forms := []string{"series", "parallel", "mix", "not", "connected"}
-	return nil, &mismatch{token: t, code: codeForm, want: "series, parallel, mix, not or connected before \"(\"", words: forms}
+	return nil, &mismatch{
+		token:   t,
+		code:    codeForm,
+		words:   forms,
+		message: quote(t.Value) + " is not a way to combine components.",
+		help:    "Write `series(a, b)` if all of them are required, or `parallel(a, b)` if one is enough.",
+	}
 }
 
 // branch reads a Branch.
 func (r *reader) branch() (*Branch, error) {
 	first := *r.Peek()
-	bare := &mismatch{token: first, code: codeShare, want: "a share such as 70%", help: "every branch has its share: mix(70% a, 30% b)"}
+	bare := &mismatch{
+		token:   first,
+		code:    codeShare,
+		message: "This branch of `mix` has no share of the requests.",
+		help:    "Put a percentage before each branch, as in `mix(70% a, 30% b)`.",
+	}
 	if first.Type == nameToken && r.after(1).Value == "(" && !isFunction(first.Value) {
 		return nil, bare
 	}
 	r.unitless = true
-	share, err := r.binary(1, "a share such as 70%")
+	share, err := r.binary(1, "a percentage such as `70%`")
 	if r.unitless = false; err != nil {
 		return nil, err
 	}
@@ -356,7 +346,11 @@ func (r *reader) members(group bool) (*Members, error) {
 	var err error
 	if next.Value == "of" && (t.Value == "all" || t.Value == "any") {
 		if group {
-			return nil, r.mismatch("how many members must answer, or the members")
+			return nil, &mismatch{
+				token:   t,
+				message: quote(t.Value+" of") + " is not allowed in `runs` or in a group.",
+				help:    "Give the number of members that must be up, as in `2 of pod x 3`.",
+			}
 		}
 		m.Word = r.Next().Value
 	} else if r.counts() {

@@ -14,14 +14,13 @@ func timing(lex *lexer.PeekingLexer) (Clause, error) {
 	r := reader{PeekingLexer: lex}
 	from := r.Next().Pos
 	t := &Timing{Model: r.word()}
-	words := timings
-	if !slices.Contains(words, t.Model) {
-		return nil, &mismatch{token: *r.Peek(), want: either(words), words: words}
+	if !slices.Contains(timings, t.Model) {
+		return nil, r.mismatch(oneOf(timings...))
 	}
 	r.Next()
 	var err error
 	if t.Model == "synchronous" || t.Model == "partial" && (r.Peek().Type == numberToken || r.is("(")) {
-		t.Bound, err = r.binary(1, "a duration such as 200ms")
+		t.Bound, err = r.binary(1, "a duration such as `200ms`")
 	}
 	t.Span = r.span(from)
 	return t, err
@@ -72,7 +71,7 @@ func maintenanceClause(lex *lexer.PeekingLexer) (Clause, error) {
 			} else if m.For == nil {
 				m.For = fixed(q)
 			} else {
-				err = &mismatch{token: t, want: "another option"}
+				err = &mismatch{token: t, message: "This `maintenance` already has a duration, so " + quote(t.Value) + " is not valid here."}
 			}
 		}
 	}
@@ -163,27 +162,30 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 		if name, err = r.name(); err != nil {
 			return nil, err
 		}
-		if e := r.threshold(true); e != nil {
+		if e := r.overBeforeBound(name); e != nil {
 			return nil, e
 		}
 		if r.word() != "" {
-			m := r.mismatch(`">=", "<=" or "survives"`)
-			m.words = []string{"survives"}
-			return q, m
+			return q, r.mismatch(oneOf(">=", "<=", "survives"))
 		}
 		if q.Subject == nil && strings.HasSuffix(r.Peek().Value, "%") && !slices.Contains(model.Measures(), model.Measure(name.Text)) { // slo shop 99.9%
 			q.Measure = &Measure{Name: name, Op: ">="}
 			q.Measure.Bound, err = r.quantity()
 			q.Measure.Span, q.Span = r.span(name.Pos), r.span(from)
+			if err == nil {
+				if e := r.overAfterShorthand(q.Measure); e != nil {
+					return nil, e
+				}
+			}
 			return q, err
 		}
 		here := r.MakeCheckpoint()
 		q.Measure, err = measures(lex)
-		if e := r.lateThreshold(here, err != nil); e != nil {
-			return nil, e
-		}
 		if q.Measure != nil {
 			q.Measure.Name, q.Measure.Pos = name, name.Pos
+			if e := r.overAfterBound(q.Measure, here, err != nil); e != nil {
+				return nil, e
+			}
 			if subject, is := q.Measure.Bound.(*Name); is && err == nil && r.take(".") {
 				q.Measure.Against = &Ref{Path: []Segment{{Span: subject.Span, Text: subject.Text}, {}}}
 				q.Measure.Against.Path[1], err = r.segment()

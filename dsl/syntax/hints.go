@@ -1,6 +1,8 @@
 package syntax
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -9,177 +11,314 @@ import (
 	"nines/model"
 )
 
-// hint returns help for common slips at the unexpected token t, where something
-// else is wanted after the token before it.
-func hint(before, t lexer.Token, want string) string {
-	bare := before.Type == numberToken && digits(before.Value) == len(before.Value)
-	fails := before.Value == "fails" || slices.Contains(model.ModeNames(), before.Value)
+// advice recognizes common mistakes and returns their help, or "" for any other mistake. It also returns an edit if
+// the text can have only one meaning.
+func (s site) advice() (string, Edit) {
+	if help, edit := s.notationAdvice(); help != "" {
+		return help, edit
+	}
+	if help := s.punctuationHint(); help != "" {
+		return help, Edit{}
+	}
+	if help := s.wordHint(); help != "" {
+		return help, Edit{}
+	}
+	return foreignWords[s.token.Value], Edit{}
+}
+
+// notationAdvice recognizes text that says something the language can express, but in the wrong notation.
+func (s site) notationAdvice() (string, Edit) {
+	before, t, next := s.before, s.token, s.next
 	switch {
-	case bare && (t.Value == "%" || isDuration(t.Value)):
-		return "a unit touches its number: " + before.Value + t.Value
-	case before.Type == numberToken && t.Type == numberToken && slices.Index(durations, lastUnit(t.Value)) < slices.Index(durations, lastUnit(before.Value)):
-		return "the parts of a duration touch: " + before.Value + t.Value
-	case before.Value == ",":
-		return `leave out the "," or go on with the list`
-	case before.Value == "]" && t.Type == stringToken:
-		return "a title stands right after the name"
-	case t.Value == "." && before.Type == punctToken:
-		return "a number starts with a digit: 0.5"
-	case want == `"-"` && strings.Contains(before.Value, "-"):
-		return quote(before.Value) + " is one name; a minus has a space on both sides"
-	case t.Value == "," && strings.HasPrefix(want, "a clause"):
-		return "nothing separates clauses"
-	case t.Value == "," && want == `"}"`:
-		return "members that exist stand in parentheses: (a, b)"
-	case t.Value == "retry" && strings.HasPrefix(want, "a clause"):
-		return "a pool retries, as in runs pod x 3 retry 1, or a call, as in calls db retry 2 over wan"
-	case before.Value == "warm" && want == "a quantity":
-		return "say how fast those fail that wait, compared with the active one: warm 30%"
-	case before.Value == "of" && t.Type == numberToken && want == "a part":
-		return "say of what, as in 2 of pod x " + t.Value
-	case t.Value == "in" && strings.HasPrefix(want, "a clause of service"):
-		return "new parts have a place, as in runs 2 of " + before.Value + " x 3 in zone"
-	case slices.Contains([]string{"on", "across", "per"}, t.Value) && strings.HasPrefix(want, "a clause of service"):
-		return "what runs in a domain is written runs 2 of pod x 3 in zone"
-	case t.Value == "fallback" && strings.HasPrefix(want, "a clause of service"):
-		return "a fallback is written needs a else b"
-	case t.Value == "per" && want == "a statement":
-		return "a window follows in, as in availability >= 99.9% in 30d with 95%"
-	case t.Value == "depends" && strings.HasPrefix(want, "a clause of service"):
-		return "write needs db"
-	case t.Value == "title" && want == "a statement":
-		return "the title of a file follows the word model"
-	case slices.Contains([]string{"import", "include"}, t.Value) && want == "a statement":
-		return "a file is named in quotes in use ... as payments"
-	case t.Value == "{" && want == `"="`:
-		return "a system or a let is one structure, as in system s = series(a, b); a service has needs"
-	case t.Value == "data" && before.Value == "{":
-		return "copies are counted, as in store s { disk x 3 read 1 write 2 }"
-	case t.Value == "{" && want == `"}"`:
-		return "how members fail is said where they are declared: component pod { fails every 90d repair 1h }"
-	case fails && t.Type == numberToken:
-		return "as in fails every 30d, or fails at 12/y"
-	case fails && isLaw(t.Value):
-		return "write " + before.Value + " every " + t.Value + "(...)"
-	case slices.Contains([]string{"mtbf", "mttf", "mttr", "MTBF", "MTTF", "MTTR"}, t.Value):
-		return "the mean times are written fails every 30d repair 1h"
-	case t.Value == "and":
-		return "for both write series(a, b)"
-	case t.Value == "or":
-		return "for one of them write parallel(a, b), for a fallback a else b"
+	case isBare(before) && (t.Value == "%" || isDuration(t.Value)):
+		return removeSpace(before, t)
+	case isBare(t) && isDuration(next.Value):
+		return removeSpace(t, next)
+	case unitRank(t) >= 0 && unitRank(t) < unitRank(before):
+		// In "fails every 30d 1h", the second duration is more likely a repair time without its keyword.
+		if s.earlier.Value == "every" || unitRank(before)-unitRank(t) > 1 {
+			const help = "If this is one duration, write `%s`. Otherwise, add a keyword such as `repair` before `%s`."
+			return fmt.Sprintf(help, before.Value+t.Value, t.Value), Edit{}
+		}
+		return removeSpace(before, t)
 	case before.Type == nameToken && len(t.Value) > 1 && t.Value[0] == 'x' && run(t.Value[1:]) == len(t.Value)-1:
-		return "write x " + t.Value[1:]
+		spaced := "x " + t.Value[1:]
+		return "Add a space: " + quote(spaced) + ".", replacing(t, t, spaced)
+	case t.Value == "=" && next.Value == ">" && extent(t).EndPos.Offset == next.Pos.Offset:
+		return "Write `>=`.", replacing(t, next, ">=")
+	case t.Value == "fallback" && s.want.body == "service":
+		// On a line of its own, it could be the fallback for any of the dependencies.
+		if !s.continuesLine() || before.Type != nameToken || next.Type != nameToken {
+			return "Write a fallback with `else`, as in `needs primary else backup`.", Edit{}
+		}
+		return "Write a fallback with `else`: " + quote(s.after+" else "+next.Value) + ".", replacing(t, t, "else")
+	case before.Value == "of" && isBare(t) && s.want.kind == wantReference:
+		if next.Type != nameToken || operators[next.Value] || isClauseWord(next.Value) || next.Pos.Line > t.Pos.Line {
+			return fmt.Sprintf("Name the component, as in `2 of pod x %s`.", t.Value), Edit{}
+		}
+		swapped := next.Value + " x " + t.Value
+		return "Put the number after the name: " + quote(swapped) + ".", replacing(t, next, swapped)
+	case before.Value == "fails" && unitRank(t) >= 0:
+		return fmt.Sprintf("For the mean time between failures, write `fails every %s`.", t.Value),
+			replacing(t, t, "every "+t.Value)
+	case t.Value == "priority" && next.Type == numberToken:
+		deletion := replacing(t, next, "")
+		if s.continuesLine() {
+			deletion.Pos = extent(before).EndPos
+		}
+		return foreignWords["priority"], deletion
+	}
+	return "", Edit{}
+}
+
+// punctuationHint recognizes misplaced punctuation and titles.
+func (s site) punctuationHint() string {
+	before, t := s.before, s.token
+	switch {
+	case before.Value == ",":
+		return "Remove the `,` or add the missing item after it."
+	case before.Value == "]" && t.Type == stringToken:
+		return "Move the title directly after the name."
+	case t.Value == "." && before.Type == punctToken:
+		return "Start the number with a digit, as in `0.5`."
+	case t.Value == "." && s.earlier.Value == "(" && s.want.is(")"):
+		return "If this is a file name, put it in double quotes."
+	case s.want.is("-") && strings.Contains(before.Value, "-"):
+		spaced := strings.Replace(before.Value, "-", " - ", 1)
+		return fmt.Sprintf("Put spaces around the dash: `link %s`. Without them, it is read as one name.", shorten(spaced))
+	case t.Value == "," && s.want.kind == wantClause:
+		return "Remove the `,`. Spaces are enough to separate settings."
+	case t.Value == "," && s.want.is("}"):
+		return "Put a list of members in parentheses, as in `(a, b)`."
+	case t.Value == "{" && s.want.is("="):
+		return "Write an expression, as in `system shop = series(web, db)`. Only a `service` lists its dependencies in braces."
+	case t.Value == "{" && s.want.is("}"):
+		return "Describe how members fail in a separate statement, as in `component pod { fails every 90d repair 1h }`."
 	}
 	return ""
 }
 
-// unsupported maps unsupported words to what the language offers in their place, and to whether the word and the number
-// after it can just be deleted.
-var unsupported = []struct {
-	word, help string
-	spare      bool
-}{
-	{"priority", "a crew repairs in the order in which things fail", true},
-	{"not", "what fails in one way only is a component of its own, with that failure", false},
-	{"tolerates", "wrong answers are borne by a group that agrees, as in bft g { node x 4 }; outages after a need, as in needs queue tolerates 30m", false},
-	{"buffer", "it stands after what is needed, as in needs queue tolerates 30m", false},
-	{"beta", "what takes all copies down is a domain that they are in: domain site { fails every 20y repair 6h }, and 1 of a x 2 in site", false},
-	{"during", "it stands after a repair, as in fails every 3y repair 10h during mon-fri 08:00-18:00", false},
-	{"hours", "a service has hours mon-fri 08:00-18:00, and a failure repair 10h during mon-fri 08:00-18:00", false},
-	{"travel", "the way is a part of the repair, as in repair 2h travel 1h", false},
-	{"start", "how long a start takes is said in the standby: standby s { a, b switch 15s }", true},
-	{"battery", "what bridges an outage is said of the need, as in needs grid tolerates 10m", false},
-	{"lasts", "what bridges an outage is said of the need, as in needs grid tolerates 8h; a lifetime is fails every 8y", false},
-	{"nothing", "what does not fail as it waits in a standby says fails every 1000h while running", false},
-	{"while", "what does not fail as it waits in a standby says fails every 1000h while running", false},
-	{"deadline", "there are no jobs, only requests: ask for outages and mean_outage", false},
-	{"spares", "a spare that waits is a member of a standby: standby s { 2 of pump x 3 cold }", false},
-	{"ring", "a ring is a network: network n { nodes a, b, c  link a - b ... }", false},
-}
-
-// correction returns the edit that goes with a hint, and its description.
-func correction(before, t, next lexer.Token) (Edit, string) {
-	join := func(a, b lexer.Token, text string) Edit { return Edit{Span{a.Pos, extent(b).EndPos}, text} }
-	bare := func(t lexer.Token) bool { return t.Type == numberToken && digits(t.Value) == len(t.Value) }
+// wordHint recognizes words that users expect the language to have, and keywords in the wrong place.
+func (s site) wordHint() string {
+	before, t := s.before, s.token
+	afterFails := before.Value == "fails" || isMode(before.Value)
+	inService := s.want.body == "service"
+	inClause := s.want.kind == wantClause
+	atStatement := s.want.kind == wantStatement
+	word := strings.ToLower(t.Value)
 	switch {
-	case bare(before) && (t.Value == "%" || isDuration(t.Value)):
-		return join(before, t, before.Value+t.Value), ""
-	case bare(t) && (next.Value == "%" || isDuration(next.Value)):
-		return join(t, next, t.Value+next.Value), ""
-	case before.Type == numberToken && t.Type == numberToken && slices.Index(durations, lastUnit(t.Value)) < slices.Index(durations, lastUnit(before.Value)):
-		return join(before, t, before.Value+t.Value), ""
-	case before.Type == nameToken && len(t.Value) > 1 && t.Value[0] == 'x' && run(t.Value[1:]) == len(t.Value)-1:
-		return join(t, t, "x "+t.Value[1:]), ""
-	case t.Value == "=" && next.Value == ">" && extent(t).EndPos.Offset == next.Pos.Offset:
-		return join(t, next, ">="), ""
-	case t.Value == "fallback":
-		return join(t, t, "else"), ""
-	case before.Value == "of" && bare(t) && next.Type == nameToken:
-		return join(t, next, next.Value+" x "+t.Value), ""
-	case before.Value == "fails" && t.Type == numberToken && isDuration(lastUnit(t.Value)):
-		return join(t, t, "every "+t.Value), ""
-	}
-	for _, w := range unsupported {
-		if w.word != t.Value {
-			continue
+	case word == "afr" && inClause:
+		return fmt.Sprintf("For an annual failure rate, write `fails at %s/y`.", s.nextShare("2%"))
+	case word == "uptime" && inClause:
+		return fmt.Sprintf("Write `availability %s`.", s.nextShare("99.9%"))
+	case (word == "replicas" || word == "instances") && inClause:
+		count := "3"
+		if isBare(s.next) {
+			count = s.next.Value
 		}
-		if w.spare && next.Type == numberToken {
-			return Edit{Span{extent(before).EndPos, extent(next).EndPos}, ""}, w.help
+		return fmt.Sprintf("Set the number of replicas in the service that runs them, as in `runs 1 of pod x %s`.", count)
+	case word == "latency" && inClause && s.want.body != "network":
+		return "For latency, write `answers in 80ms` in a component or service."
+	case word == "retry" && inClause:
+		return "Put `retry` after `runs` or `calls`, as in `runs pod x 3 retry 1` or `calls db retry 2 over wan`."
+	case word == "repair" && inClause:
+		return "Put `repair` after a failure, as in `fails every 30d repair 1h`."
+	case before.Value == "warm" && s.want.kind == wantValue:
+		return "Give the failure rate of an idle member as a percentage of the active member's rate, as in `warm 30%`."
+	case word == "in" && inService && before.Type == nameToken:
+		return fmt.Sprintf("`in` places new replicas, so give their number, as in `runs 2 of %s x 3 in zone`.", shorten(s.after))
+	case fits(t, "on across per") && inService:
+		return "To spread replicas over a failure domain, write `runs 2 of pod x 3 in zone`."
+	case word == "depends" && inService:
+		return "List dependencies with `needs`, as in `needs db`."
+	case word == "per" && atStatement:
+		return "For an SLO over a time window, write `availability >= 99.9% in 30d with 95%`."
+	case word == "title" && atStatement:
+		return "Give the model a title with `model \"Web shop\"`."
+	case fits(t, "import include") && atStatement:
+		file := `"payments.nines"`
+		if s.next.Type == stringToken {
+			file = shorten(s.next.Value)
 		}
-		return Edit{}, w.help
+		return fmt.Sprintf("To include another file, write `use %s as NAME`.", file)
+	case word == "data" && before.Value == "{":
+		return "Give the number of copies with `x`, as in `store files { disk x 3 read 1 write 2 }`."
+	case afterFails && t.Type == numberToken:
+		return "Give the mean time between failures, as in `fails every 30d`, or a rate, as in `fails at 12/y`."
+	case afterFails && isLaw(t.Value):
+		return fmt.Sprintf("Add `every` before `%s`.", t.Value)
+	case word == "mtbf" || word == "mttf" || word == "mttr":
+		return "In a component, write both times with a unit, as in `mtbf 30d mttr 1h`."
+	case word == "and":
+		return "If both are required, write `series(a, b)`."
+	case word == "or":
+		return "If either one is enough, write `parallel(a, b)`. For a fallback, write `a else b`."
 	}
-	return Edit{}, ""
+	return ""
 }
 
-// didYouMean returns the help that offers a word, "" for none.
-func didYouMean(word string) string {
-	if word == "" {
-		return ""
+// nextShare returns the percentage or fraction after the unexpected token, or example if there is none.
+func (s site) nextShare(example string) string {
+	text := s.next.Value
+	if s.next.Type == numberToken && strings.HasSuffix(text, "%") || isBare(s.next) && strings.HasPrefix(text, "0.") {
+		return text
 	}
-	return "did you mean " + quote(word) + "?"
+	return example
 }
 
-// lastUnit returns what follows the last digit of a number.
-func lastUnit(number string) string {
-	return number[strings.LastIndexAny(number, "0123456789")+1:]
+const (
+	bufferHelp  = "If a buffer or battery bridges short outages, add that to the dependency, as in `needs queue tolerates 30m`."
+	runningHelp = "If a standby member cannot fail while it is idle, write `fails every 1000h while running`."
+)
+
+// foreignWords maps words that are not valid where they were found to the construct that expresses the same idea.
+var foreignWords = map[string]string{
+	"priority":  "Remove the priority. A crew always repairs components in the order in which they fail.",
+	"not":       "To refer to one failure mode only, declare a separate component that has only that failure.",
+	"tolerates": "To tolerate short outages, write `needs queue tolerates 30m`. To tolerate wrong responses, use a `bft` group.",
+	"buffer":    bufferHelp,
+	"battery":   bufferHelp,
+	"lasts":     "For backup power, write `needs grid tolerates 8h` in the service. For a lifetime, write `fails every 8y`.",
+	"beta":      "For the share of failures that take down all replicas at once, write `common cause 5%`.",
+	"during":    "Put `during` after a repair time, as in `fails every 3y repair 10h during mon-fri 08:00-18:00`.",
+	"hours":     "For repairs in working hours, write `repair 10h during mon-fri 08:00-18:00`. Only a service has `hours`.",
+	"travel":    "Put the travel time after the repair time, as in `repair 2h travel 1h`.",
+	"start":     "Give the startup time as the failover time of a standby, as in `standby power { grid, diesel switch 15s }`.",
+	"nothing":   runningHelp,
+	"while":     runningHelp,
+	"deadline":  "Jobs and deadlines cannot be modeled. To limit outage length, write `require mean_outage <= 1h`.",
+	"spares":    "Count the spares as members. For two active pumps and one spare, write `standby pumps { 2 of pump x 3 cold }`.",
+	"covers":    "Put `covers` after a fallback, as in `needs primary else backup covers 80%`.",
+	"ring":      "Model a ring as a `network` with one `link` for each pair of neighbors.",
 }
 
-// asComponent shows how to declare what the next tokens seem to, "" if they do not:
-// "node host x 12", "server web { ... }".
-func (p *parser) asComponent() string {
+// isBare reports whether t is a number without a unit.
+func isBare(t lexer.Token) bool { return t.Type == numberToken && digits(t.Value) == len(t.Value) }
+
+// unitRank returns the index in durations of the last unit of t, or -1 if t is not a duration.
+func unitRank(t lexer.Token) int {
+	if t.Type != numberToken {
+		return -1
+	}
+	return slices.Index(durations, t.Value[strings.LastIndexAny(t.Value, "0123456789")+1:])
+}
+
+// replacing returns the edit that replaces the tokens from first to last.
+func replacing(first, last lexer.Token, text string) Edit {
+	return Edit{Span: Span{Pos: first.Pos, EndPos: extent(last).EndPos}, Text: text}
+}
+
+// removeSpace returns the help and the edit that join two tokens.
+func removeSpace(first, second lexer.Token) (string, Edit) {
+	joined := first.Value + second.Value
+	return "Remove the space: " + quote(joined) + ".", replacing(first, second, joined)
+}
+
+// suggestSpelling sets the help of e if t is near one of the keywords. It adds an edit unless two are equally near.
+func (e *Error) suggestSpelling(t lexer.Token, keywords []string) {
+	near := suggest(t.Value, keywords)
+	if near == "" {
+		return
+	}
+	e.Help = didYouMean(near)
+	if Correction(t.Value, keywords) != "" {
+		e.Edit = replacing(t, t, near)
+	}
+}
+
+func didYouMean(text string) string { return "Did you mean " + quote(text) + "?" }
+
+// unknownStatement returns the error for the next token, which does not start a statement.
+func (p *parser) unknownStatement() *mismatch {
+	t := *p.lex.Peek()
+	m := &mismatch{token: t, want: expectation{kind: wantStatement}, words: slices.Sorted(maps.Keys(statements))}
+	if t.Type == nameToken {
+		m.code = codeStatement
+	}
+	declaration := p.declarationHelp()
+	switch {
+	case t.Value == "}":
+		m.message = "This `}` has no matching `{`."
+		m.help = "Remove it, or add the missing `{`."
+	case bodiesWith(t.Value) != nil:
+		m.help = fmt.Sprintf("Move it inside the braces of a %s.", either(bodiesWith(t.Value)))
+	case meansRequirement(t.Value):
+		m.help = "Write an SLO as `require NAME.availability >= 99.9%`, where NAME is a service."
+	case declaration != "":
+		m.help = declaration
+	case p.last().Pos.Line == t.Pos.Line:
+		m.help = "Remove it, or start a new statement with a keyword such as `component` or `service`."
+	default:
+		m.help = "Start with a keyword such as `component`, `service` or `require`."
+	}
+	return m
+}
+
+// declarationHelp returns help if the next tokens look like a declaration with an unknown keyword, such as
+// "node host x 12" or "server web { ... }". Otherwise it returns "".
+func (p *parser) declarationHelp() string {
 	r := reader{PeekingLexer: p.lex}
 	name, next, size := r.after(1), r.after(2), r.after(3)
-	if name.Type != nameToken || next.Type != punctToken && next.Value != "x" && next.Value != "in" && !next.EOF() {
+	if r.word() == "" || name.Type != nameToken || !fits(next, "{ [ : x in end") {
 		return ""
 	}
-	text := name.Value
-	if (next.Value == "x" || next.Value == "[") && size.Type == numberToken {
+	text := shorten(name.Value)
+	if fits(next, "x [") && isBare(size) {
 		text += "[" + size.Value + "]"
 	}
-	if slices.Contains([]string{"region", "zone", "datacenter", "rack", "cell"}, r.word()) {
-		return "write domain " + text + " { ... }"
+	if fits(*r.Peek(), "region zone datacenter rack cell") {
+		return fmt.Sprintf("Declare it as a failure domain, such as `domain %s { fails every 3y repair 2h }`.", text)
 	}
-	return "write component " + text + " { fails every 90d repair 1h }"
+	return fmt.Sprintf("Declare it as a component, such as `component %s { fails every 90d repair 1h }`.", text)
 }
 
-// asRequirement shows how to write a requirement if the word is a common name for one, else it returns "".
-func asRequirement(word string) string {
-	if slices.Contains([]string{"sla", "slo", "promise", "target", "objective", "goal"}, strings.ToLower(word)) {
-		return "write require NAME.availability >= 99.9%, with the name of a service"
+// unknownClause reports the next token, which does not start a clause in the body of the given kind of statement.
+// The clauses before it have been read.
+func (p *parser) unknownClause(kind string, clauses []Clause) {
+	t := *p.lex.Peek()
+	m := &mismatch{
+		token: t,
+		code:  codeClause,
+		want:  expectation{kind: wantClause, body: kind},
+		words: slices.Sorted(maps.Keys(bodies[kind])),
+		help:  settingHelp(kind),
 	}
-	return ""
+	var previous Node // the token may be a misspelled option of this clause
+	if len(clauses) > 0 {
+		previous = clauses[len(clauses)-1]
+	}
+	if link, ok := previous.(*Link); ok && len(link.Clauses) > 0 {
+		previous = link.Clauses[len(link.Clauses)-1]
+	}
+	last := p.last()
+	_, afterNeeds := previous.(*Needs)
+	r := reader{PeekingLexer: p.lex}
+	next := r.after(1)
+	endsItem := fits(next, ", }") || next.Pos.Line > t.Pos.Line
+	switch {
+	case last.Value == "fails":
+		m.message = quote(t.Value) + " is not valid after `fails`."
+		m.help = fmt.Sprintf("Write `fails every 30d`, or name a failure mode first, as in `fails %s every 30d`.", model.ModeNames()[1])
+	case bodiesWith(t.Value) != nil:
+		m.help = fmt.Sprintf("Move it into a %s.", either(bodiesWith(t.Value)))
+	case afterNeeds && last.Type == nameToken && IsName(t.Value) && endsItem:
+		m.help = "If it is another dependency, add a comma: " + quote(last.Value+", "+t.Value) + "."
+	}
+	p.explain(m, "", previous)
 }
 
-// whereClause says where a clause with the first word stands, "" for nowhere.
-func whereClause(word string) string {
-	var in []string
+// meansRequirement reports whether word is a common name for a requirement.
+func meansRequirement(word string) bool {
+	return slices.Contains([]string{"sla", "slo", "promise", "target", "objective", "goal"}, strings.ToLower(word))
+}
+
+// bodiesWith returns the kinds of statement whose body accepts a clause that starts with word.
+func bodiesWith(word string) []string {
+	var kinds []string
 	for _, kind := range []string{"component", "domain", "service", "network"} {
 		if _, ok := bodies[kind][word]; ok {
-			in = append(in, kind)
+			kinds = append(kinds, kind)
 		}
 	}
-	if in == nil {
-		return ""
-	}
-	return quote(word) + " stands in the body of a " + either(in)
+	return kinds
 }

@@ -5,7 +5,6 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/alecthomas/participle/v2/lexer"
@@ -53,10 +52,7 @@ type Continuation struct {
 // maxContinued limits the length of the statement that Next parses, as it does so once for each word.
 const maxContinued = 1 << 14
 
-var (
-	outerLine = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?m)^[a-z]+\b`) })
-	awaited   = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^unexpected end of file, expected (.*)`) })
-)
+var outerLine = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`(?m)^[a-z]+\b`) })
 
 // Next finds what may follow a source, by parsing it with each word appended and keeping those that cause no error.
 func Next(src string) (next Continuation) {
@@ -77,11 +73,11 @@ func Next(src string) (next Continuation) {
 	const name = "zzz"
 	named := fits(name)
 	if named {
-		want, before := "", lexer.Token{}
+		want, before := wantOther, lexer.Token{}
 		_, errs := Parse("", []byte(src))
 		for _, e := range errs {
-			if m := awaited().FindStringSubmatch(e.Message); m != nil {
-				want = m[1]
+			if e.awaited != wantOther {
+				want = e.awaited
 			}
 		}
 		for s := newScanner("", src, func(Error) {}); ; {
@@ -102,8 +98,8 @@ func Next(src string) (next Continuation) {
 			next.Names = "cache"
 		case before.Value == "over":
 			next.Names = "network"
-		case want == "a name":
-		case strings.HasPrefix(want, "a quantity"), strings.HasPrefix(want, "a time"), strings.HasPrefix(want, "a share"), strings.HasPrefix(want, "a whole number"), strings.HasPrefix(want, "a duration"):
+		case want == wantName:
+		case want == wantValue:
 			next.Names = "param"
 		default:
 			next.Names = "part"

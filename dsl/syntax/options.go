@@ -2,6 +2,7 @@ package syntax
 
 import (
 	"cmp"
+	"fmt"
 	"reflect"
 	"slices"
 	"strings"
@@ -12,51 +13,51 @@ import (
 // exclusive maps the keywords of which one at most can be given to one of them.
 var exclusive = map[string]string{"at": "every", "warm": "hot", "cold": "hot", "oncall": "during"}
 
-// example returns an example of the kind of n, "" for none, and the options that
-// n must have.
-func example(n Node) (required, text string) {
+// requiredOptions returns the keyword of n and the options that n must have.
+func requiredOptions(n Node) (keyword string, required []string) {
 	switch n := n.(type) {
 	case *Fails:
-		if n.Start != nil {
-			return "", "fails to start 2%"
+		if n.Start == nil {
+			return "fails", []string{"every"}
 		}
-		return "every", "fails every 90d repair 4h"
 	case *Partition:
-		return "every", "partition a from rest every 1y repair 2h"
+		return "partition", []string{"every"}
 	case *Shock:
-		return "every hits each", "shock every 2y hits a, b each 10% repair 4h"
+		return "shock", []string{"every", "hits", "each"}
 	case *Deploys:
-		if n.Drops != nil && n.Bad == nil && n.Detect == nil && n.Rollback == nil && n.Hits == nil {
-			return "", "deploys 5/w drops 3s"
+		if n.Drops == nil || n.Bad != nil || n.Detect != nil || n.Rollback != nil || n.Hits != nil {
+			return "deploys", []string{"bad", "detect", "rollback"}
 		}
-		return "bad detect rollback", "deploys 5/w bad 2% detect 4m rollback 6m"
 	case *Maintenance:
-		return "every for", "maintenance patches { takes a, b every 1mo for 10m }"
+		return "maintenance", []string{"every", "for"}
 	case *Detector:
-		return "heartbeat timeout over", "detector hb { heartbeat 1s timeout 5s over wan }"
+		return "detector", []string{"heartbeat", "timeout", "over"}
 	case *Store:
-		if n.Fragments {
-			return "", "store s { fragments 4 of disk x 6 }"
+		if !n.Fragments {
+			return "store", []string{"read", "write"}
 		}
-		return "read write", "store s { disk x 3 read 1 write 2 }"
 	case *Cache:
-		return "hit before", "cache c { redis x 1 hit 90% before db }"
-	case *Standby:
-		return "", "standby s { pg x 2 hot detect 10s switch 20s }"
-	case *Quorum:
-		return "", "quorum q { node x 3 elect 5s }"
-	case *Pool:
-		return "", "pool p { 2 of pod x 3 retry 1 }"
-	case *Crew:
-		return "", "crew ops x 1 { repairs a, b }"
-	case *Service:
-		return "", "service s { needs a, b }"
-	case *Require:
-		return "", "require s.availability >= 99.9%"
-	case *Use:
-		return "", "use ... as payments"
+		return "cache", []string{"hit", "before"}
 	}
-	return "", ""
+	return "", nil
+}
+
+// optionMeanings completes the sentence "X needs OPTION to say ..." for each required option.
+var optionMeanings = map[string]string{
+	"every":     "how often it happens",
+	"hits":      "which components it affects",
+	"each":      "how likely each component is to fail",
+	"bad":       "what share of deploys are bad",
+	"detect":    "how long it takes to notice a bad deploy",
+	"rollback":  "how long a rollback takes",
+	"for":       "how long it takes",
+	"heartbeat": "how often heartbeats are sent",
+	"timeout":   "how long it waits for a heartbeat",
+	"over":      "which network carries the heartbeats",
+	"read":      "how many copies a read must reach",
+	"write":     "how many copies a write must reach",
+	"hit":       "what share of requests it serves",
+	"before":    "where cache misses go",
 }
 
 // checkOptions reports the options of n, read since a place, that are given
@@ -69,8 +70,15 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 	nodes := []Node{n}
 	if m, ok := n.(*Maintenance); ok && m.Name == nil {
 		if m.Every == nil || m.For == nil {
-			e := problem(extent(lexer.Token{Value: "maintenance", Pos: m.Pos}), codeMissing, "%s without how often and how long", quote("maintenance"))
-			e.Help = "for example: maintenance every 30d for 20m"
+			var missing []string
+			if m.Every == nil {
+				missing = append(missing, "every")
+			}
+			if m.For == nil {
+				missing = append(missing, "for")
+			}
+			e := missingError(m, "maintenance", missing)
+			e.Help = exampleHelp(clauseExample("maintenance"), expectation{})
 			p.fail(*e)
 		}
 		return
@@ -84,7 +92,6 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 	default:
 		return
 	}
-	required, example := example(n)
 	tokens := p.since(start)
 	var given map[string]lexer.Token
 	for _, n := range nodes {
@@ -104,31 +111,76 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 			if given[keyword] = t; !twice {
 				continue
 			}
-			e := problem(extent(t), codeRepeated, "%s after %s, expected one of them", quote(t.Value), quote(before.Value))
+			e := problem(extent(t), codeRepeated, "%s cannot be combined with %s.", quote(t.Value), quote(before.Value))
 			if t.Value == before.Value {
-				e.Message = quote(t.Value) + " given twice, expected once"
+				e.Message = quote(t.Value) + " is given twice."
 			}
-			first := extent(before)
-			e.Other = &Place{first.Pos, first.EndPos, "first given here"}
+			e.Help = "Remove one of them."
+			e.Other = placeOf(before, "first given here")
 			p.fail(*e)
 		}
 	}
-	// What may be missing is not reported before a token that fits nowhere.
-	if t := p.lex.Peek(); t.Value != "}" && !t.EOF() && (t.Type != nameToken || !isStatement(t.Value) && !clauseStarts[t.Value]) {
-		return
-	}
+	p.checkRequired(n, given)
+}
+
+// checkRequired reports the required options of n that are not among those given.
+func (p *parser) checkRequired(n Node, given map[string]lexer.Token) {
+	keyword, required := requiredOptions(n)
 	var missing []string
-	for keyword := range strings.FieldsSeq(required) {
-		if _, ok := given[keyword]; !ok {
-			missing = append(missing, map[bool]string{true: `"every" or "at"`, false: quote(keyword)}[keyword == "every"])
+	for _, option := range required {
+		if _, ok := given[option]; !ok {
+			missing = append(missing, option)
 		}
 	}
-	if missing != nil {
-		word, _, _ := strings.Cut(example, " ")
-		e := problem(extent(lexer.Token{Value: word, Pos: n.Extent().Pos}), codeMissing, "%s without %s", quote(word), strings.Join(missing, " and "))
-		e.Help = "for example: " + example
+	if missing == nil {
+		return
+	}
+	e := missingError(n, keyword, missing)
+	if d, ok := n.(*Deploys); ok && len(missing) == len(required) {
+		if downtime := p.deployDowntime(); downtime != nil {
+			stream := strings.TrimSpace(d.Label.String() + " " + brief(d.Rate))
+			e.Help = fmt.Sprintf("If every deploy causes %s of downtime, write `deploys %s bad 100%% detect 0s rollback %s`.",
+				brief(downtime), stream, brief(downtime))
+			p.fail(*e)
+			return
+		}
+	}
+	// If the next token fits nowhere, it may be the missing option with a typo. It gets an error of its own.
+	if t := p.lex.Peek(); t.Value == "}" || t.EOF() || t.Type == nameToken && (isStatement(t.Value) || clauseStarts[t.Value]) {
 		p.fail(*e)
 	}
+}
+
+// missingError returns the error for the missing options of n, which starts with keyword.
+func missingError(n Node, keyword string, missing []string) *Error {
+	at := extent(lexer.Token{Value: keyword, Pos: n.Extent().Pos})
+	needed := joinWords(quoteAll(missing), "and")
+	if len(missing) == 1 {
+		if missing[0] == "every" && keyword != "maintenance" {
+			needed += " or `at`"
+		}
+		needed += " to say " + optionMeanings[missing[0]]
+	}
+	e := problem(at, codeMissing, "%s needs %s.", quote(keyword), needed)
+	e.Help = exampleHelp(keyword, expectation{})
+	return e
+}
+
+// deployDowntime reads invalid text such as "downtime 20s" after "deploys 2/d", and returns the duration. It reads
+// nothing and returns nil if something else comes next.
+func (p *parser) deployDowntime() Time {
+	r := reader{PeekingLexer: p.lex}
+	if !fits(*r.Peek(), "downtime down outage takes lasts") || r.after(1).Value == "costs" {
+		return nil
+	}
+	here := r.MakeCheckpoint()
+	r.Next()
+	downtime, err := r.time()
+	if err != nil {
+		r.LoadCheckpoint(here)
+		return nil
+	}
+	return downtime
 }
 
 // within reports whether t is a token of the child c and not its keyword.

@@ -3,13 +3,9 @@ package syntax
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/alecthomas/participle/v2/lexer"
-
-	"nines/model"
 )
 
 // maxErrors is the number of errors after which reading stops.
@@ -29,6 +25,8 @@ type parser struct {
 
 	inRequirement bool // a requirement is read
 	lastSynonym   int  // offset of the last words that were read as others, -1 for none
+
+	interruptedUntil Position // the end of the last body that held a misplaced statement
 }
 
 // Parse reads a source; name stands in positions. The file holds what could be
@@ -70,7 +68,13 @@ func (p *parser) fail(e Error) {
 		return
 	}
 	if len(p.errs) == maxErrors {
-		e.Code, e.Message, e.Help, e.Other = codeTooMany, fmt.Sprintf("more than %d errors, reading stops here", maxErrors), "", nil
+		e = Error{
+			Pos:     e.Pos,
+			End:     e.End,
+			Code:    codeTooMany,
+			Message: fmt.Sprintf("The rest of the file was not read, because it has more than %d errors.", maxErrors),
+			Help:    "Check that this is a model file, and fix the first errors.",
+		}
 		p.stopped = true
 		p.tokens = p.tokens[:0]
 	}
@@ -82,6 +86,9 @@ func (p *parser) fail(e Error) {
 // statement reads one statement, or reports why it cannot, gives nil and goes to
 // the next place where one may start.
 func (p *parser) statement() Statement {
+	if p.skipInterrupted() {
+		return nil
+	}
 	defer func(outer lexer.Checkpoint) { p.start = outer }(p.start)
 	p.start = p.lex.MakeCheckpoint()
 	first := *p.lex.Peek()
@@ -89,7 +96,7 @@ func (p *parser) statement() Statement {
 		p.lex.Peek().Value, p.lastSynonym = statementSynonyms[first.Value], first.Pos.Offset
 	}
 	r := reader{PeekingLexer: p.lex}
-	if next := r.after(1); asRequirement(first.Value) != "" && next.Type == nameToken && (r.after(2).Type == numberToken || fits(r.after(2), ". >= >")) {
+	if next := r.after(1); meansRequirement(first.Value) && next.Type == nameToken && (r.after(2).Type == numberToken || fits(r.after(2), ". >= >")) {
 		p.lex.Peek().Value, p.lastSynonym = "require", first.Pos.Offset
 	} else if isStandbyMode(first, next) {
 		p.lex.Next()
@@ -97,18 +104,13 @@ func (p *parser) statement() Statement {
 	}
 	p.inRequirement = p.lex.Peek().Value == "require"
 	defer func() { p.inRequirement = false }()
-	rule, ok := statements[p.lex.Peek().Value]
+	keyword := p.lex.Peek().Value
+	rule, ok := statements[keyword]
 	if !ok {
 		if c := p.bareComponent(); c != nil {
 			return c
 		}
-		m := &mismatch{token: first, want: "a statement", words: slices.Sorted(maps.Keys(statements))}
-		if first.Value == "}" {
-			m.help = `no "{" is open here`
-		} else if first.Type == nameToken {
-			m.code, m.help = codeStatement, cmp.Or(whereClause(first.Value), asRequirement(first.Value), p.asComponent())
-		}
-		p.explain(m, nil)
+		p.explain(p.unknownStatement(), "", nil)
 		p.nextStatement(p.lex.Peek().Pos.Offset + 1)
 		return nil
 	}
@@ -117,7 +119,7 @@ func (p *parser) statement() Statement {
 		err = p.retryWithSynonyms(p.start, err, func() (err error) { s, err = rule.read(p.lex); return err })
 	}
 	if err != nil {
-		p.nextStatement(p.explain(err, s))
+		p.nextStatement(p.explain(err, keyword, s))
 		return nil
 	}
 	if p.lastSynonym >= first.Pos.Offset {
@@ -131,7 +133,7 @@ func (p *parser) statement() Statement {
 		if r := (reader{PeekingLexer: p.lex}); r.take("{") {
 			s.Clauses, _, s.EndPos = p.body("service", s.Pos)
 		} else if s.Like == nil {
-			p.nextStatement(p.explain(r.mismatch(`"{"`), s))
+			p.nextStatement(p.explain(r.mismatch(oneOf("{")), keyword, s))
 			return nil
 		}
 	case *Network:
@@ -153,8 +155,8 @@ func (p *parser) statement() Statement {
 		}
 	case *Let:
 		if t := *p.lex.Peek(); t.Value == "up" {
-			e := problem(extent(t), codeStatement, `unexpected "up", expected another statement`)
-			e.Help = "a let is not reported; what holds for the whole file stands above it"
+			e := problem(extent(t), codeStatement, "A `let` cannot have `up at`, because it has no results of its own.")
+			e.Help = "Change `let` to `system`. If `up at` is meant for the whole file, move it above the `let`."
 			p.fail(*e)
 		}
 	}
@@ -172,6 +174,9 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 	rules := bodies[kind]
 	var began lexer.Checkpoint // the last clause
 	for {
+		if kind == "domain" && p.skipInterrupted() {
+			continue
+		}
 		t := *p.lex.Peek()
 		read, ok := rules[t.Value]
 		if r := (reader{PeekingLexer: p.lex}); ok && (kind == "domain" || t.Value == "crew") && !clauseStarts[t.Value] && startsStatement(t, r.after(1), r.after(2)) {
@@ -187,9 +192,10 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 			return clauses, inside, p.lex.RawPeek().Pos
 		case kind == "domain" && !ok && !p.stopped && isStatement(t.Value) && !outside:
 			if slices.Contains(outermost, t.Value) {
-				e := problem(extent(t), codeStatement, "%s inside a domain, expected outside of all", quote(t.Value))
-				if e.Help = "it is said once for the whole file"; t.Value == "deploys" || t.Value == "up" {
-					e.Help += ", or in each service"
+				e := problem(extent(t), codeStatement, "%s is not allowed inside a domain, because it applies to the whole file.", quote(t.Value))
+				e.Help = "Move it to the top level of the file."
+				if t.Value == "deploys" || t.Value == "up" {
+					e.Help = "Move it into each service that it applies to, or to the top level of the file."
 				}
 				p.fail(*e)
 			}
@@ -200,8 +206,8 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 			p.inside--
 			continue
 		case p.stopped || t.EOF() || !ok && p.atStatement():
-			p.explain(&mismatch{token: t, want: `"}"`}, nil)
-			return clauses, inside, t.Pos
+			p.explain(&mismatch{token: t, want: oneOf("}")}, "", nil)
+			return clauses, inside, p.bodyEnd(t)
 		case !ok && kind == "service" && t.Value == "in" && (opened.Line < t.Pos.Line && p.last().Pos.Line < t.Pos.Line || clauses == nil):
 			p.lex.Peek().Value, p.lastSynonym = "needs", t.Pos.Offset // a place that takes all of it down
 			continue
@@ -212,17 +218,7 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 		case !ok && len(clauses) > 0 && (p.ownDemand(began, rules, clauses) || p.extendClause(began, rules, clauses)):
 			continue
 		case !ok:
-			words := slices.Sorted(maps.Keys(rules))
-			m := &mismatch{token: t, code: codeClause, want: "a clause of " + kind + ` or "}"`, words: words}
-			m.help = cmp.Or(whereClause(t.Value), "a "+kind+" takes "+strings.Join(words, ", "))
-			var before Node // may go on
-			if len(clauses) > 0 {
-				before = clauses[len(clauses)-1]
-			}
-			if f, ok := before.(*Fails); ok && f.Mode == "" && f.Every == nil && f.At == nil {
-				m.help = "a failure is " + either(model.ModeNames()) + ", as in fails silent every 30d, or has no kind: fails every 30d"
-			}
-			p.explain(m, before)
+			p.unknownClause(kind, clauses)
 			p.lex.Next()
 			p.nextClause(rules)
 			continue
@@ -250,12 +246,13 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 // clause reads one clause, nil if it cannot.
 func (p *parser) clause(read rule[Clause]) Clause {
 	start, from := p.lex.MakeCheckpoint(), p.lex.Peek().Pos
+	keyword := p.lex.Peek().Value
 	c, err := read(p.lex)
 	if err != nil {
 		err = p.retryWithSynonyms(start, err, func() (err error) { c, err = read(p.lex); return err })
 	}
 	if err != nil {
-		p.advance(p.explain(err, c))
+		p.advance(p.explain(err, clauseExample(keyword), c))
 		return nil
 	}
 	if p.lastSynonym >= from.Offset || asWritten(c) {
@@ -313,8 +310,8 @@ func (p *parser) settings() (read []*Setting, end Position) {
 		case r.take("}"):
 			return read, p.lex.RawPeek().Pos
 		case p.stopped || t.EOF() || p.atStatement() && r.after(1).Value != "=":
-			p.explain(&mismatch{token: t, want: `"}"`}, nil)
-			return read, t.Pos
+			p.explain(&mismatch{token: t, want: oneOf("}")}, "", nil)
+			return read, p.bodyEnd(t)
 		}
 		s, err := setting(p.lex)
 		if err == nil {
@@ -322,7 +319,7 @@ func (p *parser) settings() (read []*Setting, end Position) {
 			r.take(",")
 			continue
 		}
-		p.advance(p.explain(err, nil))
+		p.advance(p.explain(err, "scenario", nil))
 		for t := p.lex.Peek(); !t.EOF() && t.Value != "}" && (t.Type != nameToken || !fits(r.after(1), "= [ .")) && !p.atStatement(); t = p.lex.Peek() {
 			p.lex.Next()
 		}

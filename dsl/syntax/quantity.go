@@ -2,8 +2,8 @@ package syntax
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
-	"strings"
 )
 
 // Quantity is a value with or without a unit: one of *Number, *Name, *Per,
@@ -134,7 +134,7 @@ const maxOperators = 1000
 
 // quantity reads a Quantity.
 func (r *reader) quantity() (Quantity, error) {
-	q, err := r.binary(1, "a quantity")
+	q, err := r.binary(1, "a value")
 	if err != nil {
 		return q, err
 	}
@@ -148,19 +148,19 @@ func (r *reader) guess(q Quantity) (Quantity, error) {
 	case r.is(".") && r.after(1).Value == ".":
 		r.Next()
 		r.Next()
-		high, err := r.binary(1, "the other end of the range")
+		high, err := r.binary(1, "the upper end of the range")
 		at := r.span(from)
 		return &Guess{at, nil, &Range{at, q, high}}, err
 	case r.is("(") && r.inRange():
 		open := r.Next().Pos
-		low, err := r.binary(1, "a quantity")
+		low, err := r.binary(1, "a value")
 		if err == nil {
 			err = r.expect("to")
 		}
 		if err != nil {
 			return nil, err
 		}
-		high, err := r.binary(1, "a quantity")
+		high, err := r.binary(1, "a value")
 		if err == nil {
 			err = r.expect(")")
 		}
@@ -172,22 +172,19 @@ func (r *reader) guess(q Quantity) (Quantity, error) {
 // time reads a Time: a quantity, but no number without a unit.
 func (r *reader) time() (Time, error) {
 	first := *r.Peek()
-	q, err := r.binary(1, "a time such as 30m")
+	q, err := r.binary(1, "a duration such as `30m`")
 	n, ok := q.(*Number)
 	if err != nil {
 		return q, err
 	} else if !ok || digits(n.Text) < len(n.Text) {
 		return r.guess(q)
 	}
-	m, next := &mismatch{token: first, code: codeUnit, want: "a time such as " + first.Value + "m"}, *r.Peek()
-	if unit := Abbreviate(next.Value); isDuration(next.Value) {
-		m.help = hint(first, next, "")
-	} else if unit != "" {
-		m.help = "write " + first.Value + unit
-	} else {
-		m.help = "the units of time are " + strings.Join(durations, ", ")
+	return nil, &mismatch{
+		token:   first,
+		code:    codeUnit,
+		message: fmt.Sprintf("The duration %s has no unit.", quote(first.Value)),
+		help:    fmt.Sprintf("Add a unit, such as `%[1]sm` for minutes, `%[1]sh` for hours or `%[1]sd` for days.", shorten(first.Value)),
 	}
-	return nil, m
 }
 
 // detection reads a Detection.
@@ -198,8 +195,8 @@ func (r *reader) detection() (Detection, error) {
 	}
 	x := &Inspections{}
 	var err error
-	if x.Every, err = r.binary(1, "a time such as 1y"); err == nil && r.take("from") {
-		x.From, err = r.binary(1, "a time such as 6mo")
+	if x.Every, err = r.binary(1, "a duration such as `1y`"); err == nil && r.take("from") {
+		x.From, err = r.binary(1, "a duration such as `6mo`")
 	}
 	x.Span = r.span(from)
 	return x, err
@@ -224,7 +221,9 @@ func (r *reader) binary(least int, want string) (Quantity, error) {
 			break
 		}
 		if n == maxOperators {
-			return nil, problem(extent(op), codeLength, "quantity of more than %d operators", maxOperators)
+			e := problem(extent(op), codeLength, "This expression has more than %d operators.", maxOperators)
+			e.Help = "Split it into several params."
+			return nil, e
 		}
 		r.Next()
 		divides := op.Value == "/" || op.Value == "per"
@@ -240,7 +239,7 @@ func (r *reader) binary(least int, want string) (Quantity, error) {
 			continue
 		}
 		var y Quantity
-		y, err = r.binary(p+1, "a quantity")
+		y, err = r.binary(p+1, "a value")
 		if n, literal := y.(*Number); literal && divides {
 			if terms := n.Terms(); len(terms) == 1 && isDuration(terms[0].Unit) {
 				per := &Per{Span: r.span(from), X: x, Count: terms[0].Digits, Unit: &Name{n.Span, terms[0].Unit}}
@@ -338,16 +337,16 @@ func (r *reader) primary(want string) (Quantity, error) {
 		args, err := list(r, r.arg)
 		return &Law{r.span(name.Pos), name, args}, err
 	}
-	if err := r.notKeyword(want); err != nil {
+	if err := r.notKeyword(aValue(want)); err != nil {
 		return nil, err
 	}
 	if r.word() == "" {
-		return nil, r.mismatch(want)
+		return nil, r.mismatch(aValue(want))
 	}
 	if call {
-		known := slices.Concat(functions, laws)
-		e := problem(extent(t), codeForm, "unknown function %s, expected one of %s", quote(t.Value), either(known))
-		e.Help = didYouMean(suggest(t.Value, known))
+		e := problem(extent(t), codeForm, "%s is not a known function or distribution.", quote(t.Value))
+		e.Help = "Use a function such as `min` or `ceil`, or a distribution such as `weibull(shape 2, mean 5y)`."
+		e.suggestSpelling(t, slices.Concat(functions, laws))
 		return nil, e
 	}
 	return r.name()
@@ -355,7 +354,7 @@ func (r *reader) primary(want string) (Quantity, error) {
 
 // count reads a Count.
 func (r *reader) count() (Count, error) {
-	const want = "a whole number, a param, or one of min, max, ceil, floor"
+	want := aValue("a whole number or a param")
 	t := *r.Peek()
 	var x Count
 	var err error
@@ -373,9 +372,11 @@ func (r *reader) count() (Count, error) {
 		err = r.mismatch(want)
 	}
 	if err == nil && level(r.Peek().Value) > 0 {
-		m := r.mismatch("a whole number without arithmetic")
-		m.help = "name it by a param, or write ceil(...) or floor(...)"
-		err = m
+		err = &mismatch{
+			token:   *r.Peek(),
+			message: "Arithmetic is not allowed directly in a count or an index.",
+			help:    "Calculate the number in a param, as in `param total = n + 1`, and use that name here.",
+		}
 	}
 	return x, err
 }

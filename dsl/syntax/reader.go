@@ -1,6 +1,7 @@
 package syntax
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/alecthomas/participle/v2"
@@ -54,13 +55,13 @@ func (r *reader) take(text string) bool {
 // expect takes the token that must come next.
 func (r *reader) expect(text string) error {
 	if !r.take(text) {
-		return r.mismatch(quote(text))
+		return r.mismatch(oneOf(text))
 	}
 	return nil
 }
 
 // mismatch reports that the next token is not what is wanted.
-func (r *reader) mismatch(want string) *mismatch {
+func (r *reader) mismatch(want expectation) *mismatch {
 	return &mismatch{token: *r.Peek(), want: want}
 }
 
@@ -70,13 +71,13 @@ func (r *reader) firstOnLine() bool { return r.RawPeek().Pos.Line < r.Peek().Pos
 // notKeyword returns an error if the next word is a keyword although a name could
 // stand here, where want is expected. It is a keyword if what follows can only
 // follow that.
-func (r *reader) notKeyword(want string) error {
+func (r *reader) notKeyword(want expectation) error {
 	if !r.keyword() {
 		return nil
 	}
 	m := r.mismatch(want)
 	if isClauseWord(r.word()) && !r.firstOnLine() {
-		m.help = quote(r.word()) + " as a name stands in parentheses"
+		m.help = fmt.Sprintf("Add it before `%s`. If that is a name in your model, write `(%s)`.", r.word(), r.word())
 	}
 	return m
 }
@@ -136,7 +137,7 @@ func list[T any](r *reader, item func() (T, error)) ([]T, error) {
 func (r *reader) name() (*Name, error) {
 	t := *r.Peek()
 	if r.word() == "" {
-		return nil, r.mismatch("a name")
+		return nil, r.mismatch(aName)
 	}
 	r.Next()
 	return &Name{extent(t), t.Value}, nil
@@ -144,7 +145,7 @@ func (r *reader) name() (*Name, error) {
 
 // ref reads a Ref.
 func (r *reader) ref() (*Ref, error) {
-	if err := r.notKeyword("a part"); err != nil {
+	if err := r.notKeyword(aReference); err != nil {
 		return nil, err
 	}
 	from := r.Peek().Pos
@@ -166,7 +167,7 @@ func (r *reader) ref() (*Ref, error) {
 func (r *reader) segment() (Segment, error) {
 	t := *r.Peek()
 	if r.word() == "" {
-		return Segment{}, r.mismatch("a part")
+		return Segment{}, r.mismatch(aReference)
 	}
 	r.Next()
 	s := Segment{extent(t), t.Value, nil}
@@ -183,7 +184,7 @@ func (r *reader) segment() (Segment, error) {
 func (n *Name) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
 	if r.firstOnLine() && clauseStarts[r.word()] {
-		if err := r.notKeyword("a name"); err != nil {
+		if err := r.notKeyword(aName); err != nil {
 			return err
 		}
 	}
@@ -270,7 +271,7 @@ func (f *GroupClause) Parse(lex *lexer.PeekingLexer) error {
 	}
 	r.Next()
 	var err error
-	if f.Share, err = r.binary(1, "a share such as 5%"); err == nil && r.take("repair") {
+	if f.Share, err = r.binary(1, "a percentage such as `5%`"); err == nil && r.take("repair") {
 		f.Repair, err = r.time()
 	}
 	f.Span = r.span(from)

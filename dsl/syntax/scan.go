@@ -2,10 +2,7 @@ package syntax
 
 import (
 	"cmp"
-	"fmt"
 	"io"
-	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -73,7 +70,7 @@ func (s *scanner) Next() (lexer.Token, error) {
 			return t, nil
 		}
 		// A run of characters that begin no token.
-		first, n := utf8.DecodeRuneInString(rest)
+		_, n = utf8.DecodeRuneInString(rest)
 		for n < len(rest) && rest[n] != '\n' {
 			if kind, _ := token(rest[n:]); kind != lexer.EOF {
 				break
@@ -82,26 +79,7 @@ func (s *scanner) Next() (lexer.Token, error) {
 			n += w
 		}
 		s.advance(rest[:n])
-		e := problem(Span{start, s.pos}, codeCharacter, "unexpected character %s", strconv.Quote(shorten(rest[:n])))
-		switch {
-		case first == 0:
-			e.Message, e.Help = "unexpected NUL byte, expected text", "save the file as UTF-8"
-		case first == utf8.RuneError:
-			e.Message, e.Help = fmt.Sprintf("unexpected bytes %+q, expected UTF-8", rest[:min(n, 4)]), "save the file as UTF-8"
-		case first == ';':
-			e.Help = "nothing separates statements"
-		case first == '\'' || first == '“' || first == '”':
-			e.Help = "a text stands in double quotes"
-		case first == '≥' || first == '≤':
-			e.Help = "write >= or <="
-		}
-		switch {
-		case first == ';' && n == 1:
-			e.Edit = Edit{Span{start, s.pos}, " "}
-		case (first == '≥' || first == '≤') && n == utf8.RuneLen(first):
-			e.Edit = Edit{Span{start, s.pos}, map[rune]string{'≥': ">=", '≤': "<="}[first]}
-		}
-		s.report(*e)
+		s.report(*characterError(rest[:n], Span{Pos: start, EndPos: s.pos}))
 	}
 	return lexer.EOFToken(s.pos), nil
 }
@@ -227,80 +205,6 @@ func nameLength(s string) int {
 		n += w
 	}
 	return n - dash
-}
-
-// check returns what is wrong inside a token, nil for nothing.
-func check(t lexer.Token, at Span) *Error {
-	text := t.Value
-	switch t.Type {
-	case nameToken:
-		if len(text) > maxName {
-			return problem(at, codeLength, "name %s of %d bytes, expected at most %d", quote(text), len(text), maxName)
-		}
-	case numberToken:
-		return checkNumber(text, at)
-	case commentToken:
-		if strings.HasPrefix(text, "//") {
-			e := problem(at, codeCharacter, `unexpected "//", expected "#" before a comment`)
-			e.Edit = Edit{Span{at.Pos, at.EndPos}, "#" + strings.TrimPrefix(text, "//")}
-			return e
-		}
-		if !utf8.ValidString(text) || strings.ContainsRune(text, 0) {
-			return problem(at, codeCharacter, "unexpected bytes in a comment, expected UTF-8")
-		}
-	case stringToken:
-		if len(text) > maxString {
-			return problem(at, codeLength, "text of %d bytes, expected at most %d", len(text), maxString)
-		}
-		if !utf8.ValidString(text) {
-			return problem(at, codeCharacter, "unexpected bytes in a text, expected UTF-8")
-		}
-		for i := 1; i < len(text); i++ {
-			switch c := text[i]; {
-			case c == '\\' && i+1 < len(text) && text[i+1] != '"' && text[i+1] != '\\':
-				_, w := utf8.DecodeRuneInString(text[i+1:])
-				return problem(at, codeString, `unknown escape %s, expected \" or \\`, shorten(text[i:i+1+w]))
-			case c == '\\':
-				i++
-			case c < ' ':
-				return problem(at, codeString, "control character %q in a text", c)
-			case c == '"':
-				return nil // the scanner ends a text here
-			}
-		}
-		return problem(at, codeString, "unexpected end of line in a text, expected its closing quote")
-	}
-	return nil
-}
-
-// checkNumber returns what is wrong with a number, nil for nothing.
-func checkNumber(text string, at Span) *Error {
-	if len(text) > maxName {
-		return problem(at, codeLength, "number %s of %d bytes, expected at most %d", quote(text), len(text), maxName)
-	}
-	terms := (&Number{Text: text}).Terms()
-	for _, t := range terms {
-		f, err := strconv.ParseFloat(t.Digits, 64)
-		switch {
-		case err != nil:
-			return problem(at, codeNumber, "number %s is too large, expected at most 1.8e308", quote(t.Digits))
-		case f == 0 && strings.Trim(strings.SplitN(strings.ToLower(t.Digits), "e", 2)[0], "0.") != "":
-			return problem(at, codeNumber, "number %s is too small, expected at least 5e-324", quote(t.Digits))
-		case t.Unit == "" && len(terms) > 1:
-			return problem(at, codeNumber, "%s has no unit, expected one of %s", quote(t.Digits), either(durations))
-		case t.Unit != "" && !isDuration(t.Unit) && (len(terms) > 1 || t.Unit != "%" && !isWordUnit(t.Unit)):
-			known := durations
-			if len(terms) == 1 {
-				known = slices.Concat(durations, []string{"%"}, wordUnits)
-			}
-			e := problem(at, codeNumber, "unknown unit %s, expected one of %s", quote(t.Unit), either(known))
-			if s := cmp.Or(Abbreviate(t.Unit), suggest(t.Unit, known)); s != "" {
-				e.Help = didYouMean(t.Digits + s)
-			}
-			return e
-		}
-	}
-	return nil
 }
 
 // Terms splits the number into its parts: 1h30m into {1 h} {30 m}, 3.5 nines

@@ -174,7 +174,7 @@ func separator(tokens []lexer.Token, at int) int {
 	if tokens[at].Value == "," {
 		comma, next = at, skip(at, 1)
 	}
-	if comma >= 0 && whereClause(tokens[comma].Value) != "" { // "maintenance every", of which the first could be a name
+	if comma >= 0 && bodiesWith(tokens[comma].Value) != nil { // "maintenance every", of which the first could be a name
 		comma, next = skip(comma, -1), comma
 	}
 	if comma < 0 || next == len(tokens) || tokens[comma].Value != "," || !continuesClause(tokens[next].Value) {
@@ -185,7 +185,7 @@ func separator(tokens []lexer.Token, at int) int {
 
 // continuesClause reports whether a word, or the one that it is a synonym of, starts or continues a clause.
 func continuesClause(word string) bool {
-	return isClauseWord(word) || whereClause(word) != "" || slices.ContainsFunc(Synonyms, func(o Synonym) bool {
+	return isClauseWord(word) || bodiesWith(word) != nil || slices.ContainsFunc(Synonyms, func(o Synonym) bool {
 		first, _, _ := strings.Cut(o.Typed, " ")
 		return first == word && nameLength(word) > 0
 	})

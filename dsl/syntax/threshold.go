@@ -1,64 +1,180 @@
 package syntax
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/alecthomas/participle/v2/lexer"
+
+	"nines/model"
 )
 
-// threshold reads other words for "counting outages over 5m", and gives the error that leads there; nil if none come next. Early ones
-// stand before the bound.
-func (r *reader) threshold(early bool) *Error {
-	here, start := r.MakeCheckpoint(), r.Peek().Pos
+// An overPhrase is invalid text in a requirement, such as "over 30d" or "ignoring outages under 5m". The user means
+// either a time window or a minimum outage length, which is written "counting outages over 5m".
+type overPhrase struct {
+	Span
+	words    []string // before the length
+	length   Quantity
+	explicit bool // the words can only mean a minimum outage length
+}
+
+// overPhrase reads an overPhrase. It reads nothing and returns nil if none comes next.
+func (r *reader) overPhrase() *overPhrase {
+	here := r.MakeCheckpoint()
+	start := r.Peek().Pos
+	phrase := &overPhrase{}
 	skip := func(words string) bool {
-		is := fits(*r.Peek(), words)
-		if is {
-			r.Next()
+		if !fits(*r.Peek(), words) {
+			return false
 		}
-		return is
+		phrase.words = append(phrase.words, r.Next().Value)
+		return true
 	}
 	sides := "over above longer"
-	if skip("ignore ignoring exclude excluding except without") {
+	ignoring := skip("ignore ignoring exclude excluding except without")
+	if ignoring {
 		sides = "under below shorter"
 	}
+	counting := fits(*r.Peek(), "count counting only")
 	for skip("count counting only outages downtime") {
 	}
 	if skip(sides) {
 		skip("than")
 		if length, err := r.quantity(); err == nil {
-			words := "counting outages over " + text(length)
-			e := problem(r.span(start), codeUnexpected, "expected %s after the bound, got other words or another order", quote("counting outages over"))
-			e.Help, e.Edit = "write it as in require s.downtime <= 1h/y "+words, Edit{r.span(start), words}
-			if early {
-				e.Edit = Edit{}
-				if op := *r.Peek(); skip(">= <= > <") {
-					if bound, err := r.quantity(); err == nil {
-						e.Edit = Edit{r.span(start), strings.Join([]string{op.Value, text(bound), words}, " ")}
-					}
-				}
-			}
-			return e
+			phrase.Span = r.span(start)
+			phrase.length = length
+			phrase.explicit = ignoring || slices.Contains(phrase.words, "longer") ||
+				counting && slices.Contains(phrase.words, "outages")
+			return phrase
 		}
 	}
 	r.LoadCheckpoint(here)
 	return nil
 }
 
-// lateThreshold returns the threshold behind a comparison that was read from a place on. Where that failed it may begin with "counting".
-func (r *reader) lateThreshold(from lexer.Checkpoint, failed bool) *Error {
-	if !failed {
-		return r.threshold(false)
+// overBeforeBound returns an error if an overPhrase comes next, between the name of a measure and its comparison.
+func (r *reader) overBeforeBound(name *Name) *Error {
+	phrase := r.overPhrase()
+	if phrase == nil {
+		return nil
 	}
-	here := r.MakeCheckpoint()
-	r.LoadCheckpoint(from)
-	for line := r.Peek().Pos.Line; r.Peek().Pos.Line == line && !r.Peek().EOF(); r.Next() {
-		if r.is("counting") {
-			if e := r.threshold(false); e != nil {
-				return e
-			}
-			break
+	m := &Measure{Name: name}
+	if fits(*r.Peek(), ">= <= > <") {
+		m.Op = r.Next().Value
+		if bound, err := r.quantity(); err == nil {
+			m.Bound = bound
 		}
 	}
-	r.LoadCheckpoint(here)
-	return nil
+	e := r.overError(phrase, m)
+	if phrase.explicit && m.Bound != nil {
+		e.Edit = Edit{Span: r.span(phrase.Pos), Text: m.Op + " " + text(m.Bound) + " " + phrase.threshold()}
+	}
+	return e
+}
+
+// overAfterBound returns an error if an overPhrase follows the comparison m, which was read from the checkpoint on.
+// If reading m failed, the phrase may begin with a "counting" that has already been read.
+func (r *reader) overAfterBound(m *Measure, from lexer.Checkpoint, failed bool) *Error {
+	here := r.MakeCheckpoint()
+	if failed {
+		r.LoadCheckpoint(from)
+		line := r.Peek().Pos.Line
+		for !r.is("counting") && r.Peek().Pos.Line == line && !r.Peek().EOF() {
+			r.Next()
+		}
+	}
+	var phrase *overPhrase
+	if !failed || r.is("counting") {
+		phrase = r.overPhrase()
+	}
+	if phrase == nil {
+		r.LoadCheckpoint(here)
+		return nil
+	}
+	e := r.overError(phrase, m)
+	if phrase.explicit {
+		e.Edit = Edit{Span: phrase.Span, Text: phrase.threshold()}
+	}
+	return e
+}
+
+// overAfterShorthand returns an error if an overPhrase follows a requirement such as "slo shop 99.9%". That short form
+// takes no options, so the help shows the full form.
+func (r *reader) overAfterShorthand(m *Measure) *Error {
+	phrase := r.overPhrase()
+	if phrase == nil {
+		return nil
+	}
+	e := r.overError(phrase, m)
+	full := "require " + shorten(m.Name.Text) + ".availability >= " + brief(m.Bound)
+	if phrase.explicit {
+		e.Help = fmt.Sprintf("To ignore short outages, write `%s`.", full+" "+phrase.threshold())
+	} else {
+		e.Help = fmt.Sprintf(windowHelp, windows(phrase.length), full+" in "+brief(phrase.length)+" with 95%")
+	}
+	return e
+}
+
+const windowHelp = "For an SLO over %s, say how many of the windows must meet it: `%s`."
+
+// threshold returns the phrase as a valid minimum outage length.
+func (o *overPhrase) threshold() string { return "counting outages over " + text(o.length) }
+
+// overError returns the error for a phrase in the comparison m, of which only the name is sure to be known. Callers add
+// an edit only if the phrase is explicit: reading a 30-day window as a minimum outage length would hide every outage.
+func (r *reader) overError(phrase *overPhrase, m *Measure) *Error {
+	length := brief(phrase.length)
+	typed := strings.Join(phrase.words, " ") + " " + length
+	e := problem(phrase.Span, codeUnexpected, "`%s` is not valid here.", typed)
+
+	measure := model.Measure(m.Name.Text)
+	comparison := ">= 99.9%"
+	if m.Bound != nil {
+		comparison = m.Op + " " + brief(m.Bound)
+	}
+	share := "95%"
+	if m.Confidence != nil {
+		share = brief(m.Confidence)
+	} else if r.is("with") && r.after(1).Type == numberToken {
+		share = r.after(1).Value
+	}
+	_, plain := m.Bound.(*Number)
+	countsOutages := measure == model.Downtime || measure == model.Outages
+	switch {
+	case phrase.explicit || countsOutages && !plain && shorterThanDay(phrase.length):
+		e.Help = fmt.Sprintf("To ignore outages of up to %s, end the requirement with `counting outages over %s`.", length, length)
+	case measure == model.Downtime:
+		budget := "43m"
+		if plain {
+			budget = brief(m.Bound)
+		}
+		e.Help = fmt.Sprintf(windowHelp, windows(phrase.length), "<= "+budget+"/"+length+" with "+share)
+	case measure == model.Outages && plain:
+		e.Help = fmt.Sprintf("To limit the average number of outages, write a rate: `%s`.", comparison+"/"+length)
+	case measure.TakesTime():
+		e.Help = fmt.Sprintf("Put the time in parentheses: `%s`.", m.Name.Text+"("+length+") "+comparison)
+	case measure == model.Availability || measure == model.Unavailability || !slices.Contains(model.Measures(), measure):
+		e.Help = fmt.Sprintf(windowHelp, windows(phrase.length), comparison+" in "+length+" with "+share)
+	default:
+		e.Help = fmt.Sprintf("Remove it, because `%s` does not take a time window.", measure)
+	}
+	return e
+}
+
+// shorterThanDay reports whether q is a literal in hours or a smaller unit.
+func shorterThanDay(q Quantity) bool {
+	n, ok := q.(*Number)
+	return ok && slices.Contains(durations[:slices.Index(durations, "d")], n.Terms()[0].Unit)
+}
+
+// windows describes time windows of the given length, as in "30-day windows".
+func windows(length Quantity) string {
+	units := map[string]string{"m": "minute", "h": "hour", "d": "day", "w": "week", "mo": "month", "y": "year"}
+	if n, ok := length.(*Number); ok {
+		if terms := n.Terms(); len(terms) == 1 && units[terms[0].Unit] != "" {
+			return terms[0].Digits + "-" + units[terms[0].Unit] + " windows"
+		}
+	}
+	return "windows of " + brief(length)
 }

@@ -69,7 +69,7 @@ func (r *reader) isRange() bool {
 
 // clock reads a time of the day, in seconds. A number alone is a full hour.
 func (r *reader) clock() (text string, at float64, err error) {
-	wrong := r.mismatch("a time of the day such as 08:00")
+	wrong := r.mismatch(expectation{text: "a time of day such as `08:00`"})
 	if r.Peek().Type != numberToken {
 		return "", 0, wrong
 	}
@@ -80,7 +80,8 @@ func (r *reader) clock() (text string, at float64, err error) {
 	h, badHours := strconv.Atoi(hours)
 	m, badMinutes := strconv.Atoi(minutes)
 	if badHours != nil || badMinutes != nil || len(minutes) != 2 || m > 59 || h > 24 || h == 24 && m > 0 {
-		wrong.help = "the day goes from 00:00 to 24:00"
+		wrong.message = "This is not a valid time of day."
+		wrong.help = "Write a time from `00:00` to `24:00`."
 		return "", 0, wrong
 	}
 	if long {
@@ -106,8 +107,8 @@ func (r *reader) times() (text string, from, to float64, err error) {
 		return "", 0, 0, err
 	}
 	if short && to <= from && (from <= day/2 || from == day) { // 9-5, 24-7
-		e := problem(r.span(start), codeUnexpected, "these hours end before they begin, expected those of a day of 24 hours")
-		e.Help = "nine to five is 9:00-17:00, a night 22:00-6:00, and all the time needs no hours"
+		e := problem(r.span(start), codeUnexpected, "These hours end before they begin, because times use the 24-hour clock.")
+		e.Help = "Write nine to five as `9:00-17:00`, or a night as `22:00-6:00`. For 24/7, leave the hours out."
 		return "", 0, 0, e
 	}
 	for to <= from {
@@ -187,16 +188,14 @@ func (r *reader) hours() (*Hours, error) {
 		return h, h.read(r)
 	}
 	if r.word() != "" && r.after(1).Value == "hours" && !r.isHours(2) { // working hours
-		const usual = "mon-fri 08:00-18:00"
-		e := problem(Span{r.Peek().Pos, extent(r.after(1)).EndPos}, codeUnexpected, "unexpected %s, expected days and times of the day", quote(r.word()+" hours"))
-		if e.Help = "say which hours they are, as in " + usual; fits(*r.Peek(), "working business office work") {
-			e.Edit = Edit{Span{e.Pos, e.End}, usual}
-		}
+		at := Span{Pos: r.Peek().Pos, EndPos: extent(r.after(1)).EndPos}
+		e := problem(at, codeUnexpected, "%s does not say which days and times are meant.", quote(r.word()+" hours"))
+		e.Help = "Replace it with the days and times, such as `mon-fri 08:00-18:00`."
 		r.Next()
 		r.Next()
 		return nil, e
 	}
-	return nil, r.mismatch("hours such as mon-fri 08:00-18:00")
+	return nil, r.mismatch(expectation{text: "days and times such as `mon-fri 08:00-18:00`"})
 }
 
 // Parse reads when a repair is done, if that is said; it implements participle.Parseable.

@@ -124,10 +124,13 @@ func Correction(typed string, candidates []string) string {
 }
 
 // either joins words for a sentence: "a, b or c".
-func either(words []string) string {
+func either(words []string) string { return joinWords(words, "or") }
+
+// joinWords joins words with commas, and with a conjunction before the last one.
+func joinWords(words []string, conjunction string) string {
 	last := len(words) - 1
 	if last < 1 {
 		return strings.Join(words, "")
 	}
-	return strings.Join(words[:last], ", ") + " or " + words[last]
+	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
 }

@@ -1,0 +1,294 @@
+package syntax
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/alecthomas/participle/v2"
+	"github.com/alecthomas/participle/v2/lexer"
+
+	"nines/model"
+)
+
+// An expectation describes what the parser could have accepted in place of an unexpected token.
+type expectation struct {
+	kind   expectationKind
+	text   string   // a noun phrase for messages, or "" if the parser cannot say
+	tokens []string // for wantToken: the acceptable keywords or punctuation
+	body   string   // for wantClause: the kind of statement whose body is being read
+}
+
+type expectationKind int
+
+const (
+	wantOther     expectationKind = iota
+	wantToken                     // one of a few keywords or punctuation marks
+	wantName                      // a name that is being declared, or that of a network, cache or crew
+	wantReference                 // a reference to something declared elsewhere
+	wantValue                     // a quantity, which may be a param
+	wantStatement
+	wantClause
+)
+
+var (
+	aName      = expectation{kind: wantName, text: "a name"}
+	aReference = expectation{kind: wantReference, text: "a name"}
+	aMember    = expectation{kind: wantReference, text: "the name of a component or service"}
+)
+
+// aValue expects a quantity, which text describes.
+func aValue(text string) expectation { return expectation{kind: wantValue, text: text} }
+
+// oneOf expects one of the given keywords or punctuation marks.
+func oneOf(tokens ...string) expectation {
+	return expectation{kind: wantToken, text: either(quoteAll(tokens)), tokens: tokens}
+}
+
+// is reports whether token is the only thing expected.
+func (e expectation) is(token string) bool { return len(e.tokens) == 1 && e.tokens[0] == token }
+
+// mismatch is the error for an unexpected token. The parser may still recover from it by trying a synonym.
+// If that fails, explain turns it into an Error.
+type mismatch struct {
+	token   lexer.Token
+	code    string // defaults to codeUnexpected
+	want    expectation
+	words   []string // keywords that the token may be a misspelling of, in addition to want.tokens
+	message string   // replaces the default message
+	help    string   // used if no common mistake or misspelling is recognized
+}
+
+// Error says what was expected.
+func (m *mismatch) Error() string { return "expected " + m.want.text }
+
+var (
+	expected = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\(expected (.*)\)$`) })
+	leading  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^\(?("[^"]+"( \| )?)+`) })
+	literal  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`"([^"]+)"`) })
+	keyword  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`'([a-z]+)'`) })
+)
+
+// asMismatch converts an error of the reader or of participle to a mismatch.
+func (p *parser) asMismatch(err error) *mismatch {
+	if m, ok := errors.AsType[*mismatch](err); ok {
+		return m
+	}
+	unexpected, ok := errors.AsType[*participle.UnexpectedTokenError](err)
+	if !ok {
+		return &mismatch{token: *p.lex.Peek()}
+	}
+	// Participle exposes the production that it expected only as EBNF at the end of its message.
+	m := &mismatch{token: unexpected.Unexpected}
+	production := expected().FindStringSubmatch(unexpected.Message())
+	if production == nil {
+		return m
+	}
+	if strings.HasPrefix(production[1], "String") {
+		m.want.text = "text in double quotes"
+		return m
+	}
+	var tokens []string
+	for _, match := range literal().FindAllStringSubmatch(leading().FindString(production[1]), -1) {
+		tokens = append(tokens, match[1])
+	}
+	if tokens != nil {
+		m.want = oneOf(tokens...)
+	}
+	return m
+}
+
+// explain reports why a statement or clause cannot be read, and returns the offset of the error. The statement or
+// clause starts with keyword, and n is as much of it as was read. Either may be missing.
+func (p *parser) explain(err error, keyword string, n Node) int {
+	if e, ok := errors.AsType[*Error](err); ok {
+		p.fail(*e)
+		return e.Pos.Offset
+	}
+	m := p.asMismatch(err)
+	p.advance(m.token.Pos.Offset)
+	s := p.siteOf(m)
+	e := problem(s.span(), cmp.Or(m.code, codeUnexpected), "%s", cmp.Or(m.message, s.message()))
+	if s.token.EOF() {
+		e.awaited = m.want.kind
+	}
+	fallback := m.help
+	if bracket, ok := p.unclosedBracket(m); ok {
+		if misplaced := p.misplacedStatement(s.token, bracket); misplaced != nil {
+			p.fail(*misplaced)
+			return misplaced.Pos.Offset
+		}
+		e.Code = codeUnclosed
+		e.Other = placeOf(bracket, quote(bracket.Value)+" opened here")
+		fallback = cmp.Or(fallback, p.closingHelp(s, bracket))
+	} else if m.want.is("}") && s.token.Type == nameToken && !isOption(s.token.Value) && isStatement(keyword) {
+		e.Message = fmt.Sprintf("%s is not a %s setting.", quote(s.token.Value), keyword)
+	}
+	e.Help, e.Edit = s.advice()
+	if e.Help == "" && s.token.Type == nameToken {
+		e.suggestSpelling(s.token, slices.Concat(m.words, m.want.tokens, options(n)))
+	}
+	e.Help = cmp.Or(e.Help, fallback, exampleHelp(keyword, m.want))
+	p.fail(*e)
+	return e.Pos.Offset
+}
+
+// A site is an unexpected token with its surroundings.
+type site struct {
+	earlier, before, token, next lexer.Token // in source order
+
+	after string // before, as the user typed it, which differs from its Value if it is a synonym
+	want  expectation
+}
+
+func (p *parser) siteOf(m *mismatch) site {
+	s := site{token: m.token, want: m.want}
+	if s.token.EOF() {
+		s.token = p.follow // only the batch may have ended
+	}
+	s.before = p.preceding(s.token)
+	s.earlier = p.preceding(s.before)
+	s.next = p.behind(s.token)
+	s.after = s.before.Value
+	if rest := p.src[s.before.Pos.Offset:]; s.before.Type == nameToken && nameLength(rest) > 0 {
+		s.after = rest[:nameLength(rest)]
+	}
+	return s
+}
+
+// span returns the range to underline. At the end of the file, that is the end of the last token.
+func (s site) span() Span {
+	if !s.token.EOF() {
+		return extent(s.token)
+	}
+	end := extent(s.before).EndPos
+	if end.Offset > s.token.Pos.Offset { // a longer word was substituted for a synonym
+		end = s.token.Pos
+	}
+	return Span{Pos: end, EndPos: end}
+}
+
+// continuesLine reports whether the token seems to continue the text before it, rather than start something new.
+func (s site) continuesLine() bool {
+	return s.before.Pos.Line == s.token.Pos.Line && s.before.Value != "{" && s.before.Value != "}"
+}
+
+// message says what is wrong with the token.
+func (s site) message() string {
+	word := s.token.Value
+	switch {
+	case s.want.kind == wantStatement && !s.continuesLine():
+		return fmt.Sprintf("A statement cannot start with %s.", quote(word))
+	case s.want.kind == wantClause && s.token.Type == nameToken && !isOption(word):
+		return fmt.Sprintf("%s is not a %s setting.", quote(word), s.want.body)
+	case s.want.text == "" && s.token.EOF():
+		return fmt.Sprintf("The file ends too early, after %s.", quote(s.after))
+	case s.want.text == "" && s.continuesLine():
+		return fmt.Sprintf("%s is not valid after %s.", quote(word), quote(s.after))
+	case s.want.text == "":
+		return fmt.Sprintf("%s is not valid here.", quote(word))
+	}
+	wanted := s.want.text
+	if s.after != "" {
+		wanted += " after " + quote(s.after)
+	}
+	if s.token.EOF() {
+		return fmt.Sprintf("Expected %s, but the file ends.", wanted)
+	}
+	return fmt.Sprintf("Expected %s, but found %s.", wanted, quote(word))
+}
+
+// isOption reports whether word is valid in the middle of some clause, but does not start one of its own.
+func isOption(word string) bool {
+	return operators[word] || continuesClause(word) && bodiesWith(word) == nil
+}
+
+// unclosedBracket returns the innermost open bracket, if its missing counterpart is the likely cause of m.
+func (p *parser) unclosedBracket(m *mismatch) (lexer.Token, bool) {
+	var open []lexer.Token
+	for _, t := range p.since(p.start) {
+		if t.Pos.Offset >= m.token.Pos.Offset {
+			break
+		}
+		switch t.Value {
+		case "(", "[", "{":
+			open = append(open, t)
+		case ")", "]", "}":
+			open = open[:max(0, len(open)-1)]
+		}
+	}
+	if len(open) == 0 {
+		return lexer.Token{}, false
+	}
+	bracket := open[len(open)-1]
+	if m.token.Value == closers[bracket.Value] {
+		return lexer.Token{}, false
+	}
+	return bracket, fits(m.token, ") ] } end") || p.atStatement() || m.want.is(")") || m.want.is("]")
+}
+
+var closers = map[string]string{"(": ")", "[": "]", "{": "}"}
+
+// closingHelp says how to close a bracket that is still open at s.
+func (p *parser) closingHelp(s site, bracket lexer.Token) string {
+	closer := closers[bracket.Value]
+	switch {
+	case !s.want.is(closer):
+		return fmt.Sprintf("Add what is missing, followed by %s.", quote(closer))
+	case closer == ")" && s.continuesLine() && fits(s.token, "name number") && !p.atStatement():
+		return fmt.Sprintf("Add `,` or `)` after %s.", quote(s.after))
+	}
+	return fmt.Sprintf("Add %s after %s on line %d.", quote(closer), quote(s.after), s.before.Pos.Line)
+}
+
+// preceding returns the token before t in the batch, or the zero token if there is none.
+func (p *parser) preceding(t lexer.Token) lexer.Token {
+	for _, before := range slices.Backward(p.since(lexer.Checkpoint{})) {
+		if before.Type != spaceToken && before.Pos.Offset < t.Pos.Offset {
+			return before
+		}
+	}
+	return lexer.Token{}
+}
+
+// behind returns the token after t, which must have been read or be the next one.
+func (p *parser) behind(t lexer.Token) lexer.Token {
+	for _, next := range p.since(p.start) {
+		if next.Pos.Offset > t.Pos.Offset && next.Type != spaceToken {
+			return next
+		}
+	}
+	if next := *p.lex.Peek(); next.Pos.Offset > t.Pos.Offset {
+		return next
+	}
+	r := reader{PeekingLexer: p.lex}
+	return r.after(1)
+}
+
+// options returns the keywords in the grammar of n, which may be nil.
+func options(n Node) []string {
+	if n == nil {
+		return nil
+	}
+	var words []string
+	if _, ok := n.(*Fails); ok {
+		words = model.ModeNames()
+	}
+	for field := range reflect.TypeOf(n).Elem().Fields() {
+		words = append(words, keywordsOf(field)...)
+	}
+	return words
+}
+
+// keywordsOf returns the keywords in the grammar of a field.
+func keywordsOf(field reflect.StructField) (words []string) {
+	for _, w := range keyword().FindAllStringSubmatch(field.Tag.Get("parser"), -1) {
+		words = append(words, w[1])
+	}
+	return words
+}

@@ -1,0 +1,102 @@
+package syntax
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/alecthomas/participle/v2/lexer"
+)
+
+// misplacedStatement returns an error if t starts a statement inside braces that cannot hold one. It returns nil if
+// the closing brace is more likely to be missing. The parser goes on to read the misplaced statement, so that its name
+// is known, and skips the remaining clauses of the interrupted body.
+func (p *parser) misplacedStatement(t, bracket lexer.Token) *Error {
+	owner := p.since(p.start)
+	for owner[0].Type == spaceToken {
+		owner = owner[1:]
+	}
+	keyword := owner[0]
+	if bracket.Value != "{" || keyword.Value == "domain" || !isStatement(keyword.Value) {
+		return nil
+	}
+	rest := p.restOfBody(t)
+	if len(rest) < 3 || !startsStatement(rest[0], rest[1], rest[2]) {
+		return nil
+	}
+	// Without indentation to go by, the brace that was found may close a domain or be a stray one.
+	indented := t.Pos.Line == keyword.Pos.Line || t.Pos.Column > keyword.Pos.Column
+	if !indented && (p.inside > 0 || holdsStatement(rest[1:])) {
+		return nil
+	}
+	closer := rest[len(rest)-1]
+	p.interruptedUntil = extent(closer).EndPos
+	kind := cmp.Or(statementNouns[keyword.Value], "a "+keyword.Value)
+	name := shorten(p.behind(keyword).Value)
+	e := problem(extent(t), codeUnclosed, "%s is not allowed inside %s.", quote(t.Value), kind)
+	e.Help = fmt.Sprintf("Move it below the closing `}` of %s.", name)
+	e.Other = placeOf(closer, name+" ends here")
+	return e
+}
+
+// statementNouns names the statements whose keyword does not read well as a noun.
+var statementNouns = map[string]string{
+	"bft":         "a `bft` group",
+	"use":         "a `use` statement",
+	"maintenance": "a `maintenance` statement",
+}
+
+// restOfBody returns the tokens from t up to and including the brace that closes the body around t. It returns nil if
+// there is no such brace nearby. It scans the source itself, because the body may continue beyond the batch.
+func (p *parser) restOfBody(t lexer.Token) []lexer.Token {
+	const maxBytes = 1 << 13 // longer than a handwritten body, and keeps the cost of an error constant
+	s := scanner{src: p.src[:min(len(p.src), t.Pos.Offset+maxBytes)], pos: t.Pos, report: func(Error) {}}
+	var tokens []lexer.Token
+	for depth := 1; depth > 0; {
+		next, _ := s.Next()
+		switch {
+		case next.EOF():
+			return nil
+		case next.Type == spaceToken || next.Type == commentToken:
+			continue
+		case next.Value == "{":
+			depth++
+		case next.Value == "}":
+			depth--
+		}
+		tokens = append(tokens, next)
+	}
+	return tokens
+}
+
+// holdsStatement reports whether tokens contain the start of a statement that cannot also be a clause.
+func holdsStatement(tokens []lexer.Token) bool {
+	for i := 0; i+2 < len(tokens); i++ {
+		if !clauseStarts[tokens[i].Value] && startsStatement(tokens[i], tokens[i+1], tokens[i+2]) {
+			return true
+		}
+	}
+	return false
+}
+
+// skipInterrupted skips the next token, and reports true, if it belongs to a body that a misplaced statement
+// interrupted.
+func (p *parser) skipInterrupted() bool {
+	t := p.lex.Peek()
+	if t.EOF() || t.Pos.Offset >= p.interruptedUntil.Offset {
+		return false
+	}
+	r := reader{PeekingLexer: p.lex}
+	if !clauseStarts[t.Value] && startsStatement(*t, r.after(1), r.after(2)) {
+		return false
+	}
+	p.lex.Next()
+	return true
+}
+
+// bodyEnd returns the end of a body that the parser leaves at t, before its closing brace.
+func (p *parser) bodyEnd(t lexer.Token) Position {
+	if p.interruptedUntil.Offset > t.Pos.Offset {
+		return p.interruptedUntil
+	}
+	return t.Pos
+}

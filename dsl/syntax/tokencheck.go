@@ -1,0 +1,182 @@
+package syntax
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/alecthomas/participle/v2/lexer"
+)
+
+const encodingHelp = "Save the file as plain text in UTF-8."
+
+// characterError returns the error for a run of characters that begin no token.
+func characterError(text string, at Span) *Error {
+	first, size := utf8.DecodeRuneInString(text)
+	alone := size == len(text)
+	e := problem(at, codeCharacter, "The character `%c` is not valid here.", first)
+	e.Help = "Remove it."
+	switch {
+	case first == 0:
+		e.Message = "The file contains a NUL byte, so it may be binary or UTF-16."
+		e.Help = encodingHelp
+	case first == utf8.RuneError:
+		e.Message = fmt.Sprintf("The bytes %+q are not valid UTF-8.", text[:min(len(text), 4)])
+		e.Help = encodingHelp
+	case !unicode.IsPrint(first):
+		e.Message = fmt.Sprintf("The invisible character %U is not valid here.", first)
+		e.Help = "Replace it with an ordinary space."
+	case first == ';':
+		e.Help = "Remove it. Spaces or line breaks are enough to separate statements."
+		if alone {
+			e.Edit = Edit{Span: at, Text: " "}
+		}
+	case first == '`':
+		e.Message = "A backtick is not valid here."
+	case strings.ContainsRune("'‘’“”", first):
+		e.Help = "Use straight double quotes around text."
+	case unicode.Is(unicode.Sc, first):
+		e.Help = "Write prices without a currency sign, as in `costs 200/mo`."
+	case first == '≥' || first == '≤':
+		operator := ">="
+		if first == '≤' {
+			operator = "<="
+		}
+		e.Help = "Write " + quote(operator) + "."
+		if alone {
+			e.Edit = Edit{Span: at, Text: operator}
+		}
+	}
+	return e
+}
+
+// check returns the error inside a token, or nil if the token is valid.
+func check(t lexer.Token, at Span) *Error {
+	switch t.Type {
+	case nameToken:
+		return checkLength("name", t.Value, maxName, at)
+	case numberToken:
+		return checkNumber(t.Value, at)
+	case commentToken:
+		return checkComment(t.Value, at)
+	case stringToken:
+		return checkString(t.Value, at)
+	}
+	return nil
+}
+
+func checkLength(noun, text string, limit int, at Span) *Error {
+	if len(text) <= limit {
+		return nil
+	}
+	e := problem(at, codeLength, "This %s is too long: it has %d bytes.", noun, len(text))
+	e.Help = fmt.Sprintf("Shorten it to at most %d bytes.", limit)
+	return e
+}
+
+func checkComment(text string, at Span) *Error {
+	if rest, ok := strings.CutPrefix(text, "//"); ok {
+		e := problem(at, codeCharacter, "Comments start with `#`, not `//`.")
+		e.Help = "Replace `//` with `#`."
+		operand, _, _ := strings.Cut(rest, "#")
+		operand = strings.TrimSpace(operand)
+		if operand != "" && digits(operand) == len(operand) { // "n // 2" may be a division
+			e.Help = "Write `#` for a comment, or `/` for a division."
+			return e
+		}
+		e.Edit = Edit{Span: at, Text: "#" + rest}
+		return e
+	}
+	if !utf8.ValidString(text) || strings.ContainsRune(text, 0) {
+		e := problem(at, codeCharacter, "This comment contains bytes that are not valid UTF-8 text.")
+		e.Help = encodingHelp
+		return e
+	}
+	return nil
+}
+
+func checkString(text string, at Span) *Error {
+	if e := checkLength("quoted text", text, maxString, at); e != nil {
+		return e
+	}
+	if !utf8.ValidString(text) {
+		e := problem(at, codeCharacter, "This quoted text contains bytes that are not valid UTF-8.")
+		e.Help = encodingHelp
+		return e
+	}
+	for i := 1; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\' && i+1 < len(text) && text[i+1] != '"' && text[i+1] != '\\':
+			_, size := utf8.DecodeRuneInString(text[i+1:])
+			e := problem(at, codeString, "%s is not a valid escape sequence.", quote(text[i:i+1+size]))
+			e.Help = "For a backslash, write `\\\\`. Only a backslash or a double quote can be escaped."
+			return e
+		case c == '\\':
+			i++
+		case c < ' ':
+			e := problem(at, codeString, "This quoted text contains the control character %q.", c)
+			e.Help = "Replace it with a space."
+			return e
+		case c == '"':
+			return nil // the scanner ends the token here
+		}
+	}
+	e := problem(at, codeString, "This text has no closing quote.")
+	e.Help = "Add a double quote before the end of the line."
+	return e
+}
+
+func checkNumber(text string, at Span) *Error {
+	if e := checkLength("number", text, maxName, at); e != nil {
+		return e
+	}
+	terms := (&Number{Text: text}).Terms()
+	for _, t := range terms {
+		value, err := strconv.ParseFloat(t.Digits, 64)
+		switch {
+		case err != nil:
+			e := problem(at, codeNumber, "The number %s is too large.", quote(t.Digits))
+			e.Help = fmt.Sprintf("Use a number below 1e%d.", MaxExponent)
+			return e
+		case value == 0 && strings.Trim(strings.SplitN(strings.ToLower(t.Digits), "e", 2)[0], "0.") != "":
+			e := problem(at, codeNumber, "The number %s is too small.", quote(t.Digits))
+			e.Help = fmt.Sprintf("Use 0 or a number above 1e-%d.", MaxExponent)
+			return e
+		case t.Unit == "" && len(terms) > 1:
+			e := problem(at, codeNumber, "The %s at the end of %s has no unit.", quote(t.Digits), quote(text))
+			e.Help = "Give each part of a duration a unit, as in `1h30m`."
+			return e
+		case t.Unit != "" && !isDuration(t.Unit) && (len(terms) > 1 || t.Unit != "%" && !isWordUnit(t.Unit)):
+			return unitError(t, len(terms) == 1, at)
+		}
+	}
+	return nil
+}
+
+// unitError returns the error for a term with an unknown unit. The term is the whole number if alone is set, and
+// otherwise part of a duration such as 1h30m.
+func unitError(t Term, alone bool, at Span) *Error {
+	e := problem(at, codeNumber, "%s is not a known unit.", quote(t.Unit))
+	e.Help = "For a duration, use a unit such as `s`, `m`, `h`, `d` or `y`."
+	if !alone {
+		e.Message = quote(t.Unit) + " is not a unit of time."
+		return e
+	}
+	near := Correction(t.Unit, slices.Concat(durations, wordUnits))
+	switch {
+	case t.Unit == "M":
+		e.Help = fmt.Sprintf("Write %s for minutes or %s for months.", quote(t.Digits+"m"), quote(t.Digits+"mo"))
+	case t.Unit == "rpm":
+		e.Help = fmt.Sprintf("Convert requests per minute to requests per second: `%s rps / 60`.", shorten(t.Digits))
+	case near != "":
+		e.Help = didYouMean(t.Digits + near)
+		// Units are so short that one different letter can mean a different unit.
+		if strings.EqualFold(t.Unit, near) {
+			e.Edit = Edit{Span: at, Text: t.Digits + near}
+		}
+	}
+	return e
+}
