@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,7 +29,7 @@ const quickDetection = 3600
 // ambiguityNotes looks for groups that are easily written with another meaning than intended, and notes the downtime
 // under both readings where they differ much. It also extends the notes on copies in said.
 func (p *program) ambiguityNotes(sys *model.System, said []model.Diagnostic) []model.Diagnostic {
-	r := &ambiguityCheck{program: p, sys: sys, cache: new(analytic.Cache)}
+	r := &ambiguityCheck{program: p, sys: sys, cache: new(analytic.Cache), extended: map[*model.Diagnostic]bool{}}
 	var notes []model.Diagnostic
 	looked := 0
 	for node := range sys.Nodes {
@@ -60,6 +61,8 @@ type ambiguityCheck struct {
 	cache *analytic.Cache
 	down  *float64 // downtime of the group that is looked at; nil until it is asked for
 	seen  int      // parts within members
+
+	extended map[*model.Diagnostic]bool // notes on copies that already have their downtime
 }
 
 // hiddenFailureNote is for a pool whose members fail undetected for long. Requests to them are lost although enough
@@ -81,9 +84,10 @@ func (r *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
 	}
 	return &model.Diagnostic{
 		Code: "N303",
-		Summary: fmt.Sprintf("requests go to each of the %d in turn, also to one that has failed unseen: %s of downtime a year, and %s if %d that work are enough",
-			len(n.Children), quantity.Duration(down), quantity.Duration(other), n.K),
-		Help: "for that write `needs " + text + "`",
+		Summary: fmt.Sprintf("`runs %s` keeps sending requests to a member that has failed but is not yet detected. "+
+			"If it only takes %d working, downtime is %s per year, not %s.",
+			text, n.K, quantity.Duration(other), quantity.Duration(down)),
+		Help: fmt.Sprintf("If the members are not behind a load balancer, write `needs %s` instead.", text),
 	}
 }
 
@@ -105,14 +109,21 @@ func (r *ambiguityCheck) sharedPartsNote(node int) *model.Diagnostic {
 	}
 	names := lists.Map(shared, func(part int) string { return "`" + r.sys.Parts[part].Name + "`" })
 	first := r.sys.Parts[shared[0]].Name
-	who, help := joinWithAnd(lists.Map(n.Children, r.name)), fmt.Sprintf("if each has its own, write `component %s[%d]`, then `needs %[1]s[1]` in the first and so on", first, len(n.Children))
+	who := joinWithAnd(lists.Map(n.Children, r.name))
+	help := fmt.Sprintf("If each has its own, declare `component %s[%d]` and write `needs %[1]s[1]` in the first, "+
+		"`needs %[1]s[2]` in the second.", first, len(n.Children))
 	if of := lists.Unique(lists.Map(n.Children, func(child int) string { return model.Unindexed(r.sys.NameOf(child)) })); len(of) == 1 {
-		who, help = "the copies of `"+of[0]+"`", fmt.Sprintf("if each has its own, nothing else may need `%s`: declare another for that", first)
+		who = "the copies of `" + of[0] + "`"
+		help = fmt.Sprintf("If each copy has its own `%s`, declare it as a `component` that only the copies need.", first)
+	}
+	what := "is a single point of failure"
+	if len(shared) > 1 {
+		what = "are single points of failure"
 	}
 	return &model.Diagnostic{
 		Code: "N304",
-		Summary: fmt.Sprintf("%s share %s, so there is no spare for that: %s of downtime a year, and %s if it never failed",
-			who, joinWithAnd(names), quantity.Duration(down), quantity.Duration(other)),
+		Summary: fmt.Sprintf("%s %s, shared by %s. Without those failures, the group's downtime would be %s per year, not %s.",
+			joinWithAnd(names), what, who, quantity.Duration(other), quantity.Duration(down)),
 		Help: help,
 	}
 }
@@ -125,25 +136,34 @@ func (r *ambiguityCheck) copiesNote(node int, said []model.Diagnostic) *model.Di
 	}) {
 		return nil
 	}
-	name := model.Unindexed(r.sys.Nodes[n.Children[0]].Name)
-	var found *model.Diagnostic
+	// Each copy lives in a domain of the same name, which is declared by the text that the note points to.
+	name := r.sys.Nodes[n.Children[0]].Name
 	for i := range said {
 		d := &said[i]
-		behind := d.Pos.Line > n.Pos.Line || d.Pos.Line == n.Pos.Line && d.Pos.Column >= n.Pos.Column
-		if d.Code == dsl.Copies && d.Pos.File == n.Pos.File && behind && strings.Contains(d.Summary, " of `"+name[strings.LastIndex(name, ".")+1:]+"`") {
-			if found == nil || d.Pos.Line < found.Pos.Line {
-				found = d
+		if d.Code != dsl.Copies || r.extended[d] {
+			continue
+		}
+		for part := range r.sys.Parts {
+			if p := &r.sys.Parts[part]; p.Kind == model.Domain && p.Name == name && startsWithin(p.Pos, d.Pos) {
+				return d
 			}
 		}
 	}
-	return found
+	return nil
+}
+
+// startsWithin reports whether inner starts inside outer.
+func startsWithin(inner, outer model.Pos) bool {
+	fromStart := cmp.Or(cmp.Compare(inner.Line, outer.Line), cmp.Compare(inner.Column, outer.Column))
+	fromEnd := cmp.Or(cmp.Compare(inner.Line, outer.EndLine), cmp.Compare(inner.Column, outer.EndColumn))
+	return inner.File == outer.File && fromStart >= 0 && fromEnd < 0
 }
 
 // addSharedDowntime adds to a note on copies their downtime if they shared their dependencies.
 func (r *ambiguityCheck) addSharedDowntime(node int, note *model.Diagnostic) {
 	copies := r.sys.Nodes[node].Children
 	first := r.sys.Nodes[copies[0]].Children
-	needed := -1 // the first of what is needed, and not run
+	var needed []int // the dependencies of the first copy that the others now share
 	down, other := r.downtimeWith(node, func(sys *model.System) {
 		for _, copied := range copies[1:] {
 			own := slices.Clone(sys.Nodes[copied].Children)
@@ -152,22 +172,51 @@ func (r *ambiguityCheck) addSharedDowntime(node int, note *model.Diagnostic) {
 				run := c.Kind == model.Pool && c.Name == "" || c.Kind == model.Leaf && sys.Parts[c.Part].Kind != model.Component
 				if !run && len(own) == len(first) && child != first[i] {
 					own[i] = first[i]
-					if needed < 0 || sys.Nodes[needed].Kind != model.Leaf {
-						needed = first[i]
+					if !slices.Contains(needed, first[i]) {
+						needed = append(needed, first[i])
 					}
 				}
 			}
 			sys.Nodes[copied].Children = own
 		}
 	})
-	if needed < 0 || other < 2*down {
+	if len(needed) == 0 || other < 2*down {
 		return
 	}
-	note.Summary += fmt.Sprintf("; %s of downtime a year, and %s if they share what they need", quantity.Duration(down), quantity.Duration(other))
-	if n := &r.sys.Nodes[needed]; n.Kind == model.Leaf && note.Help == "" {
-		name := r.sys.Parts[n.Part].Name
-		note.Help = fmt.Sprintf("for that write `external %s { ... }`", name[strings.LastIndex(name, ".")+1:])
+	what := "all their dependencies"
+	if name := r.declaredName(needed[0]); len(needed) == 1 && name != "" {
+		what = "one `" + name + "`"
 	}
+	r.extended[note] = true
+	note.Summary += fmt.Sprintf(" If they actually share %s, their downtime is %s per year, not %s.",
+		what, quantity.Duration(other), quantity.Duration(down))
+	note.Help = r.sharingHelp(needed)
+}
+
+// sharingHelp says how to make copies share one of the given dependencies, preferably a component.
+func (r *ambiguityCheck) sharingHelp(needed []int) string {
+	for _, node := range needed {
+		if name := r.declaredName(node); name != "" && r.sys.Nodes[node].Kind == model.Leaf {
+			return fmt.Sprintf("To share `%s`, declare it as `external %[1]s { ... }`.", name)
+		}
+	}
+	for _, node := range needed {
+		if name := r.declaredName(node); name != "" {
+			return fmt.Sprintf("To share `%s`, also refer to it outside the copies, such as `system shared = %[1]s`.", name)
+		}
+	}
+	return "To share a dependency, make it a service that something outside the copies also needs."
+}
+
+// declaredName returns the name under which a node is declared, without the copies around it. It is "" for an
+// expression or a replica, which have no declaration of their own.
+func (r *ambiguityCheck) declaredName(node int) string {
+	n := &r.sys.Nodes[node]
+	name := n.Name
+	if n.Kind == model.Leaf && r.sys.Parts[n.Part].Group == "" {
+		name = r.sys.Parts[n.Part].Template
+	}
+	return name[strings.LastIndex(name, ".")+1:]
 }
 
 // sharedParts lists the components whose failure alone takes down too many members of a group. It is nil if all
@@ -234,9 +283,9 @@ func (r *ambiguityCheck) failbackNote(node int) *model.Diagnostic {
 	}
 	return &model.Diagnostic{
 		Code: "N305",
-		Summary: fmt.Sprintf("after a takeover in %s nobody goes back to %s: %s of downtime a year, and %s if it becomes active again",
-			r.name(node), r.name(n.Children[0]), quantity.Duration(down), quantity.Duration(other)),
-		Help: "for that write `returns` in it",
+		Summary: fmt.Sprintf("%s does not fail back to %s after a failover. With failback, its downtime would be %s per year, not %s.",
+			r.name(node), r.name(n.Children[0]), quantity.Duration(other), quantity.Duration(down)),
+		Help: fmt.Sprintf("If it does fail back, add `returns` to %s.", r.name(node)),
 	}
 }
 

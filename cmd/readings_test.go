@@ -29,6 +29,8 @@ func TestReadings(t *testing.T) {
 			"service a { needs host } service b { needs other } system s = any of (a, b)", "`needs san[1]`"},
 		{"N305", "standby p { stripe, adyen detect 10s switch 5m } system s = p", "standby p { stripe, adyen detect 10s switch 5m returns } system s = p", "`returns`"},
 		{"N302", "service t { runs host needs san } service s { runs 1 of t x 2 }", "service t { runs host needs san } service s { runs 1 of t x 2 } service u { needs san }", "`external san { ... }`"},
+		{"N302", "service d { needs san } service t { runs host needs d } service s { runs 1 of t x 2 }",
+			"service d { needs san } service t { runs host needs d } service s { runs 1 of t x 2 } system shared = d", "`system shared = d`"},
 		{"", "service s { runs 2 of host x 3 }", "", ""},
 		{"", "service a { needs host, san } service b { needs other, spare } system s = any of (a, b)", "", ""},
 		{"", "standby p { host x 2 detect 10s switch 5m } system s = p", "", ""},
@@ -44,7 +46,7 @@ func TestReadings(t *testing.T) {
 			continue
 		}
 		other, _ := noted(t, "eval", c.other)
-		if len(notes) != 1 || !strings.HasPrefix(notes[0], c.code) || !strings.Contains(notes[0], down+" of downtime a year, and "+other+" ") || !strings.Contains(notes[0], c.help) {
+		if len(notes) != 1 || !strings.HasPrefix(notes[0], c.code) || !strings.Contains(notes[0], other+" per year, not "+down+".") || !strings.Contains(notes[0], c.help) {
 			t.Errorf("%s: %v, want %s with %s and %s", c.text, notes, c.code, down, other)
 		}
 	}

@@ -2,6 +2,7 @@ package dsl
 
 import (
 	"maps"
+	"math"
 	"slices"
 
 	"nines/dsl/syntax"
@@ -28,8 +29,10 @@ func (b *builder) applyCapacityShare(pool int, m *syntax.Members) int {
 	c.used = true
 	members, least := b.sys.Nodes[pool].Children, b.sys.Nodes[pool].K
 	if share := c.share.P; share*float64(len(members)) < 1-1e-9 {
-		b.report("E034", c.at.Extent(), "%d of `%s` can answer %.4g%% of the requests, with everything up", len(members), refText(m.Part), 100*share*float64(len(members))).
-			help("together they answer all, as in `capacity 60%%` of two")
+		b.report("E034", c.at.Extent(),
+			"Even with everything up, `%s x %d` can serve only %.4g%% of requests.",
+			refText(m.Part), len(members), 100*share*float64(len(members))).
+			help("Add replicas, or raise `capacity` to at least %.0f%%.", math.Ceil(100/float64(len(members))))
 		return model.None
 	}
 	mix, left := model.NewNode(model.Mix), 1.0
@@ -54,8 +57,10 @@ func (b *builder) applyCapacityShare(pool int, m *syntax.Members) int {
 func (b *builder) checkCapacityShares() {
 	for _, name := range slices.Sorted(maps.Keys(b.capacityShares)) {
 		if c := b.capacityShares[name]; !c.used {
-			b.report("E031", c.at.Extent(), "capacity expects a request rate, got a probability").
-				help("write a request rate as in `200 rps`; a share of the requests is that of one that a service runs, as in `runs %s x 2`", name)
+			b.report("E031", c.at.Extent(),
+				"`capacity` can be a percentage only if a service runs the component, and no service runs `%s`.",
+				name).
+				help("Write a request rate, such as `capacity 200 rps`, or add `runs %s x 2` to a service.", name)
 		}
 	}
 }

@@ -16,7 +16,9 @@ func (b *builder) addParts(part *model.Part, count int, at syntax.Node) span {
 	first := len(b.sys.Parts)
 	if count > maxParts-first {
 		if !b.full {
-			b.report("E048", at.Extent(), "more than %d parts in all", maxParts).help("model a sample, or a part that stands for many")
+			b.report("E048", at.Extent(),
+				"The model is too large: it has more than %d components and domains.", maxParts).
+				help("Model a smaller sample, or let one component represent many.")
 		}
 		b.full = true
 		b.errorCount++
@@ -64,11 +66,11 @@ func (b *builder) makeParts() {
 		sym.part = part
 		count := 1
 		if sym.array {
-			count = b.whole(size, "an array", 1, maxParts)
+			count = b.whole(size, "The array size", 1, maxParts)
 		}
 		for _, asked := range sym.sizes { // by those who lie in so many of them
 			restore := b.within(asked.in)
-			count = max(count, b.whole(asked.size, "the number of places", 1, maxParts))
+			count = max(count, b.whole(asked.size, "The number of domains", 1, maxParts))
 			restore()
 			sym.array = true
 		}
@@ -108,14 +110,16 @@ func (b *builder) makeParts() {
 	b.applyComponentNeeds()
 	for sym := range b.all() {
 		if path := domainsOf(sym); len(path) > 1 && path[len(path)-1] == sym {
-			b.report("E045", sym.name.Span, "domain `%s` lies in itself: %s", sym.name.Text, namesOf(path, " in ")).
-				help("one of them must lie outside of the others")
+			b.report("E045", sym.name.Span, "Domain `%s` is inside itself: %s.", sym.name.Text, namesOf(path, " in ")).
+				help("Remove `in` from the outermost of these domains.")
 			sym.place = nil
 		}
 	}
 	for sym := range b.all() {
 		if len(domainsOf(sym)) > maxNesting {
-			b.report("E045", sym.name.Span, "domain `%s` lies more than %d domains deep", sym.name.Text, maxNesting)
+			b.report("E045", sym.name.Span,
+				"Domain `%s` is nested more than %d levels deep.", sym.name.Text, maxNesting).
+				help("Merge some of the domains around it.")
 			sym.place = nil
 		}
 	}
@@ -169,19 +173,24 @@ func (b *builder) makeCopies() {
 		switch {
 		case template == nil:
 		case template.kind != componentKind:
-			b.report("E022", m.Part.Span, "only a component can be copied, got the %s `%s`", template.kind, head.Text).related(b.declared(template)).
-				help("write a list of what exists, as in `2 of (a, b, c)`")
+			b.report("E022", m.Part.Span, "`%s` is a %s, so it cannot be replicated here.", head.Text, template.kind).
+				related(b.declared(template)).
+				help("List existing members by name instead, such as `2 of (a, b, c)`.")
 		case !template.known:
 			b.errorCount++
 		case template.array:
-			b.report("E024", m.Part.Span, "`%s` is an array and has its members already", head.Text).related(b.declared(template)).
-				help("leave `x` and the number out: `k of %s`", head.Text)
+			b.report("E024", m.Part.Span,
+				"`%s` is already an array, so it cannot be replicated with `x` or placed with `in` here.", head.Text).
+				related(b.declared(template)).
+				help("Use its name alone, such as `any of %s`.", head.Text)
 		case head.Text != m.Part.Path[len(m.Part.Path)-1].Text || head.Index != nil:
-			b.report("E022", m.Part.Span, "expected the name of a component to copy, got `%s`", refText(m.Part))
+			b.report("E022", m.Part.Span,
+				"`%s` cannot be replicated: `x` needs the plain name of a component.", refText(m.Part)).
+				help("Write the name without an index or a dot, such as `%s x 2`.", head.Text)
 		}
 		count := 1
 		if m.Size != nil {
-			count = b.whole(m.Size, "the number of copies", 1, maxParts)
+			count = b.whole(m.Size, "The number of replicas", 1, maxParts)
 		}
 		var where *place
 		if m.Place != nil {
@@ -225,8 +234,10 @@ func (b *builder) makeCopies() {
 				alone[where.at(0)] = template
 			} else if other != template {
 				in := b.sys.Parts[where.at(0)].Name
-				b.report("N310", m.Span, "`%s` and `%s` both lie in `%s`", other.name.Text, template.name.Text, in).
-					help("if they are apart, write `in %s[2]` for one of them", model.Array(in))
+				b.report("N310", m.Span,
+					"`%s` and `%s` are both placed in `%s`, so they go down together when it fails.",
+					other.name.Text, template.name.Text, in).
+					help("If they run in different places, write `in %s[2]` for one of them.", model.Array(in))
 			}
 		}
 		b.copies[copying{m, owner.space}] = parts

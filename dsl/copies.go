@@ -298,7 +298,8 @@ func (p *copier) domain(by *declared, m *syntax.Members, of *declared, name stri
 		return name.Span
 	}
 	if slices.ContainsFunc(p.making, func(d *declared) bool { return declares(d) == declares(of) }) || declares(by) == declares(of) {
-		p.report("E053", m.Part.Span, "a copy of `%s` would hold copies of itself", of.name)
+		p.report("E053", m.Part.Span, "`%s` contains copies of itself, so the model would be infinite.", of.name).
+			help("Make copies of `%s` only in services or systems that it does not depend on.", of.name)
 		return nil
 	}
 	list, shared := splitDependencies(of)
@@ -306,12 +307,16 @@ func (p *copier) domain(by *declared, m *syntax.Members, of *declared, name stri
 		syntax.Dependencies(inner.Statement, func(ref *syntax.Ref, _ *syntax.Members) {
 			meant := of.in.find(ref.Path[0].Text)
 			if other := by.in.find(ref.Path[0].Text); meant != nil && other != meant && !slices.Contains(list, meant) {
-				p.report("E020", m.Part.Span, "a copy of `%s` needs `%s`, and another thing of that name is declared here", of.name, meant.name).help("choose another name for one of them")
+				p.report("E020", m.Part.Span,
+					"`%s` cannot be copied here: it depends on `%s`, "+
+						"and that name means something else in this domain.", of.name, meant.name).
+					help("Rename one of the two declarations of `%s`.", meant.name)
 			}
 		})
 	}
 	if p.written += len(list); p.written > maxCopied {
-		p.report("E048", m.Part.Span, "more than %d statements in all copies", maxCopied)
+		p.report("E048", m.Part.Span, "The model is too large: its copies contain more than %d statements.", maxCopied).
+			help("Model fewer copies of `%s`.", of.name)
 		return nil
 	}
 	var statements []syntax.Statement
@@ -356,28 +361,25 @@ func (p *copier) noteCopies(m *syntax.Members, of string, own, shared []string) 
 	if m.Size == nil && len(shared) == 0 {
 		return
 	}
-	count := "a copy"
-	if m.Size != nil {
-		count = syntax.Written(m.Size) + " copies"
+	const most = 8 // names in a list
+	var text string
+	switch {
+	case m.Size == nil && len(own) > 0:
+		text = fmt.Sprintf("This copy of `%s` has its own %s.", of, quotedList(own, most))
+	case m.Size == nil:
+		text = fmt.Sprintf("Placing `%s` in a domain creates a copy of it.", of)
+	case len(own) > 0:
+		text = fmt.Sprintf("Each of the %s copies of `%s` has its own %s.", syntax.Written(m.Size), of, quotedList(own, most))
+	default:
+		text = fmt.Sprintf("`%s x %s` creates separate copies of `%[1]s`, each with its own instances and failures.",
+			of, syntax.Written(m.Size))
 	}
-	text := fmt.Sprintf("%s of `%s`", count, of)
-	if len(own) > 0 {
-		text += ", each with its own " + shortList(own)
+	if len(shared) == 0 {
+		p.report(Copies, m.Span, "%s", text)
+		return
 	}
-	d := p.report(Copies, m.Span, "%s", text)
-	if len(shared) > 0 {
-		d.Summary += "; one for all: " + shortList(shared)
-		d.help("to give each copy its own, name it nowhere else, or declare both in one `domain`")
-	}
-}
-
-// shortList joins names for a message, shortening a long list.
-func shortList(names []string) string {
-	const most = 8
-	if more := len(names) - most; more > 0 {
-		return strings.Join(names[:most], ", ") + fmt.Sprintf(" and %d more", more)
-	}
-	return strings.Join(names, ", ")
+	p.report(Copies, m.Span, "%s All copies share %s.", text, quotedList(shared, most)).
+		help("If each copy has its own `%s`, declare a separate one that only `%s` needs.", shared[0], of)
 }
 
 // redirectLists redirects statements about a list of parts, such as shocks, to the copies of those parts whose originals were

@@ -30,8 +30,8 @@ func (b *builder) checkCycles() {
 	for _, nodes := range empty {
 		path := cycleThrough(st, nodes[0])
 		first := b.sys.Nodes[path[0]]
-		b.reportAt("E053", first.Pos, "system `%s` stands for itself: %s", first.Name, b.cycleText(path)).
-			help("a cycle must lead through a service")
+		b.reportAt("E053", first.Pos, "`%s` is defined in terms of itself: %s.", first.Name, b.cycleText(path)).
+			help("Remove one of these references. Only services can depend on each other in a cycle.")
 	}
 	if empty != nil {
 		return
@@ -42,13 +42,32 @@ func (b *builder) checkCycles() {
 			return slices.IndexFunc(nodes, func(node int) bool { return b.sys.Nodes[node].Kind == kind })
 		}
 		if i := first(model.Not); i >= 0 {
-			b.reportAt("E054", b.sys.Nodes[nodes[i]].Pos, "`not` lies on a dependency cycle, which has no meaning").
-				help("take the cycle apart, or write without `not`")
+			b.reportAt("E054", b.sys.Nodes[nodes[i]].Pos,
+				"`not` is part of a dependency cycle, so the model has no consistent state.").
+				help("Remove the `not`, or break the cycle.")
 		} else if i := first(model.Service); i >= 0 {
-			b.reportAt("W104", b.sys.Nodes[nodes[i]].Pos, "services need each other: %s", b.cycleText(cycleThrough(st, nodes[i]))).
-				help("after a full outage none of them can start first; make one need soft (`uses`), or start from a cache")
+			b.warnCycle(cycleThrough(st, nodes[i]))
 		}
 	}
+}
+
+// warnCycle warns of a dependency cycle, which starts at a service.
+func (b *builder) warnCycle(path []int) {
+	first := &b.sys.Nodes[path[0]]
+	d := b.reportAt("W104", first.Pos,
+		"Dependency cycle: %s. If these services all go down, none can start first, "+
+			"and the results do not include that risk.", b.cycleText(path))
+	d.help("Make one of the dependencies `optional` if that service can start without it.")
+	if last := &b.sys.Nodes[path[len(path)-1]]; last.Kind == model.Service && last.Name != first.Name {
+		d.help("Make one of the dependencies soft, such as `optional %s` in `%s` if it can start without `%[1]s`.",
+			nameFrom(last.Name, first.Name), last.Name)
+	}
+}
+
+// nameFrom returns how the declaration named from refers to the one named to. Both are full names.
+func nameFrom(from, to string) string {
+	domain := from[:strings.LastIndex(from, ".")+1]
+	return strings.TrimPrefix(to, domain)
 }
 
 // cycleThrough returns a shortest path from a node back to itself, by breadth first

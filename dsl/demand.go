@@ -2,6 +2,7 @@ package dsl
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -34,14 +35,16 @@ func (b *builder) capacity(s subject, clauses []syntax.Clause) float64 {
 	}
 	c := said[0]
 	if n, literal := c.Rate.(*syntax.Number); literal && strings.HasSuffix(n.Text, "%") && s.kind == componentKind {
-		b.capacityShares[s.name] = &capacityShare{c.Rate, b.probability(c.Rate, "capacity"), false}
+		b.capacityShares[s.name] = &capacityShare{c.Rate, b.probability(c.Rate, "`capacity`"), false}
 		return 0
 	}
 	if s.kind == domainKind {
-		b.report("E043", c.Span, "a domain answers no requests, got `capacity` in `%s`", s.name).help("say it of what is inside")
+		b.report("E043", c.Span,
+			"Domain `%s` cannot have a `capacity`: a failure domain does not serve requests.", s.name).
+			help("Move `capacity` to the components in it.")
 		return 0
 	}
-	return b.positive(c.Rate, "capacity", requestRate)
+	return b.positive(c.Rate, "`capacity`", requestRate)
 }
 
 // demand reads a demand, 0 for none.
@@ -52,7 +55,7 @@ func (b *builder) demand(q syntax.Quantity) float64 {
 	if b.traffic.first == nil {
 		b.traffic.first = q
 	}
-	return b.positive(q, "demand", requestRate)
+	return b.positive(q, "`demand`", requestRate)
 }
 
 // serviceDemand reads the demand of a service. A weekly demand weights the downtime, so it matters even without
@@ -152,8 +155,9 @@ func (b *builder) propagateDemand() {
 		asked := slices.ContainsFunc(nodes, func(node int) bool { return t.inflow[node] != nil })
 		if asked && bounded[c] && st.Cyclic(c) {
 			path := cycleThrough(st, slices.Min(nodes))
-			b.reportAt("E086", b.sys.Nodes[path[0]].Pos, "requests go round in a circle, so nothing says how many there are: %s", b.cycleText(path)).
-				help("give one of them a demand, as in `demand 300 rps` in a service or behind what it needs")
+			b.reportAt("E086", b.sys.Nodes[path[0]].Pos,
+				"The load cannot be calculated, because requests flow in a cycle: %s.", b.cycleText(path)).
+				help("Give one of these services a fixed request rate, such as `demand 300 rps`.")
 			return
 		}
 		for _, node := range nodes {
@@ -249,21 +253,25 @@ func (b *builder) warnUnusedCapacity() {
 	}
 	bounded := false
 	for sym := range b.all() {
-		where := "a service that needs it"
+		where := "a service that depends on it"
 		switch {
 		case sym.part != nil && sym.part.Capacity > 0:
 		case sym.kind == serviceKind && b.traffic.capacity[sym.node] > 0:
-			where = "it"
+			where = "this service"
 		default:
 			continue
 		}
 		if bounded = true; !loaded[sym.name.Text] {
-			b.report("W128", sym.name.Span, "%s `%s` has a capacity, and no `demand` reaches it", sym.kind, sym.name.Text).
-				help("say how many requests come, as in `demand 300 rps` in %s", where)
+			b.report("W128", sym.name.Span,
+				"The `capacity` of %s `%s` has no effect on the results: no `demand` reaches it.",
+				sym.kind, sym.name.Text).
+				help("Add the request rate to %s, such as `demand 300 rps`.", where)
 		}
 	}
 	if b.traffic.first != nil && !bounded && len(b.traffic.weekly) == 0 {
-		b.report("W129", b.traffic.first.Extent(), "`demand` has no effect: nothing has a capacity").help("say what a component can answer, as in `capacity 100 rps`")
+		b.report("W129", b.traffic.first.Extent(),
+			"`demand` has no effect on the results: no component or service has a `capacity`.").
+			help("Add a limit to the components that serve these requests, such as `capacity 100 rps`.")
 	}
 }
 
@@ -324,7 +332,7 @@ func (b *builder) warnOverload() {
 					part := &b.sys.Parts[b.sys.Nodes[n.Children[0]].Part]
 					name = cmp.Or(part.Group, part.Name)
 				}
-				if name = "`" + name + "`"; !slices.Contains(worst.others, name) && len(worst.others) <= maxOverloadNames {
+				if !slices.Contains(worst.others, name) && len(worst.others) <= maxOverloadNames {
 					worst.others = append(worst.others, name)
 				}
 			}
@@ -332,13 +340,15 @@ func (b *builder) warnOverload() {
 		})
 		also := ""
 		if len(worst.others) > maxOverloadNames {
-			worst.others[maxOverloadNames] = "..."
+			also = fmt.Sprintf(" The same requests also overload `%s` and others.",
+				strings.Join(worst.others[:maxOverloadNames], "`, `"))
+		} else if len(worst.others) > 0 {
+			also = fmt.Sprintf(" The same requests also overload %s.", quotedList(worst.others, maxOverloadNames))
 		}
-		if len(worst.others) > 0 {
-			also = ", and on the way that of " + strings.Join(worst.others, ", ")
-		}
-		b.reportAt("W135", b.sys.Nodes[worst.node].Pos, "%.4g requests a second come and %.4g can be answered with everything up: %.3g%% are turned away",
-			worst.demand, worst.capacity, 100*worst.away).
-			help("raise the capacity%s; where the demand is too high, check its sources: the demands of several services add up", also)
+		b.reportAt("W135", b.sys.Nodes[worst.node].Pos,
+			"Even with everything up, %.3g%% of requests are rejected: "+
+				"the demand is %.4g rps, but the capacity is only %.4g rps.%s",
+			100*worst.away, worst.demand, worst.capacity, also).
+			help("Add capacity, or lower `demand` if it is too high. The demands of all callers add up.")
 	}
 }

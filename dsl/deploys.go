@@ -14,28 +14,33 @@ func (b *builder) deploys(sym *symbol, node int, d *syntax.Deploys) int {
 		return model.None // a matter of form
 	}
 	mistakes := b.errorCount
-	every := b.want(d.Rate, "deploys", rate)
-	bad, hits := b.probability(d.Bad, "bad"), model.Prob{P: 1}
+	every := b.want(d.Rate, "`deploys`", rate)
+	bad, hits := b.probability(d.Bad, "`bad`"), model.Prob{P: 1}
 	detect, _ := b.detect(d.Detect)
-	rollback := b.time(d.Rollback, "rollback", zeroAllowed)
+	rollback := b.time(d.Rollback, "`rollback`", zeroAllowed)
 	if d.Hits != nil {
-		hits = b.probability(d.Hits, "hits")
+		hits = b.probability(d.Hits, "`hits`")
 	}
 	if b.errorCount > mistakes {
 		return model.None
 	}
 	if every.value.Sign() < 0 {
-		b.report("E034", d.Rate.Extent(), "deploys must not be below 0, got %s", every)
+		b.report("E034", d.Rate.Extent(), "The rate of `deploys` cannot be negative, but it is %s.", every).
+			help("Write how often you deploy, such as `deploys 5/w`.")
 		return model.None
 	}
 	perSecond := b.real(every, d.Rate)
 	if bad.P == 0 || hits.P == 0 || perSecond == 0 {
-		b.report("W115", d.Span, "no deploy of `%s` ever does harm", sym.name.Text)
+		b.report("W115", d.Span,
+			"Bad deploys of `%s` never cause downtime: the deploy rate, `bad` or `hits` is zero.", sym.name.Text).
+			help("Use a value above zero, or remove `deploys`.")
 	}
 	stream := model.Deploys{Service: node, Rate: perSecond * bad.P, Detect: detect, Rollback: rollback, Hits: hits, Pos: b.pos(d.Span)}
 	if live := stream.MeanLive(); live > model.MostLive {
-		b.report("E048", d.Span, "%.4g bad deploys of `%s` are live on average, at most %d can be", live, sym.name.Text, model.MostLive).
-			help("deploy less often, or detect and roll back sooner")
+		b.report("E048", d.Span,
+			"On average, %.4g bad deploys of `%s` would be live at the same time. The limit is %d.",
+			live, sym.name.Text, model.MostLive).
+			help("Lower the deploy rate, or shorten `detect` and `rollback`.")
 		return model.None
 	}
 	b.sys.Deploys = append(b.sys.Deploys, stream)
@@ -59,7 +64,10 @@ func (b *builder) droppingService(name string, rate, time float64, share model.P
 	node := b.add(model.NewNode(model.Service), at)
 	d := model.Deploys{Service: node, Rate: rate, Detect: dist.Fixed{Time: time}, Rollback: dist.Fixed{}, Hits: share, Pos: b.pos(at.Extent())}
 	if d.MeanLive() > 1 {
-		b.report("E034", at.Extent(), "requests are dropped for %s, which is longer than the time between two such events", secondsText(time))
+		b.report("E034", at.Extent(),
+			"Requests are dropped for %s each time, which is longer than the time between two restarts.",
+			secondsText(time)).
+			help("Shorten `drops`, or deploy and maintain less often.")
 	}
 	b.sys.Nodes[node].Name, b.sys.Nodes[node].Deploys = name+": drops", len(b.sys.Deploys)
 	b.sys.Deploys = append(b.sys.Deploys, d)
@@ -79,7 +87,7 @@ func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (node
 	if d.Drops == nil {
 		return nil
 	}
-	often, time := b.positive(d.Rate, "deploys", rate), b.positive(d.Drops, "drops", duration)
+	often, time := b.positive(d.Rate, "`deploys`", rate), b.positive(d.Drops, "`drops`", duration)
 	if often == 0 || time == 0 {
 		return nil
 	}
@@ -96,9 +104,11 @@ func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (node
 
 // plannedDrops adds the requests that pools drop when maintenance takes their members out.
 func (b *builder) plannedDrops(m *model.Maintenance, s *syntax.Maintenance) {
-	time, found := b.positive(s.Drops, "drops", duration), false
+	time, found := b.positive(s.Drops, "`drops`", duration), false
 	if m.Announced {
-		b.report("E094", s.Drops.Extent(), "dropped requests count as downtime, got `drops` in `announced` work").help("leave one of the two out")
+		b.report("E094", s.Drops.Extent(),
+			"`drops` cannot be combined with `announced`: dropped requests always count as downtime.").
+			help("Remove either `drops` or `announced`.")
 	}
 	if b.failed() {
 		return
@@ -128,7 +138,9 @@ func (b *builder) plannedDrops(m *model.Maintenance, s *syntax.Maintenance) {
 		}
 	}
 	if !found {
-		b.report("E094", s.Drops.Extent(), "requests are dropped by the instances of a service or pool, and none is taken out").
-			help("in a service say `rolling`; what is taken out as a whole is down for all of the time")
+		b.report("E094", s.Drops.Extent(),
+			"`drops` does not apply: this maintenance does not take out individual instances of a service or "+
+				"pool.").
+			help("Add `rolling` to take out one instance at a time, or remove `drops`.")
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"nines/dsl/syntax"
-	"nines/model"
 )
 
 // desugar rewrites the shorthand forms of a file into the core forms that the builder reads: clauses are hoisted, `like`
@@ -211,13 +210,15 @@ func (b *builder) expandLike(list []syntax.Statement) []syntax.Statement {
 		t := services[refText(s.Like)]
 		switch {
 		case t == nil:
-			d := b.report("E021", s.Like.Span, "there is no service or template `%s` beside `%s`", refText(s.Like), s.Name.Text)
-			if near := model.Nearest(refText(s.Like), slices.Sorted(maps.Keys(services))); near != "" {
-				d.help("did you mean `%s`?", near)
-			}
+			d := b.report("E021", s.Like.Span,
+				"`like` refers to `%s`, but no service or template of that name is declared next to `%s`.",
+				refText(s.Like), s.Name.Text).
+				help("Declare `%s` in the same file and domain as `%s`.", refText(s.Like), s.Name.Text)
+			b.suggestName(d, refText(s.Like), slices.Sorted(maps.Keys(services)))
 			return s.Clauses
 		case t == s || slices.Contains(below, t):
-			b.report("E053", s.Like.Span, "`%s` is like itself", s.Name.Text)
+			b.report("E053", s.Like.Span, "`%s` inherits from itself through `like`.", s.Name.Text).
+				help("Remove `like` from one of the services in the cycle.")
 			return s.Clauses
 		}
 		var all []syntax.Clause

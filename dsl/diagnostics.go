@@ -197,9 +197,6 @@ func (r *reporter) sorted() []model.Diagnostic {
 	})
 	list, told := make([]model.Diagnostic, 0, len(r.list)), map[string]bool{}
 	for _, d := range r.list {
-		if d.Edit.At.Line == 0 {
-			r.addSuggestedEdit(d)
-		}
 		if !d.once || !told[d.Code] {
 			if d.Code[0] == 'E' {
 				r.decimalPoint(d)
@@ -228,11 +225,12 @@ func (r *reporter) decimalPoint(d *diagnostic) {
 		}
 		whole, part, unit := string(line[n[2]:n[3]]), string(line[n[4]:n[5]]), string(line[n[6]:n[7]])
 		if len(part) == 3 && len(whole) < 4 && whole != "0" {
-			d.help("write %s%s%s or %s.%s%s", whole, part, unit, whole, part, unit).Edit = model.Edit{}
+			d.help("Numbers cannot contain a comma. Write `%s%s%s` or `%s.%s%s`, whichever you mean.",
+				whole, part, unit, whole, part, unit).Edit = model.Edit{}
 			return
 		}
 		at.Column, at.EndLine, at.EndColumn = first, at.Line, first+n[1]-n[0]
-		d.help("write %s.%s%s", whole, part, unit).edit(at, whole+"."+part+unit)
+		d.help("Use a decimal point instead of a comma: `%s.%s%s`.", whole, part, unit).edit(at, whole+"."+part+unit)
 		return
 	}
 }
@@ -276,7 +274,9 @@ func (r *reporter) ignoreIn(src *Source) {
 			continue
 		}
 		if words[1] == "" {
-			r.report("W121", c.Span, "expected `# nines: ignore W103 reason`, got `%s`", c.Text).help("only warnings can be ignored")
+			r.report("W121", c.Span,
+				"This comment has no effect: `nines:` must be followed by `ignore` and the code of a warning.").
+				help("Write it as `# nines: ignore W103 REASON`. Errors and notes cannot be ignored.")
 			continue
 		}
 		e := &exception{comment: c, code: words[1], line: c.Pos.Line}
@@ -306,7 +306,9 @@ func (r *reporter) ignoreIn(src *Source) {
 	}
 	for _, e := range exceptions {
 		if !e.used {
-			r.report("N311", e.comment.Span, "nothing here to ignore: no %s on line %d", e.code, e.line).help("take the comment out")
+			r.report("N311", e.comment.Span,
+				"The comment that ignores %s has no effect: line %d does not have that warning.", e.code, e.line).
+				help("Delete the comment.")
 		}
 	}
 }

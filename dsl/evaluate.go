@@ -2,6 +2,7 @@ package dsl
 
 import (
 	"cmp"
+
 	"errors"
 	"math/big"
 	"slices"
@@ -34,10 +35,7 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 	case *syntax.Number:
 		n, err := literal(q.Terms())
 		if err != nil {
-			d := v.report("E030", q.Span, "%s", err)
-			if mistake, is := errors.AsType[*literalError](err); is {
-				d.Help = mistake.help
-			}
+			v.reportLiteral(q.Span, err)
 		}
 		return n
 	case *syntax.Name:
@@ -53,8 +51,9 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 			return quantity{}
 		}
 		if sym.kind != paramKind {
-			v.report("E022", q.Span, "expected a value, got the %s `%s`", sym.kind, q.Text).
-				related(v.declared(sym)).help("write a quantity or the name of a param")
+			v.report("E022", q.Span, "`%s` is a %s, but a value is needed here.", q.Text, sym.kind).
+				related(v.declared(sym)).
+				help("Write a value, such as `4` or `30m`, or the name of a param.")
 			return quantity{}
 		}
 		return v.param(sym)
@@ -78,7 +77,8 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 		if name == "min" || name == "max" {
 			for _, arg := range args[1:] {
 				if arg.dim != result.dim {
-					v.report("E032", q.Span, "`%s` cannot compare %s with %s", name, result.kind(), arg.kind())
+					v.report("E032", q.Span, "`%s` cannot compare %s with %s.", name, result.kind(), arg.kind()).
+						help("Use values of the same kind, such as `%s(30m, 1h)`.", name)
 					return quantity{}
 				}
 				if (arg.value.Cmp(result.value) < 0) == (name == "min") {
@@ -92,8 +92,8 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 			if len(args) == 1 {
 				got = result.kind()
 			}
-			v.report("E032", q.Span, "`%s` expects one number, got %s", name, got).
-				help("divide by a unit first, as in `%s(90m / 1h)`", name)
+			v.report("E032", q.Span, "`%s` takes one plain number, not %s.", name, got).
+				help("Pass one number without a unit, such as `%s(90m / 1h)`.", name)
 			return quantity{}
 		}
 		// Div rounds to minus infinity for the positive denominators of Rat.
@@ -119,13 +119,13 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 			return quantity{}
 		}
 		if _, known := units[q.Unit.Text]; !known {
-			err := unknownUnit(q.Unit.Text)
-			v.report("E030", q.Unit.Span, "%s", err).Help = err.help
+			v.reportLiteral(q.Unit.Span, unknownUnit(q.Unit.Text))
 			return quantity{}
 		}
 		period, err := parseNumber(cmp.Or(q.Count, "1") + q.Unit.Text)
 		if err != nil || period.value.Sign() == 0 {
-			v.report("E034", q.Unit.Span, "expected a period above zero")
+			v.report("E034", q.Unit.Span, "The period of a rate must be longer than zero.").
+				help("Write a rate such as `3/y` or `1/30d`.")
 			return quantity{}
 		}
 		result = x.over(period)
@@ -141,13 +141,15 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 			result.dim = dimension{x.dim.time + y.dim.time, x.dim.requests + y.dim.requests}
 			result.share = x.share && y.share
 		case q.Op == "/" && y.value.Sign() == 0:
-			v.report("E036", q.Y.Extent(), "division by zero")
+			v.report("E036", q.Y.Extent(), "Division by zero: `%s` is 0.", syntax.Written(q.Y)).
+				help("Divide by a value other than zero.")
 			return quantity{}
 		case q.Op == "/":
 			result = x.over(y)
 		case x.dim != y.dim:
-			words := map[string]string{"+": "cannot add %s to %s", "-": "cannot subtract %s from %s"}
-			v.report("E032", q.Span, words[q.Op], y.kind(), x.kind()).help("both sides of `%s` must be of one kind", q.Op)
+			words := map[string]string{"+": "Cannot add %s to %s.", "-": "Cannot subtract %s from %s."}
+			v.report("E032", q.Span, words[q.Op], y.kind(), x.kind()).
+				help("Use the same kind of value on both sides of `%s`, such as `2h %[1]s 30m`.", q.Op)
 			return quantity{}
 		case q.Op == "+":
 			result.value.Add(x.value, y.value)
@@ -155,12 +157,14 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 			result.value.Sub(x.value, y.value)
 		}
 	case *syntax.Law:
-		v.report("E031", q.Span, "expected a value, got the law `%s`", q.Name.Text).
-			help("a law stands where a time is wanted, as in `repair %s(...)`", q.Name.Text)
+		v.report("E031", q.Span, "`%s` is a probability distribution, but a single value is needed here.", q.Name.Text).
+			help("Write the distribution directly where a time is expected, such as `repair %s(...)`.", q.Name.Text)
 		return quantity{}
 	}
 	if result.value.Num().BitLen() > maxBits || result.value.Denom().BitLen() > maxBits {
-		v.report("E036", q.Extent(), "the exact value has more than %d digits", maxBits*3/10)
+		v.report("E036", q.Extent(),
+			"This calculation is too large: its exact result has more than %d digits.", maxBits*3/10).
+			help("Replace it with a rounded value.")
 		return quantity{}
 	}
 	return result
@@ -170,7 +174,9 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 func (v *evaluator) want(q syntax.Quantity, what string, dim dimension) quantity {
 	got := v.eval(q)
 	if got.value != nil && got.dim != dim {
-		v.report("E031", q.Extent(), "%s expects %s, got %s", what, dim, got.kind()).help("%s", dimensions[dim].hint)
+		v.report("E031", q.Extent(),
+			"%s must be %s, but `%s` is %s.", v.asTyped(what, q), dim, syntax.Written(q), got.kind()).
+			help("%s", dimensions[dim].hint)
 		return quantity{}
 	}
 	return got
@@ -180,7 +186,8 @@ func (v *evaluator) want(q syntax.Quantity, what string, dim dimension) quantity
 func (v *evaluator) real(q quantity, at syntax.Quantity) float64 {
 	f, ok := q.float()
 	if !ok {
-		v.report("E036", at.Extent(), "a value out of range, expected one from 1e-300 to 1e300")
+		v.report("E036", at.Extent(), "This value is too large or too small to calculate with.").
+			help("Use a value between 1e-300 and 1e300 (in seconds, for a duration).")
 		return 0
 	}
 	return f
@@ -193,7 +200,8 @@ func (v *evaluator) positive(q syntax.Quantity, what string, dim dimension) floa
 	case got.value == nil:
 		return 0
 	case got.value.Sign() <= 0:
-		v.report("E034", q.Extent(), "%s must be above 0, got %s", what, got)
+		v.report("E034", q.Extent(), "%s must be greater than zero, but it is %s.", v.asTyped(what, q), got).
+			help("%s", dimensions[dim].hint)
 		return 0
 	}
 	return v.real(got, q)
@@ -207,12 +215,38 @@ func (v *evaluator) probability(q syntax.Quantity, what string) model.Prob {
 	}
 	p, err := got.probability()
 	if err != nil {
-		d := v.report("E033", q.Extent(), "%s %s", what, err)
-		if got.value.Sign() > 0 && got.value.Cmp(big.NewRat(100, 1)) <= 0 && !got.share {
-			d.help("did you mean `%s%%`?", got)
-		}
+		v.reportNoProbability(q, what, got)
 	}
 	return p
+}
+
+// reportNoProbability reports a value that is not between 0 and 100 %.
+func (v *evaluator) reportNoProbability(q syntax.Quantity, what string, got quantity) {
+	d := v.report("E033", q.Extent(), "%s must be between 0%% and 100%%, but it is %s.", v.asTyped(what, q), got)
+	if got.share || got.value.Sign() < 0 || got.value.Cmp(big.NewRat(100, 1)) > 0 {
+		d.help("Write a percentage, such as `5%%` or `99.9%%`.")
+		return
+	}
+	// A small number may be a count of nines. Reading it as a percentage could empty an SLO.
+	const mostNines = 20
+	if got.value.Cmp(big.NewRat(mostNines, 1)) <= 0 && (v.inRequirement || what == "`availability`") {
+		d.help("Add a unit: `%s nines` or `%[1]s%%`, whichever you mean.", got)
+		return
+	}
+	d.help("Did you mean `%s%%`?", got)
+	// In a requirement, only a value that is plausible as an SLO is changed automatically.
+	plausible := !v.inRequirement || got.value.Cmp(big.NewRat(50, 1)) >= 0
+	if number, literal := q.(*syntax.Number); literal && plausible {
+		d.edit(d.Pos, number.Text+"%")
+	}
+}
+
+// reportLiteral reports a number that cannot be read.
+func (v *evaluator) reportLiteral(at syntax.Span, err error) {
+	d := v.report("E030", at, "Cannot read this number: %s.", err)
+	if mistake, is := errors.AsType[*literalError](err); is {
+		d.help("%s", mistake.help)
+	}
 }
 
 // numerals maps number words to their values.
@@ -230,15 +264,18 @@ func (v *evaluator) whole(q syntax.Count, what string, least, most int64) int {
 	switch {
 	case got.value == nil:
 	case v.ranged > ranged:
-		v.report("E092", q.Extent(), "%s must be certain, but depends on a param with a range", what).
-			help("take the range out; `nines sweep` shows what other numbers do")
+		v.report("E092", q.Extent(),
+			"%s must be an exact number, but it depends on a param with an uncertainty range.", what).
+			help("Remove the range from the param. To compare several values, use `nines sweep`.")
 	case !got.value.IsInt() || got.share:
-		v.report("E035", q.Extent(), "%s expects a whole number, got %s", what, got).
-			help("round it: `ceil(...)` or `floor(...)`")
+		v.report("E035", q.Extent(), "%s must be a whole number, but it is %s.", what, got).
+			help("Write a whole number, or round a calculation with `ceil(...)` or `floor(...)`.")
 	case got.value.Cmp(big.NewRat(least, 1)) < 0:
-		v.report("E035", q.Extent(), "%s must be at least %d, got %s", what, least, got)
+		v.report("E035", q.Extent(), "%s must be at least %d, but it is %s.", what, least, got).
+			help("Use %d or more.", least)
 	case got.value.Cmp(big.NewRat(most, 1)) > 0:
-		v.report("E048", q.Extent(), "%s can be at most %d, got %s", what, most, got)
+		v.report("E048", q.Extent(), "%s can be at most %d, but it is %s.", what, most, got).
+			help("Use a smaller number.")
 	default:
 		return int(got.value.Num().Int64())
 	}

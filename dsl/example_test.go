@@ -26,7 +26,7 @@ system shop = series(2 of pod x pods, db)
 
 	_, diagnostics = dsl.Load("typo.nines", []byte("component db { fails every 1y }\nsystem shop = dv\n"), dsl.Options{})
 	for _, d := range diagnostics {
-		fmt.Printf("%v: %v: %s; %s\n", d.Pos, d.Severity, d.Summary, d.Help)
+		fmt.Printf("%v: %v: %s %s\n", d.Pos, d.Severity, d.Summary, d.Help)
 	}
 	// Output:
 	// db 8760 h
@@ -34,5 +34,5 @@ system shop = series(2 of pod x pods, db)
 	// shop.pod[2] 720 h
 	// shop.pod[3] 720 h
 	// shop.pod[4] 720 h
-	// typo.nines:2:15: error: unknown name `dv`; did you mean component `db`?
+	// typo.nines:2:15: error: `dv` is not declared. Did you mean the component `db`?
 }

@@ -28,12 +28,13 @@ func (b *builder) behaviour(s subject, clauses []syntax.Clause) *model.Part {
 		switch c := c.(type) {
 		case *syntax.Fails:
 			if c.Start != nil && slices.ContainsFunc(modes, func(m model.Mode) bool { return m.Starts != nil }) {
-				b.report("E055", c.Span, "`%s` has a second `fails to start`", s.name).help("keep one of them")
+				b.report("E055", c.Span, "`%s` has more than one `fails to start`.", s.name).
+					help("Keep only one of them.")
 			}
 			modes = append(modes, b.failureMode(s, c))
 		case *syntax.Availability:
 			// With a repair time the time to failure follows, MTTF = MTTR A / (1 - A).
-			p, repair := b.probability(c.Value, c.Kind), b.time(c.Repair, "repair", nonZero)
+			p, repair := b.probability(c.Value, "`"+c.Kind+"`"), b.time(c.Repair, "`repair`", nonZero)
 			if c.Kind == "unavailability" {
 				p = p.Not()
 			}
@@ -42,7 +43,8 @@ func (b *builder) behaviour(s subject, clauses []syntax.Clause) *model.Part {
 				static = &p
 			case repair == nil || p == model.Prob{} || p.Q == 0: // without failures
 			case p.P == 0:
-				b.report("E034", c.Value.Extent(), "a part that is never up has no time to failure").help("leave `repair` out")
+				b.report("E034", c.Value.Extent(), "`%s` is never up, so it cannot have a `repair` time.", s.name).
+					help("Use an availability above 0%%, or remove `repair`.")
 			default:
 				every := b.exponential(repair.Mean()*p.P/p.Q, c)
 				modes = []model.Mode{{Kind: model.FailStop, Every: every, Repair: repair, Loses: model.ProbOf(0), Pos: b.pos(c.Span)}}
@@ -58,8 +60,8 @@ func (b *builder) behaviour(s subject, clauses []syntax.Clause) *model.Part {
 	case b.hasSyntaxError(s.whole):
 		b.errorCount++
 	default:
-		b.report("E040", s.at, "%s `%s` has no behaviour", s.kind, s.name).
-			help("say how it fails, as in `fails every 90d repair 1h`, or that it `never fails`")
+		b.report("E040", s.at, "The model does not say how %s `%s` fails.", s.kind, s.name).
+			help("Add a failure, such as `fails every 90d repair 1h`, or write `never fails`.")
 	}
 	for i, c := range seen {
 		word := "`never fails`"
@@ -74,9 +76,11 @@ func (b *builder) behaviour(s subject, clauses []syntax.Clause) *model.Part {
 			if i == 0 {
 				other = seen[1]
 			}
-			b.report("E041", c.Extent(), "%s stands alone, got another behaviour of `%s`", word, s.name).
-				related(b.pos(other.Extent()), "the other behaviour").
-				help("describe the part by its figure or by its failures, not both")
+			b.report("E041", c.Extent(),
+				"%s already describes all failures of `%s`, "+
+					"so it cannot be combined with another failure setting.", word, s.name).
+				related(b.pos(other.Extent()), "the other setting").
+				help("Keep only one of the two settings.")
 			break
 		}
 	}
@@ -109,28 +113,34 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	mistakes, returns := b.errorCount, model.ModeKinds[kind].Returns
 	switch {
 	case s.kind == domainKind && model.ModeKinds[kind].First == model.Wrong:
-		b.report("E044", f.Span, "a domain cannot fail %s, got `fails %s` in `%s`", kind, kind, s.name).
-			help("a domain gives no answers; say it of what is inside")
+		b.report("E044", f.Span,
+			"Domain `%s` cannot have `fails %s`: a failure domain does not return responses, "+
+				"so it cannot return wrong ones.", s.name, kind).
+			help("Move this failure to the components in the domain.")
 	case s.kind == serviceKind && f.Loses != nil:
-		b.report("E043", f.Loses.Span, "a service holds no copy of data, got `loses data` in `%s`", s.name).
-			help("say it of the component that holds the data")
+		b.report("E043", f.Loses.Span,
+			"Service `%s` cannot have `loses data`: only components and domains hold data.", s.name).
+			help("Move this failure to the component that stores the data.")
 	case s.kind != componentKind && f.Running != nil:
-		b.report("E043", f.Running.Span, "only a component waits, got `while running` in the %s `%s`", s.kind, s.name).help("leave it out")
+		b.report("E043", f.Running.Span,
+			"`while running` applies only to components, but `%s` is a %s.", s.name, s.kind).
+			help("Remove `while running`.")
 	case kind.Hidden() && f.Detect == nil:
-		b.report("E042", f.Span, "a %s failure needs `detect`, the time until it is noticed", kind).
-			help("as in `fails %s every 1y detect 5m repair 1m`", kind)
+		b.report("E042", f.Span, "`fails %s` needs `detect`, the time until the failure is noticed.", kind).
+			help("Add a detection time, such as `fails %s every 1y detect 5m repair 1m`.", kind)
 	case !kind.Hidden() && f.Detect != nil:
-		b.report("E043", f.Detect.Extent(), "a %s failure is noticed at once, got `detect`", kind).
-			help("leave it out, or say `fails silent`")
+		b.report("E043", f.Detect.Extent(),
+			"`detect` does not apply to `fails %s`, which is noticed immediately.", kind).
+			help("Remove `detect`, or write `fails silent` if the failure goes unnoticed for a while.")
 	case !returns && f.Resync != nil:
-		b.report("E043", f.Resync.Extent(), "`resync` belongs to `fails restart`, got it in a %s failure", kind).
-			help("leave it out, or say `fails restart`")
+		b.report("E043", f.Resync.Extent(), "`resync` applies only to `fails restart`, not to a %s failure.", kind).
+			help("Remove `resync`, or write `fails restart`.")
 	case f.Resync != nil && f.Repair == nil:
-		b.report("E043", f.Resync.Extent(), "`resync` follows a restart, got no `repair`").
-			help("say how long the restart takes, as in `repair 30s`")
+		b.report("E043", f.Resync.Extent(), "`resync` starts after a restart, but this failure has no restart time.").
+			help("Add the time that the restart takes, such as `repair 30s`.")
 	}
 	m := model.Mode{
-		Name: f.Label.String(), Kind: kind, Every: b.timeToFailure(f.Every, f.At), Repair: b.time(f.Repair, "repair", nonZero), Resync: b.time(f.Resync, "resync", zeroAllowed),
+		Name: f.Label.String(), Kind: kind, Every: b.timeToFailure(f.Every, f.At), Repair: b.time(f.Repair, "`repair`", nonZero), Resync: b.time(f.Resync, "`resync`", zeroAllowed),
 		Shift: b.shift(f), Running: f.Running != nil, Loses: model.ProbOf(0), Pos: b.pos(f.Span),
 	}
 	if x, inspected := f.Detect.(*syntax.Inspections); inspected {
@@ -144,7 +154,7 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	case f.Loses.Share == nil:
 		m.Loses = model.Prob{P: 1}
 	default:
-		m.Loses = b.probability(f.Loses.Share, "loses")
+		m.Loses = b.probability(f.Loses.Share, "`loses data`")
 	}
 	if b.errorCount > mistakes {
 		return m
@@ -158,7 +168,10 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 			down += m.Detect.Mean()
 		}
 		if down >= up {
-			b.report("W124", f.Span, "the failure lasts %s and happens every %s", secondsText(down), secondsText(up)).help("are the two times swapped?")
+			b.report("W124", f.Span,
+				"`%s` is down at least half of the time: it fails after %s on average and takes %s to recover.",
+				s.name, secondsText(up), secondsText(down)).
+				help("Check whether the time between failures and the repair time are swapped.")
 		}
 	}
 	return m
@@ -171,18 +184,19 @@ func secondsText(s float64) string {
 // timeToFailure returns the distribution given by `every` or `at`. The parser ensures that one of them is present.
 func (b *builder) timeToFailure(every syntax.Time, at syntax.Quantity) dist.Law {
 	if every != nil {
-		return b.time(every, "every", nonZero)
+		return b.time(every, "`every`", nonZero)
 	}
 	if at == nil {
 		b.errorCount++
 		return nil
 	}
-	got := b.want(at, "at", rate)
+	got := b.want(at, "The value after `at`", rate)
 	switch {
 	case got.value == nil:
 		return nil
 	case got.value.Sign() <= 0:
-		b.report("E034", at.Extent(), "at must be above 0, got %s", got).help("a part that cannot fail has `never fails`")
+		b.report("E034", at.Extent(), "The failure rate must be greater than zero, but it is %s.", got).
+			help("For something that cannot fail, write `never fails` instead.")
 		return nil
 	}
 	one := quantity{value: big.NewRat(1, 1)}
@@ -202,5 +216,5 @@ func (b *builder) detect(t syntax.Time) (law dist.Law, by string) {
 			return b.sys.Detectors[i].Quality.Detection, sym.full
 		}
 	}
-	return b.time(t, "detect", zeroAllowed), ""
+	return b.time(t, "`detect`", zeroAllowed), ""
 }

@@ -33,14 +33,16 @@ func (b *builder) array(m *syntax.Members, group kind) []int {
 // refuseSingle refuses one thing where an array is wanted.
 func (b *builder) refuseSingle(r *referent, m *syntax.Members) {
 	name := refText(m.Part)
-	d := b.report("E024", m.Part.Span, "expected an array, got `%s`, one %s", name, r.symbol.kind).related(b.declared(r.symbol))
+	d := b.report("E024", m.Part.Span,
+		"`%s` is a single %s, but a group of several members is needed here.", name, r.symbol.kind).
+		related(b.declared(r.symbol))
 	switch {
 	case m.Part.Path[0].Index != nil:
-		d.help("`%s` is one member of `%s`; write `k of %s`", name, r.symbol.name.Text, r.symbol.name.Text)
+		d.help("To use the whole array, leave out the index: `%s`.", r.symbol.name.Text)
 	case r.symbol.kind == componentKind:
-		d.help("write `%s x 3` for three copies of it, or put a list in parentheses", name)
+		d.help("Give the number of replicas, such as `%s x 3`.", name)
 	default:
-		d.help("put what is counted into a list in parentheses")
+		d.help("List the members in parentheses, such as `(%s, OTHER)`.", name)
 	}
 }
 
@@ -70,12 +72,14 @@ func (b *builder) isComponent(r *referent, ref *syntax.Ref, group kind) bool {
 	if r.nodes == nil && r.symbol.kind != domainKind {
 		return true
 	}
-	d := b.report("E026", ref.Span, "the members of a %s are components, got the %s `%s`", group, r.symbol.kind, refText(ref)).
+	d := b.report("E026", ref.Span,
+		"`%s` is a %s, but %s must be components.", refText(ref), r.symbol.kind, group.members()).
 		related(b.declared(r.symbol))
 	if r.symbol.kind == domainKind {
-		d.help("put the members into it, as in `pod x 3 in %s`", r.symbol.name.Text)
+		d.help("Place components in the domain instead, such as `pod x 3 in %s`.", r.symbol.name.Text)
 	} else {
-		d.help("count what answers in a system or service, as in `2 of (a, b, c)`")
+		d.help("To require some of several services, write `2 of (%s, ...)` in a service or system. "+
+			"For a failover between services, use a `standby`.", refText(ref))
 	}
 	return false
 }
@@ -95,7 +99,8 @@ func (b *builder) members(m *syntax.Members, group kind) []int {
 		}
 		ref, named := unparen(x).(*syntax.Ref)
 		if !named {
-			b.report("E026", x.Extent(), "the members of a %s are components, got a structure", group).help("write it in a system or service, as in `2 of (a, b, c)`")
+			b.report("E026", x.Extent(), "This is an expression, but %s must be components.", group.members()).
+				help("Move the expression to a service or system, such as `system NAME = 2 of (a, b, series(c, d))`.")
 			continue
 		}
 		if r := b.resolve(ref); r != nil && b.isComponent(r, ref, group) {
@@ -111,8 +116,12 @@ func (b *builder) warnRepeated(list []syntax.Expr) {
 	for _, ref := range syntax.OfType[*syntax.Ref](list) {
 		name := refText(ref)
 		if first := seen[name]; first != nil {
-			b.report("W111", ref.Span, "`%s` stands twice in one list, and is one thing", name).
-				related(b.pos(first.Span), "first here").help("write `P x n` for copies that fail by themselves")
+			d := b.report("W111", ref.Span, "`%s` is listed twice, but both entries are the same thing and fail together.", name).
+				related(b.pos(first.Span), "first listed here")
+			d.help("Remove one entry, or replace it with a different member.")
+			if b.isSingle(ref) {
+				d.help("For two independent replicas, write `%s x 2` instead.", name)
+			}
 		} else {
 			seen[name] = ref
 		}
@@ -125,21 +134,24 @@ func (b *builder) requiredMembers(m *syntax.Members, n, least int) int {
 	if name, ok := m.K.(*syntax.Name); ok && (name.Text == "quorum" || name.Text == "majority") && b.here.lookup(name.Text) == nil {
 		k = majority(n)
 	} else {
-		k = b.whole(m.K, "k", 1, maxParts)
+		k = b.whole(m.K, "The number before `of`", 1, maxParts)
 	}
 	switch {
 	case k == 0:
 	case k > n:
-		d := b.report("E050", m.K.Extent(), "%d of %d can never hold", k, n).help("at most %d of %d", n, n)
+		d := b.report("E050", m.K.Extent(),
+			"This group can never be up: it requires %d members but has only %d.", k, n).
+			help("Add members, or require at most %d.", n)
 		if m.Size != nil {
-			d.related(b.pos(m.Size.Extent()), fmt.Sprintf("%d of them", n))
+			d.related(b.pos(m.Size.Extent()), fmt.Sprintf("the group has %d", n))
 		} else if m.Part != nil {
 			if sym, _ := b.here.declaration(m.Part.Path); sym != nil {
 				d.related(b.declared(sym))
 			}
 		}
 	case k < least:
-		b.report("E051", m.K.Extent(), "a vote of %d of %d has no majority", k, n).help("at least %d of %d", least, n)
+		b.report("E051", m.K.Extent(), "A vote needs a majority, but %d of %d is not one.", k, n).
+			help("Require at least %d of the %d members.", least, n)
 	default:
 		return k
 	}
@@ -147,9 +159,9 @@ func (b *builder) requiredMembers(m *syntax.Members, n, least int) int {
 }
 
 // refuseK reports `k of` in a group that computes k itself.
-func (b *builder) refuseK(m *syntax.Members, rule string) {
+func (b *builder) refuseK(m *syntax.Members, reason, help string) {
 	if m.K != nil {
-		b.report("E058", m.K.Extent(), "this group takes no `k of`").help("leave it out: %s", rule)
+		b.report("E058", m.K.Extent(), "`%s of` is not allowed here: %s.", syntax.Written(m.K), reason).help("%s", help)
 	}
 }
 
@@ -183,9 +195,12 @@ func (b *builder) pool(sym *symbol, m *syntax.Members, retry syntax.Count) model
 	mistakes := b.errorCount
 	n := b.group(sym, model.Pool, m)
 	if retry != nil {
-		n.Retry = b.whole(retry, "retry", 0, maxParts)
+		n.Retry = b.whole(retry, "`retry`", 0, maxParts)
 		if size := len(n.Children); b.errorCount == mistakes && n.Retry >= size {
-			b.report("W112", retry.Extent(), "retry %d of %d members, at most %d are left to try", n.Retry, size, size-1)
+			b.report("W112", retry.Extent(),
+				"`retry %d` is more than this group can use: "+
+					"each retry goes to another member, and there are only %d in total.", n.Retry, size).
+				help("Write `retry %d`.", size-1)
 		}
 	}
 	return n
@@ -198,10 +213,12 @@ func (b *builder) quorum(sym *symbol, q *syntax.Quorum) model.Node {
 	n := b.group(sym, model.Quorum, q.Members)
 	least := majority(len(n.Children))
 	if b.errorCount == mistakes && n.K < least {
-		b.report("W113", q.Members.K.Extent(), "a quorum of %d of %d: two halves can both have one", n.K, len(n.Children)).
-			help("%d of %d is the majority", least, len(n.Children))
+		b.report("W113", q.Members.K.Extent(),
+			"A quorum of %d of %d risks split brain: two separate sets of members can both reach it.",
+			n.K, len(n.Children)).
+			help("Require a majority: %d of %d.", least, len(n.Children))
 	}
-	n.Elect = b.time(q.Elect, "elect", zeroAllowed)
+	n.Elect = b.time(q.Elect, "`elect`", zeroAllowed)
 	if q.Over == nil || b.errorCount > mistakes {
 		return n
 	}
@@ -210,8 +227,10 @@ func (b *builder) quorum(sym *symbol, q *syntax.Quorum) model.Node {
 		return n
 	}
 	if n.K < least {
-		b.report("E085", q.Over.Span, "a quorum over a network is a majority, got %d of %d: two pieces could both have one", n.K, len(n.Children)).
-			help("%d of %d is the majority", least, len(n.Children))
+		b.report("E085", q.Over.Span,
+			"A quorum over a network must be a majority. With %d of %d, both sides of a partition could reach it.",
+			n.K, len(n.Children)).
+			help("Require a majority: %d of %d.", least, len(n.Children))
 		return n
 	}
 	n.Over = &model.Over{Network: net.index}
@@ -219,8 +238,11 @@ func (b *builder) quorum(sym *symbol, q *syntax.Quorum) model.Node {
 		part := b.sys.Nodes[child].Part
 		at := net.nodeOf(b.sys, part)
 		if at == model.None && net.known {
-			b.report("E081", q.Over.Span, "`%s` is in no node of network `%s`", b.sys.Parts[part].Name, sym.name.Text).
-				related(b.declared(sym)).help("put the members into its nodes, as in `etcd x 3 in zone`")
+			b.report("E081", q.Over.Span,
+				"`%s` is not placed in any node of network `%s`.", b.sys.Parts[part].Name, sym.name.Text).
+				related(b.declared(sym)).
+				help("Place the members in the domains that the network lists under `nodes`, " +
+					"such as `etcd x 3 in zone`.")
 			n.Over = nil
 			break
 		}
@@ -241,9 +263,11 @@ func (b *builder) store(sym *symbol, s *syntax.Store) model.Node {
 	left := 0 // fragments that hold the data
 	switch {
 	case !s.Fragments:
-		b.refuseK(s.Members, "say `read` and `write`, or `fragments k of P x n`")
+		b.refuseK(s.Members, "a replicated store uses `read` and `write` to say how many copies it needs",
+			"Remove it. For an erasure code, put `fragments` before it, such as `fragments 4 of disk x 6`.")
 	case s.Members.K == nil:
-		b.report("E056", s.Members.Span, "fragments without `k of`, how many of them hold the data").help("as in `fragments 4 of disk x 6`")
+		b.report("E056", s.Members.Span, "`fragments` does not say how many fragments are needed to rebuild the data.").
+			help("Add that number before the members, such as `fragments 4 of disk x 6`.")
 	case b.errorCount == mistakes:
 		left = b.requiredMembers(s.Members, size, 1)
 	}
@@ -253,13 +277,15 @@ func (b *builder) store(sym *symbol, s *syntax.Store) model.Node {
 		count syntax.Count
 	}{{"read", s.Read}, {"write", s.Write}} {
 		if k[i] = left; half.count != nil {
-			k[i] = b.whole(half.count, half.word, 1, maxParts)
+			k[i] = b.whole(half.count, "`"+half.word+"`", 1, maxParts)
 		}
 		switch {
 		case k[i] == 0:
 			b.errorCount++
 		case size > 0 && k[i] > size:
-			b.report("E050", half.count.Extent(), "%s %d of %d copies can never hold", half.word, k[i], size)
+			b.report("E050", half.count.Extent(),
+				"`%s %d` can never succeed: the store has only %d copies.", half.word, k[i], size).
+				help("Add copies, or write at most `%s %d`.", half.word, size)
 		}
 		n := &b.sys.Nodes[sym.halves[half.word]]
 		n.Kind, n.Name, n.Pos = model.Quorum, sym.full+"."+half.word, b.pos(sym.name.Span)
@@ -268,11 +294,15 @@ func (b *builder) store(sym *symbol, s *syntax.Store) model.Node {
 	switch read, write := k[0], k[1]; {
 	case b.errorCount > mistakes:
 	case min(read, write) < left:
-		b.report("W116", s.Name.Span, "read %d and write %d where it takes %d fragments to hold the data", read, write, left).
-			help("both at least %d", left)
+		b.report("W116", s.Name.Span,
+			"`read %d` and `write %d` are not both enough: it takes %d fragments to rebuild the data.",
+			read, write, left).
+			help("Set both `read` and `write` to at least %d.", left)
 	case !s.Fragments && read+write <= size:
-		b.report("W116", s.Name.Span, "read %d and write %d of %d copies: a read can miss the last write", read, write, size).
-			help("read + write above %d", size)
+		b.report("W116", s.Name.Span,
+			"A read can miss the latest write: `read %d` and `write %d` do not have to overlap among %d copies.",
+			read, write, size).
+			help("Raise `read` or `write` until their sum is more than %d.", size)
 	}
 	b.sys.Stores = append(b.sys.Stores, model.Store{Node: sym.node, Parts: sym.members, K: max(left, 1)})
 	return model.NewNode(model.Series, sym.halves["read"], sym.halves["write"])

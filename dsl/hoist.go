@@ -50,7 +50,9 @@ func (b *builder) hoisted(list []syntax.Statement) []syntax.Statement {
 			return ok && crew.Name.Text == r.crew.Text
 		})
 		if i < 0 {
-			b.report("E021", r.crew.Span, "there is no crew `%s`", r.crew.Text).help("say how many repair at a time: `crew %s x 1`", r.crew.Text)
+			b.report("E021", r.crew.Span, "Crew `%s` is not declared.", r.crew.Text).
+				help("Declare it with the number of repairs that it can do at once, such as `crew %s x 1`.",
+					r.crew.Text)
 			continue
 		}
 		own := *list[i].(*syntax.Crew)
@@ -83,8 +85,12 @@ func (b *builder) hoist(clauses []syntax.Clause, of *syntax.Ref, in syntax.State
 			own := *c
 			if part, ok := in.(*syntax.Component); ok && part.Kind == "component" && part.Size == nil {
 				if groups := b.groups(part.Name.Text); groups != nil {
-					b.report("N308", c.Span, "a common cause takes the copies of `%s` down at once, and each is repaired by itself", part.Name.Text).
-						help("where one repair brings all of them back, put them into a domain that fails: `domain site { fails every 20y repair 6h }` and `%s x 2 in site`", part.Name.Text)
+					b.report("N308", c.Span,
+						"A `common cause` takes down all replicas of `%s` at once, "+
+							"but each is repaired separately.", part.Name.Text).
+						help("If one repair restores them all, use a failure domain instead: "+
+							"declare `domain site { fails every 20y repair 6h }` and write `%s x 2 in site`.",
+							part.Name.Text)
 					for _, among := range groups {
 						one := *c
 						one.Among = among
@@ -104,7 +110,9 @@ func (b *builder) hoist(clauses []syntax.Clause, of *syntax.Ref, in syntax.State
 			}
 			switch {
 			case parts == nil:
-				b.report("E056", c.Span, "`%s` runs and needs no component that a crew could repair", refText(of)).help("say it in the components")
+				b.report("E056", c.Span,
+					"The crew has nothing to repair: `%s` does not run or directly need any component.", refText(of)).
+					help("Move `crew` into the components that it repairs.")
 			case c.Crew != nil:
 				*crews = append(*crews, crewParts{c.Crew, parts})
 			default:

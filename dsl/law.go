@@ -30,7 +30,8 @@ func (v *evaluator) time(t syntax.Time, what string, zero zeroPolicy) dist.Law {
 	if l, ok := t.(*syntax.Law); ok {
 		law := v.law(l)
 		if law != nil && zero == nonZero && law.Mean() == 0 {
-			v.report("E034", l.Span, "%s must be above 0, got 0s", what)
+			v.report("E034", l.Span, "%s must be greater than zero, but it is 0s.", v.asTyped(what, l)).
+				help("%s", dimensions[duration].hint)
 			return nil
 		}
 		return law
@@ -42,8 +43,9 @@ func (v *evaluator) time(t syntax.Time, what string, zero zeroPolicy) dist.Law {
 	case q.value.Sign() == 0 && zero == zeroAllowed:
 		return dist.Fixed{}
 	case q.value.Sign() <= 0:
-		least := map[zeroPolicy]string{nonZero: "be above 0", zeroAllowed: "not be negative"}[zero]
-		v.report("E034", t.Extent(), "%s must %s, got %s", what, least, q)
+		least := map[zeroPolicy]string{nonZero: "be greater than zero", zeroAllowed: "not be negative"}[zero]
+		v.report("E034", t.Extent(), "%s must %s, but it is %s.", v.asTyped(what, t), least, q).
+			help("%s", dimensions[duration].hint)
 		return nil
 	}
 	return v.exponential(v.real(q, t), t)
@@ -56,7 +58,7 @@ func (v *evaluator) exponential(mean float64, at syntax.Node) dist.Law {
 	}
 	law, err := dist.NewExponential(mean)
 	if err != nil {
-		v.report("E038", at.Extent(), "%s", err)
+		v.report("E038", at.Extent(), "This time cannot be used: %s.", err).help("Use a less extreme value.")
 		return nil
 	}
 	return law
@@ -101,20 +103,24 @@ func (v *evaluator) law(l *syntax.Law) dist.Law {
 	})
 	if form < 0 {
 		for i, label := range got {
-			if word, ok := map[string]string{"": "a value", ":": "a share with a time", `""`: "a file"}[label]; ok {
+			if word, ok := map[string]string{"": "an unnamed value", ":": "a share with a time", `""`: "a file"}[label]; ok {
 				got[i] = word
 			} else {
 				got[i] = "`" + label + "`"
 			}
 		}
-		v.report("E038", l.Span, "%s expects other arguments, got %s", l.Name.Text, strings.Join(got, ", ")).
-			help("write `%s`", family.Usage())
+		v.report("E038", l.Span,
+			"`%s` cannot be defined by these arguments: %s.", l.Name.Text, strings.Join(got, ", ")).
+			help("Write it like `%s`. The general form is %s.", exampleOf(dist.Lookup(l.Name.Text)), family.Usage())
 		return nil
 	}
 	mistakes := v.errorCount
 	var args []float64
 	for i, p := range family.Forms[form].Parameters {
-		arg, what := l.Args[i], strings.TrimSpace(l.Name.Text+" "+p.Label)
+		arg, what := l.Args[i], fmt.Sprintf("The `%s` of `%s`", p.Label, l.Name.Text)
+		if p.Label == "" {
+			what = fmt.Sprintf("Argument %d of `%s`", i+1, l.Name.Text)
+		}
 		for _, a := range l.Args {
 			if p.Label != "" && labelOf(a) == p.Label {
 				arg = a
@@ -136,7 +142,7 @@ func (v *evaluator) law(l *syntax.Law) dist.Law {
 		case dist.Branches:
 			sum := quantity{value: new(big.Rat), share: true}
 			for _, a := range l.Args {
-				share, mean := v.want(a.Share, "a share", number), v.positive(a.Value, "a branch", duration)
+				share, mean := v.want(a.Share, "The probability of a branch", number), v.positive(a.Value, "The time of a branch", duration)
 				if v.errorCount == mistakes {
 					sum.value.Add(sum.value, share.value)
 					p, _ := share.float()
@@ -144,7 +150,9 @@ func (v *evaluator) law(l *syntax.Law) dist.Law {
 				}
 			}
 			if v.errorCount == mistakes && sum.value.Cmp(big.NewRat(1, 1)) != 0 {
-				v.report("E052", l.Span, "the shares of %s must add up to 100%%, got %s", l.Name.Text, sum)
+				v.report("E052", l.Span,
+					"The probabilities in `%s` must add up to 100%%, but they add up to %s.", l.Name.Text, sum).
+					help("Change the percentages so that their sum is 100%%.")
 			}
 		}
 	}
@@ -153,10 +161,28 @@ func (v *evaluator) law(l *syntax.Law) dist.Law {
 	}
 	law, err := family.New(form, args...)
 	if err != nil {
-		v.report("E038", l.Span, "%s", err)
+		v.report("E038", l.Span, "This distribution is not valid: %s.", err).help("Change the arguments of `%s`.", l.Name.Text)
 		return nil
 	}
 	return law
+}
+
+// exampleOf returns a valid distribution of a family, as model text.
+func exampleOf(family *dist.Family) string {
+	var args []string
+	for i, p := range family.Forms[0].Parameters {
+		value := "2"
+		switch p.Kind {
+		case dist.Duration, dist.Time:
+			value = fmt.Sprintf("%dh", i+1) // ascending, as bounds and percentiles must be
+		case dist.Branches:
+			value = "90%: 10m, 10%: 4h"
+		case dist.Samples:
+			value = `"times.csv"`
+		}
+		args = append(args, strings.TrimSpace(p.Label+" "+value))
+	}
+	return family.Name + "(" + strings.Join(args, ", ") + ")"
 }
 
 // maxSamples bounds the lines of a file of durations.
@@ -175,15 +201,15 @@ func (v *evaluator) empirical(file *syntax.String, family *dist.Family, form int
 	}
 	v.samples[key] = nil
 	fail := func(format string, args ...any) dist.Law {
-		v.report("E039", file.Span, "cannot use `%s`: %s", name, fmt.Sprintf(format, args...)).
-			help("the file lies beside the model or below and has one duration a line, as in `25m`")
+		v.report("E039", file.Span, "Cannot read durations from `%s`: %s.", name, fmt.Sprintf(format, args...)).
+			help("Use a file in the model's folder or a subfolder, with one duration per line, such as `25m`.")
 		return nil
 	}
 	if !filepath.IsLocal(name) {
-		return fail("it is not beside the model or below")
+		return fail("it is outside the model's folder")
 	}
 	if v.openFile == nil {
-		return fail("no files can be read here")
+		return fail("this model was loaded without access to other files")
 	}
 	text, err := v.openFile(file.Pos.Filename, name)
 	if err != nil {
@@ -197,7 +223,7 @@ func (v *evaluator) empirical(file *syntax.String, family *dist.Family, form int
 			continue
 		}
 		if len(samples) == maxSamples {
-			return fail("more than %d durations", maxSamples)
+			return fail("it has more than %d values", maxSamples)
 		}
 		seconds, err := Duration(line)
 		if err != nil {

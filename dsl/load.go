@@ -183,13 +183,17 @@ func (b *builder) readStatements() {
 			if title == nil {
 				title, b.sys.Title = s, s.Title.Value()
 			} else {
-				b.report("E020", s.Span, "a second `model`").related(b.pos(title.Span), "the first").help("a file has one title")
+				b.report("E020", s.Span, "The file has more than one `model` title.").
+					related(b.pos(title.Span), "the first one is here").
+					help("Keep only one of them.")
 			}
 		case *syntax.Mission:
 			if mission == nil {
-				mission, b.sys.Mission = s, b.positive(s.Horizon, "mission", duration)
+				mission, b.sys.Mission = s, b.positive(s.Horizon, "`mission`", duration)
 			} else {
-				b.report("E020", s.Span, "a second `mission`").related(b.pos(mission.Span), "the first").help("a file has one mission")
+				b.report("E020", s.Span, "The file has more than one `mission`.").
+					related(b.pos(mission.Span), "the first one is here").
+					help("Keep only one of them.")
 			}
 		case *syntax.CommonCause:
 			b.commonCause(s)

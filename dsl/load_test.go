@@ -71,7 +71,7 @@ func TestOneMistake(t *testing.T) {
 			}
 			_, diagnostics := Load(file, slices.Concat(src[:at[0]+1], []byte("nothing"), src[at[1]:]), Options{})
 			for _, d := range diagnostics {
-				if !said[d.Summary] && d.Summary != "unknown name `nothing`" {
+				if !said[d.Summary] && d.Summary != "`nothing` is not declared." {
 					t.Errorf("%s without%s: %v: %s %s", filepath.Base(file), src[at[0]:at[1]], d.Pos, d.Code, d.Summary)
 				}
 			}

@@ -2,6 +2,7 @@ package dsl
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -19,14 +20,18 @@ func (b *builder) maintenances() {
 	if b.sys == b.sys.Unannounced() && !b.failed() {
 		for _, q := range b.sys.Requirements {
 			if q.Measure == model.Planned {
-				b.reportAt("E062", q.Pos, "`planned` is the downtime of announced maintenance, and none is announced").help("say `announced` in a `maintenance`")
+				b.reportAt("E062", q.Pos,
+					"`planned` measures the downtime of announced maintenance, but no maintenance is `announced`.").
+					help("Add `announced` to a `maintenance`, or remove this requirement.")
 			}
 		}
 	}
 	if _, ok := model.NewCalendar(b.sys.Maintenances); !ok && !b.failed() {
 		last := b.sys.Maintenances[len(b.sys.Maintenances)-1]
-		b.reportAt("E090", last.Pos, "the rounds of all maintenances have no common period in which they are at most %d", model.MostDues).
-			help("give them periods such as 1d, 1w and 1mo, that are whole multiples of each other")
+		b.reportAt("E090", last.Pos,
+			"The maintenance schedules take too long to line up again: "+
+				"their combined cycle has more than %d windows.", model.MostDues).
+			help("Use periods that are multiples of each other, such as `1d`, `1w` and `4w`.")
 	}
 }
 
@@ -35,10 +40,13 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 		b.errorCount++
 		return
 	}
+	if b.refuseWeekday(s) {
+		return
+	}
 	mistakes := b.errorCount
 	dates := b.period(s.Every, s.From)
 	m := model.Maintenance{Name: sym.full, Every: dates.Every, First: cmp.Or(b.firstRound(s, dates.Every), dates.First), Together: 1, Pos: b.pos(s.Name.Span)}
-	out := b.time(s.For, "for", nonZero)
+	out := b.time(s.For, "`for`", nonZero)
 	way := b.takeoutModeOf(s)
 	for _, ref := range s.Takes {
 		for _, part := range b.takenOut(ref, way) {
@@ -50,7 +58,7 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 	m.Anyway = way == asWhole
 	if s.Together != nil {
 		if m.Together = len(m.Takes); s.Together.Count != nil {
-			m.Together = b.whole(s.Together.Count, "at a time", 1, maxParts)
+			m.Together = b.whole(s.Together.Count, "`at a time`", 1, maxParts)
 		}
 	}
 	for _, how := range s.Manner {
@@ -60,20 +68,26 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 		return
 	}
 	if p := &b.sys.Parts[m.Takes[0]]; len(m.Takes) == 1 && p.Kind == model.ServiceItself && (way == inTurn || hasBatchSize(s)) {
-		b.report("N315", s.Span, "nothing of `%s` goes in turn: all of it is taken out", p.Name).
-			help("say `maintenance` in the component that is meant; `rolling` takes the copies that a service makes, as in `needs 2 of pod x 3`")
+		b.report("N315", s.Span,
+			"The maintenance takes down all of `%s` at once: it has no instances to take out one at a time.", p.Name).
+			help("Move `maintenance` into the component that is maintained, " +
+				"or use `rolling` with replicas such as `needs 2 of pod x 3`.")
 	}
 	if len(m.Takes) > m.Together && !m.Anyway {
 		for _, part := range m.Takes {
 			if p := &b.sys.Parts[part]; p.Static != nil && p.Static.Q > 0 {
-				b.report("E066", s.Span, "nothing is known of when `%s` fails, and nobody is taken out while another is down", p.Name).
-					help("give it a `repair` time, or say `anyway`")
+				b.report("E066", s.Span,
+					"This maintenance waits while a component is down, but `%s` has no repair time.", p.Name).
+					help("Give it a typical outage length, such as `repair 1h`, " +
+						"or add `anyway` so that maintenance does not wait.")
 				return
 			}
 		}
 	}
 	if m.Every < 2*out.Mean()*float64(len(m.Takes))/float64(m.Together) {
-		b.report("W138", s.Span, "the rounds of `%s` fill more than half of the time", m.Name).help("a round that is not over delays the next one")
+		b.report("W138", s.Span,
+			"This maintenance is in progress more than half of the time, so one round can delay the next.").
+			help("Shorten `for`, or lengthen `every`.")
 	}
 	b.addMaintenance(m, out, s)
 	if s.Drops != nil {
@@ -81,13 +95,38 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 	}
 }
 
+// refuseWeekday reports an abbreviated weekday after `every`, as in `every sat 08:00`, and returns whether there is one.
+func (b *builder) refuseWeekday(s *syntax.Maintenance) bool {
+	name, named := s.Every.(*syntax.Name)
+	if !named || syntax.Weekday(name.Text) < 0 || b.here.lookup(name.Text) != nil || b.broken[name.Text] {
+		return false
+	}
+	if unit, _ := syntax.Period(name.Text); unit != "" { // `every saturday` is valid
+		return false
+	}
+	when := strings.ToLower(name.Text) + " 00:00"
+	if s.On != nil && s.On.Daily {
+		when = strings.ToLower(name.Text) + " " + s.On.Text
+	}
+	window := fmt.Sprintf("every 1w %s for %s", when, syntax.Written(s.For))
+	if s.Name.Span == s.Span { // a clause, which has no name of its own
+		window = fmt.Sprintf("maintenance %s for %s", when, syntax.Written(s.For))
+	}
+	b.report("E021", name.Span, "`every` takes a duration, but `%s` is a weekday.", name.Text).
+		help("For a weekly window, write `%s`.", window)
+	return true
+}
+
 // period reads the period and the first date of a periodic event.
 func (b *builder) period(every, from syntax.Quantity) model.Inspection {
 	mistakes := b.errorCount
-	d := model.Inspection{Every: b.positive(every, "every", duration)}
+	d := model.Inspection{Every: b.positive(every, "`every`", duration)}
 	if d.First = d.Every; from != nil {
-		if d.First = b.positive(from, "from", duration); d.First > d.Every && b.errorCount == mistakes {
-			b.report("E090", from.Extent(), "the first time must lie within one period").help("`from` must not be longer than `every`")
+		if d.First = b.positive(from, "`from`", duration); d.First > d.Every && b.errorCount == mistakes {
+			b.report("E090", from.Extent(),
+				"`from` is later than one full period: the first occurrence must be within the first %s.",
+				secondsText(d.Every)).
+				help("Write at most `from %s`.", secondsText(d.Every))
 		}
 	}
 	return d
@@ -161,8 +200,10 @@ func (b *builder) takeoutModeOf(s *syntax.Maintenance) takeoutMode {
 		return inTurn
 	}
 	if parts, copies := b.instancesOf(all[0], inTurn); len(parts)+len(copies) > 1 {
-		b.report("N315", s.Together.Span, "`at a time` counts the %d copies of `%s`, and each is taken out as a whole", len(all), all[0].name.Text).
-			help("for one instance after the other say `rolling`")
+		b.report("N315", s.Together.Span,
+			"The maintenance takes down whole copies of `%s`: "+
+				"`at a time` counts its %d copies, not their instances.", all[0].name.Text, len(all)).
+			help("To take out one instance at a time, write `rolling` instead.")
 	}
 	return asWhole
 }
@@ -252,23 +293,28 @@ func (b *builder) wholePart(sym *symbol, at syntax.Node) int {
 func (b *builder) crews() {
 	crewOf := map[int]*symbol{} // of each part
 	for sym, c := range declaredAs[*syntax.Crew](b) {
-		crew := model.Crew{Name: sym.full, Size: b.whole(c.Size, "a crew", 1, maxParts), Pos: b.pos(c.Name.Span)}
+		crew := model.Crew{Name: sym.full, Size: b.whole(c.Size, "The crew size", 1, maxParts), Pos: b.pos(c.Name.Span)}
 		for _, ref := range c.Repairs {
 			parts := b.partsOf(ref)
 			idle := slices.IndexFunc(parts, func(part int) bool {
 				return !b.unread(part) && !slices.ContainsFunc(b.sys.Parts[part].Modes, func(m model.Mode) bool { return m.NeedsRepairer() })
 			})
 			if idle >= 0 {
-				b.report("W126", ref.Span, "`%s` never needs a repairer", b.sys.Parts[parts[idle]].Name).
-					help("take it out of the crew, or give it a failure with `repair`")
+				b.report("W126", ref.Span,
+					"The crew has no effect on `%s`: none of its failures needs a person to repair it.",
+					b.sys.Parts[parts[idle]].Name).
+					help("Remove it from the crew, or give it a failure such as `fails every 90d repair 1h`.")
 			}
 			for _, part := range parts {
 				if other := crewOf[part]; other == nil {
 					crewOf[part] = sym
 					crew.Parts = append(crew.Parts, part)
 				} else if other != sym {
-					b.report("E059", ref.Span, "crew `%s` already repairs `%s`", other.name.Text, b.sys.Parts[part].Name).
-						related(b.declared(other)).help("a part has one crew")
+					b.report("E059", ref.Span,
+						"`%s` can have only one crew, and `%s` already repairs it.",
+						b.sys.Parts[part].Name, other.name.Text).
+						related(b.declared(other)).
+						help("Remove it from one of the two crews.")
 					break
 				}
 			}
@@ -290,8 +336,12 @@ func (b *builder) noteGroupWithoutCrew(service *symbol) {
 	}
 	for _, need := range b.sys.Nodes[service.node].Children {
 		if n := &b.sys.Nodes[need]; n.Kind.IsGroup() && n.Name != "" && slices.ContainsFunc(n.Children, waitsForNobody) {
-			b.report("N317", clause, "the crew of `%s` does not repair `%s`, nor any other group that a service needs by name", service.name.Text, n.Name).
-				help("list those that wait for it in its `repairs`")
+			b.report("N317", clause,
+				"The crew of `%s` does not repair `%s`, so those repairs never wait for it. "+
+					"A service's `crew` does not cover groups that are declared separately.",
+				service.name.Text, n.Name).
+				help("If they share the crew, add the group to the crew's `repairs` list, "+
+					"such as `crew NAME x 1 { repairs %s }`.", n.Name)
 			clear(b.crewed) // once is enough
 			return
 		}

@@ -44,7 +44,7 @@ func (b *builder) readCosts() {
 			}
 		case *syntax.Crew:
 			if d.Costs != nil {
-				price(d.Costs, b.whole(d.Size, "a crew", 1, maxParts))
+				price(d.Costs, b.whole(d.Size, "The crew size", 1, maxParts))
 			}
 		}
 
@@ -78,12 +78,15 @@ func (b *builder) price(q syntax.Quantity) float64 {
 	case got.value == nil:
 		return 0
 	case got.dim != rate:
-		b.report("E031", q.Extent(), "a price is money over time, got %s", got.kind()).help("as in `420/mo`; `currency EUR` stands once in the file")
+		b.report("E031", q.Extent(),
+			"A cost must be an amount per unit of time, but `%s` is %s.", syntax.Written(q), got.kind()).
+			help("Add the period, such as `420/mo`.")
 		return 0
 	case got.value.Sign() == 0:
 		return 0
 	case got.value.Sign() < 0:
-		b.report("E034", q.Extent(), "a price is never negative, got %s", got)
+		b.report("E034", q.Extent(), "A cost cannot be negative, but this one is %s.", got).
+			help("Use an amount of zero or more, such as `420/mo`.")
 		return 0
 	}
 	return b.real(got, q)
@@ -93,7 +96,9 @@ func (b *builder) price(q syntax.Quantity) float64 {
 func (b *builder) costs(clauses []syntax.Clause) (first *syntax.Costs) {
 	for _, c := range syntax.OfType[*syntax.Costs](clauses) {
 		if first = cmp.Or(first, c); c != first {
-			b.report("E055", c.Span, "a second `costs`").related(b.pos(first.Span), "the first").help("add them up, as in `costs 40/mo + 15/mo`")
+			b.report("E055", c.Span, "`costs` is given more than once.").
+				related(b.pos(first.Span), "the first one is here").
+				help("Add the amounts in one setting, such as `costs 40/mo + 15/mo`.")
 		}
 	}
 	return first
@@ -107,9 +112,12 @@ func (b *builder) currency() string {
 		switch {
 		case !ok:
 		case first != nil && first.Code.Text != c.Code.Text:
-			b.report("E020", c.Span, "a second `currency`").related(b.pos(first.Span), "the first").help("write all prices in one")
+			b.report("E020", c.Span, "The model uses two currencies, %s and %s.", first.Code.Text, c.Code.Text).
+				related(b.pos(first.Span), "the first one is here").
+				help("Convert all costs to one currency.")
 		case !syntax.IsCurrency(c.Code.Text):
-			b.report("E031", c.Code.Span, "a currency is a code of three capital letters, got `%s`", c.Code.Text).help("as in `currency EUR`")
+			b.report("E031", c.Code.Span, "`%s` is not a currency code.", c.Code.Text).
+				help("Use three capital letters, such as `currency EUR`.")
 		default:
 			first = c
 		}
@@ -128,9 +136,11 @@ func (b *builder) checkMoney() {
 		switch {
 		case q.Measure != model.RunningCost && q.Measure != model.DowntimeCost && q.Measure != model.TotalCost:
 		case q.Measure != model.DowntimeCost && (t.Money == nil || !t.Money.Priced):
-			b.reportAt("E062", q.Pos, "nothing says what anything costs").help("as in `component pod { costs 40/mo }`")
+			b.reportAt("E062", q.Pos, "This requirement cannot be checked: nothing in the model has a running cost.").
+				help("Add costs to the components, such as `costs 40/mo`.")
 		case q.Measure != model.RunningCost && t.DowntimeCosts == 0:
-			b.reportAt("E062", q.Pos, "nothing says what it costs while %s is down", t.Name).help("as in `downtime costs 3000/h`, in a service or after a system")
+			b.reportAt("E062", q.Pos, "This requirement cannot be checked: `%s` has no cost of downtime.", t.Name).
+				help("Add one to the service or system, such as `downtime costs 3000/h`.")
 		}
 	}
 }

@@ -30,7 +30,9 @@ func (n *network) nodeOf(sys *model.System, part int) int {
 func (b *builder) network(name *syntax.Name) (*symbol, *network) {
 	sym := b.find(name.Text, name.Span, networkKind)
 	if sym != nil && sym.kind != networkKind {
-		b.report("E022", name.Span, "expected a network, got the %s `%s`", sym.kind, name.Text).related(b.declared(sym))
+		b.report("E022", name.Span, "`%s` is a %s, but a network is needed here.", name.Text, sym.kind).
+			related(b.declared(sym)).
+			help("Name a network, which you can declare as `network NAME { delay 20ms loss 0.1%% }`.")
 	}
 	return sym, b.networks[sym]
 }
@@ -43,9 +45,9 @@ func (b *builder) readDetectors() {
 		for _, c := range s.Clauses {
 			switch c := c.(type) {
 			case *syntax.Delay:
-				n.Delay = b.time(c.Law, "delay", zeroAllowed)
+				n.Delay = b.time(c.Law, "`delay`", zeroAllowed)
 			case *syntax.Loss:
-				n.Loss = b.probability(c.Share, "loss")
+				n.Loss = b.probability(c.Share, "`loss`")
 			case *syntax.Timing:
 				if timing == nil {
 					timing = c
@@ -55,16 +57,19 @@ func (b *builder) readDetectors() {
 		if timing != nil {
 			n.Timing = map[string]model.Timing{"synchronous": model.Synchronous, "partial": model.Partial}[timing.Model]
 			if timing.Bound != nil {
-				n.Bound = b.positive(timing.Bound, "the bound", duration)
+				n.Bound = b.positive(timing.Bound, "The delay bound", duration)
 			}
 		}
 		read := b.errorCount == mistakes
 		if n.Timing == model.Synchronous && n.Loss.P > 0 {
-			b.report("E082", timing.Span, "a synchronous network loses nothing, got `loss`").help("say `asynchronous`, or leave `loss` out")
+			b.report("E082", timing.Span, "A synchronous network never loses messages, so it cannot have `loss`.").
+				help("Write `timing asynchronous`, or remove `loss`.")
 		}
 		if n.Timing == model.Synchronous && n.Bound > 0 && n.Delay != nil && n.Delay.Survival(n.Bound) > 0 {
-			b.report("E082", timing.Span, "the delay of a synchronous network is never above its bound, got one that can be").
-				help("say `asynchronous`, or a delay such as `uniform(1ms, 20ms)`")
+			b.report("E082", timing.Span,
+				"The `delay` of this network can exceed %s, which `timing synchronous` rules out.",
+				secondsText(n.Bound)).
+				help("Write `timing asynchronous`, or use a bounded delay such as `uniform(1ms, 20ms)`.")
 		}
 		b.networks[sym] = &network{read: read, nodes: map[int]int{}, index: len(b.sys.Networks)}
 		b.sys.Networks = append(b.sys.Networks, n)
@@ -76,7 +81,7 @@ func (b *builder) readDetectors() {
 		mistakes := b.errorCount
 		d := model.Detector{
 			Name: sym.full, Pos: b.pos(sym.name.Span),
-			Heartbeat: b.positive(s.Heartbeat, "heartbeat", duration), Timeout: b.positive(s.Timeout, "timeout", duration),
+			Heartbeat: b.positive(s.Heartbeat, "`heartbeat`", duration), Timeout: b.positive(s.Timeout, "`timeout`", duration),
 		}
 		_, net := b.network(s.Over)
 		if b.errorCount > mistakes {
@@ -87,18 +92,30 @@ func (b *builder) readDetectors() {
 		bound := n.Bounded()
 		switch {
 		case d.Timeout > model.MostHeartbeats*d.Heartbeat:
-			b.report("E082", s.Timeout.Extent(), "a time-out of more than %d heartbeats", model.MostHeartbeats).help("send them less often")
+			b.report("E082", s.Timeout.Extent(),
+				"The `timeout` is too long: it spans more than %d heartbeats.", model.MostHeartbeats).
+				help("Lengthen `heartbeat`, or shorten `timeout`.")
 		case !net.read: // it has been said why
 		case n.Timing == model.Synchronous && d.Timeout < bound:
-			b.report("E082", s.Timeout.Extent(), "the time-out must be at least the bound of network `%s`", n.Name).related(n.Pos, "the network")
+			b.report("E082", s.Timeout.Extent(),
+				"The `timeout` is shorter than the maximum delay of the synchronous network `%s`.", n.Name).
+				related(n.Pos, "the network is declared here").
+				help("Raise `timeout` to at least that delay.")
 		case n.Timing == model.Partial && n.Loss.P > 0:
-			b.report("E082", s.Over.Span, "a partially synchronous network loses nothing, got `loss`").
-				related(n.Pos, "the network").help("say `asynchronous`, or leave `loss` out")
+			b.report("E082", s.Over.Span,
+				"A detector cannot use network `%s`: it has `loss`, which `timing partial` rules out.", n.Name).
+				related(n.Pos, "the network is declared here").
+				help("Write `timing asynchronous` in the network, or remove `loss`.")
 		case n.Timing == model.Partial && math.IsInf(bound, 1):
-			b.report("E082", s.Over.Span, "the delays of network `%s` have no bound, and partial synchrony means that there is one", n.Name).
-				related(n.Pos, "the network").help("say what it is, as in `timing partial 200ms`, which no detector knows")
+			b.report("E082", s.Over.Span,
+				"`timing partial` needs a maximum delay, but the delays of network `%s` are unbounded.", n.Name).
+				related(n.Pos, "the network is declared here").
+				help("Add the maximum, such as `timing partial 200ms`.")
 		case n.Timing == model.Asynchronous && d.Heard(n) == 0:
-			b.report("E082", s.Timeout.Extent(), "no heartbeat ever comes in time over network `%s`", n.Name).related(n.Pos, "the network").help("raise `timeout`")
+			b.report("E082", s.Timeout.Extent(),
+				"No heartbeat can arrive over network `%s` before the `timeout` expires.", n.Name).
+				related(n.Pos, "the network is declared here").
+				help("Raise `timeout` above the delay of the network.")
 		default:
 			d.Quality = d.Judge(n)
 			b.detectors[sym] = len(b.sys.Detectors)
@@ -119,7 +136,8 @@ func (b *builder) readTopology() {
 				joins = true
 			case *syntax.Nodes:
 				if nodes != nil {
-					b.report("E055", c.Span, "network `%s` has a second `nodes`", sym.name.Text).help("list all of them in one")
+					b.report("E055", c.Span, "Network `%s` has more than one `nodes` list.", sym.name.Text).
+						help("Put all nodes in one list.")
 					continue
 				}
 				nodes = c
@@ -139,7 +157,11 @@ func (b *builder) readTopology() {
 				continue
 			}
 			if r.symbol.holds = true; r.nodes != nil {
-				b.report("E022", ref.Span, "a network joins domains or components, got the %s `%s`", r.symbol.kind, refText(ref)).related(b.declared(r.symbol))
+				b.report("E022", ref.Span,
+					"`%s` is a %s, but the nodes of a network must be domains or components.",
+					refText(ref), r.symbol.kind).
+					related(b.declared(r.symbol)).
+					help("List the domains or components that the network connects, such as `nodes zone`.")
 				continue
 			}
 			parts := b.parts(r, ref)
@@ -161,7 +183,8 @@ func (b *builder) readTopology() {
 				continue
 			}
 			if from == to {
-				b.report("E081", c.To.Span, "a link joins two nodes, got both ends in one").help("name two nodes of the network")
+				b.report("E081", c.To.Span, "Both ends of this link are in the same node of the network.").
+					help("Connect two different nodes.")
 				continue
 			}
 			part.Name, part.Kind, part.Pos = name, model.NetworkLink, b.pos(c.Span)
@@ -177,14 +200,15 @@ func (b *builder) readTopology() {
 }
 
 func (b *builder) refuseUnjoined(sym *symbol, at syntax.Node) {
-	b.report("E056", at.Extent(), "network `%s` without `nodes`", sym.name.Text).help("say what it joins, as in `nodes zone`")
+	b.report("E056", at.Extent(), "Network `%s` does not say what it connects.", sym.name.Text).
+		help("List its domains or components, such as `nodes zone`.")
 }
 
 // partition makes the part that cuts all links of a node while it is down.
 func (b *builder) partition(sym *symbol, c *syntax.Partition) {
 	mistakes := b.errorCount
 	_, at := b.end(sym, c.Node)
-	m := model.Mode{Every: b.timeToFailure(c.Every, c.At), Repair: b.time(c.Repair, "repair", nonZero), Loses: model.ProbOf(0), Pos: b.pos(c.Span)}
+	m := model.Mode{Every: b.timeToFailure(c.Every, c.At), Repair: b.time(c.Repair, "`repair`", nonZero), Loses: model.ProbOf(0), Pos: b.pos(c.Span)}
 	if b.errorCount > mistakes || at == model.None {
 		return
 	}
@@ -214,14 +238,17 @@ func (b *builder) end(sym *symbol, ref *syntax.Ref) (leaf, at int) {
 	case leaf == model.None:
 		return leaf, model.None
 	case b.sys.Nodes[leaf].Kind != model.Leaf:
-		b.report("E022", ref.Span, "expected a component or domain, got `%s`", refText(ref))
+		b.report("E022", ref.Span,
+			"`%s` cannot be an endpoint in a network: it is not a component or domain.", refText(ref)).
+			help("Name a component or domain that is in the network.")
 		return leaf, model.None
 	case !net.known:
 		return leaf, model.None
 	}
 	if at = net.nodeOf(b.sys, b.sys.Nodes[leaf].Part); at == model.None {
-		b.report("E081", ref.Span, "`%s` is no node of network `%s`", refText(ref), sym.name.Text).
-			related(b.declared(sym)).help("list it under `nodes`")
+		b.report("E081", ref.Span, "`%s` is not a node of network `%s`.", refText(ref), sym.name.Text).
+			related(b.declared(sym)).
+			help("Add it to the network's `nodes` list.")
 	}
 	return leaf, at
 }

@@ -49,10 +49,14 @@ func (v *evaluator) param(sym *symbol) quantity {
 				at = s.param.override.Extent() // in a scenario
 			}
 		}
-		v.report("E037", at, "param `%s` needs itself: %s", sym.name.Text, namesOf(append(slices.Clone(cycle), sym), " -> ")).
-			help("give one of them a value of its own")
+		v.report("E037", at,
+			"Param `%s` is defined in terms of itself: %s.",
+			sym.name.Text, namesOf(append(slices.Clone(cycle), sym), " -> ")).
+			help("Give one of these params a plain value.")
 	case p.state == unevaluated && len(v.pending) == maxChain:
-		v.report("E037", sym.name.Span, "more than %d params that need each other in a row", maxChain)
+		v.report("E037", sym.name.Span,
+			"More than %d params are defined in terms of each other in one chain.", maxChain).
+			help("Give some of them plain values.")
 		p.state = done
 	case p.state == unevaluated:
 		v.pending = append(v.pending, sym)
@@ -61,7 +65,10 @@ func (v *evaluator) param(sym *symbol) quantity {
 		ranged := v.ranged
 		value := v.eval(p.declared)
 		if value.value != nil && !slices.Contains([]dimension{number, duration, rate, requestRate}, value.dim) {
-			v.report("E032", p.declared.Extent(), "a param is a number, a duration, a rate or a probability, got %s", value.dim)
+			v.report("E032", p.declared.Extent(),
+				"Param `%s` must be a number, a duration, a rate or a probability, but it is %s.",
+				sym.name.Text, value.dim).
+				help("Check the units in the calculation.")
 			value = quantity{}
 		}
 		switch {
@@ -117,7 +124,7 @@ func (v *evaluator) guess(q *syntax.Guess) quantity {
 		sym.used = true
 		return v.param(sym)
 	}
-	v.report("E092", q.Span, "no range can stand here").help("write a value")
+	v.report("E092", q.Span, "An uncertainty range is not allowed here.").help("Write a single value.")
 	return quantity{}
 }
 
@@ -133,17 +140,22 @@ func (v *evaluator) sampleRange(sym *symbol, value quantity) quantity {
 	case low.value == nil || high.value == nil:
 		return quantity{}
 	case low.dim != value.dim || high.dim != value.dim:
-		problem("the range of `%s` must be of one kind with its value, %s", sym.name.Text, value.kind())
+		problem("Both bounds of the range of `%s` must be %s, like its value.", sym.name.Text, value.kind()).
+			help("Use the same kind of unit throughout, such as `30m (10m to 90m)`.")
 		return quantity{}
 	case low.value.Cmp(high.value) >= 0:
-		problem("the range of `%s` ends before it starts", sym.name.Text).help("write the lower end first, as in `30m (10m to 90m)`")
+		problem("The range of `%s` must go from a lower value to a higher one.", sym.name.Text).
+			help("Write the lower bound first, such as `30m (10m to 90m)`.")
 		return quantity{}
 	case low.value.Cmp(value.value) > 0 || high.value.Cmp(value.value) < 0:
-		problem("%s lies outside of its range from %s to %s", value, low, high)
+		problem("The value %s is outside its uncertainty range, %s to %s.", value, low, high).
+			help("Change the value, or widen the range to include it.")
 		return quantity{}
 	case low.value.Sign() <= 0 || value.share && high.value.Cmp(one) >= 0:
-		problem("nothing is as certain as an end at %s", map[bool]quantity{true: low, false: high}[low.value.Sign() <= 0]).
-			help("the ends of a range are the 5%% and 95%% quantiles")
+		problem("An uncertainty range cannot have %s as a bound. "+
+			"Its bounds are the 5th and 95th percentiles, not hard limits.",
+			map[bool]quantity{true: low, false: high}[low.value.Sign() <= 0]).
+			help("Use bounds above zero, and below 100%% for a probability.")
 		return quantity{}
 	}
 	p.low, p.high = low, high
@@ -181,8 +193,9 @@ func quantile(low, high *big.Rat, share float64, probability bool) *big.Rat {
 func (v *evaluator) setting(sym *symbol, q syntax.Quantity, dim dimension) quantity {
 	value := v.eval(q)
 	if value.value != nil && value.dim != dim {
-		v.report("E071", q.Extent(), "param `%s` is %s, got %s", sym.name.Text, dim, value.kind()).
-			related(v.declared(sym)).help("%s", dimensions[dim].hint)
+		v.report("E071", q.Extent(), "Param `%s` is %s, so it cannot be set to %s.", sym.name.Text, dim, value.kind()).
+			related(v.declared(sym)).
+			help("%s", dimensions[dim].hint)
 		return quantity{}
 	}
 	return value
@@ -202,7 +215,9 @@ func (b *builder) overrides(root *space, statements []syntax.Statement, opts Opt
 	for _, s := range syntax.OfType[*syntax.Scenario](statements) {
 		name := s.Title.Value()
 		if first := scenarios[name]; first != nil {
-			b.report("E020", s.Title.Span, "scenario %q is declared twice", name).related(b.pos(first.Title.Span), "first declared here")
+			b.report("E020", s.Title.Span, "Scenario %q is declared twice.", name).
+				related(b.pos(first.Title.Span), "first declared here").
+				help("Rename or delete one of them.")
 			continue
 		}
 		scenarios[name] = s
@@ -211,11 +226,13 @@ func (b *builder) overrides(root *space, statements []syntax.Statement, opts Opt
 	switch chosen := scenarios[opts.Scenario]; {
 	case opts.Scenario == "":
 	case chosen == nil:
-		names, d := slices.Sorted(maps.Keys(scenarios)), b.report("E070", syntax.Span{}, "unknown scenario %q", opts.Scenario)
+		names := slices.Sorted(maps.Keys(scenarios))
+		d := b.report("E070", syntax.Span{}, "The model has no scenario %q.", opts.Scenario)
+		d.help("Declare it, such as `scenario %q { PARAM = VALUE }`.", opts.Scenario)
 		if near := model.Nearest(opts.Scenario, names); near != "" {
-			d.help("did you mean %q?", near)
+			d.help("Did you mean %q?", near)
 		} else if len(names) > 0 {
-			d.help("the file has %s", strings.Join(names, ", "))
+			d.help("Choose one of its scenarios: %s.", strings.Join(names, ", "))
 		}
 	default:
 		for _, set := range chosen.Settings {
@@ -237,10 +254,8 @@ func (b *builder) overrides(root *space, statements []syntax.Statement, opts Opt
 			b.outside = append(b.outside, &syntax.Setting{Span: at, Param: param, Value: given[len(given)-1].value})
 			continue
 		}
-		d := b.report("E072", at, "param `%s` expects a value, got `%s`", name, opts.Set[name]).help("write one quantity, as in 4, 99.9%% or 30m")
-		if len(errs) > 0 {
-			d.Help = errs[0].Message
-		}
+		b.report("E072", at, "Param `%s` cannot be set to `%s`, which is not a valid value.", name, opts.Set[name]).
+			help("Write one value, such as `4`, `99.9%%` or `30m`.")
 	}
 	return given
 }
@@ -264,7 +279,7 @@ func (b *builder) setParams() {
 	}
 	for sym := range b.all() {
 		if use, ok := sym.decl.(*syntax.Use); ok && len(sym.inner) > 0 {
-			b.checkSettings(use.Settings, sym.inner[0], "by a `use`")
+			b.checkSettings(use.Settings, sym.inner[0], " in this `use`")
 		}
 	}
 	b.here = b.root
@@ -275,7 +290,7 @@ func (b *builder) setParams() {
 	for _, s := range b.statements {
 		switch set := s.Statement.(type) {
 		case *syntax.Scenario:
-			b.checkSettings(set.Settings, b.root, "in a scenario")
+			b.checkSettings(set.Settings, b.root, " in this scenario")
 		case *syntax.Set:
 			sets[s.in] = append(sets[s.in], set.Setting)
 		}
@@ -284,7 +299,7 @@ func (b *builder) setParams() {
 		if list := sets[s.in]; list != nil {
 			delete(sets, s.in)
 			restore := b.within(s.in)
-			b.checkSettings(list, s.in, "in a row")
+			b.checkSettings(list, s.in, "")
 			restore()
 		}
 	}
@@ -296,7 +311,9 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *space, where str
 	for _, set := range settings {
 		name := refText(set.Param)
 		if first := seen[name]; first != nil {
-			b.report("E055", set.Span, "`%s` is set twice %s", name, where).related(b.pos(first.Span), "set here first")
+			b.report("E055", set.Span, "`%s` is set twice%s.", name, where).
+				related(b.pos(first.Span), "first set here").
+				help("Keep only one of the two values.")
 			continue
 		}
 		seen[name] = set
@@ -312,7 +329,9 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *space, where str
 				b.setting(sym, set.Value, sym.param.value.dim)
 			}
 		case sym != nil && b.files[at.Pos.Filename] != nil && !b.broken[name]:
-			b.report("E071", at, "only params are set, got the %s `%s`", sym.kind, name).related(b.declared(sym))
+			b.report("E071", at, "`%s` is a %s, but only params can be set.", name, sym.kind).
+				related(b.declared(sym)).
+				help("Declare a param for the value that you want to change, and set that param.")
 		default:
 			b.unknownParam(name, at)
 		}
@@ -323,7 +342,7 @@ func (b *builder) unknownParam(name string, at syntax.Span) {
 	if b.broken[name] {
 		return
 	}
-	d := b.report("E071", at, "unknown param `%s`", name)
+	d := b.report("E071", at, "The model has no param `%s`.", name)
 	if b.spellingSearches++; b.spellingSearches > maxSpellingSearches {
 		return
 	}
@@ -333,11 +352,6 @@ func (b *builder) unknownParam(name string, at syntax.Span) {
 			names = append(names, sym.full)
 		}
 	}
-	if near := model.Nearest(name, names); near != "" {
-		d.help("did you mean `%s`?", near)
-	} else if len(names) == 0 {
-		d.help("the file has no params; declare one as in `param pods = 4`")
-	} else {
-		d.help("declare it as in `param %s = 4`", name)
-	}
+	d.help("Declare it with `param %s = VALUE` where it is used.", name[strings.LastIndex(name, ".")+1:])
+	b.suggestName(d, name, names)
 }

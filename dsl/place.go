@@ -121,7 +121,7 @@ func (b *builder) refuseUnknownDomain(ref *syntax.Ref, size string) bool {
 		return false
 	}
 	b.misplaced = true
-	d := b.report("E021", ref.Span, "unknown name `%s`", name)
+	d := b.report("E021", ref.Span, "Failure domain `%s` is not declared.", name)
 	var names []string
 	for s := b.here; s != nil; s = s.around {
 		for _, sym := range s.list {
@@ -130,11 +130,8 @@ func (b *builder) refuseUnknownDomain(ref *syntax.Ref, size string) bool {
 			}
 		}
 	}
-	if near := model.Nearest(name, names); near != "" {
-		d.help("did you mean domain `%s`?", near)
-	} else {
-		d.help("say how it fails, as in `domain %s[%s] { fails every 3y repair 2h }`", strings.TrimSuffix(name, "s"), size)
-	}
+	d.help("Declare it, such as `domain %s[%s] { fails every 3y repair 2h }`.", strings.TrimSuffix(name, "s"), size)
+	b.suggestName(d, name, names)
 	return true
 }
 
@@ -152,8 +149,11 @@ func (b *builder) spread(s *syntax.Spread) *place {
 		}
 		if p.many && len(s.Places) > 1 {
 			b.misplaced = true
-			d := b.report("E023", ref.Span, "`%s` is %d places, and the others are places beside them", refText(ref), p.count)
-			d.help("write `in %s`, and in the service `needs` for what takes all down together", refText(ref))
+			d := b.report("E023", ref.Span,
+				"`%s` is an array of %d domains, so it cannot be listed together with other domains after `in`.",
+				refText(ref), p.count)
+			d.help("Write only `in %s`. If another domain takes down all replicas, "+
+				"add it to the service with `needs`.", refText(ref))
 			return nil
 		}
 		for i := range p.count {
@@ -167,10 +167,13 @@ func (b *builder) spread(s *syntax.Spread) *place {
 	if s.Size == nil {
 		return all
 	}
-	count := b.whole(s.Size, "the number of places", 1, maxParts)
+	count := b.whole(s.Size, "The number of domains", 1, maxParts)
 	if count > all.count {
 		b.misplaced = true
-		b.report("E025", s.Span, "`%s` has %d members, got %d places", refText(s.Places[0]), all.count, count).related(b.declared(all.symbol))
+		b.report("E025", s.Span,
+			"There are only %d of `%s`, but %d are requested here.", all.count, refText(s.Places[0]), count).
+			related(b.declared(all.symbol)).
+			help("Use at most %d, or declare more.", all.count)
 		return nil
 	}
 	all.count = count
@@ -184,7 +187,9 @@ func (b *builder) applyComponentNeeds() {
 		for _, need := range needsOf(d) {
 			ref, ok := need.X.(*syntax.Ref)
 			if !ok || need.Via != nil || need.Demand != nil || need.Hits != nil || need.Switch != nil || need.Detect != nil || need.Optional != nil {
-				b.report("E046", need.Span, "a component can need only components and domains").help("say it of the service that needs `%s`", sym.name.Text)
+				b.report("E046", need.Span,
+					"A component's `needs` can only list components and domains by name, without options.").
+					help("Move this dependency to the service that uses `%s`.", sym.name.Text)
 				continue
 			}
 			p := b.place(ref)
@@ -212,8 +217,10 @@ func (b *builder) refuseArray(sym *symbol, p *place, ref *syntax.Ref, keyword st
 	if !p.many || sym.array || sym.template() {
 		return false
 	}
-	b.report("E047", ref.Span, "`%s` is one %s, got `%s`, an array of %d domains", sym.name.Text, sym.kind, refText(ref), p.count).
-		related(b.declared(p.symbol)).help("name one of them, as in `%s %s[1]`", keyword, p.symbol.name.Text)
+	b.report("E047", ref.Span,
+		"`%s` is a single %s, but `%s` is an array of %d domains.", sym.name.Text, sym.kind, refText(ref), p.count).
+		related(b.declared(p.symbol)).
+		help("Choose one of them, such as `%s %s[1]`.", keyword, p.symbol.name.Text)
 	return true
 }
 
@@ -250,8 +257,10 @@ func (b *builder) place(ref *syntax.Ref) *place {
 	}
 	if r.symbol.kind != domainKind {
 		b.misplaced = true
-		b.report("E046", ref.Span, "a place is a domain, got the %s `%s`", r.symbol.kind, refText(ref)).
-			related(b.declared(r.symbol)).help("declare `domain %s { ... }` instead: it can fail like a component", r.symbol.name.Text)
+		b.report("E046", ref.Span, "`%s` is a %s, but a failure domain is needed here.", refText(ref), r.symbol.kind).
+			related(b.declared(r.symbol)).
+			help("Declare it as `domain %s { ... }`, or make it a dependency of a service with `needs`.",
+				r.symbol.name.Text)
 		return nil
 	}
 	r.symbol.holds = true
@@ -296,12 +305,16 @@ func (b *builder) checkPlace(parts span, at syntax.Span, in *space) {
 		if home == model.None || b.inDomain(p.Place, home) {
 			continue
 		}
-		other := "none"
+		other := "no domain"
 		if p.Place != model.None {
 			other = "`" + b.sys.Parts[p.Place].Name + "`"
 		}
-		b.report("E087", at, "`%s` is declared in `%s` and placed in %s", p.Name, b.sys.Parts[home].Name, other).
-			related(b.sys.Parts[home].Pos, "what is declared in it is in it").help("name a domain that is in `%s`, or declare it outside", b.sys.Parts[home].Name)
+		b.report("E087", at,
+			"`%s` cannot be in two unrelated domains: it is declared in `%s` but placed in %s.",
+			p.Name, b.sys.Parts[home].Name, other).
+			related(b.sys.Parts[home].Pos, "the domain that it is declared in").
+			help("Place it in a domain inside `%s`, or move the declaration out of that domain.",
+				b.sys.Parts[home].Name)
 		return
 	}
 }
@@ -326,8 +339,10 @@ func (b *builder) checkNeededPlace(template *symbol, where *place, copies int, a
 			around = b.sys.Parts[around].Place
 		}
 		if around == model.None {
-			b.report("E046", at, "`%s` needs `%s`, but a copy is put into `%s`, and a part lies in one domain", template.name.Text, name, b.sys.Parts[where.at(i)].Name).
-				help("say `needs %s` in the service, or name a place that lies in `%[1]s`", name)
+			b.report("E046", at,
+				"A replica of `%s` is placed in `%s`, which is outside `%s`, the domain that it needs. "+
+					"A component can be in only one domain.", template.name.Text, b.sys.Parts[where.at(i)].Name, name).
+				help("Move `needs %s` from the component to the service, or place the replicas inside `%[1]s`.", name)
 			return
 		}
 	}
@@ -336,8 +351,11 @@ func (b *builder) checkNeededPlace(template *symbol, where *place, copies int, a
 // noteUnevenSpread adds a note if an array of domains cannot be spread evenly over the domains around it.
 func (b *builder) noteUnevenSpread(sym *symbol, p *place) {
 	name, around, count := sym.name.Text, p.symbol.name.Text, sym.parts.count
-	b.report("N306", sym.name.Span, "`%s` are %d in all, in turn in one `%s` after the other: %d in `%s`", name, count, around, (count+p.count-1)/p.count, b.sys.Parts[p.at(0)].Name).
-		help("for %d in each write `domain %s[%d] { ... domain %s[%[1]d] { ... } }`, and `in %[2]s.%[4]s`", count, around, p.count, name)
+	b.report("N306", sym.name.Span,
+		"`%s[%d]` means %[2]d in total, not %[2]d per `%s`. They are spread unevenly, with %d in `%s`.",
+		name, count, around, (count+p.count-1)/p.count, b.sys.Parts[p.at(0)].Name).
+		help("For %d per `%s`, nest them as `domain %[2]s[%d] { ... domain %s[%[1]d] { ... } }` and write "+
+			"`in %[2]s.%[4]s`.", count, around, p.count, name)
 }
 
 // domainsOf lists a symbol and the domains that it lies in, from the inside out;
@@ -382,6 +400,8 @@ func (b *builder) noteAbandonedPlace(template *symbol) {
 		}
 	}
 	name, domain := template.name.Text, template.place.symbol.name.Text
-	b.report("N316", template.name.Span, "all copies of `%s` are put elsewhere, so nothing goes down with `%s`", name, domain).
-		help("for what takes them down wherever they are, write `needs %s` in the service", domain)
+	b.report("N316", template.name.Span,
+		"Failures of `%s` do not affect `%s`: every replica is placed in another domain, "+
+			"which overrides its declaration.", domain, name).
+		help("If `%s` takes them down wherever they run, add `needs %[1]s` to the service.", domain)
 }

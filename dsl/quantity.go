@@ -34,10 +34,10 @@ var (
 
 // dimensions gives each dimension a name for messages and, for some, a hint on how to write it.
 var dimensions = map[dimension]struct{ name, hint string }{
-	number:        {"a number", "write a number without a unit of time, as in `0.9995`, `99.95%` or `4`"},
-	duration:      {"a duration", "write a unit, as in `30m`, `1h30m` or `20d`"},
-	rate:          {"a rate", "write a rate as in `3/y`, `1e-6/h` or `500 FIT`"},
-	requestRate:   {"a request rate", "write a request rate as in `200 rps`"},
+	number:        {"a number", "Write a number without a unit of time, such as `4` or `99.95%`."},
+	duration:      {"a duration", "Write a duration, such as `30m`, `1h30m` or `20d`."},
+	rate:          {"a rate", "Write a rate, such as `3/y` or `5/w`."},
+	requestRate:   {"a request rate", "Write a request rate, such as `200 rps`."},
 	{requests: 1}: {"a number of requests", ""},
 }
 
@@ -45,7 +45,7 @@ func (d dimension) String() string {
 	if known, ok := dimensions[d]; ok {
 		return known.name
 	}
-	return fmt.Sprintf("a quantity in s^%d requests^%d", d.time, d.requests)
+	return fmt.Sprintf("a value with the unit s^%d requests^%d", d.time, d.requests)
 }
 
 // kind names what the quantity is, as the user wrote it.
@@ -101,7 +101,7 @@ func (q quantity) over(r quantity) quantity {
 func (q quantity) probability() (model.Prob, error) {
 	one := big.NewRat(1, 1)
 	if q.value.Sign() < 0 || q.value.Cmp(one) > 0 {
-		return model.Prob{}, errors.New("expects a probability from 0 to 100%, got " + q.String())
+		return model.Prob{}, errors.New("expected a probability from 0% to 100%, got " + q.String())
 	}
 	p, _ := q.value.Float64()
 	complement, _ := one.Sub(one, q.value).Float64()
@@ -135,23 +135,23 @@ func literal(terms []syntax.Term) (quantity, error) {
 	for i, t := range terms {
 		mantissa, exponent, _ := strings.Cut(strings.ToLower(t.Digits), "e")
 		if len(mantissa) > maxDigits {
-			return fail("", "a number of %d digits, at most %d are read", len(mantissa), maxDigits)
+			return fail("Round it to fewer digits.", "it has %d digits, and the limit is %d", len(mantissa), maxDigits)
 		}
 		if exponent != "" {
 			if e, err := strconv.Atoi(exponent); err != nil || e > syntax.MaxExponent || e < -syntax.MaxExponent {
-				return fail("", "exponent %s, expected one from -%d to %d", exponent, syntax.MaxExponent, syntax.MaxExponent)
+				return fail("Use a less extreme value.", "the exponent %s is not between -%d and %[2]d", exponent, syntax.MaxExponent)
 			}
 		}
 		value, ok := new(big.Rat).SetString(t.Digits)
 		if !ok {
-			return fail("", "`%s` is not a number", t.Digits)
+			return fail("Write a number such as `4`, `0.5` or `1e-6`.", "`%s` is not a number", t.Digits)
 		}
 		q := quantity{value: value}
 		switch unit, known := units[t.Unit]; {
 		case known:
 			q = quantity{value.Mul(value, unit.value), unit.dim, unit.share}
 		case t.Unit == "nines" && value.Cmp(big.NewRat(syntax.MaxExponent, 1)) > 0:
-			return fail("", "at most %d nines", syntax.MaxExponent)
+			return fail("Use fewer nines.", "the limit is %d nines", syntax.MaxExponent)
 		case t.Unit == "nines":
 			one := big.NewRat(1, 1)
 			q = quantity{one.Sub(one, powerOfTen(value)), number, true}
@@ -162,7 +162,7 @@ func literal(terms []syntax.Term) (quantity, error) {
 		case i == 0:
 			total = q
 		case q.dim != duration || total.dim != duration:
-			return fail("as in `1h30m`", "only durations can be joined")
+			return fail("Write one number with one unit, or a duration such as `1h30m`.", "only durations can have several units")
 		default:
 			total.value.Add(total.value, q.value)
 		}
@@ -175,9 +175,9 @@ func unknownUnit(name string) *literalError {
 	for _, u := range syntax.Units {
 		names = append(names, u.Name)
 	}
-	help := "durations are ns us ms s m h d w mo y, rates FIT, request rates rps, probabilities % and nines"
+	help := "For a duration, use `ms`, `s`, `m`, `h`, `d`, `w`, `mo` or `y`."
 	if near := cmp.Or(syntax.Abbreviate(name), model.Nearest(name, names)); near != "" {
-		help = fmt.Sprintf("did you mean `%s`?", near)
+		help = fmt.Sprintf("Did you mean `%s`?", near)
 	}
 	return &literalError{fmt.Sprintf("unknown unit `%s`", name), help}
 }
@@ -216,11 +216,11 @@ func Duration(text string) (float64, error) {
 		return 0, err
 	}
 	if q.dim != duration {
-		return 0, fmt.Errorf("expected a duration as in 30m or 1h30m, got %s", q.kind())
+		return 0, fmt.Errorf("expected a duration such as 30m or 1h30m, got %s", q.kind())
 	}
 	s, ok := q.float()
 	if !ok {
-		return 0, errors.New("the duration is out of range, expected one from 1e-300 s to 1e300 s")
+		return 0, errors.New("the duration is not between 1e-300 s and 1e300 s")
 	}
 	return s, nil
 }
@@ -232,7 +232,7 @@ func Probability(text string) (model.Prob, error) {
 		return model.Prob{}, err
 	}
 	if q.dim != number {
-		return model.Prob{}, fmt.Errorf("expected a probability as in 99.95%% or 0.9995, got %s", q.kind())
+		return model.Prob{}, fmt.Errorf("expected a probability such as 99.95%% or 0.9995, got %s", q.kind())
 	}
 	return q.probability()
 }
@@ -245,7 +245,9 @@ func parseNumber(text string) (quantity, error) {
 	}
 	q, err := literal(terms)
 	if mistake, is := errors.AsType[*literalError](err); is && mistake.help != "" {
-		err = fmt.Errorf("%w; %s", err, mistake.help)
+		// The help is a sentence, but an error is lower case and has no period.
+		hint := strings.ToLower(mistake.help[:1]) + strings.TrimSuffix(mistake.help[1:], ".")
+		err = fmt.Errorf("%w (%s)", err, hint)
 	}
 	return q, err
 }

@@ -15,7 +15,7 @@ import (
 // readErrors records the share of the answers of a component or service that are errors.
 func (b *builder) readErrors(sym *symbol) {
 	if c := atMostOne[*syntax.Errors](b, sym, "errors"); c != nil {
-		if share := b.probability(c.Share, "errors"); share.P > 0 {
+		if share := b.probability(c.Share, "`errors`"); share.P > 0 {
 			b.errors[sym.full] = share
 		}
 	}
@@ -35,12 +35,17 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	cache := slices.ContainsFunc(b.symbols, func(sym *symbol) bool { return sym.kind == cacheKind && sym.node == node })
 	if unlike || share.P > 0 && (cache || n.Kind != model.Pool && (n.Kind != model.Standby || n.K > 1)) {
 		if waits, made := strings.CutPrefix(n.Name, startOf); made {
-			b.reportAt("E094", n.Pos, "`%s` starts when the others have failed, and `errors` are supported there only if all members have the same", waits).
-				help("say `errors` of a service that needs them")
+			b.reportAt("E094", n.Pos,
+				"`errors` is not supported here: `%s` starts on demand, "+
+					"so all its alternatives must have the same error rate.", waits).
+				help("Move `errors` to a service that depends on them.")
 			return model.Prob{}
 		}
-		b.reportAt("E094", n.Pos, "`errors` are supported only for a pool or standby whose members all have the same, not for the members of `%s`", b.sys.NameOf(node)).
-			help("say `errors` of a service that needs it")
+		b.reportAt("E094", n.Pos,
+			"`errors` is not supported for the members of `%s`. "+
+				"It works only in a pool or single-active standby whose members all have the same error rate.",
+			b.sys.NameOf(node)).
+			help("Move `errors` to a service that depends on the group.")
 		return model.Prob{}
 	}
 	if tries := float64(min(n.Retry+1, len(n.Children))); share.P > 0 && tries > 1 {
@@ -133,7 +138,9 @@ func (b *builder) checkCalls() {
 	}
 	for _, node := range b.bareCalls {
 		if n := &b.sys.Nodes[node]; n.Call.Errors.P == 0 {
-			b.reportAt("E056", n.Pos, "`calls` without `over`, the network, or `timeout`").help("write `needs` where nothing gets lost")
+			b.reportAt("E056", n.Pos,
+				"`calls` has no `timeout` and no network (`over`), so it has no lost or late requests to model.").
+				help("Write `needs` for a plain dependency, or add a timeout such as `timeout 500ms`.")
 		}
 	}
 }

@@ -2,6 +2,7 @@ package dsl
 
 import (
 	"cmp"
+	"fmt"
 	"math/big"
 	"slices"
 	"strings"
@@ -28,8 +29,8 @@ func (b *builder) require(r *syntax.Require) {
 		case len(b.broken) > 0: // a system may be among what could not be read
 			b.errorCount++
 		default:
-			b.report("E060", r.Span, "the requirement names no target, and the model does not have exactly one").
-				help("name it, as in `require NAME.availability >= 99.9%%`")
+			b.report("E060", r.Span, "This requirement does not say which service or system it applies to.").
+				help("Put the name before the measure, such as `require NAME.availability >= 99.9%%`.")
 		}
 	} else if head := r.Subject.Path[0]; b.find(head.Text, head.Span, systemKind) != nil {
 		if subject := b.resolve(r.Subject); subject != nil {
@@ -41,8 +42,11 @@ func (b *builder) require(r *syntax.Require) {
 			}
 			if targets == nil {
 				name := refText(r.Subject)
-				b.report("E060", r.Subject.Span, "`%s` is a %s, and only systems, services and stores are reported", name, subject.symbol.kind).
-					related(b.declared(subject.symbol)).help("name it: `system NAME = %s`", name)
+				b.report("E060", r.Subject.Span,
+					"`%s` is a %s, but requirements apply only to services, systems, stores and standbys.",
+					name, subject.symbol.kind).
+					related(b.declared(subject.symbol)).
+					help("Declare `system NAME = %s`, and put the requirement on that system.", name)
 			}
 		}
 	}
@@ -85,7 +89,9 @@ func (b *builder) measure(q *model.Requirement, m *syntax.Measure, known bool) {
 	q.Measure, q.AtLeast = model.Measure(m.Name.Text), m.Op == ">="
 	if q.Measure == "served" { // until version 2 of the results
 		q.Measure = model.Availability
-		b.report("N312", m.Name.Span, "`served` is called `availability` now").edit(b.pos(m.Name.Span), string(q.Measure))
+		b.report("N312", m.Name.Span, "`served` is the old name of `availability`.").
+			edit(b.pos(m.Name.Span), string(q.Measure)).
+			help("Write `availability` instead.")
 	}
 	if read := model.Measure(syntax.ReadAs(m.Name.Text)); slices.Contains(model.Measures(), read) {
 		q.Measure = read
@@ -95,36 +101,47 @@ func (b *builder) measure(q *model.Requirement, m *syntax.Measure, known bool) {
 		for _, m := range model.Measures() {
 			names = append(names, string(m))
 		}
-		d := b.report("E061", m.Name.Span, "unknown measure `%s`", m.Name.Text).help("the measures are %s", strings.Join(names, ", "))
-		if m.Name.Text == "uptime" {
-			d.help("`availability` is the share of requests that get a right answer, `time_up` the share of time in which all of them do")
-		} else if near := model.Nearest(m.Name.Text, names); b.here.lookup(m.Name.Text) != nil {
-			d.help("say what of it, as in `%s.availability`", m.Name.Text)
-		} else if near != "" {
-			d.help("did you mean `%s`?", near)
+		d := b.report("E061", m.Name.Span, "`%s` is not a measure that a requirement can check.", m.Name.Text)
+		switch {
+		case m.Name.Text == "uptime":
+			d.help("Write `availability` for the share of requests that succeed, " +
+				"or `time_up` for the share of time that the service is up.")
+		case strings.EqualFold(m.Name.Text, "mttr"):
+			d.help("For the average length of an outage, write `%s`.", model.MeanOutage)
+		case b.here.lookup(m.Name.Text) != nil:
+			d.help("Add a measure to the name, such as `%s.availability`.", m.Name.Text)
+		default:
+			d.help("Use a measure such as `availability`, `downtime`, `outages` or `mttf`.")
+			b.suggestName(d, m.Name.Text, names)
 		}
 		return
 	}
 	if known && q.Measure.OfData() {
 		if t := b.sys.Targets[q.Target]; b.sys.StoreOf(t) == nil {
-			d := b.report("E062", m.Name.Span, "only a store has `%s`, got the %s `%s`", m.Name.Text, t.Kind, t.Name)
-			if store, _, half := strings.Cut(t.Name, "."); half {
-				d.help("ask it of `%s`", store)
+			d := b.report("E062", m.Name.Span,
+				"`%s` applies only to a whole `store`, which `%s` is not.", m.Name.Text, t.Name).
+				help("Put the requirement on a `store`, or use a measure such as `availability`.")
+			if store, _, half := strings.Cut(t.Name, "."); half && t.Kind == string(storeKind) {
+				d.help("Put the requirement on the whole store: `%s.%s`.", store, m.Name.Text)
 			}
 			return
 		}
 	}
 	if m.Against != nil {
-		b.report("E062", m.Against.Span, "a measure is held against a value, got another measure, `%s`", refText(m.Against)).help("`nines eval` shows both; write the value that `%s` has to reach", m.Name.Text)
+		b.report("E062", m.Against.Span,
+			"A requirement must compare a measure with a fixed value, but `%s` is another measure.",
+			refText(m.Against)).
+			help("Write the value that `%s` must reach. `nines eval` shows both measures.", m.Name.Text)
 		return
 	}
 	mistakes := b.errorCount
 	switch {
 	case m.At == nil:
 	case q.Measure.TakesTime():
-		q.At = b.positive(m.At, string(q.Measure), duration)
+		q.At = b.positive(m.At, fmt.Sprintf("The time of `%s`", q.Measure), duration)
 	default:
-		b.report("E062", m.At.Extent(), "`%s` takes no time, got one", q.Measure).help("write `%s`", q.Measure)
+		b.report("E062", m.At.Extent(), "`%s` does not take a time in parentheses.", q.Measure).
+			help("Write `%s` without the parentheses.", q.Measure)
 	}
 	b.bound(q, m.Bound)
 	if m.Window != nil {
@@ -132,16 +149,24 @@ func (b *builder) measure(q *model.Requirement, m *syntax.Measure, known bool) {
 	}
 	switch {
 	case m.Confidence == nil && m.Window != nil:
-		b.report("E063", m.Window.Extent(), "`in` needs `with`, the share of such windows in which it must hold").help("as in `>= 99.9%% in 30d with 95%%`; without `in` the mean of all times is meant")
+		b.report("E063", m.Window.Extent(),
+			"`in %s` does not say how many of these windows must meet the SLO.", syntax.Written(m.Window)).
+			help("Add the share of windows, such as `in %s with 95%%`.", syntax.Written(m.Window))
 	case m.Confidence == nil:
 	case q.Measure != model.Downtime:
-		b.report("E063", m.Confidence.Extent(), "`with` belongs to downtime and to availability `in` a time, got it with `%s`", q.Measure).
-			help("as in `availability >= 99.9%% in 30d with 95%%`")
+		b.report("E063", m.Confidence.Extent(),
+			"`with` gives the share of time windows that must meet an SLO, "+
+				"but this `%s` requirement has no window.", q.Measure).
+			help("Use it with an SLO per window, such as `availability >= 99.9%% in 30d with 95%%`.")
 	case window(m.Bound) == "" && m.Window == nil:
-		b.report("E063", m.Bound.Extent(), "`with` needs a window").help("as in `20m/mo with 95%%`")
+		b.report("E063", m.Bound.Extent(),
+			"`with` gives the share of time windows that must meet an SLO, "+
+				"but this limit does not show its window.").
+			help("Write the limit per window, such as `20m/mo with 95%%`.")
 	default:
 		if q.Confidence = b.probability(m.Confidence, "`with`"); (q.Confidence.P == 0) != (q.Confidence.Q == 0) {
-			b.report("E063", m.Confidence.Extent(), "`with` needs a share above 0 and below 100%%")
+			b.report("E063", m.Confidence.Extent(), "`with` must be above 0%% and below 100%%.").
+				help("Use a share of windows such as `with 95%%` or `with 99.9%%`.")
 		}
 	}
 	if b.errorCount > mistakes {
@@ -153,16 +178,20 @@ func (b *builder) measure(q *model.Requirement, m *syntax.Measure, known bool) {
 	}
 	switch {
 	case q.AtLeast && q.Bound.P == 0 || !q.AtLeast && bounded && q.Bound.P >= most:
-		b.report("W105", m.Span, "the requirement always holds").help("no value of %s can break it", q.Measure)
+		b.report("W105", m.Span,
+			"This requirement can never be missed: every possible value of `%s` meets it.", m.Name.Text).
+			help("Use a stricter limit.")
 	case q.AtLeast != q.Measure.MoreIsBetter():
-		b.report("W106", m.Span, "%s is bounded from its good side", q.Measure).help("did you mean `%s`?", map[bool]string{true: "<=", false: ">="}[q.AtLeast])
+		b.report("W106", m.Span,
+			"The comparison looks reversed: this requirement is missed when `%s` gets better.", m.Name.Text).
+			help("Did you mean `%s`?", map[bool]string{true: "<=", false: ">="}[q.AtLeast])
 	}
 }
 
 // bound reads the bound of a requirement. A bound on downtime is a share of time, such as `4h/y`, and is converted to
 // seconds per window.
 func (b *builder) bound(q *model.Requirement, bound syntax.Quantity) {
-	what, dim := string(q.Measure), number
+	what, dim := "`"+string(q.Measure)+"`", number
 	var got quantity
 	switch {
 	case q.Measure.Unit() == "s/y":
@@ -173,12 +202,15 @@ func (b *builder) bound(q *model.Requirement, bound syntax.Quantity) {
 			bound = &syntax.Per{Span: bound.Extent(), X: bound, Unit: &syntax.Name{Text: "y"}}
 			got = b.eval(bound)
 		} else if literal || got.dim != number {
-			b.report("E031", bound.Extent(), "%s expects a duration per year, month, week or day, got %s", what, got.kind()).
-				help("as in `4h/y` or `20m/mo`")
+			b.report("E031", bound.Extent(),
+				"%s must be a duration per year, month, week or day, but this is %s.", what, got.kind()).
+				help("Write a limit such as `4h/y` or `20m/mo`.")
 			return
 		}
 	case q.Measure.Unit() == "1" && window(bound) != "":
-		b.report("E031", bound.Extent(), "%s expects a number, got a rate", what).help("for each time of a month write `>= 99.9%% in 30d with 95%%`, with the share of them in which it must hold")
+		b.report("E031", bound.Extent(), "%s must be a plain number or percentage, not a value per period.", what).
+			help("For an SLO over 30-day windows, say how many of the windows must meet it, " +
+				"such as `>= 99.9%% in 30d with 95%%`.")
 		return
 	case q.Measure.Unit() == "1" && q.Measure != model.Nines:
 		q.Bound = b.probability(bound, what)
@@ -196,10 +228,12 @@ func (b *builder) bound(q *model.Requirement, bound syntax.Quantity) {
 	}
 	switch {
 	case q.Measure == model.Nines && got.share:
-		b.report("E031", bound.Extent(), "nines expects a plain number, got %s", got).help("as in `>= 3.5`, or write `availability` instead of `nines`")
+		b.report("E031", bound.Extent(), "`nines` must be a plain number, but this is the probability %s.", got).
+			help("Write a number of nines, such as `nines >= 3.5`, or use `availability` instead.")
 		return
 	case got.value.Sign() < 0:
-		b.report("E034", bound.Extent(), "%s is never negative, got %s", what, got)
+		b.report("E034", bound.Extent(), "%s cannot be negative, but the limit is %s.", what, got).
+			help("Use a limit of zero or more.")
 		return
 	case q.Measure.Unit() == "s/y":
 		period, _ := parseNumber(cmp.Or(window(bound), "1y")) // read by eval before
@@ -235,7 +269,9 @@ func (b *builder) window(q *model.Requirement, m *syntax.Measure) {
 	case q.Measure == model.Unavailability && !q.AtLeast:
 		lost = q.Bound.P
 	default:
-		b.report("E063", m.Window.Extent(), "`in` belongs to `availability >=`, got it with `%s %s`", q.Measure, m.Op).help("as in `availability >= 99.9%% in 30d with 95%%`")
+		b.report("E063", m.Window.Extent(),
+			"`in` works only with `availability >=` or `unavailability <=`, not with `%s %s`.", q.Measure, m.Op).
+			help("Write an SLO per window as `availability >= 99.9%% in 30d with 95%%`.")
 		return
 	}
 	q.Measure, q.AtLeast, q.Window = model.Downtime, false, b.positive(m.Window, "`in`", duration)
@@ -248,7 +284,8 @@ func (b *builder) survival(s *syntax.Survives) *model.Survival {
 	var parts []int
 	if s.Kind != "" {
 		if !s.Any {
-			b.report("E064", s.Span, "expected `any %s`, got `%s`", s.Kind, s.Kind).help("`survives any %s` takes each one down in turn", s.Kind)
+			b.report("E064", s.Span, "`survives %s` is missing the word `any`.", s.Kind).
+				help("Write `survives any %s` to check the loss of each one in turn.", s.Kind)
 		}
 		kind := map[string]model.PartKind{"component": model.Component, "domain": model.Domain}[s.Kind]
 		for i := range b.sys.Parts {
@@ -260,11 +297,16 @@ func (b *builder) survival(s *syntax.Survives) *model.Survival {
 	} else if r, name := b.resolve(s.What), refText(s.What); r != nil {
 		switch {
 		case r.nodes != nil:
-			b.report("E022", s.What.Span, "expected a component or a domain, got the %s `%s`", r.symbol.kind, name).
-				related(b.declared(r.symbol)).help("name what fails, as in `survives any component`")
+			b.report("E022", s.What.Span,
+				"`%s` is a %s, but `survives` takes a component or a domain.", name, r.symbol.kind).
+				related(b.declared(r.symbol)).
+				help("Name the component or domain that fails, or write `survives any component`.")
 		case r.many && !s.Any && !r.symbol.template():
-			b.report("E023", s.What.Span, "expected one thing, got `%s`, an array of %d", name, r.count()).
-				related(b.declared(r.symbol)).help("write `survives any %s`, or `survives any %d of %s`", name, r.count(), name)
+			b.report("E023", s.What.Span,
+				"`%s` is an array of %d, so `survives` must say how many of them fail.", name, r.count()).
+				related(b.declared(r.symbol)).
+				help("Write `survives any %s` for one at a time, or `survives any %d of %s` for all at once.",
+					name, r.count(), name)
 		default:
 			parts = b.parts(r, s.What)
 		}
@@ -278,7 +320,10 @@ func (b *builder) survival(s *syntax.Survives) *model.Survival {
 		for _, ref := range s.Except {
 			some := b.partsOf(ref)
 			if b.errorCount == mistakes && parts != nil && !slices.ContainsFunc(some, func(part int) bool { return among[part] }) {
-				b.report("W118", ref.Span, "`%s` is not among what must be survived, so `except` changes nothing", refText(ref))
+				b.report("W118", ref.Span,
+					"`except %s` has no effect: it is not among the failures that this requirement checks.",
+					refText(ref)).
+					help("Remove it from `except`.")
 			}
 			for _, part := range some {
 				spared[part] = true
@@ -287,14 +332,17 @@ func (b *builder) survival(s *syntax.Survives) *model.Survival {
 		parts = slices.DeleteFunc(parts, func(part int) bool { return spared[part] })
 	}
 	if s.K != nil {
-		count = b.whole(s.K, "any k of", 1, maxParts)
+		count = b.whole(s.K, "The number after `any`", 1, maxParts)
 	} else if !s.Any {
 		count = len(parts)
 	}
 	// Of a kind there may be more parts than could be read.
 	more := s.Kind != "" && (len(b.broken) > 0 || slices.ContainsFunc(b.symbols, func(sym *symbol) bool { return !sym.known }))
 	if b.errorCount == mistakes && !more && (count > len(parts) || len(parts) == 0) {
-		b.report("E064", s.Span, "%d of %d parts can never be down", count, len(parts)).help("name more parts, or except fewer")
+		b.report("E064", s.Span,
+			"This requirement cannot be checked: the number of failures to survive is %d, "+
+				"but the number of matching components or domains is %d.", count, len(parts)).
+			help("Ask for fewer failures, or include more components or domains.")
 	}
 	return &model.Survival{Count: count, Parts: parts}
 }

@@ -31,6 +31,29 @@ const (
 	linkKind        kind = "link" // of a network, which has no name
 )
 
+// String returns the noun for the kind in messages. It reads well after "a".
+func (k kind) String() string {
+	switch k {
+	case letKind:
+		return "`let` expression"
+	case useKind:
+		return "used file"
+	case maintenanceKind:
+		return "maintenance window"
+	case "vote", "bft":
+		return "`" + string(k) + "` group"
+	}
+	return string(k)
+}
+
+// members returns the words for the members of a group of this kind.
+func (k kind) members() string {
+	if k == serviceKind {
+		return "the instances of a service"
+	}
+	return "the members of a " + k.String()
+}
+
 // A symbol is what a name of the file stands for.
 type symbol struct {
 	kind  kind
@@ -85,6 +108,14 @@ type copies struct {
 // template reports whether a component is used only as `P x n`.
 func (s *symbol) template() bool {
 	return s.kind == componentKind && !s.array && s.copied && !s.single
+}
+
+// asDependency returns the text after `needs` that makes a service depend on the component, which is called name there.
+func (s *symbol) asDependency(name string) string {
+	if s.array {
+		return "all of " + name
+	}
+	return name
 }
 
 // scope is all that is declared, in the order of the file, copy after copy.
@@ -158,13 +189,13 @@ func (s *scope) find(name string, at syntax.Span, wanted kind) *symbol {
 		s.errorCount++
 		return nil
 	}
-	d := s.report("E021", at, "unknown name `%s`", name)
+	d := s.report("E021", at, "`%s` is not declared.", name)
 	if s.spellingSearches++; s.spellingSearches > maxSpellingSearches {
 		return nil
 	}
 	for i, c := range name {
 		if c == '-' && s.isValue(name[:i]) && s.isValue(name[i+1:]) {
-			d.help("a minus sign has a space on both sides: `%s - %s`", name[:i], name[i+1:])
+			d.help("To subtract, put spaces around the minus sign: `%s - %s`.", name[:i], name[i+1:])
 			return nil
 		}
 	}
@@ -181,21 +212,23 @@ func (s *scope) find(name string, at syntax.Span, wanted kind) *symbol {
 	number := 1 + slices.Index(numerals, name)
 	switch {
 	case wanted == paramKind && unit != "":
-		d.help("write how many, as in `1%s` or `3/%[1]s`", unit)
+		d.help("Add a number to the unit, such as `1%s` or `3/%[1]s`.", unit)
 	case wanted == paramKind && number > 0:
-		d.help("write `%d`", number)
+		d.help("Write it as a digit: `%d`.", number)
 	case name == "any" || name == "all" || name == "one":
-		d.help("write `any of zone` or `all of zone`, and what must be survived `any zone`")
+		d.help("Write `any of NAME` or `all of NAME`. In a requirement, write `survives any NAME`.")
+	case wanted == paramKind && syntax.Weekday(name) >= 0:
+		d.help("Write a duration instead of a weekday, such as `1w`.")
 	case near != "":
-		d.help("did you mean %s `%s`?", s.here.lookup(near).kind, near)
+		s.suggestName(d, name, names).help("Did you mean the %s `%s`?", s.here.lookup(near).kind, near)
 	case wanted == paramKind:
-		d.help("declare it, as in `param %s = 4`", name)
+		d.help("Write a value here, or declare it with `param %s = VALUE`.", name)
 	case wanted == componentKind:
-		d.help("declare it, as in `component %s { fails every 90d repair 1h }`", name)
+		d.help("Declare it, such as `component %s { fails every 90d repair 1h }`.", name)
 	case wanted == systemKind:
-		d.help("declare it, as in `system %s = ...`", name)
+		d.help("Name an existing service or system, or declare it with `system %s = ...`.", name)
 	default:
-		d.help("declare it, as in `%s %s { ... }`", wanted, name)
+		d.help("Declare it with `%s %s { ... }`.", wanted, name)
 	}
 	return nil
 }
@@ -280,10 +313,10 @@ func (b *builder) resolve(ref *syntax.Ref) *referent {
 				b.errorCount++
 				return nil
 			}
-			d := b.report("E021", next.Span, "nothing in `%s` is called `%s`", first.name.Text, next.Text).related(b.declared(first))
-			if near := model.Nearest(next.Text, slices.Sorted(maps.Keys(spaces[0].names))); near != "" {
-				d.help("did you mean `%s`?", near)
-			}
+			d := b.report("E021", next.Span, "`%s` does not contain anything named `%s`.", first.name.Text, next.Text).
+				related(b.declared(first)).
+				help("Use a name that is declared in `%s`.", first.name.Text)
+			b.suggestName(d, next.Text, slices.Sorted(maps.Keys(spaces[0].names)))
 			return nil
 		}
 		found = make([]*symbol, len(spaces))
@@ -317,27 +350,26 @@ func (b *builder) refuseIndex(at syntax.Segment, example string) {
 	if n, ok := at.Index.(*syntax.Number); ok {
 		index = n.Text
 	}
-	b.report("E024", at.Span, "an index of `%s`, and there is one in each member of the array before it", at.Text).
-		help("write `%s%s[%s]`", example, at.Text, index)
+	b.report("E024", at.Span, "This index is ambiguous: every member of the outer array has its own `%s`.", at.Text).
+		help("Give the outer array an index too, such as `%s%s[%s]`.", example, at.Text, index)
 }
 
 // refuseOne refuses the index of what is no array.
 func (b *builder) refuseOne(sym *symbol, at syntax.Segment) {
-	b.report("E024", at.Span, "`%s` is one %s, got an index", at.Text, sym.kind).
-		related(b.declared(sym)).help("write `%s`, or declare an array: `%s %s[3]`", at.Text, sym.kind, at.Text)
+	b.report("E024", at.Span, "`%s` is a single %s, so it cannot have an index.", at.Text, sym.kind).
+		related(b.declared(sym)).
+		help("Write `%s` without the index, or declare it as an array: `%s %s[3]`.", at.Text, sym.kind, at.Text)
 }
 
 // index returns that of a segment among so many members, from 1; 0 after a mistake.
 func (b *builder) index(sym *symbol, at syntax.Segment, count int) int {
-	i := b.whole(at.Index, "an index", 1, maxParts)
+	i := b.whole(at.Index, "An index", 1, maxParts)
 	if i <= count {
 		return i
 	}
-	written := "of that value"
-	if n, ok := at.Index.(*syntax.Number); ok {
-		written = n.Text
-	}
-	b.report("E025", at.Span, "`%s` has %d members, got index %s", at.Text, count, written).related(b.declared(sym))
+	b.report("E025", at.Span, "Index %d is out of range: the last one is `%s[%d]`.", i, at.Text, count).
+		related(b.declared(sym)).
+		help("Use an index from 1 to %d.", count)
 	return 0
 }
 
@@ -349,7 +381,8 @@ func (b *builder) member(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *r
 		b.errorCount++
 		return nil
 	case len(path) > 2 || len(path) == 2 && head.Index != nil:
-		b.report("E021", ref.Span, "nothing is called `%s`", refText(ref)).help("copies are called as in `%s.pod[1]`", sym.name.Text)
+		b.report("E021", ref.Span, "`%s` does not refer to anything in the model.", refText(ref)).
+			help("To name a replica, write `%s.COMPONENT[1]`.", sym.name.Text)
 		return nil
 	case len(path) == 2:
 		if half, ok := sym.halves[last.Text]; ok && last.Index == nil {
@@ -367,11 +400,14 @@ func (b *builder) member(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *r
 			r.spans = append(r.spans, made.span)
 		}
 		if r.many = true; r.spans == nil {
-			d := b.report("E021", last.Span, "%s `%s` has no `%s`", sym.kind, sym.name.Text, last.Text).related(b.declared(sym))
+			d := b.report("E021", last.Span,
+				"The %s `%s` does not contain anything named `%s`.", sym.kind, sym.name.Text, last.Text).
+				related(b.declared(sym)).
+				help("Write `%s` by itself.", sym.name.Text)
 			if len(sym.halves) > 0 {
-				d.help("a store has `%s.read` and `%s.write`", sym.name.Text, sym.name.Text)
+				d.help("Write `%s.read` or `%s.write`.", sym.name.Text, sym.name.Text)
 			} else if len(sym.made) > 0 {
-				d.help("it made `%s.%s[1]`", sym.name.Text, sym.made[0].template.name.Text)
+				d.help("Name one of its replicas, such as `%s.%s[1]`.", sym.name.Text, sym.made[0].template.name.Text)
 			}
 			return nil
 		}
@@ -386,7 +422,9 @@ func (b *builder) member(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *r
 			return nil
 		}
 	case head.Index != nil:
-		b.report("E024", ref.Span, "`%s` is a %s and has no members to count", head.Text, sym.kind).related(b.declared(sym))
+		b.report("E024", ref.Span, "`%s` is a %s, so it cannot have an index.", head.Text, sym.kind).
+			related(b.declared(sym)).
+			help("Write `%s` without the index.", head.Text)
 		return nil
 	case sym.kind == useKind:
 		inside := "NAME"
@@ -397,10 +435,15 @@ func (b *builder) member(sym *symbol, path []syntax.Segment, ref *syntax.Ref) *r
 				}
 			}
 		}
-		b.report("E022", ref.Span, "expected a part, got the file `%s`", head.Text).related(b.declared(sym)).help("name something in it, as in `%s.%s`", head.Text, inside)
+		b.report("E022", ref.Span, "`%s` is a whole file, but a component or service is needed here.", head.Text).
+			related(b.declared(sym)).
+			help("Name something in the file, such as `%s.%s`.", head.Text, inside)
 		return nil
 	case sym.node == model.None:
-		b.report("E022", ref.Span, "expected a part, got the %s `%s`", sym.kind, head.Text).related(b.declared(sym))
+		b.report("E022", ref.Span,
+			"`%s` is a %s, but something that can be up or down is needed here.", head.Text, sym.kind).
+			related(b.declared(sym)).
+			help("Name a component, domain, group or service.")
 		return nil
 	default:
 		r.nodes = []int{sym.servingNode()}
@@ -448,7 +491,9 @@ func (b *builder) mention(n int, at syntax.Node) bool {
 		return true
 	}
 	if !b.full {
-		b.report("E048", at.Extent(), "parts are mentioned more than %d times in all", maxMentions).help("put what is used often into a group or service")
+		b.report("E048", at.Extent(),
+			"The model is too large: its lists refer to components more than %d times.", maxMentions).
+			help("Put components that are listed repeatedly into one group or service, and refer to that.")
 	}
 	b.full = true
 	b.errorCount++

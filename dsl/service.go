@@ -20,7 +20,7 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 	var streams []*syntax.Deploys
 	var pools []int // of its instances
 	for _, c := range s.Clauses {
-		word, help := "", "keep one of them"
+		word, help := "", "Keep only one of them."
 		switch c := c.(type) {
 		case *syntax.Runs:
 			node, pool := b.runs(sym, c)
@@ -29,13 +29,13 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 			}
 			continue
 		case *syntax.NoDeploys:
-			word, help = "deploys", "say how often it is deployed, or that it is not"
+			word, help = "deploys", "Keep either `deploys` or `no deploys`."
 		case *syntax.Deploys:
 			if _, no := once["deploys"].(*syntax.NoDeploys); !no {
 				streams = append(streams, c)
 				continue
 			}
-			word, help = "deploys", "say how often it is deployed, or that it is not"
+			word, help = "deploys", "Keep either `deploys` or `no deploys`."
 		case *syntax.UpAt:
 			word = "up at"
 		case *syntax.Demand:
@@ -51,8 +51,9 @@ func (b *builder) service(sym *symbol, s *syntax.Service) model.Node {
 			if first == nil {
 				first = streams[0]
 			}
-			b.report("E055", c.Extent(), "service `%s` has a second `%s`", s.Name.Text, word).
-				related(b.pos(first.Extent()), "the first").help("%s", help)
+			b.report("E055", c.Extent(), "Service `%s` has more than one `%s` setting.", s.Name.Text, word).
+				related(b.pos(first.Extent()), "the first one is here").
+				help("%s", help)
 			continue
 		}
 		once[word] = c
@@ -163,7 +164,9 @@ func (b *builder) isNeed(m *syntax.Members) bool {
 func (b *builder) upAt(share syntax.Quantity) float64 {
 	p := b.probability(share, "`up at`")
 	if p == (model.Prob{Q: 1}) {
-		b.report("E034", share.Extent(), "`up at` must be above 0%%, or it is up whatever happens").help("leave it out where every request must be answered")
+		b.report("E034", share.Extent(),
+			"`up at` must be above 0%%. Otherwise the service would count as up even when every request fails.").
+			help("Give the share of requests that must succeed, such as `up at 95%%`, or remove `up at`.")
 	}
 	return p.P
 }
@@ -220,7 +223,9 @@ func (b *builder) need(sym *symbol, need *syntax.Need) int {
 		node = b.failoverNeed(node, need.X, need.Detect, need.Switch, need.Hits)
 	}
 	if need.Via != nil && need.Tolerates != nil {
-		b.report("E093", need.Tolerates.Extent(), "a need takes either `via` or `tolerates`, got both").help("put the need `via` the cache into a service, and tolerate that")
+		b.report("E093", need.Tolerates.Extent(), "One dependency cannot have both `via` and `tolerates`.").
+			help("Move the dependency with `via` into its own service, then write `needs SERVICE tolerates %s`.",
+				syntax.Written(need.Tolerates))
 	} else if node = b.tolerated(node, need.Tolerates); need.Hits != nil && !switched && !b.refuseLength(need) {
 		node = b.partialNeed(node, need.Hits)
 	}
@@ -228,7 +233,9 @@ func (b *builder) need(sym *symbol, need *syntax.Need) int {
 		switch cache := b.find(via.Text, via.Span, cacheKind); {
 		case cache == nil:
 		case cache.kind != cacheKind:
-			b.report("E022", via.Span, "`via` expects a cache, got the %s `%s`", cache.kind, via.Text).related(b.declared(cache))
+			b.report("E022", via.Span, "`%s` is a %s, but `via` takes a cache.", via.Text, cache.kind).
+				related(b.declared(cache)).
+				help("Declare a `cache` with its hit rate, and name that after `via`.")
 		default:
 			node = b.add(model.NewNode(model.Cached, cache.node, node), need)
 			b.cached[node] = cachedNeed{need, cache}
@@ -241,7 +248,7 @@ func (b *builder) need(sym *symbol, need *syntax.Need) int {
 
 // partialNeed builds a dependency that only a share of the requests has.
 func (b *builder) partialNeed(node int, hits syntax.Quantity) int {
-	share := b.probability(hits, "hits")
+	share := b.probability(hits, "`hits`")
 	if share.Q == 0 {
 		return node
 	}
@@ -257,12 +264,14 @@ func (b *builder) partialNeed(node int, hits syntax.Quantity) int {
 // the original node still decides whether enough members are left.
 func (b *builder) failoverNeed(node int, x syntax.Expr, detect, change syntax.Time, hits syntax.Quantity) int {
 	if node == model.None || b.sys.Nodes[node].Kind != model.AtLeast && b.sys.Nodes[node].Kind != model.Pool {
-		b.report("E056", x.Extent(), "requests are switched between several things, got one").help("as in `needs 1 of (a, b) switch 2m`")
+		b.report("E056", x.Extent(),
+			"There is nothing to fail over to: a failover or detection time needs a group of redundant members.").
+			help("List the alternatives, such as `needs 1 of (a, b) failover 2m`.")
 		return model.None
 	}
 	mistakes, late := b.errorCount, 0.0
 	for _, t := range []syntax.Time{detect, change} {
-		if law := b.time(t, "switch", zeroAllowed); law != nil {
+		if law := b.time(t, "`switch`", zeroAllowed); law != nil {
 			late += law.Mean()
 		}
 	}
@@ -270,10 +279,14 @@ func (b *builder) failoverNeed(node int, x syntax.Expr, detect, change syntax.Ti
 	one := quantity{value: big.NewRat(1, int64(max(len(members), 1)))}
 	share, _ := one.probability()
 	if hits != nil {
-		share = b.probability(hits, "hits")
+		share = b.probability(hits, "`hits`")
 	} else if b.errorCount == mistakes {
-		b.report("N301", x.Extent(), "each of the %d has its share of the requests: while one fails %.3g%% of them get no answer for %s", len(members), 100*share.P, secondsText(late)).
-			help("say another share behind it, as in `hits 50%%`")
+		b.report("N301", x.Extent(),
+			"When one of the %d members of `%s` fails, %.3g%% of requests fail for up to %s, "+
+				"until the failover is done. This assumes that the members share the traffic equally.",
+			len(members), syntax.Written(x), 100*share.P, secondsText(late)).
+			help("If a failure affects a different share of requests, add it after the failover time, " +
+				"such as `hits 50%%`.")
 	}
 	if b.errorCount > mistakes || late == 0 {
 		return node
@@ -310,7 +323,7 @@ func (b *builder) answersIn(sym *symbol) {
 	if c == nil {
 		return
 	}
-	if law := b.time(c.Law, "the time to answer", nonZero); law != nil {
+	if law := b.time(c.Law, "The latency (`answers in`)", nonZero); law != nil {
 		if b.sys.Answers == nil {
 			b.sys.Answers = map[string]dist.Law{}
 		}
@@ -335,8 +348,10 @@ func (b *builder) readTimeouts(ctx context.Context) {
 		n := &b.sys.Nodes[c.node]
 		laws := b.sys.RoundTrip(c.node)
 		if len(laws) == 0 {
-			b.report("E091", c.Timeout.Extent(), "nothing says how long `%s` takes to answer", b.sys.NameOf(n.Children[0])).
-				help("say it of that component or service, as in `answers in lognormal(median 80ms, sigma 1)`, or give the network a `delay`")
+			b.report("E091", c.Timeout.Extent(),
+				"The `timeout` cannot be evaluated: the latency of `%s` is unknown.", b.sys.NameOf(n.Children[0])).
+				help("Add its latency, such as `answers in lognormal(median 80ms, p99 400ms)`, " +
+					"or give the network a `delay`.")
 			continue
 		}
 		key := fmt.Sprint(n.Call.Timeout)
@@ -351,7 +366,9 @@ func (b *builder) readTimeouts(ctx context.Context) {
 		if !ok {
 			var err error
 			if late.Q, late.P, err = dist.SumAt(laws, n.Call.Timeout); err != nil {
-				b.report("E091", c.Timeout.Extent(), "no share of late answers: %s", err).help("use a simpler law for the response times and delays")
+				b.report("E091", c.Timeout.Extent(),
+					"The share of requests that time out cannot be calculated: %s.", err).
+					help("Use a simpler distribution for the latency and the network delay, such as `lognormal`.")
 				continue
 			}
 			known[key] = late
@@ -366,10 +383,10 @@ func (b *builder) call(sym *symbol, c *syntax.Calls) int {
 	n := model.NewNode(model.Called, b.tolerated(b.child(c.X), c.Tolerates))
 	n.Call = &model.Call{Network: model.None}
 	if c.Timeout != nil {
-		n.Call.Timeout = b.positive(c.Timeout, "timeout", duration)
+		n.Call.Timeout = b.positive(c.Timeout, "`timeout`", duration)
 	}
 	if c.Retry != nil {
-		n.Call.Retry = b.whole(c.Retry, "retry", 0, maxParts)
+		n.Call.Retry = b.whole(c.Retry, "`retry`", 0, maxParts)
 	}
 	rate := b.demand(c.Demand)
 	if c.Over != nil {
@@ -398,7 +415,9 @@ func atMostOne[T syntax.Clause](b *builder, sym *symbol, keyword string) (first 
 			first = c
 			continue
 		}
-		b.report("E055", c.Extent(), "%s `%s` has a second `%s`", sym.kind, sym.name.Text, keyword).related(b.pos(first.Extent()), "the first").help("keep one of them")
+		b.report("E055", c.Extent(), "The %s `%s` has more than one `%s` setting.", sym.kind, sym.name.Text, keyword).
+			related(b.pos(first.Extent()), "the first one is here").
+			help("Keep only one of them.")
 	}
 	return first
 }

@@ -40,8 +40,11 @@ func (b *builder) partsOf(ref *syntax.Ref) []int {
 		}
 		return parts
 	case r.symbol.kind == systemKind || r.symbol.kind == letKind || r.symbol.kind == serviceKind:
-		b.report("E022", ref.Span, "expected parts, got the %s `%s`, which has none of its own", r.symbol.kind, refText(ref)).
-			related(b.declared(r.symbol)).help("name components, domains or groups")
+		b.report("E022", ref.Span,
+			"`%s` is a %s with no components of its own, but components are needed here.",
+			refText(ref), r.symbol.kind).
+			related(b.declared(r.symbol)).
+			help("List the components, domains or groups by name.")
 	}
 	b.errorCount++
 	return nil
@@ -86,39 +89,58 @@ func listText(refs []*syntax.Ref) string {
 // commonCause reads a beta factor. It needs at least two identical parts with constant failure rates.
 func (b *builder) commonCause(c *syntax.CommonCause) {
 	mistakes := b.errorCount
-	share, parts := b.probability(c.Share, "common cause"), b.listOf(c.Among)
+	share, parts := b.probability(c.Share, "`common cause`"), b.listOf(c.Among)
 	if b.errorCount > mistakes || slices.ContainsFunc(parts, b.unread) {
 		return
 	}
 	if len(parts) < 2 {
-		b.report("E083", c.Span, "a common cause strikes several parts, got %d", len(parts))
+		b.report("E083", c.Span, "A `common cause` needs at least two components, but this one covers %d.", len(parts)).
+			help("Apply it to a component that has replicas, or list more components after `among`.")
 		return
 	}
 	first := &b.sys.Parts[parts[0]]
 	for _, part := range parts[1:] {
 		if p := &b.sys.Parts[part]; !reflect.DeepEqual(first.Automaton, p.Automaton) || !reflect.DeepEqual(first.Static, p.Static) {
-			b.report("E083", c.Span, "a common cause is among equal parts, got `%s` and `%s`", first.Name, p.Name).
-				help("write one statement for each kind of part, or a `shock`")
+			b.refuseUnlike(c, first, p)
 			return
 		}
 	}
 	if started := slices.IndexFunc(parts, func(part int) bool { return first.Static != nil && b.roles[part] != nil }); started >= 0 {
-		b.report("E066", c.Span, "`%s` starts or not each time that it takes over, by itself", b.sys.Parts[parts[started]].Name).
-			help("give it a `repair` time")
+		b.report("E066", c.Span,
+			"A `common cause` cannot cover `%s`: it is a standby member that has only a probability of starting.",
+			b.sys.Parts[parts[started]].Name).
+			help("Give it a typical outage length, such as `repair 1h`.")
 		return
 	}
 	if first.Static == nil && len(first.Modes) == 0 {
-		b.report("E083", c.Span, "a common cause of failures, got `%s`, which never fails", first.Name)
+		b.report("E083", c.Span, "This `common cause` has no failures to apply to: `%s` never fails.", first.Name).
+			help("Give it a failure, such as `fails every 90d repair 1h`, or remove the `common cause`.")
 		return
 	}
 	for _, m := range first.Modes {
 		if _, constant := m.Every.(dist.Exponential); !constant {
-			b.report("E083", c.Span, "a common cause is a share of a constant rate, got another law for the failures of `%s`", first.Name).
-				related(m.Pos, "this failure").help("give it a plain time, as in `fails every 90d`, or write a `shock`")
+			b.report("E083", c.Span,
+				"A `common cause` needs a constant failure rate, "+
+					"but the failures of `%s` follow another distribution.", first.Name).
+				related(m.Pos, "this failure").
+				help("Use a plain time between failures, such as `fails every 90d`, or use a `shock` instead.")
 			return
 		}
 	}
 	b.shocks = append(b.shocks, shock{at: c, common: true, name: listText(c.Among), parts: parts, share: share})
+}
+
+// refuseUnlike reports a common cause that covers two parts with different failures.
+func (b *builder) refuseUnlike(c *syntax.CommonCause, first, second *model.Part) {
+	declaredName := func(p *model.Part) string { return p.Template[strings.LastIndex(p.Template, ".")+1:] }
+	one, other := declaredName(first), declaredName(second)
+	if one == other { // the same declaration with different params
+		one, other = first.Name, second.Name
+	}
+	b.report("E083", c.Span,
+		"This `common cause` covers both `%s` and `%s`, but it can only cover identical components.", one, other).
+		help("Name the one you mean: `common cause %s among %s`. For different components, use a `shock`.",
+			syntax.Written(c.Share), one)
 }
 
 // shock reads an event that strikes several parts.
@@ -126,18 +148,19 @@ func (b *builder) shock(s *syntax.Shock) {
 	mistakes := b.errorCount
 	t := shock{
 		at: s, name: listText(s.Hits), parts: b.listOf(s.Hits), share: model.Prob{P: 1},
-		every: b.timeToFailure(s.Every, s.At), repair: b.time(s.Repair, "repair", nonZero),
+		every: b.timeToFailure(s.Every, s.At), repair: b.time(s.Repair, "`repair`", nonZero),
 	}
 	if s.Each != nil {
-		t.share = b.probability(s.Each, "each")
+		t.share = b.probability(s.Each, "`each`")
 	}
 	if b.errorCount > mistakes {
 		return
 	}
 	for _, part := range t.parts {
 		if b.sys.Parts[part].Static != nil {
-			b.report("E066", s.Span, "nothing is known of when `%s` fails, so a shock cannot find it up or down", b.sys.Parts[part].Name).
-				help("give it a `repair` time")
+			b.report("E066", s.Span,
+				"A `shock` cannot hit `%s`: it has an availability but no repair time.", b.sys.Parts[part].Name).
+				help("Give it a typical outage length, such as `repair 1h`.")
 			return
 		}
 	}
@@ -159,8 +182,9 @@ func (b *builder) joinFailures() {
 				share = model.Prob{P: share.P + s.share.P, Q: share.Q - s.share.P}
 			}
 			if share.P > 1 {
-				b.report("E083", s.at.Extent(), "more than 100%% of the failures of `%s` are common", b.sys.Parts[part].Name).
-					help("the shares of all its common causes add up to 100%% at most")
+				b.report("E083", s.at.Extent(),
+					"The common causes of `%s` add up to more than 100%% of its failures.", b.sys.Parts[part].Name).
+					help("Lower their percentages so that the sum is at most 100%%.")
 				return
 			}
 			common[part] = share

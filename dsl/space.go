@@ -201,12 +201,16 @@ func (b *builder) expand(s *space, statements []syntax.Statement, given []assign
 			settings = append(settings, assignment{statement.Setting.Param.Path, statement.Setting.Value, s})
 		case *syntax.UpAt:
 			if s.upAt != nil {
-				b.report("E020", statement.Span, "a second `up at` for the file").related(b.pos(s.upAt.Span), "the first").help("keep one of them")
+				b.report("E020", statement.Span, "The file has more than one default `up at`.").
+					related(b.pos(s.upAt.Span), "the first one is here").
+					help("Keep only one of them.")
 			}
 			s.upAt = statement
 		case *syntax.Deploys:
 			if s.deploys != nil {
-				b.report("E020", statement.Span, "a second `deploys` for the file").related(b.pos(s.deploys.Span), "the first").help("keep one of them")
+				b.report("E020", statement.Span, "The file has more than one default `deploys`.").
+					related(b.pos(s.deploys.Span), "the first one is here").
+					help("Keep only one of them.")
 			}
 			s.deploys = statement
 		case *syntax.Model, *syntax.Mission, *syntax.Scenario:
@@ -250,9 +254,9 @@ func (b *builder) name(s *space, kind kind, name *syntax.Name, decl syntax.State
 	if i, taken := s.names[name.Text]; taken {
 		first := s.list[i]
 		first.twice = first.twice || first.kind != kind
-		b.report("E020", name.Span, "%s `%s` is declared twice", sym.kind, name.Text).
+		b.report("E020", name.Span, "The name `%s` is declared twice.", name.Text).
 			related(b.pos(first.name.Span), fmt.Sprintf("first declared here, as a %s", first.kind)).
-			help("one name means one thing everywhere; choose another")
+			help("Rename or delete one of the two declarations.")
 		return
 	}
 	s.names[name.Text] = len(s.list) - 1
@@ -260,8 +264,11 @@ func (b *builder) name(s *space, kind kind, name *syntax.Name, decl syntax.State
 		return
 	}
 	if outer := s.around.lookup(name.Text); outer != nil {
-		b.report("W137", name.Span, "%s `%s` hides the %s of that name, which is declared outside", sym.kind, name.Text, outer.kind).
-			related(b.declared(outer)).help("choose another name")
+		b.report("W137", name.Span,
+			"This %s hides the outer %s `%s`: inside the domain, the name refers only to the inner one.",
+			sym.kind, outer.kind, name.Text).
+			related(b.declared(outer)).
+			help("Rename one of them.")
 	}
 }
 
@@ -282,8 +289,10 @@ func (b *builder) open(sym *symbol, given []assignment) {
 		if other := b.shared[source.name]; unchanged(sym) {
 			if other != nil {
 				if sym.inner = other.inner; len(given) > 0 {
-					b.report("E071", given[0].value.Extent(), "`%s` is the same as `%s`, which was read before", sym.full, other.full).
-						help("set the params of `%s`", other.full)
+					b.report("E071", given[0].value.Extent(),
+						"Params cannot be set through `%s`: it is the same shared file as `%s`.",
+						sym.full, other.full).
+						help("Set them through `%s` instead.", other.full)
 				}
 				return
 			}
@@ -300,11 +309,14 @@ func (b *builder) open(sym *symbol, given []assignment) {
 	}
 	count := 1
 	if size != nil {
-		count = b.whole(size, "an array", 1, maxParts)
+		count = b.whole(size, "The array size", 1, maxParts)
 	}
 	if b.opened += count * (1 + len(statements)); b.opened > maxCopied && count > 0 {
 		if !b.full {
-			b.report("E048", sym.name.Span, "more than %d statements in all copies of domains and files", maxCopied).help("model a sample, or use `component %s[n]`", sym.name.Text)
+			b.report("E048", sym.name.Span,
+				"The model is too large: the copies of its domains and files contain more than %d statements.",
+				maxCopied).
+				help("Make the array `%s` smaller, and model only a sample.", sym.name.Text)
 		}
 		b.full, count = true, 0
 		b.errorCount++
@@ -372,13 +384,14 @@ func unchanged(sym *symbol) bool {
 func (b *builder) read(sym *symbol, use *syntax.Use) *Source {
 	from, name := sym.space.file(), use.File.Value()
 	if !strings.HasSuffix(name, extension) {
-		b.report("E088", use.File.Span, "expected a model file such as `payments%s`, got `%s`", extension, name)
+		b.report("E088", use.File.Span, "`use` needs a model file, but `%s` does not end in `%s`.", name, extension).
+			help("Name a model file, such as `use \"payments.nines\" as payments`.")
 		return nil
 	}
 	source, err := from.source.use(name, b.openFile)
 	if err != nil {
-		b.report("E088", use.File.Span, "cannot use `%s`: %s", name, err).
-			help("the path starts at the folder of this file and stays in the repository")
+		b.report("E088", use.File.Span, "Cannot use `%s`: %s.", name, err).
+			help("Give the path of a model in the same repository, relative to the folder of this file.")
 		return nil
 	}
 	route := []string{source.name}
@@ -389,7 +402,8 @@ func (b *builder) read(sym *symbol, use *syntax.Use) *Source {
 		route = append(route, s.source.name)
 		if s.source.name == source.name {
 			slices.Reverse(route)
-			b.report("E088", use.File.Span, "a file uses itself: %s", strings.Join(route, " -> ")).help("put what both need into a third file")
+			b.report("E088", use.File.Span, "These files use each other in a cycle: %s.", strings.Join(route, " -> ")).
+				help("Move the declarations that they share into a separate file.")
 			return nil
 		}
 	}
@@ -408,7 +422,7 @@ func (src *Source) use(name string, open func(from, name string) (File, error)) 
 		return used, nil
 	}
 	if open == nil {
-		return nil, errors.New("no files can be read here")
+		return nil, errors.New("this model was loaded without access to other files")
 	}
 	file, err := open(src.name, name)
 	if err != nil {

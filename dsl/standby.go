@@ -23,8 +23,10 @@ func (b *builder) standby(sym *symbol, s *syntax.Standby) model.Node {
 				b.hasDynamics(part, s.Members)
 			}
 		} else {
-			b.report("E026", s.Members.Span, "the members of a standby answer requests, got the domain `%s`", b.sys.Parts[part].Name).
-				help("put the members into it, as in `pod x 3 in %s`", b.sys.Parts[part].Template)
+			b.report("E026", s.Members.Span,
+				"`%s` is a failure domain, so it cannot be a member of a standby.", b.sys.Parts[part].Name).
+				help("List the components or services that run in it instead, such as `pod x 2 in %s`.",
+					b.sys.Parts[part].Template)
 			break
 		}
 	}
@@ -32,7 +34,9 @@ func (b *builder) standby(sym *symbol, s *syntax.Standby) model.Node {
 		n.K = b.requiredMembers(s.Members, len(n.Children), 1)
 	}
 	if b.errorCount == mistakes && len(n.Children) <= max(n.K, 1) {
-		b.report("W117", s.Members.Span, "a standby of %d that are all active has nobody to take over", len(n.Children))
+		b.report("W117", s.Members.Span,
+			"Standby `%s` has no spare to fail over to: every member is active.", sym.name.Text).
+			help("Add a member as a spare.")
 	}
 	mistakes = b.errorCount
 	w := &model.Waiting{Fenced: s.Fenced != nil, Returns: s.Returns != nil, Rate: 1, Detect: dist.Fixed{}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}
@@ -42,7 +46,7 @@ func (b *builder) standby(sym *symbol, s *syntax.Standby) model.Node {
 	case s.Waiting.Mode == "cold":
 		w.Rate = 0
 	default:
-		w.Rate = b.probability(s.Waiting.Rate, "warm").P
+		w.Rate = b.probability(s.Waiting.Rate, "`warm`").P
 	}
 	if s.Detect != nil {
 		w.Detect, w.By = b.detect(s.Detect)
@@ -52,19 +56,20 @@ func (b *builder) standby(sym *symbol, s *syntax.Standby) model.Node {
 		}
 	}
 	if s.Switch != nil {
-		w.Switch = b.time(s.Switch, "switch", zeroAllowed)
+		w.Switch = b.time(s.Switch, "`switch`", zeroAllowed)
 	}
 	if s.Succeeds != nil {
-		w.Succeeds = b.probability(s.Succeeds, "succeeds")
+		w.Succeeds = b.probability(s.Succeeds, "`succeeds`")
 	}
-	w.Else = b.time(s.Else, "else", zeroAllowed)
+	w.Else = b.time(s.Else, "`else`", zeroAllowed)
 	b.readFailedTakeover(s, &n)
 	for _, x := range s.Needs {
 		w.Needs = append(w.Needs, b.child(x))
 	}
 	if b.errorCount == mistakes && s.Succeeds != nil && w.Succeeds.Q > 0 && w.Else == nil {
-		b.report("E057", s.Succeeds.Extent(), "`succeeds` below 100%% needs `else`, the time until a person has done it").
-			help("as in `succeeds 98%% else 30m`")
+		setting := b.typedKeyword("succeeds", s.Succeeds) + " " + syntax.Written(s.Succeeds)
+		b.report("E057", s.Succeeds.Extent(), "`%s` does not say what happens when the failover fails.", setting).
+			help("Add the time that a manual failover takes, such as `%s else 30m`.", setting)
 	}
 	return n
 }
@@ -80,7 +85,10 @@ func (b *builder) checkStandbys() {
 		b.checkStarting(sym, s)
 		stacked := b.sys.Stacked(sym.node)
 		if stacked && s.Waiting != nil && s.Waiting.Mode != "hot" {
-			b.report("E067", s.Waiting.Span, "only components wait %s, got a service or a system", s.Waiting.Mode).help("leave it out: the parts of what waits fail as they always do")
+			b.report("E067", s.Waiting.Span,
+				"`%s` applies only to a standby of components, but this one contains a service or system.",
+				s.Waiting.Mode).
+				help("Remove `%s`. The components of a waiting service fail at their normal rate.", s.Waiting.Mode)
 		}
 		if !stacked && n.Waiting.Needs == nil {
 			continue
@@ -105,17 +113,21 @@ func (b *builder) checkStarting(sym *symbol, s *syntax.Standby) {
 			continue
 		}
 		refuse := func(why, help string) {
-			b.report("E066", s.Members.Span, "`%s` starts or not when it takes over, %s", p.Name, why).help("%s", help)
+			b.report("E066", s.Members.Span,
+				"`%s` has no repair time, so its availability is read as the chance that it starts on failover. "+
+					"That is not supported %s.", p.Name, why).
+				help("%s", help)
 		}
 		switch {
 		case n.K > 1:
-			refuse("which takes one active member, got "+fmt.Sprint(n.K), "give it a `repair` time")
+			refuse(fmt.Sprintf("with %d active members", n.K), "Give it a typical outage length, such as `repair 1h`.")
 		case n.Waiting.By != "":
-			refuse("and a detector may be mistaken", "say `detect` with a time, or give it a `repair` time")
+			refuse("with a detector, which can have false positives",
+				"Use a plain detection time, such as `detect 30s`, or give it a `repair` time.")
 		default:
 			for user := range b.sys.Nodes {
 				if user != sym.node && slices.Contains(b.sys.Dependencies(user), leaf) {
-					refuse("and is used elsewhere too", "declare another component for what else uses it")
+					refuse("when something else depends on it too", "Declare a separate component for the other use.")
 					break
 				}
 			}
@@ -128,8 +140,10 @@ func (b *builder) checkStarting(sym *symbol, s *syntax.Standby) {
 func (b *builder) checkRoles(sym *symbol, members *syntax.Members, over *model.Over) {
 	for _, part := range sym.members {
 		if first := b.roles[part]; first != nil && (first == sym || first.kind != standbyKind || sym.kind != standbyKind) {
-			b.report("E065", members.Span, "`%s` is a member of %s `%s` already", b.sys.Parts[part].Name, first.kind, first.name.Text).
-				related(b.declared(first)).help("a part is elected in one group, and stands by in no other")
+			b.report("E065", members.Span,
+				"`%s` is already a member of %s `%s`.", b.sys.Parts[part].Name, first.kind, first.name.Text).
+				related(b.declared(first)).
+				help("List it only once. Only standbys can share a member with each other.")
 			break
 		}
 		b.roles[part] = sym
@@ -155,8 +169,9 @@ func (b *builder) checkRoles(sym *symbol, members *syntax.Members, over *model.O
 func (b *builder) hasDynamics(part int, members *syntax.Members) bool {
 	for p := part; p != model.None; p = b.sys.Parts[p].Place {
 		if s := b.sys.Parts[p].Static; s != nil && s.Q > 0 {
-			b.report("E066", members.Span, "nothing is known of when `%s` fails, which decides when others take over", b.sys.Parts[p].Name).
-				help("give it a `repair` time")
+			b.report("E066", members.Span,
+				"Failovers cannot be calculated: `%s` has an availability but no repair time.", b.sys.Parts[p].Name).
+				help("Give it a typical outage length, such as `repair 1h`.")
 			return false
 		}
 	}
@@ -172,15 +187,19 @@ func (b *builder) readFailedTakeover(s *syntax.Standby, n *model.Node) {
 			continue
 		}
 		if w.Succeeds.Q > 0 {
-			b.report("E055", t.Span, "the probability that a takeover fails is given twice").help("keep one of them")
+			b.report("E055", t.Span, "The probability that a failover fails is given twice.").
+				help("Keep only one of the two settings.")
 			return
 		}
-		w.Succeeds = b.probability(t.Share, "fails").Not()
-		if w.Else = b.time(t.Repair, "repair", zeroAllowed); t.Repair != nil || w.Succeeds.Q == 0 {
+		w.Succeeds = b.probability(t.Share, "`fails`").Not()
+		if w.Else = b.time(t.Repair, "`repair`", zeroAllowed); t.Repair != nil || w.Succeeds.Q == 0 {
 			continue
 		}
 		if w.Else = b.recovery(n); w.Else == nil && (n.K > 1 || w.By != "") {
-			b.report("E057", t.Span, "a takeover that fails needs `repair`, the time until a person has done it").help("as in `fails 5%% repair 30m`")
+			b.report("E057", t.Span,
+				"`fails %s` does not say what happens when the failover fails.", syntax.Written(t.Share)).
+				help("Add the time that a manual failover takes, such as `fails %s repair 30m`.",
+					syntax.Written(t.Share))
 		}
 	}
 }

@@ -11,11 +11,13 @@ import (
 // failsToStart reads a failure on demand.
 func (b *builder) failsToStart(s subject, f *syntax.Fails) model.Mode {
 	if s.kind != componentKind {
-		b.report("E043", f.Span, "only a component fails to start, got the %s `%s`", s.kind, s.name).help("a standby says how often a takeover fails: `fails 2%%`")
+		b.report("E043", f.Span, "`fails to start` applies only to components, but `%s` is a %s.", s.name, s.kind).
+			help("Move it to a component. For a failover that can fail, write `fails 2%%` in the standby.")
 	} else if f.Every != nil || f.At != nil || f.Detect != nil || f.Resync != nil || f.Loses != nil || f.Running != nil || f.Mode != "" {
-		b.report("E043", f.Span, "`fails to start` takes only a probability and a `repair`").help("what happens later is a failure of its own: `fails every 1000h while running`")
+		b.report("E043", f.Span, "`fails to start` takes only a probability and a `repair` time.").
+			help("Write later failures separately, such as `fails every 1000h while running`.")
 	}
-	m := model.NewStart(b.probability(f.Start, "fails to start").Not(), b.time(f.Repair, "repair", nonZero))
+	m := model.NewStart(b.probability(f.Start, "`fails to start`").Not(), b.time(f.Repair, "`repair`", nonZero))
 	m.Shift, m.Pos = b.shift(f), b.pos(f.Span)
 	return m
 }
@@ -43,9 +45,14 @@ func (b *builder) startWhenNeeded() {
 		all := !slices.ContainsFunc(n.Children, func(child int) bool { return !b.canFailToStart(child) })
 		switch {
 		case n.Waiting.By != "":
-			b.reportAt("E066", n.Pos, "members of `%s` fail to start, and a detector may be mistaken", n.Name).help("say `detect` with a time")
+			b.reportAt("E066", n.Pos,
+				"`%s` cannot combine `fails to start` with a detector, which can have false positives.", n.Name).
+				help("Use a plain detection time, such as `detect 30s`.")
 		case !all && b.canFailToStart(n.Children[0]):
-			b.reportAt("E066", n.Pos, "the first member of `%s` has to start, and another one does not", n.Name).help("name first what runs anyway")
+			b.reportAt("E066", n.Pos,
+				"The first member of `%s` is the active one, "+
+					"but it has `fails to start` while another member is always running.", n.Name).
+				help("List the member that is always running first.")
 		}
 		for _, child := range n.Children {
 			if part := b.sys.Nodes[child].Part; b.canFailToStart(child) {
@@ -106,8 +113,9 @@ func (b *builder) startOnce(part int) {
 	p := &b.sys.Parts[part]
 	at := p.Start()
 	start := p.Modes[at]
-	b.reportAt("N314", start.Pos, "nothing takes over to `%s`, so it starts once or never", p.Template).
-		help("where it starts each time that something else has failed, write `standby s { other, %s }`", p.Template)
+	b.reportAt("N314", start.Pos,
+		"`%s` gets only one attempt to start, at the very beginning, because nothing fails over to it.", p.Template).
+		help("If it starts whenever a primary fails, declare `standby NAME { PRIMARY, %s }`.", p.Template)
 	if len(p.Modes) == 1 {
 		p.Modes, p.Static, p.Automaton = nil, start.Starts, model.StaticAutomaton()
 		return

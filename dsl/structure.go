@@ -29,9 +29,12 @@ func (b *builder) buildNodes() {
 			n = b.group(sym, model.Vote, s.Members)
 		case *syntax.BFT:
 			n = b.group(sym, model.BFT, s.Members)
-			b.refuseK(s.Members, "a bft group of n masks floor((n-1)/3) wrong members")
+			b.refuseK(s.Members, "the size of a `bft` group determines how many faulty members it tolerates",
+				"Remove it, and give only the members.")
 			if size := len(n.Children); b.errorCount == mistakes && size < 4 {
-				b.report("W114", s.Members.Span, "byzantine agreement among %d masks no wrong member", size).help("it takes 4 to mask one")
+				b.report("W114", s.Members.Span,
+					"This `bft` group cannot tolerate any faulty member: that takes 4 members, and it has %d.", size).
+					help("Use at least 4 members.")
 			}
 		case *syntax.Standby:
 			n = b.standby(sym, s)
@@ -41,7 +44,7 @@ func (b *builder) buildNodes() {
 		case *syntax.Cache:
 			n = b.group(sym, model.Pool, s.Members)
 			if s.Hit != nil {
-				sym.hit = b.probability(s.Hit, "hit")
+				sym.hit = b.probability(s.Hit, "`hit`")
 			}
 			if s.Before != nil {
 				sym.before = b.one(s.Before)
@@ -57,8 +60,11 @@ func (b *builder) buildNodes() {
 			if s.UpAt != nil {
 				n.UpAt = b.upAt(s.UpAt)
 				if at := s.UpAt.Extent().Pos; at.Line > s.Pos.Line && at.Column <= s.Pos.Column+len("up at ") {
-					b.report("E089", s.UpAt.Extent(), "this `up at` goes on with system `%s`, and looks as if it stood by itself", s.Name.Text).
-						help("for the whole file write it above the first system; for this one on its line")
+					b.report("E089", s.UpAt.Extent(),
+						"This `up at` looks like a default for the file, but it would apply only to system `%s`.",
+						s.Name.Text).
+						help("Move it above the first system to make it the default, or onto the line of `%s`.",
+							s.Name.Text)
 				}
 			}
 		}
@@ -88,8 +94,11 @@ func (b *builder) buildNodes() {
 		n, need, cache := &b.sys.Nodes[node], c.need, c.cache
 		n.Hit = cache.hit
 		if behind := n.Children[1]; cache.before != model.None && behind != model.None && behind != cache.before {
-			b.report("E084", need.Via.Span, "cache `%s` stands before `%s`, got a need of `%s`",
-				need.Via.Text, refText(cache.decl.(*syntax.Cache).Before), describe(need.X)).related(b.declared(cache))
+			b.report("E084", need.Via.Span,
+				"Cache `%s` is declared `before %s`, so it cannot be used for `%s`.",
+				need.Via.Text, refText(cache.decl.(*syntax.Cache).Before), describe(need.X)).
+				related(b.declared(cache)).
+				help("Remove `via %s`, or declare another cache for this dependency.", need.Via.Text)
 		}
 	}
 }
@@ -227,8 +236,10 @@ func (b *builder) one(ref *syntax.Ref) int {
 		return model.None
 	case r.many:
 		name := refText(ref)
-		b.report("E023", ref.Span, "expected one thing, got `%s`, an array of %d", name, r.count()).related(b.declared(r.symbol)).
-			help("write `all of %s`, `any of %s` or `%d of %s`", name, name, r.count()/2+1, name)
+		b.report("E023", ref.Span,
+			"`%s` is an array of %d, and the model does not say how many of them must be up.", name, r.count()).
+			related(b.declared(r.symbol)).
+			help("Write `all of %s`, `any of %s` or `%d of %s`.", name, name, r.count()/2+1, name)
 		return model.None
 	case r.nodes != nil:
 		b.refuseCache(r, ref)
@@ -243,7 +254,7 @@ func (b *builder) refuseCache(r *referent, ref *syntax.Ref) {
 	if !ok {
 		return
 	}
-	name, behind, m := refText(ref), "X", cache.Members
+	name, behind, m := refText(ref), "ORIGIN", cache.Members
 	if before := cache.Before; before != nil {
 		if sym := r.symbol.space.lookup(before.Path[0].Text); sym == nil || sym.kind != cacheKind {
 			behind = refText(before)
@@ -270,9 +281,11 @@ func (b *builder) refuseCache(r *referent, ref *syntax.Ref) {
 	} else {
 		servers = "any of " + servers
 	}
-	b.report("E084", ref.Span, "cache `%s` answers only some of the requests, so it cannot stand by itself", name).related(b.declared(r.symbol)).
-		help("write `needs %s via %s` where a lost cache is bypassed, `needs %s via %s, %s` where it is not; "+
-			"for a cache before it put that need into a service", behind, name, behind, name, servers)
+	b.report("E084", ref.Span, "Cache `%s` serves only some requests, so it cannot be a dependency by itself.", name).
+		related(b.declared(r.symbol)).
+		help("Write `needs %s via %s` in a service. "+
+			"If requests cannot bypass the cache when it is down, write `needs %s via %s, %s`.",
+			behind, name, behind, name, servers)
 }
 
 // child returns the node of a structure where one thing is wanted: that of what it
@@ -343,13 +356,16 @@ func (b *builder) expression(x syntax.Expr) model.Node {
 		switch {
 		case x.Word == "all":
 			if n.Kind = model.Series; x.Form == syntax.Every && b.errorCount == mistakes && len(n.Children) > 1 {
-				b.report("N307", x.Span, "all %d of `%s` must answer", len(n.Children), refText(x.Part)).
-					help("where fewer do, say how many: `%d of %s x %d`", len(n.Children)-1, refText(x.Part), len(n.Children))
+				b.report("N307", x.Span,
+					"No redundancy: `%s x %d` requires %s replicas to be up.",
+					refText(x.Part), len(n.Children), allOf(len(n.Children))).
+					help("If fewer are enough, say how many, such as `%d of %s x %d`.",
+						len(n.Children)-1, refText(x.Part), len(n.Children))
 			}
 		case x.Word == "any":
 			n.K = 1
 		case b.errorCount > mistakes:
-			b.whole(x.K, "k", 1, maxParts)
+			b.whole(x.K, "The number before `of`", 1, maxParts)
 		default:
 			n.K = b.requiredMembers(x, len(n.Children), 1)
 		}
@@ -358,10 +374,11 @@ func (b *builder) expression(x syntax.Expr) model.Node {
 		n := model.NewNode(model.Else, b.child(x.X), b.fallback(x))
 		n.Covers = model.Prob{P: 1}
 		if x.Covers != nil {
-			n.Covers = b.probability(x.Covers, "covers")
+			n.Covers = b.probability(x.Covers, "`covers`")
 		}
 		if b.errorCount == mistakes && n.Covers.P == 0 {
-			b.report("W110", x.Covers.Extent(), "the fallback covers 0%% of the requests, so it is never used")
+			b.report("W110", x.Covers.Extent(), "The fallback is never used: it covers 0%% of requests.").
+				help("Raise `covers`, or remove the fallback.")
 		}
 		return n
 	case *syntax.Mix:
@@ -371,18 +388,21 @@ func (b *builder) expression(x syntax.Expr) model.Node {
 		n, sum := model.NewNode(model.Mix), quantity{value: new(big.Rat), share: true}
 		for _, branch := range x.Branches {
 			n.Children = append(n.Children, b.child(branch.X))
-			n.Shares = append(n.Shares, b.probability(branch.Share, "a share"))
+			n.Shares = append(n.Shares, b.probability(branch.Share, "A share in `mix`"))
 			if b.errorCount == mistakes {
 				sum.value.Add(sum.value, b.eval(branch.Share).value)
 			}
 		}
 		if b.errorCount == mistakes && sum.value.Cmp(big.NewRat(1, 1)) != 0 {
-			b.report("E052", x.Span, "the shares of mix must add up to 100%%, got %s", sum).
-				help("write the last share as what is left, as in `mix(p a, 1 - p b)`")
+			b.report("E052", x.Span, "The shares in `mix` must add up to 100%%, but they add up to %s.", sum).
+				help("Change the shares so that their sum is 100%%.")
 		}
 		return n
 	case *syntax.Not:
-		b.report("W102", x.Span, "`not` answers when `%s` does not", describe(x.X)).help("it is meant for imported fault trees; say what is needed instead")
+		b.report("W102", x.Span,
+			"`not(%s)` is up only while `%[1]s` is down, which is rarely intended outside imported fault trees.",
+			describe(x.X)).
+			help("Remove `not`, and list what must be up. For a fallback, write `PRIMARY else FALLBACK`.")
 		return model.NewNode(model.Not, b.child(x.X))
 	case *syntax.Reaches:
 		return b.connected(x.Over, []*syntax.Ref{x.From, x.To}, x)
@@ -398,8 +418,10 @@ func (b *builder) fallback(x *syntax.Else) int {
 	if !named || x.Covers == nil || refText(ref) != "cache" || b.here.lookup("cache") != nil || b.broken["cache"] {
 		return b.child(x.Y)
 	}
-	b.report("N309", ref.Span, "nothing says how `cache` fails: it always answers %s", syntax.Written(x.Covers)).
-		help("where it can fail declare it, as in `component cache { fails every 90d repair 1h }`")
+	b.report("N309", ref.Span,
+		"`cache` is not declared, so it is assumed never to fail and always to cover %s of requests.",
+		syntax.Written(x.Covers)).
+		help("If it can fail, declare it, such as `component cache { fails every 90d repair 1h }`.")
 	return b.add(model.NewNode(model.Series), ref)
 }
 
@@ -408,8 +430,10 @@ func (b *builder) mixEqually(ref *syntax.Ref) model.Node {
 	r := b.resolve(ref)
 	n := model.NewNode(model.Mix, slices.Clone(b.nodesOf(r, ref))...)
 	if r != nil && !r.many {
-		b.report("E024", ref.Span, "expected a share such as 70%% before `%s`", refText(ref)).
-			help("every branch has its share: `mix(70%% a, 30%% b)`; only the members of an array have equal ones")
+		b.report("E024", ref.Span,
+			"`%s` has no share of the requests. Only the members of an array are split equally by default.",
+			refText(ref)).
+			help("Put a percentage before each branch, such as `mix(70%% %s, 30%% OTHER)`.", refText(ref))
 	}
 	if size := int64(len(n.Children)); size > 0 {
 		share, _ := quantity{value: big.NewRat(1, size)}.probability()

@@ -13,11 +13,11 @@ func (b *builder) tolerated(node int, time syntax.Quantity) int {
 	if time == nil {
 		return node
 	}
-	if got := b.want(time, "tolerates", duration); got.value == nil || got.value.Sign() == 0 {
+	if got := b.want(time, "`tolerates`", duration); got.value == nil || got.value.Sign() == 0 {
 		return node
 	}
 	n := model.NewNode(model.Tolerant, node)
-	n.Tolerates = b.positive(time, "tolerates", duration)
+	n.Tolerates = b.positive(time, "`tolerates`", duration)
 	return b.add(n, time)
 }
 
@@ -26,13 +26,16 @@ func (b *builder) refuseLength(need *syntax.Need) bool {
 	if got := b.eval(need.Hits); got.value == nil || got.dim != duration {
 		return false
 	}
-	bridged, help := need.X, "an outage that is bridged for so long is `needs %s`"
+	// There is no automatic edit, because `tolerates` is only a guess and would drop a fallback.
+	d := b.report("E031", need.Hits.Extent(), "`%s` takes a share of the requests, but `%s` is a duration.",
+		b.typedKeyword("hits", need.Hits), syntax.Written(need.Hits))
 	if fallback, is := need.X.(*syntax.Else); is {
-		bridged, help = fallback.X, "a fallback lasts as long as it works; one that is empty after some time is `needs %s`, without a part for it"
+		d.help("If the fallback runs out after that time, replace it with `needs %s tolerates %s`.",
+			syntax.Written(fallback.X), syntax.Written(need.Hits))
+	} else {
+		d.help("If shorter outages do no harm, write `needs %s tolerates %s`.",
+			syntax.Written(need.X), syntax.Written(need.Hits))
 	}
-	meant := syntax.Written(bridged) + " tolerates " + syntax.Written(need.Hits)
-	b.report("E031", need.Hits.Extent(), "`for` and `hits` expect a share of the requests, got a duration").help(help, meant).
-		edit(b.pos(syntax.Span{Pos: need.Pos, EndPos: need.Hits.Extent().EndPos}), meant)
 	return true
 }
 
@@ -41,12 +44,16 @@ func (b *builder) checkTolerated() {
 	switch node := b.sys.Misplaced(); {
 	case node == model.None:
 	case b.sys.Nodes[node].Kind != model.Tolerant:
-		b.reportAt("E093", b.sys.Nodes[node].Pos, "a demand by hours reaches this capacity, and a standby decides by how much of it is answered").
-			help("give the service around it one `demand` for all hours")
+		b.reportAt("E093", b.sys.Nodes[node].Pos,
+			"A `demand` that varies by the hour is not supported here: "+
+				"a standby uses this capacity to decide when to fail over.").
+			help("Give the service one `demand` for all hours.")
 		return
 	default:
-		b.reportAt("E093", b.sys.Nodes[node].Pos, "`tolerates` stands on a cycle of needs, or in a service that a standby or a `switch` watches").
-			help("say it where the whole is needed, as in `needs site tolerates 5m`; `detect 5m` lets a standby wait")
+		b.reportAt("E093", b.sys.Nodes[node].Pos,
+			"`tolerates` is not supported in a dependency cycle, "+
+				"or inside a service that is a member of a standby or failover group.").
+			help("Move it to the service that depends on the whole group, such as `needs site tolerates 5m`.")
 		return
 	}
 	for i := range b.sys.Nodes {
@@ -54,9 +61,15 @@ func (b *builder) checkTolerated() {
 		if n.Kind != model.Tolerant {
 			continue
 		}
-		for _, part := range b.sys.Inside(i) {
+		inside := b.sys.Inside(i)
+		for _, part := range inside {
 			if p := &b.sys.Parts[part]; p.Static != nil && p.Static.Q > 0 && b.roles[part] == nil {
-				b.reportAt("N313", n.Pos, "nothing says how long `%s` is down, so nothing of it is tolerated", p.Name).help("give it a `repair` time")
+				format := "`tolerates %s` has no effect on outages of `%s`, which has no repair time."
+				if len(inside) == 1 {
+					format = "`tolerates %s` has no effect: `%s` has no repair time."
+				}
+				b.reportAt("N313", n.Pos, format, secondsText(n.Tolerates), p.Name).
+					help("Give it a typical outage length, such as `repair 1h`.")
 				break
 			}
 		}
@@ -77,7 +90,9 @@ func (b *builder) shift(f *syntax.Fails) *model.Shift {
 	case f.Shift == nil || hoursOf(f.Shift.Hours) == nil:
 		return nil
 	case f.Repair == nil:
-		b.report("E043", f.Shift.Span, "`%s` says when it is repaired, got no `repair`", f.Shift.Word).help("as in `repair 2h %s`", syntax.Written(f.Shift))
+		b.report("E043", f.Shift.Span,
+			"`%s` sets the hours in which repairs happen, but this failure has no repair time.", f.Shift.Word).
+			help("Add one, such as `repair 2h %s`.", syntax.Written(f.Shift))
 	}
 	return &model.Shift{Hours: hoursOf(f.Shift.Hours), OnCall: f.Shift.Word == "oncall"}
 }
@@ -105,10 +120,14 @@ func (b *builder) firstRound(s *syntax.Maintenance, every float64) float64 {
 	}
 	if s.On != nil {
 		if since += s.On.Since; s.From != nil {
-			b.report("E055", s.From.Extent(), "`from` and `%s` both say when the first time is", s.On.Text).help("keep one of them")
+			b.report("E055", s.From.Extent(),
+				"`from` and `%s` both set the time of the first maintenance window.", s.On.Text).
+				help("Keep only one of them.")
 		} else if math.Mod(every, period) != 0 {
-			b.report("E090", s.On.Span, "what comes every %s does not stay at `%s`", secondsText(every), s.On.Text).
-				help("take a whole number of %s, as in `every 4w`", map[bool]string{true: "days", false: "weeks"}[s.On.Daily])
+			b.report("E090", s.On.Span,
+				"A window that repeats every %s does not always fall on `%s`.", secondsText(every), s.On.Text).
+				help("Use a whole number of %s, such as `every 4w`.",
+					map[bool]string{true: "days", false: "weeks"}[s.On.Daily])
 		}
 	}
 	if since = math.Mod(since, every); since == 0 {
@@ -124,8 +143,10 @@ func (b *builder) thresholdTargets(targets []int, m *syntax.Measure, measure mod
 		return targets
 	}
 	if !(&model.Target{Over: over}).Defines(measure) {
-		b.report("E062", m.Over.Extent(), "`counting outages over` belongs to availability, downtime and outages, got it with `%s`", measure).
-			help("for other measures let a service need it, as in `needs shop tolerates 5m`")
+		b.report("E062", m.Over.Extent(),
+			"`counting outages over` applies to availability, downtime and outages, but not to `%s`.", measure).
+			help("Put the requirement on a service that ignores short outages, "+
+				"such as one with `needs NAME tolerates %s`.", syntax.Written(m.Over))
 		return targets
 	}
 	var list []int

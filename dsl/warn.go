@@ -3,7 +3,6 @@ package dsl
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"nines/dsl/syntax"
 	"nines/model"
@@ -29,32 +28,42 @@ func (b *builder) warn() {
 	if len(b.sys.Targets) == 0 {
 		needed := "db"
 		if i := slices.IndexFunc(b.symbols, func(s *symbol) bool { return s.kind == componentKind }); i >= 0 {
-			needed = b.symbols[i].full
+			needed = b.symbols[i].asDependency(b.symbols[i].full)
 		}
-		b.reportAt("W125", model.Pos{File: b.root.source.name, Line: 1, Column: 1, EndLine: 1, EndColumn: 1}, "the file reports nothing").
-			help("declare a service, as in `service shop { needs %s }`, or a `system NAME = ...`", needed)
+		b.reportAt("W125", model.Pos{File: b.root.source.name, Line: 1, Column: 1, EndLine: 1, EndColumn: 1},
+			"There are no results to report: the model has no service, system or store.").
+			help("Add a service, such as `service shop { needs %s }`.", needed)
 	}
 	for sym := range b.all() {
 		name := sym.name.Text
 		switch sym.kind {
 		case componentKind:
 			if !sym.single && !sym.copied && !sym.holds {
-				b.report("W101", sym.name.Span, "component `%s` is in no system or service", name).help("write `needs %s` in a service, or take it out", name)
+				b.report("W101", sym.name.Span,
+					"Component `%s` has no effect on the results: no service or system depends on it.", name).
+					help("Add `needs %s` to a service, or delete the component.", sym.asDependency(name))
 			}
 			b.noteAbandonedPlace(sym)
 		case domainKind:
 			if !sym.single && !sym.holds {
-				b.report("W101", sym.name.Span, "nothing is in domain `%s`", name).help("place parts in it: `in %s`", name)
+				b.report("W101", sym.name.Span,
+					"Domain `%s` has no effect on the results: nothing is placed in it.", name).
+					help("Add `in %s` to the components that fail with it, or delete the domain.", name)
 			}
 		case serviceKind:
 			b.noteGroupWithoutCrew(sym)
 			if n := &b.sys.Nodes[sym.node]; len(n.Children) == 0 && n.Deploys == model.None {
-				b.report("W127", sym.name.Span, "nothing in service `%s` can fail", name).help("say what it runs, how it fails or what it needs")
+				b.report("W127", sym.name.Span,
+					"Service `%s` can never fail: it has no instances, failures of its own or hard dependencies.",
+					name).
+					help("Add a dependency with `needs NAME`, or a failure such as `fails every 90d repair 1h`.")
 			}
 		case systemKind, storeKind, crewKind, maintenanceKind:
 		default:
 			if _, reported := b.targets[sym.node]; !sym.used && !reported {
-				b.report("W122", sym.name.Span, "%s `%s` is not used", sym.kind, name).help("use it, or take it out")
+				b.report("W122", sym.name.Span,
+					"The %s `%s` has no effect on the results: nothing refers to it.", sym.kind, name).
+					help("Use `%s` in the model, or delete it.", name)
 			}
 		}
 	}
@@ -78,15 +87,22 @@ func (b *builder) warn() {
 		half[store.Children[0]], half[store.Children[1]] = true, true
 		switch size := len(n.Children); {
 		case size == 1:
-			b.reportAt("W119", n.Pos, "a store of one copy has no redundancy").help("add copies, as in `disk x 3`")
+			b.reportAt("W119", n.Pos, "No redundancy: store `%s` keeps only one copy of the data.", store.Name).
+				help("Add copies, such as `disk x 3`.")
 		case n.K == size:
-			b.reportAt("W119", n.Pos, "%s %d of %d: no member may fail", word, n.K, size).help("lower `%s`", word)
+			b.reportAt("W119", n.Pos,
+				"No redundancy: every %s of `%s` needs %s copies, so losing one is an outage.",
+				word, store.Name, allOf(size)).
+				help("Require fewer copies, such as `%s %d`. If this is intended, add `# nines: ignore W119 REASON`.",
+					word, size-1)
 		default:
 			b.warnShared(n, n.K, replaced[b.sys.Stores[i].Node], b.homeOf(b.sys.Stores[i].Node))
 		}
 		if !b.sys.Loses(&b.sys.Stores[i]) {
-			b.reportAt("W134", n.Pos, "nothing that fails loses the data of `%s`", store.Name).
-				help("say so of the failures that destroy a copy: `fails every 3y repair 1d loses data`")
+			b.reportAt("W134", n.Pos,
+				"The durability of `%s` cannot be calculated: none of its failures loses data.", store.Name).
+				help("Add `loses data` to the failures that destroy a copy, " +
+					"such as `fails every 3y repair 1d loses data`.")
 		}
 	}
 	for i := range b.sys.Nodes {
@@ -105,8 +121,10 @@ func (b *builder) warn() {
 	chains := b.sys.Chains()
 	for i, c := range chains {
 		if n := &b.sys.Nodes[c.Call]; c.Retrying > 1 && c.Most > maxTries && n.Call.Retry > 0 {
-			b.reportAt("W131", n.Pos, "retries multiply: %s makes up to %d tries of one request", b.sys.Route(chains, i), c.Most).
-				help("retry in one place of the chain")
+			b.reportAt("W131", n.Pos,
+				"Retries multiply along %s: one request can cause up to %d attempts, which risks a retry storm.",
+				b.sys.Route(chains, i), c.Most).
+				help("Keep `retry` on only one call in this chain.")
 		}
 	}
 }
@@ -133,8 +151,10 @@ func (b *builder) warnNoTimeout() {
 	}
 	for sym := range b.all() {
 		if said := syntax.OfType[*syntax.AnswersIn](sym.clauses()); said != nil && !waited[sym.full] {
-			b.report("W139", said[0].Span, "nobody waits for `%s` with a time-out, so it makes no difference how long it takes", sym.name.Text).
-				help("call it so, as in `calls %s timeout 500ms retry 1`", sym.name.Text)
+			b.report("W139", said[0].Span,
+				"The latency of `%s` (`answers in`) has no effect on the results: no caller has a timeout.",
+				sym.name.Text).
+				help("Call it with a timeout, such as `calls %s timeout 500ms retry 1`.", sym.name.Text)
 		}
 	}
 }
@@ -179,22 +199,30 @@ func (b *builder) warnGroup(n *model.Node, replaced bool, home int) {
 	size, sym := len(n.Children), b.byName[n.Name]
 	switch {
 	case n.Kind == model.Else && b.neverFails(n.Children[0]):
-		b.reportAt("W107", n.Pos, "what is backed up never fails, so the fallback is never used")
+		b.reportAt("W107", n.Pos,
+			"The fallback is never used: the primary, `%s`, never fails.", b.sys.NameOf(n.Children[0])).
+			help("Give the primary a failure, such as `fails every 90d repair 1h`, or remove the fallback.")
 	case !grouped || n.Kind == model.Standby && size == 1:
 	case size == 1 && n.Kind == model.Pool && n.Name == "": // what a service runs, or a part with a capacity
 	case size == 1 && n.Kind == model.Pool && sym != nil && sym.kind == cacheKind: // which may well be lost
 	case size == 1:
-		b.reportAt("W119", n.Pos, "a group of one has no redundancy").help("add members if it should; others like it are not listed").once = true
+		d := b.reportAt("W119", n.Pos, "No redundancy: this group has only one member. Other such groups are not listed.")
+		d.help("Add a replica. If this is intended, add `# nines: ignore W119 REASON`.")
+		d.once = true
 	case k == size && n.Kind != model.Vote && n.Kind != model.BFT:
-		b.reportAt("W119", n.Pos, "%d of %d: no member may fail", k, size).help("write `all of`, or lower k")
+		b.reportAt("W119", n.Pos,
+			"No redundancy: %s %s are required, so losing one is an outage.", allOf(size), b.memberNoun(n)).
+			help("Add a replica or require fewer. If this is intended, add `# nines: ignore W119 REASON`.")
 	case k < size:
 		if n.Kind == model.Quorum && size%2 == 0 && k == majority(size) {
 			failures := "one failure"
 			if size-k > 1 {
 				failures = fmt.Sprintf("%d failures", size-k)
 			}
-			b.reportAt("W130", n.Pos, "%d of %d survives %s, no more than %d of %d does", k, size, failures, k-1, size-1).
-				help("leave one member out, or add one")
+			b.reportAt("W130", n.Pos,
+				"A quorum of %d members tolerates %s, which is no more than a quorum of %d does.",
+				size, failures, size-1).
+				help("Use an odd number of members: %d or %d.", size-1, size+1)
 		}
 		b.warnShared(n, k, replaced, home)
 	}
@@ -206,8 +234,10 @@ func (b *builder) warnGroup(n *model.Node, replaced bool, home int) {
 func (b *builder) warnShared(n *model.Node, k int, replaced bool, home int) {
 	for _, child := range n.Children {
 		if b.neverFails(child) && n.Over == nil {
-			b.reportAt("W107", n.Pos, "`%s` never fails, so its redundancy has no use", b.sys.Parts[b.sys.Nodes[child].Part].Name).
-				help("say how it fails, or leave the group out")
+			b.reportAt("W107", n.Pos,
+				"`%s` never fails, so this group looks more reliable than it probably is.",
+				b.sys.Parts[b.sys.Nodes[child].Part].Name).
+				help("Give it a failure, such as `fails every 90d repair 1h`, or remove the redundancy.")
 			return
 		}
 	}
@@ -235,17 +265,37 @@ func (b *builder) warnShared(n *model.Node, k int, replaced bool, home int) {
 		switch {
 		case d.Static == nil && len(d.Modes) == 0, replaced && count == size, domain == home, domain == own:
 		case count == size && direct[domain] == size:
-			b.reportAt("W103", n.Pos, "all %d members are in `%s` and go down together", size, d.Name).help("spread them over several domains")
+			w := b.reportAt("W103", n.Pos,
+				"One failure of `%s` takes down the whole group: %s %s are in that domain.",
+				d.Name, allOf(size), b.memberNoun(n))
+			w.help("Spread them over several failure domains, such as availability zones.")
+			if sym := b.byName[d.Template]; sym != nil && sym.parts.count > 1 {
+				w.help("Spread them over several failure domains with `in %s`.", sym.name.Text)
+			}
 			return
 		case count < size && size-count < k:
-			w := b.reportAt("W123", n.Pos, "without `%s` %d of %d members are left, %d are needed", d.Name, size-count, size, k).
-				help("add members or domains, so that one domain can be lost")
+			w := b.reportAt("W123", n.Pos,
+				"This group does not survive the loss of `%s`: that leaves %d of its %d %s, and it needs %d.",
+				d.Name, size-count, size, b.memberNoun(n), k).
+				help("Add replicas or failure domains until at least %d remain after the loss of any one domain.", k)
 			if direct[domain] == 0 { // it is around those that they lie in
-				w.help("what they lie in is spread unevenly: have as much of it in each `%s`, and enough members outside of one", d.Template)
+				w.help("Spread the inner domains evenly over `%s`, "+
+					"so that at least %d remain after the loss of any one.", d.Template, k)
 			}
 			return
 		}
 	}
+}
+
+// memberNoun returns the word for the members of a group: "replicas" if they are all of one kind, or else "members".
+func (b *builder) memberNoun(n *model.Node) string {
+	first := model.Unindexed(b.sys.NameOf(n.Children[0]))
+	for _, child := range n.Children[1:] {
+		if model.Unindexed(b.sys.NameOf(child)) != first {
+			return "members"
+		}
+	}
+	return "replicas"
 }
 
 // warnFixed warns of parts whose failure and repair times are both deterministic.
@@ -269,8 +319,10 @@ func (b *builder) warnFixed() {
 		if sym := b.byName[p.Template]; sym != nil {
 			at, name = b.pos(sym.name.Span), p.Template
 		}
-		b.reportAt("W109", at, "all times of `%s` are fixed, so its long run depends on the phase it starts in", name).
-			help("long-run measures are taken over phases that are uniform and independent")
+		b.reportAt("W109", at,
+			"Results for `%s` assume a random starting point in its failure cycle, "+
+				"because all its times are `fixed`.", name).
+			help("If the times vary in practice, write them without `fixed`, such as `repair 1h`.")
 	}
 }
 
@@ -332,14 +384,12 @@ func (b *builder) warnFallbacks() {
 			continue
 		}
 		var names []string
-		for _, part := range set[:min(len(set), 3)] {
-			names = append(names, fmt.Sprintf("`%s`", b.sys.Parts[part].Name))
+		for _, part := range set {
+			names = append(names, b.sys.Parts[part].Name)
 		}
-		if len(set) > len(names) {
-			names = append(names, "...")
-		}
-		b.reportAt("W108", n.Pos, "the fallback goes down with what it backs up: both need %s", strings.Join(names, ", ")).
-			help("fall back to something that does not depend on it")
+		b.reportAt("W108", n.Pos,
+			"The primary and its fallback can fail together: both depend on %s.", quotedList(names, 3)).
+			help("Use a fallback with its own dependencies. If this is intended, add `# nines: ignore W108 REASON`.")
 	}
 }
 
@@ -428,14 +478,17 @@ func (b *builder) warnSameAlternatives() {
 			if first[fmt.Sprint(needs)] = i; !ok || len(needs) == 0 || n.Children[same] == child {
 				continue
 			}
-			help := "give each parts of its own"
+			help := "Give each alternative its own components."
 			if at := slices.IndexFunc(needs, func(factor int) bool { return factor < len(b.sys.Nodes) && b.sys.Nodes[factor].Kind == model.Leaf }); at >= 0 {
 				part := &b.sys.Parts[b.sys.Nodes[needs[at]].Part]
 				if sym := b.byName[part.Template]; part.Kind == model.Component && part.Group == "" && !sym.array {
-					help = fmt.Sprintf("`%s` is one part wherever it is named; `all of %s x 1` makes another in each", part.Name, part.Name)
+					help = fmt.Sprintf("If each has its own `%s`, write `all of %[1]s x 1` in its place in both.", part.Name)
 				}
 			}
-			b.reportAt("W136", n.Pos, "%s and %s share all their parts, so one cannot stand in for the other", name(same), name(i)).help("%s", help)
+			b.reportAt("W136", n.Pos,
+				"No redundancy: %s and %s depend on exactly the same components, so they always fail together.",
+				name(same), name(i)).
+				help("%s", help)
 			break
 		}
 	}

@@ -17,7 +17,9 @@ func (w *writer) structure(node int) syntax.Expr {
 		// That all of several must answer is the same as a series of them.
 		k, all := n.K, n.Kind == model.Series || n.K == len(n.Children)
 		if len(n.Children) == 0 || n.Kind == model.AtLeast && (k < 1 || k > len(n.Children)) {
-			w.refuse(n.Pos, "%d of %d in %s can never or always be, and a structure cannot say so", k, len(n.Children), n.Name)
+			w.refuse(n.Pos,
+				"cannot write %s: a gate that needs %d of %d inputs is always or never true, "+
+					"which a model cannot express", n.Name, k, len(n.Children))
 			return reference("unknown")
 		}
 		var items []syntax.Expr
@@ -79,10 +81,10 @@ func (w *writer) structure(node int) syntax.Expr {
 		}
 		return m
 	case model.Called, model.Tolerant, model.Service:
-		w.refuse(n.Pos, "what is said of the need of %s cannot be written yet", w.system.NameOf(node))
+		w.refuse(n.Pos, "the options of the dependency on %s cannot be written yet", w.system.NameOf(node))
 		return reference("unknown")
 	case model.Cached:
-		w.refuse(n.Pos, "a need via the cache %s cannot be written yet", w.system.Nodes[n.Children[0]].Name)
+		w.refuse(n.Pos, "a dependency through the cache %s cannot be written yet", w.system.Nodes[n.Children[0]].Name)
 		return reference("unknown")
 	}
 	panic(fmt.Sprintf("write: node kind %d has no words", n.Kind))

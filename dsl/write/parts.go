@@ -155,7 +155,7 @@ func (w *writer) failureMode(m *model.Mode, part string) *syntax.Fails {
 		f.Running = &syntax.Running{}
 	}
 	if m.Shift != nil {
-		w.refuse(m.Pos, "the hours of the repair of %s cannot be written yet", part)
+		w.refuse(m.Pos, "the repair hours of %s cannot be written yet", part)
 	}
 	if d := m.Inspection; d == nil {
 		f.Detect = w.detection(m.Detect, m.By, m.Pos, part)

@@ -167,7 +167,7 @@ func (w *writer) time(law dist.Law, at model.Pos, host string) syntax.Time {
 			}
 			continue
 		case dist.Samples:
-			w.refuse(at, "a time of %s is a table of values, which lie in a file of their own", host)
+			w.refuse(at, "cannot write %s: it uses an empirical distribution, whose samples need a separate file", host)
 			return period(math.MaxInt32)
 		}
 		written.Args = append(written.Args, arg)

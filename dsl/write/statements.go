@@ -16,7 +16,7 @@ func (w *writer) targets() []syntax.Statement {
 		switch st := w.system.StoreOf(t); {
 		case t.Over > 0: // comes with a requirement
 		case t.Hours != nil || t.Traffic != nil:
-			w.refuse(t.Pos, "the hours of %s cannot be written yet", t.Name)
+			w.refuse(t.Pos, "the service hours of %s cannot be written yet", t.Name)
 		case w.half[t.Node] && t.Kind == "store": // comes with its store
 		case st != nil && owns:
 			// One fragment that holds the data is a copy.

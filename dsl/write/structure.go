@@ -134,7 +134,9 @@ func (w *writer) expression(node int) syntax.Expr {
 		return w.structure(node)
 	}
 	if p := &w.system.Parts[n.Part]; p.Kind == model.ServiceItself {
-		w.refuse(p.Pos, "the failures of service %s itself are needed elsewhere, and have no name", p.Name)
+		w.refuse(p.Pos,
+			"cannot write service %s: something else depends on its own failures alone, "+
+				"which a model cannot express", p.Name)
 		return reference(p.Name)
 	}
 	return w.part(n.Part)

@@ -35,18 +35,18 @@ func System(out io.Writer, s *model.System) error {
 		nodes: make([]label, len(s.Nodes)), names: names{},
 	}
 	if len(s.Targets) > 0 && s.Targets[0].Money != nil {
-		w.refuse(model.Pos{}, "what things cost cannot be written yet")
+		w.refuse(model.Pos{}, "costs cannot be written yet")
 	}
 	for i := range s.Nodes {
 		if n := &s.Nodes[i]; n.Loads != nil {
-			w.refuse(n.Pos, "the capacity of %s cannot be written yet", n.Name)
+			w.refuse(n.Pos, "the capacity of %s cannot be written yet", s.NameOf(i))
 		} else if n.Call != nil && n.Call.Errors.P > 0 {
-			w.refuse(n.Pos, "the errors of %s cannot be written yet", s.NameOf(i))
+			w.refuse(n.Pos, "the error rate of %s cannot be written yet", s.NameOf(i))
 		}
 	}
 	for i := range s.Parts {
 		if p := &s.Parts[i]; slices.ContainsFunc(p.Causes, func(cause int) bool { return !unnamed(s.Parts[cause].Kind) }) {
-			w.refuse(p.Pos, "what else takes %s down cannot be written yet", p.Name)
+			w.refuse(p.Pos, "the additional failure causes of %s cannot be written yet", p.Name)
 		}
 	}
 	w.findArrays()
@@ -175,7 +175,9 @@ func (w *writer) statements() []syntax.Statement {
 				members = append(members, w.leaves(w.system.Nodes[pool].Children)...)
 			}
 			if slices.ContainsFunc(members, func(member int) bool { return !slices.Contains(c.Parts, member) }) {
-				w.refuse(c.Pos, "crew %s repairs service %s without all of its instances, and a list of parts cannot say so", c.Name, p.Name)
+				w.refuse(c.Pos,
+					"cannot write crew %s: it repairs service %s but not all of its instances, "+
+						"which a model cannot express", c.Name, p.Name)
 			}
 			parts = slices.DeleteFunc(parts, func(x int) bool { return slices.Contains(members, x) })
 			whole = append(whole, reference(w.nodes[p.Owner].name))

@@ -1,0 +1,54 @@
+package dsl
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"nines/model"
+)
+
+// suggestName replaces the help with the candidate that is closest to an unknown name, if any is close. The diagnostic
+// must start at that name. It also gets an edit if the name can only be a typo.
+func (r *reporter) suggestName(d *diagnostic, name string, candidates []string) *diagnostic {
+	near := model.Nearest(name, candidates)
+	if near == "" {
+		return d
+	}
+	if looksLikeTypo(name, near) {
+		r.correctSpelling(d, name, candidates)
+	}
+	return d.help("Did you mean `%s`?", near)
+}
+
+// looksLikeTypo reports whether name is safely read as a misspelling of near. It is not if the two look like names of
+// different things: `db` and `lb`, `web1` and `web2`, `mtbf` and `mttf`, `zone-a` and `zone-b`.
+func looksLikeTypo(name, near string) bool {
+	if strings.EqualFold(name, near) {
+		return true
+	}
+	const short = 4 // up to this length, one letter is a large part of a name
+	if max(len(name), len(near)) < short || len(name) == short && len(near) == short && !sameLetters(name, near) {
+		return false
+	}
+	if digitsOf(name) != digitsOf(near) {
+		return false
+	}
+	return name[:len(name)-1] != near[:len(near)-1]
+}
+
+// sameLetters reports whether a and b differ only in the order of their letters.
+func sameLetters(a, b string) bool {
+	return slices.Equal(slices.Sorted(slices.Values([]rune(a))), slices.Sorted(slices.Values([]rune(b))))
+}
+
+// digitsOf returns the digits in a name.
+func digitsOf(name string) string {
+	var digits strings.Builder
+	for _, c := range name {
+		if unicode.IsDigit(c) {
+			digits.WriteRune(c)
+		}
+	}
+	return digits.String()
+}

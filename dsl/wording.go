@@ -1,0 +1,62 @@
+package dsl
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/dsl/syntax"
+)
+
+// quotedList joins names for a sentence, each in backticks. It counts the names after the first most.
+func quotedList(names []string, most int) string {
+	var items []string
+	for _, name := range names[:min(len(names), most)] {
+		items = append(items, "`"+name+"`")
+	}
+	if more := len(names) - most; more > 0 {
+		items = append(items, fmt.Sprintf("%d more", more))
+	}
+	last := len(items) - 1
+	if last < 1 {
+		return strings.Join(items, "")
+	}
+	return strings.Join(items[:last], ", ") + " and " + items[last]
+}
+
+// allOf returns "both" or "all N".
+func allOf(count int) string {
+	if count == 2 {
+		return "both"
+	}
+	return fmt.Sprintf("all %d", count)
+}
+
+// typedKeyword returns the synonym of keyword that the user wrote before value, such as "mttr" for "repair".
+// Without one it returns keyword.
+func (r *reporter) typedKeyword(keyword string, value syntax.Node) string {
+	at := value.Extent().Pos
+	file := r.files[at.Filename]
+	if file == nil || at.Offset > len(file.text) {
+		return keyword
+	}
+	before := bytes.TrimRight(file.text[:at.Offset], " \t")
+	word := string(before[bytes.LastIndexAny(before, " \t\n{")+1:])
+	for _, synonym := range syntax.Synonyms {
+		if strings.TrimSuffix(synonym.Typed, " _") == word && slices.Contains(strings.Fields(synonym.Read), keyword) {
+			return word
+		}
+	}
+	return keyword
+}
+
+// asTyped returns the subject of a message about value. A subject that is a keyword in backticks is replaced by the
+// synonym that the user wrote.
+func (r *reporter) asTyped(subject string, value syntax.Node) string {
+	keyword := strings.Trim(subject, "`")
+	if typed := r.typedKeyword(keyword, value); typed != keyword {
+		return "`" + typed + "`"
+	}
+	return subject
+}
