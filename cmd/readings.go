@@ -85,8 +85,8 @@ func (r *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
 	return &model.Diagnostic{
 		Code: "N303",
 		Summary: fmt.Sprintf("`runs %s` keeps sending requests to a member that has failed but is not yet detected. "+
-			"If it only takes %d working, downtime is %s per year, not %s.",
-			text, n.K, quantity.Duration(other), quantity.Duration(down)),
+			"If only the number of working members matters, downtime is %s per year, not %s.",
+			text, quantity.Duration(other), quantity.Duration(down)),
 		Help: fmt.Sprintf("If the members are not behind a load balancer, write `needs %s` instead.", text),
 	}
 }

@@ -374,12 +374,15 @@ func (p *copier) noteCopies(m *syntax.Members, of string, own, shared []string) 
 		text = fmt.Sprintf("`%s x %s` creates separate copies of `%[1]s`, each with its own instances and failures.",
 			of, syntax.Written(m.Size))
 	}
-	if len(shared) == 0 {
-		p.report(Copies, m.Span, "%s", text)
-		return
+	var help string
+	switch {
+	case len(shared) > 0:
+		text += fmt.Sprintf(" All copies share %s.", quotedList(shared, most))
+		help = fmt.Sprintf("If each copy has its own `%s`, declare a separate one that only `%s` needs.", shared[0], of)
+	case len(own) > 0:
+		help = "If the copies actually share a component, declare it as `external NAME { ... }`."
 	}
-	p.report(Copies, m.Span, "%s All copies share %s.", text, quotedList(shared, most)).
-		help("If each copy has its own `%s`, declare a separate one that only `%s` needs.", shared[0], of)
+	p.report(Copies, m.Span, "%s", text).help("%s", help)
 }
 
 // redirectLists redirects statements about a list of parts, such as shocks, to the copies of those parts whose originals were

@@ -108,9 +108,9 @@ func (b *builder) refuseWeekday(s *syntax.Maintenance) bool {
 	if s.On != nil && s.On.Daily {
 		when = strings.ToLower(name.Text) + " " + s.On.Text
 	}
-	window := fmt.Sprintf("every 1w %s for %s", when, syntax.Written(s.For))
+	window := fmt.Sprintf("every 1w %s for %s", when, b.sourceOf(s.For))
 	if s.Name.Span == s.Span { // a clause, which has no name of its own
-		window = fmt.Sprintf("maintenance %s for %s", when, syntax.Written(s.For))
+		window = fmt.Sprintf("maintenance %s for %s", when, b.sourceOf(s.For))
 	}
 	b.report("E021", name.Span, "`every` takes a duration, but `%s` is a weekday.", name.Text).
 		help("For a weekly window, write `%s`.", window)

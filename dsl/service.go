@@ -284,7 +284,7 @@ func (b *builder) failoverNeed(node int, x syntax.Expr, detect, change syntax.Ti
 		b.report("N301", x.Extent(),
 			"When one of the %d members of `%s` fails, %.3g%% of requests fail for up to %s, "+
 				"until the failover is done. This assumes that the members share the traffic equally.",
-			len(members), syntax.Written(x), 100*share.P, secondsText(late)).
+			len(members), b.sourceOf(x), 100*share.P, secondsText(late)).
 			help("If a failure affects a different share of requests, add it after the failover time, " +
 				"such as `hits 50%%`.")
 	}

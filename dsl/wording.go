@@ -33,6 +33,22 @@ func allOf(count int) string {
 	return fmt.Sprintf("all %d", count)
 }
 
+// sourceOf returns a node as the user wrote it, on one line. Unlike syntax.Written, it does not show the names and
+// keywords that desugaring put into the tree.
+func (r *reporter) sourceOf(node syntax.Node) string {
+	at := node.Extent()
+	file := r.files[at.Pos.Filename]
+	if file == nil || at.Pos.Offset >= at.EndPos.Offset || at.EndPos.Offset > len(file.text) {
+		return syntax.Written(node)
+	}
+	var words []string
+	for line := range strings.Lines(string(file.text[at.Pos.Offset:at.EndPos.Offset])) {
+		code, _, _ := strings.Cut(line, "#")
+		words = append(words, strings.Fields(code)...)
+	}
+	return strings.Join(words, " ")
+}
+
 // typedKeyword returns the synonym of keyword that the user wrote before value, such as "mttr" for "repair".
 // Without one it returns keyword.
 func (r *reporter) typedKeyword(keyword string, value syntax.Node) string {
