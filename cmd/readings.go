@@ -283,7 +283,8 @@ func (r *ambiguityCheck) failbackNote(node int) *model.Diagnostic {
 	}
 	return &model.Diagnostic{
 		Code: "N305",
-		Summary: fmt.Sprintf("%s does not fail back to %s after a failover. With failback, its downtime would be %s per year, not %s.",
+		Summary: fmt.Sprintf("%s does not fail back to %s after a failover. "+
+			"With failback, its downtime would be %s per year, not %s.",
 			r.name(node), r.name(n.Children[0]), quantity.Duration(other), quantity.Duration(down)),
 		Help: fmt.Sprintf("If it does fail back, add `returns` to %s.", r.name(node)),
 	}

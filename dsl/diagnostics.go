@@ -90,10 +90,9 @@ func (r *reporter) include(src *Source) {
 	}
 	file := &included{Source: src, number: len(r.files)}
 	r.files[src.name] = file
-	quotes := strings.NewReplacer(`"`, "`")
 	for _, err := range src.errs {
-		d := r.reportAt(err.Code, r.pos(syntax.Span{Pos: err.Pos, EndPos: err.End}), "%s", quotes.Replace(err.Message))
-		d.Help = quotes.Replace(err.Help)
+		d := r.reportAt(err.Code, r.pos(syntax.Span{Pos: err.Pos, EndPos: err.End}), "%s", err.Message)
+		d.Help = err.Help
 		if err.Edit.Pos.Line > 0 {
 			d.edit(r.pos(err.Edit.Span), err.Edit.Text)
 		}
@@ -101,7 +100,7 @@ func (r *reporter) include(src *Source) {
 			d.Severity = model.Warning
 		}
 		if err.Other != nil {
-			d.related(r.pos(syntax.Span{Pos: err.Other.Pos, EndPos: err.Other.End}), quotes.Replace(err.Other.Text))
+			d.related(r.pos(syntax.Span{Pos: err.Other.Pos, EndPos: err.Other.End}), err.Other.Text)
 		}
 		file.invalid = append(file.invalid, err.Pos.Offset)
 	}

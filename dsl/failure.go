@@ -140,8 +140,15 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 			help("Add the time that the restart takes, such as `repair 30s`.")
 	}
 	m := model.Mode{
-		Name: f.Label.String(), Kind: kind, Every: b.timeToFailure(f.Every, f.At), Repair: b.time(f.Repair, "`repair`", nonZero), Resync: b.time(f.Resync, "`resync`", zeroAllowed),
-		Shift: b.shift(f), Running: f.Running != nil, Loses: model.ProbOf(0), Pos: b.pos(f.Span),
+		Name:    f.Label.String(),
+		Kind:    kind,
+		Every:   b.timeToFailure(f.Every, f.At),
+		Repair:  b.time(f.Repair, "`repair`", nonZero),
+		Resync:  b.time(f.Resync, "`resync`", zeroAllowed),
+		Shift:   b.shift(f),
+		Running: f.Running != nil,
+		Loses:   model.ProbOf(0),
+		Pos:     b.pos(f.Span),
 	}
 	if x, inspected := f.Detect.(*syntax.Inspections); inspected {
 		dates := b.period(x.Every, x.From)

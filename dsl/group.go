@@ -116,7 +116,8 @@ func (b *builder) warnRepeated(list []syntax.Expr) {
 	for _, ref := range syntax.OfType[*syntax.Ref](list) {
 		name := refText(ref)
 		if first := seen[name]; first != nil {
-			d := b.report("W111", ref.Span, "`%s` is listed twice, but both entries are the same thing and fail together.", name).
+			d := b.report("W111", ref.Span,
+				"`%s` is listed twice, but both entries are the same thing and fail together.", name).
 				related(b.pos(first.Span), "first listed here")
 			d.help("Remove one entry, or replace it with a different member.")
 			if b.isSingle(ref) {

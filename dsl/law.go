@@ -142,7 +142,8 @@ func (v *evaluator) law(l *syntax.Law) dist.Law {
 		case dist.Branches:
 			sum := quantity{value: new(big.Rat), share: true}
 			for _, a := range l.Args {
-				share, mean := v.want(a.Share, "The probability of a branch", number), v.positive(a.Value, "The time of a branch", duration)
+				share := v.want(a.Share, "The probability of a branch", number)
+				mean := v.positive(a.Value, "The time of a branch", duration)
 				if v.errorCount == mistakes {
 					sum.value.Add(sum.value, share.value)
 					p, _ := share.float()

@@ -208,7 +208,12 @@ func (b *builder) refuseUnjoined(sym *symbol, at syntax.Node) {
 func (b *builder) partition(sym *symbol, c *syntax.Partition) {
 	mistakes := b.errorCount
 	_, at := b.end(sym, c.Node)
-	m := model.Mode{Every: b.timeToFailure(c.Every, c.At), Repair: b.time(c.Repair, "`repair`", nonZero), Loses: model.ProbOf(0), Pos: b.pos(c.Span)}
+	m := model.Mode{
+		Every:  b.timeToFailure(c.Every, c.At),
+		Repair: b.time(c.Repair, "`repair`", nonZero),
+		Loses:  model.ProbOf(0),
+		Pos:    b.pos(c.Span),
+	}
 	if b.errorCount > mistakes || at == model.None {
 		return
 	}

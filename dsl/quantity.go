@@ -139,7 +139,8 @@ func literal(terms []syntax.Term) (quantity, error) {
 		}
 		if exponent != "" {
 			if e, err := strconv.Atoi(exponent); err != nil || e > syntax.MaxExponent || e < -syntax.MaxExponent {
-				return fail("Use a less extreme value.", "the exponent %s is not between -%d and %[2]d", exponent, syntax.MaxExponent)
+				return fail("Use a less extreme value.",
+					"the exponent %s is not between -%d and %[2]d", exponent, syntax.MaxExponent)
 			}
 		}
 		value, ok := new(big.Rat).SetString(t.Digits)
@@ -162,7 +163,8 @@ func literal(terms []syntax.Term) (quantity, error) {
 		case i == 0:
 			total = q
 		case q.dim != duration || total.dim != duration:
-			return fail("Write one number with one unit, or a duration such as `1h30m`.", "only durations can have several units")
+			return fail("Write one number with one unit, or a duration such as `1h30m`.",
+				"only durations can have several units")
 		default:
 			total.value.Add(total.value, q.value)
 		}

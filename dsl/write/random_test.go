@@ -261,7 +261,7 @@ func TestWriteRefuses(t *testing.T) {
 	for text, want := range map[string]string{
 		"component a { fails every 9d repair empirical(\"t.csv\") }\nsystem s = all of a x 2":            "x.nines:1:15: cannot write s.a[1]: it uses an empirical distribution",
 		"component d { fails every 9d repair 1h costs 4/mo }\nsystem s = d":                              "costs cannot be written yet",
-		"component d { fails every 9d repair 1h capacity 2 rps }\nservice s { runs d x 3 demand 3 rps }": "x.nines:2:13: the capacity of s.d[1], s.d[2], s.d[3] cannot be written yet",
+		"component d { fails every 9d repair 1h capacity 2 rps }\nservice s { runs d x 3 demand 3 rps }": "x.nines:2:13: the capacity of (s.d[1], s.d[2], s.d[3]) cannot be written yet",
 	} {
 		sys, list := dsl.Load("x.nines", []byte(text), table)
 		if sys == nil {
