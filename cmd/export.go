@@ -2,14 +2,16 @@ package cmd
 
 import (
 	"bytes"
+	"errors"
+	"fmt"
 	"io"
 	"maps"
 	"slices"
 
 	"github.com/spf13/cobra"
 
-	"nines/cmd/internal/lists"
 	"nines/model"
+	"nines/model/encoding/openpsa"
 )
 
 func (p *program) exportCommand() *cobra.Command {
@@ -19,10 +21,15 @@ func (p *program) exportCommand() *cobra.Command {
 	maps.DeleteFunc(formats, func(_ string, f *format) bool { return f.encode == nil })
 	c := &cobra.Command{
 		Use:   "export FORMAT FILE",
-		Short: "A model in another format",
-		Long: `export writes a model in another format. In a fault tree each part that fails and
-is repaired has its long-run unavailability, and the top event is that a request
-gets no answer. The formats:` + formats.help(),
+		Short: "Convert a model to a fault tree for other tools",
+		Long: `Convert a model to a fault tree that other reliability tools can read.
+
+The top event is that a request fails. Each component becomes a basic event,
+whose probability is the component's long-run average unavailability. A fault
+tree cannot express timing, so a model with failover delays, for example,
+cannot be exported.
+
+Formats:` + formats.help(),
 		Example: `  nines export openpsa shop.nines -o shop.xml
   nines export openpsa shop.nines --system checkout --set pods=6`,
 		Args: func(c *cobra.Command, args []string) error {
@@ -60,6 +67,17 @@ func (p *program) encode(file string, sys *model.System, encode func(io.Writer, 
 	if joined, ok := err.(interface{ Unwrap() []error }); ok {
 		all = joined.Unwrap()
 	}
-	p.showDiagnostics(lists.Map(all, func(e error) model.Diagnostic { return model.Diagnostic{Summary: e.Error()} }), model.Error)
+	var diagnostics []model.Diagnostic
+	for _, e := range all {
+		d := model.Diagnostic{Summary: fmt.Sprintf("The model cannot be converted: %v.", e)}
+		var unsupported *openpsa.UnsupportedError
+		if errors.As(e, &unsupported) {
+			d.Pos = unsupported.Pos
+			d.Summary = fmt.Sprintf("The model cannot be exported: %s.", unsupported.Reason)
+			d.Help = "Export a copy of the model that does not use this feature."
+		}
+		diagnostics = append(diagnostics, d)
+	}
+	p.showDiagnostics(diagnostics, model.Error)
 	return &exitError{code: exitWrong}
 }

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strconv"
@@ -27,36 +28,43 @@ func (p *program) fitCommand() *cobra.Command {
 	deploys, update := 0, ""
 	c := &cobra.Command{
 		Use:   "fit INCIDENTS.csv",
-		Short: "How often things fail and for how long, from past incidents",
-		Long: `fit reads a table of incidents and tells how often each component fails and how
-long that lasts, as params to paste into a model, each with the range in which it
-lies with 90 %. The columns are component, start, end or duration, and if you like
-cause, and hits, the share of the requests that failed. What PagerDuty, Jira, Opsgenie,
-Statuspage, ServiceNow and spreadsheets export has others, which are known too. An
-incident without an end still lasts; a component without a start was watched and has
-not failed.
+		Short: "Estimate failure rates and repair times from incidents",
+		Long: `Estimate how often each component fails and how long it takes to repair, from a
+CSV file of past incidents. The results are params that you can paste into a
+model, or write to one with --update. Each has a range that is 90 % likely to
+contain the true value (a Bayesian interval with Jeffreys' prior).
 
-Say with --from when the watching began. Otherwise it begins with the first
-incident, which then does not count. A name that stands for several, as 50 pumps, was
-watched as often: --units says so, or the model that is updated. A service of an
-imported model, whose params are about all services, gets params of its own.
+The file has one row per incident, with these columns:
+  component        what failed
+  start            when the incident began
+  end or duration  leave it empty if the incident is still open
+  cause            optional, used to recognize bad deploys
+  hits             optional, the share of requests that failed
+The column names in exports from PagerDuty, Jira, Opsgenie, Statuspage and
+ServiceNow also work. For a component that never failed, add a row with only
+its name.
 
-The ranges are those of Jeffreys' prior. The chi-square bounds of handbooks are wider.`,
+Use --from to say when you began recording incidents. Otherwise the period
+begins with the first incident, which is then not counted.
+
+If one name covers several instances, such as 50 pumps, say so with --units.
+With --update, the number is taken from the model. In an imported model, a
+service that had incidents gets its own params in addition to the shared ones.`,
 		Example: `  nines fit incidents.csv --from 2025-01-01 --to 2026-01-01
   nines fit incidents.csv --from 2025-01-01 --deploys 412 --update shop.nines
   nines fit incidents.csv --from 2025-01-01 --units pump=50
   nines fit incidents.csv --known db=host.node`,
-		Args: arguments(1, 1, "one table", "write nines fit INCIDENTS.csv, - for standard input"),
+		Args: arguments(1, 1, "one CSV file", "Run `nines fit INCIDENTS.csv`, or use - for standard input."),
 	}
 	out.bindFile(c)
-	c.Flags().Func("from", "the watching began on `DATE`", dateFlag(&from))
-	c.Flags().Func("to", "the watching ended on `DATE` (default with the last incident)", dateFlag(&to))
-	c.Flags().IntVar(&deploys, "deploys", 0, "there were `N` deploys; incidents whose cause is a deploy tell how many were bad")
-	c.Flags().StringArrayVar(&known, "known", nil, "begin with a figure of nines known, `COMPONENT=KEY` (repeatable)")
-	c.Flags().Func("units", "`COMPONENT=N`: the name stands for N of them (repeatable; default as many as the model has)", unitsFlag(units))
-	c.Flags().Var(&dates, "dates", "`ORDER` of dates as 03/04/2025, if no other date tells: "+strings.Join(dates.options, ", "))
-	c.Flags().Var(&decimal, "decimal", "`SIGN` before the decimals of numbers as 2,400, if no other number tells: "+strings.Join(decimal.options, ", "))
-	c.Flags().StringVar(&update, "update", "", "give params of these names in the model `FILE` the new values")
+	c.Flags().Func("from", "`DATE` on which the observed period began (default: the first incident)", dateFlag(&from))
+	c.Flags().Func("to", "`DATE` on which the observed period ended (default: the last incident)", dateFlag(&to))
+	c.Flags().IntVar(&deploys, "deploys", 0, "estimate the share of bad deploys, given `N` deploys in the period")
+	c.Flags().StringArrayVar(&known, "known", nil, "start from an entry of 'nines known', as `COMPONENT=KEY` (repeatable)")
+	c.Flags().Func("units", "number of instances that a name covers, as `COMPONENT=N` (repeatable)", unitsFlag(units))
+	c.Flags().Var(&dates, "dates", "`ORDER` of ambiguous dates such as 03/04/2025: "+joinAlternatives(dates.options))
+	c.Flags().Var(&decimal, "decimal", "decimal `SIGN` in ambiguous numbers such as 2,400: "+joinAlternatives(decimal.options))
+	c.Flags().StringVar(&update, "update", "", "write the results to the params with the same names in the model `FILE`")
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		text, err := p.readTable(args[0])
 		if err != nil {
@@ -73,7 +81,7 @@ The ranges are those of Jeffreys' prior. The chi-square bounds of handbooks are 
 		p.showDiagnostics(problems, model.Note)
 		for _, name := range slices.Sorted(maps.Keys(units)) {
 			if !slices.ContainsFunc(incidents.Components, func(c string) bool { return strings.EqualFold(c, name) }) {
-				return usageError(didYouMean(name, incidents.Components), "--units %s: there is no component %s", name, name)
+				return usageError(didYouMean(name, incidents.Components), "--units names %s, but the incidents have no such component.", name)
 			}
 		}
 		options := history.Options{From: from, To: to, Deploys: deploys}
@@ -82,7 +90,14 @@ The ranges are those of Jeffreys' prior. The chi-square bounds of handbooks are 
 		}
 		fit, err := incidents.Fit(options)
 		if err != nil {
-			return usageError("", "%s: %w", args[0], err)
+			hint := ""
+			switch {
+			case errors.Is(err, history.ErrNoPeriod):
+				hint = "Give the period that the file covers with `--from DATE --to DATE`."
+			case errors.Is(err, history.ErrTooFewDeploys):
+				hint = "Set --deploys to the number of all deploys in the period, both good and bad."
+			}
+			return usageError(hint, "Cannot estimate anything from %s: %w.", args[0], err)
 		}
 		lines, params := draft.History(fit)
 		if update == "" {
@@ -98,7 +113,7 @@ func unitsFlag(into map[string]int) func(string) error {
 		name, digits, _ := strings.Cut(s, "=")
 		n, err := strconv.Atoi(strings.TrimSpace(digits))
 		if err != nil || n < 1 || n > 1e9 || name == "" {
-			return usageError("write it like --units pump=50", "expected component=number, got %s", s)
+			return usageError("Write it like `--units pump=50`.", "It must be a component name, `=` and a positive whole number.")
 		}
 		into[strings.TrimSpace(name)] = n
 		return nil
@@ -142,12 +157,13 @@ func (p *program) priors(pairs, components []string, beside string) (map[string]
 		i := slices.IndexFunc(list, func(f figures.Figure) bool { return f.Key == key })
 		switch {
 		case !found:
-			return nil, usageError("write it like --known db=host.node", "--known %s: expected component=key", pair)
+			return nil, usageError("Write it like `--known db=host.node`.", "`--known %s` must have the form COMPONENT=KEY.", pair)
 		case !slices.Contains(components, name):
-			return nil, usageError(didYouMean(name, components), "--known %s: there is no component %s", pair, name)
+			return nil, usageError(didYouMean(name, components), "--known names %s, but the incidents have no such component.", name)
 		case i < 0:
 			keys := lists.Map(list, func(f figures.Figure) string { return f.Key })
-			return nil, usageError(nearestOr("nines known lists them", key, keys), "--known %s: there is no figure %s", pair, key)
+			return nil, usageError(nearestOr("Run `nines known` to list the entries.", key, keys),
+				"--known names %s, but the catalog has no such entry.", key)
 		}
 		f := &list[i]
 		text, mistake := draft.Figure(f)
@@ -156,7 +172,8 @@ func (p *program) priors(pairs, components []string, beside string) (map[string]
 		}
 		sys, _ := dsl.Load("", text, dsl.Options{})
 		if len(sys.Parts) != 1 || len(sys.Parts[0].Modes) != 1 || sys.Parts[0].Bought {
-			return nil, usageError("take one with `fails every`", "--known %s: %s does not say how often something fails", pair, key)
+			return nil, usageError("Choose an entry that uses `fails every`, such as host.node.",
+				"--known cannot use %s, because that entry has no failure rate.", key)
 		}
 		mode := &sys.Parts[0].Modes[0]
 		prior := history.Prior{Every: mode.Every.Mean()}
@@ -184,11 +201,16 @@ func (p *program) updateParams(from, to string, params []draft.Param, fit *histo
 	updated, measured := draft.Measured(text, fit)
 	updated, changes, absent := draft.Set(updated, params)
 	changes = append(measured, changes...)
+	if len(params) == 0 {
+		return usageError("Run `nines fit` without --update to see what is missing.",
+			"There is nothing to update: the incidents are too few to estimate any param.")
+	}
 	if len(absent) == len(params) {
-		return usageError("without --update nines fit prints them to paste", "%s has no param %s", from, strings.Join(absent, ", "))
+		return usageError("Run `nines fit` without --update, and paste its output into the model.",
+			"There is nothing to update: %s has no param named %s.", from, joinAlternatives(absent))
 	}
 	if absent != nil {
-		changes = append(changes, "it has no param "+strings.Join(absent, ", "))
+		changes = append(changes, "Some results were not used: the model has no param named "+joinAlternatives(absent)+".")
 	}
 	if len(changes) > 0 {
 		changes = append(draft.Exposures(fit), changes...)
@@ -201,7 +223,7 @@ func (p *program) updateParams(from, to string, params []draft.Param, fit *histo
 func dateFlag(into *time.Time) func(string) error {
 	return func(s string) (err error) {
 		if *into, err = history.Time(s); err != nil {
-			return usageError("write it like 2026-03-14", "%w", err)
+			return usageError("Write the date like 2026-03-14.", "The date cannot be read: %w.", err)
 		}
 		return nil
 	}

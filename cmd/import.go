@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"cmp"
 	"io"
 	"os"
 	"path/filepath"
@@ -22,13 +21,21 @@ func (p *program) importCommand() *cobra.Command {
 	formats := importFormats()
 	c := &cobra.Command{
 		Use:   "import FORMAT FILE...",
-		Short: "A model file from one of another format",
-		Long: `import makes a model file, to read and to keep. From a fault tree it is one that
-gives the same figures. From what a team has in its repository it is a first draft:
-services, instances and calls, and params for what no file says. With --update what has
-changed in the files since then is carried over into the model, and all that people
-wrote stays.
-The formats:` + formats.help(),
+		Short: "Create a model from manifests, traces or a fault tree",
+		Long: `Create a model from files that you already have.
+
+Kubernetes manifests, Compose files, traces and Backstage catalogs give a draft
+model with your services, replica counts and dependencies. These files do not
+contain failure rates, so the draft starts with params that hold defaults.
+Review the draft and replace the defaults with your own numbers.
+
+When the files change, import them again with --update. This applies only the
+changes and keeps your edits. It relies on the comments with a marker in square
+brackets, such as [import-record: kubernetes].
+
+A fault tree is converted to a model that gives the same results.
+
+Formats:` + formats.help(),
 		Example: `  nines import kubernetes deploy/ -o shop.nines
   helm template . | nines import kubernetes - --update shop.nines
   nines import compose compose.yaml -o shop.nines
@@ -40,14 +47,14 @@ The formats:` + formats.help(),
 	f.bindMission(c)
 	out.bindFile(c)
 	update := ""
-	c.Flags().StringVar(&update, "update", "", "carry over into the model `FILE` what has changed")
+	c.Flags().StringVar(&update, "update", "", "apply the changes to the existing model `FILE`, keeping your edits")
 	c.RunE = func(_ *cobra.Command, args []string) error {
 		files, format := args[1:], formats[args[0]]
 		if format.topology != nil {
 			return p.importTopology(format, files, out, update)
 		}
 		if update != "" {
-			return usageError("write the model anew with --output", "nines import %s has no --update", format.name)
+			return usageError("Import the whole file again with `-o FILE`.", "`nines import %s` does not support --update.", format.name)
 		}
 		for _, file := range files {
 			if _, err := p.read(file); err != nil {
@@ -84,19 +91,24 @@ func (p *program) importTopology(format *format, args []string, out *outputFlags
 		return err
 	}
 	if len(files) == 0 {
-		wanted := "file that ends in " + strings.Join(format.folderExtensions, ", ")
-		if format.folderExtensions == nil {
-			wanted = cmp.Or(strings.Join(format.folderFiles, ", "), "file to read")
+		wanted := "files"
+		if format.folderExtensions != nil {
+			wanted = "files ending in " + joinAlternatives(format.folderExtensions)
+		} else if format.folderFiles != nil {
+			wanted = joinAlternatives(format.folderFiles)
 		}
-		return usageError("", "there is no %s in %s", wanted, strings.Join(args, ", "))
+		return usageError("Name the files to import: `nines import "+format.name+" FILE...`.",
+			"Found no %s in %s.", wanted, strings.Join(args, ", "))
 	}
 	if update == "" && out.file != stdio {
 		if _, err := os.Stat(out.file); err == nil {
-			return usageError("write --update "+out.file+" to keep what people wrote", "%s is there already", out.file)
+			return usageError("To update it and keep your edits, use `--update "+out.file+"` instead of -o.",
+				"%s already exists.", out.file)
 		}
 	}
 	if update == stdio && slices.Contains(files, stdio) {
-		return usageError("give the file of one of them", "standard input cannot be both the model and what it is updated from")
+		return usageError("Replace one `-` with a file name.",
+			"The model and the files to import cannot both come from standard input.")
 	}
 	var texts []topology.File
 	size := 0
@@ -115,7 +127,8 @@ func (p *program) importTopology(format *format, args []string, out *outputFlags
 			return err
 		}
 		if size += len(text); size > maxFile {
-			return usageError("read the files of one application at a time", "%s and the files before it are larger than %d MiB", file, maxFile>>20)
+			return usageError("Import one application at a time.",
+				"The files are too large: their total size passes %d MiB at %s.", maxFile>>20, file)
 		}
 		texts = append(texts, topology.File{Name: file, Data: text})
 	}
@@ -124,9 +137,12 @@ func (p *program) importTopology(format *format, args []string, out *outputFlags
 		return p.refuseImport(format, files, diagnostics)
 	}
 	if alone := t.Unconnected(); update == "" && len(alone) > 0 {
-		diagnostics = append(diagnostics, model.Diagnostic{Severity: model.Warning, Code: "W166",
-			Summary: "no file says what calls, or is called by, " + strings.Join(alone, ", "),
-			Help:    "nines import traces adds what monitoring has seen"})
+		diagnostics = append(diagnostics, model.Diagnostic{
+			Severity: model.Warning,
+			Code:     "W166",
+			Summary:  "The model is probably missing dependencies: the files show no calls to or from " + joinAlternatives(alone) + ".",
+			Help:     "Add the calls with `needs`, or import them with `nines import traces FILE --update MODEL`.",
+		})
 	}
 	p.showDiagnostics(p.redact(files, diagnostics), model.Note)
 	if update == "" {
@@ -137,11 +153,22 @@ func (p *program) importTopology(format *format, args []string, out *outputFlags
 		return err
 	}
 	if format := draft.Newer(text); format != "" {
-		return usageError("update nines", "a newer nines has updated %s last: its record of the files is in format %s, this one reads format 1", update, format)
+		return usageError("Upgrade nines.",
+			"%s was last updated by a newer version of nines. Its import record is in format %s, but this version only reads format 1.",
+			update, format)
 	}
 	updated, changes := draft.Update(text, t)
 
 	return p.writeUpdated(update, out.file, updated, changes)
+}
+
+// joinAlternatives joins one or more items as "a, b or c".
+func joinAlternatives(items []string) string {
+	last := len(items) - 1
+	if last == 0 {
+		return items[0]
+	}
+	return strings.Join(items[:last], ", ") + " or " + items[last]
 }
 
 // refuseImport shows why files cannot be imported, and ends the command.

@@ -2,7 +2,9 @@ package cmd
 
 import (
 	_ "embed"
+	"fmt"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 )
@@ -13,12 +15,16 @@ var starter []byte
 func (p *program) initCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "init [FILE]",
-		Short: "Write a first model, with comments, to be changed",
-		Long:  "init writes a small model with comments, into model.nines or another file that there is not yet.",
+		Short: "Create a commented starter model",
+		Long: `Create a small example model that you can edit to describe your own system.
+Its comments explain each line.
+
+The model is written to model.nines, or to FILE. An existing file is never
+overwritten. Use - as FILE to print the model instead.`,
 		Example: `  nines init
   nines init shop.nines
   nines init -`,
-		Args: arguments(0, 1, "at most one file", "write nines init FILE"),
+		Args: arguments(0, 1, "at most one file", "Run `nines init FILE`."),
 		RunE: func(_ *cobra.Command, args []string) error {
 			file := "model.nines"
 			if len(args) > 0 {
@@ -28,15 +34,33 @@ func (p *program) initCommand() *cobra.Command {
 				return p.write(file, starter)
 			}
 			if _, err := os.Lstat(file); err == nil {
-				return usageError("give it another name, as in nines init first.nines", "%s is there already", file)
+				return usageError("Choose another name: `nines init FILE`.", "%s already exists.", file)
 			} else if !os.IsNotExist(err) {
-				return usageError("", "cannot write %s: %v", file, withoutPath(err))
+				return usageError("", "Cannot write %s: %v.", file, withoutPath(err))
 			}
 			if err := p.write(file, starter); err != nil {
 				return err
 			}
-			_, err := p.stdout.Write([]byte("wrote " + file + "; look at it, then: nines eval " + file + "\n"))
+			_, err := fmt.Fprintf(p.stdout, initNextSteps, file, shellFileName(file))
 			return err
 		},
 	}
+}
+
+const initNextSteps = `Created %[1]s. Edit it to describe your system, then run:
+
+  nines eval %[2]s     # availability, time to failure, top causes
+  nines check %[2]s    # whether the SLO is met (for CI)
+  nines explain %[2]s  # which fixes would help most
+`
+
+// shellFileName returns a file name in a form that can be pasted into a shell as an argument.
+func shellFileName(file string) string {
+	if strings.HasPrefix(file, "-") {
+		file = "./" + file
+	}
+	if !strings.ContainsAny(file, " \t\n'\"`$&|;<>()*?[]{}#!~") {
+		return file
+	}
+	return "'" + strings.ReplaceAll(file, "'", `'\''`) + "'"
 }

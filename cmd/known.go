@@ -15,35 +15,45 @@ import (
 	"nines/model/figures"
 )
 
-// ownFigures is the file in which a team keeps its own.
+// ownFigures is the file in which a team keeps its own entries.
 const ownFigures = "figures.csv"
 
 func (p *program) knownCommand() *cobra.Command {
 	var out outputFlags
 	c := &cobra.Command{
 		Use:   "known [WORD...]",
-		Short: "Known figures with their sources, to paste into a model",
-		Long: `known looks up how often things fail, how long they are away and what is
-promised of them, each with its source and how it is known: measured, documented,
-by contract, or an assumption. All words have to occur. What it prints are lines
-of a model. A team keeps its own figures in ` + ownFigures + `, with the columns that
---format csv writes.`,
-		Example: `  nines known database
-  nines known aws zone
+		Short: "Look up published SLAs, failure rates and failover times",
+		Long: `Search a built-in catalog of cloud SLAs, failure rates and failover times.
+Each entry is printed as model text that you can paste. Its comments give the
+source and the kind of evidence: a measurement, documented behavior, an SLA or
+an assumption.
+
+An entry must match all the words. Without words, every entry is listed.
+
+To add your own entries, put them in ` + ownFigures + ` in the current folder.
+Use --format csv to see the columns.`,
+		Example: `  nines known postgres
+  nines known aws load balancer
+  nines known database failover
   nines known --format csv`,
 		RunE: func(_ *cobra.Command, args []string) error {
 			list, err := p.knownFigures("")
 			if err != nil {
 				return err
 			}
-			found := figures.Search(list, strings.Fields(strings.Join(args, " "))...)
+			terms := strings.Fields(strings.Join(args, " "))
+			found := figures.Search(list, terms...)
 			if len(found) == 0 {
-				return usageError("nines known lists all figures", "no figure is known of %s", strings.Join(args, " "))
+				hint := "Run `nines known` without words to list every entry."
+				if term := figures.Suggest(list, terms...); term != "" {
+					hint = "For similar entries, try `nines known " + term + "`."
+				}
+				return usageError(hint, "The catalog has no entry that matches `%s`.", strings.Join(terms, " "))
 			}
 			entries := lists.Map(found, func(f figures.Figure) report.Figure { return report.Figure{Figure: f} })
 			for i := range found {
 				lines, mistake := draft.Figure(&found[i])
-				if mistake != nil && out.format.value != "csv" { // which has no lines of a model
+				if mistake != nil && out.format.value != "csv" { // CSV output has no model text
 					return p.refuse([]string{found[i].Pos.File}, *mistake)
 				}
 				entries[i].Model = string(lines)

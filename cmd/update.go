@@ -36,7 +36,8 @@ func (p *program) writeUpdated(from, to string, updated []byte, changes []string
 	case was && !is:
 		p.sources[from] = updated // for the lines that are shown
 		p.showDiagnostics(mistakes, model.Error)
-		return usageError("make the changes yourself, then update it again: "+strings.Join(changes, "; "), "%s would have errors with what has changed in the files, and stays as it is", from)
+		return usageError("Make these changes by hand, fix the errors, then run the update again.",
+			"%s was not updated, because these changes would cause the errors above: %s", from, strings.Join(changes, " "))
 	}
 	if to == stdio {
 		to = from
@@ -46,6 +47,6 @@ func (p *program) writeUpdated(from, to string, updated []byte, changes []string
 			return err
 		}
 	}
-	_, err := fmt.Fprintln(p.stdout, cmp.Or(strings.Join(changes, "\n"), "nothing has changed"))
+	_, err := fmt.Fprintln(p.stdout, cmp.Or(strings.Join(changes, "\n"), "No changes to apply."))
 	return err
 }

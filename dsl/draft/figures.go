@@ -97,7 +97,10 @@ func Figure(f *figures.Figure) ([]byte, *model.Diagnostic) {
 	}
 	if _, wrong := dsl.Load("", []byte(text.String()), dsl.Options{}); len(wrong) > 0 && wrong[0].Severity == model.Error {
 		wrong[0].Pos, wrong[0].Second = f.Pos, model.Pos{}
-		wrong[0].Help = cmp.Or(wrong[0].Help, "Write the value as you would in a model, such as `130d` or `99.95%`.")
+		if f.Use == "" || wrong[0].Help == "" { // advice about statements does not apply to a plain value
+			wrong[0].Help = "Write the value as you would in a model, such as `130d` or `99.95%`."
+		}
+		wrong[0].Edit = model.Edit{} // its position is in the generated text
 		return nil, &wrong[0]
 	}
 	return format([]byte(text.String())), nil

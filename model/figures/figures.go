@@ -1,6 +1,5 @@
-// Package figures is a catalogue of how often things fail, how long they are away and what is
-// promised of them, each with its source. figures.csv beside this file is all of it; a team
-// may have another of the same columns.
+// Package figures is a catalog of failure rates, recovery times and SLAs, each with its source. The built-in entries
+// are in figures.csv. A team can keep its own entries in a file with the same columns.
 package figures
 
 import (
@@ -9,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"nines/model"
 	"nines/model/encoding/table"
@@ -76,15 +74,15 @@ func Read(name string, text []byte) ([]Figure, []model.Diagnostic) {
 		}
 		switch {
 		case f.Key == "" || f.Value == "":
-			fail("key", "as in `search.node,130d`", "a figure needs a key and a value")
+			fail("key", "Fill in both columns, such as `search.node,130d`.", "This row needs both a key and a value.")
 		case seen[f.Key]:
-			fail("key", "", "a second figure `%s`", f.Key)
+			fail("key", "Rename or delete one of the two rows.", "The key `%s` appears twice.", f.Key)
 		case (f.Low == "") != (f.High == ""):
-			fail("low", "", "a range has two ends, low and high")
+			fail("low", "Fill in both columns, or leave both empty.", "This row has only one of `low` and `high`.")
 		case f.Grade == "":
 			f.Grade = Assumption
 		case !slices.Contains([]Grade{Measured, Documented, Contract, Assumption}, f.Grade):
-			fail("grade", "there are measured, documented, contract, assumption", "unknown grade `%s`", f.Grade)
+			fail("grade", "Use measured, documented, contract or assumption.", "`%s` is not a valid grade.", f.Grade)
 		}
 		seen[f.Key] = true
 		list = append(list, f)
@@ -103,17 +101,4 @@ func Write(w io.Writer, list []Figure) error {
 		rows = append(rows, []string{f.Key, f.What, f.Scope, f.Value, f.Low, f.High, f.Use, f.Covers, string(f.Grade), f.Year, f.Source, f.Note})
 	}
 	return out.WriteAll(rows)
-}
-
-// Search returns the figures in which every word occurs: in the key, in what it tells of, or
-// in the scope.
-func Search(list []Figure, words ...string) []Figure {
-	var found []Figure
-	for _, f := range list {
-		text := strings.ToLower(f.Key + " " + f.What + " " + f.Scope)
-		if !slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(text, strings.ToLower(w)) }) {
-			found = append(found, f)
-		}
-	}
-	return found
 }

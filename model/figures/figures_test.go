@@ -1,6 +1,7 @@
 package figures_test
 
 import (
+	"strings"
 	"testing"
 
 	"nines/model/figures"
@@ -14,16 +15,40 @@ func TestSearch(t *testing.T) {
 	}{
 		{[]string{"redis"}, "aws.elasticache.multi-az", 6},
 		{[]string{"Database", "failover"}, "aws.rds.failover", 7},
-		{[]string{"mysql"}, "aws.rds.multi-az", 4},
+		{[]string{"mysql"}, "aws.rds.multi-az", 10},
+		{[]string{"postgres"}, "aws.rds.multi-az", 9},
+		{[]string{"eks"}, "aws.eks", 1}, // not "weeks"
+		{[]string{"alb"}, "aws.elb.multi-az", 3},
+		{[]string{"nlb"}, "aws.elb.multi-az", 2},
+		{[]string{"VMs"}, "aws.ec2.region", 5},
+		{[]string{"k8s"}, "aws.eks", 7},
+		{[]string{"queues"}, "aws.kinesis", 2},
+		{[]string{"switches"}, "aws.route53.switch", 2},
+		{[]string{"aws.rds.single"}, "aws.rds.single", 1},
+		{[]string{"sqs"}, "", 0},
+		{[]string{"."}, "", 0},
 		{[]string{"elasticsearch"}, "aws.opensearch", 3},
 		{[]string{"kafka"}, "aws.msk", 2},
-		{[]string{"cosmos", "one writes"}, "azure.cosmos.multi", 1},
+		{[]string{"cosmos", "single write"}, "azure.cosmos.multi", 1},
 		{[]string{"rack"}, "host.rack", 2},
 		{[]string{"nothing such"}, "", 0},
 	} {
 		found := figures.Search(figures.Known(), c.words...)
 		if len(found) != c.n || c.n > 0 && found[0].Key != c.first {
 			t.Errorf("%q: got %d, the first of them %v", c.words, len(found), found)
+		}
+	}
+}
+
+func TestSuggest(t *testing.T) {
+	for query, want := range map[string]string{
+		"aws sqs":    "queue",
+		"kafak":      "kafka",
+		"redis rack": "redis",
+		"unheard of": "",
+	} {
+		if got := figures.Suggest(figures.Known(), strings.Fields(query)...); got != want {
+			t.Errorf("%s: got %q, want %q", query, got, want)
 		}
 	}
 }
@@ -39,15 +64,15 @@ func TestSources(t *testing.T) {
 
 func TestRead(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                                  "the table is empty",
-		"key,what\na,b":                     "there is no column value",
-		"key;value\na;30m\na;40m":           "a second figure `a`",
-		"key,value\na,":                     "a figure needs a key and a value",
-		"key,value,low\na,30m,10m":          "a range has two ends, low and high",
-		"key,value,grade\na,30m,certain":    "unknown grade `certain`",
-		"key,value\na,30m,40m":              "the row has more cells than there are columns, 2",
-		"key,value\n\"a\"b,30m":             `extraneous or missing " in quoted-field`,
-		"\xff\xfek\x00e\x00y\x00,\x00v\x00": "the table is no text in UTF-8",
+		"":                                  "The table is empty.",
+		"key,what\na,b":                     "The table has no `value` column.",
+		"key;value\na;30m\na;40m":           "The key `a` appears twice.",
+		"key,value\na,":                     "This row needs both a key and a value.",
+		"key,value,low\na,30m,10m":          "This row has only one of `low` and `high`.",
+		"key,value,grade\na,30m,certain":    "`certain` is not a valid grade.",
+		"key,value\na,30m,40m":              "This row has more cells than the header, which has 2.",
+		"key,value\n\"a\"b,30m":             `This row is not valid CSV: extraneous or missing " in quoted-field.`,
+		"\xff\xfek\x00e\x00y\x00,\x00v\x00": "The table is not UTF-8 text.",
 	} {
 		if _, wrong := figures.Read("f.csv", []byte(text)); len(wrong) != 1 || wrong[0].Summary != want {
 			t.Errorf("%q: got %v", text, wrong)

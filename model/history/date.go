@@ -93,11 +93,11 @@ func parse(text string) (date, error) {
 	} else if found = monthNamed().FindStringSubmatch(written); found != nil {
 		named, d.day, d.year = found[1], number(found[2]), number(found[3])
 	} else {
-		return d, fmt.Errorf("expected a date, got `%s`", text)
+		return d, fmt.Errorf("`%s` is not in a known date format", text)
 	}
 	if named != "" {
 		if d.month = month(named); d.month == 0 {
-			return d, fmt.Errorf("unknown month `%s`", named)
+			return d, fmt.Errorf("`%s` is not the name of a month", named)
 		}
 	}
 	if d.year < 100 {
@@ -105,25 +105,25 @@ func parse(text string) (date, error) {
 	}
 	clock := ofDay().FindStringSubmatch(written[len(found[0]):])
 	if clock == nil {
-		return d, fmt.Errorf("expected a time of day after the date, got `%s`", text)
+		return d, fmt.Errorf("`%s` has text after the date that is not a time of day", text)
 	}
 	hour, minute, second := number(clock[1]), number(clock[2]), number(clock[3])
 	if clock[4] != "" {
 		if hour < 1 || hour > 12 {
-			return d, fmt.Errorf("there is no such time: `%s`", text)
+			return d, fmt.Errorf("`%s` has an invalid time of day", text)
 		}
 		if hour %= 12; strings.EqualFold(clock[4], "p") {
 			hour += 12
 		}
 	}
 	if hour > 24 || minute > 59 || second > 60 || hour == 24 && minute+second > 0 {
-		return d, fmt.Errorf("there is no such time: `%s`", text)
+		return d, fmt.Errorf("`%s` has an invalid time of day", text)
 	}
 	d.clock = time.Duration(hour)*time.Hour + time.Duration(minute)*time.Minute + time.Duration(second)*time.Second
 	if name := strings.ToUpper(clock[5]); name != "" {
 		hours, known := zones[name]
 		if !known {
-			return d, fmt.Errorf("unknown time zone `%s`", clock[5])
+			return d, fmt.Errorf("`%s` is not a known time zone", clock[5])
 		}
 		d.zone = time.FixedZone("", hours*3600)
 	} else if zone := strings.ReplaceAll(clock[6], ":", ""); zone != "" {
@@ -175,11 +175,13 @@ func (r *reader) setDates() {
 	}
 	switch {
 	case dayFirst != nil && monthFirst != nil:
-		r.errorf(monthFirst.at, "write all dates as in 2026-03-14", "`%s` has the month first, and `%s` in line %d the day", monthFirst.text, dayFirst.text, dayFirst.at.Line)
+		r.errorf(monthFirst.at, "Write all dates in the same format, such as `2026-03-14`.",
+			"`%s` has the month first, but `%s` on line %d has the day first.", monthFirst.text, dayFirst.text, dayFirst.at.Line)
 		return
 	case open != nil && dayFirst == nil && monthFirst == nil && r.as.Dates == "":
-		r.errorf(open.at, fmt.Sprintf("--dates day-first if it is %d-%02d-%02d, --dates month-first if it is %d-%02d-%02d", open.year, open.month, open.day, open.year, open.day, open.month),
-			"`%s` may have the day or the month first, and no other date tells", open.text)
+		help := fmt.Sprintf("Add `--dates day-first` if it means %d-%02d-%02d, or `--dates month-first` if it means %d-%02d-%02d.",
+			open.year, open.month, open.day, open.year, open.day, open.month)
+		r.errorf(open.at, help, "`%s` is ambiguous, and no other date shows whether the day or the month comes first.", open.text)
 		return
 	}
 	var first *date
@@ -191,9 +193,10 @@ func (r *reader) setDates() {
 		t, ok := d.time()
 		switch {
 		case !ok:
-			r.errorf(d.at, "", "there is no such day: `%s`", d.text)
+			r.errorf(d.at, "Check the day, the month and the year, which must be from 1970 to 2199.", "`%s` is not a valid date.", d.text)
 		case first != nil && (first.zone == nil) != (d.zone == nil):
-			r.errorf(d.at, "give all times a zone or none, as in 2026-03-14T15:09:00+01:00", "`%s` and `%s` do not both say their time zone", first.text, d.text)
+			r.errorf(d.at, "Give every time a zone, as in `2026-03-14T15:09:00+01:00`, or remove all the zones.",
+				"Only one of `%s` and `%s` has a time zone.", first.text, d.text)
 			return
 		default:
 			*d.set = t
@@ -209,11 +212,11 @@ func Time(text string) (time.Time, error) {
 		return time.Time{}, err
 	}
 	if d.unclear && d.day != d.month {
-		return time.Time{}, fmt.Errorf("`%s` may have the day or the month first", text)
+		return time.Time{}, fmt.Errorf("`%s` could have either the day or the month first", text)
 	}
 	t, ok := d.time()
 	if !ok {
-		return t, fmt.Errorf("there is no such day: `%s`", text)
+		return t, fmt.Errorf("`%s` is not a valid date", text)
 	}
 	return t, nil
 }

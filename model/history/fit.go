@@ -58,6 +58,12 @@ type Fit struct {
 	Harm       Estimate // share of the requests that fail meanwhile
 }
 
+// Errors that Fit returns when the options do not match the incidents.
+var (
+	ErrNoPeriod      = errors.New("the observed period is empty")
+	ErrTooFewDeploys = errors.New("there are more bad deploys than deploys")
+)
+
 // Fit estimates how often components fail and how long that lasts.
 //
 // The time up between failures is exponential and the repair time log-normal. Of the rate the
@@ -78,7 +84,7 @@ func (h *History) Fit(o Options) (*Fit, error) {
 		}
 	}
 	if !f.To.After(f.From) {
-		return nil, errors.New("too short a history to tell anything: say from when to when things were watched")
+		return nil, ErrNoPeriod
 	}
 	of, outside := map[string][]Incident{}, map[string]int{}
 	for _, i := range h.incidents {
@@ -120,7 +126,7 @@ func (h *History) Fit(o Options) (*Fit, error) {
 		deploys.add(outage)
 	}
 	if f.BadDeploys > o.Deploys {
-		return nil, fmt.Errorf("%d bad deploys, and %d in all", f.BadDeploys, o.Deploys)
+		return nil, fmt.Errorf("%w (%d bad, %d in total)", ErrTooFewDeploys, f.BadDeploys, o.Deploys)
 	}
 	if n, bad := float64(o.Deploys), float64(f.BadDeploys); o.Deploys > 0 {
 		f.Bad = share(bad, n)

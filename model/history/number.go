@@ -96,7 +96,7 @@ func length(text string, sign byte) (time.Duration, error) {
 			}
 		}
 	}
-	wrong := fmt.Errorf("expected a duration with its unit, got `%s`", text)
+	wrong := fmt.Errorf("`%s` is not a duration with a unit", text)
 	if rest == "" {
 		return 0, wrong
 	}
@@ -108,7 +108,7 @@ func length(text string, sign byte) (time.Duration, error) {
 		}
 		x := value(m[1], sign) * float64(inUnits[m[2]])
 		if x > float64(longest-sum) {
-			return 0, fmt.Errorf("`%s` is more than 100 years", text)
+			return 0, fmt.Errorf("`%s` is longer than 100 years", text)
 		}
 		sum += time.Duration(x)
 		rest = rest[len(m[0]):]

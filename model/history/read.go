@@ -3,6 +3,7 @@
 package history
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -124,17 +125,18 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 			start = midnight().ReplaceAllString(day, "") + " " + start
 		}
 		if start+end == "" && (named == nil || slices.Contains(sums, strings.ToLower(named[0]))) {
-			r.Report(model.Note, "N231", at, "", "the row is left out: it has no date, and no component but perhaps a sum")
+			r.Report(model.Note, "N231", at, "",
+				"This row was skipped: it has no dates, and its component is empty or looks like a total.")
 			return
 		} else if named == nil {
-			r.errorf(at, "", "expected the name of a component")
+			r.errorf(at, "Fill in the component that failed, or delete the row.", "This incident has no component.")
 			return
 		}
 		for i, component := range named {
 			key := strings.ToLower(component)
 			if known[key] == "" {
 				if len(known) == maxComponents {
-					r.errorf(at, "", "more than %d components", maxComponents)
+					r.errorf(at, "Split it into several files.", "The table has more than %d components.", maxComponents)
 					return
 				}
 				known[key] = component
@@ -145,7 +147,7 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 		w := row{components: named, cause: norm.NFKC.String(cells.Cell("cause")), at: cells.At("start")}
 		if start == "" {
 			if end != "" {
-				r.errorf(w.at, "", "expected when it began")
+				r.errorf(w.at, "Fill in when it began, or delete the row.", "This incident has an end but no start.")
 			}
 			return
 		}
@@ -204,7 +206,8 @@ func (r *reader) lines(cells []string, at model.Pos, alone func() map[string]boo
 		case known[strings.ToLower(joined)]:
 			cells[i] = joined
 		case slices.ContainsFunc(lines, func(line string) bool { return !known[strings.ToLower(strings.TrimSpace(line))] }):
-			r.errorf(at, "put commas between them if they are several, else write it in one line", "`%s` stands in %d lines: it may be one component or %d", joined, len(lines), len(lines))
+			r.errorf(at, "Put the cell on one line, with commas between different components.",
+				"`%s` is spread over %d lines, so it could be one component or %d.", joined, len(lines), len(lines))
 		}
 	}
 	return cells
@@ -250,7 +253,7 @@ func namesIn(cells []string) []string {
 func (r *reader) date(text string, at model.Pos) *time.Time {
 	d, err := parse(text)
 	if err != nil {
-		r.errorf(at, "write it as in 2026-03-14 15:09 or 2026-03-14T15:09:00+01:00", "%v", err)
+		r.errorf(at, "Write it like `2026-03-14 15:09` or `2026-03-14T15:09:00+01:00`.", "%v.", err)
 		return nil
 	}
 	d.at, d.set = at, new(time.Time)
@@ -271,7 +274,7 @@ func (r *reader) sameDay(start, clock string, at model.Pos) *time.Time {
 	}
 	end, err := parse("2000-01-01 " + clock)
 	if err != nil {
-		r.errorf(at, "", "there is no such time: `%s`", clock)
+		r.errorf(at, "Write it like `15:09`.", "`%s` is not a valid time of day.", clock)
 		return nil
 	}
 	d.text, d.clock, d.at, d.set = clock, end.clock, at, new(time.Time)
@@ -316,13 +319,10 @@ func (r *reader) findMark(delimiter rune) {
 	case seen[1] && !seen[0], seen[0] == seen[1] && r.as.Decimal == Comma:
 		r.mark = ','
 	case seen[0] == seen[1] && open != nil && r.as.Decimal == "":
-		whole, decimals := value(doubtful, '.'), value(doubtful, ',')
-		if whole < decimals {
-			whole, decimals = decimals, whole
-			r.errorf(open.at, "--decimal comma if it is the first, --decimal point if it is the second", "`%s` may be %g or %g", doubtful, whole, decimals)
-			return
-		}
-		r.errorf(open.at, "--decimal point if it is the first, --decimal comma if it is the second", "`%s` may be %g or %g", doubtful, whole, decimals)
+		withPoint := value(doubtful, '.')
+		withComma := value(doubtful, ',')
+		r.errorf(open.at, fmt.Sprintf("Add `--decimal point` if it means %g, or `--decimal comma` if it means %g.", withPoint, withComma),
+			"`%s` is ambiguous, and no other number shows which decimal sign the table uses.", doubtful)
 	}
 }
 
@@ -335,7 +335,8 @@ func (r *reader) add(h *History, w *row) {
 			i.Hits /= 100
 		}
 		if !(i.Hits > 0 && i.Hits <= 1) || !aShare().MatchString(w.hits.text) {
-			r.errorf(w.hits.at, "", "expected a share of the requests, as in 20%%, got `%s`", w.hits.text)
+			r.errorf(w.hits.at, "Write a percentage above 0% and up to 100%, such as `20%`.",
+				"`%s` is not a valid share of failed requests.", w.hits.text)
 		}
 	}
 	if w.start != nil {
@@ -346,7 +347,7 @@ func (r *reader) add(h *History, w *row) {
 	} else if w.lasted.text != "" {
 		lasted, err := length(w.lasted.text, r.mark)
 		if err != nil {
-			r.errorf(w.lasted.at, "write 90m, 1h30m or 1:30:00, or say what is counted in the name of the column: minutes", "%v", err)
+			r.errorf(w.lasted.at, "Write it like `90m`, `1h30m` or `1:30:00`. For plain numbers, name the column `minutes` or `hours`.", "%v.", err)
 		}
 		i.End = i.Start.Add(lasted)
 	}
@@ -354,7 +355,7 @@ func (r *reader) add(h *History, w *row) {
 		i.End = past // over midnight
 	}
 	if !r.Failed && !i.End.IsZero() && i.End.Before(i.Start) {
-		r.errorf(w.at, "", "the incident ends before it begins")
+		r.errorf(w.at, "Correct its start or its end.", "This incident ends before it begins.")
 	}
 	for _, component := range w.components {
 		i.Component = component
@@ -373,7 +374,8 @@ func (r *reader) checkOpen(h *History) {
 	}
 	for _, i := range h.incidents {
 		if o := open[i.Component]; o != nil && !i.End.IsZero() && i.Start.After(o.Start) {
-			r.errorf(o.at, "say when it ended", "the incident has no end, and `%s` failed again on %s", o.Component, i.Start.Format(time.DateOnly))
+			r.errorf(o.at, "Fill in when it ended.", "This incident has no end, but `%s` failed again on %s.",
+				o.Component, i.Start.Format(time.DateOnly))
 			delete(open, i.Component)
 		}
 	}

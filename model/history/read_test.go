@@ -77,25 +77,25 @@ func TestRead(t *testing.T) {
 
 func TestReadMistakes(t *testing.T) {
 	for table, want := range map[string]string{
-		"component,start,end\na,2026-02-03 10:40,10:00":               "2:3 the incident ends before it begins",
-		"[{\"component\": 1}]":                                        "i.csv the file is JSON or HTML, expected a table in text",
-		"component,end\na,b":                                          "1:1 there is no column start",
-		"component,start,end\na,03/04/2026,04/04/2026":                "2:3 `03/04/2026` may have the day or the month first, and no other date tells",
-		"component,start,end\na,13/04/2026,04/14/2026":                "2:14 `04/14/2026` has the month first, and `13/04/2026` in line 2 the day",
-		"component,start,end\na,2026-02-30,":                          "2:3 there is no such day: `2026-02-30`",
-		"component,start,end\na,2026-02-03 25:00,":                    "2:3 there is no such time: `2026-02-03 25:00`",
-		"component,start,end\na,2026-02-03 10:00 IST,":                "2:3 unknown time zone `IST`",
-		"component,start,end\na,3 Brumaire 2026,":                     "2:3 unknown month `Brumaire`",
-		"component,start,seconds\na,2026-02-03,\"2,400\"":             "2:14 `2,400` may be 2400 or 2.4",
-		"component;start;seconds\na;2026-02-03;2.400":                 "2:14 `2.400` may be 2400 or 2.4",
-		"component,start,end\na,yesterday,":                           "2:3 expected a date, got `yesterday`",
-		"component,start,end\na,2026-02-03 10:00Z,2026-02-03 11:00":   "2:21 `2026-02-03 10:00Z` and `2026-02-03 11:00` do not both say their time zone",
-		"component,start,end\nä,2026-02-03,2026-02-02":                "2:3 the incident ends before it begins",
-		"component,start,duration\na,2026-02-03,90":                   "2:14 expected a duration with its unit, got `90`",
-		"component,start,duration\na,2026-02-03,999999 weeks":         "2:14 `999999 weeks` is more than 100 years",
-		"component,start,hits\na,2026-02-03,20":                       "2:14 expected a share of the requests, as in 20%, got `20`",
-		"component,start\n,2026-02-03":                                "2:1 expected the name of a component",
-		"component,start,end\na,2026-02-03,\na,2026-03-03,2026-03-04": "2:3 the incident has no end, and `a` failed again on 2026-03-03",
+		"component,start,end\na,2026-02-03 10:40,10:00":               "2:3 This incident ends before it begins.",
+		"[{\"component\": 1}]":                                        "i.csv The file looks like JSON, XML or HTML, not CSV.",
+		"component,end\na,b":                                          "1:1 The table has no `start` column.",
+		"component,start,end\na,03/04/2026,04/04/2026":                "2:3 `03/04/2026` is ambiguous, and no other date shows whether the day or the month comes first.",
+		"component,start,end\na,13/04/2026,04/14/2026":                "2:14 `04/14/2026` has the month first, but `13/04/2026` on line 2 has the day first.",
+		"component,start,end\na,2026-02-30,":                          "2:3 `2026-02-30` is not a valid date.",
+		"component,start,end\na,2026-02-03 25:00,":                    "2:3 `2026-02-03 25:00` has an invalid time of day.",
+		"component,start,end\na,2026-02-03 10:00 IST,":                "2:3 `IST` is not a known time zone.",
+		"component,start,end\na,3 Brumaire 2026,":                     "2:3 `Brumaire` is not the name of a month.",
+		"component,start,seconds\na,2026-02-03,\"2,400\"":             "2:14 `2,400` is ambiguous, and no other number shows which decimal sign the table uses.",
+		"component;start;seconds\na;2026-02-03;2.400":                 "2:14 `2.400` is ambiguous, and no other number shows which decimal sign the table uses.",
+		"component,start,end\na,yesterday,":                           "2:3 `yesterday` is not in a known date format.",
+		"component,start,end\na,2026-02-03 10:00Z,2026-02-03 11:00":   "2:21 Only one of `2026-02-03 10:00Z` and `2026-02-03 11:00` has a time zone.",
+		"component,start,end\nä,2026-02-03,2026-02-02":                "2:3 This incident ends before it begins.",
+		"component,start,duration\na,2026-02-03,90":                   "2:14 `90` is not a duration with a unit.",
+		"component,start,duration\na,2026-02-03,999999 weeks":         "2:14 `999999 weeks` is longer than 100 years.",
+		"component,start,hits\na,2026-02-03,20":                       "2:14 `20` is not a valid share of failed requests.",
+		"component,start\n,2026-02-03":                                "2:1 This incident has no component.",
+		"component,start,end\na,2026-02-03,\na,2026-03-03,2026-03-04": "2:3 This incident has no end, but `a` failed again on 2026-03-03.",
 	} {
 		h, wrong := Read("i.csv", []byte(table), Reading{})
 		if h != nil || len(wrong) != 1 {
@@ -162,8 +162,8 @@ func TestMarks(t *testing.T) {
 		"<b>db</b>&nbsp;": "db web", "\"<p>db</p>\"": "db web", "\"db\n\"": "db web", "db ": "db web",
 		"\"db\nweb\"": "db web", "db<br/>web": "db web", "\"pay\nment\"": "pay ment db web", "pay\tment": "pay ment db web", "R&amp;D": "R&D db web",
 		"**db**": "db web", "`db`": "db web", "[db](https://wiki/db)": "db web", "_db_": "_db_ db web",
-		"\"db\nsecond line\"": "2:1 `db second line` stands in 2 lines: it may be one component or 2",
-		"db\x00":              "2:3 there is a NUL character",
+		"\"db\nsecond line\"": "2:1 `db second line` is spread over 2 lines, so it could be one component or 2.",
+		"db\x00":              "2:3 The table contains a NUL character.",
 	} {
 		h, wrong := Read("i.csv", []byte("component,<i>start</i>\n"+cell+",2025-02-03\ndb,\nweb,\npay  ment,\n"), Reading{})
 		got := ""

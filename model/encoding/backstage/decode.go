@@ -53,7 +53,7 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 		case e.kind == "system":
 			systems = append(systems, e.title())
 		case e.kind == "component" && slices.Contains(silent, about):
-			t.LeftOut = append(t.LeftOut, topology.LeftOut{Name: e.name, Why: "a " + about})
+			t.LeftOut = append(t.LeftOut, topology.LeftOut{Name: e.name, Why: about})
 		case e.kind == "component", e.kind == "resource":
 			t.Services = append(t.Services, r.service(e))
 		}
@@ -66,7 +66,8 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 		if len(files) > 0 {
 			at.File = files[0].Name
 		}
-		r.Report(model.Error, "E143", at, "give catalog-info.yaml, or the folder that such files are in", "the files have no component of a Backstage catalogue")
+		r.Report(model.Error, "E143", at, "Import your catalog-info.yaml files, or the folder that contains them.",
+			"There is nothing to import: the files define no Backstage service or resource.")
 	}
 	if r.Failed {
 		return nil, r.Diagnostics
@@ -84,8 +85,13 @@ func (r *decoder) entity(n *yaml.Node) {
 	if namespace := n.Get("metadata", "namespace"); namespace != nil {
 		e.namespace = strings.ToLower(namespace.Text())
 	}
-	if _, twice := r.index[e.reference()]; twice || e.name == "" {
-		r.Report(model.Warning, "W167", n.Pos(), "", "the entity %.60q has no name, or that of another one: it is left out", e.name)
+	if e.name == "" {
+		r.Report(model.Warning, "W167", n.Pos(), "Give it a `metadata.name`.", "This entity was skipped, because it has no name.")
+		return
+	}
+	if _, twice := r.index[e.reference()]; twice {
+		r.Report(model.Warning, "W167", n.Pos(), "Rename or remove one of the two.",
+			"The entity %.60q was skipped, because an earlier entity has the same name.", e.name)
 		return
 	}
 	r.index[e.reference()] = len(r.entities)
@@ -122,7 +128,7 @@ func (e *entity) title() string {
 func (r *decoder) service(e *entity) topology.Service {
 	s := topology.Service{Name: e.name, Title: topology.SoftwareOf(e.name, "").Title, Pos: e.Pos()}
 	if e.kind == "resource" {
-		s.External, s.Remark = true, "a resource of the catalogue"
+		s.External, s.Remark = true, "a Resource in the Backstage catalog"
 	}
 	called := map[string]bool{e.name: true}
 	call := func(to string, source string, at model.Pos) {

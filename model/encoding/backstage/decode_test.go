@@ -62,7 +62,7 @@ func TestDecode(t *testing.T) {
 		got.WriteString("\n")
 	}
 	fmt.Fprint(&got, top.LeftOut)
-	if want := "web false Cart orders-db gone psp prices\nCart false\npsp false\norders-db true\n[{ui-kit a library}]"; got.String() != want {
+	if want := "web false Cart orders-db gone psp prices\nCart false\npsp false\norders-db true\n[{ui-kit library}]"; got.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", got.String(), want)
 	}
 	typed := strings.Replace(catalogue, "kind: Component", "kind: Ｃomponent.", 1)

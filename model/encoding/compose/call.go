@@ -32,7 +32,7 @@ func (r *decoder) findCalls() {
 			}
 			doubt := ""
 			if n := users[v.at]; n > 1 {
-				doubt = fmt.Sprintf("%d services have this setting", n)
+				doubt = fmt.Sprintf("found in a setting that %d services share", n)
 			}
 			r.callAll(s, topology.Addresses(v.name, v.value), topology.Call{Source: v.name, Doubt: doubt, Pos: v.at})
 		}
@@ -55,11 +55,11 @@ func (r *decoder) findCalls() {
 			if i, known := s.calls[name]; known && to != nil && s.Calls[i].Source != waiting {
 				s.Calls[i].Doubt = "" // there are two signs of it
 			} else if to != nil && (to.store || to.pooler || handsOn) {
-				r.call(s, to, topology.Call{Source: waiting, Doubt: "it is waited for, but there is no address", Pos: s.Pos})
+				r.call(s, to, topology.Call{Source: waiting, Doubt: "listed in depends_on, but no setting has its address", Pos: s.Pos})
 			}
 		}
 		for _, to := range s.linked {
-			r.call(s, to, topology.Call{Source: "links", Doubt: "there is a link to it, but no address", Pos: s.Pos})
+			r.call(s, to, topology.Call{Source: "links", Doubt: "listed in links, but no setting has its address", Pos: s.Pos})
 		}
 	}
 }
@@ -101,10 +101,10 @@ func (r *decoder) callAll(s *service, addresses []topology.Address, call topolog
 			s.watched++
 			continue
 		case a.For == topology.Tell:
-			call.Doubt = cmp.Or(call.Doubt, "perhaps it is only told what happens")
+			call.Doubt = cmp.Or(call.Doubt, "it may only receive telemetry")
 		case a.For == topology.Mention:
 			to = slices.DeleteFunc(slices.Clone(to), func(to *service) bool { return !to.store && !to.pooler })
-			call.Doubt = cmp.Or(call.Doubt, "the setting has its name, and no address")
+			call.Doubt = cmp.Or(call.Doubt, "a setting mentions its name, but not as an address")
 		}
 		switch {
 		case len(to) > 1:
@@ -112,7 +112,7 @@ func (r *decoder) callAll(s *service, addresses []topology.Address, call topolog
 		case to == nil && a.Certain && a.Software() != "":
 			to = []*service{r.external(a, call.Pos)}
 		case to == nil && a.Certain && topology.SoftwareOf(a.Host, "").LeftOut == "":
-			call.Doubt = "the files do not declare it"
+			call.Doubt = "not defined in the files"
 			to = []*service{{Service: topology.Service{Name: a.Host}}}
 		}
 		for _, to := range to {
@@ -155,7 +155,7 @@ func (r *decoder) findRoutes() {
 		for i := range gateway.Calls {
 			if c := &gateway.Calls[i]; gateway.routes[c.To] && !taken[strings.ToLower(c.To)] {
 				c.Optional = c.Optional || needed
-				c.Doubt = cmp.Or(c.Doubt, "one route of several")
+				c.Doubt = cmp.Or(c.Doubt, "only one of several routes leads to it")
 			}
 		}
 	}

@@ -13,7 +13,7 @@ services:
   cache: {image: redis, restart: always}
 `, `app x1
   cache by CACHE_URL
-  pooler by depends_on? it is waited for, but there is no address
+  pooler by depends_on? listed in depends_on, but no setting has its address
 pooler x1
   db by DB_HOST
 db x1, PostgreSQL
@@ -45,7 +45,7 @@ services:
   catalog by CatalogUrl
 catalog x1
 payment x1
-without status: for operators
+without status: admin tool
 `},
 		{"one route of several", `
 -- compose.yaml --
@@ -61,9 +61,9 @@ services:
   - {name: api, url: "http://api:3000/"}
   - {name: functions, url: "http://functions:3000/"}
 `, `gateway x1, Kong, port 80
-  admin by kong.yml, optional? one route of several
+  admin by kong.yml, optional? only one of several routes leads to it
   api by kong.yml
-  functions by kong.yml, optional? one route of several
+  functions by kong.yml, optional? only one of several routes leads to it
 admin x1
 api x1
 functions x1
@@ -111,8 +111,8 @@ services:
   parcels: {image: x/parcels, restart: always}
   errors: {image: x/errors, restart: always}
 `, `shop x1
-  parcels by TRACE_SERVICE_URL? perhaps it is only told what happens
-  errors by SENTRY_API_HOST? perhaps it is only told what happens
+  parcels by TRACE_SERVICE_URL? it may only receive telemetry
+  errors by SENTRY_API_HOST? it may only receive telemetry
 parcels x1
 errors x1
 `},
@@ -141,7 +141,7 @@ services:
   history: {image: x/engine, restart: always}
   postgresql: {image: "postgres:16", restart: always}
 `, `front x1
-  postgresql by SQL_SEEDS? the setting has its name, and no address
+  postgresql by SQL_SEEDS? a setting mentions its name, but not as an address
 history x1
 postgresql x1, PostgreSQL
 `},
@@ -151,7 +151,7 @@ services:
   mongodb-geo: {image: "mongo:7", restart: always}
   db: {image: "postgres:16", restart: always}
 `, `geo x1
-  mongodb-geo by name? only its name says so
+  mongodb-geo by name? inferred only from the similar names
 mongodb-geo x1, MongoDB
 db x1, PostgreSQL
 `},
@@ -161,7 +161,7 @@ services:
 `, `web x1
   shop-mysql by DB_URL
   queue by QUEUE
-  pay by PAY_URL? the files do not declare it
+  pay by PAY_URL? not defined in the files
 shop-mysql x1, MySQL, external
 queue x1, RabbitMQ, external
 `},
@@ -208,7 +208,7 @@ services:
   db by DB_HOST
 db x1, PostgreSQL
 `},
-		{"version 1", "web: {image: nginx}", "compose.yaml:1:1 E142 this is version 1 of the format, which compose reads no more\n"},
+		{"version 1", "web: {image: nginx}", "compose.yaml:1:1 E142 This file uses version 1 of the Compose format, which is no longer supported.\n"},
 	}
 	for _, test := range tests {
 		if got := summary(decode(test.archive)); got != test.want {

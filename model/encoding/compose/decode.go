@@ -74,7 +74,7 @@ type Opener interface {
 type nothing struct{}
 
 func (nothing) Open(string, string) (topology.File, error) {
-	return topology.File{}, errors.New("no other file is read")
+	return topology.File{}, errors.New("reading other files is disabled")
 }
 
 func (nothing) List(string, string) []string { return nil }
@@ -102,7 +102,8 @@ func Decode(opener Opener, files ...topology.File) (*topology.Topology, []model.
 		declared: map[string]layer{}, configs: map[string]*config{}, index: map[string]*service{}, hosts: map[string][]*service{}, known: map[string]bool{}}
 	r.load(files)
 	if len(r.services) == 0 && !r.Failed {
-		r.errorf(model.Pos{File: files[0].Name}, "give compose.yaml", "expected services, there are none")
+		r.errorf(model.Pos{File: files[0].Name}, "Import the file that has the `services:` section, usually compose.yaml.",
+			"There is nothing to import: the files define no services.")
 	}
 	for _, step := range []func(){r.findServices, r.findCalls, r.findRoutes, r.joinReplicas, r.reportUnset} {
 		if !r.Failed {
@@ -141,5 +142,6 @@ func (r *decoder) reportUnset() {
 	case len(r.unset) > most:
 		names += fmt.Sprintf(" and %d more", len(r.unset)-most)
 	}
-	r.Report(model.Warning, "W165", r.unsetAt, "give the file that sets them too, as in nines import compose compose.yaml .env.example", "nothing sets %s: addresses may be missing", names)
+	r.Report(model.Warning, "W165", r.unsetAt, "Also import a file with the values: `nines import compose compose.yaml .env.example`.",
+		"Dependencies may be missing: no value is set for %s.", names)
 }

@@ -133,11 +133,11 @@ web x1, port 8080
   cart by CART_URL
   mail by MAIL_HOST, optional
   shop by DATABASE_URL
-  pay by PAY_URL? the files do not declare it
+  pay by PAY_URL? not defined in the files
   search by --search
 cart x3
   store by REDIS
-  queue by depends_on? it is waited for, but there is no address
+  queue by depends_on? listed in depends_on, but no setting has its address
 mail x1
 store x1, Redis
 queue x3, RabbitMQ, majority
@@ -156,9 +156,9 @@ services:
   old: {scale: 0}
 `, `web x1, stays down
 db x1, PostgreSQL, stays down
-without migrate: a job
-without debug: runs only with the profile debug
-without old: has 0 replicas
+without migrate: batch job
+without debug: only runs with the profile debug
+without old: scaled to 0 replicas
 `},
 		{"names", `
 services:
@@ -176,7 +176,7 @@ services:
   b by B_HOST? several services have the name both
   c by C_HOST
   d by D_HOST
-  e by links? there is a link to it, but no address
+  e by links? listed in links, but no setting has its address
 a x1
 b x1
 c x1
@@ -213,10 +213,10 @@ services:
     environment: {<<: *settings, MODE: fast}
   db: {<<: *all, image: mysql}
 `, `web x1
-  db by DB_HOST? 3 services have this setting
+  db by DB_HOST? found in a setting that 3 services share
   cart by CART_HOST
 cart x1
-  db by DB_HOST? 3 services have this setting
+  db by DB_HOST? found in a setting that 3 services share
 db x1, MySQL
 `},
 		{"proxies", `
@@ -265,7 +265,7 @@ b x1
 a-db x1
 b-db x1
 front x1, port 80
-  a by depends_on? it is waited for, but there is no address
+  a by depends_on? listed in depends_on, but no setting has its address
 `},
 		{"several files", `
 -- compose.yaml --
@@ -323,9 +323,9 @@ mail x1
 cart x1
 web x1
   cart by CART_HOST
-  db by DB_HOST? 2 services have this setting
+  db by DB_HOST? found in a setting that 2 services share
 worker x4
-  db by DB_HOST? 2 services have this setting
+  db by DB_HOST? found in a setting that 2 services share
 `},
 		{"given variables stand for .env, and say what is asked for", `
 -- compose.yaml --
@@ -342,8 +342,8 @@ cart x1
 		{"what may be missing", `
 services:
   web: {restart: always, image: "web:${TAG}", env_file: secret.env, environment: ["A=${DB_HOST}", "PASSWORD=${DB_PASSWORD}", CART_URL]}
-`, `compose.yaml:3:57 W165 cannot read "secret.env", addresses may be missing: no such file
-compose.yaml:3:83 W165 nothing sets DB_HOST, CART_URL: addresses may be missing
+`, `compose.yaml:3:57 W165 Dependencies may be missing, because "secret.env" cannot be read: no such file.
+compose.yaml:3:83 W165 Dependencies may be missing: no value is set for DB_HOST, CART_URL.
 web x1
 `},
 	}
@@ -398,25 +398,25 @@ func TestRefused(t *testing.T) {
 		wide += fmt.Sprintf("  s%d: {environment: *e}\n", i)
 	}
 	tests := []struct{ archive, want string }{
-		{"", "compose.yaml E142 expected services, there are none"},
-		{"apiVersion: v1\nkind: Pod", "compose.yaml:1:1 E142 this is a manifest of Kubernetes, expected a compose file"},
-		{"services: [web]", `compose.yaml:1:11 E132 expected a map, got a list`},
-		{"services: {web: nginx}", `compose.yaml:1:17 E132 expected a map, got "nginx"`},
-		{"services: {web: {scale: many}}", `compose.yaml:1:12 E142 expected a number of instances of "web" up to 10000, got "many"`},
-		{"services: {web: {scale: 1000000000}}", `compose.yaml:1:12 E142 expected a number of instances of "web" up to 10000, got "1000000000"`},
-		{"services: {web: {image: '${A'}}", "compose.yaml:1:25 E142 expected a variable, as in ${NAME:-default}"},
-		{"services: {web: {extends: web}}", "compose.yaml:1:27 E142 the service extends itself, or more than 50 others"},
-		{"services: {web: {extends: all}}", `compose.yaml:1:27 E142 compose.yaml has no service "all" to extend`},
-		{"services: {web: {extends: {file: no.yaml, service: all}}}", `compose.yaml:1:34 E142 cannot read "no.yaml": no such file`},
-		{"include: [no.yaml]", `compose.yaml:1:11 E142 cannot read "no.yaml": no such file`},
-		{"include: [compose.yaml]\nservices: {web: [}", `compose.yaml:2:1 E131 this is no well-formed YAML: did not find expected node content`},
-		{"-- a.env --\nA=1", " E142 expected a compose file"},
-		{"-- compose.yaml --\nservices: {web: }\n-- a.env --\nA=1\n B C=2", "a.env:2:2 E142 expected a variable, as in NAME=value"},
-		{"-- compose.yaml --\nservices: {web: }\n-- a.env --\nA='1", "a.env:1:1 E142 the value has no closing quotation mark"},
-		{"-- compose.yaml --\nservices: {web: }\n-- a.env --\nA=\xff", "a.env E142 the file is no text in UTF-8"},
-		{"-- compose.yaml --\nservices: {web: {image: $A}}\n-- a.env --\nA=aaaaaaaaaa" + strings.Repeat("\nA=$A$A$A$A", 20), "a.env:12:1 E142 the files stand for more than 16 MiB, with variables and what services share"},
-		{"x: &e {A_URL: '" + strings.Repeat("http://a,", 900) + "'}\n" + wide, "compose.yaml:1:8 E142 the files stand for more than 16 MiB, with variables and what services share"},
-		{"services: {web: {image: '" + strings.Repeat("${A-", 5000) + strings.Repeat("}", 5000) + "'}}", "compose.yaml:1:25 E142 expected a variable, as in ${NAME:-default}"},
+		{"", "compose.yaml E142 There is nothing to import: the files define no services."},
+		{"apiVersion: v1\nkind: Pod", "compose.yaml:1:1 E142 This is a Kubernetes manifest, not a Compose file."},
+		{"services: [web]", "compose.yaml:1:11 E132 This value must be a map, but it is a list."},
+		{"services: {web: nginx}", `compose.yaml:1:17 E132 This value must be a map, but it is "nginx".`},
+		{"services: {web: {scale: many}}", `compose.yaml:1:12 E142 The replica count of "web" must be a whole number up to 10000, but it is "many".`},
+		{"services: {web: {scale: 1000000000}}", `compose.yaml:1:12 E142 The replica count of "web" must be a whole number up to 10000, but it is "1000000000".`},
+		{"services: {web: {image: '${A'}}", "compose.yaml:1:25 E142 This value contains an invalid variable reference."},
+		{"services: {web: {extends: web}}", "compose.yaml:1:27 E142 This service extends itself, or its chain of `extends` is longer than 50 services."},
+		{"services: {web: {extends: all}}", `compose.yaml:1:27 E142 compose.yaml has no service "all" to extend.`},
+		{"services: {web: {extends: {file: no.yaml, service: all}}}", `compose.yaml:1:34 E142 Cannot read "no.yaml": no such file.`},
+		{"include: [no.yaml]", `compose.yaml:1:11 E142 Cannot read "no.yaml": no such file.`},
+		{"include: [compose.yaml]\nservices: {web: [}", "compose.yaml:2:1 E131 This is not valid YAML: did not find expected node content."},
+		{"-- a.env --\nA=1", " E142 Only environment files were given, but no Compose file."},
+		{"-- compose.yaml --\nservices: {web: }\n-- a.env --\nA=1\n B C=2", "a.env:2:2 E142 This line does not begin with a valid variable name."},
+		{"-- compose.yaml --\nservices: {web: }\n-- a.env --\nA='1", "a.env:1:1 E142 This value has no closing quotation mark."},
+		{"-- compose.yaml --\nservices: {web: }\n-- a.env --\nA=\xff", "a.env E142 The file is not UTF-8 text."},
+		{"-- compose.yaml --\nservices: {web: {image: $A}}\n-- a.env --\nA=aaaaaaaaaa" + strings.Repeat("\nA=$A$A$A$A", 20), "a.env:12:1 E142 The files are larger than 16 MiB after their variables and shared settings are expanded."},
+		{"x: &e {A_URL: '" + strings.Repeat("http://a,", 900) + "'}\n" + wide, "compose.yaml:1:8 E142 The files are larger than 16 MiB after their variables and shared settings are expanded."},
+		{"services: {web: {image: '" + strings.Repeat("${A-", 5000) + strings.Repeat("}", 5000) + "'}}", "compose.yaml:1:25 E142 This value contains an invalid variable reference."},
 	}
 	for _, test := range tests {
 		start := time.Now()

@@ -20,6 +20,9 @@ type project struct {
 	services *yaml.Node
 }
 
+// resolveHelp is the way out when a file that the project refers to cannot be read.
+const resolveHelp = "Let Docker merge the files: `docker compose config | nines import compose -`."
+
 const maxExtended = 50 // services that extend each other
 
 // MainFiles are the names that compose looks for in a folder: the first of these.
@@ -48,7 +51,7 @@ func (r *decoder) load(files []topology.File) {
 		}
 	}
 	if len(composed) == 0 {
-		r.errorf(model.Pos{}, "give compose.yaml too", "expected a compose file")
+		r.errorf(model.Pos{}, "Add compose.yaml to the files to import.", "Only environment files were given, but no Compose file.")
 		return
 	}
 	first := composed[0].Name
@@ -79,7 +82,7 @@ func (r *decoder) added(main string, values variables) []topology.File {
 			}
 			f, err := r.open(main, name)
 			if err != nil {
-				r.errorf(model.Pos{File: main}, "docker compose config | nines import compose -", "cannot read %.100q, which COMPOSE_FILE names: %v", name, err)
+				r.errorf(model.Pos{File: main}, resolveHelp, "Cannot read %.100q, which is listed in COMPOSE_FILE: %v.", name, err)
 				return nil
 			}
 			list = append(list, f)
@@ -117,13 +120,14 @@ func (known variables) over(list []variable) variables {
 func (r *decoder) add(f topology.File, base string, values variables) {
 	for _, document := range r.Read(f.Name, f.Data) {
 		if document.Get("kind") != nil && document.Get("apiVersion") != nil {
-			r.errorf(document.Pos(), "nines import kubernetes reads it", "this is a manifest of Kubernetes, expected a compose file")
+			r.errorf(document.Pos(), "Use `nines import kubernetes`.", "This is a Kubernetes manifest, not a Compose file.")
 			return
 		}
 		if document.Get("services") == nil {
 			for name, n := range document.Entries() {
 				if n.IsMap() && (n.Get("image") != nil || n.Get("build") != nil) {
-					r.errorf(name.Pos(), "put all of it below `services:`", "this is version 1 of the format, which compose reads no more")
+					r.errorf(name.Pos(), "Move the services under a top-level `services:` key.",
+						"This file uses version 1 of the Compose format, which is no longer supported.")
 					return
 				}
 			}
@@ -189,7 +193,7 @@ func (r *decoder) named(p *project, n *yaml.Node) (topology.File, bool) {
 	name := r.text(p, n)
 	f, err := r.open(p.file, name)
 	if err != nil {
-		r.errorf(n.Pos(), "docker compose config | nines import compose -", "cannot read %.100q: %v", name, err)
+		r.errorf(n.Pos(), resolveHelp, "Cannot read %.100q: %v.", name, err)
 	}
 	return f, err == nil
 }
@@ -213,10 +217,11 @@ func (r *decoder) extended(l layer, depth int) []layer {
 	base := from.services.Get(r.text(l.project, name))
 	switch {
 	case base == nil:
-		r.errorf(extends.Pos(), "", "%s has no service %.60q to extend", from.file, r.text(l.project, name))
+		r.errorf(extends.Pos(), "Correct the service name in `extends`.", "%s has no service %.60q to extend.", from.file, r.text(l.project, name))
 		return nil
 	case depth > maxExtended:
-		r.errorf(extends.Pos(), "", "the service extends itself, or more than %d others", maxExtended)
+		r.errorf(extends.Pos(), "Remove one `extends` from the chain.",
+			"This service extends itself, or its chain of `extends` is longer than %d services.", maxExtended)
 		return nil
 	}
 	return append(r.extended(layer{base, from}, depth+1), l)

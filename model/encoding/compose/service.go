@@ -68,12 +68,12 @@ func (r *decoder) findServices() {
 		}
 		switch {
 		case len(profiles) > 0 && !slices.ContainsFunc(profiles, asked):
-			s.leftOut = "runs only with the profile " + profiles[0]
+			s.leftOut = "only runs with the profile " + profiles[0]
 		case s.leftOut != "":
 		case jobs[s.Name] || strings.HasSuffix(r.last(s, "deploy", "mode"), "-job"):
 			s.leftOut = topology.Job
 		case s.Instances < 1:
-			s.leftOut = "has 0 replicas"
+			s.leftOut = "scaled to 0 replicas"
 		}
 		r.hosts[strings.ToLower(s.Name)] = []*service{s}
 	}
@@ -122,7 +122,8 @@ func (r *decoder) describe(s *service) {
 	text := cmp.Or(r.last(s, "deploy", "replicas"), r.last(s, "scale"), "1")
 	count, err := strconv.ParseInt(text, 10, 32)
 	if err != nil || count > topology.MaxInstances {
-		r.errorf(s.Pos, "", "expected a number of instances of %.60q up to %d, got %.40q", s.Name, topology.MaxInstances, text)
+		r.errorf(s.Pos, "Correct `deploy.replicas` or `scale`.",
+			"The replica count of %.60q must be a whole number up to %d, but it is %.40q.", s.Name, topology.MaxInstances, text)
 	}
 	s.Instances = int(count)
 	if port := r.port(s); port != "" && !s.store {
@@ -279,7 +280,8 @@ func (r *decoder) variablesOf(p *project, n *yaml.Node) []variable {
 		if r.given != nil && path.Base(name) == ".env" {
 			return r.given
 		} else if n.IsText() || n.Get("required").Text() != "false" {
-			r.Report(model.Warning, "W165", n.Pos(), "put it there, or give what `docker compose config` writes", "cannot read %.100q, addresses may be missing: %v", name, err)
+			r.Report(model.Warning, "W165", n.Pos(), "Create the file, or import the output of `docker compose config`.",
+				"Dependencies may be missing, because %.100q cannot be read: %v.", name, err)
 		}
 		return nil
 	}

@@ -66,7 +66,8 @@ func (r *decoder) expandTo(out *strings.Builder, values variables, text string, 
 		}
 		end := closing(rest)
 		if end < 0 || depth > maxNested {
-			r.errorf(at, "write $$ for a dollar", "expected a variable, as in ${NAME:-default}")
+			r.errorf(at, "Write it like `${NAME}` or `${NAME:-default}`, or use `$$` for a literal dollar sign.",
+				"This value contains an invalid variable reference.")
 			return
 		}
 		inner := rest[1:end]
@@ -79,7 +80,8 @@ func (r *decoder) expandTo(out *strings.Builder, values variables, text string, 
 		}
 		switch {
 		case name == "" || other != "" && !strings.ContainsRune("-+?", rune(other[0])):
-			r.errorf(at, "write $$ for a dollar", "expected a variable, as in ${NAME:-default}")
+			r.errorf(at, "Write it like `${NAME}` or `${NAME:-default}`, or use `$$` for a literal dollar sign.",
+				"This value contains an invalid variable reference.")
 			return
 		case other != "" && other[0] == '+':
 			if set {
@@ -98,7 +100,8 @@ func (r *decoder) expandTo(out *strings.Builder, values variables, text string, 
 // spend counts bytes of what the files stand for, and says whether there may be more.
 func (r *decoder) spend(bytes int, at model.Pos) bool {
 	if r.expanded += bytes; r.expanded > maxExpanded && !r.Failed {
-		r.errorf(at, "", "the files stand for more than %d MiB, with variables and what services share", maxExpanded>>20)
+		r.errorf(at, "Import fewer services at a time.",
+			"The files are larger than %d MiB after their variables and shared settings are expanded.", maxExpanded>>20)
 	}
 	return r.expanded <= maxExpanded
 }
@@ -139,7 +142,7 @@ func (r *decoder) value(values variables, name string, at model.Pos) string {
 // set above.
 func (r *decoder) variablesIn(file topology.File, known variables) []variable {
 	if !utf8.Valid(file.Data) {
-		r.errorf(model.Pos{File: file.Name}, "save it as UTF-8", "the file is no text in UTF-8")
+		r.errorf(model.Pos{File: file.Name}, "Save it with UTF-8 encoding.", "The file is not UTF-8 text.")
 		return nil
 	}
 	var list []variable
@@ -156,7 +159,7 @@ func (r *decoder) variablesIn(file topology.File, known variables) []variable {
 			text = rest
 			continue
 		case name == "" || strings.ContainsAny(name, " \t\"'"):
-			r.errorf(at, "", "expected a variable, as in NAME=value")
+			r.errorf(at, "Write it as `NAME=value`.", "This line does not begin with a valid variable name.")
 			return nil
 		}
 		value, quote := line[start:], byte(0)
@@ -170,7 +173,7 @@ func (r *decoder) variablesIn(file topology.File, known variables) []variable {
 				end++
 			}
 			if end >= len(text) {
-				r.errorf(at, "", "the value has no closing quotation mark")
+				r.errorf(at, "", "This value has no closing quotation mark.")
 				return nil
 			}
 			value = text[start+1 : end]

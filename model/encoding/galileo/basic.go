@@ -27,25 +27,30 @@ func (r *decoder) attributes(e *event, list []token) {
 	for ; len(list) > 0; list = list[min(3, len(list)):] {
 		name := strings.ToLower(list[0].text)
 		if len(list) < 3 || list[0].quoted || !list[1].is("=") {
-			r.errorf("E121", list[0].at, "gates are and, or, 2of3, csp, wsp, hsp, fdep; attributes look like lambda=0.001", "%q is neither a gate nor an attribute with a value", list[0].text)
+			r.errorf("E121", list[0].at, "Write a gate type such as `and`, `or`, `2of3` or `wsp`, or an attribute such as `lambda=0.001`.",
+				"%q is neither a gate type nor an attribute with a value.", list[0].text)
 			return
 		}
 		value, err := strconv.ParseFloat(list[2].text, 64)
 		switch _, twice := values[name]; {
 		case !slices.Contains([]string{"lambda", "phases", "rate", "shape", "mean", "stddev", "prob", "dorm", "repair", "mu", "cov", "res", "repl"}, name):
-			r.errorf("E123", list[0].at, "", "an event has no attribute %s that is read", name)
+			r.errorf("E123", list[0].at, "Remove it, or use a supported attribute such as `lambda`, `prob`, `dorm` or `repair`.",
+				"The attribute `%s` is not supported.", name)
 		case twice:
-			r.errorf("E123", list[0].at, "", "%q has two values of %s", e.name, name)
+			r.errorf("E123", list[0].at, "Remove one of them.", "%q has two values for `%s`.", e.name, name)
 		case err != nil || math.IsInf(value, 0) || math.IsNaN(value) || value < 0 && name != "mean":
-			r.errorf("E123", list[2].at, "", "%s of %q is %q, expected a number from 0", name, e.name, list[2].text)
+			r.errorf("E123", list[2].at, "", "`%s` of %q must be a number that is 0 or more, but it is %q.", name, e.name, list[2].text)
 		case name == "prob" && value > 1:
-			r.errorf("E123", list[2].at, "", "%s of %q is %s, expected at most 1", name, e.name, list[2].text)
+			r.errorf("E123", list[2].at, "", "`%s` of %q must be at most 1, but it is %s.", name, e.name, list[2].text)
 		case name == "cov" && value != 1:
-			r.errorf("E123", list[0].at, "give the failures that nothing covers an event of their own below the top event", "%q has a coverage, which is not read", e.name)
+			r.errorf("E123", list[0].at, "Model the uncovered failures as a separate event that causes the top event.",
+				"%q has a coverage factor (`cov`), which is not supported.", e.name)
 		case name == "res" && value != 0:
-			r.errorf("E123", list[0].at, "leave out the failures that pass, by a smaller lambda", "%q has a share of failures that pass, which is not read", e.name)
+			r.errorf("E123", list[0].at, "Remove `res`, and lower `lambda` to leave out the transient failures.",
+				"%q has a restoration factor (`res`), which is not supported.", e.name)
 		case name == "repl" && value != 1:
-			r.errorf("E123", list[0].at, "write each of them", "%q stands for several events, which is not read", e.name)
+			r.errorf("E123", list[0].at, "Write a separate event for each replica.",
+				"%q has a replication count (`repl`), which is not supported.", e.name)
 		case name == "dorm":
 			e.dorm = value
 		}
@@ -54,13 +59,14 @@ func (r *decoder) attributes(e *event, list []token) {
 	if len(r.Diagnostics) > before {
 		return
 	}
-	if err := r.laws(e, values); err != "" {
-		r.errorf("E123", e.at, "", "%q %s", e.name, err)
+	if problem, help := r.laws(e, values); problem != "" {
+		r.errorf("E123", e.at, help, "%q %s.", e.name, problem)
 	}
 }
 
-// laws finds when an event happens, and says what is wrong with its values.
-func (r *decoder) laws(e *event, v map[string]float64) string {
+// laws sets the failure and repair distributions of an event. If its values are invalid, it returns the problem and
+// a way to fix it.
+func (r *decoder) laws(e *event, v map[string]float64) (problem, help string) {
 	var given []string
 	for _, name := range []string{"lambda", "phases", "rate", "shape", "mean", "stddev", "prob"} {
 		if _, is := v[name]; is {
@@ -77,28 +83,29 @@ func (r *decoder) laws(e *event, v map[string]float64) string {
 	case form == "lambda phases" && v["phases"] <= 1000:
 		e.law, err = dist.NewErlang(int(v["phases"]), v["phases"]*hour/v["lambda"])
 		if v["phases"] != math.Trunc(v["phases"]) {
-			return "has a part of a phase"
+			return "has a fractional number of phases", "Set `phases` to a whole number."
 		}
 	case form == "rate shape":
 		e.law, err = dist.NewWeibull(v["shape"], v["rate"]*hour)
 	case form == "mean stddev":
 		e.law, err = dist.NewLognormal(math.Exp(v["mean"])*hour, v["stddev"])
 	default:
-		return "has [" + form + "], expected lambda, lambda and phases, rate and shape, mean and stddev, or prob"
+		return "has no supported failure distribution (its parameters are [" + form + "])",
+			"Give it `lambda` (with up to 1000 `phases`), `rate` and `shape`, `mean` and `stddev`, or `prob`."
 	}
 	if err != nil {
-		return "has a law without sense: " + err.Error()
+		return "has an invalid failure distribution: " + err.Error(), ""
 	}
 	if rate := v["repair"] + v["mu"]; rate > 0 {
 		if e.law == nil {
-			return "is repaired, and nothing is known of when it fails"
+			return "has a repair rate but no failure rate", "Give it a `lambda` above 0, or remove the repair rate."
 		}
 		r.repairs = true
 		if e.repair, err = dist.NewExponential(hour / rate); err != nil {
-			return "has a repair without sense: " + err.Error()
+			return "has an invalid repair rate: " + err.Error(), ""
 		}
 	}
-	return ""
+	return "", ""
 }
 
 // ages says whether it matters to a spare how old it is, so that it is not clear what a

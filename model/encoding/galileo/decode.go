@@ -61,7 +61,7 @@ type decoder struct {
 func Decode(file string, text []byte, mission float64) (*model.System, []model.Diagnostic) {
 	r := &decoder{file: file, events: map[string]*event{}, names: map[*event][]token{}}
 	if !utf8.Valid(text) {
-		r.errorf("E121", model.Pos{File: file}, "save it as UTF-8", "the file is no text in UTF-8")
+		r.errorf("E121", model.Pos{File: file}, "Save it with UTF-8 encoding.", "The file is not UTF-8 text.")
 		return nil, r.Diagnostics
 	}
 	for _, s := range statements(r.scan(file, string(text))) {
@@ -79,7 +79,8 @@ func Decode(file string, text []byte, mission float64) (*model.System, []model.D
 	works := r.element(top, 0)
 	for _, g := range r.all {
 		if g.standby && g.state != made && slices.ContainsFunc(g.inputs, shared) {
-			r.errorf("E125", g.at, "leave it out, or put it below the top event", "%q is not below the top event, and takes spares from gates that are", g.name)
+			r.errorf("E125", g.at, "Remove the gate, or connect it to the top event.",
+				"%q is not connected to the top event, but it shares spares with other gates.", g.name)
 		}
 	}
 	r.placeAll()
@@ -90,18 +91,18 @@ func Decode(file string, text []byte, mission float64) (*model.System, []model.D
 	r.builder.Report(top.name, works)
 	system, err := r.builder.System()
 	if err != nil {
-		r.errorf("E121", top.at, "", "the fault tree makes no model: %v", err)
+		r.errorf("E121", top.at, "", "The fault tree cannot be converted to a model: %v.", err)
 	}
 	return system, r.Diagnostics
 }
 
 // refused are the kinds of gates that a model has no words for, with what can be done.
 var refused = map[string]string{
-	"pand":  "an `and` of the same events has not failed later, and gives an upper bound",
-	"por":   "its first event alone gives an upper bound",
-	"mutex": "without it the probability is as a rule an upper bound",
-	"pdep":  "`fdep` takes the others down each time, and gives an upper bound",
-	"insp":  "give the events a rate of repair, as in repair=0.1",
+	"pand":  "Replace it with `and` to get an upper bound on the failure probability.",
+	"por":   "Replace it with its first input to get an upper bound on the failure probability.",
+	"mutex": "Remove it, which usually gives an upper bound on the failure probability.",
+	"pdep":  "Replace it with `fdep` to get an upper bound on the failure probability.",
+	"insp":  "Give the events a repair rate instead, such as `repair=0.1`.",
 }
 
 var (
@@ -131,31 +132,32 @@ func (r *decoder) statement(s []token) {
 	switch {
 	case name.is("toplevel"):
 		if len(s) != 2 || r.top.text != "" {
-			r.errorf("E121", name.at, `write toplevel "NAME"; once`, "expected one top event")
+			r.errorf("E121", name.at, "Write `toplevel \"NAME\";` once.", "The file must name exactly one top event.")
 			return
 		}
 		r.top = s[1]
 		return
 	case name.is("param") && len(s) == 2:
-		r.errorf("E121", name.at, "write the number where it is used", "the file has a parameter without a value")
+		r.errorf("E121", name.at, "Replace each use of the parameter with a number.", "Symbolic parameters are not supported.")
 		return
 	case name.text == "" || name.is("="):
-		r.errorf("E121", name.at, "", "expected the name of an event")
+		r.errorf("E121", name.at, "", "This statement must begin with the name of an event.")
 		return
 	case len(s) == 1 || s[1].quoted:
-		r.errorf("E121", name.at, "write a gate, as in "+strconv.Quote(name.text)+` and "A" "B"; or a law, as in lambda=0.001;`, "expected what %q is", name.text)
+		r.errorf("E121", name.at, "After the name, write a gate such as `and \"A\" \"B\"`, or a failure rate such as `lambda=0.001`.",
+			"%q has neither a gate type nor attributes.", name.text)
 		return
 	}
 	e := &event{name: name.text, at: name.at, basic: basic{dorm: unsaid}}
 	if first := r.events[e.name]; first != nil {
-		r.errorf("E122", name.at, "", "%q is defined twice, first in line %d", e.name, first.at.Line)
+		r.errorf("E122", name.at, "Rename or remove one of the two.", "%q is already defined on line %d.", e.name, first.at.Line)
 		return
 	}
 	r.events[e.name] = e
 	r.all = append(r.all, e)
 	kind, is := gateOf(s[1].text)
 	if help, no := refused[kind]; no {
-		r.errorf("E124", s[1].at, help, "%q is a gate of the kind %s, which a model cannot say", e.name, kind)
+		r.errorf("E124", s[1].at, help, "%q has the gate type `%s`, which is not supported.", e.name, kind)
 		return
 	}
 	if !is {
@@ -167,20 +169,23 @@ func (r *decoder) statement(s []token) {
 		m := vote().FindStringSubmatch(strings.ToLower(s[1].text))
 		e.least, _ = strconv.Atoi(m[1] + m[3])
 		if n, _ := strconv.Atoi(m[2]); m[2] != "" && n != len(s)-2 {
-			r.errorf("E122", s[1].at, "", "%s of %q has %d inputs", s[1].text, e.name, len(s)-2)
+			r.errorf("E122", s[1].at, "Correct the gate type or the list of inputs.",
+				"%q is a %s gate, but its number of inputs is %d.", e.name, s[1].text, len(s)-2)
 		} else if e.least < 1 || e.least > len(s)-2 {
-			r.errorf("E122", s[1].at, "", "%q wants %d failures of %d inputs", e.name, e.least, len(s)-2)
+			r.errorf("E122", s[1].at, "Use a threshold between 1 and the number of inputs.",
+				"%q has an impossible threshold: %d failures out of %d.", e.name, e.least, len(s)-2)
 		}
 	}
 	if kind == "fdep" && len(s) < 4 {
-		r.errorf("E122", name.at, "", "%q expects a trigger and what depends on it", e.name)
+		r.errorf("E122", name.at, "Write it like `fdep \"TRIGGER\" \"DEPENDENT\"`.",
+			"%q needs a trigger and at least one dependent event.", e.name)
 	}
 }
 
 // resolve finds the events that are named, and what depends on what.
 func (r *decoder) resolve() {
 	if r.top.text == "" {
-		r.errorf("E121", model.Pos{File: r.file}, `write toplevel "NAME";`, "expected a top event")
+		r.errorf("E121", model.Pos{File: r.file}, "Add `toplevel \"NAME\";`.", "The file has no top event.")
 		return
 	}
 	r.find(r.top)
@@ -191,13 +196,14 @@ func (r *decoder) resolve() {
 			case below == nil:
 			case below.gate == "fdep" && e.gate == "or": // it has no output, the format lets it hang somewhere
 			case below.gate == "fdep":
-				r.errorf("E122", name.at, "leave it out here: it works wherever it stands", "%q has no output, %q cannot use it", name.text, e.name)
+				r.errorf("E122", name.at, "Remove it from the inputs. An `fdep` takes effect without being an input.",
+					"%q is an `fdep`, which has no output, so it cannot be an input of %q.", name.text, e.name)
 			default:
 				e.inputs = append(e.inputs, below)
 			}
 		}
 		if e.gate != "" && len(e.inputs) == 0 && !r.Failed {
-			r.errorf("E122", e.at, "", "%q has no inputs", e.name)
+			r.errorf("E122", e.at, "List its inputs after the gate type.", "%q has no inputs.", e.name)
 		}
 	}
 	if r.Failed {
@@ -212,7 +218,8 @@ func (r *decoder) resolve() {
 		}
 	}
 	if r.events[r.top.text].gate == "fdep" {
-		r.errorf("E122", r.top.at, "", "%q has no output, so it is no top event", r.top.text)
+		r.errorf("E122", r.top.at, "Name another gate in `toplevel`.",
+			"%q is an `fdep`, which has no output, so it cannot be the top event.", r.top.text)
 	}
 	known := map[[2]*event]bool{}
 	for _, e := range r.all {
@@ -220,12 +227,15 @@ func (r *decoder) resolve() {
 			continue
 		}
 		if r.repairs {
-			r.errorf("E124", e.at, "leave out the repairs: the unreliability of what has none is what is compared", "%q is an fdep, in a tree with repairs: whether what depends on it is back with it is not said", e.name)
+			r.errorf("E124", e.at, "Remove the repair rates to calculate the unreliability without repairs.",
+				"%q is an `fdep`, which is not supported in a tree with repairs. "+
+					"The format does not define whether dependent events recover with their trigger.", e.name)
 			return
 		}
 		for _, d := range e.inputs[1:] {
 			if d.gate != "" {
-				r.errorf("E124", e.at, "let it depend on it by an `or` of both", "%q takes down the gate %q, expected basic events", e.name, d.name)
+				r.errorf("E124", e.at, "Combine the trigger and that gate with an `or` gate instead.",
+					"%q has the gate %q as a dependent event, but only basic events are supported there.", e.name, d.name)
 			} else if pair := [2]*event{e.inputs[0], d}; !known[pair] && !r.tooLate(e.inputs[0], d) {
 				known[pair] = true
 				d.triggers = append(d.triggers, e.inputs[0])
@@ -242,11 +252,11 @@ func (r *decoder) find(name token) *event {
 		for _, e := range r.all[:min(len(r.all), 1000)] {
 			names = append(names, e.name)
 		}
-		help := ""
+		help := "Define it as a gate or a basic event."
 		if near := model.Nearest(name.text, names); near != "" {
-			help = "did you mean " + near + "?"
+			help = "Did you mean " + near + "?"
 		}
-		r.errorf("E122", name.at, help, "%q is not defined", name.text)
+		r.errorf("E122", name.at, help, "%q is not defined.", name.text)
 	}
 	return e
 }
@@ -260,10 +270,10 @@ func (r *decoder) element(e *event, depth int) model.Element {
 		r.make(r.circles[e], depth)
 		return e.works
 	case e.state == open:
-		r.errorf("E122", e.at, "", "%q needs itself", e.name)
+		r.errorf("E122", e.at, "Remove an input to break the cycle.", "%q depends on itself.", e.name)
 		return e.works
 	case depth > maxDepth:
-		r.errorf("E121", e.at, "", "gates are nested more than %d deep", maxDepth)
+		r.errorf("E121", e.at, "Merge nested gates of the same type.", "Gates are nested more than %d levels deep.", maxDepth)
 		return e.works
 	}
 	e.state = open
@@ -321,7 +331,8 @@ func (r *decoder) placeAll() {
 		var outer *event
 		for _, cause := range e.causes {
 			if before, placed := around[cause]; placed && before != outer || outer != nil && cause.state == made {
-				r.errorf("E125", e.at, "one event that takes all of them down can be said", "%q depends on %q and others, and they do not take down the same", e.name, cause.name)
+				r.errorf("E125", e.at, "Combine the triggers into one event with the same dependent events.",
+					"%q depends on %q and on other triggers whose dependent events only partly overlap, which is not supported.", e.name, cause.name)
 				return
 			} else if !placed && outer != nil {
 				r.builder.Place(r.partOf(outer), r.partOf(cause))

@@ -29,7 +29,8 @@ func (r *decoder) sequences() {
 				return len(e.inputs) == len(q.inputs) && !slices.ContainsFunc(q.inputs, func(x *event) bool { return !slices.Contains(e.inputs, x) })
 			})
 			if i < 0 {
-				r.errorf("E124", q.at, "an `and` of the same events beside it would be a cold spare", "%q orders events of which several are enough, which a model cannot say", q.name)
+				r.errorf("E124", q.at, "Add an `and` gate with the same inputs, which is imported as a cold spare.",
+					"%q is a `seq` without a matching `and` gate, which is not supported.", q.name)
 				return
 			}
 			gate = and[q.inputs[0]][i]

@@ -54,7 +54,7 @@ func (r *decoder) scan(file, text string) []token {
 				found = true
 			case rest[0] == '"':
 				if length = strings.IndexByte(rest[1:], '"') + 2; length < 2 {
-					r.errorf("E121", at, "", "the name has no closing quotation mark")
+					r.errorf("E121", at, "", "This name has no closing quotation mark.")
 					return nil
 				}
 				found = true
@@ -79,16 +79,16 @@ func (r *decoder) scan(file, text string) []token {
 			rest = rest[length:]
 			switch {
 			case len(list) > maxTokens:
-				r.errorf("E121", at, "", "the file has more than %d words", maxTokens)
+				r.errorf("E121", at, "Split the tree into smaller files.", "The file is too large: it has more than %d words.", maxTokens)
 				return nil
 			case found && len(list[len(list)-1].text) > maxName:
-				r.errorf("E121", at, "", "the name has more than %d characters", maxName)
+				r.errorf("E121", at, "", "This name is longer than the limit of %d characters.", maxName)
 				return nil
 			}
 		}
 	}
 	if comment.Line > 0 {
-		r.errorf("E121", comment, "", "the comment has no end")
+		r.errorf("E121", comment, "Close it with `*/`.", "This comment is never closed.")
 	}
 	return list
 }

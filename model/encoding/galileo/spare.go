@@ -28,10 +28,11 @@ func (r *decoder) findSpares() {
 		for i, m := range g.inputs {
 			switch n := len(m.spareOf); {
 			case m.gate != "":
-				r.errorf("E125", g.at, "if it fails as fast while it waits, `and` says the same", "%q has the gate %q as a spare, expected basic events", g.name, m.name)
+				r.errorf("E125", g.at, "If the spare fails at the same rate while it is idle, use an `and` gate instead.",
+					"%q has the gate %q as an input, but a spare gate only supports basic events.", g.name, m.name)
 				return
 			case n > 0 && m.spareOf[n-1] == g:
-				r.errorf("E125", g.at, "", "%q lists %q twice", g.name, m.name)
+				r.errorf("E125", g.at, "Remove one of them.", "%q lists %q twice.", g.name, m.name)
 				return
 			case i > 0:
 				r.dormancy(g, m)
@@ -77,13 +78,15 @@ func (r *decoder) dormancy(g, m *event) {
 	usual, known := map[string]float64{"csp": 0, "hsp": 1}[g.gate]
 	switch {
 	case m.dorm > 1:
-		r.errorf("E123", m.at, "", "dorm of %q is %g, expected at most 1 for a spare", m.name, m.dorm)
+		r.errorf("E123", m.at, "", "`dorm` of the spare %q must be at most 1, but it is %g.", m.name, m.dorm)
 	case m.dorm == unsaid && known:
 		m.dorm = usual
 	case m.dorm == unsaid:
-		r.errorf("E125", m.at, "write dorm=0 if it does not fail while it waits, dorm=1 if it fails as fast", "%q is a spare of %q and has no dorm", m.name, g.name)
+		r.errorf("E125", m.at, "Add `dorm=0` if it cannot fail while idle, or `dorm=1` if it fails at the full rate.",
+			"%q is a spare of %q, but has no dormancy factor.", m.name, g.name)
 	case known && m.dorm != usual:
-		r.errorf("E125", g.at, "write wsp, which goes by the dorm", "%q is a %s, and its spare %q has dorm=%g", g.name, g.gate, m.name, m.dorm)
+		r.errorf("E125", g.at, "Change the gate to `wsp`, which uses the spare's `dorm`.",
+			"%q has the gate type `%s`, but its spare %q has `dorm=%g`, which contradicts that.", g.name, g.gate, m.name, m.dorm)
 	}
 }
 
@@ -92,26 +95,33 @@ func (r *decoder) checkStandby(g *event) {
 	refuse := func(help, format string, args ...any) { r.errorf("E125", g.at, help, format, args...) }
 	common, first := false, g.inputs[0]
 	if shared(first) {
-		refuse("make one that is active from the start the first of one gate alone", "%q begins with %q, which another spare gate lists too", g.name, first.name)
+		refuse("Give each spare gate its own first input.",
+			"%q has %q as its primary, but another spare gate lists it too.", g.name, first.name)
 	}
 	for i, m := range g.inputs {
 		switch {
 		case m.chance > 0:
-			refuse("give it a lambda", "%q has %q among its spares, of which only a probability is known", g.name, m.name)
+			refuse("Replace its `prob` with a `lambda`.",
+				"%q is a spare gate, so its input %q needs a failure rate, not only a probability.", g.name, m.name)
 		case i == 0:
 		case m.dorm != g.inputs[1].dorm:
-			refuse("give them the same dorm", "the spares %q and %q of %q wait at different speeds", g.inputs[1].name, m.name, g.name)
+			refuse("Give them the same `dorm`.",
+				"The spares %q and %q of %q have different dormancy factors, which is not supported.", g.inputs[1].name, m.name, g.name)
 		case m.ages() && m.dorm > 0 && m.dorm < 1:
-			refuse("write dorm=0 or dorm=1, or lambda", "%q, a spare of %q, ages, and what dorm=%g does to its age is not said", m.name, g.name, m.dorm)
+			refuse("Use `dorm=0` or `dorm=1`, or give it a constant rate with `lambda`.",
+				"%q, a spare of %q, has a failure rate that changes with age. The format does not define how `dorm=%g` affects that.", m.name, g.name, m.dorm)
 		case m.inputOf != nil:
-			refuse("", "%q is a spare of %q and an input of %q: whether it waits is not said", m.name, g.name, m.inputOf.name)
+			refuse("Use a separate event for each gate.",
+				"%q is both a spare of %q and an input of %q, so it is unclear whether it starts out idle.", m.name, g.name, m.inputOf.name)
 		case common && !shared(m):
-			refuse("a standby takes those first that it has for itself; list them so", "%q has the spare %q for itself, behind one that others use too", g.name, m.name)
+			refuse("List the gate's own spares before the shared ones.",
+				"%q lists its own spare %q after a shared spare, but nines always uses a gate's own spares first.", g.name, m.name)
 		}
 		common = common || shared(m)
 	}
 	if r.repairs {
-		r.Report(model.Warning, "W155", g.at, "", "%q has spares and repairs: what is repaired waits, and takes over when it is needed", g.name)
+		r.Report(model.Warning, "W155", g.at, "Check that this matches your system before you compare results with another tool.",
+			"%q has both spares and repairs. nines assumes that a repaired component becomes an idle spare.", g.name)
 	}
 }
 
@@ -140,11 +150,14 @@ func (r *decoder) depend(gates, members []*event) {
 			}
 			if domains[t] == nil {
 				if domains[t] = r.domainsOf(t); domains[t] == nil {
-					r.errorf("E125", t.at, "expected a basic event with a law of its own, or an `or` of a few", "%q takes down %q, and not all that could take its place", t.name, m.name)
+					r.errorf("E125", t.at, "Make the trigger a basic event with its own failure rate, or an `or` of a few such events.",
+						"%q takes down %q but not the rest of its spare group, which is only supported for simple triggers.", t.name, m.name)
 					return
 				}
 				if len(gates) > 1 && hits[t] > 1 {
-					r.Report(model.Warning, "W156", t.at, "", "%q takes down several parts at one moment: which gate gets a spare that they share is not said, and may matter", t.name)
+					r.Report(model.Warning, "W156", t.at, "If the order matters, give each gate its own spare.",
+						"Results may differ from other tools: %q takes down several events at once, "+
+							"and the format does not define which gate then gets a shared spare.", t.name)
 				}
 			}
 			for _, cause := range domains[t] {
@@ -153,7 +166,7 @@ func (r *decoder) depend(gates, members []*event) {
 				}
 			}
 			if len(m.causes) > maxDomains {
-				r.errorf("E125", m.at, "", "%q depends on more than %d events", m.name, maxDomains)
+				r.errorf("E125", m.at, "Combine some of the triggers into one event.", "%q depends on more than %d triggers.", m.name, maxDomains)
 				return
 			}
 		}

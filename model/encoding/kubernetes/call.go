@@ -134,11 +134,13 @@ func (d *decoder) reportUnseen() {
 	if len(d.unseen) == 0 {
 		return
 	}
-	others := ""
+	subject := d.unseen[0].what + " comes"
 	if len(d.unseen) > 1 {
-		others = fmt.Sprintf(" and %d more", len(d.unseen)-1)
+		subject = fmt.Sprintf("%s and %d more come", d.unseen[0].what, len(d.unseen)-1)
 	}
-	d.Report(model.Warning, "W164", d.unseen[0].at, "give the Secrets and ConfigMaps too, or add to the model what is called there", "%s%s may name what is called, in Secrets or ConfigMaps that are not in the files", d.unseen[0].what, others)
+	d.Report(model.Warning, "W164", d.unseen[0].at,
+		"Import the Secrets and ConfigMaps too, or add the dependencies to the model by hand.",
+		"Dependencies may be missing: %s from a Secret or ConfigMap that is not in the files.", subject)
 }
 
 func (d *decoder) findCalls() {
@@ -239,7 +241,7 @@ func (d *decoder) readUnmounted() {
 		if c := d.config("ConfigMap", w.name, w.namespace); c != nil && c.users == 0 && !w.pool.leftOut {
 			for _, a := range append(slices.Clone(c.variables), c.lines...) {
 				if a.Certain = false; a.For == topology.Ask {
-					d.call(w, a, "no container mounts ConfigMap "+c.name+", which only has its name")
+					d.call(w, a, "found in ConfigMap "+c.name+", which has this workload's name but is not mounted")
 				}
 			}
 		}
@@ -252,7 +254,9 @@ func (d *decoder) readUnmounted() {
 func (d *decoder) readConfig(w *workload, use use) {
 	const many = 20
 	if use.users > 2 && len(use.addresses) > many {
-		d.Report(model.Warning, "W164", use.Pos(), "add the calls to the model, or let `nines import traces` do so", "%s %s has %d addresses for %d workloads: nothing says which of them each calls",
+		d.Report(model.Warning, "W164", use.Pos(), "Add the dependencies by hand, or import them with `nines import traces`.",
+			"Dependencies may be missing: the addresses in %s %s were ignored. It lists %d addresses for %d workloads, "+
+				"and does not show which workload calls which.",
 			use.kind, use.name, len(use.addresses), use.users)
 		return
 	}
@@ -268,7 +272,7 @@ func (d *decoder) readConfig(w *workload, use use) {
 	}
 	doubt := ""
 	if len(others) > 1 && (itself || use.users > 2) {
-		doubt = fmt.Sprintf("%s %s is for %d workloads at once", use.kind, use.name, use.users)
+		doubt = fmt.Sprintf("found in %s %s, which %d workloads share", use.kind, use.name, use.users)
 	}
 	for _, a := range use.addresses {
 		d.call(w, a, doubt)
@@ -284,20 +288,20 @@ func (d *decoder) call(w *workload, a address, doubt string) {
 		w.pool.watched++
 		return
 	case topology.Tell:
-		call.Doubt = cmp.Or(doubt, "perhaps it is only told what happens")
+		call.Doubt = cmp.Or(doubt, "it may only receive telemetry")
 	case topology.Mention:
 		pools = slices.DeleteFunc(slices.Clone(pools), func(p *pool) bool { return !p.IsStore() })
-		call.Doubt = cmp.Or(doubt, "the setting has its name, and no address")
+		call.Doubt = cmp.Or(doubt, "a setting mentions its name, but not as an address")
 	}
 	if len(pools) > 1 {
-		call.Doubt = cmp.Or(doubt, a.Host+" stands for several services")
+		call.Doubt = cmp.Or(doubt, a.Host+" resolves to several services")
 	}
 	if pools == nil {
 		host, namespace, _ := strings.Cut(a.Host, ".")
 		for _, kind := range []string{"Deployment", "StatefulSet", "DaemonSet", "Rollout"} {
 			namespace, _, _ := strings.Cut(namespace, ".")
 			if o, found := d.find(kind, host, cmp.Or(namespace, w.namespace)); found && d.byOrder[o.order] != nil && pools == nil {
-				pools, call.Doubt = []*pool{d.byOrder[o.order].pool}, "no Service has this name, only "+kind+" "+host
+				pools, call.Doubt = []*pool{d.byOrder[o.order].pool}, "the address matches "+kind+" "+host+", but no Service"
 			}
 		}
 	}
@@ -323,7 +327,7 @@ func (d *decoder) call(w *workload, a address, doubt string) {
 	if d.names[name] != nil { // in another namespace
 		name += "." + cmp.Or(w.namespace, "default")
 	}
-	call.Doubt = "the files do not declare it"
+	call.Doubt = "not defined in the files"
 	d.add(w.pool, name, call)
 }
 

@@ -51,7 +51,8 @@ const maxSteps = 1_000_000
 // spend counts steps and says whether there are any left.
 func (d *decoder) spend(at model.Pos, steps int) bool {
 	if d.steps += steps; d.steps > maxSteps && !d.Failed {
-		d.Report(model.Error, "E133", at, "read the manifests of one application at a time", "the manifests have too many objects that refer to each other")
+		d.Report(model.Error, "E133", at, "Import one application at a time.",
+			"The manifests have too many objects that refer to each other.")
 	}
 	return d.steps <= maxSteps
 }
@@ -70,11 +71,13 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 		}
 	}
 	if len(d.twice) > 0 && !d.Failed {
-		what := "is"
+		first := d.twice[0]
+		others := ""
 		if more := len(d.twice) - 1; more > 0 {
-			what = fmt.Sprintf("and %d more are", more)
+			others = fmt.Sprintf(" (%d duplicates in all)", more+1)
 		}
-		d.Report(model.Warning, "W162", d.twice[0].Pos(), "give the manifests of one environment", "%s %s %s there twice, the first one counts", d.twice[0].kind, d.twice[0].name, what)
+		d.Report(model.Warning, "W162", first.Pos(), "Import the manifests of only one environment.",
+			"%s %s is defined more than once%s. Only the first definition is used.", first.kind, first.name, others)
 	}
 	for _, step := range []func(){d.findWorkloads, d.keepPlatform, d.findPools, d.readBudgets, d.findEntries, d.findCalls, d.readPolicies, d.reportUnseen, d.finish} {
 		if d.Failed {
@@ -87,8 +90,8 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 		if len(files) > 0 {
 			at.File = files[0].Name
 		}
-		help := "give the files with Deployments, StatefulSets or Pods, as `kubectl get` or `helm template` write them"
-		what := "the manifests run nothing that answers requests"
+		help := "Import files with Deployments, StatefulSets or Pods, such as the output of `kubectl get all -o yaml`."
+		what := "The manifests contain no workload that serves requests"
 		var kinds []string
 		for _, o := range d.objects {
 			if !slices.Contains(kinds, o.kind) {
@@ -97,13 +100,13 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 		}
 		switch {
 		case d.compose:
-			help = "if it is a compose file, nines import compose reads it"
+			help = "If this is a Compose file, use `nines import compose`."
 		case kinds == nil:
-			what += ": none of them says its `kind`"
+			what += ". No document has a `kind`"
 		default:
-			what += "; their kinds: " + strings.Join(kinds, ", ")
+			what += ". They only have these kinds: " + strings.Join(kinds, ", ")
 		}
-		d.Report(model.Error, "E133", at, help, "%.300s", what)
+		d.Report(model.Error, "E133", at, help, "%.300s.", what)
 	}
 	if d.Failed {
 		return nil, d.Diagnostics
@@ -115,7 +118,9 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 func (d *decoder) sources(files []topology.File) bool {
 	for _, f := range files {
 		if folder, name := filepath.Split(f.Name); name == "Chart.yaml" {
-			d.Report(model.Error, "E133", model.Pos{File: f.Name, Line: 1, Column: 1}, "helm template "+filepath.Clean(folder)+" | nines import kubernetes -", "this is a chart of Helm, whose manifests have to be rendered")
+			d.Report(model.Error, "E133", model.Pos{File: f.Name, Line: 1, Column: 1},
+				"Run `helm template "+filepath.Clean(folder)+" | nines import kubernetes -`.",
+				"This is a Helm chart, which must be rendered before it can be imported.")
 			break // the charts in it are rendered with it
 		}
 	}
@@ -154,7 +159,8 @@ func (d *decoder) object(n *yaml.Node) {
 	if strings.ContainsFunc(o.name, func(c rune) bool {
 		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune("-_.:", c)
 	}) {
-		d.Report(model.Error, "E133", n.Get("metadata", "name").Pos(), "", "expected a name as shop-cart, got %.60q", o.name)
+		d.Report(model.Error, "E133", n.Get("metadata", "name").Pos(),
+			"Use only letters, digits, dashes and dots, as in `shop-cart`.", "%.60q is not a valid object name.", o.name)
 		return
 	}
 	r := reference{o.kind, o.name}
@@ -174,7 +180,8 @@ func (d *decoder) object(n *yaml.Node) {
 // toBuild refuses a kustomization that says how manifests are changed.
 func (d *decoder) toBuild(n *yaml.Node) {
 	folder := filepath.Dir(n.Pos().File)
-	d.Report(model.Error, "E133", n.Pos(), "kustomize build "+folder+" | nines import kubernetes -", "this changes manifests or takes them from elsewhere, so they have to be built")
+	d.Report(model.Error, "E133", n.Pos(), "Run `kustomize build "+folder+" | nines import kubernetes -`.",
+		"This kustomization must be built before it can be imported, because it changes manifests or includes others.")
 }
 
 // changes says whether a kustomization does more than to list files that are read as well.

@@ -57,10 +57,10 @@ func TestDecode(t *testing.T) {
   queue by QUEUE
   search by --search
 cart x1
-db x1, is PostgreSQL, remark no volume: its data is lost with the container
+db x1, is PostgreSQL, remark no volume, so its data is lost when the container restarts
 search x1
 queue x1
-redis x1, is Redis, remark no volume: its data is lost with the container
+redis x1, is Redis, remark no volume, so its data is lost when the container restarts
 late x1
 `,
 		"pools": `reviews x3
@@ -72,26 +72,26 @@ worker x1
   redis-replicas by REDIS
 worker-dev x1
 `,
-		"instances": `46:5 W163 Engine rules of example.com may run something that is not read
+		"instances": `46:5 W163 A service may be missing: Engine rules (example.com) seems to run pods, but nines does not know this custom resource.
 web x5, needs 3, detect 15, spread over zones
 zk x3, is ZooKeeper, stateful true, zonal true, spread over nodes, agreement 1
 redis x3, is Redis, stateful true, zonal true, agreement 2
-cache x1, is Redis, remark no volume: its data is lost with the container; the primary of 2: nothing lets another one take over
+cache x1, is Redis, remark no volume, so its data is lost when the container restarts; only the primary of 2 replicas counts, because no automatic failover was found
 rolled x4
 orders x3, is PostgreSQL, stateful true, zonal true, detect 30, spread over nodes, agreement 2
 hello x1
   orders by DB
-edge x3, unready 10, spread over nodes, remark counted as 3 nodes
+edge x3, unready 10, spread over nodes, remark a DaemonSet, assumed to run on 3 nodes
 wiki x1, stateful true, zonal true
 files x1
-without my-loadgenerator: drives the others
-without off: has 0 replicas
+without my-loadgenerator: load generator
+without off: scaled to 0 replicas
 without prometheus: telemetry
-without nightly: a job
-without test: a job
-without agent: runs on each node
+without nightly: batch job
+without test: batch job
+without agent: node agent
 `,
-		"mesh": `22:5 W162 Service web and 1 more are there twice, the first one counts
+		"mesh": `22:5 W162 Service web is defined more than once (2 duplicates in all). Only the first definition is used.
 controller x2, entry LoadBalancer controller
 web x1, detect 30, entry Ingress shop
   controller by Ingress shop
@@ -117,9 +117,9 @@ b x1
 c x1
   db by DB_ADDR
   b by ConfigMap files
-db x1, remark no volume: its data is lost with the container
+db x1, remark no volume, so its data is lost when the container restarts
 `,
-		"outside": `13:7 W164 CACHE_URL of shop may name what is called, in Secrets or ConfigMaps that are not in the files
+		"outside": `13:7 W164 Dependencies may be missing: CACHE_URL of shop comes from a Secret or ConfigMap that is not in the files.
 shop x1, entry Ingress www
   orders by DB_HOST
   search by SEARCH_HOST
@@ -130,7 +130,7 @@ shop x1, entry Ingress www
 api x1, entry HTTPRoute api
 orders x1, is Amazon RDS, external true, remark orders.c1x2.eu-west-1.rds.amazonaws.com
 search x1, is Elastic Cloud, external true, remark x.es.io
-legacy x1, external true, remark runs outside of the cluster, its addresses are not in the files
+legacy x1, external true, remark a Service without a selector, assumed to run outside the cluster
 ledger x1, is Cloud SQL, external true, remark my-project:europe-west1:ledger
 `,
 	}
@@ -147,16 +147,16 @@ ledger x1, is Cloud SQL, external true, remark my-project:europe-west1:ledger
 
 func TestRefused(t *testing.T) {
 	tests := []struct{ file, text, want, help string }{
-		{"shop/Chart.yaml", "name: shop", "1:1 E133 this is a chart of Helm, whose manifests have to be rendered", "helm template shop | nines import kubernetes -"},
-		{"over/kustomization.yaml", "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [../base]", "1:1 E133 this changes manifests or takes them from elsewhere, so they have to be built", "kustomize build over | nines import kubernetes -"},
-		{"a", "kind: Service\nmetadata: {name: a}", "0:0 E133 the manifests run nothing that answers requests; their kinds: Service", "give the files with Deployments, StatefulSets or Pods, as `kubectl get` or `helm template` write them"},
-		{"a", "kind: pod\nmetadata: {name: a}", "0:0 E133 the manifests run nothing that answers requests; their kinds: pod", "give the files with Deployments, StatefulSets or Pods, as `kubectl get` or `helm template` write them"},
-		{"a", "kind:\nmetadata: {name: a}", "0:0 E133 the manifests run nothing that answers requests: none of them says its `kind`", "give the files with Deployments, StatefulSets or Pods, as `kubectl get` or `helm template` write them"},
-		{"a", "services: {web: {image: a}}", "0:0 E133 the manifests run nothing that answers requests", "if it is a compose file, nines import compose reads it"},
-		{"a", "kind: Pod\nspec:\n  containers: {image: a}", "3:15 E132 expected a list, got a map", ""},
-		{"a", "kind: Pod\nmetadata: {name: 'a b'}", `2:18 E133 expected a name as shop-cart, got "a b"`, ""},
-		{"a", "kind: Deployment\nspec: {replicas: two, template: {spec: {containers: [{image: a}]}}}", `2:18 E132 expected a whole number, got "two"`, ""},
-		{"a", "kind: Deployment\nmetadata: {name: a}\nspec: {replicas: 1000000000, template: {spec: {containers: [{image: a}]}}}", "1:1 E133 a has 1000000000 instances, expected at most 10000", ""},
+		{"shop/Chart.yaml", "name: shop", "1:1 E133 This is a Helm chart, which must be rendered before it can be imported.", "Run `helm template shop | nines import kubernetes -`."},
+		{"over/kustomization.yaml", "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [../base]", "1:1 E133 This kustomization must be built before it can be imported, because it changes manifests or includes others.", "Run `kustomize build over | nines import kubernetes -`."},
+		{"a", "kind: Service\nmetadata: {name: a}", "0:0 E133 The manifests contain no workload that serves requests. They only have these kinds: Service.", "Import files with Deployments, StatefulSets or Pods, such as the output of `kubectl get all -o yaml`."},
+		{"a", "kind: pod\nmetadata: {name: a}", "0:0 E133 The manifests contain no workload that serves requests. They only have these kinds: pod.", "Import files with Deployments, StatefulSets or Pods, such as the output of `kubectl get all -o yaml`."},
+		{"a", "kind:\nmetadata: {name: a}", "0:0 E133 The manifests contain no workload that serves requests. No document has a `kind`.", "Import files with Deployments, StatefulSets or Pods, such as the output of `kubectl get all -o yaml`."},
+		{"a", "services: {web: {image: a}}", "0:0 E133 The manifests contain no workload that serves requests.", "If this is a Compose file, use `nines import compose`."},
+		{"a", "kind: Pod\nspec:\n  containers: {image: a}", "3:15 E132 This value must be a list, but it is a map.", ""},
+		{"a", "kind: Pod\nmetadata: {name: 'a b'}", `2:18 E133 "a b" is not a valid object name.`, "Use only letters, digits, dashes and dots, as in `shop-cart`."},
+		{"a", "kind: Deployment\nspec: {replicas: two, template: {spec: {containers: [{image: a}]}}}", `2:18 E132 This value must be a whole number, but it is "two".`, ""},
+		{"a", "kind: Deployment\nmetadata: {name: a}\nspec: {replicas: 1000000000, template: {spec: {containers: [{image: a}]}}}", "1:1 E133 a has 1000000000 replicas, but the limit is 10000.", "Check its replica count."},
 	}
 	for _, test := range tests {
 		system, list := Decode(topology.File{Name: test.file, Data: []byte(test.text)})

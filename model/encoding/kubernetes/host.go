@@ -73,7 +73,7 @@ func (d *decoder) named(name, namespace string) []*pool {
 	case best.pools != nil || spec.Get("selector") != nil:
 		return best.pools
 	case target == "":
-		return d.external(name+"."+best.namespace, name, "", "runs outside of the cluster, its addresses are not in the files", best.Pos())
+		return d.external(name+"."+best.namespace, name, "", "a Service without a selector, assumed to run outside the cluster", best.Pos())
 	case strings.Contains(target, ".svc"):
 		inside, _, _ := strings.Cut(target, ".svc")
 		other, in, _ := strings.Cut(inside, ".")

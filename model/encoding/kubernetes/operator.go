@@ -61,7 +61,8 @@ func (d *decoder) customResource(o object) {
 	spec := within(o.Node, "spec")
 	runs := slices.ContainsFunc(strings.Fields("replicas instances size image chart source"), func(key string) bool { return within(spec, key) != nil })
 	if runs && within(spec, "partitions") == nil { // a topic of Kafka has replicas, too
-		d.Report(model.Warning, "W163", o.Pos(), "give the manifests that it stands for, or add a service to the model if requests need one", "%s %s of %s may run something that is not read", o.kind, o.name, o.group)
+		d.Report(model.Warning, "W163", o.Pos(), "If requests depend on it, add it to the model as a service.",
+			"A service may be missing: %s %s (%s) seems to run pods, but nines does not know this custom resource.", o.kind, o.name, o.group)
 	}
 }
 

@@ -70,7 +70,7 @@ func (d *decoder) allow(o object, from, to []*pool) {
 	}
 	call := topology.Call{Source: "network policy", Pos: o.Pos()}
 	if len(from) > 1 || len(to) > 1 {
-		call.Doubt = "NetworkPolicy " + o.name + " lets several pass at once"
+		call.Doubt = "allowed by NetworkPolicy " + o.name + ", which covers several services"
 	}
 	for _, caller := range from {
 		for _, callee := range to {
@@ -95,14 +95,15 @@ func (d *decoder) finish() {
 	slices.SortStableFunc(d.pools, func(a, b *pool) int { return cmp.Compare(a.order, b.order) })
 	for _, p := range d.pools {
 		if p.Instances > topology.MaxInstances {
-			d.Report(model.Error, "E133", p.Pos, "", "%s has %d instances, expected at most %d", p.Name, p.Instances, topology.MaxInstances)
+			d.Report(model.Error, "E133", p.Pos, "Check its replica count.",
+				"%s has %d replicas, but the limit is %d.", p.Name, p.Instances, topology.MaxInstances)
 		}
 		switch {
 		case p.watched > 1 && len(p.Calls) == 0 && !p.called:
 			d.leaveOut(p.Name, topology.Operators)
 		case p.leftOut, p.External && !p.called:
 		case p.onNodes && !p.called && p.Entry == "":
-			d.leaveOut(p.Name, "runs on each node")
+			d.leaveOut(p.Name, "node agent")
 		default:
 			d.topology.Services = append(d.topology.Services, p.Service)
 		}

@@ -151,7 +151,7 @@ func (d *decoder) pool(workloads []*workload, services []string) {
 		p.Instances += w.instances
 		if w.instances == 0 {
 			p.Instances += fewNodes
-			p.Remark = fmt.Sprintf("counted as %d nodes", fewNodes)
+			p.Remark = fmt.Sprintf("a DaemonSet, assumed to run on %d nodes", fewNodes)
 		}
 		p.Spread = min(p.Spread, d.spread(w))
 		p.Zonal = p.Zonal || d.hasDisk(w)

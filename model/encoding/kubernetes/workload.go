@@ -74,7 +74,7 @@ func (d *decoder) findWorkloads() {
 		hook := within(o.Node, "metadata", "annotations", "helm.sh/hook") != nil
 		switch {
 		case o.kind == "Job" || o.kind == "CronJob" || runs && hook:
-			d.leaveOut(o.name, "a job")
+			d.leaveOut(o.name, topology.Job)
 			continue
 		case !runs && !builtIn(o.group):
 			d.customResource(o)
@@ -92,7 +92,7 @@ func (d *decoder) findWorkloads() {
 			w.instances = 0
 		} else if o.kind != "Pod" {
 			if w.instances = o.Get("spec", "replicas").Int(1); w.instances < 1 {
-				d.leaveOut(o.name, "has 0 replicas")
+				d.leaveOut(o.name, "scaled to 0 replicas")
 				continue
 			}
 		}
@@ -271,7 +271,7 @@ func (w *workload) volatile() string {
 	for _, mount := range w.main.Get("volumeMounts").Items() {
 		mounted[mount.Get("name").Text()] = mount.Get("mountPath").Text() != "/tmp"
 	}
-	remark := "no volume: its data is lost with the container"
+	remark := "no volume, so its data is lost when the container restarts"
 	for _, volume := range w.pod.Get("volumes").Items() {
 		if !mounted[volume.Get("name").Text()] {
 			continue
@@ -281,7 +281,7 @@ func (w *workload) volatile() string {
 			case "name", "configMap", "secret", "projected", "downwardAPI":
 			case "emptyDir":
 				if within(source, "medium").Text() != "Memory" {
-					remark = "emptyDir: its data is lost with the pod"
+					remark = "uses an emptyDir, so its data is lost when the pod is replaced"
 				}
 			default:
 				return ""

@@ -2,6 +2,7 @@ package openpsa
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
@@ -91,14 +92,15 @@ func (r *decoder) members(g *definition) {
 			case d.kind != basicEvent:
 				summary = "is a " + d.String() + ", not a basic event"
 			case d.group != nil:
-				summary = "is a member of common cause group " + quoted(d.group.name) + " already"
+				summary = "is already a member of common cause group " + quoted(d.group.name)
 			case len(d.body) > 0:
-				summary = "has a probability of its own, expected that of its common cause group alone"
+				summary = "has its own probability, but a member must take its probability from the group"
 			default:
 				d.group, g.members = g, append(g.members, d)
 				continue
 			}
-			r.conflict("E110", e.pos, d.pos, "defined here", "%s %s", quoted(name), summary)
+			r.conflict("E110", e.pos, d.pos, "defined here", "%s %s.", quoted(name), summary).
+				Help = "Remove it from this group, or change its definition."
 		}
 	}
 }
@@ -108,17 +110,18 @@ func (r *decoder) members(g *definition) {
 func (r *decoder) commonCauses(g *definition) {
 	n := len(g.members)
 	if n < 2 || n > maxMembers {
-		r.errorf("E110", g.pos, "common cause group %s has %d members, expected 2 to %d", quoted(g.name), n, maxMembers)
+		r.errorf("E110", g.pos, "Common cause group %s must have 2 to %d members, but it has %d.", quoted(g.name), maxMembers, n)
 		return
 	}
 	body := element{children: g.body}
 	distribution := body.child("distribution")
 	if distribution == nil {
-		r.errorf("E110", g.pos, "common cause group %s has no distribution", quoted(g.name))
+		r.errorf("E110", g.pos, "Common cause group %s has no distribution.", quoted(g.name)).
+			Help = "Add a <distribution> with the failure probability of one member."
 		return
 	}
 	x := r.arguments(distribution, 1, 1)
-	if x == nil || !r.probability(distribution.pos, x[0], "the distribution of common cause group "+quoted(g.name)) {
+	if x == nil || !r.probability(distribution.pos, x[0], "distribution of common cause group "+quoted(g.name)) {
 		return
 	}
 	factors := r.factors(g)
@@ -130,7 +133,8 @@ func (r *decoder) commonCauses(g *definition) {
 			continue
 		}
 		if r.combinations -= int(min(binomial(n, k), maxCombinations+1)); r.combinations < 0 {
-			r.errorf("E110", g.pos, "common cause groups make more than %d basic events", maxCombinations).Help = "give fewer factors, or smaller groups"
+			r.errorf("E110", g.pos, "The common cause groups expand to more than %d basic events.", maxCombinations).
+				Help = "Use fewer factors or smaller groups."
 			return
 		}
 		r.causes(g, make([]int, 0, k), q)
@@ -177,7 +181,8 @@ func (r *decoder) factors(g *definition) []number {
 	n := len(g.members)
 	kind, known := causeModels[g.model]
 	if !known {
-		r.errorf("E110", g.pos, "the model of common cause group %s is %s", quoted(g.name), quoted(g.model)).Help = "expected beta-factor, MGL, alpha-factor or phi-factor"
+		r.errorf("E110", g.pos, "Common cause group %s has the unknown model %s.", quoted(g.name), quoted(g.model)).
+			Help = "Set `model` to beta-factor, MGL, alpha-factor or phi-factor."
 		return nil
 	}
 	lowest := kind.lowest(n)
@@ -203,15 +208,17 @@ func (r *decoder) factors(g *definition) []number {
 			if n > lowest {
 				wanted += " to " + strconv.Itoa(n)
 			}
-			r.errorf("E110", e.pos, "the level of the factor is %s, expected %s", quoted(cmp.Or(text, strconv.Itoa(next))), wanted).Help = "levels count up to the number of members: from 1, in MGL from 2, and a beta factor has the last"
+			r.errorf("E110", e.pos, "The level of this factor must be %s, but it is %s.", wanted, quoted(cmp.Or(text, strconv.Itoa(next)))).
+				Help = "Set `level` to the number of members that fail together."
 			return nil
 		}
 		if from[next] != nil {
-			r.conflict("E110", e.pos, from[next].pos, "the first", "there are two factors of level %d", next)
+			r.conflict("E110", e.pos, from[next].pos, "first factor", "There are two factors for level %d.", next).
+				Help = "Remove one of them, or change its `level`."
 			return nil
 		}
 		x := r.arguments(e, 1, 1)
-		if x == nil || !r.probability(e.pos, x[0], "the factor") {
+		if x == nil || !r.probability(e.pos, x[0], "factor") {
 			return nil
 		}
 		factors[next], from[next] = x[0], e
@@ -220,16 +227,19 @@ func (r *decoder) factors(g *definition) []number {
 	gap := lowest + slices.Index(from[lowest:], nil)
 	switch total := sum(factors); {
 	case highest < lowest:
-		r.errorf("E110", g.pos, "common cause group %s has no factor", quoted(g.name))
+		r.errorf("E110", g.pos, "Common cause group %s has no factor.", quoted(g.name)).Help = "Add a <factor>."
 		return nil
 	case lowest <= gap && gap < highest:
-		r.errorf("E110", g.pos, "common cause group %s has no factor of level %d", quoted(g.name), gap)
+		r.errorf("E110", g.pos, "Common cause group %s has no factor for level %d.", quoted(g.name), gap).
+			Help = fmt.Sprintf(`Add <factor level="%d">.`, gap)
 		return nil
 	case total == 0 && g.model == "alpha-factor":
-		r.errorf("E110", g.pos, "the factors of common cause group %s are all 0", quoted(g.name))
+		r.errorf("E110", g.pos, "The factors of common cause group %s are all 0.", quoted(g.name)).
+			Help = "Make at least one alpha factor larger than 0."
 		return nil
 	case g.model == "phi-factor" && math.Abs(total-1) > 1e-6: // they are parts of a whole
-		r.warnf("W154", g.pos, "the phi factors of common cause group %s add up to %v, expected 1", quoted(g.name), total)
+		r.warnf("W154", g.pos, "The phi factors of common cause group %s add up to %v instead of 1.", quoted(g.name), total).
+			Help = "Scale the factors so that they add up to 1."
 	}
 	return factors
 }

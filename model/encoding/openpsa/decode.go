@@ -113,12 +113,13 @@ func (r *decoder) collect(e *element, c *container) {
 			}
 			inner := newContainer(name, c)
 			if inner.depth > maxContainers {
-				r.errorf("E101", e.pos, "containers are nested more than %d deep", maxContainers)
+				r.errorf("E101", e.pos, "Components are nested more than %d levels deep.", maxContainers)
 				continue
 			}
 			inner.pos, inner.public = e.pos, r.role(e, c)
 			if first := c.inner[name]; first != nil {
-				r.conflict("E105", e.pos, first.pos, "defined here", "%s is already the name of a container", quoted(name))
+				r.conflict("E105", e.pos, first.pos, "defined here", "%s is already the name of a fault tree or component.", quoted(name)).
+					Help = "Rename one of the two."
 				continue
 			}
 			c.inner[name] = inner
@@ -126,16 +127,18 @@ func (r *decoder) collect(e *element, c *container) {
 		case !known:
 			r.strange(e, append(elements(), "define-fault-tree", "define-component", "model-data"))
 		case harmless:
-			r.warnf("W151", e.pos, "<%s> is left out", e.name).Help = "only fault trees are read; each gate that no other gate uses is a target"
+			r.warnf("W151", e.pos, "<%s> was ignored: nines only reads fault trees, and reports a result for each top gate.", e.name).
+				Help = "Remove the element to silence this warning."
 		default:
-			r.errorf("E111", e.pos, "<%s> is not read, and the result would not be right without it", e.name)
+			r.errorf("E111", e.pos, "<%s> is not supported, and ignoring it would change the result.", e.name).
+				Help = "Remove it, and express its effect with gates and events."
 		}
 	}
 }
 
 // strange reports an element that does not belong where it is.
 func (r *decoder) strange(e *element, want []string) {
-	d := r.errorf("E102", e.pos, "<%s> is not understood here", e.name)
+	d := r.errorf("E102", e.pos, "<%s> is not allowed here.", e.name)
 	if !r.full() {
 		d.Help = didYouMean(e.name, want)
 	}
@@ -146,9 +149,9 @@ func (r *decoder) nameOf(e *element) (string, bool) {
 	name, _ := e.attr("name")
 	switch {
 	case name == "":
-		r.errorf("E103", e.pos, "<%s> has no name", e.name)
+		r.errorf("E103", e.pos, "<%s> needs a `name` attribute.", e.name)
 	case len(name) > maxName:
-		r.errorf("E103", e.pos, "the name has %d characters, expected at most %d", len(name), maxName)
+		r.errorf("E103", e.pos, "This name has %d characters, but the limit is %d.", len(name), maxName)
 	default:
 		return name, true
 	}
@@ -159,7 +162,7 @@ func (r *decoder) nameOf(e *element) (string, bool) {
 func (r *decoder) role(e *element, in *container) bool {
 	role, given := e.attr("role")
 	if given && role != "public" && role != "private" {
-		r.errorf("E103", e.pos, "role is %s, expected public or private", quoted(role))
+		r.errorf("E103", e.pos, "`role` must be public or private, but it is %s.", quoted(role))
 	}
 	return role == "public" || !given && in.public
 }
@@ -167,7 +170,8 @@ func (r *decoder) role(e *element, in *container) bool {
 // unit warns of units other than the hours that the format counts in.
 func (r *decoder) unit(e *element) {
 	if unit, _ := e.attr("unit"); unit == "years" || unit == "years-1" || unit == "fit" {
-		r.warnf("W153", e.pos, "unit %s is not converted", unit).Help = "times are hours, rates are per hour"
+		r.warnf("W153", e.pos, "The unit `%s` is ignored: times are read as hours, and rates as per hour.", unit).
+			Help = "Convert the value to hours or to a rate per hour, and remove `unit`."
 	}
 }
 
@@ -216,10 +220,13 @@ func (r *decoder) targets() {
 	switch {
 	case r.failed:
 	case len(r.system.Targets) == 0:
-		r.errorf("E104", r.root.pos, "no gate is defined, there is nothing to evaluate")
+		r.errorf("E104", r.root.pos, "There is nothing to evaluate: the files define no gate.").
+			Help = "Also give the file that contains the <define-gate> elements."
 	case len(unused) == 1:
-		r.warnf("W152", unused[0].pos, "%s %s is used by no gate", unused[0], quoted(unused[0].name))
+		r.warnf("W152", unused[0].pos, "The %s %s has no effect, because no gate uses it.", unused[0], quoted(unused[0].name)).
+			Help = "Add it to a gate, or remove it."
 	case len(unused) > 1:
-		r.warnf("W152", unused[0].pos, "%d events are used by no gate, the first is %s", len(unused), quoted(unused[0].name))
+		r.warnf("W152", unused[0].pos, "%d events have no effect, because no gate uses them. The first is %s.",
+			len(unused), quoted(unused[0].name)).Help = "Add them to a gate, or remove them."
 	}
 }

@@ -31,13 +31,14 @@ import (
 func Encode(w io.Writer, s *model.System, down func(*model.Part) float64) error {
 	e := &encoder{system: s, down: down, names: names{}, failure: map[int]formula{}, parts: map[int]formula{}, defined: map[string]formula{}}
 	for _, c := range s.Crews {
-		e.refuse(c.Pos, "crew "+c.Name, "repairs parts that wait for each other, and the events of a fault tree are independent")
+		e.refuse(c.Pos, "crew "+c.Name, "makes repairs wait for each other, but the events of a fault tree must be independent")
 	}
 	for _, c := range s.Shocks {
-		e.refuse(c.Pos, model.Event{Name: c.Name, Cause: c.Kind()}.String(), "takes down parts together, and the events of a fault tree are independent")
+		e.refuse(c.Pos, model.Event{Name: c.Name, Cause: c.Kind()}.String(),
+			"takes down several components together, but the events of a fault tree must be independent")
 	}
 	if !s.Timeless() {
-		e.refuse(model.Pos{}, "the model", "depends on how long outages last or on the time of the week, and a fault tree knows neither")
+		e.refuse(model.Pos{}, "the result", "depends on outage lengths or the time of week, but a fault tree has no notion of time")
 	}
 	var roots []int
 	parents := map[int]int{} // how many nodes and targets need a node
@@ -48,7 +49,7 @@ func Encode(w io.Writer, s *model.System, down func(*model.Part) float64) error 
 	}
 	order := postorder(roots, func(node int) []int { return s.Nodes[node].Children }, func(path []int, k int) {
 		n := &s.Nodes[s.Nodes[path[len(path)-1]].Children[k]]
-		e.refuse(n.Pos, n.Name, "needs itself, and a fault tree has no cycles")
+		e.refuse(n.Pos, n.Name, "depends on itself, but a fault tree cannot have cycles")
 	})
 	for _, node := range order {
 		for _, c := range s.Nodes[node].Children {
@@ -107,13 +108,22 @@ type entry struct {
 	q           float64 // of an event
 }
 
-// refuse reports what a fault tree cannot say.
-func (e *encoder) refuse(pos model.Pos, name, why string) {
-	name = cmp.Or(name, "the group here")
-	if pos.Line > 0 {
-		name = pos.String() + ": " + name
+// An UnsupportedError reports a feature of a model that a fault tree cannot express. Encode joins one for each use.
+type UnsupportedError struct {
+	Pos    model.Pos // zero if it concerns the whole model
+	Reason string
+}
+
+func (e *UnsupportedError) Error() string {
+	if e.Pos.Line > 0 {
+		return e.Pos.String() + ": " + e.Reason
 	}
-	e.problems = append(e.problems, fmt.Errorf("%s %s", name, why))
+	return e.Reason
+}
+
+// refuse records that a fault tree cannot express something.
+func (e *encoder) refuse(pos model.Pos, name, why string) {
+	e.problems = append(e.problems, &UnsupportedError{Pos: pos, Reason: cmp.Or(name, "this group") + " " + why})
 }
 
 // define gives a formula a gate, unless it is one.
@@ -140,15 +150,15 @@ func (e *encoder) rule(n *model.Node, name string) formula {
 		c = append(c, e.failure[child])
 	}
 	if n.Over != nil {
-		e.refuse(n.Pos, n.Name, "depends on what a network joins, which is not written as a fault tree")
+		e.refuse(n.Pos, n.Name, "depends on network connectivity, which the export does not support")
 		return never
 	}
 	if n.Kind == model.Cached {
-		e.refuse(n.Pos, "a need via the cache "+e.system.Nodes[n.Children[0]].Name, "cannot be written yet")
+		e.refuse(n.Pos, "a dependency via the cache "+e.system.Nodes[n.Children[0]].Name, "is not supported by the export")
 		return never
 	}
 	if n.Loads != nil {
-		e.refuse(n.Pos, n.Name, "answers as many requests as it has the capacity for, and a fault tree knows no loads")
+		e.refuse(n.Pos, n.Name, "has a capacity limit, but a fault tree has no notion of load")
 	}
 	k := max(n.K, 1)
 	switch n.Kind {
@@ -188,22 +198,22 @@ func (e *encoder) rule(n *model.Node, name string) formula {
 		return f
 	case model.Pool:
 		if n.Retry < len(c)-k && e.any(n, model.Lost) {
-			e.refuse(n.Pos, n.Name, "meets members whose failure is not noticed, and a fault tree cannot deal requests to them")
+			e.refuse(n.Pos, n.Name, "sends requests to members with undetected failures, but a fault tree cannot express load balancing")
 		}
 	case model.Quorum:
 		if n.Elect != nil {
-			e.refuse(n.Pos, n.Name, "elects leaders, and a fault tree knows no time")
+			e.refuse(n.Pos, n.Name, "has leader elections, but a fault tree has no notion of time")
 		}
 		if e.any(n, model.Stale) {
-			e.refuse(n.Pos, n.Name, "has members that can be stale, and a fault tree only knows whether they answer")
+			e.refuse(n.Pos, n.Name, "has members that can be stale, but a fault tree only has the states up and down")
 		}
 	case model.Vote:
 	case model.BFT:
 		k = len(c) - model.MaxFaulty(len(c))
 	case model.Standby:
-		e.refuse(n.Pos, n.Name, "is a standby group, and a fault tree knows no time")
+		e.refuse(n.Pos, n.Name, "is a standby group, but a fault tree cannot express failover")
 	default:
-		e.refuse(n.Pos, n.Name, "cannot be evaluated yet")
+		e.refuse(n.Pos, n.Name, "is not supported by the export")
 	}
 	return e.fewer(k, c)
 }
@@ -244,7 +254,7 @@ func (e *encoder) part(part int) formula {
 	}
 	p := &e.system.Parts[part]
 	if can(p, model.Wrong) {
-		e.refuse(p.Pos, p.Name, "can answer wrongly, and a fault tree only knows whether it answers")
+		e.refuse(p.Pos, p.Name, "can return wrong results, but a fault tree only has the states up and down")
 	}
 	f := never
 	if p.Static != nil || len(p.Automaton.States) > 1 {
@@ -255,7 +265,7 @@ func (e *encoder) part(part int) formula {
 			q = e.down(p)
 		}
 		if !(q >= 0 && q <= 1) {
-			e.refuse(p.Pos, p.Name, "has no probability of giving no answer")
+			e.refuse(p.Pos, p.Name, "has no known unavailability to use as its probability")
 		}
 		f = e.event(p.Name, p.Title, q)
 	}

@@ -259,15 +259,15 @@ func TestRefused(t *testing.T) {
 		modes []model.Mode
 		want  string
 	}{
-		{model.Node{Kind: model.Series, Children: members}, []model.Mode{{Kind: model.FailByzantine, Detect: law, Repair: law}}, "m.nines:1:1: p can answer wrongly, and a fault tree only knows whether it answers"},
-		{model.Node{Kind: model.Pool, K: 1, Children: members, Pos: pos}, []model.Mode{{Kind: model.FailSilent, Detect: law, Repair: law}}, "m.nines:3:1: n meets members whose failure is not noticed"},
+		{model.Node{Kind: model.Series, Children: members}, []model.Mode{{Kind: model.FailByzantine, Detect: law, Repair: law}}, "m.nines:1:1: p can return wrong results, but a fault tree only has the states up and down"},
+		{model.Node{Kind: model.Pool, K: 1, Children: members, Pos: pos}, []model.Mode{{Kind: model.FailSilent, Detect: law, Repair: law}}, "m.nines:3:1: n sends requests to members with undetected failures"},
 		{model.Node{Kind: model.Quorum, K: 1, Children: members, Pos: pos}, []model.Mode{{Kind: model.FailRestart, Repair: law, Resync: law}}, "m.nines:3:1: n has members that can be stale"},
-		{model.Node{Kind: model.Quorum, K: 1, Children: members, Elect: law}, nil, "n elects leaders"},
+		{model.Node{Kind: model.Quorum, K: 1, Children: members, Elect: law}, nil, "n has leader elections"},
 		{model.Node{Kind: model.Standby, Children: members}, nil, "n is a standby group"},
-		{model.Node{Kind: model.Cached, Children: members, Pos: pos}, nil, "m.nines:3:1: a need via the cache"},
-		{model.Node{Kind: model.Missing, Children: members}, nil, "n cannot be evaluated yet"},
-		{model.Node{Kind: model.Service, Children: []int{0, 2}}, nil, "n needs itself"},
-		{model.Node{Kind: model.Series, Children: members}, []model.Mode{{Kind: model.FailStop, Repair: law}}, "m.nines:1:1: p has no probability of giving no answer"},
+		{model.Node{Kind: model.Cached, Children: members, Pos: pos}, nil, "m.nines:3:1: a dependency via the cache"},
+		{model.Node{Kind: model.Missing, Children: members}, nil, "n is not supported by the export"},
+		{model.Node{Kind: model.Service, Children: []int{0, 2}}, nil, "n depends on itself"},
+		{model.Node{Kind: model.Series, Children: members}, []model.Mode{{Kind: model.FailStop, Repair: law}}, "m.nines:1:1: p has no known unavailability"},
 	}
 	for _, test := range tests {
 		static := model.ProbOf(.5)
@@ -284,7 +284,7 @@ func TestRefused(t *testing.T) {
 		}
 	}
 	together := &model.System{Crews: []model.Crew{{Name: "smiths"}}, Shocks: []model.Shock{{Name: "racks"}}}
-	if err := Encode(io.Discard, together, nil); err == nil || !strings.HasPrefix(err.Error(), "crew smiths repairs parts that wait") || !strings.Contains(err.Error(), "shock of racks takes down parts together") {
+	if err := Encode(io.Discard, together, nil); err == nil || !strings.HasPrefix(err.Error(), "crew smiths makes repairs wait") || !strings.Contains(err.Error(), "shock of racks takes down several components together") {
 		t.Errorf("parts that are not independent: %v", err)
 	}
 }

@@ -52,7 +52,7 @@ func (r *decoder) evaluate(e *element) number {
 		text, _ := e.attr("value")
 		v, err := strconv.ParseFloat(text, 64)
 		if err != nil && v == 0 || strings.Trim(text, "+-.0123456789eE") != "" {
-			r.errorf("E103", e.pos, "value is %s, expected a number", quoted(text))
+			r.errorf("E103", e.pos, "`value` must be a number, but it is %s.", quoted(text))
 			return none()
 		}
 		x = plain(v)
@@ -65,7 +65,7 @@ func (r *decoder) evaluate(e *element) number {
 		return none()
 	case e.name == "system-mission-time":
 		x = plain(r.system.Mission / 3600)
-		r.note(e, "N251", fmt.Sprintf("the system mission time is taken to be %v h", x.v))
+		r.note(e, "N251", fmt.Sprintf("<system-mission-time> is evaluated as %v h.", x.v))
 		r.unit(e)
 	case e.name == "ite" || e.name == "switch":
 		return r.choose(e)
@@ -74,10 +74,12 @@ func (r *decoder) evaluate(e *element) number {
 			return x
 		}
 	case e.name == "periodic-test" && len(e.children) == 11:
-		r.errorf("E111", e.pos, "<periodic-test> with eleven arguments is not read, its definition is tentative").Help = "the forms with four and five arguments are"
+		r.errorf("E111", e.pos, "<periodic-test> with 11 arguments is not supported, because its definition in the standard is tentative.").
+			Help = "Use the form with 4 or 5 arguments."
 		return none()
 	case e.name == "extern-function" || strings.HasPrefix(e.name, "test-"):
-		r.errorf("E111", e.pos, "<%s> is not read, its value is outside of the fault trees", e.name)
+		r.errorf("E111", e.pos, "<%s> is not supported, because its value comes from outside the fault tree.", e.name).
+			Help = "Replace it with a constant."
 		return none()
 	case !known:
 		others := []string{"float", "int", "bool", "parameter", "system-mission-time", "ite", "switch", "histogram"}
@@ -99,7 +101,7 @@ func (r *decoder) evaluate(e *element) number {
 	for i, a := range args {
 		of += [...]string{" of ", ", "}[min(i, 1)] + strconv.FormatFloat(a.v, 'g', -1, 64)
 	}
-	r.errorf("E108", e.pos, "<%s>%s has no finite value", e.name, of)
+	r.errorf("E108", e.pos, "<%s>%s has no finite value.", e.name, of).Help = "Check that the values are in the valid range."
 	return none()
 }
 
@@ -152,7 +154,8 @@ func (r *decoder) histogram(e *element) number {
 			return none()
 		}
 		if x[0].v <= from {
-			r.errorf("E108", bin.pos, "the upper bound of the bin is %v, expected more than %v", x[0].v, from)
+			r.errorf("E108", bin.pos, "The upper bound of this bin must be more than %v, but it is %v.", from, x[0].v).
+				Help = "List the bins in increasing order."
 			return none()
 		}
 		area += (x[0].v - from) * x[1].v
@@ -170,7 +173,7 @@ func (r *decoder) note(e *element, code, summary string) {
 }
 
 func (r *decoder) deviate(e *element) {
-	r.note(e, "N252", fmt.Sprintf("<%s> and other random deviates stand for their means", e.name))
+	r.note(e, "N252", fmt.Sprintf("Uncertainty is ignored: <%s> and other random deviates are replaced by their means.", e.name))
 }
 
 // boolean is 1 or 0.
@@ -182,7 +185,7 @@ func (r *decoder) boolean(e *element) number {
 	case "false", "0":
 		return truth(false)
 	}
-	r.errorf("E103", e.pos, "value is %s, expected true or false", quoted(text))
+	r.errorf("E103", e.pos, "`value` must be true or false, but it is %s.", quoted(text))
 	return none()
 }
 
@@ -213,7 +216,7 @@ func (r *decoder) arity(e *element, least, most int) bool {
 	case least == most:
 		want = strconv.Itoa(least)
 	}
-	r.errorf("E107", e.pos, "<%s> has %d arguments, expected %s", e.name, n, want)
+	r.errorf("E107", e.pos, "<%s> has the wrong number of arguments: it needs %s, but has %d.", e.name, want, n)
 	return false
 }
 

@@ -12,7 +12,7 @@ import (
 func (r *decoder) define(d *definition) {
 	switch d.kind {
 	case parameter:
-		if e := r.single(d, "an expression"); e != nil {
+		if e := r.single(d, "expression"); e != nil {
 			d.value = r.evaluate(e)
 		}
 	case group:
@@ -25,10 +25,11 @@ func (r *decoder) define(d *definition) {
 			d.node = r.add(n)
 		case d.group != nil || len(d.body) == 0 && !d.used:
 		case len(d.body) == 0:
-			r.errorf("E109", d.pos, "basic event %s has no probability", quoted(d.name))
+			r.errorf("E109", d.pos, "The basic event %s has no probability.", quoted(d.name)).
+				Help = `Add one inside its definition, such as <float value="0.001"/>.`
 		default:
-			if e := r.single(d, "an expression"); e != nil {
-				if q := r.evaluate(e); r.probability(d.pos, q, "basic event "+quoted(d.name)) && d.used {
+			if e := r.single(d, "expression"); e != nil {
+				if q := r.evaluate(e); r.probability(d.pos, q, "value of basic event "+quoted(d.name)) && d.used {
 					d.node = r.leaf(model.NewStaticPart(d.unique, model.Prob{P: q.c, Q: q.v}), d.title, d.pos)
 				}
 			}
@@ -36,7 +37,7 @@ func (r *decoder) define(d *definition) {
 	case houseEvent:
 		value := false // unless it says otherwise
 		if len(d.body) > 0 {
-			e := r.single(d, "a constant")
+			e := r.single(d, "constant")
 			if e == nil {
 				return
 			}
@@ -50,7 +51,7 @@ func (r *decoder) define(d *definition) {
 			d.node = r.house(d.unique, d.title, d.pos, value)
 		}
 	case gate:
-		if e := r.single(d, "a formula"); e != nil {
+		if e := r.single(d, "formula"); e != nil {
 			n := r.formula(e)
 			n.Name, n.Title, n.Pos = d.unique, d.title, d.pos
 			d.node = r.add(n)
@@ -61,7 +62,8 @@ func (r *decoder) define(d *definition) {
 // single gives the one element of a definition.
 func (r *decoder) single(d *definition, want string) *element {
 	if len(d.body) != 1 {
-		r.errorf("E107", d.pos, "%s %s has %d elements, expected %s", d, quoted(d.name), len(d.body), want)
+		r.errorf("E107", d.pos, "The %s %s must contain exactly one %s, but it has %d elements.",
+			d, quoted(d.name), want, len(d.body))
 		return nil
 	}
 	return d.body[0]
@@ -73,7 +75,7 @@ func (r *decoder) probability(pos model.Pos, q number, what string) bool {
 		return true
 	}
 	if !q.isNone() || !r.failed {
-		r.errorf("E108", pos, "%s has probability %v, expected 0 to 1", what, q.v)
+		r.errorf("E108", pos, "The %s must be a probability from 0 to 1, but it is %v.", what, q.v)
 	}
 	return false
 }
@@ -228,7 +230,8 @@ func (r *decoder) count(e *element, name string, least, most int) int {
 	text, _ := e.attr(name)
 	k, err := strconv.Atoi(text)
 	if err != nil || k < least || k > most {
-		r.errorf("E103", e.pos, "%s of <%s> is %s, expected a whole number from %d to %d", name, e.name, quoted(text), least, most)
+		r.errorf("E103", e.pos, "`%s` of <%s> must be a whole number from %d to %d, but it is %s.",
+			name, e.name, least, most, quoted(text))
 		return least
 	}
 	return k

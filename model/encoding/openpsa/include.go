@@ -11,7 +11,7 @@ import (
 // that include it.
 func (r *decoder) read(file File, around []string) *element {
 	if r.size += len(file.Data); r.size > maxBytes {
-		r.errorf("E101", model.Pos{File: file.Name}, "the files are larger than %d MiB", maxBytes>>20)
+		r.errorf("E101", model.Pos{File: file.Name}, "The files are larger than the limit of %d MiB.", maxBytes>>20)
 		return nil
 	}
 	root := r.parse(file)
@@ -50,22 +50,25 @@ func (r *decoder) include(e *element, around []string) []*element {
 	path, ends := strings.CutSuffix(path, "*)")
 	switch {
 	case name == "":
-		r.errorf("E103", e.pos, "<include> has no href")
+		r.errorf("E103", e.pos, "<include> needs an `href` attribute.")
 		return nil
 	case !starts || !ends:
-		r.errorf("E111", e.pos, "the xpointer of <include> is not understood").Help = "it may be left out, or be like xpointer(/opsa-mef/model-data/*)"
+		r.errorf("E111", e.pos, "This form of `xpointer` is not supported.").
+			Help = "Remove it, or write it like `xpointer(/opsa-mef/model-data/*)`."
 		return nil
 	case r.open == nil:
-		r.errorf("E111", e.pos, "%s is not read, no other file is opened", quoted(name))
+		r.errorf("E111", e.pos, "Cannot include %s: reading other files is disabled.", quoted(name)).
+			Help = "Copy its definitions into this file."
 		return nil
 	}
 	file, err := r.open(e.pos.File, name)
 	if err != nil {
-		r.errorf("E111", e.pos, "cannot include %s: %v", quoted(name), err).Help = "it lies beside the file or below, or is given with it"
+		r.errorf("E111", e.pos, "Cannot include %s: %v.", quoted(name), err).
+			Help = "Put it in this file's folder or a subfolder, or give it as another input file."
 		return nil
 	}
 	if slices.Contains(around, file.Name) {
-		r.errorf("E111", e.pos, "%s includes itself", quoted(file.Name))
+		r.errorf("E111", e.pos, "%s includes itself.", quoted(file.Name)).Help = "Remove this <include>."
 		return nil
 	}
 	r.included[file.Name] = true

@@ -2,6 +2,7 @@ package openpsa
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -139,7 +140,8 @@ func (r *decoder) enter(d *definition) {
 		first = r.public[k]
 	}
 	if first != nil {
-		r.conflict("E105", d.pos, first.pos, "defined here", "%s %s is already the name of a %s", d.kind, quoted(d.name), first.kind)
+		r.conflict("E105", d.pos, first.pos, "defined here", "The %s %s has the same name as an earlier %s.",
+			d.kind, quoted(d.name), first.kind).Help = "Rename one of the two."
 		return
 	}
 	d.in.members[k] = d
@@ -190,7 +192,8 @@ func (r *decoder) refer(d *definition, e *element) {
 	if of == nil {
 		if !r.missing[k] {
 			r.missing[k] = true
-			r.errorf("E104", e.pos, "%s %s is not defined", want, quoted(name)).Help = cmp.Or(r.similar(k), "if it is in another file of the model, give that file too")
+			r.errorf("E104", e.pos, "The %s %s is not defined.", want, quoted(name)).
+				Help = cmp.Or(r.similar(k), "If it is defined in another file, give that file too.")
 		}
 		return
 	}
@@ -198,7 +201,8 @@ func (r *decoder) refer(d *definition, e *element) {
 		want = strings.ReplaceAll(typed, "-", " ")
 	}
 	if want != "event" && want != of.String() {
-		r.conflict("E104", e.pos, of.pos, "defined here", "%s is a %s, not a %s", quoted(name), of, want)
+		r.conflict("E104", e.pos, of.pos, "defined here", "%s is a %s, not a %s.", quoted(name), of, want).
+			Help = fmt.Sprintf("Refer to it with <%s>.", strings.ReplaceAll(of.String(), " ", "-"))
 		return
 	}
 	r.refers[e] = of
@@ -242,7 +246,9 @@ func (r *decoder) order() []*definition {
 			}
 			names = append(names, quoted(d.name))
 		}
-		r.conflict("E106", u.by.pos, u.of.pos, "defined here", "%s %s needs itself: %s, %s", u.of, quoted(u.of.name), strings.Join(names, ", "), quoted(u.of.name))
+		r.conflict("E106", u.by.pos, u.of.pos, "defined here", "The %s %s depends on itself: %s -> %s.",
+			u.of, quoted(u.of.name), strings.Join(names, " -> "), quoted(u.of.name)).
+			Help = "Remove a reference to break the cycle."
 	})
 	for _, d := range slices.Backward(sorted) {
 		if d.used || d.kind == gate {

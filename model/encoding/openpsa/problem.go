@@ -26,7 +26,7 @@ func (p *problems) report(d model.Diagnostic) *model.Diagnostic {
 		p.spare = d
 		return &p.spare
 	case p.shown[d.Severity] == maxProblems:
-		d = model.Diagnostic{Severity: d.Severity, Code: d.Code, Pos: d.Pos, Summary: "there are more of these than are shown, this is one of them"}
+		d = model.Diagnostic{Severity: d.Severity, Code: d.Code, Pos: d.Pos, Summary: "There is another problem here. Any further problems are not shown."}
 	}
 	p.list = append(p.list, d)
 	return &p.list[len(p.list)-1]
@@ -43,10 +43,12 @@ func (p *problems) warnf(code string, at model.Pos, format string, args ...any) 
 	return p.report(model.Diagnostic{Severity: model.Warning, Code: code, Pos: at, Summary: fmt.Sprintf(format, args...)})
 }
 
-// conflict is an error that has to do with a second place, which a label explains.
-func (p *problems) conflict(code string, at, second model.Pos, label, format string, args ...any) {
+// conflict reports an error that involves a second position, which the label describes.
+func (p *problems) conflict(code string, at, second model.Pos, label, format string, args ...any) *model.Diagnostic {
 	d := p.errorf(code, at, format, args...)
-	d.Second, d.Label = second, label
+	d.Second = second
+	d.Label = label
+	return d
 }
 
 // quoted shows a name of the file, which may be long and contain anything.
@@ -66,7 +68,7 @@ func didYouMean(name string, among []string) string {
 		return ""
 	}
 	if near := model.Nearest(name, among[:min(len(among), most)]); near != "" && near != name {
-		return "did you mean " + near + "?"
+		return "Did you mean " + near + "?"
 	}
 	return ""
 }

@@ -121,7 +121,7 @@ func (r *decoder) parse(f File) *element {
 		if slices.Contains(converted, strings.ToLower(name)) {
 			return in, nil
 		}
-		return nil, errors.New("expected UTF-8")
+		return nil, errors.New("save the file as UTF-8")
 	}
 	outside := &element{} // the document around the root
 	open := []*element{outside}
@@ -137,11 +137,11 @@ func (r *decoder) parse(f File) *element {
 			summary := strings.TrimPrefix(err.Error(), "xml: ")
 			var syntax *xml.SyntaxError
 			if err == io.EOF {
-				summary = "there is no element, expected <opsa-mef>"
+				summary = "there is no <opsa-mef> element"
 			} else if errors.As(err, &syntax) {
 				summary = syntax.Msg
 			}
-			d := r.errorf("E101", at.upTo(at.offset), "this is no well-formed XML: %s", summary)
+			d := r.errorf("E101", at.upTo(at.offset), "This is not valid XML: %s.", summary)
 			if within != outside {
 				d.Second, d.Label = within.pos, "opened here"
 			}
@@ -150,24 +150,26 @@ func (r *decoder) parse(f File) *element {
 			e := &element{name: t.Name.Local, attrs: t.Attr, pos: pos}
 			switch r.budget--; {
 			case r.budget < 0:
-				r.errorf("E101", pos, "there are more than %d elements", maxElements)
+				r.errorf("E101", pos, "The files are too large: they have more than %d elements.", maxElements)
 				return nil
 			case len(open) > maxDepth:
-				r.errorf("E101", pos, "elements are nested more than %d deep", maxDepth).Help = "give the inner formulas gates of their own"
+				r.errorf("E101", pos, "Elements are nested more than %d levels deep.", maxDepth).
+					Help = "Move the inner formulas into separate gates."
 				return nil
 			case len(open) == 1 && len(outside.children) > 0:
-				r.errorf("E101", pos, "there is a second root element <%s>", e.name)
+				r.errorf("E101", pos, "<%s> is a second root element.", e.name).
+					Help = "Put everything inside one <opsa-mef> element."
 				return nil
 			case len(open) == 1 && e.name != "opsa-mef":
-				r.errorf("E102", pos, "the root element is <%s>, expected <opsa-mef>", e.name)
+				r.errorf("E102", pos, "This is not an Open-PSA file: its root element is <%s>, not <opsa-mef>.", e.name)
 				return nil
 			case len(e.attrs) > maxAttributes:
-				r.errorf("E101", pos, "the element has %d attributes, expected at most %d", len(e.attrs), maxAttributes)
+				r.errorf("E101", pos, "This element has %d attributes, but the limit is %d.", len(e.attrs), maxAttributes)
 				return nil
 			}
 			for i, a := range e.attrs {
 				if slices.ContainsFunc(e.attrs[:i], func(b xml.Attr) bool { return a.Name == b.Name }) {
-					r.errorf("E101", pos, "attribute %s is given twice", a.Name.Local)
+					r.errorf("E101", pos, "The attribute `%s` appears twice.", a.Name.Local)
 					return nil
 				}
 			}
@@ -178,16 +180,19 @@ func (r *decoder) parse(f File) *element {
 			switch text := strings.Join(strings.Fields(string(t)), " "); {
 			case text == "":
 			case within == outside:
-				r.errorf("E101", pos, "there is text outside of <opsa-mef>: %s", quoted(text))
+				r.errorf("E101", pos, "There is text outside <opsa-mef>: %s.", quoted(text)).
+					Help = "Remove the text, or make it an XML comment."
 				return nil
 			case within.name != "label" && within.name != "attribute":
-				r.errorf("E102", pos, "text in <%s> is not understood: %s", within.name, quoted(text))
+				r.errorf("E102", pos, "<%s> cannot contain text, but it contains %s.", within.name, quoted(text)).
+					Help = "Remove the text, or move it into a <label>."
 			case len(within.text) < maxLabel:
 				within.text = strings.TrimSpace(within.text + " " + text)
 			}
 		case xml.Directive:
 			if bytes.ContainsRune(t, '[') {
-				r.errorf("E101", pos, "declarations in a DOCTYPE are refused").Help = "entities are not expanded: write out what they stand for"
+				r.errorf("E101", pos, "Declarations in a DOCTYPE are not supported.").
+					Help = "Remove the declarations, and replace each entity with its text."
 				return nil
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/csv"
 	"errors"
+	"fmt"
 	"io"
 	"regexp"
 	"slices"
@@ -57,27 +58,29 @@ func Read(name string, text []byte, columns []Column, row func(*Row)) []model.Di
 	whole := model.Pos{File: name}
 	switch {
 	case len(text) > maxBytes:
-		t.errorf(whole, "", "the table is larger than %d MiB", maxBytes>>20)
+		t.errorf(whole, "Remove the columns or rows that you do not need.", "The table is larger than the limit of %d MiB.", maxBytes>>20)
 		return t.Diagnostics
 	case bytes.HasPrefix(text, []byte("PK\x03\x04")), bytes.HasPrefix(text, []byte("\xd0\xcf\x11\xe0")):
-		t.errorf(whole, "open it in the spreadsheet, and save the sheet as CSV", "the file is a workbook, as of Excel; expected a table in text")
+		t.errorf(whole, "Open it in your spreadsheet program and save the sheet as CSV.",
+			"The file looks like a spreadsheet workbook, which nines cannot read.")
 		return t.Diagnostics
 	case noTable.Match(text):
-		t.errorf(whole, "export or save it as CSV", "the file is JSON or HTML, expected a table in text")
+		t.errorf(whole, "Export the data as CSV.", "The file looks like JSON, XML or HTML, not CSV.")
 		return t.Diagnostics
 	case !utf8.Valid(text):
-		t.errorf(whole, "save it as CSV in UTF-8", "the table is no text in UTF-8")
+		t.errorf(whole, "Save it as CSV with UTF-8 encoding.", "The table is not UTF-8 text.")
 		return t.Diagnostics
 	case bytes.IndexByte(text, 0) >= 0:
 		at := bytes.IndexByte(text, 0)
 		line := 1 + bytes.Count(text[:at], []byte("\n"))
-		t.errorf(t.place(line, at-bytes.LastIndexByte(text[:at], '\n')), "take it out: some programs fill the space behind a text with them", "there is a NUL character")
+		t.errorf(t.place(line, at-bytes.LastIndexByte(text[:at], '\n')),
+			"Remove the NUL characters, which some programs add as padding.", "The table contains a NUL character.")
 		return t.Diagnostics
 	}
 	comma, above := t.layout(columns)
 	for line := range bytes.Lines(t.text) { // before each empty cell takes 100 bytes
 		if bytes.Count(line, []byte(string(comma))) > maxColumns {
-			t.errorf(whole, "", "the table has more than %d columns", maxColumns)
+			t.errorf(whole, "Remove the columns that you do not need.", "The table has more than %d columns.", maxColumns)
 			return t.Diagnostics
 		}
 	}
@@ -91,15 +94,16 @@ func Read(name string, text []byte, columns []Column, row func(*Row)) []model.Di
 		case rows < above:
 			continue
 		case err == io.EOF && head == nil:
-			t.errorf(whole, "start with a line of column names, as in "+names(columns), "the table is empty")
+			t.errorf(whole, headerHelp(columns), "The table is empty.")
 			return t.Diagnostics
 		case err == io.EOF:
 			return t.Diagnostics
 		case errors.As(err, &wrong):
-			t.errorf(t.place(wrong.Line, wrong.Column), `write "" for a quote within quotes`, "%v", wrong.Err)
+			t.errorf(t.place(wrong.Line, wrong.Column), `Put the whole cell in quotes, and write "" for each quote inside it.`,
+				"This row is not valid CSV: %v.", wrong.Err)
 			return t.Diagnostics
 		case rows > maxRows:
-			t.errorf(t.place(in.FieldPos(0)), "", "more than %d rows", maxRows)
+			t.errorf(t.place(in.FieldPos(0)), "Remove the rows that you do not need.", "The table has more than %d rows.", maxRows)
 			return t.Diagnostics
 		}
 		for i := range cells {
@@ -109,13 +113,14 @@ func Read(name string, text []byte, columns []Column, row func(*Row)) []model.Di
 			head = cells
 			var missing string
 			if t.columns, missing = find(columns, head); missing != "" {
-				t.errorf(t.place(in.FieldPos(0)), "the first line names the columns, as in "+names(columns), "there is no column %s", missing)
+				t.errorf(t.place(in.FieldPos(0)), headerHelp(columns), "The table has no `%s` column.", missing)
 				return t.Diagnostics
 			}
 			continue
 		}
 		if further := slices.IndexFunc(cells[min(len(head), len(cells)):], func(cell string) bool { return cell != "" }); further >= 0 {
-			t.errorf(t.place(in.FieldPos(len(head)+further)), "put what has the delimiter in it between quotes", "the row has more cells than there are columns, %d", len(head))
+			t.errorf(t.place(in.FieldPos(len(head)+further)), fmt.Sprintf("Put quotes around any cell that contains %q.", comma),
+				"This row has more cells than the header, which has %d.", len(head))
 			continue
 		}
 		if !slices.Equal(cells, head) && slices.ContainsFunc(cells, func(cell string) bool { return strings.Trim(cell, "-=:+") != "" }) { // no line that is drawn
@@ -195,12 +200,15 @@ func find(columns []Column, head []string) (at map[string][]int, missing string)
 	return at, missing
 }
 
-func names(columns []Column) string {
-	var list []string
+// headerHelp tells the user which columns the header needs.
+func headerHelp(columns []Column) string {
+	var required []string
 	for _, c := range columns {
-		list = append(list, c.Name)
+		if c.Required {
+			required = append(required, c.Name)
+		}
 	}
-	return strings.Join(list, ",")
+	return "Start the file with a line of column names that includes `" + strings.Join(required, ",") + "`."
 }
 
 // plain is a name without case, spaces and signs, and without accents: Début is debut.

@@ -30,10 +30,10 @@ type Software struct {
 // Why a workload is left out.
 const (
 	Telemetry = "telemetry"
-	Drives    = "drives the others" // as users would
-	Operators = "for operators"
-	Job       = "a job"
-	Cluster   = "runs the cluster"
+	Drives    = "load generator"
+	Operators = "admin tool"
+	Job       = "batch job"
+	Cluster   = "cluster infrastructure"
 )
 
 // Takeover matches the images and settings by which a replica takes over from a primary that has failed: no
@@ -51,7 +51,7 @@ func (s *Service) Replicate(name string, a Agreement, takeover bool) {
 	switch {
 	case s.Instances < 2 || a == Primary && readers().MatchString(name):
 	case a == Primary && !takeover:
-		s.Remark = strings.TrimPrefix(fmt.Sprintf("%s; the primary of %d: nothing lets another one take over", s.Remark, s.Instances), "; ")
+		s.Remark = strings.TrimPrefix(fmt.Sprintf("%s; only the primary of %d replicas counts, because no automatic failover was found", s.Remark, s.Instances), "; ")
 		s.Instances = 1
 	default:
 		s.Agreement = a

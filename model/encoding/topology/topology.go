@@ -41,7 +41,7 @@ func (p Platform) Counts() bool { return p == Kubernetes || p == Compose }
 // LeftOut is a workload that no request needs.
 type LeftOut struct {
 	Name string
-	Why  string // "telemetry", "drives the others", "a job"
+	Why  string // such as Telemetry or Job
 }
 
 // A Service is what others call by one name, with all instances behind it.

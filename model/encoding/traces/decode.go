@@ -73,12 +73,12 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 		size += len(text)
 		switch start := bytes.TrimLeft(text, " \t\r\n"); {
 		case size > maxBytes:
-			r.errorf(whole, "sum over other labels than client and server", "the files are larger than %d MiB", maxBytes>>20)
+			r.errorf(whole, aggregateHelp, "The files are larger than the limit of %d MiB.", maxBytes>>20)
 			return nil, r.Diagnostics
 		case file.Stream != nil:
 			r.json(whole, file.Stream, func(int) model.Pos { return whole })
 		case !utf8.Valid(text):
-			r.errorf(whole, "", "the file is no text in UTF-8")
+			r.errorf(whole, "Export the data as JSON or as Prometheus text.", "The file is not UTF-8 text.")
 		case len(start) > 0 && (start[0] == '{' || start[0] == '['):
 			if place := placing(file.Name, text); r.wellFormed(text, place) {
 				r.json(whole, bytes.NewReader(text), placing(file.Name, text))
@@ -87,20 +87,23 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 			r.metrics(file.Name, string(text))
 		}
 		if r.seen == before && r.spans.count == spans && !r.Failed && r.refusal != "" {
-			r.errorf(whole, "", "the file is no answer but an error: %.200s", r.refusal)
+			r.errorf(whole, "Fix the query and export the data again.", "The file contains an error response instead of data: %.200s.", r.refusal)
 		} else if r.seen == before && r.spans.count == spans && !r.Failed {
-			r.errorf(whole, "it has spans in JSON, a list of dependencies from Jaeger or Zipkin, or the metric traces_service_graph_request_total or istio_requests_total; ask for a time in which there were requests",
-				"the file tells of no calls")
+			r.errorf(whole, "Export JSON spans, Jaeger or Zipkin dependencies, or the metric "+total+" or "+istio+
+				", for a period that had traffic.",
+				"The file contains no calls between services.")
 		}
 	}
 	if r.spans.count > 0 && !r.Failed { // those of a trace may be in several files
 		at := model.Pos{File: files[0].Name}
 		if r.spans.calls(r, at); r.seen == 0 && r.spans.unnamed() > 0 {
-			r.errorf(at, ofService, "%d of %d spans do not say of which service they are", r.spans.unnamed(), r.spans.count)
+			r.errorf(at, ofService, "No calls were found: %d of %d spans have no service name.", r.spans.unnamed(), r.spans.count)
 		} else if r.seen == 0 {
-			r.errorf(at, "give the traces of all services, in a time in which there were requests", "no span tells of a call between two services, of %d", r.spans.count)
+			r.errorf(at, "Export the traces of all services, for a period that had traffic.",
+				"The spans (%d in all) show no call from one service to another.", r.spans.count)
 		} else if n := r.spans.unnamed(); n > 0 {
-			r.Report(model.Note, "N233", at, ofService, "%d of %d spans do not say of which service they are: calls of these, and to them, are missing", n, r.spans.count)
+			r.Report(model.Note, "N233", at, ofService,
+				"Dependencies may be missing: %d of %d spans have no service name, so their calls were ignored.", n, r.spans.count)
 		}
 	}
 	if r.Failed {
@@ -109,8 +112,12 @@ func Decode(files ...topology.File) (*topology.Topology, []model.Diagnostic) {
 	return r.topology(), r.Diagnostics
 }
 
-// ofService is where a span says of which service it is.
-const ofService = "Jaeger and Zipkin write serviceName, OpenTelemetry service.name"
+// Help texts that several diagnostics share.
+const (
+	ofService     = "Set `service.name` (OpenTelemetry) or `serviceName` (Jaeger, Zipkin) on every span."
+	aggregateHelp = "Aggregate the metric before you export it, such as with `sum by (client, server)`."
+	callHelp      = `Write each call like {"parent": "shop", "child": "cart", "callCount": 7}.`
+)
 
 func (r *decoder) call(at model.Pos, client, server string) *call {
 	r.seen++
@@ -118,7 +125,7 @@ func (r *decoder) call(at model.Pos, client, server string) *call {
 	c := r.calls[key]
 	if c == nil {
 		if len(r.order) == maxCalls {
-			r.errorf(at, "sum over other labels than client and server", "more than %d pairs of services call each other", maxCalls)
+			r.errorf(at, "Export the calls of fewer services at a time.", "The files have calls between more than %d pairs of services.", maxCalls)
 		}
 		c = &call{client: client, server: server, at: at}
 		r.calls[key] = c
@@ -176,7 +183,7 @@ func (r *decoder) topology() *topology.Topology {
 		service.External = service.External && !c.traced && !user
 		if from < 0 {
 			if user || topology.SoftwareOf(client, "").LeftOut == topology.Drives {
-				service.Entry = "calls of " + client
+				service.Entry = "calls from " + client
 			}
 			continue
 		}

@@ -62,9 +62,9 @@ func (r *decoder) wellFormed(text []byte, place func(int) model.Pos) bool {
 		} else if err != nil && errors.As(json.Unmarshal(text[start:], new(json.RawMessage)), &syntax) {
 			at, help := min(max(start+int(syntax.Offset)-1, 0), len(text)), ""
 			if bytes.HasSuffix(bytes.TrimRight(text[:at], " \t\n"), []byte(",")) {
-				help = "take out the comma before it, or write what is missing behind that"
+				help = "Remove the comma before this point, or add the missing value."
 			}
-			r.errorf(place(at), help, "this is no well-formed JSON: %v", syntax)
+			r.errorf(place(at), help, "This is not valid JSON: %v.", syntax)
 			return false
 		}
 	}
@@ -102,7 +102,7 @@ func (r *decoder) json(whole model.Pos, text io.Reader, place func(offset int) m
 		if _, err := r.value(in, "", place, 0); err == io.EOF {
 			return
 		} else if err != nil {
-			r.errorf(whole, "", "this is no well-formed JSON: %v", err)
+			r.errorf(whole, "", "This is not valid JSON: %v.", err)
 		}
 	}
 }
@@ -244,7 +244,7 @@ func (r *decoder) resource(in *json.Decoder) error {
 func (r *decoder) entry(at model.Pos, e *entry, wrong error, jaeger bool) {
 	switch {
 	case wrong != nil:
-		r.errorf(at, `write {"parent": "shop", "child": "cart", "callCount": 7}`, "expected a call with the names of two services and a number")
+		r.errorf(at, callHelp, "This entry cannot be read as a call or a span: one of its values has the wrong type.")
 	case e.trace != nil:
 		for i := range e.trace {
 			r.spans.add(r.spans.name(e.trace[i].LocalEndpoint.ServiceName), &e.trace[i])
@@ -260,14 +260,14 @@ func (r *decoder) entry(at model.Pos, e *entry, wrong error, jaeger bool) {
 			e.Value = e.Values[len(e.Values)-1]
 		}
 		if len(e.Value) != 2 {
-			r.errorf(at, "", "expected a metric with a time and a value")
+			r.errorf(at, "Import the unchanged response of Prometheus's /api/v1/query.", "This metric needs a timestamp and a value.")
 			return
 		}
 		r.metric(at, e.Metric, fmt.Sprint(e.Value[1]))
 	case e.Parent == "" || e.Child == "":
-		r.errorf(at, "", "expected the names of a parent and a child")
+		r.errorf(at, callHelp, "This call needs both a `parent` and a `child`.")
 	case !(e.CallCount >= 0 && e.ErrorCount >= 0):
-		r.errorf(at, "", "expected a number of calls that is not negative")
+		r.errorf(at, "", "`callCount` and `errorCount` cannot be negative.")
 	default:
 		c := r.call(at, e.Parent, e.Child)
 		c.direct, c.traced = true, true

@@ -30,7 +30,7 @@ func (r *decoder) metrics(file, text string) {
 			value = strings.TrimLeft(value, " \t")
 			quoted, err := strconv.QuotedPrefix(value)
 			if err != nil || quoted[0] != '"' {
-				r.errorf(at(), "", "expected a label, as in client=\"shop\"")
+				r.errorf(at(), "Write it like `client=\"shop\"`.", "This is not a valid Prometheus label.")
 				return
 			}
 			labels[strings.TrimSpace(label)], _ = strconv.Unquote(quoted)
@@ -38,7 +38,7 @@ func (r *decoder) metrics(file, text string) {
 		}
 		fields := strings.Fields(strings.TrimPrefix(rest, "}"))
 		if len(fields) == 0 {
-			r.errorf(at(), "", "expected a value after the labels")
+			r.errorf(at(), "Add the number of calls after the closing `}`.", "This metric has no value after its labels.")
 			return
 		}
 		r.metric(at(), labels, fields[0])
@@ -70,7 +70,7 @@ func (r *decoder) metric(at model.Pos, labels map[string]string, value string) {
 	case !counts(name):
 		return
 	case err != nil || !(n >= 0) || math.IsInf(n, 0):
-		r.errorf(at, "", "expected a number of calls, got %.60q", value)
+		r.errorf(at, "", "The number of calls must be 0 or more, but it is %.60q.", value)
 		return
 	case n == 0 || client == "" || server == "":
 		return

@@ -37,7 +37,7 @@ func TestSpans(t *testing.T) {
 		resource("shop", "server 1 0", "internal 2 1", "client 3 2", "client 4 2 pay.example.com", "producer 5 1", "server 9 0"),
 		resource("cart", "server! 13 3", "client 14 13 redis", "server 15 3"), resource("mail", "consumer 16 5"),
 	}
-	const want = "cart>redis (redis) [calls of user]shop>cart 50% ?mail pay.example.com mail>(pay.example.com)"
+	const want = "cart>redis (redis) [calls from user]shop>cart 50% ?mail pay.example.com mail>(pay.example.com)"
 	tests := []struct{ name, text, want string }{
 		{"OpenTelemetry", `{"resourceSpans":[` + strings.Join(shop, ",") + `]}`, want},
 		{"a line for each batch", `{"resourceSpans":[` + strings.Join(shop, "]}\n{\"resourceSpans\":[") + "]}\n", want},
@@ -54,7 +54,7 @@ func TestSpans(t *testing.T) {
 			{"traceId":"a","id":"2","parentId":"1","kind":"CLIENT","localEndpoint":{"serviceName":"shop"},"remoteEndpoint":{"serviceName":"other-name"}},
 			{"traceId":"a","id":"2","parentId":"1","kind":"SERVER","shared":true,"localEndpoint":{"serviceName":"cart"}},
 			{"traceId":"a","id":"3","parentId":"2","kind":"CLIENT","localEndpoint":{"serviceName":"cart"},"remoteEndpoint":{"serviceName":"redis"},"tags":{"error":"timeout"}}]]`,
-			"cart>redis 100% (redis) [calls of user]shop>cart"},
+			"cart>redis 100% (redis) [calls from user]shop>cart"},
 		{"a client alone", `[[{"traceId":"a","id":"1","kind":"CLIENT","localEndpoint":{"serviceName":"shop"},"remoteEndpoint":{"serviceName":"cart"}}]]`, "shop>cart (cart)"},
 		{"Istio", `{"data":{"result":[{"metric":{"source_workload":"shop","destination_workload":"cart-v1","destination_service_name":"cart"},"value":[1,"7"]}]}}`, "shop>cart cart>"},
 		{"Istio, by both sides", "istio_requests_total{reporter=\"source\",source_workload=\"shop\",destination_workload=\"cart\",response_code=\"200\"} 6\n" +
@@ -78,17 +78,17 @@ func TestSpans(t *testing.T) {
 		t.Errorf("%g calls were seen", seen)
 	}
 	for _, alone := range []string{`{"resourceSpans":[` + resource("shop", "server 1 7") + `]}`, `{"data":[{"spans":[{"spanID":"1","processID":"p1"}],"processes":{"p1":{"serviceName":"shop"}}}]}`} {
-		if _, problems := Decode(file(alone)); len(problems) != 1 || problems[0].Summary != "no span tells of a call between two services, of 1" {
+		if _, problems := Decode(file(alone)); len(problems) != 1 || problems[0].Summary != "The spans (1 in all) show no call from one service to another." {
 			t.Errorf("%v", problems)
 		}
 	}
 	partly := `{"resourceSpans":[` + strings.Join(shop, ",") + "," + resource("", "server 17 4", "client 18 17", "server 19 18") + `]}`
 	if top, problems := Decode(file(partly)); top == nil || len(problems) != 1 || problems[0].Severity != model.Note ||
-		problems[0].Summary != "3 of 13 spans do not say of which service they are: calls of these, and to them, are missing" {
+		problems[0].Summary != "Dependencies may be missing: 3 of 13 spans have no service name, so their calls were ignored." {
 		t.Errorf("%v", problems)
 	}
 	nameless := `{"data":[{"spans":[{"spanID":"1","processID":"p1","tags":[{"key":"span.kind","value":"server"}]}],"processes":{"p1":{"serviceName":null}}}]}`
-	if top, problems := Decode(file(nameless)); top != nil || problems[0].Summary != "1 of 1 spans do not say of which service they are" {
+	if top, problems := Decode(file(nameless)); top != nil || problems[0].Summary != "No calls were found: 1 of 1 spans have no service name." {
 		t.Errorf("%v %v", top, problems)
 	}
 }

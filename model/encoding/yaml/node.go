@@ -106,7 +106,7 @@ func (n *Node) expected(what string) {
 	if n.kind == scalar {
 		got = fmt.Sprintf("%.40q", n.text)
 	}
-	n.reader.Report(model.Error, "E132", n.Pos(), "", "expected %s, got %s", what, got)
+	n.reader.Report(model.Error, "E132", n.Pos(), "", "This value must be %s, but it is %s.", what, got)
 }
 
 // Get follows the keys of maps in maps.

@@ -56,11 +56,12 @@ func (r *Reader) Read(file string, text []byte) []*Node {
 		}
 	}
 	if r.bytes > maxBytes || r.signs > maxSigns {
-		r.Report(model.Error, "E131", model.Pos{File: file, Line: 1, Column: 1}, "leave out what runs nothing, as custom resource definitions", "the files are too large")
+		r.Report(model.Error, "E131", model.Pos{File: file, Line: 1, Column: 1},
+			"Leave out files that define no workloads, such as custom resource definitions.", "The files are too large to import.")
 		return nil
 	}
 	if i := firstInvalid(text); i >= 0 {
-		r.Report(model.Error, "E131", place(file, text, i), "save it as UTF-8", "the file is no text in UTF-8")
+		r.Report(model.Error, "E131", place(file, text, i), "Save it with UTF-8 encoding.", "The file is not UTF-8 text.")
 		return nil
 	}
 	feed := &lines{rest: text}
@@ -73,7 +74,7 @@ func (r *Reader) Read(file string, text []byte) []*Node {
 			return documents
 		} else if err != nil {
 			at := model.Pos{File: file, Line: max(feed.count, 1), Column: 1 + utf8.RuneCount(feed.last) - utf8.RuneCount(bytes.TrimLeft(feed.last, " \t"))}
-			r.Report(model.Error, "E131", at, remedy(err, feed.before, feed.last), "this is no well-formed YAML: %s", lineNumber.ReplaceAllString(err.Error(), ""))
+			r.Report(model.Error, "E131", at, remedy(err, feed.before, feed.last), "This is not valid YAML: %s.", lineNumber.ReplaceAllString(err.Error(), ""))
 			return nil
 		}
 		b := builder{source: &source{r, file}, made: map[*yaml.Node]*Node{}}
@@ -95,16 +96,16 @@ func remedy(err error, before, line []byte) string {
 	case bytes.Contains(before, []byte("{{")), bytes.Contains(line, []byte("{{")):
 		return template
 	case bytes.HasPrefix(bytes.TrimLeft(line, " "), []byte("\t")):
-		return "indent by spaces, not by tabs"
+		return "Indent with spaces instead of tabs."
 	case bytes.HasPrefix(line, []byte("```")):
-		return "take out the lines that begin with ```"
+		return "Remove the Markdown code fences (the lines that begin with three backticks)."
 	case strings.Contains(err.Error(), "<document start>") && (bytes.HasPrefix(before, []byte("{")) || bytes.HasPrefix(line, []byte("{"))):
-		return "if these are several JSON objects, put a line --- between them"
+		return "If these are several JSON objects, put a line with `---` between them."
 	}
 	return ""
 }
 
-const template = "if it is a template, read what it makes, as in `helm template DIR | nines import kubernetes -`"
+const template = "If this is a template, render it first: `helm template DIR | nines import kubernetes -`."
 
 // next reads a document. A panic of the parser is an error of the text.
 func next(decoder *yaml.Decoder, to *yaml.Node) (err error) {
@@ -180,13 +181,13 @@ func (b *builder) node(from *yaml.Node, depth int) *Node {
 	if from.Kind == yaml.AliasNode {
 		to, known := b.made[from.Alias]
 		if !known {
-			return b.errorf(from, "", "the alias *%.40s is part of what it names", from.Value)
+			return b.errorf(from, "Replace the alias with a value.", "The alias `*%.40s` refers to a value that contains it.", from.Value)
 		}
 		b.count(from, to.size())
 		return to
 	}
 	if depth > maxDepth {
-		return b.errorf(from, "", "values are nested more than %d deep", maxDepth)
+		return b.errorf(from, "Leave this file out of the import.", "Values are nested more than %d levels deep.", maxDepth)
 	}
 	b.count(from, 1)
 	n := &Node{source: b.source, line: int32(from.Line), column: int32(from.Column), walk: 1, tag: from.Tag}
@@ -219,7 +220,7 @@ func (b *builder) node(from *yaml.Node, depth int) *Node {
 // count bounds the values that a walk over everything meets.
 func (b *builder) count(at *yaml.Node, values int) {
 	if b.reader.values += values; b.reader.values > maxValues {
-		b.errorf(at, "", "the files have more than %d values, those counted that aliases stand for", maxValues)
+		b.errorf(at, "Import fewer files at a time.", "The files have more than %d values after their aliases are expanded.", maxValues)
 	}
 }
 
@@ -232,7 +233,7 @@ func (b *builder) mapping(n *Node, from *yaml.Node, depth int) {
 			key = key.Alias
 		}
 		if key.Kind != yaml.ScalarNode {
-			b.errorf(from.Content[i], template, "expected text as the name of a value, got a list or a map")
+			b.errorf(from.Content[i], template, "A key must be text, but this one is a list or a map.")
 			return
 		}
 		made := b.node(value, depth+1)
@@ -242,7 +243,8 @@ func (b *builder) mapping(n *Node, from *yaml.Node, depth int) {
 		case key.Tag == "!!merge":
 			merged = append(merged, made)
 		case before >= 0:
-			b.reader.Report(model.Warning, "W161", model.Pos{File: b.file, Line: key.Line, Column: key.Column}, "", "%.60q is there twice, the last one counts", key.Value)
+			b.reader.Report(model.Warning, "W161", model.Pos{File: b.file, Line: key.Line, Column: key.Column},
+				"Remove one of them.", "The key %.60q appears twice. Only its last value is used.", key.Value)
 			n.items[before] = made
 		default:
 			n.put(&Node{source: n.source, text: key.Value, line: int32(key.Line), column: int32(key.Column), walk: 1}, made)
@@ -250,7 +252,7 @@ func (b *builder) mapping(n *Node, from *yaml.Node, depth int) {
 	}
 	for _, m := range merged {
 		if m != nil && m.kind != mapping {
-			b.errorf(from, "", "expected a map to merge, got %s", m.kind)
+			b.errorf(from, "Point `<<` at a map or a list of maps.", "The merge key `<<` needs a map, but its value is %s.", m.kind)
 			return
 		}
 		for key, value := range m.Entries() {

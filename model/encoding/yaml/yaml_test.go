@@ -54,10 +54,10 @@ ports: *base
 	cache.Get("image").Int(0)
 	cache.Get("ports").Text()
 	one.Get("both").Items()
-	if got, want := problems(r), `2:21 E132 expected a map, got "redis"
-2:21 E132 expected a whole number, got "redis"
-2:48 E132 expected text, got a list
-8:3 E132 expected a list, got a map`; got != want {
+	if got, want := problems(r), `2:21 E132 This value must be a map, but it is "redis".
+2:21 E132 This value must be a whole number, but it is "redis".
+2:48 E132 This value must be text, but it is a list.
+8:3 E132 This value must be a list, but it is a map.`; got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
@@ -73,27 +73,27 @@ func TestHostile(t *testing.T) {
 		merges += fmt.Sprintf("k%d: 1, ", i)
 	}
 	merges += "}\nb:\n" + strings.Repeat("- <<: *a\n", 5000)
-	const no = " E131 this is no well-formed YAML: "
+	const no = " E131 This is not valid YAML: "
 	tests := []struct{ name, text, want string }{
-		{"colon", "a: 1\nb:\n  c: 1\n  d: e: f\n", "4:3" + no + "mapping values are not allowed in this context"},
-		{"tab", "a:\n  b: 1\n\tc: 2\n", "3:2" + no + "found a tab character that violates indentation"},
-		{"indent", "a:\n  b: 1\n c: 2\nd: 1\n", "3:2" + no + "did not find expected key"},
-		{"bracket", "a: [1, 2\nb: 3\n", "2:1" + no + "did not find expected ',' or ']'"},
-		{"quote", "a: \"b\nc: 3\n", "2:1" + no + "found unexpected end of stream"},
-		{"anchor", "a: 1\nb: *a\n", "2:1" + no + "unknown anchor 'a' referenced"},
-		{"control", "a: 1\nb: \x01\n", "2:1" + no + "control characters are not allowed"},
-		{"action", "spec:\n{{- if .Values.x }}\n  replicas: 1\n", "3:3" + no + "could not find expected ':'"},
-		{"template", "spec:\n  replicas: {{ .Values.replicas }}\n", "2:14 E131 expected text as the name of a value, got a list or a map"},
-		{"itself", "a: 1\nb: &b [*b]\n", "2:8 E131 the alias *b is part of what it names"},
-		{"twice", "a: 1\na: 2\n", "2:1 W161 \"a\" is there twice, the last one counts"},
-		{"merge", "a: 1\n<<: [b]\n", "1:1 E131 expected a map to merge, got text"},
-		{"encoding", "a: 1\nbé: \xff\n", "2:5 E131 the file is no text in UTF-8"},
-		{"laughs", laughs, "8:10 E131 the files have more than 2000000 values, those counted that aliases stand for"},
-		{"merges", merges, "202:7 E131 the files have more than 2000000 values, those counted that aliases stand for"},
-		{"nested", strings.Repeat("[", 1000) + strings.Repeat("]", 1000), "1:202 E131 values are nested more than 200 deep"},
-		{"deep", strings.Repeat("[", 5e5), "1:1" + no + "exceeded max depth of 10000"},
-		{"dashes", strings.Repeat("- ", 1e6), "1:1" + no + "exceeded max depth of 10000"},
-		{"large", strings.Repeat("a,", 1e6+1), "1:1 E131 the files are too large"},
+		{"colon", "a: 1\nb:\n  c: 1\n  d: e: f\n", "4:3" + no + "mapping values are not allowed in this context."},
+		{"tab", "a:\n  b: 1\n\tc: 2\n", "3:2" + no + "found a tab character that violates indentation."},
+		{"indent", "a:\n  b: 1\n c: 2\nd: 1\n", "3:2" + no + "did not find expected key."},
+		{"bracket", "a: [1, 2\nb: 3\n", "2:1" + no + "did not find expected ',' or ']'."},
+		{"quote", "a: \"b\nc: 3\n", "2:1" + no + "found unexpected end of stream."},
+		{"anchor", "a: 1\nb: *a\n", "2:1" + no + "unknown anchor 'a' referenced."},
+		{"control", "a: 1\nb: \x01\n", "2:1" + no + "control characters are not allowed."},
+		{"action", "spec:\n{{- if .Values.x }}\n  replicas: 1\n", "3:3" + no + "could not find expected ':'."},
+		{"template", "spec:\n  replicas: {{ .Values.replicas }}\n", "2:14 E131 A key must be text, but this one is a list or a map."},
+		{"itself", "a: 1\nb: &b [*b]\n", "2:8 E131 The alias `*b` refers to a value that contains it."},
+		{"twice", "a: 1\na: 2\n", `2:1 W161 The key "a" appears twice. Only its last value is used.`},
+		{"merge", "a: 1\n<<: [b]\n", "1:1 E131 The merge key `<<` needs a map, but its value is text."},
+		{"encoding", "a: 1\nbé: \xff\n", "2:5 E131 The file is not UTF-8 text."},
+		{"laughs", laughs, "8:10 E131 The files have more than 2000000 values after their aliases are expanded."},
+		{"merges", merges, "202:7 E131 The files have more than 2000000 values after their aliases are expanded."},
+		{"nested", strings.Repeat("[", 1000) + strings.Repeat("]", 1000), "1:202 E131 Values are nested more than 200 levels deep."},
+		{"deep", strings.Repeat("[", 5e5), "1:1" + no + "exceeded max depth of 10000."},
+		{"dashes", strings.Repeat("- ", 1e6), "1:1" + no + "exceeded max depth of 10000."},
+		{"large", strings.Repeat("a,", 1e6+1), "1:1 E131 The files are too large to import."},
 		{"documents", strings.Repeat("---\na: b\n", 10_000), ""},
 		{"empty", "", ""},
 	}
@@ -113,10 +113,10 @@ func TestHostile(t *testing.T) {
 // What people can mend has a way out.
 func TestRemedies(t *testing.T) {
 	for text, want := range map[string]string{
-		"```yaml\na: 1\n```\n":             "take out the lines that begin with ```",
-		"{\n\"a\": 1\n}\n{\n\"a\": 2\n}\n": "if these are several JSON objects, put a line --- between them",
-		"{\"a\": 1}\n{\"a\": 2}\n":         "if these are several JSON objects, put a line --- between them",
-		"a:\n\tb: 1\n":                     "indent by spaces, not by tabs",
+		"```yaml\na: 1\n```\n":             "Remove the Markdown code fences (the lines that begin with three backticks).",
+		"{\n\"a\": 1\n}\n{\n\"a\": 2\n}\n": "If these are several JSON objects, put a line with `---` between them.",
+		"{\"a\": 1}\n{\"a\": 2}\n":         "If these are several JSON objects, put a line with `---` between them.",
+		"a:\n\tb: 1\n":                     "Indent with spaces instead of tabs.",
 	} {
 		r := &Reader{}
 		if r.Read("f", []byte(text)); len(r.Diagnostics) != 1 || r.Diagnostics[0].Help != want {

@@ -1,0 +1,131 @@
+package figures
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"nines/model"
+)
+
+// synonyms maps a common name to other terms that it matches, which may be keys or the beginnings of keys. A name must
+// only lead to entries that really describe it. Names that have no entry belong in categories.
+var synonyms = map[string][]string{
+	"alb":          {"aws.elb"},
+	"amazon":       {"aws"},
+	"az":           {"zone"},
+	"cdn":          {"cloudflare"},
+	"datacenter":   {"data center"},
+	"db":           {"database"},
+	"deployment":   {"deploy"},
+	"disk":         {"ebs"},
+	"drive":        {"disk"},
+	"dynamo":       {"dynamodb"},
+	"elb":          {"aws.alb"},
+	"google":       {"gcp"},
+	"k8s":          {"kubernetes", "gke"},
+	"kubernetes":   {"gke"},
+	"lb":           {"load balancer", "load balancing"},
+	"loadbalancer": {"load balancer", "load balancing"},
+	"microsoft":    {"azure"},
+	"mongo":        {"mongodb"},
+	"mysql":        {"aws.rds", "aws.aurora", "gcp.cloudsql"},
+	"nlb":          {"aws.elb"},
+	"postgres":     {"aws.rds", "aws.aurora", "gcp.cloudsql"},
+	"postgresql":   {"postgres", "aws.rds", "aws.aurora", "gcp.cloudsql"},
+	"tls":          {"certificate"},
+	"vm":           {"aws.ec2", "gcp.gce"},
+}
+
+// categories maps products that the catalog lacks to a word that finds similar products.
+var categories = map[string]string{
+	"aks":       "kubernetes",
+	"akamai":    "cdn",
+	"fastly":    "cdn",
+	"gcs":       "storage",
+	"memcached": "cache",
+	"rabbitmq":  "queue",
+	"sns":       "queue",
+	"sqs":       "queue",
+}
+
+// Search returns the figures that match every term. A term matches whole words of a figure's key, description or scope,
+// ignoring case, punctuation and simple plurals. Common names such as "alb" and "postgres" also match.
+func Search(list []Figure, terms ...string) []Figure {
+	var found []Figure
+	for _, f := range list {
+		missing := func(term string) bool { return !f.matches(term) }
+		if !slices.ContainsFunc(terms, missing) {
+			found = append(found, f)
+		}
+	}
+	return found
+}
+
+// Suggest returns a term to try after a search found nothing, or "" if it has no idea. The term is the category of a
+// product, a corrected spelling, or one of the given terms that has matches by itself.
+func Suggest(list []Figure, terms ...string) string {
+	var vocabulary []string
+	for _, f := range list {
+		vocabulary = append(vocabulary, words(f.Key+" "+f.What)...)
+	}
+	const shortest = 4 // shorter words are abbreviations, and a similar one means something else
+	fallback := ""
+	for _, term := range terms {
+		term = strings.ToLower(term)
+		if Search(list, term) != nil {
+			if fallback == "" && len(term) > len("of") {
+				fallback = term
+			}
+			continue
+		}
+		if category := categories[term]; category != "" {
+			return category
+		}
+		if near := model.Nearest(term, vocabulary); near != "" && len(term) >= shortest {
+			return near
+		}
+	}
+	return fallback
+}
+
+// matches reports whether a term or one of its synonyms appears in f.
+func (f *Figure) matches(term string) bool {
+	term = strings.ToLower(term)
+	alternatives := slices.Concat([]string{term}, synonyms[term], synonyms[strings.TrimSuffix(term, "s")])
+	for _, field := range []string{f.Key, f.What, f.Scope} {
+		text := words(field)
+		for _, alternative := range alternatives {
+			if containsPhrase(text, words(alternative)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// words splits text into lower-case runs of letters and digits.
+func words(text string) []string {
+	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+// containsPhrase reports whether the words of a phrase appear in text next to each other.
+func containsPhrase(text, phrase []string) bool {
+	if len(phrase) == 0 {
+		return false
+	}
+	for i := 0; i+len(phrase) <= len(text); i++ {
+		if slices.EqualFunc(text[i:i+len(phrase)], phrase, sameWord) {
+			return true
+		}
+	}
+	return false
+}
+
+// sameWord reports whether two words are equal, or one is the plural of the other.
+func sameWord(a, b string) bool {
+	if len(a) > len(b) {
+		a, b = b, a
+	}
+	return b == a || b == a+"s" || b == a+"es"
+}
