@@ -223,7 +223,7 @@ func (p *program) updateParams(from, to string, params []draft.Param, fit *histo
 func dateFlag(into *time.Time) func(string) error {
 	return func(s string) (err error) {
 		if *into, err = history.Time(s); err != nil {
-			return usageError("Write the date like 2026-03-14.", "The date cannot be read: %w.", err)
+			return usageError("Write the date like 2026-03-14.", "%w.", err)
 		}
 		return nil
 	}

@@ -51,10 +51,11 @@ func New(t *topology.Topology) []byte {
 
 // suppressWarnings adds comments that suppress the warnings of a generated model, since it only reflects the files.
 func suppressWarnings(text []byte) []byte {
+	const longestSummary = 400 // characters
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	_, diagnostics := dsl.Load("", text, dsl.Options{})
 	for _, d := range slices.Backward(diagnostics) { // sorted by line
-		comment := fmt.Sprintf("# nines: ignore %s %s\n", d.Code, oneLine(d.Summary))
+		comment := fmt.Sprintf("# nines: ignore %s %s\n", d.Code, oneLineUpTo(d.Summary, longestSummary))
 		lines = slices.Insert(lines, d.Pos.Line-1, []byte(comment))
 	}
 	return format(bytes.Join(lines, nil))
