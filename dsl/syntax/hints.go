@@ -7,8 +7,6 @@ import (
 	"strings"
 
 	"github.com/alecthomas/participle/v2/lexer"
-
-	"nines/model"
 )
 
 // advice recognizes common mistakes and returns their help, or "" for any other mistake. It also returns an edit if
@@ -84,8 +82,8 @@ func (s site) punctuationHint() string {
 	case t.Value == "." && s.earlier.Value == "(" && s.want.is(")"):
 		return "If this is a file name, put it in double quotes."
 	case s.want.is("-") && strings.Contains(before.Value, "-"):
-		spaced := strings.Replace(before.Value, "-", " - ", 1)
-		return fmt.Sprintf("Put spaces around the dash: `link %s`. Without them, it is read as one name.", shorten(spaced))
+		from, to, _ := strings.Cut(shorten(before.Value), "-")
+		return fmt.Sprintf("Put spaces around the dash: `%s - %s`. Without them, it is read as one name.", from, to)
 	case t.Value == "," && s.want.kind == wantClause:
 		return "Remove the `,`. Spaces are enough to separate settings."
 	case t.Value == "," && s.want.is("}"):
@@ -298,7 +296,7 @@ func (p *parser) unknownClause(kind string, clauses []Clause) {
 	switch {
 	case last.Value == "fails":
 		m.message = quote(t.Value) + " is not valid after `fails`."
-		m.help = fmt.Sprintf("Write `fails every 30d`, or name a failure mode first, as in `fails %s every 30d`.", model.ModeNames()[1])
+		m.help = "Write `fails every 30d`, or name a failure mode first, as in `fails silent every 30d detect 5m`."
 	case bodiesWith(t.Value) != nil:
 		m.help = fmt.Sprintf("Move it into a %s.", either(bodiesWith(t.Value)))
 	case afterNeeds && last.Type == nameToken && IsName(t.Value) && endsItem:

@@ -67,6 +67,9 @@ var optionMeanings = map[string]string{
 // tells is the tokens: every word that belongs to no child of n is a keyword, and
 // no keyword stands twice.
 func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
+	if s, ok := n.(Statement); ok {
+		p.checkGroupFailures(s)
+	}
 	nodes := []Node{n}
 	if m, ok := n.(*Maintenance); ok && m.Name == nil {
 		if m.Every == nil || m.For == nil {
@@ -121,6 +124,16 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 		}
 	}
 	p.checkRequired(n, given)
+}
+
+// checkGroupFailures reports the failures of a group as a whole that do not say how often they happen.
+func (p *parser) checkGroupFailures(s Statement) {
+	_, clauses := Group(s)
+	for _, c := range clauses {
+		if f, ok := c.Clause.(*Fails); ok && f.Every == nil && f.At == nil && f.Start == nil {
+			p.fail(*missingError(f, "fails", []string{"every"}))
+		}
+	}
 }
 
 // checkRequired reports the required options of n that are not among those given.
