@@ -12,17 +12,8 @@ import (
 	"nines/model"
 )
 
-var (
-	didYouMean  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("^did you mean (?:[a-z]+ )?[`\"]([^`\"]+)[`\"]") })
-	leadingWord = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL_\d][\pL\pN\pM_.%-]*`) })
-)
-
-// addSuggestedEdit turns a "did you mean" hint into an edit that replaces the word at the position, keeping any index.
-func (r *reporter) addSuggestedEdit(d *diagnostic) {
-	if found := didYouMean().FindStringSubmatch(d.Help); found != nil {
-		r.replaceWord(d, found[1])
-	}
-}
+// leadingWord matches a name or a number with its unit.
+var leadingWord = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\pL_\d][\pL\pN\pM_.%-]*`) })
 
 // replaceWord gives d an edit that replaces the first word at its position. An index after that word is kept.
 func (r *reporter) replaceWord(d *diagnostic, replacement string) {
@@ -47,7 +38,7 @@ func (r *reporter) correctSpelling(d *diagnostic, typed string, candidates []str
 	}
 }
 
-// offset returns where a line and column, both from 1, are in a text.
+// offset converts a line and a column, both counted from 1, to a byte offset in text.
 func offset(text []byte, line, column int) int {
 	at := 0
 	for ; line > 1; line-- {
@@ -64,7 +55,7 @@ func offset(text []byte, line, column int) int {
 	return at
 }
 
-// Apply returns a text in which some edits of one file are made. Of those that overlap the first is made.
+// Apply returns text with the edits applied. If edits overlap, only the first is applied.
 func Apply(text []byte, edits []model.Edit) []byte {
 	slices.SortStableFunc(edits, func(a, b model.Edit) int { return compare(a.At, b.At) })
 	var out []byte
@@ -124,8 +115,8 @@ func (src *Source) fixes(edit model.Edit, opts Options) bool {
 	})
 }
 
-// Fix applies the edits of the errors in a text, and reads it again until there are none. It gives the text and what was
-// changed, by the lines that the text had then.
+// Fix applies the edits that the errors in text suggest, and repeats that until none are left. It returns the new text
+// and the edits. The position of each edit refers to the text as it was when that edit was applied.
 func Fix(name string, text []byte, opts Options) ([]byte, []model.Edit) {
 	const rounds = 50 // one mistake may hide another
 	var all []model.Edit
