@@ -67,9 +67,9 @@ func (p *program) firstYearNotes(sys *model.System, results []model.Result, seed
 		}
 		notes = append(notes, model.Diagnostic{
 			Severity: model.Note, Code: "N227", Pos: r.Target.Pos,
-			Summary: fmt.Sprintf("%s is down for %s%s in its first year, and for %s a year in the long run: its parts age, and all begin as new",
-				r.Target.Name, about, quantity.Duration(v.Value*year), quantity.Duration(u.Value*year)),
-			Help: "`require " + r.Target.Name + ".interval_availability(1y) >= ...` is about the first year",
+			Summary: fmt.Sprintf("The first year of %s has %s%s of downtime, against %s per year on long-run average: its components age, and all of them start new.",
+				r.Target.Name, about, quantity.ProseDuration(v.Value*year), quantity.ProseDuration(u.Value*year)),
+			Help: "To set an SLO for the first year, write `require " + r.Target.Name + ".interval_availability(1y) >= 99.9%`.",
 		})
 	}
 	return notes

@@ -1,45 +1,61 @@
 package cmd
 
 import (
+	"fmt"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/lists"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
-// independenceNote warns that more than nine nines rest on the assumption that redundant parts fail independently, and
-// names those parts.
+// believable is the smallest unavailability or yearly chance of data loss that gets no note: nine nines.
+const believable = 1e-9
+
+// independenceNote warns that results above nine nines of availability or durability rest on the assumption that
+// redundant components fail independently, and names those components.
 func independenceNote(sys *model.System, results []model.Result) []model.Diagnostic {
-	const (
-		believed = 1e-9 // unavailability: 32 ms a year
-		matters  = 0.05 // share of the downtime
-		named    = 5
-	)
-	fallible := func(name string) bool { // a part with nine nines of its own needs no redundancy for them
-		p := lists.Find(sys.Parts, func(p model.Part) bool { return p.Name == name })
-		return p != nil && (p.Static != nil && p.Static.Q > believed || slices.ContainsFunc(p.Modes, func(m model.Mode) bool {
-			return m.Repair == nil || m.Repair.Mean() > believed*m.Every.Mean()
-		}))
-	}
-	var parts []string
+	const matters = 0.05 // share of the downtime
+	var services, components []string
 	for i := range results {
-		u, _ := results[i].Find(model.Unavailability)
-		if !(u.Value > 0 && u.Value < believed) {
+		r := &results[i]
+		if !beyondBelief(r, model.Unavailability) && !beyondBelief(r, model.DataLoss) {
 			continue
 		}
-		for _, c := range results[i].Budget {
-			if name, _, _ := strings.Cut(c.Name, "["); c.Share >= matters && !slices.Contains(parts, name) && fallible(c.Name) {
-				parts = append(parts, name)
+		if len(results) > 1 && summary.ViewOf(sys, r.Target) != "" {
+			continue
+		}
+		for _, c := range r.Budget {
+			p := lists.Find(sys.Parts, func(p model.Part) bool { return c.Share >= matters && p.Name == c.Name })
+			if p != nil && needsRedundancy(p) {
+				services = append(services, r.Target.Name)
+				components = append(components, model.Unindexed(p.Template))
 			}
 		}
 	}
-	if parts == nil {
+	if services == nil {
 		return nil
 	}
 	return []model.Diagnostic{{
-		Severity: model.Note, Code: "N217",
-		Summary: "more than 9 nines rest on independent failures of " + lists.Join(parts, named) + ": nothing here takes all of them down together",
-		Help:    "if something can, add a `common cause` or a domain that they share",
+		Severity: model.Note,
+		Code:     summary.IndependenceCode,
+		Summary: fmt.Sprintf("Results above 9 nines (%s) are probably optimistic: they assume that every %s fails independently.",
+			model.JoinNames(lists.Unique(services)), model.JoinNames(lists.Unique(components))),
+		Help: "If they can fail together, add a `common cause` or put them in a shared `domain`.",
 	}}
+}
+
+func beyondBelief(r *model.Result, m model.Measure) bool {
+	v, _ := r.Find(m)
+	return v.Value > 0 && v.Value < believable
+}
+
+// needsRedundancy reports whether a part has fewer than nine nines by itself.
+func needsRedundancy(p *model.Part) bool {
+	if p.Static != nil {
+		return p.Static.Q > believable
+	}
+	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool {
+		return m.Repair == nil || m.Repair.Mean() > believable*m.Every.Mean()
+	})
 }

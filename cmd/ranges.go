@@ -8,6 +8,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/report"
@@ -78,7 +79,7 @@ func (p *program) addUncertainty(files []string, f *modelFlags, r *report.Explai
 		notes = p.addRanges(files, f, r.System, results, opts)
 		r.SetResults(results)
 	} else {
-		notes = rangesLeftOut(r.System, "`nines eval --ranges` says it")
+		notes = rangesLeftOut(r.System, "Run `nines eval --ranges` to calculate it.")
 	}
 	return append(notes, p.addSensitivity(files, f, r.System, explained, opts)...)
 }
@@ -94,7 +95,7 @@ func (p *program) addCases(files []string, f *modelFlags, sys *model.System, ver
 			continue
 		}
 		if wanted > 0 {
-			v.Status, v.Reason, v.Remedy, v.Together = model.Undecided, "in how many of the cases it holds is not known, as far as params have ranges", nil, nil
+			v.Status, v.Reason, v.Remedy, v.Together = model.Undecided, "the chance that it is met, given the ranges of the params, could not be calculated", nil, nil
 		}
 		if v.Requirement.Confidence.P == 0 {
 			groups[v.Requirement.At] = append(groups[v.Requirement.At], v)
@@ -177,17 +178,22 @@ func rangesLeftOut(sys *model.System, help string) []model.Diagnostic {
 	if uncertainty.Params(sys) == nil {
 		return nil
 	}
-	return []model.Diagnostic{{Severity: model.Note, Code: "N224", Summary: "params have ranges, and how sure that makes the answer takes longer to find out", Help: help}}
+	return []model.Diagnostic{{Severity: model.Note, Code: "N224", Summary: "The likely range of the result is not shown: some params have ranges, and sampling them is slow for this model.", Help: help}}
 }
 
 func unknownRange(err error) model.Diagnostic {
-	return model.Diagnostic{Severity: model.Note, Code: "N224", Summary: "the range of the answer is not known: " + err.Error()}
+	return model.Diagnostic{
+		Severity: model.Note,
+		Code:     "N224",
+		Summary:  "The likely range of the result is unknown: " + strings.TrimSuffix(err.Error(), ".") + ".",
+		Help:     "Narrow or remove the ranges of some params.",
+	}
 }
 
 // evaluateChoices evaluates a model once for each choice of param values: its unavailability, or the measures of opts.
 func (p *program) evaluateChoices(files []string, f *modelFlags, opts analytic.Options, choices []uncertainty.Choice) ([][]model.Result, error) {
 	if len(choices) == 0 {
-		return nil, errors.New("too many params have ranges, at most 1,000 may")
+		return nil, errors.New("more than 1,000 params have ranges")
 	}
 	opts.Budget, opts.Progress, opts.Cache = false, nil, &analytic.Cache{}
 	if opts.Measures == nil {
@@ -202,7 +208,7 @@ func (p *program) evaluateChoices(files []string, f *modelFlags, opts analytic.O
 			return err
 		}
 		if sys == nil {
-			return fmt.Errorf("in the ranges of the params there is a model with a mistake: %s", diagnostics[0].Summary)
+			return fmt.Errorf("some values within the ranges of the params make the model invalid. %s", diagnostics[0].Summary)
 		}
 		var err error
 		results[i], _, err = analytic.Evaluate(ctx, sys, opts)

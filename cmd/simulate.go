@@ -35,6 +35,7 @@ type simulateFlags struct {
 	checkpoint        string
 	resume            string
 	progress          choice
+	all               bool
 }
 
 func newSimulateFlags(c *cobra.Command) *simulateFlags {
@@ -47,22 +48,23 @@ func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	}
 	f.modelFlags.bind(c)
 	flags := c.Flags()
-	flags.Var(&f.until, "until", "stop when intervals are ± the share `P` of the value")
+	flags.BoolVar(&f.all, "all", false, allUsage)
+	flags.Var(&f.until, "until", "stop when each confidence interval is within `P` of its value, such as 1%")
 	flags.IntVar(&f.runs, "runs", 0, "stop after `N` runs")
-	flags.Var(&f.time, "time", "stop after the time `T`")
-	flags.Var(&f.horizon, "horizon", "simulate the time `T` in a long-run replication")
-	flags.Var(&f.method, "method", "`METHOD`: auto, plain, rare")
-	flags.Var(&f.window, "window", "tell how downtime is spread over windows of `T`, and over years")
-	flags.Var(&f.confidence, "confidence", "confidence `P` of the intervals")
-	flags.Uint64Var(&f.seed, "seed", 1, "seed `N` of the random numbers")
-	flags.IntVar(&f.workers, "workers", 0, "use `N` cores; the result is the same (default all)")
-	flags.Var(&f.story, "story", "tell what happens in one `RUN` instead: first, or worst of --runs")
+	flags.Var(&f.time, "time", "stop after `T` of real time, such as 30s")
+	flags.Var(&f.horizon, "horizon", "length `T` of each simulated run for long-run averages")
+	flags.Var(&f.method, "method", "`METHOD`: auto, plain, or rare (forces failures, for very reliable systems)")
+	flags.Var(&f.window, "window", "show the risk to an error budget over windows of `T`, such as 30d")
+	flags.Var(&f.confidence, "confidence", "confidence level `P` of the intervals")
+	flags.Uint64Var(&f.seed, "seed", 1, "seed `N` for the random numbers")
+	flags.IntVar(&f.workers, "workers", 0, "use `N` cores, which does not change the result (default all)")
+	flags.Var(&f.story, "story", "print the timeline of one `RUN` instead: first, or the worst of --runs")
 	flags.Lookup("story").NoOptDefVal = f.story.options[0]
-	flags.StringVar(&f.trace, "trace", "", "write all that happens in the run of --story to `FILE`, as csv")
-	flags.Func("shard", "do the share `I/N` of --runs and write a part for nines merge;\nauto or auto/N takes I from the job array that this is one of", f.shard.Set)
-	flags.StringVar(&f.checkpoint, "checkpoint", "", "save to `FILE` every few seconds")
-	flags.StringVar(&f.resume, "resume", "", "go on from the checkpoint `FILE`, and save there")
-	flags.Var(&f.progress, "progress", "`HOW`: auto (on a terminal), json (a line a second), none")
+	flags.StringVar(&f.trace, "trace", "", "write every event of that run to `FILE` as CSV")
+	flags.Func("shard", "simulate share `I/N` of --runs and write a part file for nines merge (auto or auto/N reads I from the job array)", f.shard.Set)
+	flags.StringVar(&f.checkpoint, "checkpoint", "", "save the progress to `FILE` every few seconds")
+	flags.StringVar(&f.resume, "resume", "", "continue from the checkpoint `FILE`, and keep saving to it")
+	flags.Var(&f.progress, "progress", "`HOW` to show progress: auto (on a terminal), json (a line per second), or none")
 	f.outputFlags.bind(c, report.Formats(new(report.Report))...)
 	return f
 }
@@ -88,7 +90,11 @@ func (f *simulateFlags) options(sys *model.System) montecarlo.Options {
 func (p *program) simulateCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "simulate FILE",
-		Short: "Monte Carlo answer, with intervals",
+		Short: "Estimate the same results by Monte Carlo simulation",
+		Long: `simulate runs the model many times with random failures and repairs. Every
+result comes with a confidence interval. Use it to cross-check eval, to see how
+often a month would exhaust its error budget (--window), or to read the
+timeline of a bad year (--story).`,
 		Example: `  nines simulate shop.nines --until 1%
   nines simulate shop.nines --runs 10000 --seed 7 --format json
   nines simulate shop.nines --window 30d
@@ -100,11 +106,11 @@ func (p *program) simulateCommand() *cobra.Command {
 		resumable, story := f.checkpoint != "" || f.resume != "", f.story.value != "" || f.trace != ""
 		switch {
 		case f.shard.count > 0 && (f.runs == 0 || f.until.text != "" || f.time.seconds > 0):
-			return usageError("as in --shard 3/10 --runs 1000000", "--shard expects --runs, and neither --until nor --time")
+			return usageError("Write, for example, `--shard 3/10 --runs 1000000`.", "--shard needs --runs, and cannot be combined with --until or --time.")
 		case f.shard.count > 0 && (resumable || story):
-			return usageError("", "--shard goes with none of --checkpoint, --resume, --story and --trace")
+			return usageError("Leave out either --shard or the other flag.", "--shard cannot be combined with --checkpoint, --resume, --story or --trace.")
 		case resumable && story:
-			return usageError("", "--story and --trace go with neither --checkpoint nor --resume")
+			return usageError("Run them as separate commands.", "--story and --trace cannot be combined with --checkpoint or --resume.")
 		}
 		if err := cmp.Or(checkFile("trace", f.trace, files), checkFile("checkpoint", f.checkpoint, files)); err != nil {
 			return err
@@ -154,7 +160,13 @@ func (s *simulation) present(found *montecarlo.Report) error {
 	s.showDiagnostics(found.Diagnostics, model.Warning)
 	r := s.newReport("simulate", s.files, &s.modelFlags, s.sys)
 	r.SetResults(found.Results)
-	r.Selected, r.Timed, r.Diagnostics = len(s.systems) > 0, s.timed(), append(s.diagnostics, found.Diagnostics...)
+	r.Selected = len(s.systems) > 0
+	r.Timed = s.timed()
+	r.Complete = s.all
+	r.Diagnostics = append(s.diagnostics, found.Diagnostics...)
+	if !r.FaultTree {
+		r.SetHeadline(s.systems)
+	}
 	r.SetSimulation(s.describeSimulation(found, s.options(s.sys)))
 	r.Simulation.Methods = found.Methods
 	if !found.Converged && !found.Partial {
@@ -165,11 +177,23 @@ func (s *simulation) present(found *montecarlo.Report) error {
 	}
 	switch {
 	case r.Simulation.Partial:
-		return &exitError{exitInterrupted, fmt.Errorf("interrupted, the result is that of %d runs", found.Runs), ""}
+		return interruptedAfter(found.Runs)
 	case r.Simulation.Unfinished != "":
-		return &exitError{exitUndecided, errors.New(r.Simulation.Unfinished), "give it more --runs, --time or --timeout, or ask for less with --until"}
+		return undecided("Raise --runs, --time or --timeout, or accept wider intervals with a larger --until.",
+			"The results are less precise than requested: %s.", r.Simulation.Unfinished)
 	}
 	return nil
+}
+
+// interruptedAfter returns the error of a command whose simulation was stopped by the user.
+func interruptedAfter(runs int) *exitError {
+	return usageError("", "The simulation was interrupted. The results are based on %d runs.", runs).withCode(exitInterrupted)
+}
+
+// withCode changes the exit code of an error.
+func (f *exitError) withCode(code int) *exitError {
+	f.code = code
+	return f
 }
 
 // describeSimulation summarizes a simulation for a report, and tells an interruption from a timeout.
@@ -194,13 +218,14 @@ func (s *simulation) resumable() error {
 		case err != nil:
 			return err
 		case old.Shard > 0:
-			return usageError("nines merge joins parts", "%s is a part, expected a checkpoint", s.resume)
+			return usageError("Combine part files with `nines merge`.", "Cannot resume: %s is a part file from --shard, not a checkpoint.", s.resume)
 		}
 		if what := old.difference(r); what != "" {
-			return usageError("go on with the flags that it was begun with", "%s is of another simulation: %s", s.resume, what)
+			return usageError("Resume with the model and the flags that you started with.",
+				"The checkpoint %s and this command describe different simulations: %s.", s.resume, what)
 		}
 		if opts.Resume = old.state; old.otherVersion {
-			fmt.Fprintf(s.stderr, "%s is of another nines, %s: its simulation begins anew\n", s.resume, chart.Clean(old.Version))
+			fmt.Fprintf(s.stderr, "The simulation starts over, because another version of nines wrote %s (%s).\n", s.resume, chart.Clean(old.Version))
 			opts.Resume = nil
 		}
 	}
@@ -211,11 +236,11 @@ func (s *simulation) resumable() error {
 		defer s.writing.Unlock()
 		err := replaceFile(file, r.bytes())
 		if err != nil && failed == nil {
-			kept := "what was saved before is still there"
+			kept := "The previous checkpoint is intact."
 			if _, missing := os.Stat(file); missing != nil {
-				kept = "nothing is saved so far"
+				kept = "Nothing has been saved yet."
 			}
-			report.Failure(s.stderr, fmt.Sprintf("cannot save %s: %v", file, withoutPath(err)), kept+"; the simulation goes on", s.style(s.stderr))
+			report.Failure(s.stderr, fmt.Sprintf("Cannot save the checkpoint %s: %v.", file, withoutPath(err)), kept+" The simulation continues.", s.style(s.stderr))
 		}
 		failed = err
 	}

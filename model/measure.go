@@ -62,27 +62,27 @@ var measures = [...]struct {
 	{Unavailability, "unavailability", "1", lowerIsBetter | implied | verified, Untold, "", "", nil},
 	{Nines, "nines", "1", implied, LongRun, "NINES", "", nil},
 	{TimeUp, "time up", "1", nearOne | verified, Requests, "TIME UP", "", nil},
-	{WrongShare, "wrong answers", "1", lowerIsBetter | verified, Requests, "WRONG", "", nil},
+	{WrongShare, "share of wrong answers", "1", lowerIsBetter | verified, Requests, "WRONG", "", nil},
 	{Degraded, "time degraded", "1", lowerIsBetter | verified, Requests, "DEGRADED", "", nil},
-	{Downtime, "downtime a year", "s/y", lowerIsBetter | implied, LongRun, "DOWN/YEAR", Unavailability, func(t *Target, u float64) float64 { return u * t.Year() }},
-	{Planned, "planned", "s/y", lowerIsBetter | verified, LongRun, "PLANNED/YEAR", "", nil},
-	{Outages, "outages a year", "1/y", lowerIsBetter | verified, LongRun, "OUTAGES/YEAR", "", nil},
-	{CompleteOutages, "complete outages", "1/y", lowerIsBetter, Untold, "", "", nil},
-	{Takeovers, "takeovers", "1/y", lowerIsBetter, Untold, "", "", nil},
+	{Downtime, "downtime per year", "s/y", lowerIsBetter | implied, LongRun, "DOWN/YEAR", Unavailability, func(t *Target, u float64) float64 { return u * t.Year() }},
+	{Planned, "planned downtime", "s/y", lowerIsBetter | verified, LongRun, "PLANNED/YEAR", "", nil},
+	{Outages, "outage count", "1/y", lowerIsBetter | verified, LongRun, "OUTAGES/YEAR", "", nil},
+	{CompleteOutages, "count of total outages", "1/y", lowerIsBetter, Untold, "", "", nil},
+	{Takeovers, "failover count", "1/y", lowerIsBetter, Untold, "", "", nil},
 	{MTBF, "mean time between outages", "s", implied, Untold, "", "", nil},
-	{MeanOutage, "mean outage", "s", lowerIsBetter | verified, LongRun, "MEAN OUTAGE", "", nil},
-	{MeanUp, "mean up", "s", implied, Untold, "", "", nil},
-	{MTTF, "mean time to the first outage", "s", verified, FromNew, "MTTF", "", nil},
+	{MeanOutage, "outage length", "s", lowerIsBetter | verified, LongRun, "MEAN OUTAGE", "", nil},
+	{MeanUp, "mean uptime", "s", implied, Untold, "", "", nil},
+	{MTTF, "time to failure", "s", verified, FromNew, "MTTF", "", nil},
 	{Reliability, "reliability", "1", nearOne | takesTime | verified, FromNew, "RELIABILITY", "", nil},
 	{PointAvailability, "point availability", "1", nearOne | takesTime | implied | verified, FromNew, "AVAILABLE AT", "", nil},
 	{IntervalAvailability, "interval availability", "1", nearOne | takesTime | implied | verified, FromNew, "AVAILABLE OVER", "", nil},
-	{Failures, "failures", "outages", lowerIsBetter | takesTime | verified, FromNew, "FAILURES", "", nil},
-	{Durability, "durability over a year", "1", nearOne | ofData, Data, "DURABILITY/YEAR", "", nil},
-	{DataLoss, "data loss", "1", lowerIsBetter | ofData | implied | verified, Data, "NINES", "", nil},
-	{MTTDL, "mean time to data loss", "s", ofData | verified, Data, "MTTDL", "", nil},
-	{RunningCost, "cost a month", "money/mo", lowerIsBetter, Costs, "COST/MONTH", Unavailability, nil},
-	{DowntimeCost, "cost of the downtime a month", "money/mo", lowerIsBetter | implied, Costs, "DOWNTIME COST", Unavailability, nil},
-	{TotalCost, "total cost a month", "money/mo", lowerIsBetter | implied, Costs, "TOTAL COST", Unavailability, nil},
+	{Failures, "failure count", "outages", lowerIsBetter | takesTime | verified, FromNew, "FAILURES", "", nil},
+	{Durability, "durability per year", "1", nearOne | ofData, Data, "DURABILITY/YEAR", "", nil},
+	{DataLoss, "chance of data loss", "1", lowerIsBetter | ofData | implied | verified, Data, "NINES", "", nil},
+	{MTTDL, "time to data loss", "s", ofData | verified, Data, "MTTDL", "", nil},
+	{RunningCost, "running cost per month", "money/mo", lowerIsBetter, Costs, "COST/MONTH", Unavailability, nil},
+	{DowntimeCost, "downtime cost per month", "money/mo", lowerIsBetter | implied, Costs, "DOWNTIME COST", Unavailability, nil},
+	{TotalCost, "total cost per month", "money/mo", lowerIsBetter | implied, Costs, "TOTAL COST", Unavailability, nil},
 }
 
 // A trait of a measure.
@@ -190,12 +190,36 @@ type Value struct {
 	At         float64 // s; measures that take a time only
 	Bounded    bool    // Low and High hold
 	Estimated  bool    // the bounds are an error estimate: they nearly always hold, and always at three times their distance
+	Simplified bool    // the bounds hold for a simplified model, so they are not guaranteed for the model as written
 	Low, High  float64
 	Complement Estimate // of a measure near 1: 1 - Value and its bounds, with the digits that Value lacks
 	Confidence float64  // simulated: of the interval
 	Runs       int      // simulated
-	Note       string
-	Range      *Range // its 90 % range, given the ranges of the params; nil: not asked for
+	Note       string   // what was assumed or approximated, as a clause; for people only
+	Range      *Range   // its 90 % range, given the ranges of the params; nil: not asked for
+}
+
+// The codes of the notes that explain a value.
+const (
+	BoundsCode     = "N228" // the true value lies between the bounds
+	EstimateCode   = "N229" // the range is an estimate of the error
+	SimplifiedCode = "N230" // the value is that of a simplified model
+	AssumptionCode = "N234" // the value is exact, but rests on an assumption that the user may not intend
+)
+
+// NoteCode returns the code of the note that explains v, or "" if v needs none.
+func (v Value) NoteCode() string {
+	switch {
+	case v.Method == Simulated || v.Note == "":
+		return ""
+	case v.Method == Exact:
+		return AssumptionCode
+	case v.Simplified || !v.Bounded:
+		return SimplifiedCode
+	case v.Estimated:
+		return EstimateCode
+	}
+	return BoundsCode
 }
 
 // A Range has the quantiles of 5 % and of 95 %.
@@ -223,15 +247,6 @@ type Result struct {
 	Absent []Absence
 
 	Sensitivity []Sensitivity // to each param with a range, the largest first; nil if it was not asked for
-}
-
-// An Absence says why some measures of a target have no value.
-type Absence struct {
-	Measures []Measure
-	Why      string // "nothing can take it down"
-	Infinite bool   // they are +Inf
-	Open     bool   // simulation may tell
-	Limit    bool   // a limit was reached before anything was known of the target
 }
 
 // Conclude adds the measures that follow from the values, and sorts all in the order of Measures. It removes values
@@ -287,6 +302,7 @@ type Cost struct {
 	Share float64 // of the unavailability; the shares of a target add up to 1
 	Down  float64 // expected seconds per year; NaN where it is of a mission
 	Pos   Pos
+	Title string // of the part; "" if it has none
 }
 
 // Distributions tell how the figures of a target are spread about their means.

@@ -24,7 +24,7 @@ func (r *Result) addMoney() {
 	}
 	cost := Value{Measure: RunningCost, Value: m.Running * Month, Method: Exact}
 	if len(m.Unknown) > 0 {
-		cost.Note = "nobody says what " + shortList(m.Unknown) + " costs"
+		cost.Note = "the cost leaves out " + JoinNames(m.Unknown) + ", for which the model gives no price"
 	}
 	if m.Priced {
 		add(cost)
@@ -49,20 +49,4 @@ func (r *Result) addMoney() {
 		}
 		add(total)
 	}
-}
-
-// shortList joins the first few names.
-func shortList(names []string) string {
-	const few = 3
-	text := ""
-	for i, name := range names {
-		switch {
-		case i == few:
-			return text + " and others"
-		case i > 0:
-			text += ", "
-		}
-		text += name
-	}
-	return text
 }

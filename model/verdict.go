@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"math/big"
-	"slices"
 )
 
 // Status is what is known of a requirement.
@@ -44,8 +43,8 @@ func (q *Requirement) Judge(r *Result) Verdict {
 		v.Status, v.Open = Pass, false
 		return v
 	case !ok:
-		v.Reason = "nothing gives its " + string(q.Measure)
-		if a := r.absence(q.Measure); a != nil {
+		v.Reason = "no method can calculate the " + q.Measure.Called()
+		if a := r.AbsenceOf(q.Measure); a != nil {
 			v.Reason, v.Open = a.Why, a.Open
 		}
 		return v
@@ -54,7 +53,7 @@ func (q *Requirement) Judge(r *Result) Verdict {
 	low, high, known := found.ends()
 	switch {
 	case !known:
-		v.Reason = "it is an approximation of unknown error"
+		v.Reason = "the value is an approximation whose error is unknown"
 		return v
 	case found.Measure.NearOne():
 		v.Status = q.judgeShare(found)
@@ -86,11 +85,11 @@ func (q *Requirement) judgeShare(v Value) Status {
 func (v *Value) undecidedReason() string {
 	switch {
 	case v.Method == Simulated:
-		return fmt.Sprintf("%d runs are not enough to tell", v.Runs)
+		return fmt.Sprintf("the threshold is still inside the confidence interval after %d simulated runs", v.Runs)
 	case v.Measure == Met:
-		return "how down time spreads over windows is not worked out, and its mean alone does not tell"
+		return "the average downtime does not show how many windows meet the limit"
 	}
-	return "its bounds lie on both sides"
+	return "the threshold is too close to the range of the approximate value"
 }
 
 // find returns the value that q asks for.
@@ -118,7 +117,7 @@ func (r *Result) infinite(m Measure) bool {
 			return true
 		}
 	}
-	a := r.absence(m)
+	a := r.AbsenceOf(m)
 	return a != nil && a.Infinite
 }
 
@@ -141,7 +140,7 @@ func (q *Requirement) windows(r *Result) (Value, bool) {
 		return Value{}, false
 	}
 	_, up, _ := a.ends()
-	v := Value{Measure: Met, Method: Approximate, Bounded: true, High: 1, Note: "bounds that the mean down time sets, whatever its distribution"}
+	v := Value{Measure: Met, Method: Approximate, Bounded: true, High: 1, Note: "only the average downtime was used, which limits how many windows can be bad"}
 	missed := &v.Complement
 	missed.High = 1
 	switch b := q.Bound.P; {
@@ -197,13 +196,4 @@ func slack(bound float64) float64 {
 		return rounding * size
 	}
 	return rounding*min(size, 1-size) + float64Spacing*size
-}
-
-func (r *Result) absence(m Measure) *Absence {
-	for i := range r.Absent {
-		if slices.Contains(r.Absent[i].Measures, m.Basis()) {
-			return &r.Absent[i]
-		}
-	}
-	return nil
 }

@@ -36,7 +36,7 @@ func Decide(ctx context.Context, sys *model.System, list []*model.Requirement, o
 	s := &simulation{Options: opts, system: sys, started: time.Now()}
 	var chosen []int
 	for _, r := range list {
-		q := &question{verdict: model.Verdict{Requirement: r, Status: model.Undecided, Reason: static}}
+		q := &question{verdict: model.Verdict{Requirement: r, Status: model.Undecided, Reason: model.NoRepairTime.Because()}}
 		switch {
 		case r.Measure.TakesTime():
 			q.at = cmp.Or(r.At, opts.At)
@@ -52,7 +52,7 @@ func Decide(ctx context.Context, sys *model.System, list []*model.Requirement, o
 	err := s.plan(ctx, s.pieces(chosen))
 	if err != nil && errors.Is(err, ctx.Err()) {
 		for _, q := range s.questions {
-			q.verdict.Reason = unfinished
+			q.verdict.Reason = model.NoRunFinished.Because()
 		}
 	} else if err != nil {
 		return nil, nil, err
@@ -114,7 +114,7 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 				q.study.setWindows(r.Window)
 			}
 		}
-		q.verdict.Reason = unfinished
+		q.verdict.Reason = model.NoRunFinished.Because()
 		if kind == windows {
 			limits := &q.study.limits[q.target]
 			q.limit = len(*limits)
@@ -142,7 +142,7 @@ func (s *simulation) judge(study *study) bool {
 			} else {
 				found.addStudy(study, q.target, confidence, q.at)
 			}
-			found.conclude()
+			found.conclude(s.system)
 			q.verdict = q.verdict.Requirement.Judge(&found.Result)
 			done = done && !q.open()
 		}

@@ -151,7 +151,7 @@ func TestUndecided(t *testing.T) {
 	b := newBuilder()
 	bought := b.target("bought", b.leaf(b.static(model.ProbOf(0.99))))
 	verdicts, _ = decide(t, bought, []*model.Requirement{{Measure: model.MTTF, AtLeast: true, Bound: model.Prob{P: 1}}}, Options{})
-	if v := verdicts[0]; v.Status != model.Undecided || v.Reason != static {
+	if v := verdicts[0]; v.Status != model.Undecided || v.Reason != model.NoRepairTime.Because() {
 		t.Errorf("%+v", v)
 	}
 	ctx, cancel := context.WithCancel(context.Background())

@@ -283,7 +283,7 @@ func Tell(ctx context.Context, sys *model.System, opts Options) (*model.Story, e
 // maxLines bounds the memory that a story takes, to some hundred megabytes.
 var maxLines = 1 << 21
 
-var errTooLong = fmt.Errorf("more than %d things happen in the run, too many to tell: ask for an earlier time or fewer targets", maxLines)
+var errTooLong = fmt.Errorf("the run has more than %d events, so choose a shorter period or fewer services", maxLines)
 
 // A narrator looks for a run to tell.
 type narrator struct {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/model"
 )
@@ -12,16 +11,17 @@ import (
 // A finding is all that is known of one target.
 type finding struct {
 	model.Result
-	model.Problems // notes on the measures that are absent
+	fewRuns       bool // a few runs dominate the estimates, so the intervals may be too narrow
+	missedRegular bool // a failure at fixed times is too rare to have happened in the simulated time
 }
 
 func (f *finding) add(m model.Measure, e estimate, s sample) {
 	v := model.Value{Measure: m, Value: e.value, Method: model.Simulated, Confidence: s.confidence, Runs: int(s.runs)}
 	switch {
 	case e.side > 0:
-		v.Note = "not seen in any run: an upper bound"
+		v.Note = "this happened in no run, so the value is an upper bound"
 	case e.side < 0:
-		v.Note = "the opposite was not seen in any run: a lower bound"
+		v.Note = "no run had a failure of this kind, so the value is a lower bound"
 	}
 	if s.runs > 1 || e.side != 0 {
 		v.Bounded, v.Low, v.High = true, e.low, e.high
@@ -50,12 +50,12 @@ func (f *finding) passages(s sample, drawn bool) {
 	f.add(model.Outages, rate.times(f.Target.Year()), s)
 	f.add(model.CompleteOutages, s.rate(completeOutages, length).times(f.Target.Year()), s)
 	if drawn {
-		f.lacks("N201", overDraws, model.MTBF, model.MeanOutage, model.MeanUp, model.MTTF)
+		f.lacks(model.SomeNoRepairTime, model.MTBF, model.MeanOutage, model.MeanUp, model.MTTF)
 		return
 	}
 	f.add(model.MTBF, rate.mapDecreasing(inverse), s)
 	if rate.side != 0 {
-		f.lacks("N222", "no outage was seen", model.MeanOutage, model.MeanUp)
+		f.lacks(model.NoOutageSeen, model.MeanOutage, model.MeanUp)
 		return
 	}
 	f.add(model.MeanOutage, s.ratio(unit(downTime), unit(outages), s.effectiveRuns(outages), 1), s)
@@ -65,12 +65,12 @@ func (f *finding) passages(s sample, drawn bool) {
 // firstFailure adds the mean time to the first moment not up, as m.
 func (f *finding) firstFailure(s sample, m model.Measure) {
 	if s.nonzero[endless] > 0 {
-		f.lacks(neverEnds, "it may stay up for ever", m)
+		f.lacks(model.MayNeverFail, m)
 		return
 	}
 	f.add(m, s.life(), s)
 	if cut := int(s.runs) - s.nonzero[failures]; s.kind == lifetime && cut > 0 {
-		f.Values[len(f.Values)-1].Note = fmt.Sprintf("%d of %.0f runs were ended before a failure: a lower bound", cut, s.runs)
+		f.Values[len(f.Values)-1].Note = fmt.Sprintf("%d of %.0f runs ended before a failure, so the value is a lower bound", cut, s.runs)
 	}
 }
 
@@ -82,39 +82,27 @@ func (f *finding) failureInterval(s sample, m model.Measure, forgets float64) {
 	e.low, e.high = e.low/(1+late), e.high*(1+late)
 	f.add(m, e, s)
 	if v := &f.Values[len(f.Values)-1]; v.Note == "" && late > soonForgotten {
-		v.Note = "from a random moment of the long run"
+		v.Note = "measured from a random moment in the steady state, not from the start"
 	}
 }
 
-// neverEnds is the code of a life that may be infinite.
-const neverEnds = "N205"
-
-// lacks notes that measures are absent.
-func (f *finding) lacks(code, why string, measures ...model.Measure) {
-	f.Absent = append(f.Absent, model.Absence{Measures: measures, Why: why, Infinite: code == neverEnds})
-	names := make([]string, len(measures))
-	for i, m := range measures {
-		names[i] = string(m)
-	}
-	list := names[0]
-	if last := len(names) - 1; last > 0 {
-		list = strings.Join(names[:last], ", ") + " or " + names[last]
-	}
-	f.Report(model.Note, code, f.Target.Pos, "", "%s has no %s: %s", f.Target.Name, list, why)
+// lacks records that measures are absent.
+func (f *finding) lacks(why model.Reason, measures ...model.Measure) {
+	absence := why.Absence(measures)
+	absence.Open = false // this is the simulation
+	f.Absent = append(f.Absent, absence)
 }
-
-// Reasons why measures are absent.
-const (
-	static     = "it depends on a part of which only a probability is known, not how often it fails"
-	overDraws  = "parts known by a probability alone are up or down from the start, so that mean times have no meaning"
-	unfinished = "no run was finished"
-)
 
 // conclude removes the values that are undefined for the target or are not numbers.
-func (f *finding) conclude() {
+func (f *finding) conclude(sys *model.System) {
+	for i, a := range f.Absent {
+		if a.Reason == model.NoRepairTime || a.Reason == model.SomeNoRepairTime {
+			f.Absent[i] = a.Reason.Absence(a.Measures, sys.WithoutRepairTime(f.Target)...)
+		}
+	}
 	f.Values = slices.DeleteFunc(f.Values, func(v model.Value) bool { return !f.Target.Defines(v.Measure) })
 	if lost := f.Conclude(); lost != nil {
-		f.lacks("N216", "rounding leaves no number of it", lost...)
+		f.lacks(model.RoundingError, lost...)
 	}
 }
 
@@ -122,7 +110,7 @@ func (f *finding) conclude() {
 func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	found, can := s.sample(t, confidence), s.program.scopes[t]
 	if s.runs == 0 {
-		f.lacks("N221", unfinished, s.measures()...)
+		f.lacks(model.NoRunFinished, s.measures()...)
 		return
 	}
 	if s.records != nil {
@@ -135,10 +123,10 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	case s.program.data:
 		switch {
 		case !can.fails && s.kind == mission:
-			f.lacks("N214", "nothing that fails loses its data", model.Durability, model.DataLoss)
+			f.lacks(model.CannotLoseData, model.Durability, model.DataLoss)
 		case !can.fails && s.lives != nil:
 		case !can.fails:
-			f.lacks("N214", "nothing that fails loses its data", model.MTTDL)
+			f.lacks(model.CannotLoseData, model.MTTDL)
 		case s.kind == mission:
 			loss := s.forecastMission(t, found.confidence).failure
 			f.share(model.Durability, loss.mapDecreasing(complement), loss, found)
@@ -164,11 +152,10 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 		f.firstFailure(found, model.MTTF)
 	case s.kind.long():
 		if slices.ContainsFunc([]int{downTime, unserved, outages, failures}, found.doubtful) {
-			f.Report(model.Note, "N223", f.Target.Pos, "simulate for longer", "the figures of %s come from a few of the runs: their intervals may be too narrow", f.Target.Name)
+			f.fewRuns = true
 		}
 		if s.kind == branched && s.program.missesFixedFailures(found.runs*s.program.branching.time(), confidence) {
-			f.Report(model.Note, "N223", f.Target.Pos, "simulate for longer, or compare with nines eval",
-				"%s: something fails at fixed times and too seldom to be met in the time simulated; what begins with it may be missing from the figures", f.Target.Name)
+			f.missedRegular = true
 		}
 		down, refused := found.odds(downTime), found.failedOdds()
 		unavailability := refused.mapIncreasing(shareOfOdds)
@@ -179,7 +166,7 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 		f.addIf(can.canBeWrong, model.WrongShare, found.odds(wronged).mapIncreasing(shareOfOdds), found)
 		f.addIf(can.degrades, model.Degraded, found.odds(degraded).mapIncreasing(shareOfOdds), found)
 		if !can.changes() && !can.longRunOnly {
-			f.lacks("N201", static,
+			f.lacks(model.NoRepairTime,
 				model.Outages, model.MTBF, model.MeanOutage, model.MeanUp, model.MTTF, model.Reliability, model.PointAvailability, model.IntervalAvailability)
 			return
 		}

@@ -83,7 +83,7 @@ func Simulate(ctx context.Context, sys *model.System, opts Options) (*Report, er
 	s, chosen, err := prepare(ctx, sys, opts)
 	if err != nil && s != nil && errors.Is(err, ctx.Err()) {
 		for _, t := range chosen {
-			s.findings[t].lacks("N221", unfinished, model.Availability)
+			s.findings[t].lacks(model.NoRunFinished, model.Availability)
 		}
 		s.studies = nil
 		r := s.conclude(chosen)
@@ -478,9 +478,9 @@ func (s *simulation) conclude(chosen []int) *Report {
 	}
 	for _, t := range chosen {
 		f := &s.findings[t]
-		f.conclude()
+		f.conclude(s.system)
 		r.Results = append(r.Results, f.Result)
-		r.Diagnostics = append(r.Diagnostics, f.Diagnostics...)
 	}
+	r.Diagnostics = append(model.AbsenceDiagnostics(r.Results), s.cautions(chosen)...)
 	return r
 }

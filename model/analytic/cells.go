@@ -14,7 +14,6 @@ import (
 	"nines/model/analytic/internal/longrun"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
-	"nines/model/analytic/internal/value"
 	"nines/model/dist"
 	"nines/model/markov"
 )
@@ -196,7 +195,7 @@ func (j job) addFromStartOfCells(l *longrun.Solution) error {
 		return nil
 	}
 	for _, t := range l.Targets {
-		absent := t.Lacks(value.InDomains)
+		absent := t.Lacks(model.SteadyStateOnly)
 		var err error
 		switch {
 		case absent == nil:

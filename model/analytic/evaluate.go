@@ -76,7 +76,7 @@ func (j job) results(sys *model.System, names []string) ([]model.Result, []model
 	if err != nil {
 		return nil, nil, err
 	}
-	notes := result.Notes(reports)
+	notes := result.Notes(sys, reports)
 	return lists.Map(reports, func(r *result.Report) model.Result { return r.Result }), notes, nil
 }
 
@@ -172,7 +172,7 @@ func (j job) inOneDiagram(sys *model.System, targets []model.Target, plan struct
 			}
 		}
 		if lost := t.Conclude(); lost != nil {
-			t.Omit(value.NoNumber, lost...)
+			t.Omit(model.RoundingError, lost...)
 		}
 		reports = append(reports, t.Report)
 	}
@@ -195,7 +195,7 @@ func (j job) addFromStart(l *longrun.Solution) error {
 			overTime = append(overTime, t)
 		}
 		if l.Division != nil && l.Division.Standbys != nil { // the parts that stand for stacks do not know when these first fail
-			t.Omit(value.InDomains, model.MTTF, model.Reliability)
+			t.Omit(model.SteadyStateOnly, model.MTTF, model.Reliability)
 		} else if j.Wants(model.MTTF, model.Reliability) {
 			first.Add(t, j.Request)
 		}
@@ -221,14 +221,14 @@ func (j job) hasTransientSolution(l *longrun.Solution, t *structure.Target) bool
 	case !j.Wants(result.FromStart...), j.LongRun && l.Division != nil:
 		return false
 	case slices.ContainsFunc(t.Affecting, (*structure.Block).IsCell):
-		t.Omit(value.InDomains, result.FromStart...)
+		t.Omit(model.SteadyStateOnly, result.FromStart...)
 		return false
 	case !t.HasDynamics(result.FromStart), j.LongRun && t.IsRepaired():
 		return false
 	}
 	i := slices.IndexFunc(t.Affecting, func(b *structure.Block) bool { return l.ChainOf(b) == nil })
 	if i >= 0 {
-		t.OmitFor(strings.TrimSuffix(l.Subject(t.Affecting[i]).Name, ": drops"), value.OtherLaws, result.FromStart...)
+		t.OmitFor(strings.TrimSuffix(l.Subject(t.Affecting[i]).Name, ": drops"), model.ComplexDeploys, result.FromStart...)
 	}
 	return i < 0
 }
@@ -284,7 +284,7 @@ func (j job) addMeasure(sys *model.System, reports []*result.Report, m model.Mea
 	for i, r := range reports {
 		if err != nil || failed[i] != nil {
 			r.Remove(m)
-			r.Omit(value.TooLarge, m)
+			r.Omit(model.TooManyStates, m)
 		}
 		r.Conclude()
 	}
@@ -302,7 +302,7 @@ func (j job) addFailures(sys *model.System, reports []*result.Report) {
 			r.Values = append(r.Values, v)
 			r.Conclude()
 		} else if j.Measures != nil || slices.ContainsFunc(sys.Requirements, func(q model.Requirement) bool { return q.Measure == model.Failures }) {
-			r.Omit(value.TooLarge, model.Failures)
+			r.Omit(model.TooManyStates, model.Failures)
 		}
 	}
 }

@@ -67,7 +67,7 @@ func (j job) explain(sys *model.System, targets []model.Target, opts explain.Opt
 	j.Budget, j.LongRun, j.Measures, j.purpose, j.targetsSharingWork = true, true, nil, forExplanation, len(targets)
 	all := make([]model.Explanation, len(targets))
 	failed, err := j.eachDiagram(explain.ForRequirement(sys, opts.Asked), targets, func(p *subproblem, l *longrun.Solution, reports []*result.Report) error {
-		absent := result.Notes(reports)
+		absent := result.Notes(l.Sys, reports)
 		found, more, err := explain.Targets(l, opts)
 		if err != nil {
 			return err
@@ -89,5 +89,5 @@ func (j job) explain(sys *model.System, targets []model.Target, opts explain.Opt
 			missing = append(missing, result.Unanswered(t, failed[i]))
 		}
 	}
-	return answered, append(notes, result.Notes(missing)...), nil
+	return answered, append(notes, result.Notes(sys, missing)...), nil
 }

@@ -18,7 +18,7 @@ import (
 func summed(t *testing.T, sys *model.System) []*result.Report {
 	t.Helper()
 	reports := boolean.Sum(t.Context(), sys, sys.Targets, result.Request{Budget: true}, 10_000_000, true)
-	result.Notes(reports)
+	result.Notes(sys, reports)
 	return reports
 }
 

@@ -11,7 +11,6 @@ import (
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/tolerance"
-	"nines/model/analytic/internal/value"
 	"nines/model/analytic/internal/weekly"
 )
 
@@ -89,7 +88,7 @@ func allRefused(targets []*tolerance.Target) error {
 	return targets[0].Refused
 }
 
-// leaveToSimulation marks the wanted measures that r lacks as omitted for the reason value.ByTime: only simulation can give them. failures
+// leaveToSimulation marks the wanted measures that r lacks as omitted for the reason model.DependsOnDuration: only simulation can give them. failures
 // says whether model.Failures is wanted.
 func (j job) leaveToSimulation(sys *model.System, r *result.Report, failures bool) {
 	open := slices.Clone(result.OfOutages)
@@ -104,7 +103,7 @@ func (j job) leaveToSimulation(sys *model.System, r *result.Report, failures boo
 	add(sys.StandbyOf(r.Target) != model.None, model.Takeovers)
 	for _, m := range open {
 		if !r.Has(m) && j.Wants(m) && r.Target.Defines(m) {
-			r.Omit(value.ByTime, m)
+			r.Omit(model.DependsOnDuration, m)
 		}
 	}
 }
@@ -142,5 +141,5 @@ func (j job) explainTimed(whole *model.System, targets []model.Target, opts expl
 			found[i].Values = r.Values
 		}
 	}
-	return found, append(notes, result.Notes(refused)...), err
+	return found, append(notes, result.Notes(whole, refused)...), err
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // ErrNodes says that the diagrams outgrew Options.MaxNodes.
-var ErrNodes = errors.New("decision diagram too large")
+var ErrNodes = errors.New("the decision diagram has too many nodes")
 
 const (
 	mostNodes = 1<<31 - 1

@@ -13,12 +13,12 @@ import (
 
 // The reasons why a chain cannot be built or solved, to be told apart by errors.Is.
 var (
-	ErrSize    = errors.New("chain too large")
+	ErrSize    = errors.New("there are too many combinations of failures")
 	errRate    = errors.New("not a rate")
 	errInitial = errors.New("not an initial distribution")
 	errTime    = errors.New("not a time")
 	errRange   = errors.New("rates so far apart that the result is outside the range of floating point")
-	ErrWork    = errors.New("too much work")
+	ErrWork    = errors.New("the calculation would take too long")
 )
 
 // Options bound the work. The zero value allows 10 million states and 300 million transitions (4 GB) and never gives up otherwise.

@@ -9,10 +9,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"nines/cmd/internal/lists"
+	"nines/cmd/internal/summary"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/bdd"
@@ -28,7 +28,6 @@ const (
 	tiny     = 1e-12         // unavailability below which bounds may be as wide as that
 	until    = 0.02          // half-width of an interval beside the value, unless something else is asked for
 	events   = 6_000_000     // of a simulation, some seconds
-	named    = 5             // targets in a note
 )
 
 // Options are those of the exact engine, and what the simulator needs.
@@ -54,7 +53,7 @@ const Seed = 1
 const Confidence = 0.95
 
 // Simulated is the code of a note on targets that are simulated.
-const Simulated = "N226"
+const Simulated = summary.SimulatedCode
 
 // Work returns how many steps the exact engine may take where there is another way.
 func Work(sys *model.System) int64 { return work + partWork*int64(len(sys.Parts)) }
@@ -66,12 +65,12 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 	defer cancel()
 	a := &Answer{}
 	var err error
-	a.Results, a.Notes, err = Calculate(half, sys, opts.Options)
+	a.Results, _, err = Calculate(half, sys, opts.Options)
 	switch {
 	case IsLimit(err) && ctx.Err() == nil:
 		for _, t := range sys.Targets {
 			if opts.Targets == nil || slices.Contains(opts.Targets, t.Name) {
-				a.Results = append(a.Results, model.Result{Target: t, Absent: []model.Absence{{Why: err.Error(), Limit: true}}})
+				a.Results = append(a.Results, model.Result{Target: t, Absent: []model.Absence{limitAbsence(err)}})
 			}
 		}
 	case err != nil:
@@ -92,10 +91,19 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 		}
 		a.take(found)
 	}
-	if opts.LongRun {
-		return a, nil
+	if !opts.LongRun {
+		err = a.complete(ctx, sys, more)
 	}
-	return a, a.complete(ctx, sys, more)
+	a.Notes = append(model.AbsenceDiagnostics(a.Results), a.Notes...)
+	return a, err
+}
+
+// limitAbsence records that the solver stopped with the error of a limit.
+func limitAbsence(err error) model.Absence {
+	if errors.Is(err, context.DeadlineExceeded) {
+		return model.Stopped.Absence(nil, "the time limit was reached")
+	}
+	return model.LimitReached.Absence(nil, err.Error())
 }
 
 // HalfTime ends when half of the time that is left to ctx is over.
@@ -107,43 +115,54 @@ func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, time.Until(end)/2)
 }
 
-// take puts what was simulated in the place of what is not known, or known less well, and says why.
+// take replaces results that are unknown or imprecise by better simulated ones, and notes why they were simulated.
 func (a *Answer) take(found *montecarlo.Report) {
-	names, reasons := map[string][]string{}, []string(nil)
+	var reasons []string
+	names := map[string][]string{}
 	for i := range a.Results {
 		r := &a.Results[i]
 		s := lists.Find(found.Results, func(s model.Result) bool { return s.Target.Name == r.Target.Name })
 		if s == nil || !better(s, r) {
 			continue
 		}
-		why := "bounds are wide"
-		if v, _ := r.Find(model.Unavailability); unknown(r) {
-			why = reason(r)
-		} else if !v.Bounded {
-			why = "an approximation has no bounds"
-		}
+		why := whySimulated(r)
 		if names[why] == nil {
 			reasons = append(reasons, why)
 		}
 		names[why] = append(names[why], r.Target.Name)
-		absent := r.Absent
 		replace(r, s)
-		for _, was := range absent {
-			a.retell(was.Why)
-		}
 	}
 	if reasons == nil {
 		return
 	}
 	a.Simulation = found
-	a.Notes = slices.DeleteFunc(a.Notes, func(d model.Diagnostic) bool { return d.Code == analytic.NoAnswer })
+	for _, d := range found.Diagnostics {
+		if d.Code == montecarlo.CautionCode {
+			a.Notes = append(a.Notes, d)
+		}
+	}
 	for _, why := range reasons {
 		a.Notes = append(a.Notes, model.Diagnostic{
-			Severity: model.Note, Code: Simulated,
-			Summary: fmt.Sprintf("simulated (±): %s (%s)", strings.Join(lists.Few(names[why], named), ", "), why),
-			Help:    "--until 0.1% simulates for longer, --method exact does not simulate",
+			Severity: model.Note,
+			Code:     Simulated,
+			Summary:  fmt.Sprintf("Results for %s are simulated, so they have confidence intervals: %s.", model.JoinNames(names[why]), why),
+			Help:     "For narrower intervals, add `--until 0.5%`.",
 		})
 	}
+}
+
+// whySimulated says, as a clause, why the solver's result r is not good enough.
+func whySimulated(r *model.Result) string {
+	stopped := slices.ContainsFunc(r.Absent, func(a model.Absence) bool { return a.Reason == model.Stopped })
+	switch v, _ := r.Find(model.Unavailability); {
+	case stopped:
+		return "the exact solver ran out of time"
+	case unknown(r):
+		return "the model is too complex to solve exactly"
+	case !v.Bounded:
+		return "the solver could give only an approximation with an unknown error"
+	}
+	return "the solver could give only a wide range"
 }
 
 // unknown reports whether a limit left nothing known of a target.
@@ -209,13 +228,6 @@ func replace(r, simulated *model.Result) {
 	}
 	r.Values, r.Absent, r.Budget = kept, simulated.Absent, nil
 	r.Conclude()
-}
-
-// reason is why nothing is known of a target.
-func reason(r *model.Result) string {
-	why := lists.Find(r.Absent, func(a model.Absence) bool { return a.Limit }).Why
-	why, _, _ = strings.Cut(why, "; ")
-	return why
 }
 
 // Calculate returns the exact answer, or bounds where a limit was reached and there are any; for these it

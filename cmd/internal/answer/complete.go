@@ -2,9 +2,7 @@ package answer
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/lists"
 	"nines/model"
@@ -49,7 +47,6 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 	if err != nil {
 		return err
 	}
-	var reasons []string
 	simulated := false
 	for _, s := range found.Results {
 		r := &a.Results[slices.IndexFunc(a.Results, func(r model.Result) bool { return r.Target.Name == s.Target.Name })]
@@ -62,7 +59,6 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 			for i := range r.Absent {
 				if lacks := &r.Absent[i]; slices.Contains(lacks.Measures, m) {
 					lacks.Measures = lists.Filter(lacks.Measures, func(other model.Measure) bool { return other != m })
-					reasons = append(reasons, lacks.Why)
 				}
 			}
 		}
@@ -72,37 +68,5 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 	if simulated && a.Simulation == nil {
 		a.Simulation = found
 	}
-	for _, why := range lists.Unique(reasons) {
-		a.retell(why)
-	}
 	return nil
-}
-
-// retell puts in the place of the notes on what is absent for some reason those on what still is.
-func (a *Answer) retell(why string) {
-	because := func(d model.Diagnostic) string {
-		_, reason, _ := strings.Cut(d.Summary, ": ")
-		return reason
-	}
-	tells := func(d model.Diagnostic) bool {
-		return strings.HasPrefix(d.Summary, "no ") && because(d) != "" && strings.HasPrefix(why, because(d))
-	}
-	at := slices.IndexFunc(a.Notes, tells)
-	if at < 0 {
-		return
-	}
-	note, names := a.Notes[at], map[string][]string{}
-	var lacking []string
-	for _, r := range a.Results {
-		if lacks := lists.Find(r.Absent, func(x model.Absence) bool { return x.Why == why }); lacks != nil {
-			what := strings.Join(lists.Map(lacks.Measures, func(m model.Measure) string { return string(m) }), " or ")
-			lacking, names[what] = append(lacking, what), append(names[what], r.Target.Name)
-		}
-	}
-	a.Notes = slices.DeleteFunc(a.Notes, tells)
-	for _, what := range lists.Unique(lacking) {
-		d := note
-		d.Summary = fmt.Sprintf("no %s for %s: %s", what, strings.Join(lists.Few(names[what], named), ", "), because(note))
-		a.Notes = append(a.Notes, d)
-	}
 }

@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
-	"nines/cmd/internal/lists"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/montecarlo"
@@ -58,9 +56,10 @@ func Explain(ctx context.Context, sys *model.System, opts analytic.ExplainOption
 	}
 	notes = slices.DeleteFunc(notes, func(d model.Diagnostic) bool { return d.Code == analytic.NoAnswer })
 	return list, append(notes, model.Diagnostic{
-		Severity: model.Note, Code: Simulated,
-		Summary: fmt.Sprintf("simulated (±), and so without cut sets and changes to try: %s", strings.Join(lists.Few(open, named), ", ")),
-		Help:    "--system NAME explains what it needs",
+		Severity: model.Note,
+		Code:     Simulated,
+		Summary:  fmt.Sprintf("Single points of failure and fixes are not listed for %s: the model is too complex to solve exactly, so it was simulated.", model.JoinNames(open)),
+		Help:     "Explain one of its dependencies instead, with `--system NAME`.",
 	}), found, nil
 }
 

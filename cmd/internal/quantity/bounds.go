@@ -9,11 +9,10 @@ import (
 	"nines/model"
 )
 
-// A figure of which only bounds are known is written with the digits in which these agree; of a
-// share near 1 the digits of what is missing to it count. With all the usual ones it is as good as
-// exact, with fewer it has a "≈". Where they agree in fewer than minDigits, both are told, rounded
-// away from each other. A bound that says nothing is left out:
-// that a share is not below 0, or not above 1.
+// A value that is known only between two bounds is written with the digits on which the bounds agree. For a
+// probability near 1, the digits of its complement count. If all the usual digits agree, the value is written like an
+// exact one. If fewer agree, it gets ApproxSign. If fewer than minDigits agree, both bounds are written, rounded away
+// from each other. A trivial bound, such as a probability being at least 0, is left out.
 
 // minDigits are those of a figure that is off by 5 % at most.
 const minDigits = 2
@@ -48,8 +47,10 @@ var (
 )
 
 // Between writes a figure of which only bounds are known, with up to more digits beyond the usual ones.
-func Between(v model.Value, more int) string {
-	shares := func(low, high model.Prob) string { return betweenShares(low, high, more) }
+func Between(v model.Value, more int) string { return between(v, more, inTables).text }
+
+func between(v model.Value, more int, n notation) written {
+	shares := func(low, high model.Prob) written { return betweenShares(low, high, more) }
 	switch m := v.Measure; {
 	case m.NearOne():
 		return shares(model.Prob{P: v.Low, Q: v.Complement.High}, model.Prob{P: v.High, Q: v.Complement.Low})
@@ -58,25 +59,25 @@ func Between(v model.Value, more int) string {
 	case m == model.Nines:
 		return betweenNines(v.Low, v.High, 2+more)
 	case m.Unit() == "money/mo":
-		return Money(v.Low) + " – " + Money(v.High)
+		return span(Money(v.Low), Money(v.High))
 	case m.Unit() == "1":
 		return shares(model.ProbOf(v.Low), model.ProbOf(v.High))
 	case m.Unit() == "s" || m.Unit() == "s/y":
-		return betweenTimes(v.Low, v.High, more)
+		return n.betweenTimes(v.Low, v.High, more)
 	}
 	return plain.between(v.Low, v.High, more)
 }
 
-func (s scale) between(low, high float64, more int) string {
-	below, above := "< ", "> "
+func (s scale) between(low, high float64, more int) written {
+	below, above := upperBound, lowerBound
 	if s.decreasing {
 		below, above = above, below
 	}
 	switch {
 	case low <= 0:
-		return below + s.bound(high, minDigits, 1)
+		return below(s.bound(high, minDigits, 1))
 	case math.IsInf(high, 1):
-		return above + s.bound(low, minDigits, -1)
+		return above(s.bound(low, minDigits, -1))
 	}
 	finest := decimals(high, s.maxDigits+more)
 	if high < wholeBelow {
@@ -88,7 +89,7 @@ func (s scale) between(low, high float64, more int) string {
 	}
 	for at := finest; at >= coarsest; at-- {
 		if x := rounded(high, at); x == rounded(low, at) {
-			return approxSign(at == finest) + s.write(x, digits(x, at))
+			return agreed(s.write(x, digits(x, at)), at == finest)
 		}
 	}
 	at := min(decimals(high-low, minDigits), finest) // which shows how far they are apart
@@ -99,13 +100,16 @@ func (s scale) between(low, high float64, more int) string {
 	return span(from, to)
 }
 
-// approxSign marks a figure that has fewer digits than usual.
-func approxSign(all bool) string {
-	if all {
-		return ""
+// agreed writes the digits on which two bounds agree. It marks them as approximate unless they are all the usual digits.
+func agreed(text string, allDigits bool) written {
+	if allDigits {
+		return written{text, Plain}
 	}
-	return "≈ "
+	return written{Approx(text), Rounded}
 }
+
+func upperBound(text string) written { return written{"< " + text, UpperBound} }
+func lowerBound(text string) written { return written{"> " + text, LowerBound} }
 
 // bound writes a bound with so many digits or a few more, rounded up or, with a sign below 0, down.
 func (s scale) bound(x float64, most int, sign float64) string {
@@ -117,12 +121,13 @@ func (s scale) bound(x float64, most int, sign float64) string {
 	return s.write(x, digits(x, at))
 }
 
-// span joins two ends, which have their unit once if it is the same.
-func span(low, high string) string {
-	if i := strings.LastIndexByte(low, ' '); i > 0 && strings.HasSuffix(high, low[i:]) {
-		low = low[:i]
+// span joins two bounds. If they have the same unit, it is written once.
+func span(low, high string) written {
+	unit := func(text string) string { return text[strings.LastIndexAny(text, "0123456789")+1:] }
+	if unit(low) == unit(high) {
+		low = strings.TrimSuffix(low, unit(low))
 	}
-	return "≈ " + low + " – " + high
+	return written{Approx(low + " – " + high), Range}
 }
 
 // decimals returns how many of them show so many significant digits of x; below 0 it ends with zeros.
@@ -149,51 +154,51 @@ func roundOutward(x float64, decimals int, sign float64) float64 {
 	return y
 }
 
-func betweenShares(low, high model.Prob, more int) string {
+func betweenShares(low, high model.Prob, more int) written {
 	switch {
 	case low.P <= 0 && high.Q <= 0:
-		return "≈ 0 – 100 %" // nothing is known
+		return span("0 %", "100 %") // nothing is known
 	case low.Q <= 0.5:
 		return complement.between(high.Q, low.Q, more)
 	case high.Q > 0.1:
 		return share.between(low.P, high.P, more)
 	case low.P <= 0:
-		return "< " + complement.bound(high.Q, minDigits, -1)
+		return upperBound(complement.bound(high.Q, minDigits, -1))
 	case high.Q <= 0:
-		return "> " + share.bound(low.P, minDigits, -1)
+		return lowerBound(share.bound(low.P, minDigits, -1))
 	}
 	return span(share.bound(low.P, minDigits, -1), complement.bound(high.Q, minDigits, -1))
 }
 
 // betweenNines has decimals in place of digits: each nine is worth as much as the one before.
-func betweenNines(low, high float64, most int) string {
+func betweenNines(low, high float64, most int) written {
 	write := func(x float64, sign float64) string {
 		return strconv.FormatFloat(roundOutward(x, most, sign), 'f', most, 64)
 	}
 	switch {
 	case low <= 0:
-		return "< " + write(high, 1)
+		return upperBound(write(high, 1))
 	case math.IsInf(high, 1):
-		return "> " + write(low, -1)
+		return lowerBound(write(low, -1))
 	}
 	for decimals := most; decimals > 0; decimals-- {
 		if x := rounded(high, decimals); x == rounded(low, decimals) {
-			return approxSign(decimals == most) + strconv.FormatFloat(x, 'f', decimals, 64)
+			return agreed(strconv.FormatFloat(x, 'f', decimals, 64), decimals == most)
 		}
 	}
 	return span(write(low, -1), write(high, 1))
 }
 
 // betweenTimes has the digits of a Duration, or those of a number in one unit.
-func betweenTimes(low, high float64, more int) string {
-	if text := Duration(high); more == 0 && low > 0 && text == Duration(low) {
-		return text
+func (n notation) betweenTimes(low, high float64, more int) written {
+	if text := n.duration(high); more == 0 && low > 0 && text == n.duration(low) {
+		return written{text, Plain}
 	}
 	in := func(name string) scale {
 		return scale{3, false, func(x float64, digits int) string { return Significant(x, digits) + " " + name }}
 	}
-	name, unit := TimeUnit(high)
-	if below, part := TimeUnit(low); low > 0 && below != name && high > 2*low && !math.IsInf(high, 1) {
+	name, unit := n.timeUnit(high)
+	if below, part := n.timeUnit(low); low > 0 && below != name && high > 2*low && !math.IsInf(high, 1) {
 		return span(in(below).bound(low/part, minDigits, -1), in(name).bound(high/unit, minDigits, 1))
 	}
 	return in(name).between(low/unit, high/unit, more)

@@ -186,17 +186,6 @@ func Of(r *model.Result, m model.Measure) string {
 	return Shown(v)
 }
 
-// Shown writes a value with its method.
-func Shown(v model.Value) string {
-	switch {
-	case v.Method != model.Approximate:
-		return Written(v)
-	case v.Bounded && (v.Low < v.High || v.Complement.Low < v.Complement.High):
-		return Between(v, 0)
-	}
-	return "≈ " + Written(v)
-}
-
 // InNines returns the number of nines of a probability near 1.
 func InNines(v model.Value) model.Value {
 	q := v.Not()
@@ -205,7 +194,9 @@ func InNines(v model.Value) model.Value {
 }
 
 // Written writes a value as if it were exact or simulated.
-func Written(v model.Value) string {
+func Written(v model.Value) string { return inTables.number(v) }
+
+func (n notation) number(v model.Value) string {
 	switch m := v.Measure; {
 	case m.NearOne():
 		// with the digits of its complement
@@ -254,12 +245,12 @@ func Written(v model.Value) string {
 		return Low(v)
 	case m.Unit() == "s" || m.Unit() == "s/y":
 		if sign, x := Bound(v); sign != "" {
-			return sign + Duration(x)
+			return sign + n.duration(x)
 		}
 		if !Bounded(v) || Narrow(v) {
-			return Duration(v.Value)
+			return n.duration(v.Value)
 		}
-		name, unit := TimeUnit(v.Value)
+		name, unit := n.timeUnit(v.Value)
 		return Interval(v.Value/unit, v.Low/unit, v.High/unit) + " " + name
 	}
 	if sign, x := Bound(v); sign != "" {

@@ -10,6 +10,7 @@ import (
 	"github.com/charmbracelet/lipgloss"
 
 	"nines/cmd/internal/chart"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -65,7 +66,15 @@ func (p *printer) diagnostic(d model.Diagnostic) {
 	if d.Code != "" {
 		name += "[" + d.Code + "]"
 	}
-	fmt.Fprintf(&p.out, "%s %s\n", p.severity(d.Severity).Render(name+":"), p.style.title.Render(chart.Clean(d.Summary)))
+	d = summary.WithHint(d)
+	lines := []string{name + ": " + chart.Clean(d.Summary)}
+	if p.style.Terminal { // elsewhere one line is easier to search
+		lines = wrap(lines[0], p.style.width-2)
+	}
+	fmt.Fprintf(&p.out, "%s%s\n", p.severity(d.Severity).Render(name+":"), p.style.title.Render(lines[0][len(name)+1:]))
+	for _, line := range lines[1:] {
+		fmt.Fprintf(&p.out, "  %s\n", p.style.title.Render(line))
+	}
 	marks := []mark{{d.Pos, "", true}}
 	if d.Second.Line > 0 {
 		marks = append(marks, mark{d.Second, d.Label, false})

@@ -111,20 +111,23 @@ func newDistributions(d *model.Distributions) *distributions {
 }
 
 // spreads returns the tables of the distributions of the detailed results, and whether other results have some.
-func (r *Report) spreads() (all []table, leftOut bool) {
+func (r *Report) spreads() (all []table, leftOut bool) { return r.spreadsOf(r.detailed) }
+
+// spreadsOf returns the tables of the distributions of the wanted results, and whether other results have some.
+func (r *Report) spreadsOf(wanted func(*Result) bool) (all []table, leftOut bool) {
 	for i := range r.Results {
 		res := &r.Results[i]
 		if res.Spread == nil {
 			continue
 		}
-		if !r.detailed(res) {
+		if !wanted(res) {
 			leftOut = true
 			continue
 		}
 		name := res.label() + ": "
-		all = append(all, statisticsTable(name+"what to expect", res.Spread))
+		all = append(all, statisticsTable(name+"averages and percentiles", res.Spread))
 		for _, w := range res.Spread.Windows {
-			s := table{caption: []string{name + "error budgets of " + windowLength(w.Length)}, head: []string{"TARGET", "BUDGET", "KEPT IN", "EXHAUSTED IN"}}
+			s := table{caption: []string{name + "risk to the error budget over " + windowLength(w.Length)}, head: []string{"SLO", "ERROR BUDGET", "WINDOWS MET", "WINDOWS MISSED"}}
 			for _, l := range w.Limits {
 				target := quantity.ShortShare(model.ProbOf(l.Availability))
 				if q := l.Requirement; q != "" {
@@ -134,7 +137,7 @@ func (r *Report) spreads() (all []table, leftOut bool) {
 			}
 			all = append(all, s)
 		}
-		if t := beginsAndEnds(name+"what begins and ends the outages", res.Spread); t.rows != nil {
+		if t := beginsAndEnds(name+"share of outages that each cause starts and ends", res.Spread); t.rows != nil {
 			all = append(all, t)
 		}
 	}
@@ -143,7 +146,7 @@ func (r *Report) spreads() (all []table, leftOut bool) {
 
 // beginsAndEnds lists the causes that begin and end outages, the most frequent first.
 func beginsAndEnds(caption string, d *distributions) table {
-	t := table{caption: []string{caption}, head: []string{"CAUSE", "BEGINS", "ENDS"}}
+	t := table{caption: []string{caption}, head: []string{"CAUSE", "STARTS", "ENDS"}}
 	for k, c := range d.Causes {
 		if k == maxCauses {
 			t.rows = append(t.rows, []string{fmt.Sprintf("%d more", len(d.Causes)-k)})
@@ -171,10 +174,10 @@ func statisticsTable(caption string, d *distributions) table {
 		add("OUTAGES IN "+windowLength(w.Length), &w.Outages, countEstimate)
 	}
 	if d.Outage != nil {
-		add("AN OUTAGE", d.Outage, timeEstimate)
+		add("OUTAGE LENGTH", d.Outage, timeEstimate)
 	}
 	if d.FirstFailure != nil {
-		add("FIRST FAILURE", d.FirstFailure, timeEstimate)
+		add("TIME TO FAILURE", d.FirstFailure, timeEstimate)
 	}
 	return t
 }

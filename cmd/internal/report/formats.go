@@ -29,6 +29,7 @@ type documented interface{ document(width int) *document }
 
 // formats is the table of all formats. Of several rows with one name, the first that accepts an output writes it.
 var formats = []format{
+	styled("text", (*Report).text),
 	styled("text", (*Checks).text),
 	styled("text", (*Diff).text),
 	styled("text", (*Story).text),

@@ -9,6 +9,7 @@ import (
 
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -75,6 +76,7 @@ type diagnostic struct {
 }
 
 func newDiagnostic(d model.Diagnostic) diagnostic {
+	d = summary.WithHint(d)
 	return diagnostic{d.Severity.String(), d.Code, d.Summary, position(d.Pos), d.Help}
 }
 

@@ -16,7 +16,7 @@ func (d *document) markdown() string {
 		fmt.Fprintf(&b, "\n**%s**\n", escape(d.caveat))
 	}
 	for _, t := range d.tables {
-		t.markdown(&b)
+		t.blockMarkdown(&b)
 	}
 	for i, note := range d.notes {
 		if i == 0 {

@@ -13,7 +13,7 @@ import (
 func (r *Report) rangeSummary() (t table) {
 	for _, res := range r.Results {
 		if down := res.Measures[model.Downtime]; down.Range != nil && r.detailed(&res) {
-			t.after = append(t.after, fmt.Sprintf("%s: %s of downtime a year; %s to %s as far as the params are known",
+			t.after = append(t.after, fmt.Sprintf("%s: %s of downtime per year, likely between %s and %s (90 %% interval, from the ranges of the params)",
 				res.label(), quantity.Duration(down.Value), quantity.Duration(down.Range.P5), quantity.Duration(down.Range.P95)))
 		}
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // ErrNewer means that a result has a format version that this program does not know.
-var ErrNewer = errors.New("a newer nines has made it")
+var ErrNewer = errors.New("a newer version of nines wrote it")
 
 // Read reads a result that was written as JSON by this or another version of
 // nines. Rules are those that check explains.
@@ -25,13 +25,13 @@ func Read(text []byte, rules []Rule) (Output, error) {
 		Reports []json.RawMessage
 	}
 	if err := json.Unmarshal(text, &head); err != nil {
-		return nil, fmt.Errorf("it is no JSON of nines: %w", err)
+		return nil, fmt.Errorf("it is not a JSON result of nines: %w", err)
 	}
 	major, _, _ := strings.Cut(head.FormatVersion, ".")
 	if number, err := strconv.Atoi(major); err != nil || number < 1 {
-		return nil, fmt.Errorf("it has no format version of nines, got %q", head.FormatVersion)
+		return nil, fmt.Errorf("it has no valid format_version (found %q)", head.FormatVersion)
 	} else if number > 2 {
-		return nil, fmt.Errorf("%w, in version %s of the format; this one reads versions 1 and 2", ErrNewer, head.FormatVersion)
+		return nil, fmt.Errorf("%w in format %s, and this version reads only formats 1 and 2", ErrNewer, head.FormatVersion)
 	}
 	var out readable
 	switch {
@@ -46,7 +46,7 @@ func Read(text []byte, rules []Rule) (Output, error) {
 	case head.Command == "sweep":
 		out = &Sweep{}
 	default:
-		return nil, fmt.Errorf("results of %s cannot be rendered again, those of eval, simulate, check, diff and sweep can", head.Command)
+		return nil, fmt.Errorf("it is a result of %s, and only results of eval, simulate, check, diff and sweep can be rendered", head.Command)
 	}
 	if err := decode(text, out, head.FormatVersion == FormatVersion); err != nil {
 		return nil, err
@@ -107,7 +107,7 @@ func validateAll[T any](list []T, validate func(*T) error) error {
 func (m Measures) validate() error {
 	for _, measure := range model.Measures() {
 		if v, there := m[measure]; there && (v.Unit != measure.Unit() || !slices.Contains([]model.Method{model.Exact, model.Approximate, model.Simulated}, v.Method)) {
-			return fmt.Errorf("%s has the unit %q and the method %q", measure, v.Unit, v.Method)
+			return fmt.Errorf("%s has an invalid unit (%q) or method (%q)", measure, v.Unit, v.Method)
 		}
 	}
 	return nil
@@ -115,14 +115,14 @@ func (m Measures) validate() error {
 
 func (r *Result) validate() error {
 	if !slices.Contains([]string{"system", "service", "store", "standby"}, r.Kind) {
-		return fmt.Errorf("%s is of the kind %q", r.Name, r.Kind)
+		return fmt.Errorf("%s has the invalid kind %q", r.Name, r.Kind)
 	}
-	return r.Measures.validate()
+	return r.shownMeasures().validate()
 }
 
 func (r *requirement) validate() error {
 	if r != nil && sign(r.Status) == "" {
-		return fmt.Errorf("%s has the status %q", r.Text, r.Status)
+		return fmt.Errorf("%s has the invalid status %q", r.Text, r.Status)
 	}
 	return nil
 }
@@ -143,12 +143,20 @@ func (r *Report) validate() error {
 	if r.Results == nil {
 		return errors.New("it has no results")
 	}
+	for _, h := range r.Headline {
+		if r.ResultOf(h.Name) == nil {
+			return fmt.Errorf("its headline names %s, which has no result", h.Name)
+		}
+	}
+	if err := validateAll(r.Requirements, (*requirement).validate); err != nil {
+		return err
+	}
 	return cmp.Or(r.takeSeed(), validateAll(r.Results, func(res *Result) error {
 		switch {
 		case res.Verified != nil && r.verification() == nil:
-			return errors.New("it was verified before such results could be rendered again")
+			return errors.New("an older version of nines wrote it with --verify, and did not save the simulation")
 		case res.Spread != nil && r.resultSimulation() == nil:
-			return fmt.Errorf("distributions of %s without a simulation", res.Name)
+			return fmt.Errorf("%s has distributions, but there is no simulation", res.Name)
 		}
 		return res.validate()
 	}))
@@ -168,7 +176,7 @@ func (d *Diff) validate() error {
 	// What was added has an after, what was removed a before, and all else both.
 	sides := func(name, how string, before, after bool) error {
 		if !before && how != "added" || !after && how != "removed" {
-			return fmt.Errorf("%s lacks a side", name)
+			return fmt.Errorf("%s lacks its value before or after the change", name)
 		}
 		return nil
 	}
@@ -186,7 +194,7 @@ func (d *Diff) validate() error {
 
 func (s *Sweep) validate() error {
 	if s.Measures == nil {
-		return errors.New("it was written before sweeps could be rendered again")
+		return errors.New("an older version of nines wrote this sweep, and did not save its measures")
 	}
 	if v := lists.Find(s.Varied, func(v Varied) bool { return len(v.Written) != len(v.Values) }); v != nil {
 		return errors.New("the values of " + v.Name + " are not all written")

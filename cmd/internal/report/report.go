@@ -10,9 +10,7 @@ package report
 
 import (
 	"fmt"
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"nines/cmd/internal/chart"
@@ -23,7 +21,7 @@ import (
 
 // FormatVersion of the JSON that is written. Minor versions only add. In version 1
 // availability was the share of the time in which any request got an answer.
-const FormatVersion = "2.1"
+const FormatVersion = "2.2"
 
 // A Report holds the measures of the systems and services of one model. It is the output of eval and simulate, and the
 // first part of that of check, explain and improve.
@@ -40,8 +38,14 @@ type Report struct {
 	Results     []Result    `json:"results"`
 	Diagnostics diagnostics `json:"diagnostics"`
 
-	System *model.System `json:"-"` // nil in a report that was read from JSON
-	Each   bool          `json:"-"` // list causes of the same kind one by one
+	Headline        []headlineService `json:"headline,omitempty"`                         // the results that the summary is about; several are compared
+	Mission         bool              `json:"mission,omitempty"`                          // the model sets a mission time
+	UncertainParams int               `json:"uncertain_params,omitempty" schema:"number"` // number of params that have a range
+	Requirements    []requirement     `json:"requirements,omitempty"`                     // eval: the verdicts that need no further simulation
+
+	System   *model.System `json:"-"` // nil in a report that was read from JSON
+	Each     bool          `json:"-"` // list causes of the same kind one by one
+	Complete bool          `json:"-"` // --all: write every table and note instead of the summary
 
 	beforeVerification *Simulation // Simulation as it was before Verify replaced it
 }
@@ -59,6 +63,21 @@ func (r *Report) SetResults(results []model.Result) {
 
 // SetSimulation records how the results were simulated.
 func (r *Report) SetSimulation(s *Simulation) { r.Simulation, r.Seed = s, &s.Seed }
+
+// SetSimulatedMTTF adds times to failure that were simulated for the summary, by the name of their result.
+func (r *Report) SetSimulatedMTTF(values map[string]model.Value, seed uint64) {
+	for name, v := range values {
+		r.ResultOf(name).SimulatedMTTF = &simulatedValue{value: newValue(v), Seed: seed}
+	}
+}
+
+// SetRequirements adds the verdicts that the summary counts.
+func (r *Report) SetRequirements(verdicts []model.Verdict) {
+	r.Requirements = newRequirements(verdicts, r.System)
+}
+
+// ShowAll makes a report that was read from JSON show every table and note.
+func (r *Report) ShowAll() { r.Complete = true }
 
 // ResultOf returns the result of a target, nil if there is none.
 func (r *Report) ResultOf(target string) *Result {
@@ -100,24 +119,42 @@ func (in Input) words() []string {
 	return append(words, lists.Map(in.Set, func(s setting) string { return chart.Clean(s.Name + " = " + s.Value) })...)
 }
 
-// document returns all that a report says, its results in tables up to a width.
-func (r *Report) document(width int) *document {
-	d := &document{r.Model, r.File, r.headline(), r.caveat(), slices.Concat(r.results(width), []table{r.rangeSummary()}, r.verified()), r.notes(r.shown)}
-	if v := r.verification(); v != nil {
-		d.tables = append(d.tables, table{after: []string{fmt.Sprintf("simulated: %d runs, %s events, seed %d; all intervals together are right with %g %%",
-			v.Runs, quantity.Number(float64(v.Events)), v.Seed, 100*(1-v.Error))}})
+// text writes a report for people. A terminal gets a shorter table of services than a file or a pipe.
+func (r *Report) text(style Style) string { return r.layout(style.width-1, style.Terminal).text(style) }
+
+// document returns the report with complete tables of up to width columns.
+func (r *Report) document(width int) *document { return r.layout(width, false) }
+
+func (r *Report) layout(width int, terminal bool) *document {
+	if r.Complete || len(r.Headline) == 0 {
+		return r.complete(width)
 	}
-	for _, more := range []struct {
-		tables func() (all []table, leftOut bool)
-		hint   string
-	}{{r.spreads, "the distributions of a service"}, {r.budgets, "where the downtime of a service comes from"}} {
-		tables, leftOut := more.tables()
-		d.tables = append(d.tables, tables...)
-		if leftOut {
-			d.tables = append(d.tables, table{after: []string{"--system NAME shows " + more.hint}})
-		}
+	return r.overview(width, terminal)
+}
+
+// complete returns every table and note of a report.
+func (r *Report) complete(width int) *document {
+	about, legend := r.heading(r.tabulated(), false)
+	blocks := slices.Concat([]table{legendBlock(legend)}, r.results(width), []table{r.rangeSummary()}, r.verified())
+	spreads, moreSpreads := r.spreads()
+	blocks = append(blocks, spreads...)
+	if moreSpreads {
+		blocks = append(blocks, table{after: []string{"--system NAME shows the distributions for one service."}})
 	}
-	return d
+	budgets, moreBudgets := r.budgets()
+	blocks = append(blocks, budgets...)
+	if moreBudgets {
+		blocks = append(blocks, table{after: []string{"--system NAME shows the causes of downtime for one service."}})
+	}
+	if s := r.resultSimulation(); s != nil && len(s.Methods) > 0 {
+		text := fmt.Sprintf("Simulated %s events. Method: %s.", quantity.Number(float64(s.Events)), strings.Join(s.Methods, " and "))
+		blocks = append(blocks, table{after: []string{chart.Clean(text)}})
+	}
+	notes := r.notesAbout(r.tabulated(), func(_ string, m model.Measure) bool {
+		return !r.FaultTree || m == model.Unavailability || m == model.Nines
+	})
+	blocks = append(blocks, notesBlock(notes, 0))
+	return &document{title: r.Model, file: r.File, about: about, caveat: r.caveat(), tables: blocks}
 }
 
 // A Simulation describes the runs behind simulated results, or behind a verification.
@@ -148,160 +185,10 @@ func (r *Report) resultSimulation() *Simulation {
 	return r.Simulation
 }
 
-// headline names the input and the methods of the figures.
-func (r *Report) headline() []string {
-	words := r.words()
-	s, how := r.resultSimulation(), r.exactness()
-	if s != nil && how == noFigures {
-		if s.Methods != nil {
-			words = append(words, strings.Join(s.Methods, " and "))
-		}
-		return append(words, fmt.Sprintf("%d runs", s.Runs), quantity.Number(float64(s.Events))+" events", fmt.Sprintf("seed %d", s.Seed),
-			"intervals at "+confidence(s.Confidence))
-	}
-	if slices.ContainsFunc(r.Diagnostics, func(d model.Diagnostic) bool { return d.Code == callsMissing }) {
-		how += " for the calls that are known"
-	}
-	words = append(words, how)
-	if s != nil {
-		words = append(words, fmt.Sprintf("± simulated, %d runs, seed %d, intervals at %s", s.Runs, s.Seed, confidence(s.Confidence)))
-	}
-	return words
-}
-
-const noFigures = "no figures"
-
-// callsMissing is the code of the note that an imported model may lack calls.
-const callsMissing = "N232"
-
-func confidence(p float64) string { return strconv.FormatFloat(100*p, 'g', 6, 64) + " %" }
-
-// exactness reports whether the analytic figures in the tables are exact, approximate or bounds.
-func (r *Report) exactness() string {
-	exact, approximate, bounds := false, false, false
-	calculated := *r
-	calculated.Results = lists.Map(r.Results, func(res Result) Result {
-		res.Measures = res.Measures.where(func(v value) bool { return v.Method != model.Simulated })
-		return res
-	})
-	for _, t := range calculated.results(math.MaxInt) {
-		for _, row := range t.rows {
-			for _, cell := range row[1:] {
-				switch {
-				case strings.HasPrefix(cell, "≈"):
-					approximate = true
-				case strings.HasPrefix(cell, "<"), strings.HasPrefix(cell, ">"):
-					bounds = true
-				case cell != "":
-					exact = true
-				}
-			}
-		}
-	}
-	switch {
-	case exact && approximate:
-		return "exact, except values marked ≈"
-	case approximate:
-		return "approximate"
-	case len(r.Results) > 0 && !exact && bounds:
-		return "bounds"
-	case len(r.Results) > 0 && !exact:
-		return noFigures
-	}
-	return "exact"
-}
-
 // fileName names the file of a model.
 func fileName(file string) string {
 	if file == "-" {
 		return "standard input"
 	}
 	return chart.Clean(file)
-}
-
-// caveat says that a simulation ended before its goal, "" if it did not.
-func (r *Report) caveat() string {
-	switch s := r.resultSimulation(); {
-	case s == nil:
-		return ""
-	case s.Partial:
-		return "PARTIAL: interrupted"
-	case s.Unfinished != "":
-		return "UNFINISHED: " + s.Unfinished
-	}
-	return ""
-}
-
-// noDynamics is the code of the note that parts have no failure rates, which is normal in a fault tree.
-const noDynamics = "N201"
-
-// shown reports whether the tables have a measure.
-func (r *Report) shown(m model.Measure) bool {
-	if r.FaultTree {
-		return m == model.Unavailability || m == model.Nines
-	}
-	table, head := m.Column()
-	return table != model.Untold && len(r.informativeColumns([]column{{head, m}})) > 0
-}
-
-// notes lists the notes among the diagnostics, merging those that differ only in their target, then the assumptions of
-// the values that are shown.
-func (r *Report) notes(shown func(model.Measure) bool) []string {
-	names := map[string]bool{}
-	for i := range r.Results {
-		names[r.Results[i].Name] = true
-	}
-	var list []string
-	index := map[string]int{}    // by what is said of a target
-	others := map[int][]string{} // further targets of which the same is said
-	for _, d := range r.Diagnostics {
-		if d.Severity != model.Note || r.FaultTree && d.Code == noDynamics {
-			continue
-		}
-		text := strings.TrimSuffix(d.Summary+"; "+d.Help, "; ")
-		name, said, _ := strings.Cut(text, " ")
-		if i, before := index[said]; before && names[name] {
-			others[i] = append(others[i], name)
-			continue
-		}
-		if names[name] {
-			index[said] = len(list)
-		}
-		list = append(list, text)
-	}
-	for i := range list {
-		if len(others[i]) > 0 {
-			list[i] += fmt.Sprintf(" (same for %s)", lists.Join(others[i], maxSameFor))
-		}
-		list[i] = chart.Clean(list[i])
-	}
-	return append(list, r.assumptions(shown)...)
-}
-
-// assumptions lists each note of the shown values once, with the values that it applies to.
-func (r *Report) assumptions(shown func(model.Measure) bool) []string {
-	var notes []string
-	figures := map[string][]string{}
-	for i := range r.Results {
-		for _, v := range r.Results[i].Measures.values() {
-			sure := v.Method == model.Approximate && !strings.ContainsAny(quantity.Shown(v), "≈<>") // to the digits printed
-			if v.Note == "" || v.Method == model.Simulated || sure || !shown(v.Measure) || negligible(v, r.Results[i].Measures) {
-				continue
-			}
-			if figures[v.Note] == nil {
-				notes = append(notes, v.Note)
-			}
-			name := fmt.Sprintf("%s of %s", v.Measure, r.Results[i].Name)
-			if slices.ContainsFunc(figures[v.Note], func(told string) bool { return strings.TrimPrefix(told, "≈ ") == name }) {
-				continue
-			}
-			if v.Method == model.Approximate && len(figures[v.Note]) == 0 {
-				name = "≈ " + name
-			}
-			figures[v.Note] = append(figures[v.Note], name)
-		}
-	}
-	return lists.Map(notes, func(note string) string {
-		return chart.Clean(fmt.Sprintf("%s: %s", lists.Join(figures[note], maxSameFor), note))
-	})
 }

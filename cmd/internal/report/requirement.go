@@ -35,10 +35,11 @@ type requirement struct {
 	Method     model.Method `json:"method,omitempty" schema:"method"`
 	Confidence float64      `json:"confidence,omitempty" schema:"probability"` // of the interval at this look, above that of the verdict
 	Runs       int          `json:"runs,omitempty" schema:"number"`
-	Note       string       `json:"note,omitempty"`   // what was assumed
-	Reason     string       `json:"reason,omitempty"` // why it is undecided
-	Broken     [][]string   `json:"broken,omitempty"` // survives: some sets of parts that break it
-	Ways       *big.Int     `json:"ways,omitempty"`   // how many such sets there are; absent where they are not counted
+	Note       string       `json:"note,omitempty"`             // what was assumed
+	Reason     string       `json:"reason,omitempty"`           // why it is undecided
+	Open       bool         `json:"needs_simulation,omitempty"` // it is undecided, and a simulation may decide it
+	Broken     [][]string   `json:"broken,omitempty"`           // survives: some sets of parts that break it
+	Ways       *big.Int     `json:"ways,omitempty"`             // how many such sets there are; absent where they are not counted
 	Remedy     *remedy      `json:"remedy,omitempty"`
 	Together   []step       `json:"together,omitempty"`                    // up to three changes with which it holds, where the remedy is not enough
 	Cases      *float64     `json:"cases,omitempty" schema:"probability"`  // share of what the params with ranges may be in which it holds
@@ -84,6 +85,7 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 	r := requirement{
 		Text: q.Text, Name: sys.Targets[q.Target].Name, position: position(q.Pos),
 		Status: v.Status, Measured: measuredText(v), Details: details(v), Reason: v.Reason, Broken: v.Broken, Ways: v.Ways, Cases: v.Cases, Wanted: v.Wanted,
+		Open: v.Open && v.Status == model.Undecided,
 	}
 	if r.estimated = v.Value != nil && v.Value.Estimated; q.Survives == nil {
 		r.Measure, r.At, r.Unit, r.Operator = string(q.Measure), q.At, q.Measure.Unit(), "<="

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"maps"
 	"math"
 
 	"nines/cmd/internal/lists"
@@ -17,6 +18,71 @@ type Result struct {
 	Spread      *distributions `json:"distributions,omitempty"` // how figures are spread about their means
 	Verified    []verified     `json:"verified,omitempty"`      // eval --verify: the same measures simulated
 	Sensitivity []sensitivity  `json:"sensitivity,omitempty"`   // of params with ranges, the largest first
+
+	ViewOf        string          `json:"view_of,omitempty"`        // the result whose reads, writes or long outages this one describes
+	Absent        []absence       `json:"absent,omitempty"`         // why measures have no value
+	SimulatedMTTF *simulatedValue `json:"simulated_mttf,omitempty"` // eval: the time to failure, where the solver has none or only wide bounds
+}
+
+// An absence says why some measures have no value.
+type absence struct {
+	Code     string          `json:"code" schema:"code"` // of the note about it
+	Reason   model.Reason    `json:"reason"`
+	Measures []model.Measure `json:"measures,omitempty"` // absent if there is no result at all
+	Subjects []string        `json:"subjects,omitempty"` // what the reason refers to, such as the components without a repair time
+}
+
+func newAbsence(a model.Absence) absence {
+	out := absence{Code: a.Reason.Code(), Reason: a.Reason, Subjects: a.Subjects}
+	if !a.Limit {
+		out.Measures = a.Measures
+	}
+	return out
+}
+
+// A simulatedValue comes from a simulation of its own.
+type simulatedValue struct {
+	value
+	Seed uint64 `json:"seed"`
+}
+
+// shownMeasures returns the measures for people to read. They have the simulated time to failure, if there is one.
+func (r *Result) shownMeasures() Measures {
+	if r.SimulatedMTTF == nil {
+		return r.Measures
+	}
+	measures := Measures{}
+	maps.Copy(measures, r.Measures)
+	measures[model.MTTF] = r.SimulatedMTTF.value
+	return measures
+}
+
+// toModel returns the shown measures, the absences and the causes of r in the form that package summary takes.
+func (r *Result) toModel() model.Result {
+	measures := r.shownMeasures()
+	out := model.Result{Target: model.Target{Name: r.Name, Title: r.Title, Kind: r.Kind}, Values: measures.values(), Budget: r.costs()}
+	for _, a := range r.Absent {
+		if a.Reason.Code() == "" { // from a newer version
+			continue
+		}
+		lacking := lists.Filter(a.Measures, func(m model.Measure) bool { _, known := measures[m]; return !known })
+		absent := a.Reason.Absence(lacking, a.Subjects...)
+		if absent.Limit {
+			absent.Measures = model.Measures()
+		}
+		out.Absent = append(out.Absent, absent)
+	}
+	return out
+}
+
+func (r *Result) costs() []model.Cost {
+	return lists.Map(r.Budget, func(c cost) model.Cost {
+		return model.Cost{Name: c.Name, Title: c.Title, Cause: c.Cause, Own: c.Own, Share: c.Share, Down: orElse(c.Downtime, math.NaN())}
+	})
+}
+
+func newCost(c model.Cost) cost {
+	return cost{Name: c.Name, Title: c.Title, Cause: c.Cause, Own: c.Own, Share: c.Share, Downtime: ifFinite(c.Down)}
 }
 
 type target struct {
@@ -30,6 +96,7 @@ func (t target) label() string { return titled(model.Target{Name: t.Name, Title:
 
 type cost struct {
 	Name     string   `json:"name"`
+	Title    string   `json:"title,omitempty"`
 	Cause    string   `json:"cause" schema:"cause"`
 	Own      bool     `json:"own"`                // it belongs to the target itself; otherwise it is inherited from what the target needs
 	Share    float64  `json:"share"`              // of the unavailability
@@ -47,7 +114,8 @@ func newResult(r model.Result) Result {
 	return Result{
 		target:   target{r.Target.Name, r.Target.Title, r.Target.Kind},
 		Measures: newMeasures(r.Values),
-		Budget:   lists.Map(r.Budget, func(c model.Cost) cost { return cost{c.Name, c.Cause, c.Own, c.Share, ifFinite(c.Down)} }),
+		Budget:   lists.Map(r.Budget, newCost),
+		Absent:   lists.Map(r.Absent, newAbsence),
 		Spread:   newDistributions(r.Spread),
 		Sensitivity: lists.Map(r.Sensitivity, func(s model.Sensitivity) sensitivity {
 			return sensitivity{s.Param.Name, s.Low * model.Year, s.High * model.Year}
@@ -120,7 +188,8 @@ type value struct {
 	ComplementHigh *float64       `json:"complement_high,omitempty" schema:"probability"` // 1 - low
 	Confidence     float64        `json:"confidence,omitempty" schema:"probability"`
 	Runs           int            `json:"runs,omitempty" schema:"number"`
-	Note           string         `json:"note,omitempty"` // what was assumed
+	Note           string         `json:"note,omitempty"`                    // what was assumed
+	NoteCode       string         `json:"note_code,omitempty" schema:"code"` // of the note: N228 for bounds, N229 for an estimate, N230 for a simplified model
 	Range          *quantileRange `json:"range,omitempty"`
 }
 
@@ -133,6 +202,7 @@ type quantileRange struct {
 func newValue(v model.Value) value {
 	out := value{
 		Value: v.Value, Unit: v.Measure.Unit(), Method: v.Method, At: v.At, Confidence: v.Confidence, Runs: v.Runs, Note: v.Note,
+		NoteCode: v.NoteCode(),
 	}
 	if v.Bounded {
 		out.Low, out.High = ifFinite(v.Low), ifFinite(v.High)
@@ -156,6 +226,11 @@ func (v value) of(m model.Measure) model.Value {
 	out := model.Value{
 		Measure: m, Value: v.Value, Method: v.Method, At: v.At, Confidence: v.Confidence, Runs: v.Runs, Note: v.Note,
 		Complement: model.Estimate{Value: orElse(v.Complement, 0), Low: orElse(v.ComplementLow, 0), High: orElse(v.ComplementHigh, 0)},
+	}
+	out.Estimated = v.NoteCode == model.EstimateCode
+	out.Simplified = v.NoteCode == model.SimplifiedCode
+	if v.Range != nil {
+		out.Range = &model.Range{Low: v.Range.P5, High: v.Range.P95}
 	}
 	if v.Low != nil || v.High != nil {
 		out.Bounded, out.Low, out.High = true, orElse(v.Low, math.Inf(-1)), orElse(v.High, math.Inf(1))

@@ -72,9 +72,9 @@ func newEffect(e model.Effect) effect {
 
 // headline says which run is told.
 func (r *Story) headline() []string {
-	words := []string{fileName(r.File), quantity.Period(r.Length) + " from as new"}
+	words := []string{fileName(r.File), quantity.Period(r.Length) + " from a fresh start"}
 	if r.Runs > 1 {
-		words = append(words, fmt.Sprintf("the worst of %d, number %d", r.Runs, r.Run))
+		words = append(words, fmt.Sprintf("run %d, the worst of %d", r.Run, r.Runs))
 	}
 	return append(words, fmt.Sprintf("seed %d", r.Seed))
 }
@@ -97,13 +97,17 @@ const outageBegins = "outage begins"
 
 // effects describes the effects of an event, in one line for all targets with the same effect.
 func effects(h *happening) []string {
-	return lists.Map(lists.Group(h.Effects, effect.text), func(same []effect) string {
-		return strings.Join(lists.Map(same, func(e effect) string { return chart.Clean(e.Name) }), ", ") + ": " + same[0].text()
-	})
+	return lists.Map(lists.Group(h.Effects, effect.text), effectText)
+}
+
+// effectText describes the same effect on several targets.
+func effectText(same []effect) string {
+	names := lists.Map(same, func(e effect) string { return chart.Clean(e.Name) })
+	return strings.Join(names, ", ") + ": " + same[0].text()
 }
 
 func (e effect) text() string {
-	fail := quantity.ShortShare(model.ProbOf(e.Failing)) + " of the requests fail"
+	fail := quantity.ShortShare(model.ProbOf(e.Failing)) + " of requests fail"
 	if partialShare(e.Failing) == "" {
 		fail = "all requests fail"
 	}
@@ -117,7 +121,7 @@ func (e effect) text() string {
 	case e.Lasted > 0:
 		return fmt.Sprintf("outage ends after %s, %s", quantity.Duration(e.Lasted), fail)
 	case e.Failing <= model.UpTolerance:
-		return "no more requests fail"
+		return "all requests succeed again"
 	}
 	return fail
 }
@@ -155,12 +159,12 @@ func (r *Story) text(style Style) string {
 			}
 			fmt.Fprintf(&b, "%s  %s\n", style.dim.Render(padLeft(lead, column)), part)
 		}
-		for _, e := range effects(h) {
+		for _, same := range lists.Group(h.Effects, effect.text) {
 			colour := style.note
-			if strings.Contains(e, ": "+outageBegins) {
+			if same[0].Outage == "begins" {
 				colour = style.failure
 			}
-			for k, part := range wrap(e, style.width-column-4) {
+			for k, part := range wrap(effectText(same), style.width-column-4) {
 				fmt.Fprintf(&b, "%s  %s %s\n", padLeft("", column), []string{"└", " "}[min(k, 1)], colour.Render(part))
 			}
 		}
@@ -172,20 +176,20 @@ func (r *Story) text(style Style) string {
 		style.paragraph(&b, " ", text, style.text)
 	}
 	if others > 0 {
-		fmt.Fprintf(&b, " %s\n", style.dim.Render(plural(others, "1 other happening caused no outage; --trace FILE lists it too", "%d other happenings caused no outage; --trace FILE lists them too")))
+		fmt.Fprintf(&b, " %s\n", style.dim.Render(plural(others, "1 other event caused no outage. --trace FILE lists every event.", "%d other events caused no outage. --trace FILE lists every event.")))
 	}
 	return b.String()
 }
 
 // document has the same as a table, for Markdown.
 func (r *Story) document(int) *document {
-	t := table{head: []string{"TIME", "WHAT HAPPENS", "AND SO"}}
+	t := table{head: []string{"TIME", "EVENT", "EFFECT"}}
 	for i := range r.Happenings {
 		if h := &r.Happenings[i]; h.Incident {
 			t.rows = append(t.rows, []string{logTime(h.Time), happeningText(h), strings.Join(effects(h), "; ")})
 		}
 	}
-	return &document{r.Model, r.File, r.headline(), "", []table{t}, r.sums()}
+	return &document{title: r.Model, file: r.File, about: r.headline(), tables: []table{t}, notes: r.sums()}
 }
 
 // csv writes all that happened, one row a thing and time.

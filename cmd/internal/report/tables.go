@@ -9,6 +9,7 @@ import (
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -21,8 +22,10 @@ type document struct {
 	notes       []string
 }
 
-// A table has rows below a caption, bars beside them and lines below.
+// A table is one block of a document. It has rows below a caption, bars beside them and lines below. See blockKind for
+// the blocks that are laid out differently.
 type table struct {
+	kind    blockKind
 	caption []string   // pieces between which lines may break
 	head    []string   // nil for none
 	plain   bool       // the text format omits the head
@@ -30,6 +33,12 @@ type table struct {
 	rows    [][]string // one of a single cell heads those below it
 	bars    []float64  // where there is room, nil for none
 	after   []string
+
+	remark       string // a line among the rows that spans all columns
+	remarkBefore int    // the index of the row that it precedes
+
+	verdicts []requirementRow   // of a block of verdictsKind
+	notes    []model.Diagnostic // of a block of notesKind
 }
 
 // withCaption sets the caption and drops empty columns. A table without rows becomes empty.
@@ -70,29 +79,57 @@ type column struct {
 	measure model.Measure
 }
 
+func columnOf(m model.Measure) column {
+	_, head := m.Column()
+	return column{head: head, measure: m}
+}
+
+// columnsOf returns the columns of one of the tables of measures.
+func columnsOf(wanted model.Table) []column {
+	var columns []column
+	for _, m := range model.Measures() {
+		if table, _ := m.Column(); table == wanted {
+			columns = append(columns, columnOf(m))
+		}
+	}
+	return columns
+}
+
+// columnGroups returns the columns of each of the complete tables.
+func (r *Report) columnGroups() [][]column {
+	order := []model.Table{model.LongRun, model.Requests, model.FromNew, model.Data, model.Costs}
+	switch {
+	case r.FaultTree:
+		return [][]column{{{"UNAVAILABILITY", model.Unavailability}, {"NINES", model.Nines}}}
+	case r.Unrepaired:
+		order = []model.Table{model.FromNew, model.Data, model.LongRun, model.Requests, model.Costs}
+	}
+	return lists.Map(order, columnsOf)
+}
+
+// valuesIn returns the values that a table with the given columns shows.
+func (r *Report) valuesIn(columns []column) []summary.Shown {
+	var shown []summary.Shown
+	for i := range r.Results {
+		measures := r.Results[i].shownMeasures()
+		for _, c := range columns {
+			if v, known := measures.Find(c.measure); known && quantity.Finite(v.Value) && !negligible(v, measures) {
+				shown = append(shown, summary.Shown{Service: r.Results[i].Name, Value: v})
+			}
+		}
+	}
+	return shown
+}
+
 // results returns the tables of measures, without empty columns. Neighbouring tables are merged as far as they fit the
 // width.
 func (r *Report) results(width int) []table {
 	if len(r.Results) == 0 {
 		return nil
 	}
-	groups := make([][]column, 5)
-	order := []model.Table{model.LongRun, model.Requests, model.FromNew, model.Data, model.Costs}
-	if r.Unrepaired {
-		order = []model.Table{model.FromNew, model.Data, model.LongRun, model.Requests, model.Costs}
-	}
-	for _, m := range model.Measures() {
-		if table, head := m.Column(); table != model.Untold {
-			at := slices.Index(order, table)
-			groups[at] = append(groups[at], column{head, m})
-		}
-	}
-	if r.FaultTree {
-		groups = [][]column{{{"UNAVAILABILITY", model.Unavailability}, {"NINES", model.Nines}}}
-	}
 	var tables []table
 	var last []column // of the last table
-	for i, group := range groups {
+	for i, group := range r.columnGroups() {
 		columns := r.informativeColumns(group)
 		if len(columns) == 0 {
 			continue
@@ -103,7 +140,7 @@ func (r *Report) results(width int) []table {
 		}
 		t := r.table(columns)
 		if longRun {
-			t.caption = []string{"in the long run"}
+			t.caption = []string{"in the steady state (the long-run average)"}
 		}
 		tables, last = append(tables, t), columns
 	}
@@ -129,7 +166,7 @@ func (c column) cell(r Measures) string {
 func (r *Report) informativeColumns(columns []column) []column {
 	var kept []column
 	for _, c := range columns {
-		i := slices.IndexFunc(r.Results, func(res Result) bool { return r.informative(res.Measures, c.measure) })
+		i := slices.IndexFunc(r.Results, func(res Result) bool { return r.informative(res.shownMeasures(), c.measure) })
 		if i < 0 {
 			continue
 		}
@@ -188,7 +225,7 @@ func (r *Report) table(columns []column) (t table) {
 	kind := ""
 	for i := range r.Results {
 		res := &r.Results[i]
-		row := append([]string{chart.Clean(res.Name)}, lists.Map(columns, func(c column) string { return c.cell(res.Measures) })...)
+		row := append([]string{chart.Clean(res.Name)}, lists.Map(columns, func(c column) string { return c.cell(res.shownMeasures()) })...)
 		if strings.Join(row[1:], "") == "" {
 			continue
 		}

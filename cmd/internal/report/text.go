@@ -17,6 +17,8 @@ import (
 // A Style is how text is shown: how wide, and the colours, which are plain where
 // colour is not wanted.
 type Style struct {
+	Terminal bool // the text goes to a terminal, so long tables may be shortened
+
 	width                             int
 	text, title, head, dim, own, link lipgloss.Style
 	success, failure, warning, note   lipgloss.Style
@@ -78,8 +80,28 @@ func (l Style) paragraph(b *strings.Builder, margin, text string, colour lipglos
 	}
 }
 
-// wrap breaks text at spaces into lines of at most width columns.
-func wrap(text string, width int) []string { return fill(strings.Fields(text), " ", width) }
+// wrap breaks text at spaces into lines of at most width columns. It keeps text in backticks on one line if that fits,
+// so that it can be pasted.
+func wrap(text string, width int) []string {
+	var pieces []string
+	words := strings.Fields(text)
+	for len(words) > 0 {
+		n := 1
+		for n < len(words) && strings.Count(strings.Join(words[:n], ""), "`")%2 == 1 && n <= width {
+			n++
+		}
+		if textWidth(strings.Join(words[:n], " ")) > width {
+			pieces = append(pieces, words[:n]...)
+		} else {
+			pieces = append(pieces, strings.Join(words[:n], " "))
+		}
+		words = words[n:]
+	}
+	return fill(pieces, " ", width)
+}
+
+// textWidth returns the number of terminal columns that text takes.
+func textWidth(text string) int { return lipgloss.Width(text) }
 
 // fill joins pieces into lines of at most width columns.
 func fill(pieces []string, separator string, width int) []string {
@@ -167,7 +189,7 @@ func (d *document) text(style Style) string {
 	var b strings.Builder
 	style.heading(&b, d.title, d.about, d.caveat)
 	for _, t := range d.tables {
-		t.text(&b, style)
+		t.blockText(&b, style)
 	}
 	for i, note := range d.notes {
 		if i == 0 {
@@ -198,18 +220,8 @@ func (t table) text(b *strings.Builder, style Style) {
 	if t.plain {
 		t.head = nil
 	}
-	var pieces []string // those that are wider than a line taken apart
-	for _, piece := range t.caption {
-		if lipgloss.Width(piece) > style.width-1 {
-			pieces = append(pieces, strings.Fields(piece)...)
-		} else {
-			pieces = append(pieces, piece)
-		}
-	}
 	if t.caption != nil {
-		for i, line := range fill(pieces, " ", style.width-1) {
-			fmt.Fprintf(b, " %s%s\n", strings.Repeat("  ", min(i, 1)), style.title.Render(line))
-		}
+		style.caption(b, t.caption)
 	}
 	room := style.width - len(margin)
 	var rest *table
@@ -226,6 +238,9 @@ func (t table) text(b *strings.Builder, style Style) {
 		fmt.Fprintf(b, "%s%s\n", margin, style.head.Render(t.lines(t.head, widths)[0]))
 	}
 	for i, row := range t.rows {
+		if t.remark != "" && i == t.remarkBefore {
+			style.paragraph(b, margin, t.remark, style.dim)
+		}
 		for k, line := range t.lines(row, widths) {
 			switch name, first := strings.CutPrefix(line, row[0]); {
 			case len(row) == 1 && len(widths) > 1:
@@ -240,6 +255,9 @@ func (t table) text(b *strings.Builder, style Style) {
 			fmt.Fprintf(b, "%s%s\n", margin, strings.TrimRight(line, " "))
 		}
 	}
+	if t.remark != "" && t.remarkBefore == len(t.rows) {
+		style.paragraph(b, margin, t.remark, style.dim)
+	}
 	for _, text := range t.after {
 		style.paragraph(b, margin, text, style.dim)
 	}
@@ -253,7 +271,7 @@ func (t table) columns(from, to int) table {
 	cut := func(row []string) []string {
 		return append(row[:1:1], row[min(from, len(row)):min(to, len(row))]...)
 	}
-	return table{head: cut(t.head), rows: lists.Map(t.rows, cut)}
+	return table{head: cut(t.head), rows: lists.Map(t.rows, cut), remark: t.remark, remarkBefore: t.remarkBefore}
 }
 
 // fitted makes a table fit into the room: columns of text at its right are left

@@ -209,38 +209,6 @@ func TestWidth(t *testing.T) {
 	}
 }
 
-// What is said of several targets stands once, other notes as they are.
-func TestRemarks(t *testing.T) {
-	r := &Report{}
-	for _, name := range strings.Fields("a b c d e f g") {
-		r.Results = append(r.Results, Result{target: target{Name: name}})
-		r.Diagnostics = append(r.Diagnostics, model.Diagnostic{Severity: model.Note, Summary: name + " has no mttf"})
-	}
-	r.Diagnostics[1].Summary = "nothing has no mttf"
-	r.Diagnostics[2].Severity = model.Warning
-	r.Diagnostics[3].Help = "help it"
-	r.Results = r.Results[:6]
-	got := strings.Join(r.notes(r.shown), "; ")
-	if want := "a has no mttf (same for e, f); nothing has no mttf; d has no mttf; help it; g has no mttf"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-// A note that many figures share stands once.
-func TestAssumptions(t *testing.T) {
-	r := &Report{}
-	for _, name := range []string{"a", "b", "c", "d", "e", "f"} {
-		r.Results = append(r.Results, Result{target: target{Name: name}, Measures: Measures{
-			model.MTTF: {Method: model.Approximate, Note: "one"}, model.Downtime: {Method: model.Approximate},
-		}})
-	}
-	r.Results[3].Measures[model.Downtime] = value{Method: model.Approximate, Note: "two"}
-	got := strings.Join(r.assumptions(func(model.Measure) bool { return true }), "; ")
-	if want := "≈ mttf of a, mttf of b, mttf of c, mttf of d, 2 more: one; ≈ downtime of d: two"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
 func TestEscape(t *testing.T) {
 	tests := []struct{ text, want string }{
 		{"plain text 1.5", "plain text 1.5"},

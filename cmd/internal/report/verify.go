@@ -1,6 +1,8 @@
 package report
 
 import (
+	"fmt"
+
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/model"
@@ -70,13 +72,18 @@ func (r *Report) Disagreements() (all, approximate int) {
 // verified has a table for each result that was verified.
 func (r *Report) verified() (all []table) {
 	for _, res := range r.Results {
-		t := table{caption: []string{res.label() + ": exact and simulated"}, head: []string{"MEASURE", "EXACT", "SIMULATED", ""}}
+		t := table{caption: []string{res.label() + ": cross-check by simulation"}, head: []string{"MEASURE", "CALCULATED", "SIMULATED", ""}}
 		for _, v := range res.Verified {
 			t.rows = append(t.rows, []string{string(v.Measure), res.Measures.text(v.Measure), Measures{v.Measure: v.Simulated}.text(v.Measure), v.word()})
 		}
 		if len(t.rows) > 0 {
 			all = append(all, t)
 		}
+	}
+	if v := r.verification(); v != nil {
+		text := fmt.Sprintf("The cross-check simulated %d runs (%s events, seed %d). Its intervals all hold together with %g %% confidence.",
+			v.Runs, quantity.Number(float64(v.Events)), v.Seed, 100*(1-v.Error))
+		all = append(all, table{after: []string{text}})
 	}
 	return all
 }

@@ -13,7 +13,9 @@ import (
 const (
 	version1Served model.Measure = "served"
 
-	version1Note = "an earlier nines has written this result: all but availability, nines and downtime count as up while any request got a right answer"
+	version1Note = "Outage counts and times in this result may be optimistic: an old version of nines wrote it, and counted a service as up while any request succeeded. " +
+		"Availability, nines and downtime are not affected."
+	version1Code = "N235"
 )
 
 // isVersion1 reports whether a format version is 1.x.
@@ -21,7 +23,7 @@ func isVersion1(version string) bool { return strings.HasPrefix(version, "1.") }
 
 // noteVersion1 adds the note on how to read a result of version 1.
 func noteVersion1(list diagnostics) diagnostics {
-	return append(list, model.Diagnostic{Severity: model.Note, Summary: version1Note})
+	return append(list, model.Diagnostic{Severity: model.Note, Code: version1Code, Summary: version1Note, Help: "Evaluate the model again to update the result."})
 }
 
 // upgrade converts a report from version 1.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strconv"
 
 	"nines/cmd"
 )
@@ -15,9 +16,22 @@ import (
 // folder is set by the linker.
 var folder string
 
+// A terminal stands in for standard output after "env TERMINAL=80" in a script.
+type terminal struct {
+	io.Writer
+	columns int
+}
+
+func (t terminal) TerminalColumns() int { return t.columns }
+
 func main() {
 	var out bytes.Buffer
-	code := cmd.Run(os.Args[1:], os.Stdin, io.MultiWriter(os.Stdout, &out), os.Stderr)
+	stdout := io.MultiWriter(os.Stdout, &out)
+	if columns, _ := strconv.Atoi(os.Getenv("TERMINAL")); columns > 0 {
+		os.Setenv("NO_COLOR", "1")
+		stdout = terminal{Writer: stdout, columns: columns}
+	}
+	code := cmd.Run(os.Args[1:], os.Stdin, stdout, os.Stderr)
 	if bytes.HasPrefix(out.Bytes(), []byte("{")) || bytes.Contains(out.Bytes(), []byte("<testsuites")) {
 		if err := keep(out.Bytes()); err != nil {
 			fmt.Fprintln(os.Stderr, err)

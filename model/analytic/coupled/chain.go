@@ -108,7 +108,7 @@ func newChain(coupled *model.Coupled, symmetry Symmetry, fixedEnds bool, ctx con
 		}
 	}
 	if outcomes > maxShockOutcomes {
-		return nil, fmt.Errorf("%w: a shock or a failure can strike %d parts in more than %d ways", markov.ErrSize, len(c.Parts), maxShockOutcomes)
+		return nil, fmt.Errorf("%w: a shock or a failure can hit %d components in more than %d ways", markov.ErrSize, len(c.Parts), maxShockOutcomes)
 	}
 	c.skipInstantStates(start, 1, func(s model.Joint, _ float64) { c.startName = c.encodeState(s) })
 	return c, nil

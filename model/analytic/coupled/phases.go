@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"nines/model"
 	"nines/model/dist"
@@ -84,6 +83,19 @@ type clockInfo struct {
 	activity, ownerName string
 	owner               int // owners are numbered parts first, then groups, then shocks
 	indexInOwner        int // position among the clocks of its owner that run together
+}
+
+// description names the clock for a note, as in "the repair time of db".
+func (c clockInfo) description() string {
+	switch c.activity {
+	case "failure", "time":
+		return "the time to failure of " + c.ownerName
+	case "switch":
+		return "the failover time of " + c.ownerName
+	case "else":
+		return "the manual failover time of " + c.ownerName
+	}
+	return fmt.Sprintf("the %s time of %s", c.activity, c.ownerName)
 }
 
 func newPhases(c *model.Coupled, fixedEnds bool) phaseLayout {
@@ -185,12 +197,7 @@ func (c *Chain) Approximated() (names []string, lives bool) {
 		if dist.Memoryless(t.law) || c.phases.fit(t.law).exact || t.activity == plannedWork {
 			continue
 		}
-		law := t.law
-		if l, shifted := law.(dist.Shifted); shifted {
-			law = l.Law
-		}
-		family := strings.ToLower(strings.TrimPrefix(fmt.Sprintf("%T", law), "dist."))
-		if name := fmt.Sprintf("%s %s of %s", family, t.activity, t.ownerName); !slices.Contains(names, name) {
+		if name := t.description(); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 		lives = lives || t.activity == "failure" || t.activity == "time"

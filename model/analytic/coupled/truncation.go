@@ -54,7 +54,7 @@ func WithFailures(c *model.Coupled, symmetry Symmetry, most int, opts markov.Opt
 	return chain, err
 }
 
-var errLoadTooHigh = fmt.Errorf("%w, and too much fails too often to leave out any", markov.ErrSize)
+var errLoadTooHigh = fmt.Errorf("%w, and failures are too frequent to ignore any of them", markov.ErrSize)
 
 // On returns a copy of c that has the states and transitions of space, which was derived from its chain; see markov.Chain.Redirect.
 func (c *Chain) On(space *markov.Space[int]) *Chain {

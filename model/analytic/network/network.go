@@ -237,7 +237,7 @@ func (s *sweep) answer(i int, f frontier) Answer {
 		a = s.step(i, f)
 		s.memo[i][key] = a
 		if s.states++; s.states > maxSweepStates {
-			s.err = fmt.Errorf("%w, too many ways in which its nodes may be joined", bdd.ErrNodes)
+			s.err = fmt.Errorf("%w, because its nodes can be connected in too many ways", bdd.ErrNodes)
 		} else if s.states%(1<<11) == 0 && s.err == nil {
 			s.err = s.ctx.Err()
 		}

@@ -70,7 +70,7 @@ func Tails(laws []dist.Law, times []float64) (tails []Tail, err error) {
 		}
 		breaks, end = append(breaks, sums...), end+l.SurvivalQuantile(1e-30)
 		if len(laws) > 1 && len(breaks) > maxBreakpoints {
-			return nil, errors.New("the laws have too many steps to be added up")
+			return nil, errors.New("the recovery times have too many distinct values to be added up")
 		}
 	}
 	tails = make([]Tail, len(times))

@@ -11,7 +11,7 @@ import (
 )
 
 // ErrSpent is the cause of the end of a context whose steps are spent.
-var ErrSpent = errors.New("too much work")
+var ErrSpent = errors.New("the calculation would take too long")
 
 // An account counts the steps of a context and of the contexts derived from it.
 type account struct {

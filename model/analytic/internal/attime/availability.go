@@ -25,7 +25,7 @@ var availabilityMeasures = []model.Measure{model.PointAvailability, model.Interv
 // it records point and interval availability as omitted in the report of t.
 func Applies(s *structure.Structure, t *structure.Target, at float64) bool {
 	if calendarDates(s, t, at) == nil {
-		t.Omit(value.ByCalendar, availabilityMeasures...)
+		t.Omit(model.DependsOnDates, availabilityMeasures...)
 		return false
 	}
 	return true
@@ -128,10 +128,10 @@ func (c *transientSolutions) solveBlocks(t *structure.Target) bool {
 		}
 		switch {
 		case chain == nil || err != nil:
-			t.Omit(value.TooLarge, availabilityMeasures...)
+			t.Omit(model.TooManyStates, availabilityMeasures...)
 			return false
 		case chain.Ageing && !course.Exact:
-			t.Omit(value.Ages, availabilityMeasures...)
+			t.Omit(model.Aging, availabilityMeasures...)
 			return false
 		}
 		c.byChain[chain], c.byBlock[b] = course, course

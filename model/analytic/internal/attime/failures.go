@@ -48,7 +48,7 @@ func Failures(ctx context.Context, sys *model.System, target model.Target, at fl
 	fine := at * meanFailureIntensity(s, t, blocks, renewal.NewSchedule(at, fastest, 1.5, kinks))
 	v, off := model.Value{Measure: model.Failures, At: at, Value: fine, Method: model.Exact}, math.Abs(fine-coarse)
 	if off > 1e-7*fine {
-		v = result.Widened(v, 2*off, "the error of a quadrature is estimated")
+		v = result.Widened(v, 2*off, "the outage rate was integrated numerically over time")
 	}
 	return v, off <= 1e-3*fine && s.M.Err() == nil
 }

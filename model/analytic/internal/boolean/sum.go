@@ -45,7 +45,7 @@ func Sum(ctx context.Context, sys *model.System, targets []model.Target, q resul
 			return nil
 		}
 		if q.Wants(result.FromStart...) && target.HasDynamics(result.FromStart) && !(q.LongRun && target.IsRepaired()) {
-			if target.Omit(value.TooLarge, result.FromStart...); !lastResort {
+			if target.Omit(model.TooManyStates, result.FromStart...); !lastResort {
 				return nil
 			}
 		}
@@ -68,7 +68,7 @@ func addLongRun(ctx context.Context, t *structure.Target, sum *faulttree.Elimina
 	switch t.AddShares(up, up, value.Interval{}); {
 	case !q.Wants(model.Degraded):
 	case optional:
-		t.Omit(value.TooLarge, model.Degraded)
+		t.Omit(model.TooManyStates, model.Degraded)
 	default:
 		t.Add(model.Degraded, value.Interval{}, t.Basis)
 	}

@@ -61,7 +61,7 @@ func NewTally(sys *model.System, t model.Target) *Tally {
 }
 
 func (t *Tally) add(cause model.Event, owner int, share float64) {
-	t.costs.Add(model.Cost{Name: cause.Name, Cause: cause.Cause, Own: owner == t.ownerOfOwnParts, Pos: cause.Pos}, share)
+	t.costs.Add(model.Cost{Name: cause.Name, Cause: cause.Cause, Own: owner == t.ownerOfOwnParts, Pos: cause.Pos, Title: cause.Title}, share)
 }
 
 func (t *Tally) addFailures(part int, share float64) {
@@ -88,7 +88,7 @@ func (t *Tally) AddPart(part int, share float64) {
 // absent instead.
 func (t *Tally) Report(r *result.Report, downtime float64) {
 	if t.Incomplete {
-		r.Omit(value.Undivided, result.Budget)
+		r.Omit(model.Unattributed, result.Budget)
 		return
 	}
 	total := process.Sum(t.costs.Totals)

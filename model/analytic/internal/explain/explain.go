@@ -15,7 +15,6 @@ import (
 	"nines/model/analytic/internal/longrun"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
-	"nines/model/analytic/internal/value"
 	"nines/model/analytic/renewal"
 	"nines/model/bdd"
 )
@@ -62,7 +61,7 @@ func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
 		notes = append(notes, model.Diagnostic{Severity: model.Note, Code: code, Summary: fmt.Sprintf(format, args...), Pos: x.Target.Pos})
 	}
 	if math.IsNaN(x.Down) {
-		note(value.Ages.Code, "no importance or changes of %s, nor how likely its cut sets are: %s", name, value.Ages.Because)
+		note(model.Aging.Code(), "no importance or changes of %s, nor how likely its cut sets are: %s", name, model.Aging.Because())
 	}
 	if only := lists.Filter(x.Importance, func(i model.Importance) bool { return math.IsInf(i.RRW, 1) }); only != nil {
 		note("N211", "no rrw of %s for %s: it would be infinite, nothing else takes it down", result.Names(lists.Map(only, model.Importance.String), "or"), name)

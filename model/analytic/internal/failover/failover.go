@@ -61,7 +61,7 @@ func Replace(ctx context.Context, d *cells.Division, targets []int, limits struc
 		}
 		for p := range f.ownOfStacks.parts {
 			if inStack[p] {
-				return nil, nil, f.refuse(d.Parts[p].Name + " is in another standby of stacks too")
+				return nil, nil, f.refuse(d.Parts[p].Name + " is also part of another standby of services")
 			}
 			inStack[p] = true
 		}
@@ -125,13 +125,13 @@ type stack struct {
 func (f *failover) replace(node int) error {
 	w := *f.node.Waiting
 	if f.node.K > 1 || w.Rate != 1 || w.By != "" {
-		return f.refuse("several stacks are active, some wait cold, or a detector watches them")
+		return f.refuse("it has several active members, cold members or a detector")
 	}
 	if err := f.findCommon(); err != nil {
 		return err
 	}
 	if f.hidesInGroup() {
-		return f.refuse("a failure may be hidden in a standby or quorum of a stack")
+		return f.refuse("a standby or quorum inside one of its members can fail undetected")
 	}
 	stacks, err := f.solveStacks()
 	if err != nil {
@@ -158,13 +158,13 @@ func (f *failover) replace(node int) error {
 	}
 	f.after.Standbys[node] = structure.AddNode(f.after.System, standby)
 	f.after.TakeoverErrors[f.after.Standbys[node]] = tie.rateError
-	whole.Children = []int{f.after.Standbys[node], f.addEquivalentPart(f.node.Name+": not noticed", f.node.Pos, unnoticed.Minus(outside.Spell{Rate: tie.wait.Rate}))}
+	whole.Children = []int{f.after.Standbys[node], f.addEquivalentPart(f.node.Name+model.DetectionSuffix, f.node.Pos, unnoticed.Minus(outside.Spell{Rate: tie.wait.Rate}))}
 	if tie.wait.Share > 0 {
 		whole.Children = append(whole.Children, f.addEquivalentPart(f.node.Name+": all stacks down at once", f.node.Pos, tie.wait))
 	}
 	if partial.Share > 1e-9*(unnoticed.Share+allDown) {
 		if hasUpAt(f.after.System) {
-			return f.refuse("it matters for how many requests its stacks fail")
+			return f.refuse("its members can fail for only a share of requests")
 		}
 		some := model.NewNode(model.Else, f.addEquivalentPart(f.node.Name+": partly down", f.node.Pos, partial), f.addEquivalentPart(f.node.Name, f.node.Pos))
 		some.Covers = model.ProbOf(min(1, max(0, 1-(lost-unnoticed.Share)/partial.Share)))

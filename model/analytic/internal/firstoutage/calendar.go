@@ -36,9 +36,9 @@ const (
 // dividing the work allowance among them.
 func (s *Solver) firstByDates(rest *Target, singleRate float64, ageing [][]dist.Law, allowance int) Outage {
 	factors := rest.seriesSubsystems()
-	b := Outage{Known: true, Why: value.ByCalendar, HasEnd: true, End: value.Exponential(singleRate, s.At), Mean: value.Interval{High: math.Inf(1)}}
+	b := Outage{Known: true, Why: model.DependsOnDates, HasEnd: true, End: value.Exponential(singleRate, s.At), Mean: value.Interval{High: math.Inf(1)}}
 	if len(ageing) == 0 && !method.Off(s.Context)["dates"] {
-		if joint := s.passageByDates(rest, singleRate); joint.Known || len(factors) == 1 && joint.Why != value.Ages {
+		if joint := s.passageByDates(rest, singleRate); joint.Known || len(factors) == 1 && joint.Why != model.Aging {
 			return joint
 		}
 		b.Mean = s.meanByDates(factors, singleRate)
@@ -127,7 +127,7 @@ func (s *Solver) passageByDates(t *Target, rate float64) Outage {
 	}
 	p, err := c.PeriodicPassage(c.period, c.shifts, c.down, rate, []float64{s.At}, c.opts)
 	if err != nil {
-		return Outage{Why: value.ByCalendar}
+		return Outage{Why: model.DependsOnDates}
 	}
 	return Outage{Known: true, Mean: value.Exactly(p.Mean), Never: math.IsInf(p.Mean, 1), HasEnd: true, End: value.Certainly(p.Out[0], p.In[0]), Basis: value.Basis{Phases: c.phases}}
 }
@@ -137,14 +137,14 @@ func (s *Solver) passageByDates(t *Target, rate float64) Outage {
 func (s *Solver) chainByDates(t *Target) (*datedChain, value.Reason) {
 	p, err := s.newProductChain(t, 0)
 	if err != nil {
-		return nil, value.ByCalendar
+		return nil, model.DependsOnDates
 	}
 	each := float64(len(t.Processes) * len(t.Processes)) // the work for one state: a sort after the move of each process
 	p.opts.MaxStates, p.workAllowed = int(min(maxDatedStates, process.MostDated/10/each+1)), math.MaxInt
 	chain := &datedChain{opts: p.opts}
 	for _, c := range p.components {
 		if chain.phases = append(chain.phases, c.Phases...); c.Ageing { // phases misjudge how rarely a young part fails
-			return nil, value.Ages
+			return nil, model.Aging
 		}
 		if c.Dates != nil {
 			chain.works = append(chain.works, c.Dates.Works...)
@@ -154,7 +154,7 @@ func (s *Solver) chainByDates(t *Target) (*datedChain, value.Reason) {
 	chain.period = calendar.Period
 	chain.Space, chain.shifts, err = markov.ExplorePeriodic(p.start(), p.transitions, p.jumps(chain.period), p.opts)
 	if err != nil || process.TooStiff(chain.Chain, 4*chain.period) {
-		return nil, value.ByCalendar
+		return nil, model.DependsOnDates
 	}
 	chain.down = chain.Where(func(name string) bool { return name == stateDown })
 	return chain, value.Present

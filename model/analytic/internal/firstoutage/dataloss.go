@@ -6,7 +6,6 @@ import (
 	"nines/model"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
-	"nines/model/analytic/internal/value"
 	"nines/model/bdd"
 	"nines/model/markov"
 )
@@ -20,7 +19,7 @@ func (r *Reporter) AddDataLoss(report *result.Report, store *model.Store) error 
 	sys := r.Sys.DataView(store)
 	s, err := structure.Build(r.Ctx, sys, sys.Targets, structure.Plan{Limits: r.Limits})
 	if errors.Is(err, markov.ErrSize) {
-		report.Omit(value.TooLarge, DataMeasures...)
+		report.Omit(model.TooManyStates, DataMeasures...)
 		return nil
 	} else if err != nil {
 		return err
@@ -28,7 +27,7 @@ func (r *Reporter) AddDataLoss(report *result.Report, store *model.Store) error 
 	data, t := NewReporter(s, model.Year, 1), s.NewTarget(sys.Targets[0])
 	data.solver.Rare, data.solver.Work = true, r.solver.Work
 	s.FindBlocks(t)
-	o := Outage{Why: value.NeverLost}
+	o := Outage{Why: model.CannotLoseData}
 	if t.Up != bdd.True || t.Truncation != nil {
 		o = data.outage(t, t.Up)
 	}
@@ -37,7 +36,7 @@ func (r *Reporter) AddDataLoss(report *result.Report, store *model.Store) error 
 	} else if o.addTo(report, model.MTTDL, model.Durability, 0); o.HasEnd {
 		report.Add(model.DataLoss, o.End.Down, o.Basis)
 	} else {
-		report.Omit(value.TooLarge, model.DataLoss)
+		report.Omit(model.TooManyStates, model.DataLoss)
 	}
 	return s.M.Err()
 }

@@ -9,7 +9,6 @@ import (
 	"nines/model/analytic/internal/lists"
 
 	"nines/model"
-	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/internal/value"
 	"nines/model/bdd"
@@ -39,11 +38,11 @@ func (r *Reporter) meanOverStaticParts(t *structure.Target) Outage {
 			}
 		}
 		if left = next; len(left.Keys) > mostFunctions {
-			return Outage{Why: value.TooLarge}
+			return Outage{Why: model.TooManyStates}
 		}
 	}
 	r.solver.Waiting += len(left.Keys) - 1
-	mean := Outage{Known: true, Why: value.OverDraws, HasEnd: true, Mean: value.Interval{High: math.Inf(1)}}
+	mean := Outage{Known: true, Why: model.SomeNoRepairTime, HasEnd: true, Mean: value.Interval{High: math.Inf(1)}}
 	for k, up := range left.Keys {
 		o, done := r.outageByFunction[up]
 		if !done {
@@ -68,17 +67,17 @@ func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
 	if len(names) == 0 || !slices.ContainsFunc(t.Deciding, func(b *structure.Block) bool { return !b.IsStatic() && b.IsRepaired() }) {
 		return ""
 	}
-	drawn := result.Names(names, "and")
-	text := fmt.Sprintf("the probability of %s is drawn once, at the start, for the whole time", drawn)
+	drawn := model.JoinNames(names)
+	text := fmt.Sprintf("the model gives no repair time for %s, so each is taken to be up or down for the whole period", drawn)
 	members := findOnDemandGate(r.Sys, t.Target.Node)
 	if members == "" {
-		return fmt.Sprintf("%s; a `repair` time for %s says how long a failure lasts", text, drawn)
+		return text + " (add a typical outage length, such as `repair 1h`)"
 	}
 	name := "on-demand"
 	for k := 2; slices.ContainsFunc(r.Sys.Nodes, func(n model.Node) bool { return n.Name == name }); k++ {
 		name = fmt.Sprint("on-demand-", k)
 	}
-	return fmt.Sprintf("%s; to draw it at each demand write `standby %s { (%s) }` and `%[2]s` in place of `any of (%[3]s)`", text, name, members)
+	return fmt.Sprintf("%s (for a backup that may fail each time it is needed, declare `standby %s { (%s) }` and use `%[2]s` in place of `any of (%[3]s)`)", text, name, members)
 }
 
 // findOnDemandGate searches root and its dependencies for a parallel gate of single parts that has both parts that fail over time and

@@ -157,4 +157,4 @@ func (s *Solver) expectedOutages(t *Target) (count, down float64, known bool) {
 	return count, down, true
 }
 
-const noteByOutages = "bounded by the expected number of outages"
+const noteByOutages = "the solver derived bounds from the expected number of outages"

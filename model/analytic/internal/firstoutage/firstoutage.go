@@ -14,6 +14,7 @@ import (
 
 	"nines/model/analytic/internal/lists"
 
+	"nines/model"
 	"nines/model/analytic/coupled"
 	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/process"
@@ -165,7 +166,7 @@ func (s *Solver) inSeries(parts []*Target, singleRate float64, ageing [][]dist.L
 		_, b := s.boundByStates(parts[0], singleRate, allowance)
 		return b
 	}
-	b := Outage{Known: true, Why: value.Ages, HasEnd: true, End: value.Certainly(1, 0), Never: true}
+	b := Outage{Known: true, Why: model.Aging, HasEnd: true, End: value.Certainly(1, 0), Never: true}
 	var lives []*Lifetime
 	if singleRate > 0 {
 		curve := curveOf(func(t float64) value.Interval { return value.Exactly(math.Exp(-singleRate * t)) })

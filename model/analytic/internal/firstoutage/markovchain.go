@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"nines/model"
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/internal/value"
 	"nines/model/markov"
@@ -17,7 +18,7 @@ func (s *Solver) lifetimeByStates(t *Target, allowance int) (*Lifetime, value.Re
 	case !b.Known:
 		return nil, b.Why
 	case !b.HasEnd:
-		return nil, value.TooLarge
+		return nil, model.TooManyStates
 	}
 	l := &Lifetime{End: b.End, Basis: b.Basis, Better: chain.neededWork, Scale: b.Mean.Best, Endless: b.Never, Fastest: process.Fastest(chain.space.Chain)}
 	decay, err := chain.passage.Decay()
@@ -56,17 +57,17 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 	for _, p := range t.Processes {
 		if c := s.chain(p); c != nil {
 			if c.Ageing {
-				return nil, Outage{Why: value.Ages}
+				return nil, Outage{Why: model.Aging}
 			}
 			phases = append(phases, c.Phases...)
 		}
 	}
 	p, err := s.newProductChain(t, singleRate)
 	if err != nil {
-		return nil, Outage{Why: value.TooLarge}
+		return nil, Outage{Why: model.TooManyStates}
 	}
 	p.workAllowed = allowance
-	best := Outage{Why: value.TooLarge}
+	best := Outage{Why: model.TooManyStates}
 	for limit, singles, last := 1, 0, 0; ; {
 		before := p.workSpent
 		b := p.boundWithin(limit)
@@ -107,7 +108,7 @@ func (p *productChain) boundWithin(limit int) Outage {
 	if err := p.explore(limit); err != nil {
 		return Outage{}
 	}
-	b := Outage{Known: true, Why: value.TooLarge, Basis: value.Basis{Note: noteTruncated}, Never: p.absorbed.mayNeverEnd, Mean: value.Exactly(p.absorbed.mean)}
+	b := Outage{Known: true, Why: model.TooManyStates, Basis: value.Basis{Note: noteTruncated}, Never: p.absorbed.mayNeverEnd, Mean: value.Exactly(p.absorbed.mean)}
 	if p.absorbed.unresolved() > 0 && !math.IsInf(p.absorbed.mean, 1) {
 		b.Mean = p.truncatedMean()
 		b.Mean = value.Bracket(b.Mean.Low, b.Mean.Best, min(b.Mean.High, 1/p.singlePointRate))
@@ -191,4 +192,4 @@ func (p *productChain) regenerationStates() ([]int, bool) {
 	return all, ok
 }
 
-const noteTruncated = "states with many failures at once are bounded"
+const noteTruncated = "states with many simultaneous failures were bounded, not solved"

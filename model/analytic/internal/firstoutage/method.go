@@ -39,9 +39,9 @@ func (s *Solver) methodsFor(t *Target) []Method {
 }
 
 // lifetimeOf tries the methods that apply to t in order, and returns the first lifetime found. If all fail it returns nil and the last
-// reason given, or value.TooLarge if none gave a reason.
+// reason given, or model.TooManyStates if none gave a reason.
 func (s *Solver) lifetimeOf(t *Target, work int) (*Lifetime, value.Reason) {
-	reason := value.TooLarge
+	reason := model.TooManyStates
 	for _, m := range s.methodsFor(t) {
 		l, why := m.lifetime(s, t, work)
 		if l != nil {

@@ -84,9 +84,9 @@ func (o Outage) addTo(r *result.Report, mean, none model.Measure, at float64) {
 		r.Omit(o.Why, mean, none)
 		return
 	case o.Never:
-		r.Omit(value.NeverEnds, mean)
+		r.Omit(model.MayNeverFail, mean)
 	case math.IsInf(o.Mean.Low, 1):
-		r.Omit(value.TooLong, mean)
+		r.Omit(model.TooLong, mean)
 	case math.IsInf(o.Mean.High, 1):
 		r.Omit(o.Why, mean)
 	default:
@@ -95,7 +95,7 @@ func (o Outage) addTo(r *result.Report, mean, none model.Measure, at float64) {
 	if o.HasEnd {
 		r.AddChance(none, at, o.End, o.Basis)
 	} else {
-		r.Omit(value.TooLarge, none)
+		r.Omit(model.TooManyStates, none)
 	}
 }
 
@@ -108,7 +108,7 @@ func (r *Reporter) outage(t *structure.Target, up bdd.Ref) Outage {
 		// limit is passed no earlier than after an exponential time, and is taken as an outage. The two events are positively correlated, so
 		// the probability of neither is at least the product.
 		if o.Never {
-			o.Never, o.Why, o.Mean = false, value.TooLarge, value.Interval{Low: 1 / cut.Entered, Best: math.Inf(1), High: math.Inf(1)}
+			o.Never, o.Why, o.Mean = false, model.TooManyStates, value.Interval{Low: 1 / cut.Entered, Best: math.Inf(1), High: math.Inf(1)}
 		}
 		within := value.Exponential(cut.Entered, r.solver.At)
 		o.Mean.Low *= 1 - cut.Share // nothing fails past the limit, so that time does not count
@@ -139,7 +139,7 @@ func (r *Reporter) solve(t *structure.Target, up bdd.Ref) Outage {
 	blocks, allowance := r.Support(up), min(int(workPerTarget*float64(r.StatesUntilOutage())), r.solver.Work/max(r.solver.Waiting+1, 1))
 	price := workPerNode * (len(blocks) + r.M.Size(up)) // of converting the diagram
 	if price > allowance {
-		return Outage{Why: value.TooLarge}
+		return Outage{Why: model.TooManyStates}
 	}
 	r.solver.Work -= price
 	return r.solver.First(r.toProcessFunction(up, blocks, t.Target.Node), allowance)

@@ -33,10 +33,10 @@ func (l *Solution) boundByRepairShare(t *structure.Target, ageing []*structure.G
 		}
 		repairing += share
 	}
-	t.Omit(value.Ages, result.Budget)
+	t.Omit(model.Aging, result.Budget)
 	if repairing > coupled.MostLoad {
-		t.Omit(value.Ages, result.OfOutages...)
-		t.Omit(value.Ages, model.Availability, model.Unavailability, model.Nines, model.TimeUp, model.WrongShare, model.Degraded, model.CompleteOutages)
+		t.Omit(model.Aging, result.OfOutages...)
+		t.Omit(model.Aging, model.Availability, model.Unavailability, model.Nines, model.TimeUp, model.WrongShare, model.Degraded, model.CompleteOutages)
 		return
 	}
 	groups := lists.Map(ageing, func(g *structure.Group) *structure.Block { return g.Block })
@@ -54,10 +54,10 @@ func (l *Solution) boundByRepairShare(t *structure.Target, ageing []*structure.G
 		up.Best = up.Low
 		return value.Chance{Up: up, Down: worst(p.Q)}
 	}
-	t.Basis = value.Basis{Note: "bounded by how much of the time something is recovered"}
+	t.Basis = value.Basis{Note: "components that age also interact, so the solver only bounded the effect of their repairs"}
 	if t.AddShares(bounds(t.Right), bounds(t.Up), bounds(t.Wrong.Not()).Down); l.Request.Wants(model.Degraded) {
 		t.Add(model.Degraded, worst(operational.Diff(t.Up, t.Full)), t.Basis)
 	}
 	t.Down = 0 // a bound cannot be divided among causes
-	t.Omit(value.Ages, append(slices.Clip(result.OfOutages), model.CompleteOutages)...)
+	t.Omit(model.Aging, append(slices.Clip(result.OfOutages), model.CompleteOutages)...)
 }

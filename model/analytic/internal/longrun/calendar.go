@@ -80,7 +80,7 @@ func (l *Solution) buildPeriodQuadrature(of *Situation) error {
 	breaks := process.WithRecoveries(dates, calendar.Period, fastest, ratio)
 	schedule, err := renewal.Refined(calendar.Period, fastest, ratio, breaks, func(s renewal.Schedule) (_ [][]model.Prob, err error) {
 		if len(s.Times)*states > mostProbabilities {
-			return nil, fmt.Errorf("%w: %d dates for %d groups of parts", markov.ErrWork, len(dates), len(of.Blocks))
+			return nil, fmt.Errorf("%w (%d scheduled dates for %d groups of components)", markov.ErrWork, len(dates), len(of.Blocks))
 		}
 		if of.Scenarios, err = l.scenariosAt(of.Blocks, s.Times); err != nil {
 			return nil, err

@@ -30,7 +30,7 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 	tolerance := 1e-10 // what merging two scenarios may add to a probability
 	for _, t := range open {
 		if len(l.datedBlocks(t.Up, t.Right)) > 1 { // they would need scenarios of their own
-			return nil, fmt.Errorf("%w: dates beside groups in the same domains", markov.ErrWork)
+			return nil, fmt.Errorf("%w (scheduled dates are combined with groups that share failure domains)", markov.ErrWork)
 		}
 		if down := l.Weights.Prob(t.Right).Q; down > 0 {
 			tolerance = max(1e-15, min(tolerance, 1e-5*down))

@@ -16,7 +16,7 @@ import (
 // The error of figures from cells is estimated, not bounded. Each image has a relative error, which counts for the share of a figure that
 // is due to the cells of the image.
 
-const estimateNote = "estimated: what interacts in time is worked out in parts"
+const estimateNote = "interacting components were solved separately and combined"
 
 // Relative errors.
 const (
@@ -154,9 +154,9 @@ func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
 	if t.Vague || !known && period > 0 {
 		rate = math.Inf(1)
 	}
-	why, errs := value.TooLarge, map[model.Measure]float64{model.MTTF: rate, model.Reliability: rate + period/at, model.IntervalAvailability: share, model.PointAvailability: share}
+	why, errs := model.TooManyStates, map[model.Measure]float64{model.MTTF: rate, model.Reliability: rate + period/at, model.IntervalAvailability: share, model.PointAvailability: share}
 	if period > 0 {
-		why, errs[model.PointAvailability] = value.ByCalendar, math.Inf(1)
+		why, errs[model.PointAvailability] = model.DependsOnDates, math.Inf(1)
 	}
 	for i := range t.Values {
 		if by := errs[t.Values[i].Measure]; by > 0 {

@@ -17,7 +17,7 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 		l.FindBlocks(t)
 	}
 	phases, ageing := l.Phases(t)
-	t.Basis = value.Basis{Note: "several things change on one date, in too many ways to follow", Phases: phases}
+	t.Basis = value.Basis{Note: "too many scheduled events fall on the same date to follow each combination", Phases: phases}
 	switch {
 	case l.Division != nil:
 		t.Basis.Note, t.Basis.Estimated = estimateNote, true
@@ -59,7 +59,7 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	}
 	if t.Vague {
 		t.Remove(model.TimeUp)
-		t.Omit(value.TooLarge, slices.Concat(result.OfOutages, []model.Measure{model.TimeUp, model.CompleteOutages})...)
+		t.Omit(model.TooManyStates, slices.Concat(result.OfOutages, []model.Measure{model.TimeUp, model.CompleteOutages})...)
 	} else if t.Counted {
 		t.AddOutages(frequency(x.Outages, x.withinTruncation.Outages), frequency(x.Complete, x.withinTruncation.Complete), up)
 	}

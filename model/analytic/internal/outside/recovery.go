@@ -24,7 +24,7 @@ import (
 //	∫ -L'(s) (Q(t-s) - Q(t)) ds to L(t), and ∫ L'(s) Q'(t-s) ds to the frequency, for s from 0 to t.
 
 // Prolonged is the note on figures whose error comes from new failures that prolong an outage.
-const Prolonged = "how long outages that overlap last is estimated"
+const Prolonged = "a second failure can prolong an outage, and that effect is not calculated exactly"
 
 // A Remainder describes the outages that last longer than a given time, counting only their part after that time.
 type Remainder struct {

@@ -86,7 +86,7 @@ func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale floa
 			})
 		}
 		if pairs <= 0 {
-			return nil, nil, fmt.Errorf("%w: %d pairs of functions", markov.ErrWork, structure.MostPairs)
+			return nil, nil, fmt.Errorf("%w (over %d combinations of earlier and later states)", markov.ErrWork, structure.MostPairs)
 		}
 	}
 	return down, rough, l.Ctx.Err()

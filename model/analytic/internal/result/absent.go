@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"nines/model/analytic/internal/lists"
 
@@ -13,14 +12,13 @@ import (
 )
 
 // NoAnswer is the diagnostic code for a target that has no figures at all because its evaluation hit a limit or was stopped.
-const NoAnswer = "N218"
+const NoAnswer = model.NoAnswerCode
 
 // An absentMeasures lists the measures that a target lacks for one reason.
 type absentMeasures struct {
 	why      value.Reason
 	measures []model.Measure
 	subject  string // the part that is to blame, where the reason names one
-	remark   string // see Report.Remark
 }
 
 // Omit notes that measures are absent.
@@ -57,48 +55,34 @@ func (r *Report) Has(m model.Measure) bool {
 
 // Unanswered returns the report on a target whose evaluation ended with an error.
 func Unanswered(t model.Target, err error) *Report {
-	why, subject := value.Reason{Code: NoAnswer, Because: "%s", Open: true}, err.Error()
+	r := New(t)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		subject = "the time was over"
+		r.OmitFor("the time limit was reached", model.Stopped, model.Measures()...)
 	case errors.Is(err, context.Canceled):
-		subject = "interrupted"
+		r.OmitFor("the calculation was interrupted", model.Stopped, model.Measures()...)
 	default:
-		why.Help = "`nines simulate` has no such limit, and `--max-nodes` and `--max-states` allow more"
+		r.OmitFor(err.Error(), model.LimitReached, model.Measures()...)
 	}
-	r := New(t)
-	r.OmitFor(subject, why, model.Measures()...)
 	return r
 }
 
-// Notes appends to each report's Absent field which measures are absent and why. It also returns this as diagnostics. Targets that lack the same
-// measures for the same reason share one diagnostic.
-func Notes(reports []*Report) []model.Diagnostic {
-	type sentence struct{ what, because string }
-	var sentences value.Sums[sentence]
-	var notes []model.Diagnostic
-	var names [][]string
+// Notes records in each report's Absent field which measures are absent and why, and returns the same as diagnostics.
+// The targets of the reports are targets of sys.
+func Notes(sys *model.System, reports []*Report) []model.Diagnostic {
+	var results []model.Result
 	for _, r := range reports {
 		for _, g := range r.absent {
-			because, help := strings.ReplaceAll(g.why.Because, "%s", g.subject), strings.ReplaceAll(g.why.Help, "%s", g.subject)
-			absence := model.Absence{
-				Measures: g.measures, Why: strings.Join(slices.DeleteFunc([]string{because, help, g.remark}, func(s string) bool { return s == "" }), "; "),
-				Infinite: g.why == value.NeverEnds || g.why == value.TooLong, Limit: g.why.Code == NoAnswer, Open: g.why.Open,
+			var subjects []string
+			switch {
+			case g.why == model.NoRepairTime || g.why == model.SomeNoRepairTime:
+				subjects = sys.WithoutRepairTime(r.Target)
+			case g.subject != "":
+				subjects = []string{g.subject}
 			}
-			r.Absent = append(r.Absent, absence)
-			what := List(g.measures, "or")
-			if absence.Limit {
-				what = "answer"
-			}
-			i := sentences.Add(sentence{what, because}, 0)
-			if i == len(notes) {
-				notes, names = append(notes, model.Diagnostic{Severity: model.Note, Code: g.why.Code, Pos: r.Target.Pos, Help: help}), append(names, nil)
-			}
-			names[i] = append(names[i], r.Target.Name)
+			r.Absent = append(r.Absent, g.why.Absence(g.measures, subjects...))
 		}
+		results = append(results, r.Result)
 	}
-	for i, s := range sentences.Keys {
-		notes[i].Summary = "no " + s.what + " for " + Names(names[i], "and") + ": " + s.because
-	}
-	return notes
+	return model.AbsenceDiagnostics(results)
 }

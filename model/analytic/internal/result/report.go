@@ -4,7 +4,6 @@ package result
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"nines/model/analytic/internal/lists"
 
@@ -19,7 +18,7 @@ var (
 )
 
 // Budget is a pseudo-measure. It names the division of down time among causes in notes on what is absent.
-const Budget model.Measure = "down time budget"
+const Budget = model.CausesOfDowntime
 
 // A Request says which figures are wanted.
 type Request struct {
@@ -99,12 +98,13 @@ const wideRelativeGap = 0.1
 func markApproximate(v model.Value, basis value.Basis) model.Value {
 	note := basis.Leaves
 	if len(basis.Phases) > 0 {
-		note = "exponential phases stand for " + Names(lists.Unique(basis.Phases), "and")
+		note = "the solver used a similar probability distribution for " + model.JoinNames(lists.Unique(basis.Phases))
 	}
 	switch c := v.Complement; {
 	case note == "":
 	case v.Bounded && (v.High-v.Low > wideRelativeGap*v.High || c.High-c.Low > wideRelativeGap*c.High):
-		v.Note += "; " + note
+		v.Note += ", and " + note
+		v.Simplified = true
 	default:
 		v.Method, v.Bounded, v.Low, v.High, v.Note = model.Approximate, false, 0, 0, note
 	}
@@ -120,7 +120,7 @@ func (r *Report) AddShares(right, up value.Chance, wrong value.Interval) {
 	if right.Down.Low > 0 {
 		r.Add(model.Nines, value.Bracket(nines(right.Down.High, right.Up.Low), nines(r.Down, right.Up.Best), nines(right.Down.Low, right.Up.High)), r.Basis)
 	} else {
-		r.Omit(r.whyInfinite(right.Down, value.NeverDown), model.Nines)
+		r.Omit(r.whyInfinite(right.Down, model.CannotFail), model.Nines)
 	}
 	r.AddChance(model.TimeUp, 0, up, r.Basis)
 	if wrong.High > 0 {
@@ -144,13 +144,13 @@ func (r *Report) AddOutages(rate, complete value.Interval, up value.Chance) {
 	r.Add(model.CompleteOutages, complete.Times(value.Exactly(model.Year)), r.Basis)
 	switch meanTimes := OfOutages[1:]; {
 	case r.Drawn:
-		r.Omit(value.OverDraws, meanTimes...)
+		r.Omit(model.SomeNoRepairTime, meanTimes...)
 	case rate.Low > 0:
 		r.Add(model.MTBF, value.Exactly(1).Over(rate), r.Basis)
 		r.Add(model.MeanOutage, up.Down.Over(rate), r.Basis)
 		r.Add(model.MeanUp, up.Up.Over(rate), r.Basis)
 	default:
-		r.Omit(r.whyInfinite(rate, value.NoOutages), meanTimes...)
+		r.Omit(r.whyInfinite(rate, model.NoRecurrence), meanTimes...)
 	}
 }
 
@@ -159,23 +159,22 @@ func (r *Report) AddOutages(rate, complete value.Interval, up value.Chance) {
 func (r *Report) whyInfinite(x value.Interval, never value.Reason) value.Reason {
 	switch {
 	case x.High > 0:
-		return value.TooLarge
+		return model.TooManyStates
 	case r.Down == 0 && r.CanFail: // underflow
-		return value.TooRare
+		return model.TooRare
 	}
 	return never
 }
 
-// Remark adds text to the note of each measure in of, whether the measure is known or absent.
-func (r *Report) Remark(text string, of ...model.Measure) {
+// Remark adds a clause to the note of each known measure in of.
+func (r *Report) Remark(clause string, of ...model.Measure) {
 	for i := range r.Values {
-		if v := &r.Values[i]; slices.Contains(of, v.Measure) {
-			v.Note = strings.TrimPrefix(v.Note+"; "+text, "; ")
-		}
-	}
-	for i := range r.absent {
-		if g := &r.absent[i]; slices.ContainsFunc(g.measures, isOneOf(of)) {
-			g.remark = text
+		switch v := &r.Values[i]; {
+		case !slices.Contains(of, v.Measure):
+		case v.Note == "":
+			v.Note = clause
+		default:
+			v.Note += ", and " + clause
 		}
 	}
 }
@@ -202,8 +201,7 @@ func (r *Report) Adopt(from *Report, measures ...model.Measure) {
 		}
 		for _, g := range from.absent {
 			if slices.Contains(g.measures, m) {
-				own := r.omit(g.why, m)
-				own.subject, own.remark = g.subject, g.remark
+				r.omit(g.why, m).subject = g.subject
 			}
 		}
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // ErrDeploys means that too many bad deploys of a service are live at once to follow their number.
-var ErrDeploys = errors.New("too many bad deploys live at once")
+var ErrDeploys = errors.New("too many bad deploys are live at the same time")
 
 // addDeployVariables creates the block that counts the live bad deploys of the service at node. It also creates the coins that decide
 // whether a bad deploy or an overload fails a request, and sets s.Admitted[node] and s.badDeploy[node].
@@ -65,7 +65,7 @@ func liveDeployDistribution(d *model.Deploys, lowest float64) (pi []float64, spa
 		return []float64{math.Exp(-mean), -math.Expm1(-mean)}, []model.Prob{{P: 1}, SparedBySome(mean, hits)}, nil
 	}
 	if mean > process.MostMean {
-		return nil, nil, fmt.Errorf("%w: %.3g on average, expected at most %g beside an `up at`", ErrDeploys, mean, process.MostMean)
+		return nil, nil, fmt.Errorf("%w (%.3g on average, and the limit with `up at` is %g)", ErrDeploys, mean, process.MostMean)
 	}
 	weight, chance, tiny := 1.0, model.Prob{P: 1}, 0.0
 	for len(pi) < process.MostLive && (float64(len(pi)) <= mean || weight > tiny && weight >= 1e-300) {

@@ -35,7 +35,7 @@ func (l Limits) StatesOfGroup() int { return cmp.Or(l.MaxStates, defaultMaxGroup
 func (l Limits) StatesUntilOutage() int { return cmp.Or(l.MaxStates, 2_000_000) }
 
 // ErrLarge means that the parts which interact in time have too many states.
-var ErrLarge = fmt.Errorf("%w of parts that interact", markov.ErrSize)
+var ErrLarge = fmt.Errorf("%w among components that interact", markov.ErrSize)
 
 // A notApplicable is an error that says why no method applies to a target. It matches markov.ErrSize, since callers handle both in the same way.
 type notApplicable string

@@ -8,7 +8,6 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/result"
-	"nines/model/analytic/internal/value"
 	"nines/model/bdd"
 	"nines/model/markov"
 )
@@ -71,8 +70,7 @@ func (t *Target) HasDynamics(measures []model.Measure) bool {
 	if !t.IsStatic() {
 		return true
 	}
-	first := t.Affecting[slices.IndexFunc(t.Affecting, (*Block).IsDrawn)]
-	t.OmitFor(first.Member().definition.Name, value.NoDynamics, measures...)
+	t.Omit(model.NoRepairTime, measures...)
 	return false
 }
 
@@ -115,7 +113,7 @@ func (s *Structure) Neglected(t *Target) string {
 		}
 		for k, m := range s.Sys.Maintenances {
 			if !m.Inspects && !slices.Contains(b.Group.Maintenances, k) {
-				return "planned work on other things may come first and put off its rounds, which is left out"
+				return "the solver ignores that maintenance can be delayed by maintenance on other components"
 			}
 		}
 	}

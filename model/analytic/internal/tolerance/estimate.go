@@ -63,7 +63,7 @@ func (t *Target) AddErrors(r *result.Report, worst model.Result) {
 			_, ofRate := errorOf(model.Outages)
 			by = v.Value * (ofTime + ofRate)
 		case table == model.FromNew:
-			note = "outages that are not tolerated are taken to come as in the long run"
+			note = "outages that outlast `tolerates` are assumed to occur at their long-run rate from the start"
 			switch missed := 2 * (early.Rate + clustered*cmp.Or(v.At, v.Value)); v.Measure { // outages until then
 			case model.MTTF, model.Reliability:
 				by += missed * v.Value

@@ -1,0 +1,70 @@
+package quantity
+
+import (
+	"math"
+
+	"nines/model"
+)
+
+// A notation is a way to write times. Tables of services are compact. Sentences write "min" for minutes alone, because
+// "2.8 m" reads as meters, and "13.9 million y" for "1.39e7 y".
+type notation uint8
+
+const (
+	inTables notation = iota
+	inProse
+)
+
+// InProse writes a value as Shown does, but for a sentence.
+func InProse(v model.Value) string { return inProse.write(v).text }
+
+// ProseDuration writes a time in seconds as Duration does, but for a sentence.
+func ProseDuration(seconds float64) string { return inProse.duration(seconds) }
+
+// RoughDuration writes a time in seconds with two significant digits and ApproxSign, as in "≈ 24 min".
+func RoughDuration(seconds float64) string {
+	name, unit := inProse.timeUnit(seconds)
+	return Approx(Significant(seconds/unit, minDigits) + " " + name)
+}
+
+// longUnits are the multiples of a year that sentences use, each with the number of years from which it applies.
+var longUnits = [...]struct {
+	name        string
+	years, from float64
+}{
+	{"billion y", 1e9, 0.9995e9},
+	{"million y", 1e6, 0.9995e6},
+	{"thousand y", 1e3, 0.9995e5},
+}
+
+// maxYearsInWords is the number of years from which sentences use an exponent too.
+const maxYearsInWords = 1e12
+
+func (n notation) timeUnit(seconds float64) (name string, unit float64) {
+	name, unit = TimeUnit(seconds)
+	if n == inTables {
+		return name, unit
+	}
+	if unit == 60 {
+		return "min", unit
+	}
+	years := math.Abs(seconds) / model.Year
+	for _, u := range longUnits {
+		if years >= u.from && years < maxYearsInWords {
+			return u.name, u.years * model.Year
+		}
+	}
+	return name, unit
+}
+
+func (n notation) duration(seconds float64) string {
+	name, unit := n.timeUnit(seconds)
+	count := seconds / unit
+	switch {
+	case n == inProse && unit > model.Year:
+		return Number(count) + " " + name
+	case n == inProse && unit == 60 && Same(count, math.Round(count)) && math.Round(count) < 60:
+		return Short(math.Round(count)) + " " + name
+	}
+	return Duration(seconds)
+}

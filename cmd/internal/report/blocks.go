@@ -1,0 +1,209 @@
+package report
+
+import (
+	"fmt"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/model"
+)
+
+// A blockKind says how a block of a document is laid out. Most blocks are tables.
+type blockKind uint8
+
+const (
+	tableKind    blockKind = iota
+	inlineKind             // a table whose caption takes the place of the first heading, with short bars
+	listKind               // each row is a label followed by phrases; a row without a label continues the one above
+	verdictsKind           // a caption and requirements
+	notesKind              // notes with their codes
+	legendKind             // one more line of the header
+	nextKind               // the next step
+)
+
+// inlineBar is the length in columns of the longest bar in a block of inlineKind.
+const inlineBar = 20
+
+// legendBlock returns a line that continues the header. It must be the first block. It is empty if text is.
+func legendBlock(text string) table {
+	if text == "" {
+		return table{}
+	}
+	return table{kind: legendKind, after: []string{text}}
+}
+
+// notesBlock returns a block with the first limit notes and a count of the others. A limit of 0 shows all of them.
+func notesBlock(notes []model.Diagnostic, limit int) table {
+	if len(notes) == 0 {
+		return table{}
+	}
+	t := table{kind: notesKind, notes: notes}
+	if more := len(notes) - limit; limit > 0 && more > 0 {
+		t.notes = notes[:limit]
+		t.after = []string{plural(more, "1 more note: see --all", "%d more notes: see --all")}
+	}
+	return t
+}
+
+// nextBlock returns the last line of an output, which suggests what to run next.
+func nextBlock(text string) table { return table{kind: nextKind, after: []string{"Next: " + text}} }
+
+// blockText writes a block of any kind for a terminal.
+func (t table) blockText(b *strings.Builder, style Style) {
+	switch t.kind {
+	case tableKind:
+		t.text(b, style)
+	case inlineKind:
+		t.inlineText(b, style)
+	case listKind:
+		t.listText(b, style)
+	case verdictsKind:
+		b.WriteString("\n")
+		style.caption(b, t.caption)
+		style.requirements(b, margin, margin+"    ", t.verdicts)
+		for _, text := range t.after {
+			style.paragraph(b, margin, text, style.dim)
+		}
+	case notesKind:
+		b.WriteString("\n")
+		for _, note := range t.notes {
+			style.noteText(b, note)
+		}
+		for _, text := range t.after {
+			style.paragraph(b, " ", text, style.dim)
+		}
+	case legendKind:
+		style.paragraph(b, "", t.after[0], style.dim)
+	case nextKind:
+		b.WriteString("\n")
+		style.paragraph(b, " ", t.after[0], style.dim)
+	}
+}
+
+// inlineText writes a table whose caption shares a line with the headings of the other columns.
+func (t table) inlineText(b *strings.Builder, style Style) {
+	const indent = "  "
+	flat := table{head: append([]string{strings.Join(t.caption, " ")}, t.head[1:]...), align: t.align}
+	for _, row := range t.rows {
+		flat.rows = append(flat.rows, append([]string{indent + row[0]}, row[1:]...))
+	}
+	room := style.width - 1
+	flat, widths := flat.fitted(room)
+	b.WriteString("\n")
+	for i, line := range flat.lines(flat.head, widths) {
+		if rest, isFirst := strings.CutPrefix(line, flat.head[0]); isFirst && i == 0 {
+			line = style.title.Render(flat.head[0]) + style.head.Render(rest)
+		}
+		fmt.Fprintf(b, " %s\n", line)
+	}
+	start := lineWidth(widths) + gap
+	for i, row := range flat.rows {
+		for k, line := range flat.lines(row, widths) {
+			if length := min(inlineBar, room-start); k == 0 && t.bars != nil && t.bars[i] > 0 && length > 0 {
+				line = padRight(line, start) + style.own.Render(bar(t.bars[i], length))
+			}
+			fmt.Fprintf(b, " %s\n", line)
+		}
+	}
+	for _, text := range t.after {
+		style.paragraph(b, margin, text, style.dim)
+	}
+}
+
+// listText writes a caption, and below it labels with their phrases beside them.
+func (t table) listText(b *strings.Builder, style Style) {
+	b.WriteString("\n")
+	style.caption(b, t.caption)
+	column := 0
+	for _, row := range t.rows {
+		column = max(column, textWidth(row[0])+gap)
+	}
+	for _, row := range t.rows {
+		label := row[0]
+		color := style.text
+		if label == "" {
+			color = style.dim
+		}
+		for _, line := range fillPhrases(row[1:], style.width-len(margin)-column) {
+			fmt.Fprintf(b, "%s%s%s\n", margin, padRight(label, column), color.Render(line))
+			label = ""
+		}
+	}
+}
+
+// caption writes the first line of a block, and indents its continuation.
+func (l Style) caption(b *strings.Builder, phrases []string) {
+	lines := fillPhrases(phrases, l.width-1)
+	if len(lines) > 1 {
+		lines = fillPhrases(phrases, l.width-len(margin))
+	}
+	lead := " "
+	for _, line := range lines {
+		fmt.Fprintf(b, "%s%s\n", lead, l.title.Render(line))
+		lead = margin
+	}
+}
+
+// fillPhrases joins phrases into lines of at most width columns. It breaks a phrase only if it is wider than a line.
+func fillPhrases(phrases []string, width int) []string {
+	var pieces []string
+	for _, phrase := range phrases {
+		if textWidth(phrase) > width {
+			pieces = append(pieces, strings.Fields(phrase)...)
+		} else {
+			pieces = append(pieces, phrase)
+		}
+	}
+	return fill(pieces, " ", width)
+}
+
+// noteLead returns what a note starts with, such as "note[N201]:".
+func noteLead(note model.Diagnostic) string {
+	if note.Code == "" {
+		return "note:"
+	}
+	return "note[" + chart.Clean(note.Code) + "]:"
+}
+
+// noteText writes a note with its code, and then its action on a line of its own.
+func (l Style) noteText(b *strings.Builder, note model.Diagnostic) {
+	lead := noteLead(note)
+	for i, line := range wrap(lead+" "+chart.Clean(note.Summary), l.width-len(margin)) {
+		if i == 0 {
+			fmt.Fprintf(b, " %s%s\n", l.note.Render(lead), line[len(lead):])
+		} else {
+			fmt.Fprintf(b, "%s%s\n", margin, line)
+		}
+	}
+	if note.Help != "" {
+		l.paragraph(b, margin, chart.Clean(note.Help), l.text)
+	}
+}
+
+// blockMarkdown writes a block of any kind as Markdown.
+func (t table) blockMarkdown(b *strings.Builder) {
+	switch t.kind {
+	case listKind:
+		fmt.Fprintf(b, "\n**%s**\n", escape(strings.Join(t.caption, " ")))
+		for _, row := range t.rows {
+			if row[0] != "" {
+				fmt.Fprintf(b, "\n- %s:", escape(row[0]))
+			}
+			fmt.Fprintf(b, " %s", escape(strings.Join(row[1:], " ")))
+		}
+		b.WriteString("\n")
+	case verdictsKind:
+		fmt.Fprintf(b, "\n**%s**\n", escape(strings.Join(t.caption, " ")))
+		markdownRequirements(b, "Result", t.verdicts)
+		table{after: t.after}.markdown(b)
+	case notesKind:
+		b.WriteString("\n")
+		for _, note := range t.notes {
+			fmt.Fprintf(b, "- %s\n", escape(noteLead(note)+" "+note.Summary+" "+note.Help))
+		}
+		table{after: t.after}.markdown(b)
+	case nextKind: // a reader of Markdown is not at a command line
+	default:
+		t.markdown(b)
+	}
+}

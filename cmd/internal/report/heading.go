@@ -1,0 +1,116 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
+)
+
+// heading returns the header of an output in which some values are shown. about names the input and says how exact
+// the values are. It mentions only the marks that appear. legend explains the mark of simulated values, and is "" if
+// there are none. Set approximate if something other than the values carries the mark of an approximation.
+func (r *Report) heading(shown []summary.Shown, approximate bool) (about []string, legend string) {
+	var exact, bounded bool
+	var simulated []summary.Shown
+	for _, v := range shown {
+		switch form := quantity.FormOf(v.Value); {
+		case form == quantity.Simulated:
+			simulated = append(simulated, v)
+		case form.IsApproximate():
+			approximate = true
+		case form.IsBound():
+			bounded = true
+		case form == quantity.Plain:
+			exact = true
+		}
+	}
+	s := r.resultSimulation()
+	if s != nil && (r.Command == "simulate" || len(simulated) > 0 && !exact && !approximate && !bounded) {
+		words := fmt.Sprintf("simulated, %s, seed %d", plural(s.Runs, "1 run", "%d runs"), s.Seed)
+		return append(r.words(), words), intervalLegend(s.Confidence)
+	}
+	var marks []string
+	if approximate {
+		marks = append(marks, quantity.ApproxSign)
+	}
+	if len(simulated) > 0 {
+		marks = append(marks, quantity.SimulatedSign)
+		legend = r.simulationLegend(simulated)
+	}
+	if bounded {
+		marks = append(marks, "<", ">")
+	}
+	how := "exact for these inputs"
+	switch {
+	case exact && len(marks) > 0:
+		how += ", except where marked " + joinOr(marks)
+	case approximate:
+		how = "approximate"
+	case bounded:
+		how = "bounds only"
+	case len(simulated) > 0:
+		how = "simulated"
+	case !exact && len(r.Results) > 0:
+		how = "no results"
+	}
+	return append(r.words(), how), legend
+}
+
+func intervalLegend(level float64) string {
+	return quantity.SimulatedSign + " is a " + confidence(level) + " confidence interval"
+}
+
+// simulationLegend explains the mark of simulated values among calculated ones.
+func (r *Report) simulationLegend(simulated []summary.Shown) string {
+	first := simulated[0]
+	runs := first.Runs
+	var seed uint64
+	if s := r.resultSimulation(); s != nil {
+		runs = s.Runs
+		seed = s.Seed
+	} else if res := r.ResultOf(first.Service); res != nil && res.SimulatedMTTF != nil {
+		seed = res.SimulatedMTTF.Seed
+	}
+	return fmt.Sprintf("%s (simulated, %s, seed %d)", intervalLegend(first.Confidence), plural(runs, "1 run", "%d runs"), seed)
+}
+
+func joinOr(words []string) string {
+	last := len(words) - 1
+	if last == 0 {
+		return words[0]
+	}
+	return lists.Join(words[:last], last) + " or " + words[last]
+}
+
+func confidence(p float64) string { return strconv.FormatFloat(100*p, 'g', 6, 64) + " %" }
+
+// headline returns the header for the complete tables of r, as pieces to join with " · ".
+func (r *Report) headline() []string {
+	about, legend := r.heading(r.tabulated(), false)
+	if legend != "" {
+		about = append(about, legend)
+	}
+	return about
+}
+
+// tabulated returns the values in the complete tables of r.
+func (r *Report) tabulated() []summary.Shown {
+	return r.valuesIn(r.informativeColumns(slices.Concat(r.columnGroups()...)))
+}
+
+// caveat says that a simulation ended before it reached its goal. It is "" if it did not.
+func (r *Report) caveat() string {
+	switch s := r.resultSimulation(); {
+	case s == nil:
+		return ""
+	case s.Partial:
+		return "PARTIAL: interrupted"
+	case s.Unfinished != "":
+		return "UNFINISHED: " + s.Unfinished
+	}
+	return ""
+}

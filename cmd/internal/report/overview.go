@@ -1,0 +1,314 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
+	"nines/model"
+)
+
+// A headlineService is a service that the summary is about, with the facts that are needed to word its results.
+type headlineService struct {
+	Name         string   `json:"name"`
+	UpAt         float64  `json:"up_at,omitempty" schema:"probability"` // share of requests that must succeed for it to count as up
+	ServiceHours bool     `json:"service_hours,omitempty"`              // only the time within its hours counts
+	RandomErrors bool     `json:"random_errors,omitempty"`              // some requests fail even when every component is up
+	Repaired     bool     `json:"repaired,omitempty"`                   // it depends on a component that is repaired
+	Unrepaired   bool     `json:"unrepaired,omitempty"`                 // it depends on a component that is never repaired
+	NoRepairTime []string `json:"no_repair_time,omitempty"`             // its components that have an availability but no repair time
+	Currency     string   `json:"currency,omitempty"`
+}
+
+// SetHeadline records which results the summary is about: those that are selected by name, or else those that
+// summary.Choose picks. Call it after SetResults. A report without a headline is written as complete tables.
+func (r *Report) SetHeadline(selected []string) {
+	chosen := summary.Choose(r.System, selected)
+	r.Headline = nil
+	for _, t := range r.System.Targets {
+		if t.Over > 0 || t.Kind == "store" {
+			if res := r.ResultOf(t.Name); res != nil {
+				res.ViewOf = summary.ViewOf(r.System, t)
+			}
+		}
+		if !slices.Contains(chosen, t.Name) || r.ResultOf(t.Name) == nil {
+			continue
+		}
+		f := summary.FactsOf(r.System, t)
+		r.Headline = append(r.Headline, headlineService{
+			Name:         t.Name,
+			UpAt:         f.UpAt,
+			ServiceHours: f.ServiceHours,
+			RandomErrors: f.RandomErrors,
+			Repaired:     f.Repaired,
+			Unrepaired:   f.Unrepaired,
+			NoRepairTime: f.NoRepairTime,
+			Currency:     f.Currency,
+		})
+	}
+	r.Mission = r.System.Mission != model.Year
+	r.UncertainParams = summary.UncertainParams(r.System)
+}
+
+// headlineServices returns the services that the summary is about.
+func (r *Report) headlineServices() []summary.Service {
+	var services []summary.Service
+	for _, h := range r.Headline {
+		facts := summary.Facts{
+			UpAt:         h.UpAt,
+			ServiceHours: h.ServiceHours,
+			RandomErrors: h.RandomErrors,
+			Repaired:     h.Repaired,
+			Unrepaired:   h.Unrepaired,
+			NoRepairTime: h.NoRepairTime,
+			Currency:     h.Currency,
+		}
+		services = append(services, summary.Service{Result: r.ResultOf(h.Name).toModel(), Facts: facts})
+	}
+	return services
+}
+
+func (r *Report) inHeadline(name string) bool {
+	return slices.ContainsFunc(r.Headline, func(h headlineService) bool { return h.Name == name })
+}
+
+// An overview is the default output of eval and simulate while it is being put together. Its blocks are the summary,
+// the requirements, the causes of downtime, the table of services, the notes and the next step.
+type overview struct {
+	*Report
+	width    int
+	terminal bool // rows and columns may be left out of the table of services
+	services []summary.Service
+	summary  summary.Summary
+	values   []summary.Shown // all the values that appear
+}
+
+// overview returns the default output of a report that has a headline.
+func (r *Report) overview(width int, terminal bool) *document {
+	o := &overview{Report: r, width: width, terminal: terminal, services: r.headlineServices()}
+	o.summary = summary.Of(o.services, summary.Options{Timed: r.Timed || r.Mission, UncertainParams: r.UncertainParams})
+	o.values = o.summary.Shown
+
+	blocks := []table{summaryBlock(o.summary, r.Diagnostics), o.requirements()}
+	blocks = append(blocks, o.causes()...)
+	blocks = append(blocks, o.serviceTables()...)
+	blocks = append(blocks, r.verified()...)
+	blocks = append(blocks, o.distributions()...)
+	blocks = append(blocks, notesBlock(o.notes(), maxNotes), nextBlock(o.nextStep()))
+
+	about, legend := r.heading(o.values, o.summary.Sampled)
+	blocks = slices.Insert(blocks, 0, legendBlock(legend))
+	return &document{title: r.Model, file: r.File, about: about, caveat: r.caveat(), tables: blocks}
+}
+
+// summaryBlock returns the block for a summary. Its headline warns if one of the diagnostics says that the result may
+// be too good.
+func summaryBlock(s summary.Summary, diagnostics []model.Diagnostic) table {
+	t := table{kind: listKind, caption: []string{chart.Clean(s.Subject) + ":", chart.Clean(s.Answer)}}
+	if codes := summary.Optimistic(diagnostics); len(codes) > 0 {
+		t.caption = append(t.caption, "(may be optimistic: see "+strings.Join(codes, ", ")+")")
+	}
+	for _, line := range s.Lines {
+		t.rows = append(t.rows, append([]string{line.Label}, lists.Map(line.Text, chart.Clean)...))
+		for _, definition := range line.Definitions {
+			t.rows = append(t.rows, []string{"", chart.Clean(definition)})
+		}
+	}
+	return t
+}
+
+// maxMissed is the number of missed requirements that the overview lists.
+const maxMissed = 5
+
+// requirements counts the verdicts, and lists those that are missed and the SLO of the headline service.
+func (o *overview) requirements() table {
+	if len(o.Requirements) == 0 {
+		return table{}
+	}
+	var missed, slo []requirementRow
+	for i := range o.Requirements {
+		q := &o.Requirements[i]
+		row := requirementRow{Mark: sign(q.Status), Text: q.required(), Line: q.Line}
+		_, isSLO := o.errorBudget(q)
+		switch {
+		case q.Status == model.Fail:
+			row.Answer = []string{o.outcome(q)}
+			missed = append(missed, row)
+		case isSLO && len(o.Headline) == 1 && o.inHeadline(q.Name) && slo == nil:
+			row.Answer = []string{o.outcome(q)}
+			slo = append(slo, row)
+		}
+	}
+	missed = foldRequirements(missed)
+	t := table{kind: verdictsKind, caption: []string{"Requirements:", countVerdicts(o.Requirements)}}
+	if more := len(missed) - maxMissed; more > 0 {
+		t.after = []string{fmt.Sprintf("and %d more missed", more)}
+		missed = missed[:maxMissed]
+	}
+	t.verdicts = append(missed, slo...)
+	return t
+}
+
+// countVerdicts says how many requirements are met, missed and undecided.
+func countVerdicts(list []requirement) string {
+	var met, missed, open, undecided int
+	for _, q := range list {
+		switch {
+		case q.Status == model.Pass:
+			met++
+		case q.Status == model.Fail:
+			missed++
+		case q.Open:
+			open++
+		default:
+			undecided++
+		}
+	}
+	text := fmt.Sprintf("%d of %d met", met, len(list))
+	if missed > 0 {
+		text = fmt.Sprintf("%d of %d missed", missed, len(list))
+	}
+	if open > 0 {
+		text += plural(open, ", 1 needs simulation", ", %d need simulation")
+	}
+	if undecided > 0 {
+		text += fmt.Sprintf(", %d undecided", undecided)
+	}
+	switch {
+	case missed > 0:
+		text += " (nines check exits with 1)"
+	case open+undecided > 0:
+		text += " (run nines check)"
+	}
+	return text
+}
+
+// errorBudget returns the downtime in seconds per year that a requirement allows, and whether it is a limit on the
+// average availability or downtime.
+func (o *overview) errorBudget(q *requirement) (allowed float64, isSLO bool) {
+	if q.Bound == nil || q.Limit != nil {
+		return 0, false
+	}
+	year := model.Year // less if only service hours count
+	if res := o.ResultOf(q.Name); res != nil && res.Measures[model.Unavailability].Value > 0 {
+		year = res.Measures[model.Downtime].Value / res.Measures[model.Unavailability].Value
+	}
+	return summary.AllowedDowntime(model.Measure(q.Measure), q.Operator == ">=", *q.Bound, year)
+}
+
+// outcome says in a few words how a requirement came out.
+func (o *overview) outcome(q *requirement) string {
+	res := o.ResultOf(q.Name)
+	if q.Status == model.Undecided {
+		return "too close to tell, or not calculated"
+	}
+	if res == nil {
+		return chart.Clean(q.Measured)
+	}
+	if v, known := res.Measures.Find(model.Measure(q.Measure)); known && v.At == q.At {
+		o.values = append(o.values, summary.Shown{Service: q.Name, Value: v})
+	}
+	allowed, isSLO := o.errorBudget(q)
+	if down, known := res.Measures.Find(model.Downtime); isSLO && known {
+		if text := summary.ErrorBudget(down, allowed); text != "" {
+			return text
+		}
+	}
+	return chart.Clean(q.Measured)
+}
+
+// Limits on the causes in a comparison.
+const (
+	maxCompared       = 3 // services that get a list of causes
+	maxComparedCauses = 3
+)
+
+// causes lists the causes of downtime of the headline service, or the main ones of each of a few compared services.
+func (o *overview) causes() []table {
+	if len(o.services) > maxCompared || o.summary.Measure != model.Availability {
+		return nil
+	}
+	var tables []table
+	for i := range o.services {
+		s := &o.services[i]
+		caption := "Causes of downtime"
+		limit := summary.MaxCauses
+		if len(o.services) > 1 {
+			caption = "Causes for " + shortened(chart.Clean(s.Target.Name), maxNameWidth)
+			limit = maxComparedCauses
+		}
+		rows, rest := summary.MainCauses(s.Budget, limit)
+		if o.Each {
+			rows, rest = summary.Causes(s.Budget, true)
+		}
+		if down, _ := s.Find(model.Downtime); len(rows) > 0 && down.Value > 0 {
+			tables = append(tables, causesBlock(caption, rows, rest, down))
+		}
+	}
+	return tables
+}
+
+// causesBlock returns the block for some causes and their rest. total is the downtime that they add up to.
+func causesBlock(caption string, rows []summary.Cause, rest summary.Cause, total model.Value) table {
+	const widestLabel = 44
+	t := table{kind: inlineKind, caption: []string{caption}, head: []string{"CAUSE", "DOWN/YEAR", "SHARE"}, align: "lrr"}
+	largest := max(rows[0].Share, rest.Share)
+	add := func(label string, c summary.Cause) {
+		downtime, share := c.Amounts(total)
+		t.rows = append(t.rows, []string{label, downtime, share})
+		t.bars = append(t.bars, c.Share/largest)
+	}
+	for _, c := range rows {
+		label := chart.Clean(c.TitledLabel())
+		if textWidth(label) > widestLabel {
+			label = causeLabel(c)
+		}
+		add(label, c)
+	}
+	if len(rest.Entries) > 0 {
+		add("other", rest)
+	}
+	return t.dropEmptyColumns()
+}
+
+// distributions returns the tables of simulate --window for the headline services.
+func (o *overview) distributions() []table {
+	tables, _ := o.spreadsOf(func(res *Result) bool {
+		return o.inHeadline(res.Name) && (o.Selected || len(o.Headline) <= maxCompared)
+	})
+	return tables
+}
+
+// notes returns the notes that concern what the overview shows.
+func (o *overview) notes() []model.Diagnostic {
+	missing := func(service string, m model.Measure) bool {
+		wantsCauses := m == model.CausesOfDowntime && len(o.Headline) == 1 && o.inHeadline(service)
+		return wantsCauses || slices.ContainsFunc(o.summary.Missing, func(v summary.Shown) bool { return v.Service == service && v.Measure == m })
+	}
+	return o.notesAbout(o.values, missing)
+}
+
+// nextStep suggests the command that a reader most likely wants next.
+func (o *overview) nextStep() string {
+	const showAll = "; --all shows every table."
+	missesSLO := slices.ContainsFunc(o.Requirements, func(q requirement) bool {
+		_, isSLO := o.errorBudget(&q)
+		return isSLO && q.Status == model.Fail
+	})
+	down, _ := o.services[0].Find(model.Downtime)
+	switch {
+	case missesSLO:
+		return "nines improve finds changes that meet the SLO" + showAll
+	case len(o.Headline) > 1:
+		return "--system NAME shows one in detail" + showAll
+	case o.Command == "simulate" && o.ResultOf(o.Headline[0].Name).Spread == nil && o.summary.Measure == model.Availability:
+		return "--window 30d shows the risk to an error budget" + showAll
+	case quantity.FormOf(down) == quantity.Plain && down.Value == 0:
+		return "--all shows every table."
+	}
+	return "nines explain ranks possible fixes" + showAll
+}

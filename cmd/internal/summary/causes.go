@@ -1,0 +1,234 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// Limits on a list of causes.
+const (
+	MaxCauses  = 8     // rows, not counting the rest
+	minShare   = 0.001 // of the downtime; smaller causes are not listed
+	smallShare = 0.01  // two or more causes below this share are added up
+	minGrouped = 3     // causes of one kind that may share a row
+)
+
+// A Cause is one row in a list of the causes of downtime. It is a single cause, the replicas of a component that have
+// equal shares, or all the causes of one kind.
+type Cause struct {
+	model.Cost              // the first entry, with the share and the downtime of all entries
+	Entries    []model.Cost // empty in the rest of a list that is complete
+}
+
+// kinds has the words for each kind of cause: the kind as it follows a name in parentheses, and what to count when
+// several causes of the kind share a row. Components and failure domains have no entry, because their name says enough.
+var kinds = map[string]struct{ words, counted string }{
+	"itself":       {"own failures", "services"},
+	"deploys":      {"bad deploys", "services"},
+	"takeover":     {"failover time", "groups"},
+	"detection":    {"detection time", ""},
+	"common_cause": {"common cause", ""},
+	"shock":        {"shock", ""},
+	"link":         {"link failures", "links"},
+	"partition":    {"network partitions", "nodes"},
+	"maintenance":  {"scheduled maintenance", ""},
+	"messages":     {"lost messages", ""},
+	"errors":       {"random errors", ""},
+	"timeout":      {"timeouts", ""},
+	"demand":       {"overload", ""},
+}
+
+// Causes returns the rows for the causes of a service's downtime, the largest first, and the sum of the causes that are
+// too small or too many to list. Unless each is set, causes of one kind share a row when the list would be too long.
+func Causes(causes []model.Cost, each bool) (rows []Cause, rest Cause) {
+	rows = group(causes, false)
+	if !each && countAbove(rows, minShare) > MaxCauses+1 {
+		if byKind := group(causes, true); countAbove(byKind, minShare) > 1 {
+			rows = byKind
+		}
+	}
+	listed := countAbove(rows, minShare)
+	if !each && listed > MaxCauses+1 {
+		listed = MaxCauses
+	}
+	rest = Sum(rows[listed:])
+	if rest.Share < minShare {
+		rest = Cause{}
+	}
+	return rows[:listed], rest
+}
+
+// MainCauses is like Causes, but for a summary. It lists at most limit rows, or one more if that completes the list, and
+// moves two or more rows below 1 % into the rest.
+func MainCauses(causes []model.Cost, limit int) (rows []Cause, rest Cause) {
+	rows, rest = Causes(causes, false)
+	listed := len(rows)
+	if large := countAbove(rows, smallShare); listed-large+len(rest.Entries) >= 2 {
+		listed = large
+	}
+	if listed > limit+1 || listed > limit && len(rest.Entries) > 0 {
+		listed = limit
+	}
+	return rows[:listed], Sum(append(slices.Clone(rows[listed:]), rest))
+}
+
+// countAbove returns how many of the sorted rows reach a share. The first row always counts.
+func countAbove(rows []Cause, share float64) int {
+	small := slices.IndexFunc(rows, func(c Cause) bool { return c.Share < share })
+	if small < 0 {
+		return len(rows)
+	}
+	return max(small, 1)
+}
+
+// group puts replicas with equal shares into one row and, if byKind is set, all causes of one kind too.
+func group(causes []model.Cost, byKind bool) []Cause {
+	type key struct {
+		own               bool
+		kind, name, share string
+	}
+	alike := map[key]int{}
+	for _, c := range causes {
+		alike[key{own: c.Own, kind: c.Cause}]++
+	}
+	groups := lists.Group(causes, func(c model.Cost) key {
+		k := key{own: c.Own, kind: c.Cause}
+		if byKind && kinds[c.Cause].counted != "" && alike[k] >= minGrouped {
+			return k
+		}
+		k.name = GroupName(c.Name, c.Cause)
+		if c.Cause != "maintenance" {
+			k.share = quantity.Number(c.Share)
+		}
+		return k
+	})
+	rows := lists.Map(groups, causeOf)
+	rounded := func(c Cause) float64 { return math.Round(1e9 * c.Share) }
+	slices.SortStableFunc(rows, func(a, b Cause) int { return cmp.Compare(rounded(b), rounded(a)) })
+	return rows
+}
+
+// Sum returns one row for all entries of some rows.
+func Sum(rows []Cause) Cause {
+	var entries []model.Cost
+	for _, row := range rows {
+		entries = append(entries, row.Entries...)
+	}
+	if entries == nil {
+		return Cause{}
+	}
+	return causeOf(entries)
+}
+
+func causeOf(entries []model.Cost) Cause {
+	row := Cause{Cost: entries[0], Entries: entries}
+	for _, c := range entries[1:] {
+		row.Share += c.Share
+		row.Down += c.Down
+	}
+	return row
+}
+
+// GroupName returns the name under which causes are grouped: the name of the array for its members, and the name of a
+// maintenance for its work on each component. Links are not grouped.
+func GroupName(name, kind string) string {
+	switch kind {
+	case "link":
+		return name
+	case "maintenance":
+		return model.MaintenanceOfSlot(name)
+	}
+	return model.Unindexed(name)
+}
+
+// Name returns what the row is about, as in "pg", "web x 3" or "8 services".
+func (c Cause) Name() string {
+	count := len(c.Entries)
+	switch {
+	case count > 1 && kinds[c.Cause].counted != "":
+		return fmt.Sprintf("%d %s", count, kinds[c.Cause].counted)
+	case c.Cause == "maintenance":
+		return GroupName(c.Cost.Name, c.Cause)
+	case count > 1:
+		return fmt.Sprintf("%s x %d", commonName(c.Entries), count)
+	}
+	return strings.TrimSuffix(c.Cost.Name, model.DetectionSuffix)
+}
+
+// commonName returns the name that all entries share, with the indexes that are the same in all of them.
+func commonName(entries []model.Cost) string {
+	name := model.Array(strings.TrimSuffix(entries[0].Name, model.DetectionSuffix))
+	for _, c := range entries {
+		if model.Array(strings.TrimSuffix(c.Name, model.DetectionSuffix)) != name {
+			return model.Unindexed(name)
+		}
+	}
+	return name
+}
+
+// Kind returns the kind of the cause in words, as in "bad deploys". It is "" for a component or a failure domain.
+func (c Cause) Kind() string {
+	if strings.HasSuffix(c.Cost.Name, model.DetectionSuffix) {
+		return kinds["detection"].words
+	}
+	return kinds[c.Cause].words
+}
+
+// Label returns the name followed by the kind, as in "api (bad deploys)".
+func (c Cause) Label() string {
+	if c.Cause == "maintenance" && c.Name() == "maintenance" { // the model gives it no name
+		return c.Kind()
+	}
+	return withDetail(c.Name(), c.Kind())
+}
+
+// TitledLabel is like Label, but a cause without a kind is followed by its title, as in "lb (Load balancer)".
+func (c Cause) TitledLabel() string {
+	if c.Kind() != "" {
+		return c.Label()
+	}
+	return withDetail(c.Name(), c.Title)
+}
+
+func withDetail(name, detail string) string {
+	if detail == "" || strings.EqualFold(detail, name) {
+		return name
+	}
+	return name + " (" + detail + ")"
+}
+
+// Amounts returns the yearly downtime of a cause and its share in words. They carry the mark of total, which is the
+// downtime of the service. The downtime is "" if the total is known too roughly to be divided.
+func (c Cause) Amounts(total model.Value) (downtime, share string) {
+	const widest = 1.25 // ratio between the bounds of the total
+	form := quantity.FormOf(total)
+	if form == quantity.Plain {
+		return quantity.ProseDuration(c.Down), Percent(c.Share)
+	}
+	share = Percent(c.Share)
+	if c.Share >= 0.095 {
+		share = fmt.Sprintf("%.0f %%", 100*c.Share)
+	}
+	if c.Share >= minShare/2 {
+		share = quantity.Approx(share)
+	}
+	if form == quantity.Missing || form.IsBound() || total.Bounded && total.High > widest*total.Low {
+		return "", share
+	}
+	return quantity.RoughDuration(c.Down), share
+}
+
+// Percent writes a share of a whole with one decimal.
+func Percent(share float64) string {
+	if share > 0 && share < minShare/2 {
+		return "< 0.1 %"
+	}
+	return fmt.Sprintf("%.1f %%", 100*share)
+}

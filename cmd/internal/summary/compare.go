@@ -1,0 +1,167 @@
+package summary
+
+import (
+	"fmt"
+
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// A comparison writes the summary of several services: for each measure, the lowest and the highest value.
+type comparison struct {
+	Summary
+	services []Service
+}
+
+// A getter returns one value of a service, and whether it is known.
+type getter func(*Service) (model.Value, bool)
+
+func measure(m model.Measure) getter {
+	return func(s *Service) (model.Value, bool) { return s.value(m) }
+}
+
+func ninesOfData(s *Service) (model.Value, bool) {
+	loss, known := s.value(model.DataLoss)
+	return ninesOfDurability(loss), known
+}
+
+func ninesOverMission(s *Service) (model.Value, bool) {
+	v, known := s.value(model.IntervalAvailability)
+	return quantity.InNines(v), known && v.Complement.Value > 0
+}
+
+func compare(services []Service, opts Options) Summary {
+	c := &comparison{services: services}
+	c.Subject = fmt.Sprintf("%d %ss", len(services), commonKind(services))
+	c.Measure = Measure(services...)
+	mission, _ := services[0].value(model.Reliability)
+	switch c.Measure {
+	case model.Reliability:
+		c.Answer = c.span(measure(model.Reliability)) + " chance of surviving the " + quantity.Period(mission.At) + " mission"
+		c.meanTime("Time to failure", model.MTTF, "on average (MTTF)")
+		c.line("Availability", ninesOverMission, " nines", "over the mission")
+		c.add("Downtime", noYearlyDowntime(services...))
+	case model.Durability:
+		c.Answer = c.span(ninesOfData) + " nines of durability"
+		c.meanTime("Time to data loss", model.MTTDL, "on average")
+		c.meanTime("Time to failure", model.MTTF, "on average")
+		c.line("Availability", measure(model.Nines), " nines")
+	default:
+		c.Answer = c.availability()
+		c.meanTime("Time to failure", model.MTTF, "on average (MTTF)")
+		c.line("Downtime", measure(model.Downtime), "", "per year")
+	}
+	if opts.Timed && c.Measure != model.Reliability && mission.At > 0 {
+		c.line("No outage in "+quantity.Period(mission.At), measure(model.Reliability), "", "chance")
+	}
+	return c.Summary
+}
+
+// commonKind returns the kind of all the services, or "service" if their kinds differ.
+func commonKind(services []Service) string {
+	for _, s := range services {
+		if s.Target.Kind != services[0].Target.Kind {
+			return "service"
+		}
+	}
+	return services[0].Target.Kind
+}
+
+func (c *comparison) availability() string {
+	for i := range c.services {
+		if _, known := c.services[i].value(model.Availability); !known {
+			c.unknown(&c.services[i], model.Availability)
+		}
+	}
+	available := c.span(measure(model.Availability))
+	if available == "" {
+		return "availability unknown"
+	}
+	if nines := c.span(measure(model.Nines)); nines != "" {
+		return available + " available, " + nines + " nines"
+	}
+	return available + " available"
+}
+
+// An extreme is the lowest or the highest value, written out, with the name of its service.
+type extreme struct{ text, name string }
+
+// extremes returns the lowest and the highest value among the services that have one. The texts are "" if none has.
+func (c *comparison) extremes(get getter) (low, high extreme) {
+	var lowest, highest *Service
+	var least, most model.Value
+	for i := range c.services {
+		s := &c.services[i]
+		v, known := get(s)
+		if known && (lowest == nil || less(v, least)) {
+			lowest = s
+			least = v
+		}
+		if known && (highest == nil || less(most, v)) {
+			highest = s
+			most = v
+		}
+	}
+	if lowest == nil {
+		return extreme{}, extreme{}
+	}
+	return extreme{c.show(lowest, least), lowest.Target.Name}, extreme{c.show(highest, most), highest.Target.Name}
+}
+
+// less compares two values of one measure. Probabilities near 1 differ only in their complements.
+func less(a, b model.Value) bool {
+	if a.Measure.NearOne() && a.Value > 0.5 {
+		return a.Complement.Value > b.Complement.Value
+	}
+	return a.Value < b.Value
+}
+
+// span writes the lowest and the highest value without names.
+func (c *comparison) span(get getter) string {
+	low, high := c.extremes(get)
+	if low.text == high.text {
+		return low.text
+	}
+	return low.text + " to " + high.text
+}
+
+// line adds a line with the lowest and the highest value. It returns nil if no service has a value.
+func (c *comparison) line(label string, get getter, unit string, suffix ...string) *Line {
+	low, high := c.extremes(get)
+	if low.text == "" {
+		return nil
+	}
+	text := []string{low.text + unit}
+	if low.text != high.text {
+		text = []string{low.text + unit + " (" + low.name + ")", "to " + high.text + unit + " (" + high.name + ")"}
+	}
+	return c.add(label, append(text, suffix...)...)
+}
+
+// meanTime adds a line for the mean time m, and names the services for which it is unknown or infinite.
+func (c *comparison) meanTime(label string, m model.Measure, suffix string) {
+	var reasons []string
+	names := map[string][]string{}
+	for i := range c.services {
+		s := &c.services[i]
+		if _, known := s.value(m); known {
+			continue
+		}
+		reason := c.noMeanTime(s, m)
+		if names[reason] == nil {
+			reasons = append(reasons, reason)
+		}
+		names[reason] = append(names[reason], s.Target.Name)
+	}
+	line := c.line(label, measure(m), "", suffix)
+	if line == nil && len(reasons) == 1 {
+		c.add(label, reasons[0])
+		return
+	}
+	if line == nil {
+		line = c.add(label, "no value")
+	}
+	for _, reason := range reasons {
+		line.Definitions = append(line.Definitions, "for "+model.JoinNames(names[reason])+": "+reason)
+	}
+}

@@ -1,0 +1,130 @@
+// Package summary decides what a reader sees first, in the same way for every command and for the page of nines watch.
+//
+// Choose picks the headline service of a model. Describe joins a result with the facts about the model that are needed
+// to explain it. Of turns such services into a Summary: a headline and a few labeled lines. Causes groups and names the
+// causes of downtime. The package returns plain text, and callers escape it for their output.
+package summary
+
+import (
+	"slices"
+
+	"nines/model"
+)
+
+// Choose returns the names of the services or systems that get the headline, in the order of the file. A single name
+// is the headline service. Several names are a comparison, in which none is preferred.
+//
+// If selected is not empty, it is the answer. Otherwise the candidates are the systems of the model or, if it has none,
+// its services and stores. If some candidates have a requirement, the others are dropped. Then every candidate that
+// another one depends on is dropped. If more than one is left, the comparison covers all the original candidates that
+// no other candidate depends on.
+func Choose(sys *model.System, selected []string) []string {
+	if len(selected) > 0 {
+		return namesOf(keep(sys.Targets, func(t model.Target) bool { return slices.Contains(selected, t.Name) }))
+	}
+	all := candidates(sys)
+	if required := withRequirements(sys, all); len(required) > 0 {
+		if top := topLevel(sys, required); len(top) == 1 {
+			return namesOf(top)
+		}
+	}
+	return namesOf(topLevel(sys, all))
+}
+
+// First returns the name of the service to show where only one can be shown. That is the headline service or, in a
+// comparison, the first member that has a requirement, or else the first member. It is "" if the model has no services.
+func First(sys *model.System, selected []string) string {
+	chosen := Choose(sys, selected)
+	if len(chosen) == 0 {
+		return ""
+	}
+	members := keep(sys.Targets, func(t model.Target) bool { return slices.Contains(chosen, t.Name) })
+	if required := withRequirements(sys, members); len(required) > 0 {
+		return required[0].Name
+	}
+	return chosen[0]
+}
+
+// candidates returns the systems of a model or, if it has none, its services and stores. A model that has only standbys
+// returns those.
+func candidates(sys *model.System) []model.Target {
+	whole := keep(sys.Targets, func(t model.Target) bool { return ViewOf(sys, t) == "" })
+	for _, kinds := range [][]string{{"system"}, {"service", "store"}} {
+		found := keep(whole, func(t model.Target) bool { return slices.Contains(kinds, t.Kind) })
+		if len(found) > 0 {
+			return found
+		}
+	}
+	return whole
+}
+
+// ViewOf returns the name of the target of which t is only a view, or "" if t is a target in its own right. The reads
+// and the writes of a store are views, and so is a service of which only long outages count.
+func ViewOf(sys *model.System, t model.Target) string {
+	if t.Over == 0 && t.Kind != "store" {
+		return ""
+	}
+	for _, whole := range sys.Targets {
+		isLongOutages := t.Over > 0 && whole.Over == 0 && whole.Node == t.Node && whole.Kind == t.Kind
+		isOperation := whole.Kind == "store" && (t.Name == whole.Name+".read" || t.Name == whole.Name+".write")
+		if isLongOutages || isOperation {
+			return whole.Name
+		}
+	}
+	return ""
+}
+
+// withRequirements returns the targets that have a requirement on themselves or on one of their views.
+func withRequirements(sys *model.System, targets []model.Target) []model.Target {
+	required := map[string]bool{}
+	for _, q := range sys.Requirements {
+		t := sys.Targets[q.Target]
+		required[t.Name] = true
+		required[ViewOf(sys, t)] = true
+	}
+	return keep(targets, func(t model.Target) bool { return required[t.Name] })
+}
+
+// topLevel returns the targets that no other of the given targets depends on. In a dependency cycle the targets depend
+// on each other. They are all kept unless a target outside the cycle depends on them.
+func topLevel(sys *model.System, targets []model.Target) []model.Target {
+	// Visit the dependencies of each target that no earlier one has reached. Every target is below one of these roots.
+	var roots []model.Target
+	var below [][]bool
+	reached := func(t model.Target) bool {
+		return slices.ContainsFunc(below, func(nodes []bool) bool { return nodes[t.Node] })
+	}
+	for _, t := range slices.Backward(targets) { // files usually declare dependencies first
+		if !reached(t) {
+			roots = append(roots, t)
+			below = append(below, sys.Below(t.Node))
+		}
+	}
+	return keep(targets, func(t model.Target) bool {
+		var own []bool
+		for i, root := range roots {
+			if root.Node == t.Node || !below[i][t.Node] {
+				continue
+			}
+			if own == nil {
+				own = sys.Below(t.Node)
+			}
+			if !own[root.Node] {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+func keep(targets []model.Target, wanted func(model.Target) bool) []model.Target {
+	return slices.DeleteFunc(slices.Clone(targets), func(t model.Target) bool { return !wanted(t) })
+}
+
+func namesOf(targets []model.Target) []string {
+	names := make([]string, len(targets))
+	for i, t := range targets {
+		names[i] = t.Name
+	}
+	return names
+}

@@ -1,0 +1,155 @@
+package summary
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// Codes of notes that get special treatment.
+const (
+	IndependenceCode = "N217" // very many nines rest on independent failures
+	MissingCallsCode = "N232" // an imported model lacks some dependencies
+	SimulatedCode    = "N226" // results were simulated because the solver has none
+)
+
+const (
+	simulateHint = "Estimate it with `nines simulate`."
+	verifyHint   = "Add `--verify` to `nines eval` to cross-check by simulation."
+)
+
+// hints has the action for each note of the engines whose way out is a command or a flag. The engines know neither.
+var hints = map[string]string{
+	"N204":               simulateHint,
+	"N207":               "Run `nines explain` to see which failures matter.",
+	"N209":               simulateHint,
+	"N215":               simulateHint,
+	"N216":               "Check the model for extremely large or small times.",
+	model.NoAnswerCode:   "Estimate it with `nines simulate`, or raise `--timeout`, `--max-nodes` or `--max-states`.",
+	"N219":               simulateHint,
+	"N220":               simulateHint,
+	"N221":               "Allow more time with `--time` or `--timeout`.",
+	"N222":               "Simulate more runs, for example with `nines simulate --runs 100000`.",
+	"N223":               "Simulate for longer, for example with `nines simulate --time 1m`.",
+	model.EstimateCode:   verifyHint,
+	model.SimplifiedCode: verifyHint,
+}
+
+// WithHint returns d with the command or flag that is its way out, if there is one.
+func WithHint(d model.Diagnostic) model.Diagnostic {
+	d.Help = cmp.Or(d.Help, hints[d.Code])
+	return d
+}
+
+// Optimistic returns the codes of the notes which say that a result may be too good.
+func Optimistic(diagnostics []model.Diagnostic) []string {
+	var codes []string
+	for _, d := range diagnostics {
+		if d.Code == IndependenceCode || d.Code == MissingCallsCode {
+			codes = append(codes, d.Code)
+		}
+	}
+	return lists.Unique(codes)
+}
+
+// AbsenceNotes explains the measures that results lack, but only those for which wanted returns true. A result that has
+// no values at all is always explained.
+func AbsenceNotes(results []model.Result, wanted func(service string, m model.Measure) bool) []model.Diagnostic {
+	var lacking []model.Result
+	for _, r := range results {
+		filtered := model.Result{Target: r.Target}
+		for _, a := range r.Absent {
+			a.Measures = lists.Filter(a.Measures, func(m model.Measure) bool { return wanted(r.Target.Name, m) })
+			if a.Limit || len(a.Measures) > 0 {
+				filtered.Absent = append(filtered.Absent, a)
+			}
+		}
+		lacking = append(lacking, filtered)
+	}
+	return model.AbsenceDiagnostics(lacking)
+}
+
+// ValueNotes explains the approximations and assumptions behind the values that are shown. Values with the same
+// explanation share a note. A value that is correct to the digits printed needs none.
+func ValueNotes(shown []Shown) []model.Diagnostic {
+	explained := lists.Filter(shown, func(v Shown) bool {
+		certain := v.Method == model.Approximate && quantity.FormOf(v.Value) == quantity.Plain
+		return v.NoteCode() != "" && !certain
+	})
+	var notes []model.Diagnostic
+	for _, same := range lists.Group(explained, func(v Shown) [2]string { return [2]string{v.NoteCode(), v.Note} }) {
+		notes = append(notes, valueNote(same))
+	}
+	return notes
+}
+
+// valueNote returns the note for values that have the same code and the same explanation.
+func valueNote(values []Shown) model.Diagnostic {
+	services := lists.Unique(lists.Map(values, func(v Shown) string { return v.Service }))
+	measures := lists.Unique(lists.Map(values, func(v Shown) model.Measure { return v.Measure }))
+	verb := func(singular, plural string) string {
+		if len(measures) == 1 {
+			return singular
+		}
+		return plural
+	}
+	subject := "Some results for " + model.JoinNames(services)
+	if len(measures) <= 2 {
+		subject = "The " + model.JoinNames(lists.Map(measures, model.Measure.Called)) + " of " + model.JoinNames(services)
+	}
+	cause := values[0].Note
+	note := model.Diagnostic{Severity: model.Note, Code: values[0].NoteCode()}
+	switch note.Code {
+	case model.BoundsCode:
+		note.Summary = subject + verb(" is", " are") + " known only within bounds: " + cause + ". The true value is inside the bounds."
+		note.Help = "For another estimate, run `nines simulate --system " + quoted(services[0]) + "`."
+	case model.EstimateCode:
+		note.Summary = subject + verb(" is an estimate, and its range is", " are estimates, and their ranges are") + " not guaranteed: " + cause + "."
+	case model.SimplifiedCode:
+		note.Summary = subject + verb(" is", " are") + " approximate, with an unknown error: " + cause + "."
+	default:
+		note.Summary = subject + " may be misleading: " + cause + "."
+	}
+	return note
+}
+
+// quoted returns a name as one word for a shell.
+func quoted(name string) string {
+	if slices.ContainsFunc([]rune(name), func(c rune) bool { return c == ' ' || c == '[' }) {
+		return "'" + name + "'"
+	}
+	return name
+}
+
+// Ranked sorts notes by how much they matter: first those which say that a result may be wrong, then those about
+// missing values, then those about approximations. Within a rank, the first note of each code comes before the others.
+func Ranked(notes []model.Diagnostic) []model.Diagnostic {
+	type ranked struct {
+		note         model.Diagnostic
+		repeat, rank int
+	}
+	var list []ranked
+	seen := map[string]int{}
+	for _, note := range lists.Unique(notes) {
+		list = append(list, ranked{note: note, repeat: min(seen[note.Code], 1), rank: rankOf(note.Code)})
+		seen[note.Code]++
+	}
+	slices.SortStableFunc(list, func(a, b ranked) int { return cmp.Or(a.repeat-b.repeat, a.rank-b.rank) })
+	return lists.Map(list, func(r ranked) model.Diagnostic { return r.note })
+}
+
+func rankOf(code string) int {
+	switch code {
+	case MissingCallsCode, IndependenceCode, model.NoAnswerCode:
+		return 0
+	case model.BoundsCode, model.EstimateCode, model.SimplifiedCode, SimulatedCode:
+		return 3
+	}
+	if model.IsAbsenceCode(code) {
+		return 2
+	}
+	return 1
+}

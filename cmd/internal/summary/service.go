@@ -1,0 +1,102 @@
+package summary
+
+import (
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// A Service is the result for a service, system or store, with the facts that are needed to explain it.
+type Service struct {
+	model.Result
+	Facts
+}
+
+// Facts are the properties of a model that change how the result of one service is put into words.
+type Facts struct {
+	UpAt         float64  // the share of requests that must succeed for the service to count as up; 0 means all
+	ServiceHours bool     // only the time within its `hours` counts
+	RandomErrors bool     // some of its requests fail at random, even when every component is up
+	Repaired     bool     // it depends on a component that is repaired
+	Unrepaired   bool     // it depends on a component that is never repaired
+	NoRepairTime []string // the components that it depends on and that have an availability but no repair time
+	Currency     string
+}
+
+// Describe returns the service for a result of sys.
+func Describe(sys *model.System, r model.Result) Service {
+	return Service{Result: r, Facts: FactsOf(sys, r.Target)}
+}
+
+// FactsOf returns the facts about a target of sys. It takes time in proportion to the size of the model.
+func FactsOf(sys *model.System, t model.Target) Facts {
+	f := Facts{UpAt: t.UpAt, ServiceHours: t.Hours != nil}
+	if t.Money != nil {
+		f.Currency = t.Money.Currency
+	}
+	for node, isBelow := range sys.Below(t.Node) {
+		if isBelow && sys.Nodes[node].Call != nil {
+			f.RandomErrors = true
+		}
+	}
+	for _, i := range sys.Relevant([]model.Target{t}) {
+		if p := &sys.Parts[i]; len(p.Modes) > 0 {
+			f.Repaired = f.Repaired || p.Automaton.Repairable()
+			f.Unrepaired = f.Unrepaired || !p.Automaton.Repairable()
+		}
+	}
+	f.NoRepairTime = sys.WithoutRepairTime(t)
+	return f
+}
+
+// UncertainParams returns the number of params of sys that have a range.
+func UncertainParams(sys *model.System) int {
+	declared := map[string]bool{}
+	for _, p := range sys.Params {
+		if p.Declared != "" {
+			declared[p.Declared] = true
+		}
+	}
+	return len(declared)
+}
+
+// failsForGood reports whether the steady state says nothing about the service: either nothing is repaired, or a
+// component that is never repaired ends up taking the service down.
+func (s *Service) failsForGood() bool {
+	available, _ := s.value(model.Availability)
+	return s.Unrepaired && (!s.Repaired || available.Value == 0)
+}
+
+// Label returns the name of the service with its title, as in "shop (Browse and buy)".
+func (s *Service) Label() string {
+	if s.Target.Title == "" {
+		return s.Target.Name
+	}
+	return s.Target.Name + " (" + s.Target.Title + ")"
+}
+
+// value returns the value of a measure, and whether it is known and finite.
+func (s *Service) value(m model.Measure) (model.Value, bool) {
+	v, known := s.Find(m)
+	return v, known && quantity.Finite(v.Value)
+}
+
+// Measure returns the measure that gets the headline: Reliability (the chance of surviving the mission) if failures are
+// permanent, Durability for stores that can lose data, and Availability otherwise.
+func Measure(services ...Service) model.Measure {
+	unrepaired := len(services) > 0
+	durable := len(services) > 0
+	for i := range services {
+		s := &services[i]
+		_, survives := s.value(model.Reliability)
+		loss, loses := s.value(model.DataLoss)
+		unrepaired = unrepaired && s.failsForGood() && survives
+		durable = durable && loses && (loss.Value > 0 || loss.High > 0)
+	}
+	switch {
+	case unrepaired:
+		return model.Reliability
+	case durable:
+		return model.Durability
+	}
+	return model.Availability
+}

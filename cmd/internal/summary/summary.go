@@ -1,0 +1,394 @@
+package summary
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// A Summary answers the first questions about a service, or about several that are compared.
+type Summary struct {
+	Subject string // "shop (Browse and buy)" or "7 systems"
+	Answer  string // "99.9470 % available, 3.28 nines"
+	Lines   []Line
+	Measure model.Measure // of the Answer; see the function Measure
+
+	// Shown lists the values that appear in the text, and Missing the measures that are said to be unknown.
+	// The marks in the header and the notes below a summary depend on them.
+	Shown   []Shown
+	Missing []Shown
+	Sampled bool // the likely range appears, which is approximate
+}
+
+// A Shown is a value of a service that appears in some output.
+type Shown struct {
+	Service string
+	model.Value
+}
+
+// Headline returns the first line, as in "shop: 99.9437 % available, 3.25 nines".
+func (s *Summary) Headline() string { return s.Subject + ": " + s.Answer }
+
+// A Line is one fact below the headline.
+type Line struct {
+	Label       string   // "Time to failure"
+	Text        []string // phrases to join with spaces; a line may break between them
+	Definitions []string // explanations in parentheses, each on a line of its own
+}
+
+// Options say which optional lines a summary has.
+type Options struct {
+	Timed           bool // the user asked about a period, so the chance of no outage in it is shown
+	UncertainParams int  // the number of params that have a range
+}
+
+// Of returns the summary of one service, or the comparison of several. There must be at least one.
+func Of(services []Service, opts Options) Summary {
+	if len(services) > 1 {
+		return compare(services, opts)
+	}
+	b := &builder{service: &services[0]}
+	b.Subject = b.service.Label()
+	b.Measure = Measure(services...)
+	switch b.Measure {
+	case model.Reliability:
+		b.survival()
+	case model.Durability:
+		b.durability()
+	default:
+		b.Answer = b.availability()
+		b.timeToFailure()
+		b.downtime()
+		b.outages()
+		b.earlyLife()
+	}
+	if opts.Timed && b.Measure != model.Reliability {
+		b.noOutage()
+	}
+	b.likelyRange(opts.UncertainParams)
+	b.sideEffects()
+	b.cost()
+	return b.Summary
+}
+
+// A builder writes the summary of one service.
+type builder struct {
+	Summary
+	service *Service
+}
+
+func (s *Summary) add(label string, text ...string) *Line {
+	s.Lines = append(s.Lines, Line{Label: label, Text: text})
+	return &s.Lines[len(s.Lines)-1]
+}
+
+// show writes a value of a service and records that it appears.
+func (s *Summary) show(service *Service, v model.Value) string {
+	s.Shown = append(s.Shown, Shown{Service: service.Target.Name, Value: v})
+	return write(v)
+}
+
+// text writes a measure of the service, or returns "" if it is unknown.
+func (b *builder) text(m model.Measure) string {
+	v, known := b.service.value(m)
+	if !known {
+		return ""
+	}
+	return b.show(b.service, v)
+}
+
+// minChance is the smallest probability that a sentence gives in digits.
+const minChance = 1e-4
+
+// write writes a value for a sentence, without exponents where it can.
+func write(v model.Value) string {
+	simulated := v.Method == model.Simulated && quantity.Bounded(v)
+	switch {
+	case v.Measure == model.Nines && simulated:
+		return writeSimulatedNines(v)
+	case v.Measure.NearOne() && v.Value > 0 && max(v.Value, v.High) < minChance:
+		return "under " + quantity.ShortShare(model.ProbOf(minChance))
+	case v.Measure.NearOne() && v.Complement.Value > 0 && max(v.Complement.Value, v.Complement.High) < quantity.Tiny:
+		return "over " + quantity.ShortShare(model.ProbOf(quantity.Tiny).Not())
+	}
+	return quantity.InProse(v)
+}
+
+// writeSimulatedNines writes a number of nines with its confidence interval.
+func writeSimulatedNines(v model.Value) string {
+	if sign, _ := quantity.Bound(v); sign != "" {
+		return quantity.InProse(v)
+	}
+	return quantity.Interval(v.Value, v.Low, v.High)
+}
+
+// unknown explains a measure that has no value, and records that.
+func (s *Summary) unknown(service *Service, m model.Measure) string {
+	s.Missing = append(s.Missing, Shown{Service: service.Target.Name, Value: model.Value{Measure: m}})
+	if a := service.AbsenceOf(m); a != nil && a.Reason.Code() != "" {
+		return "unknown (see " + a.Reason.Code() + ")"
+	}
+	return "unknown"
+}
+
+// availability writes the availability and its nines.
+func (b *builder) availability() string {
+	available := b.text(model.Availability)
+	if available == "" {
+		return "availability " + b.unknown(b.service, model.Availability)
+	}
+	if nines := b.text(model.Nines); nines != "" {
+		return available + " available, " + nines + " nines"
+	}
+	return available + " available"
+}
+
+// survival writes the summary of a system in which nothing is repaired.
+func (b *builder) survival() {
+	v, _ := b.service.value(model.Reliability)
+	b.Answer = b.show(b.service, v) + " chance of surviving the " + quantity.Period(v.At) + " mission"
+	b.timeToFailure()
+	if over, known := b.service.value(model.IntervalAvailability); known && over.Complement.Value > 0 {
+		b.add("Availability", b.show(b.service, over)+",", b.show(b.service, quantity.InNines(over))+" nines", "over the mission")
+	}
+	b.add("Downtime", noYearlyDowntime(*b.service))
+}
+
+func noYearlyDowntime(services ...Service) string {
+	if slices.ContainsFunc(services, func(s Service) bool { return s.Repaired }) {
+		return "no yearly value, because some failures are never repaired"
+	}
+	return "no yearly value, because nothing is repaired"
+}
+
+// earlyLife adds the availability over the mission for a service that has components without repair. In the steady
+// state, which the other lines describe, all of those have failed.
+func (b *builder) earlyLife() {
+	if v, known := b.service.value(model.IntervalAvailability); known && b.service.Unrepaired {
+		line := b.add("First "+quantity.Period(v.At), b.show(b.service, v)+" available")
+		line.Definitions = []string{"(yearly values assume that unrepaired components are dead)"}
+	}
+}
+
+// durability writes the summary of a store that can lose data.
+func (b *builder) durability() {
+	loss, _ := b.service.value(model.DataLoss)
+	b.Answer = b.show(b.service, ninesOfDurability(loss)) + " nines of durability per year"
+	b.meanTime("Time to data loss", model.MTTDL, "on average (MTTDL)")
+	b.timeToFailure()
+	b.add("Availability", b.availability())
+}
+
+// ninesOfDurability converts the yearly probability of data loss to nines.
+func ninesOfDurability(loss model.Value) model.Value {
+	v := loss
+	v.Measure = model.Nines
+	v.Value = -math.Log10(loss.Value)
+	v.Low = -math.Log10(loss.High)
+	v.High = -math.Log10(loss.Low)
+	if loss.Value == 0 { // a simulation saw no loss, so only the lower bound is known
+		v.Value = v.Low
+	}
+	return v
+}
+
+func (b *builder) timeToFailure() {
+	if b.service.Target.Defines(model.MTTF) {
+		b.meanTime("Time to failure", model.MTTF, "on average (MTTF)")
+	}
+}
+
+// meanTime adds a line for the mean time m, which may be unknown or infinite.
+func (b *builder) meanTime(label string, m model.Measure, suffix string) {
+	if text := b.text(m); text != "" {
+		b.add(label, text, suffix)
+		return
+	}
+	b.add(label, b.noMeanTime(b.service, m))
+}
+
+// noMeanTime explains why a service has no finite value for the mean time m.
+func (s *Summary) noMeanTime(service *Service, m model.Measure) string {
+	down, known := service.value(model.Unavailability)
+	a := service.AbsenceOf(m)
+	switch {
+	case known && down.Value == 0 && down.Method == model.Exact && a != nil && a.Infinite:
+		return "never, because nothing in the model can take it down"
+	case a != nil && a.Reason == model.MayNeverFail:
+		return "no average, because it may never fail"
+	case a != nil && a.Reason == model.TooLong:
+		return "over 1e300 y"
+	}
+	return s.unknown(service, m)
+}
+
+// clockTime returns the total length of the outages in a year, and whether it differs from the downtime, which is
+// weighted by failed requests.
+func (b *builder) clockTime() (total model.Value, differs bool) {
+	const noticeable = 0.01
+	up, hasUp := b.service.value(model.TimeUp)
+	share, hasShare := b.service.value(model.Unavailability)
+	down, hasDown := b.service.value(model.Downtime)
+	if !hasUp || !hasShare || !hasDown || share.Value == 0 {
+		return model.Value{}, false
+	}
+	total = scaled(up.Not(), down.Value/share.Value)
+	total.Measure = model.Downtime
+	if total.Bounded && down.Bounded && total.Low <= down.High && down.Low <= total.High {
+		return total, false
+	}
+	return total, math.Abs(total.Value-down.Value) > noticeable*down.Value
+}
+
+// scaled multiplies a value and its bounds by a positive factor.
+func scaled(v model.Value, factor float64) model.Value {
+	v.Value *= factor
+	v.Low *= factor
+	v.High *= factor
+	v.Complement = model.Estimate{}
+	return v
+}
+
+func (b *builder) downtime() {
+	text := b.text(model.Downtime)
+	if text == "" {
+		b.add("Downtime", b.unknown(b.service, model.Downtime))
+		return
+	}
+	text += " per year"
+	if b.service.ServiceHours {
+		text += " during service hours"
+	}
+	if _, differs := b.clockTime(); !differs {
+		b.add("Downtime", text)
+		return
+	}
+	line := b.add("Downtime", text+",", "weighted by failed requests")
+	line.Definitions = []string{"(an hour with 10 % of requests failing counts as 6 min)"}
+}
+
+func (b *builder) outages() {
+	count, known := b.service.value(model.Outages)
+	if !known {
+		b.unknown(b.service, model.Outages)
+		return
+	}
+	total, differs := b.clockTime()
+	if count.Value == 0 && count.Method == model.Exact && !differs {
+		return
+	}
+	phrases := []string{b.outageRate(count)}
+	if length := b.text(model.MeanOutage); length != "" {
+		phrases = append(phrases, length+" each on average")
+		if differs {
+			phrases = append(phrases, b.show(b.service, total)+" in total")
+		}
+	}
+	for i := range len(phrases) - 1 {
+		phrases[i] += ","
+	}
+	if names := b.service.NoRepairTime; len(names) > 0 {
+		phrases = append(phrases, "(not counting "+model.JoinNames(names)+")")
+	}
+	line := b.add("Outages", phrases...)
+	if differs {
+		line.Definitions = b.outageDefinitions()
+	}
+}
+
+// outageRate writes how often outages happen. Below one per year it adds the time between them.
+func (b *builder) outageRate(count model.Value) string {
+	const smallestRate = 1e-4 // per year; smaller ones would need an exponent
+	rate := b.show(b.service, count) + " per year"
+	if count.Value >= 1 || count.Value == 0 || count.Bounded && count.Low <= 0 {
+		return rate
+	}
+	between := count
+	between.Measure = model.MTBF
+	between.Value = model.Year / count.Value
+	if count.Bounded {
+		between.Low = model.Year / count.High
+		between.High = model.Year / count.Low
+	}
+	switch {
+	case !quantity.Finite(between.Value):
+		return rate
+	case count.Value < smallestRate:
+		return "one every " + b.show(b.service, between)
+	}
+	return rate + " (one every " + b.show(b.service, between) + ")"
+}
+
+// outageDefinitions say what counts as an outage of the service.
+func (b *builder) outageDefinitions() []string {
+	percent := func(share float64) string { return strconv.FormatFloat(math.Round(1e10*share)/1e8, 'f', -1, 64) }
+	definitions := []string{"(an outage is when any share of requests fails)"}
+	if upAt := b.service.UpAt; upAt > 0 && upAt < 1 {
+		definitions[0] = fmt.Sprintf("(an outage is when over %s %% of requests fail: up at %s%%)", percent(1-upAt), percent(upAt))
+	}
+	if b.service.RandomErrors {
+		definitions = append(definitions, "(random errors add downtime but are not outages)")
+	}
+	return definitions
+}
+
+// noOutage adds the chance of getting through the period that the user asked about.
+func (b *builder) noOutage() {
+	if v, known := b.service.value(model.Reliability); known {
+		b.add("No outage in "+quantity.Period(v.At), b.show(b.service, v)+" chance")
+	}
+}
+
+// likelyRange adds the 90 % interval that follows from the ranges of the params.
+func (b *builder) likelyRange(params int) {
+	down, known := b.service.value(model.Downtime)
+	if !known || down.Range == nil || down.Range.Low == down.Range.High || b.Measure == model.Reliability {
+		return
+	}
+	var phrases []string
+	if nines, known := b.service.value(model.Nines); known && nines.Range != nil {
+		phrases = append(phrases, quantity.Approx(quantity.Nines(nines.Range.Low)+" to "+quantity.Nines(nines.Range.High)+" nines,"))
+	}
+	times := quantity.ProseDuration(down.Range.Low) + " to " + quantity.ProseDuration(down.Range.High)
+	phrases = append(phrases, quantity.Approx(times+" of downtime"))
+	source := "the ranges of the params"
+	if params == 1 {
+		source = "the range of 1 param"
+	} else if params > 1 {
+		source = fmt.Sprintf("the ranges of %d params", params)
+	}
+	b.add("Likely range", phrases...).Definitions = []string{"(90 % interval, from " + source + ")"}
+	b.Sampled = true
+}
+
+// sideEffects adds wrong answers and announced maintenance, if there are any.
+func (b *builder) sideEffects() {
+	if v, known := b.service.value(model.WrongShare); known && v.Value > 0 && (!v.Bounded || v.Low > 0) {
+		b.add("Wrong answers", b.show(b.service, v)+" of requests", "(included in the downtime)")
+	}
+	if v, known := b.service.value(model.Planned); known && v.Value > 0 {
+		b.add("Planned downtime", b.show(b.service, v)+" per year", "(announced, and not included above)")
+	}
+}
+
+func (b *builder) cost() {
+	currency := ""
+	if b.service.Currency != "" {
+		currency = " " + b.service.Currency
+	}
+	total := b.text(model.TotalCost)
+	running := b.text(model.RunningCost)
+	lost := b.text(model.DowntimeCost)
+	switch {
+	case total != "":
+		b.add("Cost", total+currency+" per month:", running+" to run,", lost+" lost to downtime")
+	case running != "":
+		b.add("Cost", running+currency+" per month to run")
+	case lost != "":
+		b.add("Cost", lost+currency+" per month lost to downtime")
+	}
+}

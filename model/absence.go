@@ -1,0 +1,238 @@
+package model
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// An Absence says why some measures of a target have no value. Engines create one with Reason.Absence.
+type Absence struct {
+	Measures []Measure
+	Why      string // the reason as a clause, such as "nothing in the model can take it down"; for people only
+	Infinite bool   // the measures are +Inf
+	Open     bool   // a simulation may be able to estimate them
+	Limit    bool   // a limit was reached before anything was known about the target
+
+	Reason   Reason
+	Subjects []string // what the reason refers to, such as the components that have no repair time
+}
+
+// A Reason identifies why a measure has no value. The zero Reason means that it has one.
+type Reason string
+
+// The reasons why a measure has no value.
+const (
+	NoRepairTime      Reason = "no_repair_time"      // no component that matters has a repair time
+	SomeNoRepairTime  Reason = "some_no_repair_time" // some components that matter have no repair time
+	CannotFail        Reason = "cannot_fail"
+	NoRecurrence      Reason = "no_recurrence" // no outages begin in the steady state
+	ComplexDeploys    Reason = "complex_deploys"
+	MayNeverFail      Reason = "may_never_fail"
+	Unattributed      Reason = "unattributed" // some downtime cannot be attributed to a cause
+	TooRare           Reason = "too_rare"
+	TooManyStates     Reason = "too_many_states"
+	TooLong           Reason = "too_long"
+	CannotLoseData    Reason = "cannot_lose_data"
+	Aging             Reason = "aging"
+	RoundingError     Reason = "rounding_error"
+	LimitReached      Reason = "limit_reached" // the subject describes the limit
+	Stopped           Reason = "stopped"       // the subject says how
+	SteadyStateOnly   Reason = "steady_state_only"
+	DependsOnDates    Reason = "depends_on_dates"
+	DependsOnDuration Reason = "depends_on_duration"
+	NoRunFinished     Reason = "no_run_finished"
+	NoOutageSeen      Reason = "no_outage_seen"
+)
+
+// NoAnswerCode is the code of the note about targets that have no result because a limit was reached.
+const NoAnswerCode = "N218"
+
+// CausesOfDowntime is not a measure. It appears among the Measures of an Absence when a Result has no Budget.
+const CausesOfDowntime Measure = "causes"
+
+// An absenceKind says what it means that a value is absent.
+type absenceKind uint8
+
+const (
+	unknown       absenceKind = iota // the model or the simulation does not determine it
+	notCalculated                    // it exists, and a simulation may estimate it
+	notApplicable                    // it has no meaning
+	unbounded                        // it is infinite
+	noAnswer                         // nothing at all is known about the target
+)
+
+// predicates has the verb for each kind of absence, in the singular and in the plural.
+var predicates = [...][2]string{
+	unknown:       {"is unknown for", "are unknown for"},
+	notCalculated: {"was not calculated for", "were not calculated for"},
+	notApplicable: {"does not apply to", "do not apply to"},
+	unbounded:     {"has no finite value for", "have no finite value for"},
+}
+
+const giveRepairTime = "Add a typical outage length, such as `availability 99.9% repair 1h`."
+
+// reasons has the code and the words for each Reason. In because, %s is replaced by the subjects.
+var reasons = map[Reason]struct {
+	code          string
+	kind          absenceKind
+	because, help string
+}{
+	NoRepairTime:     {"N201", unknown, "the model gives no repair time for %s", giveRepairTime},
+	SomeNoRepairTime: {"N201", unknown, "the model gives no repair time for %s", giveRepairTime},
+	CannotFail: {"N202", notApplicable, "nothing in the model can cause an outage",
+		"Add a dependency that can fail, or a failure rate such as `fails every 1y repair 1h`."},
+	NoRecurrence: {"N203", notApplicable, "outages do not recur, for example because nothing is repaired",
+		"Use the time to failure (MTTF) and the reliability instead."},
+	ComplexDeploys: {"N204", notCalculated, "the solver cannot follow the bad deploys or dropped requests of %s over time", ""},
+	MayNeverFail:   {"N205", unbounded, "there is a chance that the failure never happens", "Use the reliability over a period instead."},
+	Unattributed:   {"N207", unknown, "some requests fail even when every component is up", ""},
+	TooRare: {"N208", unknown, "the chance of an outage is below 1e-308, which is too small to represent",
+		"Check whether the model lacks a shared dependency or a `common cause`."},
+	TooManyStates: {"N209", notCalculated, "there are too many combinations of failures for the solver", ""},
+	TooLong: {"N210", unbounded, "the value is above 1e308 seconds, which is too large to represent",
+		"Check whether the model lacks a shared dependency or a `common cause`."},
+	CannotLoseData: {"N214", notApplicable, "no failure in the model destroys data",
+		"If a failure destroys a copy of the data, add `loses data` to it."},
+	Aging:             {"N215", notCalculated, "the failure rates of some components change with their age", ""},
+	RoundingError:     {"N216", notCalculated, "the numbers are so extreme that rounding errors spoil the result", ""},
+	LimitReached:      {NoAnswerCode, noAnswer, "%s", ""},
+	Stopped:           {NoAnswerCode, noAnswer, "%s", ""},
+	SteadyStateOnly:   {"N219", notCalculated, "for a model of this size the solver finds only long-run averages", ""},
+	DependsOnDates:    {"N220", notCalculated, "the result depends on the dates of scheduled maintenance or inspections", ""},
+	DependsOnDuration: {"N220", notCalculated, "the result depends on the time of week or on how long outages last", ""},
+	NoRunFinished:     {"N221", unknown, "the simulation stopped before its first run finished", ""},
+	NoOutageSeen:      {"N222", unknown, "no outage happened in the simulation", ""},
+}
+
+// Code returns the code of the note about r, such as "N201". It is "" for an unknown reason.
+func (r Reason) Code() string { return reasons[r].code }
+
+// Because returns the reason as a clause.
+func (r Reason) Because(subjects ...string) string {
+	named := JoinNames(subjects)
+	if named == "" {
+		named = "some components"
+	}
+	return strings.ReplaceAll(reasons[r].because, "%s", named)
+}
+
+// Absence returns the record that measures are absent for the reason r.
+func (r Reason) Absence(measures []Measure, subjects ...string) Absence {
+	kind := reasons[r].kind
+	return Absence{
+		Measures: measures,
+		Why:      r.Because(subjects...),
+		Infinite: kind == unbounded,
+		Open:     kind == notCalculated || kind == noAnswer,
+		Limit:    kind == noAnswer,
+		Reason:   r,
+		Subjects: subjects,
+	}
+}
+
+// AbsenceOf returns why m has no value, or nil if no reason is recorded.
+func (r *Result) AbsenceOf(m Measure) *Absence {
+	for i := range r.Absent {
+		if slices.Contains(r.Absent[i].Measures, m.Basis()) {
+			return &r.Absent[i]
+		}
+	}
+	return nil
+}
+
+// WithoutRepairTime returns the declared names of the components that t depends on and that have an availability below
+// 100 % but no repair time.
+func (s *System) WithoutRepairTime(t Target) []string {
+	var names []string
+	seen := map[string]bool{}
+	for _, i := range s.Relevant([]Target{t}) {
+		p := &s.Parts[i]
+		name := Unindexed(p.Template)
+		if name == "" {
+			name = Unindexed(p.Name)
+		}
+		if p.Static != nil && p.Static.Q > 0 && p.Kind != CommonCause && !seen[name] {
+			seen[name] = true
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// IsAbsenceCode reports whether code is that of a note about absent measures.
+func IsAbsenceCode(code string) bool {
+	for _, r := range reasons {
+		if r.code == code {
+			return true
+		}
+	}
+	return false
+}
+
+// AbsenceDiagnostics puts the absences of results into words. Targets that lack the same measures for the same reason
+// share one note.
+func AbsenceDiagnostics(results []Result) []Diagnostic {
+	type key struct {
+		reason          Reason
+		measures, limit string
+	}
+	type group struct {
+		first             Absence
+		pos               Pos
+		targets, subjects []string
+	}
+	var groups []*group
+	byKey := map[key]*group{}
+	for _, r := range results {
+		for _, a := range r.Absent {
+			k := key{reason: a.Reason, measures: fmt.Sprint(measureNames(a.Measures))}
+			if a.Limit {
+				k.limit = fmt.Sprint(a.Subjects)
+			}
+			g := byKey[k]
+			if g == nil {
+				g = &group{first: a, pos: r.Target.Pos}
+				byKey[k] = g
+				groups = append(groups, g)
+			}
+			g.targets = append(g.targets, r.Target.Name)
+			g.subjects = append(g.subjects, a.Subjects...)
+		}
+	}
+	var notes []Diagnostic
+	for _, g := range groups {
+		reason := g.first.Reason
+		summary := consequence(g.first, distinct(g.targets)) + ": " + reason.Because(distinct(g.subjects)...) + "."
+		notes = append(notes, Diagnostic{Severity: Note, Code: reason.Code(), Summary: summary, Help: reasons[reason].help, Pos: g.pos})
+	}
+	return notes
+}
+
+// consequence says which measures the targets lack, as in "Time to failure is unknown for shop".
+func consequence(a Absence, targets []string) string {
+	names := measureNames(a.Measures)
+	if a.Limit || len(names) == 0 {
+		return "There is no result for " + JoinNames(targets)
+	}
+	predicate := predicates[reasons[a.Reason].kind][min(len(names)-1, 1)]
+	return capitalize(joinAll(names)) + " " + predicate + " " + JoinNames(targets)
+}
+
+// measureNames returns the names of measures for a sentence. It starts with the time to failure, which readers look
+// for first, and leaves out the two mean times that follow from the length of an outage.
+func measureNames(measures []Measure) []string {
+	var names []string
+	for _, m := range measures {
+		switch {
+		case m == MTTF:
+			names = slices.Insert(names, 0, m.Called())
+		case m == CausesOfDowntime:
+			names = append(names, "the breakdown by cause")
+		case (m == MTBF || m == MeanUp) && slices.Contains(measures, MeanOutage):
+		case m.index() >= 0:
+			names = append(names, m.Called())
+		}
+	}
+	return distinct(names)
+}

@@ -1,0 +1,36 @@
+package montecarlo
+
+import (
+	"fmt"
+
+	"nines/model"
+)
+
+// CautionCode is the code of the notes which warn that confidence intervals may be too narrow.
+const CautionCode = "N223"
+
+// cautions returns the notes about those of the chosen targets whose confidence intervals may be too narrow.
+func (s *simulation) cautions(chosen []int) []model.Diagnostic {
+	var notes []model.Diagnostic
+	add := func(applies func(*finding) bool, format string) {
+		note := model.Diagnostic{Severity: model.Note, Code: CautionCode}
+		var names []string
+		for _, t := range chosen {
+			if f := &s.findings[t]; applies(f) {
+				if names == nil {
+					note.Pos = f.Target.Pos
+				}
+				names = append(names, f.Target.Name)
+			}
+		}
+		if names != nil {
+			note.Summary = fmt.Sprintf(format, model.JoinNames(names))
+			notes = append(notes, note)
+		}
+	}
+	add(func(f *finding) bool { return f.fewRuns },
+		"The confidence intervals for %s may be too narrow: most of the downtime comes from a few rare outages.")
+	add(func(f *finding) bool { return f.missedRegular },
+		"The downtime of %s may be too low: a component fails at fixed times, too rarely to show in the simulated time.")
+	return notes
+}
