@@ -301,8 +301,20 @@ func TestSnippetJudgeRejectsBadSuggestions(t *testing.T) {
 	}
 }
 
-// wrongModels returns the cases of testdata/bad and the parser's own table of errors.
-func wrongModels(t *testing.T) []badCase {
+// A wrongModel is a test case with the diagnostics that it gives.
+type wrongModel struct {
+	badCase
+	diagnostics []model.Diagnostic
+}
+
+// loadedWrongModels caches the result of wrongModels, because a few of the models are large.
+var loadedWrongModels []wrongModel
+
+// wrongModels returns the cases of testdata/bad and of the parser's own table of errors.
+func wrongModels(t *testing.T) []wrongModel {
+	if loadedWrongModels != nil {
+		return loadedWrongModels
+	}
 	src, err := os.ReadFile("syntax/testdata/errors.nines")
 	if err != nil {
 		t.Fatal(err)
@@ -311,15 +323,18 @@ func wrongModels(t *testing.T) []badCase {
 	for i, text := range strings.Split(string(src), "---\n") {
 		cases = append(cases, readBad(fmt.Sprintf("errors.nines, part %d", i), text))
 	}
-	return cases
+	for _, c := range cases {
+		_, list := Load("bad.nines", []byte(c.src), c.opts)
+		loadedWrongModels = append(loadedWrongModels, wrongModel{badCase: c, diagnostics: list})
+	}
+	return loadedWrongModels
 }
 
 func TestSnippetsInDiagnostics(t *testing.T) {
 	origins := map[string]string{}
 	for _, c := range wrongModels(t) {
 		source := strings.Join(strings.Fields(c.src), " ")
-		_, list := Load("bad.nines", []byte(c.src), c.opts)
-		for _, d := range list {
+		for _, d := range c.diagnostics {
 			for _, snippet := range snippetsIn(d.Summary + "\n" + d.Help) {
 				if !strings.Contains(source, snippet) { // otherwise it quotes the user
 					origins[snippet] = d.Code + " in " + c.name
@@ -388,9 +403,8 @@ func stringTemplate(n ast.Node) (string, bool) {
 func TestEditsRemoveTheirDiagnostics(t *testing.T) {
 	count := 0
 	for _, c := range wrongModels(t) {
-		_, before := Load("bad.nines", []byte(c.src), c.opts)
-		for i, d := range before {
-			if d.Edit.At.Line == 0 || i > 0 && len(before) > 100 { // one of very many alike is enough
+		for i, d := range c.diagnostics {
+			if d.Edit.At.Line == 0 || i > 0 && len(c.diagnostics) > 100 { // one of very many alike is enough
 				continue
 			}
 			count++

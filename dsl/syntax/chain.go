@@ -64,7 +64,8 @@ func (r *reader) chainError(primary Expr, first fallback) *Error {
 	}
 	switch {
 	case partial:
-		e.Help = fmt.Sprintf("To pass the requests that one fallback does not cover to the next, write `%s`.", nestLeft(primary, chain))
+		e.Help = fmt.Sprintf("To pass the requests that one fallback does not cover to the next, write `%s`.",
+			nestLeft(primary, chain))
 	case last.covers != nil && !last.anonymous():
 		e.Help = fmt.Sprintf("To apply `covers` to %s only, write `%s`.", brief(last.target), nestRight(primary, chain))
 	default:

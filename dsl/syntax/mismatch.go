@@ -155,7 +155,8 @@ func (p *parser) siteOf(m *mismatch) site {
 	s.earlier = p.preceding(s.before)
 	s.next = p.behind(s.token)
 	s.after = s.before.Value
-	if rest := p.src[s.before.Pos.Offset:]; s.before.Type == nameToken && nameLength(rest) > 0 {
+	rest := p.src[min(s.before.Pos.Offset, len(p.src)):] // a substituted word may lie beyond the end
+	if s.before.Type == nameToken && nameLength(rest) > 0 {
 		s.after = rest[:nameLength(rest)]
 	}
 	return s
