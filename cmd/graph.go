@@ -14,6 +14,7 @@ import (
 	"nines/cmd/internal/graph"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/report"
+	"nines/cmd/internal/summary"
 	"nines/model"
 	"nines/model/analytic"
 )
@@ -39,15 +40,26 @@ func (p *program) graphCommand() *cobra.Command {
 	f := &graphFlags{}
 	c := &cobra.Command{
 		Use:   "graph FILE",
-		Short: "The architecture drawn, as SVG, PNG, PDF, DOT or Mermaid",
-		Long: `graph draws the architecture. The views:
-  depends  who needs whom
-  blocks   what is in series and what in parallel, of one system or service
-  domains  what stands in which failure domain
-Nodes show their nines; those that downtime comes from are coloured, and single
-points of failure stand out. With --down it shows what a failure takes with it.`,
+		Short: "Draw an architecture diagram",
+		Long: `Draw the architecture of a model as SVG, PNG or PDF, or write it as DOT or
+Mermaid text.
+
+Choose the diagram with --view:
+  depends  the dependencies of each service (the default)
+  blocks   a reliability block diagram of one service or system
+  domains  the components in each failure domain, such as an availability zone
+
+Each node shows its availability. Its color shows how much downtime it causes,
+and a red outline marks a single point of failure. With --down, the colors show
+the blast radius of a failure instead.
+
+With --size, the diagram fills the picture. If its text would be too small, it
+leaves out details, and then the nodes that cause the least downtime.
+
+Without -o, a picture goes to a new file such as shop-depends.svg, or to
+standard output if that is a pipe or a file.`,
 		Example: `  nines graph shop.nines -o shop.svg
-  nines graph shop.nines --down zone[1] -o zone-1.png
+  nines graph shop.nines --down 'zone[1]' --size 1280x720 -o slide.png
   nines graph shop.nines --view blocks --system checkout -o checkout.pdf
   nines graph shop.nines --format mermaid`,
 		Args: oneModel,
@@ -55,11 +67,12 @@ points of failure stand out. With --down it shows what a failure takes with it.`
 	f.bindModel(c)
 	f.bindScenario(c)
 	f.view = choice{dependsView, []string{dependsView, blocksView, domainsView}}
-	c.Flags().Var(&f.view, "view", "`VIEW`: "+strings.Join(f.view.options, ", "))
-	c.Flags().StringArrayVar(&f.down, "down", nil, "show what goes down with the part or domain `NAME` (repeatable)")
+	c.Flags().Var(&f.view, "view", "the `VIEW` to draw: "+strings.Join(f.view.options, ", "))
+	c.Flags().StringArrayVar(&f.down, "down", nil, "show the impact of a failure of the component or failure domain `NAME` (repeatable)")
 	f.limitFlags.bind(c)
 	f.pictureFlags.bind(c, lists.Map(diagram.TextFormats, func(t diagram.TextFormat) string { return t.Name })...)
-	c.RunE = func(_ *cobra.Command, files []string) error {
+	c.RunE = func(c *cobra.Command, files []string) error {
+		f.nameAfter(c, files[0], f.view.value)
 		if err := f.findFormat(); err != nil {
 			return err
 		}
@@ -79,7 +92,8 @@ points of failure stand out. With --down it shows what a failure takes with it.`
 		}
 		picture, err := diagram.New(g, caption)
 		if err != nil {
-			return &exitError{exitUndecided, err, "ask for less with --system NAME, or for --format dot"}
+			return undecided("Draw one service with `--system NAME`.",
+				"The diagram is too large to lay out: it has %d nodes and %d edges.", len(g.Nodes), len(g.Edges))
 		}
 		return p.draw(picture, &f.pictureFlags)
 	}
@@ -88,6 +102,13 @@ points of failure stand out. With --down it shows what a failure takes with it.`
 
 // graph builds the graph of the chosen view, and its caption.
 func (f *graphFlags) graph(ctx context.Context, sys *model.System, files []string) (g *graph.Graph, caption chart.Caption, err error) {
+	if f.view.value == blocksView {
+		name, err := f.headlineService(sys, "The blocks view")
+		if err != nil {
+			return nil, caption, err
+		}
+		f.systems = []string{name}
+	}
 	s, unknown, err := f.subject(ctx, sys)
 	if err != nil {
 		return nil, caption, err
@@ -100,8 +121,7 @@ func (f *graphFlags) graph(ctx context.Context, sys *model.System, files []strin
 	case domainsView:
 		g, err = graph.Domains(s)
 	case blocksView:
-		name := f.targets(sys)[0] // the only one, see subject
-		g, err = graph.Blocks(s, sys.Targets[slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == name })])
+		g, err = graph.Blocks(s, s.Targets[0])
 	default:
 		g, err = graph.Depends(s)
 	}
@@ -126,17 +146,15 @@ func (f *graphFlags) subject(ctx context.Context, sys *model.System) (s *graph.S
 			if p.Name == name || strings.HasPrefix(p.Name, name+"[") {
 				s.Down = append(s.Down, i)
 			}
-
 		}
 		if len(s.Down) == known {
-			return nil, "", usageError(didYouMean(name, lists.Map(sys.Parts, func(p model.Part) string { return p.Name })), "--down %s is no part of the model", name)
+			names := lists.Map(sys.Parts, func(p model.Part) string { return p.Name })
+			return nil, "", usageError(didYouMean(name, names),
+				"`--down %s` does not name a component or failure domain of the model.", name)
 		}
 	}
 	s.Targets = lists.Filter(sys.Targets, func(t model.Target) bool { return f.systems == nil || slices.Contains(f.systems, t.Name) })
-	if _, err := f.target(sys, "blocks are those"); err != nil && f.view.value == blocksView {
-		return nil, "", err
-	}
-	explained, _ := f.explainedTargets(sys)
+	explained := summary.Choose(sys, f.systems)
 	opts := f.options(explained)
 	opts.LongRun, opts.Work = true, answer.Work(sys)
 	if explainsAll(f.explanations, explained) {
@@ -145,7 +163,7 @@ func (f *graphFlags) subject(ctx context.Context, sys *model.System) (s *graph.S
 		s.Explanations, _, err = analytic.Explain(ctx, sys, analytic.ExplainOptions{Options: opts, Order: 1})
 	}
 	if answer.IsLimit(err) && ctx.Err() == nil { // it is drawn without
-		unknown = "where the downtime comes from is not known: " + err.Error()
+		unknown = "The causes of downtime could not be calculated: " + err.Error() + "."
 	} else if err != nil {
 		return nil, "", err
 	}

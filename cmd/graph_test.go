@@ -13,7 +13,7 @@ import (
 // TestGraphShares wants all of the downtime in every view: what the nodes cause, and what
 // the caption says is not drawn.
 func TestGraphShares(t *testing.T) {
-	for _, file := range []string{"../examples/webshop.nines", "../examples/multi-tier.nines", "../examples/imported/shop.nines"} {
+	for _, file := range []string{"../examples/webshop.nines", "../examples/multi-tier.nines", "../examples/imported/shop.nines", "../examples/money.nines"} {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
@@ -30,7 +30,7 @@ func TestGraphShares(t *testing.T) {
 			for _, n := range g.Nodes {
 				sum += n.Share
 			}
-			if hidden := regexp.MustCompile(`([\d.]+) % comes from`).FindStringSubmatch(g.Note); hidden != nil {
+			if hidden := regexp.MustCompile(`([\d.]+) % of downtime\)`).FindStringSubmatch(g.Note); hidden != nil {
 				share, _ := strconv.ParseFloat(hidden[1], 64)
 				sum += share / 100
 			}

@@ -31,16 +31,16 @@ var plots = [...]struct {
 	kind, about string
 	draw        func(p *program, ctx context.Context, variants []report.Variant, f *plotFlags) (chart.Picture, error)
 }{
-	{"nines", "availability of every system and service, an axis of nines", (*program).ninesPicture},
-	{"reliability", "probability of no outage until a time, up to the mission", overTime(model.Reliability)},
-	{"availability", "probability of being up at a time, up to the mission", overTime(model.PointAvailability)},
-	{firstOutageKind, "time to the first outage: survival, and when it comes", (*program).firstOutagePicture},
-	{"budget", "where the downtime comes from", (*program).causesPicture},
-	{importanceKind, "what matters most", (*program).causesPicture},
-	{"ranges", "which params with ranges decide how sure the downtime is", (*program).rangesPicture},
-	{"cost", "what a month costs with its downtime, in each scenario", (*program).costPicture},
-	{downtimeKind, "downtime in windows of --window, and the budgets that it is held to", (*program).distributionPicture},
-	{outagesKind, "how long outages last", (*program).distributionPicture},
+	{"nines", "availability of every system and service (the default)", (*program).ninesPicture},
+	{"reliability", "probability of no outage, over time", overTime(model.Reliability)},
+	{"availability", "availability over time, starting with everything up", overTime(model.PointAvailability)},
+	{firstOutageKind, "distribution of the time to failure", (*program).firstOutagePicture},
+	{"budget", "causes of downtime", (*program).causesPicture},
+	{importanceKind, "components ranked by an importance measure", (*program).causesPicture},
+	{"ranges", "effect of uncertain inputs (params with a range)", (*program).rangesPicture},
+	{"cost", "monthly cost of each scenario, including downtime", (*program).costPicture},
+	{downtimeKind, "downtime per --window, against the error budget (simulated)", (*program).distributionPicture},
+	{outagesKind, "how long outages last (simulated)", (*program).distributionPicture},
 }
 
 func overTime(m model.Measure) func(*program, context.Context, []report.Variant, *plotFlags) (chart.Picture, error) {
@@ -69,27 +69,40 @@ func (p *program) plotCommand() *cobra.Command {
 	}
 	c := &cobra.Command{
 		Use:   "plot FILE...",
-		Short: "Charts, as SVG, PNG or PDF",
-		Long: `plot draws a chart of one model, or of several files or scenarios side by side.
-The kinds:` + kinds + `
-The last two are simulated, and those over time where no method is exact or with
---simulate; bands are intervals at 95 %.`,
+		Short: "Draw a chart as SVG, PNG or PDF",
+		Long: `Draw a chart of one model, or compare several files or scenarios in one chart.
+
+Choose the chart with --kind:` + kinds + `
+
+The default chart shows all services. The others show the service that
+nines eval summarizes, unless you select another with --system.
+
+Curves over time end at --mission, and are simulated if they cannot be
+calculated. The band around a simulated curve is its 95 % confidence interval.
+
+With --size, the chart fills the picture and its text grows to match. If there
+is no room for all rows, the chart shows the worst ones and counts the rest.
+A PNG has two pixels for each unit of --size.
+
+Without -o, the chart goes to a new file such as shop-nines.svg, or to standard
+output if that is a pipe or a file.`,
 		Example: `  nines plot shop.nines -o shop.svg
-  nines plot shop.nines --kind budget --theme dark -o budget.png
-  nines plot shop.nines --scenario all --kind nines -o scenarios.pdf
-  nines plot before.nines after.nines --kind reliability --mission 90d -o both.svg`,
+  nines plot shop.nines --kind budget --size 1280x720 -o slide.png
+  nines plot shop.nines --scenario all --theme dark -o scenarios.pdf
+  nines plot old.nines new.nines --kind reliability --mission 90d -o both.svg`,
 		Args: someModels,
 	}
 	flags := c.Flags()
-	flags.Var(&f.kind, "kind", "`KIND`: "+strings.Join(f.kind.options, ", "))
+	flags.Var(&f.kind, "kind", "the `KIND` of chart, from the list above")
 	f.importance = choice{"criticality", report.ImportanceMeasures()}
-	flags.Var(&f.importance, "importance", "`MEASURE` of the kind importance: "+strings.Join(f.importance.options, ", "))
-	flags.BoolVar(&f.simulate, "simulate", false, "simulate reliability and availability also where there is an exact answer")
+	flags.Var(&f.importance, "importance", "`MEASURE` for --kind importance: "+strings.Join(f.importance.options, ", "))
+	flags.BoolVar(&f.simulate, "simulate", false, "simulate the curves over time, even if they can be calculated")
 	f.variantFlags.bind(c)
 	f.sampleFlags.bind(c)
 	f.limitFlags.bind(c)
 	f.pictureFlags.bind(c)
-	c.RunE = func(_ *cobra.Command, files []string) error {
+	c.RunE = func(c *cobra.Command, files []string) error {
+		f.nameAfter(c, files[0], f.kind.value)
 		if err := cmp.Or(f.findFormat(), f.sampleFlags.check()); err != nil {
 			return err
 		}
@@ -118,14 +131,14 @@ const plotRuns = 2000
 
 func (f *sampleFlags) bind(c *cobra.Command) {
 	f.window = duration{30 * 86400, "30d"}
-	c.Flags().IntVar(&f.runs, "runs", plotRuns, "simulate `N` runs")
-	c.Flags().Uint64Var(&f.seed, "seed", 1, "seed `N` of the random numbers")
-	c.Flags().Var(&f.window, "window", "length `T` of the windows that downtime is counted in")
+	c.Flags().IntVar(&f.runs, "runs", plotRuns, "simulate at least `N` runs")
+	c.Flags().Uint64Var(&f.seed, "seed", 1, "use `N` as the random seed")
+	c.Flags().Var(&f.window, "window", "count downtime in windows of length `T`")
 }
 
 func (f *sampleFlags) check() error {
 	if f.runs < 1 {
-		return usageError("leave the flag out for the default", "--runs expects a number above zero")
+		return usageError(fmt.Sprintf("Leave the flag out to use %d runs.", plotRuns), "`--runs` must be at least 1.")
 	}
 	return nil
 }
@@ -137,7 +150,7 @@ func (p *program) ninesPicture(ctx context.Context, variants []report.Variant, f
 	}
 	known := func(r report.Result) bool { _, ok := r.Measures[model.Unavailability]; return ok }
 	if !slices.ContainsFunc(variants, func(v report.Variant) bool { return slices.ContainsFunc(v.Results, known) }) {
-		return nil, noAnswer("no availability is known")
+		return nil, noAnswer("There is nothing to draw, because no availability could be calculated.")
 	}
 	return report.NinesChart(variants), nil
 }
@@ -145,14 +158,15 @@ func (p *program) ninesPicture(ctx context.Context, variants []report.Variant, f
 // costPicture draws what every variant costs, including the downtime of one target.
 func (p *program) costPicture(ctx context.Context, variants []report.Variant, f *plotFlags) (chart.Picture, error) {
 	err := p.evaluateVariants(ctx, variants, f, func(v report.Variant) ([]string, error) {
-		targets, _ := f.explainedTargets(v.System)
-		if _, err := f.onlyTarget(v.System); len(targets) != 1 {
+		target, err := f.onlyTarget(v.System)
+		if err != nil {
 			return nil, err
 		}
 		if money := v.System.Targets[0].Money; money == nil || !money.Priced {
-			return nil, &exitError{exitUndecided, fmt.Errorf("nothing in %s has a price", v.File), "write `costs 420/mo` into a component"}
+			return nil, undecided("Add a price to a component, such as `costs 420/mo`.",
+				"There are no costs to draw, because nothing in %s has a price.", v.File)
 		}
-		return targets, nil
+		return []string{target}, nil
 	})
 	if err != nil {
 		return nil, err
@@ -201,9 +215,9 @@ func (p *program) causesPicture(ctx context.Context, variants []report.Variant, 
 	for _, v := range variants {
 		switch x := v.Explanations[0]; {
 		case importance && len(x.Importance) == 0:
-			return nil, noAnswer("no importance of %s to compare", x.Target.Name)
+			return nil, noAnswer("There is nothing to draw, because no importance is known for the components of %s.", x.Target.Name)
 		case !importance && len(x.Budget) == 0:
-			return nil, noAnswer("no downtime of %s to divide", x.Target.Name)
+			return nil, noAnswer("There is nothing to draw, because no causes of downtime are known for %s.", x.Target.Name)
 		}
 	}
 	if importance {
@@ -220,9 +234,10 @@ func (p *program) rangesPicture(_ context.Context, variants []report.Variant, f 
 	case err != nil:
 		return nil, err
 	case len(variants) > 1:
-		return nil, usageError("", "a chart of ranges is that of one model")
+		return nil, oneVariantOnly(f.kind.value, len(variants), "Give one file and at most one `--scenario`.")
 	case uncertainty.Params(v.System) == nil:
-		return nil, usageError("write `param undo = 30m (10m to 90m)`", "no param of %s has a range", v.File)
+		return nil, usageError("Give a param a range, such as `param repair_time = 30m (10m to 90m)`.",
+			"There is no uncertainty to draw, because no param in %s has a range.", v.File)
 	}
 	flags := f.inScenario(v.Scenario)
 	opts := f.options([]string{target})
@@ -239,7 +254,12 @@ func (p *program) rangesPicture(_ context.Context, variants []report.Variant, f 
 	return report.RangesChart(v, &results[0]), nil
 }
 
-// onlyTarget returns the target of a chart that shows only one.
+// onlyTarget returns the service for a kind of chart that shows only one.
 func (f *plotFlags) onlyTarget(sys *model.System) (string, error) {
-	return f.target(sys, fmt.Sprintf("a chart of %s is that", f.kind.value))
+	return f.headlineService(sys, fmt.Sprintf("`--kind %s`", f.kind.value))
+}
+
+// oneVariantOnly returns the error for a kind of chart that cannot compare files or scenarios.
+func oneVariantOnly(kind string, got int, hint string) error {
+	return usageError(hint, "`--kind %s` cannot compare files or scenarios, but got %d.", kind, got)
 }

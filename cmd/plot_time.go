@@ -9,8 +9,8 @@ import (
 
 	"nines/cmd/internal/answer"
 	"nines/cmd/internal/chart"
-	"nines/cmd/internal/quantity"
 	"nines/cmd/internal/report"
+	"nines/cmd/internal/summary"
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/markov"
@@ -27,16 +27,23 @@ const (
 // timePicture draws a measure over the mission for the targets of all variants. It simulates with --simulate and where
 // there is no exact method, with the same random numbers at every time, so that the curves are smooth.
 func (p *program) timePicture(ctx context.Context, variants []report.Variant, f *plotFlags, m model.Measure) (chart.Picture, error) {
-	const most = 8 // curves that can be told apart
 	var curves []report.Course
-	left := 0
+	omitted := 0
 	for i, v := range variants {
-		names := f.targets(v.System)
-		if f.systems == nil && len(names) > most {
-			names = slices.Clone(names)
-			report.SortAsked(v.System, names, func(name *string) string { return *name })
-			names, left = names[:most], len(names)-most
+		all := summary.Choose(v.System, f.systems)
+		names := all
+		most := report.MaxLines
+		if f.systems == nil {
+			most = max(1, most/len(variants))
 		}
+		if len(all) > most {
+			var err error
+			names, err = leastAvailable(ctx, v.System, f.options(all), most)
+			if err != nil {
+				return nil, err
+			}
+		}
+		omitted = max(omitted, len(all)-len(names))
 		opts := f.options(names)
 		opts.At, opts.Measures, opts.Work = v.System.Mission, []model.Measure{m}, answer.Work(v.System)
 		simulate := f.simulate
@@ -54,8 +61,8 @@ func (p *program) timePicture(ctx context.Context, variants []report.Variant, f 
 		if !simulate {
 			found, err = p.evaluateOverTime(ctx, opts, m, withMaintenanceDates(v.System, sampleTimes(opts.At, cmp.Or(f.steps, curveSteps), m)), exactEngine(v.System))
 		}
-		var undecided *exitError
-		if simulate || limited(err) || errors.As(err, &undecided) && undecided.code == exitUndecided {
+		var failure *exitError
+		if simulate || limited(err) || errors.As(err, &failure) && failure.code == exitUndecided {
 			found, err = p.evaluateOverTime(ctx, opts, m, sampleTimes(opts.At, coarseSteps, m), func(ctx context.Context, opts analytic.Options) ([]model.Result, error) {
 				found, err := montecarlo.Simulate(ctx, v.System, montecarlo.Options{
 					Runs: f.runs, Seed: f.seed, Confidence: plotConfidence, At: opts.At, Targets: opts.Targets, Measures: opts.Measures, Workers: 1, Events: maxCurveEvents,
@@ -78,10 +85,46 @@ func (p *program) timePicture(ctx context.Context, variants []report.Variant, f 
 		}
 	}
 	g := report.CourseChart(variants, m, curves)
-	if left > 0 {
-		g.Below += fmt.Sprintf("; %d more are not drawn, --system NAME picks others", left)
+	if omitted > 0 {
+		g.Caption = g.WithNote(fmt.Sprintf("Only the least available services are shown (%d omitted).", omitted))
 	}
 	return g, nil
+}
+
+// leastAvailable returns the n least available of opts.Targets, the worst first. It compares their steady state or, if
+// they are never repaired, their reliability over the mission.
+func leastAvailable(ctx context.Context, sys *model.System, opts analytic.Options, n int) ([]string, error) {
+	opts.LongRun = true
+	found, err := answer.Evaluate(ctx, sys, answer.Options{Options: opts})
+	if err != nil {
+		return nil, err
+	}
+	risk := map[string]float64{}
+	var unrepaired []string
+	for _, r := range found.Results {
+		u, _ := r.Find(model.Unavailability)
+		risk[r.Target.Name] = u.Value
+		if u.Value == 1 {
+			unrepaired = append(unrepaired, r.Target.Name)
+		}
+	}
+	names := slices.Clone(opts.Targets)
+	if unrepaired != nil {
+		opts.LongRun = false
+		opts.Targets = unrepaired
+		opts.At = sys.Mission
+		opts.Measures = []model.Measure{model.Reliability}
+		found, err = answer.Evaluate(ctx, sys, answer.Options{Options: opts})
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range found.Results {
+			reliability, _ := r.Find(model.Reliability)
+			risk[r.Target.Name] += reliability.Complement.Value
+		}
+	}
+	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(risk[b], risk[a]) })
+	return names[:n], nil
 }
 
 const maxCurveEvents = 300_000 // that are simulated for each time of a curve
@@ -94,7 +137,7 @@ func exactEngine(sys *model.System) engine {
 		results, _, err := analytic.Evaluate(ctx, sys, opts)
 		for _, r := range results {
 			if slices.ContainsFunc(r.Values, func(v model.Value) bool { return v.Estimated && slices.Contains(opts.Measures, v.Measure) }) {
-				return nil, fmt.Errorf("%w for the course of %s", markov.ErrWork, r.Target.Name) // simulation gives it at once
+				return nil, fmt.Errorf("%w for the curve of %s", markov.ErrWork, r.Target.Name) // simulation gives it at once
 			}
 		}
 		return results, err
@@ -152,7 +195,7 @@ func (p *program) evaluateOverTime(ctx context.Context, opts analytic.Options, m
 		for i := range results {
 			value, ok := results[i][t].Find(m)
 			if !ok {
-				return nil, noAnswer("no %s of %s", m, c.Target.Name)
+				return nil, noAnswer("There is no curve to draw, because `%s` could not be calculated for %s.", m, c.Target.Name)
 			}
 			c.Values = append(c.Values, value)
 		}
@@ -164,7 +207,7 @@ func (p *program) evaluateOverTime(ctx context.Context, opts analytic.Options, m
 // firstOutagePicture draws the distribution of the time to the first outage of one target.
 func (p *program) firstOutagePicture(ctx context.Context, variants []report.Variant, f *plotFlags) (chart.Picture, error) {
 	if len(variants) != 1 {
-		return nil, usageError("--kind reliability compares several", "a chart of %s is that of one model, got %d", f.kind.value, len(variants))
+		return nil, oneVariantOnly(f.kind.value, len(variants), "Use `--kind reliability` to compare them.")
 	}
 	v := variants[0]
 	target, err := f.onlyTarget(v.System)
@@ -266,14 +309,20 @@ func (p *program) distributionPicture(ctx context.Context, variants []report.Var
 		case f.kind.value == firstOutageKind && d.FirstFailure != nil:
 			charts = append(charts, report.SimulatedLifetimeChart(v, r))
 		default:
-			return nil, noAnswer("nothing was seen of %s of %s in %d runs", f.kind.value, r.Name, v.Simulation.Runs)
+			return nil, undecided(moreRunsHint(f.runs),
+				"There is nothing to draw, because too few outages of %s occurred in %d runs.", r.Name, v.Simulation.Runs)
 		}
 	}
 	if len(charts) == 1 && len(charts[0].Above) < 2 {
-		return nil, noAnswer("next to no downtime was seen in %s", quantity.Period(f.window.seconds))
+		return nil, undecided(moreRunsHint(f.runs), "There is nothing to draw, because the simulation saw almost no downtime.")
 	}
 	if len(charts) == 1 {
 		return charts[0], nil
 	}
 	return report.SpreadCurves(variants, charts), nil
+}
+
+// moreRunsHint suggests a longer simulation.
+func moreRunsHint(runs int) string {
+	return fmt.Sprintf("If the service can fail, simulate longer with `--runs %d`.", 10*runs)
 }

@@ -35,25 +35,29 @@ func (p *program) sweepCommand() *cobra.Command {
 	f := &sweepFlags{measures: wordList{among: measureNames(), former: oldAvailability}}
 	c := &cobra.Command{
 		Use:   "sweep FILE",
-		Short: "Measures over values of one or two params",
-		Long: `sweep evaluates a model for one value of a param after the other, or for all pairs
-of values of two. Values are a list, or a range with :log for equal ratios and a
-number of values:
-  pods=1..8   pods=2,4,8   detect=1s..5m:log:20   share=50%..99%:10
+		Short: "Show how the results change as a param varies",
+		Long: `Evaluate a model for each value of a param, and print the results as a table.
+Give --vary twice to try every combination of two params.
 
-The file is read once; parts that interact and have the same rates at several points,
-as those that the param leaves as they are, are solved once; and of the measures only
-those that are shown are worked out. The values are those of nines eval, to the last
-digit.`,
+Write the values as a list or a range:
+  --vary pods=2,4,8             these three values
+  --vary pods=1..8              every whole number from 1 to 8
+  --vary share=50%..99%:10      10 evenly spaced values
+  --vary detect=1s..5m:log:20   20 values on a logarithmic scale
+
+Each result matches what nines eval prints with --set. Use --plot to draw the
+first measure as a chart too.`,
 		Example: `  nines sweep shop.nines --vary pods=1..8
-  nines sweep shop.nines --vary detect=1s..5m:log:20 --measure availability --plot detect.svg
-  nines sweep shop.nines --vary pods=2..6 --vary zones=1..3 --system checkout --format csv`,
+  nines sweep shop.nines --vary detect=1s..5m:log:20 --plot detect.svg
+  nines sweep shop.nines --vary pods=2..6 --measure downtime,mttf
+  nines sweep shop.nines --vary pods=2..6 --vary zones=1..3 --format csv`,
 		Args: oneModel,
 	}
 	f.modelFlags.bind(c)
 	flags := c.Flags()
-	flags.Var(&f.varied, "vary", "`NAME=VALUES` of a param (once or twice)")
-	flags.Var(&f.measures, "measure", "show `MEASURES`: "+strings.Join(f.measures.among, ",")+" (default availability,nines,downtime)")
+	flags.Var(&f.varied, "vary", "the param to vary and its values, as `NAME=VALUES` (at most twice)")
+	flags.Var(&f.measures, "measure", "comma-separated `MEASURES` to show: "+
+		strings.Join(f.measures.among, ", ")+" (default availability,nines,downtime)")
 	f.picture.bindPlot(c, "the first measure")
 	f.limitFlags.bind(c)
 	f.outputFlags.bind(c, report.Formats(new(report.Sweep))...)
@@ -64,10 +68,9 @@ digit.`,
 		}
 		switch {
 		case len(f.varied) == 0:
-			return usageError(varyHint, "nines sweep expects a param to vary")
+			return usageError(varyHint, "`nines sweep` needs a param to vary.")
 		case points > maxPoints:
-			return usageError("ask for fewer values, as in :20", "%d points, at most %d", points, maxPoints)
-
+			return usageError(fewerValuesHint, "The sweep has %d combinations of values, but the limit is %d.", points, maxPoints)
 		}
 		if f.measures.chosen == nil {
 			f.measures.chosen = []string{string(model.Availability), string(model.Nines), string(model.Downtime)}
@@ -79,11 +82,18 @@ digit.`,
 		if err != nil {
 			return err
 		}
+		var charted string // the only service of a chart with two params
+		if len(f.varied) > 1 && f.picture.file != "" {
+			charted, err = f.headlineService(s.System, "A chart of two params")
+			if err != nil {
+				return err
+			}
+		}
 		if err := p.evaluateSweep(s, f); err != nil {
 			return err
 		}
 		if f.picture.file != "" {
-			if err := p.draw(report.SweepChart(s), &f.picture); err != nil {
+			if err := p.draw(report.SweepChart(s, charted), &f.picture); err != nil {
 				return err
 			}
 		}
@@ -97,7 +107,7 @@ func (p *program) newSweep(files []string, f *sweepFlags) (*report.Sweep, error)
 	if _, err := p.read(files[0]); err != nil {
 		return nil, err
 	}
-	if err := p.expectsParams("nines sweep expects", files[0]); err != nil {
+	if err := p.expectsParams("`nines sweep`", files[0]); err != nil {
 		return nil, err
 	}
 	sys, diagnostics, err := p.load(files, &f.modelFlags)
@@ -111,16 +121,14 @@ func (p *program) newSweep(files []string, f *sweepFlags) (*report.Sweep, error)
 	for _, v := range f.varied {
 		switch {
 		case names == nil:
-			return nil, usageError(fmt.Sprintf("declare one, as in `param %s = 4`", v.name), "the model has no params")
+			return nil, usageError(fmt.Sprintf("Declare one, such as `param %s = 4`, and use it in the model.", v.name),
+				"There is nothing to vary, because the model has no params.")
 		case !slices.Contains(names, v.name):
-			return nil, usageError(didYouMean(v.name, names), "the model has no param %s", v.name)
+			return nil, usageError(didYouMean(v.name, names), "The model has no param named `%s`.", v.name)
 		}
 		s.Varied = append(s.Varied, report.Varied{Name: v.name, Written: v.values, Values: make([]float64, len(v.values))})
 	}
-	if len(f.varied) > 1 && f.picture.file != "" {
-		_, err = f.target(sys, "a chart over two params is that")
-	}
-	return s, err
+	return s, nil
 }
 
 // evaluateSweep works out all points. It evaluates the same targets as eval, even where fewer are shown: they share a
@@ -140,7 +148,9 @@ func (p *program) evaluateSweep(s *report.Sweep, f *sweepFlags) error {
 		var mistakes []model.Diagnostic
 		if systems[i], mistakes = p.parse([]string{s.File}, &flags); systems[i] == nil {
 			found[i] = &answer.Answer{Notes: mistakes}
-			return cmp.Or[error](ctx.Err(), usageError("leave these values out", "there is no model with %s", strings.Join(values, " and ")))
+			invalid := usageError("Change `--vary` to leave that value out.",
+				"The model is not valid with %s.", strings.Join(values, " and "))
+			return cmp.Or[error](ctx.Err(), invalid)
 		}
 		found[i], err = answer.Evaluate(ctx, systems[i], answer.Options{Options: opts})
 		return err
@@ -162,7 +172,7 @@ func (p *program) evaluateSweep(s *report.Sweep, f *sweepFlags) error {
 		has := func(r report.Result) bool { _, ok := r.Measures[m]; return ok }
 		if !slices.ContainsFunc(s.Points, func(p report.Point) bool { return slices.ContainsFunc(p.Results, has) }) {
 			p.showDiagnostics(found[0].Notes, model.Note)
-			return noAnswer("no %s at any point", m)
+			return noAnswer("`%s` could not be calculated for any of the values.", m)
 		}
 	}
 	return nil

@@ -30,7 +30,10 @@ const (
 	maxWholeSteps = 100
 )
 
-const varyHint = "write it like --vary pods=1..8, detect=1s..5m:log:20 or zones=1,2,3"
+const (
+	varyHint        = "Write it as in `--vary pods=1..8`, `--vary zones=1,2,3` or `--vary detect=1s..5m:log:20`."
+	fewerValuesHint = "Use fewer values, for example by ending a range with `:20`."
+)
 
 func (v *sweptParams) String() string {
 	return strings.Join(lists.Map(*v, func(one sweptParam) string { return one.name + "=" + strings.Join(one.values, ",") }), " ")
@@ -43,11 +46,13 @@ func (v *sweptParams) Set(s string) error {
 	name = strings.TrimSpace(name)
 	switch {
 	case !found || name == "":
-		return usageError(varyHint, "expected name=values")
+		return usageError(varyHint, "It must have the form NAME=VALUES.")
 	case len(*v) == maxVaried:
-		return usageError("--set NAME=VALUE gives the others one value", "at most %d params can be varied", maxVaried)
+		return usageError("Give the other params a fixed value with `--set NAME=VALUE`.",
+			"At most %d params can be varied.", maxVaried)
 	case slices.ContainsFunc(*v, func(one sweptParam) bool { return one.name == name }):
-		return usageError("give all its values at once", "%s is varied twice", name)
+		return usageError(fmt.Sprintf("List all values in one flag, as in `--vary %s=1,2,3`.", name),
+			"`%s` is varied twice.", name)
 	}
 	one := sweptParam{name: name}
 	for _, item := range strings.Split(list, ",") { // a value, or FROM..TO with :log and a number of values
@@ -55,7 +60,7 @@ func (v *sweptParams) Set(s string) error {
 		from, to, isRange := strings.Cut(ends, "..")
 		if !isRange {
 			if ends == "" || strings.Contains(item, ":") {
-				return usageError(varyHint, "expected a value or a range, got %q", strings.TrimSpace(item))
+				return usageError(varyHint, "%q is not a value or a range.", strings.TrimSpace(item))
 			}
 			one.values = append(one.values, ends)
 			continue
@@ -68,7 +73,9 @@ func (v *sweptParams) Set(s string) error {
 				log, one.log = true, true
 			case option == "lin":
 			case bad != nil || n < 2 || n > maxValues:
-				return usageError(varyHint, "expected log, lin or a number of values from 2 to %d, got %s", maxValues, option)
+				return usageError(varyHint,
+					"A range can end with `:log`, `:lin` or a number of values from 2 to %d, but not with `:%s`.",
+					maxValues, option)
 			default:
 				count = n
 			}
@@ -80,7 +87,7 @@ func (v *sweptParams) Set(s string) error {
 		one.values = append(one.values, values...)
 	}
 	if len(one.values) > maxValues {
-		return usageError("ask for fewer, as in :20", "%d values, at most %d", len(one.values), maxValues)
+		return usageError(fewerValuesHint, "It has %d values, but the limit is %d.", len(one.values), maxValues)
 	}
 	*v = append(*v, one)
 	return nil
@@ -109,7 +116,7 @@ func parseSameUnit(texts ...string) (numbers []float64, unit string) {
 // number if there are few, else defaultValues.
 func valuesBetween(from, to string, count int, log bool) ([]string, error) {
 	if !numberAndUnit.MatchString(from) || !numberAndUnit.MatchString(to) {
-		return nil, usageError(varyHint, "expected a range of quantities, got %s..%s", from, to)
+		return nil, usageError(varyHint, "Both ends of the range `%s..%s` must be numbers.", from, to)
 	}
 	ends, unit := parseSameUnit(from, to)
 	written := func(x float64) string { return strconv.FormatFloat(fourDigits(x), 'g', -1, 64) + unit }
@@ -117,7 +124,7 @@ func valuesBetween(from, to string, count int, log bool) ([]string, error) {
 		low, badLow := dsl.Duration(from)
 		high, badHigh := dsl.Duration(to)
 		if badLow != nil || badHigh != nil {
-			return nil, usageError("give both the same unit", "%s and %s are not of one kind", from, to)
+			return nil, usageError("Write both ends with the same unit.", "The units of `%s` and `%s` do not match.", from, to)
 		}
 		ends = []float64{low, high}
 		written = func(seconds float64) string {
@@ -131,7 +138,8 @@ func valuesBetween(from, to string, count int, log bool) ([]string, error) {
 	}
 	low, high := ends[0], ends[1]
 	if log && min(low, high) <= 0 {
-		return nil, usageError("start above zero", "a range by equal ratios from %s to %s has no end", from, to)
+		return nil, usageError("Use values above zero, or remove `:log`.",
+			"The logarithmic range `%s..%s` cannot include zero.", from, to)
 	}
 	whole := low == math.Trunc(low) && high == math.Trunc(high) && written(1) == "1"
 	if steps := math.Abs(high - low); count == 0 && whole && !log && steps <= maxWholeSteps {

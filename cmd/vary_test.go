@@ -34,19 +34,19 @@ func TestVary(t *testing.T) {
 
 func TestVaryRefuses(t *testing.T) {
 	for text, want := range map[string]string{
-		"pods":                "expected name=values",
-		"=1..2":               "expected name=values",
-		"pods=":               "expected a value or a range",
-		"pods=1..":            "expected a range of quantities",
-		"pods=a..b":           "expected a range of quantities",
-		"pods=1:log":          "expected a value or a range",
-		"pods=0..9:log":       "has no end",
-		"pods=1..9:lag":       "expected log, lin or a number of values",
-		"pods=1..9:1":         "expected log, lin or a number of values",
-		"pods=1..9:9999":      "expected log, lin or a number of values",
-		"detect=1s..5":        "1s and 5 are not of one kind",
-		"detect=1s..5/y":      "are not of one kind",
-		"x=1..2:600,3..4:600": "1200 values, at most 1000",
+		"pods":                "must have the form NAME=VALUES",
+		"=1..2":               "must have the form NAME=VALUES",
+		"pods=":               "is not a value or a range",
+		"pods=1..":            "must be numbers",
+		"pods=a..b":           "must be numbers",
+		"pods=1:log":          "is not a value or a range",
+		"pods=0..9:log":       "cannot include zero",
+		"pods=1..9:lag":       "can end with `:log`, `:lin` or a number of values",
+		"pods=1..9:1":         "can end with `:log`, `:lin` or a number of values",
+		"pods=1..9:9999":      "can end with `:log`, `:lin` or a number of values",
+		"detect=1s..5":        "The units of `1s` and `5` do not match",
+		"detect=1s..5/y":      "do not match",
+		"x=1..2:600,3..4:600": "1200 values, but the limit is 1000",
 	} {
 		var v sweptParams
 		if err := v.Set(text); err == nil || !strings.Contains(err.Error(), want) {

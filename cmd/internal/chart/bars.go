@@ -1,61 +1,116 @@
 package chart
 
 import (
+	"cmp"
 	"slices"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"nines/cmd/internal/lists"
 )
 
-// Bars are amounts side by side: where the downtime comes from, or what
-// matters most.
+// Bars is a horizontal bar chart, such as the causes of downtime. If there is no room for all rows, it shows those with
+// the longest bars and says how many are left out.
 type Bars struct {
 	Caption
-	Groups []string // what is compared, one bar of every row for each
-	Alarm  string   // what rows with Alarm have in common
-	Calm   string   // and what the others have
-	Rows   []Row
+	Groups  []string // what is compared: every row has one bar for each group
+	Alarm   string   // legend of the rows with Alarm set
+	Calm    string   // legend of the other rows
+	Rows    []Row
+	Omitted int                    // items that the caller has already left out of Rows
+	More    func(count int) string // the sentence that reports omitted items; may be nil
 }
 
-// A Row of bars belongs to one name.
+// A Row holds the bars of one item.
 type Row struct {
 	Name  string
 	Alarm bool
-	Rest  bool  // it stands for several that are not shown, of either kind
-	Bars  []Bar // one for each of Groups
+	Rest  bool  // the row is the sum of several small items
+	Keep  bool  // the row is shown even if its bars are short
+	Count int   // number of items in the row, if more than one
+	Bars  []Bar // one for each group
 }
 
-// A Bar is an amount from 0 on, and what is written at its end.
+// Longest returns the length of the row's longest bar.
+func (r Row) Longest() float64 {
+	longest := 0.0
+	for _, bar := range r.Bars {
+		longest = max(longest, bar.Length)
+	}
+	return longest
+}
+
+// A Bar is an amount of zero or more, and the text at its end.
 type Bar struct {
 	Length float64
 	Text   string
 }
 
-const (
-	spacing      = 9   // between rows
-	maxNameShare = 0.4 // share of the width that names may take
-)
+// maxBarHeight keeps a chart of one or two rows from becoming a block of color.
+const maxBarHeight = 72
 
-// barHeight fits one bar of a row or several.
-func (b *Bars) barHeight() vg.Length {
+// rowHeight returns the least height of a row.
+func (b *Bars) rowHeight() vg.Length {
 	if len(b.Groups) > 1 {
-		return 10
+		return vg.Length(len(b.Groups))*12 + spacing
 	}
-	return 15
+	return 15 + spacing
 }
 
-func (b *Bars) rowHeight() vg.Length { return vg.Length(len(b.Groups))*b.barHeight() + spacing }
-
-// Size grows with the rows.
-func (b *Bars) Size() (width, height vg.Length) {
-	const wide = 800
-	return wide, vg.Length(len(b.Rows))*b.rowHeight() + max(125, b.FrameHeight(wide, b.legend(ThemeOf("light"))))
+// cut returns the chart with only its n most important rows, in their original order.
+func (b *Bars) cut(n int) *Bars {
+	rank := func(r Row) int {
+		switch {
+		case r.Keep:
+			return 0
+		case r.Rest:
+			return 2
+		}
+		return 1
+	}
+	order := lists.Indexes(len(b.Rows))
+	slices.SortStableFunc(order, func(i, j int) int {
+		r, s := b.Rows[i], b.Rows[j]
+		return cmp.Or(cmp.Compare(rank(r), rank(s)), cmp.Compare(s.Longest(), r.Longest()))
+	})
+	slices.Sort(order[:n])
+	out := *b
+	out.Rows = nil
+	for _, i := range order[:n] {
+		out.Rows = append(out.Rows, b.Rows[i])
+	}
+	for _, i := range order[n:] {
+		out.Omitted += max(1, b.Rows[i].Count)
+	}
+	more := b.More
+	if more == nil {
+		more = notShown
+	}
+	if out.Omitted > 0 {
+		out.Caption = b.WithNote(more(out.Omitted))
+	}
+	return &out
 }
 
-// Narrow returns a shape for a phone.
-func (b *Bars) Narrow() (width, height vg.Length) {
-	return phoneWidth, vg.Length(len(b.Rows))*b.rowHeight() + b.FrameHeight(phoneWidth, b.legend(ThemeOf("light")))
+// height returns the least height of the chart with n rows.
+func (b *Bars) height(width vg.Length, n int) vg.Length {
+	shown := b.cut(n)
+	return vg.Length(n)*b.rowHeight() + shown.FrameHeight(width, shown.legend(ThemeOf("light")))
 }
+
+func (b *Bars) defaultHeight(width vg.Length) vg.Length {
+	return b.height(width, min(len(b.Rows), max(1, int(maxRowsHeight/b.rowHeight()))))
+}
+
+// Size grows with the rows, up to a limit.
+func (b *Bars) Size() (width, height vg.Length) { return defaultWidth, b.defaultHeight(defaultWidth) }
+
+// Narrow returns a size for a phone.
+func (b *Bars) Narrow() (width, height vg.Length) { return phoneWidth, b.defaultHeight(phoneWidth) }
+
+// Fits reports whether there is room for all rows.
+func (b *Bars) Fits(width, height vg.Length) bool { return b.height(width, len(b.Rows)) <= height }
 
 func (b *Bars) legend(t *Theme) []Key {
 	alarm := slices.ContainsFunc(b.Rows, func(r Row) bool { return r.Alarm })
@@ -70,44 +125,57 @@ func (b *Bars) legend(t *Theme) []Key {
 	return list
 }
 
-// Draw puts the chart on c. Rows that have no room are left out.
-func (b *Bars) Draw(c draw.Canvas, t *Theme) (drawn bool) {
+// Draw puts the chart on c. The rows share all of the available height.
+func (b *Bars) Draw(c draw.Canvas, t *Theme) bool {
+	size := c.Size()
+	b = b.cut(rowsThatFit(len(b.Rows), b.rowHeight(), size.Y, func(n int) vg.Length { return b.height(size.X, n) }))
 	c, _ = b.Frame(c, t, b.legend(t))
-	name, amount := Type{textSize, false, t.Ink}, Type{labelSize, false, t.Muted}
-	names, texts, longest := vg.Length(0), vg.Length(0), 0.0
+	if len(b.Rows) == 0 || c.Size().Y < b.rowHeight()-spacing || c.Size().X < minPlotSide {
+		return false
+	}
+	pitch := c.Size().Y / vg.Length(len(b.Rows))
+	groups := vg.Length(max(1, len(b.Groups)))
+	height := min((pitch-spacing*min(pitch/b.rowHeight(), 2.5))/groups, maxBarHeight)
+	growth := rowGrowth(pitch / groups)
+	name := Type{Size: textSize * growth, Colour: t.Ink}
+	amount := Type{Size: labelSize * growth, Colour: t.Ink}
+
+	var names, texts vg.Length
+	longest := 0.0
 	for _, r := range b.Rows {
 		names = max(names, name.Width(r.Name))
+		longest = max(longest, r.Longest())
 		for _, bar := range r.Bars {
-			texts, longest = max(texts, amount.Width(bar.Text)), max(longest, bar.Length)
+			texts = max(texts, amount.Width(bar.Text))
 		}
 	}
-	names = min(names, maxNameShare*(c.Max.X-c.Min.X))
-	left, room := c.Min.X+names+gap, c.Max.X-c.Min.X-names-2*gap-texts
-	y, height := c.Max.Y, b.barHeight()
-	for _, r := range b.Rows {
-		if y-b.rowHeight() < c.Min.Y-spacing {
-			break
+	names = min(names, maxNameShare*c.Size().X)
+	left := c.Min.X + names + gap
+	room := max(0, c.Size().X-names-2*gap-texts)
+	for i, r := range b.Rows {
+		middle := c.Max.Y - (vg.Length(i)+0.5)*pitch
+		name.Write(c, vg.Point{X: c.Min.X + names, Y: middle - name.Size*0.35}, Left, name.Fit(r.Name, names))
+		if i > 0 && len(b.Groups) > 1 { // some bars may be missing, so show where a row ends
+			c.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.8}, c.Min.X, middle+pitch/2, c.Max.X, middle+pitch/2)
 		}
-		middle := y - vg.Length(len(r.Bars))*height/2
-		name.Write(c, vg.Point{X: c.Min.X + names, Y: middle - textSize*0.35}, Left, name.Fit(r.Name, names))
 		for k, bar := range r.Bars {
-			end, colour := left, t.Line(k)
+			end := left
 			if longest > 0 {
 				end += room * vg.Length(bar.Length/longest)
 			}
+			colour := t.Line(k)
 			if r.Alarm && len(b.Groups) == 1 {
 				colour = t.Alarm
-			} else if r.Rest {
+			} else if r.Rest && len(b.Groups) == 1 {
 				colour = t.Muted
 			}
-			low := y - vg.Length(k+1)*height
+			low := middle + (groups/2-vg.Length(k+1))*height
 			if bar.Length > 0 {
-				Box(c, vg.Rectangle{Min: vg.Point{X: left, Y: low + 1}, Max: vg.Point{X: max(end, left+1), Y: low + height - 1}}, 1.5, colour)
+				box := vg.Rectangle{Min: vg.Point{X: left, Y: low + 1}, Max: vg.Point{X: max(end, left+1), Y: low + height - 1}}
+				Box(c, box, 1.5, colour)
 			}
-			amount.Write(c, vg.Point{X: max(end, left) + 6, Y: low + height/2 - labelSize*0.35}, Right, bar.Text)
+			amount.Write(c, vg.Point{X: end + 6, Y: low + height/2 - amount.Size*0.35}, Right, bar.Text)
 		}
-		y -= b.rowHeight()
-		drawn = true
 	}
-	return drawn
+	return true
 }

@@ -1,12 +1,10 @@
-// Package chart draws what a command has found out, one file a kind, and the
-// canvas that all pictures of nines are drawn on: SVG, PNG or PDF, with the
-// same bytes on every run.
+// Package chart draws charts as SVG, PNG or PDF, with the same bytes on every run. Each kind of chart has its own file.
 //
-// House style. The title says what is shown, the line below it what the axis
-// measures; axes carry units, availability stands on an axis where every nine
-// takes the same space, and the last line says which file and which method it
-// comes from. Colours can be told apart with colour-blind eyes, and lines
-// differ in their dashes too.
+// All charts follow one style. The title says what is shown, the subtitle explains the axes, and the last line names
+// the model file and the method. Availability is drawn on an axis on which every nine takes the same space. The colors
+// are safe for color-blind readers.
+//
+// A chart has a compact default size. At a requested size it fills the picture, and its text grows with it.
 package chart
 
 import (
@@ -60,7 +58,7 @@ var formats = []format{
 // Formats lists their names.
 func Formats() []string { return lists.Map(formats, func(f format) string { return f.name }) }
 
-// maxSide side of a picture, in units; a PNG then takes 256 MB of memory.
+// maxSide is the largest width or height of a picture. A PNG of that size takes 256 MB of memory.
 const maxSide = 4000
 
 // Options say how a picture is written. Width and Height of 0 leave the size
@@ -74,26 +72,33 @@ type Options struct {
 // ErrEmpty is the error of a picture that would show nothing.
 var ErrEmpty = errors.New("the picture would be empty")
 
-// Write draws a picture. The same picture gives the same bytes.
+// Write draws a picture. The same picture always gives the same bytes.
 func Write(w io.Writer, p Picture, o Options) error {
 	width, height := p.Size()
 	if o.Width > 0 {
 		width, height = vg.Length(o.Width), vg.Length(o.Height)
 	}
 	if width > maxSide || height > maxSide {
-		return fmt.Errorf("a picture of %.0f x %.0f, at most %d x %d are drawn", width, height, maxSide, maxSide)
+		return fmt.Errorf("the picture would be %.0fx%.0f, but the limit is %dx%d", width, height, maxSide, maxSide)
 	}
-	c := formats[slices.Index(Formats(), o.Format)].canvas(width, height, p.Title())
+	out := formats[slices.Index(Formats(), o.Format)].canvas(width, height, p.Title())
+	c := draw.New(out)
+	if o.Width > 0 {
+		zoom := zoomFor(p, width, height)
+		c = Zoom(c, zoom)
+		if a, ok := p.(Arranger); ok {
+			p = a.Arrange(width/zoom, height/zoom, zoom)
+		}
+	}
 	if !paint(c, p, o.Theme) {
 		return ErrEmpty
 	}
-	_, err := c.WriteTo(w)
+	_, err := out.WriteTo(w)
 	return err
 }
 
-// paint draws a picture on paper.
-func paint(on vg.CanvasSizer, p Picture, t *Theme) bool {
-	c := draw.New(on)
+// paint fills the background and draws a picture on it.
+func paint(c draw.Canvas, p Picture, t *Theme) bool {
 	c.SetColor(t.Paper)
 	c.Fill(c.Rectangle.Path())
 	return p.Draw(c, t)

@@ -37,8 +37,13 @@ type Mark struct {
 	At   float64
 }
 
-// Size of a chart that fits a slide.
-func (g *Curves) Size() (width, height vg.Length) { return 800, 450 }
+// Size returns the default size.
+func (g *Curves) Size() (width, height vg.Length) { return defaultWidth, 450 }
+
+// Fits reports whether the caption and the legend leave at least half of the height for the curves.
+func (g *Curves) Fits(width, height vg.Length) bool {
+	return g.FrameHeight(width, g.legend(ThemeOf("light"))) <= height/2
+}
 
 // Narrow returns a shape for a phone.
 func (g *Curves) Narrow() (width, height vg.Length) {
@@ -75,7 +80,7 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 	x, y := g.spans()
 	a := g.axes(x, y, c.Max.X-c.Min.X, c.Max.Y-c.Min.Y)
 	if g.Y.PerYear {
-		const room = 74 // beside an axis of nines for what they mean in time
+		const room = 62 // for the downtime per year, to the right of an axis of nines
 		c.Max.X -= min(room, (c.Max.X-c.Min.X)/3)
 	}
 	n := g.plane(c, t, a)
@@ -96,9 +101,9 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 			continue
 		}
 		n.StrokeLine2(draw.LineStyle{Color: t.Alarm, Width: 1.2, Dashes: []vg.Length{5, 4}}, n.Min.X, at.Y, n.Max.X, at.Y)
-		kind := Type{noteSize, false, t.Alarm}
+		kind := Type{Size: labelSize, Colour: t.Alarm}
 		name := kind.Fit(m.Name, n.Max.X-n.Min.X)
-		Box(n.Canvas, vg.Rectangle{Min: vg.Point{X: n.Max.X - kind.Width(name) - 3, Y: at.Y + 2}, Max: vg.Point{X: n.Max.X, Y: at.Y + noteSize + 4}}, 0, faded(t.Paper, 0.8))
+		Box(n.Canvas, vg.Rectangle{Min: vg.Point{X: n.Max.X - kind.Width(name) - 3, Y: at.Y + 2}, Max: vg.Point{X: n.Max.X, Y: at.Y + labelSize + 4}}, 0, faded(t.Paper, 0.8))
 		kind.Write(n.Canvas, vg.Point{X: n.Max.X, Y: at.Y + 4}, Left, name)
 	}
 	return true
@@ -131,9 +136,9 @@ func (g *Curves) spans() (x, y span) {
 	return x, y
 }
 
-// axes returns those of a plot so wide and high. What Y measures stands in the caption, its unit beside it.
+// axes returns the axes of a plot of the given size.
 func (g *Curves) axes(x, y span, width, height vg.Length) *axes {
-	const lineRoom = 42 // for each label of Y
+	const lineRoom = 36 // for each label of Y
 	across, unit := g.X.ticks(x, max(2, int(width/labelRoom)))
 	thinLabels(across, x, width-labelRoom, labelWidth)
 	a := &axes{x: x, y: y, xTicks: across, label: Clean(g.X.Label)}
@@ -141,6 +146,11 @@ func (g *Curves) axes(x, y span, width, height vg.Length) *axes {
 		a.label += " (" + unit + ")"
 	}
 	a.yTicks, a.unit = g.Y.ticks(y, max(2, int(height/lineRoom)))
+	if g.Y.Label != "" && a.unit != "" {
+		a.unit = g.Y.Label + " (" + a.unit + ")"
+	} else if g.Y.Label != "" {
+		a.unit = g.Y.Label
+	}
 	thinLabels(a.yTicks, y, max(height-lineRoom, 1), func(string) vg.Length { return labelSize * leading })
 	return a
 }

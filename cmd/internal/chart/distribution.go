@@ -1,6 +1,9 @@
 package chart
 
 import (
+	"cmp"
+	"slices"
+
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -10,6 +13,7 @@ import (
 // A Distribution is a chart of the distribution of a time: the survival function above, a histogram below.
 type Distribution struct {
 	Caption
+	Finding string // a sentence about this data, shown after the subtitle; may be ""
 	X       Axis
 	Above   []Point // Y is the share that exceeds X
 	Bins    []Bin
@@ -20,17 +24,23 @@ type Distribution struct {
 // A Bin is the share between two values.
 type Bin struct{ From, To, Share float64 }
 
-// Size of a chart that fits a slide.
-func (g *Distribution) Size() (width, height vg.Length) { return 800, 560 }
+// Size returns the default size.
+func (g *Distribution) Size() (width, height vg.Length) { return defaultWidth, 560 }
+
+// Fits reports whether there is enough height for both plots.
+func (g *Distribution) Fits(width, height vg.Length) bool {
+	const plots = 320
+	return g.WithNote(g.Finding).FrameHeight(width, nil)+plots <= height
+}
 
 // Narrow returns a shape for a phone.
 func (g *Distribution) Narrow() (width, height vg.Length) {
-	return phoneWidth, 400 + g.FrameHeight(phoneWidth, nil)
+	return phoneWidth, 400 + g.WithNote(g.Finding).FrameHeight(phoneWidth, nil)
 }
 
 // Draw puts the chart on c.
 func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
-	c, ok := g.Frame(c, t, nil)
+	c, ok := g.WithNote(g.Finding).Frame(c, t, nil)
 	const least = 160 // height of two plots
 	if !ok || c.Max.Y-c.Min.Y < least || len(g.Above) == 0 {
 		return false
@@ -45,8 +55,8 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 	top.xTicks, top.label = nil, ""
 	split := c.Min.Y + (1-upper)*height
 	above, below := c, c
-	above.Min.Y, below.Max.Y = split+2*gap, split-noteSize*leading
-	Type{noteSize, false, t.Muted}.Write(c, vg.Point{X: c.Min.X, Y: split - 2}, Right, g.BinNote)
+	above.Min.Y, below.Max.Y = split+2*gap, split-labelSize*leading
+	Type{Size: textSize, Colour: t.Muted}.Write(c, vg.Point{X: c.Min.X, Y: split - 2}, Right, g.BinNote)
 	one, other := top.inside(above), bottom.inside(below) // are as wide, one above the other
 	left, right := max(one.Min.X, other.Min.X), min(one.Max.X, other.Max.X)
 	above.Min.X, below.Min.X = above.Min.X+left-one.Min.X, below.Min.X+left-other.Min.X
@@ -60,24 +70,31 @@ func (g *Distribution) Draw(c draw.Canvas, t *Theme) bool {
 		Box(m.Canvas, vg.Rectangle{Min: vg.Point{X: from.X + 0.5, Y: from.Y}, Max: vg.Point{X: to.X - 0.5, Y: to.Y}}, 0, faded(t.Line(0), 0.75))
 	}
 
-	var shown []Mark
-	for _, mark := range g.Marks {
-		if at, _ := n.at(mark.At, 0); at.X >= n.Min.X && at.X <= n.Max.X {
-			shown = append(shown, mark)
-			n.StrokeLine2(draw.LineStyle{Color: t.Alarm, Width: 1.2, Dashes: []vg.Length{5, 4}}, at.X, n.Min.Y, at.X, n.Max.Y)
-		}
-	}
-	kind := Type{noteSize, false, t.Alarm}
-	for i, mark := range shown { // their names below each other
-		name := kind.Fit(mark.Name, n.Max.X-n.Min.X-6)
-		width := kind.Width(name) + 6
-		at, _ := n.at(mark.At, 0)
-		at.X, at.Y = at.X+2, n.Max.Y-vg.Length(i+1)*noteSize*leading
-		if at.X+width > n.Max.X {
-			at.X = max(at.X-width-4, n.Min.X)
-		}
-		Box(n.Canvas, vg.Rectangle{Min: vg.Point{X: at.X, Y: at.Y - 2}, Max: vg.Point{X: at.X + width, Y: at.Y + noteSize}}, 0, t.Paper)
-		kind.Write(n.Canvas, vg.Point{X: at.X + 3, Y: at.Y}, Right, name)
-	}
+	g.drawMarks(n, t)
 	return true
+}
+
+// drawMarks draws the marks as steps that go down from left to right, so that no line crosses a label.
+func (g *Distribution) drawMarks(n *plane, t *Theme) {
+	marks := slices.Clone(g.Marks)
+	slices.SortStableFunc(marks, func(a, b Mark) int { return cmp.Compare(a.At, b.At) })
+	kind := Type{Size: labelSize, Colour: t.Alarm}
+	dashed := draw.LineStyle{Color: t.Alarm, Width: 1.2, Dashes: []vg.Length{5, 4}}
+	y := n.Max.Y
+	for _, mark := range marks {
+		at, _ := n.at(mark.At, 0)
+		if at.X < n.Min.X || at.X > n.Max.X {
+			continue
+		}
+		y -= labelSize * leading
+		n.StrokeLine2(dashed, at.X, n.Min.Y, at.X, y+labelSize)
+		name := kind.Fit(mark.Name, n.Size().X-6)
+		width := kind.Width(name) + 6
+		x := at.X + 2
+		if x+width > n.Max.X {
+			x = max(x-width-4, n.Min.X)
+		}
+		Box(n.Canvas, vg.Rectangle{Min: vg.Point{X: x, Y: y - 2}, Max: vg.Point{X: x + width, Y: y + labelSize}}, 0, t.Paper)
+		kind.Write(n.Canvas, vg.Point{X: x + 3, Y: y}, Right, name)
+	}
 }

@@ -1,6 +1,7 @@
 package chart
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -8,93 +9,152 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// Dots are the values of many things on one axis, and of several groups side
-// by side where they are compared.
+// Dots is a dot plot: one row for each item, on a shared axis. If there is no room for all rows, it shows the worst
+// ones and says how many are left out.
 type Dots struct {
 	Caption
-	X      Axis
-	Groups []string // what is compared, one dot of every row for each
-	Rows   []DotRow
+	X       Axis
+	Groups  []string // what is compared: every row has one dot for each group
+	Columns []string // headings of the rows' Texts; may be nil
+	Rows    []DotRow
+	Sorted  bool                          // the most important rows come first, so the last ones are left out instead of the best
+	More    func(omitted []DotRow) string // the sentence that reports omitted rows; may be nil
 }
 
-// A DotRow holds the values of one thing.
+// A DotRow holds the values of one item.
 type DotRow struct {
 	Name     string
-	Dots     []Dot    // one for each of the groups
-	Texts    []string // at the end of the row, in columns; with several groups one for each
-	Required float64  // the most that the values may be on an axis of Down, 0 if nothing is required
+	Dots     []Dot    // one for each group
+	Texts    []string // columns at the end of the row; with several groups, one for each
+	Required float64  // highest unavailability that meets the requirements, or 0 if there are none
+	Keep     bool     // the row is shown even if it is not among the worst
 }
 
-// fails reports whether a value is not as good as required, rounding errors allowed for.
+// fails reports whether a value misses the requirement, allowing for rounding errors.
 func (r *DotRow) fails(d Dot) bool { return r.Required > 0 && d.Value > r.Required*(1+1e-9) }
 
-// A Dot is a value, with its interval where there is one: then Low < High. One
-// that is not known is NaN; one that has no place on the axis, as 100 % on an
-// axis of nines, is written at its end.
+// Worst returns the highest of the row's known values, or 0.
+func (r *DotRow) Worst() float64 {
+	worst := 0.0
+	for _, d := range r.Dots {
+		if d.Value > worst {
+			worst = d.Value
+		}
+	}
+	return worst
+}
+
+// A Dot is a value, with an interval if Low < High. An unknown value is NaN. A value that has no place on the axis,
+// such as 100 % on an axis of nines, is written at the end of the axis.
 type Dot struct{ Value, Low, High float64 }
 
 const (
-	dotRow   = 22 // height of a row
-	axisRoom = 20 // for the labels of an axis
+	dotRow      = 19 // least height of a row
+	roomyDotRow = 24 // height of a row at the default size
+	axisRoom    = 20 // for the labels of an axis
 )
 
-// Size grows with the rows.
-func (g *Dots) Size() (width, height vg.Length) {
-	const wide = 800
-	return wide, max(170+dotRow*vg.Length(len(g.Rows)), g.room(wide))
-}
-
-// Narrow returns a shape for a phone.
-func (g *Dots) Narrow() (width, height vg.Length) {
-	return phoneWidth, g.room(phoneWidth)
-}
-
-// room returns the height that is needed at a width; a single row has that of two, or
-// Frame would find it too small.
-func (g *Dots) room(width vg.Length) vg.Length {
-	return 2*axisRoom + dotRow*vg.Length(max(2, len(g.Rows))) + g.FrameHeight(width, g.legend(ThemeOf("light")))
-}
-
-// legend tells the groups apart, and says what is required.
-func (g *Dots) legend(t *Theme) []Key {
-	list := keysOf(g.Groups, t)
-	if slices.ContainsFunc(g.Rows, func(r DotRow) bool { return r.Required > 0 }) {
-		list = append(list, Key{Name: "required", Colour: t.Ink, Upright: true})
+// cut returns the chart with only n rows: those to keep, then those that miss a requirement, then the worst.
+// A chart that loses no rows keeps its order.
+func (g *Dots) cut(n int) *Dots {
+	if n >= len(g.Rows) {
+		return g
 	}
-	if len(g.Groups) < 2 && slices.ContainsFunc(g.Rows, func(r DotRow) bool { return slices.ContainsFunc(r.Dots, r.fails) }) {
-		list = append(list, Key{Name: "less than required", Colour: t.Alarm, Block: true})
+	rank := func(r *DotRow) int {
+		switch {
+		case r.Keep:
+			return 0
+		case slices.ContainsFunc(r.Dots, r.fails):
+			return 1
+		}
+		return 2
+	}
+	rows := slices.Clone(g.Rows)
+	if !g.Sorted {
+		slices.SortStableFunc(rows, func(r, s DotRow) int {
+			return cmp.Or(cmp.Compare(rank(&r), rank(&s)), cmp.Compare(s.Worst(), r.Worst()))
+		})
+	}
+	out := *g
+	out.Rows = rows[:n]
+	if g.More != nil {
+		out.Caption = g.WithNote(g.More(rows[n:]))
+	} else {
+		out.Caption = g.WithNote(notShown(len(rows) - n))
+	}
+	return &out
+}
+
+// height returns the height of the chart with n rows of some height each.
+func (g *Dots) height(width vg.Length, n int, row vg.Length) vg.Length {
+	shown := g.cut(n)
+	plot := max(2*axisRoom+row*vg.Length(n), minPlotSide+1)
+	return plot + shown.FrameHeight(width, shown.legend(ThemeOf("light")))
+}
+
+func (g *Dots) defaultHeight(width vg.Length) vg.Length {
+	const most = maxRowsHeight / roomyDotRow
+	if len(g.Rows) > most {
+		return g.height(width, most, dotRow)
+	}
+	return g.height(width, len(g.Rows), roomyDotRow)
+}
+
+// Size grows with the rows, up to a limit.
+func (g *Dots) Size() (width, height vg.Length) { return defaultWidth, g.defaultHeight(defaultWidth) }
+
+// Narrow returns a size for a phone.
+func (g *Dots) Narrow() (width, height vg.Length) { return phoneWidth, g.defaultHeight(phoneWidth) }
+
+// Fits reports whether there is room for all rows and all columns.
+func (g *Dots) Fits(width, height vg.Length) bool {
+	columns, _ := g.columns(Type{Size: labelSize}, width-2*Margin)
+	lacksColumns := slices.ContainsFunc(g.Rows, func(r DotRow) bool { return len(r.Texts) > len(columns) })
+	return !lacksColumns && g.height(width, len(g.Rows), dotRow) <= height
+}
+
+// legend names the groups and explains the marks for requirements.
+func (g *Dots) legend(t *Theme) []Key {
+	var required, missed bool
+	for _, r := range g.Rows {
+		required = required || r.Required > 0
+		missed = missed || slices.ContainsFunc(r.Dots, r.fails)
+	}
+	list := keysOf(g.Groups, t)
+	if required {
+		list = append(list, Key{Name: "required availability (SLO)", Colour: t.Ink, Upright: true})
+	}
+	if missed && len(g.Groups) < 2 {
+		list = append(list, Key{Name: "misses its SLO", Colour: t.Alarm, Block: true})
 	}
 	return list
 }
 
-// columns returns the widths of the texts at the ends of the rows, as far as there is room
-// for them beside the dots.
-func (g *Dots) columns(width vg.Length) (widths []vg.Length, all vg.Length) {
+// columns returns the widths of the text columns that have room beside the dots, and their sum.
+func (g *Dots) columns(text Type, width vg.Length) (widths []vg.Length, all vg.Length) {
+	const most = 0.4 // of the width
 	for k := 0; ; k++ {
 		column := vg.Length(0)
 		for _, r := range g.Rows {
 			if k < len(r.Texts) {
-				column = max(column, Type{labelSize, false, nil}.Width(r.Texts[k])+gap)
+				column = max(column, text.Width(r.Texts[k])+1.4*text.Size)
 			}
 		}
-		const most = 0.35 // of the width
+		if k < len(g.Columns) {
+			column = max(column, labelWidth(g.Columns[k]))
+		}
 		if column == 0 || all+column > most*width {
 			return widths, all
 		}
-		widths, all = append(widths, column), all+column
+		widths = append(widths, column)
+		all += column
 	}
 }
 
-// Draw puts the chart on c.
-func (g *Dots) Draw(c draw.Canvas, t *Theme) (drawn bool) {
-	c, ok := g.Frame(c, t, g.legend(t))
-	if !ok {
-		return false
-	}
-	name, label := Type{textSize, false, t.Ink}, Type{labelSize, false, t.Muted}
-	names, s := vg.Length(0), emptySpan()
+// span returns the part of the axis that is shown.
+func (g *Dots) span() span {
+	s := emptySpan()
 	for _, r := range g.Rows {
-		names = max(names, name.Width(r.Name))
 		for _, d := range r.Dots {
 			s.include(&g.X, d.Value, d.Low, d.High)
 		}
@@ -102,81 +162,152 @@ func (g *Dots) Draw(c draw.Canvas, t *Theme) (drawn bool) {
 			s.include(&g.X, r.Required, 0, 0)
 		}
 	}
-	names = min(names, maxNameShare*(c.Max.X-c.Min.X))
-	columns, texts := g.columns(c.Max.X - c.Min.X)
-	area := draw.Crop(c, names+2*gap, -2*gap-texts, axisRoom, 0)
-	if g.X.PerYear {
-		area.Max.Y -= axisRoom
+	if g.X.Of != Down {
+		return s.padded(0.06)
+	}
+	if s.low == s.high { // a single value is shown between the whole nines around it
+		s = span{low: math.Floor(s.low), high: math.Floor(s.low) + 1}
 	}
 	s = s.padded(0.06)
-	if g.X.Of == Down {
-		const least = 0.1 // nines from end to end, or what is as good as equal stands at opposite ends
-		more := max(0, least-(s.high-s.low)) / 2
-		s.low, s.high = max(s.low-more, 0), s.high+more
-	}
-	at := func(x float64) vg.Length {
-		return area.Min.X + vg.Length((x-s.low)/(s.high-s.low))*(area.Max.X-area.Min.X)
-	}
+	const least = 0.1 // nines from end to end, so that nearly equal values do not appear at opposite ends
+	more := max(0, least-(s.high-s.low)) / 2
+	return span{low: max(s.low-more, 0), high: s.high + more}
+}
 
-	width := area.Max.X - area.Min.X
-	list, _ := g.X.ticks(s, max(2, int(width/labelRoom)))
-	thinLabels(list, s, width, labelWidth)
-	for _, tick := range list {
-		if tick.Label == "" {
-			continue
-		}
-		x := at(tick.Value)
-		c.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.8}, x, area.Min.Y, x, area.Max.Y)
-		label.Write(c, vg.Point{X: x, Y: area.Min.Y - labelSize - 3}, About, tick.Label)
-		if g.X.PerYear { // the top says what nines mean in time
-			label.Write(c, vg.Point{X: x, Y: area.Max.Y + 6}, About, perYear(tick))
-		}
+// Draw puts the chart on c. The rows share all of the available height.
+func (g *Dots) Draw(c draw.Canvas, t *Theme) (drawn bool) {
+	size := c.Size()
+	g = g.cut(rowsThatFit(len(g.Rows), dotRow, size.Y, func(n int) vg.Length { return g.height(size.X, n, dotRow) }))
+	c, ok := g.Frame(c, t, g.legend(t))
+	if !ok || len(g.Rows) == 0 {
+		return false
 	}
+	pitch := (c.Size().Y - 2*axisRoom) / vg.Length(len(g.Rows))
+	growth := rowGrowth(pitch)
+	text := Type{Size: labelSize * growth}
+	columns, texts := g.columns(text, c.Size().X)
+	if plain, _ := g.columns(Type{Size: labelSize}, c.Size().X); len(plain) > len(columns) {
+		text.Size = labelSize // larger text would cost a column
+		columns, texts = g.columns(text, c.Size().X)
+	}
+	name := Type{Size: textSize * growth, Colour: t.Ink}
+	names := vg.Length(0)
+	for _, r := range g.Rows {
+		names = max(names, name.Width(r.Name))
+	}
+	names = min(names, maxNameShare*c.Size().X)
+	p := dotPlot{
+		Canvas: draw.Crop(c, names+2*gap, -2*gap-texts, axisRoom, -axisRoom),
+		chart:  g,
+		span:   g.span(),
+		radius: min(max(pitch/7, 4.5), 12),
+	}
+	if n := vg.Length(len(g.Groups)); n > 1 {
+		p.radius = max(p.radius*0.7, 4)
+		p.stagger = min(p.radius, max(0, pitch*0.8-2*p.radius)/(n-1))
+	}
+	p.grid(t, c.Min.X, c.Max.X-texts+gap/2)
 
-	height := (area.Max.Y - area.Min.Y) / vg.Length(max(1, len(g.Rows)))
-	for i, r := range g.Rows {
-		y := area.Max.Y - (vg.Length(i)+0.5)*height
-		name.Write(c, vg.Point{X: c.Min.X + names, Y: y - textSize*0.35}, Left, name.Fit(r.Name, names))
-		c.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.8}, area.Min.X, y, area.Max.X, y)
-		end := area.Max.X + 2*gap
-		for k, width := range columns {
-			colour := t.Ink
-			if len(g.Groups) > 1 {
-				colour = t.Line(k)
-			}
-			end += width
+	end := p.Max.X + 2*gap
+	for k, width := range columns {
+		end += width
+		if k < len(g.Columns) {
+			Type{Size: labelSize, Colour: t.Muted}.Write(c, vg.Point{X: end, Y: p.Max.Y + 6}, Left, g.Columns[k])
+		}
+		text.Colour = t.Ink
+		if len(g.Groups) > 1 {
+			text.Colour = t.Line(k)
+		}
+		for i, r := range g.Rows {
 			if k < len(r.Texts) {
-				Type{labelSize, false, colour}.Write(c, vg.Point{X: end, Y: y - labelSize*0.35}, Left, r.Texts[k])
+				text.Write(c, vg.Point{X: end, Y: p.Max.Y - (vg.Length(i)+0.5)*pitch - text.Size*0.35}, Left, r.Texts[k])
 			}
 		}
-		if r.Required > 0 {
-			x := at(g.X.place(r.Required))
-			c.StrokeLine2(draw.LineStyle{Color: t.Ink, Width: 2}, x, y-dotRow*0.35, x, y+dotRow*0.35)
-		}
-		for k, d := range slices.Backward(r.Dots) {
-			colour := t.Line(k)
-			if len(g.Groups) < 2 && r.fails(d) {
-				colour = t.Alarm
-			}
-			edge := func(x float64) vg.Length {
-				if p := g.X.place(x); !math.IsNaN(p) {
-					return at(p)
-				}
-				return area.Max.X
-			}
-			switch {
-			case math.IsNaN(d.Value):
-				continue
-			case math.IsNaN(g.X.place(d.Value)):
-				drawn = true
-				Type{labelSize, true, t.Line(k)}.Write(c, vg.Point{X: area.Max.X, Y: y - labelSize*0.35}, Left, "100 %")
-				continue
-			case d.Low < d.High:
-				c.StrokeLine2(draw.LineStyle{Color: colour, Width: 2.5}, edge(d.Low), y, edge(d.High), y)
-			}
-			c.DrawGlyph(draw.GlyphStyle{Color: colour, Radius: 4.5, Shape: draw.CircleGlyph{}}, vg.Point{X: at(g.X.place(d.Value)), Y: y})
+	}
+	for i := range g.Rows {
+		r := &g.Rows[i]
+		y := p.Max.Y - (vg.Length(i)+0.5)*pitch
+		name.Write(c, vg.Point{X: c.Min.X + names, Y: y - name.Size*0.35}, Left, name.Fit(r.Name, names))
+		if p.row(t, r, y) {
 			drawn = true
 		}
+	}
+	return drawn
+}
+
+// A dotPlot is the area of a Dots chart that holds the dots.
+type dotPlot struct {
+	draw.Canvas
+	chart   *Dots
+	span    span
+	radius  vg.Length // of a dot
+	stagger vg.Length // vertical distance between the dots of a row, so that equal values do not hide each other
+}
+
+// x returns the position of a value. A value that has no place on the axis is at its end.
+func (p dotPlot) x(value float64) vg.Length {
+	place := p.chart.X.place(value)
+	if math.IsNaN(place) {
+		return p.Max.X
+	}
+	return p.X(p.span.place(place))
+}
+
+// grid draws the vertical lines and their labels, which must stay between left and right.
+func (p dotPlot) grid(t *Theme, left, right vg.Length) {
+	axis := &p.chart.X
+	label := Type{Size: labelSize, Colour: t.Muted}
+	ticks, _ := axis.ticks(p.span, max(2, int(p.Size().X/labelRoom)))
+	thinLabels(ticks, p.span, p.Size().X, func(text string) vg.Length {
+		if axis.PerYear {
+			return max(labelWidth(text), labelWidth("8.8 min/y"))
+		}
+		return labelWidth(text)
+	})
+	write := func(x, y vg.Length, text string) {
+		half := label.Width(text) / 2
+		label.Write(p.Canvas, vg.Point{X: max(min(x, right-half), left+half), Y: y}, About, text)
+	}
+	for _, k := range ticks {
+		if k.Label == "" {
+			continue
+		}
+		x := p.X(p.span.place(k.Value))
+		p.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.8}, x, p.Min.Y, x, p.Max.Y)
+		write(x, p.Min.Y-labelSize-3, k.Label)
+		if axis.PerYear {
+			write(x, p.Max.Y+6, perYear(k))
+		}
+	}
+}
+
+// row draws the dots of one row at height y, and reports whether it has any.
+func (p dotPlot) row(t *Theme, r *DotRow, y vg.Length) (drawn bool) {
+	p.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.8}, p.Min.X, y, p.Max.X, y)
+	if r.Required > 0 {
+		x := p.x(r.Required)
+		p.StrokeLine2(draw.LineStyle{Color: t.Ink, Width: p.radius * 0.4}, x, y-1.7*p.radius, x, y+1.7*p.radius)
+	}
+	for k, d := range slices.Backward(r.Dots) {
+		if math.IsNaN(d.Value) {
+			continue
+		}
+		drawn = true
+		y := y + p.stagger*(vg.Length(len(r.Dots)-1)/2-vg.Length(k))
+		colour := t.Line(k)
+		if len(p.chart.Groups) < 2 && r.fails(d) {
+			colour = t.Alarm
+		}
+		if math.IsNaN(p.chart.X.place(d.Value)) {
+			perfect := Type{Size: labelSize, Bold: true, Colour: colour}
+			perfect.Write(p.Canvas, vg.Point{X: p.Max.X, Y: y - labelSize*0.35}, Left, "100 %")
+			continue
+		}
+		if d.Low < d.High {
+			p.StrokeLine2(draw.LineStyle{Color: colour, Width: p.radius * 0.55}, p.x(d.Low), y, p.x(d.High), y)
+		}
+		dot := draw.GlyphStyle{Color: colour, Radius: p.radius, Shape: draw.CircleGlyph{}}
+		p.DrawGlyphNoClip(dot, vg.Point{X: p.x(d.Value), Y: y})
 	}
 	return drawn
 }

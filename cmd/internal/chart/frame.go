@@ -9,9 +9,9 @@ import (
 
 // A Caption is the text around a chart.
 type Caption struct {
-	Head   string // what is shown
-	Below  string // what is measured, in which unit; may be ""
-	Source string // which file, which method
+	Head   string // title
+	Below  string // subtitle, in full sentences; may be ""
+	Source string // last line: the model file and the method
 }
 
 // Title of the picture.
@@ -20,7 +20,10 @@ func (k Caption) Title() string { return Clean(k.Head) }
 // Margin is the space around a frame.
 const Margin = 18
 
-// Space between its rows.
+// minPlotSide is the least width and height of an area in which something can be plotted.
+const minPlotSide = 80
+
+// Space between the rows of a frame.
 const (
 	leading = 1.35 // from line to line, in sizes of letters
 	gap     = 10
@@ -63,8 +66,7 @@ func (k Caption) Frame(c draw.Canvas, t *Theme, legend []Key) (inner draw.Canvas
 		note.Write(c, vg.Point{X: c.Min.X, Y: bottom - vg.Length(i+1)*noteSize*leading + 2}, Right, line)
 	}
 	c.Min.Y, c.Max.Y = bottom+gap, y-gap-4
-	const least = 80 // side of a canvas on which something can be shown
-	return c, c.Max.X-c.Min.X >= least && c.Max.Y-c.Min.Y >= least
+	return c, c.Size().X >= minPlotSide && c.Size().Y >= minPlotSide
 }
 
 // FrameHeight returns the height that Frame takes of a canvas so wide.

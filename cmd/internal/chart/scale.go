@@ -251,4 +251,4 @@ func oneMinus(u float64) string {
 }
 
 // perYear writes what a label on an axis of nines means in downtime a year.
-func perYear(t tick) string { return duration(math.Pow(10, -t.Value)*model.Year) + " / y" }
+func perYear(t tick) string { return duration(math.Pow(10, -t.Value)*model.Year) + "/y" }

@@ -37,10 +37,10 @@ func TestTicks(t *testing.T) {
 		{Axis{Of: Time}, 0, 10 * 365 * 86400, "0, 2, 4, 6, 8, 10"},
 		{Axis{Of: Time}, 0, 86400, "0, 3, 6, 9, 12, 15, 18, 21, 24"},
 		{Axis{Of: Time}, 0, 2e-9, "0.0, 0.5, 1.0, 1.5, 2.0"},
-		{Axis{Of: Time, Log: true}, 0, log(300), "1 s, 2 s, 5 s, 10 s, 20 s, 30 s, 1 m, 2 m, 5 m"},
-		{Axis{Of: Time, Log: true}, 0, log(3e9), "1 s, 1 m, 1 h, 1 d, 1 y"},
+		{Axis{Of: Time, Log: true}, 0, log(300), "1 s, 2 s, 5 s, 10 s, 20 s, 30 s, 1 min, 2 min, 5 min"},
+		{Axis{Of: Time, Log: true}, 0, log(3e9), "1 s, 1 min, 1 h, 1 d, 1 y"},
 		{Axis{Of: Time, Log: true}, log(3600), log(3.2e9), "1 h, 10 h, 1 d, 10 d, 100 d, 1 y, 10 y, 100 y"},
-		{Axis{Of: Time, Log: true}, log(60), log(90), "1 m, 1.1 m, 1.2 m, 1.2 m, 1.3 m, 1.4 m, 1.5 m"},
+		{Axis{Of: Time, Log: true}, log(60), log(90), "1 min, 1.1 min, 1.2 min, 1.2 min, 1.3 min, 1.4 min, 1.5 min"},
 		{Axis{Of: Share}, 0, 1, "0 %, 20 %, 40 %, 60 %, 80 %, 100 %"},
 		{Axis{Of: Share}, 0.9995, 1, "99.95 %, 99.96 %, 99.97 %, 99.98 %, 99.99 %, 100.00 %"},
 		{Axis{Of: Complement}, -1, 0, "0 %, 20 %, 40 %, 60 %, 80 %, 100 %"},
@@ -106,8 +106,8 @@ func TestNinesEvenlySpaced(t *testing.T) {
 
 func TestDuration(t *testing.T) {
 	for seconds, want := range map[float64]string{
-		0: "0", 31536: "8.8 h", 3153.6: "53 m", 315.36: "5.3 m", 31.536: "32 s", 3.1536: "3.2 s", 0.31536: "315 ms", 315360: "3.6 d",
-		3.1536e7: "1 y", 3.1536e11: "10 000 y", 3600: "1 h", 59.9: "1 m", 3.1536e-11: "3.15e-11 s", 1e-9: "1 ns",
+		0: "0", 31536: "8.8 h", 3153.6: "53 min", 315.36: "5.3 min", 31.536: "32 s", 3.1536: "3.2 s", 0.31536: "315 ms", 315360: "3.6 d",
+		3.1536e7: "1 y", 3.1536e11: "10 000 y", 3600: "1 h", 59.9: "1 min", 3.1536e-11: "3.15e-11 s", 1e-9: "1 ns",
 	} {
 		if got := duration(seconds); got != want {
 			t.Errorf("%g s: %s, want %s", seconds, got, want)

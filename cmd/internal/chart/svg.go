@@ -10,6 +10,7 @@ import (
 
 	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
 
 	"nines/cmd/internal/lists"
 )
@@ -123,8 +124,8 @@ type Shade struct{ Light, Dark string }
 // the other make it dark. The element has no ids, so a page may have many.
 func Inline(p Picture, width, height vg.Length) (element string, shades []Shade) {
 	light, dark := newSVG(width, height, p.Title()), newSVG(width, height, p.Title())
-	paint(light, p, ThemeOf("light"))
-	paint(dark, p, ThemeOf("dark"))
+	paint(draw.New(light), p, ThemeOf("light"))
+	paint(draw.New(dark), p, ThemeOf("dark"))
 	if len(light.inks) != len(dark.inks) {
 		panic("chart: the theme changes the shape of a picture")
 	}

@@ -18,7 +18,7 @@ var timeUnits = []struct {
 	{"mo", "months", model.Year / 12, []float64{1, 2, 3, 6, 12}},
 	{"d", "days", 86400, nil},
 	{"h", "hours", 3600, []float64{1, 2, 3, 6, 12, 24, 48}},
-	{"m", "minutes", 60, []float64{1, 2, 5, 10, 15, 30}},
+	{"min", "minutes", 60, []float64{1, 2, 5, 10, 15, 30}},
 	{"s", "seconds", 1, []float64{1, 2, 5, 10, 15, 30}},
 	{"ms", "milliseconds", 1e-3, nil},
 	{"µs", "microseconds", 1e-6, nil},
@@ -57,7 +57,7 @@ func logTimeTicks(s span, wanted int) []tick {
 	return list
 }
 
-// duration writes a time with two significant digits in one unit: "53 m".
+// duration writes a time with two significant digits in one unit: "53 min".
 func duration(seconds float64) string {
 	if seconds == 0 {
 		return "0"

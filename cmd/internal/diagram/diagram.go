@@ -1,11 +1,10 @@
-// Package diagram puts graphs on paper: as a picture, or as a text that leaves the layout to others.
+// Package diagram draws a graph as a picture, or writes it as DOT or Mermaid text.
 package diagram
 
 import (
 	"image/color"
 	"math"
 	"slices"
-	"strings"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -26,9 +25,7 @@ func New(g *graph.Graph, caption chart.Caption) (chart.Picture, error) {
 	if err != nil {
 		return nil, err
 	}
-	caption.Below = strings.TrimPrefix(strings.TrimSuffix(caption.Below+"; "+g.Note, "; "), "; ")
-	d := &drawing{Caption: caption, Graph: g, layout: layout, inside: g.Inside()}
-	return d, nil
+	return &drawing{Caption: caption.WithNote(g.Note), Graph: g, layout: layout, inside: g.Inside()}, nil
 }
 
 // A drawing is a graph that is laid out.
@@ -37,6 +34,7 @@ type drawing struct {
 	*graph.Graph
 	layout *graph.Layout
 	inside [][]int
+	fills  bool // the graph is magnified to fill a requested size
 }
 
 // Size returns what the layout takes, up to a size that programs can show.
@@ -59,12 +57,12 @@ func (d *drawing) legend(t *chart.Theme) []chart.Key {
 	for _, k := range []struct {
 		name  string
 		share float64
-	}{{"causes 5 %", 0.05}, {"30 %", 0.3}, {"all of the " + d.Caused(), 1}} {
+	}{{"causes 5 % of " + d.Caused(), 0.05}, {"30 %", 0.3}, {"100 %", 1}} {
 		add(d.Heat, chart.Key{Name: k.name, Colour: heat(t, k.share), Block: true})
 	}
-	add(!d.Failed && has(func(n graph.Node) bool { return n.Single }), chart.Key{Name: "makes requests fail by itself", Colour: t.Alarm, Ring: true})
+	add(!d.Failed && has(func(n graph.Node) bool { return n.Single }), chart.Key{Name: "single point of failure", Colour: t.Alarm, Ring: true})
 	add(has(func(n graph.Node) bool { return n.State == graph.Down }), chart.Key{Name: "down", Colour: t.Alarm, Block: true})
-	add(has(func(n graph.Node) bool { return n.State == graph.Degraded }), chart.Key{Name: "up, but degraded", Colour: t.Alarm, Ring: true})
+	add(has(func(n graph.Node) bool { return n.State == graph.Degraded }), chart.Key{Name: "up but degraded", Colour: t.Alarm, Ring: true})
 	for i, r := range relations {
 		shown := r.legend != "" && (!d.Sideways || graph.Relation(i) == graph.Fallback)
 		add(shown && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Relation == graph.Relation(i) }), chart.Key{Name: r.legend, Colour: t.Muted, Dashes: r.dashes})
@@ -78,15 +76,15 @@ var relations = [...]struct {
 	dashes       []vg.Length
 	dot, mermaid string
 }{
-	graph.Needs:    {"needs", nil, "solid", "-->"},
+	graph.Needs:    {"hard dependency", nil, "solid", "-->"},
 	graph.SomeOf:   {"", nil, "solid", "-->"},
-	graph.Fallback: {"falls back on", []vg.Length{7, 3, 1.5, 3}, "dashed", "-.->"},
-	graph.Uses:     {"uses, degraded without", []vg.Length{2, 3}, "dotted", "-.->"},
+	graph.Fallback: {"fallback", []vg.Length{7, 3, 1.5, 3}, "dashed", "-.->"},
+	graph.Uses:     {"soft dependency", []vg.Length{2, 3}, "dotted", "-.->"},
 }
 
 // Draw puts the graph on c, as large as there is room.
 func (d *drawing) Draw(c draw.Canvas, t *chart.Theme) bool {
-	if c.Max.X-c.Min.X == phone {
+	if c.Max.X-c.Min.X == phone && !d.fills {
 		if _, height := d.Narrow(); c.Max.Y-c.Min.Y >= height {
 			d = d.narrow()
 		}
@@ -95,21 +93,25 @@ func (d *drawing) Draw(c draw.Canvas, t *chart.Theme) bool {
 	if c.Max.X <= c.Min.X || c.Max.Y <= c.Min.Y || d.layout.Width == 0 {
 		return false
 	}
-	const most = 3.0 // times its own size
-	width, height := float64(c.Max.X-c.Min.X), float64(c.Max.Y-c.Min.Y)
-	scale := min(width/d.layout.Width, height/d.layout.Height, most)
-	if own, _ := d.Size(); math.Abs(float64(own)-width-2*chart.Margin) < 1 {
-		scale = min(scale, 1)
+	width, height := float64(c.Size().X), float64(c.Size().Y)
+	scale := min(d.layout.Scale(width, height), 1)
+	top := c.Max.Y
+	if d.fills {
+		scale = min(d.layout.Scale(width, height), maxScale)
+		top -= vg.Length(height-scale*d.layout.Height) / 2
 	}
 	c.Push()
-	c.Translate(vg.Point{X: c.Min.X + vg.Length(width-scale*d.layout.Width)/2, Y: c.Max.Y})
-	c.Scale(scale, scale)
+	c.Translate(vg.Point{X: c.Min.X + vg.Length(width-scale*d.layout.Width)/2, Y: top})
+	c = chart.Zoom(c, vg.Length(scale))
 	for i := range d.Edges {
 		d.edge(c, t, i)
 	}
-	var labels []vg.Rectangle
+	var taken []vg.Rectangle // by nodes and labels
+	for _, box := range d.layout.Nodes {
+		taken = append(taken, rectangle(box))
+	}
 	for i := range d.Edges {
-		labels = d.label(c, t, i, labels)
+		taken = d.label(c, t, i, taken)
 	}
 	for i := range d.Nodes {
 		d.node(c, t, i)
@@ -125,8 +127,7 @@ func heat(t *chart.Theme, share float64) color.Color { return t.Heat(math.Sqrt(s
 func (d *drawing) node(c draw.Canvas, t *chart.Theme, i int) {
 	n := &d.Nodes[i]
 	radius := [...]vg.Length{graph.System: 14, graph.Service: 8, graph.Part: 2, graph.Group: 2, graph.Domain: 2, graph.Junction: 3}[n.Kind]
-	at := d.layout.Nodes[i]
-	r := vg.Rectangle{Min: onCanvas(graph.Point{X: at.X, Y: at.Y + at.Height}), Max: onCanvas(graph.Point{X: at.X + at.Width, Y: at.Y})}
+	r := rectangle(d.layout.Nodes[i])
 	if n.Kind == graph.Junction && n.Name == "" {
 		chart.Box(c, r, radius, t.Muted)
 		return
@@ -172,6 +173,14 @@ func (d *drawing) node(c draw.Canvas, t *chart.Theme, i int) {
 	}
 }
 
+// rectangle returns the area of a node on the canvas.
+func rectangle(b graph.Box) vg.Rectangle {
+	return vg.Rectangle{
+		Min: onCanvas(graph.Point{X: b.X, Y: b.Y + b.Height}),
+		Max: onCanvas(graph.Point{X: b.X + b.Width, Y: b.Y}),
+	}
+}
+
 // onCanvas returns a point in the plane of the canvas, y upwards.
 func onCanvas(p graph.Point) vg.Point { return vg.Point{X: vg.Length(p.X), Y: vg.Length(-p.Y)} }
 
@@ -192,7 +201,7 @@ func (d *drawing) edge(c draw.Canvas, t *chart.Theme, i int) {
 		switch {
 		case a.X == b.X || a.Y == b.Y:
 			line.Line(b)
-		case d.Sideways:
+		case d.layout.Across:
 			middle := (a.X + b.X) / 2
 			line.CubeTo(vg.Point{X: middle, Y: a.Y}, vg.Point{X: middle, Y: b.Y}, b)
 		default:
@@ -209,34 +218,49 @@ func (d *drawing) edge(c draw.Canvas, t *chart.Theme, i int) {
 	if d.layout.Reversed[i] {
 		tip, back = onCanvas(path[0]), -7
 	}
-	c.FillPolygon(colour, []vg.Point{tip, {X: tip.X - 3.5, Y: tip.Y + back}, {X: tip.X + 3.5, Y: tip.Y + back}})
+	head := []vg.Point{tip, {X: tip.X - 3.5, Y: tip.Y + back}, {X: tip.X + 3.5, Y: tip.Y + back}}
+	if d.layout.Across {
+		head = []vg.Point{tip, {X: tip.X - back, Y: tip.Y - 3.5}, {X: tip.X - back, Y: tip.Y + 3.5}}
+	}
+	c.FillPolygon(colour, head)
 }
 
-// label puts the text of an edge on its way, where no other one is.
+// label writes the text of an edge on the edge, and adds its area to those that are taken.
 func (d *drawing) label(c draw.Canvas, t *chart.Theme, i int, taken []vg.Rectangle) []vg.Rectangle {
 	text, path := d.Edges[i].Label, d.layout.Edges[i]
-	if text == "" || len(path) < 3 {
+	if text == "" || len(path) < 4 {
 		return taken
 	}
 	kind := lineType(t.Ink)
-	width := kind.Width(text) + 6
-	a, b := path[len(path)-3], path[len(path)-2]
-	var r vg.Rectangle
-	for _, share := range []float64{0.5, 0.7, 0.3, 0.85, 0.15} {
-		bend := share * share * (3 - 2*share) // the curve's x, near enough
-		x, y := vg.Length(a.X+bend*(b.X-a.X)), vg.Length(-a.Y-share*(b.Y-a.Y))
-		if d.Sideways {
-			x, y = vg.Length(a.X+share*(b.X-a.X)), vg.Length(-a.Y-bend*(b.Y-a.Y))
-		}
-		r = vg.Rectangle{Min: vg.Point{X: x - width/2, Y: y - graph.LineSize*0.7}, Max: vg.Point{X: x + width/2, Y: y + graph.LineSize*0.7}}
-		hits := func(o vg.Rectangle) bool {
-			return r.Min.X < o.Max.X && o.Min.X < r.Max.X && r.Min.Y < o.Max.Y && o.Min.Y < r.Max.Y
-		}
-		if !slices.ContainsFunc(taken, hits) {
-			break
-		}
-	}
+	r := d.labelArea(path, kind.Width(text)+6, taken)
 	chart.Box(c, r, 2, t.Paper)
 	kind.Write(c, vg.Point{X: (r.Min.X + r.Max.X) / 2, Y: r.Min.Y + graph.LineSize*0.35}, chart.About, text)
 	return append(taken, r)
+}
+
+// labelArea finds a free place for a label on a path, as near to its end as possible. If there is none, it returns the
+// middle of the last curve.
+func (d *drawing) labelArea(path []graph.Point, width vg.Length, taken []vg.Rectangle) vg.Rectangle {
+	at := func(end int, share float64) vg.Rectangle {
+		a, b := path[end-1], path[end]
+		bend := share * share * (3 - 2*share) // approximates the sideways motion of the curve
+		middle := onCanvas(graph.Point{X: a.X + bend*(b.X-a.X), Y: a.Y + share*(b.Y-a.Y)})
+		if d.layout.Across {
+			middle = onCanvas(graph.Point{X: a.X + share*(b.X-a.X), Y: a.Y + bend*(b.Y-a.Y)})
+		}
+		half := vg.Point{X: width / 2, Y: graph.LineSize * 0.7}
+		return vg.Rectangle{Min: middle.Sub(half), Max: middle.Add(half)}
+	}
+	for end := len(path) - 2; end > 1; end-- {
+		for _, share := range []float64{0.5, 0.7, 0.3, 0.78, 0.22} {
+			r := at(end, share)
+			overlaps := func(o vg.Rectangle) bool {
+				return r.Min.X < o.Max.X && o.Min.X < r.Max.X && r.Min.Y < o.Max.Y && o.Min.Y < r.Max.Y
+			}
+			if !slices.ContainsFunc(taken, overlaps) {
+				return r
+			}
+		}
+	}
+	return at(len(path)-2, 0.5)
 }

@@ -93,7 +93,7 @@ func Mermaid(g *graph.Graph, title string) string {
 	for _, e := range g.Edges {
 		label := escaped(e.Label)
 		if label == "" && e.Relation == graph.Uses {
-			label = "uses"
+			label = "soft dependency"
 		}
 		if label != "" {
 			label = `|"` + label + `"|`

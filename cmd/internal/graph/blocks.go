@@ -28,7 +28,7 @@ func Blocks(s *Subject, target model.Target) (*Graph, error) {
 		}
 	}
 	if again {
-		d.out.Note = "* one thing, drawn more than once"
+		d.out.addNote("Blocks marked * are the same component or service, drawn more than once.")
 	}
 	d.noteHidden(&d.out)
 	d.addShareLines(&d.out)
@@ -76,11 +76,11 @@ func (d *diagram) single(node int, ways []Edge) []Edge {
 		return d.block(d.g.Nodes[d.visit(node)], ways)
 	}
 	p := &d.System.Parts[n.Part]
-	g := Node{ID: p.Name, Kind: Part, Parent: -1}
+	g := Node{ID: p.Name, Name: p.Name, Kind: Part, Parent: -1}
 	if p.Kind == model.ServiceItself {
 		g.ID += " itself"
+		g.Name = causeName(p.Name, p.Kind.Cause())
 	}
-	g.Name = g.ID
 	d.describe(&g, []int{n.Part})
 	return d.block(g, ways)
 }

@@ -37,7 +37,7 @@ func (g *Graph) Column(in *Layout, measure Measure, wrap func(text string, width
 	for _, i := range order {
 		n := g.Nodes[i]
 		n.Lines = slices.Clone(n.Lines)
-		for relation, verb := range [...]string{Needs: "needs ", Fallback: "falls back on ", Uses: "uses "} {
+		for relation, verb := range [...]string{Needs: "depends on ", Fallback: "falls back to ", Uses: "soft dependency on "} {
 			if names := needs[i][Relation(relation)]; names != nil {
 				n.Lines = append(n.Lines, wrap(verb+strings.Join(names, ", "), width-2*PadX)...)
 			}

@@ -3,7 +3,6 @@ package graph
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"nines/cmd/internal/lists"
 	"nines/model"
@@ -96,7 +95,7 @@ func (g *Graph) merge(stands []int) {
 		if stands[e.To] != e.To {
 			continue // copies need alike
 		}
-		if many[e.To] && !many[stands[e.From]] && strings.HasSuffix(e.Label, "%") {
+		if many[e.To] && !many[stands[e.From]] && e.Weighted {
 			e.Label += " each"
 		}
 		e.From, e.To = index[stands[e.From]], index[e.To]

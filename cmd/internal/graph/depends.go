@@ -39,7 +39,6 @@ type builder struct {
 	edges   map[Edge]bool
 
 	results map[int][]int       // of Results: those of a node
-	owned   map[int][]int       // parts of a service
 	arrays  map[arrayOf][]int   // parts
 	alike   [][]int             // for each part, the members of its array that the same things need
 	crews   map[int]*model.Crew // of a part, the first
@@ -81,7 +80,9 @@ func newBuilder(s *Subject) (*builder, error) {
 
 // buildIndexes fills the lookup tables, which keep the time from growing with the square of the number of nodes.
 func (b *builder) buildIndexes() {
-	b.results, b.owned, b.arrays, b.crews = map[int][]int{}, map[int][]int{}, map[arrayOf][]int{}, map[int]*model.Crew{}
+	b.results = map[int][]int{}
+	b.arrays = map[arrayOf][]int{}
+	b.crews = map[int]*model.Crew{}
 	b.shares, b.singles = map[event][]float64{}, map[event]bool{}
 	for k := range b.Results {
 		node := b.Results[k].Target.Node
@@ -91,9 +92,6 @@ func (b *builder) buildIndexes() {
 		p := &b.System.Parts[i]
 		alike := arrayOf{model.Array(p.Name), p.Kind}
 		b.arrays[alike] = append(b.arrays[alike], i)
-		if p.Owner != model.None {
-			b.owned[p.Owner] = append(b.owned[p.Owner], i)
-		}
 	}
 	b.findAlike()
 	for k := range b.System.Crews {
@@ -220,11 +218,12 @@ func (b *builder) result(i, node int) {
 		if k := slices.IndexFunc(b.Explanations, ends); k >= 0 {
 			g.Lines = append(g.Lines, availability(b.Explanations[k].Down))
 		} else if u, ok := r.Find(model.Unavailability); ok {
-			about := ""
+			g.down = u.Value
+			lines := []string{availability(u.Value), quantity.ProseDuration(u.Value*r.Target.Year()) + " downtime per year"}
 			if u.Method != model.Exact {
-				about = "≈ "
+				lines = lists.Map(lines, quantity.Approx)
 			}
-			g.Lines = append(g.Lines, about+availability(u.Value), about+quantity.Duration(u.Value*model.Year)+" of downtime a year")
+			g.Lines = append(g.Lines, lines...)
 		}
 	}
 	shares, _ := b.after.Shares(node) // checked by newBuilder
@@ -251,11 +250,13 @@ func (b *builder) service(node int) int {
 		return i
 	}
 	b.result(i, node)
+	var replicas []int // other parts that the service owns are nodes of their own
 	for _, c := range n.Children {
 		child := &b.System.Nodes[c]
 		if groupNames[child.Kind] != "" && child.Name == "" {
 			if first := &b.System.Parts[b.System.Nodes[child.Children[0]].Part]; first.Owner == node {
 				b.g.Nodes[i].Lines = append(b.g.Nodes[i].Lines, members(first.Template, child.K, len(child.Children))+b.downCount(child.Children))
+				replicas = append(replicas, b.parts(child.Children)...)
 				continue
 			}
 		}
@@ -266,30 +267,28 @@ func (b *builder) service(node int) int {
 	for _, c := range n.Uses {
 		b.need(i, c, Edge{Relation: Uses})
 	}
-	b.attribute(&b.g.Nodes[i], append(b.components(b.owned[node]), event{n.Name, "deploys"}, event{n.Name, "itself"})...)
+	b.attribute(&b.g.Nodes[i], append(b.components(replicas), event{n.Name, "deploys"}, event{n.Name, "itself"})...)
 	return i
 }
 
-// members counts alike parts, and how many of them are needed.
-func members(name string, k, n int) string {
-	if k >= n || k == 0 {
-		return fmt.Sprintf("%s × %d", name, n)
+// members describes n identical components, of which k are needed.
+func members(name string, k, n int) string { return fmt.Sprintf("%s × %d", name, n) + needed(k, n) }
+
+// needed says how many of n members are needed. It is empty if all of them are, or if k is 0.
+func needed(k, n int) string {
+	if k == 0 || k >= n {
+		return ""
 	}
-	return fmt.Sprintf("%s × %d, %d needed", name, n, k)
+	return fmt.Sprintf(", %d needed", k)
 }
 
-// membersOf counts the members of a group, and how many of them are needed; those that are
-// not alike have their names.
-func (b *builder) membersOf(parts []int, k int) string {
+// membersOf counts the members of a group if they are identical, and lists their names otherwise.
+func (b *builder) membersOf(parts []int) string {
 	templates := lists.Unique(lists.Map(parts, func(p int) string { return b.System.Parts[p].Template }))
 	if len(templates) == 1 {
-		return members(templates[0], k, len(parts))
+		return members(templates[0], 0, len(parts))
 	}
-	text := strings.Join(b.names(parts), ", ")
-	if k > 0 && k < len(parts) {
-		text += fmt.Sprintf(", %d needed", k)
-	}
-	return text
+	return strings.Join(b.names(parts), ", ")
 }
 
 // downCount counts the leaves that are down.
@@ -315,20 +314,22 @@ func (b *builder) group(node int) int {
 		return i
 	}
 	parts := b.parts(n.Children)
-	text := b.membersOf(parts, n.K)
+	text := groupNames[n.Kind]
 	id, name := n.Name, n.Name
 	if name == "" {
-		name = b.membersOf(parts, 0)
-		text = strings.TrimPrefix(strings.TrimPrefix(text, name), ", ")
+		name = b.membersOf(parts)
 		id = fmt.Sprintf("%s, %d", name, node)
+	} else {
+		text += ", " + b.membersOf(parts)
 	}
+	text += needed(n.K, len(parts)) + b.downCount(n.Children)
 	i, fresh := b.node(id, Group)
 	if !fresh {
 		return i
 	}
 	b.g.Nodes[i].Name = name
 	b.result(i, node)
-	lines := append(b.g.Nodes[i].Lines, strings.TrimSuffix(groupNames[n.Kind]+", "+text, ", ")+b.downCount(n.Children))
+	lines := append(b.g.Nodes[i].Lines, text)
 	b.g.Nodes[i].Lines = append(lines, b.crew(parts[0])...)
 	if n.Over != nil {
 		b.link(Edge{From: i, To: b.network(n.Over.Network)})
@@ -346,7 +347,7 @@ func (b *builder) group(node int) int {
 func (b *builder) switches(i int, n *model.Node) {
 	if n.Waiting != nil {
 		for _, node := range n.Waiting.Needs {
-			b.need(i, node, Edge{Relation: Uses, Label: "to switch"})
+			b.need(i, node, Edge{Relation: Uses, Label: "for failover"})
 		}
 	}
 }
@@ -403,11 +404,11 @@ func (b *builder) describe(g *Node, parts []int) {
 // crew says who repairs a part together with others, and what takes it out by the calendar.
 func (b *builder) crew(part int) (lines []string) {
 	if c := b.crews[part]; c != nil {
-		lines = append(lines, fmt.Sprintf("repaired by %s × %d", c.Name, c.Size))
+		lines = append(lines, fmt.Sprintf("repair crew: %s × %d", c.Name, c.Size))
 	}
 	for _, m := range b.System.Maintenances {
 		if !m.Inspects && slices.Contains(m.Takes, part) {
-			lines = append(lines, "taken out by "+m.Name)
+			lines = append(lines, "maintenance: "+m.Name)
 		}
 	}
 	return lines

@@ -58,8 +58,8 @@ func Domains(s *Subject) (*Graph, error) {
 			break
 		}
 		home := b.domain(model.None)
-		text := model.Event{Name: c.Name, Cause: c.Cause}.String()
-		node, _ := b.node(text, Part)
+		node, _ := b.node(model.Event{Name: c.Name, Cause: c.Cause}.String(), Part)
+		b.g.Nodes[node].Name = causeName(c.Name, c.Cause)
 		b.g.Nodes[node].Parent = home
 		b.attribute(&b.g.Nodes[node], event{c.Name, c.Cause})
 	}
@@ -73,6 +73,7 @@ func Domains(s *Subject) (*Graph, error) {
 func (b *builder) domain(part int) int {
 	if part == model.None {
 		i, _ := b.node("in no domain", Domain)
+		b.g.Nodes[i].Name = "not in any failure domain"
 		return i
 	}
 	p := &b.System.Parts[part]

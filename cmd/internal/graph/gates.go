@@ -10,25 +10,29 @@ import (
 
 // Groups of members, as a reader knows them.
 var groupNames = map[model.NodeKind]string{
-	model.Pool: "pool", model.Quorum: "quorum", model.Vote: "vote", model.BFT: "byzantine agreement", model.Standby: "standby",
+	model.Pool: "pool", model.Quorum: "quorum", model.Vote: "vote", model.BFT: "BFT group", model.Standby: "standby",
 }
 
 // edgeToChild returns the edge to child i of n, with its label and relation; how is the edge that led to n.
 func edgeToChild(n *model.Node, i int, how Edge) Edge {
+	inherited := how.Label
+	how.Label = ""
 	switch {
 	case n.Kind == model.Else && i == 1:
-		how.Relation, how.Label = Fallback, "else"
+		how.Relation, how.Label = Fallback, "fallback"
 		if n.Covers.Q > 0 {
-			how.Label = "else " + quantity.ShortShare(n.Covers)
+			how.Label = "fallback for " + quantity.ShortShare(n.Covers)
 		}
 	case n.Kind == model.Cached && i == 0:
-		how.Relation, how.Label = SomeOf, "hits "+quantity.ShortShare(n.Hit)
+		how.Relation, how.Label = SomeOf, quantity.ShortShare(n.Hit)+" hit rate"
 	case n.Kind == model.Tolerant:
-		how.Label = "tolerates " + quantity.Duration(n.Tolerates)
+		how.Label = "tolerates " + quantity.ProseDuration(n.Tolerates)
 	case n.Kind == model.Called && n.Call.Errors.P > 0 && n.Call.Retry == 0:
-		how.Label = "errors " + quantity.ShortShare(n.Call.Errors)
-	case n.Kind == model.Called && n.Call.Retry > 0:
-		how.Label = fmt.Sprintf("calls, retry %d", n.Call.Retry)
+		how.Label = quantity.ShortShare(n.Call.Errors) + " errors"
+	case n.Kind == model.Called && n.Call.Retry == 1:
+		how.Label = "calls, 1 retry"
+	case n.Kind == model.Called && n.Call.Retry > 1:
+		how.Label = fmt.Sprintf("calls, %d retries", n.Call.Retry)
 	case n.Kind == model.Called:
 		how.Label = "calls"
 	case n.Kind == model.Mix:
@@ -37,6 +41,11 @@ func edgeToChild(n *model.Node, i int, how Edge) Edge {
 		how.Label = "not"
 	case n.Kind == model.AtLeast && n.K < len(n.Children):
 		how.Relation, how.Label = SomeOf, fmt.Sprintf("%d of %d", n.K, len(n.Children))
+	}
+	if how.Label == "" {
+		how.Label = inherited
+	} else {
+		how.Weighted = n.Kind == model.Mix
 	}
 	return how
 }
@@ -53,7 +62,7 @@ func (d *diagram) open(node int, ways []Edge) []Edge {
 			ways = d.draw(c, ways)
 		}
 		if slices.ContainsFunc(d.System.Deploys, func(deploy model.Deploys) bool { return deploy.Service == node }) {
-			deploys := Node{ID: "deploys of " + n.Name, Name: "deploys of " + n.Name, Kind: Part, Parent: -1}
+			deploys := Node{ID: "deploys of " + n.Name, Name: causeName(n.Name, "deploys"), Kind: Part, Parent: -1}
 			d.attribute(&deploys, event{n.Name, "deploys"})
 			ways = d.block(deploys, ways)
 		}

@@ -1,12 +1,15 @@
-// Package graph draws the architecture of a system: who needs whom, what is in
-// series and what in parallel, and what goes down together. It lays the graphs
-// out by itself; package diagram puts them on paper.
+// Package graph builds and lays out architecture diagrams: dependencies, reliability block diagrams and failure
+// domains. Package diagram draws them.
 //
-// A view (Depends, Blocks, Domains) turns a Subject into a Graph. To add one,
-// write such a function; everything else draws any Graph.
+// A view (Depends, Blocks, Domains) turns a Subject into a Graph. To add a view, write another such function. The rest
+// of the code works with any Graph.
 package graph
 
-import "nines/model"
+import (
+	"strings"
+
+	"nines/model"
+)
 
 // A Subject is a system and what is known of it.
 type Subject struct {
@@ -49,6 +52,7 @@ type Node struct {
 	Single bool    // it is a single point of failure of what is explained
 	State  State
 	Parent int     // the node that it stands in, or -1
+	down   float64 // unavailability of a service or system, or 0
 	events []event // that its share is of
 }
 
@@ -67,13 +71,14 @@ type Edge struct {
 	From, To int
 	Relation Relation
 	Label    string
+	Weighted bool // the label is a share of the requests
 }
 
 // A Graph is what is drawn.
 type Graph struct {
 	Nodes        []Node
 	Edges        []Edge
-	Note         string // what is to be said below it
+	Note         string // sentences for the subtitle
 	Sideways     bool   // it reads from left to right
 	Nested       bool   // nodes stand in each other
 	Failed       bool   // something has failed: colours show what is down
@@ -81,7 +86,10 @@ type Graph struct {
 	AtMissionEnd bool   // or of the failures by the end of a mission
 }
 
-// Caused returns what shares are of.
+// addNote appends a sentence to the graph's note.
+func (g *Graph) addNote(sentence string) { g.Note = strings.TrimSpace(g.Note + " " + sentence) }
+
+// Caused names what the nodes' shares are shares of.
 func (g *Graph) Caused() string {
 	if g.AtMissionEnd {
 		return "failures"

@@ -27,11 +27,12 @@ type link struct {
 
 // Space between things.
 const (
-	nodeGap     = 22.0 // nodes of a rank
-	edgeGap     = 14.0 // links that pass through a rank
-	minRankGap  = 44.0 // ranks
-	maxRankGap  = 120.0
-	labelMargin = 24.0 // a label
+	nodeGap      = 22.0 // nodes of a rank
+	edgeGap      = 14.0 // links that pass through a rank
+	minRankGap   = 44.0 // ranks
+	maxRankGap   = 120.0
+	tightRankGap = 36.0
+	labelMargin  = 24.0 // a label
 )
 
 // A vertex is a node, or the place where a link passes through a rank.
@@ -57,7 +58,7 @@ const maxVertices = 500_000
 
 // layered lays out nodes, or gives nil if there are too many. Links from a node
 // to itself are left out.
-func layered(nodes []size, links []link) *Layout {
+func layered(nodes []size, links []link, shape proportion) *Layout {
 	if len(nodes) > maxVertices {
 		return nil
 	}
@@ -93,10 +94,10 @@ func layered(nodes []size, links []link) *Layout {
 		s.ranks = ranks
 		s.reduceCrossings()
 		s.assignCoordinates()
-		frame := s.assignHeights()
+		frame := s.assignHeights(shape.tight)
 		frames[i] = size{frame.width + 2*nodeGap - boxGap, frame.height + nodeGap}
 	}
-	corners, whole := rows(frames, 0, math.Inf(1))
+	corners, whole := rows(frames, 0, math.Inf(1), shape)
 	l.Width, l.Height = max(whole.width-2*nodeGap+boxGap, 0), max(whole.height-nodeGap, 0)
 	for i, ranks := range components {
 		for _, v := range slices.Concat(ranks...) {
@@ -241,7 +242,11 @@ func (s *layering) components(nodes int, rank []int) [][][]int {
 // assignHeights returns the ranks their tops and heights; those with long sideways
 // links between them are further apart. It returns the size of the component, and
 // moves that to the left edge.
-func (s *layering) assignHeights() size {
+func (s *layering) assignHeights(tight bool) size {
+	leastGap, mostGap := minRankGap, maxRankGap
+	if tight {
+		leastGap, mostGap = tightRankGap, tightRankGap
+	}
 	left, right, y, total := math.Inf(1), math.Inf(-1), 0.0, 0.0
 	for _, rank := range s.ranks {
 		height, farthest, label := 0.0, 0.0, 0.0
@@ -254,13 +259,13 @@ func (s *layering) assignHeights() size {
 			}
 		}
 		if label > 0 {
-			y += max(0, label+labelMargin-minRankGap)
+			y += max(0, label+labelMargin-leastGap)
 		}
 		for _, i := range rank {
 			s.vertices[i].top, s.vertices[i].tall = y, height
 		}
 		total = y + height
-		y = total + min(max(minRankGap, 0.22*farthest), maxRankGap)
+		y = total + min(max(leastGap, 0.22*farthest), mostGap)
 	}
 	for _, i := range slices.Concat(s.ranks...) {
 		s.vertices[i].x -= left

@@ -36,7 +36,7 @@ func TestLayout(t *testing.T) {
 		if seed >= 300 { // in many pieces
 			links = links[:min(len(links), len(nodes)/2)]
 		}
-		l := layered(nodes, links)
+		l := layered(nodes, links, compact)
 		for i := range nodes {
 			if a := l.Nodes[i]; a.X < -1e-9 || a.Y < -1e-9 || a.X+a.Width > l.Width+1e-9 || a.Y+a.Height > l.Height+1e-9 {
 				t.Fatalf("seed %d: node %d is outside", seed, i)
@@ -162,7 +162,7 @@ func TestStraight(t *testing.T) {
 	for i := range nodes {
 		nodes[i] = size{80, 30}
 	}
-	l := layered(nodes, []link{{0, 1, 0}, {1, 2, 0}, {2, 3, 0}, {3, 4, 0}, {4, 5, 0}})
+	l := layered(nodes, []link{{0, 1, 0}, {1, 2, 0}, {2, 3, 0}, {3, 4, 0}, {4, 5, 0}}, compact)
 	for i := range nodes {
 		if math.Abs(l.Nodes[i].X-l.Nodes[0].X) > 1e-6 || i > 0 && l.Nodes[i].Y <= l.Nodes[i-1].Y {
 			t.Errorf("node %d of a chain is at %v", i, l.Nodes[i])

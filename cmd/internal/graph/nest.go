@@ -4,16 +4,36 @@ import "math"
 
 // Space in a box of nodes.
 const (
-	inset        = 12.0
-	boxGap       = 10.0
-	aspect       = 1.5 // of a box with many nodes, width to height
-	aspectWeight = 0.3 // how much that matters beside what is wasted
+	inset  = 12.0
+	boxGap = 10.0
 )
 
-// nest lays out nodes that stand in each other, in rows as far as they fit into a width.
+// A proportion is the preferred shape of boxes that are packed into rows.
+type proportion struct {
+	aspect float64 // width divided by height
+	weight float64 // how much the aspect matters, compared with wasted area
+	tight  bool    // ranks are close together, to make the nodes larger in a given area
+}
+
+// compact is the proportion at the default size.
+var compact = proportion{aspect: 1.5, weight: 0.3}
+
+// A packer lays out nodes that contain other nodes.
+type packer struct {
+	*Graph
+	measure      Measure
+	outer, inner proportion // of the whole graph, and of the contents of a node
+}
+
+// nest lays out nested nodes in rows that are at most as wide as most.
 func (g *Graph) nest(measure Measure, most float64) *Layout {
-	boxes, inside := make([]Box, len(g.Nodes)), g.Inside()
-	all := g.pack(measure, boxes, inside, len(g.Nodes), most)
+	return packer{Graph: g, measure: measure, outer: compact, inner: compact}.layout(most)
+}
+
+func (g packer) layout(most float64) *Layout {
+	boxes := make([]Box, len(g.Nodes))
+	inside := g.Inside()
+	all := g.pack(boxes, inside, len(g.Nodes), most)
 	for _, i := range inside[len(g.Nodes)] {
 		shift(boxes, inside, i, Box{})
 	}
@@ -22,17 +42,20 @@ func (g *Graph) nest(measure Measure, most float64) *Layout {
 
 // pack lays out the children of a node in rows below its text, at positions relative to it, and returns its size. Most
 // is the width not to exceed.
-func (g *Graph) pack(measure Measure, nodes []Box, inside [][]int, parent int, most float64) size {
+func (g packer) pack(nodes []Box, inside [][]int, parent int, most float64) size {
 	own, edge := size{}, 0.0
+	shape := g.outer
 	if parent < len(g.Nodes) {
-		own, edge = g.Nodes[parent].extent(measure), inset
+		own = g.Nodes[parent].extent(g.measure)
+		edge = inset
+		shape = g.inner
 	}
 	if inside[parent] == nil {
 		return own
 	}
 	widest := 0.0
 	for _, i := range inside[parent] {
-		one := g.pack(measure, nodes, inside, i, most-2*edge)
+		one := g.pack(nodes, inside, i, most-2*edge)
 		nodes[i].Width, nodes[i].Height = one.width, one.height
 		widest = max(widest, one.width)
 	}
@@ -44,7 +67,7 @@ func (g *Graph) pack(measure Measure, nodes []Box, inside [][]int, parent int, m
 		}
 		boxes = append(boxes, size{nodes[i].Width, nodes[i].Height})
 	}
-	corners, all := rows(boxes, own.width-2*edge, most-2*edge)
+	corners, all := rows(boxes, own.width-2*edge, most-2*edge, shape)
 	for k, i := range inside[parent] {
 		nodes[i].X, nodes[i].Y = edge+corners[k].X, own.height+corners[k].Y
 	}
@@ -61,7 +84,7 @@ func shift(nodes []Box, inside [][]int, node int, by Box) {
 
 // rows packs boxes into rows whose width lies between least and most, unless a box is wider. It tries ending the first
 // row after each box, and keeps the width with the least area at a good aspect ratio.
-func rows(boxes []size, least, most float64) (corners []Point, whole size) {
+func rows(boxes []size, least, most float64, shape proportion) (corners []Point, whole size) {
 	corners = make([]Point, len(boxes))
 	room, cost, width := 0.0, math.Inf(1), 0.0
 	for _, b := range boxes {
@@ -70,7 +93,8 @@ func rows(boxes []size, least, most float64) (corners []Point, whole size) {
 		}
 		all := fill(boxes, max(width, least), corners)
 		all.width = max(all.width, least)
-		if c := all.width * all.height * (1 + aspectWeight*math.Abs(math.Log(all.width/all.height/aspect))); c < cost {
+		misshapen := math.Abs(math.Log(all.width / all.height / shape.aspect))
+		if c := all.width * all.height * (1 + shape.weight*misshapen); c < cost {
 			room, cost = max(width, least), c
 		}
 		width += boxGap

@@ -39,10 +39,11 @@ type Layout struct {
 	Nodes         []Box
 	Edges         [][]Point // from the bottom of the node that needs to the top of the one that is needed: straight through ranks, curved between them; nil: not drawn
 	Reversed      []bool    // edges that lead up, on a cycle: they end at the bottom of the upper node
+	Across        bool      // the ranks run from left to right, not from top to bottom
 }
 
 // ErrLarge says that a graph has too many nodes and edges to be laid out.
-var ErrLarge = errors.New("the graph is too large to be drawn")
+var ErrLarge = errors.New("the graph is too large to draw")
 
 // extent of a node with its texts.
 func (n *Node) extent(measure Measure) size {
@@ -66,10 +67,15 @@ func (g *Graph) Place(measure Measure) (*Layout, error) {
 	if g.Nested {
 		return g.nest(measure, math.Inf(1)), nil
 	}
+	return g.placeLayers(measure, g.Sideways, compact)
+}
+
+// placeLayers lays the graph out in ranks, from top to bottom or across.
+func (g *Graph) placeLayers(measure Measure, across bool, shape proportion) (*Layout, error) {
 	var nodes []size
 	for i := range g.Nodes {
 		s := g.Nodes[i].extent(measure)
-		if g.Sideways {
+		if across {
 			s.width, s.height = s.height, s.width
 		}
 		nodes = append(nodes, s)
@@ -77,16 +83,17 @@ func (g *Graph) Place(measure Measure) (*Layout, error) {
 	var links []link
 	for _, e := range g.Edges {
 		l := link{from: e.From, to: e.To}
-		if e.Label != "" && g.Sideways {
+		if e.Label != "" && across {
 			l.label = measure(e.Label, LineSize, false)
 		}
 		links = append(links, l)
 	}
-	l := layered(nodes, links)
+	l := layered(nodes, links, shape)
 	if l == nil {
 		return nil, ErrLarge
 	}
-	if g.Sideways { // from left to right
+	l.Across = across
+	if across {
 		l.Width, l.Height = l.Height, l.Width
 		for i, b := range l.Nodes {
 			l.Nodes[i] = Box{b.Y, b.X, b.Height, b.Width}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/lists"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -32,17 +33,22 @@ func (b *builder) noteHidden(g *Graph) {
 	if share < minShare {
 		return
 	}
-	names := lists.Map(list, func(c model.Cost) string { return model.Event{Name: c.Name, Cause: c.Cause}.String() })
+	names := lists.Map(list, func(c model.Cost) string { return causeName(c.Name, c.Cause) })
 	const most = 2 // names
-	text := strings.Join(names[:min(most, len(names))], ", ")
+	text := strings.Join(names[:min(most, len(names))], " and ")
 	if more := len(names) - most; more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
+		text = fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), more)
 	}
-	about := ""
+	amount := percent(share)
 	if len(b.Explanations) > 1 {
-		about = "up to "
+		amount = "up to " + amount
 	}
-	g.Note = strings.TrimPrefix(fmt.Sprintf("%s; %s%s comes from %s, not drawn", g.Note, about, percent(share), text), "; ")
+	g.addNote(fmt.Sprintf("Not drawn: %s (%s of %s).", text, amount, g.Caused()))
+}
+
+// causeName names a cause of downtime.
+func causeName(name, cause string) string {
+	return summary.Cause{Cost: model.Cost{Name: name, Cause: cause}}.Label()
 }
 
 // minShare is the least share of the downtime that is mentioned.
@@ -87,7 +93,7 @@ func (b *builder) addShareLines(g *Graph) {
 	const told = 0.01
 	for i := range g.Nodes {
 		if n := &g.Nodes[i]; b.g.Heat && len(b.Explanations) == 1 && n.Share >= told {
-			n.Lines = append(n.Lines, "causes "+percent(n.Share)+" of the "+b.g.Caused())
+			n.Lines = append(n.Lines, "causes "+percent(n.Share)+" of "+b.g.Caused())
 		}
 	}
 }

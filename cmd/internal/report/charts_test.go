@@ -21,3 +21,17 @@ func TestBudgetBars(t *testing.T) {
 		t.Errorf("got %+v", b.Rows)
 	}
 }
+
+// Every measure that a chart can show has a name and an explanation.
+func TestChartWords(t *testing.T) {
+	for _, m := range model.Measures() {
+		if words := chartWords[m]; words.name == "" || words.meaning == "" {
+			t.Errorf("chartWords lacks %s", m)
+		}
+	}
+	for _, name := range ImportanceMeasures() {
+		if importanceSubtitles[name] == "" {
+			t.Errorf("importanceSubtitles lacks %s", name)
+		}
+	}
+}

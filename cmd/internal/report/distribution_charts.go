@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"strings"
 
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/quantity"
@@ -12,10 +11,10 @@ import (
 // simulationNote describes the simulation of a variant, for the source line of a chart.
 func simulationNote(v Variant) string {
 	s := v.Simulation
-	return fmt.Sprintf("simulated, %d runs, seed %d, intervals at %g %%", s.Runs, s.Seed, 100*s.Confidence)
+	return fmt.Sprintf("simulated, %d runs, seed %d, with %g %% confidence intervals", s.Runs, s.Seed, 100*s.Confidence)
 }
 
-// SimulatedLifetimeChart shows the time to the first outage as it was seen.
+// SimulatedLifetimeChart shows the simulated distribution of the time to failure.
 func SimulatedLifetimeChart(v Variant, r *Result) *chart.Distribution {
 	g := newLifetimeChart(v, r.label(), simulationNote(v))
 	fillDistribution(g, r.Spread.FirstFailure)
@@ -24,36 +23,46 @@ func SimulatedLifetimeChart(v Variant, r *Result) *chart.Distribution {
 
 // OutageChart shows how long outages last.
 func OutageChart(v Variant, r *Result) *chart.Distribution {
-	g := &chart.Distribution{X: chart.Axis{Label: "length of an outage", Of: chart.Time}, BinNote: "share of the outages of each length"}
-	g.Head, g.Below, g.Source = r.label()+": how long outages last", "share of the outages that are longer", v.source(simulationNote(v))
+	g := &chart.Distribution{
+		X:       chart.Axis{Label: "outage length", Of: chart.Time},
+		BinNote: "Share of outages of each length",
+	}
+	g.Head = r.label() + ": how long outages last"
+	g.Below = "Share of outages that last longer than each length."
+	g.Source = v.source(simulationNote(v))
 	fillDistribution(g, r.Spread.Outage)
 	return g
 }
 
-// DowntimeChart shows how downtime is spread over windows, and the budgets
-// that it is held against.
+// DowntimeChart shows the distribution of the downtime in a window, and marks the error budgets.
 func DowntimeChart(v Variant, r *Result) *chart.Distribution {
 	w := &r.Spread.Windows[0]
-	g := &chart.Distribution{X: chart.Axis{Label: "downtime in " + windowLength(w.Length), Of: chart.Time}, BinNote: "share of the windows with so much"}
-	g.Head, g.Source = r.label()+": downtime in "+windowLength(w.Length), v.source(simulationNote(v))
-	g.Below = "share of the windows with more downtime"
+	window := windowLength(w.Length)
+	g := &chart.Distribution{
+		X:       chart.Axis{Label: "downtime in " + window, Of: chart.Time},
+		BinNote: "Share of windows with each amount of downtime",
+	}
+	g.Head = r.label() + ": downtime per " + window + " window"
+	g.Below = "Share of windows with more than each amount of downtime."
+	g.Source = v.source(simulationNote(v))
 	fillDistribution(g, &w.Downtime)
-	none := 0.0 // share that is zero, as near as the quantiles tell
+	none := 0.0 // share of windows without downtime, as precisely as the quantiles show it
 	for _, q := range w.Downtime.curve {
 		if q.Value == 0 {
 			none = q.P
 		}
 	}
 	if none > 0 {
-		g.Below += fmt.Sprintf("; about %s have none", percent(none))
+		g.Finding = fmt.Sprintf("About %.3g %% have no downtime.", 100*none)
 	}
-	g.Marks = g.Marks[:0]
+	g.Marks = nil
 	for _, l := range w.Limits {
-		name := "budget of " + quantity.ShortShare(model.ProbOf(l.Availability))
+		name := quantity.ShortShare(model.ProbOf(l.Availability)) + " error budget"
 		if l.Requirement != "" {
 			name = chart.Clean(l.Requirement)
 		}
-		g.Marks = append(g.Marks, chart.Mark{Name: fmt.Sprintf("%s, %s: kept in %s", name, quantity.Duration(l.Downtime), shareEstimate(l.Kept)), At: l.Downtime})
+		name = fmt.Sprintf("%s (%s): met in %s of windows", name, quantity.ProseDuration(l.Downtime), shareEstimate(l.Kept))
+		g.Marks = append(g.Marks, chart.Mark{Name: name, At: l.Downtime})
 	}
 	return g
 }
@@ -81,7 +90,7 @@ func fillDistribution(g *chart.Distribution, s *spread) {
 			})
 		}
 		if q.P == 0.5 && q.Value > 0 {
-			g.Marks = append(g.Marks, chart.Mark{Name: "half: " + quantity.Duration(q.Value), At: q.Value})
+			g.Marks = append(g.Marks, chart.Mark{Name: "median: " + quantity.ProseDuration(q.Value), At: q.Value})
 		}
 	}
 	const bins = 24 // of the same length; what is zero is in none
@@ -93,7 +102,7 @@ func fillDistribution(g *chart.Distribution, s *spread) {
 		}
 	}
 	if mean := orElse(s.Mean.Value, 0); mean > 0 {
-		g.Marks = append(g.Marks, chart.Mark{Name: "mean: " + quantity.Duration(mean), At: mean})
+		g.Marks = append(g.Marks, chart.Mark{Name: "mean: " + quantity.ProseDuration(mean), At: mean})
 	}
 }
 
@@ -116,7 +125,6 @@ func shareAt(curve []model.Quantile, value func(model.Quantile) float64, x float
 func SpreadCurves(list []Variant, charts []*chart.Distribution) *chart.Curves {
 	first := charts[0]
 	g := &chart.Curves{Caption: first.Caption, X: first.X, Y: chart.Axis{Of: chart.Share}}
-	g.Below, _, _ = strings.Cut(g.Below, ";")
 	g.Source = source(list, simulationNote(list[0]))
 	for i, c := range charts {
 		g.Lines = append(g.Lines, chart.Line{Name: list[i].Name, Points: c.Above})

@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -96,7 +97,7 @@ func (s *Sweep) document(int) *document {
 	t := table{head: lists.Map(s.names(), chart.Clean)}
 	many := len(s.Points[0].Results) > 1
 	if many {
-		t.head = append(t.head, "OF")
+		t.head = append(t.head, "SERVICE")
 	}
 	short := map[model.Measure]string{model.Downtime: "DOWN/YEAR", model.Outages: "OUTAGES/YEAR"}
 	for _, m := range s.Measures {
@@ -122,23 +123,21 @@ func (s *Sweep) document(int) *document {
 			t.rows = append(t.rows, row)
 		}
 	}
-	notes := s.pooled().notes(func(m model.Measure) bool { return slices.Contains(s.Measures, m) })
-	return &document{s.Model, s.File, s.headline(), "", []table{t}, notes}
-}
-
-// headline says what was read, and by which methods the figures were found.
-func (s *Sweep) headline() []string {
 	all := s.pooled()
-	values := slices.Concat(lists.Map(all.Results, s.wanted)...)
-	simulated := lists.Filter(values, func(v model.Value) bool { return v.Method == model.Simulated })
-	if simulated == nil {
-		return all.headline()
+	var shown []summary.Shown
+	for _, r := range all.Results {
+		for _, v := range s.wanted(r) {
+			shown = append(shown, summary.Shown{Service: r.Name, Value: v})
+		}
 	}
-	intervals := "± simulated, intervals at " + confidence(simulated[0].Confidence)
-	if len(simulated) == len(values) {
-		return append(s.words(), intervals)
+	about, legend := all.heading(shown, false)
+	notes := all.notesAbout(shown, func(_ string, m model.Measure) bool { return slices.Contains(s.Measures, m) })
+	return &document{
+		title:  s.Model,
+		file:   s.File,
+		about:  about,
+		tables: []table{legendBlock(legend), t, notesBlock(notes, 0)},
 	}
-	return append(all.headline(), intervals)
 }
 
 // totalCost is NaN where it is not known.

@@ -2,6 +2,8 @@ package report
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 	"strings"
 
 	"nines/cmd/internal/chart"
@@ -9,19 +11,51 @@ import (
 	"nines/model"
 )
 
-// SweepChart draws the first measure of a sweep over its first param: a line
-// for each target, or for each value of the second param.
-func SweepChart(s *Sweep) *chart.Curves {
+// MaxLines is the number of lines that a reader can tell apart in one chart.
+const MaxLines = 10
+
+// chartWords has the name and the explanation of each measure for a chart.
+var chartWords = map[model.Measure]struct{ name, meaning string }{
+	model.Availability:         {"availability", "Share of requests that succeed. The right axis shows downtime per year"},
+	model.Unavailability:       {"unavailability", "Share of requests that fail, in steady state"},
+	model.Nines:                {"nines", "Availability in nines: 3 is 99.9 %, and 4 is 99.99 %"},
+	model.TimeUp:               {"uptime", "Share of time without an outage, in steady state"},
+	model.WrongShare:           {"wrong answers", "Share of requests that get a wrong answer, in steady state"},
+	model.Degraded:             {"time degraded", "Share of time up but degraded, in steady state"},
+	model.Downtime:             {"downtime per year", "Expected downtime per year"},
+	model.Planned:              {"planned downtime per year", "Expected downtime per year from scheduled maintenance"},
+	model.Outages:              {"outages per year", "Expected number of outages per year"},
+	model.CompleteOutages:      {"complete outages per year", "Expected number of times per year that all requests fail"},
+	model.Takeovers:            {"failovers per year", "Expected number of failovers per year"},
+	model.MTBF:                 {"time between outages", "Mean time between outages (MTBF)"},
+	model.MeanOutage:           {"outage length", "Mean length of an outage"},
+	model.MeanUp:               {"uptime between outages", "Mean time from the end of one outage to the start of the next"},
+	model.MTTF:                 {"time to failure", "Mean time to the first outage (MTTF)"},
+	model.Reliability:          {"reliability", "Probability of no outage within"},
+	model.PointAvailability:    {"point availability", "Share of requests that succeed at the end of"},
+	model.IntervalAvailability: {"interval availability", "Share of requests that succeed during the first"},
+	model.Failures:             {"number of outages", "Expected number of outages within"},
+	model.Durability:           {"durability", "Probability of no data loss within a year"},
+	model.DataLoss:             {"data loss", "Probability of data loss within a year"},
+	model.MTTDL:                {"time to data loss", "Mean time to data loss (MTTDL)"},
+	model.RunningCost:          {"running cost", "Running cost per month"},
+	model.DowntimeCost:         {"cost of downtime", "Expected cost of downtime per month"},
+	model.TotalCost:            {"total cost", "Running cost plus the expected cost of downtime, per month"},
+}
+
+// SweepChart draws the first measure of a sweep against its first param. With one param it has a line for each service.
+// With two it has a line for each value of the second param, and shows only the service with the name in only.
+func SweepChart(s *Sweep, only string) *chart.Curves {
 	m := s.Measures[0]
-	g := &chart.Curves{X: s.Varied[0].Axis, Ordered: len(s.Varied) > 1, Dotted: true}
-	g.Y, g.Below = axisOf(m, s.Points[0].Results[0].Measures, s.pooled().currency())
+	g := &chart.Curves{X: s.Varied[0].Axis, Y: axisOf(m), Ordered: len(s.Varied) > 1, Dotted: true}
 	var values []model.Value
+	var services []target
 	lines := map[string]int{}
 	for i, p := range s.Points {
 		choice := s.Choice(i)
 		for _, r := range p.Results {
 			v, has := r.Measures.Find(m)
-			if !has {
+			if !has || len(s.Varied) > 1 && r.Name != only {
 				continue
 			}
 			name := r.Name
@@ -33,67 +67,112 @@ func SweepChart(s *Sweep) *chart.Curves {
 				at = len(g.Lines)
 				lines[name] = at
 				g.Lines = append(g.Lines, chart.Line{Name: name})
+				services = append(services, r.target)
 			}
 			values = append(values, v)
 			q := onAxis(v)
-			g.Lines[at].Points = append(g.Lines[at].Points, chart.Point{X: s.Varied[0].Places[choice[0]], Y: q.Value, Low: q.Low, High: q.High})
+			point := chart.Point{X: s.Varied[0].Places[choice[0]], Y: q.Value, Low: q.Low, High: q.High}
+			g.Lines[at].Points = append(g.Lines[at].Points, point)
 		}
 	}
-	g.Head = m.Called() + ", by " + strings.Join(s.names(), " and ")
-	g.Source = s.source(methodOf(values))
-	if len(s.Points[0].Results) > 1 {
+	if len(values) == 0 {
 		return g
 	}
-	target := s.Points[0].Results[0].target
-	g.Head = target.label() + ": " + g.Head
-	if least, known := s.lowest()[target.Name]; known && m == model.TotalCost && len(s.Varied) == 1 {
-		g.Marks = append(g.Marks, chart.Mark{Name: "lowest: " + quantity.Money(least), At: least})
+	service := ""
+	if len(s.Varied) > 1 || len(services) == 1 {
+		service = services[0].label()
+		g.Marks = s.marks(m, services[0].Name)
+	}
+	g.Head = chartTitle(service, chartWords[m].name+" by "+strings.Join(s.names(), " and "))
+	g.Below = s.subtitle(values[0])
+	g.Source = s.source(methodOf(values))
+	if all := len(g.Lines); all > MaxLines && len(s.Varied) > 1 {
+		g.Lines = evenlySpaced(g.Lines)
+		g.Caption = g.WithNote(fmt.Sprintf("Only %d of the %d values of %s are shown.", MaxLines, all, s.Varied[1].Name))
+	} else if all > MaxLines {
+		g.Lines = worstLines(g.Lines, m)
+		g.Caption = g.WithNote(fmt.Sprintf("Only the worst %d of %d services are shown.", MaxLines, all))
+	}
+	return g
+}
+
+// subtitle explains the measure of a value.
+func (s *Sweep) subtitle(v model.Value) string {
+	text := chartWords[v.Measure].meaning
+	if v.Measure.TakesTime() {
+		text += " " + chartPeriod(v.At)
+	}
+	if currency := s.pooled().currency(); currency != "" && v.Measure.Unit() == model.TotalCost.Unit() {
+		text += ", in " + currency
+	}
+	return text + "."
+}
+
+// marks returns the horizontal lines for one service: its requirements on the measure, and the lowest total cost.
+func (s *Sweep) marks(m model.Measure, service string) []chart.Mark {
+	var marks []chart.Mark
+	if least, known := s.lowest()[service]; known && m == model.TotalCost && len(s.Varied) == 1 {
+		marks = append(marks, chart.Mark{Name: "lowest: " + quantity.Money(least), At: least})
 	}
 	for _, q := range s.System.Requirements {
-		if q.Measure != m || s.System.Targets[q.Target].Name != target.Name || q.Confidence.P > 0 {
+		if q.Measure != m || s.System.Targets[q.Target].Name != service || q.Confidence.P > 0 {
 			continue
 		}
 		bound := model.Share(m, q.Bound)
 		if m == model.Downtime {
 			bound.Value *= model.Year / cmp.Or(q.Window, model.Year)
 		}
-		g.Marks = append(g.Marks, chart.Mark{Name: q.Text, At: onAxis(bound).Value})
+		marks = append(marks, chart.Mark{Name: q.Text, At: onAxis(bound).Value})
 	}
-	return g
+	return marks
 }
 
-// axisOf returns the axis on which a measure is drawn, and what it says.
-func axisOf(m model.Measure, r Measures, currency string) (chart.Axis, string) {
-	name := m.Called()
-	switch {
-	case m == model.Availability:
-		return chart.Axis{Of: chart.Down, PerYear: true}, "share of requests that get a right answer, and the downtime a year that it means"
-	case m == model.TimeUp:
-		return chart.Axis{Of: chart.Down}, "share of time up in the long run"
-	case m.TakesTime():
-		if v, ok := r.Find(m); ok {
-			name += ", " + quantity.Period(v.At)
+// evenlySpaced returns MaxLines of the lines, including the first and the last.
+func evenlySpaced(lines []chart.Line) []chart.Line {
+	kept := make([]chart.Line, MaxLines)
+	for i := range kept {
+		kept[i] = lines[i*(len(lines)-1)/(MaxLines-1)]
+	}
+	return kept
+}
+
+// worstLines returns the MaxLines lines with the worst mean value, the worst first.
+func worstLines(lines []chart.Line, m model.Measure) []chart.Line {
+	badness := func(l chart.Line) float64 {
+		sum := 0.0
+		for _, p := range l.Points {
+			sum += p.Y
 		}
-		return chart.Axis{Of: chart.Down}, name
-	case m.NearOne():
-		return chart.Axis{Of: chart.Down}, name
-	case m == model.Unavailability:
-		return chart.Axis{Log: true}, name + " in the long run"
-	case m == model.DataLoss:
-		return chart.Axis{Log: true}, name + " within a year"
-	case m == model.WrongShare || m == model.Degraded:
-		return chart.Axis{Of: chart.Share}, "share in the long run"
-	case m == model.RunningCost || m == model.DowntimeCost || m == model.TotalCost:
-		return chart.Axis{}, strings.TrimSuffix(name+", in "+currency, ", in ")
-	case m == model.Downtime:
-		return chart.Axis{Of: chart.Time}, "expected " + name
-	case m.Unit() == "s":
-		return chart.Axis{Of: chart.Time, Log: true}, name
+		if m.MoreIsBetter() && !m.NearOne() { // a measure near 1 is plotted as its complement
+			sum = -sum
+		}
+		return sum / float64(len(l.Points))
 	}
-	return chart.Axis{}, name
+	slices.SortStableFunc(lines, func(a, b chart.Line) int { return cmp.Compare(badness(b), badness(a)) })
+	return lines[:MaxLines]
 }
 
-// onAxis returns a value as its axis shows it: the complement of those near 1.
+// axisOf returns the axis on which a measure is drawn.
+func axisOf(m model.Measure) chart.Axis {
+	axis := chart.Axis{Label: chartWords[m].name}
+	switch {
+	case m.NearOne():
+		axis.Of = chart.Down
+		axis.PerYear = m == model.Availability
+	case m == model.Unavailability || m == model.DataLoss:
+		axis.Log = true
+	case m == model.WrongShare || m == model.Degraded:
+		axis.Of = chart.Share
+	case m == model.Downtime || m == model.Planned:
+		axis.Of = chart.Time
+	case m.Unit() == "s":
+		axis.Of = chart.Time
+		axis.Log = true
+	}
+	return axis
+}
+
+// onAxis returns a value as its axis shows it. A measure near 1 is shown by its complement.
 func onAxis(v model.Value) chart.Dot {
 	if v.Measure.NearOne() {
 		v = v.Not()

@@ -1,0 +1,142 @@
+package chart
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// A word is a horizontal text in an SVG picture. Its y is the baseline.
+type word struct {
+	x, y, size, width float64
+	text              string
+}
+
+var textElement = regexp.MustCompile(
+	`<text x="(\S+)" y="(\S+)" font-size="(\S+)" textLength="(\S+)" lengthAdjust="\w+"(?: font-weight="bold")? fill="\S+">([^<]*)<`)
+
+func wordsOf(t *testing.T, p Picture, width, height float64) []word {
+	t.Helper()
+	svg := drawn(t, p, Options{Format: "svg", Theme: ThemeOf("light"), Width: width, Height: height})
+	var words []word
+	for _, m := range textElement.FindAllStringSubmatch(string(svg), -1) {
+		words = append(words, word{
+			x:     number(t, m[1]),
+			y:     number(t, m[2]),
+			size:  number(t, m[3]),
+			width: number(t, m[4]),
+			text:  m[5],
+		})
+	}
+	return words
+}
+
+// rowCharts returns a chart of each kind that has rows. Row i is called "row i", and later rows are worse.
+func rowCharts(n int) (*Dots, *Bars, *Fall) {
+	caption := Caption{Head: "Title", Below: "Subtitle.", Source: "source"}
+	dots := &Dots{Caption: caption, X: Axis{Of: Down, PerYear: true}, Columns: []string{"available"}}
+	bars := &Bars{Caption: caption, Groups: []string{"now"}}
+	fall := &Fall{
+		Caption: caption,
+		From:    Bar{Length: float64(n + 1), Text: "before"},
+		To:      Bar{Length: 1, Text: "after"},
+		Goal:    Bar{Length: 1.5, Text: "goal"},
+	}
+	for i := range n {
+		name := fmt.Sprint("row ", i)
+		dots.Rows = append(dots.Rows, DotRow{Name: name, Dots: []Dot{{Value: 1e-5 * float64(i+1)}}, Texts: []string{"99.9 %"}})
+		bars.Rows = append(bars.Rows, Row{Name: name, Bars: []Bar{{Length: float64(i + 1), Text: "1 h"}}})
+		fall.Steps = append(fall.Steps, Drop{Name: name, Text: "1 h", To: float64(n - i)})
+	}
+	return dots, bars, fall
+}
+
+// On a slide, every kind of chart has large text that neither overlaps nor is cut off, and its rows fill the height.
+func TestSlide(t *testing.T) {
+	const width, height = 1280, 720
+	caption := Caption{Head: "Title", Below: "Subtitle.", Source: "source"}
+	points := []Point{{X: 0, Y: 1}, {X: 10, Y: 0.5}, {X: 20, Y: 0.1}}
+	charts := map[string]Picture{
+		"curves": &Curves{Caption: caption, Y: Axis{Of: Down, PerYear: true}, Lines: []Line{{Points: points}}},
+		"distribution": &Distribution{
+			Caption: caption,
+			Above:   points,
+			Bins:    []Bin{{From: 0, To: 10, Share: 0.5}},
+			BinNote: "bins",
+			Marks:   []Mark{{Name: "mean", At: 11}, {Name: "median", At: 10}},
+		},
+	}
+	for _, n := range []int{1, 2, 3, 9, 14, 20, 250} {
+		dots, bars, fall := rowCharts(n)
+		charts[fmt.Sprint(n, " dots")] = dots
+		charts[fmt.Sprint(n, " bars")] = bars
+		charts[fmt.Sprint(n, " steps")] = fall
+	}
+	for name, p := range charts {
+		words := wordsOf(t, p, width, height)
+		lowest := 0.0
+		for i, w := range words {
+			if w.text != caption.Source {
+				lowest = max(lowest, w.y)
+			}
+			if w.size < 15 && w.text != caption.Source {
+				t.Errorf("%s: %q is %g pixels high", name, w.text, w.size)
+			}
+			if w.x < 0 || w.x+w.width > width || w.y < w.size || w.y > height {
+				t.Errorf("%s: %q is cut off", name, w.text)
+			}
+			for _, o := range words[:i] {
+				if w.x < o.x+o.width && o.x < w.x+w.width && math.Abs(w.y-o.y) < 0.9*min(w.size, o.size) {
+					t.Errorf("%s: %q overlaps %q", name, w.text, o.text)
+				}
+			}
+		}
+		// A row's text is in its middle, so the text of a single bar is in the middle of the slide.
+		want := 0.7 * height
+		if name == "1 bars" {
+			want = 0.5 * height
+		}
+		if lowest < want {
+			t.Errorf("%s: the content ends at %g of %d pixels", name, lowest, height)
+		}
+	}
+}
+
+// A chart with too many rows shows the worst ones and counts the others, at any size.
+func TestTooManyRows(t *testing.T) {
+	const n = 250
+	dots, bars, fall := rowCharts(n)
+	dots.Rows[3].Keep = true
+	dots.Rows[5].Required = 1e-6
+	bars.Rows[3].Keep = true
+	for _, test := range []struct {
+		picture Picture
+		shown   []string
+		note    string
+	}{
+		{picture: dots, shown: []string{"row 3", "row 5", "row 249", "row 248"}, note: "Subtitle. Not shown: %d more."},
+		{picture: bars, shown: []string{"row 3", "row 249", "row 248"}, note: "Subtitle. Not shown: %d more."},
+		{picture: fall, shown: []string{"row 0", "row 1", "with all changes"}, note: "%d more changes"},
+	} {
+		for _, size := range [][2]float64{{0, 0}, {1280, 720}, {400, 400}} {
+			found := map[string]bool{}
+			rows := 0
+			for _, w := range wordsOf(t, test.picture, size[0], size[1]) {
+				found[w.text] = true
+				if strings.HasPrefix(w.text, "row ") {
+					rows++
+				}
+			}
+			for _, text := range append(test.shown, fmt.Sprintf(test.note, n-rows)) {
+				if !found[text] {
+					t.Errorf("%T at %v lacks %q", test.picture, size, text)
+				}
+			}
+		}
+		if _, height := test.picture.Size(); height > 1200 {
+			t.Errorf("%T is %v high by default", test.picture, height)
+		}
+	}
+}

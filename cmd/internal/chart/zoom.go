@@ -1,0 +1,95 @@
+package chart
+
+import (
+	"slices"
+
+	"gonum.org/v1/plot/font"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+)
+
+// A picture of a requested size is laid out on a smaller canvas and then magnified, so that its text grows with it.
+// These are the heights of that canvas for a 16:9 picture. On a slide of 1280 x 720, labels are about 20 pixels high
+// at roomyHeight and 15 pixels at crowdedHeight, which is about the least that an audience can read.
+const (
+	roomyHeight   = 400
+	crowdedHeight = 520
+	slideAspect   = 16.0 / 9
+)
+
+// A Fitter is a picture that can tell whether all of its content has room at some size.
+type Fitter interface {
+	Fits(width, height vg.Length) bool
+}
+
+// An Arranger is a picture that chooses a layout to suit a requested size.
+type Arranger interface {
+	// Arrange returns the picture to draw on a canvas of the given size, which will be magnified by zoom.
+	Arrange(width, height, zoom vg.Length) Picture
+}
+
+// zoomFor returns the magnification of a picture at a requested size. It is the largest one at which everything fits,
+// within the limits of roomyHeight and crowdedHeight. Text is never made smaller than at the default size.
+func zoomFor(p Picture, width, height vg.Length) vg.Length {
+	const step = 10
+	slide := min(height, width/slideAspect)
+	fitter, canTell := p.(Fitter)
+	zoom := vg.Length(1)
+	for inner := vg.Length(roomyHeight); inner <= crowdedHeight; inner += step {
+		zoom = max(1, slide/inner)
+		if !canTell || fitter.Fits(width/zoom, height/zoom) {
+			break
+		}
+	}
+	return zoom
+}
+
+// Zoom returns a view of c on which everything is drawn larger by a factor. Unlike c.Scale, it keeps the text of a
+// PNG sharp and also scales the width of its lines.
+func Zoom(c draw.Canvas, factor vg.Length) draw.Canvas {
+	return draw.Canvas{
+		Canvas:    zoomed{Canvas: c.Canvas, factor: factor},
+		Rectangle: vg.Rectangle{Min: c.Min.Scale(1 / factor), Max: c.Max.Scale(1 / factor)},
+	}
+}
+
+// zoomed multiplies all lengths by a factor before it passes them on.
+type zoomed struct {
+	vg.Canvas
+	factor vg.Length
+}
+
+func (z zoomed) SetLineWidth(width vg.Length) { z.Canvas.SetLineWidth(width * z.factor) }
+
+func (z zoomed) SetLineDash(pattern []vg.Length, offset vg.Length) {
+	pattern = slices.Clone(pattern)
+	for i := range pattern {
+		pattern[i] *= z.factor
+	}
+	z.Canvas.SetLineDash(pattern, offset*z.factor)
+}
+
+func (z zoomed) Translate(by vg.Point) { z.Canvas.Translate(by.Scale(z.factor)) }
+
+func (z zoomed) Stroke(p vg.Path) { z.Canvas.Stroke(z.path(p)) }
+
+func (z zoomed) Fill(p vg.Path) { z.Canvas.Fill(z.path(p)) }
+
+func (z zoomed) FillString(face font.Face, at vg.Point, text string) {
+	face.Font.Size *= z.factor
+	z.Canvas.FillString(face, at.Scale(z.factor), text)
+}
+
+func (z zoomed) path(p vg.Path) vg.Path {
+	p = slices.Clone(p)
+	for i := range p {
+		piece := &p[i]
+		piece.Pos = piece.Pos.Scale(z.factor)
+		piece.Radius *= z.factor
+		piece.Control = slices.Clone(piece.Control)
+		for k := range piece.Control {
+			piece.Control[k] = piece.Control[k].Scale(z.factor)
+		}
+	}
+	return p
+}

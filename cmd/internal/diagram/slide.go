@@ -1,0 +1,70 @@
+package diagram
+
+import (
+	"fmt"
+
+	"gonum.org/v1/plot/vg"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/graph"
+)
+
+// Limits of the magnification of a graph at a requested size, relative to its caption.
+const (
+	maxScale      = 2.2
+	readableScale = 0.85 // on a slide of 1280 x 720, the names of the nodes are 15 pixels high
+	// maxReadableZoom is the zoom of a slide of 1920 x 1080. Larger pictures get more detail, not larger text.
+	maxReadableZoom = 2.1
+)
+
+// area returns the size that the caption and the legend leave for the graph.
+func (d *drawing) area(width, height vg.Length) (float64, float64) {
+	frame := d.FrameHeight(width, d.legend(chart.ThemeOf("light")))
+	return float64(width - 2*chart.Margin), float64(height - frame)
+}
+
+// Fits reports whether the graph has room without being made smaller than its caption.
+func (d *drawing) Fits(width, height vg.Length) bool {
+	return d.layout.Scale(d.area(width, height)) >= 1
+}
+
+// Arrange returns the most detailed version of the graph that is readable at a requested size. It first drops the
+// details of the nodes. If that is not enough, it drops the nodes that matter least, and says so in the subtitle.
+// A block diagram keeps all of its nodes, because it would be wrong without them.
+func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
+	readable := readableScale * float64(min(1, maxReadableZoom/zoom))
+	best := d
+	try := func(g *graph.Graph, least float64) bool {
+		next := &drawing{Caption: d.Caption, Graph: g, inside: g.Inside(), fills: true}
+		if len(g.Nodes) < len(d.Nodes) {
+			next.Caption = d.WithNote(d.omissionNote(len(g.Nodes)))
+		}
+		w, h := next.area(width, height)
+		if w <= 0 || h <= 0 || len(g.Nodes) == 0 {
+			return true // Draw reports that there is nothing to show
+		}
+		layout, err := g.PlaceIn(measure, w, h)
+		if err != nil {
+			return false
+		}
+		next.layout = layout
+		best = next
+		return layout.Scale(w, h) >= least
+	}
+	const namesOnly = graph.LineSize / graph.NameSize // names may be as small as the details would have been
+	if try(d.Graph, readable) || try(d.Brief(1), readable) || try(d.Brief(0), readable*namesOnly) || d.Sideways {
+		return best
+	}
+	const mostKept, fewestKept = 200, 4
+	for n := min(len(d.Nodes)-1, mostKept); n >= fewestKept; n = n * 7 / 8 {
+		if try(d.Worst(n).Brief(1), readable) {
+			break
+		}
+	}
+	return best
+}
+
+// omissionNote says that only some of the nodes are drawn.
+func (d *drawing) omissionNote(shown int) string {
+	return fmt.Sprintf("Only %d of %d nodes fit at this size, so the least important ones are left out.", shown, len(d.Nodes))
+}

@@ -1,0 +1,188 @@
+package graph
+
+import (
+	"math"
+	"slices"
+)
+
+// Scale returns the factor by which the layout can be magnified to fit an area.
+func (l *Layout) Scale(width, height float64) float64 {
+	return min(width/l.Width, height/l.Height)
+}
+
+// PlaceIn tries several ways to lay out the graph, and returns the one that can be drawn largest in an area.
+func (g *Graph) PlaceIn(measure Measure, width, height float64) (*Layout, error) {
+	shape := proportion{aspect: width / height, weight: 3, tight: true}
+	if g.Nested {
+		best := g.nest(measure, math.Inf(1))
+		for _, aspect := range []float64{0.3, 0.6, 1, 1.5, 2.5, 4, 8} {
+			inner := proportion{aspect: aspect, weight: shape.weight}
+			l := packer{Graph: g, measure: measure, outer: shape, inner: inner}.layout(math.Inf(1))
+			if l.Scale(width, height) > best.Scale(width, height) {
+				best = l
+			}
+		}
+		return best, nil
+	}
+
+	// The graph's usual layout is the most familiar, so another one has to be clearly larger.
+	const clearly = 1.1
+	usual, err := g.placeLayers(measure, g.Sideways, shape)
+	if err != nil {
+		return nil, err
+	}
+	best := usual
+	if g.Sideways {
+		const mostBands = 8
+		for bands := 2; bands <= mostBands; bands++ {
+			if l := g.wrap(usual, bands); l.Scale(width, height) > clearly*best.Scale(width, height) {
+				best = l
+			}
+		}
+		return best, nil
+	}
+	shape.aspect = height / width // the layout is turned afterwards
+	across, err := g.placeLayers(measure, true, shape)
+	if err == nil && across.Scale(width, height) > clearly*best.Scale(width, height) {
+		best = across
+	}
+	g.spread(best, width, height)
+	return best, nil
+}
+
+// spread moves the nodes of a layered layout apart, so that its shape comes closer to the shape of an area.
+func (g *Graph) spread(l *Layout, width, height float64) {
+	const most = 2.5
+	scale := l.Scale(width, height)
+	extraX := min(width/scale/l.Width, most) - 1
+	extraY := min(height/scale/l.Height, most) - 1
+	shift := func(x, y float64) Point { return Point{X: x * extraX, Y: y * extraY} }
+	shifts := make([]Point, len(l.Nodes))
+	for i := range l.Nodes {
+		b := &l.Nodes[i]
+		shifts[i] = shift(b.X+b.Width/2, b.Y+b.Height/2)
+		b.X += shifts[i].X
+		b.Y += shifts[i].Y
+	}
+	for i, path := range l.Edges {
+		from, to := g.Edges[i].From, g.Edges[i].To
+		if l.Reversed[i] {
+			from, to = to, from
+		}
+		for k := 0; k < len(path); k += 2 { // a path has two points in each rank
+			by := shift((path[k].X+path[k+1].X)/2, (path[k].Y+path[k+1].Y)/2)
+			switch k {
+			case 0:
+				by = shifts[from]
+			case len(path) - 2:
+				by = shifts[to]
+			}
+			path[k] = path[k].add(by)
+			path[k+1] = path[k+1].add(by)
+		}
+	}
+	l.Width *= 1 + extraX
+	l.Height *= 1 + extraY
+}
+
+func (p Point) add(q Point) Point { return Point{X: p.X + q.X, Y: p.Y + q.Y} }
+
+// seams returns the positions at which a left-to-right layout can be cut, in ascending order. All edges through a seam
+// come from the node just before it.
+func (g *Graph) seams(l *Layout) []float64 {
+	var list []float64
+	for i, path := range l.Edges {
+		if path == nil {
+			continue
+		}
+		x := path[1].X
+		isSeam := true
+		for k, other := range l.Edges {
+			if other != nil && other[0].X <= x && x < other[len(other)-1].X && g.Edges[k].From != g.Edges[i].From {
+				isSeam = false
+				break
+			}
+		}
+		if isSeam {
+			list = append(list, x)
+		}
+	}
+	slices.Sort(list)
+	return list
+}
+
+// wrap breaks a left-to-right layout into at most n bands below each other, like the lines of a paragraph.
+func (g *Graph) wrap(l *Layout, n int) *Layout {
+	const (
+		bandGap = 36.0
+		turn    = 14.0 // how far an edge continues to the right before it turns back
+	)
+	seams := g.seams(l)
+	starts := []float64{0}
+	for i := 1; i < n && len(seams) > 0; i++ {
+		ideal := l.Width * float64(i) / float64(n)
+		nearest := seams[0]
+		for _, x := range seams {
+			if math.Abs(x-ideal) < math.Abs(nearest-ideal) {
+				nearest = x
+			}
+		}
+		starts = append(starts, nearest)
+	}
+	starts = slices.Compact(starts)
+	bandOf := func(x float64) int {
+		i, _ := slices.BinarySearch(starts, x) // a point on a seam belongs to the band before it
+		return max(i-1, 0)
+	}
+
+	tops := slices.Repeat([]float64{math.Inf(1)}, len(starts))
+	bottoms := make([]float64, len(starts))
+	include := func(x, top, bottom float64) {
+		band := bandOf(x)
+		tops[band] = min(tops[band], top)
+		bottoms[band] = max(bottoms[band], bottom)
+	}
+	for _, b := range l.Nodes {
+		include(b.X, b.Y, b.Y+b.Height)
+	}
+	for _, path := range l.Edges {
+		for _, p := range path {
+			include(p.X, p.Y, p.Y)
+		}
+	}
+	out := &Layout{Reversed: l.Reversed, Across: true, Height: -bandGap}
+	shifts := make([]Point, len(starts))
+	for band, start := range starts {
+		shifts[band] = Point{X: -start, Y: out.Height + bandGap - tops[band]}
+		out.Height = bottoms[band] + shifts[band].Y
+	}
+
+	for _, b := range l.Nodes {
+		by := shifts[bandOf(b.X)]
+		out.Nodes = append(out.Nodes, Box{X: b.X + by.X, Y: b.Y + by.Y, Width: b.Width, Height: b.Height})
+		out.Width = max(out.Width, b.X+by.X+b.Width+turn)
+	}
+	for i, path := range l.Edges {
+		var moved []Point
+		for k, p := range path {
+			band := bandOf(p.X)
+			at := p.add(shifts[band])
+			if k > 0 && band != bandOf(path[k-1].X) { // back to the left edge, between the two bands
+				from := out.Nodes[g.Edges[i].From]
+				for j := range moved { // all edges through the seam share one line
+					moved[j].Y = from.Y + from.Height/2
+				}
+				last := moved[k-1]
+				between := tops[band] + shifts[band].Y - bandGap/2
+				moved = append(moved,
+					Point{X: last.X + turn, Y: last.Y},
+					Point{X: last.X + turn, Y: between},
+					Point{X: 0, Y: between},
+					Point{X: 0, Y: at.Y})
+			}
+			moved = append(moved, at)
+		}
+		out.Edges = append(out.Edges, moved)
+	}
+	return out
+}

@@ -1,0 +1,102 @@
+package graph
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/cmd/internal/lists"
+)
+
+// Brief returns a copy of the graph whose nodes have at most the given number of lines below their names.
+func (g *Graph) Brief(lines int) *Graph {
+	out := *g
+	out.Nodes = slices.Clone(g.Nodes)
+	for i := range out.Nodes {
+		n := &out.Nodes[i]
+		n.Lines = n.Lines[:min(lines, len(n.Lines))]
+	}
+	return &out
+}
+
+// Worst returns a copy of the graph with about n nodes: those that are down, cause the most downtime, or are least
+// available. Each keeps the failure domains around it, or a shortest path from a node that nothing depends on.
+func (g *Graph) Worst(n int) *Graph {
+	parents, order := g.breadthFirst()
+	slices.SortStableFunc(order, func(i, j int) int {
+		a, b := &g.Nodes[i], &g.Nodes[j]
+		if g.Failed && a.State != b.State {
+			return cmp.Compare(b.State, a.State)
+		}
+		return cmp.Or(cmp.Compare(b.Share, a.Share), cmp.Compare(b.down, a.down))
+	})
+	kept := map[int]bool{}
+	for _, i := range order {
+		if len(kept) >= n {
+			break
+		}
+		for ; i >= 0 && !kept[i]; i = parents[i] {
+			kept[i] = true
+		}
+	}
+
+	out := *g
+	out.Nodes = nil
+	out.Edges = nil
+	index := map[int]int{-1: -1}
+	for i, node := range g.Nodes {
+		if kept[i] {
+			index[i] = len(out.Nodes)
+			out.Nodes = append(out.Nodes, node)
+		}
+	}
+	for i := range out.Nodes {
+		out.Nodes[i].Parent = index[out.Nodes[i].Parent]
+	}
+	for _, e := range g.Edges {
+		if kept[e.From] && kept[e.To] {
+			e.From, e.To = index[e.From], index[e.To]
+			out.Edges = append(out.Edges, e)
+		}
+	}
+	return &out
+}
+
+// breadthFirst visits the nodes from the top down. It returns the node from which each one was reached, or -1, and the
+// order of the visits.
+func (g *Graph) breadthFirst() (parents, order []int) {
+	if g.Nested {
+		return lists.Map(g.Nodes, func(n Node) int { return n.Parent }), lists.Indexes(len(g.Nodes))
+	}
+	parents = slices.Repeat([]int{-1}, len(g.Nodes))
+	below := make([][]int, len(g.Nodes))
+	needed := make([]bool, len(g.Nodes))
+	for _, e := range g.Edges {
+		below[e.From] = append(below[e.From], e.To)
+		needed[e.To] = true
+	}
+	seen := make([]bool, len(g.Nodes))
+	visit := func(i, parent int) {
+		if !seen[i] {
+			seen[i] = true
+			parents[i] = parent
+			order = append(order, i)
+		}
+	}
+	next := 0
+	search := func(isRoot func(i int) bool) {
+		for i := range g.Nodes {
+			if isRoot(i) {
+				visit(i, -1)
+			}
+		}
+		for ; next < len(order); next++ {
+			for _, child := range below[order[next]] {
+				visit(child, order[next])
+			}
+		}
+	}
+	search(func(i int) bool { return !needed[i] && g.Nodes[i].Kind == System })
+	search(func(i int) bool { return !needed[i] })
+	search(func(int) bool { return true }) // what is left is in or below a dependency cycle
+	return parents, order
+}
