@@ -131,6 +131,10 @@ func (s *Sweep) document(int) *document {
 		}
 	}
 	about, legend := all.heading(shown, false)
+	simulated := func(v summary.Shown) bool { return quantity.FormOf(v.Value) == quantity.Simulated }
+	if i := slices.IndexFunc(shown, simulated); i >= 0 {
+		legend = intervalLegend(shown[i].Confidence) // without the number of runs, which differs from point to point
+	}
 	notes := all.notesAbout(shown, func(_ string, m model.Measure) bool { return slices.Contains(s.Measures, m) })
 	return &document{
 		title:  s.Model,
