@@ -1,41 +1,41 @@
 package model
 
 import (
+	"cmp"
 	"fmt"
 	"math/big"
-	"slices"
 	"strings"
 )
 
-// An Explanation says why a target goes down. Figures that are unknown because laws had to be approximated by phases
-// are NaN.
+// An Explanation says why a service or system goes down. Numbers that are unknown, because the solver had to
+// approximate a distribution, are NaN.
 type Explanation struct {
 	Result
-	// At is the end of the mission in seconds where nothing that the target
-	// depends on is ever repaired: then probabilities are those of being down
-	// at that time, and there is no down time to divide. 0: the long run.
+	// At is the length of the mission in seconds if no dependency is ever repaired. All probabilities then refer to
+	// the end of the mission, and there is no yearly downtime. It is 0 if they refer to the steady state.
 	At           float64
-	Down         float64  // P(down)
+	Down         float64  // the probability of being down
 	Singles      []Single // single points of failure, the likeliest first
 	Cuts         Cuts
-	Importance   []Importance  // of every part and of its failure modes, the most critical part first
-	Losses       []Loss        // each domain down in turn, in the order of the file
-	Overloads    []Overload    // what has to shed requests at times
-	Improvements []Improvement // what to change first, the best first
-	Untried      float64       // the most that the changes which were not tried could save, as a share of Down
+	Importance   []Importance  // of every component and of its failure modes, the most critical component first
+	Losses       []Loss        // the effect of losing each failure domain, in the order of the file
+	Overloads    []Overload    // the services and components that sometimes drop requests
+	Improvements []Improvement // possible fixes, the best first
+	Untried      float64       // the most that the fixes which were not calculated could save, as a share of Down
 }
 
-// An Event is a basic event of a cut set: a part has failed, or a bad deploy of a service is live.
+// An Event is a basic event of a cut set, such as the failure of a component or a live bad deploy.
 type Event struct {
-	Name        string  // the part, or the service for its own failures and deploys
-	Title       string  // of the part
-	Cause       string  // as in Cost.Cause; "module" for a whole set of parts that interact in time
-	How         string  // which of its conditions or failure modes; "" for any that does harm
-	Probability float64 // share of the time in the long run
+	Name        string  // the component, or the service for its own failures and deploys
+	Title       string  // of the component
+	Cause       string  // as in Cost.Cause; "module" for a whole set of components that interact over time
+	How         string  // identifies the conditions or the failure mode; "" for any failure
+	Detail      string  // How in words for people; "" if How needs no translation
+	Probability float64 // share of the time in the steady state
 	Pos         Pos
 }
 
-// eventFormats has the names of events by cause, where the name of the part alone is not enough.
+// eventFormats has the identifiers of events by cause, where the name of the component is not enough.
 var eventFormats = map[string]string{
 	"itself":       "%s itself",
 	"deploys":      "deploys of %s",
@@ -50,8 +50,10 @@ var eventFormats = map[string]string{
 	"demand":       "more demand than %s can carry",
 }
 
+// String returns the identifier of the event. Programs read it in stored results, so it must not be reworded. Use
+// Label to show an event to people.
 func (e Event) String() string {
-	if e.Cause == "module" && e.How != "" { // How then names all failed parts
+	if e.Cause == "module" && e.How != "" { // How then names all failed components
 		return e.How
 	}
 	name := e.Name
@@ -64,27 +66,66 @@ func (e Event) String() string {
 	return strings.TrimSuffix(name+" "+e.How, " ")
 }
 
-// A Single is an event that makes requests to the target fail by itself.
+// eventKinds has the words that follow the name of an event in its label. Components and failure domains need none.
+var eventKinds = map[string]string{
+	"itself":       "own failures",
+	"deploys":      "bad deploys",
+	"takeover":     "failover time",
+	"common_cause": "common cause",
+	"shock":        "shock",
+	"link":         "link failures",
+	"partition":    "network partitions",
+	"maintenance":  "scheduled maintenance",
+	"messages":     "lost messages",
+	"errors":       "random errors",
+	"timeout":      "timeouts",
+	"demand":       "overload",
+}
+
+// Label returns the name of the event for people, as in "pg", "api (bad deploys)" or "web[1] (failed undetected)".
+func (e Event) Label() string {
+	detail := cmp.Or(e.Detail, e.How)
+	if e.Cause == "module" && detail != "" { // the detail names all failed components
+		return detail
+	}
+	name, isDetection := strings.CutSuffix(e.Name, DetectionSuffix)
+	kind := eventKinds[e.Cause]
+	if isDetection {
+		kind = "detection time"
+	}
+	if kind != "" && detail != "" {
+		kind += ", "
+	}
+	switch {
+	case kind+detail == "":
+		return name
+	case name == "" || name == "maintenance" && e.Cause == "maintenance": // the model gives it no name
+		return kind + detail
+	}
+	return name + " (" + kind + detail + ")"
+}
+
+// A Single is an event that makes requests fail on its own: a single point of failure.
 type Single struct {
 	Event
 	Failing float64 // share of the requests that fail while nothing else is wrong
-	Outages float64 // outages per year that begin with its part; NaN without dynamics
+	Outages float64 // outages per year that it starts; NaN if the model has no failure rates
 }
 
-// Cuts are the minimal cut sets of a target: the smallest sets of events that together make requests fail while
-// everything else is new. If a failure can bring the target up again the structure is not coherent, and these are the
-// cut sets of its coherent hull.
+// Cuts are the minimal cut sets: the smallest sets of events that together make requests fail while everything else
+// works. If a failure can also end an outage, the structure is not coherent, and these are the cut sets of its coherent
+// hull.
 type Cuts struct {
-	Count    *big.Int // nil if they were too many to count
-	Order    int      // only sets of up to so many events are counted; 0: all
+	Count    *big.Int // nil if there were too many to count
+	Order    int      // only sets of up to this many events are counted; 0 means all
 	Coherent bool
 	Listed   []Cut    // the likeliest first
-	Joint    []Cut    // those of two events and more, the likeliest first
-	Sum      float64  // of the probabilities of all cut sets: not below the share of the time in which some requests fail, the rare-event approximation
-	Bound    float64  // 1 - product of 1 - P(cut), the min-cut upper bound; NaN where it does not hold or is not known
-	Primes   *big.Int // number of prime implicants where it is not coherent; nil if not known
-	Paths    *big.Int // number of minimal path sets; nil if not asked for or not known
-	Works    []Path   // the minimal path sets listed, the likeliest first
+	Joint    []Cut    // the sets of two or more events, the likeliest first
+	Sum      float64  // the sum of the probabilities of all cut sets (the rare-event approximation)
+	Bound    float64  // 1 - product of 1 - P(cut), the min-cut upper bound; NaN if it is invalid or unknown
+	Primes   *big.Int // the number of prime implicants of a structure that is not coherent; nil if unknown
+	Paths    *big.Int // the number of minimal path sets; nil if not asked for or unknown
+	Works    []Path   // the minimal path sets that were asked for, the likeliest first
 }
 
 // A Cut is one minimal cut set.
@@ -94,8 +135,7 @@ type Cut struct {
 	Failing     float64 // share of the requests that fail while nothing else is wrong
 }
 
-// A Path is one minimal path set: while these are as new, the target is up,
-// whatever happens to the rest.
+// A Path is one minimal path set: as long as these components work, the service is up, whatever happens to the rest.
 type Path struct {
 	Parts       []Event // the events that must not happen
 	Probability Prob    // that none of them does
@@ -104,7 +144,7 @@ type Path struct {
 // Importance holds the importance measures of an event E of probability q. They are exact, not sums over cut sets.
 type Importance struct {
 	Event
-	Mode          bool    // E is one failure mode of a part; else anything that is wrong with it
+	Mode          bool    // E is one failure mode of a component, not all of its failures
 	Birnbaum      float64 // P(down | E) - P(down | not E)
 	Criticality   float64 // q * Birnbaum / P(down)
 	FussellVesely float64 // 1 - P(down | not E) / P(down)
@@ -114,64 +154,69 @@ type Importance struct {
 	Outages       float64 // share of the outages that begin with it; NaN where there are none
 }
 
-// A Loss is what is left of a target while one domain is down and everything
-// else is up, after all promotions and elections.
+// A Loss is the state of a service while one failure domain is down and everything else is up, after all failovers and
+// elections.
 type Loss struct {
 	Domain   Event
 	Up       bool
-	Answered float64  // share of the requests that get ok
-	Inside   []string // parts in the domain that the target depends on
-	Alone    []string // those among them that take it down by themselves
+	Answered float64  // share of the requests that succeed
+	Inside   []string // the components in the domain that the service depends on
+	Alone    []string // the components of Inside that are single points of failure
 }
 
-// An Overload says how often more requests reach a group, service or part than it can answer.
+// An Overload says how often a group, service or component receives more requests than it can handle.
 type Overload struct {
 	Name        string
 	Probability float64 // share of the time
-	Alone       []Event // the events that cause it by themselves
+	Alone       []Event // the events that cause it on their own
 }
 
 // Change is a kind of improvement.
 type Change string
 
 const (
-	Perfect    Change = "perfect"     // it never fails
-	HalfRepair Change = "half_repair" // it is repaired, or rolled back, in half the time
-	HalfDetect Change = "half_detect" // its hidden failures, or bad deploys, are noticed in half the time
+	Perfect    Change = "perfect"     // the component never fails
+	HalfRepair Change = "half_repair" // repairs or rollbacks take half the time
+	HalfDetect Change = "half_detect" // silent failures or bad deploys are detected in half the time
 	HalfBad    Change = "half_bad"    // half as many bad deploys go live
-	HalfOften  Change = "half_often"  // planned work comes round half as often
-	Singly     Change = "singly"      // planned work takes out one part at a time
-	Careful    Change = "careful"     // planned work takes nothing out beside a part that is down
-	OneMore    Change = "one_more"    // one more like it: in its group, or beside it
-	TwoMore    Change = "two_more"    // two more members of a quorum, so that a majority may lose one more
-	Fallback   Change = "fallback"    // something as good answers while a bought part is down
-	Retry      Change = "retry"       // one more try of the calls over a network, or to what answers too late
-	Capacity   Change = "capacity"    // what turns requests away with everything up can answer any number
-	Adopt      Change = "adopt"       // the params get the values that a scenario gives them
+	HalfOften  Change = "half_often"  // scheduled maintenance happens half as often
+	Singly     Change = "singly"      // scheduled maintenance takes down one replica at a time
+	Careful    Change = "careful"     // scheduled maintenance waits while another replica is down
+	OneMore    Change = "one_more"    // one more replica
+	TwoMore    Change = "two_more"    // two more members of a quorum, so that it tolerates one more failure
+	Fallback   Change = "fallback"    // an equally available fallback for a third-party component
+	Retry      Change = "retry"       // one more retry for calls that are lost, fail or time out
+	Capacity   Change = "capacity"    // unlimited capacity where requests are dropped even with everything up
+	Adopt      Change = "adopt"       // the params get the values of a scenario
 )
 
-// Adds reports whether the change adds parts.
+// Adds reports whether the change adds components.
 func (c Change) Adds() bool { return c == OneMore || c == TwoMore || c == Fallback }
 
-// An Improvement is the effect on a target of one change to a set of identical parts.
+// An Improvement is the effect on a service of one change to a set of identical components.
 type Improvement struct {
-	Subject        Event // the part, the first of several; without How
-	Parts          int   // how many alike ones are changed together
+	Subject        Event // the component, or the first of several; How is empty
+	Parts          int   // the number of identical components that are changed together
 	Change         Change
-	Where          string  // OneMore: the domain that the new part stands in, "" for none
-	Takeover       float64 // s; the assumed takeover time of an added second part; 0: both are active
-	Unavailability float64 // of the target with the change; NaN where only what it survives is known
-	Saved          float64 // seconds of down time per year; negative if it does harm
-	Nines          float64 // gained; +Inf if nothing is left that takes it down
-	Value          *Value  // the required measure after the change; nil: Unavailability is what counts
-	Edits          []Edit  // the change as edits of the model's text; nil without a text, or for Perfect
+	Where          string  // for OneMore, the failure domain of the new replica; "" for none
+	Takeover       float64 // the assumed failover time to a second replica, in seconds; 0 if both are active
+	Unavailability float64 // with the change; NaN for a fix of a `survives` requirement
+	Saved          float64 // seconds of downtime per year; negative if the change does harm
+	Nines          float64 // gained; +Inf if nothing can take the service down any more
+	Value          *Value  // the required measure after the change; nil if the requirement is about Unavailability
+	Edits          []Edit  // the change as edits of the model's source; nil without a source, or for Perfect
 }
 
-// String describes the change as an instruction.
+// String describes the change as an instruction, as in "add a second pg, in zone[2]".
 func (i Improvement) String() string {
 	name := i.Name()
-	deploys := i.Subject.Cause == "deploys"
-	if i.Change == OneMore {
+	cause := i.Subject.Cause
+	deploys := "bad deploys"
+	if name != "" { // otherwise several services share one share of bad deploys
+		deploys += " of " + name
+	}
+	switch i.Change {
+	case OneMore:
 		text := fmt.Sprintf("add one more %s (%d instead of %d)", name, i.Parts+1, i.Parts)
 		if i.Parts == 1 {
 			text = "add a second " + name
@@ -180,53 +225,82 @@ func (i Improvement) String() string {
 			text += ", in " + i.Where
 		}
 		return text
-	}
-	if i.Change == HalfBad && name == "" {
-		return "let half as many bad deploys through"
-	}
-	for _, change := range []struct {
-		is   bool
-		says string
-	}{
-		{i.Change == Adopt, "adopt scenario \"%s\""},
-		{i.Change == Fallback, "add a full fallback for %s"},
-		{i.Change == Retry && (i.Subject.Cause == "timeout" || i.Subject.Cause == "errors"), "retry calls to %s once more"},
-		{i.Change == Retry, "retry calls over %s once more"},
-		{i.Change == Capacity, "give %s capacity to spare"},
-		{i.Change == Perfect && deploys, "if no bad deploy of %s got through"},
-		{i.Change == Perfect && i.Subject.Cause == "maintenance", "if %s took nothing out"},
-		{i.Change == Perfect, "if %s never failed"},
-		{i.Change == TwoMore, fmt.Sprintf("add two more %%s (%d instead of %d)", i.Parts+2, i.Parts)},
-		{i.Change == HalfBad, "let half as many bad deploys of %s through"},
-		{i.Change == HalfOften, "do %s half as often"},
-		{i.Change == Careful, "let %s wait while another is down"},
-		{i.Change == Singly, "take out one at a time in %s"},
-		{i.Subject.Cause == "maintenance", "be done with %s in half the time"},
-		{i.Change == HalfDetect && deploys, "halve the time to notice bad deploys of %s"},
-		{i.Change == HalfDetect, "halve the detection time of %s"},
-		{deploys, "halve the rollback time of %s"},
-		{i.Subject.Cause == "takeover", "halve the failover time of %s"},
-		{i.Subject.Cause == "itself", "halve the recovery time of %s"},
-	} {
-		if change.is {
-			return fmt.Sprintf(change.says, name)
+	case TwoMore:
+		return fmt.Sprintf("add two more %s (%d instead of %d)", name, i.Parts+2, i.Parts)
+	case Fallback:
+		return "add an independent fallback for " + name
+	case Adopt:
+		return `adopt scenario "` + name + `"`
+	case Retry:
+		if cause == "timeout" || cause == "errors" {
+			return "add one retry to calls to " + name
 		}
+		return "add one retry to calls over " + name
+	case Capacity:
+		return "give " + name + " enough capacity for its demand"
+	case HalfBad:
+		return "halve the number of " + deploys
+	case HalfOften:
+		return "run " + name + " half as often"
+	case Careful:
+		return "postpone " + name + " while a replica is down"
+	case Singly:
+		return "run " + name + " on one replica at a time"
+	case Perfect:
+		switch cause {
+		case "deploys":
+			return "if there were no " + deploys
+		case "maintenance":
+			return "if " + name + " caused no downtime"
+		case "takeover":
+			return "if " + name + " failed over instantly"
+		case "itself":
+			return "if " + name + " had no failures of its own"
+		case "shock", "common_cause", "partition":
+			return "if " + name + " never happened"
+		}
+		return "if " + name + " never failed"
 	}
-	return fmt.Sprintf("halve the repair time of %s", name)
+	switch {
+	case cause == "maintenance":
+		return "halve the duration of " + name
+	case i.Change == HalfDetect && cause == "deploys":
+		return "halve the time to detect " + deploys
+	case i.Change == HalfDetect:
+		return "halve the detection time of " + name
+	case cause == "deploys":
+		return "halve the rollback time of " + name
+	case cause == "takeover":
+		return "halve the failover time of " + name
+	case cause == "itself":
+		return "halve the recovery time of " + name
+	}
+	return "halve the repair time of " + name
 }
 
-// Name names the parts that are changed; the only member of a group goes without its index.
+// Name returns the name of what is changed, for a sentence. The only member of a group has no index.
 func (i Improvement) Name() string {
 	name := i.Subject.Name
+	if standby, isDetection := strings.CutSuffix(name, DetectionSuffix); isDetection {
+		return "the failure detection of " + standby
+	}
 	switch {
 	case i.Parts > 1 && (i.Change == OneMore || i.Change == TwoMore):
 		return Array(name)
 	case i.Parts > 1:
 		return fmt.Sprintf("%s x %d", Array(name), i.Parts)
-	case i.Subject.Cause == "component":
+	}
+	switch i.Subject.Cause {
+	case "component":
 		return strings.TrimSuffix(name, "[1]")
-	case slices.Contains([]string{"link", "partition", "shock", "common_cause"}, i.Subject.Cause):
-		return i.Subject.String()
+	case "link":
+		return "link " + name
+	case "partition":
+		return "partitions of " + name
+	case "shock":
+		return "shocks to " + name
+	case "common_cause":
+		return "common-cause failures of " + name
 	}
 	return name
 }

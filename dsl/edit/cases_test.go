@@ -55,11 +55,11 @@ func TestCases(t *testing.T) {
 		},
 		{ // by the calendar
 			"component app { fails every 12d repair 20h }\nmaintenance patches { takes s every 1w for 9h }\nservice s { runs 2 of app x 3 }",
-			"be done with patches in half the time", "9h", "4h30m",
+			"halve the duration of patches", "9h", "4h30m",
 		},
 		{
 			"component app { fails every 12d repair 20h }\nmaintenance patches { takes s every 1w for 9h }\nservice s { runs 2 of app x 3 }",
-			"do patches half as often", "every 1w", "every 2w",
+			"run patches half as often", "every 1w", "every 2w",
 		},
 		{ // one component, several groups
 			"component pod { fails every 5d repair 2h }\nservice a { runs pod x 2 }\nservice b { runs pod x 3 }\nsystem s = series(a, b)",
@@ -73,7 +73,7 @@ func TestCases(t *testing.T) {
 			"component disk { fails every 40d repair 9h }\nsystem s = all of disk x 1", "add a second s.disk", "all of disk x 1", "any of disk x 2",
 		},
 		{
-			"component pod { fails every 30d repair 1h capacity 100 rps }\nservice s { demand 500 rps runs pod x 3 }", "give s capacity to spare", "capacity 100 rps", "",
+			"component pod { fails every 30d repair 1h capacity 100 rps }\nservice s { demand 500 rps runs pod x 3 }", "give s enough capacity for its demand", "capacity 100 rps", "",
 		},
 		{ // a majority of four loses no more than one of three
 			"component node { fails every 20d repair 5h }\nquorum q { node x 3 }\nsystem s = q", "add two more q.node (5 instead of 3)", "x 3", "x 5",
@@ -83,7 +83,7 @@ func TestCases(t *testing.T) {
 		},
 		{ // said once
 			"param bad = 4%\nservice a { deploys 5/w bad bad detect 20m rollback 10m }\nservice b { needs a deploys 1/w bad bad detect 9m rollback 9m }",
-			"let half as many bad deploys through", "4%", "2%",
+			"halve the number of bad deploys", "4%", "2%",
 		},
 		{ // a domain is repaired sooner only by a crew
 			"domain rack { fails every 1y repair 8h }\ncrew hands x 1 { repairs rack }\ncomponent a in rack { never fails }\nsystem s = a",

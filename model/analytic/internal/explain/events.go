@@ -45,7 +45,8 @@ func (f *failureAnalysis) eventsOf(m *staticModel, top, right bdd.Ref, blocks []
 			if event.Cause == "takeover" && event.Probability == 0 && !m.everHappens(b) { // its members only fail together
 				continue
 			}
-			event.How = describe(b, event.values)
+			event.How = identify(b, event.values)
+			event.Detail = describe(b, event.values)
 			choice.Values, e.list = append(choice.Values, value), append(e.list, event)
 		}
 		e.choices = append(e.choices, choice)
@@ -56,9 +57,9 @@ func (f *failureAnalysis) eventsOf(m *staticModel, top, right bdd.Ref, blocks []
 // pi returns the probability of each value of b.
 func (e *events) pi(b *structure.Block) []float64 { return e.analysis.average.Pi(b) }
 
-// describe returns a text for the event that b has one of values. The text is empty if values covers every failure of b, unless b is a
-// population.
-func describe(b *structure.Block, values []int) string {
+// identify returns the identifier of the event that b has one of values. It is empty if values covers every failure of
+// b, unless b is a population. It appears in stored results, so it must not be reworded.
+func identify(b *structure.Block, values []int) string {
 	from, to, last := values[0], values[len(values)-1], len(b.Pi)-1
 	switch {
 	case b.Population != nil:
@@ -76,20 +77,65 @@ func describe(b *structure.Block, values []int) string {
 		if b.Group == nil {
 			return b.Conditions[value].String()
 		}
-		return "(" + result.List(failuresIn(b.Group, b.Group.Visible[value]), "and") + ")"
+		return "(" + result.List(failuresIn(b.Group, b.Group.Visible[value], fmt.Stringer.String), "and") + ")"
 	}), "or")
 }
 
-// failuresIn describes each node and part of g that is visible from outside the group and is not working in state.
-func failuresIn(g *structure.Group, state model.Joint) (all []string) {
+// describe is like identify, but returns words for people.
+func describe(b *structure.Block, values []int) string {
+	from, to, last := values[0], values[len(values)-1], len(b.Pi)-1
+	switch {
+	case b.Population != nil:
+		return fmt.Sprintf("%d or more down", b.Population.FailuresFor(from))
+	case len(values) == last:
+		return ""
+	case b.Deploys != model.None && to == last:
+		return fmt.Sprintf("%d or more at once", from)
+	case b.Deploys != model.None && from == to:
+		return fmt.Sprintf("exactly %d at once", from)
+	case b.Deploys != model.None:
+		return fmt.Sprintf("%d to %d at once", from, to)
+	}
+	var alternatives []string
+	for _, value := range values {
+		if b.Group == nil {
+			alternatives = append(alternatives, stateInWords(b.Conditions[value]))
+			continue
+		}
+		failures := failuresIn(b.Group, b.Group.Visible[value], stateInWords)
+		text := result.List(failures, "and")
+		if len(failures) > 1 && len(values) > 1 {
+			text = "(" + text + ")"
+		}
+		alternatives = append(alternatives, text)
+	}
+	return result.Names(alternatives, "or")
+}
+
+// stateInWords describes the condition of a component or the outcome of a group.
+func stateInWords(state fmt.Stringer) string {
+	switch state {
+	case model.Lost:
+		return "failed undetected"
+	case model.Wrong, model.WrongAnswer:
+		return "answering wrongly"
+	case model.NoAnswer:
+		return "down"
+	}
+	return state.String()
+}
+
+// failuresIn lists each node and part of g that is visible from outside the group and is not working in state. Each
+// name is followed by the word that called returns for its outcome or condition.
+func failuresIn(g *structure.Group, state model.Joint, called func(fmt.Stringer) string) (all []string) {
 	for _, k := range g.SeenGroups {
 		if o := g.Outcome(state, k); o != model.OK {
-			all = append(all, g.System.Nodes[g.Groups[k]].Name+" "+o.String())
+			all = append(all, g.System.Nodes[g.Groups[k]].Name+" "+called(o))
 		}
 	}
 	for k, i := range g.SeenParts {
 		if c := g.Condition(state, k); c != model.Up {
-			all = append(all, g.System.Parts[g.Parts[i]].Name+" "+c.String())
+			all = append(all, g.System.Parts[g.Parts[i]].Name+" "+called(c))
 		}
 	}
 	return all

@@ -218,6 +218,10 @@ func modeEvents(sys *model.System, part, local, values int) (list []subevent) {
 		}
 		if k := sys.ShockOf(part, i); k != model.None {
 			e.How = "by " + structure.ShockEvent(&sys.Shocks[k]).String()
+			e.Detail = "from a shock"
+			if sys.Shocks[k].Common {
+				e.Detail = "from a common cause"
+			}
 		}
 		list = append(list, subevent{e, cause{local, i, model.None}, make([]float64, values)})
 	}
