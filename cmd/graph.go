@@ -68,7 +68,8 @@ standard output if that is a pipe or a file.`,
 	f.bindScenario(c)
 	f.view = choice{dependsView, []string{dependsView, blocksView, domainsView}}
 	c.Flags().Var(&f.view, "view", "the `VIEW` to draw: "+strings.Join(f.view.options, ", "))
-	c.Flags().StringArrayVar(&f.down, "down", nil, "show the impact of a failure of the component or failure domain `NAME` (repeatable)")
+	c.Flags().StringArrayVar(&f.down, "down", nil,
+		"show the impact of a failure of the component or failure domain `NAME` (repeatable)")
 	f.limitFlags.bind(c)
 	f.pictureFlags.bind(c, lists.Map(diagram.TextFormats, func(t diagram.TextFormat) string { return t.Name })...)
 	c.RunE = func(c *cobra.Command, files []string) error {

@@ -215,7 +215,8 @@ func (p *program) causesPicture(ctx context.Context, variants []report.Variant, 
 	for _, v := range variants {
 		switch x := v.Explanations[0]; {
 		case importance && len(x.Importance) == 0:
-			return nil, noAnswer("There is nothing to draw, because no importance is known for the components of %s.", x.Target.Name)
+			return nil, noAnswer("There is nothing to draw, because no importance is known for the components of %s.",
+				x.Target.Name)
 		case !importance && len(x.Budget) == 0:
 			return nil, noAnswer("There is nothing to draw, because no causes of downtime are known for %s.", x.Target.Name)
 		}

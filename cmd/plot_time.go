@@ -195,7 +195,8 @@ func (p *program) evaluateOverTime(ctx context.Context, opts analytic.Options, m
 		for i := range results {
 			value, ok := results[i][t].Find(m)
 			if !ok {
-				return nil, noAnswer("There is no curve to draw, because `%s` could not be calculated for %s.", m, c.Target.Name)
+				return nil, noAnswer("There is no curve to draw, because `%s` could not be calculated for %s.",
+					m, c.Target.Name)
 			}
 			c.Values = append(c.Values, value)
 		}
@@ -314,7 +315,8 @@ func (p *program) distributionPicture(ctx context.Context, variants []report.Var
 		}
 	}
 	if len(charts) == 1 && len(charts[0].Above) < 2 {
-		return nil, undecided(moreRunsHint(f.runs), "There is nothing to draw, because the simulation saw almost no downtime.")
+		return nil, undecided(moreRunsHint(f.runs),
+			"There is nothing to draw, because the simulation saw almost no downtime.")
 	}
 	if len(charts) == 1 {
 		return charts[0], nil

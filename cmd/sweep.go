@@ -70,7 +70,8 @@ first measure as a chart too.`,
 		case len(f.varied) == 0:
 			return usageError(varyHint, "`nines sweep` needs a param to vary.")
 		case points > maxPoints:
-			return usageError(fewerValuesHint, "The sweep has %d combinations of values, but the limit is %d.", points, maxPoints)
+			return usageError(fewerValuesHint,
+				"The sweep has %d combinations of values, but the limit is %d.", points, maxPoints)
 		}
 		if f.measures.chosen == nil {
 			f.measures.chosen = []string{string(model.Availability), string(model.Nines), string(model.Downtime)}

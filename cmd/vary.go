@@ -124,7 +124,8 @@ func valuesBetween(from, to string, count int, log bool) ([]string, error) {
 		low, badLow := dsl.Duration(from)
 		high, badHigh := dsl.Duration(to)
 		if badLow != nil || badHigh != nil {
-			return nil, usageError("Write both ends with the same unit.", "The units of `%s` and `%s` do not match.", from, to)
+			return nil, usageError("Write both ends with the same unit.",
+				"The units of `%s` and `%s` do not match.", from, to)
 		}
 		ends = []float64{low, high}
 		written = func(seconds float64) string {

@@ -103,7 +103,11 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 		n.StrokeLine2(draw.LineStyle{Color: t.Alarm, Width: 1.2, Dashes: []vg.Length{5, 4}}, n.Min.X, at.Y, n.Max.X, at.Y)
 		kind := Type{Size: labelSize, Colour: t.Alarm}
 		name := kind.Fit(m.Name, n.Max.X-n.Min.X)
-		Box(n.Canvas, vg.Rectangle{Min: vg.Point{X: n.Max.X - kind.Width(name) - 3, Y: at.Y + 2}, Max: vg.Point{X: n.Max.X, Y: at.Y + labelSize + 4}}, 0, faded(t.Paper, 0.8))
+		behind := vg.Rectangle{
+			Min: vg.Point{X: n.Max.X - kind.Width(name) - 3, Y: at.Y + 2},
+			Max: vg.Point{X: n.Max.X, Y: at.Y + labelSize + 4},
+		}
+		Box(n.Canvas, behind, 0, faded(t.Paper, 0.8))
 		kind.Write(n.Canvas, vg.Point{X: n.Max.X, Y: at.Y + 4}, Left, name)
 	}
 	return true

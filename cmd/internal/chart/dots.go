@@ -17,7 +17,7 @@ type Dots struct {
 	Groups  []string // what is compared: every row has one dot for each group
 	Columns []string // headings of the rows' Texts; may be nil
 	Rows    []DotRow
-	Sorted  bool                          // the most important rows come first, so the last ones are left out instead of the best
+	Sorted  bool                          // the most important rows come first, so the last ones are left out
 	More    func(omitted []DotRow) string // the sentence that reports omitted rows; may be nil
 }
 

@@ -60,9 +60,11 @@ func (d *drawing) legend(t *chart.Theme) []chart.Key {
 	}{{"causes 5 % of " + d.Caused(), 0.05}, {"30 %", 0.3}, {"100 %", 1}} {
 		add(d.Heat, chart.Key{Name: k.name, Colour: heat(t, k.share), Block: true})
 	}
-	add(!d.Failed && has(func(n graph.Node) bool { return n.Single }), chart.Key{Name: "single point of failure", Colour: t.Alarm, Ring: true})
+	add(!d.Failed && has(func(n graph.Node) bool { return n.Single }),
+		chart.Key{Name: "single point of failure", Colour: t.Alarm, Ring: true})
 	add(has(func(n graph.Node) bool { return n.State == graph.Down }), chart.Key{Name: "down", Colour: t.Alarm, Block: true})
-	add(has(func(n graph.Node) bool { return n.State == graph.Degraded }), chart.Key{Name: "up but degraded", Colour: t.Alarm, Ring: true})
+	add(has(func(n graph.Node) bool { return n.State == graph.Degraded }),
+		chart.Key{Name: "up but degraded", Colour: t.Alarm, Ring: true})
 	for i, r := range relations {
 		shown := r.legend != "" && (!d.Sideways || graph.Relation(i) == graph.Fallback)
 		add(shown && slices.ContainsFunc(d.Edges, func(e graph.Edge) bool { return e.Relation == graph.Relation(i) }), chart.Key{Name: r.legend, Colour: t.Muted, Dashes: r.dashes})

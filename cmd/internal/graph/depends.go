@@ -307,7 +307,7 @@ func (b *builder) group(node int) int {
 		if fresh {
 			b.result(i, node)
 			b.g.Nodes[i].Lines = append(b.g.Nodes[i].Lines, fmt.Sprintf("standby, %d of %d active", max(n.K, 1), len(n.Children)))
-			b.attribute(&b.g.Nodes[i], event{n.Name, "takeover"})
+			b.attribute(&b.g.Nodes[i], failovers(n.Name)...)
 			b.children(i, n, Edge{})
 			b.switches(i, n)
 		}
@@ -338,9 +338,14 @@ func (b *builder) group(node int) int {
 	if g.State == Up && b.up(parts) < len(parts) {
 		g.State = Degraded
 	}
-	b.attribute(g, append(b.components(parts), event{n.Name, "takeover"})...)
+	b.attribute(g, append(b.components(parts), failovers(n.Name)...)...)
 	b.switches(i, n)
 	return i
+}
+
+// failovers returns the causes of downtime that belong to the failovers of a group, including the time to detection.
+func failovers(group string) []event {
+	return []event{{name: group, cause: "takeover"}, {name: group + model.DetectionSuffix, cause: "takeover"}}
 }
 
 // switches draws edges from a standby to what its takeovers need.
