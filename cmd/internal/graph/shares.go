@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"nines/cmd/internal/lists"
-	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -47,9 +46,7 @@ func (b *builder) noteHidden(g *Graph) {
 }
 
 // causeName names a cause of downtime.
-func causeName(name, cause string) string {
-	return summary.Cause{Cost: model.Cost{Name: name, Cause: cause}}.Label()
-}
+func causeName(name, cause string) string { return model.Event{Name: name, Cause: cause}.Label() }
 
 // minShare is the least share of the downtime that is mentioned.
 const minShare = 0.001

@@ -404,7 +404,7 @@ func ImportanceChart(list []Variant, measure string) *chart.Bars {
 			if i.Mode || !quantity.Finite(worth) || worth <= 0 {
 				continue
 			}
-			row := rows.row(importanceLabel(i.Event), 1)
+			row := rows.row(i.Label(), 1)
 			row.Bars[k] = chart.Bar{Length: worth, Text: quantity.Number(worth)}
 			_, single := s.failing(i.Name, i.Cause)
 			row.Alarm = row.Alarm || single
@@ -418,14 +418,6 @@ func ImportanceChart(list []Variant, measure string) *chart.Bars {
 	b.Omitted = len(b.Rows) - shown
 	b.Rows = b.Rows[:shown]
 	return b
-}
-
-// importanceLabel names an event in the same way as the chart of causes does.
-func importanceLabel(e model.Event) string {
-	if e.How != "" { // it is more specific than a cause
-		return e.String()
-	}
-	return summary.Cause{Cost: model.Cost{Name: e.Name, Cause: e.Cause}}.Label()
 }
 
 // minBarShare is the length of the shortest bar that is worth drawing, relative to the longest.
