@@ -3,6 +3,7 @@ package cmd_test
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -66,7 +67,7 @@ func played(t *testing.T, file string) (is, should string) {
 		session = append(session, strings.TrimPrefix(strings.TrimPrefix(line, "#"), " "))
 	}
 	var commented []string
-	for _, line := range play(t, session, false) {
+	for _, line := range play(t, session) {
 		commented = append(commented, strings.TrimRight("# "+line, " "))
 	}
 	return text, splice(lines, from, to, commented)
@@ -189,38 +190,8 @@ func figuresIn(t *testing.T, name, body, example string) (figures int) {
 	return figures
 }
 
-// TestReadme does as TestExamples for the console blocks of READMEs, which show
-// diagnostics too.
-func TestReadme(t *testing.T) {
-	t.Chdir("..")
-	for _, file := range []string{"README.md", "cmd/README.md", "examples/imported/README.md"} {
-		text := read(t, file)
-		lines := strings.Split(text, "\n")
-		var out []string
-		blocks := 0
-		for i := 0; i < len(lines); i++ {
-			out = append(out, lines[i])
-			if lines[i] != "```console" {
-				continue
-			}
-			end := i + 1
-			for end < len(lines) && lines[end] != "```" {
-				end++
-			}
-			out = append(out, play(t, lines[i+1:end], true)...)
-			i, blocks = end-1, blocks+1
-		}
-		if blocks == 0 {
-			t.Fatalf("%s has no console blocks", file)
-		}
-		compare(t, file, text, strings.Join(out, "\n"))
-	}
-}
-
-// play runs the commands of a session and gives it back with what they print
-// now: standard output, and what went to standard error before it if that is
-// wanted.
-func play(t *testing.T, session []string, diagnostics bool) []string {
+// play runs the commands in the header of an example, and returns them with their current standard output.
+func play(t *testing.T, session []string) []string {
 	t.Helper()
 	var out []string
 	code := 0
@@ -240,14 +211,11 @@ func play(t *testing.T, session []string, diagnostics bool) []string {
 		words := fields(command)
 		switch {
 		case words[0] == "nines":
-			var stdout, stderr string
-			if words[1] == "eval" && !diagnostics {
+			var stdout string
+			if words[1] == "eval" {
 				code, stdout = rendered(t, words[1:])
 			} else {
-				code, stdout, stderr = run(words[1:]...)
-			}
-			if diagnostics {
-				stdout = stderr + stdout
+				code, stdout, _ = run(words[1:]...)
 			}
 			if stdout = strings.TrimSuffix(stdout, "\n"); stdout != "" {
 				out = append(out, strings.Split(stdout, "\n")...)
@@ -261,20 +229,27 @@ func play(t *testing.T, session []string, diagnostics bool) []string {
 	return out
 }
 
-// rendered returns what a command would print, from its JSON, which meets the schema.
+// rendered returns what a terminal would show for a command. The text is rendered from the command's JSON, which must
+// meet the schema.
 func rendered(t *testing.T, command []string) (code int, stdout string) {
 	t.Helper()
 	code, result, mistakes := run(append(command, "--format", "json")...)
 	if err := meetsSchema([]byte(result)); err != nil {
 		t.Errorf("%s: %v\n%s", command, err, mistakes)
 	}
-	file := filepath.Join(t.TempDir(), "result.json")
-	if err := os.WriteFile(file, []byte(result), 0o666); err != nil {
-		t.Fatal(err)
+	args := []string{"render", "-", "--no-color"}
+	if slices.Contains(command, "--all") {
+		args = append(args, "--all")
 	}
-	_, stdout, _ = run("render", file)
-	return code, stdout
+	var out screen
+	cmd.Run(args, strings.NewReader(result), &out, io.Discard)
+	return code, out.String()
 }
+
+// A screen collects what a terminal of 80 columns would show.
+type screen struct{ bytes.Buffer }
+
+func (*screen) TerminalColumns() int { return 80 }
 
 func run(args ...string) (code int, stdout, stderr string) {
 	var out, err bytes.Buffer

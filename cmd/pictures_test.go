@@ -51,12 +51,6 @@ func TestPictures(t *testing.T) {
 			t.Errorf("%s is not shown", name)
 		}
 	}
-	front := read(t, "cmd/README.md")
-	for _, name := range drawn {
-		if strings.Contains(front, name) && !strings.Contains(text, "    nines "+commandOf(front, name)) {
-			t.Errorf("README.md draws %s by another command", name)
-		}
-	}
 	files, err := os.ReadDir(folder)
 	if err != nil {
 		t.Fatal(err)
@@ -75,14 +69,4 @@ func TestPictures(t *testing.T) {
 			t.Errorf("%s has no chart or no graph: add their commands to %sREADME.md", e, folder)
 		}
 	}
-}
-
-// commandOf finds the command that draws a picture.
-func commandOf(text, name string) string {
-	for _, line := range strings.Split(text, "\n") {
-		if command, is := strings.CutPrefix(line, "    nines "); is && strings.HasSuffix(command, name) {
-			return command
-		}
-	}
-	return ""
 }

@@ -24,11 +24,8 @@ import (
 // after "[long]" is run only with LONG set. Every JSON and JUnit that they print is
 // held against its schema.
 func TestScripts(t *testing.T) {
-	bin, printed := t.TempDir(), t.TempDir()
-	build := exec.Command("go", "build", "-ldflags", "-s -w -X main.folder="+printed, "-o", bin, "./testdata/nines")
-	if said, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, said)
-	}
+	bin := programFolder(t)
+	printed := t.TempDir()
 	t.Cleanup(func() { meetSchemas(t, printed) })
 	examples, err := filepath.Abs("../examples")
 	if err != nil {
@@ -37,6 +34,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("PATH", bin+string(filepath.ListSeparator)+e.Getenv("PATH"))
+			e.Setenv("PRINTED", printed)
 			e.Setenv("EXAMPLES", examples)
 			e.Setenv("GITHUB", filepath.Join(examples, "../.github"))
 			return nil

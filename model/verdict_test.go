@@ -95,15 +95,15 @@ func TestJudgeWindows(t *testing.T) {
 
 // TestLacks tells why, and knows what is infinite.
 func TestLacks(t *testing.T) {
-	ever := &Result{Values: []Value{exactly(Unavailability, 0.1)}, Absent: []Absence{{Measures: []Measure{MTTF}, Why: "it may stay up for ever", Infinite: true, Open: false}}}
+	ever := &Result{Values: []Value{exactly(Unavailability, 0.1)}, Absent: []Absence{{Measures: []Measure{MTTF}, Why: "it may stay up for ever", Infinite: true}}}
 	if v := (&Requirement{Measure: MTTF, AtLeast: true, Bound: Prob{P: Year}}).Judge(ever); v.Status != Pass {
 		t.Errorf("%+v", v)
 	}
-	r := &Result{Absent: []Absence{{Measures: []Measure{MTBF, MTTF}, Why: "lb has no dynamics", Infinite: false, Open: false}}}
+	r := &Result{Absent: []Absence{{Measures: []Measure{MTBF, MTTF}, Why: "lb has no dynamics"}}}
 	if v := (&Requirement{Measure: MTTF}).Judge(r); v.Reason != "lb has no dynamics" || v.Open {
 		t.Errorf("%+v", v)
 	}
-	if v := (&Requirement{Measure: Outages}).Judge(r); !strings.Contains(v.Reason, "outages") || !v.Open {
+	if v := (&Requirement{Measure: Outages}).Judge(r); !strings.Contains(v.Reason, "outage count") || !v.Open {
 		t.Errorf("%+v", v)
 	}
 }

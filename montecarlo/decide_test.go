@@ -141,7 +141,7 @@ func TestUndecided(t *testing.T) {
 	truth := pairMeasures(100*hour, 10*hour, 0.6)
 	verdicts, report := decide(t, pair(100*hour, 10*hour, 0.6), bounds(truth, 1), Options{Runs: 200})
 	for _, v := range verdicts {
-		if v.Status != model.Undecided || !strings.Contains(v.Reason, "runs are not enough") || v.Value == nil {
+		if v.Status != model.Undecided || !strings.Contains(v.Reason, "still inside the confidence interval") || v.Value == nil {
 			t.Errorf("%+v", v)
 		}
 	}

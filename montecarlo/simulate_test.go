@@ -114,7 +114,7 @@ func TestCut(t *testing.T) {
 	}
 	f := &finding{}
 	f.firstFailure(s.sample(0, 0.95), model.MTTF)
-	if v := f.Values[0]; v.Value != v.Low || v.Low < 5000*hour || !math.IsInf(v.High, 1) || !strings.Contains(v.Note, "20 of 20 runs were ended") {
+	if v := f.Values[0]; v.Value != v.Low || v.Low < 5000*hour || !math.IsInf(v.High, 1) || !strings.Contains(v.Note, "20 of 20 runs ended before a failure") {
 		t.Errorf("got %+v, want a lower bound", v)
 	}
 }

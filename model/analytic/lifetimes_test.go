@@ -206,7 +206,7 @@ system vessel = any of (demand, valve)`
 	r := byName(t, text, analytic.Options{At: 10 * year})["vessel"]
 	exactly(t, r, 1e-6, map[model.Measure]float64{model.Reliability: 0.99})
 	v, _ := r.Find(model.Reliability)
-	offer := regexp.MustCompile("^the probability of valve is drawn once, .* write `(standby .*)` and `(.*)` in place of `(.*)`$").FindStringSubmatch(v.Note)
+	offer := regexp.MustCompile("^the model gives no repair time for valve, .* declare `(standby .*)` and use `(.*)` in place of `(.*)`").FindStringSubmatch(v.Note)
 	if offer == nil {
 		t.Fatalf("nothing is offered: %q", v.Note)
 	}

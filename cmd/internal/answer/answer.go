@@ -92,10 +92,12 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 		a.take(found)
 	}
 	if !opts.LongRun {
-		err = a.complete(ctx, sys, more)
+		if err := a.complete(ctx, sys, more); err != nil {
+			return nil, err
+		}
 	}
 	a.Notes = append(model.AbsenceDiagnostics(a.Results), a.Notes...)
-	return a, err
+	return a, nil
 }
 
 // limitAbsence records that the solver stopped with the error of a limit.

@@ -81,7 +81,7 @@ func TestCompleted(t *testing.T) {
 			t.Errorf("got %s, want %g simulated\n%s", modeltest.Text(v), c.want, c.text)
 		}
 		for _, d := range a.Notes {
-			if strings.HasPrefix(d.Summary, "no ") && strings.Contains(d.Summary, string(c.measure)) {
+			if model.IsAbsenceCode(d.Code) && strings.Contains(strings.ToLower(d.Summary), c.measure.Called()) {
 				t.Errorf("got the note %q", d.Summary)
 			}
 		}

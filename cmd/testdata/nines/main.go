@@ -13,8 +13,8 @@ import (
 	"nines/cmd"
 )
 
-// folder is set by the linker.
-var folder string
+// folder is where the printed results are kept. If it is empty, they are not.
+var folder = os.Getenv("PRINTED")
 
 // A terminal stands in for standard output after "env TERMINAL=80" in a script.
 type terminal struct {
@@ -43,6 +43,9 @@ func main() {
 
 // keep writes a file whose first line is the command.
 func keep(said []byte) error {
+	if folder == "" {
+		return nil
+	}
 	file, err := os.CreateTemp(folder, "*")
 	if err != nil {
 		return err

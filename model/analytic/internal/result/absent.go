@@ -19,6 +19,7 @@ type absentMeasures struct {
 	why      value.Reason
 	measures []model.Measure
 	subject  string // the part that is to blame, where the reason names one
+	remark   string // see Report.Remark
 }
 
 // Omit notes that measures are absent.
@@ -80,7 +81,11 @@ func Notes(sys *model.System, reports []*Report) []model.Diagnostic {
 			case g.subject != "":
 				subjects = []string{g.subject}
 			}
-			r.Absent = append(r.Absent, g.why.Absence(g.measures, subjects...))
+			absence := g.why.Absence(g.measures, subjects...)
+			if g.remark != "" && g.why == model.SomeNoRepairTime {
+				absence.Why = g.remark // the same reason, with advice for this model
+			}
+			r.Absent = append(r.Absent, absence)
 		}
 		results = append(results, r.Result)
 	}

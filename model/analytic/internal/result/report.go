@@ -166,7 +166,7 @@ func (r *Report) whyInfinite(x value.Interval, never value.Reason) value.Reason 
 	return never
 }
 
-// Remark adds a clause to the note of each known measure in of.
+// Remark adds a clause to the note of each measure in of, whether the measure is known or absent.
 func (r *Report) Remark(clause string, of ...model.Measure) {
 	for i := range r.Values {
 		switch v := &r.Values[i]; {
@@ -175,6 +175,11 @@ func (r *Report) Remark(clause string, of ...model.Measure) {
 			v.Note = clause
 		default:
 			v.Note += ", and " + clause
+		}
+	}
+	for i := range r.absent {
+		if g := &r.absent[i]; slices.ContainsFunc(g.measures, isOneOf(of)) {
+			g.remark = clause
 		}
 	}
 }
@@ -201,7 +206,9 @@ func (r *Report) Adopt(from *Report, measures ...model.Measure) {
 		}
 		for _, g := range from.absent {
 			if slices.Contains(g.measures, m) {
-				r.omit(g.why, m).subject = g.subject
+				own := r.omit(g.why, m)
+				own.subject = g.subject
+				own.remark = g.remark
 			}
 		}
 	}

@@ -1,0 +1,43 @@
+package cmd_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"sync"
+	"testing"
+)
+
+// builtFolder is the folder of the program that buildProgram builds, or "" if no test has needed it.
+var builtFolder string
+
+func TestMain(m *testing.M) {
+	m.Run()
+	if builtFolder != "" {
+		os.RemoveAll(builtFolder)
+	}
+}
+
+// packageFolder is where the tests start. Some of them change the working directory.
+var packageFolder, _ = os.Getwd()
+
+var buildProgram = sync.OnceValue(func() (err error) {
+	if builtFolder, err = os.MkdirTemp("", "nines-test"); err != nil {
+		return err
+	}
+	build := exec.Command("go", "build", "-ldflags", "-s -w", "-o", builtFolder, "./testdata/nines")
+	build.Dir = packageFolder
+	if output, err := build.CombinedOutput(); err != nil {
+		return fmt.Errorf("%w\n%s", err, output)
+	}
+	return nil
+})
+
+// programFolder returns a folder with the program testdata/nines in it, which is built once for all tests.
+func programFolder(t *testing.T) string {
+	t.Helper()
+	if err := buildProgram(); err != nil {
+		t.Fatal(err)
+	}
+	return builtFolder
+}
