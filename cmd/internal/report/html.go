@@ -1,7 +1,6 @@
 package report
 
 import (
-	"bytes"
 	"cmp"
 	_ "embed"
 	"fmt"
@@ -12,26 +11,34 @@ import (
 
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
-	"nines/cmd/internal/quantity"
 	"nines/model"
 )
 
-// A Page is all that is known of one model, to be written as one page of HTML
-// that needs nothing else: no network, no script, no font.
+// A Page is the content of the HTML report on one model. The page that it writes needs no network, script or font.
 type Page struct {
-	Answer     *Report         // of every system and service
-	Required   *Checks         // the verdicts on the one model
-	Explained  *Explained      // of the systems, or of the services if there are none
-	Improved   *Improved       // the way to what is required, or to the next nine; nil if none is known
-	Simulated  *Report         // nil if nothing was simulated
-	Overview   []chart.Picture // of all systems and services
+	Answer     *Report         // the results of every service and system, with a headline unless it is a fault tree
+	Required   *Checks         // the verdicts on the requirements
+	Explained  *Explained      // the causes of downtime, the headline services first
+	Fixes      Fixes           // for the headline service, if there is only one
+	Improved   *Improved       // plans to reach the SLO or the next nine; may be nil
+	Simulated  *Report         // the distributions; may be nil
+	Overview   []chart.Picture // charts of all services and scenarios
 	Graphs     []chart.Picture // the architecture
 	TimeCharts []chart.Picture // measures over time
-	Declared   []Declared      // what the model says, in the order of the file
-	Source     []byte          // text of the model, nil if it is not shown
-	Omitted    []string        // what is not on the page, and why
+	Declared   []Declared      // the statements of the model, in the order of the file
+	Source     []byte          // the text of the model, or nil if it is not shown
+	Omitted    []string        // sentences that say what is missing from the page, and why
 	Version    string          // of nines
-	Command    string          // that makes the page
+	Command    string          // the command line that reproduces the page
+}
+
+// MaxFixes is the number of fixes on the first screen.
+const MaxFixes = 3
+
+// Fixes are the changes that help one service most.
+type Fixes struct {
+	List     []model.Improvement // at most MaxFixes, each with what it saves on its own
+	Together *model.Value        // the availability, or the reliability of a mission, with all of them; nil if unknown
 }
 
 // A Declared is one statement of the model file.
@@ -39,81 +46,88 @@ type Declared struct {
 	Kind  string // its first word
 	Name  string
 	Text  string // in canonical form, without comments
-	Said  string // by comments
-	Alone string // how much of the time it is up by itself, "" if that is not known
+	Said  string // its comments
+	Alone string // its availability without any dependencies, or "" if that is unknown
 	Pos   model.Pos
+}
+
+// CopyRanges copies the likely ranges, which are sampled only for the explained services, to their results in Answer.
+func (p *Page) CopyRanges() {
+	for _, explained := range p.Explained.Results {
+		r := p.Answer.ResultOf(explained.Name)
+		if r == nil {
+			continue
+		}
+		for m, v := range r.Measures {
+			v.Range = explained.Measures[m].Range
+			r.Measures[m] = v
+		}
+	}
 }
 
 //go:embed page.css
 var pageStyle string
 
-// HTML writes the page. The same page gives the same bytes.
+// HTML writes the page. The same content always gives the same bytes.
 func (p *Page) HTML(w io.Writer) error {
-	v := &pageData{Page: p, shades: map[chart.Shade]bool{}}
+	v := &pageData{Page: p, source: sourceLines(p.Source), shades: map[chart.Shade]bool{}}
 	v.fill()
-	var b markup
+	b := markup{sourceLines: len(v.source)}
 	b.page(v)
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
-// pageData is what the page is filled with.
+// pageData is a Page that has been laid out in sections and blocks.
 type pageData struct {
 	*Page
 	Title    string
-	Headline string
-	Status   model.Status // of all requirements together, "" if there are none
-	Summary  string       // of the requirements
-	Cards    []card
-	Sections []part
-	shades   map[chart.Shade]bool
+	Subtitle string
+	Summary  firstScreen
+	Sections []section
+
+	explained *Explained // Explained, with one explanation for all identical copies of a service
+	source    []sourceLine
+	shades    map[chart.Shade]bool // the colors of all pictures
 }
 
-// A card shows the answer for one system at a glance.
-type card struct {
-	Name, Title, Figure, What string
-	Lines                     []string
-}
-
-// A part is a section of the page.
-type part struct {
+// A section is a part of the page with an entry in the navigation.
+type section struct {
 	ID, Title string
 	Blocks    []block
 }
 
-// A block is one thing of a section: one of its fields is set.
+// A block is a piece of a section. Its fields are written in this order, and most blocks set only one.
 type block struct {
 	Head         string
-	Text         []string
+	Text         []string // paragraphs
+	Facts        []fact
 	Table        *htmlTable
 	Figure       *figureBlock
-	Lines        []sourceLine // of the model
-	Folded       bool         // Lines are many
 	Requirements []requirementRow
-	Comments     []comment
+	Notes        []pageNote
+	Source       []sourceLine
+	Fold         *foldedBlocks
 }
 
-// An htmlTable is a table whose first cells name its rows.
-type htmlTable struct {
-	Caption string
-	Head    []cell
-	Rows    [][]cell
-	After   []string
-	Stacks  bool // on a phone its cells stand below their row's name, each with its head
+// foldedBlocks are collapsed until the reader clicks on their title.
+type foldedBlocks struct {
+	Title  string
+	Blocks []block
 }
 
-// A cell of a table.
-type cell struct {
-	Text  string
-	Head  string  // of its column
-	Bar   float64 // how long it is drawn, in percent of the longest; then there is no text
-	Class string  // right, code
-	Line  int     // of the model that it speaks of, or 0
-	Wide  bool    // it heads the rows below it
+// folded returns blocks collapsed below a title, or nothing if there are none.
+func folded(title string, blocks []block) []block {
+	if len(blocks) == 0 {
+		return nil
+	}
+	return []block{{Fold: &foldedBlocks{Title: title, Blocks: blocks}}}
 }
 
-// A figureBlock is a picture, once for a screen and once for a phone, if it has
-// another shape there.
+// A fact is a labeled line, such as "Likely range".
+type fact struct{ Label, Text, Definition string }
+
+// A figureBlock is a picture. Narrow is set if the picture has another layout for phones.
 type figureBlock struct {
 	Wide, Narrow raw
 	Width        int // of Wide, in CSS pixels
@@ -125,58 +139,52 @@ type sourceLine struct {
 	Text   string
 }
 
-// A comment is a diagnostic.
-type comment struct {
+// A pageNote is a warning or a note.
+type pageNote struct {
 	Severity, Code, Text string
-	Line                 int
+	Line                 int // of the model, or 0
 }
 
-// fill makes all sections; the style comes last, when all colours are known.
+// fill lays out the page.
 func (v *pageData) fill() {
-	v.Title = cmp.Or(chart.Clean(v.Answer.Model), fileName(v.Answer.File))
-	v.Headline = strings.Join(v.Answer.headline(), " · ")
-	t := v.Required.tally()
-	switch {
-	case t.fail > 0:
-		v.Status = model.Fail
-	case t.undecided > 0:
-		v.Status = model.Undecided
-	case t.pass > 0:
-		v.Status = model.Pass
-	}
-	v.Explained = v.Explained.foldCopies()
-	t.warnings = 0
-	v.Summary = t.text(false)
-	for i := range v.Explained.Explanations {
-		v.Cards = append(v.Cards, v.card(targetView{v.Explained, &v.Explained.Explanations[i]}))
-	}
+	v.explained = v.Explained.foldCopies()
+	v.setTitle()
+	v.Summary = v.firstScreen()
 	v.add("requirements", "Requirements", v.requirements())
-	results := lists.Map(v.Answer.results(pageWidth), tableBlock)
+	v.add("causes", v.causesTitle(), v.perService(v.causes))
+	v.add("plan", v.planTitle(), v.perService(v.plan))
 	v.add("architecture", "Architecture", v.figures(v.Graphs))
-	for i := range v.Explained.Explanations {
-		v.explain(i)
+	v.add("services", v.servicesTitle(), append(tableBlocks(v.Answer.results(pageWidth)...), v.figures(v.Overview)...))
+	v.add("risk", "Risk over time", append(v.figures(v.TimeCharts), v.perService(v.distributions)...))
+	v.add("inputs", "Inputs and assumptions", v.inputs())
+	v.add("appendix", "Appendix", v.appendix())
+}
+
+// setTitle names the page after the model and its headline service.
+func (v *pageData) setTitle() {
+	v.Title = cmp.Or(chart.Clean(v.Answer.Model), fileName(v.Answer.File))
+	about := v.Answer.words()
+	if v.Answer.Model == "" { // the title is the file name
+		about = about[1:]
 	}
-	v.add("results", "All systems and services", append(results, v.figures(v.Overview)...))
-	v.add("time", "Over time", v.figures(v.TimeCharts))
-	v.add("assumptions", "Assumptions, and where each number comes from", v.assumptions())
-	if v.Source != nil {
-		var lines []sourceLine
-		for i, l := range bytes.Split(bytes.TrimSuffix(v.Source, []byte("\n")), []byte("\n")) {
-			lines = append(lines, sourceLine{i + 1, cleanLines(strings.ToValidUTF8(string(l), "\uFFFD"))})
-		}
-		const unfolded = 200 // lines that are shown at once
-		v.add("model", "The model", []block{{Lines: lines, Folded: len(lines) > unfolded}})
+	v.Subtitle = strings.Join(about, " · ")
+	if len(v.Answer.Headline) != 1 {
+		return
+	}
+	r := v.Answer.ResultOf(v.Answer.Headline[0].Name)
+	if service := displayName(model.Target{Name: r.Name, Title: r.Title}); !strings.EqualFold(service, v.Title) {
+		v.Title += ": " + service
 	}
 }
 
+// add appends a section, unless it is empty.
 func (v *pageData) add(id, title string, blocks []block) {
 	if len(blocks) > 0 {
-		v.Sections = append(v.Sections, part{id, title, blocks})
+		v.Sections = append(v.Sections, section{ID: id, Title: title, Blocks: blocks})
 	}
 }
 
-// style returns that of the page and, for a dark screen, of the colours of its
-// pictures.
+// style returns the style sheet of the page, with the dark colors of its pictures. Call it after fill.
 func (v *pageData) style() raw {
 	var b strings.Builder
 	b.WriteString(pageStyle)
@@ -189,61 +197,23 @@ func (v *pageData) style() raw {
 	return raw(b.String())
 }
 
-// card shows what counts most of one target.
-func (v *pageData) card(s targetView) card {
-	find := func(m model.Measure) string {
-		return strings.ReplaceAll(v.answer(s.Explanation).Measures.text(m), " ", "\u00a0")
-	}
-	c := card{Name: chart.Clean(s.Target.Name), Title: chart.Clean(s.Target.Title), What: "availability", Figure: find(model.Availability)}
-	switch {
-	case s.FaultTree:
-		c.What, c.Figure = "probability", find(model.Unavailability)
-		return c
-	case s.At > 0:
-		c.What, c.Figure = "reliability over "+quantity.Period(s.At), quantity.Share(model.ProbOf(s.Down).Not())
-		if hasPartialFailures(s.Explanation) {
-			c.What = "availability at " + quantity.Period(s.At)
-		}
-		if text := find(model.MTTF); text != "" {
-			c.Lines = append(c.Lines, "MTTF "+text)
-		}
-		return c
-	case s.Down == 0:
-		c.Figure = "100 %"
-		return c
-	}
-	if text := find(model.Nines); text != "" {
-		c.Lines = append(c.Lines, text+" nines")
-	}
-	c.Lines = append(c.Lines, find(model.Downtime)+" of downtime a year")
-	if down, _ := s.Find(model.Downtime); down.Range != nil {
-		c.Lines = append(c.Lines, quantity.Duration(down.Range.Low)+" to "+quantity.Duration(down.Range.High)+", as far as the params are known")
-	}
-	if outages, ok := s.Find(model.Outages); ok && outages.Value > 0 {
-		text := find(model.Outages) + " outages a year"
-		if mean := find(model.MeanOutage); mean != "" {
-			text += ", of " + mean
-		}
-		c.Lines = append(c.Lines, text)
-	}
-	if text := find(model.Durability); text != "" {
-		c.Lines = append(c.Lines, text+" durability a year")
-	}
-	return c
+// explanationOf returns the explanation of a service, or nil if it has none.
+func (v *pageData) explanationOf(name string) *model.Explanation {
+	return lists.Find(v.Explained.Explanations, func(x model.Explanation) bool { return x.Target.Name == name })
 }
 
-// answer returns the result for an explained target, with all its measures if the page has them.
-func (v *pageData) answer(x *model.Explanation) Result {
+// resultOf returns the result of an explained service, with all its measures if the page has them.
+func (v *pageData) resultOf(x *model.Explanation) Result {
 	if r := v.Answer.ResultOf(x.Target.Name); r != nil {
 		return *r
 	}
 	return newResult(x.Result)
 }
 
-// maxPictureWidth is how wide a picture may be that is not scrolled on a screen, in CSS pixels.
+// maxPictureWidth is the width in CSS pixels above which a picture scrolls instead of shrinking.
 const maxPictureWidth = 1100
 
-// figures puts pictures on the page.
+// figures returns a block for each picture.
 func (v *pageData) figures(list []chart.Picture) []block {
 	var blocks []block
 	for _, p := range list {
@@ -253,7 +223,8 @@ func (v *pageData) figures(list []chart.Picture) []block {
 		if r, is := p.(chart.Responsive); is {
 			width, height := r.Narrow()
 			element, more := chart.Inline(p, width, height)
-			f.Narrow, f.Scrolls = raw(element), f.Width > maxPictureWidth
+			f.Narrow = raw(element)
+			f.Scrolls = f.Width > maxPictureWidth
 			shades = append(shades, more...)
 		}
 		for _, s := range shades {

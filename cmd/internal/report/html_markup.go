@@ -4,16 +4,23 @@ import (
 	"fmt"
 	"html"
 	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
+	"nines/model"
 )
 
-// A markup is HTML being written. It avoids html/template, whose use of reflection makes the linker keep every method
-// of the program: a fifth of its size.
-type markup struct{ strings.Builder }
+// A markup is HTML that is being written. It avoids html/template, whose use of reflection makes the linker keep every
+// method of the program and so adds a fifth to its size.
+type markup struct {
+	strings.Builder
+	sourceLines int // the number of lines of the model that the page shows, and that links can point to
+}
 
-// A raw text is markup already.
+// A raw string is HTML that is not escaped again.
 type raw string
 
-// put writes a format. Its strings are escaped, for the text of an element or an attribute in double quotes.
+// put writes a format. Arguments of type string are escaped, which is safe in text and in double-quoted attributes.
 func (b *markup) put(format string, args ...any) {
 	for i, arg := range args {
 		if s, is := arg.(string); is {
@@ -30,10 +37,32 @@ func (b *markup) putIfSet(format, text string) {
 	}
 }
 
-// lineLink writes a link to a line of the model, if there is one.
-func (b *markup) lineLink(format string, line int) {
-	if line > 0 {
-		b.put(format, line, line)
+// putEach writes a format once for each text.
+func (b *markup) putEach(format string, texts []string) {
+	for _, text := range texts {
+		b.put(format, text)
+	}
+}
+
+// withCode escapes a message, and turns what it has in backticks into code.
+func withCode(message string) raw {
+	pieces := strings.Split(html.EscapeString(message), "`")
+	if len(pieces)%2 == 0 { // a backtick has no partner
+		return raw(strings.Join(pieces, "`"))
+	}
+	for i := 1; i < len(pieces); i += 2 {
+		pieces[i] = "<code>" + pieces[i] + "</code>"
+	}
+	return raw(strings.Join(pieces, ""))
+}
+
+// lineLink refers to a line of the model, with a link if the page shows that line. It writes nothing for line 0.
+func (b *markup) lineLink(line int) {
+	switch {
+	case line > b.sourceLines:
+		b.put("line %d", line)
+	case line > 0:
+		b.put(`<a href="#L%d">line %d</a>`, line, line)
 	}
 }
 
@@ -53,110 +82,153 @@ func (b *markup) page(v *pageData) {
 <body>
 <header>
 <h1>%s</h1>
-<p class="muted">%s</p>
-<ul class="cards" aria-label="the answer">
-`, v.Version, v.Title, v.style(), v.Title, v.Headline)
-	if v.Status != "" {
-		b.put("<li class=\"%s\"><h2>requirements</h2>\n<p><strong>%s</strong></p>\n<p>%s</p></li>\n", string(v.Status), sign(v.Status), v.Summary)
-	}
-	for _, c := range v.Cards {
-		b.put("<li><h2>%s", c.Name)
-		b.putIfSet(" <small>%s</small>", c.Title)
-		b.put("</h2>\n<p><strong>%s</strong> <span class=\"muted\">%s</span></p>\n", c.Figure, c.What)
-		b.lines("<p>%s</p>\n", c.Lines)
-		b.put("</li>\n")
-	}
-	b.put("</ul>\n<nav aria-label=\"sections\">\n<ul>\n")
+`, v.Version, v.Title, v.style(), v.Title)
+	b.putIfSet("<p class=\"muted\">%s</p>\n", v.Subtitle)
+	b.firstScreen(&v.Summary)
+	b.put("</header>\n<nav aria-label=\"Sections\">\n<ul>\n")
 	for _, s := range v.Sections {
 		b.put("<li><a href=\"#%s\">%s</a></li>\n", s.ID, s.Title)
 	}
-	b.put("</ul>\n</nav>\n</header>\n<main>\n")
+	b.put("</ul>\n</nav>\n<main>\n")
 	for _, s := range v.Sections {
 		b.put("<section id=\"%s\" aria-labelledby=\"%s-title\">\n<h2 id=\"%s-title\">%s</h2>\n", s.ID, s.ID, s.ID, s.Title)
-		for i := range s.Blocks {
-			b.block(&s.Blocks[i])
-		}
+		b.blocks(s.Blocks)
 		b.put("</section>\n")
 	}
-	b.put("</main>\n<footer>\n<p>Made by nines %s: <code>%s</code></p>\n</footer>\n</body>\n</html>\n", v.Version, v.Command)
+	b.put("</main>\n<footer>\n<p>Created by nines %s with <code>%s</code></p>\n</footer>\n</body>\n</html>\n", v.Version, v.Command)
 }
 
-func (b *markup) lines(format string, list []string) {
-	for _, text := range list {
-		b.put(format, text)
+func (b *markup) firstScreen(s *firstScreen) {
+	b.put("<ul class=\"tiles\" aria-label=\"Key numbers\">\n")
+	for _, t := range s.Tiles {
+		const longValue = 14 // letters that fit into a tile at the full size
+		b.put("<li")
+		b.putIfSet(` class="%s"`, string(t.Status))
+		b.put("><strong")
+		if textWidth(t.Value) > longValue {
+			b.put(` class="long"`)
+		}
+		b.put(">%s</strong> <span>%s</span>", t.Value, t.Label)
+		b.putIfSet(" <small>%s</small>", chart.Clean(t.Detail))
+		b.put("</li>\n")
+	}
+	b.put("</ul>\n")
+	for _, warning := range s.Warnings {
+		b.put("<p class=\"caution\"><b>May be optimistic.</b> %s</p>\n", withCode(warning))
+	}
+	b.facts(lists.Map(s.Facts, newFact))
+	if len(s.Panels) > 0 {
+		b.put("<div class=\"panels\">\n")
+		for i := range s.Panels {
+			b.put("<div>\n")
+			b.block(&s.Panels[i])
+			b.put("</div>\n")
+		}
+		b.put("</div>\n")
+	}
+	b.put("<p class=\"muted\">%s</p>\n", s.Footnote)
+}
+
+func (b *markup) blocks(list []block) {
+	for i := range list {
+		b.block(&list[i])
 	}
 }
 
 func (b *markup) block(x *block) {
 	b.putIfSet("<h3>%s</h3>\n", x.Head)
-	b.lines("<p>%s</p>\n", x.Text)
+	b.putEach("<p>%s</p>\n", x.Text)
+	b.facts(x.Facts)
 	if x.Table != nil {
 		b.table(x.Table)
 	}
-	if f := x.Figure; f != nil {
-		figure, wide := "", ""
-		if f.Scrolls {
-			figure = ` class="scrolls" tabindex="0"`
-		}
-		if f.Narrow != "" {
-			wide = ` class="wide"`
-		}
-		b.put("<figure%s>\n<div%s style=\"--width: %dpx\">%s</div>\n", raw(figure), raw(wide), f.Width, f.Wide)
-		if f.Narrow != "" {
-			b.put("<div class=\"narrow\">%s</div>\n", f.Narrow)
-		}
-		b.put("</figure>\n")
+	if x.Figure != nil {
+		b.figure(x.Figure)
 	}
 	if len(x.Requirements) > 0 {
 		b.requirements(x.Requirements)
 	}
-	if len(x.Comments) > 0 {
-		b.put("<ul class=\"comments\">\n")
-		for _, c := range x.Comments {
-			b.put("<li class=\"%s\"><b>%s", c.Severity, c.Severity)
-			b.putIfSet(" %s", c.Code)
-			b.put("</b> %s", c.Text)
-			b.lineLink(` <a href="#L%d">line %d</a>`, c.Line)
-			b.put("</li>\n")
-		}
-		b.put("</ul>\n")
+	if len(x.Notes) > 0 {
+		b.notes(x.Notes)
 	}
-	if len(x.Lines) > 0 {
-		open := ` open=""`
-		if x.Folded {
-			open = ""
-		}
-		b.put("<details%s>\n<summary>%d lines</summary>\n<ol class=\"source\">\n", raw(open), len(x.Lines))
-		for _, l := range x.Lines {
+	if len(x.Source) > 0 {
+		b.put("<ol class=\"source\">\n")
+		for _, l := range x.Source {
 			b.put("<li id=\"L%d\"><code>%s</code></li>\n", l.Number, l.Text)
 		}
-		b.put("</ol>\n</details>\n")
+		b.put("</ol>\n")
+	}
+	if x.Fold != nil {
+		b.put("<details>\n<summary>%s</summary>\n", x.Fold.Title)
+		b.blocks(x.Fold.Blocks)
+		b.put("</details>\n")
 	}
 }
 
+func (b *markup) facts(list []fact) {
+	if len(list) == 0 {
+		return
+	}
+	b.put("<dl>\n")
+	for _, f := range list {
+		b.put("<dt>%s</dt><dd>%s", f.Label, f.Text)
+		b.putIfSet(` <span class="muted">%s</span>`, f.Definition)
+		b.put("</dd>\n")
+	}
+	b.put("</dl>\n")
+}
+
+func (b *markup) figure(f *figureBlock) {
+	var scrolls, wide raw
+	if f.Scrolls {
+		scrolls = ` class="scrolls" tabindex="0"`
+	}
+	if f.Narrow != "" {
+		wide = ` class="wide"`
+	}
+	b.put("<figure%s>\n<div%s style=\"--width: %dpx\">%s</div>\n", scrolls, wide, f.Width, f.Wide)
+	if f.Narrow != "" {
+		b.put("<div class=\"narrow\">%s</div>\n", f.Narrow)
+	}
+	b.put("</figure>\n")
+}
+
+func (b *markup) notes(list []pageNote) {
+	b.put("<ul class=\"notes\">\n")
+	for _, n := range list {
+		b.put("<li class=\"%s\"><b>%s", n.Severity, upperFirst(n.Severity))
+		b.putIfSet(" %s", n.Code)
+		b.put(":</b> %s ", withCode(n.Text))
+		b.lineLink(n.Line)
+		b.put("</li>\n")
+	}
+	b.put("</ul>\n")
+}
+
+// verdictWords has the word for each status of a requirement.
+var verdictWords = map[model.Status]string{model.Pass: "met", model.Fail: "missed", model.Undecided: "undecided"}
+
 func (b *markup) requirements(list []requirementRow) {
-	b.put(`<div class="table"><table>
-<caption>What is required, and what was found</caption>
-<thead><tr><th scope="col"><span class="unseen">verdict</span></th><th scope="col">REQUIRED</th><th scope="col">FOUND</th><th scope="col"><span class="unseen">where</span></th></tr></thead>
+	b.put(`<div class="table verdicts"><table>
+<thead><tr><th scope="col"><span class="unseen">Verdict</span></th><th scope="col">REQUIREMENT</th>` +
+		`<th scope="col">RESULT</th><th scope="col"><span class="unseen">Line in the model</span></th></tr></thead>
 <tbody>
 `)
 	for _, r := range list {
-		b.put(`<tr class="%s"><td class="mark">%s <span class="unseen">%s</span></td><th scope="row"><code>%s</code></th><td><strong>%s</strong>`,
-			r.Status, r.Mark, r.Status, r.Text, r.Answer[0])
-		b.lines(`<br/><span class="muted">%s</span>`, r.Answer[1:])
+		b.put(`<tr class="%s"><td class="mark">%s <span class="unseen">%s</span></td>`, r.Status, r.Mark, verdictWords[model.Status(r.Status)])
+		b.put(`<th scope="row"><code>%s</code></th><td><strong>%s</strong>`, r.Text, r.Answer[0])
+		for _, detail := range r.Answer[1:] {
+			b.put(`<br/><span class="muted">%s</span>`, withCode(detail))
+		}
 		b.put("</td><td>")
-		b.lineLink(`<a href="#L%d">line %d</a>`, r.Line)
+		b.lineLink(r.Line)
 		b.put("</td></tr>\n")
 	}
 	b.put("</tbody>\n</table></div>\n")
 }
 
 func (b *markup) table(t *htmlTable) {
-	stacks := ""
-	if t.Stacks {
-		stacks = " stacks"
-	}
-	b.put("<div class=\"table%s\"><table>\n", stacks)
+	b.put("<div class=\"%s\"><table>\n", strings.TrimSpace("table "+t.Class))
 	b.putIfSet("<caption>%s</caption>\n", t.Caption)
 	if len(t.Head) > 0 {
 		b.put("<thead><tr>")
@@ -176,17 +248,22 @@ func (b *markup) table(t *htmlTable) {
 		b.put("</tr>\n")
 	}
 	b.put("</tbody>\n</table></div>\n")
-	b.lines("<p class=\"muted\">%s</p>\n", t.After)
+	b.putIfSet("<p><b>%s</b></p>\n", t.Conclusion)
+	for _, text := range t.After {
+		b.put("<p class=\"muted\">%s</p>\n", withCode(text))
+	}
 }
 
-// cell writes one of a table; the first names its row.
+// cell writes a cell of a table. The first cell of a row is its heading.
 func (b *markup) cell(c *cell, first bool) {
-	switch {
-	case c.Wide:
+	switch c.Class {
+	case "group":
 		b.put(`<th class="group" colspan="99" scope="rowgroup">%s</th>`, c.Text)
 		return
-	case c.Bar != 0:
-		b.put(`<td class="bar"><span style="width: %v%%"></span></td>`, c.Bar)
+	case "bar":
+		b.put(`<td class="bar"><div><span style="width: %v%%"></span>`, c.Bar)
+		b.putIfSet("<small>%s</small>", c.Text)
+		b.put("</div></td>")
 		return
 	}
 	element := raw("td")
@@ -202,7 +279,7 @@ func (b *markup) cell(c *cell, first bool) {
 	}
 	b.put(">")
 	switch {
-	case c.Line > 0:
+	case c.Line > 0 && c.Line <= b.sourceLines:
 		b.put(`<a href="#L%d">%s</a>`, c.Line, c.Text)
 	case c.Class == "code":
 		b.put("<code>%s</code>", c.Text)

@@ -1,128 +1,130 @@
 package report
 
 import (
-	"fmt"
-	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
-// pageWidth is how many letters the tables of results may be wide.
+// pageWidth is the width in letters up to which tables of results are joined.
 const pageWidth = 100
 
-// requirements lists the verdicts in the order of the file.
+// requirements lists the verdicts: first the missed requirements, then the undecided ones, then those that are met.
 func (v *pageData) requirements() []block {
-	var list []requirementRow
-	for i := range v.Required.Reports {
-		list = append(list, v.Required.Reports[i].rows()...)
-	}
-	if list == nil {
+	check := &v.Required.Reports[0]
+	rows := slices.Concat(check.rows(model.Fail), check.rows(model.Undecided), check.rows(model.Pass))
+	if len(rows) == 0 {
 		return nil
 	}
-	blocks := []block{{Requirements: list}}
-	if how := v.Required.Reports[0].methods(); how != nil {
-		blocks = append(blocks, block{Text: []string{"Decided by: " + strings.Join(how, " · ")}})
+	return []block{{Requirements: rows}}
+}
+
+// perService returns the blocks of each explained service that has any. Those of the headline service, or of the first
+// one in a comparison, are open. The others are collapsed.
+func (v *pageData) perService(blocksOf func(targetView) []block) []block {
+	var all []block
+	for i := range v.explained.Explanations {
+		x := &v.explained.Explanations[i]
+		blocks := blocksOf(targetView{v.explained, x})
+		switch {
+		case len(blocks) == 0:
+		case len(v.explained.Explanations) == 1:
+			all = blocks
+		case len(all) == 0:
+			all = append([]block{{Head: titled(x.Target)}}, blocks...)
+		default:
+			all = append(all, folded(titled(x.Target), blocks)...)
+		}
+	}
+	return all
+}
+
+func (v *pageData) causesTitle() string {
+	list := v.explained.Explanations
+	if v.Answer.FaultTree || len(list) > 0 && list[0].At > 0 {
+		return "Causes of failure"
+	}
+	return "Causes of downtime"
+}
+
+// causes says why a service goes down: its causes, its single points of failure, and what it does not survive.
+func (v *pageData) causes(t targetView) []block {
+	if t.Spread != nil { // it was simulated
+		return tableBlocks(t.tables(t.Explanation)...)
+	}
+	return tableBlocks(t.summary(), t.causes(), t.losses(), t.overloads())
+}
+
+// planOf returns the plan for a service, or nil if there is none with any steps.
+func (v *pageData) planOf(name string) *model.Plan {
+	if v.Improved == nil {
+		return nil
+	}
+	return lists.Find(v.Improved.Plans, func(p model.Plan) bool { return p.Target.Name == name && len(p.Steps) > 0 })
+}
+
+// planTitle names the goal of the first plan.
+func (v *pageData) planTitle() string {
+	if len(v.explained.Explanations) == 0 {
+		return ""
+	}
+	name := v.explained.Explanations[0].Target.Name
+	switch slo := v.sloOf(name); {
+	case v.planOf(name) == nil:
+		return "Possible fixes"
+	case slo != nil && slo.Status == model.Fail:
+		return "Plan to reach the SLO"
+	}
+	return "Plan to reach the next nine"
+}
+
+// plan shows the changes with which a service reaches its goal, followed by the effect of each possible fix on its own.
+func (v *pageData) plan(t targetView) []block {
+	var blocks []block
+	if p := v.planOf(t.Target.Name); p != nil {
+		blocks = tableBlocks(v.Improved.summary(p), v.Improved.steps(p))
+		blocks = append(blocks, v.figures([]chart.Picture{v.Improved.Chart(p)})...)
+	}
+	if t.Spread == nil {
+		blocks = append(blocks, tableBlocks(t.changes())...)
 	}
 	return blocks
 }
 
-func tableBlock(t table) block {
-	align := t.aligned()
-	g := &htmlTable{Caption: strings.Join(t.caption, " "), After: t.after, Stacks: len(align) > 2}
-	cells := func(texts []string) []cell {
-		var list []cell
-		for i, text := range texts {
-			c := cell{Text: strings.ReplaceAll(text, "● ", "●\u00a0"), Class: map[byte]string{'r': "right", 'c': "code"}[align[i]]}
-			if i < len(t.head) {
-				c.Head = t.head[i]
-			}
-			if line, is := strings.CutPrefix(text, "line "); is {
-				c.Line, _ = strconv.Atoi(line)
-			}
-			list = append(list, c)
-		}
-		return list
+func (v *pageData) servicesTitle() string {
+	if v.Answer.FaultTree {
+		return "All results"
 	}
-	if strings.Join(t.head, "") != "" {
-		g.Head = cells(t.head)
-		if t.bars != nil {
-			g.Head = append(g.Head, cell{})
-		}
-	}
-	for i, row := range t.rows {
-		list := cells(row)
-		list[0].Wide = len(row) == 1 && len(align) > 1
-		if t.bars != nil {
-			list = append(list, cell{Bar: math.Round(1000*t.bars[i]) / 10})
-		}
-		g.Rows = append(g.Rows, list)
-	}
-	return block{Table: g}
+	return "All services"
 }
 
-// explain tells all that is known of why one target is down.
-func (v *pageData) explain(i int) {
-	one := *v.Explained
-	one.Explanations = one.Explanations[i : i+1]
-	x := &one.Explanations[0]
-	tables := one.tables(x)
-	blocks := []block{{Text: append([]string{strings.Join(tables[0].caption, " ") + "."}, tables[0].after...)}}
-	for _, t := range tables[1:] {
-		if len(t.rows) == 0 {
-			blocks = append(blocks, block{Head: strings.Join(t.caption, " "), Text: t.after})
-		} else {
-			blocks = append(blocks, tableBlock(t))
-		}
-	}
-	blocks = slices.Concat(blocks, v.planBlocks(x.Target.Name), v.simulated(x.Target.Name))
-	v.add("target-"+strconv.Itoa(i+1), titled(x.Target), blocks)
-}
-
-// planBlocks shows the changes that together reach what is required of a target, or the next nine.
-func (v *pageData) planBlocks(name string) []block {
-	if v.Improved == nil {
-		return nil
-	}
-	p := lists.Find(v.Improved.Plans, func(p model.Plan) bool { return p.Target.Name == name })
-	if p == nil || len(p.Steps) == 0 {
-		return nil
-	}
-	summary := v.Improved.summary(p)
-	blocks := []block{{
-		Head: "The way to " + quantity.ShortShare(model.ProbOf(p.Allowed).Not()),
-		Text: append([]string{strings.Join(summary.caption, " ")}, nonEmpty(summary.after)...),
-	}, tableBlock(v.Improved.steps(p))}
-	return append(blocks, v.figures([]chart.Picture{v.Improved.Chart(p)})...)
-}
-
-// simulated shows how the figures of a target are spread, as far as that was
-// simulated.
-func (v *pageData) simulated(name string) []block {
+// distributions shows how the downtime, the outages and the time to failure of a service vary, if they were simulated.
+func (v *pageData) distributions(t targetView) []block {
 	if v.Simulated == nil {
 		return nil
 	}
-	r := v.Simulated.ResultOf(name)
+	r := v.Simulated.ResultOf(t.Target.Name)
 	if r == nil || r.Spread == nil {
 		return nil
 	}
 	one := *v.Simulated
-	one.Selected, one.Results = true, []Result{*r}
-	as := Variant{Explained: &Explained{Report: one}}
+	one.Selected = true
+	one.Results = []Result{*r}
+	variant := Variant{Explained: &Explained{Report: one}}
 	var charts []*chart.Distribution
 	if len(r.Spread.Windows) > 0 {
-		charts = append(charts, DowntimeChart(as, r))
+		charts = append(charts, DowntimeChart(variant, r))
 	}
 	if r.Spread.Outage != nil {
-		charts = append(charts, OutageChart(as, r))
+		charts = append(charts, OutageChart(variant, r))
 	}
 	if r.Spread.FirstFailure != nil {
-		charts = append(charts, SimulatedLifetimeChart(as, r))
+		charts = append(charts, SimulatedLifetimeChart(variant, r))
 	}
 	var blocks []block
 	for _, g := range charts {
@@ -131,111 +133,94 @@ func (v *pageData) simulated(name string) []block {
 		}
 	}
 	tables, _ := one.spreads()
-	return append(blocks, lists.Map(tables, tableBlock)...)
+	return append(blocks, tableBlocks(tables...)...)
 }
 
-// assumptions lists what the figures rest on: warnings, notes, omissions, params, failure data, and the method of each
-// figure.
-func (v *pageData) assumptions() []block {
-	var comments []comment
+// appendix returns the details for specialists, all collapsed.
+func (v *pageData) appendix() []block {
+	var cutSets []block
+	for i := range v.explained.Explanations {
+		t := targetView{v.explained, &v.explained.Explanations[i]}
+		if t.Spread != nil {
+			continue
+		}
+		if blocks := tableBlocks(t.jointCutSets()); len(blocks) > 0 {
+			cutSets = append(cutSets, block{Head: titled(t.Target)})
+			cutSets = append(cutSets, blocks...)
+		}
+	}
+	if len(cutSets) > 0 {
+		const definition = "A minimal cut set is a smallest combination of failures that makes requests fail."
+		cutSets = slices.Insert(cutSets, 0, block{Text: []string{definition}})
+	}
+	var source []block
+	if len(v.source) > 0 {
+		source = []block{{Source: v.source}}
+	}
+	return slices.Concat(
+		folded("Minimal cut sets", cutSets),
+		folded("How the results were calculated", v.solverDetails()),
+		folded("Model source ("+plural(len(v.source), "1 line", "%d lines")+")", source),
+	)
+}
+
+// solverDetails gives the method behind each value of the explained services, and the notes about the solver.
+func (v *pageData) solverDetails() []block {
+	text := []string{"Results: " + strings.Join(v.Answer.headline(), " · ")}
+	if methods := v.Required.Reports[0].methods(); len(methods) > 0 {
+		text = append(text, "Requirements: "+strings.Join(methods, " · "))
+	}
+	t := table{head: []string{"MEASURE", "VALUE", "METHOD", "ASSUMPTION"}, align: "lrll"}
+	for i := range v.explained.Explanations {
+		r := v.resultOf(&v.explained.Explanations[i])
+		t.rows = append(t.rows, []string{r.label()})
+		measures := r.shownMeasures()
+		for _, value := range measures.values() {
+			shown := measures.text(value.Measure)
+			if shown == "" {
+				continue
+			}
+			name := value.Measure.Called()
+			if value.Measure.TakesTime() {
+				name += " (" + quantity.Period(value.At) + ")"
+			}
+			t.rows = append(t.rows, []string{name, shown, string(value.Method), chart.Clean(value.Note)})
+		}
+	}
+	_, notes := v.notes()
+	return append([]block{{Text: text, Notes: notes}}, tableBlocks(t)...)
+}
+
+// notes returns the warnings and notes of the page in two lists. The first is about the model and about what the page
+// leaves out. The second is about the solver: why values are approximate or missing.
+func (v *pageData) notes() (onModel, onSolver []pageNote) {
+	add := func(list *[]pageNote, d model.Diagnostic) {
+		line := 0
+		if d.Pos.File == v.Answer.File {
+			line = d.Pos.Line
+		}
+		*list = append(*list, newPageNote(d, line))
+	}
 	for _, d := range v.Answer.Diagnostics {
 		if d.Severity < model.Note {
-			comments = append(comments, comment{d.Severity.String(), d.Code, sentenceOf(d), d.Pos.Line})
+			add(&onModel, d)
 		}
 	}
-	for _, text := range append(v.Answer.notes(func(model.Measure) bool { return true }), v.Omitted...) {
-		comments = append(comments, comment{Severity: "note", Text: text})
-	}
-	var blocks []block
-	if comments != nil {
-		blocks = append(blocks, block{Comments: comments})
-	}
-	for _, t := range []table{v.params(), v.statements(), v.events(), v.methods()} {
-		if len(t.rows) > 0 {
-			blocks = append(blocks, tableBlock(t))
+	solverCodes := []string{model.BoundsCode, model.EstimateCode, model.SimplifiedCode, summary.SimulatedCode}
+	for _, d := range v.Answer.notesOn(func(model.Measure) bool { return true }) {
+		needsInput := d.Code == model.NoRepairTime.Code() || d.Code == model.NoAnswerCode
+		if slices.Contains(solverCodes, d.Code) || model.IsAbsenceCode(d.Code) && !needsInput {
+			add(&onSolver, d)
+		} else {
+			add(&onModel, d)
 		}
 	}
-	return blocks
+	for _, text := range v.Omitted {
+		add(&onModel, model.Diagnostic{Severity: model.Note, Summary: text})
+	}
+	return onModel, onSolver
 }
 
-// params returns those of the file, and what they are set to.
-func (v *pageData) params() table {
-	t := table{caption: []string{"Params"}, head: []string{"PARAM", "VALUE", "WHY", ""}, align: "ccll"}
-	for _, d := range v.Declared {
-		if d.Kind != "param" {
-			continue
-		}
-		_, value, _ := strings.Cut(d.Text, "=")
-		value = strings.TrimSpace(value)
-		if set := lists.Find(v.Answer.Set, func(s setting) bool { return s.Name == d.Name }); set != nil {
-			value = fmt.Sprintf("%s (on the command line; %s in the file)", set.Value, value)
-		}
-		t.rows = append(t.rows, []string{d.Name, chart.Clean(value), chart.Clean(d.Said), v.Answer.place(d.Pos)})
-	}
-	return t
-}
-
-// structuralKinds lists the statements that carry no failure data.
-var structuralKinds = []string{"model", "param", "let", "require", "system"}
-
-// statements returns what the file says of parts, services and what joins them.
-func (v *pageData) statements() table {
-	t := table{caption: []string{"What is assumed, as the model says it"}, head: []string{"WHAT", "ASSUMED", "UP BY ITSELF", "WHY", ""}, align: "ccrll"}
-	for _, d := range v.Declared {
-		if slices.Contains(structuralKinds, d.Kind) {
-			continue
-		}
-		head, body, _ := strings.Cut(cleanLines(d.Text), "{")
-		var lines []string
-		for _, l := range strings.Split(strings.TrimSuffix(body, "}"), "\n") {
-			if l = strings.Join(strings.Fields(l), " "); l != "" {
-				lines = append(lines, l)
-			}
-		}
-		t.rows = append(t.rows, []string{strings.TrimSpace(head), strings.Join(lines, "\n"), d.Alone, chart.Clean(d.Said), v.Answer.place(d.Pos)})
-	}
-	return t
-}
-
-// cleanLines is clean for a text of several lines.
-func cleanLines(text string) string {
-	return strings.Join(lists.Map(strings.Split(text, "\n"), func(l string) string {
-		return chart.Clean(strings.ReplaceAll(strings.TrimSuffix(l, "\r"), "\t", "  "))
-	}), "\n")
-}
-
-// events returns those of a fault tree.
-func (v *pageData) events() table {
-	const mostEvents = 200
-	t := table{caption: []string{"Basic events"}, head: []string{"EVENT", "PROBABILITY", ""}, align: "lrl"}
-	parts := v.Answer.System.Parts
-	for i := range parts {
-		if i == mostEvents {
-			t.after = []string{fmt.Sprintf("%d more", len(parts)-i)}
-			break
-		}
-		if p := &parts[i]; p.Static != nil && v.Answer.FaultTree {
-			t.rows = append(t.rows, []string{chart.Clean(p.Name), quantity.Number(p.Static.Q), chart.Clean(p.Title)})
-		}
-	}
-	return t
-}
-
-// methods lists the method of each figure of the explained targets.
-func (v *pageData) methods() table {
-	t := table{caption: []string{"How each figure was come by"}, head: []string{"MEASURE", "VALUE", "METHOD", "RESTS ON"}, align: "lrll"}
-	for i := range v.Explained.Explanations {
-		r := v.answer(&v.Explained.Explanations[i])
-		t.rows = append(t.rows, []string{r.label()})
-		for _, value := range r.Measures.values() {
-			if text := r.Measures.text(value.Measure); text != "" {
-				name := value.Measure.Called()
-				if value.Measure.TakesTime() {
-					name += " " + quantity.Period(value.At)
-				}
-				t.rows = append(t.rows, []string{name, text, string(value.Method), chart.Clean(value.Note)})
-			}
-		}
-	}
-	return t
+func newPageNote(d model.Diagnostic, line int) pageNote {
+	return pageNote{Severity: d.Severity.String(), Code: d.Code, Text: chart.Clean(strings.TrimSpace(d.Summary + " " + d.Help)), Line: line}
 }

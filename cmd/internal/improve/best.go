@@ -1,0 +1,65 @@
+package improve
+
+import (
+	"context"
+	"slices"
+
+	"nines/cmd/internal/answer"
+	"nines/model"
+	"nines/model/analytic"
+)
+
+// Best returns up to limit of the fixes in an explanation: those that save the most on their own, concern different
+// components, and can be applied together.
+func Best(x *model.Explanation, limit int) []model.Improvement {
+	var best []model.Improvement
+	for _, fix := range x.Improvements {
+		useful := fix.Change != model.Perfect && fix.Saved > 0 && fix.Saved/model.Year >= negligible*x.Down
+		conflicts := slices.ContainsFunc(best, func(other model.Improvement) bool {
+			return other.Subject.Name == fix.Subject.Name || overlap(other.Edits, fix.Edits)
+		})
+		if useful && !conflicts && len(best) < limit {
+			best = append(best, fix)
+		}
+	}
+	return best
+}
+
+// Together returns the availability of the explained service with all the fixes applied to text, or its chance of
+// surviving the mission if it is never repaired. The result is nil if the solver cannot calculate it quickly.
+func Together(ctx context.Context, x *model.Explanation, fixes []model.Improvement, text analytic.Text, opts analytic.Options) (*model.Value, error) {
+	var edits [][]model.Edit
+	for _, fix := range fixes {
+		if fix.Edits == nil {
+			return nil, nil
+		}
+		edits = append(edits, fix.Edits)
+	}
+	if text == nil || edits == nil {
+		return nil, nil
+	}
+	changed := text.Load(mergeEdits(edits))
+	if changed == nil {
+		return nil, nil
+	}
+	measure := model.Availability
+	if x.At > 0 {
+		measure = model.Reliability
+	}
+	opts.Targets = []string{x.Target.Name}
+	opts.Measures = []model.Measure{measure}
+	opts.At = x.At
+	opts.LongRun = x.At == 0
+	opts.Work = answer.Work(changed)
+	results, _, err := answer.Calculate(ctx, changed, opts)
+	switch {
+	case answer.IsLimit(err):
+		return nil, nil
+	case err != nil:
+		return nil, err
+	}
+	if v, known := results[0].Find(measure); known {
+		return &v, nil
+	}
+	return nil, nil
+}

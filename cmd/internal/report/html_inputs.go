@@ -1,0 +1,104 @@
+package report
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
+)
+
+// inputs lists what the results depend on: the warnings and notes, the params and their effect, and the failure data.
+func (v *pageData) inputs() []block {
+	var blocks []block
+	if notes, _ := v.notes(); len(notes) > 0 {
+		blocks = append(blocks, block{Notes: notes})
+	}
+	blocks = append(blocks, tableBlocks(v.params())...)
+	blocks = append(blocks, v.perService(func(t targetView) []block { return tableBlocks(t.sensitivity()) })...)
+	return append(blocks, tableBlocks(v.statements(), v.basicEvents())...)
+}
+
+// params lists the params of the model with their values.
+func (v *pageData) params() table {
+	t := table{head: []string{"PARAM", "VALUE", "SOURCE OR COMMENT", ""}, align: "ccll"}
+	for _, d := range v.Declared {
+		if d.Kind != "param" {
+			continue
+		}
+		_, value, _ := strings.Cut(d.Text, "=")
+		value = strings.TrimSpace(value)
+		if set := lists.Find(v.Answer.Set, func(s setting) bool { return s.Name == d.Name }); set != nil {
+			value = fmt.Sprintf("%s (from --set, instead of %s)", set.Value, value)
+		}
+		t.rows = append(t.rows, []string{d.Name, chart.Clean(value), chart.Clean(d.Said), v.Answer.place(d.Pos)})
+	}
+	return t.withCaption("Params")
+}
+
+// structuralKinds lists the statements that carry no failure data.
+var structuralKinds = []string{"model", "param", "let", "require", "system"}
+
+// statements lists the components, services and other statements of the model with their settings.
+func (v *pageData) statements() table {
+	t := table{head: []string{"NAME", "SETTINGS", "OWN AVAILABILITY", "SOURCE OR COMMENT", ""}, align: "ccrll"}
+	for _, d := range v.Declared {
+		if slices.Contains(structuralKinds, d.Kind) {
+			continue
+		}
+		head, body, _ := strings.Cut(cleanLines(d.Text), "{")
+		var settings []string
+		for _, line := range strings.Split(strings.TrimSuffix(body, "}"), "\n") {
+			if words := strings.Fields(line); len(words) > 0 {
+				settings = append(settings, strings.Join(words, " "))
+			}
+		}
+		row := []string{strings.TrimSpace(head), strings.Join(settings, "\n"), d.Alone, chart.Clean(d.Said), v.Answer.place(d.Pos)}
+		t.rows = append(t.rows, row)
+	}
+	return t.withCaption("Failure data and dependencies")
+}
+
+// basicEvents lists the basic events of a fault tree.
+func (v *pageData) basicEvents() table {
+	const maxEvents = 200
+	if !v.Answer.FaultTree {
+		return table{}
+	}
+	t := table{head: []string{"EVENT", "PROBABILITY", "DESCRIPTION"}, align: "lrl"}
+	parts := v.Answer.System.Parts
+	for i := range parts {
+		if i == maxEvents {
+			t.after = []string{plural(len(parts)-i, "1 more event is not listed.", "%d more events are not listed.")}
+			break
+		}
+		if p := &parts[i]; p.Static != nil {
+			t.rows = append(t.rows, []string{chart.Clean(p.Name), quantity.Number(p.Static.Q), chart.Clean(p.Title)})
+		}
+	}
+	return t.withCaption("Basic events")
+}
+
+// sourceLines splits the text of a model into lines that are safe to show. It returns nil for nil.
+func sourceLines(source []byte) []sourceLine {
+	if source == nil {
+		return nil
+	}
+	var lines []sourceLine
+	for i, line := range bytes.Split(bytes.TrimSuffix(source, []byte("\n")), []byte("\n")) {
+		lines = append(lines, sourceLine{Number: i + 1, Text: cleanLines(strings.ToValidUTF8(string(line), "\uFFFD"))})
+	}
+	return lines
+}
+
+// cleanLines is like chart.Clean, but keeps line breaks and turns tabs into spaces.
+func cleanLines(text string) string {
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		lines[i] = chart.Clean(strings.ReplaceAll(strings.TrimSuffix(line, "\r"), "\t", "  "))
+	}
+	return strings.Join(lines, "\n")
+}

@@ -1,0 +1,378 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
+	"nines/model"
+)
+
+// A firstScreen is the summary at the top of the page. It is for readers who do not know the model, so it uses titles
+// instead of names, and has no line numbers, commands, cut sets or exponents.
+type firstScreen struct {
+	Tiles    []tile
+	Warnings []string       // why the result may be optimistic
+	Facts    []summary.Line // such as the likely range and the cost
+	Panels   []block        // side by side: the causes and the fixes, or the chart of a comparison
+	Footnote string
+
+	shown   []summary.Shown
+	sampled bool // something other than the shown values is approximate
+}
+
+// A tile shows one key number.
+type tile struct {
+	summary.KeyNumber
+	Status model.Status // of the requirements; "" for other numbers
+}
+
+// Limits on the rows of the first screen.
+const (
+	maxScreenCauses   = 5
+	maxScreenServices = 8
+)
+
+const predictionNotice = "This is a prediction from estimated failure rates, not measured uptime."
+
+// firstScreen returns the summary of the page.
+func (v *pageData) firstScreen() firstScreen {
+	var s firstScreen
+	services := v.Answer.headlineServices()
+	opts := summary.Options{Timed: v.Answer.Timed || v.Answer.Mission, UncertainParams: v.Answer.UncertainParams}
+	notice := predictionNotice
+	switch {
+	case v.Answer.FaultTree:
+		v.summarizeFaultTree(&s)
+		notice = "This is a prediction from the probabilities of the basic events, not a measurement."
+	case len(services) == 1:
+		v.summarizeService(&s, &services[0], opts)
+	case len(services) > 1:
+		v.summarizeComparison(&s, services, opts)
+	}
+	if t, required := v.requirementsTile(services); required {
+		s.Tiles = append(s.Tiles, t)
+	}
+	for _, d := range v.Answer.Diagnostics {
+		if len(summary.Optimistic([]model.Diagnostic{d})) > 0 {
+			s.Warnings = append(s.Warnings, chart.Clean(d.Summary))
+		}
+	}
+	s.Footnote = strings.Join(append([]string{notice}, s.explainMarks()...), " ")
+	return s
+}
+
+// explainMarks returns a sentence for each kind of mark that appears on the first screen.
+func (s *firstScreen) explainMarks() []string {
+	approximate := s.sampled
+	bounded := false
+	level := 0.0
+	for _, v := range s.shown {
+		form := quantity.FormOf(v.Value)
+		approximate = approximate || form.IsApproximate()
+		bounded = bounded || form.IsBound()
+		if form == quantity.Simulated {
+			level = v.Confidence
+		}
+	}
+	var sentences []string
+	if level > 0 {
+		sentences = append(sentences, fmt.Sprintf("Simulated values show their %s confidence interval, with %s or as a range.",
+			confidence(level), quantity.SimulatedSign))
+	}
+	if approximate {
+		sentences = append(sentences, "Values marked "+quantity.ApproxSign+" are approximate.")
+	}
+	if bounded {
+		sentences = append(sentences, "For values marked < or >, only a limit is known.")
+	}
+	return sentences
+}
+
+// summarizeService fills the first screen for a single headline service.
+func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, opts summary.Options) {
+	measure := summary.Measure(*service)
+	numbers := summary.KeyNumbersOf(service, measure, opts)
+	for _, n := range numbers.Numbers {
+		s.Tiles = append(s.Tiles, tile{KeyNumber: n})
+	}
+	s.Facts = numbers.Lines
+	s.shown = numbers.Shown
+	s.sampled = numbers.Sampled
+
+	x := v.explanationOf(service.Target.Name)
+	total, _ := service.Find(model.Downtime)
+	var causes *htmlTable
+	switch {
+	case x != nil && x.At > 0:
+		causes = v.causesPanel("Most likely causes of failure", x.Budget, nil)
+	case measure == model.Reliability: // the steady state, which the causes of downtime describe, is not of interest
+	case total.Value > 0 && len(service.Budget) > 0:
+		causes = v.causesPanel("Largest causes of downtime", service.Budget, &total)
+	case total.Value > 0 && x != nil && len(x.Budget) > 0:
+		causes = v.causesPanel("Largest causes of downtime", x.Budget, &total)
+	case x != nil && x.Spread != nil && len(x.Spread.Causes) > 0:
+		causes = v.triggersPanel(x.Spread.Causes)
+		s.sampled = true
+	}
+	if causes != nil {
+		s.Panels = append(s.Panels, block{Table: causes})
+		s.sampled = s.sampled || quantity.FormOf(total) == quantity.Simulated // its shares are rounded
+	}
+	if x != nil && len(v.Fixes.List) > 0 && (x.At > 0 || measure != model.Reliability) {
+		s.Panels = append(s.Panels, v.fixesPanel(s, x, total))
+	}
+}
+
+// causesPanel lists the largest causes by their titles. total is the yearly downtime that they add up to, or nil if they
+// are shares of a probability. The result is nil if there are no causes.
+func (v *pageData) causesPanel(heading string, causes []model.Cost, total *model.Value) *htmlTable {
+	if len(causes) == 0 {
+		return nil
+	}
+	rows, _ := summary.Causes(causes, false)
+	rows = rows[:min(len(rows), maxScreenCauses)]
+	t := &htmlTable{Head: []cell{{Text: heading}, {}, {Text: "Share", Class: "right"}}}
+	for _, c := range rows {
+		amount := summary.Percent(c.Share)
+		if total != nil {
+			var timed bool
+			amount, timed = downtimeOrShare(c, *total)
+			if timed {
+				t.Head[2].Text = "Per year"
+			}
+		}
+		t.Rows = append(t.Rows, []cell{{Text: v.causeTitle(c)}, barCell(c.Share / rows[0].Share), {Text: amount, Class: "right"}})
+	}
+	return t
+}
+
+// triggersPanel lists the failures that start the most outages. It stands in for the causes of downtime if a simulation
+// could not divide the downtime among them.
+func (v *pageData) triggersPanel(causes []model.Cause) *htmlTable {
+	t := &htmlTable{Head: []cell{{Text: "Most frequent causes of outages"}, {}, {Text: "Outages", Class: "right"}}}
+	for _, c := range causes[:min(len(causes), maxScreenCauses)] {
+		if c.Begins.Value < 0.001 {
+			break
+		}
+		cost := model.Cost{Name: c.Name, Cause: c.Kind, Share: c.Begins.Value}
+		cause := summary.Cause{Cost: cost, Entries: []model.Cost{cost}}
+		share := quantity.Approx(quantity.Significant(100*c.Begins.Value, 2) + " %")
+		if c.Begins.Value > 0.995 {
+			share = quantity.Approx("100 %")
+		}
+		bar := barCell(c.Begins.Value / causes[0].Begins.Value)
+		t.Rows = append(t.Rows, []cell{{Text: v.causeTitle(cause)}, bar, {Text: share, Class: "right"}})
+	}
+	return t
+}
+
+// downtimeOrShare writes a part of the total downtime as a time per year, and reports whether it could. It writes a share
+// if the total is too short or known too roughly.
+func downtimeOrShare(c summary.Cause, total model.Value) (text string, timed bool) {
+	const shortestTotal = 1 // second per year, so that the smallest listed cause is a millisecond
+	downtime, share := c.Amounts(total)
+	if downtime == "" || total.Value < shortestTotal {
+		return share, false
+	}
+	return downtime, true
+}
+
+// fixesPanel lists the best fixes for the headline service, and says what they reach together.
+func (v *pageData) fixesPanel(s *firstScreen, x *model.Explanation, total model.Value) block {
+	t := &htmlTable{Head: []cell{{Text: "Best fixes"}, {Text: "Cuts the risk by", Class: "right"}}}
+	for _, fix := range v.Fixes.List {
+		share := fix.Saved / model.Year / x.Down
+		amount := summary.Percent(share)
+		if x.At == 0 {
+			var timed bool
+			amount, timed = downtimeOrShare(summary.Cause{Cost: model.Cost{Share: share, Down: share * total.Value}}, total)
+			t.Head[1].Text = "Cuts downtime by"
+			if timed {
+				t.Head[1].Text = "Saves per year"
+			}
+		}
+		t.Rows = append(t.Rows, []cell{{Text: v.fixTitle(fix)}, {Text: amount, Class: "right"}})
+	}
+	together := v.Fixes.Together
+	if together == nil {
+		return block{Table: t}
+	}
+	s.shown = append(s.shown, summary.Shown{Service: x.Target.Name, Value: *together})
+	subject := [...]string{1: "This fix reaches", 2: "Both together reach", 3: "All three together reach"}[len(v.Fixes.List)]
+	measure := "availability"
+	if together.Measure == model.Reliability {
+		measure = "chance of survival"
+	}
+	t.Conclusion = fmt.Sprintf("%s %s %s.", subject, summary.Plainly(*together), measure)
+	return block{Table: t}
+}
+
+// summarizeComparison fills the first screen for several services: the best and the worst, and a bar chart of nines.
+func (v *pageData) summarizeComparison(s *firstScreen, services []summary.Service, opts summary.Options) {
+	measure := summary.Measure(services...)
+	all := make([]summary.KeyNumbers, len(services))
+	best, worst := -1, -1
+	longest := 0.0 // the most nines that are finite
+	for i := range services {
+		all[i] = summary.KeyNumbersOf(&services[i], measure, opts)
+		s.shown = append(s.shown, all[i].Shown...)
+		nines := all[i].Nines
+		if math.IsNaN(nines) {
+			continue
+		}
+		if best < 0 || nines > all[best].Nines {
+			best = i
+		}
+		if worst < 0 || nines < all[worst].Nines {
+			worst = i
+		}
+		if !math.IsInf(nines, 1) {
+			longest = max(longest, nines)
+		}
+	}
+	extreme := func(i int, detail string) {
+		n := all[i].Numbers[0]
+		n.Detail = detail
+		s.Tiles = append(s.Tiles, tile{KeyNumber: n})
+	}
+	switch {
+	case best < 0:
+	case best == worst:
+		extreme(best, "")
+	default:
+		extreme(best, "Highest: "+displayName(services[best].Target))
+		extreme(worst, "Lowest: "+displayName(services[worst].Target))
+	}
+
+	t := &htmlTable{Class: "chart", Head: []cell{{Text: "Comparison"}, {Text: "Nines"}}}
+	numbers := func(k summary.KeyNumbers) []summary.KeyNumber {
+		if measure == model.Durability { // the first number is the nines, which the bar shows
+			return k.Numbers[1:]
+		}
+		return k.Numbers
+	}
+	if measure == model.Durability {
+		t.Head[1].Text = "Nines of durability"
+	}
+	for _, n := range numbers(all[0]) {
+		t.Head = append(t.Head, cell{Text: upperFirst(n.Label), Class: "right"})
+	}
+	for i := range min(len(services), maxScreenServices) {
+		bar := barCell(all[i].Nines / cmp.Or(longest, 1))
+		bar.Text = cmp.Or(all[i].Numbers[0].Detail, all[i].Numbers[0].Value)
+		row := []cell{{Text: displayName(services[i].Target)}, bar}
+		for _, n := range numbers(all[i]) {
+			row = append(row, cell{Text: n.Value, Head: n.Label, Class: "right"})
+		}
+		t.Rows = append(t.Rows, row)
+	}
+	if more := len(services) - maxScreenServices; more > 0 {
+		t.After = []string{plural(more, "1 more is", "%d more are") + " listed under All services."}
+	}
+	s.Panels = []block{{Table: t}}
+	s.Facts = sharedFacts(all)
+}
+
+// sharedFacts returns the lines that all compared services have in common, such as the running cost of the model.
+func sharedFacts(all []summary.KeyNumbers) []summary.Line {
+	shared := slices.Clone(all[0].Lines)
+	for _, k := range all[1:] {
+		shared = slices.DeleteFunc(shared, func(line summary.Line) bool {
+			return !slices.ContainsFunc(k.Lines, func(other summary.Line) bool {
+				return other.Label == line.Label && slices.Equal(other.Text, line.Text)
+			})
+		})
+	}
+	return shared
+}
+
+// summarizeFaultTree fills the first screen with the probability of each top event. A probability may need an exponent.
+func (v *pageData) summarizeFaultTree(s *firstScreen) {
+	list := v.Explained.Explanations
+	for i := range list {
+		probability, known := v.resultOf(&list[i]).Measures.Find(model.Unavailability)
+		if !known {
+			continue
+		}
+		s.shown = append(s.shown, summary.Shown{Service: list[i].Target.Name, Value: probability})
+		number := summary.KeyNumber{Value: quantity.Shown(probability), Label: "probability", Detail: displayName(list[i].Target)}
+		s.Tiles = append(s.Tiles, tile{KeyNumber: number})
+	}
+	if len(list) != 1 {
+		return
+	}
+	if causes := v.causesPanel("Most likely causes", list[0].Budget, nil); causes != nil {
+		s.Panels = []block{{Table: causes}}
+	}
+}
+
+// requirementsTile counts the requirements that are met, and reports whether there are any.
+func (v *pageData) requirementsTile(services []summary.Service) (tile, bool) {
+	list := v.Required.Reports[0].Requirements
+	count := map[model.Status]int{}
+	for _, q := range list {
+		count[q.Status]++
+	}
+	t := tile{Status: model.Pass}
+	var details []string
+	if missed := count[model.Fail]; missed > 0 {
+		t.Status = model.Fail
+		t.Value = fmt.Sprintf("%d of %d", missed, len(list))
+		t.Label = plural(len(list), "requirement missed", "requirements missed")
+	} else {
+		t.Value = fmt.Sprintf("%d of %d", count[model.Pass], len(list))
+		t.Label = plural(len(list), "requirement met", "requirements met")
+	}
+	if undecided := count[model.Undecided]; undecided > 0 {
+		details = append(details, fmt.Sprintf("%d undecided", undecided))
+		if t.Status == model.Pass {
+			t.Status = model.Undecided
+		}
+	}
+	if len(services) == 1 {
+		if q := v.sloOf(services[0].Target.Name); q != nil {
+			details = append(details, describeSLO(q))
+		}
+	}
+	t.Value = sign(t.Status) + " " + t.Value
+	t.Detail = strings.Join(details, ", ")
+	return t, len(list) > 0
+}
+
+// sloOf returns the strictest requirement on the average availability or downtime of a service, or nil if it has none.
+func (v *pageData) sloOf(name string) *requirement {
+	var strictest *requirement
+	least := math.Inf(1)
+	list := v.Required.Reports[0].Requirements
+	for i := range list {
+		q := &list[i]
+		if q.Name != name || q.Bound == nil || q.Limit != nil {
+			continue
+		}
+		allowed, isSLO := summary.AllowedDowntime(model.Measure(q.Measure), q.Operator == ">=", *q.Bound, model.Year)
+		if isSLO && allowed < least {
+			strictest = q
+			least = allowed
+		}
+	}
+	return strictest
+}
+
+// describeSLO writes an SLO and its verdict, as in "SLO of 99.9 % met".
+func describeSLO(q *requirement) string {
+	allowed, _ := summary.AllowedDowntime(model.Measure(q.Measure), q.Operator == ">=", *q.Bound, model.Year)
+	goal := quantity.ShortShare(model.ProbOf(allowed / model.Year).Not())
+	switch {
+	case model.Measure(q.Measure) == model.Downtime:
+		goal = quantity.ProseDuration(allowed) + " per year"
+	case allowed > 0 && allowed/model.Year < quantity.Tiny:
+		goal = quantity.Short(-math.Log10(allowed/model.Year)) + " nines"
+	}
+	return "SLO of " + goal + " " + verdictWords[q.Status]
+}

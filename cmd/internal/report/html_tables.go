@@ -1,0 +1,136 @@
+package report
+
+import (
+	"math"
+	"strconv"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/summary"
+	"nines/model"
+)
+
+// An htmlTable is a table whose first cells name its rows.
+type htmlTable struct {
+	Caption    string
+	Class      string // "stacks": on a phone, the cells of a row appear below its name; "chart": the bars get most room
+	Head       []cell
+	Rows       [][]cell
+	Conclusion string   // a sentence below the table
+	After      []string // footnotes
+}
+
+// A cell is one cell of an htmlTable.
+type cell struct {
+	Text  string
+	Head  string  // the heading of its column
+	Class string  // "right", "code", "bar" or "group", which heads the rows below it
+	Bar   float64 // the length of its bar, in percent of the longest
+	Line  int     // the line of the model that it links to, or 0
+}
+
+// barCell returns a cell with a bar. share is its length relative to the longest.
+func barCell(share float64) cell {
+	if !(share > 0) {
+		share = 0
+	}
+	return cell{Class: "bar", Bar: math.Round(1000*min(share, 1)) / 10}
+}
+
+// tableBlocks converts blocks of the text output for the page. Empty ones are left out.
+func tableBlocks(tables ...table) []block {
+	var blocks []block
+	for _, t := range tables {
+		caption := strings.Join(t.caption, " ")
+		switch {
+		case t.kind == nextKind: // the reader of a page is not at a command line
+		case t.kind == listKind:
+			blocks = append(blocks, block{Text: withoutEmpty(caption), Facts: factsOfRows(t.rows)}, block{Text: t.after})
+		case t.kind == notesKind:
+			blocks = append(blocks, block{Notes: lists.Map(t.notes, func(d model.Diagnostic) pageNote { return newPageNote(d, 0) })})
+		case t.kind == verdictsKind:
+			blocks = append(blocks, block{Head: caption, Requirements: t.verdicts})
+		case len(t.rows) > 0:
+			blocks = append(blocks, block{Table: newHTMLTable(t)})
+		case caption != "" || len(t.after) > 0:
+			blocks = append(blocks, block{Text: withoutEmpty(append([]string{caption}, t.after...)...)})
+		}
+	}
+	return blocks
+}
+
+func withoutEmpty(texts ...string) []string {
+	return lists.Filter(texts, func(text string) bool { return text != "" })
+}
+
+// factsOfRows converts the rows of a block of listKind. A row without a label explains the one above it.
+func factsOfRows(rows [][]string) []fact {
+	var facts []fact
+	for _, row := range rows {
+		text := strings.Join(row[1:], " ")
+		if last := len(facts) - 1; row[0] == "" && last >= 0 {
+			facts[last].Definition = strings.TrimSpace(facts[last].Definition + " " + text)
+		} else {
+			facts = append(facts, fact{Label: row[0], Text: text})
+		}
+	}
+	return facts
+}
+
+func newFact(line summary.Line) fact {
+	return fact{
+		Label:      line.Label,
+		Text:       chart.Clean(strings.Join(line.Text, " ")),
+		Definition: chart.Clean(strings.Join(line.Definitions, " ")),
+	}
+}
+
+// newHTMLTable converts a table of the text output.
+func newHTMLTable(t table) *htmlTable {
+	align := t.aligned()
+	out := &htmlTable{Caption: strings.Join(t.caption, " "), After: withoutEmpty(t.after...)}
+	if len(align) > 2 {
+		out.Class = "stacks"
+	}
+	cells := func(texts []string) []cell {
+		list := make([]cell, len(texts))
+		for i, text := range texts {
+			list[i].Text = strings.ReplaceAll(text, "● ", "●\u00a0") // keeps a mark on the line of its name
+			list[i].Class = map[byte]string{'r': "right", 'c': "code"}[align[i]]
+			list[i].Line = lineOfPlace(text)
+			if i < len(t.head) {
+				list[i].Head = t.head[i]
+			}
+		}
+		return list
+	}
+	if strings.Join(t.head, "") != "" {
+		out.Head = cells(t.head)
+		if t.bars != nil {
+			out.Head = append(out.Head, cell{})
+		}
+	}
+	for i, row := range t.rows {
+		list := cells(row)
+		if len(row) == 1 && len(align) > 1 {
+			list[0].Class = "group"
+		}
+		if t.bars != nil {
+			list = append(list, barCell(t.bars[i]))
+		}
+		out.Rows = append(out.Rows, list)
+	}
+	return out
+}
+
+// lineOfPlace is the inverse of Report.place for a line of the model file. It returns 0 for any other text. The tables
+// that the page shares with the text output have no other record of the line.
+func lineOfPlace(text string) int {
+	number, isPlace := strings.CutPrefix(text, "line ")
+	if !isPlace {
+		return 0
+	}
+	line, _ := strconv.Atoi(number)
+	return line
+}

@@ -1,0 +1,85 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/summary"
+	"nines/model"
+)
+
+// displayName returns the title of a service or system, or its name if it has no title. Copies share a title, so theirs
+// is followed by the name.
+func displayName(t model.Target) string {
+	if t.Title != "" && model.Unindexed(t.Name) != t.Name {
+		return chart.Clean(t.Title + " (" + t.Name + ")")
+	}
+	return chart.Clean(cmp.Or(t.Title, t.Name))
+}
+
+// titleOf returns the title of a component, failure domain or service, as in "Availability zone 1" for zone[1] or "Pod in
+// Storefront" for web.pod. It returns the name if there is no title. Without numbered, the index is left out.
+func (v *pageData) titleOf(name string, numbered bool) string {
+	title := ""
+	for i := range v.Answer.System.Parts {
+		if p := &v.Answer.System.Parts[i]; p.Name == name {
+			title = p.Title
+		}
+	}
+	for _, t := range v.Answer.System.Targets {
+		if t.Name == name {
+			title = cmp.Or(title, t.Title)
+		}
+	}
+	if title == "" {
+		return name
+	}
+	dot := strings.LastIndexByte(name, '.')
+	if _, index, indexed := strings.Cut(name[dot+1:], "["); indexed && numbered {
+		title += " " + strings.TrimSuffix(index, "]")
+	}
+	if dot > 0 {
+		title += " in " + v.titleOf(name[:dot], true)
+	}
+	return title
+}
+
+// causeTitle names a cause of downtime by its title, as in "Shop API (bad deploys)".
+func (v *pageData) causeTitle(c summary.Cause) string {
+	if len(c.Entries) > 1 {
+		if c.Kind() != "" || c.Title == "" {
+			return chart.Clean(c.Label())
+		}
+		return chart.Clean(fmt.Sprintf("%s × %d", c.Title, len(c.Entries)))
+	}
+	title := v.titleOf(c.Name(), true)
+	switch {
+	case title == c.Name():
+		return chart.Clean(c.Label())
+	case c.Kind() != "":
+		title += " (" + c.Kind() + ")"
+	}
+	return chart.Clean(title)
+}
+
+// fixTitle describes a fix with titles in place of names, as in "Add a second PostgreSQL primary".
+func (v *pageData) fixTitle(fix model.Improvement) string {
+	fix.Subject.Name = v.titleOf(fix.Subject.Name, fix.Parts == 1 && !fix.Change.Adds())
+	if fix.Where != "" {
+		fix.Where = v.titleOf(fix.Where, true)
+	}
+	return upperFirst(chart.Clean(fix.String()))
+}
+
+// upperFirst returns text with its first letter in upper case.
+func upperFirst(text string) string {
+	first, size := utf8.DecodeRuneInString(text)
+	if size == 0 {
+		return text
+	}
+	return string(unicode.ToUpper(first)) + text[size:]
+}

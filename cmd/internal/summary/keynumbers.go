@@ -1,0 +1,168 @@
+package summary
+
+import (
+	"math"
+
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// A KeyNumber is one large number on a page for people who do not know the model. It has no exponent and no note code.
+type KeyNumber struct {
+	Value  string // "99.9470 %"
+	Label  string // "available"
+	Detail string // "3.28 nines"; may be ""
+}
+
+// KeyNumbers are the main results of one service.
+type KeyNumbers struct {
+	// Numbers starts with the headline measure. All services have the same labels for the same measure, so they can
+	// share a table.
+	Numbers []KeyNumber
+	Nines   float64 // of the headline measure; +Inf if the service never fails, and NaN if it is unknown
+	Lines   []Line  // the likely range, the cost and other facts that only some services have
+	Shown   []Shown
+	Sampled bool // see Summary
+}
+
+// KeyNumbersOf returns the key numbers of a service. m is the headline measure, as the function Measure returns it.
+func KeyNumbersOf(service *Service, m model.Measure, opts Options) KeyNumbers {
+	b := &builder{service: service}
+	b.Measure = m
+	var k KeyNumbers
+	switch m {
+	case model.Reliability:
+		survival, _ := service.value(model.Reliability)
+		k.Nines = ninesOf(survival)
+		k.Numbers = []KeyNumber{
+			b.shareNumber(model.Reliability, "chance of surviving the "+quantity.Period(survival.At)+" mission"),
+			b.meanTimeNumber(model.MTTF, "average time to failure"),
+			b.shareNumber(model.IntervalAvailability, "available over the mission"),
+		}
+		b.add("Downtime", noYearlyDowntime(*service))
+	case model.Durability:
+		loss, _ := service.value(model.DataLoss)
+		nines := ninesOfDurability(loss)
+		k.Nines = nines.Value
+		k.Numbers = []KeyNumber{
+			{Value: b.show(service, nines) + " nines", Label: "durability per year"},
+			b.meanTimeNumber(model.MTTDL, "average time to data loss"),
+			b.shareNumber(model.Availability, "available"),
+			b.meanTimeNumber(model.MTTF, "average time to failure"),
+		}
+	default:
+		k.Nines = math.NaN()
+		if available, known := service.value(model.Availability); known {
+			k.Nines = ninesOf(available)
+		}
+		failure := b.meanTimeNumber(model.MTTF, "average time to failure")
+		if failure.Detail == "" {
+			failure.Detail = b.outageDetail()
+		}
+		k.Numbers = []KeyNumber{b.shareNumber(model.Availability, "available"), b.downtimeNumber(), failure}
+		b.earlyLife()
+	}
+	if opts.Timed && m != model.Reliability {
+		b.noOutage()
+	}
+	b.likelyRange(opts.UncertainParams)
+	b.sideEffects()
+	b.cost()
+	k.Lines = b.Lines
+	k.Shown = b.Shown
+	k.Sampled = b.Sampled
+	return k
+}
+
+// ninesOf returns the number of nines of a probability near 1.
+func ninesOf(v model.Value) float64 { return math.Abs(math.Log10(v.Complement.Value)) }
+
+// Times beyond these limits, in seconds, are not given in digits.
+const (
+	shortestDowntime = 1e-3
+	longestMeanTime  = 0.999e12 * model.Year
+)
+
+// Plainly writes a value for a sentence. It writes an extreme value as a limit, such as "under 1 ms", not with an
+// exponent.
+func Plainly(v model.Value) string {
+	switch {
+	case v.Measure == model.Downtime && v.Value > 0 && max(v.Value, v.High) < shortestDowntime:
+		return "under 1 ms"
+	case v.Measure.Unit() == "s" && v.Value >= longestMeanTime && (!v.Bounded || v.Low >= longestMeanTime):
+		return "over 999 billion y"
+	}
+	return write(v)
+}
+
+// number returns the key number for a measure, whose value may be unknown.
+func (b *builder) number(m model.Measure, label string) KeyNumber {
+	v, known := b.service.value(m)
+	if !known {
+		return KeyNumber{Value: "Unknown", Label: label}
+	}
+	b.show(b.service, v)
+	return KeyNumber{Value: Plainly(v), Label: label}
+}
+
+// shareNumber returns the key number for a probability near 1, with its nines.
+func (b *builder) shareNumber(m model.Measure, label string) KeyNumber {
+	n := b.number(m, label)
+	if nines, known := b.service.value(model.Nines); known && m == model.Availability {
+		n.Detail = b.show(b.service, nines) + " nines"
+	} else if v, known := b.service.value(m); known && v.Complement.Value > 0 {
+		n.Detail = b.show(b.service, quantity.InNines(v)) + " nines"
+	}
+	return n
+}
+
+func (b *builder) downtimeNumber() KeyNumber {
+	n := b.number(model.Downtime, "downtime per year")
+	_, weighted := b.clockTime()
+	switch {
+	case b.service.ServiceHours && weighted:
+		n.Detail = "during service hours, weighted by failed requests"
+	case b.service.ServiceHours:
+		n.Detail = "during service hours"
+	case weighted:
+		n.Detail = "weighted by failed requests"
+	}
+	return n
+}
+
+// meanTimeNumber returns the key number for a mean time. If that has no value, the detail says why.
+func (b *builder) meanTimeNumber(m model.Measure, label string) KeyNumber {
+	n := b.number(m, label)
+	if _, known := b.service.value(m); known {
+		return n
+	}
+	down, hasDown := b.service.value(model.Unavailability)
+	a := b.service.AbsenceOf(m)
+	switch {
+	case a != nil && a.Infinite && hasDown && down.Value == 0 && down.Method == model.Exact:
+		n.Value = "Never fails"
+		n.Detail = "nothing in the model can take it down"
+	case a != nil && a.Reason == model.MayNeverFail:
+		n.Value = "No average"
+		n.Detail = "it may never fail"
+	case a != nil && a.Reason == model.TooLong:
+		n.Value = "over 999 billion y"
+	case len(b.service.NoRepairTime) > 0:
+		n.Detail = "the model has no repair time for " + model.JoinNames(b.service.NoRepairTime)
+	}
+	return n
+}
+
+// outageDetail says how often outages happen and how long they last. It is "" if they are rarer than one per year, in
+// which case the time to failure says it better, or if the count is incomplete.
+func (b *builder) outageDetail() string {
+	count, known := b.service.value(model.Outages)
+	if !known || count.Value < 1 || len(b.service.NoRepairTime) > 0 {
+		return ""
+	}
+	text := b.show(b.service, count) + " outages per year"
+	if length := b.text(model.MeanOutage); length != "" {
+		text += ", " + length + " each"
+	}
+	return text
+}
