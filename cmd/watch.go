@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"io"
 	"maps"
@@ -15,6 +14,7 @@ import (
 
 	"nines/cmd/internal/live"
 	"nines/cmd/internal/watch"
+	"nines/dsl"
 	"nines/model/encoding/textfile"
 )
 
@@ -22,26 +22,30 @@ func (p *program) watchCommand() *cobra.Command {
 	var silent, terminal bool
 	c := &cobra.Command{
 		Use:   "watch FILE",
-		Short: "A page that shows the answer while you write the model",
-		Long: `watch opens a page that shows how long the system is down, and why, and follows each
-save of the file. The model can be changed on the page too: type, or drag a number
-and watch the downtime. Only this machine can see the page.`,
+		Short: "Edit a model in the browser and see the results as you type",
+		Long: `watch opens a page in your browser with the model next to its availability, time
+to failure, causes of downtime and possible fixes. The page updates whenever you
+save the file in your editor.
+
+You can also edit the model on the page, or drag a slider to try another value.
+The file changes only when you click Save. The page is served to this machine
+only, until you press Ctrl-C.`,
 		Example: `  nines watch shop.nines
   nines watch shop.nines --terminal`,
-		Args: arguments(1, 1, "one model", "write nines watch FILE; nines init writes a first one"),
+		Args: arguments(1, 1, "one model file", "Run `nines watch FILE`, or create a first model with `nines init`."),
 	}
-	c.Flags().BoolVar(&silent, "no-browser", false, "print the address, and open no browser")
-	c.Flags().BoolVar(&terminal, "terminal", false, "show what `nines eval` says in the terminal, and no page")
+	c.Flags().BoolVar(&silent, "no-browser", false, "print the page's address without opening a browser")
+	c.Flags().BoolVar(&terminal, "terminal", false, "rerun nines eval in the terminal instead of serving a page")
 	c.RunE = func(_ *cobra.Command, files []string) error {
 		file := files[0]
 		if file == stdio {
-			return usageError("", "nines watch follows a file, not standard input")
+			return usageError("Save the model to a file, then run `nines watch FILE`.", "`nines watch` cannot watch standard input.")
 		}
 		if _, err := p.read(file); err != nil {
 			return err
 		}
 		if f := cmp.Or(p.looksLike(file), p.formatOf(file)); f != native {
-			return usageError(f.importHint(file), "%s is not in the language of nines", file)
+			return usageError(f.importHint(file), "%s is not a nines model, so it cannot be watched.", file)
 		}
 		model := &watchedModel{file: file, used: map[string]bool{}}
 		if terminal {
@@ -61,21 +65,13 @@ and watch the downtime. Only this machine can see the page.`,
 			return nil
 		}
 		server := &watch.Server{
-			File:  file,
-			Read:  model.read,
-			Write: model.write,
-			Answer: func(ctx context.Context, text []byte) live.Answer {
-				fresh, text := fromPage(file, text)
-				defer model.noteUsedFiles(fresh)
-				return live.Of(ctx, file, text, fresh.openBeside)
-			},
-			Plan: func(ctx context.Context, text []byte, target string) live.Plan {
-				fresh, text := fromPage(file, text)
-				return live.PlanOf(ctx, file, text, target, fresh.openBeside)
-			},
+			File:    file,
+			Read:    model.read,
+			Write:   model.write,
+			Request: model.request,
 		}
 		return server.Serve(p.ctx, func(address string) {
-			fmt.Fprintf(p.stdout, "%s\nshows %s until Ctrl-C\n", address, strings.TrimSpace(file))
+			fmt.Fprintf(p.stdout, "%s\nWatching %s. Press Ctrl-C to stop.\n", address, strings.TrimSpace(file))
 			if !silent {
 				watch.Browse(address)
 			}
@@ -89,7 +85,7 @@ type watchedModel struct {
 	file  string
 	mutex sync.Mutex
 	used  map[string]bool
-	ends  string // of its lines
+	ends  string // the line endings of the file
 }
 
 // noteUsedFiles remembers the files that p has read for the model.
@@ -107,13 +103,13 @@ func (f *watchedModel) read() (text, others []byte, err error) {
 	defer f.mutex.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(f.used)) {
 		if f.used[name] {
-			text, _ := os.ReadFile(name) // one that is gone says nothing
+			text, _ := os.ReadFile(name) // a missing file counts as empty
 			others = append(append(others, text...), 0)
 		}
 	}
 	fresh := newProgram(nil, io.Discard, io.Discard)
 	if _, err = fresh.read(f.file); fresh.sources[f.file] != nil {
-		err = nil // the page says what is wrong with it, even with a merge that was not finished
+		err = nil // the page reports problems in the text, such as merge conflict markers
 	}
 	f.ends = fresh.lineEndings[f.file]
 	return fresh.sources[f.file], others, err
@@ -126,12 +122,16 @@ func (f *watchedModel) write(text []byte) error {
 	return replaceFile(f.file, textfile.WithEnds(text, f.ends))
 }
 
-// fromPage normalizes a text from the page as if it were read from the file. It also returns a program with empty caches,
-// which reads the files that the model uses anew.
-func fromPage(file string, text []byte) (*program, []byte) {
+// request prepares the evaluation of a text from the page, which it normalizes as if it were read from the file. The
+// files that the model uses are read again, and watched from then on.
+func (f *watchedModel) request(text []byte) live.Request {
 	fresh := newProgram(nil, io.Discard, io.Discard)
-	if normal, err := fresh.remember(file, text); err == nil {
+	if normal, err := fresh.remember(f.file, text); err == nil {
 		text = normal
 	}
-	return fresh, text
+	open := func(from, name string) (dsl.File, error) {
+		defer f.noteUsedFiles(fresh)
+		return fresh.openBeside(from, name)
+	}
+	return live.Request{File: f.file, Text: text, Open: open, MoreNotes: independenceNote}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// A model that is followed has one text, whatever saves it, and keeps its ends of lines.
+// The page sees the same text whichever line endings the file has, and saving keeps them.
 func TestFollowed(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "shop.nines")
 	f := &watchedModel{file: file, used: map[string]bool{}}

@@ -16,7 +16,7 @@ import (
 // A browser is a headless Chromium, driven over the WebDriver protocol (www.w3.org/TR/webdriver2).
 type browser struct {
 	driver  *exec.Cmd
-	session string // its address
+	session string // the URL of the WebDriver session
 }
 
 // open starts Chromium. Without a network it can reach nothing but files and this machine.
@@ -34,7 +34,7 @@ func open() (*browser, error) {
 	args := []string{"--headless=new", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
 		"--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1"}
 	if os.Geteuid() == 0 {
-		args = append(args, "--no-sandbox") // as root it does not start with it
+		args = append(args, "--no-sandbox") // Chromium refuses to start as root with its sandbox
 	}
 	options := map[string]any{"capabilities": map[string]any{"alwaysMatch": map[string]any{"goog:chromeOptions": map[string]any{"args": args}}}}
 	var made struct{ SessionID string }
@@ -58,7 +58,7 @@ func (b *browser) close() {
 	b.driver.Wait()
 }
 
-var errNoDriver = errors.New("no answer of chromedriver")
+var errNoDriver = errors.New("chromedriver does not respond")
 
 // call sends a command and reads its value.
 func (b *browser) call(method, command string, body, value any) error {
@@ -100,16 +100,16 @@ func (b *browser) run(script string, value any, args ...any) error {
 	return b.call("POST", "/execute/sync", map[string]any{"script": script, "args": append([]any{}, args...)}, value)
 }
 
-// devtools gives a command of the Chrome DevTools protocol.
+// devtools sends a command of the Chrome DevTools protocol.
 func (b *browser) devtools(command string, params map[string]any, value any) error {
 	return b.call("POST", "/goog/cdp/execute", map[string]any{"cmd": command, "params": params}, value)
 }
 
-// resize makes the screen so wide, in light or dark colours.
-func (b *browser) resize(width, height int, colours string) error {
+// resize sets the size of the screen and the color scheme, "light" or "dark".
+func (b *browser) resize(width, height int, colors string) error {
 	return errors.Join(
 		b.devtools("Emulation.setDeviceMetricsOverride", map[string]any{"width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600}, nil),
-		b.devtools("Emulation.setEmulatedMedia", map[string]any{"features": []any{map[string]any{"name": "prefers-color-scheme", "value": colours}}}, nil))
+		b.devtools("Emulation.setEmulatedMedia", map[string]any{"features": []any{map[string]any{"name": "prefers-color-scheme", "value": colors}}}, nil))
 }
 
 // screenshot writes the whole page to a PNG file.

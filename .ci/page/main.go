@@ -1,7 +1,6 @@
-// Command page tries the page of `nines watch` in a headless Chromium: a model is typed, the
-// answer changes, a mistake is shown at its line and mended, a number is dragged, and the file is
-// followed and saved. Then it does the same in the folder that `go run ./cmd/page` has written,
-// where there is no server, and no network. Last it looks at a report on screens of several widths.
+// Command page tests the page of `nines watch` in headless Chromium. It types a model, makes and fixes an error, drags
+// a slider, applies fixes, and changes and saves the file. It repeats this with the standalone page that
+// `go run ./cmd/page` wrote to FOLDER. Finally it checks that an HTML report fits on screens of several widths.
 //
 //	go run ./.ci/page ./nines FOLDER [PICTURES]
 //
@@ -20,7 +19,7 @@ import (
 	"time"
 )
 
-// patience is how long anything may take.
+// patience is the timeout for each step.
 const patience = 30 * time.Second
 
 const model = `component web { fails every 30d repair 1h }
@@ -54,13 +53,13 @@ func main() {
 	}
 }
 
-// A trial goes on until something is not as it should be.
+// A trial is one run of the tests. It stops at the first failure.
 type trial struct {
 	*browser
 	pictures string
 }
 
-// watch tries the page that follows a file.
+// watch tests the page that `nines watch` serves.
 func (t *trial) watch(nines string) error {
 	dir, err := os.MkdirTemp("", "")
 	if err != nil {
@@ -87,14 +86,14 @@ func (t *trial) watch(nines string) error {
 	}
 	return t.take("watch",
 		func() error { return t.show(strings.TrimSpace(address)) },
-		func() error { return t.expect("headline", "shop is down 13 h 25 m a year") },
+		func() error { return t.expectDowntime("shop", "13 h 25 m") },
 		func() error { return os.WriteFile(file, []byte(strings.Replace(model, "1h", "2h", 1)), 0o666) },
-		func() error { return t.expect("headline", "shop is down 1 d 02 h a year") },
+		func() error { return t.expectDowntime("shop", "1 d 02 h") },
 		func() error { return t.write("watch") },
-		func() error { return os.WriteFile(file, []byte(model), 0o666) }, // what was typed is not thrown away
-		func() error { return t.expect("changed", "The file has changed, and so have you") },
+		func() error { return os.WriteFile(file, []byte(model), 0o666) }, // must not discard the unsaved edits
+		func() error { return t.expect("changed", "The file changed on disk") },
 		func() error { return t.run(`document.getElementById("mine").click()`, nil) },
-		func() error { return t.expect("headline", "shop is down 1 m 35 s a year") },
+		func() error { return t.expectDowntime("shop", "1 m 35 s") },
 		func() error { return t.run(`document.getElementById("save").click()`, nil) },
 		func() error {
 			return wait("the file", "component db", func() (string, error) {
@@ -102,10 +101,10 @@ func (t *trial) watch(nines string) error {
 				return string(saved), err
 			})
 		},
-		func() error { return t.way("watch") })
+		func() error { return t.plan("watch") })
 }
 
-// alone tries the page that needs no server.
+// alone tests the standalone page.
 func (t *trial) alone(dir string) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -118,14 +117,14 @@ func (t *trial) alone(dir string) error {
 	}
 	return t.take("alone",
 		func() error { return t.show(link) },
-		func() error { return t.expect("headline", "shop is down") },
+		func() error { return t.expect("headline", "shop: ") },
 		func() error { return t.write("alone") },
 		func() error { return wait("the address", "#", address) },
-		func() error { time.Sleep(time.Second); _, err := address(); return err }, // it follows what is typed a moment later
+		func() error { time.Sleep(time.Second); _, err := address(); return err }, // the address is updated with a delay
 		func() error { return t.show("about:blank") },
 		func() error { return t.show(link) },
-		func() error { return t.expect("headline", "shop is down 1 m 35 s a year") },
-		func() error { return t.way("alone") })
+		func() error { return t.expectDowntime("shop", "1 m 35 s") },
+		func() error { return t.plan("alone") })
 }
 
 // report shows the page that `nines report` writes on the screens of a phone and of larger things.
@@ -161,7 +160,7 @@ func (t *trial) report(nines string) error {
 	return nil
 }
 
-// take takes steps until one fails.
+// take runs steps until one fails.
 func (t *trial) take(name string, steps ...func() error) error {
 	for i, step := range steps {
 		if err := step(); err != nil {
@@ -171,7 +170,7 @@ func (t *trial) take(name string, steps ...func() error) error {
 	return nil
 }
 
-// write types a model, makes a mistake, mends it, drags a number, and adds what the page offers.
+// write types a model, makes and fixes an error, drags a slider, and uses the buttons that add to the model.
 func (t *trial) write(name string) error {
 	const all = "\ue009a\ue000" // Ctrl-A
 	return t.take(name+", the page",
@@ -179,78 +178,89 @@ func (t *trial) write(name string) error {
 		func() error {
 			return t.keys(all + "component db { fails every 120d repair 25m }\nservice shop \"<b>Shop</b>\" { needs db }\n")
 		},
-		func() error { return t.expect("colours", `service shop "<b>Shop</b>" {`) }, // as text
-		func() error { return t.expect("headline", "shop is down 1 h 16 m a year") },
-		func() error { // who cannot show an answer asks again
+		func() error { return t.expect("colors", `service shop "<b>Shop</b>" {`) }, // as text
+		func() error { return t.expectDowntime("shop", "1 h 16 m") },
+		func() error { return t.expect("headline", "shop (<b>Shop</b>): 99.9855 % available") },
+		func() error { return t.expect("lines", "120 d on average (MTTF)") },
+		func() error { // the page must recover from an exception while it shows an answer
 			return t.run(`const draw = showGraph
 				let times = 2
 				showGraph = graph => { if (times-- > 0) throw new Error("on purpose"); draw(graph) }`, nil)
 		},
 		func() error { return t.keys("require shop.availability >= 99.9%\n") },
-		func() error { return t.expect("requirements", "99.9855 %") },
+		func() error { return t.expect("requirements", "uses 14 % of the error budget") },
 		func() error { return t.keys("service admin { needs shpo }") },
-		func() error { return t.expect("problems", "line 4: unknown name shpo") },
-		func() error { return t.expect("colours", "service admin { needs shpo }  ← unknown name") },
-		func() error { return t.expect("headline", "shop is down 1 h 16 m a year") },
-		func() error { return t.expect("stale", "before the mistake in line 4") },
+		func() error { return t.expect("problems", "line 4: Unknown name shpo") },
+		func() error { return t.expect("colors", "service admin { needs shpo }  ← Unknown name") },
+		func() error { return t.expectDowntime("shop", "1 h 16 m") },
+		func() error { return t.expect("stale", "before the error on line 4") },
 		func() error { return t.picture(name + "-mistake") },
 		func() error { return t.run(`document.querySelector("#problems .fix").click()`, nil) },
-		func() error { return t.expect("headline", "admin is down 1 h 16 m a year") },
+		func() error { return t.expect("service", "admin") },
+		func() error { return t.expectDowntime("shop", "1 h 16 m") }, // shop has the requirement, so it keeps the headline
+		func() error { return t.pick("service", "admin") },
+		func() error { return t.expectDowntime("admin", "1 h 16 m") },
 		func() error {
 			return t.run(`const drag = [...document.querySelectorAll("#params input")].find(i => i.ariaLabel === "db: repair")
 				drag.value = drag.max
 				drag.dispatchEvent(new Event("input"))`, nil)
 		},
-		func() error { return t.expect("headline", "admin is down 12 h 39 m a year") },
-		func() error { return t.choose(1) },
-		func() error { return t.expect("headline", "shop is down 24 m 24 s a year") },
+		func() error { return t.expectDowntime("admin", "12 h 39 m") },
+		func() error { return t.pick("examples", "1") },
+		func() error { return t.expectDowntime("shop", "24 m 24 s") },
 		func() error { return t.picture(name + "-wide") },
 		func() error { return errors.Join(t.resize(390, 844, "dark"), t.picture(name+"-narrow")) },
 		func() error { return t.resize(1280, 900, "light") },
 		func() error { return t.keys(all + "\ue003") },
-		func() error { return t.expect("headline", "What do you want to run?") },
+		func() error { return t.expect("headline", "The model is empty") },
 		func() error { return t.click("Database") },
-		func() error { return t.expect("headline", "shop is down 3 h 02 m a year") },
-		func() error { return t.expect("changes", "add a second db, taking over after 30 s") },
-		func() error { return t.run(`document.querySelector("#changes button").click()`, nil) },
-		func() error { return t.expect("headline", "shop is down 1 m 35 s a year") },
-		func() error { return t.click("A promise of 99.9 %") },
-		func() error { return t.expect("requirements", "holds: 99.99") })
+		func() error { return t.expectDowntime("shop", "3 h 02 m") },
+		func() error { return t.expect("fixes", "add a second db") },
+		func() error { return t.run(`document.querySelector("#fixes button").click()`, nil) },
+		func() error { return t.expectDowntime("shop", "1 m 35 s") },
+		func() error { return t.click("SLO") },
+		func() error { return t.expect("verdicts", "Requirements: 1 of 1 met") })
 }
 
-// way follows the page to the next nine: by one of its changes, and then by all that are left.
-func (t *trial) way(name string) error {
+// plan applies one step of a plan and then the remaining ones. Then it waits for a simulated time to failure.
+func (t *trial) plan(name string) error {
 	const priced = `currency EUR
 component db { fails every 60d repair 1h costs 420/mo }
 component queue { fails every 90d repair 30m costs 30/mo }
 service shop { needs db, queue  fails every 1y repair 80m }
 require shop.availability >= 99.99%
 `
-	return t.take(name+", the way",
+	const officeHours = `component db { fails every 10d repair 1h }
+service teller { needs db  hours mon-fri 08:00-18:00 }
+`
+	return t.take(name+", the plan",
 		func() error { return t.run(`put(arguments[0])`, nil, priced) },
 		func() error {
-			return t.expect("says", "With these 3 changes and 450 EUR a month more it is down 45 m 21 s a year")
+			return t.expect("outcome", "With these 3 changes, downtime falls to 45 m 21 s per year")
 		},
-		func() error { return t.picture(name + "-way-wide") },
-		func() error { return errors.Join(t.resize(390, 844, "dark"), t.picture(name+"-way-narrow")) },
+		func() error { return t.expect("outcome", "450 EUR more per month") },
+		func() error { return t.picture(name + "-plan-wide") },
+		func() error { return errors.Join(t.resize(390, 844, "dark"), t.picture(name+"-plan-narrow")) },
 		func() error { return t.resize(1280, 900, "light") },
 		func() error { return t.run(`document.querySelector("#steps button").click()`, nil) },
-		func() error { return t.expect("says", "With these 2 changes and 30 EUR a month more") },
+		func() error { return t.expect("outcome", "costs 30 EUR more per month") },
 		func() error { return t.run(`document.getElementById("all").click()`, nil) },
-		func() error { return t.expect("headline", "shop is down 45 m 21 s a year") },
-		func() error { return t.expect("goal", "The way to 99.999 %") })
+		func() error { return t.expectDowntime("shop", "45 m 21 s") },
+		func() error { return t.expect("goal", "Plan to reach 99.999 %") },
+		func() error { return t.run(`put(arguments[0])`, nil, officeHours) },
+		func() error { return t.expect("legend", "± is a 95 % confidence interval") })
 }
 
-// click adds what a button says.
+// click clicks one of the buttons that add to the model.
 func (t *trial) click(button string) error {
 	return t.run(`[...document.querySelectorAll("#blocks button")].find(b => b.textContent === arguments[0]).click()`, nil, button)
 }
 
-// choose takes an example.
-func (t *trial) choose(i int) error {
-	return t.run(`const list = document.getElementById("examples")
-		list.value = arguments[0]
-		list.dispatchEvent(new Event("change"))`, nil, i)
+// pick selects an entry of a menu.
+func (t *trial) pick(id, value string) error {
+	return t.run(`const list = document.getElementById(arguments[0])
+		list.value = arguments[1]
+		list.dispatchEvent(new Event("change"))`, nil, id, value)
 }
 
 // picture writes a screenshot, if they are wanted.
@@ -270,10 +280,18 @@ func (t *trial) keys(text string) error {
 	for _, id := range element {
 		return t.call("POST", "/element/"+id+"/value", map[string]any{"text": text}, nil)
 	}
-	return errors.New("there is no text to write in")
+	return errors.New("the page has no editor")
 }
 
-// expect waits until an element of the page has a text in it.
+// expectDowntime waits until the page shows a service with a yearly downtime.
+func (t *trial) expectDowntime(service, downtime string) error {
+	if err := t.expect("headline", service); err != nil {
+		return err
+	}
+	return t.expect("lines", downtime+" per year")
+}
+
+// expect waits until an element of the page contains want.
 func (t *trial) expect(id, want string) error {
 	return wait(id, want, func() (text string, err error) {
 		err = t.run("return document.getElementById(arguments[0]).innerText", &text, id)
@@ -281,7 +299,7 @@ func (t *trial) expect(id, want string) error {
 	})
 }
 
-// wait waits until something has a text in it.
+// wait waits until the result of read contains want.
 func wait(what, want string, read func() (string, error)) error {
 	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
 		switch text, err := read(); {

@@ -1,5 +1,5 @@
-// Command page writes the page of `nines watch` to a folder, with the engine in it: no server is
-// needed, any web server or file:// shows it, and models stay in the browser.
+// Command page writes a standalone version of the page of `nines watch` to a folder. It includes the solver as
+// WebAssembly, so it works from any web server or from file://, and models never leave the browser.
 //
 //	go run ./cmd/page DIR
 package main
@@ -19,13 +19,13 @@ import (
 	"nines/cmd/internal/watch"
 )
 
-// most is how large the engine may be, in bytes.
-const most = 5_000_000
+// maxEngineSize is the limit on the compressed engine, in bytes.
+const maxEngineSize = 5_000_000
 
 func main() {
 	log.SetFlags(0)
 	if len(os.Args) != 2 {
-		log.Fatal("go run ./cmd/page DIR")
+		log.Fatal("usage: go run ./cmd/page DIR")
 	}
 	if err := write(os.Args[1]); err != nil {
 		log.Fatal(err)
@@ -45,19 +45,19 @@ func write(dir string) error {
 	if err != nil {
 		return err
 	}
-	if len(engine) > most {
-		return fmt.Errorf("the engine takes %.1f MB, more than a page should load: what does cmd/internal/live import?", float64(len(engine))/1e6)
+	if len(engine) > maxEngineSize {
+		return fmt.Errorf("the engine is too large at %.1f MB: check what cmd/internal/live imports", float64(len(engine))/1e6)
 	}
 	files := watch.Files()
 	parts, err := json.Marshal(struct {
 		Support string `json:"support"`
-		Engine  []byte `json:"engine"` // a script can be read from file://, the engine by itself cannot
+		Engine  []byte `json:"engine"` // a page at file:// can load a script, but not a .wasm file
 	}{string(support), engine})
 	if err != nil {
 		return err
 	}
 	files["engine.js"] = append(append([]byte("const parts = "), parts...), append([]byte("\n"), files["browser.js"]...)...)
-	// What is typed stays in the browser: the page may not send anything.
+	// Forbid all connections, so that the model stays in the browser.
 	const silent = `<meta http-equiv="Content-Security-Policy" content="connect-src 'none'; img-src data:; form-action 'none'">`
 	files["index.html"] = bytes.Replace(files["index.html"], []byte("<title>"), []byte(silent+"\n<title>"), 1)
 	delete(files, "browser.js")
@@ -68,11 +68,11 @@ func write(dir string) error {
 	for name, text := range files {
 		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), text, 0o666))
 	}
-	fmt.Printf("%s: the engine takes %.1f MB\n", filepath.Join(dir, "index.html"), float64(len(engine))/1e6)
+	fmt.Printf("Wrote %s (engine: %.1f MB).\n", filepath.Join(dir, "index.html"), float64(len(engine))/1e6)
 	return err
 }
 
-// compiled is the engine as WebAssembly, compressed.
+// compiled builds the engine as WebAssembly and compresses it.
 func compiled() ([]byte, error) {
 	dir, err := os.MkdirTemp("", "")
 	if err != nil {
@@ -90,8 +90,8 @@ func compiled() ([]byte, error) {
 		return nil, err
 	}
 	var out bytes.Buffer
-	w, _ := gzip.NewWriterLevel(&out, gzip.BestCompression) // there is such a level
-	w.Write(text)                                           // a Buffer takes all
+	w, _ := gzip.NewWriterLevel(&out, gzip.BestCompression) // fails only for an invalid level
+	w.Write(text)                                           // writing to a Buffer cannot fail
 	w.Close()
 	return out.Bytes(), nil
 }

@@ -9,9 +9,9 @@ import (
 	"nines/model/analytic"
 )
 
-// A Graph shows who needs whom, laid out: the page only has to draw it.
+// A Graph is the dependency diagram. It is already laid out, so the page only draws it.
 type Graph struct {
-	Of     string  `json:"of"` // the target whose downtime gives the colours
+	Of     string  `json:"of"` // the service whose downtime determines the colors
 	Width  float64 `json:"width"`
 	Height float64 `json:"height"`
 	Nodes  []Node  `json:"nodes"`
@@ -25,10 +25,10 @@ type Node struct {
 	Lines  []string `json:"lines"`
 	Kind   string   `json:"kind"`
 	Share  float64  `json:"share"`  // of the downtime
-	Single bool     `json:"single"` // it makes requests fail by itself
+	Single bool     `json:"single"` // it is a single point of failure
 }
 
-// An Edge leads through points from what needs to what is needed.
+// An Edge is a line from a service to one of its dependencies.
 type Edge struct {
 	Points   []graph.Point `json:"points"`
 	Relation string        `json:"relation"`
@@ -40,22 +40,24 @@ var (
 	relations = [...]string{graph.Needs: "needs", graph.SomeOf: "needs", graph.Fallback: "fallback", graph.Uses: "uses"}
 )
 
-// maxGraphNodes is how many boxes still tell something.
+// maxGraphNodes is the size above which a diagram is too crowded to read.
 const maxGraphNodes = 150
 
-// layOut returns the graph of a system with its results; nil if there is none.
-func layOut(ctx context.Context, sys *model.System, results []model.Result, options analytic.Options) *Graph {
-	if len(results) == 0 {
-		return nil
-	}
-	options.Targets, options.LongRun, options.Measures = []string{results[0].Target.Name}, true, nil
-	explained, _, err := analytic.Explain(ctx, sys, analytic.ExplainOptions{Options: options, Order: 1})
+// layOut returns the dependency diagram, colored for the shown service. It returns nil if there is none.
+func (e *evaluation) layOut(ctx context.Context) *Graph {
+	options := e.options
+	options.Targets = []string{e.shown.Target.Name}
+	explained, _, err := analytic.Explain(ctx, e.sys, analytic.ExplainOptions{Options: options, Order: 1})
 	if err != nil || len(explained) == 0 {
-		explained = []model.Explanation{{Result: results[0]}}
+		explained = []model.Explanation{{Result: *e.shown}}
 	}
+	steadyState := explained[0].At == 0 // the long-run unavailability of a component says nothing about a mission
 	g, err := graph.Depends(&graph.Subject{
-		System: sys, Targets: sys.Targets, Results: results, Explanations: explained,
-		Own: func(part int) (float64, bool) { return analytic.Down(&sys.Parts[part]), explained[0].At == 0 }, // of a mission it says nothing
+		System:       e.sys,
+		Targets:      e.sys.Targets,
+		Results:      e.results,
+		Explanations: explained,
+		Own:          func(part int) (float64, bool) { return analytic.Down(&e.sys.Parts[part]), steadyState },
 	})
 	if err != nil || len(g.Nodes) > maxGraphNodes {
 		return nil
@@ -64,20 +66,20 @@ func layOut(ctx context.Context, sys *model.System, results []model.Result, opti
 	if err != nil {
 		return nil
 	}
-	out := &Graph{Of: results[0].Target.Name, Width: layout.Width, Height: layout.Height}
+	out := &Graph{Of: e.shown.Target.Name, Width: layout.Width, Height: layout.Height}
 	for i, n := range g.Nodes {
 		out.Nodes = append(out.Nodes, Node{layout.Nodes[i], n.Name, append([]string{}, n.Lines...), kinds[n.Kind], n.Share, n.Single})
 	}
-	for i, e := range g.Edges {
+	for i, edge := range g.Edges {
 		if layout.Edges[i] != nil {
-			out.Edges = append(out.Edges, Edge{layout.Edges[i], relations[e.Relation], layout.Reversed[i]})
+			out.Edges = append(out.Edges, Edge{Points: layout.Edges[i], Relation: relations[edge.Relation], Reversed: layout.Reversed[i]})
 		}
 	}
 	return out
 }
 
-// textWidth estimates the width of a text in Helvetica, rather too high than too low. A font would be larger than
-// everything else that the page loads.
+// textWidth estimates the width of a text in Helvetica, erring on the wide side. Measuring it would need a font, which
+// is larger than everything else that the page loads.
 func textWidth(text string, size float64, bold bool) float64 {
 	ems := 0.0
 	for _, r := range text {

@@ -9,12 +9,38 @@ import (
 	"testing"
 
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/dsl"
 	"nines/model"
 )
 
-func answerTo(text string) Answer {
-	return Of(context.Background(), "shop.nines", []byte(text), func(string, string) (dsl.File, error) { return dsl.File{}, fs.ErrNotExist })
+func request(text string) Request {
+	noFiles := func(string, string) (dsl.File, error) { return dsl.File{}, fs.ErrNotExist }
+	return Request{File: "shop.nines", Text: []byte(text), Open: noFiles}
+}
+
+func answerTo(text string) Answer { return Of(context.Background(), request(text)) }
+
+func example(t testing.TB, name string) string {
+	text, err := os.ReadFile("../../../examples/" + name + ".nines")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// lineOf returns the text of the summary line with a label.
+func lineOf(s *Summary, label string) string {
+	for _, line := range s.Lines {
+		if line.Label == label {
+			return line.Text
+		}
+	}
+	return ""
+}
+
+func hasNote(s *Summary, code string) bool {
+	return slices.ContainsFunc(s.Notes, func(d Diagnostic) bool { return d.Code == code })
 }
 
 func TestAnswer(t *testing.T) {
@@ -24,97 +50,200 @@ service shop { needs db, any of web }
 service admin { needs shop }
 require shop.availability >= 99.99%
 require shop survives any web
+require shop.downtime <= 10m/w
 `)
-	if len(a.Diagnostics) > 0 || len(a.Targets) != 2 || len(a.Requirements) != 2 {
+	if len(a.Diagnostics) > 0 || len(a.Services) != 2 || len(a.Requirements) != 3 || len(a.Fixes) == 0 {
 		t.Fatalf("%+v", a)
 	}
-	if got := a.Targets[0]; got.Headline != "admin is down 1 h 17 m a year" || got.Line != 4 || got.Causes[0].Name != "db" || got.Causes[1].Name != "web x 2" ||
-		len(got.Changes) == 0 || got.Changes[0].Text != "add a second db, taking over after 30 s" || got.Changes[0].Less != "1 h 14 m" {
-		t.Errorf("%+v", got)
+	s := a.Summary
+	for _, test := range []struct{ got, want string }{
+		{s.Headline, "shop: 99.9853 % available, 3.83 nines"},
+		{lineOf(s, "Time to failure"), "90 d 01 h on average (MTTF)"},
+		{lineOf(s, "Downtime"), "1 h 17 m per year"},
+		{s.Legend, "Exact for these inputs."},
+		{s.Causes[0].Name, "db (Base)"},
+		{s.Causes[1].Name, "web x 2"},
+		{a.Fixes[0].Text, "add a second db"},
+		{a.Fixes[0].Saves, "1 h 14 m"},
+		{a.Fixes[0].Assumes, "a 30 s failover"},
+		{a.Verdicts, "1 of 3 missed"},
+	} {
+		if test.got != test.want {
+			t.Errorf("got %q, want %q", test.got, test.want)
+		}
 	}
-	for i, want := range []Requirement{{Status: "fail", Is: "99.9853 %; 52 m 34 s of downtime a year is allowed"}, {Status: "pass", Is: "stays up"}} {
-		if got := a.Requirements[i]; got.Status != want.Status || got.Is != want.Is || got.Line != 5+i {
-			t.Errorf("%+v", got)
+	if s.Pending {
+		t.Error("the summary of a small model is pending")
+	}
+	for i, want := range []Requirement{
+		{Status: model.Fail, Outcome: "24 m 29 s per year over the error budget"},
+		{Status: model.Pass, Outcome: "stays up"},
+		{Status: model.Pass, Outcome: "uses 15 % of the error budget"},
+	} {
+		if got := a.Requirements[i]; got.Status != want.Status || got.Outcome != want.Outcome || got.Line != 5+i {
+			t.Errorf("got %+v, want %+v", got, want)
 		}
 	}
 }
 
-// The way leads to what is required, and from there to the next nine. Its edits make a text that is down as long as it says.
+// The page opens on the service that has a requirement. The fixes and the diagram follow the service that is shown.
+func TestShownService(t *testing.T) {
+	r := request(`component pod { fails every 20d repair 30s }
+component db  { fails every 120d repair 25m }
+service control { runs 2 of pod x 3 }
+service web     { runs 2 of pod x 3 needs db }
+require web.availability >= 99.9%`)
+	for _, test := range []struct{ chosen, shown, fixed string }{
+		{"", "web", "db"},
+		{"control", "control", "pod"},
+		{"deleted", "web", "db"},
+	} {
+		r.Service = test.chosen
+		a := Of(t.Context(), r)
+		if a.Summary.Service != test.shown || a.Graph.Of != test.shown || !strings.Contains(a.Fixes[0].Text, test.fixed) {
+			t.Errorf("%q: the page shows %s, with the fixes %+v", test.chosen, a.Summary.Service, a.Fixes)
+		}
+	}
+}
+
+// A time to failure that needs a simulation is left out of the quick answer, and Complete adds it.
+func TestSimulatedTimeToFailure(t *testing.T) {
+	r := request(example(t, "office"))
+	r.Service = "teller"
+	quick := Of(t.Context(), r).Summary
+	if !quick.Pending || lineOf(quick, "Time to failure") != "calculating…" || hasNote(quick, "N220") {
+		t.Errorf("quick: %+v", quick)
+	}
+	s := Complete(t.Context(), r).Summary
+	if s.Pending || !strings.Contains(lineOf(s, "Time to failure"), "±") || hasNote(s, "N220") ||
+		!strings.Contains(s.Legend, "± is a 95 % confidence interval") {
+		t.Errorf("complete: %+v", s)
+	}
+}
+
+// In the summary of a store, the placeholder must not take the place of the time to data loss.
+func TestTimeToFailureLine(t *testing.T) {
+	for _, name := range []string{"erasure-coding", "nonrepairable", "webshop"} {
+		e := &evaluation{Request: request(example(t, name))}
+		if _, err := e.evaluate(t.Context(), dsl.Parse(e.File, e.Text)); err != nil {
+			t.Fatal(err)
+		}
+		e.solveTimeToFailure(t.Context(), maxStates, work)
+		s := summary.Of([]summary.Service{summary.Describe(e.sys, *e.shown)}, summary.Options{})
+		if got := s.Lines[timeToFailureLine(s)].Label; got != "Time to failure" {
+			t.Errorf("%s: got the line %q", name, got)
+		}
+	}
+}
+
+func TestNotes(t *testing.T) {
+	r := request("component cdn { availability 99.9% }\nservice app { needs cdn }")
+	r.MoreNotes = func(*model.System, []model.Result) []model.Diagnostic {
+		return []model.Diagnostic{{Severity: model.Note, Code: summary.IndependenceCode}}
+	}
+	s := Of(t.Context(), r).Summary
+	if s.Pending || lineOf(s, "Time to failure") != "unknown (see N201)" || !hasNote(s, "N201") ||
+		s.Caveat != "May be optimistic: see N217." {
+		t.Errorf("%+v", s)
+	}
+}
+
+// A plan leads to the SLO, and then to the next nine. Its edits give a model with the downtime that it announces.
 func TestPlan(t *testing.T) {
-	text := "currency EUR\ncomponent db { fails every 60d repair 1h costs 400/mo }\nservice s { needs db  fails every 1y repair 2h }\nrequire s.availability >= 99.98%\n"
-	p := PlanOf(t.Context(), "m", []byte(text), "s", nil)
-	if p.Title != "The way to 99.98 %" || len(p.Steps) != 2 || p.Steps[0].Price != "400 EUR a month more" || p.Steps[1].Price != "work" || p.Steps[1].Leaves > p.Allowed {
+	planFor := func(text string) Plan {
+		r := request(text)
+		r.Service = "s"
+		return PlanOf(t.Context(), r)
+	}
+	const text = `currency EUR
+component db { fails every 60d repair 1h costs 400/mo }
+service s { needs db  fails every 1y repair 2h }
+require s.availability >= 99.98%
+`
+	p := planFor(text)
+	if p.Title != "Plan to reach 99.98 %" || len(p.Steps) != 2 || p.Steps[0].Price != "400 EUR more per month" ||
+		p.Steps[1].Price != "engineering work" || p.Steps[1].Leaves > p.Allowed {
 		t.Fatalf("%+v", p)
 	}
 	var edits []model.Edit
 	for _, e := range p.Edits {
-		edits = append(edits, model.Edit{At: model.Pos{Line: e.Line, Column: e.Column, EndLine: e.EndLine, EndColumn: e.EndColumn}, Text: e.Text})
+		at := model.Pos{Line: e.Line, Column: e.Column, EndLine: e.EndLine, EndColumn: e.EndColumn}
+		edits = append(edits, model.Edit{At: at, Text: e.Text})
 	}
-	changed := dsl.Apply([]byte(text), edits)
-	if a := answerTo(string(changed)); !strings.Contains(p.Says, strings.TrimPrefix(a.Targets[0].Headline, "s")) || a.Requirements[0].Status != "pass" {
-		t.Errorf("%s\n%+v", p.Says, a)
+	changed := string(dsl.Apply([]byte(text), edits))
+	a := answerTo(changed)
+	if !strings.Contains(p.Outcome, "falls to "+lineOf(a.Summary, "Downtime")) || a.Requirements[0].Status != model.Pass {
+		t.Errorf("%s\n%+v", p.Outcome, a.Summary)
 	}
-	if p := PlanOf(t.Context(), "m", changed, "s", nil); p.Title != "The way to 99.99 %" {
+	if p := planFor(changed); p.Title != "Plan to reach 99.99 %" {
 		t.Errorf("%+v", p)
 	}
 	for _, text := range []string{"service s {", "service other { }", "service s { never fails }", "service s { fails every 1y }"} {
-		if p := PlanOf(t.Context(), "m", []byte(text), "s", nil); p.Title != "" {
+		if p := planFor(text); p.Title != "" {
 			t.Errorf("%s: %+v", text, p)
 		}
 	}
 }
 
-func TestHeadline(t *testing.T) {
-	for text, want := range map[string]string{
-		"component a { fails every 1y }":            "s lasts 1 y on average",
-		"component a { availability 0.01% }":        "s is down 364 d 23 h a year", // how long it lasts is not known
-		"component a { availability 100% }":         "s is never down",
-		"component a { fails every 30d repair 1h }": "s is down 12 h 09 m a year",
+func TestExtremes(t *testing.T) {
+	for _, test := range []struct{ component, label, want string }{
+		{"fails every 1y", "Time to failure", "1 y on average (MTTF)"},
+		{"availability 0.01%", "Downtime", "364 d 23 h per year"},
+		{"availability 100%", "Downtime", "0 s per year"},
+		{"fails every 30d repair 1h", "Downtime", "12 h 09 m per year"},
 	} {
-		if got := answerTo(text + "\nservice s { needs a }").Targets[0]; got.Headline != want || want == "s is never down" && len(got.Changes) > 0 {
-			t.Errorf("%s: %+v", text, got)
+		a := answerTo("component a { " + test.component + " }\nservice s { needs a }")
+		if got := lineOf(a.Summary, test.label); got != test.want {
+			t.Errorf("%s: got %q, want %q", test.component, got, test.want)
+		}
+		if test.component == "availability 100%" && len(a.Fixes)+len(a.Summary.Causes) > 0 {
+			t.Errorf("a service that is never down has fixes or causes: %+v", a)
 		}
 	}
 }
 
-// Of bounds the page tells the digits in which they agree, or both.
+// For a value with bounds the page shows the digits on which they agree, and explains the marks.
 func TestBounds(t *testing.T) {
+	sys, _ := dsl.Load("m", []byte("service s { fails every 1y repair 1h }"), dsl.Options{})
 	for _, test := range []struct {
-		low, high            float64
-		headline, first, now string
+		low, high                  float64
+		headline, downtime, legend string
 	}{
-		{6.15e-6, 6.15000001e-6, "s is down 3 m 14 s a year", "99.999385 % of requests get a right answer", "5.21"},
-		{6.155e-6, 6.175e-6, "s is down ≈ 3.2 m a year", "≈ 99.99938 % of requests get a right answer", "5.21"},
-		{0, 1.5e-19, "s is down < 4.8e-12 s a year", "> 1 - 1.5e-19 of requests get a right answer", "> 18.82"},
+		{6.15e-6, 6.15000001e-6, "s: 99.999385 % available, 5.21 nines", "3 m 14 s per year", "Exact for these inputs."},
+		{6.155e-6, 6.175e-6, "s: ≈ 99.99938 % available, 5.21 nines", "≈ 3.2 min per year", "≈ marks an approximate value."},
+		{0, 1.5e-19, "> 18.82 nines", "< 4.8e-12 s per year", "only one bound is known."},
 	} {
 		v := model.Value{Measure: model.Unavailability, Value: test.high, Low: test.low, High: test.high, Bounded: true, Method: model.Approximate}
 		up := v.Not()
 		up.Measure, up.Value, up.Low, up.High = model.Availability, 1-v.Value, 1-v.High, 1-v.Low
 		up.Complement = model.Estimate{Value: v.Value, Low: v.Low, High: v.High}
-		nines := quantity.InNines(up)
-		r := model.Result{Target: model.Target{Name: "s"}, Values: []model.Value{up, v, nines}}
+		r := model.Result{Target: sys.Targets[0], Values: []model.Value{up, v, quantity.InNines(up)}}
 		r.Conclude()
-		if got := target("", &r); got.Headline != test.headline || got.Details[0] != test.first || got.Details[1] != test.now+" nines" {
-			t.Errorf("%+v", got)
+		s := (&evaluation{sys: sys, shown: &r}).summarize(false)
+		if !strings.HasSuffix(s.Headline, test.headline) || lineOf(s, "Downtime") != test.downtime || !strings.HasSuffix(s.Legend, test.legend) {
+			t.Errorf("%+v", s)
 		}
 	}
 }
 
-// What is wrong stands at its place, and nothing ends the page.
+// A model with an error has no results, and the error has its line.
 func TestNoAnswer(t *testing.T) {
 	for _, test := range []struct {
-		text, want string
-		line       int
+		text, mentions string
+		line           int
 	}{
-		{"component db { fails every 120d repair 25m }\nservice shop { needs bd }", "unknown name `bd`", 2},
-		{"use \"other.nines\" as other", "cannot use `other.nines`: file does not exist", 1},
+		{"component db { fails every 120d repair 25m }\nservice shop { needs bd }", "`bd`", 2},
+		{"use \"other.nines\" as other", "file does not exist", 1},
 		{"", "", 0},
 	} {
 		a := answerTo(test.text)
-		if len(a.Targets) > 0 {
-			t.Errorf("%q has an answer: %+v", test.text, a.Targets)
+		if a.Summary != nil {
+			t.Errorf("%q has results: %+v", test.text, a.Summary)
 		}
-		if test.want != "" && (len(a.Diagnostics) == 0 || a.Diagnostics[0].Text != test.want || a.Diagnostics[0].Line != test.line) {
+		if test.line == 0 {
+			continue
+		}
+		if len(a.Diagnostics) == 0 || !strings.Contains(a.Diagnostics[0].Text, test.mentions) || a.Diagnostics[0].Line != test.line {
 			t.Errorf("%q: %+v", test.text, a.Diagnostics)
 		}
 	}
@@ -128,9 +257,12 @@ component é[2] { availability 99.9% repair ünd }
 service s { runs 1 of db x 2 needs é[1]  deploys 5/w bad 2% detect 1m rollback 1m hits 1% }
 require s.availability >= 99%`
 	want := []Param{
-		{Place{1, 13, 1, 16}, "ünd", "20m", "10m to 1h", true, 0, model.Pos{}}, {Place{3, 37, 3, 41}, "db: fails every", "120d", "", false, 0, model.Pos{}},
-		{Place{3, 49, 3, 52}, "db: repair", "25m", "", false, 0, model.Pos{}}, {Place{4, 31, 4, 36}, "é: availability", "99.9%", "", false, 0, model.Pos{}},
-		{Place{5, 18, 5, 19}, "s: runs", "1", "", false, 0, model.Pos{}}, {Place{5, 28, 5, 29}, "s: number of db", "2", "", false, 0, model.Pos{}},
+		{Place: Place{1, 13, 1, 16}, Name: "ünd", Value: "20m", Range: "10m to 1h", Declared: true},
+		{Place: Place{3, 37, 3, 41}, Name: "db: fails every", Value: "120d", Keyword: "fails"},
+		{Place: Place{3, 49, 3, 52}, Name: "db: repair", Value: "25m", Keyword: "repair"},
+		{Place: Place{4, 31, 4, 36}, Name: "é: availability", Value: "99.9%", Keyword: "availability"},
+		{Place: Place{5, 18, 5, 19}, Name: "s: runs", Value: "1", Keyword: "runs"},
+		{Place: Place{5, 28, 5, 29}, Name: "s: number of db", Value: "2", Keyword: "x"},
 	}
 	got := params(dsl.Parse("", []byte(text)), []byte(text))
 	for i := range want {
@@ -142,18 +274,15 @@ require s.availability >= 99%`
 }
 
 func BenchmarkAnswer(b *testing.B) {
-	text, err := os.ReadFile("../../../examples/webshop.nines")
-	if err != nil {
-		b.Fatal(err)
-	}
+	text := example(b, "webshop")
 	for b.Loop() {
-		answerTo(string(text))
+		answerTo(text)
 	}
 }
 
-// TestSimulated asks for what has too many states for the exact engine.
+// A model with too many states for the solver is simulated.
 func TestSimulated(t *testing.T) {
-	a := answerTo(`domain zone[3] { fails every 3y repair 2h }
+	r := request(`domain zone[3] { fails every 3y repair 2h }
 component pg { fails every 120d repair 25m }
 component broker { fails every 90d repair 45m }
 standby db { pg x 2 in zone detect 30s switch 1m }
@@ -161,12 +290,15 @@ standby sessions { pg x 2 in zone detect 10s switch 5s }
 quorum log { broker x 3 in zone elect 5s }
 maintenance power { takes zone every 1w for 8m }
 system orders = series(db, log, sessions)`)
-	if len(a.Targets) != 1 || !strings.Contains(a.Targets[0].Headline, "±") {
-		t.Fatalf("no answer: %+v", a)
+	if s := Of(t.Context(), r).Summary; !strings.Contains(s.Headline, "±") || !hasNote(s, summary.SimulatedCode) {
+		t.Fatalf("%+v", s)
 	}
-	u := a.Targets[0].Figures[slices.IndexFunc(a.Targets[0].Figures, func(f Figure) bool { return f.Measure == "unavailability" })]
+	e := &evaluation{Request: r}
+	if _, err := e.evaluate(t.Context(), dsl.Parse(r.File, r.Text)); err != nil {
+		t.Fatal(err)
+	}
 	const low, high = 1.42e-5, 1.44e-5
-	if *u.High < low || *u.Low > high {
-		t.Errorf("down %g to %g of the time, simulated for long 1.433e-5", *u.Low, *u.High)
+	if u, _ := e.shown.Find(model.Unavailability); u.High < low || u.Low > high {
+		t.Errorf("the unavailability is %g to %g, but a long simulation gives 1.433e-5", u.Low, u.High)
 	}
 }

@@ -11,20 +11,20 @@ import (
 	"nines/model"
 )
 
-// A Param is a number of the text that can be changed to see what happens: the value of a
-// param, or any other that says how something is.
+// A Param is a number in the model that gets a slider. It is the value of a `param`, or any other input.
 type Param struct {
 	Place
 	Name     string  `json:"name"` // "undo", "db: repair"
 	Value    string  `json:"value"`
-	Range    string  `json:"range"` // "10m to 90m", "" if none is given
+	Range    string  `json:"range"`   // "10m to 90m"; "" if the model gives none
+	Keyword  string  `json:"keyword"` // the word that introduces the number, such as "repair"; "" for a param
 	Declared bool    `json:"declared"`
-	Share    float64 `json:"share"` // those that matter have more
+	Share    float64 `json:"share"` // the page lists the largest first
 
-	declared model.Pos // of the statement that it stands in
+	declared model.Pos // of the statement that contains the number
 }
 
-// maxParams is how many of them are listed.
+// maxParams is the largest number of sliders.
 const maxParams = 60
 
 var (
@@ -35,10 +35,10 @@ var (
 		return regexp.MustCompile(`^\s*=\s*([\d.]+[a-z%]*(?:/\d*[a-z]+)?)\s*(?:\((.*)\))?\s*(?:#.*)?$`)
 	})
 	simple       = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\d.]+[a-z%]*(?:/\d*[a-z]+)?$`) })
-	unadjustable = []string{"require", "model", "mission", "scenario", "set", "use"} // is asked, not what is
+	unadjustable = []string{"require", "model", "mission", "scenario", "set", "use"} // statements without inputs
 )
 
-// params lists the numbers of a text, those of params first.
+// params lists the numbers in a model, starting with the values of `param` statements.
 func params(source *dsl.Source, text []byte) []Param {
 	lines := strings.Split(string(text), "\n")
 	declared, others := []Param{}, []Param{}
@@ -72,22 +72,45 @@ func params(source *dsl.Source, text []byte) []Param {
 				}
 				continue
 			}
-			word := ""
+			word := ""    // describes the next number
+			keyword := "" // introduces it
 			for _, at := range tokens().FindAllStringIndex(line, -1) {
 				switch token := line[at[0]:at[1]]; {
 				case strings.ContainsAny(token[:1], `#"[`):
 				case simple().MatchString(token):
-					add(&others, at[0], Param{Name: strings.TrimPrefix(d.Name+": "+word, ": "), Value: token})
+					name := word
+					if d.Name != "" {
+						name = d.Name + ": " + word
+					}
+					add(&others, at[0], Param{Name: name, Value: token, Keyword: keyword})
 				case token == "x":
 					word = "number of " + word
+					keyword = token
 				case token == "every":
 					word += " every"
 				default:
 					word = token
+					keyword = token
 				}
 			}
 		}
 	}
 	all := append(declared, others...)
 	return all[:min(len(all), maxParams)]
+}
+
+// rankParams gives each number the share of the downtime that its statement causes, so that the page can list the most
+// important numbers first. A `param` ranks above all others, because the user named it in order to change it.
+func rankParams(params []Param, file string, causes []model.Cost) {
+	for i := range params {
+		p := &params[i]
+		for _, c := range causes {
+			if c.Pos.File == file && (c.Pos.Line == p.Line || c.Pos.Line == p.declared.Line) {
+				p.Share += c.Share
+			}
+		}
+		if p.Declared {
+			p.Share++
+		}
+	}
 }

@@ -1,5 +1,5 @@
-// Package watch is the page on which a model is written and its answer seen, and the server
-// that lets it follow a file.
+// Package watch has the page on which a user edits a model and sees its results, and the server that keeps the page in
+// step with a file.
 package watch
 
 import (
@@ -15,8 +15,8 @@ import (
 //go:embed page examples
 var files embed.FS
 
-// A Block is something that the page adds to a model: a declaration, and a clause by which a
-// service needs it. Names that are taken get a number.
+// A Block is a snippet that a button adds to the model: a declaration, and the clause that makes a service depend on
+// it. The page appends a number to any of its Names that the model already uses.
 type Block struct {
 	Name     string   `json:"name"`
 	About    string   `json:"about"`
@@ -26,16 +26,50 @@ type Block struct {
 }
 
 var blocks = []Block{
-	{"Servers", "Two alike, of which one is enough", []string{"server", "servers"}, "component server { fails every 30d repair 30m }\npool servers { server x 2 }", "needs servers"},
-	{"Database", "One, without which nothing works", []string{"db"}, "component db \"Database\" { fails every 120d repair 1h }", "needs db"},
-	{"Database with replica", "Where the first fails the second takes over", []string{"pg", "database"},
-		"component pg { fails every 120d repair 1h }\nstandby database { pg x 2 detect 30s switch 1m }", "needs database"},
-	{"Load balancer", "Bought: known by what is promised of it", []string{"lb"}, "component lb \"Load balancer\" { availability 99.99% repair 10m }", "needs lb"},
-	{"Payment provider", "Somebody else's service", []string{"payment"}, "component payment \"Payment provider\" { availability 99.95% repair 1h }", "needs payment"},
-	{"Releases", "Some of them break something until they are taken back", []string{}, "", "deploys 2/w bad 5% detect 10m rollback 5m hits 25%"},
+	{
+		Name:     "Servers",
+		About:    "Two identical servers, of which one is enough",
+		Names:    []string{"server", "servers"},
+		Declares: "component server { fails every 30d repair 30m }\npool servers { server x 2 }",
+		Needs:    "needs servers",
+	},
+	{
+		Name:     "Database",
+		About:    "A single database as a hard dependency",
+		Names:    []string{"db"},
+		Declares: `component db "Database" { fails every 120d repair 1h }`,
+		Needs:    "needs db",
+	},
+	{
+		Name:     "Database with replica",
+		About:    "A primary that fails over to a standby replica",
+		Names:    []string{"pg", "database"},
+		Declares: "component pg { fails every 120d repair 1h }\nstandby database { pg x 2 detect 30s switch 1m }",
+		Needs:    "needs database",
+	},
+	{
+		Name:     "Load balancer",
+		About:    "A managed load balancer with a 99.99 % SLA",
+		Names:    []string{"lb"},
+		Declares: `component lb "Load balancer" { availability 99.99% repair 10m }`,
+		Needs:    "needs lb",
+	},
+	{
+		Name:     "Payment provider",
+		About:    "A third-party service with a 99.95 % SLA",
+		Names:    []string{"payment"},
+		Declares: `component payment "Payment provider" { availability 99.95% repair 1h }`,
+		Needs:    "needs payment",
+	},
+	{
+		Name:  "Deploys",
+		About: "Two deploys per week, of which 5 % fail some requests until they are rolled back",
+		Names: []string{},
+		Needs: "deploys 2/w bad 5% detect 10m rollback 5m hits 25%",
+	},
 }
 
-// Files returns those of the page by name, but for engine.js, which answers.
+// Files returns the files of the page by name. The caller adds engine.js, which evaluates models.
 func Files() map[string][]byte {
 	type example struct {
 		Name string `json:"name"`
@@ -44,7 +78,7 @@ func Files() map[string][]byte {
 	start := struct {
 		Examples []example         `json:"examples"`
 		Blocks   []Block           `json:"blocks"`
-		Words    map[string]string `json:"words"` // of the language, with what they mean
+		Words    map[string]string `json:"words"` // each keyword with its explanation
 	}{Blocks: blocks, Words: map[string]string{}}
 	for _, word := range syntax.Words() {
 		start.Words[word] = dsl.About(word)

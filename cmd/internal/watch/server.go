@@ -24,22 +24,20 @@ import (
 	"nines/cmd/internal/live"
 )
 
-// Limits of what the page may ask.
 const (
-	pollInterval  = 25 * time.Millisecond // the file is looked at
-	answerTimeout = 10 * time.Second      // an answer may take
-	maxText       = 4 << 20
+	pollInterval  = 25 * time.Millisecond // between checks of the file
+	answerTimeout = 10 * time.Second      // for one evaluation
+	maxText       = 4 << 20               // bytes in a model
 	tokenBytes    = 16
 )
 
 // A Server serves the page for one file on the loopback interface. A request needs the secret token in the address.
 // Requests with another Origin or Host are refused, so that other web pages cannot reach it through the browser.
 type Server struct {
-	File   string
-	Read   func() (text, others []byte, err error)            // the file as it is now, and those that it names
-	Write  func(text []byte) error                            // saves it
-	Answer func(ctx context.Context, text []byte) live.Answer // for a text in the place of the file
-	Plan   func(ctx context.Context, text []byte, target string) live.Plan
+	File    string
+	Read    func() (text, others []byte, err error) // returns the current file, and the files that it uses
+	Write   func(text []byte) error                 // saves the file
+	Request func(text []byte) live.Request          // prepares to evaluate text as if it were the file
 
 	token string
 	host  string
@@ -48,7 +46,7 @@ type Server struct {
 	saving sync.Mutex
 }
 
-// Serve answers on a free port of the loopback interface until ctx ends. Ready is told the address.
+// Serve listens on a free port of the loopback interface until ctx ends. It calls ready with the address of the page.
 func (s *Server) Serve(ctx context.Context, ready func(address string)) error {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -78,14 +76,16 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	token, name, _ := strings.Cut(strings.TrimPrefix(r.URL.Path, "/"), "/")
 	origin := r.Header.Get("Origin")
 	if r.Host != s.host || origin != "" && origin != "http://"+s.host || subtle.ConstantTimeCompare([]byte(token), []byte(s.token)) == 0 {
-		http.Error(w, "the address that nines watch has printed leads here, nothing else", http.StatusForbidden)
+		http.Error(w, "Access denied. Open the full address that nines watch printed in the terminal.", http.StatusForbidden)
 		return
 	}
 	switch r.Method + " " + name {
 	case "POST answer":
-		answer(w, r, func(ctx context.Context, text []byte) any { return s.Answer(ctx, text) })
+		evaluate(s, w, r, live.Of)
+	case "POST complete":
+		evaluate(s, w, r, live.Complete)
 	case "POST plan":
-		answer(w, r, func(ctx context.Context, text []byte) any { return s.Plan(ctx, text, r.URL.Query().Get("target")) })
+		evaluate(s, w, r, live.PlanOf)
 	case "POST save":
 		s.save(w, r)
 	case "GET events":
@@ -102,20 +102,22 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// answer works something out for the text of a request.
-func answer(w http.ResponseWriter, r *http.Request, of func(ctx context.Context, text []byte) any) {
+// evaluate responds with the result of calculate for the model in the body of r.
+func evaluate[T any](s *Server, w http.ResponseWriter, r *http.Request, calculate func(context.Context, live.Request) T) {
 	text, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxText))
 	if err != nil {
-		http.Error(w, "the model is too large for the page", http.StatusRequestEntityTooLarge)
+		http.Error(w, "The model is larger than 4 MB, which is the limit of this page.", http.StatusRequestEntityTooLarge)
 		return
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), answerTimeout)
 	defer cancel()
 	w.Header().Set("Content-Type", "application/json")
-	json.NewEncoder(w).Encode(of(ctx, text))
+	request := s.Request(text)
+	request.Service = r.URL.Query().Get("service")
+	json.NewEncoder(w).Encode(calculate(ctx, request))
 }
 
-// save writes the file, unless somebody else has changed it meanwhile.
+// save writes the file, unless it has changed on disk since the page read it.
 func (s *Server) save(w http.ResponseWriter, r *http.Request) {
 	var change struct{ Text, Before string }
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 3*maxText)).Decode(&change); err != nil {
@@ -126,7 +128,7 @@ func (s *Server) save(w http.ResponseWriter, r *http.Request) {
 	defer s.saving.Unlock()
 	now, _, err := s.Read()
 	if err == nil && string(now) != change.Before {
-		http.Error(w, filepath.Base(s.File)+" has changed meanwhile", http.StatusConflict)
+		http.Error(w, filepath.Base(s.File)+" has changed on disk.", http.StatusConflict)
 		return
 	}
 	if err := s.Write([]byte(change.Text)); err != nil {
@@ -145,7 +147,7 @@ func (s *Server) follow(w http.ResponseWriter, r *http.Request) {
 			Name   string      `json:"name"`
 			Text   string      `json:"text"`
 			Answer live.Answer `json:"answer"`
-		}{s.File, string(text), s.Answer(ctx, text)})
+		}{s.File, string(text), live.Of(ctx, s.Request(text))})
 		if err == nil {
 			fmt.Fprintf(w, "data: %s\n\n", data)
 			out.Flush()
@@ -159,8 +161,9 @@ func Follow(ctx context.Context, read func() (text, others []byte, err error), c
 	var last, beside []byte
 	for first := true; ctx.Err() == nil; {
 		if text, others, err := read(); err == nil && (first || !bytes.Equal(text, last) || !bytes.Equal(others, beside)) {
-			first, last, beside = false, text, others
-			changed(text) // this tells which files it names, so the first time it comes twice if there are any
+			first = false
+			last, beside = text, others
+			changed(text) // this discovers the files that the model uses, so a second call may follow at once
 		}
 		select {
 		case <-ctx.Done():
@@ -169,7 +172,7 @@ func Follow(ctx context.Context, read func() (text, others []byte, err error), c
 	}
 }
 
-// Browse opens an address in the browser of the user, if there is one.
+// Browse opens an address in the user's browser, if there is one.
 func Browse(address string) {
 	command := []string{"xdg-open"}
 	switch runtime.GOOS {

@@ -16,7 +16,7 @@ import (
 	"nines/dsl"
 )
 
-// What the page offers to begin with draws no warning.
+// The examples and snippets of the page load without warnings.
 func TestStart(t *testing.T) {
 	check := func(name string, text []byte) {
 		if sys, list := dsl.Load(name, text, dsl.Options{}); sys == nil || len(list) > 0 {
@@ -42,7 +42,7 @@ func TestStart(t *testing.T) {
 	}
 }
 
-// serve follows a model and gives its address.
+// serve starts a server for a model, and returns its address and the watched file.
 func serve(t testing.TB, text string) (address, file string) {
 	file = filepath.Join(t.TempDir(), "shop.nines")
 	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
@@ -53,7 +53,7 @@ func serve(t testing.TB, text string) (address, file string) {
 			text, err = os.ReadFile(file)
 			return text, nil, err
 		}, Write: func(text []byte) error { return os.WriteFile(file, text, 0o666) },
-		Answer: func(ctx context.Context, text []byte) live.Answer { return live.Of(ctx, file, text, nil) },
+		Request: func(text []byte) live.Request { return live.Request{File: file, Text: text} },
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ready, done := make(chan string, 1), make(chan error, 1)
@@ -85,7 +85,10 @@ func TestServer(t *testing.T) {
 		{"GET", address, "", "Host", "shop.example", 403, ""},
 		{"POST", address + "answer", shop, "Origin", "http://shop.example", 403, ""},
 		{"POST", address + "answer", shop, "Origin", "null", 403, ""},
-		{"POST", address + "answer", shop, "Origin", "http://" + strings.TrimSuffix(host, "/"), 200, "shop is down 1 h 16 m a year"},
+		{"POST", address + "answer", shop, "Origin", "http://" + strings.TrimSuffix(host, "/"), 200, "1 h 16 m per year"},
+		{"POST", address + "answer?service=db-only", shop + "service db-only { needs db }", "", "", 200, `"service":"db-only"`},
+		{"POST", address + "complete", shop, "", "", 200, "120 d on average (MTTF)"},
+		{"POST", address + "plan?service=shop", shop, "", "", 200, "Plan to reach 99.99 %"},
 		{"POST", address + "answer", strings.Repeat(" ", maxText+1), "", "", 413, ""},
 		{"POST", address + "save", `{"text": "new", "before": "else"}`, "", "", 409, "has changed"},
 		{"POST", address + "save", `{"text": "new", "before": "component db { fails every 120d repair 25m }\nservice shop { needs db }\n"}`, "", "", 200, ""},
@@ -114,7 +117,7 @@ func TestServer(t *testing.T) {
 	}
 }
 
-// BenchmarkSave is the time from a save of the web shop until the page has its new answer.
+// BenchmarkSave measures the time from a save of the web shop until the page has its new answer.
 func BenchmarkSave(b *testing.B) {
 	text, err := os.ReadFile("../../../examples/webshop.nines")
 	if err != nil {

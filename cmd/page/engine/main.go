@@ -1,7 +1,7 @@
 //go:build js && wasm
 
-// Command engine is nines as part of a web page: it adds the function `nines`, which takes the
-// text of a model and gives the JSON of its live.Answer, or with the name of a target that of its live.Plan.
+// Command engine evaluates models inside a web page. It defines the JavaScript function nines(kind, text, service),
+// which returns the result of live.Of, live.Complete or live.PlanOf as JSON.
 package main
 
 import (
@@ -17,13 +17,16 @@ import (
 
 func main() {
 	debug.SetGCPercent(400) // most models are small
-	alone := func(string, string) (dsl.File, error) { return dsl.File{}, errors.New("the page knows no other files") }
 	js.Global().Set("nines", js.FuncOf(func(_ js.Value, args []js.Value) any {
+		request := live.Request{File: "model", Text: []byte(args[1].String()), Service: args[2].String(), Open: noFiles}
 		var found any
-		if model := []byte(args[0].String()); len(args) > 1 {
-			found = live.PlanOf(context.Background(), "model", model, args[1].String(), alone)
-		} else {
-			found = live.Of(context.Background(), "model", model, alone)
+		switch args[0].String() {
+		case "plan":
+			found = live.PlanOf(context.Background(), request)
+		case "complete":
+			found = live.Complete(context.Background(), request)
+		default:
+			found = live.Of(context.Background(), request)
 		}
 		text, err := json.Marshal(found)
 		if err != nil {
@@ -32,4 +35,8 @@ func main() {
 		return string(text)
 	}))
 	select {}
+}
+
+func noFiles(string, string) (dsl.File, error) {
+	return dsl.File{}, errors.New("this page cannot read other files")
 }

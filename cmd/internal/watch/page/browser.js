@@ -1,8 +1,8 @@
-// The engine in the browser itself: WebAssembly in a worker, so that the page stays awake while it
-// works. `parts` has the engine and what Go needs to run in a browser.
+// The engine for the standalone page. It runs WebAssembly in workers, so that the page stays responsive.
+// `parts` has the compiled engine and Go's support script.
 "use strict"
 
-const patience = 20000 // ms that an answer may take
+const timeout = 20000 // for one evaluation, in milliseconds
 
 const engine = {
   async open() {
@@ -20,7 +20,7 @@ const engine = {
     return this.linked()
   },
 
-  // linked is the model in the address of the page, "" if there is none.
+  // linked returns the model in the address of the page, or "" if there is none.
   async linked() {
     try {
       const bytes = Uint8Array.from(atob(location.hash.slice(1).replace(/-/g, "+").replace(/_/g, "/")), c => c.charCodeAt(0))
@@ -30,34 +30,34 @@ const engine = {
     }
   },
 
-  // link is what stands after # in an address with this model.
+  // link encodes a model for the part of the address after #.
   async link(text) {
     const bytes = await new Response(new Blob([text]).stream().pipeThrough(new CompressionStream("deflate-raw"))).arrayBuffer()
     return btoa(Array.from(new Uint8Array(bytes), b => String.fromCharCode(b)).join("")).replace(/\+/g, "-").replace(/\//g, "_").replace(/=/g, "")
   },
 
-  // Plans have a worker of their own, so that no answer waits for one.
+  // Each kind of request has its own worker, so that a quick answer never waits for a slow one.
   workers: {},
-  answer(text) { return this.ask("answer", text) },
-  plan(text, target) { return this.ask("plan", text, target) },
 
-  async ask(what, ...about) {
-    const told = () => new Promise((done, fail) => {
-      this.workers[what].onmessage = event => done(event.data)
-      this.workers[what].onerror = event => fail(new Error(event.message))
+  // ask evaluates a model. kind is "answer", "complete" or "plan".
+  async ask(kind, text, service) {
+    const reply = () => new Promise((done, fail) => {
+      this.workers[kind].onmessage = event => done(event.data)
+      this.workers[kind].onerror = event => fail(new Error(event.message))
     })
-    if (!this.workers[what]) {
-      this.workers[what] = new Worker(this.script)
-      this.workers[what].postMessage(await this.module)
-      await told()
+    if (!this.workers[kind]) {
+      this.workers[kind] = new Worker(this.script)
+      this.workers[kind].postMessage(await this.module)
+      await reply()
     }
-    const stop = setTimeout(() => this.workers[what].onerror({ message: "it takes too long for a browser, ask `nines eval`" }), patience)
+    const message = "This model takes too long to evaluate in a browser. Run `nines eval` in a terminal."
+    const stop = setTimeout(() => this.workers[kind].onerror({ message }), timeout)
     try {
-      this.workers[what].postMessage(about)
-      return JSON.parse(await told())
+      this.workers[kind].postMessage([kind, text, service])
+      return JSON.parse(await reply())
     } catch (error) {
-      this.workers[what].terminate()
-      this.workers[what] = null
+      this.workers[kind].terminate()
+      this.workers[kind] = null
       throw error
     } finally {
       clearTimeout(stop)

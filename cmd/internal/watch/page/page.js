@@ -1,6 +1,5 @@
-// The page asks `engine` (engine.js: a server, or the engine itself in this browser) what a model
-// says, and shows the answer. `start` (start.js) has what one can begin with. Whatever comes from a
-// model becomes text, never HTML.
+// The page sends the model to `engine` (engine.js, which uses either a server or WebAssembly) and shows the results.
+// `start` (start.js) has the examples, snippets and keywords. Text from a model is always inserted as text, never as HTML.
 "use strict"
 
 const $ = id => document.getElementById(id)
@@ -13,20 +12,20 @@ function make(tag, properties, ...children) {
   return element
 }
 
-// said gives a text whose `words` of the language stand out.
-const said = text => text.split("`").map((part, i) => (i % 2 ? make("code", {}, part) : part))
+// withCode returns the nodes for a message, with the parts between backticks set as code.
+const withCode = message => message.split("`").map((part, i) => (i % 2 ? make("code", {}, part) : part))
 
-let answer = null // the last one
-let good = null // the last one of a text without mistakes
-let goodText = "" // that text
-let onDisk = null // the text of the file that is followed, null if there is none
-let chosen = "" // the system or service that is shown
+let answer = null // the latest answer
+let good = null // the latest answer for a model without errors
+let goodText = "" // the model that `good` is for
+let onDisk = null // the content of the watched file, or null on the standalone page
+let chosen = "" // the service that the user picked, or "" for the headline service
 
-// ---- asking
+// ---- Evaluating
 
 let asking = false, again = false
 
-// ask sends the text as it is now; what is typed meanwhile is asked afterwards.
+// ask evaluates the model in the editor. Edits made in the meantime are evaluated afterwards.
 async function ask() {
   remember()
   paint()
@@ -38,129 +37,192 @@ async function ask() {
   again = false
   const asked = text.value
   try {
-    const found = await engine.answer(asked).catch(error =>
-      ({ diagnostics: [{ severity: "error", text: "no answer: " + error.message, help: "", line: 0 }], targets: [], requirements: [], params: answer?.params ?? [] }))
+    const found = await engine.ask("answer", asked, chosen).catch(failure)
     if (asked === text.value) show(found)
-  } finally { // also where it cannot be shown
+  } finally { // keep going even if show throws
     asking = false
     if (again) ask()
   }
 }
 
-// ---- showing
+// failure returns an answer that reports an error of the engine.
+function failure(error) {
+  return { diagnostics: [{ severity: "error", text: error.message }], summary: null, params: answer?.params ?? [] }
+}
+
+// whenIdle returns a function that sends a slow request about the shown model once the user has paused, so that typing
+// and dragging never wait for it. One request runs at a time. done gets the result, or null if the request failed.
+function whenIdle(kind, done) {
+  let wanted = null, busy = false, timer = 0
+  async function send() {
+    if (busy || wanted !== good) return
+    busy = true
+    const asked = wanted
+    const found = await engine.ask(kind, goodText, asked.summary.service).catch(() => null)
+    busy = false
+    if (asked === good) done(found)
+    else if (!timer) send()
+  }
+  return () => {
+    wanted = good
+    clearTimeout(timer)
+    timer = setTimeout(() => {
+      timer = 0
+      send()
+    }, 300)
+  }
+}
+
+const completeLater = whenIdle("complete", found => {
+  if (found?.summary) return showSummary(found.summary)
+  const lines = good.summary.lines.map(line => (line.pending ? { ...line, text: "not calculated (run nines eval)" } : line))
+  showSummary({ ...good.summary, lines })
+})
+
+const planLater = whenIdle("plan", found => showPlan(found, goodText))
+
+// ---- Results
 
 function show(found) {
   answer = found
-  const mistake = found.diagnostics.find(d => d.severity === "error")
-  if (found.targets.length) [good, goodText] = [found, text.value]
-  else if (!mistake) good = null // there is nothing to answer for
+  const error = found.diagnostics.find(d => d.severity === "error")
+  if (found.summary) {
+    good = found
+    goodText = text.value
+  } else if (!error || !text.value.trim()) {
+    good = null // the model has no services
+  }
   const old = good !== null && good !== found
   main.classList.toggle("old", old)
   main.classList.toggle("none", !good)
   $("stale").hidden = !old
-  if (old) $("stale").textContent = "This is the answer from before the mistake" + (mistake.line ? " in line " + mistake.line : "") + "."
+  if (old) $("stale").textContent = `These results are from before the error${error.line ? " on line " + error.line : ""}.`
   paint()
   showProblems()
   showParams()
-  if (good) {
-    showTarget()
-    showGraph(good.graph)
-  } else {
-    $("headline").textContent = text.value.trim() ? "No answer yet" : "What do you want to run?"
-    $("details").textContent = text.value.trim() ? "" : "Start from an example, or add what you have, one by one."
-  }
+  if (!good) showEmpty(error)
+  else if (!old) showResults()
+}
+
+// showEmpty says what to do next when there are no results.
+function showEmpty(error) {
+  let [headline, hint] = ["No results yet", "Add a service to the model."]
+  if (!text.value.trim()) [headline, hint] = ["The model is empty", "Load an example, or use the Add buttons to build a model."]
+  else if (error) hint = "See the error below the model."
+  $("headline").textContent = headline
+  $("legend").textContent = hint
+  $("caveat").textContent = ""
+  $("lines").replaceChildren()
+  $("pick").hidden = true
+  document.title = "nines"
 }
 
 function showProblems() {
-  const problems = text.value.trim() ? answer.diagnostics.filter(d => d.severity !== "note") : [] // who has not begun has done nothing wrong
-  $("problems").replaceChildren(...problems.slice(0, 20).map(d => {
-    const item = make("li", { className: d.severity })
-    if (d.line) item.append(make("button", { type: "button", onclick: () => goTo(d) }, "line " + d.line), ": ")
-    item.append(...said(d.text))
-    if (d.help) item.append(make("div", { className: "muted" }, ...said(d.help)))
-    if (d.edit) item.append(make("button", { type: "button", className: "fix", onclick: () => mend(d.edit) }, d.edit.text.trim() ? `Change to ${brief(d.edit.text)}` : "Take it out"))
-    return item
-  }))
+  const problems = text.value.trim() ? answer.diagnostics : [] // an empty model is not a mistake
+  $("problems").replaceChildren(...problems.slice(0, 20).map(d => diagnostic("li", d)))
 }
 
-function showTarget() {
-  const target = good.targets.find(t => t.name === chosen) ?? good.targets[0]
-  $("pick").hidden = good.targets.length < 2
-  $("target").replaceChildren(...good.targets.map(t => make("option", { value: t.name, selected: t === target }, t.title ? `${t.name}: ${t.title}` : t.name)))
-  $("headline").textContent = target.headline
-  $("details").replaceChildren(...target.details.map(d => make("span", {}, d)))
-  document.title = target.headline
-
-  $("promise").onclick = () => promise(target.name)
-
-  const most = Math.max(...target.causes.map(c => c.share))
-  $("causes").parentElement.hidden = !target.causes.length
-  $("causes").replaceChildren(...target.causes.map(c => {
-    const bar = make("i", { ariaHidden: "true" })
-    bar.style.width = `${(100 * c.share) / most}%`
-    return make("li", { title: (100 * c.share).toFixed(1) + " %" }, make("span", {}, c.name), bar, make("span", {}, c.text))
-  }))
-  $("changes").parentElement.hidden = !target.changes.length
-  $("changes").replaceChildren(...target.changes.map(c => offer(c, goodText, `saves ${c.less}`)))
-  planLater(target.name)
-  $("requirements").parentElement.hidden = !good.requirements.length
-  $("requirements").replaceChildren(...good.requirements.map(r => {
-    const [mark, verdict] = { pass: ["✓", "holds"], fail: ["✗", "does not hold"], undecided: ["?", "undecided"] }[r.status]
-    return make("li", { className: r.status }, make("b", { ariaHidden: "true" }, mark), make("span", {}, make("code", {}, r.text.replace(/^require /, "")), " ", make("em", {}, `${verdict}: ${r.is}`)))
-  }))
-}
-
-// offer shows a change to a text, with a button that makes it.
-function offer(change, of, worth) {
-  const item = make("li", {}, make("span", {}, change.text, make("small", {}, worth)))
-  if (change.edits.length) item.append(make("button", { type: "button", ariaLabel: "Apply: " + change.text, onclick: () => apply(change.edits, of) }, "Apply"))
+// diagnostic returns an element for an error, a warning or a note.
+function diagnostic(tag, d) {
+  const item = make(tag, { className: d.severity })
+  if (d.code) item.append(make("b", {}, d.code), " ")
+  if (d.line) item.append(make("button", { type: "button", onclick: () => goTo(d) }, "line " + d.line), ": ")
+  item.append(...withCode(d.text))
+  if (d.help) item.append(make("div", { className: "muted" }, ...withCode(d.help)))
+  if (d.edit) {
+    const source = text.value
+    const label = d.edit.text.trim() ? `Change to ${brief(d.edit.text)}` : "Remove it"
+    item.append(make("button", { type: "button", className: "fix", onclick: () => apply([d.edit], source) }, label))
+  }
   return item
 }
 
-// ---- the way to what is required, or to the next nine
-
-let wanted = null, planning = false, pause = 0
-
-// planLater asks for a plan when the text has been left alone for a moment.
-function planLater(target) {
-  if (wanted?.text === goodText && wanted.target === target) return
-  wanted = { text: goodText, target }
-  $("way").inert = true
-  clearTimeout(pause)
-  pause = setTimeout(plan, 300)
+// fill replaces the items of a list, and hides the section around it if there are none.
+function fill(id, items) {
+  $(id).parentElement.hidden = !items.length
+  $(id).replaceChildren(...items)
 }
 
-async function plan() {
-  if (planning) return
-  planning = true
-  const asked = wanted
-  const found = await engine.plan(asked.text, asked.target).catch(() => ({ title: "", steps: [] }))
-  planning = false
-  if (asked !== wanted) return plan()
-  showPlan(found, asked.text)
+function showResults() {
+  const shown = good.summary.service
+  $("pick").hidden = good.services.length < 2
+  $("service").replaceChildren(...good.services.map(s => make("option", { value: s.name, selected: s.name === shown }, s.label)))
+  showSummary(good.summary)
+  if (good.summary.pending) completeLater()
+
+  $("verdicts").textContent = "Requirements: " + good.verdicts
+  fill("requirements", good.requirements.map(r => {
+    const [mark, verdict] = { pass: ["✓", "met"], fail: ["✗", "missed"], undecided: ["?", "undecided"] }[r.status]
+    const words = make("span", {}, make("code", {}, r.text), " ", make("em", {}, ...withCode(r.outcome)))
+    return make("li", { className: r.status }, make("b", { role: "img", ariaLabel: verdict, title: verdict }, mark), words)
+  }))
+  fill("fixes", good.fixes.map(fix => offer(fix, goodText)))
+  $("plan").inert = true
+  planLater()
+  showGraph(good.graph)
 }
 
-// showPlan lists the steps, each with a bar from the downtime that was left before it to what is left after.
-function showPlan(found, of) {
-  $("way").hidden = !found.title
-  $("way").inert = false
-  if (!found.title) return
-  $("goal").textContent = found.title
-  $("says").textContent = found.says
-  $("marks").textContent = "The line is what is allowed." + (found.steps.some(s => s.needed) ? " ● No way around it." : "")
-  $("steps").replaceChildren(...found.steps.map((step, i) => {
-    const item = offer({ ...step, text: (step.needed ? "● " : "") + step.text }, of, [`saves ${step.less}`, step.price].filter(Boolean).join(" · "))
+const maxNotes = 3 // the others are collapsed
+
+function showSummary(summary) {
+  document.title = summary.headline
+  $("headline").textContent = summary.headline
+  $("caveat").textContent = summary.caveat
+  $("legend").textContent = summary.legend
+  $("lines").replaceChildren(...summary.lines.flatMap(line => {
+    const definitions = (line.definitions ?? []).map(definition => make("small", {}, definition))
+    return [make("dt", {}, line.label), make("dd", {}, line.text, ...definitions)]
+  }))
+
+  const largest = Math.max(...summary.causes.map(c => c.share))
+  fill("causes", summary.causes.map(c => {
     const bar = make("i", { ariaHidden: "true" })
-    for (const [name, share] of Object.entries({ from: step.leaves, to: i ? found.steps[i - 1].leaves : 1, goal: found.allowed }))
+    bar.style.width = `${(100 * c.share) / largest}%`
+    return make("li", {}, make("span", {}, c.name), bar, make("span", {}, c.downtime), make("span", { className: "muted" }, c.percent))
+  }))
+
+  const notes = summary.notes.map(note => diagnostic("div", note))
+  fill("notes", collapsed(notes, maxNotes, "note"))
+}
+
+// collapsed returns the first items, followed by the rest under a heading such as "2 more notes".
+function collapsed(items, limit, noun) {
+  const more = items.length - limit
+  if (more <= 0) return items
+  const heading = make("summary", {}, `${more} more ${noun}${more > 1 ? "s" : ""}`)
+  return [...items.slice(0, limit), make("details", {}, heading, ...items.slice(limit))]
+}
+
+// offer returns the list item for a fix or a step of the plan, with a button that applies it to the model `source`.
+function offer(fix, source) {
+  const facts = [`saves ${fix.saves} per year`, fix.assumes && "assumes " + fix.assumes, fix.price]
+  const item = make("li", {}, make("span", {}, (fix.required ? "* " : "") + fix.text, make("small", {}, facts.filter(Boolean).join(" · "))))
+  if (fix.edits.length) item.append(make("button", { type: "button", ariaLabel: "Apply: " + fix.text, onclick: () => apply(fix.edits, source) }, "Apply"))
+  return item
+}
+
+// showPlan lists the steps of a plan. The bar of a step runs from the downtime after it to the downtime before it.
+function showPlan(plan, source) {
+  $("plan").hidden = !plan?.title
+  $("plan").inert = false
+  if (!plan?.title) return
+  $("goal").textContent = plan.title
+  $("outcome").replaceChildren(...withCode(plan.outcome))
+  $("marks").textContent = "Each bar is the downtime that a change removes. The red line is the error budget."
+  if (plan.steps.some(s => s.required)) $("marks").append(make("br"), "* Required: without it, no mix of the other changes tried reaches the goal.")
+  $("steps").replaceChildren(...plan.steps.map((step, i) => {
+    const item = offer(step, source)
+    const bar = make("i", { ariaHidden: "true" })
+    for (const [name, share] of Object.entries({ from: step.leaves, to: i ? plan.steps[i - 1].leaves : 1, goal: plan.allowed }))
       bar.style.setProperty("--" + name, 100 * share + "%")
     item.firstChild.after(bar)
     return item
   }))
-  $("all").hidden = found.steps.length < 2 || !found.edits.length
-  $("all").onclick = () => apply(found.edits, of)
+  $("all").hidden = plan.steps.length < 2 || !plan.edits.length
+  $("all").onclick = () => apply(plan.edits, source)
 }
 
-// showGraph draws the boxes and ways that are laid out already.
+// showGraph draws the dependency diagram, which the engine has laid out.
 function showGraph(graph) {
   $("graph").parentElement.hidden = !graph || graph.nodes.length < 2
   if (!graph) return
@@ -170,7 +232,7 @@ function showGraph(graph) {
     element.append(...children)
     return element
   }
-  const all = draw("svg", { viewBox: `-2 -2 ${graph.width + 4} ${graph.height + 4}`, role: "img", "aria-label": "What needs what" })
+  const all = draw("svg", { viewBox: `-2 -2 ${graph.width + 4} ${graph.height + 4}`, role: "img", "aria-label": "Dependency diagram" })
   all.style.width = graph.width + "px"
   all.style.minWidth = `min(${graph.width}px, ${Math.max(0.6 * graph.width, 300)}px)`
   for (const edge of graph.edges ?? []) {
@@ -188,24 +250,25 @@ function showGraph(graph) {
     const middle = node.x + node.width / 2
     all.append(box, draw("text", { x: middle, y: node.y + 19, class: "name" }, node.name), ...node.lines.map((line, i) => draw("text", { x: middle, y: node.y + 35 + 14.2 * i }, line)))
   }
-  const place = graph.width > 650 ? main : document.querySelector(".side") // a wide one stands below both
+  const place = graph.width > 650 ? main : document.querySelector(".side") // a wide diagram goes below both columns
   if ($("needs").parentElement !== place) place.append($("needs"))
   const first = !$("graph").firstChild
   $("graph").replaceChildren(all)
   if (first) $("graph").scrollLeft = ($("graph").scrollWidth - $("graph").clientWidth) / 2
-  $("heat").textContent = `The darker, the more of the downtime of ${graph.of} comes from it.` + (graph.nodes.some(n => n.single) ? " A red edge: requests fail as soon as this one does." : "")
+  $("heat").textContent = `The more orange a box, the more downtime it causes for ${graph.of}.`
+  if (graph.nodes.some(n => n.single)) $("heat").append(" A red border marks a single point of failure.")
 }
 
-// ---- the text
+// ---- The editor
 
 const tokens = /(#.*)|("(?:[^"\\]|\\.)*"?)|(\d[\d.]*(?:e-?\d+)?[a-z%]*(?:\/\d*[a-z]+)?)|([\p{L}_][\p{L}\p{N}_-]*)/gu
 
-// paint colours the text, with what is wrong underlined and said at the end of its line.
+// paint highlights the syntax. It underlines each error and repeats its message at the end of the line.
 function paint() {
   const lines = text.value.split("\n")
   const wrong = new Map()
   for (const d of answer?.diagnostics ?? []) if (d.severity === "error" && d.line && !wrong.has(d.line)) wrong.set(d.line, d)
-  const colours = document.createDocumentFragment(), numbers = document.createDocumentFragment()
+  const colors = document.createDocumentFragment(), numbers = document.createDocumentFragment()
   lines.forEach((line, i) => {
     const at = wrong.get(i + 1)
     let from = -1, to = -1
@@ -215,7 +278,7 @@ function paint() {
     }
     const put = (className, start, end) => {
       for (const [a, b, bad] of [[start, Math.min(end, from), false], [Math.max(start, from), Math.min(end, to), true], [Math.max(start, to), end, false]])
-        if (a < b) colours.append(make("span", { className: className + (bad ? " error" : "") }, line.slice(a, b)))
+        if (a < b) colors.append(make("span", { className: className + (bad ? " error" : "") }, line.slice(a, b)))
     }
     let last = 0
     for (const m of line.matchAll(tokens)) {
@@ -224,11 +287,11 @@ function paint() {
       put(m[1] ? "comment" : m[2] ? "string" : m[3] ? "number" : Object.hasOwn(start.words, m[0]) ? "word" : "", m.index, last)
     }
     put("", last, line.length)
-    if (at) colours.append(make("span", { className: "said" }, "  ← " + at.text))
-    colours.append("\n")
+    if (at) colors.append(make("span", { className: "message" }, "  ← " + at.text))
+    colors.append("\n")
     numbers.append(make("span", { className: at ? "error" : "" }, String(i + 1)), "\n")
   })
-  $("colours").replaceChildren(colours)
+  $("colors").replaceChildren(colors)
   $("numbers").replaceChildren(numbers)
   text.style.height = "auto"
   text.style.height = text.scrollHeight + 2 + "px"
@@ -236,23 +299,23 @@ function paint() {
   scrolled()
 }
 
-// explain tells what the word at the cursor means.
+// explain shows the meaning of the keyword at the cursor.
 function explain() {
   if (document.activeElement !== text) return
   const at = text.selectionStart, from = /[\p{L}\d]*$/u.exec(text.value.slice(0, at)).index
   const [word] = /^[\p{L}\d]*/u.exec(text.value.slice(from))
-  if (Object.hasOwn(start.words, word)) $("meaning").replaceChildren(...said(start.words[word]))
+  if (Object.hasOwn(start.words, word)) $("meaning").replaceChildren(...withCode(start.words[word]))
 }
 
 function scrolled() {
-  $("colours").scrollTop = $("numbers").scrollTop = text.scrollTop
-  $("colours").scrollLeft = text.scrollLeft
+  $("colors").scrollTop = $("numbers").scrollTop = text.scrollTop
+  $("colors").scrollLeft = text.scrollLeft
 }
 
-// offset turns a column, in characters from 1, into an index of a line.
+// offset converts a column, which counts characters from 1, to an index into the line.
 const offset = (line, column) => [...line].slice(0, column - 1).join("").length
 
-// index of a place in the whole text.
+// index converts a line and a column to an index into the model.
 function index(line, column) {
   const lines = text.value.split("\n")
   return lines.slice(0, line - 1).reduce((n, l) => n + l.length + 1, 0) + offset(lines[line - 1] ?? "", column)
@@ -264,18 +327,13 @@ function goTo(place) {
   text.scrollTop = (place.line - 3) * parseFloat(getComputedStyle(text).lineHeight)
 }
 
-// mend puts in what is meant.
-function mend(edit) {
-  replace(index(edit.line, edit.column), index(edit.end_line, edit.end_column), edit.text)
-}
-
-// apply makes some edits as one that can be undone, if the text is still that which they are of.
-function apply(edits, of) {
-  if (text.value !== of) return
+// apply makes several edits as one undo step. It does nothing if the model is no longer `source`, which they refer to.
+function apply(edits, source) {
+  if (text.value !== source) return
   const list = edits.map(e => ({ from: index(e.line, e.column), to: index(e.end_line, e.end_column), text: e.text })).sort((a, b) => a.from - b.from || a.to - b.to)
   let by = "", done = list[0].from
   for (const e of list) {
-    by += of.slice(done, e.from) + e.text
+    by += source.slice(done, e.from) + e.text
     done = e.to
   }
   replace(list[0].from, done, by)
@@ -291,14 +349,14 @@ function put(value) {
   ask()
 }
 
-// ---- numbers to drag
+// ---- Sliders
 
-// steps are round numbers around one that is written in the text, from a tenth of it to ten times.
-// Of what is nearly 100 % it is the rest that changes so.
+// steps returns the positions of a slider: round numbers from a tenth of value to ten times value. For a percentage
+// above 50, it is the distance to 100 % that varies in this way.
 function steps(value) {
   const [, digits, unit] = /^([\d.]+)(.*)$/.exec(value)
   const x = Number(digits), nearlyAll = unit === "%" && x > 50, whole = unit === ""
-  if (!(x < 1e15)) return [value] // nobody drags that
+  if (!(x < 1e15)) return [value] // too large for a slider
   const middle = nearlyAll ? Number((100 - x).toPrecision(12)) : x
   if (whole && Number.isInteger(x) && x <= 1000) return Array.from({ length: Math.max(10, 2 * x) }, (_, i) => String(i + 1))
   const round = [1, 1.2, 1.5, 2, 2.5, 3, 4, 5, 6, 8]
@@ -312,10 +370,10 @@ function steps(value) {
   return list.map(s => (nearlyAll ? Number((100 - s).toPrecision(12)) : s) + unit)
 }
 
-let sliders = "" // what they stand for
+let sliders = "" // identifies the current set of sliders
 function showParams() {
   const names = JSON.stringify(answer.params.map(p => [p.name, p.range]))
-  if (names === sliders) return // they keep their steps while one is dragged
+  if (names === sliders) return // keep the sliders and their steps during a drag
   sliders = names
   const order = [...answer.params.keys()].sort((a, b) => answer.params[b].share - answer.params[a].share || a - b)
   const list = order.map(i => {
@@ -325,27 +383,24 @@ function showParams() {
     const input = make("input", { type: "range", min: 0, max: all.length - 1, value: all.indexOf(p.value), ariaLabel: p.name, ariaValueText: p.value })
     input.oninput = () => {
       const now = place(i), value = all[input.value]
-      if (now.from === now.to) return // it has gone
+      if (now.from === now.to) return // the number is no longer there
       shown.textContent = input.ariaValueText = value
       put(text.value.slice(0, now.from) + value + text.value.slice(now.to))
     }
-    const [word] = /[a-z]*$/.exec(p.name.replace(/ every$/, ""))
-    const meaning = !p.declared && Object.hasOwn(start.words, word) ? start.words[word].replaceAll("`", "") : ""
+    const meaning = Object.hasOwn(start.words, p.keyword) ? start.words[p.keyword].replaceAll("`", "") : ""
     return make("label", { title: meaning }, make("span", {}, p.name, make("small", {}, p.range)), input, shown)
   })
-  $("params").parentElement.hidden = !list.length
-  $("params").replaceChildren(...list.slice(0, 8))
-  if (list.length > 8) $("params").append(make("details", {}, make("summary", {}, list.length > 9 ? `${list.length - 8} more numbers` : "1 more number"), ...list.slice(8)))
+  fill("params", collapsed(list, 8, "slider"))
 }
 
-// place finds number i of the text again, which may have changed since the last answer.
+// place finds the number of slider i in the model. Its length may have changed since the last answer.
 function place(i) {
   const p = answer.params[i], from = index(p.line, p.column)
   const [now] = /^(?:[\d.]+[a-z%]*(?:\/\d*[a-z]+)?)?/.exec(text.value.slice(from))
   return { from, to: from + now.length }
 }
 
-// ---- what to begin with
+// ---- Examples and snippets
 
 for (const [i, example] of start.examples.entries()) $("examples").append(make("option", { value: i }, example.name))
 $("examples").onchange = event => {
@@ -357,9 +412,9 @@ $("examples").onchange = event => {
   replace(0, text.value.length, example.text)
 }
 
-for (const block of start.blocks) $("promise").before(make("button", { type: "button", title: block.about, onclick: () => add(block) }, block.name))
+for (const block of start.blocks) $("slo").before(make("button", { type: "button", title: block.about, onclick: () => add(block) }, block.name))
 
-// replace changes the text as if somebody typed it, so that it can be undone.
+// replace edits the model as if the user had typed, so that the edit can be undone.
 function replace(from, to, by) {
   text.focus()
   text.setSelectionRange(from, to)
@@ -367,7 +422,7 @@ function replace(from, to, by) {
   ask()
 }
 
-// add declares a building block and lets the service that is shown need it.
+// add declares a snippet and makes the shown service depend on it.
 function add(block) {
   let declares = block.declares, needs = block.needs
   for (const name of block.names) {
@@ -378,7 +433,7 @@ function add(block) {
     needs = needs.replace(all, free)
   }
   const services = [...text.value.matchAll(/^[ \t]*service\s+([^\s{"]+)[^{#\n]*\{/gm)]
-  const service = services.find(s => s[1] === ($("target").value || chosen)) ?? services.at(-1)
+  const service = services.find(s => s[1] === good?.summary.service) ?? services.at(-1)
   if (declares) declares += "\n"
   if (!service) {
     const before = text.value.trimEnd()
@@ -393,7 +448,7 @@ function add(block) {
   }
   const body = text.value.slice(service.index, end).trimEnd()
   const [clause] = needs.split(" ")
-  if (!declares && body.includes(clause)) { // once is enough
+  if (!declares && body.includes(clause)) { // the service already has this clause
     text.focus()
     const at = service.index + body.indexOf(clause)
     return text.setSelectionRange(at, at + clause.length)
@@ -401,18 +456,21 @@ function add(block) {
   replace(service.index, end, `${declares && declares + "\n"}${body}\n  ${needs}\n`)
 }
 
-// promise requires an availability of a target, with the number ready to be typed over.
-function promise(target) {
-  const all = text.value.trimEnd(), line = `require ${target}.availability >= `, at = all.indexOf(line)
+// addSLO adds an availability requirement for a service, and selects the number so that the user can type over it.
+function addSLO(service) {
+  const all = text.value.trimEnd(), line = `require ${service}.availability >= `, at = all.indexOf(line)
   if (at < 0) replace(0, text.value.length, `${all}\n\n${line}99.9%\n`)
   const from = (at < 0 ? all.length + 2 : at) + line.length
   text.setSelectionRange(from, from + /^[\d.]*%?/.exec(text.value.slice(from))[0].length)
   text.focus()
 }
 
-// ---- the file, or the address
+// ---- The watched file, or the link of the standalone page
 
+let fileName = ""
 let remembering = 0
+
+// remember updates the Save button or, on the standalone page, stores the model in the address.
 function remember() {
   if (onDisk !== null) {
     $("save").disabled = text.value === onDisk
@@ -428,18 +486,20 @@ async function save() {
   try {
     await engine.save(saved, onDisk)
     onDisk = saved
+    $("file").textContent = fileName
     remember()
   } catch (error) {
-    $("file").textContent = "not saved: " + error.message
+    $("file").textContent = "Not saved: " + error.message
   }
 }
 
-// follow takes what the file says now; what was typed and not saved is not thrown away.
+// follow shows the new content of the file. If the user has unsaved edits, it asks which version to keep.
 function follow(file) {
   const untouched = onDisk === null || text.value === onDisk || text.value === file.text
-  if (!untouched && file.text === onDisk) return // it is what was saved
+  if (!untouched && file.text === onDisk) return // this is the page's own save
   onDisk = file.text
-  $("file").textContent = file.name
+  fileName = file.name
+  $("file").textContent = fileName
   $("save").hidden = false
   $("changed").hidden = untouched
   if (untouched) {
@@ -447,7 +507,8 @@ function follow(file) {
     const first = file.text.split("\n").findIndex(line => line && !line.startsWith("#"))
     if (!answer) requestAnimationFrame(() => (text.scrollTop = (first - 3) * parseFloat(getComputedStyle(text).lineHeight)))
     remember()
-    show(file.answer)
+    if (chosen) ask() // the answer that came with the file is about the headline service
+    else show(file.answer)
   }
 }
 
@@ -459,12 +520,16 @@ $("link").onclick = async () => {
   try {
     await navigator.clipboard.writeText(location.href)
     $("link").textContent = "Copied"
-  } catch { // a browser may forbid it
-    $("link").textContent = "It is the address above"
+  } catch { // the browser may deny access to the clipboard
+    $("link").textContent = "Copy it from the address bar"
   }
   setTimeout(() => ($("link").textContent = "Copy link"), 1500)
 }
-$("target").onchange = event => { chosen = event.target.value; showTarget() }
+$("slo").onclick = () => addSLO(good.summary.service)
+$("service").onchange = event => {
+  chosen = event.target.value
+  ask()
+}
 text.oninput = ask
 text.onscroll = scrolled
 document.addEventListener("selectionchange", explain)
@@ -476,9 +541,9 @@ addEventListener("keydown", event => {
 })
 
 engine.open(follow).then(opened => {
-  if (opened === undefined) return // a file, which comes to follow
+  if (opened === undefined) return // the server sends the file to follow
   $("link").hidden = false
-  $("file").textContent = "How long is your system down, and why?"
+  $("file").textContent = "Predict the availability of your system. The model stays in your browser."
   text.value = opened || start.examples[0].text
   ask()
   addEventListener("hashchange", async () => put((await engine.linked()) || text.value))

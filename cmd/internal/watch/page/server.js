@@ -1,23 +1,27 @@
-// The engine behind the page of `nines watch`: a server on this machine.
+// The engine for `nines watch`, which sends models to the server on this machine.
 "use strict"
 
 const engine = {
-  // open calls follow with the file, now and whenever it has changed.
+  // open calls follow with the file, now and whenever it changes.
   async open(follow) {
     const events = new EventSource("events")
     events.onmessage = event => follow(JSON.parse(event.data))
-    events.onerror = () => (document.getElementById("file").textContent = "nines watch has ended")
+    events.onerror = () => (document.getElementById("file").textContent = "Disconnected: nines watch has stopped.")
   },
-  answer(text) { return this.ask("answer", text) },
-  plan(text, target) { return this.ask("plan?target=" + encodeURIComponent(target), text) },
-  async ask(what, text) {
-    const response = await fetch(what, { method: "POST", body: text })
-    if (!response.ok) throw new Error(await response.text())
+  // ask evaluates a model. kind is "answer", "complete" or "plan".
+  async ask(kind, text, service) {
+    const response = await this.post(`${kind}?service=${encodeURIComponent(service)}`, text)
     return response.json()
   },
-  // save writes the file, if it still says what it did.
+  // save writes the file, unless it no longer has the content `before`.
   async save(text, before) {
-    const response = await fetch("save", { method: "POST", body: JSON.stringify({ text, before }) })
+    await this.post("save", JSON.stringify({ text, before }))
+  },
+  async post(address, body) {
+    const response = await fetch(address, { method: "POST", body }).catch(() => {
+      throw new Error("The page cannot reach nines watch, which may have stopped.")
+    })
     if (!response.ok) throw new Error(await response.text())
+    return response
   },
 }

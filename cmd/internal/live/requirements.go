@@ -1,0 +1,162 @@
+package live
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
+	"nines/model"
+	"nines/model/analytic"
+)
+
+// A Requirement is a requirement of the model with its verdict.
+type Requirement struct {
+	Place
+	Text    string       `json:"text"` // "shop.availability >= 99.9%"
+	Status  model.Status `json:"status"`
+	Outcome string       `json:"outcome"` // "uses 53 % of the error budget"
+}
+
+// requirements decides all requirements of the model without simulating, and counts the verdicts in words.
+func (e *evaluation) requirements(ctx context.Context) (list []Requirement, count string) {
+	list = []Requirement{}
+	var verdicts []model.Verdict
+	for i := range e.sys.Requirements {
+		q := &e.sys.Requirements[i]
+		v := e.decide(ctx, q)
+		verdicts = append(verdicts, v)
+		list = append(list, Requirement{
+			Place:   place(e.File, q.Pos),
+			Text:    strings.TrimPrefix(q.Text, "require "),
+			Status:  v.Status,
+			Outcome: e.outcome(q, v),
+		})
+	}
+	return list, countVerdicts(verdicts)
+}
+
+// decide returns the verdict on a requirement. It runs the solver again only if the results do not cover it.
+func (e *evaluation) decide(ctx context.Context, q *model.Requirement) model.Verdict {
+	if q.Survives != nil {
+		v, err := analytic.Survives(ctx, e.sys, q, e.options)
+		if err != nil {
+			return model.Verdict{Status: model.Undecided, Reason: err.Error()}
+		}
+		return v
+	}
+	name := e.sys.Targets[q.Target].Name
+	if r := e.resultOf(name); r != nil && q.At == 0 {
+		if v := q.Judge(withWideIntervals(*r)); v.Value != nil {
+			return v
+		}
+	}
+	options := e.options
+	options.At = q.At
+	options.Targets = []string{name}
+	options.Measures = []model.Measure{q.Measure}
+	options.LongRun = false
+	options.Budget = false
+	results, _, err := analytic.Evaluate(ctx, e.sys, options)
+	if err != nil {
+		return model.Verdict{Status: model.Undecided, Reason: err.Error(), Open: true}
+	}
+	return q.Judge(&results[0])
+}
+
+// withWideIntervals returns a copy of r whose simulated values decide a requirement only if its threshold is three
+// half-widths away, as in `nines eval`.
+func withWideIntervals(r model.Result) *model.Result {
+	r.Values = slices.Clone(r.Values)
+	for i := range r.Values {
+		if r.Values[i].Method == model.Simulated {
+			r.Values[i].Estimated = true
+		}
+	}
+	return &r
+}
+
+// outcome says in a few words how a requirement came out. It records the values that it mentions.
+func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
+	switch {
+	case v.Status == model.Undecided && v.Open:
+		return "needs simulation (run `nines check`)"
+	case v.Status == model.Undecided:
+		return "undecided: " + v.Reason
+	case q.Survives != nil:
+		return survival(v)
+	case v.Value == nil || !quantity.Finite(v.Value.Value):
+		return "never goes down"
+	}
+	target := e.sys.Targets[q.Target]
+	value := *v.Value
+	value.Estimated = value.Estimated && value.Method != model.Simulated // undo withWideIntervals
+	e.values = append(e.values, summary.Shown{Service: target.Name, Value: value})
+	switch budget := e.errorBudget(q); {
+	case budget != "":
+		return budget
+	case value.Measure == model.Met:
+		return "met in " + quantity.InProse(value) + " of the windows"
+	case value.Measure.Unit() == "s/y":
+		return quantity.InProse(value) + " per year"
+	}
+	return quantity.InProse(value)
+}
+
+// errorBudget compares the downtime with what a requirement allows. It returns "" unless the requirement limits the
+// average availability or downtime.
+func (e *evaluation) errorBudget(q *model.Requirement) string {
+	target := e.sys.Targets[q.Target]
+	r := e.resultOf(target.Name)
+	if r == nil || q.Confidence.P > 0 {
+		return ""
+	}
+	bound := q.Bound.P
+	if q.Measure == model.Downtime {
+		bound *= model.Year / q.Window
+	}
+	allowed, isSLO := summary.AllowedDowntime(q.Measure, q.AtLeast, bound, target.Year())
+	downtime, known := r.Find(model.Downtime)
+	if !isSLO || !known {
+		return ""
+	}
+	return summary.ErrorBudget(downtime, allowed)
+}
+
+// survival describes the verdict on a `survives` requirement.
+func survival(v model.Verdict) string {
+	switch {
+	case v.Status == model.Pass:
+		return "stays up"
+	case len(v.Broken) > 0 && len(v.Broken[0]) > 0:
+		return "goes down without " + model.JoinNames(v.Broken[0])
+	}
+	return "goes down"
+}
+
+// countVerdicts says how many requirements are met, missed and undecided.
+func countVerdicts(verdicts []model.Verdict) string {
+	counts := map[model.Status]int{}
+	open := 0
+	for _, v := range verdicts {
+		counts[v.Status]++
+		if v.Status == model.Undecided && v.Open {
+			open++
+		}
+	}
+	text := fmt.Sprintf("%d of %d met", counts[model.Pass], len(verdicts))
+	if missed := counts[model.Fail]; missed > 0 {
+		text = fmt.Sprintf("%d of %d missed", missed, len(verdicts))
+	}
+	if open == 1 {
+		text += ", 1 needs simulation"
+	} else if open > 1 {
+		text += fmt.Sprintf(", %d need simulation", open)
+	}
+	if undecided := counts[model.Undecided] - open; undecided > 0 {
+		text += fmt.Sprintf(", %d undecided", undecided)
+	}
+	return text
+}

@@ -1,0 +1,165 @@
+package live
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
+	"nines/model"
+)
+
+// A Summary has the results for one service, in the words of `nines eval`.
+type Summary struct {
+	Service  string       `json:"service"`
+	Headline string       `json:"headline"` // "shop: 99.9437 % available, 3.25 nines"
+	Caveat   string       `json:"caveat"`   // "May be optimistic: see N217."
+	Lines    []Line       `json:"lines"`
+	Legend   string       `json:"legend"` // says how exact the values are, and what their marks mean
+	Causes   []Cause      `json:"causes"`
+	Notes    []Diagnostic `json:"notes"`   // the most important first
+	Pending  bool         `json:"pending"` // Complete may have more to say
+}
+
+// A Line is one fact below the headline.
+type Line struct {
+	Label       string   `json:"label"` // "Time to failure"
+	Text        string   `json:"text"`
+	Definitions []string `json:"definitions,omitempty"`
+	Pending     bool     `json:"pending,omitempty"` // Text is a placeholder
+}
+
+// A Cause is one row in the list of the causes of downtime.
+type Cause struct {
+	Name     string  `json:"name"`     // "api (bad deploys)"
+	Downtime string  `json:"downtime"` // per year; "" if it is known too roughly
+	Percent  string  `json:"percent"`
+	Share    float64 `json:"share"`
+}
+
+// summarize returns the summary of the shown service. If pending is set, values that Complete may still find are not
+// reported as unknown.
+func (e *evaluation) summarize(pending bool) *Summary {
+	service := summary.Describe(e.sys, *e.shown)
+	text := summary.Of([]summary.Service{service}, summary.Options{Timed: e.hasMission()})
+	s := &Summary{Service: service.Target.Name, Headline: text.Headline(), Causes: []Cause{}, Notes: []Diagnostic{}, Pending: pending}
+	for _, line := range text.Lines {
+		s.Lines = append(s.Lines, Line{Label: line.Label, Text: strings.Join(line.Text, " "), Definitions: line.Definitions})
+	}
+
+	missing := []model.Measure{model.CausesOfDowntime}
+	for _, v := range text.Missing {
+		if a := e.shown.AbsenceOf(v.Measure); pending && v.Measure == model.MTTF && (a == nil || a.Open) {
+			line := &s.Lines[timeToFailureLine(text)]
+			line.Text = "calculating…"
+			line.Pending = true
+			continue
+		}
+		missing = append(missing, v.Measure)
+	}
+	if text.Measure == model.Availability {
+		s.Causes = causes(e.shown)
+	}
+
+	values := slices.Concat(text.Shown, e.values)
+	s.Legend = legend(values)
+	notes := e.notesAbout(values, missing)
+	for _, note := range notes {
+		s.Notes = append(s.Notes, newDiagnostic(e.File, note))
+	}
+	if codes := summary.Optimistic(notes); len(codes) > 0 {
+		s.Caveat = "May be optimistic: see " + strings.Join(codes, ", ") + "."
+	}
+	return s
+}
+
+// timeToFailureLine returns the index of the time to failure among the lines of a summary that has one.
+func timeToFailureLine(s summary.Summary) int {
+	if s.Measure == model.Durability { // the time to data loss comes first
+		return 1
+	}
+	return 0
+}
+
+// causes returns the main causes of a service's downtime.
+func causes(r *model.Result) []Cause {
+	list := []Cause{}
+	total, _ := r.Find(model.Downtime)
+	if !(total.Value > 0) {
+		return list
+	}
+	add := func(name string, c summary.Cause) {
+		downtime, percent := c.Amounts(total)
+		list = append(list, Cause{Name: name, Downtime: downtime, Percent: percent, Share: c.Share})
+	}
+	rows, rest := summary.MainCauses(r.Budget, summary.MaxCauses)
+	for _, c := range rows {
+		add(c.TitledLabel(), c)
+	}
+	if len(rest.Entries) > 0 {
+		add("other", rest)
+	}
+	return list
+}
+
+// legend says how exact some values are. It explains only the marks that appear on them.
+func legend(values []summary.Shown) string {
+	var exact bool
+	var approximate, simulated, bounded string
+	for _, v := range values {
+		switch form := quantity.FormOf(v.Value); {
+		case form == quantity.Plain:
+			exact = true
+		case form.IsApproximate():
+			approximate = " " + quantity.ApproxSign + " marks an approximate value."
+		case form.IsBound():
+			bounded = " < and > mark a value of which only one bound is known."
+		case form == quantity.Simulated:
+			simulated = fmt.Sprintf(" %s is a %.0f %% confidence interval (simulated).", quantity.SimulatedSign, 100*v.Confidence)
+		}
+	}
+	marks := approximate + simulated + bounded
+	switch {
+	case !exact:
+		return strings.TrimSpace(marks)
+	case marks == "":
+		return "Exact for these inputs."
+	}
+	return "Exact for these inputs, except where marked." + marks
+}
+
+// notesAbout returns the notes about the model, about the values that are shown, and about the measures that the shown
+// service is missing.
+func (e *evaluation) notesAbout(values []summary.Shown, missing []model.Measure) []model.Diagnostic {
+	var notes []model.Diagnostic
+	simulated := slices.ContainsFunc(values, func(v summary.Shown) bool { return v.Method == model.Simulated })
+	for _, note := range e.notes {
+		switch {
+		case model.IsAbsenceCode(note.Code): // covers all services and measures, so it is replaced below
+		case note.Code != summary.SimulatedCode:
+			notes = append(notes, note)
+		case simulated:
+			note.Help = "For narrower intervals, run `nines eval` in a terminal."
+			notes = append(notes, note)
+		}
+	}
+	shown := []model.Result{*e.shown}
+	if e.MoreNotes != nil {
+		notes = append(notes, e.MoreNotes(e.sys, shown)...)
+	}
+	if summary.UncertainParams(e.sys) > 0 {
+		notes = append(notes, model.Diagnostic{
+			Severity: model.Note,
+			Code:     "N224",
+			Summary:  "The likely range of the result is not shown: some params have ranges, and this page does not sample them.",
+			Help:     "Run `nines eval --ranges` to calculate it.",
+		})
+	}
+	isMissing := func(_ string, m model.Measure) bool { return slices.Contains(missing, m) }
+	notes = summary.Ranked(slices.Concat(notes, summary.AbsenceNotes(shown, isMissing), summary.ValueNotes(values)))
+	for i := range notes {
+		notes[i] = summary.WithHint(notes[i])
+	}
+	return notes
+}
