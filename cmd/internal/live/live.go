@@ -90,11 +90,13 @@ type evaluation struct {
 	values  []summary.Shown    // that appear beside the requirements
 }
 
-// Of evaluates a model quickly enough to follow each keystroke. If the time to failure needs more work, the summary is
-// marked as pending and Complete finishes it.
+// Of evaluates a model quickly enough to follow each keystroke. If more work may give a better summary, such as a time
+// to failure that must be simulated, the summary is marked as pending and Complete finishes it.
 func Of(ctx context.Context, request Request) Answer {
 	return respond(ctx, request, func(e *evaluation, a *Answer) {
-		pending := !e.solveTimeToFailure(ctx, quickStates, quickWork)
+		final := e.solveTimeToFailure(ctx)
+		downtime, _ := e.shown.Find(model.Downtime)
+		pending := !final || downtime.Method != model.Exact
 		a.Requirements, a.Verdicts = e.requirements(ctx)
 		a.Summary = e.summarize(pending)
 		a.Fixes = e.fixes(ctx)
@@ -103,11 +105,11 @@ func Of(ctx context.Context, request Request) Answer {
 	})
 }
 
-// Complete is like Of, but it takes a second or two to solve or simulate the time to failure. It leaves out the fixes
-// and the graph.
+// Complete is like Of, but it evaluates the shown service as `nines eval` does, which can take seconds. It leaves out
+// the fixes and the graph.
 func Complete(ctx context.Context, request Request) Answer {
 	return respond(ctx, request, func(e *evaluation, a *Answer) {
-		e.solveTimeToFailure(ctx, maxStates, work)
+		e.solveFully(ctx)
 		a.Requirements, a.Verdicts = e.requirements(ctx)
 		e.simulateTimeToFailure(ctx)
 		a.Summary = e.summarize(false)

@@ -58,7 +58,7 @@ require shop.downtime <= 10m/w
 	s := a.Summary
 	for _, test := range []struct{ got, want string }{
 		{s.Headline, "shop: 99.9853 % available, 3.83 nines"},
-		{lineOf(s, "Time to failure"), "90 d 01 h on average (MTTF)"},
+		{lineOf(s, "Time to failure"), "118 d 16 h on average (MTTF)"},
 		{lineOf(s, "Downtime"), "1 h 17 m per year"},
 		{s.Legend, "Exact for these inputs."},
 		{s.Causes[0].Name, "db (Base)"},
@@ -121,6 +121,23 @@ func TestSimulatedTimeToFailure(t *testing.T) {
 	}
 }
 
+// The complete summary has the values of `nines eval`, even where the limits of the quick answer give only bounds.
+func TestComplete(t *testing.T) {
+	s := Complete(t.Context(), request(example(t, "webshop"))).Summary
+	if lineOf(s, "Time to failure") != "29 d 12 h on average (MTTF)" || s.Legend != "Exact for these inputs." {
+		t.Errorf("%+v", s)
+	}
+}
+
+// The low limits of the quick answer must not make a time to failure look infinite.
+func TestUnboundedTimeToFailure(t *testing.T) {
+	r := request(example(t, "peer-to-peer"))
+	r.Service = "trackerless"
+	if s := Of(t.Context(), r).Summary; !s.Pending {
+		t.Errorf("%+v", s)
+	}
+}
+
 // In the summary of a store, the placeholder must not take the place of the time to data loss.
 func TestTimeToFailureLine(t *testing.T) {
 	for _, name := range []string{"erasure-coding", "nonrepairable", "webshop"} {
@@ -128,7 +145,7 @@ func TestTimeToFailureLine(t *testing.T) {
 		if _, err := e.evaluate(t.Context(), dsl.Parse(e.File, e.Text)); err != nil {
 			t.Fatal(err)
 		}
-		e.solveTimeToFailure(t.Context(), maxStates, work)
+		e.solveTimeToFailure(t.Context())
 		s := summary.Of([]summary.Service{summary.Describe(e.sys, *e.shown)}, summary.Options{})
 		if got := s.Lines[timeToFailureLine(s)].Label; got != "Time to failure" {
 			t.Errorf("%s: got the line %q", name, got)

@@ -11,15 +11,18 @@ import (
 	"nines/model/analytic"
 )
 
-// Limits on solving the time to failure after every keystroke. They allow a few milliseconds.
+// Limits on solving the time to failure after every keystroke. They allow about 20 ms.
 const (
-	quickStates = 300
-	quickWork   = 5_000_000
+	quickStates = 5000
+	quickWork   = 20_000_000
 )
+
+// fullEvents limits the simulation of solveFully to about a second, or several in a browser.
+const fullEvents = 2_000_000
 
 // solveTimeToFailure adds to the shown result the measures of its summary that are not long-run averages, above all the
 // time to failure. It reports whether they are final, so that neither higher limits nor a simulation would improve them.
-func (e *evaluation) solveTimeToFailure(ctx context.Context, states int, steps int64) (final bool) {
+func (e *evaluation) solveTimeToFailure(ctx context.Context) (final bool) {
 	r := e.shown
 	lacking := slices.DeleteFunc(e.timedMeasures(), func(m model.Measure) bool {
 		_, known := r.Find(m)
@@ -32,8 +35,8 @@ func (e *evaluation) solveTimeToFailure(ctx context.Context, states int, steps i
 		Targets:   []string{r.Target.Name},
 		Measures:  lacking,
 		MaxNodes:  maxNodes,
-		MaxStates: states,
-		Work:      steps,
+		MaxStates: quickStates,
+		Work:      quickWork,
 	})
 	if err != nil || len(answer.Unanswered(found)) > 0 {
 		r.Absent = append(r.Absent, model.TooManyStates.Absence(lacking))
@@ -41,10 +44,15 @@ func (e *evaluation) solveTimeToFailure(ctx context.Context, states int, steps i
 	}
 	final = true
 	for _, m := range lacking {
-		if v, known := found[0].Find(m); known {
+		v, known := found[0].Find(m)
+		switch a := found[0].AbsenceOf(m); {
+		case known:
 			r.Values = append(r.Values, v)
 			final = final && quantity.FormOf(v) == quantity.Plain
-		} else if a := found[0].AbsenceOf(m); a != nil {
+		case a == nil:
+		case a.Reason == model.TooLong: // under low limits, this may only mean that the upper bound is infinite
+			final = false
+		default:
 			final = final && !a.Open
 			if r.AbsenceOf(m) == nil {
 				only := *a
@@ -72,6 +80,24 @@ func (e *evaluation) timedMeasures() []model.Measure {
 }
 
 func (e *evaluation) hasMission() bool { return e.sys.Mission != model.Year }
+
+// solveFully evaluates the shown service again, with all its measures and the solver limits of `nines eval`. If that
+// fails, the quick result stays.
+func (e *evaluation) solveFully(ctx context.Context) {
+	options := analytic.Options{Targets: []string{e.shown.Target.Name}, MaxNodes: maxNodes, Budget: true}
+	found, err := answer.Evaluate(ctx, e.sys, answer.Options{Options: options, Events: fullEvents})
+	if err != nil || len(answer.Unanswered(found.Results)) > 0 {
+		e.solveTimeToFailure(ctx)
+		return
+	}
+	*e.shown = found.Results[0]
+	e.notes = slices.DeleteFunc(e.notes, func(d model.Diagnostic) bool { return d.Code == summary.SimulatedCode })
+	for _, d := range found.Notes {
+		if d.Severity == model.Note {
+			e.notes = append(e.notes, d)
+		}
+	}
+}
 
 // simulateTimeToFailure simulates the time to failure of the shown service if the solver has no good value. If the
 // simulation fails, the summary keeps the solver's value or its reason for having none.

@@ -74,7 +74,11 @@ function whenIdle(kind, done) {
 }
 
 const completeLater = whenIdle("complete", found => {
-  if (found?.summary) return showSummary(found.summary)
+  if (found?.summary) {
+    showSummary(found.summary)
+    showRequirements(found)
+    return
+  }
   const lines = good.summary.lines.map(line => (line.pending ? { ...line, text: "not calculated (run nines eval)" } : line))
   showSummary({ ...good.summary, lines })
 })
@@ -149,17 +153,20 @@ function showResults() {
   $("service").replaceChildren(...good.services.map(s => make("option", { value: s.name, selected: s.name === shown }, s.label)))
   showSummary(good.summary)
   if (good.summary.pending) completeLater()
-
-  $("verdicts").textContent = "Requirements: " + good.verdicts
-  fill("requirements", good.requirements.map(r => {
-    const [mark, verdict] = { pass: ["✓", "met"], fail: ["✗", "missed"], undecided: ["?", "undecided"] }[r.status]
-    const words = make("span", {}, make("code", {}, r.text), " ", make("em", {}, ...withCode(r.outcome)))
-    return make("li", { className: r.status }, make("b", { role: "img", ariaLabel: verdict, title: verdict }, mark), words)
-  }))
+  showRequirements(good)
   fill("fixes", good.fixes.map(fix => offer(fix, goodText)))
   $("plan").inert = true
   planLater()
   showGraph(good.graph)
+}
+
+function showRequirements({ verdicts, requirements }) {
+  $("verdicts").textContent = "Requirements: " + verdicts
+  fill("requirements", requirements.map(r => {
+    const [mark, verdict] = { pass: ["✓", "met"], fail: ["✗", "missed"], undecided: ["?", "undecided"] }[r.status]
+    const words = make("span", {}, make("code", {}, r.text), " ", make("em", {}, ...withCode(r.outcome)))
+    return make("li", { className: r.status }, make("b", { role: "img", ariaLabel: verdict, title: verdict }, mark), words)
+  }))
 }
 
 const maxNotes = 3 // the others are collapsed
