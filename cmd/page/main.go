@@ -80,8 +80,11 @@ func compiled() ([]byte, error) {
 	}
 	defer os.RemoveAll(dir)
 	file := filepath.Join(dir, "engine.wasm")
-	build := exec.Command("go", "build", "-trimpath", "-ldflags=-s -w", "-o", file, "nines/cmd/page/engine")
-	build.Env, build.Stderr = append(os.Environ(), "GOOS=js", "GOARCH=wasm"), os.Stderr
+	// Turning off inlining outside the solver and the simulator makes the engine 5 % smaller.
+	build := exec.Command("go", "build", "-trimpath", "-ldflags=-s -w",
+		"-gcflags=nines/dsl/...=-l", "-gcflags=nines/cmd/...=-l", "-o", file, "nines/cmd/page/engine")
+	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
+	build.Stderr = os.Stderr
 	if err := build.Run(); err != nil {
 		return nil, fmt.Errorf("go build: %w", err)
 	}
