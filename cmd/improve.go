@@ -8,13 +8,13 @@ import (
 	"math"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"nines/cmd/internal/improve"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/report"
+	"nines/cmd/internal/summary"
 	"nines/dsl"
 	"nines/dsl/edit"
 	"nines/model"
@@ -28,6 +28,7 @@ type improveFlags struct {
 	takeover duration
 	keep     []string
 	fewest   bool
+	all      bool
 	write    string
 	picture  pictureFlags
 }
@@ -36,14 +37,17 @@ func (p *program) improveCommand() *cobra.Command {
 	f := &improveFlags{takeover: duration{30, edit.Takeover}}
 	c := &cobra.Command{
 		Use:   "improve FILE",
-		Short: "The fewest changes that reach a target",
-		Long: `improve finds the fewest changes that together reach an availability: second
-ones and fallbacks, faster repair and detection, fewer bad deploys, and the
-scenarios of the file. What no other changes can make up for is marked. Without
---to it takes what the file requires. Where the file says what things cost it
-finds the least work, and then the least money.
+		Short: "Find the fewest changes that reach an availability target",
+		Long: `improve finds the fewest changes that together reach an availability target.
+It tries more replicas, fallbacks, faster detection and repair, fewer bad
+deploys, and the model's own scenarios. A plan must not break a requirement that
+is met today.
 
-It exits with 1 if no changes are enough, and says what is in the way.`,
+Without --to, it makes a plan for each availability or downtime requirement.
+If the model has prices, it first minimizes the number of changes that have no
+price, such as faster repairs, and then the monthly cost.
+
+improve exits with 1 if it finds no plan, and names the remaining causes.`,
 		Example: `  nines improve shop.nines --to 99.99%
   nines improve shop.nines --to 99.99% --keep payments --write better.nines`,
 		Args: arguments(1, 1, "one model file", ""),
@@ -51,12 +55,13 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 	f.bindModel(c)
 	f.bindScenario(c)
 	flags := c.Flags()
-	flags.Var(&f.to, "to", "the availability `P` to reach (default what the file requires)")
-	flags.Var(&f.takeover, "takeover", "a second one takes over after `T`")
-	flags.StringArrayVar(&f.keep, "keep", nil, "leave `NAME` as it is, or the scenario of that title untried (repeatable)")
-	flags.BoolVar(&f.fewest, "fewest", false, "the fewest changes, although the file has prices")
-	flags.StringVar(&f.write, "write", "", "write the model with all changes to `FILE`")
-	f.picture.bindPlot(c, "how the downtime falls")
+	flags.Var(&f.to, "to", "the availability `P` to reach, such as 99.99% (default: the model's requirements)")
+	flags.Var(&f.takeover, "takeover", "assume that failover to an added replica takes `T`")
+	flags.StringArrayVar(&f.keep, "keep", nil, "do not change the component or service `NAME`, or do not try the scenario with that title (repeatable)")
+	flags.BoolVar(&f.fewest, "fewest", false, "minimize the number of changes even if the model has prices")
+	flags.BoolVar(&f.all, "all", false, "show every note")
+	flags.StringVar(&f.write, "write", "", "save the model with the changes as `FILE`")
+	f.picture.bindPlot(c, "how the downtime falls with each change")
 	f.limitFlags.bind(c)
 	f.outputFlags.bind(c, report.Formats(new(report.Improved))...)
 	c.RunE = func(_ *cobra.Command, files []string) error {
@@ -67,7 +72,8 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 			return err
 		}
 		if p.formatOf(files[0]) != native {
-			return usageError("nines import writes other formats as models", "nines improve changes model files, got %s", files[0])
+			return usageError("Run `nines explain "+files[0]+"` to rank single fixes instead.",
+				"`nines improve` edits models in the nines language, but %s is in another format.", files[0])
 		}
 		sys, diagnostics, err := p.load(files, &f.modelFlags)
 		if err != nil {
@@ -77,7 +83,9 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 			return err
 		}
 		r := &report.Improved{Report: p.newReport("improve", files, &f.modelFlags, sys)}
-		r.Selected, r.Diagnostics = f.systems != nil, diagnostics
+		r.Selected = f.systems != nil
+		r.Complete = f.all
+		r.Diagnostics = diagnostics
 		text := p.editableText(files, &f.modelFlags)
 		text.Takeover = f.takeover.text
 		goals, err := f.goals(sys)
@@ -85,11 +93,24 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 			return err
 		}
 		p.showProgress("looking for changes")
-		tried := func(sets int) { p.showCount(fmt.Sprintf("%d sets tried", sets)) }
+		tried := func(sets int) { p.showCount(fmt.Sprintf("%d combinations tried", sets)) }
 		for _, g := range goals {
-			plan, err := improve.Find(p.ctx, sys, g.name, improve.Options{Options: f.options(nil), Text: text, Allowed: g.allowed, Keep: f.keep, Fewest: f.fewest, Simulate: true, Tried: tried})
-			if errors.Is(err, improve.ErrUnknown) {
-				return &exitError{exitUndecided, err, "--system NAME picks another; nines explain says what is known"}
+			plan, err := improve.Find(p.ctx, sys, g.name, improve.Options{
+				Options:  f.options(nil),
+				Text:     text,
+				Allowed:  g.allowed,
+				Keep:     f.keep,
+				Fewest:   f.fewest,
+				Simulate: true,
+				Tried:    tried,
+			})
+			switch {
+			case errors.Is(err, improve.ErrUnrepaired):
+				return undecided("Run `nines explain` to rank fixes by their effect over the mission.",
+					"%s is never repaired, so it has no long-run availability to improve.", g.name)
+			case errors.Is(err, improve.ErrUnknown):
+				return undecided("Run `nines eval --all` to see why, or choose another service with `--system NAME`.",
+					"Changes to %s cannot be compared, because its long-run availability could not be calculated.", g.name)
 			}
 			if err != nil {
 				return err
@@ -103,7 +124,7 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 			}
 		}
 		if f.picture.file != "" {
-			plan, err := onlyPlan(r, "--plot draws")
+			plan, err := onlyPlan(r, "--plot")
 			if err == nil {
 				err = p.draw(r.Chart(plan), &f.picture)
 			}
@@ -111,13 +132,14 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 				return err
 			}
 		}
-		if f.write != stdio || f.file != stdio || unreached { // else the model is the output
+		if f.write != stdio || f.file != stdio || unreached { // otherwise the changed model is the output
 			if err := p.publish(r, &f.outputFlags); err != nil {
 				return err
 			}
 		}
 		if unreached && f.write != "" {
-			return &exitError{exitUnmet, fmt.Errorf("%s is not written: no changes are enough", f.write), ""}
+			return usageError("Choose a lower target with `--to`.",
+				"%s was not written, because no plan reaches the target.", f.write).withCode(exitUnmet)
 		}
 		if unreached {
 			return &exitError{code: exitUnmet}
@@ -127,17 +149,18 @@ It exits with 1 if no changes are enough, and says what is in the way.`,
 	return c
 }
 
-// onlyPlan returns the only plan that has changes, or the first if none has. Several are an error.
+// onlyPlan returns the only plan that has changes, or the first if none has. It is an error if several have.
 func onlyPlan(r *report.Improved, flag string) (*model.Plan, error) {
 	plans := lists.Filter(r.Plans, func(plan model.Plan) bool { return len(plan.Steps) > 0 })
 	if len(plans) > 1 {
 		names := lists.Map(plans, func(plan model.Plan) string { return plan.Target.Name })
-		return nil, usageError("--system NAME picks one", "%s the changes for one system or service, there are some for %s", flag, strings.Join(names, ", "))
+		return nil, usageError("Choose one, for example with `--system "+names[0]+"`.",
+			"`%s` needs a single plan, but there are plans for %s.", flag, model.JoinNames(names))
 	}
 	return &append(plans, r.Plans[0])[0], nil
 }
 
-// checkKeep refuses names of --keep that the model does not have.
+// checkKeep returns an error if --keep names something that is not in the model.
 func (f *improveFlags) checkKeep(sys *model.System, scenarios []string) error {
 	names := scenarios
 	for i := range sys.Parts {
@@ -152,21 +175,22 @@ func (f *improveFlags) checkKeep(sys *model.System, scenarios []string) error {
 	for _, name := range f.keep {
 		plain := model.Unindexed(name)
 		if !slices.ContainsFunc(names, func(s string) bool { return s == name || improve.Keeps(plain, s) }) {
-			return usageError(didYouMean(name, lists.Unique(lists.Filter(names, func(s string) bool { return s != "" }))), "--keep %s is not in the model", name)
+			known := lists.Unique(lists.Filter(names, func(s string) bool { return s != "" }))
+			return usageError(didYouMean(name, known), "`--keep %s` does not name a component, service or scenario of the model.", name)
 		}
 	}
 	return nil
 }
 
-// A goal is the unavailability that a target may have.
+// A goal is the unavailability that a service is allowed to have.
 type goal struct {
 	name    string
 	allowed float64
 }
 
-// goals returns those of the command line, else those of the file.
+// goals returns the goal of --to for the headline services or, without that flag, the goals that the model requires.
 func (f *improveFlags) goals(sys *model.System) ([]goal, error) {
-	names, _ := f.explainedTargets(sys)
+	names := summary.Choose(sys, f.systems)
 	if f.to.text != "" {
 		return lists.Map(names, func(name string) goal { return goal{name, f.to.p.Q} }), nil
 	}
@@ -180,14 +204,15 @@ func (f *improveFlags) goals(sys *model.System) ([]goal, error) {
 		}
 	}
 	if list == nil {
-		return nil, usageError("say what to reach, as in --to 99.99%", "%s requires no availability", strings.Join(names, ", "))
+		return nil, usageError("Give a target, such as `--to 99.99%`.",
+			"There is no target to reach: the model has no availability or downtime requirement for %s.", model.JoinNames(names))
 	}
 	return list, nil
 }
 
 // writeImproved writes the model with the changes of the only plan that has some.
 func (p *program) writeImproved(file, to string, text *edit.Text, r *report.Improved) error {
-	plan, err := onlyPlan(r, "--write writes")
+	plan, err := onlyPlan(r, "--write")
 	if err != nil {
 		return err
 	}
@@ -196,10 +221,12 @@ func (p *program) writeImproved(file, to string, text *edit.Text, r *report.Impr
 	maps.Copy(changed, text.Apply(plan.Edits()))
 	if len(changed) > 1 {
 		names := slices.DeleteFunc(slices.Sorted(maps.Keys(changed)), func(name string) bool { return name == file })
-		return usageError("--format json lists the edits of each file, --keep NAME leaves something as it is", "--write writes one file, and there are changes to %s too", strings.Join(names, ", "))
+		return usageError("Exclude the components of other files with `--keep NAME`, or get the edits with `--format json`.",
+			"`--write` saves only one file, but the plan also changes %s.", model.JoinNames(names))
 	}
 	if filepath.Dir(file) != filepath.Dir(to) && to != stdio && len(dsl.Parse(file, source).Uses()) > 0 {
-		return usageError("write it to "+filepath.Join(filepath.Dir(file), filepath.Base(to)), "%s uses files beside it, which %s would not find", file, to)
+		return usageError("Save it in the same folder, with `--write "+filepath.Join(filepath.Dir(file), filepath.Base(to))+"`.",
+			"%s would not load: it is in another folder than %s, which refers to other files by relative paths.", to, file)
 	}
 	if canonical, _ := dsl.Format(file, source); bytes.Equal(canonical, source) {
 		changed[file], _ = dsl.Format(file, changed[file])

@@ -1,20 +1,20 @@
 package model
 
-// A Plan is the fewest changes that together reach a target.
+// A Plan is the smallest set of changes that together reach an availability target.
 type Plan struct {
 	Target  Target
-	Allowed float64 // unavailability that the target may have
+	Allowed float64 // the unavailability that the target allows
 	Before  Value   // the unavailability without changes
-	After   Value   // with all steps
+	After   Value   // the unavailability with all steps
 	Reached bool
-	Proven  bool          // no fewer of the changes that are known are enough, as long as each only helps
-	Steps   []Step        // the largest saving first; if the target is out of reach, all steps that help
-	Priced  bool          // the plan minimises work first and then money
-	Cost    float64       // the added cost a month of all steps
-	Bought  float64       // the unavailability that all changes with a price leave
-	Breaks  []string      // requirements that hold now, but that every plan which reaches the target breaks
-	Left    []Cost        // out of reach: where the rest of the downtime comes from
-	Open    []Improvement // changes that were left out because their effect is unknown
+	Proven  bool          // the search was exhaustive among the known changes, assuming that none of them does harm
+	Steps   []Step        // the largest saving first; if the target is out of reach, all the steps that help
+	Priced  bool          // the plan minimizes the number of changes without a price first, and then the cost
+	Cost    float64       // the added cost per month of all steps
+	Bought  float64       // the unavailability with all the changes that have a price
+	Breaks  []string      // requirements that are met now, but that the plans which reach the target break
+	Left    []Cost        // the causes of the remaining downtime, if the target is out of reach
+	Open    []Improvement // changes that were left out because their effect could not be calculated
 }
 
 // Method returns the less certain of the methods of Before and After.
@@ -25,14 +25,14 @@ func (p *Plan) Method() Method {
 	return p.Before.Method
 }
 
-// A Step is one change of a Plan. Its figures include the steps before it.
+// A Step is one change of a Plan. Its results include the steps before it.
 type Step struct {
 	Improvement
-	Needed bool    // without it no other changes are enough
-	Cost   float64 // more a month; NaN for work, which has no price
+	Needed bool    // without this change, no mix of the others reaches the target
+	Cost   float64 // the added cost per month; NaN if the change has no price
 }
 
-// PaysFrom is what an hour of downtime must cost for a step to pay, NaN for work.
+// PaysFrom returns the cost of an hour of downtime above which a step pays off. It is NaN if the step has no price.
 func (s *Step) PaysFrom() float64 { return s.Cost * Year / Month / (s.Saved / 3600) }
 
 // Edits returns the edits of all steps, each once.
@@ -42,7 +42,8 @@ func (p *Plan) Edits() []Edit {
 	for _, s := range p.Steps {
 		for _, e := range s.Edits {
 			if !seen[e] {
-				all, seen[e] = append(all, e), true
+				all = append(all, e)
+				seen[e] = true
 			}
 		}
 	}
@@ -52,7 +53,7 @@ func (p *Plan) Edits() []Edit {
 // CountsOutages reports whether a measure depends on how often outages occur, however short they are.
 func CountsOutages(m Measure) bool { return m == Outages || m == MTTF || m == Reliability }
 
-// Most returns the upper bound of a figure if it has one, and otherwise its value. Plans are based on it.
+// Most returns the upper bound of v if it has one, and otherwise its value. Plans are based on it.
 func (v Value) Most() float64 {
 	if v.Bounded {
 		return v.High

@@ -1,5 +1,5 @@
-// Package improve finds the fewest changes to a model that together reach a target. Each is a few edits of its text, and what they are
-// worth together follows from the text with all of them.
+// Package improve finds the fewest changes to a model that together reach an availability target. Each change is a few
+// edits of the model's source. A combination of changes is evaluated by loading the source with all of their edits.
 package improve
 
 import (
@@ -17,7 +17,7 @@ import (
 	"nines/montecarlo"
 )
 
-// A Text is what a system was read from.
+// A Text is the source of a model, which can be edited and loaded again.
 type Text interface {
 	analytic.Text
 	Scenarios() []model.Improvement // as changes to the params
@@ -28,16 +28,16 @@ type Options struct {
 	analytic.Options // of which Targets, Measures and Work are not used
 	Text             Text
 	Allowed          float64  // the unavailability that is allowed
-	Next             bool     // in the place of Allowed: what is required and does not hold, or else the next nine
-	Keep             []string // names of what stays as it is
-	Fewest           bool     // the fewest changes, although prices are known
-	Most             int      // changes that a plan may have, which are then the fewest; 0: any number
+	Next             bool     // instead of Allowed, aim for the missed requirement, or else for the next nine
+	Keep             []string // names of the components, services and scenarios to leave alone
+	Fewest           bool     // minimize the number of changes even if prices are known
+	Most             int      // the most changes in a plan, which implies Fewest; 0 means no limit
 	Quick            bool     // take about a second of work, or fail with ErrLong
 	Simulate         bool     // simulate where the exact engine has no answer
 
 	candidates int // that are tried together at most; 0: maxCandidates
 
-	Tried func(sets int) // is told how many sets of changes have been tried; nil: nobody
+	Tried func(sets int) // if not nil, is called with the number of combinations tried so far
 }
 
 // A budget is what looking for a plan may take.
@@ -60,9 +60,11 @@ const (
 
 var (
 	// ErrUnknown means that the target has no long-run unavailability to compare changes by.
-	ErrUnknown = errors.New("no availability in the long run is known")
+	ErrUnknown = errors.New("the long-run availability is unknown")
+	// ErrUnrepaired is the ErrUnknown of a target that ends up down for good.
+	ErrUnrepaired = fmt.Errorf("it is never repaired, so %w", ErrUnknown)
 	// ErrLong means that a Quick search ran out of its budget.
-	ErrLong = errors.New("trying the changes takes long")
+	ErrLong = errors.New("trying the changes takes too long")
 )
 
 // An outcome is what is known of the text with some edits.
@@ -171,7 +173,7 @@ func (p *planner) plan() (*model.Plan, error) {
 		return nil, err
 	}
 	if before.Value == 1 {
-		return nil, fmt.Errorf("%s is never repaired, so %w", p.target.Name, ErrUnknown)
+		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
 	}
 	if p.opts.Next {
 		p.opts.Allowed = p.defaultGoal(before.Most())
@@ -264,7 +266,7 @@ func (p *planner) calculate(sys *model.System) (model.Value, error) {
 			return u, nil
 		}
 	}
-	return model.Value{}, fmt.Errorf("of %s %w", p.target.Name, ErrUnknown)
+	return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
 }
 
 func mergeEdits(all [][]model.Edit) []model.Edit { return lists.Unique(slices.Concat(all...)) }

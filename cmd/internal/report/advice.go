@@ -12,99 +12,172 @@ import (
 	"nines/model"
 )
 
-// changes lists the changes that save most, each beside what its parts would save if they never failed.
+const (
+	maxSameChange = 2    // other components that one row of fixes names
+	minUntried    = 0.01 // of the downtime; fixes that were not calculated are mentioned if they could save more
+)
+
+// changes lists the fixes that save the most. It says so if fixes were not calculated or none was found.
 func (v targetView) changes() table {
-	p := table{align: "lrrrr", head: []string{"", "SAVES", "", "NINES", "IF PERFECT"}}
+	t := table{align: "lrrrr", head: []string{"FIX", "SAVES/YEAR", "SHARE", "NINES AFTER", "IF PERFECT"}}
 	if v.inProbabilities() {
-		p.head[1], p.head[3] = "LESS", "FACTOR"
+		t.head[1] = "SAVES"
+		t.head[3] = "TIMES SAFER"
 	}
-	var harm []string
+	var harmful []string
 	var listed []model.Improvement
 	for _, alike := range v.groupImprovements() {
 		i := alike[0]
-		share := v.saved(i)
-		switch {
+		switch share := v.saved(i); {
 		case share < -minGain:
-			harm = append(harm, fmt.Sprintf("%s (adds %s)", v.action(alike), v.downText(-share*v.Down)))
-		case share >= minGain && len(p.rows) < maxChanges:
-			perfect := slices.IndexFunc(v.Improvements, func(j model.Improvement) bool { return j.Change == model.Perfect && j.Subject == i.Subject })
-			row := []string{v.action(alike), v.downText(share * v.Down), percent(share), v.gain(i), ""}
-			if perfect >= 0 && !v.FaultTree { // where it is the improvement itself
-				row[4] = v.downText(v.Improvements[perfect].Saved / model.Year)
-			}
-			p.rows = append(p.rows, row)
+			harmful = append(harmful, v.action(alike)+v.harm(-share))
+		case share >= minGain && (len(listed) < maxChanges || v.Complete):
+			t.rows = append(t.rows, []string{v.action(alike), v.downText(share * v.Down), v.shareText(share), v.gain(i), v.ifPerfect(i)})
 			listed = append(listed, i)
 		}
 	}
-	p.after = adviceAssumptions(listed, "")
-	if len(harm) > 0 {
-		p.after = append(p.after, "not advised: "+strings.Join(lists.Few(harm, maxNames), "; "))
+	t.after = adviceAssumptions(listed, "")
+	if slices.ContainsFunc(listed, func(i model.Improvement) bool { return v.ifPerfect(i) != "" }) {
+		t.after = append(t.after, "IF PERFECT is what the component would save if it never failed.")
 	}
-	if len(p.rows)+len(harm) > 0 {
-		p.caption = []string{"What to change first"}
+	for _, action := range lists.Few(harmful, maxNames) {
+		t.after = append(t.after, "Not recommended: "+action+".")
 	}
-	return p.dropEmptyColumns()
+	if len(listed) == 0 {
+		return table{after: append(nonEmpty([]string{v.noFixes()}), t.after...)}
+	}
+	if v.Untried >= minUntried {
+		t.after = append(t.after, "Some other fixes were not calculated, because the model is large.")
+	}
+	if v.FaultTree {
+		return t.inline("Effect of each event")
+	}
+	return t.inline("Best fixes, each on its own")
 }
 
-// adviceAssumptions lists what the figures of some changes assume. Flag names the option that sets the takeover time.
-func adviceAssumptions(list []model.Improvement, flag string) (lines []string) {
-	has := func(is func(i model.Improvement) bool) bool { return slices.ContainsFunc(list, is) }
-	instant := has(func(i model.Improvement) bool { return i.Change == model.OneMore && i.Parts == 1 && i.Takeover == 0 })
-	switch timed := lists.Find(list, func(i model.Improvement) bool { return i.Takeover > 0 }); {
-	case timed != nil && instant:
-		lines = append(lines, "assumes that a second one takes over after "+quantity.Duration(timed.Takeover)+flag+", or at once in a group")
-	case timed != nil:
-		lines = append(lines, "assumes that a second one takes over after "+quantity.Duration(timed.Takeover)+flag)
+// noFixes explains an empty list of fixes. It is "" if there is nothing to fix, or if a note explains it.
+func (v targetView) noFixes() string {
+	switch {
+	case v.Down == 0 || v.Spread != nil || v.FaultTree:
+		return ""
+	case math.IsNaN(v.Down):
+		return "Fixes were not calculated, because some failure rates change with age."
+	case v.Untried >= minUntried:
+		return "Fixes were not calculated for all causes, because the model is large."
+	}
+	return "No fix was found. nines tries more replicas, fallbacks, retries, and faster detection and repair."
+}
+
+// harm writes in parentheses how much worse a change makes the service.
+func (v targetView) harm(share float64) string {
+	amount := v.downText(share * v.Down)
+	switch {
+	case amount == "":
+		return " (adds downtime)"
+	case v.inProbabilities():
+		return " (adds " + amount + " to the probability of failure)"
+	}
+	return " (adds " + amount + " of downtime per year)"
+}
+
+// ifPerfect writes what the subject of a fix would save if it never failed. That is shown only with --all.
+func (v targetView) ifPerfect(i model.Improvement) string {
+	if !v.Complete || v.FaultTree { // the fixes of a fault tree are all of this kind
+		return ""
+	}
+	for _, other := range v.Improvements {
+		if other.Change == model.Perfect && other.Subject == i.Subject {
+			return v.downText(other.Saved / model.Year)
+		}
+	}
+	return ""
+}
+
+// adviceAssumptions returns the sentence that says what the results of some fixes assume, or nil if they assume
+// nothing. flag follows the failover time, and names the option that sets it.
+func adviceAssumptions(list []model.Improvement, flag string) []string {
+	var failover float64
+	var instant, fallback bool
+	for _, i := range list {
+		failover = max(failover, i.Takeover)
+		instant = instant || i.Change == model.OneMore && i.Parts == 1 && i.Takeover == 0
+		fallback = fallback || i.Change == model.Fallback
+	}
+	var assumed []string
+	switch {
+	case failover > 0 && instant:
+		assumed = append(assumed, "a "+quantity.ProseDuration(failover)+" failover"+flag+" except within an existing group")
+	case failover > 0:
+		assumed = append(assumed, "a "+quantity.ProseDuration(failover)+" failover"+flag)
 	case instant:
-		lines = append(lines, "assumes instant failover; model a `standby` to include switch-over time")
+		assumed = append(assumed, "instant failover")
 	}
-	if has(func(i model.Improvement) bool { return i.Change == model.Fallback }) {
-		lines = append(lines, "assumes a fallback as available as what it replaces")
+	if fallback {
+		assumed = append(assumed, "fallbacks as available as the original")
 	}
-	return lines
+	if assumed == nil {
+		return nil
+	}
+	return []string{"Assumes " + strings.Join(assumed, ", and ") + "."}
 }
 
 // saved returns the share of the unavailability that an improvement saves.
 func (v targetView) saved(i model.Improvement) float64 { return i.Saved / model.Year / v.Down }
 
-// groupImprovements groups consecutive changes of the same kind and worth. "Never fails" is listed only for a part, not
-// a domain, that no other change helps; for a fault tree it is all that is listed.
+// groupImprovements returns the improvements to list. Consecutive ones of the same kind and effect form a group.
 func (v targetView) groupImprovements() [][]model.Improvement {
-	var lists [][]model.Improvement
+	var groups [][]model.Improvement
 	for _, i := range v.Improvements {
-		possible := v.FaultTree == (i.Change == model.Perfect)
-		if !v.FaultTree && !possible && i.Subject.Cause != model.Domain.Cause() {
-			possible = !slices.ContainsFunc(v.Improvements, func(j model.Improvement) bool {
-				return j.Subject == i.Subject && j.Change != model.Perfect && v.saved(j) >= minGain
-			})
-		}
-		if !possible {
+		if !v.isListed(i) {
 			continue
 		}
-		if last := len(lists) - 1; last >= 0 {
-			if a := lists[last][0]; a.Change == i.Change && a.Parts == i.Parts && a.Where == i.Where && a.Takeover == i.Takeover && a.Subject.Cause == i.Subject.Cause &&
-				quantity.Number(a.Saved) == quantity.Number(i.Saved) && v.gain(a) == v.gain(i) {
-				lists[last] = append(lists[last], i)
-				continue
-			}
+		if last := len(groups) - 1; last >= 0 && equallyGood(groups[last][0], i) {
+			groups[last] = append(groups[last], i)
+		} else {
+			groups = append(groups, []model.Improvement{i})
 		}
-		lists = append(lists, []model.Improvement{i})
 	}
-	return lists
+	return groups
 }
 
-// gain writes the nines after a change, or the factor by which the failure becomes less likely.
+// isListed reports whether an improvement belongs in the list of fixes. A fault tree lists only "if it never failed".
+// Other models list that only for a cause that no real fix helps, and never for a failure domain.
+func (v targetView) isListed(i model.Improvement) bool {
+	switch {
+	case v.FaultTree:
+		return i.Change == model.Perfect
+	case i.Change != model.Perfect:
+		return true
+	case i.Subject.Cause == model.Domain.Cause():
+		return false
+	}
+	return !slices.ContainsFunc(v.Improvements, func(other model.Improvement) bool {
+		return other.Subject == i.Subject && other.Change != model.Perfect && v.saved(other) >= minGain
+	})
+}
+
+// equallyGood reports whether two improvements are the same change with the same effect, to about three digits.
+func equallyGood(a, b model.Improvement) bool {
+	const tolerance = 1e-3
+	near := func(x, y float64) bool { return math.Abs(x-y) <= tolerance*math.Abs(x) }
+	sameChange := a.Change == b.Change && a.Parts == b.Parts && a.Where == b.Where && a.Takeover == b.Takeover
+	return sameChange && a.Subject.Cause == b.Subject.Cause && near(a.Saved, b.Saved) && near(a.Unavailability, b.Unavailability)
+}
+
+// gain writes the nines after a change, or the factor by which the change makes a failure less likely.
 func (v targetView) gain(i model.Improvement) string {
 	switch {
 	case math.IsInf(i.Nines, 1):
 		return "never down"
 	case v.inProbabilities():
-		return quantity.Number(math.Pow(10, i.Nines))
+		return v.numberText(math.Pow(10, i.Nines))
+	case v.isRough():
+		return quantity.Approx(fmt.Sprintf("%.1f", -math.Log10(i.Unavailability)))
 	}
 	return quantity.Nines(-math.Log10(i.Unavailability))
 }
 
-// action describes a change as an instruction, and names others that are worth the same.
+// action describes a change as an instruction, and names the other components for which it has the same effect.
 func (v targetView) action(alike []model.Improvement) string {
 	text := chart.Clean(alike[0].String())
 	others := lists.Map(alike[1:], func(i model.Improvement) string { return chart.Clean(i.Name()) })
@@ -113,6 +186,3 @@ func (v targetView) action(alike []model.Improvement) string {
 	}
 	return text
 }
-
-// maxSameChange is how many others are named of which the same is to be said.
-const maxSameChange = 2

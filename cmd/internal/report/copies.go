@@ -29,7 +29,7 @@ func fold[T any](list []T, parts func(*T) (name *string, rest string)) []T {
 	return slices.DeleteFunc(list, func(T) bool { i++; return told[i] })
 }
 
-// foldRows folds the rows of a table, whose first cells name what they are about.
+// foldRows folds the rows of a table. The first cell of each row is its name.
 func foldRows(rows [][]string) [][]string {
 	return fold(rows, func(row *[]string) (*string, string) { return &(*row)[0], strings.Join((*row)[1:], "\n") })
 }
@@ -40,26 +40,54 @@ func foldRequirements(list []requirementRow) []requirementRow {
 	})
 }
 
-// foldCopies keeps one of the copies of a target that have the same explanation, and names the others in its title.
+// foldCopies keeps one of the replicas of a service that have the same explanation, and names the others in its title.
 func (r *Explained) foldCopies() *Explained {
-	once, first, others := *r, map[string]int{}, map[int][]string{}
-	once.Explanations = nil
+	folded := *r
+	folded.Explanations = nil
+	first := map[string]int{}    // by fingerprint, the index in folded
+	others := map[int][]string{} // by that index
 	for i := range r.Explanations {
 		x := &r.Explanations[i]
 		if name := x.Target.Name; model.Unindexed(name) != name {
-			said := model.Unindexed(fmt.Sprint(r.tables(x)))
-			if k, known := first[said]; known {
+			key := model.Unindexed(name) + "\n" + fingerprint(x, model.Unindexed)
+			if k, known := first[key]; known {
 				others[k] = append(others[k], name)
 				continue
 			}
-			first[said] = len(once.Explanations)
+			first[key] = len(folded.Explanations)
 		}
-		once.Explanations = append(once.Explanations, *x)
+		folded.Explanations = append(folded.Explanations, *x)
 	}
 	for k, names := range others {
-		all := cmp.Or(model.JointName(names), lists.Join(names, maxNames))
-		t := &once.Explanations[k].Target
-		t.Title = strings.TrimPrefix(t.Title+"; same for "+all, "; ")
+		t := &folded.Explanations[k].Target
+		if t.Title != "" {
+			t.Title += ", "
+		}
+		t.Title += "same for " + cmp.Or(model.JointName(names), lists.Join(names, maxNames))
 	}
-	return &once
+	return &folded
+}
+
+// fingerprint returns a key that is equal for explanations with the same results, causes and fixes. Numbers count to
+// six digits, and names as rename returns them.
+func fingerprint(x *model.Explanation, rename func(string) string) string {
+	var b strings.Builder
+	add := func(name, kind string, number float64) { fmt.Fprintf(&b, "%s|%s|%.6g\n", rename(name), kind, number) }
+	fmt.Fprintf(&b, "%.6g|%g|%v\n", x.Down, x.At, x.Cuts.Count)
+	for _, v := range x.Values {
+		add("", string(v.Measure), v.Value)
+	}
+	for _, c := range x.Budget {
+		add(c.Name, c.Cause, c.Share)
+	}
+	for _, s := range x.Singles {
+		add(s.Name, s.Cause, s.Failing)
+	}
+	for _, l := range x.Losses {
+		add(l.Domain.Name, fmt.Sprint(l.Up), l.Answered)
+	}
+	for _, i := range x.Improvements {
+		add(i.Subject.Name, string(i.Change), i.Unavailability)
+	}
+	return b.String()
 }

@@ -9,135 +9,187 @@ import (
 
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
-// jointCutSets lists the cut sets of two events and more, alike ones together.
+// jointCutSets lists the likeliest cut sets of two or more events, with similar ones in one row. If none of them is
+// worth a row, the table has only a caption that counts them.
 func (v targetView) jointCutSets() table {
 	c := &v.Cuts
 	switch {
-	case v.Down == 0 || v.alwaysDown():
+	case v.Down == 0 || v.Spread != nil || v.alwaysDown():
 		return table{}
 	case c.Count == nil:
-		return table{caption: []string{"There are too many minimal cut sets to count"}}
+		return table{caption: []string{"There are too many combinations of failures (minimal cut sets) to count"}}
 	}
-	p := table{caption: []string{v.cutSetCount()}, head: []string{"", "PROBABILITY", v.downHead(), "REQUESTS"}, align: "lrrr", after: v.approximationNotes()}
-	if v.inProbabilities() {
-		p.head[1], p.head[2] = "EACH", "TOGETHER"
-	}
-	all := c.Count.Cmp(big.NewInt(int64(len(v.Singles)+len(c.Joint)))) <= 0
+	t := table{align: "lrrr", head: []string{"FAILURES", "PROBABILITY", v.downHead(), "IMPACT"}}
 	least := minShare
 	if v.inProbabilities() {
+		t.head[1] = "EACH"
+		t.head[2] = "TOGETHER"
 		least = minCutShare
 	}
+	asked := v.CutsAsked || v.Complete
+	truncated := v.combinations().Cmp(big.NewInt(int64(len(c.Joint)))) > 0
+	var listed []cutGroup
 	for _, k := range groupCuts(c.Joint) {
-		together := k.probability * float64(k.count)
-		if !v.inProbabilities() { // a time, in which some of the requests may be answered
-			together *= k.failing
-		}
-		if len(p.rows) == v.Rows {
+		if len(listed) == v.Rows {
 			break
-		} else if !v.All && together < least*v.Down {
-			continue
 		}
-		// The list is truncated, so there may be more sets as likely as its last.
-		k.more = !all && quantity.Number(k.probability) == quantity.Number(c.Joint[len(c.Joint)-1].Probability)
-		row := []string{k.text(), "", v.downText(together), partialShare(k.failing)}
-		if !math.IsNaN(together) {
-			row[1] = quantity.Significant(k.probability, 2)
-			if !v.inProbabilities() { // of all of them, as the time beside it
-				row[1] = quantity.Significant(k.probability*float64(k.count), 2)
-			}
+		if asked || !(v.amountOf(k) < least*v.Down) { // an unknown amount may be large
+			// Sets that are as likely as the last one of a truncated list may be missing from it.
+			k.more = truncated && quantity.Number(k.probability) == quantity.Number(c.Joint[len(c.Joint)-1].Probability)
+			listed = append(listed, k)
 		}
-		if k.more {
-			row[2] = "> " + row[2]
-			if !v.inProbabilities() {
-				row[1] = "> " + row[1]
-			}
-		}
-		p.rows = append(p.rows, row)
 	}
-	switch one := c.Count.Cmp(big.NewInt(1)) == 0; {
-	case len(p.rows) == 0 || one:
-	case len(v.Singles) > 0:
-		p.caption = []string{p.caption[0] + ".", "Most likely of the rest:"}
-	default:
-		p.caption = []string{p.caption[0] + ".", "Most likely:"}
+	anyPartial := slices.ContainsFunc(listed, func(k cutGroup) bool { return partialShare(k.failing) != "" })
+	for _, k := range listed {
+		t.rows = append(t.rows, v.cutSetRow(k, anyPartial))
 	}
-	return p.dropEmptyColumns()
+	switch {
+	case len(listed) > 0:
+		t.after = append([]string{v.cutSetCount() + "."}, v.approximationNotes()...)
+		return t.inline("Combinations of failures")
+	case asked || c.Order > 0 || v.FaultTree:
+		return table{caption: []string{v.cutSetCount()}, after: v.approximationNotes()}
+	case v.combinations().Sign() <= 0:
+		return table{}
+	}
+	text := countOf(v.combinations(), "combination") + " of failures"
+	if len(v.Singles) > 0 {
+		text += " also"
+	}
+	if isOne(v.combinations()) {
+		text += " makes requests fail"
+	} else {
+		text += " make requests fail"
+	}
+	return table{caption: []string{text}, after: v.approximationNotes()}
 }
 
-// cutSetCount says how many cut sets there are.
+// combinations returns the number of minimal cut sets that have two or more events.
+func (v targetView) combinations() *big.Int {
+	return new(big.Int).Sub(v.Cuts.Count, big.NewInt(int64(len(v.Singles))))
+}
+
+// amountOf returns the summed probability of a group of cut sets. As a share of the downtime, it is weighted by the
+// requests that fail.
+func (v targetView) amountOf(k cutGroup) float64 {
+	if v.inProbabilities() {
+		return k.probability * float64(k.count)
+	}
+	return k.probability * float64(k.count) * k.failing
+}
+
+// cutSetRow returns the row of jointCutSets for one group of cut sets.
+func (v targetView) cutSetRow(k cutGroup, withImpact bool) []string {
+	row := []string{k.text(), "", "", ""}
+	if withImpact {
+		row[3] = impactText(k.failing)
+	}
+	if math.IsNaN(k.probability) {
+		return row
+	}
+	atLeast := func(text string) string {
+		if k.more && text != "" && !v.isRough() {
+			return "> " + text
+		}
+		return text
+	}
+	row[1] = atLeast(v.marked(quantity.Significant(k.probability*float64(k.count), 2)))
+	if v.inProbabilities() {
+		row[1] = v.marked(quantity.Significant(k.probability, 2))
+	}
+	row[2] = atLeast(v.downText(v.amountOf(k)))
+	return row
+}
+
+// cutSetCount says how many minimal cut sets there are. The sentence has no period.
 func (v targetView) cutSetCount() string {
 	c := &v.Cuts
-	text := countOf(c.Count, "minimal cut set")
-	if c.Order > 0 {
-		text += " of up to " + plural(c.Order, "1 event", "%d events")
+	text := "There are "
+	if isOne(c.Count) {
+		text = "There is "
 	}
-	switch singles := len(v.Singles); {
-	case singles == 0:
-	case c.Count.Cmp(big.NewInt(int64(singles))) == 0:
-		text += plural(singles, ", a single event", ", all single events")
+	text += countOf(c.Count, "minimal cut set")
+	if c.Order > 0 {
+		text += " of up to " + plural(c.Order, "1 failure", "%d failures")
+	}
+	switch singles := plural(len(v.Singles), "1 single failure", "%d single failures"); {
+	case len(v.Singles) == 0:
+	case v.combinations().Sign() <= 0:
+		text += ": " + singles
 	default:
-		text += plural(singles, ", 1 of them a single event", ", %d of them single events")
+		text += ": " + singles + " and " + countOf(v.combinations(), "combination")
 	}
 	return text
 }
 
+func isOne(n *big.Int) bool { return n.Cmp(big.NewInt(1)) == 0 }
+
 func countOf(n *big.Int, what string) string {
-	if n.Cmp(big.NewInt(1)) != 0 {
+	if !isOne(n) {
 		what += "s"
 	}
 	return n.String() + " " + what
 }
 
-// approximationNotes compares the rare-event approximation and the min-cut upper bound with the exact probability, if
-// cut sets were asked for, and says if the structure is not coherent.
+// approximationNotes says if the structure is not coherent. If the user asked for cut sets, it also compares the two
+// classic approximations with the real probability.
 func (v targetView) approximationNotes() (lines []string) {
 	c := &v.Cuts
-	if math.IsNaN(v.Down) || c.Coherent && c.Order == 0 && c.Count.Cmp(big.NewInt(1)) == 0 {
+	if math.IsNaN(v.Down) || c.Coherent && c.Order == 0 && isOne(c.Count) {
 		return nil
 	}
-	if v.All && !math.IsNaN(c.Sum) {
-		line := "they add up to " + quantity.Significant(c.Sum, 4)
+	digits := func(p float64) string { return v.marked(quantity.Significant(p, 4)) }
+	if (v.CutsAsked || v.Complete) && !math.IsNaN(c.Sum) {
+		text := "Their probabilities add up to " + digits(c.Sum) + " (the rare-event approximation)."
 		if !math.IsNaN(c.Bound) {
-			line += ", 1 - Π(1 - p) is " + quantity.Significant(c.Bound, 4)
+			text += " The min-cut upper bound is " + digits(c.Bound) + "."
 		}
-		exactly := ", exactly it is "
-		if some := func(c model.Cut) bool { return partialShare(c.Failing) != "" }; slices.ContainsFunc(c.Listed, some) || slices.ContainsFunc(c.Joint, some) {
-			exactly = "; the share of requests that fail is "
+		if slices.ContainsFunc(c.Listed, isPartial) || slices.ContainsFunc(c.Joint, isPartial) {
+			text += " The actual share of requests that fail is " + digits(v.Down) + "."
+		} else {
+			text += " The actual probability is " + digits(v.Down) + "."
 		}
-		lines = append(lines, line+exactly+quantity.Significant(v.Down, 4))
+		lines = append(lines, text)
 	}
 	if !c.Coherent {
-		text := "a failure can also bring it up again: these are the cut sets of its coherent hull"
+		text := "In this model a failure can also end an outage (it is not coherent). The cut sets leave out the " +
+			"components that must be working."
 		if c.Primes != nil {
-			text += fmt.Sprintf(", and it has %v prime implicants", c.Primes)
+			text += " With those, there are " + countOf(c.Primes, "prime implicant") + "."
 		}
 		lines = append(lines, text)
 	}
 	return lines
 }
 
-// paths lists the minimal path sets that were asked for.
+// paths lists the minimal path sets that the user asked for.
 func (v targetView) paths() table {
 	c := &v.Cuts
 	if c.Paths == nil {
 		return table{}
 	}
-	p := table{caption: []string{countOf(c.Paths, "minimal path set") + ".", "Most likely:"}, head: []string{"", "PROBABILITY"}, align: "lr"}
+	t := table{align: "lr", head: []string{"COMPONENTS", "ALL WORKING"}}
 	for _, path := range c.Works {
-		p.rows = append(p.rows, []string{chart.Clean(strings.Join(eventNames(path.Parts), " + ")), shareIfKnown(path.Probability)})
+		t.rows = append(t.rows, []string{strings.Join(eventLabels(path.Parts), " + "), v.marked(shareIfKnown(path.Probability))})
 	}
-	return p.dropEmptyColumns()
+	count := countOf(c.Paths, "minimal path set")
+	if t.rows == nil {
+		return table{caption: []string{count}}
+	}
+	t.after = []string{chart.Clean(v.Target.Name) + " is up as long as nothing in one of these sets has failed. It has " + count + "."}
+	return t.inline("Likeliest path sets")
 }
 
-// A cutGroup is a number of cut sets that differ only in the indexes of their parts.
+// A cutGroup holds cut sets that differ only in the indexes of their components.
 type cutGroup struct {
 	first       string // the events of the first of them
 	general     string // their events without indexes
-	array       string // the array that all events are of, "" if there are several
-	size        int    // events of each
+	array       string // the array that all events belong to; "" if there are several
+	size        int    // the number of events in each set
 	members     map[string]bool
 	probability float64 // of each
 	failing     float64 // share of the requests that each makes fail
@@ -145,20 +197,20 @@ type cutGroup struct {
 	more        bool // there may be more of them
 }
 
-// text tells which cut sets they are.
+// text names the cut sets of the group.
 func (k cutGroup) text() string {
 	switch {
 	case k.more:
-		return fmt.Sprintf("%s, in %d ways or more", k.general, k.count)
+		return fmt.Sprintf("%s (%d or more combinations)", k.general, k.count)
 	case k.count == 1:
 		return k.first
 	case k.array != "" && new(big.Int).Binomial(int64(len(k.members)), int64(k.size)).Cmp(big.NewInt(int64(k.count))) == 0:
 		return fmt.Sprintf("any %d of %s x %d", k.size, k.array, len(k.members))
 	}
-	return fmt.Sprintf("%s, in %d ways", k.general, k.count)
+	return fmt.Sprintf("%s (%d combinations)", k.general, k.count)
 }
 
-// groupCuts groups the cut sets that have the same events but for indexes, and the same probability.
+// groupCuts groups the cut sets that have the same probability and, apart from indexes, the same events.
 func groupCuts(cuts []model.Cut) []cutGroup {
 	var kinds []cutGroup
 	index := map[string]int{}
@@ -166,13 +218,19 @@ func groupCuts(cuts []model.Cut) []cutGroup {
 		var general []string // names without indexes, each once
 		counts := map[string]int{}
 		for _, e := range c.Events {
-			e.Name = groupName(e.Name, e.Cause)
-			name := chart.Clean(e.String())
+			e.Name = summary.GroupName(e.Name, e.Cause)
+			name := chart.Clean(e.Label())
 			if counts[name]++; counts[name] == 1 {
 				general = append(general, name)
 			}
 		}
-		k := cutGroup{probability: c.Probability, failing: c.Failing, size: len(c.Events), first: chart.Clean(strings.Join(eventNames(c.Events), " + ")), members: map[string]bool{}}
+		k := cutGroup{
+			first:       strings.Join(eventLabels(c.Events), " + "),
+			size:        len(c.Events),
+			members:     map[string]bool{},
+			probability: c.Probability,
+			failing:     c.Failing,
+		}
 		if len(general) == 1 {
 			k.array = general[0]
 		}
@@ -186,7 +244,8 @@ func groupCuts(cuts []model.Cut) []cutGroup {
 		i, known := index[key]
 		if !known {
 			i = len(kinds)
-			index[key], kinds = i, append(kinds, k)
+			index[key] = i
+			kinds = append(kinds, k)
 		}
 		kinds[i].count++
 		for _, member := range eventNames(c.Events) {

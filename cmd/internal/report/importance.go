@@ -1,37 +1,37 @@
 package report
 
 import (
+	"cmp"
 	"math"
 	"strings"
 
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
-	"nines/cmd/internal/quantity"
 	"nines/model"
 )
 
 // An importance is one importance measure.
 type importance struct {
-	name    string // as --importance knows it
-	meaning string // below a chart
+	name    string // the value for --importance
+	meaning string // follows the name below the table
 	of      func(*model.Importance) float64
 }
 
-// importances are all of them. To add one, write its row.
+// importances lists all the measures.
 var importances = []importance{
-	{"birnbaum", "Birnbaum importance: P(down) while it is not as it should be, less P(down) while it is",
+	{"birnbaum", "how much more likely an outage is while the component is down.",
 		func(i *model.Importance) float64 { return i.Birnbaum }},
-	{"criticality", "criticality: probability that it is down and decides, given that the system is down",
+	{"criticality", "the chance that repairing the component ends an outage.",
 		func(i *model.Importance) float64 { return i.Criticality }},
-	{"fv", "Fussell-Vesely importance: the share of P(down) that would go if it never failed",
+	{"fv", "the share of the downtime saved if it never failed (Fussell-Vesely).",
 		func(i *model.Importance) float64 { return i.FussellVesely }},
-	{"raw", "risk achievement worth: P(down) is so many times as large while it is not as it should be",
+	{"raw", "the factor by which the risk rises while it is down (risk achievement worth).",
 		func(i *model.Importance) float64 { return i.RAW }},
-	{"rrw", "risk reduction worth: P(down) would be so many times smaller if it never failed",
+	{"rrw", "the factor by which the risk falls if it never fails (risk reduction worth).",
 		func(i *model.Importance) float64 { return i.RRW }},
-	{"dif", "diagnostic importance: probability that it is not as it should be, given that the system is down",
+	{"dif", "the chance that it is down during an outage (diagnostic importance).",
 		func(i *model.Importance) float64 { return i.DIF }},
-	{"outages", "share of the outages that begin with it",
+	{"outages", "the share of outages that start with its failure.",
 		func(i *model.Importance) float64 { return i.Outages }},
 }
 
@@ -45,27 +45,42 @@ func importanceOf(name string) *importance {
 	return lists.Find(importances, func(m importance) bool { return m.name == name })
 }
 
-// importance lists the measures that were asked for.
+// importance lists the measures that the user asked for, for each component and its failure modes.
 func (v targetView) importance() table {
-	p := table{head: append([]string{""}, lists.Map(v.Columns, strings.ToUpper)...), align: "l" + strings.Repeat("r", len(v.Columns))}
-	for _, i := range v.Importance {
-		row := []string{chart.Clean(i.String())}
-		if i.Mode {
-			row[0] = "  " + chart.Clean(i.How)
-		}
-		for _, c := range v.Columns {
-			text := ""
-			if x := importanceOf(c).of(&i); math.IsInf(x, 1) {
-				text = "∞"
-			} else if !math.IsNaN(x) {
-				text = quantity.Number(x)
-			}
-			row = append(row, text)
-		}
-		p.rows = append(p.rows, row)
-	}
 	if len(v.Columns) == 0 {
-		p.rows = nil
+		return table{}
 	}
-	return p.withCaption("Importance")
+	t := table{head: []string{"COMPONENT"}} // without an alignment, so that a wide table is split
+	for _, name := range v.Columns {
+		t.head = append(t.head, strings.ToUpper(name))
+	}
+	for _, i := range v.Importance {
+		row := []string{chart.Clean(i.Label())}
+		if i.Mode {
+			row[0] = "  " + chart.Clean(cmp.Or(i.Detail, i.How))
+		}
+		for _, name := range v.Columns {
+			switch x := importanceOf(name).of(&i); {
+			case math.IsInf(x, 1):
+				row = append(row, "∞")
+			case math.IsNaN(x):
+				row = append(row, "")
+			default:
+				row = append(row, v.numberText(x))
+			}
+		}
+		t.rows = append(t.rows, row)
+	}
+	return t.withCaption("Importance of each component")
+}
+
+// importanceLegend defines the measures in the table of importance.
+func (v targetView) importanceLegend() table {
+	var t table
+	if len(v.Importance) > 0 {
+		for _, name := range v.Columns {
+			t.after = append(t.after, strings.ToUpper(name)+": "+importanceOf(name).meaning)
+		}
+	}
+	return t
 }

@@ -10,6 +10,7 @@ import (
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -17,117 +18,222 @@ import (
 type Improved struct {
 	Report
 	Plans   []model.Plan
-	Written string // the file that has the changes, "" for none
+	Written string // the file to which the changed model was written; "" for none
 }
+
+// requiredMark is in front of a change without which the target cannot be reached.
+const requiredMark = "*"
 
 func (r *Improved) document(int) *document {
-	d := &document{title: r.Model, file: r.File, about: r.headline(), notes: r.notes(func(model.Measure) bool { return true })}
+	var blocks []table
+	var values []summary.Shown
+	var simulated []string
+	exact, rough := 0, 0
 	for i := range r.Plans {
-		if p := &r.Plans[i]; p.Method() != model.Exact {
-			d.about = append(r.words(), string(p.Method()))
-			d.notes = append(d.notes, approximationNote(p))
+		p := &r.Plans[i]
+		headline := r.summary(p)
+		if len(summary.Optimistic(r.Diagnostics)) > 0 {
+			headline.caption = append(headline.caption, "(may be optimistic: see the notes)")
 		}
-		if open := r.Plans[i].Open; open != nil {
-			names := lists.Map(open, func(i model.Improvement) string { return chart.Clean(i.String()) })
-			d.notes = append(d.notes, "not tried, since it is not known what it saves: "+strings.Join(lists.Few(names, maxNames), "; "))
+		blocks = append(blocks, headline, r.steps(p))
+		if !isRoughPlan(p) {
+			exact++
+			continue
 		}
-		summary := r.summary(&r.Plans[i])
-		summary.after = nonEmpty(summary.after)
-		d.tables = append(d.tables, summary, r.steps(&r.Plans[i]))
+		rough++
+		if p.Method() == model.Simulated {
+			simulated = append(simulated, p.Target.Name)
+			continue
+		}
+		for _, v := range []model.Value{p.Before, p.After} {
+			values = append(values, summary.Shown{Service: p.Target.Name, Value: v})
+		}
 	}
-	return d
+	notes := r.notesAbout(values, func(string, model.Measure) bool { return false })
+	if simulated != nil {
+		notes = append(notes, model.Diagnostic{
+			Severity: model.Note,
+			Code:     summary.SimulatedCode,
+			Summary: "The plan for " + model.JoinNames(simulated) + " may miss small savings: the solver has no result for it, " +
+				"so each change was tried in a short simulation.",
+			Help: "Save the plan with `--write FILE`, and confirm it with `nines simulate FILE`.",
+		})
+	}
+	if r.Written != "" {
+		blocks = append(blocks, table{after: []string{"Saved the model with these changes as " + chart.Clean(r.Written) + "."}})
+	}
+	blocks = append(blocks, r.limitedNotes(notes), nextBlock(r.nextStep()))
+
+	how := "exact for these inputs"
+	switch {
+	case rough > 0 && exact > 0:
+		how += ", except where marked " + quantity.ApproxSign
+	case rough > 0 && len(simulated) == rough:
+		how = "simulated"
+	case rough > 0:
+		how = "approximate"
+	}
+	return &document{title: r.Model, file: r.File, about: append(r.words(), how), tables: blocks}
 }
 
-// approximationNote says in what way the figures of a plan are not exact.
-func approximationNote(p *model.Plan) string {
-	note := "the downtime of " + chart.Clean(p.Target.Name) + " is " + string(p.Method())
-	if p.Before.Bounded || p.After.Bounded {
-		note += ", and told by its upper bound"
+// nextStep suggests the command that a reader most likely wants next.
+func (r *Improved) nextStep() string {
+	changing := 0
+	for _, p := range r.Plans {
+		if !p.Reached {
+			return "add a `scenario` with a change of your own, or lower the target with --to."
+		}
+		if len(p.Steps) > 0 {
+			changing++
+		}
 	}
-	if why := cmp.Or(p.After.Note, p.Before.Note); why != "" {
-		note += " (" + why + ")"
+	switch {
+	case r.Written != "":
+		return "nines eval " + chart.Clean(r.Written) + " shows the results for the changed model."
+	case changing > 1:
+		return "--system NAME --write FILE saves the model with one of these plans."
+	case changing == 1:
+		return "--write FILE saves the model with these changes."
+	case len(r.Plans) > 0 && r.Plans[0].Before.Most() > minGoal:
+		return "--to " + nextNine(r.Plans[0].Before.Most()) + " finds the changes for a higher target."
 	}
-	return note
+	return "nines explain shows the causes of downtime."
 }
 
-// nonEmpty leaves out lines that are empty.
+// nonEmpty returns the lines that are not empty.
 func nonEmpty(lines []string) []string {
 	return lists.Filter(lines, func(line string) bool { return line != "" })
 }
 
-// yearlyDowntime returns the downtime in a year that an unavailability means for the target of a plan.
-func yearlyDowntime(p *model.Plan, down float64) string {
-	return quantity.Duration(down * p.Target.Year())
+// isRoughPlan reports whether the numbers of a plan are approximate or simulated.
+func isRoughPlan(p *model.Plan) bool {
+	return quantity.FormOf(p.Before) != quantity.Plain || quantity.FormOf(p.After) != quantity.Plain
 }
 
-// summary says in a sentence what a plan takes.
+// yearlyDowntime writes the downtime per year that an unavailability means for the service of a plan.
+func yearlyDowntime(p *model.Plan, down float64) string {
+	return planDuration(p, down*p.Target.Year())
+}
+
+// planDuration writes a time that is derived from the results of a plan, with their mark.
+func planDuration(p *model.Plan, seconds float64) string {
+	if isRoughPlan(p) && seconds > 0 {
+		name, unit := quantity.TimeUnit(seconds)
+		if unit == 60 {
+			name = "min"
+		}
+		return quantity.Approx(quantity.Number(seconds/unit) + " " + name) // three digits, to compare with the budget
+	}
+	return quantity.ProseDuration(seconds)
+}
+
+// planAvailability writes the availability for an unavailability that is derived from the results of a plan.
+func planAvailability(p *model.Plan, down float64) string {
+	text := quantity.Share(model.ProbOf(down).Not())
+	if isRoughPlan(p) {
+		return quantity.Approx(text)
+	}
+	return text
+}
+
+// goalText writes the availability that a plan is meant to reach.
+func goalText(p *model.Plan) string { return quantity.ShortShare(model.ProbOf(p.Allowed).Not()) }
+
+// errorBudgetText writes the downtime per year that the goal of a plan allows.
+func errorBudgetText(p *model.Plan) string {
+	return quantity.ProseDuration(p.Allowed * p.Target.Year())
+}
+
+// summary returns the headline of a plan, and the sentences below it.
 func (r *Improved) summary(p *model.Plan) table {
-	name, to, n := titled(p.Target)+":", quantity.ShortShare(model.ProbOf(p.Allowed).Not()), len(p.Steps)
-	allowed := yearlyDowntime(p, p.Allowed) + " is allowed."
-	becomes := fmt.Sprintf("%s of downtime a year becomes %s; %s", yearlyDowntime(p, p.Before.Most()), yearlyDowntime(p, p.After.Most()), allowed)
-	if p.Priced && p.Reached && n > 0 {
-		return r.priced(p, name, to, becomes)
+	t := table{caption: []string{titled(p.Target) + ":", r.outcome(p)}}
+	say := func(sentence string) { t.after = append(t.after, sentence) }
+	before := yearlyDowntime(p, p.Before.Most())
+	budget := " per year; the budget is " + errorBudgetText(p) + "."
+	if len(p.Steps) == 0 {
+		say("Downtime is " + before + budget)
+	} else {
+		say("Downtime falls from " + before + " to " + yearlyDowntime(p, p.After.Most()) + budget)
+	}
+	if isRoughPlan(p) && (p.Before.Bounded || p.After.Bounded) {
+		say("To be safe, each downtime is the upper end of its estimate.")
 	}
 	switch {
-	case p.Reached && n == 0:
-		return table{caption: []string{name, to + " holds", "without a change."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearlyDowntime(p, p.Before.Most()), allowed)}}
-	case p.Reached && n == 1:
-		return table{caption: []string{name, to + " takes 1 change."}, after: []string{becomes}}
-	case p.Reached && p.Proven:
-		return table{caption: []string{name, fmt.Sprintf("%s takes %d changes,", to, n), "and no fewer."}, after: []string{becomes}}
+	case p.Reached && len(p.Steps) > 0 && p.Priced:
+		t.after = append(t.after, r.prices(p)...)
+	case p.Reached && len(p.Steps) > 1 && !p.Proven:
+		say("The search was not exhaustive, so fewer changes may be enough.")
 	case p.Reached:
-		return table{caption: []string{name, fmt.Sprintf("%s takes %d changes;", to, n), "no fewer were found."}, after: []string{becomes}}
 	case p.Breaks != nil:
-		return table{
-			caption: []string{name, "no changes reach " + to, "and keep what is required."},
-			after:   []string{becomes, "These break " + chart.Clean(lists.Join(p.Breaks, maxNames)) + "."},
-		}
-	case !p.Proven && n > 0:
-		return table{
-			caption: []string{name, "no changes were found that reach " + to + "."},
-			after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The best one leaves", "The best %d leave together"), yearlyDowntime(p, p.After.Most()), allowed), remainingCauses(p)},
-		}
-	case n == 0:
-		return table{caption: []string{name, "no change is known that brings it nearer to " + to + "."}, after: []string{fmt.Sprintf("It is down for %s a year; %s", yearlyDowntime(p, p.Before.Most()), allowed), remainingCauses(p)}}
+		say("The changes below would break " + chart.Clean(model.JoinNames(p.Breaks)) + ".")
+	case !p.Proven:
+		say("Not every change could be calculated, so a plan may still exist.")
 	}
-	return table{
-		caption: []string{name, "no changes reach " + to + "."},
-		after:   []string{fmt.Sprintf("%s %s a year; %s", plural(n, "The only one that helps leaves", "All %d that help leave together"), yearlyDowntime(p, p.After.Most()), allowed), remainingCauses(p)},
+	if len(p.Open) > 0 {
+		changes := lists.Map(p.Open, func(i model.Improvement) string { return chart.Clean(i.String()) })
+		say("Left out, because their effect could not be calculated: " + strings.Join(lists.Few(changes, maxNames), "; ") + ".")
 	}
-}
-
-// priced returns the summary of a plan that has prices.
-func (r *Improved) priced(p *model.Plan, name, to, becomes string) table {
-	t := table{caption: []string{name, to + " takes " + plural(len(p.Steps), "1 change", "%d changes")}, after: []string{becomes}}
-	end := "."
-	if !p.Proven {
-		end = "; nothing cheaper was found."
-	}
-	if p.Cost == 0 {
-		t.caption[1] += " and no money" + end
-	} else {
-		t.caption = append(t.caption, "and "+r.money(math.Abs(p.Cost))+" a month "+map[bool]string{true: "more", false: "less"}[p.Cost > 0]+end)
-	}
-	if now := p.Target.Money.Running * model.Month; p.Cost != 0 {
-		t.after = append(t.after, fmt.Sprintf("All that has a price then costs %s a month, not %s.", r.money(now+p.Cost), quantity.Money(now)))
-	}
-	work := len(lists.Filter(p.Steps, func(s model.Step) bool { return math.IsNaN(s.Cost) }))
-	if work > 0 && work < len(p.Steps) {
-		unpriced := plural(work, "1 of the changes is work, and has no price.", "%d of the changes are work, and have no price.")
-		if slices.ContainsFunc(p.Steps, func(s model.Step) bool { return math.IsNaN(s.Cost) && s.Change.Adds() }) {
-			unpriced = plural(work, "1 of the changes has no price.", "%d of the changes have no price.")
-		}
-		t.after = append(t.after, fmt.Sprintf("Money alone gets to %s: %s", quantity.Share(model.ProbOf(p.Bought).Not()), unpriced))
+	if causes := remainingCauses(p); causes != "" {
+		say(causes)
 	}
 	return t
 }
 
-// inOneLine tells the steps of a plan.
+// outcome says whether the goal of a plan can be reached, and with how many changes.
+func (r *Improved) outcome(p *model.Plan) string {
+	goal := goalText(p)
+	changes := plural(len(p.Steps), "1 change", "%d changes")
+	switch {
+	case p.Reached && len(p.Steps) == 0:
+		return "already meets " + goal
+	case p.Reached && p.Priced && p.Cost > 0:
+		return "reaching " + goal + " takes " + changes + " and " + r.money(p.Cost) + " more per month"
+	case p.Reached && p.Priced && p.Cost < 0:
+		return "reaching " + goal + " takes " + changes + " and saves " + r.money(-p.Cost) + " per month"
+	case p.Reached && p.Proven && !p.Priced && len(p.Steps) > 1:
+		return "reaching " + goal + " takes at least " + changes
+	case p.Reached:
+		return "reaching " + goal + " takes " + changes
+	case p.Breaks != nil:
+		return "no plan was found that reaches " + goal + " without breaking a requirement"
+	case !p.Proven:
+		return "no plan was found that reaches " + goal
+	case len(p.Steps) == 0:
+		return "none of the changes tried brings it closer to " + goal
+	}
+	return goal + " is out of reach with the changes tried"
+}
+
+// prices returns the sentences about the cost of a plan that reaches its goal.
+func (r *Improved) prices(p *model.Plan) (sentences []string) {
+	now := p.Target.Money.Running * model.Month
+	if p.Cost == 0 {
+		sentences = append(sentences, "The known running cost stays at "+r.money(now)+" per month.")
+	} else {
+		sentences = append(sentences, "The running cost goes from "+quantity.Money(now)+" to "+r.money(now+p.Cost)+" per month.")
+	}
+	unpriced := 0
+	for _, s := range p.Steps {
+		if math.IsNaN(s.Cost) {
+			unpriced++
+		}
+	}
+	if unpriced > 0 && unpriced < len(p.Steps) {
+		count := plural(unpriced, "1 of the changes has no price.", "%d of the changes have no price.")
+		sentences = append(sentences, count+" Using only changes that have a price reaches "+planAvailability(p, p.Bought)+" at best.")
+	}
+	if !p.Proven {
+		sentences = append(sentences, "The search was not exhaustive, so a cheaper plan may exist.")
+	}
+	return sentences
+}
+
+// inOneLine lists the steps of a plan.
 func inOneLine(p *model.Plan) string {
 	return strings.Join(lists.Map(p.Steps, func(s model.Step) string { return chart.Clean(s.String()) }), "; ")
 }
 
-// money writes an amount in the currency of the file.
+// money writes an amount in the currency of the model.
 func (r *Improved) money(x float64) string {
 	return strings.TrimSpace(quantity.Money(x) + " " + r.currency())
 }
@@ -142,98 +248,112 @@ func (r *Report) currency() string {
 	return ""
 }
 
-// remainingCauses names the largest causes of the downtime that a plan leaves.
+// remainingCauses names the largest causes of the downtime that a plan leaves. It is "" if they are unknown.
 func remainingCauses(p *model.Plan) string {
 	const most = 3
-	list, _ := budgetLines(p.Left, false)
-	names := lists.Map(list[:min(len(list), most)], func(c budgetLine) string {
-		return c.label() + " " + yearlyDowntime(p, c.Share*p.After.Most())
-	})
-	if names == nil {
+	rows, _ := summary.Causes(p.Left, false)
+	var causes []string
+	for _, c := range rows[:min(len(rows), most)] {
+		causes = append(causes, yearlyDowntime(p, c.Share*p.After.Most())+" from "+causeLabel(c))
+	}
+	if causes == nil {
 		return ""
 	}
-	return "In the way: " + strings.Join(names, ", ") + "."
+	return "Largest remaining causes: " + strings.Join(causes, ", ") + "."
 }
 
-// steps returns the changes, each with what it saves after those above it.
+// steps lists the changes of a plan, each with what it saves on top of those above it.
 func (r *Improved) steps(p *model.Plan) table {
-	t := table{align: "lrrrrl", head: []string{"", "SAVES", "LEAVES", cmp.Or(r.currency(), "COST") + "/MO", "PAYS FROM", ""}}
-	needed := false
+	if len(p.Steps) == 0 {
+		return table{}
+	}
+	t := table{
+		align: "lrrrrl",
+		head:  []string{"", "SAVES/YEAR", "DOWNTIME AFTER", cmp.Or(r.currency(), "COST") + "/MONTH", "BREAK-EVEN", ""},
+	}
+	if p.Priced {
+		t.head[2] = "LEAVES" // to make room for the prices
+	}
+	anyRequired := slices.ContainsFunc(p.Steps, func(s model.Step) bool { return s.Needed })
+	anyBreakEven := false
+	var changes []model.Improvement
 	for _, s := range p.Steps {
-		mark := ""
-		if p.Reached {
-			mark = "  "
-		}
+		mark := "  "
 		if s.Needed {
-			mark, needed = "● ", true
+			mark = requiredMark + " "
 		}
-		cost, pays := stepPrice(p, &s)
-		t.rows = append(t.rows, []string{mark + chart.Clean(s.String()), quantity.Duration(s.Saved), yearlyDowntime(p, s.Unavailability), cost, pays, r.place(s.Subject.Pos)})
+		cost, breakEven := stepPrice(p, &s)
+		anyBreakEven = anyBreakEven || breakEven != ""
+		t.rows = append(t.rows, []string{
+			mark + chart.Clean(s.String()), planDuration(p, s.Saved), yearlyDowntime(p, s.Unavailability), cost, breakEven, r.place(s.Subject.Pos),
+		})
+		changes = append(changes, s.Improvement)
 	}
-	if needed {
-		t.after = append(t.after, "● no way around it: without this one no other changes are enough")
+	if anyRequired {
+		t.after = append(t.after, requiredMark+" Required: without it, no mix of the other changes tried reaches "+goalText(p)+".")
 	}
-	flag := ""
+	if anyBreakEven {
+		t.after = append(t.after, "A change pays off if an hour of downtime costs you more than its BREAK-EVEN.")
+	}
+	if half := len(p.Steps) / 2; p.Reached && len(p.Steps) > 4 {
+		t.after = append(t.after, fmt.Sprintf("The first %d changes alone reach %s.", half, planAvailability(p, p.Steps[half-1].Unavailability)))
+	}
 	if r.Command == "improve" {
-		flag = " (--takeover)"
-	}
-	t.after = append(t.after, adviceAssumptions(lists.Map(p.Steps, func(s model.Step) model.Improvement { return s.Improvement }), flag)...)
-	if p.Reached && len(p.Steps) > 4 {
-		half := len(p.Steps) / 2
-		t.after = append(t.after, fmt.Sprintf("The first %d reach %s.", half, quantity.Share(model.ProbOf(p.Steps[half-1].Unavailability).Not())))
-	}
-	switch with := plural(len(p.Steps), "it.", "them."); {
-	case len(p.Steps) == 0 || r.Command != "improve":
-	case r.Written != "":
-		t.after = append(t.after, chart.Clean(r.Written)+" has the model with "+with)
-	case p.Reached:
-		t.after = append(t.after, "--write FILE writes the model with "+with)
+		assumptions := append(adviceAssumptions(changes, " (--takeover)"), "--keep NAME excludes a component that you cannot change.")
+		t.after = append(t.after, strings.Join(assumptions, " "))
+	} else {
+		t.after = append(t.after, adviceAssumptions(changes, "")...)
 	}
 	return t.dropEmptyColumns()
 }
 
-// stepPrice writes the monthly cost of a step, and the cost of an hour of downtime from which it pays off.
-func stepPrice(p *model.Plan, s *model.Step) (cost, pays string) {
+// stepPrice writes the monthly cost of a step, and the cost of an hour of downtime above which the step pays off.
+func stepPrice(p *model.Plan, s *model.Step) (cost, breakEven string) {
 	switch {
 	case !p.Priced:
 		return "", ""
 	case math.IsNaN(s.Cost) && s.Change.Adds():
 		return "unknown", ""
 	case math.IsNaN(s.Cost):
-		return "work", ""
+		return "effort", ""
 	case s.Cost < 0:
 		return "-" + quantity.Money(-s.Cost), ""
 	case s.Saved > 0:
-		pays = quantity.Money(threeDigits(s.PaysFrom())) + "/h"
+		breakEven = quantity.Money(threeDigits(s.PaysFrom())) + "/h"
+		if isRoughPlan(p) {
+			breakEven = quantity.Approx(breakEven)
+		}
 	}
-	return "+" + quantity.Money(s.Cost), pays
+	return "+" + quantity.Money(s.Cost), breakEven
 }
 
 // Chart shows how the downtime falls with each step of a plan.
 func (r *Improved) Chart(p *model.Plan) *chart.Fall {
 	g := &chart.Fall{
-		From: chart.Bar{Length: p.Before.Most(), Text: yearlyDowntime(p, p.Before.Most())}, To: chart.Bar{Length: p.After.Most(), Text: yearlyDowntime(p, p.After.Most())},
-		Goal: chart.Bar{Length: p.Allowed, Text: quantity.ShortShare(model.ProbOf(p.Allowed).Not()) + " allows " + yearlyDowntime(p, p.Allowed)},
+		From: chart.Bar{Length: p.Before.Most(), Text: yearlyDowntime(p, p.Before.Most())},
+		To:   chart.Bar{Length: p.After.Most(), Text: yearlyDowntime(p, p.After.Most())},
+		Goal: chart.Bar{Length: p.Allowed, Text: goalText(p) + " allows " + errorBudgetText(p)},
 	}
-	g.Head, g.Below = strings.TrimSuffix(strings.Join(r.summary(p).caption, " "), "."), "downtime a year, and what each change saves after those above it"
+	g.Head = titled(p.Target) + ": " + r.outcome(p)
+	g.Below = "Downtime per year. Each change is applied on top of the ones above it."
 	g.Source = r.source(methodOf([]model.Value{p.Before, p.After}))
 	for _, s := range p.Steps {
-		text := quantity.Duration(s.Saved)
+		text := planDuration(p, s.Saved)
 		switch cost, _ := stepPrice(p, &s); {
-		case cost == "":
+		case !p.Priced:
 		case !math.IsNaN(s.Cost):
 			text += " · " + strings.TrimSpace(cost+" "+r.currency()) + "/mo"
 		case s.Change.Adds():
 			text += " · price unknown"
 		default:
-			text += " · " + cost
+			text += " · engineering effort"
 		}
 		g.Steps = append(g.Steps, chart.Drop{Name: chart.Clean(s.String()), Text: text, To: s.Unavailability, Needed: s.Needed})
 	}
 	return g
 }
 
-// threeDigits leaves three digits.
+// threeDigits rounds x to three significant digits.
 func threeDigits(x float64) float64 {
 	if x == 0 {
 		return 0
@@ -242,7 +362,7 @@ func threeDigits(x float64) float64 {
 	return math.Round(x/unit) * unit
 }
 
-// The JSON of improve: a report, and after its members the plans.
+// The JSON of improve has the fields of a report, followed by the plans.
 type (
 	jsonImproved struct {
 		Report
@@ -250,27 +370,27 @@ type (
 	}
 	plan struct {
 		Name           string       `json:"name"`                                // of the system or service
-		To             float64      `json:"to" schema:"probability"`             // availability that is wanted
-		Allowed        float64      `json:"allowed" schema:"probability"`        // unavailability
-		Before         float64      `json:"before" schema:"probability"`         // unavailability as it is
+		To             float64      `json:"to" schema:"probability"`             // the availability to reach
+		Allowed        float64      `json:"allowed" schema:"probability"`        // the unavailability that the target allows
+		Before         float64      `json:"before" schema:"probability"`         // the unavailability without changes
 		Unavailability float64      `json:"unavailability" schema:"probability"` // with all changes
-		Method         model.Method `json:"method" schema:"method"`              // of these two
+		Method         model.Method `json:"method" schema:"method"`              // how before and unavailability were obtained
 		Reached        bool         `json:"reached"`
-		Proven         bool         `json:"proven"`         // fewer are not enough
-		Cost           *float64     `json:"cost,omitempty"` // more a month with all changes; absent where prices do not count
+		Proven         bool         `json:"proven"`         // the search was exhaustive among the changes that nines tries
+		Cost           *float64     `json:"cost,omitempty"` // added cost per month of all changes; absent if prices are not used
 		Changes        []step       `json:"changes"`
-		InTheWay       []left       `json:"in_the_way,omitempty"` // what the downtime comes from that is left
+		InTheWay       []left       `json:"in_the_way,omitempty"` // the causes of the remaining downtime, if the target is not reached
 	}
 	step struct {
 		Change         model.Change `json:"change" schema:"change"`
 		Text           string       `json:"text"`
 		Subject        string       `json:"subject"`
 		Where          string       `json:"where,omitempty"`
-		Needed         bool         `json:"needed"`                              // without it no other changes are enough
+		Needed         bool         `json:"needed"`                              // without this change, no mix of the others reaches the target
 		Saved          float64      `json:"saved"`                               // seconds of downtime per year, after the changes before it
 		Unavailability float64      `json:"unavailability" schema:"probability"` // with the changes so far
-		Cost           *float64     `json:"cost,omitempty"`                      // more a month; absent for work, which has no price
-		PaysFrom       *float64     `json:"pays_from,omitempty"`                 // what an hour of downtime must cost for it to pay
+		Cost           *float64     `json:"cost,omitempty"`                      // added cost per month; absent if the change has no price
+		PaysFrom       *float64     `json:"pays_from,omitempty"`                 // the cost of an hour of downtime above which the change pays off
 		Edits          []edit       `json:"edits"`
 	}
 	left struct {

@@ -6,6 +6,7 @@ import (
 
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -20,20 +21,21 @@ func (r *Report) rangeSummary() (t table) {
 	return t
 }
 
-// sensitivity lists the params whose ranges affect the downtime most.
+// sensitivity lists the params whose ranges affect the downtime the most.
 func (v targetView) sensitivity() table {
-	t := table{align: "llrr", head: []string{"", "", "IF LOW", "IF HIGH"}}
+	t := table{align: "llrr", head: []string{"PARAM", "RANGE", "IF LOW", "IF HIGH"}}
 	effect := func(s model.Sensitivity) float64 { return math.Abs(s.High - s.Low) }
 	for i, s := range v.Sensitivity {
-		if i == maxCauses || effect(s) < minGain*effect(v.Sensitivity[0]) {
+		if i == summary.MaxCauses && !v.Complete || effect(s) < minGain*effect(v.Sensitivity[0]) {
 			break
 		}
 		t.rows = append(t.rows, []string{s.Param.Declared, chart.Clean(s.Param.Text), v.downText(s.Low), v.downText(s.High)})
 		t.bars = append(t.bars, effect(s)/effect(v.Sensitivity[0]))
 	}
-	caption := "What decides how sure that is"
-	if down, _ := v.Find(model.Downtime); down.Range != nil {
-		caption = fmt.Sprintf("%s to %s of downtime, as far as the params are known. What decides it", quantity.Duration(down.Range.Low), quantity.Duration(down.Range.High))
+	amount := "yearly downtime"
+	if v.inProbabilities() {
+		amount = "probability of failure"
 	}
-	return t.withCaption(caption)
+	t.after = []string{"Each row shows the " + amount + " with one param at the ends of its range."}
+	return t.inline("Uncertain inputs")
 }

@@ -55,25 +55,39 @@ func Targets(l *longrun.Solution, opts Options) (all []model.Explanation, notes 
 	return all, notes, l.Err()
 }
 
+// notesOn returns the notes on what is missing from an explanation.
 func notesOn(x *model.Explanation, opts Options) (notes []model.Diagnostic) {
 	name := x.Target.Name
-	note := func(code, format string, args ...any) {
-		notes = append(notes, model.Diagnostic{Severity: model.Note, Code: code, Summary: fmt.Sprintf(format, args...), Pos: x.Target.Pos})
+	note := func(code, help, format string, args ...any) {
+		notes = append(notes, model.Diagnostic{
+			Severity: model.Note,
+			Code:     code,
+			Summary:  fmt.Sprintf(format, args...),
+			Help:     help,
+			Pos:      x.Target.Pos,
+		})
 	}
 	if math.IsNaN(x.Down) {
-		note(model.Aging.Code(), "no importance or changes of %s, nor how likely its cut sets are: %s", name, model.Aging.Because())
+		note(model.Aging.Code(), "To get them, use constant failure rates such as `fails every 1y`.",
+			"Fixes, importance and the probabilities of cut sets were not calculated for %s: %s.", name, model.Aging.Because())
 	}
 	if only := lists.Filter(x.Importance, func(i model.Importance) bool { return math.IsInf(i.RRW, 1) }); only != nil {
-		note("N211", "no rrw of %s for %s: it would be infinite, nothing else takes it down", result.Names(lists.Map(only, model.Importance.String), "or"), name)
+		note("N211", "Compare components by their criticality instead.",
+			"The risk reduction worth (RRW) of %s is infinite: %s cannot go down without that failure.",
+			model.JoinNames(lists.Map(only, model.Importance.Label)), name)
 	}
+	const smaller = "Explain one of its dependencies instead, or raise the limit."
 	switch {
 	case x.Cuts.Count == nil:
-		note("N212", "no minimal cut sets of %s: they take more than %d nodes", name, opts.MaxNodes)
+		note("N212", smaller, "The minimal cut sets of %s are not listed: finding them exceeds the solver's limit of %d nodes.",
+			name, opts.MaxNodes)
 	case x.Cuts.Order != opts.Order:
-		note("N212", "no minimal cut sets of more than %d events of %s: all take more than %d nodes", x.Cuts.Order, name, opts.MaxNodes)
+		note("N212", smaller, "Only the minimal cut sets of %s with up to %d failures are counted: finding larger ones "+
+			"exceeds the solver's limit of %d nodes.", name, x.Cuts.Order, opts.MaxNodes)
 	}
 	if !x.Cuts.Coherent && x.Cuts.Primes == nil {
-		note("N213", "the prime implicants of %s are not counted: they are too many, or parts have more than two conditions", name)
+		note("N213", "Use the minimal cut sets instead.", "The prime implicants of %s were not counted: there are too many, "+
+			"or some components have more states than up and down.", name)
 	}
 	return notes
 }

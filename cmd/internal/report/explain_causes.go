@@ -1,0 +1,330 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
+	"nines/model"
+)
+
+const (
+	singleMark   = "●" // in front of a single point of failure
+	impactLegend = "IMPACT is the share of requests that fail."
+)
+
+// causes lists the causes of the downtime and marks the single points of failure. If the downtime cannot be divided
+// among causes, it lists only the single points of failure.
+func (v targetView) causes() table {
+	var t table
+	switch {
+	case len(v.Budget) > 0:
+		t = v.dividedCauses()
+	case v.Spread == nil:
+		t = v.singlePointTable()
+	}
+	if remark := v.singlePoints(); remark != "" {
+		t.after = append(t.after, remark)
+	}
+	return t
+}
+
+// dividedCauses lists each cause with its share of the downtime.
+func (v targetView) dividedCauses() table {
+	t := table{align: "lrrrrll", head: []string{"CAUSE", v.downHead(), "SHARE", "OUTAGES/YEAR", "IMPACT", "ORIGIN", ""}}
+	rows, rest := summary.Causes(v.Budget, v.Each)
+	unmarked := ""
+	if len(v.Singles) > 0 {
+		unmarked = "  "
+	}
+	anySingle := false
+	anyPartial := slices.ContainsFunc(rows, func(c summary.Cause) bool {
+		failing, single := v.failsAlone(c)
+		return single && partialShare(failing) != ""
+	})
+	largest := max(rows[0].Share, rest.Share)
+	for _, c := range rows {
+		mark := unmarked
+		var impact, origin string
+		if failing, single := v.failsAlone(c); single {
+			mark = singleMark + " "
+			anySingle = true
+			if anyPartial {
+				impact = impactText(failing)
+			}
+		}
+		if v.Complete && v.Target.Kind == "service" {
+			origin = "inherited"
+			if c.Own {
+				origin = "own"
+			}
+		}
+		t.rows = append(t.rows, []string{
+			mark + causeLabel(c), v.downText(c.Share * v.Down), v.shareText(c.Share), v.outagesOf(c), impact, origin, v.placeOf(c),
+		})
+		t.bars = append(t.bars, c.Share/largest)
+	}
+	if n := len(rest.Entries); n > 0 {
+		label := unmarked + plural(n, "1 other", "%d others")
+		t.rows = append(t.rows, []string{label, v.downText(rest.Share * v.Down), v.shareText(rest.Share), "", "", "", ""})
+		t.bars = append(t.bars, rest.Share/largest)
+	}
+	if anySingle {
+		legend := singleMark + " is a single point of failure."
+		if anyPartial {
+			legend += " " + impactLegend
+		}
+		t.after = append(t.after, legend)
+	}
+	if labels := v.unlisted(rows); len(labels) > 0 {
+		lead := "Other single points of failure: "
+		if !anySingle {
+			lead = "Single points of failure that are not listed: "
+		}
+		t.after = append(t.after, lead+model.JoinNames(labels)+".")
+	}
+	if v.inProbabilities() {
+		return t.inline("Causes of failure")
+	}
+	return t.inline("Causes of downtime")
+}
+
+// outagesOf writes how many outages per year a cause starts. It is "" if the cause only prolongs outages.
+func (v targetView) outagesOf(c summary.Cause) string {
+	share := 0.0
+	for _, entry := range c.Entries {
+		i := slices.IndexFunc(v.Importance, func(i model.Importance) bool {
+			return i.Name == entry.Name && i.Cause == entry.Cause && !i.Mode
+		})
+		if i >= 0 && v.Importance[i].Outages > 0 {
+			share += v.Importance[i].Outages
+		}
+	}
+	rate, known := v.Find(model.Outages)
+	switch {
+	case share == 0 || !known:
+		return ""
+	case quantity.FormOf(rate) != quantity.Plain:
+		return quantity.Approx(quantity.Significant(rate.Value*share, 2))
+	}
+	return v.numberText(rate.Value * share)
+}
+
+// placeOf returns the line that declares a cause, or "" if its entries are on different lines.
+func (v targetView) placeOf(c summary.Cause) string {
+	if slices.ContainsFunc(c.Entries, func(entry model.Cost) bool { return entry.Pos.Line != c.Pos.Line }) {
+		return ""
+	}
+	return v.place(c.Pos)
+}
+
+// unlisted names the single points of failure that are not in a list of causes.
+func (v targetView) unlisted(rows []summary.Cause) []string {
+	listed := map[[2]string]bool{}
+	for _, c := range rows {
+		for _, entry := range c.Entries {
+			listed[[2]string{entry.Name, entry.Cause}] = true
+		}
+	}
+	var events []model.Event
+	for _, s := range v.Singles {
+		if !listed[[2]string{s.Name, s.Cause}] && s.Cause != "module" {
+			events = append(events, s.Event)
+		}
+	}
+	return lists.Unique(eventLabels(events))
+}
+
+// singlePointTable lists the single points of failure, each with the downtime that it would cause on its own.
+func (v targetView) singlePointTable() table {
+	t := table{align: "lrrl", head: []string{"CAUSE", v.downHead(), "IMPACT", ""}}
+	listed := v.Singles
+	if !v.Complete && !v.Each && len(listed) > summary.MaxCauses+1 {
+		listed = listed[:summary.MaxCauses]
+		t.after = append(t.after, fmt.Sprintf("and %d more", len(v.Singles)-len(listed)))
+	}
+	anyPartial := slices.ContainsFunc(listed, func(s model.Single) bool { return partialShare(s.Failing) != "" })
+	for _, s := range listed {
+		impact := ""
+		if anyPartial {
+			impact = impactText(s.Failing)
+		}
+		label := singleMark + " " + chart.Clean(s.Label())
+		t.rows = append(t.rows, []string{label, v.downText(s.Probability * s.Failing), impact, v.place(s.Pos)})
+	}
+	if anyPartial {
+		t.after = append(t.after, impactLegend)
+	}
+	return t.inline("Single points of failure")
+}
+
+// singlePoints returns a remark on the single points of failure, or "" if the table of causes says all there is to say.
+func (v targetView) singlePoints() string {
+	switch {
+	case v.Down == 0 || v.Spread != nil:
+		return ""
+	case v.alwaysDown():
+		return "Some requests fail even when every component is up."
+	case len(v.Singles) == 0:
+		return "There is no single point of failure."
+	}
+	if s := lists.Find(v.Singles, func(s model.Single) bool { return s.Cause == "module" }); s != nil {
+		return "The single points of failure among " + chart.Clean(s.Name) +
+			" were not calculated: these components have too many combinations of states."
+	}
+	return ""
+}
+
+// hasPartialFailures reports whether some cut set makes only a share of the requests fail.
+func hasPartialFailures(x *model.Explanation) bool {
+	return slices.ContainsFunc(x.Cuts.Listed, isPartial)
+}
+
+func isPartial(c model.Cut) bool { return c.Failing < 1-model.UpTolerance }
+
+// partialShare writes the share of the requests that fail, or returns "" if all of them do.
+func partialShare(failing float64) string {
+	if failing >= 1-model.UpTolerance {
+		return ""
+	}
+	return quantity.ShortShare(model.ProbOf(failing))
+}
+
+// impactText writes the share of the requests that fail.
+func impactText(failing float64) string {
+	const smallest = 1e-4 // ShortShare would write smaller shares with many digits
+	switch {
+	case failing >= 1-model.UpTolerance:
+		return "100 %"
+	case failing < smallest:
+		return quantity.Significant(failing, 2)
+	case failing > 0.9995:
+		return "> 99.9 %"
+	}
+	return fmt.Sprintf("%.3g %%", 100*failing)
+}
+
+// alwaysDown reports whether requests fail although nothing has failed, as when they need a path that has no link.
+func (v targetView) alwaysDown() bool {
+	return len(v.Cuts.Listed) == 1 && len(v.Cuts.Listed[0].Events) == 0
+}
+
+// failing reports whether a cause is a single point of failure, and the share of the requests that fail in its worst
+// failure mode.
+func (v targetView) failing(name, cause string) (share float64, single bool) {
+	for _, s := range v.Singles {
+		if s.Name == name && s.Cause == cause {
+			share = max(share, s.Failing)
+			single = true
+		}
+	}
+	return share, single
+}
+
+// failsAlone reports whether every entry of a cause is a single point of failure, and the largest share of the
+// requests that one of them makes fail.
+func (v targetView) failsAlone(c summary.Cause) (share float64, single bool) {
+	for _, entry := range c.Entries {
+		failing, single := v.failing(entry.Name, entry.Cause)
+		if !single {
+			return 0, false
+		}
+		share = max(share, failing)
+	}
+	return share, true
+}
+
+// outageCauses lists the causes that started the outages of a simulated service.
+func (v targetView) outageCauses() table {
+	if v.Spread == nil {
+		return table{}
+	}
+	t := table{align: "lrr", head: []string{"CAUSE", "STARTS", "ENDS"}}
+	causes := newDistributions(v.Spread).Causes
+	if !v.Complete && !v.Each && len(causes) > summary.MaxCauses+1 {
+		t.after = append(t.after, fmt.Sprintf("and %d more (--all lists them)", len(causes)-summary.MaxCauses))
+		causes = causes[:summary.MaxCauses]
+	}
+	for _, c := range causes {
+		label := chart.Clean(model.Event{Name: c.Name, Cause: c.Cause}.Label())
+		t.rows = append(t.rows, []string{label, shareEstimate(c.Begins), shareEstimate(c.Ends)})
+	}
+	t.after = append(t.after, "STARTS is the share of outages that begin with this failure. ENDS is the share that end with its recovery.")
+	return t.inline("Causes of outages")
+}
+
+// losses says what happens while each failure domain is down. Consecutive members of an array share a row if their
+// outcome is the same.
+func (v targetView) losses() table {
+	t := table{align: "ll"}
+	var first model.Loss // of the current row
+	for _, l := range v.Losses {
+		name := chart.Clean(l.Domain.Name)
+		if len(t.rows) > 0 && sameOutcome(first, l) {
+			t.rows[len(t.rows)-1][0] = chart.Clean(first.Domain.Name) + " to " + name
+			continue
+		}
+		first = l
+		t.rows = append(t.rows, []string{name, chart.Clean(v.lossOutcome(l))})
+	}
+	return t.withCaption("If one failure domain goes down")
+}
+
+// sameOutcome reports whether two losses are of members of one array and have the same effect.
+func sameOutcome(a, b model.Loss) bool {
+	return model.Array(a.Domain.Name) == model.Array(b.Domain.Name) && a.Up == b.Up &&
+		quantity.Same(a.Answered, b.Answered) && slices.Equal(culprits(a), culprits(b))
+}
+
+// culprits returns the components whose loss explains why a service is down with a failure domain.
+func culprits(l model.Loss) []string {
+	switch {
+	case l.Up:
+		return nil
+	case len(l.Alone) > 0:
+		return l.Alone
+	}
+	return l.Inside
+}
+
+// lossOutcome says what happens to the service while one failure domain is down.
+func (v targetView) lossOutcome(l model.Loss) string {
+	name := v.Target.Name
+	failing := impactText(1-l.Answered) + " of requests fail"
+	switch {
+	case l.Up && l.Answered < 1-model.UpTolerance:
+		return name + " stays up, but " + failing
+	case l.Up:
+		return name + " stays up"
+	}
+	text := name + " is DOWN"
+	if l.Answered > 0 {
+		text += ": " + failing
+	}
+	inside := culprits(l)
+	if len(inside) == 0 {
+		return text
+	}
+	kind := "domain"
+	if array := model.Array(l.Domain.Name); array != l.Domain.Name { // zone[1] is a zone
+		kind = array[strings.LastIndexByte(array, '.')+1:]
+	}
+	verb := " are in this "
+	if len(inside) == 1 {
+		verb = " is in this "
+	}
+	return text + " (" + model.JoinNames(inside) + verb + kind + ")"
+}
+
+// overloads lists what can be overloaded, and the single failures that overload it.
+func (v targetView) overloads() table {
+	t := table{align: "lrl", head: []string{"OVERLOADED", "SHARE OF TIME", "ONE FAILURE IS ENOUGH"}}
+	for _, o := range v.Overloads {
+		t.rows = append(t.rows, []string{chart.Clean(o.Name), v.probabilityText(o.Probability), lists.Join(eventLabels(o.Alone), maxNames)})
+	}
+	return t.inline("Over capacity")
+}

@@ -1,0 +1,58 @@
+package report
+
+import (
+	"strconv"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// calls lists each call that can fail at random, with the number of tries that its retries cause.
+func (r *Explained) calls() table {
+	t := table{align: "lrrrr", head: []string{"CALL", "FAILED", "TRIES", "MAX TRIES", "TIMED OUT"}}
+	chains := r.System.Chains()
+	anyTimeout := false
+	for i, c := range chains {
+		call := r.System.Nodes[c.Call].Call
+		late := ""
+		if call.Timeout > 0 {
+			late = quantity.Share(call.Late)
+			anyTimeout = true
+		}
+		t.rows = append(t.rows, []string{
+			chart.Clean(r.System.Route(chains, i)),
+			quantity.Share(model.ProbOf(r.System.Through(call).Q)),
+			strconv.FormatFloat(c.Expected, 'g', 5, 64),
+			strconv.Itoa(c.Most),
+			late,
+		})
+	}
+	legend := "FAILED is the share of calls that fail after all retries. TRIES is the average number of tries per " +
+		"request to the first service, and MAX TRIES the number while the last one is down."
+	if anyTimeout {
+		legend += " TIMED OUT is the share of responses that come too late."
+	}
+	t.after = []string{legend}
+	return t.inline("Calls and retries")
+}
+
+// detectors lists how fast and how accurate each failure detector is.
+func (r *Explained) detectors() table {
+	t := table{align: "lrrrrr", head: []string{"DETECTOR", "DETECTS IN", "AT MOST", "FALSE POSITIVE", "LASTS", "ACCURACY"}}
+	for i := range r.System.Detectors {
+		d := &r.System.Detectors[i]
+		q := &d.Quality
+		mean := quantity.ProseDuration(q.Detection.Mean())
+		longest := quantity.ProseDuration(q.Detection.SurvivalQuantile(0))
+		row := []string{chart.Clean(d.Name), mean, longest, "never", "", ""}
+		if q.Rate > 0 {
+			row[3] = "every " + quantity.Duration(1/q.Rate)
+			row[4] = quantity.ProseDuration(q.Lasting)
+			row[5] = quantity.Share(model.Prob{P: 1 - q.Wrong, Q: q.Wrong})
+			t.after = []string{"A false positive is when a healthy component is declared dead."}
+		}
+		t.rows = append(t.rows, row)
+	}
+	return t.inline("Detectors")
+}
