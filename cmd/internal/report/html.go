@@ -162,18 +162,22 @@ func (v *pageData) fill() {
 
 // setTitle names the page after the model and its headline service.
 func (v *pageData) setTitle() {
-	v.Title = cmp.Or(chart.Clean(v.Answer.Model), fileName(v.Answer.File))
-	about := v.Answer.words()
-	if v.Answer.Model == "" { // the title is the file name
-		about = about[1:]
+	v.Subtitle = strings.Join(v.Answer.words(), " · ")
+	title := chart.Clean(v.Answer.Model)
+	service := ""
+	if len(v.Answer.Headline) == 1 {
+		r := v.Answer.ResultOf(v.Answer.Headline[0].Name)
+		service = displayName(model.Target{Name: r.Name, Title: r.Title})
 	}
-	v.Subtitle = strings.Join(about, " · ")
-	if len(v.Answer.Headline) != 1 {
-		return
-	}
-	r := v.Answer.ResultOf(v.Answer.Headline[0].Name)
-	if service := displayName(model.Target{Name: r.Name, Title: r.Title}); !strings.EqualFold(service, v.Title) {
-		v.Title += ": " + service
+	switch {
+	case title == "" && service != "":
+		v.Title = "Reliability of " + service
+	case service == "" || strings.EqualFold(service, title):
+		v.Title = cmp.Or(title, "Reliability report")
+	case strings.ContainsAny(title, ":?!"): // a colon would look wrong
+		v.Title = title + " (" + service + ")"
+	default:
+		v.Title = title + ": " + service
 	}
 }
 

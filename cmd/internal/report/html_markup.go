@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"html"
+	"slices"
 	"strings"
 
 	"nines/cmd/internal/chart"
@@ -83,7 +84,7 @@ func (b *markup) page(v *pageData) {
 <header>
 <h1>%s</h1>
 `, v.Version, v.Title, v.style(), v.Title)
-	b.putIfSet("<p class=\"muted\">%s</p>\n", v.Subtitle)
+	b.put("<p class=\"muted\">%s</p>\n", v.Subtitle)
 	b.firstScreen(&v.Summary)
 	b.put("</header>\n<nav aria-label=\"Sections\">\n<ul>\n")
 	for _, s := range v.Sections {
@@ -99,16 +100,16 @@ func (b *markup) page(v *pageData) {
 }
 
 func (b *markup) firstScreen(s *firstScreen) {
-	b.put("<ul class=\"tiles\" aria-label=\"Key numbers\">\n")
+	const longValue = 12 // letters that fit into a tile at the full size
+	class := "tiles"
+	if slices.ContainsFunc(s.Tiles, func(t tile) bool { return textWidth(t.Value) > longValue }) {
+		class = "tiles long"
+	}
+	b.put("<ul class=\"%s\" aria-label=\"Key numbers\">\n", class)
 	for _, t := range s.Tiles {
-		const longValue = 14 // letters that fit into a tile at the full size
 		b.put("<li")
 		b.putIfSet(` class="%s"`, string(t.Status))
-		b.put("><strong")
-		if textWidth(t.Value) > longValue {
-			b.put(` class="long"`)
-		}
-		b.put(">%s</strong> <span>%s</span>", t.Value, t.Label)
+		b.put("><strong>%s</strong> <span>%s</span>", t.Value, t.Label)
 		b.putIfSet(" <small>%s</small>", chart.Clean(t.Detail))
 		b.put("</li>\n")
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/cmd/internal/summary"
 	"nines/model"
@@ -218,10 +219,8 @@ func (v *pageData) summarizeComparison(s *firstScreen, services []summary.Servic
 	measure := summary.Measure(services...)
 	all := make([]summary.KeyNumbers, len(services))
 	best, worst := -1, -1
-	longest := 0.0 // the most nines that are finite
 	for i := range services {
 		all[i] = summary.KeyNumbersOf(&services[i], measure, opts)
-		s.shown = append(s.shown, all[i].Shown...)
 		nines := all[i].Nines
 		if math.IsNaN(nines) {
 			continue
@@ -232,13 +231,11 @@ func (v *pageData) summarizeComparison(s *firstScreen, services []summary.Servic
 		if worst < 0 || nines < all[worst].Nines {
 			worst = i
 		}
-		if !math.IsInf(nines, 1) {
-			longest = max(longest, nines)
-		}
 	}
 	extreme := func(i int, detail string) {
 		n := all[i].Numbers[0]
 		n.Detail = detail
+		s.shown = append(s.shown, all[i].Shown...)
 		s.Tiles = append(s.Tiles, tile{KeyNumber: n})
 	}
 	switch {
@@ -250,33 +247,69 @@ func (v *pageData) summarizeComparison(s *firstScreen, services []summary.Servic
 		extreme(worst, "Lowest: "+displayName(services[worst].Target))
 	}
 
-	t := &htmlTable{Class: "chart", Head: []cell{{Text: "Comparison"}, {Text: "Nines"}}}
-	numbers := func(k summary.KeyNumbers) []summary.KeyNumber {
-		if measure == model.Durability { // the first number is the nines, which the bar shows
-			return k.Numbers[1:]
-		}
-		return k.Numbers
-	}
-	if measure == model.Durability {
-		t.Head[1].Text = "Nines of durability"
-	}
-	for _, n := range numbers(all[0]) {
-		t.Head = append(t.Head, cell{Text: upperFirst(n.Label), Class: "right"})
-	}
-	for i := range min(len(services), maxScreenServices) {
-		bar := barCell(all[i].Nines / cmp.Or(longest, 1))
-		bar.Text = cmp.Or(all[i].Numbers[0].Detail, all[i].Numbers[0].Value)
-		row := []cell{{Text: displayName(services[i].Target)}, bar}
-		for _, n := range numbers(all[i]) {
-			row = append(row, cell{Text: n.Value, Head: n.Label, Class: "right"})
-		}
-		t.Rows = append(t.Rows, row)
-	}
-	if more := len(services) - maxScreenServices; more > 0 {
+	listed := min(len(services), maxScreenServices)
+	t := comparisonChart(services[:listed], all[:listed], measure)
+	if more := len(services) - listed; more > 0 {
 		t.After = []string{plural(more, "1 more is", "%d more are") + " listed under All services."}
 	}
 	s.Panels = []block{{Table: t}}
 	s.Facts = sharedFacts(all)
+	for _, k := range all[:listed] {
+		s.shown = append(s.shown, k.Shown...)
+		s.sampled = s.sampled || k.Sampled
+	}
+}
+
+// comparisonChart returns a table with a bar for the nines of each service, followed by its other key numbers.
+func comparisonChart(services []summary.Service, all []summary.KeyNumbers, measure model.Measure) *htmlTable {
+	t := &htmlTable{Class: "chart", Head: []cell{{Text: "Comparison"}, {Text: "Nines"}}}
+	longest := 0.0 // the most nines that are finite
+	for _, k := range all {
+		if quantity.Finite(k.Nines) {
+			longest = max(longest, k.Nines)
+		}
+	}
+	first := 0 // the first key number that gets a column
+	for i, k := range all {
+		bar := barCell(k.Nines / cmp.Or(longest, 1))
+		bar.Text = k.Numbers[0].Detail
+		if measure == model.Durability { // its first key number is the nines
+			t.Head[1].Text = "Nines of durability"
+			bar.Text = k.Numbers[0].Value
+			first = 1
+		}
+		t.Rows = append(t.Rows, []cell{{Text: displayName(services[i].Target)}, bar})
+	}
+	addColumn := func(label string, textOf func(i int) string) {
+		if !slices.ContainsFunc(lists.Indexes(len(all)), func(i int) bool { return textOf(i) != "" }) {
+			return
+		}
+		t.Head = append(t.Head, cell{Text: upperFirst(label), Class: "right"})
+		for i := range t.Rows {
+			t.Rows[i] = append(t.Rows[i], cell{Text: textOf(i), Head: label, Class: "right"})
+		}
+	}
+	for column := first; column < len(all[0].Numbers); column++ {
+		addColumn(all[0].Numbers[column].Label, func(i int) string { return all[i].Numbers[column].Value })
+	}
+	addColumn("likely range of downtime", func(i int) string {
+		if !all[i].Sampled {
+			return ""
+		}
+		down, _ := services[i].Find(model.Downtime)
+		limit := func(seconds float64) string {
+			return summary.Plainly(model.Value{Measure: model.Downtime, Value: seconds, Method: model.Exact})
+		}
+		return quantity.Approx(limit(down.Range.Low) + " to " + limit(down.Range.High))
+	})
+	addColumn("lost to downtime per month", func(i int) string {
+		lost, known := services[i].Find(model.DowntimeCost)
+		if !known {
+			return ""
+		}
+		return strings.TrimSpace(summary.Plainly(lost) + " " + chart.Clean(services[i].Currency))
+	})
+	return t
 }
 
 // sharedFacts returns the lines that all compared services have in common, such as the running cost of the model.

@@ -153,16 +153,12 @@ func (b *builder) meanTimeNumber(m model.Measure, label string) KeyNumber {
 	return n
 }
 
-// outageDetail says how often outages happen and how long they last. It is "" if they are rarer than one per year, in
-// which case the time to failure says it better, or if the count is incomplete.
+// outageDetail says how often outages happen. It is "" if they are rarer than one per year, in which case the time to
+// failure says it better, or if the count is incomplete.
 func (b *builder) outageDetail() string {
 	count, known := b.service.value(model.Outages)
 	if !known || count.Value < 1 || len(b.service.NoRepairTime) > 0 {
 		return ""
 	}
-	text := b.show(b.service, count) + " outages per year"
-	if length := b.text(model.MeanOutage); length != "" {
-		text += ", " + length + " each"
-	}
-	return text
+	return b.show(b.service, count) + " outages per year"
 }
