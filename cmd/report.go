@@ -388,12 +388,16 @@ func (s *reportPage) addGraphs() error {
 	if slices.ContainsFunc(s.sys.Parts, func(p model.Part) bool { return p.Kind == model.Domain }) {
 		views = append(views, domainsView)
 	}
+	headline := summary.Choose(s.sys, s.systems) // the colors show its causes of downtime
+	explanations := lists.Filter(s.page.Explained.Explanations, func(x model.Explanation) bool {
+		return slices.Contains(headline, x.Target.Name)
+	})
 	for _, view := range views {
 		f := &graphFlags{
 			modelFlags:   s.modelFlags,
 			limitFlags:   s.limitFlags,
 			view:         choice{value: view},
-			explanations: s.page.Explained.Explanations,
+			explanations: explanations,
 		}
 		g, caption, err := f.graph(s.ctx, s.sys, s.files)
 		if err == nil && len(g.Nodes) > maxGraphNodes {

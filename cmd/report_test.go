@@ -3,9 +3,12 @@ package cmd_test
 import (
 	"encoding/xml"
 	"errors"
+	"html"
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -20,8 +23,158 @@ func page(t *testing.T, args ...string) string {
 	return text
 }
 
-// hostile has texts that would be markup, script or style where they stand if
-// they were not escaped.
+// reportModel writes a model to a temporary file and returns its path.
+func reportModel(t *testing.T, text string) string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "model.nines")
+	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	return file
+}
+
+// titledShop misses its SLO. Every component has a title.
+const titledShop = `model "Corner shop"
+domain zone "Availability zone" [2] { fails every 3y repair 2h }
+component lb "Load balancer" { availability 99.99% repair 10m }
+component db "Database" in zone[1] { fails every 90d repair 1h }
+component web "Web server" { fails every 30d repair 20m }
+service shop "Storefront" {
+  runs 2 of web x 3
+  needs lb, db
+}
+require shop.mttf >= 7d
+require shop.availability >= 99.95%
+`
+
+func TestReportSectionOrder(t *testing.T) {
+	text := page(t, reportModel(t, titledShop))
+	var titles []string
+	for _, match := range regexp.MustCompile(`<h2[^>]*>(.*)</h2>`).FindAllStringSubmatch(text, -1) {
+		titles = append(titles, match[1])
+	}
+	want := []string{
+		"Requirements", "Causes of downtime", "Plan to reach the SLO", "Architecture", "All services", "Risk over time",
+		"Inputs and assumptions", "Appendix",
+	}
+	if !slices.Equal(titles, want) {
+		t.Errorf("the sections are %q, want %q", titles, want)
+	}
+	if missed := strings.Index(text, `<tr class="fail">`); missed < 0 || missed > strings.Index(text, `<tr class="pass">`) {
+		t.Error("the missed requirement does not come first")
+	}
+	body, appendix, _ := strings.Cut(text, `<section id="appendix"`)
+	if strings.Contains(body, "cut set") || strings.Contains(body, `class="source"`) {
+		t.Error("cut sets or the source appear before the appendix")
+	}
+	for _, title := range []string{"Minimal cut sets", "How the results were calculated", "Model source (11 lines)"} {
+		if !strings.Contains(appendix, "<details>\n<summary>"+title+"</summary>") {
+			t.Errorf("the appendix has no collapsed part %q", title)
+		}
+	}
+}
+
+// firstScreen returns the text at the top of a page, without markup and without the line that names the file.
+func firstScreen(page string) string {
+	_, header, _ := strings.Cut(page, "<header>")
+	header, _, _ = strings.Cut(header, "</header>")
+	header = regexp.MustCompile(`</h1>\n.*`).ReplaceAllString(header, "")
+	words := strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(header, " "))
+	return html.UnescapeString(strings.Join(words, " "))
+}
+
+func TestReportFirstScreen(t *testing.T) {
+	tests := []struct {
+		name  string
+		model string
+		flags []string
+		want  []string // regular expressions
+	}{
+		{name: "service", model: titledShop, want: []string{
+			`^Corner shop: Storefront 99.9361 % available 3.19 nines 5 h 36 m downtime per year 37 d 17 h average time to failure`,
+			`✗ 1 of 2 requirements missed SLO of 99.95 % missed`,
+			`Largest causes of downtime Per year Database 4 h 03 m Load balancer 52 m 3. s Availability zone 1 39 m 5. s Web server × 3`,
+			`Best fixes Saves per year Add a second Database, in Availability zone 2 4 h`,
+			`All three together reach 99.99\d+ % availability\.`,
+			`This is a prediction from estimated failure rates, not measured uptime\.$`,
+		}},
+		{name: "simulated", model: titledShop, flags: []string{"--max-nodes", "2"}, want: []string{
+			`99\.9\d+ ± [\d.]+ % available`,
+			`Simulated values show their 95 % confidence interval`,
+		}},
+		{
+			name: "simulated time to failure",
+			model: `component db { fails every 30d repair 1h }
+component queue { fails every 20d repair 30m }
+service shop { needs db  needs queue tolerates 20m }`,
+			want: []string{`± [\d.]+ d average time to failure`, `Simulated values show`},
+		},
+		{
+			name: "comparison",
+			model: `component server { fails every 9d repair 1d }
+system one "One server" = all of server x 1
+system pair "Two servers" = any of server x 2`,
+			want: []string{
+				`99.00 % available Highest: Two servers 90.0 % available Lowest: One server`,
+				`One server 1.00 nines 90.0 % 36 d 12 h 9 d Two servers 2.00 nines 99.00 % 3 d 16 h 54 d`,
+			},
+		},
+		{
+			name:  "mission",
+			model: "mission 90d\ncomponent computer \"Computer\" { fails every 3y }\nsystem pair = any of computer x 2",
+			want: []string{
+				`99.377 % chance of surviving the 90 d mission`,
+				`4.50 y average time to failure`,
+				`Most likely causes of failure Share Computer × 2 100.0 %`,
+				`This fix reaches a 99.9508 % chance of survival\.`,
+			},
+		},
+		{
+			name:  "no repair times",
+			model: "component cdn { availability 99.9% }\nservice app { needs cdn }",
+			want:  []string{`8 h 46 m downtime per year Unknown average time to failure the model has no repair time for cdn`},
+		},
+		{
+			name:  "extreme values",
+			model: "component node { fails every 1y repair 1m }\nsystem all-six = any of node x 6",
+			want: []string{
+				`over 99.9999999 % available`,
+				`under 1 ms downtime per year over 999 billion y average time to failure`,
+				`May be optimistic\. Results above 9 nines`,
+			},
+		},
+		{name: "durability", flags: []string{"../examples/erasure-coding.nines", "--system", "vault"}, want: []string{
+			`10.55 nines durability per year 34.0 billion y average time to data loss`,
+			`May be optimistic\.`,
+		}},
+		{name: "ranges and unknown calls", flags: []string{"../examples/imported/shop.nines"}, want: []string{
+			`May be optimistic\. Downtime may be too low`,
+			`Likely range ≈ 2\.\d\d to 3\.\d\d nines`,
+			`Values marked ≈ are approximate\.`,
+		}},
+		{name: "cost", flags: []string{"../examples/money.nines"}, want: []string{`Cost 1,957 EUR per month`}},
+	}
+	technical := regexp.MustCompile(`line \d|cut set|\de[-+]?\d|--[a-z]|nines (check|eval|explain|improve|simulate)|[NW]\d\d\d`)
+	for _, test := range tests {
+		t.Run(test.name, func(t *testing.T) {
+			args := test.flags
+			if test.model != "" {
+				args = append([]string{reportModel(t, test.model)}, args...)
+			}
+			screen := firstScreen(page(t, args...))
+			for _, want := range test.want {
+				if !regexp.MustCompile(want).MatchString(screen) {
+					t.Errorf("no match for %q in\n%s", want, screen)
+				}
+			}
+			if found := technical.FindString(screen); found != "" {
+				t.Errorf("%q does not belong on the first screen:\n%s", found, screen)
+			}
+		})
+	}
+}
+
+// hostile has titles and comments that would become markup, script or style if they were not escaped.
 const hostile = `model "</title><script>alert(1)</script>\"'&amp;]]>"
 param x = 2 # </code><img src=x onerror=alert(1)>
 component db "</text></svg><style>*{display:none}</style>" { fails every 30d repair 1h }
@@ -33,21 +186,22 @@ require shop.availability >= 99.9999%
 scenario "</style><script>" { x = 3 }
 `
 
-// TestReportPage holds pages against what a browser wants of one, and what
-// keeps it safe and self-contained.
+// TestReportPage checks that pages are well formed, safe and self-contained.
 func TestReportPage(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "hostile.nines")
-	if err := os.WriteFile(file, []byte(hostile), 0o666); err != nil {
-		t.Fatal(err)
-	}
-	for _, args := range [][]string{{file}, {"../examples/network.nines"}, {"../examples/nonrepairable.nines"}, {"../examples/silent-failures.nines", "--simulate", "--runs", "100"}} {
+	for _, args := range [][]string{
+		{reportModel(t, hostile)},
+		{reportModel(t, hostile+"system other \"<i>\" = series(db)\nrequire other.mttf >= 1d\n")},
+		{"../examples/network.nines"},
+		{"../examples/nonrepairable.nines"},
+		{"../examples/silent-failures.nines", "--simulate", "--runs", "100"},
+	} {
 		if err := sound(page(t, args...)); err != nil {
 			t.Errorf("%s: %v", args[0], err)
 		}
 	}
 }
 
-// sound says what is wrong with a page.
+// sound returns the first defect of a page, or nil.
 func sound(text string) error {
 	ids, wanted, open := map[string]bool{}, []string{}, 0
 	d := xml.NewDecoder(strings.NewReader(text)) // the page is XML too, so that all of it can be checked
@@ -57,7 +211,7 @@ func sound(text string) error {
 		case err == io.EOF && open == 0:
 			for _, id := range wanted {
 				if !ids[id] {
-					return errors.New("no place for a link to " + id)
+					return errors.New("a link has no target: " + id)
 				}
 			}
 			return nil
@@ -70,14 +224,14 @@ func sound(text string) error {
 		case xml.StartElement:
 			open++
 			if !elements[e.Name.Local] {
-				return errors.New("an element " + e.Name.Local)
+				return errors.New("unexpected element " + e.Name.Local)
 			}
 			for _, a := range e.Attr {
 				switch name, value := a.Name.Local, a.Value; {
 				case strings.HasPrefix(name, "on") || name == "src" || name == "href" && !strings.HasPrefix(value, "#"):
-					return errors.New("an attribute " + name + "=" + value)
+					return errors.New("unexpected attribute " + name + "=" + value)
 				case name == "id" && ids[value]:
-					return errors.New("two places for links to " + value)
+					return errors.New("duplicate id " + value)
 				case name == "id":
 					ids[value] = true
 				case name == "href":
@@ -88,21 +242,21 @@ func sound(text string) error {
 	}
 }
 
-// elements that a page may have.
+// elements lists the elements that a page may have.
 var elements = func() map[string]bool {
 	all := map[string]bool{}
 	for _, name := range strings.Fields(`html head meta title style body header nav main section footer div span p h1 h2 h3 ul ol li a b br
-		strong small code table caption thead tbody tr th td figure details summary svg path text`) {
+		dl dt dd strong small code table caption thead tbody tr th td figure details summary svg path text`) {
 		all[name] = true
 	}
 	return all
 }()
 
-// The check would be worth nothing if it let everything pass.
+// TestSound checks that sound finds defects.
 func TestSound(t *testing.T) {
 	for _, text := range []string{"<p><b></p>", "<script></script>", `<a href="https://x"></a>`, `<p id="a"></p><p id="a"></p>`, `<a href="#a"></a>`, `<p onclick="x"></p>`, "<p>"} {
 		if sound(text) == nil {
-			t.Errorf("%s is fine", text)
+			t.Errorf("sound accepts %s", text)
 		}
 	}
 }

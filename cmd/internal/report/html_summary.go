@@ -206,11 +206,10 @@ func (v *pageData) fixesPanel(s *firstScreen, x *model.Explanation, total model.
 	}
 	s.shown = append(s.shown, summary.Shown{Service: x.Target.Name, Value: *together})
 	subject := [...]string{1: "This fix reaches", 2: "Both together reach", 3: "All three together reach"}[len(v.Fixes.List)]
-	measure := "availability"
+	t.Conclusion = fmt.Sprintf("%s %s availability.", subject, summary.Plainly(*together))
 	if together.Measure == model.Reliability {
-		measure = "chance of survival"
+		t.Conclusion = fmt.Sprintf("%s a %s chance of survival.", subject, summary.Plainly(*together))
 	}
-	t.Conclusion = fmt.Sprintf("%s %s %s.", subject, summary.Plainly(*together), measure)
 	return block{Table: t}
 }
 
