@@ -45,11 +45,11 @@ func TestReleased(t *testing.T) {
 				{"render diff.json --format json", `"change": "changed"`},
 				{"render sweep.json", " undo "},
 				{"render sweep.json --format json", `"undo"`},
-				{"render simulate.json", "shop: what to expect"},
+				{"render simulate.json", "shop: averages and percentiles"},
 				{"render simulate.json --format json", `"distributions"`},
 				{"merge all.part", "60 runs"},
 				{"simulate shop.nines --runs 20 --resume half.checkpoint", "60 runs"},
-				{"import kubernetes manifests.yaml --update imported.nines", "nothing has changed"},
+				{"import kubernetes manifests.yaml --update imported.nines", "No changes to apply."},
 			} {
 				args := strings.Fields(test.command)
 				if _, err := os.Stat(args[len(args)-1]); args[0] == "import" && err != nil {
