@@ -30,6 +30,35 @@ func (p *program) addBuffers() {
 	}
 }
 
+// buffersDrainWhileIdle reports whether a tolerated dependency can fail requests while no recovery is under way.
+// A branch ends with the last recovery, and the path between branches does not follow buffers, so branches would
+// count such a failure as if nothing tolerated it.
+func (p *program) buffersDrainWhileIdle() bool {
+	for _, b := range p.buffers {
+		below := p.graph.cone(int(b.node))
+		for _, part := range below.parts {
+			for _, mode := range p.sys.Parts[part].Modes {
+				if mode.Inspection != nil {
+					return true
+				}
+			}
+		}
+		failsOver, loaded := false, false
+		for _, node := range below.nodes {
+			n := &p.sys.Nodes[node]
+			if n.Kind == model.Not {
+				return true
+			}
+			failsOver = failsOver || n.Kind == model.Standby
+			loaded = loaded || n.Loads != nil
+		}
+		if failsOver && loaded { // a member that is too small sheds load for as long as it is active
+			return true
+		}
+	}
+	return false
+}
+
 // addTimers adds a module that has nothing but timers, and gives its number.
 func (p *program) addTimers() int32 {
 	p.modules = append(p.modules, module{rule: int32(len(p.rules)), part: model.None, deploys: model.None, set: model.None})

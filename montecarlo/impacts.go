@@ -113,6 +113,7 @@ func (x *process) try(t trial, all *[]impact) (lasts, looks float64) {
 	}
 	var steps []step
 	chance, undos, start := 1.0, len(x.undos), x.currentRow()
+	hidden := false                     // the trial has ended with a failure that waits for an inspection
 	decide := func(p model.Prob) bool { // all of it is as likely as the least likely
 		if !t.unlucky || p.Q == 0 {
 			chance = min(chance, p.P)
@@ -123,7 +124,7 @@ func (x *process) try(t trial, all *[]impact) (lasts, looks float64) {
 	}
 	add := func(target int32, figure int, harm float64) {
 		if harm *= t.frequency * chance; harm > 0 && !math.IsInf(harm, 1) {
-			*all = append(*all, impact{0, target, figure, t.depth == 0 && !t.unlucky, t.rate * chance, harm})
+			*all = append(*all, impact{0, target, figure, t.depth == 0 && !t.unlucky && !hidden, t.rate * chance, harm})
 		}
 	}
 	m, row, looked := &x.modules[t.module], start, x.answers.evs[0].looks
@@ -137,9 +138,12 @@ func (x *process) try(t trial, all *[]impact) (lasts, looks float64) {
 			add(target, completeOutages, 1)
 		}
 		if clock, stay = x.typicalNext(t.module); clock < 0 {
-			stay = 0
+			stay = x.inspectionWait(t.module) // it does harm, but is no part of a branch
+			hidden = stay > 0
+		} else {
+			lasts += chance * stay
 		}
-		row, lasts, steps = passage.to, lasts+chance*stay, append(steps, step{len(x.undos), chance, min(stay, t.longest)})
+		row, steps = passage.to, append(steps, step{len(x.undos), chance, min(stay, t.longest)})
 		for _, now := range x.answers.rows[row].targets {
 			for f, before := range x.answers.of(start, now.target).rates {
 				add(now.target, f, min(stay, t.longest)*(now.rates[f]-before))
@@ -202,4 +206,29 @@ func (x *process) typicalNext(module int32) (clock int32, stay float64) {
 		}
 	}
 	return clock, stay
+}
+
+// inspectionWait returns the mean time until the failures of a module that wait for an inspection are found and
+// repaired. It is 0 if there are none.
+func (x *process) inspectionWait(module int32) float64 {
+	m := &x.modules[module]
+	set := x.tables[m.rule].set
+	if set == nil || len(set.Maintenances) == 0 {
+		return 0
+	}
+	longest := 0.0
+	for i, part := range set.Parts {
+		state := &x.p.statesOf(part)[x.details[m.state].joint[i]]
+		if !state.Condition.Hidden() {
+			continue
+		}
+		if mode := &x.p.sys.Parts[part].Modes[state.Mode]; mode.Inspection != nil {
+			wait := mode.Inspection.Every / 2
+			if mode.Repair != nil {
+				wait += mode.Repair.Mean()
+			}
+			longest = max(longest, wait)
+		}
+	}
+	return longest
 }

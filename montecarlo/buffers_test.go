@@ -1,0 +1,43 @@
+package montecarlo
+
+import (
+	"errors"
+	"testing"
+
+	"nines/model"
+)
+
+var steadyMeasures = []model.Measure{model.Unavailability, model.Outages}
+
+// TestToleratedUntilInspection: an outage lasts for the wait until the next inspection plus the repair, and hurts from
+// its fourth day on. The right values come from a separate renewal simulation of three million cycles.
+func TestToleratedUntilInspection(t *testing.T) {
+	sys := Load(t, `
+component pump { fails silent every 1y detect every 1w repair 8h }
+service s { needs pump tolerates 3d }`)
+	r := simulate(t, sys, Options{Runs: 30, Seed: 1, Confidence: 0.999, Measures: steadyMeasures})
+	holds(t, &r.Results[0], map[model.Measure]float64{model.Unavailability: 0.003672, model.Outages: 0.6145})
+	if _, err := Simulate(t.Context(), sys, Options{Runs: 1, Method: Rare}); !errors.Is(err, ErrRare) {
+		t.Errorf("rare-event simulation gave the error %v, want it to be refused", err)
+	}
+}
+
+// TestInspectionBesideBuffer: branches still apply when the inspected component is not the tolerated one.
+func TestInspectionBesideBuffer(t *testing.T) {
+	sys := Load(t, `
+component pump { fails silent every 1y detect every 1w repair 8h }
+component grid { fails every 1y repair 1d }
+service s { needs pump  needs grid tolerates 1d }`)
+	simulate(t, sys, Options{Runs: 1, Method: Rare, Measures: steadyMeasures})
+}
+
+// TestUnseenInspectedFailure: no plain run meets a failure this rare, and the interval must still allow for it. The
+// valve is down for half a year in 50 million years.
+func TestUnseenInspectedFailure(t *testing.T) {
+	sys := Load(t, `
+component valve { fails silent every 50000000y detect every 1y repair 1h }
+component blip { fails every 1y repair fixed(0.01s) }
+service s { needs valve tolerates 1h  needs blip }`)
+	r := simulate(t, sys, Options{Runs: 30, Seed: 1, Measures: steadyMeasures})
+	holds(t, &r.Results[0], map[model.Measure]float64{model.Unavailability: 1e-8 + 0.01/model.Year})
+}
