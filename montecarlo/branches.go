@@ -23,6 +23,7 @@ type branches struct {
 	seed            uint64    // of the last branch
 	likelihoodRatio float64   // of the biased draws since it was set to 1
 	draws           int       // biased ones of this branch
+	longDraws       int       // recovery times of this branch that were drawn with a bias towards their tail
 	aim             int       // of program.branching.aims
 	survival        []float64 // for each aim: the chance to have survived the roulette so far
 	balanceWeight   float64   // 1 over the mean of these chances
@@ -223,6 +224,7 @@ func (x *process) branchAt(row int32, weight float64, aim int, event func()) {
 	x.stream.state = mix(b.seed)
 	x.inBranch = true
 	b.likelihoodRatio, b.draws, b.aim, b.balanceWeight, b.survival = 1, 0, aim, 1, b.survival[:0]
+	b.longDraws = 0
 	for range x.p.branching.aims {
 		b.survival = append(b.survival, 1)
 	}

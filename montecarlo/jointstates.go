@@ -61,7 +61,8 @@ type stateTimer struct {
 	clock int32
 	speed float64
 	shift *model.Shift
-	wears bool // it is a failure whose hazard is known
+	wears bool  // it is a failure whose hazard is known
+	tail  *tail // not nil for a recovery time with a heavy tail
 }
 
 // A transition is the ring of a clock in a state. Those of failures and of other clocks without memory
@@ -161,7 +162,12 @@ func (x *process) expand(r, i int32) {
 			s.busy = 1
 		}
 		if way.rate = c.Speed / c.Law.Mean(); !memoryless(c.Law) || c.Shift != nil {
-			timer := stateTimer{c.Law, int32(c.Clock), c.Speed, c.Shift, fails && x.wears(c.Law)}
+			timer := stateTimer{Law: c.Law, clock: int32(c.Clock), speed: c.Speed, shift: c.Shift}
+			if fails {
+				timer.wears = x.wears(c.Law)
+			} else {
+				timer.tail = x.tailOf(c.Law)
+			}
 			x.details[i].timers = append(x.details[i].timers, timer)
 			if !timer.wears {
 				rings = append(rings, way)

@@ -20,6 +20,7 @@ type process struct {
 	stream      stream
 	tables      []jointTable      // of the rules
 	wearLaws    map[dist.Law]bool // whether they wear
+	tails       []knownTail       // of the recovery times met so far
 	states      []jointState
 	details     []jointDetail // of the states
 	transitions []transition

@@ -38,6 +38,8 @@ func (x *process) updateTimers(module, from, to, rung int32) {
 		t := timer{clock: s.clock, wears: s.wears, ring: math.Inf(1), rest: math.Inf(1), since: x.origin + x.now}
 		if next < len(before) && before[next].clock == s.clock && s.clock != rung && x.tables[m.rule].continues(x.details[from].joint, x.details[to].joint, int(s.clock)) {
 			t = before[next]
+		} else if s.tail != nil && x.inBranch {
+			t.rest = x.drawLong(s)
 		} else if !s.wears || !x.inBranch {
 			t.rest = s.Sample(x.stream.laws)
 		}

@@ -1,0 +1,103 @@
+package montecarlo
+
+import (
+	"math"
+	"reflect"
+
+	"nines/model/dist"
+)
+
+// When repair times have a heavy tail, most outages of a redundant system happen during the few repairs that take a
+// hundred times as long as usual. Branches therefore draw long recovery times more often than they occur, and correct
+// for it with a likelihood ratio (importance sampling).
+//
+// A time is drawn through its survival probability u, which is uniform for every distribution. Level j holds the
+// values of u from 2^-(j+1) to 2^-j. The biased draw picks a level by its importance, and then u uniformly within it.
+
+const (
+	tailLevels = 48
+
+	// A distribution has a heavy tail if one time in a million exceeds heavyTail times the mean. The exponential
+	// distribution reaches 13.8 times its mean there.
+	heavyTail = 20
+
+	// tailFailures limits the times that are favored to those in which the whole system has this many failures. A
+	// branch must follow each failure, so longer times would cost much and add little.
+	tailFailures = 10
+)
+
+// A tail is the biased distribution of a recovery time.
+type tail struct {
+	shares []float64 // of each level
+	pick   alias
+}
+
+type knownTail struct {
+	law  dist.Law
+	tail *tail
+}
+
+// tailOf returns the biased distribution of a recovery time, or nil if its tail is not heavy.
+func (x *process) tailOf(law dist.Law) *tail {
+	comparable := reflect.ValueOf(law).Comparable()
+	for _, known := range x.tails {
+		if comparable && known.law == law || !comparable && reflect.DeepEqual(known.law, law) {
+			return known.tail
+		}
+	}
+	failureRate := x.p.eventRate() / 2
+	found := newTail(law, tailFailures/failureRate, max(2, x.p.branching.deepest()))
+	x.tails = append(x.tails, knownTail{law: law, tail: found})
+	return found
+}
+
+// newTail returns the biased distribution of a recovery time for outages that take up to the given number of failures,
+// or nil if the tail is not heavy. The downtime that k-1 more failures cause during a recovery of length t grows as
+// t^k, so each k up to failures gets an equal share of the draws. Times above longest count as longest.
+func newTail(law dist.Law, longest float64, failures int) *tail {
+	mean := law.Mean()
+	if !(law.SurvivalQuantile(1e-6) > heavyTail*mean) {
+		return nil
+	}
+	times := make([]float64, tailLevels)
+	for level := range times {
+		times[level] = min(law.SurvivalQuantile(1.4*levelChance(level)), max(longest, mean)) / mean
+	}
+	t := &tail{shares: make([]float64, tailLevels)}
+	for k := 1; k <= failures; k++ {
+		importance := make([]float64, tailLevels)
+		for level, time := range times {
+			importance[level] = levelChance(level) * math.Pow(time, float64(k))
+		}
+		if math.IsInf(sum(importance), 1) {
+			return nil
+		}
+		for level, share := range shares(importance) {
+			t.shares[level] += share / float64(failures)
+		}
+	}
+	t.pick = newAlias(t.shares)
+	return t
+}
+
+// levelChance is the probability of a level without bias, and also its smallest survival probability.
+func levelChance(level int) float64 { return math.Ldexp(1, -level-1) }
+
+// drawLong draws a heavy-tailed recovery time in a branch and updates the likelihood ratio. The first such time of a
+// branch is biased in half of the draws, and the nth in 1/(2n²), so that the product of the ratios stays below 2.8.
+func (x *process) drawLong(timer *stateTimer) float64 {
+	b := &x.branches
+	b.longDraws++
+	biased := 0.5 / float64(b.longDraws*b.longDraws)
+	u := x.stream.positive()
+	if x.stream.Float64() < biased {
+		u = levelChance(int(timer.tail.pick.draw(&x.stream))) * (1 + x.stream.Float64())
+	}
+	density := 1 - biased
+	_, exponent := math.Frexp(u)
+	if level := max(0, -exponent); level < tailLevels {
+		density += biased * timer.tail.shares[level] / levelChance(level)
+	}
+	b.likelihoodRatio /= density
+	return timer.SurvivalQuantile(u)
+}
