@@ -1,10 +1,10 @@
 - id: nines-fmt
-  name: models in canonical form
+  name: format nines models
   entry: nines fmt -w
   language: golang
   files: \.nines$
 - id: nines-check
-  name: models keep what they promise
+  name: check the requirements of nines models
   entry: nines check
   language: golang
   files: \.nines$

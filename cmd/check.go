@@ -24,20 +24,27 @@ type checkFlags struct {
 	fix              bool
 	sure             share
 	shown            map[model.Diagnostic]bool
-	stopped          error // why not all could be checked
+	stopped          error // why some files were not checked
 }
 
 func (p *program) checkCommand() *cobra.Command {
 	f := &checkFlags{decideFlags: decideFlags{verdictsOnly: true}, shown: map[model.Diagnostic]bool{}}
 	c := &cobra.Command{
 		Use:   "check FILE...",
-		Short: "Decide every requirement; for CI",
-		Long: `check decides every "require" of model files: exactly where there is a method, else
-by simulation until the answer is certain enough. Folders are searched for *.nines
-files.
+		Short: "Check whether a model meets its requirements and SLOs",
+		Long: `check reports whether each "require" and "slo" statement of a model is met, and
+suggests a fix for those that are missed. It calculates the answer where it can,
+and otherwise simulates until the verdict is clear. A folder stands for all the
+*.nines files in it and in its subfolders.
 
-It exits with 0 if all requirements hold, 1 if one fails (or with --strict there is a
-warning), 2 if a model is wrong, 3 if one could not be decided.`,
+"fix:" is a change that meets the requirement. "try first:" is the most helpful
+single change, but it may not be enough.
+
+Exit codes:
+  0  every requirement is met
+  1  a requirement is missed, or there is a warning and --strict is set
+  2  a model or the command line has an error
+  3  no requirement is missed, but one is undecided`,
 		Example: `  nines check shop.nines
   nines check shop.nines --fix
   nines check models --scenario all --strict
@@ -46,10 +53,10 @@ warning), 2 if a model is wrong, 3 if one could not be decided.`,
 		Args: someModels,
 	}
 	flags := c.Flags()
-	flags.BoolVar(&f.strict, "strict", false, "warnings fail")
-	flags.BoolVar(&f.fix, "fix", false, "write what is meant into the files first, where a mistake tells")
-	flags.BoolVar(&f.exitZero, "exit-zero", false, "exit with 0 also if requirements fail or are undecided")
-	flags.Var(&f.sure, "sure", "what is required must hold in the share `P` of the cases, as far as params have ranges")
+	flags.BoolVar(&f.strict, "strict", false, "exit with 1 if there are warnings")
+	flags.BoolVar(&f.fix, "fix", false, "first correct unambiguous typos in the model files")
+	flags.BoolVar(&f.exitZero, "exit-zero", false, "exit with 0 even if requirements are missed or undecided")
+	flags.Var(&f.sure, "sure", "count a requirement as met only if its chance is at least `P`, given the ranges of the params")
 	f.variantFlags.bind(c)
 	f.decideFlags.bind(c)
 	f.outputsFlags.bind(c, report.Formats(new(report.Checks))...)
@@ -61,7 +68,7 @@ warning), 2 if a model is wrong, 3 if one could not be decided.`,
 			case err != nil:
 				return err
 			case len(found) == 0:
-				return usageError("model files end in "+extension, "%s holds no model files", arg)
+				return usageError("Name a model file, or a folder with *"+extension+" files.", "There are no model files in %s.", arg)
 			}
 			files = append(files, found...)
 		}
@@ -88,7 +95,7 @@ warning), 2 if a model is wrong, 3 if one could not be decided.`,
 	return c
 }
 
-// outcome returns the error that sets the exit code. A failed requirement takes precedence over an undecided one.
+// outcome returns the error that sets the exit code. A missed requirement takes precedence over an undecided one.
 func (f *checkFlags) outcome(c *report.Checks) error {
 	switch {
 	case c.Wrong():
@@ -96,7 +103,7 @@ func (f *checkFlags) outcome(c *report.Checks) error {
 	case errors.Is(f.stopped, context.Canceled):
 		return &exitError{code: exitInterrupted} // the error has been shown
 	case c.Partial():
-		return &exitError{exitInterrupted, errors.New("interrupted"), ""}
+		return &exitError{code: exitInterrupted, err: errInterrupted}
 	case f.exitZero:
 	case c.Unmet():
 		return &exitError{code: exitUnmet}
@@ -106,7 +113,7 @@ func (f *checkFlags) outcome(c *report.Checks) error {
 	return nil
 }
 
-// checkAll checks every file in every scenario that was asked for. A model with errors does not end it.
+// checkAll checks every file in every scenario that was asked for. It continues after a model with errors.
 func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error) {
 	var list []report.Check
 	var left []string
@@ -139,7 +146,12 @@ func (p *program) checkAll(files []string, f *checkFlags) (*report.Checks, error
 	if left != nil {
 		f.stopped = p.ctx.Err()
 		p.progressLine.Load().end()
-		report.Failure(p.stderr, fmt.Sprintf("%v, not checked: %s", p.describeError(f.stopped), strings.Join(left, ", ")), "", p.style(p.stderr))
+		problem := fmt.Sprintf("The check stopped early (%v). Not checked: %s.", p.describeError(f.stopped), strings.Join(left, ", "))
+		help := ""
+		if errors.Is(f.stopped, context.DeadlineExceeded) {
+			help = "Allow more time with a higher `--timeout`."
+		}
+		report.Failure(p.stderr, problem, help, p.style(p.stderr))
 	}
 	return report.NewChecks(list, rules()), nil
 }
@@ -167,8 +179,9 @@ func (p *program) check(files []string, scenario string, f *checkFlags) (report.
 	if f.sure.p.P > 0 || uncertainty.Quick(sys) {
 		m.Diagnostics = append(m.Diagnostics, p.addCases(files, flags, sys, verdicts, f.options(nil), f.sure.p.P)...)
 	} else if slices.ContainsFunc(verdicts, func(v model.Verdict) bool { return v.Requirement.Survives == nil }) {
-		m.Diagnostics = append(m.Diagnostics, rangesLeftOut(sys, "--sure 90% asks for it")...)
+		m.Diagnostics = append(m.Diagnostics, rangesLeftOut(sys, "Add `--sure 90%` to take the ranges into account.")...)
 	}
+	m.Sure = f.sure.p.P > 0 && uncertainty.Params(sys) != nil
 	m.SetVerdicts(verdicts)
 	return m, err
 }
@@ -176,7 +189,7 @@ func (p *program) check(files []string, scenario string, f *checkFlags) (report.
 // fix applies the suggested edits of a file's errors to the file, and lists them.
 func (p *program) fix(file string) error {
 	if file == stdio || p.formatOf(file) != native {
-		return usageError("name a model file", "--fix writes into model files, got %s", file)
+		return usageError("Name a *"+extension+" file, or leave out `--fix`.", "--fix can only edit model files, not `%s`.", file)
 	}
 	text, err := p.read(file)
 	if err != nil {
@@ -191,11 +204,11 @@ func (p *program) fix(file string) error {
 	}
 	p.sources[file] = fixed
 	for _, c := range changes {
-		now := "`" + strings.TrimSpace(c.Text) + "`"
-		if now == "``" {
-			now = "taken out"
+		change := "removed text"
+		if text := strings.TrimSpace(c.Text); text != "" {
+			change = "corrected to `" + text + "`"
 		}
-		fmt.Fprintf(p.stderr, "%s:%d: %s\n", file, c.At.Line, now)
+		fmt.Fprintf(p.stderr, "%s:%d: %s\n", file, c.At.Line, change)
 	}
 	return nil
 }
@@ -206,7 +219,8 @@ func promoteErrors(diagnostics []model.Diagnostic) bool {
 	found := false
 	for i := range diagnostics {
 		if d := &diagnostics[i]; strings.HasPrefix(d.Code, "E") {
-			d.Severity, found = model.Error, true
+			d.Severity = model.Error
+			found = true
 		}
 	}
 	return found

@@ -42,7 +42,7 @@ func BenchmarkCheck(b *testing.B) {
 	text := services(2000)
 	for b.Loop() {
 		var out strings.Builder
-		if code := Run([]string{"check", "-"}, strings.NewReader(text), &out, io.Discard); code != 0 || !strings.HasSuffix(out.String(), "2000 requirements hold\n") {
+		if code := Run([]string{"check", "-"}, strings.NewReader(text), &out, io.Discard); code != 0 || !strings.HasSuffix(out.String(), "2000 of 2000 requirements met\n") {
 			b.Fatalf("exit code %d: %s", code, out.String())
 		}
 	}

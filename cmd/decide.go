@@ -26,7 +26,7 @@ type decideFlags struct {
 	seed       uint64
 	workers    int
 
-	verdictsOnly bool // the figures need be no more precise than it takes to decide
+	verdictsOnly bool // values only need to be precise enough for a verdict
 }
 
 // decideConfidence is the default confidence of a simulated verdict.
@@ -35,11 +35,11 @@ var decideConfidence = share{model.ProbOf(0.99), "99%"}
 func (f *decideFlags) bind(c *cobra.Command) {
 	f.confidence = decideConfidence
 	flags := c.Flags()
-	flags.BoolVar(&f.simulate, "simulate", false, "decide by simulation also what has an exact answer")
-	flags.Var(&f.confidence, "confidence", "confidence `P` of what simulation decides")
-	flags.Var(&f.time, "time", "simulate for the time `T` at most (default some seconds a model, counted in events)")
-	flags.Uint64Var(&f.seed, "seed", 1, "seed `N` of the random numbers")
-	flags.IntVar(&f.workers, "workers", 0, "use `N` cores; the result is the same (default all)")
+	flags.BoolVar(&f.simulate, "simulate", false, "simulate even the requirements that can be calculated")
+	flags.Var(&f.confidence, "confidence", "confidence level `P` of simulated verdicts")
+	flags.Var(&f.time, "time", "simulate each model for at most `T` (default: a fixed amount of work, a few seconds)")
+	flags.Uint64Var(&f.seed, "seed", 1, "random seed `N` for the simulation")
+	flags.IntVar(&f.workers, "workers", 0, "simulate on `N` cores, which does not change the result (default: all)")
 	f.limitFlags.bind(c)
 }
 
@@ -48,7 +48,7 @@ type decision struct {
 	*program
 	*decideFlags
 	sys      *model.System
-	text     *edit.Text      // that it was read from, nil for none
+	text     *edit.Text      // the source of sys; nil if it cannot be edited
 	verdicts []model.Verdict // in the order of the file
 	results  []model.Result
 }
@@ -72,14 +72,20 @@ func (p *program) decide(ctx context.Context, m *report.Check, systems []string,
 	}
 	limited, err := d.decideExactly(ctx, all, answer.Work(m.System))
 	if err != nil {
-		m.Wrong, m.Diagnostics = true, append(m.Diagnostics, model.Diagnostic{Summary: err.Error(), Help: unsettledHint, Pos: model.Pos{File: m.File}})
+		m.Wrong = true
+		m.Diagnostics = append(m.Diagnostics, model.Diagnostic{
+			Summary: "The model cannot be evaluated: " + err.Error() + ".",
+			Help:    unsettledHint,
+			Pos:     model.Pos{File: m.File},
+		})
 		return nil, nil
 	}
-	var open []*model.Verdict // which simulation decides
+	var open []*model.Verdict // left for the simulation
 	var list []*model.Requirement
 	for i := range d.verdicts {
 		if v := &d.verdicts[i]; v.Open && v.Requirement.Survives == nil {
-			open, list = append(open, v), append(list, v.Requirement)
+			open = append(open, v)
+			list = append(list, v.Requirement)
 		}
 	}
 	if list != nil && ctx.Err() == nil {
@@ -97,6 +103,8 @@ func (p *program) decide(ctx context.Context, m *report.Check, systems []string,
 				*v = found[i]
 			case v.Value != nil:
 				v.Reason = found[i].Reason
+			case found[i].Reason != "":
+				v.Reason += ", and " + found[i].Reason
 			}
 		}
 	}
@@ -118,16 +126,18 @@ func (d *decision) optionsFor(of []*model.Verdict) analytic.Options {
 		q := v.Requirement
 		opts.At = q.At
 		opts.Targets = append(opts.Targets, d.sys.Targets[q.Target].Name)
-		if opts.Measures = append(opts.Measures, q.Measure); d.verdictsOnly {
+		opts.Measures = append(opts.Measures, q.Measure)
+		if d.verdictsOnly {
 			opts.Deciding = append(opts.Deciding, q)
 		}
 	}
-	opts.Targets, opts.Measures = lists.Unique(opts.Targets), lists.Unique(opts.Measures)
+	opts.Targets = lists.Unique(opts.Targets)
+	opts.Measures = lists.Unique(opts.Measures)
 	return opts
 }
 
 // decideExactly decides requirements with the exact engine, in half of the remaining time and with at most work steps
-// (0: no limit). It returns those that ran out of steps. An error means that the model is wrong; a failure of the
+// (0: no limit). It returns those that ran out of steps. An error means that the model is invalid. A failure of the
 // engine only leaves requirements undecided.
 func (d *decision) decideExactly(ctx context.Context, of []*model.Verdict, work int64) (limited []*model.Verdict, err error) {
 	ctx, stop := answer.HalfTime(ctx)

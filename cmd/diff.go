@@ -2,8 +2,6 @@ package cmd
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,6 +10,7 @@ import (
 
 	"nines/cmd/internal/answer"
 	"nines/cmd/internal/report"
+	"nines/cmd/internal/summary"
 	"nines/dsl"
 	"nines/model"
 	"nines/model/analytic"
@@ -24,35 +23,43 @@ type diffFlags struct {
 	decideFlags
 	against string
 	failIf  conditions
+	all     bool
 }
 
 func (p *program) diffCommand() *cobra.Command {
 	f := &diffFlags{}
 	c := &cobra.Command{
 		Use:   "diff OLD NEW",
-		Short: "What a change of the model does to each measure",
-		Long: `diff compares two versions of a model: what it says, what that does to each measure,
-which requirements break, which cut sets appear or vanish. With --against REF the old
-version is that of FILE in the git revision REF; a file that is new there is compared
-with nothing.
+		Short: "Show how a change to a model affects availability",
+		Long: `diff compares two versions of a model. It shows the edited statements, their
+effect on availability and time to failure, new single points of failure, and
+the requirements that are now missed or met. With --against REF, it compares
+FILE with its version in a git revision. --format markdown writes a comment for
+a pull request.
 
-A condition of --fail-if is one of
-  MEASURE drops|rises|worsens [AMOUNT]   by more than 10m/y of downtime, or 5% of itself
-  requirement breaks                     one that held does not any more
-  requirement fails                      the same, or one that is new does not hold
-  single point appears                   something takes a system down by itself, or
-                                         fails more of its requests than before
-Where bounds leave open whether a measure moves so far, the exit code is 3.`,
+diff exits with 0 unless a --fail-if condition is true. The conditions are:
+
+  requirement breaks    a requirement was met and no longer is
+  requirement fails     the same, or a new requirement is not met
+  single point appears  a single point of failure is new, or makes more
+                        requests fail than before
+  MEASURE drops|rises|worsens [AMOUNT]
+                        a measure changes by more than AMOUNT, which is a
+                        downtime (10m/y) or a share of the old value (5%)
+
+It exits with 1 if a condition is true, and with 3 if the results are too
+imprecise to tell.`,
 		Example: `  nines diff old.nines new.nines
   nines diff --against main shop.nines
-  nines diff --against main shop.nines --fail-if 'requirement breaks' --format markdown
+  nines diff --against main shop.nines --fail-if 'requirement breaks'
+  nines diff --against main shop.nines --format markdown -o comment.md
   nines diff old.nines new.nines --fail-if 'availability drops 10m/y'`,
 		Args: func(c *cobra.Command, args []string) error {
-			models := 2
+			const hint = "Run `nines diff OLD NEW`, or `nines diff --against REF FILE`."
 			if f.against != "" {
-				models = 1
+				return arguments(1, 1, "one model file with --against", hint)(c, args)
 			}
-			return arguments(models, models, "two models", "write nines diff OLD NEW, or nines diff --against REF FILE")(c, args)
+			return arguments(2, 2, "two model files", hint)(c, args)
 		},
 		ValidArgsFunction: completeFile,
 	}
@@ -60,8 +67,9 @@ Where bounds leave open whether a measure moves so far, the exit code is 3.`,
 	f.bindScenario(c)
 	f.bindMission(c)
 	flags := c.Flags()
-	flags.StringVar(&f.against, "against", "", "compare with the file in the revision `REF` of git")
-	flags.Func("fail-if", "exit with 1 if the `CONDITION` comes true (repeatable)", f.failIf.Set)
+	flags.StringVar(&f.against, "against", "", "compare FILE with its version in the git revision `REF`")
+	flags.BoolVar(&f.all, "all", false, "show every service, measure, requirement and cut set")
+	flags.Func("fail-if", "exit with 1 if `CONDITION` is true (repeatable)", f.failIf.Set)
 	f.decideFlags.bind(c)
 	f.outputsFlags.bind(c, report.Formats(new(report.Diff))...)
 	c.RunE = func(_ *cobra.Command, args []string) error {
@@ -73,7 +81,7 @@ Where bounds leave open whether a measure moves so far, the exit code is 3.`,
 			return err
 		}
 		before, after := args[0], args[len(args)-1]
-		was := &report.Side{Check: report.Check{Report: report.Report{System: &model.System{}}}} // of a model that is new
+		was := &report.Side{Check: report.Check{Report: report.Report{System: &model.System{}}}} // stays empty if the model is new
 		if f.against != "" {
 			before = f.against + ":" + after
 			if text, err := gitShow(f.against, after); err == nil {
@@ -99,16 +107,21 @@ Where bounds leave open whether a measure moves so far, the exit code is 3.`,
 		p.addDifferences(d, was, is)
 		failed, open := f.failIf.check(d, &was.Report, &is.Report)
 		d.Failed = failed
+		d.Complete = f.all
+		for _, condition := range f.failIf {
+			d.Conditions = append(d.Conditions, condition.text)
+		}
 		if err := p.publishAll(outputs, d); err != nil {
 			return err
 		}
 		switch {
 		case was.Partial || is.Partial:
-			return &exitError{exitInterrupted, errors.New("interrupted"), ""}
+			return &exitError{code: exitInterrupted, err: errInterrupted}
 		case len(d.Failed) > 0:
 			return &exitError{code: exitUnmet}
 		case len(open) > 0:
-			return &exitError{exitUndecided, fmt.Errorf("not known: %s", strings.Join(open, "; ")), "`require` in the model is decided by simulation; then say --fail-if 'requirement breaks'"}
+			const hint = "Write the limit as a `require` in the model, and use `--fail-if 'requirement breaks'`."
+			return undecided(hint, "The results are too imprecise to decide --fail-if: %s.", strings.Join(open, ", "))
 		}
 		return nil
 	}
@@ -116,7 +129,7 @@ Where bounds leave open whether a measure moves so far, the exit code is 3.`,
 }
 
 // addDifferences estimates the change of each target that is simulated in both versions, with common random numbers.
-// That needs versions that differ only in their figures.
+// That needs versions that differ only in their numbers.
 func (p *program) addDifferences(d *report.Diff, was, is *report.Side) {
 	simulated := func(r *report.Result) bool {
 		return r != nil && r.Measures[model.Unavailability].Method == model.Simulated
@@ -127,12 +140,12 @@ func (p *program) addDifferences(d *report.Diff, was, is *report.Side) {
 			names = append(names, r.Name)
 		}
 	}
-	const events = 4_000_000 // of all
+	const events = 4_000_000 // for all targets together
 	for _, name := range names {
 		changes, err := montecarlo.Compare(p.ctx, was.System, is.System, montecarlo.Options{
 			Targets: []string{name}, Confidence: answer.Confidence, Seed: answer.Seed, Until: 0.01, Events: int64(events / len(names)),
 		})
-		if err != nil { // the versions have different parts; their own intervals must do
+		if err != nil { // the versions have different components, so their separate intervals are used
 			continue
 		}
 		d.AddDifference(name, changes[0].Difference)
@@ -163,6 +176,14 @@ func (p *program) evaluateVersion(ctx context.Context, file string, f *diffFlags
 		return nil, err
 	}
 	s.SetResults(found.Results)
+	if !s.FaultTree {
+		s.SetHeadline(f.systems)
+		simulated, err := answer.TimeToFailure(ctx, sys, found.Results, summary.Choose(sys, f.systems), f.seed)
+		if err != nil {
+			return nil, err
+		}
+		s.SetSimulatedMTTF(simulated, f.seed)
+	}
 	opts.Targets, opts.LongRun, opts.Work = f.targets(sys), true, answer.Work(sys)
 	const listed = 1000
 	s.Explanations, _, err = analytic.Explain(ctx, sys, analytic.ExplainOptions{Options: opts, Cuts: listed})

@@ -11,16 +11,16 @@ import (
 	"nines/model"
 )
 
-// conditions are those of --fail-if.
+// conditions holds the values of --fail-if.
 type conditions []condition
 
 // A condition on the difference between two versions of a model.
 type condition struct {
 	text        string
-	measure     model.Measure // that moves; "" of an event
+	measure     model.Measure // the measure that changes; "" for an event
 	direction   string        // "drops", "rises" or "worsens"
-	maxDowntime float64       // by more than so much of the time down, as a share
-	maxRelative float64       // by more than this part of itself
+	maxDowntime float64       // the allowed change of unavailability
+	maxRelative float64       // the allowed change as a share of the old value
 }
 
 // The events that a condition may name.
@@ -38,19 +38,20 @@ func (c *conditions) Set(s string) error {
 		return nil
 	}
 	if len(words) < 2 || len(words) > 3 {
-		return usageError(conditionHint, "expected a measure and what it does")
+		return usageError(conditionHint, "A condition names an event, or a measure and a direction.")
 	}
 	one.measure, one.direction = model.Measure(words[0]), words[1]
 	if names := measureNames(); !slices.Contains(names, words[0]) && words[0] != oldAvailability {
-		return usageError(didYouMean(words[0], names), "unknown measure %s", words[0])
+		return usageError(didYouMean(words[0], names), "There is no measure `%s`.", words[0])
 	}
 	if ways := []string{"drops", "rises", "worsens"}; !slices.Contains(ways, one.direction) {
-		return usageError(didYouMean(one.direction, ways), "expected drops, rises or worsens, got %s", one.direction)
+		return usageError(didYouMean(one.direction, ways), "`%s` is not a direction of change.", one.direction)
 	}
 	if len(words) == 3 && strings.Contains(words[2], "/") {
 		a, err := parseAvailability(words[2])
 		if one.measure != oldAvailability && one.measure != model.Availability && one.measure != model.Unavailability && one.measure != model.Downtime {
-			return usageError(conditionHint, "only availability and downtime move by a time, got %s with %s", words[2], one.measure)
+			return usageError(fmt.Sprintf("Give a percentage, as in `--fail-if '%s %s 5%%'`.", one.measure, one.direction),
+				"An amount of downtime such as `%s` applies only to availability and downtime.", words[2])
 		}
 		if err != nil {
 			return err
@@ -59,7 +60,7 @@ func (c *conditions) Set(s string) error {
 	} else if len(words) == 3 {
 		p, err := dsl.Probability(words[2])
 		if err != nil {
-			return usageError(conditionHint, "%s: %w", words[2], err)
+			return usageError(amountHint, "`%s` is neither a percentage up to 100%% nor a downtime per period.", words[2])
 		}
 		one.maxRelative = p.P
 	}
@@ -67,7 +68,10 @@ func (c *conditions) Set(s string) error {
 	return nil
 }
 
-const conditionHint = `write it like "availability drops", "availability drops 10m/y", "mttf drops 5%", "requirement breaks", "requirement fails" or "single point appears"`
+const (
+	conditionHint = "Write a condition such as 'requirement breaks', 'single point appears' or 'availability drops 10m/y'."
+	amountHint    = "Write the amount like `5%` or `10m/y`."
+)
 
 // check returns the conditions that are true, each with its targets, and those that the bounds leave open.
 func (c conditions) check(d *report.Diff, before, after *report.Report) (failed, open []string) {

@@ -1,23 +1,23 @@
 name: nines
-description: Decides what availability models require, and tells what a pull request costs.
+description: Checks the requirements of availability models, and comments on how a pull request affects them.
 inputs:
   files:
-    description: model files, or folders of them, on one line or several
+    description: Model files or folders to check, separated by spaces or newlines.
     default: .
   import:
-    description: command lines of `nines import` that bring models up to date first, as "kubernetes deploy/ --update shop.nines"
+    description: Arguments for `nines import`, one command per line, to update the models first. For example, "kubernetes deploy/ --update shop.nines".
     default: ""
   fail-if:
-    description: conditions of `nines diff`, one a line, that fail a pull request beside a requirement, as "availability drops 10m/y"
+    description: Extra `nines diff --fail-if` conditions, one per line, such as "availability drops 10m/y". A newly missed requirement always fails the job.
     default: ""
   comment:
-    description: whether to comment on pull requests
+    description: Whether to post the result as a pull request comment.
     default: "true"
   version:
-    description: release to use, the latest if empty
+    description: The release of nines to install. The default is the latest.
     default: ""
   token:
-    description: token that may comment on the pull request
+    description: A token with permission to comment on the pull request.
     default: ${{ github.token }}
 runs:
   using: composite

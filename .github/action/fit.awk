@@ -1,5 +1,5 @@
-# Leaves out of Markdown what matters least until no more than `most` bytes are left, and says so: folded parts, the last of each
-# model first, then rows of tables from below, then all else from below.
+# Shortens Markdown to at most `most` bytes, and appends `note` if anything was cut. It drops collapsed sections first (the last
+# one of each model before the others), then table rows from the bottom, then any other lines from the bottom.
 /^### / { folded = 0 }
 /^<details>/ { unfinished = 1; rank[++n] = 2 + folded++ }
 {

@@ -1,21 +1,22 @@
 #!/usr/bin/env bash
-# Checks the models in $FILES. Of a pull request it judges only what that changes, and tells it in the summary of the job and in one
-# comment, which is found again by its marker.
+# Checks the models in $FILES. For a pull request, it checks only the models that change, and reports the effect in the job summary
+# and in one comment. Later runs find that comment by its marker and update it.
 set -uo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"; git worktree prune' EXIT
 summary=${GITHUB_STEP_SUMMARY:-/dev/null}
-# In a container the repository may be another user's. Names are wanted as they are.
+# In a container, the repository may belong to another user. File names must not be quoted.
 export GIT_CONFIG_COUNT=2 GIT_CONFIG_KEY_0=safe.directory GIT_CONFIG_VALUE_0="$PWD" GIT_CONFIG_KEY_1=core.quotePath GIT_CONFIG_VALUE_1=off
 
-# split reads words as a shell does, over several lines and with quotes.
+# split splits its argument into the array `words`. It accepts quotes and newlines, as a shell does.
 split() {
 	words=()
 	while IFS= read -r word; do [ -z "$word" ] || words+=("$word"); done < <(xargs printf '%s\n' <<<"$1")
 }
 
-# import runs the commands in $IMPORT, one a line. A line goes on with the one before if it begins with a flag, or that has none yet.
+# import runs the commands in $IMPORT, one per line. A line continues the previous one if it starts with a flag, or if the
+# previous one has no flag yet.
 import() {
 	while IFS= read -r command; do
 		split "$command"
@@ -23,18 +24,18 @@ import() {
 	done < <(awk 'all ~ / -/ && !/^ *-/ { print all; all = "" } { all = all " " $0 } END { print all }' <<<"$IMPORT")
 }
 
-# parent names the commit to compare with: the first parent of the merge commit, or where the branch began if that is checked out.
+# parent prints the commit to compare with: the first parent of the merge commit, or the merge base if the branch is checked out.
 parent() {
 	local head
 	head=$(git rev-parse HEAD) || return
 	if [ "$GITHUB_EVENT_NAME" = pull_request ] && [ "$head" = "$GITHUB_SHA" ]; then
 		git rev-parse -q --verify HEAD^ || { git fetch -q --depth=2 origin "$head" && git rev-parse --verify HEAD^; }
 	else
-		git fetch -q --depth=2147483647 origin "$GITHUB_BASE_REF" "$head" && git merge-base "$head" FETCH_HEAD # all of it
+		git fetch -q --depth=2147483647 origin "$GITHUB_BASE_REF" "$head" && git merge-base "$head" FETCH_HEAD # needs the whole history
 	fi
 }
 
-# changed lists the models in $FILES that are not as they were before, or use one that is not.
+# changed lists the models in $FILES that have changed, or that use a file that has changed.
 changed() {
 	local all more
 	all=$(git diff --name-only --diff-filter=d before -- '*.nines' && git ls-files --others --exclude-standard -- '*.nines')
@@ -43,7 +44,7 @@ changed() {
 	git ls-files --cached --others --exclude-standard -- "${files[@]}" | grep -xF -e "$all"
 }
 
-# comment writes the comment, or mends it. Where nothing is to be said, it only mends.
+# comment updates the existing comment. If there is none, it creates one, but only if a model has changed.
 comment() {
 	local issues=repos/$GITHUB_REPOSITORY/issues marker='<!-- nines -->' id
 	id=$(gh api --paginate "$issues/$NUMBER/comments" --jq ".[] | select(.body | startswith(\"$marker\")) | .id") || return
@@ -55,8 +56,14 @@ comment() {
 	fi
 }
 
+# fit prints the Markdown file $2, shortened to $1 bytes.
 fit() {
-	LC_ALL=C awk -v most="$1" -v note="The rest is left out, for GitHub takes no more; \`nines diff\` tells it." -f "$here/fit.awk" "$2"
+	LC_ALL=C awk -v most="$1" -v note="This report was shortened to fit GitHub's size limit. Run \`nines diff\` to see all of it." -f "$here/fit.awk" "$2"
+}
+
+# failures prints the entries of the "failed" array in the JSON output of nines diff, one per line.
+failures() {
+	sed -n '/^  "failed": \[$/,/^  \]/s/^    "\(.*\)",\{0,1\}$/\1/p' "$1" | sed 's/\\\(["\\]\)/\1/g; s/%/%25/g'
 }
 
 split "${FILES:-.}"
@@ -70,37 +77,36 @@ if [ -z "${GITHUB_BASE_REF:-}" ]; then
 fi
 
 before=$(parent 2>"$work/why") || {
-	echo "::error::$GITHUB_BASE_REF as it was before this pull request cannot be had: $(tr '\n' ' ' <"$work/why")"
+	echo "::error::Cannot fetch $GITHUB_BASE_REF to compare this pull request with: $(tr '\n' ' ' <"$work/why")"
 	exit 1
 }
-if [ -n "$IMPORT" ]; then # what others changed in the manifests is in the model of both sides
+if [ -n "$IMPORT" ]; then # import on both sides, so that earlier changes to the manifests do not count as new
 	git worktree add -q --detach "$work/before" "$before"
 	before=$(cd "$work/before" && { import >/dev/null 2>&1; git add -A && git write-tree; })
 fi
 git update-ref refs/before "$before"
-git ls-files --error-unmatch --cached --others --exclude-standard -- "${files[@]}" >/dev/null || exit # a name that is mistyped
+git ls-files --error-unmatch --cached --others --exclude-standard -- "${files[@]}" >/dev/null || exit # a mistyped file name
 conditions=(--fail-if 'requirement fails')
 while IFS= read -r condition; do [ -z "$condition" ] || conditions+=(--fail-if "$condition"); done <<<"$FAIL_IF"
+nines diff "${conditions[@]}" --help >/dev/null || exit # a mistyped condition
 models=()
 while IFS= read -r model; do models+=("$model"); done < <(changed)
 code=0
 if [ ${#models[@]} -eq 0 ]; then
-	echo "No model changes." | tee "$work/changes.md"
+	echo "This pull request does not change any model." | tee "$work/changes.md"
 else
 	nines check "${models[@]}" --exit-zero --format github -o "markdown:$work/checks.md" || code=$?
 fi
 for model in ${models[@]+"${models[@]}"}; do
-	nines diff --against before "$model" "${conditions[@]}" -o "markdown:$work/change.md" 2>"$work/why"
+	nines diff --against before "$model" "${conditions[@]}" -o "markdown:$work/change.md" -o "json:$work/change.json" 2>"$work/why"
 	status=$?
 	cat "$work/why" >&2
 	if [ -f "$work/change.md" ]; then
-		grep '^\*\*failed: ' "$work/change.md" | tr -d '*\\' | while IFS= read -r failed; do echo "::error file=$model::$failed"; done
+		failures "$work/change.json" | while IFS= read -r failed; do echo "::error file=$model::Failed on --fail-if: $failed"; done
 		{ cat "$work/change.md" && echo; } >>"$work/changes.md"
 		rm "$work/change.md"
-	elif grep -q -e --fail-if "$work/why"; then # a condition that is mistyped
-		exit $status
-	else # the version before is wrong, or this one
-		printf '### %s cannot be compared\n\n```\n%s\n```\n\n' "$model" "$(head -5 "$work/why")" >>"$work/changes.md"
+	else # one of the two versions has errors
+		printf '### %s cannot be compared with its previous version\n\n```\n%s\n```\n\n' "$model" "$(head -5 "$work/why")" >>"$work/changes.md"
 		nines check "$model" >/dev/null 2>&1
 		status=$?
 	fi
@@ -109,5 +115,5 @@ done
 cat "$work/checks.md" "$work/changes.md" 2>/dev/null >"$work/summary.md"
 fit 1000000 "$work/summary.md" >>"$summary"
 [ "$COMMENT" != true ] || why=$(comment 2>&1 >/dev/null) ||
-	echo "::notice::No comment could be written, the summary of this job has all of it: $(tr '\n' ' ' <<<"$why")"
+	echo "::notice::Cannot comment on the pull request, so the result is only in the job summary. Check that the token has the permission pull-requests: write. GitHub said: $(tr '\n' ' ' <<<"$why")"
 exit $code

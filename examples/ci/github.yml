@@ -1,4 +1,4 @@
-# Pull requests: what does not hold stands beside its line, and a comment tells what the change costs.
+# Checks pull requests. Missed requirements appear as annotations, and a comment shows the effect on availability.
 name: availability
 on: pull_request
 permissions:
@@ -10,7 +10,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          submodules: true # .nines is a submodule: a clone of nines
+          submodules: true # the nines repository is a submodule in .nines
       - uses: ./.nines/.github/action
         with:
           files: shop.nines

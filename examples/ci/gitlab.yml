@@ -1,9 +1,9 @@
-# Merge requests: requirements as tests, what does not hold or is doubtful as code quality. The job fails for what the merge request
-# changes, not for what was so before.
+# Checks merge requests. Requirements appear as tests, and missed requirements and warnings as Code Quality findings.
+# The job fails only if the merge request causes a requirement to be missed, not if it was missed before.
 nines:
   image: golang:1.26
   variables:
-    GIT_SUBMODULE_STRATEGY: recursive # .nines is a submodule: a clone of nines
+    GIT_SUBMODULE_STRATEGY: recursive # the nines repository is a submodule in .nines
     GIT_DEPTH: 0
     MODEL: shop.nines
   before_script:

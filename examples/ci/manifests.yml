@@ -1,4 +1,4 @@
-# Pull requests: the model follows the manifests, and a comment tells what their change costs.
+# Updates the model from the Kubernetes manifests of a pull request, and comments with the effect on availability.
 name: availability
 on:
   pull_request:
@@ -12,8 +12,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          submodules: true # .nines is a submodule: a clone of nines
+          submodules: true # the nines repository is a submodule in .nines
       - uses: ./.nines/.github/action
         with:
-          files: shop.nines # made once by: nines import kubernetes deploy/ -o shop.nines
+          files: shop.nines # created once with: nines import kubernetes deploy/ -o shop.nines
           import: kubernetes deploy/ --update shop.nines

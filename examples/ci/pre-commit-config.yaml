@@ -1,14 +1,14 @@
-# For pre-commit, as .pre-commit-config.yaml: models that are committed are in canonical form and keep what they promise.
+# Save this as .pre-commit-config.yaml. Before each commit, it formats the models and checks their requirements.
 repos:
   - repo: local
     hooks:
       - id: nines-fmt
-        name: models in canonical form
+        name: format nines models
         entry: nines fmt -w
         language: system
         files: \.nines$
       - id: nines-check
-        name: models keep what they promise
+        name: check the requirements of nines models
         entry: nines check
         language: system
         files: \.nines$

@@ -8,6 +8,7 @@ import (
 
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -15,14 +16,51 @@ import (
 type Check struct {
 	Report
 	Requirements []requirement `json:"requirements"`
-	Strict       bool          `json:"strict,omitempty"`  // warnings fail
-	Wrong        bool          `json:"wrong,omitempty"`   // the model is wrong, diagnostics say why
-	Partial      bool          `json:"partial,omitempty"` // it was interrupted
+	Strict       bool          `json:"strict,omitempty"`  // warnings fail the check
+	Wrong        bool          `json:"wrong,omitempty"`   // the model has errors; see the diagnostics
+	Partial      bool          `json:"partial,omitempty"` // the check was interrupted
+
+	Sure bool `json:"-"` // --sure decides the verdicts, from the ranges of the params
 }
 
-// SetVerdicts takes over the verdicts on the requirements.
+// SetVerdicts records the verdicts on the requirements. Call it after SetResults.
 func (c *Check) SetVerdicts(verdicts []model.Verdict) {
 	c.Requirements = newRequirements(verdicts, c.System)
+	for i := range c.Requirements {
+		if r := &c.Requirements[i]; r.Status == model.Undecided {
+			r.Help = c.undecidedHelp(&verdicts[i])
+			r.Details = append(r.Details, r.Help)
+		}
+	}
+}
+
+// undecidedHelp says what to do to get a verdict on an undecided requirement.
+func (c *Check) undecidedHelp(v *model.Verdict) string {
+	q := v.Requirement
+	target := c.System.Targets[q.Target]
+	switch {
+	case c.Partial:
+		return "Run the check again and let it finish."
+	case q.Survives != nil:
+		return "Allow more work with a higher `--max-nodes` or `--timeout`."
+	case c.Sure:
+		return "Check it without `--sure`, which uses the typical value of each param."
+	case v.Value != nil && v.Value.Method == model.Simulated:
+		return "Simulate for longer, for example with `--time 1m`."
+	}
+	steadyState := q.Measure.Basis() == model.Unavailability || isAvailabilityForm(q.Measure)
+	needsRepairTimes := q.Confidence.P > 0 || v.Value == nil && !steadyState && !q.Measure.OfData()
+	if names := c.System.WithoutRepairTime(target); needsRepairTimes && len(names) > 0 {
+		return "Give " + model.JoinNames(names) + " a typical outage length, such as `repair 1h`."
+	}
+	if res := c.ResultOf(target.Name); res != nil && v.Value == nil {
+		result := res.toModel()
+		if absent := result.AbsenceOf(q.Measure); absent != nil && !absent.Open {
+			note := model.AbsenceDiagnostics([]model.Result{{Absent: []model.Absence{*absent}}})[0]
+			return summary.WithHint(note).Help
+		}
+	}
+	return "Allow more time with `--time 1m`, and raise `--timeout` if it ran out."
 }
 
 // A Rule is a kind of diagnostic; the text is Markdown.
@@ -41,8 +79,7 @@ func NewChecks(list []Check, rules []Rule) *Checks {
 	return &Checks{Header{FormatVersion, "check"}, list, rules}
 }
 
-// json writes the outcome for programs: that of one model by itself, of
-// several in a list.
+// json writes the report of a single model by itself, and the reports of several models as a list.
 func (c *Checks) json() string {
 	if len(c.Reports) == 1 {
 		return toJSON(c.Reports[0])
@@ -50,7 +87,7 @@ func (c *Checks) json() string {
 	return toJSON(c)
 }
 
-// A tally counts requirements by their status, wrong models and warnings.
+// A tally counts requirements by their status, the models with errors, and the warnings.
 type tally struct{ pass, fail, undecided, wrong, warnings int }
 
 func (c *Checks) tally() tally {
@@ -74,7 +111,8 @@ func (c *Checks) tally() tally {
 	return t
 }
 
-// diagnostics lists those of all models that are at least so severe, each once though several scenarios give it.
+// diagnostics returns the diagnostics of all models that are at least as severe as least. Each appears once, even if
+// several scenarios raise it.
 func (c *Checks) diagnostics(least model.Severity) []model.Diagnostic {
 	all := slices.Concat(lists.Map(c.Reports, func(m Check) []model.Diagnostic { return m.Diagnostics })...)
 	return lists.UniqueBy(lists.Filter(all, func(d model.Diagnostic) bool { return d.Severity <= least }), newDiagnostic)
@@ -82,7 +120,7 @@ func (c *Checks) diagnostics(least model.Severity) []model.Diagnostic {
 
 // sentenceOf joins the summary of a diagnostic and its help.
 func sentenceOf(d model.Diagnostic) string {
-	return chart.Clean(strings.TrimSuffix(d.Summary+"; "+d.Help, "; "))
+	return chart.Clean(strings.TrimSpace(d.Summary + " " + d.Help))
 }
 
 func (c *Checks) strict() bool { return len(c.Reports) > 0 && c.Reports[0].Strict }
@@ -95,16 +133,16 @@ func (c *Checks) Partial() bool {
 	return slices.ContainsFunc(c.Reports, func(m Check) bool { return m.Partial })
 }
 
-// Unmet reports whether some requirement fails, or a warning counts as failure.
+// Unmet reports whether a requirement is missed, or a warning counts as a failure.
 func (c *Checks) Unmet() bool {
 	t := c.tally()
 	return t.fail > 0 || c.strict() && t.warnings > 0
 }
 
-// Undecided reports whether some requirement is neither met nor failed.
+// Undecided reports whether some requirement is neither met nor missed.
 func (c *Checks) Undecided() bool { return c.tally().undecided > 0 }
 
-// status returns that of all requirements together.
+// status returns the overall status of the check.
 func (c *Checks) status() model.Status {
 	switch {
 	case c.Wrong() || c.Unmet():
@@ -115,40 +153,35 @@ func (c *Checks) status() model.Status {
 	return model.Pass
 }
 
-// summary says how many there are: "3 of 5 requirements hold, 1 fails, 1 is
-// undecided; 2 warnings".
+// summary returns the last line of the output, such as "1 of 5 requirements missed, 1 undecided, 2 warnings".
 func (c *Checks) summary() string { return c.tally().text(c.strict()) }
 
 func (t tally) text(strict bool) string {
 	n := t.pass + t.fail + t.undecided
+	total := plural(n, "1 requirement", "%d requirements")
 	var parts []string
 	switch {
-	case n == 0 && t.wrong == 0:
-		parts = append(parts, "nothing is required")
-	case n == 0:
-	case t.pass == n:
-		parts = append(parts, plural(n, "%d requirement holds", "%d requirements hold"))
-	default:
-		text := fmt.Sprintf("%d of %s", t.pass, plural(n, "1 requirement holds", "%d requirements "+plural(t.pass, "holds", "hold")))
-		if t.fail > 0 {
-			text += plural(t.fail, ", %d fails", ", %d fail")
-		}
-		if t.undecided > 0 {
-			text += plural(t.undecided, ", %d is undecided", ", %d are undecided")
-		}
-		parts = append(parts, text)
+	case t.fail > 0:
+		parts = append(parts, fmt.Sprintf("%d of %s missed", t.fail, total))
+	case n > 0:
+		parts = append(parts, fmt.Sprintf("%d of %s met", t.pass, total))
+	case t.wrong == 0:
+		parts = append(parts, "No requirements to check")
+	}
+	if t.undecided > 0 {
+		parts = append(parts, fmt.Sprintf("%d undecided", t.undecided))
 	}
 	if t.wrong > 0 {
-		parts = append(parts, plural(t.wrong, "%d model is wrong", "%d models are wrong"))
+		parts = append(parts, plural(t.wrong, "1 model has errors", "%d models have errors"))
 	}
 	if t.warnings > 0 {
-		text := plural(t.warnings, "%d warning", "%d warnings")
+		text := plural(t.warnings, "1 warning", "%d warnings")
 		if strict {
-			text += plural(t.warnings, ", which fails (--strict)", ", which fail (--strict)")
+			text += " (--strict fails on warnings)"
 		}
 		parts = append(parts, text)
 	}
-	return strings.Join(parts, "; ")
+	return strings.Join(parts, ", ")
 }
 
 func plural(n int, one, many string) string {
@@ -157,126 +190,4 @@ func plural(n int, one, many string) string {
 		text = one
 	}
 	return strings.ReplaceAll(text, "%d", strconv.Itoa(n))
-}
-
-// headline says what was checked and how.
-func (c *Check) headline() []string {
-	words := c.words()
-	switch {
-	case c.Wrong:
-		return words
-	case len(c.Requirements) == 0:
-		return append(words, "nothing is required")
-	}
-	return append(words, c.methods()...)
-}
-
-// methods names the methods by which the requirements were decided.
-func (c *Check) methods() (words []string) {
-	used, estimated := map[model.Method]bool{}, false
-	for _, q := range c.Requirements {
-		how := q.Method
-		if how == model.Approximate && q.Status != model.Undecided && !strings.ContainsAny(q.Measured, "≈<>") {
-			how = model.Exact // to the digits printed
-		}
-		used[how], estimated = true, estimated || q.estimated
-	}
-	if used[model.Exact] {
-		words = append(words, "exact")
-	}
-	if estimated {
-		words = append(words, "≈ estimated")
-	} else if used[model.Approximate] {
-		words = append(words, "≈ bounds")
-	}
-	if s := c.Simulation; used[model.Simulated] && s != nil {
-		words = append(words, fmt.Sprintf("± simulated, %d runs, seed %d, verdicts at %s %%", s.Runs, *c.Seed, number(100*s.Confidence)))
-	}
-	return words
-}
-
-// caveat says why the outcome is incomplete, "" if it is not.
-func (c *Check) caveat() string {
-	switch {
-	case c.Wrong:
-		return "the model is wrong"
-	case c.Partial:
-		return "PARTIAL: interrupted"
-	}
-	return ""
-}
-
-// text writes the outcome for people, a line a requirement.
-func (c *Checks) text(style Style) string {
-	var b strings.Builder
-	for i := range c.Reports {
-		m := &c.Reports[i]
-		if i > 0 {
-			b.WriteString("\n")
-		}
-		style.heading(&b, m.Model, m.headline(), m.caveat())
-		if len(m.Requirements) > 0 {
-			b.WriteString("\n")
-			style.requirements(&b, " ", "     ", m.rows())
-		}
-		for i, text := range m.ambiguityNotes() {
-			if i == 0 {
-				b.WriteString("\n")
-			}
-			style.hanging(&b, " note: ", text)
-		}
-	}
-	b.WriteString("\n")
-	style.paragraph(&b, "", c.summary(), style.mark(sign(c.status())))
-	return b.String()
-}
-
-// ambiguityNotes lists the notes on how ambiguous text was read, since the verdicts depend on that.
-func (c *Check) ambiguityNotes() []string {
-	return lists.Map(lists.Filter(c.Diagnostics, func(d model.Diagnostic) bool { return strings.HasPrefix(d.Code, "N3") }), sentenceOf)
-}
-
-// rows lists the requirements with one of the statuses, or all without any.
-func (c *Check) rows(statuses ...model.Status) (list []requirementRow) {
-	for i := range c.Requirements {
-		if q := &c.Requirements[i]; statuses == nil || slices.Contains(statuses, q.Status) {
-			list = append(list, requirementRow{sign(q.Status), q.required(), q.answer(), string(q.Status), q.Line})
-		}
-	}
-	return foldRequirements(list)
-}
-
-// markdown writes a comment for a pull request: what fails first, what holds
-// folded away where it is much.
-func (c *Checks) markdown() string {
-	const mostHolding = 8 // that are shown unfolded
-	var b strings.Builder
-	fmt.Fprintf(&b, "### %s %s\n", emoji.Replace(sign(c.status())), escape(c.summary()))
-	for i := range c.Reports {
-		m := &c.Reports[i]
-		b.WriteString("\n")
-		if m.Model != "" {
-			fmt.Fprintf(&b, "**%s** · ", escape(m.Model))
-		}
-		fmt.Fprintf(&b, "%s\n", escape(strings.Join(m.headline(), " · ")))
-		if caveat := m.caveat(); caveat != "" {
-			fmt.Fprintf(&b, "\n**%s**\n", escape(caveat))
-		}
-		open, holding := m.rows(model.Fail, model.Undecided), m.rows(model.Pass)
-		if len(holding) <= mostHolding {
-			markdownRequirements(&b, "Measured", append(open, holding...))
-			continue
-		}
-		markdownRequirements(&b, "Measured", open)
-		fmt.Fprintf(&b, "\n<details><summary>%d requirements hold</summary>\n", len(holding))
-		markdownRequirements(&b, "Measured", holding)
-		b.WriteString("\n</details>\n")
-	}
-	if list := c.diagnostics(model.Warning); len(list) > 0 {
-		b.WriteString("\n")
-		for _, d := range list {
-			fmt.Fprintf(&b, "- %s %s %s: %s\n", d.Severity, d.Code, escape(chart.Clean(d.Pos.String())), escape(d.Summary))
-		}
-	}
-	return b.String()
 }

@@ -218,6 +218,23 @@ func TestDiffGolden(t *testing.T) {
 	}
 }
 
+// TestFingerprints checks that the fingerprint of a finding does not depend on the words of its message.
+func TestFingerprints(t *testing.T) {
+	before := fingerprints(NewChecks(judged(false), nil).findings())
+	reworded := judged(false)
+	for i := range reworded {
+		for k := range reworded[i].Diagnostics {
+			reworded[i].Diagnostics[k].Summary = "Other: words."
+		}
+		for k := range reworded[i].Requirements {
+			reworded[i].Requirements[k].Measured = "other: words"
+		}
+	}
+	if after := fingerprints(NewChecks(reworded, nil).findings()); !slices.Equal(before, after) {
+		t.Errorf("the fingerprints changed from %v to %v", before, after)
+	}
+}
+
 // TestCheckWidth keeps lines within the terminal.
 func TestCheckWidth(t *testing.T) {
 	for _, columns := range []int{80, 100} {

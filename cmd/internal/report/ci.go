@@ -15,26 +15,36 @@ import (
 	"nines/model"
 )
 
-// A finding is one thing that is not as it should be: a requirement that does
-// not hold or is not decided, a mistake or a warning.
+// A finding is a missed or undecided requirement, an error or a warning.
 type finding struct {
 	rule     string // "requirement", "undecided", or the code of a diagnostic
 	severity model.Severity
 	pos      model.Pos
 	text     string
+	subject  string // identifies the finding within its rule and file, whatever its wording
 }
 
-// Rules of requirements, beside the codes of diagnostics.
+// The rules for requirements. Diagnostics have a rule for each code.
 var (
-	unmetRule     = Rule{"requirement", "a requirement that does not hold", "The model does not keep what a `require` of it asks for."}
-	undecidedRule = Rule{"undecided", "a requirement that is not decided", "There is no exact answer, and the simulation that was allowed cannot tell."}
+	unmetRule = Rule{
+		ID:    "requirement",
+		Title: "Requirement missed",
+		Text: "The predicted result does not meet a `require` or `slo` statement of the model. " +
+			"Run `nines explain` to see the causes and possible fixes.",
+	}
+	undecidedRule = Rule{
+		ID:    "undecided",
+		Title: "Requirement undecided",
+		Text: "nines could not tell whether the requirement is met. " +
+			"The model may lack an input, or the result may be too close to the threshold. The message says what to do.",
+	}
 )
 
 // findings lists each finding once. With --strict a warning is an error.
 func (c *Checks) findings() []finding {
 	var list []finding
 	for _, d := range c.diagnostics(model.Warning) {
-		f := finding{d.Code, model.Error, d.Pos, sentenceOf(d)}
+		f := finding{rule: d.Code, severity: model.Error, pos: d.Pos, text: sentenceOf(d)}
 		if d.Severity == model.Warning && !c.strict() {
 			f.severity = model.Warning
 		}
@@ -46,11 +56,8 @@ func (c *Checks) findings() []finding {
 	}
 	for k := range c.Reports {
 		for n := range c.Reports[k].Requirements {
-			switch r := &c.Reports[k].Requirements[n]; r.Status {
-			case model.Fail:
-				list = append(list, finding{unmetRule.ID, model.Error, model.Pos(r.position), r.sentence(c.Reports[k].Scenario)})
-			case model.Undecided:
-				list = append(list, finding{undecidedRule.ID, model.Warning, model.Pos(r.position), r.sentence(c.Reports[k].Scenario)})
+			if r := &c.Reports[k].Requirements[n]; r.Status != model.Pass {
+				list = append(list, r.finding(c.Reports[k].Scenario))
 			}
 		}
 	}
@@ -58,6 +65,27 @@ func (c *Checks) findings() []finding {
 		list[i].pos.File = inRepository(list[i].pos.File)
 	}
 	return list
+}
+
+// finding returns the finding for a requirement that is missed or undecided.
+func (r *requirement) finding(scenario string) finding {
+	f := finding{
+		rule:     unmetRule.ID,
+		severity: model.Error,
+		pos:      model.Pos(r.position),
+		text:     r.sentence(scenario),
+		subject:  r.required(),
+	}
+	if r.Status == model.Undecided {
+		f.rule = undecidedRule.ID
+		f.severity = model.Warning
+	}
+	// Code scanners have stored fingerprints of these subjects, so they must not change.
+	if scenario != "" {
+		f.subject = "in scenario " + chart.Clean(scenario)
+	}
+	f.subject, _, _ = strings.Cut(f.subject, ": ")
+	return f
 }
 
 // inRepository returns the path of a file from the root of its git repository, with slashes, as GitHub and GitLab want
@@ -81,7 +109,7 @@ func (c *Checks) github() string {
 	var b strings.Builder
 	data := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
 	property := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
-	titles := map[string]string{unmetRule.ID: "requirement does not hold", undecidedRule.ID: "requirement is undecided"}
+	titles := map[string]string{unmetRule.ID: unmetRule.Title, undecidedRule.ID: undecidedRule.Title}
 	for _, f := range c.findings() {
 		properties := []string{"title=" + property.Replace(cmp.Or(titles[f.rule], "nines "+f.rule))}
 		if f.pos.Line > 0 && f.pos.File != "-" {
@@ -95,7 +123,7 @@ func (c *Checks) github() string {
 	return b.String() + c.summary() + "\n"
 }
 
-// gitlab writes a code quality report of GitLab.
+// gitlab writes a GitLab Code Quality report.
 func (c *Checks) gitlab() string {
 	findings := c.findings()
 	prints := fingerprints(findings)
@@ -123,13 +151,12 @@ func (c *Checks) gitlab() string {
 	return toJSON(list)
 }
 
-// fingerprints tell findings apart and stay the same when lines move.
+// fingerprints returns an identifier for each finding. It stays the same when lines move or messages are reworded.
 func fingerprints(findings []finding) []string {
 	seen := map[string]int{}
 	prints := make([]string, len(findings))
 	for k, f := range findings {
-		subject, _, _ := strings.Cut(f.text, ": ")
-		key := strings.Join([]string{f.rule, f.pos.File, subject}, "\x00")
+		key := strings.Join([]string{f.rule, f.pos.File, f.subject}, "\x00")
 		seen[key]++
 		sum := sha256.Sum256(fmt.Appendf(nil, "%s\x00%d", key, seen[key]))
 		prints[k] = hex.EncodeToString(sum[:16])

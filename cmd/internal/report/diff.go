@@ -9,13 +9,14 @@ import (
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
 // A Side is one version of a model in a diff.
 type Side struct {
 	Check
-	Explanations []model.Explanation // of some targets; their cut sets are compared
+	Explanations []model.Explanation // for the services whose cut sets are compared
 }
 
 // A Change is a statement that is not the same in both versions.
@@ -34,9 +35,15 @@ type Diff struct {
 	Changes      []Change            `json:"changes"` // statements that are not the same
 	Results      []resultChange      `json:"results"`
 	Requirements []requirementChange `json:"requirements"`
-	Cuts         []cutChange         `json:"cuts"`           // minimal cut sets that only one version has; where there are very many, among the likeliest
-	Failed       []string            `json:"failed"`         // conditions of --fail-if that came true, and of what
-	Note         string              `json:"note,omitempty"` // how a result of an earlier version is to be read
+	Cuts         []cutChange         `json:"cuts"`           // minimal cut sets that differ; if there are very many, only the likeliest are compared
+	Failed       []string            `json:"failed"`         // conditions of --fail-if that are true, each with what it applies to
+	Note         string              `json:"note,omitempty"` // how to read a result that an earlier version saved
+
+	Headline        []string `json:"headline,omitempty"`         // the results that the summary is about
+	HeadlineMeasure string   `json:"headline_measure,omitempty"` // availability, durability or reliability
+	Conditions      []string `json:"conditions,omitempty"`       // all conditions of --fail-if
+
+	Complete bool `json:"-"` // --all: show every service, measure and cut set
 }
 
 type (
@@ -45,19 +52,22 @@ type (
 		Currency  string `json:"currency,omitempty"`
 		FaultTree bool   `json:"fault_tree,omitempty"`
 	}
-	// A resultChange is a target before and after; one of them is missing where
-	// it was added or removed.
+	// A resultChange is a service before and after the change. One side is missing if it was added or removed.
 	resultChange struct {
 		target
-		How      string          `json:"change" schema:"added removed changed unchanged unknown"` // unknown: a figure is missing, or bounds leave room for a change
+		How      string          `json:"change" schema:"added removed changed unchanged unknown"` // unknown: a value is missing, or its bounds could hide a change
 		Before   Measures        `json:"before,omitzero"`
 		After    Measures        `json:"after,omitzero"`
 		Downtime *float64        `json:"downtime_change,omitempty"` // seconds per year
 		Range    *changeRange    `json:"downtime_change_range,omitempty"`
-		Interval *changeInterval `json:"downtime_change_interval,omitempty"` // of what is simulated on both sides with the same random numbers
+		Interval *changeInterval `json:"downtime_change_interval,omitempty"` // confidence interval, if both sides were simulated with the same random numbers
 		Nines    *float64        `json:"nines_change,omitempty"`
+
+		ViewOf     string          `json:"view_of,omitempty"`               // the result whose reads, writes or long outages this one describes
+		MTTFBefore *simulatedValue `json:"simulated_mttf_before,omitempty"` // the time to failure, where the solver has none or only wide bounds
+		MTTFAfter  *simulatedValue `json:"simulated_mttf_after,omitempty"`
 	}
-	changeRange struct { // quantiles, as far as the params are known
+	changeRange struct { // quantiles, given the ranges of the params
 		P5  float64 `json:"p5"`
 		P95 float64 `json:"p95"`
 	}
@@ -81,6 +91,9 @@ type (
 		Before      *float64 `json:"failing_before,omitempty" schema:"probability"`
 	}
 )
+
+// ShowAll makes a diff that was read from JSON show every service, measure and cut set.
+func (d *Diff) ShowAll() { d.Complete = true }
 
 // AddRange sets the range of the change of a target's downtime over the sampled params.
 func (d *Diff) AddRange(target string, r *model.Range) {
@@ -112,17 +125,26 @@ func (d *Diff) AddDifference(target string, change model.Estimate) {
 	}
 }
 
-// NewDiff compares two versions: the targets of the new one in its order, then
-// those that are gone; requirements by their texts.
+// NewDiff compares two versions of a model. It lists the services of the new version in their order, and then those that
+// were removed. Requirements are matched by their text. The headline is that of the new version.
 func NewDiff(before, after *Side, changes []Change) *Diff {
 	side := func(s *Side) diffSide { return diffSide{s.Input, s.currency(), s.FaultTree} }
 	d := &Diff{
 		Header: Header{FormatVersion, "diff"}, Old: side(before), New: side(after),
 		Changes: nonNil(changes), Results: []resultChange{}, Requirements: []requirementChange{}, Cuts: []cutChange{}, Failed: []string{},
 	}
+	for _, h := range after.Headline {
+		d.Headline = append(d.Headline, h.Name)
+	}
+	if d.Headline != nil {
+		d.HeadlineMeasure = string(summary.Measure(after.headlineServices()...))
+	}
 	for _, is := range after.Results {
 		c := resultChange{target: is.target, How: "added", After: is.Measures.where(value.finite)}
+		c.ViewOf = is.ViewOf
+		c.MTTFAfter = is.SimulatedMTTF
 		if was := before.ResultOf(is.Name); was != nil {
+			c.MTTFBefore = was.SimulatedMTTF
 			c.Before = was.Measures.where(value.finite)
 			c.compare(was.Measures, is.Measures, len(d.Changes) > 0)
 		}
@@ -130,7 +152,8 @@ func NewDiff(before, after *Side, changes []Change) *Diff {
 	}
 	for _, was := range before.Results {
 		if after.ResultOf(was.Name) == nil {
-			d.Results = append(d.Results, resultChange{target: was.target, How: "removed", Before: was.Measures.where(value.finite)})
+			c := resultChange{target: was.target, How: "removed", Before: was.Measures.where(value.finite), ViewOf: was.ViewOf}
+			d.Results = append(d.Results, c)
 		}
 	}
 	d.requirements(before.Requirements, after.Requirements)
@@ -168,7 +191,7 @@ func (c *resultChange) compare(was, is Measures, edited bool) {
 	}
 }
 
-// sameTolerance is the relative difference up to which figures are the same.
+// sameTolerance is the relative difference up to which two values count as equal.
 const sameTolerance = 1e-9
 
 // Moved reports whether a measure has changed by more than its error. For a probability near 1 the complement counts
@@ -190,7 +213,7 @@ func moved(a, b model.Value) bool {
 	return differ(a.Value, b.Value)
 }
 
-// WithBounds returns a value without bounds itself as both bounds.
+// WithBounds returns v with Low and High set. If v has no bounds, both are its value.
 func WithBounds(v model.Value) model.Value {
 	if !quantity.Bounded(v) {
 		v.Low, v.High = v.Value, v.Value
@@ -221,7 +244,7 @@ func (d *Diff) requirements(before, after []requirement) {
 	old := map[string]*requirement{}
 	var gone []*requirement
 	for i := range before {
-		if was := &before[i]; old[was.required()] == nil { // what is required twice is required once
+		if was := &before[i]; old[was.required()] == nil { // a repeated requirement counts once
 			old[was.required()] = was
 			gone = append(gone, was)
 		}
@@ -297,7 +320,8 @@ func cutKey(c model.Cut) string {
 	return strings.Join(names, "\x00")
 }
 
-// Broken lists the requirements that held and do not any more, and if wanted those that are new and do not hold.
+// Broken lists the requirements that were met and no longer are. If added is true, it also lists new requirements that
+// are not met.
 func (d *Diff) Broken(added bool) []string {
 	broken := lists.Filter(d.Requirements, func(c requirementChange) bool {
 		return c.How == "breaks" || added && c.How == "added" && c.After.Status != model.Pass
@@ -305,8 +329,7 @@ func (d *Diff) Broken(added bool) []string {
 	return lists.Map(broken, func(c requirementChange) string { return requirementText(c.Text, c.Name) })
 }
 
-// NewSingles lists what takes a target down by itself and did not before, or makes
-// more of the requests fail than before.
+// NewSingles lists the single points of failure that are new, or that make more requests fail than before.
 func (d *Diff) NewSingles() []string {
 	singles := lists.Filter(d.Cuts, func(c cutChange) bool { return (c.How == "appears" || c.How == "worsens") && len(c.Events) == 1 })
 	return lists.Map(singles, func(c cutChange) string { return chart.Clean(c.Events[0] + " of " + c.Name) })

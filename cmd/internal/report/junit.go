@@ -9,11 +9,9 @@ import (
 	"nines/model"
 )
 
-// The elements of JUnit's XML as its viewers read them, and as the schema of
-// the xUnit plugin of Jenkins (version 10) has them: a suite a model, a case a
-// requirement. A requirement that fails is a failure, one that is undecided
-// an error. There are no times and no dates, so that the same outcome is the
-// same bytes.
+// The elements of JUnit XML, as in version 10 of the schema of the Jenkins xUnit plugin. Each model is a suite, and each
+// requirement is a test case. A missed requirement is a failure, and an undecided one is an error. Times and dates are
+// left out, so the same result always gives the same bytes.
 type (
 	junitSuites struct {
 		XMLName  xml.Name     `xml:"testsuites"`
@@ -71,7 +69,7 @@ func (c *Check) junit() junitSuite {
 		r := &c.Requirements[i]
 		one, lines := junitCase{Name: r.required(), Class: s.Name}, r.answer()
 		p := &junitProblem{
-			Message: strings.Join(lines, "; "),
+			Message: r.message(),
 			Text:    fmt.Sprintf("%s\n%s\n%s", chart.Clean(r.Text), strings.Join(lines, "\n"), chart.Clean(model.Pos(r.position).String())),
 		}
 		switch r.Status {

@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"math"
 	"math/big"
+	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -18,9 +22,9 @@ type requirement struct {
 	Name string `json:"name"` // of the result
 	position
 	Status     model.Status `json:"status" schema:"status"`
-	Measured   string       `json:"measured"`                     // the answer in words
-	Details    []string     `json:"details,omitempty"`            // by how much it fails, what would help, why it is undecided
-	Measure    string       `json:"measure,omitempty"`            // absent where something is to be survived
+	Measured   string       `json:"measured"`                     // the value in words
+	Details    []string     `json:"details,omitempty"`            // by how much it is missed and what would help, or why it is undecided
+	Measure    string       `json:"measure,omitempty"`            // absent for `survives`
 	At         float64      `json:"at,omitempty" schema:"amount"` // seconds, the time that the measure is asked at
 	Operator   string       `json:"operator,omitempty" schema:">= <="`
 	Bound      *float64     `json:"bound,omitempty" schema:"amount"` // in the unit of the value
@@ -33,34 +37,40 @@ type requirement struct {
 	Low        *float64     `json:"low,omitempty"`
 	High       *float64     `json:"high,omitempty"`
 	Method     model.Method `json:"method,omitempty" schema:"method"`
-	Confidence float64      `json:"confidence,omitempty" schema:"probability"` // of the interval at this look, above that of the verdict
+	Confidence float64      `json:"confidence,omitempty" schema:"probability"` // of the interval; higher than that of the verdict, because the simulation is checked repeatedly
 	Runs       int          `json:"runs,omitempty" schema:"number"`
 	Note       string       `json:"note,omitempty"`             // what was assumed
 	Reason     string       `json:"reason,omitempty"`           // why it is undecided
 	Open       bool         `json:"needs_simulation,omitempty"` // it is undecided, and a simulation may decide it
-	Broken     [][]string   `json:"broken,omitempty"`           // survives: some sets of parts that break it
+	Broken     [][]string   `json:"broken,omitempty"`           // survives: some sets of components whose failure it does not survive
 	Ways       *big.Int     `json:"ways,omitempty"`             // how many such sets there are; absent where they are not counted
 	Remedy     *remedy      `json:"remedy,omitempty"`
-	Together   []step       `json:"together,omitempty"`                    // up to three changes with which it holds, where the remedy is not enough
-	Cases      *float64     `json:"cases,omitempty" schema:"probability"`  // share of what the params with ranges may be in which it holds
-	Wanted     float64      `json:"wanted,omitempty" schema:"probability"` // --sure: the share of cases that decides
+	Together   []step       `json:"together,omitempty"`                    // up to three changes that meet it, if the remedy is not enough
+	Cases      *float64     `json:"cases,omitempty" schema:"probability"`  // chance that it is met, given the ranges of the params
+	Wanted     float64      `json:"wanted,omitempty" schema:"probability"` // --sure: the chance that is needed
 
-	estimated bool // the range of the value is an estimate, not a bound
+	Amount         string   `json:"amount,omitempty"`                               // the number within measured
+	Approximate    bool     `json:"approximate,omitempty"`                          // some number in measured, details or fix is marked as approximate
+	ComplementLow  *float64 `json:"complement_low,omitempty" schema:"probability"`  // 1 - high
+	ComplementHigh *float64 `json:"complement_high,omitempty" schema:"probability"` // 1 - low
+	NoteCode       string   `json:"note_code,omitempty" schema:"code"`              // of the note
+	Fix            *fix     `json:"fix,omitempty"`                                  // the advice that is printed, from remedy or together
+	Help           string   `json:"help,omitempty"`                                 // what to do about an undecided requirement
 }
 
 type remedy struct {
 	Action         string       `json:"action"`  // what to change first, in words
-	Subject        string       `json:"subject"` // the first of the parts
+	Subject        string       `json:"subject"` // the first component that is changed
 	Parts          int          `json:"parts" schema:"number"`
 	Change         model.Change `json:"change" schema:"change"`
 	Where          string       `json:"where,omitempty"`
-	Unavailability *float64     `json:"unavailability,omitempty" schema:"probability"` // with the change; absent where something is to be survived and this takes long
-	Value          *float64     `json:"value,omitempty" schema:"amount"`               // of what is required, with the change; absent of availability and what follows from it
-	Enough         bool         `json:"enough"`                                        // with it the requirement holds
-	Edits          []edit       `json:"edits,omitempty"`                               // that make it
+	Unavailability *float64     `json:"unavailability,omitempty" schema:"probability"` // after the change; may be absent for `survives`
+	Value          *float64     `json:"value,omitempty" schema:"amount"`               // of the required measure after the change; absent if it follows from the unavailability
+	Enough         bool         `json:"enough"`                                        // the change meets the requirement
+	Edits          []edit       `json:"edits,omitempty"`                               // that make the change
 }
 
-// An edit replaces a stretch of a file, from the first character to before the last, by a text.
+// An edit replaces a range of a file by a text. The end of the range is exclusive.
 type edit struct {
 	File      string `json:"file"`
 	Line      int    `json:"line" schema:"number"`
@@ -82,12 +92,27 @@ func newRequirements(verdicts []model.Verdict, sys *model.System) []requirement 
 
 func newRequirement(v *model.Verdict, sys *model.System) requirement {
 	q := v.Requirement
+	w := &verdictWriter{Verdict: v, target: &sys.Targets[q.Target]}
 	r := requirement{
-		Text: q.Text, Name: sys.Targets[q.Target].Name, position: position(q.Pos),
-		Status: v.Status, Measured: measuredText(v), Details: details(v), Reason: v.Reason, Broken: v.Broken, Ways: v.Ways, Cases: v.Cases, Wanted: v.Wanted,
-		Open: v.Open && v.Status == model.Undecided,
+		Text:     q.Text,
+		Name:     w.target.Name,
+		position: position(q.Pos),
+		Status:   v.Status,
+		Details:  w.details(),
+		Reason:   v.Reason,
+		Open:     v.Open && v.Status == model.Undecided,
+		Broken:   v.Broken,
+		Ways:     v.Ways,
+		Cases:    v.Cases,
+		Wanted:   v.Wanted,
+		Fix:      w.fix(),
 	}
-	if r.estimated = v.Value != nil && v.Value.Estimated; q.Survives == nil {
+	r.Measured, r.Amount = w.measured()
+	r.Approximate = w.approximate
+	if r.Fix != nil {
+		r.Details = append(r.Details, r.Fix.String())
+	}
+	if q.Survives == nil {
 		r.Measure, r.At, r.Unit, r.Operator = string(q.Measure), q.At, q.Measure.Unit(), "<="
 		if q.AtLeast {
 			r.Operator = ">="
@@ -106,7 +131,7 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 	}
 	if x := v.Value; x != nil {
 		if math.IsNaN(x.Value) {
-			panic("a verdict on what is no number")
+			panic("the value of a verdict is not a number")
 		}
 		r.Method, r.Confidence, r.Runs, r.Note, r.Value = x.Method, x.Confidence, x.Runs, x.Note, ifFinite(x.Value)
 		if x.Bounded {
@@ -115,6 +140,11 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 		if x.Measure.NearOne() {
 			r.Complement, r.Missing = &x.Complement.Value, &x.Complement.Value
 		}
+		if x.Measure.NearOne() && x.Bounded {
+			r.ComplementLow = ifFinite(x.Complement.Low)
+			r.ComplementHigh = ifFinite(x.Complement.High)
+		}
+		r.NoteCode = x.NoteCode()
 		r.At = cmp.Or(r.At, x.At)
 	}
 	if i := v.Remedy; i != nil {
@@ -129,6 +159,47 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 	return r
 }
 
+// measure returns the measure of the value. For a limit on the downtime of windows, that is the share that meet it.
+func (r *requirement) measure() model.Measure {
+	if r.Limit != nil {
+		return model.Met
+	}
+	return model.Measure(r.Measure)
+}
+
+// shown returns the value that appears beside the requirement, and whether there is one. An answer in words, such as
+// "stays up" or "at least 99 % of months", counts as an exact value.
+func (r *requirement) shown() (summary.Shown, bool) {
+	m := r.measure()
+	if r.Value == nil || !knownMeasure(m) || m == model.Met && r.Method == model.Approximate {
+		exact := model.Value{Measure: model.Unavailability, Method: model.Exact}
+		return summary.Shown{Service: r.Name, Value: exact}, r.Status != model.Undecided || r.Value != nil
+	}
+	v := value{
+		Value:          *r.Value,
+		Complement:     r.Complement,
+		Method:         r.Method,
+		At:             r.At,
+		Low:            r.Low,
+		High:           r.High,
+		ComplementLow:  r.ComplementLow,
+		ComplementHigh: r.ComplementHigh,
+		Confidence:     r.Confidence,
+		Runs:           r.Runs,
+		Note:           r.Note,
+		NoteCode:       r.NoteCode,
+	}
+	if r.Complement != nil && r.ComplementLow == nil && r.Low != nil && r.High != nil { // saved by an earlier version
+		v.ComplementLow = ifFinite(1 - *r.High)
+		v.ComplementHigh = ifFinite(1 - *r.Low)
+	}
+	return summary.Shown{Service: r.Name, Value: v.of(m)}, true
+}
+
+func knownMeasure(m model.Measure) bool {
+	return m == model.Met || slices.Contains(model.Measures(), m)
+}
+
 // required returns the text of the requirement without its keyword.
 func (r *requirement) required() string { return requirementText(r.Text, r.Name) }
 
@@ -136,7 +207,7 @@ func (r *requirement) required() string { return requirementText(r.Text, r.Name)
 // from the text for copies and in used files.
 func requirementText(text, target string) string {
 	text = strings.TrimPrefix(text, "require ")
-	target, _, _ = strings.Cut(target, " over ") // which the text says
+	target, _, _ = strings.Cut(target, " over ") // the text has the minimum outage length already
 	subject, _, survives := strings.Cut(text, " survives ")
 	if !survives {
 		subject, _, _ = strings.Cut(text, " ")
@@ -154,11 +225,32 @@ func (r *requirement) answer() []string {
 	return lists.Map(append([]string{r.Measured}, r.Details...), chart.Clean)
 }
 
-// sentence joins text and answer, for formats with a single message.
-func (r *requirement) sentence(scenario string) string {
-	text := r.required() + ": " + strings.Join(r.answer(), "; ")
-	if scenario != "" {
-		text = "in scenario " + chart.Clean(scenario) + ": " + text
+// message returns the answer on one line, for formats that have a single message.
+func (r *requirement) message() string {
+	lines := r.answer()
+	if assumptions := fixAssumptions(r); assumptions != "" {
+		lines = append(lines, assumptions)
 	}
-	return text
+	for i := 1; i < len(lines); i++ {
+		first, size := utf8.DecodeRuneInString(lines[i])
+		lines[i] = string(unicode.ToUpper(first)) + lines[i][size:]
+	}
+	for i := range lines {
+		lines[i] = strings.TrimSuffix(lines[i], ".") + "."
+	}
+	return strings.Join(lines, " ")
+}
+
+// sentence returns the requirement with its verdict and its message.
+func (r *requirement) sentence(scenario string) string {
+	text := r.required() + " is " + statusWord(r.Status)
+	if scenario != "" {
+		text += " in scenario " + chart.Clean(scenario)
+	}
+	return text + ": " + r.message()
+}
+
+// statusWord returns "met", "missed" or "undecided".
+func statusWord(s model.Status) string {
+	return map[model.Status]string{model.Pass: "met", model.Fail: "missed", model.Undecided: "undecided"}[s]
 }

@@ -5,8 +5,7 @@ import (
 	"slices"
 )
 
-// sarif writes what code scanners show of the Static Analysis Results Interchange
-// Format 2.1.0 (OASIS 2020).
+// sarif writes the findings for code scanners, in the Static Analysis Results Interchange Format 2.1.0 (OASIS 2020).
 func (c *Checks) sarif() string {
 	findings := c.findings()
 	used := slices.DeleteFunc(append(slices.Clone(c.rules), unmetRule, undecidedRule), func(r Rule) bool {

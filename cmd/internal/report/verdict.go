@@ -1,54 +1,90 @@
 package report
 
 import (
-	"fmt"
 	"math"
 	"math/big"
-	"slices"
-	"strconv"
 	"strings"
 
-	"nines/cmd/internal/chart"
-	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/model"
 )
 
-// measuredText describes the value that a requirement was compared with.
-func measuredText(v *model.Verdict) string {
-	switch q := v.Requirement; {
-	case len(v.Broken) > 0:
-		return survivalFailure(*v)
-	case v.Status == model.Undecided && v.Value == nil:
-		return "not known"
-	case v.Value == nil && q.Survives != nil:
-		return "stays up"
-	case v.Value == nil, q.Measure == model.Availability && v.Value.Complement.Value == 0 && v.Value.Method == model.Exact:
-		return "never down"
-	case math.IsInf(v.Value.Value, 1):
-		return "without end"
-	case v.Value.Measure == model.Met:
-		all := "windows of " + quantity.Period(q.Window)
-		if name := windowName(q.Window); name != "" {
-			all = name + "s"
-		}
-		return fmt.Sprintf("in %s of %s", windowShare(v), all)
-	case q.Measure.Unit() == "s/y":
-		return verdictValue(v) + " " + perWindow(q.Window)
-	case q.Measure == model.Outages:
-		return verdictValue(v) + " a year"
-	case q.Measure.Unit() == "money/mo":
-		return quantity.Shown(*v.Value) + " a month"
-	case q.Measure == model.Nines:
-		return verdictValue(v) + " nines"
-	}
-	return verdictValue(v)
+// A verdictWriter puts the values of one verdict into words.
+type verdictWriter struct {
+	*model.Verdict
+	target      *model.Target
+	approximate bool // some text that was written carries quantity.ApproxSign
 }
 
-// windowName names a window that a bound on downtime may be for, "" if it has no
-// name.
+// measured describes the value that the requirement was compared with. amount is the number within that text, and is
+// "" if there is none.
+func (w *verdictWriter) measured() (text, amount string) {
+	q := w.Requirement
+	switch {
+	case len(w.Broken) > 0:
+		return survivalFailure(*w.Verdict), ""
+	case w.Status == model.Undecided && w.Value == nil:
+		return "unknown", ""
+	case w.Value == nil && q.Survives != nil:
+		return "stays up", ""
+	case w.Value == nil:
+		return "never down", ""
+	}
+	return w.describe(*w.Value)
+}
+
+// describe writes a value of the required measure in the unit of the requirement. See measured for the results.
+func (w *verdictWriter) describe(v model.Value) (text, amount string) {
+	q := w.Requirement
+	switch {
+	case v.Measure == model.Availability && v.Complement.Value == 0 && v.Method == model.Exact:
+		return "never down", ""
+	case math.IsInf(v.Value, 1):
+		return "infinite", ""
+	case v.Measure == model.Met && v.Method == model.Approximate:
+		amount = w.windowBounds(v)
+	case v.Measure.Unit() == "money/mo":
+		amount = w.withCurrency(w.write(v))
+	default:
+		amount = w.distinctValue(v)
+	}
+	return withUnit(amount, v.Measure, q.Window), amount
+}
+
+// withUnit adds the words that say what an amount of measure m is. window is the period of a limit on downtime.
+func withUnit(amount string, m model.Measure, window float64) string {
+	switch {
+	case m == model.Met:
+		return "met in " + amount + " of " + windowsName(window)
+	case m == model.Nines:
+		return amount + " nines"
+	case m.Unit() == "s/y":
+		return amount + " " + perWindow(window)
+	case m.Unit() == "1/y":
+		return amount + " per year"
+	case m.Unit() == "money/mo":
+		return amount + " per month"
+	}
+	return amount
+}
+
+func (w *verdictWriter) withCurrency(amount string) string {
+	if w.target.Money == nil {
+		return amount
+	}
+	return strings.TrimSpace(amount + " " + w.target.Money.Currency)
+}
+
+// write writes a value for a sentence, and records its mark.
+func (w *verdictWriter) write(v model.Value) string {
+	w.approximate = w.approximate || quantity.FormOf(v).IsApproximate()
+	return valueText(v)
+}
+
+// windowName returns "year", "month", "week" or "day" for a period of that length, and otherwise "".
 func windowName(window float64) string {
-	for name, seconds := range map[string]float64{"year": model.Year, "month": model.Year / 12, "week": 7 * 86400, "day": 86400} {
+	periods := map[string]float64{"year": model.Year, "month": model.Year / 12, "week": 7 * 86400, "day": 86400}
+	for name, seconds := range periods {
 		if quantity.Same(window, seconds) {
 			return name
 		}
@@ -56,70 +92,85 @@ func windowName(window float64) string {
 	return ""
 }
 
-// perWindow writes the period of a window: "a year".
-func perWindow(window float64) string {
+// windowsName returns the plural for periods of some length, such as "months" or "30 d windows".
+func windowsName(window float64) string {
 	if name := windowName(window); name != "" {
-		return "a " + name
+		return name + "s"
 	}
-	return "in " + quantity.Period(window)
+	return quantity.Period(window) + " windows"
 }
 
-// windowShare writes the share of windows that hold; if it is bounded, the bound that decides.
-func windowShare(v *model.Verdict) string {
-	missed := v.Value.Complement
-	low, high := quantity.AtLeast(model.Prob{P: v.Value.Low, Q: missed.High}), quantity.AtMost(model.Prob{P: v.Value.High, Q: missed.Low})
-	switch {
-	case v.Value.Method != model.Approximate:
-		return verdictValue(v)
-	case v.Status == model.Pass:
+// perWindow returns the words that follow a downtime, such as "per year" or "per 30 d".
+func perWindow(window float64) string {
+	if name := windowName(window); name != "" {
+		return "per " + name
+	}
+	return "per " + quantity.Period(window)
+}
+
+// windowBounds writes a share of windows of which only bounds are known. If one bound decides, it writes only that one.
+func (w *verdictWriter) windowBounds(v model.Value) string {
+	low := quantity.AtLeast(model.Prob{P: v.Low, Q: v.Complement.High})
+	high := quantity.AtMost(model.Prob{P: v.High, Q: v.Complement.Low})
+	switch w.Status {
+	case model.Pass:
 		return "at least " + low
-	case v.Status == model.Fail:
+	case model.Fail:
 		return "at most " + high
 	}
 	return low + " to " + high
 }
 
-// inUnitOfBound returns the figure of a verdict, in the unit of its bound.
-func inUnitOfBound(v *model.Verdict) model.Value {
-	x := *v.Value
-	if x.Measure.Unit() == "s/y" {
-		scale := v.Requirement.Window / model.Year
-		x.Value, x.Low, x.High = x.Value*scale, x.Low*scale, x.High*scale
+// inUnitOfBound converts a downtime per year to the period that the requirement uses.
+func (w *verdictWriter) inUnitOfBound(v model.Value) model.Value {
+	if v.Measure.Unit() == "s/y" {
+		scale := w.Requirement.Window / model.Year
+		v.Value *= scale
+		v.Low *= scale
+		v.High *= scale
 	}
-	return x
+	return v
 }
 
-// boundAsValue returns the bound of a requirement in the form of a value.
-func boundAsValue(v *model.Verdict) model.Value {
-	if v.Value.Measure == model.Met {
-		return model.Share(model.Met, v.Requirement.Confidence)
+// threshold returns the bound of the requirement as a value of measure m.
+func (w *verdictWriter) threshold(m model.Measure) model.Value {
+	if m == model.Met {
+		return model.Share(model.Met, w.Requirement.Confidence)
 	}
-	return model.Share(v.Value.Measure, v.Requirement.Bound)
+	return model.Share(m, w.Requirement.Bound)
 }
 
-// verdictValue writes the value of a verdict, in nines if the requirement is. If it would look equal to the bound and
-// is not, it gets as many digits as show the difference.
-func verdictValue(v *model.Verdict) string {
-	x, b, unit := inUnitOfBound(v), boundAsValue(v), ""
-	if x.Measure.NearOne() && x.Complement.Value > 0 && strings.HasSuffix(v.Requirement.Text, " nines") {
-		x, b, unit = quantity.InNines(x), quantity.InNines(b), " nines"
+// distinctValue writes a value, in nines if the requirement is written in nines. A value that would look equal to the
+// threshold, but is not, gets as many digits as it takes to show the difference.
+func (w *verdictWriter) distinctValue(v model.Value) string {
+	x := w.inUnitOfBound(v)
+	bound := w.threshold(v.Measure)
+	unit := ""
+	if x.Measure.NearOne() && x.Complement.Value > 0 && strings.HasSuffix(w.Requirement.Text, " nines") {
+		x = quantity.InNines(x)
+		bound = quantity.InNines(bound)
+		unit = " nines"
 	}
 	const mostDigits = 13 // beyond these, rounding errors show
-	text := valueText(x)
+	text := w.write(x)
 	switch {
 	case x.Method == model.Approximate && x.Bounded:
 		for more := range mostDigits {
-			if closer := quantity.Between(x, more); closer != quantity.Between(widenedTo(x, b), more) {
+			closer := quantity.Between(x, more)
+			if closer == quantity.Between(widenedTo(x, bound), more) {
+				continue
+			}
+			if more > 0 {
+				text = closer
+				w.approximate = w.approximate || quantity.FormBetween(x, more).IsApproximate()
+			}
+			break
+		}
+	case x.Method == model.Exact && text == valueText(bound):
+		for digits := 4; digits < mostDigits; digits++ {
+			if closer := withDigits(x, bound.Value, digits); closer != withDigits(bound, bound.Value, digits) {
 				return closer + unit
 			}
-		}
-		return text + unit
-	case x.Method != model.Exact || text != valueText(b):
-		return text + unit
-	}
-	for digits := 4; digits < mostDigits; digits++ {
-		if closer := withDigits(x, b.Value, digits); closer != withDigits(b, b.Value, digits) {
-			return closer + unit
 		}
 	}
 	return text + unit
@@ -132,16 +183,15 @@ func widenedTo(x, other model.Value) model.Value {
 	return x
 }
 
-// valueText is quantity.Shown, but writes an unavailability as a percentage.
+// valueText is quantity.InProse, but writes an unavailability as a percentage.
 func valueText(x model.Value) string {
 	if x.Measure == model.Unavailability && x.Method != model.Approximate {
 		return quantity.Low(x)
 	}
-	return quantity.Shown(x)
+	return quantity.InProse(x)
 }
 
-// withDigits writes a figure with so many significant digits, and a time in the
-// unit of the bound.
+// withDigits writes a value with the given number of significant digits. A time is written in the unit of bound.
 func withDigits(x model.Value, bound float64, digits int) string {
 	switch m, q := x.Measure, x.Complement.Value; {
 	case m.NearOne() && q < quantity.Tiny:
@@ -158,160 +208,7 @@ func withDigits(x model.Value, bound float64, digits int) string {
 	return quantity.Significant(x.Value, digits)
 }
 
-// details say by how much a requirement fails and what would help, or why it
-// is undecided.
-func details(v *model.Verdict) []string {
-	if v.Status == model.Undecided {
-		return []string{v.Reason}
-	}
-	var lines []string
-	if v.Cases != nil {
-		wanted := ""
-		if v.Wanted > 0 {
-			wanted = ", " + quantity.ShortShare(model.ProbOf(v.Wanted)) + " wanted"
-		}
-		lines = append(lines, fmt.Sprintf("holds in %s of the cases, as far as the params are known%s", percent(*v.Cases), wanted))
-	}
-	if v.Status == model.Fail && v.Value != nil && v.Wanted == 0 {
-		lines = append(lines, shortfall(v))
-	}
-	if v.Value != nil && v.Value.Method == model.Exact && v.Value.Note != "" {
-		lines = append(lines, v.Value.Note)
-	}
-	if v.Remedy == nil {
-		return lines
-	}
-	remedy := "to change first: " + chart.Clean(v.Remedy.String())
-	if v.Requirement.Survives != nil {
-		if v.Enough {
-			remedy = "would fix it: " + chart.Clean(v.Remedy.String())
-		}
-		return append(lines, remedy)
-	}
-	reached := quantity.Share(model.ProbOf(v.Remedy.Unavailability).Not())
-	if v.Remedy.Value != nil {
-		reached = measuredText(&model.Verdict{Requirement: v.Requirement, Status: v.Status, Value: v.Remedy.Value})
-	}
-	switch {
-	case v.Together != nil:
-		remedy = fmt.Sprintf("would fix it together: %s (%s)", inOneLine(v.Together), quantity.Share(model.ProbOf(v.Together.After.Value).Not()))
-		if len(v.Together.Steps) == 1 { // a scenario, or what explain does not try
-			remedy = strings.Replace(remedy, " together", "", 1)
-		}
-	case v.Enough:
-		remedy = fmt.Sprintf("would fix it: %s (%s)", chart.Clean(v.Remedy.String()), reached)
-	case v.Value != nil && (v.Remedy.Value != nil || isAvailabilityForm(v.Value.Measure) || v.Value.Measure == model.Downtime):
-		remedy = fmt.Sprintf("helps most, but is not enough: %s (%s)", chart.Clean(v.Remedy.String()), reached)
-		if v.Requirement.Confidence.P == 0 && (isAvailabilityForm(v.Value.Measure) || v.Value.Measure == model.Downtime) {
-			remedy += "; nines improve says what would be"
-		}
-	}
-	if i := v.Remedy; i.Value != nil && i.Change == model.OneMore && i.Parts == 1 && i.Takeover == 0 && model.CountsOutages(i.Value.Measure) {
-		remedy += ", if it takes over at once"
-	}
-	return append(lines, remedy)
-}
-
-// shortfall says by how much a requirement fails.
-func shortfall(v *model.Verdict) string {
-	x, b := inUnitOfBound(v), boundAsValue(v)
-	about := ""
-	switch {
-	case x.Method == model.Approximate && x.Measure == model.Met:
-		about, x.Value, x.Complement.Value = "at least ", x.High, x.Complement.Low
-	case x.Method != model.Exact && !x.Bounded || x.Method == model.Simulated:
-		about = "about "
-	}
-	// size writes how large something is that follows from the figure and what is missing to 1
-	size := func(like model.Measure, write func(float64) string, of func(x, lacks float64) float64) string {
-		if x.Method != model.Approximate || about != "" {
-			return write(math.Abs(of(x.Value, x.Complement.Value)))
-		}
-		low, high := math.Abs(of(x.Low, x.Complement.High)), math.Abs(of(x.High, x.Complement.Low))
-		return quantity.Between(model.Value{Measure: like, Low: min(low, high), High: max(low, high)}, 0)
-	}
-	by := func(x, _ float64) float64 { return x - b.Value }
-	switch m := x.Measure; {
-	case m == model.Availability:
-		by = func(_, lacks float64) float64 { return lacks - b.Complement.Value }
-	case m == model.Nines:
-		by = func(x, _ float64) float64 { return math.Pow(10, -x) - math.Pow(10, -b.Value) }
-	case m.NearOne() && b.Value > 0.5:
-		by = func(_, lacks float64) float64 { return b.Complement.Value - lacks }
-	}
-	excess := func(much, little string) string {
-		if by(x.Value, x.Complement.Value) > 0 {
-			return " " + much
-		}
-		return " " + little
-	}
-	switch m := x.Measure; {
-	case isAvailabilityForm(m):
-		down := size(model.Downtime, quantity.Duration, func(x, lacks float64) float64 {
-			switch m {
-			case model.Nines:
-				return math.Pow(10, -x) * model.Year
-			case model.Unavailability:
-				return x * model.Year
-			}
-			return lacks * model.Year
-		})
-		over := size(model.Downtime, quantity.Duration, func(x, lacks float64) float64 { return by(x, lacks) * model.Year })
-		return about + down + " of downtime a year, " + over + excess("too much", "less than wanted")
-	case m.Unit() == "s/y":
-		return about + size(m, quantity.Duration, by) + " " + perWindow(v.Requirement.Window) + excess("too much", "less than wanted")
-	case m.Unit() == "s":
-		return about + size(m, quantity.Duration, by) + excess("too long", "too short")
-	case m.Unit() == "1/y":
-		return about + size(m, quantity.Number, by) + " a year" + excess("too many", "too few")
-	case m.Unit() == "money/mo":
-		return about + size(m, quantity.Money, by) + " a month" + excess("too much", "less than wanted")
-	case math.Abs(by(x.Value, x.Complement.Value)) < quantity.Small:
-		return about + size(model.Outages, quantity.Number, by) + excess("too much", "too little")
-	}
-	points := quantity.Number
-	if about != "" {
-		points = func(x float64) string { return quantity.Significant(x, 2) }
-	}
-	return about + size(model.Outages, points, func(x, lacks float64) float64 { return 100 * by(x, lacks) }) + " percentage points" + excess("too much", "too little")
-}
-
 // isAvailabilityForm reports whether m is availability, unavailability or nines.
 func isAvailabilityForm(m model.Measure) bool {
 	return m == model.Availability || m == model.Unavailability || m == model.Nines
-}
-
-// survivalFailure describes how a `survives` requirement fails.
-func survivalFailure(v model.Verdict) string {
-	ways, most := "without "+requirementCutSets(v), ""
-	always := slices.ContainsFunc(v.Broken, func(names []string) bool { return len(names) == 0 })
-	if always {
-		ways = "with everything up"
-	}
-	switch {
-	case v.AtBest <= model.UpTolerance:
-		return "down " + ways
-	case always && v.AtBest > v.Answered+model.UpTolerance:
-		return "some requests fail " + ways
-	case v.Answered <= model.UpTolerance:
-		return "some or all requests fail " + ways
-	case v.AtBest > v.Answered+model.UpTolerance:
-		most = "up to "
-	}
-	accepted := strconv.FormatFloat(math.Floor(1000*v.Answered+1e-9)/10, 'f', -1, 64) // percent, rounded down
-	return fmt.Sprintf("%s%s of the requests fail %s (`up at %s%%` accepts that)", most, percent(1-v.Answered), ways, accepted)
-}
-
-// requirementCutSets lists what breaks a requirement.
-func requirementCutSets(v model.Verdict) string {
-	ways := lists.Map(v.Broken, func(names []string) string { return chart.Clean(strings.Join(lists.Few(names, maxNames), " and ")) })
-	if v.Ways == nil {
-		ways = append(ways, "and others")
-	} else if more := new(big.Int).Sub(v.Ways, big.NewInt(int64(len(ways)))); more.Sign() > 0 {
-		ways = append(ways, more.String()+" more")
-	}
-	if slices.ContainsFunc(v.Broken, func(names []string) bool { return len(names) != len(v.Broken[0]) }) {
-		return strings.Join(ways, "; ")
-	}
-	return strings.Join(ways, ", ")
 }

@@ -1,0 +1,213 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
+	"nines/model"
+)
+
+// shownValues returns the values that appear beside the requirements.
+func (c *Check) shownValues() []summary.Shown {
+	var values []summary.Shown
+	for i := range c.Requirements {
+		if v, shown := c.Requirements[i].shown(); shown {
+			values = append(values, v)
+		}
+	}
+	return values
+}
+
+// mixesMethods reports whether only some of the values are simulated.
+func (c *Check) mixesMethods() bool {
+	var simulated, calculated bool
+	for _, v := range c.shownValues() {
+		simulated = simulated || v.Method == model.Simulated
+		calculated = calculated || v.Method != model.Simulated
+	}
+	return simulated && calculated
+}
+
+// about returns the header: the input and how exact the values are, and a legend if some of them are simulated.
+func (c *Check) about() (words []string, legend string) {
+	values := c.shownValues()
+	if c.Wrong || len(values) == 0 {
+		return c.words(), ""
+	}
+	approximate := slices.ContainsFunc(c.Requirements, func(r requirement) bool { return r.Approximate })
+	words, legend = c.heading(values, approximate)
+	s := c.Simulation
+	if s == nil || legend == "" {
+		return words, ""
+	}
+	meaning := "a confidence interval"
+	if c.mixesMethods() || approximate {
+		meaning = fmt.Sprintf("simulated (%s, seed %d)", plural(s.Runs, "1 run", "%d runs"), s.Seed)
+	}
+	return words, fmt.Sprintf("%s is %s; verdicts have %s confidence", quantity.SimulatedSign, meaning, confidence(s.Confidence))
+}
+
+// headline returns the header with its legend, as pieces to join with " · ".
+func (c *Check) headline() []string {
+	words, legend := c.about()
+	if legend != "" {
+		words = append(words, legend)
+	}
+	return words
+}
+
+// methods returns the part of the header that says how the requirements were decided.
+func (c *Check) methods() []string {
+	if how := c.headline()[len(c.words()):]; len(how) > 0 {
+		return how
+	}
+	return nil
+}
+
+// caveat says why the check of a model is incomplete. It is "" if it is complete.
+func (c *Check) caveat() string {
+	switch {
+	case c.Wrong:
+		return "Not checked: the model has errors."
+	case c.Partial:
+		return "PARTIAL: interrupted"
+	}
+	return ""
+}
+
+// verdictNotes returns the notes that the verdicts depend on. Guaranteed bounds need none.
+func (c *Check) verdictNotes() []model.Diagnostic {
+	var notes []model.Diagnostic
+	for _, d := range c.Diagnostics {
+		if d.Severity == model.Note {
+			notes = append(notes, d)
+		}
+	}
+	var assumed []summary.Shown
+	for i := range c.Requirements {
+		r := &c.Requirements[i]
+		if v, shown := r.shown(); shown && r.NoteCode != "" && r.NoteCode != model.BoundsCode && v.Measure != model.Met {
+			assumed = append(assumed, v)
+		}
+	}
+	notes = summary.Ranked(append(notes, summary.ValueNotes(assumed)...))
+	for i := range notes {
+		notes[i] = summary.WithHint(notes[i])
+	}
+	return notes
+}
+
+// assumptions returns a sentence with the assumptions behind the fixes, or "".
+func (c *Check) assumptions() string {
+	var list []*requirement
+	for i := range c.Requirements {
+		list = append(list, &c.Requirements[i])
+	}
+	return fixAssumptions(list...)
+}
+
+// simulatedLabel follows a simulated value among calculated ones, because a lopsided interval has no mark.
+const simulatedLabel = " (simulated)"
+
+// rows lists the requirements that have one of the statuses, or all of them if no status is given.
+func (c *Check) rows(statuses ...model.Status) []requirementRow {
+	return c.rowsWithin(math.MaxInt, statuses)
+}
+
+// rowsWithin is like rows, but breaks a fix that is wider than width before its result.
+func (c *Check) rowsWithin(width int, statuses []model.Status) []requirementRow {
+	var list []requirementRow
+	mixed := c.mixesMethods()
+	for i := range c.Requirements {
+		q := &c.Requirements[i]
+		if statuses != nil && !slices.Contains(statuses, q.Status) {
+			continue
+		}
+		row := requirementRow{Mark: sign(q.Status), Text: q.required(), Answer: q.answer(), Status: string(q.Status), Line: q.Line}
+		if last := len(row.Answer) - 1; q.Fix != nil && last > 0 { // the fix is the last of the details
+			row.Answer = append(row.Answer[:last], q.Fix.lines("", width)...)
+		}
+		if mixed && q.Method == model.Simulated {
+			row.Answer[0] += simulatedLabel
+		}
+		list = append(list, row)
+	}
+	return foldRequirements(list)
+}
+
+// text writes the result for a terminal, with one line for each requirement that is met.
+func (c *Checks) text(style Style) string {
+	var b strings.Builder
+	for i := range c.Reports {
+		m := &c.Reports[i]
+		if i > 0 {
+			b.WriteString("\n")
+		}
+		words, legend := m.about()
+		if !m.Wrong && len(m.Requirements) == 0 {
+			words = append(words, "no requirements")
+		}
+		style.heading(&b, m.Model, words, m.caveat())
+		legendBlock(legend).blockText(&b, style)
+		if len(m.Requirements) > 0 {
+			b.WriteString("\n")
+			const below = "     "
+			style.requirements(&b, " ", below, m.rowsWithin(style.width-len(below), nil))
+		}
+		if text := m.assumptions(); text != "" {
+			b.WriteString("\n")
+			style.paragraph(&b, " ", text, style.dim)
+		}
+		notesBlock(m.verdictNotes(), 0).blockText(&b, style)
+	}
+	if t := c.tally(); t.pass+t.fail+t.undecided+t.wrong == 0 && len(c.Reports) > 0 {
+		nextBlock("add a requirement, such as `require NAME.availability >= 99.9%`.").blockText(&b, style)
+	}
+	b.WriteString("\n")
+	style.paragraph(&b, "", c.summary(), style.mark(sign(c.status())))
+	return b.String()
+}
+
+// markdown writes a comment for a pull request. Missed and undecided requirements come first. If many are met, they
+// are collapsed.
+func (c *Checks) markdown() string {
+	const maxMet = 8 // that are shown without collapsing
+	var b strings.Builder
+	fmt.Fprintf(&b, "### %s %s\n", emoji.Replace(sign(c.status())), escape(c.summary()))
+	for i := range c.Reports {
+		m := &c.Reports[i]
+		b.WriteString("\n")
+		if m.Model != "" {
+			fmt.Fprintf(&b, "**%s** · ", escape(m.Model))
+		}
+		fmt.Fprintf(&b, "%s\n", escape(strings.Join(m.headline(), " · ")))
+		if caveat := m.caveat(); caveat != "" {
+			fmt.Fprintf(&b, "\n**%s**\n", escape(caveat))
+		}
+		unmet := m.rows(model.Fail, model.Undecided)
+		met := m.rows(model.Pass)
+		if len(met) <= maxMet {
+			markdownRequirements(&b, "Result", append(unmet, met...))
+		} else {
+			markdownRequirements(&b, "Result", unmet)
+			fmt.Fprintf(&b, "\n<details><summary>%d requirements met</summary>\n", len(met))
+			markdownRequirements(&b, "Result", met)
+			b.WriteString("\n</details>\n")
+		}
+		if text := m.assumptions(); text != "" {
+			fmt.Fprintf(&b, "\n%s\n", escape(text))
+		}
+		notesBlock(m.verdictNotes(), 0).blockMarkdown(&b)
+	}
+	if list := c.diagnostics(model.Warning); len(list) > 0 {
+		b.WriteString("\n")
+		for _, d := range list {
+			fmt.Fprintf(&b, "- %s %s %s: %s\n", d.Severity, d.Code, escape(d.Pos.String()), escape(sentenceOf(d)))
+		}
+	}
+	return b.String()
+}

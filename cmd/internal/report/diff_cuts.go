@@ -1,0 +1,137 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// maxCutChanges limits the single points of failure, and the cut sets of each kind and service, that are shown without
+// --all.
+const maxCutChanges = 6
+
+// sortedCuts returns the changed cut sets: single points of failure first, then the likeliest.
+func (d *Diff) sortedCuts() []cutChange {
+	return slices.SortedStableFunc(slices.Values(d.Cuts), func(a, b cutChange) int {
+		return cmp.Or(
+			cmp.Compare(min(len(a.Events), 2), min(len(b.Events), 2)),
+			cmp.Compare(orElse(b.Probability, -1), orElse(a.Probability, -1)),
+		)
+	})
+}
+
+// singlePoints returns a block that names the single points of failure that appear, disappear or change.
+func (d *Diff) singlePoints() table {
+	var singles []cutChange
+	alwaysFails := map[string]bool{} // then every other cut set vanishes, which is no improvement
+	for _, c := range d.sortedCuts() {
+		alwaysFails[c.Name] = alwaysFails[c.Name] || len(c.Events) == 0 && c.How == "appears"
+		if len(c.Events) <= 1 && !(alwaysFails[c.Name] && c.How == "vanishes") {
+			singles = append(singles, c)
+		}
+	}
+	var bad, good []string
+	for _, same := range lists.Group(singles, func(c cutChange) string { return d.singlePointText(c, "") }) {
+		names := lists.Map(same, func(c cutChange) string { return c.Name })
+		scope := " for " + model.JoinNames(names)
+		if len(d.Headline) == 1 && slices.Contains(names, d.Headline[0]) {
+			scope = ""
+		}
+		text := chart.Clean(d.singlePointText(same[0], scope))
+		if how := same[0].How; how == "appears" || how == "worsens" {
+			bad = append(bad, text)
+		} else {
+			good = append(good, text)
+		}
+	}
+	lines := append(bad, good...)
+	if more := len(lines) - maxCutChanges; more > 1 && !d.Complete {
+		lines = append(lines[:maxCutChanges], fmt.Sprintf("%d more single points of failure change: see --all", more))
+	}
+	return table{after: lines}
+}
+
+// singlePointText describes a cut set of at most one event. scope names the services that it concerns, or is "".
+func (d *Diff) singlePointText(c cutChange, scope string) string {
+	if len(c.Events) == 0 {
+		if c.Before != nil {
+			return "Requests that fail even when every component is up" + scope + ": " + c.failingChange()
+		}
+		if c.How == "appears" {
+			return "Some requests" + scope + " now fail even when every component is up"
+		}
+		return "Requests" + scope + " no longer fail when every component is up"
+	}
+	event := c.Events[0]
+	switch {
+	case c.Before != nil:
+		return fmt.Sprintf("Single point of failure%s: %s (affects %s of requests)", scope, event, c.failingChange())
+	case c.How != "appears":
+		return fmt.Sprintf("No longer a single point of failure%s: %s", scope, event)
+	}
+	var facts []string
+	if c.Probability != nil && d.headlineMeasure() == model.Availability {
+		facts = append(facts, "down "+quantity.ProseDuration(*c.Probability*model.Year)+" per year")
+	}
+	if c.Failing < 1-minFailingChange {
+		facts = append(facts, "affects "+quantity.ShortShare(model.ProbOf(c.Failing))+" of requests")
+	}
+	if facts != nil {
+		event += " (" + strings.Join(facts, ", ") + ")"
+	}
+	return fmt.Sprintf("New single point of failure%s: %s", scope, event)
+}
+
+// failingChange writes the share of requests that fail before and after, as in "20 % → 100 %".
+func (c cutChange) failingChange() string {
+	return quantity.ShortShare(model.ProbOf(*c.Before)) + " → " + quantity.ShortShare(model.ProbOf(c.Failing))
+}
+
+// combinations returns a table of the cut sets of several events that appear, disappear or change. Without --all it
+// leaves out those that hardly matter.
+func (d *Diff) combinations() table {
+	t := table{align: "lllrr", head: []string{"SERVICE", "CHANGE", "FAILURES", "PROBABILITY", "DOWN/YEAR"}}
+	unavailability := map[string]float64{}
+	for _, c := range d.Results {
+		unavailability[c.Name] = max(c.Before[model.Unavailability].Value, c.After[model.Unavailability].Value)
+	}
+	words := map[string]string{"appears": "new", "vanishes": "gone", "worsens": "worse", "improves": "better"}
+	shown := map[[2]string]int{}
+	omitted := 0
+	for _, c := range d.sortedCuts() {
+		if len(c.Events) <= 1 {
+			continue
+		}
+		negligible := !d.New.FaultTree && c.Probability != nil && *c.Probability*c.Failing < minShare*unavailability[c.Name]
+		if negligible && !d.Complete {
+			continue
+		}
+		kind := [2]string{c.Name, c.How}
+		shown[kind]++
+		if shown[kind] > maxCutChanges && !d.Complete {
+			omitted++
+			continue
+		}
+		row := []string{chart.Clean(c.Name), words[c.How], chart.Clean(strings.Join(c.Events, " + ")), "", ""}
+		if c.Before != nil {
+			row[2] += " (" + c.failingChange() + " of requests)"
+		}
+		if c.Probability != nil {
+			row[3] = quantity.Significant(*c.Probability, 2)
+		}
+		if c.Probability != nil && d.headlineMeasure() == model.Availability {
+			row[4] = quantity.Duration(*c.Probability * c.Failing * model.Year)
+		}
+		t.rows = append(t.rows, row)
+	}
+	if omitted > 0 {
+		t.after = []string{fmt.Sprintf("%d more: see --all", omitted)}
+	}
+	return t.withCaption("Combinations of failures that make requests fail (cut sets)")
+}

@@ -1,0 +1,387 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// Limits on the services that a diff shows without --all.
+const (
+	maxEffectBlocks = 3  // groups of services that get a block with several measures
+	maxEffectRows   = 12 // further services, which get one row each
+)
+
+// A sharedEffect is a change of results that one or more services have in common.
+type sharedEffect struct {
+	services []*resultChange
+	rows     [][]string // label, before, after, change
+	spread   string     // the range of the change of downtime, or ""
+}
+
+// sortedEffects sorts the services of a diff by how they change.
+type sortedEffects struct {
+	blocks []*sharedEffect
+	rest   []*resultChange // changed, added or removed, but without a block
+
+	minor, slight, unknown, unchanged []string // names; minor changes are those of measures that are not shown
+}
+
+// mainMeasures returns the measures that a block shows without --all.
+func (d *Diff) mainMeasures() []model.Measure {
+	switch d.headlineMeasure() {
+	case model.Unavailability:
+		return []model.Measure{model.Unavailability}
+	case model.Reliability:
+		return []model.Measure{model.Reliability, model.MTTF}
+	case model.Durability:
+		return []model.Measure{model.Durability, model.MTTDL, model.Availability, model.MTTF}
+	}
+	return []model.Measure{
+		model.Availability, model.MTTF, model.Downtime, model.Outages, model.MeanOutage, model.Durability, model.MTTDL,
+	}
+}
+
+// effects groups the services that have identical results. The headline service comes first, then the largest changes.
+func (d *Diff) effects() sortedEffects {
+	var e sortedEffects
+	byText := map[string]*sharedEffect{}
+	for _, c := range d.rankedResults() {
+		name := chart.Clean(c.Name)
+		isNewHeadline := c.How == "added" && len(d.Headline) == 1 && d.inHeadline(c.Name)
+		switch {
+		case c.ViewOf != "" && !d.Complete:
+			continue
+		case isNewHeadline:
+		case c.How == "added" || c.How == "removed":
+			e.rest = append(e.rest, c)
+			continue
+		case d.changesVisibly(c):
+		case c.How == "unchanged":
+			e.unchanged = append(e.unchanged, name)
+			continue
+		case c.How == "unknown":
+			e.unknown = append(e.unknown, name)
+			continue
+		case len(d.otherRows(c)) == 0:
+			e.slight = append(e.slight, name)
+			continue
+		case !d.Complete:
+			e.minor = append(e.minor, name)
+			continue
+		}
+		one := d.effectOn(c)
+		key := fmt.Sprint(one.rows, one.spread)
+		switch same := byText[key]; {
+		case same != nil:
+			same.services = append(same.services, c)
+		case len(one.rows) > 0 && (d.Complete || len(e.blocks) < maxEffectBlocks):
+			byText[key] = one
+			e.blocks = append(e.blocks, one)
+		default:
+			e.rest = append(e.rest, c)
+		}
+	}
+	return e
+}
+
+// rankedResults returns the headline services first, and otherwise the larger changes of downtime before the smaller.
+func (d *Diff) rankedResults() []*resultChange {
+	size := func(c *resultChange) float64 {
+		if c.Downtime == nil {
+			return math.Inf(1)
+		}
+		if c.How == "unchanged" {
+			return 0
+		}
+		return float64(float32(math.Abs(*c.Downtime))) // so that rounding errors do not change the order
+	}
+	var main, others []*resultChange
+	for i := range d.Results {
+		if c := &d.Results[i]; d.inHeadline(c.Name) {
+			main = append(main, c)
+		} else {
+			others = append(others, c)
+		}
+	}
+	for _, list := range [][]*resultChange{main, others} {
+		slices.SortStableFunc(list, func(a, b *resultChange) int { return cmp.Compare(size(b), size(a)) })
+	}
+	return append(main, others...)
+}
+
+// shownMeasures returns the measures of both versions, with the simulated time to failure where there is one.
+func (c *resultChange) shownMeasures() (was, is Measures) {
+	with := func(measures Measures, mttf *simulatedValue) Measures {
+		if mttf == nil || measures == nil {
+			return measures
+		}
+		measures = maps.Clone(measures)
+		measures[model.MTTF] = mttf.value
+		return measures
+	}
+	return with(c.Before, c.MTTFBefore), with(c.After, c.MTTFAfter)
+}
+
+// changesVisibly reports whether one of the main measures of a service changes, or may change, by enough to show.
+func (d *Diff) changesVisibly(c *resultChange) bool {
+	if d.loss(c) != 0 {
+		return true
+	}
+	was, is := c.shownMeasures()
+	for _, m := range d.mainMeasures() {
+		if Moved(was, is, m) && was.text(m) != is.text(m) {
+			return true
+		}
+	}
+	return MayHaveMoved(was, is, d.headlineMeasure(), len(d.Changes) > 0)
+}
+
+// effectOn returns the block for one service.
+func (d *Diff) effectOn(c *resultChange) *sharedEffect {
+	e := &sharedEffect{services: []*resultChange{c}}
+	was, is := c.shownMeasures()
+	for _, m := range d.mainMeasures() {
+		if was.text(m) != "" || is.text(m) != "" {
+			e.rows = append(e.rows, []string{measureLabel(m, was, is), cellText(was, m), cellText(is, m), c.changeCell(m)})
+		}
+	}
+	if d.Complete {
+		e.rows = append(e.rows, d.otherRows(c)...)
+	}
+	if r := c.Range; r != nil {
+		e.spread = fmt.Sprintf("Likely change in downtime, given the ranges of the params: %s to %s",
+			signOf(r.P5)+quantity.ProseDuration(math.Abs(r.P5)), signOf(r.P95)+quantity.ProseDuration(math.Abs(r.P95)))
+	}
+	return e
+}
+
+// otherRows returns the rows for the measures that change and are not among the main ones.
+func (d *Diff) otherRows(c *resultChange) [][]string {
+	if c.Before == nil || c.After == nil {
+		return nil
+	}
+	var rows [][]string
+	was, is := c.shownMeasures()
+	main := d.mainMeasures()
+	for _, m := range model.Measures() {
+		repeatsOutages := m == model.CompleteOutages && was.text(m) == was.text(model.Outages) && is.text(m) == is.text(model.Outages)
+		if slices.Contains(main, m) || m.Implied() || repeatsOutages || !Moved(was, is, m) || was.text(m) == is.text(m) {
+			continue
+		}
+		rows = append(rows, []string{measureLabel(m, was, is), cellText(was, m), cellText(is, m), ""})
+	}
+	return rows
+}
+
+// measureLabel returns the name of a measure at the start of a row.
+func measureLabel(m model.Measure, was, is Measures) string {
+	switch m {
+	case model.Outages:
+		return "Outages per year"
+	case model.CompleteOutages:
+		return "Total outages per year"
+	case model.Takeovers:
+		return "Failovers per year"
+	case model.MeanOutage:
+		return "Mean outage"
+	}
+	if at := cmp.Or(is[m].At, was[m].At); m == model.Reliability && at > 0 {
+		return "No outage in " + quantity.Period(at)
+	}
+	return strings.ToUpper(m.Called()[:1]) + m.Called()[1:]
+}
+
+// cellText writes a measure of one version. It is "" if the service does not exist in that version.
+func cellText(measures Measures, m model.Measure) string {
+	v, known := measures.Find(m)
+	switch {
+	case measures == nil:
+		return ""
+	case !known || !quantity.Finite(v.Value):
+		return "no value"
+	case m == model.Durability && v.Complement.Value > 0:
+		return quantity.Shown(quantity.InNines(v)) + " nines"
+	}
+	return quantity.InProse(v)
+}
+
+// changeCell writes the size of the change for the measures that have one, and otherwise "".
+func (c *resultChange) changeCell(m model.Measure) string {
+	switch {
+	case c.Downtime == nil || c.How != "changed" || !c.notable() || *c.Downtime == 0:
+		return ""
+	case m == model.Downtime:
+		return signedChange(*c.Downtime, c.changeSize(m, *c.Downtime))
+	case m == model.Unavailability && c.Before[m].Value > 0:
+		return quantity.Number(c.After[m].Value/c.Before[m].Value) + " times"
+	case m == model.Availability && c.Nines != nil && math.Abs(*c.Nines) >= 0.005: // it shows in two decimals
+		return signedChange(*c.Nines, c.changeSize(model.Nines, *c.Nines)) + " nines"
+	}
+	return ""
+}
+
+// changeSize returns the size of a change of m, with the bounds that follow from those of the two versions.
+func (c *resultChange) changeSize(m model.Measure, change float64) model.Value {
+	size := model.Value{Measure: m, Value: math.Abs(change), Method: model.Exact}
+	was, _ := c.Before.Find(m)
+	is, _ := c.After.Find(m)
+	var low, high float64
+	switch {
+	case c.Interval != nil && m == model.Downtime:
+		low = c.Interval.Low
+		high = c.Interval.High
+	case quantity.Bounded(was) || quantity.Bounded(is):
+		low = WithBounds(is).Low - WithBounds(was).High
+		high = WithBounds(is).High - WithBounds(was).Low
+	default:
+		return size
+	}
+	if change < 0 {
+		low, high = -high, -low
+	}
+	size.Method = model.Approximate
+	size.Bounded = true
+	size.Low = low
+	size.High = high
+	return size
+}
+
+// signedChange writes the size of a change with the sign of change. A size that is not a plain number starts with a
+// mark of its own, so its direction is given in words.
+func signedChange(change float64, size model.Value) string {
+	text := quantity.InProse(size)
+	switch {
+	case quantity.FormOf(size) == quantity.Plain:
+		return signOf(change) + text
+	case change < 0:
+		return "down " + text
+	}
+	return "up " + text
+}
+
+func signOf(x float64) string {
+	if x < 0 {
+		return "-"
+	}
+	return "+"
+}
+
+// names returns the names of the services that share an effect.
+func (e *sharedEffect) names() []string {
+	names := lists.Map(e.services, func(c *resultChange) string { return chart.Clean(c.Name) })
+	if joint := model.JointName(names); len(names) > 1 && joint != "" {
+		return []string{joint}
+	}
+	return names
+}
+
+// effectBlocks returns the blocks that compare the results of the services, for lines of up to width columns.
+func (d *Diff) effectBlocks(e sortedEffects, width int) []table {
+	limit := maxNames
+	if d.Complete {
+		limit = len(d.Results)
+	}
+	var blocks []table
+	for _, one := range e.blocks {
+		blocks = append(blocks, one.block(limit, width))
+	}
+	if len(e.rest) > 0 {
+		blocks = append(blocks, d.restBlock(e.rest))
+	}
+	var lines []string
+	list := func(label string, names []string) {
+		if len(names) > 0 {
+			lines = append(lines, label+": "+lists.Join(names, limit))
+		}
+	}
+	list("Only other measures change (see --all)", e.minor)
+	list("Too imprecise to compare", e.unknown)
+	if blocks == nil {
+		return []table{{after: lines}}
+	}
+	list("Almost unchanged", e.slight)
+	list("Unchanged", e.unchanged)
+	last := &blocks[len(blocks)-1]
+	last.after = append(last.after, lines...)
+	return blocks
+}
+
+// block returns the table for an effect. It names at most limit services. It leaves out the sizes of the changes if
+// they do not fit into width.
+func (e *sharedEffect) block(limit, width int) table {
+	const widestNames = 24 // columns
+	t := table{kind: inlineKind, head: []string{"", "BEFORE", "AFTER", ""}, align: "lrrr"}
+	for _, row := range e.rows {
+		t.rows = append(t.rows, slices.Clone(row))
+	}
+	names := e.names()
+	subject := model.JoinNames(names)
+	if len(names) > 3 || len(names) > 1 && textWidth(subject) > widestNames {
+		subject = names[0]
+		t.after = append(t.after, "The same for: "+lists.Join(names[1:], limit))
+	}
+	if e.spread != "" {
+		t.after = append(t.after, e.spread)
+	}
+	caption := "Effect on " + subject
+	widths := t.widths()
+	widths[0] = max(widths[0]+len(margin), textWidth(caption)+1)
+	if lineWidth(widths) > width {
+		for _, row := range t.rows {
+			row[3] = ""
+		}
+	}
+	return t.withCaption(caption)
+}
+
+// restBlock returns a table with one row for each service, in the headline measure.
+func (d *Diff) restBlock(list []*resultChange) table {
+	m := d.headlineMeasure()
+	t := table{kind: inlineKind, head: []string{"", "BEFORE", "AFTER", "DOWN/YEAR"}, align: "lrrr"}
+	if more := len(list) - maxEffectRows; more > 0 && !d.Complete {
+		t.after = []string{plural(more, "1 more service: see --all", "%d more services: see --all")}
+		list = list[:maxEffectRows]
+	}
+	for _, c := range list {
+		row := []string{chart.Clean(c.Name), cellText(c.Before, m), cellText(c.After, m), ""}
+		if c.How == "added" || c.How == "removed" {
+			row[0] += " (" + c.How + ")"
+		} else if m == model.Availability {
+			row[3] = c.changeCell(model.Downtime)
+		}
+		t.rows = append(t.rows, row)
+	}
+	return t.withCaption(measureLabel(m, list[0].Before, list[0].After))
+}
+
+// otherMeasures returns a table of the changes that the blocks of e leave out.
+func (d *Diff) otherMeasures(e sortedEffects) table {
+	if d.Complete {
+		return table{}
+	}
+	t := table{align: "llrr", head: []string{"SERVICE", "MEASURE", "BEFORE", "AFTER"}}
+	var shown []string
+	for _, one := range e.blocks {
+		shown = append(shown, chart.Clean(one.services[0].Name))
+	}
+	shown = append(shown, e.minor[:min(len(e.minor), maxEffectBlocks)]...)
+	for _, c := range d.rankedResults() {
+		name := chart.Clean(c.Name)
+		if !slices.Contains(shown, name) {
+			continue
+		}
+		for _, row := range d.otherRows(c) {
+			t.rows = append(t.rows, []string{name, row[0], row[1], row[2]})
+		}
+	}
+	return t.withCaption("Other measures")
+}

@@ -1,0 +1,239 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// A trend says whether a change is for the better or for the worse.
+type trend int
+
+const (
+	neutral trend = iota
+	better
+	worse
+)
+
+// headline returns the first lines of a diff: the change of the headline service, of the cost and of the verdicts.
+// A change that is wider than width continues on a second line.
+func (d *Diff) headline(width int) (lines []string, overall trend) {
+	lines, overall = d.serviceHeadlines(width)
+	if cost := d.costChange(); cost != "" {
+		lines = append(lines, cost)
+	}
+	v := d.verdictChanges()
+	count := func(list []requirementChange, t trend, one, many string) {
+		if len(list) > 0 {
+			lines = append(lines, plural(len(list), one, many))
+			overall = max(overall, t)
+		}
+	}
+	count(v.missed, worse, "1 requirement was met and is now missed", "%d requirements were met and are now missed")
+	count(v.undecided, worse, "1 requirement was met and is now undecided", "%d requirements were met and are now undecided")
+	count(v.addedUnmet, worse, "1 new requirement is not met", "%d new requirements are not met")
+	count(v.met, better, "1 more requirement is now met", "%d more requirements are now met")
+	return lines, overall
+}
+
+// headlineMeasure returns the measure that the headline compares.
+func (d *Diff) headlineMeasure() model.Measure {
+	switch m := model.Measure(d.HeadlineMeasure); {
+	case d.New.FaultTree:
+		return model.Unavailability
+	case m == model.Durability || m == model.Reliability:
+		return m
+	}
+	return model.Availability
+}
+
+// inHeadline reports whether the summary is about a service. In a result saved by an earlier version, it is about all.
+func (d *Diff) inHeadline(name string) bool {
+	return d.Headline == nil || slices.Contains(d.Headline, name)
+}
+
+// serviceHeadlines describes the change of the headline service. A second line names another service if that one gets
+// worse although the headline service does not, or if only that one changes.
+func (d *Diff) serviceHeadlines(width int) ([]string, trend) {
+	var main, others []*resultChange
+	for i := range d.Results {
+		if c := &d.Results[i]; d.inHeadline(c.Name) {
+			main = append(main, c)
+		} else if c.ViewOf == "" {
+			others = append(others, c)
+		}
+	}
+	if d.Old.File == "" {
+		return []string{d.newModelText(main)}, neutral
+	}
+	first, firstTrend := d.largestChange(main)
+	second, secondTrend := d.largestChange(others)
+	var lines []string
+	switch {
+	case first != nil:
+		lines = append(lines, d.changeText(first, firstTrend, width)...)
+	case second == nil:
+		return []string{d.noChangeText()}, neutral
+	case len(main) == 1 && main[0].How == "unchanged":
+		lines = append(lines, chart.Clean(main[0].Name)+": no change")
+	}
+	if secondTrend > firstTrend {
+		lines = append(lines, d.changeText(second, secondTrend, width)...)
+	}
+	return lines, max(firstTrend, secondTrend)
+}
+
+func (d *Diff) newModelText(main []*resultChange) string {
+	if len(main) != 1 || d.headlineMeasure() != model.Availability || main[0].After.text(model.Availability) == "" {
+		return "New model"
+	}
+	return fmt.Sprintf("New model: %s is %s available", chart.Clean(main[0].Name), main[0].After.text(model.Availability))
+}
+
+// loss returns how much worse a service gets in the headline measure. It is negative for a gain, and 0 if the change
+// is unknown or too small to show.
+func (d *Diff) loss(c *resultChange) float64 {
+	m := d.headlineMeasure()
+	switch {
+	case c.How != "changed":
+		return 0
+	case m == model.Durability || m == model.Reliability:
+		was, before := c.Before.Find(m)
+		is, after := c.After.Find(m)
+		if !before || !after || !Moved(c.Before, c.After, m) || c.Before.text(m) == c.After.text(m) {
+			return 0
+		}
+		return is.Complement.Value - was.Complement.Value
+	case c.Downtime == nil || !c.notable():
+		return 0
+	}
+	return *c.Downtime
+}
+
+// largestChange returns the service with the largest loss or, if none gets worse, the largest gain. Among nearly equal
+// changes it prefers the first. It returns nil if nothing changes noticeably.
+func (d *Diff) largestChange(list []*resultChange) (*resultChange, trend) {
+	const nearlyEqual = 0.99
+	for _, t := range []trend{worse, better} {
+		sign := 1.0
+		if t == better {
+			sign = -1
+		}
+		largest := 0.0
+		for _, c := range list {
+			largest = max(largest, sign*d.loss(c))
+		}
+		for _, c := range list {
+			if largest > 0 && sign*d.loss(c) >= nearlyEqual*largest {
+				return c, t
+			}
+		}
+	}
+	return nil, neutral
+}
+
+// notable reports whether a change of the downtime shows in three digits.
+func (c *resultChange) notable() bool {
+	if c.Before == nil || c.After == nil || c.Downtime == nil {
+		return true
+	}
+	was := c.Before[model.Unavailability].Value
+	is := c.After[model.Unavailability].Value
+	return math.Abs(was-is) >= 0.0005*max(was, is)
+}
+
+// changeText describes the change of one service in the headline measure.
+func (d *Diff) changeText(c *resultChange, t trend, width int) []string {
+	pick := func(ifWorse, ifBetter string) string {
+		if t == worse {
+			return ifWorse
+		}
+		return ifBetter
+	}
+	m := d.headlineMeasure()
+	var change string
+	switch m {
+	case model.Unavailability:
+		change = pick("more", "less") + " likely to fail"
+	case model.Durability:
+		change = pick("lower", "higher") + " durability"
+	case model.Reliability:
+		change = pick("less", "more") + " likely to survive the mission"
+	default:
+		change = quantity.InProse(c.changeSize(model.Downtime, *c.Downtime)) + pick(" more", " less") + " downtime per year"
+	}
+	values := fmt.Sprintf("(%s → %s)", cellText(c.Before, m), cellText(c.After, m))
+	return fill([]string{chart.Clean(c.Name) + ": " + change, values}, " ", width)
+}
+
+// noChangeText returns the headline when no service changes by a known and noticeable amount.
+func (d *Diff) noChangeText() string {
+	m := d.headlineMeasure()
+	seen := map[string]bool{}
+	var hidden, slight bool
+	for i := range d.Results {
+		c := &d.Results[i]
+		seen[c.How] = true
+		if c.Before == nil || c.After == nil || c.How == "unchanged" {
+			continue
+		}
+		moved := Moved(c.Before, c.After, m)
+		if c.Downtime != nil {
+			slight = slight || moved
+			continue
+		}
+		if was, is := c.Before.text(m), c.After.text(m); was != "" && is != "" && moved {
+			return fmt.Sprintf("%s: %s changes (%s → %s)", chart.Clean(c.Name), m, was, is)
+		}
+		hidden = true
+	}
+	switch {
+	case hidden:
+		return fmt.Sprintf("The effect on %s is unknown: the results are missing or too imprecise", m)
+	case slight:
+		return fmt.Sprintf("Almost no change in %s", m)
+	case seen["added"] || seen["removed"]:
+		return fmt.Sprintf("Services were added or removed, with no change in %s for the others", m)
+	case seen["changed"]:
+		return fmt.Sprintf("No change in %s", m)
+	case seen["unknown"]:
+		return "No change was found, but some results are too imprecise to rule one out"
+	}
+	return "No results change"
+}
+
+// costChange says how the monthly running cost changes, and when a higher cost pays off. It is "" if the cost stays
+// the same.
+func (d *Diff) costChange() string {
+	var extra, saved float64 // money per month; seconds of downtime per year for the service that gains most
+	for i := range d.Results {
+		c := &d.Results[i]
+		before, wasPriced := c.Before.Find(model.RunningCost)
+		after, isPriced := c.After.Find(model.RunningCost)
+		if !wasPriced || !isPriced {
+			continue
+		}
+		extra = after.Value - before.Value
+		if c.Downtime != nil {
+			saved = max(saved, -*c.Downtime)
+		}
+	}
+	money := func(x float64) string {
+		return strings.TrimSpace(quantity.Money(x) + " " + chart.Clean(d.New.Currency))
+	}
+	switch {
+	case quantity.Money(math.Abs(extra)) == quantity.Money(0):
+		return ""
+	case extra < 0:
+		return "Costs " + money(-extra) + " less per month"
+	case saved > 0:
+		breakEven := threeDigits(extra * model.Year / model.Month / (saved / 3600))
+		return fmt.Sprintf("Costs %s more per month, which pays off if downtime costs over %s per hour", money(extra), money(breakEven))
+	}
+	return "Costs " + money(extra) + " more per month"
+}

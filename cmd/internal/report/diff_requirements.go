@@ -1,0 +1,190 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
+	"nines/model"
+)
+
+// verdictChanges sorts the requirements of a diff by what happens to them.
+type verdictChanges struct {
+	missed, undecided    []requirementChange // were met before
+	met                  []requirementChange // were not met before
+	addedUnmet, addedMet []requirementChange
+	removed              []requirementChange
+	stillUnmet, stillMet []requirementChange
+}
+
+func (d *Diff) verdictChanges() verdictChanges {
+	var v verdictChanges
+	for _, c := range d.Requirements {
+		var list *[]requirementChange
+		switch {
+		case c.How == "removed":
+			list = &v.removed
+		case c.How == "added" && c.After.Status == model.Pass:
+			list = &v.addedMet
+		case c.How == "added":
+			list = &v.addedUnmet
+		case c.How == "breaks" && c.After.Status == model.Fail:
+			list = &v.missed
+		case c.How == "breaks":
+			list = &v.undecided
+		case c.How == "repaired":
+			list = &v.met
+		case c.After.Status == model.Pass:
+			list = &v.stillMet
+		default:
+			list = &v.stillUnmet
+		}
+		*list = append(*list, c)
+	}
+	return v
+}
+
+// requirementBlocks returns a block for each kind of change of a verdict. width is the room for a fix.
+func (d *Diff) requirementBlocks(width int) []table {
+	v := d.verdictChanges()
+	blocks := []table{
+		verdictBlock("Requirements now missed", v.missed, width),
+		verdictBlock("Requirements now undecided", v.undecided, width),
+		verdictBlock("New requirements", slices.Concat(v.addedUnmet, v.addedMet), width),
+		verdictBlock("Requirements now met", v.met, width),
+		verdictBlock("Removed requirements", v.removed, width),
+	}
+	if d.Complete {
+		blocks = append(blocks, verdictBlock("Requirements still not met", v.stillUnmet, width))
+		return append(blocks, verdictBlock("Requirements still met", v.stillMet, width))
+	}
+	if n := len(v.stillUnmet); n > 0 {
+		text := plural(n, "1 requirement was not met before and still is not", "%d requirements were not met before and still are not")
+		blocks = append(blocks, table{after: []string{text + " (see --all)."}})
+	}
+	return blocks
+}
+
+// verdictBlock lists some requirements with their values before and after, followed by the fixes.
+func verdictBlock(caption string, changes []requirementChange, width int) table {
+	if len(changes) == 0 {
+		return table{}
+	}
+	t := table{kind: verdictsKind, caption: []string{caption}}
+	var listed []*requirement
+	for _, c := range changes {
+		t.verdicts = append(t.verdicts, c.row())
+		if c.After != nil {
+			listed = append(listed, c.After)
+		}
+	}
+	t.verdicts = foldRequirements(t.verdicts)
+	t.after = sharedFixes(listed, len(t.verdicts) == len(listed), width)
+	if text := fixAssumptions(listed...); text != "" {
+		t.after = append(t.after, text)
+	}
+	return t
+}
+
+// row returns the requirement with its values, but without its fix.
+func (c requirementChange) row() requirementRow {
+	row := requirementRow{Text: requirementText(c.Text, c.Name)}
+	was, is := c.Before, c.After
+	if is == nil {
+		row.Mark = "-"
+		row.Answer = []string{"was " + statusWord(was.Status) + ": " + chart.Clean(was.Measured)}
+		return row
+	}
+	var text string
+	switch {
+	case was == nil || was.Measured == is.Measured:
+		text = is.Measured
+	case was.Amount != "" && is.Amount != "":
+		text = withUnit(was.Amount+" → "+is.Amount, is.measure(), is.Window)
+	default:
+		text = was.Measured + " → " + is.Measured
+	}
+	if is.Method == model.Simulated || was != nil && was.Method == model.Simulated {
+		text += simulatedLabel
+	}
+	row.Mark = sign(is.Status)
+	row.Answer = []string{chart.Clean(text)}
+	// Results saved by earlier versions have their advice only among the details.
+	if is.Status == model.Undecided || is.Fix == nil && is.Remedy != nil {
+		row.Answer = append(row.Answer, is.answer()[1:]...)
+	}
+	return row
+}
+
+// sharedFixes returns one line for each distinct fix of the listed requirements. If countable is true, each requirement
+// has a row of its own, so a line can refer to "the first 2".
+func sharedFixes(listed []*requirement, countable bool, width int) []string {
+	var advised []*requirement
+	enough := map[string]bool{}
+	for _, r := range listed {
+		if r.Fix != nil && r.Fix.Enough {
+			enough[r.Fix.Action] = true
+		}
+	}
+	for _, r := range listed {
+		// A guess adds nothing if the same change is already recommended for another requirement.
+		if r.Fix != nil && (r.Fix.Enough || r.Fix.Result != "" || !enough[r.Fix.Action]) {
+			advised = append(advised, r)
+		}
+	}
+	var lines []string
+	previous := ""
+	for _, group := range lists.Group(advised, func(r *requirement) string { return r.Fix.label() + r.Fix.Action + r.Fix.condition() }) {
+		shared := *group[0].Fix
+		var results []string
+		for _, r := range group {
+			if r.Fix.Result != "" {
+				results = append(results, r.Fix.Result)
+			}
+		}
+		shared.Result = model.JoinNames(lists.Unique(results))
+		if shared.Action == previous {
+			shared.Action = "the same"
+		}
+		previous = group[0].Fix.Action
+		lines = append(lines, shared.lines(fixScope(group, listed, countable), width)...)
+	}
+	return lines
+}
+
+// fixScope says which of the listed requirements a fix is for, with a space in front. It is "" if there is only one.
+func fixScope(group, listed []*requirement, countable bool) string {
+	switch n := len(group); {
+	case len(listed) == 1:
+		return ""
+	case n == 2 && len(listed) == 2:
+		return " for both"
+	case n == len(listed):
+		return fmt.Sprintf(" for all %d", n)
+	case n > 1 && countable && slices.Equal(group, listed[:n]):
+		return fmt.Sprintf(" for the first %d", n)
+	}
+	uses := map[string]int{}
+	for _, r := range listed {
+		uses[r.subject()]++
+	}
+	var names []string
+	for _, r := range group {
+		if uses[r.subject()] == 1 {
+			names = append(names, r.subject())
+		} else {
+			names = append(names, r.required())
+		}
+	}
+	return " for " + model.JoinNames(names)
+}
+
+// subject returns a short name for a requirement, such as "shop.mttf".
+func (r *requirement) subject() string {
+	if r.Measure == "" || !strings.HasPrefix(r.Text, "require ") {
+		return r.required()
+	}
+	return r.Name + "." + r.Measure
+}

@@ -1,0 +1,223 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"math/big"
+	"slices"
+	"strconv"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// details returns the lines that say why a requirement is undecided, how likely it is to be met, or by how much it is
+// missed.
+func (w *verdictWriter) details() []string {
+	if w.Status == model.Undecided {
+		if w.Reason == "" {
+			return []string{"undecided: the check stopped before it reached this requirement"}
+		}
+		return []string{"undecided: " + w.Reason}
+	}
+	var lines []string
+	if w.Cases != nil {
+		text := percent(*w.Cases) + " chance of being met, given the ranges of the params"
+		if w.Wanted > 0 {
+			text += " (--sure needs " + quantity.ShortShare(model.ProbOf(w.Wanted)) + ")"
+		}
+		lines = append(lines, text)
+	}
+	if w.Status == model.Fail && w.Value != nil && w.Wanted == 0 && quantity.Finite(w.Value.Value) {
+		lines = append(lines, w.shortfall())
+	}
+	return lines
+}
+
+// A conversion calculates an amount from a value x. complement is 1 - x with all its digits, if x is a probability.
+type conversion func(x, complement float64) float64
+
+// shortfall says by how much a requirement is missed.
+func (w *verdictWriter) shortfall() string {
+	q := w.Requirement
+	m := w.Value.Measure
+	if m == model.Met {
+		return "must be met in " + quantity.ShortShare(q.Confidence) + " of " + windowsName(q.Window)
+	}
+	if isAvailabilityForm(m) {
+		return w.downtimeShortfall()
+	}
+	bound := w.threshold(m)
+	distance := func(x, _ float64) float64 { return x - bound.Value }
+	if m.NearOne() && bound.Value > 0.5 {
+		distance = func(_, complement float64) float64 { return bound.Complement.Value - complement }
+	}
+	direction := func(above, below string) string {
+		if q.AtLeast {
+			return " " + below
+		}
+		return " " + above
+	}
+	switch m.Unit() {
+	case "s/y":
+		return w.derived(m, distance) + direction("over the error budget", "less than required")
+	case "s":
+		return w.derived(m, distance) + direction("too long", "too short")
+	case "1/y":
+		return w.derived(model.Outages, distance) + direction("too many", "too few") + " per year"
+	case "outages":
+		return w.derived(model.Outages, distance) + direction("too many", "too few")
+	case "money/mo":
+		return w.withCurrency(w.derived(m, distance)) + " per month" + direction("over the limit", "less than required")
+	}
+	if risk := w.riskShortfall(bound); risk != "" {
+		return risk
+	}
+	points := func(x, complement float64) float64 { return 100 * distance(x, complement) }
+	return w.derived(model.Outages, points) + " percentage points" + direction("too high", "too low")
+}
+
+// downtimeShortfall compares the yearly downtime with what a requirement on availability allows.
+func (w *verdictWriter) downtimeShortfall() string {
+	m := w.Value.Measure
+	downtime := func(x, complement float64) float64 {
+		switch m {
+		case model.Nines:
+			return math.Pow(10, -x) * w.target.Year()
+		case model.Unavailability:
+			return x * w.target.Year()
+		}
+		return complement * w.target.Year()
+	}
+	bound := w.threshold(m)
+	allowed := downtime(bound.Value, bound.Complement.Value)
+	excess := func(x, complement float64) float64 { return downtime(x, complement) - allowed }
+	comparison := " over the error budget"
+	if w.Requirement.AtLeast != m.MoreIsBetter() {
+		comparison = " less than required"
+	}
+	return w.derived(model.Downtime, downtime) + " of downtime per year, " + w.derived(model.Downtime, excess) + comparison
+}
+
+// riskShortfall compares a small risk with its limit as a factor, because their difference is too small to mean much.
+// It returns "" for other requirements.
+func (w *verdictWriter) riskShortfall(bound model.Value) string {
+	const (
+		smallRisk   = 1e-3 // a tenth of a percentage point
+		leastFactor = 1.01 // smaller factors would be written as 1.00
+	)
+	m := w.Value.Measure
+	risk := func(x, _ float64) float64 { return x }
+	if m.NearOne() {
+		risk = func(_, complement float64) float64 { return complement }
+	}
+	limit := risk(bound.Value, bound.Complement.Value)
+	factor := func(x, complement float64) float64 { return risk(x, complement) / limit }
+	if w.Requirement.AtLeast != m.NearOne() || limit <= 0 || limit > smallRisk {
+		return ""
+	}
+	if factor(w.Value.Value, w.Value.Complement.Value) < leastFactor {
+		return ""
+	}
+	subject := "the " + m.Called()
+	switch {
+	case m.OfData():
+		subject = "the chance of data loss"
+	case m == model.Reliability:
+		subject = "the chance of an outage"
+	case m.NearOne():
+		subject = "the chance of being down"
+	}
+	return subject + " is " + w.derived(model.Outages, factor) + " times the limit"
+}
+
+// derived writes the size of an amount that follows from the verdict's value, in the notation of the measure like. The
+// amount is as uncertain as the value.
+func (w *verdictWriter) derived(like model.Measure, convert conversion) string {
+	x := w.inUnitOfBound(*w.Value)
+	amount := model.Value{Measure: like, Method: model.Exact, Value: math.Abs(convert(x.Value, x.Complement.Value))}
+	switch {
+	case x.Method == model.Exact:
+		return w.write(amount)
+	case x.Method == model.Simulated || !x.Bounded:
+		return "about " + w.write(amount)
+	}
+	low := math.Abs(convert(x.Low, x.Complement.High))
+	high := math.Abs(convert(x.High, x.Complement.Low))
+	amount.Method = model.Approximate
+	amount.Bounded = true
+	amount.Low = min(low, high)
+	amount.High = max(low, high)
+	return w.write(amount)
+}
+
+// survivalFailure describes how a `survives` requirement is missed.
+func survivalFailure(v model.Verdict) string {
+	always := slices.ContainsFunc(v.Broken, func(names []string) bool { return len(names) == 0 })
+	when := "even when every component is up"
+	if !always {
+		when = "if " + breakingFailures(v)
+	}
+	varies := v.AtBest > v.Answered+model.UpTolerance
+	switch {
+	case v.AtBest <= model.UpTolerance:
+		return "down " + when
+	case always && varies:
+		return "some requests fail " + when
+	case v.Answered <= model.UpTolerance:
+		return "some or all requests fail " + when
+	}
+	share := percent(1 - v.Answered)
+	if varies {
+		share = "up to " + share
+	}
+	accepted := strconv.FormatFloat(math.Floor(1000*v.Answered+1e-9)/10, 'f', -1, 64) // percent, rounded down
+	return fmt.Sprintf("%s of requests fail %s (`up at %s%%` would allow that)", share, when, accepted)
+}
+
+// breakingFailures returns a clause that lists the failures that a service does not survive, such as "lb or db fails".
+func breakingFailures(v model.Verdict) string {
+	var ways []string
+	single := true
+	for _, names := range v.Broken {
+		ways = append(ways, chart.Clean(strings.Join(lists.Few(names, maxNames), " and ")))
+		single = single && len(names) == 1
+	}
+	if len(ways) == 0 {
+		return "some components fail"
+	}
+	more := new(big.Int)
+	if v.Ways != nil {
+		more.Sub(v.Ways, big.NewInt(int64(len(ways))))
+	}
+	if single {
+		switch {
+		case v.Ways == nil:
+			return joinOr(ways) + " fails, and perhaps in other cases"
+		case more.Sign() > 0:
+			return joinOr(ways) + " fails, and in " + otherCases(more)
+		}
+		return joinOr(ways) + " fails"
+	}
+	for i, names := range v.Broken {
+		ways[i] += plural(len(names), " fails", " fail")
+	}
+	text := strings.Join(ways, ", or ")
+	switch {
+	case v.Ways == nil:
+		text += ", and perhaps in other cases"
+	case more.Sign() > 0:
+		text += ", and in " + otherCases(more)
+	}
+	return text
+}
+
+func otherCases(n *big.Int) string {
+	if n.IsInt64() && n.Int64() == 1 {
+		return "1 other case"
+	}
+	return n.String() + " other cases"
+}

@@ -1,0 +1,155 @@
+package report
+
+import (
+	"math"
+	"strings"
+
+	"nines/cmd/internal/chart"
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// A fix is the advice for a missed requirement: one change, or a few that belong together.
+type fix struct {
+	Action          string  `json:"action"`
+	Result          string  `json:"result,omitempty"`                   // the required value after the change, in words
+	Enough          bool    `json:"enough"`                             // the change is known to meet the requirement
+	Failover        float64 `json:"failover,omitempty" schema:"amount"` // seconds that an added standby is assumed to take to fail over
+	InstantFailover bool    `json:"instant_failover,omitempty"`         // an added replica is assumed to take over without an outage
+	Fallback        bool    `json:"fallback,omitempty"`                 // an added fallback is assumed to be as available as the original
+}
+
+// fix returns the advice of a verdict, or nil if it has none.
+func (w *verdictWriter) fix() *fix {
+	if w.Remedy == nil || w.Status != model.Fail {
+		return nil
+	}
+	f := &fix{Enough: w.Enough || w.Together != nil}
+	changes := []model.Improvement{*w.Remedy}
+	switch {
+	case w.Together != nil:
+		changes = nil
+		for _, step := range w.Together.Steps {
+			changes = append(changes, step.Improvement)
+		}
+		f.Result = w.resultOf(w.Together.After.Value, quantity.FormOf(w.Together.After))
+	case w.Requirement.Survives != nil || w.Value == nil:
+	case w.Remedy.Value != nil:
+		f.Result, _ = w.describe(*w.Remedy.Value)
+	default:
+		f.Result = w.resultOf(w.Remedy.Unavailability, quantity.FormOf(*w.Value))
+	}
+	if w.Wanted > 0 { // the advice is for the typical values of the params
+		f.Enough = false
+		f.Result = ""
+	}
+	var actions []string
+	for _, change := range changes {
+		actions = append(actions, chart.Clean(change.String()))
+		f.Failover = max(f.Failover, change.Takeover)
+		f.Fallback = f.Fallback || change.Change == model.Fallback
+		// Even a short failover is an outage, so the advice for a limit on outages adds an active replica.
+		second := change.Change == model.Fallback || change.Change == model.OneMore && change.Parts == 1
+		if second && change.Takeover == 0 && model.CountsOutages(w.Requirement.Measure) {
+			f.InstantFailover = true
+		}
+	}
+	f.Action = strings.Join(actions, ", and ")
+	return f
+}
+
+// resultOf writes the required value that follows from an unavailability, or returns "" if none does. The result is
+// marked as approximate unless form is quantity.Plain.
+func (w *verdictWriter) resultOf(unavailability float64, form quantity.Form) string {
+	q := w.Requirement
+	if math.IsNaN(unavailability) || q.Confidence.P > 0 {
+		return ""
+	}
+	v := model.Value{Measure: q.Measure}
+	switch q.Measure {
+	case model.Availability:
+		v = model.Share(q.Measure, model.ProbOf(unavailability).Not())
+	case model.Unavailability:
+		v.Value = unavailability
+	case model.Nines:
+		v.Value = -math.Log10(unavailability)
+	case model.Downtime:
+		v.Value = unavailability * w.target.Year()
+	default:
+		return ""
+	}
+	v.Method = model.Exact
+	if form != quantity.Plain {
+		v.Method = model.Approximate
+	}
+	text, _ := w.describe(v)
+	return text
+}
+
+// label returns "fix" for a change that is known to be enough, and otherwise "try first".
+func (f *fix) label() string {
+	if f.Enough {
+		return "fix"
+	}
+	return "try first"
+}
+
+// condition returns the assumption that is part of the change, with a comma in front, or "".
+func (f *fix) condition() string {
+	if f.InstantFailover {
+		return ", with instant failover"
+	}
+	return ""
+}
+
+// outcome returns the words that follow the change.
+func (f *fix) outcome() string {
+	switch {
+	case f.Result == "":
+		return ""
+	case f.Enough:
+		return "→ " + f.Result
+	}
+	return "→ " + f.Result + " (not enough alone)"
+}
+
+// lines writes the fix as one line, or as two if it is wider than width, so that the result stays in one piece. scope
+// follows the label.
+func (f *fix) lines(scope string, width int) []string {
+	change := chart.Clean(f.label() + scope + ": " + f.Action + f.condition())
+	if f.Result == "" {
+		return []string{change}
+	}
+	return fill([]string{change, chart.Clean(f.outcome())}, " ", width)
+}
+
+func (f *fix) String() string { return f.lines("", math.MaxInt)[0] }
+
+// fixAssumptions returns a sentence with the assumptions behind the fixes of some requirements, or "" if there are none
+// beyond those that each fix states.
+func fixAssumptions(list ...*requirement) string {
+	var failover float64
+	var instant, fallback bool
+	for _, r := range list {
+		if r.Fix != nil && r.Fix.Result != "" {
+			failover = max(failover, r.Fix.Failover)
+			instant = instant || r.Fix.InstantFailover
+			fallback = fallback || r.Fix.Fallback
+		}
+	}
+	var assumed []string
+	if failover > 0 {
+		text := "a " + quantity.ProseDuration(failover) + " failover"
+		if instant {
+			text += " unless stated"
+		}
+		assumed = append(assumed, text)
+	}
+	if fallback {
+		assumed = append(assumed, "fallbacks as available as the original")
+	}
+	if assumed == nil {
+		return ""
+	}
+	return "Fixes assume " + strings.Join(assumed, ", and ") + "."
+}
