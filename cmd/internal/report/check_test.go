@@ -19,6 +19,7 @@ func judged(strict bool, changes ...func([]model.Verdict) []model.Verdict) []Che
 	evil := "a\x1b[31m<b>|`x`\n::error::]]>,%"
 	sys := &model.System{
 		Title: evil, Targets: []model.Target{{Name: "shop", Kind: "system"}},
+		Nodes:  []model.Node{{Kind: model.Series}},
 		Params: []model.Param{{Name: "pods", Value: 2}},
 	}
 	at := func(line int) model.Pos {

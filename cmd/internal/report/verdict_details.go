@@ -25,7 +25,7 @@ func (w *verdictWriter) details() []string {
 	}
 	var lines []string
 	if w.Cases != nil {
-		text := percent(*w.Cases) + " chance of being met, given the ranges of the params"
+		text := percent(*w.Cases) + " chance of being met, given the param ranges"
 		if w.Wanted > 0 {
 			text += " (--sure needs " + quantity.ShortShare(model.ProbOf(w.Wanted)) + ")"
 		}
