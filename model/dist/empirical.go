@@ -1,6 +1,7 @@
 package dist
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -21,11 +22,11 @@ var empirical = &Family{
 	Forms: []Form{{[]Parameter{{"", Samples}}, func(samples []float64) (Law, error) {
 		for i, s := range samples {
 			if !(s >= 0) || math.IsInf(s, 1) {
-				return nil, fmt.Errorf("empirical sample %d: got %g, expected a finite number of at least 0", i+1, s)
+				return nil, fmt.Errorf("sample %d must be a finite duration of zero or more, but it is %g", i+1, s)
 			}
 		}
 		if len(samples) == 0 || slices.Max(samples) == 0 {
-			return nil, fmt.Errorf("empirical: got %d samples, expected at least one above 0", len(samples))
+			return nil, errors.New("at least one sample must be greater than zero")
 		}
 		return Empirical{slices.Sorted(slices.Values(samples))}, nil
 	}}},

@@ -19,7 +19,7 @@ var erlang = &Family{
 	About: "N exponential stages, N a whole number",
 	Forms: []Form{{[]Parameter{{"", Count}, mean}, func(v []float64) (Law, error) {
 		if v[0] < 1 || v[0] > maxShape {
-			return nil, fmt.Errorf("erlang stages: got %.0f, expected 1 to %d", v[0], int(maxShape))
+			return nil, fmt.Errorf("the number of stages must be between 1 and %d, but it is %.0f", int(maxShape), v[0])
 		}
 		return Erlang{int(v[0]), Gamma{v[0], v[1] / v[0]}}, nil
 	}}},

@@ -47,7 +47,8 @@ func NewGammaMean(shape, mean float64) (Law, error) { return gamma.New(0, shape,
 
 func newGamma(shape, scale float64) (Law, error) {
 	if shape > maxShape {
-		return nil, fmt.Errorf("gamma shape: got %g, expected at most %g; such a law is all but fixed", shape, float64(maxShape))
+		return nil, fmt.Errorf("`shape` can be at most %g, but it is %g (use `fixed` for a time that hardly varies)",
+			float64(maxShape), shape)
 	}
 	return Gamma{shape, scale}, nil
 }

@@ -22,14 +22,16 @@ var hyperexponential = &Family{
 		sum := 0.0
 		for i, x := range v {
 			if !(x > 0 && x <= math.MaxFloat64) {
-				return nil, fmt.Errorf("hyperexponential %s %d: got %g, expected a finite number above 0", [...]string{"share", "mean"}[i%2], i/2+1, x)
+				what := [...]string{"probability", "mean"}[i%2]
+				return nil, fmt.Errorf("the %s of branch %d must be finite and greater than zero, but it is %g",
+					what, i/2+1, x)
 			}
 			if i%2 == 0 {
 				sum += x
 			}
 		}
 		if !(math.Abs(sum-1) <= 1e-9) {
-			return nil, fmt.Errorf("hyperexponential shares: got a sum of %g, expected 1", sum)
+			return nil, fmt.Errorf("the probabilities must add up to 100%%, but they add up to %.12g%%", 100*sum)
 		}
 		var branches []Branch
 		for ; len(v) > 1; v = v[2:] {

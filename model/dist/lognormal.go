@@ -27,7 +27,7 @@ var lognormal = shiftable(Family{
 		{[]Parameter{mean, {"sigma", Number}}, func(v []float64) (Law, error) { return byMean(v[0], v[1]), nil }},
 		{[]Parameter{median, {"p99", Duration}}, func(v []float64) (Law, error) {
 			if v[1] <= v[0] {
-				return nil, fmt.Errorf("lognormal p99: got %g s, expected more than the median, %g s; 99 %% are below the one and half below the other", v[1], v[0])
+				return nil, fmt.Errorf("`p99` (%gs) must be longer than `median` (%gs)", v[1], v[0])
 			}
 			return Lognormal{v[0], math.Log1p((v[1]-v[0])/v[0]) / -normalQuantile(0.01)}, nil
 		}},

@@ -22,21 +22,21 @@ func shiftable(f Family) *Family {
 	shifted := f
 	shifted.Forms = nil
 	for _, form := range f.Forms {
-		shifted.Forms = append(shifted.Forms, form.after(f.Name))
+		shifted.Forms = append(shifted.Forms, form.after())
 	}
 	// The last form is by scale: a sum with the failure-free time would not give back every digit.
 	last := f.Forms[len(f.Forms)-1]
 	if !slices.Contains(last.Parameters, scale) {
 		last.Parameters = slices.Clone(last.Parameters)
 		last.Parameters[0] = scale
-		shifted.Forms = append(shifted.Forms, last.after(f.Name))
+		shifted.Forms = append(shifted.Forms, last.after())
 	}
 	f.Shifted = &shifted
 	return &f
 }
 
-// after returns the form with a failure-free time, of a law of that name.
-func (form Form) after(name string) Form {
+// after returns the form with one more parameter: an initial period without failures.
+func (form Form) after() Form {
 	return Form{append(slices.Clone(form.Parameters), after), func(v []float64) (Law, error) {
 		rest, after := slices.Clone(v[:len(v)-1]), v[len(v)-1]
 		for i, p := range form.Parameters {
@@ -44,8 +44,8 @@ func (form Form) after(name string) Form {
 				continue
 			}
 			if rest[i] -= after; !(rest[i] > 0) {
-				return nil, fmt.Errorf("%s %s: got %g s, expected more than the %g s of `after`, which it includes; give a longer %s or a shorter `after`",
-					name, p.Label, v[i], after, p.Label)
+				return nil, fmt.Errorf("`%s` (%gs) must be longer than `after` (%gs), because it includes that time",
+					p.Label, v[i], after)
 			}
 		}
 		l, err := form.law(rest)

@@ -48,7 +48,7 @@ func SumAt(laws []Law, t float64) (cdf, survival float64, err error) {
 		}
 	}
 	if work > maxSum {
-		return 0, 0, errors.New("the samples have too many different values to be added up")
+		return 0, 0, errors.New("the lists of measured times have too many different values to combine")
 	}
 	within := convolution{least: 1}
 	longer := convolution{longer: true}
@@ -62,7 +62,7 @@ func SumAt(laws []Law, t float64) (cdf, survival float64, err error) {
 		survival = 1 - cdf
 	}
 	if within.rough || longer.rough {
-		return 0, 0, errors.New("the sum of these laws cannot be worked out to nine digits")
+		return 0, 0, errors.New("the sum of these distributions cannot be calculated accurately")
 	}
 	return cdf, survival, nil
 }
