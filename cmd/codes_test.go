@@ -5,63 +5,189 @@ import (
 	"go/parser"
 	"go/token"
 	"maps"
+	"os"
 	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"nines/dsl"
 )
 
-// bothEngines lists the codes that more than one package gives: of what is the
-// same in analysis and simulation.
-var bothEngines = []string{"N201", "N205", "N214", "N216"}
+// raisedTwice lists the codes that two packages may raise with the same meaning.
+var raisedTwice = []string{
+	"N312", // `served` in a model, and in a flag
+}
 
-// TestCodes wants each code that a package gives explained, each that is
-// explained given, and each given by one package alone, where it means one
-// thing.
+// TestCodes checks that every code in the source is explained, and that every explained code is raised. Only one
+// package may raise a code, so that it cannot get two meanings.
 func TestCodes(t *testing.T) {
-	givers := map[string][]string{}
-	for file := range sources(t) {
+	raisers := map[string][]string{}
+	for file, syntax := range parsedSources(t) {
 		pkg := path.Dir(file)
-		if strings.HasSuffix(file, "_test.go") || pkg == "cmd/internal/report" { // which only tells them apart
-			continue
+		raised, mentioned := codesIn(syntax)
+		for _, code := range slices.Concat(raised, mentioned) {
+			if dsl.Explain(code) == nil {
+				t.Errorf("%s: %s is not explained in dsl/codes.md", file, code)
+			}
 		}
-		for _, code := range codesIn(t, filepath.Join("..", file)) {
-			if !slices.Contains(givers[code], pkg) {
-				givers[code] = append(givers[code], pkg)
+		for _, code := range raised {
+			// Package summary has a constant for this code in order to rank the note.
+			if pkg == "cmd/internal/summary" && code == "N232" {
+				continue
+			}
+			if !slices.Contains(raisers[code], pkg) {
+				raisers[code] = append(raisers[code], pkg)
 			}
 		}
 	}
-	for _, code := range slices.Sorted(maps.Keys(givers)) {
-		if dsl.Explain(code) == nil {
-			t.Errorf("%s of %s is not explained", code, givers[code])
-		}
-		if len(givers[code]) > 1 && !slices.Contains(bothEngines, code) {
-			t.Errorf("%s is given by %s", code, givers[code])
+	for _, code := range slices.Sorted(maps.Keys(raisers)) {
+		if len(raisers[code]) > 1 && !slices.Contains(raisedTwice, code) {
+			t.Errorf("%s is raised by several packages: %s", code, raisers[code])
 		}
 	}
 	for _, code := range dsl.Codes() {
-		if givers[code.ID] == nil {
-			t.Errorf("nothing gives %s", code.ID)
+		if raisers[code.ID] == nil {
+			t.Errorf("%s is explained, but nothing raises it", code.ID)
 		}
 	}
 }
 
-// codesIn lists the codes in the source of a file.
-func codesIn(t *testing.T, file string) []string {
-	syntax, err := parser.ParseFile(token.NewFileSet(), file, nil, 0)
-	if err != nil {
-		t.Fatal(err)
+// parsedSources returns the syntax of each Go file that is not a test, by its path in the repository.
+func parsedSources(t *testing.T) map[string]*ast.File {
+	t.Helper()
+	files := map[string]*ast.File{}
+	for file := range sources(t) {
+		if strings.HasSuffix(file, "_test.go") {
+			continue
+		}
+		syntax, err := parser.ParseFile(token.NewFileSet(), filepath.Join("..", file), nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files[file] = syntax
 	}
-	var codes []string
-	ast.Inspect(syntax, func(n ast.Node) bool {
-		if l, is := n.(*ast.BasicLit); is && regexp.MustCompile(`^"[EWN][0-9]{3}"$`).MatchString(l.Value) {
-			codes = append(codes, strings.Trim(l.Value, `"`))
+	return files
+}
+
+var codeLiteral = regexp.MustCompile(`^"[EWN][0-9]{3}"$`)
+
+// codesIn lists the codes in a file. A code is only mentioned if it is compared with something or is the key of a map.
+func codesIn(file *ast.File) (raised, mentioned []string) {
+	isMention := map[ast.Expr]bool{}
+	ast.Inspect(file, func(node ast.Node) bool {
+		switch node := node.(type) {
+		case *ast.BinaryExpr:
+			isMention[node.X] = true
+			isMention[node.Y] = true
+		case *ast.KeyValueExpr:
+			isMention[node.Key] = true
+		case *ast.CaseClause:
+			for _, value := range node.List {
+				isMention[value] = true
+			}
+		case *ast.BasicLit:
+			if !codeLiteral.MatchString(node.Value) {
+				break
+			}
+			code := strings.Trim(node.Value, `"`)
+			if isMention[node] {
+				mentioned = append(mentioned, code)
+			} else {
+				raised = append(raised, code)
+			}
 		}
 		return true
 	})
-	return codes
+	return raised, mentioned
+}
+
+// notesWithoutCode lists the files that may each create one note without a code. These notes are not about a model
+// or a result.
+var notesWithoutCode = []string{
+	"cmd/flags.go",                         // a flag uses the old name of a measure
+	"cmd/internal/lsp/check.go",            // the editor did not check the file
+	"cmd/internal/report/html_sections.go", // a section is left out of the page
+}
+
+// TestNotesHaveCodes checks that every Diagnostic literal with the severity Note also has a code, so that users can
+// look the note up.
+func TestNotesHaveCodes(t *testing.T) {
+	for file, syntax := range parsedSources(t) {
+		count := 0
+		ast.Inspect(syntax, func(node ast.Node) bool {
+			if literal, ok := node.(*ast.CompositeLit); ok && isNoteWithoutCode(literal) {
+				count++
+			}
+			return true
+		})
+		if count > 1 || count == 1 && !slices.Contains(notesWithoutCode, file) {
+			t.Errorf("%s creates a note without a code (%d in all)", file, count)
+		}
+	}
+}
+
+func isNoteWithoutCode(literal *ast.CompositeLit) bool {
+	fields := map[string]ast.Expr{}
+	for _, element := range literal.Elts {
+		if field, ok := element.(*ast.KeyValueExpr); ok {
+			fields[lastName(field.Key)] = field.Value
+		}
+	}
+	return lastName(fields["Severity"]) == "Note" && fields["Code"] == nil
+}
+
+// lastName returns "Note" for both Note and model.Note, and "" for an expression that is not a name.
+func lastName(x ast.Expr) string {
+	switch x := x.(type) {
+	case *ast.Ident:
+		return x.Name
+	case *ast.SelectorExpr:
+		return x.Sel.Name
+	}
+	return ""
+}
+
+// TestCodesFitTerminal checks that explain-code prints no fences and no line wider than 80 columns.
+func TestCodesFitTerminal(t *testing.T) {
+	for _, code := range dsl.Codes() {
+		for line := range strings.SplitSeq(code.ID+": "+code.Title+"\n"+code.Text, "\n") {
+			if utf8.RuneCountInString(line) > 80 || strings.Contains(line, "```") {
+				t.Errorf("%s has a line that is too wide or is a fence: %s", code.ID, line)
+			}
+		}
+	}
+	const example = "\n\n    service shop { needs db }\n"
+	if text := dsl.Explain("E021").Text; !strings.Contains(text, example) {
+		t.Errorf("the example of E021 is not an indented block:\n%s", text)
+	}
+}
+
+// TestCodeReference checks that the manual's page of codes matches dsl/codes.md. UPDATE=1 writes it.
+func TestCodeReference(t *testing.T) {
+	const (
+		page   = "../docs/reference/diagnostics.md"
+		notice = "<!-- Generated from dsl/codes.md. To update it, run: UPDATE=1 go test ./cmd -run TestCodeReference -->"
+	)
+	source, err := os.ReadFile("../dsl/codes.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	title, body, _ := strings.Cut(string(source), "\n")
+	want := title + "\n\n" + notice + "\n" + body
+	if os.Getenv("UPDATE") != "" {
+		if err := os.WriteFile(page, []byte(want), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	got, err := os.ReadFile(page)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if string(got) != want {
+		t.Errorf("%s is out of date. Run: UPDATE=1 go test ./cmd -run TestCodeReference", page)
+	}
 }

@@ -20,9 +20,11 @@ import (
 type Code struct {
 	ID    string // "E021", "N201", "W103"
 	Title string // one line
-	Text  string // what it means and what to do, Markdown
+	Text  string // what it means and what to do, as Markdown that fits 80 columns
 }
 
+// codesFile has one section for each code, headed "## ID Title". It is also the source of the manual's page of codes.
+//
 //go:embed codes.md
 var codesFile string
 
@@ -31,10 +33,27 @@ var codes = sync.OnceValue(func() []Code {
 	for _, section := range strings.Split(codesFile, "\n## ")[1:] {
 		head, text, _ := strings.Cut(section, "\n")
 		id, title, _ := strings.Cut(head, " ")
-		list = append(list, Code{id, title, strings.TrimSpace(text)})
+		list = append(list, Code{ID: id, Title: title, Text: indentCodeBlocks(strings.TrimSpace(text))})
 	}
 	return list
 })
+
+// indentCodeBlocks turns fenced code blocks into indented ones, which read well both in a terminal and as Markdown.
+func indentCodeBlocks(markdown string) string {
+	var lines []string
+	inBlock := false
+	for line := range strings.SplitSeq(markdown, "\n") {
+		switch {
+		case strings.HasPrefix(line, "```"):
+			inBlock = !inBlock
+		case inBlock && line != "":
+			lines = append(lines, "    "+line)
+		default:
+			lines = append(lines, line)
+		}
+	}
+	return strings.Join(lines, "\n")
+}
 
 // Codes lists the kinds of diagnostics that Load and the engines give.
 func Codes() []Code { return slices.Clone(codes()) }
