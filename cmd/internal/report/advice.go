@@ -49,6 +49,9 @@ func (v targetView) changes() table {
 	if v.Untried >= minUntried {
 		t.after = append(t.after, "Some other fixes were not calculated, because the model is large.")
 	}
+	if _, losesData := v.Find(model.DataLoss); losesData {
+		t.after = append(t.after, "These numbers are about availability, not durability.")
+	}
 	if v.FaultTree {
 		return t.inline("Effect of each event")
 	}
@@ -62,22 +65,25 @@ func (v targetView) noFixes() string {
 		return ""
 	case math.IsNaN(v.Down):
 		return "Fixes were not calculated, because some failure rates change with age."
+	case v.endsDown():
+		return "Fixes were not calculated. For components that interact, as in a standby, nines compares only long-run " +
+			"downtime, and without repair this model ends up down for good."
 	case v.Untried >= minUntried:
 		return "Fixes were not calculated for all causes, because the model is large."
 	}
 	return "No fix was found. nines tries more replicas, fallbacks, retries, and faster detection and repair."
 }
 
-// harm writes in parentheses how much worse a change makes the service.
+// harm returns a clause that says how much worse a change makes the service.
 func (v targetView) harm(share float64) string {
 	amount := v.downText(share * v.Down)
 	switch {
 	case amount == "":
-		return " (adds downtime)"
+		return ", which adds downtime"
 	case v.inProbabilities():
-		return " (adds " + amount + " to the probability of failure)"
+		return ", which adds " + amount + " to the probability of failure"
 	}
-	return " (adds " + amount + " of downtime per year)"
+	return ", which adds " + amount + " of downtime per year"
 }
 
 // ifPerfect writes what the subject of a fix would save if it never failed. That is shown only with --all.
@@ -106,7 +112,7 @@ func adviceAssumptions(list []model.Improvement, flag string) []string {
 	var assumed []string
 	switch {
 	case failover > 0 && instant:
-		assumed = append(assumed, "a "+quantity.ProseDuration(failover)+" failover"+flag+" except within an existing group")
+		assumed = append(assumed, "a "+quantity.ProseDuration(failover)+" failover"+flag+" or an instant one within an existing group")
 	case failover > 0:
 		assumed = append(assumed, "a "+quantity.ProseDuration(failover)+" failover"+flag)
 	case instant:

@@ -88,7 +88,7 @@ func (v targetView) cutSetRow(k cutGroup, withImpact bool) []string {
 	if withImpact {
 		row[3] = impactText(k.failing)
 	}
-	if math.IsNaN(k.probability) {
+	if math.IsNaN(k.probability) || v.endsDown() {
 		return row
 	}
 	atLeast := func(text string) string {
@@ -139,7 +139,7 @@ func countOf(n *big.Int, what string) string {
 // classic approximations with the real probability.
 func (v targetView) approximationNotes() (lines []string) {
 	c := &v.Cuts
-	if math.IsNaN(v.Down) || c.Coherent && c.Order == 0 && isOne(c.Count) {
+	if math.IsNaN(v.Down) || v.endsDown() || c.Coherent && c.Order == 0 && isOne(c.Count) {
 		return nil
 	}
 	digits := func(p float64) string { return v.marked(quantity.Significant(p, 4)) }

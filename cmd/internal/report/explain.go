@@ -125,12 +125,18 @@ func (r *Explained) explanationNotes(hidden []model.Target, values, missing []su
 	}
 	report := r.Report
 	report.Diagnostics = slices.DeleteFunc(slices.Clone(r.Diagnostics), irrelevant)
-	return report.notesAbout(values, func(service string, m model.Measure) bool {
+	notes := report.notesAbout(values, func(service string, m model.Measure) bool {
 		if m == model.CausesOfDowntime {
 			return isShown(func(x *model.Explanation) bool { return x.Target.Name == service && x.Budget == nil })
 		}
 		return slices.ContainsFunc(missing, func(v summary.Shown) bool { return v.Service == service && v.Measure == m })
 	})
+	for i := range notes {
+		if notes[i].Code == model.Unattributed.Code() {
+			notes[i].Help = "" // it suggests this command
+		}
+	}
+	return notes
 }
 
 // nextStep suggests the command that a reader most likely wants next.
@@ -142,8 +148,10 @@ func (r *Explained) nextStep() string {
 			continue
 		}
 		command := "nines improve"
-		if r.Selected || len(r.Explanations) > 1 {
-			command += " --system NAME"
+		purpose := " combines fixes to reach a target."
+		if r.Selected || len(r.Explanations) > 1 && !r.MissesSLO {
+			command += " --system " + shellWord(chart.Clean(v.Target.Name))
+			purpose = " combines fixes."
 		}
 		switch {
 		case r.MissesSLO:
@@ -151,14 +159,22 @@ func (r *Explained) nextStep() string {
 		case v.Spread != nil:
 			return command + " --to " + nextNine(v.Down) + " tries fixes by simulation."
 		case v.Down > minGoal:
-			return command + " --to " + nextNine(v.Down) + " combines fixes to reach a target."
+			return command + " --to " + nextNine(v.Down) + purpose
 		}
 	}
-	ranked := slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return x.Down > 0 && x.Importance != nil })
+	ranked := slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return x.Down > 0 && x.Down < 1 && x.Importance != nil })
 	if ranked && len(r.Columns) == 0 {
 		return "--importance criticality ranks every component."
 	}
 	return "nines eval --all shows every result for this model."
+}
+
+// shellWord returns a name as one word for a shell.
+func shellWord(name string) string {
+	if strings.ContainsAny(name, " [") {
+		return "'" + name + "'"
+	}
+	return name
 }
 
 // minGoal is the unavailability below which no better target is suggested.
@@ -290,6 +306,12 @@ func (v targetView) describe() summary.Summary {
 // tree, and at the end of a mission.
 func (v targetView) inProbabilities() bool { return v.FaultTree || v.At > 0 }
 
+// endsDown reports whether the explanation describes a steady state in which the service is down for good, because
+// some components are never repaired. Its amounts say nothing then.
+func (v targetView) endsDown() bool {
+	return v.Unrepaired && !v.inProbabilities() && v.Down >= 1-model.UpTolerance && !v.alwaysDown()
+}
+
 // total returns the yearly downtime of the service. The amounts that are derived from it carry its mark.
 func (v targetView) total() model.Value {
 	if down, known := v.Find(model.Downtime); known && v.At == 0 {
@@ -333,7 +355,10 @@ func shareIfKnown(p model.Prob) string {
 
 // downText writes a probability of being down, as a time per year unless inProbabilities. It is "" if that is unknown.
 func (v targetView) downText(p float64) string {
-	if v.inProbabilities() || math.IsNaN(p) {
+	switch {
+	case v.endsDown():
+		return ""
+	case v.inProbabilities() || math.IsNaN(p):
 		return v.probabilityText(p)
 	}
 	text, _ := summary.Cause{Cost: model.Cost{Down: p * v.Target.Year()}}.Amounts(v.total())

@@ -22,7 +22,7 @@ const (
 func (v targetView) causes() table {
 	var t table
 	switch {
-	case len(v.Budget) > 0:
+	case len(v.Budget) > 0 && !v.endsDown():
 		t = v.dividedCauses()
 	case v.Spread == nil:
 		t = v.singlePointTable()
@@ -324,7 +324,8 @@ func (v targetView) lossOutcome(l model.Loss) string {
 func (v targetView) overloads() table {
 	t := table{align: "lrl", head: []string{"OVERLOADED", "SHARE OF TIME", "ONE FAILURE IS ENOUGH"}}
 	for _, o := range v.Overloads {
-		t.rows = append(t.rows, []string{chart.Clean(o.Name), v.probabilityText(o.Probability), lists.Join(eventLabels(o.Alone), maxNames)})
+		labels := fold(eventLabels(o.Alone), func(label *string) (*string, string) { return label, "" })
+		t.rows = append(t.rows, []string{chart.Clean(o.Name), v.probabilityText(o.Probability), lists.Join(labels, maxNames)})
 	}
 	return t.inline("Over capacity")
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -16,8 +17,7 @@ func eventAt(name, cause string, p float64, line int) model.Event {
 	return model.Event{Name: name, Cause: cause, Probability: p, Pos: atLine(line)}
 }
 
-// explained has a service with one of everything, and names from a file that
-// are not to be trusted.
+// explained returns a report with every kind of table, and with names that must be escaped.
 func explained() *Explained {
 	db := eventAt("db", "component", 4e-4, 12)
 	db.Title = "Database"
@@ -26,6 +26,7 @@ func explained() *Explained {
 	}
 	lost := eventAt("web[1]", "component", 1e-3, 14)
 	lost.How = "lost"
+	lost.Detail = "failed undetected"
 	shop := model.Explanation{
 		Result: model.Result{
 			Target: model.Target{Name: "shop", Title: "The <b>shop", Kind: "service"},
@@ -107,8 +108,8 @@ func explained() *Explained {
 	}
 	r.Report = *newReport("explain", "shop.nines", &model.System{Title: "A \x1b[31mshop", Targets: []model.Target{shop.Target}}, shop.Result, probe.Result, never.Result, untold.Result)
 	r.Diagnostics = []model.Diagnostic{
-		{Severity: model.Note, Code: "N204", Summary: "no mttf for shop: it is repaired"},
-		{Severity: model.Note, Code: "N207", Summary: "no downtime budget for huge: not all of the downtime is due to parts that fail"},
+		{Severity: model.Note, Code: "N204", Summary: "The time to failure was not calculated for shop."},
+		{Severity: model.Note, Code: "N207", Summary: "The causes of downtime are unknown for huge."},
 	}
 	return r
 }
@@ -154,7 +155,7 @@ func TestExplainGolden(t *testing.T) {
 	}
 }
 
-// TestExplainDead explains what no failure is needed to take down.
+// TestExplainDead explains a service that is down although nothing has failed.
 func TestExplainDead(t *testing.T) {
 	r := explained()
 	r.Explanations = []model.Explanation{{
@@ -165,8 +166,40 @@ func TestExplainDead(t *testing.T) {
 	if err := Write(&b, r, "text", NewStyle(80, false)); err != nil {
 		t.Fatal(err)
 	}
-	if text := b.String(); !strings.Contains(text, "It takes no failure") || strings.Contains(text, "point of failure") || strings.Contains(text, "cut set") {
+	if text := b.String(); !strings.Contains(text, "Some requests fail even when every component is up") || strings.Contains(text, "point of failure") || strings.Contains(text, "cut set") {
 		t.Errorf("got %s", text)
+	}
+}
+
+// TestEventLabelsMatchCauses checks that explain and eval call a cause by the same name.
+func TestEventLabelsMatchCauses(t *testing.T) {
+	kinds := strings.Fields("component domain itself deploys takeover common_cause shock link partition maintenance messages errors timeout demand")
+	causes := []model.Cost{{Name: "db" + model.DetectionSuffix, Cause: "component"}, {Name: "maintenance", Cause: "maintenance"}}
+	for _, kind := range kinds {
+		causes = append(causes, model.Cost{Name: "db", Cause: kind})
+	}
+	for _, c := range causes {
+		event := model.Event{Name: c.Name, Cause: c.Cause}.Label()
+		if cause := (summary.Cause{Cost: c}).Label(); event != cause {
+			t.Errorf("the event is called %q, and the cause %q", event, cause)
+		}
+	}
+}
+
+// TestFixesNotCalculated checks that an incomplete search is not reported as a search that found nothing.
+func TestFixesNotCalculated(t *testing.T) {
+	r := explained()
+	r.Explanations = r.Explanations[3:]
+	r.Explanations[0].Untried = 1
+	if text := Render(r, "text", NewStyle(80, false)); !strings.Contains(text, "Fixes were not calculated") {
+		t.Errorf("explain: got %s", text)
+	}
+	before := model.Value{Measure: model.Unavailability, Method: model.Exact, Value: 0.1}
+	for proven, want := range map[bool]string{true: "none of the changes tried", false: "Some changes were not calculated"} {
+		plan := model.Plan{Target: r.Explanations[0].Target, Allowed: 0.001, Before: before, After: before, Proven: proven}
+		if text := Render(&Improved{Report: r.Report, Plans: []model.Plan{plan}}, "text", NewStyle(80, false)); !strings.Contains(text, want) {
+			t.Errorf("improve: got %s, want %q", text, want)
+		}
 	}
 }
 

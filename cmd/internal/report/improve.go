@@ -35,7 +35,10 @@ func (r *Improved) document(int) *document {
 		if len(summary.Optimistic(r.Diagnostics)) > 0 {
 			headline.caption = append(headline.caption, "(may be optimistic: see the notes)")
 		}
-		blocks = append(blocks, headline, r.steps(p))
+		steps := r.steps(p)
+		legend := table{after: steps.after}
+		steps.after = nil
+		blocks = append(blocks, headline, steps, legend)
 		if !isRoughPlan(p) {
 			exact++
 			continue
@@ -81,7 +84,7 @@ func (r *Improved) nextStep() string {
 	changing := 0
 	for _, p := range r.Plans {
 		if !p.Reached {
-			return "add a `scenario` with a change of your own, or lower the target with --to."
+			return "lower the target with --to, or add your own change as a `scenario`."
 		}
 		if len(p.Steps) > 0 {
 			changing++
@@ -150,10 +153,14 @@ func (r *Improved) summary(p *model.Plan) table {
 	say := func(sentence string) { t.after = append(t.after, sentence) }
 	before := yearlyDowntime(p, p.Before.Most())
 	budget := " per year; the budget is " + errorBudgetText(p) + "."
-	if len(p.Steps) == 0 {
+	after := yearlyDowntime(p, p.After.Most())
+	switch {
+	case len(p.Steps) == 0:
 		say("Downtime is " + before + budget)
-	} else {
-		say("Downtime falls from " + before + " to " + yearlyDowntime(p, p.After.Most()) + budget)
+	case p.Reached:
+		say("Downtime falls from " + before + " to " + after + budget)
+	default:
+		say("With the changes below, downtime would fall from " + before + " to " + after + budget)
 	}
 	if isRoughPlan(p) && (p.Before.Bounded || p.After.Bounded) {
 		say("To be safe, each downtime is the upper end of its estimate.")
@@ -167,7 +174,7 @@ func (r *Improved) summary(p *model.Plan) table {
 	case p.Breaks != nil:
 		say("The changes below would break " + chart.Clean(model.JoinNames(p.Breaks)) + ".")
 	case !p.Proven:
-		say("Not every change could be calculated, so a plan may still exist.")
+		say("Some changes were not calculated, or only roughly, so a plan may still exist.")
 	}
 	if len(p.Open) > 0 {
 		changes := lists.Map(p.Open, func(i model.Improvement) string { return chart.Clean(i.String()) })
