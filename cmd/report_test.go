@@ -103,11 +103,16 @@ func TestReportFirstScreen(t *testing.T) {
 			`Simulated values show their 95 % confidence interval`,
 		}},
 		{
-			name: "simulated time to failure",
-			model: `component db { fails every 30d repair 1h }
-component queue { fails every 20d repair 30m }
-service shop { needs db  needs queue tolerates 20m }`,
-			want: []string{`± [\d.]+ d average time to failure`, `Simulated values show`},
+			name:  "simulated time to failure",
+			model: "component db { fails every 10h repair 1s }\nservice shop { hours 08:00-18:00  needs db }",
+			want:  []string{`during service hours 1\.0\d+ ± [\d.]+ d average time to failure`, `Simulated values show`},
+		},
+		{
+			name: "fixes that remove the same downtime",
+			model: `component primary { fails every 30d repair 1h }
+component backup { fails every 30d repair 1h }
+service shop { needs primary else backup }`,
+			want: []string{`Saves per year Add a second \w+ 1 m \d\d s This fix reaches`},
 		},
 		{
 			name: "comparison",
@@ -126,7 +131,7 @@ system pair "Two servers" = any of server x 2`,
 				`99.377 % chance of surviving the 90 d mission`,
 				`4.50 y average time to failure`,
 				`Most likely causes of failure Share Computer × 2 100.0 %`,
-				`This fix reaches a 99.9508 % chance of survival\.`,
+				`This fix reaches a 99.9509 % chance of survival\.`,
 			},
 		},
 		{

@@ -10,16 +10,20 @@ import (
 )
 
 // Best returns up to limit of the fixes in an explanation: those that save the most on their own, concern different
-// components, and can be applied together.
+// components, and can be applied together. A fix is left out if the savings would add up to more than the downtime,
+// because it then removes downtime that an earlier fix has removed already.
 func Best(x *model.Explanation, limit int) []model.Improvement {
 	var best []model.Improvement
+	left := x.Down * (1 + negligible)
 	for _, fix := range x.Improvements {
-		useful := fix.Change != model.Perfect && fix.Saved > 0 && fix.Saved/model.Year >= negligible*x.Down
+		saved := fix.Saved / model.Year
+		useful := fix.Change != model.Perfect && saved > 0 && saved >= negligible*x.Down && saved <= left
 		conflicts := slices.ContainsFunc(best, func(other model.Improvement) bool {
 			return other.Subject.Name == fix.Subject.Name || overlap(other.Edits, fix.Edits)
 		})
 		if useful && !conflicts && len(best) < limit {
 			best = append(best, fix)
+			left -= saved
 		}
 	}
 	return best
