@@ -222,14 +222,21 @@ func (s *reportPage) addCauses() error {
 	}
 	explained := &report.Explained{Report: s.report()}
 	explained.Each = true
+	explained.Complete = true
 	s.page.Explained = explained
-	if _, err := f.explain(s.ctx, explained, s.editableText(s.files, &s.modelFlags)); err != nil {
+	notes, err := f.explain(s.ctx, explained, s.editableText(s.files, &s.modelFlags))
+	if err != nil {
 		return s.omitIfUnknown(err, "The causes of downtime are missing")
+	}
+	for _, note := range notes {
+		if note.Code == summary.SimulatedCode { // it says why fixes are missing; the results have the other notes already
+			s.noteOmission("%s %s", note.Summary, note.Help)
+		}
 	}
 	slices.SortStableFunc(explained.Explanations, func(a, b model.Explanation) int {
 		return order[a.Target.Name] - order[b.Target.Name]
 	})
-	notes := s.addUncertainty(s.files, &s.modelFlags, explained, &s.limitFlags)
+	notes = s.addUncertainty(s.files, &s.modelFlags, explained, &s.limitFlags)
 	s.page.Answer.Diagnostics = append(s.page.Answer.Diagnostics, notes...)
 	s.page.CopyRanges()
 	return nil

@@ -63,6 +63,9 @@ func TestReportSectionOrder(t *testing.T) {
 	if missed := strings.Index(text, `<tr class="fail">`); missed < 0 || missed > strings.Index(text, `<tr class="pass">`) {
 		t.Error("the missed requirement does not come first")
 	}
+	if _, causes, _ := strings.Cut(text, `<section id="causes"`); !strings.Contains(causes, "<dd>37 d 17 h on average (MTTF)</dd>") {
+		t.Error("the causes of downtime do not repeat the time to failure of the first screen")
+	}
 	body, appendix, _ := strings.Cut(text, `<section id="appendix"`)
 	if strings.Contains(body, "cut set") || strings.Contains(body, `class="source"`) {
 		t.Error("cut sets or the source appear before the appendix")

@@ -33,7 +33,7 @@ func (v *pageData) perService(blocksOf func(targetView) []block) []block {
 		blocks := blocksOf(targetView{v.explained, x})
 		switch {
 		case len(blocks) == 0:
-		case len(v.explained.Explanations) == 1:
+		case i == 0 && (len(v.explained.Explanations) == 1 || v.isOnlyHeadline(x.Target.Name)): // the title names it
 			all = blocks
 		case len(all) == 0:
 			all = append([]block{{Head: titled(x.Target)}}, blocks...)
@@ -42,6 +42,10 @@ func (v *pageData) perService(blocksOf func(targetView) []block) []block {
 		}
 	}
 	return all
+}
+
+func (v *pageData) isOnlyHeadline(name string) bool {
+	return len(v.Answer.Headline) == 1 && v.Answer.inHeadline(name)
 }
 
 func (v *pageData) causesTitle() string {
@@ -54,10 +58,40 @@ func (v *pageData) causesTitle() string {
 
 // causes says why a service goes down: its causes, its single points of failure, and what it does not survive.
 func (v *pageData) causes(t targetView) []block {
-	if t.Spread != nil { // it was simulated
-		return tableBlocks(t.tables(t.Explanation)...)
+	// An explanation has no time to failure, so its summary takes the values that the first screen shows.
+	complete := *t.Explanation
+	if r := v.Answer.ResultOf(t.Target.Name); r != nil && len(r.Measures) > 0 {
+		result := r.toModel()
+		complete.Values = result.Values
+		complete.Absent = result.Absent
 	}
-	return tableBlocks(t.summary(), t.causes(), t.losses(), t.overloads())
+	blocks := tableBlocks(targetView{t.Explained, &complete}.summary())
+	blocks = append(blocks, block{Text: withoutEmpty(countSinglePoints(t))})
+	causes := t.causes()
+	if len(t.Budget) > 0 {
+		causes.caption = nil // it would repeat the title of the section
+	}
+	return append(blocks, tableBlocks(causes, t.outageCauses(), t.losses(), t.overloads())...)
+}
+
+// countSinglePoints says how many single points of failure a service has, and how much of its downtime they cause. It
+// returns "" if they cause none, or if that is unknown.
+func countSinglePoints(t targetView) string {
+	share := 0.0
+	for _, c := range t.Budget {
+		if _, single := t.failing(c.Name, c.Cause); single {
+			share += c.Share
+		}
+	}
+	if share == 0 || t.singlePoints() != "" {
+		return ""
+	}
+	whole := "downtime"
+	if t.inProbabilities() {
+		whole = "failures"
+	}
+	subject := plural(len(t.Singles), "1 single point of failure causes", "%d single points of failure cause")
+	return subject + " " + t.shareText(share) + " of the " + whole + "."
 }
 
 // planOf returns the plan for a service, or nil if there is none with any steps.
@@ -150,7 +184,7 @@ func (v *pageData) appendix() []block {
 		}
 	}
 	if len(cutSets) > 0 {
-		const definition = "A minimal cut set is a smallest combination of failures that makes requests fail."
+		const definition = "A minimal cut set is a combination of failures that makes requests fail, and from which none can be left out."
 		cutSets = slices.Insert(cutSets, 0, block{Text: []string{definition}})
 	}
 	var source []block
