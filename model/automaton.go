@@ -183,12 +183,12 @@ var ModeKinds = [...]struct {
 	First   Condition // right after the failure; Down: it is known at once, else after Mode.Detect
 	Returns bool      // it comes back without a repairer, then perhaps stale for Mode.Resync
 	Does    string    // the failure as a verb, for stories
-	About   string    // what its users get, in the reference of the language
+	About   string    // what callers see during the failure, for the language reference
 }{
-	FailStop:      {"stop", Down, false, "stops", "no answer"},
-	FailSilent:    {"silent", Lost, false, "fails unnoticed", "no answer, looks alive"},
-	FailRestart:   {"restart", Down, true, "crashes", "no answer, comes back by itself"},
-	FailByzantine: {"byzantine", Wrong, false, "answers wrongly, unnoticed", "answers wrongly until noticed, then no answer"},
+	FailStop:      {"stop", Down, false, "stops", "Does not respond"},
+	FailSilent:    {"silent", Lost, false, "fails unnoticed", "Looks healthy, but does not respond"},
+	FailRestart:   {"restart", Down, true, "crashes", "Does not respond until it has restarted"},
+	FailByzantine: {"byzantine", Wrong, false, "answers wrongly, unnoticed", "Responds wrongly until detected, then stops"},
 }
 
 func (k ModeKind) String() string { return ModeKinds[k].Name }

@@ -18,7 +18,7 @@ type Empirical struct{ Samples []float64 }
 
 var empirical = &Family{
 	Name:  "empirical",
-	About: "one duration a line, each equally likely; the file lies beside the model or below, `#` starts a comment",
+	About: "Picks one of the durations in a file, each with equal probability.",
 	Forms: []Form{{[]Parameter{{"", Samples}}, func(samples []float64) (Law, error) {
 		for i, s := range samples {
 			if !(s >= 0) || math.IsInf(s, 1) {

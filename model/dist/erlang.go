@@ -16,7 +16,7 @@ type Erlang struct {
 
 var erlang = &Family{
 	Name:  "erlang",
-	About: "N exponential stages, N a whole number",
+	About: "The total time of N exponential steps in a row. N is a whole number.",
 	Forms: []Form{{[]Parameter{{"", Count}, mean}, func(v []float64) (Law, error) {
 		if v[0] < 1 || v[0] > maxShape {
 			return nil, fmt.Errorf("the number of stages must be between 1 and %d, but it is %.0f", int(maxShape), v[0])

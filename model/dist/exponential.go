@@ -14,7 +14,7 @@ type Exponential struct{ MeanTime float64 }
 
 var exponential = shiftable(Family{
 	Name:  "exponential",
-	About: "the same as `D`",
+	About: "The default: the event is equally likely at any age. `exponential(mean 1h)` is the same as `1h`.",
 	Forms: []Form{{[]Parameter{mean}, func(v []float64) (Law, error) { return Exponential{v[0]}, nil }}},
 })
 

@@ -18,7 +18,7 @@ var Families = []*Family{
 // A Family says all that is known of a law beside its functions.
 type Family struct {
 	Name       string
-	About      string // what the language's reference says of it
+	About      string // describes the distribution in the manual and in editors
 	Forms      []Form // ways to give the parameters, the last by Law.Parameters
 	Continuity Continuity
 	Shifted    *Family // the same laws after a failure-free time, nil for none

@@ -12,7 +12,7 @@ type Fixed struct{ Time float64 }
 
 var fixed = &Family{
 	Name:       "fixed",
-	About:      "always D",
+	About:      "Always exactly this long.",
 	Forms:      []Form{{[]Parameter{time}, func(v []float64) (Law, error) { return Fixed{v[0]}, nil }}},
 	Continuity: Discrete,
 }

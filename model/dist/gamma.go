@@ -23,7 +23,7 @@ type Gamma struct{ Shape, Scale float64 }
 
 var gamma = &Family{
 	Name:  "gamma",
-	About: "a sum of N exponential stages, N any number",
+	About: "Like `erlang`, but the shape does not have to be a whole number.",
 	Forms: []Form{
 		{[]Parameter{shape, mean}, func(v []float64) (Law, error) { return newGamma(v[0], v[1]/v[0]) }},
 		{[]Parameter{shape, scale}, func(v []float64) (Law, error) { return newGamma(v[0], v[1]) }},

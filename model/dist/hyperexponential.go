@@ -17,7 +17,7 @@ type Hyperexponential struct{ Branches []Branch }
 
 var hyperexponential = &Family{
 	Name:  "hyperexponential",
-	About: "with probability P exponential with mean D; the P add up to 100%",
+	About: "A mixture: with probability P, the time is exponential with mean D. The probabilities must add up to 100%.",
 	Forms: []Form{{[]Parameter{{"", Branches}}, func(v []float64) (Law, error) {
 		sum := 0.0
 		for i, x := range v {

@@ -21,7 +21,7 @@ type Lognormal struct{ Median, Sigma float64 }
 
 var lognormal = shiftable(Family{
 	Name:  "lognormal",
-	About: "many repairs are so",
+	About: "Usually short, with a long tail. This often fits repair times and latency.",
 	Forms: []Form{
 		{[]Parameter{mean, {"cv", Number}}, func(v []float64) (Law, error) { return byMean(v[0], sigmaOf(v[1])), nil }},
 		{[]Parameter{mean, {"sigma", Number}}, func(v []float64) (Law, error) { return byMean(v[0], v[1]), nil }},

@@ -21,7 +21,7 @@ type Triangular struct{ Low, Mode, High float64 }
 
 var triangular = &Family{
 	Name:  "triangular",
-	About: "least, most likely, most",
+	About: "A time given by its minimum, its most likely value and its maximum.",
 	Forms: []Form{{[]Parameter{time, time, time}, func(v []float64) (Law, error) {
 		if v[0] == v[2] {
 			return Fixed{v[0]}, nil

@@ -11,7 +11,7 @@ type Uniform struct{ Low, High float64 }
 
 var uniform = &Family{
 	Name:  "uniform",
-	About: "from, to",
+	About: "Any time between a minimum and a maximum is equally likely.",
 	Forms: []Form{{[]Parameter{time, time}, func(v []float64) (Law, error) {
 		if v[0] == v[1] {
 			return Fixed{v[0]}, nil

@@ -21,7 +21,7 @@ type Weibull struct{ Shape, Scale float64 }
 
 var weibull = shiftable(Family{
 	Name:  "weibull",
-	About: "wears out for N > 1, infant mortality for N < 1",
+	About: "Models wear-out if the shape is above 1, and early failures if it is below 1.",
 	Forms: []Form{
 		{[]Parameter{shape, mean}, func(v []float64) (Law, error) { return Weibull{v[0], v[1] / math.Gamma(1+1/v[0])}, nil }},
 		{[]Parameter{shape, scale}, func(v []float64) (Law, error) { return Weibull{v[0], v[1]}, nil }},
