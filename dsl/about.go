@@ -2,35 +2,49 @@ package dsl
 
 import (
 	_ "embed"
-	"regexp"
 	"strings"
 	"sync"
+
+	"nines/dsl/syntax"
+	"nines/model/dist"
 )
 
-//go:embed LANGUAGE.md
-var reference string
+// keywordTables is the source of the help text in editors and of docs/reference/keywords.md. Each table row has three
+// cells: keywords, their meaning, and a link to the manual.
+//
+//go:embed keywords.md
+var keywordTables string
 
-var (
-	codeSpan = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("`([a-zA-Z_0-9]+)[^`]*`") })
-	links    = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`\[([^\]]+)\]\([^)]*\)`) })
-)
-
-// wordRows maps each word of the language to the last table row of the reference that starts with it, which is its row in
-// the list of words.
-var wordRows = sync.OnceValue(func() map[string]string {
-	rows := map[string]string{}
-	for line := range strings.Lines(reference) {
-		cells := strings.Split(strings.TrimSuffix(strings.TrimSpace(line), " |"), " | ")
-		if !strings.HasPrefix(line, "| `") || len(cells) < 2 {
-			continue
-		}
-		cells[0] = strings.TrimPrefix(cells[0], "| ")
-		for _, m := range codeSpan().FindAllStringSubmatch(cells[0], -1) {
-			rows[m[1]] = cells[0] + ": " + links().ReplaceAllString(strings.Join(cells[1:], "; "), "$1")
+// wordHelp maps each word of the language to its help text. If a word is both a synonym and a keyword, the keyword's
+// text wins.
+var wordHelp = sync.OnceValue(func() map[string]string {
+	help := map[string]string{}
+	for _, synonym := range syntax.Synonyms {
+		word, _, _ := strings.Cut(synonym.Typed, " ")
+		if help[word] == "" && synonym.Read != "" {
+			help[word] = synonymCode(synonym.Typed) + ": Another way to write " + synonymCode(synonym.Read) + "."
 		}
 	}
-	return rows
+	for _, family := range dist.Families {
+		help[family.Name] = "`" + family.Usage() + "`: " + family.About
+	}
+	for line := range strings.Lines(keywordTables) {
+		if !strings.HasPrefix(line, "| `") {
+			continue
+		}
+		cells := strings.Split(strings.TrimPrefix(line, "| "), " | ")
+		for word := range strings.SplitSeq(cells[0], ", ") {
+			help[strings.Trim(word, "`")] = cells[0] + ": " + cells[1]
+		}
+	}
+	return help
 })
 
-// About tells what a word of the language means, in Markdown, "" for another word.
-func About(word string) string { return wordRows()[word] }
+// synonymCode formats one side of a synonym as Markdown code, with "..." for each placeholder.
+func synonymCode(pattern string) string {
+	tidy := strings.NewReplacer("_ / _", ".../...", "_", "...", " ( ", "(", " )", ")", " , ", ", ")
+	return "`" + tidy.Replace(pattern) + "`"
+}
+
+// About returns the help text for a word of the language, in Markdown. It returns "" for any other word.
+func About(word string) string { return wordHelp()[word] }

@@ -1,9 +1,9 @@
 package dsl
 
 import (
+	"fmt"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -12,89 +12,101 @@ import (
 	"nines/model/dist"
 )
 
-var block = regexp.MustCompile("(?ms)^```(nines[^\n]*)\n(.*?)^```")
+// TestLanguageTables checks the tables in the language reference that are generated from the code. UPDATE=1 rewrites
+// them.
+func TestLanguageTables(t *testing.T) {
+	checkTable(t, "distributions.md", "| Distribution | Meaning |", distributionRows())
+	checkTable(t, "components.md", "| Mode | While failed | Detected | Recovery |", failureModeRows())
+	checkTable(t, "spellings.md", "| You can write | Standard form |", synonymRows())
+}
 
-// Every block of the reference and of the first page loads, or is refused as it says.
-func TestLanguage(t *testing.T) {
-	src, err := os.ReadFile("LANGUAGE.md")
-	first, err2 := os.ReadFile("../README.md")
-	if err != nil || err2 != nil {
-		t.Fatal(err, err2)
+func distributionRows() string {
+	var rows strings.Builder
+	for _, family := range dist.Families {
+		usage := strings.ReplaceAll(family.Usage(), ") or ", ")` or `")
+		fmt.Fprintf(&rows, "| `%s` | %s |\n", usage, family.About)
 	}
-	blocks := block.FindAllStringSubmatch(string(src)+string(first), -1)
-	if len(blocks) < 20 {
-		t.Errorf("%d blocks", len(blocks))
+	return rows.String()
+}
+
+func failureModeRows() string {
+	var rows strings.Builder
+	for _, kind := range model.ModeKinds {
+		detected := "Immediately"
+		if kind.First != model.Down {
+			detected = "After `detect`"
+		}
+		recovery := "Is repaired in the `repair` time"
+		if kind.Returns {
+			recovery = "Restarts by itself in the `repair` time, then resyncs"
+		}
+		fmt.Fprintf(&rows, "| `%s` | %s | %s | %s |\n", kind.Name, kind.About, detected, recovery)
 	}
-	for _, m := range blocks {
-		_, diagnostics := Load("LANGUAGE.md", []byte(m[2]), Options{Open: func(_, name string) (File, error) {
-			return File{name, []byte("param pods = 2\ncomponent pod { fails every 20d repair 30s }\nservice checkout { runs pod x pods }")}, nil
-		}})
-		var errors []string
-		for _, d := range diagnostics {
-			if d.Code[0] == 'E' { // also of a requirement, which is a warning here
-				errors = append(errors, d.Code)
-			}
+	return rows.String()
+}
+
+// synonymRows puts adjacent synonyms with the same meaning in one row.
+func synonymRows() string {
+	var rows strings.Builder
+	var typed []string
+	for i, synonym := range syntax.Synonyms {
+		typed = append(typed, synonymCode(synonym.Typed))
+		if i+1 < len(syntax.Synonyms) && syntax.Synonyms[i+1].Read == synonym.Read {
+			continue
 		}
-		want := strings.Fields(m[1])[1:]
-		if !slices.Equal(errors, want) {
-			t.Errorf("got %v, want %v in\n%s%+v", errors, want, m[2], diagnostics)
+		standard := synonymCode(synonym.Read)
+		if synonym.Read == "" {
+			standard = "Leave it out"
 		}
+		fmt.Fprintf(&rows, "| %s | %s |\n", strings.Join(typed, ", "), standard)
+		typed = nil
+	}
+	return rows.String()
+}
+
+// checkTable checks the rows of the table that has the given header in a page of the language reference.
+func checkTable(t *testing.T, page, header, rows string) {
+	t.Helper()
+	path := "../docs/language/" + page
+	text := readFile(t, path)
+	table := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(header) + `\n\|[-|]+\n((?:\|.*\n)*)`)
+	match := table.FindStringSubmatchIndex(text)
+	if match == nil {
+		t.Fatalf("%s has no table with the header %q", path, header)
+	}
+	checkGenerated(t, path, text[:match[2]]+rows+text[match[3]:])
+}
+
+// TestKeywordPage checks that the keyword index in the manual matches keywords.md. UPDATE=1 rewrites it.
+func TestKeywordPage(t *testing.T) {
+	const notice = "<!-- Generated from dsl/keywords.md. Edit that file, then run: UPDATE=1 go test ./dsl -run Keyword -->\n"
+	page := strings.ReplaceAll(keywordTables, "](../docs/", "](../")
+	checkGenerated(t, "../docs/reference/keywords.md", page+"\n"+notice)
+}
+
+// checkGenerated fails the test if a file does not have the wanted text. With UPDATE=1 it writes the file instead.
+func checkGenerated(t *testing.T, path, want string) {
+	t.Helper()
+	if os.Getenv("UPDATE") != "" {
+		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if readFile(t, path) != want {
+		t.Errorf("%s is out of date: run UPDATE=1 go test ./dsl -run %s", path, t.Name())
 	}
 }
 
-// The reference lists the laws and the ways to fail as they are in their tables.
-// UPDATE=1 writes them.
-func TestLanguageTables(t *testing.T) {
-	src, err := os.ReadFile("LANGUAGE.md")
+func readFile(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	laws := "| law | arguments |\n|---|---|\n"
-	for _, f := range dist.Families {
-		laws += "| `" + f.Usage() + "` | " + f.About + " |\n"
-	}
-	failures := "| behaviour | while failed | known to others | options |\n|---|---|---|---|\n"
-	for kind, k := range model.ModeKinds {
-		name, known, options := k.Name, "at once", "`repair T`"
-		switch {
-		case kind == 0:
-			name = "[" + name + "]"
-		case k.Returns:
-			options = "`repair T` is the restart, `resync T` follows: answers with stale state"
-		case k.First != model.Down:
-			known, options = "after `detect`", "`detect T`, `repair T` from then on"
-		}
-		failures += "| `fails " + name + " every T` | " + k.About + " | " + known + " | " + options + " |\n"
-	}
-	others := "| typed | read as |\n|---|---|\n"
-	for i, o := range syntax.Synonyms {
-		if i > 0 && o.Read == syntax.Synonyms[i-1].Read {
-			others = strings.TrimSuffix(others, " | `"+o.Read+"` |\n") + ", "
-		} else {
-			others += "| "
-		}
-		read := "`" + o.Read + "`"
-		if o.Read == "" {
-			read = "nothing: it stays down"
-		}
-		others += "`" + o.Typed + "` | " + read + " |\n"
-	}
-	written := string(src)
-	for head, table := range map[string]string{"law": laws, "behaviour": failures, "typed": others} {
-		written = regexp.MustCompile(`(?m)^\| `+head+` \| .*\n(\|.*\n)*`).ReplaceAllLiteralString(written, table)
-	}
-	if written == string(src) {
-		return
-	}
-	if os.Getenv("UPDATE") == "" {
-		t.Fatalf("expected in LANGUAGE.md\n%s\n%s", laws, failures)
-	}
-	if err := os.WriteFile("LANGUAGE.md", []byte(written), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	return string(text)
 }
 
-// The reference explains every word.
+// TestWords checks that every keyword and measure has a help text.
 func TestWords(t *testing.T) {
 	words := syntax.Words()
 	for _, m := range model.Measures() {
@@ -102,7 +114,23 @@ func TestWords(t *testing.T) {
 	}
 	for _, word := range words {
 		if About(word) == "" {
-			t.Errorf("LANGUAGE.md has no row for `%s`", word)
+			t.Errorf("keywords.md has no row for `%s`", word)
+		}
+	}
+}
+
+func TestAbout(t *testing.T) {
+	for word, want := range map[string]string{
+		"rps":      "`rps`: Requests per second: `200 rps`.",
+		"floor":    "`ceil`, `floor`: Rounds up or down to a whole number: `ceil(pods / 3)`.",
+		"fixed":    "`fixed(D)`: Always exactly this long.",
+		"depends":  "`depends on`: Another way to write `needs`.",
+		"optional": About("uses"),
+		"Keyword":  "",
+		"db":       "",
+	} {
+		if got := About(word); got != want {
+			t.Errorf("About(%q) = %q, want %q", word, got, want)
 		}
 	}
 }

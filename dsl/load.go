@@ -3,7 +3,7 @@
 // Package dsl/write goes the other way. What is loaded is for analytic.Evaluate,
 // which calculates, and for montecarlo.Simulate, which simulates.
 //
-// LANGUAGE.md beside this file is the reference of the language. The grammar
+// The language reference is in docs/language. The grammar
 // is in dsl/syntax; this package gives it meaning. Nothing stops at the first
 // mistake: each statement is checked by itself, a name whose declaration
 // failed still counts as known, and all diagnostics come back in one list.

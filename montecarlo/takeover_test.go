@@ -44,8 +44,8 @@ func (chain byHand) share(t *testing.T, of func(state string) bool) float64 {
 	return share
 }
 
-// TestTakeoversByHand holds both engines against chains that are written out, on what LANGUAGE.md says of
-// takeovers where it is not obvious. A state in which the standby answers ends with "ok".
+// TestTakeoversByHand holds both engines against chains that are written out, for the less obvious
+// failover rules in docs/language/standbys.md. A state in which the standby answers ends with "ok".
 func TestTakeoversByHand(t *testing.T) {
 	const fails, repaired, switched, noticed = 1 / 20.0, 1 / 6.0, 1 / 2.0, 1 / 3.0
 

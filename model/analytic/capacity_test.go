@@ -13,7 +13,7 @@ import (
 )
 
 // A callGraph is a random model of services with demands and capacities. Its loads are worked out here from what
-// dsl/LANGUAGE.md says: the interpreter cannot judge them, since it gets them ready-made in a model.System.
+// docs/language/capacity.md says: the interpreter cannot judge them, since it gets them ready-made in a model.System.
 type callGraph struct {
 	*rand.Rand
 	servers      []*server

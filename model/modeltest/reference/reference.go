@@ -2,7 +2,7 @@
 //
 // It lists every state that a system with exponential laws can get into, without lumping and without decision diagrams,
 // and solves the Markov chain by textbook methods. What a target answers in one state is left to model.Evaluation. How
-// the state changes is written down here a second time, after dsl/LANGUAGE.md: nothing of model.Coupled,
+// the state changes is written down here a second time, following docs/language: nothing of model.Coupled,
 // model.Automaton, model/markov or model/analytic is used.
 package reference
 
