@@ -15,6 +15,8 @@ import (
 	"nines/cmd/internal/live"
 	"nines/cmd/internal/watch"
 	"nines/dsl"
+	"nines/dsl/draft"
+	"nines/model"
 	"nines/model/encoding/textfile"
 )
 
@@ -47,9 +49,9 @@ only, until you press Ctrl-C.`,
 		if f := cmp.Or(p.looksLike(file), p.formatOf(file)); f != native {
 			return usageError(f.importHint(file), "%s is not a nines model, so it cannot be watched.", file)
 		}
-		model := &watchedModel{file: file, used: map[string]bool{}}
+		watched := &watchedModel{file: file, used: map[string]bool{}}
 		if terminal {
-			watch.Follow(p.ctx, model.read, func([]byte) {
+			watch.Follow(p.ctx, watched.read, func([]byte) {
 				const clear = "\x1b[H\x1b[2J\x1b[3J"
 				fmt.Fprint(p.stdout, clear)
 				evaluation := newProgram(nil, p.stdout, p.stderr)
@@ -60,15 +62,15 @@ only, until you press Ctrl-C.`,
 				if err := c.Execute(); err != nil {
 					p.printError(err)
 				}
-				model.noteUsedFiles(evaluation)
+				watched.noteUsedFiles(evaluation)
 			})
 			return nil
 		}
 		server := &watch.Server{
 			File:    file,
-			Read:    model.read,
-			Write:   model.write,
-			Request: model.request,
+			Read:    watched.read,
+			Write:   watched.write,
+			Request: watched.request,
 		}
 		return server.Serve(p.ctx, func(address string) {
 			fmt.Fprintf(p.stdout, "%s\nWatching %s. Press Ctrl-C to stop.\n", address, strings.TrimSpace(file))
@@ -133,5 +135,8 @@ func (f *watchedModel) request(text []byte) live.Request {
 		defer f.noteUsedFiles(fresh)
 		return fresh.openBeside(from, name)
 	}
-	return live.Request{File: f.file, Text: text, Open: open, MoreNotes: independenceNote}
+	moreNotes := func(sys *model.System, results []model.Result) []model.Diagnostic {
+		return append(draft.Unknown(f.file, text), independenceNote(sys, results)...)
+	}
+	return live.Request{File: f.file, Text: text, Open: open, MoreNotes: moreNotes}
 }

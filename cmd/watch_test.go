@@ -4,6 +4,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"nines/cmd/internal/live"
 )
 
 // The page sees the same text whichever line endings the file has, and saving keeps them.
@@ -29,5 +31,36 @@ func TestFollowed(t *testing.T) {
 	}
 	if text, _, err := f.read(); len(text) == 0 || err != nil { // the page shows what is wrong
 		t.Errorf("read %q, %v", text, err)
+	}
+}
+
+// The page warns about results that may be optimistic, as eval does.
+func TestWatchCaveats(t *testing.T) {
+	for name, want := range map[string]string{"imported/shop": "N232", "erasure-coding": "N217"} {
+		f := &watchedModel{file: "../examples/" + name + ".nines", used: map[string]bool{}}
+		text, _, err := f.read()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if s := live.Of(t.Context(), f.request(text)).Summary; s.Caveat != "May be optimistic: see "+want+"." {
+			t.Errorf("%s: %+v", name, s)
+		}
+	}
+}
+
+// A change to a file that the model uses counts as a change to the model.
+func TestWatchUsedFiles(t *testing.T) {
+	dir := t.TempDir()
+	const used = "service pay { fails every 1y repair 1h }\n"
+	for name, text := range map[string]string{"pay.nines": used, "shop.nines": `use "pay.nines" as p`} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	f := &watchedModel{file: filepath.Join(dir, "shop.nines"), used: map[string]bool{}}
+	text, _, _ := f.read()
+	live.Of(t.Context(), f.request(text))
+	if _, others, err := f.read(); string(others) != used+"\x00" || err != nil {
+		t.Errorf("read %q, %v", others, err)
 	}
 }

@@ -96,7 +96,7 @@ func (t *trial) watch(nines string) error {
 		func() error { return t.expectDowntime("shop", "1 m 35 s") },
 		func() error { return t.run(`document.getElementById("save").click()`, nil) },
 		func() error {
-			return wait("the file", "component db", func() (string, error) {
+			return wait("the file", "require shop.availability", func() (string, error) {
 				saved, err := os.ReadFile(file)
 				return string(saved), err
 			})
@@ -295,7 +295,7 @@ func (t *trial) expectDowntime(service, downtime string) error {
 func (t *trial) expect(id, want string) error {
 	return wait(id, want, func() (text string, err error) {
 		err = t.run("return document.getElementById(arguments[0]).innerText", &text, id)
-		return text, err
+		return strings.ReplaceAll(text, "\u00a0", " "), err
 	})
 }
 

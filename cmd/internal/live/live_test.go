@@ -33,11 +33,13 @@ func example(t testing.TB, name string) string {
 func lineOf(s *Summary, label string) string {
 	for _, line := range s.Lines {
 		if line.Label == label {
-			return line.Text
+			return strings.Join(line.Text, " ")
 		}
 	}
 	return ""
 }
+
+func headline(s *Summary) string { return s.Subject + ": " + s.Answer }
 
 func hasNote(s *Summary, code string) bool {
 	return slices.ContainsFunc(s.Notes, func(d Diagnostic) bool { return d.Code == code })
@@ -57,7 +59,7 @@ require shop.downtime <= 10m/w
 	}
 	s := a.Summary
 	for _, test := range []struct{ got, want string }{
-		{s.Headline, "shop: 99.9853 % available, 3.83 nines"},
+		{headline(s), "shop: 99.9853 % available, 3.83 nines"},
 		{lineOf(s, "Time to failure"), "118 d 16 h on average (MTTF)"},
 		{lineOf(s, "Downtime"), "1 h 17 m per year"},
 		{s.Legend, "Exact for these inputs."},
@@ -189,7 +191,8 @@ require s.availability >= 99.98%
 	}
 	changed := string(dsl.Apply([]byte(text), edits))
 	a := answerTo(changed)
-	if !strings.Contains(p.Outcome, "falls to "+lineOf(a.Summary, "Downtime")) || a.Requirements[0].Status != model.Pass {
+	outcome := strings.ReplaceAll(p.Outcome, "\u00a0", " ")
+	if !strings.Contains(outcome, "falls to "+lineOf(a.Summary, "Downtime")) || a.Requirements[0].Status != model.Pass {
 		t.Errorf("%s\n%+v", p.Outcome, a.Summary)
 	}
 	if p := planFor(changed); p.Title != "Plan to reach 99.99 %" {
@@ -237,7 +240,7 @@ func TestBounds(t *testing.T) {
 		r := model.Result{Target: sys.Targets[0], Values: []model.Value{up, v, quantity.InNines(up)}}
 		r.Conclude()
 		s := (&evaluation{sys: sys, shown: &r}).summarize(false)
-		if !strings.HasSuffix(s.Headline, test.headline) || lineOf(s, "Downtime") != test.downtime || !strings.HasSuffix(s.Legend, test.legend) {
+		if !strings.HasSuffix(headline(s), test.headline) || lineOf(s, "Downtime") != test.downtime || !strings.HasSuffix(s.Legend, test.legend) {
 			t.Errorf("%+v", s)
 		}
 	}
@@ -307,7 +310,7 @@ standby sessions { pg x 2 in zone detect 10s switch 5s }
 quorum log { broker x 3 in zone elect 5s }
 maintenance power { takes zone every 1w for 8m }
 system orders = series(db, log, sessions)`)
-	if s := Of(t.Context(), r).Summary; !strings.Contains(s.Headline, "±") || !hasNote(s, summary.SimulatedCode) {
+	if s := Of(t.Context(), r).Summary; !strings.Contains(headline(s), "±") || !hasNote(s, summary.SimulatedCode) {
 		t.Fatalf("%+v", s)
 	}
 	e := &evaluation{Request: r}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/improve"
 	"nines/cmd/internal/quantity"
@@ -83,7 +84,7 @@ func planOutcome(p *model.Plan) string {
 	}
 	year := p.Target.Year()
 	text := fmt.Sprintf("With %s, downtime falls to %s per year. The error budget is %s.",
-		changes, derivedTime(p.After.Value*year, p.After), quantity.ProseDuration(p.Allowed*year))
+		changes, unbroken(derivedTime(p.After.Value*year, p.After)), unbroken(quantity.ProseDuration(p.Allowed*year)))
 	if p.Priced && p.Cost != 0 {
 		text += " The system then costs " + monthly(p, p.Cost) + " to run."
 	}
@@ -95,6 +96,9 @@ func planOutcome(p *model.Plan) string {
 	}
 	return text
 }
+
+// unbroken keeps a value such as "45 m 21 s" on one line.
+func unbroken(value string) string { return strings.ReplaceAll(value, " ", "\u00a0") }
 
 // monthly writes a change in cost, as in "420 EUR more per month".
 func monthly(p *model.Plan, cost float64) string {

@@ -12,20 +12,21 @@ import (
 
 // A Summary has the results for one service, in the words of `nines eval`.
 type Summary struct {
-	Service  string       `json:"service"`
-	Headline string       `json:"headline"` // "shop: 99.9437 % available, 3.25 nines"
-	Caveat   string       `json:"caveat"`   // "May be optimistic: see N217."
-	Lines    []Line       `json:"lines"`
-	Legend   string       `json:"legend"` // says how exact the values are, and what their marks mean
-	Causes   []Cause      `json:"causes"`
-	Notes    []Diagnostic `json:"notes"`   // the most important first
-	Pending  bool         `json:"pending"` // Complete may have more to say
+	Service string       `json:"service"`
+	Subject string       `json:"subject"` // "shop (Browse and buy)"
+	Answer  string       `json:"answer"`  // "99.9470 % available, 3.28 nines"
+	Caveat  string       `json:"caveat"`  // "May be optimistic: see N217."
+	Lines   []Line       `json:"lines"`
+	Legend  string       `json:"legend"` // says how exact the values are, and what their marks mean
+	Causes  []Cause      `json:"causes"`
+	Notes   []Diagnostic `json:"notes"`   // the most important first
+	Pending bool         `json:"pending"` // Complete may have more to say
 }
 
 // A Line is one fact below the headline.
 type Line struct {
 	Label       string   `json:"label"` // "Time to failure"
-	Text        string   `json:"text"`
+	Text        []string `json:"text"`  // phrases; a line should break only between them
 	Definitions []string `json:"definitions,omitempty"`
 	Pending     bool     `json:"pending,omitempty"` // Text is a placeholder
 }
@@ -43,16 +44,23 @@ type Cause struct {
 func (e *evaluation) summarize(pending bool) *Summary {
 	service := summary.Describe(e.sys, *e.shown)
 	text := summary.Of([]summary.Service{service}, summary.Options{Timed: e.hasMission()})
-	s := &Summary{Service: service.Target.Name, Headline: text.Headline(), Causes: []Cause{}, Notes: []Diagnostic{}, Pending: pending}
+	s := &Summary{
+		Service: service.Target.Name,
+		Subject: text.Subject,
+		Answer:  text.Answer,
+		Causes:  []Cause{},
+		Notes:   []Diagnostic{},
+		Pending: pending,
+	}
 	for _, line := range text.Lines {
-		s.Lines = append(s.Lines, Line{Label: line.Label, Text: strings.Join(line.Text, " "), Definitions: line.Definitions})
+		s.Lines = append(s.Lines, Line{Label: line.Label, Text: line.Text, Definitions: line.Definitions})
 	}
 
 	missing := []model.Measure{model.CausesOfDowntime}
 	for _, v := range text.Missing {
 		if a := e.shown.AbsenceOf(v.Measure); pending && v.Measure == model.MTTF && (a == nil || a.Open) {
 			line := &s.Lines[timeToFailureLine(text)]
-			line.Text = "calculating…"
+			line.Text = []string{"calculating…"}
 			line.Pending = true
 			continue
 		}

@@ -15,6 +15,9 @@ function make(tag, properties, ...children) {
 // withCode returns the nodes for a message, with the parts between backticks set as code.
 const withCode = message => message.split("`").map((part, i) => (i % 2 ? make("code", {}, part) : part))
 
+// phrases returns the nodes for a text that should wrap between its parts rather than inside them.
+const phrases = (parts, separator = " ") => parts.flatMap(part => [separator, make("span", { className: "phrase" }, part)]).slice(1)
+
 let answer = null // the latest answer
 let good = null // the latest answer for a model without errors
 let goodText = "" // the model that `good` is for
@@ -79,7 +82,7 @@ const completeLater = whenIdle("complete", found => {
     showRequirements(found)
     return
   }
-  const lines = good.summary.lines.map(line => (line.pending ? { ...line, text: "not calculated (run nines eval)" } : line))
+  const lines = good.summary.lines.map(line => (line.pending ? { ...line, text: ["not calculated", "(run nines eval)"] } : line))
   showSummary({ ...good.summary, lines })
 })
 
@@ -172,13 +175,13 @@ function showRequirements({ verdicts, requirements }) {
 const maxNotes = 3 // the others are collapsed
 
 function showSummary(summary) {
-  document.title = summary.headline
-  $("headline").textContent = summary.headline
+  document.title = `${summary.subject}: ${summary.answer}`
+  $("headline").replaceChildren(...phrases([summary.subject + ":", summary.answer]))
   $("caveat").textContent = summary.caveat
   $("legend").textContent = summary.legend
   $("lines").replaceChildren(...summary.lines.flatMap(line => {
     const definitions = (line.definitions ?? []).map(definition => make("small", {}, definition))
-    return [make("dt", {}, line.label), make("dd", {}, line.text, ...definitions)]
+    return [make("dt", {}, line.label), make("dd", {}, ...phrases(line.text), ...definitions)]
   }))
 
   const largest = Math.max(...summary.causes.map(c => c.share))
@@ -203,7 +206,7 @@ function collapsed(items, limit, noun) {
 // offer returns the list item for a fix or a step of the plan, with a button that applies it to the model `source`.
 function offer(fix, source) {
   const facts = [`saves ${fix.saves} per year`, fix.assumes && "assumes " + fix.assumes, fix.price]
-  const item = make("li", {}, make("span", {}, (fix.required ? "* " : "") + fix.text, make("small", {}, facts.filter(Boolean).join(" · "))))
+  const item = make("li", {}, make("span", {}, (fix.required ? "* " : "") + fix.text, make("small", {}, ...phrases(facts.filter(Boolean), " · "))))
   if (fix.edits.length) item.append(make("button", { type: "button", ariaLabel: "Apply: " + fix.text, onclick: () => apply(fix.edits, source) }, "Apply"))
   return item
 }
@@ -264,6 +267,8 @@ function showGraph(graph) {
   if (first) $("graph").scrollLeft = ($("graph").scrollWidth - $("graph").clientWidth) / 2
   $("heat").textContent = `The more orange a box, the more downtime it causes for ${graph.of}.`
   if (graph.nodes.some(n => n.single)) $("heat").append(" A red border marks a single point of failure.")
+  if (graph.edges?.some(e => e.relation === "uses")) $("heat").append(" Dotted lines are soft dependencies.")
+  if (graph.edges?.some(e => e.relation === "fallback")) $("heat").append(" Dashed lines are fallbacks.")
 }
 
 // ---- The editor
@@ -475,6 +480,7 @@ function addSLO(service) {
 // ---- The watched file, or the link of the standalone page
 
 let fileName = ""
+let saving = null // the text of a save that the server has not confirmed yet
 let remembering = 0
 
 // remember updates the Save button or, on the standalone page, stores the model in the address.
@@ -490,6 +496,7 @@ function remember() {
 
 async function save() {
   const saved = text.value
+  saving = saved
   try {
     await engine.save(saved, onDisk)
     onDisk = saved
@@ -498,12 +505,13 @@ async function save() {
   } catch (error) {
     $("file").textContent = "Not saved: " + error.message
   }
+  saving = null
 }
 
 // follow shows the new content of the file. If the user has unsaved edits, it asks which version to keep.
 function follow(file) {
   const untouched = onDisk === null || text.value === onDisk || text.value === file.text
-  if (!untouched && file.text === onDisk) return // this is the page's own save
+  if (!untouched && (file.text === onDisk || file.text === saving)) return // this is the page's own save
   onDisk = file.text
   fileName = file.name
   $("file").textContent = fileName
