@@ -87,7 +87,7 @@ func TestServer(t *testing.T) {
 		{"POST", address + "answer", shop, "Origin", "null", 403, ""},
 		{"POST", address + "answer", shop, "Origin", "http://" + strings.TrimSuffix(host, "/"), 200, "1 h 16 m per year"},
 		{"POST", address + "answer?service=db-only", shop + "service db-only { needs db }", "", "", 200, `"service":"db-only"`},
-		{"POST", address + "complete", shop, "", "", 200, "120 d on average (MTTF)"},
+		{"POST", address + "complete", shop, "", "", 200, `"120 d","on average (MTTF)"`},
 		{"POST", address + "plan?service=shop", shop, "", "", 200, "Plan to reach 99.99 %"},
 		{"POST", address + "answer", strings.Repeat(" ", maxText+1), "", "", 413, ""},
 		{"POST", address + "save", `{"text": "new", "before": "else"}`, "", "", 409, "has changed"},
