@@ -8,9 +8,8 @@ import (
 	"testing"
 )
 
-// services returns a model of n services in six layers: each runs three pods in as
-// many zones that can hang unnoticed, is deployed, and needs up to three of the
-// layer below. Each has a requirement.
+// services returns a model of n services in six layers. Each service runs three pods in three zones, has bad deploys and
+// a requirement, and depends on up to three services of the layer below. The pods can fail silently.
 func services(n int) string {
 	const layers = 6
 	var b strings.Builder

@@ -178,10 +178,8 @@ func (p *program) evaluateVersion(ctx context.Context, file string, f *diffFlags
 	s.SetResults(found.Results)
 	if !s.FaultTree {
 		s.SetHeadline(f.systems)
-		simulated, err := answer.TimeToFailure(ctx, sys, found.Results, summary.Choose(sys, f.systems), f.seed)
-		if err != nil {
-			return nil, err
-		}
+		// An error only leaves the time to failure out. It must not change the exit code of the comparison.
+		simulated, _ := answer.TimeToFailure(ctx, sys, found.Results, summary.Choose(sys, f.systems), f.seed)
 		s.SetSimulatedMTTF(simulated, f.seed)
 	}
 	opts.Targets, opts.LongRun, opts.Work = f.targets(sys), true, answer.Work(sys)

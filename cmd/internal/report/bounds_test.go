@@ -28,8 +28,8 @@ func bounded(low, high float64) model.Result {
 	return r
 }
 
-// TestSameDigitsEverywhere shows targets with random bounds in every format for people: each has the digits
-// that package quantity gives them, and no figure that pretends more.
+// TestSameDigitsEverywhere checks that every text format writes a value with random bounds with the digits that
+// package quantity gives it, and never rounds it to 100 % or 0.
 func TestSameDigitsEverywhere(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	spaces := regexp.MustCompile(`[\s\x{a0}]+`)
@@ -62,10 +62,10 @@ func TestSameDigitsEverywhere(t *testing.T) {
 		for format, text := range texts {
 			text = spaces.ReplaceAllString(text, " ")
 			if want := quantity.Of(&r, model.Availability); !strings.Contains(text, want) {
-				t.Errorf("%s: an availability of %s is not told:\n%s", format, want, text)
+				t.Errorf("%s: an availability of %s is not shown:\n%s", format, want, text)
 			}
 			if strings.Contains(text, " 100 %") || strings.Contains(text, "≈ 0 ") {
-				t.Errorf("%s: %g to %g are told as nothing:\n%s", format, r.Values[1].Low, r.Values[1].High, text)
+				t.Errorf("%s: %g to %g is shown as zero:\n%s", format, r.Values[1].Low, r.Values[1].High, text)
 			}
 		}
 	}

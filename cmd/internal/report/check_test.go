@@ -13,8 +13,7 @@ import (
 	"nines/model"
 )
 
-// judged has a requirement of every kind, and names from a file that are not
-// to be trusted.
+// judged returns checks with every kind of verdict, and with names that need escaping in every format.
 func judged(strict bool, changes ...func([]model.Verdict) []model.Verdict) []Check {
 	evil := "a\x1b[31m<b>|`x`\n::error::]]>,%"
 	sys := &model.System{
@@ -76,11 +75,11 @@ func TestCheckGolden(t *testing.T) {
 		})
 	}
 	if c := NewChecks(judged(false), nil); !c.Wrong() || !c.Unmet() || !c.Undecided() || c.Partial() {
-		t.Error("not all that is wrong is seen")
+		t.Error("the errors, the missed requirements or the undecided ones are not reported")
 	}
 }
 
-// TestJUnit reads what was written as a viewer would.
+// TestJUnit parses the output and checks its counts.
 func TestJUnit(t *testing.T) {
 	for _, strict := range []bool{false, true} {
 		var b bytes.Buffer
@@ -117,9 +116,7 @@ func TestJUnit(t *testing.T) {
 	}
 }
 
-// junitKeeps holds XML against what the schema of the xUnit plugin of Jenkins,
-// version 10, has: elements, what may stand in them, and their attributes, those
-// that must be there first.
+// junitKeeps checks the elements and attributes of text against version 10 of the schema of the Jenkins xUnit plugin.
 func junitKeeps(t *testing.T, text []byte) {
 	t.Helper()
 	type element struct{ inside, must, may string }
@@ -167,7 +164,7 @@ func junitKeeps(t *testing.T, text []byte) {
 	}
 }
 
-// TestGitHub lets no text start a command or a property of its own.
+// TestGitHub checks that text from a model cannot start a workflow command.
 func TestGitHub(t *testing.T) {
 	var b strings.Builder
 	if err := Write(&b, NewChecks(judged(false), nil), "github", Style{}); err != nil {
@@ -180,7 +177,7 @@ func TestGitHub(t *testing.T) {
 	}
 }
 
-// compared has two versions that differ in everything that can differ.
+// compared returns a diff with every kind of change.
 func compared() *Diff {
 	before := &Side{Check: judged(false, func(v []model.Verdict) []model.Verdict { v[2].Status = model.Pass; return v[1:] })[0]}
 	after := &Side{Check: judged(false, func(v []model.Verdict) []model.Verdict { v[1].Status = model.Fail; return v[:5] })[0]}
