@@ -36,12 +36,12 @@ func TestReleased(t *testing.T) {
 			}
 			for _, test := range []struct{ command, says string }{
 				{"eval shop.nines", "shop       99.99605 %   4.40  20 m 47 s"},
-				{"check shop.nines --strict", "requirements hold"},
+				{"check shop.nines --strict", "requirements met"},
 				{"render eval.json", "shop       99.99605 %   4.40  20 m 47 s"},
 				{"render eval.json --format json", `"value": 0.9999604667397`},
-				{"render check.json", "requirements hold"},
+				{"render check.json", "requirements met"},
 				{"render check.json --format json", `"status": "pass"`},
-				{"render diff.json", "shop: 4 m 30 s more downtime a year (99.99605 % → 99.99519 %)"},
+				{"render diff.json", "shop: 4 m 30 s more downtime per year (99.99605 % → 99.99519 %)"},
 				{"render diff.json --format json", `"change": "changed"`},
 				{"render sweep.json", " undo "},
 				{"render sweep.json --format json", `"undo"`},
