@@ -19,7 +19,14 @@ import (
 
 // raisedTwice lists the codes that two packages may raise with the same meaning.
 var raisedTwice = []string{
+	"N224", // ranges are not sampled by a command, and by the watch page
 	"N312", // `served` in a model, and in a flag
+}
+
+// recognizedOnly lists, by package, the codes that it names in a constant only to rank or filter the notes of others.
+var recognizedOnly = map[string][]string{
+	"cmd/internal/report":  {"N211"},
+	"cmd/internal/summary": {"N232"},
 }
 
 // TestCodes checks that every code in the source is explained, and that every explained code is raised. Only one
@@ -35,8 +42,7 @@ func TestCodes(t *testing.T) {
 			}
 		}
 		for _, code := range raised {
-			// Package summary has a constant for this code in order to rank the note.
-			if pkg == "cmd/internal/summary" && code == "N232" {
+			if slices.Contains(recognizedOnly[pkg], code) {
 				continue
 			}
 			if !slices.Contains(raisers[code], pkg) {
