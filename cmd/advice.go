@@ -13,7 +13,7 @@ import (
 	"nines/model/analytic"
 )
 
-// editableText returns the model as a text that advice can edit, nil if it is in another format.
+// editableText returns the model as a source that fixes can edit, or nil if it is in another format.
 func (p *program) editableText(files []string, f *modelFlags) *edit.Text {
 	if p.formatOf(files[0]) != native {
 		return nil
@@ -30,12 +30,12 @@ func engineText(text *edit.Text) analytic.Text {
 }
 
 const (
-	maxAdvised   = 20 // requirements for which a remedy is looked for
+	maxAdvised   = 20 // requirements for which a fix is looked for
 	maxPlanned   = 2  // requirements for which a plan of several changes is looked for
 	maxPlanSteps = 3  // changes in such a plan
 )
 
-// addRemedies looks for the most helpful change for each of the first failing requirements, within --time.
+// addRemedies looks for the most helpful change for each of the first missed requirements, within --time.
 func (d *decision) addRemedies(ctx context.Context) {
 	var failed []*model.Verdict
 	for i := range d.verdicts {
@@ -56,7 +56,7 @@ func (d *decision) addRemedies(ctx context.Context) {
 		analytic.Advise(ctx, d.sys, failed, opts)
 		return
 	}
-	// Even a short takeover is an outage, so a requirement on their number needs active-active redundancy.
+	// Even a short failover is an outage, so a limit on the number of outages needs active-active redundancy.
 	counts := func(v *model.Verdict) bool { return model.CountsOutages(v.Requirement.Measure) }
 	d.text.Takeover = ""
 	analytic.Advise(ctx, d.sys, lists.Filter(failed, counts), opts)

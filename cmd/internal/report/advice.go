@@ -71,7 +71,11 @@ func (v targetView) noFixes() string {
 	case v.Untried >= minUntried:
 		return "Fixes were not calculated for all causes, because the model is large."
 	}
-	return "No fix was found. nines tries more replicas, fallbacks, retries, and faster detection and repair."
+	text := "No fix was found. nines tries more replicas, fallbacks, retries, and faster detection and repair."
+	if slices.ContainsFunc(v.Losses, func(l model.Loss) bool { return !l.Up }) {
+		text += " It does not try moving components to other failure domains."
+	}
+	return text
 }
 
 // harm returns a clause that says how much worse a change makes the service.

@@ -324,7 +324,9 @@ func (v targetView) total() model.Value {
 func (v targetView) isRough() bool { return quantity.FormOf(v.total()) != quantity.Plain }
 
 // hasDerivedValues reports whether the explanation has amounts that carry the mark of the total.
-func (v targetView) hasDerivedValues() bool { return v.Spread == nil || v.Budget != nil }
+func (v targetView) hasDerivedValues() bool {
+	return !math.IsNaN(v.Down) && v.Spread == nil || v.Budget != nil
+}
 
 // marked adds the mark of an approximation to a derived value, if the total is approximate.
 func (v targetView) marked(text string) string {

@@ -9,64 +9,63 @@ import (
 	"nines/model"
 )
 
-// The JSON of explain: a report, and after its members what explain adds. Name
-// is that of the result. What is unknown or infinite is absent.
+// The JSON of explain has the fields of a report, followed by the lists below. Unknown and infinite values are absent.
 type (
 	jsonExplanation struct {
 		Report
-		SinglePoints []singlePoint    `json:"single_points"`       // what takes a result down by itself, the likeliest first
+		SinglePoints []singlePoint    `json:"single_points"`       // single points of failure, the likeliest first
 		Cuts         []cut            `json:"cuts"`                // minimal cut sets, the likeliest first
 		Paths        []path           `json:"paths,omitempty"`     // minimal path sets, the likeliest first
-		Importance   []jsonImportance `json:"importance"`          // the most critical part first
-		Domains      []domain         `json:"domains"`             // each domain down in turn, everything else up
-		Improvements []improvement    `json:"improvements"`        // what changes would do, the best first
-		Overloads    []overload       `json:"overloads,omitempty"` // what more requests reach than it can answer
-		Calls        []call           `json:"calls,omitempty"`     // what is asked over networks
-		Detectors    []detector       `json:"detectors,omitempty"` // how good each detector is
+		Importance   []jsonImportance `json:"importance"`          // importance measures, the most critical component first
+		Domains      []domain         `json:"domains"`             // the effect of losing each failure domain while everything else is up
+		Improvements []improvement    `json:"improvements"`        // possible fixes, the best first
+		Overloads    []overload       `json:"overloads,omitempty"` // services and components that can receive more requests than they can handle
+		Calls        []call           `json:"calls,omitempty"`     // calls that can fail at random, and their retries
+		Detectors    []detector       `json:"detectors,omitempty"` // the speed and accuracy of each failure detector
 		Requirements []requirement    `json:"requirements"`
 	}
 	cutSets struct {
-		Count       *big.Int `json:"count,omitempty"`                            // of minimal cut sets, exact and of any size; absent where they are too many
-		Order       int      `json:"order,omitempty" schema:"number"`            // only sets of up to so many events are counted; absent: all
-		Coherent    bool     `json:"coherent"`                                   // false where more failures can bring it up again: then the sets are those of the coherent hull
-		Sum         *float64 `json:"sum,omitempty" schema:"amount"`              // of the probabilities of the sets, the rare-event approximation
+		Count       *big.Int `json:"count,omitempty"`                            // the exact number of minimal cut sets, which can be huge; absent if there are too many to count
+		Order       int      `json:"order,omitempty" schema:"number"`            // only sets of up to this many events are counted; absent: all
+		Coherent    bool     `json:"coherent"`                                   // false if a failure can also end an outage; the sets are then those of the coherent hull
+		Sum         *float64 `json:"sum,omitempty" schema:"amount"`              // the sum of the probabilities of the sets, the rare-event approximation
 		Bound       *float64 `json:"bound,omitempty" schema:"probability"`       // 1 minus the product of 1 - p, the min-cut upper bound
-		Primes      *big.Int `json:"prime_implicants,omitempty"`                 // their number where the structure is not coherent
+		Primes      *big.Int `json:"prime_implicants,omitempty"`                 // the number of prime implicants, if the structure is not coherent
 		Paths       *big.Int `json:"path_sets,omitempty"`                        // number of minimal path sets
-		Probability *float64 `json:"probability,omitempty" schema:"probability"` // of being down, exactly
-		At          float64  `json:"at,omitempty" schema:"positive"`             // probabilities are those at this time, since nothing is repaired; absent: the long run
+		Probability *float64 `json:"probability,omitempty" schema:"probability"` // the exact probability of being down
+		At          float64  `json:"at,omitempty" schema:"positive"`             // the time in seconds to which probabilities refer if nothing is repaired; absent for the steady state
 	}
 	singlePoint struct {
-		Name        string   `json:"name"` // of the result
+		Name        string   `json:"name"` // the service or system
 		Event       string   `json:"event"`
 		Title       string   `json:"title,omitempty"`
 		Cause       string   `json:"cause" schema:"cause"`
 		Probability *float64 `json:"probability,omitempty" schema:"probability"`
 		Failing     float64  `json:"failing" schema:"probability"`       // share of the requests that fail while nothing else is wrong
 		Downtime    *float64 `json:"downtime,omitempty" schema:"amount"` // seconds per year
-		Outages     *float64 `json:"outages,omitempty" schema:"amount"`  // per year that begin with it
+		Outages     *float64 `json:"outages,omitempty" schema:"amount"`  // outages per year that it starts
 		File        string   `json:"file,omitempty"`
 		Line        int      `json:"line,omitempty" schema:"number"`
 		Column      int      `json:"column,omitempty" schema:"number"`
 	}
 	cut struct {
-		Name        string   `json:"name"` // of the result
+		Name        string   `json:"name"` // the service or system
 		Events      []string `json:"events"`
 		Probability *float64 `json:"probability,omitempty" schema:"probability"`
 		Failing     float64  `json:"failing" schema:"probability"`       // share of the requests that fail while nothing else is wrong
 		Downtime    *float64 `json:"downtime,omitempty" schema:"amount"` // seconds per year
 	}
 	path struct {
-		Name        string   `json:"name"` // of the result
+		Name        string   `json:"name"` // the service or system
 		Parts       []string `json:"parts"`
 		Probability *float64 `json:"probability,omitempty" schema:"probability"` // that none of them fails
 		Complement  *float64 `json:"complement,omitempty" schema:"probability"`  // that some of them do
 	}
 	jsonImportance struct {
-		Name          string   `json:"name"` // of the result
+		Name          string   `json:"name"` // the service or system
 		Event         string   `json:"event"`
 		Cause         string   `json:"cause" schema:"cause"`
-		Mode          bool     `json:"mode"` // one failure mode of a part, not all that can be wrong with it
+		Mode          bool     `json:"mode"` // the event is one failure mode of a component, not all of its failures
 		Probability   *float64 `json:"probability,omitempty" schema:"probability"`
 		Birnbaum      *float64 `json:"birnbaum,omitempty"` // negative where a failure helps
 		Criticality   *float64 `json:"criticality,omitempty"`
@@ -74,42 +73,42 @@ type (
 		RAW           *float64 `json:"raw,omitempty" schema:"amount"` // risk achievement worth
 		RRW           *float64 `json:"rrw,omitempty" schema:"amount"` // risk reduction worth; absent where nothing else takes the result down
 		DIF           *float64 `json:"dif,omitempty" schema:"amount"` // diagnostic importance factor
-		Outages       *float64 `json:"outage_share,omitempty"`        // of the outages that begin with it
+		Outages       *float64 `json:"outage_share,omitempty"`        // share of the outages that it starts
 	}
 	domain struct {
-		Name     string   `json:"name"` // of the result
+		Name     string   `json:"name"` // the service or system
 		Domain   string   `json:"domain"`
 		Up       bool     `json:"up"`
 		Answered float64  `json:"answered" schema:"probability"`
 		Served   float64  `json:"served" schema:"probability"` // the same, by its name in version 1
-		Inside   []string `json:"inside"`                      // parts in it that the result depends on
-		Alone    []string `json:"alone"`                       // those that take it down by themselves
+		Inside   []string `json:"inside"`                      // components in the domain that the service depends on
+		Alone    []string `json:"alone"`                       // those of them that are single points of failure
 	}
 	overload struct {
-		Name        string   `json:"name"`       // of the result
-		Overloaded  string   `json:"overloaded"` // the group, service or part
+		Name        string   `json:"name"`       // the service or system
+		Overloaded  string   `json:"overloaded"` // the group, service or component
 		Probability *float64 `json:"probability,omitempty" schema:"probability"`
-		Alone       []string `json:"alone"` // events that bring it about by themselves
+		Alone       []string `json:"alone"` // events that cause the overload on their own
 	}
 	improvement struct {
-		Name           string       `json:"name"`                  // of the result
-		Subject        string       `json:"subject"`               // the first of the parts
-		Parts          int          `json:"parts" schema:"number"` // how many alike ones are changed together
+		Name           string       `json:"name"`                  // the service or system
+		Subject        string       `json:"subject"`               // the first of the components that are changed
+		Parts          int          `json:"parts" schema:"number"` // the number of identical components that are changed together
 		Change         model.Change `json:"change" schema:"change"`
-		Where          string       `json:"where,omitempty"`                     // one_more: the domain of the new part
+		Where          string       `json:"where,omitempty"`                     // one_more: the failure domain of the new replica
 		Unavailability float64      `json:"unavailability" schema:"probability"` // with the change
 		Saved          *float64     `json:"saved,omitempty"`                     // seconds of downtime per year; negative if it does harm
-		Nines          *float64     `json:"nines,omitempty"`                     // gained; absent where nothing is left that takes it down
-		Edits          []edit       `json:"edits,omitempty"`                     // that make the change
+		Nines          *float64     `json:"nines,omitempty"`                     // nines gained; absent if nothing can cause an outage any more
+		Edits          []edit       `json:"edits,omitempty"`                     // the edits of the model that make the change
 	}
 	call struct {
-		Chain     string  `json:"chain"`                               // the callers that multiply the call most, and what it asks
+		Chain     string  `json:"chain"`                               // the chain of callers that multiplies the call the most, and the callee
 		Retries   int     `json:"retries" schema:"count"`              // of the last call
-		Lost      float64 `json:"lost" schema:"probability"`           // share of the last calls of which every try is lost
-		Tries     float64 `json:"tries" schema:"amount"`               // expected tries of the last call for one request to the first service, while all answer
+		Lost      float64 `json:"lost" schema:"probability"`           // share of the last calls that fail after all retries
+		Tries     float64 `json:"tries" schema:"amount"`               // expected tries of the last call for one request to the first service, while everything is up
 		Timeout   float64 `json:"timeout,omitempty"`                   // s, of each try
-		Late      float64 `json:"late,omitempty" schema:"probability"` // share of the answers that come after the time-out
-		MostTries int     `json:"most_tries" schema:"number"`          // the same while what is called last gives no answer
+		Late      float64 `json:"late,omitempty" schema:"probability"` // share of the responses that come after the timeout
+		MostTries int     `json:"most_tries" schema:"number"`          // the same while the last callee is down
 		File      string  `json:"file,omitempty"`
 		Line      int     `json:"line,omitempty" schema:"number"`
 	}
@@ -117,12 +116,12 @@ type (
 		Name              string   `json:"name"`
 		Network           string   `json:"network"`
 		Timing            string   `json:"timing" schema:"timing"`
-		Detection         *float64 `json:"detection,omitempty" schema:"amount"`          // mean time from a failure to its notice, s
+		Detection         *float64 `json:"detection,omitempty" schema:"amount"`          // mean time from a failure to its detection, s
 		Latest            *float64 `json:"latest,omitempty" schema:"amount"`             // the longest such time, s
-		MistakeRate       float64  `json:"mistake_rate" schema:"amount"`                 // mistakes about something that is up, per second
+		MistakeRate       float64  `json:"mistake_rate" schema:"amount"`                 // false positives per second
 		MistakeRecurrence float64  `json:"mistake_recurrence,omitempty" schema:"amount"` // mean time between them, s; absent where there are none
 		MistakeDuration   float64  `json:"mistake_duration,omitempty" schema:"amount"`   // mean duration of one, s; absent where there are none
-		Inaccuracy        float64  `json:"inaccuracy" schema:"probability"`              // share of the time with a mistake, 1 - query accuracy
+		Inaccuracy        float64  `json:"inaccuracy" schema:"probability"`              // share of the time with a false positive, 1 - query accuracy
 		File              string   `json:"file,omitempty"`
 		Line              int      `json:"line,omitempty" schema:"number"`
 	}
@@ -204,6 +203,7 @@ func (r *Explained) json() string {
 	return toJSON(out)
 }
 
+// eventNames returns the identifiers of events for JSON. Text uses eventLabels.
 func eventNames(events []model.Event) []string {
 	return nonNil(lists.Map(events, model.Event.String))
 }
