@@ -235,11 +235,6 @@ func (r *Improved) prices(p *model.Plan) (sentences []string) {
 	return sentences
 }
 
-// inOneLine lists the steps of a plan.
-func inOneLine(p *model.Plan) string {
-	return strings.Join(lists.Map(p.Steps, func(s model.Step) string { return chart.Clean(s.String()) }), "; ")
-}
-
 // money writes an amount in the currency of the model.
 func (r *Improved) money(x float64) string {
 	return strings.TrimSpace(quantity.Money(x) + " " + r.currency())
