@@ -111,14 +111,6 @@ func codesIn(file *ast.File) (raised, mentioned []string) {
 	return raised, mentioned
 }
 
-// notesWithoutCode lists the files that may each create one note without a code. These notes are not about a model
-// or a result.
-var notesWithoutCode = []string{
-	"cmd/flags.go",                         // a flag uses the old name of a measure
-	"cmd/internal/lsp/check.go",            // the editor did not check the file
-	"cmd/internal/report/html_sections.go", // a section is left out of the page
-}
-
 // TestNotesHaveCodes checks that every Diagnostic literal with the severity Note also has a code, so that users can
 // look the note up.
 func TestNotesHaveCodes(t *testing.T) {
@@ -130,7 +122,7 @@ func TestNotesHaveCodes(t *testing.T) {
 			}
 			return true
 		})
-		if count > 1 || count == 1 && !slices.Contains(notesWithoutCode, file) {
+		if count > 0 {
 			t.Errorf("%s creates a note without a code (%d in all)", file, count)
 		}
 	}

@@ -70,6 +70,7 @@ func (p *program) currentMeasure(name string) model.Measure {
 	}
 	note := model.Diagnostic{
 		Severity: model.Note,
+		Code:     "N312",
 		Summary:  "The measure `served` has been renamed to `availability`. The old name still works.",
 	}
 	p.showDiagnostics([]model.Diagnostic{note}, model.Note)

@@ -45,17 +45,17 @@ type StorySum struct {
 func (p *Part) Tell(from, to int) string {
 	switch {
 	case p.Kind == PlannedWork:
-		return [...]string{"is over", "begins"}[to]
+		return [...]string{"ends", "begins"}[to]
 	case p.Static != nil:
-		return [...]string{"is to start again the next time", "does not start"}[to]
+		return [...]string{"will start the next time it is needed", "fails to start"}[to]
 	}
 	s, before := &p.Automaton.States[to], &p.Automaton.States[from]
 	if to == 0 {
 		switch {
 		case before.Condition == Stale:
-			return "is in step again"
+			return "has caught up"
 		case ModeKinds[p.Modes[before.Mode].Kind].Returns:
-			return "is back by itself"
+			return "restarts"
 		}
 		return "is repaired"
 	}
@@ -63,14 +63,14 @@ func (p *Part) Tell(from, to int) string {
 	text := ModeKinds[kind].Does
 	switch {
 	case s.Condition == Stale:
-		text = "is back, out of step"
+		text = "restarts with stale data"
 	case s.Condition == Down && from > 0:
-		text = "is noticed to have failed"
+		text = "is detected as failed"
 	case s.Condition == Down && kind.Hidden(): // noticed at once
 		text = ModeKinds[FailStop].Does
 	}
 	if len(s.Clocks) == 0 {
-		text += " for good"
+		text += " permanently"
 	}
 	return text
 }
@@ -105,37 +105,37 @@ func (c *Coupled) tellSlot(old, s Joint, p int) string {
 	case running:
 		switch {
 		case before[phaseWord] == splitBrain && now[memberWord] == before[memberWord]:
-			return fmt.Sprintf("finds %s failed and stays with %s", c.memberName(g, before[candidateWord]), last)
+			return fmt.Sprintf("finds that %s has failed, and stays on %s", c.memberName(g, before[candidateWord]), last)
 		case before[phaseWord] == detecting:
-			return fmt.Sprintf("has %s back before it noticed", last)
+			return fmt.Sprintf("gets %s back before detecting the failure", last)
 		case before[phaseWord] == pending:
-			return fmt.Sprintf("has %s back", last)
+			return fmt.Sprintf("gets %s back", last)
 		}
 		return "runs on " + c.memberName(g, now[memberWord])
 	case detecting:
 		return "loses " + last
 	case manual:
-		return fmt.Sprintf("cannot promote %s, a person is called", next)
+		return fmt.Sprintf("fails to promote %s, and starts a manual failover", next)
 	case pending, waiting:
 		if c.slotNode(p).Waiting.Needs == nil {
 			return "has no member left and waits for a repair"
 		}
-		return "can promote no member now and waits"
+		return "has no member ready to promote, and waits"
 	case splitBrain:
-		return fmt.Sprintf("takes %s for dead and promotes %s beside it", last, next)
+		return fmt.Sprintf("wrongly declares %s failed, and promotes %s while it still runs", last, next)
 	case returning:
-		return fmt.Sprintf("goes back to %s", next)
+		return fmt.Sprintf("fails back to %s", next)
 	}
 	switch before[phaseWord] {
 	case pending, waiting:
 		return "promotes " + next
 	case switching, manual:
-		return fmt.Sprintf("finds %s failed and promotes %s", c.memberName(g, before[candidateWord]), next)
+		return fmt.Sprintf("finds that %s has failed, and promotes %s", c.memberName(g, before[candidateWord]), next)
 	}
 	if before[phaseWord] == running && c.condition(s, p, before[memberWord]).Answers() {
-		return fmt.Sprintf("takes %s for dead, stops it and promotes %s", last, next)
+		return fmt.Sprintf("wrongly declares %s failed, stops it and promotes %s", last, next)
 	}
-	return fmt.Sprintf("notices that %s is gone and promotes %s", last, next)
+	return fmt.Sprintf("detects that %s has failed, and promotes %s", last, next)
 }
 
 func (c *Coupled) tellQuorum(before, now Joint, g int) string {
@@ -169,7 +169,7 @@ func (c *Coupled) TellTurn(old, s Joint, i int) string {
 		return "waits for " + crew
 	}
 	if c.needsCrew(i, int(s[i])) {
-		return "has its turn with " + crew
+		return "starts being repaired by " + crew
 	}
 	return ""
 }

@@ -78,10 +78,10 @@ func TestStory(t *testing.T) {
 		}},
 		{crew, 19 * hour, []string{
 			"10h p0 stops", "11h p1 stops, shop down", "11h p1 waits for ops", "12h p2 stops", "12h p2 waits for ops",
-			"15h p0 is repaired", "15h p1 has its turn with ops",
+			"15h p0 is repaired", "15h p1 starts being repaired by ops",
 		}},
 		{standby, 23 * hour, []string{
-			"10h p0 stops, db down", "10h db loses p0", "11h db notices that p0 is gone and promotes p1", "13h db runs on p1, db up after 3h",
+			"10h p0 stops, db down", "10h db loses p0", "11h db detects that p0 has failed, and promotes p1", "13h db runs on p1, db up after 3h",
 			"14h p0 is repaired", "22.5h p1 stops, db down", "22.5h db loses p1",
 		}},
 	} {

@@ -80,15 +80,15 @@ func (f *Family) New(form int, values ...float64) (Law, error) {
 		switch p.Kind {
 		case Count:
 			if v := values[i]; v != math.Trunc(v) {
-				return nil, fmt.Errorf("%s: got %g, expected a whole number", f.Name, v)
+				return nil, fmt.Errorf("%s needs a whole number, not %g", f.Name, v)
 			}
 		case Number, Duration:
 			if v := values[i]; !(v > 0 && v <= math.MaxFloat64) {
-				return nil, fmt.Errorf("%s %s: got %g, expected a finite number above 0", f.Name, p.Label, v)
+				return nil, fmt.Errorf("the %s %s must be a finite number above 0, not %g", f.Name, p.Label, v)
 			}
 		case Time:
 			if v := values[i]; !(v >= last && v <= math.MaxFloat64) {
-				return nil, fmt.Errorf("%s: got %g s after %g s, expected finite times that do not decrease from 0", f.Name, v, last)
+				return nil, fmt.Errorf("the times of %s must be finite and in increasing order, but %g s comes after %g s", f.Name, v, last)
 			}
 			last = values[i]
 		}
@@ -98,7 +98,7 @@ func (f *Family) New(form int, values ...float64) (Law, error) {
 		return nil, err
 	}
 	if m := l.Mean(); !(m > 0 || f.Continuity != Smooth) || math.IsInf(m, 1) {
-		return nil, errors.New("the parameters are too extreme: a float64 cannot hold the mean of the law")
+		return nil, errors.New("its parameters are so extreme that its mean cannot be represented")
 	}
 	return l, nil
 }

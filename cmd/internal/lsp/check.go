@@ -88,7 +88,8 @@ func (s *server) start() {
 		}()
 		defer model.Catch(&err)
 		unchecked := func(why string) {
-			checks <- check{document: d, diagnostics: []model.Diagnostic{{Severity: model.Note, Summary: why, Pos: model.Pos{File: d.path}}}}
+			note := model.Diagnostic{Severity: model.Note, Code: "N236", Summary: why, Pos: model.Pos{File: d.path}}
+			checks <- check{document: d, diagnostics: []model.Diagnostic{note}}
 		}
 		if len(d.text) > maxModel {
 			unchecked(fmt.Sprintf("The editor does not check models larger than %d MiB. Run `nines check` instead.", maxModel>>20))

@@ -103,7 +103,7 @@ func (r *requirement) upgrade() {
 		return
 	}
 	if r.Measure == string(model.Availability) {
-		r.Details = append(r.Details, "of the time, which counts as up while any request got a right answer")
+		r.Details = append(r.Details, "measured by time: the service counted as up while any request succeeded")
 	}
 	r.Measure = string(currentName(model.Measure(r.Measure)))
 }

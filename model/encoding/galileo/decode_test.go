@@ -175,7 +175,7 @@ func TestRefused(t *testing.T) {
 		{`toplevel X; X lambda=-1;`, "1:22 E123 `lambda` of \"X\" must be a number that is 0 or more, but it is \"-1\"."},
 		{`toplevel X; X lambda=1 prob=0.5;`, `1:13 E123 "X" has no supported failure distribution (its parameters are [lambda prob]).`},
 		{`toplevel X; X lambda=1 cov=0.9;`, "1:24 E123 \"X\" has a coverage factor (`cov`), which is not supported."},
-		{`toplevel X; X lambda=1e-320;`, `1:13 E123 "X" has an invalid failure distribution: exponential mean: got +Inf, expected a finite number above 0.`},
+		{`toplevel X; X lambda=1e-320;`, `1:13 E123 "X" has an invalid failure distribution: the exponential mean must be a finite number above 0, not +Inf.`},
 
 		// The hypothetical cascaded PAND of H. Boudali et al. begins so.
 		{`toplevel T; T pand A B;`, "1:15 E124 \"T\" has the gate type `pand`, which is not supported."},
