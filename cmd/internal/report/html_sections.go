@@ -250,7 +250,7 @@ func (v *pageData) notes() (onModel, onSolver []pageNote) {
 		}
 	}
 	for _, text := range v.Omitted {
-		add(&onModel, model.Diagnostic{Severity: model.Note, Summary: text})
+		add(&onModel, model.Diagnostic{Severity: model.Note, Code: "N237", Summary: text})
 	}
 	return onModel, onSolver
 }
