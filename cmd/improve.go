@@ -191,6 +191,9 @@ type goal struct {
 // goals returns the goal of --to for the headline services or, without that flag, the goals that the model requires.
 func (f *improveFlags) goals(sys *model.System) ([]goal, error) {
 	names := summary.Choose(sys, f.systems)
+	if f.format.value == "json" && f.write == "" && f.picture.file == "" {
+		names, _ = f.explainedTargets(sys) // programs look up the plan of any top-level service
+	}
 	if f.to.text != "" {
 		return lists.Map(names, func(name string) goal { return goal{name, f.to.p.Q} }), nil
 	}

@@ -47,6 +47,7 @@ func TestScripts(t *testing.T) {
 		},
 		Dir:                 "../testdata/script",
 		RequireExplicitExec: true,
+		ContinueOnError:     true, // so that one run shows every outdated expectation
 		UpdateScripts:       os.Getenv("UPDATE") != "",
 		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "schema": schema, "saved": saved},
 	})

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"nines/cmd/internal/chart"
-	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/cmd/internal/summary"
 	"nines/model"
@@ -17,23 +16,6 @@ const (
 	maxDetailed  = 3
 	maxNameWidth = 32
 )
-
-// A budgetLine is one row in a list of causes.
-type budgetLine struct {
-	model.Cost // the first entry, with the share and the downtime of all entries
-	entries    []model.Cost
-}
-
-// budgetLines returns the rows and the rest of summary.Causes.
-func budgetLines(budget []model.Cost, each bool) (list []budgetLine, rest budgetLine) {
-	line := func(c summary.Cause) budgetLine { return budgetLine{Cost: c.Cost, entries: c.Entries} }
-	rows, others := summary.Causes(budget, each)
-	return lists.Map(rows, line), line(others)
-}
-
-func (c budgetLine) label() string {
-	return causeLabel(summary.Cause{Cost: c.Cost, Entries: c.entries})
-}
 
 // causeLabel returns the name and the kind of a cause, safe to print and short enough for a table.
 func causeLabel(c summary.Cause) string {
@@ -128,15 +110,3 @@ func titled(t model.Target) string {
 	}
 	return chart.Clean(t.Name + " (" + t.Title + ")")
 }
-
-func origin(c budgetLine) string {
-	if c.Own {
-		return "own"
-	}
-	return "inherited"
-}
-
-// percent writes a share of a whole with one decimal.
-func percent(share float64) string { return summary.Percent(share) }
-
-func groupName(name, cause string) string { return summary.GroupName(name, cause) }

@@ -8,6 +8,7 @@ import (
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -152,7 +153,7 @@ func beginsAndEnds(caption string, d *distributions) table {
 			t.rows = append(t.rows, []string{fmt.Sprintf("%d more", len(d.Causes)-k)})
 			break
 		}
-		label := budgetLine{Cost: model.Cost{Name: c.Name, Cause: c.Cause}}.label()
+		label := causeLabel(summary.Cause{Cost: model.Cost{Name: c.Name, Cause: c.Cause}})
 		t.rows = append(t.rows, []string{label, shareEstimate(c.Begins), shareEstimate(c.Ends)})
 	}
 	return t

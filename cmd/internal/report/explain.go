@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"nines/cmd/internal/chart"
@@ -219,7 +220,7 @@ func (r *Report) place(pos model.Pos) string {
 	case pos.File != r.File && !r.FaultTree:
 		return chart.Clean(fmt.Sprintf("%s:%d", pos.File, pos.Line))
 	}
-	return fmt.Sprintf("line %d", pos.Line)
+	return linePrefix + strconv.Itoa(pos.Line)
 }
 
 // A targetView is the explanation of one service together with its report.

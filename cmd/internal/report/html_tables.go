@@ -124,10 +124,13 @@ func newHTMLTable(t table) *htmlTable {
 	return out
 }
 
+// linePrefix starts a cell that refers to a line of the model file.
+const linePrefix = "line "
+
 // lineOfPlace is the inverse of Report.place for a line of the model file. It returns 0 for any other text. The tables
 // that the page shares with the text output have no other record of the line.
 func lineOfPlace(text string) int {
-	number, isPlace := strings.CutPrefix(text, "line ")
+	number, isPlace := strings.CutPrefix(text, linePrefix)
 	if !isPlace {
 		return 0
 	}

@@ -18,12 +18,6 @@ func (d *document) markdown() string {
 	for _, t := range d.tables {
 		t.blockMarkdown(&b)
 	}
-	for i, note := range d.notes {
-		if i == 0 {
-			b.WriteString("\n")
-		}
-		fmt.Fprintf(&b, "- %s\n", escape(note))
-	}
 	return b.String()
 }
 

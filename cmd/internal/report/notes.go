@@ -2,9 +2,7 @@ package report
 
 import (
 	"slices"
-	"strings"
 
-	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/summary"
 	"nines/model"
@@ -45,15 +43,4 @@ func (r *Report) notesOn(shown func(model.Measure) bool) []model.Diagnostic {
 		}
 	}
 	return r.notesAbout(values, func(_ string, m model.Measure) bool { return m == model.CausesOfDowntime || shown(m) })
-}
-
-// notes is like notesOn, but returns each note as one text.
-func (r *Report) notes(shown func(model.Measure) bool) []string {
-	return lists.Map(r.notesOn(shown), func(d model.Diagnostic) string {
-		text := strings.TrimSpace(d.Summary + " " + d.Help)
-		if d.Code != "" {
-			text += " [" + d.Code + "]"
-		}
-		return chart.Clean(text)
-	})
 }

@@ -25,7 +25,10 @@ func Read(text []byte, rules []Rule) (Output, error) {
 		Reports []json.RawMessage
 	}
 	if err := json.Unmarshal(text, &head); err != nil {
-		return nil, fmt.Errorf("it is not a JSON result of nines: %w", err)
+		if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
+			return nil, fmt.Errorf("it is not a JSON result of nines: %w", err)
+		}
+		return nil, errors.New("it is not a JSON result of nines")
 	}
 	major, _, _ := strings.Cut(head.FormatVersion, ".")
 	if number, err := strconv.Atoi(major); err != nil || number < 1 {

@@ -46,21 +46,21 @@ func FuzzRead(f *testing.F) {
 
 // TestReadRefuses wants an error for what would break a format.
 func TestReadRefuses(t *testing.T) {
-	const diff = `{"format_version":"2.1","command":"diff","old":{"file":"a","model":""},"new":{"file":"b","model":""},"cuts":[],"failed":[],`
-	const eval = `{"format_version":"2.1","command":"eval","file":"a","model":"","seed":null,"params":{},"diagnostics":[],`
+	const diff = `{"format_version":"2.2","command":"diff","old":{"file":"a","model":""},"new":{"file":"b","model":""},"cuts":[],"failed":[],`
+	const eval = `{"format_version":"2.2","command":"eval","file":"a","model":"","seed":null,"params":{},"diagnostics":[],`
 	for text, want := range map[string]string{
-		`[]`:                       "no JSON of nines",
-		`{"format_version":"3.0"}`: "a newer nines has made it, in version 3.0 of the format",
-		`{"format_version":"0.x"}`: "no format version",
-		`{"format_version":"2.1","command":"eval"}`:                                                                                       "it has no results",
-		`{"format_version":"2.1","command":"check"}`:                                                                                      "it has no requirements",
-		`{"format_version":"2.1","command":"check","reports":[{}]}`:                                                                       "it has no requirements",
-		eval + `"results":[{"name":"s","kind":"system","measures":{"nines":{"unit":"1"}}}]}`:                                              "nines has the unit \"1\" and the method \"\"",
+		`[]`:                       "not a JSON result of nines",
+		`{"format_version":"3.0"}`: "a newer version of nines wrote it in format 3.0",
+		`{"format_version":"0.x"}`: "no valid format_version",
+		`{"format_version":"2.2","command":"eval"}`:                                                                                       "it has no results",
+		`{"format_version":"2.2","command":"check"}`:                                                                                      "it has no requirements",
+		`{"format_version":"2.2","command":"check","reports":[{}]}`:                                                                       "it has no requirements",
+		eval + `"results":[{"name":"s","kind":"system","measures":{"nines":{"unit":"1"}}}]}`:                                              "nines has an invalid unit (\"1\") or method (\"\")",
 		eval + `"results":[{"name":"s","kind":"store","measures":[]}]}`:                                                                   "results.measures cannot be of type array",
 		eval + `"results":[{"name":"s","kind":"system","measures":{"nines":{"value":"x","unit":"1","method":"exact"}}}]}`:                 "line 1, column 176: results.measures.value cannot be of type string",
-		eval + `"results":[],"simulation":{"runs":1,"events":1,"confidence":0.5},"requirements":[]}`:                                      "line 1, column 170: unknown field",
-		diff + `"changes":[],"requirements":[],"results":[{"name":"s","kind":"system","change":"changed","after":{}}]}`:                   "side",
-		diff + `"changes":[],"results":[],"requirements":[{"text":"a","name":"s","change":"removed"}]}`:                                   "side",
+		eval + `"results":[],"simulation":{"runs":1,"events":1,"confidence":0.5},"reqirements":[]}`:                                       "line 1, column 170: unknown field",
+		diff + `"changes":[],"requirements":[],"results":[{"name":"s","kind":"system","change":"changed","after":{}}]}`:                   "before or after the change",
+		diff + `"changes":[],"results":[],"requirements":[{"text":"a","name":"s","change":"removed"}]}`:                                   "before or after the change",
 		diff + `"results":[],"requirements":[],"changes":[{"kind":"a","change":"added","lines":["x"]}]}`:                                  "has no sign",
 		strings.Replace(eval, "eval", "check", 1) + `"results":[],"simulation":{"runs":1,"events":1,"confidence":0.5},"requirements":[]}`: "seed",
 	} {

@@ -227,7 +227,8 @@ func (v value) of(m model.Measure) model.Value {
 		Measure: m, Value: v.Value, Method: v.Method, At: v.At, Confidence: v.Confidence, Runs: v.Runs, Note: v.Note,
 		Complement: model.Estimate{Value: orElse(v.Complement, 0), Low: orElse(v.ComplementLow, 0), High: orElse(v.ComplementHigh, 0)},
 	}
-	out.Estimated = v.NoteCode == model.EstimateCode
+	// Results before version 2.2 do not say whether their bounds are guaranteed.
+	out.Estimated = v.NoteCode == model.EstimateCode || v.NoteCode == "" && v.Method == model.Approximate
 	out.Simplified = v.NoteCode == model.SimplifiedCode
 	if v.Range != nil {
 		out.Range = &model.Range{Low: v.Range.P5, High: v.Range.P95}

@@ -8,6 +8,7 @@ import (
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -90,7 +91,7 @@ func happeningText(h *happening) string {
 	if h.Cause == "deploys" {
 		return "a bad deploy of " + chart.Clean(h.Name) + " " + h.What
 	}
-	return budgetLine{Cost: model.Cost{Name: h.Name, Cause: h.Cause}}.label() + " " + h.What
+	return causeLabel(summary.Cause{Cost: model.Cost{Name: h.Name, Cause: h.Cause}}) + " " + h.What
 }
 
 const outageBegins = "outage begins"
@@ -189,7 +190,7 @@ func (r *Story) document(int) *document {
 			t.rows = append(t.rows, []string{logTime(h.Time), happeningText(h), strings.Join(effects(h), "; ")})
 		}
 	}
-	return &document{title: r.Model, file: r.File, about: r.headline(), tables: []table{t}, notes: r.sums()}
+	return &document{title: r.Model, file: r.File, about: r.headline(), tables: []table{t, {after: r.sums()}}}
 }
 
 // csv writes all that happened, one row a thing and time.

@@ -19,7 +19,6 @@ type document struct {
 	about       []string // what was read, and how it was answered
 	caveat      string   // why it is not all there could be
 	tables      []table
-	notes       []string
 }
 
 // A table is one block of a document. It has rows below a caption, bars beside them and lines below. See blockKind for

@@ -191,12 +191,6 @@ func (d *document) text(style Style) string {
 	for _, t := range d.tables {
 		t.blockText(&b, style)
 	}
-	for i, note := range d.notes {
-		if i == 0 {
-			b.WriteString("\n")
-		}
-		style.hanging(&b, style.note.Render(" note: "), note)
-	}
 	return b.String()
 }
 
@@ -321,13 +315,14 @@ func (t table) lines(row []string, widths []int) []string {
 	at := 0
 	for i, width := range widths[:min(len(widths), len(row))] {
 		parts := []string{row[i]}
+		indent := strings.TrimSuffix(row[i], strings.TrimLeft(row[i], " "))
 		if lipgloss.Width(row[i]) > width {
-			parts = wrap(row[i], width-gap)
-			parts[0] = strings.TrimSuffix(row[i], strings.TrimLeft(row[i], " ")) + parts[0]
+			parts = wrap(row[i], width-gap-len(indent))
+			parts[0] = indent + parts[0]
 		}
 		for k, part := range parts {
 			if k > 0 {
-				part = strings.Repeat(" ", gap) + part
+				part = indent + strings.Repeat(" ", gap) + part
 			}
 			if k == len(lines) {
 				lines = append(lines, "")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -259,30 +260,30 @@ func TestCauses(t *testing.T) {
 	for i := range 12 {
 		budget = append(budget, cost(string(rune('a'+i)), 0.01*float64(12-i)/6))
 	}
-	list, rest := budgetLines(budget, false)
-	if got := list[0].label() + ", " + list[1].label(); got != "zone[1], zone x 2" {
+	list, rest := summary.Causes(budget, false)
+	if got := list[0].Label() + ", " + list[1].Label(); got != "zone[1], zone x 2" {
 		t.Errorf("got %s", got)
 	}
-	if len(list) != maxCauses || len(rest.entries) != 6 {
-		t.Errorf("%d causes and %d more, want %d and 6", len(list), len(rest.entries), maxCauses)
+	if len(list) != maxCauses || len(rest.Entries) != 6 {
+		t.Errorf("%d causes and %d more, want %d and 6", len(list), len(rest.Entries), maxCauses)
 	}
 	links := []model.Cost{{Name: "zone[1] - zone[2]", Cause: "link", Share: 0.5}, {Name: "zone[1] - zone[3]", Cause: "link", Share: 0.5}}
-	if apart, _ := budgetLines(links, false); len(apart) != 2 || apart[1].label() != "link zone[1] - zone[3]" {
+	if apart, _ := summary.Causes(links, false); len(apart) != 2 || apart[1].Label() != "zone[1] - zone[3] (link failures)" {
 		t.Errorf("links are %v", apart)
 	}
 	deploys := []model.Cost{cost("lb", 0.25)}
 	for i := range 12 {
 		deploys = append(deploys, model.Cost{Name: string(rune('a' + i)), Cause: "deploys", Share: 0.0625})
 	}
-	if together, _ := budgetLines(deploys, false); len(together) != 2 || together[0].label() != "deploys of 12 services" || together[0].Share != 0.75 {
+	if together, _ := summary.Causes(deploys, false); len(together) != 2 || together[0].Label() != "12 services (bad deploys)" || together[0].Share != 0.75 {
 		t.Errorf("deploys are %v", together)
 	}
 	for _, few := range [][]model.Cost{deploys[:5], deploys[1:]} { // or there is nothing else
-		if apart, _ := budgetLines(few, false); apart[1].label() != "deploys of a" && apart[1].label() != "deploys of b" {
+		if apart, _ := summary.Causes(few, false); apart[1].Label() != "a (bad deploys)" && apart[1].Label() != "b (bad deploys)" {
 			t.Errorf("%d causes are %v", len(few), apart)
 		}
 	}
-	if each, _ := budgetLines(deploys, true); len(each) != 13 {
+	if each, _ := summary.Causes(deploys, true); len(each) != 13 {
 		t.Errorf("each of the deploys is %v", each)
 	}
 	sum := rest.Share

@@ -11,6 +11,7 @@ import (
 	"nines/cmd/internal/chart"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
+	"nines/cmd/internal/summary"
 	"nines/model"
 )
 
@@ -25,7 +26,7 @@ func (w *verdictWriter) details() []string {
 	}
 	var lines []string
 	if w.Cases != nil {
-		text := percent(*w.Cases) + " chance of being met, given the param ranges"
+		text := summary.Percent(*w.Cases) + " chance of being met, given the param ranges"
 		if w.Wanted > 0 {
 			text += " (--sure needs " + quantity.ShortShare(model.ProbOf(w.Wanted)) + ")"
 		}
@@ -170,7 +171,7 @@ func survivalFailure(v model.Verdict) string {
 	case v.Answered <= model.UpTolerance:
 		return "some or all requests fail " + when
 	}
-	share := percent(1 - v.Answered)
+	share := summary.Percent(1 - v.Answered)
 	if varies {
 		share = "up to " + share
 	}
