@@ -61,7 +61,7 @@ func (r *record) difference(other *record) string {
 
 // recordHead begins every record. A line follows with the checksum of all that
 // comes after it: a line of JSON, and the state.
-const recordHead = "nines record 3\n"
+const recordHead = "nines record 4\n"
 
 func (r *record) bytes() []byte {
 	body, err := json.Marshal(r)
@@ -80,18 +80,17 @@ func readRecord(file string) (*record, error) {
 		return nil, unreadable(file, err)
 	}
 	text, ours := bytes.CutPrefix(text, []byte(recordHead))
-	first, second := false, false
-	if !ours {
-		if text, second = bytes.CutPrefix(text, []byte("nines record 2\n")); !second {
-			text, first = bytes.CutPrefix(text, []byte("nines record 1\n"))
+	older := 0 // the format, if an earlier simulator wrote the file
+	for format := 1; format <= 3 && !ours; format++ {
+		if text, ours = bytes.CutPrefix(text, fmt.Appendf(nil, "nines record %d\n", format)); ours {
+			older = format
 		}
-		ours = first || second
 	}
 	sum, body, _ := bytes.Cut(text, []byte("\n"))
 	if number, named := bytes.CutPrefix(text, []byte("nines record ")); named {
 		number, _, _ = bytes.Cut(number, []byte("\n"))
 		return nil, usageError("Upgrade nines to read it.",
-			"%s was written by a newer version of nines. It has format %.20s, and this version reads formats 1 to 3.",
+			"%s was written by a newer version of nines. It has format %.20s, and this version reads formats 1 to 4.",
 			file, number)
 	}
 	if !ours {
@@ -99,8 +98,8 @@ func readRecord(file string) (*record, error) {
 			"%s is not a part file or a checkpoint of a simulation.", file)
 	}
 	head, state, _ := bytes.Cut(body, []byte("\n"))
-	got, r := sha256.Sum256(body), &record{state: state, otherVersion: first || second}
-	if hex.EncodeToString(got[:]) != string(sum) || json.Unmarshal(head, r) != nil || first && r.readVersion1(head) != nil {
+	got, r := sha256.Sum256(body), &record{state: state, otherVersion: older > 0}
+	if hex.EncodeToString(got[:]) != string(sum) || json.Unmarshal(head, r) != nil || older == 1 && r.readVersion1(head) != nil {
 		return nil, usageError("Run the simulation that wrote it again.", "%s is damaged: its checksum does not match.", file)
 	}
 	r.otherVersion = r.otherVersion || r.Version != version()

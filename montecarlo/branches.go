@@ -35,11 +35,12 @@ type branches struct {
 	afterFailure    []float64 // s, of each target: time after it has been down
 	firstFailures   []float64 // of each target: branches on which it goes down
 
-	strata    *strata                // nil: there are none
-	discovers bool                   // new strata are added as they are met
-	from      int                    // that in which the branches begin
-	flows     [maxStrata + 1]float64 // of each other one: what the branches that end in it count
-	handovers int                    // and how many they are
+	strata     *strata                // nil: there are none
+	placements *placementPlan         // not nil if the branches estimate the rates between its placements, in place of strata
+	discovers  bool                   // new strata are added as they are met
+	from       int                    // that in which the branches begin
+	flows      [maxStrata + 1]float64 // of each other one: what the branches that end in it count
+	handovers  int                    // and how many they are
 }
 
 // fallen is a target that has been down on a branch.
@@ -76,6 +77,9 @@ func (x *process) runBranchesFrom(stratum int) {
 	b.seed = x.stream.Uint64()
 	x.reset()
 	weight := x.drawStatics(true)
+	if x.p.weekly { // only the rates between placements are estimated with working hours
+		x.week = x.stream.Float64() * model.Week
+	}
 	x.warmUp(plan.sets, true)
 	x.enter(&plan.strata, stratum)
 	x.hold(plan.strata.modules)
@@ -86,8 +90,10 @@ func (x *process) runBranchesFrom(stratum int) {
 	offset, shift, aims := x.stream.Float64(), x.stream.Float64(), x.stream.Float64()
 	left, due, next := float64(n)*plan.gap, shift*plan.gap, 0
 	idle := 0.0
+	x.keepPlacement()
 	start := x.currentRow()
 	for left > 0 && x.mayContinue() {
+		x.keepPlacement()
 		for _, b := range x.p.buffers { // which the path does not follow
 			x.modules[b.module].timers = x.modules[b.module].timers[:0]
 		}
@@ -153,6 +159,14 @@ func (x *process) runBranchesFrom(stratum int) {
 		}
 	}
 	weigh(sums, weight)
+}
+
+// keepPlacement undoes the failovers that have led the path out of its placement. The weight of the run accounts for
+// how long the placement lasts.
+func (x *process) keepPlacement() {
+	for _, a := range x.active {
+		x.assign(a)
+	}
 }
 
 // stride leads from one beginning of a run to the next, and so to all: a prime above their number.
@@ -301,11 +315,8 @@ func (x *process) followBranch(row int32, weight float64) {
 			b.likelihoodRatio = 1
 			row = x.pass(row, weight*left*b.balanceWeight)
 		}
-		if b.strata != nil && x.busy == 0 {
-			if to := x.stratum(); to != b.from {
-				b.flows[to] += weight * left * b.balanceWeight
-				b.handovers++
-			}
+		if x.busy == 0 {
+			x.countHandover(weight * left * b.balanceWeight)
 		}
 		for i := range b.fallen {
 			b.afterFailure[b.fallen[i].target] += b.spent - b.fallen[i].since
@@ -334,6 +345,22 @@ func (x *process) followBranch(row int32, weight float64) {
 		if weight == 0 {
 			return
 		}
+	}
+}
+
+// countHandover counts a branch that has ended in another stratum or placement than it began in.
+func (x *process) countHandover(weight float64) {
+	b := &x.branches
+	to := b.from
+	switch {
+	case b.placements != nil:
+		to = x.placement()
+	case b.strata != nil:
+		to = x.stratum()
+	}
+	if to != b.from {
+		b.flows[to] += weight
+		b.handovers++
 	}
 }
 

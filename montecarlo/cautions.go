@@ -12,8 +12,8 @@ const CautionCode = "N223"
 // cautions returns the notes about those of the chosen targets whose confidence intervals may be too narrow.
 func (s *simulation) cautions(chosen []int) []model.Diagnostic {
 	var notes []model.Diagnostic
-	add := func(applies func(*finding) bool, format string) {
-		note := model.Diagnostic{Severity: model.Note, Code: CautionCode}
+	add := func(applies func(*finding) bool, format, help string) {
+		note := model.Diagnostic{Severity: model.Note, Code: CautionCode, Help: help}
 		var names []string
 		for _, t := range chosen {
 			if f := &s.findings[t]; applies(f) {
@@ -29,8 +29,13 @@ func (s *simulation) cautions(chosen []int) []model.Diagnostic {
 		}
 	}
 	add(func(f *finding) bool { return f.fewRuns },
-		"The confidence intervals for %s may be too narrow: most of the downtime comes from a few rare outages.")
+		"The confidence intervals for %s may be too narrow: most of the downtime comes from a few rare outages.", "")
 	add(func(f *finding) bool { return f.missedRegular },
-		"The downtime of %s may be too low: a component fails at fixed times, too rarely to show in the simulated time.")
+		"The downtime of %s may be too low: a component fails at fixed times, too rarely to show in the simulated time.",
+		"")
+	add(func(f *finding) bool { return f.widened },
+		"The results for %s depend on which member of a standby is active, and failovers are too rare to simulate. "+
+			"The confidence intervals were widened by an estimate of that difference.",
+		"For narrower intervals, simulate with a horizon that covers at least 20 failovers.")
 	return notes
 }

@@ -67,6 +67,9 @@ func newTwins(ctx context.Context, before, after *model.System, target int) (*tw
 		if !program.branchesApply() {
 			return nil, fmt.Errorf("cannot compare the versions of %s: that %s", sys.Targets[target].Name, rareConditions)
 		}
+		if err := program.planFailovers(ctx, program.branching.sets, 0); err != nil {
+			return nil, err
+		}
 		p.processes[i] = newProcess(program)
 		p.processes[i].ctx = ctx
 	}

@@ -72,6 +72,7 @@ type sample struct {
 	unobserved   vector  // per run: expected harm of events so rare that all runs may have missed them
 	kind         kind
 	minHalfWidth float64 // least relative half-width, for variation that no run may have shown
+	spread       float64 // factor by which intervals are widened because failovers are too rare to simulate, or 0
 	decides      bool    // requirements are held against it
 	confidence   float64
 }
@@ -113,7 +114,7 @@ func (s sample) precision(figure int, e estimate) float64 {
 func (s sample) odds(figure int) estimate {
 	switch {
 	case s.nonzero[figure] == 0:
-		b := min(1, s.unseenShare()+s.unobserved[figure]/s.mean[length])
+		b := min(1, (s.unseenShare()+s.unobserved[figure]/s.mean[length])*max(1, s.spread))
 		return atMost(b / (1 - b))
 	case s.belowLength[figure] == 0:
 		b := s.unseenShare()
@@ -152,7 +153,8 @@ func (s sample) failedAtEnd() estimate {
 // rate estimates how many events there are per second of the time that another figure counts.
 func (s sample) rate(events, time int) estimate {
 	if s.nonzero[events] == 0 {
-		return atMost(-math.Log1p(-s.confidence)/(s.runs*s.mean[time]) + s.unobserved[events]/s.mean[time])
+		bound := -math.Log1p(-s.confidence)/(s.runs*s.mean[time]) + s.unobserved[events]/s.mean[time]
+		return atMost(bound * max(1, s.spread))
 	}
 	return s.ratio(unit(events), unit(time), s.effectiveRuns(events), 1)
 }
@@ -181,7 +183,7 @@ func (s sample) ratio(a, b vector, hits int, least float64) estimate {
 		variance *= wider * wider
 	}
 	f := intervalFactor(s.moments, variance, hits, least, s.confidence)
-	f = max(f, 1+s.minHalfWidth)
+	f = max(f, 1+s.minHalfWidth) * max(1, s.spread)
 	with := (s.meanOf(&a) + a.dot(&s.unobserved)) / (s.meanOf(&b) + b.dot(&s.unobserved)) / value
 	return estimate{value, value / f * min(1, with), value * f * max(1, with), 0}
 }

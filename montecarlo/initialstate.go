@@ -172,8 +172,13 @@ const (
 	warmRuns        = 16 // that there must be time for
 )
 
-// A warmUp is the least time until a set counts as in its long run, s, and about how many changes of state it takes.
-type warmUp struct{ time, events float64 }
+// A warmUp is the simulated time that a set needs to reach its steady state.
+type warmUp struct {
+	time    float64 // s, at least
+	events  float64 // about how many changes of state it takes
+	longest float64 // s, the most that time may be for the effort allowed
+	cut     bool    // time is shorter than the components need to forget their ages
+}
 
 // planWarmUps chooses the lengths of the warm-ups.
 func (p *program) planWarmUps() {
@@ -188,11 +193,18 @@ func (p *program) planWarmUps() {
 			mistakes, _ := set.Mistakes(g)
 			rate += 2 * mistakes
 		}
-		time := warmCycles * p.relaxationTime(set)
+		wanted := warmCycles * p.relaxationTime(set)
+		longest := wanted
 		if rate > 0 {
-			time = min(time, maxWarmUpEvents/float64(len(p.sets))/rate, p.effort/warmRuns/(1+newStateCost(set))/rate)
+			longest = min(maxWarmUpEvents/float64(len(p.sets)), p.effort/warmRuns/(1+newStateCost(set))) / rate
 		}
-		p.warmUps = append(p.warmUps, warmUp{time, meanWarm * time * rate})
+		time := min(wanted, longest)
+		p.warmUps = append(p.warmUps, warmUp{
+			time:    time,
+			events:  meanWarm * time * rate,
+			longest: longest,
+			cut:     time < wanted,
+		})
 		p.warmUpEvents += meanWarm * time * rate
 		p.coupledRate += rate
 	}

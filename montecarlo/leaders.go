@@ -29,7 +29,7 @@ const (
 
 // chooseStrata finds the sets of which every way to lead gets its own branches.
 func (p *program) chooseStrata(x *process) (chosen strata) {
-	if !p.branchesApply() || p.failuresPerRecovery() > strataEvents/16 {
+	if p.ratesOnly || !p.branchesApply() || p.failuresPerRecovery() > strataEvents/16 {
 		return chosen
 	}
 	tried := 0
@@ -133,8 +133,11 @@ func (x *process) stratum() int {
 	return len(b.strata.states) - 1
 }
 
-// runBranches does a run of branches: from each of the strata, if there are any.
-func (x *process) runBranches() {
+// runBranches does a run of branches.
+func (x *process) runBranches() { x.overPlacements(branched, x.runStrata) }
+
+// runStrata follows branches from each of the strata, if there are any.
+func (x *process) runStrata() {
 	plan, b := &x.p.branching, &x.branches
 	if plan.strata.states == nil {
 		x.runBranchesFrom(0)

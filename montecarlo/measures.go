@@ -13,6 +13,7 @@ type finding struct {
 	model.Result
 	fewRuns       bool // a few runs dominate the estimates, so the intervals may be too narrow
 	missedRegular bool // a failure at fixed times is too rare to have happened in the simulated time
+	widened       bool // the intervals were widened because failovers are too rare to simulate
 }
 
 func (f *finding) add(m model.Measure, e estimate, s sample) {
@@ -156,6 +157,9 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 		}
 		if s.kind == branched && s.program.missesFixedFailures(found.runs*s.program.branching.time(), confidence) {
 			f.missedRegular = true
+		}
+		if found.spread > minSpread {
+			f.widened = true
 		}
 		down, refused := found.odds(downTime), found.failedOdds()
 		unavailability := refused.mapIncreasing(shareOfOdds)

@@ -281,9 +281,7 @@ func (x *process) drawStatics(weighted bool) float64 {
 func (x *process) warmUp(sets []int, idle bool) {
 	for _, set := range sets {
 		cluster := &x.p.branching.clusters[set]
-		for _, module := range cluster.modules {
-			x.startTimers(module, true)
-		}
+		x.startSet(set)
 		for more := true; more; more = idle && x.busy > 0 && x.mayContinue() {
 			x.rebase()
 			for left := x.p.warmUps[set].time * (1 + x.stream.Float64()); x.step(cluster, left); left -= x.lastStay {
@@ -308,6 +306,49 @@ func (x *process) warmUp(sets []int, idle bool) {
 	for _, set := range sets {
 		x.release(x.p.branching.clusters[set].modules)
 	}
+}
+
+// startSet prepares a set for its warm-up. It starts the timers and makes the members of x.active active.
+func (x *process) startSet(set int) {
+	modules := x.p.branching.clusters[set].modules
+	for _, module := range modules {
+		x.startTimers(module, true)
+	}
+	for _, a := range x.active {
+		if int(x.p.modules[a.module].set) == set {
+			x.assign(a)
+		}
+	}
+	if x.p.warmUps[set].cut {
+		for _, module := range modules {
+			x.startAged(module)
+		}
+	}
+}
+
+// startAged gives each healthy component of a module the age that it would have at a random moment if it were by
+// itself. A warm-up that is shorter than a lifetime could not make a new component old.
+func (x *process) startAged(module int32) {
+	m := &x.modules[module]
+	if len(m.timers) == 0 {
+		return
+	}
+	aged, age := int32(model.None), 0.0
+	for i := range m.timers {
+		t := &m.timers[i]
+		part := x.partOf(module, t.clock)
+		if part == model.None || t.speed == 0 || x.p.parts[part].ages[0] == nil {
+			continue
+		}
+		if part != aged { // the failure modes of a component share its age
+			aged, age = part, x.p.parts[part].ages[0].draw(&x.stream)
+		}
+		t.age = age
+		t.rest = drawAged(x.details[m.state].timers[i].Law, age, &x.stream)
+		t.ring = x.now + t.rest/t.speed
+	}
+	x.findNext()
+	x.scheduleWear(module)
 }
 
 // startTogether lets the clocks of all modules go on together.

@@ -72,6 +72,9 @@ type process struct {
 	window    []vector  // and of a window
 	log       *eventLog // nil: none is kept
 
+	active []assignment                // the members with which this run begins, where they are not the first ones
+	alone  map[*placementPlan]*process // estimate the rates between placements
+
 	branches   branches
 	drawChance func(model.Prob) bool // decides what is left to chance
 	events     int64

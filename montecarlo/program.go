@@ -27,6 +27,9 @@ type program struct {
 	warmUpEvents float64  // about how many changes of state that takes a run
 	coupledRate  float64  // about how often the parts of the sets change their states, per second
 
+	placements []*placementPlan // of the sets whose active members are drawn at the start of a run
+	spread     []float64        // by target: the factor by which its intervals are widened, see widenFor; nil: none is
+
 	buffers      []buffer
 	weekly       bool    // something goes by the time of the week
 	weekModule   int32   // the module that tells the periods of the week, or model.None
@@ -110,7 +113,6 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	p.chooseInitiators(x)
 	p.planBranching(x)
 	if p.branching.strata = p.chooseStrata(x); p.branching.strata.states != nil {
-		p.addImpactsOfStrata(x)
 		p.planBranching(x)
 	}
 	if x.planning = false; x.err() == nil { // else a run may never come to where it does not settle

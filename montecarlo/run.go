@@ -234,7 +234,9 @@ func (x *process) untilFailure(most int64) {
 
 // runWindows runs some windows of the long run, one after the other, and keeps their figures.
 func (x *process) runWindows(each float64, count int) {
+	x.drawPlacements()
 	x.beginRun(true)
+	x.active = x.active[:0]
 	for range count {
 		x.runFor(each)
 		clear(x.window)

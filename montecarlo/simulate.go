@@ -228,6 +228,9 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 		if err != nil {
 			return err
 		}
+		if err := p.planFailovers(ctx, s.warmedSets(p), s.Horizon); err != nil {
+			return err
+		}
 		processes := make([]*process, s.Workers)
 		processes[0] = p.planner
 		if s.questions != nil {
@@ -279,6 +282,21 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 		}
 	}
 	return nil
+}
+
+// warmedSets lists the sets of a program that the studies will warm up.
+func (s *simulation) warmedSets(p *program) []int {
+	windowed := s.Windows != nil || slices.ContainsFunc(s.questions, func(q *question) bool {
+		return q.verdict.Requirement.Confidence.P > 0
+	})
+	k, err := s.method(p)
+	switch {
+	case err != nil || k == longRun && p.data:
+		return nil
+	case k == branched && (!windowed || p.data):
+		return p.branching.sets
+	}
+	return p.everySet
 }
 
 // planLong adds the studies of the long run and of lives, and gives the first.
@@ -367,7 +385,7 @@ func (s *simulation) work(ctx context.Context) error {
 			return nil
 		}
 		hopeless := next.kind == lifetime && next.runs == trialLives && !next.abandon()
-		next.done = s.judge(next) || hopeless || next.runs == s.Runs || s.goal() > 0 && next.precision(s.Confidence) <= s.goal()
+		next.done = s.judge(next) || hopeless || next.runs == s.Runs || s.goal() > 0 && next.samplingPrecision(s.Confidence) <= s.goal()
 	}
 	return nil
 }

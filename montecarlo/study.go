@@ -59,6 +59,7 @@ type study struct {
 	shown            Progress  // its Runs and Precision at the last report
 	looks            int       // how often requirements were held against it
 	done             bool
+	unwidened        bool            // intervals show the sampling error alone, see samplingPrecision
 	wanted           []model.Measure // nil: all
 }
 
@@ -84,10 +85,12 @@ func (s *study) run(x *process) {
 	case branched:
 		x.runBranches()
 	case longRun:
-		x.beginRun(true)
-		x.runFor(s.end)
-		x.finishRun()
-		weigh(x.sums, x.weight)
+		x.overPlacements(longRun, func() {
+			x.beginRun(true)
+			x.runFor(s.end)
+			x.finishRun()
+			weigh(x.sums, x.weight)
+		})
 	case mission:
 		x.beginRun(false)
 		end := s.end
@@ -123,8 +126,12 @@ func (s *study) effort() float64 {
 
 func (s *study) sample(target int, confidence float64) sample {
 	found := sample{moments: &s.totals[target], kind: s.kind, decides: s.looks > 0, confidence: confidence}
-	if s.meanStays() && s.runs > 0 {
-		// With mean holding times the runs may all be alike. What none of n lives or events has shown has a chance of about 3/n.
+	if s.kind.long() && s.program.spread != nil && !s.unwidened {
+		found.spread = s.program.spread[target]
+	}
+	if (s.meanStays() || s.program.unplanned != nil) && s.runs > 0 {
+		// With mean holding times, or where only announced maintenance counts, the runs may all be alike.
+		// What none of n lives or events has shown has a chance of about 3/n.
 		trials := found.runs
 		if s.kind == longRun {
 			trials += float64(s.events)
@@ -200,6 +207,13 @@ func (s *study) precision(confidence float64) float64 {
 		}
 	}
 	return worst
+}
+
+// samplingPrecision is precision without the widening for rare failovers, which more runs cannot reduce.
+func (s *study) samplingPrecision(confidence float64) float64 {
+	s.unwidened = true
+	defer func() { s.unwidened = false }()
+	return s.precision(confidence)
 }
 
 func (s *study) precisionOf(t int, confidence float64) float64 {
@@ -292,6 +306,10 @@ func (s *study) expectedEffort() float64 {
 	}
 	if s.kind == longRun || s.kind == windows {
 		events += p.warmUpEvents
+	}
+	if s.kind.long() {
+		count, more := p.placementCost(s.kind)
+		events = float64(count)*events + more
 	}
 	return events*p.cost + float64(1+len(p.parts))
 }

@@ -12,6 +12,7 @@ type subsystem struct {
 	targets    []int   // in the whole, of each of its own
 	data       bool    // it is that of the data of a store
 	planned    bool    // it tells what announced work takes, and nothing else
+	ratesOnly  bool    // it only serves to estimate how often standbys fail over
 	subsystems int     // subsystems that are simulated
 	effort     float64 // events for its first figures
 }

@@ -1,0 +1,46 @@
+package model
+
+import "slices"
+
+// This file lets the simulator read and choose the active members of a standby.
+
+// AppendHolders appends the active member of each slot of standby g to dst. It appends nothing while the standby is
+// Busy.
+func (c *Coupled) AppendHolders(dst []int, s Joint, g int) []int {
+	if c.Busy(s, g) {
+		return dst
+	}
+	for _, p := range c.slotsOf[g] {
+		dst = append(dst, int(c.slotState(s, p)[memberWord]))
+	}
+	return dst
+}
+
+// WithHolders returns a copy of s in which the given members are active in the slots of standby g. The standby must
+// not be Busy.
+func (c *Coupled) WithHolders(s Joint, g int, members []int) Joint {
+	next := slices.Clone(s)
+	for k, p := range c.slotsOf[g] {
+		c.slotState(next, p)[memberWord] = uint16(members[k])
+	}
+	return next
+}
+
+// LastingMembers lists the members of group g that can stay active after every failure has been repaired. It returns
+// nil if the group is not a standby, or always returns to the members that it started with.
+func (c *Coupled) LastingMembers(g int) []int {
+	n := &c.System.Nodes[c.Groups[g]]
+	if n.Kind != Standby || n.Waiting.Returns {
+		return nil
+	}
+	var lasting []int
+	for m, member := range c.members[g] {
+		if !c.shared(member) && c.startChance(c.slotsOf[g][0], uint16(m)) == nil {
+			lasting = append(lasting, m)
+		}
+	}
+	if len(lasting) <= len(c.slotsOf[g]) {
+		return nil
+	}
+	return lasting
+}

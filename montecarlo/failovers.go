@@ -1,0 +1,265 @@
+package montecarlo
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"nines/model"
+)
+
+// A standby whose members differ remembers which member was active at the start until it has failed over several
+// times. That can take much longer than the warm-up, for example when a failover needs two failures at once. This file
+// finds such standbys with a pilot run and chooses one of three remedies for their set:
+//
+//   - a longer warm-up, if that is cheap;
+//   - drawing the active members from their steady-state distribution (see placements.go);
+//   - otherwise, wider confidence intervals and a note.
+
+const (
+	// minDepartures is how often each member must lose the active role within a warm-up. A pair then fails over eight
+	// times, which leaves about exp(-16) of the initial bias.
+	minDepartures = 4
+
+	// cheapWarmUp is the factor by which a warm-up is lengthened before drawing the active members is preferred.
+	cheapWarmUp = 8
+
+	// maxSpread stands in for an infinite ratio between the harm with one active member and with another.
+	maxSpread = 1e6
+
+	// minSpread is the smallest such ratio that is worth a note.
+	minSpread = 1.001
+)
+
+// A standby locates a standby group in the modules of a program.
+type standby struct {
+	module int32
+	group  int // index of Groups in the set of the module
+	node   int
+}
+
+// findStandby returns the standby of a node.
+func (p *program) findStandby(node int) standby {
+	for i := range p.modules {
+		if set := p.rules[p.modules[i].rule].set; set != nil && slices.Contains(set.Groups, node) {
+			return standby{module: int32(i), group: slices.Index(set.Groups, node), node: node}
+		}
+	}
+	panic("a standby belongs to no module")
+}
+
+// setOf returns the coupled components of the module of a standby.
+func (p *program) setOf(s standby) *model.Coupled { return p.rules[p.modules[s.module].rule].set }
+
+// planFailovers makes sure that runs of the steady state do not depend on the members that are active at the start in
+// the given sets. horizon is the length of a plain run that was asked for, or 0. A warm-up may be as long as that.
+func (p *program) planFailovers(ctx context.Context, sets []int, horizon float64) error {
+	x := p.planner
+	if x == nil {
+		x = newProcess(p)
+	}
+	x.ctx, x.planning = ctx, true
+	defer func() { x.planning = false }()
+	for _, set := range sets {
+		p.warmUps[set].longest = max(p.warmUps[set].longest, horizon)
+		if err := p.planFailoversOf(ctx, x, set); err != nil {
+			return err
+		}
+	}
+	drawn := 0
+	for _, plan := range p.placements {
+		p.addImpactsOfPlacements(x, plan, p.horizon(horizon))
+		if slices.Contains(p.branching.strata.sets, plan.set) {
+			drawn++
+		}
+	}
+	if drawn < len(p.branching.strata.sets) {
+		p.addImpactsOfStrata(x)
+	}
+	return nil
+}
+
+func (p *program) planFailoversOf(ctx context.Context, x *process, set int) error {
+	standbys, warm := p.unevenStandbys(set), p.warmUps[set]
+	if len(standbys) == 0 {
+		return nil
+	}
+	needed, slow := x.pilot(set, standbys, min(cheapWarmUp*warm.time, warm.longest))
+	if x.stopped {
+		return ctx.Err()
+	}
+	if len(slow) == 0 {
+		p.lengthenWarmUp(set, needed)
+		return nil
+	}
+	plan, err := p.planPlacements(ctx, set, slow)
+	if err != nil {
+		return err
+	}
+	if plan != nil {
+		p.lengthenWarmUp(set, needed)
+		p.placements = append(p.placements, plan)
+		return nil
+	}
+	if warm.longest > cheapWarmUp*warm.time {
+		needed, slow = x.pilot(set, standbys, warm.longest)
+	}
+	if x.stopped {
+		return ctx.Err()
+	}
+	p.lengthenWarmUp(set, needed)
+	p.widenFor(x, slow)
+	return nil
+}
+
+// unevenStandbys lists the standbys of a set for which it can matter in the steady state which member is active.
+func (p *program) unevenStandbys(set int) []standby {
+	var found []standby
+	for _, node := range p.sets[set].Groups {
+		if !p.mixedStandby(node) {
+			continue
+		}
+		s := p.findStandby(node)
+		wearsAway := slices.ContainsFunc(p.sys.Around(node), func(part int) bool { return p.parts[part].ends })
+		if !wearsAway && p.setOf(s).LastingMembers(s.group) != nil {
+			found = append(found, s)
+		}
+	}
+	return found
+}
+
+// pilot simulates a set for at most the given time. It returns the standbys in which some member has lost the active
+// role fewer than minDepartures times, and the time that the other standbys needed for that.
+func (x *process) pilot(set int, standbys []standby, limit float64) (needed float64, slow []standby) {
+	type progress struct {
+		standby
+		holders []int
+		missing map[int]int // departures that each member still needs
+	}
+	x.stream.start(0, 1, uint64(set)) // the same whichever other sets are planned
+	x.reset()
+	x.startSet(set)
+	var open []progress
+	for _, s := range standbys {
+		next := progress{standby: s, holders: x.appendHolders(nil, s), missing: map[int]int{}}
+		for _, member := range x.p.setOf(s).LastingMembers(s.group) {
+			next.missing[member] = minDepartures
+		}
+		open = append(open, next)
+	}
+	var now []int
+	for elapsed := 0.0; len(open) > 0 && x.step(&x.p.branching.clusters[set], limit-elapsed); {
+		elapsed += x.lastStay
+		if x.now > x.p.rebaseAfter {
+			x.rebase()
+		}
+		for i := len(open) - 1; i >= 0; i-- {
+			s := &open[i]
+			now = x.appendHolders(now[:0], s.standby)
+			if len(now) == 0 || slices.Equal(now, s.holders) {
+				continue
+			}
+			for _, member := range s.holders {
+				if !slices.Contains(now, member) {
+					s.missing[member]--
+				}
+				if s.missing[member] <= 0 {
+					delete(s.missing, member)
+				}
+			}
+			s.holders = append(s.holders[:0], now...)
+			if len(s.missing) == 0 {
+				needed = elapsed
+				open = slices.Delete(open, i, i+1)
+			}
+		}
+	}
+	for _, s := range open {
+		slow = append(slow, s.standby)
+	}
+	return needed, slow
+}
+
+// lengthenWarmUp makes the warm-up of a set last at least the given time.
+func (p *program) lengthenWarmUp(set int, time float64) {
+	warm := &p.warmUps[set]
+	if time <= warm.time {
+		return
+	}
+	more := warm.events * (time/warm.time - 1)
+	warm.time = time
+	warm.events += more
+	p.warmUpEvents += more
+	if slices.Contains(p.branching.sets, set) {
+		p.branching.warm += more
+	}
+}
+
+// widenFor widens the confidence intervals so that they hold whichever members of the standbys are active. The steady
+// state is a mixture of these cases, so it lies between their extremes. The factor is the ratio of the harm that the
+// trials find with another active member to the harm with the first.
+func (p *program) widenFor(x *process, slow []standby) {
+	if len(slow) == 0 {
+		return
+	}
+	if p.spread == nil {
+		p.spread = slices.Repeat([]float64{1}, len(p.sys.Targets))
+	}
+	atStart := p.totalHarm(x, nil)
+	for _, s := range slow {
+		set := p.setOf(s)
+		first := set.AppendHolders(nil, set.Start(), s.group)
+		worst := slices.Repeat([]float64{1}, len(p.sys.Targets))
+		for _, member := range set.LastingMembers(s.group) {
+			if slices.Contains(first, member) {
+				continue
+			}
+			for slot := range first {
+				holders := slices.Clone(first)
+				holders[slot] = member
+				for t, harm := range p.totalHarm(x, []assignment{{standby: s, holders: holders}}) {
+					worst[t] = max(worst[t], harmRatio(&harm, &atStart[t]))
+				}
+			}
+		}
+		for t := range worst {
+			p.spread[t] = min(maxSpread, p.spread[t]*worst[t])
+		}
+	}
+}
+
+// harmRatio is the largest factor by which the downtime or the number of outages differs between a and b.
+func harmRatio(a, b *vector) float64 {
+	ratio := 1.0
+	for _, figure := range []int{downTime, unserved, outages} {
+		if a[figure] != b[figure] {
+			ratio = max(ratio, math.Max(a[figure], b[figure])/math.Min(a[figure], b[figure]))
+		}
+	}
+	return ratio
+}
+
+// totalHarm returns the harm per second that the trials find for each target while the given members are active.
+func (p *program) totalHarm(x *process, active []assignment) []vector {
+	totals := make([]vector, len(p.sys.Targets))
+	for _, found := range p.impactsWith(x, active) {
+		totals[found.target][found.figure] += found.harm
+	}
+	for _, t := range x.answers.rows[x.currentRow()].targets { // such as load that is shed without any failure
+		for figure, rate := range t.rates {
+			totals[t.target][figure] += rate
+		}
+	}
+	return totals
+}
+
+// impactsWith tries the initiating events while the given members are active, and leaves these members active.
+func (p *program) impactsWith(x *process, active []assignment) []impact {
+	initiators := slices.Clone(p.initiators)
+	defer func() { p.initiators = initiators }() // the trials overwrite how long each event lasts
+	x.reset()
+	for _, a := range active {
+		x.assign(a)
+	}
+	return p.tryInitiators(x)
+}

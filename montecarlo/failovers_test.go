@@ -1,0 +1,123 @@
+package montecarlo
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+
+	"nines/model"
+)
+
+// twoSites has a standby that fails over only when all databases of a site are down at once. West has ten times as
+// many bad deploys as east, which is active at the start.
+func twoSites(east, west string, databases int) string {
+	return fmt.Sprintf(`
+component small { %s }
+component large { %s }
+service east { needs any of small x %[3]d  deploys 1/w bad 1%%  detect 5m rollback 5m }
+service west { needs any of large x %[3]d  deploys 1/w bad 10%% detect 5m rollback 5m }
+standby site { east, west  detect 5m  switch 10m }
+`, east, west, databases)
+}
+
+// badDeploys is the unavailability of twoSites through bad deploys, when west is active for a share of the time.
+func badDeploys(west float64) float64 { return (0.01*(1-west) + 0.1*west) * 10 * minute / model.Week }
+
+// TestRareFailovers checks that results do not depend on the site that is active at the start.
+func TestRareFailovers(t *testing.T) {
+	const (
+		quick = "fails every 30d repair 1h"
+		slow  = "fails every 30d repair 2h"
+		aging = "fails every weibull(shape 2, mean 30d) repair 1h"
+		night = "fails every 30d repair 1h oncall 8:00-22:00"
+	)
+	// A site of three is given up when they stay down for the 5 minutes of detection: at a rate proportional to
+	// repair² / (1 + 15m/repair).
+	eastRate, westRate := 1/(1+15./60), 4/(1+15./120)
+	for _, c := range []struct {
+		name, text, target string
+		method             Method
+		want               float64
+	}{
+		// Each site is active half of the time. 0.0337 double failures a year add 13.1 minutes each.
+		{"long outages", twoSites(quick, quick, 2) + "require site.downtime <= 20m/y counting outages over 1m",
+			"site over 1m", Auto, 5.53e-5},
+		{"aging", twoSites(aging, aging, 2), "site", Rare, 5.54e-5},
+		{"working hours", twoSites(night, night, 3), "site", Auto, badDeploys(0.5)},
+		{"unequal rates", twoSites(quick, slow, 3), "site", Plain, badDeploys(eastRate / (eastRate + westRate))},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := simulate(t, Load(t, c.text), Options{
+				Runs:       32,
+				Seed:       1,
+				Confidence: 0.999,
+				Method:     c.method,
+				Targets:    []string{c.target},
+				Measures:   steadyMeasures,
+			})
+			holds(t, &r.Results[0], map[model.Measure]float64{model.Unavailability: c.want})
+			if v, _ := r.Results[0].Find(model.Unavailability); v.Low < 1.5*badDeploys(0) || v.High > 2.5*c.want {
+				t.Errorf("the interval from %g to %g is too wide", v.Low, v.High)
+			}
+		})
+	}
+}
+
+// TestRareFailoversInWindows: a year has a bad deploy with the probability 0.41 if east is active, and 0.99 if west is.
+func TestRareFailoversInWindows(t *testing.T) {
+	const db = "fails every 30d repair 1h"
+	sys := Load(t, twoSites(db, db, 3)+"require site.downtime <= 1s/y with 90%")
+	s, chosen, err := prepare(t.Context(), sys, Options{
+		Runs:     200,
+		Seed:     1,
+		Windows:  []float64{model.Year},
+		Targets:  []string{"site"},
+		Measures: steadyMeasures,
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.studies = slices.DeleteFunc(s.studies, func(study *study) bool { return study.kind != windows })
+	if err := s.work(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	s.conclude(chosen)
+	weeks := model.Year / model.Week
+	want := (math.Exp(-0.01*weeks) + math.Exp(-0.1*weeks)) / 2
+	last := len(s.studies[0].limits[0]) - 1
+	if got := s.studies[0].records[0].within(last, 0.999); got.low > want || got.high < want {
+		t.Errorf("%g to %g of the years have no downtime, want %g", got.low, got.high, want)
+	}
+}
+
+// TestRareFailoversWiden: some database is nearly always down, so branches cannot estimate the rates of failovers.
+// The interval must then hold the steady state all the same, and a note must say why it is wide.
+func TestRareFailoversWiden(t *testing.T) {
+	const db = "fails every 10h repair 1h"
+	r := simulate(t, Load(t, twoSites(db, db, 9)), Options{
+		Events:   300_000,
+		Seed:     1,
+		Targets:  []string{"site"},
+		Measures: steadyMeasures,
+	})
+	holds(t, &r.Results[0], map[model.Measure]float64{model.Unavailability: badDeploys(0.5)})
+	if !slices.ContainsFunc(r.Diagnostics, func(d model.Diagnostic) bool { return d.Code == CautionCode }) {
+		t.Errorf("got the notes %v, want %s", r.Diagnostics, CautionCode)
+	}
+}
+
+// TestAgesOutliveWarmUp: the warm-up is cut to a small part of the lifetime of the pumps, which hardly ever fail
+// while they are new. The crew is nearly always free, so a pump is down for 5 days in 20 years.
+func TestAgesOutliveWarmUp(t *testing.T) {
+	sys := Load(t, `
+component pump { fails every weibull(shape 4, mean 20y) repair fixed(5d) }
+component lamp { fails every 2d repair 1s }
+crew ops x 2 { repairs pump, lamp }
+system s = all of pump x 10`)
+	r := simulate(t, sys, Options{Events: 30_000, Seed: 1, Confidence: 0.999, Method: Plain, Measures: steadyMeasures})
+	holds(t, &r.Results[0], map[model.Measure]float64{model.Outages: 0.5})
+	if v, _ := r.Results[0].Find(model.Outages); v.Low < 0.15 {
+		t.Errorf("got %g to %g outages a year, want a narrower interval", v.Low, v.High)
+	}
+}

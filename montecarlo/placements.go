@@ -1,0 +1,324 @@
+package montecarlo
+
+import (
+	"context"
+	"slices"
+
+	"nines/model"
+)
+
+// A placement says which members are active in the standbys of a set that fail over too rarely for a warm-up. Runs of
+// the steady state begin in a placement that is drawn from the steady-state distribution.
+//
+// That distribution follows from the rates at which one placement changes into another, by the Markov chain tree
+// theorem (see leaders.go). Each run estimates these rates anew with branches in a model of the standbys alone, so
+// their sampling error is part of the confidence interval.
+
+// An assignment names the active members of a standby.
+type assignment struct {
+	standby
+	holders []int // by slot
+}
+
+// A placementPlan holds what is needed to draw the placements of one set.
+type placementPlan struct {
+	set        int
+	standbys   []standby
+	placements [][][]int   // by placement and standby: the active members
+	flows      [][]float64 // per second, from one placement to another, as estimated during planning
+	alone      *program    // of the standbys and what they depend on
+	inAlone    []standby   // the standbys in that program
+}
+
+const (
+	// placementsPerRun is how many placements a run combines when warm-ups are short. They are spread evenly over the
+	// distribution, which removes most of the variance that the choice adds.
+	placementsPerRun = 4
+
+	planningRuns   = 4    // of branches from each placement, for placementPlan.flows
+	aloneWarmUp    = 1024 // events, at most, in the model of the standbys alone
+	forgottenCycle = 2    // lifetimes of a component after which its initial age counts as forgotten
+)
+
+// planPlacements finds the placements of some standbys of a set. It returns nil if there are too many, or if branches
+// cannot estimate the rates between them.
+func (p *program) planPlacements(ctx context.Context, set int, slow []standby) (*placementPlan, error) {
+	alone, err := p.compileAlone(ctx, slow)
+	if err != nil || alone.planner == nil || !alone.mostlyIdle() || alone.failuresPerRecovery() > maxFailuresPerRecovery {
+		return nil, err
+	}
+	plan := &placementPlan{set: set, standbys: slow, alone: alone}
+	var first [][]int
+	for i, s := range slow {
+		plan.inAlone = append(plan.inAlone, alone.findStandby(alone.sys.Targets[i].Node))
+		first = append(first, p.setOf(s).AppendHolders(nil, p.setOf(s).Start(), s.group))
+	}
+	for _, count := range []int{usualBranches, maxBranches} {
+		alone.branching.count = count
+		plan.placements = [][][]int{first}
+		enough := plan.discover(alone.planner)
+		if len(plan.placements) > maxStrata || p.ageDecides(plan) {
+			return nil, nil
+		}
+		if enough {
+			return plan, nil
+		}
+	}
+	return nil, nil
+}
+
+// compileAlone returns the program of some standbys and what they depend on. It has no bad deploys, which never cause
+// a failover.
+func (p *program) compileAlone(ctx context.Context, standbys []standby) (*program, error) {
+	sys := *p.sys
+	sys.Targets, sys.Requirements = nil, nil
+	sys.Deploys = slices.Clone(sys.Deploys)
+	for i := range sys.Deploys {
+		sys.Deploys[i].Rate = 0
+	}
+	var targets []int
+	for i, s := range standbys {
+		sys.Targets = append(sys.Targets, model.Target{Name: sys.Nodes[s.node].Name, Node: s.node})
+		targets = append(targets, i)
+	}
+	piece := extract(&sys, targets)
+	piece.ratesOnly = true
+	piece.subsystems = p.subsystems
+	piece.effort = aloneWarmUp * warmRuns
+	return compile(ctx, piece)
+}
+
+// discover finds the placements and their flows by branches from each. It reports whether enough branches lead out of
+// all placements but one, so that a single run can estimate the rates.
+func (plan *placementPlan) discover(alone *process) bool {
+	plan.flows = nil
+	alone.branches.discovers = true
+	defer func() { alone.branches.discovers = false }()
+	seldom := 0
+	for from := 0; from < len(plan.placements) && len(plan.placements) <= maxStrata; from++ {
+		mean, handovers := make([]float64, maxStrata+1), 0
+		for range planningRuns {
+			for to, flow := range plan.flowsFrom(alone, from) {
+				mean[to] += flow / planningRuns
+			}
+			handovers += alone.branches.handovers
+		}
+		plan.flows = append(plan.flows, mean)
+		if handovers < planningRuns*minHandovers {
+			seldom++
+		}
+	}
+	return len(plan.placements) > 1 && seldom <= 1
+}
+
+// ageDecides reports whether a component that ages, and outlives the warm-up, takes a standby down by itself. The
+// active member then depends on the ages, and rates between placements do not describe that.
+func (p *program) ageDecides(plan *placementPlan) bool {
+	for k, s := range plan.standbys {
+		set := p.setOf(s)
+		for i, part := range set.Parts {
+			forgotten := forgottenCycle*p.parts[part].cycle <= p.warmUps[plan.set].time
+			if forgotten || !anyHasMemory(p.statesOf(part)[0].Laws()...) {
+				continue
+			}
+			for _, placement := range plan.placements {
+				state := set.WithHolders(set.Start(), s.group, placement[k])
+				for _, clock := range p.statesOf(part)[0].Clocks {
+					state[i] = uint16(clock.To)
+					if !memoryless(clock.Law) && set.Outcome(state, s.group) == model.NoAnswer {
+						return true
+					}
+				}
+			}
+		}
+	}
+	return false
+}
+
+// addImpactsOfPlacements adds the harm in each placement to what plain runs of the given length may have missed. They
+// meet a placement only when they begin in it or fail over to it.
+func (p *program) addImpactsOfPlacements(x *process, plan *placementPlan, horizon float64) {
+	share := shares(treeWeights(plan.flows))
+	for i := 1; i < len(plan.placements); i++ {
+		visits := sum(plan.flows[i]) + 1/horizon // per second spent in the placement
+		for _, found := range p.impactsWith(x, plan.assignments(nil, plan.standbys, i)) {
+			found.harm *= share[i]
+			found.rate = share[i] * min(found.rate, visits)
+			p.addImpact(found)
+		}
+	}
+}
+
+// assignments appends the assignments of a placement to dst, for the standbys of one of the two programs.
+func (plan *placementPlan) assignments(dst []assignment, standbys []standby, placement int) []assignment {
+	for k, s := range standbys {
+		dst = append(dst, assignment{standby: s, holders: plan.placements[placement][k]})
+	}
+	return dst
+}
+
+// flowsFrom estimates the rates from one placement to the others, by a run of branches in the standbys alone.
+func (plan *placementPlan) flowsFrom(alone *process, from int) []float64 {
+	alone.branches.placements = plan
+	alone.active = plan.assignments(alone.active[:0], plan.inAlone, from)
+	clear(alone.sums)
+	alone.runBranchesFrom(from)
+	flows := slices.Clone(alone.branches.flows[:])
+	for to := range flows {
+		flows[to] = max(0, flows[to]) / plan.alone.branching.time()
+	}
+	return flows
+}
+
+// placement returns the placement in which a branch has ended. One that planning did not find counts as the placement
+// from which the branch began.
+func (x *process) placement() int {
+	b := &x.branches
+	plan := b.placements
+	var now [][]int
+	for _, s := range plan.inAlone {
+		holders := x.appendHolders(nil, s)
+		if holders == nil {
+			return b.from
+		}
+		now = append(now, holders)
+	}
+	for i, known := range plan.placements {
+		if slices.EqualFunc(now, known, slices.Equal) {
+			return i
+		}
+	}
+	if !b.discovers || len(plan.placements) > maxStrata {
+		return b.from
+	}
+	plan.placements = append(plan.placements, now)
+	return len(plan.placements) - 1
+}
+
+// sampleWeights returns unbiased estimates of numbers that are proportional to the steady-state probabilities of the
+// placements. They add up to about 1.
+func (x *process) sampleWeights(plan *placementPlan) []float64 {
+	if x.alone == nil {
+		x.alone = map[*placementPlan]*process{}
+	}
+	if x.alone[plan] == nil {
+		x.alone[plan] = newProcess(plan.alone)
+	}
+	alone := x.alone[plan]
+	alone.ctx, alone.stopped = x.ctx, x.stopped
+	alone.events, alone.nextCheck = 0, 0
+	alone.stream.state = x.stream.Uint64()
+	var flows [][]float64
+	for from := range plan.placements {
+		flows = append(flows, plan.flowsFrom(alone, from))
+	}
+	x.events += alone.events
+	x.stopped = x.stopped || alone.stopped
+	weights, usual := treeWeights(flows), sum(treeWeights(plan.flows))
+	for i := range weights {
+		weights[i] /= usual
+	}
+	return weights
+}
+
+// placementPlans returns the plans that a kind of study uses. Branches treat the sets of their strata themselves.
+func (p *program) placementPlans(k kind) []*placementPlan {
+	var plans []*placementPlan
+	for _, plan := range p.placements {
+		if k != branched || !slices.Contains(p.branching.strata.sets, plan.set) {
+			plans = append(plans, plan)
+		}
+	}
+	return plans
+}
+
+// placementCost returns how many placements a run of a study combines, and about how many events it spends on their
+// weights.
+func (p *program) placementCost(k kind) (count int, events float64) {
+	plans := p.placementPlans(k)
+	for _, plan := range plans {
+		b := &plan.alone.branching
+		events += float64(len(plan.placements)) * (b.warm + b.events*float64(b.count))
+	}
+	warm := p.warmUpEvents
+	if k == branched {
+		warm = p.branching.warm
+	}
+	if len(plans) == 0 || placementsPerRun*warm*p.cost > p.effort/warmRuns {
+		return 1, events
+	}
+	return placementsPerRun, events
+}
+
+// overPlacements calls run, which fills x.sums, for some placements. It leaves the weighted total in x.sums.
+func (x *process) overPlacements(k kind, run func()) {
+	plans := x.p.placementPlans(k)
+	if len(plans) == 0 {
+		run()
+		return
+	}
+	// Branches stay in their placement, so some of them must begin in the rare placements too.
+	evenShare := 0.0
+	if k == branched {
+		evenShare = 0.5 / float64(len(plans))
+	}
+	weights, chances := make([][]float64, len(plans)), make([][]float64, len(plans))
+	offsets := make([]float64, len(plans))
+	for i, plan := range plans {
+		weights[i] = x.sampleWeights(plan)
+		for _, share := range shares(slices.Clone(weights[i])) {
+			chances[i] = append(chances[i], (1-evenShare)*share+evenShare/float64(len(weights[i])))
+		}
+		offsets[i] = x.stream.Float64()
+	}
+	count, _ := x.p.placementCost(k)
+	total := make([]vector, len(x.sums))
+	for n := range count {
+		weight := 1.0
+		for i, plan := range plans {
+			u := offsets[i] + float64(n)/float64(count)
+			if u >= 1 {
+				u--
+			}
+			drawn := drawBy(len(chances[i]), u, func(j int) float64 { return chances[i][j] })
+			weight *= weights[i][drawn] / chances[i][drawn]
+			x.active = plan.assignments(x.active, plan.standbys, drawn)
+		}
+		clear(x.sums)
+		run()
+		x.active = x.active[:0]
+		for t := range total {
+			total[t].add(&x.sums[t], weight)
+		}
+	}
+	copy(x.sums, total)
+}
+
+// drawPlacements sets x.active by the probabilities found during planning, for runs that cannot be weighted.
+func (x *process) drawPlacements() {
+	for _, plan := range x.p.placements {
+		share := shares(treeWeights(plan.flows))
+		drawn := drawBy(len(share), x.stream.Float64(), func(i int) float64 { return share[i] })
+		x.active = plan.assignments(x.active, plan.standbys, drawn)
+	}
+}
+
+// appendHolders appends the active members of a standby to dst. It appends nothing during a failover.
+func (x *process) appendHolders(dst []int, s standby) []int {
+	return x.p.setOf(s).AppendHolders(dst, x.details[x.modules[s.module].state].joint, s.group)
+}
+
+// assign makes the members of an assignment active, unless their standby is in the middle of a failover.
+func (x *process) assign(a assignment) {
+	var room [4]int
+	now := x.appendHolders(room[:0], a.standby)
+	if len(now) == 0 || slices.Equal(now, a.holders) {
+		return
+	}
+	m := &x.modules[a.module]
+	from := m.state
+	x.goTo(a.module, x.state(m.rule, x.p.setOf(a.standby).WithHolders(x.details[from].joint, a.group, a.holders)))
+	if m.timed {
+		x.updateTimers(a.module, from, m.state, -1)
+	}
+}
