@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,7 +17,8 @@ import (
 
 // TestAgreement holds two processes against each other that have only the model
 // in common: on every example and on every system with figures by brute force
-// the exact value lies in the 99.9 % interval, but for one in a thousand.
+// the exact value lies in the 99.9 % interval, but for one in a thousand. Such a miss must be
+// chance: it is a near miss, and does not recur with other random numbers and more runs.
 func TestAgreement(t *testing.T) {
 	compared, missed := 0, 0
 	for _, file := range modeltest.Models("..") {
@@ -35,9 +37,20 @@ func TestAgreement(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		all, outside := agreement(t, file, text, opts)
+		all, outside := disagreements(t, file, text, opts)
 		compared += all
-		missed += outside
+		missed += len(outside)
+		if outside == nil {
+			continue
+		}
+		opts.Seed++
+		opts.Runs *= 4
+		_, again := disagreements(t, file, text, opts)
+		for _, target := range outside {
+			if slices.Contains(again, target) {
+				t.Errorf("%s: the intervals of %s miss an exact value with two seeds", file, target)
+			}
+		}
 	}
 	t.Logf("some of %d values of %d targets outside", compared, missed)
 	if compared < 800 || missed > 2+compared/1000 {
@@ -102,6 +115,14 @@ func TestRare(t *testing.T) {
 // are off together.
 func agreement(t *testing.T, file string, text []byte, opts montecarlo.Options) (compared, missed int) {
 	t.Helper()
+	compared, targets := disagreements(t, file, text, opts)
+	return compared, len(targets)
+}
+
+// disagreements is agreement, but names the targets. It fails the test if an exact value lies outside an interval
+// of twice the width.
+func disagreements(t *testing.T, file string, text []byte, opts montecarlo.Options) (compared int, missed []string) {
+	t.Helper()
 	sys, diagnostics := dsl.Load(file, text, dsl.Options{})
 	if sys == nil {
 		t.Fatal(diagnostics)
@@ -118,7 +139,6 @@ func agreement(t *testing.T, file string, text []byte, opts montecarlo.Options) 
 		t.Errorf("%s: the goal was not reached", file)
 	}
 	for i, r := range simulated.Results {
-		before := missed
 		for _, v := range r.Values {
 			want, ok := exact[i].Find(v.Measure)
 			if !ok || !v.Bounded {
@@ -128,8 +148,14 @@ func agreement(t *testing.T, file string, text []byte, opts montecarlo.Options) 
 			compared++
 			const rounding = 1e-12
 			if high < v.Low*(1-rounding) || low > v.High*(1+rounding) {
-				missed = before + 1
-				t.Logf("%s: %s.%s: [%v, %v] without %v", filepath.Base(file), r.Target.Name, v.Measure, v.Low, v.High, want.Value)
+				if !slices.Contains(missed, r.Target.Name) {
+					missed = append(missed, r.Target.Name)
+				}
+				report := t.Logf
+				if high < 2*v.Low-v.Value || low > 2*v.High-v.Value {
+					report = t.Errorf
+				}
+				report("%s: %s.%s: [%v, %v] without %v", filepath.Base(file), r.Target.Name, v.Measure, v.Low, v.High, want.Value)
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package analytic_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -16,10 +17,12 @@ func TestRandomSystems(t *testing.T) {
 	eachSeed(t, 20, 300, func(t *testing.T, seed uint64) { checkLongRun(t, &sketch.NewRandom(seed).System) })
 }
 
-// TestRandomTexts does so with the random models of the language that the interpreter can do, whose rates lie far apart.
+// TestRandomTexts does so with random models of the language, whose rates lie far apart. The interpreter can do only
+// about one in eight, so the test draws models until a fixed number of them have been compared.
 func TestRandomTexts(t *testing.T) {
-	compared := 0
-	seeds := eachSeed(t, 2*modeltest.Constructs, 600, func(t *testing.T, seed uint64) {
+	wanted, compared := modeltest.Cases(12, 100), 0
+	seed := uint64(0)
+	for ; compared < wanted && seed < uint64(20*wanted); seed++ {
 		sys := parse(t, modeltest.Random(seed, modeltest.Telling{}))
 		in, err := reference.New(sys)
 		if err == nil {
@@ -27,18 +30,21 @@ func TestRandomTexts(t *testing.T) {
 			_, err = in.States()
 		}
 		if err != nil {
-			t.Skip(err)
+			continue
 		}
 		compared++
-		measures := slices.Clone(longRunMeasures)
-		if sys.Deploys == nil && !slices.ContainsFunc(sys.Parts, func(p model.Part) bool { return p.Static != nil }) {
-			measures = append(measures, model.MTTF, model.MTTDL)
-		}
-		for _, r := range evaluateAll(t, sys, analytic.Options{Measures: measures}) {
-			oracle{in, t}.checkKnown(r, 1e-9, measures...)
-		}
-	})
-	if compared < seeds/12 {
-		t.Errorf("only %d of %d models were compared", compared, seeds)
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			measures := slices.Clone(longRunMeasures)
+			if sys.Deploys == nil && !slices.ContainsFunc(sys.Parts, func(p model.Part) bool { return p.Static != nil }) {
+				measures = append(measures, model.MTTF, model.MTTDL)
+			}
+			for _, r := range evaluateAll(t, sys, analytic.Options{Measures: measures}) {
+				oracle{in, t}.checkKnown(r, 1e-9, measures...)
+			}
+		})
+	}
+	t.Logf("%d of %d models were compared", compared, seed)
+	if compared < wanted {
+		t.Errorf("the interpreter accepted too few models, want %d", wanted)
 	}
 }
