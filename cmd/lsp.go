@@ -19,7 +19,7 @@ names, formats models, and shows availability when you hover over a name.
 You do not run this command yourself. Configure your editor to start
 "nines lsp" for *.nines files. It uses the Language Server Protocol on standard
 input and output. Setup instructions for common editors are in the nines
-repository, in cmd/internal/lsp/editors.`,
+repository, in docs/how-to/editor.md.`,
 		Args: noArguments,
 		RunE: func(*cobra.Command, []string) error {
 			debug.SetMemoryLimit(editorMemory)

@@ -88,11 +88,7 @@ func (e Event) Label() string {
 	if e.Cause == "module" && detail != "" { // the detail names all failed components
 		return detail
 	}
-	name, isDetection := strings.CutSuffix(e.Name, DetectionSuffix)
-	kind := eventKinds[e.Cause]
-	if isDetection {
-		kind = "detection time"
-	}
+	name, kind := e.NameAndKind()
 	if kind != "" && detail != "" {
 		kind += ", "
 	}
@@ -103,6 +99,18 @@ func (e Event) Label() string {
 		return kind + detail
 	}
 	return name + " (" + kind + detail + ")"
+}
+
+// NameAndKind returns the two halves of the label of e, as in "api" and "bad deploys". The kind is "" for a component
+// or a failure domain.
+func (e Event) NameAndKind() (name, kind string) {
+	if name, found := strings.CutSuffix(e.Name, DetectionSuffix); found {
+		return name, "detection time"
+	}
+	if name, found := strings.CutSuffix(e.Name, DropsSuffix); found {
+		return name, "requests dropped by deploys"
+	}
+	return e.Name, eventKinds[e.Cause]
 }
 
 // A Single is an event that makes requests fail on its own: a single point of failure.

@@ -50,6 +50,9 @@ const (
 	// DetectionSuffix follows the name of a standby in the cause that represents its undetected failures.
 	DetectionSuffix = ": not noticed"
 
+	// DropsSuffix follows the name of a service in the cause that represents the requests which its deploys drop.
+	DropsSuffix = ": drops"
+
 	slotSeparator = " of " // between a maintenance and the component that it works on
 )
 

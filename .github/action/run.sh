@@ -38,9 +38,9 @@ parent() {
 # changed lists the models in $FILES that have changed, or that use a file that has changed.
 changed() {
 	local all more
-	all=$(git diff --name-only --diff-filter=d before -- '*.nines' && git ls-files --others --exclude-standard -- '*.nines')
+	all=$(git diff --name-only --diff-filter=d before -- '*[!/].nines' && git ls-files --others --exclude-standard -- '*[!/].nines')
 	[ -n "$all" ] || return
-	while more=$(sed 's,.*/,,; s/$/"/' <<<"$all" | git grep -lF --untracked -f - -- '*.nines' | grep -vxF -e "$all"); do all+=$'\n'$more; done
+	while more=$(sed 's,.*/,,; s/$/"/' <<<"$all" | git grep -lF --untracked -f - -- '*[!/].nines' | grep -vxF -e "$all"); do all+=$'\n'$more; done
 	git ls-files --cached --others --exclude-standard -- "${files[@]}" | grep -xF -e "$all"
 }
 

@@ -228,7 +228,7 @@ func (j job) hasTransientSolution(l *longrun.Solution, t *structure.Target) bool
 	}
 	i := slices.IndexFunc(t.Affecting, func(b *structure.Block) bool { return l.ChainOf(b) == nil })
 	if i >= 0 {
-		t.OmitFor(strings.TrimSuffix(l.Subject(t.Affecting[i]).Name, ": drops"), model.ComplexDeploys, result.FromStart...)
+		t.OmitFor(strings.TrimSuffix(l.Subject(t.Affecting[i]).Name, model.DropsSuffix), model.ComplexDeploys, result.FromStart...)
 	}
 	return i < 0
 }

@@ -278,8 +278,9 @@ func signOf(x float64) string {
 // names returns the names of the services that share an effect.
 func (e *sharedEffect) names() []string {
 	names := lists.Map(e.services, func(c *resultChange) string { return chart.Clean(c.Name) })
-	if joint := model.JointName(names); len(names) > 1 && joint != "" {
-		return []string{joint}
+	areCopies := len(lists.UniqueBy(names, model.Unindexed)) == 1
+	if len(names) > 1 && areCopies && model.JointName(names) != "" {
+		return []string{model.JointName(names)}
 	}
 	return names
 }

@@ -274,7 +274,7 @@ func (r *Improved) steps(p *model.Plan) table {
 		head:  []string{"", "SAVES/YEAR", "DOWNTIME AFTER", cmp.Or(r.currency(), "COST") + "/MONTH", "BREAK-EVEN", ""},
 	}
 	if p.Priced {
-		t.head[2] = "LEAVES" // to make room for the prices
+		t.head[2] = "AFTER" // to make room for the prices
 	}
 	anyRequired := slices.ContainsFunc(p.Steps, func(s model.Step) bool { return s.Needed })
 	anyBreakEven := false

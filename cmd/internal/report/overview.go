@@ -108,7 +108,7 @@ func (r *Report) overview(width int, terminal bool) *document {
 // summaryBlock returns the block for a summary. Its headline warns if one of the diagnostics says that the result may
 // be too good.
 func summaryBlock(s summary.Summary, diagnostics []model.Diagnostic) table {
-	t := table{kind: listKind, caption: []string{chart.Clean(s.Subject) + ":", chart.Clean(s.Answer)}}
+	t := table{kind: listKind, caption: []string{chart.Clean(s.Headline())}}
 	if codes := summary.Optimistic(diagnostics); len(codes) > 0 {
 		t.caption = append(t.caption, "(may be optimistic: see "+strings.Join(codes, ", ")+")")
 	}

@@ -68,7 +68,7 @@ func TestReadRefuses(t *testing.T) {
 			t.Errorf("%s: got %v, want %q", text, err, want)
 		}
 	}
-	if r, err := Read([]byte(strings.Replace(eval, "2.1", "2.3", 1)+`"results":[],"more":1}`), nil); err != nil || Write(io.Discard, r, "text", NewStyle(80, false)) != nil {
+	if r, err := Read([]byte(strings.Replace(eval, "2.2", "2.3", 1)+`"results":[],"more":1}`), nil); err != nil || Write(io.Discard, r, "text", NewStyle(80, false)) != nil {
 		t.Errorf("what a later version adds is an error: %v", err)
 	}
 }

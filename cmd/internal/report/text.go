@@ -80,26 +80,6 @@ func (l Style) paragraph(b *strings.Builder, margin, text string, colour lipglos
 	}
 }
 
-// wrap breaks text at spaces into lines of at most width columns. It keeps text in backticks on one line if that fits,
-// so that it can be pasted.
-func wrap(text string, width int) []string {
-	var pieces []string
-	words := strings.Fields(text)
-	for len(words) > 0 {
-		n := 1
-		for n < len(words) && strings.Count(strings.Join(words[:n], ""), "`")%2 == 1 && n <= width {
-			n++
-		}
-		if textWidth(strings.Join(words[:n], " ")) > width {
-			pieces = append(pieces, words[:n]...)
-		} else {
-			pieces = append(pieces, strings.Join(words[:n], " "))
-		}
-		words = words[n:]
-	}
-	return fill(pieces, " ", width)
-}
-
 // textWidth returns the number of terminal columns that text takes.
 func textWidth(text string) int { return lipgloss.Width(text) }
 

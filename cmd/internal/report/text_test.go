@@ -334,3 +334,16 @@ func newReport(command, file string, sys *model.System, results ...model.Result)
 	r.SetResults(results)
 	return &r
 }
+
+func TestWrap(t *testing.T) {
+	for text, want := range map[string]string{
+		"the total is 4 h 25 m per year":    "the total is|4 h 25 m per|year",
+		"you can write `repair 1h` instead": "you can write|`repair 1h`|instead",
+		"`a snippet that is much too long`": "`a snippet that|is much too|long`",
+		"downtime about ≈ 24 min":           "downtime about|≈ 24 min",
+	} {
+		if got := strings.Join(wrap(text, 16), "|"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -27,22 +27,13 @@ type Cause struct {
 	Entries    []model.Cost // empty in the rest of a list that is complete
 }
 
-// kinds has the words for each kind of cause: the kind as it follows a name in parentheses, and what to count when
-// several causes of the kind share a row. Components and failure domains have no entry, because their name says enough.
-var kinds = map[string]struct{ words, counted string }{
-	"itself":       {"own failures", "services"},
-	"deploys":      {"bad deploys", "services"},
-	"takeover":     {"failover time", "groups"},
-	"detection":    {"detection time", ""},
-	"common_cause": {"common cause", ""},
-	"shock":        {"shock", ""},
-	"link":         {"link failures", "links"},
-	"partition":    {"network partitions", "nodes"},
-	"maintenance":  {"scheduled maintenance", ""},
-	"messages":     {"lost messages", ""},
-	"errors":       {"random errors", ""},
-	"timeout":      {"timeouts", ""},
-	"demand":       {"overload", ""},
+// counted has the kinds of cause that may share a row, each with the noun that the row counts.
+var counted = map[string]string{
+	"itself":    "services",
+	"deploys":   "services",
+	"takeover":  "groups",
+	"link":      "links",
+	"partition": "nodes",
 }
 
 // Causes returns the rows for the causes of a service's downtime, the largest first, and the sum of the causes that are
@@ -100,7 +91,7 @@ func group(causes []model.Cost, byKind bool) []Cause {
 	}
 	groups := lists.Group(causes, func(c model.Cost) key {
 		k := key{own: c.Own, kind: c.Cause}
-		if byKind && kinds[c.Cause].counted != "" && alike[k] >= minGrouped {
+		if byKind && counted[c.Cause] != "" && alike[k] >= minGrouped {
 			return k
 		}
 		k.name = GroupName(c.Name, c.Cause)
@@ -152,21 +143,21 @@ func GroupName(name, kind string) string {
 func (c Cause) Name() string {
 	count := len(c.Entries)
 	switch {
-	case count > 1 && kinds[c.Cause].counted != "":
-		return fmt.Sprintf("%d %s", count, kinds[c.Cause].counted)
+	case count > 1 && counted[c.Cause] != "":
+		return fmt.Sprintf("%d %s", count, counted[c.Cause])
 	case c.Cause == "maintenance":
 		return GroupName(c.Cost.Name, c.Cause)
 	case count > 1:
 		return fmt.Sprintf("%s x %d", commonName(c.Entries), count)
 	}
-	return strings.TrimSuffix(c.Cost.Name, model.DetectionSuffix)
+	return nameOf(c.Cost)
 }
 
 // commonName returns the name that all entries share, with the indexes that are the same in all of them.
 func commonName(entries []model.Cost) string {
-	name := model.Array(strings.TrimSuffix(entries[0].Name, model.DetectionSuffix))
+	name := model.Array(nameOf(entries[0]))
 	for _, c := range entries {
-		if model.Array(strings.TrimSuffix(c.Name, model.DetectionSuffix)) != name {
+		if model.Array(nameOf(c)) != name {
 			return model.Unindexed(name)
 		}
 	}
@@ -175,10 +166,17 @@ func commonName(entries []model.Cost) string {
 
 // Kind returns the kind of the cause in words, as in "bad deploys". It is "" for a component or a failure domain.
 func (c Cause) Kind() string {
-	if strings.HasSuffix(c.Cost.Name, model.DetectionSuffix) {
-		return kinds["detection"].words
+	name := c.Cost.Name
+	if len(c.Entries) > 1 && counted[c.Cause] != "" {
+		name = "" // the row stands for the whole kind
 	}
-	return kinds[c.Cause].words
+	_, kind := model.Event{Name: name, Cause: c.Cause}.NameAndKind()
+	return kind
+}
+
+func nameOf(c model.Cost) string {
+	name, _ := model.Event{Name: c.Name, Cause: c.Cause}.NameAndKind()
+	return name
 }
 
 // Label returns the name followed by the kind, as in "api (bad deploys)".

@@ -68,19 +68,24 @@ func commonKind(services []Service) string {
 }
 
 func (c *comparison) availability() string {
+	var lacking []string
 	for i := range c.services {
 		if _, known := c.services[i].value(model.Availability); !known {
 			c.unknown(&c.services[i], model.Availability)
+			lacking = append(lacking, c.services[i].Target.Name)
 		}
 	}
-	available := c.span(measure(model.Availability))
-	if available == "" {
+	if len(lacking) == len(c.services) {
 		return "availability unknown"
 	}
+	text := c.span(measure(model.Availability)) + " available"
 	if nines := c.span(measure(model.Nines)); nines != "" {
-		return available + " available, " + nines + " nines"
+		text += ", " + nines + " nines"
 	}
-	return available + " available"
+	if lacking != nil {
+		text += " (no result for " + model.JoinNames(lacking) + ")"
+	}
+	return text
 }
 
 // An extreme is the lowest or the highest value, written out, with the name of its service.

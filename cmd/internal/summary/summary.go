@@ -65,6 +65,7 @@ func Of(services []Service, opts Options) Summary {
 		b.downtime()
 		b.outages()
 		b.earlyLife()
+		b.missingDurability()
 	}
 	if opts.Timed && b.Measure != model.Reliability {
 		b.noOutage()
@@ -171,6 +172,13 @@ func (b *builder) earlyLife() {
 	if v, known := b.service.value(model.IntervalAvailability); known && b.service.Unrepaired {
 		line := b.add("First "+quantity.Period(v.At), b.show(b.service, v)+" available")
 		line.Definitions = []string{"(yearly values assume that unrepaired components are dead)"}
+	}
+}
+
+// missingDurability says so if the service is a store whose durability could not be calculated.
+func (b *builder) missingDurability() {
+	if a := b.service.AbsenceOf(model.Durability); a != nil && a.Open && !a.Limit {
+		b.add("Durability", b.unknown(b.service, model.Durability))
 	}
 }
 

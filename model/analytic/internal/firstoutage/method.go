@@ -134,6 +134,11 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 		kinks = append(kinks, l.Kinks...)
 	}
 	if math.IsInf(scale, 1) {
+		// A chain that was truncated before any outage has no finite scale either, but its bounds allow an early failure.
+		const negligible = 1e-290
+		if slices.ContainsFunc(lives, func(l *Lifetime) bool { return !l.Endless && l.End.Down.High > negligible }) {
+			return unknown
+		}
 		return value.Exactly(scale)
 	}
 	// Powers of two and eight, so that the means of many targets ask for the same times.

@@ -1,0 +1,39 @@
+package report
+
+import (
+	"slices"
+	"strings"
+
+	"nines/cmd/internal/quantity"
+)
+
+// wrap breaks text at spaces into lines of at most width columns. Where they fit on a line, it does not break a number
+// from its unit, or text in backticks, which the user may want to paste.
+func wrap(text string, width int) []string {
+	var phrases []string
+	for words := strings.Fields(text); len(words) > 0; {
+		n := 1
+		for n < len(words) && n <= width && belongTogether(words, n) {
+			n++
+		}
+		phrases = append(phrases, strings.Join(words[:n], " "))
+		words = words[n:]
+	}
+	return fillPhrases(phrases, width)
+}
+
+// belongTogether reports whether words[n] should stay on the line of the words before it.
+func belongTogether(words []string, n int) bool {
+	before := words[n-1]
+	insideCode := strings.Count(strings.Join(words[:n], ""), "`")%2 == 1
+	afterMark := before == quantity.ApproxSign || before == quantity.SimulatedSign || words[n] == quantity.SimulatedSign
+	unitOfNumber := endsInDigit(before) && isUnit(words[n])
+	secondHalf := isUnit(before) && endsInDigit(words[n]) && n+1 < len(words) && isUnit(words[n+1]) // of "4 h 25 m"
+	return insideCode || afterMark || unitOfNumber || secondHalf
+}
+
+var units = []string{"%", "y", "d", "h", "min", "m", "s", "ms", "µs", "ns"}
+
+func isUnit(word string) bool { return slices.Contains(units, strings.TrimRight(word, ".,:;)")) }
+
+func endsInDigit(word string) bool { return strings.ContainsAny(word[len(word)-1:], "0123456789") }
