@@ -180,6 +180,9 @@ func (r *pageReader) play(at string, session []string) []string {
 			}
 			continue
 		}
+		if strings.HasSuffix(command, `\`) {
+			r.t.Errorf("%s: a command must be on one line", at)
+		}
 		if i > 0 && session[i-1] == "" {
 			out = append(out, "")
 		}

@@ -184,6 +184,8 @@ func (j *eventLog) add(thing int, from, to int32) {
 		case deploys >= len(j.p.sys.Deploys):
 		case to > from:
 			j.narrate(thing, false, "goes out")
+		case to == from: // the number of live deploys is unchanged
+			j.narrate(thing, false, "is detected")
 		default:
 			j.narrate(thing, to == 0, "is rolled back")
 		}
