@@ -66,15 +66,15 @@ func (p *program) planFailovers(ctx context.Context, sets []int, horizon float64
 			return err
 		}
 	}
-	drawn := 0
+	drawn, atStart := 0, p.outageRates(slices.Concat(p.impacts...))
 	for _, plan := range p.placements {
-		p.addImpactsOfPlacements(x, plan, p.horizon(horizon))
+		p.addImpactsOfPlacements(x, plan, p.horizon(horizon), atStart)
 		if slices.Contains(p.branching.strata.sets, plan.set) {
 			drawn++
 		}
 	}
 	if drawn < len(p.branching.strata.sets) {
-		p.addImpactsOfStrata(x)
+		p.addImpactsOfStrata(x, atStart)
 	}
 	return nil
 }

@@ -121,3 +121,28 @@ system s = all of pump x 10`)
 		t.Errorf("got %g to %g outages a year, want a narrower interval", v.Low, v.High)
 	}
 }
+
+// TestFirstOutageBeforeFailover: the first outage comes while east is still active, when its three databases are down
+// at once. In the steady state west is active too, which is more reliable in one case and less in the other.
+func TestFirstOutageBeforeFailover(t *testing.T) {
+	for _, repair := range []float64{1, 9} { // hours
+		sys := Load(t, fmt.Sprintf(`
+component small { fails every 30d repair %gh }
+component large { fails every 30d repair 3h }
+service east { needs any of small x 3 }
+service west { needs any of large x 3 }
+standby site { east, west  detect 5m  switch 10m }`, repair))
+		r := simulate(t, sys, Options{
+			Events:   300_000,
+			Seed:     1,
+			At:       30 * day,
+			Targets:  []string{"site"},
+			Measures: []model.Measure{model.MTTF, model.Reliability},
+		})
+		rate := 3 * math.Pow(repair/(720+repair), 3) / (repair * hour)
+		holds(t, &r.Results[0], map[model.Measure]float64{
+			model.MTTF:        1 / rate,
+			model.Reliability: math.Exp(-rate * 30 * day),
+		})
+	}
+}

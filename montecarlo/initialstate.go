@@ -290,7 +290,7 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 func (p *program) mixingTime() float64 {
 	longest := 0.0
 	for _, set := range slices.Concat(p.branching.sets, p.branching.strata.sets) {
-		longest = max(longest, p.relaxationTime(p.sets[set]))
+		longest = max(longest, p.relaxationTime(p.sets[set]), p.warmUps[set].time/warmCycles)
 	}
 	for i := range p.parts {
 		if at := &p.parts[i]; !at.static && !at.coupled && anyHasMemory(p.statesOf(i)[0].Laws()...) {

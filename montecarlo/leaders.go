@@ -185,17 +185,21 @@ func treeWeights(rates [][]float64) []float64 {
 }
 
 // addImpactsOfStrata adds what initiating events do while others lead than at the start. A plain run meets that no more often
-// than these come to lead.
-func (p *program) addImpactsOfStrata(x *process) {
+// than these come to lead. atStart holds the outage rates with the first leaders.
+func (p *program) addImpactsOfStrata(x *process, atStart []float64) {
 	s, initiators := &p.branching.strata, slices.Clone(p.initiators)
+	start := p.newSlowStart(s.flows)
 	for i := 1; i < len(s.states); i++ {
 		x.reset()
 		x.enter(s, i)
 		share := shares(treeWeights(s.flows))[i]
-		for _, impact := range p.tryInitiators(x) {
+		impacts := p.tryInitiators(x)
+		start.compare(atStart, p.outageRates(impacts))
+		for _, impact := range impacts {
 			impact.harm, impact.rate = share*impact.harm, share*min(impact.rate, sum(s.flows[i]))
 			p.addImpact(impact)
 		}
 	}
 	p.initiators = initiators
+	p.slowStarts = append(p.slowStarts, start)
 }

@@ -77,9 +77,10 @@ func (f *finding) firstFailure(s sample, m model.Measure) {
 
 // failureInterval adds as m the mean time between busy periods with a failure. It stands for the mean time to the first failure
 // where lives are too long to simulate; the interval is widened by the mixing time.
-func (f *finding) failureInterval(s sample, m model.Measure, forgets float64) {
+func (f *finding) failureInterval(s sample, m model.Measure, p *program, target int) {
 	e := s.rate(failures, length).mapDecreasing(inverse)
-	late := forgets / e.value
+	shortest := e.value / p.startFactor(target, 0) // if the least reliable members are active at the start
+	late := max(p.mixingTime()/e.value, p.startFactor(target, shortest)-1)
 	e.low, e.high = e.low/(1+late), e.high*(1+late)
 	f.add(m, e, s)
 	if v := &f.Values[len(f.Values)-1]; v.Note == "" && late > soonForgotten {
@@ -133,7 +134,7 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 			f.share(model.Durability, loss.mapDecreasing(complement), loss, found)
 			f.add(model.DataLoss, loss, found)
 		case s.kind == branched && s.estimatesMTTF(t):
-			f.failureInterval(found, model.MTTDL, s.program.mixingTime())
+			f.failureInterval(found, model.MTTDL, s.program, t)
 		case s.regenerative, s.kind == lifetime && !(s.fallback && s.abandoned[t]):
 			f.firstFailure(found, model.MTTDL)
 		}
@@ -183,7 +184,7 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 		case s.regenerative:
 			f.firstFailure(found, model.MTTF)
 		case s.kind == branched && s.estimatesMTTF(t):
-			f.failureInterval(found, model.MTTF, s.program.mixingTime())
+			f.failureInterval(found, model.MTTF, s.program, t)
 		}
 	}
 }
@@ -235,6 +236,7 @@ func (s *study) forecastMission(t int, confidence float64) forecast {
 			if s.long.regenerative {
 				time = span
 			}
+			far.spread = max(1, far.spread) * s.program.startFactor(t, s.end)
 			p := forecast{odds: far.failedOdds()}
 			p.failure = far.rate(failures, time).mapIncreasing(func(r float64) float64 { return -math.Expm1(-r * s.end) })
 			p.atEnd = p.odds.mapIncreasing(shareOfOdds)

@@ -136,17 +136,21 @@ func (p *program) ageDecides(plan *placementPlan) bool {
 }
 
 // addImpactsOfPlacements adds the harm in each placement to what plain runs of the given length may have missed. They
-// meet a placement only when they begin in it or fail over to it.
-func (p *program) addImpactsOfPlacements(x *process, plan *placementPlan, horizon float64) {
-	share := shares(treeWeights(plan.flows))
+// meet a placement only when they begin in it or fail over to it. atStart holds the outage rates in the first
+// placement.
+func (p *program) addImpactsOfPlacements(x *process, plan *placementPlan, horizon float64, atStart []float64) {
+	share, start := shares(treeWeights(plan.flows)), p.newSlowStart(plan.flows)
 	for i := 1; i < len(plan.placements); i++ {
 		visits := sum(plan.flows[i]) + 1/horizon // per second spent in the placement
-		for _, found := range p.impactsWith(x, plan.assignments(nil, plan.standbys, i)) {
+		impacts := p.impactsWith(x, plan.assignments(nil, plan.standbys, i))
+		start.compare(atStart, p.outageRates(impacts))
+		for _, found := range impacts {
 			found.harm *= share[i]
 			found.rate = share[i] * min(found.rate, visits)
 			p.addImpact(found)
 		}
 	}
+	p.slowStarts = append(p.slowStarts, start)
 }
 
 // assignments appends the assignments of a placement to dst, for the standbys of one of the two programs.

@@ -29,6 +29,7 @@ type program struct {
 
 	placements []*placementPlan // of the sets whose active members are drawn at the start of a run
 	spread     []float64        // by target: the factor by which its intervals are widened, see widenFor; nil: none is
+	slowStarts []slowStart      // of the strata and of each placement plan
 
 	buffers      []buffer
 	weekly       bool    // something goes by the time of the week

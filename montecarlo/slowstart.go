@@ -1,0 +1,52 @@
+package montecarlo
+
+import "slices"
+
+// The time to failure and missions begin with the first member of each standby active. When failures are too rare to
+// simulate from the start, these measures are taken from the steady state, in which other members are active too. A
+// slowStart describes how far off that can be.
+type slowStart struct {
+	time   float64   // s, about, until the standbys have forgotten their first members
+	ratios []float64 // by target: the largest factor between the outage rates with other members and with the first
+}
+
+// newSlowStart returns the slowStart of states with the given rates between them, before any is compared.
+func (p *program) newSlowStart(flows [][]float64) slowStart {
+	var exits []float64
+	for _, from := range flows {
+		exits = append(exits, sum(from))
+	}
+	slices.Sort(exits)
+	// The start is forgotten once all states have been left but the one that lasts longest.
+	return slowStart{time: 1 / exits[1], ratios: slices.Repeat([]float64{1}, len(p.sys.Targets))}
+}
+
+// compare takes account of the outage rates with other active members.
+func (s *slowStart) compare(atStart, other []float64) {
+	for t := range s.ratios {
+		if atStart[t] != other[t] {
+			s.ratios[t] = min(maxSpread, max(s.ratios[t], atStart[t]/other[t], other[t]/atStart[t]))
+		}
+	}
+}
+
+// outageRates adds up the outages per second of some impacts for each target.
+func (p *program) outageRates(impacts []impact) []float64 {
+	rates := make([]float64, len(p.sys.Targets))
+	for _, found := range impacts {
+		if found.figure == outages {
+			rates[found.target] += found.harm
+		}
+	}
+	return rates
+}
+
+// startFactor returns the factor by which the outage rate of a target, averaged over a time from the start, may differ
+// from its rate in the steady state.
+func (p *program) startFactor(target int, time float64) float64 {
+	factor := 1.0
+	for _, s := range p.slowStarts {
+		factor *= 1 + (s.ratios[target]-1)*min(1, s.time/time)
+	}
+	return factor
+}
