@@ -1,4 +1,4 @@
-# A simulation shared out over the jobs of a GitHub Actions matrix.
+# Splits a simulation across the jobs of a GitHub Actions matrix, then merges the results.
 name: simulate
 on: workflow_dispatch
 jobs:

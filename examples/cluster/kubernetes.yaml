@@ -1,11 +1,14 @@
-# A simulation shared out over an indexed Job of Kubernetes. Parts are files on a volume that all pods can write to:
+# Splits a simulation across the pods of an indexed Kubernetes Job. Each pod writes a part file to a shared volume.
 #
 #   kubectl create configmap model --from-file=shop.nines
 #   kubectl apply -f kubernetes.yaml
 #   kubectl wait --for=condition=complete --timeout=1h job/nines
 #
-# and where the volume is: nines merge *.part. A pod that is ended and started again does its share anew; its part is
-# written whole or not at all.
+# Then run this in a pod that mounts the volume:
+#
+#   nines merge *.part
+#
+# A pod that is restarted runs its shard again. It never leaves an incomplete part file.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -23,7 +26,7 @@ spec:
           workingDir: /parts
           command: [nines, simulate, /model/shop.nines, --runs, "10000000", --shard, auto]
           env:
-            - { name: JOB_COMPLETIONS, value: "10" } # as above: a pod is not told
+            - { name: JOB_COMPLETIONS, value: "10" } # must equal completions above
           resources:
             requests: { cpu: "2" }
           volumeMounts:

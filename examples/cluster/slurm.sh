@@ -1,10 +1,11 @@
 #!/bin/bash
-# A simulation shared out over a Slurm job array:
+# Splits a simulation across a Slurm job array. The second command merges the results:
 #
 #   parts=$(sbatch --parsable slurm.sh shop.nines)
 #   sbatch --dependency=afterok:$parts --wrap 'nines merge parts/*.part'
 #
-# A task that was killed is done anew by scontrol requeue; a new array of it alone would not know of the others.
+# To repeat a task that was killed, use scontrol requeue. Do not submit a new array with only that task,
+# because it would run as shard 1 of 1.
 #
 #SBATCH --job-name=nines
 #SBATCH --array=1-10
