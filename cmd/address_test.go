@@ -30,7 +30,7 @@ needs Go 1.26 and nothing else:
 	{
 		"../examples/ci/gitlab.yml", `  image: golang:1.26
   variables:
-    GIT_SUBMODULE_STRATEGY: recursive # .nines is a submodule: a clone of nines
+    GIT_SUBMODULE_STRATEGY: recursive # the nines repository is a submodule in .nines
     GIT_DEPTH: 0
     MODEL: shop.nines
   before_script:
@@ -47,7 +47,7 @@ needs Go 1.26 and nothing else:
 
 const localAction = `      - uses: actions/checkout@v7
         with:
-          submodules: true # .nines is a submodule: a clone of nines
+          submodules: true # the nines repository is a submodule in .nines
       - uses: ./.nines/.github/action
 `
 

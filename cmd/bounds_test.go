@@ -37,7 +37,7 @@ func TestOverdue(t *testing.T) {
 	time.AfterFunc(gracePeriod+100*time.Millisecond, func() { written = true; p.writing.Unlock() })
 	err := p.runGuarded(func() error { select {} })
 	var f *exitError
-	if !errors.As(err, &f) || f.code != exitUndecided || f.Error() != "not done after 10ms" || !written {
+	if !errors.As(err, &f) || f.code != exitUndecided || f.Error() != "Timed out after 10ms." || !written {
 		t.Errorf("%v, written %v", err, written)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/answer"
 	"nines/cmd/internal/report"
@@ -129,6 +130,11 @@ func (p *program) refuse(files []string, mistakes ...model.Diagnostic) error {
 // showDiagnostics writes the diagnostics with at least the given severity to standard error.
 func (p *program) showDiagnostics(list []model.Diagnostic, least model.Severity) {
 	list = slices.DeleteFunc(slices.Clone(list), func(d model.Diagnostic) bool { return d.Severity > least })
+	for i, d := range list {
+		if isInvalidRequirement := d.Severity == model.Warning && strings.HasPrefix(d.Code, "E"); isInvalidRequirement {
+			list[i].Help = strings.TrimSpace(d.Help + " Until then, this requirement is skipped and `nines check` fails.")
+		}
+	}
 	p.progressLine.Load().end()
 	report.Diagnostics(p.stderr, list, func(file string) []byte { return p.sources[file] }, p.style(p.stderr))
 }

@@ -41,7 +41,7 @@ func independenceNote(sys *model.System, results []model.Result) []model.Diagnos
 		Code:     summary.IndependenceCode,
 		Summary: fmt.Sprintf("Results above 9 nines (%s) are probably optimistic: they assume that every %s fails independently.",
 			model.JoinNames(lists.Unique(services)), model.JoinNames(lists.Unique(components))),
-		Help: "If they can fail together, add a `common cause` or put them in a shared `domain`.",
+		Help: fmt.Sprintf("If some failures hit them all at once, add their share to the declaration of %s, as in `common cause 5%%`.", components[0]),
 	}}
 }
 

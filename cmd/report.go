@@ -481,9 +481,10 @@ func (s *reportPage) addOverview() error {
 // addTimeCharts charts the measures that depend on time. It leaves out services for which every point of the curve would
 // need a simulation.
 func (s *reportPage) addTimeCharts() error {
+	headline := summary.Choose(s.sys, s.systems) // each point of a curve costs an evaluation
 	for _, m := range []model.Measure{model.Reliability, model.PointAvailability} {
 		targets := slices.DeleteFunc(s.explainedNames(), func(name string) bool {
-			return !slices.ContainsFunc(s.results, func(r model.Result) bool {
+			return !slices.Contains(headline, name) || !slices.ContainsFunc(s.results, func(r model.Result) bool {
 				v, known := r.Find(m)
 				return known && v.Method != model.Simulated && !v.Estimated && r.Target.Name == name
 			})

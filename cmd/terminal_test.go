@@ -47,9 +47,9 @@ func TestDescribe(t *testing.T) {
 		rule stoppingRule
 		want string
 	}{
-		{stoppingRule{}, "1000 runs, 500 k events/s, ± 4.00 %, 20 s left"},
-		{stoppingRule{until: 0.03}, "1000 runs, 500 k events/s, ± 4.00 % of 3.00 %, 8 s left"},
-		{stoppingRule{until: 0.02, time: 15 * time.Second}, "1000 runs, 500 k events/s, ± 4.00 % of 2.00 %, 5 s left"},
+		{stoppingRule{}, "1000 runs, 500 k events/s, precision ± 4.00 %, 20 s left"},
+		{stoppingRule{until: 0.03}, "1000 runs, 500 k events/s, precision ± 4.00 % (goal 3.00 %), 8 s left"},
+		{stoppingRule{until: 0.02, time: 15 * time.Second}, "1000 runs, 500 k events/s, precision ± 4.00 % (goal 2.00 %), 5 s left"},
 	}
 	for _, test := range tests {
 		if now.Left = 0; test.rule.until > 0 {

@@ -65,9 +65,9 @@ func (b *builder) droppingService(name string, rate, time float64, share model.P
 	d := model.Deploys{Service: node, Rate: rate, Detect: dist.Fixed{Time: time}, Rollback: dist.Fixed{}, Hits: share, Pos: b.pos(at.Extent())}
 	if d.MeanLive() > 1 {
 		b.report("E034", at.Extent(),
-			"Requests are dropped for %s each time, which is longer than the time between two restarts.",
+			"`drops %s` is too long: the next deploy or maintenance would start before the service has recovered.",
 			secondsText(time)).
-			help("Shorten `drops`, or deploy and maintain less often.")
+			help("Write the time for which each one drops requests, such as `drops 5s`.")
 	}
 	b.sys.Nodes[node].Name, b.sys.Nodes[node].Deploys = name+": drops", len(b.sys.Deploys)
 	b.sys.Deploys = append(b.sys.Deploys, d)

@@ -301,7 +301,7 @@ func (b *builder) failoverNeed(node int, x syntax.Expr, detect, change syntax.Ti
 		}
 		home := model.NewNode(model.Standby, member, sure)
 		home.Waiting = &model.Waiting{Returns: true, Rate: 1, Detect: dist.Fixed{Time: late}, Switch: dist.Fixed{}, Succeeds: model.Prob{P: 1}}
-		home.Name = "requests of " + b.sys.NameOf(member)
+		home.Name = model.RoutingPrefix + b.sys.NameOf(member)
 		mix.Children, mix.Shares = append(mix.Children, b.add(home, x)), append(mix.Shares, share)
 	}
 	if rest := 1 - share.P*float64(len(members)); hits != nil && rest > 1e-9 {

@@ -100,7 +100,7 @@ var reasons = map[Reason]struct {
 	Stopped:           {NoAnswerCode, noAnswer, "%s", ""},
 	SteadyStateOnly:   {"N219", notCalculated, "for a model of this size the solver finds only long-run averages", ""},
 	DependsOnDates:    {"N220", notCalculated, "the result depends on the dates of scheduled maintenance or inspections", ""},
-	DependsOnDuration: {"N220", notCalculated, "the result depends on the time of week or on how long outages last", ""},
+	DependsOnDuration: {"N220", notCalculated, "the solver only partly supports weekly schedules (such as `hours`) and limits on outage length (such as `tolerates`)", ""},
 	NoRunFinished:     {"N221", unknown, "the simulation stopped before its first run finished", ""},
 	NoOutageSeen:      {"N222", unknown, "no outage happened in the simulation", ""},
 }

@@ -53,6 +53,9 @@ const (
 	// DropsSuffix follows the name of a service in the cause that represents the requests which its deploys drop.
 	DropsSuffix = ": drops"
 
+	// RoutingPrefix precedes the name of an active member in the standby that moves its requests to the other members.
+	RoutingPrefix = "requests of "
+
 	slotSeparator = " of " // between a maintenance and the component that it works on
 )
 

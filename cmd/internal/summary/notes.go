@@ -18,7 +18,7 @@ const (
 
 const (
 	simulateHint = "Estimate it with `nines simulate`."
-	verifyHint   = "Add `--verify` to `nines eval` to cross-check by simulation."
+	verifyHint   = "To cross-check by simulation, run `nines eval --verify`."
 )
 
 // hints has the action for each note of the engines whose way out is a command or a flag. The engines know neither.
@@ -96,8 +96,8 @@ func valueNote(values []Shown) model.Diagnostic {
 		}
 		return plural
 	}
-	subject := "Some results for " + model.JoinNames(services)
-	if len(measures) <= 2 {
+	subject := "The values marked " + marksOf(values) + " for " + model.JoinNames(services)
+	if len(measures) <= 2 || values[0].Method == model.Exact {
 		subject = "The " + model.JoinNames(lists.Map(measures, model.Measure.Called)) + " of " + model.JoinNames(services)
 	}
 	cause := values[0].Note
@@ -114,6 +114,14 @@ func valueNote(values []Shown) model.Diagnostic {
 		note.Summary = subject + " may be misleading: " + cause + "."
 	}
 	return note
+}
+
+// marksOf returns the marks that some values carry. Exact values with an assumption are always named, and need none.
+func marksOf(values []Shown) string {
+	if slices.ContainsFunc(values, func(v Shown) bool { return quantity.FormOf(v.Value).IsBound() }) {
+		return quantity.ApproxSign + ", < or >"
+	}
+	return quantity.ApproxSign
 }
 
 // quoted returns a name as one word for a shell.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"nines/model"
 	"nines/model/dist"
@@ -87,6 +88,9 @@ type clockInfo struct {
 
 // description names the clock for a note, as in "the repair time of db".
 func (c clockInfo) description() string {
+	if member, isRouting := strings.CutPrefix(c.ownerName, model.RoutingPrefix); isRouting {
+		return "the time to move requests away from " + member
+	}
 	switch c.activity {
 	case "failure", "time":
 		return "the time to failure of " + c.ownerName

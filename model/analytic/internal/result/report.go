@@ -98,7 +98,7 @@ const wideRelativeGap = 0.1
 func markApproximate(v model.Value, basis value.Basis) model.Value {
 	note := basis.Leaves
 	if len(basis.Phases) > 0 {
-		note = "the solver used a similar probability distribution for " + model.JoinNames(lists.Unique(basis.Phases))
+		note = "the solver had to simplify the probability distribution of " + model.JoinNames(lists.Unique(basis.Phases))
 	}
 	switch c := v.Complement; {
 	case note == "":
