@@ -83,7 +83,7 @@ func (t *traffic) move(from, to edge) {
 	}
 }
 
-// add adds loads to a node, merging those that pass the same caches.
+// add adds loads to a node, merging those that pass the same fronts.
 func (t *traffic) add(node int, loads []model.Load) {
 	have := t.inflow[node]
 	for _, l := range loads {
@@ -99,18 +99,19 @@ func (t *traffic) add(node int, loads []model.Load) {
 	t.inflow[node] = have
 }
 
-// scaled returns loads multiplied by a share, with further caches in front of them.
-func scaled(loads []model.Load, share float64, caches ...model.Front) []model.Load {
+// scaled returns loads multiplied by a share, with further fronts before them.
+func scaled(loads []model.Load, share float64, fronts ...model.Front) []model.Load {
 	loads = slices.Clone(loads)
 	for i := range loads {
 		loads[i].Demand *= share
-		loads[i].Fronts = slices.Concat(loads[i].Fronts, caches)
+		loads[i].Fronts = slices.Concat(loads[i].Fronts, fronts)
 	}
 	return loads
 }
 
 // propagateDemand propagates demands down to the nodes that have a capacity. Every request to a service makes one to each
-// of its dependencies, and every request to a structure one to each of its branches.
+// of its dependencies, and every request to a structure one to each of its branches. A mix, a cache and a fallback
+// pass on only some of their requests.
 func (b *builder) propagateDemand() {
 	t := &b.traffic
 	if t.first == nil {
@@ -171,6 +172,8 @@ func (b *builder) propagateDemand() {
 					t.add(child, scaled(loads, b.sys.Arrivals(n.Call)))
 				case n.Kind == model.Cached && i == 1:
 					t.add(child, scaled(loads, 1, model.Front{Cache: n.Children[0], Hit: n.Hit}))
+				case n.Kind == model.Else && i == 1 && bounded[st.Component[child]]:
+					t.add(child, b.overflow(node, loads))
 				default:
 					t.add(child, loads)
 				}
@@ -178,6 +181,7 @@ func (b *builder) propagateDemand() {
 		}
 	}
 	b.loadNodes()
+	b.resolveOverflows()
 	b.warnUnusedCapacity()
 }
 
@@ -204,6 +208,13 @@ func (b *builder) loadNodes() {
 	}
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
+		for _, load := range n.Loads {
+			for k, front := range load.Fronts {
+				if pool, ok := pools[front.Cache]; ok {
+					load.Fronts[k].Cache = pool
+				}
+			}
+		}
 		if n.Kind.IsGroup() {
 			continue
 		}
@@ -261,7 +272,7 @@ func (b *builder) warnUnusedCapacity() {
 		default:
 			continue
 		}
-		if bounded = true; !loaded[sym.name.Text] {
+		if bounded = true; !loaded[sym.full] {
 			b.report("W128", sym.name.Span,
 				"The `capacity` of %s `%s` has no effect on the results: no `demand` reaches it.",
 				sym.kind, sym.name.Text).
@@ -275,11 +286,38 @@ func (b *builder) warnUnusedCapacity() {
 	}
 }
 
+// capacityName returns the name of a node with a load. An unnamed pool is named after its service or component.
+func (b *builder) capacityName(n *model.Node) string {
+	if n.Name != "" {
+		return n.Name
+	}
+	part := &b.sys.Parts[b.sys.Nodes[n.Children[0]].Part]
+	return cmp.Or(part.Group, part.Name)
+}
+
+// everythingUp returns the state of a system in which nothing has failed yet.
+func everythingUp(sys *model.System) model.Snapshot {
+	s := model.Snapshot{
+		Conditions: make([]model.Condition, len(sys.Parts)),
+		Live:       make([]int, len(sys.Deploys)),
+		Groups:     slices.Repeat([]model.Outcome{model.OK}, len(sys.Nodes)),
+		Active:     make([][]int, len(sys.Nodes)),
+	}
+	for node := range sys.Nodes {
+		if n := &sys.Nodes[node]; n.Kind == model.Standby {
+			for member := range max(n.K, 1) {
+				s.Active[node] = append(s.Active[node], member)
+			}
+		}
+	}
+	return s
+}
+
 // maxOverloadNames limits the names listed in an overload warning.
 const maxOverloadNames = 3
 
-// warnOverload warns of nodes that are overloaded even when everything is up. Of several on the path of the same
-// requests it reports the one that rejects the most, and names the others.
+// warnOverload warns of nodes that are overloaded even when everything is up, unless a fallback takes what they
+// reject. Of several on the path of the same requests it reports the one that rejects the most, and names the others.
 func (b *builder) warnOverload() {
 	if b.traffic.first == nil {
 		return
@@ -291,7 +329,7 @@ func (b *builder) warnOverload() {
 	}
 	var all []overload
 	busiest := b.sys.Busiest()
-	up := model.NewStructure(busiest).Evaluate(model.Snapshot{Conditions: make([]model.Condition, len(b.sys.Parts))})
+	up := model.NewStructure(busiest).Evaluate(everythingUp(b.sys))
 	askers := make([][]int, len(b.sys.Nodes))
 	for i := range busiest.Nodes {
 		n := &busiest.Nodes[i]
@@ -302,7 +340,7 @@ func (b *builder) warnOverload() {
 			continue
 		}
 		demand := n.Load(func(cache int) model.Shares {
-			shares, _ := up.Shares(cache) // of a pool, which lies on no cycle
+			shares, _ := up.Shares(cache) // the engines report a cycle that does not settle
 			return shares
 		})
 		capacity := b.sys.Carries(n, func(int) model.Condition { return model.Up })
@@ -310,6 +348,8 @@ func (b *builder) warnOverload() {
 			all = append(all, overload{node: i, demand: demand, capacity: capacity, away: away})
 		}
 	}
+	covered := b.coveredByFallback()
+	all = slices.DeleteFunc(all, func(o overload) bool { return covered[o.node] })
 	slices.SortStableFunc(all, func(a, b overload) int { return cmp.Compare(b.away, a.away) })
 	for work := 0; len(all) > 0 && work < maxGroupWork; {
 		worst := all[0]
@@ -327,11 +367,7 @@ func (b *builder) warnOverload() {
 		work += len(above) + len(met)
 		all = slices.DeleteFunc(all, func(o overload) bool {
 			if n := &b.sys.Nodes[o.node]; met[o.node] && o.node != worst.node {
-				name := n.Name
-				if name == "" {
-					part := &b.sys.Parts[b.sys.Nodes[n.Children[0]].Part]
-					name = cmp.Or(part.Group, part.Name)
-				}
+				name := b.capacityName(n)
 				if !slices.Contains(worst.others, name) && len(worst.others) <= maxOverloadNames {
 					worst.others = append(worst.others, name)
 				}
@@ -345,10 +381,14 @@ func (b *builder) warnOverload() {
 		} else if len(worst.others) > 0 {
 			also = fmt.Sprintf(" The same requests also overload %s.", quotedList(worst.others, maxOverloadNames))
 		}
+		requests := "requests"
+		if b.sys.Nodes[worst.node].TakesOverflow() {
+			requests = "the requests that reach this fallback"
+		}
 		b.reportAt("W135", b.sys.Nodes[worst.node].Pos,
-			"Even with everything up, %.3g%% of requests are rejected: "+
+			"Even with everything up, %.3g%% of %s are rejected: "+
 				"the demand is %.4g rps, but the capacity is only %.4g rps.%s",
-			100*worst.away, worst.demand, worst.capacity, also).
+			100*worst.away, requests, worst.demand, worst.capacity, also).
 			help("Add capacity, or lower `demand` if it is too high. The demands of all callers add up.")
 	}
 }

@@ -24,6 +24,10 @@ func loadsOf(sys *model.System) []string {
 		for _, l := range n.Loads {
 			text += fmt.Sprintf(" %g", l.Demand)
 			for _, f := range l.Fronts {
+				if f.Overflow {
+					text += " left by " + structure(sys, f.Cache)
+					continue
+				}
 				text += fmt.Sprintf(" behind %s %g", sys.Nodes[f.Cache].Name, f.Hit.P)
 			}
 		}
@@ -59,7 +63,7 @@ service gate { needs api }`, Options{})
 		"auth 40 behind front 0.8 225 of 200",
 		"data 20 of 1000",
 		"pool1(db) 415 of 0",
-		"pool1(queue) 300 of 0",
+		"pool1(queue) 300 left by pool1(db) of 0",
 		"pool1(shop.pod[1] shop.pod[2] shop.pod[3] shop.pod[4]) 300 of 0",
 		"web 305 of 0",
 	})

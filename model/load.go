@@ -1,21 +1,47 @@
 package model
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
-// A Load is the demand that one user puts on a node, less what the caches in front of it answer.
+// A Load is the demand that one user puts on a node, less what the fronts answer.
 type Load struct {
 	Demand float64 // requests per second
-	Fronts []Front // caches that are asked before the node, the outermost first
+	Fronts []Front // what is asked before the node; their shares of passed requests are multiplied
 	Hours  *Hours  // when the requests come, see System.LoadsAt; nil: always
 }
 
-// A Front is a cache that answers a share of the requests while it is ok.
+// A Front is a node that is asked first, so that only some requests pass on to the loaded node. It is either a cache,
+// which answers the share Hit while it is ok, or the first side of a fallback. It must not depend on the loaded node.
 type Front struct {
 	Cache int // node
 	Hit   Prob
+
+	// Overflow marks the first side of a fallback. The node may then be of any kind, and Hit is unused. Exactly the
+	// requests that get no answer pass on. A wrong answer is final.
+	Overflow bool
 }
 
-// Caches lists, once each, the caches that the load of n depends on.
+// Passes returns the share of requests that pass the front, given what its node answers.
+func (f Front) Passes(s Shares) float64 {
+	if f.Overflow {
+		return s.None
+	}
+	return f.Hit.Q + f.Hit.P*(s.Wrong+s.None)
+}
+
+// TakesOverflow reports whether the load of n depends on the first side of a fallback.
+func (n *Node) TakesOverflow() bool {
+	for _, l := range n.Loads {
+		if slices.ContainsFunc(l.Fronts, func(f Front) bool { return f.Overflow }) {
+			return true
+		}
+	}
+	return false
+}
+
+// Caches lists, once each, the nodes of the fronts that the load of n depends on: caches, and first sides of fallbacks.
 func (n *Node) Caches() []int {
 	var caches []int
 	seen := map[int]bool{}
@@ -30,15 +56,13 @@ func (n *Node) Caches() []int {
 	return caches
 }
 
-// Load is the number of requests per second that reach n, given the shares of
-// requests that its caches answer right.
+// Load is the number of requests per second that reach n, given what the nodes of its fronts answer.
 func (n *Node) Load(of func(cache int) Shares) float64 {
 	total := 0.0
 	for _, l := range n.Loads {
 		demand := l.Demand
 		for _, f := range l.Fronts {
-			s := of(f.Cache)
-			demand *= f.Hit.Q + f.Hit.P*(s.Wrong+s.None)
+			demand *= f.Passes(of(f.Cache))
 		}
 		total += demand
 	}

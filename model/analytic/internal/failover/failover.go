@@ -127,6 +127,11 @@ func (f *failover) replace(node int) error {
 	if f.node.K > 1 || w.Rate != 1 || w.By != "" {
 		return f.refuse("it has several active members, cold members or a detector")
 	}
+	for _, below := range structure.Below(f.after.System, node, nil) {
+		if f.after.Nodes[below].TakesOverflow() {
+			return f.refuse("the load on one of its members depends on a fallback")
+		}
+	}
 	if err := f.findCommon(); err != nil {
 		return err
 	}
@@ -163,7 +168,7 @@ func (f *failover) replace(node int) error {
 		whole.Children = append(whole.Children, f.addEquivalentPart(f.node.Name+": all stacks down at once", f.node.Pos, tie.wait))
 	}
 	if partial.Share > 1e-9*(unnoticed.Share+allDown) {
-		if hasUpAt(f.after.System) {
+		if sharesMatter(f.after.System) {
 			return f.refuse("its members can fail for only a share of requests")
 		}
 		some := model.NewNode(model.Else, f.addEquivalentPart(f.node.Name+": partly down", f.node.Pos, partial), f.addEquivalentPart(f.node.Name, f.node.Pos))
@@ -210,8 +215,10 @@ func (f *failover) hiddenFailureError(stacks []stack, down float64) float64 {
 	return noticed.Rate*longest + noticed.Share*hidden/down
 }
 
-func hasUpAt(sys *model.System) bool {
-	return slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.UpAt > 0 }) || slices.ContainsFunc(sys.Targets, func(t model.Target) bool { return t.UpAt > 0 })
+// sharesMatter reports whether results depend on the share of requests that each outage fails, not only on its mean.
+func sharesMatter(sys *model.System) bool {
+	return slices.ContainsFunc(sys.Nodes, func(n model.Node) bool { return n.UpAt > 0 || n.TakesOverflow() }) ||
+		slices.ContainsFunc(sys.Targets, func(t model.Target) bool { return t.UpAt > 0 })
 }
 
 func (f *failover) stackTargets() []model.Target {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/model/analytic/internal/lists"
+	"nines/model/analytic/internal/memo"
 
 	"nines/model"
 	"nines/model/bdd"
@@ -24,32 +25,61 @@ type servedShare struct {
 
 var allServed = []servedShare{{model.Shares{OK: 1}, bdd.True}}
 
-// loadCases partitions the system states by the load on n, which depends on how many requests the caches in front of n answer.
-func (s *Structure) loadCases(n *model.Node) (all []loadCase) {
-	if n.Loads == nil {
-		return []loadCase{{0, bdd.True}}
+// maxLoadCases limits the number of different loads on one node. Each needs its own coins.
+const maxLoadCases = 1024
+
+// errManyLoads means that the load on a node takes more than maxLoadCases values.
+const errManyLoads = notApplicable("the load behind a fallback or cache takes too many different values")
+
+// loadCases partitions the system states by the load on n, which depends on how many requests pass its fronts.
+func (s *Structure) loadCases(n *model.Node) []loadCase {
+	passing := memo.Func(s.passingCases)
+	total := []loadCase{{0, bdd.True}}
+	for _, l := range n.Loads {
+		arriving := []loadCase{{l.Demand, bdd.True}}
+		for _, front := range l.Fronts {
+			arriving = s.combineCases(arriving, passing(front), func(load, share float64) float64 { return load * share })
+		}
+		total = s.combineCases(total, arriving, func(a, b float64) float64 { return a + b })
 	}
-	shares := map[int]model.Shares{} // by cache
-	var split func(caches []int, when bdd.Ref)
-	split = func(caches []int, when bdd.Ref) {
-		if when == bdd.False {
-			return
-		}
-		if len(caches) > 0 {
-			for _, l := range s.cacheHitCases(&s.Sys.Nodes[caches[0]]) {
-				shares[caches[0]] = l.shares
-				split(caches[1:], s.M.And(when, l.when))
+	return total
+}
+
+// combineCases partitions the system states by the result of op on the loads of two partitions. If there are too many
+// results, it sets s.err and returns no cases.
+func (s *Structure) combineCases(first, second []loadCase, op func(a, b float64) float64) []loadCase {
+	var all []loadCase
+	index := map[float64]int{}
+	for _, a := range first {
+		for _, b := range second {
+			when := s.M.And(a.when, b.when)
+			if when == bdd.False {
+				continue
 			}
-			return
-		}
-		load := n.Load(func(cache int) model.Shares { return shares[cache] })
-		if i := slices.IndexFunc(all, func(d loadCase) bool { return d.load == load }); i >= 0 {
-			all[i].when = s.M.Or(all[i].when, when)
-		} else {
+			load := op(a.load, b.load)
+			if i, known := index[load]; known {
+				all[i].when = s.M.Or(all[i].when, when)
+				continue
+			}
+			if len(all) == maxLoadCases {
+				s.err = cmp.Or(s.err, error(errManyLoads))
+				return nil
+			}
+			index[load] = len(all)
 			all = append(all, loadCase{load, when})
 		}
 	}
-	split(n.Caches(), bdd.True)
+	return all
+}
+
+// passingCases partitions the system states by the load that passes a front at which one request per second arrives.
+func (s *Structure) passingCases(front model.Front) (all []loadCase) {
+	if front.Overflow {
+		return s.overflowCases(front.Cache)
+	}
+	for _, level := range s.cacheHitCases(&s.Sys.Nodes[front.Cache]) {
+		all = append(all, loadCase{front.Passes(level.shares), level.when})
+	}
 	return all
 }
 

@@ -36,7 +36,7 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 		switch node, n := nodes[0], &s.Sys.Nodes[nodes[0]]; {
 		case !s.Reached[node], s.faultTree.containsNode[node]:
 		case s.nodeGraph.Cyclic(c):
-			if err := s.fixedPoint(nodes); err != nil {
+			if err := s.fixedPoint(nodes, s.answerOf, s.canBeWrong, func(node int, a answer) { s.answers[node] = a }); err != nil {
 				return err
 			}
 		case !s.isConjunction(node) || slices.ContainsFunc(n.Children, s.canBeWrong):
@@ -83,14 +83,16 @@ func (s *Structure) answerOf(node int) answer { return answer{s.OK(node), s.answ
 //
 // Without wrong answers the rules are monotone and any order leads to the same fixed point. Then a service sees what others have
 // become in the same round, which takes far fewer rounds.
-func (s *Structure) fixedPoint(nodes []int) error {
+//
+// outside returns the answer of a child that is not on the cycle. store receives the answer of each node on the cycle.
+func (s *Structure) fixedPoint(nodes []int, outside func(int) answer, canBeWrong func(int) bool, store func(int, answer)) error {
 	now, monotone := map[int]answer{}, true
 	for _, node := range nodes {
 		n := &s.Sys.Nodes[node]
 		if n.Kind == model.Service {
 			now[node] = answer{ok: bdd.True}
 		}
-		monotone = monotone && n.Kind != model.Not && !slices.ContainsFunc(n.Children, s.canBeWrong)
+		monotone = monotone && n.Kind != model.Not && !slices.ContainsFunc(n.Children, canBeWrong)
 	}
 	seen := now
 	var of func(child int) answer
@@ -101,7 +103,7 @@ func (s *Structure) fixedPoint(nodes []int) error {
 		if s.nodeGraph.Component[child] == s.nodeGraph.Component[nodes[0]] {
 			return s.applyGate(child, of)
 		}
-		return s.answerOf(child)
+		return outside(child)
 	}
 	for range s.nodeGraph.Rounds() {
 		if !monotone {
@@ -116,7 +118,7 @@ func (s *Structure) fixedPoint(nodes []int) error {
 		}
 		if !changed {
 			for _, node := range nodes {
-				s.answers[node] = s.applyGate(node, of)
+				store(node, s.applyGate(node, of))
 			}
 			return nil
 		}

@@ -28,6 +28,9 @@ func (s *Structure) addDeployVariables(node int) {
 			lowest = carried
 		}
 	}
+	if lowest == 0 && s.causesOverflow(node) { // the fallback may cope with one bad deploy but not with two
+		lowest = 1
+	}
 	d := &s.Sys.Deploys[n.Deploys]
 	pi, spared, err := liveDeployDistribution(d, lowest)
 	if err != nil {

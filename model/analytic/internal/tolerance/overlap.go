@@ -39,9 +39,9 @@ func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) map[any]b
 
 // equivalentsOf returns all equivalent parts that t needs or uses. overlapping are those that share a failure source with the rest of t.
 func (w *Rewriting) equivalentsOf(t model.Target) (all, overlapping []*equivalentPart, err error) {
-	hasUpAt := t.UpAt > 0
+	sharesMatter := t.UpAt > 0 // the mean share of the requests that a partial outage fails is not enough
 	for _, node := range w.nodesBelow(t.Node) {
-		hasUpAt = hasUpAt || w.Sys.Nodes[node].UpAt > 0
+		sharesMatter = sharesMatter || w.Sys.Nodes[node].UpAt > 0 || w.Sys.Nodes[node].TakesOverflow()
 		if x := w.equivalentByNode[node]; x != nil {
 			if all = append(all, x); x.refused != nil {
 				return nil, nil, x.refused
@@ -53,7 +53,7 @@ func (w *Rewriting) equivalentsOf(t model.Target) (all, overlapping []*equivalen
 	}
 	taken := w.failureSources(t.Node)
 	for _, x := range all {
-		if hasUpAt && len(x.parts) > 1 {
+		if sharesMatter && len(x.parts) > 1 {
 			return nil, nil, structure.Refusef("outages of %s take different shares of the requests", x.name)
 		}
 		before := len(taken)
@@ -117,9 +117,9 @@ func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, eval
 func (w *Rewriting) inSeries(t *Target) bool {
 	dispensable := lists.FlatMap(lists.Pick(w.Sys.Nodes, w.nodesBelow(t.Node)), func(n model.Node) []int {
 		if needsAll(&n) {
-			return n.Uses
+			return slices.Concat(n.Uses, n.Caches())
 		}
-		return slices.Concat(n.Uses, n.Children)
+		return slices.Concat(n.Uses, n.Children, n.Caches())
 	})
 	below := w.Sys.Below(dispensable...)
 	return !slices.ContainsFunc(t.equivalents, func(x *equivalentPart) bool { return below[x.node] })

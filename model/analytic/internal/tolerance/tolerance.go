@@ -93,7 +93,7 @@ func (w *Rewriting) replaceBelow(node int, seen []bool) {
 	}
 	seen[node] = true
 	n := &w.original.Nodes[node]
-	for _, child := range slices.Concat(n.Children, n.Uses) {
+	for _, child := range slices.Concat(n.Children, n.Uses, n.Caches()) {
 		w.replaceBelow(child, seen)
 	}
 	if n.Kind == model.Tolerant {
@@ -107,8 +107,15 @@ func (w *Rewriting) dependsOnWeek(t model.Target) bool {
 		slices.ContainsFunc(w.Sys.Relevant([]model.Target{t}), func(p int) bool { return w.Sys.Parts[p].Weekly() })
 }
 
-// nodesBelow lists root and the nodes that it needs or uses in the rewritten system.
+// nodesBelow lists root and the nodes that it needs or uses in the rewritten system, with those that decide their load.
 func (w *Rewriting) nodesBelow(root int) []int {
-	below := w.Sys.Below(root)
+	below := make([]bool, len(w.Sys.Nodes))
+	for open := []int{root}; len(open) > 0; open = open[1:] {
+		if node := open[0]; !below[node] {
+			below[node] = true
+			n := &w.Sys.Nodes[node]
+			open = append(open, slices.Concat(n.Children, n.Uses, n.Caches())...)
+		}
+	}
 	return lists.Where(len(below), func(node int) bool { return below[node] })
 }

@@ -1,0 +1,186 @@
+package dsl
+
+import (
+	"slices"
+
+	"nines/model"
+)
+
+// This file calculates the load on the second side of `a else b`, which gets only the requests that `a` leaves.
+
+// maxOverflowPaths limits the loads with different fronts that a fallback passes on. Their number can double with each
+// level of fallbacks.
+const maxOverflowPaths = 256
+
+const fixedDemandHelp = "If you know its request rate, put it in a service with a fixed rate, such as `demand 300 rps`."
+
+// overflow returns what is left of the loads on an Else node for its second side.
+func (b *builder) overflow(node int, loads []model.Load) []model.Load {
+	n := &b.sys.Nodes[node]
+	if len(loads) > maxOverflowPaths {
+		b.reportAt("W140", n.Pos,
+			"This fallback is charged with the full demand, so results may be too pessimistic: "+
+				"requests reach it through more than %d combinations of other fallbacks and caches.", maxOverflowPaths).
+			help("Give its service a fixed request rate, such as `demand 300 rps`.")
+		return scaled(loads, n.Covers.P)
+	}
+	return scaled(loads, n.Covers.P, model.Front{Cache: n.Children[0], Overflow: true})
+}
+
+// resolveOverflows finishes the loads that lie behind fallbacks. It removes the fronts that cannot be calculated, which
+// leaves the full load, and joins the others.
+func (b *builder) resolveOverflows() {
+	var loaded []int
+	for node := range b.sys.Nodes {
+		if b.sys.Nodes[node].TakesOverflow() {
+			loaded = append(loaded, node)
+		}
+	}
+	if loaded == nil {
+		return
+	}
+	st := model.NewStructure(b.sys)
+	for _, node := range loaded {
+		if b.removeOverflows(node, func(first int) bool { return st.Component[first] == st.Component[node] }) {
+			n := &b.sys.Nodes[node]
+			b.reportAt("W140", n.Pos,
+				"`%s` is charged with the full demand of a fallback, so results may be too pessimistic: "+
+					"its load and the first side of the `else` depend on each other.", b.capacityName(n)).
+				help(fixedDemandHelp)
+		}
+	}
+	b.removeUntimedOverflows(loaded)
+	joined := map[[2]int]int{}
+	for _, node := range loaded {
+		loads := b.sys.Nodes[node].Loads
+		for i := range loads {
+			loads[i].Fronts = b.joinOverflows(loads[i].Fronts, joined)
+		}
+	}
+}
+
+// removeOverflows removes the overflow fronts of a node whose first side matches. It reports whether that can change a
+// result, which it cannot if each member of the node can serve the full load.
+func (b *builder) removeOverflows(node int, matches func(first int) bool) bool {
+	loads := b.sys.Nodes[node].Loads
+	removed := false
+	demand := 0.0
+	for i, load := range loads {
+		loads[i].Fronts = slices.DeleteFunc(slices.Clone(load.Fronts), func(f model.Front) bool {
+			return f.Overflow && matches(f.Cache)
+		})
+		removed = removed || len(loads[i].Fronts) < len(load.Fronts)
+		demand += load.Demand
+	}
+	return removed && demand > b.limit(node)
+}
+
+// removeUntimedOverflows removes the overflow fronts that lead from inside a standby of services to something that the
+// standby cannot watch. A standby follows everything that its members depend on, including what decides their load.
+func (b *builder) removeUntimedOverflows(loaded []int) {
+	var roots []int
+	for node := range b.sys.Nodes {
+		if n := &b.sys.Nodes[node]; n.Waiting != nil {
+			roots = slices.Concat(roots, n.Children, n.Waiting.Needs)
+		}
+	}
+	inside := b.sys.Below(roots...)
+	watched := reachable(roots, b.sys.Dependencies)
+	for _, node := range loaded {
+		n := &b.sys.Nodes[node]
+		unwatchable := func(first int) bool {
+			for below := range reachable([]int{first}, b.sys.Dependencies) {
+				if !inside[below] && (b.hidesFromStandby(below) || b.sys.Nodes[below].Weekly() && !n.Weekly()) {
+					return true
+				}
+			}
+			return false
+		}
+		if watched[node] && b.removeOverflows(node, unwatchable) {
+			b.reportAt("W140", n.Pos,
+				"`%s` is charged with the full demand of a fallback, so results may be too pessimistic: "+
+					"a standby depends on it, and the first side of the `else` has an availability without a "+
+					"repair time, silent failures, `tolerates` or a weekly demand.", b.capacityName(n)).
+				help(fixedDemandHelp)
+		}
+	}
+}
+
+// hidesFromStandby reports whether the answer of a node depends on something that the state of a standby cannot hold.
+func (b *builder) hidesFromStandby(node int) bool {
+	n := &b.sys.Nodes[node]
+	if n.Kind != model.Leaf {
+		return n.Kind == model.Tolerant
+	}
+	around := reachable([]int{n.Part}, func(part int) []int {
+		p := &b.sys.Parts[part]
+		if p.Place == model.None {
+			return p.Causes
+		}
+		return append(slices.Clone(p.Causes), p.Place)
+	})
+	for part := range around {
+		p := &b.sys.Parts[part]
+		if p.Static != nil && p.Static.Q > 0 || slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Kind.Hidden() }) {
+			return true
+		}
+	}
+	return false
+}
+
+// joinOverflows replaces several overflow fronts by one, a new node `first else second`. Multiplying their shares would
+// be wrong where both fail the same requests, as when they share a dependency with a bad deploy. joined holds the nodes
+// that were already added, by their children.
+func (b *builder) joinOverflows(fronts []model.Front, joined map[[2]int]int) []model.Front {
+	var result []model.Front
+	first := model.None
+	for _, f := range fronts {
+		switch {
+		case !f.Overflow:
+			result = append(result, f)
+		case first == model.None:
+			first = f.Cache
+		default:
+			pair := [2]int{first, f.Cache}
+			if _, known := joined[pair]; !known {
+				n := model.NewNode(model.Else, first, f.Cache)
+				n.Covers = model.ProbOf(1)
+				n.Pos = b.sys.Nodes[first].Pos
+				joined[pair] = len(b.sys.Nodes)
+				b.sys.Nodes = append(b.sys.Nodes, n)
+			}
+			first = joined[pair]
+		}
+	}
+	if first != model.None {
+		result = append(result, model.Front{Cache: first, Overflow: true})
+	}
+	return result
+}
+
+// coveredByFallback reports for each node whether a fallback takes all requests that it rejects, whoever sent them.
+func (b *builder) coveredByFallback() []bool {
+	coversAll := func(n *model.Node) bool { return n.Kind == model.Else && n.Covers.Q == 0 }
+	var firstSides, sources []int
+	for node := range b.sys.Nodes {
+		n := &b.sys.Nodes[node]
+		if coversAll(n) {
+			firstSides = append(firstSides, n.Children[0])
+		}
+		if n.Kind == model.Service && (b.traffic.demand[node] > 0 || len(b.traffic.inflow[node]) == 0) {
+			sources = append(sources, node)
+		}
+	}
+	exposed := reachable(sources, func(node int) []int {
+		n := &b.sys.Nodes[node]
+		if coversAll(n) {
+			return n.Children[1:]
+		}
+		return slices.Concat(n.Children, n.Uses)
+	})
+	covered := b.sys.Below(firstSides...)
+	for node := range exposed {
+		covered[node] = false
+	}
+	return covered
+}

@@ -1,0 +1,64 @@
+package structure
+
+import (
+	"cmp"
+	"slices"
+
+	"nines/model/bdd"
+)
+
+// overflowCases partitions the system states by the share of requests that first, the first side of a fallback, does
+// not answer. The variables of first must exist.
+func (s *Structure) overflowCases(first int) (all []loadCase) {
+	early := earlyAnswers{Structure: s, known: map[int]answer{}}
+	if s.err != nil {
+		return nil
+	}
+	levels, found := s.M.Levels(s.answered(early.of(first)).Not(), s.Coins, maxLoadCases)
+	if !found {
+		s.err = cmp.Or(s.err, s.M.Err(), error(errManyLoads))
+	}
+	for _, level := range levels {
+		all = append(all, loadCase{level.P, level.States})
+	}
+	return all
+}
+
+// earlyAnswers composes the answers of nodes while variables are still being made. The coins of a fallback depend on
+// what its first side answers, so they cannot wait for composeFunctions.
+type earlyAnswers struct {
+	*Structure
+	known map[int]answer
+}
+
+// of returns the answer of a node whose variables exist. If a cycle does not settle, it sets err.
+func (e earlyAnswers) of(node int) answer {
+	if a, found := e.known[node]; found || e.err != nil {
+		return a
+	}
+	switch c := e.nodeGraph.Component[node]; {
+	case e.answeredByChainAlone(node): // its members may have no variables
+		e.known[node] = e.applyGate(node, func(int) answer { return answer{} })
+	case e.nodeGraph.Cyclic(c):
+		canBeWrong := func(child int) bool { return e.nodeGraph.Component[child] != c && e.of(child).wrong != bdd.False }
+		err := e.fixedPoint(e.nodeGraph.Components[c], e.of, canBeWrong, func(node int, a answer) { e.known[node] = a })
+		e.err = cmp.Or(e.err, err)
+	default:
+		e.known[node] = e.applyGate(node, e.of)
+	}
+	return e.known[node]
+}
+
+// causesOverflow reports whether the requests that node fails may add to the load of a fallback.
+func (s *Structure) causesOverflow(node int) bool {
+	for i := range s.Sys.Nodes {
+		if n := &s.Sys.Nodes[i]; s.Reached[i] && n.TakesOverflow() {
+			for _, front := range n.Caches() {
+				if slices.Contains(Below(s.Sys, front, nil), node) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}

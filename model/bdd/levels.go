@@ -1,0 +1,95 @@
+package bdd
+
+import (
+	"cmp"
+	"slices"
+)
+
+// A Level is a set of states in which a function has the probability P.
+type Level struct {
+	P      float64
+	States Ref
+}
+
+// levelTolerance is the relative difference up to which two probabilities differ only by rounding.
+const levelTolerance = 1e-14
+
+// Levels partitions the states by the probability of f, in ascending order. drawn has an element for each variable:
+// the probability of a variable that is random even when the state is given, and zero for a state variable.
+// It returns false if f or one of its cofactors has more than limit levels, or if the manager fails.
+func (m *Manager) Levels(f Ref, drawn []Prob, limit int) ([]Level, bool) {
+	known := map[Ref][]Level{
+		False: {{P: 0, States: True}},
+		True:  {{P: 1, States: True}},
+	}
+	var levelsOf func(f Ref) []Level // nil on failure
+	levelsOf = func(f Ref) []Level {
+		if levels, found := known[f]; found {
+			return levels
+		}
+		v := m.Top(f)
+		f0, f1 := m.cofactors(f, m.depth(f))
+		low := levelsOf(f0)
+		if low == nil {
+			return nil
+		}
+		high := levelsOf(f1)
+		if high == nil {
+			return nil
+		}
+		var levels []Level
+		if drawn[v].P > 0 {
+			levels = m.mixLevels(drawn[v], low, high)
+		} else {
+			levels = m.branchLevels(m.Literal(v), low, high)
+		}
+		levels = m.mergeLevels(levels)
+		if len(levels) > limit || m.Err() != nil {
+			return nil
+		}
+		known[f] = levels
+		return levels
+	}
+	levels := levelsOf(f)
+	return levels, levels != nil
+}
+
+// mixLevels returns the levels of a function that is high with the probability p, and low otherwise.
+func (m *Manager) mixLevels(p Prob, low, high []Level) (levels []Level) {
+	for _, a := range low {
+		for _, b := range high {
+			both := Level{P: p.Q*a.P + p.P*b.P, States: m.And(a.States, b.States)}
+			if a.P == b.P { // keeps 1 exact
+				both.P = a.P
+			}
+			if both.States != False {
+				levels = append(levels, both)
+			}
+		}
+	}
+	return levels
+}
+
+// branchLevels returns the levels of a function that is high where the state variable x is true, and low elsewhere.
+func (m *Manager) branchLevels(x Ref, low, high []Level) (levels []Level) {
+	for _, a := range low {
+		levels = append(levels, Level{P: a.P, States: m.And(x.Not(), a.States)})
+	}
+	for _, b := range high {
+		levels = append(levels, Level{P: b.P, States: m.And(x, b.States)})
+	}
+	return levels
+}
+
+// mergeLevels sorts levels and joins those with the same probability.
+func (m *Manager) mergeLevels(levels []Level) (merged []Level) {
+	slices.SortStableFunc(levels, func(a, b Level) int { return cmp.Compare(a.P, b.P) })
+	for _, level := range levels {
+		if last := len(merged) - 1; last >= 0 && level.P <= merged[last].P*(1+levelTolerance) {
+			merged[last].States = m.Or(merged[last].States, level.States)
+		} else {
+			merged = append(merged, level)
+		}
+	}
+	return merged
+}
