@@ -39,7 +39,7 @@ func independenceNote(sys *model.System, results []model.Result) []model.Diagnos
 	return []model.Diagnostic{{
 		Severity: model.Note,
 		Code:     summary.IndependenceCode,
-		Summary: fmt.Sprintf("Results above 9 nines (%s) are probably optimistic: they assume that every %s fails independently.",
+		Summary: fmt.Sprintf("Results above 9 nines (%s) are probably optimistic: they assume that the replicas of %s fail independently.",
 			model.JoinNames(lists.Unique(services)), model.JoinNames(lists.Unique(components))),
 		Help: fmt.Sprintf("If some failures hit them all at once, add their share to the declaration of %s, as in `common cause 5%%`.", components[0]),
 	}}

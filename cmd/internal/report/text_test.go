@@ -261,7 +261,7 @@ func TestCauses(t *testing.T) {
 		budget = append(budget, cost(string(rune('a'+i)), 0.01*float64(12-i)/6))
 	}
 	list, rest := summary.Causes(budget, false)
-	if got := list[0].Label() + ", " + list[1].Label(); got != "zone[1], zone x 2" {
+	if got := list[0].Label() + ", " + list[1].Label(); got != "zone[1], zone[2..3]" {
 		t.Errorf("got %s", got)
 	}
 	if len(list) != maxCauses || len(rest.Entries) != 6 {

@@ -25,6 +25,8 @@ const (
 type Cause struct {
 	model.Cost              // the first entry, with the share and the downtime of all entries
 	Entries    []model.Cost // empty in the rest of a list that is complete
+
+	isSubset bool // other replicas of the same component have their own row
 }
 
 // counted has the kinds of cause that may share a row, each with the noun that the row counts.
@@ -101,6 +103,14 @@ func group(causes []model.Cost, byKind bool) []Cause {
 		return k
 	})
 	rows := lists.Map(groups, causeOf)
+	rowsOf := map[key]int{}
+	keyOf := func(c Cause) key { return key{kind: c.Cause, name: GroupName(c.Cost.Name, c.Cause)} }
+	for _, row := range rows {
+		rowsOf[keyOf(row)]++
+	}
+	for i, row := range rows {
+		rows[i].isSubset = rowsOf[keyOf(row)] > 1
+	}
 	rounded := func(c Cause) float64 { return math.Round(1e9 * c.Share) }
 	slices.SortStableFunc(rows, func(a, b Cause) int { return cmp.Compare(rounded(b), rounded(a)) })
 	return rows
@@ -147,10 +157,33 @@ func (c Cause) Name() string {
 		return fmt.Sprintf("%d %s", count, counted[c.Cause])
 	case c.Cause == "maintenance":
 		return GroupName(c.Cost.Name, c.Cause)
+	case count > 1 && c.isSubset:
+		return subsetName(c.Entries)
 	case count > 1:
 		return fmt.Sprintf("%s x %d", commonName(c.Entries), count)
 	}
 	return nameOf(c.Cost)
+}
+
+// subsetName names some of the replicas of a component, as in "web[2..3]", "web[1,4]" or "5 of web".
+func subsetName(entries []model.Cost) string {
+	const mostListed = 3
+	names := lists.Map(entries, nameOf)
+	sameShape := len(lists.UniqueBy(names, func(name string) int { return strings.Count(name, "[") })) == 1
+	if sameShape && model.JointName(names) != "" {
+		return model.JointName(names)
+	}
+	array := commonName(entries)
+	var indexes []string
+	for _, name := range names {
+		if index, isMember := strings.CutPrefix(name, array+"["); isMember && model.Array(name) == array {
+			indexes = append(indexes, strings.TrimSuffix(index, "]"))
+		}
+	}
+	if len(indexes) == len(names) && len(names) <= mostListed {
+		return array + "[" + strings.Join(indexes, ",") + "]"
+	}
+	return fmt.Sprintf("%d of %s", len(names), array)
 }
 
 // commonName returns the name that all entries share, with the indexes that are the same in all of them.

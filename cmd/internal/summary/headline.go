@@ -18,11 +18,19 @@ import (
 // its services and stores. If some candidates have a requirement, the others are dropped. Then every candidate that
 // another one depends on is dropped. If more than one is left, the comparison covers all the original candidates that
 // no other candidate depends on.
+//
+// There is one exception. If no system has a requirement, and one top-level service outside all systems has, that
+// service gets the headline.
 func Choose(sys *model.System, selected []string) []string {
 	if len(selected) > 0 {
 		return namesOf(keep(sys.Targets, func(t model.Target) bool { return slices.Contains(selected, t.Name) }))
 	}
 	all := candidates(sys)
+	if len(withRequirements(sys, all)) == 0 {
+		if outside := requiredOutside(sys, all); len(outside) == 1 {
+			return namesOf(outside)
+		}
+	}
 	if required := withRequirements(sys, all); len(required) > 0 {
 		if top := topLevel(sys, required); len(top) == 1 {
 			return namesOf(top)
@@ -56,6 +64,20 @@ func candidates(sys *model.System) []model.Target {
 		}
 	}
 	return whole
+}
+
+// requiredOutside returns the top-level services and stores that have a requirement and that none of the candidates
+// depends on.
+func requiredOutside(sys *model.System, candidates []model.Target) []model.Target {
+	var nodes []int
+	for _, t := range candidates {
+		nodes = append(nodes, t.Node)
+	}
+	covered := sys.Below(nodes...)
+	outside := keep(sys.Targets, func(t model.Target) bool {
+		return !covered[t.Node] && t.Kind != "standby" && ViewOf(sys, t) == ""
+	})
+	return topLevel(sys, withRequirements(sys, outside))
 }
 
 // ViewOf returns the name of the target of which t is only a view, or "" if t is a target in its own right. The reads
