@@ -1,7 +1,7 @@
 package outside
 
 import (
-	"context"
+	"math"
 	"slices"
 
 	"nines/model/analytic/internal/lists"
@@ -56,7 +56,7 @@ func (s *Subsystem) Recovers() bool {
 func (s *Subsystem) Recovering(b *structure.Block, times []float64) ([]renewal.Process, error) {
 	switch {
 	case b.Group != nil:
-		return groupRecovering(s.Ctx, b.Group, times)
+		return s.groupRecovering(b, times)
 	case b.Deploys != model.None:
 		return deploysRecovering(&s.Sys.Deploys[b.Deploys], len(b.Pi), times)
 	case s.StandIns[b.Part] != nil:
@@ -69,16 +69,59 @@ func (s *Subsystem) Recovering(b *structure.Block, times []float64) ([]renewal.P
 	return all, err
 }
 
-// groupRecovering is the Recovery of the group g. It solves the chain of g with the states of value 0, fully operational, made absorbing.
-func groupRecovering(ctx context.Context, g *structure.Group, times []float64) ([]renewal.Process, error) {
-	states := lists.Where(len(g.Steady), func(i int) bool { return g.Values[i] != 0 })
-	failed, opts := process.Sum(lists.Pick(g.Steady, states)), markov.Options{Context: ctx}
+// An effect is the probability that some requests fail, the probability that all fail, and the share that fails.
+type effect [3]float64
+
+// equals reports whether two effects are the same but for rounding.
+func (e effect) equals(other effect) bool {
+	const rounding = 1e-12
+	for i := range e {
+		if math.Abs(e[i]-other[i]) > rounding*max(e[i], other[i]) {
+			return false
+		}
+	}
+	return true
+}
+
+// effects returns the effect on the subsystem of each value of block, while all other blocks are in their steady state.
+func (s *Subsystem) effects(block *structure.Block) []effect {
+	all := make([]effect, len(block.Pi))
+	for value := range all {
+		certain := make([]float64, len(all))
+		certain[value] = 1
+		w := s.Weigh(func(b *structure.Block) []float64 {
+			if b == block {
+				return certain
+			}
+			return b.Pi
+		})
+		all[value] = effect{w.Prob(s.Top.Up).Q, w.Prob(s.Top.Serving).Q, w.Prob(s.Top.Right).Q}
+	}
+	return all
+}
+
+// groupRecovering is the Recovery of a block that is a group. No new outage may begin while it recovers, so the group counts as recovered
+// as soon as it does no harm, even if some members are still down. A further failure is followed only if it leaves the effect as it is.
+func (s *Subsystem) groupRecovering(b *structure.Block, times []float64) ([]renewal.Process, error) {
+	g := b.Group
+	effects := s.effects(b)
+	harmful := func(state int) bool { return !effects[g.Values[state]].equals(effects[0]) }
+	failures := func(state int) int { return g.Chain.Failed(g.Chain.State(state)) }
+	worsens := func(from, to int) bool {
+		return !effects[g.Values[from]].equals(effects[g.Values[to]]) && failures(to) > failures(from)
+	}
+	states := lists.Where(len(g.Steady), harmful)
+	failed := process.Sum(lists.Pick(g.Steady, states))
+	opts := markov.Options{Context: s.Ctx}
 	if failed == 0 {
-		return slices.Repeat([]renewal.Process{{Pi: g.Block.Pi}}, len(times)), nil
+		return slices.Repeat([]renewal.Process{{Pi: structure.Perfect(b)}}, len(times)), nil
 	}
 	space, err := g.Chain.Redirect(append(states, 0), func(from, to int) int {
-		if g.Values[from] == 0 || g.Values[to] == 0 {
+		switch {
+		case !harmful(from) || !harmful(to):
 			return 0
+		case worsens(from, to):
+			return from
 		}
 		return to
 	}, opts)
@@ -86,12 +129,18 @@ func groupRecovering(ctx context.Context, g *structure.Group, times []float64) (
 		return nil, err
 	}
 	var all []renewal.Process
-	processOf, p := g.Processes(nil), make([]float64, len(g.Steady))
+	processOf := g.Processes(func(from, to int) bool { return harmful(from) && !(harmful(to) && worsens(from, to)) })
+	p := make([]float64, len(g.Steady))
 	err = process.Transient(space.Chain, append(process.Scaled(lists.Pick(g.Steady, states), 1/failed), 0), times, opts, func(now markov.Moment) {
 		for n, i := range states {
 			p[i] = failed * now.Prob[n]
 		}
 		x := processOf(p)
+		for k, move := range x.Moves {
+			if effects[move.To].equals(effects[0]) {
+				x.Moves[k].To = 0
+			}
+		}
 		x.Pi[0], all = max(0, 1-structure.Failed(x.Pi)), append(all, x)
 	})
 	return all, err
