@@ -34,9 +34,6 @@ func (l *Solution) addImageErrors(t *structure.Target, x *scenarioMeans) bool {
 	if t.Up != t.Right {
 		upShare, rate = l.imageErrors(t.Up, x.Up.Q)
 	}
-	if t.Counted {
-		rate += 1 - 1/float64(max(1, l.Division.CountVitalTurns(t.Target)))
-	}
 	x.upError = x.error + (minRelativeError+upShare)*x.Up.Q
 	x.error += (minRelativeError + share) * x.Right.Q
 	x.relativeRateError, t.Vague = minRelativeRateError+rate, upShare > maxRelativeError

@@ -60,6 +60,9 @@ func (l *Solution) addToReport(t *structure.Target, x *scenarioMeans) {
 	if t.Vague {
 		t.Remove(model.TimeUp)
 		t.Omit(model.TooManyStates, slices.Concat(result.OfOutages, []model.Measure{model.TimeUp, model.CompleteOutages})...)
+	} else if t.Counted && l.Division != nil && l.Division.CountVitalTurns(t.Target) > 1 {
+		// Turns of maintenance that follow one another are one outage, but the images count each of them.
+		t.Omit(model.DependsOnDates, append(slices.Clip(result.OfOutages), model.CompleteOutages)...)
 	} else if t.Counted {
 		t.AddOutages(frequency(x.Outages, x.withinTruncation.Outages), frequency(x.Complete, x.withinTruncation.Complete), up)
 	}
