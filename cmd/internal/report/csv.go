@@ -13,7 +13,7 @@ import (
 
 // csv writes one row a measure in base units; what is unknown is empty.
 func (r *Report) csv() string {
-	rows := [][]string{{"name", "kind", "measure", "value", "unit", "method", "low", "high", "confidence", "at", "complement", "complement_low", "complement_high"}}
+	rows := [][]string{{"name", "kind", "measure", "value", "unit", "method", "low", "high", "confidence", "at", "complement", "complement_low", "complement_high", "bound"}}
 	for _, res := range r.Results {
 		for _, v := range res.Measures.where(value.finite).values() {
 			rows = append(rows, res.csvRow(v, numberIf(v.Confidence, v.Confidence != 0)))
@@ -32,6 +32,7 @@ func (t target) csvRow(v model.Value, further ...string) []string {
 		[]string{t.Name, t.Kind, string(v.Measure), number(v.Value), v.Measure.Unit(), string(v.Method), numberIf(v.Low, v.Bounded), numberIf(v.High, v.Bounded)},
 		further,
 		[]string{numberIf(v.At, v.Measure.TakesTime()), numberIf(c.Value, near), numberIf(c.Low, near && v.Bounded), numberIf(c.High, near && v.Bounded)},
+		[]string{string(quantity.SideOf(v))},
 	)
 }
 
@@ -66,7 +67,7 @@ func (r *Report) spreadRows(res *Result) (rows [][]string) {
 	add := func(measure, unit, at string, of estimate) {
 		e := of.numbers()
 		rows = append(rows, []string{res.Name, res.Kind, measure, numberIf(e.Value, true), unit, string(model.Simulated),
-			numberIf(e.Low, true), numberIf(e.High, true), number(r.Simulation.Confidence), at, "", "", ""})
+			numberIf(e.Low, true), numberIf(e.High, true), number(r.Simulation.Confidence), at, "", "", "", ""})
 	}
 	addAll := func(name, unit, at string, s *spread) {
 		for i, e := range s.statistics() {

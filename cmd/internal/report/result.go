@@ -13,7 +13,7 @@ import (
 type Result struct {
 	target
 	Measures    Measures       `json:"measures"`
-	Budget      []cost         `json:"budget,omitempty"` // where the downtime comes from, largest first
+	Budget      []cost         `json:"budget,omitempty"` // where the downtime comes from, largest first; approximate unless the unavailability is exact
 	CutSets     *cutSets       `json:"cut_sets,omitempty"`
 	Spread      *distributions `json:"distributions,omitempty"` // how figures are spread about their means
 	Verified    []verified     `json:"verified,omitempty"`      // eval --verify: the same measures simulated
@@ -184,6 +184,7 @@ type value struct {
 	At             float64        `json:"at,omitempty" schema:"positive"` // the time that the measure is asked at
 	Low            *float64       `json:"low,omitempty"`
 	High           *float64       `json:"high,omitempty"`
+	Bound          quantity.Side  `json:"bound,omitempty" schema:"upper lower"`           // value is no estimate, but only this bound of the true value
 	ComplementLow  *float64       `json:"complement_low,omitempty" schema:"probability"`  // 1 - high
 	ComplementHigh *float64       `json:"complement_high,omitempty" schema:"probability"` // 1 - low
 	Confidence     float64        `json:"confidence,omitempty" schema:"probability"`
@@ -202,7 +203,7 @@ type quantileRange struct {
 func newValue(v model.Value) value {
 	out := value{
 		Value: v.Value, Unit: v.Measure.Unit(), Method: v.Method, At: v.At, Confidence: v.Confidence, Runs: v.Runs, Note: v.Note,
-		NoteCode: v.NoteCode(),
+		NoteCode: v.NoteCode(), Bound: quantity.SideOf(v),
 	}
 	if v.Bounded {
 		out.Low, out.High = ifFinite(v.Low), ifFinite(v.High)

@@ -168,7 +168,7 @@ func (s *Sweep) lowest() map[string]float64 {
 
 // csv writes one row a point, target and measure, in base units.
 func (s *Sweep) csv() string {
-	rows := [][]string{append(s.names(), "name", "kind", "measure", "value", "unit", "method", "low", "high", "at", "complement", "complement_low", "complement_high")}
+	rows := [][]string{append(s.names(), "name", "kind", "measure", "value", "unit", "method", "low", "high", "at", "complement", "complement_low", "complement_high", "bound")}
 	for i, p := range s.Points {
 		var values []string
 		for k, at := range s.Choice(i) {
