@@ -51,13 +51,15 @@ type decision struct {
 	text     *edit.Text      // the source of sys; nil if it cannot be edited
 	verdicts []model.Verdict // in the order of the file
 	results  []model.Result
+
+	crossCheck bool // a short simulation must agree with an estimate before it decides anything
 }
 
 // decide returns the verdicts on the requirements of a model, or of the named systems: exact where a method applies,
 // otherwise simulated. A requirement without an answer stays undecided, with a reason. The results and the simulation
 // behind the verdicts go into m.
 func (p *program) decide(ctx context.Context, m *report.Check, systems []string, f *decideFlags, text *edit.Text) ([]model.Verdict, error) {
-	d := &decision{program: p, decideFlags: f, sys: m.System, text: text}
+	d := &decision{program: p, decideFlags: f, sys: m.System, text: text, crossCheck: true}
 	for i := range m.System.Requirements {
 		q := &m.System.Requirements[i]
 		if len(systems) == 0 || slices.Contains(systems, m.System.Targets[q.Target].Name) {
@@ -140,6 +142,7 @@ func (d *decision) optionsFor(of []*model.Verdict) analytic.Options {
 // (0: no limit). It returns those that ran out of steps. An error means that the model is invalid. A failure of the
 // engine only leaves requirements undecided.
 func (d *decision) decideExactly(ctx context.Context, of []*model.Verdict, work int64) (limited []*model.Verdict, err error) {
+	whole := ctx
 	ctx, stop := answer.HalfTime(ctx)
 	defer stop()
 	var measured []*model.Verdict
@@ -160,6 +163,9 @@ func (d *decision) decideExactly(ctx context.Context, of []*model.Verdict, work 
 		opts := d.optionsFor(group)
 		opts.Work = work
 		results, _, err := answer.Calculate(ctx, d.sys, opts)
+		if err == nil && d.crossCheck {
+			err = answer.CrossCheck(whole, d.sys, results, montecarlo.Options{At: opts.At, Measures: opts.Measures, Seed: d.seed, Workers: d.workers})
+		}
 		if err != nil {
 			if errors.Is(err, markov.ErrWork) {
 				limited = append(limited, group...)

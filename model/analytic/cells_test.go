@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"math"
-	"math/rand/v2"
 	"os"
 	"slices"
 	"strings"
@@ -18,132 +17,6 @@ import (
 	"nines/model/modeltest"
 	"nines/montecarlo"
 )
-
-// design writes a system of two to four groups in common zones. It may have a crew, planned work, and regions that take over from each other.
-func design(seed uint64) string {
-	rng := rand.New(rand.NewPCG(seed, 29))
-	var b strings.Builder
-	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	between := func(low, high float64) float64 { return low * math.Pow(high/low, rng.Float64()) }
-	some := func(of ...string) string { return of[rng.IntN(len(of))] }
-	groups, crew, planned, regions := 2+rng.IntN(3), rng.IntN(3) == 0, rng.IntN(3) == 0, max(1, rng.IntN(6)-2)
-	life, repair := between(20, 400), between(10, 600) // days, minutes
-	if crew && regions == 1 {
-		repair = between(0.003, 0.2) * life * 24 * 60 / float64(3*groups) // a load of up to a third
-	}
-	var names, parts []string
-	for i := range groups {
-		line("component part%d { fails every %.3gd repair %.4gm }", i, life*between(0.7, 1.5), repair*between(0.1, 1.5))
-		names, parts = append(names, fmt.Sprint("group", i)), append(parts, fmt.Sprint("part", i))
-	}
-	if regions > 1 {
-		line("component dns { fails every %.3gd repair %.3gm }", between(100, 2000), between(5, 200))
-		line("domain region[%d] { fails every %.3gy repair %.3gh", regions, between(1, 10), between(0.5, 12))
-	}
-	line("domain zone[3] { fails every %.3gd repair %.3gh }", between(200, 3000), between(0.5, 12))
-	for i, name := range names {
-		switch kind := rng.IntN(4); {
-		case kind == 0:
-			line("quorum %s { part%d x 3 in zone elect %.3gs }", name, i, between(1, 60))
-		case kind == 1 && i > 1:
-			line("pool %s { 2 of part%d x 3 in zone }", name, i)
-		default:
-			line("standby %s { part%d x 2 in zone detect %.3gs switch %.3gs }", name, i, between(5, 300), between(5, 600))
-		}
-	}
-	if regions > 1 {
-		line("service app { needs %s%s %s }\n}", strings.Join(names, ", "), some("", "", ", dns"),
-			some("", "", "deploys 1/w bad 2% detect 5m rollback 5m hits 30%", "fails silent every 1y detect 10m repair 20m"))
-		line("standby main { region.app detect %s switch %.3gm %s }", fmt.Sprintf(some("fixed(%.3gs)", "exponential(mean %.3gs)"), between(20, 900)), between(0.5, 30),
-			some("", "", "returns", "needs dns", "succeeds 90% else 1h"))
-	} else {
-		needed := names
-		if rng.IntN(3) == 0 {
-			needed = append([]string{"group0 else group1"}, names[2:]...)
-		}
-		line("system main = series(%s)", strings.Join(needed, ", "))
-	}
-	if crew {
-		line("crew people x 1 { repairs %s }", strings.Join(parts, ", "))
-	}
-	if planned {
-		line("maintenance patches { takes %s every %.3gd for %.3gm }", strings.Join(parts[:1+rng.IntN(2)], ", "), between(5, 60), between(3, 40))
-	}
-	return b.String()
-}
-
-// designWithTies writes a design whose groups a shock strikes, or whose stacks take over from each other in the same zones, or both.
-func designWithTies(seed uint64) string {
-	rng := rand.New(rand.NewPCG(seed, 2929))
-	var b strings.Builder
-	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	between := func(low, high float64) float64 { return low * math.Pow(high/low, rng.Float64()) }
-	some := func(of ...string) string { return of[rng.IntN(len(of))] }
-	stacks, groups := 1+int(seed%2), 2+rng.IntN(2)
-	var parts []string
-	var kinds []string
-	line("domain zone[3] { fails every %.3gd repair %.3gh }", between(300, 3000), between(0.5, 12))
-	for i := range groups {
-		line("component part%d { fails every %.3gd repair %.3gm }", i, between(20, 400), between(10, 600))
-		parts, kinds = append(parts, fmt.Sprint("part", i)), append(kinds, some(
-			fmt.Sprintf("quorum %%s { part%d x 3 in zone elect %.3gs }", i, between(1, 60)),
-			fmt.Sprintf("pool %%s { 2 of part%d x 3 in zone }", i),
-			fmt.Sprintf("standby %%s { part%d x 2 in zone detect %.3gs switch %.3gs }", i, between(5, 300), between(5, 600)),
-			fmt.Sprintf("standby %%s { part%d x 2 in zone detect %.3gs switch %.3gs }", i, between(5, 60), between(5, 120))))
-	}
-	alone := rng.IntN(3) == 0 // each stack has a part in a zone of its own
-	for k := range stacks {
-		var needed []string
-		for i, kind := range kinds {
-			needed = append(needed, fmt.Sprintf("group%d_%d", k, i))
-			line(kind, needed[i])
-		}
-		if alone {
-			line("component single%d in zone[%d] { fails every %.3gd repair %.3gm }", k, k+1, between(50, 500), between(5, 100))
-			needed = append(needed, fmt.Sprint("single", k))
-		}
-		if stacks == 1 && rng.IntN(2) == 0 {
-			needed = append([]string{needed[0] + " else " + needed[1]}, needed[2:]...)
-		}
-		line("system stack%d = series(%s)", k, strings.Join(needed, ", "))
-	}
-	if stacks == 1 {
-		line("system main = stack0")
-	} else {
-		line("standby main { (stack0, stack1) detect %s switch %.3gm %s }", fmt.Sprintf(some("fixed(%.3gs)", "exponential(mean %.3gs)"), between(20, 900)), between(0.5, 30), some("", "", "returns"))
-	}
-	if stacks == 1 || rng.IntN(3) == 0 {
-		line("shock every %.3gy hits %s each %.3g%% repair %.3gh", between(0.3, 10), strings.Join(parts, ", "), between(5, 100), between(0.1, 8))
-	}
-	return b.String()
-}
-
-// designOnCall writes two or three sites of which one is needed, or two, with the same people on call for all, behind one front door.
-func designOnCall(seed uint64) string {
-	rng := rand.New(rand.NewPCG(seed, 292929))
-	var b strings.Builder
-	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	between := func(low, high float64) float64 { return low * math.Pow(high/low, rng.Float64()) }
-	sites, groups, zones := 2+rng.IntN(2), 2+rng.IntN(2), []string{"", " in zone"}[rng.IntN(2)]
-	line("domain site[%d] { fails every %.3gy repair %.3gm", sites, between(3, 100), between(5, 100))
-	if zones != "" {
-		line("domain zone[3] { fails every %.3gd repair %.3gh }", between(300, 3000), between(0.5, 4))
-	}
-	var names, parts []string
-	for i := range groups {
-		line("component part%d { fails every %.3gd repair %.3gm }", i, between(10, 100), between(5, 150))
-		if rng.IntN(3) == 0 {
-			line("quorum group%d { part%[1]d x 3%s elect %.3gs }", i, zones, between(10, 100))
-		} else {
-			line("standby group%d { part%[1]d x 2%s detect %.3gs switch %.3gs }", i, zones, between(5, 100), between(30, 600))
-		}
-		names, parts = append(names, fmt.Sprint("group", i)), append(parts, fmt.Sprint("site.part", i))
-	}
-	line("service app { needs %s }\n}\nsystem sites = %d of site.app", strings.Join(names, ", "), 1+rng.IntN(sites-1))
-	line("component front { fails every %.3gy repair %.3gm }\nsystem main = series(front, sites)", between(1, 30), between(1, 30))
-	line("crew people x %d { repairs %s }", 1+rng.IntN(4)/3, strings.Join(parts, ", "))
-	return b.String()
-}
 
 var downAndOutages = []model.Measure{model.Unavailability, model.Outages}
 
@@ -189,11 +62,13 @@ func recorded(t *testing.T, text string, sys *model.System) (figures [2]struct{ 
 
 // TestCells holds what is worked out by cells against the chain of all parts, or a long simulation: it is within 1 %, and within the
 // error that it states, but for one figure of twenty; and always within one of the two.
-func TestCells(t *testing.T) { compareRandom(t, design, modeltest.Cases(6, 200)) }
+func TestCells(t *testing.T) { compareRandom(t, modeltest.Design, modeltest.Cases(6, 200)) }
 
 // TestCellsWithTies does the same for shocks over several cells, and for stacks in the same zones. Design 59 is nearly always down by a shock
 // to both stacks; its error would be over 10 %, so it must be left to the simulator.
-func TestCellsWithTies(t *testing.T) { compareRandom(t, designWithTies, modeltest.Cases(4, 60), 59) }
+func TestCellsWithTies(t *testing.T) {
+	compareRandom(t, modeltest.DesignWithTies, modeltest.Cases(4, 60), 59)
+}
 
 // TestCellsOfHardTies has stacks whose ties the method must either account for or refuse. The first is answered.
 func TestCellsOfHardTies(t *testing.T) {
@@ -322,12 +197,14 @@ system main = series(g0, g1, g2, g3)`)
 }
 
 // TestBriefOutages: a large cell leaves out rare states, but not elections after the failure of a zone, however short they are.
-func TestBriefOutages(t *testing.T) { compareCells(t, func(uint64) string { return design(63) }, 1) }
+func TestBriefOutages(t *testing.T) {
+	compareCells(t, func(uint64) string { return modeltest.Design(63) }, 1)
+}
 
 // TestCellsOnCall does the same for groups that back each other up and are too many for one cell, though they share a crew. Where
 // waiting for it may cause much of the down time there must be no estimate.
 func TestCellsOnCall(t *testing.T) {
-	compareRandom(t, designOnCall, modeltest.Cases(5, 30), 0, 1, 2, 10, 14, 15, 19, 20, 22, 23)
+	compareRandom(t, modeltest.DesignOnCall, modeltest.Cases(5, 30), 0, 1, 2, 10, 14, 15, 19, 20, 22, 23)
 }
 
 // compareRandom is compareCells for random designs, of whose figures nineteen in twenty must also be within 1 %.

@@ -1,13 +1,12 @@
-// Package answer gives each target the best answer there is, in seconds: an exact one, else
-// an approximation that is known well, else a simulated one. What the exact engine may do is
-// counted in steps and what is simulated in events, so an answer is the same on every machine.
+// Package answer gives each target the best answer that a few seconds allow: an exact one, else an approximation with a
+// narrow range that a short simulation does not contradict, else a simulated one. The solver's work is counted in steps
+// and the simulator's in events, so an answer is the same on every machine.
 package answer
 
 import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -16,7 +15,6 @@ import (
 	"nines/model"
 	"nines/model/analytic"
 	"nines/model/bdd"
-	"nines/model/dist"
 	"nines/model/markov"
 	"nines/montecarlo"
 )
@@ -83,18 +81,16 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 	if opts.Until == 0 {
 		simulation.Events, more.Events = cmp.Or(opts.Events, events), cmp.Or(opts.Events, fewEvents)
 	}
-	if open := lists.Filter(a.Results, func(r model.Result) bool { return unknown(&r) || vague(&r) || phased(sys, &r) }); open != nil && ctx.Err() == nil {
-		simulation.Targets = lists.Map(open, func(r model.Result) string { return r.Target.Name })
-		found, err := montecarlo.Simulate(ctx, sys, simulation)
-		if err != nil {
-			return nil, err
-		}
-		a.take(found)
+	if err := a.simulateDoubtful(ctx, sys, simulation); err != nil {
+		return nil, err
 	}
 	if !opts.LongRun {
 		if err := a.complete(ctx, sys, more); err != nil {
 			return nil, err
 		}
+	}
+	for i := range a.Results {
+		estimateFromLongRun(&a.Results[i])
 	}
 	a.Notes = append(model.AbsenceDiagnostics(a.Results), a.Notes...)
 	return a, nil
@@ -117,56 +113,6 @@ func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, time.Until(end)/2)
 }
 
-// take replaces results that are unknown or imprecise by better simulated ones, and notes why they were simulated.
-func (a *Answer) take(found *montecarlo.Report) {
-	var reasons []string
-	names := map[string][]string{}
-	for i := range a.Results {
-		r := &a.Results[i]
-		s := lists.Find(found.Results, func(s model.Result) bool { return s.Target.Name == r.Target.Name })
-		if s == nil || !better(s, r) {
-			continue
-		}
-		why := whySimulated(r)
-		if names[why] == nil {
-			reasons = append(reasons, why)
-		}
-		names[why] = append(names[why], r.Target.Name)
-		replace(r, s)
-	}
-	if reasons == nil {
-		return
-	}
-	a.Simulation = found
-	for _, d := range found.Diagnostics {
-		if d.Code == montecarlo.CautionCode {
-			a.Notes = append(a.Notes, d)
-		}
-	}
-	for _, why := range reasons {
-		a.Notes = append(a.Notes, model.Diagnostic{
-			Severity: model.Note,
-			Code:     Simulated,
-			Summary:  fmt.Sprintf("Results for %s are simulated, so they have confidence intervals: %s.", model.JoinNames(names[why]), why),
-			Help:     "For narrower intervals, add `--until 0.5%`.",
-		})
-	}
-}
-
-// whySimulated says, as a clause, why the solver's result r is not good enough.
-func whySimulated(r *model.Result) string {
-	stopped := slices.ContainsFunc(r.Absent, func(a model.Absence) bool { return a.Reason == model.Stopped })
-	switch v, _ := r.Find(model.Unavailability); {
-	case stopped:
-		return "the exact solver ran out of time"
-	case unknown(r):
-		return "the model is too complex to solve exactly"
-	case !v.Bounded:
-		return "the solver could give only an approximation with an unknown error"
-	}
-	return "the solver could give only a wide range"
-}
-
 // unknown reports whether a limit left nothing known of a target.
 func unknown(r *model.Result) bool {
 	return slices.ContainsFunc(r.Absent, func(a model.Absence) bool { return a.Limit })
@@ -178,23 +124,6 @@ func Unanswered(results []model.Result) []string {
 	return lists.Map(open, func(r model.Result) string { return r.Target.Name })
 }
 
-// vague reports whether the unavailability of a target has bounds that tell little.
-func vague(r *model.Result) bool {
-	v, known := r.Find(model.Unavailability)
-	return known && v.Bounded && rough(v)
-}
-
-// phased reports whether the unavailability of a target is an approximation without bounds in which phases stand for a fixed repair,
-// or for any time of parts that a shock strikes. They are then off by several percent in how long repairs overlap.
-func phased(sys *model.System, r *model.Result) bool {
-	fixed := func(m model.Mode) bool { _, is := m.Repair.(dist.Fixed); return is && m.Repair.Mean() > 0 }
-	v, known := r.Find(model.Unavailability)
-	return known && rough(v) && slices.ContainsFunc(sys.Relevant([]model.Target{r.Target}), func(p int) bool {
-		struck := slices.ContainsFunc(sys.Shocks, func(s model.Shock) bool { return slices.Contains(s.Parts, p) })
-		return struck || sys.Parts[p].Kind != model.PlannedWork && slices.ContainsFunc(sys.Parts[p].Modes, fixed)
-	})
-}
-
 func rough(v model.Value) bool { return wider(v, wide) }
 
 // wider reports whether a value is an approximation without bounds, or half of its interval is more than a share of it.
@@ -203,33 +132,6 @@ func wider(v model.Value, share float64) bool {
 		v = v.Not()
 	}
 	return !v.Bounded && v.Method == model.Approximate || v.Bounded && v.High-v.Low > 2*share*max(v.Value, tiny)
-}
-
-// better reports whether the simulated result tells more of how often a target is down, or
-// anything where that is not known.
-func better(simulated, before *model.Result) bool {
-	v, known := simulated.Find(model.Unavailability)
-	w, had := before.Find(model.Unavailability)
-	if !had || !known {
-		return !had && len(simulated.Values) > 0
-	}
-	return v.Bounded && (v.High-v.Low < w.High-w.Low || !w.Bounded && !rough(v))
-}
-
-// replace takes the simulated values but where one that is known well is there. What says how often a
-// target is down in other words is all of one kind.
-func replace(r, simulated *model.Result) {
-	kept := lists.Filter(r.Values, func(v model.Value) bool {
-		down := v.Measure == model.Availability || v.Measure == model.Nines || v.Measure.Basis() == model.Unavailability
-		return v.Method == model.Exact || !down && !rough(v)
-	})
-	for _, v := range simulated.Values {
-		if !slices.ContainsFunc(kept, func(k model.Value) bool { return k.Measure == v.Measure }) {
-			kept = append(kept, v)
-		}
-	}
-	r.Values, r.Absent, r.Budget = kept, simulated.Absent, nil
-	r.Conclude()
 }
 
 // Calculate returns the exact answer, or bounds where a limit was reached and there are any; for these it

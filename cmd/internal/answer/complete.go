@@ -12,8 +12,9 @@ import (
 // fewEvents are simulated for what is missing of targets that have their answer, some tenths of a second.
 const fewEvents = 2_000_000
 
-// missing lists the measures from as-new that the exact engine leaves to a simulation of a target: a number of failures, and all
-// of them where it has only an estimate of the long run, and for them nothing or wide bounds.
+// missing lists the measures of a target that still need a simulation once its long-run averages are known: a number of
+// failures, any approximation of unknown error, and a time to failure or reliability that is absent or wide beside an
+// estimated unavailability.
 func missing(r *model.Result) (all []model.Measure) {
 	down, _ := r.Find(model.Unavailability)
 	for _, a := range r.Absent {
@@ -24,7 +25,8 @@ func missing(r *model.Result) (all []model.Measure) {
 		}
 	}
 	for _, v := range r.Values {
-		if down.Estimated && (v.Measure == model.MTTF || v.Measure == model.Reliability) && v.Method == model.Approximate && rough(v) {
+		wideEstimate := down.Estimated && (v.Measure == model.MTTF || v.Measure == model.Reliability) && v.Method == model.Approximate && rough(v)
+		if wideEstimate || Unranged(v) && !ofLongRun(v.Measure) {
 			all = append(all, v.Measure)
 		}
 	}
@@ -50,9 +52,13 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 	simulated := false
 	for _, s := range found.Results {
 		r := &a.Results[slices.IndexFunc(a.Results, func(r model.Result) bool { return r.Target.Name == s.Target.Name })]
-		for _, m := range missing(r) {
+		open := missing(r)
+		if replaceUnranged(r, &s) {
+			simulated = true
+		}
+		for _, m := range open {
 			v, known := s.Find(m)
-			if was, had := r.Find(m); !known || !v.Bounded || wider(v, 2*wide) || had && was.Bounded && was.High-was.Low < v.High-v.Low {
+			if was, had := r.Find(m); !known || !v.Bounded || wider(v, 2*wide) || had && was.Bounded && was.High-was.Low <= v.High-v.Low {
 				continue
 			}
 			r.Values, simulated = append(slices.DeleteFunc(r.Values, func(wide model.Value) bool { return wide.Measure == m }), v), true

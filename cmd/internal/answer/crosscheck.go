@@ -1,0 +1,150 @@
+package answer
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"nines/cmd/internal/lists"
+	"nines/model"
+	"nines/montecarlo"
+)
+
+// Limits of the short simulation that cross-checks estimates.
+const (
+	crossCheckEvents = 200_000 // about a tenth of a second for most models
+	crossCheckUntil  = 0.01    // relative half-width of the confidence intervals at which it stops earlier
+
+	// crossCheckSeed is added to the user's seed, so that a simulation that follows is an independent second opinion.
+	crossCheckSeed = 1 << 32
+)
+
+// A simulation contradicts an estimate if their ranges stay apart after both of these allowances.
+const (
+	noiseFactor = 2    // widens a 95 % confidence interval to about four standard errors
+	negligible  = 0.01 // relative difference that does not matter
+)
+
+// mainMeasures are cross-checked whether or not they were asked for by name.
+var mainMeasures = []model.Measure{model.Unavailability, model.Outages, model.MTTF}
+
+// Unranged reports whether v is an approximation of unknown error. It has no bounds, or only bounds that hold for a
+// simplified model.
+func Unranged(v model.Value) bool {
+	return v.Method == model.Approximate && (!v.Bounded || v.Simplified)
+}
+
+// CrossCheck prepares the solver's results for verdicts. It removes the bounds that a verdict must not rely on: those of
+// a simplified model, and all estimated ranges of a target if a short simulation contradicts one of them. Of opts it uses
+// At, Measures, Seed and Workers. It fails if ctx ends before the estimates are checked.
+func CrossCheck(ctx context.Context, sys *model.System, results []model.Result, opts montecarlo.Options) error {
+	suspects, finished, err := suspect(ctx, sys, results, opts)
+	if err != nil {
+		return err
+	}
+	if !finished {
+		return ctx.Err()
+	}
+	for i := range results {
+		r := &results[i]
+		if slices.Contains(suspects, r.Target.Name) {
+			withdrawEstimates(r)
+		}
+		for k := range r.Values {
+			if r.Values[k].Simplified {
+				removeBounds(&r.Values[k])
+			}
+		}
+	}
+	return nil
+}
+
+// suspect runs a short simulation of the results that have estimated ranges, and returns the names of the targets for
+// which it contradicts an estimate. finished is false if ctx ended the simulation.
+func suspect(ctx context.Context, sys *model.System, results []model.Result, asked montecarlo.Options) (names []string, finished bool, err error) {
+	opts := montecarlo.Options{
+		At:      asked.At,
+		Until:   crossCheckUntil,
+		Events:  crossCheckEvents,
+		Seed:    cmp.Or(asked.Seed, Seed) + crossCheckSeed,
+		Workers: asked.Workers,
+	}
+	if asked.Events > 0 {
+		opts.Events = min(opts.Events, asked.Events)
+	}
+	estimates := map[string]*model.Result{}
+	for i := range results {
+		r := &results[i]
+		for _, v := range r.Values {
+			if v.Estimated && (slices.Contains(mainMeasures, v.Measure) || slices.Contains(asked.Measures, v.Measure)) {
+				estimates[r.Target.Name] = r
+				opts.Targets = append(opts.Targets, r.Target.Name)
+				opts.Measures = append(opts.Measures, v.Measure)
+			}
+		}
+	}
+	if opts.Targets == nil {
+		return nil, true, nil
+	}
+	opts.Targets = lists.Unique(opts.Targets)
+	opts.Measures = lists.Unique(opts.Measures)
+	found, err := montecarlo.Simulate(ctx, sys, opts)
+	if err != nil {
+		return nil, false, err
+	}
+	for i := range found.Results {
+		if s := &found.Results[i]; contradicts(s, estimates[s.Target.Name]) {
+			names = append(names, s.Target.Name)
+		}
+	}
+	return names, !found.Partial, nil
+}
+
+// contradicts reports whether a simulated result rules out one of the estimates in r.
+func contradicts(simulated, r *model.Result) bool {
+	for _, v := range r.Values {
+		s, known := simulated.Find(v.Measure)
+		if !v.Estimated || !v.Bounded || !v.Measure.Verified() || !known || !s.Bounded || s.At != v.At {
+			continue
+		}
+		if v.Measure.NearOne() && v.Value > 0.5 {
+			v, s = v.Not(), s.Not()
+		}
+		low, high := plausible(s)
+		if v.High*(1+negligible) < low || v.Low > high*(1+negligible) {
+			return true
+		}
+	}
+	return false
+}
+
+// plausible returns the confidence interval of s widened by noiseFactor. A bound that is the value itself, because the
+// simulation saw no event, is moved by that factor too.
+func plausible(s model.Value) (low, high float64) {
+	low = s.Value - noiseFactor*(s.Value-s.Low)
+	high = s.Value + noiseFactor*(s.High-s.Value)
+	if s.Value == s.Low {
+		low = s.Low / (2 * noiseFactor)
+	}
+	if s.Value == s.High {
+		high = s.High * (2 * noiseFactor)
+	}
+	return low, high
+}
+
+// withdrawEstimates turns the estimates of r into approximations of unknown error.
+func withdrawEstimates(r *model.Result) {
+	for i := range r.Values {
+		if v := &r.Values[i]; v.Estimated {
+			removeBounds(v)
+			v.Note += ", but a simulation disagrees"
+		}
+	}
+}
+
+func removeBounds(v *model.Value) {
+	v.Bounded = false
+	v.Estimated = false
+	v.Low, v.High = 0, 0
+	v.Complement = model.Estimate{Value: v.Complement.Value}
+}

@@ -1,0 +1,44 @@
+package answer
+
+import (
+	"math"
+
+	"nines/cmd/internal/quantity"
+	"nines/model"
+)
+
+// estimateFromLongRun gives a best guess to the measures of a mission for which the simulation found only a bound, because
+// all missions ended alike. The guess follows from the long-run results, and the simulated interval stays as its range.
+func estimateFromLongRun(r *model.Result) {
+	for i := range r.Values {
+		v := &r.Values[i]
+		if v.Method != model.Simulated || quantity.SideOf(*v) == quantity.NoSide {
+			continue
+		}
+		guess, known := longRunGuess(r, v.Measure, v.At)
+		if !known || guess.P < v.Low || guess.P > v.High {
+			continue
+		}
+		v.Value = guess.P
+		v.Complement.Value = guess.Q
+		v.Method = model.Approximate
+		v.Estimated = true
+		v.Confidence = 0
+		v.Runs = 0
+		v.Note = "all simulated periods ended alike, so they give only the range, and the value is derived from long-run averages"
+	}
+}
+
+// longRunGuess returns what the measure m would be at time at if the target behaved as in the long run from the start.
+func longRunGuess(r *model.Result, m model.Measure, at float64) (guess model.Prob, known bool) {
+	switch m {
+	case model.PointAvailability, model.IntervalAvailability:
+		up, known := r.Find(model.Availability)
+		return model.Prob{P: up.Value, Q: up.Complement.Value}, known && quantity.SideOf(up) == quantity.NoSide
+	case model.Reliability:
+		mttf, known := r.Find(model.MTTF)
+		failures := at / mttf.Value
+		return model.Prob{P: math.Exp(-failures), Q: -math.Expm1(-failures)}, known && quantity.SideOf(mttf) == quantity.NoSide
+	}
+	return model.Prob{}, false
+}

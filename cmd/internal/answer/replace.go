@@ -1,0 +1,234 @@
+package answer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"nines/cmd/internal/lists"
+	"nines/model"
+	"nines/montecarlo"
+)
+
+// A doubt is a reason to simulate the long-run averages of a target. Its text is a clause of the note about it.
+type doubt string
+
+const (
+	noDoubt      doubt = ""
+	outOfTime    doubt = "the exact solver ran out of time"
+	tooComplex   doubt = "the model is too complex to solve exactly"
+	unknownError doubt = "the solver could give only an approximation with an unknown error"
+	wideRange    doubt = "the solver could give only a wide range"
+	uncounted    doubt = "the solver could not count the outages precisely"
+	contradicted doubt = "the solver's estimate disagreed with the simulation"
+)
+
+// doubtAbout returns the reason to simulate r, if one shows without a cross-check.
+func doubtAbout(r *model.Result) doubt {
+	down, _ := r.Find(model.Unavailability)
+	outages, _ := r.Find(model.Outages)
+	absent := r.AbsenceOf(model.Outages)
+	switch {
+	case slices.ContainsFunc(r.Absent, func(a model.Absence) bool { return a.Reason == model.Stopped }):
+		return outOfTime
+	case unknown(r):
+		return tooComplex
+	case slices.ContainsFunc(r.Values, func(v model.Value) bool { return Unranged(v) && ofLongRun(v.Measure) }):
+		return unknownError
+	case down.Bounded && rough(down):
+		return wideRange
+	case outages.Estimated && rough(outages), down.Estimated && absent != nil && absent.Open:
+		return uncounted
+	}
+	return noDoubt
+}
+
+// ofLongRun reports whether m is a long-run average, as opposed to a measure of a new system or of data.
+func ofLongRun(m model.Measure) bool {
+	table, _ := m.Basis().Column()
+	return table != model.FromNew && !m.OfData()
+}
+
+// leadOf returns the measure that m restates, such as the unavailability for the nines. Both must come from one method.
+func leadOf(m model.Measure) model.Measure {
+	switch m {
+	case model.Availability, model.Nines:
+		return model.Unavailability
+	case model.MTBF:
+		return model.Outages
+	case model.Durability:
+		return model.DataLoss
+	}
+	return m.Basis()
+}
+
+// simulateDoubtful simulates the targets whose results are in doubt or fail the cross-check, and takes what is better.
+func (a *Answer) simulateDoubtful(ctx context.Context, sys *model.System, opts montecarlo.Options) error {
+	if ctx.Err() != nil {
+		return nil
+	}
+	var trusted []model.Result
+	for i := range a.Results {
+		if r := &a.Results[i]; doubtAbout(r) == noDoubt {
+			trusted = append(trusted, *r)
+		} else {
+			opts.Targets = append(opts.Targets, r.Target.Name)
+		}
+	}
+	suspects, _, err := suspect(ctx, sys, trusted, opts)
+	if err != nil {
+		return err
+	}
+	opts.Targets = append(opts.Targets, suspects...)
+	if opts.Targets == nil || ctx.Err() != nil {
+		return nil
+	}
+	found, err := montecarlo.Simulate(ctx, sys, opts)
+	if err != nil {
+		return err
+	}
+	a.take(found)
+	return nil
+}
+
+// take replaces doubtful results by simulated ones, and notes why they were simulated.
+func (a *Answer) take(found *montecarlo.Report) {
+	var doubts []doubt
+	names := map[doubt][]string{}
+	scaled := map[doubt]bool{} // causes of downtime were kept
+	for i := range a.Results {
+		r := &a.Results[i]
+		s := lists.Find(found.Results, func(s model.Result) bool { return s.Target.Name == r.Target.Name })
+		if s == nil || len(s.Values) == 0 {
+			continue
+		}
+		why := doubtAbout(r)
+		if contradicts(s, r) {
+			why = contradicted
+			withdrawEstimates(r)
+		}
+		if why == noDoubt || why == wideRange && !narrower(s, r, model.Unavailability) {
+			continue
+		}
+		before, _ := r.Find(model.Unavailability)
+		replace(r, s)
+		if after, _ := r.Find(model.Unavailability); after.Method == model.Simulated {
+			scaleCauses(r, before, after)
+			scaled[why] = scaled[why] || r.Budget != nil
+		}
+		if names[why] == nil {
+			doubts = append(doubts, why)
+		}
+		names[why] = append(names[why], r.Target.Name)
+	}
+	if doubts == nil {
+		return
+	}
+	a.Simulation = found
+	for _, d := range found.Diagnostics {
+		if d.Code == montecarlo.CautionCode {
+			a.Notes = append(a.Notes, d)
+		}
+	}
+	for _, why := range doubts {
+		text := fmt.Sprintf("Results for %s are simulated, so they have confidence intervals: %s.", model.JoinNames(names[why]), why)
+		if scaled[why] {
+			text += " The causes of downtime are the solver's approximate shares of the simulated total."
+		}
+		a.Notes = append(a.Notes, model.Diagnostic{
+			Severity: model.Note,
+			Code:     Simulated,
+			Summary:  text,
+			Help:     "For narrower intervals, add `--until 0.5%`.",
+		})
+	}
+}
+
+// narrower reports whether the simulated interval of m is narrower than the bounds that r has, or r has none.
+func narrower(simulated, r *model.Result, m model.Measure) bool {
+	s, known := simulated.Find(m)
+	v, _ := r.Find(m)
+	if m.NearOne() {
+		s, v = s.Not(), v.Not()
+	}
+	return s.Method == model.Exact || known && s.Bounded && (!v.Bounded || s.High-s.Low < v.High-v.Low)
+}
+
+// replace takes the simulated value of each measure that r lacks, knows with an unknown error, or knows only within a
+// range that is wide and wider than the simulated one.
+func replace(r, simulated *model.Result) {
+	replaceUnranged(r, simulated)
+	var kept []model.Value
+	for _, v := range r.Values {
+		lead, _ := r.Find(leadOf(v.Measure))
+		if v.Method == model.Exact || !rough(lead) || !narrower(simulated, r, lead.Measure) {
+			kept = append(kept, v)
+		}
+	}
+	r.Values = kept
+	for _, s := range simulated.Values {
+		if _, known := r.Find(s.Measure); !known {
+			r.Values = append(r.Values, s)
+		}
+	}
+	r.Absent = nil
+	for _, absent := range simulated.Absent {
+		absent.Measures = lists.Filter(absent.Measures, func(m model.Measure) bool {
+			_, known := r.Find(m)
+			return !known
+		})
+		if absent.Measures != nil {
+			r.Absent = append(r.Absent, absent)
+		}
+	}
+	r.Conclude()
+}
+
+// replaceUnranged replaces the approximations of unknown error in r by simulated values, and reports whether there were
+// any. An approximation that lies inside a wide simulated interval stays as the best guess, with that interval as its range.
+func replaceUnranged(r, simulated *model.Result) (replaced bool) {
+	values := slices.Clone(r.Values)
+	for i, v := range r.Values {
+		s, known := simulated.Find(v.Measure)
+		if !Unranged(v) || !known || !s.Bounded && s.Method != model.Exact {
+			continue
+		}
+		values[i] = s
+		replaced = true
+		lead, _ := r.Find(leadOf(v.Measure))
+		if interval, _ := simulated.Find(lead.Measure); onlyBrackets(interval, lead) {
+			v.Bounded = true
+			v.Estimated = true
+			v.Simplified = false
+			v.Low, v.High = s.Low, s.High
+			v.Complement.Low, v.Complement.High = s.Complement.Low, s.Complement.High
+			v.Note += ", and the range comes from a simulation that saw too few failures to narrow it"
+			values[i] = v
+		}
+	}
+	r.Values = values
+	return replaced
+}
+
+// onlyBrackets reports whether the simulated interval of s contains the approximation v, and is too wide to improve on it.
+func onlyBrackets(s, v model.Value) bool {
+	if s.Measure.NearOne() && v.Value > 0.5 {
+		s, v = s.Not(), v.Not()
+	}
+	return s.Bounded && s.High > (1+2*wide)*s.Low && s.Low <= v.Value && v.Value <= s.High
+}
+
+// scaleCauses keeps the solver's shares of the downtime after its unavailability was replaced by a simulated one. They are
+// dropped if the solver had only wide bounds, or was so far off that it must have missed the main cause.
+func scaleCauses(r *model.Result, before, after model.Value) {
+	const furthest = 3 // factor between the two
+	scale := after.Value / before.Value
+	if before.Bounded && rough(before) || !(scale < furthest && scale > 1.0/furthest) {
+		r.Budget = nil
+		return
+	}
+	r.Budget = slices.Clone(r.Budget)
+	for i := range r.Budget {
+		r.Budget[i].Down *= scale
+	}
+}
