@@ -71,6 +71,8 @@ var (
 type outcome struct {
 	down float64 // unavailability at most; +Inf where it is not known
 	cost float64 // more a month
+
+	unconfirmed bool // down is an approximation of unknown error, which may guide the search but proves nothing
 }
 
 // A planner evaluates sets of changes for one target, and caches the outcomes.
@@ -85,6 +87,7 @@ type planner struct {
 	events       int64        // that have been simulated
 	work         int64        // steps of the engine for each set
 	known        map[string]outcome
+	confirmed    map[set]confirmation
 	requirements *requirementCheck
 	list         []model.Improvement // the candidates
 	untried      float64             // the most unavailability that other changes could save
@@ -98,6 +101,7 @@ func newPlanner(ctx context.Context, sys *model.System, target string, opts Opti
 	if opts.Quick {
 		p.budget = quick
 	}
+	p.confirmed = map[set]confirmation{}
 	ctx, p.spent = analytic.Metered(ctx)
 	p.ctx, p.stop = context.WithCancelCause(ctx)
 	p.target = *lists.Find(sys.Targets, func(t model.Target) bool { return t.Name == target })
@@ -175,6 +179,13 @@ func (p *planner) plan() (*model.Plan, error) {
 	if before.Value == 1 {
 		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
 	}
+	guide := before.Most() // savings are measured from it, so it comes from the same method as the outcomes
+	if answer.Unranged(before) {
+		if before, err = p.simulate(p.sys); err != nil {
+			return nil, err
+		}
+		p.confirmed[0] = confirmation{value: before}
+	}
 	if p.opts.Next {
 		p.opts.Allowed = p.defaultGoal(before.Most())
 	}
@@ -182,7 +193,7 @@ func (p *planner) plan() (*model.Plan, error) {
 	if plan.Reached = before.Most() <= plan.Allowed; plan.Reached {
 		return plan, nil
 	}
-	if err := p.candidates(before.Most()); err != nil {
+	if err := p.candidates(guide); err != nil {
 		return nil, err
 	}
 	plan.Open = p.open
@@ -195,7 +206,12 @@ func (p *planner) plan() (*model.Plan, error) {
 	if changed == nil {
 		return nil, context.Cause(p.ctx)
 	}
-	if plan.After, err = p.evaluate(changed); err != nil {
+	if p.outcomeOf(p.edits(best)).unconfirmed {
+		plan.After, err = p.confirm(best)
+	} else {
+		plan.After, err = p.evaluate(changed)
+	}
+	if err != nil {
 		return nil, err
 	}
 	if p.costs != nil {
@@ -211,15 +227,24 @@ func (p *planner) plan() (*model.Plan, error) {
 // Breaks of the plan.
 func (p *planner) choose(plan *model.Plan) (best set) {
 	best, plan.Reached, plan.Proven = p.run()
-	if plan.Reached && !p.keepsRequirements(best) { // search again, checking the requirements for each set that reaches the goal
+	acceptable := func(of set) bool { return p.surelyReaches(of) && p.keepsRequirements(of) }
+	if plan.Reached && !acceptable(best) { // search again, checking each set that seems to reach the goal
 		first := best
-		p.acceptable = p.keepsRequirements
-		if best, plan.Reached, plan.Proven = p.run(); !plan.Reached {
+		p.acceptable = acceptable
+		best, plan.Reached, plan.Proven = p.run()
+		switch {
+		case plan.Reached:
+		case !p.surelyReaches(first):
+			best = p.resolveConflicts(p.all())
+		default:
 			best = first
 			if changed := p.load(first); changed != nil {
 				plan.Breaks = p.requirements.broken(p.ctx, changed)
 			}
 		}
+	}
+	if !plan.Reached && plan.Breaks == nil && p.opts.Most == 0 && p.outcomeOf(p.edits(best)).unconfirmed {
+		plan.Reached = acceptable(best) // the approximation may be too pessimistic as well
 	}
 	plan.Proven = plan.Proven && p.events == 0
 	if plan.Reached || plan.Breaks != nil {
@@ -243,16 +268,21 @@ func (p *planner) evaluate(sys *model.System) (model.Value, error) {
 	if !errors.Is(unknown, ErrUnknown) || !p.opts.Simulate {
 		return u, unknown
 	}
+	return p.simulate(sys)
+}
+
+// simulate returns the unavailability of the target in a system by a short simulation.
+func (p *planner) simulate(sys *model.System) (model.Value, error) {
 	opts := p.options()
 	found, err := montecarlo.Simulate(p.ctx, sys, montecarlo.Options{Targets: opts.Targets, Measures: opts.Measures, Until: 0.01, Events: eventsPerSet, Seed: answer.Seed})
 	if err != nil {
-		return u, err
+		return model.Value{}, err
 	}
 	p.events += found.Events
 	if u, known := found.Results[0].Find(model.Unavailability); known && u.Bounded {
 		return u, nil
 	}
-	return u, unknown
+	return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, ErrUnknown)
 }
 
 // calculate returns the unavailability of the target by the exact engine.
@@ -303,7 +333,7 @@ func (p *planner) outcomeOf(edits []model.Edit) outcome {
 	}
 	if sys := p.opts.Text.Load(edits); sys != nil {
 		if v, err := p.evaluate(sys); err == nil {
-			o = outcome{v.Most(), p.extraCost(sys)}
+			o = outcome{down: v.Most(), cost: p.extraCost(sys), unconfirmed: answer.Unranged(v)}
 		}
 	}
 	p.known[key] = o
@@ -340,10 +370,10 @@ func (p *planner) order(plan *model.Plan, of set) (done set) {
 	for done != of {
 		best := p.next(done, of, saves, func(i int) float64 { return saves[i] })
 		with := done | 1<<best
-		before, after := p.outcomeOf(p.edits(done)), p.outcomeOf(p.edits(with))
-		if !plan.Reached && plan.Breaks == nil && !(p.unavailability(of) < before.down*(1-negligible)) {
+		if !plan.Reached && plan.Breaks == nil && !(p.unavailability(of) < p.outcomeOf(p.edits(done)).down*(1-negligible)) {
 			break
 		}
+		before, after := p.confirmedOutcome(done), p.confirmedOutcome(with)
 		if !plan.Reached && plan.Breaks == nil && p.events > 0 && after.down >= before.down { // it saves less than a simulation sees
 			of &^= 1 << best
 			continue

@@ -1,0 +1,51 @@
+package improve
+
+import (
+	"context"
+	"math"
+
+	"nines/model"
+)
+
+// Approximations of unknown error are fast and rank changes well enough, so the search uses them. They can be off by a
+// factor of three, though. Every result that a plan reports or relies on is therefore simulated.
+
+// A confirmation is the simulated unavailability with a set of changes.
+type confirmation struct {
+	value model.Value
+	err   error
+}
+
+// confirm simulates the target with a set of changes, once for each set.
+func (p *planner) confirm(of set) (model.Value, error) {
+	c, known := p.confirmed[of]
+	if !known {
+		if changed := p.load(of); changed == nil {
+			c.err = context.Cause(p.ctx)
+		} else {
+			c.value, c.err = p.simulate(changed)
+		}
+		p.confirmed[of] = c
+	}
+	return c.value, c.err
+}
+
+// confirmedOutcome returns the outcome of a set of changes, with a simulated upper bound in place of an approximation
+// of unknown error.
+func (p *planner) confirmedOutcome(of set) outcome {
+	o := p.outcomeOf(p.edits(of))
+	if !o.unconfirmed {
+		return o
+	}
+	o.unconfirmed = false
+	o.down = math.Inf(1)
+	if v, err := p.confirm(of); err == nil {
+		o.down = v.Most()
+	}
+	return o
+}
+
+// surelyReaches reports whether a set of changes reaches the goal by a result whose error is known.
+func (p *planner) surelyReaches(of set) bool {
+	return p.confirmedOutcome(of).down <= p.goal
+}

@@ -1,0 +1,32 @@
+package improve
+
+import (
+	"testing"
+
+	"nines/dsl"
+	"nines/dsl/edit"
+	"nines/model"
+)
+
+// TestPlanIsConfirmed has a plan that only seems to reach its goal. With a third database, phases give an unavailability
+// of 5.3e-7, but the embedded chain of the M/G/1 queue with three sources gives 1.1782e-6.
+func TestPlanIsConfirmed(t *testing.T) {
+	const allowed, withThird = 8e-7, 1.1782e-6
+	source := []byte(`component db { fails every 60d repair lognormal(median 1h, p99 24h) }
+crew ops x 1 { repairs db }
+service s { runs 1 of db x 2 }`)
+	sys, mistakes := dsl.Load(name, source, dsl.Options{})
+	if sys == nil {
+		t.Fatal(mistakes)
+	}
+	plan, err := Find(t.Context(), sys, "s", Options{Text: edit.New(name, source, dsl.Options{}), Allowed: allowed})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !plan.Reached || len(plan.Steps) != 2 || plan.After.Method != model.Simulated || plan.After.High > allowed {
+		t.Fatalf("got %d steps to %+v, want 2 that a simulation confirms", len(plan.Steps), plan.After)
+	}
+	if got := plan.Steps[0].Unavailability; got < 0.95*withThird || got > 1.2*withThird {
+		t.Errorf("the first step leads to %g, want a little above %g", got, withThird)
+	}
+}
