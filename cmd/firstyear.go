@@ -28,7 +28,7 @@ func (p *program) firstYearNotes(sys *model.System, results []model.Result, seed
 	first, open := map[string]model.Value{}, []string(nil)
 	take := func(results []model.Result) {
 		for i := range results {
-			if v, known := results[i].Find(model.IntervalAvailability); known && v.At == model.Year && (v.Bounded || v.Method == model.Exact) {
+			if v, known := results[i].Find(model.IntervalAvailability); known && v.At == model.Year && (v.Bounded || v.Method == model.Exact) && !answer.Unranged(v) {
 				first[results[i].Target.Name] = v.Not()
 			}
 		}
@@ -36,7 +36,7 @@ func (p *program) firstYearNotes(sys *model.System, results []model.Result, seed
 	}
 	ageing := lists.Filter(results, func(r model.Result) bool {
 		u, known := r.Find(model.Unavailability)
-		return known && u.Value > 0 && r.Target.Over == 0 && ages[r.Target.Name]
+		return known && u.Value > 0 && !quantity.Loose(u) && !answer.Unranged(u) && r.Target.Over == 0 && ages[r.Target.Name]
 	})
 	open = lists.Map(ageing, func(r model.Result) string { return r.Target.Name })
 	measures := []model.Measure{model.IntervalAvailability}
@@ -54,23 +54,37 @@ func (p *program) firstYearNotes(sys *model.System, results []model.Result, seed
 	for _, r := range ageing {
 		u, _ := r.Find(model.Unavailability)
 		v, known := first[r.Target.Name]
-		low, high := v.Value, v.Value
-		if v.Bounded {
-			low, high = v.Low, v.High
-		}
-		if len(notes) == maxFirstYearNotes || !known || low < firstYearRatio*u.Value && firstYearRatio*high > u.Value {
+		low, high := boundsOf(v)
+		leastAverage, mostAverage := boundsOf(u)
+		worse := low >= firstYearRatio*mostAverage
+		better := firstYearRatio*high <= leastAverage
+		if len(notes) == maxFirstYearNotes || !known || !worse && !better {
 			continue
 		}
-		year, about := r.Target.Year(), ""
-		if v.Method != model.Exact {
-			about = "about "
+		year := r.Target.Year()
+		amount := quantity.ProseDuration(v.Value * year)
+		switch loose := v.Bounded && high > quantity.LooseRatio*low; {
+		case loose && worse:
+			amount = "at least " + quantity.ProseDuration(low*year)
+		case loose:
+			amount = "at most " + quantity.ProseDuration(high*year)
+		case v.Method != model.Exact:
+			amount = "about " + amount
 		}
 		notes = append(notes, model.Diagnostic{
 			Severity: model.Note, Code: "N227", Pos: r.Target.Pos,
-			Summary: fmt.Sprintf("The first year of %s has %s%s of downtime, against %s per year on long-run average: its components age, and all of them start new.",
-				r.Target.Name, about, quantity.ProseDuration(v.Value*year), quantity.ProseDuration(u.Value*year)),
+			Summary: fmt.Sprintf("The first year of %s has %s of downtime, against %s per year on long-run average: its components age, and all of them start new.",
+				r.Target.Name, amount, quantity.ProseDuration(u.Value*year)),
 			Help: "To set an SLO for the first year, write `require " + r.Target.Name + ".interval_availability(1y) >= 99.9%`.",
 		})
 	}
 	return notes
+}
+
+// boundsOf returns the bounds of v, or its value twice if it has none.
+func boundsOf(v model.Value) (low, high float64) {
+	if v.Bounded {
+		return v.Low, v.High
+	}
+	return v.Value, v.Value
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"nines/cmd/internal/lists"
+	"nines/cmd/internal/quantity"
 	"nines/cmd/internal/report"
 	"nines/cmd/internal/uncertainty"
 	"nines/model"
@@ -27,8 +28,32 @@ func (p *program) addRanges(files []string, f *modelFlags, sys *model.System, re
 	if err != nil {
 		return []model.Diagnostic{unknownRange(err)}
 	}
+	loose := removeLoose(choices)
 	uncertainty.Spread(results, choices)
+	if loose {
+		return []model.Diagnostic{{
+			Severity: model.Note,
+			Code:     "N224",
+			Summary:  "The likely range of some results is unknown: for some values of the params, the solver has only wide bounds.",
+			Help:     "Try the ends of a param's range one at a time, with `--set NAME=VALUE`.",
+		}}
+	}
 	return nil
+}
+
+// removeLoose removes the values that are known only within wide bounds, which would distort a range or a sensitivity.
+// It reports whether there were any.
+func removeLoose(choices [][]model.Result) (removed bool) {
+	for _, results := range choices {
+		for i := range results {
+			r := &results[i]
+			if u, _ := r.Find(model.Unavailability); quantity.Loose(u) {
+				r.Values = nil
+				removed = true
+			}
+		}
+	}
+	return removed
 }
 
 // addSensitivity adds to results their unavailability with each param at either end of its range.
@@ -45,6 +70,7 @@ func (p *program) addSensitivity(files []string, f *modelFlags, sys *model.Syste
 	if err != nil {
 		return []model.Diagnostic{unknownRange(err)}
 	}
+	removeLoose(found)
 	for _, r := range results {
 		for k, name := range names {
 			low, lowKnown := uncertainty.Of(r.Target, found[2*k]).Find(model.Unavailability)
@@ -152,6 +178,8 @@ func (p *program) addDiffRanges(d *report.Diff, was, is *report.Side, f *diffFla
 	if err != nil {
 		return
 	}
+	removeLoose(before)
+	removeLoose(after)
 	for i := range after[0] {
 		name := after[0][i].Target.Name
 		k := slices.IndexFunc(before[0], func(r model.Result) bool { return r.Target.Name == name })
