@@ -121,13 +121,16 @@ func (s scale) bound(x float64, most int, sign float64) string {
 	return s.write(x, digits(x, at))
 }
 
-// span joins two bounds. If they have the same unit, it is written once.
-func span(low, high string) written {
+// span writes the range between two calculated bounds.
+func span(low, high string) written { return written{Approx(joinBounds(low, high)), Range} }
+
+// joinBounds joins two bounds. If they have the same unit, it is written once.
+func joinBounds(low, high string) string {
 	unit := func(text string) string { return text[strings.LastIndexAny(text, "0123456789")+1:] }
 	if unit(low) == unit(high) {
 		low = strings.TrimSuffix(low, unit(low))
 	}
-	return written{Approx(low + " – " + high), Range}
+	return low + " – " + high
 }
 
 // decimals returns how many of them show so many significant digits of x; below 0 it ends with zeros.

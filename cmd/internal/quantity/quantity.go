@@ -154,12 +154,16 @@ func Decimals(x float64, digits int) int {
 const maxAsymmetry = 1.25
 
 // Interval writes an estimate x in [low, high]: "5.03 ± 0.19" with two digits
-// of the half-width, "4.8 – 6.1" where the arms differ.
+// of the half-width, "4.8 – 6.1" where the arms differ. Each bound of a wide
+// interval has its own digits and is rounded outward: "0.0031 – 16".
 func Interval(x, low, high float64) string {
 	below, above := x-low, high-x
 	arm := max(below, above)
 	if arm == 0 {
 		return Number(x)
+	}
+	if isWide(low, high) {
+		return wideInterval(low, high, " – ")
 	}
 	e := exponent(max(math.Abs(x), math.Abs(high)), 2)
 	scale, suffix := 1.0, ""
@@ -169,6 +173,9 @@ func Interval(x, low, high float64) string {
 	d := Decimals(arm/scale, 2)
 	digits := func(v float64) string { return strconv.FormatFloat(v/scale, 'f', d, 64) }
 	if max(below, above) > maxAsymmetry*min(below, above) {
+		if suffix != "" && low > 0 {
+			return ownExponents(low, high, arm, " – ")
+		}
 		return digits(low) + suffix + " – " + digits(high) + suffix
 	}
 	if suffix != "" {
@@ -207,7 +214,9 @@ func (n notation) number(v model.Value) string {
 		case sign == "> ":
 			return "< " + Share(model.Prob{P: v.High, Q: x})
 		case Bounded(q) && q.Value < Tiny:
-			return "1 - " + Interval(q.Value, q.Low, q.High)
+			return oneMinus(q)
+		case Bounded(q) && isWide(q.Low, q.High):
+			return wideNearOne(v)
 		case Bounded(q) && Bounded(v):
 			return Interval(100*v.Value, 100*v.Low, 100*v.High) + " %"
 		}
@@ -230,6 +239,8 @@ func (n notation) number(v model.Value) string {
 			return sign + Nines(x)
 		case !Bounded(v):
 			return Nines(v.Value)
+		case v.High-v.Low > widestNines && v.Low > 0:
+			return "> " + plain.bound(v.Low, minDigits, -1)
 		}
 		certain := -math.Log10((v.High - v.Low) / 2)
 		return strconv.FormatFloat(v.Value, 'f', int(min(max(certain, 0), 2)), 64)
@@ -249,6 +260,9 @@ func (n notation) number(v model.Value) string {
 		}
 		if !Bounded(v) || Narrow(v) {
 			return n.duration(v.Value)
+		}
+		if v.Low > 0 && v.High > ownUnits*v.Low {
+			return n.wideTimes(v.Low, v.High)
 		}
 		name, unit := n.timeUnit(v.Value)
 		return Interval(v.Value/unit, v.Low/unit, v.High/unit) + " " + name
@@ -304,6 +318,8 @@ func Bound(v model.Value) (sign string, x float64) {
 		return "< ", v.Value
 	case v.Value == v.Low:
 		return "> ", v.Value
+	case math.IsInf(v.High, 1) && v.Low > 0:
+		return "> ", v.Low
 	}
 	return "", 0
 }

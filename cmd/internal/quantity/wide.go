@@ -1,0 +1,68 @@
+package quantity
+
+import "nines/model"
+
+// The bounds of a narrow confidence interval share their decimals and their exponent. In a wide interval that would
+// round the lower bound to 0, so each bound is written by itself and rounded away from the other.
+
+// Limits from which an interval is written in another form.
+const (
+	wideRatio   = 3   // of the upper to the lower bound: each has its own digits
+	ownUnits    = 100 // of the upper to the lower bound of a time: each has its own unit
+	widestNines = 2   // distance between the bounds of a number of nines: only the lower one is written
+)
+
+// isWide reports whether the bounds of a number that cannot be negative are too far apart to share their decimals.
+func isWide(low, high float64) bool { return low >= 0 && high > wideRatio*low }
+
+// wideInterval writes both bounds with two digits, or only the upper one if the lower one is 0.
+func wideInterval(low, high float64, separator string) string {
+	upper := plain.bound(high, minDigits, 1)
+	if low == 0 {
+		return "< " + upper
+	}
+	return plain.bound(low, minDigits, -1) + separator + upper
+}
+
+// ownExponents writes two positive bounds to the second digit of arm, each with its own exponent: "9.9e6 – 1.85e7".
+func ownExponents(low, high, arm float64, separator string) string {
+	at := decimals(arm, minDigits)
+	return plain.bound(low, digits(low, at), -1) + separator + plain.bound(high, digits(high, at), 1)
+}
+
+// oneMinus writes a probability by its tiny complement q: "1 - (3.58 ± 0.12)e-10" or "1 - (3.1e-11 to 1.6e-10)". A dash
+// between the bounds would look like a second minus sign.
+func oneMinus(q model.Value) string {
+	below, above := q.Value-q.Low, q.High-q.Value
+	switch {
+	case q.Low <= 0:
+		return "> " + complement.bound(q.High, minDigits, 1)
+	case isWide(q.Low, q.High):
+		return "1 - (" + wideInterval(q.Low, q.High, " to ") + ")"
+	case max(below, above) > maxAsymmetry*min(below, above):
+		return "1 - (" + ownExponents(q.Low, q.High, max(below, above), " to ") + ")"
+	}
+	return "1 - " + Interval(q.Value, q.Low, q.High)
+}
+
+// wideNearOne writes a probability whose complement has a wide interval. The upper bound is never rounded to 100 %.
+func wideNearOne(v model.Value) string {
+	q := v.Not()
+	lower := complement.bound(min(q.High, 1), minDigits, 1)
+	if q.High > 0.5 && v.Low > 0 {
+		lower = share.bound(v.Low, minDigits, -1)
+	}
+	if q.Low < Tiny {
+		return "> " + lower
+	}
+	return joinBounds(lower, complement.bound(q.Low, minDigits, -1))
+}
+
+// wideTimes writes two times in seconds, each in its own unit: "24 m – 18 h".
+func (n notation) wideTimes(low, high float64) string {
+	write := func(seconds, sign float64) string {
+		name, unit := n.timeUnit(seconds)
+		return plain.bound(seconds/unit, minDigits, sign) + " " + name
+	}
+	return joinBounds(write(low, -1), write(high, 1))
+}
