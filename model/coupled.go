@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"nines/model/dist"
+	"nines/model/internal/fields"
 )
 
 // Coupled is a set of parts that interact in time, together with what couples them: repair crews, standbys, quorums
@@ -169,7 +170,8 @@ func (s *System) Queue(k int) []int {
 			parts = append(parts, p)
 		}
 	}
-	if len(parts) <= s.Crews[k].Size {
+	// A crew with enough repairers has no effect, unless it has an option that this function does not know.
+	if len(parts) <= s.Crews[k].Size && fields.Unknown(&s.Crews[k]) == "" {
 		return nil
 	}
 	return parts

@@ -4,16 +4,23 @@ import "slices"
 
 // Extract returns the subsystem of some parts and nodes, both in ascending order, with the given targets. They must
 // include all dependencies of the nodes, and the domains and causes of the parts.
+//
+// Extract copies whole structs and then renumbers the fields that hold indexes, so a new field is never dropped. If a
+// new field holds an index, it must be renumbered here.
 func (s *System) Extract(parts, nodes []int, targets []Target) *System {
 	if len(parts) == len(s.Parts) && len(nodes) == len(s.Nodes) {
 		whole := *s
 		whole.Targets = targets
 		return &whole
 	}
-	to := &System{
-		Title: s.Title, Mission: s.Mission, Detectors: s.Detectors, Networks: slices.Clone(s.Networks), Targets: slices.Clone(targets),
-		Parts: make([]Part, len(parts)), Nodes: make([]Node, len(nodes)),
-	}
+	to := *s
+	to.Parts = make([]Part, len(parts))
+	to.Nodes = make([]Node, len(nodes))
+	to.Networks = slices.Clone(s.Networks)
+	to.Targets = slices.Clone(targets)
+	to.Requirements = nil // they refer to the targets of s
+	// These lists are filled again below.
+	to.Behaviour, to.Deploys, to.Crews, to.Shocks, to.Maintenances, to.Stores = nil, nil, nil, nil, nil, nil
 	part, node := make(map[int]int, len(parts)), make(map[int]int, len(nodes)) // old index to new
 	for i, p := range parts {
 		to.Parts[i], part[p] = s.Parts[p], i
@@ -109,13 +116,15 @@ func (s *System) Extract(parts, nodes []int, targets []Target) *System {
 	}
 	for _, st := range s.Stores {
 		if n, inside := node[st.Node]; inside {
-			to.Stores = append(to.Stores, Store{Node: n, Parts: renumber(st.Parts, part), K: st.K})
+			st.Node = n
+			st.Parts = renumber(st.Parts, part)
+			to.Stores = append(to.Stores, st)
 		}
 	}
 	for i := range to.Targets {
 		to.Targets[i].Node = node[to.Targets[i].Node]
 	}
-	return to
+	return &to
 }
 
 // Divide splits the targets, in order, into subsystems of about size parts and nodes each. Every subsystem has all

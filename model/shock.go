@@ -264,9 +264,10 @@ func (c *Coupled) draw(s Joint, clock int, comes func(Prob) bool) (next Joint) {
 // Without returns the shock without the parts for which out is true.
 func (s *Shock) Without(out func(part int) bool) Shock {
 	left := *s
-	left.Parts, left.Strikes = nil, make([]Strike, len(s.Strikes))
-	for i := range s.Strikes {
-		left.Strikes[i].Every = s.Strikes[i].Every
+	left.Parts = nil
+	left.Strikes = slices.Clone(s.Strikes)
+	for i := range left.Strikes {
+		left.Strikes[i].Modes = nil
 	}
 	for n, part := range s.Parts {
 		if !out(part) {

@@ -12,6 +12,7 @@ import (
 	"nines/model/analytic/internal/method"
 	"nines/model/analytic/internal/result"
 	"nines/model/analytic/internal/structure"
+	"nines/model/internal/fields"
 )
 
 // methods lists the ways to evaluate parts that interact in time, in the order in which they are tried. Each method groups into subproblems
@@ -76,7 +77,8 @@ func newPlanner(j job, sys *model.System, targets int) *planner {
 	if structure.Couplings(sys, sys.Targets) == nil {
 		return p
 	}
-	if asksForBounds := j.MaxStates > 0 && j.MaxStates < structure.FewStates; !asksForBounds && !method.Off(j.ctx)["cells"] {
+	asksForBounds := j.MaxStates > 0 && j.MaxStates < structure.FewStates
+	if !asksForBounds && !method.Off(j.ctx)["cells"] && fields.Unknown(sys) == "" {
 		p.division = cells.Divide(sys, sys.Targets)
 	}
 	required := sys

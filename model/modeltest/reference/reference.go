@@ -13,6 +13,7 @@ import (
 
 	"nines/model"
 	"nines/model/dist"
+	"nines/model/internal/fields"
 )
 
 var (
@@ -107,12 +108,21 @@ func New(sys *model.System) (*Interpreter, error) {
 
 // unsupported names something in the system that there is no rule for.
 func (in *Interpreter) unsupported() string {
-	if in.sys.Maintenances != nil || slices.ContainsFunc(in.sys.Targets, func(t model.Target) bool { return t.Over > 0 || t.Hours != nil || t.Traffic != nil }) {
-		return "planned work, hours or long outages"
+	if field := fields.Unknown(in.sys); field != "" {
+		return "the field " + field
+	}
+	if in.sys.Maintenances != nil || !in.sys.Timeless() {
+		return "maintenance, hours or the length of outages"
+	}
+	if in.sys.Behaviour != nil {
+		return "the data view of a store"
 	}
 	var laws []dist.Law
-	for _, p := range in.sys.Parts {
+	for i, p := range in.sys.Parts {
 		for _, m := range p.Modes {
+			if m.By != "" && in.standbysOf(i) != nil {
+				return "the detector of " + p.Name + ", whose false positives cause failovers"
+			}
 			if m.Inspection != nil || m.Shift != nil || m.Round != nil || m.Starts != nil {
 				return "the failures of " + p.Name
 			}

@@ -1,0 +1,151 @@
+// Package fields keeps the solver's shortcuts from ignoring a field that was added to the model after them.
+//
+// A shortcut, such as lumping identical replicas, is valid only for the features that its author considered. So each
+// shortcut asks Unknown whether the system uses any other field, and does not apply if it does. A general method or the
+// simulator then answers. The file table.txt records how each shortcut treats each field.
+package fields
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// reviewed lists the fields of the types in package model, by type name. Add a field only after you have checked every
+// shortcut that calls Unknown, and have made it handle or refuse the field.
+var reviewed = map[string]string{
+	"System": "Title Mission Params Parts Nodes Deploys Crews Shocks Maintenances Answers Networks Detectors Stores " +
+		"Targets Requirements Behaviour",
+	"Param": "Name Value Worth Low High Declared Text",
+
+	"Part":       "Name Title Kind Bought Template Group Owner Place Causes Modes Static Automaton Risks Capacity Pos",
+	"Mode":       "Name Kind Every Detect By Inspection Repair Shift Resync Loses Round Pos Starts Running",
+	"Inspection": "Every First",
+	"Shift":      "Hours OnCall",
+	"Round":      "Together Anyway Announced",
+	"Automaton":  "States",
+	"State":      "Condition Mode Clocks",
+	"Clock":      "Law To Shift Starts Running",
+
+	"Node": "Kind Name Title Children Part K Covers Shares Retry Elect Over Waiting Uses Deploys UpAt Hit Call Loads " +
+		"Capacity Tolerates Pos",
+	"Over":    "Network At",
+	"Waiting": "Rate Detect Switch Succeeds Else By Fenced Needs Returns",
+	"Call":    "Network Retry Timeout Late Errors",
+	"Load":    "Demand Fronts Hours",
+	"Front":   "Cache Hit Overflow",
+
+	"Deploys":     "Service Rate Detect Rollback Hits Pos",
+	"Crew":        "Name Size Parts Pos",
+	"Shock":       "Name Common Share Parts Each Strikes Repair Pos",
+	"Strike":      "Every Modes",
+	"Maintenance": "Name Every First Takes Slots Together Anyway Inspects Announced Pos",
+	"Network":     "Name Nodes Links Partitions Delay Loss Timing Bound Pos",
+	"Link":        "Leaf From To",
+	"Cutoff":      "Part Node",
+	"Detector":    "Name Heartbeat Timeout Network Quality Pos",
+	"Quality":     "Detection Rate Lasting Wrong Error",
+	"Store":       "Node Parts K",
+
+	"Target":      "Name Title Kind Node UpAt Pos Money DowntimeCosts Over Hours Traffic",
+	"Money":       "Currency Running Unknown Priced",
+	"Traffic":     "Hours Within Outside",
+	"Requirement": "Text Target Measure At AtLeast Bound Window Confidence Survives Pos",
+	"Survival":    "Count Parts",
+
+	"Hours": "Spans",
+	"Span":  "From To",
+	"Prob":  "P Q",
+	"Pos":   "File Line Column EndLine EndColumn",
+}
+
+func isReviewed(owner reflect.Type, field string) bool {
+	return slices.Contains(strings.Fields(reviewed[owner.Name()]), field)
+}
+
+// searches holds a search for each reflect.Type that Unknown has seen.
+var searches sync.Map
+
+// Unknown returns the name of a field that has not been reviewed and is set somewhere in v, such as "Crew.Priority".
+// It returns "" if there is none. v points to a model.System or to a piece of one.
+//
+// As long as all fields have been reviewed, Unknown takes constant time.
+func Unknown(v any) string {
+	t := reflect.TypeOf(v)
+	cached, found := searches.Load(t)
+	if !found {
+		cached, _ = searches.LoadOrStore(t, newSearch(t))
+	}
+	if find := cached.(search); find != nil {
+		return find(reflect.ValueOf(v))
+	}
+	return ""
+}
+
+// A search is Unknown for the values of one type. It is nil if the type cannot hold an unreviewed field.
+type search func(reflect.Value) string
+
+func newSearch(t reflect.Type) search {
+	switch t.Kind() {
+	case reflect.Struct:
+		return newStructSearch(t)
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+		if find := newSearch(t.Elem()); find != nil {
+			return find.inElements
+		}
+	}
+	return nil
+}
+
+// inElements applies a search to the elements of a slice, array or map, or to the target of a pointer.
+func (find search) inElements(v reflect.Value) string {
+	if v.Kind() == reflect.Pointer {
+		if v.IsNil() {
+			return ""
+		}
+		return find(v.Elem())
+	}
+	for _, element := range v.Seq2() {
+		if name := find(element); name != "" {
+			return name
+		}
+	}
+	return ""
+}
+
+func newStructSearch(t reflect.Type) search {
+	var indexes []int
+	var finds []search
+	for i := range t.NumField() {
+		field := t.Field(i)
+		find := reportIfSet(t.Name() + "." + field.Name)
+		if isReviewed(t, field.Name) {
+			find = newSearch(field.Type)
+		}
+		if find != nil {
+			indexes = append(indexes, i)
+			finds = append(finds, find)
+		}
+	}
+	if finds == nil {
+		return nil
+	}
+	return func(v reflect.Value) string {
+		for k, find := range finds {
+			if name := find(v.Field(indexes[k])); name != "" {
+				return name
+			}
+		}
+		return ""
+	}
+}
+
+func reportIfSet(name string) search {
+	return func(v reflect.Value) string {
+		if v.IsZero() {
+			return ""
+		}
+		return name
+	}
+}

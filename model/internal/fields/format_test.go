@@ -1,0 +1,75 @@
+package fields_test
+
+import (
+	"fmt"
+	"os"
+	"reflect"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"nines/dsl"
+	"nines/model"
+	"nines/model/modeltest"
+)
+
+// TestFormatKeepsFields checks the fmt column of the table. Every field that it calls handled must be set in some
+// sample model, and formatting must not change what any sample means.
+func TestFormatKeepsFields(t *testing.T) {
+	options, err := os.ReadFile("testdata/options.nines")
+	if err != nil {
+		t.Fatal(err)
+	}
+	samples := []string{string(options)}
+	for seed := range modeltest.Constructs {
+		samples = append(samples, modeltest.Random(uint64(seed), modeltest.Telling{}))
+	}
+	for seed := range modeltest.TimedConstructs {
+		samples = append(samples, modeltest.RandomTimed(uint64(seed)))
+	}
+	isSet := map[string]bool{}
+	for _, text := range samples {
+		before := load(t, []byte(text))
+		markSetFields(reflect.ValueOf(before), isSet)
+		formatted, _ := dsl.Format("sample.nines", []byte(text))
+		everything := cmp.Exporter(func(reflect.Type) bool { return true })
+		if diff := cmp.Diff(before, load(t, formatted), cmpopts.IgnoreTypes(model.Pos{}), everything); diff != "" {
+			t.Errorf("formatting changes this model:\n%s\n%s", text, diff)
+		}
+	}
+	tab := readTable(t)
+	for name, row := range tab.rows {
+		if tab.verdicts[row["fmt"]] == "handled" && !isSet[name] {
+			t.Errorf("No sample model sets %s. Use it in model/internal/fields/testdata/options.nines.", name)
+		}
+	}
+}
+
+func load(t *testing.T, text []byte) *model.System {
+	t.Helper()
+	sys, diagnostics := dsl.Load("sample.nines", text, dsl.Options{})
+	if sys == nil {
+		t.Fatalf("%v\n%s", diagnostics, text)
+	}
+	return sys
+}
+
+// markSetFields records the name of each field that is not zero somewhere in v.
+func markSetFields(v reflect.Value, isSet map[string]bool) {
+	switch v.Kind() {
+	case reflect.Pointer:
+		markSetFields(v.Elem(), isSet)
+	case reflect.Slice, reflect.Array, reflect.Map:
+		for _, element := range v.Seq2() {
+			markSetFields(element, isSet)
+		}
+	case reflect.Struct:
+		for i := range v.NumField() {
+			if !v.Field(i).IsZero() {
+				isSet[fmt.Sprint(v.Type().Name(), ".", v.Type().Field(i).Name)] = true
+				markSetFields(v.Field(i), isSet)
+			}
+		}
+	}
+}
