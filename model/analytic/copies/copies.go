@@ -14,6 +14,7 @@ import (
 
 	"nines/model"
 	"nines/model/analytic/internal/lists"
+	"nines/model/internal/fields"
 )
 
 // A Copy says which earlier target a target is a copy of. An original is a copy of itself.
@@ -30,11 +31,17 @@ const maxComparisons = 4_000_000
 
 // comparedFields lists the fields of model.System that Find either compares or can safely ignore. If any other field is set, Find treats every
 // target as an original.
-var comparedFields = []string{"Title", "Mission", "Params", "Parts", "Nodes", "Deploys", "Crews", "Networks", "Detectors", "Stores", "Targets", "Requirements"}
+var comparedFields = []string{
+	"Title", "Mission", "Params", "Parts", "Nodes", "Deploys", "Crews", "Answers", "Networks", "Detectors", "Stores",
+	"Targets", "Requirements",
+}
 
 // Find returns a Copy for each of targets, in the same order, which says whether the target duplicates an earlier one.
 func Find(sys *model.System, targets []model.Target) []Copy {
 	list := lists.Tabulate(len(targets), func(i int) Copy { return Copy{Of: i} })
+	if fields.Unknown(sys) != "" {
+		return list
+	}
 	v, indexed := reflect.ValueOf(*sys), slices.ContainsFunc(targets, func(t model.Target) bool { return strings.Contains(t.Name, "].") })
 	for i := range v.NumField() {
 		if !indexed || !v.Field(i).IsZero() && !slices.Contains(comparedFields, v.Type().Field(i).Name) {
@@ -56,13 +63,22 @@ func Find(sys *model.System, targets []model.Target) []Copy {
 			p = &pairing{couplings: s, nodes: newBijection(), parts: newBijection(), names: map[string]string{}}
 			pairings[of] = p
 		}
-		if p.mismatch || targets[k].UpAt != t.UpAt || !p.matchNodes(targets[k].Node, t.Node) {
+		if !sameOptions(targets[k], t) {
+			continue
+		}
+		if p.mismatch || !p.matchNodes(targets[k].Node, t.Node) {
 			p.mismatch = true // the pairs made so far may be wrong
 			continue
 		}
 		list[i] = Copy{k, p.names}
 	}
 	return list
+}
+
+// sameOptions reports whether two targets agree in everything but their names and nodes.
+func sameOptions(a, b model.Target) bool {
+	a.Name, a.Title, a.Node, a.Pos = b.Name, b.Title, b.Node, b.Pos
+	return reflect.DeepEqual(a, b)
 }
 
 // couplings records, for each part of a system, the redundancy groups and the repair crew through which it interacts with other parts.
@@ -127,7 +143,10 @@ func (p *pairing) sameNodes(a, b int) bool {
 		return false
 	}
 	if a == b {
-		return true
+		// A shared node must not favor either target. It could do so through the caches that reduce its load, or
+		// through the parts of its network.
+		dependencies := p.sys.Dependencies(a)
+		return slices.EqualFunc(dependencies, dependencies, p.matchNodes)
 	}
 	if m.Over != nil || m.Call != nil || m.Loads != nil || (m.Deploys == model.None) != (n.Deploys == model.None) {
 		return false

@@ -78,3 +78,55 @@ func TestFind(t *testing.T) {
 		}
 	}
 }
+
+// Both regions share a database, which is overloaded when a cache fails. The regions differ only in the load that they
+// put on it, so they are no copies.
+func TestUnequalLoadsOnSharedNode(t *testing.T) {
+	const text = `
+component pod { fails every 10d repair 1d }
+component db { never fails capacity 500 rps }
+domain region[2] {
+  param load = 100 rps
+  cache front { pod x 1 hit 90% before db }
+  service shop { demand load  needs db via front }
+}
+set region[2].load = 900 rps`
+	sys, diagnostics := dsl.Load("caches.nines", []byte(text), dsl.Options{})
+	if sys == nil {
+		t.Fatal(diagnostics)
+	}
+	results, _, err := analytic.Evaluate(t.Context(), sys, analytic.Options{LongRun: true})
+	if err != nil || len(results) != 2 {
+		t.Fatal(results, err)
+	}
+	// The database is overloaded only while the second cache is down. It then gets 910 or 1000 rps, depending on the
+	// first cache, and drops all but 500.
+	const up, down = 10.0 / 11, 1.0 / 11
+	want := []float64{
+		down * (up*0.1*410/910 + down*500/1000),
+		down * (up*410/910 + down*500/1000),
+	}
+	for i, r := range results {
+		if got, _ := r.Find(model.Unavailability); math.Abs(got.Value-want[i]) > 1e-9*want[i] {
+			t.Errorf("%s: the unavailability is %g, want %g", r.Target.Name, got.Value, want[i])
+		}
+	}
+}
+
+// The cost of downtime belongs to the target, not to its nodes.
+func TestUnequalDowntimeCosts(t *testing.T) {
+	const text = `
+component pod { fails every 10d repair 1h }
+domain region[2] {
+  param loss = 100/h
+  service shop { runs pod x 1  downtime costs loss }
+}
+set region[2].loss = 900/h`
+	sys, diagnostics := dsl.Load("costs.nines", []byte(text), dsl.Options{})
+	if sys == nil {
+		t.Fatal(diagnostics)
+	}
+	if found := copies.Find(sys, sys.Targets); found[1].Of != 1 {
+		t.Errorf("%s is a copy, although its downtime costs more", sys.Targets[1].Name)
+	}
+}
