@@ -29,7 +29,7 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 	speed := meanSpeeds(sys)
 	load, residual := repairLoad(sys, queue, speed)
 	repairs := repairTimes(sys, queue)
-	if len(image.Cells) < 2 || load > maxCrewLoad*float64(crew.Size) || comeInBursts(sys, queue) ||
+	if len(image.Cells) < 2 || load > maxCrewLoad*float64(crew.Size) || comeInBursts(sys, queue) || failOnDemand(sys, queue) ||
 		slices.ContainsFunc(queue, func(p int) bool { return sys.Parts[p].Kind == model.Domain }) {
 		d.Crews = append(d.Crews, crew)
 		return
@@ -69,6 +69,17 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 func comeInBursts(sys *model.System, queue []int) bool {
 	queued, inspected := lists.Set(queue), lists.Filter(modesOf(sys, queue), func(m model.Mode) bool { return m.Inspection != nil })
 	return len(inspected) > 2 || slices.ContainsFunc(sys.Shocks, func(s model.Shock) bool { return len(lists.Filter(s.Parts, func(p int) bool { return queued[p] })) > 2 })
+}
+
+// failOnDemand reports whether a part in queue needs a repair after a failure that depends on how often it is started or
+// how long it runs. The load of such repairs is not known in advance.
+func failOnDemand(sys *model.System, queue []int) bool {
+	for _, m := range modesOf(sys, queue) {
+		if m.NeedsRepairer() && (m.Starts != nil || m.Running) {
+			return true
+		}
+	}
+	return false
 }
 
 // repairLoad returns the mean number of repairers that some parts keep busy, and their mean residual work.
