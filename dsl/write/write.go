@@ -37,6 +37,9 @@ func System(out io.Writer, s *model.System) error {
 	if len(s.Targets) > 0 && s.Targets[0].Money != nil {
 		w.refuse(model.Pos{}, "costs cannot be written yet")
 	}
+	if s.Behaviour != nil {
+		w.refuse(model.Pos{}, "the data view of a store cannot be written")
+	}
 	for i := range s.Nodes {
 		if n := &s.Nodes[i]; n.Loads != nil {
 			w.refuse(n.Pos, "the capacity of %s cannot be written yet", s.NameOf(i))
@@ -47,6 +50,11 @@ func System(out io.Writer, s *model.System) error {
 	for i := range s.Parts {
 		if p := &s.Parts[i]; slices.ContainsFunc(p.Causes, func(cause int) bool { return !unnamed(s.Parts[cause].Kind) }) {
 			w.refuse(p.Pos, "the additional failure causes of %s cannot be written yet", p.Name)
+		}
+		for _, m := range s.Parts[i].Modes {
+			if m.Round != nil {
+				w.refuse(m.Pos, "the maintenance of %s at random times cannot be written", s.Parts[i].Name)
+			}
 		}
 	}
 	w.findArrays()
@@ -162,28 +170,7 @@ func (w *writer) statements() []syntax.Statement {
 		}
 	}
 	for i, c := range s.Crews {
-		// They repair parts, and those of a service only all together.
-		parts := slices.Clone(c.Parts)
-		var whole []*syntax.Ref
-		for _, part := range c.Parts {
-			p := &w.system.Parts[part]
-			if p.Kind != model.ServiceItself {
-				continue
-			}
-			members := []int{part}
-			if pool := w.instances(&w.system.Nodes[p.Owner]); pool != model.None {
-				members = append(members, w.leaves(w.system.Nodes[pool].Children)...)
-			}
-			if slices.ContainsFunc(members, func(member int) bool { return !slices.Contains(c.Parts, member) }) {
-				w.refuse(c.Pos,
-					"cannot write crew %s: it repairs service %s but not all of its instances, "+
-						"which a model cannot express", c.Name, p.Name)
-			}
-			parts = slices.DeleteFunc(parts, func(x int) bool { return slices.Contains(members, x) })
-			whole = append(whole, reference(w.nodes[p.Owner].name))
-		}
-		refs, _ := w.parts(parts)
-		list = append(list, &syntax.Crew{Name: name(w.crews[i].name), Size: count(c.Size), Repairs: append(whole, refs...)})
+		list = append(list, &syntax.Crew{Name: name(w.crews[i].name), Size: count(c.Size), Repairs: w.repairs(&c)})
 	}
 	return slices.Concat(list, w.maintenances(), w.shocks())
 }

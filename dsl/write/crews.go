@@ -1,0 +1,52 @@
+package write
+
+import (
+	"slices"
+
+	"nines/dsl/syntax"
+	"nines/model"
+)
+
+// repairs returns the list of a crew. It keeps the order, which decides between failures that occur at the same moment.
+// A service that fails by itself can only be listed together with all its instances.
+func (w *writer) repairs(c *model.Crew) []*syntax.Ref {
+	serviceOf := map[int]int{} // by part: the service that is listed in its place
+	for _, part := range c.Parts {
+		p := &w.system.Parts[part]
+		if p.Kind != model.ServiceItself {
+			continue
+		}
+		members := []int{part}
+		if pool := w.instances(&w.system.Nodes[p.Owner]); pool != model.None {
+			members = append(members, w.leaves(w.system.Nodes[pool].Children)...)
+		}
+		if slices.ContainsFunc(members, func(member int) bool { return !slices.Contains(c.Parts, member) }) {
+			w.refuse(c.Pos,
+				"cannot write crew %s: it repairs service %s but not all of its instances, "+
+					"which a model cannot express", c.Name, p.Name)
+		}
+		for _, member := range members {
+			serviceOf[member] = p.Owner
+		}
+	}
+	var list []*syntax.Ref
+	var pending []int // consecutive parts, which may form an array
+	flush := func() {
+		refs, _ := w.parts(pending)
+		list = append(list, refs...)
+		pending = nil
+	}
+	listed := map[int]bool{}
+	for _, part := range c.Parts {
+		service, inService := serviceOf[part]
+		if !inService {
+			pending = append(pending, part)
+		} else if !listed[service] {
+			flush()
+			list = append(list, reference(w.nodes[service].name))
+			listed[service] = true
+		}
+	}
+	flush()
+	return list
+}

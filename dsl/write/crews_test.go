@@ -1,0 +1,24 @@
+package write_test
+
+import (
+	"testing"
+
+	"nines/dsl"
+)
+
+// A crew repairs simultaneous failures in the order of its list, so writing must keep that order.
+func TestWriteCrewOrder(t *testing.T) {
+	const text = `
+component db { fails every 10d repair 5h }
+component pod { fails every 10d repair 1h }
+service web { fails every 10d repair 1d  runs pod x 1 }
+crew ops x 1 { repairs db, web }
+shock every 5d hits db, web.pod each 100% repair 1d
+system data = db`
+	sys, diagnostics := dsl.Load("crew.nines", []byte(text), dsl.Options{})
+	if sys == nil {
+		t.Fatal(diagnostics)
+	}
+	again, _ := written(t, sys)
+	sameResults(t, again, sys)
+}
