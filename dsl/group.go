@@ -49,6 +49,9 @@ func (b *builder) refuseSingle(r *referent, m *syntax.Members) {
 // counted lists the nodes of what `k of`, `any of` and `all of` count.
 func (b *builder) counted(m *syntax.Members) []int {
 	switch {
+	case m.List != nil && m.Word == "any":
+		b.warnRepeatedAlternatives(m)
+		return b.items(m.List)
 	case m.List != nil:
 		b.warnRepeated(m.List)
 		return b.items(m.List)
@@ -108,25 +111,6 @@ func (b *builder) members(m *syntax.Members, group kind) []int {
 		}
 	}
 	return parts
-}
-
-// warnRepeated warns of a part that stands twice in a list.
-func (b *builder) warnRepeated(list []syntax.Expr) {
-	seen := map[string]*syntax.Ref{}
-	for _, ref := range syntax.OfType[*syntax.Ref](list) {
-		name := refText(ref)
-		if first := seen[name]; first != nil {
-			d := b.report("W111", ref.Span,
-				"`%s` is listed twice, but both entries are the same thing and fail together.", name).
-				related(b.pos(first.Span), "first listed here")
-			d.help("Remove one entry, or replace it with a different member.")
-			if b.isSingle(ref) {
-				d.help("For two independent replicas, write `%s x 2` instead.", name)
-			}
-		} else {
-			seen[name] = ref
-		}
-	}
 }
 
 // requiredMembers returns how many of n members must answer, which must lie between least and n.

@@ -348,6 +348,7 @@ func (b *builder) expression(x syntax.Expr) model.Node {
 	case *syntax.Series:
 		return model.NewNode(model.Series, b.items(x.Items)...)
 	case *syntax.Parallel:
+		b.warnRepeatedAlternatives(x)
 		n := model.NewNode(model.AtLeast, b.items(x.Items)...)
 		n.K = 1
 		return n
@@ -371,6 +372,7 @@ func (b *builder) expression(x syntax.Expr) model.Node {
 		}
 		return n
 	case *syntax.Else:
+		b.warnRepeatedAlternatives(x)
 		n := model.NewNode(model.Else, b.child(x.X), b.fallback(x))
 		n.Covers = model.Prob{P: 1}
 		if x.Covers != nil {

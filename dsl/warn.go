@@ -383,6 +383,9 @@ func (b *builder) warnFallbacks() {
 		if n.Kind != model.Else || len(set) == 0 || !known[n.Children[0]] || !known[n.Children[1]] {
 			continue
 		}
+		if n.Children[0] == n.Children[1] && b.sys.Nodes[n.Children[0]].Kind == model.Leaf {
+			continue // W111 says more
+		}
 		var names []string
 		for _, part := range set {
 			names = append(names, b.sys.Parts[part].Name)

@@ -1,0 +1,117 @@
+package dsl
+
+import (
+	"nines/dsl/syntax"
+)
+
+// warnRepeatedAlternatives warns of a name that appears twice among the alternatives of x, which needs only one of
+// them. It includes the alternatives of nested `parallel`, `or`, `any of` and `else`.
+func (b *builder) warnRepeatedAlternatives(x syntax.Expr) {
+	b.warnRepeatedIn(alternativesOf(x, nil), "any of ")
+}
+
+// warnRepeated warns of a name that appears twice in a list of members.
+func (b *builder) warnRepeated(list []syntax.Expr) { b.warnRepeatedIn(list, "") }
+
+// alternativesOf appends the alternatives of x to list, or x itself if it has none.
+func alternativesOf(x syntax.Expr, list []syntax.Expr) []syntax.Expr {
+	var items []syntax.Expr
+	switch x := unparen(x).(type) {
+	case *syntax.Parallel:
+		items = x.Items
+	case *syntax.Else:
+		items = []syntax.Expr{x.X, x.Y}
+	case *syntax.Members:
+		if x.Word == "any" {
+			items = x.List
+		}
+	}
+	if items == nil {
+		return append(list, x)
+	}
+	for _, item := range items {
+		list = alternativesOf(item, list)
+	}
+	return list
+}
+
+// An entry is a name in a list of members, with the number of later names that refer to the same thing.
+type entry struct {
+	ref     *syntax.Ref
+	repeat  *syntax.Ref // the first of those later names
+	repeats int
+	overlap string // a member that ref and repeat have in common, if one of them is an array
+}
+
+// warnRepeatedIn warns of names in a list that refer to the same thing. The help offers replicas, after prefix.
+func (b *builder) warnRepeatedIn(list []syntax.Expr, prefix string) {
+	for _, e := range b.entriesOf(list) {
+		if e.repeat == nil {
+			continue
+		}
+		name := refText(e.ref)
+		var d *diagnostic
+		switch {
+		case e.overlap != "":
+			d = b.report("W111", e.repeat.Span,
+				"`%s` is listed twice, because `%s` and `%s` both include it.", e.overlap, name, refText(e.repeat))
+		case e.repeats > 1:
+			d = b.report("W111", e.repeat.Span,
+				"`%s` is listed %d times, but all entries are the same thing and fail together.", name, e.repeats+1)
+		default:
+			d = b.report("W111", e.repeat.Span,
+				"`%s` is listed twice, but both entries are the same thing and fail together.", name)
+		}
+		d.related(b.pos(e.ref.Span), "first listed here")
+		if e.overlap == "" && b.isSingle(e.ref) {
+			d.help("For independent replicas, write `%s%s x %d` instead.", prefix, name, e.repeats+1)
+		} else {
+			d.help("Remove one entry, or replace it with a different member.")
+		}
+	}
+}
+
+// entriesOf returns an entry for each name in a list that repeats no earlier name.
+func (b *builder) entriesOf(list []syntax.Expr) []*entry {
+	var entries []*entry
+	byName := map[string]*entry{}
+	arrays := map[string]*entry{} // by the name of an array: an entry for the array or one of its members
+	for _, x := range list {
+		ref, named := unparen(x).(*syntax.Ref)
+		if !named {
+			continue
+		}
+		name, array := refText(ref), refText(withoutIndex(ref))
+		first, overlap := byName[name], ""
+		switch {
+		case first != nil:
+		case name != array && byName[array] != nil:
+			first, overlap = byName[array], name
+		case name == array && arrays[array] != nil:
+			first = arrays[array]
+			overlap = refText(first.ref)
+		}
+		if first == nil {
+			e := &entry{ref: ref}
+			entries = append(entries, e)
+			byName[name] = e
+			arrays[array] = e
+			continue
+		}
+		if first.repeat == nil {
+			first.repeat = ref
+			first.overlap = overlap
+		}
+		if overlap == "" {
+			first.repeats++
+		}
+	}
+	return entries
+}
+
+// withoutIndex returns ref without the index at its end.
+func withoutIndex(ref *syntax.Ref) *syntax.Ref {
+	path := append([]syntax.Segment(nil), ref.Path...)
+	path[len(path)-1].Index = nil
+	return &syntax.Ref{Span: ref.Span, Path: path}
+}
