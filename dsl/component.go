@@ -123,6 +123,7 @@ func (b *builder) makeParts() {
 			sym.place = nil
 		}
 	}
+	b.checkNeeds()
 	for sym := range b.all() {
 		for i := range sym.parts.count {
 			if sym.place != nil {
@@ -226,7 +227,7 @@ func (b *builder) makeCopies() {
 			if where != nil {
 				p.Place = where.at(i)
 			}
-			b.addCauses(template, p, i)
+			b.addReplicaCauses(template, p, i, where != nil && where != template.place)
 		}
 		b.checkPlace(parts, m.Span, owner.space)
 		if count == 1 && where != nil && where.many && where.count > 1 {

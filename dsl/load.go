@@ -142,7 +142,7 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 	for _, pass := range []func(){
 		func() { b.expand(root, b.desugar(src.file), b.overrides(root, src.file.Statements, opts)) },
 		b.findUses, b.setParams, b.readDetectors, b.makeParts, b.makeCopies, b.readTopology, b.buildNodes, sound(func() { b.readTimeouts(opts.Context) }), sound(b.propagateErrors), b.checkCalls, sound(b.propagateDemand),
-		b.readStatements,
+		b.readStatements, sound(b.settleFailedTakeovers),
 		sound(b.checkCycles), sound(b.checkTolerated), sound(b.warn),
 	} {
 		if pass(); opts.Context != nil && opts.Context.Err() != nil {

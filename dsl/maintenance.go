@@ -73,8 +73,12 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 			help("Move `maintenance` into the component that is maintained, " +
 				"or use `rolling` with replicas such as `needs 2 of pod x 3`.")
 	}
-	if len(m.Takes) > m.Together && !m.Anyway {
+	if len(m.Takes) > 1 && !m.Anyway {
+		var awaited []int
 		for _, part := range m.Takes {
+			awaited = append(awaited, b.sys.WithEnclosing(part)...)
+		}
+		for _, part := range awaited {
 			if p := &b.sys.Parts[part]; p.Static != nil && p.Static.Q > 0 {
 				b.report("E066", s.Span,
 					"This maintenance waits while a component is down, but `%s` has no repair time.", p.Name).

@@ -180,8 +180,8 @@ func (b *builder) spread(s *syntax.Spread) *place {
 	return all
 }
 
-// applyComponentNeeds applies the `needs` of components. The first need becomes the domain of a component that has none; the
-// others take it down when they fail.
+// applyComponentNeeds applies the `needs` of components. The first need becomes the place of a component that has
+// none. The others become its causes, which the engines treat like further places.
 func (b *builder) applyComponentNeeds() {
 	for sym, d := range declaredAs[*syntax.Component](b) {
 		for _, need := range needsOf(d) {
@@ -208,6 +208,76 @@ func (b *builder) applyComponentNeeds() {
 func (b *builder) addCauses(sym *symbol, part *model.Part, i int) {
 	for _, p := range sym.causes {
 		part.Causes = append(part.Causes[:len(part.Causes):len(part.Causes)], p.at(i))
+	}
+}
+
+// addReplicaCauses is addCauses for the i-th replica of a template. If the replica was placed explicitly, that place
+// stands for each need of the template that it is in, and the other needs become causes.
+func (b *builder) addReplicaCauses(template *symbol, part *model.Part, i int, placed bool) {
+	if !placed || !template.needed {
+		b.addCauses(template, part, i)
+		return
+	}
+	for _, need := range template.neededPlaces() {
+		if !b.inPlace(part.Place, need) {
+			part.Causes = append(slices.Clip(part.Causes), need.at(i))
+		}
+	}
+}
+
+// neededPlaces lists the place of a symbol and its other needs.
+func (s *symbol) neededPlaces() []*place {
+	if s.place == nil {
+		return s.causes
+	}
+	return append([]*place{s.place}, s.causes...)
+}
+
+// maxWaysOut limits the paths from a component to the outermost domains, because the engines follow each path.
+const maxWaysOut = 1000
+
+// checkNeeds reports domains that need each other, and needs that branch into too many paths. It removes these needs.
+func (b *builder) checkNeeds() {
+	ways := map[*symbol]int{} // 0 while the symbol is being visited
+	var visit func(sym *symbol) (circular bool)
+	visit = func(sym *symbol) bool {
+		if n, seen := ways[sym]; seen {
+			return n == 0
+		}
+		ways[sym] = 0
+		n := 1
+		if around := sym.around(); around != nil {
+			if visit(around) {
+				delete(ways, sym) // the need that closes the cycle is further down the stack
+				return true
+			}
+			n += ways[around]
+		}
+		for _, need := range sym.causes {
+			if visit(need.symbol) {
+				b.report("E045", sym.name.Span,
+					"Domain `%s` is inside itself, because it needs `%s`.", sym.name.Text, need.symbol.name.Text).
+					help("Remove `needs %s` from `%s`.", need.symbol.name.Text, sym.name.Text)
+				sym.causes = nil
+				break
+			}
+			n += ways[need.symbol]
+		}
+		if n > maxWaysOut && sym.causes != nil {
+			b.report("E045", sym.name.Span,
+				"`%s` depends on failure domains through more than %d chains of `in` and `needs`.",
+				sym.name.Text, maxWaysOut).
+				help("Merge some of the domains that it needs.")
+			sym.causes = nil
+			n = 1
+		}
+		ways[sym] = n
+		return false
+	}
+	for sym := range b.all() {
+		if sym.causes != nil {
+			visit(sym)
+		}
 	}
 }
 
@@ -284,8 +354,13 @@ func (b *builder) place(ref *syntax.Ref) *place {
 
 // inDomain reports whether a part is in a domain, itself or by what it is in.
 func (b *builder) inDomain(part, domain int) bool {
-	for ; part != model.None; part = b.sys.Parts[part].Place {
-		if part == domain {
+	return slices.Contains(b.sys.WithEnclosing(part), domain)
+}
+
+// inPlace reports whether a part is in one of the domains of a place, or is one of them.
+func (b *builder) inPlace(part int, p *place) bool {
+	for _, around := range b.sys.WithEnclosing(part) {
+		if slices.Contains(p.domains, around) || p.domains == nil && p.first <= around && around < p.first+p.count {
 			return true
 		}
 	}
@@ -302,7 +377,7 @@ func (b *builder) checkPlace(parts span, at syntax.Span, in *space) {
 	home := in.home()
 	for i := range parts.count {
 		p := &b.sys.Parts[parts.first+i]
-		if home == model.None || b.inDomain(p.Place, home) {
+		if home == model.None || p.Place != model.None && b.inDomain(parts.first+i, home) {
 			continue
 		}
 		other := "no domain"
@@ -319,7 +394,7 @@ func (b *builder) checkPlace(parts span, at syntax.Span, in *space) {
 	}
 }
 
-// checkNeededPlace refuses copies that are put outside of the domain that their template needs.
+// checkNeededPlace refuses copies that are put outside of all the domains that their template needs.
 func (b *builder) checkNeededPlace(template *symbol, where *place, copies int, at syntax.Span) {
 	if template == nil || !template.needed || template.place == nil || where == nil || b.misplaced {
 		return
@@ -329,19 +404,12 @@ func (b *builder) checkNeededPlace(template *symbol, where *place, copies int, a
 	if !needed.many {
 		name = b.sys.Parts[needed.at(0)].Name
 	}
-	isNeeded := map[int]bool{}
-	for i := range needed.count {
-		isNeeded[needed.at(i)] = true
-	}
 	for i := range min(copies, where.count) {
-		around := where.at(i)
-		for around != model.None && !isNeeded[around] {
-			around = b.sys.Parts[around].Place
-		}
-		if around == model.None {
+		holdsReplica := func(need *place) bool { return b.inPlace(where.at(i), need) }
+		if !slices.ContainsFunc(template.neededPlaces(), holdsReplica) {
 			b.report("E046", at,
-				"A replica of `%s` is placed in `%s`, which is outside `%s`, the domain that it needs. "+
-					"A component can be in only one domain.", template.name.Text, b.sys.Parts[where.at(i)].Name, name).
+				"A replica of `%s` is placed in `%s`, which is outside `%s`, the domain that it needs.",
+				template.name.Text, b.sys.Parts[where.at(i)].Name, name).
 				help("Move `needs %s` from the component to the service, or place the replicas inside `%[1]s`.", name)
 			return
 		}

@@ -147,10 +147,11 @@ func (b *builder) checkRoles(sym *symbol, members *syntax.Members, over *model.O
 			break
 		}
 		b.roles[part] = sym
+		timed := b.sys.WithEnclosing(part)
 		if sym.kind == standbyKind { // it may have to start, see checkStarting
-			part = b.sys.Parts[part].Place
+			timed = timed[1:]
 		}
-		if !b.hasDynamics(part, members) {
+		if !b.haveDynamics(timed, members) {
 			break
 		}
 	}
@@ -167,7 +168,12 @@ func (b *builder) checkRoles(sym *symbol, members *syntax.Members, over *model.O
 // hasDynamics refuses a member that is known by a probability alone, or lies in a
 // domain that is.
 func (b *builder) hasDynamics(part int, members *syntax.Members) bool {
-	for p := part; p != model.None; p = b.sys.Parts[p].Place {
+	return b.haveDynamics(b.sys.WithEnclosing(part), members)
+}
+
+// haveDynamics refuses the first of some parts that is known by a probability alone.
+func (b *builder) haveDynamics(parts []int, members *syntax.Members) bool {
+	for _, p := range parts {
 		if s := b.sys.Parts[p].Static; s != nil && s.Q > 0 {
 			b.report("E066", members.Span,
 				"Failovers cannot be calculated: `%s` has an availability but no repair time.", b.sys.Parts[p].Name).
@@ -192,34 +198,67 @@ func (b *builder) readFailedTakeover(s *syntax.Standby, n *model.Node) {
 			return
 		}
 		w.Succeeds = b.probability(t.Share, "`fails`").Not()
-		if w.Else = b.time(t.Repair, "`repair`", zeroAllowed); t.Repair != nil || w.Succeeds.Q == 0 {
+		w.Else = b.time(t.Repair, "`repair`", zeroAllowed)
+	}
+}
+
+// settleFailedTakeovers handles `fails P` without a time, once all failure modes and crews are known. After a failed
+// takeover such a standby waits for the failed member. If that wait has a single exponential distribution, it is
+// modeled as a manual takeover of that length. Otherwise the engines follow the member's recovery itself.
+func (b *builder) settleFailedTakeovers() {
+	for sym, s := range declaredAs[*syntax.Standby](b) {
+		n := &b.sys.Nodes[sym.node]
+		w := n.Waiting
+		if w == nil || w.Succeeds.Q == 0 || w.Else != nil {
 			continue
 		}
-		if w.Else = b.recovery(n); w.Else == nil && (n.K > 1 || w.By != "") {
-			b.report("E057", t.Span,
-				"`fails %s` does not say what happens when the failover fails.", syntax.Written(t.Share)).
-				help("Add the time that a manual failover takes, such as `fails %s repair 30m`.",
-					syntax.Written(t.Share))
+		w.Else = b.recovery(n)
+		if w.Else != nil || n.K <= 1 && w.By == "" {
+			continue
+		}
+		for _, t := range s.Clauses {
+			if t.Share != nil {
+				b.report("E057", t.Span,
+					"`fails %s` does not say what happens when the failover fails.", syntax.Written(t.Share)).
+					help("Add the time that a manual failover takes, such as `fails %s repair 30m`.",
+						syntax.Written(t.Share))
+			}
 		}
 	}
 }
 
-// recovery returns the downtime distribution that both members of a standby share, nil if they differ.
+// recovery returns the exponential repair time that both members of a standby and their domains have in common. It
+// returns nil if there is none, or if a repair may have to wait for working hours or for a crew.
 func (b *builder) recovery(n *model.Node) dist.Law {
 	var law dist.Law
 	for _, child := range n.Children {
-		if child == model.None || b.sys.Nodes[child].Kind != model.Leaf || len(n.Children) != 2 {
+		if b.sys.Nodes[child].Kind != model.Leaf || len(n.Children) != 2 {
 			return nil
 		}
-		for _, m := range b.sys.Parts[b.sys.Nodes[child].Part].Modes {
-			_, constant := m.Repair.(dist.Exponential)
-			if !constant || law != nil && law != m.Repair {
+		for _, part := range b.sys.WithEnclosing(b.sys.Nodes[child].Part) {
+			if b.waitsForCrew(part) {
 				return nil
 			}
-			law = m.Repair
+			for _, m := range b.sys.Parts[part].Modes {
+				_, constant := m.Repair.(dist.Exponential)
+				if !constant || m.Shift != nil || law != nil && law != m.Repair {
+					return nil
+				}
+				law = m.Repair
+			}
 		}
 	}
 	return law
+}
+
+// waitsForCrew reports whether the repair of a part may have to wait for a repairer.
+func (b *builder) waitsForCrew(part int) bool {
+	for k := range b.sys.Crews {
+		if slices.Contains(b.sys.Queue(k), part) {
+			return true
+		}
+	}
+	return false
 }
 
 // reportStandbys makes targets of the standbys that have requirements or composite members, in file order.

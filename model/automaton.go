@@ -141,9 +141,11 @@ func (a *Automaton) Renews() bool {
 	})
 }
 
-// Effective returns the condition of each part as its users see it. A part takes the condition of an enclosing domain
-// that is down or lost; otherwise it is down while one of its causes is; otherwise it has its own condition. dst is
-// reused.
+// Effective returns the condition of each part as its users see it, and reuses dst. The first of these rules applies:
+//
+//   - The part is lost if its Place or a domain among its Causes is lost.
+//   - It is down if its Place or one of its Causes is down.
+//   - It has its own condition.
 func (s *System) Effective(own, dst []Condition) []Condition {
 	dst = append(dst[:0], own...)
 	for i := range s.Parts {
@@ -153,17 +155,14 @@ func (s *System) Effective(own, dst []Condition) []Condition {
 }
 
 func (s *System) effective(own []Condition, part int) Condition {
+	var around Surroundings
 	if place := s.Parts[part].Place; place != None {
-		if c := s.effective(own, place); c == Down || c == Lost {
-			return c
-		}
+		around.Add(Domain, s.effective(own, place))
 	}
 	for _, cause := range s.Parts[part].Causes {
-		if s.effective(own, cause) == Down {
-			return Down
-		}
+		around.Add(s.Parts[cause].Kind, s.effective(own, cause))
 	}
-	return own[part]
+	return around.Apply(own[part])
 }
 
 // ModeKind is a way to fail, an index of ModeKinds.

@@ -77,18 +77,17 @@ func (c *Coupled) Seen(s Joint, i int) Condition {
 
 // effective returns the effective condition of part i, according to the automata of parts.
 func (c *Coupled) effective(parts []Part, s Joint, i int) Condition {
+	var around Surroundings
 	if at := c.Ties[i].Place; at != None {
-		if d := c.effective(parts, s, at); d == Down || d == Lost {
-			return d
-		}
+		around.Add(Domain, c.effective(parts, s, at))
 	}
 	p := &parts[c.Parts[i]]
 	for _, cause := range p.Causes {
-		if at := c.Local(cause); at != None && c.effective(parts, s, at) == Down {
-			return Down
+		if at := c.Local(cause); at != None {
+			around.Add(parts[cause].Kind, c.effective(parts, s, at))
 		}
 	}
-	return p.Automaton.States[s[i]].Condition
+	return around.Apply(p.Automaton.States[s[i]].Condition)
 }
 
 // Conditions lists the condition of each state of part i, a local index.
@@ -394,8 +393,13 @@ func (c *Coupled) lossWord(s Joint, i int) *uint16 {
 // lossBit returns the bit of a copy's word that stands for a part: the holder itself or a domain around it.
 func (c *Coupled) lossBit(copy, part int) uint16 {
 	bit := uint16(1)
-	for p := c.Parts[copy]; p != c.Parts[part]; p = c.System.Parts[p].Place {
-		bit <<= 1
+	for _, p := range c.System.WithEnclosing(c.Parts[copy]) {
+		if p == c.Parts[part] {
+			break
+		}
+		if len(c.System.Parts[p].Risks) > 0 { // other parts need no bit
+			bit <<= 1
+		}
 	}
 	return bit
 }

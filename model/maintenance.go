@@ -299,7 +299,7 @@ func (c *Coupled) knownDown(s Joint, i int) bool {
 	}
 	return slices.ContainsFunc(c.behaviour[c.Parts[i]].Causes, func(cause int) bool {
 		at := c.Local(cause)
-		return at != None && c.System.Parts[cause].Kind != PlannedWork && c.state(s, at).Condition == Down
+		return at != None && c.System.Parts[cause].Kind != PlannedWork && c.knownDown(s, at)
 	})
 }
 
@@ -427,7 +427,7 @@ func (s *System) Maintained(k int) []int {
 	if m.Inspects {
 		return append(parts, m.Takes...)
 	}
-	if m.Anyway || len(m.Takes) < 2 {
+	if !m.waitsForRepairs() {
 		return parts
 	}
 	return append(parts, s.withDomainsAndCauses(m.Takes)...)
@@ -437,7 +437,8 @@ func (s *System) Maintained(k int) []int {
 func (s *System) withDomainsAndCauses(parts []int) (all []int) {
 	for _, p := range parts {
 		for ; p != None; p = s.Parts[p].Place {
-			all = append(append(all, p), s.Parts[p].Causes...)
+			all = append(all, p)
+			all = append(all, s.withDomainsAndCauses(s.Parts[p].Causes)...)
 		}
 	}
 	return all
@@ -474,7 +475,10 @@ func (s *System) WithoutMaintenances(gone func(*Maintenance) bool) *System {
 
 // Announced reports whether announced work takes out anything that makes a difference to a target.
 func (s *System) Announced(t Target) bool {
-	relevant := newRelevance(s, []Target{t}).parts
+	r := newRelevance(s, nil)
+	r.ignoreDelays = true
+	r.add(t)
+	relevant := r.parts
 	return slices.ContainsFunc(s.Maintenances, func(m Maintenance) bool { return m.Announced && relevant[m.Slots[0]] })
 }
 

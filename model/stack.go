@@ -143,7 +143,7 @@ func (s *System) hasSingleOutcome(node int, seen map[int]bool) bool {
 	n := &s.Nodes[node]
 	share := func(p Prob) bool { return p.P > 0 && p.Q > 0 }
 	hides := func(child int) bool { // from the load balancer
-		for p := s.Nodes[child].Part; p != None; p = s.Parts[p].Place {
+		for _, p := range s.WithEnclosing(s.Nodes[child].Part) {
 			if slices.ContainsFunc(s.Parts[p].Automaton.States, func(state State) bool { return state.Condition.Hidden() }) {
 				return true
 			}

@@ -60,12 +60,9 @@ func (c *Coupled) reactStandby(old, s Joint, p int) {
 // failureDetected reports whether a hidden failure of a part, or of a domain around it, is detected between old and s.
 // The standby then needs no detection time of its own. It is false for a stack.
 func (c *Coupled) failureDetected(old, s Joint, part int) bool {
-	for ; part != None; part = c.Ties[part].Place {
-		if c.state(old, part).Condition.Hidden() && c.state(s, part).Condition == Down {
-			return true
-		}
-	}
-	return false
+	return c.anyAround(part, func(i int) bool {
+		return c.state(old, i).Condition.Hidden() && c.state(s, i).Condition == Down
+	})
 }
 
 // promote starts a switch to the next eligible member in cyclic order. If there is none, the slot waits.
@@ -292,12 +289,9 @@ func (c *Coupled) AnyTakesOver(g int) bool {
 // canFailSilently reports whether part i, a local index, may be down unnoticed: by itself or with a domain
 // around it.
 func (c *Coupled) canFailSilently(i int) bool {
-	for ; i != None; i = c.Ties[i].Place {
-		if slices.ContainsFunc(c.automaton(i).States, func(s State) bool { return s.Condition == Lost }) {
-			return true
-		}
-	}
-	return false
+	return c.anyAround(i, func(i int) bool {
+		return slices.ContainsFunc(c.automaton(i).States, func(s State) bool { return s.Condition == Lost })
+	})
 }
 
 // SortSlots sorts the slots of group g by their states. It calls swap for each exchange of two neighbours, with the

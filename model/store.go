@@ -35,7 +35,7 @@ func (s *System) DataView(st *Store) *System {
 		if s.separateLosses(p, i) {
 			p.Risks = s.partsInside(i, st.Parts)
 		}
-		h.Parts[i] = p.asDataHolder()
+		h.Parts[i] = s.asDataHolder(*p)
 	}
 	leaves := s.Nodes[s.Nodes[st.Node].Children[0]].Children
 	h.Nodes = append(slices.Clip(s.Nodes), Node{Kind: AtLeast, Children: leaves, K: st.K, Part: None, Deploys: None})
@@ -48,10 +48,7 @@ func (s *System) DataView(st *Store) *System {
 // partsInside lists the parts of a list that are the given part or lie inside it.
 func (s *System) partsInside(part int, of []int) []int {
 	return slices.DeleteFunc(slices.Clone(of), func(p int) bool {
-		for p != None && p != part {
-			p = s.Parts[p].Place
-		}
-		return p == None
+		return !slices.Contains(s.WithEnclosing(p), part)
 	})
 }
 
@@ -59,9 +56,12 @@ func (s *System) partsInside(part int, of []int) []int {
 func (s *System) holders(st *Store) []int {
 	var list []int
 	seen := map[int]bool{}
-	for _, p := range st.Parts {
-		for ; p != None && !seen[p]; p = s.Parts[p].Place {
-			list, seen[p] = append(list, p), true
+	for _, holder := range st.Parts {
+		for _, p := range s.WithEnclosing(holder) {
+			if !seen[p] {
+				seen[p] = true
+				list = append(list, p)
+			}
 		}
 	}
 	return list
@@ -99,10 +99,16 @@ func (s *System) separateLosses(p *Part, index int) (left bool) {
 	return left
 }
 
-// asDataHolder returns the part with its conditions redefined: down while its copy is certainly destroyed. Causes and
-// static failures destroy nothing.
-func (p Part) asDataHolder() Part {
-	p.Causes = nil
+// asDataHolder returns the part with its conditions redefined: down while its copy is certainly destroyed. Static
+// failures, and causes other than domains, destroy nothing.
+func (s *System) asDataHolder(p Part) Part {
+	var domains []int
+	for _, cause := range p.Causes {
+		if s.Parts[cause].Kind == Domain {
+			domains = append(domains, cause)
+		}
+	}
+	p.Causes = domains
 	if p.Static != nil {
 		p.Static, p.Automaton = nil, NewAutomaton(nil)
 	}

@@ -114,7 +114,8 @@ func (st *Structure) order() {
 }
 
 // A relevance collects what matters to some targets: what they depend on, the other members of their standbys and
-// electing quorums, and the parts that share a crew or planned work with any of these.
+// electing quorums, and the parts that share a crew or planned work with any of these. It includes other planned work
+// if that delays their own in a way that matters.
 type relevance struct {
 	*System
 	groupsOf [][]int // by part: the standbys and electing quorums that affect it
@@ -125,6 +126,10 @@ type relevance struct {
 	partList []int // the parts and nodes found, in order
 	nodeList []int
 	expanded int // how many of partList have had their couplings followed
+
+	targets      []Target  // that were added
+	ignoreDelays bool      // leave out maintenance that only delays relevant maintenance
+	queued       []backlog // of all maintenance; nil until it is needed
 }
 
 func newRelevance(s *System, targets []Target) *relevance {
@@ -157,15 +162,24 @@ func newRelevance(s *System, targets []Target) *relevance {
 			}
 		}
 	}
-	for _, t := range targets {
-		r.add(t)
-	}
+	r.add(targets...)
 	return r
 }
 
-// add finds what makes a difference to one more target.
-func (r *relevance) add(t Target) {
-	r.node(t.Node)
+// add finds what makes a difference to more targets.
+func (r *relevance) add(targets ...Target) {
+	r.targets = append(r.targets, targets...)
+	for _, t := range targets {
+		r.node(t.Node)
+	}
+	r.expand()
+	for !r.ignoreDelays && r.addDelayingWork() {
+		r.expand()
+	}
+}
+
+// expand adds what interacts with the parts found so far.
+func (r *relevance) expand() {
 	for ; r.expanded < len(r.partList); r.expanded++ {
 		part := r.partList[r.expanded]
 		for _, g := range r.groupsOf[part] {
@@ -193,6 +207,7 @@ func (r *relevance) reset() {
 		r.nodes[node] = false
 	}
 	r.partList, r.nodeList, r.expanded = r.partList[:0], r.nodeList[:0], 0
+	r.targets = nil
 }
 
 // node notes all that lies below a node.

@@ -100,7 +100,7 @@ type Part struct {
 	Group     string // the named group, system or service that made it; "" if it is declared by itself
 	Owner     int    // node of the service it belongs to, or None
 	Place     int    // the domain it is in, an index of Parts, or None
-	Causes    []int  // other parts: while one of them is down, so is this
+	Causes    []int  // other parts: while one of them is down, so is this. A Domain among them acts like a second Place
 	Modes     []Mode // none for a static or perfect part
 	Static    *Prob  // P of being up, for a part known by a probability without dynamics
 	Automaton Automaton

@@ -39,6 +39,12 @@ func (s *System) Validate() error {
 	if len(errs) > 0 {
 		return errors.Join(errs...)
 	}
+	if part := s.circularCause(); part != None {
+		return fmt.Errorf("component %d, %q: it is among its own domains and causes", part, s.Parts[part].Name)
+	}
+	if err := s.validateLosses(); err != nil {
+		return err
+	}
 	open := make([]bool, len(s.Nodes)) // being looked into
 	done := make([]bool, len(s.Nodes))
 	var circular func(node int) bool
@@ -69,6 +75,27 @@ func (s *System) Validate() error {
 	return nil
 }
 
+// validateLosses checks that each copy of data has a bit in a Joint for every part that may destroy it by chance.
+func (s *System) validateLosses() error {
+	const bits = 16
+	byChance := func(m Mode) bool { return m.Loses.P > 0 && m.Loses.Q > 0 }
+	for _, store := range s.Stores {
+		for _, holder := range store.Parts {
+			risks := 0
+			for _, p := range s.WithEnclosing(holder) {
+				if slices.ContainsFunc(s.Parts[p].Modes, byChance) {
+					risks++
+				}
+			}
+			if risks > bits {
+				return fmt.Errorf("%q can lose its data by chance through more than %d domains (merge some of them)",
+					s.Parts[holder].Name, bits-1)
+			}
+		}
+	}
+	return nil
+}
+
 // inRange reports whether all numbers are valid indexes of a list of length n.
 func inRange(n int, list ...int) bool {
 	return !slices.ContainsFunc(list, func(i int) bool { return i < 0 || i >= n })
@@ -89,8 +116,11 @@ func (s *System) validatePlace(part int) error {
 		return fmt.Errorf("its owner is node %d, which is not a service (use None for no owner)", p.Owner)
 	}
 	for _, cause := range p.Causes {
-		if !inRange(len(s.Parts), cause) || s.Parts[cause].Place != None || s.Parts[cause].Causes != nil {
-			return fmt.Errorf("component %d cannot be a cause: a cause must exist and have no domain or causes of its own", cause)
+		if !inRange(len(s.Parts), cause) {
+			return fmt.Errorf("component %d cannot be a cause: it does not exist", cause)
+		}
+		if c := &s.Parts[cause]; c.Kind != Domain && (c.Place != None || c.Causes != nil) {
+			return fmt.Errorf("component %d cannot be a cause: only a domain may have a domain or causes of its own", cause)
 		}
 	}
 	return nil

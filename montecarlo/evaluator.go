@@ -114,17 +114,16 @@ func (ev *evaluator) setPart(part int, c model.Condition) {
 // is inside it.
 func (ev *evaluator) updatePart(part int) {
 	at := &ev.g.places[part]
-	old, now := ev.effective[part], ev.own[part]
+	var around model.Surroundings
 	for _, cause := range at.causes {
-		if ev.effective[cause] == model.Down {
-			now = model.Down
+		if c := ev.effective[cause]; c != model.Up {
+			around.Add(ev.g.st.System.Parts[cause].Kind, c)
 		}
 	}
 	if at.in != model.None {
-		if c := ev.effective[at.in]; c == model.Down || c == model.Lost {
-			now = c
-		}
+		around.Add(model.Domain, ev.effective[at.in])
 	}
+	old, now := ev.effective[part], around.Apply(ev.own[part])
 	if now == old {
 		return
 	}

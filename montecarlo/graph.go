@@ -223,8 +223,8 @@ func (g *graph) cone(from int) *cone {
 	seen := map[int]bool{from: true}
 	for i := 0; i < len(c.nodes); i++ {
 		n := &sys.Nodes[c.nodes[i]]
-		for part := n.Part; n.Kind == model.Leaf && part != model.None; part = sys.Parts[part].Place {
-			c.parts = append(c.parts, part)
+		if n.Kind == model.Leaf {
+			c.parts = append(c.parts, sys.WithEnclosing(n.Part)...)
 		}
 		if n.Kind == model.Service && n.Deploys != model.None {
 			c.deploys = append(c.deploys, n.Deploys)

@@ -143,7 +143,10 @@ func (f *symmetryFinder) describe(part int) string {
 	if f.isCandidate(place) {
 		place = model.None // only siblings are compared
 	}
-	causes := slices.DeleteFunc(slices.Clone(p.Causes), func(cause int) bool { return f.sys.Parts[cause].Modes == nil && f.sys.Parts[cause].Static == nil }) // causes that never fail
+	causes := slices.DeleteFunc(slices.Clone(p.Causes), func(cause int) bool { // causes that are never down
+		c := &f.sys.Parts[cause]
+		return c.Modes == nil && c.Static == nil && c.Place == model.None && len(c.Causes) == 0
+	})
 	var b strings.Builder
 	fmt.Fprintf(&b, "%#v for %v at %d of %v %s from %q", p.Automaton, p.Capacity, place, causes, f.coupling(part), f.references[part])
 	for i := range p.Modes {
@@ -159,7 +162,9 @@ func (f *symmetryFinder) describe(part int) string {
 			fmt.Fprintf(&b, " loses %v", p.Modes[i].Loses)
 		}
 	}
-	others := func(p int) bool { return !f.isCandidate(p) && (f.references[p] != nil || f.containsRelevant(p)) } // relevant, but no candidate
+	others := func(p int) bool { // relevant, but no candidate
+		return !f.isCandidate(p) && (f.references[p] != nil || f.isCause[p] || f.containsRelevant(p))
+	}
 	if f.isCause[part] || slices.ContainsFunc(f.partsInside[part], others) {
 		fmt.Fprintf(&b, " only %d", part)
 	}
@@ -169,10 +174,11 @@ func (f *symmetryFinder) describe(part int) string {
 	return b.String()
 }
 
-// containsRelevant reports whether a candidate, or a part that the structure refers to, lies anywhere inside a domain.
+// containsRelevant reports whether a domain contains, at any depth, a candidate, a cause or a part that the structure
+// refers to.
 func (f *symmetryFinder) containsRelevant(part int) bool {
 	return slices.ContainsFunc(f.partsInside[part], func(p int) bool {
-		return f.references[p] != nil || f.isCandidate(p) || f.containsRelevant(p)
+		return f.references[p] != nil || f.isCandidate(p) || f.isCause[p] || f.containsRelevant(p)
 	})
 }
 

@@ -105,7 +105,15 @@ func (in *Interpreter) loseData(s state, i int, loses model.Prob, first int, rat
 
 // liesIn says whether a part is another, or inside of it.
 func (in *Interpreter) liesIn(inner, outer int) bool {
-	return inner == outer || inner != model.None && in.liesIn(in.sys.Parts[inner].Place, outer)
+	if inner == outer || inner == model.None {
+		return inner == outer
+	}
+	for _, cause := range in.sys.Parts[inner].Causes {
+		if in.sys.Parts[cause].Kind == model.Domain && in.liesIn(cause, outer) {
+			return true
+		}
+	}
+	return in.liesIn(in.sys.Parts[inner].Place, outer)
 }
 
 // dataLost says whether fewer copies of a store are left than it needs.

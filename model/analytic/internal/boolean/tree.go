@@ -95,12 +95,13 @@ func (t *faultTree) isBoolean(node int) bool {
 
 // upOrDown reports whether every state of part and of its enclosing domains looks either up or down to an observer that can distinguish o.
 func upOrDown(sys *model.System, part int, o structure.Observable) bool {
-	for ; part != model.None; part, o = sys.Parts[part].Place, o&structure.ObservesLost {
-		for _, state := range sys.Parts[part].Automaton.States {
+	for _, p := range sys.WithEnclosing(part) {
+		for _, state := range sys.Parts[p].Automaton.States {
 			if c := o.Observe(state.Condition); c != model.Up && c != model.Down {
 				return false
 			}
 		}
+		o &= structure.ObservesLost // a stale domain does not make its members stale
 	}
 	return true
 }

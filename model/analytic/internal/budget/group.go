@@ -68,8 +68,8 @@ func (b *stateCauses) causesOf(g *structure.Group, state model.Joint) []int {
 		if blamed[parts+k] = b.needed[parts+k] && structure.TakesOver(g.Coupled, state, k); !blamed[parts+k] {
 			continue
 		}
-		for _, p := range g.System.Inside(node) {
-			for ; p != model.None; p = g.System.Parts[p].Place {
+		for _, inside := range g.System.Inside(node) {
+			for _, p := range g.System.WithEnclosing(inside) {
 				if i := g.Local(p); !slices.Contains(g.SeenParts, i) && !slices.Contains(g.SeenDomains, i) {
 					blamed[i] = false
 				}

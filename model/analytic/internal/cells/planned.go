@@ -86,8 +86,11 @@ func lostRounds(modes []model.Mode, m *model.Maintenance) float64 {
 //
 // They do not fit a part that is known by a probability alone. Nor work that takes out several parts at once, which they would take out
 // apart. Nor a redundancy whose parts are not all on the same lists: rounds follow one another, but their images would overlap, and take down
-// what survives either.
+// what survives either. Nor rounds that wait for so long that some are skipped, since images take place as often as the calendar says.
 func imagesFitLists(sys *model.System) bool {
+	if sys.MaySkipRounds() {
+		return false
+	}
 	onLists := make([]string, len(sys.Parts))
 	for k, m := range sys.Maintenances {
 		taken := lists.Filter(m.Takes, func(p int) bool { return p != model.None && !m.Inspects })

@@ -99,6 +99,11 @@ func (f *failover) checkCommonParts(parts []int) error {
 	}
 	for p := range f.ownOfStacks.parts {
 		holdsOwn[f.before.Parts[p].Place] = true
+		for _, cause := range f.before.Parts[p].Causes {
+			if f.before.Parts[cause].Kind == model.Domain {
+				holdsOwn[cause] = true
+			}
+		}
 	}
 	perfect := s.Weigh(structure.Perfect)
 	for _, node := range f.node.Children {

@@ -179,7 +179,9 @@ func (r *Reporter) toProcessFunction(up bdd.Ref, blocks []*structure.Block, root
 	}
 	t.Domain = func(p process.Process) bool {
 		part, known := partOf[p]
-		return known && slices.ContainsFunc(r.Sys.Parts, func(inside model.Part) bool { return inside.Place == part })
+		return known && slices.ContainsFunc(r.Sys.Parts, func(inside model.Part) bool {
+			return inside.Place == part || r.Sys.Parts[part].Kind == model.Domain && slices.Contains(inside.Causes, part)
+		})
 	}
 	return t
 }

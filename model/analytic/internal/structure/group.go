@@ -122,12 +122,12 @@ func (s *Structure) findGroups() {
 	}
 }
 
-// markObserved records that the condition of part matters outside its dependence group. It does the same for the part's causes in other
-// groups and for its outerDomain.
+// markObserved records that the condition of part matters outside its dependence group. It does the same for the part's outerDomain, and
+// for its causes unless the chain of its group accounts for them.
 func (s *Structure) markObserved(part int) {
 	g := s.groupOf[part]
 	for _, cause := range s.Sys.Parts[part].Causes {
-		if other := s.groupOf[cause]; other != nil && other != g {
+		if g == nil || s.groupOf[cause] != g || s.hasMixedSurroundings(part) {
 			s.markObserved(cause)
 		}
 	}
@@ -145,13 +145,32 @@ func (s *Structure) markObserved(part int) {
 	}
 }
 
-// outerDomain returns the innermost domain around a part that does not belong to the part's dependence group.
+// outerDomain returns the innermost domain around a part that does not belong to the part's dependence group. For a part with
+// mixed surroundings it returns the part's Place, whatever its group.
 func (s *Structure) outerDomain(part int) int {
 	g, domain := s.groupOf[part], s.Sys.Parts[part].Place
+	if s.hasMixedSurroundings(part) {
+		return domain
+	}
 	for g != nil && domain != model.None && s.groupOf[domain] == g {
 		domain = s.Sys.Parts[domain].Place
 	}
 	return domain
+}
+
+// hasMixedSurroundings reports whether a part of a dependence group, or a domain around it in the same group, is in
+// several domains or has a cause outside the group. The group's chain and one outer domain may then not be enough to
+// tell the part's condition, so the conditions of its Place and of all its causes are observed.
+func (s *Structure) hasMixedSurroundings(part int) bool {
+	g := s.groupOf[part]
+	for at := part; g != nil && at != model.None && s.groupOf[at] == g; at = s.Sys.Parts[at].Place {
+		for _, cause := range s.Sys.Parts[at].Causes {
+			if s.Sys.Parts[cause].Kind == model.Domain || s.groupOf[cause] != g {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // GroupOf returns the dependence group of a standby or electing quorum, and the index of the node in its Groups.

@@ -189,11 +189,9 @@ func (s *Structure) addPartVariables(part int) {
 		return
 	}
 	s.hasVariables[part] = true
-	domain, lost := s.outerDomain(part), bdd.False
+	domain := s.outerDomain(part)
 	spared := s.addDomainVariables(part, domain)
-	if domain != model.None {
-		lost = s.partConditions[domain].lost
-	}
+	lost := s.lostWithDomains(part, domain)
 	var is func(model.Condition) bdd.Ref // apart from its surroundings
 	if g := s.groupOf[part]; g != nil {
 		if s.addGroupVariables(g); s.err != nil {
@@ -222,9 +220,24 @@ func (s *Structure) addDomainVariables(part, domain int) bdd.Ref {
 	spared := s.responds(domain)
 	for _, cause := range s.Sys.Parts[part].Causes {
 		s.addPartVariables(cause)
-		spared = s.M.And(spared, s.works(cause))
+		spared = s.M.And(spared, s.responds(cause))
 	}
 	return spared
+}
+
+// lostWithDomains returns the Boolean function "domain, or a domain among the causes of part, is lost". Their variables
+// must exist.
+func (s *Structure) lostWithDomains(part, domain int) bdd.Ref {
+	lost := bdd.False
+	if domain != model.None {
+		lost = s.partConditions[domain].lost
+	}
+	for _, cause := range s.Sys.Parts[part].Causes {
+		if s.Sys.Parts[cause].Kind == model.Domain {
+			lost = s.M.Or(lost, s.partConditions[cause].lost)
+		}
+	}
+	return lost
 }
 
 // works returns the Boolean function "part gives right answers", that is, it is up or stale.

@@ -328,8 +328,8 @@ func (s *Structure) sectionsOf(parts []int) []Section {
 func (s *Structure) onlyUpOrDown(p *Population) bool {
 	lost := func(s model.State) bool { return s.Condition == model.Lost }
 	for _, section := range p.Sections {
-		for at := section.Parts[0]; at != model.None && s.observableConditions[p.Parts[0]]&ObservesLost != 0; at = s.Sys.Parts[at].Place {
-			if slices.ContainsFunc(s.Sys.Parts[at].Automaton.States, lost) {
+		for _, at := range s.Sys.WithEnclosing(section.Parts[0]) {
+			if s.observableConditions[p.Parts[0]]&ObservesLost != 0 && slices.ContainsFunc(s.Sys.Parts[at].Automaton.States, lost) {
 				return false
 			}
 		}

@@ -214,8 +214,8 @@ func (s *Structure) markReached(node int) {
 			case model.Quorum:
 				s.observableConditions[part] |= ObservesStale
 			case model.Pool:
-				for ; part != model.None; part = s.Sys.Parts[part].Place {
-					s.observableConditions[part] |= ObservesLost
+				for _, p := range s.Sys.WithEnclosing(part) {
+					s.observableConditions[p] |= ObservesLost
 				}
 			}
 		}
@@ -248,10 +248,5 @@ func Below(sys *model.System, root int, stop func(node int) bool) []int {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// Enclosing lists the domains around a part, the innermost first.
-func Enclosing(sys *model.System, part int) (domains []int) {
-	for at := sys.Parts[part].Place; at != model.None; at = sys.Parts[at].Place {
-		domains = append(domains, at)
-	}
-	return domains
-}
+// Enclosing lists the domains around a part. See model.System.Enclosing.
+func Enclosing(sys *model.System, part int) []int { return sys.Enclosing(part) }

@@ -137,7 +137,7 @@ func (w *Rewriting) partsNeededAnyway(node int) map[int]bool {
 		}
 		seen[at] = true
 		if n := &w.original.Nodes[at]; n.Kind == model.Leaf {
-			for part := n.Part; part != model.None; part = w.original.Parts[part].Place {
+			for _, part := range w.original.WithEnclosing(n.Part) {
 				needed[part] = true
 			}
 		} else if needsAll(n) {

@@ -1,0 +1,108 @@
+package model
+
+import "slices"
+
+// A part is in the domain that is its Place, in each domain among its Causes, and in the domains around all of these.
+// No rule depends on which of its domains is the Place.
+
+// Enclosing lists the domains that a part is in, directly or not. Each appears once. The Place and the domains around
+// it come first, from the inside out.
+func (s *System) Enclosing(part int) []int {
+	var domains []int
+	var visit func(part int)
+	add := func(domain int) {
+		if domain != None && !slices.Contains(domains, domain) {
+			domains = append(domains, domain)
+			visit(domain)
+		}
+	}
+	visit = func(part int) {
+		add(s.Parts[part].Place)
+		for _, cause := range s.Parts[part].Causes {
+			if s.Parts[cause].Kind == Domain {
+				add(cause)
+			}
+		}
+	}
+	visit(part)
+	return domains
+}
+
+// WithEnclosing lists a part, followed by its Enclosing domains. It returns nil for None.
+func (s *System) WithEnclosing(part int) []int {
+	if part == None {
+		return nil
+	}
+	return append([]int{part}, s.Enclosing(part)...)
+}
+
+// Surroundings collects what the domains and causes of a part do to it. The zero value leaves the part alone.
+type Surroundings struct {
+	lost, down bool
+}
+
+// Add records the effective condition of the part's Place or of one of its Causes, which is of the given kind.
+func (x *Surroundings) Add(kind PartKind, c Condition) {
+	switch {
+	case c == Lost && kind == Domain:
+		x.lost = true
+	case c == Down:
+		x.down = true
+	}
+}
+
+// Apply returns the effective condition of a part that has the given condition by itself. See System.Effective.
+func (x Surroundings) Apply(own Condition) Condition {
+	switch {
+	case x.lost:
+		return Lost
+	case x.down:
+		return Down
+	}
+	return own
+}
+
+// anyAround reports whether test holds for part i, a local index, or for a domain of the set that it is in. It is
+// false for None.
+func (c *Coupled) anyAround(i int, test func(i int) bool) bool {
+	for ; i != None; i = c.Ties[i].Place {
+		if test(i) {
+			return true
+		}
+		for _, cause := range c.System.Parts[c.Parts[i]].Causes {
+			if c.System.Parts[cause].Kind == Domain && c.anyAround(c.Local(cause), test) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// circularCause returns a part that is among its own domains and causes, directly or not, or None.
+func (s *System) circularCause() int {
+	open := make([]bool, len(s.Parts))
+	done := make([]bool, len(s.Parts))
+	var circular func(part int) bool
+	found := None
+	circular = func(part int) bool {
+		if part == None || done[part] {
+			return false
+		}
+		if open[part] {
+			found = part
+			return true
+		}
+		open[part] = true
+		if circular(s.Parts[part].Place) || slices.ContainsFunc(s.Parts[part].Causes, circular) {
+			return true
+		}
+		done[part] = true
+		return false
+	}
+	for part := range s.Parts {
+		if circular(part) {
+			break
+		}
+	}
+	return found
+}
