@@ -38,15 +38,18 @@ func (f *exitError) Error() string {
 
 func (f *exitError) Unwrap() error { return f.err }
 
+// sentence returns an error that is shown to the user as it is. Unlike other errors, it is a full sentence.
+func sentence(format string, args ...any) error { return fmt.Errorf(format, args...) }
+
 // usageError returns the error for a mistake on the command line or in a file that it names. The message and the hint
 // are full sentences. The hint may be empty if the way out is obvious.
 func usageError(hint, format string, args ...any) *exitError {
-	return &exitError{code: exitWrong, err: fmt.Errorf(format, args...), hint: hint}
+	return &exitError{code: exitWrong, err: sentence(format, args...), hint: hint}
 }
 
 // undecided returns the error of a command that could not reach a result.
 func undecided(hint, format string, args ...any) *exitError {
-	return &exitError{code: exitUndecided, err: fmt.Errorf(format, args...), hint: hint}
+	return &exitError{code: exitUndecided, err: sentence(format, args...), hint: hint}
 }
 
 // noAnswer returns the error of a command that has no values to show.
@@ -69,7 +72,7 @@ func (p *program) asExitError(err error) *exitError {
 	case errors.As(err, &fault):
 		return &exitError{
 			code: exitFault,
-			err:  fmt.Errorf("This is a bug in nines, not an error in your model: %w", fault),
+			err:  sentence("This is a bug in nines, not an error in your model: %w", fault),
 			hint: "Please report it, and include the model, the command line and the output of `nines version`.",
 		}
 	case errors.Is(err, context.Canceled):
@@ -87,7 +90,7 @@ func (p *program) asExitError(err error) *exitError {
 }
 
 // errInterrupted is the message for Ctrl-C.
-var errInterrupted = errors.New("Interrupted.")
+var errInterrupted = sentence("Interrupted.")
 
 // describeError replaces the error of a context that has ended with a short phrase for use inside another message.
 func (p *program) describeError(err error) error {

@@ -112,6 +112,9 @@ func (p *share) Type() string { return "share" }
 
 func (p *share) Set(s string) error {
 	v, err := dsl.Probability(s)
+	if number, notNumber := strconv.ParseFloat(s, 64); err != nil && notNumber == nil && number > 1 && number < 100 {
+		return usageError("If you mean a percentage, write "+s+"%.", "Expected a value above 0%% and below 100%%.")
+	}
 	if err != nil || v.P == 0 || v.Q == 0 {
 		return usageError("Write a percentage such as 1%, or a fraction such as 0.01.",
 			"Expected a value above 0%% and below 100%%.")

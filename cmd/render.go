@@ -39,7 +39,7 @@ func (p *program) renderCommand() *cobra.Command {
 			return usageError("Update nines.", "Cannot render %s: %w.", file, err)
 		}
 		if err != nil {
-			return usageError("Use a file that a nines command wrote with `--format json`.", "Cannot render %s: %w.", file, err)
+			return usageError("Use a file that eval, simulate, check, diff or sweep wrote with `--format json`.", "Cannot render %s: %w.", file, err)
 		}
 		for _, o := range outputs {
 			if !slices.Contains(report.Formats(result), o.format) {

@@ -70,7 +70,7 @@ func (e *evaluation) timedMeasures() []model.Measure {
 	if e.sys.StoreOf(e.shown.Target) != nil {
 		measures = append(measures, model.DataLoss, model.MTTDL)
 	}
-	if summary.FactsOf(e.sys, e.shown.Target).Unrepaired {
+	if len(summary.FactsOf(e.sys, e.shown.Target).Unrepaired) > 0 {
 		return append(measures, model.Reliability, model.IntervalAvailability)
 	}
 	if e.hasMission() {

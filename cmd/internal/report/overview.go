@@ -19,7 +19,7 @@ type headlineService struct {
 	ServiceHours bool     `json:"service_hours,omitempty"`              // only the time within its hours counts
 	RandomErrors bool     `json:"random_errors,omitempty"`              // some requests fail even when every component is up
 	Repaired     bool     `json:"repaired,omitempty"`                   // it depends on a component that is repaired
-	Unrepaired   bool     `json:"unrepaired,omitempty"`                 // it depends on a component that is never repaired
+	Unrepaired   []string `json:"unrepaired,omitempty"`                 // its components that are never repaired
 	NoRepairTime []string `json:"no_repair_time,omitempty"`             // its components that have an availability but no repair time
 	Currency     string   `json:"currency,omitempty"`
 }
@@ -213,6 +213,9 @@ func (o *overview) outcome(q *requirement) string {
 		o.values = append(o.values, summary.Shown{Service: q.Name, Value: v})
 	}
 	allowed, isSLO := o.errorBudget(q)
+	if available, known := res.Measures[model.Availability]; isSLO && known && available.Value == 0 {
+		return "0 % available on long-run average"
+	}
 	if down, known := res.Measures.Find(model.Downtime); isSLO && known {
 		if text := summary.ErrorBudget(down, allowed); text != "" {
 			return text
@@ -301,12 +304,14 @@ func (o *overview) nextStep() string {
 	})
 	down, _ := o.services[0].Find(model.Downtime)
 	switch {
-	case missesSLO:
+	case missesSLO && o.summary.Measure != model.Reliability:
 		return "nines improve finds changes that meet the SLO" + showAll
 	case len(o.Headline) > 1:
 		return "--system NAME shows one in detail" + showAll
 	case o.Command == "simulate" && o.ResultOf(o.Headline[0].Name).Spread == nil && o.summary.Measure == model.Availability:
 		return "--window 30d shows the risk to an error budget" + showAll
+	case o.Command == "eval" && quantity.FormOf(down) == quantity.Simulated && o.services[0].Budget == nil:
+		return "nines simulate --window 30d shows what starts the outages."
 	case quantity.FormOf(down) == quantity.Plain && down.Value == 0:
 		return "--all shows every table."
 	}

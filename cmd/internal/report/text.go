@@ -54,7 +54,7 @@ func NewStyle(columns int, colour bool) Style {
 // it was answered, and why that is not all.
 func (l Style) heading(b *strings.Builder, title string, words []string, caveat string) {
 	if title != "" {
-		fmt.Fprintln(b, l.title.Render(chart.Clean(title)))
+		l.paragraph(b, "", chart.Clean(title), l.title)
 	}
 	for _, line := range fill(words, " · ", l.width) {
 		fmt.Fprintln(b, l.dim.Render(line))

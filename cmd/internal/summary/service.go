@@ -1,6 +1,9 @@
 package summary
 
 import (
+	"cmp"
+
+	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/model"
 )
@@ -17,7 +20,7 @@ type Facts struct {
 	ServiceHours bool     // only the time within its `hours` counts
 	RandomErrors bool     // some of its requests fail at random, even when every component is up
 	Repaired     bool     // it depends on a component that is repaired
-	Unrepaired   bool     // it depends on a component that is never repaired
+	Unrepaired   []string // the components that it depends on and that are never repaired
 	NoRepairTime []string // the components that it depends on and that have an availability but no repair time
 	Currency     string
 }
@@ -41,9 +44,12 @@ func FactsOf(sys *model.System, t model.Target) Facts {
 	for _, i := range sys.Relevant([]model.Target{t}) {
 		if p := &sys.Parts[i]; len(p.Modes) > 0 {
 			f.Repaired = f.Repaired || p.Automaton.Repairable()
-			f.Unrepaired = f.Unrepaired || !p.Automaton.Repairable()
+			if !p.Automaton.Repairable() {
+				f.Unrepaired = append(f.Unrepaired, model.Unindexed(cmp.Or(p.Template, p.Name)))
+			}
 		}
 	}
+	f.Unrepaired = lists.Unique(f.Unrepaired)
 	f.NoRepairTime = sys.WithoutRepairTime(t)
 	return f
 }
@@ -63,7 +69,7 @@ func UncertainParams(sys *model.System) int {
 // component that is never repaired ends up taking the service down.
 func (s *Service) failsForGood() bool {
 	available, _ := s.value(model.Availability)
-	return s.Unrepaired && (!s.Repaired || available.Value == 0)
+	return len(s.Unrepaired) > 0 && (!s.Repaired || available.Value == 0)
 }
 
 // Label returns the name of the service with its title, as in "shop (Browse and buy)".

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/model"
 )
@@ -160,8 +161,13 @@ func (b *builder) survival() {
 }
 
 func noYearlyDowntime(services ...Service) string {
+	var unrepaired []string
+	for _, s := range services {
+		unrepaired = append(unrepaired, s.Unrepaired...)
+	}
 	if slices.ContainsFunc(services, func(s Service) bool { return s.Repaired }) {
-		return "no yearly value, because some failures are never repaired"
+		names := model.JoinNames(lists.Unique(unrepaired))
+		return "no yearly value: without a `repair` time, a failure of " + names + " is permanent"
 	}
 	return "no yearly value, because nothing is repaired"
 }
@@ -169,7 +175,7 @@ func noYearlyDowntime(services ...Service) string {
 // earlyLife adds the availability over the mission for a service that has components without repair. In the steady
 // state, which the other lines describe, all of those have failed.
 func (b *builder) earlyLife() {
-	if v, known := b.service.value(model.IntervalAvailability); known && b.service.Unrepaired {
+	if v, known := b.service.value(model.IntervalAvailability); known && len(b.service.Unrepaired) > 0 {
 		line := b.add("First "+quantity.Period(v.At), b.show(b.service, v)+" available")
 		line.Definitions = []string{"(yearly values assume that unrepaired components are dead)"}
 	}
