@@ -56,11 +56,8 @@ func (p *program) mixedStandby(node int) bool {
 		if first.Kind != model.Leaf || member.Kind != model.Leaf {
 			return true
 		}
-		a, b := first.Part, member.Part
-		for a != b && a != model.None && b != model.None && p.parts[a].like == p.parts[b].like {
-			a, b = p.sys.Parts[a].Place, p.sys.Parts[b].Place
-		}
-		return a != b
+		alike := func(a, b int) bool { return a == b || p.parts[a].like == p.parts[b].like }
+		return !slices.EqualFunc(p.sys.WithEnclosing(first.Part), p.sys.WithEnclosing(member.Part), alike)
 	})
 }
 
