@@ -186,7 +186,7 @@ func (b *builder) applyComponentNeeds() {
 	for sym, d := range declaredAs[*syntax.Component](b) {
 		for _, need := range needsOf(d) {
 			ref, ok := need.X.(*syntax.Ref)
-			if !ok || need.Via != nil || need.Demand != nil || need.Hits != nil || need.Switch != nil || need.Detect != nil || need.Optional != nil {
+			if !ok || need.Said() {
 				b.report("E046", need.Span,
 					"A component's `needs` can only list components and domains by name, without options.").
 					help("Move this dependency to the service that uses `%s`.", sym.name.Text)
