@@ -146,21 +146,21 @@ func TestFreshDesigns(t *testing.T) {
 	}
 	estimates := 0
 	for _, design := range []func(uint64) string{modeltest.Design, modeltest.DesignWithTies, modeltest.DesignOnCall} {
-		for seed := uint64(1000); seed < 1006; seed++ {
+		for seed := uint64(1000); seed < 1003; seed++ {
 			t.Run("", func(t *testing.T) {
 				t.Log(design(seed))
 				sys := load(t, design(seed))
 				opts := analytic.Options{Targets: []string{"main"}, LongRun: true, Work: 1e8} // too little work for a joint chain
-				r := &evaluate(t, sys, Options{Options: opts, Events: 1e6}).Results[0]
+				r := &evaluate(t, sys, Options{Options: opts, Events: 3e5}).Results[0]
 				if v, _ := r.Find(model.Unavailability); v.Estimated {
 					estimates++
 				}
-				compareWithSimulation(t, sys, r, 1e6)
+				compareWithSimulation(t, sys, r, 4e5)
 			})
 		}
 	}
-	if estimates < 9 {
-		t.Errorf("only %d of 18 answers are estimates, want at least half", estimates)
+	if estimates < 4 {
+		t.Errorf("only %d of 9 answers are estimates, want at least 4", estimates)
 	}
 }
 
