@@ -148,11 +148,6 @@ func (s *reportPage) addResults() error {
 	s.page.Answer = &r
 	r.SetResults(s.results)
 	r.Diagnostics = found.Notes
-	for i := range r.Diagnostics {
-		if d := &r.Diagnostics[i]; d.Code == summary.SimulatedCode { // its help names a flag that report does not have
-			d.Help = "For narrower intervals, run `nines eval --until 0.5%`."
-		}
-	}
 	if found.Simulation != nil {
 		r.SetSimulation(s.describeSimulation(found.Simulation, montecarlo.Options{Seed: s.seed, Confidence: answer.Confidence}))
 	}

@@ -139,7 +139,7 @@ func (a *Answer) take(found *montecarlo.Report) {
 			Severity: model.Note,
 			Code:     Simulated,
 			Summary:  text,
-			Help:     "For narrower intervals, add `--until 0.5%`.",
+			Help:     "To narrow the interval to 0.5 % of the downtime, run `nines eval --until 0.5%`.",
 		})
 	}
 }

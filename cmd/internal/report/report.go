@@ -136,6 +136,7 @@ func (r *Report) layout(width int, terminal bool) *document {
 func (r *Report) complete(width int) *document {
 	about, legend := r.heading(r.tabulated(), false)
 	blocks := slices.Concat([]table{legendBlock(legend)}, r.results(width), []table{r.rangeSummary()}, r.verified())
+	blocks = append(blocks, (&overview{Report: r}).requirements())
 	spreads, moreSpreads := r.spreads()
 	blocks = append(blocks, spreads...)
 	if moreSpreads {

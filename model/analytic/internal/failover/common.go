@@ -53,7 +53,7 @@ func (f *failover) findCommon() error {
 			continue
 		}
 		if slices.ContainsFunc(shock.Parts, func(p int) bool { return stacksOfPart[p] == nil }) {
-			return f.refuse("a shock strikes a stack and something else")
+			return f.refuse("a shock hits both one of its members and other components")
 		}
 		f.tied, f.neverCommon = true, append(f.neverCommon, shock.Parts...)
 	}
@@ -133,7 +133,7 @@ func (f *failover) checkCommonParts(parts []int) error {
 			f.ownOfStacks.parts[p] = true
 		}
 		if f.ownOfStacks.parts[p] && stacksDown[p] > 0 && isPatched(&f.before.Parts[p]) {
-			return f.refuse(f.before.Parts[p].Name)
+			return f.refuse("maintenance on " + f.before.Parts[p].Name + " takes down a whole member")
 		}
 	}
 	return nil

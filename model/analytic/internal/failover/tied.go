@@ -35,7 +35,7 @@ func (f *failover) untie(stacks []stack) (tie, error) {
 	})
 	// What ties unlike stacks also decides which is active, and how many requests it then serves.
 	if !alike && (len(stacks) > 2 || slices.ContainsFunc(stacks, func(s stack) bool { return !near(s.Any.Share, s.Complete.Share) })) {
-		return tie{}, f.refuse("its stacks are unlike and fail together, and are more than two or can be partly down")
+		return tie{}, f.refuse("its members differ and can fail together")
 	}
 	_, known := f.views()
 	known.System = structure.Clone(known.System)

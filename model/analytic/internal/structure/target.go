@@ -137,9 +137,9 @@ func BuildExact(ctx context.Context, sys *model.System, root model.Target, limit
 		}
 		switch laws, _ := b.Group.Chain.Approximated(); {
 		case laws != nil:
-			return nil, nil, Refusef("%s depends on the %s", root.Name, laws[0])
+			return nil, nil, Refusef("%s depends on %s, which is not exponentially distributed", root.Name, laws[0])
 		case b.IsDated():
-			return nil, nil, Refusef("%s depends on the dates of planned work or inspections", root.Name)
+			return nil, nil, Refusef("%s depends on the dates of scheduled maintenance or inspections", root.Name)
 		case b.Group.Truncated != model.None:
 			return nil, nil, markov.ErrSize
 		}

@@ -54,7 +54,7 @@ func (w *Rewriting) equivalentsOf(t model.Target) (all, overlapping []*equivalen
 	taken := w.failureSources(t.Node)
 	for _, x := range all {
 		if sharesMatter && len(x.parts) > 1 {
-			return nil, nil, structure.Refusef("outages of %s take different shares of the requests", x.name)
+			return nil, nil, structure.Refusef("`tolerates` is used on %s, whose outages affect different shares of the requests", x.name)
 		}
 		before := len(taken)
 		if maps.Copy(taken, x.failureSources); len(taken) < before+len(x.failureSources) {
@@ -65,7 +65,7 @@ func (w *Rewriting) equivalentsOf(t model.Target) (all, overlapping []*equivalen
 }
 
 func errOverlap(x *equivalentPart, t model.Target) error {
-	return structure.Refusef("%s has parts in common with the rest of %s", x.name, t.Name)
+	return structure.Refusef("`tolerates` is used on %s, which shares components or failure domains with the rest of %s", x.name, t.Name)
 }
 
 // boundOverlaps bounds the downtime that is counted twice when the equivalent parts in overlapping are treated as independent of the rest

@@ -48,7 +48,7 @@ type week struct {
 func Solve(ctx context.Context, sys *model.System, t model.Target, wantsBudget bool, limits structure.Limits) (*result.Report, error) {
 	sys = sys.WithoutMaintenances(func(m *model.Maintenance) bool { return endsOutsideHours(sys, m, t) })
 	if sys.Announced(t) {
-		return nil, structure.Refusef("%s depends on the dates of planned work", t.Name)
+		return nil, structure.Refusef("%s depends on the dates of scheduled maintenance", t.Name)
 	}
 	w := &week{ctx: ctx, sys: sys, limits: limits, target: t, hourBoundaries: append(sys.Changes(), model.Week), parts: map[*model.State]*partRepairedInShifts{}}
 	if wantsBudget {
@@ -101,7 +101,7 @@ func (w *week) findParts() error {
 		}
 		for _, s := range p.Automaton.States {
 			if len(s.Clocks) == 0 || slices.ContainsFunc(s.Laws(), func(l dist.Law) bool { return !dist.Memoryless(l) }) {
-				return structure.Refusef("%s is repaired in some hours, and not all of its times are exponential", p.Name)
+				return structure.Refusef("%s is repaired only during certain hours, and some of its times are not exponentially distributed", p.Name)
 			}
 			w.fastestRate = max(w.fastestRate, lists.Max(s.Laws(), func(l dist.Law) float64 { return float64(len(s.Clocks)) / l.Mean() }))
 		}
@@ -167,7 +167,7 @@ func (w *week) underLoads(sys *model.System) (s *outside.Subsystem, err error) {
 	}
 	for _, b := range s.Blocks {
 		if i := slices.IndexFunc(b.Parts(), func(part int) bool { return sys.Parts[part].Weekly() }); i >= 0 && b.Group != nil {
-			return nil, structure.Refusef("%s is repaired in some hours, and others wait for it", sys.Parts[b.Parts()[i]].Name)
+			return nil, structure.Refusef("%s is repaired only during certain hours, and other components wait for its repair", sys.Parts[b.Parts()[i]].Name)
 		}
 	}
 	w.subsystemByLoad = append(w.subsystemByLoad, s)
