@@ -202,6 +202,8 @@ func (b *builder) loadNodes() {
 			b.sys.Nodes = append(b.sys.Nodes, pool)
 		case n.Kind == model.Pool: // carries as much as its members that answer
 			n.Loads = loads
+		case n.Kind == model.Standby:
+			n.Loads, n.Capacity = loads, b.fixedCapacity(n)
 		default:
 			n.Loads, n.Capacity = loads, limit
 		}
@@ -215,17 +217,40 @@ func (b *builder) loadNodes() {
 				}
 			}
 		}
-		if n.Kind.IsGroup() {
+		if n.Kind.IsGroup() && !b.sys.Stacked(i) {
 			continue
 		}
 		for _, nodes := range [][]int{n.Children, n.Uses} {
 			for k, node := range nodes {
-				if pool, ok := pools[node]; ok {
+				if pool, ok := pools[node]; ok && (n.Kind != model.Standby || b.canBeWrapped(node)) {
 					nodes[k] = pool
 				}
 			}
 		}
 	}
+}
+
+// canBeWrapped reports whether a component in a standby of services behaves the same inside a pool of one. It does not
+// if it starts on demand or is a shared spare.
+func (b *builder) canBeWrapped(leaf int) bool {
+	part := &b.sys.Parts[b.sys.Nodes[leaf].Part]
+	standbys := 0
+	for i := range b.sys.Nodes {
+		if n := &b.sys.Nodes[i]; n.Kind == model.Standby && slices.Contains(n.Children, leaf) {
+			standbys++
+		}
+	}
+	return standbys == 1 && part.Start() == model.None && (part.Static == nil || part.Static.Q == 0)
+}
+
+// fixedCapacity returns the capacity of a standby of components, or 0 if it depends on which members are active.
+func (b *builder) fixedCapacity(n *model.Node) float64 {
+	for _, member := range n.Children {
+		if b.limit(member) != b.limit(n.Children[0]) {
+			return 0
+		}
+	}
+	return b.sys.ActiveCapacity(n, nil)
 }
 
 // limit returns the capacity of a service or part, of a group the smallest of its
@@ -250,9 +275,10 @@ func (b *builder) limit(node int) float64 {
 // warnUnusedCapacity warns of capacities that never bound anything.
 func (b *builder) warnUnusedCapacity() {
 	loaded := map[string]bool{}
+	needed := b.sys.Needed()
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
-		if n.Loads == nil {
+		if n.Loads == nil || n.Name == "" && !needed[i] {
 			continue
 		}
 		loaded[n.Name] = true
@@ -316,8 +342,8 @@ func everythingUp(sys *model.System) model.Snapshot {
 // maxOverloadNames limits the names listed in an overload warning.
 const maxOverloadNames = 3
 
-// warnOverload warns of nodes that are overloaded even when everything is up, unless a fallback takes what they
-// reject. Of several on the path of the same requests it reports the one that rejects the most, and names the others.
+// warnOverload warns of nodes that are overloaded even when everything is up, unless that loses no
+// request. Of several on the path of the same requests it reports the one that rejects the most, and names the others.
 func (b *builder) warnOverload() {
 	if b.traffic.first == nil {
 		return
@@ -348,8 +374,8 @@ func (b *builder) warnOverload() {
 			all = append(all, overload{node: i, demand: demand, capacity: capacity, away: away})
 		}
 	}
-	covered := b.coveredByFallback()
-	all = slices.DeleteFunc(all, func(o overload) bool { return covered[o.node] })
+	harmless := b.harmlessOverloads()
+	all = slices.DeleteFunc(all, func(o overload) bool { return harmless[o.node] })
 	slices.SortStableFunc(all, func(a, b overload) int { return cmp.Compare(b.away, a.away) })
 	for work := 0; len(all) > 0 && work < maxGroupWork; {
 		worst := all[0]

@@ -158,29 +158,33 @@ func (b *builder) joinOverflows(fronts []model.Front, joined map[[2]int]int) []m
 	return result
 }
 
-// coveredByFallback reports for each node whether a fallback takes all requests that it rejects, whoever sent them.
-func (b *builder) coveredByFallback() []bool {
-	coversAll := func(n *model.Node) bool { return n.Kind == model.Else && n.Covers.Q == 0 }
-	var firstSides, sources []int
+// harmlessOverloads reports for each node whether its overload loses no request while everything is up. That is so if
+// all callers reach it only through the first side of a fallback that covers everything, or through a waiting member
+// of a standby.
+func (b *builder) harmlessOverloads() []bool {
+	var harmlessRoots, sources []int
+	counting := make([][]int, len(b.sys.Nodes)) // by node: the dependencies whose rejections it passes on
 	for node := range b.sys.Nodes {
 		n := &b.sys.Nodes[node]
-		if coversAll(n) {
-			firstSides = append(firstSides, n.Children[0])
+		switch {
+		case n.Kind == model.Else && n.Covers.Q == 0:
+			harmlessRoots = append(harmlessRoots, n.Children[0])
+			counting[node] = n.Children[1:]
+		case b.sys.Stacked(node):
+			active := max(n.K, 1)
+			harmlessRoots = append(harmlessRoots, n.Children[active:]...)
+			counting[node] = n.Children[:active]
+		default:
+			counting[node] = slices.Concat(n.Children, n.Uses)
 		}
 		if n.Kind == model.Service && (b.traffic.demand[node] > 0 || len(b.traffic.inflow[node]) == 0) {
 			sources = append(sources, node)
 		}
 	}
-	exposed := reachable(sources, func(node int) []int {
-		n := &b.sys.Nodes[node]
-		if coversAll(n) {
-			return n.Children[1:]
-		}
-		return slices.Concat(n.Children, n.Uses)
-	})
-	covered := b.sys.Below(firstSides...)
+	exposed := reachable(sources, func(node int) []int { return counting[node] })
+	harmless := b.sys.Below(harmlessRoots...)
 	for node := range exposed {
-		covered[node] = false
+		harmless[node] = false
 	}
-	return covered
+	return harmless
 }

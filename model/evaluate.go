@@ -14,7 +14,7 @@ type Snapshot struct {
 	Conditions []Condition // by part: its own condition, without that of its domains
 	Live       []int       // bad deploys live, for each of System.Deploys
 	Groups     []Outcome   // of the nodes that have a state of their own (System.Timed), by node; may be nil without any
-	Active     [][]int     // by node of a standby over stacks: its active members; Groups then holds its Coupled.Agreement
+	Active     [][]int     // by node of a standby over stacks: its active members; Groups then holds its Coupled.Agreement. Also where Node.CapacityVaries.
 
 	// Lasted holds, by Tolerant node, the least share of requests that its child has failed throughout the tolerated
 	// time, not counting lost calls. For a node that is not in the map, every failure has outlasted the tolerance.

@@ -63,7 +63,7 @@ type Node struct {
 	Hit      Prob     // Cached
 	Call     *Call    // Called
 	Loads    []Load   // of groups and services: the requests that reach them; nil: they carry any number
-	Capacity float64  // with Loads: requests per second; 0: a pool, that of its members
+	Capacity float64  // with Loads: requests per second; 0: that of the members of a pool, or the active members of a standby
 
 	// Tolerates is the time in seconds, above 0, for which a Tolerant node hides failures of its child. The node fails
 	// only the least share of requests that the child has failed throughout that time; an outage of exactly this length

@@ -71,10 +71,13 @@ func (n *Node) Load(of func(cache int) Shares) float64 {
 
 // Carries is the number of requests per second that n has the capacity for,
 // +Inf if it is not bounded: that of a pool is the sum over its members that
-// answer.
+// answer. If n.CapacityVaries, it is the capacity at the start; see ActiveCapacity.
 func (s *System) Carries(n *Node, condition func(part int) Condition) float64 {
 	if n.Capacity > 0 {
 		return n.Capacity
+	}
+	if n.CapacityVaries() {
+		return s.ActiveCapacity(n, nil)
 	}
 	total := 0.0
 	for _, child := range n.Children {
@@ -116,6 +119,9 @@ func (e *Evaluation) shares(node int) Shares {
 	}
 	// The load is that of all requests, whatever coins this one has drawn.
 	load := n.Load(func(cache int) Shares { return e.base.value(cache).Shares })
+	if n.CapacityVaries() && e.active != nil {
+		return s.Shed(e.st.System.ActiveCapacity(n, e.active[node]), load)
+	}
 	return s.Shed(e.st.System.Carries(n, e.seen), load)
 }
 

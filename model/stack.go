@@ -79,11 +79,14 @@ func (c *Coupled) stackShares(s Joint, x *stack) Shares {
 		if g == None {
 			continue
 		}
-		if c.System.Stacked(c.Groups[g]) {
+		if stacked := c.System.Stacked(c.Groups[g]); stacked || c.System.Nodes[c.Groups[g]].CapacityVaries() {
 			if active == nil {
 				active = make([][]int, len(x.groups))
 			}
 			active[node], groups[node] = c.Active(s, g), c.Agreement(s, g)
+			if !stacked {
+				groups[node] = c.Outcome(s, g)
+			}
 			for _, m := range active[node] {
 				key = append(key, byte(m), byte(m>>8))
 			}
@@ -268,6 +271,9 @@ func (s *System) Settled() *System {
 		}
 		gate := &settled.Nodes[node]
 		gate.Kind, gate.K, gate.Children, gate.Waiting = kind, need, children, nil
+		if n.CapacityVaries() {
+			settled.settleCapacity(node, n)
+		}
 	}
 	for i := range s.Nodes {
 		settled.Nodes[i].Elect = nil

@@ -198,6 +198,101 @@ func TestOverflow(t *testing.T) {
 	}
 }
 
+func TestStandbyCapacity(t *testing.T) {
+	const shop = "\nservice s { demand 100 rps  needs g }"
+	sizes := limited("large", 100, "small", 30)
+	failingBack := enumerate(2, 0.1, func(up []float64) float64 { return (1 - up[0]) * (1 - 0.3*up[1]) })
+	// Without failback, two members that fail alike are each active for half of the time in which any is up.
+	takingTurns := 0.01 + 0.99*0.5*0.7
+	rare := 4. / (model.Year/3600 + 4)
+	for _, c := range []capacityCase{{
+		name: "returns",
+		text: sizes + "standby g { large, small  returns }" + shop,
+		want: failingBack,
+	}, {
+		name: "rare failures",
+		text: "component large { fails every 1y repair 4h  capacity 100 rps }\n" +
+			"component small { fails every 1y repair 4h  capacity 30 rps }\nstandby g { large, small  returns }" + shop,
+		want: rare * (0.7 + 0.3*rare),
+	}, {
+		name: "no failback",
+		text: sizes + "standby g { large, small }" + shop,
+		want: takingTurns,
+	}, {
+		name: "no failback with rare failures",
+		text: "component large { fails every 1y repair 4h  capacity 100 rps }\n" +
+			"component small { fails every 1y repair 4h  capacity 30 rps }\nstandby g { large, small }" + shop,
+		want: rare*rare + (1-rare*rare)*0.5*0.7,
+	}, {
+		name:     "the small member is first",
+		text:     sizes + "standby g { small, large }" + shop,
+		want:     takingTurns,
+		warnings: []string{"W135"},
+	}, {
+		name: "a member without a limit",
+		text: limited("small", 30) + "component large { fails every 9d repair 1d }\nstandby g { large, small  returns }" + shop,
+		want: failingBack,
+	}, {
+		name: "a service and a component",
+		text: sizes + "service x { needs large }\nstandby g { x, small  returns }" + shop,
+		want: failingBack,
+	}, {
+		name: "inside a standby of services",
+		text: sizes + limited("spare", 100) + "standby h { large, small  returns }\nservice x { needs h  up at 50% }\n" +
+			"service y { needs spare }\nstandby g { x, y  returns }" + shop,
+		// x is replaced while it runs on the small member. It stays active only if the spare failed first.
+		want: 0.1 * 0.1 * (1 - 0.5*0.9*0.3),
+	}, {
+		name: "several active members add up",
+		text: limited("a", 50) + "standby g { 2 of a x 3 }" + shop,
+		want: enumerate(3, 0.1, func(up []float64) float64 { return min(1, max(0, 2-up[0]-up[1]-up[2])) }),
+	}, {
+		name:     "several active members of different sizes",
+		text:     limited("a", 50, "b", 30) + "standby g { 2 of (a, b) }" + shop,
+		want:     1 - 0.81*0.8,
+		warnings: []string{"W117", "W135"},
+	}, {
+		name: "overflow from the small member",
+		text: sizes + limited("b", 50) + "standby g { large, small  returns }\nservice s { demand 100 rps  needs g else b }",
+		want: enumerate(3, 0.1, func(up []float64) float64 { return (1 - up[0]) * (1 - 0.3*up[1] - 0.5*up[2]) }),
+	}} {
+		t.Run(c.name, c.check)
+	}
+}
+
+// TestSurvivalOfStandbyCapacity checks which member counts once all failovers are over.
+func TestSurvivalOfStandbyCapacity(t *testing.T) {
+	for _, c := range []struct {
+		options string
+		down    string
+		want    float64 // share of the requests that succeed
+	}{
+		{"returns", "", 1},
+		{"returns", "small", 1},
+		{"returns", "large", 0.3},
+		{"", "", 0.3}, // either member may be active
+		{"", "small", 1},
+	} {
+		text := limited("large", 100, "small", 30) + "standby g { large, small " + c.options + " }\n" +
+			"service s { demand 100 rps  needs g }"
+		sys, diagnostics := dsl.Load("", []byte(text), dsl.Options{})
+		if sys == nil {
+			t.Fatal(diagnostics)
+		}
+		state := model.Snapshot{Conditions: make([]model.Condition, len(sys.Parts))}
+		for i := range sys.Parts {
+			if sys.Parts[i].Name == c.down {
+				state.Conditions[i] = model.Down
+			}
+		}
+		service := slices.IndexFunc(sys.Nodes, func(n model.Node) bool { return n.Name == "s" })
+		got, err := model.NewStructure(sys.Settled()).Evaluate(state).Shares(service)
+		if err != nil || math.Abs(got.OK-c.want) > 1e-12 {
+			t.Errorf("%+v: got %v (%v)", c, got.OK, err)
+		}
+	}
+}
+
 // randomCapacities returns a small model with fallbacks and standbys whose members have random capacities.
 func randomCapacities(seed uint64) string {
 	r := rand.New(rand.NewPCG(seed, 16))
@@ -213,9 +308,12 @@ func randomCapacities(seed uint64) string {
 		"pool g { a x 2 }",
 		"system g = mix(30% a, 70% b)",
 		"standby g { a x 2 "+options+" }",
+		"standby g { a, b "+options+" }",
+		"standby g { a, b, c "+options+" }",
+		"standby g { 2 of (a, b, c) "+strings.Replace(options, "returns", "", 1)+" }",
 	)
 	text += "\nservice s { demand 100 rps  needs " +
-		oneOf("g else d", "d else g", "d else g covers 70%", "g else (d else c)", "g, d else c") +
+		oneOf("g", "g else d", "d else g", "d else g covers 70%", "g else (d else c)", "g, d else c") +
 		" " + oneOf("", "up at 65%") + " }\n"
 	return text + "service other { demand 10 rps  needs " + oneOf("d", "g") + " }\n"
 }
@@ -223,7 +321,7 @@ func randomCapacities(seed uint64) string {
 // TestRandomCapacities compares the solver with the reference interpreter, and the simulator with the solver.
 func TestRandomCapacities(t *testing.T) {
 	measures := []model.Measure{model.Unavailability, model.TimeUp, model.Outages, model.Degraded, model.MTTF}
-	for seed := range uint64(modeltest.Cases(4, 60)) {
+	for seed := range uint64(modeltest.Cases(4, 80)) {
 		text := randomCapacities(seed)
 		sys, diagnostics := dsl.Load("random", []byte(text), dsl.Options{})
 		if sys == nil {

@@ -14,6 +14,8 @@ func (ev *evaluator) publish(set *model.Coupled, parts, state model.Joint) {
 	for g, node := range set.Groups {
 		if ev.g.nodes[node].selects {
 			ev.setActive(node, set.Active(state, g), set.Agreement(state, g))
+		} else if ev.g.nodes[node].rule.CapacityVaries() {
+			ev.setActive(node, set.Active(state, g), set.Outcome(state, g))
 		} else {
 			ev.setGroup(node, set.Outcome(state, g))
 		}

@@ -102,7 +102,12 @@ func (ev *evaluator) deployed(rule *model.Node) model.Shares {
 // shed is what the capacity of a node leaves of its shares.
 func (ev *evaluator) shed(n int32, s model.Shares) value {
 	if node := &ev.g.nodes[n]; node.loaded {
-		s = s.Shed(ev.g.st.System.Carries(node.rule, ev.condition), ev.g.periods[ev.period].System.Nodes[n].Load(func(cache int) model.Shares { return ev.nodes[cache].value.Shares }))
+		sys := ev.g.periods[ev.period].System
+		capacity := sys.Carries(node.rule, ev.condition)
+		if node.rule.CapacityVaries() {
+			capacity = sys.ActiveCapacity(node.rule, ev.active[n])
+		}
+		s = s.Shed(capacity, sys.Nodes[n].Load(func(cache int) model.Shares { return ev.nodes[cache].value.Shares }))
 	}
 	return valueOf(s)
 }

@@ -344,6 +344,11 @@ func (r *rule) key(s model.Joint) uint64 {
 				add(-2 - int(r.set.Agreement(s, g)))
 			} else {
 				add(int(r.set.Outcome(s, g)))
+				if r.graph.nodes[node].rule.CapacityVaries() {
+					for _, a := range r.set.Active(s, g) {
+						add(-8 - a) // unlike any outcome or agreement
+					}
+				}
 			}
 		}
 	}

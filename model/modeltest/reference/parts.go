@@ -221,8 +221,10 @@ func (in *Interpreter) snapshot(s *state) model.Snapshot {
 	}
 	if in.slots != nil {
 		snapshot.Groups = slices.Repeat([]model.Outcome{model.OK}, len(in.sys.Nodes))
+		snapshot.Active = make([][]int, len(in.sys.Nodes))
 	}
 	for k, node := range in.slots {
+		snapshot.Active[node] = append(snapshot.Active[node], int(s.slots[k].member))
 		if answer := in.answer(s, k); answer != model.OK && snapshot.Groups[node] != model.NoAnswer {
 			snapshot.Groups[node] = answer
 		}

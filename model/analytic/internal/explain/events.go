@@ -131,6 +131,13 @@ func failuresIn(g *structure.Group, state model.Joint, called func(fmt.Stringer)
 	for _, k := range g.SeenGroups {
 		if o := g.Outcome(state, k); o != model.OK {
 			all = append(all, g.System.Nodes[g.Groups[k]].Name+" "+called(o))
+		} else if g.ActiveCapacity(state, k) != g.ActiveCapacity(g.Start(), k) {
+			n := &g.System.Nodes[g.Groups[k]]
+			var active []string
+			for _, member := range g.Active(state, k) {
+				active = append(active, g.System.NameOf(n.Children[member]))
+			}
+			all = append(all, n.Name+" running on "+model.JoinNames(active))
 		}
 	}
 	for k, i := range g.SeenParts {

@@ -64,6 +64,11 @@ func newStaticModel(l *longrun.Solution) (m *staticModel, err error) {
 	if m.Structure, err = structure.Build(s.Ctx, m.rewrite(l), s.Roots, structure.Plan{Limits: s.Limits}); err != nil {
 		return nil, err
 	}
+	for node := range s.Sys.Nodes {
+		if s.Sys.Nodes[node].CapacityVaries() { // rewrite has moved its load to its first child
+			m.Shedding[node] = m.Shedding[m.Sys.Nodes[node].Children[0]]
+		}
+	}
 	for _, b := range m.Blocks {
 		m.weighByChain(b.Member())
 	}
@@ -128,6 +133,10 @@ func (m *staticModel) rewrite(l *longrun.Solution) *model.System {
 		members := group
 		if members.Elect, members.Waiting, members.Loads = nil, nil, nil; group.Kind == model.Standby {
 			members.Kind, members.K = model.AtLeast, max(group.K, 1)
+		}
+		if group.CapacityVaries() { // the first members that are up count as active
+			members.Kind, members.Loads = model.Standby, group.Loads
+			group.Loads = nil
 		}
 		_, takeovers := add(structure.TakeoverEvent(&group), model.Component, addedPart{chain: m.chainWith(func(c *unlumpedChain) bool { return slices.Contains(c.Groups, node) }), node: node})
 		group.Kind, group.Over, group.Children = model.Series, nil, []int{structure.AddNode(sys, members), takeovers}

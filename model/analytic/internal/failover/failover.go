@@ -131,6 +131,9 @@ func (f *failover) replace(node int) error {
 		if f.after.Nodes[below].TakesOverflow() {
 			return f.refuse("the load on one of its members depends on a fallback")
 		}
+		if f.after.Nodes[below].CapacityVaries() {
+			return f.refuse("the capacity of one of its members depends on another standby")
+		}
 	}
 	if err := f.findCommon(); err != nil {
 		return err

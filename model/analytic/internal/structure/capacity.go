@@ -103,20 +103,92 @@ func (s *Structure) cacheHitCases(n *model.Node) (levels []servedShare) {
 	return levels
 }
 
-// withinCapacity returns the Boolean function "node answers the request" for a node of fixed capacity. The cases in unlimited give the
+// A capacityCase is the capacity of a node, in requests per second, in the states in which when holds.
+type capacityCase struct {
+	capacity float64
+	when     bdd.Ref
+}
+
+// errActiveUnknown means that a simplified Markov chain does not say how long each member of a standby is active.
+const errActiveUnknown = notApplicable("the capacity of a standby depends on its active member, and its model is too large to follow that")
+
+// capacityCases partitions the system states by the capacity of a node that is no pool. While a standby whose capacity
+// varies lacks an active member, it answers nothing and belongs to no case.
+func (s *Structure) capacityCases(node int) (all []capacityCase) {
+	n := &s.Sys.Nodes[node]
+	if !n.CapacityVaries() {
+		return []capacityCase{{n.Capacity, bdd.True}}
+	}
+	if !s.Sys.Timed(node) {
+		return s.firstMembersCapacity(n.Children, max(n.K, 1))
+	}
+	g, k := s.GroupOf(node)
+	if g.Truncated != model.None || g.IsCell || s.Division != nil && len(s.Division.Images) > 0 {
+		s.err = cmp.Or(s.err, error(errActiveUnknown))
+		return nil
+	}
+	for _, state := range g.Visible {
+		capacity := g.ActiveCapacity(state, k)
+		if capacity > 0 && !slices.ContainsFunc(all, func(c capacityCase) bool { return c.capacity == capacity }) {
+			when := s.whenState(g, func(j model.Joint) bool { return g.ActiveCapacity(j, k) == capacity })
+			all = append(all, capacityCase{capacity, when})
+		}
+	}
+	return all
+}
+
+// firstMembersCapacity partitions the system states by the capacity of the first k members that respond. It serves a
+// standby without a state, as in the static model of an explanation.
+func (s *Structure) firstMembersCapacity(members []int, k int) []capacityCase {
+	open := make([][]capacityCase, k+1) // by the number of members chosen so far
+	open[0] = []capacityCase{{0, bdd.True}}
+	for _, member := range members {
+		part := s.Sys.Nodes[member].Part
+		for chosen := k - 1; chosen >= 0; chosen-- {
+			for i, c := range open[chosen] {
+				with := capacityCase{c.capacity + s.Sys.Parts[part].Carries(), s.M.And(c.when, s.responds(part))}
+				open[chosen][i].when = s.M.And(c.when, s.responds(part).Not())
+				same := slices.IndexFunc(open[chosen+1], func(d capacityCase) bool { return d.capacity == with.capacity })
+				if same < 0 {
+					open[chosen+1] = append(open[chosen+1], with)
+				} else {
+					open[chosen+1][same].when = s.M.Or(open[chosen+1][same].when, with.when)
+				}
+			}
+		}
+	}
+	return open[k]
+}
+
+// ActiveCapacity returns the capacity of the active members of the standby g.Groups[k] in state. It returns 0 if its
+// capacity does not vary or it does not answer.
+func (g *Group) ActiveCapacity(state model.Joint, k int) float64 {
+	n := &g.System.Nodes[g.Groups[k]]
+	if !n.CapacityVaries() || g.Outcome(state, k) == model.NoAnswer {
+		return 0
+	}
+	return g.System.ActiveCapacity(n, g.Active(state, k))
+}
+
+// withinCapacity returns the Boolean function "node answers the request" for a node that is no pool. The cases in unlimited give the
 // fractions that it would answer without a capacity limit. The states in which it is overloaded are added to s.Shedding[node].
 func (s *Structure) withinCapacity(node int, unlimited []servedShare) bdd.Ref {
 	n := &s.Sys.Nodes[node]
 	var levels []servedShare
 	var refused []float64
+	capacities := s.capacityCases(node)
 	for _, d := range s.loadCases(n) {
-		for _, l := range unlimited {
-			shares, when := l.shares, s.M.And(d.when, l.when)
-			if n.Loads != nil {
-				shares = shares.Shed(n.Capacity, d.load)
-			}
-			if levels, refused = append(levels, servedShare{shares, when}), append(refused, shares.None); shares != l.shares {
-				s.Shedding[node] = s.M.Or(s.Shedding[node], when)
+		for _, c := range capacities {
+			for _, l := range unlimited {
+				shares, when := l.shares, s.M.And(d.when, c.when, l.when)
+				if n.Loads != nil {
+					shares = shares.Shed(c.capacity, d.load)
+				}
+				levels = append(levels, servedShare{shares, when})
+				refused = append(refused, shares.None)
+				if shares != l.shares {
+					s.Shedding[node] = s.M.Or(s.Shedding[node], when)
+				}
 			}
 		}
 	}

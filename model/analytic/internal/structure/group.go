@@ -287,6 +287,9 @@ func (g *Group) observedState(state model.Joint) string {
 			fmt.Fprint(&b, g.Active(state, k), g.Agreement(state, k))
 		} else {
 			b.WriteByte(byte(g.Outcome(state, k)))
+			if capacity := g.ActiveCapacity(state, k); capacity > 0 {
+				fmt.Fprintf(&b, "(%v)", capacity)
+			}
 		}
 	}
 	for k := range g.SeenParts {

@@ -70,7 +70,7 @@ func (g *Group) ageingSpares() (lives [][]dist.Law, speed float64) {
 	}
 	n := &g.System.Nodes[g.Groups[0]]
 	w := n.Waiting
-	if n.Kind != model.Standby || n.K > 1 || len(n.Children) != len(g.Parts) || w.Detect.Mean()+w.Switch.Mean() > 0 || w.Succeeds.Q > 0 {
+	if n.Kind != model.Standby || n.CapacityVaries() || n.K > 1 || len(n.Children) != len(g.Parts) || w.Detect.Mean()+w.Switch.Mean() > 0 || w.Succeeds.Q > 0 {
 		return nil, 0
 	}
 	for _, child := range n.Children {

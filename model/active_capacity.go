@@ -1,0 +1,78 @@
+package model
+
+import (
+	"cmp"
+	"math"
+	"slices"
+)
+
+// CapacityVaries reports whether n is a standby of components whose capacity depends on which members are active.
+// A standby whose members all have the same capacity has a fixed Capacity instead.
+func (n *Node) CapacityVaries() bool {
+	return n.Kind == Standby && n.Loads != nil && n.Capacity == 0
+}
+
+// ActiveCapacity returns the requests per second that the active members of a standby of components can answer
+// together, +Inf if that is not bounded. active holds indexes into n.Children. If it is empty, the members that are
+// active at the start count.
+func (s *System) ActiveCapacity(n *Node, active []int) float64 {
+	total := 0.0
+	for slot := range max(n.K, 1) {
+		member := slot
+		if len(active) > 0 {
+			member = active[slot]
+		}
+		total += s.leafCapacity(n.Children[member])
+	}
+	return total
+}
+
+func (s *System) leafCapacity(leaf int) float64 { return s.Parts[s.Nodes[leaf].Part].Carries() }
+
+// settleCapacity rewrites a node of a Settled system that was the standby n, whose capacity varies. Without a history
+// it is not known which members are active, so the smallest that may be count: the first member while it is up if the
+// standby returns to it, and otherwise the smallest member that is up. With several active members the smallest count
+// even if they are down.
+func (s *System) settleCapacity(node int, n *Node) {
+	add := func(n Node) int {
+		s.Nodes = append(s.Nodes, n)
+		return len(s.Nodes) - 1
+	}
+	limit := func(capacity float64) int {
+		gate := NewNode(Service)
+		gate.Name = n.Name
+		gate.Pos = n.Pos
+		if !math.IsInf(capacity, 1) {
+			gate.Loads = n.Loads
+			gate.Capacity = capacity
+		}
+		return add(gate)
+	}
+	members := slices.Clone(n.Children)
+	unordered := members
+	if n.Waiting.Returns && n.K <= 1 {
+		unordered = members[1:]
+	}
+	slices.SortStableFunc(unordered, func(a, b int) int { return cmp.Compare(s.leafCapacity(a), s.leafCapacity(b)) })
+
+	var admitted int
+	if n.K > 1 {
+		admitted = limit(s.ActiveCapacity(&Node{Children: members, K: n.K}, nil))
+	} else {
+		last := len(members) - 1
+		admitted = limit(s.leafCapacity(members[last]))
+		for _, member := range slices.Backward(members[:last]) {
+			whileUp := add(NewNode(Series, member, limit(s.leafCapacity(member))))
+			whileDown := add(NewNode(Series, add(NewNode(Not, member)), admitted))
+			either := NewNode(AtLeast, whileUp, whileDown)
+			either.K = 1
+			admitted = add(either)
+		}
+	}
+	s.Nodes[node].Loads = nil
+	enoughMembers := add(s.Nodes[node])
+	gate := &s.Nodes[node]
+	gate.Kind = Series
+	gate.K = 0
+	gate.Children = []int{enoughMembers, admitted}
+}
