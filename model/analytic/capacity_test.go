@@ -128,25 +128,82 @@ func (a *dependency) String() string {
 	return a.how + " " + a.of[0].name
 }
 
-// load is how many requests a second reach a server: as many as it says itself,
-// else those of all who ask it.
-func (m *callGraph) load(s *server) float64 {
+// A route is one way by which requests reach a server.
+type route struct {
+	rate       float64   // per second, if no first side answers
+	firstSides []*server // of the fallbacks on the way
+}
+
+// routes lists the ways by which requests reach a server: its own demand, or else the requests of all its callers.
+func (m *callGraph) routes(s *server) (all []route) {
 	if s.demand > 0 {
-		return s.demand
+		return []route{{rate: s.demand}}
 	}
-	total := 0.0
 	for _, user := range m.servers {
 		for _, a := range user.dependencies {
-			if i := slices.Index(a.of, s); i >= 0 {
-				rate := a.demand
-				if rate == 0 {
-					rate = m.load(user)
+			side := slices.Index(a.of, s)
+			if side < 0 {
+				continue
+			}
+			arriving := []route{{rate: a.demand}}
+			if a.demand == 0 {
+				arriving = m.routes(user)
+			}
+			for _, r := range arriving {
+				r.rate *= a.passes(side)
+				if a.how == "else" && side == 1 {
+					r.firstSides = append(slices.Clone(r.firstSides), a.of[0])
 				}
-				total += rate * a.passes(i)
+				all = append(all, r)
 			}
 		}
 	}
-	return total
+	return all
+}
+
+// dependsOn reports whether s is other, or depends on it through dependencies or through the loads on capacities.
+func (m *callGraph) dependsOn(s, other *server, seen map[*server]bool) bool {
+	if s == other || seen[s] {
+		return s == other
+	}
+	seen[s] = true
+	var next []*server
+	for _, a := range s.dependencies {
+		next = append(next, a.of...)
+	}
+	if s.capacity > 0 {
+		for _, r := range m.routes(s) {
+			next = append(next, r.firstSides...)
+		}
+	}
+	return slices.ContainsFunc(next, func(x *server) bool { return m.dependsOn(x, other, seen) })
+}
+
+// keptShare is the share of its requests that a server has the capacity for in the state at hand. known holds the
+// shares that were already found in this state.
+func (m *callGraph) keptShare(s *server, known map[*server]float64) float64 {
+	if s.capacity == 0 {
+		return 1
+	}
+	if share, found := known[s]; found {
+		return share
+	}
+	load := 0.0
+	for _, r := range m.routes(s) {
+		firstSides := slices.DeleteFunc(slices.Clone(r.firstSides), func(first *server) bool {
+			return m.dependsOn(first, s, map[*server]bool{}) // the fallback then gets the full load
+		})
+		m.requestsTo(firstSides, known, func(p float64) {
+			if !slices.ContainsFunc(firstSides, (*server).answers) {
+				load += r.rate * p
+			}
+		})
+	}
+	known[s] = 1
+	if load > 0 {
+		known[s] = min(1, s.capacity*float64(max(s.up, 1-s.members))/load)
+	}
+	return known[s]
 }
 
 // The messages of a network that loses a fifth of them: a try fails if the
@@ -159,6 +216,8 @@ func (a *dependency) passes(side int) float64 {
 	switch {
 	case a.how == "mix":
 		return math.Abs(float64(side) - share)
+	case a.how == "else" && side == 1:
+		return share
 	case a.how == "calls":
 		return arrives * (1 - math.Pow(fails, float64(a.retry+1))) / (1 - fails)
 	case a.how == "via" && a.cached:
@@ -225,18 +284,23 @@ func (m *callGraph) states(visit func(p float64)) {
 	next(1)
 }
 
-// requests visits all that can happen to a request in the state at hand.
-func (m *callGraph) requests(visit func(p float64)) {
+// requestsTo visits all that can happen to a request to some servers in the state at hand. known is as for keptShare.
+func (m *callGraph) requestsTo(servers []*server, known map[*server]float64, visit func(p float64)) {
 	next := visit
-	for _, a := range m.dependencies {
-		rest := next
-		next = func(p float64) { branch(a.success(), &a.succeeds, p, rest) }
-	}
-	for _, s := range m.servers {
-		rest, kept := next, 1.0
-		if load := m.load(s); s.capacity > 0 && load > 0 {
-			kept = min(1, s.capacity*float64(max(s.up, 1-s.members))/load)
+	seen := map[*server]bool{}
+	for open := slices.Clone(servers); len(open) > 0; open = open[1:] {
+		s := open[0]
+		if seen[s] {
+			continue
 		}
+		seen[s] = true
+		for _, a := range s.dependencies {
+			if rest := next; a.how != "uses" {
+				next = func(p float64) { branch(a.success(), &a.succeeds, p, rest) }
+				open = append(open, a.of...)
+			}
+		}
+		rest, kept := next, m.keptShare(s, known)
 		next = func(p float64) { branch(kept, &s.kept, p, rest) }
 	}
 	next(1)
@@ -262,7 +326,7 @@ func TestCapacities(t *testing.T) {
 		right, up := map[string]float64{}, map[string]float64{}
 		m.states(func(p float64) {
 			fails := map[string]bool{} // some request, without being lost on its way
-			m.requests(func(q float64) {
+			m.requestsTo(m.servers, map[*server]float64{}, func(q float64) {
 				lost := slices.ContainsFunc(m.dependencies, func(a *dependency) bool { return a.how == "calls" && !a.succeeds })
 				for _, s := range m.servers {
 					if s.answers() {
