@@ -1,0 +1,156 @@
+package modeltest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+)
+
+// An Entangled is a small random model in which features meet. Its components need several failure domains, which can
+// be nested, fail silently or be under maintenance. Some models have maintenance that delays other maintenance.
+//
+// The model means the same for any order of its declarations and of their clauses.
+type Entangled struct {
+	// Series maps the name of each system that is a series to the systems and services that it contains.
+	Series map[string][]string
+
+	declarations []declaration
+}
+
+// A declaration is a statement, with the clauses between its braces if it has any.
+type declaration struct {
+	head    string
+	first   string // a clause that must come first, if any
+	clauses []string
+}
+
+// NewEntangled draws a model. Of any three consecutive seeds, one has nested domains and one has overlapping
+// maintenance.
+func NewEntangled(seed uint64) *Entangled {
+	e := &Entangled{Series: map[string][]string{}}
+	w := &writer{Rand: rand.New(rand.NewPCG(seed, 3))}
+	e.declare("component spare", "fails every 10000y repair 1m")
+	if seed%3 == 2 {
+		e.addOverlappingMaintenance(w)
+	} else {
+		e.addSharedDomains(w, seed%3 == 1)
+	}
+	return e
+}
+
+// Text returns the model file.
+func (e *Entangled) Text() string {
+	return e.text(func(int, func(i, j int)) {})
+}
+
+// Reversed returns the model file with all declarations and clauses in the opposite order.
+func (e *Entangled) Reversed() string {
+	return e.text(func(n int, swap func(i, j int)) {
+		for i := range n / 2 {
+			swap(i, n-1-i)
+		}
+	})
+}
+
+// Shuffled returns the model file with all declarations and clauses in a random order.
+func (e *Entangled) Shuffled(seed uint64) string {
+	return e.text(rand.New(rand.NewPCG(seed, 4)).Shuffle)
+}
+
+func (e *Entangled) text(reorder func(n int, swap func(i, j int))) string {
+	join := func(lines []string) string {
+		lines = slices.Clone(lines)
+		reorder(len(lines), func(i, j int) { lines[i], lines[j] = lines[j], lines[i] })
+		return strings.Join(lines, "\n") + "\n"
+	}
+	var statements []string
+	for _, d := range e.declarations {
+		statement := d.head
+		if d.first != "" || d.clauses != nil {
+			statement += " { " + d.first + "\n" + join(d.clauses) + "}"
+		}
+		statements = append(statements, statement)
+	}
+	return join(statements)
+}
+
+func (e *Entangled) declare(head string, clauses ...string) {
+	e.declarations = append(e.declarations, declaration{head: head, clauses: clauses})
+}
+
+// declareList is declare for a statement whose first clause lists components.
+func (e *Entangled) declareList(head, first string, clauses ...string) {
+	e.declarations = append(e.declarations, declaration{head: head, first: first, clauses: clauses})
+}
+
+// addSeries declares a series of a system or service and something else.
+func (e *Entangled) addSeries(name, subsystem, other string) {
+	e.declare(fmt.Sprintf("system %s = series(%s, %s)", name, subsystem, other))
+	e.Series[name] = append(e.Series[name], subsystem)
+}
+
+func (w *writer) oneOf(choices ...string) string { return choices[w.IntN(len(choices))] }
+
+// frequentFailure is a failure mode that occurs every few days. It is silent with the given probability.
+func (w *writer) frequentFailure(silent float64) string {
+	if w.Float64() < silent {
+		return fmt.Sprintf("fails silent every %s detect %s repair %s", w.soon(), w.brief(), w.brief())
+	}
+	return fmt.Sprintf("fails every %s repair %s", w.soon(), w.brief())
+}
+
+// addSharedDomains declares a group of two components. The first needs two failure domains, of which one may be nested
+// in a third.
+func (e *Entangled) addSharedDomains(w *writer, nested bool) {
+	e.declare("domain rack", w.frequentFailure(0.2))
+	if !nested {
+		e.declare("domain feed", w.frequentFailure(0.8))
+	} else {
+		e.declare("domain site", w.frequentFailure(0.5))
+		e.declare("domain feed in site", w.frequentFailure(0.3))
+	}
+	if w.IntN(4) == 0 {
+		e.declareList("maintenance checks", "takes feed", "every 1w", "for "+w.brief())
+	}
+	e.declare("component a", "needs rack", "needs feed", w.frequentFailure(0.2))
+	other := []string{w.frequentFailure(0.2)}
+	if need := w.oneOf("", "", "needs rack", "needs feed"); need != "" {
+		other = append(other, need)
+	}
+	e.declare("component b", other...)
+	switch w.IntN(3) {
+	case 0:
+		e.declareList("pool group", "(a, b)")
+	case 1:
+		e.declareList("pool group", "(a, b)", "retry 1")
+	default:
+		e.declareList("standby group", "(a, b)", "detect "+w.brief(), "switch "+w.brief())
+	}
+	e.declare("component db", w.frequentFailure(0), "fails restart every "+w.soon()+" repair 1m")
+	e.declare("system front = group")
+	e.declare("service app", "needs group", "needs db", "uses spare")
+	e.addSeries("guarded", "front", "spare")
+	e.addSeries("whole", "app", w.oneOf("rack", "feed", "a"))
+}
+
+// addOverlappingMaintenance declares a daily restart and a weekly round of patches on other components. The patches
+// take days, so they delay restarts until several merge into one. The two are never due at the same moment, because the
+// order of the declarations would then matter.
+func (e *Entangled) addOverlappingMaintenance(w *writer) {
+	hosts := 2 + w.IntN(2)
+	rare := func() string { return fmt.Sprintf("fails every %s repair 1h", w.time(w.between(year, 10*year))) }
+	e.declare(fmt.Sprintf("component host[%d]", hosts), rare())
+	e.declare("component db", rare())
+	patches := []string{"every 1w", "from 7h", fmt.Sprintf("for fixed(%dh)", 22+w.IntN(20))}
+	if w.IntN(2) == 0 {
+		patches = append(patches, "anyway")
+	}
+	e.declareList("maintenance patches", "takes host", patches...)
+	e.declareList("maintenance reboot", "takes db", "every 1d", fmt.Sprintf("for fixed(%dm)", 5+w.IntN(25)))
+	e.declare("system data = db")
+	e.declare("system compute = any of host")
+	e.addSeries("guarded", "data", "spare")
+	e.addSeries("whole", "data", "compute")
+	e.Series["whole"] = append(e.Series["whole"], "compute")
+}
