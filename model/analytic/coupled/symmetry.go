@@ -11,6 +11,7 @@ import (
 	"nines/model/analytic/internal/memo"
 
 	"nines/model"
+	"nines/model/internal/fields"
 	"nines/model/markov"
 )
 
@@ -39,15 +40,15 @@ func References(sys *model.System, roots []int, uses bool) map[int][]string {
 			return
 		}
 		seen[node] = true
-		for _, cache := range n.Caches() {
-			visit(cache, fmt.Sprintf("%d loads", node))
+		for i, cache := range n.Caches() {
+			visit(cache, fmt.Sprintf("%d loads %d", node, i))
 		}
 		if sys.Timed(node) && !sys.Selects(node) {
 			return
 		}
 		for i, child := range n.Children {
 			from := fmt.Sprint(node)
-			if n.Over != nil || slices.Contains(orderSensitiveKinds, n.Kind) {
+			if n.Over != nil || !slices.Contains(symmetricKinds, n.Kind) {
 				from = fmt.Sprintf("%d.%d", node, i)
 			}
 			visit(child, from)
@@ -72,8 +73,10 @@ func References(sys *model.System, roots []int, uses bool) map[int][]string {
 	return found
 }
 
-// orderSensitiveKinds are the kinds of nodes that are not symmetric in their children.
-var orderSensitiveKinds = []model.NodeKind{model.Else, model.Mix, model.Not, model.Cached, model.Connected, model.Standby}
+// symmetricKinds are the kinds of nodes for which the order of the children does not matter.
+var symmetricKinds = []model.NodeKind{
+	model.Series, model.AtLeast, model.Pool, model.Quorum, model.Vote, model.BFT, model.Service,
+}
 
 // A symmetryFinder classifies parts by their signatures. A signature holds a part's behaviour, its coupling in time,
 // the places that refer to it, and the signatures of the parts inside it.
@@ -90,7 +93,12 @@ type symmetryFinder struct {
 
 // NewSymmetry finds the classes of interchangeable parts. local maps each part to consider to its local index. tie describes how a part is
 // coupled to other parts, and references is the result of References. Two parts are interchangeable only if they agree in both.
+//
+// No parts are interchangeable if sys uses a field that has not been reviewed, because it might tell them apart.
 func NewSymmetry(sys *model.System, local map[int]int, tie func(part int) string, references map[int][]string) Symmetry {
+	if fields.Unknown(sys) != "" {
+		return nil
+	}
 	f := &symmetryFinder{sys: sys, localIndex: local, coupling: tie, references: references, partsInside: make([][]int, len(sys.Parts)), isCause: make([]bool, len(sys.Parts))}
 	f.signature = memo.Func(f.describe)
 	for i := range sys.Parts {
@@ -101,9 +109,21 @@ func NewSymmetry(sys *model.System, local map[int]int, tie func(part int) string
 		for _, cause := range sys.Parts[i].Causes {
 			f.isCause[cause] = true
 		}
+		for _, cause := range f.causesOfBehaviour(i) {
+			f.isCause[cause] = true
+		}
 	}
 	f.classify(lists.Where(len(sys.Parts), func(i int) bool { return f.isCandidate(i) && !f.isCandidate(sys.Parts[i].Place) }))
 	return f.found
+}
+
+// causesOfBehaviour lists, in the data view of a store, the candidates that take a part down. They may leave its data
+// intact and still cause a failover.
+func (f *symmetryFinder) causesOfBehaviour(part int) []int {
+	if f.sys.Behaviour == nil || part >= len(f.sys.Behaviour) {
+		return nil
+	}
+	return lists.Filter(f.sys.Behaviour[part].Causes, f.isCandidate)
 }
 
 func (f *symmetryFinder) isCandidate(part int) bool {
@@ -149,6 +169,15 @@ func (f *symmetryFinder) describe(part int) string {
 	})
 	var b strings.Builder
 	fmt.Fprintf(&b, "%#v for %v at %d of %v %s from %q", p.Automaton, p.Capacity, place, causes, f.coupling(part), f.references[part])
+	if p.Static != nil {
+		fmt.Fprintf(&b, " static %v", *p.Static)
+	}
+	if p.Kind == model.Domain {
+		b.WriteString(" domain")
+	}
+	if causes := f.causesOfBehaviour(part); len(causes) > 0 {
+		fmt.Fprintf(&b, " stopped by %v", causes)
+	}
 	for i := range p.Modes {
 		if by := p.Modes[i].Inspection; by != nil {
 			fmt.Fprintf(&b, " inspected %v", *by)
@@ -327,12 +356,34 @@ func symmetryGivenOrdered(ordered []bool, c *model.Coupled, references map[int][
 			}
 		}
 		tie := fmt.Sprintf("crew %d roles %v struck by %v as %v doubted %v", t.Crew, roles, c.StruckBy(i), c.Conditions(i), c.Doubted(i)) + order[i]
-		tie += fmt.Sprint(below[part])
+		tie += fmt.Sprint(below[part], describeModes(c, i))
 		if wired[part] {
 			tie += fmt.Sprintf(" only %d", part)
 		}
 		return tie
 	}, references)
+}
+
+// describeModes tells which failure modes of the part with local index i wait for its crew, and which a shock triggers.
+// The part's automaton shows neither.
+func describeModes(c *model.Coupled, i int) string {
+	part := c.Parts[i]
+	modes := c.System.Parts[part].Modes
+	var b strings.Builder
+	for k := range modes {
+		if c.Ties[i].Crew != model.None && modes[k].NeedsRepairer() {
+			fmt.Fprintf(&b, " mode %d waits", k)
+		}
+	}
+	for _, k := range c.Shocks {
+		shock := &c.System.Shocks[k]
+		if n := slices.Index(shock.Parts, part); n >= 0 {
+			for _, strike := range shock.Strikes {
+				fmt.Fprintf(&b, " mode %d by shock %d", strike.Modes[n], k)
+			}
+		}
+	}
+	return b.String()
 }
 
 // repairOrder labels the parts, by local index, with the turn in which a crew repairs them when they fail together.

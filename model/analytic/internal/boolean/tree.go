@@ -13,6 +13,7 @@ import (
 	"nines/model/analytic/internal/budget"
 	"nines/model/analytic/internal/structure"
 	"nines/model/bdd"
+	"nines/model/internal/fields"
 )
 
 // A faultTree expresses "the target is up", for each target, as a Boolean function of which parts are up.
@@ -34,7 +35,11 @@ func Applies(sys *model.System, targets []model.Target) bool { return toFaultTre
 
 // toFaultTree returns the fault tree of targets, or nil if they are not Boolean, see Applies.
 func toFaultTree(sys *model.System, targets []model.Target) *faultTree {
-	if len(sys.Crews)+len(sys.Shocks)+len(sys.Maintenances) > 0 || !sys.Timeless() {
+	if len(sys.Crews)+len(sys.Shocks)+len(sys.Maintenances) > 0 || !sys.Timeless() || fields.Unknown(sys) != "" {
+		return nil
+	}
+	// Parts can also interact through something outside the tree, such as a standby that no target depends on.
+	if len(model.Couplings(sys, targets)) > 0 {
 		return nil
 	}
 	t := &faultTree{Tree: faulttree.New(), nodeGraph: model.NewStructure(sys)}

@@ -127,6 +127,9 @@ func (f *failover) replace(node int) error {
 	if f.node.K > 1 || w.Rate != 1 || w.By != "" {
 		return f.refuse("it has several active members, cold members or a detector")
 	}
+	if slices.ContainsFunc(f.node.Children, f.dependsOnRole) {
+		return f.refuse("one of its members has a detector, can fail to start, or fails only while it runs")
+	}
 	for _, below := range structure.Below(f.after.System, node, nil) {
 		if f.after.Nodes[below].TakesOverflow() {
 			return f.refuse("the load on one of its members depends on a fallback")
@@ -189,6 +192,19 @@ func (f *failover) replace(node int) error {
 	f.errorEstimate.RateError = f.errorEstimate.Error
 	f.after.Nodes[node], f.after.Images = whole, append(f.after.Images, f.errorEstimate)
 	return nil
+}
+
+// dependsOnRole reports whether a member is a single component that behaves differently when it is active. Solving the
+// member by itself would miss that.
+func (f *failover) dependsOnRole(member int) bool {
+	n := &f.before.Nodes[member]
+	if n.Kind != model.Leaf {
+		return false
+	}
+	p := &f.before.Parts[n.Part]
+	return p.Static != nil && p.Static.Q > 0 || slices.ContainsFunc(p.Modes, func(m model.Mode) bool {
+		return m.By != "" || m.Starts != nil || m.Running
+	})
 }
 
 // views returns the system without failures of what the stacks have in common: as it is, and as the standby sees it.

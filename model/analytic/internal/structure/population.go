@@ -15,6 +15,7 @@ import (
 	"nines/model/analytic/internal/process"
 	"nines/model/analytic/renewal"
 	"nines/model/bdd"
+	"nines/model/internal/fields"
 )
 
 // A Population is a set of independent, identical parts of which gates only ask how many work. One block stands for all of them.
@@ -184,6 +185,9 @@ const (
 // findPopulations finds the populations and fills in s.countingGates. It clears s.Reached for the leaves of their members.
 func (s *Structure) findPopulations() {
 	s.countingGates = map[int]*countingGate{}
+	if fields.Unknown(s.Sys) != "" {
+		return
+	}
 	type kind struct {
 		gates    int // index of sets
 		template string

@@ -10,6 +10,7 @@ import (
 	"nines/model/analytic/internal/outside"
 	"nines/model/analytic/internal/structure"
 	"nines/model/analytic/renewal"
+	"nines/model/internal/fields"
 )
 
 // An equivalentPart replaces a subsystem by one part for its complete outages and, if needed, a second for its partial outages.
@@ -85,6 +86,8 @@ func (w *Rewriting) solve(x *equivalentPart, t model.Target, after float64) (s *
 		return nil, left, err
 	case overlapping != nil:
 		return nil, left, errOverlap(overlapping[0], t)
+	case fields.Unknown(w.original) != "":
+		return nil, left, structure.Refusef("%s uses an option that the solver does not support here", t.Name)
 	case t.Hours != nil || t.Traffic != nil || w.dependsOnWeek(t):
 		return nil, left, structure.Refusef("how long the outages of %s last depends on the time of the week", t.Name)
 	}
