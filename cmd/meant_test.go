@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"math"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,67 +13,94 @@ import (
 	"nines/model/modeltest"
 )
 
-// TestMeant evaluates models that were typed from the first page of README.md alone, each with what it means in its header. Beside
-// them stand the right values, by closed formulas. A model that means something else, or is refused, says how to write what was meant.
+const meantFolder = "../testdata/meant"
+
+// A meantRow is the expectation for one model in testdata/meant/right.json.
+type meantRow struct {
+	File, Target     string
+	Measure          model.Measure
+	Value, Tolerance float64 // from a closed formula; the tolerance is relative
+	At               string  // the time of the measure; "" for the mission time
+	Said             string  // text that a diagnostic must contain, if the model does not mean what its author meant
+}
+
+// slowMeant lists the models that take about a second each.
+var slowMeant = []string{"two-regions.nines", "saas-regions.nines", "banking.nines"}
+
+// maxMisread is the number of models that may give a diagnostic instead of the right value. Do not raise it.
+const maxMisread = 4
+
+// TestMeant evaluates models that were written the way a new user might write them. The header of each says what its
+// author meant. Each must either give the right value, or tell the author how to write what they meant.
 func TestMeant(t *testing.T) {
-	var rows []struct {
-		File, Target     string
-		Measure          model.Measure
-		Value, Tolerance float64
-		At               string // of the measure, "" for the mission
-		Said             string // instead of the right answer
-	}
-	table, err := os.ReadFile("../testdata/meant/right.json")
+	var rows []meantRow
+	table, err := os.ReadFile(filepath.Join(meantFolder, "right.json"))
 	if err == nil {
 		err = json.Unmarshal(table, &rows)
 	}
-	if err != nil || len(rows) < 20 {
-		t.Fatalf("%d rows, %v", len(rows), err)
+	if err != nil {
+		t.Fatal(err)
 	}
-	right := 0
+	files, _ := filepath.Glob(filepath.Join(meantFolder, "*.nines"))
+	if len(files) == 0 {
+		t.Fatal("there are no models")
+	}
+	for _, file := range files {
+		if !slices.ContainsFunc(rows, func(row meantRow) bool { return row.File == filepath.Base(file) }) {
+			t.Errorf("%s has no row in right.json", file)
+		}
+	}
+	misread := 0
 	for _, row := range rows {
-		if slices.Contains([]string{"two-regions.nines", "saas-regions.nines", "banking.nines"}, row.File) && !modeltest.Long() { // a second each
-			right++
-			continue
-		}
-		var out, said strings.Builder
-		args := []string{"eval", "../testdata/meant/" + row.File, "--format", "json"}
-		if row.At != "" {
-			args = append(args, "--at", row.At)
-		}
-		Run(args, strings.NewReader(""), &out, &said)
-		var answer struct {
-			Results []struct {
-				Name     string
-				Measures map[model.Measure]struct{ Value float64 }
-			}
-			Diagnostics []struct{ Summary, Help string }
-		}
-		refused := json.Unmarshal([]byte(out.String()), &answer)
-		for _, d := range answer.Diagnostics {
-			said.WriteString(d.Summary + "; " + d.Help + "\n")
-		}
 		if row.Said != "" {
-			if !strings.Contains(said.String(), row.Said) {
-				t.Errorf("%s does not say %q:\n%s", row.File, row.Said, said.String())
+			misread++
+		}
+		t.Run(row.File, func(t *testing.T) {
+			if slices.Contains(slowMeant, row.File) && !modeltest.Long() {
+				t.Skip("runs only with LONG=1")
 			}
-			continue
+			checkMeant(t, row)
+		})
+	}
+	if misread > maxMisread {
+		t.Errorf("%d models do not mean what their authors meant, want at most %d", misread, maxMisread)
+	}
+}
+
+func checkMeant(t *testing.T, row meantRow) {
+	args := []string{"eval", filepath.Join(meantFolder, row.File), "--format", "json"}
+	if row.At != "" {
+		args = append(args, "--at", row.At)
+	}
+	var out, said strings.Builder
+	status := Run(args, strings.NewReader(""), &out, &said)
+	var answer struct {
+		Results []struct {
+			Name     string
+			Measures map[model.Measure]struct{ Value *float64 }
 		}
-		if refused != nil {
-			t.Errorf("%s: %s", row.File, said.String())
-			continue
+		Diagnostics []struct{ Summary, Help string }
+	}
+	err := json.Unmarshal([]byte(out.String()), &answer)
+	for _, d := range answer.Diagnostics {
+		said.WriteString(d.Summary + "; " + d.Help + "\n")
+	}
+	if row.Said != "" {
+		if !strings.Contains(said.String(), row.Said) {
+			t.Errorf("no diagnostic says %q:\n%s", row.Said, said.String())
 		}
-		got := math.NaN()
-		for _, r := range answer.Results {
-			if r.Name == row.Target {
-				got = r.Measures[row.Measure].Value
-			}
-		}
-		if right++; !(math.Abs(got-row.Value) <= row.Tolerance*row.Value) {
-			t.Errorf("%s: %s of %s is %g, want %g", row.File, row.Measure, row.Target, got, row.Value)
+		return
+	}
+	if err != nil || status != 0 {
+		t.Fatalf("exit status %d, JSON error %v:\n%s", status, err, said.String())
+	}
+	got := math.NaN()
+	for _, r := range answer.Results {
+		if value := r.Measures[row.Measure].Value; r.Name == row.Target && value != nil {
+			got = *value
 		}
 	}
-	if right < 32 {
-		t.Errorf("%d of %d mean what they say", right, len(rows))
+	if !(math.Abs(got-row.Value) <= row.Tolerance*row.Value) {
+		t.Errorf("the %s of %s is %g, want %g", row.Measure, row.Target, got, row.Value)
 	}
 }
