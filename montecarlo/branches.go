@@ -29,11 +29,13 @@ type branches struct {
 	balanceWeight   float64   // 1 over the mean of these chances
 	parts           []int32   // that are away
 	partners        partnerSet
-	spent           float64   // s, counted on this segment
-	fallen          []fallen  // targets that have been down on the branch
-	failed          []bool    // of each target: it is among them
-	afterFailure    []float64 // s, of each target: time after it has been down
-	firstFailures   []float64 // of each target: branches on which it goes down
+	candidates      []candidate // scratch
+	deadline        float64     // s since the start, after which outages do not count; 0: none
+	spent           float64     // s, counted on this segment
+	fallen          []fallen    // targets that have been down on the branch
+	failed          []bool      // of each target: it is among them
+	afterFailure    []float64   // s, of each target: time after it has been down
+	firstFailures   []float64   // of each target: branches on which it goes down
 
 	strata     *strata                // nil: there are none
 	placements *placementPlan         // not nil if the branches estimate the rates between its placements, in place of strata
@@ -57,6 +59,7 @@ type moment struct {
 	rate        float64 // of all that may happen in it
 	eventChance float64 // the chance that it does before the next ring
 	bias        float64 // factor on its chance in the biased draw
+	focused     bool    // background failures are not among those that may be forced
 }
 
 // A reservoir picks one of a sequence of moments in proportion to their weights (weighted reservoir sampling).
@@ -175,11 +178,18 @@ const stride = 7919
 // nthBranch begins the nth branch of a run. What fails, and the aims, are spread evenly from two uniform numbers on.
 func (x *process) nthBranch(row int32, n int, offset, aims float64) {
 	plan := &x.p.branching
-	_, aim := math.Modf(aims + float64(n)*0.5698402909980532)
+	slot := n
 	if len(plan.path.modules) > 0 { // else they stay in order, and the structure need not be told of a large domain again and again
-		n *= stride
+		slot *= stride
 	}
-	i := plan.begin.at((float64(n%plan.count) + offset) / float64(plan.count))
+	x.beginNthBranch(row, n, slot, offset, aims, plan.gap)
+}
+
+// beginNthBranch begins the nth branch with the failure at a slot of the proposal. The branch stands for gap seconds.
+func (x *process) beginNthBranch(row int32, n, slot int, offset, aims, gap float64) {
+	plan := &x.p.branching
+	_, aim := math.Modf(aims + float64(n)*0.5698402909980532)
+	i := plan.begin.at((float64(slot%plan.count) + offset) / float64(plan.count))
 	o := &x.p.initiators[i]
 	m := &x.modules[o.module]
 	s := &x.states[m.state]
@@ -188,15 +198,23 @@ func (x *process) nthBranch(row int32, n int, offset, aims float64) {
 	if way < 0 {
 		return
 	}
-	rate := x.transitions[way].rate
-	if x.transitions[way].wears && x.tables[m.rule].laws == nil {
-		x.rebase()
-		rate = x.hazard(o.module, clock)
-	}
-	if rate > 0 {
-		x.branchAt(row, plan.gap*rate/plan.begin.share[i], plan.aimAt(aim), func() { x.fire(o.module, way) })
+	if rate := x.rateNow(o.module, way); rate > 0 {
+		x.branchAt(row, gap*rate/plan.begin.share[i], plan.aimAt(aim), func() { x.fire(o.module, way) })
 	}
 }
+
+// rateNow returns the rate of a failure on the path: its hazard if the age of the component is known, else its mean rate.
+func (x *process) rateNow(module, way int32) float64 {
+	m, t := &x.modules[module], &x.transitions[way]
+	if t.wears && (x.tables[m.rule].laws == nil || len(m.timers) > 0) {
+		x.rebase()
+		return x.hazard(module, t.clock)
+	}
+	return t.rate
+}
+
+// branchKeepsTime reports whether branches draw the times of their events, and do not just count mean stays.
+func (x *process) branchKeepsTime() bool { return len(x.timed) > 0 || x.branches.deadline > 0 }
 
 // clockByRole maps an initiating event of the initial leader of a group to the present leader, and the other way round: what a
 // failure does depends on who leads.
@@ -268,7 +286,14 @@ func (x *process) followBranch(row int32, weight float64) {
 		var there, apart reservoir // as they come, and more likely where much is away
 		for x.busy > 0 && x.mayContinue() {
 			back, fail := x.rates(&x.p.branching.all)
-			rate, until := back+fail, x.nextRing-x.now
+			repairs, until := back, x.nextRing-x.now
+			focused := x.p.focus != nil && (back > 0 || !math.IsInf(until, 1))
+			var loss lossState
+			if focused {
+				loss = x.lossState()
+				back, fail = back+loss.backgroundRate, loss.forcedRate
+			}
+			rate := back + fail
 			some, stay := 1.0, 1/rate
 			if rate*until < neverWins {
 				some = -math.Expm1(-rate * until)
@@ -280,8 +305,11 @@ func (x *process) followBranch(row int32, weight float64) {
 			x.answers.spend(row, counts*stay)
 			b.spent += counts * stay
 			if p := math.Abs(weight) * left * some * fail / rate; p > 0 {
-				at := moment{len(x.undos), x.now, rate, some, 1 / p}
-				if deep > 2 {
+				at := moment{undos: len(x.undos), now: x.now, rate: rate, eventChance: some, bias: 1 / p, focused: focused}
+				if x.p.focus != nil {
+					at.bias = loss.momentBias(deep)
+					apart.offer(&at, p*at.bias, &x.stream)
+				} else if deep > 2 {
 					at.bias *= math.Pow(biasPerAway, float64(min(x.awayThatMatter(), deep+1)))
 					apart.offer(&at, p*at.bias, &x.stream)
 				}
@@ -295,7 +323,7 @@ func (x *process) followBranch(row int32, weight float64) {
 				x.now = x.nextRing
 				x.ring()
 			default:
-				if len(x.timed) > 0 {
+				if x.branchKeepsTime() {
 					stay := x.drawStay(rate, until)
 					if stay >= until {
 						x.now = x.nextRing
@@ -305,7 +333,11 @@ func (x *process) followBranch(row int32, weight float64) {
 					x.now += stay
 				}
 				left *= back / rate
-				x.recover(x.stream.Float64() * back)
+				if u := x.stream.Float64() * back; u >= repairs && loss.backgroundRate > 0 {
+					x.failInBackground(u - repairs)
+				} else {
+					x.recover(u)
+				}
 				x.settle()
 			}
 			if left == 0 {
@@ -333,7 +365,11 @@ func (x *process) followBranch(row int32, weight float64) {
 		bias := min(1, max(1.0/3, 1.25*(1-chance)))
 		bias *= bias * bias
 		if apart.total > 0 {
-			share := 0.5 * bias * x.biasShare()
+			share := 0.5
+			if x.p.focus != nil {
+				share = lossMomentShare
+			}
+			share *= bias * x.biasShare()
 			if x.stream.Float64() < share {
 				at = &apart.moment
 			}
@@ -341,7 +377,12 @@ func (x *process) followBranch(row int32, weight float64) {
 		}
 		x.goBack(at)
 		row = x.currentRow()
-		weight = math.Copysign(total, weight) * x.failNext(bias)
+		weight = math.Copysign(total, weight)
+		if at.focused {
+			weight *= x.failTowardsLoss(bias)
+		} else {
+			weight *= x.failNext(bias)
+		}
 		if weight == 0 {
 			return
 		}
@@ -418,7 +459,7 @@ const biasPerAway = 30
 func (x *process) goBack(at *moment) {
 	b := &x.branches
 	x.rollBack(at.undos)
-	if len(x.timed) > 0 {
+	if x.branchKeepsTime() {
 		x.now = at.now - math.Log1p(-x.stream.Float64()*at.eventChance)/at.rate
 	}
 	kept := b.fallen[:0]
@@ -448,7 +489,7 @@ func (x *process) pass(row int32, weight float64) int32 {
 	}
 	b := &x.branches
 	for _, t := range x.answers.pass(row, now, weight).down {
-		if !b.failed[t] {
+		if !b.failed[t] && (b.deadline == 0 || x.origin+x.now < b.deadline) {
 			b.failed[t] = true
 			b.firstFailures[t] += weight
 			b.fallen = append(b.fallen, fallen{t, len(x.undos), b.spent})

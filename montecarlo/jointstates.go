@@ -39,6 +39,7 @@ type jointDetail struct {
 	timers []stateTimer
 	away   []int32 // parts that are not as new
 	leads  []int32 // of each group: the first active member, as a local index, or -1; nil: nobody has asked yet
+	loss   lossState
 }
 
 // leader is the first active member of a group in a state of a rule.

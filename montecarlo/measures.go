@@ -110,6 +110,9 @@ func (f *finding) conclude(sys *model.System) {
 
 // addStudy adds what a study tells of its target t.
 func (f *finding) addStudy(s *study, t int, confidence, at float64) {
+	if s.kind == freshBranches { // the missions report what these have found
+		return
+	}
 	found, can := s.sample(t, confidence), s.program.scopes[t]
 	if s.runs == 0 {
 		f.lacks(model.NoRunFinished, s.measures()...)
@@ -222,12 +225,31 @@ const (
 	startRecoveries   = 4
 )
 
-// forecastMission estimates what a mission of a target is to expect. Where no mission has
+// forecastMission estimates the results of a mission of a target. If few missions have failed, branches from a fresh
+// start give the probability of failure. They are passed over if they contradict the missions.
+func (s *study) forecastMission(t int, confidence float64) forecast {
+	p := s.forecastWithoutFresh(t, confidence)
+	seen := s.sample(t, confidence)
+	if s.fresh == nil || !s.program.scopes[t].history || seen.nonzero[failures] >= fewRuns {
+		return p
+	}
+	fresh, known := s.fresh.freshFailure(t, confidence)
+	plain := chance(float64(seen.nonzero[failures]), seen.runs, 1-contradiction)
+	if known && fresh.halfWidth() < seen.chance(failures).halfWidth() && fresh.high >= plain.low && fresh.low <= plain.high {
+		p.failure = fresh
+	}
+	return p
+}
+
+// contradiction is the significance level at which plain missions overrule the branches.
+const contradiction = 1e-3
+
+// forecastWithoutFresh estimates what a mission of a target is to expect. Where no mission has
 // failed, but the long run is known from rare events, failures come as a Poisson
 // stream of their rate there (Keilson, Markov Chain Models, 1979, chapter 8),
 // which holds where nothing as new has a memory. The mission begins as new, so
 // they are a little late: by a few recoveries at most.
-func (s *study) forecastMission(t int, confidence float64) forecast {
+func (s *study) forecastWithoutFresh(t int, confidence float64) forecast {
 	seen := s.sample(t, confidence)
 	delay := s.program.longestRecovery() / s.end
 	if s.long != nil && s.program.scopes[t].history && s.long.kind == branched && seen.nonzero[failures] == 0 && missionRecoveries*delay <= 1 && !s.program.ages {

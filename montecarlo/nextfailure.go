@@ -91,14 +91,30 @@ func (x *process) failNext(bias float64) float64 {
 	if i := p.initiatorOf(module, w.clock); i >= 0 {
 		density += impact * p.byImpact.share[i]
 	}
-	weight := w.rate / rate / density
-	if w.wears { // with its hazard, and else nothing happens
+	return w.rate / rate / density * x.fireForced(module, way, otherwise)
+}
+
+// A component whose hazard is below youngHazard times its mean rate fails in youngFailures of the fully biased draws
+// that pick it. Otherwise a spare that has just started would hardly ever fail.
+const (
+	youngHazard   = 0.05
+	youngFailures = 0.5
+)
+
+// fireForced fires a failure that was drawn at its mean rate, and returns the likelihood ratio. A failure by wear
+// occurs in proportion to its hazard, and otherwise nothing happens.
+func (x *process) fireForced(module, way int32, bias float64) float64 {
+	b, weight := &x.branches, 1.0
+	if w := x.transitions[way]; w.wears {
 		real := x.hazard(module, w.clock) / w.rate
-		all := real + math.Abs(1-real)
-		if x.stream.Float64()*all >= real {
-			return math.Copysign(weight*all, 1-real)
+		fails := real / (real + math.Abs(1-real))
+		if 0 < real && real < youngHazard {
+			fails = max(fails, youngFailures*bias)
 		}
-		weight *= all
+		if x.stream.Float64() >= fails {
+			return (1 - real) / (1 - fails)
+		}
+		weight = real / fails
 	}
 	b.likelihoodRatio = 1
 	x.fire(module, way)

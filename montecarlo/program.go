@@ -52,8 +52,9 @@ type program struct {
 	impacts        [][]impact       // of the targets, summed by figure and magnitude
 	untried        bool             // they lack some sequences of failures that may do harm
 	branching      branching
-	cost           float64  // of an event, beside that of one in a small system
-	planner        *process // that all this was found out with, for the first worker
+	focus          *lossFocus // nil unless the branches aim at data loss
+	cost           float64    // of an event, beside that of one in a small system
+	planner        *process   // that all this was found out with, for the first worker
 }
 
 // A part is how one of the system behaves.
@@ -112,6 +113,7 @@ func compile(ctx context.Context, piece *subsystem) (*program, error) {
 	x := newProcess(p)
 	x.planning = true
 	p.chooseInitiators(x)
+	p.focusOnLoss(x)
 	p.planBranching(x)
 	if p.branching.strata = p.chooseStrata(x); p.branching.strata.states != nil {
 		p.planBranching(x)

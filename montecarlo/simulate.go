@@ -255,6 +255,7 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 			}
 		}
 	}
+	s.planFreshBranches()
 	if s.Windows != nil {
 		for _, first := range slices.Clone(s.studies) {
 			p := first.program
@@ -282,6 +283,22 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 		}
 	}
 	return nil
+}
+
+// planFreshBranches adds branches from a fresh start to the missions that may be too reliable to show a failure.
+func (s *simulation) planFreshBranches() {
+	if !s.wants(nil, model.Reliability, model.Durability, model.DataLoss) {
+		return
+	}
+	for _, missions := range slices.Clone(s.studies) {
+		p := missions.program
+		if missions.long == nil || missions.long.kind != branched || !p.needsFreshBranches(missions.end) {
+			continue
+		}
+		missions.fresh = s.add(freshBranches, p, missions.processes)
+		missions.fresh.long = missions.long
+		missions.fresh.end = missions.end
+	}
 }
 
 // warmedSets lists the sets of a program that the studies will warm up.

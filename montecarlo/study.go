@@ -14,11 +14,12 @@ import (
 type kind uint8
 
 const (
-	branched kind = iota // a time of the long run in which everything is as new, and what may follow failures in it
-	longRun              // a time of the long run
-	lifetime             // from as-new until every target has failed once
-	mission              // from as-new to a given time
-	windows              // some times of the long run of the same length, each with its own figures
+	branched      kind = iota // a time of the long run in which everything is as new, and what may follow failures in it
+	longRun                   // a time of the long run
+	lifetime                  // from as-new until every target has failed once
+	mission                   // from as-new to a given time
+	windows                   // some times of the long run of the same length, each with its own figures
+	freshBranches             // a mission from as-new, and what may follow failures in it
 )
 
 // method is the name of a way to simulate the long run, "" of what is none.
@@ -52,7 +53,8 @@ type study struct {
 	regenerative     bool      // of branches: they are regeneration cycles, and so give the mttf
 	lives            *study    // of branches: those of the same program; nil: none
 	fallback         bool      // of lives: branches give the mttf of the targets that are abandoned
-	long             *study    // of missions: that of the long run
+	long             *study    // of missions and freshBranches: that of the long run
+	fresh            *study    // of missions: the freshBranches of the same length; nil: none
 	windowLength     float64   // s, length of each of the windows
 	perRun           int       // windows
 	limits           [][]limit // of the targets: what the windows are held against
@@ -93,12 +95,10 @@ func (s *study) run(x *process) {
 		})
 	case mission:
 		x.beginRun(false)
-		end := s.end
-		if slices.ContainsFunc(s.program.sets, func(set *model.Coupled) bool { return len(set.Maintenances) > 0 }) {
-			end *= 1 - 2*timeEpsilon // a round that begins then is not part of it
-		}
-		x.runFor(end)
+		x.runFor(s.missionEnd())
 		x.finishRun()
+	case freshBranches:
+		x.runFreshBranches(s.missionEnd())
 	case lifetime:
 		x.beginRun(false)
 		most := s.lifeEvents
@@ -109,6 +109,14 @@ func (s *study) run(x *process) {
 	case windows:
 		x.runWindows(s.windowLength, s.perRun)
 	}
+}
+
+// missionEnd returns the length of a mission in s. A maintenance round that begins at its end is not part of it.
+func (s *study) missionEnd() float64 {
+	if slices.ContainsFunc(s.program.sets, func(set *model.Coupled) bool { return len(set.Maintenances) > 0 }) {
+		return s.end * (1 - 2*timeEpsilon)
+	}
+	return s.end
 }
 
 // meanStays says whether each state counts with its mean holding time in place of a random one (discrete-time conversion). That
@@ -139,7 +147,8 @@ func (s *study) sample(target int, confidence float64) sample {
 		found.minHalfWidth = rounding + unseen(trials, confidence)
 	}
 	switch s.kind {
-	case branched:
+	case branched, freshBranches:
+		found.kind = branched
 		found.asNew = found.mean[asNew]
 		// The branches are spread so evenly that as many may begin with a failure in each run, but for one in a few.
 		found.minHalfWidth = rounding + unseen(found.runs*float64(s.program.branching.count), confidence)
@@ -173,7 +182,7 @@ func (s *study) estimatesMTTF(target int) bool { return s.lives != nil && s.live
 
 // effortDivisor is how much less is spent on a study than on one of the long run.
 func (s *study) effortDivisor() float64 {
-	if s.kind.long() {
+	if s.kind.long() || s.kind == freshBranches {
 		return 1
 	}
 	return 4
@@ -182,7 +191,7 @@ func (s *study) effortDivisor() float64 {
 // decidesConvergence says whether the simulation has converged only when the study has.
 func (s *study) decidesConvergence() bool {
 	if !s.fallback {
-		return s.kind != mission && !s.distributionOnly
+		return s.kind != mission && s.kind != freshBranches && !s.distributionOnly
 	}
 	for t := range s.abandoned {
 		if s.program.scopes[t].history && !s.abandoned[t] {
@@ -217,6 +226,9 @@ func (s *study) samplingPrecision(confidence float64) float64 {
 }
 
 func (s *study) precisionOf(t int, confidence float64) float64 {
+	if s.kind == freshBranches {
+		return s.freshPrecision(t, confidence)
+	}
 	if s.wanted != nil {
 		return s.precisionOfWanted(t, confidence)
 	}
@@ -301,6 +313,8 @@ func (s *study) expectedEffort() float64 {
 		events = p.eventRate() * s.windowLength * float64(s.perRun)
 	case branched:
 		events = (p.branching.warm + p.branching.events*float64(p.branching.count)) * float64(max(1, len(p.branching.strata.states)))
+	case freshBranches:
+		events = p.eventRate()*s.end + p.branching.events*float64(p.branching.count)
 	case lifetime:
 		events = float64(min(s.lifeEvents, trialEvents)) // most take less
 	}

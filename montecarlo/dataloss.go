@@ -1,0 +1,271 @@
+package montecarlo
+
+import (
+	"math"
+	"slices"
+
+	"nines/model"
+)
+
+// Data is lost only through destructive failures, which are often a tiny share of all failures: a disk restarts a
+// hundred times before it dies. Branches that force every failure spend nearly all of their draws on harmless ones. So
+// the branches of a store's data force only the failures that matter. Short harmless failures are background: they
+// occur at their natural rates, as repairs do, and still keep the crew busy.
+
+// A failureRole says how the branches of a store's data treat a failure.
+type failureRole uint8
+
+const (
+	forced      failureRole = iota // harmless by itself, but it lasts long or its hazard depends on age
+	destructive                    // may destroy a copy, and is forced most of the time
+	background                     // harmless and short, and never forced
+)
+
+// A lossFocus steers branches towards the loss of a store's data.
+type lossFocus struct {
+	roles      []map[int32]failureRole // by rule and clock
+	holds      []bool                  // by part: it holds a copy, or is a failure domain around a copy
+	preference []float64               // by initiator: its share of the draws that prefer destructive failures
+	forcedRate float64                 // of the initiators that are not background
+}
+
+// A lossState is what a lossFocus needs to know about a state of a module.
+type lossState struct {
+	known          bool
+	destroyed      int // components that are recovering from a destructive failure
+	forcedRate     float64
+	backgroundRate float64
+}
+
+// Shares of the draws that are aimed at data loss. The rest follows the usual proposals, which bounds the weights. The
+// values were chosen by trial and affect only the variance.
+const (
+	lossAimShare     = 0.7  // of the branches: forced to have as many failures as it takes to lose the data
+	lossBeginShare   = 0.7  // of the first failures
+	lossFailureShare = 0.85 // of the further failures
+	lossMomentShare  = 0.85 // of the moments at which further failures occur
+)
+
+// backgroundStays is the longest mean recovery of a background failure, in mean recoveries from a destructive failure.
+const backgroundStays = 2
+
+// focusOnLoss sets p.focus and adapts the proposals if p is the data of a store that survives the loss of one copy.
+func (p *program) focusOnLoss(x *process) {
+	if !p.data || p.branching.begin.share == nil || p.hasMixedStandby() {
+		return
+	}
+	copies := &p.sys.Nodes[p.sys.Targets[0].Node]
+	fatal := len(copies.Children) - copies.K + 1
+	if fatal < 2 {
+		return
+	}
+	f := &lossFocus{holds: make([]bool, len(p.parts)), roles: make([]map[int32]failureRole, len(p.rules))}
+	for _, child := range copies.Children {
+		for part := p.sys.Nodes[child].Part; part != model.None; part = p.sys.Parts[part].Place {
+			f.holds[part] = true
+		}
+	}
+	for r := range f.roles {
+		f.roles[r] = map[int32]failureRole{}
+	}
+	if !f.assignRoles(x) {
+		return
+	}
+	f.choosePreference(p)
+	p.focus = f
+
+	begin := make([]float64, len(p.initiators))
+	for i, usual := range p.branching.begin.share {
+		begin[i] = lossBeginShare*f.preference[i] + (1-lossBeginShare)*usual
+	}
+	p.branching.begin = newInitiatorSampler(begin)
+	p.branching.favorAim(min(fatal, maxAim), lossAimShare)
+}
+
+// assignRoles gives each initiator its role, and reports whether any is destructive.
+func (f *lossFocus) assignRoles(x *process) bool {
+	p := x.p
+	rate, away := 0.0, 0.0
+	for _, o := range p.initiators {
+		if o.law == nil && f.destroys(x, o) {
+			f.roles[p.modules[o.module].rule][o.clock] = destructive
+			rate += o.rate
+			away += o.rate * o.stay
+		}
+	}
+	if !(away > 0) {
+		return false
+	}
+	for _, o := range p.initiators {
+		s := &x.states[x.modules[o.module].initial]
+		way := x.transitionOf(s.first, s.failures, o.clock)
+		roles := f.roles[p.modules[o.module].rule]
+		if roles[o.clock] == forced && way >= 0 && !x.transitions[way].wears && o.stay <= backgroundStays*away/rate {
+			roles[o.clock] = background
+		}
+		if roles[o.clock] != background {
+			f.forcedRate += o.rate
+		}
+	}
+	return true
+}
+
+// destroys reports whether an initiator may destroy a copy.
+func (f *lossFocus) destroys(x *process, o initiator) bool {
+	m := &x.modules[o.module]
+	r := x.p.rules[m.rule]
+	if r.set == nil {
+		return false
+	}
+	after := r.next(x.details[m.initial].joint, int(o.clock), func(p model.Prob) bool { return p.P > 0 })
+	return f.countDestroyed(x.p, r, after) > 0
+}
+
+// countDestroyed counts the components in a state of a rule that are recovering from a destructive failure.
+func (f *lossFocus) countDestroyed(p *program, r *rule, joint model.Joint) int {
+	if r.set == nil {
+		return 0
+	}
+	count := 0
+	for i, part := range r.set.Parts {
+		if !f.holds[part] || r.shared != nil && r.shared[i] {
+			continue
+		}
+		mode := p.statesOf(part)[joint[i]].Mode
+		if mode != model.None && p.sys.Parts[part].Modes[mode].Loses.P > 0 {
+			count++
+		}
+	}
+	return count
+}
+
+// choosePreference weighs the destructive initiators. Two thirds go by the share of time that each keeps a component
+// down. One third is spread evenly over the kinds, because a rare failure of a domain may destroy many copies at once.
+func (f *lossFocus) choosePreference(p *program) {
+	type kindOfFailure struct{ kind, clock int32 }
+	kinds := map[kindOfFailure]float64{}
+	byTime := make([]float64, len(p.initiators))
+	var chosen []int
+	for i, o := range p.initiators {
+		if f.roles[p.modules[o.module].rule][o.clock] == destructive {
+			chosen = append(chosen, i)
+			kinds[kindOfFailure{o.kind, o.clock % clocksPerPart}]++
+			byTime[i] = o.rate * o.stay
+		}
+	}
+	byTime = shares(byTime)
+	f.preference = make([]float64, len(p.initiators))
+	for _, i := range chosen {
+		o := &p.initiators[i]
+		even := 1 / kinds[kindOfFailure{o.kind, o.clock % clocksPerPart}] / float64(len(kinds))
+		f.preference[i] = (2*byTime[i] + even) / 3
+	}
+}
+
+// favorAim gives a further share of the branches to the aim of so many failures.
+func (b *branching) favorAim(failures int, share float64) {
+	for i := range b.aims {
+		b.aims[i].share *= 1 - share
+	}
+	i, found := slices.BinarySearchFunc(b.aims, failures, func(a aim, n int) int { return a.failures - n })
+	if !found {
+		b.aims = slices.Insert(b.aims, i, aim{failures: failures})
+	}
+	b.aims[i].share += share
+}
+
+// lossState adds up the present states of all modules.
+func (x *process) lossState() (total lossState) {
+	for i := range x.modules {
+		s := x.lossStateOf(&x.modules[i])
+		total.destroyed += s.destroyed
+		total.forcedRate += s.forcedRate
+		total.backgroundRate += s.backgroundRate
+	}
+	return total
+}
+
+// lossStateOf describes the present state of one module.
+func (x *process) lossStateOf(m *moduleState) *lossState {
+	detail, s, f := &x.details[m.state], &x.states[m.state], x.p.focus
+	if detail.loss.known {
+		return &detail.loss
+	}
+	detail.loss = lossState{known: true, destroyed: f.countDestroyed(x.p, x.p.rules[m.rule], detail.joint)}
+	for _, way := range x.transitions[s.first : s.first+s.failures] {
+		if f.roles[m.rule][way.clock] == background {
+			detail.loss.backgroundRate += way.rate
+		} else {
+			detail.loss.forcedRate += way.rate
+		}
+	}
+	return &detail.loss
+}
+
+// failInBackground fires a background failure. u is uniform up to the total rate of these failures.
+func (x *process) failInBackground(u float64) {
+	lastModule, lastWay := int32(-1), int32(-1)
+	for i := range x.modules {
+		m := &x.modules[i]
+		if x.lossStateOf(m).backgroundRate == 0 {
+			continue
+		}
+		s := &x.states[m.state]
+		for way := s.first; way < s.first+s.failures && (u >= 0 || lastWay < 0); way++ {
+			if t := &x.transitions[way]; x.p.focus.roles[m.rule][t.clock] == background {
+				lastModule, lastWay = int32(i), way
+				u -= t.rate
+			}
+		}
+	}
+	x.fire(lastModule, lastWay)
+}
+
+// A candidate is a failure that can be forced now.
+type candidate struct {
+	module, way      int32
+	rate, preference float64
+}
+
+// failTowardsLoss is failNext for the failures that are not background.
+func (x *process) failTowardsLoss(bias float64) float64 {
+	b, f := &x.branches, x.p.focus
+	b.candidates = b.candidates[:0]
+	rates, preferences := 0.0, 0.0
+	for i := range x.modules {
+		m := &x.modules[i]
+		s := &x.states[m.state]
+		for way := s.first; way < s.first+s.failures; way++ {
+			t := &x.transitions[way]
+			if f.roles[m.rule][t.clock] == background {
+				continue
+			}
+			c := candidate{module: int32(i), way: way, rate: t.rate}
+			if o := x.p.initiatorOf(c.module, t.clock); o >= 0 {
+				c.preference = f.preference[o] + (1-lossFailureShare)*x.p.byImpact.share[o]
+			}
+			b.candidates = append(b.candidates, c)
+			rates += c.rate
+			preferences += c.preference
+		}
+	}
+	preferred := lossFailureShare * bias * x.biasShare()
+	density := func(i int) float64 {
+		c := &b.candidates[i]
+		if preferences == 0 {
+			return c.rate / rates
+		}
+		return (1-preferred)*c.rate/rates + preferred*c.preference/preferences
+	}
+	i := drawBy(len(b.candidates), x.stream.Float64(), density)
+	c := b.candidates[i]
+	return c.rate / rates / density(i) * x.fireForced(c.module, c.way, preferred)
+}
+
+// momentBias is the factor by which the biased draw prefers a moment with so many destroyed copies.
+func (s lossState) momentBias(deepest int) float64 {
+	return math.Pow(biasPerCopy, float64(min(s.destroyed, deepest)))
+}
+
+// biasPerCopy stands for the factor by which one more destroyed copy makes data loss likelier.
+const biasPerCopy = 100

@@ -1,0 +1,220 @@
+package montecarlo
+
+import (
+	"math"
+	"slices"
+
+	"nines/model"
+)
+
+// Plain missions cannot measure a chance of failure that is much smaller than one over their number. The steady state
+// cannot stand in for them if the start matters: new components that age fail less often than old ones, and a standby
+// begins with its first member. So a run of the kind freshBranches simulates one mission and begins branches from it.
+//
+// The first outage of a target lies in some busy period. Its probability is therefore the expected integral, over the
+// moments at which the mission is idle and the target has not failed yet, of the rate at which busy periods begin times
+// the probability that such a period has an outage before the mission ends. The branches estimate this integral without
+// bias.
+
+// maxFreshOutages is the number of outages per mission that the trials may expect of a target that needs branches.
+const maxFreshOutages = 0.5
+
+// needsFreshBranches reports whether the reliability over a time in s should be estimated by freshBranches: failures
+// may be rare, the start matters, and branches can force every failure.
+func (p *program) needsFreshBranches(time float64) bool {
+	if !p.ages && !p.hasMixedStandby() && missionRecoveries*p.longestRecovery() <= time {
+		return false
+	}
+	if len(p.statics) > 0 || !p.canForceAllFailures() {
+		return false
+	}
+	for t, scope := range p.scopes {
+		if scope.history && p.outageRates(p.impacts[t])[t]*time < maxFreshOutages {
+			return true
+		}
+	}
+	return false
+}
+
+// canForceAllFailures reports whether every time to failure has a hazard rate that branches can use.
+func (p *program) canForceAllFailures() bool {
+	for i := range p.parts {
+		for _, c := range p.statesOf(i)[0].Clocks {
+			if p.sys.Parts[i].Kind != model.PlannedWork && !memoryless(c.Law) && !wears(c.Law) {
+				return false
+			}
+		}
+	}
+	return !slices.ContainsFunc(p.initiators, func(o initiator) bool { return o.law != nil })
+}
+
+// hasMixedStandby reports whether it may matter which member of some standby is active.
+func (p *program) hasMixedStandby() bool {
+	return slices.ContainsFunc(p.sets, func(set *model.Coupled) bool {
+		return slices.ContainsFunc(set.Groups, p.mixedStandby)
+	})
+}
+
+// hasInspections reports whether some failure stays hidden until an inspection.
+func (p *program) hasInspections() bool {
+	for i := range p.sys.Parts {
+		if slices.ContainsFunc(p.sys.Parts[i].Modes, func(m model.Mode) bool { return m.Inspection != nil }) {
+			return true
+		}
+	}
+	return false
+}
+
+// runFreshBranches simulates a mission that lasts for end seconds, and follows branches from evenly spaced moments of it.
+func (x *process) runFreshBranches(end float64) {
+	b, plan := &x.branches, &x.p.branching
+	b.seed = x.stream.Uint64()
+	b.strata = nil
+	b.deadline = end
+	clear(b.firstFailures)
+	x.beginRun(false)
+	for t, l := range x.lives {
+		if l.mortal && !l.alive { // down from the start
+			b.firstFailures[t] = 1
+		}
+	}
+	gap := end / float64(plan.count)
+	offset, shift, aims := x.stream.Float64(), x.stream.Float64(), x.stream.Float64()
+	first := x.stream.laws.IntN(plan.count) // so that each failure is as likely at any time of the mission
+	for n := 0; n <= plan.count; n++ {
+		x.followMission(min(end, (float64(n)+shift)*gap))
+		if x.alive == 0 || x.stopped {
+			break
+		}
+		if n < plan.count && x.busy == 0 {
+			x.excludeFailedTargets()
+			x.beginNthBranch(x.row, n, first+n*stride, offset, aims, gap)
+			x.branchWithOtherFailures(gap)
+			x.release(plan.strata.modules)
+		}
+	}
+	failedOver := x.allMixedStandbysMoved()
+	x.answers.add(x.window)
+	for t := range x.sums {
+		x.sums[t] = vector{length: end, failures: b.firstFailures[t]}
+		if failedOver {
+			x.sums[t][promotions] = 1
+		}
+	}
+	b.deadline = 0
+	clear(b.failed)
+}
+
+// followMission simulates the mission up to a time in s. A timer that expires while the system is idle, such as the
+// start of a maintenance, begins a branch too.
+func (x *process) followMission(until float64) {
+	plan := &x.p.branching
+	for x.elapsed < until && x.alive > 0 && !x.stopped {
+		x.rebase()
+		left := until - x.elapsed
+		if x.busy > 0 || x.nextRing > left {
+			if !x.advance(left) {
+				return
+			}
+			continue
+		}
+		if x.nextRing > 0 && x.advance(math.Nextafter(x.nextRing, 0)) {
+			continue // something failed before the timer
+		}
+		x.rebase()
+		x.elapsed += x.nextRing
+		x.now = x.nextRing
+		x.excludeFailedTargets()
+		x.branchAt(x.row, 1, plan.aimAt(x.stream.Float64()), x.ring)
+		x.release(plan.strata.modules)
+		x.ring()
+		x.observe()
+	}
+}
+
+// excludeFailedTargets keeps branches from counting the targets that have already failed in the mission.
+func (x *process) excludeFailedTargets() {
+	for t, l := range x.lives {
+		x.branches.failed[t] = !l.alive
+	}
+}
+
+// branchWithOtherFailures begins a branch with each failure that can occur now but not at the start. The branches stand
+// for a time of gap seconds.
+func (x *process) branchWithOtherFailures(gap float64) {
+	for i := range x.modules {
+		m, module := &x.modules[i], int32(i)
+		if m.state == m.initial {
+			continue
+		}
+		s := x.states[m.state]
+		for way := s.first; way < s.first+s.failures; way++ {
+			if x.p.initiatorOf(module, x.transitions[way].clock) >= 0 {
+				continue
+			}
+			if rate := x.rateNow(module, way); rate > 0 {
+				x.branchAt(x.row, gap*rate, x.p.branching.aimAt(x.stream.Float64()), func() { x.fire(module, way) })
+			}
+		}
+	}
+}
+
+// allMixedStandbysMoved reports whether every standby with unlike members is led by another member than at the start.
+func (x *process) allMixedStandbysMoved() bool {
+	for i := range x.modules {
+		m := &x.modules[i]
+		r := x.p.rules[m.rule]
+		if r.set == nil {
+			continue
+		}
+		for g, node := range r.set.Groups {
+			if x.p.mixedStandby(node) && x.leader(r, m.state, g) == x.leader(r, m.initial, g) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// minFreshRuns is the effective sample size below which freshBranches say nothing about the weights of other branches.
+const minFreshRuns = 3
+
+// freshFailure returns the probability that target t fails in a mission, from a study of the kind freshBranches. It
+// reports false if the study has found too few outages.
+func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
+	found, p := s.sample(t, confidence), s.program
+	if found.runs < 2 || found.effectiveRuns(failures) < minFreshRuns {
+		return estimate{}, false
+	}
+	e := found.number(failures)
+	if e.side != 0 {
+		return estimate{}, false
+	}
+	// Branches begin only in the states that the missions reach. A rare failover or a hidden failure may lead to a state
+	// that no mission has reached, and in which outages are much likelier. A mission is in such a state no more than the
+	// steady state is, so the upper bound allows for the steady state's outages too.
+	if !s.unwidened && (p.hasInspections() || p.hasMixedStandby() && found.nonzero[promotions] < fewRuns) {
+		steady := s.long.sample(t, confidence)
+		if steady.runs < 2 {
+			return estimate{}, false
+		}
+		e.high += steady.rate(failures, length).high * s.end
+	}
+	return e.mapIncreasing(func(chance float64) float64 { return min(1, chance) }), true
+}
+
+// freshPrecision is the precision by which freshBranches stop. Missions stop at an absolute half-width, which any rare
+// event meets at once. These branches go on until the relative half-width is freshSlack times the goal.
+func (s *study) freshPrecision(t int, confidence float64) float64 {
+	if !s.program.scopes[t].history || s.program.outageRates(s.program.impacts[t])[t]*s.end >= maxFreshOutages {
+		return 0
+	}
+	found := s.sample(t, confidence)
+	precision := found.precision(failures, found.number(failures))
+	if s.wanted != nil {
+		return precision
+	}
+	return precision / freshSlack
+}
+
+const freshSlack = 3

@@ -1,0 +1,98 @@
+package montecarlo
+
+import (
+	"context"
+	"math"
+	"testing"
+
+	"nines/model"
+	"nines/model/analytic"
+	"nines/model/modeltest"
+)
+
+// reliabilityOf simulates the reliability of the system s over a time.
+func reliabilityOf(t *testing.T, sys *model.System, at float64) *model.Result {
+	t.Helper()
+	r := simulate(t, sys, Options{
+		Events:     int64(modeltest.Cases(400_000, 4_000_000)),
+		Seed:       1,
+		At:         at,
+		Confidence: 0.99,
+		Targets:    []string{"s"},
+		Measures:   []model.Measure{model.Reliability},
+	})
+	return &r.Results[0]
+}
+
+// failsWith checks that the interval of the reliability is narrow and overlaps a range of probabilities of failure.
+func failsWith(t *testing.T, r *model.Result, low, high float64) {
+	t.Helper()
+	v, _ := r.Find(model.Reliability)
+	q := v.Complement
+	t.Logf("got %g in %g to %g, want %g to %g", q.Value, q.Low, q.High, low, high)
+	if q.High < low || q.Low > high {
+		t.Error("the interval misses the right value")
+	}
+	narrow(t, r, model.Reliability, 2.5)
+}
+
+// The spare must wear out during the repair R of the first pump, which has the probability E(R³)/scale³. The first pump
+// fails at the time u, and the spare's life counts only up to the end of the mission. A second failure of a pump within
+// 120 days is 1000 times rarer than the first.
+func TestReliabilityOfColdSpareThatAges(t *testing.T) {
+	sys := Load(t, `
+component pump { fails every weibull(shape 3, mean 1y) repair 1d }
+standby g { pump x 2 cold }
+system s = g`)
+	const mission, steps = 120.0, 2400 // days
+	scale := model.Year / day / math.Gamma(4.0/3)
+	cdf := func(age float64) float64 { return -math.Expm1(-math.Pow(age/scale, 3)) }
+	want, spareFails := 0.0, 0.0
+	for i := range steps {
+		from, to := mission*float64(i)/steps, mission*float64(i+1)/steps // time left in the mission
+		step := (cdf(to) - cdf(from)) * math.Exp(-(from+to)/2)
+		want += (cdf(mission-from) - cdf(mission-to)) * (spareFails + step/2)
+		spareFails += step
+	}
+	failsWith(t, reliabilityOf(t, sys, mission*day), want, 1.002*want)
+}
+
+// The solver gives exact values or guaranteed bounds for these models.
+func TestReliabilityFromFreshStartAgreesWithSolver(t *testing.T) {
+	for name, c := range map[string]struct {
+		at    float64
+		model string
+	}{
+		"young components": {model.Year, `
+component pump { fails every weibull(shape 3, mean 5y) repair 1d }
+service s { needs any of pump x 2 }`},
+		"young single point of failure": {30 * day, `
+component pump { fails every weibull(shape 3, mean 5y) repair 1d }
+component valve { fails every 1y repair 1h }
+service s { needs pump  needs any of valve x 3 }`},
+		"mission as short as a repair": {day, `
+component pump { fails every 1y repair 1d }
+service s { needs any of pump x 3 }`},
+		"maintenance": {20 * day, `
+component pump { fails every 1y repair 1d }
+service s { needs any of pump x 3 }
+maintenance patch { takes pump every 1w for 2h }`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			sys := Load(t, c.model)
+			exact, _, err := analytic.Evaluate(context.Background(), sys, analytic.Options{Targets: []string{"s"}, At: c.at})
+			if err != nil {
+				t.Fatal(err)
+			}
+			v, known := exact[0].Find(model.Reliability)
+			if !known {
+				t.Fatal("the solver has no reliability")
+			}
+			q := v.Complement
+			if !v.Bounded {
+				q.Low, q.High = q.Value, q.Value
+			}
+			failsWith(t, reliabilityOf(t, sys, c.at), q.Low, q.High)
+		})
+	}
+}
