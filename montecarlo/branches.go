@@ -43,6 +43,8 @@ type branches struct {
 	from       int                    // that in which the branches begin
 	flows      [maxStrata + 1]float64 // of each other one: what the branches that end in it count
 	handovers  int                    // and how many they are
+
+	survivals [][maxStrata + 1]float64 // by target: the flows of the branches on which it stayed up; nil: not wanted
 }
 
 // fallen is a target that has been down on a branch.
@@ -402,6 +404,11 @@ func (x *process) countHandover(weight float64) {
 	if to != b.from {
 		b.flows[to] += weight
 		b.handovers++
+		for t := range b.survivals {
+			if !b.failed[t] {
+				b.survivals[t][to] += weight
+			}
+		}
 	}
 }
 

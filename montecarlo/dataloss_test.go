@@ -25,7 +25,7 @@ func narrow(t *testing.T, r *model.Result, m model.Measure, factor float64) {
 
 // Restarts are 150 times as frequent as lost disks. The right values come from the birth-death chain of one store with
 // two repairers. The restarts and the other stores keep the crew busy for less than 1 % of the time.
-func TestDataLossAmongHarmlessFailures(t *testing.T) {
+func TestRareDataLossAmongHarmlessFailures(t *testing.T) {
 	for _, code := range []struct{ needed, disks int }{{6, 9}, {8, 12}} {
 		sys := Load(t, fmt.Sprintf(`
 domain rack[%[2]d] { fails every 2y repair 2h }
@@ -34,12 +34,15 @@ store a { fragments %[1]d of disk x %[2]d }
 store b { fragments %[1]d of disk x %[2]d }
 store c { fragments %[1]d of disk x %[2]d }
 crew robots x 2 { repairs disk }`, code.needed, code.disks))
+		if code.disks > 9 && !modeltest.Long() {
+			continue
+		}
 		rate := float64(code.disks) / (25 * model.Year)
 		for lost := 1; lost <= code.disks-code.needed; lost++ {
 			rate *= float64(code.disks-lost) / (25 * model.Year) * day / float64(min(lost, 2))
 		}
 		r := simulate(t, sys, Options{
-			Events:     300_000,
+			Events:     int64(modeltest.Cases(150_000, 600_000)),
 			Seed:       1,
 			Confidence: 0.99,
 			Targets:    []string{"a"},
@@ -51,7 +54,7 @@ crew robots x 2 { repairs disk }`, code.needed, code.disks))
 }
 
 // Background failures must still delay rebuilds, and the failures of domains must still destroy copies.
-func TestDataLossAgreesWithSolver(t *testing.T) {
+func TestRareDataLossAgreesWithSolver(t *testing.T) {
 	for name, text := range map[string]string{
 		"busy crew": `
 component disk { fails every 5y repair 1d loses data  fails restart every 20d repair 1d }

@@ -144,5 +144,6 @@ standby site { east, west  detect 5m  switch 10m }`, repair))
 			model.MTTF:        1 / rate,
 			model.Reliability: math.Exp(-rate * 30 * day),
 		})
+		narrow(t, &r.Results[0], model.MTTF, 2)
 	}
 }

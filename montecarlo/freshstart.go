@@ -125,11 +125,21 @@ func (x *process) followMission(until float64) {
 		x.elapsed += x.nextRing
 		x.now = x.nextRing
 		x.excludeFailedTargets()
-		x.branchAt(x.row, 1, plan.aimAt(x.stream.Float64()), x.ring)
-		x.release(plan.strata.modules)
+		count := plan.branchesPerTimer(x.branches.deadline)
+		for range count {
+			x.branchAt(x.row, 1/float64(count), plan.aimAt(x.stream.Float64()), x.ring)
+			x.release(plan.strata.modules)
+		}
 		x.ring()
 		x.observe()
 	}
+}
+
+// branchesPerTimer returns how many branches begin when a timer expires, so that the timers of a mission of the given
+// length get at most about as many branches as the random failures.
+func (b *branching) branchesPerTimer(mission float64) int {
+	timers := max(1, mission/b.gap/branchesPerEvent)
+	return max(1, int(float64(b.count)/timers))
 }
 
 // excludeFailedTargets keeps branches from counting the targets that have already failed in the mission.

@@ -39,7 +39,7 @@ func failsWith(t *testing.T, r *model.Result, low, high float64) {
 // The spare must wear out during the repair R of the first pump, which has the probability E(R³)/scale³. The first pump
 // fails at the time u, and the spare's life counts only up to the end of the mission. A second failure of a pump within
 // 120 days is 1000 times rarer than the first.
-func TestReliabilityOfColdSpareThatAges(t *testing.T) {
+func TestRareReliabilityOfColdSpareThatAges(t *testing.T) {
 	sys := Load(t, `
 component pump { fails every weibull(shape 3, mean 1y) repair 1d }
 standby g { pump x 2 cold }
@@ -58,7 +58,7 @@ system s = g`)
 }
 
 // The solver gives exact values or guaranteed bounds for these models.
-func TestReliabilityFromFreshStartAgreesWithSolver(t *testing.T) {
+func TestRareReliabilityFromFreshStartAgreesWithSolver(t *testing.T) {
 	for name, c := range map[string]struct {
 		at    float64
 		model string

@@ -288,8 +288,13 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 
 // mixingTime is the time in which the system forgets that it began as new, s, without the recoveries.
 func (p *program) mixingTime() float64 {
+	return p.mixingTimeOf(slices.Concat(p.branching.sets, p.branching.strata.sets))
+}
+
+// mixingTimeOf is the mixing time of some sets and of the independent components that age.
+func (p *program) mixingTimeOf(sets []int) float64 {
 	longest := 0.0
-	for _, set := range slices.Concat(p.branching.sets, p.branching.strata.sets) {
+	for _, set := range sets {
 		longest = max(longest, p.relaxationTime(p.sets[set]), p.warmUps[set].time/warmCycles)
 	}
 	for i := range p.parts {

@@ -110,7 +110,7 @@ func (f *finding) conclude(sys *model.System) {
 
 // addStudy adds what a study tells of its target t.
 func (f *finding) addStudy(s *study, t int, confidence, at float64) {
-	if s.kind == freshBranches { // the missions report what these have found
+	if s.kind.auxiliary() {
 		return
 	}
 	found, can := s.sample(t, confidence), s.program.scopes[t]
@@ -137,7 +137,7 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 			f.share(model.Durability, loss.mapDecreasing(complement), loss, found)
 			f.add(model.DataLoss, loss, found)
 		case s.kind == branched && s.estimatesMTTF(t):
-			f.failureInterval(found, model.MTTDL, s.program, t)
+			f.addTimeToFailure(s, t, model.MTTDL, confidence)
 		case s.regenerative, s.kind == lifetime && !(s.fallback && s.abandoned[t]):
 			f.firstFailure(found, model.MTTDL)
 		}
@@ -187,7 +187,7 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 		case s.regenerative:
 			f.firstFailure(found, model.MTTF)
 		case s.kind == branched && s.estimatesMTTF(t):
-			f.failureInterval(found, model.MTTF, s.program, t)
+			f.addTimeToFailure(s, t, model.MTTF, confidence)
 		}
 	}
 }

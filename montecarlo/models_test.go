@@ -49,6 +49,7 @@ func microservices() *model.System {
 
 func zones() *model.System {
 	b := newBuilder()
+	b.sys.Mission = model.Year
 	var nodes []int
 	for range 3 {
 		zone := b.part(model.None, stop(2*model.Year, 2*hour))

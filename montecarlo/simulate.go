@@ -256,6 +256,7 @@ func (s *simulation) plan(ctx context.Context, pieces []*subsystem) error {
 		}
 	}
 	s.planFreshBranches()
+	s.planRestarts()
 	if s.Windows != nil {
 		for _, first := range slices.Clone(s.studies) {
 			p := first.program

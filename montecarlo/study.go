@@ -20,6 +20,7 @@ const (
 	mission                   // from as-new to a given time
 	windows                   // some times of the long run of the same length, each with its own figures
 	freshBranches             // a mission from as-new, and what may follow failures in it
+	restarts                  // branches from each placement of the active members, for the mttf
 )
 
 // method is the name of a way to simulate the long run, "" of what is none.
@@ -29,6 +30,9 @@ func (k kind) method() string {
 
 // long says whether a study tells of the long run.
 func (k kind) long() bool { return k == branched || k == longRun }
+
+// auxiliary reports whether another study reports the results of this kind.
+func (k kind) auxiliary() bool { return k == freshBranches || k == restarts }
 
 // A study is a number of independent, identically distributed runs of one program. Its results depend on the seed and the number of
 // runs, not on which worker did which.
@@ -53,7 +57,8 @@ type study struct {
 	regenerative     bool      // of branches: they are regeneration cycles, and so give the mttf
 	lives            *study    // of branches: those of the same program; nil: none
 	fallback         bool      // of lives: branches give the mttf of the targets that are abandoned
-	long             *study    // of missions and freshBranches: that of the long run
+	long             *study    // of missions and auxiliary studies: that of the long run
+	restarts         *study    // of branches: the restarts of the same program; nil: none
 	fresh            *study    // of missions: the freshBranches of the same length; nil: none
 	windowLength     float64   // s, length of each of the windows
 	perRun           int       // windows
@@ -99,6 +104,8 @@ func (s *study) run(x *process) {
 		x.finishRun()
 	case freshBranches:
 		x.runFreshBranches(s.missionEnd())
+	case restarts:
+		x.runRestarts()
 	case lifetime:
 		x.beginRun(false)
 		most := s.lifeEvents
@@ -134,7 +141,7 @@ func (s *study) effort() float64 {
 
 func (s *study) sample(target int, confidence float64) sample {
 	found := sample{moments: &s.totals[target], kind: s.kind, decides: s.looks > 0, confidence: confidence}
-	if s.kind.long() && s.program.spread != nil && !s.unwidened {
+	if (s.kind.long() || s.kind == restarts) && s.program.spread != nil && !s.unwidened {
 		found.spread = s.program.spread[target]
 	}
 	if (s.meanStays() || s.program.unplanned != nil) && s.runs > 0 {
@@ -147,7 +154,7 @@ func (s *study) sample(target int, confidence float64) sample {
 		found.minHalfWidth = rounding + unseen(trials, confidence)
 	}
 	switch s.kind {
-	case branched, freshBranches:
+	case branched, freshBranches, restarts:
 		found.kind = branched
 		found.asNew = found.mean[asNew]
 		// The branches are spread so evenly that as many may begin with a failure in each run, but for one in a few.
@@ -182,7 +189,7 @@ func (s *study) estimatesMTTF(target int) bool { return s.lives != nil && s.live
 
 // effortDivisor is how much less is spent on a study than on one of the long run.
 func (s *study) effortDivisor() float64 {
-	if s.kind.long() || s.kind == freshBranches {
+	if s.kind.long() || s.kind.auxiliary() {
 		return 1
 	}
 	return 4
@@ -228,6 +235,9 @@ func (s *study) samplingPrecision(confidence float64) float64 {
 func (s *study) precisionOf(t int, confidence float64) float64 {
 	if s.kind == freshBranches {
 		return s.freshPrecision(t, confidence)
+	}
+	if s.kind == restarts {
+		return s.restartPrecision(t, confidence)
 	}
 	if s.wanted != nil {
 		return s.precisionOfWanted(t, confidence)
@@ -315,6 +325,9 @@ func (s *study) expectedEffort() float64 {
 		events = (p.branching.warm + p.branching.events*float64(p.branching.count)) * float64(max(1, len(p.branching.strata.states)))
 	case freshBranches:
 		events = p.eventRate()*s.end + p.branching.events*float64(p.branching.count)
+	case restarts:
+		flows, _ := p.restartFlows()
+		events = (p.branching.warm + p.branching.events*float64(p.branching.count)) * float64(len(flows))
 	case lifetime:
 		events = float64(min(s.lifeEvents, trialEvents)) // most take less
 	}

@@ -1,0 +1,124 @@
+package montecarlo
+
+import (
+	"slices"
+
+	"nines/model"
+)
+
+// The time to failure starts with the first member of each standby active. If failovers are about as rare as outages,
+// it can differ from the steady state's time between outages by a large factor.
+//
+// Imagine that every outage puts the first members back. The mean time between outages of that process is the MTTF. A
+// run of the kind restarts follows branches from each placement of the active members. These give the rate of outages,
+// which lead to the first placement, and the rates of failovers without an outage. The Markov chain tree theorem turns
+// the rates into unbiased weights of the placements, as in leaders.go.
+
+// restartFlows returns the planned rates between the placements that restarts begin in, and their plan if they are
+// not strata. It returns nil if the placements of several sets would have to be combined.
+func (p *program) restartFlows() ([][]float64, *placementPlan) {
+	plans, strata := p.placementPlans(branched), &p.branching.strata
+	switch {
+	case len(plans) == 0 && strata.states != nil:
+		return strata.flows, nil
+	case len(plans) == 1 && strata.states == nil:
+		return plans[0].flows, plans[0]
+	}
+	return nil, nil
+}
+
+// needsRestarts reports whether a target may fail before the standbys have forgotten their first members.
+func (p *program) needsRestarts(target int) bool {
+	if flows, _ := p.restartFlows(); flows == nil || !p.scopes[target].history || len(p.statics) > 0 {
+		return false
+	}
+	rate := p.outageRates(p.impacts[target])[target] * p.startFactor(target, 0) // 0 if the trials are not deep enough
+	return slices.ContainsFunc(p.slowStarts, func(s slowStart) bool { return rate == 0 || rate*s.time > soonForgotten })
+}
+
+// planRestarts adds restarts to the studies of branches that may have to give a time to failure.
+func (s *simulation) planRestarts() {
+	for _, long := range slices.Clone(s.studies) {
+		if long.kind != branched || long.lives == nil {
+			continue
+		}
+		for t := range long.totals {
+			if long.restarts == nil && long.program.needsRestarts(t) {
+				long.restarts = s.add(restarts, long.program, long.processes)
+				long.restarts.long = long
+			}
+		}
+	}
+}
+
+// runRestarts does a run of restarts.
+func (x *process) runRestarts() {
+	b, time := &x.branches, x.p.branching.time()
+	planned, plan := x.p.restartFlows()
+	b.discovers = false
+	if plan == nil {
+		b.strata = &x.p.branching.strata
+	} else {
+		inWhole := *plan
+		inWhole.inAlone = plan.standbys
+		b.placements = &inWhole
+	}
+	sums := make([][]vector, len(planned))
+	survivals := make([][][maxStrata + 1]float64, len(planned))
+	for from := range planned {
+		if plan != nil {
+			x.active = plan.assignments(x.active[:0], plan.standbys, from)
+		}
+		survivals[from] = make([][maxStrata + 1]float64, len(x.sums))
+		b.survivals = survivals[from]
+		x.runBranchesFrom(from)
+		sums[from] = slices.Clone(x.sums)
+		clear(x.sums)
+	}
+	b.placements, b.survivals = nil, nil
+	x.active = x.active[:0]
+
+	usual := sum(treeWeights(planned))
+	flows := make([][]float64, len(planned))
+	for t := range x.sums {
+		for from := range flows {
+			flows[from] = survivals[from][t][:]
+			if from > 0 {
+				flows[from][0] += sums[from][t][failures]
+			}
+			for to, flow := range flows[from] {
+				flows[from][to] = max(0, flow) / time
+			}
+		}
+		for from, weight := range treeWeights(flows) {
+			x.sums[t].add(&sums[from][t], weight/usual)
+		}
+	}
+}
+
+// restartPrecision is the precision of the time to failure of a target, or 0 if another study gives it.
+func (s *study) restartPrecision(t int, confidence float64) float64 {
+	if !s.long.estimatesMTTF(t) || !s.program.needsRestarts(t) {
+		return 0
+	}
+	found := s.sample(t, confidence)
+	return found.precision(failures, found.rate(failures, span))
+}
+
+// addTimeToFailure adds as m the time to failure that a study of branches gives for target t, by restarts if they
+// apply and have found enough outages.
+func (f *finding) addTimeToFailure(s *study, t int, m model.Measure, confidence float64) {
+	if s.restarts != nil && s.restarts.runs > 1 && s.program.needsRestarts(t) {
+		found := s.restarts.sample(t, confidence)
+		e := found.rate(failures, span).mapDecreasing(inverse)
+		if e.side == 0 && found.effectiveRuns(failures) >= minFreshRuns {
+			// Restarts account for all that the sets of the strata remember, but not for ages and calendars.
+			late := 1 + s.program.mixingTimeOf(s.program.branching.sets)/e.value
+			e.low /= late
+			e.high *= late
+			f.add(m, e, found)
+			return
+		}
+	}
+	f.failureInterval(s.sample(t, confidence), m, s.program, t)
+}
