@@ -32,7 +32,7 @@ type lossFocus struct {
 // A lossState is what a lossFocus needs to know about a state of a module.
 type lossState struct {
 	known          bool
-	destroyed      int // components that are recovering from a destructive failure
+	destroyed      int // components that have lost their copy, and domains that have lost all of theirs
 	forcedRate     float64
 	backgroundRate float64
 }
@@ -121,7 +121,7 @@ func (f *lossFocus) destroys(x *process, o initiator) bool {
 	return f.countDestroyed(x.p, r, after) > 0
 }
 
-// countDestroyed counts the components in a state of a rule that are recovering from a destructive failure.
+// countDestroyed counts the components in a state of a rule that have lost their data.
 func (f *lossFocus) countDestroyed(p *program, r *rule, joint model.Joint) int {
 	if r.set == nil {
 		return 0
@@ -132,7 +132,8 @@ func (f *lossFocus) countDestroyed(p *program, r *rule, joint model.Joint) int {
 			continue
 		}
 		mode := p.statesOf(part)[joint[i]].Mode
-		if mode != model.None && p.sys.Parts[part].Modes[mode].Loses.P > 0 {
+		certain := mode != model.None && p.sys.Parts[part].Modes[mode].Loses.P > 0 && p.sys.Parts[part].Modes[mode].Loses.Q == 0
+		if certain || r.set.Gone(joint, i) != 0 {
 			count++
 		}
 	}
@@ -260,6 +261,42 @@ func (x *process) failTowardsLoss(bias float64) float64 {
 	i := drawBy(len(b.candidates), x.stream.Float64(), density)
 	c := b.candidates[i]
 	return c.rate / rates / density(i) * x.fireForced(c.module, c.way, preferred)
+}
+
+// lossLevels are the probabilities with which the biased draws let a failure destroy each copy that is at risk.
+var lossLevels = [...]float64{0.4, 0.9}
+
+// drawLosses is drawOutcome for a destructive failure that leaves to chance which copies it destroys. It draws from a
+// mixture of the true probabilities and lossLevels.
+func (x *process) drawLosses(set *model.Coupled, s model.Joint, clock int) model.Joint {
+	each := lossFailureShare * x.biasShare() / float64(len(lossLevels))
+	level := 0.0 // the true probabilities
+	if i := int(x.stream.Float64() / each); i < len(lossLevels) {
+		level = lossLevels[i]
+	}
+	ratios := slices.Repeat([]float64{1}, len(lossLevels)) // of the outcome's probability at each level to the true one
+	next := set.Draw(s, clock, func(p model.Prob) bool {
+		if p.P == 0 || p.Q == 0 {
+			return p.Q == 0
+		}
+		drawn := p
+		if level > p.P {
+			drawn = model.ProbOf(level)
+		}
+		comes := x.stream.comes(drawn)
+		for i, other := range lossLevels {
+			switch {
+			case other <= p.P:
+			case comes:
+				ratios[i] *= other / p.P
+			default:
+				ratios[i] *= (1 - other) / p.Q
+			}
+		}
+		return comes
+	})
+	x.branches.likelihoodRatio /= 1 - each*float64(len(lossLevels)) + each*sum(ratios)
+	return next
 }
 
 // momentBias is the factor by which the biased draw prefers a moment with so many destroyed copies.

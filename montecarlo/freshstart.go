@@ -16,24 +16,13 @@ import (
 // the probability that such a period has an outage before the mission ends. The branches estimate this integral without
 // bias.
 
-// maxFreshOutages is the number of outages per mission that the trials may expect of a target that needs branches.
-const maxFreshOutages = 0.5
-
-// needsFreshBranches reports whether the reliability over a time in s should be estimated by freshBranches: failures
-// may be rare, the start matters, and branches can force every failure.
+// needsFreshBranches reports whether the reliability over a time in s should be estimated by freshBranches: the
+// start matters, and branches can force every failure.
 func (p *program) needsFreshBranches(time float64) bool {
 	if !p.ages && !p.hasMixedStandby() && missionRecoveries*p.longestRecovery() <= time {
 		return false
 	}
-	if len(p.statics) > 0 || !p.canForceAllFailures() {
-		return false
-	}
-	for t, scope := range p.scopes {
-		if scope.history && p.outageRates(p.impacts[t])[t]*time < maxFreshOutages {
-			return true
-		}
-	}
-	return false
+	return p.hasLifetime() && len(p.statics) == 0 && p.canForceAllFailures()
 }
 
 // canForceAllFailures reports whether every time to failure has a hazard rate that branches can use.
@@ -216,15 +205,19 @@ func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 // freshPrecision is the precision by which freshBranches stop. Missions stop at an absolute half-width, which any rare
 // event meets at once. These branches go on until the relative half-width is freshSlack times the goal.
 func (s *study) freshPrecision(t int, confidence float64) float64 {
-	if !s.program.scopes[t].history || s.program.outageRates(s.program.impacts[t])[t]*s.end >= maxFreshOutages {
+	found := s.sample(t, confidence)
+	e := found.number(failures)
+	if !s.program.scopes[t].history || !s.program.scopes[t].fails && s.program.data || e.side == 0 && e.value > commonFailure {
 		return 0
 	}
-	found := s.sample(t, confidence)
-	precision := found.precision(failures, found.number(failures))
+	precision := found.precision(failures, e)
 	if s.wanted != nil {
 		return precision
 	}
 	return precision / freshSlack
 }
 
-const freshSlack = 3
+const (
+	freshSlack    = 3
+	commonFailure = 0.05 // a probability of failure that plain missions measure well enough
+)

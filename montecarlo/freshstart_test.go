@@ -57,6 +57,16 @@ system s = g`)
 	failsWith(t, reliabilityOf(t, sys, mission*day), want, 1.002*want)
 }
 
+// A failover that takes no time is no outage. The mission of a year has 0.5 to 0.55 failures of a pump, and each is
+// followed by the spare's failure with the probability 8.79e-8 (see the test above).
+func TestRareReliabilityOverManyFailovers(t *testing.T) {
+	sys := Load(t, `
+component pump { fails every weibull(shape 3, mean 1y) repair 1d }
+standby g { pump x 2 cold }
+system s = g`)
+	failsWith(t, reliabilityOf(t, sys, model.Year), 0.5*8.79e-8, 0.55*8.79e-8)
+}
+
 // The solver gives exact values or guaranteed bounds for these models.
 func TestRareReliabilityFromFreshStartAgreesWithSolver(t *testing.T) {
 	for name, c := range map[string]struct {

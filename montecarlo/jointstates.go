@@ -253,5 +253,8 @@ func (x *process) successor(m *moduleState, way int32) int32 {
 			return w.to
 		}
 	}
+	if f := x.p.focus; f != nil && x.inBranch && f.roles[m.rule][w.clock] == destructive {
+		return x.state(m.rule, x.drawLosses(t.set, joint, int(w.clock)))
+	}
 	return x.state(m.rule, x.drawOutcome(t.set, joint, int(w.clock)))
 }
