@@ -18,6 +18,9 @@ import (
 // fewFailures are too few to tell much by themselves.
 const fewFailures = 3
 
+// lopsided is the ratio of an upper bound to its estimate from which the output explains the range.
+const lopsided = 5
+
 // History returns what incidents tell as parts of a model, and the params by themselves, also
 // those that have nothing to stand in yet.
 func History(f *history.Fit) ([]byte, []Param) {
@@ -80,6 +83,9 @@ func History(f *history.Fit) ([]byte, []Param) {
 			each = " for each instance"
 		}
 		says += fmt.Sprintf(" Expect %s to %s of downtime per year%s.", low, high, each)
+		if c.Widened && c.Longest > 0.5 {
+			says += fmt.Sprintf(" One incident caused %.0f %% of the downtime, so the mean repair time is very uncertain.", 100*c.Longest)
+		}
 		if c.Failures < fewFailures && !c.Known {
 			says += " So few failures give only a rough estimate. Compare it with `nines known`."
 		}
@@ -93,7 +99,8 @@ func History(f *history.Fit) ([]byte, []Param) {
 			return strconv.FormatFloat(significant(100*x, 2), 'f', -1, 64) + "%"
 		}
 		params := []Param{deployParam("faulty", share(f.Bad.Value), share(f.Bad.Low), share(f.Bad.High))}
-		use := "# Example: deploys 1/w bad faulty"
+		perWeek := significant(float64(f.Deploys)/f.To.Sub(f.From).Hours()*24*7, 2)
+		use := "# For a single service: deploys " + strconv.FormatFloat(perWeek, 'f', -1, 64) + "/w bad faulty"
 		if f.Undo.Value > 0 {
 			value, low, high := durations(f.Undo)
 			params = append(params, deployParam("undo", value, low, high))
@@ -103,9 +110,12 @@ func History(f *history.Fit) ([]byte, []Param) {
 			params = append(params, deployParam("harm", share(f.Harm.Value), share(f.Harm.Low), share(f.Harm.High)))
 			use += " hits harm"
 		}
-		perWeek := significant(float64(f.Deploys)/f.To.Sub(f.From).Hours()*24*7, 2)
-		block(fmt.Sprintf("%d of %s caused an incident. All services together had %g deploys per week.",
-			f.BadDeploys, count(f.Deploys, "deploy"), perWeek), params, use)
+		says := fmt.Sprintf("%d of %s caused an incident. All services together had %g deploys per week.",
+			f.BadDeploys, count(f.Deploys, "deploy"), perWeek)
+		if f.Undo.High > lopsided*f.Undo.Value {
+			says += " The range of undo is wide because a few incidents cannot rule out rare long ones."
+		}
+		block(says, params, use)
 	}
 	return format([]byte(text.String())), all
 }
@@ -139,27 +149,48 @@ func Exposures(f *history.Fit) []string {
 	return list
 }
 
-// durations writes an estimate with as many digits as tell its ends from its value, and the value with one more.
+// durations writes an estimate. The bounds are rounded outward to two digits, or to more if they would look like the
+// value. The value has one digit more, and always lies between the bounds as they are written.
 func durations(e history.Estimate) (value, low, high string) {
+	// A bound that is nearly the value is moved a little, so that the range is never empty.
+	e.Low = min(e.Low, e.Value*0.999)
+	e.High = max(e.High, e.Value*1.001)
 	for digits := 2; ; digits++ {
-		value, low, high = rounded(e.Value, digits+1), rounded(e.Low, digits), rounded(e.High, digits)
-		if (value != low || e.Value == e.Low) && (value != high || e.Value == e.High) || digits == 9 {
+		value = rounded(e.Value, digits+1)
+		low = roundedBy(math.Floor, e.Low, digits)
+		high = roundedBy(math.Ceil, e.High, digits)
+		v, _ := dsl.Duration(value)
+		l, _ := dsl.Duration(low)
+		h, _ := dsl.Duration(high)
+		if l < v && v < h || digits == 9 {
 			return value, low, high
 		}
 	}
 }
 
-// rounded writes a time in the largest unit that it is one of at least.
-func rounded(seconds float64, digits int) string {
+// rounded writes a time with some significant digits, in the largest unit that gives a number of at least 1.
+func rounded(seconds float64, digits int) string { return roundedBy(math.RoundToEven, seconds, digits) }
+
+// roundedBy is like rounded, but uses round to get the last digit.
+func roundedBy(round func(float64) float64, seconds float64, digits int) string {
+	inUnit := func(size float64) float64 {
+		x := seconds / size
+		if x <= 0 {
+			return 0
+		}
+		step := math.Pow(10, math.Floor(math.Log10(x))+1-float64(digits))
+		steps := significant(x/step, 12) // without the noise that would round 20 up to 21
+		return significant(round(steps)*step, digits)
+	}
 	for _, u := range []struct {
 		name string
 		size float64
 	}{{"y", model.Year}, {"d", 86400}, {"h", 3600}, {"m", 60}} {
-		if x := significant(seconds/u.size, digits); x >= 1 {
+		if x := inUnit(u.size); x >= 1 {
 			return strconv.FormatFloat(x, 'f', -1, 64) + u.name
 		}
 	}
-	return strconv.FormatFloat(significant(seconds, digits), 'f', -1, 64) + "s"
+	return strconv.FormatFloat(inUnit(1), 'f', -1, 64) + "s"
 }
 
 // significant rounds x to so many significant digits.

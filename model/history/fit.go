@@ -45,6 +45,8 @@ type Component struct {
 	Sigma     float64  // of the logarithm of that time
 	Downtime  Estimate // of a unit, s/y
 	Known     bool     // there was a prior
+	Longest   float64  // share of the time lost that the longest outage caused
+	Widened   bool     // the repair times do not look log-normal, so Repair and Downtime have wider ranges
 }
 
 // A Fit is what a history tells.
@@ -134,7 +136,7 @@ func (h *History) Fit(o Options) (*Fit, error) {
 			f.Harm = share(told*lost/lasted, told)
 		}
 		if means := deploys.means(); means != nil {
-			f.Undo = deploys.mean(means)
+			f.Undo, _ = deploys.mean(means)
 		}
 	}
 	return f, nil
@@ -196,17 +198,32 @@ func (f *Fit) component(name string, units int, outages []outage, o *Options) Co
 		return c
 	}
 	_, _, variance, _ := r.posterior()
-	c.Repair, c.Sigma = r.mean(means), math.Sqrt(variance)
+	c.Sigma = math.Sqrt(variance)
+	c.Repair, c.Widened = r.mean(means)
+	seen := r.observed()
+	c.Longest = seen.longest
 	d := downtime{rate, thinned(means)}
 	for _, q := range []struct {
 		p  float64
 		to *float64
 	}{{0.5, &c.Downtime.Value}, {tail, &c.Downtime.Low}, {1 - tail, &c.Downtime.High}} {
 		x := d.quantile(q.p)
-		*q.to = model.Year * x / (1 + x)
+		*q.to = yearly(x)
+	}
+	if c.Widened { // the number of failures adds 1/shape to the relative variance
+		x := c.Repair.Value / c.Every.Value
+		factor := rangeFactor(seen.relativeVariance + 1/shape)
+		c.Downtime = Estimate{
+			Value: yearly(x),
+			Low:   min(c.Downtime.Low, yearly(x/factor)),
+			High:  max(c.Downtime.High, yearly(x*factor)),
+		}
 	}
 	return c
 }
+
+// yearly converts the time down per time up to seconds of downtime per year.
+func yearly(odds float64) float64 { return model.Year * odds / (1 + odds) }
 
 // gamma returns the shape and the exposure in seconds of the gamma distribution that has the
 // range of a prior as its interval. Without a range it is worth one failure.
@@ -326,19 +343,60 @@ func quantiles(list []weighted, of ...float64) []float64 {
 	return found
 }
 
-// mean is the mean repair time: that of the repairs, which is right on average whatever their
-// law, as far as the interval allows; the median of the posterior where more than ended repairs
-// is known.
-func (r *repairs) mean(posterior []weighted) Estimate {
+// mean estimates the mean repair time. The value is the observed mean, which is unbiased for any distribution. With a
+// prior or with open incidents it is the median of the posterior instead, unless the observed mean is above the range.
+//
+// An observed mean outside the range shows that the times are not log-normal, usually because of one very long incident.
+// The range is then widened to include the 90 % interval of the observed mean itself.
+func (r *repairs) mean(posterior []weighted) (e Estimate, widened bool) {
 	q := quantiles(posterior, tail, 0.5, 1-tail)
-	if r.prior == 0 && r.open == nil {
-		q[1] = 0
-		for _, x := range r.logs {
-			q[1] += math.Exp(x) / float64(len(r.logs))
-		}
-		q[1] = min(max(q[1], q[0]), q[2])
+	e = Estimate{Value: q[1], Low: q[0], High: q[2]}
+	seen := r.observed()
+	if r.prior == 0 && r.open == nil || seen.mean > e.High {
+		e.Value = seen.mean
 	}
-	return Estimate{q[1], q[0], q[2]}
+	if e.Low <= e.Value && e.Value <= e.High {
+		return e, false
+	}
+	factor := rangeFactor(seen.relativeVariance)
+	e.Low = min(e.Low, e.Value/factor)
+	e.High = max(e.High, e.Value*factor)
+	return e, true
+}
+
+// rangeFactor returns the factor between an estimate and each bound of its 90 % interval, by the normal approximation
+// of its logarithm. relativeVariance is the variance of the estimate divided by its square.
+func rangeFactor(relativeVariance float64) float64 {
+	return math.Exp(mathext.NormalQuantile(1-tail) * math.Sqrt(relativeVariance))
+}
+
+// A sample summarizes repair times without assuming a distribution.
+type sample struct {
+	mean             float64 // s
+	relativeVariance float64 // of the mean: c²/n for n times with the coefficient of variation c
+	longest          float64 // share of the sum
+}
+
+// observed summarizes the repair times. An open incident counts with its length so far, and a prior as one incident.
+func (r *repairs) observed() sample {
+	var times []float64
+	for _, x := range slices.Concat(r.logs, r.open) {
+		times = append(times, math.Exp(x))
+	}
+	if r.prior > 0 {
+		times = append(times, r.prior)
+	}
+	n := float64(len(times))
+	var s sample
+	for _, x := range times {
+		s.mean += x / n
+	}
+	for _, x := range times {
+		deviation := x/s.mean - 1
+		s.relativeVariance += deviation * deviation / max(n-1, 1) / n
+		s.longest = max(s.longest, x/s.mean/n)
+	}
+	return s
 }
 
 // thinned are equally likely values for a distribution.
