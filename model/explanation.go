@@ -21,6 +21,7 @@ type Explanation struct {
 	Losses       []Loss        // the effect of losing each failure domain, in the order of the file
 	Overloads    []Overload    // the services and components that sometimes drop requests
 	Improvements []Improvement // possible fixes, the best first
+	Open         []Improvement // fixes whose effect is unknown, because the solver has only wide bounds for it
 	Untried      float64       // the most that the fixes which were not calculated could save, as a share of Down
 }
 
@@ -212,6 +213,7 @@ type Improvement struct {
 	Saved          float64 // seconds of downtime per year; negative if the change does harm
 	Nines          float64 // gained; +Inf if nothing can take the service down any more
 	Value          *Value  // the required measure after the change; nil if the requirement is about Unavailability
+	Simulated      *Value  // Unavailability with its confidence interval; nil if the solver calculated it
 	Edits          []Edit  // the change as edits of the model's source; nil without a source, or for Perfect
 }
 

@@ -19,18 +19,19 @@ const (
 type Verdict struct {
 	Requirement *Requirement
 	Status      Status
-	Value       *Value       // the value compared with the bound; nil if there is none, and for a survival
-	Reason      string       // why it is undecided
-	Open        bool         // it is undecided, and simulation may tell
-	Broken      [][]string   // a survival: some sets of parts whose joint failure breaks it; an empty set if it fails with everything up
-	AtBest      float64      // a survival: share of the requests that still get a right answer, in the best of these ways
-	Answered    float64      // a survival: the same in the worst case that must be survived, 0 also if that is not known
-	Ways        *big.Int     // how many such ways there are; nil if they are not counted
-	Remedy      *Improvement // if it fails: the first change that helps; nil if none is known
-	Enough      bool         // with the remedy it would hold
-	Together    *Plan        // a few changes with which it would hold, where the remedy is not enough; nil if none are known
-	Cases       *float64     // the share of the cases, over the ranges of the params, in which it holds; nil: not asked for
-	Wanted      float64      // if not 0, it passes when Cases reaches this share, whatever the value
+	Value       *Value        // the value compared with the bound; nil if there is none, and for a survival
+	Reason      string        // why it is undecided
+	Open        bool          // it is undecided, and simulation may tell
+	Broken      [][]string    // a survival: some sets of parts whose joint failure breaks it; an empty set if it fails with everything up
+	AtBest      float64       // a survival: share of the requests that still get a right answer, in the best of these ways
+	Answered    float64       // a survival: the same in the worst case that must be survived, 0 also if that is not known
+	Ways        *big.Int      // how many such ways there are; nil if they are not counted
+	Remedy      *Improvement  // if it fails: the first change that helps; nil if none is known
+	OpenFixes   []Improvement // if it fails: changes whose effect is unknown, because the solver has only wide bounds for it
+	Enough      bool          // with the remedy it would hold
+	Together    *Plan         // a few changes with which it would hold, where the remedy is not enough; nil if none are known
+	Cases       *float64      // the share of the cases, over the ranges of the params, in which it holds; nil: not asked for
+	Wanted      float64       // if not 0, it passes when Cases reaches this share, whatever the value
 }
 
 // Judge compares the value of q's measure in r with the bound. The verdict is undecided if there is no value, if the

@@ -22,6 +22,9 @@ func Explain(ctx context.Context, sys *model.System, opts analytic.ExplainOption
 	if err != nil && !IsLimit(err) || ctx.Err() != nil {
 		return nil, nil, nil, cmp.Or(err, ctx.Err())
 	}
+	for i := range list {
+		SimulateFixes(ctx, &list[i], opts.Text)
+	}
 	var open []string
 	for _, t := range sys.Targets {
 		explained := slices.ContainsFunc(list, func(x model.Explanation) bool { return x.Target.Name == t.Name })

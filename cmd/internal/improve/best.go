@@ -30,7 +30,8 @@ func Best(x *model.Explanation, limit int) []model.Improvement {
 }
 
 // Together returns the availability of the explained service with all the fixes applied to text, or its chance of
-// surviving the mission if it is never repaired. The result is nil if the solver cannot calculate it quickly.
+// surviving the mission if it is never repaired. The result is nil if the solver cannot calculate it quickly,
+// or has only wide bounds.
 func Together(ctx context.Context, x *model.Explanation, fixes []model.Improvement, text analytic.Text, opts analytic.Options) (*model.Value, error) {
 	var edits [][]model.Edit
 	for _, fix := range fixes {
@@ -62,7 +63,7 @@ func Together(ctx context.Context, x *model.Explanation, fixes []model.Improveme
 	case err != nil:
 		return nil, err
 	}
-	if v, known := results[0].Find(measure); known {
+	if v, known := results[0].Find(measure); known && !v.Loose() {
 		return &v, nil
 	}
 	return nil, nil

@@ -90,7 +90,11 @@ func (p *planner) propose(before float64) ([]candidate, error) {
 		found, plain = []model.Explanation{{Untried: 1}}, nil
 	case err != nil:
 		return nil, err
+	case math.IsNaN(found[0].Down): // components age, so explain has no fixes
+		found[0].Untried = 1
+		plain = nil
 	}
+	found[0].Improvements = slices.Concat(found[0].Open, found[0].Improvements)
 	if plain != p.sys {
 		found[0].Improvements = p.addStandardChanges(found[0].Improvements)
 	}
@@ -112,12 +116,13 @@ func (p *planner) propose(before float64) ([]candidate, error) {
 		if i.Edits == nil || p.kept(i.Subject.Name) || slices.ContainsFunc(alike, among) || p.changesKept(i.Edits) {
 			continue
 		}
-		if p.events > 0 && p.budgetUsed() > 0.5 {
+		needsEvaluation := plain != p.sys || math.IsNaN(i.Saved)
+		if needsEvaluation && p.events > 0 && p.budgetUsed() > 0.5 {
 			p.untried += before
 			continue
 		}
 		saves := i.Saved / model.Year
-		if plain != p.sys {
+		if needsEvaluation {
 			saves = before - p.outcomeOf(i.Edits).down
 		}
 		same := func(c candidate) bool {

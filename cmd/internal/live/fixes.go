@@ -3,6 +3,7 @@ package live
 import (
 	"context"
 
+	"nines/cmd/internal/answer"
 	"nines/cmd/internal/quantity"
 	"nines/dsl"
 	"nines/dsl/edit"
@@ -36,6 +37,7 @@ func (e *evaluation) fixes(ctx context.Context) []Fix {
 	if err != nil || len(explained) == 0 || explained[0].At != 0 { // a mission has no downtime per year
 		return list
 	}
+	answer.SimulateFixes(ctx, &explained[0], text)
 	downtime, _ := e.shown.Find(model.Downtime)
 	for _, i := range explained[0].Improvements {
 		if i.Change == model.Perfect || i.Saved <= leastSaving*explained[0].Down*model.Year || len(list) == maxFixes {
@@ -48,6 +50,9 @@ func (e *evaluation) fixes(ctx context.Context) []Fix {
 
 // newFix converts an improvement for the page. Its saving is marked as approximate unless downtime is exact.
 func newFix(file string, i model.Improvement, downtime model.Value) Fix {
+	if i.Simulated != nil {
+		downtime = *i.Simulated
+	}
 	fix := Fix{Text: i.String(), Saves: derivedTime(i.Saved, downtime), Edits: editsIn(file, i.Edits)}
 	switch {
 	case i.Change == model.Fallback:

@@ -30,18 +30,24 @@ func (v targetView) changes() table {
 		i := alike[0]
 		switch share := v.saved(i); {
 		case share < -minGain:
-			harmful = append(harmful, v.action(alike)+v.harm(-share))
+			harmful = append(harmful, v.action(alike)+v.harm(i, -share))
 		case share >= minGain && (len(listed) < maxChanges || v.Complete):
-			t.rows = append(t.rows, []string{v.action(alike), v.downText(share * v.Down), v.shareText(share), v.gain(i), v.ifPerfect(i)})
+			t.rows = append(t.rows, []string{v.action(alike), v.effectText(i, share), v.effectShare(i, share), v.gain(i), v.ifPerfect(i)})
 			listed = append(listed, i)
 		}
 	}
 	t.after = adviceAssumptions(listed, "")
+	if slices.ContainsFunc(listed, isSimulated) {
+		t.after = append(t.after, "Where the solver has only wide bounds for a fix, its effect was simulated.")
+	}
 	if slices.ContainsFunc(listed, func(i model.Improvement) bool { return v.ifPerfect(i) != "" }) {
 		t.after = append(t.after, "IF PERFECT is what the component would save if it never failed.")
 	}
 	for _, action := range lists.Few(harmful, maxNames) {
 		t.after = append(t.after, "Not recommended: "+action+".")
+	}
+	if len(v.Open) > 0 && !v.FaultTree {
+		t.after = append(t.after, leftOutText(v.Open))
 	}
 	if len(listed) == 0 {
 		return table{after: append(nonEmpty([]string{v.noFixes()}), t.after...)}
@@ -58,10 +64,34 @@ func (v targetView) changes() table {
 	return t.inline("Best fixes, each on its own")
 }
 
+func isSimulated(i model.Improvement) bool { return i.Simulated != nil }
+
+// leftOutText names the changes whose effect is unknown.
+func leftOutText(open []model.Improvement) string {
+	changes := lists.Map(open, func(i model.Improvement) string { return chart.Clean(i.String()) })
+	return "Left out, because their effect could not be calculated: " + strings.Join(lists.Few(changes, maxNames), "; ") + "."
+}
+
+// effectText writes the share of the downtime that a change saves or adds as an amount.
+func (v targetView) effectText(i model.Improvement, share float64) string {
+	if isSimulated(i) {
+		return quantity.RoughDuration(share * v.Down * v.Target.Year())
+	}
+	return v.downText(share * v.Down)
+}
+
+// effectShare writes the share of the downtime that a change saves.
+func (v targetView) effectShare(i model.Improvement, share float64) string {
+	if isSimulated(i) {
+		return quantity.Approx(fmt.Sprintf("%.0f %%", min(100*share, 99))) // some downtime always remains
+	}
+	return v.shareText(share)
+}
+
 // noFixes explains an empty list of fixes. It is "" if there is nothing to fix, or if a note explains it.
 func (v targetView) noFixes() string {
 	switch {
-	case v.Down == 0 || v.Spread != nil || v.FaultTree:
+	case v.Down == 0 || v.Spread != nil || v.FaultTree || len(v.Open) > 0:
 		return ""
 	case math.IsNaN(v.Down):
 		return "Fixes were not calculated, because some failure rates change with age."
@@ -79,8 +109,8 @@ func (v targetView) noFixes() string {
 }
 
 // harm returns a clause that says how much worse a change makes the service.
-func (v targetView) harm(share float64) string {
-	amount := v.downText(share * v.Down)
+func (v targetView) harm(i model.Improvement, share float64) string {
+	amount := v.effectText(i, share)
 	switch {
 	case amount == "":
 		return ", which adds downtime"
@@ -181,7 +211,7 @@ func (v targetView) gain(i model.Improvement) string {
 		return "never down"
 	case v.inProbabilities():
 		return v.numberText(math.Pow(10, i.Nines))
-	case v.isRough():
+	case v.isRough() || isSimulated(i):
 		return quantity.Approx(fmt.Sprintf("%.1f", -math.Log10(i.Unavailability)))
 	}
 	return quantity.Nines(-math.Log10(i.Unavailability))

@@ -55,7 +55,7 @@ func (r *Explained) document(int) *document {
 		s := v.describe()
 		values = append(values, s.Shown...)
 		missing = append(missing, s.Missing...)
-		sampled = sampled || s.Sampled || v.hasDerivedValues() && v.isRough()
+		sampled = sampled || s.Sampled || v.hasDerivedValues() && v.isRough() || slices.ContainsFunc(v.Improvements, isSimulated)
 		blocks = append(blocks, v.blocks()...)
 	}
 	blocks = append(blocks, r.calls(), r.detectors(), r.requirements(), r.notShown(hidden))

@@ -100,6 +100,7 @@ type (
 		Saved          *float64     `json:"saved,omitempty"`                     // seconds of downtime per year; negative if it does harm
 		Nines          *float64     `json:"nines,omitempty"`                     // nines gained; absent if nothing can cause an outage any more
 		Edits          []edit       `json:"edits,omitempty"`                     // the edits of the model that make the change
+		Simulated      bool         `json:"simulated,omitempty"`                 // the effect is a simulated estimate, because the solver has only wide bounds
 	}
 	call struct {
 		Chain     string  `json:"chain"`                               // the chain of callers that multiplies the call the most, and the callee
@@ -177,7 +178,16 @@ func (r *Explained) json() string {
 		}
 		for _, i := range v.Improvements {
 			out.Improvements = append(out.Improvements, improvement{
-				name, i.Subject.String(), i.Parts, i.Change, i.Where, i.Unavailability, perYear(i.Saved / model.Year), ifFinite(i.Nines), newEdits(i.Edits),
+				Name:           name,
+				Subject:        i.Subject.String(),
+				Parts:          i.Parts,
+				Change:         i.Change,
+				Where:          i.Where,
+				Unavailability: i.Unavailability,
+				Saved:          perYear(i.Saved / model.Year),
+				Nines:          ifFinite(i.Nines),
+				Edits:          newEdits(i.Edits),
+				Simulated:      isSimulated(i),
 			})
 		}
 	}

@@ -35,14 +35,15 @@ type adviser struct {
 	ctx          context.Context
 	triedEdits   map[string]bool // the edits already tried; several candidates may ask for the same ones
 	improvements []model.Improvement
+	open         []model.Improvement // the changes for which the solver has only wide bounds
 
 	coarseUnavailability, coarseError float64 // see unavailability; 0: not known yet
 }
 
 // findImprovements evaluates the possible changes and returns them, the best first. If independent parts fail less or are repaired sooner, the
 // same BDD is evaluated with new probabilities. Any other change needs a new system, loaded from the edited text. untried is the summed
-// criticality of the candidates that were left out, see model.Explanation.
-func (f *failureAnalysis) findImprovements(opts Options, importance []model.Importance) (found []model.Improvement, untried float64) {
+// criticality of the candidates that were left out. For it and for open, see model.Explanation.
+func (f *failureAnalysis) findImprovements(opts Options, importance []model.Importance) (found, open []model.Improvement, untried float64) {
 	a := &adviser{failureAnalysis: f, sys: f.Sys, opts: opts, ctx: effort.Part(f.Ctx, 0.5), triedEdits: map[string]bool{}}
 	for i, c := range f.candidates(importance) {
 		if i >= maxCandidates || !a.tryAll(c) {
@@ -59,7 +60,7 @@ func (f *failureAnalysis) findImprovements(opts Options, importance []model.Impo
 	slices.SortStableFunc(a.improvements, func(a, b model.Improvement) int {
 		return cmp.Or(result.Descending(b.Unavailability, a.Unavailability), result.CompareEvents(a.Subject, b.Subject))
 	})
-	return a.improvements, min(untried, 1)
+	return a.improvements, a.open, min(untried, 1)
 }
 
 // tryAll evaluates every change that applies to c, and reports whether none was left out.
@@ -242,16 +243,54 @@ func (a *adviser) evaluateChange(i model.Improvement, changed *model.System) boo
 		return false
 	}
 	if a.opts.Asked != nil {
-		if i.Unavailability = a.downProbability; addRequiredValue(a.ctx, &i, a.opts.Asked, a.target.Target.Name, changed, a.opts) {
+		i.Unavailability = a.downProbability
+		switch addRequiredValue(a.ctx, &i, a.opts.Asked, a.target.Target.Name, changed, a.opts) {
+		case rated:
 			a.improvements = append(a.improvements, i)
+		case onlyBounded:
+			a.leaveOpen(i)
 		}
 		return false
 	}
-	down, known := a.unavailability(changed)
-	if known {
+	down, how := a.unavailability(changed)
+	switch how {
+	case rated:
 		a.addImprovement(i, down)
+	case onlyBounded:
+		a.leaveOpen(i)
 	}
-	return known
+	return how == rated
+}
+
+// A rating says what the solver knows about the effect of a change.
+type rating uint8
+
+const (
+	unrated     rating = iota
+	onlyBounded        // no number is good enough to rank the change, but a simulation may find one
+	rated
+)
+
+// leaveOpen records a change whose effect is known only within wide bounds.
+func (a *adviser) leaveOpen(i model.Improvement) {
+	if i.Change != model.Perfect {
+		setEffect(&i, math.NaN(), math.NaN())
+		a.open = append(a.open, i)
+	}
+}
+
+// rate says whether u, the unavailability after a change, shows what the change saves. Wide bounds do only if all of
+// their range is negligible. A value that is one end of its range does not if the change could help as well as harm.
+func (a *adviser) rate(u model.Value) rating {
+	before := a.downProbability
+	isEnd := u.Bounded && (u.Value == u.Low || u.Value == u.High)
+	switch {
+	case !u.Bounded || u.High-u.Low <= minSavedShare*before:
+		return rated
+	case u.Loose() || isEnd && u.Low < before && before < u.High:
+		return onlyBounded
+	}
+	return rated
 }
 
 func (a *adviser) addImprovement(i model.Improvement, down float64) {
@@ -277,50 +316,64 @@ func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(
 	return down
 }
 
-// unavailability returns the target's unavailability in the system changed, and whether it could be determined.
+// unavailability returns the target's unavailability in the system changed, and how well it is known.
 //
 // If Markov chains are truncated, the original and the changed system are both evaluated with much smaller chains, and the ratio of the two
 // results scales the original unavailability. The result then counts as known only if the two differ by at least a fifth of their summed error
 // bounds. The best estimates are well within that margin.
-func (a *adviser) unavailability(changed *model.System) (down float64, known bool) {
+func (a *adviser) unavailability(changed *model.System) (down float64, how rating) {
 	limits := a.opts.Limits
 	if a.Division != nil || a.target.Truncation == nil && !a.unrepaired {
 		q := result.Request{Measures: []model.Measure{model.Unavailability}, LongRun: true, ByCells: a.Division != nil, Rough: a.RoughWillDo(a.target)}
 		r, _ := a.opts.Evaluate(a.ctx, changed, a.target.Target.Name, q, limits)
 		u, known := r.Find(model.Unavailability)
-		return u.Value, known
+		if !known {
+			return 0, unrated
+		}
+		return u.Value, a.rate(u)
 	}
 	if a.target.Truncation == nil {
-		down, _, known = a.inOneDiagram(changed, limits)
-		return down, known
+		down, _, how = a.inOneDiagram(changed, limits)
+		return down, how
 	}
 	if limits.MaxStates = 5000; a.coarseUnavailability == 0 {
-		if a.coarseUnavailability, a.coarseError, known = a.inOneDiagram(a.sys, limits); !known {
-			return 0, false
+		if a.coarseUnavailability, a.coarseError, how = a.inOneDiagram(a.sys, limits); how != rated {
+			return 0, unrated
 		}
 	}
-	down, off, known := a.inOneDiagram(changed, limits)
-	return a.downProbability * down / a.coarseUnavailability, known && a.coarseUnavailability > 0 && math.Abs(down-a.coarseUnavailability) >= (off+a.coarseError)/5
+	down, off, how := a.inOneDiagram(changed, limits)
+	distinct := a.coarseUnavailability > 0 && math.Abs(down-a.coarseUnavailability) >= (off+a.coarseError)/5
+	if how == rated && !distinct {
+		how = unrated
+	}
+	return a.downProbability * down / a.coarseUnavailability, how
 }
 
 // inOneDiagram evaluates the target in sys with a single BDD. It returns the target's failureAnalysis.downProbability and the share of time that
-// truncation leaves out. known is false if sys lacks the target or the evaluation fails.
-func (a *adviser) inOneDiagram(sys *model.System, limits structure.Limits) (down, leftOut float64, known bool) {
+// truncation leaves out. The result is unrated if sys lacks the target or the evaluation fails.
+func (a *adviser) inOneDiagram(sys *model.System, limits structure.Limits) (down, leftOut float64, how rating) {
 	i := slices.IndexFunc(sys.Targets, func(t model.Target) bool { return t.Name == a.target.Target.Name })
 	if i < 0 {
-		return 0, 0, false
+		return 0, 0, unrated
 	}
 	s, err := structure.Build(a.ctx, sys, sys.Targets[i:i+1], structure.Plan{Limits: limits, Refused: a.Refused})
 	if err != nil {
-		return 0, 0, false
+		return 0, 0, unrated
 	}
 	l, err := longrun.Solve(s, result.Request{At: a.Request.At, Measures: []model.Measure{model.Unavailability}})
 	if err != nil {
-		return 0, 0, false
+		return 0, 0, unrated
 	}
 	t := l.Targets[0]
 	if s.FindBlocks(t); t.Truncation != nil {
 		leftOut = t.Truncation.Share
 	}
-	return newFailureAnalysis(l, t).downProbability, leftOut, s.Err() == nil
+	f := newFailureAnalysis(l, t)
+	if s.Err() != nil {
+		return 0, 0, unrated
+	}
+	if _, aging := f.Phases(t); aging != nil {
+		return 0, 0, onlyBounded
+	}
+	return f.downProbability, leftOut, rated
 }

@@ -181,7 +181,7 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 		x.At, x.Budget = f.Request.At, r.Budget
 	}
 	if opts.Advise {
-		x.Improvements, x.Untried = f.findImprovements(opts, x.Importance)
+		x.Improvements, x.Open, x.Untried = f.findImprovements(opts, x.Importance)
 	}
 	if opts.Paths > 0 {
 		events.addPaths(&x.Cuts, opts)
@@ -212,6 +212,7 @@ func forgetProbabilities(x *model.Explanation, ageing []*structure.Group) {
 	}
 	x.Down, x.Cuts.Sum, x.Cuts.Bound = unknown, unknown, unknown
 	x.Budget, x.Importance, x.Improvements = nil, nil, nil
+	x.Open = nil
 	for i := range x.Singles {
 		x.Singles[i].Outages = unknown
 		forget(&x.Singles[i].Event, &x.Singles[i].Outages)

@@ -27,6 +27,7 @@ func AddRemedies(ctx context.Context, sys *model.System, failed []*model.Verdict
 	for _, v := range failed {
 		q := v.Requirement
 		switch name := sys.Targets[q.Target].Name; {
+		case q.Survives == nil && q.Confidence.P > 0: // the mean does not show which change saves the most windows
 		case q.Survives == nil && slices.Contains([]model.Measure{model.Availability, model.Unavailability, model.Nines, model.Downtime}, q.Measure):
 			byTarget[name], names = append(byTarget[name], v), append(names, name)
 		case opts.Text == nil:
@@ -40,6 +41,9 @@ func AddRemedies(ctx context.Context, sys *model.System, failed []*model.Verdict
 		return
 	}
 	for _, x := range explain(nil, names...) {
+		for _, v := range byTarget[x.Target.Name] {
+			v.OpenFixes = x.Open
+		}
 		k := slices.IndexFunc(x.Improvements, func(i model.Improvement) bool {
 			return i.Change != model.Perfect && i.Saved >= minRemedyShare*x.Down*model.Year
 		})
@@ -64,8 +68,18 @@ func remedyMeasure(ctx context.Context, v *model.Verdict, target string, opts Op
 		asked = nil
 	}
 	for _, x := range explain(asked, target) {
+		v.OpenFixes = x.Open
 		for k, i := range slices.DeleteFunc(x.Improvements, func(i model.Improvement) bool { return i.Change == model.Perfect }) {
-			if asked == nil && (k >= 5 || !addRequiredValue(ctx, &i, q, target, opts.Text.Load(i.Edits), opts)) {
+			how := rated
+			if asked == nil && k >= 5 {
+				how = unrated
+			} else if asked == nil {
+				how = addRequiredValue(ctx, &i, q, target, opts.Text.Load(i.Edits), opts)
+			}
+			if how == onlyBounded {
+				v.OpenFixes = append(v.OpenFixes, i)
+			}
+			if how != rated {
 				continue
 			}
 			if left := excessOver(q, i.Value); left < best && left <= (1-minRemedyShare)*excessOver(q, v.Value) {
@@ -86,20 +100,29 @@ func excessOver(q *model.Requirement, v *model.Value) float64 {
 	return 1 / v.Value
 }
 
-// addRequiredValue sets i.Value to the value of q's measure for target in the system changed, and reports whether it could be computed.
-func addRequiredValue(ctx context.Context, i *model.Improvement, q *model.Requirement, target string, changed *model.System, opts Options) bool {
+// addRequiredValue sets i.Value to the value of q's measure for target in the system changed, unless it is unknown or has only wide bounds.
+func addRequiredValue(ctx context.Context, i *model.Improvement, q *model.Requirement, target string, changed *model.System, opts Options) rating {
 	if changed == nil {
-		return false
+		return unrated
 	}
 	r, err := opts.Evaluate(ctx, changed, target, result.Request{At: q.At, Measures: []model.Measure{q.Measure}}, opts.Limits)
 	if err != nil {
-		return false
+		return unrated
 	}
-	if u, known := r.Find(model.Unavailability); known {
+	found := q.Judge(&r)
+	switch {
+	case found.Value == nil && found.Open, found.Value != nil && found.Value.Loose():
+		return onlyBounded
+	case found.Value == nil:
+		return unrated
+	}
+	if u, known := r.Find(model.Unavailability); known && u.Loose() {
+		setEffect(i, math.NaN(), math.NaN())
+	} else if known {
 		setEffect(i, i.Unavailability+i.Saved/model.Year, u.Value)
 	}
-	i.Value = q.Judge(&r).Value
-	return i.Value != nil
+	i.Value = found.Value
+	return rated
 }
 
 // remedySurvival sets v.Remedy for a failed survival requirement. It tries adding redundancy to each component that is down in one of the
