@@ -11,6 +11,7 @@ import (
 	"nines/dsl/edit"
 	"nines/model"
 	"nines/model/analytic"
+	"nines/montecarlo"
 )
 
 // editableText returns the model as a source that fixes can edit, or nil if it is in another format.
@@ -32,6 +33,7 @@ func engineText(text *edit.Text) analytic.Text {
 const (
 	maxAdvised   = 20 // requirements for which a fix is looked for
 	maxPlanned   = 2  // requirements for which a plan of several changes is looked for
+	maxSimulated = 5  // requirements for which changes are simulated
 	maxPlanSteps = 3  // changes in such a plan
 )
 
@@ -62,7 +64,26 @@ func (d *decision) addRemedies(ctx context.Context) {
 	analytic.Advise(ctx, d.sys, lists.Filter(failed, counts), opts)
 	d.text.Takeover = edit.Takeover
 	analytic.Advise(ctx, d.sys, slices.DeleteFunc(slices.Clone(failed), counts), opts)
+	d.addSimulatedRemedies(ctx, failed)
 	d.addPlans(ctx, failed)
+}
+
+// addSimulatedRemedies simulates the changes that the solver cannot rate, for the first requirements that need it.
+func (d *decision) addSimulatedRemedies(ctx context.Context, failed []*model.Verdict) {
+	simulation := montecarlo.Options{Confidence: d.confidence.p.P, Seed: d.seed, Workers: d.workers}
+	simulated := 0
+	for _, v := range failed {
+		switch {
+		case simulated == maxSimulated:
+			return
+		case improve.IsWindowed(v.Requirement):
+			improve.RemedyWindows(ctx, d.sys, v, improve.Options{Options: d.decideFlags.options(nil), Text: d.text}, simulation)
+			simulated++
+		case !v.Enough && v.OpenFixes != nil:
+			improve.RemedyOpen(ctx, d.sys, v, d.text, simulation)
+			simulated++
+		}
+	}
 }
 
 // addPlans looks for a few changes that meet a requirement together, where the best single one does not.

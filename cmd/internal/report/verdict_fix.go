@@ -33,6 +33,9 @@ func (w *verdictWriter) fix() *fix {
 			changes = append(changes, step.Improvement)
 		}
 		f.Result = w.resultOf(w.Together.After.Value, quantity.FormOf(w.Together.After))
+		if last := changes[len(changes)-1]; last.Value != nil {
+			f.Result, _ = w.describe(*last.Value)
+		}
 	case w.Requirement.Survives != nil || w.Value == nil:
 	case w.Remedy.Value != nil:
 		f.Result, _ = w.describe(*w.Remedy.Value)

@@ -1,0 +1,369 @@
+package improve
+
+import (
+	"cmp"
+	"context"
+	"math"
+	"slices"
+
+	"nines/cmd/internal/answer"
+	"nines/model"
+	"nines/model/analytic"
+	"nines/montecarlo"
+)
+
+// This file finds the fix for a missed requirement where the solver cannot rate the changes: for a share of good
+// windows, and where it has only wide bounds. Each change is rated by a short simulation of the required measure.
+
+// Limits on the simulations for one requirement.
+const (
+	maxRated      = 12        // changes that are simulated on their own
+	maxAdded      = 4         // changes that are simulated on top of the best ones so far
+	maxDecided    = 4         // sets of changes for which the requirement is decided
+	maxTogether   = 3         // changes in a fix
+	ratingUntil   = 0.01      // half-width at which a simulation may stop early
+	ratingEvents  = 300_000   // about a tenth of a second
+	confirmEvents = 1_000_000 // for deciding the requirement with some changes
+)
+
+// An attempt is a set of changes with its simulated effect.
+type attempt struct {
+	changes []model.Improvement
+	value   model.Value // of the required measure
+	down    model.Value // the unavailability
+}
+
+// A remedySearch simulates changes for one missed requirement.
+type remedySearch struct {
+	ctx        context.Context
+	sys        *model.System
+	verdict    *model.Verdict
+	text       Text
+	simulation montecarlo.Options // Confidence, Seed and Workers
+	decided    int                // simulations by decide so far
+}
+
+// RemedyWindows advises on a missed requirement on the share of good windows. The fix is up to three changes that meet
+// it, or else the change that raises that share the most. The average downtime is no guide: halving many short outages
+// lowers it, but saves no window that one long outage ruins. Of simulation it uses Confidence, Seed and Workers.
+func RemedyWindows(ctx context.Context, sys *model.System, v *model.Verdict, opts Options, simulation montecarlo.Options) {
+	s := &remedySearch{ctx: ctx, sys: sys, verdict: v, text: opts.Text, simulation: simulation}
+	before, known := s.rate(nil)
+	if !known {
+		return
+	}
+	var attempts []attempt
+	for _, changes := range s.windowCandidates(opts) {
+		if t, known := s.rate(changes); known {
+			attempts = append(attempts, t)
+		}
+	}
+	s.sort(attempts)
+	if attempts == nil || !s.clearlyBetter(attempts[0].value, before.value) {
+		return
+	}
+	if t := s.firstThatMeets(attempts); t != nil {
+		s.adopt(before, *t)
+		return
+	}
+	first := attempts[0]
+	for best := first; ; {
+		larger := s.extend(best, attempts)
+		if larger == nil || s.score(larger[0].value) >= s.score(best.value) {
+			break
+		}
+		if t := s.firstThatMeets(larger); t != nil {
+			s.adopt(before, *t)
+			return
+		}
+		best = larger[0]
+	}
+	if len(first.changes) == 1 {
+		s.recommend(first.changes[0], &first.value, false)
+	} else {
+		v.Remedy = &first.changes[0]
+	}
+}
+
+// RemedyOpen simulates the open fixes of a verdict, and makes the best of them its remedy if that meets the requirement
+// or is clearly better than the remedy that the solver found.
+func RemedyOpen(ctx context.Context, sys *model.System, v *model.Verdict, text Text, simulation montecarlo.Options) {
+	s := &remedySearch{ctx: ctx, sys: sys, verdict: v, text: text, simulation: simulation}
+	var attempts []attempt
+	var unrated []model.Improvement
+	for _, fix := range v.OpenFixes[:min(len(v.OpenFixes), maxRated)] {
+		if t, known := s.rate([]model.Improvement{fix}); known && !t.value.Loose() {
+			attempts = append(attempts, t)
+		} else {
+			unrated = append(unrated, fix)
+		}
+	}
+	s.sort(attempts)
+	if t := s.firstThatMeets(attempts); t != nil {
+		s.recommend(t.changes[0], &t.value, true)
+		return
+	}
+	for _, fix := range unrated { // outages may have become too rare to measure, but the verdict can still be clear
+		if value, met := s.decide([]model.Improvement{fix}); met {
+			s.recommend(fix, value, true)
+			return
+		}
+	}
+	if attempts == nil {
+		return
+	}
+	var current []model.Improvement
+	if v.Remedy != nil {
+		current = append(current, *v.Remedy)
+	}
+	best := attempts[0]
+	if rival, known := s.rate(current); known && s.clearlyBetter(best.value, rival.value) {
+		s.recommend(best.changes[0], &best.value, false)
+	}
+}
+
+// recommend makes one change the remedy. The value of a change that is not enough is shown only if it surely misses the
+// requirement.
+func (s *remedySearch) recommend(fix model.Improvement, value *model.Value, enough bool) {
+	fix.Unavailability = math.NaN()
+	if enough || s.judge(*value) == model.Fail {
+		fix.Value = value
+	}
+	s.verdict.Remedy = &fix
+	s.verdict.Enough = enough
+}
+
+// windowCandidates returns the changes to rate: single ones, and faster detection together with faster repair. An outage
+// may fit into the error budget only if both of its stages are shorter.
+func (s *remedySearch) windowCandidates(opts Options) (sets [][]model.Improvement) {
+	p := newPlanner(s.ctx, s.sys, s.target().Name, opts)
+	defer p.stop(nil)
+	explain := analytic.ExplainOptions{Options: p.options(), Order: 1, Advise: true, Text: s.text}
+	explain.Work = 2 * answer.Work(s.sys)
+	var all []model.Improvement
+	if found, _, err := analytic.Explain(p.ctx, p.explainable(), explain); err == nil && len(found) > 0 {
+		all = slices.Concat(found[0].Open, found[0].Improvements)
+	}
+	all = slices.DeleteFunc(all, func(i model.Improvement) bool { return i.Edits == nil || i.Saved < 0 })
+	if len(all) == 0 {
+		all = p.addStandardChanges(nil)
+	}
+	all = all[:min(len(all), maxRated)]
+	for k := range all {
+		all[k].Unavailability = math.NaN() // known again when it has been simulated
+		sets = append(sets, []model.Improvement{all[k]})
+	}
+	for _, detect := range all {
+		for _, repair := range all {
+			stages := detect.Change == model.HalfDetect && repair.Change == model.HalfRepair
+			if stages && detect.Subject == repair.Subject && !overlap(detect.Edits, repair.Edits) {
+				sets = append(sets, []model.Improvement{detect, repair})
+			}
+		}
+	}
+	return sets
+}
+
+// extend rates the changes of base together with those of each of the first few others that fit, the best first.
+func (s *remedySearch) extend(base attempt, others []attempt) (larger []attempt) {
+	tried := 0
+	for _, other := range others {
+		changes := slices.Clone(base.changes)
+		for _, change := range other.changes {
+			if !slices.ContainsFunc(changes, func(had model.Improvement) bool { return slices.Equal(had.Edits, change.Edits) }) {
+				changes = append(changes, change)
+			}
+		}
+		added := changes[len(base.changes):]
+		if len(added) == 0 || len(changes) > maxTogether || overlap(allEdits(base.changes), allEdits(added)) {
+			continue
+		}
+		if t, known := s.rate(changes); known {
+			larger = append(larger, t)
+		}
+		if tried++; tried == maxAdded {
+			break
+		}
+	}
+	s.sort(larger)
+	return larger
+}
+
+// adopt records the changes of after as the fix that meets the requirement.
+func (s *remedySearch) adopt(before, after attempt) {
+	v := s.verdict
+	v.Remedy = &after.changes[0]
+	if len(after.changes) == 1 {
+		v.Enough = true
+		s.setEffect(v.Remedy, before, after)
+		return
+	}
+	plan := &model.Plan{Target: s.target(), Before: before.down, After: after.down, Reached: true}
+	previous := before
+	for k, change := range after.changes {
+		t := after
+		if k+1 < len(after.changes) {
+			var known bool
+			if t, known = s.rate(after.changes[:k+1]); !known {
+				return
+			}
+		}
+		s.setEffect(&change, previous, t)
+		plan.Steps = append(plan.Steps, model.Step{Improvement: change, Cost: math.NaN()})
+		previous = t
+	}
+	v.Remedy = &plan.Steps[0].Improvement
+	v.Together = plan
+}
+
+// setEffect records in a change that it leads from one attempt to the other.
+func (s *remedySearch) setEffect(change *model.Improvement, before, after attempt) {
+	target := s.target()
+	change.Value = &after.value
+	change.Simulated = &after.down
+	change.Unavailability = after.down.Value
+	change.Saved = (before.down.Value - after.down.Value) * target.Year()
+	change.Nines = math.Log10(before.down.Value / after.down.Value)
+}
+
+func (s *remedySearch) target() model.Target { return s.sys.Targets[s.verdict.Requirement.Target] }
+
+func allEdits(changes []model.Improvement) []model.Edit {
+	var edits [][]model.Edit
+	for _, change := range changes {
+		edits = append(edits, change.Edits)
+	}
+	return mergeEdits(edits)
+}
+
+// load returns the model with some changes, and its version of the requirement. Both are nil if that fails.
+func (s *remedySearch) load(changes []model.Improvement) (*model.System, *model.Requirement) {
+	if s.ctx.Err() != nil {
+		return nil, nil
+	}
+	sys := s.text.Load(allEdits(changes))
+	if sys == nil {
+		return nil, nil
+	}
+	sys.Mission = s.sys.Mission
+	for i := range sys.Requirements {
+		q := &sys.Requirements[i]
+		if q.Text == s.verdict.Requirement.Text && sys.Targets[q.Target].Name == s.target().Name {
+			return sys, q
+		}
+	}
+	return nil, nil
+}
+
+// rate simulates the required measure with some changes.
+func (s *remedySearch) rate(changes []model.Improvement) (t attempt, known bool) {
+	sys, q := s.load(changes)
+	if sys == nil {
+		return attempt{}, false
+	}
+	opts := s.simulation
+	opts.Until = ratingUntil
+	opts.Events = ratingEvents
+	r, err := simulateRequired(s.ctx, sys, q, opts)
+	if err != nil {
+		return attempt{}, false
+	}
+	value := q.Judge(&r).Value
+	if value == nil || !value.Bounded {
+		return attempt{}, false
+	}
+	down, _ := r.Find(model.Unavailability)
+	return attempt{changes: changes, value: *value, down: down}, true
+}
+
+// simulateRequired simulates the measure that q requires, and the unavailability.
+func simulateRequired(ctx context.Context, sys *model.System, q *model.Requirement, opts montecarlo.Options) (model.Result, error) {
+	if IsWindowed(q) {
+		return montecarlo.GoodWindows(ctx, sys, q, opts)
+	}
+	opts.Targets = []string{sys.Targets[q.Target].Name}
+	opts.Measures = []model.Measure{model.Unavailability, q.Measure}
+	opts.At = q.At
+	found, err := montecarlo.Simulate(ctx, sys, opts)
+	if err != nil {
+		return model.Result{}, err
+	}
+	return found.Results[0], ctx.Err()
+}
+
+// higherIsBetter reports whether the requirement asks for a high value.
+func (s *remedySearch) higherIsBetter() bool {
+	return IsWindowed(s.verdict.Requirement) || s.verdict.Requirement.AtLeast
+}
+
+// score is lower for a better value.
+func (s *remedySearch) score(v model.Value) float64 {
+	if s.higherIsBetter() {
+		return -v.Value
+	}
+	return v.Value
+}
+
+func (s *remedySearch) sort(attempts []attempt) {
+	slices.SortStableFunc(attempts, func(a, b attempt) int { return cmp.Compare(s.score(a.value), s.score(b.value)) })
+}
+
+// clearlyBetter reports whether a is better than b by more than the margin of error of their difference.
+func (s *remedySearch) clearlyBetter(a, b model.Value) bool {
+	if s.higherIsBetter() {
+		return a.Value-b.Value > math.Hypot(a.Value-a.Low, b.High-b.Value)
+	}
+	return b.Value-a.Value > math.Hypot(a.High-a.Value, b.Value-b.Low)
+}
+
+// judge compares a value with the requirement.
+func (s *remedySearch) judge(v model.Value) model.Status {
+	return s.verdict.Requirement.Judge(&model.Result{Values: []model.Value{v}}).Status
+}
+
+// firstThatMeets returns the first of the attempts with the fewest changes that meets the requirement, or nil.
+func (s *remedySearch) firstThatMeets(attempts []attempt) *attempt {
+	for size := 1; size <= maxTogether; size++ {
+		for i := range attempts {
+			if t := &attempts[i]; len(t.changes) == size && s.meets(t) {
+				return t
+			}
+		}
+	}
+	return nil
+}
+
+// meets decides the requirement for a promising attempt. It uses fresh random numbers, because the best of many short
+// simulations tends to look better than it is.
+func (s *remedySearch) meets(t *attempt) bool {
+	guess := t.value
+	guess.Method = model.Exact
+	if s.judge(guess) != model.Pass {
+		return false
+	}
+	value, met := s.decide(t.changes)
+	if met && value != nil && s.judge(t.value) != model.Pass { // show a range that supports the verdict
+		t.value = *value
+	}
+	return met
+}
+
+// decide reports whether a simulation shows that the requirement is met with some changes. value may be nil.
+func (s *remedySearch) decide(changes []model.Improvement) (value *model.Value, met bool) {
+	if s.decided == maxDecided {
+		return nil, false
+	}
+	s.decided++
+	sys, q := s.load(changes)
+	if sys == nil {
+		return nil, false
+	}
+	opts := s.simulation
+	opts.Seed++
+	opts.Events = confirmEvents
+	found, _, err := montecarlo.Decide(s.ctx, sys, []*model.Requirement{q}, opts)
+	if err != nil {
+		return nil, false
+	}
+	return found[0].Value, found[0].Status == model.Pass
+}

@@ -1,0 +1,45 @@
+package improve
+
+import (
+	"math"
+	"testing"
+
+	"nines/dsl"
+	"nines/dsl/edit"
+	"nines/model"
+	"nines/montecarlo"
+)
+
+// TestRemedyWindows has incidents of one hour, each of which ruins its month, and updates that cause more downtime but
+// ruin none. Without changes, exp(-2 × 30/365) of the months are good. With incidents of half an hour, a month can
+// also have one incident, unless it has an update too.
+func TestRemedyWindows(t *testing.T) {
+	const source = `service portal {
+  fails twice a year repair fixed(1h)
+  maintenance 10/y for 15m
+}
+require portal.availability >= 99.9% in 30d with 99.9%
+`
+	sys, problems := dsl.Load(name, []byte(source), dsl.Options{})
+	if sys == nil {
+		t.Fatal(problems)
+	}
+	q := &sys.Requirements[0]
+	simulation := montecarlo.Options{Confidence: 0.999, Seed: 1}
+	const incidents, withUpdate = 2 * 30.0 / 365, 10 * 30.0 / 365
+	contains := func(v *model.Value, want float64) bool { return v != nil && v.Low <= want && want <= v.High }
+
+	r, err := montecarlo.GoodWindows(t.Context(), sys, q, montecarlo.Options{Confidence: 0.999, Until: 0.01, Seed: 1})
+	if got, want := q.Judge(&r).Value, math.Exp(-incidents); err != nil || !contains(got, want) {
+		t.Errorf("%+v of the windows are good (%v), want %g", got, err, want)
+	}
+
+	v := &model.Verdict{Requirement: q, Status: model.Fail}
+	RemedyWindows(t.Context(), sys, v, Options{Text: edit.New(name, []byte(source), dsl.Options{})}, simulation)
+	if v.Remedy == nil || v.Remedy.String() != "halve the recovery time of portal" || v.Enough || v.Together != nil {
+		t.Fatalf("the advice is %v (enough: %v), want a faster recovery that is not enough", v.Remedy, v.Enough)
+	}
+	if want := math.Exp(-incidents) * (1 + incidents*(1-withUpdate)); !contains(v.Remedy.Value, want) {
+		t.Errorf("with it %+v of the windows are good, want %g", v.Remedy.Value, want)
+	}
+}

@@ -1,0 +1,55 @@
+package improve
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"nines/cmd/internal/answer"
+	"nines/model"
+	"nines/montecarlo"
+)
+
+// windowsCode is that of the note on a requirement that plans do not aim for.
+const windowsCode = "N238"
+
+// IsWindowed reports whether q asks for a share of good windows, as in `in 30d with 95%`.
+func IsWindowed(q *model.Requirement) bool { return q.Survives == nil && q.Confidence.P > 0 }
+
+// WindowNotes returns a note for each requirement of a service on its share of good windows, which plans do not aim for.
+// sys is the model with the changes of the service's plan, and changed says whether there are any. A short simulation
+// tells whether the requirement is met.
+func WindowNotes(ctx context.Context, sys *model.System, service string, changed bool) (notes []model.Diagnostic) {
+	var list []*model.Requirement
+	for i := range sys.Requirements {
+		if q := &sys.Requirements[i]; IsWindowed(q) && sys.Targets[q.Target].Name == service {
+			list = append(list, q)
+		}
+	}
+	if list == nil {
+		return nil
+	}
+	opts := montecarlo.Options{Confidence: 0.99, Seed: answer.Seed, Events: quickEvents}
+	verdicts, _, err := montecarlo.Decide(ctx, sys, list, opts)
+	for k, q := range list {
+		state := "may be missed"
+		if err == nil && verdicts[k].Status == model.Fail {
+			state = "is missed"
+		} else if err == nil && verdicts[k].Status == model.Pass {
+			state = "is met"
+		}
+		help := "Run `nines check` to test it and to get a fix if it is missed."
+		if changed {
+			state += " after the changes"
+			help = "Run `nines check` on the changed model to test it and to get a fix if it is missed."
+		}
+		notes = append(notes, model.Diagnostic{
+			Severity: model.Note,
+			Code:     windowsCode,
+			Summary: fmt.Sprintf("`%s` %s. Plans aim only for the average availability, not for a share of good windows.",
+				strings.TrimPrefix(q.Text, "require "), state),
+			Help: help,
+		})
+	}
+	return notes
+}

@@ -1,0 +1,45 @@
+package montecarlo
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"nines/model"
+)
+
+// GoodWindows estimates the share of windows that meet q, a requirement of sys such as `in 30d with 95%`. Unlike Decide it
+// does not stop when the verdict is clear, so its results can be compared between models. Unlike Simulate it spends all
+// its work on windows. Until is the absolute half-width to stop at. At, Windows, Measures and Targets are ignored.
+//
+// The result has the measures Met and Unavailability, or none if the windows of the target cannot be simulated. The
+// errors are those of Simulate and of ctx.
+func GoodWindows(ctx context.Context, sys *model.System, q *model.Requirement, opts Options) (model.Result, error) {
+	opts.At = 0
+	opts.Windows = nil
+	opts.Measures = nil
+	opts.Targets = nil
+	if _, err := check(sys, &opts); err != nil {
+		return model.Result{}, err
+	}
+	asked := &question{verdict: model.Verdict{Requirement: q, Status: model.Undecided}}
+	s := &simulation{Options: opts, system: sys, started: time.Now(), questions: []*question{asked}}
+	if err := s.plan(ctx, s.pieces([]int{q.Target})); err != nil {
+		return model.Result{}, err
+	}
+	found := &finding{Result: model.Result{Target: sys.Targets[q.Target]}}
+	study := asked.study
+	if study == nil || study.kind != windows {
+		return found.Result, nil
+	}
+	s.questions = nil // only the limits of opts stop the study
+	if err := cmp.Or(s.work(ctx), ctx.Err()); err != nil || study.runs == 0 {
+		return found.Result, err
+	}
+	sample := study.sample(asked.target, s.Confidence)
+	met := study.records[asked.target].within(asked.limit, s.Confidence)
+	down := sample.failedOdds().mapIncreasing(shareOfOdds)
+	found.share(model.Met, met, met.mapDecreasing(complement), sample)
+	found.share(model.Unavailability, down, down.mapDecreasing(complement), sample)
+	return found.Result, nil
+}
