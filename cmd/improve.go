@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -117,6 +118,7 @@ improve exits with 1 if it finds no plan, and names the remaining causes.`,
 			}
 			r.Plans = append(r.Plans, *plan)
 		}
+		r.Diagnostics = append(r.Diagnostics, f.windowNotes(p.ctx, sys, text, r.Plans)...)
 		unreached := slices.ContainsFunc(r.Plans, func(plan model.Plan) bool { return !plan.Reached })
 		if f.write != "" && !unreached {
 			if err := p.writeImproved(files[0], f.write, text, r); err != nil {
@@ -147,6 +149,24 @@ improve exits with 1 if it finds no plan, and names the remaining causes.`,
 		return nil
 	}
 	return c
+}
+
+// windowNotes returns the notes on requirements for a share of good windows, which plans do not aim for. Without --to,
+// they also cover the services that have no plan.
+func (f *improveFlags) windowNotes(ctx context.Context, sys *model.System, text *edit.Text, plans []model.Plan) (notes []model.Diagnostic) {
+	for _, t := range sys.Targets {
+		plan := lists.Find(plans, func(plan model.Plan) bool { return plan.Target.Name == t.Name })
+		selected := f.to.text == "" && (f.systems == nil || slices.Contains(f.systems, t.Name))
+		switch {
+		case plan != nil && len(plan.Steps) > 0:
+			if changed := text.Load(plan.Edits()); changed != nil {
+				notes = append(notes, improve.WindowNotes(ctx, changed, t.Name, true)...)
+			}
+		case plan != nil || selected:
+			notes = append(notes, improve.WindowNotes(ctx, sys, t.Name, false)...)
+		}
+	}
+	return notes
 }
 
 // onlyPlan returns the only plan that has changes, or the first if none has. It is an error if several have.
@@ -206,6 +226,14 @@ func (f *improveFlags) goals(sys *model.System) ([]goal, error) {
 			list = append(list, goal{t.Name, allowed})
 		}
 	}
+	for i := range sys.Requirements {
+		q := &sys.Requirements[i]
+		selected := f.systems == nil || slices.Contains(f.systems, sys.Targets[q.Target].Name)
+		if list == nil && selected && improve.IsWindowed(q) {
+			return nil, usageError("Run `nines check` to get a fix for it.",
+				"There is no target to reach: `nines improve` plans for the average availability, but `%s` asks for a share of good windows.", q.Text)
+		}
+	}
 	if list == nil {
 		return nil, usageError("Give a target, such as `--to 99.99%`.",
 			"There is no target to reach: the model has no availability or downtime requirement for %s.", model.JoinNames(names))
@@ -230,6 +258,11 @@ func (p *program) writeImproved(file, to string, text *edit.Text, r *report.Impr
 	if filepath.Dir(file) != filepath.Dir(to) && to != stdio && len(dsl.Parse(file, source).Uses()) > 0 {
 		return usageError("Save it in the same folder, with `--write "+filepath.Join(filepath.Dir(file), filepath.Base(to))+"`.",
 			"%s would not load: it is in another folder than %s, which refers to other files by relative paths.", to, file)
+	}
+	var complete bool
+	if changed[file], complete = text.WithSettings(changed[file]); !complete {
+		return usageError("Write these values into "+file+", and run the command again without those flags.",
+			"%s was not written, because the values from `--set` or `--scenario` could not be saved in it.", to)
 	}
 	if canonical, _ := dsl.Format(file, source); bytes.Equal(canonical, source) {
 		changed[file], _ = dsl.Format(file, changed[file])

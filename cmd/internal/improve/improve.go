@@ -33,7 +33,7 @@ type Options struct {
 	Fewest           bool     // minimize the number of changes even if prices are known
 	Most             int      // the most changes in a plan, which implies Fewest; 0 means no limit
 	Quick            bool     // take about a second of work, or fail with ErrLong
-	Simulate         bool     // simulate where the exact engine has no answer
+	Simulate         bool     // simulate where the solver has no answer; wide bounds are always replaced by a simulation
 
 	candidates int // that are tried together at most; 0: maxCandidates
 
@@ -63,6 +63,8 @@ var (
 	ErrUnknown = errors.New("the long-run availability is unknown")
 	// ErrUnrepaired is the ErrUnknown of a target that ends up down for good.
 	ErrUnrepaired = fmt.Errorf("it is never repaired, so %w", ErrUnknown)
+	// errLoose is the ErrUnknown of a result whose bounds are too wide to compare changes by.
+	errLoose = fmt.Errorf("the solver has only wide bounds, so %w", ErrUnknown)
 	// ErrLong means that a Quick search ran out of its budget.
 	ErrLong = errors.New("trying the changes takes too long")
 )
@@ -265,7 +267,8 @@ func (p *planner) options() analytic.Options {
 // evaluate returns the unavailability of the target in a system: by the exact engine, else by a short simulation.
 func (p *planner) evaluate(sys *model.System) (model.Value, error) {
 	u, unknown := p.calculate(sys)
-	if !errors.Is(unknown, ErrUnknown) || !p.opts.Simulate {
+	wanted := errors.Is(unknown, errLoose) || errors.Is(unknown, ErrUnknown) && p.opts.Simulate
+	if !wanted {
 		return u, unknown
 	}
 	return p.simulate(sys)
@@ -292,7 +295,11 @@ func (p *planner) calculate(sys *model.System) (model.Value, error) {
 		return model.Value{}, err
 	}
 	if err == nil {
-		if u, known := results[0].Find(model.Unavailability); known {
+		u, known := results[0].Find(model.Unavailability)
+		if known && u.Loose() && u.High > p.opts.Allowed { // a bound within the goal is a proof
+			return model.Value{}, fmt.Errorf("%s: %w", p.target.Name, errLoose)
+		}
+		if known {
 			return u, nil
 		}
 	}

@@ -57,13 +57,13 @@ func (r *Improved) document(int) *document {
 		notes = append(notes, model.Diagnostic{
 			Severity: model.Note,
 			Code:     summary.SimulatedCode,
-			Summary: "The plan for " + model.JoinNames(simulated) + " may miss small savings: the solver has no result for it, " +
-				"so each change was tried in a short simulation.",
+			Summary: "The plan for " + model.JoinNames(simulated) + " may miss small savings: the solver has no reliable " +
+				"result for it, so the downtimes come from short simulations.",
 			Help: "Save the plan with `--write FILE`, and confirm it with `nines simulate FILE`.",
 		})
 	}
 	if r.Written != "" {
-		blocks = append(blocks, table{after: []string{"Saved the model with these changes as " + chart.Clean(r.Written) + "."}})
+		blocks = append(blocks, table{after: []string{r.savedText()}})
 	}
 	blocks = append(blocks, r.limitedNotes(notes), nextBlock(r.nextStep()))
 
@@ -77,6 +77,22 @@ func (r *Improved) document(int) *document {
 		how = "approximate"
 	}
 	return &document{title: r.Model, file: r.File, about: append(r.words(), how), tables: blocks}
+}
+
+// savedText says where the changed model was written, and which values from the command line it contains.
+func (r *Improved) savedText() string {
+	text := "Saved the model with these changes as " + chart.Clean(r.Written) + "."
+	var flags []string
+	if r.Scenario != "" {
+		flags = append(flags, "--scenario")
+	}
+	if len(r.Set) > 0 {
+		flags = append(flags, "--set")
+	}
+	if flags != nil {
+		text += " It includes the values from " + model.JoinNames(flags) + "."
+	}
+	return text
 }
 
 // nextStep suggests the command that a reader most likely wants next.
@@ -177,8 +193,7 @@ func (r *Improved) summary(p *model.Plan) table {
 		say("Some changes were not calculated, or only roughly, so a plan may still exist.")
 	}
 	if len(p.Open) > 0 {
-		changes := lists.Map(p.Open, func(i model.Improvement) string { return chart.Clean(i.String()) })
-		say("Left out, because their effect could not be calculated: " + strings.Join(lists.Few(changes, maxNames), "; ") + ".")
+		say(leftOutText(p.Open))
 	}
 	if causes := remainingCauses(p); causes != "" {
 		say(causes)
