@@ -68,6 +68,10 @@ crew robot x 1 { repairs disk }`,
 domain rack[2] { fails every 5y repair 1d loses 1% data }
 component disk in rack { fails every 10y repair 1d loses 30% data }
 store a { fragments 1 of disk x 4 }`,
+		"common cause": `
+component disk { fails every 10y repair 1d loses data  fails restart every 30d repair 10m }
+store a { fragments 1 of disk x 3 }
+common cause 0.001% among disk`,
 		"sites that lose data": `
 domain site[2] { fails every 2000y repair 10d loses data  fails every 1y repair 1h }
 component disk in site { fails every 10y repair 1d loses data  fails restart every 30d repair 5m }

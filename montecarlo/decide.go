@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"time"
 
@@ -15,6 +16,8 @@ type question struct {
 	verdict model.Verdict
 	at      float64 // s, of a measure that takes a time
 	study   *study  // that tells the answer; nil if none can
+	fresh   *study  // branches that may decide a rare failure of a mission first; nil: none
+	source  *study  // which of the two gave the verdict
 	target  int     // of its program
 	limit   int     // of the study, for the down time of windows
 }
@@ -120,8 +123,52 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 			q.limit = len(*limits)
 			*limits = append(*limits, limit{time: r.Bound.P, atLeast: r.AtLeast, from: r})
 		}
+		if kind == mission && long == branched && (measure == model.Reliability || measure.OfData()) && p.freshBranchesSuffice() {
+			if q.study.fresh == nil {
+				q.study.fresh = s.add(freshBranches, p, processes)
+				q.study.fresh.end = q.at
+			}
+			q.fresh = q.study.fresh
+		}
 	}
 	return nil
+}
+
+// judgeByFresh holds the requirement against the probability of failure that its fresh branches have found. It reports
+// whether more of them may help.
+func (q *question) judgeByFresh(sys *model.System, confidence float64) bool {
+	runs := q.fresh.sample(q.target, confidence)
+	failure, known := q.fresh.freshFailure(q.target, confidence)
+	if !known || runs.effectiveRuns(failures) < trustedRuns {
+		return true
+	}
+	if failure.value > commonFailure {
+		return false
+	}
+	found := &finding{Result: model.Result{Target: q.fresh.program.sys.Targets[q.target]}}
+	if q.fresh.program.data {
+		found.share(model.Durability, failure.mapDecreasing(complement), failure, runs)
+		found.add(model.DataLoss, failure, runs)
+	} else {
+		found.share(model.Reliability, failure.mapDecreasing(complement), failure, runs)
+		found.Values[0].At = q.at
+	}
+	found.conclude(sys)
+	q.offer(q.verdict.Requirement.Judge(&found.Result), q.fresh)
+	return q.open()
+}
+
+// offer takes the verdict of a study, unless it decides nothing and the other study has a narrower interval.
+func (q *question) offer(v model.Verdict, from *study) {
+	width := func(v model.Verdict) float64 {
+		if v.Value == nil || !v.Value.Bounded {
+			return math.Inf(1)
+		}
+		return v.Value.High - v.Value.Low
+	}
+	if q.source == nil || q.source == from || v.Status != model.Undecided || width(v) < width(q.verdict) {
+		q.verdict, q.source = v, from
+	}
 }
 
 // judge looks at what a study has found and says whether it is of no more
@@ -131,9 +178,16 @@ func (s *simulation) judge(study *study) bool {
 		return false
 	}
 	study.looks++
-	confidence := 1 - (1-s.Confidence)/float64(study.looks*(study.looks+1))
 	done := true
 	for _, q := range s.questions {
+		risk := (1 - s.Confidence) / float64(study.looks*(study.looks+1))
+		if q.fresh != nil { // either of two studies may give a wrong verdict
+			risk /= 2
+		}
+		confidence := 1 - risk
+		if q.fresh == study && q.open() && q.judgeByFresh(s.system, confidence) {
+			done = false
+		}
 		if q.study == study && q.open() {
 			found := &finding{Result: model.Result{Target: study.program.sys.Targets[q.target]}}
 			if study.kind == windows && study.runs > 0 {
@@ -143,7 +197,7 @@ func (s *simulation) judge(study *study) bool {
 				found.addStudy(study, q.target, confidence, q.at)
 			}
 			found.conclude(s.system)
-			q.verdict = q.verdict.Requirement.Judge(&found.Result)
+			q.offer(q.verdict.Requirement.Judge(&found.Result), study)
 			done = done && !q.open()
 		}
 	}

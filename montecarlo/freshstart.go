@@ -22,7 +22,17 @@ func (p *program) needsFreshBranches(time float64) bool {
 	if !p.ages && !p.hasMixedStandby() && missionRecoveries*p.longestRecovery() <= time {
 		return false
 	}
+	return p.freshBranchesApply()
+}
+
+// freshBranchesApply reports whether freshBranches can estimate the reliability, given that branches apply.
+func (p *program) freshBranchesApply() bool {
 	return p.hasLifetime() && len(p.statics) == 0 && p.canForceAllFailures()
+}
+
+// freshBranchesSuffice reports whether they also need no study of the steady state for their upper bound.
+func (p *program) freshBranchesSuffice() bool {
+	return p.freshBranchesApply() && !p.hasInspections() && !p.hasMixedStandby()
 }
 
 // canForceAllFailures reports whether every time to failure has a hazard rate that branches can use.
@@ -192,7 +202,7 @@ func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 	// Branches begin only in the states that the missions reach. A rare failover or a hidden failure may lead to a state
 	// that no mission has reached, and in which outages are much likelier. A mission is in such a state no more than the
 	// steady state is, so the upper bound allows for the steady state's outages too.
-	if !s.unwidened && (p.hasInspections() || p.hasMixedStandby() && found.nonzero[promotions] < fewRuns) {
+	if p.hasInspections() || p.hasMixedStandby() && found.nonzero[promotions] < fewRuns {
 		steady := s.long.sample(t, confidence)
 		if steady.runs < 2 {
 			return estimate{}, false

@@ -106,3 +106,31 @@ maintenance patch { takes pump every 1w for 2h }`},
 		})
 	}
 }
+
+// Plain missions would need billions of runs for these verdicts. The first system fails with the probability 4.5e-8 (see
+// above). The store loses its data at the rate 3λ³d², which is 1.44e-9 a year.
+func TestRareFailuresAreDecided(t *testing.T) {
+	sys := Load(t, `
+component pump { fails every weibull(shape 3, mean 1y) repair 1d }
+standby g { pump x 2 cold }
+system s = g
+component disk { fails every 25y repair 1d loses data  fails restart every 60d repair 5m }
+store a { fragments 1 of disk x 3 }
+require s.reliability(1y) >= 99.99999%
+require s.reliability(1y) >= 99.999998%
+require a.durability >= 99.9999997%
+require a.durability >= 99.99999993%`)
+	var list []*model.Requirement
+	for i := range sys.Requirements {
+		list = append(list, &sys.Requirements[i])
+	}
+	verdicts, _, err := Decide(context.Background(), sys, list, Options{Seed: 1, Confidence: 0.99, Events: 3_000_000})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []model.Status{model.Pass, model.Fail, model.Pass, model.Fail} {
+		if verdicts[i].Status != want {
+			t.Errorf("requirement %d: got %v with %+v, want %v", i+1, verdicts[i].Status, verdicts[i].Value, want)
+		}
+	}
+}
