@@ -44,7 +44,7 @@ type remedySearch struct {
 }
 
 // RemedyWindows advises on a missed requirement on the share of good windows. The fix is up to three changes that meet
-// it, or else the change that raises that share the most. The average downtime is no guide: halving many short outages
+// it, or else the step that raises that share the most. The average downtime is no guide: halving many short outages
 // lowers it, but saves no window that one long outage ruins. Of simulation it uses Confidence, Seed and Workers.
 func RemedyWindows(ctx context.Context, sys *model.System, v *model.Verdict, opts Options, simulation montecarlo.Options) {
 	s := &remedySearch{ctx: ctx, sys: sys, verdict: v, text: opts.Text, simulation: simulation}
@@ -80,8 +80,11 @@ func RemedyWindows(ctx context.Context, sys *model.System, v *model.Verdict, opt
 	}
 	if len(first.changes) == 1 {
 		s.recommend(first.changes[0], &first.value, false)
-	} else {
-		v.Remedy = &first.changes[0]
+		return
+	}
+	s.setPlan(before, first) // either change alone may save no window
+	if v.Together != nil && s.judge(first.value) != model.Fail {
+		v.Together.Steps[len(first.changes)-1].Value = nil // it may be enough after all
 	}
 }
 
@@ -192,13 +195,22 @@ func (s *remedySearch) extend(base attempt, others []attempt) (larger []attempt)
 // adopt records the changes of after as the fix that meets the requirement.
 func (s *remedySearch) adopt(before, after attempt) {
 	v := s.verdict
-	v.Remedy = &after.changes[0]
 	if len(after.changes) == 1 {
+		v.Remedy = &after.changes[0]
 		v.Enough = true
 		s.setEffect(v.Remedy, before, after)
 		return
 	}
-	plan := &model.Plan{Target: s.target(), Before: before.down, After: after.down, Reached: true}
+	s.setPlan(before, after)
+	if v.Together != nil {
+		v.Together.Reached = true
+	}
+}
+
+// setPlan records the changes of after as steps that belong together.
+func (s *remedySearch) setPlan(before, after attempt) {
+	v := s.verdict
+	plan := &model.Plan{Target: s.target(), Before: before.down, After: after.down}
 	previous := before
 	for k, change := range after.changes {
 		t := after

@@ -153,7 +153,7 @@ func newRequirement(v *model.Verdict, sys *model.System) requirement {
 			r.Remedy.Value = ifFinite(i.Value.Value)
 		}
 	}
-	if v.Together != nil {
+	if v.Together != nil && v.Together.Reached {
 		r.Together = newSteps(v.Together)
 	}
 	return r

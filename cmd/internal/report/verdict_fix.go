@@ -24,7 +24,7 @@ func (w *verdictWriter) fix() *fix {
 	if w.Remedy == nil || w.Status != model.Fail {
 		return nil
 	}
-	f := &fix{Enough: w.Enough || w.Together != nil}
+	f := &fix{Enough: w.Enough || w.Together != nil && w.Together.Reached}
 	changes := []model.Improvement{*w.Remedy}
 	switch {
 	case w.Together != nil:
