@@ -29,6 +29,7 @@ func (v targetView) changes() table {
 	for _, alike := range v.groupImprovements() {
 		i := alike[0]
 		switch share := v.saved(i); {
+		case share < -minGain && i.Change == model.Perfect: // not a change that anyone could make
 		case share < -minGain:
 			harmful = append(harmful, v.action(alike)+v.harm(i, -share))
 		case share >= minGain && (len(listed) < maxChanges || v.Complete):

@@ -229,12 +229,6 @@ type targetView struct {
 	*model.Explanation
 }
 
-// tables returns the tables that explain one service, starting with its summary. They mention no flags.
-func (r *Explained) tables(x *model.Explanation) []table {
-	v := targetView{r, x}
-	return v.tablesWith(v.causes(), v.jointCutSets())
-}
-
 // tablesWith returns the tables of a service that are not empty, with the given tables of causes and of cut sets.
 func (v targetView) tablesWith(causes, cutSets table) []table {
 	list := []table{
