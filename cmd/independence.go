@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -17,6 +18,7 @@ const believable = 1e-9
 func independenceNote(sys *model.System, results []model.Result) []model.Diagnostic {
 	const matters = 0.05 // share of the downtime
 	var services, components []string
+	help := ""
 	for i := range results {
 		r := &results[i]
 		if !beyondBelief(r, model.Unavailability) && !beyondBelief(r, model.DataLoss) {
@@ -30,6 +32,7 @@ func independenceNote(sys *model.System, results []model.Result) []model.Diagnos
 			if p != nil && needsRedundancy(p) {
 				services = append(services, r.Target.Name)
 				components = append(components, model.Unindexed(p.Template))
+				help = cmp.Or(help, commonCauseHelp(p))
 			}
 		}
 	}
@@ -41,8 +44,17 @@ func independenceNote(sys *model.System, results []model.Result) []model.Diagnos
 		Code:     summary.IndependenceCode,
 		Summary: fmt.Sprintf("Results above 9 nines (%s) are probably optimistic: they assume that the replicas of %s fail independently.",
 			model.JoinNames(lists.Unique(services)), model.JoinNames(lists.Unique(components))),
-		Help: fmt.Sprintf("If some failures hit them all at once, add their share to the declaration of %s, as in `common cause 5%%`.", components[0]),
+		Help: help,
 	}}
+}
+
+// commonCauseHelp says how to declare that the replicas of p can fail together.
+func commonCauseHelp(p *model.Part) string {
+	name := model.Unindexed(p.Template)
+	if p.Kind == model.Domain {
+		return fmt.Sprintf("If 5 %% of failures hit them all at once, add the line `common cause 5%% among %s`.", name)
+	}
+	return fmt.Sprintf("If 5 %% of failures hit them all at once, add `common cause 5%%` to the declaration of %s.", name)
 }
 
 func beyondBelief(r *model.Result, m model.Measure) bool {

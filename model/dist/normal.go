@@ -18,7 +18,7 @@ type Normal struct{ Centre, Deviation float64 }
 
 var normal = &Family{
 	Name:  "normal",
-	About: "A bell curve, truncated at zero. The mean and sd are the values before truncation.",
+	About: "A bell curve, truncated at zero. `mean` and `sd` are the values before truncation.",
 	Forms: []Form{{[]Parameter{mean, {"sd", Duration}}, func(v []float64) (Law, error) { return Normal{v[0], v[1]}, nil }}},
 }
 

@@ -165,12 +165,14 @@ func TestEditor(t *testing.T) {
 		}
 	}
 
-	wrong := strings.Replace(shop, "needs db", "needs  dbb", 1)
-	if said := e.write("didChange", "shop.nines", wrong); !strings.Contains(said, `"message":"unknown name `+"`dbb`") || !strings.Contains(said, `"start":{"line":5,"character":9}`) {
-		t.Error(said)
-	}
-	if got := e.ask("textDocument/codeAction", `{"textDocument":{"uri":"`+uriOf(e.folder)+`/shop.nines"},"range":{"start":{"line":5,"character":0},"end":{"line":5,"character":0}}}`); !strings.Contains(got, `"newText":"db"`) {
+	e.write("didChange", "shop.nines", strings.Replace(shop, "every often", "every otfen", 1))
+	secondLine := `"range":{"start":{"line":1,"character":0},"end":{"line":1,"character":0}}`
+	if got := e.ask("textDocument/codeAction", `{"textDocument":{"uri":"`+uriOf(e.folder)+`/shop.nines"},`+secondLine+`}`); !strings.Contains(got, `"newText":"often"`) {
 		t.Error(got)
+	}
+	wrong := strings.Replace(shop, "needs db", "needs  dbb", 1)
+	if said := e.write("didChange", "shop.nines", wrong); !strings.Contains(said, `"message":"`+"`dbb` is not declared") || !strings.Contains(said, `"start":{"line":5,"character":9}`) {
+		t.Error(said)
 	}
 	if got := e.at("formatting", "shop.nines", "|", ""); !strings.Contains(got, `[{"range":{"start":{"line":5,"character":0},"end":{"line":6,"character":0}},"newText":"  needs dbb, payments.pay\n"}]`) {
 		t.Error(got)

@@ -110,7 +110,15 @@ func (c *comparison) extremes(get getter) (low, high extreme) {
 	if lowest == nil {
 		return extreme{}, extreme{}
 	}
-	return extreme{c.show(lowest, least), lowest.Target.Name}, extreme{c.show(highest, most), highest.Target.Name}
+	return c.extremeOf(lowest, least), c.extremeOf(highest, most)
+}
+
+func (c *comparison) extremeOf(s *Service, v model.Value) extreme {
+	text := c.show(s, v)
+	if v.Measure == model.Nines { // only the certain digits, as in the table, because two intervals are hard to read
+		text = quantity.InProse(v)
+	}
+	return extreme{text: text, name: s.Target.Name}
 }
 
 // less compares two values of one measure. Probabilities near 1 differ only in their complements.
