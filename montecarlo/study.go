@@ -239,7 +239,7 @@ func (s *study) precisionOf(t int, confidence float64) float64 {
 	if s.kind == restarts {
 		return s.restartPrecision(t, confidence)
 	}
-	if s.wanted != nil {
+	if s.wanted != nil && !s.distributionOnly {
 		return s.precisionOfWanted(t, confidence)
 	}
 	found, worst := s.sample(t, confidence), 0.0

@@ -280,3 +280,16 @@ func TestSpreadWorkers(t *testing.T) {
 		t.Errorf("with windows: got %s, want %s", got, want)
 	}
 }
+
+// Studies that only give distributions stop by their own precision, whichever measures are wanted.
+func TestWindowsWithMeasuresAndGoal(t *testing.T) {
+	r := simulate(t, pair(100*hour, 10*hour, 0.6), Options{
+		Windows:  []float64{30 * day},
+		Measures: []model.Measure{model.Availability},
+		Until:    0.1,
+		Seed:     1,
+	})
+	if !r.Converged || r.Results[0].Spread == nil {
+		t.Errorf("converged: %t, distributions: %v", r.Converged, r.Results[0].Spread)
+	}
+}
