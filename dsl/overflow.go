@@ -19,7 +19,7 @@ func (b *builder) overflow(node int, loads []model.Load) []model.Load {
 	n := &b.sys.Nodes[node]
 	if len(loads) > maxOverflowPaths {
 		b.reportAt("W140", n.Pos,
-			"This fallback is charged with the full demand, so results may be too pessimistic: "+
+			"Results may be too pessimistic, because nines assumes that this fallback gets all requests: "+
 				"requests reach it through more than %d combinations of other fallbacks and caches.", maxOverflowPaths).
 			help("Give its service a fixed request rate, such as `demand 300 rps`.")
 		return scaled(loads, n.Covers.P)
@@ -44,8 +44,8 @@ func (b *builder) resolveOverflows() {
 		if b.removeOverflows(node, func(first int) bool { return st.Component[first] == st.Component[node] }) {
 			n := &b.sys.Nodes[node]
 			b.reportAt("W140", n.Pos,
-				"`%s` is charged with the full demand of a fallback, so results may be too pessimistic: "+
-					"its load and the first side of the `else` depend on each other.", b.capacityName(n)).
+				"Results may be too pessimistic, because nines assumes that `%s` gets all requests, not only those that fall back: "+
+					"its load and the primary (before `else`) depend on each other.", b.capacityName(n)).
 				help(fixedDemandHelp)
 		}
 	}
@@ -98,8 +98,8 @@ func (b *builder) removeUntimedOverflows(loaded []int) {
 		}
 		if watched[node] && b.removeOverflows(node, unwatchable) {
 			b.reportAt("W140", n.Pos,
-				"`%s` is charged with the full demand of a fallback, so results may be too pessimistic: "+
-					"a standby depends on it, and the first side of the `else` has an availability without a "+
+				"Results may be too pessimistic, because nines assumes that `%s` gets all requests, not only those that fall back: "+
+					"a standby depends on it, and the primary (before `else`) has an availability without a "+
 					"repair time, silent failures, `tolerates` or a weekly demand.", b.capacityName(n)).
 				help(fixedDemandHelp)
 		}
