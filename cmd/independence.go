@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/summary"
@@ -31,7 +32,7 @@ func independenceNote(sys *model.System, results []model.Result) []model.Diagnos
 			p := lists.Find(sys.Parts, func(p model.Part) bool { return c.Share >= matters && p.Name == c.Name })
 			if p != nil && needsRedundancy(p) {
 				services = append(services, r.Target.Name)
-				components = append(components, model.Unindexed(p.Template))
+				components = append(components, declaredName(p))
 				help = cmp.Or(help, commonCauseHelp(p))
 			}
 		}
@@ -50,11 +51,16 @@ func independenceNote(sys *model.System, results []model.Result) []model.Diagnos
 
 // commonCauseHelp says how to declare that the replicas of p can fail together.
 func commonCauseHelp(p *model.Part) string {
-	name := model.Unindexed(p.Template)
+	name := declaredName(p)
 	if p.Kind == model.Domain {
 		return fmt.Sprintf("If 5 %% of failures hit them all at once, add the line `common cause 5%% among %s`.", name)
 	}
 	return fmt.Sprintf("If 5 %% of failures hit them all at once, add `common cause 5%%` to the declaration of %s.", name)
+}
+
+// declaredName returns the name of a part as the model file declares it, without the services or domains around it.
+func declaredName(p *model.Part) string {
+	return model.Unindexed(p.Template[strings.LastIndexByte(p.Template, '.')+1:])
 }
 
 func beyondBelief(r *model.Result, m model.Measure) bool {

@@ -37,8 +37,8 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 		if waits, made := strings.CutPrefix(n.Name, startOf); made {
 			b.reportAt("E094", n.Pos,
 				"`errors` is not supported here: `%s` starts on demand, "+
-					"so all its alternatives must have the same error rate.", waits).
-				help("Move `errors` to a service that depends on them.")
+					"and nines cannot combine that with different error rates among the alternatives.", waits).
+				help("Give every alternative the same `errors`, or remove `errors` from this one.")
 			return model.Prob{}
 		}
 		b.reportAt("E094", n.Pos,

@@ -206,7 +206,7 @@ func (b *builder) warnGroup(n *model.Node, replaced bool, home int) {
 	case size == 1 && n.Kind == model.Pool && n.Name == "": // what a service runs, or a part with a capacity
 	case size == 1 && n.Kind == model.Pool && sym != nil && sym.kind == cacheKind: // which may well be lost
 	case size == 1:
-		d := b.reportAt("W119", n.Pos, "No redundancy: this group has only one member. Other such groups are not listed.")
+		d := b.reportAt("W119", n.Pos, "No redundancy: this group has only one member. This warning is shown only for the first such group.")
 		d.help("Add a replica. If this is intended, add `# nines: ignore W119 REASON`.")
 		d.once = true
 	case k == size && n.Kind != model.Vote && n.Kind != model.BFT:
@@ -485,7 +485,7 @@ func (b *builder) warnSameAlternatives() {
 			if at := slices.IndexFunc(needs, func(factor int) bool { return factor < len(b.sys.Nodes) && b.sys.Nodes[factor].Kind == model.Leaf }); at >= 0 {
 				part := &b.sys.Parts[b.sys.Nodes[needs[at]].Part]
 				if sym := b.byName[part.Template]; part.Kind == model.Component && part.Group == "" && !sym.array {
-					help = fmt.Sprintf("If each has its own `%s`, write `all of %[1]s x 1` in its place in both.", part.Name)
+					help = fmt.Sprintf("If each has its own `%s`, replace `%[1]s` with `all of %[1]s x 1` in both, which creates a separate instance. Do the same for any other component that they do not share.", part.Name)
 				}
 			}
 			b.reportAt("W136", n.Pos,

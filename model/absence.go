@@ -100,7 +100,7 @@ var reasons = map[Reason]struct {
 	Stopped:           {NoAnswerCode, noAnswer, "%s", ""},
 	SteadyStateOnly:   {"N219", notCalculated, "for a model of this size the solver finds only long-run averages", ""},
 	DependsOnDates:    {"N220", notCalculated, "the result depends on the dates of scheduled maintenance or inspections", ""},
-	DependsOnDuration: {"N220", notCalculated, "the solver only partly supports weekly schedules (such as `hours`) and limits on outage length (such as `tolerates`)", ""},
+	DependsOnDuration: {"N220", notCalculated, "that needs a simulation when the time of week (as with `hours`) or the length of outages (as with `tolerates`) matters", ""},
 	NoRunFinished:     {"N221", unknown, "the simulation stopped before its first run finished", ""},
 	NoOutageSeen:      {"N222", unknown, "no outage happened in the simulation", ""},
 }

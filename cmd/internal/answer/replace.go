@@ -133,7 +133,7 @@ func (a *Answer) take(found *montecarlo.Report) {
 	for _, why := range doubts {
 		text := fmt.Sprintf("Results for %s are simulated, so they have confidence intervals: %s.", model.JoinNames(names[why]), why)
 		if scaled[why] {
-			text += " The causes of downtime are the solver's approximate shares of the simulated total."
+			text += " The split of the downtime into causes is only approximate."
 		}
 		a.Notes = append(a.Notes, model.Diagnostic{
 			Severity: model.Note,

@@ -107,7 +107,7 @@ func valueNote(values []Shown) model.Diagnostic {
 		note.Summary = subject + verb(" is", " are") + " known only within bounds: " + cause + ". The true value is inside the bounds."
 		note.Help = "For another estimate, run `nines simulate --system " + quoted(services[0]) + "`."
 	case model.EstimateCode:
-		note.Summary = subject + verb(" is an estimate, and its range is", " are estimates, and their ranges are") + " not guaranteed: " + cause + "."
+		note.Summary = subject + verb(" is an estimate that", " are estimates that") + " could be somewhat too high or too low: " + cause + "."
 	case model.SimplifiedCode:
 		note.Summary = subject + verb(" is", " are") + " approximate, with an unknown error: " + cause + "."
 	default:

@@ -98,7 +98,7 @@ func (e unavailabilityBounds) result(t model.Target) model.Result {
 	add := func(m model.Measure, low, high float64) {
 		r.Values = append(r.Values, model.Value{
 			Measure: m, Value: (low + high) / 2, Method: model.Approximate, Bounded: true, Low: low, High: high,
-			Note: "an exact solution takes too long, so the least likely failures were bounded, not solved",
+			Note: "an exact solution takes too long, so the solver assumed the best and the worst for the least likely failures",
 		})
 	}
 	add(model.Availability, e.high.Q, e.low.Q)

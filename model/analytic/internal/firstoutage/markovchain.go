@@ -192,4 +192,4 @@ func (p *productChain) regenerationStates() ([]int, bool) {
 	return all, ok
 }
 
-const noteTruncated = "states with many simultaneous failures were bounded, not solved"
+const noteTruncated = "the solver skipped unlikely combinations of many failures, and assumed the best and the worst for them"

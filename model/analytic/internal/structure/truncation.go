@@ -11,7 +11,7 @@ import (
 )
 
 // TruncationNote is the note on figures whose bounds come from a Truncation.
-const TruncationNote = "states with many simultaneous failures were bounded, not solved"
+const TruncationNote = "the solver skipped unlikely combinations of many failures, and assumed the best and the worst for them"
 
 // A Truncation bounds what a target misses because chains of dependence groups leave out the states with many failures, see
 // coupled.Truncate. In these states the target may be up or down. Its methods accept nil for a target that misses nothing.
