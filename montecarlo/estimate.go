@@ -226,8 +226,6 @@ func (s sample) life() estimate {
 	case s.kind != lifetime:
 		return s.rate(failures, span).mapDecreasing(inverse)
 	case s.nonzero[failures] == int(s.runs):
-		// Lives that all end at the same scheduled event show no variance, although a few would have ended much earlier.
-		s.minHalfWidth = max(s.minHalfWidth, unseen(s.runs, s.confidence))
 		return s.ratio(unit(span), unit(failures), s.nonzero[failures], 1)
 	}
 	one := unit(span)

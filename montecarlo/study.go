@@ -153,6 +153,10 @@ func (s *study) sample(target int, confidence float64) sample {
 		}
 		found.minHalfWidth = rounding + unseen(trials, confidence)
 	}
+	if s.kind == lifetime && s.runs > 0 && !s.program.isClockwork() {
+		// Lives that all end at the same scheduled event show no variance, although a few would have ended much earlier.
+		found.minHalfWidth = max(found.minHalfWidth, unseen(found.runs, confidence))
+	}
 	switch s.kind {
 	case branched, freshBranches, restarts:
 		found.kind = branched
