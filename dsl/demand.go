@@ -158,7 +158,7 @@ func (b *builder) propagateDemand() {
 			path := cycleThrough(st, slices.Min(nodes))
 			b.reportAt("E086", b.sys.Nodes[path[0]].Pos,
 				"The load cannot be calculated, because requests flow in a cycle: %s.", b.cycleText(path)).
-				help("Give one of these services a fixed request rate, such as `demand 300 rps`.")
+				help("Remove a dependency from the cycle, or give one of its services its total request rate, such as `demand 300 rps`.")
 			return
 		}
 		for _, node := range nodes {
@@ -411,10 +411,15 @@ func (b *builder) warnOverload() {
 		if b.sys.Nodes[worst.node].TakesOverflow() {
 			requests = "the requests that reach this fallback"
 		}
-		b.reportAt("W135", b.sys.Nodes[worst.node].Pos,
-			"Even with everything up, %.3g%% of %s are rejected: "+
+		at := b.sys.Nodes[worst.node].Pos
+		when := "Even with everything up"
+		if slices.ContainsFunc(b.list, func(d *diagnostic) bool { return d.Code == "W140" && d.Pos == at }) {
+			when = "When this fallback gets its full load"
+		}
+		b.reportAt("W135", at,
+			"%s, %.3g%% of %s are rejected: "+
 				"the demand is %.4g rps, but the capacity is only %.4g rps.%s",
-			100*worst.away, requests, worst.demand, worst.capacity, also).
+			when, 100*worst.away, requests, worst.demand, worst.capacity, also).
 			help("Add capacity, or lower `demand` if it is too high. The demands of all callers add up.")
 	}
 }

@@ -102,6 +102,12 @@ func (v *evaluator) law(l *syntax.Law) dist.Law {
 		return slices.Equal(got, want)
 	})
 	if form < 0 {
+		allUnnamed := len(got) > 0 && !slices.ContainsFunc(got, func(label string) bool { return label != "" })
+		if allUnnamed {
+			v.report("E038", l.Span, "`%s` does not take plain values, because it is not clear what they mean.", l.Name.Text).
+				help("Write it like `%s`. The general form is %s.", exampleOf(dist.Lookup(l.Name.Text)), family.Usage())
+			return nil
+		}
 		for i, label := range got {
 			if word, ok := map[string]string{"": "an unnamed value", ":": "a share with a time", `""`: "a file"}[label]; ok {
 				got[i] = word

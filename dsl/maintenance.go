@@ -70,8 +70,7 @@ func (b *builder) maintenance(sym *symbol, s *syntax.Maintenance) {
 	if p := &b.sys.Parts[m.Takes[0]]; len(m.Takes) == 1 && p.Kind == model.ServiceItself && (way == inTurn || hasBatchSize(s)) {
 		b.report("N315", s.Span,
 			"The maintenance takes down all of `%s` at once: it has no instances to take out one at a time.", p.Name).
-			help("Move `maintenance` into the component that is maintained, " +
-				"or use `rolling` with replicas such as `needs 2 of pod x 3`.")
+			help("Give the service replicas, such as `runs 2 of pod x 3`, so that the maintenance can take them out in turn.")
 	}
 	if len(m.Takes) > 1 && !m.Anyway {
 		var awaited []int

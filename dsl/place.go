@@ -469,7 +469,6 @@ func (b *builder) noteAbandonedPlace(template *symbol) {
 	}
 	name, domain := template.name.Text, template.place.symbol.name.Text
 	b.report("N316", template.name.Span,
-		"Failures of `%s` do not affect `%s`: every replica is placed in another domain, "+
-			"which overrides its declaration.", domain, name).
+		"Failures of `%s` do not affect `%s`: the `in` of the group that uses `%[2]s` overrides `in %[1]s`.", domain, name).
 		help("If `%s` takes them down wherever they run, add `needs %[1]s` to the service.", domain)
 }

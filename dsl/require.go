@@ -111,7 +111,7 @@ func (b *builder) measure(q *model.Requirement, m *syntax.Measure, known bool) {
 		case b.here.lookup(m.Name.Text) != nil:
 			d.help("Add a measure to the name, such as `%s.availability`.", m.Name.Text)
 		default:
-			d.help("Use a measure such as `availability`, `downtime`, `outages` or `mttf`.")
+			d.help("Use a measure such as `availability`, `downtime`, `outages`, `mean_outage` (recovery time) or `mttf`.")
 			b.suggestName(d, m.Name.Text, names)
 		}
 		return

@@ -17,7 +17,7 @@ const (
 	noDoubt      doubt = ""
 	outOfTime    doubt = "the exact solver ran out of time"
 	tooComplex   doubt = "the model is too complex to solve exactly"
-	unknownError doubt = "the solver could give only an approximation with an unknown error"
+	unknownError doubt = "the solver could give only an approximation, which may be far off"
 	wideRange    doubt = "the solver could give only a wide range"
 	uncounted    doubt = "the solver could not count the outages precisely"
 	contradicted doubt = "the solver's estimate disagreed with the simulation"
