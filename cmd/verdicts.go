@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"nines/cmd/internal/answer"
-	"nines/cmd/internal/lists"
 	"nines/model"
 )
 
@@ -16,7 +15,7 @@ const quickNodes = 1_000_000
 func (p *program) quickVerdicts(sys *model.System, results []model.Result, limits limitFlags) []model.Verdict {
 	cautious := map[string]*model.Result{}
 	for _, r := range results {
-		cautious[r.Target.Name] = withWideIntervals(r)
+		cautious[r.Target.Name] = answer.WithWideIntervals(r)
 	}
 	var verdicts []model.Verdict
 	for i := range sys.Requirements {
@@ -52,14 +51,4 @@ func (p *program) quickVerdicts(sys *model.System, results []model.Result, limit
 		_, _ = d.decideExactly(p.ctx, uncovered, answer.Work(sys)/4)
 	}
 	return verdicts
-}
-
-// withWideIntervals returns a copy of r whose simulated values decide a requirement only if its threshold is three
-// half-widths away. Their confidence level is lower than the one that check uses, so closer cases are left to check.
-func withWideIntervals(r model.Result) *model.Result {
-	r.Values = lists.Map(r.Values, func(v model.Value) model.Value {
-		v.Estimated = v.Estimated || v.Method == model.Simulated
-		return v
-	})
-	return &r
 }

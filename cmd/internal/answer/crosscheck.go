@@ -148,3 +148,15 @@ func removeBounds(v *model.Value) {
 	v.Low, v.High = 0, 0
 	v.Complement = model.Estimate{Value: v.Complement.Value}
 }
+
+// WithWideIntervals returns a copy of r whose simulated values decide a requirement only if its threshold is three
+// half-widths away. Their confidence level is lower than the one that check uses, so closer cases are left to check.
+func WithWideIntervals(r model.Result) *model.Result {
+	r.Values = slices.Clone(r.Values)
+	for i := range r.Values {
+		if r.Values[i].Method == model.Simulated {
+			r.Values[i].Estimated = true
+		}
+	}
+	return &r
+}

@@ -3,9 +3,9 @@ package live
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
+	"nines/cmd/internal/answer"
 	"nines/cmd/internal/quantity"
 	"nines/cmd/internal/summary"
 	"nines/model"
@@ -49,7 +49,7 @@ func (e *evaluation) decide(ctx context.Context, q *model.Requirement) model.Ver
 	}
 	name := e.sys.Targets[q.Target].Name
 	if r := e.resultOf(name); r != nil && q.At == 0 {
-		if v := q.Judge(withWideIntervals(*r)); v.Value != nil {
+		if v := q.Judge(answer.WithWideIntervals(*r)); v.Value != nil {
 			return v
 		}
 	}
@@ -64,18 +64,6 @@ func (e *evaluation) decide(ctx context.Context, q *model.Requirement) model.Ver
 		return model.Verdict{Status: model.Undecided, Reason: err.Error(), Open: true}
 	}
 	return q.Judge(&results[0])
-}
-
-// withWideIntervals returns a copy of r whose simulated values decide a requirement only if its threshold is three
-// half-widths away, as in `nines eval`.
-func withWideIntervals(r model.Result) *model.Result {
-	r.Values = slices.Clone(r.Values)
-	for i := range r.Values {
-		if r.Values[i].Method == model.Simulated {
-			r.Values[i].Estimated = true
-		}
-	}
-	return &r
 }
 
 // outcome says in a few words how a requirement came out. It records the values that it mentions.
