@@ -80,7 +80,7 @@ func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 	}
 	target := e.sys.Targets[q.Target]
 	value := *v.Value
-	value.Estimated = value.Estimated && value.Method != model.Simulated // undo withWideIntervals
+	value.Estimated = value.Estimated && value.Method != model.Simulated // undo answer.WithWideIntervals
 	e.values = append(e.values, summary.Shown{Service: target.Name, Value: value})
 	switch budget := e.errorBudget(q); {
 	case budget != "":
