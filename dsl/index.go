@@ -149,12 +149,28 @@ func (x *Index) read(s *space, statements []syntax.Statement) {
 			statement = &rest
 		}
 		syntax.References(statement, in(s))
+		if name := subjectOfShortSLO(statement); name != nil {
+			in(s)(name.Ref().Path)
+		}
 	}
 	for _, sym := range s.list {
 		if d, ok := sym.decl.(*syntax.Component); ok && d.Inside != nil {
 			x.read(sym.inner[0], d.Inside)
 		}
 	}
+}
+
+// subjectOfShortSLO returns the service that `slo shop 99.9%` or `require shop >= 99.9%` names, or nil for any other
+// statement. The parser reads that name as a measure.
+func subjectOfShortSLO(statement syntax.Statement) *syntax.Name {
+	r, isRequirement := statement.(*syntax.Require)
+	if !isRequirement || r.Subject != nil || r.Measure == nil {
+		return nil
+	}
+	if slices.Contains(model.Measures(), model.Measure(r.Measure.Name.Text)) {
+		return nil
+	}
+	return r.Measure.Name
 }
 
 // refer notes what the names of a path refer to.

@@ -29,9 +29,6 @@ func referenceModels(t *testing.T) map[string]string {
 			if strings.Contains(match[1], "empirical(") {
 				continue // its data file exists only while the page is run
 			}
-			if strings.Contains(match[1], "\nslo ") {
-				continue // known gap: the index does not list the name in `slo NAME 99.9%`
-			}
 			models[fmt.Sprintf("%s:%d", page, i+1)] = match[1]
 		}
 	}
