@@ -16,7 +16,7 @@ end
 local folder = vim.fn.tempname()
 vim.fn.mkdir(folder)
 local file = folder .. '/shop.nines'
-vim.fn.writefile({ 'component db { fails every 30d repair 1h }', 'service shop { needs  dbb }' }, file)
+vim.fn.writefile({ 'component disk { fails every 30d repair 1h }', 'service shop { needs  dsik }' }, file)
 
 local function session()
   vim.cmd('edit ' .. file)
@@ -24,7 +24,7 @@ local function session()
   local function diagnostics() return vim.diagnostic.get(0) end
   vim.wait(10000, function() return #diagnostics() > 0 end, 20)
   local said = diagnostics()[1]
-  expect('diagnostics', said and said.lnum == 1 and said.col == 22 and said.message:find('unknown name `dbb`', 1, true), said)
+  expect('diagnostics', said and said.lnum == 1 and said.col == 22 and said.message:find('`dsik` is not declared', 1, true), said)
 
   -- ask gives the answer to a request about a place in a line, from 0.
   local function ask(method, line, column, more)
@@ -35,25 +35,25 @@ local function session()
     end
   end
 
-  local offers = ask('codeAction', 1, 23, { range = { start = { line = 1, character = 22 }, ['end'] = { line = 1, character = 25 } }, context = { diagnostics = {} } })
-  expect('quick fix', offers and #offers == 1 and offers[1].title == 'change to db', offers)
+  local offers = ask('codeAction', 1, 23, { range = { start = { line = 1, character = 22 }, ['end'] = { line = 1, character = 26 } }, context = { diagnostics = {} } })
+  expect('quick fix', offers and #offers == 1 and offers[1].title == 'Change to `disk`', offers)
   vim.lsp.util.apply_workspace_edit(offers[1].edit, 'utf-16')
-  local mended = vim.api.nvim_buf_get_lines(0, 1, 2, true)[1]
-  expect('quick fix', mended == 'service shop { needs  db }', mended)
+  local fixed = vim.api.nvim_buf_get_lines(0, 1, 2, true)[1]
+  expect('quick fix', fixed == 'service shop { needs  disk }', fixed)
   vim.wait(10000, function() return #diagnostics() == 0 end, 20)
-  expect('diagnostics of what is mended', #diagnostics() == 0, diagnostics())
+  expect('diagnostics after the fix', #diagnostics() == 0, diagnostics())
   local hover
   vim.wait(10000, function()
     hover = ask('hover', 1, 9)
     return hover and hover.contents.value:find('99.861 %%') ~= nil
   end, 20)
-  expect('hover', hover and hover.contents.value:find('99.861 %, 12 h 09 m of downtime a year', 1, true), hover)
+  expect('hover', hover and hover.contents.value:find('99.861 % available, with 12 h 09 m of downtime per year', 1, true), hover)
 
   local words = {}
   for _, item in ipairs(ask('completion', 1, 22)) do
     words[item.label] = item.detail or 'word'
   end
-  expect('completion', words.db == 'component' and words.series == 'word' and not words.repair, words)
+  expect('completion', words.disk == 'component' and words.series == 'word' and not words.repair, words)
 
   local place = ask('definition', 1, 22)
   expect('definition', place and place.range.start.line == 0 and place.range.start.character == 10, place)
