@@ -166,6 +166,7 @@ var edits = []func(r *rand.Rand, text string) string{
 // words returns those that people wrote, without the numbers of instances.
 func words(text string) []string {
 	text, _, _ = strings.Cut(text, recordStart)
+	text, _, _ = strings.Cut(text, "# What the ") // the record of earlier releases, which an update rewrites
 	text = regexp.MustCompile(`# \[(unknown-calls|not-modeled): .*`).ReplaceAllString(text, "")
 	return regexp.MustCompile(`[^\s,{}]+`).FindAllString(regexp.MustCompile(`\d+ of|x \d+`).ReplaceAllString(text, ""), -1)
 }

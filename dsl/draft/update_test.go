@@ -154,6 +154,7 @@ func TestKinds(t *testing.T) {
 func FuzzUpdate(f *testing.F) {
 	f.Add("domain region[2] { service web { needs cart } service cart { runs pod x 2 } }\ncomponent pod { never fails }", uint64(1))
 	f.Add("#   web x 3: a, b\n# What the compose files said last, for `nines import --update`:\n#   web x 3: a", uint64(2))
+	f.Add("#! web 3 b\n# What the compose files said last, for `nines import --update`:\n#   web x 3: a", uint64(0))
 	f.Fuzz(func(t *testing.T, text string, seed uint64) {
 		if sys, _ := dsl.Load("m", []byte(text), dsl.Options{}); sys == nil {
 			return

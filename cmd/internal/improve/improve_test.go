@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"nines/cmd/internal/answer"
 	"nines/cmd/internal/lists"
 	"nines/cmd/internal/quantity"
 	"nines/dsl"
@@ -97,19 +98,23 @@ func TestAllConstructs(t *testing.T) {
 		m.target = targets[seed%uint64(len(targets))].Name
 		m.allSets(modeltest.Cases(3, 4), &n)
 	}
-	if t.Logf("%+v", n); n.several < 5 {
-		t.Error("too few have several steps")
+	if t.Logf("%+v", n); n.several < 5 || 30*n.withoutOracle > n.plans {
+		t.Error("too few plans have several steps, or too many models were not compared")
 	}
 }
 
 // counts say how much a test has tried.
 type counts struct {
 	plans, reached, several int
+	withoutOracle           int     // models that the solver only approximates
 	byCandidates            [12]int // models
 }
 
 // A trial is what a model gives with some changes.
-type trial struct{ down, outages, cost float64 }
+type trial struct {
+	down, outages, cost float64
+	unranged            bool // the downtime is an approximation of unknown error
+}
 
 // allSets holds the plans for three targets, with and without prices, against all sets of so many candidates.
 func (m *written) allSets(candidates int, n *counts) {
@@ -136,6 +141,12 @@ func (m *written) allSets(candidates int, n *counts) {
 		if !slices.ContainsFunc(of.members(), func(i int) bool { return p.conflicts[i]&of != 0 }) {
 			tried[of] = m.try(m.load(string(m.of.Apply(p.edits(of))[name])))
 			least = min(least, tried[of].down)
+		}
+	}
+	for _, with := range tried {
+		if with.unranged { // the planner simulates such a model, so the solver's value is not what it promises
+			n.withoutOracle++
+			return
 		}
 	}
 	for _, share := range []float64{0.3, 0.7, 0.97} {
@@ -213,7 +224,7 @@ func (m *written) load(text string) *model.System {
 
 // try evaluates a model; figures are NaN where a limit was reached.
 func (m *written) try(sys *model.System) trial {
-	t := trial{math.NaN(), math.NaN(), 0}
+	t := trial{down: math.NaN(), outages: math.NaN()}
 	if money := sys.Targets[0].Money; money != nil {
 		t.cost = money.Running * model.Month
 	}
@@ -224,6 +235,7 @@ func (m *written) try(sys *model.System) trial {
 	}
 	if v, known := results[0].Find(model.Unavailability); known {
 		t.down = v.Most()
+		t.unranged = answer.Unranged(v)
 	}
 	if v, known := results[0].Find(model.Outages); known {
 		t.outages = v.Most()
