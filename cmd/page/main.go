@@ -82,7 +82,10 @@ func compiled() ([]byte, error) {
 	file := filepath.Join(dir, "engine.wasm")
 	// Turning off inlining outside the solver and the simulator makes the engine 5 % smaller.
 	build := exec.Command("go", "build", "-trimpath", "-ldflags=-s -w",
-		"-gcflags=nines/dsl/...=-l", "-gcflags=nines/cmd/...=-l", "-o", file, "nines/cmd/page/engine")
+		"-gcflags=nines/dsl/...=-l", "-gcflags=nines/cmd/...=-l",
+		"-gcflags=github.com/...=-l", "-gcflags=encoding/...=-l", "-gcflags=regexp/...=-l", "-gcflags=text/...=-l",
+		"-gcflags=fmt=-l", "-gcflags=reflect=-l", "-gcflags=time=-l", "-gcflags=os=-l", "-gcflags=math/big=-l",
+		"-o", file, "nines/cmd/page/engine")
 	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
 	build.Stderr = os.Stderr
 	if err := build.Run(); err != nil {
