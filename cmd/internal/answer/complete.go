@@ -53,10 +53,14 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 	for _, s := range found.Results {
 		r := &a.Results[slices.IndexFunc(a.Results, func(r model.Result) bool { return r.Target.Name == s.Target.Name })]
 		open := missing(r)
-		if replaceUnranged(r, &s) {
+		settled := replaceUnranged(r, &s)
+		if settled != nil {
 			simulated = true
 		}
 		for _, m := range open {
+			if slices.Contains(settled, m) {
+				continue
+			}
 			v, known := s.Find(m)
 			if was, had := r.Find(m); !known || !v.Bounded || wider(v, 2*wide) || had && was.Bounded && was.High-was.Low <= v.High-v.Low {
 				continue

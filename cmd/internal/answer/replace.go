@@ -157,11 +157,11 @@ func narrower(simulated, r *model.Result, m model.Measure) bool {
 // replace takes the simulated value of each measure that r lacks, knows with an unknown error, or knows only within a
 // range that is wide and wider than the simulated one.
 func replace(r, simulated *model.Result) {
-	replaceUnranged(r, simulated)
+	settled := replaceUnranged(r, simulated)
 	var kept []model.Value
 	for _, v := range r.Values {
 		lead, _ := r.Find(leadOf(v.Measure))
-		if v.Method == model.Exact || !rough(lead) || !narrower(simulated, r, lead.Measure) {
+		if v.Method == model.Exact || slices.Contains(settled, v.Measure) || !rough(lead) || !narrower(simulated, r, lead.Measure) {
 			kept = append(kept, v)
 		}
 	}
@@ -184,9 +184,9 @@ func replace(r, simulated *model.Result) {
 	r.Conclude()
 }
 
-// replaceUnranged replaces the approximations of unknown error in r by simulated values, and reports whether there were
-// any. An approximation that lies inside a wide simulated interval stays as the best guess, with that interval as its range.
-func replaceUnranged(r, simulated *model.Result) (replaced bool) {
+// replaceUnranged replaces the approximations of unknown error in r by simulated values, and returns their measures.
+// An approximation that agrees with an imprecise simulation stays as the best guess, with a range that covers both.
+func replaceUnranged(r, simulated *model.Result) (settled []model.Measure) {
 	values := slices.Clone(r.Values)
 	for i, v := range r.Values {
 		s, known := simulated.Find(v.Measure)
@@ -194,28 +194,36 @@ func replaceUnranged(r, simulated *model.Result) (replaced bool) {
 			continue
 		}
 		values[i] = s
-		replaced = true
+		settled = append(settled, v.Measure)
 		lead, _ := r.Find(leadOf(v.Measure))
 		if interval, _ := simulated.Find(lead.Measure); onlyBrackets(interval, lead) {
 			v.Bounded = true
 			v.Estimated = true
 			v.Simplified = false
-			v.Low, v.High = s.Low, s.High
-			v.Complement.Low, v.Complement.High = s.Complement.Low, s.Complement.High
+			v.Low = min(s.Low, v.Value)
+			v.High = max(s.High, v.Value)
+			v.Complement.Low = min(s.Complement.Low, v.Complement.Value)
+			v.Complement.High = max(s.Complement.High, v.Complement.Value)
 			v.Note += ", and the range comes from a simulation that saw too few failures to narrow it"
 			values[i] = v
 		}
 	}
 	r.Values = values
-	return replaced
+	return settled
 }
 
-// onlyBrackets reports whether the simulated interval of s contains the approximation v, and is too wide to improve on it.
+// onlyBrackets reports whether the simulated value s is too imprecise to improve on the approximation v, and does not
+// contradict it. An interval that is twice as wide as the default goal must contain v. A very wide one may just miss it,
+// because it rests on few failures.
 func onlyBrackets(s, v model.Value) bool {
 	if s.Measure.NearOne() && v.Value > 0.5 {
 		s, v = s.Not(), v.Not()
 	}
-	return s.Bounded && s.High > (1+2*wide)*s.Low && s.Low <= v.Value && v.Value <= s.High
+	low, high := s.Low, s.High
+	if s.High > (1+2*wide)*s.Low {
+		low, high = plausible(s)
+	}
+	return s.Bounded && s.High > (1+4*until)*s.Low && low <= v.Value && v.Value <= high
 }
 
 // scaleCauses keeps the solver's shares of the downtime after its unavailability was replaced by a simulated one. They are
