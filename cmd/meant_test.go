@@ -30,8 +30,8 @@ var slowMeant = []string{"two-regions.nines", "saas-regions.nines", "banking.nin
 // maxMisread is the number of models that may give a diagnostic instead of the right value. Do not raise it.
 const maxMisread = 4
 
-// TestMeant evaluates models that were written the way a new user might write them. The header of each says what its
-// author meant. Each must either give the right value, or tell the author how to write what they meant.
+// TestMeant evaluates models that were written the way a new user might write them. Each model's header gives the
+// intended value. nines must either return that value, or print a message that shows how to correct the model.
 func TestMeant(t *testing.T) {
 	var rows []meantRow
 	table, err := os.ReadFile(filepath.Join(meantFolder, "right.json"))

@@ -42,8 +42,10 @@ func Design(seed uint64) string {
 	if regions > 1 {
 		line("service app { needs %s%s %s }\n}", strings.Join(names, ", "), some("", "", ", dns"),
 			some("", "", "deploys 1/w bad 2% detect 5m rollback 5m hits 30%", "fails silent every 1y detect 10m repair 20m"))
-		line("standby main { region.app detect %s switch %.3gm %s }", fmt.Sprintf(some("fixed(%.3gs)", "exponential(mean %.3gs)"), between(20, 900)), between(0.5, 30),
-			some("", "", "returns", "needs dns", "succeeds 90% else 1h"))
+		detect := fmt.Sprintf(some("fixed(%.3gs)", "exponential(mean %.3gs)"), between(20, 900))
+		switchMinutes := between(0.5, 30)
+		option := some("", "", "returns", "needs dns", "succeeds 90% else 1h")
+		line("standby main { region.app detect %s switch %.3gm %s }", detect, switchMinutes, option)
 	} else {
 		needed := names
 		if rng.IntN(3) == 0 {

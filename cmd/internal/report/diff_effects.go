@@ -229,7 +229,7 @@ func (c *resultChange) changeCell(m model.Measure) string {
 	return ""
 }
 
-// changeSize returns the size of a change of m, with the bounds that follow from those of the two versions.
+// changeSize returns how much the measure m changed. Its bounds come from the bounds of the old and new values.
 func (c *resultChange) changeSize(m model.Measure, change float64) model.Value {
 	size := model.Value{Measure: m, Value: math.Abs(change), Method: model.Exact}
 	was, _ := c.Before.Find(m)

@@ -184,7 +184,7 @@ func downtimeOrShare(c summary.Cause, total model.Value) (text string, timed boo
 	return downtime, true
 }
 
-// fixesPanel lists the best fixes for the headline service, and says what they reach together.
+// fixesPanel lists the best fixes for the headline service, and the availability with all of them applied.
 func (v *pageData) fixesPanel(s *firstScreen, x *model.Explanation, total model.Value) block {
 	t := &htmlTable{Head: []cell{{Text: "Best fixes"}, {Text: "Cuts the risk by", Class: "right"}}}
 	for _, fix := range v.Fixes.List {
