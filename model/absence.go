@@ -64,13 +64,15 @@ const (
 	noAnswer                         // nothing at all is known about the target
 )
 
-// predicates has the verb for each kind of absence, in the singular and in the plural. noAnswer has none, because its
-// note has a fixed wording.
-var predicates = [...][2]string{
-	unknown:       {"is unknown for", "are unknown for"},
-	notCalculated: {"was not calculated for", "were not calculated for"},
-	notApplicable: {"does not apply to", "do not apply to"},
-	unbounded:     {"has no finite value for", "have no finite value for"},
+// A verbPhrase holds the singular and the plural form of the words between a subject and an object.
+type verbPhrase struct{ singular, plural string }
+
+// predicates has the verb for each kind of absence. noAnswer has none, because its note has a fixed wording.
+var predicates = [...]verbPhrase{
+	unknown:       {singular: "is unknown for", plural: "are unknown for"},
+	notCalculated: {singular: "was not calculated for", plural: "were not calculated for"},
+	notApplicable: {singular: "does not apply to", plural: "do not apply to"},
+	unbounded:     {singular: "has no finite value for", plural: "have no finite value for"},
 }
 
 const giveRepairTime = "Add a typical outage length, such as `availability 99.9% repair 1h`."
@@ -300,8 +302,11 @@ func consequence(a Absence, targets []string) string {
 	if a.Limit || len(names) == 0 {
 		return "There is no result for " + JoinNames(targets)
 	}
-	// Index 0 is the singular, and 1 is the plural.
-	predicate := predicates[reasons[a.Reason].kind][min(len(names)-1, 1)]
+	verb := predicates[reasons[a.Reason].kind]
+	predicate := verb.singular
+	if len(names) > 1 {
+		predicate = verb.plural
+	}
 	return capitalize(joinAll(names)) + " " + predicate + " " + JoinNames(targets)
 }
 
@@ -310,12 +315,14 @@ func consequence(a Absence, targets []string) string {
 func measureNames(measures []Measure) []string {
 	var names []string
 	for _, m := range measures {
+		if (m == MTBF || m == MeanUp) && slices.Contains(measures, MeanOutage) {
+			continue
+		}
 		switch {
 		case m == MTTF:
 			names = slices.Insert(names, 0, m.Called()) // Called is the name of m in a sentence
 		case m == CausesOfDowntime:
 			names = append(names, "the breakdown by cause")
-		case (m == MTBF || m == MeanUp) && slices.Contains(measures, MeanOutage): // left out
 		case m.index() >= 0: // m is in the table of measures
 			names = append(names, m.Called())
 		}

@@ -7,8 +7,7 @@ import (
 )
 
 // CapacityVaries reports whether n is a standby of components whose capacity depends on which members are active.
-// A standby whose members all have the same capacity has a fixed Capacity instead. Loads is the demand on a node, and
-// is nil if its capacity is unlimited.
+// Such a standby has a demand (Loads) but no fixed Capacity, because its members differ in capacity.
 func (n *Node) CapacityVaries() bool {
 	return n.Kind == Standby && n.Loads != nil && n.Capacity == 0
 }
@@ -31,8 +30,8 @@ func (s *System) ActiveCapacity(n *Node, active []int) float64 {
 // leafCapacity returns the requests per second that the part of a leaf can serve, or +Inf if there is no limit.
 func (s *System) leafCapacity(leaf int) float64 { return s.Parts[s.Nodes[leaf].Part].Carries() }
 
-// settleCapacity adds a capacity limit to s.Nodes[node]. s is a Settled system, in which failovers take no time, and
-// the node has replaced the standby n. The capacity of n depends on which members are active.
+// settleCapacity adds the capacity limit of the standby n to s.Nodes[node], the gate that replaces n in s. s is a
+// "settled" system, in which failovers take no time (see Settled). n.CapacityVaries must be true.
 //
 // A settled system does not know which members are active, so the limit assumes the smallest capacity that is possible.
 // If the standby fails back to its first member, that member counts while it is up. Otherwise the smallest member that
@@ -55,11 +54,11 @@ func (s *System) settleCapacity(node int, n *Node) {
 	}
 	// Sort the members by capacity. A first member that the standby fails back to stays first.
 	members := slices.Clone(n.Children)
-	unordered := members
+	sortable := members
 	if n.Waiting.Returns && n.K <= 1 { // it fails back, and has one active member
-		unordered = members[1:]
+		sortable = members[1:]
 	}
-	slices.SortStableFunc(unordered, func(a, b int) int { return cmp.Compare(s.leafCapacity(a), s.leafCapacity(b)) })
+	slices.SortStableFunc(sortable, func(a, b int) int { return cmp.Compare(s.leafCapacity(a), s.leafCapacity(b)) })
 
 	var admitted int // the node that decides whether a request is shed
 	if n.K > 1 {
@@ -71,7 +70,8 @@ func (s *System) settleCapacity(node int, n *Node) {
 		admitted = limit(s.leafCapacity(members[last]))
 		for _, member := range slices.Backward(members[:last]) {
 			whileUp := add(NewNode(Series, member, limit(s.leafCapacity(member))))
-			whileDown := add(NewNode(Series, add(NewNode(Not, member)), admitted))
+			isDown := add(NewNode(Not, member))
+			whileDown := add(NewNode(Series, isDown, admitted))
 			either := NewNode(AtLeast, whileUp, whileDown)
 			either.K = 1
 			admitted = add(either)

@@ -2,21 +2,23 @@ package model
 
 import "slices"
 
-// WithActive returns a copy of s in which part i (a local index) is an active member of a standby. A replay uses it when
-// a logged failure proves that the part was active. A failure of the part to start is undone.
+// WithActive returns a copy of s in which part i (a position in c.Parts) is an active member of a standby. The replay
+// of an incident log uses it when a logged failure proves that the part was active. If the part has failed to start in
+// s, that failure is undone.
 //
-// The part takes the slot that is promoting it. Otherwise it takes a slot that is failing over, or else any slot of its
-// standbys. pick chooses among n such slots, and returns a number from 0 to n-1.
+// A standby has one "slot" for each active member. The part takes a slot that is already promoting it, or else a slot
+// that is failing over, or else any slot of its standbys. If n slots are equally good, pick(n) chooses one of them by
+// returning a number from 0 to n-1.
 //
-// WithActive returns nil if the part is already active, does not answer or is in no standby. It also returns nil if the
-// part cannot have been active, because its standby would have switched back to a preferred member.
+// WithActive returns nil if the part is already active, has stopped responding or is in no standby. It also returns nil
+// if the part cannot have been active, because its standby would have switched back to a preferred member.
 func (c *Coupled) WithActive(s Joint, i int, pick func(n int) int) Joint {
 	if c.isActive(s, i) {
 		return nil
 	}
-	if starts, failed := c.startOf(i); starts != nil && int(s[i]) == failed { // it has started after all
+	if startChance, failedState := c.startOf(i); startChance != nil && int(s[i]) == failedState {
 		s = slices.Clone(s)
-		c.move(s, i, 0)
+		c.move(s, i, 0) // it has started after all, and state 0 is up
 	}
 	// The possible states, by what the slot that the part takes was doing.
 	var promoting, busy, idle []Joint

@@ -90,11 +90,11 @@ func NewAutomaton(modes []Mode) Automaton {
 	return a
 }
 
-// failureStates returns the states that a part passes through from a failure in mode m until it has recovered. index is
-// the position of m among the part's modes, and first is the index that the first returned state will have. If the
-// failure is never repaired, the last state has no clock.
-// The states are, in order and as far as m has them: undetected, in repair, waiting for readmission, and stale. Each
-// leads to the next, and the last leads back to state 0.
+// failureStates returns the states that a part passes through after a failure in mode m. They are, in order and as far
+// as m has them: undetected, in repair, waiting for readmission, and stale. Each leads to the next, and the last leads
+// back to state 0. If the failure is never repaired, the last state has no clock.
+//
+// index is the position of m among the part's modes. first is the index that the first returned state will have.
 func failureStates(m *Mode, index, first int) []State {
 	var states []State
 	// next appends a state that leads to the following state after a time with the distribution law.
@@ -106,20 +106,22 @@ func failureStates(m *Mode, index, first int) []State {
 		states = append(states, s)
 	}
 	// A hidden failure first has an undetected state, unless it is detected at once.
-	if m.Kind.Hidden() && m.Detect.Mean() > 0 {
+	hasUndetectedState := m.Kind.Hidden() && m.Detect.Mean() > 0
+	if hasUndetectedState {
 		next(m.Kind.Info().First, m.Detect)
 	}
-	switch {
-	case m.neverDetected() && len(states) > 0:
-	case m.Repair != nil:
-		next(Down, m.Repair)
-	case m.Starts != nil:
-		// This is a failure to start that has no repair. The standby resets this state, so the clock never runs and its
-		// mean time is arbitrary.
-		next(Down, dist.Exponential{MeanTime: 1})
-	default:
-		next(Down, nil)
-		return states
+	endsUndetected := m.neverDetected() && hasUndetectedState // a hang that has no Down state
+	if !endsUndetected {
+		repair := m.Repair
+		if repair == nil && m.Starts != nil {
+			// This is a failure to start that has no repair. The standby resets this state, so the clock never runs and
+			// its mean time is arbitrary.
+			repair = dist.Exponential{MeanTime: 1}
+		}
+		next(Down, repair)
+		if repair == nil { // the failure is permanent
+			return states
+		}
 	}
 	states[len(states)-1].Clocks[0].Shift = m.Shift // the working hours apply to the clock of the Down state
 	if m.Readmit != nil {
@@ -284,8 +286,8 @@ func (m *Mode) NeedsRepairer() bool {
 	return m.Repair != nil && !m.Kind.Info().Returns && m.Round == nil
 }
 
-// A Mode is one failure mode of a part. The Every clocks of all modes start when the part is new, and run only while it
-// is up. The first one to fire decides how the part fails.
+// A Mode is one failure mode of a part. Each mode has a clock for its time to failure. These clocks all start when the
+// part is new, and run only while it is up. The first one to fire decides how the part fails.
 type Mode struct {
 	Name  string // its name in the model file, or ""
 	Kind  ModeKind

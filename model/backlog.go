@@ -34,8 +34,8 @@ type roundLength struct {
 func (s *System) MaySkipRounds() bool {
 	const noticeable = 1e-3
 	work := s.nonInspections()
-	// The last argument includes the time that rounds wait for repairs, but only if there are several maintenances.
-	for _, rounds := range s.backlogs(work, noticeable, len(work) > 1) {
+	countRepairs := len(work) > 1 // waits for repairs count only if there are several maintenances
+	for _, rounds := range s.backlogs(work, noticeable, countRepairs) {
 		if slices.ContainsFunc(rounds, func(r queuedRound) bool { return r.skips }) {
 			return true
 		}
@@ -149,16 +149,32 @@ func (s *System) awaitedParts(m *Maintenance) []int {
 // is down. The argument rare is roughly the probability that the result is exceeded. The result is infinite if a part
 // is never repaired or has start dependencies. queues is the result of crewQueues.
 func (s *System) withRepairs(length roundLength, parts []int, queues repairsInRow, rare float64) roundLength {
-	down := 0.0        // the mean number of parts that are down
-	longestMean := 0.0 // the longest mean repair time
+	down, longestMean, bounded := s.repairLoad(parts, queues)
+	if !bounded {
+		return roundLength{usual: math.Inf(1)}
+	}
+	// A round meets a failure that begins during the round, or up to one repair time before it.
+	longest := s.longestRepairWait(parts, queues, length.usual+longestMean, rare)
+	// All parts are up for the share exp(-down) of the time, which stretches both the work and a long wait.
+	stretch := math.Exp(down)
+	return roundLength{
+		// The second term is the mean wait at the start, if a part is already down.
+		usual: length.usual*stretch + (stretch-1)*longestMean,
+		extra: (length.extra + longest) * stretch,
+	}
+}
+
+// repairLoad returns the mean number of the given parts that are down, and the longest mean time for which one failure
+// keeps a part down. bounded is false if a part is never repaired or has start dependencies.
+func (s *System) repairLoad(parts []int, queues repairsInRow) (down, longestMean float64, bounded bool) {
 	for _, p := range parts {
 		if s.Parts[p].StartNeeds != nil { // its own modes do not say how long it may wait for them
-			return roundLength{usual: math.Inf(1)}
+			return 0, 0, false
 		}
 		for i := range s.Parts[p].Modes {
 			m := &s.Parts[p].Modes[i]
 			if m.Repair == nil && m.Starts == nil { // a permanent failure; a failure to start needs no repair
-				return roundLength{usual: math.Inf(1)}
+				return 0, 0, false
 			}
 			if m.Repair != nil {
 				// The time down per failure includes the wait for the crew and for its working hours.
@@ -168,7 +184,13 @@ func (s *System) withRepairs(length roundLength, parts []int, queues repairsInRo
 			}
 		}
 	}
-	longest := 0.0 // the longest wait for one repair whose probability is above rare
+	return down, longestMean, true
+}
+
+// longestRepairWait returns the longest time that a round may wait for one repair of the given parts. It ignores waits
+// whose probability is below rare. The round meets the failures that begin within a period of exposure seconds.
+func (s *System) longestRepairWait(parts []int, queues repairsInRow, exposure, rare float64) float64 {
+	longest := 0.0
 	for n, p := range parts {
 		modes := s.Parts[p].Modes
 		// A part that is identical to the previous part adds nothing.
@@ -180,9 +202,8 @@ func (s *System) withRepairs(length roundLength, parts []int, queues repairsInRo
 			if m.Repair == nil {
 				continue
 			}
-			// Estimate the chance that a round meets this failure, as if all the parts had it. The failure can begin
-			// during the round, or up to one repair time before it.
-			meets := float64(len(parts)) * (length.usual + longestMean) / m.Every.Mean()
+			// Estimate the chance that a round meets this failure, as if all the parts had it.
+			meets := float64(len(parts)) * exposure / m.Every.Mean()
 			if meets > rare {
 				inQueue := (queues.at(p) - 1) * m.Repair.Mean() // the wait for the crew
 				// Given that the round meets the failure, the repair may exceed its bound with probability rare/meets.
@@ -190,13 +211,7 @@ func (s *System) withRepairs(length roundLength, parts []int, queues repairsInRo
 			}
 		}
 	}
-	// All parts are up for the share exp(-down) of the time, which stretches both the work and a long wait.
-	stretch := math.Exp(down)
-	return roundLength{
-		// The second term is the mean wait at the start, if a part is already down.
-		usual: length.usual*stretch + (stretch-1)*longestMean,
-		extra: (length.extra + longest) * stretch,
-	}
+	return longest
 }
 
 // sameModes reports whether a and b are the same non-empty slice, as they are for the members of an array.
@@ -207,10 +222,11 @@ func sameModes(a, b []Mode) bool { return len(a) > 0 && len(a) == len(b) && &a[0
 func (s *Shift) maxElapsed(length float64) float64 {
 	longest := length
 	if s != nil && length > 0 && !math.IsInf(length, 1) {
-		// The worst time to fail is when a span of working hours ends, or so shortly before that only half the repair
-		// fits. End(t, length) is the time at which a repair ends that is requested at t.
+		// End(t, length) is the time at which a repair ends that is requested at t. Try the two worst times to fail.
 		for _, span := range s.Hours.Spans {
-			longest = max(longest, s.End(span.To, length)-span.To, s.End(span.To-length/2, length)-span.To+length/2)
+			atClosing := s.End(span.To, length) - span.To                    // the working hours have just ended
+			halfFits := s.End(span.To-length/2, length) - span.To + length/2 // only half the repair still fits
+			longest = max(longest, atClosing, halfFits)
 		}
 	}
 	return longest

@@ -5,9 +5,12 @@ import "slices"
 // Needs says which nodes and parts a node depends on. The parts include the failure domains and common causes around
 // them.
 type Needs struct {
-	Nodes  []bool // by index of System.Nodes
-	Parts  []bool // by index of System.Parts
-	Direct []bool // by index of System.Parts: the node needs the part by a path through no standby or electing quorum
+	Nodes []bool // by index of System.Nodes
+	Parts []bool // by index of System.Parts
+
+	// Direct says, by index of System.Parts, whether the node reaches the part without passing through a standby or a
+	// quorum that elects a leader.
+	Direct []bool
 }
 
 // NeedsOf returns what a node depends on, directly or indirectly. That includes the node itself, its soft
@@ -76,9 +79,9 @@ func (n *Needs) RelianceOn(c *Coupled) *Reliance {
 	return r
 }
 
-// Blame returns the causes of the downtime that is due to c in state s. Each listed cause gets an equal share. The
-// causes are the groups that are failing over and the culprits of the failed parts (see System.CulpritOf), with three
-// exceptions:
+// Blame returns the causes of the downtime that the parts of c bring about in state s. r says which of them matter.
+// Each listed cause gets an equal share. The causes are the groups that are failing over, and the failed parts (see
+// System.CulpritOf), with three exceptions:
 //
 //   - A part that matters only to a group that is failing over is not blamed, because the group could do without it.
 //     The same holds during the reduced service that follows the failover.
@@ -87,9 +90,38 @@ func (n *Needs) RelianceOn(c *Coupled) *Reliance {
 //
 // A crew is listed once for each waiting part. Every other cause is listed once.
 func (c *Coupled) Blame(s Joint, r *Reliance) []Culprit {
-	var blamed []Culprit
-	var excused []int // the parts inside groups that are failing over or at reduced service, and their failure domains
-	var moot []int    // the local indexes of the timers of reduced service whose standbys do not answer
+	blamed, excused, moot := c.blameGroups(s, r)
+	for i, part := range c.Parts {
+		if !r.Parts[i] {
+			continue
+		}
+		isDown := s[i] != 0 || c.Waits(s, i) // s[i] is the state of the part's automaton, and state 0 is up
+		if !isDown {
+			continue
+		}
+		isExcused := !r.Direct[i] && slices.Contains(excused, part)
+		if isExcused || slices.Contains(moot, i) {
+			continue
+		}
+		culprit := c.System.CulpritOf(part, int(s[i]))
+		if c.Blocked(s, i) {
+			culprit = c.blockedCulprit(s, i)
+		}
+		if c.waitsForCrew(s, i) {
+			blamed = append(blamed, Culprit{Event: c.System.Crews[c.Ties[i].Crew].Event(), Owner: None})
+		} else if !slices.Contains(blamed, culprit) {
+			blamed = append(blamed, culprit)
+		}
+	}
+	return blamed
+}
+
+// blameGroups returns a culprit for each group in r that is failing over in s.
+//
+// A standby may serve only some requests for a while after a failover. An auxiliary part, its timer, is down during
+// this "reduced service". excused lists the parts inside the groups that are failing over or at reduced service, and
+// their failure domains. moot lists the local indexes of the timers that do no harm, because their standby is down.
+func (c *Coupled) blameGroups(s Joint, r *Reliance) (blamed []Culprit, excused, moot []int) {
 	for g, node := range c.Groups {
 		if !r.Groups[g] {
 			continue
@@ -108,23 +140,5 @@ func (c *Coupled) Blame(s Joint, r *Reliance) []Culprit {
 			excused = append(excused, c.System.WithEnclosing(inside)...)
 		}
 	}
-	for i, part := range c.Parts {
-		// Skip a part that is not needed, has not failed (state 0), or matters only to a group that is failing over.
-		if !r.Parts[i] || s[i] == 0 && !c.Waits(s, i) || !r.Direct[i] && slices.Contains(excused, part) {
-			continue
-		}
-		if slices.Contains(moot, i) {
-			continue
-		}
-		culprit := c.System.CulpritOf(part, int(s[i])) // s[i] is the state of the part's automaton
-		if c.Blocked(s, i) {
-			culprit = c.blockedCulprit(s, i)
-		}
-		if c.waitsForCrew(s, i) {
-			blamed = append(blamed, Culprit{Event: c.System.Crews[c.Ties[i].Crew].Event(), Owner: None})
-		} else if !slices.Contains(blamed, culprit) {
-			blamed = append(blamed, culprit)
-		}
-	}
-	return blamed
+	return blamed, excused, moot
 }

@@ -104,11 +104,13 @@ func (b *Builder) Domain(name string, modes ...Mode) Element {
 // Place puts components or other failure domains into a failure domain, in place of any domain that they were in. It
 // records an error for an element that is a gate or belongs to another Builder.
 func (b *Builder) Place(domain Element, holds ...Element) {
-	// The outer loop runs once, or not at all if domain is invalid.
-	for _, at := range b.parts("a domain", []Element{domain}) {
-		for _, part := range b.parts(b.system.Parts[at].Name, holds) {
-			b.system.Parts[part].Place = at
-		}
+	valid := b.parts("a domain", []Element{domain})
+	if len(valid) == 0 {
+		return
+	}
+	at := valid[0]
+	for _, part := range b.parts(b.system.Parts[at].Name, holds) {
+		b.system.Parts[part].Place = at
 	}
 }
 
@@ -176,26 +178,33 @@ func (b *Builder) Gate(rule Node, children ...Element) Element {
 }
 
 // Needs adds hard dependencies to a service made by Gate. They may form cycles.
-func (b *Builder) Needs(service Element, on ...Element) { b.depend(service, on, false) }
+func (b *Builder) Needs(service Element, on ...Element) {
+	if n, more := b.resolveDependencies(service, on); n != nil {
+		n.Children = append(n.Children, more...)
+	}
+}
 
 // Uses adds soft dependencies to a service: without them it is degraded, not down.
-func (b *Builder) Uses(service Element, on ...Element) { b.depend(service, on, true) }
-
-// depend adds soft or hard dependencies to a service. It records an error if the element is not a service.
-func (b *Builder) depend(service Element, on []Element, soft bool) {
-	// The loop runs once, or not at all if service is invalid.
-	for _, node := range b.nodes("a service", []Element{service}) {
-		n := &b.system.Nodes[node]
-		more := b.nodes(n.Name, on)
-		switch {
-		case n.Kind != Service:
-			b.fail("%q: dependencies can only be added to a service", n.Name)
-		case soft:
-			n.Uses = append(n.Uses, more...)
-		default:
-			n.Children = append(n.Children, more...)
-		}
+func (b *Builder) Uses(service Element, on ...Element) {
+	if n, more := b.resolveDependencies(service, on); n != nil {
+		n.Uses = append(n.Uses, more...)
 	}
+}
+
+// resolveDependencies returns the node of a service, and the node indexes of the elements that it is to depend on. If
+// service is not a service of this builder, it records an error and returns nil.
+func (b *Builder) resolveDependencies(service Element, on []Element) (*Node, []int) {
+	valid := b.nodes("a service", []Element{service})
+	if len(valid) == 0 {
+		return nil, nil
+	}
+	n := &b.system.Nodes[valid[0]]
+	dependencies := b.nodes(n.Name, on)
+	if n.Kind != Service {
+		b.fail("%q: dependencies can only be added to a service", n.Name)
+		return nil, nil
+	}
+	return n, dependencies
 }
 
 // Crew adds a repair crew with size repairers, which the given parts share.

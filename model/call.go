@@ -39,7 +39,8 @@ func (s *System) Lost(c *Call) (lost Prob, late float64) {
 	lost = Prob{P: message.Q * (1 + message.P), Q: message.P * message.P}
 	if c.Errors.P > 0 {
 		// A try now succeeds only if it is not lost and gets no error.
-		lost = lost.Not().And(c.Errors.Not()).Not()
+		succeeds := lost.Not().And(c.Errors.Not())
+		lost = succeeds.Not()
 	}
 	if c.Timeout > 0 && c.Late.P > 0 {
 		timedOut := lost.Q * c.Late.P // the try would have succeeded, but came too late
@@ -89,9 +90,10 @@ func (s *System) TryLosses(node int) []TryLoss {
 	add := func(name, cause string, pos Pos, share float64) {
 		all = append(all, TryLoss{Event: Event{Name: name, Cause: cause, Pos: pos}, Share: share})
 	}
-	// Lost messages get the share that timeouts and errors leave. Omit them if all failed tries are timeouts, or if
-	// there are errors and the network loses nothing.
-	if call.Network != None && late < 1 && (errorShare == 0 || arrives.Q > 0) {
+	allTimeouts := !(late < 1)
+	hasLostMessages := errorShare == 0 || arrives.Q > 0 // if there are errors, the network may lose nothing
+	if call.Network != None && !allTimeouts && hasLostMessages {
+		// Lost messages get the share that timeouts and errors leave.
 		net := &s.Networks[call.Network]
 		add(net.Name, "messages", net.Pos, max(0, 1-late-errorShare))
 	}
@@ -113,7 +115,8 @@ func (s *System) AnswersIn(node int) dist.Law {
 	case Pool, Standby:
 		law := s.AnswersIn(n.Children[0])
 		differs := func(child int) bool { return !reflect.DeepEqual(s.AnswersIn(child), law) }
-		if n.Kind == Standby && n.K > 1 || slices.ContainsFunc(n.Children, differs) { // K members are active
+		severalActive := n.Kind == Standby && n.K > 1
+		if severalActive || slices.ContainsFunc(n.Children, differs) {
 			return nil
 		}
 		return law

@@ -9,7 +9,8 @@ import "cmp"
 func (s *System) PartEvent(part int) Event {
 	p := &s.Parts[part]
 	event := Event{Name: p.Name, Title: p.Title, Cause: p.Kind.Cause(), Pos: p.Pos}
-	// The part holds the own failures of the service p.Owner. A subsystem may have only a View of that service.
+	// Such a part represents the failures of the service itself. p.Owner is the node of that service. It is None in a
+	// subsystem that has only a copy (View) of the node.
 	if p.Kind == ServiceItself && p.Owner != None {
 		event.Name = s.Nodes[p.Owner].Name
 	}
@@ -118,7 +119,10 @@ func (s *System) OwnerOfLoss(loss Event, t Target) int {
 }
 
 // FailsOver reports whether group g (an index of c.Groups) is in the middle of a failover or election in state s.
-// Either it has a split brain (Doubled), or it does not answer although it has enough working members (CouldAnswer).
+// That is so if it has a split brain, or if it is down although it has enough working members.
 func (c *Coupled) FailsOver(s Joint, g int) bool {
-	return c.Doubled(s, g) || c.CouldAnswer(s, g) && c.Outcome(s, g) == NoAnswer
+	if c.Doubled(s, g) { // a split brain
+		return true
+	}
+	return c.CouldAnswer(s, g) && c.Outcome(s, g) == NoAnswer
 }

@@ -86,16 +86,27 @@ func (c *Coupled) Local(part int) int {
 //
 // Groups and shocks count only as far as they are relevant to the targets. So two groups that share only a failure
 // domain do not interact if the targets depend on just one of them.
-func Couplings(s *System, targets []Target) []*Coupled { return couplings(s, targets, true) }
+func Couplings(s *System, targets []Target) []*Coupled {
+	return couplings(s, targets, inspectionsTogether)
+}
 
 // CouplingsGivenTime is like Couplings, but parts that share only the dates of their inspections are in different sets.
 // The states of these sets are independent at any one time, but not when they are averaged over time.
-func CouplingsGivenTime(s *System, targets []Target) []*Coupled { return couplings(s, targets, false) }
+func CouplingsGivenTime(s *System, targets []Target) []*Coupled {
+	return couplings(s, targets, inspectionsApart)
+}
+
+// An inspectionRule says which set the parts of an inspection are put into.
+type inspectionRule uint8
+
+const (
+	inspectionsTogether inspectionRule = iota // all inspected parts are in one set with the scheduled maintenance
+	inspectionsApart                          // each inspection ties only its own parts
+)
 
 // couplings finds the sets of parts that interact over time, by the rules at Couplings. Parts also interact if the
-// failure of one may destroy the data of the other, or if they share maintenance at random times. If byDates is set,
-// all inspected parts are in one set with the scheduled maintenance. Otherwise each inspection ties only its own parts.
-func couplings(s *System, targets []Target, byDates bool) []*Coupled {
+// failure of one may destroy the data of the other, or if they share maintenance at random times.
+func couplings(s *System, targets []Target, inspections inspectionRule) []*Coupled {
 	r := newRelevance(s, targets) // the parts and nodes that can affect the targets
 	groups := r.groups()
 	u := NewDisjointSets(len(s.Parts))
@@ -117,7 +128,8 @@ func couplings(s *System, targets []Target, byDates bool) []*Coupled {
 		}
 	}
 	for _, node := range groups {
-		tie(append(s.Around(node), r.relevant(s.withReducedTimer(nil, node))...))
+		timer := r.relevant(s.withReducedTimer(nil, node)) // the part that times its reduced service, if any
+		tie(append(s.Around(node), timer...))
 	}
 	for _, part := range r.partList {
 		if s.Parts[part].StartNeeds != nil {
@@ -126,12 +138,12 @@ func couplings(s *System, targets []Target, byDates bool) []*Coupled {
 	}
 	var planned []int // all maintenance is in one set, because its rounds wait for each other
 	for i := range s.Maintenances {
-		switch m := &s.Maintenances[i]; {
-		// Each maintenance has auxiliary parts (Slots) that represent its work. The first says if it is relevant.
-		case !r.parts[m.Slots[0]]:
-		case m.Inspects && !byDates:
+		if !r.isRelevantWork(i) {
+			continue
+		}
+		if s.Maintenances[i].Inspects && inspections == inspectionsApart {
 			tie(s.Maintained(i))
-		default:
+		} else {
 			planned = append(planned, s.Maintained(i)...)
 		}
 	}
@@ -149,7 +161,16 @@ func couplings(s *System, targets []Target, byDates bool) []*Coupled {
 			tie(append(risks, i))
 		}
 	}
-	// Make one Coupled for each set of the union-find structure.
+	sets := setsOfParts(s, u, coupled)
+	for _, c := range sets {
+		c.index(groups, targets)
+	}
+	return sets
+}
+
+// setsOfParts returns a Coupled for each set in u, with only System and Parts filled in. It leaves out each part p for
+// which coupled[p] is false.
+func setsOfParts(s *System, u DisjointSets, coupled []bool) []*Coupled {
 	byRoot := map[int]*Coupled{}
 	var sets []*Coupled
 	for p := range s.Parts {
@@ -162,9 +183,6 @@ func couplings(s *System, targets []Target, byDates bool) []*Coupled {
 			sets = append(sets, byRoot[root])
 		}
 		byRoot[root].Parts = append(byRoot[root].Parts, p)
-	}
-	for _, c := range sets {
-		c.index(groups, targets)
 	}
 	return sets
 }
@@ -200,9 +218,10 @@ func (s *System) Queue(k int) []int {
 			parts = append(parts, p)
 		}
 	}
-	// A crew with enough repairers has no effect. That may not hold once Crew gets a new field, such as a priority. So
-	// the crew still counts if it sets a field that package fields does not list as reviewed.
-	if len(parts) <= s.Crews[k].Size && fields.Unknown(&s.Crews[k]) == "" {
+	// A crew with enough repairers has no effect. If Crew gets a new field, such as a priority, that may no longer be
+	// true. fields.Unknown guards against this: it names any field that is set but that the engines do not know.
+	enoughRepairers := len(parts) <= s.Crews[k].Size
+	if enoughRepairers && fields.Unknown(&s.Crews[k]) == "" {
 		return nil
 	}
 	return parts

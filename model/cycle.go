@@ -1,10 +1,11 @@
 package model
 
-// cycle returns the outcome distribution of a node in a dependency cycle. In this file, a component is a strongly
-// connected component of the dependency graph, given as an index of Structure.Components.
-//
-// cycle first conditions on every coin (per-request random variable) that can affect the cycle, so that each node has a
-// single outcome. Then it finds the greatest fixed point.
+// In this file, a component is a strongly connected component of the dependency graph, given as an index of
+// Structure.Components. A "coin" is a random choice that a node makes once per request, such as a cache hit or miss.
+// A coin is open until the evaluation fixes it at one of its values.
+
+// cycle returns the outcome distribution of a node in a dependency cycle. It first conditions on every coin that can
+// affect the cycle, so that each node has a single outcome. Then it finds the greatest fixed point.
 func (e *Evaluation) cycle(component, node int) value {
 	if coin, open := e.openCoin(component); open {
 		return e.conditionOn(node, coin) // calls cycle again for each value of the coin
@@ -50,7 +51,7 @@ func (e *Evaluation) fixedPoint(component int) map[int]Outcome {
 		next := map[int]Outcome{}
 		changed := false
 		for _, node := range nodes {
-			if old, service := now[node]; service {
+			if old, isService := now[node]; isService {
 				next[node] = e.step(component, node, now)
 				changed = changed || next[node] != old
 			}

@@ -40,18 +40,21 @@ func (c *Coupled) lossBit(holder, part int) uint16 {
 	return bit
 }
 
-// Risks lists the copies of data that the failures between s and its successor next may destroy, each independently. It
-// also changes next: the parts that have recovered no longer count as having destroyed a copy.
+// Risks returns the copies of data that are at risk from the failures between s and its successor next. Each result
+// names a part that holds a copy, and the chance that the copy is destroyed, independently of the others.
+//
+// Risks also changes next. It clears the bits in the loss words that belong to the parts that have recovered.
 func (c *Coupled) Risks(s, next Joint) []Hit {
 	var hits []Hit
 	// s[i] is the state of part i, and state 0 is up. holders are the parts whose data it can destroy.
 	for i, holders := range c.risks {
+		wasUp, isUp := s[i] == 0, next[i] == 0
 		switch {
-		case next[i] == 0 && s[i] != 0: // recovered
+		case isUp && !wasUp:
 			for _, holder := range holders {
 				*c.lossWord(next, holder) &^= c.lossBit(holder, i)
 			}
-		case next[i] != 0 && s[i] == 0 && len(holders) > 0: // failed
+		case wasUp && !isUp && len(holders) > 0:
 			hits = append(hits, c.RisksOf(i, c.state(next, i).Mode)...)
 		}
 	}

@@ -21,8 +21,8 @@ func (r *relevance) addDelayingWork() bool {
 		return false
 	}
 	if r.allBacklogs == nil {
-		// The argument true includes the time that rounds wait for repairs.
-		r.allBacklogs = r.backlogs(work, negligibleDelay, true)
+		const countRepairs = true // include the time that rounds wait for repairs
+		r.allBacklogs = r.backlogs(work, negligibleDelay, countRepairs)
 	}
 	d := newDelays(r)
 	var delaying []int
@@ -38,14 +38,14 @@ func (r *relevance) addDelayingWork() bool {
 		}
 	}
 	for _, k := range delaying {
-		// Slots are the extra parts that represent the work. Adding the first of them makes the maintenance relevant.
+		// Mark the maintenance as relevant; see isRelevantWork.
 		r.addPart(r.Maintenances[k].Slots[0])
 	}
 	return delaying != nil
 }
 
-// isRelevantWork reports whether the maintenance with the given index is relevant to the targets. The first of the
-// extra parts that represent its work (Maintenance.Slots) stands for the whole maintenance.
+// isRelevantWork reports whether the maintenance with the given index is relevant to the targets. A maintenance has
+// auxiliary parts (Slots) that represent its work. It is relevant if the first of them is.
 func (r *relevance) isRelevantWork(maintenance int) bool {
 	return r.parts[r.Maintenances[maintenance].Slots[0]]
 }
@@ -57,7 +57,7 @@ func (r *relevance) isIrrelevantWork(maintenance int) bool { return !r.isRelevan
 type delays struct {
 	*relevance
 	timeMatters bool         // the results depend on the time of the week, or on the time since an inspection
-	spares      map[int]int  // by part: how many members can safely be down in its least redundant parent node
+	spares      map[int]int  // by part: the fewest spare members in any node that uses it
 	essential   map[int]bool // by part: every target is down without it
 	waitsCache  map[int]bool // caches the results of waitsForRelevant
 }
@@ -78,8 +78,9 @@ func newDelays(r *relevance) *delays {
 	}
 	for _, part := range r.partList {
 		k := r.planned[part] // the maintenance whose work the part represents, or None
-		// The time matters if the part is repaired only in certain hours, or if it represents an inspection.
-		d.timeMatters = d.timeMatters || r.Parts[part].Weekly() || k != None && r.Maintenances[k].Inspects
+		isInspection := k != None && r.Maintenances[k].Inspects
+		hasRepairHours := r.Parts[part].Weekly()
+		d.timeMatters = d.timeMatters || hasRepairHours || isInspection
 	}
 	users := map[int]int{} // by part: the targets that need it
 	for _, t := range r.targets {
@@ -116,20 +117,24 @@ func (d *delays) changeResults(rounds backlog) bool {
 		}
 		m := &d.Maintenances[round.maintenance]
 		outage := d.mayCauseOutage(m)
-		switch {
-		case !delayed: // the round starts on time
-		case round.skips, d.timeMatters:
+		if delayed {
 			// The delay can make the maintenance skip a round, or the results depend on when the round happens.
-			return true
-		case outage && lastOutage != None && (interrupted || rounds[lastOutage].due != round.due):
-			// This round and an earlier round both cause outages, and they do not always run back to back. The delay
-			// decides whether they are one outage or two.
-			return true
-		case startsWhenUp && (outage || !m.waitsForRepairs()) && !d.takesOnlyEssential(m):
-			// The round could coincide with the failure of a redundant part, and the delay makes that less likely. The
-			// condition leaves out two harmless cases. In one, the round causes no outage and waits for repairs itself.
-			// In the other, the parts that it takes out have no redundancy.
-			return true
+			if round.skips || d.timeMatters {
+				return true
+			}
+			// Two rounds cause one outage if they run back to back, and otherwise two. The delay can decide which.
+			if outage && lastOutage != None {
+				alwaysBackToBack := !interrupted && rounds[lastOutage].due == round.due
+				if !alwaysBackToBack {
+					return true
+				}
+			}
+			// The delay makes the round less likely to coincide with the failure of a redundant part. That changes
+			// nothing if the round avoids failures anyway, or if the parts that it takes out have no redundancy.
+			avoidsFailures := !outage && m.waitsForRepairs()
+			if startsWhenUp && !avoidsFailures && !d.takesOnlyEssential(m) {
+				return true
+			}
 		}
 		if outage {
 			lastOutage = i
@@ -171,8 +176,12 @@ func (d *delays) mayCauseOutage(m *Maintenance) bool {
 
 // takesOnlyEssential reports whether each relevant part that m takes out is a single point of failure for all targets.
 func (d *delays) takesOnlyEssential(m *Maintenance) bool {
-	// Look for a counterexample: a relevant part that is not essential.
-	return !slices.ContainsFunc(m.Takes, func(p int) bool { return p != None && d.parts[p] && !d.essential[p] })
+	for _, p := range m.Takes {
+		if p != None && d.parts[p] && !d.essential[p] {
+			return false
+		}
+	}
+	return true
 }
 
 // spareMembers returns the number of children that can certainly be down without failing any request to n. For a

@@ -149,8 +149,10 @@ func (h heartbeats) breaks() []float64 {
 	}
 	var all []float64
 	for _, delay := range delays {
-		// x is the first time from 0 at which some heartbeat has been under way for exactly this delay.
-		x := delay - h.delta + h.eta*max(0, math.Ceil((h.delta-delay)/h.eta))
+		// A heartbeat has the age delta at its timeout, and each later one is a period younger. Find the first time x
+		// after the timeout at which one of them has an age equal to delay.
+		periodsLater := max(0, math.Ceil((h.delta-delay)/h.eta))
+		x := delay - h.delta + h.eta*periodsLater
 		if x > 0 && x < h.eta {
 			all = append(all, x)
 		}

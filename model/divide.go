@@ -7,9 +7,10 @@ import (
 	"nines/model/dist"
 )
 
-// Divide splits c into smaller sets that share only failure domains, and returns those domains and the sets. The sets
-// are independent given the history of the shared domains. Each set includes the domains around it. An independent part
-// that several sets need to start counts as a shared domain.
+// Divide splits c, a set of parts that interact over time, into smaller sets that share only failure domains. It
+// returns those domains and the sets. The sets are independent given the history of the shared domains. Each set
+// includes the domains around it. If several sets need the same part in order to start, and that part interacts with
+// nothing else, it counts as a shared domain.
 //
 // Divide returns nil if there are no such sets, or if c has scheduled maintenance. It also returns nil if a shared
 // domain interacts with other parts, has times that are not exponential, or is never repaired.
@@ -21,10 +22,10 @@ func (c *Coupled) Divide() (domains []int, sets []*Coupled) {
 }
 
 // DivideAtDomains is like Divide, but allows scheduled maintenance and inspections, and puts all parts that they affect
-// into one set. The sets count the failovers of the standbys that are among the targets.
+// into one set. If a standby is among the targets, its set counts its failovers.
 //
-// The argument given lists shocks, as indexes of System.Shocks, that are treated as if they tied no parts together. The
-// sets are then independent only if the times of these shocks are known too.
+// given lists the shocks, as indexes of System.Shocks, whose times the caller conditions on. The parts that such a
+// shock strikes may then be in different sets.
 func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int, sets []*Coupled) {
 	u, tied := c.directTies(given)
 	inside := map[int][]int{} // by root in u: the parts that are tied together
@@ -54,28 +55,7 @@ func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int
 	// Add the domains and causes to each set.
 	users := map[int]int{} // by added part: the number of sets that it was added to
 	for _, root := range slices.Sorted(maps.Keys(inside)) {
-		set := &Coupled{System: c.System, Parts: inside[root]}
-		known := map[int]bool{None: true} // the parts in set; None is included so that add ignores it
-		for _, p := range set.Parts {
-			known[p] = true
-		}
-		// add adds the parts that belong to c and are not yet in set.
-		add := func(parts ...int) {
-			for _, p := range parts {
-				if !known[p] && c.Local(p) != None {
-					known[p] = true
-					set.Parts = append(set.Parts, p)
-					users[p]++
-				}
-			}
-		}
-		add(around[root]...)
-		for k := 0; k < len(set.Parts); k++ { // set.Parts grows in this loop
-			p := &c.System.Parts[set.Parts[k]]
-			add(p.Place) // its failure domain
-			add(p.Causes...)
-		}
-		slices.Sort(set.Parts)
+		set := &Coupled{System: c.System, Parts: c.withOuterParts(inside[root], around[root], users)}
 		sets = append(sets, set)
 	}
 
@@ -97,9 +77,38 @@ func (c *Coupled) DivideAtDomains(targets []Target, given ...int) (domains []int
 	return domains, sets
 }
 
+// withOuterParts returns, in ascending order, the parts in inside and around, with all their failure domains and
+// causes. It adds only parts that belong to c. For each part p that it adds to inside, it increments users[p].
+func (c *Coupled) withOuterParts(inside, around []int, users map[int]int) []int {
+	all := inside
+	known := map[int]bool{}
+	for _, p := range all {
+		known[p] = true
+	}
+	add := func(parts ...int) {
+		for _, p := range parts {
+			if p != None && !known[p] && c.Local(p) != None {
+				known[p] = true
+				all = append(all, p)
+				users[p]++
+			}
+		}
+	}
+	add(around...)
+	for k := 0; k < len(all); k++ { // all grows in this loop
+		p := &c.System.Parts[all[k]]
+		add(p.Place) // its failure domain
+		add(p.Causes...)
+	}
+	slices.Sort(all)
+	return all
+}
+
 // directTies partitions the local indexes (positions in c.Parts) into sets that interact other than through domains.
-// The shocks in ignoredShocks join no parts. tied reports, by local index, whether a part belongs to a group, crew,
-// shock, maintenance or risk of data loss, and so is more than a domain around other parts.
+// The shocks in ignoredShocks join no parts.
+//
+// tied is true, by local index, for a part that belongs to a group, crew, shock, maintenance or risk of data loss. It
+// is false for a part that is only a domain around other parts.
 func (c *Coupled) directTies(ignoredShocks []int) (u DisjointSets, tied []bool) {
 	u = NewDisjointSets(len(c.Parts))
 	tied = make([]bool, len(c.Parts))
@@ -152,9 +161,9 @@ func (c *Coupled) directTies(ignoredShocks []int) (u DisjointSets, tied []bool) 
 	return u, tied
 }
 
-// tieStartups marks each part with start dependencies, and each timer of a cold start, in tied. For each of them, it
-// then calls tie with the parts that decide when it is up (System.startSet), leaving out those that are not marked.
-// tied says by local index which parts interact with others, and tie must update it.
+// tieStartups joins each part that has start dependencies with the parts that decide when it is up (System.startSet).
+// It does the same for the timer of each cold start. It joins only parts that already interact with others, so a plain
+// failure domain can still be shared. The arguments are the slice tied and the function tie of directTies.
 func (c *Coupled) tieStartups(tied []bool, tie func(parts []int)) {
 	starting := slices.Concat(c.startups.mayWait, c.startups.timers)
 	for _, i := range starting {

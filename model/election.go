@@ -21,7 +21,7 @@ func (c *Coupled) voters(s Joint, p int) (members []int, wrong int) {
 	return c.appendVoters(nil, s, p)
 }
 
-// usualVoters is the size of a list on the stack that spares most calls of appendVoters an allocation.
+// usualVoters is the initial capacity of a list of voters. A list of this size needs no heap allocation.
 const usualVoters = 16
 
 // appendVoters is like voters, but appends to members.

@@ -23,12 +23,13 @@ type Snapshot struct {
 	// Active holds, by node, the active members of each standby that has stacks or whose capacity varies.
 	Active [][]int
 
-	// A Tolerant node hides failures of its child that are shorter than a tolerated time. Lasted holds, for each such
-	// node, the share of requests that the child has been failing for all of that time, not counting lost calls. If a
-	// node is not in the map, every failure of its child has lasted longer than the tolerated time.
+	// Lasted holds the recent history of each Tolerant node, as a share of requests that its child has failed.
 	//
-	// For a recovery tail (see Node.Recovers), it holds the largest share that the child has failed during the recovery
-	// time. If the node is not in the map, no tail is under way.
+	// Most such nodes hide failures that are shorter than a tolerated time. Their entry is the smallest share that the
+	// child has failed during that time, not counting lost calls. A missing entry means that no failure is hidden.
+	//
+	// A node with Recovers set prolongs failures by a recovery time. Its entry is the largest share that the child has
+	// failed during that time. A missing entry means that no failure is prolonged.
 	Lasted map[int]float64
 }
 
@@ -95,18 +96,18 @@ func (e *Evaluation) allDelivered() *Evaluation {
 	if e.lossless != nil {
 		return e.lossless
 	}
+	const getsThrough = 1 // the value of the coin of a call that does not fail
 	e.lossless = e
 	for node := range e.st.System.Nodes {
 		if e.st.System.Nodes[node].Kind != Called || !e.hasCoin(node) {
 			continue
 		}
-		// Fix the coin of every call at 1, which means that the call gets through. For the first such node, make a copy
-		// of e. For later nodes, change that copy.
+		// Fix the coin of the call. The first such call makes a copy of e, and later calls change that copy.
 		if e.lossless == e {
-			e.lossless = e.withCoin(node, 1)
+			e.lossless = e.withCoin(node, getsThrough)
 			e.lossless.full = map[int]bool{}
 		} else {
-			e.lossless.drawnCoins[node] = 1
+			e.lossless.drawnCoins[node] = getsThrough
 		}
 	}
 	return e.lossless

@@ -99,13 +99,15 @@ func (e Event) Label() string {
 	if kind != "" && detail != "" {
 		kind += ", "
 	}
+	description := kind + detail
+	unnamed := name == "" || (name == "maintenance" && e.Cause == "maintenance") // the model gives it no name
 	switch {
-	case kind+detail == "":
+	case description == "":
 		return name
-	case name == "" || name == "maintenance" && e.Cause == "maintenance": // the model gives it no name
-		return kind + detail
+	case unnamed:
+		return description
 	}
-	return name + " (" + kind + detail + ")"
+	return name + " (" + description + ")"
 }
 
 // NameAndKind returns the two halves of the label of e, as in "api" and "bad deploys". The kind is "" for a component
@@ -130,9 +132,9 @@ func (e Event) NameAndKind() (name, kind string) {
 	return e.Name, eventKinds[e.Cause]
 }
 
-// withoutRepeatedOwner shortens "maintenance of db of db" to "maintenance of db". Maintenance that is written as a
-// clause is named after the declaration that has the clause. Its event adds the name of the part that it takes out, and
-// these two names can be the same.
+// withoutRepeatedOwner shortens "maintenance of db of db" to "maintenance of db". The repetition arises when the
+// declaration of db has its own maintenance. That maintenance is named "maintenance of db", and its event appends the
+// name of the part that it takes out.
 func withoutRepeatedOwner(name string) string {
 	last := strings.LastIndex(name, " of ")
 	// name[last:] is the final " of db". Drop it if the text before it ends the same way.

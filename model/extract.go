@@ -128,19 +128,8 @@ func (x *extraction) renumberNodes() {
 			view.Of = x.nodes.orNone(view.Of)
 			n.View = &view
 		}
-		// If n is a standby, Waiting.Needs lists the nodes that its failover depends on.
-		if n.Waiting != nil && n.Waiting.Needs != nil {
-			waiting := *n.Waiting
-			waiting.Needs = x.nodes.list(waiting.Needs)
-			n.Waiting = &waiting
-		}
-		if n.Waiting != nil && n.Waiting.Reduced != nil {
-			waiting := *n.Waiting
-			waiting.Reduced = nil // without its timer, nothing in the subsystem depends on the reduced service
-			if timer, found := x.parts[n.Waiting.Reduced.Timer]; found {
-				waiting.Reduced = &Reduced{Timer: timer}
-			}
-			n.Waiting = &waiting
+		if n.Waiting != nil { // n is a standby
+			n.Waiting = x.renumberedWaiting(n.Waiting)
 		}
 		switch {
 		case n.Kind == Leaf:
@@ -152,6 +141,24 @@ func (x *extraction) renumberNodes() {
 			x.to.Deploys = append(x.to.Deploys, deploys)
 		}
 	}
+}
+
+// renumberedWaiting returns the failover settings w with new indexes. It returns w itself if w holds no indexes.
+func (x *extraction) renumberedWaiting(w *Waiting) *Waiting {
+	if w.Needs == nil && w.Reduced == nil {
+		return w
+	}
+	waiting := *w
+	waiting.Needs = x.nodes.list(w.Needs) // the nodes that a failover depends on
+	// After a failover, a standby may serve only some requests until a timer ends. If the timer, which is a part, is
+	// not extracted, nothing in the subsystem depends on that.
+	waiting.Reduced = nil
+	if w.Reduced != nil {
+		if timer, found := x.parts[w.Reduced.Timer]; found {
+			waiting.Reduced = &Reduced{Timer: timer}
+		}
+	}
+	return &waiting
 }
 
 // renumberNetworks updates the indexes within the networks of the subsystem, and drops their Partitions. It removes the
@@ -174,9 +181,11 @@ func (x *extraction) renumberNetworks() {
 	}
 }
 
-// copyCouplings copies repair crews, shocks and maintenances to the subsystem, with new indexes. It copies a crew if
-// some parts may have to wait for it, and all of those are extracted. A shock is reduced to its extracted parts, and
-// dropped if it has none. A maintenance is copied if its first slot, a part that represents the work, is extracted.
+// copyCouplings copies repair crews, shocks and maintenances to the subsystem, with new indexes.
+//
+//   - A crew is copied if some parts may have to wait for it, and all of those are extracted.
+//   - A shock is reduced to its extracted parts, and dropped if it has none.
+//   - A maintenance is copied if the first of the auxiliary parts that represent its work (Slots) is extracted.
 func (x *extraction) copyCouplings() {
 	for k, crew := range x.from.Crews {
 		// A crew matters only if some parts may have to wait for it. Queue lists those parts, or returns nil.

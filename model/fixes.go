@@ -29,14 +29,17 @@ func (x *Explanation) AddFix(fix Improvement) {
 // share of the causes in i.Affects. It is halved for Tolerate and for changes that halve something. Use it only to
 // choose the fixes to evaluate first.
 func (i Improvement) LikelySaving(causes []Cost) float64 {
-	affected := map[[2]string]bool{} // by the name of a component and the kind of cause
+	type causeKey struct{ name, kind string }
+	affected := map[causeKey]bool{}
 	for _, e := range i.Affects {
-		affected[[2]string{e.Name, e.Cause}] = true
+		affected[causeKey{name: e.Name, kind: e.Cause}] = true
 	}
 	share := 0.0
 	for _, cost := range causes {
-		// A fix of a component also affects the cost of its undetected failures, which has the component as Subject.
-		if affected[[2]string{cost.Name, cost.Cause}] || affected[[2]string{cost.Subject(), cost.Cause}] {
+		direct := causeKey{name: cost.Name, kind: cost.Cause}
+		// The detection time of a component is a cause of its own. A fix of the component (Subject) affects it too.
+		component := causeKey{name: cost.Subject(), kind: cost.Cause}
+		if affected[direct] || affected[component] {
 			share += cost.Share
 		}
 	}

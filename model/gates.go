@@ -91,10 +91,13 @@ type Node struct {
 	// Standby, or below a dependency of a failover.
 	Tolerates float64
 
-	// Recovers is the time in seconds for which a Tolerant node prolongs the failures of its child. Such a node is a
-	// recovery tail, and its Tolerates is 0. It looks back over that time, and fails the largest share of requests that
-	// the child has failed at any moment. Wrong answers and calls that are lost at random leave no tail. Its coin decides
-	// which requests get through. It is allowed in the same places as a node with Tolerates.
+	// Recovers is the time in seconds for which a Tolerant node prolongs the failures of its child. Such a node is
+	// called a recovery tail, and its Tolerates is 0. The node looks back over that time, and finds the largest share
+	// of requests that the child has failed at any moment. It fails that share. Its coin decides which requests get
+	// through.
+	//
+	// Wrong answers and calls that are lost at random are not prolonged. The node is allowed in the same places as a
+	// node with Tolerates.
 	Recovers float64
 
 	View *View // set if the node represents another node for the requests of some priorities
@@ -169,7 +172,9 @@ func (s *System) validateNode(node int) error {
 			return errors.New("it must have one child, and a call also needs a network, a timeout or an error rate")
 		}
 	case Tolerant:
-		if size != 1 || !(n.Tolerates > 0 && n.Recovers == 0 || n.Recovers > 0 && n.Tolerates == 0) {
+		onlyTolerates := n.Tolerates > 0 && n.Recovers == 0
+		onlyRecovers := n.Recovers > 0 && n.Tolerates == 0
+		if size != 1 || !(onlyTolerates || onlyRecovers) {
 			return errors.New("it must have one child, and a time above 0 in either Tolerates or Recovers")
 		}
 	case Standby:
@@ -179,7 +184,7 @@ func (s *System) validateNode(node int) error {
 			return fmt.Errorf("Deploys is %d, which does not belong to this service (use None for no deploys)",
 				n.Deploys)
 		}
-	case Series, BFT, Connected:
+	case Series, BFT, Connected: // these have no further requirements
 	default:
 		return errors.New("it was declared but never defined")
 	}
@@ -193,9 +198,10 @@ func (s *System) validateStandby(node int) error {
 	n := &s.Nodes[node]
 	w := n.Waiting
 	incomplete := w == nil || w.Detect == nil || w.Switch == nil || !w.Succeeds.valid()
+	// A failover that can fail needs a manual promotion (Else) if there are several active members or a detector.
+	lacksElse := !incomplete && w.canFailUnaided() && (n.K > 1 || w.By != "")
 	switch {
-	case incomplete || w.canFailUnaided() && (n.K > 1 || w.By != ""):
-		// A failover that can fail needs a manual promotion (Else) if there are several active members or a detector.
+	case incomplete || lacksElse:
 		return errors.New("a standby needs Waiting with valid Detect, Switch and Succeeds, " +
 			"and Else if failover can fail")
 	case n.K < 0 || n.K > len(n.Children) || !inRange(len(s.Nodes), w.Needs...):
@@ -220,29 +226,17 @@ func validShares(shares []Prob) bool {
 }
 
 // node returns the distribution of the outcome of a request to a node, by the rule of its NodeKind. of returns the
-// distribution of a child. A standby or quorum with a state of its own takes that state from the Snapshot. Such a
-// standby of whole services needs all its active members, and answers wrongly during a split brain.
+// distribution of a child.
 //
 // A value holds the shares of requests with each outcome (OK, Wrong, or None for no answer), and lists the coins that
 // they depend on.
 func (e *Evaluation) node(node int, of func(int) value) value {
 	n := &e.st.System.Nodes[node]
-	// Timed means that the node has a state of its own: it is a standby or an electing quorum. That state is an input
-	// of the evaluation: e.groups holds the outcome of such a node, and e.active holds its active members.
-	if e.st.System.Timed(node) && e.st.System.Stacked(node) { // a standby of stacks: its active members answer for it
-		if e.groups[node] == WrongAnswer { // split brain
-			return value{Shares: Always(WrongAnswer)}
+	// A standby or a quorum that elects a leader has a state of its own. That state is an input of the evaluation.
+	if e.st.System.Timed(node) {
+		if e.st.System.Stacked(node) {
+			return e.standbyOfStacks(node, of)
 		}
-		var active []int
-		for _, m := range e.active[node] {
-			active = append(active, n.Children[m])
-		}
-		if active == nil {
-			return value{Shares: Always(NoAnswer)}
-		}
-		return e.series(node, active, of)
-	}
-	if e.st.System.Timed(node) { // another standby, or a quorum with a leader
 		return e.group(node)
 	}
 	switch n.Kind {
@@ -280,6 +274,22 @@ func (e *Evaluation) node(node int, of func(int) value) value {
 		return e.group(node)
 	}
 	panic(fmt.Sprintf("model: node kind %d has no rule", n.Kind))
+}
+
+// standbyOfStacks returns the outcome distribution of a standby whose members are whole services. A request needs all
+// the active members. It gets a wrong answer during a split brain, and no answer if no member is active.
+func (e *Evaluation) standbyOfStacks(node int, of func(int) value) value {
+	if e.groups[node] == WrongAnswer { // for such a standby, e.groups records only whether it has a split brain
+		return value{Shares: Always(WrongAnswer)}
+	}
+	var active []int
+	for _, m := range e.active[node] {
+		active = append(active, e.st.System.Nodes[node].Children[m])
+	}
+	if active == nil {
+		return value{Shares: Always(NoAnswer)}
+	}
+	return e.series(node, active, of)
 }
 
 // fullOf reports whether a node is fully working, that is, neither down nor degraded. It asks isFull about the
@@ -442,8 +452,10 @@ func (e *Evaluation) atLeast(node int, of func(int) value) value {
 }
 
 // draw returns the probability that a node's two-valued coin is 1. That is p, unless this evaluation has fixed the coin
-// at 0 or 1. coins lists the coins that the node's outcome depends on so far, and matters says whether the node's coin
-// can change that outcome. The second result is coins, with the node added if its coin matters and is still random.
+// at 0 or 1.
+//
+// It also returns an updated copy of coins, the list of the coins that the node's outcome depends on. It adds the
+// node's own coin if that is still random and matters is true. matters says whether the coin can change the outcome.
 func (e *Evaluation) draw(node int, p Prob, matters bool, coins []int) (Prob, []int) {
 	if drawn, ok := e.drawnCoins[node]; ok {
 		return Prob{P: float64(drawn), Q: float64(1 - drawn)}, coins

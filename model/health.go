@@ -54,7 +54,8 @@ type MemberFault struct {
 	Silent  bool
 	Noticed float64
 
-	// Removed is the time until the member would return, if the group has not yet taken it back after an earlier fault.
+	// Removed is positive if the group still excludes the member because of an earlier fault. It is the time in seconds
+	// until the member would have returned.
 	Removed float64
 }
 
@@ -79,13 +80,14 @@ func (h *Health) Respond(f MemberFault, r *rand.Rand) (lost, down float64) {
 // respond is Respond for given values of the random delays. noticed is the time from the failure until the group would
 // remove the member, and readmission is the time from its recovery until a health check takes it back.
 func (h *Health) respond(f MemberFault, noticed, readmission float64) (lost, down float64) {
-	// The fault fails requests for this long. Requests that arrive later wait for the member and outlast the fault.
+	// harmful is the time for which requests fail. For a hang it is less than the duration, because the last requests
+	// can wait until the member recovers.
 	harmful := f.Duration - h.shortening(f)
 	if f.Silent {
 		noticed = min(noticed, f.Noticed)
 	}
 	back := f.Duration + readmission // when the member receives requests again
-	trialTime := 0.0                 // the time that represents the requests lost in failed trials
+	trialTime := 0.0                 // the requests lost in failed trials, as an equivalent time of undetected failure
 	if h.Eject > 0 {
 		// An ejected member gets one trial request each period, and returns at the first trial that succeeds.
 		period := h.trialPeriod(f)

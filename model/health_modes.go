@@ -42,6 +42,9 @@ func (e *ModeError) Unwrap() error { return e.Reason }
 // negligibleShare is the share of the faults of a mode below which they get no mode of their own.
 const negligibleShare = 1e-12
 
+// allFaultsShare is the share above which faults count as all the faults of their mode. It allows for rounding.
+const allFaultsShare = 1 - 1000*negligibleShare
+
 // ApplyHealth replaces the modes and the automaton of p by those that result from p.Health, and keeps the original modes
 // in p.Declared. crewed says whether a repair crew is responsible for p. triggered lists the indexes of the modes that
 // shocks trigger. If there are any, each declared mode keeps its index.
@@ -104,18 +107,20 @@ func (h *Health) translate(m Mode, crewed, triggered bool, cache *HealthCache) (
 		return []Mode{m}, nil
 	case m.Inspection != nil:
 		return nil, ErrInspected
-	case m.Repair == nil || m.Shift != nil || crewed && m.NeedsRepairer(): // it is never repaired, or waits for people
+	case m.Repair == nil: // it is never repaired
+		return []Mode{h.repairedAfterDetection(m)}, nil
+	case m.Shift != nil || (crewed && m.NeedsRepairer()): // the repair waits for working hours or for a crew
 		return []Mode{h.repairedAfterDetection(m)}, nil
 	case triggered && m.Kind == FailHang && (h.Standby || h.Wait() > 0):
-		// The single mode of a shock would need states that last no time, which would trigger failovers or count as
-		// outages.
+		// A mode that a shock triggers cannot be split in two. A single mode would need states that last no time, and
+		// these would start failovers or count as outages.
 		return nil, ErrSharedHang
 	}
 
 	var modes []Mode
 	for _, course := range cache.courses(h, m, triggered) {
 		mode := withTimes(m, course.lost, course.down)
-		if course.share > 1-1000*negligibleShare { // all faults are alike, up to the rounding of the weights
+		if course.share > allFaultsShare {
 			return []Mode{mode}, nil
 		}
 		mode.Every = dist.Exponential{MeanTime: m.Every.Mean() / course.share}
@@ -170,8 +175,9 @@ func withTimes(m Mode, lost, down dist.Law) Mode {
 		return m
 	}
 	m.Detect = lost
-	// Of the two kinds that begin undetected, a hang is the one that needs no repairer.
-	if m.Kind.Info().Returns || down != nil && down.Mean() == 0 {
+	// The part is now Lost at first, so the kind must be FailHang or FailSilent. Only FailSilent occupies a repairer.
+	instantRepair := down != nil && down.Mean() == 0
+	if m.Kind.Info().Returns || instantRepair { // Returns means that the part comes back by itself
 		m.Kind = FailHang
 	} else {
 		m.Kind = FailSilent
@@ -233,9 +239,9 @@ func (h *Health) integrate(m Mode, duration dist.Law, visit func(weight, lost, d
 	// Integrate over four times, from the outside in: the failure's own detection, the length of the fault, the
 	// group's detection, and the readmission. Each quadrature is cut where the result of respond jumps or bends.
 	for _, own := range owns {
-		offset := 0.0 // the part of a fault's length that duration excludes
-		var noticings []quadratureNode
-		var faults []quadratureNode
+		offset := 0.0                  // the part of a fault's length that duration excludes
+		var noticings []quadratureNode // the times at which the group notices the fault
+		var faults []quadratureNode    // the lengths of the fault
 		if f.Silent {
 			// The failure is always detected, so the results have no jump where it ends before detection.
 			f.Noticed = own.at
@@ -243,10 +249,12 @@ func (h *Health) integrate(m Mode, duration dist.Law, visit func(weight, lost, d
 			noticings = phases.nodes(own.at)
 		}
 		if h.Eject > 0 {
-			// The result jumps at each trial after the ejection. The elements of owns divide resolvedPeriods among
-			// them, but each resolves at least 16 trials.
+			// The result jumps at each trial request after the ejection. Divide the number of trials that are counted
+			// one by one among the iterations of this loop.
+			const minTrials = 16
+			trials := max(resolvedPeriods/len(owns), minTrials)
 			ejection := min(detection.Mean(), own.at) + h.shortening(f) - offset
-			faults = lengths.periodicNodes(ejection, h.trialPeriod(f), max(resolvedPeriods/len(owns), 16))
+			faults = lengths.periodicNodes(ejection, h.trialPeriod(f), trials)
 		} else if f.Silent {
 			faults = lengths.nodes()
 		} else {
@@ -254,12 +262,12 @@ func (h *Health) integrate(m Mode, duration dist.Law, visit func(weight, lost, d
 		}
 		for _, fault := range faults {
 			f.Duration = offset + fault.at
-			switch harmful := f.Duration - h.shortening(f); {
-			case f.Silent: // noticings was set above
-			case phases.surrounds(harmful): // whether the fault is detected depends on the phase of the check
-				noticings = phases.nodes(harmful)
-			default:
+			if !f.Silent {
 				noticings = uncut
+				harmful := f.Duration - h.shortening(f)
+				if phases.surrounds(harmful) { // the phase of the check decides whether the fault is detected
+					noticings = phases.nodes(harmful)
+				}
 			}
 			for _, noticed := range noticings {
 				for _, readmission := range readmissions {
@@ -275,9 +283,11 @@ func (h *Health) integrate(m Mode, duration dist.Law, visit func(weight, lost, d
 // the mean number of trials. The relative error of that is about 1 / (12 * resolvedPeriods^2).
 const resolvedPeriods = 1000
 
-// detectionCuts returns the durations of a fault at which the chance that it is detected jumps or bends. phases is the
-// quadrature of the detection time, and the harm of a fault ends shortening seconds early. It adds evenly spaced cuts
-// among the faults that are too short to be detected, which resolve the shape of their distribution.
+// detectionCuts returns the durations of a fault at which to cut its quadrature. phases is the quadrature of the
+// detection time. A fault stops failing requests shortening seconds before it ends.
+//
+// There is a cut wherever the chance of detection jumps or bends. The durations that are too short to be detected get
+// evenly spaced cuts, to capture the shape of their distribution.
 func detectionCuts(phases quadrature, shortening float64) []float64 {
 	const pieces = 8
 	var cuts []float64

@@ -43,8 +43,11 @@ func (h *histogram) add(weight, duration float64) {
 	if h.octaves == nil {
 		h.octaves = make([]*octave, octaveCount)
 	}
-	key := math.Float64bits(max(0, duration)) >> ignoredBits // the leading bits sort like the durations
-	exponent := key / binsPerOctave % octaveCount            // the remainder drops the sign bit
+	// Non-negative floats sort like their bits. key keeps the sign, the exponent and the first bits of the fraction.
+	// The first bits of the fraction select a bin within the octave.
+	key := math.Float64bits(max(0, duration)) >> ignoredBits
+	signAndExponent := key / binsPerOctave
+	exponent := signAndExponent % octaveCount
 	if h.octaves[exponent] == nil {
 		h.octaves[exponent] = new(octave)
 	}
@@ -56,11 +59,13 @@ func (h *histogram) add(weight, duration float64) {
 	h.squares += weight * duration * duration
 }
 
-// law returns a distribution with the mean of the histogram, which must not be empty. like is the distribution from
-// which the durations were derived, or nil. If the durations are all equal, the result is a fixed time. If their
-// standard deviation is within 5% of like's, the result is like moved to the new mean, which keeps its far tail.
-// Otherwise the result is an empirical distribution.
-func (h *histogram) law(like dist.Law) dist.Law {
+// law returns a distribution with the mean of the histogram, which must not be empty. source is the distribution from
+// which the durations were derived, or nil. The result is the first of these that applies:
+//
+//   - A fixed time, if the durations are all equal.
+//   - source moved to the new mean, if the two standard deviations are within 5%. This keeps the far tail.
+//   - An empirical distribution.
+func (h *histogram) law(source dist.Law) dist.Law {
 	const (
 		rounding      = 1e-6 // the relative standard deviation that rounding can cause in a constant
 		similarSpread = 0.05
@@ -70,8 +75,8 @@ func (h *histogram) law(like dist.Law) dist.Law {
 	if deviation <= rounding*mean {
 		return dist.Fixed{Time: mean}
 	}
-	if like != nil && math.Abs(math.Sqrt(like.Variance())-deviation) <= similarSpread*deviation {
-		if moved := withMean(like, mean); moved != nil {
+	if source != nil && math.Abs(math.Sqrt(source.Variance())-deviation) <= similarSpread*deviation {
+		if moved := withMean(source, mean); moved != nil {
 			return moved
 		}
 	}
@@ -128,10 +133,12 @@ func withMean(law dist.Law, mean float64) dist.Law {
 	if u, ok := law.(dist.Uniform); ok && u.Low+shift >= 0 {
 		return dist.Uniform{Low: u.Low + shift, High: u.High + shift}
 	}
-	if s, ok := law.(dist.Shifted); ok && s.After+shift > 0 {
-		return dist.Shifted{Law: s.Law, After: s.After + shift}
+	shifted, isShifted := law.(dist.Shifted)
+	if isShifted && shifted.After+shift > 0 {
+		return dist.Shifted{Law: shifted.Law, After: shifted.After + shift}
 	}
-	if _, ok := law.(dist.Shifted); !ok && law.Family().Shifted != nil && shift > tinyShift*mean {
+	canBeShifted := !isShifted && law.Family().Shifted != nil
+	if canBeShifted && shift > tinyShift*mean {
 		return dist.Shifted{Law: law, After: shift}
 	}
 	if math.Abs(shift) > mostStretch*mean {
@@ -143,11 +150,12 @@ func withMean(law dist.Law, mean float64) dist.Law {
 // stretched returns the distribution of a duration from law times a positive factor, or nil if that is out of range.
 func stretched(law dist.Law, factor float64) dist.Law {
 	family := law.Family()
-	form := len(family.Forms) - 1 // the form that Parameters uses
+	form := len(family.Forms) - 1 // a family has several ways to give its parameters, and law.Parameters uses the last
 	kinds := family.Forms[form].Parameters
 	values := law.Parameters()
 	for i := range values {
-		switch kinds[min(i, len(kinds)-1)].Kind { // Branches and Samples take all remaining values
+		// The last parameter can be a list (Branches or Samples), which takes all remaining values.
+		switch kinds[min(i, len(kinds)-1)].Kind {
 		case dist.Duration, dist.Time, dist.Samples:
 			values[i] *= factor
 		case dist.Branches: // pairs of a probability and a duration

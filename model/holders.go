@@ -29,9 +29,11 @@ func (c *Coupled) WithHolders(s Joint, g int, members []int) Joint {
 	return next
 }
 
-// LastingMembers lists the members of group g that can stay active after every failure has been repaired. It returns
-// nil if the group is not a standby, fails back to its first member, or has no more such members than it has slots.
-// Shared spares and members that start on demand are never listed.
+// LastingMembers lists the members of group g that can stay active after every failure has been repaired. Shared spares
+// and members that start on demand cannot, because the standby releases them.
+//
+// It returns nil if there is no choice of such members: the group is not a standby, it fails back to its first member,
+// or it needs all of them to fill its slots.
 func (c *Coupled) LastingMembers(g int) []int {
 	n := &c.System.Nodes[c.Groups[g]]
 	if n.Kind != Standby || n.Waiting.Returns { // Returns means that it fails back to its first member

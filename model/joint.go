@@ -160,23 +160,29 @@ func (c *Coupled) Running(s Joint, dst []Running) []Running {
 		for k, clock := range c.state(s, i).Clocks {
 			number := i*clocksPerPart + k
 			round := c.roundOf(i, clock.To) // nil unless the clock begins maintenance at random times
-			switch {
-			case isNew && round != nil: // maintenance at random times
+			if isNew && round != nil {      // maintenance at random times
 				if c.mayTakeOut(s, i, round) {
 					dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 1})
 				}
-			case clock.Starts != Prob{}, c.failedToStart(s, i):
-			// The clock represents a failure to start, or the part waits to be started again after one. The standby
-			// decides when these events happen, so no clock runs.
-			case clock.Running && !c.triggered[i][k] && len(c.Ties[i].Roles) > 0 && !c.isActive(s, i):
-				// Only an active member can fail in this mode (clock.Running). The part belongs to a group (Roles) but
-				// is a spare, so the clock is paused.
-				dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 0})
-			case isNew && !c.triggered[i][k], !isNew && c.awaitedInspection(s, i) == nil:
-				// An ordinary clock. No clock runs for a failure that a shock or the calendar triggers, or for a hidden
-				// failure that waits for an inspection.
-				dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: c.speed(s, i), Shift: clock.Shift})
+				continue
 			}
+			// The standby, and not a clock, decides when a part fails to start and when it is tried again.
+			isStartFailure := clock.Starts != Prob{}
+			if isStartFailure || c.failedToStart(s, i) {
+				continue
+			}
+			// If only an active member can fail in this mode (clock.Running), the clock of a spare is paused.
+			if clock.Running && !c.triggered[i][k] && c.isSpare(s, i) {
+				dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 0})
+				continue
+			}
+			if isNew && c.triggered[i][k] { // a shock or the calendar triggers this failure
+				continue
+			}
+			if !isNew && c.awaitedInspection(s, i) != nil { // an inspection will detect this failure
+				continue
+			}
+			dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: c.speed(s, i), Shift: clock.Shift})
 		}
 	}
 	for p := range c.slots {
@@ -192,6 +198,9 @@ func (c *Coupled) Running(s Joint, dst []Running) []Running {
 	}
 	return dst
 }
+
+// isSpare reports whether part i (a local index) belongs to a group, but is not an active member in s.
+func (c *Coupled) isSpare(s Joint, i int) bool { return len(c.Ties[i].Roles) > 0 && !c.isActive(s, i) }
 
 // slotClockNumber returns the number of the clock that ends the phases of slot p.
 func (c *Coupled) slotClockNumber(p int) int { return len(c.Parts)*clocksPerPart + p }
@@ -214,9 +223,11 @@ func (c *Coupled) Owner(clock int) (part, group, shock int) {
 // strikeClockNumber returns the number of the clock that triggers c.strikes[k].
 func (c *Coupled) strikeClockNumber(k int) int { return c.slotClockNumber(len(c.slots) + k) }
 
-// Cause returns the owner of a clock that is running in s. For the clock of a part, it returns the local index and the
-// failure mode that the clock begins, continues or ends. For the clock of a group, group is an index of c.Groups. For
-// the clock of a shock, group is len(c.Groups) plus an index of c.Shocks. Results that do not apply are None.
+// Cause returns the owner of a clock that is running in s. Results that do not apply are None.
+//
+//   - The clock of a part gives its local index, and the failure mode that the clock begins, continues or ends.
+//   - The clock of a group gives an index of c.Groups.
+//   - The clock of a shock gives len(c.Groups) plus an index of c.Shocks, in the result group.
 func (c *Coupled) Cause(s Joint, clock int) (part, mode, group int) {
 	part, group, shock := c.Owner(clock)
 	switch {
@@ -322,8 +333,9 @@ func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 		c.takeOut(next, i, to)
 	} else {
 		c.move(next, i, to)
-		c.react(s, next)                               // standbys and quorums begin their failovers and elections
-		if to == 0 && c.roundOf(i, int(s[i])) != nil { // maintenance at random times ends
+		c.react(s, next) // standbys and quorums begin their failovers and elections
+		maintenanceEnds := to == 0 && c.roundOf(i, int(s[i])) != nil
+		if maintenanceEnds {
 			c.reinstateFirst(next, i)
 			c.endReducedService(s, next)
 		}

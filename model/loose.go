@@ -15,6 +15,9 @@ func (v Value) Loose() bool {
 	if !v.Bounded {
 		return false
 	}
-	isEnd := v.Value == v.Low || v.Value == v.High
-	return isEnd && v.Low < 0.9*v.High || !v.Estimated && v.High > 2*v.Low
+	atBound := v.Value == v.Low || v.Value == v.High
+	if atBound && v.Low < 0.9*v.High {
+		return true
+	}
+	return !v.Estimated && v.High > 2*v.Low
 }

@@ -118,7 +118,7 @@ const (
 	duesWord  = iota // the number of dues that have passed in this period; 0 only at the start
 	roundWord        // the maintenance whose round is under way, counted from 1; 0 for none
 	takenWord        // the number of parts that this round has taken out so far
-	turnWords        // one word per maintenance from here on: its position among the waiting rounds, or 0
+	turnWords        // the start of the queue of waiting rounds; see roundQueue
 )
 
 // indexMaintenances records the maintenances whose PlannedWork parts are in c, and builds their calendar. Except for
@@ -253,11 +253,17 @@ func (c *Coupled) refill(out, s Joint, p int) {
 	}
 }
 
+// roundQueue returns the words of s that hold the queue of waiting rounds. Word k is the position of maintenance k in
+// the queue, counted from 1. It is 0 if k is not waiting.
+func (c *Coupled) roundQueue(s Joint) Joint {
+	start := c.plannedWork.firstWord + turnWords
+	return s[start : start+len(c.Maintenances)]
+}
+
 // Begin makes a round of each given maintenance due in s. rounds holds indexes of c.Maintenances. Inspections happen at
 // once, and other rounds join a queue. A maintenance that is already in the queue skips the new round.
 func (c *Coupled) Begin(s Joint, rounds []int) {
-	// turns[k] is the position of maintenance k in the queue, counted from 1. It is 0 if k is not waiting.
-	turns := s[c.plannedWork.firstWord+turnWords:][:len(c.Maintenances)]
+	turns := c.roundQueue(s)
 	for _, k := range rounds {
 		if c.maintenance(k).Inspects {
 			c.inspect(s, k)
@@ -305,13 +311,15 @@ func (c *Coupled) advanceRounds(s Joint) {
 	words := s[c.plannedWork.firstWord:]
 	for {
 		if words[roundWord] == 0 { // start the round at the head of the queue
-			turns := words[turnWords:][:len(c.Maintenances)]
+			turns := c.roundQueue(s)
 			k := slices.Index(turns, 1)
 			if k < 0 {
 				return
 			}
 			for i := range turns { // every waiting round moves up, and the head leaves the queue
-				turns[i] -= min(turns[i], 1)
+				if turns[i] > 0 {
+					turns[i]--
+				}
 			}
 			words[roundWord] = uint16(k + 1)
 			words[takenWord] = 0
@@ -378,7 +386,8 @@ func (c *Coupled) handOver(old, s Joint, p int) {
 		w[phaseWord] = running
 		w[candidateWord] = 0
 	}
-	if w[phaseWord] != running && w[phaseWord] != returning { // no member is serving; for a quorum, running means led
+	isServing := w[phaseWord] == running || w[phaseWord] == returning // running also covers a quorum with a leader
+	if !isServing {
 		return
 	}
 	active := w[memberWord]

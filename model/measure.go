@@ -236,7 +236,8 @@ func (m Measure) OfData() bool { return m.has(ofData) }
 // MoreIsBetter reports whether a larger value of m is better.
 func (m Measure) MoreIsBetter() bool { return !m.has(lowerIsBetter) }
 
-// Implied reports whether any change in m also shows in the downtime or in another measure.
+// Implied reports whether m is redundant in a comparison of results: whenever m changes, so does the downtime or
+// another measure.
 func (m Measure) Implied() bool { return m.has(implied) }
 
 // Verified reports whether m is used when the solver is compared with the simulator. If several measures are
@@ -264,7 +265,7 @@ type Value struct {
 	Bounded bool    // Low and High are set
 
 	// Estimated means that Low and High are an error estimate and not proven bounds. The true value nearly always lies
-	// between them. It is taken to lie within a range around Value that is three times as wide.
+	// between them. To be safe, a decision should allow for three times the estimated error.
 	Estimated bool
 
 	// Simplified means that the bounds hold for a simplified model. They are not guaranteed for the model as written.
@@ -353,15 +354,19 @@ func (r *Result) Conclude() (lost []Measure) {
 	}
 	r.addMoney()
 	slices.SortStableFunc(r.Values, func(a, b Value) int { return a.Measure.index() - b.Measure.index() })
-	r.Values = slices.DeleteFunc(r.Values, func(v Value) bool {
-		c := v.Complement
-		hasNaN := slices.ContainsFunc([]float64{v.Value, v.Low, v.High, c.Value, c.Low, c.High}, math.IsNaN)
-		if hasNaN {
+	for _, v := range r.Values {
+		if v.hasNaN() {
 			lost = append(lost, v.Measure)
 		}
-		return hasNaN
-	})
+	}
+	r.Values = slices.DeleteFunc(r.Values, Value.hasNaN)
 	return lost
+}
+
+// hasNaN reports whether the value, its complement or any of their bounds is NaN.
+func (v Value) hasNaN() bool {
+	c := v.Complement
+	return slices.ContainsFunc([]float64{v.Value, v.Low, v.High, c.Value, c.Low, c.High}, math.IsNaN)
 }
 
 // Find returns the first value of the measure m in r.Values, and whether there is one.

@@ -7,9 +7,9 @@ type Plan struct {
 	Before  Value         // the unavailability without changes
 	After   Value         // the unavailability with all steps
 	Reached bool          // the steps reach the target
-	Proven  bool          // the search was exhaustive among the known changes, assuming that none of them does harm
+	Proven  bool          // the search covered all known changes, assuming that none of them does harm
 	Steps   []Step        // the largest saving first; if the target is out of reach, all the steps that help
-	Priced  bool          // the plan has as few unpriced changes as possible, and among such plans the lowest cost
+	Priced  bool          // the plan minimizes first the number of changes without a price, and then the cost
 	Cost    float64       // the added cost per month of all steps
 	Bought  float64       // the unavailability with all the changes that have a price
 	Breaks  []string      // requirements that are met now, but would be missed after the plans that reach the target

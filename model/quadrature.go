@@ -134,9 +134,10 @@ func (q quadrature) appendPanel(nodes []quadratureNode, low, high float64) []qua
 }
 
 // periodicNodes returns the nodes for a function that is smooth below start and a staircase above it. All steps have
-// the width period and the same height. The first steps, as many as the argument steps says, get their own panels.
-// Each node beyond them is split between the middles of the two nearest steps, so that the staircase counts as the
-// straight line through those middles.
+// the width period and the same height.
+//
+// The argument steps is the number of steps that get a panel each. Beyond them, the staircase is approximated by the
+// straight line through the middles of its steps. To do so, each node is split between the two nearest middles.
 func (q quadrature) periodicNodes(start, period float64, steps int) []quadratureNode {
 	if q.discrete {
 		return q.nodes()
@@ -146,13 +147,14 @@ func (q quadrature) periodicNodes(start, period float64, steps int) []quadrature
 	for i := range steps + 1 {
 		cuts = append(cuts, start+(first+float64(i))*period)
 	}
-	resolved := cuts[steps]
+	resolved := cuts[steps] // the end of the last step that has its own panel
 	var nodes []quadratureNode
 	for _, n := range q.nodes(cuts...) {
 		if n.at <= resolved {
 			nodes = append(nodes, n)
 			continue
 		}
+		// The node lies between the middle of step and the next middle, at the given fraction of the way.
 		step, fraction := math.Modf((n.at-start)/period - 0.5)
 		middle := start + (step+0.5)*period
 		nodes = append(nodes,

@@ -60,12 +60,13 @@ func (c *Coupled) reinstateFirst(s Joint, i int) {
 
 // endsRound reports whether maintenance at random times on the group member r represents the end of a whole round.
 //
-// The maintenance of either of the first two members counts. Each happens once per period on average, so the mean time
-// since the last such event is half a period. That matches the mean time since the end of the last real round.
+// At random times there are no whole rounds, so the work on some members represents the end of one. Usually these are
+// the first two members. Each is maintained once per period on average, so the mean time since the last such event is
+// half a period. That matches the mean time since the end of the last real round.
 //
-// If the first member of a quorum shares its failure domain with other members, the maintenance of any member in that
-// domain counts instead. A Markov chain may lump these members together, and then cannot tell which of them was out of
-// service.
+// The exception is a quorum whose first member shares its failure domain with other members. Then the work on any
+// member in that domain ends a round. The reason is that a Markov chain may lump these members together, and then
+// cannot tell which of them was out of service.
 func (c *Coupled) endsRound(r Membership) bool {
 	members := c.members[r.Group]
 	// besideFirst reports whether m is in the same failure domain (Place) as the first member.
@@ -82,7 +83,7 @@ func (c *Coupled) endsRound(r Membership) bool {
 // with one active member or a quorum without a network.
 func (c *Coupled) patchedInTurn(g int) bool {
 	n := &c.System.Nodes[c.Groups[g]]
-	hasOneLeader := n.Kind == Standby && n.K <= 1 || n.Kind == Quorum && n.Over == nil
+	hasOneLeader := (n.Kind == Standby && n.K <= 1) || (n.Kind == Quorum && n.Over == nil)
 	if !hasOneLeader {
 		return false
 	}

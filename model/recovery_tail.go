@@ -23,8 +23,9 @@ func (s *System) RecoveryEvent(node int) Event {
 	return event
 }
 
-// PassesTail returns the probability that a recovery tail lets a request through that its dependency answers. held is
-// the largest share of requests that the dependency has failed recently, and now is the share that it fails at present.
+// PassesTail returns the probability that a request succeeds during a recovery tail, given that the dependency answers
+// it. now is the share of requests that the dependency fails at present. held is the largest share that it has failed
+// within the recovery time. The caller keeps failing that larger share.
 func PassesTail(held, now float64) Prob {
 	if held <= now {
 		return Prob{P: 1}
@@ -39,7 +40,9 @@ func (e *Evaluation) passesTail(node int) Prob {
 	if held == 0 {
 		return Prob{P: 1}
 	}
-	return PassesTail(held, e.base.allDelivered().value(e.st.System.Nodes[node].Children[0]).None)
+	dependency := e.st.System.Nodes[node].Children[0]
+	now := e.base.allDelivered().value(dependency).None // the share that gets no answer at present
+	return PassesTail(held, now)
 }
 
 // prolonged returns the outcome distribution of a recovery tail. It is the distribution of the child, except that some

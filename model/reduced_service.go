@@ -63,9 +63,9 @@ func (s *System) ReducedShare(node int) *Node {
 	return share
 }
 
-// WatchedReducedService finds a standby with reduced service whose state decides on another failover or on a start. The
-// engines do not support that. It returns the standby, and the node that is watched and depends on it. Both are None if
-// there is no such standby.
+// WatchedReducedService looks for a use of reduced service that the engines do not support. A node is "watched" if it
+// is a member of a standby, a dependency of a failover, or a start dependency. No watched node may be, or depend on, a
+// standby with reduced service. The results are such a standby and its watched node, or both None.
 func (s *System) WatchedReducedService() (standby, watched int) {
 	if !s.HasReducedService() {
 		return None, None
@@ -116,7 +116,10 @@ func (s *System) withReducedTimer(parts []int, node int) []int {
 func (c *Coupled) indexReducedService() {
 	for g, node := range c.Groups {
 		timer := c.Local(c.System.ReducedTimer(node))
-		if timer == None || c.System.Parts[c.Parts[timer]].Modes == nil { // nothing depends on it, or it is switched off
+		if timer == None { // nothing depends on the reduced service
+			continue
+		}
+		if c.System.Parts[c.Parts[timer]].Modes == nil { // the reduced service is switched off
 			continue
 		}
 		if c.reducedTimers == nil {
@@ -135,8 +138,8 @@ func (c *Coupled) beginReducedService(s Joint, p int) {
 	}
 }
 
-// endReducedService ends in s the reduced service of each standby that has given up its active member since old. A
-// member that is down keeps its role until the standby begins to replace it.
+// endReducedService stops the timer of reduced service in s for each standby that is replacing its active member, or
+// has replaced it since the state old. A failure of the member does not stop the timer until the replacement begins.
 func (c *Coupled) endReducedService(old, s Joint) {
 	for g, timer := range c.reducedTimers {
 		p := c.slotsOf[g][0] // a standby with reduced service has only one slot

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// A Chain describes the retry amplification of a call. It refers to the sequence of upstream calls whose retries
-// multiply this call the most.
+// A Chain describes how retries multiply the tries of one call. If web calls api with 2 tries, and api calls db with 3,
+// one request to web can cause 6 tries at db. Of all sequences of callers, a Chain is the one with the most tries.
 type Chain struct {
 	Call     int     // the Called node
 	Service  int     // the node of the caller
@@ -73,9 +73,9 @@ func (c *callChains) propagate(node int) {
 	}
 	for _, child := range c.Dependencies(node) {
 		sameCycle := c.st.Component[child] == c.st.Component[node]
-		// The child has no chain to compare with yet, or is a call, which always takes the chain of its caller.
-		first := c.worst[child].Service == None || c.Nodes[child].Kind == Called
-		if !sameCycle && (first || chain.Most > c.worst[child].Most) {
+		hasNoChain := c.worst[child].Service == None
+		isCall := c.Nodes[child].Kind == Called // a call always takes the chain of its caller
+		if !sameCycle && (hasNoChain || isCall || chain.Most > c.worst[child].Most) {
 			c.worst[child] = chain
 		}
 	}
@@ -126,8 +126,8 @@ func (s *System) Route(list []Chain, i int) string {
 			continue
 		}
 		// A service's own error rate is modeled as a call to itself, which is not a step of the route.
-		// names[len(names)-1] is the callee of this call.
-		ownErrors := s.Nodes[list[i].Call].Call.Errors.P > 0 && s.NameOf(caller) == names[len(names)-1]
+		callee := names[len(names)-1]
+		ownErrors := s.Nodes[list[i].Call].Call.Errors.P > 0 && s.NameOf(caller) == callee
 		if !ownErrors {
 			names = append(names, s.NameOf(caller))
 		}

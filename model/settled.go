@@ -15,13 +15,7 @@ func (s *System) Settled() *System {
 	settled := *s
 	settled.Nodes = slices.Clone(s.Nodes)
 	settled.Parts = s.withoutStartNeeds()
-	// add appends a node and returns its index. k is the number of children that it needs, and is 0 for a Series.
-	add := func(kind NodeKind, k int, children ...int) int {
-		n := NewNode(kind, children...)
-		n.K = k
-		settled.Nodes = append(settled.Nodes, n)
-		return len(settled.Nodes) - 1
-	}
+	add := settled.appendGate
 	memberships := map[int]int{} // by node: the number of standbys that it is a member of
 	var standbys []int
 	for node := range s.Nodes {
@@ -43,9 +37,9 @@ func (s *System) Settled() *System {
 		children := slices.Clone(n.Children)
 		need := active // the number of children that must be up
 
-		// Standbys that are declared earlier get the shared spares first. So each active member that an earlier
-		// standby needs raises need by one. It also adds a child that is up while the earlier standby can fill that
-		// role with an unshared member. Such a child offsets the increase, because no spare is taken then.
+		// Standbys that are declared earlier get the shared spares first. Count as if each active member of such a
+		// standby took a spare, by raising need. Then correct for the spares that it does not take: add a child for
+		// each k that is up while at least k of the earlier standby's unshared members are up.
 		isOurSpare := func(child int) bool { return shared(child) && slices.Contains(n.Children, child) }
 		for _, earlier := range standbys[:i] {
 			other := &s.Nodes[earlier]
@@ -70,7 +64,9 @@ func (s *System) Settled() *System {
 
 		// While a failover is impossible, the active member must stay up. It may be any member, so all must be up.
 		if n.Waiting.Needs != nil { // the failover has dependencies
-			canSwitchOrAllUp := add(AtLeast, 1, add(Series, 0, n.Waiting.Needs...), add(Series, 0, n.Children...))
+			canSwitch := add(Series, 0, n.Waiting.Needs...)
+			allUp := add(Series, 0, n.Children...)
+			canSwitchOrAllUp := add(AtLeast, 1, canSwitch, allUp)
 			children = []int{add(kind, need, children...), canSwitchOrAllUp}
 			need = 2
 			kind = AtLeast
@@ -89,6 +85,14 @@ func (s *System) Settled() *System {
 		settled.Nodes[i].Elect = nil // quorums need no elections
 	}
 	return &settled
+}
+
+// appendGate appends a node to s and returns its index. k is the number of children that it needs, or 0 for a Series.
+func (s *System) appendGate(kind NodeKind, k int, children ...int) int {
+	n := NewNode(kind, children...)
+	n.K = k
+	s.Nodes = append(s.Nodes, n)
+	return len(s.Nodes) - 1
 }
 
 // settledStandby returns the outcome distribution of a standby of stacks in a Settled system. There is no answer if

@@ -36,10 +36,12 @@ func (s *Shock) Kind() string {
 
 // memoryless reports whether every strike of the shock has an exponential time between its events.
 func (s *Shock) memoryless() bool {
-	return !slices.ContainsFunc(s.Strikes, func(k Strike) bool {
-		_, exponential := k.Every.(dist.Exponential)
-		return !exponential
-	})
+	for _, k := range s.Strikes {
+		if _, exponential := k.Every.(dist.Exponential); !exponential {
+			return false
+		}
+	}
+	return true
 }
 
 // A strike is a Strike within a Coupled. It refers to parts by their "local indexes": their positions in Coupled.Parts.
@@ -247,8 +249,14 @@ func (c *Coupled) Draw(s Joint, clock int, happens func(Prob) bool) (next Joint)
 
 // sampleHits decides at random which hits happen, and returns those. It overwrites hits.
 func sampleHits(hits []Hit, happens func(Prob) bool) []Hit {
-	// A hit with Q == 0 is certain, and needs no random draw.
-	return slices.DeleteFunc(hits, func(h Hit) bool { return h.Chance.Q > 0 && !happens(h.Chance) })
+	happened := hits[:0]
+	for _, h := range hits {
+		isRandom := h.Chance.Q > 0 // a hit that is certain needs no random draw
+		if !isRandom || happens(h.Chance) {
+			happened = append(happened, h)
+		}
+	}
+	return happened
 }
 
 // drawTransition samples one of the states that can follow s when a clock fires. Unlike Draw, it destroys no data.
@@ -303,7 +311,7 @@ func (s *Shock) Without(out func(part int) bool) Shock {
 // With returns a copy of the shock that also affects part, in the same modes as the part like. If the shock does not
 // affect like, nothing is added.
 func (s *Shock) With(part, like int) Shock {
-	more := s.Without(func(int) bool { return false })
+	more := s.Without(func(int) bool { return false }) // a copy with all parts
 	if n := slices.Index(s.Parts, like); n >= 0 {
 		more.addPartLike(s, part, n)
 	}

@@ -69,8 +69,10 @@ func (c *Coupled) isActive(s Joint, i int) bool {
 		m := uint16(r.Member)
 		for _, p := range c.slotsOf[r.Group] {
 			w := c.slotState(s, p)
-			// The new member of a split brain is in candidateWord.
-			if holdsMember(w) && w[memberWord] == m || w[phaseWord] == splitBrain && w[candidateWord] == m {
+			if holdsMember(w) && w[memberWord] == m {
+				return true
+			}
+			if w[phaseWord] == splitBrain && w[candidateWord] == m { // the new member of a split brain
 				return true
 			}
 		}
@@ -178,10 +180,19 @@ func (c *Coupled) reactGroups(old, s Joint) {
 		}
 		return
 	}
-	// A slot that has just begun to wait has position 0. Subtracting 1 wraps around, so it comes last.
-	slices.SortStableFunc(queue, func(p, q int) int {
-		return cmp.Compare(c.slotState(s, p)[candidateWord]-1, c.slotState(s, q)[candidateWord]-1)
-	})
+	c.promoteInTurn(s, queue)
+}
+
+// promoteInTurn lets each slot in queue try to promote a member, in the order in which they began to wait. The slots
+// that find no member get new positions in the queue, from 1.
+func (c *Coupled) promoteInTurn(s Joint, queue []int) {
+	oldPosition := func(p int) int {
+		if position := c.slotState(s, p)[candidateWord]; position != 0 {
+			return int(position)
+		}
+		return math.MaxInt // the slot has just begun to wait, so it comes last
+	}
+	slices.SortStableFunc(queue, func(p, q int) int { return cmp.Compare(oldPosition(p), oldPosition(q)) })
 	position := uint16(0)
 	for _, p := range queue {
 		c.promote(s, p)
@@ -197,8 +208,8 @@ func (c *Coupled) reactGroups(old, s Joint) {
 // change s.
 //
 // A quorum completes its election. In a standby, a false positive or a detection begins a failover, and a promotion
-// ends as firePromotion describes. A split brain or a failback moves to the candidate if that answers. If the groups
-// are linked, the other slots react to each state before it is visited.
+// ends as firePromotion describes. A split brain or a failback ends with the candidate active, if the candidate works.
+// If a change in one slot can affect others (c.groupsLinked), they react to each state before it is visited.
 func (c *Coupled) fireSlot(s Joint, p int, visit func(chance float64, next Joint)) {
 	if c.groupsLinked { // let the other slots react to each next state
 		old := slices.Clone(s)

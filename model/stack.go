@@ -42,25 +42,26 @@ func (c *Coupled) newStack(node int) *stack {
 // asDetected returns the state as monitoring sees it: s without the undetected failures and split brains inside stack
 // x. It returns s itself if there are none.
 func (c *Coupled) asDetected(s Joint, x *stack) Joint {
-	hidden := func(i int) bool { return i != None && c.state(s, i).Condition.Hidden() }
+	isHidden := func(i int) bool { return i != None && c.state(s, i).Condition.Hidden() }
 	// A split brain follows when a standby wrongly declares its active member failed. Doubled reports whether there is
 	// one in which both the old and the new member answer.
-	mistaken := func(g int) bool { return g != None && c.Doubled(s, g) }
-	if !slices.ContainsFunc(x.parts, hidden) && !slices.ContainsFunc(x.groups, mistaken) {
+	hasSplitBrain := func(g int) bool { return g != None && c.Doubled(s, g) }
+	if !slices.ContainsFunc(x.parts, isHidden) && !slices.ContainsFunc(x.groups, hasSplitBrain) {
 		return s
 	}
 	seems := slices.Clone(s)
 	for _, i := range x.parts {
-		if hidden(i) {
+		if isHidden(i) {
 			seems[i] = 0 // state 0 is up
 		}
 	}
 	for _, g := range x.groups {
-		if mistaken(g) {
-			for _, p := range c.slotsOf[g] { // a standby has one slot for each active member
-				if w := c.slotState(seems, p); w[phaseWord] == splitBrain {
-					w[phaseWord] = running
-				}
+		if !hasSplitBrain(g) {
+			continue
+		}
+		for _, p := range c.slotsOf[g] { // a standby has one slot for each active member
+			if w := c.slotState(seems, p); w[phaseWord] == splitBrain {
+				w[phaseWord] = running
 			}
 		}
 	}
@@ -92,10 +93,16 @@ func (c *Coupled) stackShares(s Joint, x *stack) Shares {
 	if shares, ok := x.shares.Load(string(key)); ok {
 		return shares.(Shares)
 	}
+	shares := c.evaluateStack(s, x, key[:len(x.parts)])
+	x.shares.Store(string(key), shares)
+	return shares
+}
 
+// evaluateStack is stackShares without the cache. partConditions holds the Condition of each part of x as a byte.
+func (c *Coupled) evaluateStack(s Joint, x *stack, partConditions []byte) Shares {
 	conditions := make([]Condition, len(x.parts))
 	for k := range conditions {
-		conditions[k] = Condition(key[k])
+		conditions[k] = Condition(partConditions[k])
 	}
 	groups := make([]Outcome, len(x.groups))
 	var active [][]int
@@ -120,7 +127,6 @@ func (c *Coupled) stackShares(s Joint, x *stack) Shares {
 	})
 	// The only error is a dependency cycle without a stable outcome. It is reported when the whole system is evaluated.
 	shares, _ := e.allDelivered().Shares(x.node)
-	x.shares.Store(string(key), shares)
 	return shares
 }
 

@@ -16,8 +16,7 @@ import (
 // A member's condition is Lost while it has an undetected failure, and Down once that is detected. A "local index" is a
 // position in Coupled.Parts. In a joint state s, s[i] is the state of the part with the local index i, and 0 means up.
 
-// The phases of a standby's slot. Their order matters: the code compares them. running has the same value as led, the
-// phase of a quorum with a leader.
+// The phases of a standby's slot. running must have the same value as led, the phase of a quorum with a leader.
 const (
 	running    = iota // a member is active
 	detecting         // the active member is down, and the standby has not reacted yet
@@ -40,11 +39,12 @@ func (c *Coupled) reactStandby(old, s Joint, p int) {
 		part := c.slotMembers(p)[w[memberWord]].part // None for a stack
 		// The standby sees only the detected failures of a stack, so a stack with just undetected ones looks healthy.
 		stackSeemsRecovered := condition == Lost && w[phaseWord] != running && part == None
+		failoverNotBegun := w[phaseWord] == running || w[phaseWord] == detecting
 		switch {
 		case condition.Answers() || stackSeemsRecovered:
 			w[phaseWord] = running
 			w[candidateWord] = 0
-		case w[phaseWord] < pending && c.failureDetected(old, s, part): // the phase is running or detecting
+		case failoverNotBegun && c.failureDetected(old, s, part):
 			c.promote(s, p)
 		case condition == Down && w[phaseWord] == running:
 			w[phaseWord] = detecting
@@ -71,10 +71,11 @@ func (c *Coupled) failureDetected(old, s Joint, part int) bool {
 // the failover is down, the slot waits.
 func (c *Coupled) promote(s Joint, p int) { c.promoteFrom(s, p, 1) }
 
-// promoteFrom begins a failover of slot p to the first eligible member in cyclic order, or makes the slot wait. The
-// search starts offset positions after the member that was last active. The slot waits if no member is eligible, or a
-// dependency of the failover is down. It is then pending if its failed member still holds it and may resume, and
-// otherwise vacant.
+// promoteFrom begins a failover of slot p to the first eligible member in cyclic order. The search starts offset
+// positions after the member that was last active.
+//
+// If no member is eligible, or a dependency of the failover is down, no failover begins. The slot is then in the phase
+// pending if its failed member may resume, and otherwise in the phase waiting.
 func (c *Coupled) promoteFrom(s Joint, p, offset int) {
 	w := c.slotState(s, p)
 	g := c.slots[p].group
@@ -103,7 +104,7 @@ func (c *Coupled) promoteFrom(s Joint, p, offset int) {
 	}
 	// No failover can begin, so the slot waits.
 	switch phase := w[phaseWord]; {
-	case phase <= detecting && resumes: // the phase is running or detecting
+	case (phase == running || phase == detecting) && resumes:
 		w[phaseWord] = pending
 		w[candidateWord] = 0
 	case phase != pending && phase != waiting: // a slot that already waits stays as it is
@@ -265,8 +266,11 @@ func (c *Coupled) canSwitch(s Joint, p int) bool {
 // an undetected failure of its domain. The slot would otherwise try it endlessly at a single moment.
 func (c *Coupled) eligible(s Joint, p int, m uint16) bool {
 	condition := c.condition(s, p, m)
-	if condition == Lost && len(c.hiddenFailures(s, p, m)) == 0 && c.slotNode(p).Waiting.Switch.Mean() == 0 {
-		return false
+	if condition == Lost {
+		revealsNothing := len(c.hiddenFailures(s, p, m)) == 0
+		if revealsNothing && c.slotNode(p).Waiting.Switch.Mean() == 0 {
+			return false
+		}
 	}
 	return condition != Down && !c.isTaken(s, p, m)
 }
@@ -281,7 +285,8 @@ func (c *Coupled) isTaken(s Joint, p int, m uint16) bool {
 	// isSame reports whether member k of group g is member m of p's standby. In another group it can be the same
 	// part, if that is a shared spare.
 	isSame := func(g int, k uint16) bool {
-		return g == group && k == m || part != None && c.members[g][k].part == part
+		sameMember := g == group && k == m
+		return sameMember || (part != None && c.members[g][k].part == part)
 	}
 	for q, other := range c.slots {
 		if q == p || c.slotNode(q).Kind != Standby {
@@ -301,15 +306,21 @@ func (c *Coupled) isTaken(s Joint, p int, m uint16) bool {
 // holdsMember reports whether a standby's slot with the state w is held by a member, even a failed one. w[memberWord]
 // is then that member.
 func holdsMember(w Joint) bool {
-	// The phase is running, detecting, pending, splitBrain, returning or abandoned.
-	return w[phaseWord] <= pending || w[phaseWord] == splitBrain || w[phaseWord] >= returning
+	switch w[phaseWord] {
+	case running, detecting, pending, splitBrain, returning, abandoned:
+		return true
+	}
+	return false
 }
 
 // holdsCandidate reports whether a standby's slot with the state w is promoting a member. w[candidateWord] is then that
 // member.
 func holdsCandidate(w Joint) bool {
-	// The phase is switching, manual, splitBrain or returning.
-	return w[phaseWord] >= switching && w[phaseWord] != waiting && w[phaseWord] != abandoned
+	switch w[phaseWord] {
+	case switching, manual, splitBrain, returning:
+		return true
+	}
+	return false
 }
 
 // hiddenFailures returns the local indexes of the parts whose undetected failures slot p would reveal by trying to
@@ -322,14 +333,19 @@ func (c *Coupled) hiddenFailures(s Joint, p int, m uint16) []int {
 	if isStack {
 		parts = tried.parts
 	}
-	// Keep the parts that have an undetected failure, except for the failure domains of a stack.
-	return slices.DeleteFunc(slices.Clone(parts), func(i int) bool {
+	revealed := make([]int, 0, len(parts))
+	for _, i := range parts {
 		if i == None || c.state(s, i).Condition != Lost {
-			return true
+			continue
 		}
-		p := &c.behaviour[c.Parts[i]]
-		return p.Modes[c.state(s, i).Mode].Kind == FailHang || isStack && p.Kind == Domain
-	})
+		part := &c.behaviour[c.Parts[i]]
+		isHang := part.Modes[c.state(s, i).Mode].Kind == FailHang
+		isDomainOfStack := isStack && part.Kind == Domain
+		if !isHang && !isDomainOfStack {
+			revealed = append(revealed, i)
+		}
+	}
+	return revealed
 }
 
 // probeCandidate reports whether the member that slot p is promoting answers. It changes s so that the member's

@@ -168,8 +168,10 @@ func (s *System) duringFailovers() *System {
 	for node := range s.Nodes {
 		if w := s.Nodes[node].Waiting; w != nil && w.Needs != nil {
 			// Move the standby to the end, and put a series of its failover's dependencies and itself in its place.
+			moved := len(settled.Nodes)
 			settled.Nodes = append(settled.Nodes, settled.Nodes[node])
-			settled.Nodes[node] = NewNode(Series, append(slices.Clone(w.Needs), len(settled.Nodes)-1)...)
+			children := append(slices.Clone(w.Needs), moved)
+			settled.Nodes[node] = NewNode(Series, children...)
 		}
 	}
 	return settled

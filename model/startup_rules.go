@@ -23,7 +23,8 @@ func (c *Coupled) indexStartups() {
 	stacks := map[int]*stack{} // by node
 	for i, part := range c.Parts {
 		p := &c.System.Parts[part]
-		if p.StartNeeds == nil || p.Kind == ColdStart && p.Modes == nil {
+		isDisabledTimer := p.Kind == ColdStart && p.Modes == nil
+		if p.StartNeeds == nil || isDisabledTimer {
 			continue
 		}
 		if c.startups.needs == nil {
@@ -104,7 +105,10 @@ func (c *Coupled) Blocked(s Joint, i int) bool {
 	if c.startups.needs == nil || c.startups.needs[i] == nil {
 		return false
 	}
-	return c.Waits(s, i) || c.restarts(s, i) && c.missingStartNeed(s, i) != None
+	if c.Waits(s, i) {
+		return true
+	}
+	return c.restarts(s, i) && c.missingStartNeed(s, i) != None
 }
 
 // react applies everything that follows at once when the parts have changed from old to s. Parts wait for their start
@@ -127,13 +131,14 @@ func (c *Coupled) react(old, s Joint) {
 	c.updateColdStarts(s)
 }
 
-// holdStarts marks as waiting in s every part with start dependencies that was down in old and would answer in s.
-// It skips started, which is the local index of a part that has just started, or None. releaseStarts then decides
-// which of the waiting parts can start.
+// holdStarts finds the parts with start dependencies that come back between old and s, and marks them as waiting in s.
+// releaseStarts then decides which of them can start. started is the local index of a part that has just started, and
+// so must not wait again, or None.
 func (c *Coupled) holdStarts(old, s Joint, started int) {
 	for _, i := range c.startups.mayWait {
-		// A member that failed to start on demand returns when another member is active. That is not a start.
-		if i != started && c.Condition(old, i) == Down && c.Condition(s, i).Answers() && !c.failedToStart(old, i) {
+		comesBack := i != started && c.Condition(old, i) == Down && c.Condition(s, i).Answers()
+		// A standby member that failed to start on demand is reset later. That is not a start, so it never waits.
+		if comesBack && !c.failedToStart(old, i) {
 			c.setWaits(s, i, true)
 		}
 	}
@@ -183,7 +188,8 @@ func (c *Coupled) blockedInstances(s Joint, timer int) []int {
 // finishColdStarts starts the blocked instances of each cold start that has ended between old and s.
 func (c *Coupled) finishColdStarts(old, s Joint) {
 	for _, timer := range c.startups.timers {
-		if old[timer] == 0 || s[timer] != 0 { // the state of a timer is 0 unless its cold start is under way
+		ended := old[timer] != 0 && s[timer] == 0 // the state of a timer is 0 unless its cold start is under way
+		if !ended {
 			continue
 		}
 		for _, i := range c.blockedInstances(s, timer) {
@@ -219,6 +225,10 @@ func (c *Coupled) blockedCulprit(s Joint, i int) Culprit {
 			return c.System.CulpritOf(timer, int(s[k]))
 		}
 	}
-	node := p.StartNeeds[max(0, c.missingStartNeed(s, i))]
+	missing := c.missingStartNeed(s, i)
+	if missing == None { // all are available, so blame the first
+		missing = 0
+	}
+	node := p.StartNeeds[missing]
 	return Culprit{Event: c.System.WaitingEvent(c.Parts[i], node), Owner: p.Owner}
 }

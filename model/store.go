@@ -43,17 +43,20 @@ func (s *System) StoresOf(t Target) []*Store {
 	seen := map[int]bool{}
 	for queue := []int{t.Node}; len(queue) > 0; queue = queue[1:] {
 		node := queue[0]
+		if seen[node] {
+			continue
+		}
+		seen[node] = true
 		n := &s.Nodes[node]
+		needsAllChildren := n.Kind == Series || (n.Kind == AtLeast && n.K == len(n.Children))
 		switch {
-		case seen[node]:
 		case byNode[node] != nil:
 			stores = append(stores, byNode[node])
-		case n.Kind == Series, n.Kind == AtLeast && n.K == len(n.Children): // it needs all its children
+		case needsAllChildren:
 			queue = append(queue, n.Children...)
 		default:
 			return nil
 		}
-		seen[node] = true
 	}
 	if !slices.ContainsFunc(stores, s.Loses) {
 		return nil
@@ -104,9 +107,10 @@ func (s *System) dataView(t Target, stores []*Store) *System {
 	view.Parts = slices.Clone(s.Parts)
 	for _, i := range s.holdersAndDomains(holders) {
 		p := &view.Behaviour[i]
-		// Some modes may still destroy data only by chance. Risks then lists the copies that p can destroy, so that the
-		// solver and the simulator can track each of them.
-		if s.separateLosses(p, i) {
+		hasUnsplitMode := s.separateLosses(p, i)
+		if hasUnsplitMode {
+			// The mode still destroys data only by chance. List the copies that p can destroy, so that the solver and
+			// the simulator can track each of them.
 			p.Risks = s.partsInside(i, holders)
 		}
 		view.Parts[i] = s.asDataHolder(*p)
@@ -195,8 +199,11 @@ func (s *System) asDataHolder(p Part) Part {
 	for i := range p.Automaton.States {
 		state := &p.Automaton.States[i]
 		state.Condition = Up
-		// Q is 1 - P, so this mode always destroys the data.
-		if state.Mode != None && p.Modes[state.Mode].Loses.P > 0 && p.Modes[state.Mode].Loses.Q == 0 {
+		if state.Mode == None {
+			continue
+		}
+		loses := p.Modes[state.Mode].Loses
+		if loses.P > 0 && loses.Q == 0 { // this mode always destroys the data
 			state.Condition = Down
 		}
 	}

@@ -21,7 +21,7 @@ type Happening struct {
 	Name     string  // the component, group or service
 	Kind     string  // see Cost.Cause
 	What     string  // the event as a verb phrase, such as "stops" or "is repaired"
-	Incident bool    // some requests to a target fail while the failure or work that the event belongs to lasts
+	Incident bool    // the event belongs to a failure or a maintenance during which some requests to a target fail
 	Effects  []Effect
 }
 

@@ -117,9 +117,9 @@ func (c *Coupled) Mistaken(s Joint, clock int) bool {
 	return p >= 0 && p < len(c.slots) && c.slotNode(p).Kind == Standby && c.slotState(s, p)[phaseWord] == running
 }
 
-// Mistakes returns upper bounds for the rate of false positives in group g, and for the mean duration of the split
-// brain after one. The duration is 0 if the standby is fenced. The rate is per second, and assumes that each slot has
-// the member that is suspected most often. The duration is the longest mean of any member.
+// Mistakes returns two upper bounds for the false positives in group g. rate is their number per second, if every
+// active member were suspected as often as the worst member. lasting is the longest mean duration of the split brain
+// after a false positive. It is 0 if the standby is fenced, which means that a replaced member stops at once.
 func (c *Coupled) Mistakes(g int) (rate, lasting float64) {
 	for _, d := range c.suspicions[g] {
 		if d.every == nil {

@@ -167,10 +167,12 @@ type Target struct {
 	// if they were joined end to end. An outage that still lasts when the hours next begin is the same outage. An
 	// outage that falls entirely outside the hours is ignored.
 	//
-	// Shares of requests and of time refer to these hours, and MTBF, MeanOutage and MeanUp are measured in them.
-	// Downtime, Planned and Outages count what falls within the hours of a calendar year (see Year) or of a window. The
-	// time argument of a measure, MTTF and the length of a window are calendar time. PointAvailability ignores the
-	// hours.
+	// The hours affect the measures as follows:
+	//
+	//   - Shares of requests and of time refer to these hours. MTBF, MeanOutage and MeanUp are measured in them.
+	//   - Downtime, Planned and Outages count what falls within these hours in a calendar year (see Year) or a window.
+	//   - MTTF, the time argument of a measure and the length of a window are in calendar time.
+	//   - PointAvailability ignores the hours.
 	Hours *Hours
 
 	// Traffic says how the demand varies over the week; nil means that it is constant. It weights all shares of

@@ -88,50 +88,17 @@ const (
 
 // tabulate returns a fast approximation of the non-negative function f on [0, s.end()].
 //
-// It divides that range into intervals (panels), and interpolates by a polynomial on each. It halves the panels on
-// which the error is too large, for at most maxHalvings rounds.
-//
 // If s has no kinks, it interpolates the logarithm of f, so that tiny values keep their relative accuracy. With kinks,
 // f may be 0, so it interpolates f itself, and the error is relative to the largest values of f.
 func (s *lifetime) tabulate(f func(t float64) float64) func(t float64) float64 {
-	end := s.end()
-	hasKinks := len(s.kinks) > 0
-	value := memo.Func(f)
-	if !hasKinks {
-		value = memo.Func(func(t float64) float64 { return math.Log(max(f(t), math.SmallestNonzeroFloat64)) })
+	if len(s.kinks) > 0 {
+		return s.interpolate(f).at
 	}
-	breaks := slices.Concat(s.timeScales, s.kinks, []float64{tableFirstTime * end})
-	byMean := func(a, b [meshNodes]float64) int { return cmp.Compare(a[0], b[0]) } // coefficient 0 is roughly the mean
-	var tab *table
-	for range maxHalvings {
-		m := newMesh(panels(end, tablePanelRatio, math.Inf(1), breaks))
-		tab = m.tabulate(value)
-		tolerance := tableTolerance
-		if hasKinks {
-			// Make the tolerance relative to the highest mean of a panel.
-			tolerance *= slices.MaxFunc(tab.panels, byMean)[0]
-		}
-		oldBreaks := len(breaks)
-		// c holds the Chebyshev coefficients of panel p. The last two estimate the interpolation error.
-		for p, c := range tab.panels {
-			tooCoarse := max(math.Abs(c[meshNodes-1]), math.Abs(c[meshNodes-2])) > tolerance
-			// Never halve the first panel, or a panel on which f is practically 0. Without kinks, c[0] is roughly the
-			// mean of log f on the panel.
-			if p > 0 && tooCoarse && (hasKinks || c[0] > minLogProbability) {
-				breaks = append(breaks, m.time(p, 0.5))
-			}
-		}
-		if len(breaks) == oldBreaks {
-			break
-		}
-	}
-	if hasKinks {
-		return tab.at
-	}
+	tab := s.interpolate(func(t float64) float64 { return math.Log(max(f(t), math.SmallestNonzeroFloat64)) })
 
 	// The first panel is useless, because the logarithm diverges at 0. Replace it by the power of time that matches
 	// f at both ends of the second panel. Nextafter is needed because a boundary belongs to the panel before it.
-	from, to := math.Nextafter(tab.panelEnds[1], end), tab.panelEnds[2]
+	from, to := math.Nextafter(tab.panelEnds[1], s.end()), tab.panelEnds[2]
 	power := (tab.at(to) - tab.at(from)) / math.Log(to/from)
 	return func(t float64) float64 {
 		if t < from {
@@ -139,6 +106,50 @@ func (s *lifetime) tabulate(f func(t float64) float64) func(t float64) float64 {
 		}
 		return math.Exp(tab.at(t))
 	}
+}
+
+// interpolate divides [0, s.end()] into intervals (panels), and approximates g by a Chebyshev polynomial on each. It
+// halves the panels on which the error is too large, for at most maxHalvings rounds. If s has no kinks, g must be the
+// logarithm of the function that is wanted; see tabulate.
+func (s *lifetime) interpolate(g func(t float64) float64) *table {
+	end := s.end()
+	isLog := len(s.kinks) == 0
+	value := memo.Func(g)
+	breaks := slices.Concat(s.timeScales, s.kinks, []float64{tableFirstTime * end})
+	var tab *table
+	for range maxHalvings {
+		m := newMesh(panels(end, tablePanelRatio, math.Inf(1), breaks))
+		tab = m.tabulate(value)
+		tolerance := tableTolerance // an absolute error of a logarithm is already a relative error
+		if !isLog {
+			tolerance *= panelMean(slices.MaxFunc(tab.panels, byPanelMean))
+		}
+		oldBreaks := len(breaks)
+		for p, coefficients := range tab.panels {
+			practicallyZero := isLog && !(panelMean(coefficients) > minLogProbability)
+			if p == 0 || practicallyZero { // the first panel is never halved
+				continue
+			}
+			if panelError(coefficients) > tolerance {
+				breaks = append(breaks, m.time(p, 0.5))
+			}
+		}
+		if len(breaks) == oldBreaks {
+			break
+		}
+	}
+	return tab
+}
+
+// panelMean returns roughly the mean of the polynomial with the Chebyshev coefficients c.
+func panelMean(c [meshNodes]float64) float64 { return c[0] }
+
+// byPanelMean compares two polynomials by their panelMean.
+func byPanelMean(a, b [meshNodes]float64) int { return cmp.Compare(panelMean(a), panelMean(b)) }
+
+// panelError estimates the error of an interpolation from the last two of its Chebyshev coefficients c.
+func panelError(c [meshNodes]float64) float64 {
+	return max(math.Abs(c[meshNodes-1]), math.Abs(c[meshNodes-2]))
 }
 
 // end returns a time by which the lifetime has ended with all but negligible probability.

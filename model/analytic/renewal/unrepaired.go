@@ -8,9 +8,10 @@ import (
 )
 
 // Unrepaired returns the state probabilities at time t of the component a if it is never repaired. The component stays
-// in the failure mode that occurs first, and the failure may be detected later. seen labels each state with how it
-// looks to the caller. If the undetected and detected states of a failure have the same label, the undetected state
-// gets the probability of both.
+// in the failure mode that occurs first, and the failure may be detected later.
+//
+// seen gives each state a label, and the caller does not distinguish states with the same label. If the undetected and
+// detected states of a failure have the same label, the undetected state gets the probability of both.
 func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 	p := make([]float64, len(a.States))
 	race := a.States[0].Laws()
@@ -33,8 +34,8 @@ func Unrepaired(a *model.Automaton, t float64, seen []int) []float64 {
 }
 
 // meanSinceFailure returns the mean of f(t - T), where T is the time at which race[j] fires first among the competing
-// clocks in race. Outcomes in which it has not fired first by t count as 0. f must be smooth between the breaks of law.
-// The two halves of the range are measured from their outer ends, so that a delay much smaller than t is resolved.
+// clocks in race. Outcomes in which it has not fired first by t count as 0. f must be smooth between the break points
+// of law (see dist.Breaks).
 func meanSinceFailure(race []dist.Law, j int, t float64, law dist.Law, f func(float64) float64) float64 {
 	// A discrete failure time has no density, so sum over its possible values.
 	if isDiscrete(race[j]) {
@@ -64,7 +65,9 @@ func meanSinceFailure(race []dist.Law, j int, t float64, law dist.Law, f func(fl
 		}
 		return all
 	}
-	// The range runs from the earliest possible failure, Quantile(0), to t.
+	// The failure happens between its earliest possible time, Quantile(0), and t. Integrate the first half of that
+	// range over the failure time, and the second half over the delay since the failure. This keeps the precision of a
+	// delay that is much smaller than t.
 	half := max(0, t-race[j].Quantile(0)) / 2
 	byFailureTime := func(s float64) float64 { return f(t - s) }
 	byDelay := func(u float64) float64 { return dist.RaceDensity(race, j, t-u) * f(u) }
