@@ -128,10 +128,11 @@ func (c *Cache) InPeriod(ctx context.Context, chain *coupled.Chain, start, times
 		slices.Sort(offsets)
 
 		distributions := make([][]float64, len(times))
+		next := 0 // an index into order
 		// Follow calls store once for each offset, in ascending order. Put each result back at the index of its time.
 		store := func(at markov.Moment) {
-			distributions[order[0]] = slices.Clone(at.Prob)
-			order = order[1:]
+			distributions[order[next]] = slices.Clone(at.Prob)
+			next++
 		}
 		err := chain.Chain.Follow(start, chain.Period, chain.Shifts, offsets, markov.Options{Context: ctx}, store)
 		return distributions, err

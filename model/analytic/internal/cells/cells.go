@@ -6,7 +6,7 @@
 //
 // Divide turns a model.System into a Division, in which each cell has an independent surrogate, called an Image, for
 // whatever it shares with other cells. The surrogate for maintenance takes out the cell's own parts at random times
-// (planned.go). The surrogate for a crew also serves virtual customers, which bring the load of the other cells
+// (getsSurrogate.go). The surrogate for a crew also serves virtual customers, which bring the load of the other cells
 // (crew.go). Shared failure domains and shocks get no surrogate: package environment accounts for them.
 // METHODS.md in this folder says where the method applies.
 package cells
@@ -45,9 +45,9 @@ type Image struct {
 	RateError float64 // relative error of frequencies and mean times
 	Together  float64 // relative error of outages in which several cells are down at once
 
-	// Queued is the larger error that applies instead of Together if the cells share a crew, back each other up, and
-	// are down until a repair is over. Other cells with the same crew are down together only by chance. Queued is 0 for
-	// maintenance.
+	// Queued replaces Together if the cells share a crew, back each other up, and stay down until a repair ends.
+	// Such cells can be down together because they wait for the same repairer, so the error is larger.
+	// Queued is 0 for maintenance.
 	Queued float64
 
 	Memory float64 // seconds; a mission of length t has the further relative error Memory/t
@@ -61,16 +61,16 @@ type Image struct {
 // maintenance stays shared unless canRandomizeMaintenance holds.
 func Divide(sys *model.System, targets []model.Target) *Division {
 	randomize := canRandomizeMaintenance(sys)
-	// planned reports whether m gets a surrogate. Inspections never do.
-	planned := func(m *model.Maintenance) bool { return randomize && !m.Inspects }
+	// Inspections never get a surrogate.
+	getsSurrogate := func(m *model.Maintenance) bool { return randomize && !m.Inspects }
 	// own becomes the divided system. Its crews and surrogates are added below.
-	own := *sys.WithoutMaintenances(planned)
+	own := *sys.WithoutMaintenances(getsSurrogate)
 	own.Parts = slices.Clone(own.Parts)
 	own.Crews = nil
 	d := &Division{System: &own, Given: sys, SharedShocks: sharedShocks(sys)}
-	cell := d.partitionIntoCells(targets, planned)
+	cell := d.partitionIntoCells(targets, getsSurrogate)
 	for i := range sys.Maintenances {
-		if m := &sys.Maintenances[i]; planned(m) {
+		if m := &sys.Maintenances[i]; getsSurrogate(m) {
 			d.addPlannedWorkImages(sys, m, cell)
 		}
 	}
@@ -92,53 +92,28 @@ func (d *Division) Split(c *model.Coupled) (domains []int, cells []*model.Couple
 	return domains, cells
 }
 
-// partitionIntoCells returns the cells of d.Given as disjoint sets of part indexes. planned reports whether a
+// partitionIntoCells returns the cells of d.Given as disjoint sets of part indexes. getsSurrogate reports whether a
 // maintenance will be replaced by a surrogate.
 //
 // Parts share a cell if they interact even without crews and replaced maintenance. Parts below one redundant node also
 // share a cell if they have the same replaced maintenance or the same crew, unless the crew would join more than
 // maxStandbysInCell standbys. Failure domains and the parts that represent maintenance work are never joined.
-func (d *Division) partitionIntoCells(targets []model.Target, planned func(*model.Maintenance) bool) model.DisjointSets {
+func (d *Division) partitionIntoCells(targets []model.Target, getsSurrogate func(*model.Maintenance) bool) model.DisjointSets {
 	sys := d.Given
 	cell := model.NewDisjointSets(len(sys.Parts))
-	// join puts parts in one cell. It skips failure domains and the parts that only represent maintenance work.
-	join := func(parts []int) {
-		first := model.None
-		for _, p := range parts {
-			if kind := sys.Parts[p].Kind; kind == model.Domain || kind == model.PlannedWork {
-				continue
-			}
-			if first == model.None {
-				first = p
-			}
-			cell.Join(first, p)
-		}
-	}
 
 	// Parts that interact even without crews and maintenance must stay in one cell.
-	bare := *sys.WithoutMaintenances(planned)
-	bare.Crews = nil
-	bare.Nodes = slices.Clone(sys.Nodes)
-	for node := range bare.Nodes {
-		// Replace each standby of whole services (stacks) by a plain series of its dependencies.
-		if sys.Stacked(node) { // each stack is solved separately, so the standby does not couple them
-			n := &bare.Nodes[node]
-			n.Kind = model.Series
-			n.Children = sys.Dependencies(node)
-			n.Waiting = nil
-		}
-	}
-	for _, c := range model.Couplings(&bare, targets) {
+	for _, c := range model.Couplings(withoutSharing(sys, getsSurrogate), targets) {
 		_, sets := d.Split(c)
 		for _, s := range sets {
-			join(s.Parts)
+			joinCells(sys, cell, s.Parts)
 		}
 	}
 
 	// So must redundant parts that share maintenance or a crew.
 	var rounds, queues [][]int // the parts of each maintenance, and of each crew
 	for i := range sys.Maintenances {
-		if m := &sys.Maintenances[i]; planned(m) {
+		if m := &sys.Maintenances[i]; getsSurrogate(m) {
 			// Takes lists the parts that the maintenance takes out of service.
 			rounds = append(rounds, m.Takes)
 		}
@@ -152,18 +127,50 @@ func (d *Division) partitionIntoCells(targets []model.Target, planned func(*mode
 		}
 		below := lists.Set(sys.Inside(node))
 		for _, round := range rounds {
-			join(partsIn(round, below))
+			joinCells(sys, cell, partsIn(round, below))
 		}
 		for _, queue := range queues {
 			queue = partsIn(queue, below)
 			// Join the parts that share this crew, unless that would put too many standbys in one cell. The parts
 			// below an electing quorum (Timed) are always joined.
 			if len(queue) <= maxStandbysInCell || sys.Timed(node) || countStandbys(sys, queue) <= maxStandbysInCell {
-				join(queue)
+				joinCells(sys, cell, queue)
 			}
 		}
 	}
 	return cell
+}
+
+// joinCells puts parts in one cell. It skips failure domains and the parts that only represent maintenance work.
+func joinCells(sys *model.System, cell model.DisjointSets, parts []int) {
+	first := model.None
+	for _, p := range parts {
+		if kind := sys.Parts[p].Kind; kind == model.Domain || kind == model.PlannedWork {
+			continue
+		}
+		if first == model.None {
+			first = p
+		}
+		cell.Join(first, p)
+	}
+}
+
+// withoutSharing returns a copy of sys without its crews, and without the maintenance for which getsSurrogate is true.
+// A standby of whole services becomes a plain series of its dependencies. Each of those services is solved
+// separately, so the standby does not make their parts interact.
+func withoutSharing(sys *model.System, getsSurrogate func(*model.Maintenance) bool) *model.System {
+	bare := *sys.WithoutMaintenances(getsSurrogate)
+	bare.Crews = nil
+	bare.Nodes = slices.Clone(sys.Nodes)
+	for node := range bare.Nodes {
+		if sys.Stacked(node) {
+			n := &bare.Nodes[node]
+			n.Kind = model.Series
+			n.Children = sys.Dependencies(node)
+			n.Waiting = nil
+		}
+	}
+	return &bare
 }
 
 // partsIn returns the elements of parts that are in set, in their original order.

@@ -37,12 +37,12 @@ const (
 func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSets) {
 	queue := sys.Queue(k)
 	crew := sys.Crews[k]
-	image := Image{Cells: lists.Group(queue, cell.Find), Together: sharedRepairerFactor}
+	surrogate := Image{Cells: lists.Group(queue, cell.Find), Together: sharedRepairerFactor}
 	speed := meanAgingSpeeds(sys)
 	load, residual := repairLoad(sys, queue, speed)
 	overloaded := load > maxCrewLoad*float64(crew.Size)
 	repairsDomain := slices.ContainsFunc(queue, func(p int) bool { return sys.Parts[p].Kind == model.Domain })
-	if len(image.Cells) < 2 || overloaded || repairsDomain || comeInBursts(sys, queue) || failOnDemand(sys, queue) {
+	if len(surrogate.Cells) < 2 || overloaded || repairsDomain || comeInBursts(sys, queue) || failOnDemand(sys, queue) {
 		d.Crews = append(d.Crews, crew)
 		return
 	}
@@ -51,13 +51,12 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 	// squared term of the error accounts for that.
 	repairs := repairTimes(sys, queue)
 	longest := slices.Max(append(repairs, 0))
-	image.Error = crewImageError*load/float64(crew.Size) + math.Pow(longest*highestRate(sys, queue), 2)
-	for _, parts := range image.Cells {
-		// While the longest repair keeps the crew busy, every other failure lasts as long, however short its own
-		// repair.
+	surrogate.Error = crewImageError*load/float64(crew.Size) + math.Pow(longest*highestRate(sys, queue), 2)
+	for _, parts := range surrogate.Cells {
+		// While the longest repair keeps the crew busy, even a failure with the shortest repair lasts that long.
+		// This stretches the downtime of each part of the cell. The estimate counts up to three parts.
 		stretch := slices.Max(repairs) / slices.Min(repairs)
-		// The ratio applies once for each part of the cell, up to three times.
-		image.Queued = max(image.Queued, sharedRepairerFactor*math.Pow(stretch, float64(min(len(parts), 3))))
+		surrogate.Queued = max(surrogate.Queued, sharedRepairerFactor*math.Pow(stretch, float64(min(len(parts), 3))))
 
 		c := crew
 		c.Parts = slices.Clone(parts)
@@ -69,19 +68,13 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 		// Survival(free-1) is the probability that at least free repairers are busy.
 		waitProb := distuv.Poisson{Lambda: otherLoad}.Survival(float64(free - 1))
 		if waitProb <= negligibleWaitProb {
-			image.Error = max(image.Error, waitProb)
+			surrogate.Error = max(surrogate.Error, waitProb)
 		} else if otherLoad > 0 && residual > ownResidual { // otherwise the other cells' work is lost in rounding
-			// The virtual customers have the same load and residual repair time as the other cells.
-			// So the mean wait is the same too, by the Pollaczek-Khinchine formula.
 			// Use one customer for each repairer and a few more for the queue, but no more than the other cells have
 			// parts.
 			extra := min(maxVirtualCustomers, int(math.Ceil(otherLoad/float64(c.Size)/loadPerVirtualCustomer)))
 			customers := min(c.Size+extra, len(queue)-len(parts))
-			repair := (residual - ownResidual) / otherLoad
-			mode := model.Mode{
-				Every:  dist.Exponential{MeanTime: float64(customers) * repair / otherLoad},
-				Repair: dist.Exponential{MeanTime: repair},
-			}
+			mode := virtualCustomerMode(customers, otherLoad, residual-ownResidual)
 			for range customers {
 				c.Parts = append(c.Parts, len(d.Parts))
 				d.Parts = append(d.Parts, model.NewPart("others", mode))
@@ -89,8 +82,19 @@ func (d *Division) addCrewImages(sys *model.System, k int, cell model.DisjointSe
 		}
 		d.Crews = append(d.Crews, c)
 	}
-	image.RateError = 2 * image.Error
-	d.Images = append(d.Images, image)
+	surrogate.RateError = 2 * surrogate.Error
+	d.Images = append(d.Images, surrogate)
+}
+
+// virtualCustomerMode returns the failure mode for each of n virtual customers. Together they bring the given load and
+// residual work, as repairLoad defines them. By the Pollaczek-Khinchine formula, they cause the same mean wait as
+// the real parts with that load and residual work.
+func virtualCustomerMode(n int, load, residual float64) model.Mode {
+	repair := residual / load
+	return model.Mode{
+		Every:  dist.Exponential{MeanTime: float64(n) * repair / load},
+		Repair: dist.Exponential{MeanTime: repair},
+	}
 }
 
 // comeInBursts reports whether a shock or inspections can send more than two of the parts in queue to their crew at

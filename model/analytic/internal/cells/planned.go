@@ -34,18 +34,19 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 		}
 		return cell.Find(p)
 	}
-	image := Image{Period: m.Every, Together: 1, Cells: lists.Group(taken, cellOf)}
+	surrogate := Image{Period: m.Every, Together: 1, Cells: lists.Group(taken, cellOf)}
 	// A slot is a part that represents the work, and its repair time is the duration of a turn.
 	duration := sys.Parts[m.Slots[0]].Modes[0].Repair
-	for _, parts := range image.Cells {
+	for _, parts := range surrogate.Cells {
 		round := &model.Round{Together: m.Together, Anyway: m.Anyway, Announced: m.Announced}
-		waiting := len(parts)                         // turns in which a part is out or has to wait
-		if sys.Parts[parts[0]].Kind == model.Domain { // only the few domains that matter to a target are followed
+		waiting := len(parts) // turns in which a part is out or has to wait
+		if sys.Parts[parts[0]].Kind == model.Domain {
+			// The solver follows only the few domains that matter to a target, so count only a domain's own turn.
 			waiting = 1
 		}
 		work := model.Mode{Name: m.Name, Repair: duration, Round: round, Pos: m.Pos}
-		// The time until the next work runs only while the part is not out or waiting. Shorten its mean by those
-		// turns, so that the work comes once per period m.Every, but to no less than half the period.
+		// The work must come once per period, but its clock stops while the part is out or waiting. So subtract those
+		// turns from the mean time between works. Subtract at most half the period.
 		work.Every = dist.Exponential{MeanTime: max(m.Every-float64(waiting)*duration.Mean(), m.Every/2)}
 		for _, part := range parts {
 			p := &d.Parts[part]
@@ -53,15 +54,15 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 			p.Automaton = model.NewAutomaton(p.Modes)
 		}
 		// The estimated error is a quarter of the share of the period that the cell's turns take.
-		image.Error = max(image.Error, float64(len(parts))*duration.Mean()/m.Every/4)
+		surrogate.Error = max(surrogate.Error, float64(len(parts))*duration.Mean()/m.Every/4)
 	}
 
 	// Two standbys need at least four parts.
 	hasSeveralStandbys := func(parts []int) bool { return len(parts) > 3 && countStandbys(sys, parts) > 1 }
-	if slices.ContainsFunc(image.Cells, hasSeveralStandbys) {
-		// Groups that back each other up all get their first members as leaders in the same round.
+	if slices.ContainsFunc(surrogate.Cells, hasSeveralStandbys) {
+		// A real round gives all groups new leaders at the same time. The surrogate does so for one group at a time.
 		leaderChanges := min(0.9, m.Every*highestRate(sys, taken))
-		image.Error += sharedLeaderError * leaderChanges
+		surrogate.Error += sharedLeaderError * leaderChanges
 	}
 
 	// A real round reveals hidden failures. It also waits for all of its parts, not only for those of one cell.
@@ -72,19 +73,19 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 			longestHidden = max(longestHidden, mode.Detect.Mean())
 		}
 	}
-	image.Error += hiddenFailureError*longestHidden/m.Every + skippedRoundShare(modes, m)
+	surrogate.Error += hiddenFailureError*longestHidden/m.Every + skippedRoundShare(modes, m)
 
 	// The member that is active after a round decides what the next domain failure does.
 	// Real rounds are evenly spaced, but those of the surrogate are not.
 	eventRate := d.failoverEventRate(sys)
-	image.RateError = image.Error + domainEventRateError*eventRate*m.Every
+	surrogate.RateError = surrogate.Error + domainEventRateError*eventRate*m.Every
 	// With Anyway, a round goes on even while another part is down.
 	if m.Anyway && len(taken) > 1 {
 		// A repair that lasts through several turns is one outage, but several if the turns are at random times.
-		image.RateError += anywayRateError
+		surrogate.RateError += anywayRateError
 	}
-	image.Error += domainEventError * eventRate * m.Every
-	d.Images = append(d.Images, image)
+	surrogate.Error += domainEventError * eventRate * m.Every
+	d.Images = append(d.Images, surrogate)
 }
 
 // takenParts returns the indexes of the parts that m takes out, without the entries that are model.None.
@@ -174,18 +175,18 @@ func canRandomizeMaintenance(sys *model.System) bool {
 			continue
 		}
 		taken := takenParts(m)
+		takesSeveralAtOnce := min(m.Together, len(taken)) > 1
 		for _, p := range taken {
-			// Static is the fixed probability of a part without a failure rate. Together is the number of parts out at
-			// once.
-			if sys.Parts[p].Static != nil || min(m.Together, len(taken)) > 1 {
+			hasOnlyProbability := sys.Parts[p].Static != nil
+			if hasOnlyProbability || takesSeveralAtOnce {
 				return false
 			}
 			schedules[p] += fmt.Sprint(k, " ")
 		}
 	}
 	for node := range sys.Nodes {
-		// A standby of components or an electing quorum also has members that back each other up.
-		hasBackups := IsRedundant(&sys.Nodes[node]) || sys.Timed(node) && !sys.Stacked(node)
+		failsOver := sys.Timed(node) && !sys.Stacked(node) // a standby of components, or an electing quorum
+		hasBackups := IsRedundant(&sys.Nodes[node]) || failsOver
 		if hasBackups && mixesSchedules(sys.Around(node), schedules) {
 			return false
 		}
@@ -211,9 +212,9 @@ func mixesSchedules(parts []int, schedules []string) bool {
 func (d *Division) CountVitalTurns(t model.Target) int {
 	relevant := lists.Set(d.Relevant([]model.Target{t}))
 	var maintained []int
-	for _, image := range d.Images {
-		if image.Period > 0 {
-			maintained = append(maintained, partsIn(slices.Concat(image.Cells...), relevant)...)
+	for _, surrogate := range d.Images {
+		if surrogate.Period > 0 {
+			maintained = append(maintained, partsIn(slices.Concat(surrogate.Cells...), relevant)...)
 		}
 	}
 

@@ -12,12 +12,14 @@ import (
 	"nines/model/markov"
 )
 
-// A Kind is a Cell that is prepared for evaluation. Identical cells share one Kind.
+// A Kind is a Cell that is prepared for evaluation. A cell is a submodel of interacting components, and identical cells
+// share one Kind.
 //
-// The states of the cell's chain are grouped by their surroundings, which are the joint state of the domains around the
-// cell. A Kind caches transition matrices for all environments, and is safe for concurrent use.
+// The domains around a cell are the failure domains that its components are in. Its surroundings are the joint state
+// of those domains, such as "zone a is down and zone b is up". A Kind groups the states of the cell's chain by their
+// surroundings.
 //
-// A cell is a submodel of interacting components. The domains around it are the failure domains that they are in.
+// A Kind caches its transition matrices, and is safe for concurrent use.
 type Kind struct {
 	Cell
 	sizes          []int                // by domain around the cell: its number of states
@@ -121,17 +123,18 @@ func (c *Kind) afterJump(p []float64, from, to int) []float64 {
 	return next
 }
 
-// afterStrike returns the cell's state distribution right after a strike of shock, which is an index of the domains.
-// p is the distribution just before the strike, at is the index of the surroundings, and rate is strikes per second.
+// afterStrike returns the cell's state distribution right after a shock strikes. Shocks are numbered among the domains,
+// so shock is a domain index. p is the distribution just before the strike, at is the index of the surroundings, and
+// rate is the number of strikes per second.
 func (c *Kind) afterStrike(p []float64, at, shock int, rate float64) []float64 {
 	next := make([]float64, len(p))
 	for i, state := range c.statesIn[at] {
 		spared := 1.0 // the probability that the strike leaves this state unchanged
-		for j, struck := range c.Chain.From(state) {
+		for j, outcomeRate := range c.Chain.From(state) {
 			if c.Shock(state, j) == shock && c.surroundingsOf[j] == at {
-				// struck is the rate of this outcome, so struck/rate is its probability in one strike.
-				next[c.position[j]] += p[i] * struck / rate
-				spared -= struck / rate
+				// One strike leads to state j with the probability outcomeRate/rate.
+				next[c.position[j]] += p[i] * outcomeRate / rate
+				spared -= outcomeRate / rate
 			}
 		}
 		next[i] += p[i] * max(0, spared)

@@ -5,15 +5,17 @@
 // (Çinlar and Özekici, Reliability of complex devices in random environments, Probability in the Engineering and
 // Informational Sciences 1, 1987).
 //
-// Let s be the joint state of all domains and π(s) its probability. Looking back in time from s, the last event is c at
-// the rate ν(c), and Λ is the sum of these rates. Any function f of the cells has the mean
+// Let s be the joint state of all domains, and π(s) its probability. An event is a transition of one domain. Looking
+// back in time from s, event c occurs at the rate ν(c), and Λ is the sum of these rates. Any function f of the cells
+// has the mean
 //
 //	Σ π(s) Σ ν(c) ∫ exp(-Λa) f(cells at the age a after c) da
 //
-// where the state of the cells before c is a mixture of the same form over the previous event. Each term is a Scenario,
-// in which the cells are treated as independent. The mean is exact if f is linear in one cell. For older events, a
-// scenario keeps only which domains changed, not when. So the difference between following one and two events estimates
-// the error.
+// The same formula, applied to the event before c, gives the state of the cells before c. Each term of the sum is a
+// Scenario. Within a scenario, the cells are treated as independent. That is exact if f is linear in one cell.
+//
+// A scenario records the times of only the latest events. For older events, it records only which domains changed.
+// The error is estimated by comparing the results with one and with two timed events.
 //
 // Package longrun describes each Domain and Cell, prepares each distinct cell with NewKind, builds an Environment, and
 // averages the target's measures over Environment.Scenarios.

@@ -14,8 +14,9 @@ const (
 	maxDroppedProbability = 1e-7
 )
 
-// minStay is the shortest duration, in seconds, that Reduce assumes for a visit to a state with a value other than 0.
-// An election that lasts a second has a tiny probability, but each such election is an outage.
+// minStay is the shortest duration, in seconds, that Reduce assumes for a visit to a state that is not fully
+// operational. This keeps brief but frequent states. For example, an election that lasts a second has a tiny
+// probability, but each such election is an outage.
 const minStay = 300
 
 // Visits returns how often per second the cell enters state. It returns 0 if the state has value 0, which the rest of
@@ -75,11 +76,7 @@ func (c *Cell) Reduce(maxWork int) []int {
 	// Drop more and more probability until the cell is small enough.
 	var kept []bool
 	for dropped := minDroppedProbability; dropped <= maxDroppedProbability; dropped *= 10 {
-		// Drop the least likely states for as long as their total weight stays within dropped.
-		keep := len(order)
-		for left := dropped; weight[order[keep-1]] <= left; keep-- {
-			left -= weight[order[keep-1]]
-		}
+		keep := countKept(order, weight, dropped)
 		var reduced Cell
 		kept = make([]bool, len(order))
 		for n, i := range order {
@@ -93,22 +90,39 @@ func (c *Cell) Reduce(maxWork int) []int {
 		}
 	}
 
-	// Replace each state by the first kept state along the fastest transitions that change no domain.
 	replacements := make([]int, len(order))
 	for i := range replacements {
-		at := i
-		// path holds the states visited so far, to avoid cycles. At a dead end, take the likeliest state.
-		for path := []int{i}; !kept[at]; path = append(path, at) {
-			next := likeliest[surroundingsKey[i]]
-			highest := 0.0
-			for j, rate := range c.Chain.From(at) {
-				if rate > highest && surroundingsKey[j] == surroundingsKey[i] && !slices.Contains(path, j) {
-					next, highest = j, rate
-				}
-			}
-			at = next
-		}
-		replacements[i] = at
+		replacements[i] = c.nearestKept(i, kept, surroundingsKey, likeliest[surroundingsKey[i]])
 	}
 	return replacements
+}
+
+// countKept returns how many states at the start of order remain after dropping states from its end. The weights of
+// the dropped states add up to at most allowed.
+func countKept(order []int, weight []float64, allowed float64) int {
+	keep := len(order)
+	for weight[order[keep-1]] <= allowed {
+		allowed -= weight[order[keep-1]]
+		keep--
+	}
+	return keep
+}
+
+// nearestKept follows the fastest transitions from start, and returns the first kept state that it reaches. It visits
+// only states with the same surroundingsKey as start, and none twice. At a dead end, it goes to fallback.
+func (c *Cell) nearestKept(start int, kept []bool, surroundingsKey []string, fallback int) int {
+	at := start
+	visited := []int{start}
+	for !kept[at] {
+		next := fallback
+		highest := 0.0
+		for j, rate := range c.Chain.From(at) {
+			if rate > highest && surroundingsKey[j] == surroundingsKey[start] && !slices.Contains(visited, j) {
+				next, highest = j, rate
+			}
+		}
+		at = next
+		visited = append(visited, at)
+	}
+	return at
 }

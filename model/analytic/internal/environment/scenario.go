@@ -12,7 +12,8 @@ import (
 )
 
 // A cell is a submodel of interacting components, and identical cells share a Kind. A domain is a failure domain or a
-// shock that several cells share. An event is a move of one domain. See the package comment for the method.
+// shock that several cells share. An event is a move of one domain. Each state of a cell has a value, which is what the
+// rest of the system sees of it. See the package comment for the method.
 
 // minHistoryProbability is the probability of a joint state of the domains below which its history is ignored.
 const minHistoryProbability = 1e-7
@@ -60,9 +61,9 @@ func (e *Environment) Scenarios(events int, tolerance float64) []Scenario {
 	return all
 }
 
-// AfterMoves returns the scenarios right after each domain move for which counts returns true. Their weights are
+// AfterMoves returns the scenarios right after each domain move for which wanted returns true. Their weights are
 // frequencies per second. events is the number of earlier events whose time is distinguished.
-func (e *Environment) AfterMoves(events int, counts func(domain int, m Move) bool) []Scenario {
+func (e *Environment) AfterMoves(events int, wanted func(domain int, m Move) bool) []Scenario {
 	var all []Scenario
 	for _, before := range e.domainStates() {
 		for d, domain := range e.domains {
@@ -71,7 +72,7 @@ func (e *Environment) AfterMoves(events int, counts func(domain int, m Move) boo
 				now[d] = m.To
 				// Skip a move that cannot happen in this state, is not asked for, or leads to a state that some cell
 				// lacks.
-				if m.From != before.states[d] || !counts(d, m) || !e.isCovered(now) {
+				if m.From != before.states[d] || !wanted(d, m) || !e.isCovered(now) {
 					continue
 				}
 				var some []Scenario
@@ -116,7 +117,8 @@ func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 	ages, weights := ageQuadrature(total, e.firstChange)
 	var means []blas64.General   // by kind of cell
 	var byAge [][]blas64.General // by age, and then by kind of cell
-	if events <= e.eventsWithoutAge {
+	ignoreAge := events <= e.eventsWithoutAge
+	if ignoreAge {
 		means = e.meanMatricesIn(at, ages, weights)
 	} else {
 		byAge = e.matricesIn(at, ages)
@@ -131,7 +133,7 @@ func (e *Environment) eachHistory(at []int, events int, visit func(history)) {
 			// The probability that a was the last event, times that of the history before it.
 			prob := a.rate / total * older.weight
 			// For an older event, average over the time since it happened.
-			if events <= e.eventsWithoutAge {
+			if ignoreAge {
 				effort.Spend(e.ctx, e.work)
 				advance(scratch, start, means)
 				visit(history{weight: prob, cells: scratch})
@@ -195,6 +197,7 @@ func (e *Environment) meanMatricesIn(at []int, ages, weights []float64) []blas64
 // Histories must be similar in the states of the cells, not only in their values. The value does not show which member
 // of a standby is active, but that can stay the same for months, and it decides what the next failure does.
 func (e *Environment) mergedHistories(at []int, events int) []history {
+	const maxCellsPerKind = 3 // further identical cells do not add to the distance between histories
 	key := fmt.Sprint(at, events)
 	if known := e.histories[key]; known != nil {
 		return known
@@ -202,8 +205,7 @@ func (e *Environment) mergedHistories(at []int, events int) []history {
 	var all []history
 	e.eachHistory(at, events, func(p history) {
 		nearest, least := nearestOf(all, func(other *history) float64 {
-			// At most three cells of each kind count toward the distance.
-			return mergeError(p.weight, other.weight, e.distance(other.cells, p.cells, 3))
+			return mergeError(p.weight, other.weight, e.distance(other.cells, p.cells, maxCellsPerKind))
 		})
 		if least > e.mergeTolerance {
 			all = append(all, history{weight: p.weight, cells: cloneAll(p.cells)})
@@ -233,8 +235,9 @@ func (e *Environment) afterEvent(cells [][]float64, domain int, before, now []in
 	return after
 }
 
-// overAllStates converts the Cells of scenarios in place, and returns scenarios. They come in as in a history, with only
-// the states in each cell's present surroundings. They go out with all states of each cell's chain.
+// overAllStates expands the distributions in the Cells of scenarios in place, and returns scenarios. Before, each
+// distribution covers only the states that match the present states of the domains, as in a history. Afterward, it
+// covers all states of the cell's chain, with 0 for the added states.
 func (e *Environment) overAllStates(scenarios []Scenario) []Scenario {
 	for _, s := range scenarios {
 		for i, c := range e.cells {

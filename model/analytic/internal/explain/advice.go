@@ -45,8 +45,8 @@ type adviser struct {
 	coarseError          float64
 }
 
-// addFixes evaluates the possible fixes, and sets Improvements, Softenings, Open and Untried of x, the explanation of
-// the target. It uses at most half of the work that is left.
+// addFixes evaluates the possible fixes for the target, and records them in its explanation x. It sets x.Improvements,
+// x.Softenings, x.Open and x.Untried. It uses at most half of the work budget that is left.
 //
 // If independent components fail less or are repaired sooner, the same BDD is evaluated with new probabilities. Any
 // other fix needs a new system, which is loaded from the edited text.
@@ -68,7 +68,11 @@ func (f *failureAnalysis) addFixes(x *model.Explanation, opts Options) {
 		}
 	}
 	for i, c := range candidates {
-		if i >= maxCandidates || a.ctx.Err() != nil || !a.tryAll(c) {
+		if i >= maxCandidates || a.ctx.Err() != nil {
+			untried += c.weight
+			continue
+		}
+		if complete := a.tryAll(c); !complete {
 			untried += c.weight
 		}
 	}
@@ -143,8 +147,9 @@ func (a *adviser) tryAll(c *candidate) bool {
 		if fix, ok := a.twoMoreVoters(g); ok {
 			a.evaluateChange(fix, a.loadEdited(fix.Edits))
 		}
+		recorded := a.tryOneMore(g)
 		// With several groups, also report what this one group would save if it never failed.
-		if a.tryOneMore(g) && len(groups) > 1 {
+		if recorded && len(groups) > 1 {
 			a.tryPerfect(g)
 		}
 		a.finishStep()
@@ -168,8 +173,8 @@ func (f *failureAnalysis) mostCriticalGroups(groups []*candidate) []*candidate {
 	return groups[:maxCandidates]
 }
 
-// tryPerfect evaluates what would be saved if c never failed. It does nothing if fixes are rated for a requirement,
-// since that is no remedy. Nor can it evaluate a candidate inside a stack.
+// tryPerfect evaluates the downtime that would be saved if c never failed. It does nothing if the user asked how to
+// meet a requirement (Options.Asked), because nobody can apply this change. It also skips a candidate inside a stack.
 func (a *adviser) tryPerfect(c *candidate) {
 	// a.sys differs from a.Sys, the system of the BDD, while the candidates inside stacks are tried.
 	if a.opts.Asked != nil || a.sys != a.Sys {
@@ -187,12 +192,13 @@ func (a *adviser) tryPerfect(c *candidate) {
 // probabilities if the change affects only independent components of c and is rated by availability. Otherwise it
 // evaluates a new system, which comes from the edited text or, without edits, from candidate.applyTo.
 func (a *adviser) tryTiming(c *candidate, how model.Change) {
-	// shared means that the edit also changes something other than c.
-	fix, shared, ok := a.timingFix(c, how)
+	fix, affectsOthers, ok := a.timingFix(c, how)
+	if !ok {
+		return
+	}
+	onlyIndependentComponents := !affectsOthers && !c.needsNewDiagram && c.parts != nil
 	switch {
-	case !ok: // the change does not apply
-	// The fix affects only independent components of c and is rated by availability, so new probabilities are enough.
-	case !shared && a.opts.Asked == nil && !c.needsNewDiagram && c.parts != nil:
+	case onlyIndependentComponents && a.opts.Asked == nil:
 		halved := func(b *structure.Block) []float64 { return b.FromMember(withHalvedTime(a.sys, b.Member(), how)) }
 		a.addImprovement(fix, a.unavailabilityWith(c.blocks, halved))
 	case fix.Edits != nil:
@@ -229,7 +235,13 @@ func withHalvedTime(sys *model.System, b *structure.Block, how model.Change) []f
 	pi := slices.Clone(renewal.LongRun(&p.Automaton).Pi)
 	for i, s := range p.Automaton.States {
 		// A component is Down while it is repaired, and Hidden until its failure is detected.
-		affected := how == model.HalfRepair && s.Condition == model.Down || how == model.HalfDetect && s.Condition.Hidden()
+		affected := false
+		switch how {
+		case model.HalfRepair:
+			affected = s.Condition == model.Down
+		case model.HalfDetect:
+			affected = s.Condition.Hidden()
+		}
 		if affected && coupled.WorkIn(p, i) == nil { // the state is not maintenance
 			pi[i] /= 2
 		}
@@ -243,7 +255,8 @@ func withHalvedTime(sys *model.System, b *structure.Block, how model.Change) []f
 func (a *adviser) tryRetriesAndCapacity() {
 	for _, p := range a.retriesAndCapacity(a.Structure, a.target) {
 		before := len(a.improvements)
-		if !a.evaluateChange(p.fix, p.changed) || len(a.improvements) == before {
+		recorded := a.evaluateChange(p.fix, p.changed)
+		if !recorded || len(a.improvements) == before {
 			continue
 		}
 		// The same calls can both lose messages and time out. One retry then fixes both.
@@ -267,9 +280,12 @@ func ForRequirement(sys *model.System, asked *model.Requirement) *model.System {
 	return sys.Unannounced()
 }
 
-// evaluateChange evaluates changed, the system with the fix i applied. It records i as an improvement if its effect is
-// known well enough, and as open if only a simulation could tell. It skips a nil system, and a fix that Options.Only
-// rejects. It reports whether it found the effect on availability, so it returns false whenever Options.Asked is set.
+// evaluateChange evaluates changed, the system with the fix i applied. It adds i to a.improvements if its effect is
+// known well enough, or to a.open if only a simulation could tell. It skips a nil system, and a fix that Options.Only
+// rejects.
+//
+// The effect is measured by the requirement Options.Asked if that is set, and otherwise by availability.
+// evaluateChange returns true only if it found the effect on availability.
 func (a *adviser) evaluateChange(i model.Improvement, changed *model.System) bool {
 	if changed == nil || !a.opts.allows(i) {
 		return false
@@ -315,15 +331,15 @@ func (a *adviser) leaveOpen(i model.Improvement) {
 // rate says whether u, the unavailability after a change, is precise enough to show the effect of the change. before is
 // the unavailability without the change.
 //
-// u is always precise enough if it has no bounds, or bounds of negligible width. Otherwise it is too imprecise in two
-// cases. Either its bounds are wide (Loose), or its value is just one of its bounds and they lie on both sides of
-// before.
+// u is precise enough if it has no bounds, or bounds of negligible width. Otherwise it is too imprecise if its bounds
+// are wide (Loose). It is also too imprecise if it is only a bound, and the change may be for the better or the worse.
 func rate(u model.Value, before float64) rating {
-	isEnd := u.Bounded && (u.Value == u.Low || u.Value == u.High)
-	switch {
-	case !u.Bounded || u.High-u.Low <= minSavedShare*before:
+	if !u.Bounded || u.High-u.Low <= minSavedShare*before {
 		return rated
-	case u.Loose() || isEnd && u.Low < before && before < u.High:
+	}
+	isBound := u.Value == u.Low || u.Value == u.High
+	directionUnknown := u.Low < before && before < u.High
+	if u.Loose() || (isBound && directionUnknown) {
 		return onlyBounded
 	}
 	return rated
@@ -383,13 +399,12 @@ func (f *failureAnalysis) unavailabilityWith(blocks []*structure.Block, pi func(
 
 // unavailability returns the target's unavailability in the system changed, and how well it is known.
 //
-// If Markov chains are truncated, it evaluates both the original and the changed system coarsely, with much smaller
-// chains. The ratio of the two results then scales the original unavailability.
-// That result is unrated if the two coarse results are too close to tell apart.
+// If the target's Markov chains are truncated, and the system is not divided into submodels, it uses coarseEstimate.
 func (a *adviser) unavailability(changed *model.System) (down float64, how rating) {
 	limits := a.opts.Limits
 	// Use the ordinary solver for submodels, and for a repairable system without truncation.
-	if a.Division != nil || a.target.Truncation == nil && !a.unrepaired {
+	repairableAndComplete := a.target.Truncation == nil && !a.unrepaired
+	if a.Division != nil || repairableAndComplete {
 		request := result.Request{
 			Measures: []model.Measure{model.Unavailability},
 			LongRun:  true,
@@ -410,7 +425,13 @@ func (a *adviser) unavailability(changed *model.System) (down float64, how ratin
 		down, _, how = a.inOneDiagram(changed, limits)
 		return down, how
 	}
+	return a.coarseEstimate(changed, limits)
+}
 
+// coarseEstimate estimates the target's unavailability in the system changed from evaluations with small Markov chains.
+// It scales the original unavailability by the ratio of the coarse results for the changed and the original system.
+// The estimate is unrated if those two results are too close to tell apart.
+func (a *adviser) coarseEstimate(changed *model.System, limits structure.Limits) (down float64, how rating) {
 	limits.MaxStates = coarseStates
 	if a.coarseUnavailability == 0 {
 		a.coarseUnavailability, a.coarseError, how = a.inOneDiagram(a.sys, limits)

@@ -203,14 +203,20 @@ func candidatesBelow(sys *model.System, t model.Target, shares causeShares) []*c
 	return list.sorted()
 }
 
-// affected returns the causes of downtime that the change how to c acts on. They are the events of c, the work of its
-// maintenance, the undetected failures of its standbys, and the waits for start dependencies that the change shortens.
+// affected returns the causes of downtime that the change how acts on when it is applied to c. They always include:
+//
+//   - the events of c
+//   - the work of its maintenance
+//   - the undetected failures of its standbys
+//   - the waits for start dependencies that the change shortens
+//
 // Some changes act on more:
 //
 //   - Fewer failed failovers act on the members of the standby.
 //   - Faster detection acts on the failovers of the groups that the components are in.
 //   - Faster repair acts on the queue of the components' crew.
-//   - A new replica acts on the components' Causes, and on their failure domains if gainsAgainstDomains holds.
+//   - A new replica acts on the other parts that take the components down, such as their maintenance. It also acts on
+//     their failure domains if gainsAgainstDomains holds.
 func (c *candidate) affected(sys *model.System, how model.Change) []model.Event {
 	events := slices.Clone(c.events)
 	for _, k := range c.maintenances {
@@ -382,39 +388,58 @@ func (c *candidate) isDeploys() bool { return c.blocks[0].Deploys != model.None 
 //   - A repairable component allows HalfRepair, and HalfDetect if a failure other than a hang has a detection time.
 //   - A shock, a bought component and a failure domain without a repair crew allow nothing.
 func (c *candidate) allows(sys *model.System, how model.Change) bool {
-	if c.maintenances != nil {
-		switch m := &sys.Maintenances[c.maintenances[0]]; how {
-		case model.Singly:
-			return m.Together > 1 // it takes out several components at a time
-		case model.Careful:
-			// It does not wait for other components to be up, and there are others to wait for.
-			return m.Anyway && len(m.Takes) > m.Together
-		}
-		return how == model.HalfRepair || how == model.HalfOften
-	}
 	switch {
-	case how == model.HalfFailed && c.standbys != nil:
-		// Waiting holds the failover settings of a standby. It is nil for a quorum.
-		w := sys.Nodes[c.standbys[0]].Waiting
-		return w != nil && w.Succeeds.Q > 0 // some failovers fail
-	case how != model.HalfRepair && how != model.HalfDetect:
-		return false
+	case c.maintenances != nil:
+		return maintenanceAllows(&sys.Maintenances[c.maintenances[0]], how)
+	case c.standbys != nil:
+		return failoverAllows(&sys.Nodes[c.standbys[0]], how)
 	case c.shocks != nil: // the repair belongs to the components that it strikes
 		return false
-	case c.standbys != nil: // this halves the failover time
-		return how == model.HalfRepair
+	case how != model.HalfRepair && how != model.HalfDetect:
+		return false
 	case c.isDeploys():
 		d := &sys.Deploys[c.blocks[0].Deploys]
-		return how == model.HalfRepair && d.Rollback.Mean() > 0 || how == model.HalfDetect && d.Detect.Mean() > 0
+		if how == model.HalfRepair {
+			return d.Rollback.Mean() > 0
+		}
+		return d.Detect.Mean() > 0
 	}
-	p := &sys.Parts[c.parts[0]]
-	hasCrew := slices.ContainsFunc(sys.Crews, func(crew model.Crew) bool { return slices.Contains(crew.Parts, c.parts[0]) })
-	if p.Kind == model.Domain && !hasCrew { // its provider repairs it
+	return partAllows(sys, c.parts[0], how)
+}
+
+// maintenanceAllows reports whether the change how applies to m.
+func maintenanceAllows(m *model.Maintenance, how model.Change) bool {
+	switch how {
+	case model.Singly:
+		return m.Together > 1 // it takes out several components at a time
+	case model.Careful:
+		// It does not wait for other components to be up, and there are others to wait for.
+		return m.Anyway && len(m.Takes) > m.Together
+	}
+	return how == model.HalfRepair || how == model.HalfOften
+}
+
+// failoverAllows reports whether the change how applies to the failovers of n, a standby or an electing quorum.
+func failoverAllows(n *model.Node, how model.Change) bool {
+	if how == model.HalfFailed {
+		// Waiting holds the failover settings of a standby. It is nil for a quorum.
+		return n.Waiting != nil && n.Waiting.Succeeds.Q > 0 // some failovers fail
+	}
+	return how == model.HalfRepair // this halves the failover time
+}
+
+// partAllows reports whether how, which is HalfRepair or HalfDetect, applies to a component or a failure domain.
+func partAllows(sys *model.System, part int, how model.Change) bool {
+	p := &sys.Parts[part]
+	hasCrew := slices.ContainsFunc(sys.Crews, func(crew model.Crew) bool { return slices.Contains(crew.Parts, part) })
+	repairedByProvider := p.Bought || (p.Kind == model.Domain && !hasCrew)
+	if repairedByProvider || len(p.Modes) == 0 || !p.Automaton.Repairable() {
 		return false
 	}
-	hidden := slices.ContainsFunc(p.DeclaredModes(), func(m model.Mode) bool { return m.Detect != nil && !isHang(m) })
-	// The user must be able to change the repair, and the provider does that for a bought component.
-	return len(p.Modes) > 0 && !p.Bought && p.Automaton.Repairable() && (how == model.HalfRepair || hidden)
+	if how == model.HalfRepair {
+		return true
+	}
+	return slices.ContainsFunc(p.DeclaredModes(), func(m model.Mode) bool { return m.Detect != nil && !isHang(m) })
 }
 
 // sourcePositions returns the sorted positions in the file that the change how must edit. For the repair or detection
@@ -451,24 +476,26 @@ func (c *candidate) newImprovement(sys *model.System, how model.Change, edits []
 		Edits:   edits,
 		Affects: c.affected(sys, how),
 	}
-	// namesDiffer reports whether the events still have different names after shorten has removed indexes from them.
-	namesDiffer := func(shorten func(name string) string) bool {
-		first := shorten(c.events[0].Name)
-		return slices.ContainsFunc(c.events, func(e model.Event) bool { return shorten(e.Name) != first })
-	}
-	switch {
-	case c.shocks != nil: // a shock keeps its name
-	case namesDiffer(model.Unindexed) && c.parts != nil: // several groups have replicas of one component
-		fix.Subject.Name = model.Unindexed(sys.Parts[c.parts[0]].Template)
-	case namesDiffer(model.Unindexed):
-		fix.Subject.Name = fmt.Sprintf("%d services", len(c.blocks))
-	case namesDiffer(model.Array): // members of arrays in several copies of a domain
-		fix.Subject.Name = model.Unindexed(fix.Subject.Name)
-	case namesDiffer(func(name string) string { return name }): // members of one array
-		fix.Parts = len(c.events)
+	if c.shocks == nil { // a shock keeps its name
+		switch {
+		case c.namesDiffer(model.Unindexed) && c.parts != nil: // several groups have replicas of one component
+			fix.Subject.Name = model.Unindexed(sys.Parts[c.parts[0]].Template)
+		case c.namesDiffer(model.Unindexed):
+			fix.Subject.Name = fmt.Sprintf("%d services", len(c.blocks))
+		case c.namesDiffer(model.Array): // members of arrays in several copies of a domain
+			fix.Subject.Name = model.Unindexed(fix.Subject.Name)
+		case c.namesDiffer(func(name string) string { return name }): // members of one array
+			fix.Parts = len(c.events)
+		}
 	}
 	if how.Adds() { // the count is that of each copy of the group
 		fix.Parts = len(c.partsByCopy[0])
 	}
 	return fix
+}
+
+// namesDiffer reports whether the events of c still have different names after shorten has removed indexes from them.
+func (c *candidate) namesDiffer(shorten func(name string) string) bool {
+	first := shorten(c.events[0].Name)
+	return slices.ContainsFunc(c.events, func(e model.Event) bool { return shorten(e.Name) != first })
 }

@@ -141,11 +141,15 @@ func changePart(sys *model.System, part int, how model.Change, shorten func(*dis
 	}
 	modes := slices.Clone(sys.Parts[part].Modes)
 	for i := range modes {
-		switch m := &modes[i]; {
-		case m.Round != nil: // maintenance, not a failure
-		case isHang(*m) && how == model.HalfRepair: // Detect is the length of the hang
-			shorten(&m.Detect)
+		m := &modes[i]
+		if m.Round != nil { // maintenance, not a failure
+			continue
+		}
+		switch {
 		case isHang(*m):
+			if how == model.HalfRepair {
+				shorten(&m.Detect) // the length of the hang
+			}
 		case how == model.HalfRepair:
 			shorten(&m.Repair)
 		case m.Inspection != nil:
@@ -201,21 +205,30 @@ func withOneMore(given *model.System, parts []int) *model.System {
 	for i, n := range given.Nodes {
 		uses := leavesOf(given, &n, parts) // the indexes of the children that are among parts
 		members := len(n.Children)
-		// An at-least node counts as a redundancy group if all its children are among parts.
-		isGroup := n.Kind.IsGroup() || n.Kind == model.AtLeast && len(uses) == members && members > 1
 		n.Children = slices.Clone(n.Children)
-		switch {
-		case uses == nil:
-		// Give up on a group over a network, on a group with only some of parts, and on several parts outside a group.
-		case n.Over != nil, isGroup && len(uses) < len(parts), !isGroup && len(parts) > 1:
+		if uses == nil {
+			sys.Nodes[i] = n
+			continue
+		}
+		if n.Over != nil { // a group over a network
 			return nil
-		case isGroup:
-			n.Children = append(n.Children, leaf)
-			// K is the number of members that must work. members/2+1 is a majority of the old size.
-			if n.Kind == model.Vote || n.Kind == model.Quorum && n.K == members/2+1 { // it still needs a majority
-				n.K = max(n.K, (members+1)/2+1)
+		}
+		// An at-least node counts as a redundancy group if all its children are among parts.
+		hasOnlyParts := len(uses) == members && members > 1
+		if n.Kind.IsGroup() || (n.Kind == model.AtLeast && hasOnlyParts) {
+			if len(uses) < len(parts) { // the group has only some of parts
+				return nil
 			}
-		default:
+			n.Children = append(n.Children, leaf)
+			// K is the number of members that must work.
+			needsMajority := n.Kind == model.Vote || (n.Kind == model.Quorum && n.K == members/2+1)
+			if needsMajority {
+				n.K = max(n.K, len(n.Children)/2+1)
+			}
+		} else {
+			if len(parts) > 1 { // several parts outside a group
+				return nil
+			}
 			// Replace each use of the part by "the part or its replica".
 			for _, k := range uses {
 				pair := model.NewNode(model.AtLeast, n.Children[k], leaf)

@@ -45,25 +45,33 @@ func (e *events) cuts(opts Options) model.Cuts {
 		c.Joint = e.describeCuts(sets.Best(sets.Minus(all, e.singleCuts(sets)), weights, opts.Joint))
 	}
 
-	if e.chains == nil { // no components interact
-		c.Sum = sets.Sum(all, weights)
-		// AnyOf is the probability that any cut set occurs, as if they were independent. Order 0 means that all were
-		// found.
-		if e.independent() && order == 0 {
-			if bound, ok := sets.AnyOf(all, weights); ok {
-				c.Bound = bound
-			}
+	if e.chains != nil { // some components interact
+		c.Sum = e.sumDependentCuts(sets, all, weights)
+		return c
+	}
+	c.Sum = sets.Sum(all, weights)
+	foundAll := order == 0
+	if e.independent() && foundAll {
+		// AnyOf is the probability that any cut set occurs, as if they were independent.
+		if bound, ok := sets.AnyOf(all, weights); ok {
+			c.Bound = bound
 		}
-	} else if listed := sets.Best(all, weights, maxSummedCuts+1); len(listed) <= maxSummedCuts {
-		// The events are not independent, so each cut set needs its joint probability. Asking for one more than the
-		// limit has shown that the list is complete.
-		probabilities := make([]float64, len(listed))
-		for i, set := range listed {
-			probabilities[i] = e.jointProbability(e.at(set)).P
-		}
-		c.Sum = process.Sum(probabilities)
 	}
 	return c
+}
+
+// sumDependentCuts adds up the joint probabilities of the cut sets in all, one by one. It returns NaN if there are more
+// than maxSummedCuts. weights holds the probability of each event.
+func (e *events) sumDependentCuts(sets *bdd.Families, all bdd.Family, weights []float64) float64 {
+	listed := sets.Best(all, weights, maxSummedCuts+1)
+	if len(listed) > maxSummedCuts {
+		return math.NaN()
+	}
+	probabilities := make([]float64, len(listed))
+	for i, set := range listed {
+		probabilities[i] = e.jointProbability(e.at(set)).P
+	}
+	return process.Sum(probabilities)
 }
 
 // isCoherent reports whether no failure ever ends the top event.
@@ -91,15 +99,20 @@ func (e *events) countPrimeImplicants() *big.Int {
 // nodes, it tries lower orders down to 1. It returns the store that holds the sets, their family, and the order used.
 // The store is nil if even order 1 fails.
 func (e *events) minimalCutSets(opts Options) (*bdd.Families, bdd.Family, int) {
-	// After each failure, lower the order by one, and to at most fallbackOrder.
-	for order := opts.Order; ; order = min(cmp.Or(order, math.MaxInt)-1, fallbackOrder) {
+	order := opts.Order
+	for {
 		sets := bdd.NewFamilies(bdd.Options{MaxNodes: opts.MaxNodes, Context: e.Ctx})
 		all := sets.Minimal(e.M, e.M.And(e.topEvent, e.possible), e.choices, cmp.Or(order, -1)) // -1 means any number
 		if sets.Err() == nil {
 			return sets, all, order
 		}
-		if order == 1 {
+		switch order {
+		case 0:
+			order = fallbackOrder
+		case 1:
 			return nil, all, 0
+		default:
+			order = min(order-1, fallbackOrder)
 		}
 	}
 }
@@ -133,7 +146,7 @@ func (e *events) failedShare(set ...basicEvent) float64 {
 		copy(vars[x.block.First:], structure.Encode(e.piGiven(x)))
 		last = max(last, x.block.First)
 	}
-	// The probabilities below the blocks of this set and of the previous one stay valid.
+	// Recalculate the diagram only down to the last variable that this call or the previous call has changed.
 	e.given.Change(vars, max(last, e.lastVars))
 	e.lastVars = last
 	return min(e.given.Prob(e.success).Q, 1)
