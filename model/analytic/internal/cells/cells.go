@@ -6,7 +6,7 @@
 //
 // Divide turns a model.System into a Division, in which each cell has an independent surrogate, called an Image, for
 // whatever it shares with other cells. The surrogate for maintenance takes out the cell's own parts at random times
-// (getsSurrogate.go). The surrogate for a crew also serves virtual customers, which bring the load of the other cells
+// (planned.go). The surrogate for a crew also serves virtual customers, which bring the load of the other cells
 // (crew.go). Shared failure domains and shocks get no surrogate: package environment accounts for them.
 // METHODS.md in this folder says where the method applies.
 package cells
@@ -98,7 +98,8 @@ func (d *Division) Split(c *model.Coupled) (domains []int, cells []*model.Couple
 // Parts share a cell if they interact even without crews and replaced maintenance. Parts below one redundant node also
 // share a cell if they have the same replaced maintenance or the same crew, unless the crew would join more than
 // maxStandbysInCell standbys. Failure domains and the parts that represent maintenance work are never joined.
-func (d *Division) partitionIntoCells(targets []model.Target, getsSurrogate func(*model.Maintenance) bool) model.DisjointSets {
+func (d *Division) partitionIntoCells(targets []model.Target,
+	getsSurrogate func(*model.Maintenance) bool) model.DisjointSets {
 	sys := d.Given
 	cell := model.NewDisjointSets(len(sys.Parts))
 

@@ -60,7 +60,7 @@ func (d *Division) addPlannedWorkImages(sys *model.System, m *model.Maintenance,
 	// Two standbys need at least four parts.
 	hasSeveralStandbys := func(parts []int) bool { return len(parts) > 3 && countStandbys(sys, parts) > 1 }
 	if slices.ContainsFunc(surrogate.Cells, hasSeveralStandbys) {
-		// A real round gives all groups new leaders at the same time. The surrogate does so for one group at a time.
+		// A real round makes the first member the leader in all of these groups, so their leaders are correlated.
 		leaderChanges := min(0.9, m.Every*highestRate(sys, taken))
 		surrogate.Error += sharedLeaderError * leaderChanges
 	}

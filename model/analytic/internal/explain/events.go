@@ -24,10 +24,10 @@ type events struct {
 	choices  []bdd.Choice       // for each of blocks: the value 0, followed by the first value of each of its events
 	list     []basicEvent       // the events of all blocks, in the order of choices
 
-	// failedShare sets these on first use.
+	// failedShare keeps these between calls, to avoid recalculating the whole diagram.
 	working  []bdd.Prob   // by variable: its probability if nothing has failed and no message is lost
-	given    *bdd.Weights // those of the last call
-	lastVars int          // the last block at which those weights differ from working, as its first variable
+	given    *bdd.Weights // the probabilities given the events of the latest call
+	lastVars int          // the first variable of the last block in which given differs from working
 }
 
 // A basicEvent is a set of values of one block that all have the same effect on the top event. For most components it
@@ -59,9 +59,10 @@ func (f *failureAnalysis) eventsOf(m *staticModel, top, success bdd.Ref, blocks 
 				}
 			}
 			event.Probability = process.Sum(lists.Pick(e.pi(b), event.values))
-			// Leave out a failover ("takeover") that cannot happen. A group never fails over if its members only fail
+			// Leave out a failover that cannot happen. For example, a group never fails over if its members only fail
 			// together.
-			if event.Cause == "takeover" && event.Probability == 0 && m.chains != nil && !m.everHappens(b) {
+			failoverNeverSeen := event.Cause == "takeover" && event.Probability == 0
+			if failoverNeverSeen && m.chains != nil && !m.everHappens(b) {
 				continue
 			}
 			event.How = identify(b, event.values)
@@ -79,9 +80,8 @@ func (e *events) pi(b *structure.Block) []float64 { return e.analysis.average.Pi
 
 // identify returns the identifier of the event that b has one of values. It is empty if values covers every failure of
 // b, unless b is a population of identical components. It appears in stored results, so it must not be reworded.
-//
-// Examples are "(2 or more down)" for a population, and "(1 to 3 live)" for bad deploys. For any other block, it joins
-// the conditions that the values represent with "or".
+// Examples are "(2 or more down)" for a population, and "(1 to 3 live)" for the number of bad deploys in production.
+// For any other block, it joins the conditions that the values represent with "or".
 func identify(b *structure.Block, values []int) string {
 	from, to := values[0], values[len(values)-1]
 	last := len(b.Pi) - 1
@@ -110,7 +110,7 @@ func identify(b *structure.Block, values []int) string {
 	return result.Names(alternatives, "or")
 }
 
-// describe returns words for people for the event that b has one of values, such as "2 or more down" for a population,
+// describe returns a readable text for the event that b has one of values, such as "2 or more down" for a population,
 // "exactly 1 at once" for bad deploys, or "failed undetected" for a component. Like identify, it returns "" if values
 // covers every failure of b, unless b is a population.
 func describe(b *structure.Block, values []int) string {
@@ -158,14 +158,14 @@ func stateInWords(state fmt.Stringer) string {
 	return state.String()
 }
 
-// failuresIn lists each node and part of g that is visible from outside the group and is not working in state. Each
-// name is followed by the word that called returns for its outcome or condition. It also lists a working standby whose
-// capacity has changed, with its active members.
-func failuresIn(g *structure.Group, state model.Joint, called func(fmt.Stringer) string) (all []string) {
+// failuresIn describes the failures in a state of g, a set of interacting components. It lists each visible standby,
+// quorum and component that is not working, such as "db down". wordFor supplies the word after the name.
+// It also lists a working standby whose capacity has changed, such as "db running on replica".
+func failuresIn(g *structure.Group, state model.Joint, wordFor func(fmt.Stringer) string) (all []string) {
 	// SeenGroups and SeenParts list the standbys, quorums and components that are visible from outside.
 	for _, k := range g.SeenGroups {
 		if o := g.Outcome(state, k); o != model.OK {
-			all = append(all, g.System.Nodes[g.Groups[k]].Name+" "+called(o))
+			all = append(all, g.System.Nodes[g.Groups[k]].Name+" "+wordFor(o))
 		} else if g.ActiveCapacity(state, k) != g.ActiveCapacity(g.Start(), k) {
 			n := &g.System.Nodes[g.Groups[k]]
 			var active []string
@@ -177,7 +177,7 @@ func failuresIn(g *structure.Group, state model.Joint, called func(fmt.Stringer)
 	}
 	for k, i := range g.SeenParts {
 		if c := g.Condition(state, k); c != model.Up {
-			all = append(all, g.System.Parts[g.Parts[i]].Name+" "+called(c))
+			all = append(all, g.System.Parts[g.Parts[i]].Name+" "+wordFor(c))
 		}
 	}
 	return all

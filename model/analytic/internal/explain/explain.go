@@ -248,7 +248,9 @@ func (f *failureAnalysis) explain(domains *structure.Structure, static *staticMo
 	if !opts.CutsOnly {
 		x.Importance = f.importance()
 	}
-	if f.unrepaired { // none of its components interact, and the static model has steady-state probabilities
+	if f.unrepaired {
+		// The shared static model has steady-state probabilities, which do not apply here. No components of this
+		// target interact, so the original structure can take its place.
 		static = &staticModel{Structure: f.Structure}
 	}
 	unaffected := static.Up(t.Target.Node, 0) // the states in which all requests succeed
@@ -310,12 +312,14 @@ func forgetProbabilities(x *model.Explanation, aging []*structure.Group) {
 		for _, p := range g.Parts {
 			inside[g.System.Parts[p].Name] = true
 		}
-		// The failovers and shocks, without the maintenance that follows them in the list.
-		for _, e := range g.Events()[:len(g.Groups)+len(g.Shocks)] {
+		// Events lists the failovers, then the shocks, then the maintenance.
+		failoversAndShocks := g.Events()[:len(g.Groups)+len(g.Shocks)]
+		for _, e := range failoversAndShocks {
 			inside[e.Name] = true
 		}
 	}
 	unknown := math.NaN()
+	// forget sets the probability of e, and a number that is derived from it, to NaN if e depends on aging.
 	forget := func(e *model.Event, derived *float64) {
 		// The cause "module" marks an event that represents a whole set of interacting components.
 		if e.Cause == "module" || inside[e.Name] {

@@ -45,22 +45,6 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 		return nil, 0
 	}
 	byBlock = map[*structure.Block]outageFrequency{}
-	// count adds the frequency of each transition, times the probability under w that it takes the target down.
-	count := func(w *bdd.Weights, weight float64, moves map[*structure.Block]ratesByCause) {
-		if len(moves) == 0 {
-			return
-		}
-		// Visit each place x where the diagram enters a block. x.Reach is the probability of getting there, and
-		// given[v] is the rest of the function if the block has value v.
-		w.Entries(f.target.Up, func(x bdd.Entry) {
-			b := f.BlockOf[x.Group]
-			given := f.Cases(x.Func, b, nil)
-			for i, m := range moves[b].Keys {
-				// Diff is the probability that the target is up before the transition and down after it.
-				byBlock[b].add(m.cause, weight*x.Reach*moves[b].Totals[i]*w.Diff(given[m.from], given[m.to]))
-			}
-		})
-	}
 	moves := map[*structure.Block]ratesByCause{}
 	// For each set of interacting components (Group), its transitions by cause. Under turns them into frequencies.
 	flows := map[*structure.Block]*structure.Flows[causedMove]{}
@@ -73,10 +57,11 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 		}
 	}
 	for _, s := range f.scenarios {
-		jumps := map[*structure.Block]ratesByCause{} // of the groups whose calendar is not that of the scenarios
+		jumps := map[*structure.Block]ratesByCause{}
 		for b, flow := range flows {
-			// Leaving is set if the scenario follows the calendar of this group. Otherwise use the group's steady
-			// state, and count its jumps on calendar dates (Shifted) separately.
+			// A scenario may be a phase of this group's maintenance calendar. Leaving then holds the probabilities of
+			// the group's states in it. Otherwise use the group's steady state, and count the transitions that it makes
+			// on calendar dates (Shifted) separately.
 			if leaving := s.Leaving[b.Group]; leaving != nil {
 				moves[b] = flow.Under(leaving)
 			} else {
@@ -84,15 +69,15 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 				jumps[b] = jumpsOf(b.Group, b.Group.Shifted)
 			}
 		}
-		count(s.Weights, s.Weight, moves)
-		count(s.Weights, s.Weight, jumps)
+		f.addOutages(byBlock, s.Weights, s.Weight, moves)
+		f.addOutages(byBlock, s.Weights, s.Weight, jumps)
 	}
 	// Add the outages that begin on the dates of the scenarios' calendar, such as the start of maintenance.
 	for _, jumps := range f.SituationOf(f.target).Dates {
 		for _, j := range jumps {
 			if byBlock[j.Block] != nil {
 				onDate := map[*structure.Block]ratesByCause{j.Block: jumpsOf(j.Block.Group, j.Passed)}
-				count(f.M.Weigh(f.VarsIn(&j.Scenario)), 1, onDate)
+				f.addOutages(byBlock, f.M.Weigh(f.VarsIn(&j.Scenario)), 1, onDate)
 			}
 		}
 	}
@@ -108,6 +93,25 @@ func (f *failureAnalysis) frequencies() (byBlock map[*structure.Block]outageFreq
 		}
 	}
 	return byBlock, total
+}
+
+// addOutages adds to byBlock the outages per second that moves cause. Each transition counts with its frequency, times
+// the probability under w that it takes the target down, times weight.
+func (f *failureAnalysis) addOutages(byBlock map[*structure.Block]outageFrequency, w *bdd.Weights, weight float64,
+	moves map[*structure.Block]ratesByCause) {
+	if len(moves) == 0 {
+		return
+	}
+	// Visit each place x where the diagram enters a block. x.Reach is the probability of getting there, and
+	// given[v] is the rest of the function if the block has value v.
+	w.Entries(f.target.Up, func(x bdd.Entry) {
+		b := f.BlockOf[x.Group]
+		given := f.Cases(x.Func, b, nil)
+		for i, m := range moves[b].Keys {
+			// Diff is the probability that the target is up before the transition and down after it.
+			byBlock[b].add(m.cause, weight*x.Reach*moves[b].Totals[i]*w.Diff(given[m.from], given[m.to]))
+		}
+	})
 }
 
 // averageLumped gives each part of g the mean frequencies of the identical parts that its chain does not tell apart.
@@ -128,10 +132,11 @@ func (f outageFrequency) averageLumped(g *structure.Group) {
 	}
 }
 
-// frequencyOfMember returns the outage frequency due to one member of section s of the population b.
+// frequencyOfMember returns the outage frequency due to one member of b, a population of identical components. The
+// member is in the section s, which holds the members in one failure domain.
 func (f *failureAnalysis) frequencyOfMember(b *structure.Block, s structure.Section) outageFrequency {
-	// The probabilities that the member's failure takes the target down (loses) and brings it up (gains).
-	// A section holds the members in one failure domain. It is Spared while nothing else takes them down.
+	// loses is the probability that the member's failure takes the target down, and gains that it brings the target up.
+	// The member matters only while nothing else takes its section down (Spared).
 	loses, gains := f.Swings(f.weights, f.M.And(f.target.Up, s.Spared), b, f.average.Pi(b.Member()))
 	frequency := outageFrequency{}
 	moves := f.movesOf(b.Member())
@@ -183,7 +188,8 @@ func flowsOf(g *structure.Group) *structure.Flows[causedMove] {
 			}
 			var c cause
 			c.part, c.mode, c.event = g.Cause(state, clock)
-			if work := maintenanceBegun(g, state, next); work != model.None { // it takes out a part as another returns
+			// The end of the work on one part can begin the work on the next. The new work is then the cause.
+			if work := maintenanceBegun(g, state, next); work != model.None {
 				c = partCause(work, 0)
 			}
 			flows.Add(causedMove{from: from, to: to, cause: c}, i, rate)
@@ -192,9 +198,9 @@ func flowsOf(g *structure.Group) *structure.Flows[causedMove] {
 	return flows
 }
 
-// jumpsOf returns the frequencies, by cause, of passed: the transitions that g makes on calendar dates. The cause of a
-// transition is the maintenance that begins, or else the maintenance that ends. Transitions that leave the value of
-// the block unchanged are left out.
+// jumpsOf returns the frequencies, by cause, of the transitions in passed, which g makes on calendar dates. The cause
+// of a transition is the maintenance that begins, or else the maintenance that ends. Transitions that leave the value
+// of the block unchanged are left out.
 func jumpsOf(g *structure.Group, passed []markov.Passed) (moves ratesByCause) {
 	for _, jump := range passed {
 		from, to := g.Values[jump.From], g.Values[jump.To]

@@ -23,11 +23,14 @@ func (f *failureAnalysis) conditionOnBlocks() {
 	// Right is "a request succeeds". The results are indexed by b.First, the first variable of each block b.
 	down := f.target.Right.Not()
 	f.downGivenValue, f.riseOverFirstValue = f.weights.Given(down)
-	if !f.hasScenarios() {
-		return
+	if f.hasScenarios() {
+		f.conditionOverScenarios(down)
 	}
+}
 
-	// Average over the scenarios instead.
+// conditionOverScenarios replaces downGivenValue and riseOverFirstValue by their averages over the scenarios. down is
+// the function that is true when a request fails.
+func (f *failureAnalysis) conditionOverScenarios(down bdd.Ref) {
 	weight := map[*structure.Block][]float64{} // of each value, over all scenarios
 	for _, b := range f.blocks {
 		f.downGivenValue[b.First] = make([]float64, len(b.Pi))
@@ -39,12 +42,13 @@ func (f *failureAnalysis) conditionOnBlocks() {
 		var slopes [][]float64
 		s.downGivenValue, slopes = s.Given(down)
 		for _, b := range f.blocks {
-			if s.downGivenValue[b.First] == nil { // it acts only through the scenarios
+			if s.downGivenValue[b.First] == nil { // within this scenario, the value of b makes no difference
 				s.downGivenValue[b.First] = slices.Repeat([]float64{s.Prob(down).P}, len(b.Pi))
 			}
 			for v, p := range s.downGivenValue[b.First] {
-				// Processes has an entry for each block whose distribution differs between the scenarios.
-				if own, depends := s.Processes[b]; depends { // then its value makes some scenarios likelier than others
+				// Processes has an entry for each block whose distribution differs between the scenarios. The value of
+				// such a block makes some scenarios likelier than others, so apply Bayes' rule.
+				if own, depends := s.Processes[b]; depends {
 					weight[b][v] += s.Weight * own.Pi[v]
 					f.downGivenValue[b.First][v] += s.Weight * own.Pi[v] * p
 				} else {
@@ -152,10 +156,9 @@ func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float
 	}
 	anyFailure := subevent{Event: f.Subject(b), cause: anyCause, jointProbs: append([]float64{0}, pi[1:]...)}
 	subevents := append([]subevent{anyFailure}, f.subevents(b)...)
-	// overScenarios has no entry for anyFailure, so subevent k has index k-1.
-	var overScenarios [][2]float64
+	var downIf, downUnless []float64 // by subevent after anyFailure
 	if b.Group != nil && f.hasScenarios() {
-		overScenarios = f.downGivenSubevents(b, len(subevents)-1)
+		downIf, downUnless = f.downGivenSubevents(b, len(subevents)-1)
 	}
 
 	var list []model.Importance
@@ -165,15 +168,17 @@ func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float
 		notP, downWithout, slopeWithout := conditionOn(complement(e.jointProbs, pi), 0)
 		// With scenarios, take the conditional probabilities from their average. Only the difference of the slopes
 		// matters below.
-		if k > 0 && overScenarios != nil {
-			downWith, downWithout = overScenarios[k-1][0], overScenarios[k-1][1]
+		if k > 0 && downIf != nil {
+			downWith, downWithout = downIf[k-1], downUnless[k-1]
 			slopeWith, slopeWithout = downWith, downWithout
 			notP = 0
 		}
 		// RAW and RRW are ratios, so 1 means no effect.
 		m := model.Importance{Event: e.Event, Mode: e.cause.mode != model.None, RAW: 1, RRW: 1, Outages: math.NaN()}
 		m.Probability = p
-		if p > 0 || notP > 0 && len(pi) == 2 { // with two values, even an impossible event has a known effect
+		// If the block has only two values, even an impossible event has a known effect.
+		effectKnown := p > 0 || (notP > 0 && len(pi) == 2)
+		if effectKnown {
 			m.Birnbaum = slopeWith - slopeWithout
 			// The risk achievement worth and the risk reduction worth.
 			m.RAW = downWith / f.downProbability
@@ -187,7 +192,8 @@ func (f *failureAnalysis) importanceOf(b *structure.Block, given, slopes []float
 		}
 		list = append(list, m)
 	}
-	if b.Group != nil && len(b.Group.Groups) == 0 && len(list) > 1 && list[1].Name == list[0].Name {
+	withoutFailovers := b.Group != nil && len(b.Group.Groups) == 0
+	if withoutFailovers && len(list) > 1 && list[1].Name == list[0].Name {
 		return list[1:] // the block is a single component, which would be listed twice
 	}
 	return list
@@ -205,13 +211,13 @@ func complement(joint, pi []float64) []float64 {
 
 // downGivenSubevents returns two probabilities for each of the count subevents of b, a block of interacting components:
 // that the target is down given the subevent, and given its absence. Both are averaged over the scenarios.
-func (f *failureAnalysis) downGivenSubevents(b *structure.Block, count int) [][2]float64 {
+func (f *failureAnalysis) downGivenSubevents(b *structure.Block, count int) (with, without []float64) {
+	const present, absent = 0, 1
 	down := make([][2]float64, count)
 	weight := make([][2]float64, count)
 	for _, s := range f.scenarios {
 		for k, e := range groupEvents(b.Group, s.StatesOf(b.Group), f.Domains) {
-			// Side 0 is the subevent, and side 1 is its absence.
-			for side, pi := range [...][]float64{e.jointProbs, complement(e.jointProbs, s.Pi(b))} {
+			for side, pi := range [...][]float64{present: e.jointProbs, absent: complement(e.jointProbs, s.Pi(b))} {
 				for v, p := range pi {
 					weight[k][side] += s.Weight * p
 					down[k][side] += s.Weight * p * s.downGivenValue[b.First][v]
@@ -219,10 +225,13 @@ func (f *failureAnalysis) downGivenSubevents(b *structure.Block, count int) [][2
 			}
 		}
 	}
+	with = make([]float64, count)
+	without = make([]float64, count)
 	for k := range down {
-		down[k] = [2]float64{down[k][0] / cmp.Or(weight[k][0], 1), down[k][1] / cmp.Or(weight[k][1], 1)}
+		with[k] = down[k][present] / cmp.Or(weight[k][present], 1)
+		without[k] = down[k][absent] / cmp.Or(weight[k][absent], 1)
 	}
-	return down
+	return with, without
 }
 
 // A subevent is one way in which a block can have failed. For a component with several failure modes, it is a mode. For
@@ -328,7 +337,7 @@ func groupEvents(g *structure.Group, states []float64, shared []int) []subevent 
 			continue
 		}
 		state := g.Chain.State(i)
-		struck := make([]bool, len(others))
+		struck := make([]bool, len(others)) // true for a shock that holds some part down
 		for part, list := range ofParts {
 			if state[part] == 0 || list == nil {
 				continue
@@ -344,27 +353,30 @@ func groupEvents(g *structure.Group, states []float64, shared []int) []subevent 
 			}
 		}
 		for k := range others {
-			// The shock holds some part down, or the k-th group is in a failover.
-			if struck[k] || k < len(g.Groups) && structure.TakesOver(g.Coupled, state, k) {
+			if struck[k] || (k < len(g.Groups) && structure.TakesOver(g.Coupled, state, k)) {
 				others[k].jointProbs[v] += states[i]
 			}
 		}
 	}
 
-	// The lumped chain does not tell identical parts apart, so each gets their mean.
-	// k runs over the positions in the lists of subevents. A part whose list is shorter gets a dummy.
+	averageIdenticalParts(g, ofParts)
+	// A shock that several submodels share is not reported as an event of this one.
+	others = slices.DeleteFunc(others, func(e subevent) bool { return g.SharesShock(e.Event) })
+	return append(slices.Concat(ofParts...), others...)
+}
+
+// averageIdenticalParts gives the subevents of identical parts of g their mean probabilities, because the lumped chain
+// does not tell such parts apart. ofParts holds the subevents of each part.
+func averageIdenticalParts(g *structure.Group, ofParts [][]subevent) {
 	longest := slices.MaxFunc(ofParts, func(a, b []subevent) int { return len(a) - len(b) })
-	for v := range values {
+	for v := range g.Visible { // each value of the block
 		for k := range longest {
 			g.AverageLumped(func(part int) *float64 {
 				if k < len(ofParts[part]) {
 					return &ofParts[part][k].jointProbs[v]
 				}
-				return new(float64)
+				return new(float64) // this part has no k-th subevent
 			})
 		}
 	}
-	// A shock that several submodels share is not reported as an event of this one.
-	others = slices.DeleteFunc(others, func(e subevent) bool { return g.SharesShock(e.Event) })
-	return append(slices.Concat(ofParts...), others...)
 }

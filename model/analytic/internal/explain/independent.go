@@ -230,7 +230,8 @@ func longestOutage(sys *model.System, part int) float64 {
 	for _, m := range p.Modes {
 		// There is no bound if the failure is never repaired, or waits for working hours, for an inspection, or for a
 		// detection that never comes.
-		if m.Repair == nil || m.Shift != nil || m.Inspection != nil || m.Kind.Hidden() && m.Detect == nil {
+		neverDetected := m.Kind.Hidden() && m.Detect == nil
+		if m.Repair == nil || m.Shift != nil || m.Inspection != nil || neverDetected {
 			return math.Inf(1)
 		}
 		longest = max(longest, longestOf(m.Detect)+longestOf(m.Repair)+longestOf(m.Readmit)+longestOf(m.Resync))
@@ -289,8 +290,8 @@ func toleratedTimes(sys *model.System, t model.Target) (ofPart, ofNode map[int]f
 			}
 		}
 		for _, child := range sys.Dependencies(node) {
-			// Follow only hard dependencies. Uses lists the soft ones, but a child that is also in Children is hard.
-			if !slices.Contains(n.Uses, child) || slices.Contains(n.Children, child) {
+			isSoft := slices.Contains(n.Uses, child) && !slices.Contains(n.Children, child)
+			if !isSoft {
 				visit(child, max(0, tolerated+n.Tolerates-n.Recovers)) // a recovery tail makes outages longer
 			}
 		}

@@ -26,9 +26,12 @@ func TakeCutSets(x, outline *model.Explanation) {
 	for i := range outline.Singles {
 		single := &outline.Singles[i]
 		// Take the whole entry from x if it has one. Otherwise take the probability from its importance measures.
-		if k := slices.IndexFunc(x.Singles, func(s model.Single) bool { return s.String() == single.String() }); k >= 0 {
+		name := single.String()
+		if k := slices.IndexFunc(x.Singles, func(s model.Single) bool { return s.String() == name }); k >= 0 {
 			*single = x.Singles[k]
-		} else if k := slices.IndexFunc(x.Importance, func(m model.Importance) bool { return m.String() == single.String() }); k >= 0 {
+			continue
+		}
+		if k := slices.IndexFunc(x.Importance, func(m model.Importance) bool { return m.String() == name }); k >= 0 {
 			single.Probability = x.Importance[k].Probability
 		}
 	}

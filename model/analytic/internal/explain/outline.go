@@ -35,14 +35,13 @@ func Outline(ctx context.Context, whole *model.System, targets []model.Target, a
 		return outlines, err
 	}
 
-	// The diagram of all targets is too large, but the diagram of a single target may fit. If there is only one
-	// target, err keeps the limit error from above.
+	// The diagram of all targets is too large, but the diagram of a single target may fit.
+	if len(targets) == 1 {
+		return []model.Explanation{o.withoutDiagram(targets[0])}, ctx.Err()
+	}
 	outlines = nil
 	for _, t := range targets {
-		var one []model.Explanation
-		if len(targets) > 1 {
-			one, err = o.inOneDiagram([]model.Target{t})
-		}
+		one, err := o.inOneDiagram([]model.Target{t})
 		if structure.IsLimit(err) {
 			one = []model.Explanation{o.withoutDiagram(t)}
 		} else if err != nil {
@@ -150,8 +149,8 @@ func (o *outliner) withoutDiagram(t model.Target) model.Explanation {
 	return x
 }
 
-// withoutTolerated returns the function affected, given that no failure happens which is always so short that t rides
-// it out.
+// withoutTolerated removes from affected the failures that are always so short that t tolerates them. affected is the
+// Boolean function that is true when some requests fail. The result treats those components and failovers as working.
 func (o *outliner) withoutTolerated(t model.Target, f *failureAnalysis, affected bdd.Ref) bdd.Ref {
 	if o.whole.Timeless() {
 		return affected
@@ -175,8 +174,8 @@ func (o *outliner) withoutTolerated(t model.Target, f *failureAnalysis, affected
 	return f.M.Restrict(affected, working)
 }
 
-// withoutMaintenanceAfterHours returns the function affected, given that no maintenance is under way which takes place
-// outside the hours of t.
+// withoutMaintenanceAfterHours removes from the function affected the maintenance that takes place only outside the
+// hours of t. The result treats such maintenance as never under way.
 func (o *outliner) withoutMaintenanceAfterHours(t model.Target, f *failureAnalysis, affected bdd.Ref) bdd.Ref {
 	if t.Hours == nil {
 		return affected
@@ -276,7 +275,12 @@ func (p *proposer) candidateFixes(t model.Target, causes []model.Cost) []model.I
 			if isOddQuorum(p.sys, g.partsByCopy[0]) { // one more member would tolerate no more failures
 				continue
 			}
-			if fix, ok := p.oneMore(g); ok && p.loadOneMore(g, &fix) != nil {
+			fix, ok := p.oneMore(g)
+			if !ok {
+				continue
+			}
+			// loadOneMore also completes fix.
+			if changed := p.loadOneMore(g, &fix); changed != nil {
 				fixes = append(fixes, fix)
 			}
 		}

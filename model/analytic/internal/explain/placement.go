@@ -78,9 +78,9 @@ func replicaSets(sys *model.System, t model.Target) []replicaSet {
 	var sets []replicaSet
 	for _, node := range structure.Below(sys.Hard(), t.Node, nil) {
 		n := &sys.Nodes[node]
-		// Skip a node that has no spare member, is not a redundant group, or does not consist of single components. K
-		// is the number of members that must be up.
-		if len(n.Children) <= max(n.K, 1) || !n.Kind.IsGroup() && n.Kind != model.AtLeast || sys.Nodes[n.Children[0]].Kind != model.Leaf {
+		redundant := n.Kind.IsGroup() || n.Kind == model.AtLeast
+		hasSpare := len(n.Children) > max(n.K, 1) // K is the number of members that must be up
+		if !redundant || !hasSpare || sys.Nodes[n.Children[0]].Kind != model.Leaf {
 			continue
 		}
 		first := &sys.Parts[sys.Nodes[n.Children[0]].Part]
@@ -145,13 +145,15 @@ func (c *candidate) gainsAgainstDomains(sys *model.System, how model.Change) boo
 		}
 	}
 	// survives reports whether enough of size evenly spread replicas are left after the fullest domain is lost.
-	// The division rounds up, which gives the number of replicas in the fullest domain.
-	survives := func(size, needed int) bool { return size-(size+domains-1)/domains >= needed }
+	survives := func(size, needed int) bool { return size-mostPerDomain(size, domains) >= needed }
 	if how == model.TwoMore { // two more voters raise the majority by one
 		return !survives(size, needed) && survives(size+2, needed+1)
 	}
 	return !survives(size, needed) && survives(size+1, needed)
 }
+
+// mostPerDomain returns the number of replicas in the fullest domain if they are spread evenly over the domains.
+func mostPerDomain(replicas, domains int) int { return (replicas + domains - 1) / domains }
 
 // spreadOut proposes to spread out each of sets that could occupy more failure domains than it does. It is one fix for
 // all of them, because a service survives the loss of a domain only if all of its groups do.
@@ -184,8 +186,7 @@ func (p *proposer) oneMoreDomain(sets []replicaSet) (fix model.Improvement, ok b
 	domains := sets[0].domains
 	wouldSurvive := func(set replicaSet) bool {
 		spare := set.size - set.needed
-		// The most replicas in one domain, once there is one more domain.
-		fullestThen := (set.size + len(domains)) / (len(domains) + 1)
+		fullestThen := mostPerDomain(set.size, len(domains)+1)
 		// The set uses every domain, cannot lose its fullest one now, and could then.
 		return set.used == len(domains) && set.fullest > spare && fullestThen <= spare
 	}

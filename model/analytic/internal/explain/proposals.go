@@ -30,10 +30,11 @@ var timingChanges = []model.Change{
 	model.HalfRepair, model.HalfDetect, model.HalfFailed, model.Careful, model.Singly, model.HalfOften,
 }
 
-// timingFix proposes one of the timingChanges for c, a candidate for improvement such as a set of replicas. If the
-// edits also change components that share a declaration with c, the fix names them all, and shared is true.
-// shared is also true if the change affects other times than the one that it halves; see hasDerivedTimes.
-func (p *proposer) timingFix(c *candidate, how model.Change) (fix model.Improvement, shared, ok bool) {
+// timingFix proposes one of the timingChanges for c, a candidate for improvement such as a set of replicas.
+//
+// affectsOthers reports that the fix changes more than one time of c. Either other components share the edited
+// declaration, and the fix then names them all, or other times are derived from the halved one (see hasDerivedTimes).
+func (p *proposer) timingFix(c *candidate, how model.Change) (fix model.Improvement, affectsOthers, ok bool) {
 	if !c.allows(p.sys, how) {
 		return fix, false, false
 	}

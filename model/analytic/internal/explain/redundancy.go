@@ -54,8 +54,10 @@ func (p *proposer) loadOneMore(c *candidate, fix *model.Improvement) *model.Syst
 	// The group is repeated in several copies of a domain, so name only the innermost domain.
 	if len(c.partsByCopy) > 1 {
 		innermost := fix.Where[strings.LastIndexByte(fix.Where, '.')+1:]
-		// The result is "NAME of each copy", or only "each copy" if there is no domain to name.
-		fix.Where = strings.TrimPrefix(innermost+" of each copy", " of ")
+		fix.Where = "each copy"
+		if innermost != "" {
+			fix.Where = innermost + " of each copy"
+		}
 	}
 	return changed
 }
@@ -93,10 +95,10 @@ func (f *failureAnalysis) blocksAndTheirDomains(c *candidate) []*structure.Block
 func (p *proposer) twoMoreVoters(c *candidate) (fix model.Improvement, ok bool) {
 	members := c.partsByCopy[0]
 	needsMajority := func(n model.Node) bool {
-		// A group of any other kind counts too, as long as it needs a majority.
-		votes := n.Kind == model.Quorum || n.Kind == model.Vote || p.sys.Parts[members[0]].Group != ""
+		// Quorums and votes qualify, and so does any other declared group that needs a majority.
+		isGroup := n.Kind == model.Quorum || n.Kind == model.Vote || p.sys.Parts[members[0]].Group != ""
 		isMajority := len(n.Children) == len(members) && n.K == len(members)/2+1
-		return votes && isMajority && leavesOf(p.sys, &n, members[:1]) != nil
+		return isGroup && isMajority && leavesOf(p.sys, &n, members[:1]) != nil
 	}
 	if p.text == nil || len(c.parts) < 2 || !slices.ContainsFunc(p.sys.Nodes, needsMajority) {
 		return fix, false
@@ -130,8 +132,9 @@ func areInSeries(sys *model.System, parts []int) bool {
 	return len(parts) > 1 && slices.ContainsFunc(sys.Nodes, needsSeveral)
 }
 
-// addedSwitchTime returns the mean switchover time in seconds of the standby that replaces part in changed and that sys
-// lacks. It returns 0 if there is no such standby.
+// addedSwitchTime looks for a standby that a fix has built around the single component part. sys is the system before
+// the fix, and changed the system after it. It returns the standby's mean switchover time in seconds, or 0 if there is
+// no such standby.
 func addedSwitchTime(sys, changed *model.System, part *model.Part) float64 {
 	if part.Group != "" {
 		return 0

@@ -35,19 +35,22 @@ func AddRemedies(ctx context.Context, sys *model.System, failed []*model.Verdict
 	loaded := map[string]*model.System{}
 	for _, v := range failed {
 		q := v.Requirement
-		// Survives is set for a `survives` requirement. The first matching case decides, and an empty case gives no
-		// remedy.
-		switch name := sys.Targets[q.Target].Name; {
-		case q.Survives == nil && q.Confidence.P > 0:
+		name := sys.Targets[q.Target].Name
+		if q.Survives != nil { // a `survives` requirement
+			if opts.Text != nil {
+				remedySurvival(ctx, sys, v, opts, loaded)
+			}
+			continue
+		}
+		if q.Confidence.P > 0 {
 			// The requirement must be met in a given share of time windows. Fixes are rated by the mean, which does
 			// not show how they change that share.
-		case q.Survives == nil && slices.Contains(availabilityMeasures, q.Measure):
+			continue
+		}
+		if slices.Contains(availabilityMeasures, q.Measure) {
 			byTarget[name] = append(byTarget[name], v)
 			names = append(names, name)
-		case opts.Text == nil: // the other remedies need the source text
-		case q.Survives != nil:
-			remedySurvival(ctx, sys, v, opts, loaded)
-		case v.Value != nil:
+		} else if opts.Text != nil && v.Value != nil {
 			remedyMeasure(ctx, v, name, opts, explain)
 		}
 	}
@@ -166,21 +169,22 @@ func addRequiredValue(ctx context.Context, fix *model.Improvement, q *model.Requ
 		return unrated
 	}
 	found := q.Judge(&r)
-	switch {
-	// A simulation is needed in two cases. Either there is no value but a simulation may find one (Open), or the
-	// value's bounds are too wide to use (Loose).
-	case found.Value == nil && found.Open, found.Value != nil && found.Value.Loose():
-		return onlyBounded
-	case found.Value == nil:
+	if found.Value == nil {
+		if found.Open { // a simulation may find the value
+			return onlyBounded
+		}
 		return unrated
+	}
+	if found.Value.Loose() { // the bounds are too wide to use
+		return onlyBounded
 	}
 	// Update the effect on availability. With bounds that are too wide, NaN marks that effect as unknown.
 	if u, known := r.Find(model.Unavailability); known && u.Loose() {
 		setEffect(fix, math.NaN(), math.NaN())
 	} else if known {
-		// fix holds an earlier effect. Adding its saving (seconds per year) back gives the unavailability without the
-		// fix.
-		setEffect(fix, fix.Unavailability+fix.Saved/model.Year, u.Value)
+		// fix holds an earlier effect, from which the unavailability without the fix follows.
+		before := fix.Unavailability + fix.Saved/model.Year
+		setEffect(fix, before, u.Value)
 	}
 	fix.Value = found.Value
 	return rated
@@ -210,10 +214,11 @@ func remedySurvival(ctx context.Context, sys *model.System, v *model.Verdict, op
 			continue
 		}
 		found, err := Survives(ctx, changed, &changed.Requirements[requirementIndex], opts.Limits)
+		if err != nil {
+			continue
+		}
 		failsLess := fewest != nil && found.Ways != nil && found.Ways.Cmp(fewest) < 0
-		// Skip the fix if the check failed. Also skip it if it neither meets the requirement nor leaves fewer failing
-		// combinations (Ways) than the best fix so far.
-		if err != nil || found.Status != model.Pass && !failsLess {
+		if found.Status != model.Pass && !failsLess {
 			continue
 		}
 		fewest = found.Ways

@@ -66,17 +66,17 @@ func (p *proposer) softenings(t model.Target, causes []model.Cost) []model.Impro
 
 // softenableDependencies returns the nodes that the services below t need directly and that are components, named
 // groups, or services that need no other service. It leaves out a component that represents a service's own failures.
-// It also leaves out the only dependency of a service that has nothing else, since that is the service itself.
+// It also leaves out the only child of a service, because the service would be nothing without it.
 func softenableDependencies(sys *model.System, t model.Target) []int {
 	hard := sys.Hard()
 	isService := func(node int) bool { return sys.Nodes[node].Kind == model.Service }
 	var found []int
 	for _, service := range structure.Below(hard, t.Node, nil) {
-		// A service with one child has only the dependency that is the service itself.
 		if !isService(service) || len(sys.Nodes[service].Children) < 2 {
 			continue
 		}
 		for _, node := range sys.Nodes[service].Children {
+			// Original maps a node in a copy of a service to the node that it was copied from.
 			node = sys.Original(withoutOptions(sys, sys.Original(node)))
 			if node == sys.Original(service) { // the bad deploys that the copies of the service share
 				continue
@@ -103,11 +103,14 @@ func softenableDependencies(sys *model.System, t model.Target) []int {
 
 // withoutOptions returns the dependency that node wraps because of `calls`, `tolerates`, `hits` or `via`, or else node.
 func withoutOptions(sys *model.System, node int) int {
-	switch n := &sys.Nodes[node]; {
-	case n.Name != "": // a named node is a dependency in its own right
-	case n.Kind == model.Called, n.Kind == model.Tolerant, n.Kind == model.Mix:
+	n := &sys.Nodes[node]
+	if n.Name != "" { // a named node is a dependency in its own right
+		return node
+	}
+	switch n.Kind {
+	case model.Called, model.Tolerant, model.Mix:
 		return withoutOptions(sys, n.Children[0])
-	case n.Kind == model.Cached: // the second child is the dependency behind the cache
+	case model.Cached: // the second child is the dependency behind the cache
 		return withoutOptions(sys, n.Children[1])
 	}
 	return node

@@ -7,9 +7,9 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// A target does not depend on a start dependency in any single state, so the decision diagram shows no gain from
-// improving it. This file makes the parts behind start dependencies candidates for fixes, and weights them by the time
-// that other parts spend waiting for them.
+// A start dependency is something that a component needs only to start, such as an image registry. Its failure takes
+// nothing down by itself, so the decision diagram shows no gain from improving it. This file makes the parts behind
+// start dependencies candidates for fixes, and weights them by the time that other parts spend waiting for them.
 
 // withStartParts returns parts together with the timers of their cold starts and the parts behind their start
 // dependencies, in ascending order. It follows the start dependencies of the added parts too.

@@ -194,7 +194,9 @@ func (m *staticModel) addFailovers(sys *model.System, node int) {
 		members.Kind = model.AtLeast
 		members.K = max(group.K, 1)
 	}
-	if group.CapacityVaries() { // the first members that are up count as active
+	if group.CapacityVaries() {
+		// The capacity depends on which members are active, so keep the gate a standby and give it the load.
+		// Without failover settings, its first working members are the active ones.
 		members.Kind = model.Standby
 		members.Loads = group.Loads
 		group.Loads = nil
@@ -279,12 +281,13 @@ func (m *staticModel) valuesOf(c *unlumpedChain, b *structure.Block) []int {
 	return values
 }
 
-// valueIn returns the value of a block in a state of its chain. Value 0 means up. An added part has value 1 while its
-// group is failing over, or while its shock holds down all the parts that it hits in the chain.
+// valueIn returns the value of the block b in a state of its chain c. Value 0 means up.
 //
-// An original part has the value of its own state. But it counts as up while a shock holds all of its parts down,
-// because the shock's added part represents the failure. That does not apply to a shock that also strikes other
-// submodels.
+// An added part has value 1 while its group is failing over, or while its shock holds down all its parts in c.
+//
+// An original part normally has the value of its own state. The exception is a state in which a shock holds down this
+// part and all the other parts that it hits. The shock's added part represents that failure, so the original part
+// counts as up. The exception does not apply to a shock that also strikes other submodels.
 func (m *staticModel) valueIn(c *unlumpedChain, b *structure.Block, state model.Joint) int {
 	added := m.addedParts[b.Part]
 	var happens bool
@@ -316,14 +319,20 @@ func (c *unlumpedChain) struckBy(state model.Joint, part int) *model.Shock {
 
 // allStruck reports whether, in state, a shock holds down all of its parts that belong to the chain.
 func (c *unlumpedChain) allStruck(state model.Joint, shock *model.Shock) bool {
-	isSpared := func(part int) bool { return c.Local(part) != model.None && c.struckBy(state, part) != shock }
-	return !slices.ContainsFunc(shock.Parts, isSpared)
+	for _, part := range shock.Parts {
+		inChain := c.Local(part) != model.None
+		if inChain && c.struckBy(state, part) != shock {
+			return false
+		}
+	}
+	return true
 }
 
-// jointProbability returns the probability that all events of set happen together. It is NaN if they belong to
-// different submodels, which share failure domains or shocks. The events of one chain get their joint probability from
-// that chain, unless they are more than the simultaneous failures that it follows. All other events count as
-// independent.
+// jointProbability returns the probability that all events of set happen together.
+//
+// The events of one chain get their joint probability from that chain. If they are more than the simultaneous failures
+// that the chain allows, they count as independent. So do events in different chains or in none.
+// The result is NaN if the events belong to different submodels, since those share failure domains or shocks.
 func (e *events) jointProbability(set []basicEvent) model.Prob {
 	byChain, known := e.sortByChain(set)
 	if !known {

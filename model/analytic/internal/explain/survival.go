@@ -26,12 +26,12 @@ func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limi
 		return model.Verdict{}, err
 	}
 	// Exactly loss.Count parts fail. A part that the target depends on has a block, which is its variable in the
-	// diagram. Some of the failed parts may have no block.
+	// diagram. The other parts are irrelevant, but they may be among the failed ones.
 	irrelevant := len(loss.Parts) - len(s.Blocks)
 	failures := areDown(s, s.Blocks)
-	// Among the parts with a block, at most loss.Count fail, and at least loss.Count-irrelevant. s.M builds the
-	// Boolean functions.
-	combinations := s.M.And(s.M.AtLeast(loss.Count+1, failures).Not(), s.M.AtLeast(loss.Count-irrelevant, failures))
+	notTooMany := s.M.AtLeast(loss.Count+1, failures).Not() // s.M builds Boolean functions
+	enough := s.M.AtLeast(loss.Count-irrelevant, failures)
+	combinations := s.M.And(notTooMany, enough)
 	down := s.Up(t.Node, t.UpAt).Not() // UpAt is the share of requests that must succeed
 	if s.M.And(down, combinations) == bdd.False {
 		return model.Verdict{Requirement: r, Status: model.Pass}, s.M.Err()
@@ -41,9 +41,9 @@ func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limi
 	// Answered and AtBest are the lowest and the highest share of requests that succeed in a failing combination.
 	v := model.Verdict{Requirement: r, Status: model.Fail, Ways: count, Answered: 1}
 	for _, blocks := range ways {
-		answered := answeredWithout(s, t.Node, blocks)
-		v.AtBest = max(v.AtBest, answered)
-		v.Answered = min(v.Answered, answered)
+		share := successShareWithout(s, t.Node, blocks)
+		v.AtBest = max(v.AtBest, share)
+		v.Answered = min(v.Answered, share)
 		names := make([]string, len(blocks))
 		for i, b := range slices.SortedFunc(slices.Values(blocks), byPart) {
 			names[i] = sys.Parts[b.Part].Name
@@ -57,8 +57,8 @@ func Survives(ctx context.Context, sys *model.System, r *model.Requirement, limi
 		if worse == bdd.False {
 			break
 		}
-		if answered := answeredWithout(s, t.Node, oneCombination(s, worse)); answered < v.Answered && tries < MostWays {
-			v.Answered = answered
+		if share := successShareWithout(s, t.Node, oneCombination(s, worse)); share < v.Answered && tries < MostWays {
+			v.Answered = share
 		} else {
 			v.Answered = 0
 		}
@@ -78,9 +78,11 @@ func areDown(s *structure.Structure, blocks []*structure.Block) []bdd.Ref {
 	return failures
 }
 
-// failingCombinations lists up to MostWays minimal cut sets of down that have at most order parts, and counts all such
-// sets. That works only if down is coherent, which means that no failure brings the target up. Otherwise it lists the
-// failed parts of states in which both down and combinations hold, and count is nil if there are more than MostWays.
+// failingCombinations lists up to MostWays combinations of failed parts that make the function down true, and counts
+// all of them. The method depends on whether down is coherent, which means that no failure brings the target up.
+//
+// If it is, the combinations are the minimal cut sets of at most order parts. Otherwise they come from the states in
+// which both down and combinations hold, and count is nil if there are more than MostWays.
 func failingCombinations(s *structure.Structure, down, combinations bdd.Ref, order int) (ways [][]*structure.Block, count *big.Int) {
 	blocks := s.Support(down)
 	choices := make([]bdd.Choice, len(blocks))
@@ -123,15 +125,15 @@ func oneCombination(s *structure.Structure, f bdd.Ref) (down []*structure.Block)
 	return down
 }
 
-// answeredWithout returns the share of the requests to node that succeed while exactly the blocks in down have failed.
-func answeredWithout(s *structure.Structure, node int, down []*structure.Block) float64 {
+// successShareWithout returns the share of the requests to node that succeed while exactly the blocks in down have failed.
+func successShareWithout(s *structure.Structure, node int, down []*structure.Block) float64 {
 	failed := func(b *structure.Block) []float64 { return b.Always(1) } // value 1 means down
 	// Give the blocks in down certain failure and all others none. Delivered ignores calls that are lost in transit.
 	return s.Weigh(structure.Override(down, failed, structure.Perfect)).Prob(s.Delivered(node)).P
 }
 
-// onlyDomainsFail returns the structure of targets in a settled version of sys in which only failure domains can be
-// down. It returns nil if sys has no failure domains.
+// onlyDomainsFail returns the structure of targets in a version of sys in which only failure domains can be down, and
+// all failovers are over. It returns nil if sys has no failure domains.
 func onlyDomainsFail(ctx context.Context, sys *model.System, targets []model.Target,
 	limits structure.Limits) (*structure.Structure, error) {
 	var domains []int

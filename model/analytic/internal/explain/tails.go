@@ -8,8 +8,11 @@ import (
 	"nines/model/analytic/internal/structure"
 )
 
-// withTailFixes returns fixes with a proposal to halve the recovery tails (`recovers in`) that t depends on, one for
-// each dependency. A fix that makes outages of such a dependency rarer also gets its tail among the causes it affects.
+// withTailFixes adds to fixes one proposal for each recovery tail that t depends on, and returns them. A recovery tail
+// (`recovers in`) is the time that a service stays down after an outage of a dependency. The proposal halves it.
+//
+// Fewer outages of the dependency also mean fewer tails. So withTailFixes adds the tail to the Affects of each existing
+// fix that makes those outages rarer.
 func (p *proposer) withTailFixes(fixes []model.Improvement, t model.Target) []model.Improvement {
 	var tails []int
 	for _, node := range structure.Below(p.sys.Hard(), t.Node, nil) {
