@@ -76,7 +76,6 @@ func softenableDependencies(sys *model.System, t model.Target) []int {
 			continue
 		}
 		for _, node := range sys.Nodes[service].Children {
-			// Original maps a node in a copy of a service to the node that it was copied from.
 			node = sys.Original(withoutOptions(sys, sys.Original(node)))
 			if node == sys.Original(service) { // the bad deploys that the copies of the service share
 				continue

@@ -125,7 +125,7 @@ func oneCombination(s *structure.Structure, f bdd.Ref) (down []*structure.Block)
 	return down
 }
 
-// successShareWithout returns the share of the requests to node that succeed while exactly the blocks in down have failed.
+// successShareWithout returns the share of successful requests to node while exactly the blocks in down have failed.
 func successShareWithout(s *structure.Structure, node int, down []*structure.Block) float64 {
 	failed := func(b *structure.Block) []float64 { return b.Always(1) } // value 1 means down
 	// Give the blocks in down certain failure and all others none. Delivered ignores calls that are lost in transit.

@@ -60,18 +60,8 @@ func (f *failover) findCommon() error {
 		}
 	}
 
-	// spans reports whether parts reach from one stack into another stack, or into the rest of the system.
-	spans := func(parts []int) bool {
-		i := slices.IndexFunc(parts, func(p int) bool { return stacksOfPart[p] != nil })
-		if i < 0 {
-			return false
-		}
-		// stacksOfPart must be exactly this one stack for every part. Any other list crosses a boundary.
-		firstStack := stacksOfPart[parts[i]][:1]
-		return slices.ContainsFunc(parts, func(p int) bool { return !slices.Equal(stacksOfPart[p], firstStack) })
-	}
 	for _, shock := range f.before.Shocks {
-		if !spans(shock.Parts) {
+		if !crossesStackBoundary(shock.Parts, stacksOfPart) {
 			continue
 		}
 		if slices.ContainsFunc(shock.Parts, func(p int) bool { return stacksOfPart[p] == nil }) {
@@ -83,7 +73,7 @@ func (f *failover) findCommon() error {
 	// Each image is a surrogate for a repair crew or for maintenance that several submodels (Cells) share. Together is
 	// its relative error for outages in which several of them are down at once.
 	for _, image := range f.before.Images {
-		if spans(slices.Concat(image.Cells...)) {
+		if crossesStackBoundary(slices.Concat(image.Cells...), stacksOfPart) {
 			f.sharedImageError += image.Together
 		}
 	}
@@ -106,6 +96,22 @@ func (f *failover) findCommon() error {
 	return f.checkCommonParts(toCheck)
 }
 
+// crossesStackBoundary reports whether some of parts are in a stack, but not all of them are in that stack alone.
+// stacksOfPart lists the stacks that depend on each part.
+func crossesStackBoundary(parts []int, stacksOfPart map[int][]int) bool {
+	i := slices.IndexFunc(parts, func(p int) bool { return stacksOfPart[p] != nil })
+	if i < 0 {
+		return false
+	}
+	stack := stacksOfPart[parts[i]][0]
+	for _, p := range parts {
+		if stacks := stacksOfPart[p]; len(stacks) != 1 || stacks[0] != stack {
+			return true
+		}
+	}
+	return false
+}
+
 // isMaintained reports whether p has a failure mode that is a surrogate for scheduled maintenance.
 func isMaintained(p *model.Part) bool {
 	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Round != nil })
@@ -114,9 +120,11 @@ func isMaintained(p *model.Part) bool {
 // checkCommonParts decides whether the parts that all stacks share can be put in series with the standby. parts lists
 // those common parts and the maintained parts.
 //
-// It sets f.tied unless all stacks depend on the common parts in the same way, and each common domain that contains a
-// stack's own parts takes down every stack. If the stacks are tied, a part stays common only if it takes down each
-// stack by itself and causes no failover inside a stack. The others move to f.ownOfStacks.
+// They can if all stacks depend on the common parts in the same way. In addition, a common domain that contains a
+// stack's own parts must take down every stack. Otherwise checkCommonParts sets f.tied.
+//
+// If the stacks are tied, a part stays common only if it takes down each stack by itself and causes no failover inside
+// a stack. The other parts move to f.ownOfStacks.
 //
 // It returns an error if maintenance takes down a single stack, since another stack would become active in time.
 func (f *failover) checkCommonParts(parts []int) error {
@@ -166,7 +174,9 @@ func (f *failover) checkCommonParts(parts []int) error {
 	holdsOwn := f.domainsOfOwnParts()
 	for p := range f.commonToStacks.parts {
 		// A common domain that holds own parts must take down every stack.
-		f.tied = f.tied || holdsOwn[p] && stacksDown[p] < len(stacks)
+		if holdsOwn[p] && stacksDown[p] < len(stacks) {
+			f.tied = true
+		}
 	}
 
 	for _, p := range parts {

@@ -1,11 +1,15 @@
-// Package failover simplifies standbys whose members are whole stacks, such as regions. Such a standby has too many
-// states for one Markov chain.
+// Package failover simplifies standbys whose members are stacks. A stack is a whole service with its dependencies, such
+// as a region. A standby of stacks has too many states for one Markov chain.
 //
-// Replace solves each stack separately with package outside. The outages that last until the standby detects them
-// become the failures of one equivalent part. A standby of these parts, with instant detection, is a small chain. Two
-// things are put in series with it. The first is what the active stack loses without a failover: the time until
-// detection, hidden failures and partial outages. The second is whatever all stacks have in common (common.go). tied.go
-// corrects for stacks that fail together more often than by chance.
+// Replace solves each stack separately with package outside. It then replaces the standby by a series of three things:
+//
+//   - A small standby with instant detection, which has one equivalent part for each stack. The failures of that part
+//     are the outages of the stack that last until the standby detects them.
+//   - The losses of the active stack that cause no failover: the time until detection, hidden failures and partial
+//     outages.
+//   - The parts that all stacks have in common (common.go).
+//
+// tied.go corrects for stacks that fail together more often than by chance.
 //
 // The result is a cells.Division that the ordinary methods can solve. METHODS.md in this folder has the formulas and
 // the error estimate.
@@ -54,8 +58,9 @@ func WithoutIdleThresholds(sys *model.System) *model.System {
 			continue
 		}
 		w := *sys.Nodes[node].Waiting // Waiting holds the failover settings
-		// By names the detector, if there is one. A single group means that all stacks have the same key.
-		if w.By == "" && len(lists.Group(sys.Nodes[node].Children, key)) == 1 {
+		hasDetector := w.By != ""
+		// A single group means that all stacks have the same key.
+		if !hasDetector && len(lists.Group(sys.Nodes[node].Children, key)) == 1 {
 			w.Detect = dist.Fixed{} // a fixed time of 0
 			sys = structure.Clone(sys)
 			sys.Nodes[node].Waiting = &w
@@ -121,7 +126,7 @@ func Replace(ctx context.Context, d *cells.Division, targets []int,
 
 // UntilTakeover returns a copy of the user's system in which each replaced standby consists of its first stack alone.
 // The copy has the same time to the first outage of t, provided that every failover takes t down. If a failover is
-// instant, or t can be up while a standby gives no answer, UntilTakeover returns nil.
+// instant, or t can be up while all requests to a standby fail, UntilTakeover returns nil.
 func UntilTakeover(s *structure.Structure, t *structure.Target) *model.System {
 	sys := structure.Clone(s.Division.Given)
 	for node := range s.Division.Standbys {
@@ -159,10 +164,12 @@ type failover struct {
 	before *cells.Division // the input, without the standby
 	after  *cells.Division // the output
 
-	commonToStacks   subset      // what all stacks share, and is put in series with the standby
-	ownOfStacks      subset      // everything else in the stacks
-	tied             bool        // the stacks fail together more often than by chance, even without commonToStacks
-	neverCommon      []int       // parts hit by a shock that spans stacks, and domains around a group in a stack
+	commonToStacks subset // what all stacks share, and is put in series with the standby
+	ownOfStacks    subset // everything else in the stacks
+	tied           bool   // the stacks fail together more often than by chance, even without commonToStacks
+	neverCommon    []int  // parts hit by a shock that spans stacks, and domains around a group in a stack
+
+	// A cells.Image describes a surrogate, which is an approximation in the model, and its errors.
 	sharedImageError float64     // the sum of Image.Together over the surrogates that span several stacks
 	errorEstimate    cells.Image // the parts that are added, and their errors
 }
@@ -303,12 +310,13 @@ func (f *failover) addSeries(smallStandby int, losses stackLosses, tie tie) (mod
 		if sharesMatter(f.after.System) {
 			return model.Node{}, f.refuse("its members can fail for only a share of requests")
 		}
-		// A fallback that never fails covers the requests that succeed during a partial outage.
-		// The equivalent part with no spells, added next, never fails.
+		// Model a partial outage as a failed part with a fallback. The fallback never fails, but it covers only the
+		// share of the requests that still succeed.
 		partlyDown := f.addEquivalentPart(name+": partly down", pos, losses.partial)
-		fallback := model.NewNode(model.Else, partlyDown, f.addEquivalentPart(name, pos))
-		// Covers is 1 minus the mean share of requests that fail during a partial outage.
-		fallback.Covers = model.ProbOf(min(1, max(0, 1-(losses.lost-losses.undetected.Share)/losses.partial.Share)))
+		neverDown := f.addEquivalentPart(name, pos)
+		fallback := model.NewNode(model.Else, partlyDown, neverDown)
+		failingShare := (losses.lost - losses.undetected.Share) / losses.partial.Share
+		fallback.Covers = model.ProbOf(min(1, max(0, 1-failingShare)))
 		series.Children = append(series.Children, structure.AddNode(f.after.System, fallback))
 	}
 	if len(f.commonToStacks.parts)+len(f.commonToStacks.nodes) > 0 {
@@ -353,10 +361,12 @@ func (f *failover) dependsOnRole(member int) bool {
 	if n.Kind != model.Leaf {
 		return false
 	}
-	p := &f.before.Parts[n.Part] // a Static probability means that it can fail to start
-	// Otherwise look for a failure that a detector watches for, that happens at a start, or that happens only while
-	// running.
-	return p.Static != nil && p.Static.Q > 0 || slices.ContainsFunc(p.Modes, func(m model.Mode) bool {
+	p := &f.before.Parts[n.Part]
+	if p.Static != nil && p.Static.Q > 0 { // it can fail to start
+		return true
+	}
+	// By names a detector, Starts marks a failure at a start, and Running a failure only while running.
+	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool {
 		return m.By != "" || m.Starts != nil || m.Running
 	})
 }
@@ -435,8 +445,8 @@ func (f *failover) solveStacks() ([]stack, error) {
 	return all, nil
 }
 
-// cachedStack returns the result of solveStack, from the cache if the same stack has been solved before. That is so for
-// each point of a curve over time, and for each change to the failover of the standby.
+// cachedStack returns the result of solveStack, from the cache if the same stack has been solved before. For example,
+// all points of a curve over time share their stacks, and so do fixes that change only the failover.
 func (f *failover) cachedStack(node int, actual, known *cells.Division) (stack, error) {
 	// These fields have no effect on the outages. Of the original system (Given), only the size is used.
 	ignored := func(_ reflect.Type, field string) bool {
@@ -492,8 +502,8 @@ func (f *failover) solveStack(ctx context.Context, node int, actual, known *cell
 }
 
 // hidesInGroup reports whether a stack contains a standby or electing quorum in which a part, or a domain around it,
-// can fail undetected. Such a group is down in both views of the system, so the standby of stacks would wrongly seem to
-// detect the failure.
+// can fail undetected. withoutHiddenFailures cannot remove the effect of such a failure on the inner group. So the
+// outer standby would wrongly seem to detect it.
 func (f *failover) hidesInGroup() bool {
 	isHidden := func(m model.Mode) bool { return m.Kind.Hidden() }
 	hides := func(p int) bool {

@@ -25,9 +25,9 @@ type tie struct {
 // from vanishing when their share of time is too small to tell apart from chance.
 const minWait = 1e-3
 
-// untie returns the correction for tied stacks, or the zero tie if f.tied is false. It computes the outages in which
-// all stacks are down by treating the stacks as one subsystem. It refuses stacks that differ, if there are more than
-// two or if any can be partly down.
+// untie returns the correction for stacks that fail together, or the zero tie if f.tied is false. It computes the
+// outages in which all stacks are down by treating the stacks as one subsystem. If the stacks differ, it supports only
+// two of them, and neither may have partial outages. Otherwise it returns an error.
 //
 // If the active stack is the first to come up from such an outage, there is no failover. untie removes these cases from
 // the detected outages in stacks. It assumes that each stack is equally likely to come up first. The error covers the
@@ -37,9 +37,10 @@ func (f *failover) untie(stacks []stack) (tie, error) {
 		return tie{}, nil
 	}
 	near := func(a, b float64) bool { return math.Abs(a-b) <= 0.01*a } // within 1 %
-	alike := !slices.ContainsFunc(stacks, func(s stack) bool {
-		return !near(s.afterDetection.Rate, stacks[0].afterDetection.Rate) || !near(s.Lost, stacks[0].Lost)
-	})
+	alike := true
+	for _, s := range stacks {
+		alike = alike && near(s.afterDetection.Rate, stacks[0].afterDetection.Rate) && near(s.Lost, stacks[0].Lost)
+	}
 	// If the stacks differ, their common failures also decide which is active, and how many requests it then serves.
 	canBePartlyDown := slices.ContainsFunc(stacks, func(s stack) bool { return !near(s.Any.Share, s.Complete.Share) })
 	if !alike && (len(stacks) > 2 || canBePartlyDown) {
@@ -65,7 +66,7 @@ func (f *failover) untie(stacks []stack) (tie, error) {
 	// the excess is added.
 	byChance := outside.Spell{Share: 1}
 	for _, s := range stacks {
-		// A joint outage begins when one side fails while the other side is down.
+		// Add one stack at a time. A joint outage begins when s fails while all earlier stacks are down, or vice versa.
 		byChance = outside.Spell{
 			Share: byChance.Share * s.afterDetection.Share,
 			Rate:  byChance.Rate*s.afterDetection.Share + byChance.Share*s.afterDetection.Rate,
@@ -94,7 +95,8 @@ func (f *failover) untie(stacks []stack) (tie, error) {
 			s.shortAndLong[k] = outside.Spell{}.Plus(left, spell) // scales the spell by left
 		}
 	}
-	// A stack that fails while the others are already down costs another detection. One that fails with them does not.
+	// The time until a joint outage is detected counts once if the stacks fail together, but again if one stack fails
+	// after the others. Half of that time is taken as the error.
 	detectionError := (all.Complete.Share - noticed.Share) / 2
 	t.shareError = all.Error*noticed.Share + t.rateError*f.node.Waiting.Switch.Mean() + detectionError
 	return t, nil

@@ -77,17 +77,16 @@ func (p *productChain) absorbedAtEnd() (a absorption, ok bool) {
 		downIsAccurate := !p.failureIsRare || a.absError+a.relError*a.down <= tolerance*a.down
 		return ok && a.absError <= tolerance*a.up && downIsAccurate
 	}
-	// The error of down must be so small that down counts as exact. The negated form is also true for NaN.
-	downHasDigits := !(a.absError > value.OneNumber*a.down)
-	if accurateTo(asymptoticError) && downHasDigits {
+	// The error of down must be so small that down counts as exact. OneNumber is the relative limit for that.
+	downIsInexact := a.absError > value.OneNumber*a.down
+	if accurateTo(asymptoticError) && !downIsInexact {
 		return a, true
 	}
 
 	work := process.Steps(p.space.Chain, p.missionEnd)
-	// A transient solution is affordable for a small chain, or if it takes few steps.
-	affordable := p.space.Len() <= process.MostFollowed || work <= process.MostSteps ||
-		p.failureIsRare && work <= maxRareSteps
-	if !affordable {
+	isSmall := p.space.Len() <= process.MostFollowed
+	takesFewSteps := work <= process.MostSteps || (p.failureIsRare && work <= maxRareSteps)
+	if !isSmall && !takesFewSteps {
 		return a, accurateTo(maxUsefulError)
 	}
 	_, err := p.space.Transient(nil, []float64{p.missionEnd}, p.opts, func(m markov.Moment) {
@@ -129,8 +128,10 @@ func (p *productChain) survival() (value.Chance, bool) {
 	}
 	upLow := max(a.up*(1-value.Rounding)-a.absError, 1-downHigh-value.Rounding, 0)
 	upHigh := min(a.up*(1+value.Rounding)+unresolved+a.absError, math.Exp(-p.singlePointRate*p.missionEnd))
-	// The best estimate lowers the failure rate by the share of paths that end in a truncation and not in an outage.
-	up := value.Bracket(upLow, math.Pow(a.up, 1-p.absorbed.unresolved()), upHigh)
+	// For the best estimate, remove from the failure rate the share of paths that end at the limit on failures.
+	// The reliability is about exp(-rate*t), so a factor on the rate becomes a power.
+	upBest := math.Pow(a.up, 1-p.absorbed.unresolved())
+	up := value.Bracket(upLow, upBest, upHigh)
 	return value.Chance{Up: up, Down: value.Bracket(downLow, 1-up.Best, downHigh)}, true
 }
 
@@ -150,8 +151,8 @@ func (p *productChain) asymptotic() (absorption, bool) {
 		logWeight, ok = p.rareLogWeight(d.Rate, d.Settled)
 	}
 	logUp := logWeight - d.Rate*p.missionEnd
-	// The logarithm is unusable. Take the decay as it is, unless truncation or a rare outage calls for more precision.
 	if !ok || logUp >= 0 {
+		// logUp is unusable. Fall back on d.Survival, which is too imprecise for a truncated chain or a rare outage.
 		if p.absorbed.unresolved() > 0 || p.failureIsRare {
 			return absorption{}, false
 		}
@@ -166,7 +167,8 @@ func (p *productChain) asymptotic() (absorption, bool) {
 	if p.repairs != nil {
 		forgetting = max(forgetting, 1/p.longestRepair())
 	}
-	// Absorbed is the probability of any absorption by the end of the mission.
+	// absorbed is the probability of any absorption by the end of the mission. p.absorbed, in contrast, holds the
+	// probabilities after an infinite time.
 	absorbed := -math.Expm1(logUp)
 	otherDecays := math.Abs(math.Expm1(logUp + d.Rate*p.missionEnd)) // their total weight, |w - 1|
 	a := absorption{
@@ -185,8 +187,8 @@ func (p *productChain) asymptotic() (absorption, bool) {
 		if err != nil {
 			return absorption{}, false
 		}
-		// Each result is the probability in the limit, minus the part that comes after the mission,
-		// later*(1-absorbed).
+		// Take each probability after an infinite time, and subtract the absorptions that come after the mission.
+		// For down, that is p.absorbed.down - later.down*(1-absorbed).
 		a.down = later.down*absorbed + p.absorbed.down - later.down
 		a.truncated = max(0, later.truncated*absorbed+p.absorbed.truncated-later.truncated)
 		a.regenerated = max(0, later.regenerated*absorbed+p.absorbed.regenerated-later.regenerated)

@@ -118,7 +118,15 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 			return unknown
 		}
 	}
+	return integralWithGeometricTail(reliability, schedule.Weights, calendar.Period)
+}
 
+// integralWithGeometricTail returns the integral of a reliability curve over all time. reliability holds the curve at
+// the quadrature nodes of maxPeriods consecutive periods, and weights holds the weights of the nodes of one period.
+//
+// Once the integrals over successive periods fall by a constant ratio, the rest is summed as a geometric series. If
+// that does not happen within maxPeriods, the result is [0, +Inf].
+func integralWithGeometricTail(reliability, weights []float64, period float64) value.Interval {
 	var mean float64  // the integral so far
 	var last float64  // the integral over the latest period
 	var ratio float64 // last, divided by the integral over the period before
@@ -126,8 +134,8 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 		previous := last
 		previousRatio := ratio
 		last = 0
-		for i, w := range schedule.Weights {
-			last += w * calendar.Period * reliability[k*len(schedule.Times)+i]
+		for i, w := range weights {
+			last += w * period * reliability[k*len(weights)+i]
 		}
 		mean += last
 		if k > 0 {
@@ -141,7 +149,7 @@ func (s *Solver) meanByDates(factors []*Target, rate float64) value.Interval {
 			return value.Bracket(mean+tail*(1-tailError), mean+tail, mean+tail*(1+tailError))
 		}
 	}
-	return unknown
+	return value.Interval{High: math.Inf(1)}
 }
 
 // A datedChain is the joint Markov chain of a subsystem whose state also jumps at fixed times of each period.
@@ -186,7 +194,7 @@ func (s *Solver) chainByDates(t *Target) (*datedChain, value.Reason) {
 		return nil, model.DependsOnDates
 	}
 	stateCost := float64(len(t.Processes) * len(t.Processes)) // a sort after the move of each process
-	// Allow as many states as a tenth of the work limit for chains with dates pays for.
+	// Limit the states so that exploring them takes at most a tenth of process.MostDated, the limit on the work.
 	p.opts.MaxStates = int(min(maxDatedStates, process.MostDated/10/stateCost+1))
 	p.workAllowed = math.MaxInt
 	chain := &datedChain{opts: p.opts}

@@ -48,7 +48,7 @@ func (r *Reporter) AddDataLoss(report *result.Report, target model.Target, perio
 	}
 	o.addTo(report, model.MTTDL, model.Durability, period)
 	if o.HasEnd {
-		// Add takes no time, so the loop sets the period on the value that it added.
+		// report.Add has no argument for the period, so set it afterward.
 		report.Add(model.DataLoss, o.End.Down, o.Basis)
 		for i := range report.Values {
 			if report.Values[i].Measure == model.DataLoss {

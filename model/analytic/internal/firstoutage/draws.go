@@ -89,7 +89,9 @@ func (r *Reporter) drawnOnceWarning(t *structure.Target) string {
 		if b.IsDrawn() {
 			drawn = append(drawn, r.Sys.Parts[b.Member().Part].Name)
 		}
-		hasRepairs = hasRepairs || !b.IsStatic() && b.IsRepaired()
+		if !b.IsStatic() && b.IsRepaired() {
+			hasRepairs = true
+		}
 	}
 	if len(drawn) == 0 || !hasRepairs {
 		return ""
@@ -117,11 +119,12 @@ func findOnDemandGate(sys *model.System, root int) string {
 		n := &sys.Nodes[node]
 		var dynamic, static []string
 		for _, c := range lists.Pick(sys.Nodes, n.Children) {
-			switch {
-			case c.Kind != model.Leaf || sys.Parts[c.Part].Group != "": // not a single part that is declared by itself
-			case sys.Parts[c.Part].Static == nil:
+			if c.Kind != model.Leaf || sys.Parts[c.Part].Group != "" { // not a single part that is declared by itself
+				continue
+			}
+			if sys.Parts[c.Part].Static == nil {
 				dynamic = append(dynamic, sys.Parts[c.Part].Name)
-			default:
+			} else {
 				static = append(static, sys.Parts[c.Part].Name)
 			}
 		}

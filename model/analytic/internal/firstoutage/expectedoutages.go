@@ -31,7 +31,11 @@ const noteByOutages = "the solver derived bounds from the expected number of out
 func (s *Solver) hasOtherLaws(t *Target) bool {
 	return slices.ContainsFunc(t.Processes, func(p process.Process) bool {
 		c := s.chain(p)
-		return c != nil && (c.Single && len(c.Phases) > 0 || c.Dates != nil)
+		if c == nil {
+			return false
+		}
+		nonExponentialPart := c.Single && len(c.Phases) > 0
+		return nonExponentialPart || c.Dates != nil
 	})
 }
 
@@ -89,10 +93,9 @@ func (s *Solver) profileParts(t *Target) *partProfiles {
 		all.load += rate * profile.RepairTime
 		all.variance += rate * profile.Square
 		all.operational *= profile.Operational
-		// State 0 is fully operational, so the loop is over the failed states. j+1 is the index of state.
-		for j, state := range automaton.States[1:] {
-			for _, c := range state.Clocks {
-				all.recoveries[i] = append(all.recoveries[i], renewal.Move{From: values[j+1], To: values[c.To]})
+		for from := 1; from < len(automaton.States); from++ { // state 0 is fully operational
+			for _, c := range automaton.States[from].Clocks {
+				all.recoveries[i] = append(all.recoveries[i], renewal.Move{From: values[from], To: values[c.To]})
 			}
 		}
 	}
@@ -134,8 +137,8 @@ func (s *Solver) countOutages(t *Target, maxGap float64) *Lifetime {
 	if !t.Preserved(func(i int) []renewal.Move { return parts.recoveries[i] }) {
 		return nil
 	}
-	count, least, counted := s.expectedOutages(t)
-	if !counted && !parts.constant {
+	count, least, countKnown := s.expectedOutages(t)
+	if !countKnown && !parts.constant {
 		return nil
 	}
 	// laterRate bounds how often later outages begin. Losses gives the frequency with which failures take t down, and
@@ -144,7 +147,7 @@ func (s *Solver) countOutages(t *Target, maxGap float64) *Lifetime {
 	further := min(1, parts.overlapping()+laterRate*s.At) // q in the formula above
 	// These are the bounds from the top of the file. Bracket's middle argument is the best estimate.
 	down := value.Bracket(max(least, count*(1-further)), count*(1-further/2), min(1, count))
-	if !counted {
+	if !countKnown {
 		down = value.Bracket(0, 0, 1)
 	}
 	if !parts.constant {
@@ -173,8 +176,9 @@ func (s *Solver) lifetimeByCycles(t *Target, parts *partProfiles, down value.Int
 		residual:    residual,
 	}
 	reliability := func(at float64) value.Interval {
-		// Cantelli's inequality bounds the probability that all repairs together exceed their mean time by more than x.
-		// The rest of at is spent fully operational.
+		// The upper bound uses the time spent fully operational, which is at minus the time in repair. By Cantelli's
+		// inequality, the time in repair exceeds its mean by x with a probability of at most variance/(variance+x²).
+		// Every x gives a bound, so try several.
 		variance := parts.variance * at
 		most := 1.0 // the best upper bound on the reliability so far
 		for x := math.Sqrt(variance); x < at && parts.variance > 0; x *= 1.5 {

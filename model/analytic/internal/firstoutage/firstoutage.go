@@ -95,8 +95,8 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 	// Narrow wide bounds by the regeneration cycles of all subsystems together.
 	// method.Off holds the methods that a test has switched off.
 	if len(rest.Processes) > 0 && !s.isNarrow(b) && !method.Off(s.Context)["outages"] {
-		// The second argument skips the count unless its bounds would be narrower than the present ones.
-		whole := s.countOutages(rest, b.Mean.High/b.Mean.Low-1)
+		presentGap := b.Mean.High/b.Mean.Low - 1
+		whole := s.countOutages(rest, presentGap)
 		if whole != nil && whole.cycles != nil {
 			b.Mean = b.Mean.Intersect(whole.cycles.meanTimeToOutage(singleRate))
 			b.End = b.End.Intersect(whole.End.And(value.Exponential(singleRate, s.At)))
@@ -116,15 +116,18 @@ func (s *Solver) First(t *Target, allowance int) Outage {
 	return b
 }
 
-// isNarrow reports whether the bounds of b are so narrow that counting outages is not worth trying. The mean must be
-// narrow. So must the probability of an outage, if s.Rare is set. Otherwise it is also enough that the reliability is
-// narrow or may be below one half.
+// isNarrow reports whether the bounds of b are so narrow that counting outages is not worth trying. The bounds on the
+// mean and on the probability of an outage must be narrow. Unless s.Rare is set, the second condition can be replaced
+// by a reliability that has narrow bounds or may be below one half.
 func (s *Solver) isNarrow(b Outage) bool {
 	narrow := func(i value.Interval) bool { return i.High-i.Low <= narrowGap*i.Low }
 	if !b.HasEnd || !narrow(b.Mean) {
 		return false
 	}
-	return narrow(b.End.Down) || !s.Rare && (b.End.Up.Low < 0.5 || narrow(b.End.Up))
+	if narrow(b.End.Down) {
+		return true
+	}
+	return !s.Rare && (b.End.Up.Low < 0.5 || narrow(b.End.Up))
 }
 
 // seriesSubsystems splits t into independent subsystems, all of which must be up for t to be up.
@@ -180,8 +183,12 @@ func (s *Solver) withoutSinglePoints(t *Target) (rest *Target, rate float64, agi
 // events can change the part's state while it is up.
 func (s *Solver) singlePart(p process.Process) process.Single {
 	one, _ := p.(process.Single)
+	c := s.chain(p)
+	if c == nil {
+		return nil
+	}
 	// Dates.Still means that the dates do not affect a part that is up.
-	if c := s.chain(p); c == nil || c.Dates != nil && !c.Dates.Still {
+	if c.Dates != nil && !c.Dates.Still {
 		return nil
 	}
 	return one
@@ -194,9 +201,8 @@ func (s *Solver) singlePart(p process.Process) process.Single {
 // The reliability is the product of the reliabilities of the elements, and the mean is its integral over time. The mean
 // is [0, +Inf] if an element has no reliability curve. The result is not Known if a subsystem cannot be solved.
 func (s *Solver) inSeries(subsystems []*Target, singleRate float64, aging [][]dist.Law, allowance int) Outage {
-	// The Markov chain applies to every subsystem, so it is the only method if there is just one.
 	if len(aging) == 0 && len(subsystems) == 1 && len(s.methodsFor(subsystems[0])) == 1 {
-		// Only the Markov chain applies, and it can include the single points of failure.
+		// The only method is the Markov chain, which always applies. It can include the single points of failure.
 		_, b := s.boundByStates(subsystems[0], singleRate, allowance)
 		return b
 	}
@@ -251,7 +257,7 @@ func (s *Solver) subsystemLifetimes(subsystems []*Target, allowance int) (lives 
 		l := s.lifetimes[keys[i]]
 		share := allowance / max(len(open), 1)
 		// Solve the subsystem if it is new, or if its share of the work now pays for narrower bounds.
-		if l == nil || l.Better > 0 && share >= l.Better {
+		if l == nil || (l.Better > 0 && share >= l.Better) {
 			before := s.Work
 			l, why = s.lifetimeOf(t, share)
 			if l == nil {

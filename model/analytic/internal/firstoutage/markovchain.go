@@ -108,8 +108,9 @@ func (s *Solver) boundByStates(t *Target, singleRate float64, allowance int) (*p
 		cost := p.workSpent - before
 		// (m choose n+1) is about m/(n+1) times (m choose n).
 		nextCost := cost * statesWithOneFailure / (limit + 1)
-		// Stop if no state was left out, or if the bounds are close enough and the next step is not cheap.
-		if p.absorbed.unresolved() == 0 || p.isWithinTolerance(b) && nextCost > cheapStep {
+		complete := p.absorbed.unresolved() == 0 // no state was left out
+		goodEnough := p.isWithinTolerance(b) && nextCost > cheapStep
+		if complete || goodEnough {
 			break
 		}
 		if p.workSpent+nextCost > p.workAllowed {
@@ -235,27 +236,31 @@ func (p *productChain) regenerationStates() ([]int, bool) {
 	}
 	index := p.space.Index()
 	clear(p.currentState)
-	var all []int
-	ok := true
-	var choose func(i int) // tries all operational states of the components from i on
-	choose = func(i int) {
-		if i < len(p.components) {
-			for _, state := range p.repairs[i].Operational {
-				p.currentState[i] = state
-				if ok {
-					choose(i + 1)
-				}
-			}
-			p.currentState[i] = 0
-			return
-		}
-		// All components have a state now. Look up the joint state.
+	return p.appendRegenerationStates(nil, 0, index)
+}
+
+// appendRegenerationStates tries every combination of the fully operational states of the components from i on, and
+// appends the index of each new joint state to found. index maps the names of the explored states to their indexes.
+// It stops and returns false if a joint state is not in index, or if there are too many.
+func (p *productChain) appendRegenerationStates(found []int, i int, index map[string]int) ([]int, bool) {
+	if i == len(p.components) {
 		at, known := index[p.lumpedName(p.allClasses)]
-		ok = ok && known && len(all) <= maxRegenerationStates
-		if ok && !slices.Contains(all, at) {
-			all = append(all, at)
+		if !known || len(found) > maxRegenerationStates {
+			return found, false
+		}
+		if !slices.Contains(found, at) {
+			found = append(found, at)
+		}
+		return found, true
+	}
+	ok := true
+	for _, state := range p.repairs[i].Operational {
+		p.currentState[i] = state
+		found, ok = p.appendRegenerationStates(found, i+1, index)
+		if !ok {
+			break
 		}
 	}
-	choose(0)
-	return all, ok
+	p.currentState[i] = 0
+	return found, ok
 }

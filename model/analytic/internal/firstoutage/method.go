@@ -169,18 +169,26 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 		return value.Exactly(scale)
 	}
 
-	// Round to powers of two and eight, so that different targets ask the cached curves for the same times.
-	product := productCurve(lives)
+	// Round scale down to a power of two, and fastest up to a power of eight. Different targets then ask the cached
+	// curves for the same times.
 	_, exponent := math.Frexp(scale)
-	// Starts from the largest power of two that is at most scale.
-	end := effectiveEnd(product, math.Ldexp(1, exponent-1))
+	scale = math.Ldexp(1, exponent-1)
 	fastest = math.Pow(8, math.Ceil(math.Log2(fastest)/3))
+	product := productCurve(lives)
+	end := effectiveEnd(product, scale)
 	if end == 0 {
 		return unknown
 	}
+	return integrateCurve(product, end, fastest, kinks)
+}
 
-	// Integrate with a coarse quadrature, and then with a finer one to estimate the error.
+// integrateCurve returns the integral of the reliability curve product over all time, or [0, +Inf] if it cannot compute
+// it. The curve must be negligible after the time end. fastest and kinks are as in Lifetime.
+//
+// It starts with a coarse quadrature. If the curve has kinks, it adds a finer one to estimate the error.
+func integrateCurve(product curve, end, fastest float64, kinks []float64) value.Interval {
 	var mean, atEnd value.Interval // atEnd is the reliability at the time end
+	// integrate sets mean and atEnd. Refined calls it with finer and finer schedules, and the last call counts.
 	integrate := func(s renewal.Schedule) ([][]model.Prob, error) {
 		survival := product(s.Times)
 		if len(survival) == 0 {
@@ -202,7 +210,7 @@ func meanOfProduct(lives []*Lifetime) value.Interval {
 		}
 		coarse = mean.Best
 		if _, err := renewal.Refined(end, fastest, ratio, kinks, integrate); err != nil {
-			return unknown
+			return value.Bracket(0, 0, math.Inf(1))
 		}
 	}
 	// Widen the bounds by the difference between the two quadratures, unless it is negligible (below OneNumber).

@@ -216,8 +216,8 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 	for i := range p.multiplicity {
 		p.multiplicity[i] = 1
 	}
-	// Merge identical modules first. The transitions of the remaining components are charged as work, even where the
-	// second merge, of identical parts, saves following them.
+	// Merge identical modules, then charge the work, then merge identical parts. So the second merge saves time, but
+	// does not lower the work that is charged.
 	p.mergeAlike(p.symmetry[p.firstModuleClass:])
 	for i, c := range p.components {
 		if p.multiplicity[i] > 0 {
@@ -238,13 +238,7 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 			case stateDown:
 				down += rate
 			case stateTruncated:
-				back := 0.0 // a lower bound on the probability that everything is repaired before anything else fails
-				if p.repairs != nil && p.repairsHarmless {
-					times := p.repairs[i].Times
-					// The product bounds the expected number of failures while everything is repaired. The sum in
-					// parentheses is the repair time after component i has moved.
-					back = max(0, 1-p.maxFailureRate*(p.repairTime+times[to]-times[p.currentState[i]]))
-				}
+				back := p.regenerationProbability(i, to)
 				regenerated += rate * back
 				truncated += rate * (1 - back)
 			default:
@@ -257,14 +251,26 @@ func (p *productChain) transitions(name string, emit func(string, float64)) {
 	emit(stateTruncated, truncated)
 }
 
+// regenerationProbability returns a lower bound on the probability that everything is repaired before anything else
+// fails, after component i has moved from the current state to its state to. It returns 0 if no bound is known.
+func (p *productChain) regenerationProbability(i, to int) float64 {
+	if p.repairs == nil || !p.repairsHarmless {
+		return 0
+	}
+	times := p.repairs[i].Times
+	repairTime := p.repairTime + times[to] - times[p.currentState[i]]
+	// The product bounds the expected number of failures during the repairs.
+	return max(0, 1-p.maxFailureRate*repairTime)
+}
+
 // mergeAlike updates p.multiplicity so that, in each of classes, one unit represents all units in the same state.
 // The other units get multiplicity 0. The units of each class must be sorted by state.
 func (p *productChain) mergeAlike(classes coupled.Symmetry) {
 	for _, units := range classes {
-		// k counts from the second unit, so units[k] is the unit before. Equal units pass their multiplicities on,
-		// component by component, and the last of them ends up with the total.
-		for k, unit := range units[1:] {
-			if before := units[k]; p.compare(before, unit) == 0 {
+		// Each unit takes over the multiplicities of an equal unit before it. So the last one ends up with the total.
+		for k := 1; k < len(units); k++ {
+			before, unit := units[k-1], units[k]
+			if p.compare(before, unit) == 0 {
 				for x, i := range before {
 					p.multiplicity[unit[x]] += p.multiplicity[i]
 					p.multiplicity[i] = 0

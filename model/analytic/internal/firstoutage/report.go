@@ -97,13 +97,13 @@ func (r *Reporter) Within(t *structure.Target, limit int) (o Outage, complete bo
 	return o, o.Known && p.absorbed.unresolved() == 0
 }
 
-// addTo adds o to r as two measures. mean gets the mean time to the outage, and none gets the probability of no outage
-// until time at. A measure that is not known is recorded as omitted, with the reason. The mean is also omitted if the
-// target may never fail, or if a bound of the mean is infinite.
-func (o Outage) addTo(r *result.Report, mean, none model.Measure, at float64) {
+// addTo adds o to r as two measures. mean gets the mean time to the outage, and survival gets the probability of no
+// outage until time at. A measure that is not known is recorded as omitted, with the reason. The mean is also omitted
+// if the target may never fail, or if a bound of the mean is infinite.
+func (o Outage) addTo(r *result.Report, mean, survival model.Measure, at float64) {
 	switch {
 	case !o.Known:
-		r.Omit(o.Why, mean, none)
+		r.Omit(o.Why, mean, survival)
 		return
 	case o.Never:
 		r.Omit(model.MayNeverFail, mean)
@@ -115,9 +115,9 @@ func (o Outage) addTo(r *result.Report, mean, none model.Measure, at float64) {
 		r.Add(mean, o.Mean, o.Basis)
 	}
 	if o.HasEnd {
-		r.AddChance(none, at, o.End, o.Basis)
+		r.AddChance(survival, at, o.End, o.Basis)
 	} else {
-		r.Omit(model.TooManyStates, none)
+		r.Omit(model.TooManyStates, survival)
 	}
 }
 
@@ -231,10 +231,16 @@ func (r *Reporter) toProcessFunction(up bdd.Ref, blocks []*structure.Block, root
 	}
 	t.Domain = func(p process.Process) bool {
 		part, known := partOf[p]
-		// Some part is directly in this one, or has it as a further failure domain among its Causes.
-		return known && slices.ContainsFunc(r.Sys.Parts, func(inside model.Part) bool {
-			return inside.Place == part || r.Sys.Parts[part].Kind == model.Domain && slices.Contains(inside.Causes, part)
-		})
+		return known && containsParts(r.Sys, part)
 	}
 	return t
+}
+
+// containsParts reports whether some part of sys is directly inside domain. A part is inside its Place, and inside
+// each failure domain among its Causes.
+func containsParts(sys *model.System, domain int) bool {
+	isDomain := sys.Parts[domain].Kind == model.Domain
+	return slices.ContainsFunc(sys.Parts, func(p model.Part) bool {
+		return p.Place == domain || (isDomain && slices.Contains(p.Causes, domain))
+	})
 }

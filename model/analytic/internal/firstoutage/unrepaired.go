@@ -77,7 +77,8 @@ func (s *Solver) lifetimeUnrepaired(t *Target, _ int) (*Lifetime, value.Reason) 
 		return nil, value.Present
 	}
 	l.End = value.Certainly(end[0].P, end[0].Q) // P is the probability of being up, and Q of being down
-	if !s.hasDates(t) {                         // with dates, repairs begin at the first inspection, so later reliabilities are unknown
+	// With inspections or maintenance, repairs may begin after the mission. The curve would be wrong from then on.
+	if !s.hasDates(t) {
 		l.Curve = func(times []float64) []value.Interval {
 			var all []value.Interval
 			for _, p := range availability(times) {

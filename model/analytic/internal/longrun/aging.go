@@ -29,8 +29,9 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 		share := g.Chain.RepairShare()
 		for i, v := range g.Values {
 			// Value 0 is the class of states that look fully operational from outside the group.
-			if v != 0 && v != g.Truncated && g.Chain.Failed(g.Chain.State(i)) == 0 {
-				share = 1 // the group can have another value without any failure
+			looksImpaired := v != 0 && v != g.Truncated
+			if looksImpaired && g.Chain.Failed(g.Chain.State(i)) == 0 {
+				share = 1 // the group can be impaired without any repair under way, so the bound does not hold
 			}
 		}
 		repairing += share
@@ -48,7 +49,8 @@ func (l *Solution) boundByRepairShare(t *structure.Target, aging []*structure.Gr
 	}
 	// These probabilities hold while the aging groups never fail and all other components are in their steady state.
 	operational := l.Weigh(structure.Override(groups, structure.Perfect, structure.LongRun))
-	// worst bounds the share of something bad that has the probability p while the groups are fully operational.
+	// worst bounds the overall probability of an event that has the probability p while the groups are fully
+	// operational. During repairs the event may never or always happen.
 	worst := func(p float64) value.Interval {
 		least := (1 - repairing) * p
 		return value.Bracket(least, 1, min(least+repairing, 1)) // the best estimate, 1, is clamped to the upper bound

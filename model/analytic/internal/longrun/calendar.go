@@ -255,15 +255,16 @@ func jointValues(g *structure.Group, before []float64, shifts []markov.Shift) []
 // take a target down and jumps that bring it up, its jumps are evaluated jointly. If that takes too much work, the
 // smaller of the two frequencies is added to the error.
 func (l *Solution) addOutagesAtDates(situation *Situation) {
-	var moves, reversed structure.Moves // of the current jump
+	const anyOutage, completeOutage = 0, 1 // the kinds of outage
+	var moves, reversed structure.Moves    // of the current jump
 	w, set := l.scenarioWeights(situation)
 	// exits gives how often the current jump turns a function false. With the moves reversed, that is how often it
 	// turns it true. Both read the variables that the loop below assigns.
 	exits := l.ExitRates(w, &moves)
 	entries := l.ExitRates(w, &reversed)
-	pairs := structure.MostPairs // the remaining budget for ThenNot
+	pairsLeft := structure.MostPairs // the remaining budget for ThenNot
 	for _, jumps := range situation.Dates {
-		// How often this date takes each target down and brings it up. Index 0 is for all outages, 1 for complete ones.
+		// How often this date takes each target down and brings it up, by kind of outage.
 		down := make([][2]float64, len(situation.Targets))
 		up := make([][2]float64, len(situation.Targets))
 		joint := map[*structure.Block][][]float64{}
@@ -276,28 +277,30 @@ func (l *Solution) addOutagesAtDates(situation *Situation) {
 			reversed[j.Block.First] = structure.Reversed(moves[j.Block.First])
 			for i, t := range situation.Targets {
 				// Serving is true while some requests succeed, so it turns false in a complete outage.
-				for n, f := range [...]bdd.Ref{t.Up, t.Serving} {
+				for n, f := range [...]bdd.Ref{anyOutage: t.Up, completeOutage: t.Serving} {
 					down[i][n] += exits(f)
 					up[i][n] += entries(f)
 				}
 			}
 		}
 		for i, t := range situation.Targets {
-			for n, f := range [...]bdd.Ref{t.Up, t.Serving} {
+			for n, f := range [...]bdd.Ref{anyOutage: t.Up, completeOutage: t.Serving} {
 				// This date can both take the target down and bring it up, so find the exact probability of up before
 				// and down after.
-				if min(down[i][n], up[i][n]) > 0 && pairs > 0 {
-					p := l.ThenNot(f, f, joint, jumps[0].Pi, &pairs)
-					if pairs > 0 { // otherwise p is invalid
+				if min(down[i][n], up[i][n]) > 0 && pairsLeft > 0 {
+					p := l.ThenNot(f, f, joint, jumps[0].Pi, &pairsLeft)
+					if pairsLeft > 0 { // otherwise p is invalid
 						down[i][n] = p * jumps[0].Weight // Weight is 1/period
 						up[i][n] = 0
 					}
 				}
 			}
 			x := &situation.means[i]
-			x.Outages += down[i][0]
-			x.Complete += down[i][1]
-			x.rateError += max(min(down[i][0], up[i][0]), min(down[i][1], up[i][1]))
+			x.Outages += down[i][anyOutage]
+			x.Complete += down[i][completeOutage]
+			x.rateError += max(
+				min(down[i][anyOutage], up[i][anyOutage]),
+				min(down[i][completeOutage], up[i][completeOutage]))
 		}
 	}
 }

@@ -57,8 +57,8 @@ func (l *Solution) overDomainEvents(open []*structure.Target) ([]*Situation, err
 		x.olderEventsError = math.Abs(x.Right.Q - rough.means[i].Right.Q)
 		x.error += x.olderEventsError
 		x.rateError += 2 * math.Abs(x.Outages-rough.means[i].Outages)
-		if x.olderEventsError > 0 { // changes of the frequency may cancel by chance
-			// So also add a quarter of the relative error of the unavailability.
+		if x.olderEventsError > 0 {
+			// The two frequencies may agree by chance. So also add a quarter of the unavailability's relative error.
 			x.rateError += x.Outages * x.olderEventsError / max(x.Right.Q, x.olderEventsError) / 4
 		}
 		for _, b := range l.Support(t.Up, t.Right) {
@@ -109,7 +109,7 @@ func (l *Solution) hasStrongCommonCause(rough *Situation, tolerance float64) boo
 // right before it. See nonCoherentMoves for the exceptions.
 func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 	situation, mergeError := l.ByEvents(events, tolerance)
-	counted := situation.countsOutages()
+	wantsFrequency := situation.countsOutages()
 	omitted := 1.0 // the weight of the scenarios that are left out
 	l.averageOverScenarios(situation, func(w *bdd.Weights) func(*Scenario) {
 		var failures, repairs structure.Moves
@@ -120,7 +120,7 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 		reversals := l.nonCoherentMoves()
 		return func(s *Scenario) {
 			omitted -= s.Weight
-			if !counted {
+			if !wantsFrequency {
 				return
 			}
 			failures, repairs = reversals(s)
@@ -145,7 +145,7 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 		situation.means[i].error = mergeError + max(0, omitted)
 		functions = append(functions, t.Up, t.Serving)
 	}
-	if counted {
+	if wantsFrequency {
 		find := func(e *environment.Environment) []environment.Scenario {
 			return e.AfterMoves(events, l.isDomainFailure)
 		}
@@ -168,24 +168,12 @@ func (l *Solution) solveByEvents(events int, tolerance float64) *Situation {
 // For example, a hung member of a pool does no harm while its zone is known to be down. Reversals are counted as if one
 // block changed at a time, and all of them are added to the error.
 func (l *Solution) nonCoherentMoves() func(s *Scenario) (failures, repairs structure.Moves) {
-	// causedBy selects the transitions of cell kind c that the failure of a domain or a shock causes, if failure is
-	// true. Otherwise it selects those that any other move of a domain causes.
-	causedBy := func(c cellKind, failure bool) func([]float64) renewal.Process {
-		return c.cells[0].Processes(func(i, j int) bool {
-			// The transition is from state i to state j of the cell. States gives the state of each domain around the
-			// cell.
-			for k, from := range c.States[i] {
-				if to := c.States[j][k]; to != from {
-					return l.isDomainFailure(c.Around[k], environment.Move{From: from, To: to}) == failure
-				}
-			}
-			return failure && c.Shock(i, j) >= 0 // no domain has changed, so only a shock can be the cause
-		})
-	}
 	var byFailures, byRepairs []func([]float64) renewal.Process // by kind
 	for _, kind := range l.sharedDomains.kinds {
-		byFailures = append(byFailures, causedBy(kind, true))
-		byRepairs = append(byRepairs, causedBy(kind, false))
+		isFailure := func(i, j int) bool { return l.causeOfTransition(&kind, i, j) == causedByFailure }
+		isRepair := func(i, j int) bool { return l.causeOfTransition(&kind, i, j) == causedByRepair }
+		byFailures = append(byFailures, kind.cells[0].Processes(isFailure))
+		byRepairs = append(byRepairs, kind.cells[0].Processes(isRepair))
 	}
 	return func(s *Scenario) (failures, repairs structure.Moves) {
 		failures = make(structure.Moves, l.M.Vars())
@@ -202,17 +190,44 @@ func (l *Solution) nonCoherentMoves() func(s *Scenario) (failures, repairs struc
 		for b, k := range l.sharedDomains.domainBlocks {
 			for _, m := range l.sharedDomains.domains[k].Moves {
 				from, to := b.ValueOf[m.From], b.ValueOf[m.To]
-				switch {
-				case m.From != s.Domains[k] || from == to: // the move cannot happen now, or makes no visible change
-				case l.isDomainFailure(k, m):
+				if m.From != s.Domains[k] || from == to { // the move cannot happen now, or makes no visible change
+					continue
+				}
+				if l.isDomainFailure(k, m) {
 					failures[b.First] = append(failures[b.First], renewal.Move{From: to, To: from, Rate: m.Rate})
-				default:
+				} else {
 					repairs[b.First] = append(repairs[b.First], renewal.Move{From: from, To: to, Rate: m.Rate})
 				}
 			}
 		}
 		return failures, repairs
 	}
+}
+
+// A transitionCause says what makes a cell change its state.
+type transitionCause int
+
+const (
+	causedByCell    transitionCause = iota // the cell itself
+	causedByFailure                        // the failure of a domain, or a shock
+	causedByRepair                         // any other move of a domain
+)
+
+// causeOfTransition returns the cause of the transition from state i to state j in a cell of kind c.
+func (l *Solution) causeOfTransition(c *cellKind, i, j int) transitionCause {
+	// States gives the state of each domain around the cell.
+	for k, from := range c.States[i] {
+		if to := c.States[j][k]; to != from {
+			if l.isDomainFailure(c.Around[k], environment.Move{From: from, To: to}) {
+				return causedByFailure
+			}
+			return causedByRepair
+		}
+	}
+	if c.Shock(i, j) >= 0 {
+		return causedByFailure
+	}
+	return causedByCell
 }
 
 // domainFailureRate returns the rate, per second, at which any of the shared domains fails, given their states.

@@ -63,50 +63,71 @@ func (l *Solution) imageErrors(f bdd.Ref, down float64) (share, rate float64) {
 		if count == 0 {
 			continue
 		}
-		// without returns the probability that f is false if the cells that perfect selects never fail, and the
-		// surrogate's other cells have the distributions pi.
-		without := func(perfect func(cell int) bool, pi func(*structure.Block) []float64) float64 {
-			return l.Weigh(func(b *structure.Block) []float64 {
-				k, has := cellOf[b]
-				switch {
-				case !has:
-					return b.Pi
-				case perfect(k):
-					return structure.Perfect(b)
-				}
-				return pi(b)
-			}).Prob(f).Q
-		}
-		rest := without(func(int) bool { return true }, nil) // the probability if none of these cells fails
-		// interaction compares all, the probability that f is false, with the sum of the effects of the single cells.
-		// more is the excess from outages that need two cells to be down. less is the shortfall from outages that
-		// merely overlap. It splits the cells in halves by each bit of their number. About half of these splits
-		// separate a given pair of cells.
-		interaction := func(pi func(*structure.Block) []float64, all float64) (more, less float64) {
-			for bit := range bits.Len(uint(count - 1)) {
-				half := func(side int) float64 { return without(func(k int) bool { return k>>bit&1 == side }, pi) }
-				// By inclusion and exclusion, the sum is the effect that needs cells from both halves. It is doubled
-				// for the pairs that this split does not separate, unless there are only two cells.
-				both := min(2, float64(count-1)) * (all - half(0) - half(1) + rest)
-				more = max(more, both)
-				less = max(less, -both)
-			}
-			return more, less
-		}
-		more, less := interaction(structure.LongRun, whole)
+		c := surrogateCells{solution: l, f: f, cellOf: cellOf, count: count}
+		c.withoutCells = c.probabilityFalse(allCells, nil)
+		more, less := c.interaction(structure.LongRun, whole)
 		together := image.Together * max(more, less) / whole // Together is the relative error of joint outages of cells
 		// Cells that queue for the same crew have a larger error while they wait for a repair.
 		if image.Queued > 0 && count > 1 {
-			more, _ = interaction(l.untilRepaired, without(func(int) bool { return false }, l.untilRepaired))
+			more, _ = c.interaction(l.untilRepaired, c.probabilityFalse(noCells, l.untilRepaired))
 			together = max(image.Together*less/whole, image.Queued*more/down)
 		}
-		// whole-rest is the part of the result that this surrogate's cells cause.
-		share += image.Error*math.Abs(whole-rest)/whole + together
+		causedByTheseCells := math.Abs(whole - c.withoutCells)
+		share += image.Error*causedByTheseCells/whole + together
 		rate += image.RateError + together
 	}
 	// The share of the result that is due to failures during maintenance.
 	duringWork := min(1, math.Abs(whole-l.weightsWithoutOverlap().Prob(f).Q)/min(whole, down))
 	return share + overlapError*duringWork, rate
+}
+
+// surrogateCells measures how the cells that share one surrogate affect the function f.
+type surrogateCells struct {
+	solution     *Solution
+	f            bdd.Ref
+	cellOf       map[*structure.Block]int // the number of each block's cell; other blocks have no entry
+	count        int                      // the number of cells
+	withoutCells float64                  // the probability that f is false if none of these cells fails
+}
+
+// allCells selects every cell for probabilityFalse.
+func allCells(int) bool { return true }
+
+// noCells selects no cell for probabilityFalse.
+func noCells(int) bool { return false }
+
+// probabilityFalse returns the probability that c.f is false if the cells that perfect selects never fail, and the
+// surrogate's other cells have the distributions pi.
+func (c *surrogateCells) probabilityFalse(perfect func(cell int) bool, pi func(*structure.Block) []float64) float64 {
+	return c.solution.Weigh(func(b *structure.Block) []float64 {
+		k, has := c.cellOf[b]
+		switch {
+		case !has:
+			return b.Pi
+		case perfect(k):
+			return structure.Perfect(b)
+		}
+		return pi(b)
+	}).Prob(c.f).Q
+}
+
+// interaction estimates how far the joint effect of the cells differs from the sum of their single effects. more is the
+// excess from outages that need two cells to be down. less is the shortfall from outages that merely overlap.
+// The cells have the distributions pi, and all is the probability that c.f is then false.
+//
+// Trying every pair of cells would take too long. So interaction splits the cells in two halves, once for each bit of
+// their numbers. About half of these splits separate a given pair.
+func (c *surrogateCells) interaction(pi func(*structure.Block) []float64, all float64) (more, less float64) {
+	for bit := range bits.Len(uint(c.count - 1)) {
+		withoutFirst := c.probabilityFalse(func(k int) bool { return k>>bit&1 == 0 }, pi)
+		withoutSecond := c.probabilityFalse(func(k int) bool { return k>>bit&1 == 1 }, pi)
+		// By inclusion and exclusion, the sum is the effect that needs cells from both halves. It is doubled for the
+		// pairs that this split does not separate, unless there are only two cells.
+		both := min(2, float64(c.count-1)) * (all - withoutFirst - withoutSecond + c.withoutCells)
+		more = max(more, both)
+		less = max(less, -both)
+	}
+	return more, less
 }
 
 // probabilitiesUntilRepaired returns the distribution of the values of b if it were down only while it waits for a
@@ -124,7 +145,7 @@ func (l *Solution) probabilitiesUntilRepaired(b *structure.Block) []float64 {
 		})
 		// Leave out a state in which no real component has failed, or in which the only standby or quorum is failing
 		// over.
-		return !failed || len(g.Groups) == 1 && structure.TakesOver(g.Coupled, state, 0)
+		return !failed || (len(g.Groups) == 1 && structure.TakesOver(g.Coupled, state, 0))
 	})
 }
 
@@ -188,7 +209,7 @@ func EstimateFromStart(t *structure.Target, images []cells.Image, at float64) {
 	}
 	// Frequencies are unusable if the downtime is too uncertain, or if maintenance is approximated and the MTTF is
 	// unknown.
-	if t.Vague || !known && period > 0 {
+	if t.Vague || (!known && period > 0) {
 		rate = math.Inf(1)
 	}
 	errs := map[model.Measure]float64{
