@@ -6,18 +6,22 @@ import (
 	"nines/model"
 )
 
-// The time to failure starts with the first member of each standby active. If failovers are about as rare as outages,
-// it can differ from the steady state's time between outages by a large factor.
+// This file estimates the mean time to failure (MTTF) of a system whose standbys rarely fail over. A new system starts
+// with the first member of each standby active. If failovers are about as rare as outages, its MTTF can differ from the
+// steady state's time between outages by a large factor.
 //
-// Imagine that every outage puts the first members back. The mean time between outages of that process is the MTTF. A
-// run of the kind restarts follows branches, which are forced failures, from each placement. A placement is a choice of
-// active members. The branches give the rate of outages, which lead to the first placement, and the rates of failovers
-// without an outage. The Markov chain tree theorem turns the rates into unbiased weights of the placements, as in
-// leaders.go.
+// A placement is a choice of active members, and placement 0 is that of a new system. Imagine that every outage
+// restarts the system in placement 0. The mean time between outages of that process is the MTTF.
+//
+// A branch is a simulated sequence of forced failures and their recoveries. A study of restarts simulates branches from
+// each placement. They give the rate of outages, and the rates of failovers without an outage. The Markov chain tree
+// theorem turns these rates into unbiased weights of the placements, as in leaders.go.
 
-// restartFlows returns the planned rates between the placements that restarts begin in. The placements are either the
-// strata of leaders.go or those of one placementPlan, which is then returned too. It returns nil if there are no
-// placements, or if those of several sets would have to be combined.
+// restartFlows returns the rates from each placement to each other one, as estimated during planning.
+//
+// The placements come from one of two sources: the strata by which branches are sampled (leaders.go), or a single
+// placementPlan. In the second case, restartFlows also returns that plan. It returns nil if there is no source, or more
+// than one.
 func (p *program) restartFlows() ([][]float64, *placementPlan) {
 	plans := p.placementPlans(branched)
 	strata := &p.branching.strata
@@ -30,32 +34,35 @@ func (p *program) restartFlows() ([][]float64, *placementPlan) {
 	return nil, nil
 }
 
-// needsRestarts reports whether a target may fail before the standbys have forgotten their first members. That is so if
-// more than soonForgotten outages are expected until then, or if the trials found no outage to judge by. It returns
-// false if restartFlows returns nil, if some part has only a probability, or if the target has no time to failure.
+// needsRestarts reports whether a target may fail while its active members still depend on how the system started.
+// That is so if more than soonForgotten outages are expected in that time, or if planning found no outage to judge by.
+// It returns false if restartFlows returns nil, if some part has only a probability of being up, or if the target has
+// no time to failure.
 func (p *program) needsRestarts(target int) bool {
 	if flows, _ := p.restartFlows(); flows == nil || !p.scopes[target].hasMTTF || len(p.statics) > 0 {
 		return false
 	}
-	// Estimate the outage rate at the start from the trials of failures (impacts), with the worst active members.
-	rate := p.outageRates(p.impacts[target])[target] * p.startFactor(target, 0) // 0 if the trials are not deep enough
-	// s.time is the time in which the first members are forgotten, so rate*s.time is the expected outages until then.
-	return slices.ContainsFunc(p.slowStarts, func(s slowStart) bool { return rate == 0 || rate*s.time > soonForgotten })
+	// The impacts are the results of the failures that planning tried out. They may include no outage.
+	steadyRate := p.outageRates(p.impacts[target])[target]
+	worstRate := steadyRate * p.startFactor(target, 0) // with the least favorable active members
+	return slices.ContainsFunc(p.slowStarts, func(s slowStart) bool {
+		expectedOutages := worstRate * s.time // s.time is how long the start still matters
+		return worstRate == 0 || expectedOutages > soonForgotten
+	})
 }
 
-// planRestarts adds a study of restarts to each study of branches that is the fallback for a study of lives, if
-// needsRestarts holds for at least one of its targets.
+// planRestarts adds studies of restarts to s. A steady-state study of branches gets one if it may have to give the
+// time to failure, and needsRestarts holds for at least one of its targets.
 func (s *simulation) planRestarts() {
-	for _, long := range slices.Clone(s.studies) {
-		// A study of branches gives a time to failure only as a fallback for its study of lives (runs until the first
-		// outage).
-		if long.kind != branched || long.lives == nil {
+	for _, steady := range slices.Clone(s.studies) {
+		// steady.lives simulates until the first outage. The branches give the time to failure if that takes too long.
+		if steady.kind != branched || steady.lives == nil {
 			continue
 		}
-		for t := range long.totals {
-			if long.restarts == nil && long.program.needsRestarts(t) {
-				long.restarts = s.addStudy(restarts, long.program, long.processes)
-				long.restarts.steadyState = long
+		for t := range steady.totals {
+			if steady.restarts == nil && steady.program.needsRestarts(t) {
+				steady.restarts = s.addStudy(restarts, steady.program, steady.processes)
+				steady.restarts.steadyState = steady
 			}
 		}
 	}
@@ -71,7 +78,8 @@ func (x *process) runRestarts() {
 	if plan == nil {
 		b.strata = &x.p.branching.strata
 	} else {
-		// The branches run in the whole program, so they must look for the standbys there.
+		// inAlone holds the node numbers of the standbys in the small program that the plan was made with. These
+		// branches run in the whole program, so use the numbers of that program instead.
 		inWhole := *plan
 		inWhole.inAlone = plan.standbys
 		b.placements = &inWhole
@@ -133,11 +141,11 @@ func (f *finding) addTimeToFailure(s *study, t int, m model.Measure, confidence 
 		e := found.rate(failures, span).mapDecreasing(inverse)
 		// A side of 0 means a two-sided interval rather than only a bound.
 		if e.side == 0 && found.effectiveRuns(failures) >= minFreshRuns {
-			// Restarts account for all that the sets of the strata remember, but not for ages and calendars.
-			// Widen the interval by the time in which the ages are forgotten, as a share of the result.
-			late := 1 + s.program.mixingTimeOf(s.program.branching.sets)/e.value
-			e.low /= late
-			e.high *= late
+			// The restarts account for the first active members, but not for the initial ages and calendars. Widen
+			// the interval by the time for which those matter (the mixing time), relative to the result.
+			widening := 1 + s.program.mixingTimeOf(s.program.branching.sets)/e.value
+			e.low /= widening
+			e.high *= widening
 			f.add(m, e, found)
 			return
 		}

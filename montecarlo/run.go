@@ -6,9 +6,12 @@ import (
 	"nines/model"
 )
 
-// A plain run simulates the events of all modules in order, without any bias. It covers an interval of the steady
-// state, a mission, a life, several windows, or a story. A module is an independent state machine of the system, and a
-// row is the index of what all targets deliver in a state.
+// A plain run simulates all events in order, without any bias. It covers an interval of the steady state, a mission of
+// fixed length, the time until the first failure, several windows, or a story.
+//
+// A module is an independent state machine of the system: one component, or a set of components that interact.
+// x.answers.rows is a table whose rows say how well the targets serve requests, and x.row is the row of the present
+// state. A ledger keeps the statistics of a target that counts only certain hours or only long outages.
 
 // A life tracks the time to the first failure of a target in a run.
 type life struct {
@@ -48,7 +51,6 @@ func (x *process) beginRun(stationary bool) {
 	x.mergeTimers()
 	x.takeovers = x.takeovers[:0]
 	x.row = x.currentRow()
-	// A ledger keeps the statistics of a target that counts only certain hours or only long outages.
 	for i := range x.answers.ledgers {
 		l := &x.answers.ledgers[i]
 		l.was = *x.answers.of(x.row, l.number)
@@ -59,7 +61,15 @@ func (x *process) beginRun(stationary bool) {
 	if stationary && x.p.leadIn > 0 {
 		x.runLeadIn()
 	}
-	// Start the lives. Those of targets that are already down end at once.
+	x.startLives()
+	if x.log != nil {
+		x.log.begin()
+	}
+}
+
+// startLives sets the elapsed time to 0, and starts the life of each target that has a time to failure. The life of a
+// target that is already down ends at once.
+func (x *process) startLives() {
 	x.elapsed = 0
 	x.alive = 0
 	for t, l := range x.lives {
@@ -72,9 +82,6 @@ func (x *process) beginRun(stationary bool) {
 		if !t.up && x.lives[t.target].alive {
 			x.endLife(t.target, 0)
 		}
-	}
-	if x.log != nil {
-		x.log.begin()
 	}
 }
 
@@ -136,9 +143,8 @@ func (x *process) goTo(module, state int32) {
 // of the run. It returns false if no event occurred within that time, or if the context has ended.
 func (x *process) advance(most float64) bool {
 	x.rebaseIfDue()
-	began := x.week + x.origin + x.now
+	began := x.week + x.origin + x.now // counted from the start of the week in which the run began
 	var causes *division
-	// began is the moment at which this step begins, counted from the start of the week in which the run began.
 	if x.answers.causes != nil {
 		// A division says which causes are to blame for the failed requests of a state.
 		causes = x.divisionOf(x.row) // before the step leaves the state
@@ -214,12 +220,12 @@ func (x *process) runMemoryless(end float64) {
 			x.resetTables()
 		}
 		recoveryRate, failureRate := x.totalRates(all)
-		stay := x.stayLeft // first a multiple of the mean holding time, and then seconds
+		multiple := x.stayLeft // the length of the stay, as a multiple of the mean holding time
 		x.stayLeft = 1
 		if !x.meanStays {
-			stay = x.stream.rng.ExpFloat64()
+			multiple = x.stream.rng.ExpFloat64()
 		}
-		stay /= failureRate + recoveryRate
+		stay := multiple / (failureRate + recoveryRate)
 		// The next event comes after the end. The negated comparison also covers NaN.
 		if !(stay <= end-x.elapsed) {
 			x.spend(x.row, end-x.elapsed)
@@ -232,7 +238,7 @@ func (x *process) runMemoryless(end float64) {
 		}
 		x.elapsed += stay
 
-		var module, way int32
+		var module, transition int32
 		// Choose between a recovery and a failure by their rates. x.away lists the modules that may be recovering.
 		if u := x.stream.Float64() * (failureRate + recoveryRate); u < recoveryRate {
 			module = x.away[0].module
@@ -241,23 +247,25 @@ func (x *process) runMemoryless(end float64) {
 			}
 			s := &x.states[x.modules[module].state]
 			// In a state's transitions, the recoveries (others) follow the failures.
-			way = x.drawTransition(s.first+s.failures, s.others)
+			transition = x.drawTransition(s.first+s.failures, s.others)
 		} else {
-			module, way = x.drawFailure(all, failureRate)
+			module, transition = x.drawFailure(all, failureRate)
 		}
-		// A negative to means that the next state is random or not yet known. A simple module has no side effects.
-		if to := x.transitions[way].to; to >= 0 && x.modules[module].simple && x.states[to].expanded {
+		to := x.transitions[transition].to // negative if the next state is random or not yet known
+		// A simple module has no side effects, and an expanded state has its transitions listed already.
+		if to >= 0 && x.modules[module].simple && x.states[to].expanded {
 			// This is all that fire would do.
 			x.events++
 			x.setState(module, to)
 		} else {
-			x.fire(module, way)
+			x.fire(module, transition)
 		}
-		if !x.visible {
+		if !x.visible { // the event cannot have affected a target
 			continue
 		}
-		// Skip observe if the cache shows that the targets deliver the same as before. An entry stores its row plus 1.
-		if e := a.slot(x.key); e.key != x.key || e.row != x.row+1 || len(x.takeovers) > 0 {
+		cached := a.slot(x.key)
+		sameRow := cached.key == x.key && cached.row == x.row+1 // the cache stores each row plus 1
+		if !sameRow || len(x.takeovers) > 0 {
 			x.observe()
 		}
 		x.visible = false
@@ -294,8 +302,11 @@ func (x *process) finishRun() {
 func (x *process) untilFailure(maxEvents int64) {
 	end := x.events + maxEvents
 	forever := false // nothing can happen anymore
-	for x.alive > 0 && x.events < end && !forever && !x.stopped {
-		forever = !x.advance(math.Inf(1)) && !x.stopped
+	for x.alive > 0 && x.events < end && !x.stopped {
+		if !x.advance(math.Inf(1)) {
+			forever = !x.stopped
+			break
+		}
 	}
 	if forever && x.p.weekly { // a target that is down now may count as down only when it opens
 		x.advance(model.Week)

@@ -106,25 +106,27 @@ func (d *divider) beginRun(seed uint64) {
 // Divisions are cached by state. A division that comes from random orders is kept only for the current run.
 func (x *process) divisionOf(row int32) *division {
 	d := x.answers.causes.divider
-	failing, usual := false, true // usual: only as many requests fail as random call failures always cause
-	answers := x.answers.rows[row].targets
-	for i := range answers {
-		a := &answers[i]
+	failing := false
+	callsOnly := true // random call failures explain all failed requests
+	targets := x.answers.rows[row].targets
+	for i := range targets {
+		a := &targets[i]
 		// transitLoss counts requests that fail only through lost calls, and unserved counts the other failed
 		// requests. needs is nil for a target whose causes are not wanted.
 		if lost := a.rates[unserved] + a.rates[transitLoss]; lost > 0 && d.table.needs[a.target] != nil {
 			failing = true
-			usual = usual && a.rates[unserved] == 0 && math.Abs(lost-d.healthy[a.target]) <= sumTolerance*lost
+			asWhenHealthy := a.rates[unserved] == 0 && math.Abs(lost-d.healthy[a.target]) <= sumTolerance*lost
+			callsOnly = callsOnly && asWhenHealthy
 		}
 	}
 	if !failing {
 		return nil
 	}
-	// Where calls fail at random, some requests fail in every state. Most states add nothing to that, and share one
-	// division.
-	usual = usual && !x.timeDependent && len(d.table.targets) == 1
+	// Where calls fail at random, some requests fail in every state. Most states add nothing to that, and share the
+	// division with key 0.
+	shared := callsOnly && !x.timeDependent && len(d.table.targets) == 1
 	key := uint64(0)
-	if !usual {
+	if !shared {
 		key = x.detailedKey()
 	}
 	if found := d.divisions[key]; found != nil {
@@ -134,7 +136,7 @@ func (x *process) divisionOf(row int32) *division {
 		return found
 	}
 	d.drew = false
-	found := &division{charges: d.divide(x, usual)}
+	found := &division{charges: d.divide(x, shared)}
 	if d.drew {
 		d.sampled[key] = found
 	} else {
@@ -208,6 +210,7 @@ func (x *process) failures() []player {
 		}
 	}
 	for i := range x.p.buffers {
+		// Each evaluator has its own buffer for a recovery tail. Count only that of the first.
 		if b := &x.p.buffers[i]; b.evaluator == 0 && x.inTail(b) {
 			all = append(all, player{module: b.module, static: model.None, call: model.None})
 		}
@@ -260,13 +263,14 @@ func (d *divider) divideFor(x *process, t int32, present []player) []charge {
 		d.set(x, p, false)
 	}
 	for i, value := range values {
+		if value == 0 {
+			continue
+		}
 		for _, part := range portions[i] {
 			to := account{target: t, cause: part.cause}
-			switch {
-			case value == 0:
-			case len(portions[i]) > maxMergedPortions:
+			if len(portions[i]) > maxMergedPortions {
 				charges = append(charges, charge{account: to, amount: value * part.share})
-			default:
+			} else {
 				charges = addCharge(charges, to, value*part.share)
 			}
 		}
@@ -353,9 +357,10 @@ func (d *divider) setPortions(t, module int32, set *model.Coupled, state model.J
 	return portions
 }
 
-// countedPortions returns the causes that share the value of a counted standby in a state, or nil if the standby is up.
-// A failover is to blame as long as enough members are up. Otherwise the failed members are, and in the steady state
-// every member is equally likely to be among them.
+// countedPortions returns the causes that share the value of the standby c in a state, or nil if the standby is up.
+//
+// The failover is to blame as long as enough members are up. Otherwise the failed members are. The state of a
+// countedStandby records only how many members have failed, not which, so all members get equal shares.
 func (d *divider) countedPortions(sys *model.System, c *countedStandby, state model.Joint) []portion {
 	if c.outcome(state) == model.OK {
 		return nil
@@ -385,11 +390,11 @@ func (d *divider) set(x *process, p player, on bool) {
 		return
 	}
 	if b := x.p.bufferOf(p.module); b != nil { // a recovery tail
-		held := 0.0
+		passed := 0.0
 		if on {
-			held = x.bufferedShare(b)
+			passed = x.bufferedShare(b)
 		}
-		d.ev.setPassedShare(b.node, held)
+		d.ev.setPassedShare(b.node, passed)
 		return
 	}
 	module, m := &x.p.modules[p.module], &x.modules[p.module]
@@ -529,7 +534,8 @@ func sampledShapley(n int, toggle func(player int, on bool), worth func() float6
 
 // difference returns a - b, or 0 if the two differ only by rounding.
 func difference(a, b float64) float64 {
-	if math.Abs(a-b) <= 1e-14*math.Abs(a) {
+	const roundingError = 1e-14 // relative
+	if math.Abs(a-b) <= roundingError*math.Abs(a) {
 		return 0
 	}
 	return a - b

@@ -193,7 +193,10 @@ func (s *simulation) subsystemsFor(chosen []int) []*subsystem {
 // kind may be nil. The result is always true if Options.Measures is nil, which asks for all measures.
 func (s *simulation) wants(kind func(model.Measure) bool, list ...model.Measure) bool {
 	return s.Measures == nil || slices.ContainsFunc(s.Measures, func(m model.Measure) bool {
-		return kind != nil && kind(m) || slices.Contains(list, m.Basis())
+		if kind != nil && kind(m) {
+			return true
+		}
+		return slices.Contains(list, m.Basis())
 	})
 }
 
@@ -417,10 +420,11 @@ func (s *simulation) windowed() bool {
 	})
 }
 
-// warmedSets returns the indexes of the sets of p that the studies will start with a warm-up. A set is a group of
-// components that interact in time. With branches and no windows, only the sets on the idle path need a warm-up. The
-// data of a store needs those sets with branches, and none without. Otherwise all sets do. The result is nil if the
-// chosen method does not apply.
+// warmedSets returns the indexes of the sets of p that need a warm-up, which is a simulation that brings a set to its
+// steady state. A set is a group of components that interact in time.
+//
+// Plain runs of the steady state and windows need all sets. Branches need only p.branching.sets. The data of a store
+// is never simulated in such plain runs or in windows. The result is nil if the chosen method does not apply.
 func (s *simulation) warmedSets(p *program) []int {
 	k, err := s.method(p)
 	switch {
@@ -543,12 +547,23 @@ func (s *simulation) work(ctx context.Context) error {
 			s.judge(next)
 			return nil
 		}
-		// After the first lives, abandon gives up the targets that live too long. It returns false if none is left.
-		hopeless := next.kind == lifetime && next.runs == trialLives && !next.abandon()
-		next.done = s.judge(next) || hopeless || next.runs == s.Runs ||
-			s.goal() > 0 && next.samplingPrecision(s.Confidence) <= s.goal()
+		if next.kind == lifetime && next.runs == trialLives {
+			// abandon gives up the targets that live too long to be simulated.
+			someLeft := next.abandon()
+			next.done = s.judge(next) || !someLeft || s.hasEnoughRuns(next)
+		} else {
+			next.done = s.judge(next) || s.hasEnoughRuns(next)
+		}
 	}
 	return nil
+}
+
+// hasEnoughRuns reports whether study has reached the limit on runs, or the precision goal if there is one.
+func (s *simulation) hasEnoughRuns(study *study) bool {
+	if study.runs == s.Runs {
+		return true
+	}
+	return s.goal() > 0 && study.samplingPrecision(s.Confidence) <= s.goal()
 }
 
 // runEvents returns the most events that one run of study may take, or 0 if there is no limit. That is an equal share
@@ -579,7 +594,10 @@ func (s *simulation) next() *study {
 			least = study
 		}
 	}
-	if least == nil || least.runs > 0 && s.effort() >= s.budget() {
+	if least == nil {
+		return nil
+	}
+	if least.runs > 0 && s.effort() >= s.budget() {
 		return nil
 	}
 	return least
@@ -612,24 +630,28 @@ func (s *simulation) stageOf(next *study) int {
 	// share is the part of the remaining budget that this study may spend.
 	share := (s.budget() - s.effort()) / open / next.effortDivisor()
 	switch {
-	case next.runs > 0: // no more runs than share pays for, at the mean cost so far
-		n = max(1, int(min(float64(n), math.Ceil(share/next.effort()*float64(next.runs)))))
+	case next.runs > 0:
+		affordable := math.Ceil(share / next.effort() * float64(next.runs)) // at the mean cost of the runs so far
+		n = max(1, int(min(float64(n), affordable)))
 	case next.kind == lifetime:
 		n = trialLives
 		// Shorten the lives so that all trial lives fit into share. cost is the effort of one event.
-		next.lifeEvents = max(minLifeEvents, int64(min(float64(next.lifeEvents), share/trialLives/next.program.cost)))
-	default: // the first stage, whose cost per run can only be estimated
-		n = max(minRuns, int(min(firstStage, min(share, next.program.effort/4)/next.expectedEffort())))
+		eventsPerLife := share / trialLives / next.program.cost
+		next.lifeEvents = max(minLifeEvents, int64(min(float64(next.lifeEvents), eventsPerLife)))
+	default:
+		// The first stage gets at most a quarter of the program's effort for first results.
+		affordable := min(share, next.program.effort/4) / next.expectedEffort()
+		n = max(minRuns, int(min(firstStage, affordable)))
 	}
 	if s.Runs == 0 {
 		return n
 	}
+	remaining := s.Runs - next.runs
 	onlyCountsRuns := s.questions == nil && s.goal() == 0 // so there is no need to look at results between stages
-	// Do all remaining runs at once if only their number matters and the first stage is over. Never exceed the limit.
-	if onlyCountsRuns && next.runs > 0 || n > s.Runs-next.runs {
-		n = s.Runs - next.runs
+	if onlyCountsRuns && next.runs > 0 {
+		return remaining
 	}
-	return n
+	return min(n, remaining)
 }
 
 // reportProgress calls s.Progress with the current progress, unless that is nil or was called within the last 100 ms.
@@ -646,9 +668,9 @@ func (s *simulation) reportProgress() {
 	for _, study := range s.studies {
 		p.Runs += study.runs
 		p.Events += study.events
-		leads := study.decidesConvergence()
+		decides := study.decidesConvergence()
 		unfinished := s.goal() > 0 && !study.done
-		if !leads && !unfinished {
+		if !decides && !unfinished {
 			continue
 		}
 		// Recalculate the precision only if the study has new runs.
@@ -656,7 +678,7 @@ func (s *simulation) reportProgress() {
 			study.shown.Runs = study.runs
 			study.shown.Precision = study.precision(s.Confidence)
 		}
-		if leads {
+		if decides {
 			p.Precision = max(p.Precision, study.shown.Precision)
 		}
 		if ratio := study.shown.Precision / s.goal(); unfinished && ratio > 1 {

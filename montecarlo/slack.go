@@ -6,13 +6,17 @@ import (
 	"nines/model"
 )
 
-// In a large system nearly every state is new, so the cache of answers does not help. But most events are failures and
-// repairs in a redundant group that keeps enough members, and these change nothing that a target delivers. This file
-// lets a plain run recognize such events with one counter for each group, and skip the evaluator.
+// This file lets a simulation skip the evaluation of the targets after most events. In a large system nearly every
+// state is new, so caching the results by state does not help. But most events are failures and repairs in a redundant
+// group that keeps enough members, and these affect no target. One counter for each group recognizes such events.
 //
-// The slack of a group is the number of further members that may go down while it still works fully. A change of a
-// member is invisible if the slack is not negative before or after it, and no failure domain is down. The evaluators
-// learn of an invisible change later, together with the next visible one.
+// The slack of a group is the number of further members that may go down while it still works fully. For example, a
+// group that needs 3 of 5 members has a slack of 1 while one member is down. A change of a member is invisible if the
+// slack is at least 0 both before and after it, and no failure domain is down. The evaluators learn of an invisible
+// change later, together with the next visible one.
+//
+// A module is an independent state machine: one component, or a set of components that interact. Each module subtracts
+// from one counter.
 
 // The indexes of the counters of slack. The first two belong to no group.
 const (
@@ -63,8 +67,8 @@ func (p *program) newSlack() []int64 {
 // planSlack finds the groups that get a counter. It fills p.slack, and sets the counters of their members and of the
 // failure domains around them.
 func (p *program) planSlack() {
-	// Buffers and weekly loads change what targets deliver without any change of a member. In the data of a store, a
-	// part can have lost its copy in any state.
+	// Tolerated outages (buffers) and weekly loads affect targets without any change of a member. In a model of a
+	// store's data (Behaviour), a member's state does not tell whether it still has its copy.
 	if p.buffers != nil || p.weekModule != model.None || p.sys.Behaviour != nil {
 		return
 	}
@@ -100,16 +104,22 @@ func (p *program) hasSlack(node *model.Node) bool {
 			return false
 		}
 	}
+	// The fields that this list does not name must be zero.
 	return setsOnly(node, "Kind Name Title Children Part K Retry Health Deploys UpAt Pos")
 }
 
 // isPlainMember reports whether part is an independent component that only one node reads. Nothing but its failure
 // domains may take it down, and each of these must have a module or never fail.
 func (p *program) isPlainMember(part int) bool {
-	at := &p.graph.places[part]
-	if p.parts[part].coupled || p.moduleOf[part] == model.None || len(at.leaves) != 1 || len(at.inside) > 0 {
+	if p.parts[part].coupled || p.moduleOf[part] == model.None {
 		return false
 	}
+	// Exactly one leaf of the graph must represent the part, and no other part may go down with it.
+	at := &p.graph.places[part]
+	if len(at.leaves) != 1 || len(at.inside) > 0 {
+		return false
+	}
+	// That leaf must have a single parent, and must not be a target itself.
 	if leaf := &p.graph.nodes[at.leaves[0]]; len(leaf.parents) != 1 || len(leaf.targets) > 0 {
 		return false
 	}

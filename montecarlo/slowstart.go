@@ -2,12 +2,14 @@ package montecarlo
 
 import "slices"
 
-// The time to failure and missions begin with the first member of each standby active. When failures are too rare to
-// simulate from the start, these measures are taken from the steady state, in which other members are active too. A
-// slowStart describes how far off that can be.
+// A slowStart describes how much a new system can differ from the steady state because its standbys rarely fail over.
+//
+// A new system has the first member of each standby active. In the steady state, other members are active too. The
+// difference matters when failures are so rare that the time to failure and the results of missions must be taken from
+// the steady state. The start is "forgotten" once the active members no longer depend on it.
 type slowStart struct {
-	time   float64   // the approximate seconds until the standbys have forgotten their first members
-	ratios []float64 // by target: the largest factor between the outage rates with other members and with the first
+	time   float64   // the approximate seconds until the start is forgotten
+	ratios []float64 // by target: the largest factor by which other active members change the outage rate
 }
 
 // newSlowStart returns a slowStart for several choices of active members. flows[i][j] is the rate from choice i to
@@ -23,8 +25,9 @@ func (p *program) newSlowStart(flows [][]float64) slowStart {
 	return slowStart{time: 1 / exits[1], ratios: slices.Repeat([]float64{1}, len(p.sys.Targets))}
 }
 
-// compare raises each target's ratio to the factor, in either direction, between its outage rate atStart, with the
-// first members active, and its rate other, with other members active. No ratio exceeds maxSpread.
+// compare records the effect of one choice of active members in s.ratios. atStart holds each target's outage rate with
+// the first members active, and other holds its rate with that choice. A target's ratio grows to the larger rate divided
+// by the smaller, but not beyond maxSpread.
 func (s *slowStart) compare(atStart, other []float64) {
 	for t := range s.ratios {
 		if atStart[t] != other[t] {
@@ -45,14 +48,14 @@ func (p *program) outageRates(impacts []impact) []float64 {
 	return rates
 }
 
-// startFactor returns the factor by which the outage rate of a target, averaged over a time from the start, may differ
-// from its rate in the steady state. It is the product of the target's ratios in p.slowStarts, or 1 if there are none.
-// Each ratio counts only for the share of time in which the first members are not forgotten, and fully if time is 0.
+// startFactor returns the factor by which the mean outage rate of a target in the first time seconds may differ from
+// its rate in the steady state. It is the product of the target's ratios in p.slowStarts, or 1 if there are none. Each
+// ratio counts only until its start is forgotten. If time is 0, all ratios count fully.
 func (p *program) startFactor(target int, time float64) float64 {
 	factor := 1.0
 	for _, s := range p.slowStarts {
-		// The ratio applies only during the share of the time in which the first members are not yet forgotten.
-		factor *= 1 + (s.ratios[target]-1)*min(1, s.time/time)
+		affectedShare := min(1, s.time/time)
+		factor *= 1 + (s.ratios[target]-1)*affectedShare
 	}
 	return factor
 }

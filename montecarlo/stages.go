@@ -153,9 +153,10 @@ func (s *study) processFor(ctx context.Context, worker int) *process {
 	x.stopped = ctx.Err() != nil
 	for t := range x.lives {
 		scope := s.program.scopes[t]
-		// Track the first outage of a target if it has a time to failure, or if a mission averages over its static
-		// parts, which have only a probability. An abandoned target lives too long to be simulated.
-		x.lives[t].mortal = (scope.hasMTTF || scope.hasStatics && s.kind == mission) && !s.abandoned[t]
+		// The first outage is tracked (mortal) if the target has a time to failure. A mission also tracks it if the
+		// target depends on parts that have only a probability. An abandoned target lives too long to be simulated.
+		tracked := scope.hasMTTF || (scope.hasStatics && s.kind == mission)
+		x.lives[t].mortal = tracked && !s.abandoned[t]
 	}
 	return x
 }
@@ -193,25 +194,30 @@ func (s *study) runBatch(ctx context.Context, worker int, c *batch, seed uint64)
 		if s.kind == windows && !x.stopped {
 			x.finishOutages(s.lifeEvents)
 		}
-		if s.causes != nil {
-			c.causes.addRun(x.causes.charges, x.sums)
-			// Empty the log of causes for the next run.
-			x.causes.discard(0)
-		}
-		for t := range x.sums {
-			if !s.abandoned[t] {
-				c.moments[t].add(&x.sums[t])
-			}
-			if s.kind == windows {
-				c.records[t].addWindows(x.log, t, s.limits[t])
-			} else if s.records != nil && x.lives[t].mortal {
-				// The statistic endless is 1 if the target can never fail in this run.
-				c.records[t].addLife(&x.lives[t], x.sums[t][endless] > 0)
-			}
-		}
+		s.collectRun(x, c)
 	}
 	c.events = x.events - before
 	c.cut = x.stopped
+}
+
+// collectRun adds the results of the run that x has just finished to the batch c.
+func (s *study) collectRun(x *process, c *batch) {
+	if s.causes != nil {
+		c.causes.addRun(x.causes.charges, x.sums)
+		// Empty the log of causes for the next run.
+		x.causes.discard(0)
+	}
+	for t := range x.sums {
+		if !s.abandoned[t] {
+			c.moments[t].add(&x.sums[t])
+		}
+		if s.kind == windows {
+			c.records[t].addWindows(x.log, t, s.limits[t])
+		} else if s.records != nil && x.lives[t].mortal {
+			// The statistic endless is 1 if the target can never fail in this run.
+			c.records[t].addLife(&x.lives[t], x.sums[t][endless] > 0)
+		}
+	}
 }
 
 // updateTotals recalculates s.totals from s.batchSums.
@@ -245,9 +251,10 @@ func (p *batchSums) push(b block) {
 	for n := len(*p); n > 0; n-- {
 		last := &(*p)[n-1]
 		// A block is the right half of its parent if its index among the blocks of its level is odd.
-		isRightChild := b.first>>b.level&1 == 1
-		// Two blocks merge only if they are equally large, adjacent, and the two halves of one larger block.
-		if last.level != b.level || !isRightChild || last.first+1<<last.level != b.first {
+		isRightChild := (b.first>>b.level)&1 == 1
+		adjacent := last.first+(1<<last.level) == b.first
+		isSibling := last.level == b.level && isRightChild && adjacent
+		if !isSibling {
 			break
 		}
 		for t := range b.sums {

@@ -6,15 +6,18 @@ import (
 	"nines/model"
 )
 
-// While a start dependency is down, failures that are usually short pile up. No single failure shows that harm, and the
-// dependency may fail far less often than the components that wait for it. This file steers the branches of rare-event
-// simulation (branches.go) toward such sequences.
+// A start dependency is a service that a component needs in order to start again after a failure. While it is down,
+// failures that are usually short pile up. No single failure shows that harm, and the dependency may fail far less often
+// than the components that wait for it. The parts "behind" a start dependency are those that it depends on.
+//
+// Rare-event simulation follows branches, which are sequences of forced failures (branches.go). This file steers the
+// branches toward failures behind start dependencies.
 
 // startShare is the share of branches that begin with a failure behind a start dependency, on top of their usual share.
 // It was chosen by hand, and affects only the width of the intervals.
 const startShare = 0.4
 
-// behindStarts reports, by part, whether the part decides if some start dependency is available.
+// behindStarts reports, by part, whether the part is behind some start dependency.
 func (p *program) behindStarts() []bool {
 	var nodes []int
 	for i := range p.sys.Parts {
@@ -29,9 +32,10 @@ func (p *program) behindStarts() []bool {
 	return behind
 }
 
-// favorStartNeeds changes first, the probability of each initiator to be a branch's first failure. It moves startShare
-// of the total to the failures behind start dependencies, in proportion to the downtime that each causes. It does
-// nothing if there are no such failures.
+// favorStartNeeds makes branches begin more often with a failure behind a start dependency. first[i] is the
+// probability that a branch begins with the failure p.initiators[i]. favorStartNeeds moves startShare of the total to
+// the failures behind start dependencies, in proportion to the downtime that each causes. It does nothing if there are
+// no such failures.
 func (p *program) favorStartNeeds(first []float64) {
 	if !p.sys.HasStartNeeds() {
 		return
@@ -52,9 +56,9 @@ func (p *program) favorStartNeeds(first []float64) {
 	}
 }
 
-// withStartFailures returns sizes, which lists the numbers of failures that branches force. If the system has start
-// dependencies, the result also has 2, and each size plus 1 up to maxForcedFailures. The extra failure is for a start
-// dependency. The result may have duplicates.
+// withStartFailures extends sizes, which lists how many failures a branch may be forced to have. If the system has
+// start dependencies, it appends 2, and each size plus one more failure for the dependency. For example, [1, 3] becomes
+// [1, 3, 2, 2, 4]. No increased size exceeds maxForcedFailures.
 func (p *program) withStartFailures(sizes []int) []int {
 	if !p.sys.HasStartNeeds() {
 		return sizes
@@ -66,9 +70,9 @@ func (p *program) withStartFailures(sizes []int) []int {
 	return all
 }
 
-// addStartPartners adds to p.partners, the parts whose failures branches prefer after a given part has failed. For
-// each part with a start dependency, the parts behind that dependency become partners of the part itself, its failure
-// domains and its causes.
+// addStartPartners makes branches combine the failure of a part with failures behind its start dependencies.
+// p.partners[i] lists the parts that a branch prefers to fail next once part i has failed. The parts behind a start
+// dependency are added to the list of the dependent part, and to the lists of its failure domains and its causes.
 func (p *program) addStartPartners() {
 	behind := map[int][]int32{} // by node
 	for i := range p.sys.Parts {

@@ -16,12 +16,12 @@ import (
 
 // A line is one event of a story, in words.
 type line struct {
-	time     float64 // seconds since the start
-	subject  int32   // the number of the part, service's deploys, node or shock that the event is about
-	fresh    bool    // the subject has fully recovered after this event
-	incident bool    // the event is part of an incident; see markIncidents
-	what     string
-	effects  []effect
+	time      float64 // seconds since the start
+	subject   int32   // the number of the part, service's deploys, node or shock that the event is about
+	recovered bool    // the subject has fully recovered after this event
+	incident  bool    // the event is part of an incident; see markIncidents
+	what      string
+	effects   []effect
 }
 
 // An effect is a change in the share of a target's requests that fail.
@@ -98,7 +98,8 @@ func (t *narrator) worstRun(ctx context.Context) (int, error) {
 		})
 	}
 	workers.Wait()
-	return slices.Index(lost, slices.Max(lost)), cmp.Or(errors.Join(faults...), ctx.Err())
+	worst := slices.Index(lost, slices.Max(lost))
+	return worst, cmp.Or(errors.Join(faults...), ctx.Err())
 }
 
 // run simulates the run with the given number in x, and returns the total downtime of all targets in seconds.
@@ -156,10 +157,10 @@ func (t *narrator) narrate(ctx context.Context, run int) (*model.Story, error) {
 	return s, nil
 }
 
-// narrate adds a line that says what subject does at the current moment. fresh says whether the subject has then fully
-// recovered.
-func (j *eventLog) narrate(subject int, fresh bool, what string) {
-	j.lines = append(j.lines, line{subject: int32(subject), fresh: fresh, what: what})
+// narrate adds a line that says what subject does at the current moment. recovered says whether the subject has then
+// fully recovered.
+func (j *eventLog) narrate(subject int, recovered bool, what string) {
+	j.lines = append(j.lines, line{subject: int32(subject), recovered: recovered, what: what})
 	if len(j.lines) > maxLines {
 		j.overflow()
 	}
@@ -211,7 +212,7 @@ func (j *eventLog) markIncidents() {
 	for i := range j.lines {
 		l := &j.lines[i]
 		episodes[l.subject] = append(episodes[l.subject], i)
-		if l.fresh {
+		if l.recovered {
 			j.markIncident(episodes[l.subject], l.time, failing)
 			delete(episodes, l.subject)
 		}
@@ -225,12 +226,12 @@ func (j *eventLog) markIncidents() {
 // markIncident marks the lines of one episode as an incident if it overlaps an interval in which a dependent target
 // loses requests. The episode lasts until the time end. failing holds these intervals by target.
 func (j *eventLog) markIncident(lines []int, end float64, failing [][]interval) {
-	start := j.lines[lines[0]].time
+	start, subject := j.lines[lines[0]].time, j.lines[lines[0]].subject
 	for t, times := range failing {
-		// Find the first interval that ends at or after the episode's start. It overlaps unless it begins after the
-		// end.
+		// Find the first interval that ends at or after the episode's start.
 		first := sort.Search(len(times), func(i int) bool { return times[i].end >= start })
-		if first == len(times) || times[first].begin > end || !j.dependsOn[t][j.lines[lines[0]].subject] {
+		overlaps := first < len(times) && times[first].begin <= end
+		if !overlaps || !j.dependsOn[t][subject] {
 			continue
 		}
 		for _, i := range lines {

@@ -94,20 +94,28 @@ type study struct {
 // A target is abandoned if none of its lives has ended. If branches can give its mttf instead, it is also abandoned if
 // some life has not ended, or if lives take many events and the initial state hardly matters.
 func (s *study) abandon() bool {
-	some := false
+	someLeft := false
 	for t := range s.totals {
-		if s.program.scopes[t].hasMTTF {
-			found := &s.totals[t]
-			// nonzero counts the runs in which a statistic is not 0. A life is settled if it failed, or can never fail
-			// (endless).
-			ended := found.nonzero[failures] + found.nonzero[endless]
-			// mean[span] is the mean length of a life. mixingTime is the time in which the system forgets its start.
-			long := s.effort() > longLives*found.runs && s.program.mixingTime() < soonForgotten*found.mean[span]
-			s.abandoned[t] = ended == 0 || s.fallback && (ended < int(found.runs) || long)
-			some = some || !s.abandoned[t]
+		if !s.program.scopes[t].hasMTTF {
+			continue
 		}
+		found := &s.totals[t]
+		// nonzero counts the runs in which a statistic is not 0. A life has ended if the target has failed, or can
+		// never fail (endless).
+		ended := found.nonzero[failures] + found.nonzero[endless]
+		someUnfinished := ended < int(found.runs)
+		meanLife := found.mean[span]
+		costly := s.effort() > longLives*found.runs
+		// mixingTime is the time in which the system forgets its start.
+		branchesSuffice := costly && s.program.mixingTime() < soonForgotten*meanLife
+		if s.fallback {
+			s.abandoned[t] = ended == 0 || someUnfinished || branchesSuffice
+		} else {
+			s.abandoned[t] = ended == 0
+		}
+		someLeft = someLeft || !s.abandoned[t]
 	}
-	return some
+	return someLeft
 }
 
 // giveUp ends the study after a run that is too long. The batches before the one with that run still count.
@@ -173,7 +181,7 @@ func (s *study) missionEnd() float64 {
 // conversion). That is possible if all distributions are exponential, nothing depends on hours or on the length of
 // outages, and only means over lives or over the steady state are wanted.
 func (s *study) meanStays() bool {
-	onlyMeans := s.kind == lifetime && s.records == nil || s.kind == longRun && s.anyLength
+	onlyMeans := (s.kind == lifetime && s.records == nil) || (s.kind == longRun && s.anyLength)
 	hasTimers := slices.ContainsFunc(s.program.rules, func(r *rule) bool { return r.timed })
 	return onlyMeans && !hasTimers && s.program.sys.Timeless()
 }
@@ -185,13 +193,14 @@ func (s *study) effort() float64 {
 }
 
 // sample returns the totals of target together with all that is needed to compute confidence intervals from them.
-// That includes allowances for rare events that the runs may have missed. Rare failovers widen the intervals of the
-// steady state. Lives, branches and runs that may all be alike get a least half-width. Plain runs and missions get the
-// harm of the failures that the trials found and that are too rare to have been sampled.
+// That includes three allowances for rare events that the runs may have missed:
+//   - spread widens the intervals of the steady state if failovers are too rare to simulate.
+//   - minHalfWidth keeps an interval from vanishing if all runs happen to be alike.
+//   - unobserved holds the harm of failures that plain runs and missions are too short to have met.
 func (s *study) sample(target int, confidence float64) sample {
 	found := sample{moments: &s.totals[target], kind: s.kind, decides: s.looks > 0, confidence: confidence}
-	// spread widens the intervals when failovers are too rare to simulate.
-	if (s.kind.isSteadyState() || s.kind == restarts) && s.program.spread != nil && !s.unwidened {
+	describesSteadyState := s.kind.isSteadyState() || s.kind == restarts
+	if describesSteadyState && s.program.spread != nil && !s.unwidened {
 		found.spread = s.program.spread[target]
 	}
 	if (s.meanStays() || s.program.unplanned != nil) && s.runs > 0 {
@@ -215,23 +224,27 @@ func (s *study) sample(target int, confidence float64) sample {
 		// First failures are spread so evenly that nearly all runs may have the same number of each kind.
 		found.minHalfWidth = rounding + zeroCountBound(found.runs*float64(s.program.branching.count), confidence)
 	case longRun, mission:
-		// Convert the harm per second that the runs may have missed to harm per run. Counts grow with the length of
-		// the run. For times, a harm of x per second of uptime takes the share x/(1+x) of the remaining time.
-		m := found.moments
-		more := s.program.unobserved(target, m.runs*m.mean[length], confidence)
-		for f := range more {
-			if f == outages || f == completeOutages {
-				more[f] *= m.mean[length]
-			} else {
-				more[f] *= (m.mean[length] - m.mean[f]) / (1 + more[f])
-			}
-		}
-		// The failed requests at the end of a run may be underestimated by as much as those during it.
-		more[ending] = more[unserved]
-		more[endingTransitLoss] = more[transitLoss]
-		found.unobserved = more
+		found.unobserved = s.unobservedPerRun(target, confidence)
 	}
 	return found
+}
+
+// unobservedPerRun returns the amount by which each statistic of a run may be too low for target, because the runs so
+// far have missed rare failures.
+func (s *study) unobservedPerRun(target int, confidence float64) vector {
+	m := &s.totals[target]
+	more := s.program.unobserved(target, m.runs*m.mean[length], confidence) // per second
+	for f := range more {
+		if f == outages || f == completeOutages { // counts grow with the length of the run
+			more[f] *= m.mean[length]
+		} else { // a loss of x per second of uptime takes the share x/(1+x) of the time that is not lost yet
+			more[f] *= (m.mean[length] - m.mean[f]) / (1 + more[f])
+		}
+	}
+	// The failed requests at the end of a run may be underestimated by as much as those during it.
+	more[ending] = more[unserved]
+	more[endingTransitLoss] = more[transitLoss]
+	return more
 }
 
 // Branches estimate the mttf if a life takes more than longLives events and the mixing time is less than the share
@@ -296,9 +309,11 @@ func (s *study) samplingPrecision(confidence float64) float64 {
 // precisionOf returns the largest half-width among the confidence intervals of target t that the goal applies to.
 // Half-widths are relative, except that they are absolute for the probabilities of missions and for distributions.
 //
-// If the options list measures, the goal applies to those. Otherwise it applies to the downtime and failed requests of
-// the steady state, the MTTF if s gives it, the failure probability, final unavailability and wanted outage count of
-// missions, and the medians and limits of distributions. See also freshPrecision and restartPrecision.
+// If the options list measures, the goal applies to those. Otherwise it depends on the kind of study:
+//   - Steady state: the downtime and the failed requests.
+//   - Missions: the failure probability, the final unavailability, and the number of outages if it is wanted.
+//   - Distributions: the median, and the share of windows that meet each limit.
+//   - Any study that gives the MTTF: that too.
 func (s *study) precisionOf(t int, confidence float64) float64 {
 	if s.kind == freshBranches {
 		return s.freshPrecision(t, confidence)
@@ -355,8 +370,8 @@ func (s *study) precisionOfWanted(t int, confidence float64) float64 {
 		if v.Method != model.Simulated || !wanted {
 			continue
 		}
-		// A one-sided bound has a note, and an interval that is open at one end.
-		if !v.Bounded || v.Note != "" && (v.Low == 0 || math.IsInf(v.High, 1)) {
+		oneSided := v.Note != "" && (v.Low == 0 || math.IsInf(v.High, 1)) // such a bound always has a note
+		if !v.Bounded || oneSided {
 			return math.Inf(1)
 		}
 		size := v.Value

@@ -16,7 +16,7 @@ type subsystem struct {
 	subsystems int     // the number of subsystems in the simulation
 	effort     float64 // the events that it may spend on its first results
 
-	followsMembers bool // every member of a standby is followed, even if they could be counted; see counted.go
+	followsMembers bool // simulate each member of a standby, not only how many have failed (counted.go)
 }
 
 // extract returns a subsystem with only the targets that have the given indexes, and the nodes and parts that they
@@ -161,18 +161,25 @@ func (r *reach) addPart(part int) {
 func (r *reach) count(a *model.Automaton) {
 	// State 0 is fully operational, so its clocks (pending transitions) are the failure modes.
 	for _, failure := range a.States[0].Clocks {
-		state := failure.To
-		stay := 0.0          // the mean recovery time, following the first transition of each state
-		for range a.States { // bounded, since the recovery may cycle without reaching state 0
-			if state != 0 && len(a.States[state].Clocks) > 0 {
-				next := &a.States[state].Clocks[0]
-				state = next.To
-				stay += next.Law.Mean()
-			}
-		}
+		stay := meanRecoveryTime(a, failure.To)
 		rate := 1 / failure.Law.Mean()
 		r.meanFailed += rate * stay
 		r.rate += rate
 		r.longest = max(r.longest, stay)
 	}
+}
+
+// meanRecoveryTime returns the mean time that the automaton a takes from state back to state 0, if it follows the first
+// transition of each state.
+func meanRecoveryTime(a *model.Automaton, state int) float64 {
+	total := 0.0
+	for range a.States { // bounded, since the recovery may cycle without reaching state 0
+		if state == 0 || len(a.States[state].Clocks) == 0 {
+			break
+		}
+		next := &a.States[state].Clocks[0]
+		state = next.To
+		total += next.Law.Mean()
+	}
+	return total
 }

@@ -42,9 +42,13 @@ type knownTail struct {
 // times come up more often. It returns nil if the tail of law is not heavy; see newTail. The result is cached in x.
 func (x *process) tailOf(law dist.Law) *tail {
 	// Some distributions contain slices, and == would panic on them.
-	comparable := isComparable(law)
+	canCompare := isComparable(law)
 	for _, known := range x.tails {
-		if comparable && known.law == law || !comparable && reflect.DeepEqual(known.law, law) {
+		if canCompare {
+			if known.law == law {
+				return known.tail
+			}
+		} else if reflect.DeepEqual(known.law, law) {
 			return known.tail
 		}
 	}
@@ -64,10 +68,12 @@ func isComparable(law dist.Law) bool {
 	return reflect.ValueOf(law).Comparable()
 }
 
-// newTail returns the biased distribution of a recovery time for outages that take up to the given number of failures.
-// It returns nil if the tail is not heavy, or so heavy that the weights overflow. The downtime that k-1 more failures
-// cause during a recovery of length t grows as t^k, so each k up to failures gets an equal share of the draws. Times
-// above longest count as longest.
+// newTail returns the biased distribution of a recovery time whose true distribution is law. It returns nil if the
+// tail is not heavy, or so heavy that the weights overflow.
+//
+// Consider outages that take k overlapping failures. The downtime that they cause during a recovery of length t grows
+// as t^k, so a level's importance is its probability times t^k. Each k from 1 to failures gets an equal share of the
+// draws. In this calculation, times above longest count as longest.
 func newTail(law dist.Law, longest float64, failures int) *tail {
 	mean := law.Mean()
 	// The negated comparison also rejects NaN.
@@ -99,8 +105,8 @@ func newTail(law dist.Law, longest float64, failures int) *tail {
 // levelChance is the probability of a level without bias, and also its smallest survival probability.
 func levelChance(level int) float64 { return math.Ldexp(1, -level-1) }
 
-// drawLong draws a heavy-tailed recovery time in a branch and updates the likelihood ratio. The first such time of a
-// branch is biased in half of the draws, and the nth in 1/(2n²), so that the product of the ratios stays below 2.8.
+// drawLong draws a heavy-tailed recovery time in a branch and updates the likelihood ratio. The nth such draw of a
+// branch is biased with probability 1/(2n²), and unbiased otherwise. That keeps the product of the ratios below 2.8.
 func (x *process) drawLong(timer *stateTimer) float64 {
 	b := &x.branches
 	b.longDraws++

@@ -7,9 +7,11 @@ import (
 	"nines/model"
 )
 
-// A timer is a running clock (a pending transition of a module) whose distribution is not exponential. All times are
-// in seconds. A wear-out failure is a failure whose rate depends on age. Its expiry counts from the start of the run.
-// All other expiries count from process.origin, like process.now.
+// A timer is a pending transition (a clock) whose time is not exponentially distributed. It belongs to a module, which
+// is an independent state machine of the system. All times are in seconds.
+//
+// A wear-out failure is a failure whose rate depends on age. Its expiry counts from the start of the run. All other
+// expiries count from process.origin, like process.now.
 type timer struct {
 	clock     int32
 	wears     bool    // it is a wear-out failure
@@ -18,7 +20,7 @@ type timer struct {
 	remaining float64 // the time left at speed 1, as of the last change of speed
 	age       float64 // for a wear-out failure: the component's age when its speed last changed
 	since     float64 // when that was, counted from the start of the run
-	share     float64 // for a tolerated dependency: the share of failures passed on once the previous timer has expired
+	share     float64 // in a buffer (buffers.go): the share of requests that fail once the previous timer expires
 }
 
 // updateTimers updates the timers of a module that has moved between the states from and to. fired is the clock that
@@ -60,16 +62,20 @@ func (x *process) updateTimers(module, from, to, fired int32) {
 	}
 }
 
-// startTimer sets t to a paused timer of the kind s, with a newly drawn time. In a branch, a heavy-tailed recovery time
-// is drawn with a bias, and a wear-out failure gets an infinite time because branches force it instead.
+// startTimer sets t to a paused timer of the kind s, with a newly drawn time.
+//
+// Two cases differ in a branch, which is a sequence of forced failures in rare-event simulation. A heavy-tailed recovery
+// time is biased toward long times. A wear-out failure keeps an infinite time, because the branch forces it instead.
 func (x *process) startTimer(t *timer, s *stateTimer) {
 	*t = timer{clock: s.clock, wears: s.wears, expiry: math.Inf(1), remaining: math.Inf(1), since: x.origin + x.now}
-	switch {
-	case s.tail != nil && x.inBranch: // rare-event simulation biases a heavy-tailed recovery time toward long times
+	if x.inBranch && s.tail != nil {
 		t.remaining = x.drawLong(s)
-	case !s.wears || !x.inBranch: // in a branch, wear-out failures are forced instead of scheduled
-		t.remaining = s.Sample(x.stream.rng)
+		return
 	}
+	if x.inBranch && s.wears {
+		return
+	}
+	t.remaining = s.Sample(x.stream.rng)
 }
 
 // setSpeed changes the speed of t from now on, and recalculates its expiry time. If shift is not nil, the timer is a
@@ -84,16 +90,8 @@ func (x *process) setSpeed(t *timer, speed float64, shift *model.Shift) {
 		t.age += t.speed * (now - t.since)
 		t.since = now
 	}
-	// Find the work that is left.
-	switch {
-	case t.speed == 0: // it was paused, so t.remaining is up to date
-	case shift == nil || shift.OnCall:
-		// An on-call repair waits for the working hours to begin, and then runs without a pause. The time until
-		// the expiry may include that wait, which min leaves out.
-		t.remaining = min(t.remaining, (t.expiry-now)*t.speed)
-	default: // only the working hours until the expiry count
-		// Until(t) is the working time from 0 to t.
-		t.remaining = (shift.Hours.Until(x.timeOfWeek()+t.expiry-now) - shift.Hours.Until(x.timeOfWeek())) * t.speed
+	if t.speed != 0 { // t.remaining of a paused timer is up to date
+		t.remaining = x.workLeft(t, now, shift)
 	}
 	t.speed = speed
 	switch {
@@ -103,10 +101,23 @@ func (x *process) setSpeed(t *timer, speed float64, shift *model.Shift) {
 		t.expiry = now + t.remaining/speed
 	default:
 		at := x.timeOfWeek()
-		// End returns when a repair that is requested at the time at is finished. It takes at least a microsecond of
-		// work.
-		t.expiry = now + shift.End(at, max(t.remaining/speed, weekTolerance/1000)) - at
+		const minWork = weekTolerance / 1000 // a microsecond
+		// End returns when a repair that is requested at the time at is finished.
+		t.expiry = now + shift.End(at, max(t.remaining/speed, minWork)) - at
 	}
+}
+
+// workLeft returns the time that the running timer t would still take at speed 1. now is the current moment, counted
+// like t.expiry. shift is as in setSpeed.
+func (x *process) workLeft(t *timer, now float64, shift *model.Shift) float64 {
+	if shift == nil || shift.OnCall {
+		// An on-call repair waits for the working hours to begin, and then runs without a pause. The time until the
+		// expiry may include that wait, which min leaves out.
+		return min(t.remaining, (t.expiry-now)*t.speed)
+	}
+	// Only the working hours until the expiry count. Until(end) is the working time from 0 to end.
+	at := x.timeOfWeek()
+	return (shift.Hours.Until(at+t.expiry-now) - shift.Hours.Until(at)) * t.speed
 }
 
 // listTimers adds a module to x.timers if it has a timer other than a wear-out failure and is not listed yet.
@@ -166,12 +177,15 @@ func (x *process) nextWear() float64 {
 	return x.wearQueue.next() - x.origin
 }
 
+// timerIsDue reports whether the next timer expires at the current moment. The two tolerances, one relative and one
+// absolute, keep rounding from separating simultaneous timers.
+func (x *process) timerIsDue() bool { return x.nextExpiry <= x.now+timeEpsilon*x.now+x.tolerance }
+
 // expireTimers advances x.now to the next expiry, and fires all timers that expire at that moment, including those that
 // start and expire within it.
 func (x *process) expireTimers() {
 	x.now = max(x.now, x.nextExpiry)
-	// The two tolerances, one relative and one absolute, keep rounding from separating simultaneous timers.
-	for x.nextExpiry <= x.now+timeEpsilon*x.now+x.tolerance && x.mayContinue() {
+	for x.timerIsDue() && x.mayContinue() {
 		x.expireFirstTimer()
 	}
 }
@@ -188,9 +202,9 @@ func (x *process) expireFirstTimer() {
 			}
 			if !x.tables[m.rule].onlyTimers() {
 				s := &x.states[m.state]
-				// A state's timers are among its scheduled transitions, which follow its failures and its other
-				// exponential ones.
-				x.fire(module, x.transitionOf(s.first+s.failures+s.others, s.scheduled, t.clock))
+				// A state lists its failures first, then its other exponential transitions, then those with timers.
+				firstScheduled := s.first + s.failures + s.others
+				x.fire(module, x.transitionOf(firstScheduled, s.scheduled, t.clock))
 				return
 			}
 			// The module has no states. Its timer marks a change of load in the week, or the end of a tolerated
@@ -210,7 +224,7 @@ func (x *process) expireFirstTimer() {
 
 // expireDueTimers fires the timers that expire at the current moment, if there are any.
 func (x *process) expireDueTimers() {
-	if x.nextExpiry <= x.now+timeEpsilon*x.now+x.tolerance {
+	if x.timerIsDue() {
 		x.expireTimers()
 	}
 }
@@ -220,7 +234,7 @@ func (x *process) wearOut() {
 	module := x.wearQueue[0].module
 	m := &x.modules[module]
 	s := &x.states[m.state]
-	if m.ages && s.failures == 1 { // there is no need to look for the timer
+	if m.ages && s.failures == 1 { // its only failure mode is wear-out, so there is no need to look for the timer
 		x.fireQuickly(module, s.first)
 		return
 	}

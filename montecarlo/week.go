@@ -100,11 +100,11 @@ type ledger struct {
 	*model.Target
 	number   int32        // the index of the target
 	busy     *model.Hours // the times within both the target's hours and the hours of its Traffic
-	was      targetAnswer // what it delivered in the last interval that counted
+	was      targetAnswer // how well the target served requests in the last interval within its hours
 	lasts    float64      // the length of the current outage so far, in seconds
 	open     vector       // the statistics of that outage that are not entered yet
-	entered  vector
-	requests float64 // the entered time, weighted by traffic
+	entered  vector       // the statistics that count
+	requests float64      // the entered time, weighted by traffic
 	charges  ledgerCharges
 }
 
@@ -115,23 +115,30 @@ func newLedgers(sys *model.System) (all []ledger) {
 		if l.Timeless() {
 			continue
 		}
-		switch {
-		case l.Traffic == nil:
-		case l.Hours == nil:
-			l.busy = l.Traffic.Hours
-		case l.Traffic.Hours == nil:
-			l.busy = l.Hours
-		default: // the intersection is the complement of the union of the complements
-			l.busy = model.NewHours(slices.Concat(l.Hours.Others().Spans, l.Traffic.Hours.Others().Spans)...).Others()
+		if l.Traffic != nil {
+			l.busy = commonHours(l.Hours, l.Traffic.Hours)
 		}
 		all = append(all, l)
 	}
 	return all
 }
 
-// spend records an interval in which the target delivers answer. The interval begins at seconds after the start of the
-// week, and lasts for stay seconds. causes says which causes are to blame for its failed requests, and may be nil.
-// spend reports whether the target is down for a part of the interval that lies within its hours.
+// commonHours returns the times that lie within both a and b. nil means the whole week.
+func commonHours(a, b *model.Hours) *model.Hours {
+	if a == nil {
+		return b
+	}
+	if b == nil {
+		return a
+	}
+	// Others returns the complement. The intersection is the complement of the union of the complements.
+	outsideEither := model.NewHours(slices.Concat(a.Others().Spans, b.Others().Spans)...)
+	return outsideEither.Others()
+}
+
+// spend records an interval of stay seconds that begins at the time of the week at. answer says how well the target
+// serves requests in it. causes says which causes are to blame for its failed requests, and may be nil. spend reports
+// whether the target is down for a part of the interval that lies within its hours.
 //
 // Only time within these hours counts, and failed requests are weighted by traffic. If the target has a minimum outage
 // length, failures count only once their outage has lasted longer than that.
@@ -177,7 +184,8 @@ func (l *ledger) spend(answer *targetAnswer, at, stay float64, causes *division)
 	l.was = *answer
 	l.lasts += time
 	// Over is the minimum length of an outage that counts, or 0. The factor allows for rounding.
-	if l.Over == 0 || !answer.up && l.lasts > l.Over*(1+1e-9) {
+	longEnough := !answer.up && l.lasts > l.Over*(1+1e-9)
+	if l.Over == 0 || longEnough {
 		l.entered.add(&l.open, 1)
 		l.open = vector{}
 		l.charges.enter()
@@ -191,10 +199,10 @@ func (l *ledger) close(sums *vector, causes *causeLog) {
 	if l.requests > 0 {
 		l.charges.close(causes, l.entered[length]/l.requests)
 	}
-	// A ledger keeps the first statistics of a vector: its length, the five weighted times in spend, and the two
-	// counts of outages.
+	// A ledger keeps only the statistics from index length to index completeOutages, which are those that spend sets.
 	for f := length; f <= completeOutages; f++ {
-		if (f == unserved || f == wronged || f == transitLoss) && l.requests > 0 {
+		countsRequests := f == unserved || f == wronged || f == transitLoss
+		if countsRequests && l.requests > 0 {
 			l.entered[f] *= l.entered[length] / l.requests
 		}
 		sums[f] = l.entered[f]
@@ -208,7 +216,8 @@ func (l *ledger) close(sums *vector, causes *causeLog) {
 func (x *process) enterStay(at float64, causes *division) {
 	for i := range x.answers.ledgers {
 		l := &x.answers.ledgers[i]
-		if l.spend(x.answers.of(x.row, l.number), at, x.lastStay, causes) && x.lives[l.number].alive {
+		wasDown := l.spend(x.answers.of(x.row, l.number), at, x.lastStay, causes)
+		if wasDown && x.lives[l.number].alive {
 			// The life ends at the first moment of the step that lies within the target's hours. An on-call repair of
 			// length 0 waits for exactly that moment, so Shift.End finds it.
 			opens := (&model.Shift{Hours: l.Hours, OnCall: true}).End(at, 0)

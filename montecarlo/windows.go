@@ -22,9 +22,8 @@ func (s *study) setWindows(length float64) {
 	s.records = make([]record, len(s.totals))
 	s.perRun = 1
 	if s.program.warmUpEvents > 0 {
-		// The quotient is the time that takes as many events as the warm-up, counted in windows. Round it up, and keep
-		// it between 1 and maxWindowsPerRun.
-		s.perRun = int(max(1, min(math.Ceil(s.program.warmUpEvents/s.program.eventRate()/length), maxWindowsPerRun)))
+		warmUpWindows := math.Ceil(s.program.warmUpEvents / s.program.eventRate() / length)
+		s.perRun = int(max(1, min(warmUpWindows, maxWindowsPerRun)))
 	}
 }
 
@@ -110,12 +109,15 @@ func (f *finding) addOutages(s *study, t int, confidence float64) {
 	found := s.sample(t, confidence)
 	n := r.outage.count
 	// nonzero[downTime] is the number of runs with any downtime.
-	if n == 0 || found.nonzero[downTime] == 0 || f.Spread.Outage != nil && int64(f.Spread.Outage.Count) >= n {
+	if n == 0 || found.nonzero[downTime] == 0 {
 		return
 	}
-	// The mean length is the downtime per outage. unit selects one statistic. The last argument sets the least
-	// variance to that of a count.
-	mean := found.ratio(unit(downTime), unit(outages), found.effectiveRuns(outages), 1)
+	if earlier := f.Spread.Outage; earlier != nil && int64(earlier.Count) >= n {
+		return
+	}
+	// The mean length is the downtime per outage. unit selects one statistic.
+	const countVariance = 1 // the least variance to assume: that of a count
+	mean := found.ratio(unit(downTime), unit(outages), found.effectiveRuns(outages), countVariance)
 	spread := r.outage.distribution(mean, confidence, math.Inf(1))
 	f.Spread.Outage = &spread
 	f.Spread.Causes = nil
@@ -201,6 +203,14 @@ type limit struct {
 // sumTolerance is the relative rounding error that is allowed for in a sum of times.
 const sumTolerance = 1e-12
 
+// isMetBy reports whether downtime meets l. A downtime that misses l only by rounding meets it.
+func (l limit) isMetBy(downtime float64) bool {
+	if l.atLeast {
+		return downtime >= l.time*(1-sumTolerance)
+	}
+	return downtime <= l.time*(1+sumTolerance)
+}
+
 // addWindows adds to r the windows and outages of target that log has recorded in one run, and counts the windows that
 // meet each of limits. An outage that is not over counts as infinitely long.
 func (r *record) addWindows(log *eventLog, target int, limits []limit) {
@@ -211,8 +221,7 @@ func (r *record) addWindows(log *eventLog, target int, limits []limit) {
 	for i, l := range limits {
 		met := int64(0)
 		for _, d := range down {
-			// The limit is a minimum or a maximum. Either way, a difference that is only rounding meets it.
-			if l.atLeast && d >= l.time*(1-sumTolerance) || !l.atLeast && d <= l.time*(1+sumTolerance) {
+			if l.isMetBy(d) {
 				met++
 			}
 		}

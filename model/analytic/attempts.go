@@ -35,23 +35,27 @@ type solver struct {
 	done    int              // the number of targets reported to the progress callback as finished
 }
 
-// solve evaluates the targets of p and records the outcome of each. It first tries one diagram for all of them, then a
-// decomposition into independent modules. Next it evaluates the targets that fit in one diagram and solves the rest
-// separately. If none fits, it splits the targets in half, since a variable order that is good for one target may be
-// bad for another. Reaching a limit is recorded as an outcome, and only other errors are returned.
+// solve evaluates the targets of p and records the outcome of each. Reaching a limit is recorded as an outcome, and
+// only other errors are returned. It tries these steps in order:
 //
-// isRest marks p as the remainder of an earlier call, so the first attempt is skipped. tryModules selects whether to
-// try modules on such a remainder. It is false once the modules have turned out to be dependent.
+//  1. Build one diagram for all targets.
+//  2. Decompose the system into independent modules.
+//  3. Evaluate the targets that fit in one diagram, and solve the rest separately.
+//  4. Split the targets in half, since a variable order that is good for one target may be bad for another.
+//
+// isRest marks p as the remainder of an earlier call, which skips step 1. tryModules says whether such a remainder
+// takes step 2, and is otherwise ignored. It is false once the modules have turned out to be dependent.
 func (s *solver) solve(p *subproblem, isRest, tryModules bool) error {
 	var answered, rest *subproblem
 	single := len(p.targets) == 1
 	err := bdd.ErrNodes // a skipped attempt counts as one that was too large
-	if !isRest && !single {
-		answered, rest, err = s.attempt(p, allTogether)
-		tryModules = !s.purpose.needsDiagram() // modules do not suit a caller that uses the diagram itself
-	}
-	if !isRest && single {
-		tryModules = !s.purpose.needsDiagram() && p.division == nil && hasManyFallbacks(p.sys, p.targets[0])
+	if !isRest {
+		if single {
+			tryModules = !s.purpose.needsDiagram() && p.division == nil && hasManyFallbacks(p.sys, p.targets[0])
+		} else {
+			answered, rest, err = s.attempt(p, allTogether)
+			tryModules = !s.purpose.needsDiagram() // modules do not suit a caller that uses the diagram itself
+		}
 	}
 	if tryModules && errors.Is(err, bdd.ErrNodes) {
 		answered, rest, err = s.attempt(p, byModules)
@@ -69,9 +73,12 @@ func (s *solver) solve(p *subproblem, isRest, tryModules bool) error {
 	}
 
 	reachedLimit := structure.IsLimit(err)
-	switch {
 	// The outcome is final on success, when time has run out, or when a single target is too large.
-	case err == nil, s.ctx.Err() != nil, reachedLimit && single:
+	final := err == nil || s.ctx.Err() != nil || (reachedLimit && single)
+	if !final && !reachedLimit {
+		return err
+	}
+	if final {
 		s.record(answered, err)
 		if rest == nil || len(rest.targets) == 0 {
 			return nil
@@ -81,8 +88,6 @@ func (s *solver) solve(p *subproblem, isRest, tryModules bool) error {
 			return s.solve(rest, true, tryModules)
 		}
 		p = rest // most targets are left, so one variable order is unlikely to suit them all
-	case !reachedLimit:
-		return err
 	}
 	first, second := p.split(p.targets[:len(p.targets)/2])
 	return cmp.Or(s.solve(first, true, tryModules), s.solve(second, true, tryModules))

@@ -87,18 +87,21 @@ type planner struct {
 }
 
 // newPlanner returns a planner for the targets of sys. sys may be one section of a larger system, and targets is the
-// number of targets in all sections. If components interact in time, it finds the dependence sets of each target, and
-// how much the target gains from decomposition into cells. It prepares that decomposition unless cells are switched
-// off, j asks for proven bounds by a very low MaxStates, or sys uses a feature that cells may not handle.
+// number of targets in all sections.
+//
+// If components interact in time, newPlanner finds the dependence sets of each target, which are the sets of
+// interacting components that it depends on. It also estimates how much each target gains from decomposition into
+// cells. Where cells may be used, it prepares that decomposition.
 func newPlanner(j job, sys *model.System, targets int) *planner {
 	p := &planner{job: j, sys: sys, sizes: map[string]cellSize{}}
 	if structure.Couplings(sys, sys.Targets) == nil { // no components interact in time
 		return p
 	}
-	// Cells give only estimates. A very low limit on states asks for the proven bounds of truncation instead. Cells
-	// are also avoided if sys uses a feature that they may not handle: a field that package fields does not know.
+	// Cells give only estimates. A very low limit on states asks for the proven bounds of truncation instead.
 	asksForBounds := j.MaxStates > 0 && j.MaxStates < structure.FewStates
-	if !asksForBounds && !method.Off(j.ctx)["cells"] && fields.Unknown(sys) == "" && cellsHandleRecovery(sys) {
+	cellsWanted := !asksForBounds && !method.Off(j.ctx)["cells"]
+	// Cells may not handle a feature of sys that package fields does not know.
+	if cellsWanted && fields.Unknown(sys) == "" && cellsHandleRecovery(sys) {
 		p.division = cells.Divide(sys, sys.Targets)
 	}
 	required := sys
@@ -131,8 +134,8 @@ func (p *planner) withBenefit(open []int, benefits ...cellBenefit) []int {
 // service of sys. It is true if sys has neither. Otherwise it is true only if sys has no crews, no scheduled
 // maintenance, no shocks and no standby of whole services.
 //
-// Cells share the parts behind a start dependency as they share failure domains, and reduced service stays within the
-// cell of its standby. But the surrogates for crews, maintenance and standbys of whole services model neither.
+// Cells can model both features. The exception is that a crew, a maintenance or a standby of whole services is
+// replaced with a simplified component (a surrogate), which models neither feature.
 func cellsHandleRecovery(sys *model.System) bool {
 	if !sys.HasStartNeeds() && !sys.HasReducedService() {
 		return true
