@@ -26,8 +26,8 @@ func (p *program) newSlowStart(flows [][]float64) slowStart {
 }
 
 // compare records the effect of one choice of active members in s.ratios. atStart holds each target's outage rate with
-// the first members active, and other holds its rate with that choice. A target's ratio grows to the larger rate divided
-// by the smaller, but not beyond maxSpread.
+// the first members active, and other holds its rate with that choice. A target's ratio grows to the larger rate
+// divided by the smaller, but not beyond maxSpread.
 func (s *slowStart) compare(atStart, other []float64) {
 	for t := range s.ratios {
 		if atStart[t] != other[t] {

@@ -7,8 +7,8 @@ import (
 )
 
 // A start dependency is a service that a component needs in order to start again after a failure. While it is down,
-// failures that are usually short pile up. No single failure shows that harm, and the dependency may fail far less often
-// than the components that wait for it. The parts "behind" a start dependency are those that it depends on.
+// failures that are usually short pile up. No single failure shows that harm, and the dependency may fail far less
+// often than the components that wait for it. The parts "behind" a start dependency are those that it depends on.
 //
 // Rare-event simulation follows branches, which are sequences of forced failures (branches.go). This file steers the
 // branches toward failures behind start dependencies.

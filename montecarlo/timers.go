@@ -64,8 +64,8 @@ func (x *process) updateTimers(module, from, to, fired int32) {
 
 // startTimer sets t to a paused timer of the kind s, with a newly drawn time.
 //
-// Two cases differ in a branch, which is a sequence of forced failures in rare-event simulation. A heavy-tailed recovery
-// time is biased toward long times. A wear-out failure keeps an infinite time, because the branch forces it instead.
+// Two cases differ in a branch, which is a sequence of forced failures in rare-event simulation. A heavy-tailed
+// recovery time is biased toward long times. A wear-out failure keeps an infinite time, because the branch forces it.
 func (x *process) startTimer(t *timer, s *stateTimer) {
 	*t = timer{clock: s.clock, wears: s.wears, expiry: math.Inf(1), remaining: math.Inf(1), since: x.origin + x.now}
 	if x.inBranch && s.tail != nil {

@@ -95,20 +95,26 @@ const fewTargets = 4
 // benefitOfCells returns how much the target of n gains from decomposition into cells, by comparing its joint chains
 // with the chains of its cells. targets is the total number of targets being evaluated.
 //
-// Cells are required if a joint chain has more than three cells (more than two if targets exceeds fewTargets), has a
-// standby from standbysWithThreshold, or is too large by manyJointStates. Otherwise they shrink the chains if a joint
-// chain has stacks, is split, or loses its scheduled maintenance. Without a division or a joint chain, they change
-// nothing.
+// Cells are required in any of these cases:
+//   - A joint chain has more than three cells, or more than two if targets exceeds fewTargets.
+//   - A joint chain would approximate a detection time badly (standbysWithThreshold).
+//   - A joint chain has too many states (manyJointStates).
+//
+// Otherwise cells shrink the chains if a joint chain has stacks, is split, or loses its scheduled maintenance. They
+// change nothing if p has no division, or if the target has no joint chain.
 func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 	mostCells := maxCells(n.couplings, (*model.Coupled).Divide)
-	switch {
-	case p.division == nil || n.couplings == nil:
+	if p.division == nil || n.couplings == nil {
 		return cellsChangeNothing
-		// A joint chain of many cells is too large. It would also approximate the detection time of a standby of stacks
-		// badly; see standbysWithThreshold.
-	case mostCells > 3, mostCells == 3 && targets > fewTargets, n.standbysWithThreshold() != nil:
+	}
+	cellLimit := 3
+	if targets > fewTargets {
+		cellLimit = 2
+	}
+	if mostCells > cellLimit || n.standbysWithThreshold() != nil {
 		return cellsRequired
-	case slices.ContainsFunc(n.couplings, (*model.Coupled).HasStacks):
+	}
+	if slices.ContainsFunc(n.couplings, (*model.Coupled).HasStacks) {
 		return cellsShrinkChains
 	}
 	only := p.sys.Targets[n.target : n.target+1] // a list of just this target
@@ -120,9 +126,10 @@ func (p *planner) benefitOfCells(n dependenceSets, targets int) cellBenefit {
 		if len(ownCells) > 1 && p.manyJointStates(ownCells, only[0], len(joint.Shocks) > 0) {
 			return cellsRequired
 		}
-		// Cells help if they split the joint chain, or if they take the scheduled maintenance out of it.
-		if len(ownCells) != 1 || structure.HasPlannedWork(joint) && !structure.HasPlannedWork(ownCells[0]) {
+		if len(ownCells) != 1 { // the joint chain is split
 			benefit = cellsShrinkChains
+		} else if structure.HasPlannedWork(joint) && !structure.HasPlannedWork(ownCells[0]) {
+			benefit = cellsShrinkChains // the cell leaves out the scheduled maintenance
 		}
 	}
 	return benefit
@@ -230,9 +237,9 @@ type cellSize struct {
 }
 
 // manyJointStates reports whether the joint Markov chain of cells, for target t, would have more than
-// structure.FewStates states even after lumping, which merges states that differ only by an exchange of identical
-// cells. If the cells are struck by a shock, the chain must also exceed StatesOfGroup, the general limit for a set of
-// interacting components.
+// structure.FewStates states. It counts states that differ only by an exchange of identical cells as one (lumping).
+// struck says that a shock strikes the cells. The chain must then also exceed StatesOfGroup, the general limit for a
+// set of interacting components.
 func (p *planner) manyJointStates(cells []*model.Coupled, t model.Target, struck bool) bool {
 	// references records where the model refers to each component, which decides what can be lumped. The argument
 	// true includes soft dependencies.
@@ -276,10 +283,11 @@ func (p *planner) sizeOf(cell *model.Coupled, references map[int][]string) cellS
 	return size
 }
 
-// addTransientForCells adds transient measures, which assume that the system starts as new, to the targets of l for
-// which decomposition into cells gave only steady-state measures. It does nothing if l is nil or was solved without
-// cells, or if too many targets would each need a joint chain. If a limit is reached, the measures stay absent without
-// an error.
+// addTransientForCells adds transient measures to the targets of l. These measures, such as the MTTF, assume that the
+// system starts as new. Decomposition into cells gives only the steady state, so they need a calculation of their own.
+//
+// It does nothing if l is nil or was solved without cells, or if too many targets would each need a joint chain. If a
+// limit is reached, the measures stay absent without an error.
 func (j job) addTransientForCells(l *longrun.Solution) error {
 	if l == nil || l.Division == nil {
 		return nil

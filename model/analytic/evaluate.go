@@ -46,7 +46,7 @@ const (
 )
 
 // needsDiagram reports whether the caller uses the decision diagram itself, and not only the reports.
-func (p purpose) needsDiagram() bool { return p >= forPlannedWork }
+func (p purpose) needsDiagram() bool { return p == forPlannedWork || p == forExplanation }
 
 // inner returns a job for a nested evaluation that computes measures for purpose p. It inherits the context, mission
 // time and limits of j.
@@ -200,15 +200,8 @@ func (j job) inOneDiagram(
 	if err != nil {
 		return nil, nil, err
 	}
-	for _, t := range l.Targets {
-		// A truncated Markov chain omits the states with many failures, and Share bounds the time spent in them. If
-		// the chain also approximates distributions by exponential phases, that error cannot be bounded. Share must
-		// then be negligible: at most 1% of the probability that the target is down.
-		if t.Truncation != nil && t.Truncation.Share > 0.01*t.Down {
-			if phases, _ := s.Phases(t); phases != nil {
-				return nil, nil, fmt.Errorf("%s: %w", t.Target.Name, markov.ErrSize)
-			}
-		}
+	if err := checkTruncation(s, l.Targets); err != nil {
+		return nil, nil, err
 	}
 	if err := j.addTransient(l); err != nil {
 		return nil, nil, err
@@ -224,6 +217,23 @@ func (j job) inOneDiagram(
 		budget.Add(l)
 	}
 	return l, reports, s.Err()
+}
+
+// checkTruncation returns an error that wraps markov.ErrSize if the error of truncation is unknown for one of targets.
+//
+// A truncated Markov chain omits the states with many failures, and Truncation.Share bounds the time spent in them. If
+// the chain also approximates distributions by exponential phases, its error cannot be bounded. The share must then be
+// negligible.
+func checkTruncation(s *structure.Structure, targets []*structure.Target) error {
+	const negligible = 0.01 // relative to the probability that the target is down
+	for _, t := range targets {
+		if t.Truncation != nil && t.Truncation.Share > negligible*t.Down {
+			if phases, _ := s.Phases(t); phases != nil {
+				return fmt.Errorf("%s: %w", t.Target.Name, markov.ErrSize)
+			}
+		}
+	}
+	return nil
 }
 
 // addTransient adds to the targets of l the wanted transient measures, which assume that the system starts as new:
@@ -266,16 +276,20 @@ func (j job) addTransient(l *longrun.Solution) error {
 // affects it. A block is an independent random variable, such as the condition of a component. If a block prevents
 // the calculation, the reason is recorded in the report of t.
 func (j job) hasTransientSolution(l *longrun.Solution, t *structure.Target) bool {
-	switch {
-	// The measures are not wanted, or only the steady state is wanted of a system that was decomposed into cells.
-	case !j.Wants(result.FromStart...), j.LongRun && l.Division != nil:
+	if !j.Wants(result.FromStart...) { // FromStart lists the transient measures
 		return false
-		// A block that summarizes a cell has only a steady state. FromStart lists the transient measures.
-	case slices.ContainsFunc(t.Affecting, (*structure.Block).IsCell):
+	}
+	if j.LongRun && l.Division != nil { // only the steady state is wanted of a system that is split into submodels
+		return false
+	}
+	if slices.ContainsFunc(t.Affecting, (*structure.Block).IsCell) { // a block for a submodel has only a steady state
 		t.Omit(model.SteadyStateOnly, result.FromStart...)
 		return false
-		// The target does not change over time, or it is repaired and only its steady state is wanted.
-	case !t.HasDynamics(result.FromStart), j.LongRun && t.IsRepaired():
+	}
+	if !t.HasDynamics(result.FromStart) { // the target does not change over time
+		return false
+	}
+	if j.LongRun && t.IsRepaired() {
 		return false
 	}
 	for _, b := range t.Affecting {

@@ -56,7 +56,8 @@ type Text interface {
 // If a limit is reached or ctx ends during the search for fixes, the explanation has the fixes found so far.
 func Explain(ctx context.Context, sys *model.System, opts ExplainOptions) ([]model.Explanation, []model.Diagnostic, error) {
 	list, notes, err := opts.job(ctx).explanations(sys, opts.Targets, opts.settings())
-	// tolerated holds, by explanation, the fixes inside dependencies with `tolerates`. Their effect is still unknown.
+	// tolerated[i] holds the fixes for list[i] that change something behind a dependency whose short outages are
+	// tolerated. Their effect is still unknown.
 	tolerated := completeFromOutlines(ctx, sys, list, opts)
 	j := opts.job(ctx)
 	for i, fixes := range tolerated {
@@ -65,11 +66,13 @@ func Explain(ctx context.Context, sys *model.System, opts ExplainOptions) ([]mod
 	return list, notes, err
 }
 
-// completeFromOutlines completes the explanations in list from their outlines (see Outline), which show the structure
-// that a Markov chain hides. If the cut sets of an explanation treat a whole set of interacting components as one event
-// (a module event), they are replaced by the cut sets of the outline.
+// completeFromOutlines adds details to the explanations in list from the results of Outline.
 //
-// For each explanation, it returns the fixes that lie inside dependencies with `tolerates`, not yet evaluated.
+// An explanation may treat a whole set of interacting components as one event (a module event), because they form one
+// Markov chain. An outline names the individual components, so its cut sets replace those of such an explanation.
+//
+// An explanation also treats a dependency whose short outages are tolerated as one event. The result lists, for each
+// explanation, the fixes that the outline finds inside such dependencies. They are not yet evaluated.
 //
 // It does nothing and returns nil if no explanation needs an outline, or if the outlines fail or take more than
 // opts.Work.
@@ -124,7 +127,8 @@ func Advise(ctx context.Context, sys *model.System, failed []*model.Verdict, opt
 		advice.Asked = asked
 		list, _, err := opts.job(ctx).explanations(sys, targets, advice)
 		// If a limit was reached, go on: outlines can still suggest fixes for the targets without an explanation.
-		if err != nil && !structure.IsLimit(err) || ctx.Err() != nil {
+		failedOtherwise := err != nil && !structure.IsLimit(err)
+		if failedOtherwise || ctx.Err() != nil {
 			return nil
 		}
 		opts.Advise = true

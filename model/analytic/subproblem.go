@@ -60,8 +60,8 @@ type dependenceSets struct {
 }
 
 // dependenceSetsOf returns the sets of interacting components that affect whole.Targets[target]. hard is whole without
-// its soft dependencies. If the sets of hard have other parts or groups than those of whole, the result describes
-// hard. Otherwise it describes whole.
+// its soft dependencies. The result describes whole if the soft dependencies make no difference to the sets, and hard
+// otherwise.
 func dependenceSetsOf(whole, hard *model.System, target int) dependenceSets {
 	only := whole.Targets[target : target+1]
 	all := dependenceSets{sys: whole, target: target, couplings: structure.Couplings(whole, only)}
@@ -141,10 +141,10 @@ func (s *subproblem) addSets(sets [][]int, maintained []int, shocks [][]int) {
 		s.maintainedSet = maintained
 	}
 	for _, parts := range sets {
-		// Every set gets a new index, len(s.setSize). If s already has the set, that index stays unused.
+		index := len(s.setSize) // if s already has the set, this index stays unused
 		for _, p := range parts {
 			if s.setOfPart[p] == model.None {
-				s.setOfPart[p] = len(s.setSize)
+				s.setOfPart[p] = index
 			}
 			for _, k := range shocks[p] {
 				s.setOfShock[k] = s.setOfPart[p]

@@ -16,6 +16,9 @@ import (
 // of the components decide whether a target is up. This file handles the other systems. Package tolerance rewrites
 // dependencies that tolerate short outages, and package weekly solves targets that depend on the time of the week. A
 // target that either package refuses is reported like one that reached a limit.
+//
+// The rewriting replaces such a dependency with an "equivalent" component, which is an approximation. Its worst case
+// is a second rewritten system, whose results give the size of the error.
 
 // rewrite replaces each dependency that tolerates short outages by an equivalent component, for the given targets of
 // whole. It returns an error if whole has start dependencies. See tolerance.Rewrite.
@@ -121,10 +124,9 @@ func allRefused(targets []*tolerance.Target) error {
 	return targets[0].Refused
 }
 
-// leaveToSimulation marks the wanted measures that r lacks as absent for the reason model.DependsOnDuration, which
-// means that only simulation can give them. These are the outage measures, the transient measures unless j.LongRun is
-// set, and the failovers of a standby. Complete outages count only if j.Measures asks for them, and model.Failures
-// only if wantsFailures is set.
+// leaveToSimulation records in r that only simulation can give the wanted measures that r lacks. It marks them as
+// absent for the reason model.DependsOnDuration. This covers the measures that depend on the timing of outages.
+// wantsFailures says whether model.Failures is wanted.
 func (j job) leaveToSimulation(sys *model.System, r *result.Report, wantsFailures bool) {
 	candidates := slices.Clone(result.OfOutages) // the measures of the frequency and length of outages
 	if j.Measures != nil {                       // complete outages are reported only on request

@@ -176,8 +176,7 @@ func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 		// Each pair of cases that differ only in shared variable k adds to the derivative with respect to k.
 		for other := c - 1; other >= 0 && s.assignment[other] == a; other-- {
 			for k := range s.Shared {
-				// Shared variable k is true in the case other and false in the case c, and all the rest agree.
-				if s.sharedState[c]-s.sharedState[other] == 1<<k && s.sharedState[other]>>k&1 == 0 {
+				if differOnlyIn(k, s.sharedState[other], s.sharedState[c]) {
 					// pairProb is the probability of the state of the other shared variables. Rise is how much the
 					// probability of f grows when variable k changes from false to true.
 					pairProb := s.sharedStateProb[other] + s.sharedStateProb[c]
@@ -187,6 +186,13 @@ func (s *Slopes) Of(i int, f bdd.Ref) (modules, shared [][]float64) {
 		}
 	}
 	return modules, shared
+}
+
+// differOnlyIn reports whether shared variable k is true in the state whenTrue and false in the state whenFalse, and
+// all other shared variables agree. A state has bit k set if variable k is false.
+func differOnlyIn(k, whenTrue, whenFalse int) bool {
+	bit := 1 << k
+	return whenTrue&bit == 0 && whenFalse == whenTrue|bit
 }
 
 // Birnbaum computes the Birnbaum importances for the upper-level functions fs, like bdd.Manager.Birnbaum. The returned

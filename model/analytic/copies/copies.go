@@ -157,10 +157,11 @@ type pairing struct {
 // match pairs a with b in m and reports whether they correspond. For a new pair it returns same(a, b), or false once
 // maxComparisons is exceeded. If a or b is already paired, it reports whether they are paired with each other.
 func (p *pairing) match(m bijection, a, b int, same func(a, b int) bool) bool {
-	to, mapped := m.to[a]
-	// If only b is paired (taken), its partner is not a.
-	if _, taken := m.from[b]; mapped || taken {
-		return mapped && to == b
+	if partner, paired := m.to[a]; paired {
+		return partner == b
+	}
+	if _, paired := m.from[b]; paired { // with something other than a
+		return false
 	}
 	m.to[a] = b
 	m.from[b] = a
@@ -193,9 +194,11 @@ func (p *pairing) sameNodes(a, b int) bool {
 		dependencies := p.sys.Dependencies(a)
 		return slices.EqualFunc(dependencies, dependencies, p.matchNodes)
 	}
-	// Networks (Over), calls and loads are not compared, so distinct nodes that have any count as different. The nodes
-	// also differ if only one of them has deploys.
-	if m.Over != nil || m.Call != nil || m.Loads != nil || (m.Deploys == model.None) != (n.Deploys == model.None) {
+	// Networks (Over), calls and loads are not compared, so distinct nodes that have any count as different.
+	if m.Over != nil || m.Call != nil || m.Loads != nil {
+		return false
+	}
+	if (m.Deploys == model.None) != (n.Deploys == model.None) { // only one of them has deploys
 		return false
 	}
 	if m.Deploys != model.None {
@@ -231,8 +234,7 @@ func (p *pairing) sameNodes(a, b int) bool {
 func (p *pairing) sameParts(a, b int) bool {
 	m, n := p.sys.Parts[a], p.sys.Parts[b]
 	p.names[m.Name] = n.Name
-	// Both must be in no failure domain (Place), or in domains that correspond.
-	if (m.Place == model.None) != (n.Place == model.None) || m.Place != model.None && !p.matchParts(m.Place, n.Place) {
+	if !p.sameDomains(m.Place, n.Place) {
 		return false
 	}
 	// Causes are the other components that take this one down.
@@ -260,6 +262,14 @@ func (p *pairing) sameParts(a, b int) bool {
 	m.Causes = n.Causes
 	m.Pos = n.Pos
 	return reflect.DeepEqual(m, n)
+}
+
+// sameDomains reports whether the failure domains a and b correspond, or are both model.None. It pairs them as it goes.
+func (p *pairing) sameDomains(a, b int) bool {
+	if a == model.None || b == model.None {
+		return a == b
+	}
+	return p.matchParts(a, b)
 }
 
 // sameCrews reports whether components a and b both have no repair crew, or have crews of the same size whose

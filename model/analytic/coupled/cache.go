@@ -80,6 +80,7 @@ func (c *Chain) explore(events []calendarEvent, opts markov.Options) error {
 			space := &markov.Space[string]{Chain: &chain, States: c.States}
 			return exploration{space: space, exceededCap: c.exceededCap}, nil
 		case errors.Is(err, markov.ErrSize) && !errors.Is(err, markov.ErrWork) && ctx.Err() == nil:
+			// The chain has too many states. That will happen every time, so cache it.
 			return exploration{tooLarge: err}, nil
 		}
 		return exploration{}, err // a lack of work or time may not happen again
@@ -140,11 +141,13 @@ func nodesWithin(c *model.Coupled) []int {
 		for _, child := range sys.Dependencies(node) {
 			users[child] = append(users[child], node)
 		}
-		switch n := &sys.Nodes[node]; {
-		case n.Kind != model.Leaf:
-		case c.Local(n.Part) == model.None:
+		n := &sys.Nodes[node]
+		if n.Kind != model.Leaf {
+			continue
+		}
+		if c.Local(n.Part) == model.None { // the component is not in c
 			otherLeaves = append(otherLeaves, node)
-		default:
+		} else {
 			ownLeaves = append(ownLeaves, node)
 		}
 	}

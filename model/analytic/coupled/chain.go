@@ -202,8 +202,9 @@ func (c *Chain) transitions(name string, emit func(string, float64)) {
 		switch {
 		case c.failureCap > 0 && c.Failed(s) > c.failureCap:
 			c.exceededCap = true
-			// The truncated state takes the states with too many failures, and those that lumping would get wrong.
-		case c.MaxFailed > 0 && c.Failed(s) > c.MaxFailed, c.ignoresCrewOrder && c.repairOrderMatters(s):
+		case c.MaxFailed > 0 && c.Failed(s) > c.MaxFailed:
+			emit(truncatedState, rate)
+		case c.ignoresCrewOrder && c.repairOrderMatters(s): // lumping would get this transition wrong
 			emit(truncatedState, rate)
 		default:
 			emit(c.encodeState(s), rate)
@@ -231,8 +232,7 @@ func (c *Chain) Follow(s model.Joint, visit func(clock int, next model.Joint, ra
 		if c.ctx.Err() != nil {
 			return
 		}
-		// Skip paused clocks, and maintenance that the calendar ends.
-		if clock.Speed == 0 || c.workEndsAtDates && c.isPlanned(clock.Clock) {
+		if clock.Speed == 0 || c.endsByCalendar(clock.Clock) {
 			continue
 		}
 		visitNext := func(next model.Joint, rate float64) { visit(clock.Clock, next, rate) }
@@ -331,7 +331,7 @@ func (c *Chain) resetPhases(s, next model.Joint, running []model.Running, fired 
 		return
 	}
 	for _, r := range running {
-		if c.workEndsAtDates && c.isPlanned(r.Clock) { // maintenance with a fixed end has no phases
+		if c.endsByCalendar(r.Clock) { // it has no phases
 			continue
 		}
 		if !dist.Memoryless(r.Law) && (r.Clock == fired || !c.Continues(s, next, r.Clock)) {
@@ -414,13 +414,13 @@ func (c *Chain) Sort(s model.Joint) {
 		}
 	}
 	for _, g := range c.symmetricStandbys {
-		// A standby has one slot for each active member. When two neighboring slots are swapped, swap the phases of
-		// their clocks too.
+		// A symmetric standby has one slot, with a clock, for each active member. SortSlots calls back whenever it
+		// swaps the slots first and first+1. Their phases must be swapped too.
 		c.SortSlots(s, g, func(first int) {
-			// phases.offsets holds the position in s of the first phase word of each owner of clocks. The owners are
-			// the components and then the groups. The test fails if the slots have no phase words.
+			// The owners of clocks are the components and then the groups.
 			owner := len(c.Parts) + g
-			if at := c.phases.offsets[owner] + first; at+1 < c.phases.offsets[owner+1] {
+			begin, end := c.phases.offsets[owner], c.phases.offsets[owner+1] // the group's phases in s; may be empty
+			if at := begin + first; at+1 < end {
 				s[at], s[at+1] = s[at+1], s[at]
 			}
 		})

@@ -44,7 +44,8 @@ type workForecast struct{}
 // Error returns the text of markov.ErrWork.
 func (workForecast) Error() string { return markov.ErrWork.Error() }
 
-// Is matches markov.ErrWork. It also matches markov.ErrSize, because the work is still left for a smaller chain.
+// Is matches markov.ErrWork. It also matches markov.ErrSize, so that callers try a smaller chain. The forecast has not
+// used up the work.
 func (workForecast) Is(target error) bool {
 	return target == markov.ErrWork || target == markov.ErrSize
 }
@@ -99,9 +100,11 @@ func (c *Chain) exploreAnew(events []calendarEvent, opts markov.Options) (err er
 	return err
 }
 
-// refusal returns an error if the forecast for c exceeds limit: that of tooManyStates for too many states, or else a
-// workForecast. The effort of the forecast is charged only in that case. Otherwise the forecast itself could use up
-// the work that a chain within the limit needs.
+// refusal returns an error if the forecast for c exceeds limit, and nil otherwise. The error comes from tooManyStates
+// if there are too many states, and is a workForecast if there are too many steps.
+//
+// Only a refusal is charged the effort of the forecast. Otherwise the forecast itself could use up the work that a
+// chain within the limit needs.
 func (c *Chain) refusal(events []calendarEvent, limit size) error {
 	least, spent := c.forecast(events, limit)
 	if !least.exceeds(limit) {
@@ -156,7 +159,10 @@ func (c *Chain) freeFailures() []int {
 	var failed []int
 	for _, clock := range c.Running(state, nil) {
 		part, _, _ := c.Owner(clock.Clock)
-		if part == model.None || state[part] != 0 || clock.Speed == 0 || math.IsInf(clock.Law.Mean(), 1) {
+		if part == model.None || state[part] != 0 { // not the failure clock of an operational component
+			continue
+		}
+		if clock.Speed == 0 || math.IsInf(clock.Law.Mean(), 1) { // it never fires
 			continue
 		}
 		running := c.Running(state, nil)
@@ -261,8 +267,8 @@ func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float6
 	// The number of combinations of phases for each owner of clocks: the components, then the groups, then the shocks.
 	byOwner := slices.Repeat([]float64{1}, len(c.phases.offsets)-1)
 	for _, clock := range running {
-		// These clocks never leave phase 0: paused clocks, exponential clocks, and maintenance that the calendar ends.
-		if clock.Speed == 0 || dist.Memoryless(clock.Law) || c.workEndsAtDates && c.isPlanned(clock.Clock) {
+		// These clocks never leave phase 0.
+		if clock.Speed == 0 || dist.Memoryless(clock.Law) || c.endsByCalendar(clock.Clock) {
 			continue
 		}
 		if c.synchronousClocks(s, clock)[0] != clock.Clock {
@@ -271,10 +277,10 @@ func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float6
 		phases := float64(c.phases.fit(clock.Law).reachablePhases())
 		part, group, _ := c.Owner(clock.Clock)
 		owner := c.ownerOf(clock.Clock)
-		// The clocks of a component, or of a group that is not lumped, take their phases independently.
-		if part != model.None || group != model.None && !slices.Contains(c.symmetricStandbys, group) {
+		inOrderedGroup := part == model.None && group != model.None && !slices.Contains(c.symmetricStandbys, group)
+		if part != model.None || inOrderedGroup { // the owner's clocks take their phases independently
 			byOwner[owner] *= phases
-		} else { // the slots of a symmetric standby are lumped, and the clocks of a shock share their phase
+		} else { // the clocks of a symmetric standby are interchangeable, and those of a shock share their phase
 			byOwner[owner] = max(byOwner[owner], phases)
 		}
 	}
@@ -288,9 +294,11 @@ func (c *Chain) phaseCombinations(s model.Joint, running []model.Running) float6
 	return total
 }
 
-// lumpCombinations corrects combinations, the number of combinations of phases by component, for the lumping of the
-// units of one class. Suppose that m units are in the same state in s, and each has n combinations. Lumping then leaves
-// C(n+m-1, m) combinations for them. The entries of their components are changed so that their product is that number.
+// lumpCombinations corrects combinations for the lumping of interchangeable units. combinations[i] is the number of
+// combinations of phases of component i, and only the product of all entries matters.
+//
+// Suppose that m units are in the same state in s, and each has n combinations. Lumping ignores their order, which
+// leaves C(n+m-1, m) combinations instead of n^m. The entries of their components are changed to have that product.
 func (c *Chain) lumpCombinations(s model.Joint, units Class, combinations []float64) {
 	for i, unit := range units {
 		n := 1.0

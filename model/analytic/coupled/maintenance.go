@@ -39,9 +39,8 @@ func Maintain(c *model.Coupled, opts markov.Options) (*Chain, error) {
 	return chain, chain.explore(events, opts)
 }
 
-// newPeriodicChain returns the chain of Maintain without explored states, and the events of its calendar. These are
-// the times in one period at which maintenance falls due. They include the times at which it ends if hasFixedEnds
-// holds and addEndEvents finds them.
+// newPeriodicChain returns the chain of Maintain without explored states, and the events of one period of its calendar.
+// There is an event whenever maintenance falls due. If the times at which it ends are known, those are events too.
 func newPeriodicChain(ctx context.Context, c *model.Coupled) (*Chain, []calendarEvent, error) {
 	chain, err := newChain(ctx, c, nil, false) // no lumping, and clocks end the maintenance
 	if err != nil {
@@ -151,6 +150,10 @@ func (c *Chain) isPlanned(clock int) bool {
 	return part != model.None && c.System.Parts[c.Parts[part]].Kind == model.PlannedWork
 }
 
+// endsByCalendar reports whether clock belongs to maintenance that ends at a calendar event, so that it never fires by
+// itself.
+func (c *Chain) endsByCalendar(clock int) bool { return c.workEndsAtDates && c.isPlanned(clock) }
+
 // hasFixedEnds reports whether all scheduled maintenance of c ends at known times: its duration is fixed, and no round
 // waits for components that are down.
 func hasFixedEnds(c *model.Coupled) bool {
@@ -181,19 +184,21 @@ func (c *Chain) addEndEvents(dues []calendarEvent, period float64) []calendarEve
 	end := 0.0 // the time at which the maintenance in progress ends
 	for {
 		inProgress := c.plannedClocks(s)
+		idle := len(inProgress) == 0
+		moreDues := next < len(dues)
 		now := end
 		switch {
-		case len(inProgress) == 0 && next == len(dues):
+		case idle && !moreDues:
 			// All rounds are over. At equal times, an end, which has no rounds, goes before a beginning.
 			slices.SortStableFunc(events, func(a, b calendarEvent) int {
 				return cmp.Or(cmp.Compare(a.at, b.at), len(a.rounds)-len(b.rounds))
 			})
 			return events
-		case len(inProgress) == 0 || next < len(dues) && dues[next].at < end: // a round falls due next
+		case moreDues && (idle || dues[next].at < end): // a round falls due next
 			now = dues[next].at
 			c.Begin(s, dues[next].rounds)
 			next++
-			if len(inProgress) > 0 {
+			if !idle {
 				continue // the new rounds wait for the maintenance in progress
 			}
 		case end > period+dues[0].at || len(events) > model.MostDues:

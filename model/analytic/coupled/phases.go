@@ -166,27 +166,31 @@ func newPhaseLayout(c *model.Coupled, fixedEnds bool) phaseLayout {
 		owner := len(c.Parts) + g
 		add(n.Elect, "election", n.Name, owner, 0)
 		if w := n.Waiting; w != nil { // a standby
-			// K members are active. Registering the clocks at the last position reserves a word for each of them.
-			last := max(n.K, 1) - 1 // each active member has a clock of its own
+			// Each of the K active members has a clock of its own. Listing the last one reserves a word for all.
+			last := max(n.K, 1) - 1
 			add(w.Detect, "detection", n.Name, owner, last)
 			add(w.Switch, "switch", n.Name, owner, last)
 			add(w.Else, "else", n.Name, owner, last) // the manual failover
 		}
 	}
+	p.reserveWords(len(c.Start()), len(c.Parts)+len(c.Groups)+len(c.Shocks))
+	return p
+}
 
-	words := make([]int, len(c.Parts)+len(c.Groups)+len(c.Shocks)) // by owner
+// reserveWords sets p.offsets and p.stateWords from p.clocks, given the number of owners. The first word has the index
+// begin in a state.
+func (p *phaseLayout) reserveWords(begin, owners int) {
+	words := make([]int, owners) // by owner
 	for _, t := range p.clocks {
 		if !dist.Memoryless(t.law) {
 			words[t.owner] = max(words[t.owner], t.indexInOwner+1)
 		}
 	}
-	// The words follow the model's own state. The appended 0 adds the final offset, which is the end of all words.
-	begin := len(c.Start())
-	for _, n := range append(words, 0) {
+	for _, n := range words {
 		p.offsets = append(p.offsets, begin+p.stateWords)
 		p.stateWords += n
 	}
-	return p
+	p.offsets = append(p.offsets, begin+p.stateWords) // the end of all words
 }
 
 // activityIn returns what the clocks of component p are timing in the given state of its automaton. That is

@@ -22,12 +22,13 @@ type Symmetry []Class
 // components have the same position in every unit.
 type Class [][]int
 
-// References returns, for each component, sorted labels of the places where the nodes below roots refer to it. Only
-// components with equal labels can be interchangeable. A node that is symmetric in its children gives them all the same
-// label. Soft dependencies are left out unless uses is set.
+// References describes where the nodes below roots refer to each component. It returns a sorted list of labels for each
+// component, with one label for each reference. Only components with equal lists can be interchangeable. Soft
+// dependencies are left out unless uses is set.
 //
-// The members of a standby or an electing quorum normally get no label from it, because the chain reports the group
-// only as a whole.
+// For example, all members of a pool at node 7 get the label "7". If the order of the children of that node matters,
+// they get "7.0", "7.1", and so on. A standby or an electing quorum normally gives its members no label, because its
+// Markov chain reports only whether the whole group is up.
 func References(sys *model.System, roots []int, uses bool) map[int][]string {
 	found := map[int][]string{}
 	seen := map[int]bool{}
@@ -251,11 +252,9 @@ func (f *symmetryFinder) describe(part int) string {
 			fmt.Fprintf(&b, " loses %v", p.Modes[i].Loses)
 		}
 	}
-	// A component is unique if it takes others down. So is a failure domain that contains a relevant component that is
-	// not a candidate, because that component would not be exchanged together with the domain.
-	relevantOutsider := func(p int) bool {
-		return !f.isCandidate(p) && (f.references[p] != nil || f.isCause[p] || f.containsRelevant(p))
-	}
+	// A component is unique if it takes others down. A failure domain is unique if it contains a component that matters
+	// but is not a candidate, because that component would not be exchanged together with the domain.
+	relevantOutsider := func(p int) bool { return !f.isCandidate(p) && f.isRelevant(p) }
 	if f.isCause[part] || slices.ContainsFunc(f.partsInside[part], relevantOutsider) {
 		fmt.Fprintf(&b, " only %d", part)
 	}
@@ -265,10 +264,11 @@ func (f *symmetryFinder) describe(part int) string {
 	return b.String()
 }
 
-// containsRelevant reports whether a failure domain contains, at any depth, a candidate, a cause, or a component that
-// has references.
-func (f *symmetryFinder) containsRelevant(part int) bool {
-	return slices.ContainsFunc(f.partsInside[part], func(p int) bool {
-		return f.references[p] != nil || f.isCandidate(p) || f.isCause[p] || f.containsRelevant(p)
-	})
+// isRelevant reports whether part can affect the result. That is so if it has references, is a candidate, takes others
+// down, or is a failure domain that contains a relevant component.
+func (f *symmetryFinder) isRelevant(part int) bool {
+	if f.references[part] != nil || f.isCandidate(part) || f.isCause[part] {
+		return true
+	}
+	return slices.ContainsFunc(f.partsInside[part], f.isRelevant)
 }

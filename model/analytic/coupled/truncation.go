@@ -80,8 +80,9 @@ func (c *Chain) Truncated() int {
 func (c *Chain) Failed(s model.Joint) int {
 	n := 0
 	for _, state := range s[:len(c.Parts)] {
-		// State 0 is fully operational, and any other state counts as one failure.
-		n += min(int(state), 1)
+		if state != 0 { // not fully operational
+			n++
+		}
 	}
 	if c.HasStartNeeds() {
 		for i := range c.Parts {
@@ -156,7 +157,8 @@ func (c *Chain) OutageRate() float64 {
 	for i, p := range c.Parts {
 		states := c.System.Parts[p].Automaton.States
 		// The failure clocks are those of state 0. A change of role in a group may reset them.
-		total += maxFailureFrequency(states[0].Laws(), len(c.Ties[i].Roles) > 0) * (steps + float64(len(states)))
+		mayReset := len(c.Ties[i].Roles) > 0
+		total += maxFailureFrequency(states[0].Laws(), mayReset) * (steps + float64(len(states)))
 	}
 	for _, k := range c.Shocks {
 		for _, s := range c.System.Shocks[k].Strikes {
@@ -238,6 +240,7 @@ func (c *Chain) repairTime(part int) float64 {
 func (c *Chain) takeoverTime(node int) float64 {
 	group := &c.System.Nodes[node]
 	total := maxResidualMean(group.Elect)
+	// The time for which the group gives reduced service is modeled as the repair time of an auxiliary component.
 	if timer := c.System.ReducedTimer(node); timer != model.None {
 		total += c.repairTime(timer)
 	}
@@ -283,9 +286,12 @@ func fastestPhaseRate(race []dist.Law, _ bool) float64 {
 }
 
 // maxFailureFrequency returns an upper bound on how often per second the first of the competing clocks in race fires,
-// if all of them restart each time. If mayReset is set, they may also be reset early. A reset at age c gives the
-// frequency F(c) / ∫ S(x) dx, x from 0 to c (age replacement: Barlow, Proschan, Mathematical Theory of Reliability,
-// 1965, ch. 4). With resets, the result is infinite if the failure rate grows without bound toward age 0.
+// if all of them restart each time.
+//
+// If mayReset is set, the clocks may also be reset early. Let S be the survival function of the race, and F = 1-S. A
+// reset at age c gives the frequency F(c) divided by the integral of S from 0 to c (age replacement: Barlow, Proschan,
+// Mathematical Theory of Reliability, 1965, ch. 4). The result is the maximum over c. It is infinite if the failure
+// rate grows without bound toward age 0.
 func maxFailureFrequency(race []dist.Law, mayReset bool) float64 {
 	if len(race) == 0 {
 		return 0

@@ -19,6 +19,9 @@ const roundingUnit = 1e-12
 // input at best halves the size of the elimination tables.
 const maxConditionedInputs = 60
 
+// noInput is the result of Enclosure.solve when there is no input to condition on.
+const noInput = -1
+
 // errTooManyVariables means that no feasible elimination order was found for a case.
 var errTooManyVariables = errors.New("too many gates to be summed out")
 
@@ -42,8 +45,9 @@ type subcase struct {
 	probability float64 // the probability that the fixed inputs have their values
 	low, high   float64 // bounds on the probability of the root
 
-	boundedInputs  []int   // the inputs whose values cannot break the bounds floor and ceiling
-	floor, ceiling float64 // bounds that hold for any values of boundedInputs
+	// The probability of the root lies between floor and ceiling, whatever values the boundedInputs are fixed at.
+	boundedInputs  []int
+	floor, ceiling float64
 }
 
 // gap returns how much c contributes to the distance between the bounds of its Enclosure.
@@ -105,9 +109,9 @@ func (e *Enclosure) Improve(ctx context.Context) bool {
 			splitOn(input)
 		}
 	}
-	// Keep splitting on the costliest input until the likely case is cheap enough to solve, when costly becomes -1.
+	// Keep splitting on the costliest input until the likely case is cheap enough to solve.
 	p, rounding, costly, err := e.solve(ctx, likely)
-	for err == nil && costly >= 0 {
+	for err == nil && costly != noInput {
 		if !slices.Contains(e.splitInputs, costly) {
 			e.splitInputs = append(e.splitInputs, costly)
 		}
@@ -157,8 +161,7 @@ func (e *Enclosure) boundSubcases(
 			}
 		}
 		ceiling = 1
-		// A negative costly means that the worst case was cheap enough to solve.
-		if p, rounding, costly, err := e.solve(ctx, worst); err == nil && costly < 0 {
+		if p, rounding, costly, err := e.solve(ctx, worst); err == nil && costly == noInput { // it was solved
 			ceiling = p + rounding
 		}
 	}
@@ -232,29 +235,30 @@ func (e *Enclosure) given(c *subcase, input int, value Literal) *subcase {
 	return found
 }
 
-// solve returns the probability p of the root of c and a bound on its rounding error, with costly = -1. If solving
-// would cost more than e.maxCost, it returns only costly, the input to condition on next. It returns
+// solve returns the probability p of the root of c and a bound on its rounding error. costly is then noInput.
+//
+// If solving would cost more than e.maxCost, solve returns only costly, the input to condition on next. It returns
 // errTooManyVariables if conditioning would not help enough, and the error of ctx if that ends.
 func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, rounding float64, costly int, err error) {
 	if c.gates[c.root.gate()].op != opAnd {
-		return c.high, 0, -1, nil // the root is a constant or an input, so its bounds are exact
+		return c.high, 0, noInput, nil // the root is a constant or an input, so its bounds are exact
 	}
 	products := c.newProducts(c.root.gate(), e.inputs)
 	search := elimination.NewSearch(products.variables, products.scopes, -1) // eliminate all variables
 	if search == nil {
-		return 0, 0, -1, errTooManyVariables
+		return 0, 0, noInput, errTooManyVariables
 	}
 	// Ldexp gives maxCost * 2^maxConditionedInputs. Conditioning cannot make a costlier order cheap enough.
 	order := cheapestOrder(ctx, search, e.maxCost, math.Ldexp(e.maxCost, maxConditionedInputs))
 	if ctx.Err() != nil || math.IsInf(order.Cost, 1) {
-		return 0, 0, -1, cmp.Or(ctx.Err(), errTooManyVariables)
+		return 0, 0, noInput, cmp.Or(ctx.Err(), errTooManyVariables)
 	}
 	if order.Cost > e.maxCost {
 		return 0, 0, c.costliestInput(products, search.Load(order)), nil
 	}
 	sum, err := elimination.NewPlan(products.scopes, order).Enclose(ctx, products.tables)
 	if err != nil {
-		return 0, 0, -1, err
+		return 0, 0, noInput, err
 	}
 	// All variables are summed out, so the result is a single number with its rounding error.
 	p = sum.Values[0]
@@ -263,7 +267,7 @@ func (e *Enclosure) solve(ctx context.Context, c *subcase) (p, rounding float64,
 		p = 1 - p
 		rounding += 0x1p-53 // the rounding error of the subtraction
 	}
-	return p, rounding, -1, nil
+	return p, rounding, noInput, nil
 }
 
 // costliestInput returns the input of c that occurs in the largest elimination tables. load has the size of the tables
@@ -296,8 +300,7 @@ func (c *subcase) bounds(inputs []bdd.Prob) (low, high float64) {
 	leastLikelyFirst := func(a, b Literal) int { return cmp.Or(cmp.Compare(atMost[a], atMost[b]), cmp.Compare(a, b)) }
 	for _, i := range c.below(c.root) {
 		g := &c.gates[i]
-		// The literal of gate i is 2*i, and its negation is 2*i+1.
-		holds, fails := &atMost[2*i], &atMost[2*i+1]
+		holds, fails := &atMost[literalOf(i)], &atMost[literalOf(i).Not()]
 		switch g.op {
 		case opInput:
 			*holds, *fails = inputs[g.basicEvent].P, inputs[g.basicEvent].Q

@@ -31,8 +31,8 @@ type Diagram struct {
 // under a rising node limit, the most promising first, and finally dynamic reordering. The error is bdd.ErrNodes if
 // more than maxNodes nodes are needed, or the error of ctx.
 //
-// Once the diagrams have cost about as much as planning a variable elimination would, Diagram calls the argument
-// "instead". A true result means that the caller will use another method, and Diagram returns nil, nil.
+// The argument "instead" lets the caller switch to another method, such as variable elimination. Diagram calls it once
+// the diagrams have cost about as much as planning an elimination would. If it returns true, Diagram returns nil, nil.
 func (t *Tree) Diagram(
 	ctx context.Context, roots []Literal, inputs, maxNodes int, instead func() bool,
 ) (*Diagram, error) {
@@ -45,9 +45,10 @@ func (t *Tree) Diagram(
 	best, err := m.diagram(m.depthFirst(outputs, listedOrder), within(budget))
 	if errors.Is(err, bdd.ErrNodes) {
 		orders := m.orders()
+		// patience is the number of nodes after which race calls instead.
 		patience := min(edges*edges/edgePairsPerNode, maxNodesBeforeElimination)
 		best, err = m.race(ctx, orders, maxNodes, patience, instead)
-		if best == nil && err == nil {
+		if best == nil && err == nil { // the caller has switched to another method
 			return nil, nil
 		}
 		if errors.Is(err, bdd.ErrNodes) {

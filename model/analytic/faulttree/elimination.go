@@ -51,20 +51,25 @@ func (t *Tree) Eliminate(ctx context.Context, root Literal, most float64) *Elimi
 	if order.Cost > most {
 		return nil
 	}
+	rootValue := 1
+	if root.negated() {
+		rootValue = 0
+	}
 	return &Elimination{
 		plan:      elimination.NewPlan(f.scopes, order),
 		Cost:      order.Cost,
 		Inputs:    f.inputs,
 		Unate:     unate,
 		tables:    f.tables,
-		rootValue: 1 - int(root&1), // the lowest bit of a literal means negation
+		rootValue: rootValue,
 	}
 }
 
-// cheapestOrder returns the cheapest of several random elimination orders drawn from s. It stops when the search has
-// cost as much as the best order, or when no order is likely to cost less than most. An order is abandoned as soon as
-// its cost reaches limit, which saves much time if all orders are too costly. If all are abandoned, the Cost of the
-// result is +Inf.
+// cheapestOrder returns the cheapest of several random elimination orders drawn from s. most is the cost that the
+// caller can afford. The search stops once it has cost as much as using the best order would, or once that order is
+// still far above most after several draws.
+//
+// A single draw is abandoned as soon as its cost reaches limit. If all are abandoned, the Cost of the result is +Inf.
 func cheapestOrder(ctx context.Context, s *elimination.Search, most, limit float64) elimination.Order {
 	best := elimination.Order{Cost: math.Inf(1)}
 	for draw := range maxOrdersTried {
@@ -153,15 +158,17 @@ func (t *Tree) factorize(gates []int) *factors {
 	for v, i := range gates {
 		args := make([]Literal, len(t.gates[i].args)) // with variables in place of gates
 		for k, a := range t.gates[i].args {
-			// A literal is an index shifted left by one, with the negation in its lowest bit.
-			args[k] = Literal(variable[a.gate()]<<1) | a&1
+			args[k] = literalOf(variable[a.gate()])
+			if a.negated() {
+				args[k] = args[k].Not()
+			}
 		}
 		slices.Sort(args)
 		for len(args) > 2 {
 			// Replace the first two arguments by a new variable for their conjunction.
 			f.addConjunction(f.variables, args[0], args[1])
 			args = args[1:]
-			args[0] = Literal(f.variables << 1)
+			args[0] = literalOf(f.variables)
 			f.variables++
 		}
 		if len(args) == 2 {
@@ -179,8 +186,14 @@ func (f *factors) addConjunction(v int, a, b Literal) {
 	table := make([]float64, 8)
 	for i := range table { // bit k of i is the value of scope[k]
 		// holds reports whether the literal l is true in entry i of the table.
-		holds := func(l Literal) bool { return (i>>slices.Index(scope, l.gate())&1 != 0) != l.negated() }
-		if holds(Literal(v<<1)) == (holds(a) && holds(b)) {
+		holds := func(l Literal) bool {
+			bit := 1 << slices.Index(scope, l.gate())
+			if l.negated() {
+				return i&bit == 0
+			}
+			return i&bit != 0
+		}
+		if holds(literalOf(v)) == (holds(a) && holds(b)) {
 			table[i] = 1
 		}
 	}

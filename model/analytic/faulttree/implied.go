@@ -5,11 +5,12 @@ import "slices"
 // maxImpliedLiterals limits the literals that are kept for one gate.
 const maxImpliedLiterals = 1000
 
-// implied returns for each gate the sorted literals that can be assumed true inside that gate. A literal qualifies if
-// every path from the gate to a root passes through a conjunction that has the literal as another argument. If the
-// literal is false, the gate then makes no difference to the roots. So below the gate it may be replaced by true
-// (Niemela, "On simplification of large fault trees", Reliability Engineering and System Safety 44, 1994, applied to
-// any gates).
+// implied returns for each gate the sorted literals that can be assumed true inside that gate. For example, in
+// "a and (b or (a and c))" the inner a may be replaced by true. If a is false, the inner gates make no difference.
+//
+// A literal qualifies if every path from the gate to a root passes through a conjunction that has the literal as
+// another argument (Niemela, "On simplification of large fault trees", Reliability Engineering and System Safety 44,
+// 1994, applied to any gates).
 //
 // It is safe to make all these replacements at once. A literal is never implied inside its own gate or the gates below
 // it, so no replacement removes the occurrence that justifies another.

@@ -12,8 +12,10 @@ type modularTree struct {
 	modules []Literal // each uses earlier modules only
 }
 
-// modularise divides the tree below roots into modules. inputs is the number of inputs of t. The arguments that a
-// conjunction shares with no other gate form a module too.
+// modularise divides the tree below roots into modules. inputs is the number of inputs of t.
+//
+// It also makes new modules by splitting conjunctions. For example, if no other gate uses a and b, then "a and b and c"
+// becomes "m and c" with the module m = "a and b".
 func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 	m := &modularTree{Tree: New(), inputs: inputs}
 	addModule := func(l Literal) Literal { // returns the input that represents l
@@ -29,8 +31,9 @@ func (t *Tree) modularise(roots []Literal, inputs int) *modularTree {
 	m.roots = rebuild(t, roots, func(i int, g *gate, args []Literal) Literal {
 		var private, shared []Literal
 		for k, a := range g.args {
-			// An argument of a conjunction is private if it is an input or a module that no other gate uses.
-			if b := a.gate(); g.op == opAnd && parents[b] == 1 && (isModule[b] || t.gates[b].op == opInput) {
+			b := a.gate()
+			selfContained := isModule[b] || t.gates[b].op == opInput
+			if g.op == opAnd && parents[b] == 1 && selfContained {
 				private = append(private, args[k])
 			} else {
 				shared = append(shared, args[k])

@@ -40,8 +40,12 @@ func (m *modularTree) orders() [][]int {
 
 	// The comparisons of gates for depthFirst.
 	parents := m.parentCounts(outputs)
-	// isGate is 1 for a gate with arguments and 0 for an input.
-	isGate := func(i int) int { return min(len(m.gates[i].args), 1) }
+	isGate := func(i int) int { // 1 for a gate with arguments, and 0 for an input
+		if len(m.gates[i].args) > 0 {
+			return 1
+		}
+		return 0
+	}
 	sharedFirst := func(a, b int) int { return parents[b] - parents[a] }
 	gatesFirst := func(a, b int) int { return cmp.Or(isGate(b)-isGate(a), sharedFirst(a, b)) }
 	smallFirst := func(a, b int) int { return cmp.Or(sharedFirst(a, b), cmp.Compare(sizes[a], sizes[b])) }

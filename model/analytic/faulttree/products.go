@@ -66,8 +66,7 @@ func (t *Tree) asConjunctions(root Literal) (*Tree, Literal) {
 // input. t must come from asConjunctions.
 func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 	p := &products{value: make([]int, len(t.gates))}
-	// root<<1 is the literal of the gate, without negation.
-	parents := t.parentCounts([]Literal{Literal(root << 1)})
+	parents := t.parentCounts([]Literal{literalOf(root)})
 
 	// Create the variables, and the tables that define the value variables.
 	selector := make([]int, len(t.gates))
@@ -91,49 +90,59 @@ func (t *Tree) newProducts(root int, inputs []bdd.Prob) *products {
 		}
 	}
 
-	// Tie the arguments of each conjunction to its selector.
 	for i, n := range parents {
-		if n == 0 || t.gates[i].op != opAnd {
-			continue
-		}
-		// tie links the variable v of an argument to gate i. If the gate's selector is 1, or the gate is the root, the
-		// factor is where0 for v = 0 and where1 for v = 1. If the selector is 0, the factor is 1 for v = 0 and
-		// unselected for v = 1.
-		tie := func(v int, where0, where1, unselected float64) {
-			if i == root {
-				p.add([]float64{where0, where1}, v)
-			} else {
-				p.add([]float64{1, where0, unselected, where1}, selector[i], v)
-			}
-		}
-		privateInputsHold := 1.0 // the probability that all those arguments hold that are inputs with no other parent
-		for _, a := range t.gates[i].args {
-			b := a.gate()
-			private := parents[b] == 1 // a private argument has no value variable
-			switch {
-			case private && t.gates[b].op == opInput && a.negated():
-				privateInputsHold *= inputs[t.gates[b].basicEvent].Q
-			case private && t.gates[b].op == opInput:
-				privateInputsHold *= inputs[t.gates[b].basicEvent].P
-			case private && a.negated(): // the term with selector 0 minus the term with selector 1
-				tie(selector[b], 1, -1, 0)
-			case private: // only the term with selector 1
-				tie(selector[b], 0, 1, 0)
-			case a.negated(): // a shared argument, whose value must be 0
-				tie(p.value[b], 1, 0, 1)
-			default: // a shared argument, whose value must be 1
-				tie(p.value[b], 0, 1, 1)
-			}
-		}
-		rounding := float32(len(t.gates[i].args)) * 0x1p-52 // one rounding error for each factor of privateInputsHold
-		// Multiply by privateInputsHold: always for the root, and otherwise only where the selector is 1.
-		if i == root {
-			p.add([]float64{privateInputsHold})
-			p.tables[len(p.tables)-1].Errors = []float32{rounding}
-		} else if privateInputsHold < 1 {
-			p.add([]float64{1, privateInputsHold}, selector[i])
-			p.tables[len(p.tables)-1].Errors = []float32{0, rounding}
+		if n > 0 && t.gates[i].op == opAnd {
+			t.tieArguments(p, i, i == root, parents, selector, inputs)
 		}
 	}
 	return p
+}
+
+// tieArguments adds the tables to p that tie the arguments of the conjunction i to its selector. The root has no
+// selector, and counts as always selected. parents and selector hold the number of parents and the selector variable
+// of each gate. inputs holds the probability of each input.
+func (t *Tree) tieArguments(p *products, i int, isRoot bool, parents, selector []int, inputs []bdd.Prob) {
+	// tie adds a table for the variable v of an argument. Its two other arguments hold the factors for v = 0 and v = 1:
+	// those that apply if the selector of gate i is 1, and those that apply if it is 0.
+	tie := func(v int, selected, unselected [2]float64) {
+		if isRoot {
+			p.add([]float64{selected[0], selected[1]}, v)
+		} else {
+			p.add([]float64{unselected[0], selected[0], unselected[1], selected[1]}, selector[i], v)
+		}
+	}
+	var (
+		onlyZero     = [2]float64{1, 0}  // the term with v = 0
+		onlyOne      = [2]float64{0, 1}  // the term with v = 1
+		zeroMinusOne = [2]float64{1, -1} // the difference of the two terms
+		both         = [2]float64{1, 1}  // their sum
+	)
+	privateInputsHold := 1.0 // the probability that all those arguments hold that are inputs with no other parent
+	for _, a := range t.gates[i].args {
+		b := a.gate()
+		private := parents[b] == 1 // a private argument has no value variable
+		switch {
+		case private && t.gates[b].op == opInput && a.negated():
+			privateInputsHold *= inputs[t.gates[b].basicEvent].Q
+		case private && t.gates[b].op == opInput:
+			privateInputsHold *= inputs[t.gates[b].basicEvent].P
+		case private && a.negated(): // a conjunction that must be false
+			tie(selector[b], zeroMinusOne, onlyZero)
+		case private: // a conjunction that must be true
+			tie(selector[b], onlyOne, onlyZero)
+		case a.negated(): // a shared argument, whose value must be 0
+			tie(p.value[b], onlyZero, both)
+		default: // a shared argument, whose value must be 1
+			tie(p.value[b], onlyOne, both)
+		}
+	}
+	rounding := float32(len(t.gates[i].args)) * 0x1p-52 // one rounding error for each factor of privateInputsHold
+	// Multiply by privateInputsHold: always for the root, and otherwise only where the selector is 1.
+	if isRoot {
+		p.add([]float64{privateInputsHold})
+		p.tables[len(p.tables)-1].Errors = []float32{rounding}
+	} else if privateInputsHold < 1 {
+		p.add([]float64{1, privateInputsHold}, selector[i])
+		p.tables[len(p.tables)-1].Errors = []float32{0, rounding}
+	}
 }

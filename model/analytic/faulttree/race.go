@@ -44,7 +44,10 @@ func (m *modularTree) newAttempt(ctx context.Context, order []int, maxNodes int)
 		// The diagram calls moreNodes at its limit. The attempt sleeps until its next turn, and then continues with
 		// the raised limit. A result of 0 refuses more nodes.
 		moreNodes := func() int {
-			if a.finished || a.limit == maxNodes || !suspend(struct{}{}) {
+			if a.finished || a.limit == maxNodes {
+				return 0
+			}
+			if resumed := suspend(struct{}{}); !resumed { // the attempt was stopped
 				return 0
 			}
 			return a.limit
@@ -66,7 +69,10 @@ func turns(attempts []*attempt, maxNodes int) iter.Seq2[*attempt, int] {
 		// turn lets an attempt run unless it has had that limit already, and reports whether the race goes on.
 		turn := func(a *attempt, limit int) bool {
 			limit = min(limit, maxNodes)
-			return limit <= a.limit || yield(a, limit)
+			if limit <= a.limit {
+				return true
+			}
+			return yield(a, limit)
 		}
 		if !turn(attempts[0], firstRoundNodes) || !turn(attempts[0], roundGrowth*firstRoundNodes) {
 			return

@@ -37,6 +37,9 @@ const (
 	trueLiteral  Literal = 1
 )
 
+// literalOf returns the literal, without negation, of the gate with the given index.
+func literalOf(gate int) Literal { return Literal(gate << 1) }
+
 // gate returns the index of the gate that l refers to.
 func (l Literal) gate() int { return int(l >> 1) }
 
@@ -77,7 +80,7 @@ func (t *Tree) add(g gate) Literal {
 	}
 	l, known := t.unique[string(key)]
 	if !known {
-		l = Literal(len(t.gates) << 1)
+		l = literalOf(len(t.gates))
 		t.gates = append(t.gates, g)
 		t.unique[string(key)] = l
 	}
@@ -148,11 +151,9 @@ func (t *Tree) simplifyOr(l Literal, holds map[Literal]bool) Literal {
 func (t *Tree) AtLeast(k int, args []Literal) Literal {
 	var open []Literal
 	for _, a := range args {
-		switch a {
-		case trueLiteral:
+		if a == trueLiteral {
 			k--
-		case falseLiteral:
-		default:
+		} else if a != falseLiteral {
 			open = append(open, a)
 		}
 	}
@@ -279,8 +280,7 @@ func (t *Tree) copyGate(g *gate, args []Literal) Literal {
 }
 
 // Simplify rebuilds the gates below the roots until the tree stops shrinking, and returns the new tree and roots. It
-// replaces implied literals by constants, and merges a conjunction into its only parent if that is a conjunction too.
-// It makes at most maxSimplifyRounds passes.
+// Each pass is a call of simplifyOnce, and there are at most maxSimplifyRounds.
 func (t *Tree) Simplify(roots []Literal) (*Tree, []Literal) {
 	for range maxSimplifyRounds {
 		edges := t.edgeCount(roots)
@@ -292,8 +292,10 @@ func (t *Tree) Simplify(roots []Literal) (*Tree, []Literal) {
 	return t, roots
 }
 
-// simplifyOnce makes one pass of Simplify, and returns the new tree and roots. It replaces implied literals by
-// constants, and merges a conjunction into its only parent if that is a conjunction too. t is not changed.
+// simplifyOnce makes one pass of Simplify, and returns the new tree and roots. t is not changed.
+//
+// It replaces a literal by a constant wherever the gates above imply its value. For example, inside f in "a and f", the
+// literal a becomes true. It also merges a conjunction into its only parent if that is a conjunction too.
 func (t *Tree) simplifyOnce(roots []Literal) (*Tree, []Literal) {
 	next := New()
 	parents := t.parentCounts(roots)
@@ -342,8 +344,9 @@ func (t *Tree) buildFunctions(m *bdd.Manager, wanted []Literal, of func(part int
 	})
 }
 
-// rebuildIn is like rebuild, for functions that consist of diagrams in m, which refs lists. It releases each function
-// when the last gate that needs it is built, and builds no more once m has reached a limit.
+// rebuildIn is like rebuild, for functions that are made of decision diagrams in m. refs returns the diagrams of a
+// function. rebuildIn releases them once the last gate that needs the function is built. After m has reached a limit,
+// it no longer calls build.
 func rebuildIn[F function[F]](
 	m *bdd.Manager, t *Tree, roots []Literal, refs func(F) []bdd.Ref, build func(g *gate, args []F) F,
 ) []F {

@@ -68,7 +68,8 @@ func (b *trimmer) build(g *gate, args []functionBounds) functionBounds {
 
 // atLeast returns the trimmed bounds of the function "at least k of args are true".
 func (b *trimmer) atLeast(k int, args []functionBounds) functionBounds {
-	if fail := len(args) - k + 1; fail < k { // counting the false arguments takes fewer steps
+	// The function is false if at least fail arguments are false. Count those if that takes fewer steps.
+	if fail := len(args) - k + 1; fail < k {
 		return b.atLeast(fail, negations(args)).Not()
 	}
 	row := make([]functionBounds, k+1) // row[j]: at least j of the arguments so far

@@ -59,7 +59,8 @@ func AddAvailability(s *structure.Structure, targets []*structure.Target, at flo
 	kinks, ratio := breakpointsOf(s, targets, at)
 	// Round the rate up until at*rate is a power of ratio. Other evaluations then use the same times, and find their
 	// solutions in the cache.
-	fastest := math.Pow(ratio, math.Ceil(math.Log(at*fastestRate(s, targets))/math.Log(ratio))) / at
+	exponent := math.Ceil(math.Log(at*fastestRate(s, targets)) / math.Log(ratio))
+	fastest := math.Pow(ratio, exponent) / at
 
 	// Refined calls solveAt with finer and finer schedules. The results of the last call are used.
 	var c *transientSolutions
@@ -242,9 +243,10 @@ func (c *transientSolutions) varsAt(k int) []bdd.Prob {
 		// Encode turns the distribution of a block into the probabilities of its binary variables, which begin at
 		// b.First.
 		copy(vars[b.First:], structure.Encode(pi))
-		// The block is bad deploys, and b.Coin is the variable "no bad deploy hits the request".
+		// A block for the bad deploys of a service has a further variable, b.Coin: "no bad deploy hits the request".
+		// Its value 1 means that some bad deploys are live.
 		if b.Coin > 0 && pi[1] > 0 {
-			// The number of live bad deploys is Poisson at any time, so its mean follows from P(some are live).
+			// The number of live bad deploys has a Poisson distribution, so pi[1] = 1 - exp(-meanLive).
 			meanLive := -math.Log1p(-pi[1])
 			vars[b.Coin] = bdd.Prob(structure.SparedBySome(meanLive, c.Sys.Deploys[b.Deploys].Hits))
 		}
@@ -261,6 +263,6 @@ func (c *transientSolutions) basis(t *structure.Target) value.Basis {
 			phases = append(phases, c.ChainOf(b).Phases...)
 		}
 	}
-	// Leaves is a note on other maintenance that may delay that of t, which these results ignore.
+	// Neglected returns a note if these results ignore other maintenance that may delay the maintenance of t.
 	return value.Basis{Note: structure.TruncationNote, Phases: phases, Leaves: c.Neglected(t)}
 }

@@ -24,9 +24,11 @@ const (
 // Failures returns the expected number of outages of target from time 0 to time at, in seconds. This is the integral of
 // the failure intensity, which for a single part is the renewal function.
 //
-// known is true only if every outage begins with the failure of a fully operational block (an independent component or
-// group), all blocks have exact transient solutions, all lifetimes have a density, and there are at most 200 parts. The
-// error is estimated by comparing two quadratures, and must be within usefulTolerance.
+// A block is an independent component, or a group of interacting components. known is true only if all of these hold:
+//   - Every outage begins with the failure of a block that was fully operational.
+//   - Every block has an exact transient solution, and every time to failure has a density.
+//   - The target depends on at most maxParts components.
+//   - Two quadratures of different fineness agree within usefulTolerance.
 func Failures(ctx context.Context, sys *model.System, target model.Target, at float64,
 	limits structure.Limits) (v model.Value, known bool) {
 	parts := sys.Relevant([]model.Target{target})
@@ -99,8 +101,8 @@ func meanFailureIntensity(s *structure.Structure, t *structure.Target, blocks []
 		return math.NaN()
 	}
 	for k, weight := range schedule.Weights {
-		// exits(f) is how often per second the function f turns false, with each block as it is at the k-th time.
-		_, exits := s.Under(func(b *structure.Block) renewal.Process {
+		// stateOf returns the distribution of b and its failure frequencies at the k-th time.
+		stateOf := func(b *structure.Block) renewal.Process {
 			i := slices.Index(blocks, b)
 			if i < 0 { // b is static, or does not decide whether t is up
 				return renewal.Process{Pi: b.Pi}
@@ -110,7 +112,9 @@ func meanFailureIntensity(s *structure.Structure, t *structure.Target, blocks []
 				moves[to] = renewal.Move{To: to, Rate: rate}
 			}
 			return renewal.Process{Pi: courses[i].Values[k], Moves: moves}
-		})
+		}
+		// exits(f) is how often per second the function f turns false.
+		_, exits := s.Under(stateOf)
 		mean += weight * exits(t.Up)
 	}
 	return mean

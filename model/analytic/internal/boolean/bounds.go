@@ -56,12 +56,15 @@ func Bounds(
 	isWide := func(b unavailabilityBounds) bool {
 		r := b.result(model.Target{})
 		trivial := b.low.P == 0 && b.high.P == 1
-		return b.relativeGap() > goal &&
-			(trivial || !q.IsDecidedBy(&r, model.Availability, model.Unavailability, model.Nines))
+		if b.relativeGap() > goal {
+			return trivial || !q.IsDecidedBy(&r, model.Availability, model.Unavailability, model.Nines)
+		}
+		return false
 	}
 
 	_, hasDeadline := ctx.Deadline()
 	lastErr := bdd.ErrNodes
+	triedCases := false
 	// Start smaller if maxNodes would not hold 64 functions of the first size.
 	for size := min(firstSize, max(1, maxNodes/64)); hasDeadline || size <= lastSize; size *= 4 {
 		if !slices.ContainsFunc(known, isWide) {
@@ -79,14 +82,14 @@ func Bounds(
 				known[i] = b
 			}
 		}
-		// Try case splitting once, when the diagrams have reached sizeForCases and some bounds are still wide.
-		if size >= sizeForCases && goal == narrowGap && slices.ContainsFunc(known, isWide) {
+		if size >= sizeForCases && !triedCases && slices.ContainsFunc(known, isWide) {
+			triedCases = true
 			goal = gapAfterCases
 			t.narrowByCases(ctx, inputs, known, goal)
 		}
 	}
-	// Fail if all bounds are still trivial.
-	if !slices.ContainsFunc(known, func(b unavailabilityBounds) bool { return b.low.P > 0 || b.high.P < 1 }) {
+	informative := func(b unavailabilityBounds) bool { return b.low.P > 0 || b.high.P < 1 }
+	if !slices.ContainsFunc(known, informative) {
 		return nil, lastErr
 	}
 	results := make([]model.Result, len(targets))
@@ -114,7 +117,7 @@ func (t faultTree) narrowByCases(ctx context.Context, inputs []bdd.Prob, known [
 	if len(wide) > maxTargets {
 		return
 	}
-	// This changes only the copy t. Trimmed diagrams do better with the gates in the order in which they were written.
+	// t is a copy, so the caller keeps the original tree, which suits trimmed diagrams better.
 	t.simplify()
 	var enclosures []*faulttree.Enclosure
 	for _, i := range wide {
@@ -126,8 +129,12 @@ func (t faultTree) narrowByCases(ctx context.Context, inputs []bdd.Prob, known [
 	open := slices.Clone(enclosures)
 	for cases := 0; len(open) > 0 && (hasDeadline || cases < maxCases); cases++ {
 		slices.SortStableFunc(open, func(a, b *faulttree.Enclosure) int { return cmp.Compare(b.Gap(), a.Gap()) })
-		// Drop the widest enclosure once it is narrow enough or cannot be improved.
-		if open[0].Gap() <= goal || !open[0].Improve(ctx) {
+		widest := open[0]
+		improved := false
+		if narrowEnough := widest.Gap() <= goal; !narrowEnough {
+			improved = widest.Improve(ctx)
+		}
+		if !improved {
 			open = open[1:]
 		}
 	}

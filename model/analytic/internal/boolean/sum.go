@@ -55,8 +55,8 @@ func Sum(
 		if !addLongRun(ctx, target, sum, q, t.hasOptional) {
 			return nil
 		}
-		// The transient measures are wanted and exist for this target, but elimination cannot compute them.
-		if q.Wants(result.FromStart...) && target.HasDynamics(result.FromStart) && !(q.LongRun && target.IsRepaired()) {
+		// Elimination cannot compute the transient measures.
+		if needsTransient(q, target) {
 			if !lastResort {
 				return nil
 			}
@@ -70,6 +70,16 @@ func Sum(
 		reports = append(reports, target.Report)
 	}
 	return reports
+}
+
+// needsTransient reports whether q wants transient measures, such as the reliability, and they exist for t. If they
+// are wanted but t does not change over time, it marks them as absent in the report of t.
+func needsTransient(q result.Request, t *structure.Target) bool {
+	if !q.Wants(result.FromStart...) || !t.HasDynamics(result.FromStart) {
+		return false
+	}
+	onlySteadyState := q.LongRun && t.IsRepaired()
+	return !onlySteadyState
 }
 
 // addLongRun adds to t the steady-state measures that q wants, and reports whether sum could give them. hasOptional is
@@ -136,14 +146,16 @@ func addBudget(ctx context.Context, sys *model.System, t *structure.Target, sum 
 			}
 		}
 		tally.Incomplete = !budget.AddsUp(total, t.Down, points)
-		if !tally.Incomplete {
-			for i, b := range t.Affecting {
-				if math.Abs(shares[i]) > 1e-15*structure.Failed(b.Pi)*t.Down { // less is rounding error
-					tally.AddPart(b.Part, shares[i])
-				}
-			}
-			break
+		if tally.Incomplete {
+			continue
 		}
+		for i, b := range t.Affecting {
+			roundingError := 1e-15 * structure.Failed(b.Pi) * t.Down
+			if math.Abs(shares[i]) > roundingError {
+				tally.AddPart(b.Part, shares[i])
+			}
+		}
+		break
 	}
 	tally.Report(t.Report, t.Down*model.Year)
 	return true

@@ -32,9 +32,13 @@ func Applies(sys *model.System, targets []model.Target) bool { return toFaultTre
 
 // toFaultTree returns the fault tree of targets, or nil if they are not Boolean (see Applies).
 func toFaultTree(sys *model.System, targets []model.Target) *faultTree {
-	// Crews, shocks and maintenance make components interact. A system is Timeless if nothing depends on the length of
-	// outages or the time of the week. fields.Unknown names a field in use that the solvers have not been checked for.
-	if len(sys.Crews)+len(sys.Shocks)+len(sys.Maintenances) > 0 || !sys.Timeless() || fields.Unknown(sys) != "" {
+	if len(sys.Crews)+len(sys.Shocks)+len(sys.Maintenances) > 0 { // these make components interact
+		return nil
+	}
+	if !sys.Timeless() { // something depends on the length of outages or the time of the week
+		return nil
+	}
+	if fields.Unknown(sys) != "" { // sys uses a field that the solvers have not been checked for
 		return nil
 	}
 	// Components can also interact through something outside the tree, such as a standby that no target depends on.
@@ -138,7 +142,8 @@ func upOrDown(sys *model.System, part int, o structure.Observable) bool {
 				return false
 			}
 		}
-		o &= structure.ObservesLost // a stale domain does not make its members stale
+		// Of the conditions in o, only an undetected failure (Lost) of a domain passes on to its members.
+		o &= structure.ObservesLost
 	}
 	return true
 }

@@ -34,8 +34,9 @@ func Add(l *longrun.Solution) {
 	if l.HasCells {
 		byDowntime := func(a, b *structure.Target) int { return cmp.Compare(a.Down, b.Down) }
 		largest := slices.MaxFunc(l.Targets, byDowntime).Down
-		// Distinguish one event fewer in the history of the domains. 1e-15 keeps the tolerance positive.
-		coarse, _ := l.ByEvents(longrun.Events-1, mergeTolerance*max(largest, 1e-15))
+		// ByEvents builds scenarios from the latest events in the history of the domains. Use one event fewer.
+		tolerance := mergeTolerance * max(largest, 1e-15) // always positive
+		coarse, _ := l.ByEvents(longrun.Events-1, tolerance)
 		situations = []*longrun.Situation{coarse}
 	}
 	d := NewDivider(l.Structure)

@@ -15,8 +15,8 @@ import (
 //
 // The causes of a group are numbered: first its parts, then the detection time of each part, and then all other causes.
 
-// A stateCauses holds the causes to blame in each state of a dependence group. It is valid for all targets with the
-// same reliance on the group.
+// A stateCauses holds the causes to blame in each state of a dependence group. A reliance says which parts, standbys
+// and quorums of the group a target depends on. Targets with the same reliance share a stateCauses.
 type stateCauses struct {
 	reliance *model.Reliance
 	culprits []model.Culprit // by number
@@ -32,7 +32,7 @@ func (d *Divider) stateCausesOf(g *structure.Group, needs *model.Needs) *stateCa
 		reliance.Direct[i] = slices.Contains(g.SeenParts, i) || slices.Contains(g.SeenDomains, i)
 	}
 	cached := d.causesByGroup[g]
-	if cached != nil && slices.Equal(cached.reliance.Parts, reliance.Parts) && slices.Equal(cached.reliance.Groups, reliance.Groups) {
+	if cached != nil && sameReliance(cached.reliance, reliance) {
 		return cached
 	}
 	b := &stateCauses{reliance: reliance, causes: make([][]int, len(g.Values))}
@@ -62,6 +62,11 @@ func (d *Divider) stateCausesOf(g *structure.Group, needs *model.Needs) *stateCa
 	}
 	d.causesByGroup[g] = b
 	return b
+}
+
+// sameReliance reports whether a and b depend on the same parts, standbys and quorums.
+func sameReliance(a, b *model.Reliance) bool {
+	return slices.Equal(a.Parts, b.Parts) && slices.Equal(a.Groups, b.Groups)
 }
 
 // addGroup divides the cost of g among its causes and adds them to tally. costs holds the Shapley value of each value of

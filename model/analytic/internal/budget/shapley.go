@@ -31,7 +31,10 @@ var Points = []int{4, 8, 16, 32, 64}
 // unavailability down. The relative tolerance is 1e-12, or 1e-9 for the last of Points.
 func AddsUp(total, down float64, points int) bool {
 	off := math.Abs(total/down - 1)
-	return off <= 1e-12 || points == Points[len(Points)-1] && off <= 1e-9
+	if points == Points[len(Points)-1] {
+		return off <= 1e-9
+	}
+	return off <= 1e-12
 }
 
 // Scaled returns a copy of pi, the probabilities of a block's values, with every failure probability multiplied by t.
@@ -162,11 +165,14 @@ func (d *Divider) shapley(shares []Share, s *longrun.Scenario, points int) []sha
 	return all
 }
 
-// blockValues returns the Shapley values of block b for target t. A population of identical components has one entry
-// for each section, which holds the members in one failure domain. A dependence group or a part with several failed
-// conditions has one entry for each value of its block. Any other block has its whole share in entry 0.
+// blockValues returns the Shapley values of block b for target t. The entries of the result depend on the kind of b:
+//   - A population of identical components has one for each section, which holds the members in one failure domain.
+//   - A group of interacting components, or a part with several failed conditions, has one for each value of b.
+//   - Any other block has its whole share in entry 0.
 //
-// pi is the distribution of b.Member(). slopes and drops are the Birnbaum importances at each point of q.
+// pi is the distribution of b, or of one member if b is a population. slopes and drops are indexed by point of q, and
+// then by variable. A slope is the derivative of the probability of success. A drop is how much a failed value of a
+// block lowers that probability. drops may be nil.
 func (d *Divider) blockValues(t *structure.Target, b *structure.Block, pi []float64, q *quadrature,
 	slopes, drops [][]float64) []float64 {
 	count := len(b.Pi)
@@ -198,9 +204,11 @@ func (d *Divider) blockValues(t *structure.Target, b *structure.Block, pi []floa
 	return values
 }
 
-// dropsFromSlopes returns, for each value of a block after the first, how much less likely a request is to succeed with
-// that value than with the first. slopes are the Birnbaum importances of the block's variables (see structure.Encode),
-// and pi is its distribution.
+// dropsFromSlopes returns the drop of each value of a block after the first. The drop of a value is how much less
+// likely a request is to succeed with that value than with value 0. pi is the distribution of the block.
+//
+// The block is encoded as a chain of binary variables (see structure.Encode). Variable v decides between value v and
+// the later values. slopes[v] is the derivative of the probability of success with respect to that variable.
 func dropsFromSlopes(slopes, pi []float64) []float64 {
 	drops := make([]float64, len(pi)-1)
 	mean := slopes[0] // the mean drop of the values from v on
@@ -230,12 +238,13 @@ func panelEnds(targets []*structure.Target, s *longrun.Scenario) []float64 {
 			}
 			q := structure.Failed(s.Pi(b.Member()))
 			lastPeak := 0.0
-			for _, n := range b.Population.Thresholds {
-				// A threshold n asks for at least n.Least working members out of n.Of.
-				fatal := float64(n.Of-n.Least+1) / float64(n.Of) // the share of members that must fail to miss n
+			for _, threshold := range b.Population.Thresholds {
+				// The threshold asks for at least Least working members out of Of.
+				members := float64(threshold.Of)
+				fatal := float64(threshold.Of-threshold.Least+1) / members // the share that must fail to miss it
 				// The t at which that share is expected to fail, and its binomial standard deviation.
 				peak := fatal / q
-				width := math.Sqrt(fatal*(1-fatal)/float64(n.Of)) / q
+				width := math.Sqrt(fatal*(1-fatal)/members) / q
 				// Skip a peak that is within one standard deviation of the previous peak.
 				if peak-lastPeak < width {
 					continue
