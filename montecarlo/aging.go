@@ -2,10 +2,15 @@ package montecarlo
 
 import "math"
 
-// This file has the loop of a plain run for systems with independent components that age. The general loop
-// (process.advance) draws a wear-out failure twice: by its timer, and also by its mean rate, which only branches need.
-// It then ignores the second draw. This loop leaves the aging components out of the Poisson stream of failures, and
-// takes a shorter way through their usual transitions.
+// This file has a faster simulation loop for systems with independent components that age. The failure of such a
+// component is a wear-out failure: its time is not exponential, so a timer fires it.
+//
+// The general loop (process.advance) also includes wear-out failures in the Poisson stream of failures, at their mean
+// rates, and ignores them when it draws them. Only rare-event simulation needs them there. The loop in this file leaves
+// aging components out of that stream.
+//
+// A module is one of the independent state machines of the system, and a rule defines its transitions. A pool is a set
+// of modules from which failures are drawn. A way is an index of process.transitions.
 
 // ages reports whether r is the rule of an independent component whose failures are all wear-out failures. Each must
 // have a distribution that is not exponential and has a usable hazard rate, and no shock may hit the component.
@@ -58,8 +63,8 @@ func (x *process) agelessRates(ageless *pool) (recovery, failure float64) {
 // without ledgers or an event log.
 func (x *process) runAging(end float64) {
 	ageless := &x.p.branching.ageless
-	// The first test only saves the call of mayContinue between its periodic checks.
-	for x.events < x.nextCheck && !x.stopped || x.mayContinue() {
+	// mayContinue is slow, so call it only when its periodic check is due or the run has been stopped.
+	for (x.events < x.nextCheck && !x.stopped) || x.mayContinue() {
 		if x.tableBytes >= x.tableLimit {
 			x.resetTables()
 		}
@@ -126,17 +131,19 @@ func (x *process) fireRandom(p *pool, recoveryRate, failureRate float64) {
 	x.fireQuickly(module, x.drawTransition(s.first+s.failures, s.others))
 }
 
-// fireQuickly is fire with a shortcut for a component that ages, outside branches and without an event log.
+// fireQuickly fires the transition way of a module. It has the same effect as fire, but is faster for the usual
+// transitions of a component that ages.
 func (x *process) fireQuickly(module, way int32) {
-	// A negative to means that the next state is random or not yet known.
-	to := x.transitions[way].to
-	if to < 0 || !x.modules[module].ages || x.inBranch || x.log != nil || !x.states[to].expanded ||
-		!x.updateWearTimer(module, x.details[to].timers) {
-		x.fire(module, way)
-		return
+	to := x.transitions[way].to // negative if the next state is random or not yet known
+	mayShortcut := to >= 0 && x.modules[module].ages && !x.inBranch && x.log == nil && x.states[to].expanded
+	if mayShortcut {
+		if updated := x.updateWearTimer(module, x.details[to].timers); updated {
+			x.events++
+			x.setState(module, to)
+			return
+		}
 	}
-	x.events++
-	x.setState(module, to)
+	x.fire(module, way)
 }
 
 // updateWearTimer is a shortcut of updateTimers for the most common changes of a component that ages: its only timer, a

@@ -129,15 +129,14 @@ func (a *answers) forget() {
 // maxRows limits the number of rows times the number of targets that is kept from one run to the next.
 const maxRows = 1 << 21
 
-// full reports whether the caches have grown so large that they should be emptied before the next run. That is so if
-// the rows times the targets exceed about maxRows, or the passages exceed a sixteenth of it.
+// full reports whether the caches have grown so large that they should be emptied before the next run.
 func (a *answers) full() bool {
-	// Passages get a sixteenth of that limit.
-	return len(a.rows)*(1+len(a.observers)) > maxRows || len(a.passages) > maxRows/16
+	const maxPassages = maxRows / 16
+	return len(a.rows)*(1+len(a.observers)) > maxRows || len(a.passages) > maxPassages
 }
 
-// find returns the index of the row for what the observers last read, and for the share of requests that each buffer's
-// dependency does not answer. It recognizes a row by its hash alone, and adds the row if it is new.
+// find returns the index of the row for the state that was evaluated last, and adds that row if it is new. It compares
+// rows only by their hashes.
 func (a *answers) find() int32 {
 	hash := a.hash
 	for i, b := range a.buffers { // rows also differ in the share that each buffer's dependency does not answer
@@ -246,10 +245,10 @@ func (x *process) syncStructure() {
 			case r.set == nil: // the bad deploys of a service: add the change in the number that are live
 				ev.addLive(int(spec.deploys), r.live(joint)-ev.live[spec.deploys])
 			case spec.part != model.None:
-				// A single component. Identical components share a rule, so the component's index comes from spec.
-				// Own gives the condition of part 0, the only part of the rule's set.
+				// A single component. Identical components share a rule, so only spec says which one this is.
+				// The rule's set has just one part, with the index 0.
 				ev.setPart(int(spec.part), r.set.Own(joint, 0))
-			case i > 0:
+			case i > 0: // evs[1]
 				// Interacting components, in the evaluator that ignores announced maintenance. The outcomes of their
 				// groups come from the state in which PutBack has undone that maintenance.
 				ev.publish(r.set, joint, r.set.PutBack(joint))
@@ -276,12 +275,13 @@ func (a *answers) spend(row int32, time float64) {
 	r.time += time
 }
 
-// pass adds weight to the count of the passage (transition) between two different rows, and returns that passage. It
-// creates the passage on first use, and appends it to a.countedPassages if its count was 0.
+// pass records a transition between two different rows. It adds weight to the count of that passage, and returns the
+// passage.
 func (a *answers) pass(from, to int32, weight float64) *passage {
 	// Hash the two rows to 32 bits. The shift keeps the top 10 bits, which index the 1<<10 entries of the cache.
 	slot := &a.passageCache[(uint32(from)*0x9e3779b1^uint32(to)*0x85ebca6b)>>22]
-	if *slot == 0 || a.passages[*slot-1].from != from || a.passages[*slot-1].to != to { // a cache miss
+	isCached := *slot != 0 && a.passages[*slot-1].from == from && a.passages[*slot-1].to == to
+	if !isCached {
 		number, known := a.passageIndex[[2]int32{from, to}]
 		if !known {
 			number = int32(len(a.passages))
@@ -290,9 +290,10 @@ func (a *answers) pass(from, to int32, weight float64) *passage {
 		}
 		*slot = number + 1
 	}
-	p := &a.passages[*slot-1]
+	index := *slot - 1
+	p := &a.passages[index]
 	if p.count == 0 {
-		a.countedPassages = append(a.countedPassages, *slot-1)
+		a.countedPassages = append(a.countedPassages, index)
 	}
 	p.count += weight
 	return p
@@ -326,7 +327,7 @@ func (a *answers) compare(from, to int32, visit func(target int32, was, now *tar
 		visit(t.target, a.of(from, t.target), a.of(to, t.target))
 	}
 	for _, t := range a.rows[to].targets {
-		if a.of(from, t.target) == &healthy {
+		if a.of(from, t.target) == &healthy { // the first loop has not visited it
 			visit(t.target, &healthy, a.of(to, t.target))
 		}
 	}

@@ -10,16 +10,15 @@ import (
 // periods in between. By Palm calculus, the steady-state rate of any harm is the rate at which busy periods begin times
 // the mean harm of a busy period (Baccelli and Brémaud, Elements of Queueing Theory, 2003, section 1.2).
 //
-// A run covers some idle time. It follows a plain path of those modules that remember something while idle, such as
-// ages or active members. At evenly spaced moments of the path, a branch begins with a forced failure, weighted by that
-// failure's rate.
+// A run covers some idle time. Some modules remember something while idle, such as ages or active members. The run
+// simulates these modules without bias, and that history is its path. At evenly spaced moments of the path, a branch
+// begins with a forced failure, weighted by that failure's rate.
 //
-// A branch consists of segments. Each segment is followed until the system is idle, as if nothing else could fail. In
-// each state it loses the probability that something does fail. These lost probabilities add up to the probability of
-// one more failure. If the branch survives a Russian roulette (Kahn 1956), it goes back to one of the segment's
-// moments, in proportion to its share of that probability. There it forces another failure and begins the next segment
-// (forced transitions: Lewis and Böhm, Nuclear Engineering and Design 77, 1984). States count with their mean holding
-// times.
+// A branch consists of segments. A segment simulates recoveries until the system is idle, as if nothing else could
+// fail. For each state that it visits, it calculates the probability that another failure would have occurred there.
+// The branch then plays Russian roulette (Kahn 1956). If it survives, it goes back to one of these states, chosen in
+// proportion to that probability. There it forces another failure and begins the next segment (forced transitions:
+// Lewis and Böhm, Nuclear Engineering and Design 77, 1984). States count with their mean holding times.
 //
 // A module is one of the independent state machines of the system. A row is the index of what all targets deliver in a
 // state (answers.go). A way is the index of a transition. An initiator is a failure that can begin a busy period. A
@@ -32,7 +31,7 @@ type branches struct {
 	likelihoodRatio float64   // of the biased draws since it was last set to 1
 	draws           int       // the number of biased draws in this branch
 	longDraws       int       // the number of recovery times in this branch that were biased toward their tail
-	forcing         int       // the index in program.branching.forcings of this branch's number of forced failures
+	forcing         int       // indexes program.branching.forcings: how many failures this branch is forced to have
 	survival        []float64 // by forcing: the probability of having survived the roulette so far
 	balanceWeight   float64   // 1 over the mean of these probabilities
 	parts           []int32   // scratch: the parts that are failed
@@ -42,7 +41,7 @@ type branches struct {
 	spent           float64        // the weighted seconds of the current segment
 	firstOutages    []branchOutage // of the targets that have been down in this branch
 	failed          []bool         // by target: it has been down in this branch
-	afterFailure    []float64      // by target: the weighted seconds of all branches after its first outage in each
+	afterFailure    []float64      // by target: the weighted seconds that branches have spent after it first went down
 	firstFailures   []float64      // by target: the total weight of the branches in which it goes down
 
 	// Failovers between strata or placements.
@@ -96,8 +95,9 @@ func (x *process) runBranchesFrom(stratum int) {
 	plan := &x.p.branching
 	b.seed = x.stream.Uint64()
 	x.reset()
-	weight := x.drawStaticStates(true) // biased toward parts that are down
-	// With working hours, branches are used only to estimate the rates between placements.
+	const biased = true // toward parts that are down
+	weight := x.drawStaticStates(biased)
+	// Start at a random time of the week. A program with working hours gets here only to estimate failover rates.
 	if x.p.weekly {
 		x.week = x.stream.Float64() * model.Week
 	}
@@ -163,7 +163,8 @@ func (x *process) followIdlePath() (start int32, idle float64) {
 		toWear := x.nextWear() - x.now
 
 		// Begin the branches that are due before the first of these events.
-		for toEvent := max(0, min(toFailure, toExpiry, toWear)); ; {
+		toEvent := max(0, min(toFailure, toExpiry, toWear))
+		for {
 			passed := min(toEvent, due, left)
 			x.spend(row, passed)
 			idle += passed
@@ -176,7 +177,8 @@ func (x *process) followIdlePath() (start int32, idle float64) {
 			if len(x.timed) > 0 {
 				x.now += passed
 			}
-			if due > 0 || left <= 0 && next >= n { // the event comes before the next branch, or the run is complete
+			runComplete := left <= 0 && next >= n
+			if due > 0 || runComplete { // if due > 0, the event comes before the next branch
 				break
 			}
 			due = plan.gap
@@ -210,8 +212,11 @@ func (x *process) followIdlePath() (start int32, idle float64) {
 			x.fire(module, way)
 			x.expireDueTimers()
 		}
-		// Run through the path's own busy period without counting it.
-		for x.busy > 0 && x.step(&plan.path, math.Inf(1)) { // x.busy is the number of modules that are recovering
+		// Run through the path's own busy period without counting it. x.busy modules are still recovering.
+		for x.busy > 0 {
+			if !x.step(&plan.path, math.Inf(1)) {
+				break
+			}
 		}
 	}
 	return start, idle
@@ -237,17 +242,20 @@ const forcingStep = 0.5698402909980532
 func (x *process) nthBranch(row int32, n int, failureOffset, forcingOffset float64) {
 	plan := &x.p.branching
 	slot := n
-	// With a path, each failure must be equally likely at any point of it. Without one, the failures stay in order,
-	// which saves evaluating the failure of a large domain again and again.
+	// slot selects the first failure. If the path changes over time, shuffle the slots, so that each failure is equally
+	// likely at any point of it. Otherwise keep them in order. Repeats of the same failure are then adjacent, which
+	// saves evaluations.
 	if len(plan.path.modules) > 0 {
 		slot *= stride
 	}
 	x.beginNthBranch(row, n, slot, failureOffset, forcingOffset, plan.gap)
 }
 
-// beginNthBranch simulates the nth branch of a run, which represents gap seconds of idle time. Its first failure is the
-// initiator at the quantile (slot+failureOffset)/count of the proposal, where count is the number of branches in a run.
-// It does nothing if that failure cannot occur in the current state.
+// beginNthBranch simulates the nth branch of a run, which represents gap seconds of idle time. It does nothing if the
+// branch's first failure cannot occur in the current state.
+//
+// The first failures are drawn by stratified sampling. Their distribution is cut into one slice for each branch of the
+// run. slot selects the slice, and failureOffset is the position within it.
 func (x *process) beginNthBranch(row int32, n, slot int, failureOffset, forcingOffset, gap float64) {
 	plan := &x.p.branching
 	_, u := math.Modf(forcingOffset + float64(n)*forcingStep) // the fractional part
@@ -283,9 +291,10 @@ func (x *process) rateNow(module, way int32) float64 {
 // times. They must if any module has a timer, or if there is a deadline.
 func (x *process) branchKeepsTime() bool { return len(x.timed) > 0 || x.branches.deadline > 0 }
 
-// clockByRole returns the clock to fire for the initiator o. Normally that is o.clock. But the effect of a failure
-// depends on which member of a group is active. So if another member is active than at the start, the two swap their
-// clocks, provided that they are of the same kind.
+// clockByRole returns the clock, or number within its module, of the failure to fire for the initiator o. Normally that
+// is o.clock. But initiators were planned for the initial state, and a failover may have changed the active member
+// since. For example, if o is the failure of the primary A and B is now the primary, the result is B's failure.
+// Likewise B's failure becomes A's. Members swap in this way only if they are of the same kind.
 func (x *process) clockByRole(o *initiator) int32 {
 	m := &x.modules[o.module]
 	r := x.tables[m.rule].rule
@@ -374,8 +383,8 @@ func (x *process) followBranch(row int32, weight float64) {
 			return
 		}
 
-		// If the chance is above 1/5, many failures follow and their weights multiply. So the bias falls, from 1 down
-		// to (1/3)³.
+		// A high chance means that many failures follow, and their weights multiply. So the bias is 1 only up to a
+		// chance of 1/5. Above that it falls, to a minimum of (1/3)³.
 		bias := min(1, max(1.0/3, 1.25*(1-chance)))
 		bias *= bias * bias
 		// Pick the moment of the next failure from a mixture of the two reservoirs. total becomes its weight.
@@ -407,12 +416,12 @@ func (x *process) followBranch(row int32, weight float64) {
 }
 
 // followSegment simulates recoveries until the system is idle, as if nothing else could fail, and records the time and
-// the outages. The last event has just led out of row. It returns weight times the likelihood ratios of its biased
-// draws.
+// the outages. row is the row before the failure that began the segment. followSegment returns weight times the
+// likelihood ratios of its biased draws.
 //
 // It offers each state to the two reservoirs as a moment for the next failure. In natural, a moment's weight is the
-// weighted probability of a failure in it. biased prefers moments with many failed components, and stays empty unless
-// some forcing has more than two failures or the branch is steered toward data loss.
+// weighted probability of a failure in it. biased prefers moments with many failed components. It is filled only if
+// branches are forced to have more than two failures, or are steered toward data loss.
 func (x *process) followSegment(row int32, weight float64, natural, biased *reservoir) float64 {
 	b := &x.branches
 	maxForced := x.p.branching.maxForced()
@@ -450,8 +459,9 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 		x.spend(row, stateWeight*meanStay)
 		b.spent += stateWeight * meanStay
 
-		// p is the weighted probability that the next failure occurs in this state.
-		if p := math.Abs(weight) * noFailure * eventChance * forcedRate / rate; p > 0 {
+		// The weighted probability that the next failure occurs in this state.
+		p := math.Abs(weight) * noFailure * eventChance * forcedRate / rate
+		if p > 0 {
 			at := moment{
 				undos:       len(x.undos),
 				now:         x.now,
@@ -489,7 +499,8 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 				x.now += stay
 			}
 			noFailure *= freeRate / rate
-			if u := x.stream.Float64() * freeRate; u >= repairRate && loss.backgroundRate > 0 {
+			u := x.stream.Float64() * freeRate
+			if u >= repairRate && loss.backgroundRate > 0 {
 				x.failInBackground(u - repairRate)
 			} else {
 				x.fireRecovery(u)
@@ -509,8 +520,9 @@ func (x *process) followSegment(row int32, weight float64, natural, biased *rese
 	return weight
 }
 
-// countHandover adds weight to the flow into the current stratum or placement, if the branch began in a different one.
-// It then also counts the handover, and adds weight to the survivals of each target that has not been down.
+// countHandover records a handover: a branch that ends in another stratum or placement than it began in. It adds weight
+// to the flow into the new one, and to the survivals of each target that has stayed up. It does nothing if the branch
+// ends where it began.
 func (x *process) countHandover(weight float64) {
 	b := &x.branches
 	to := b.from
@@ -544,9 +556,9 @@ func (x *process) biasShare() float64 {
 // freeDraws is the number of fully biased draws in a branch, for each failure of the largest forcing.
 const freeDraws = 5
 
-// A forcing is a number of failures that a branch is forced to have before Russian roulette may end it. A branch is
-// weighted by the mean of the probabilities that all forcings give to its path (balance heuristic: Veach and Guibas,
-// SIGGRAPH 1995).
+// A forcing is a number of failures that a branch is forced to have before Russian roulette may end it. Each branch
+// uses one of several forcings. Its weight is divided by the probability of surviving the roulette, averaged over all
+// forcings (balance heuristic: Veach and Guibas, SIGGRAPH 1995).
 type forcing struct {
 	failures int
 	share    float64 // the share of the branches that use it
@@ -587,9 +599,9 @@ func (b *branches) survivesRoulette(forcings []forcing, failures int, chance flo
 	return own == 1 || s.Float64() < own
 }
 
-// biasPerFailure is the factor by which the biased draw prefers a moment for each failure that countRelevantFailures
-// counts. That draw ignores how long the moment lasts and how likely a failure is in it, because the last of several
-// failures may be by far the rarest.
+// biasPerFailure sets how strongly the biased draw prefers moments with many failed components. Each relevant failure
+// multiplies a moment's weight by this factor. The true probability of the moment is ignored, because the last of
+// several failures may be by far the rarest.
 const biasPerFailure = 30
 
 // goBack rolls the branch back to the state at, and forgets the first outages that came after it. If the branch keeps
@@ -666,8 +678,9 @@ func (x *process) fireRecovery(u float64) {
 	} else {
 		way = x.drawTransition(way, s.others)
 	}
-	// Divide by the probability of this transition under the mixture, relative to its true probability.
-	x.branches.likelihoodRatio /= 1 - even + even*s.recoveryRate/float64(s.others)/x.transitions[way].rate
+	// relative is the probability of this transition under the mixture, divided by its true probability.
+	relative := 1 - even + even*s.recoveryRate/float64(s.others)/x.transitions[way].rate
+	x.branches.likelihoodRatio /= relative
 	x.fire(module, way)
 }
 

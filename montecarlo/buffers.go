@@ -7,14 +7,18 @@ import (
 	"nines/model"
 )
 
-// A node with `tolerates` passes on only the smallest share of failing requests that its dependency has had during the
-// tolerated time. Each such node has a module, which is an independent state machine of the simulation. That module
-// has a single state, and keeps the history in its timers. So the history is undone and shifted in time with all other
-// timers.
+// A buffer, such as a queue, hides the short outages of a dependency. The model writes it as `tolerates`. The node
+// passes on only the smallest share of failing requests that its dependency has had during the tolerated time.
+//
+// Each such node has a module, which is an independent state machine of the simulation. That module has a single state,
+// and keeps the history in its timers. So the history is undone and shifted in time with all other timers.
 //
 // The timers hold increasing shares. The first is the share that is passed on now, and the last is the dependency's
 // current share. Each later timer expires when the dependency has failed at least that share for the tolerated time. If
 // there are no timers, all failures are passed on.
+//
+// For example, a node tolerates 5 minutes, and its healthy dependency begins to fail half of all requests. The timers
+// then hold the share 0, and the share 0.5 with an expiry in 5 minutes.
 //
 // A node with `recovers in` has a buffer too, whose timers recovery_tail.go describes.
 
@@ -43,8 +47,8 @@ func (p *program) addBuffers() {
 }
 
 // buffersDrainWhileIdle reports whether a tolerated dependency can fail requests while no recovery is under way.
-// Rare-event simulation would count such a failure as if nothing tolerated it. Its branches end with the last
-// recovery, and the idle path between them does not follow buffers.
+// Rare-event simulation follows buffers only during recoveries, so it would count such a failure as if nothing
+// tolerated it.
 //
 // The result is true if the hard dependencies of some buffer include a failure that waits for an inspection, a
 // negation, or both a standby and a capacity limit.
@@ -94,8 +98,9 @@ func (p *program) addTimers() int32 {
 	return int32(len(p.modules) - 1)
 }
 
-// bufferedShare returns the largest share of failing requests that b currently passes on to its node's users. For a
-// recovery tail, it returns the least share that fails. Without any history, the result is 1, or 0 for a tail.
+// bufferedShare returns the share of failing requests that b currently applies. With `tolerates`, it is an upper limit
+// on the share that the node fails. With `recovers in`, it is a lower limit. Without any history, the limit has no
+// effect: it is 1 or 0, respectively.
 func (x *process) bufferedShare(b *buffer) float64 {
 	if timers := x.modules[b.module].timers; len(timers) > 0 {
 		return timers[0].share
@@ -115,36 +120,46 @@ func (x *process) currentRowInTime() int32 {
 		key += mix(math.Float64bits(x.bufferedShare(&x.p.buffers[i])) ^ mix(uint64(i)))
 	}
 	row := x.rowOf(key)
-	for i, now := range x.answers.rows[row].unanswered {
-		b := &x.p.buffers[i]
-		m := &x.modules[b.module]
-		n := len(m.timers)
-		if x.planning || n > 0 && m.timers[n-1].share == now { // the planner keeps no history, or nothing changed
-			continue
-		}
-		if b.tail {
-			x.extendTail(b, now)
-			continue
-		}
-		expiry := math.Inf(1) // the first timer holds the share that is passed on, and never expires
-		if n > 0 {
-			expiry = x.now + x.p.sys.Nodes[b.node].Tolerates
-		}
-		// The dependency has failed at least the new share since the earliest of the larger shares began.
-		for ; n > 0 && m.timers[n-1].share >= now; n-- {
-			expiry = m.timers[n-1].expiry
-		}
-		x.saveUndo(b.module) // so that a branch can restore the timers
-		m.timers = append(m.timers[:n], timer{share: now, expiry: expiry})
-		x.listTimers(b.module)
-		x.findNextExpiry()
+	if x.planning { // the planner keeps no history
+		return row
+	}
+	for i, share := range x.answers.rows[row].unanswered {
+		x.recordBufferShare(&x.p.buffers[i], share)
 	}
 	return row
 }
 
-// exhaustBuffer handles the expiry of a timer in a buffer's module. The next larger share of failures has now outlasted
-// the tolerated time, so it is passed on from here. In a recovery tail, the next smaller share fails from here.
+// recordBufferShare updates the timers of b for the share of requests that its dependency fails now.
+func (x *process) recordBufferShare(b *buffer, share float64) {
+	m := &x.modules[b.module]
+	n := len(m.timers)
+	if n > 0 && m.timers[n-1].share == share { // nothing has changed
+		return
+	}
+	if b.tail {
+		x.extendTail(b, share)
+		return
+	}
+	expiry := math.Inf(1) // the first timer holds the share that is passed on, and never expires
+	if n > 0 {
+		expiry = x.now + x.p.sys.Nodes[b.node].Tolerates
+	}
+	// Drop the timers whose share is at least as large, and keep the earliest of their expiries. The dependency has
+	// failed at least the new share ever since that timer began.
+	for n > 0 && m.timers[n-1].share >= share {
+		n--
+		expiry = m.timers[n].expiry
+	}
+	x.saveUndo(b.module) // so that a branch can restore the timers
+	m.timers = append(m.timers[:n], timer{share: share, expiry: expiry})
+	x.listTimers(b.module)
+	x.findNextExpiry()
+}
+
+// exhaustBuffer handles the expiry of a timer in a buffer's module. It drops the first timer, so that the share of the
+// next one applies from now on. With `tolerates`, that share is larger. With `recovers in`, it is smaller.
 func (x *process) exhaustBuffer(module int32) {
+	const endsEpisode = true // the narrated line is the last of its episode
 	x.saveUndo(module)
 	m := &x.modules[module]
 	m.timers = slices.Delete(m.timers, 0, 1)
@@ -156,7 +171,7 @@ func (x *process) exhaustBuffer(module int32) {
 			if x.inTail(b) {
 				what = "ends for some of the requests"
 			}
-			x.log.narrate(subject, true, what)
+			x.log.narrate(subject, endsEpisode, what)
 		}
 		return
 	}
@@ -164,7 +179,7 @@ func (x *process) exhaustBuffer(module int32) {
 	if x.log != nil {
 		x.log.add(subject, 0, 1) // a rise from 0 to 1 counts as a failure
 		if x.log.story {
-			x.log.narrate(subject, true, "has failed for longer than is tolerated") // true: this line ends its episode
+			x.log.narrate(subject, endsEpisode, "has failed for longer than is tolerated")
 		}
 	}
 }
@@ -186,9 +201,9 @@ func (ev *evaluator) setPassedShare(n int32, share float64) {
 	}
 }
 
-// toleratedShare returns the probability that the Tolerant node n answers a request that its dependency does not
-// answer. P of the result is that probability, and Q is its complement. The node answers the share of requests by
-// which its dependency's failures exceed the share from setPassedShare. P is 0 if they do not, or if no share is set.
+// toleratedShare returns the probability that the Tolerant node n hides a request that its dependency does not answer.
+// For example, if the dependency fails 40% of requests and setPassedShare has set 10%, the probability is 3/4. It is 0
+// if the dependency fails no more than the passed share, or if no share is set.
 func (ev *evaluator) toleratedShare(n int32) model.Prob {
 	unanswered := ev.unansweredShare(n)
 	if passed, known := ev.passedShares[int(n)]; known && passed < unanswered {

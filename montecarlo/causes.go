@@ -21,13 +21,15 @@ type account struct {
 // unexplained is the cause of requests that fail although nothing has failed and nothing is overloaded.
 const unexplained = -1
 
-// A charge is an amount on an account. It is a share of the requests in one state, or seconds of downtime in a run.
+// A charge is an amount on an account. In a division, the amount is a share of the requests. Everywhere else, it is
+// seconds of downtime.
 type charge struct {
 	account
 	amount float64
 }
 
-// A division holds the charges of one state, and the weighted time in seconds that the run has spent in that state.
+// A division says how the failed requests of one state are divided among the causes. It also holds the weighted time in
+// seconds that the run has spent in that state.
 type division struct {
 	charges []charge
 	time    float64
@@ -204,8 +206,9 @@ func (all causeSums) merge(other causeSums) {
 	}
 }
 
-// sampleOf returns a copy of a target's sample in which the downtime on one account replaces the statistic unserved,
-// which is the target's whole downtime.
+// sampleOf returns the statistics of one account as a sample, from which a confidence interval can be calculated. whole
+// is the sample of the account's target. In the result, the statistic unserved holds the account's downtime instead of
+// the target's.
 func (s accountSums) sampleOf(whole sample) sample {
 	n := whole.runs
 	mean := s.first / n

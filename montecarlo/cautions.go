@@ -9,9 +9,8 @@ import (
 // CautionCode is the code of the notes which warn that confidence intervals may be too narrow.
 const CautionCode = "N223"
 
-// cautions returns at most one note for each of four problems, naming all chosen targets that have it: a few rare
-// outages dominate the downtime, a failure at fixed times may have been missed, intervals were widened for rare
-// failovers, or windows were too long to simulate. It returns nil if no chosen target has any of them.
+// cautions returns notes on the results of the chosen targets that may be inaccurate or are missing. There is one note
+// for each kind of problem, and it names all chosen targets that have the problem. The result is nil if there is none.
 func (s *simulation) cautions(chosen []int) []model.Diagnostic {
 	var notes []model.Diagnostic
 	// add appends one note that names all chosen targets to which it applies, at the position of the first of them.

@@ -37,18 +37,28 @@ func (c *coder) numbers(all ...any) {
 	for _, x := range all {
 		if n, isInt := x.(*int); isInt { // encoding/binary needs a fixed size, so an int travels as an int64
 			wide := int64(*n)
-			c.numbers(&wide)
-			if c.read { // encoding must not write, since other goroutines may be reading
+			c.number(&wide)
+			if c.read { // when encoding, leave *n alone, since other goroutines may be reading it
 				*n = int(wide)
 			}
-		} else if !c.read {
-			c.data, _ = binary.Append(c.data, binary.LittleEndian, x)
-		} else if size, err := binary.Decode(c.data, binary.LittleEndian, x); err != nil {
-			c.fail()
 		} else {
-			c.data = c.data[size:]
+			c.number(x)
 		}
 	}
+}
+
+// number encodes or decodes x, which must have a fixed size as encoding/binary defines it.
+func (c *coder) number(x any) {
+	if !c.read {
+		c.data, _ = binary.Append(c.data, binary.LittleEndian, x)
+		return
+	}
+	size, err := binary.Decode(c.data, binary.LittleEndian, x)
+	if err != nil {
+		c.fail()
+		return
+	}
+	c.data = c.data[size:]
 }
 
 // same encodes x. When decoding, it fails unless the next number is x.
@@ -89,7 +99,9 @@ func (s *study) code(c *coder) {
 	c.same(uint64(s.kind))
 	c.same(s.number)
 	c.same(uint64(len(s.totals)))
-	c.same(uint64(s.program.shockSubject(len(s.program.sys.Shocks)))) // the number of parts, deploys, nodes and shocks
+	// Parts, deploys, nodes and shocks are numbered in this order, so the number after the last shock is their total.
+	subjectCount := s.program.shockSubject(len(s.program.sys.Shocks))
+	c.same(uint64(subjectCount))
 	c.same(math.Float64bits(s.end))
 	c.same(math.Float64bits(s.windowLength))
 	c.same(uint64(s.perRun))
@@ -149,12 +161,14 @@ func (s *simulation) state() []byte {
 // checksum returns the CRC-64 of data.
 func checksum(data []byte) uint64 { return crc64.Checksum(data, crc64.MakeTable(crc64.ECMA)) }
 
-// countedMark begins the saved state of a simulation that counts the members of some standby (see counted.go). Any
-// other state begins with its number of studies, which is never so large.
+// A large standby is simulated in one of two ways: by following each member, or by only counting how many members are
+// in each state (see counted.go). A resumed simulation must use the same way as the saved one.
+
+// countedMark begins the saved state of a simulation that counts the members of some standby. Any other state begins
+// with its number of studies, which is never so large.
 const countedMark = math.MaxUint64
 
-// followedMembers reports whether a saved state comes from runs that followed every member of every standby, as all
-// runs of earlier versions did. Further runs must then do the same.
+// followedMembers reports whether a saved state comes from runs that followed each member of every standby.
 func followedMembers(state []byte) bool {
 	return len(state) >= 8 && binary.LittleEndian.Uint64(state) != countedMark
 }
@@ -218,8 +232,9 @@ func Shard(ctx context.Context, sys *model.System, opts Options, shard, shards i
 			study.beginStage(s.stageOf(study))
 			from := study.stage.batches * shard / shards
 			to := study.stage.batches * (shard + 1) / shards
-			// The first runs of a study of lives (runs until the first outage) decide which targets live too long to
-			// simulate. So every shard does these runs, but only the first shard keeps their results.
+			// A lifetime study simulates until the first outage. Its first stage is a trial, which finds the targets
+			// that stay up too long to simulate. Every shard must know them, so each does the whole trial. Only the
+			// first shard keeps the trial's results.
 			trial := study.kind == lifetime && study.runs == 0
 			if trial {
 				from, to = 0, study.stage.batches
@@ -231,7 +246,11 @@ func Shard(ctx context.Context, sys *model.System, opts Options, shard, shards i
 			}
 			study.stage.next = study.stage.batches // skip the batches of the other shards
 			study.runs = study.stage.first + study.stage.runs
-			study.done = trial && !study.abandon() // abandon drops those targets
+			study.done = false
+			if trial {
+				worthContinuing := study.abandon() // gives up the targets that stay up too long
+				study.done = !worthContinuing
+			}
 			if trial && shard > 0 {
 				study.events = 0
 				study.batchSums = nil
@@ -265,7 +284,8 @@ func Merge(ctx context.Context, sys *model.System, opts Options, states [][]byte
 		for k, study := range s.studies {
 			other := part.studies[k]
 			// All shards must have reached the same stage, and must have given up on the same targets.
-			matches := study.stage == other.stage && study.done == other.done && slices.Equal(study.abandoned, other.abandoned)
+			matches := study.stage == other.stage && study.done == other.done &&
+				slices.Equal(study.abandoned, other.abandoned)
 			if i > 0 && !matches {
 				return nil, ErrState
 			}

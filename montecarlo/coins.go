@@ -78,8 +78,11 @@ func (c *coinFunctions) branch(coin int64, p model.Prob, yes, no coinFunction) c
 		return yes
 	case p.P == 0:
 		return no
-	case max(c.branches[yes].coin, c.branches[no].coin) >= coin: // in a cycle, a child's coins may come first
-		return c.pick(c.branch(coin, p, rightAnswer, noAnswer), no, no, yes) // pick puts the coins in order
+	case max(c.branches[yes].coin, c.branches[no].coin) >= coin:
+		// In a dependency cycle, yes or no may test a coin that must be tested before this one. So build a diagram of
+		// this coin alone, and let pick combine the three in the right order.
+		alone := c.branch(coin, p, rightAnswer, noAnswer)
+		return c.pick(alone, no, no, yes)
 	}
 	b := coinBranch{coin: coin, p: p, yes: yes, no: no}
 	f, known := c.numbers[b]
@@ -145,7 +148,8 @@ func (c *coinFunctions) series(f, g coinFunction) coinFunction {
 	if f == rightAnswer { // the common case
 		return g
 	}
-	return c.pick(f, noAnswer, c.pick(g, noAnswer, wrongAnswer, wrongAnswer), g)
+	ifWrong := c.pick(g, noAnswer, wrongAnswer, wrongAnswer) // the result where f gives a wrong answer
+	return c.pick(f, noAnswer, ifWrong, g)
 }
 
 // function returns the outcome of node n as a function of the coins. It returns unknown if the outcome depends on a
@@ -167,25 +171,25 @@ func (ev *evaluator) function(n int32) coinFunction {
 
 // compose returns the outcome of node n as a decision diagram over the coins, which are the random variables drawn for
 // each request. It combines the diagrams of the children by the rule of the node's kind, and returns unknown if one of
-// them is unknown. A group or network gets coins of its own that reproduce its current shares, unless it is a standby
-// that delivers what its active members deliver.
+// them is unknown. A group or network is not composed from its children. It gets new coins that reproduce its current
+// shares. The exception is a standby that delivers what its active members deliver.
 func (ev *evaluator) compose(n int32) coinFunction {
 	c := ev.coins
 	node := &ev.g.nodes[n]
 	// coin returns the position, in the order of all coins, of this node's coin with the given number.
 	coin := func(value int) int64 { return int64(node.rank)*valuesOfCoin - int64(value) }
-	// node.selects marks a standby that delivers what its active members deliver. node.timed marks any standby or
-	// electing quorum.
-	if !node.selects && (node.timed || node.kind.IsGroup() || node.kind == model.Connected) {
+	isGroupOrNetwork := node.timed || node.kind.IsGroup() || node.kind == model.Connected
+	if isGroupOrNetwork && !node.selects { // selects marks a standby that delivers what its active members deliver
 		// A group draws its own outcome, independently of all other coins.
 		s := ev.nodes[n].value.Shares
 		wrong := model.Prob{P: s.Wrong / (s.Wrong + s.None), Q: s.None / (s.Wrong + s.None)}
 		failed := c.branch(coin(1), wrong, wrongAnswer, noAnswer)
 		return c.branch(coin(0), model.Prob{P: s.OK, Q: s.Wrong + s.None}, rightAnswer, failed)
 	}
-	var few [16]coinFunction                                                      // avoids an allocation for most nodes
-	children := append(few[:0], make([]coinFunction, len(node.rule.Children))...) // a 0 for each child
-	all := rightAnswer                                                            // the children in series
+	// children has an element for each child. Its storage is few if that is large enough, which avoids an allocation.
+	var few [16]coinFunction
+	children := append(few[:0], make([]coinFunction, len(node.rule.Children))...)
+	all := rightAnswer // the children in series
 	for i, child := range node.rule.Children {
 		if node.selects && !slices.Contains(ev.active[n], i) {
 			continue
@@ -202,8 +206,8 @@ func (ev *evaluator) compose(n int32) coinFunction {
 	case model.Series, model.Standby:
 		return all
 	case model.Service: // a request must get past bad deploys and the capacity limit
-		hit := ev.admitted(n) // OK is the share that gets past both
-		return c.branch(coin(0), model.Prob{P: hit.OK, Q: hit.None}, all, noAnswer)
+		admitted := ev.admitted(n)
+		return c.branch(coin(0), model.Prob{P: admitted.OK, Q: admitted.None}, all, noAnswer)
 	case model.AtLeast: // enough[k] is the function of "at least k" over the children so far
 		enough := make([]coinFunction, node.rule.K+1)
 		enough[0] = rightAnswer
@@ -228,17 +232,19 @@ func (ev *evaluator) compose(n int32) coinFunction {
 			return c.branch(coin(0), ev.passesTail(n), children[0], noAnswer)
 		}
 		// An unanswered request succeeds if the node tolerates it.
-		return c.pick(children[0], c.branch(coin(0), ev.toleratedShare(n), rightAnswer, noAnswer), wrongAnswer, rightAnswer)
+		tolerated := c.branch(coin(0), ev.toleratedShare(n), rightAnswer, noAnswer)
+		return c.pick(children[0], tolerated, wrongAnswer, rightAnswer)
 	case model.Not: // swaps success and no answer
 		return c.pick(children[0], rightAnswer, wrongAnswer, noAnswer)
 	case model.Mix: // coin i decides between child i and all later children
 		last := len(children) - 1
 		f := children[last]
-		rest := node.rule.Shares[last].P
+		rest := node.rule.Shares[last].P // the share of the children after i
 		for i := last - 1; i >= 0; i-- {
-			if all := node.rule.Shares[i].P + rest; all > 0 {
-				f = c.branch(coin(i), model.Prob{P: node.rule.Shares[i].P / all, Q: rest / all}, children[i], f)
-				rest = all
+			share := node.rule.Shares[i].P
+			if total := share + rest; total > 0 {
+				f = c.branch(coin(i), model.Prob{P: share / total, Q: rest / total}, children[i], f)
+				rest = total
 			}
 		}
 		return f

@@ -42,7 +42,8 @@ func Compare(ctx context.Context, before, after *model.System, opts Options) ([]
 		if t >= len(after.Targets) || after.Targets[t].Name != name {
 			return nil, errors.New("cannot compare models that have different systems or services")
 		}
-		pair, err := newTwins(ctx, before, after, t, float64(opts.Events), false)
+		const followsMembers = false
+		pair, err := newTwins(ctx, before, after, t, float64(opts.Events), followsMembers)
 		if err != nil {
 			return nil, err
 		}

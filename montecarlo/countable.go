@@ -9,8 +9,9 @@ import (
 	"nines/model/dist"
 )
 
-// This file decides which standbys are simulated by counting their members (counted.go), and fits them into the plan
-// of a program. Counting must not change the distribution of any result, so the conditions are strict.
+// A counted standby is simulated by counting how many of its members are in each state, instead of following each
+// member (counted.go). This file decides which standbys can be simulated in that way. Counting must not change the
+// distribution of any result, so the conditions are strict.
 
 // minCountedMembers is the size from which a standby is counted. A smaller one has few enough states to be fast anyway.
 const minCountedMembers = 8
@@ -54,7 +55,7 @@ func newCountedStandby(set *model.Coupled) *countedStandby {
 	return c
 }
 
-// isCountable reports whether set is a large standby with several active members and nothing else. The members must be
+// isCountable reports whether set consists only of one large standby with several active members. The members must be
 // identical, and nothing but the standby may depend on them.
 func (p *program) isCountable(set *model.Coupled) bool {
 	if len(set.Parts) < minCountedMembers || len(set.Groups) != 1 {
@@ -83,8 +84,8 @@ func (p *program) isCountable(set *model.Coupled) bool {
 }
 
 // promotesAnyMember reports whether node is a standby with several active members, whose failovers depend only on which
-// members are up. A failed promotion must be followed by a manual one, because the standby would otherwise try the
-// members in their order.
+// members are up. If a promotion can fail, a manual promotion (Else) must follow. Without one, the standby would try
+// the members in their order, so that their identity would matter.
 func promotesAnyMember(node *model.Node) bool {
 	w := node.Waiting
 	if node.Kind != model.Standby || node.K <= 1 || w == nil || w.Detect == nil || w.Switch == nil {
@@ -125,7 +126,10 @@ func isSimpleMember(part *model.Part) bool {
 		}
 	}
 	for i := range states {
-		if !setsOnly(&states[i], "Condition Mode Clocks") || i > 0 && states[i].Condition != model.Down {
+		if !setsOnly(&states[i], "Condition Mode Clocks") {
+			return false
+		}
+		if i > 0 && states[i].Condition != model.Down {
 			return false
 		}
 		for k := range states[i].Clocks {
@@ -137,9 +141,9 @@ func isSimpleMember(part *model.Part) bool {
 	return states[0].Condition == model.Up && !anyHasMemory(states[0].Laws()...)
 }
 
-// setsOnly reports whether all fields of the struct that v points to are zero or empty, except those in names, which
-// are separated by spaces. Callers use it to guard a shortcut. If the model gains a field, the shortcut is then not
-// taken wherever that field is set.
+// setsOnly reports whether the struct that v points to sets no fields other than those in names, which are separated by
+// spaces. A field is set unless it is zero or an empty slice. Listing the allowed fields keeps counting safe when the
+// model gains a field: a model that uses the new field is not counted.
 func setsOnly(v any, names string) bool {
 	value := reflect.ValueOf(v).Elem()
 	allowed := strings.Fields(names)
@@ -154,10 +158,10 @@ func setsOnly(v any, names string) bool {
 }
 
 // warmUpTime returns the seconds after which the state of the standby no longer depends on its having started new.
-// That is the sum of the near-longest times of all steps of a recovery and a failover. It is enough because the
+// It adds up a very high quantile of the duration of each step of a recovery and a failover. That is enough because the
 // members do not age and do not wait for each other's repairs.
 func (c *countedStandby) warmUpTime() float64 {
-	const forgotten = 1e-9 // the probability that one step takes longer than its share of the result
+	const forgotten = 1e-9 // the probability that a step takes longer than its quantile
 	steps := []dist.Law{c.failover.Detect, c.failover.Switch, c.failover.Else}
 	for _, state := range c.states[1:] {
 		steps = append(steps, state.Laws()...)
@@ -171,12 +175,14 @@ func (c *countedStandby) warmUpTime() float64 {
 	return total
 }
 
-// entriesPerEvent is the number of entries of a new state that take as long to list as one event of a small system.
-// It is a rough figure from BenchmarkCountedStandby.
+// The state of a counted standby has an entry for each member that it must follow individually, such as one that is
+// being promoted. entriesPerEvent is the number of entries that cost as much time as one event of a small system. It is
+// a rough figure from BenchmarkCountedStandby.
 const entriesPerEvent = 0.5
 
 // extraCost estimates the extra cost of an event of the standby, in events of a small system. member is the steady
-// state of one member. If states usually have several entries, most of them are met only once.
+// state of one member. The cost grows with the mean number of entries, because states with several entries seldom
+// recur and so must be built anew.
 func (c *countedStandby) extraCost(member *equilibrium) float64 {
 	entries := float64(len(c.members)) * member.recovery / member.cycle // the mean number of failed members
 	if c.countsFailed {
@@ -186,8 +192,8 @@ func (c *countedStandby) extraCost(member *equilibrium) float64 {
 	return entries / entriesPerEvent
 }
 
-// mergeCountedPartners replaces the members of each counted standby in p.partners by the part that represents its
-// healthy members.
+// mergeCountedPartners updates p.partners, which lists the parts that back up each part. It replaces each member of a
+// counted standby by the one part that represents all its healthy members.
 func (p *program) mergeCountedPartners() {
 	for _, partners := range p.partners {
 		for i, part := range partners {

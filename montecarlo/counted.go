@@ -13,12 +13,14 @@ import (
 // slots that are in trouble. The rules are those of model/standby.go for a standby with several active members, and
 // TestCountedChain compares the two. countable.go has the conditions.
 //
-// A slot is the role of one active member. A member is free if no slot holds it or is promoting it.
+// A slot is the role of one active member. A member is free if no slot holds it or is promoting it. A clock is a
+// pending transition, such as a failure or a repair, and is identified by a number.
 
 // A countedStandby is the rule of a standby whose members are counted.
 //
-// Its state begins with one word for each state of a member's automaton, which holds the number of free members in that
-// state. A list of entries follows. Healthy active members are not recorded, because they are all that remain.
+// Its state is a list of integers, called words. It begins with one counter for each state of a member's automaton: the
+// number of free members in that state. Then follow the entries, which describe single members and slots. Healthy
+// active members are not recorded, because they are all that remain.
 type countedStandby struct {
 	node     int
 	members  []int // indexes of System.Parts
@@ -51,10 +53,15 @@ const (
 	roleVacant           // the slot has no member, and is in the queue for a spare
 )
 
-// The clocks of members are numbered in blocks of countedStandby.stride. Block 0 is for the healthy active members, the
-// next blocks are for the free members in each state, and the rest are for the entries. The slot of entry e has the
-// clock firstSlotClock + e. So a repair precedes a step of a failover that is due at the same moment, as it does in
-// model.Coupled.
+// firstSlotClock is the first clock of a slot. The clocks of members come before it, in blocks of countedStandby.stride
+// numbers. If a member has n states, the numbering is:
+//
+//	block 0             the healthy active members
+//	block 1+i           the free members in state i
+//	block 1+n+e         the member of entry e
+//	firstSlotClock + e  the slot of entry e
+//
+// So a repair precedes a step of a failover that is due at the same moment, as it does in model.Coupled.
 const firstSlotClock = 1 << 30
 
 // start returns the state in which all members are healthy and all slots are filled.
@@ -269,7 +276,6 @@ func (c *countedStandby) moveMember(s model.Joint, clock int) model.Joint {
 // endPhase changes s for the end of a detection or a promotion in entry e, and returns it.
 func (c *countedStandby) endPhase(s model.Joint, e int, occurs func(model.Prob) bool) model.Joint {
 	w := c.entry(s, e)
-	succeeds := c.failover.Succeeds
 	switch {
 	case w[entryRole] == roleDetecting:
 		w[entryPlace] = c.queueLength(s) + 1
@@ -277,13 +283,18 @@ func (c *countedStandby) endPhase(s model.Joint, e int, occurs func(model.Prob) 
 	case w[entryState] != 0: // the member has failed during its promotion, so the slot needs another
 		w[entryRole] = roleFree
 		return c.add(s, 0, roleVacant, c.queueLength(s)+1)
-	case w[entryRole] == roleSwitching && succeeds.Q > 0 && (succeeds.P == 0 || !occurs(succeeds)):
-		// The automatic promotion has failed. occurs is asked only if the outcome is uncertain.
+	case w[entryRole] == roleSwitching && promotionFails(c.failover.Succeeds, occurs):
 		w[entryRole] = roleManual
 	default: // the member is active, so it needs no entry
 		w[entryRole] = roleFree
 	}
 	return s
+}
+
+// promotionFails decides whether an automatic promotion fails, given the probability that it succeeds. It calls occurs
+// only if the outcome is uncertain.
+func promotionFails(succeeds model.Prob, occurs func(model.Prob) bool) bool {
+	return succeeds.Q > 0 && (succeeds.P == 0 || !occurs(succeeds))
 }
 
 // countFreeMembers replaces the entries of failed free members in s by counts, unless these members have timers.

@@ -90,9 +90,11 @@ func (p *program) focusOnLoss(x *process) {
 	p.branching.favorForcing(min(fatal, maxForcedFailures), lossForcingShare)
 }
 
-// assignRoles fills f.roles and f.forcedRate. An initiator is destructive if it can be forced and may destroy a copy.
-// Any other is background if it can occur in a new system, does not depend on age, and its recovery takes at most
-// backgroundStays times the mean of the destructive failures. The rest are forced.
+// assignRoles fills f.roles and f.forcedRate. Each initiator gets the first of these roles that fits:
+//
+//   - destructive, if it can be forced and may destroy a copy;
+//   - background, if it can occur in a new system, does not depend on age, and is short (see backgroundStays);
+//   - forced.
 //
 // It returns false, without completing f, if no destructive failure keeps a component down for any time.
 func (f *lossFocus) assignRoles(x *process) bool {
@@ -113,9 +115,8 @@ func (f *lossFocus) assignRoles(x *process) bool {
 		way := x.transitionOf(s.first, s.failures, o.clock) // negative if it cannot occur in the initial state
 		roles := f.roles[p.modules[o.module].rule]
 		isShort := o.stay <= backgroundStays*meanFailed/rate // meanFailed/rate is the mean destructive stay
-		// forced is the zero value, and so the role of every failure that is not destructive.
-		// It becomes background if it is short, can occur at the start and does not depend on age (wears).
-		if roles[o.clock] == forced && way >= 0 && !x.transitions[way].wears && isShort {
+		mayBeBackground := isShort && way >= 0 && !x.transitions[way].wears
+		if roles[o.clock] == forced && mayBeBackground { // a failure that has no role yet reads as forced
 			roles[o.clock] = background
 		}
 		if roles[o.clock] != background {
@@ -146,7 +147,8 @@ func (f *lossFocus) countDestroyed(p *program, r *rule, joint model.Joint) int {
 	}
 	count := 0
 	for i, part := range r.set.Parts {
-		if !f.holds[part] || r.shared != nil && r.shared[i] { // a shared failure domain counts in its own module
+		isShared := r.shared != nil && r.shared[i] // a shared failure domain counts in its own module
+		if !f.holds[part] || isShared {
 			continue
 		}
 		modes := p.sys.Parts[part].Modes
@@ -164,22 +166,25 @@ func (f *lossFocus) countDestroyed(p *program, r *rule, joint model.Joint) int {
 // to the share of time that each keeps a component down. One third is spread evenly over the kinds, because a rare
 // failure of a domain may destroy many copies at once.
 func (f *lossFocus) choosePreference(p *program) {
-	type kindOfFailure struct{ kind, clock int32 }
+	type kindOfFailure struct {
+		kind  int32 // of the part
+		clock int32 // within the part
+	}
+	kindOf := func(o *initiator) kindOfFailure { return kindOfFailure{kind: o.kind, clock: o.clock % clocksPerPart} }
 	kinds := map[kindOfFailure]float64{} // the number of destructive initiators of each kind
 	byTime := make([]float64, len(p.initiators))
 	var chosen []int
 	for i, o := range p.initiators {
 		if f.roles[p.modules[o.module].rule][o.clock] == destructive {
 			chosen = append(chosen, i)
-			kinds[kindOfFailure{kind: o.kind, clock: o.clock % clocksPerPart}]++ // % gives the clock within its part
+			kinds[kindOf(&p.initiators[i])]++
 			byTime[i] = o.rate * o.stay
 		}
 	}
 	byTime = shares(byTime) // scaled to add up to 1
 	f.preference = make([]float64, len(p.initiators))
 	for _, i := range chosen {
-		o := &p.initiators[i]
-		even := 1 / kinds[kindOfFailure{kind: o.kind, clock: o.clock % clocksPerPart}] / float64(len(kinds))
+		even := 1 / kinds[kindOf(&p.initiators[i])] / float64(len(kinds))
 		f.preference[i] = (2*byTime[i] + even) / 3
 	}
 }
@@ -230,6 +235,7 @@ func (x *process) lossStateOf(m *moduleState) *lossState {
 // failInBackground fires one of the background failures that can occur now, chosen in proportion to their rates. These
 // are short failures that destroy no data. u is uniform up to their total rate, which must be positive.
 func (x *process) failInBackground(u float64) {
+	// Subtract the rates from u until it is negative. If rounding prevents that, the last failure is chosen.
 	lastModule, lastWay := int32(-1), int32(-1)
 	for i := range x.modules {
 		m := &x.modules[i]
@@ -237,7 +243,10 @@ func (x *process) failInBackground(u float64) {
 			continue
 		}
 		s := &x.states[m.state]
-		for way := s.first; way < s.first+s.failures && (u >= 0 || lastWay < 0); way++ { // until u is used up
+		for way := s.first; way < s.first+s.failures; way++ {
+			if u < 0 && lastWay >= 0 { // the failure has been chosen
+				break
+			}
 			if t := &x.transitions[way]; x.p.focus.roles[m.rule][t.clock] == background {
 				lastModule, lastWay = int32(i), way
 				u -= t.rate
@@ -296,16 +305,17 @@ func (x *process) failTowardsLoss(bias float64) float64 {
 // lossLevels are the probabilities with which the biased draws let a failure destroy each copy that is at risk.
 var lossLevels = [...]float64{0.4, 0.9}
 
-// drawLosses returns the state of set that follows s when clock fires, for a failure that leaves to chance which copies
-// it destroys. Some draws raise each such chance to one of lossLevels, and the branch's likelihood ratio is corrected
-// for that.
+// drawLosses returns the state of set that follows s when clock fires, for a failure that destroys each copy only with
+// some probability. It uses importance sampling. It first picks one of lossLevels, or none, and raises each smaller
+// probability to that level. It then corrects the branch's likelihood ratio for this mixture.
 func (x *process) drawLosses(set *model.Coupled, s model.Joint, clock int) model.Joint {
 	each := lossFailureShare * x.biasShare() / float64(len(lossLevels)) // the share of the draws that use each level
 	level := 0.0                                                        // 0 means that the true probabilities are used
 	if i := int(x.stream.Float64() / each); i < len(lossLevels) {
 		level = lossLevels[i]
 	}
-	ratios := slices.Repeat([]float64{1}, len(lossLevels)) // of the outcome's probability at each level to the true one
+	// By level: the probability of the outcomes so far at that level, divided by their true probability.
+	ratios := slices.Repeat([]float64{1}, len(lossLevels))
 	next := set.Draw(s, clock, func(p model.Prob) bool {
 		if p.P == 0 || p.Q == 0 { // the outcome is certain; Q is 1 - P
 			return p.Q == 0
@@ -316,11 +326,12 @@ func (x *process) drawLosses(set *model.Coupled, s model.Joint, clock int) model
 		}
 		occurs := x.stream.occurs(drawn)
 		for i, other := range lossLevels {
-			switch {
-			case other <= p.P: // this level does not raise the probability, so its ratio stays the same
-			case occurs:
+			if other <= p.P { // this level does not raise the probability
+				continue
+			}
+			if occurs {
 				ratios[i] *= other / p.P
-			default:
+			} else {
 				ratios[i] *= (1 - other) / p.Q
 			}
 		}

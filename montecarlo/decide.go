@@ -11,6 +11,9 @@ import (
 	"nines/model"
 )
 
+// A study is a number of independent runs of one kind. A mission is a run of fixed length that starts with a new
+// system. Fresh branches estimate the probability of a failure during a mission by rare-event simulation.
+
 // A question is a requirement that the simulation is to decide.
 type question struct {
 	verdict model.Verdict // the best verdict so far
@@ -96,7 +99,8 @@ func studyFor(r *model.Requirement, target scope, steadyState kind, regenerative
 	measure := r.Measure.Basis() // the measure that r.Measure is derived from
 	switch {
 	case r.Confidence.P > 0: // a requirement on windows, such as `in 30d with 95%`
-		// The target must not depend on a part that has only a probability. Either flag implies that.
+		// Windows are undefined if the target depends on a part that has only a probability of being up. Each of these
+		// two flags rules that out.
 		return windows, target.hasMTTF || target.longRunOnly
 	case measure.TakesTime(), measure.OfData() && measure != model.MTTDL:
 		return mission, target.changes() // runs from time 0 to the measure's time
@@ -123,10 +127,11 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 		r := q.verdict.Requirement
 		target := slices.Index(p.targets, r.Target)
 		measure := r.Measure.Basis()
-		// Measures of data loss have programs of their own (p.data). So does the measure Planned, which is the
-		// downtime from announced maintenance (p.unplanned).
-		if target < 0 || measure.OfData() != p.data || (measure == model.Planned) != (p.unplanned != nil) {
-			continue // the question belongs to another program
+		// Data loss has programs of its own. So does Planned, which is the downtime from announced maintenance.
+		isPlannedProgram := p.unplanned != nil
+		fitsProgram := measure.OfData() == p.data && (measure == model.Planned) == isPlannedProgram
+		if target < 0 || !fitsProgram {
+			continue
 		}
 		kind, defined := studyFor(r, p.scopes[target], steadyState, regenerative)
 		if !defined {
@@ -171,9 +176,8 @@ func (s *simulation) planQuestions(p *program, processes []*process) error {
 }
 
 // judgeByFresh updates the verdict of q from the probability of failure that its fresh branches have found. It reports
-// whether more runs of these branches may help, which is normally so while q is undecided. It leaves the verdict alone
-// and returns true if too few runs have had a failure. It leaves the verdict alone and returns false if the probability
-// is above commonFailure.
+// whether more runs of these branches may help. It leaves the verdict alone if too few runs have had a failure, or if
+// failures are too common for rare-event simulation.
 func (q *question) judgeByFresh(sys *model.System, confidence float64) bool {
 	runs := q.fresh.sample(q.target, confidence)
 	failure, known := q.fresh.freshFailure(q.target, confidence)
@@ -195,8 +199,8 @@ func (q *question) judgeByFresh(sys *model.System, confidence float64) bool {
 	return q.open()
 }
 
-// offer makes v, which comes from the study from, the verdict of q. It keeps the old verdict if v is undecided and
-// another study has given an interval that is at least as narrow.
+// offer proposes the verdict v, which comes from the study from. v replaces the verdict of q, with one exception: an
+// undecided v does not replace a verdict from another study whose interval is at least as narrow.
 func (q *question) offer(v model.Verdict, from *study) {
 	width := func(v model.Verdict) float64 {
 		if v.Value == nil || !v.Value.Bounded {
@@ -225,24 +229,34 @@ func (s *simulation) judge(study *study) bool {
 			risk /= 2
 		}
 		confidence := 1 - risk
-		if q.fresh == study && q.open() && q.judgeByFresh(s.system, confidence) { // more runs may help
-			done = false
-		}
-		if q.study == study && q.open() && study.hasOnlyLongRuns() {
-			q.verdict.Reason = model.RunTooLong.Because()
-		} else if q.study == study && q.open() {
-			found := &finding{Result: model.Result{Target: study.program.sys.Targets[q.target]}}
-			if study.kind == windows && study.runs > 0 {
-				// The share of windows that meet the limit.
-				met := study.records[q.target].shareWithin(q.limit, confidence)
-				found.addProbability(model.Met, met, met.mapDecreasing(complement), study.sample(q.target, confidence))
-			} else {
-				found.addStudy(study, q.target, confidence, q.at)
+		if q.fresh == study && q.open() {
+			if needsMore := q.judgeByFresh(s.system, confidence); needsMore {
+				done = false
 			}
-			found.conclude(s.system)
-			q.offer(q.verdict.Requirement.Judge(&found.Result), study)
-			done = done && !q.open()
 		}
+		if q.study != study || !q.open() {
+			continue
+		}
+		if study.hasOnlyLongRuns() {
+			q.verdict.Reason = model.RunTooLong.Because()
+			continue
+		}
+		q.judgeByStudy(s.system, confidence)
+		done = done && !q.open()
 	}
 	return done
+}
+
+// judgeByStudy updates the verdict of q from the results of q.study so far.
+func (q *question) judgeByStudy(sys *model.System, confidence float64) {
+	study := q.study
+	found := &finding{Result: model.Result{Target: study.program.sys.Targets[q.target]}}
+	if study.kind == windows && study.runs > 0 {
+		met := study.records[q.target].shareWithin(q.limit, confidence) // the share of windows that meet the limit
+		found.addProbability(model.Met, met, met.mapDecreasing(complement), study.sample(q.target, confidence))
+	} else {
+		found.addStudy(study, q.target, confidence, q.at)
+	}
+	found.conclude(sys)
+	q.offer(q.verdict.Requirement.Judge(&found.Result), study)
 }

@@ -90,19 +90,21 @@ type sample struct {
 // effectiveRuns returns the effective sample size of the statistic figure. That is the number of runs in which it is
 // not 0, or fewer if a few runs dominate the sum.
 //
-// There are two further limits. One is the number of exponential variables that would vary as much, 2(Σx)²/Σx². The
-// other is the number of exponential variables whose maximum would be as large a share of their sum.
+// Domination is measured in two ways, by comparing the runs with a sample of exponential variables. The first finds the
+// size of such a sample that varies as much, 2(Σx)²/Σx². The second finds the size at which its largest value is as
+// large a share of its sum. The result is the smallest of the three numbers.
 func (s sample) effectiveRuns(figure int) int {
 	n := s.nonzero[figure]
 	// Weighted runs can be dominated by a few at any sample size. Plain runs are checked only if there are enough.
-	if s.kind == branched && n > 0 || n >= fewRuns {
+	if (s.kind == branched && n > 0) || n >= fewRuns {
 		mean := s.mean[figure]
 		byVariance := 2 * s.runs * mean * mean / (mean*mean + s.comoments[figure][figure]/s.runs) // 2(Σx)²/Σx²
 		// The largest of n exponential variables is about (log n + Euler's constant)/n of their sum. Solve that for n.
 		peakShare := s.peak[figure] / (s.runs * mean)
 		byPeak := 1 / peakShare
+		const eulerGamma = 0.5772
 		for range 4 { // a fixed-point iteration
-			byPeak = (math.Log(byPeak) + 0.5772) / peakShare
+			byPeak = (math.Log(byPeak) + eulerGamma) / peakShare
 		}
 		n = min(n, max(1, int(byVariance)), max(1, int(byPeak)))
 	}
@@ -139,8 +141,8 @@ func (s sample) odds(figure int) estimate {
 		b := s.unseenShare()
 		return atLeast((1 - b) / b)
 	}
-	// The last argument of ratio sets the least variance to that of a sum of exponential times.
-	e := s.ratio(unit(figure), lengthMinus(figure), min(s.effectiveRuns(figure), s.belowLength[figure]), 2)
+	hits := min(s.effectiveRuns(figure), s.belowLength[figure])
+	e := s.ratio(unit(figure), lengthMinus(figure), hits, varianceOfTimes)
 	if s.kind == branched && s.effectiveRuns(figure) <= 2 { // one or two branches say nothing about the weights of others
 		e.high = max(e.high, oddsOfShare(s.unseenShare()))
 	}
@@ -162,8 +164,10 @@ func (s sample) failedOdds() estimate {
 // the run's length. endingTransitLoss is the same for calls that are lost in transit.
 func (s sample) failedAtEnd() estimate {
 	e := s.probability(ending)
-	// A run that ends in a partial outage is in both counts. Any other run is in exactly one.
-	if s.nonzero[ending]+s.belowLength[ending] != int(s.runs) { // some run ended in a partial outage
+	// An outage is partial if only some requests fail. A run that ends in one counts in both nonzero and belowLength.
+	// Any other run counts in exactly one of them.
+	somePartial := s.nonzero[ending]+s.belowLength[ending] != int(s.runs)
+	if somePartial {
 		e = s.odds(ending).mapIncreasing(shareOfOdds)
 		// Allow for rare outages that are larger than any that a run has ended in.
 		e.high = min(1, e.high+zeroCountBound(s.runs, s.confidence)*max(0, 1-s.peak[ending]/s.mean[length]))
@@ -182,7 +186,7 @@ func (s sample) rate(events, time int) estimate {
 		bound := -math.Log1p(-s.confidence)/(s.runs*s.mean[time]) + s.unobserved[events]/s.mean[time]
 		return atMost(bound * max(1, s.spread))
 	}
-	return s.ratio(unit(events), unit(time), s.effectiveRuns(events), 1) // 1: the least variance is that of a count
+	return s.ratio(unit(events), unit(time), s.effectiveRuns(events), varianceOfCounts)
 }
 
 // countPerRun estimates the mean of the figure events in one run.
@@ -191,9 +195,15 @@ func (s sample) countPerRun(events int) estimate { return s.rate(events, length)
 // rounding is the least relative half-width of weighted sums, which may have no sampling error at all.
 const rounding = 1e-12
 
+// The relative variance of a total of n rare events is about one of these constants divided by n.
+const (
+	varianceOfCounts = 1 // for a Poisson count
+	varianceOfTimes  = 2 // for the total duration of such events, if each lasts an exponential time
+)
+
 // ratio estimates the ratio of the means of a and b, which are linear combinations of the statistics. hits is the
-// effective number of runs that the ratio comes from, and least sets a floor on its variance; see intervalFactor. If
-// either mean is not positive, the interval is from 0 to +Inf.
+// effective number of runs that the ratio comes from. least is varianceOfCounts or varianceOfTimes, and sets a floor on
+// the variance; see intervalFactor. If either mean is not positive, the interval is from 0 to +Inf.
 func (s sample) ratio(a, b vector, hits int, least float64) estimate {
 	meanA := s.meanOf(&a)
 	meanB := s.meanOf(&b)
@@ -207,7 +217,7 @@ func (s sample) ratio(a, b vector, hits int, least float64) estimate {
 	}
 	variance := s.variance(&log)
 	if s.kind == branched { // counts are then sums of weights, and vary like times
-		least = 2
+		least = varianceOfTimes
 		wider := 1 + s.skewness(&a, &b)
 		variance *= wider * wider
 	}
@@ -234,9 +244,9 @@ func (s sample) skewness(a, b *vector) float64 {
 	return (z*z*(z*z+2) - 3) / 18 * min(1, worst)
 }
 
-// unseenShare returns the upper confidence bound on the share of time in a condition that no run has shown. The
-// condition can occur only in x, the time of a run that is not known to be idle. The runs count as runs·E(x)²/E(x²)
-// Bernoulli trials.
+// unseenShare returns the upper confidence bound on the share of time spent in a condition that no run has shown, such
+// as an outage. Such a condition can occur only while the system is not known to be idle. Let x be that time in a run.
+// Each run counts as one Bernoulli trial if x is constant, and in general as E(x)²/E(x²) trials.
 func (s sample) unseenShare() float64 {
 	all := unit(length)
 	x := s.mean[length] - s.idleSeconds
@@ -262,7 +272,7 @@ func (s sample) meanLife() estimate {
 	case s.kind != lifetime: // the runs are regeneration cycles, not whole lives
 		return s.rate(failures, span).mapDecreasing(inverse)
 	case s.nonzero[failures] == int(s.runs): // every life has ended
-		return s.ratio(unit(span), unit(failures), s.nonzero[failures], 1)
+		return s.ratio(unit(span), unit(failures), s.nonzero[failures], varianceOfCounts)
 	}
 	life := unit(span)
 	byMarkov := (1 - s.confidence) * s.mean[span]
@@ -323,11 +333,12 @@ const fewRuns = 30
 // intervalFactor returns f such that the confidence interval of a positive estimate x is from x/f to x·f. variance is
 // s², the variance of log x, and hits is the effective number of runs that x comes from.
 //
-// Normally f is exp(t s), where t is Student's t for hits runs, but at least 30. With fewer than 30 hits, the events
-// may be similar by chance. So s² is raised to about least/hits, where least is 1 for a count and 2 for a sum of
-// exponential times. f is then at least the quantile of F(4/s², 4/s²), whose logarithm has that variance. For n
-// exponential outages, this is the exact F(2n, 2n) interval (Trivedi and Bobbio, Reliability and Availability
-// Engineering, 2017, section 10.2).
+// Normally f is exp(t s), where t is the quantile of Student's t for hits runs, counting at least fewRuns of them.
+//
+// With fewer than fewRuns hits, the observed events may be similar by chance, so s² may be too small. It is then raised
+// to about least/hits, and f is at least the quantile of the F distribution F(4/s², 4/s²). The logarithm of that
+// distribution has the variance s². For n exponential outages, this gives the exact F(2n, 2n) interval (Trivedi and
+// Bobbio, Reliability and Availability Engineering, 2017, section 10.2).
 func intervalFactor(m *moments, variance float64, hits int, least, confidence float64) float64 {
 	if math.IsInf(variance, 1) {
 		return variance
@@ -336,9 +347,9 @@ func intervalFactor(m *moments, variance float64, hits int, least, confidence fl
 	known := min(m.runs, float64(max(hits, fewRuns))) // runs that the variance comes from
 	f := math.Exp(student(known-1, p) * math.Sqrt(variance))
 	if hits < fewRuns && !math.IsInf(f, 1) {
-		// rare is the floor on the variance. It is 0 if every run is a hit.
-		rare := least * (1 - float64(hits)/m.runs) / float64(hits)
-		if s := max(variance, rare); s > 1e-8 { // below that, F is nearly normal and its quantile does not converge
+		floor := least * (1 - float64(hits)/m.runs) / float64(hits) // 0 if every run is a hit
+		// Below 1e-8, F is nearly normal and its quantile does not converge.
+		if s := max(variance, floor); s > 1e-8 {
 			f = max(f, distuv.F{D1: 4 / s, D2: 4 / s}.Quantile(p))
 		}
 	}

@@ -110,8 +110,8 @@ func newEvaluator(g *graph) *evaluator {
 
 // mark schedules a strongly connected component of the graph for evaluation by the next call of propagate.
 func (ev *evaluator) mark(component int32) {
-	word := int(component >> 6) // 64 components to a word
-	bit := uint64(1) << (component & 63)
+	word := int(component >> 6)          // component/64
+	bit := uint64(1) << (component & 63) // the bit for component%64
 	if ev.dirty[word]&bit == 0 {
 		ev.dirty[word] |= bit
 		ev.pending++
@@ -218,9 +218,9 @@ func (ev *evaluator) propagate() {
 	for word := ev.lowest; ev.pending > 0; word++ {
 		for ev.dirty[word] != 0 {
 			bit := bits.TrailingZeros64(ev.dirty[word])
-			// The lowest marked component is next, which puts children first. g.loops has its nodes if it is a cycle.
-			if component := word<<6 | bit; ev.g.loops[component] != nil {
-				ev.solveCycle(ev.g.loops[component])
+			component := word*64 + bit // the lowest marked component, which puts children first
+			if cycle := ev.g.loops[component]; cycle != nil {
+				ev.solveCycle(cycle)
 			} else {
 				ev.update(int32(ev.g.st.Components[component][0]))
 			}
@@ -239,12 +239,16 @@ func (ev *evaluator) update(n int32) {
 	oldEpoch := s.epoch
 	s.epoch = 0 // invalidate the stored function of the coins
 	v := ev.value(n)
-	// An epoch above 0 means that the node had a function of the coins, which its parents may have used.
-	sameShares := oldEpoch > 0 && v.outcome == mixed && v == s.value
-	if sameShares && (ev.function(n) != oldFunction || s.epoch != oldEpoch) {
-		// The shares now come from other coins, which can change how they combine in the parents.
-		for _, p := range ev.g.nodes[n].parents {
-			ev.markParent(n, p)
+	// Equal shares can come from different coins, and may then combine differently in the parents. So the parents must
+	// also be evaluated if only the node's function of the coins has changed.
+	hadFunction := oldEpoch > 0
+	sameShares := hadFunction && v.outcome == mixed && v == s.value
+	if sameShares {
+		function := ev.function(n) // also sets s.epoch
+		if function != oldFunction || s.epoch != oldEpoch {
+			for _, p := range ev.g.nodes[n].parents {
+				ev.markParent(n, p)
+			}
 		}
 	}
 	ev.set(n, v, ev.full(n, v, s.fulls))
@@ -267,11 +271,11 @@ func (ev *evaluator) set(n int32, v value, full bool) {
 		return
 	}
 	old := s.value.outcome
-	fuller := int32(0) // the change in each parent's count of full children
+	fullsChange := int32(0) // the change in each parent's count of full children
 	if full != s.full {
-		fuller = 1
+		fullsChange = 1
 		if !full {
-			fuller = -1
+			fullsChange = -1
 		}
 	}
 	s.value = v
@@ -284,7 +288,7 @@ func (ev *evaluator) set(n int32, v value, full bool) {
 			ev.mark(p.component)
 			continue
 		case soft: // only a change of full matters
-			if fuller == 0 {
+			if fullsChange == 0 {
 				continue
 			}
 		case hard:
@@ -292,7 +296,7 @@ func (ev *evaluator) set(n int32, v value, full bool) {
 			count[old]--
 			count[v.outcome]++
 		}
-		ev.nodes[p.node].fulls += fuller
+		ev.nodes[p.node].fulls += fullsChange
 		ev.markParent(n, p)
 	}
 	ev.changed = append(ev.changed, node.targets...)
@@ -337,9 +341,11 @@ func (ev *evaluator) solveCycle(nodes []int) {
 }
 
 // iterateCycle solves a dependency cycle by assuming that all its nodes work, and then propagating failures until
-// nothing changes. It reports whether it succeeded. The order of evaluation is irrelevant only if every node is
-// monotone, so it gives up on groups, networks, negations, buffers, loads and wrong answers. It also gives up if the
-// function of the coins of some node is missing or has been discarded.
+// nothing changes. It reports whether it succeeded.
+//
+// This is valid only if a child's failure can never improve a node, because the order of evaluation would otherwise
+// matter. So it gives up on groups, networks, negations, buffers, loads and wrong answers. It also gives up if some
+// node's function of the coins is missing or has been discarded.
 func (ev *evaluator) iterateCycle(nodes []int) bool {
 	ev.open = ev.open[:0]
 	for _, n := range nodes {

@@ -8,7 +8,7 @@ import (
 )
 
 // An eventLog follows the individual outages of the targets in a plain run, and records what began and ended each of
-// them. For a story it also records every event in words.
+// them. It can also narrate every event in words, which is called a story.
 type eventLog struct {
 	p            *program
 	dependsOn    [][]bool    // by target and subject (a part, deploys, a node or a shock): the target depends on it
@@ -28,7 +28,8 @@ type eventLog struct {
 }
 
 // A change is an event of one subject. Subjects are numbered: first the parts, then the deploys of each service, then
-// the nodes, and then the shocks.
+// the nodes, and then the shocks. For a node or a shock, from and to only give a direction: 0 to 1 is a failure, and 0
+// to 0 is any other event.
 type change struct {
 	subject  int32
 	from, to int32 // the states of a part, or the numbers of live bad deploys
@@ -122,7 +123,7 @@ func (j *eventLog) note(x *process, module, from, to, clock int32) {
 		j.add(len(j.p.parts)+int(m.deploys), int32(r.live(before)), int32(r.live(now)))
 		return
 	}
-	member := func(i int) {
+	addPart := func(i int) {
 		part := r.set.Parts[i]
 		if m.part != model.None { // identical components share a rule, so the rule's set may name another component
 			part = int(m.part)
@@ -133,39 +134,40 @@ func (j *eventLog) note(x *process, module, from, to, clock int32) {
 	first, group, shock := r.set.Owner(int(clock))
 	switch {
 	case group != model.None:
-		j.add(j.p.nodeSubject(r.set.Groups[group]), 0, 0) // no rise, so it does not count as a failure
+		j.add(j.p.nodeSubject(r.set.Groups[group]), 0, 0) // not a failure
 	case shock != model.None:
-		j.add(j.p.shockSubject(r.set.Shocks[shock]), 0, 1) // a rise, so it counts as a failure
+		j.add(j.p.shockSubject(r.set.Shocks[shock]), 0, 1) // a failure
 	case first != model.None && !r.isSharedClock(int(clock)):
-		member(first)
+		addPart(first)
 	}
 	for i := range r.set.Parts {
 		if i != first && before[i] != now[i] {
-			member(i)
+			addPart(i)
 		}
 	}
 	if !j.story {
 		return
 	}
-	// Narrate failovers, elections and the work of crews. The flag says whether the line ends the subject's episode.
+	// Narrate failovers, elections and the work of crews.
+	const recovered, notRecovered = true, false // whether the subject is fully operational after the line
 	for g, node := range r.set.Groups {
 		if what := r.set.Tell(before, now, g); what != "" {
-			j.narrate(j.p.nodeSubject(node), true, what)
+			j.narrate(j.p.nodeSubject(node), recovered, what)
 		}
 	}
 	for i, part := range r.set.Parts {
 		if what := r.set.TellTurn(before, now, i); what != "" {
-			j.narrate(part, false, what)
+			j.narrate(part, notRecovered, what)
 		}
 	}
 }
 
-// noteCounted records the change of a counted standby between the states before and now. A step of a failover is
-// recorded for the standby's node. Any other clock is recorded as the failure or recovery of a random member, because
-// the members are anonymous, and in the steady state each is equally likely to be the one that has changed.
+// noteCounted records a change in a standby whose members are only counted (see counted.go), from the state before to
+// the state now. A step of a failover is recorded for the standby's node. Any other event is recorded for a random
+// member, because the state does not say which member has changed. In the steady state, each is equally likely.
 func (j *eventLog) noteCounted(x *process, c *countedStandby, before, now model.Joint, clock int) {
 	if clock >= firstSlotClock {
-		j.add(j.p.nodeSubject(c.node), 0, 0) // no rise, so it does not count as a failure
+		j.add(j.p.nodeSubject(c.node), 0, 0) // not a failure
 		return
 	}
 	member := c.members[x.stream.rng.IntN(len(c.members))]
@@ -188,26 +190,28 @@ func (j *eventLog) pass(time float64) {
 	}
 }
 
-// observe compares what the targets deliver in the rows from and to. It begins an outage for each target that goes
-// down, unless the log is closed, and ends the recorded outage of each target that comes up. It blames each on a change
-// of the current moment; see cause. For a story, it also records changes in the share of failing requests. It then
-// clears the changes and gives the new lines their time.
+// observe updates the log after an event. from and to are the rows (see answers.go) that say what the targets delivered
+// before it and deliver now. It begins an outage for each target that goes down, unless the log is closed. It ends the
+// outage of each target that comes up. For a story, it also records changes in the share of failing requests.
+// Afterward, the log is ready for the next moment.
 func (j *eventLog) observe(x *process, from, to int32) {
 	x.answers.compare(from, to, func(t int32, was, now *targetAnswer) {
-		// The share of failing requests has really changed.
+		goesDown := was.up && !now.up
+		comesUp := !was.up && now.up
+		o := &j.present[t]
+		isRecorded := o.begin >= 0 // false for noOutage, whose begin is NaN
 		if j.story && math.Abs(now.fails-was.fails) > model.UpTolerance {
-			e := effect{Effect: model.Effect{Failing: now.fails, Begins: was.up && !now.up}, target: t, before: was.fails}
-			if !was.up && now.up && j.present[t].begin >= 0 { // a recorded outage ends
-				e.Ended = j.present[t].duration
+			e := effect{Effect: model.Effect{Failing: now.fails, Begins: goesDown}, target: t, before: was.fails}
+			if comesUp && isRecorded {
+				e.Ended = o.duration
 			}
 			j.addEffect(j.cause(t, now.fails > was.fails), e)
 		}
-		switch o := &j.present[t]; {
-		case was.up == now.up:
-		case !now.up && !j.closed:
+		switch {
+		case goesDown && !j.closed:
 			*o = outage{begin: x.elapsed, beganBy: j.cause(t, true), endedBy: model.None}
 			j.open++
-		case now.up && o.begin >= 0: // begin is NaN if the outage is not recorded
+		case comesUp && isRecorded:
 			o.endedBy = j.cause(t, false)
 			j.done[t] = append(j.done[t], *o)
 			*o = noOutage
@@ -227,14 +231,19 @@ func (j *eventLog) add(subject int, from, to int32) {
 	if !j.story {
 		return
 	}
-	deploys := subject - len(j.p.parts)
+	if subject < len(j.p.parts) {
+		recovered := to == 0 // state 0 is fully operational
+		j.narrate(subject, recovered, j.p.sys.Parts[subject].Tell(int(from), int(to)))
+		return
+	}
+	if subject >= j.p.nodeSubject(0) { // a node or a shock
+		return
+	}
+	// The subject is the deploys of a service, so from and to count its live bad deploys.
 	switch {
-	case deploys < 0: // a part; its state 0 is fully operational, which ends the episode
-		j.narrate(subject, to == 0, j.p.sys.Parts[subject].Tell(int(from), int(to)))
-	case deploys >= len(j.p.sys.Deploys): // a node or a shock
 	case to > from:
 		j.narrate(subject, false, "goes out")
-	case to == from: // the number of live deploys is unchanged
+	case to == from:
 		j.narrate(subject, false, "is detected")
 	default:
 		j.narrate(subject, to == 0, "is rolled back")

@@ -16,7 +16,8 @@ import (
 //   - drawing the active members from their steady-state distribution (see placements.go);
 //   - otherwise, wider confidence intervals and a note.
 //
-// A set is a group of components that interact in time. The holders of a standby are its active members.
+// A set is a group of components that interact in time. The holders of a standby are its active members. A target's
+// harm is its downtime, failed requests and outages. An impact is the harm of one sequence of failures (impacts.go).
 
 const (
 	// minDepartures is how often each member must lose the active role within a warm-up. A pair then fails over eight
@@ -53,10 +54,11 @@ func (p *program) findStandby(node int) standby {
 // setOf returns the coupled components of the module of a standby.
 func (p *program) setOf(s standby) *model.Coupled { return p.rules[p.modules[s.module].rule].set }
 
-// planFailovers makes sure that runs of the steady state do not depend on the members that are active at the start in
-// the given sets. horizon is the requested length of a plain (unbiased) run, or 0. A warm-up may be as long as
-// horizon. planFailoversOf chooses the remedy for each set. The harm that occurs only while other members are active is
-// added to p.impacts. planFailovers returns an error if ctx ends or the standbys cannot be compiled by themselves.
+// planFailovers makes sure that steady-state results do not depend on which members are active at the start. It chooses
+// a remedy for each of the given sets. It also adds to p.impacts the harm that occurs only while other members are
+// active. horizon is the requested length of a plain (unbiased) run, or 0. A warm-up may be as long as horizon.
+//
+// It returns an error if ctx ends or the standbys cannot be compiled by themselves.
 func (p *program) planFailovers(ctx context.Context, sets []int, horizon float64) error {
 	x := p.planner
 	if x == nil {
@@ -71,8 +73,8 @@ func (p *program) planFailovers(ctx context.Context, sets []int, horizon float64
 			return err
 		}
 	}
-	// Record the harm that occurs only while other members are active, since plain runs may miss it. An impact is the
-	// harm that a trial of some failures has found. Placements and strata are both choices of active members.
+	// Record the harm that occurs only while other members are active, since plain runs may miss it. Two mechanisms
+	// choose the active members: placement plans (placements.go) and strata (leaders.go). A set may have both.
 	atStart := p.outageRates(slices.Concat(p.impacts...))
 	drawn := 0 // the sets of the strata that also have a placement plan
 	for _, plan := range p.placements {
@@ -129,8 +131,9 @@ func (p *program) planFailoversOf(ctx context.Context, x *process, set int) erro
 	return nil
 }
 
-// unevenStandbys lists the standbys of a set for which it can matter in the steady state which member is active. Their
-// members may behave differently, no part around them fails for good, and LastingMembers returns some members.
+// unevenStandbys lists the standbys of a set for which it can matter in the steady state which member is active. The
+// members of such a standby may behave differently, and some of them can be active in the steady state. A standby is
+// left out if any part around it fails for good.
 func (p *program) unevenStandbys(set int) []standby {
 	var found []standby
 	for _, node := range p.sets[set].Groups {
@@ -170,8 +173,12 @@ func (x *process) pilot(set int, standbys []standby, limit float64) (needed floa
 		open = append(open, next)
 	}
 	var now []int
-	// Each step simulates one event of the set, and stores the time that has passed in x.lastStay.
-	for elapsed := 0.0; len(open) > 0 && x.step(&x.p.branching.setPools[set], limit-elapsed); {
+	elapsed := 0.0
+	for len(open) > 0 {
+		// Simulate one event of the set. step stores the time that has passed in x.lastStay.
+		if !x.step(&x.p.branching.setPools[set], limit-elapsed) {
+			break
+		}
 		elapsed += x.lastStay
 		if x.now > x.p.rebaseAfter {
 			// Reset the clock to 0, so that rounding does not lose short intervals.

@@ -23,12 +23,8 @@ import (
 // if freshBranchesApply and the start matters. The start matters if something ages, if the members of a standby differ,
 // or if time is shorter than missionRecoveries times the longest recovery.
 func (p *program) needsFreshBranches(time float64) bool {
-	// The start is irrelevant if nothing ages, all members of standbys are alike, and the mission spans many
-	// recoveries.
-	if !p.hasAging && !p.hasMixedStandby() && missionRecoveries*p.longestRecovery() <= time {
-		return false
-	}
-	return p.freshBranchesApply()
+	startIsIrrelevant := !p.hasAging && !p.hasMixedStandby() && missionRecoveries*p.longestRecovery() <= time
+	return !startIsIrrelevant && p.freshBranchesApply()
 }
 
 // freshBranchesApply reports whether freshBranches can estimate the reliability, given that branches apply. Some target
@@ -77,9 +73,11 @@ func (p *program) hasInspections() bool {
 }
 
 // runFreshBranches simulates a mission of a new system for end seconds. It follows branches from evenly spaced moments
-// of the mission, skipping those at which a recovery is under way. It leaves in x.sums the length and each target's
-// weighted count of first failures, which estimates the probability that the target fails. failoverCount is 1 if every
-// standby with unlike members ends with another leader.
+// of the mission, skipping those at which a recovery is under way.
+//
+// It leaves three statistics for each target in x.sums. length is the length of the mission. failures is the weighted
+// count of first failures, which estimates the probability that the target fails. failoverCount is 1 if every standby
+// whose members differ has another active member at the end than at the start.
 func (x *process) runFreshBranches(end float64) {
 	b := &x.branches
 	plan := &x.p.branching
@@ -142,8 +140,10 @@ func (x *process) followMission(until float64) {
 			continue
 		}
 		// A timer is due while the system is idle. Advance to just before it.
-		if x.nextExpiry > 0 && x.advance(math.Nextafter(x.nextExpiry, 0)) {
-			continue // something failed before the timer
+		if x.nextExpiry > 0 {
+			if eventCameFirst := x.advance(math.Nextafter(x.nextExpiry, 0)); eventCameFirst {
+				continue
+			}
 		}
 		// Cover the tiny remaining step to the timer without firing it.
 		x.rebase()
@@ -224,8 +224,9 @@ const minFreshRuns = 3
 // freshFailure returns the probability that target t fails in a mission, from a study of the kind freshBranches. It
 // reports false if the effective sample size is below minFreshRuns, or if there is only a one-sided bound.
 //
-// If inspections or rare failovers can lead to states that the missions have missed, the steady state's expected
-// outages are added to the upper bound. The result is then false if the steady state has fewer than two runs.
+// The missions may have missed states that follow a hidden failure or a rare failover. In that case, the upper bound
+// also includes the outages that the study of the steady state expects. freshFailure then reports false if that study
+// has fewer than two runs.
 func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 	found := s.sample(t, confidence)
 	p := s.program
@@ -240,8 +241,9 @@ func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 	// Branches begin only in the states that the missions reach. A rare failover or a hidden failure may lead to a
 	// state that no mission has reached, and in which outages are much likelier. A mission spends no more of its time
 	// in such a state than the steady state does, so the upper bound allows for the steady state's outages too.
-	// nonzero[failoverCount] is the number of missions that ended with another leader in every mixed standby.
-	if p.hasInspections() || p.hasMixedStandby() && found.nonzero[failoverCount] < fewRuns {
+	missionsWithFailover := found.nonzero[failoverCount] // see runFreshBranches
+	failoversAreRare := p.hasMixedStandby() && missionsWithFailover < fewRuns
+	if p.hasInspections() || failoversAreRare {
 		steady := s.steadyState.sample(t, confidence)
 		if steady.runs < 2 {
 			return estimate{}, false
@@ -255,14 +257,14 @@ func (s *study) freshFailure(t int, confidence float64) (estimate, bool) {
 // branches. It is the relative half-width of the probability of failure. It is divided by freshSlack unless the
 // options list the wanted measures.
 //
-// The result is 0 if the target cannot fail, or fails often enough for plain missions. Plain missions cannot measure
-// rarer failures, because they stop at an absolute half-width, which any rare event meets at once.
+// The result is 0, so that the goal is met, if the target cannot fail or fails often enough for plain missions.
 func (s *study) freshPrecision(t int, confidence float64) float64 {
 	found := s.sample(t, confidence)
 	e := found.countPerRun(failures)
 	scope := s.program.scopes[t]
-	cannotFail := !scope.hasMTTF || !scope.fails && s.program.data // it has no time to failure, or its data is safe
-	if cannotFail || e.side == 0 && e.value > commonFailure {
+	cannotLoseData := s.program.data && !scope.fails
+	failsOften := e.side == 0 && e.value > commonFailure
+	if !scope.hasMTTF || cannotLoseData || failsOften {
 		return 0
 	}
 	precision := found.precision(failures, e)

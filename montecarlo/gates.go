@@ -12,20 +12,25 @@ import (
 func (ev *evaluator) value(n int32) value {
 	node := &ev.g.nodes[n]
 	s := &ev.nodes[n]
-	// node.selects marks a standby that delivers what its active members deliver.
+	if node.selects { // a standby that delivers what its active members deliver
+		switch {
+		case ev.groups[n] == model.WrongAnswer: // a split brain
+			return certain(model.WrongAnswer)
+		case len(ev.active[n]) == 0: // a failover is under way
+			return certain(model.NoAnswer)
+		}
+		return ev.valueByCoins(n) // combines the active members
+	}
 	switch {
-	case node.selects && ev.groups[n] == model.WrongAnswer: // a split brain
-		return certain(model.WrongAnswer)
-	case node.selects && len(ev.active[n]) == 0: // a failover is under way
-		return certain(model.NoAnswer)
-	case node.selects: // valueByCoins combines the active members
 	case node.timed: // any other standby, or an electing quorum: the simulation has set its outcome
 		return ev.shed(n, model.Always(ev.groups[n]))
 	case node.kind == model.Leaf:
 		// ev.effective holds the condition of each part, including the effects of its failure domains.
 		return certain(ev.effective[node.rule.Part].Outcome())
-		// A service that admits all requests is just its dependencies in series.
-	case node.kind == model.Series, node.kind == model.Service && ev.admitted(n).None == 0:
+	case node.kind == model.Series:
+		return ev.atLeast(n, len(node.rule.Children))
+	// A service that admits all requests is just its dependencies in series.
+	case node.kind == model.Service && ev.admitted(n).None == 0:
 		return ev.atLeast(n, len(node.rule.Children))
 	case node.kind == model.AtLeast:
 		return ev.atLeast(n, node.rule.K)
@@ -139,8 +144,8 @@ func (ev *evaluator) shed(n int32, s model.Shares) value {
 			capacity = sys.ActiveCapacity(node.rule, ev.active[n])
 		}
 		// The load on a node depends on how well the caches in front of it work.
-		of := func(cache int) model.Shares { return ev.nodes[cache].value.Shares }
-		s = s.ShedAfter(capacity, sys.Nodes[n].LoadAhead(of), sys.Nodes[n].Load(of))
+		sharesOf := func(cache int) model.Shares { return ev.nodes[cache].value.Shares }
+		s = s.ShedAfter(capacity, sys.Nodes[n].LoadAhead(sharesOf), sys.Nodes[n].Load(sharesOf))
 	}
 	return valueOf(s)
 }

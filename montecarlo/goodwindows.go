@@ -8,9 +8,10 @@ import (
 	"nines/model"
 )
 
-// GoodWindows estimates the share of windows that meet q, a requirement of sys such as `in 30d with 95%`. Unlike Decide it
-// does not stop when the verdict is clear, so its results can be compared between models. Unlike Simulate it spends all
-// its work on windows. Until is the absolute half-width to stop at. At, Windows, Measures and Targets are ignored.
+// GoodWindows estimates the share of windows that meet q, a requirement of sys such as `in 30d with 95%`. Unlike
+// Decide, it does not stop when the verdict is clear, so its results can be compared between models. Unlike Simulate,
+// it spends all its work on windows. It stops when the half-width of the interval is at most opts.Until, which here is
+// an absolute value. It ignores opts.At, Windows, Measures and Targets.
 //
 // The result has the measures Met and Unavailability, or none if the windows of the target cannot be simulated. The
 // errors are those of Simulate and of ctx.

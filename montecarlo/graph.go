@@ -116,7 +116,13 @@ func newGraph(sys *model.System) *graph {
 			lossless.targets = append(lossless.targets, int32(t))
 		}
 	}
-	// Find the parts that matter only as a member of one group.
+	g.findCountedParts()
+	g.rankNodes()
+	return g
+}
+
+// findCountedParts sets the fields counted and group of each part that matters only as a member of one group.
+func (g *graph) findCountedParts() {
 	for i := range g.places {
 		at := &g.places[i]
 		if len(at.leaves) != 1 || len(at.inside) > 0 {
@@ -128,18 +134,20 @@ func newGraph(sys *model.System) *graph {
 			at.group = leaf.parents[0]
 		}
 	}
-	// Rank the nodes in the order of their components, and record the dependency cycles.
+}
+
+// rankNodes numbers the nodes in the order of their components, and records the dependency cycles in g.loops.
+func (g *graph) rankNodes() {
 	rank := int32(0)
-	for c, nodes := range st.Components {
+	for c, nodes := range g.st.Components {
 		for _, n := range nodes {
 			g.nodes[n].rank = rank
 			rank++
 		}
-		if st.Cyclic(c) {
+		if g.st.Cyclic(c) {
 			g.loops[c] = nodes
 		}
 	}
-	return g
 }
 
 // withDelivered returns sys with a second copy of each node that depends on a call which can be lost in transit. In the
@@ -201,10 +209,11 @@ func withDelivered(sys *model.System) (*model.System, []int32) {
 		n.Uses = copies(n.Uses)
 		delivered = append(delivered, int32(i))
 	}
-	// A Tolerant node hides short outages of its child. Store the child's lossless copy in Uses.
+	// A Tolerant node hides short outages of its child. Lost calls are not outages, so the node must also watch the
+	// child's lossless copy. Uses, which otherwise lists soft dependencies, holds that copy.
 	for i := range sys.Nodes {
 		if n := &whole.Nodes[i]; n.Kind == model.Tolerant && delivered[i] != int32(i) {
-			n.Uses = copies(n.Children) // what is tolerated depends on the child's outages, not on lost calls
+			n.Uses = copies(n.Children)
 		}
 	}
 	return &whole, delivered
@@ -220,7 +229,8 @@ func toInt32(xs []int) []int32 {
 }
 
 // link adds node i to the parents of all nodes that it depends on. A standby or electing quorum gets no edges from its
-// members, because the simulation sets its outcome directly. A standby of stacks is the exception.
+// members, because the simulation sets its outcome directly. The exception is a standby that delivers what its active
+// members deliver (selects).
 func (g *graph) link(i int) {
 	n := g.nodes[i].rule
 	addEdges := func(children []int, kind link) {
@@ -291,7 +301,10 @@ func (g *graph) degrades(n int) bool {
 	case model.Mix:
 		return slices.ContainsFunc(rule.Shares, func(share model.Prob) bool { return share.P == 0 })
 	case model.Service:
-		return len(rule.Uses) > 0 || rule.Deploys != model.None && g.st.System.Deploys[rule.Deploys].Hits.P == 0
+		if len(rule.Uses) > 0 {
+			return true
+		}
+		return rule.Deploys != model.None && g.st.System.Deploys[rule.Deploys].Hits.P == 0
 	}
 	return false
 }

@@ -63,8 +63,8 @@ func (p *program) addImpact(i impact) {
 }
 
 // unobserved returns the harm per second to target that time seconds of plain simulation may have missed. For each
-// statistic, it adds up the impacts in order of their harm per occurrence, the largest first. It stops when the
-// probability that the simulation contains none of them is no longer above (1-confidence)/2.
+// statistic, it goes through the impacts from the most harmful occurrence to the least. It adds them up as long as the
+// simulation may plausibly contain none of them, which means with a probability above (1-confidence)/2.
 func (p *program) unobserved(target int, time, confidence float64) (harm vector) {
 	var expected vector // the expected occurrences of the impacts so far
 	for _, i := range p.impacts[target] {
@@ -99,13 +99,18 @@ const (
 func (p *program) tryInitiators(x *process) []impact {
 	var all []impact
 	type result struct{ initiator, first, end int } // the initiator's impacts are all[first:end]
-	// Identical members of a group have the same key factor and the same impacts, so only one of them is tried.
-	tried := map[[2]uint64]result{} // by key factor and clock
+	// Identical members of a group have the same impacts, so only one of them is tried. Their modules have the same
+	// keyFactor.
+	type failure struct {
+		keyFactor uint64
+		clock     int32
+	}
+	tried := map[failure]result{}
 	x.inBranch = true
 	for n := range p.initiators {
 		o := &p.initiators[n]
 		first := len(all)
-		key := [2]uint64{x.modules[o.module].keyFactor, uint64(o.clock)}
+		key := failure{keyFactor: x.modules[o.module].keyFactor, clock: o.clock}
 		if same, known := tried[key]; known {
 			all = append(all, all[same.first:same.end]...)
 			o.stay = p.initiators[same.initiator].stay
@@ -146,8 +151,8 @@ func (x *process) try(t trial, all *[]impact) (lasts, evaluations float64) {
 	start := x.currentRow()
 	chance := 1.0   // the probability of the random outcomes so far, taken to be that of the least likely one
 	hidden := false // the trial has ended with a failure that waits for an inspection
-	// decide chooses a random outcome. It is true (probability P), unless the trial is unlucky and false (Q) is
-	// possible.
+	// decide chooses the outcome of a random step, such as a failover, that succeeds with the probability p.P and fails
+	// with p.Q. The step succeeds unless the trial is unlucky and the step can fail.
 	decide := func(p model.Prob) bool {
 		if !t.unlucky || p.Q == 0 {
 			chance = min(chance, p.P)
@@ -174,8 +179,11 @@ func (x *process) try(t trial, all *[]impact) (lasts, evaluations float64) {
 	m := &x.modules[t.module]
 	row := start
 	evaluatedBefore := x.answers.evs[0].evaluations
-	// A negative clock means that no transition is left. The first step is taken although the system is still idle.
-	for clock := t.clock; clock >= 0 && len(steps) < maxTrialSteps && (steps == nil || x.busy > 0); {
+	clock := t.clock // the next clock to fire; negative if there is none
+	for clock >= 0 && len(steps) < maxTrialSteps {
+		if len(steps) > 0 && x.busy <= 0 { // the system is idle again
+			break
+		}
 		next := x.p.rules[m.rule].next(x.details[m.state].joint, int(clock), decide)
 		x.change(t.module, x.state(m.rule, next), clock)
 		// A row is the index of what all targets deliver. The passage between two rows lists the targets that go down,
@@ -230,7 +238,8 @@ func (x *process) tryMeanwhile(t trial, chance, stay float64, budget int, all *[
 	if part := x.partOf(t.module, t.clock); part != model.None {
 		// Partners are the parts that back up the failed part. Taking one more than the budget reveals if some are
 		// left out.
-		for _, partner := range x.p.partners[part][:min(len(x.p.partners[part]), budget+1)] {
+		partners := x.p.partners[part]
+		for _, partner := range partners[:min(len(partners), budget+1)] {
 			modules = append(modules, x.p.moduleOf[partner])
 		}
 	}

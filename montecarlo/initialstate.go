@@ -13,8 +13,9 @@ import (
 // and of the time that it has spent in that state.
 //
 // The probability of a state is proportional to its visits in the embedded chain times its mean holding time (Çinlar,
-// Introduction to Stochastic Processes, 1975, theorem 10.5.22). The age of the state has the density P(no clock has
-// fired by then)/(mean holding time). A component that has absorbing states is in one of them.
+// Introduction to Stochastic Processes, 1975, theorem 10.5.22). The density of the state's age at x is the probability
+// that the state lasts longer than x, divided by its mean holding time. A component that has absorbing states is in
+// one of them.
 type equilibrium struct {
 	share    []float64 // by state: its probability
 	ages     []*ageLaw // by state; nil where the age does not matter
@@ -132,18 +133,7 @@ func newAgeLaw(laws []dist.Law) *ageLaw {
 	a := &ageLaw{laws: laws}
 	knots := []float64{0}
 	for _, l := range a.laws {
-		// Choose knots between which survival falls only a little: in equal steps through the bulk, by halves in the
-		// tail, and faster in the far tail.
-		times := dist.Breaks(l)
-		for level := 1.0; level < 64; level++ {
-			times = append(times, l.SurvivalQuantile(level/64))
-		}
-		// The survival probability is 2^-level. It starts below 1/64 and ends near the smallest float64.
-		for level := 7.0; level < 990; level += max(1, level/16) {
-			times = append(times, l.SurvivalQuantile(math.Exp2(-level)))
-		}
-		// Keep only the times that are positive and finite. The negated comparison also drops NaN.
-		knots = append(knots, slices.DeleteFunc(times, func(t float64) bool { return !(t > 0) || math.IsInf(t, 1) })...)
+		knots = append(knots, survivalKnots(l)...)
 	}
 	slices.Sort(knots)
 	area := 0.0
@@ -160,6 +150,21 @@ func newAgeLaw(laws []dist.Law) *ageLaw {
 		}
 	}
 	return a
+}
+
+// survivalKnots returns positive, finite times between which the survival probability of l falls only a little. They
+// are not sorted.
+func survivalKnots(l dist.Law) []float64 {
+	times := dist.Breaks(l)
+	// In the bulk, survival falls in equal steps of 1/64.
+	for level := 1.0; level < 64; level++ {
+		times = append(times, l.SurvivalQuantile(level/64))
+	}
+	// In the tail, it is 2^-level. It falls by halves at first and then faster, until it is near the smallest float64.
+	for level := 7.0; level < 990; level += max(1, level/16) {
+		times = append(times, l.SurvivalQuantile(math.Exp2(-level)))
+	}
+	return slices.DeleteFunc(times, func(t float64) bool { return t <= 0 || math.IsNaN(t) || math.IsInf(t, 1) })
 }
 
 // draw returns a random age, in seconds.
@@ -193,9 +198,9 @@ type warmUp struct {
 	cut     bool    // time is shorter than the components need to forget their ages
 }
 
-// planWarmUps fills p.warmUps with the length of each set's warm-up. That is warmCycles times the set's relaxation
-// time, or the time that a counted standby asks for. It is cut short if its events would exceed the set's share of
-// maxWarmUpEvents or of the effort. planWarmUps also adds to p.warmUpEvents and p.coupledRate.
+// planWarmUps fills p.warmUps with the length of each set's warm-up. Normally that is warmCycles times the set's
+// relaxation time. A standby whose members are only counted (counted.go) calculates its own time. A warm-up is cut
+// short if it would take too many events. planWarmUps also adds to p.warmUpEvents and p.coupledRate.
 func (p *program) planWarmUps() {
 	for k, set := range p.sets {
 		rate := 0.0 // the approximate events per second
@@ -240,9 +245,9 @@ func (p *program) planWarmUps() {
 // lead-in are added to p.warmUpEvents.
 func (p *program) planLeadIn() {
 	const forgotten = 1e-9 // the probability that a bad deploy outlasts the lead-in
-	// slowest is the longest repair that waits for a shift, and queue is the sum of such repairs in sets. deploys is
-	// the longest life of a bad deploy.
-	var slowest, queue, deploys float64
+	var slowest float64    // the longest repair that waits for a shift
+	var queue float64      // the sum of such repairs in sets
+	var deploys float64    // the longest life of a bad deploy
 	for _, d := range p.sys.Deploys {
 		deploys = max(deploys, d.Detect.SurvivalQuantile(forgotten)+d.Rollback.SurvivalQuantile(forgotten))
 	}
@@ -284,9 +289,9 @@ func (p *program) planLeadIn() {
 // relaxationTime estimates the time in which set forgets its initial state, in seconds. It is the longest mean cycle of
 // any of its components, plus the time to recover all of them one after the other.
 //
-// Cold and warm spares age mostly in turn, so their cycles count several times. A component that fails at a constant
-// rate and is in no group forgets its start as fast as it recovers. Its cycle matters only if recoveries take so long
-// that they queue.
+// Cold and warm spares age mostly while they are active, one member at a time. So their cycle is multiplied by the
+// number of members. A component that fails at a constant rate and is in no group is memoryless: it forgets its start
+// as fast as it recovers. Its cycle matters only if recoveries take so long that they queue.
 func (p *program) relaxationTime(set *model.Coupled) float64 {
 	var slowest float64           // the longest cycle of a component that remembers its start
 	var slowestMemoryless float64 // the longest cycle of any other component
@@ -316,7 +321,8 @@ func (p *program) relaxationTime(set *model.Coupled) float64 {
 				cycle *= float64(len(n.Children))
 			}
 		}
-		if !r.absorbs && !inGroup[part] && !anyHasMemory(p.statesOf(part)[0].Laws()...) {
+		isMemoryless := !r.absorbs && !inGroup[part] && !anyHasMemory(p.statesOf(part)[0].Laws()...)
+		if isMemoryless {
 			slowestMemoryless = max(slowestMemoryless, cycle)
 		} else {
 			slowest = max(slowest, cycle)
@@ -334,8 +340,8 @@ func (p *program) mixingTime() float64 {
 }
 
 // mixingTimeOf estimates the time, in seconds, in which the given sets and all independent components that age forget
-// that they started new. It is the longest of the sets' relaxation times, their warm-up times divided by warmCycles,
-// and the mean cycles of failure and repair of these components. It is 0 if there are none.
+// that they started new. It is the longest time that any of them needs, or 0 if there are none. A set needs its
+// relaxation time, or more if its warm-up has been lengthened. A component needs one mean cycle of failure and repair.
 func (p *program) mixingTimeOf(sets []int) float64 {
 	longest := 0.0
 	for _, set := range sets {

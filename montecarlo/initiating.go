@@ -27,8 +27,8 @@ type initiator struct {
 }
 
 // listInitiators fills p.initiators, sorted by module and clock, and p.firstInitiator. The initiators are the failures
-// with a positive, finite rate in each module's initial state, even if they are paused there. Calendar dates are left
-// out, and a shared failure domain counts only in its own module.
+// of each module's initial state that have a positive, finite rate. They include failures that are paused in that
+// state, such as those of a cold spare.
 func (p *program) listInitiators(x *process) {
 	// Kinds of parts are numbered below len(p.parts), so the numbers from there on are free.
 	nextKind := int32(len(p.parts))
@@ -49,7 +49,8 @@ func (p *program) listInitiators(x *process) {
 			}
 			// Take the rate of the initial state if the failure can occur there. Otherwise check whether it can be
 			// forced.
-			if way := x.transitionOf(x.states[m.initial].first, x.states[m.initial].failures, o.clock); way >= 0 {
+			initial := &x.states[m.initial]
+			if way := x.transitionOf(initial.first, initial.failures, o.clock); way >= 0 {
 				o.rate = x.transitions[way].rate
 			} else if !memoryless(c.Law) && !x.hasUsableHazard(c.Law) {
 				o.law = c.Law
@@ -115,13 +116,14 @@ func (o *initiatorSampler) at(u float64) int {
 	return i
 }
 
-// chooseInitiators lists the initiators, tries them out in x, and sets up two proposals. It also estimates the cost of
-// events and of branches. If no initiator can be forced, it leaves the proposals and these estimates unset.
+// chooseInitiators lists the initiators, tries them out in x, and sets up two distributions over them:
 //
-// p.byImpact draws half by the harm of single failures, and half evenly by kind.
+//   - p.byImpact makes half of its draws by the harm of single failures, and half evenly by kind.
+//   - p.branching.firstFailure draws the first failure of a branch. It makes half of its draws by rate, a sixth by rate
+//     times recovery time, and a third like p.byImpact. The half by rate keeps the likelihood ratio at most 2.
 //
-// The proposal for the first failure of a branch draws half by rate, a sixth by rate times recovery time, and a third
-// like p.byImpact. The half by rate keeps the likelihood ratio at most 2.
+// It also estimates the cost of events and of branches. If no initiator can be forced, it leaves the distributions and
+// these estimates unset.
 func (p *program) chooseInitiators(x *process) {
 	p.impacts = make([][]impact, len(p.sys.Targets))
 	p.listInitiators(x)
@@ -144,8 +146,9 @@ func (p *program) chooseInitiators(x *process) {
 	byDowntime := make([]float64, n)
 	for i, o := range p.initiators {
 		if o.law == nil {
-			// The first term gives every kind the same total, and divides that among its initiators by relevance.
-			byImpact[i] = (p.relevance(&o)/kinds[o.kind]/float64(len(kinds)) + singles[i]) / 2
+			// Every kind gets the same total, which is divided among its initiators by relevance.
+			byKind := p.relevance(&o) / kinds[o.kind] / float64(len(kinds))
+			byImpact[i] = (byKind + singles[i]) / 2
 			byRate[i] = o.rate
 			byDowntime[i] = o.rate * o.stay
 		}

@@ -88,8 +88,8 @@ type transition struct {
 
 // Special values of transition.to.
 const (
-	notAsked  int32 = -1 - iota // the next state has not been calculated yet
-	firstFork                   // the reference to process.forks[0]; those to the other forks are lower
+	notAsked  int32 = -1 // the next state has not been calculated yet
+	firstFork int32 = -2 // the next state is random: firstFork-i refers to process.forks[i]
 )
 
 // maxTableBytes is the approximate limit on the memory of a process's tables. The limit is lower, down to an eighth, if
@@ -184,14 +184,15 @@ func (x *process) expand(r, i int32) {
 		if !fails {
 			s.busy = 1
 		}
-		// This spares the most common distribution two calls through its interface.
+		// Read an exponential distribution's mean directly, which is faster than a call through the interface.
 		exponential, isExponential := c.Law.(dist.Exponential)
 		mean := exponential.MeanTime
 		if !isExponential {
 			mean = c.Law.Mean()
 		}
 		way.rate = c.Speed / mean
-		if !isExponential || !(mean > 0) || c.Shift != nil { // it needs a timer
+		needsTimer := !isExponential || !(mean > 0) || c.Shift != nil
+		if needsTimer {
 			timer := stateTimer{Law: c.Law, clock: int32(c.Clock), speed: c.Speed, shift: c.Shift}
 			if fails {
 				timer.wears = x.hasUsableHazard(c.Law)
@@ -213,11 +214,12 @@ func (x *process) expand(r, i int32) {
 				way.rate = t.first.Win[k] / t.first.Mean
 			}
 		}
-		switch {
-		case !(way.rate > 0): // the clock is paused
-		case fails:
+		if !(way.rate > 0) { // the clock is paused
+			continue
+		}
+		if fails {
 			failures = append(failures, way)
-		default:
+		} else {
 			others = append(others, way)
 		}
 	}
@@ -299,12 +301,15 @@ func (x *process) successor(m *moduleState, way int32) int32 {
 	joint := x.details[m.state].joint
 	w := &x.transitions[way]
 	if w.to == notAsked {
-		// Calculate the next state, and note whether any outcome on the way is random (neither P nor Q = 1-P is 0).
+		// Calculate the next state. next asks for the outcome of each step that has a probability, such as a failover.
+		// The state is random if any of these steps can go both ways.
 		var questions []model.Prob
 		random := false
 		next := t.next(joint, int(w.clock), func(p model.Prob) bool {
 			questions = append(questions, p)
-			random = random || p.P > 0 && p.Q > 0
+			if p.P > 0 && p.Q > 0 {
+				random = true
+			}
 			return p.P > 0
 		})
 		if !random {

@@ -34,10 +34,9 @@ const (
 	minHandovers = 8
 )
 
-// chooseStrata returns the strata for the branches of p, using x for trials. It tries up to maxStrataSets sets that
-// have a standby with unlike members and no timer in their initial state. It keeps each set that tryStrata accepts and
-// that adds strata. The result is empty if no set is kept, if branches do not apply or are very long, or if p only
-// estimates failover rates.
+// chooseStrata returns the strata for the branches of p, using x for trials. A set is a candidate if it has a mixed
+// standby and no timer in its initial state. chooseStrata tries up to maxStrataSets candidates, and keeps each one that
+// adds usable strata. The result is empty if it keeps none, or if p does not suit stratified branches.
 func (p *program) chooseStrata(x *process) (chosen strata) {
 	// Skip a program that only estimates failover rates, and one whose branches are so long that few fit into a trial.
 	if p.ratesOnly || !p.branchesApply() || p.failuresPerRecovery() > strataEvents/16 {
@@ -86,7 +85,7 @@ func (p *program) mixedStandby(node int) bool {
 //
 //   - There are at most maxStrata of them, and none has a timer.
 //   - Every failure in them is an initiator, which is a failure that a branch can begin with.
-//   - At most one stratum is left by too few branches.
+//   - Trial branches often fail over to another stratum (see minHandovers). One stratum may be an exception.
 func (x *process) tryStrata(s *strata) bool {
 	plan := &x.p.branching
 	b := &x.branches
@@ -218,8 +217,9 @@ func treeWeights(rates [][]float64) []float64 {
 		}
 	}
 	weights := stationary(chain)
-	// stationary gives state 0 the weight 1. It leaves the pivot of each state k in chain as the sum of chain[k][:k].
-	pivots := 1.0 // their product is the weight of state 0
+	// stationary has scaled the weights so that state 0 has 1. The sum over the trees of state 0 is the product of the
+	// pivots of the elimination. The pivot of state k is the sum of chain[k][:k], which stationary has overwritten.
+	pivots := 1.0
 	for k := 1; k < len(chain); k++ {
 		pivots *= sum(chain[k][:k])
 	}
@@ -229,10 +229,11 @@ func treeWeights(rates [][]float64) []float64 {
 	return weights
 }
 
-// addImpactsOfStrata adds to p.impacts the harm that initiators do in each stratum but the first. A plain run meets
-// that harm no more often than it enters the stratum. atStart holds each target's outage rate in the first stratum.
-// The harm is weighted by the stratum's steady-state probability. An entry in p.slowStarts records how much the outage
-// rates of the strata differ.
+// addImpactsOfStrata adds to p.impacts the harm that failures do in each stratum but the first, weighted by the
+// stratum's steady-state probability. p.impacts lists the harm that plain runs may miss.
+//
+// It also appends an entry to p.slowStarts, which records how much the outage rates of the strata differ. atStart holds
+// each target's outage rate in the first stratum.
 func (p *program) addImpactsOfStrata(x *process, atStart []float64) {
 	s := &p.branching.strata
 	initiators := slices.Clone(p.initiators) // the trials overwrite how long each event lasts

@@ -75,9 +75,10 @@ func (f *finding) addOutageMeasures(s sample, hasStatics bool) {
 		return
 	}
 	// The mean outage is the downtime per outage, and the mean up time is the remaining time per outage. unit and
-	// lengthMinus select these statistics. The last argument of ratio sets the least variance to that of a count.
-	f.add(model.MeanOutage, s.ratio(unit(downTime), unit(outages), s.effectiveRuns(outages), 1), s)
-	f.add(model.MeanUp, s.ratio(lengthMinus(downTime), unit(outages), s.effectiveRuns(outages), 1), s)
+	// lengthMinus select these statistics.
+	hits := s.effectiveRuns(outages)
+	f.add(model.MeanOutage, s.ratio(unit(downTime), unit(outages), hits, varianceOfCounts), s)
+	f.add(model.MeanUp, s.ratio(lengthMinus(downTime), unit(outages), hits, varianceOfCounts), s)
 }
 
 // addFirstFailure adds the mean time to the first failure in the sample s as measure m. If some life can never end, it
@@ -161,8 +162,10 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	}
 	found := s.sample(t, confidence)
 	scope := s.program.scopes[t]
+	if s.distributionOnly {
+		return
+	}
 	switch {
-	case s.distributionOnly:
 	// This study measures only the downtime that announced maintenance causes.
 	case s.program.unplanned != nil:
 		f.add(model.Planned, found.failedOdds().mapIncreasing(shareOfOdds).times(f.Target.Year()), found)
@@ -171,13 +174,16 @@ func (f *finding) addStudy(s *study, t int, confidence, at float64) {
 	// changes reports whether the target has measures that depend on time.
 	case s.kind == mission && scope.changes():
 		f.addMissionMeasures(s, t, found, at)
-		// If a study of lives has abandoned the target and has a fallback, the branches give the MTTF instead.
-	case s.kind == lifetime && scope.hasMTTF && !(s.fallback && s.abandoned[t]):
+	case s.kind == lifetime && scope.hasMTTF && !s.leavesToBranches(t):
 		f.addFirstFailure(found, model.MTTF)
 	case s.kind.isSteadyState():
 		f.addSteadyState(s, t, found)
 	}
 }
+
+// leavesToBranches reports whether the study of lives s has given up on target t because its lives are too long, and
+// branches give its mean time to failure instead.
+func (s *study) leavesToBranches(t int) bool { return s.fallback && s.abandoned[t] }
 
 // addDataMeasures adds the measures of data loss that study s gives for its target t, the data of a store. found is
 // that target's sample. Missions give the durability and the probability of data loss. Lives or branches give the
@@ -194,8 +200,9 @@ func (f *finding) addDataMeasures(s *study, t int, found sample) {
 		f.addDataLoss(s.forecastMission(t, found.confidence).failure, s.end, found)
 	case s.kind == branched && s.estimatesMTTF(t):
 		f.addTimeToFailure(s, t, model.MTTDL, found.confidence)
-		// Either the branches are regeneration cycles, or the lives have not left this target to the branches.
-	case s.regenerative, s.kind == lifetime && !(s.fallback && s.abandoned[t]):
+	case s.regenerative: // its branches are regeneration cycles
+		f.addFirstFailure(found, model.MTTDL)
+	case s.kind == lifetime && !s.leavesToBranches(t):
 		f.addFirstFailure(found, model.MTTDL)
 	}
 }
@@ -260,9 +267,9 @@ func (f *finding) addSteadyState(s *study, t int, found sample) {
 	f.addCauses(s, t, found.confidence)
 	f.addOrZero(scope.canBeWrong, model.WrongShare, found.odds(wronged).mapIncreasing(shareOfOdds), found)
 	f.addOrZero(scope.degrades, model.Degraded, found.odds(degraded).mapIncreasing(shareOfOdds), found)
-	// The target has no behavior over time. longRunOnly would mean that it has, but defines only steady-state
-	// measures.
-	if !scope.changes() && !scope.longRunOnly {
+	// longRunOnly marks a target that varies over time, although it defines only steady-state measures.
+	variesOverTime := scope.changes() || scope.longRunOnly
+	if !variesOverTime {
 		f.lacks(model.NoRepairTime, model.Outages, model.MTBF, model.MeanOutage, model.MeanUp,
 			model.MTTF, model.Reliability, model.PointAvailability, model.IntervalAvailability)
 		return
@@ -272,8 +279,10 @@ func (f *finding) addSteadyState(s *study, t int, found sample) {
 	if p.sys.StandbyOf(p.sys.Targets[t]) != model.None {
 		f.add(model.Takeovers, found.rate(failoverCount, length).times(f.Target.Year()), found)
 	}
+	if scope.hasStatics { // addOutageMeasures has recorded the MTTF as absent
+		return
+	}
 	switch {
-	case scope.hasStatics:
 	case s.regenerative:
 		f.addFirstFailure(found, model.MTTF)
 	case s.kind == branched && s.estimatesMTTF(t):
@@ -281,10 +290,8 @@ func (f *finding) addSteadyState(s *study, t int, found sample) {
 	}
 }
 
-// measures returns the measures that s estimates. A program for announced maintenance gives Planned. A program for data
-// gives durability and data loss from missions, and the MTTDL otherwise. Other missions give reliability and the point
-// and interval availabilities, and lives give the MTTF. The steady state gives the remaining measures, and also the
-// MTTF if s is regenerative.
+// measures returns the measures that s estimates. They depend on the kind of s, and on whether its program simulates
+// announced maintenance, the data of a store, or the system itself.
 func (s *study) measures() []model.Measure {
 	switch {
 	case s.program.unplanned != nil:
@@ -300,7 +307,7 @@ func (s *study) measures() []model.Measure {
 	}
 	// The steady state gives all other measures, and gives the MTTF only if its branches are regeneration cycles.
 	return slices.DeleteFunc(model.Measures(), func(m model.Measure) bool {
-		return m.OfData() || m.TakesTime() || m == model.Planned || m.Basis() == model.MTTF && !s.regenerative
+		return m.OfData() || m.TakesTime() || m == model.Planned || (m.Basis() == model.MTTF && !s.regenerative)
 	})
 }
 
@@ -340,11 +347,11 @@ func (s *study) forecastMission(t int, confidence float64) forecast {
 // contradiction is the significance level at which plain missions overrule the branches.
 const contradiction = 1e-3
 
-// forecastWithoutFresh estimates the results of a mission of target t from the missions of s and from the steady state,
-// without using fresh branches. Normally the estimates are those of the missions. They come from the branches of the
-// steady state instead if no mission has failed, the branches have seen failures, nothing ages, and a mission spans
-// many recoveries. Otherwise, if the missions may have missed rare outages, the upper bounds on failed requests are
-// raised to the steady state's upper bound.
+// forecastWithoutFresh estimates the results of a mission of target t without using fresh branches. Normally the
+// estimates are those of the missions of s. The study of the steady state corrects them in two cases:
+//
+//   - If no mission has failed and the start hardly matters, its branches replace the missions.
+//   - If the missions may have missed rare outages, it raises the upper bounds on failed requests.
 func (s *study) forecastWithoutFresh(t int, confidence float64) forecast {
 	seen := s.sample(t, confidence)
 	scope := s.program.scopes[t]
@@ -368,7 +375,7 @@ func (s *study) forecastWithoutFresh(t int, confidence float64) forecast {
 	// upper bounds are raised to its upper bound.
 	// unserved is time weighted by the share of failed requests. It equals downTime if every outage is complete.
 	hasPartialOutages := steady.mean[unserved] != steady.mean[downTime]
-	mayHaveMissed := hasPartialOutages || scope.hasStatics || s.program.trialsIncomplete && forgetsStart
+	mayHaveMissed := hasPartialOutages || scope.hasStatics || (s.program.trialsIncomplete && forgetsStart)
 	if mayHaveMissed && s.steadyState.runs > 1 && p.odds.side == 0 {
 		longRun := steady.failedOdds()
 		p.odds.high = max(p.odds.high, longRun.high)

@@ -33,9 +33,9 @@ const clocksPerPart = 1 << 16
 
 // A rule gives the states and transitions of a module. Identical independent components share one rule.
 //
-// For bad deploys, a state is a list of slots, each of which can hold one deploy. A slot is 1 for a deploy that is not
-// detected yet, 2 for a deploy that is being rolled back, and 0 if it is empty. If all times are exponential, the slots
-// are sorted. Clock 0 is the next bad deploy, and clock i+1 is the next step of slot i.
+// For bad deploys, a state is a list of slots, each of which can hold one deploy. A slot is 0 if it is empty, and
+// otherwise deployUndetected or deployRollingBack. If all times are exponential, the slots are sorted. Clock 0 is the
+// next bad deploy, and clock i+1 is the next step of slot i.
 type rule struct {
 	set     *model.Coupled  // nil for bad deploys, a counted standby and a module that only holds timers
 	counted *countedStandby // not nil for a standby whose members are counted
@@ -52,6 +52,12 @@ type rule struct {
 
 	standbys [][]int32 // by group of the set: the targets that report its failovers; nil if there are none at all
 }
+
+// The phases of a bad deploy in its slot; see rule.
+const (
+	deployUndetected  = 1
+	deployRollingBack = 2
+)
 
 // addModules divides the system into modules, and fills p.modules, p.rules and p.moduleOf. The sets of interacting
 // components come first, then the independent components, and then the bad deploys that have a positive rate.
@@ -141,8 +147,7 @@ func (p *program) addSetModules(s int) {
 }
 
 // addSingleModules adds a module for each component that can fail over time and belongs to no set. Identical components
-// share a rule, unless a shock strikes them. Identical members of one group in the same failure domain also share a key
-// factor if nothing else depends on them, so that it does not matter to the state's hash which of them has failed.
+// share a rule, unless a shock strikes them. Interchangeable members of a group also share a key factor.
 func (p *program) addSingleModules() {
 	// A shock is a common cause that can fail several parts at once.
 	struck := make([]bool, len(p.parts))
@@ -162,13 +167,13 @@ func (p *program) addSingleModules() {
 			continue
 		}
 		m := module{part: int32(i), deploys: model.None, set: model.None}
-		known, found := rules[at.firstAlike]
+		sharedRule, found := rules[at.firstAlike]
 		// Parts from different templates can share a rule too, which keeps the tables small enough for the CPU's cache.
 		if other, exists := latestByMean[at.cycle]; !found && exists && p.behaveAlike(i, other) {
-			known, found = rules[p.parts[other].firstAlike], true
+			sharedRule, found = rules[p.parts[other].firstAlike], true
 		}
 		if found && !struck[i] {
-			m.rule = known
+			m.rule = sharedRule
 			m.keyFactor = p.nextKeyFactor()
 			p.modules = append(p.modules, m)
 		} else {
@@ -179,9 +184,8 @@ func (p *program) addSingleModules() {
 			}
 		}
 
-		// Identical members of a group in the same domain are interchangeable. They share a key factor, so that states
-		// which differ only in which of them has failed have the same key.
-		// counted means that the part matters only as a member of one group.
+		// Identical members of a group in the same domain are interchangeable if nothing else depends on them
+		// (place.counted). They share a key factor, so that the hash of a state does not say which of them has failed.
 		if place := &p.graph.places[i]; place.counted && len(place.causes) == 0 {
 			added := &p.modules[len(p.modules)-1]
 			key := class{group: place.group.node, domain: place.in, firstAlike: at.firstAlike}
@@ -201,7 +205,9 @@ func (p *program) behaveAlike(a, b int) bool {
 		return false
 	}
 	for _, part := range []*model.Part{&p.sys.Parts[a], &p.sys.Parts[b]} {
-		if !setsOnly(part, "Name Title Kind Bought Template Group Owner Place Modes Automaton Capacity Health Declared Pos") {
+		const partFields = "Name Title Kind Bought Template Group Owner Place Modes Automaton " +
+			"Capacity Health Declared Pos"
+		if !setsOnly(part, partFields) {
 			return false
 		}
 		for i := range part.Modes {
@@ -261,15 +267,16 @@ func (r *rule) findFirstFailure() {
 	r.first = dist.Race(r.laws)
 }
 
-// hazard returns the failure rate, through the clock with the given number, of an independent component whose age is
-// unknown. The component was found working at a random moment of the steady state, time seconds ago, and has worked
-// since.
+// hazard returns the rate of one failure mode of an independent component whose age is unknown. number is the clock of
+// that failure mode. All that is known is that the component was working at a random moment of the steady state, time
+// seconds ago, and has worked since.
 //
 // The rate is the probability that this clock ends a life that is longer than time, divided by the integral of the
 // survival function from time on.
 func (r *rule) hazard(number int32, time float64) float64 {
 	clock := slices.Index(r.clocks, number)
-	// survival returns the probability that no clock other than except has fired by age. -1 excepts no clock.
+	const noClock = -1
+	// survival returns the probability that no clock other than except has fired by age.
 	survival := func(age float64, except int) float64 {
 		s := 1.0
 		for i, l := range r.laws {
@@ -279,7 +286,8 @@ func (r *rule) hazard(number int32, time float64) float64 {
 		}
 		return s
 	}
-	passed := time / 6 * (1 + 4*survival(time/2, -1) + survival(time, -1)) // the integral up to time, by Simpson's rule
+	// The integral of the survival function up to time, by Simpson's rule.
+	passed := time / 6 * (1 + 4*survival(time/2, noClock) + survival(time, noClock))
 	if passed >= r.first.Mean {
 		return 0
 	}
@@ -374,12 +382,12 @@ func (r *rule) running(s model.Joint, dst []model.Running) []model.Running {
 		return dst[:0]
 	}
 	dst = append(dst[:0], model.Running{Clock: 0, Law: dist.Exponential{MeanTime: 1 / r.deploys.Rate}, Speed: 1})
-	for i, n := range s {
+	for i, phase := range s {
 		law := r.deploys.Detect
-		if n == 2 { // the deploy has been detected
+		if phase == deployRollingBack {
 			law = r.deploys.Rollback
 		}
-		if n > 0 {
+		if phase > 0 { // the slot is not empty
 			dst = append(dst, model.Running{Clock: 1 + i, Law: law, Speed: 1})
 		}
 	}
@@ -424,13 +432,17 @@ func (r *rule) next(s model.Joint, clock int, occurs func(model.Prob) bool) mode
 		return r.counted.next(s, clock, occurs)
 	}
 	next := slices.Clone(s)
-	// Advance a slot from undetected to rolling back to empty, or put a new bad deploy into the first empty slot.
-	if clock > 0 {
-		next[clock-1] = (next[clock-1] + 1) % 3
-	} else if free := slices.Index(next, 0); free >= 0 {
-		next[free] = 1
-	} else {
-		next = append(next, 1)
+	switch {
+	case clock == 0: // a new bad deploy takes the first empty slot
+		if free := slices.Index(next, 0); free >= 0 {
+			next[free] = deployUndetected
+		} else {
+			next = append(next, deployUndetected)
+		}
+	case next[clock-1] == deployRollingBack:
+		next[clock-1] = 0
+	default: // the deploy enters its next phase
+		next[clock-1]++
 	}
 	// Without timers the slots are interchangeable. Sort them, with the empty ones last.
 	if !r.timed {
@@ -489,7 +501,7 @@ func (r *rule) key(s model.Joint) uint64 {
 		}
 	}
 	add(len(r.set.Parts)) // marks the end of the parts
-	groups := func(s model.Joint) {
+	addGroups := func(s model.Joint) {
 		for g, node := range r.set.Groups {
 			if r.graph.nodes[node].selects { // the standby delivers whatever its active members deliver
 				for _, a := range r.set.Active(s, g) {
@@ -506,9 +518,9 @@ func (r *rule) key(s model.Joint) uint64 {
 			}
 		}
 	}
-	groups(s)
+	addGroups(s)
 	if r.planned {
-		groups(r.set.PutBack(s)) // the same groups without announced maintenance
+		addGroups(r.set.PutBack(s)) // the same groups without announced maintenance
 	}
 	return h
 }
@@ -533,20 +545,20 @@ func (r *rule) failedParts(s model.Joint) (parts []int32) {
 const maxHazardSpread = 16
 
 // hasUsableHazard reports whether the hazard rate h of the lifetime distribution l is even enough for branches to force
-// failures by it. The unevenness is E(h(T)) E(T). That is the mean square of the hazard over the steady-state ages,
-// divided by its squared mean. It must lie between 0.5 and maxHazardSpread, and the lower limit rejects distributions
-// with jumps. The hazard must also stay moderate at very old age, and the mean of l must be positive and finite.
+// failures by it. For a lifetime T, it measures the unevenness as E(h(T))·E(T), which is 1 for a constant hazard. The
+// unevenness must lie between 0.5 and maxHazardSpread. The hazard must also stay moderate at very old age, and the mean
+// of l must be positive and finite.
 func hasUsableHazard(l dist.Law) bool {
 	if !(l.Mean() > 0) || math.IsInf(l.Mean(), 1) {
 		return false
 	}
 	const n = 64
-	uneven := 0.0
-	// Average the hazard over n evenly spaced quantiles, which gives E(h(T)).
+	meanHazard := 0.0 // E(h(T)), averaged over n evenly spaced quantiles
 	for i := range n {
-		uneven += l.Hazard(l.Quantile((float64(i)+0.5)/n)) / n
+		meanHazard += l.Hazard(l.Quantile((float64(i)+0.5)/n)) / n
 	}
 	last := l.Hazard(l.SurvivalQuantile(1e-9)) * l.Mean() // the relative hazard at an age that hardly any life reaches
 	// A smooth distribution has an unevenness of about 1 or more. A lower value means that it has jumps, not a hazard.
-	return uneven*l.Mean() > 0.5 && uneven*l.Mean() < maxHazardSpread && last < 100*maxHazardSpread
+	unevenness := meanHazard * l.Mean()
+	return unevenness > 0.5 && unevenness < maxHazardSpread && last < 100*maxHazardSpread
 }

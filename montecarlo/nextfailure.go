@@ -35,8 +35,9 @@ const (
 	byPartner = 0.6 // among the partners of the failed components
 )
 
-// countRelevantFailures returns the number of modules that are not in their normal state. A set with failed components
-// counts instead for each of those components that has partners.
+// countRelevantFailures returns the number of current failures that may contribute to an outage. Each module that is
+// not in its normal state counts as one. The exception is a set of interacting components in which some have failed.
+// It counts as the number of its failed components that have partners.
 func (x *process) countRelevantFailures() (n int) {
 	// x.away lists the modules (independent state machines) that are recovering or have a changed failure rate.
 	for _, a := range x.away {
@@ -46,7 +47,9 @@ func (x *process) countRelevantFailures() (n int) {
 			continue
 		}
 		for _, part := range parts {
-			n += min(1, len(x.p.partners[part]))
+			if len(x.p.partners[part]) > 0 {
+				n++
+			}
 		}
 	}
 	return n
@@ -63,10 +66,12 @@ func (x *process) failNext(bias float64) float64 {
 	// Collect the failed parts, to find their partners.
 	b.parts = b.parts[:0]
 	for i := range x.away {
-		if part := p.modules[x.away[i].module].part; part != model.None { // failedParts may name an identical part
+		module := x.away[i].module
+		if part := p.modules[module].part; part != model.None {
+			// Identical components share their states, so failedParts may name another one of them.
 			b.parts = append(b.parts, part)
 		} else {
-			b.parts = append(b.parts, x.details[x.modules[x.away[i].module].state].failedParts...)
+			b.parts = append(b.parts, x.details[x.modules[module].state].failedParts...)
 		}
 	}
 	b.partners.reset(p, b.parts)
@@ -121,11 +126,11 @@ func (x *process) failNext(bias float64) float64 {
 	return w.rate / rate / density * x.fireForced(module, way, bias)
 }
 
-// A component whose hazard is below youngHazard times its mean rate fails in youngFailures of the fully biased draws
-// that pick it. Otherwise a spare that has just started would hardly ever fail.
+// A young component, such as a spare that has just started, has a tiny hazard and would hardly ever fail in a branch.
+// So fireForced raises the probability of its failure.
 const (
-	youngHazard   = 0.05
-	youngFailures = 0.5
+	youngHazard   = 0.05 // a component is young if its hazard is below this multiple of its mean rate
+	youngFailures = 0.5  // the probability that a young component fails when it is drawn, at full bias
 )
 
 // fireForced fires the failure way of a module, which was drawn at its mean rate, and returns a further likelihood
@@ -135,8 +140,9 @@ func (x *process) fireForced(module, way int32, bias float64) float64 {
 	b := &x.branches
 	weight := 1.0
 	if w := x.transitions[way]; w.wears {
-		// Let h be the relative hazard. Firing has the true weight h, and not firing has 1-h. The choice is made in
-		// proportion to their absolute values, and each result is its true weight over its probability.
+		// The failure was drawn at its mean rate, but its true rate is h times that, where h is the relative hazard. So
+		// firing it has the true weight h, and not firing it has the weight 1-h, which is negative if h > 1. Choose
+		// between the two in proportion to the absolute weights, and return the true weight over the probability.
 		relativeHazard := x.hazard(module, w.clock) / w.rate
 		fails := relativeHazard / (relativeHazard + math.Abs(1-relativeHazard)) // the probability of firing it
 		if 0 < relativeHazard && relativeHazard < youngHazard {
@@ -194,9 +200,10 @@ func (x *process) failuresOf(module, part int32) (first, count int32) {
 // failed. That is the sum of each rate times its mean recovery time, which is known only for initiators. A millisecond
 // is added to every recovery time, so the result is positive.
 func (x *process) downShare(module, first, count int32) float64 {
+	const minRecovery = 1e-3 // seconds
 	total := 0.0
 	for _, way := range x.transitions[first : first+count] {
-		total += way.rate * 1e-3
+		total += way.rate * minRecovery
 		if i := x.p.initiatorOf(module, way.clock); i >= 0 {
 			total += way.rate * x.p.initiators[i].stay
 		}

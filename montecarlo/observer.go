@@ -13,8 +13,8 @@ const (
 	completeOutages          // transitions to a state in which all requests fail
 	span                     // the time until the first outage, or until the end
 	failures                 // first outages: 0 or 1 for each start
-	ending                   // length times the rate of unserved at the end of the run
-	endingTransitLoss        // length times the rate of transitLoss at the end of the run
+	ending                   // length times the share of requests that fail at the end, except for transitLoss
+	endingTransitLoss        // the same for the requests that fail only because calls are lost in transit
 	failoverCount            // failovers of the target's standby
 	endless                  // 1 if the target has not failed and nothing more can happen
 	figures                  // the number of figures
@@ -25,7 +25,8 @@ const (
 // A vector holds the statistics of one run for one target, indexed by the figures above.
 type vector [figures]float64
 
-// downtime returns the seconds of complete outage in which as many requests would fail as have failed in the run.
+// downtime returns the request-weighted downtime of the run, in seconds. For example, 10 seconds in which half of the
+// requests fail count as 5 seconds.
 func (v *vector) downtime() float64 { return v[unserved] + v[transitLoss] }
 
 // add adds other, multiplied by times, to v.
@@ -86,12 +87,12 @@ func (w *observer) read(evs []*evaluator) {
 	w.rates = timeRates{unserved: actual.Wrong + actual.None, wronged: actual.Wrong}
 	if !w.up {
 		w.rates[downTime] = 1
-		// full means up and not degraded.
-	} else if !lossless.full {
+	} else if !lossless.full { // full means up and not degraded
 		w.rates[degraded] = 1
 	}
 	// If lost calls are the only reason why requests fail, count these requests as lost in transit.
-	if w.node != w.delivered && lossless.value.Up(0) {
+	onlyLostCalls := w.node != w.delivered && lossless.value.Up(0) // Up(0): all requests succeed
+	if onlyLostCalls {
 		w.rates[transitLoss] = w.rates[unserved]
 		w.rates[unserved] = 0
 	}

@@ -31,21 +31,13 @@ func (x *process) addFork(chance model.Prob) int32 {
 // the transition's decision tree and calls occurs to decide each event. If it reaches an unknown result, it asks the
 // rule and adds the result to the tree.
 func (x *process) followForks(m *moduleState, way int32, occurs func(model.Prob) bool) int32 {
-	// The latest answer was given at the fork with the index last, and selects the element side of its field next.
-	var last, side int32
-	// ask decides the event of the fork that reference refers to.
-	ask := func(reference int32) bool {
-		last = forkIndex(reference)
-		side = 0
-		if occurs(x.forks[last].chance) {
-			side = 1
-		}
-		return side == 1
-	}
+	var last forkAnswer
 	x.forkAnswers = x.forkAnswers[:0]
 	to := x.transitions[way].to
-	for ; to <= firstFork; to = x.forks[last].next[side] { // while to refers to a fork
-		x.forkAnswers = append(x.forkAnswers, ask(to))
+	for to <= firstFork { // to refers to a fork
+		last = x.askFork(to, occurs)
+		x.forkAnswers = append(x.forkAnswers, last.occurred())
+		to = x.forks[last.fork].next[last.side]
 	}
 	if to != notAsked {
 		return to
@@ -60,10 +52,29 @@ func (x *process) followForks(m *moduleState, way int32, occurs func(model.Prob)
 			return answer
 		}
 		added := x.addFork(p)
-		x.forks[last].next[side] = added
-		return ask(added)
+		x.forks[last.fork].next[last.side] = added
+		last = x.askFork(added, occurs)
+		return last.occurred()
 	})
 	to = x.state(m.rule, next)
-	x.forks[last].next[side] = to
+	x.forks[last.fork].next[last.side] = to
 	return to
+}
+
+// A forkAnswer is the decision that was made at a fork.
+type forkAnswer struct {
+	fork int32 // an index of process.forks
+	side int32 // an index of that fork's field next
+}
+
+// occurred reports whether the event of the fork occurred.
+func (a forkAnswer) occurred() bool { return a.side == 1 }
+
+// askFork calls occurs to decide the event of the fork that reference refers to.
+func (x *process) askFork(reference int32, occurs func(model.Prob) bool) forkAnswer {
+	answer := forkAnswer{fork: forkIndex(reference)}
+	if occurs(x.forks[answer.fork].chance) {
+		answer.side = 1
+	}
+	return answer
 }

@@ -20,7 +20,8 @@ const maxForcedFailures = 12
 // A cut set is a set of components whose failures together take a node down.
 func (p *program) chooseForcings() {
 	var sizes []int
-	order := make([]int, len(p.graph.nodes)) // by node: the failures that take it down, if nothing below it is shared
+	// order holds, by node, the number of component failures that take it down, if nothing below it is shared.
+	order := make([]int, len(p.graph.nodes))
 	// The strongly connected components list each node after its dependencies, except within a cycle.
 	for _, n := range slices.Concat(p.graph.st.Components...) {
 		rule := p.graph.nodes[n].rule
@@ -38,14 +39,14 @@ func (p *program) chooseForcings() {
 		if 1 < size && size <= maxForcedFailures {
 			sizes = append(sizes, 2, size)
 		}
-		// The node's order is the sum of the smallest orders among its children.
+		// The node fails soonest through the size children that take the fewest failures. Add up their orders.
 		var orders []int
 		for _, child := range rule.Children {
 			orders = append(orders, max(1, order[child]))
 		}
 		slices.Sort(orders)
-		// Add up the size smallest orders, as far as there are children.
-		for _, failures := range orders[:max(0, min(size, all))] {
+		count := max(0, min(size, all))
+		for _, failures := range orders[:count] {
 			order[n] = min(order[n]+failures, maxForcedFailures)
 		}
 	}
@@ -74,9 +75,9 @@ func (p *program) chooseForcings() {
 const maxPartners = 256
 
 // findPartners fills p.partners. The partners of a component are the components that back it up: those below the other
-// children of a redundant node, and the failure domains around them. Parts that cannot fail over time are left out. So
-// is a node with more than maxPartners parts below it, and any kind of which a part would have more than maxPartners.
-// A part that can take another part down, such as a maintenance, gets that part's partners.
+// children of a redundant node, and the failure domains around them. A part that can take another part down, such as a
+// maintenance, gets that part's partners. Parts that cannot fail over time are not partners. Very large groups give no
+// partners either; see maxPartners.
 func (p *program) findPartners() {
 	p.partners = make([][]int32, len(p.parts))
 	cannotFail := func(part int) bool {
@@ -85,13 +86,7 @@ func (p *program) findPartners() {
 	}
 	for n := range p.graph.nodes {
 		rule := p.graph.nodes[n].rule
-		switch rule.Kind {
-		case model.AtLeast, model.Vote, model.Quorum:
-			if rule.K >= len(rule.Children) {
-				continue
-			}
-		case model.Pool, model.BFT, model.Else, model.Mix, model.Cached, model.Standby:
-		default: // it needs all of its children
+		if !isRedundantNode(rule) {
 			continue
 		}
 		sides := make([][]int, len(rule.Children)) // by child: the parts below it
@@ -122,7 +117,23 @@ func (p *program) findPartners() {
 	}
 	p.mergeCountedPartners()
 	p.addStartPartners()
-	// Remove duplicates, and the partners of any kind that has too many.
+	p.prunePartners()
+}
+
+// isRedundantNode reports whether n can serve requests while one of its children is down.
+func isRedundantNode(n *model.Node) bool {
+	switch n.Kind {
+	case model.AtLeast, model.Vote, model.Quorum:
+		return n.K < len(n.Children)
+	case model.Pool, model.BFT, model.Else, model.Mix, model.Cached, model.Standby:
+		return true
+	}
+	return false
+}
+
+// prunePartners removes duplicates from each list in p.partners. It also removes all partners of any kind of which the
+// list has more than maxPartners.
+func (p *program) prunePartners() {
 	count := make([]int, len(p.kinds)) // by kind: the partners of the current part
 	isTooCommon := func(peer int32) bool { return count[p.kinds[peer]] > maxPartners }
 	for part := range p.partners {

@@ -44,12 +44,12 @@ func (x *process) step(p *pool, most float64) bool {
 	}
 	// The time to the next exponential event is a multiple of its mean. With meanStays, that multiple is not random.
 	recoveryRate, failureRate := x.totalRates(p)
-	stay := x.stayLeft // in mean holding times at first, and then the seconds to the next exponential event
+	multiple := x.stayLeft
 	x.stayLeft = 1
 	if !x.meanStays {
-		stay = x.stream.rng.ExpFloat64()
+		multiple = x.stream.rng.ExpFloat64()
 	}
-	stay /= failureRate + recoveryRate
+	stay := multiple / (failureRate + recoveryRate)
 	x.lastStay = stay
 	// x.timed lists the modules that can have timers, which are the transitions that are not exponential.
 	if len(x.timed) > 0 {
@@ -71,17 +71,21 @@ func (x *process) step(p *pool, most float64) bool {
 	default:
 		x.now += stay
 		// Choose between a recovery and a failure in proportion to their rates.
-		if u := x.stream.Float64() * (failureRate + recoveryRate); u < recoveryRate {
+		u := x.stream.Float64() * (failureRate + recoveryRate)
+		if u < recoveryRate {
 			x.fireRecovery(u)
-		} else if module, way := x.drawFailure(p, failureRate); !x.transitions[way].wears {
-			x.fire(module, way) // a wear-out failure is fired by its timer instead
+		} else {
+			module, way := x.drawFailure(p, failureRate)
+			if !x.transitions[way].wears { // a wear-out failure is fired by its timer instead
+				x.fire(module, way)
+			}
 		}
 	}
 	if len(x.timed) > 0 {
 		x.expireDueTimers()
 	}
 	// This equals x.mayContinue(), but avoids the call while no check of the context is due.
-	return x.events < x.nextCheck && !x.stopped || x.mayContinue()
+	return (x.events < x.nextCheck && !x.stopped) || x.mayContinue()
 }
 
 // totalRates returns the current total rates, per second, of the exponential recoveries and of the failures in p. It
@@ -134,7 +138,8 @@ func (x *process) resume(modules []int32) {
 // drawFailure draws the next failure in p in proportion to the current rates, and returns its module and transition.
 // rate is the total failure rate from the latest call of totalRates, which must have been for p.
 func (x *process) drawFailure(p *pool, rate float64) (module, way int32) {
-	for module = -1; module < 0; {
+	module = -1
+	for module < 0 { // until a draw is accepted
 		switch {
 		case rate <= p.rate/16: // thinning would reject most draws, so search all modules
 			rateOf := func(i int) float64 { return x.states[x.modules[p.modules[i]].state].failureRate }
@@ -187,16 +192,19 @@ const (
 )
 
 // planBranching builds the pools in p.branching, decides which modules are on the idle path, and chooses the number and
-// spacing of the branches in a run. A module of a set is on the path if it has a group or a timer in its initial state,
-// unless the set is stratified. So is a failure domain around such a module. Branches are spaced so that there are
-// branchesPerEvent for each event of the path, or one for each failure if the path has no events.
+// spacing of the branches in a run.
+//
+// A module of a set is on the path if it has a group or a timer in its initial state. So is a failure domain around
+// such a module. Sets whose active members are handled by strata (leaders.go) stay off the path.
+//
+// Branches are spaced so that there are branchesPerEvent for each event of the path. If the path has no events, there
+// is one branch for each failure.
 func (p *program) planBranching(x *process) {
 	b := &p.branching
 	b.setPools = nil
 	b.sets = nil
 	b.warmUpEvents = 0
 	var all, path []int32
-	// The path is the idle path that the comment at the top of this file describes.
 	events := 0.0 // on the path, per second
 	onPath := make([]bool, len(p.modules))
 	for i := range p.modules {
@@ -207,13 +215,15 @@ func (p *program) planBranching(x *process) {
 			continue // its age affects no other module, or the strata account for its state
 		}
 		// The module remembers something if a timer runs while it is idle, or if it has a group with active members.
-		onPath[i] = len(s.timers) > 0 || p.rules[m.rule].set != nil && len(p.rules[m.rule].set.Groups) > 0
+		r := p.rules[m.rule]
+		hasGroups := r.set != nil && len(r.set.Groups) > 0
+		onPath[i] = len(s.timers) > 0 || hasGroups
 		for _, t := range s.timers {
-			if !p.rules[m.rule].isCalendarClock(int(t.clock)) {
+			if !r.isCalendarClock(int(t.clock)) {
 				events += t.speed / t.Mean()
 			}
 		}
-		if set := p.rules[m.rule].set; set != nil && len(set.Maintenances) > 0 {
+		if set := r.set; set != nil && len(set.Maintenances) > 0 {
 			if c := set.Calendar(); c.Period > 0 {
 				// Dues are the dates within one period of the maintenance calendar.
 				events += float64(len(c.Dues)) / c.Period
@@ -258,7 +268,8 @@ func (p *program) planBranching(x *process) {
 	// Limit the branches so that firstRuns runs fit into the allowed effort. p.cost is the relative cost of an event.
 	affordable := max(minBranches, p.effort/firstRuns/b.events/p.cost)
 	// Use more branches than usual if that is needed to try each first failure, or to justify a long warm-up.
-	b.count = int(min(max(usualBranches, float64(len(p.initiators)), b.warmUpEvents/4), maxBranches, affordable))
+	wanted := max(usualBranches, float64(len(p.initiators)), b.warmUpEvents/4)
+	b.count = int(min(wanted, maxBranches, affordable))
 	if len(p.statics) > 0 {
 		b.count = min(b.count, 2*minBranches) // static parts are drawn once per run, so many short runs are better
 	}
@@ -341,8 +352,11 @@ func (x *process) drawStaticStates(weighted bool) float64 {
 		if !x.stream.occursBiased(up, biasedUp, biased, &ratio) {
 			condition = model.Down
 		}
-		// Update the hash of the state. The offset 1<<40 keeps the part's odd factor apart from the factors of modules.
-		x.key += (uint64(condition) - uint64(x.answers.evs[0].own[i])) * (mix(uint64(i)+1<<40) | 1)
+		// Update the hash of the state, which is the sum of each state times an odd factor. The offset 1<<40 keeps the
+		// part's factor apart from the factors of modules.
+		factor := mix(uint64(i)+1<<40) | 1
+		previous := x.answers.evs[0].own[i]
+		x.key += (uint64(condition) - uint64(previous)) * factor
 		for _, ev := range x.answers.evs {
 			ev.setPart(i, condition)
 		}
@@ -358,13 +372,18 @@ func (x *process) warmUp(sets []int, idle bool) {
 	for _, set := range sets {
 		pool := &x.p.branching.setPools[set]
 		x.startSet(set)
-		// Run at least once. Repeat while an idle end is wanted and a recovery is still under way.
-		for more := true; more; more = idle && x.busy > 0 && x.mayContinue() {
+		for {
 			x.rebase()
 			// A random length keeps components with fixed times from always ending at the same point of their cycle.
 			left := x.p.warmUps[set].time * (1 + x.stream.Float64())
 			for x.step(pool, left) {
 				left -= x.lastStay
+			}
+			if !idle || x.busy <= 0 { // x.busy is the number of modules that are recovering
+				break
+			}
+			if !x.mayContinue() {
+				break
 			}
 		}
 
@@ -424,12 +443,13 @@ func (x *process) startAged(module int32) {
 	if len(m.timers) == 0 {
 		return
 	}
-	// aged is the part for which age was last drawn. ages[0] below is the distribution of a healthy part's age.
-	aged, age := int32(model.None), 0.0
+	aged := int32(model.None) // the part for which age was last drawn
+	age := 0.0
 	for i := range m.timers {
 		t := &m.timers[i]
 		part := x.partOf(module, t.clock)
 		// Skip the timers of groups and shocks, paused timers, and components whose age does not matter.
+		// ages[0] is the distribution of a healthy part's age.
 		if part == model.None || t.speed == 0 || x.p.parts[part].ages[0] == nil {
 			continue
 		}

@@ -47,10 +47,14 @@ const (
 // them. It returns an error if the standbys cannot be compiled by themselves.
 func (p *program) planPlacements(ctx context.Context, set int, slow []standby) (*placementPlan, error) {
 	alone, err := p.compileAlone(ctx, slow)
-	// There is no planner if a trial met a dependency cycle without a stable state. The last two conditions mean that
-	// the standbys are too busy for branches.
-	if err != nil || alone.planner == nil || !alone.mostlyIdle() || alone.failuresPerRecovery() > maxFailuresPerRecovery {
+	if err != nil {
 		return nil, err
+	}
+	if alone.planner == nil { // a trial met a dependency cycle without a stable state
+		return nil, nil
+	}
+	if !alone.mostlyIdle() || alone.failuresPerRecovery() > maxFailuresPerRecovery { // too busy for branches
+		return nil, nil
 	}
 	plan := &placementPlan{set: set, standbys: slow, alone: alone}
 	// first is the placement of a new system.
@@ -97,9 +101,11 @@ func (p *program) compileAlone(ctx context.Context, standbys []standby) (*progra
 	return compile(ctx, piece)
 }
 
-// discover extends plan.placements and fills plan.flows, by simulating branches from each placement in the process
-// alone. It stops early if there are more than maxStrata placements. It reports whether there are at least two, and all
-// but at most one are left by minHandovers branches per run, so that a single run can estimate the rates.
+// discover extends plan.placements and fills plan.flows, by simulating branches from each placement. alone is a process
+// for plan.alone. discover stops early if there are more than maxStrata placements.
+//
+// It reports whether a single run can estimate the rates. That requires at least two placements. Also, at least
+// minHandovers branches per run must leave each placement, with at most one exception.
 func (plan *placementPlan) discover(alone *process) bool {
 	plan.flows = nil
 	alone.branches.discovers = true
@@ -148,10 +154,12 @@ func (p *program) ageDecides(plan *placementPlan) bool {
 	return false
 }
 
-// addImpactsOfPlacements adds the harm in each placement to what plain runs of the given length may have missed. They
-// meet a placement only when they begin in it or fail over to it. atStart holds the outage rates in the first
-// placement. The harm is weighted by the placement's steady-state probability, and goes into p.impacts. An entry in
-// p.slowStarts records how much the outage rates of the placements differ.
+// addImpactsOfPlacements adds to p.impacts the harm, such as downtime, that failures do in each placement but the
+// first. The harm is weighted by the placement's steady-state probability. p.impacts lists the harm that plain runs may
+// miss, and horizon is the length of such a run.
+//
+// It also appends an entry to p.slowStarts, which records how much the outage rates of the placements differ. atStart
+// holds each target's outage rate in the first placement.
 func (p *program) addImpactsOfPlacements(x *process, plan *placementPlan, horizon float64, atStart []float64) {
 	// treeWeights is proportional to the steady-state probabilities, and shares scales it to a sum of 1.
 	share := shares(treeWeights(plan.flows))
@@ -255,7 +263,8 @@ func (x *process) sampleWeights(plan *placementPlan) []float64 {
 func (p *program) placementPlans(k kind) []*placementPlan {
 	var plans []*placementPlan
 	for _, plan := range p.placements {
-		if k != branched || !slices.Contains(p.branching.strata.sets, plan.set) {
+		stratified := k == branched && slices.Contains(p.branching.strata.sets, plan.set)
+		if !stratified {
 			plans = append(plans, plan)
 		}
 	}
@@ -290,7 +299,8 @@ func (x *process) overPlacements(k kind, run func()) {
 		run()
 		return
 	}
-	// Branches stay in their placement, so some of them must begin in the rare placements too.
+	// A run of branches stays in its placement, so some runs must begin in the rare placements too. evenShare is
+	// the share of the draws that treat all placements as equally likely.
 	evenShare := 0.0
 	if k == branched {
 		evenShare = 0.5 / float64(len(plans))

@@ -230,9 +230,9 @@ func (x *process) change(module, to, clock int32) {
 	// The module is a failure domain if it has followers. Each follower fires its own copy of the domain's clock.
 	for _, f := range x.p.modules[module].followers {
 		s := &x.states[x.modules[f.module].state]
-		// The copy is among the follower's scheduled transitions, which come after its failures and its other
-		// exponential ones. Its number is offset by the domain's position in the follower's set.
-		x.fire(f.module, x.transitionOf(s.first+s.failures+s.others, s.scheduled, f.part*clocksPerPart+clock))
+		firstScheduled := s.first + s.failures + s.others // the copy is one of the follower's scheduled transitions
+		followerClock := f.part*clocksPerPart + clock
+		x.fire(f.module, x.transitionOf(firstScheduled, s.scheduled, followerClock))
 	}
 }
 
@@ -260,8 +260,10 @@ func (x *process) setState(module, to int32) {
 	before := x.slack[m.counter]
 	after := before + int64(was.slackTaken-s.slackTaken)
 	x.slack[m.counter] = after
-	// The bitwise or is negative if any of its operands is.
-	if before|after|x.slack[domainSlack] < 0 || m.counter == domainSlack {
+	// Slack is the redundancy that a group has left (see slack.go). The targets cannot notice a change while no slack
+	// is negative, unless a failure domain changes. The bitwise or is negative if any of its operands is.
+	outOfSlack := (before | after | x.slack[domainSlack]) < 0
+	if outOfSlack || m.counter == domainSlack {
 		x.visible = true
 	}
 	m.key = s.key
@@ -284,8 +286,7 @@ func (x *process) setState(module, to int32) {
 		away := &x.away[i] // indexed once, because this is the simulator's hottest path
 		away.recoveryRate = s.recoveryRate
 		away.rateDeficit = s.rateDeficit
-	// The module is no longer away. Fill its place with the last entry.
-	case i >= 0:
+	case i >= 0: // the module is no longer away, so fill its place with the last entry
 		last := len(x.away) - 1
 		x.away[i] = x.away[last]
 		x.modules[x.away[i].module].awayIndex = i

@@ -146,8 +146,7 @@ func (p *program) classifyParts() {
 		p.kinds = append(p.kinds, kindOfTemplate[template])
 		if p.parts[i].static {
 			p.statics = append(p.statics, i)
-			// The laws of state 0 are the distributions of the part's times to failure.
-		} else if anyHasMemory(p.statesOf(i)[0].Laws()...) {
+		} else if anyHasMemory(p.statesOf(i)[0].Laws()...) { // the distributions of its times to failure
 			p.hasAging = true
 		}
 	}
@@ -176,10 +175,11 @@ func (p *program) hasLifetime() bool {
 	return slices.ContainsFunc(p.scopes, func(s scope) bool { return s.hasMTTF })
 }
 
-// scope finds out which measures have a meaning for t, from its hard dependencies. t has an MTTF unless one of them has
-// only a probability strictly between 0 and 1, or t does not define that measure. It can be wrong if a part can give
-// wrong answers or a split brain is possible. It can be degraded if it has a threshold UpAt, or if graph.degrades holds
-// for one of its nodes.
+// scope finds out which measures have a meaning for t, from its hard dependencies:
+//
+//   - t has an MTTF unless it depends on a static part that may be up or down, or it counts only long outages.
+//   - t can be wrong if a part can give wrong answers, or if a split brain is possible.
+//   - t can be degraded if it counts as up although some requests fail, or if one of its nodes can be degraded.
 func (p *program) scope(t *model.Target) scope {
 	// The cone holds everything that can affect the share of t's requests that succeed.
 	cone := p.graph.cone(t.Node)
@@ -192,7 +192,9 @@ func (p *program) scope(t *model.Target) scope {
 		if chance := p.sys.Parts[i].Static; static && chance.P > 0 && chance.Q > 0 {
 			s.hasMTTF = false
 		}
-		changes = changes || !static && len(p.statesOf(i)) > 1
+		if !static && len(p.statesOf(i)) > 1 {
+			changes = true
+		}
 		for _, state := range p.statesOf(i) {
 			s.canBeWrong = s.canBeWrong || state.Condition == model.Wrong
 			s.fails = s.fails || state.Condition == model.Down
@@ -202,7 +204,9 @@ func (p *program) scope(t *model.Target) scope {
 		for g, node := range set.Groups {
 			// A false positive of a failure detector can cause a split brain, which gives wrong answers.
 			_, splitBrainTime := set.Mistakes(g)
-			s.canBeWrong = s.canBeWrong || splitBrainTime > 0 && slices.Contains(cone.nodes, node)
+			if splitBrainTime > 0 && slices.Contains(cone.nodes, node) {
+				s.canBeWrong = true
+			}
 		}
 	}
 	s.hasStatics = changes && !s.hasMTTF
@@ -271,7 +275,8 @@ func (p *program) horizon(asked float64) float64 {
 	length := 1.0
 	if asked > 0 || rate > 0 {
 		// Setting up a run costs about one event per part, so let the run have at least four times as many.
-		length = cmp.Or(asked, max(minEvents, 4*float64(len(p.parts)), p.warmUpEvents)/rate)
+		events := max(minEvents, 4*float64(len(p.parts)), p.warmUpEvents)
+		length = cmp.Or(asked, events/rate)
 	}
 	if p.weekly { // so that every run covers all times of the week equally
 		return math.Ceil(length/model.Week) * model.Week

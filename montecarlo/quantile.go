@@ -27,10 +27,10 @@ type step struct {
 
 // curve returns the empirical distribution function of the values in d.
 //
-// Values from the same run may be correlated. So the trials of each step come from the variance between runs (design
-// effect: Kish, Survey Sampling, 1965, section 8.2), and are reduced further if there are few runs (Korn and Graubard
-// 1998). They may exceed the number of values. Capping them there would make the intervals for independent values too
-// wide.
+// Values from the same run may be correlated, so they may be worth fewer independent trials than their number. Each
+// step gets its trials from the variance between runs (design effect: Kish, Survey Sampling, 1965, section 8.2). The
+// trials are reduced further if there are few runs (Korn and Graubard 1998). They are allowed to exceed the number of
+// values, because a cap would make the intervals for independent values too wide.
 func (d *quantileSketch) curve(confidence float64) curve {
 	var c curve
 	var sum bin
@@ -60,8 +60,9 @@ func (d *quantileSketch) effectiveTrials(sum *bin, factor float64) float64 {
 	p := d.share(sum.count)
 	all := float64(d.count)
 	trials := all
-	// C is a run's number of values in sum, and N is the number of all its values.
-	between := float64(sum.square) - 2*p*float64(sum.cross) + p*p*float64(d.squares) // the sum over the runs of (C - pN)²
+	// between is the sum over the runs of (C - pN)². C is a run's number of values in sum, and N is the number of all
+	// its values.
+	between := float64(sum.square) - 2*p*float64(sum.cross) + p*p*float64(d.squares)
 	if between > sumTolerance*float64(d.squares) {
 		// between/all² estimates the variance of p. Equate it with the binomial variance p(1-p)/trials.
 		trials = p * (1 - p) * all * all / between
@@ -152,18 +153,32 @@ func (c curve) at(shares []float64, confidence, most float64) []model.Quantile {
 // the binomial distribution (Hahn and Meeker, Statistical Intervals, 1991, section 5.2).
 func (c curve) quantile(p, confidence, most float64) model.Estimate {
 	tail := (1 - confidence) / 2
-	e := model.Estimate{Value: most, High: most}
-	// The factor 1-rounding keeps a rounding error from skipping a step whose share is exactly p.
-	if i := c.search(func(s *step) bool { return s.share >= p*(1-rounding) }); i < len(c) {
-		s := &c[i]
-		e.Value = s.low
-		if s.count > 1 { // the values of a step are taken to be evenly spaced
-			// rank is the position of the quantile among the values of the step, counted from 0.
-			rank := math.Ceil((p-s.before)/(s.share-s.before)*float64(s.count)*(1-rounding)) - 1
-			e.Value = s.low + (s.high-s.low)*min(max(rank, 0)/float64(s.count-1), 1)
-		}
-	}
+	value := c.valueAt(p, most)
+	return model.Estimate{Value: value, Low: c.lowerBound(p, tail, value), High: c.upperBound(p, tail, value, most)}
+}
 
+// valueAt returns the observed p-quantile of c, or most if c does not reach the share p.
+func (c curve) valueAt(p, most float64) float64 {
+	// The factor 1-rounding keeps a rounding error from skipping a step whose share is exactly p.
+	i := c.search(func(s *step) bool { return s.share >= p*(1-rounding) })
+	if i == len(c) {
+		return most
+	}
+	s := &c[i]
+	if s.count <= 1 {
+		return s.low
+	}
+	// The values of a step are taken to be evenly spaced. rank is the position of the quantile among them, from 0.
+	rank := math.Ceil((p-s.before)/(s.share-s.before)*float64(s.count)*(1-rounding)) - 1
+	return s.low + (s.high-s.low)*min(max(rank, 0)/float64(s.count-1), 1)
+}
+
+// lowerBound returns a lower confidence bound on the p-quantile, which is wrong with the probability tail. value is the
+// estimate of that quantile. The result is 0 if the observations give no bound.
+func (c curve) lowerBound(p, tail, value float64) float64 {
+	if len(c) == 0 {
+		return 0
+	}
 	// The lower bound is the first step whose true share may be p or more. That is so if, with a true share of p, the
 	// observed share or a smaller one has a probability of at least tail.
 	low := c.search(func(s *step) bool {
@@ -171,27 +186,35 @@ func (c curve) quantile(p, confidence, most float64) model.Estimate {
 		// The regularized incomplete beta function gives the binomial tail: this is P(at most k successes).
 		return s.share >= 1 || 1-mathext.RegIncBeta(k+1, s.trials-k, p) >= tail
 	})
-	// The first step is a bound only if it is implausible that all values lie above the quantile. Otherwise Low stays
-	// 0.
-	// All values lie above the quantile with the probability (1-p)^trials. The test compares logarithms.
-	if low < len(c) && (low > 0 || c[0].trials*math.Log1p(-p) < math.Log(tail)) {
-		e.Low = min(c[low].low, e.Value)
-		if low+1 < len(c) {
-			e.Low = min(c.interpolate(low, p, 1-tail, 0), e.Value)
-		}
-	} else if low == len(c) && len(c) > 0 { // the quantile lies above all observed values
-		e.Low = c[low-1].high
+	if low == len(c) { // the quantile lies above all observed values
+		return c[low-1].high
 	}
+	if low == 0 {
+		// The first step is a bound only if it is implausible that all values lie above the quantile. That has the
+		// probability (1-p)^trials. The test compares logarithms.
+		isBound := c[0].trials*math.Log1p(-p) < math.Log(tail)
+		if !isBound {
+			return 0
+		}
+	}
+	if low+1 < len(c) {
+		return min(c.interpolate(low, p, 1-tail, 0), value)
+	}
+	return min(c[low].low, value)
+}
 
+// upperBound returns an upper confidence bound on the p-quantile, which is wrong with the probability tail. value is
+// the estimate of that quantile. The result is most if the observations give no bound.
+func (c curve) upperBound(p, tail, value, most float64) float64 {
 	// The upper bound is the first step whose true share is significantly more than p.
 	high := c.search(func(s *step) bool { return s.probBelow(p) < tail })
-	if high < len(c) {
-		e.High = max(c[high].high, e.Value)
-		if high > 0 {
-			e.High = max(c.interpolate(high-1, p, tail, 1), e.Value)
-		}
+	if high == len(c) {
+		return most
 	}
-	return e
+	if high > 0 {
+		return max(c.interpolate(high-1, p, tail, 1), value)
+	}
+	return max(c[high].high, value)
 }
 
 // probBelow returns the probability that all values up to and including this step lie below the true p-quantile.
@@ -213,7 +236,10 @@ func (s *step) probBelow(p float64) float64 {
 func (c curve) interpolate(i int, p, chance float64, side int) float64 {
 	a, b := &c[i], &c[i+1]
 	if a.count > 1 || b.count > 1 {
-		return [...]float64{a.low, b.high}[side]
+		if side == 0 {
+			return a.low
+		}
+		return b.high
 	}
 	k := a.share * a.trials
 	above := a.probBelow(p) - chance

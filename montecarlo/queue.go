@@ -43,7 +43,7 @@ func (q queue) moveUp(i int, e entry) {
 // pop removes the earliest entry. The queue must not be empty.
 //
 // It moves the gap at the root all the way down, and fills it with the last entry. That entry is usually late, so it
-// seldom moves up again. Choosing the earlier child then needs no jump, which the CPU would mispredict half of the time.
+// seldom moves up again.
 func (q *queue) pop() {
 	last := len(*q) - 1
 	e := (*q)[last]
@@ -54,6 +54,8 @@ func (q *queue) pop() {
 	}
 	gap := 0
 	for child := 1; child < len(h); child = 2*gap + 1 {
+		// Choose the earlier child. In this form it needs no jump, which the CPU would mispredict half of the time. If
+		// there is no right child, the left one is compared with itself.
 		right := 0
 		if h[min(child+1, len(h)-1)].time < h[child].time {
 			right = 1

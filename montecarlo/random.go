@@ -53,11 +53,15 @@ func (s *stream) positiveUniform() float64 { return 1 - s.Float64() }
 // fineUniform returns a uniform random number in [0, 1) with full floating-point resolution near 0. It can be compared
 // with probabilities far below 2^-53.
 func (s *stream) fineUniform() float64 {
-	// If a draw is tiny, draw again within that tiny interval.
-	for scale := 1.0; ; scale /= 1 << 20 {
-		if x := s.Float64(); x >= 1.0/(1<<20) || scale < 1e-300 {
+	// If a draw falls into the lowest 2^-20 of the interval, draw again within that part.
+	const tiny = 1.0 / (1 << 20)
+	scale := 1.0 // the length of the interval
+	for {
+		x := s.Float64()
+		if x >= tiny || scale < 1e-300 { // a smaller scale would underflow
 			return x * scale
 		}
+		scale *= tiny
 	}
 }
 
@@ -140,7 +144,8 @@ func (b *aliasBuilder) build(weights []float64) alias {
 		s := small[len(small)-1]
 		l := large[len(large)-1]
 		small = small[:len(small)-1]
-		a[s] = column{leave: ^uint64(max(0, keep[s]) * 0x1p64), other: l} // ^ turns keep into 1 - keep, times 2^64
+		stay := uint64(max(0, keep[s]) * 0x1p64)
+		a[s] = column{leave: ^stay, other: l} // ^stay is 2^64 - 1 - stay
 		keep[l] += keep[s] - 1
 		if keep[l] < 1 {
 			large = large[:len(large)-1]

@@ -7,15 +7,16 @@ import (
 	"nines/model"
 )
 
-// A node with `recovers in` fails the largest share of requests that its dependency has failed during the recovery
-// time. It keeps that history in a buffer, like a node with `tolerates` (see buffers.go).
+// A node with `recovers in` keeps failing for a while after its dependency is back. That time is its recovery tail. The
+// node fails the largest share of requests that its dependency has failed during the last recovery time. It keeps that
+// history in a buffer, like a node with `tolerates` (see buffers.go).
 //
 // Here the timers hold decreasing shares. The first is the share that fails now, and the last is the dependency's
 // current share, which never expires. Each other timer expires one recovery time after the dependency last failed its
 // share. So a tail is under way exactly while there is more than one timer.
 
-// extendTail records in the buffer b of a recovery tail that the share of failing requests has changed to now.
-func (x *process) extendTail(b *buffer, now float64) {
+// extendTail records in the buffer b of a recovery tail that the dependency now fails the given share of requests.
+func (x *process) extendTail(b *buffer, share float64) {
 	x.saveUndo(b.module) // so that a branch can restore the timers
 	m := &x.modules[b.module]
 	n := len(m.timers)
@@ -24,10 +25,10 @@ func (x *process) extendTail(b *buffer, now float64) {
 		m.timers[n-1].expiry = x.now + x.p.sys.Nodes[b.node].Recovers
 	}
 	// The new share outlasts all earlier shares that are not larger.
-	for n > 0 && m.timers[n-1].share <= now {
+	for n > 0 && m.timers[n-1].share <= share {
 		n--
 	}
-	m.timers = append(m.timers[:n], timer{share: now, expiry: math.Inf(1)})
+	m.timers = append(m.timers[:n], timer{share: share, expiry: math.Inf(1)})
 	x.listTimers(b.module)
 	x.findNextExpiry()
 }
@@ -72,7 +73,8 @@ func (p *program) tailLoad() float64 {
 }
 
 // tailsFollowMemory reports whether a recovery tail depends on a component that ages or interacts with others.
-// Rare-event simulation follows such components on its idle path, which does not leave out the time spent in tails.
+// Rare-event simulation cannot handle that. It simulates such components between its branches, while it takes the
+// system to be idle, and would count the time in a tail as idle too.
 func (p *program) tailsFollowMemory() bool {
 	remembers := func(part int) bool { return p.parts[part].coupled || p.sys.Parts[part].Ages() }
 	for _, b := range p.buffers {

@@ -119,7 +119,7 @@ func (r *Replayer) settle() {
 	for {
 		r.x.expireDueTimers()
 		waiting := len(r.blocked)
-		r.blocked = slices.DeleteFunc(r.blocked, r.movePart)
+		r.blocked = slices.DeleteFunc(r.blocked, r.movePart) // tries each step, and drops those that succeed
 		if len(r.blocked) == waiting {
 			return
 		}
@@ -132,10 +132,13 @@ const shortestSpan = 1e-6
 // appendSpan adds s to spans and returns the result. It extends the last span if s adjoins it and has the same shares.
 // Otherwise it appends s, unless no requests fail in s or s is shorter than shortestSpan.
 func appendSpan(spans []Span, s Span) []Span {
-	if last := len(spans) - 1; last >= 0 && s.Start-spans[last].End < shortestSpan &&
-		spans[last].Failing == s.Failing && spans[last].ByFaults == s.ByFaults {
-		spans[last].End = s.End
-		return spans
+	if len(spans) > 0 {
+		last := &spans[len(spans)-1]
+		adjoins := s.Start-last.End < shortestSpan
+		if adjoins && last.Failing == s.Failing && last.ByFaults == s.ByFaults {
+			last.End = s.End
+			return spans
+		}
 	}
 	if s.Failing <= model.UpTolerance || s.End-s.Start < shortestSpan {
 		return spans
@@ -223,17 +226,21 @@ func (r *Replayer) movePart(step Step) bool {
 	states := x.p.statesOf(step.Part)
 	current := func() *model.State { return &states[x.details[m.state].joint[local]] }
 
+	// The first clock of a failed state is its next step: the detection of a hidden failure, or else the recovery. A
+	// hidden failure has a second clock, which ends it without a detection.
 	if step.Condition == model.Up {
-		switch state := current(); {
-		case state.Mode != step.Mode: // the failure never began
-		case state.Condition.Hidden():
+		state := current()
+		if state.Mode != step.Mode { // the failure never began
+			return true
+		}
+		if state.Condition.Hidden() {
 			r.fireClock(module, firstClock+1)
-		case state.Condition == model.Down:
+		} else if state.Condition == model.Down {
 			r.fireClock(module, firstClock)
 		}
 		return true
 	}
-	if current().Condition == model.Stale { // only a part that is up can fail
+	if current().Condition == model.Stale { // only a part that is up can fail, so let it catch up first
 		r.fireClock(module, firstClock)
 	}
 	if step.Active {
@@ -267,7 +274,7 @@ func (r *Replayer) makeActive(module int32, local int) {
 	}
 	x.goTo(module, x.state(m.rule, next))
 	if m.timed {
-		x.updateTimers(module, from, m.state, -1)
+		x.updateTimers(module, from, m.state, -1) // -1: no clock has fired
 	}
 }
 
