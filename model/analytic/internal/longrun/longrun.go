@@ -211,7 +211,7 @@ func (l *Solution) Walk(situation *Situation) (*bdd.Weights, iter.Seq[*Scenario]
 }
 
 // Unless returns, for each of functions, the probability that it is false, as a weighted sum over the scenarios of
-// situation.
+// situation. For example, the result for a target's Up function is the share of time that the target is down.
 func (l *Solution) Unless(situation *Situation, functions ...bdd.Ref) []float64 {
 	means := make([]float64, len(functions))
 	w, scenarios := l.Walk(situation)
@@ -233,9 +233,10 @@ type Sums struct {
 	Complete float64  // outages per second in which all requests fail
 }
 
-// Add adds the measures of t in one scenario to x. w holds the probabilities in that scenario, and exits gives the
-// frequency with which a function turns false. Shares of requests are weighted by the argument requests. Shares of time
-// and frequencies are weighted by the argument time. Only the states in which within holds are counted.
+// Add adds the measures of t in one scenario to x. It counts only the states in which the function within is true.
+//
+// w holds the probabilities in the scenario, and exits gives the frequency with which a function turns false. The last
+// two arguments are the scenario's weights: requests for shares of requests, and time for everything else.
 func (x *Sums) Add(m *bdd.Manager, t *structure.Target, within bdd.Ref, w *bdd.Weights, exits func(bdd.Ref) float64,
 	requests, time float64) {
 	in := func(f bdd.Ref) bdd.Ref {
@@ -249,11 +250,11 @@ func (x *Sums) Add(m *bdd.Manager, t *structure.Target, within bdd.Ref, w *bdd.W
 	x.Up.P += time * w.Prob(in(t.Up)).P
 	x.Up.Q += time * w.Prob(in(t.Up.Not())).P
 	x.Wrong += requests * w.Prob(in(t.Wrong)).P
-	// Full is true while t is up and not degraded. Diff is the probability of the first function without the second.
+	// Full is true while t is up and not degraded.
 	if t.Full != t.Up {
-		x.Degraded += time * w.Diff(in(t.Up), t.Full)
+		x.Degraded += time * w.Diff(in(t.Up), t.Full) // the probability of Up and not Full
 	}
-	if t.Counted {
+	if t.Counted { // the frequency of outages is wanted
 		x.Outages += time * exits(in(t.Up))
 		x.Complete += time * exits(in(t.Serving)) // Serving is true while some requests succeed
 	}
@@ -276,16 +277,16 @@ type scenarioMeans struct {
 // scenario.
 func (l *Solution) averageOverScenarios(situation *Situation, newVisitor func(*bdd.Weights) func(*Scenario)) {
 	situation.means = make([]scenarioMeans, len(situation.Targets))
-	counted := situation.countsOutages()
+	countsOutages := situation.countsOutages()
 	var moves structure.Moves
 	w, scenarios := l.Walk(situation)
-	exits := l.ExitRates(w, &moves)
+	exits := l.ExitRates(w, &moves) // reads moves at each call, so it follows the updates below
 	visit := func(*Scenario) {}
 	if newVisitor != nil {
 		visit = newVisitor(w)
 	}
 	for s := range scenarios {
-		if counted {
+		if countsOutages {
 			moves = l.MovesOf(func(b *structure.Block) []renewal.Move { return s.Process(b).Moves })
 		}
 		for i, t := range situation.Targets {

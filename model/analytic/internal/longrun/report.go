@@ -91,6 +91,7 @@ func (l *Solution) boundChance(t *structure.Target, p, kept bdd.Prob, err float6
 	if p.P > 0 {
 		down = l.withError(t, p.Q, err)
 		down.High = min(1, down.High)
+		// The bounds on up mirror those on down.
 		up.Low = max(0, p.P-(down.High-down.Best))
 		up.High = max(p.P, min(1, p.P+down.Best-down.Low))
 	}
@@ -108,11 +109,11 @@ func (l *Solution) addFailovers(t *structure.Target, node int, x *scenarioMeans)
 	}
 	rate := t.Truncation.BoundRate(l.withError(t, failovers, err), failovers)
 	if g.Truncated != model.None {
-		// Each member that failed on the way to the truncated state may still cause a failover.
+		// The chain merges all states with more than MaxFailed failures into one truncated state. Each member that
+		// failed on the way there may still cause a failover.
 		p := g.Block.Pi[g.Truncated]
-		// The quotient is how often the chain enters that state, and MaxFailed is the number of members that have
-		// failed.
-		rate.High += p / (1 - p) / g.Chain.TruncatedTime * float64(g.Chain.MaxFailed)
+		entryRate := p / (1 - p) / g.Chain.TruncatedTime
+		rate.High += entryRate * float64(g.Chain.MaxFailed)
 	}
 	t.Add(model.Takeovers, rate.Times(value.Exactly(model.Year)), t.Basis)
 }

@@ -97,7 +97,8 @@ func (m *Memo[K, V]) lookUp(key K) (e entry[K, V], known bool) {
 func (m *Memo[K, V]) store(e entry[K, V]) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	if m.entries[e.key] != nil || m.Most > 0 && e.size > m.Most {
+	tooLarge := m.Most > 0 && e.size > m.Most
+	if tooLarge || m.entries[e.key] != nil {
 		return
 	}
 	for m.Most > 0 && m.size+e.size > m.Most {

@@ -52,16 +52,18 @@ func OutagesOf(ctx context.Context, d *cells.Division, node int, limits structur
 	}
 	t := l.Targets[0]
 	t.Conclude() // derives the remaining measures
-	lost, known := t.Find(model.Unavailability)
-	outages, counted := t.Find(model.Outages)
+	lost, hasLost := t.Find(model.Unavailability)
+	outages, hasOutages := t.Find(model.Outages)
+	solvedFully := hasLost && hasOutages && t.Truncation == nil // no states were left out
 	hasDates := slices.ContainsFunc(s.Blocks, (*structure.Block).IsDated)
 	// No part has only a failure probability, no call is lost, and no answer is wrong.
 	onlyUpOrDown := !t.Drawn && s.Lossy == nil && t.Wrong == bdd.False
-	if !known || !counted || t.Truncation != nil || !onlyUpOrDown || hasDates {
+	if !solvedFully || !onlyUpOrDown || hasDates {
 		return nil, fmt.Errorf("%w: %s", markov.ErrSize, root.Name)
 	}
 	complete, _ := t.Find(model.CompleteOutages)
-	down := l.Unless(l.Situations[0], t.Up, t.Serving) // the probabilities that each of the two is false
+	// Up is false during any outage, and Serving is false during a complete outage.
+	down := l.Unless(l.Situations[0], t.Up, t.Serving) // the probability that each is false
 	o := &Outages{
 		Lost:     lost.Value,
 		Any:      Spell{Share: down[0], Rate: outages.Value / model.Year},
@@ -84,13 +86,8 @@ func (o *Outages) separateBlackouts() (err error) {
 	l := o.solution
 	for k := range l.Domains {
 		domain := l.SharedDomain(k)
-		// Keep only the scenarios in which this domain is down.
-		whileDown := *l.Situations[0]
-		isUp := func(s longrun.Scenario) bool { return s.Domains[k] == 0 }
-		whileDown.Scenarios = slices.DeleteFunc(slices.Clone(whileDown.Scenarios), isUp)
-		// The domain must have only two states, and the subsystem must serve no request while the domain is down.
-		// Unless gives the probability that its function is false, here that some request succeeds.
-		if len(domain.Moves) != 2 || l.Unless(&whileDown, l.Targets[0].Serving.Not())[0] > 0 {
+		hasTwoStates := len(domain.Moves) == 2 // one failure and one repair
+		if !hasTwoStates || o.servesWhileDown(k) {
 			continue
 		}
 		d := *l.Division
@@ -109,26 +106,23 @@ func (o *Outages) separateBlackouts() (err error) {
 	return err
 }
 
+// servesWhileDown reports whether the subsystem can serve some requests while shared domain k is down.
+func (o *Outages) servesWhileDown(k int) bool {
+	l := o.solution
+	isUp := func(s longrun.Scenario) bool { return s.Domains[k] == 0 }
+	whileDown := *l.Situations[0]
+	whileDown.Scenarios = slices.DeleteFunc(slices.Clone(whileDown.Scenarios), isUp)
+	allRequestsFail := l.Targets[0].Serving.Not()
+	return l.Unless(&whileDown, allRequestsFail)[0] > 0 // Unless gives the probability that its function is false
+}
+
 // shareOfOutagesOlderThan returns in older, for each of times, the share of time spent in a complete outage that has
 // already lasted that many seconds. rough is the part of older that is only approximate; see twoTimeFunction. The
 // result is accurate enough to tell how many outages end within span seconds.
 func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older, rough []float64, err error) {
 	if rest := o.withoutBlackouts; rest != nil && rest.Complete.Rate > 0 {
 		older, rough, err = rest.shareOfOutagesOlderThan(span, times...)
-		// Scale the other outages so that the frequencies of both kinds add up to the total.
-		scale := max(0, o.Complete.Rate-o.blackout.Rate) / rest.Complete.Rate
-		// A blackout lasts for the repair of the domain and then for a recovery, which is taken to be exponential too.
-		// The mean recovery time accounts for the remaining downtime. It must differ from the mean repair time.
-		repair := o.blackout.Share / o.blackout.Rate
-		unexplained := max(0, o.Complete.Share-scale*rest.Complete.Share-o.blackout.Share)
-		recovery := unexplained/o.blackout.Rate + 1e-9*repair
-		for k, t := range times[:len(older)] {
-			// left is the mean time that remains of a blackout after t, for the sum of two exponential times.
-			left := (repair*repair*math.Exp(-t/repair) - recovery*recovery*math.Exp(-t/recovery)) / (repair - recovery)
-			older[k] = scale*older[k] + o.blackout.Rate*left
-			leftIfExponential := (repair + recovery) * math.Exp(-t/(repair+recovery))
-			rough[k] = scale*rough[k] + o.blackout.Rate*math.Abs(leftIfExponential-left)
-		}
+		o.addBlackouts(times[:len(older)], older, rough) // older is empty after an error
 		return older, rough, err
 	}
 	down := o.Complete.Share
@@ -139,6 +133,42 @@ func (o *Outages) shareOfOutagesOlderThan(span float64, times ...float64) (older
 	return older, rough, err
 }
 
+// addBlackouts adds the blackouts to older and rough in place. On entry, these are the results of
+// shareOfOutagesOlderThan at times for o.withoutBlackouts.
+//
+// A blackout lasts for the repair of the domain and then for a recovery. Both times are taken to be exponential.
+func (o *Outages) addBlackouts(times, older, rough []float64) {
+	// Scale the other outages so that the frequencies of both kinds add up to the total.
+	others := o.withoutBlackouts.Complete
+	scale := max(0, o.Complete.Rate-o.blackout.Rate) / others.Rate
+
+	// The recovery accounts for the downtime that neither the other outages nor the repairs explain.
+	repair := o.blackout.Share / o.blackout.Rate
+	unexplained := max(0, o.Complete.Share-scale*others.Share-o.blackout.Share)
+	recovery := unexplained/o.blackout.Rate + 1e-9*repair // the small term keeps the mean positive
+	for k, t := range times {
+		// left is the mean time that remains of a blackout after t. The formula needs recovery != repair.
+		left := (repair*repair*math.Exp(-t/repair) - recovery*recovery*math.Exp(-t/recovery)) / (repair - recovery)
+		older[k] = scale*older[k] + o.blackout.Rate*left
+		leftIfExponential := (repair + recovery) * math.Exp(-t/(repair+recovery))
+		rough[k] = scale*rough[k] + o.blackout.Rate*math.Abs(leftIfExponential-left)
+	}
+}
+
+// sampleTimes returns the times at which to evaluate the two-time function for a delay drawn from law. The first is 0.
+// The others lie on both sides of a fixed delay, or at quantiles of a random delay.
+func sampleTimes(law dist.Law) []float64 {
+	if law.Variance() > 0 {
+		times := []float64{0}
+		// The delay exceeds each of these times with the probability exp(-x), from 0.996 down to almost 0.
+		for x := 4e-3; x < 16; x *= 1.5 {
+			times = append(times, law.SurvivalQuantile(math.Exp(-x)))
+		}
+		return slices.Compact(times)
+	}
+	return []float64{0, 0.99 * law.Mean(), 1.01 * law.Mean()}
+}
+
 // Outlasting returns what remains of the complete outages after a random delay drawn from law. Rate is how often an
 // outage outlasts the delay, and Share is the share of time spent in outages after it. Outlasting adds its own error to
 // o.Error. The result is the zero Spell if no outage outlasts the delay.
@@ -146,21 +176,13 @@ func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
 	if law.Mean() == 0 || o.Complete.Rate == 0 {
 		return o.Complete, nil
 	}
-	// Evaluate the two-time function on both sides of a fixed delay, or at quantiles of a random delay.
-	times := []float64{0, 0.99 * law.Mean(), 1.01 * law.Mean()}
-	if law.Variance() > 0 {
-		times = times[:1]
-		// The delay exceeds each of these times with the probability exp(-x), from 0.996 down to almost 0.
-		for x := 4e-3; x < 16; x *= 1.5 {
-			times = append(times, law.SurvivalQuantile(math.Exp(-x)))
-		}
-		times = slices.Compact(times)
-	}
+	times := sampleTimes(law)
 	older, rough, err := o.shareOfOutagesOlderThan(law.Mean(), times...)
 	if err != nil {
 		return Spell{}, err
 	}
-	o.Error += math.Abs(older[0]/o.Complete.Share - 1) // the two should be equal, so their difference is an error
+	// Every outage is older than 0, so older[0] should equal the whole share. The difference is an error.
+	o.Error += math.Abs(older[0]/o.Complete.Share - 1)
 	left := Spell{Share: o.Complete.Share}
 	for k := range times[1:] {
 		// Integrate in small steps, taking the function to fall exponentially from one time to the next.
@@ -170,11 +192,11 @@ func (o *Outages) Outlasting(law dist.Law) (Spell, error) {
 		from := times[k]
 		now := older[k]
 		for i := 0; i < steps && now > 0; i++ {
-			// ended is the share of time spent in outages whose age is in this step. That time does not count if the
-			// delay is still running. ended/step is how often an outage reaches this age, which counts if the delay
-			// ends now.
+			// ended is the share of time spent in outages whose age is in this step.
 			ended := now - now*factor
+			// That time does not count if the delay is still running.
 			left.Share -= ended * law.Survival(from+step/2)
+			// ended/step is how often an outage reaches this age. It outlasts a delay that ends in this step.
 			left.Rate += ended / step * (law.Survival(from) - law.Survival(from+step))
 			from += step
 			now *= factor
@@ -198,15 +220,19 @@ func (o *Outages) ShortAndLong(left Spell, after float64) ([]Spell, error) {
 	}
 	step := 3 * left.Share / left.Rate
 	older, _, err := o.shareOfOutagesOlderThan(step, after, after+step, after+2*step)
-	// An exponential fit needs a function that is positive and falls.
-	if err != nil || !(0 < older[2] && older[2] < older[1]) {
+	if err != nil {
 		return []Spell{left}, err
 	}
-	// Extend the exponential through the two later points back to the time after, and scale it to left.
-	share := older[1] * older[1] / older[2] * left.Share / older[0]
-	long := Spell{Share: share, Rate: share * math.Log(older[1]/older[2]) / step}
-	// Split only if the short spell has more than a negligible part of both the time and the outages.
-	if short := left.Minus(long); short.Share > 1e-3*left.Share && short.Rate > 1e-3*left.Rate {
+	atStart, first, second := older[0], older[1], older[2]
+	if positiveAndFalling := 0 < second && second < first; !positiveAndFalling {
+		return []Spell{left}, nil // no exponential fits
+	}
+	// Extend the exponential through first and second back to the start, and scale it to left.
+	share := first * first / second * left.Share / atStart
+	long := Spell{Share: share, Rate: share * math.Log(first/second) / step}
+	short := left.Minus(long)
+	const negligible = 1e-3
+	if short.Share > negligible*left.Share && short.Rate > negligible*left.Rate {
 		return []Spell{short, long}, nil
 	}
 	return []Spell{left}, nil

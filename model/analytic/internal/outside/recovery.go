@@ -154,8 +154,14 @@ func (s *Subsystem) groupRecovering(b *structure.Block, times []float64) ([]rene
 		return nil, err
 	}
 	var all []renewal.Process
-	// Count the moves out of harmful states, except for the failures that the chain drops.
-	processOf := g.Processes(func(from, to int) bool { return harmful(from) && !(harmful(to) && worsens(from, to)) })
+	// processOf turns state probabilities into a process whose moves are the transitions of the chain above.
+	processOf := g.Processes(func(from, to int) bool {
+		if !harmful(from) {
+			return false
+		}
+		dropped := harmful(to) && worsens(from, to)
+		return !dropped
+	})
 	p := make([]float64, len(g.Steady))
 	initial := append(process.Scaled(steady, 1/failed), 0) // the steady state, given that it is harmful
 	err = process.Transient(space.Chain, initial, times, opts, func(now markov.Moment) {
@@ -214,18 +220,10 @@ func (s *Subsystem) After(times []float64) ([]Remainder, error) {
 	all := make([]Remainder, len(times))
 	down := make([]Spell, len(times)) // includes the failures of the ignored parts
 	for k := range all {
-		without := func(perfect map[int]bool) Remainder {
-			return s.Given(func(b *structure.Block) renewal.Process {
-				if courses[b] == nil || perfect[b.Part] {
-					return renewal.Process{Pi: structure.Perfect(b)}
-				}
-				return courses[b][k]
-			})
-		}
-		all[k] = without(nil)
+		all[k] = s.remainderAt(courses, k, nil)
 		down[k] = all[k].Any
 		if len(s.Ignored) > 0 {
-			all[k] = without(s.Ignored)
+			all[k] = s.remainderAt(courses, k, s.Ignored)
 		}
 	}
 	blocks := s.Top.Affecting // the blocks that the success of a request depends on
@@ -236,9 +234,20 @@ func (s *Subsystem) After(times []float64) ([]Remainder, error) {
 	return all, s.M.Err()
 }
 
+// remainderAt returns the outages of the subsystem at the k-th time of courses, which is a result of recoveryCurves.
+// The parts in perfect and the blocks without a course count as never failing.
+func (s *Subsystem) remainderAt(courses map[*structure.Block][]renewal.Process, k int, perfect map[int]bool) Remainder {
+	return s.Given(func(b *structure.Block) renewal.Process {
+		if courses[b] == nil || perfect[b.Part] {
+			return renewal.Process{Pi: structure.Perfect(b)}
+		}
+		return courses[b][k]
+	})
+}
+
 // prolongationError estimates how much new failures add to the outages that are older than the last of times, by the
-// integrals at the top of this file. times must have equal steps from 0. down holds L and -L' at each time, and failed
-// holds Q and -Q'.
+// integrals at the top of this file. times must have equal steps from 0. At each time, down has L as its Share and -L'
+// as its Rate. Likewise, failed has Q and -Q'.
 func prolongationError(times []float64, down, failed []Spell) Spell {
 	last := len(times) - 1
 	var sum Spell
@@ -261,8 +270,9 @@ func (s *Subsystem) recoveryCurves(times []float64) (map[*structure.Block][]rene
 	byAutomaton := map[*model.State][]renewal.Process{} // replicas of a part share their automaton
 	for _, b := range s.Top.Affecting {
 		var key *model.State // nil if the result cannot be shared
-		// Replicas can share a result only if each state has its own value.
-		if b.Part != model.None && len(b.Pi) == len(b.ValueOf) {
+		// Replicas can share a result only if each state of the automaton has its own value.
+		valuePerState := len(b.Pi) == len(b.ValueOf)
+		if b.Part != model.None && valuePerState {
 			key = &s.Sys.Parts[b.Part].Automaton.States[0] // the address identifies the automaton
 		}
 		if key == nil || byAutomaton[key] == nil {

@@ -28,6 +28,9 @@ import (
 //
 //	C(t)	is the share of time spent in outages older than t, and
 //	-C'(t)	is how often per second an outage reaches the age t.
+//
+// A dependence group is a set of parts that interact, and has one Markov chain. A cell is a group that lies in failure
+// domains that it shares with other cells. A scenario is a recent history of those shared domains.
 
 // A jointMatrix is the joint distribution of the value of a block now (row) and at a later time (column). A block is a
 // variable of the decision diagram, such as a part or a group of interacting parts.
@@ -36,42 +39,29 @@ type jointMatrix = [][]float64
 // twoTimeFunction returns in down, for each of times, the probability that f is false both now and that many seconds
 // later. Probabilities much smaller than scale are neglected.
 //
-// Cells (submodels in shared failure domains) are taken to be independent given the scenario now and the states of the
-// shared domains later. That is only approximate if a domain has changed in between, since it changed at the same
-// moment for all cells. rough is the part of down that comes from such cases. The error is markov.ErrWork if there are
-// too many combinations of states.
+// Cells are taken to be independent given the scenario now and the states of the shared domains later. That is only
+// approximate if a domain has changed in between, since it changed at the same moment for all cells. rough is the part
+// of down that comes from such cases. The error is markov.ErrWork if there are too many combinations of states.
 func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale float64) (down, rough []float64, err error) {
 	least := 1e-5 * scale // the smallest probability that is followed
 	blocks := l.Support(f)
-	average := []longrun.Scenario{{Weight: 1}} // a single scenario: the plain steady state
-	scenarios := average
+	scenarios := onlySteadyState()
 	if l.HasCells {
-		// A scenario is a recent history of the shared domains. The second argument is the tolerance for merging two
-		// of them.
-		situation, _ := l.ByEvents(longrun.Events, 1e-4*scale)
+		mergeTolerance := 1e-4 * scale // for merging two scenarios
+		situation, _ := l.ByEvents(longrun.Events, mergeTolerance)
 		scenarios = slices.DeleteFunc(situation.Scenarios, func(s longrun.Scenario) bool { return s.Weight < least })
 	}
-
-	// Solve each dependence group for all times at once. Cells of one kind share a solution.
-	groups := map[*structure.Block][][]matrixByDomainState{}
-	cells := map[int][][]matrixByDomainState{}
-	for _, b := range blocks {
-		switch {
-		case b.IsCell() && cells[b.Group.Kind] == nil:
-			cells[b.Group.Kind], err = groupJointProbs(l.Ctx, b.Group, scenarios, times, least)
-		case !b.IsCell() && b.Group != nil:
-			groups[b], err = groupJointProbs(l.Ctx, b.Group, average, times, least)
-		}
-		if err != nil {
-			return nil, nil, err
-		}
+	groups, err := solveGroups(l.Ctx, blocks, scenarios, times, least)
+	if err != nil {
+		return nil, nil, err
 	}
 
 	down = make([]float64, len(times))
 	rough = make([]float64, len(times))
-	pairs := structure.MostPairs * len(times) // the remaining budget for pairs of functions
-	// The probability that f is false now and false later. All blocks may change.
-	bothDown := l.NewTwoTimes(f.Not(), f, func(*structure.Block) bool { return true }, nil)
+	pairs := structure.MostPairs * len(times) // the remaining limit on work, which bothDown.Probability counts down
+	// bothDown gives the probability that f is false now and false later, once each block has been given its matrix.
+	everyBlockChanges := func(*structure.Block) bool { return true }
+	bothDown := l.NewTwoTimes(f.Not(), f, everyBlockChanges, nil)
 	// setDomainsAndCells gives the blocks that depend on the shared domains their distributions for scenario i, time k
 	// and the later states of the domains. It reports false if the chain of a cell has left out those states.
 	setDomainsAndCells := func(i, k int, later []int) bool {
@@ -79,10 +69,12 @@ func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale floa
 			if d := slices.Index(l.Domains, b.Part); d >= 0 {
 				// Both states of the domain are given, so one entry has all the probability.
 				joint := zeroMatrix(len(b.Pi))
-				joint[b.ValueOf[scenarios[i].Domains[d]]][b.ValueOf[later[d]]] = 1
+				from, to := b.ValueOf[scenarios[i].Domains[d]], b.ValueOf[later[d]]
+				joint[from][to] = 1
 				bothDown.Set(b, joint)
 			} else if b.IsCell() {
-				joint := cells[b.Group.Kind][i][k][environment.KeyOfStates(lists.Pick(later, b.Group.Around))]
+				around := environment.KeyOfStates(lists.Pick(later, b.Group.Around)) // the cell's own domains
+				joint := groups.cells[b.Group.Kind][i][k][around]
 				if joint == nil {
 					return false
 				}
@@ -97,8 +89,7 @@ func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale floa
 			if b.Group == nil {
 				bothDown.Set(b, singles[b][k])
 			} else if !b.IsCell() {
-				// The indexes are the only scenario, the time, and the key for "no shared domain".
-				bothDown.Set(b, groups[b][0][k][""])
+				bothDown.Set(b, groups.others[b][k][noSharedDomain])
 			}
 		}
 		changes := make([]jointMatrix, len(l.Domains)) // by shared domain: its state now and after t
@@ -125,6 +116,41 @@ func twoTimeFunction(l *longrun.Solution, f bdd.Ref, times []float64, scale floa
 	return down, rough, l.Ctx.Err()
 }
 
+// onlySteadyState returns a list with a single scenario, in which every block has its steady-state distribution.
+func onlySteadyState() []longrun.Scenario { return []longrun.Scenario{{Weight: 1}} }
+
+// groupSolutions holds the joint distributions of the blocks that are dependence groups.
+type groupSolutions struct {
+	cells  map[int][][]matrixByDomainState            // by kind of cell, scenario and time
+	others map[*structure.Block][]matrixByDomainState // by block and time; the same in all scenarios
+}
+
+// solveGroups calls groupJointProbs for the dependence groups among blocks. Cells of one kind are solved once.
+func solveGroups(ctx context.Context, blocks []*structure.Block, scenarios []longrun.Scenario, times []float64,
+	least float64) (*groupSolutions, error) {
+	solved := &groupSolutions{
+		cells:  map[int][][]matrixByDomainState{},
+		others: map[*structure.Block][]matrixByDomainState{},
+	}
+	for _, b := range blocks {
+		switch {
+		case b.IsCell() && solved.cells[b.Group.Kind] == nil:
+			byScenario, err := groupJointProbs(ctx, b.Group, scenarios, times, least)
+			if err != nil {
+				return nil, err
+			}
+			solved.cells[b.Group.Kind] = byScenario
+		case !b.IsCell() && b.Group != nil:
+			byScenario, err := groupJointProbs(ctx, b.Group, onlySteadyState(), times, least)
+			if err != nil {
+				return nil, err
+			}
+			solved.others[b] = byScenario[0]
+		}
+	}
+	return solved, nil
+}
+
 // eachLaterDomainState calls visit for each joint state that the domains may reach from the states now. changes has the
 // jointMatrix of each domain. visit gets weight times the probability of the state. States for which that product is at
 // most least are skipped. later is the prefix that the recursion has built, so the caller passes nil.
@@ -144,8 +170,11 @@ func eachLaterDomainState(changes []jointMatrix, now, later []int, weight, least
 }
 
 // matrixByDomainState maps the later states of the domains around a group to the group's jointMatrix, given those
-// states. The key is "" if the group shares no domain.
+// states.
 type matrixByDomainState map[string]jointMatrix
+
+// noSharedDomain is the only key in the matrixByDomainState of a group that is not a cell.
+const noSharedDomain = ""
 
 // groupJointProbs returns the joint distributions of the value of g now and later, indexed by scenario and then by
 // time. It follows only the states whose steady-state probability exceeds least.
@@ -157,26 +186,14 @@ func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longru
 			kept = append(kept, i)
 		}
 	}
-	// A class of states is a value of the block together with the states of the domains.
-	var classes []stateClass
-	classOf := make([]int, len(kept))
-	for n, i := range kept {
-		class := stateClass{value: g.Values[i]}
-		if g.IsCell {
-			class.domains = environment.KeyOfStates(g.DomainStates[i])
-		}
-		classOf[n] = slices.Index(classes, class)
-		if classOf[n] < 0 {
-			classOf[n] = len(classes)
-			classes = append(classes, class)
-		}
-	}
+	classes, classOf := classifyStates(g, kept)
 	opts := markov.Options{Context: ctx}
 	chain, err := g.Chain.Only(kept, func(_, to int) bool { return g.Steady[to] > least }, opts)
 	if err != nil {
 		return nil, err
 	}
 	count := max(len(classes), 1) // there is no class if no state is kept
+	// later[k] has a row of count entries for each kept state: the probability of each class after times[k].
 	later, err := chain.ClassProbs(classOf, count, times, opts)
 	if err != nil {
 		return nil, err
@@ -192,8 +209,11 @@ func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longru
 		for k := range times {
 			joint := zeroRows(len(weights), count) // by value now, and class later
 			for i, p := range now {
-				if v := g.Values[kept[i]]; p > 0 && weights[v]*s.Weight > 1e-3*least {
-					floats.AddScaled(joint[v], p, later[k][i*count:(i+1)*count])
+				v := g.Values[kept[i]]
+				valueMatters := weights[v]*s.Weight > 1e-3*least
+				if p > 0 && valueMatters {
+					row := later[k][i*count : (i+1)*count]
+					floats.AddScaled(joint[v], p, row)
 				}
 			}
 			all[n] = append(all[n], givenLaterDomains(joint, classes))
@@ -206,6 +226,24 @@ func groupJointProbs(ctx context.Context, g *structure.Group, scenarios []longru
 type stateClass struct {
 	domains string // the states of the shared domains, as a key of a matrixByDomainState
 	value   int    // of the group's block
+}
+
+// classifyStates returns the distinct classes of the given states of g. classOf[n] is the index in classes of the class
+// of states[n].
+func classifyStates(g *structure.Group, states []int) (classes []stateClass, classOf []int) {
+	classOf = make([]int, len(states))
+	for n, i := range states {
+		class := stateClass{value: g.Values[i]}
+		if g.IsCell {
+			class.domains = environment.KeyOfStates(g.DomainStates[i])
+		}
+		classOf[n] = slices.Index(classes, class)
+		if classOf[n] < 0 {
+			classOf[n] = len(classes)
+			classes = append(classes, class)
+		}
+	}
+	return classes, classOf
 }
 
 // givenLaterDomains conditions the joint distribution of the value of a block now (row) and its class later (column) on
@@ -298,8 +336,8 @@ func residualRateFactor(s *model.State, t float64) float64 {
 		return 1
 	}
 	mean := dist.Race(laws).Mean
-	// spent/mean is the probability that the residual time is at most t. The result solves exp(-factor*t/mean) = 1 -
-	// spent/mean.
+	// spent/mean is the probability that the residual time is at most t. The result is the solution of
+	// exp(-factor*t/mean) = 1 - spent/mean.
 	spent, _ := dist.Integrate(func(x float64) float64 { return dist.RaceSurvival(laws, x) }, 0, t, dist.Breaks(laws[0]))
 	return -math.Log(max(1-spent/mean, 1e-15)) * mean / t
 }
@@ -311,7 +349,8 @@ func markovJointProbs(p renewal.Process, t float64) jointMatrix {
 	// transition rate.
 	q := mat.NewDense(len(p.Pi), len(p.Pi), nil)
 	for _, m := range p.Moves {
-		if rate := t * m.Rate / p.Pi[m.From]; m.From != m.To && p.Pi[m.From] > 0 {
+		if m.From != m.To && p.Pi[m.From] > 0 {
+			rate := t * m.Rate / p.Pi[m.From]
 			q.Set(m.From, m.To, q.At(m.From, m.To)+rate)
 			q.Set(m.From, m.From, q.At(m.From, m.From)-rate)
 		}

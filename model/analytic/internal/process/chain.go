@@ -106,7 +106,8 @@ func (c *Chain) findRepairs(opts markov.Options) (*Repairs, error) {
 		return nil, nil
 	}
 	failureRate := make([]float64, c.Len())
-	operational := slices.Repeat(markov.Set{true}, c.Len()) // stays true for the states that no repair leads out of
+	// A state counts as operational until a repair is found that leads out of it.
+	operational := slices.Repeat(markov.Set{true}, c.Len())
 	for t := range c.All() {
 		if c.Fails(t.From, t.To) {
 			failureRate[t.From] += t.Rate
@@ -150,8 +151,8 @@ func (c *Chain) findRepairs(opts markov.Options) (*Repairs, error) {
 // Fails reports whether the transition between two states is a failure, which is one that raises the level. In the
 // chain of a single component, a step within level 0, to the next phase of a time to failure, counts too.
 func (c *Chain) Fails(from, to int) bool {
-	// In the chain of a single component, a step within level 0 leads to the next phase of its lifetime.
-	return c.Levels[to] > c.Levels[from] || c.Single && c.Levels[from] == 0 && c.Levels[to] == 0
+	ages := c.Single && c.Levels[from] == 0 && c.Levels[to] == 0
+	return c.Levels[to] > c.Levels[from] || ages
 }
 
 // Moves lists the distinct changes of value that the transitions of c make. It considers only the transitions for
@@ -168,11 +169,10 @@ func (c *Chain) Moves(include func(from, to int) bool) []renewal.Move {
 }
 
 // Leaving returns the constant rate, per second, at which the process leaves value 0. It returns 0 if c has no
-// markov.Chain, or if the rate may not be constant. That is so if state 0 leads to another state with the same value,
-// or if a jump at a fixed date can leave state 0.
+// markov.Chain, or if the rate may change over time.
 func (c *Chain) Leaving() float64 {
-	// Jumps at fixed dates that leave the initial state have no constant rate.
-	if c.Chain == nil || c.Dates != nil && !c.Dates.Still {
+	leavesAtDates := c.Dates != nil && !c.Dates.Still
+	if c.Chain == nil || leavesAtDates {
 		return 0
 	}
 	for j := range c.From(0) {

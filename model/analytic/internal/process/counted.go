@@ -7,9 +7,9 @@ import (
 	"nines/model/markov"
 )
 
-// Counted is the process of a set of identical components of which only the number that work matters. Its thresholds
-// are ordered from the hardest to the easiest. The process has value v if the first v thresholds are missed and all
-// others are met.
+// Counted is the process of a set of identical components of which only the number that work matters. Its value is the
+// number of its thresholds that are missed. The thresholds are ordered from the hardest to the easiest. For example,
+// with the thresholds 3 of 3 and 2 of 3, the value is 1 while exactly two members work.
 type Counted struct {
 	member     *Part // the process of a single member
 	members    int
@@ -32,8 +32,8 @@ func NewCounted(
 	return p
 }
 
-// A headcount holds how many members are in each state of a member's chain, from state 1 on. The remaining members are
-// in state 0.
+// A headcount holds how many members are in each state of a member's chain. The count of state s is at index s-1. The
+// remaining members are in state 0.
 type headcount [5]int32
 
 // maxHeadcounts limits the states of the Markov chain of a Counted.
@@ -54,30 +54,16 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 		Changes:  p.changes(single.Changes),
 		Fastest:  single.Fastest * float64(p.members),
 	}
-	// For n members with s states each, there are C(n+s-1, s-1) headcounts.
 	n := p.members
-	states := 1
-	for i := 1; i < single.Len() && states <= maxHeadcounts; i++ {
-		states = states * (n + i) / i
-	}
-	// Give up if a threshold counts only some of the members, if a member has more states than a headcount holds, or if
-	// there are too many headcounts.
-	if p.thresholds[0].Of < n || single.Len() > len(headcount{})+1 || states > maxHeadcounts {
+	countsSubset := p.thresholds[0].Of < n
+	fitsHeadcount := single.Len() <= len(headcount{})+1
+	if countsSubset || !fitsHeadcount || tooManyHeadcounts(n, single.Len()) {
 		return c, nil
 	}
 	s, err := markov.Explore(headcount{}, func(h headcount, emit func(headcount, float64)) {
 		for from := range single.Len() {
 			for to, rate := range single.From(from) {
-				// One member moves between the two states. The count of state s is at index s-1, and state 0 has no
-				// count.
-				next := h
-				if from > 0 {
-					next[from-1]--
-				}
-				if to > 0 {
-					next[to-1]++
-				}
-				emit(next, float64(h.in(from, n))*rate)
+				emit(h.moved(from, to), float64(h.in(from, n))*rate)
 			}
 		}
 	}, markov.Options{Context: ctx})
@@ -93,14 +79,40 @@ func (p *Counted) buildChain(ctx context.Context) (*Chain, error) {
 			}
 			failed += h.in(state, n) * single.Levels[state]
 		}
-		v := 0 // the number of thresholds that are missed
-		for v < len(p.thresholds) && working < p.thresholds[v].Least {
-			v++
-		}
-		c.Values = append(c.Values, v)
+		c.Values = append(c.Values, p.missedThresholds(working))
 		c.Levels = append(c.Levels, failed)
 	}
 	return c, nil
+}
+
+// missedThresholds returns the value of the process while the given number of members work.
+func (p *Counted) missedThresholds(working int) int {
+	missed := 0
+	for missed < len(p.thresholds) && working < p.thresholds[missed].Least {
+		missed++
+	}
+	return missed
+}
+
+// tooManyHeadcounts reports whether n members with s states each have more than maxHeadcounts headcounts. Their number
+// is the binomial coefficient C(n+s-1, s-1).
+func tooManyHeadcounts(n, s int) bool {
+	count := 1
+	for i := 1; i < s && count <= maxHeadcounts; i++ {
+		count = count * (n + i) / i
+	}
+	return count > maxHeadcounts
+}
+
+// moved returns h after one member has moved from one state to another.
+func (h headcount) moved(from, to int) headcount {
+	if from > 0 {
+		h[from-1]--
+	}
+	if to > 0 {
+		h[to-1]++
+	}
+	return h
 }
 
 // in returns how many members are in state. n is the total number of members.

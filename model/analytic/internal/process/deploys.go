@@ -52,22 +52,22 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 		weight *= d.MeanLive() / float64(most+1)
 	}
 	detect, rollback := d.Detect.Mean(), d.Rollback.Mean()
-	detected := func(n liveDeploys) liveDeploys { // adds a detected deploy, unless rollback is instant
+	addDetected := func(n liveDeploys) liveDeploys { // adds a detected deploy, unless rollback is instant
 		if rollback > 0 {
 			n.detected++
 		}
 		return n
 	}
 	s, err := markov.Explore(liveDeploys{}, func(n liveDeploys, emit func(liveDeploys, float64)) {
-		switch {
-		case n.undetected+n.detected == most: // the chain is truncated here
-		case detect > 0:
-			emit(liveDeploys{undetected: n.undetected + 1, detected: n.detected}, d.Rate)
-		default:
-			emit(detected(n), d.Rate)
+		if n.undetected+n.detected != most { // there is room for a new bad deploy
+			if detect > 0 {
+				emit(liveDeploys{undetected: n.undetected + 1, detected: n.detected}, d.Rate)
+			} else {
+				emit(addDetected(n), d.Rate)
+			}
 		}
 		if n.undetected > 0 {
-			next := detected(liveDeploys{undetected: n.undetected - 1, detected: n.detected})
+			next := addDetected(liveDeploys{undetected: n.undetected - 1, detected: n.detected})
 			emit(next, float64(n.undetected)/detect)
 		}
 		if n.detected > 0 {
@@ -88,7 +88,8 @@ func (p *Deploys) buildChain(ctx context.Context) (*Chain, error) {
 	// No bad deploy is live after time t if all that were live at the start have ended, and none that arrived since is
 	// live. The second condition is at least as likely as in the steady state.
 	c.repairs.After = func(t float64) float64 {
-		// A deploy is still live only if one of its two stages takes more than its proportional share of t.
+		// A deploy that is live after t spent more than t/(detect+rollback) times the mean in one of its two stages.
+		// Adding the probabilities of both cases gives an upper bound.
 		stillLive := 2 * math.Exp(-t/(detect+rollback))
 		return math.Exp(-d.MeanLive()) * math.Pow(max(0, 1-stillLive), float64(most))
 	}
@@ -143,12 +144,12 @@ func Poisson(mean float64, values int) []float64 {
 	return append(pi, mathext.GammaIncReg(float64(values-1), mean))
 }
 
-// PoissonTail sums over the cases in which the number n of live bad deploys, which has a Poisson distribution, is at
-// least from. spared is the probability that a request is not hit when n equals from. hits is the probability that a
-// single bad deploy hits it.
+// PoissonTail describes the case that the number n of live bad deploys is at least from. n has a Poisson distribution
+// with the given mean. Each live bad deploy makes a request fail with the probability hits. spared is the probability
+// that the request survives exactly from of them. In each model.Prob, P is the probability and Q is 1 - P.
 //
-// The result tail is the sum of mean^n/n!, divided by its first term. The result rest is the probability that none of
-// the n bad deploys hits a request, averaged over the tail. In each model.Prob, P is the probability and Q is 1 - P.
+// The result tail is P(n >= from) / P(n = from). The result rest is the probability that the request survives, given
+// that n >= from.
 func PoissonTail(mean float64, from int, spared, hits model.Prob) (tail float64, rest model.Prob) {
 	weight := 1.0
 	for n := from; weight > 1e-17*tail; n++ {

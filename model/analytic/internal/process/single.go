@@ -39,8 +39,9 @@ func (p *onePart) Failures() []dist.Law {
 	return start.Laws()
 }
 
-// Returns returns the earliest time in seconds at which a repair can begin. That is 0 if any failure mode is repaired
-// without an inspection, and otherwise the date of the first inspection. It is +Inf if the component is never repaired.
+// Returns gives the earliest time in seconds at which the component can begin to return to service. That is 0 if any
+// failure mode is repaired without an inspection, and otherwise the date of the first inspection. It is +Inf if the
+// component is never repaired.
 func (p *onePart) Returns() float64 {
 	first := math.Inf(1)
 	for _, m := range p.part.Modes {

@@ -101,8 +101,7 @@ func New(t model.Target) *Report { return &Report{Result: model.Result{Target: t
 // bounds; see markApproximate.
 func (r *Report) Add(m model.Measure, x value.Interval, basis value.Basis) {
 	v := model.Value{Measure: m, Value: x.Best, Method: model.Exact}
-	// Every measure without a unit, except the nines, is a probability.
-	if m.Unit() == "1" && m != model.Nines {
+	if isProbability(m) {
 		v.Value = min(x.Best, 1) // a sum may be rounded up
 	}
 	if !x.IsExact() {
@@ -110,6 +109,9 @@ func (r *Report) Add(m model.Measure, x value.Interval, basis value.Basis) {
 	}
 	r.Values = append(r.Values, markApproximate(v, basis))
 }
+
+// isProbability reports whether m is a probability. Every measure without a unit is one, except the nines.
+func isProbability(m model.Measure) bool { return m.Unit() == "1" && m != model.Nines }
 
 // AddChance adds the measure m, a probability that is usually near 1, together with its complement. at is the time in
 // seconds that it refers to, or 0 for the steady state. Bounds and basis are treated as in Add.
@@ -215,14 +217,13 @@ func (r *Report) AddOutages(rate, complete value.Interval, up value.Chance) {
 	}
 }
 
-// whyInfinite returns the reason for omitting a measure, such as 1/x, that has no finite upper bound because x.Low is
-// 0. The reason is model.TooManyStates if x may be positive, model.TooRare if x is 0 only through underflow, and
-// otherwise ifZero.
+// whyInfinite returns the reason for omitting a measure such as 1/x, which has no upper bound because x.Low is 0.
+// ifZero is the reason to give if x really is 0.
 func (r *Report) whyInfinite(x value.Interval, ifZero value.Reason) value.Reason {
 	switch {
-	case x.High > 0:
+	case x.High > 0: // x may be positive, but its bounds are too wide
 		return model.TooManyStates
-	case r.Down == 0 && r.CanFail: // underflow
+	case r.Down == 0 && r.CanFail: // x is 0 only through underflow
 		return model.TooRare
 	}
 	return ifZero
@@ -318,14 +319,14 @@ func AsEstimate(v *model.Value, note string) {
 // absolute error. The bounds stay at least 0, and at most 1 for a probability. An exact v also gets note. v is returned
 // unchanged if by is 0, or if v is an approximation without bounds.
 func Widened(v model.Value, by float64, note string) model.Value {
-	if by == 0 || v.Method != model.Exact && !v.Bounded {
+	hasUnknownError := v.Method != model.Exact && !v.Bounded
+	if by == 0 || hasUnknownError {
 		return v
 	}
 	AsEstimate(&v, note)
 	v.Low = max(0, v.Low-by)
 	v.High += by
-	// Every measure without a unit, except the nines, is a probability.
-	if v.Measure.Unit() == "1" && v.Measure != model.Nines {
+	if isProbability(v.Measure) {
 		v.High = min(1, v.High)
 	}
 	// Only a probability that is usually near 1 keeps a separate complement.

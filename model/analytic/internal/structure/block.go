@@ -149,8 +149,10 @@ func (s *Structure) Cases(f bdd.Ref, b *Block, dst []bdd.Ref) []bdd.Ref {
 // Support lists the blocks that any of functions depends on, in the variable order of the diagram.
 func (s *Structure) Support(functions ...bdd.Ref) (blocks []*Block) {
 	for _, v := range s.M.Support(functions...) {
+		b := s.BlockOf[v]
 		// The variables of a block are adjacent, so a block can only repeat the last one in the list.
-		if b := s.BlockOf[v]; b != nil && (blocks == nil || blocks[len(blocks)-1] != b) {
+		listed := len(blocks) > 0 && blocks[len(blocks)-1] == b
+		if b != nil && !listed {
 			blocks = append(blocks, b)
 		}
 	}

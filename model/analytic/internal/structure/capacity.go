@@ -128,7 +128,7 @@ func (s *Structure) passingCases(front model.Front) (all []loadCase) {
 // is a pool. The states in which too few of its members answer form a case in which no request gets an answer.
 func (s *Structure) cacheHitCases(n *model.Node) (levels []servedShare) {
 	for _, d := range s.loadCases(n) {
-		// First collect the distinct fractions, then build the function of each.
+		// The first pass only collects the distinct fractions. The later passes build the function of each.
 		var found []model.Shares
 		s.countPoolMembers(n, d, func(shares model.Shares, _ bool) answer {
 			if !slices.ContainsFunc(found, func(f model.Shares) bool { return f.OK == shares.OK }) {
@@ -172,9 +172,9 @@ func (s *Structure) capacityCases(node int) (all []capacityCase) {
 		return s.firstMembersCapacity(n.Children, max(n.K, 1))
 	}
 	g, k := s.GroupOf(node)
-	// The chain is simplified if it omits states or is a submodel (a cell). It is also simplified if the division
-	// into submodels has replaced crews or maintenance by surrogates (Images).
-	if g.Truncated != model.None || g.IsCell || s.Division != nil && len(s.Division.Images) > 0 {
+	// A simplified chain omits states, is a submodel (a cell), or has surrogates (Images) for crews or maintenance.
+	hasSurrogates := s.Division != nil && len(s.Division.Images) > 0
+	if g.Truncated != model.None || g.IsCell || hasSurrogates {
 		s.err = cmp.Or(s.err, error(errActiveUnknown))
 		return nil
 	}
@@ -190,8 +190,7 @@ func (s *Structure) capacityCases(node int) (all []capacityCase) {
 }
 
 // firstMembersCapacity partitions the system states by the total capacity of the first k members that respond. It is
-// is for a standby without a Markov chain, as in the static model of an explanation. The states in which fewer than k
-// members respond belong to no case.
+// for a standby without a Markov chain. The states in which fewer than k members respond belong to no case.
 func (s *Structure) firstMembersCapacity(members []int, k int) []capacityCase {
 	cases := make([][]capacityCase, k+1) // by the number of members chosen so far
 	cases[0] = []capacityCase{{capacity: 0, when: bdd.True}}
@@ -205,17 +204,22 @@ func (s *Structure) firstMembersCapacity(members []int, k int) []capacityCase {
 				capacity := c.capacity + s.Sys.Parts[part].Carries()
 				when := s.M.And(c.when, s.responds(part))
 				cases[chosen][i].when = s.M.And(c.when, s.responds(part).Not())
-				next := cases[chosen+1]
-				same := slices.IndexFunc(next, func(d capacityCase) bool { return d.capacity == capacity })
-				if same < 0 {
-					cases[chosen+1] = append(next, capacityCase{capacity: capacity, when: when})
-				} else {
-					next[same].when = s.M.Or(next[same].when, when)
-				}
+				cases[chosen+1] = s.addCapacityCase(cases[chosen+1], capacityCase{capacity: capacity, when: when})
 			}
 		}
 	}
 	return cases[k]
+}
+
+// addCapacityCase merges c into the element of cases with the same capacity, or appends it if there is none. It returns
+// the updated slice.
+func (s *Structure) addCapacityCase(cases []capacityCase, c capacityCase) []capacityCase {
+	i := slices.IndexFunc(cases, func(d capacityCase) bool { return d.capacity == c.capacity })
+	if i < 0 {
+		return append(cases, c)
+	}
+	cases[i].when = s.M.Or(cases[i].when, c.when)
+	return cases
 }
 
 // ActiveCapacity returns the capacity of the active members of the standby g.Groups[k] in state. It returns 0 if its
@@ -241,7 +245,7 @@ func (s *Structure) withinCapacity(node int, unlimited []servedShare) bdd.Ref {
 			for _, l := range unlimited {
 				shares := l.shares
 				when := s.M.And(d.when, c.when, l.when)
-				// n.Loads is nil for a node without a capacity limit. Shed rejects the requests beyond the capacity.
+				// n.Loads is nil for a node without a capacity limit. ShedAfter rejects the requests beyond it.
 				if n.Loads != nil {
 					shares = shares.ShedAfter(c.capacity, d.ahead, d.load)
 				}

@@ -76,15 +76,16 @@ type LossyCall struct {
 // addCallVariable creates the coin that decides whether the call of node gets through. Unless the coin is constant, it
 // records the call in s.Lossy and the causes of its lost tries in s.Losses.
 func (s *Structure) addCallVariable(node int) {
-	// Through is the probability that the call gets through. M.Top gives the index of the coin's variable.
-	s.nodeCoins[node] = s.newCoins(bdd.Prob(s.Sys.Through(s.Sys.Nodes[node].Call)))
-	c := LossyCall{Coin: s.M.Top(s.nodeCoins[node][0]), Shares: map[int]float64{}}
-	if c.Coin < 0 { // the coin is constant
+	through := s.Sys.Through(s.Sys.Nodes[node].Call) // the probability that the call gets through
+	s.nodeCoins[node] = s.newCoins(bdd.Prob(through))
+	variable := s.M.Top(s.nodeCoins[node][0])
+	if variable < 0 { // the coin is constant
 		return
 	}
+	c := LossyCall{Coin: variable, Shares: map[int]float64{}}
 	for _, loss := range s.Sys.TryLosses(node) {
-		// Adding 0 only looks up the index of the event.
-		c.Shares[s.Losses.Add(loss.Event, 0)] += loss.Share
+		cause := s.Losses.Add(loss.Event, 0) // adding 0 only registers the event and returns its index
+		c.Shares[cause] += loss.Share
 	}
 	s.Lossy = append(s.Lossy, c)
 }

@@ -11,6 +11,9 @@ import (
 	"nines/model/bdd"
 )
 
+// The answer of a node is a pair of Boolean functions: a request succeeds, and a request gets a wrong result.
+// Structure.faultTree is the part of the system that is a plain fault tree.
+
 // composeFunctions computes the answers of all nodes that the targets depend on, children first. It starts with the
 // nodes of s.faultTree, whose functions are taken from diagram unless that is nil. It may drop targets once the diagram
 // exceeds s.EnoughNodes. It returns an error if the diagram reaches a limit or a dependency cycle does not settle.
@@ -37,8 +40,10 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 		if s.M.Err() != nil {
 			break
 		}
-		if s.EnoughNodes > 0 && s.M.Nodes() > s.EnoughNodes && s.dropTargetsFrom(c) {
-			break
+		if s.EnoughNodes > 0 && s.M.Nodes() > s.EnoughNodes {
+			if dropped := s.dropTargetsFrom(c); dropped {
+				break
+			}
 		}
 		node := nodes[0]
 		// Skip the nodes that no target depends on, and those whose function came from the fault tree.
@@ -52,17 +57,19 @@ func (s *Structure) composeFunctions(diagram *faulttree.Diagram) error {
 			if err := s.fixedPoint(nodes, s.answerOf, s.canBeWrong, store); err != nil {
 				return err
 			}
-		case !s.isConjunction(node) || slices.ContainsFunc(n.Children, s.canBeWrong):
-			s.answers[node] = s.applyGate(node, s.answerOf)
-			if n.Kind == model.Else && s.Admitted[node] == bdd.True && !slices.ContainsFunc(n.Children, s.canBeWrong) {
-				s.right.addFallback(node, n.Children[0], n.Children[1], s.nodeCoins[node][0])
-			}
-		// A conjunction that is never wrong is only recorded as a list of factors. OK builds its diagram on demand.
-		default:
+		case s.isConjunction(node) && !slices.ContainsFunc(n.Children, s.canBeWrong):
+			// Record only a list of factors. OK builds their conjunction on demand.
 			// Admitted is "neither a bad deploy nor an overload of the node itself fails the request".
 			s.right.add(node, []bdd.Ref{s.Admitted[node]}, n.Children)
 			if isTarget[node] {
 				s.OK(node) // build the function now, so that it counts toward s.EnoughNodes
+			}
+		default:
+			s.answers[node] = s.applyGate(node, s.answerOf)
+			if s.isPlainFallback(node) {
+				// Record its two sides, so that the conjunctions above it can simplify them.
+				covered := s.nodeCoins[node][0] // the second side covers the request
+				s.right.addFallback(node, n.Children[0], n.Children[1], covered)
 			}
 		}
 	}
@@ -96,6 +103,12 @@ func (s *Structure) isConjunction(node int) bool {
 	return (kind == model.Series || kind == model.Service) && s.countingGates[node] == nil
 }
 
+// isPlainFallback reports whether node is a fallback that admits every request and whose sides are never wrong.
+func (s *Structure) isPlainFallback(node int) bool {
+	n := &s.Sys.Nodes[node]
+	return n.Kind == model.Else && s.Admitted[node] == bdd.True && !slices.ContainsFunc(n.Children, s.canBeWrong)
+}
+
 // canBeWrong reports whether node, whose answer must have been composed, can give a wrong answer.
 func (s *Structure) canBeWrong(node int) bool { return s.answers[node].wrong != bdd.False }
 
@@ -114,7 +127,8 @@ func (s *Structure) answerOf(node int) answer {
 // Without wrong answers the rules are monotone and any order leads to the same fixed point. Then a service sees the
 // changes that others made in the same round, which takes far fewer rounds.
 //
-// outside returns the answer of a child that is not on the cycle. store receives the answer of each node on the cycle.
+// outside returns the answer of a child that is not on the cycle. canBeWrong reports whether a child can give a wrong
+// answer. store receives the answer of each node on the cycle.
 func (s *Structure) fixedPoint(
 	nodes []int, outside func(int) answer, canBeWrong func(int) bool, store func(int, answer),
 ) error {

@@ -53,7 +53,7 @@ func (c *conjunctions) add(node int, own []bdd.Ref, children []int) {
 	all = slices.Compact(all)
 	c.factors[node] = all
 	if len(all) > maxFactors {
-		c.factors[node] = c.factor(c.of(node))
+		c.factors[node] = c.factor(c.of(node)) // c.of builds the diagram from the list that was just stored
 	}
 }
 

@@ -13,10 +13,13 @@ import (
 // ErrDeploys means that too many bad deploys of a service are live at once to track their number.
 var ErrDeploys = errors.New("too many bad deploys are live at the same time")
 
-// addDeployVariables creates the block (a variable of the system's state) that counts the live bad deploys of the
-// service at node. It also creates the coins (variables drawn anew for each request) that decide whether a bad deploy
-// or an overload fails a request, and sets s.Admitted[node] and s.badDeploy[node]. A service without bad deploys gets
-// no block. If too many bad deploys are live at once, it sets s.err to an error that matches ErrDeploys.
+// A block is a variable of the system's state. A coin is a variable that is drawn anew for each request. A bad deploy
+// is live until it is rolled back, and meanwhile hits (fails) a share of the requests.
+
+// addDeployVariables creates the block that counts the live bad deploys of the service at node. It also creates the
+// coins that decide whether a bad deploy or an overload fails a request, and sets s.Admitted[node] and
+// s.badDeploy[node]. A service without bad deploys gets no block. If too many bad deploys are live at once, it sets
+// s.err to an error that matches ErrDeploys.
 func (s *Structure) addDeployVariables(node int) {
 	n := &s.Sys.Nodes[node]
 	// MeanLive is the mean number of bad deploys that are live at once.
@@ -24,20 +27,7 @@ func (s *Structure) addDeployVariables(node int) {
 		s.Admitted[node] = s.withinCapacity(node, allServed)
 		return
 	}
-	// Each further bad deploy lowers the share of requests that are not hit. Once that share is below lowest, the
-	// exact number of bad deploys matters neither for an `up at` threshold nor for the capacity.
-	// A lowest of 0 means that the number never matters.
-	lowest := s.lowestUpAt
-	for _, d := range s.loadCases(n) {
-		carried := n.Capacity / d.load // the share of the load that the service has capacity for
-		// Take the smallest such share among the loads that overload the service.
-		if d.load > 0 && carried < 1 && (lowest == 0 || carried < lowest) {
-			lowest = carried
-		}
-	}
-	if lowest == 0 && s.causesOverflow(node) { // the fallback may cope with one bad deploy but not with two
-		lowest = 1
-	}
+	lowest := s.lowestRelevantShare(node)
 	d := &s.Sys.Deploys[n.Deploys]
 	pi, spared, err := liveDeployDistribution(d, lowest)
 	if err != nil {
@@ -73,14 +63,33 @@ func (s *Structure) addDeployVariables(node int) {
 	}
 }
 
+// lowestRelevantShare returns the lowest share of successful requests at which the behavior of the service at node
+// changes. Each further bad deploy lowers the share of requests that are not hit. Once that share is below the result,
+// the exact number of bad deploys matters neither for an `up at` threshold nor for the capacity. The result is 0 if the
+// number never matters.
+func (s *Structure) lowestRelevantShare(node int) float64 {
+	n := &s.Sys.Nodes[node]
+	lowest := s.lowestUpAt // 0 if there is no threshold
+	for _, d := range s.loadCases(n) {
+		carried := n.Capacity / d.load // the share of the load that the service has capacity for
+		overloaded := d.load > 0 && carried < 1
+		if overloaded && (lowest == 0 || carried < lowest) {
+			lowest = carried
+		}
+	}
+	if lowest == 0 && s.causesOverflow(node) { // a fallback may cope with one bad deploy but not with two
+		return 1
+	}
+	return lowest
+}
+
 // liveDeployDistribution returns the steady-state distribution of the number of live bad deploys, and for each number
 // the probability that a request is hit by none of them. The number is Poisson for any distributions of detection and
 // rollback (the M/G/∞ queue: Takács, Introduction to the Theory of Queues, 1962, ch. 3).
 //
 // The last value includes all larger numbers, with their mean chance to spare a request, so the availability stays
-// exact. If lowest is 0 there are two values: none live, and at least one. Otherwise values are added until the
-// fraction of requests not hit is below lowest, and the tail has less than 1e-17 times the probability of the number at
-// which it fell below.
+// exact. If lowest is 0 there are two values: none live, and at least one. Otherwise values are added until the share
+// of requests not hit is below lowest, and then until their probabilities are negligible.
 //
 // The error matches ErrDeploys if values must be added and the mean number exceeds process.MostMean.
 func liveDeployDistribution(d *model.Deploys, lowest float64) (pi []float64, spared []model.Prob, err error) {
@@ -96,8 +105,12 @@ func liveDeployDistribution(d *model.Deploys, lowest float64) (pi []float64, spa
 	weight := 1.0 // mean^n/n! for the next number n
 	notHit := model.Prob{P: 1}
 	negligible := 0.0 // set once notHit has fallen below lowest
-	// Go on at least up to the mean, and then until the weight is negligible or about to underflow.
-	for len(pi) < process.MostLive && (float64(len(pi)) <= mean || weight > negligible && weight >= 1e-300) {
+	for len(pi) < process.MostLive {
+		upToMean := float64(len(pi)) <= mean
+		significant := weight > negligible && weight >= 1e-300 // and not about to underflow
+		if !upToMean && !significant {
+			break
+		}
 		if negligible == 0 && notHit.P < lowest-model.UpTolerance {
 			negligible = 1e-17 * weight
 		}

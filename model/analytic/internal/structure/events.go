@@ -69,11 +69,10 @@ func (g *Group) SharesShock(e model.Event) bool {
 // scheduled maintenance. A cell that has none of these is represented by its first component that is not a domain.
 func (g *Group) couplingCauses() []model.Event {
 	all := slices.DeleteFunc(g.Events(), g.SharesShock)
-	// The failover events come first. The rest are shocks and scheduled maintenance.
-	for i, e := range all[len(g.Groups):] {
-		if e.Cause != model.PlannedWork.Cause() { // a shock
-			// Name it by the full description of the event.
-			all[len(g.Groups)+i].Name = e.String()
+	failovers := len(g.Groups) // the number of failover events, which come first
+	for i := failovers; i < len(all); i++ {
+		if isShock := all[i].Cause != model.PlannedWork.Cause(); isShock {
+			all[i].Name = all[i].String() // the full description of the event
 		}
 	}
 	// Nothing couples the components except what the cell shares with other cells.
@@ -87,7 +86,7 @@ func (g *Group) couplingCauses() []model.Event {
 		crews = append(crews, model.Event{Name: g.System.Crews[k].Name, Pos: g.System.Crews[k].Pos})
 	}
 	// The crews go between the failovers and the shocks.
-	return slices.Insert(all, len(g.Groups), crews...)
+	return slices.Insert(all, failovers, crews...)
 }
 
 // name returns a name for g in messages, which lists its couplingCauses, as in "db and oncall".

@@ -11,6 +11,8 @@ import (
 // combined from the bottom of the diagram up, so the database comes last, and each fallback can double the intermediate
 // diagram. This file removes the needed factors from the fallbacks first. The resulting function is the same.
 
+// A factor is one operand of a conjunction. A conjunction is kept as a sorted list of factors until it is needed.
+
 // minFallbacks is the number of fallbacks from which the factors of a conjunction are simplified. Fewer cannot enlarge
 // the intermediate diagram much.
 const minFallbacks = 4
@@ -21,15 +23,15 @@ type fallback struct {
 	covered       bdd.Ref
 }
 
-// addFallback records that the function of node, which c.other must know, is "the node first, or else the node second
-// if covered is true".
+// addFallback records that node is a fallback from the node first to the node second. covered is true for the requests
+// that second may serve. c.other must know the function of node.
 func (c *conjunctions) addFallback(node, first, second int, covered bdd.Ref) {
 	sides := fallback{first: c.factorsOf(first), second: c.factorsOf(second), covered: covered}
-	earlier := len(c.seen)
-	own := c.factorsOf(node)
+	seenBefore := len(c.seen)
+	own := c.factorsOf(node) // adds the function of node to c.seen
 	// Record only a function that is a new factor. Its sides then consist of older factors, so a fallback is never
 	// simplified by assuming that it holds itself.
-	if len(c.seen) > earlier {
+	if isNew := len(c.seen) > seenBefore; isNew {
 		c.fallbacks[own[0]] = sides
 	}
 }

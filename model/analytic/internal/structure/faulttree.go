@@ -100,8 +100,10 @@ func answersWrongly(p *model.Part) bool {
 // inputOf returns the counting gate that an input of s.faultTree represents. If gate is nil, the input represents the
 // component part.
 func (s *Structure) inputOf(input int) (part int, gate *countingGate) {
-	// For a component the key is negative, so the map gives nil.
-	return input, s.countingGates[input-len(s.Sys.Parts)]
+	if node := input - len(s.Sys.Parts); node >= 0 {
+		return input, s.countingGates[node]
+	}
+	return input, nil
 }
 
 // inputFunction returns the function in s.M that is true when an input of s.faultTree is up.

@@ -47,9 +47,9 @@ func (s *Structure) findPopulations() {
 	candidates := map[kind][]int{}
 	for p, set := range setOf {
 		part := &s.Sys.Parts[p]
-		// Skip a component that something depends on individually, that interacts with others in time, or that has
-		// other components inside it.
-		if set <= 0 || part.Kind != model.Component || s.groupOf[p] != nil || len(s.nodeGraph.Inside[p]) > 0 {
+		onlyCounted := set != noGates && set != singledOut
+		independent := s.groupOf[p] == nil // it does not interact with others in time
+		if !onlyCounted || !independent || part.Kind != model.Component || len(s.nodeGraph.Inside[p]) > 0 {
 			continue
 		}
 		// Replicas of one declaration have the same Template.
@@ -91,8 +91,14 @@ func behaveAlike(a, b *model.Part) bool {
 	return reflect.DeepEqual(a.Static, b.Static) && reflect.DeepEqual(a.Automaton, b.Automaton)
 }
 
-// gateSets holds sets of gates. Set 0 is empty.
+// gateSets holds sets of gates, each of which is identified by its index.
 type gateSets []gateSet
+
+// Special indexes into gateSets.
+const (
+	noGates    = 0  // the empty set
+	singledOut = -1 // not a set: something depends on the component individually
+)
 
 // A gateSet is an earlier set with one more gate, so that extending a set copies nothing.
 type gateSet struct {
@@ -111,8 +117,7 @@ func (g gateSets) nodes(set int) []int {
 }
 
 // gatesCountingParts finds the gates that depend on each component only through the number of working children. The
-// gates of component p are sets.nodes(setOf[p]). The index setOf[p] is 0 if there are none, and -1 if anything
-// depends on p individually.
+// gates of component p are sets.nodes(setOf[p]). The index setOf[p] may be noGates or singledOut.
 func (s *Structure) gatesCountingParts() (setOf []int, sets gateSets) {
 	setOf = make([]int, len(s.Sys.Parts))
 	sets = make(gateSets, 1)
@@ -120,7 +125,7 @@ func (s *Structure) gatesCountingParts() (setOf []int, sets gateSets) {
 	singleOut := func(nodes ...int) {
 		for _, node := range nodes {
 			if n := &s.Sys.Nodes[node]; n.Kind == model.Leaf {
-				setOf[n.Part] = -1
+				setOf[n.Part] = singledOut
 			}
 		}
 	}
@@ -150,13 +155,13 @@ func (s *Structure) gatesCountingParts() (setOf []int, sets gateSets) {
 		// Add node to the set of gates of each leaf child. Components with the same gates share one set.
 		for _, child := range n.Children {
 			c := &s.Sys.Nodes[child]
-			if c.Kind != model.Leaf || setOf[c.Part] < 0 {
+			if c.Kind != model.Leaf || setOf[c.Part] == singledOut {
 				continue
 			}
 			before := setOf[c.Part]
 			next, known := extended[[2]int{before, node}]
-			if before > 0 && sets[before].last == node {
-				next = -1 // the component is a child of this gate twice
+			if before != noGates && sets[before].last == node {
+				next = singledOut // the component is a child of this gate twice
 			} else if !known {
 				next = len(sets)
 				sets = append(sets, gateSet{without: before, last: node})
@@ -183,33 +188,23 @@ func dependsOnlyOnCount(n *model.Node) bool {
 	return n.Kind == model.Pool && n.Loads == nil
 }
 
-// makePopulation makes a population of the identical components in parts, and a counting gate for each of nodes. It
-// returns false and makes nothing if that is impossible or the gates are too small to gain from it. The slice member,
-// indexed by component, marks the members of all populations, including this one.
-//
-// It is impossible if a gate already counts another population, or has other children and is neither a series nor a
-// k-out-of-n gate. It is also impossible if s.EveryMember is set and the members can fail, or if onlyUpOrDown or
-// findThresholds returns false.
+// makePopulation makes a population of the identical components in parts, and a counting gate for each of nodes. The
+// slice member, indexed by component, marks the members of all populations, including this one. It returns false and
+// makes nothing if a count cannot describe the members, or if the gates are too small to gain from it.
 func (s *Structure) makePopulation(parts, nodes []int, member []bool) bool {
 	p := &Population{Parts: parts}
 	gates := make([]*countingGate, len(nodes))
 	size := 0 // the diagram nodes that the largest gate would take without the population
 	for i, node := range nodes {
 		n := &s.Sys.Nodes[node]
-		// k is the number of children that must be up.
-		gate := &countingGate{Population: p, k: max(n.K, 1)}
-		switch n.Kind {
-		case model.Series:
-			gate.k = len(n.Children)
-		case model.BFT:
-			gate.k = len(n.Children) - model.MaxFaulty(len(n.Children))
-		}
+		gate := &countingGate{Population: p, k: childrenNeeded(n)}
 		gate.otherChildren = slices.DeleteFunc(slices.Clone(n.Children), func(child int) bool {
 			return s.Sys.Nodes[child].Kind == model.Leaf && member[s.Sys.Nodes[child].Part]
 		})
 		allowsOthers := n.Kind == model.Series || n.Kind == model.AtLeast
-		// A gate counts only one population, and only some kinds of gate can have other children besides its members.
-		if s.countingGates[node] != nil || len(gate.otherChildren) > 0 && !allowsOthers {
+		hasForbiddenChildren := len(gate.otherChildren) > 0 && !allowsOthers
+		countsAnother := s.countingGates[node] != nil // a gate counts only one population
+		if countsAnother || hasForbiddenChildren {
 			return false
 		}
 		gates[i] = gate
@@ -217,27 +212,52 @@ func (s *Structure) makePopulation(parts, nodes []int, member []bool) bool {
 		size = max(size, gate.k*(len(n.Children)-gate.k+1))
 	}
 
-	// A test can switch off "counting" to prevent populations, or "listing" to get them for small gates too.
-	off := method.Off(s.Ctx)
-	// isSmall reports whether the gates are small enough to do without a population.
-	isSmall := func(limit int) bool { return off["counting"] || size <= limit && !(off["listing"] && size > 1) }
-	if isSmall(smallGateNodes) {
+	if s.isSmallGate(size, smallGateNodes) {
 		return false
 	}
 	p.Sections = s.sectionsOf(parts)
-	if len(p.Sections) > 1 && isSmall(smallSpreadGateNodes) {
+	if len(p.Sections) > 1 && s.isSmallGate(size, smallSpreadGateNodes) {
 		return false
 	}
 	p.One = NewBlock(s.Sys, parts[0], s.observableConditions[parts[0]])
-	// Give up if the plan wants a variable for each member that can fail, which is one with several values in Pi.
-	// Also give up if a count is not enough to describe the members.
-	if s.EveryMember && len(p.One.Pi) > 1 || !s.onlyUpOrDown(p) || !p.findThresholds(gates) {
+	canFail := len(p.One.Pi) > 1
+	if s.EveryMember && canFail { // the plan wants a variable for each such member
+		return false
+	}
+	if !s.onlyUpOrDown(p) {
+		return false
+	}
+	if found := p.findThresholds(gates); !found {
 		return false
 	}
 	for i, node := range nodes {
 		s.countingGates[node] = gates[i]
 	}
 	return true
+}
+
+// childrenNeeded returns how many children of the gate n must be up.
+func childrenNeeded(n *model.Node) int {
+	switch n.Kind {
+	case model.Series:
+		return len(n.Children)
+	case model.BFT:
+		return len(n.Children) - model.MaxFaulty(len(n.Children))
+	}
+	return max(n.K, 1)
+}
+
+// isSmallGate reports whether a gate whose diagram has size nodes can do without a population. Outside of tests, that
+// is so if size is at most limit.
+func (s *Structure) isSmallGate(size, limit int) bool {
+	off := method.Off(s.Ctx)
+	switch {
+	case off["counting"]: // a test forbids populations
+		return true
+	case off["listing"] && size > 1: // a test wants populations for small gates too
+		return false
+	}
+	return size <= limit
 }
 
 // sectionsOf groups components by their failure domain and causes. The Spared field of the sections is not yet set.
@@ -293,7 +313,8 @@ func (p *Population) findThresholds(gates []*countingGate) bool {
 			}
 		}
 	}
-	// A threshold implies the next if it needs at least as many members out of no more.
+	// Check that each threshold implies the next. It does if it needs at least as many members out of at most as many.
+	// For example, 3 of 4 implies 2 of 5.
 	hardestFirst := func(a, b process.Threshold) int { return cmp.Or(a.Of-b.Of, b.Least-a.Least) }
 	mostNeededFirst := func(a, b process.Threshold) int { return b.Least - a.Least }
 	p.Thresholds = slices.SortedFunc(maps.Keys(tested), hardestFirst)

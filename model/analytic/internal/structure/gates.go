@@ -59,8 +59,8 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 	case model.Else:
 		// The fallback gets the requests that the first side does not answer, if it covers them (coins[0]).
 		a = s.ifThenElse(s.answered(children[0]), children[0], s.onlyIf(coins[0], children[1]))
-	// The first coin that is true selects its child. If none is, the last child answers.
 	case model.Mix:
+		// The first coin that is true selects its child. If none is, the last child answers.
 		a = children[len(coins)]
 		for i, coin := range slices.Backward(coins) {
 			a = s.ifThenElse(coin, children[i], a)
@@ -75,11 +75,9 @@ func (s *Structure) applyGate(node int, of func(child int) answer) answer {
 		a = answer{ok: s.answered(children[0]).Not(), wrong: children[0].wrong}
 	case model.Standby:
 		switch {
-		// The standby has stacks that may answer only some requests, so the active members matter.
-		case s.Sys.Selects(node):
+		case s.Sys.Selects(node): // its stacks may answer only some requests, so the active members matter
 			a = s.activeMembersAnswer(node, children)
-		// Failovers take no time, so the standby has no Markov chain.
-		case !s.Sys.Timed(node):
+		case !s.Sys.Timed(node): // failovers take no time, so the standby has no Markov chain
 			a = s.settledStandbyAnswer(n, children)
 		}
 	}
@@ -156,8 +154,7 @@ func (s *Structure) memberGroupAnswer(node int) answer {
 		ok := s.M.AtLeast(n.K, right)
 		return answer{ok: ok, wrong: s.M.And(s.M.AtLeast(n.K, wrong), ok.Not())}
 	}
-	// The remaining kind is Byzantine agreement.
-	// The agreement tolerates this many faulty members. If more answer wrongly, they outvote the rest.
+	// The remaining kind is Byzantine agreement. If too many members answer wrongly, they outvote the rest.
 	faulty := model.MaxFaulty(len(parts))
 	outvoted := s.M.AtLeast(faulty+1, wrong)
 	return answer{ok: s.M.And(s.M.AtLeast(len(parts)-faulty, right), outvoted.Not()), wrong: outvoted}

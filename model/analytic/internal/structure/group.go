@@ -113,14 +113,16 @@ func (s *Structure) findGroups() {
 	for i, t := range s.Roots {
 		roots[i] = t.Node
 	}
-	s.partReferences = coupled.References(s.Sys, roots, true) // true includes soft dependencies
+	const includeSoft = true // soft dependencies count too
+	s.partReferences = coupled.References(s.Sys, roots, includeSoft)
 	unsplit := couplings
 	if s.Division != nil {
 		s.Domains, couplings = SplitAtDomains(s.Division, couplings)
 		s.HasCells = len(couplings) > len(unsplit)
 	}
 	for _, c := range couplings {
-		s.addGroup(c, s.HasCells && !slices.Contains(unsplit, c))
+		isCell := s.HasCells && !slices.Contains(unsplit, c)
+		s.addGroup(c, isCell)
 	}
 	for p := range s.partReferences {
 		s.markObserved(p)
@@ -159,9 +161,9 @@ func (s *Structure) addGroup(c *model.Coupled, isCell bool) {
 // component's outerDomain, and for its causes unless the chain of its group accounts for them.
 func (s *Structure) markObserved(part int) {
 	g := s.groupOf[part]
-	// Skip only a cause in the same group, whose effect the chain already includes.
 	for _, cause := range s.Sys.Parts[part].Causes {
-		if g == nil || s.groupOf[cause] != g || s.hasMixedSurroundings(part) {
+		includedInChain := g != nil && s.groupOf[cause] == g && !s.hasMixedSurroundings(part)
+		if !includedInChain {
 			s.markObserved(cause)
 		}
 	}
@@ -194,9 +196,9 @@ func (s *Structure) outerDomain(part int) int {
 	return domain
 }
 
-// hasMixedSurroundings reports whether a component of a dependence group, or a domain around it in the same group, is
-// in several domains or has a cause outside the group. The group's chain and one outer domain may then not be enough to
-// tell the component's condition, so the conditions of its Place and of all its causes are observed.
+// hasMixedSurroundings reports whether part is in several domains or has a cause outside its dependence group. It also
+// checks the domains around part that belong to the same group. If the result is true, the chain of the group and one
+// outer domain may not be enough to tell the condition of part. It is false for a component without a group.
 func (s *Structure) hasMixedSurroundings(part int) bool {
 	g := s.groupOf[part]
 	for at := part; g != nil && at != model.None && s.groupOf[at] == g; at = s.Sys.Parts[at].Place {
@@ -331,7 +333,8 @@ func (g *Group) OnlyPart() int {
 			failing = append(failing, part)
 		}
 	}
-	if len(failing) != 1 || len(g.Groups)+len(g.Crews)+len(g.Shocks) > 0 || g.HasStartNeeds() {
+	hasCouplings := len(g.Groups)+len(g.Crews)+len(g.Shocks) > 0
+	if len(failing) != 1 || hasCouplings || g.HasStartNeeds() {
 		return model.None
 	}
 	return failing[0]

@@ -50,7 +50,8 @@ func (s *Structure) addGroupVariables(g *Group) {
 	}
 	g.classifyStates(domains)
 	// The block gets the steady state of the chain with all its transitions, and then the jumps at calendar dates.
-	g.Block = &Block{Part: model.None, Deploys: model.None, Group: g, Process: g.Processes(nil)(g.Steady)}
+	processOf := g.Processes(nil)
+	g.Block = &Block{Part: model.None, Deploys: model.None, Group: g, Process: processOf(g.Steady)}
 	g.Block.Moves = append(g.Block.Moves, g.Jumps(g.Shifted)...)
 	s.addBlock(g.Block)
 }
@@ -140,22 +141,22 @@ func (s *Structure) solveGroup(g *Group) (err error) {
 	return err
 }
 
-// maxStatesOf returns the limit on the states of the Markov chain of g.
-//
-// Without Plan.SmallChains it is s.GroupStates, except that a standby of stacks gets FewStates in place of the default
-// limit. With SmallChains, a group with scheduled maintenance gets at most maxJointStatesPlanned, and else a group with
-// stacks at most maxJointStatesStacks. Any other group gets s.GroupStates if it has shocks, and a tenth of that if not.
+// maxStatesOf returns the limit on the states of the Markov chain of g. That is s.GroupStates or less. Most limits are
+// tighter with Plan.SmallChains, because the caller can then split a large group into cells.
 func (s *Structure) maxStatesOf(g *Group) int {
-	switch {
-	case !s.SmallChains && g.HasStacks() && s.GroupStates == defaultMaxGroupStates:
-		return FewStates // a chain of stacks that exceeds this is far larger, so give up early
-	// SmallChains does not apply to a group that has shocks but neither stacks nor scheduled maintenance.
-	case !s.SmallChains, len(g.Shocks) > 0 && !g.HasStacks() && !HasPlannedWork(g.Coupled):
+	if !s.SmallChains {
+		if g.HasStacks() && s.GroupStates == defaultMaxGroupStates {
+			return FewStates // a chain of stacks that exceeds this is far larger, so give up early
+		}
 		return s.GroupStates
+	}
+	switch {
 	case HasPlannedWork(g.Coupled):
 		return min(s.GroupStates, maxJointStatesPlanned)
 	case g.HasStacks():
 		return min(s.GroupStates, maxJointStatesStacks)
+	case len(g.Shocks) > 0:
+		return s.GroupStates
 	}
 	// Scale the limit down in the same proportion as FewStates scales down the default.
 	return s.GroupStates / (defaultMaxGroupStates / FewStates)
@@ -164,8 +165,11 @@ func (s *Structure) maxStatesOf(g *Group) int {
 // solvePeriodic builds the chain of g, a group with a calendar of scheduled maintenance or inspections, and computes
 // its periodic steady state. It returns markov.ErrWork if that would take too long.
 func (s *Structure) solvePeriodic(g *Group, opts markov.Options) (err error) {
-	if err = s.solveInspected(g, opts); err != nil || g.Inspected != nil {
+	if err = s.solveInspected(g, opts); err != nil {
 		return err
+	}
+	if g.Inspected != nil { // g is a single inspected component, and is solved
+		return nil
 	}
 	if g.Chain, err = coupled.Maintain(g.Coupled, opts); err != nil {
 		return err

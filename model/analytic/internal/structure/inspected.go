@@ -17,6 +17,13 @@ import (
 // Its group still gets a Markov chain, with exponential times of the same means. That chain only supplies the states
 // and moves. The probabilities come from the renewal equations.
 
+// The states of an inspected component.
+const (
+	inspectedUp         = iota
+	inspectedUndetected // failed, and waiting for the next inspection
+	inspectedInRepair
+)
+
 // isInspectedNonMarkov reports whether a component has one failure mode, which is inspected for and repaired, with
 // times that are not all exponential.
 func isInspectedNonMarkov(p *model.Part) bool {
@@ -54,10 +61,11 @@ func (s *Structure) solveInspected(g *Group, opts markov.Options) (err error) {
 	// A repair that ends at an inspection began before it, so its jump goes first.
 	g.Chain.Shifts = append(g.repairEndJumps(mode.Inspection.First), g.Chain.Shifts...)
 	slices.SortStableFunc(g.Chain.Shifts, func(a, b markov.Shift) int { return cmp.Compare(a.At, b.At) })
-	// The repair takes a fixed time of at most one period, and failures are exponential.
-	if fixed, isFixed := mode.Repair.(dist.Fixed); isFixed && fixed.Time <= g.Chain.Period && dist.Memoryless(mode.Every) {
+	fixed, isFixed := mode.Repair.(dist.Fixed)
+	repairedWithinPeriod := isFixed && fixed.Time <= g.Chain.Period
+	if repairedWithinPeriod && dist.Memoryless(mode.Every) {
 		// All repairs end at dates, so the chain is exact without its transitions for them.
-		inRepair := g.spreadOverStates([3]float64{2: 1}) // 1 for each state in which the component is in repair
+		inRepair := g.spreadOverStates([3]float64{inspectedInRepair: 1})
 		notRepair := func(from, _ int) bool { return inRepair[from] == 0 }
 		exact, err := g.Chain.Only(lists.Range(g.Chain.Len()), notRepair, opts)
 		if err != nil {
@@ -80,7 +88,7 @@ func (g *Group) repairEndJumps(first float64) (ends []markov.Shift) {
 			shift.At -= g.Chain.Period
 		}
 		// A state in repair jumps to state 0 with the probability end.Share. All other states stay as they are.
-		for i, share := range g.spreadOverStates([3]float64{2: end.Share}) {
+		for i, share := range g.spreadOverStates([3]float64{inspectedInRepair: end.Share}) {
 			row := markov.Row{To: []int32{int32(i)}, Prob: []float64{1 - share}}
 			if share > 0 {
 				row.To = append(row.To, 0)
@@ -109,7 +117,7 @@ func withExponentialTimes(sys *model.System) *model.System {
 }
 
 // spreadOverStates returns, for each state of the chain, the element of byPartState for the state of the group's only
-// component: 0 is up, 1 is failed but undetected, and 2 is in repair.
+// component. byPartState is indexed by inspectedUp, inspectedUndetected and inspectedInRepair.
 func (g *Group) spreadOverStates(byPartState [3]float64) []float64 {
 	part := g.Local(g.OnlyPart())
 	byState := make([]float64, g.Chain.Len())
@@ -131,6 +139,6 @@ func (g *Group) InspectedAt(t float64) (p, leaving []float64) {
 	}
 	probs, fails, recovers := g.Inspected.At(sinceInspection)
 	// A rate of the chain is 1/mean, so the weight is the true frequency times the mean.
-	weights := [3]float64{fails * mode.Every.Mean(), 0, recovers * mode.Repair.Mean()}
+	weights := [3]float64{inspectedUp: fails * mode.Every.Mean(), inspectedInRepair: recovers * mode.Repair.Mean()}
 	return g.spreadOverStates(probs), g.spreadOverStates(weights)
 }

@@ -27,10 +27,11 @@ var ErrDependent = errors.New("no independent modules")
 func (s *Structure) composeModules(limits bdd.Options) error {
 	hasGroups := slices.ContainsFunc(s.Blocks, func(b *Block) bool { return b.Group != nil || b.Population != nil })
 	// Modules cannot express `up at` thresholds, lost calls, load shedding, or blocks that cover several components.
-	if method.Off(s.Ctx)["conditional"] || s.lowestUpAt > 0 || len(s.Lossy) > 0 || s.Sheds() || hasGroups {
+	expressible := s.lowestUpAt == 0 && len(s.Lossy) == 0 && !s.Sheds() && !hasGroups
+	if !expressible || method.Off(s.Ctx)["conditional"] {
 		return ErrDependent
 	}
-	s.M.Keep()
+	s.M.Keep()                  // protects the existing functions from garbage collection
 	own, err := s.findModules() // by node: the function of its module
 	if err != nil {
 		return err
@@ -55,17 +56,22 @@ func (s *Structure) composeModules(limits bdd.Options) error {
 	for _, t := range slices.Backward(s.Roots) {
 		s.rightByModules(t.Node)
 	}
-	// Share finds the variables that several modules depend on, and is false if there are too many.
-	if !s.Modules.Share() || s.M.Vars() < 2*len(s.Modules.Modules) { // modules of one variable save nothing
+	// Share finds the variables that several modules depend on.
+	if fewShared := s.Modules.Share(); !fewShared {
+		return ErrDependent
+	}
+	if s.M.Vars() < 2*len(s.Modules.Modules) { // modules of one variable save nothing
 		return ErrDependent
 	}
 	return s.Modules.Err()
 }
 
-// findModules returns, by node, the function in s.M of the node's own module: the whole answer of a leaf or group, or
-// what any other node needs besides its children. It also sets the function that OK returns for each node. It returns
-// ErrDependent if the system has a dependency cycle, wrong answers, or a node that modules cannot express, such as a
-// standby or a cache.
+// findModules returns, by node, the function in s.M of the node's own module. For a leaf or a group of components, the
+// module is the whole success function. For any other node, it is what the node needs besides its children.
+// findModules also makes s.OK(node) return the states in which node serves all requests.
+//
+// It returns ErrDependent if the system has a dependency cycle, wrong answers, or a node that modules cannot express,
+// such as a standby or a cache.
 func (s *Structure) findModules() ([]bdd.Ref, error) {
 	chance := s.Weigh(LongRun).Chance(s.coinVars())
 	// forAllRequests returns the states in which f holds for every request: it cannot be false.
@@ -102,8 +108,8 @@ func (s *Structure) findModules() ([]bdd.Ref, error) {
 			if s.answers[node].ok == first {
 				s.right.add(node, nil, n.Children[:1])
 			}
+		case n.Kind == model.Leaf, n.Kind.IsGroup() && n.Kind != model.Standby:
 			// A leaf, or a group of components such as a pool or quorum, is one module.
-		case n.Kind == model.Leaf || n.Kind.IsGroup() && n.Kind != model.Standby:
 			a := s.applyGate(node, s.answerOf)
 			if a.wrong != bdd.False {
 				return nil, ErrDependent
@@ -133,8 +139,11 @@ func (s *Structure) countUsers() []int {
 	return users
 }
 
-// modulesIndependent reports whether the modules share only failure domains that are either up or down, the repair of
-// such a domain never takes a module down, and everything is repaired.
+// modulesIndependent reports whether the modules meet three conditions:
+//
+//   - They share only failure domains that are either up or down.
+//   - The repair of such a domain never takes a module down.
+//   - Every block is repaired.
 func (s *Structure) modulesIndependent() bool {
 	repairs := map[*Block][]renewal.Move{}
 	for _, v := range s.Modules.Shared {

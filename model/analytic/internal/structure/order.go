@@ -146,7 +146,7 @@ func (s *Structure) addNodeVariables(node int, done []bool) {
 		}
 	}
 	for i, child := range n.Children {
-		// The coin for "the fallback covers the request" or "the cache hits" goes between the two children.
+		// The coin for "the fallback covers the request" or "the cache hits" goes before the second child.
 		switch {
 		case i == 1 && n.Kind == model.Else:
 			s.nodeCoins[node] = s.newCoins(bdd.Prob(n.Covers))

@@ -15,8 +15,9 @@ func (s *Structure) overflowCases(first int) (all []loadCase) {
 	if s.err != nil {
 		return nil
 	}
+	unanswered := s.answered(early.of(first)).Not()
 	// Each level is a set of states with the same probability P that a request gets no answer.
-	levels, found := s.M.Levels(s.answered(early.of(first)).Not(), s.Coins, maxLoadCases)
+	levels, found := s.M.Levels(unanswered, s.Coins, maxLoadCases)
 	if !found {
 		s.err = cmp.Or(s.err, s.M.Err(), error(errManyLoads))
 	}
@@ -43,7 +44,7 @@ func (e earlyAnswers) of(node int) answer {
 	case e.answeredByChainAlone(node): // its members may have no variables
 		e.known[node] = e.applyGate(node, func(int) answer { return answer{} })
 	case e.nodeGraph.Cyclic(c):
-		// fixedPoint can ask only about children outside the cycle, whose answers do not depend on it.
+		// A child on the cycle has no answer yet, so it counts as never wrong.
 		canBeWrong := func(child int) bool {
 			return e.nodeGraph.Component[child] != c && e.of(child).wrong != bdd.False
 		}

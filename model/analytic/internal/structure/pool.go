@@ -18,8 +18,7 @@ func (s *Structure) poolAnswer(node int, right []bdd.Ref) (a answer) {
 		c := s.partConditions[s.Sys.Nodes[child].Part]
 		return c.wrong != bdd.False || c.lost != bdd.False
 	}
-	// n.Loads is nil for a pool without capacity limits.
-	// Without capacity limits and without such members, it is enough that K members work.
+	// Without capacity limits (Loads) and without such members, it is enough that K members work.
 	if n.Loads == nil && !slices.ContainsFunc(n.Children, failsRequests) {
 		return answer{ok: s.M.AtLeast(max(n.K, 1), right)}
 	}
@@ -78,9 +77,9 @@ func (s *Structure) commonDraw(n *model.Node, loads []loadCase) poolOutcome {
 	}
 }
 
-// countPoolMembers builds an answer of pool n by cases, one for each count of its members by condition. For each count
-// with enough answering members, outcome supplies the answer from the shares that the pool serves under load.
-// All other counts give no answer.
+// countPoolMembers returns the answer of pool n under load. It goes through all the ways to count the members by
+// condition, such as two up and one down. For a count with enough answering members, it calls outcome with the shares
+// that the pool then serves, and uses that answer in the states with that count. All other counts give no answer.
 func (s *Structure) countPoolMembers(n *model.Node, load loadCase, outcome poolOutcome) answer {
 	type count struct {
 		model.Tally
@@ -90,9 +89,9 @@ func (s *Structure) countPoolMembers(n *model.Node, load loadCase, outcome poolO
 	var from func(c count) answer
 	from = memo.Func(func(c count) (a answer) {
 		counted := c.Members()
+		mostAnswering := c.Answering() + len(n.Children) - counted // if all the remaining members answer
 		switch {
-		// Too few members can answer even if all the remaining ones do, or the diagram has reached a limit.
-		case c.Answering()+len(n.Children)-counted < max(n.K, 1), s.M.Err() != nil:
+		case mostAnswering < max(n.K, 1) || s.M.Err() != nil:
 			return answer{}
 		case counted == len(n.Children):
 			unlimited := n.Group(c.Tally) // the shares that the pool would serve without a capacity limit
@@ -102,20 +101,27 @@ func (s *Structure) countPoolMembers(n *model.Node, load loadCase, outcome poolO
 			shares := unlimited.ShedAfter(c.capacity, load.ahead, load.load)
 			return outcome(shares, shares != unlimited)
 		}
-		// Branch on the condition of the next member. Down is the default, which the later conditions override.
-		// Lost means failed but not yet detected.
+		// Branch on the condition of the next member. Each branch overrides the earlier ones.
 		part := s.Sys.Nodes[n.Children[counted]].Part
-		when := [...]bdd.Ref{bdd.True, s.partConditions[part].lost, s.partConditions[part].wrong, s.works(part)}
-		for i, condition := range [...]model.Condition{model.Down, model.Lost, model.Wrong, model.Up} {
-			if when[i] == bdd.False {
+		branches := [...]struct {
+			condition model.Condition
+			when      bdd.Ref
+		}{
+			{model.Down, bdd.True},
+			{model.Lost, s.partConditions[part].lost}, // failed but not yet detected
+			{model.Wrong, s.partConditions[part].wrong},
+			{model.Up, s.works(part)},
+		}
+		for _, branch := range branches {
+			if branch.when == bdd.False {
 				continue
 			}
 			next := c
-			next.Add(condition, 1)
-			if n.Loads != nil && condition.Answers() {
+			next.Add(branch.condition, 1)
+			if n.Loads != nil && branch.condition.Answers() {
 				next.capacity += s.Sys.Parts[part].Carries()
 			}
-			a = s.ifThenElse(when[i], from(next), a)
+			a = s.ifThenElse(branch.when, from(next), a)
 		}
 		return a
 	})

@@ -1,7 +1,6 @@
 package structure
 
 import (
-	"cmp"
 	"slices"
 
 	"nines/model"
@@ -115,32 +114,41 @@ func binomial(n int, p bdd.Prob, k int) (below, at, above float64) {
 	const negligible = 0x1p-60
 	// Handle the cases in which the outcome is certain.
 	switch {
-	case k < 0 || p.Q == 0 && k < n:
+	case k < 0, p.Q == 0 && k < n:
 		return 0, 0, 1
-	case k > n || p.P == 0 && k > 0:
+	case k > n, p.P == 0 && k > 0:
 		return 1, 0, 0
 	}
-	var sums [3]float64 // below, at, above
+	// add adds the term for i successes to its sum.
+	add := func(i int, term float64) {
+		switch {
+		case i < k:
+			below += term
+		case i == k:
+			at += term
+		default:
+			above += term
+		}
+	}
 	mode := min(int(float64(n+1)*p.P), n)
-	// cmp.Compare gives -1, 0 or 1, which selects the sum that a term belongs to.
-	sums[1+cmp.Compare(mode, k)] = 1
+	add(mode, 1)
 	// Add the terms above the mode, and then those below it. Each loop stops once the rest of its tail is negligible.
 	for i, w := mode, 1.0; i < n && w > 0; i++ {
-		if i > k && w*float64(n-i) < negligible*sums[2] {
+		if i > k && w*float64(n-i) < negligible*above {
 			break
 		}
 		w *= float64(n-i) * p.P / (float64(i+1) * p.Q)
-		sums[1+cmp.Compare(i+1, k)] += w
+		add(i+1, w)
 	}
 	for i, w := mode, 1.0; i > 0 && w > 0; i-- {
-		if i < k && w*float64(i) < negligible*sums[0] {
+		if i < k && w*float64(i) < negligible*below {
 			break
 		}
 		w *= float64(i) * p.Q / (float64(n-i+1) * p.P)
-		sums[1+cmp.Compare(i-1, k)] += w
+		add(i-1, w)
 	}
-	all := sums[0] + sums[1] + sums[2]
-	return sums[0] / all, sums[1] / all, sums[2] / all
+	all := below + at + above
+	return below / all, at / all, above / all
 }
 
 // addPopulationVariables creates the block of a population and its variables, after the variables of the failure
@@ -191,7 +199,7 @@ func (s *Structure) enoughChildrenUp(gate *countingGate, others []bdd.Ref) bdd.R
 		switch {
 		case at.needed <= 0:
 			return bdd.True
-		case section < 0:
+		case section < 0: // at.step is still among others
 			ifUp.needed--
 			return s.M.Ite(others[at.step], from(ifUp), from(ifDown))
 		case section < len(gate.Sections):

@@ -87,7 +87,8 @@ func (g *Group) ageingSpares() (lives [][]dist.Law, speed float64) {
 	}
 	n := &g.System.Nodes[g.Groups[0]]
 	// It must be a standby with one active member, and g must hold nothing but its members.
-	if n.Kind != model.Standby || n.CapacityVaries() || n.K > 1 || len(n.Children) != len(g.Parts) {
+	oneActive := n.Kind == model.Standby && n.K <= 1
+	if !oneActive || n.CapacityVaries() || len(n.Children) != len(g.Parts) {
 		return nil, 0
 	}
 	// Waiting describes the failover. Succeeds.Q is the probability that it fails, and Rate the speed of aging.

@@ -242,7 +242,8 @@ func (s *Structure) Err() error { return cmp.Or(s.M.Err(), s.Ctx.Err()) }
 
 // trackLowestUpAt lowers s.lowestUpAt to share, an `up at` threshold, if that is smaller and strictly between 0 and 1.
 func (s *Structure) trackLowestUpAt(share float64) {
-	if share > 0 && share < 1 && (s.lowestUpAt == 0 || share < s.lowestUpAt) {
+	isPartial := share > 0 && share < 1
+	if isPartial && (s.lowestUpAt == 0 || share < s.lowestUpAt) {
 		s.lowestUpAt = share
 	}
 }

@@ -110,8 +110,10 @@ func (s *Structure) MayAnswerWrongly(t model.Target) bool {
 }
 
 // Phases returns in laws the names of the distributions that the dependence groups of t approximate by phase-type
-// distributions. If any of them is a lifetime, ageing lists all groups with an approximation, whose results are then
-// unusable (see package longrun). Otherwise ageing is nil.
+// distributions.
+//
+// ageing is nil unless one of these distributions is a time to failure. It then lists all groups with an approximation,
+// because their results are unusable (see package longrun).
 func (s *Structure) Phases(t *Target) (laws []string, ageing []*Group) {
 	if s.partReferences == nil { // the structure has no dependence groups
 		return nil, nil

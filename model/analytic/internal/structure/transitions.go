@@ -84,8 +84,8 @@ type transition struct {
 
 // Add records in class a transition that leaves the state from at the given rate.
 func (f *Flows[K]) Add(class K, from int, rate float64) {
-	// Adding 0 only looks up the index of the class.
-	f.transitions = append(f.transitions, transition{from: from, class: f.classes.Add(class, 0), rate: rate})
+	index := f.classes.Add(class, 0) // adding 0 only registers the class
+	f.transitions = append(f.transitions, transition{from: from, class: index, rate: rate})
 }
 
 // Under returns the frequency of each class, given the probabilities of the states.

@@ -27,7 +27,8 @@ type Truncation struct {
 // group's kept states affects it.
 func (s *Structure) truncationOf(root model.Target) *Truncation {
 	isTruncated := func(b *Block) bool { return b.Group != nil && b.Group.Truncated != model.None }
-	if s.partReferences == nil || !slices.ContainsFunc(s.Blocks, isTruncated) { // there are no groups, or none is truncated
+	hasGroups := s.partReferences != nil
+	if !hasGroups || !slices.ContainsFunc(s.Blocks, isTruncated) {
 		return nil
 	}
 	relevant := s.Sys.Relevant([]model.Target{root})
@@ -76,7 +77,8 @@ func (t *Truncation) Bound(x value.Interval, least float64) value.Interval {
 		return x
 	}
 	// At best the omitted states add nothing to least, and at worst all of their time.
-	return value.Bracket(max(0, least-(x.Best-x.Low)), x.Best, min(1, least+t.Share+(x.High-x.Best)))
+	errorBelow, errorAbove := x.Best-x.Low, x.High-x.Best
+	return value.Bracket(max(0, least-errorBelow), x.Best, min(1, least+t.Share+errorAbove))
 }
 
 // BoundRate is like Bound for a frequency x. The truncated chain underestimates the time in the kept states by at most

@@ -91,12 +91,8 @@ func (t *TwoTimes) pairOf(now, then bdd.Ref) *functionPair {
 	if p, known := t.pairs[[2]bdd.Ref{now, then}]; known {
 		return p
 	}
-	// Branch on the earlier of the top variables of the two functions. Top is -1 for a constant.
-	top := t.s.M.Top(now)
-	if other := t.s.M.Top(then); top < 0 || other >= 0 && t.rank[other] < t.rank[top] {
-		top = other
-	}
-	if top < 0 {
+	top := t.earlier(t.s.M.Top(now), t.s.M.Top(then)) // the variable to branch on
+	if top < 0 {                                      // both functions are constant
 		return &t.always
 	}
 	// Equal functions stay equal if none of their remaining blocks can change.
@@ -114,10 +110,25 @@ func (t *TwoTimes) pairOf(now, then bdd.Ref) *functionPair {
 	return p
 }
 
+// earlier returns whichever of the variables a and b comes first in the diagram. A negative argument represents a
+// constant function, which has no variable. The result is negative if both are.
+func (t *TwoTimes) earlier(a, b int) int {
+	switch {
+	case a < 0:
+		return b
+	case b < 0:
+		return a
+	case t.rank[b] < t.rank[a]:
+		return b
+	}
+	return a
+}
+
 // probabilityOf returns the probability that the first function of p is true now and the second is false later. It
 // reuses the result stored in p if that is still valid, and otherwise decrements *left and calculates it.
 func (t *TwoTimes) probabilityOf(p *functionPair, left *int) float64 {
-	if p.block == nil || p.round >= t.since[p.rank] || *left <= 0 {
+	isConstant := p.block == nil
+	if isConstant || p.round >= t.since[p.rank] || *left <= 0 {
 		return p.probability
 	}
 	*left--

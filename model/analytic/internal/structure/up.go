@@ -33,11 +33,13 @@ func (s *Structure) Up(node int, upAt float64) bdd.Ref {
 func (s *Structure) findUp(key upKey) bdd.Ref {
 	f := s.Delivered(key.node)
 	switch {
-	case key.threshold == 0 || key.threshold == 1: // no request can fail
-		return s.Chance.Possible(f.Not()).Not()
-	case key.threshold <= model.UpTolerance: // some request can succeed
-		return s.Chance.Possible(f)
+	case key.threshold == 0 || key.threshold == 1:
+		someFail := s.Chance.Possible(f.Not()) // the states in which some requests fail
+		return someFail.Not()
+	case key.threshold <= model.UpTolerance:
+		return s.Chance.Possible(f) // the states in which some requests succeed
 	default:
+		// Likely gives the states in which f has at least this probability.
 		return s.Chance.Likely(f, key.threshold-model.UpTolerance)
 	}
 }
@@ -61,9 +63,8 @@ func (s *Structure) FindFull() error {
 			n := &s.Sys.Nodes[node]
 			var own []bdd.Ref // the factors of the node besides its dependencies
 			if n.Kind == model.Service {
-				// admitsAll holds in the states in which no bad deploy or overload can fail a request.
-				admitsAll := s.Chance.Possible(s.Admitted[node].Not()).Not()
-				own = []bdd.Ref{admitsAll, s.badDeploy[node].Not(), s.Shedding[node].Not()}
+				rejectsSome := s.Chance.Possible(s.Admitted[node].Not()) // a bad deploy or overload can fail a request
+				own = []bdd.Ref{rejectsSome.Not(), s.badDeploy[node].Not(), s.Shedding[node].Not()}
 			}
 			s.full.add(node, own, slices.Concat(n.Children, n.Uses))
 			continue
