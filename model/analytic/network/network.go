@@ -73,7 +73,7 @@ func Steps(sys *model.System, n *model.Node, order []int) []Step {
 		var staying []int
 		for _, w := range frontier {
 			if last[w] == i {
-				// The nodes that left before it are gone by then, so its position is the number that stay before it.
+				// The earlier nodes that leave are gone by then, so the position of w is the number that have stayed.
 				all = append(all, Step{kind: leaveNode, at: len(staying), Part: model.None})
 			} else {
 				staying = append(staying, w)
@@ -118,11 +118,14 @@ type component struct {
 }
 
 // A frontier is the state of a sweep. Each frontier node is labeled with its connected component, counted from 1, or
-// with 0 if it has failed. The components are in the order of their first nodes.
+// with failedLabel if it has failed. The components are in the order of their first nodes.
 type frontier struct {
 	labels     []uint8
 	components []component
 }
+
+// failedLabel is the label of a frontier node that has failed.
+const failedLabel = 0
 
 // Joined returns the conditions under which at least need members answer and are connected by working nodes and links.
 // The answer is wrong if one of those members answers wrongly. steps comes from Steps. works gives the function in m
@@ -170,8 +173,9 @@ func (s *sweep) answer(i int, f frontier) Answer {
 	occupied := 0                // the number of connected components with members
 	var last component           // the last of those
 	for _, c := range f.components {
-		// A component with enough members decides, unless a later member could still make its answer wrong.
-		if !s.needsAll && c.members >= s.membersNeeded && (!s.mayBeWrong || c.wrong) {
+		hasEnough := !s.needsAll && c.members >= s.membersNeeded
+		mayTurnWrong := s.mayBeWrong && !c.wrong // a later member could still make its answer wrong
+		if hasEnough && !mayTurnWrong {
 			return answerOf(c)
 		}
 		possible += c.members
@@ -180,12 +184,12 @@ func (s *sweep) answer(i int, f frontier) Answer {
 			last = c
 		}
 	}
-	switch {
-	// All members have been visited, and they are in one connected component.
-	case s.needsAll && s.membersLeft[i] == 0 && occupied == 1:
+	allConnected := s.membersLeft[i] == 0 && occupied == 1
+	if s.needsAll && allConnected {
 		return answerOf(last)
-		// Too few members can still be connected, or the sweep has failed.
-	case !s.needsAll && possible < s.membersNeeded, s.err != nil, s.m.Err() != nil:
+	}
+	tooFew := !s.needsAll && possible < s.membersNeeded
+	if tooFew || s.err != nil || s.m.Err() != nil {
 		return Answer{}
 	}
 
@@ -214,8 +218,7 @@ func answerOf(c component) Answer {
 }
 
 // step returns the answer for the state f before step i, by branching on the state of that step's node, member or link.
-// A leaveNode step does not branch. If it removes the last frontier node of a connected component, that component
-// gives the answer if it has enough members. If all members are needed and it has only some, there is no answer.
+// A leaveNode step does not branch.
 func (s *sweep) step(i int, f frontier) Answer {
 	step := s.steps[i]
 	at := step.at
@@ -224,24 +227,13 @@ func (s *sweep) step(i int, f frontier) Answer {
 	}
 	switch step.kind {
 	case leaveNode:
-		label := f.labels[at]
-		labels := slices.Delete(slices.Clone(f.labels), at, at+1)
-		var closed component // the node's connected component, if this was its last frontier node
-		if label != 0 && !slices.Contains(labels, label) {
-			closed = f.components[label-1]
-		}
-		switch {
-		case closed.members > 0 && s.needsAll: // these members are cut off from the others
-			return Answer{}
-		case closed.members >= s.membersNeeded:
-			return answerOf(closed)
-		}
-		return s.answer(i+1, frontier{labels: labels, components: f.components}.canonical())
+		return s.leave(i, f)
 	case enterNode:
-		return s.ite(s.nodeWorks(step.Part), continueWith(f.addNode(true)), continueWith(f.addNode(false)))
+		working, failed := f.addNode(true), f.addNode(false)
+		return s.ite(s.nodeWorks(step.Part), continueWith(working), continueWith(failed))
 	case visitLink:
-		// Label 0 marks a failed end. Equal labels mean that the ends are already connected.
-		if a, b := f.labels[at], f.labels[step.other]; a == 0 || b == 0 || a == b {
+		// Equal labels mean that the ends are already connected.
+		if a, b := f.labels[at], f.labels[step.other]; a == failedLabel || b == failedLabel || a == b {
 			return s.answer(i+1, f) // the link makes no difference
 		}
 		return s.ite(s.nodeWorks(step.Part), continueWith(f.join(at, step.other, s.mostCounted)), continueWith(f))
@@ -252,7 +244,7 @@ func (s *sweep) step(i int, f frontier) Answer {
 	if s.needsAll {
 		withoutMember = func() Answer { return Answer{} }
 	}
-	if f.labels[at] == 0 { // the member's network node has failed
+	if f.labels[at] == failedLabel { // the member's network node has failed
 		return withoutMember()
 	}
 	// The member answers correctly, or wrongly, or not at all.
@@ -260,6 +252,26 @@ func (s *sweep) step(i int, f frontier) Answer {
 	return s.ite(member.OK, continueWith(f.addMember(at, false, s.mostCounted)), func() Answer {
 		return s.ite(member.Wrong, continueWith(f.addMember(at, true, s.mostCounted)), withoutMember)
 	})
+}
+
+// leave returns the answer for the state f before step i, which is a leaveNode step. If the step removes the last
+// frontier node of a connected component, that component can no longer grow. It gives the answer if it has enough
+// members. If all members are needed and it has only some, there is no answer.
+func (s *sweep) leave(i int, f frontier) Answer {
+	at := s.steps[i].at
+	label := f.labels[at]
+	labels := slices.Delete(slices.Clone(f.labels), at, at+1)
+	var closed component // the node's connected component, if this was its last frontier node
+	if label != failedLabel && !slices.Contains(labels, label) {
+		closed = f.components[label-1]
+	}
+	switch {
+	case closed.members > 0 && s.needsAll: // these members are cut off from the others
+		return Answer{}
+	case closed.members >= s.membersNeeded:
+		return answerOf(closed)
+	}
+	return s.answer(i+1, frontier{labels: labels, components: f.components}.canonical())
 }
 
 // ite (if-then-else) returns a() where f holds and b() elsewhere. It does not call a branch that a constant f excludes.
@@ -291,7 +303,7 @@ func (f frontier) key() string {
 // addNode returns f with a node appended to the frontier: as a new connected component if works is set, and as failed
 // otherwise.
 func (f frontier) addNode(works bool) frontier {
-	g := frontier{labels: append(slices.Clone(f.labels), 0), components: f.components}
+	g := frontier{labels: append(slices.Clone(f.labels), failedLabel), components: f.components}
 	if works {
 		g.components = append(slices.Clone(f.components), component{})
 		g.labels[len(f.labels)] = uint8(len(g.components))
@@ -331,7 +343,7 @@ func (f frontier) canonical() frontier {
 	var newLabel [256]uint8
 	var components []component
 	for i, label := range f.labels {
-		if label == 0 {
+		if label == failedLabel {
 			continue
 		}
 		if newLabel[label] == 0 {

@@ -73,13 +73,7 @@ func greedyOrder(neighbors [][]int, start int, limit float64) (order []int, cost
 		best := 0
 		leastGrowth := math.MaxInt
 		for i, candidate := range candidates {
-			// The candidate stays in the frontier if it has unvisited neighbors. Each node that waits only for it leaves.
-			growth := min(unvisited[candidate], 1)
-			for _, w := range neighbors[candidate] {
-				if visited[w] && unvisited[w] == 1 {
-					growth--
-				}
-			}
+			growth := frontierGrowth(candidate, neighbors, visited, unvisited)
 			if growth < leastGrowth {
 				best = i
 				leastGrowth = growth
@@ -88,4 +82,19 @@ func greedyOrder(neighbors [][]int, start int, limit float64) (order []int, cost
 		v = candidates[best]
 		candidates = slices.Delete(candidates, best, best+1)
 	}
+}
+
+// frontierGrowth returns by how many nodes the frontier would grow if v were visited next. unvisited holds, by node,
+// the number of its neighbors that are not yet visited.
+func frontierGrowth(v int, neighbors [][]int, visited []bool, unvisited []int) int {
+	growth := 0
+	if unvisited[v] > 0 { // v stays in the frontier
+		growth++
+	}
+	for _, w := range neighbors[v] {
+		if visited[w] && unvisited[w] == 1 { // w waits only for v, and leaves
+			growth--
+		}
+	}
+	return growth
 }

@@ -14,13 +14,16 @@ import (
 
 // An Inspected solves a component whose failures are only found by periodic inspections, for any distributions. Every
 // repair begins at an inspection, so the starts of repairs are renewal points. Let R be the repair time, X the life
-// after it and T the inspection interval. The next repair begins at the first inspection after R + X. At the time s
-// after an inspection, the failure density, the probability of a hidden failure and the probability of repair are
+// after it and T the inspection interval. The next repair begins at the first inspection after R + X.
 //
-//	1/C Σ h(nT + s)        1/C ∫ Σ h(nT + v) dv, v from 0 to s        1/C Σ P(R > nT + s)        n = 0, 1, ...
+// Let h be the density of R + X, and C the mean number of intervals from one repair to the next. At the time s after an
+// inspection, with sums over n = 0, 1, ...:
 //
-// where h is the density of R + X and C the mean number of intervals from one repair to the next (renewal-reward; Ross,
-// Stochastic Processes, 1996, ch. 3).
+//	failure density      1/C Σ h(nT + s)
+//	P(hidden failure)    1/C ∫ Σ h(nT + v) dv, v from 0 to s
+//	P(in repair)         1/C Σ P(R > nT + s)
+//
+// See the renewal-reward theorem in Ross, Stochastic Processes, 1996, ch. 3.
 type Inspected struct {
 	Mean [3]float64 // the steady-state probabilities of up, hidden failure and repair
 
@@ -74,12 +77,14 @@ func NewInspected(life, repair dist.Law, every float64) *Inspected {
 	r.failedSince = period.integral(r.failureDensity.at)
 
 	// The mean times in the three states, divided by their sum, are their probabilities.
-	r.Mean = [3]float64{life.Mean(), period.integral(r.failedSince)(every), repair.Mean()}
+	meanHidden := period.integral(r.failedSince)(every)
+	r.Mean = [3]float64{life.Mean(), meanHidden, repair.Mean()}
 	cycle := r.Mean[0] + r.Mean[1] + r.Mean[2]
 	r.repairsPerInterval = every / cycle
 	scaled(r.Mean[:], 1/cycle)
-	// Each cycle has exactly one failure, so failedSince(every) must be 1. The negation also rejects NaN.
-	if !(math.Abs(r.failedSince(every)-1) <= densityTolerance) || r.Mean[0] < minAvailability {
+	// Each cycle has exactly one failure, so failedSince(every) must be 1.
+	accurate := math.Abs(r.failedSince(every)-1) <= densityTolerance // false for NaN
+	if !accurate || r.Mean[0] < minAvailability {
 		return nil
 	}
 	return r
@@ -125,62 +130,89 @@ func breaksOfDensity(l dist.Law) []float64 {
 // between two inspections, with probability P(a < X <= b) + Σ u(k) P(a < d(k) + R + X <= b), and it is in repair with
 // probability Σ u(k) P(d(k) + R > t).
 func (r *Inspected) FromStart(first float64) func(t float64, rate bool) (p [3]float64, fails float64) {
+	solution := &inspectedFromStart{Inspected: r, first: first}
+	return solution.at
+}
+
+// An inspectedFromStart is the transient solution of an Inspected. See Inspected.FromStart for d(k) and u(k).
+type inspectedFromStart struct {
+	*Inspected
+	first float64 // d(0), the time of the first inspection
+
+	// These are indexed by inspection, and grow on demand.
+	repairBegins   []float64 // u(k)
+	refailedBefore []float64 // refailed(d(k), k)
+}
+
+// date returns d(k), the time of inspection k.
+func (r *inspectedFromStart) date(k int) float64 { return r.first + float64(k)*r.interval }
+
+// since returns t - d(k), the time from inspection k to t.
+func (r *inspectedFromStart) since(k int, t float64) float64 {
+	return t - r.first - float64(k)*r.interval
+}
+
+// refailed returns the expected number of failures up to t that follow a repair begun at one of the first n
+// inspections. That is the sum of u(k) P(d(k) + R + X <= t) over k < n.
+func (r *inspectedFromStart) refailed(t float64, n int) float64 {
 	end := r.cycleMesh.end()
-	since := func(k int, t float64) float64 { return t - first - float64(k)*r.interval } // t - d(k)
-
-	// By inspection j, extended on demand: u(j), and refailed(d(j), j).
-	var repairBegins, refailedBefore []float64
-
-	// refailed returns Σ u(k) P(d(k) + R + X <= t) over the given number of inspections.
-	refailed := func(t float64, inspections int) float64 {
-		total := 0.0
-		for k, u := range repairBegins[:inspections] {
-			total += u * r.cycleCDF(min(end, since(k, t)))
-		}
-		return total
+	total := 0.0
+	for k, u := range r.repairBegins[:n] {
+		total += u * r.cycleCDF(min(end, r.since(k, t)))
 	}
-	// hidden returns the probability of a failure between the last of the given number of inspections and t.
-	hidden := func(t float64, inspections int) float64 {
-		if inspections == 0 {
-			return r.life.CDF(t)
-		}
-		last := first + float64(inspections-1)*r.interval
-		firstFailure := r.life.CDF(t) - r.life.CDF(last)
-		if r.life.Survival(last) < 0.5 { // subtracting the smaller pair loses fewer digits
-			firstFailure = r.life.Survival(last) - r.life.Survival(t)
-		}
-		return max(0, firstFailure+refailed(t, inspections)-refailedBefore[inspections-1])
+	return total
+}
+
+// hidden returns the probability of a failure between the last of the first n inspections and t.
+func (r *inspectedFromStart) hidden(t float64, n int) float64 {
+	if n == 0 {
+		return r.life.CDF(t)
 	}
-	return func(t float64, rate bool) (p [3]float64, fails float64) {
-		// The 1e-12 keeps rounding from counting an inspection at t itself.
-		inspections := max(0, int(math.Ceil((t-first)/r.interval-1e-12))) // strictly before t
-		for k := len(repairBegins); k < inspections; k++ {
-			date := first + float64(k)*r.interval
-			u := hidden(date, k)
-			refailedBefore = append(refailedBefore, refailed(date, k))
-			repairBegins = append(repairBegins, u)
+	last := r.date(n - 1)
+	firstFailure := r.life.CDF(t) - r.life.CDF(last)
+	if r.life.Survival(last) < 0.5 { // subtracting the smaller pair loses fewer digits
+		firstFailure = r.life.Survival(last) - r.life.Survival(t)
+	}
+	return max(0, firstFailure+r.refailed(t, n)-r.refailedBefore[n-1])
+}
+
+// extend computes repairBegins and refailedBefore for the first n inspections.
+func (r *inspectedFromStart) extend(n int) {
+	for k := len(r.repairBegins); k < n; k++ {
+		date := r.date(k)
+		u := r.hidden(date, k)
+		r.refailedBefore = append(r.refailedBefore, r.refailed(date, k))
+		r.repairBegins = append(r.repairBegins, u)
+	}
+}
+
+// at returns the probabilities p of up, hidden failure and repair just before t. If rate is set, fails is the failure
+// intensity.
+func (r *inspectedFromStart) at(t float64, rate bool) (p [3]float64, fails float64) {
+	// The 1e-12 keeps rounding from counting an inspection at t itself.
+	inspections := max(0, int(math.Ceil((t-r.first)/r.interval-1e-12))) // strictly before t
+	r.extend(inspections)
+	p[1] = r.hidden(t, inspections)
+	for k := inspections - 1; k >= 0; k-- {
+		// The factor moves the time to just before t, so that a repair that ends at t is still in progress.
+		unfinished := r.repair.Survival(r.since(k, t) * (1 - 1e-12))
+		p[2] += r.repairBegins[k] * unfinished
+		// Repairs that began even earlier are negligible.
+		if unfinished < 1e-20 {
+			break
 		}
-		p[1] = hidden(t, inspections)
-		for k := inspections - 1; k >= 0; k-- {
-			// The factor moves the time to just before t, so that a repair that ends at t is still in progress.
-			unfinished := r.repair.Survival(since(k, t) * (1 - 1e-12))
-			p[2] += repairBegins[k] * unfinished
-			// Repairs that began even earlier are negligible.
-			if unfinished < 1e-20 {
-				break
+	}
+	p[0] = max(0, 1-p[1]-p[2])
+	if rate {
+		end := r.cycleMesh.end()
+		fails = r.life.Density(t)
+		for k, u := range r.repairBegins[:inspections] {
+			if age := r.since(k, t); age < end {
+				fails += u * r.cycleDensity(age)
 			}
 		}
-		p[0] = max(0, 1-p[1]-p[2])
-		if rate {
-			fails = r.life.Density(t)
-			for k, u := range repairBegins[:inspections] {
-				if age := since(k, t); age < end {
-					fails += u * r.cycleDensity(age)
-				}
-			}
-		}
-		return p, fails
 	}
+	return p, fails
 }
 
 // At returns the steady-state probabilities of up, hidden failure and repair just before the time s after an
@@ -213,7 +245,8 @@ func (r *Inspected) Ends() []End {
 	for _, d := range times {
 		if d > 0 {
 			// A repair that ends exactly at an inspection belongs to the end of the interval, not to its start.
-			finishing.Add(cmp.Or(math.Mod(d, r.interval), r.interval), r.repairsPerInterval/float64(len(times)))
+			after := cmp.Or(math.Mod(d, r.interval), r.interval)
+			finishing.Add(after, r.repairsPerInterval/float64(len(times)))
 		}
 	}
 	ends := make([]End, len(finishing.Keys))

@@ -72,7 +72,7 @@ func LongRun(a *model.Automaton) Process {
 			if c.To > i {
 				visits[c.To] += visits[i] * race.Win[j]
 			}
-			// A visit that takes zero time has no move of its own: appendMoves has already passed through it.
+			// Count only the visits that take time. appendMoves passes through the others on the way here.
 			moves = appendMoves(moves, a, i, c.To, visits[i]*lasting*race.Win[j])
 		}
 	}

@@ -47,9 +47,11 @@ func newMesh(ends []float64) *mesh {
 // end returns the time at which the last panel ends.
 func (m *mesh) end() float64 { return m.panelEnds[len(m.panelEnds)-1] }
 
-// panels returns the boundaries of panels that divide [0, end] at breaks. It subdivides each panel but the first until
-// it is at most widest long and its end time is at most ratio times its start time. It stops subdividing at maxPanels.
-// breaks may be in any order. Those beyond end, and those almost at 0 or at another boundary, are ignored.
+// panels returns the boundaries of panels that divide [0, end] at breaks, which may be in any order. It ignores a break
+// that is beyond end, almost at 0, or almost at another boundary.
+//
+// Each panel but the first is subdivided until it is at most widest long, and its end time is at most ratio times its
+// start time. Subdivision stops at maxPanels.
 func panels(end, ratio, widest float64, breaks []float64) []float64 {
 	const distinct = 1 + 1e-9 // times closer than this ratio count as one
 	ends := []float64{0}
@@ -97,8 +99,9 @@ func (m *mesh) time(panel int, place float64) float64 {
 // locate returns the panel that contains t and the relative place of t in it, from 0 to 1. It is the inverse of the
 // method time.
 func (m *mesh) locate(t float64) (panel int, place float64) {
-	// The search finds the first boundary at or after t. Times outside the mesh belong to its first or last panel.
-	panel = min(max(sort.SearchFloat64s(m.panelEnds, t)-1, 0), len(m.panelEnds)-2)
+	next := sort.SearchFloat64s(m.panelEnds, t) // the first boundary at or after t
+	lastPanel := len(m.panelEnds) - 2
+	panel = min(max(next-1, 0), lastPanel) // a time outside the mesh belongs to its first or last panel
 	a, b := m.panelEnds[panel], m.panelEnds[panel+1]
 	if a == 0 {
 		return panel, t / b

@@ -12,9 +12,11 @@ import (
 // increase. The component is in its steady state at time 0, and then recovers without failing again. a must have no
 // absorbing state. The error comes from Tails.
 //
-// Suppose an outage occurs ν times a second and leaves its j-th state at the time T(j). The probability of being in
-// that state with an outage older than t is ν (E(T(j) - t)+ - E(T(j-1) - t)+), and such outages leave it ν P(T(j) > t)
-// times a second (Cox, Renewal Theory, 1962, sec. 5.2).
+// Suppose an outage occurs ν times a second and leaves its j-th state at the time T(j). Write x+ for max(0, x). For
+// outages older than t (Cox, Renewal Theory, 1962, sec. 5.2):
+//
+//	probability of state j       ν (E(T(j) - t)+ - E(T(j-1) - t)+)
+//	frequency of leaving it      ν P(T(j) > t)
 func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
 	all := make([]Process, len(times))
 	for k := range all {
@@ -39,9 +41,10 @@ func Recovering(a *model.Automaton, times []float64) ([]Process, error) {
 				p := &all[k]
 				p.Pi[at] = rate * max(0, tail.Excess-before[k].Excess)
 				p.Pi[0] = max(0, p.Pi[0]-p.Pi[at])
-				// These are net flows. A move on to the next state counts as a return to state 0 here, and is
-				// subtracted in the next state.
-				p.Moves = append(p.Moves, Move{From: at, Rate: rate * (tail.Survival - before[k].Survival)})
+				// The move is a net flow: what leaves the state, minus what enters it from the state before.
+				// All moves lead to state 0, so together they give the frequency of full recoveries.
+				net := rate * (tail.Survival - before[k].Survival)
+				p.Moves = append(p.Moves, Move{From: at, To: 0, Rate: net})
 			}
 			before = tails
 		}

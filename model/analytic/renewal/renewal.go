@@ -159,9 +159,9 @@ func (r *Solution) solveRenewalEquation() {
 				}
 			})
 		}
-		// If the system is singular the probabilities do not add up to 1, which At checks.
 		// The vector shares its memory with the table, so SolveVec fills in the panel.
 		coefficients := mat.NewVecDense(meshNodes, r.renewalDensity.panels[p][:])
+		// Ignore the error. If the system is singular the probabilities do not add up to 1, which At checks.
 		_ = coefficients.SolveVec(equations, mat.NewVecDense(meshNodes, known))
 	}
 }
@@ -179,8 +179,10 @@ func addChebyshev(row []float64, place, weight float64) {
 }
 
 // At returns the state probabilities p at time t. If rates is set, intensities holds the failure intensity of each
-// failure mode. Both are nil if the probabilities do not add up to 1, or if t lies beyond the solved range and the
-// probabilities had not reached the steady state by its end. Otherwise a time beyond that range gives the steady state.
+// failure mode. Both are nil if the probabilities do not add up to 1.
+//
+// For a time beyond the solved range, At returns the steady state if the probabilities had reached it by the end of the
+// range, and nil if not.
 func (r *Solution) At(t float64, rates bool) (p, intensities []float64) {
 	// Beyond the solved range, check that the probabilities had settled by its end.
 	if end := r.end(); t > end {

@@ -84,18 +84,7 @@ func Refined(
 // misses, at twice its degree, is about the square of the last one that it sees.
 func (s *Schedule) refinements(functions [][]model.Prob) []float64 {
 	x, w := Gauss([]float64{0, 1}, panelPoints)
-	// The two highest Legendre polynomials that the points of a panel resolve, normalized.
-	var highest, second [panelPoints]float64
-	for i := range x {
-		u := 2*x[i] - 1
-		p, q := u, 1.0 // the polynomials of degrees n and n-1
-		for n := 1.0; n < panelPoints-1; n++ {
-			// This is Bonnet's recurrence.
-			p, q = ((2*n+1)*u*p-n*q)/(n+1), p
-		}
-		highest[i] = (2*panelPoints - 1) * p
-		second[i] = (2*panelPoints - 3) * q
-	}
+	highest, second := highestLegendre(x)
 	means := make([]float64, len(functions))
 	for i, f := range functions {
 		for k, share := range s.Weights {
@@ -124,4 +113,20 @@ func (s *Schedule) refinements(functions [][]model.Prob) []float64 {
 		}
 	}
 	return breaks
+}
+
+// highestLegendre returns the two highest Legendre polynomials that a panel resolves, at its points x in [0, 1]. They
+// are scaled so that the integral of their product with a function is that function's Legendre coefficient.
+func highestLegendre(x []float64) (highest, second [panelPoints]float64) {
+	for i := range x {
+		u := 2*x[i] - 1
+		p, q := u, 1.0 // the polynomials of degrees n and n-1
+		for n := 1.0; n < panelPoints-1; n++ {
+			// This is Bonnet's recurrence.
+			p, q = ((2*n+1)*u*p-n*q)/(n+1), p
+		}
+		highest[i] = (2*panelPoints - 1) * p
+		second[i] = (2*panelPoints - 3) * q
+	}
+	return highest, second
 }

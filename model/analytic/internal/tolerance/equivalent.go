@@ -31,9 +31,10 @@ type equivalentPart struct {
 }
 
 // replace replaces the children of node by an equivalent part for the subsystem t. The part has the outages of t
-// without their first tolerated seconds. If t.Over is set, outages that last longer than that count in full. Without
-// t.Over, replace does nothing if t never changes over time. If t cannot be solved, the reason is recorded in the
-// refused field of w.equivalentByNode[node].
+// without their first tolerated seconds. If t.Over is set, an outage that lasts longer than t.Over counts in full.
+//
+// replace does nothing if t.Over is 0 and t never changes over time. If t cannot be solved, the reason is recorded in
+// the refused field of w.equivalentByNode[node].
 func (w *Rewriting) replace(node int, t model.Target, tolerated float64) {
 	if t.Over == 0 && !w.changesOverTime(t) {
 		return
@@ -68,12 +69,16 @@ func (w *Rewriting) replace(node int, t model.Target, tolerated float64) {
 	if partial := x.spells[1]; partial.Share > 0 {
 		// One mean share cannot describe partial outages that never end. Nor is it enough if only long outages count
 		// and the target has an `up at` threshold or sheds load.
-		if partial.Rate <= 0 || t.Over > 0 && (t.UpAt > 0 || s.Sheds()) {
+		neverEnds := partial.Rate <= 0
+		exactShareMatters := t.Over > 0 && (t.UpAt > 0 || s.Sheds())
+		if neverEnds || exactShareMatters {
 			x.refused = structure.Refusef("the share of the requests to %s that fail changes within its outages", t.Name)
 			return
 		}
 		// The second part gets only the share hits of the requests. The rest go to an empty series, which is always up.
-		mix := model.NewNode(model.Mix, addPart(t.Name+", in part"), structure.AddNode(w.Sys, model.NewNode(model.Series)))
+		partialLeaf := addPart(t.Name + ", in part")
+		alwaysUp := structure.AddNode(w.Sys, model.NewNode(model.Series))
+		mix := model.NewNode(model.Mix, partialLeaf, alwaysUp)
 		mix.Shares = []model.Prob{model.ProbOf(hits), model.ProbOf(hits).Not()}
 		children = append(children, structure.AddNode(w.Sys, mix))
 	}
@@ -113,7 +118,8 @@ func (w *Rewriting) solve(x *equivalentPart, t model.Target,
 		return nil, left, structure.Refusef("how long the outages of %s last depends on the time of the week", t.Name)
 	}
 	s = &outside.Subsystem{StandIns: w.recoveryByPart, Ignored: map[int]bool{}}
-	s.Structure, s.Top, err = structure.BuildExact(w.ctx, structure.Timeless(w.Sys), t, w.limits, false)
+	const findDegraded = false
+	s.Structure, s.Top, err = structure.BuildExact(w.ctx, structure.Timeless(w.Sys), t, w.limits, findDegraded)
 	if err != nil {
 		return nil, left, err
 	}
@@ -137,7 +143,8 @@ func (w *Rewriting) solve(x *equivalentPart, t model.Target,
 		// Pi[0] is the probability that nothing in the block has failed.
 		x.clusteringError += 1 - b.Pi[0]
 		// The time to reach the steady state is unknown for interacting parts and for a part that ages.
-		if b.Group != nil || b.Part != model.None && s.Sys.Parts[b.Part].Ages() {
+		ages := b.Part != model.None && s.Sys.Parts[b.Part].Ages()
+		if b.Group != nil || ages {
 			x.settlingTime = math.Inf(1)
 		}
 	}
@@ -158,7 +165,7 @@ func (w *Rewriting) solve(x *equivalentPart, t model.Target,
 		left.Error = left.Error.Plus(1, y.error)
 		x.settlingTime += y.settlingTime
 	}
-	neverEnds := left.Any.Share > 0 && !(left.Any.Rate > 0)
+	neverEnds := left.Any.Share > 0 && (left.Any.Rate <= 0 || math.IsNaN(left.Any.Rate))
 	if neverEnds || left.Any.Share+left.Error.Share >= 0.5 {
 		return nil, left, structure.Refusef("%s is down for most of the time", t.Name)
 	}
@@ -233,7 +240,7 @@ func recovery(s *outside.Subsystem, k int, tolerated float64, times []float64) (
 		all = append(all, renewal.Process{
 			Pi: []float64{1 - spells[k].Share, spells[k].Share},
 			// The only move is the recovery, from state 1 (down) to state 0 (up).
-			Moves: []renewal.Move{{From: 1, Rate: max(0, spells[k].Rate)}},
+			Moves: []renewal.Move{{From: 1, To: 0, Rate: max(0, spells[k].Rate)}},
 		})
 	}
 	return all, err

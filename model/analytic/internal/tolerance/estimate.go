@@ -26,8 +26,8 @@ func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 	for _, t := range w.Targets {
 		differs := false
 		for _, x := range t.equivalents {
-			// a.Plus(f, b) is a + f*b. The sum is zero if x has no error at all.
-			if t.Refused == nil && x.error.Plus(1, x.overlap) != (outside.Spell{}) {
+			hasError := x.error.Plus(1, x.overlap) != outside.Spell{} // a.Plus(f, b) is a + f*b
+			if t.Refused == nil && hasError {
 				x.setFailures(sys, errorMargin)
 				differs = true
 			}
@@ -40,9 +40,11 @@ func (w *Rewriting) Worst() (sys *model.System, uncertain []*Target) {
 }
 
 // AddErrors widens the bounds of the values in r, the report on t, by the errors of the equivalent parts. worst is the
-// result of t in the system that Worst returns, or empty if there is none. Transient measures, which start from a new
-// system, are dropped if their relative error exceeds 10 %. So are measures that are not defined for the target. If
-// only long outages count, or t depends on a recovery tail, the causes of downtime are dropped too.
+// result of t in the system that Worst returns, or empty if there is none.
+//
+// It drops the measures that are not defined for the target. It drops a transient measure, which starts from a new
+// system, if its relative error exceeds maxTransientError. It drops the causes of downtime if only long outages count,
+// or if t depends on a recovery tail (the time that a caller needs to recover after an outage of its dependency).
 func (t *Target) AddErrors(r *result.Report, worst model.Result) {
 	// errorOf returns how far measure m differs between r and the worst case.
 	errorOf := func(m model.Measure) (absolute, relative float64) {
@@ -93,8 +95,7 @@ func (t *Target) AddErrors(r *result.Report, worst model.Result) {
 				// The early downtime is spread over the time horizon.
 				by += 2 * early.Share / v.At
 			}
-			// The negation also drops an error of NaN.
-			if !(by <= maxTransientError*magnitude(v)) {
+			if accurate := by <= maxTransientError*magnitude(v); !accurate { // an error of NaN is not accurate
 				continue
 			}
 		}

@@ -49,9 +49,8 @@ func (w *Rewriting) failureSources(node int, inner ...*equivalentPart) map[any]b
 //   - An equivalent part has partial outages, and t depends on an `up at` threshold or on the overflow to a fallback.
 //   - t depends on a recovery tail, and some equivalent part is overlapping.
 func (w *Rewriting) equivalentsOf(t model.Target) (all, overlapping []*equivalentPart, err error) {
-	// An equivalent part knows only the mean share of requests that fail in a partial outage.
-	// That is not enough for a threshold on the share, or for a fallback that takes the overflow.
-	// UpAt is the `up at` threshold: the share of requests that must succeed.
+	// An equivalent part knows only the mean share of requests that fail in a partial outage. That is not enough for
+	// an `up at` threshold on the share, or for a fallback that takes the overflow.
 	sharesMatter := t.UpAt > 0
 	for _, node := range w.nodesBelow(t.Node) {
 		sharesMatter = sharesMatter || w.Sys.Nodes[node].UpAt > 0 || w.Sys.Nodes[node].TakesOverflow()
@@ -95,9 +94,8 @@ func errOverlap(x *equivalentPart, t model.Target) error {
 }
 
 // boundOverlaps bounds the downtime that is counted twice when the equivalent parts in overlapping are treated as
-// independent of the rest of t. It stores each bound in the part's overlap field. It returns an error unless all
-// equivalent parts of t are in series. It also does so if t has an `up at` threshold, depends on the time of the week,
-// or has too many overlapping parts, or if evaluate gives no bounds.
+// independent of the rest of t. It stores each bound in the part's overlap field. It returns an error if the bound does
+// not apply to t, or if evaluate gives no bounds.
 //
 // The bound is the time in which the subsystem A and the rest B are both down when nothing is tolerated:
 // P(A and B) = P(A) + P(B) - P(A or B). The same formula bounds the frequency.
@@ -107,40 +105,19 @@ func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, eval
 	if t.UpAt > 0 || len(overlapping) > maxOverlapping || t.Weekly || !w.inSeries(t) {
 		return refusal
 	}
-	// down bounds the downtime and the yearly outages of node, given that the node perfect never fails.
-	// perfect may be model.None. If there are no bounds, down sets err.
+	// down returns the downBounds of node if the node perfect never fails. It keeps the first error in err.
 	down := func(node, perfect int) (low, high outside.Spell) {
-		sys := structure.Clone(structure.Timeless(w.original))
-		sys.Targets = []model.Target{{Name: t.Name, Node: node}}
-		sys.Requirements = nil
-		if perfect != model.None {
-			// A series without children is always up.
-			sys.Nodes[perfect].Children = nil
+		r, failed := evaluate(w.withoutTolerance(t.Name, node, perfect))
+		low, high, known := downBounds(r)
+		if !known {
+			err = cmp.Or(err, failed, refusal)
 		}
-		r, failed := evaluate(sys)
-		bounds := func(m model.Measure) (low, high float64) {
-			v, known := r.Find(m)
-			// The value must be exact or have bounds.
-			if !known || v.Method != model.Exact && !v.Bounded {
-				err = cmp.Or(err, failed, refusal)
-			}
-			// Turn the time up into the time down.
-			if m.NearOne() {
-				v = v.Not()
-			}
-			if v.Bounded {
-				return v.Low, v.High
-			}
-			return v.Value, v.Value
-		}
-		low.Share, high.Share = bounds(model.TimeUp)
-		low.Rate, high.Rate = bounds(model.Outages)
 		return low, high
 	}
-	either, _ := down(t.Node, model.None)
+	either, _ := down(t.Node, model.None) // a lower bound on P(A or B)
 	for _, x := range overlapping {
-		_, own := down(x.node, model.None)
-		_, rest := down(t.Node, x.node)
+		_, own := down(x.node, model.None) // an upper bound on P(A)
+		_, rest := down(t.Node, x.node)    // an upper bound on P(B)
 		// a.Plus(f, b) is a + f*b. So both is P(A) + P(B) - P(A or B).
 		both := own.Plus(1, rest).Minus(either)
 		all := x.spells[0].Plus(1, x.spells[1])
@@ -150,6 +127,39 @@ func (w *Rewriting) boundOverlaps(t *Target, overlapping []*equivalentPart, eval
 		x.settlingTime = math.Inf(1)
 	}
 	return err
+}
+
+// withoutTolerance returns a copy of the original system in which no outage is tolerated. Its only target is node,
+// under the given name. The node perfect never fails in it. perfect may be model.None.
+func (w *Rewriting) withoutTolerance(name string, node, perfect int) *model.System {
+	sys := structure.Clone(structure.Timeless(w.original))
+	sys.Targets = []model.Target{{Name: name, Node: node}}
+	sys.Requirements = nil
+	if perfect != model.None {
+		sys.Nodes[perfect].Children = nil // a series without children is always up
+	}
+	return sys
+}
+
+// downBounds returns the bounds in r on the share of time down (Share) and on the outages per year (Rate). known is
+// false unless both values are exact or have bounds.
+func downBounds(r model.Result) (low, high outside.Spell, known bool) {
+	up, hasUp := r.Find(model.TimeUp)
+	outages, hasOutages := r.Find(model.Outages)
+	low.Share, high.Share = boundsOf(up.Not())
+	low.Rate, high.Rate = boundsOf(outages)
+	return low, high, hasUp && hasOutages && hasKnownError(up) && hasKnownError(outages)
+}
+
+// hasKnownError reports whether v is exact or has bounds.
+func hasKnownError(v model.Value) bool { return v.Method == model.Exact || v.Bounded }
+
+// boundsOf returns the bounds of v, or its value as both bounds if it has none.
+func boundsOf(v model.Value) (low, high float64) {
+	if v.Bounded {
+		return v.Low, v.High
+	}
+	return v.Value, v.Value
 }
 
 // inSeries reports whether every path from t to one of its equivalent parts consists only of hard dependencies.

@@ -12,6 +12,9 @@ import (
 	"nines/model/internal/fields"
 )
 
+// A recovery tail (`recovers in`) keeps a caller down for a fixed time after each outage of its dependency. An
+// equivalent part is a single component that replaces the dependency together with the tail.
+
 // minTailAvailability is the least availability of a dependency with a recovery tail. Below it, 1 minus the share of
 // time down would lose too many digits.
 const minTailAvailability = 1e-6
@@ -59,7 +62,7 @@ func (w *Rewriting) replaceTail(node int) {
 	part, leaf := structure.AddPart(w.Sys, outside.StandIn(t.Name, n.Pos))
 	x.parts = []int{part}
 	w.Sys.Nodes[node].Children = []int{leaf}
-	x.setFailures(w.Sys, 0)
+	x.setFailures(w.Sys, 0) // 0 adds no error margin
 }
 
 // seriesParts returns the components and failure domains that t depends on and that can fail. simple reports whether
@@ -71,9 +74,8 @@ func seriesParts(sys *model.System, t model.Target) (parts []int, simple bool) {
 	}
 	for _, node := range structure.Below(hard, t.Node, nil) {
 		n := &hard.Nodes[node]
-		allNeeded := n.Kind == model.Series || n.Kind == model.Service && n.Deploys == model.None ||
-			n.Kind == model.Pool && n.K == len(n.Children)
-		if n.Loads != nil || n.Kind != model.Leaf && !allNeeded {
+		hasCapacityLimit := n.Loads != nil
+		if hasCapacityLimit || !isLeafOrSeries(n) {
 			return nil, false
 		}
 	}
@@ -92,6 +94,19 @@ func seriesParts(sys *model.System, t model.Target) (parts []int, simple bool) {
 	return parts, true
 }
 
+// isLeafOrSeries reports whether n is a single component, or is up exactly while all its children are.
+func isLeafOrSeries(n *model.Node) bool {
+	switch n.Kind {
+	case model.Leaf, model.Series:
+		return true
+	case model.Service:
+		return n.Deploys == model.None
+	case model.Pool:
+		return n.K == len(n.Children)
+	}
+	return false
+}
+
 // failsAtConstantRate reports whether p never fails, or fails after an exponential time and then gives no answer until
 // it is as good as new.
 func failsAtConstantRate(p *model.Part) bool {
@@ -99,6 +114,7 @@ func failsAtConstantRate(p *model.Part) bool {
 		return p.Static.Q == 0
 	}
 	for _, m := range p.Modes {
+		// A mode with a Round represents scheduled maintenance.
 		if !dist.Memoryless(m.Every) || m.Inspection != nil || m.Round != nil {
 			return false
 		}

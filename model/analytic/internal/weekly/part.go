@@ -19,6 +19,12 @@ type partRepairedInShifts struct {
 	sinceClosing []float64 // what distribution would be if nothing new had failed since the target last closed
 }
 
+// Values for the parameter onlyRecovers.
+const (
+	withFailures    = false
+	withoutFailures = true
+)
+
 // generator returns the chain's generator matrix at time t of the week, in seconds. Outside its hours, a crew that is
 // not on call makes no progress, and a new failure with an on-call crew enters the waiting copy of its state. Waiting
 // states have no transitions here. If onlyRecovers is set, failures from the up state are left out.
@@ -30,8 +36,8 @@ func (p *partRepairedInShifts) generator(t float64, onlyRecovers bool) *mat.Dens
 		for _, c := range s.Clocks {
 			// A crew that is not on call makes no progress outside its hours.
 			offDuty := c.Shift != nil && !c.Shift.OnCall && !c.Shift.Hours.Open(t)
-			// State 0 is the up state.
-			if offDuty || i == 0 && onlyRecovers {
+			skippedFailure := onlyRecovers && i == 0 // state 0 is the up state
+			if offDuty || skippedFailure {
 				continue
 			}
 			to := c.To
@@ -75,9 +81,9 @@ func (p *partRepairedInShifts) advance(from []float64, t, length float64, onlyRe
 // startWeek sets p.distribution to the steady-state distribution at the start of a week. changes lists the times at
 // which hours begin or end, from 0 to the end of the week.
 func (p *partRepairedInShifts) startWeek(ctx context.Context, changes []float64) error {
-	week := p.transitions(0, changes[1], false)
+	week := p.transitions(0, changes[1], withFailures)
 	for k := 1; k < len(changes)-1; k++ {
-		week.Mul(week, p.transitions(changes[k], changes[k+1]-changes[k], false))
+		week.Mul(week, p.transitions(changes[k], changes[k+1]-changes[k], withFailures))
 	}
 	// A continuous-time chain whose rates are the weekly transition probabilities has the same steady state.
 	opts := markov.Options{Context: ctx}
@@ -106,7 +112,7 @@ func (p *partRepairedInShifts) startWeek(ctx context.Context, changes []float64)
 // and transition frequencies of the part's automaton.
 func (p *partRepairedInShifts) process(t float64, distribution []float64) renewal.Process {
 	n := len(p.States)
-	q := p.generator(t, false)
+	q := p.generator(t, withFailures)
 	found := renewal.Process{Pi: make([]float64, n)}
 	for i, x := range distribution {
 		// i%n merges each waiting copy with its state.

@@ -86,18 +86,11 @@ func endsOutsideHours(sys *model.System, m *model.Maintenance, t model.Target) b
 	if m.Inspects || t.Hours == nil || !repeatsWeekly {
 		return false
 	}
-	longest := 0.0 // the longest time that all rounds can take, one after the other
-	for i := range sys.Maintenances {
-		if other := &sys.Maintenances[i]; !other.Inspects {
-			// Takes lists the parts to work on. Unless Anyway is set, the work on one waits until the others are up.
-			if !other.Anyway && len(other.Takes) > 1 {
-				return false
-			}
-			// A slot is a part that represents the work, and its repair time is the duration. SurvivalQuantile(0) is
-			// the longest possible duration.
-			longest += sys.Parts[other.Slots[0]].Modes[0].Repair.SurvivalQuantile(0) * float64(len(other.Takes))
-		}
+	longest, bounded := longestMaintenance(sys)
+	if !bounded {
+		return false
 	}
+	// A slot is a part that represents the work of a maintenance.
 	isOwnSlot := func(p int) bool { return slices.Contains(m.Slots, p) }
 	for node := range sys.Nodes {
 		// Timed is true for a standby or a quorum with elections, and Around lists the parts that affect it.
@@ -107,12 +100,32 @@ func endsOutsideHours(sys *model.System, m *model.Maintenance, t model.Target) b
 	}
 	for at := m.First; at < m.First+model.Week; at += m.Every {
 		// Hours.Until counts the open time up to a moment, so it grows if the work overlaps the opening hours.
-		// The negation also covers a duration without an upper limit.
-		if !(longest < model.Week) || t.Hours.Until(at+longest) > t.Hours.Until(at) {
+		shorterThanWeek := longest < model.Week
+		if !shorterThanWeek || t.Hours.Until(at+longest) > t.Hours.Until(at) {
 			return false
 		}
 	}
 	return true
+}
+
+// longestMaintenance returns the longest time that all maintenance of sys can take, if the parts are worked on one
+// after the other. Inspections do not count. ok is false if some work waits for other parts to be up.
+func longestMaintenance(sys *model.System) (longest float64, ok bool) {
+	for i := range sys.Maintenances {
+		m := &sys.Maintenances[i]
+		if m.Inspects {
+			continue
+		}
+		// Takes lists the parts to work on. Unless Anyway is set, the work on one waits until the others are up.
+		if !m.Anyway && len(m.Takes) > 1 {
+			return 0, false
+		}
+		// A slot is a part that represents the work, and its repair time is the duration.
+		duration := sys.Parts[m.Slots[0]].Modes[0].Repair
+		longestPerPart := duration.SurvivalQuantile(0)
+		longest += longestPerPart * float64(len(m.Takes))
+	}
+	return longest, true
 }
 
 // findParts fills w.parts with the parts that are repaired only during certain hours, each with its state distribution
@@ -159,10 +172,11 @@ func (w *week) partOf(part int) *partRepairedInShifts {
 func (w *week) integrate() error {
 	closedFor := 0.0 // how long the target has been closed; 0 within its hours
 	for pass := range 2 {
+		accumulates := pass == 1
 		for k, from := range w.hourBoundaries[:len(w.hourBoundaries)-1] {
 			length := w.hourBoundaries[k+1] - from
 			open := w.target.Hours.Open(from)
-			if open && pass == 1 {
+			if open && accumulates {
 				s, err := w.underLoads(w.sys.LoadsAt(from))
 				if err != nil {
 					return err
@@ -180,9 +194,9 @@ func (w *week) integrate() error {
 				if closedFor == 0 {
 					p.sinceClosing = p.distribution
 				}
-				p.distribution = p.advance(p.distribution, from, length, false)
+				p.distribution = p.advance(p.distribution, from, length, withFailures)
 				if !open {
-					p.sinceClosing = p.advance(p.sinceClosing, from, length, true)
+					p.sinceClosing = p.advance(p.sinceClosing, from, length, withoutFailures)
 				}
 			}
 			if open {
@@ -207,8 +221,8 @@ func (w *week) underLoads(sys *model.System) (s *outside.Subsystem, err error) {
 		}
 	}
 	s = new(outside.Subsystem)
-	// The argument true also finds the states in which the target is degraded.
-	s.Structure, s.Top, err = structure.BuildExact(w.ctx, timeless, w.target, w.limits, true)
+	const findDegraded = true
+	s.Structure, s.Top, err = structure.BuildExact(w.ctx, timeless, w.target, w.limits, findDegraded)
 	if err != nil {
 		return nil, err
 	}
@@ -266,7 +280,7 @@ func (w *week) addSpan(s *outside.Subsystem, from, length float64) {
 	divider := budget.NewDivider(s.Structure)
 	for k, t := range schedule.Times {
 		now := w.scenario(s, from, func(p *partRepairedInShifts) []float64 {
-			return p.advance(p.distribution, from, t, false)
+			return p.advance(p.distribution, from, t, withFailures)
 		})
 		time := schedule.Weights[k] * length
 		// Shares of requests are also weighted by the traffic at this time of the week.
@@ -311,8 +325,8 @@ func (w *week) addOpening(s *outside.Subsystem, at, closedFor float64) {
 	begun := all.Any.Share - older.Any.Share
 	w.Outages += begun
 	w.Complete = w.Complete + all.Complete.Share - older.Complete.Share
-	// Another failure can prolong an outage that would have ended before the opening.
-	// Deciding lists the blocks that decide whether the target is up. Failed is the probability that b has failed.
+	// Another failure can prolong an outage that would have ended before the opening. So each block that decides
+	// whether the target is up adds an error, in proportion to the probability that it has failed.
 	for _, b := range s.Top.Deciding {
 		w.rateError += 2 * structure.Failed(now.Pi(b)) * begun
 	}
