@@ -76,8 +76,8 @@ func (b *builder) warnStore(s *model.Store, replaceable bool) {
 }
 
 // requiredCount returns how many members of the group n must be up. That is n.K, except that a bft group needs all but
-// the faulty members that it tolerates, and a standby always counts as needing one. Grouped is false if n is not a
-// group or a k-of-n node.
+// the faulty members that it tolerates. A standby needs as many members as are active at once. Grouped is false if n is
+// not a group or a k-of-n node.
 func requiredCount(n *model.Node) (k int, grouped bool) {
 	switch n.Kind {
 	case model.AtLeast, model.Pool, model.Quorum, model.Vote:
@@ -85,7 +85,7 @@ func requiredCount(n *model.Node) (k int, grouped bool) {
 	case model.BFT:
 		return len(n.Children) - model.MaxFaulty(len(n.Children)), true
 	case model.Standby:
-		return 1, true
+		return max(n.K, 1), true // a K of 0 means 1
 	}
 	return 0, false
 }
@@ -94,7 +94,7 @@ func requiredCount(n *model.Node) (k int, grouped bool) {
 //
 //   - the primary of a fallback never fails
 //   - a group has only one member, unless it is a standby, a cache or the single instance of a service
-//   - a group other than a vote or bft group needs all of its members
+//   - a group other than a standby, vote or bft group needs all of its members
 //   - a majority quorum has an even number of members
 //
 // For a group that can lose a member, it also calls warnShared, which explains the other arguments.
@@ -108,7 +108,7 @@ func (b *builder) warnGroup(n *model.Node, replaceable bool, home int) {
 			"The fallback is never used: the primary, `%s`, never fails.", b.sys.NameOf(n.Children[0])).
 			help("Give the primary a failure, such as `fails every 90d repair 1h`, or remove the fallback.")
 		// The next three cases get no warning here. buildStandby warns about a standby without a spare.
-	case !grouped || n.Kind == model.Standby && size == 1:
+	case !grouped || n.Kind == model.Standby && k == size:
 	case size == 1 && n.Kind == model.Pool && n.Name == "": // the only instance of a service, or a wrapped leaf
 	case size == 1 && n.Kind == model.Pool && sym != nil && sym.kind == cacheKind: // requests can bypass a cache
 	case size == 1:
