@@ -194,8 +194,10 @@ func (b *builder) harmlessOverloads() []bool {
 		default:
 			counting[node] = slices.Concat(n.Children, n.Uses)
 		}
-		// Requests start at a service that declares a demand, or that gets no load from a caller.
-		if n.Kind == model.Service && (b.traffic.demand[node] > 0 || len(b.traffic.inflow[node]) == 0) {
+		// Requests start at a service that declares a demand, or that gets no load from a caller. Nodes that were added
+		// after the loads were calculated, such as the `drops` of a maintenance, have no inflow.
+		hasInflow := node < len(b.traffic.inflow) && len(b.traffic.inflow[node]) > 0
+		if n.Kind == model.Service && (b.traffic.demand[node] > 0 || !hasInflow) {
 			sources = append(sources, node)
 		}
 	}
