@@ -1,6 +1,7 @@
 package dsl
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -22,38 +23,128 @@ type capacityShare struct {
 	runs  string     // for a service: the name of what it runs itself, or ""
 }
 
-// applyCapacityShare limits a group in a `runs` clause to the share of the requests that its working members can serve,
-// if all members in m have the same percentage capacity. It returns the node to use instead of the group, or the group
-// itself if there is no such capacity. If even the whole group cannot serve all requests, it reports an error and
-// returns model.None.
-func (b *builder) applyCapacityShare(group int, m *syntax.Members) int {
+// A limitedGroup is the group of a `runs` clause whose members all have the same percentage capacity.
+type limitedGroup struct {
+	node    int
+	share   float64 // the share of all requests that one member can serve
+	members *syntax.Members
+}
+
+// applyCapacityShare limits group, the node of the clause r, to the share of the requests that its working members can
+// serve. It returns the node to use instead of the group. That is the group itself unless all members have the same
+// percentage capacity. After reporting an error, it returns model.None.
+//
+// A pool is only recorded here, and limitPools limits it later. Until then, it gets errors, retries and dropped
+// requests like any other pool.
+func (b *builder) applyCapacityShare(group int, r *syntax.Runs) int {
 	if group == model.None {
 		return group
 	}
-	shares := b.equalShares(m)
+	shares := b.equalShares(r.Members)
 	if shares == nil {
 		return group
 	}
 	for _, c := range shares {
 		c.used = true
 	}
-	b.warnUndetectedShare(group, shares[0])
-	return b.divideRequests(group, shares[0], m)
+	if !b.checkLimitedGroup(group, shares[0], r) {
+		return model.None
+	}
+	limited := limitedGroup{node: group, share: shares[0].share.P, members: r.Members}
+	if b.sys.Nodes[group].Kind != model.Pool {
+		return b.divideRequests(limited)
+	}
+	b.limitedPools = append(b.limitedPools, limited)
+	return group
 }
 
-// warnUndetectedShare warns if a pool with a percentage capacity has a member that can fail undetected. divideRequests
-// only counts the members that are up, so it leaves out the requests that a load balancer still sends to such a member.
-func (b *builder) warnUndetectedShare(group int, c *capacityShare) {
-	isHidden := func(m model.Mode) bool { return m.Kind.Hidden() }
-	failsUndetected := func(member int) bool {
-		n := &b.sys.Nodes[member]
-		return n.Kind == model.Leaf && slices.ContainsFunc(b.sys.Parts[n.Part].Modes, isHidden)
+// checkLimitedGroup reports whether the members of group, the node of the clause r, can have the capacity c. It reports
+// an error if the clause has a failover time, or if even all members cannot serve all requests.
+func (b *builder) checkLimitedGroup(group int, c *capacityShare, r *syntax.Runs) bool {
+	if delay := cmp.Or(r.Detect, r.Switch); delay != nil {
+		b.report("E161", delay.Extent(),
+			"A failover time in `runs` cannot be combined with a `capacity` that is a percentage.").
+			related(b.pos(c.at.Extent()), "the capacity").
+			help("Remove the failover time. If requests still go to a failed component for a while, " +
+				"describe its failures with `fails silent` and `detect`.")
+		return false
 	}
-	if n := &b.sys.Nodes[group]; n.Kind == model.Pool && slices.ContainsFunc(n.Children, failsUndetected) {
-		b.report("W173", c.at.Extent(),
-			"With a percentage `capacity`, no requests go to a replica whose failure is not yet detected, "+
-				"so the result may be too optimistic.").
-			help("To count those requests, write a request rate such as `capacity 200 rps`, and give the service a `demand`.")
+	size := len(b.sys.Nodes[group].Children)
+	total := c.share.P * float64(size)
+	if total >= 1-shareTolerance {
+		return true
+	}
+	name := "the group"
+	if part := r.Members.Part; part != nil {
+		name = fmt.Sprintf("`%s x %d`", part.Path[len(part.Path)-1].Text, size)
+	}
+	b.report("E034", c.at.Extent(), "Even with everything up, %s can serve only %.4g%% of requests.", name, 100*total).
+		help("Add replicas, or raise `capacity` to at least %.0f%%.", math.Ceil(100/float64(size)))
+	return false
+}
+
+// limitPools applies the percentage capacities of all pools. The failure modes and domains of their members must be
+// final, and the declared demand must have been propagated.
+//
+// If every failure of a member is noticed at once, only the number of working members matters. Such a pool is replaced
+// by k-of-n nodes, which more of the solver's methods support than a load. Any other pool gets a load. So does a pool
+// with `errors`, because reports name that cause of downtime after the pool.
+func (b *builder) limitPools() {
+	if b.limitedPools == nil {
+		return
+	}
+	for len(b.spaces) < len(b.sys.Nodes) { // the nodes that were added for loads have no namespace
+		b.spaces = append(b.spaces, b.root)
+	}
+	replacements := map[int]int{} // by pool
+	for _, pool := range b.limitedPools {
+		members := b.sys.Nodes[pool.node].Children
+		if slices.ContainsFunc(members, b.canFailUndetected) || b.errorsOf(pool.node).P > 0 {
+			b.addNominalLoad(pool)
+		} else {
+			replacements[pool.node] = b.divideRequests(pool)
+		}
+	}
+	for node := range b.sys.Nodes {
+		children := b.sys.Nodes[node].Children // the pool of a `runs` clause is never a soft dependency
+		for i, child := range children {
+			if replacement, ok := replacements[child]; ok {
+				children[i] = replacement
+			}
+		}
+	}
+}
+
+// canFailUndetected reports whether the component of a leaf, or one of its failure domains, can have a failure that is
+// not yet detected.
+func (b *builder) canFailUndetected(leaf int) bool {
+	for _, part := range b.sys.WithEnclosing(b.sys.Nodes[leaf].Part) {
+		for _, state := range b.sys.Parts[part].Automaton.States {
+			if state.Condition.Hidden() {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// nominalDemand is the load, in requests per second, on a pool whose capacities are percentages. Only the ratio of
+// capacity to load matters to that pool. But a member may also be in a group with a real demand, where its percentage
+// does not apply. This value is so large that the member has no effective limit there. As a power of two, it adds no
+// rounding error.
+const nominalDemand = 0x1p100
+
+// addNominalLoad gives a pool the load nominalDemand, and gives each member its share of that load as its capacity.
+func (b *builder) addNominalLoad(pool limitedGroup) {
+	share := pool.share
+	// Treat a share such as 33.3333333333% as exactly a third, as divideRequests does.
+	if enough := math.Round(1 / share); math.Abs(enough*share-1) <= shareTolerance {
+		share = 1 / enough
+	}
+	n := &b.sys.Nodes[pool.node]
+	n.Loads = []model.Load{{Demand: nominalDemand}}
+	for _, leaf := range n.Children {
+		b.sys.Parts[b.sys.Nodes[leaf].Part].Capacity = share * nominalDemand
 	}
 }
 
@@ -126,26 +217,16 @@ func (b *builder) readCapacityShare(name string, clauses []syntax.Clause) *capac
 	return c
 }
 
-// divideRequests adds and returns a node that serves the share c of the requests for each member of pool that is up. It
-// serves nothing while fewer members are up than the pool needs. If even all members cannot serve all requests, it
-// reports an error and returns model.None.
-func (b *builder) divideRequests(pool int, c *capacityShare, m *syntax.Members) int {
-	members := b.sys.Nodes[pool].Children
-	least := b.sys.Nodes[pool].K // the number of members that must be up
-	if b.sys.Nodes[pool].Kind == model.Series {
+// divideRequests adds and returns a node that serves g.share of the requests for each member of g that is up. It serves
+// nothing while fewer members are up than the group needs. All members together must be able to serve all requests.
+func (b *builder) divideRequests(g limitedGroup) int {
+	defer b.within(b.spaces[g.node])()
+	members := b.sys.Nodes[g.node].Children
+	least := b.sys.Nodes[g.node].K // the number of members that must be up
+	if b.sys.Nodes[g.node].Kind == model.Series {
 		least = len(members)
 	}
-	if share := c.share.P; share*float64(len(members)) < 1-shareTolerance {
-		name := "the group"
-		if m.Part != nil {
-			name = fmt.Sprintf("`%s x %d`", m.Part.Path[len(m.Part.Path)-1].Text, len(members))
-		}
-		b.report("E034", c.at.Extent(),
-			"Even with everything up, %s can serve only %.4g%% of requests.", name, 100*share*float64(len(members))).
-			help("Add replicas, or raise `capacity` to at least %.0f%%.", math.Ceil(100/float64(len(members))))
-		return model.None
-	}
-	// Split the requests into slices. The first slice needs the pool's minimum of members, and each further slice
+	// Split the requests into slices. The first slice needs the group's minimum of members, and each further slice
 	// needs one more.
 	// A Mix node sends each slice to its own child, which is up while at least k members are.
 	mix := model.NewNode(model.Mix)
@@ -156,20 +237,20 @@ func (b *builder) divideRequests(pool int, c *capacityShare, m *syntax.Members) 
 		if k == len(members) {
 			n = model.NewNode(model.Series, members...) // all members must be up
 		}
-		share := min(left, c.share.P)
+		share := min(left, g.share)
 		if k == least {
 			// The first slice is all that the minimum number of members can serve together.
-			share = min(1, float64(k)*c.share.P)
+			share = min(1, float64(k)*g.share)
 		}
 		left -= share
 		if left < shareTolerance { // add a rounding error to this slice, so that the shares sum to 1
 			share = share + left
 			left = 0
 		}
-		mix.Children = append(mix.Children, b.addNode(n, m))
+		mix.Children = append(mix.Children, b.addNode(n, g.members))
 		mix.Shares = append(mix.Shares, model.Prob{P: share, Q: 1 - share})
 	}
-	return b.addNode(mix, m)
+	return b.addNode(mix, g.members)
 }
 
 // checkCapacityShares reports percentage capacities of components and services that no service or pool runs.

@@ -132,6 +132,7 @@ type builder struct {
 	traffic        traffic
 	cachedNeeds    map[int]cachedNeed          // by node of kind model.Cached
 	capacityShares map[string][]*capacityShare // by declared name, which may occur in several domains
+	limitedPools   []limitedGroup              // the pools whose members have a percentage capacity
 	errorRates     map[string]model.Prob       // by full name of a component or service
 	timedCalls     []timedCall
 	bareCalls      []int // nodes of calls with neither a network nor a timeout
@@ -219,6 +220,7 @@ func (src *Source) Load(opts Options) (*model.System, []model.Diagnostic) {
 		ifValid(b.propagateDemand),
 		b.readStatements,
 		ifValid(b.applyHealth),
+		ifValid(b.limitPools),
 		ifValid(b.resolveFailedFailovers),
 		ifValid(b.checkCycles),
 		ifValid(b.checkTolerated),

@@ -189,13 +189,13 @@ func (b *builder) buildRuns(sym *symbol, r *syntax.Runs) (node, pool int) {
 		if m.List == nil && !b.replicated[r.Members] && b.namesOneMember(m.Part) {
 			node = b.singleNode(m.Part)
 		} else {
-			node = b.applyCapacityShare(b.addNode(b.buildExpression(m), r), m)
+			node = b.applyCapacityShare(b.addNode(b.buildExpression(m), r), r)
 		}
 	} else {
 		pool = b.addNode(b.buildPool(sym, m, r.Retry, r.Balancing()), r)
-		node = b.applyCapacityShare(pool, m)
+		node = b.applyCapacityShare(pool, r)
 	}
-	if r.Switch != nil || r.Detect != nil {
+	if node != model.None && (r.Switch != nil || r.Detect != nil) {
 		node = b.buildFailover(node, m, r.Detect, r.Switch, r.Hits)
 	}
 	return b.withTolerance(node, r.Tolerates), pool
