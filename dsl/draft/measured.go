@@ -24,14 +24,9 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 	var replaced []string   // the components that services ran before
 	for i := range f.Components {
 		c := &f.Components[i]
-		name := syntax.NameFor(c.Name)
-		// If the model has no such name, use one that differs only in case.
-		for other := range u.blocks {
-			if u.blocks[name] == nil && strings.EqualFold(other, name) {
-				name = other
-			}
-		}
-		// fitted returns the fitted param with the given suffix, or nil if there is none or the model already has it.
+		name := u.declaredSpelling(syntax.NameFor(c.Name))
+		// fitted returns the fitted param with the given suffix, and renames it to the model's spelling of the service.
+		// It returns nil if there is no such param, or if the model already mentions it.
 		fitted := func(suffix string) *Param {
 			i := slices.IndexFunc(params, func(p Param) bool { return strings.EqualFold(p.Name, name+suffix) })
 			if i < 0 || u.mentioned[name+suffix] {
@@ -42,8 +37,8 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 		}
 		b := u.find(name)
 		fails, repair := fitted("-fails"), fitted("-repair")
-		// Only a top-level service with both params can be changed.
-		if b == nil || b.keyword != "service" || b.parent != nil || fails == nil || repair == nil {
+		isTopLevelService := b != nil && b.keyword == "service" && b.parent == nil
+		if !isTopLevelService || fails == nil || repair == nil {
 			continue
 		}
 		if c.ByDeploys > 0 {
@@ -64,16 +59,30 @@ func Measured(text []byte, f *history.Fit) (updated []byte, changes []string) {
 	return updated, u.changes
 }
 
+// declaredSpelling returns name if the model declares it. Otherwise it returns a declared name that differs only in
+// case, or name itself if there is none.
+func (u *update) declaredSpelling(name string) string {
+	if u.blocks[name] != nil {
+		return name
+	}
+	for other := range u.blocks {
+		if strings.EqualFold(other, name) {
+			return other
+		}
+	}
+	return name
+}
+
 // keepUnused returns text with a comment that suppresses the warning about each component in replaced that is now
 // unused. The components are not deleted, because the user may have edited them.
 func keepUnused(text []byte, replaced []string) []byte {
 	u := newUpdate(text)
 	uses := u.wordCounts()
+	handled := map[string]bool{} // several services may have run the same component
 	for _, name := range replaced {
 		// A name that appears only once appears only in its declaration.
-		// Several services may have run the same component, so u.added serves as the set of names already handled.
-		if b := u.find(name); b != nil && uses[name] == 1 && !u.added[name] {
-			u.added[name] = true
+		if b := u.find(name); b != nil && uses[name] == 1 && !handled[name] {
+			handled[name] = true
 			at := u.lineStart(b.statement.Extent().Pos.Offset)
 			u.insert(at, "# nines: ignore W101 the services that ran this component now use measured values\n")
 		}

@@ -19,9 +19,11 @@ func formatShare(x float64) string {
 	return strconv.FormatFloat(percent, 'f', -1, 64) + "%"
 }
 
-// formatEstimate formats an estimate in seconds as three durations. The bounds are rounded outward to two digits, or to
-// more if they would equal the value. The value has one digit more, and lies between the bounds as they are written.
+// formatEstimate formats the value and the bounds of an estimate, which are in seconds, as durations.
+// It rounds the value to three significant digits, and the bounds outward to two.
+// It adds digits to all three until the rounded value lies strictly between the rounded bounds.
 func formatEstimate(e history.Estimate) (value, low, high string) {
+	const maxDigits = 9 // of the bounds
 	// A bound that is nearly the value is moved a little, so that the range is never empty.
 	e.Low = min(e.Low, e.Value*0.999)
 	e.High = max(e.High, e.Value*1.001)
@@ -32,8 +34,7 @@ func formatEstimate(e history.Estimate) (value, low, high string) {
 		v, _ := dsl.Duration(value)
 		l, _ := dsl.Duration(low)
 		h, _ := dsl.Duration(high)
-		// Stop when the rounded value is strictly between the rounded bounds, or when more digits would not help.
-		if l < v && v < h || digits == 9 {
+		if (l < v && v < h) || digits == maxDigits {
 			return value, low, high
 		}
 	}

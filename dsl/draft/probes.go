@@ -17,8 +17,8 @@ const slowStart = 10
 // more requests.
 const unreachableAfter = "50s"
 
-// readinessOf returns the readiness probe of s, or the zero Probe if it has none. If only its detection time is known,
-// the result is a probe that fails once at that interval.
+// readinessOf returns the readiness probe of s, or the zero Probe if it has none. If only s.Unready is known, which is
+// the time to detect a hung instance, the result is a probe with that period for which one failure is enough.
 func readinessOf(s *topology.Service) topology.Probe {
 	if s.Readiness.Period > 0 || s.Unready == 0 {
 		return s.Readiness
@@ -53,9 +53,9 @@ func plusStartDelay(s *topology.Service) string {
 // livenessDetection returns the model text for the time until a liveness probe restarts a hung instance. slow selects
 // the services whose probes are slower than slowProbe.
 //
-// If any service has a readiness probe, the time is written as fixed(...), which it nearly is in reality. Its
-// distribution then matters, because it races against a health check. Otherwise only its mean matters, and it is
-// written as a plain time, which is easier to solve.
+// If any service has a readiness probe, the restart races against a health check, so the distribution of the time
+// matters. The time is then written as fixed(...), because it is nearly constant in reality. Otherwise only the mean
+// matters, and a plain time is easier to solve.
 func (d *drafter) livenessDetection(slow bool) string {
 	text := seconds(d.livenessTime[slow])
 	if d.hasReadiness {
@@ -68,5 +68,11 @@ func (d *drafter) livenessDetection(slow bool) string {
 // That happens if the user has given a shared component an availability, or a failure rate that changes with age.
 func rejectsHealthChecks(text []byte) bool {
 	_, diagnostics := dsl.Load("", text, dsl.Options{})
-	return slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool { return d.Code == "E161" || d.Code == "E163" })
+	const (
+		conflictingOption  = "E161" // a health check conflicts with another option
+		unsupportedFailure = "E163" // a health check cannot be applied to the failures of a component
+	)
+	return slices.ContainsFunc(diagnostics, func(d model.Diagnostic) bool {
+		return d.Code == conflictingOption || d.Code == unsupportedFailure
+	})
 }

@@ -80,37 +80,40 @@ var recordedLine = sync.OnceValue(func() *regexp.Regexp {
 // an earlier import. A record continues over consecutive comment lines, and lines of another form in it are skipped.
 func readRecords(comments []*syntax.Comment, of topology.Platform) []*record {
 	var all []*record
-	inside := false
-	line := 0
+	var current *record // the record that is being read; nil between records
+	previousLine := 0
 	for _, c := range comments {
-		begins := leadingMarker(c.Text) == recordMarker(of)
-		// A record continues for as long as its comments are on consecutive lines.
-		inside = begins || inside && c.Pos.Line == line+1
-		line = c.Pos.Line
-		if begins {
-			all = append(all, &record{services: map[string]*recordedService{}, comments: []*syntax.Comment{c}})
-		} else if inside {
+		if c.Pos.Line != previousLine+1 {
+			current = nil
+		}
+		previousLine = c.Pos.Line
+		if leadingMarker(c.Text) == recordMarker(of) {
+			current = &record{services: map[string]*recordedService{}, comments: []*syntax.Comment{c}}
+			all = append(all, current)
+		} else if current != nil {
 			if m := recordedLine().FindStringSubmatch(c.Text); m != nil {
-				r := all[len(all)-1]
-				r.comments = append(r.comments, c)
-				r.add(m[1], m[2])
+				current.comments = append(current.comments, c)
+				current.add(m[1], m[2])
 			}
 		}
 	}
 	return all
 }
 
-// matches reports whether r was written for the files that define the given services. The map is a result of namesOf.
-// Take the services of r and those of the files: more than half of the smaller set must also be in the other set.
-// If titled is true, the files have the same title as the model, and one common service is enough.
-func (r *record) matches(services map[string]string, titled bool) bool {
-	both := 0
+// matches reports whether r was written for the files that define the given services. The keys of services are the
+// names in the files, and the values are the names in the model.
+//
+// The record and the files match if they share more than half of the services of whichever has fewer.
+// If the files have the same title as the model, one shared service is enough.
+func (r *record) matches(services map[string]string, sameTitle bool) bool {
+	shared := 0
 	for _, name := range services {
 		if r.services[name] != nil {
-			both++
+			shared++
 		}
 	}
-	return 2*both > min(len(services), len(r.services)) || titled && both > 0
+	fewer := min(len(services), len(r.services))
+	return 2*shared > fewer || (sameTitle && shared > 0)
 }
 
 // add adds the services on one line of a record to r. Both arguments are comma-separated lists as written there.
@@ -141,8 +144,8 @@ func (r *record) exists() bool { return len(r.comments) > 0 }
 
 // updatedServices returns the entries for the current topology of d, to replace those of the old record r. Traces show
 // only the calls made while they were collected, so for traces the services and calls in r are kept.
-// The platform of traces is topology.Unknown.
 func (r *record) updatedServices(d *drafter) []recordedService {
+	fromTraces := d.topology.Platform == topology.Unknown
 	var all []recordedService
 	for i := range d.topology.Services {
 		s := &d.topology.Services[i]
@@ -150,12 +153,12 @@ func (r *record) updatedServices(d *drafter) []recordedService {
 		for _, c := range d.declaredCalls(s) {
 			now.calls = append(now.calls, d.nameOf(c.To))
 		}
-		if was := r.services[now.name]; was != nil && d.topology.Platform == topology.Unknown {
+		if was := r.services[now.name]; was != nil && fromTraces {
 			now.calls = append(now.calls, was.calls...)
 		}
 		all = append(all, now)
 	}
-	if d.topology.Platform == topology.Unknown {
+	if fromTraces {
 		now := map[string]bool{}
 		for _, s := range all {
 			now[s.name] = true
@@ -220,31 +223,40 @@ func (u *update) readAllRecords(t *topology.Topology) {
 			// Traces (topology.Unknown) have a single record. Other records belong to the files if they have the same
 			// services.
 			ofTheseFiles := kind == t.Platform && (kind == topology.Unknown || r.matches(names, sameTitle))
-			for name, s := range r.services {
-				was := u.before[name]
-				if was == nil {
-					was = &recordedService{name: name}
-					u.before[name] = was
-				}
-				// Other manifests may run the service with a different number of instances, so their number is ignored.
-				// Kinds of files that give no numbers, such as traces, only fill in a number that is still unset.
-				if ofTheseFiles || !kind.Counts() && was.instances == 0 {
-					was.instances = s.instances
-					was.spread = s.spread
-				}
-				was.calls = append(was.calls, s.calls...)
-				if !ofTheseFiles {
-					// The key is always added. Its value says whether any of those records is of the same kind as t.
-					u.elsewhere[name] = u.elsewhere[name] || kind == t.Platform
-					for _, to := range s.calls {
-						u.otherCalls[[2]string{name, to}] = true
-					}
-				}
-			}
+			u.mergeRecord(r, kind, t.Platform, ofTheseFiles)
 			if ofTheseFiles { // merging branches may leave several such records; the update replaces them all
 				r.comments = append(u.record.comments, r.comments...)
 				u.record = r
 			}
+		}
+	}
+}
+
+// mergeRecord adds the services and calls of r to u.before. The record r is for files of the given kind, and imported
+// is the kind of the files that are being imported. If r belongs to other files, mergeRecord also adds its services to
+// u.elsewhere and its calls to u.otherCalls.
+func (u *update) mergeRecord(r *record, kind, imported topology.Platform, ofTheseFiles bool) {
+	for name, s := range r.services {
+		was := u.before[name]
+		if was == nil {
+			was = &recordedService{name: name}
+			u.before[name] = was
+		}
+		// Other manifests may run the service with a different number of instances, so their number is ignored.
+		// Kinds of files that give no numbers, such as traces, only fill in a number that is still unset.
+		fillsGap := !kind.Counts() && was.instances == 0
+		if ofTheseFiles || fillsGap {
+			was.instances = s.instances
+			was.spread = s.spread
+		}
+		was.calls = append(was.calls, s.calls...)
+		if ofTheseFiles {
+			continue
+		}
+		// The key is always added. Its value becomes true once a record of the imported kind lists the service.
+		u.elsewhere[name] = u.elsewhere[name] || kind == imported
+		for _, to := range s.calls {
+			u.otherCalls[[2]string{name, to}] = true
 		}
 	}
 }

@@ -55,17 +55,15 @@ func zoneNumbers(t *topology.Topology) map[string]int {
 	}
 	slices.Sort(zones)
 	numbers := map[string]int{}
-	taken := map[int]bool{0: true} // 0 means that a zone has no number
+	taken := map[int]bool{}
 	for _, zone := range zones {
-		last := zone[len(zone)-1]
-		// A final a, b or c (or 1, 2 or 3) gives 1, 2 or 3. Any other character gives 0.
-		if n := 1 + max(strings.IndexByte("abc", last), strings.IndexByte("123", last)); !taken[n] {
+		if n := preferredZoneNumber(zone); n != 0 && !taken[n] {
 			numbers[zone] = n
 			taken[n] = true
 		}
 	}
 	// The remaining zones get the lowest unused numbers.
-	free := 0
+	free := 1
 	for _, zone := range zones {
 		if numbers[zone] != 0 {
 			continue
@@ -79,21 +77,37 @@ func zoneNumbers(t *topology.Topology) map[string]int {
 	return numbers
 }
 
-// A schedule holds the facts about a service that the record of an import has no room for. Unless they all have their
-// default values, they are kept in a comment for the next update:
+// preferredZoneNumber returns 1, 2 or 3 for a zone whose name ends in a, b or c, or in 1, 2 or 3. Otherwise it
+// returns 0.
+func preferredZoneNumber(zone string) int {
+	switch zone[len(zone)-1] {
+	case 'a', '1':
+		return 1
+	case 'b', '2':
+		return 2
+	case 'c', '3':
+		return 3
+	}
+	return 0
+}
+
+// A schedule holds the settings that decide where and when Kubernetes runs the pods of a service. The record of an
+// import lists only services, replica counts and calls. A schedule that is not zero therefore has its own comment,
+// which the next update reads:
 //
 //	# [import-settings: web; zone eu-west-1a; moved after 90s; recreated]
 type schedule struct {
-	zone         string
-	movedAfter   float64
-	neverEvicted bool
-	recreated    bool
+	zone         string  // the zone that the pods are pinned to
+	movedAfter   float64 // seconds until a pod runs again after its node fails; 0 for the default
+	neverEvicted bool    // a pod stays on a failed node
+	recreated    bool    // a deploy stops all replicas at once
 }
 
 // scheduleOf returns the schedule of s, without the facts that make no difference to its model.
 func scheduleOf(s *topology.Service) schedule {
 	c := schedule{zone: zoneKey(s.Zone), recreated: s.Recreated && hasDeploys(*s)}
-	if !s.Stateful && !s.Alone {
+	movesAutomatically := !s.Stateful && !s.Alone // after its node fails
+	if movesAutomatically {
 		c.movedAfter = s.MovedAfter
 		c.neverEvicted = s.NeverEvicted
 	}
@@ -173,8 +187,11 @@ func (u *update) recordSchedules() {
 		s := &u.topology.Services[i]
 		name := u.nameOf(s.Name)
 		now := scheduleOf(s)
-		switch was, comment := u.recordedSchedule(name); {
-		case was == now:
+		was, comment := u.recordedSchedule(name)
+		if was == now {
+			continue
+		}
+		switch {
 		case comment == nil:
 			added += now.comment(name) + "\n"
 		case now == schedule{}:
@@ -183,11 +200,12 @@ func (u *update) recordSchedules() {
 			u.replace(comment, now.comment(name))
 		}
 	}
-	switch {
-	case added == "":
-	case u.record.exists():
+	if added == "" {
+		return
+	}
+	if u.record.exists() {
 		u.insert(u.record.comments[0].Pos.Offset, added)
-	default:
+	} else {
 		u.insert(len(u.text), "\n"+added)
 	}
 }
@@ -205,15 +223,25 @@ func (u *update) updateZone(b *block, s *topology.Service) {
 		change = fmt.Sprintf("%s now runs only in the zone %s.", b.name, oneLine(s.Zone))
 	}
 	m := u.instancesOf(b)
-	placedByUser := m == nil || m.Size == nil || m.Spread != nil || b.parent != nil ||
-		m.Place != nil && !generatedPlace().MatchString(u.sourceOf(m.Place))
-	if placedByUser {
+	if !u.hasGeneratedPlacement(b, m) {
 		u.report("%s Change its placement by hand.", change)
 		return
 	}
 	// Replace everything after the number of replicas with the new placement.
 	u.edits = append(u.edits, edit{from: m.Size.Extent().EndPos.Offset, to: m.EndPos.Offset, text: u.zonePlacement(s)})
 	u.report("%s", change)
+}
+
+// hasGeneratedPlacement reports whether m, the replicas of the declaration b, are placed as an import would place
+// them. An import writes a top-level declaration with `x N`, followed by at most one generated zone. m may be nil.
+func (u *update) hasGeneratedPlacement(b *block, m *syntax.Members) bool {
+	if m == nil || m.Size == nil || b.parent != nil {
+		return false
+	}
+	if m.Spread != nil { // `in` is followed by several domains
+		return false
+	}
+	return m.Place == nil || generatedPlace().MatchString(u.sourceOf(m.Place))
 }
 
 // reportSchedule reports the changes from the schedule was to the schedule now, except those of the zone. A new

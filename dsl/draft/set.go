@@ -13,8 +13,8 @@ import (
 // and the names of the params that the model does not have. Names match regardless of case. A param is left unchanged
 // if its new value is of a different kind, such as a duration instead of a rate.
 //
-// A fitted `undo` covers both detection and rollback. Where a `deploys` clause uses undo for one of these times, Set
-// changes the other to 0s.
+// A `deploys` clause has a detection time and a rollback time. The param `undo`, as fitted to incidents, is the sum of
+// the two. So if params contains undo, and a clause uses undo for one of these times, Set changes the other to 0s.
 func Set(text []byte, params []Param) (updated []byte, changes, absent []string) {
 	file, _ := syntax.Parse("", text)
 	u := &update{text: text, file: file}
@@ -91,8 +91,10 @@ func timesBesideUndo(statements []syntax.Statement) []syntax.Time {
 	}
 	add := func(n syntax.Node) {
 		d, ok := n.(*syntax.Deploys)
+		if !ok {
+			return
+		}
 		switch {
-		case !ok:
 		case isUndo(d.Detect) && d.Rollback != nil:
 			list = append(list, d.Rollback)
 		case isUndo(d.Rollback) && d.Detect != nil:

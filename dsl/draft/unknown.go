@@ -62,13 +62,12 @@ func (u *update) unknownCallsNote() *model.Diagnostic {
 			}
 		}
 	}
-	services := listOf(names, unnamed)
-	switch {
-	case len(names) > 0: // keep the list
-	case unnamed > 0:
-		services = pluralize(unnamed, "service")
-	default:
+	if len(names) == 0 && unnamed <= 0 {
 		return nil
+	}
+	services := pluralize(unnamed, "service")
+	if len(names) > 0 {
+		services = listOf(names, unnamed)
 	}
 	return &model.Diagnostic{
 		Pos:     at,
@@ -178,12 +177,14 @@ func (u *update) isConnected(name string) bool {
 			if !isService || !b.words[name] {
 				continue
 			}
+			// b is either the named service itself, or a service that mentions it.
+			isSelf := b.name == name
 			if syntax.Has[*syntax.Uses](s.Clauses) {
 				return true
 			}
 			for _, needs := range syntax.OfType[*syntax.Needs](s.Clauses) {
 				for _, n := range needs.Items {
-					if b.name != name || !u.isInfrastructureOf(b, u.sourceOf(n.X)) {
+					if !isSelf || !u.isInfrastructureOf(b, u.sourceOf(n.X)) {
 						return true
 					}
 				}

@@ -28,11 +28,11 @@ import (
 // The previous state of the files comes from the record at the end of the model. In a model without a record, any name
 // that appears anywhere, even in a comment, counts as already known.
 func Update(text []byte, t *topology.Topology) (updated []byte, changes []string) {
-	updated, changes = updateModel(text, t, false)
+	updated, changes = updateModel(text, t, false /* withoutChecks */)
 	const check = "health check"
 	addsChecks := bytes.Count(updated, []byte(check)) > bytes.Count(text, []byte(check))
 	if addsChecks && rejectsHealthChecks(updated) {
-		updated, changes = updateModel(text, t, true)
+		updated, changes = updateModel(text, t, true /* withoutChecks */)
 		changes = append(changes, "The readiness probes of the new services were left out, because a health check "+
 			"cannot be applied to the failures of their components. See `nines explain-code E163`.")
 	}
@@ -43,18 +43,18 @@ func Update(text []byte, t *topology.Topology) (updated []byte, changes []string
 // and a sentence for each change. If withoutChecks is set, new services get no health checks.
 func updateModel(text []byte, t *topology.Topology, withoutChecks bool) (updated []byte, changes []string) {
 	u := newUpdate(text)
-	// Files that do not count instances, such as traces, often spell the names of services differently.
+	// Traces and service catalogs, which give no replica counts, often spell the names of services differently.
 	if !t.Platform.Counts() {
 		t = u.matchNames(t)
 	}
-	t, resources := u.joinCloud(t)
+	t, resources := u.joinCloud(t) // connects calls to the resources of a model from Terraform
 	u.readAllRecords(t)
-	t, others := u.joinOtherFiles(t)
+	t, others := u.joinOtherFiles(t) // connects calls to services that were imported from other files
 	u.drafter = newDrafter(t)
 	u.withoutChecks = withoutChecks
 	if t.Platform == topology.Kubernetes {
 		u.cloud = u.placeInCloud()
-		u.isNew = u.cloud != nil // a model from Terraform lacks the params for pods
+		u.isNew = u.cloud != nil // lets the drafter add the params for pods, which a model from Terraform lacks
 	}
 	// Treat services from other files as defined, so that calls to them become dependencies.
 	for _, name := range slices.Concat(others, resources) {
@@ -67,16 +67,7 @@ func updateModel(text []byte, t *topology.Topology, withoutChecks bool) (updated
 			u.declared[name] = strings.Replace(b.keyword, "domains", "domain", 1)
 		}
 	}
-	var added []*topology.Service
-	for i := range t.Services {
-		s := &t.Services[i]
-		name := u.nameOf(s.Name)
-		knownToUser := len(u.before) == 0 && u.mentioned[name] // without records, any mention counts
-		if u.before[name] == nil && u.blocks[name] == nil && !knownToUser {
-			u.added[name] = true
-			added = append(added, s)
-		}
-	}
+	added := u.markNewServices(t)
 	for i := range t.Services {
 		if s := &t.Services[i]; !u.added[u.nameOf(s.Name)] {
 			u.updateService(s)
@@ -99,6 +90,23 @@ func updateModel(text []byte, t *topology.Topology, withoutChecks bool) (updated
 	return updated, u.changes
 }
 
+// markNewServices returns the services of t that the model does not know yet, and adds their names to u.added.
+// The model knows a service that it declares or that one of its records lists. A model without records knows every
+// name that it mentions.
+func (u *update) markNewServices(t *topology.Topology) []*topology.Service {
+	var added []*topology.Service
+	for i := range t.Services {
+		s := &t.Services[i]
+		name := u.nameOf(s.Name)
+		knownToUser := len(u.before) == 0 && u.mentioned[name]
+		if u.before[name] == nil && u.blocks[name] == nil && !knownToUser {
+			u.added[name] = true
+			added = append(added, s)
+		}
+	}
+	return added
+}
+
 // An update holds an existing model and collects the edits to it. The text itself does not change until applyEdits.
 type update struct {
 	*drafter // set only by Update
@@ -110,10 +118,10 @@ type update struct {
 	blocks    map[string][]*block // its declarations, by name
 	mentioned map[string]bool     // the words in its code and comments; see countsAsMention
 
-	// Its records.
+	// Its records. A record is a comment that lists the services and calls in one set of imported files.
 	record     *record                     // the record of the files that are being imported
 	before     map[string]*recordedService // the services in all records, by name
-	elsewhere  map[string]bool             // keys: the services in other records; true if of the same kind of files
+	elsewhere  map[string]bool             // keys: the services in other records; true if one is from this platform
 	otherCalls map[[2]string]bool          // the calls in other records, as caller and callee
 
 	// The changes so far.
@@ -236,7 +244,10 @@ func (u *update) hasDependency(b *block, name string) bool {
 	if b == nil {
 		return false
 	}
-	return u.mentions(b, name, map[*block]bool{}) || len(u.before) == 0 && b.commentWords[name]
+	if u.mentions(b, name, map[*block]bool{}) {
+		return true
+	}
+	return len(u.before) == 0 && b.commentWords[name]
 }
 
 // addServices inserts the declarations of new services after the last service of the model. It inserts the components
@@ -254,25 +265,9 @@ func (u *update) addServices(added []*topology.Service) {
 		declarations.WriteString(u.declaration(&s))
 		u.report("Added service %s.", u.nameOf(s.Name))
 	}
-	services, parts := len(u.text), -1 // the offsets at which to insert services and components; -1 if not known yet
-	if u.record.exists() {
-		services = u.record.comments[0].Pos.Offset
-	}
-	found := false // the model has a service, quorum or standby
-	for _, s := range u.file.Statements {
-		switch s.(type) {
-		case *syntax.Component:
-			parts = u.offsetAfter(s)
-		case *syntax.Service, *syntax.Quorum, *syntax.Standby:
-			services = u.offsetAfter(s)
-			found = true
-		}
-	}
+	servicesAt, componentsAt, hasServices := u.insertionPoints()
 	components := string(format([]byte(u.declarations())))
 	text := string(format([]byte(declarations.String())))
-	if parts < 0 {
-		parts = services
-	}
 	insert := func(at int, text string) {
 		// Avoid an extra blank line where the existing text already ends the line.
 		if at == len(u.text) || u.text[at] == '\n' {
@@ -281,14 +276,40 @@ func (u *update) addServices(added []*topology.Service) {
 		u.insert(at, "\n"+text)
 	}
 	if components != "" {
-		insert(parts, components)
+		insert(componentsAt, components)
 	}
-	if !found {
+	if !hasServices {
 		text += "\n" // separate the services from what follows
 	}
 	if len(added) > 0 {
-		insert(services, text)
+		insert(servicesAt, text)
 	}
+}
+
+// insertionPoints returns the offsets at which to insert new services and new components.
+//
+// Services go after the last service, quorum or standby, and hasServices reports whether there is one. If not, they go
+// before the record, or else at the end. Components go after the last component, or else where the services go.
+func (u *update) insertionPoints() (servicesAt, componentsAt int, hasServices bool) {
+	servicesAt = len(u.text)
+	if u.record.exists() {
+		servicesAt = u.record.comments[0].Pos.Offset
+	}
+	hasComponents := false
+	for _, s := range u.file.Statements {
+		switch s.(type) {
+		case *syntax.Component:
+			componentsAt = u.offsetAfter(s)
+			hasComponents = true
+		case *syntax.Service, *syntax.Quorum, *syntax.Standby:
+			servicesAt = u.offsetAfter(s)
+			hasServices = true
+		}
+	}
+	if !hasComponents {
+		componentsAt = servicesAt
+	}
+	return servicesAt, componentsAt, hasServices
 }
 
 // report adds a sentence to the list of changes that the user sees.

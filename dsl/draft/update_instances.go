@@ -47,22 +47,20 @@ func (u *update) updateReplicaCount(b *block, was *recordedService, s *topology.
 	}
 }
 
-// updateSpread updates the service b after the number or placement of its instances has changed from was to s. It adds
-// and removes the lines that commonFailures generates, and places the instances in zones if they now span zones. It
-// also applies changes of the schedule. It does nothing unless b has a recorded number of instances. If b is not a
-// service, it only updates the zone that b is pinned to.
+// updateSpread updates the declaration b after the number or placement of its instances has changed from was to s.
+// It does nothing unless the last import recorded a number of instances.
+//
+// It moves the instances if they are pinned to another zone. If b is a service, it also updates the failures that take
+// down all replicas at once, places the replicas in zones if they now span zones, and reports the changes.
 func (u *update) updateSpread(b *block, was *recordedService, s *topology.Service) {
 	if b == nil || was == nil || was.instances == 0 {
 		return
 	}
-	before := *s
-	current := scheduleOf(s)
+	before := *s             // becomes the service as it was at the last import
+	current := scheduleOf(s) // its Kubernetes settings, such as the pinned zone
 	recorded := current
 	if u.topology.Platform == topology.Kubernetes {
-		recorded, _ = u.recordedSchedule(b.name)
-		// Earlier releases recorded no schedules, but they wrote the line about deploys, which the user may have edited.
-		edited := current.recreated && strings.Contains(u.sourceOf(b.statement), "every 1 / releases")
-		recorded.recreated = recorded.recreated || edited || u.hasLine(b, u.deployOutage(""))
+		recorded = u.previousSchedule(b, current)
 		before.MovedAfter = recorded.movedAfter
 		before.NeverEvicted = recorded.neverEvicted
 		before.Recreated = recorded.recreated
@@ -76,21 +74,53 @@ func (u *update) updateSpread(b *block, was *recordedService, s *topology.Servic
 	u.reportSchedule(b.name, recorded, current)
 	before.Instances = was.instances
 	before.Spread = was.spread
-	// Earlier releases wrote the same lines without the initial delay of the readiness probe.
+	editsBefore := len(u.edits)
+	u.updateCommonFailures(b, &before, s)
+	m := u.instancesOf(b)
+	// The replicas have no `in`, and the service is not nested in a failure domain.
+	unplaced := m != nil && m.Size != nil && m.Place == nil && b.parent == nil
+	nowSpansZones := spansZones(*s) && !spansZones(before)
+	if unplaced && recorded.zone == current.zone && nowSpansZones {
+		u.insert(m.EndPos.Offset, u.zonePlacement(s))
+	}
+	replicated := was.instances > 1 && s.Instances > 1
+	modelChanged := len(u.edits) > editsBefore
+	if was.spread != s.Spread && replicated && modelChanged {
+		u.report("The replicas of %s are now %s. They were %s.",
+			u.nameOf(s.Name), spreadNames[s.Spread], spreadNames[was.spread])
+	}
+}
+
+// previousSchedule returns the Kubernetes settings that the service b had at the last import. current holds the
+// settings that it has now.
+func (u *update) previousSchedule(b *block, current schedule) schedule {
+	recorded, _ := u.recordedSchedule(b.name)
+	// Earlier releases of nines did not record that a deploy stops all replicas. They only wrote a `fails` line for it,
+	// so look for that line. If the user has edited the line, its rate still identifies it.
+	hasEditedLine := current.recreated && strings.Contains(u.sourceOf(b.statement), "every 1 / releases")
+	if hasEditedLine || u.hasLine(b, u.deployOutage("")) {
+		recorded.recreated = true
+	}
+	return recorded
+}
+
+// updateCommonFailures updates the generated `fails` lines of the service b, which describe the events that take down
+// all its replicas at once. It adds the lines that apply to s but not to before, and deletes those that no longer apply.
+func (u *update) updateCommonFailures(b *block, before, s *topology.Service) {
+	// Lines are compared by key. The key leaves out the initial delay of the readiness probe, because earlier releases
+	// of nines wrote the same lines without it.
 	key := func(line string) string { return strings.Replace(lineKey(line), plusStartDelay(s), "", 1) }
-	old := map[string]bool{} // the `fails` lines generated for the previous state, by key
-	now := map[string]bool{} // the same for the current state
-	for line := range strings.Lines(u.commonFailures(&before)) {
+	old := map[string]bool{} // the keys of the lines for before
+	now := map[string]bool{} // the keys of the lines for s
+	for line := range strings.Lines(u.commonFailures(before)) {
 		old[key(line)] = true
 	}
-	edits := len(u.edits) // to tell later whether this function changed anything
 	for line := range strings.Lines(u.commonFailures(s)) {
 		now[key(line)] = true
 		if !old[key(line)] {
 			u.appendClauses(b, line)
 		}
 	}
-	// Delete the lines of b that were generated for the previous state and no longer apply.
 	at := b.statement.Extent()
 	for from := u.lineStart(at.Pos.Offset); from < at.EndPos.Offset; {
 		to := min(u.lineEnd(from)+1, len(u.text))
@@ -99,17 +129,6 @@ func (u *update) updateSpread(b *block, was *recordedService, s *topology.Servic
 			u.removedClauses = true
 		}
 		from = to
-	}
-	m := u.instancesOf(b)
-	// The replicas have no `in`, and the service is not nested in a failure domain.
-	unplaced := m != nil && m.Size != nil && m.Place == nil && b.parent == nil
-	if unplaced && recorded.zone == current.zone && spansZones(*s) && !spansZones(before) {
-		u.insert(m.EndPos.Offset, u.zonePlacement(s))
-	}
-	// Report a new placement only if there are several replicas before and after, and the model changed.
-	if was.spread != s.Spread && min(was.instances, s.Instances) > 1 && len(u.edits) > edits {
-		u.report("The replicas of %s are now %s. They were %s.",
-			u.nameOf(s.Name), spreadNames[s.Spread], spreadNames[was.spread])
 	}
 }
 

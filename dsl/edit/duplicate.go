@@ -52,19 +52,20 @@ func hasRepairTime(c syntax.Clause) bool {
 	return false
 }
 
-// pairEdits returns the edits that replace a component by a pair with the given failover time, where "" means that both
-// are active. The result is nil if the component is unused or is a node of a network.
+// pairEdits returns the edits that replace a component by a pair of replicas. The pair is a standby group with the
+// failover time takeover. If takeover is "", both replicas are active. The result is nil if the component is unused or
+// is a node of a network.
 //
-// A component that is only ever listed in groups becomes an array. Otherwise the pair replaces each use, under a new name
-// if need be. Crews and shocks that name the component then apply to both replicas.
+// A component that appears only in lists such as `any of db, cache` becomes the array db[2]. Otherwise the pair
+// replaces each use, either directly or under a new name. Crews and shocks that name the component then apply to both
+// replicas.
 func (t *Text) pairEdits(c *syntax.Component, takeover string) []model.Edit {
 	name, _ := t.index().At(c.Pos.Filename, c.Name.Pos.Line, c.Name.Pos.Column)
 	if name == nil {
 		return nil
 	}
 	uses := t.uses(name)
-	// If every use is only for the failovers of a standby, make both replicas active.
-	if !slices.ContainsFunc(uses, func(u use) bool { return !u.switchOnly }) {
+	if everyUse(uses, func(u use) bool { return u.switchOnly }) {
 		takeover = ""
 	}
 	place := ""
@@ -76,7 +77,7 @@ func (t *Text) pairEdits(c *syntax.Component, takeover string) []model.Edit {
 	switch {
 	case len(uses) == 0 || slices.ContainsFunc(uses, func(u use) bool { return u.inNetwork }):
 		return nil
-	case c.More == nil && !slices.ContainsFunc(uses, func(u use) bool { return !u.listed }):
+	case c.More == nil && everyUse(uses, func(u use) bool { return u.listed }):
 		// The statement declares no other component, and every use is in a group.
 		edits := insert(c.Name.EndPos, "[2]")
 		if place != "" {
@@ -87,22 +88,22 @@ func (t *Text) pairEdits(c *syntax.Component, takeover string) []model.Edit {
 		return []model.Edit{{At: uses[0].name.Span.ModelPos(), Text: pair}}
 	}
 	pairName := c.Name.Text + "-pair"
-	declaration := "let %s = " + pair // a format; pairName is filled in below
-	if takeover != "" {
-		declaration = fmt.Sprintf("standby %%s { %s x 2%s hot switch %s }", c.Name.Text, place, takeover)
-	} else if slices.ContainsFunc(uses, func(u use) bool { return u.timed }) {
-		// A timeout needs a latency, and only a pool has the latency of its members.
-		declaration = fmt.Sprintf("pool %%s { %s x 2%s retry 1 }", c.Name.Text, place)
-	}
 	for i := 2; t.index().Taken(name, pairName) != nil; i++ {
 		pairName = fmt.Sprintf("%s-pair%d", c.Name.Text, i)
+	}
+	declaration := fmt.Sprintf("let %s = %s", pairName, pair)
+	if takeover != "" {
+		declaration = fmt.Sprintf("standby %s { %s x 2%s hot switch %s }", pairName, c.Name.Text, place, takeover)
+	} else if slices.ContainsFunc(uses, func(u use) bool { return u.timed }) {
+		// A timeout needs a latency, and only a pool has the latency of its members.
+		declaration = fmt.Sprintf("pool %s { %s x 2%s retry 1 }", pairName, c.Name.Text, place)
 	}
 	end := "\n"
 	if bytes.Contains(t.files[c.Pos.Filename], []byte("\r\n")) {
 		end = "\r\n"
 	}
 	// Declare the pair on the line above the component, and restore the component's indentation.
-	edits := insert(c.Pos, fmt.Sprintf(declaration, pairName)+end+strings.Repeat(" ", c.Pos.Column-1))
+	edits := insert(c.Pos, declaration+end+strings.Repeat(" ", c.Pos.Column-1))
 	for _, u := range uses {
 		at := u.name.Span.ModelPos()
 		at.EndLine = at.Line
@@ -112,73 +113,87 @@ func (t *Text) pairEdits(c *syntax.Component, takeover string) []model.Edit {
 	return edits
 }
 
+// everyUse reports whether all uses satisfy f.
+func everyUse(uses []use, f func(use) bool) bool {
+	for _, u := range uses {
+		if !f(u) {
+			return false
+		}
+	}
+	return true
+}
+
 // uses lists the places, in all files, where expressions name a component directly. Each entry says in what context
 // the name appears, such as in a `k of` list or in a call with a timeout.
 func (t *Text) uses(name *dsl.Name) []use {
-	var uses []use
-	seen := map[*syntax.Ref]use{} // what the enclosing syntax says about each reference
-	// visit sees an expression before its operands, so seen is filled in by the time that it reaches a reference.
-	visit := func(x syntax.Expr) {
-		mark := func(u use, list ...syntax.Expr) {
-			for _, ref := range syntax.OfType[*syntax.Ref](list) {
-				seen[ref] = u
-			}
-		}
-		switch x := x.(type) {
-		case *syntax.Members:
-			mark(use{listed: x.Word != "all", plain: x.Word == "all"}, x.List...)
-		case *syntax.Series:
-			mark(use{plain: true}, x.Items...)
-		case *syntax.Parallel:
-			mark(use{plain: true}, x.Items...)
-		case *syntax.Reaches:
-			mark(use{inNetwork: true}, x.From, x.To)
-		case *syntax.Ref:
-			if t.resolve(x) != name {
-				return
-			}
-			u := seen[x]
-			u.name = x.Path[len(x.Path)-1]
-			u.plain = u.plain && len(x.Path) == 1 // an expression cannot follow a dot, as in `eu.db`
-			uses = append(uses, u)
-		}
-	}
-	var statements func(list []syntax.Statement)
-	statements = func(list []syntax.Statement) {
-		for _, s := range list {
-			switch s := s.(type) {
-			case *syntax.Component:
-				statements(s.Inside)
-			case *syntax.Service:
-				statements(s.Inside)
-				for _, c := range s.Clauses {
-					switch c := c.(type) {
-					case *syntax.Needs:
-						for _, n := range c.Items {
-							if ref, ok := n.X.(*syntax.Ref); ok {
-								seen[ref] = use{plain: n.Via == nil}
-							}
-						}
-					case *syntax.Calls:
-						if ref, ok := c.X.(*syntax.Ref); ok {
-							seen[ref] = use{timed: c.Timeout != nil}
-						}
-					}
-				}
-			case *syntax.Standby:
-				for _, ref := range syntax.OfType[*syntax.Ref](s.Needs) {
-					seen[ref] = use{plain: true, switchOnly: true}
-				}
-			case *syntax.System:
-				if ref, ok := s.Value.(*syntax.Ref); ok {
-					seen[ref] = use{plain: true}
-				}
-			}
-			syntax.Structures(s, visit)
-		}
-	}
+	f := useFinder{text: t, name: name, context: map[*syntax.Ref]use{}}
 	for _, file := range t.trees {
-		statements(file.Statements)
+		f.visitStatements(file.Statements)
 	}
-	return uses
+	return f.found
+}
+
+// A useFinder collects the uses of one name. It visits the syntax around a reference before the reference itself, so
+// the context of a reference is known when the finder reaches it.
+type useFinder struct {
+	text    *Text
+	name    *dsl.Name
+	context map[*syntax.Ref]use // what the enclosing syntax says about each reference
+	found   []use
+}
+
+// mark records u as the context of each expression in list that is a reference.
+func (f *useFinder) mark(u use, list ...syntax.Expr) {
+	for _, ref := range syntax.OfType[*syntax.Ref](list) {
+		f.context[ref] = u
+	}
+}
+
+// visitStatements collects the uses in list, including those in nested statements.
+func (f *useFinder) visitStatements(list []syntax.Statement) {
+	for _, s := range list {
+		switch s := s.(type) {
+		case *syntax.Component:
+			f.visitStatements(s.Inside)
+		case *syntax.Service:
+			f.visitStatements(s.Inside)
+			for _, c := range s.Clauses {
+				switch c := c.(type) {
+				case *syntax.Needs:
+					for _, n := range c.Items {
+						f.mark(use{plain: n.Via == nil}, n.X)
+					}
+				case *syntax.Calls:
+					f.mark(use{timed: c.Timeout != nil}, c.X)
+				}
+			}
+		case *syntax.Standby:
+			f.mark(use{plain: true, switchOnly: true}, s.Needs...)
+		case *syntax.System:
+			f.mark(use{plain: true}, s.Value)
+		}
+		syntax.Structures(s, f.visitExpr)
+	}
+}
+
+// visitExpr collects x if it refers to f.name. For any other expression, it records the context of the operands.
+func (f *useFinder) visitExpr(x syntax.Expr) {
+	switch x := x.(type) {
+	case *syntax.Members:
+		f.mark(use{listed: x.Word != "all", plain: x.Word == "all"}, x.List...)
+	case *syntax.Series:
+		f.mark(use{plain: true}, x.Items...)
+	case *syntax.Parallel:
+		f.mark(use{plain: true}, x.Items...)
+	case *syntax.Reaches:
+		f.mark(use{inNetwork: true}, x.From, x.To)
+	case *syntax.Ref:
+		if f.text.resolve(x) != f.name {
+			return
+		}
+		u := f.context[x]
+		u.name = x.Path[len(x.Path)-1]
+		u.plain = u.plain && len(x.Path) == 1 // an expression cannot follow a dot, as in `eu.db`
+		f.found = append(f.found, u)
+	}
 }

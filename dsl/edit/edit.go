@@ -61,7 +61,8 @@ func New(name string, src []byte, opts dsl.Options) *Text {
 }
 
 // Load loads the model with some edits applied. It returns nil if the edited model has errors.
-// If duplicate has just loaded the same edits, Load returns that system once instead of loading again.
+// Some edits, such as those that add a standby, are loaded when they are made, to check them. If Load gets the edits
+// that were checked last, it returns the system from that check. It does so only once.
 func (t *Text) Load(edits []model.Edit) *model.System {
 	if sys := t.checked; sys != nil && slices.Equal(edits, t.checkedEdits) {
 		t.checked = nil // the caller may change it
@@ -199,25 +200,7 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 		}
 		return t.addToCount(n.Retry, 1)
 	case *syntax.Members:
-		switch {
-		case change == model.Capacity: // the capacity is declared with the component
-			return t.edits(change, t.declarationOf(n.Part))
-		case change == model.TwoMore: // two more members let a majority survive one more failure
-			if !t.votes[n] {
-				return nil
-			}
-			return t.addToCount(n.Size, 2)
-		case n.Word == "all": // `all of pod x 1` becomes `any of pod x 2`
-			word := n.Span
-			word.EndPos = word.Pos
-			word.EndPos.Column += len(n.Word)
-			required := "any"
-			if n.Size != nil && t.text(n.Size) != "1" { // `all of pod x 3` becomes `3 of pod x 4`
-				required = t.text(n.Size)
-			}
-			return append(t.addToCount(n.Size, 1), model.Edit{At: word.ModelPos(), Text: required})
-		}
-		return t.addToCount(n.Size, 1)
+		return t.membersEdits(change, n)
 	case *syntax.Component:
 		switch {
 		case change == model.Capacity:
@@ -232,6 +215,30 @@ func (t *Text) edits(change model.Change, n syntax.Node) []model.Edit {
 		return t.removeCapacity(n.Clauses)
 	}
 	return nil
+}
+
+// membersEdits returns the edits that make a change to replicas such as `2 of pod x 3`, or nil if the change does not
+// apply. Capacity deletes the capacity limit of the component, and TwoMore adds two replicas to a group that needs a
+// majority. Any other change adds one spare replica.
+func (t *Text) membersEdits(change model.Change, n *syntax.Members) []model.Edit {
+	switch {
+	case change == model.Capacity: // the capacity is declared with the component
+		return t.edits(change, t.declarationOf(n.Part))
+	case change == model.TwoMore: // two more members let a majority survive one more failure
+		if !t.votes[n] {
+			return nil
+		}
+		return t.addToCount(n.Size, 2)
+	case n.Word == "all": // `all of pod x 1` becomes `any of pod x 2`
+		keyword := syntax.Span{Pos: n.Pos, EndPos: n.Pos}
+		keyword.EndPos.Column += len("all")
+		required := "any"
+		if n.Size != nil && t.text(n.Size) != "1" { // `all of pod x 3` becomes `3 of pod x 4`
+			required = t.text(n.Size)
+		}
+		return append(t.addToCount(n.Size, 1), model.Edit{At: keyword.ModelPos(), Text: required})
+	}
+	return t.addToCount(n.Size, 1)
 }
 
 // maintenanceEdits returns the edits that make a change to a maintenance schedule, or nil if the change does not apply.
@@ -303,10 +310,7 @@ func (t *Text) recordStatements(list []syntax.Statement) {
 		syntax.Structures(s, func(x syntax.Expr) {
 			if m, ok := x.(*syntax.Members); ok && m.Size != nil { // replicas, as in `K of pod x Size`
 				t.record(m.Span, m)
-				k, named := m.K.(*syntax.Name)
-				_, quorum := s.(*syntax.Quorum)
-				// The group needs a majority if it says so, or if it is a quorum without a count.
-				t.votes[m] = named && (k.Text == "majority" || k.Text == "quorum") || quorum && m.K == nil
+				t.votes[m] = needsMajority(m, s)
 			}
 		})
 		_, groupClauses := syntax.Group(s)
@@ -352,6 +356,16 @@ func (t *Text) recordStatements(list []syntax.Statement) {
 			t.record(s.Name.Span, s)
 		}
 	}
+}
+
+// needsMajority reports whether the members m of the statement s need a majority to be up. They do if they begin with
+// `majority of` or `quorum of`, or if s is a quorum and they have no `K of`.
+func needsMajority(m *syntax.Members, s syntax.Statement) bool {
+	if k, isName := m.K.(*syntax.Name); isName {
+		return k.Text == "majority" || k.Text == "quorum"
+	}
+	_, isQuorum := s.(*syntax.Quorum)
+	return isQuorum && m.K == nil
 }
 
 // recordClauses stores in t.at, by position, the clauses in list that a fix can change, such as `fails`, `deploys` and

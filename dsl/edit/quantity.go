@@ -37,9 +37,7 @@ func (t *Text) scaled(f factor, times ...syntax.Quantity) []model.Edit {
 				if a.File != nil {
 					return nil // the durations come from a file
 				}
-				// Scale only the arguments that are times. The first argument of erlang is its number of stages.
-				stages := i == 0 && a.Label == nil && q.Name.Text == "erlang"
-				if !stages && (a.Label == nil || !slices.Contains(shapes, a.Label.Text)) {
+				if isTimeArgument(q, i) {
 					edits = append(edits, t.scaled(f, a.Value)...)
 				}
 			}
@@ -53,6 +51,15 @@ func (t *Text) scaled(f factor, times ...syntax.Quantity) []model.Edit {
 	return edits
 }
 
+// isTimeArgument reports whether the argument with index i of a distribution is a time.
+func isTimeArgument(distribution *syntax.Law, i int) bool {
+	if label := distribution.Args[i].Label; label != nil {
+		return !slices.Contains(shapes, label.Text)
+	}
+	isStageCount := i == 0 && distribution.Name.Text == "erlang"
+	return !isStageCount
+}
+
 // shapes are the parameters of distributions that are not times.
 var shapes = []string{"shape", "cv", "sigma"}
 
@@ -64,19 +71,19 @@ var literal = regexp.MustCompile(`^(\d+(?:\.\d+)?)([a-z]+|%)$`)
 func (t *Text) product(q syntax.Quantity, f factor) string {
 	text := t.text(q)
 	if m := literal.FindStringSubmatch(text); m != nil {
-		value, _ := new(big.Rat).SetString(m[1])
+		number, unit := m[1], m[2]
+		value, _ := new(big.Rat).SetString(number)
 		value.Mul(value, f.by)
 		if value.IsInt() {
-			// m[2] is the unit.
-			return value.RatString() + m[2]
+			return value.RatString() + unit
 		}
-		if m[2] == "%" {
+		if unit == "%" {
 			digits, _ := value.FloatPrec() // the decimal places that show it exactly
-			return value.FloatString(digits) + m[2]
+			return value.FloatString(digits) + unit
 		}
 		// A value below 1 may be a whole number of the next smaller unit.
-		if smaller, into := smallerUnit(m[2]); smaller != "" && value.Cmp(big.NewRat(1, 1)) < 0 {
-			value.Mul(value, into)
+		if smaller, ratio := smallerUnit(unit); smaller != "" && value.Cmp(big.NewRat(1, 1)) < 0 {
+			value.Mul(value, ratio)
 			if value.IsInt() {
 				return value.RatString() + smaller
 			}
@@ -90,7 +97,7 @@ func (t *Text) product(q syntax.Quantity, f factor) string {
 
 // smallerUnit returns the next smaller unit of time, and how many of these make up the given unit. It returns "" if there
 // is none.
-func smallerUnit(unit string) (smaller string, into *big.Rat) {
+func smallerUnit(unit string) (smaller string, ratio *big.Rat) {
 	list := []string{"ms", "s", "m", "h", "d", "w"}
 	// worth returns the exact size of a unit.
 	worth := func(name string) *big.Rat {
@@ -116,8 +123,9 @@ func (t *Text) badShareSource(bad syntax.Quantity) []syntax.Quantity {
 		return []syntax.Quantity{bad}
 	}
 	// The first place of a name is its declaration. A param that Options.Set overrides cannot be changed there.
-	p, ok := t.at[startOf(name.Places[0])].(*syntax.Param)
-	if _, set := t.opts.Set[name.Full]; !ok || set {
+	p, isParam := t.at[startOf(name.Places[0])].(*syntax.Param)
+	_, overridden := t.opts.Set[name.Full]
+	if !isParam || overridden {
 		return []syntax.Quantity{bad}
 	}
 	// Every other occurrence must be a share of bad deploys, not a scenario's setting or part of another quantity.
@@ -168,13 +176,14 @@ func (t *Text) halfAsOften(m *syntax.Maintenance) []model.Edit {
 		}
 		return insert(at.Pos, "every 2w ")
 	}
-	// The parser turns a rate such as `3/y` into the period 1 / (3/y), which has the same source span as the rate.
-	// If the spans differ, the user wrote the period.
-	inverse, ok := m.Every.(*syntax.Binary)
-	if !ok || inverse.Y.Extent() != at {
+	// The parser turns a rate such as `3/y` into the period 1 / (3/y), and gives the whole quotient the source span of
+	// its divisor.
+	inverse, isBinary := m.Every.(*syntax.Binary)
+	writtenAsRate := isBinary && inverse.Y.Extent() == at
+	if !writtenAsRate {
 		return t.scaled(double, m.Every)
 	}
-	period := "2 / (" + t.text(inverse) + ")" // maintenance 3/y
+	period := "2 / (" + t.text(inverse) + ")" // the source text is the rate, so this gives `2 / (3/y)`
 	// A rate of one per unit has a simpler form: `1/w` becomes `every 2w`.
 	if rate, ok := inverse.Y.(*syntax.Per); ok && rate.Count == "" && t.text(rate.X) == "1" {
 		period = "2" + rate.Unit.Text

@@ -40,12 +40,14 @@ func (t *Text) softenAt(change model.Change, place model.Pos) []model.Edit {
 	name, _ := t.index().At(place.File, place.Line, place.Column)
 	var edits []model.Edit
 	for _, d := range t.dependencies() {
+		if d.name != name {
+			continue
+		}
 		switch {
-		case d.name != name: // another dependency
 		case change == model.Optional:
-			edits = append(edits, d.soften("")...)
+			edits = append(edits, d.makeOptional()...)
 		case d.tolerates == nil:
-			edits = append(edits, d.soften(defaultBuffer)...)
+			edits = append(edits, d.tolerate(defaultBuffer)...)
 		}
 	}
 	return edits
@@ -107,13 +109,27 @@ func (t *Text) resolve(ref *syntax.Ref) *dsl.Name {
 // soften returns the edits that make d optional if tolerated is "", and otherwise let it tolerate outages of that
 // length. The result is nil where the language does not allow the change.
 func (d dependency) soften(tolerated string) []model.Edit {
+	if tolerated == "" {
+		return d.makeOptional()
+	}
+	return d.tolerate(tolerated)
+}
+
+// tolerate returns the edits that let the service ride out outages of d with the given length. It returns nil for a
+// dependency with `via`, which cannot be combined with `tolerates`.
+func (d dependency) tolerate(length string) []model.Edit {
 	switch {
-	case tolerated != "" && d.tolerates != nil:
-		return []model.Edit{{At: d.tolerates.Extent().ModelPos(), Text: tolerated}}
-	case tolerated != "" && d.need != nil && d.need.Via != nil: // `via` cannot be combined with `tolerates`
+	case d.tolerates != nil:
+		return []model.Edit{{At: d.tolerates.Extent().ModelPos(), Text: length}}
+	case d.need != nil && d.need.Via != nil:
 		return nil
-	case tolerated != "":
-		return insert(d.end, " tolerates "+tolerated)
+	}
+	return insert(d.end, " tolerates "+length)
+}
+
+// makeOptional returns the edits that make d optional, or nil if it cannot be.
+func (d dependency) makeOptional() []model.Edit {
+	switch {
 	case d.need == nil: // `calls` cannot be optional
 		return nil
 	case len(d.clause.Items) == 1: // `needs db` becomes `optional db`
