@@ -136,17 +136,7 @@ func (v *evaluator) evalDistribution(l *syntax.Law) dist.Law {
 	errorsBefore := v.errorCount
 	var args []float64
 	for i, p := range family.Forms[form].Parameters {
-		// A parameter without a label takes the argument at its position. Any other takes the argument with its label.
-		arg := l.Args[i]
-		what := fmt.Sprintf("Argument %d of `%s`", i+1, l.Name.Text)
-		if p.Label != "" {
-			what = fmt.Sprintf("The `%s` of `%s`", p.Label, l.Name.Text)
-			for _, a := range l.Args {
-				if labelOf(a) == p.Label {
-					arg = a
-				}
-			}
-		}
+		arg, what := argumentFor(l, i, p.Label)
 		switch p.Kind {
 		case dist.Number:
 			args = append(args, v.positive(arg.Value, what, number))
@@ -174,6 +164,21 @@ func (v *evaluator) evalDistribution(l *syntax.Law) dist.Law {
 		return nil
 	}
 	return law
+}
+
+// argumentFor returns the argument of l for the parameter at the given position, and its description for messages.
+// A parameter with a label takes the argument with that label. Any other takes the argument at its position.
+func argumentFor(l *syntax.Law, position int, label string) (arg *syntax.Arg, what string) {
+	arg = l.Args[position]
+	if label == "" {
+		return arg, fmt.Sprintf("Argument %d of `%s`", position+1, l.Name.Text)
+	}
+	for _, a := range l.Args {
+		if labelOf(a) == label {
+			arg = a
+		}
+	}
+	return arg, fmt.Sprintf("The `%s` of `%s`", label, l.Name.Text)
 }
 
 // formAccepts reports whether the parameters of a form match arguments with the given labels, which must be sorted.
@@ -272,7 +277,7 @@ func (v *evaluator) empirical(file *syntax.String, family *dist.Family, form int
 	// The name is relative to the model file that contains it, so both are part of the key.
 	key := [2]string{file.Pos.Filename, name}
 	if law, known := v.samples[key]; known {
-		if law == nil {
+		if law == nil { // the file is invalid, which was reported when it was first read
 			v.errorCount++
 		}
 		return law

@@ -11,6 +11,9 @@ import (
 	"nines/model/dist"
 )
 
+// A maintenance takes parts out of service on a schedule. A part is anything that can fail, such as a replica or a
+// failure domain. A round is one pass over all the parts of a maintenance.
+
 // readMaintenances adds all scheduled maintenance and periodic inspections to the system. It reports a requirement on
 // the measure `planned` if no maintenance is `announced`. It also reports schedules whose combined cycle is too long.
 func (b *builder) readMaintenances() {
@@ -43,14 +46,15 @@ func (b *builder) readMaintenances() {
 // applyExcludedMaintenance marks all maintenance as announced if a requirement ends with `excluding maintenance`. That
 // changes every result, so it reports an error if another requirement would be made easier to meet.
 func (b *builder) applyExcludedMaintenance() {
-	var excluding, counting *syntax.Require
+	var excluding, counting *syntax.Require // the first requirement that excludes maintenance, and that counts it
 	for _, s := range b.statements {
 		r, ok := s.Statement.(*syntax.Require)
-		switch {
-		case !ok || r.Measure == nil || model.Measure(r.Measure.Name.Text) == model.Planned:
-		case r.Measure.NoMaintenance:
+		if !ok || r.Measure == nil || model.Measure(r.Measure.Name.Text) == model.Planned {
+			continue
+		}
+		if r.Measure.NoMaintenance {
 			excluding = cmp.Or(excluding, r)
-		default:
+		} else {
 			counting = cmp.Or(counting, r)
 		}
 	}
@@ -80,6 +84,7 @@ func (b *builder) readLaterDays(sym *symbol, s *syntax.Maintenance) {
 			help("Remove the period, or name only one day.")
 		return
 	}
+	// Later[n] is true if the maintenance also runs n days after its first day.
 	for days, included := range s.On.Later {
 		if !included {
 			continue
@@ -107,13 +112,11 @@ func (b *builder) readMaintenance(sym *symbol, s *syntax.Maintenance) {
 	}
 	dates := b.readPeriod(every, s.From)
 	dates.Every = b.alignToWeeks(s, dates.Every)
-	// A round is one pass over all parts (things that can fail) in m.Takes. Together is the number of parts that are
-	// out of service at a time.
 	m := model.Maintenance{
 		Name:     sym.fullName,
 		Every:    dates.Every,
 		First:    cmp.Or(b.firstRound(s, dates.Every), dates.First),
-		Together: 1,
+		Together: 1, // the number of parts that are out of service at a time
 		Pos:      b.pos(s.Name.Span),
 	}
 	workTime := b.evalTime(s.For, "`for`", nonZero)
@@ -145,8 +148,9 @@ func (b *builder) readMaintenance(sym *symbol, s *syntax.Maintenance) {
 		return
 	}
 	first := &b.sys.Parts[m.Takes[0]]
-	// The maintenance asks for instances, but its only part represents a whole service.
-	if len(m.Takes) == 1 && first.Kind == model.ServiceItself && (mode == takeRolling || hasBatchSize(s)) {
+	takesWholeService := len(m.Takes) == 1 && first.Kind == model.ServiceItself
+	wantsInstances := mode == takeRolling || hasBatchSize(s)
+	if takesWholeService && wantsInstances {
 		b.report("N315", s.Span,
 			"The maintenance takes down all of `%s` at once: it has no instances to take out one at a time.",
 			first.Name).
@@ -274,7 +278,7 @@ type takeoutMode int
 const (
 	takeInstances takeoutMode = iota // its instances, or the whole service if it has none
 	takeWhole                        // the whole service or group at once
-	takeRolling                      // like takeInstances, but also the other replicas and copies that it creates
+	takeRolling                      // like takeInstances, plus the replicas of components and services that it declares with `x n`
 )
 
 // hasBatchSize reports whether a maintenance gives the number of parts that are out at a time.
@@ -285,12 +289,15 @@ func isRolling(s *syntax.Maintenance) bool {
 	return slices.ContainsFunc(s.Manner, func(m *syntax.Manner) bool { return m.Word == "rolling" })
 }
 
-// takeoutModeOf returns which parts a maintenance takes out. A `rolling` maintenance gives takeRolling. Any other
-// gives takeInstances, unless it is a clause of a service or group. Such a clause gives takeWhole without `N at a
-// time`, and takeRolling with it.
+// takeoutModeOf returns which parts the maintenance s takes out. The first rule that applies decides:
 //
-// If the service itself is copied, as in `shop x 2`, `N at a time` counts the copies, so the result is takeWhole. A
-// note points that out if each copy has several instances.
+//   - The option `rolling` gives takeRolling.
+//   - A separate `maintenance` statement gives takeInstances. The other rules are for a clause of a service or group.
+//   - A clause without `N at a time` gives takeWhole.
+//   - If the service is not copied, `N at a time` counts its instances, which gives takeRolling.
+//   - If it is copied, as in `shop x 2`, `N at a time` counts the copies, which gives takeWhole.
+//
+// In the last case, it adds a note if each copy has several instances.
 func (b *builder) takeoutModeOf(s *syntax.Maintenance) takeoutMode {
 	switch {
 	case isRolling(s):
@@ -365,9 +372,10 @@ func (b *builder) takenOut(ref *syntax.Ref, how takeoutMode) []int {
 		return b.partsOf(ref)
 	}
 	kind := r.symbol.kind
-	// A system or `let` has no instances, so it is left to partsOf too. So is a group, which means just its members,
-	// unless it is taken out whole or rolling.
-	if kind != serviceKind && (how == takeInstances || kind == systemKind || kind == letKind) {
+	// A system or `let` has no instances. The instances of a group are its members, which partsOf finds.
+	hasNoInstances := kind == systemKind || kind == letKind
+	takesGroupMembers := kind != serviceKind && how == takeInstances
+	if hasNoInstances || takesGroupMembers {
 		return b.partsOf(ref)
 	}
 	var taken []int
@@ -416,30 +424,31 @@ func (b *builder) wholePart(sym *symbol, at syntax.Node) int {
 	return parts.first
 }
 
-// firstRound returns the start of the first round of a maintenance with the period every, both in seconds. It handles
-// two cases, and returns 0 for all others:
-//
-//   - The maintenance has a time of day or week (s.On).
-//   - Its period is a weekday, as in `every sat`, it has no `from`, and the model is not Timeless. A Timeless
-//     model is one in which nothing depends on the length of outages or on the time of the week.
-//
-// It reports a time that conflicts with `from` or does not fit the period.
+// firstRound returns the start of the first round of the maintenance s, whose period is every. Both are in seconds.
+// The start follows from the day and time that s names, as in `every sat` or `sat 23:00`. The result is 0 if s names
+// neither, or if the period is invalid. It reports a time that conflicts with `from` or does not fit the period.
 func (b *builder) firstRound(s *syntax.Maintenance, every float64) float64 {
-	since := 0.0         // seconds from the start of the week
-	period := model.Week // every must be a multiple of this
 	weekday := b.weekdayOf(s.Every)
 	onWeekday := weekday >= 0
-	switch {
-	// Neither case applies, or the period is invalid (0).
-	case s.On == nil && (!onWeekday || s.From != nil || b.sys.Timeless()) || every == 0:
+	// Without a time (On), only a weekday can set the start. It is ignored if `from` sets the start, or if nothing in
+	// the model depends on the time of the week or the length of outages (Timeless).
+	if s.On == nil && (!onWeekday || s.From != nil || b.sys.Timeless()) {
 		return 0
+	}
+	if every == 0 { // invalid, and already reported
+		return 0
+	}
+	since := 0.0         // seconds from the start of the week
+	period := model.Week // every must be a multiple of this
+	switch {
 	case onWeekday && (s.On == nil || s.On.Daily): // the period gives the day
 		since = float64(weekday) * model.Week / 7
 	case s.On.Daily: // a time of day alone
 		period /= 7
 	}
 	if s.On != nil {
-		since += s.On.Since + float64(max(s.On.Nth-1, 0))*model.Week
+		weeksLater := max(s.On.Nth-1, 0) // Nth is 2 for the second such weekday of a month, and 0 if not given
+		since += s.On.Since + float64(weeksLater)*model.Week
 		if s.From != nil {
 			b.report("E055", s.From.Extent(),
 				"`from` and `%s` both set the time of the first maintenance window.", s.On.Text).
@@ -490,9 +499,12 @@ func (b *builder) alignToWeeks(s *syntax.Maintenance, every float64) float64 {
 // remaining replicas are to be up, unless s takes out a whole service.
 func (b *builder) dependsOnWeek(s *syntax.Maintenance) bool {
 	leavesReplicas := !s.Whole || isRolling(s) || hasBatchSize(s)
-	for i := range b.sys.Parts {
-		if leavesReplicas && slices.ContainsFunc(b.sys.Parts[i].Modes, func(m model.Mode) bool { return m.Shift != nil }) {
-			return true
+	if leavesReplicas {
+		hasRepairHours := func(m model.Mode) bool { return m.Shift != nil }
+		for i := range b.sys.Parts {
+			if slices.ContainsFunc(b.sys.Parts[i].Modes, hasRepairHours) {
+				return true
+			}
 		}
 	}
 	for _, hours := range b.hours {

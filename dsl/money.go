@@ -59,7 +59,7 @@ func (b *builder) readCosts() {
 	}
 	for i := range b.sys.Targets {
 		t := &b.sys.Targets[i]
-		// A target with Over ignores outages up to that length, so its costs would be too low.
+		// Such a target ignores outages shorter than Over, so its costs would be too low.
 		if t.Over > 0 {
 			continue
 		}
@@ -115,8 +115,10 @@ func (b *builder) readCurrency() string {
 	var first *syntax.Currency
 	for _, s := range b.statements {
 		c, ok := s.Statement.(*syntax.Currency)
+		if !ok {
+			continue
+		}
 		switch {
-		case !ok:
 		case first != nil && first.Code.Text != c.Code.Text:
 			b.report("E020", c.Span, "The model uses two currencies, %s and %s.", first.Code.Text, c.Code.Text).
 				related(b.pos(first.Span), "the first one is here").
@@ -140,13 +142,13 @@ func (b *builder) checkMoney() {
 	for i := range b.sys.Requirements {
 		q := &b.sys.Requirements[i]
 		t := &b.sys.Targets[q.Target]
+		needsRunningCost := q.Measure == model.RunningCost || q.Measure == model.TotalCost
+		needsDowntimeCost := q.Measure == model.DowntimeCost || q.Measure == model.TotalCost
 		switch {
-		// The first case skips measures that are not costs. In the other two, the measure is one of the three costs.
-		case q.Measure != model.RunningCost && q.Measure != model.DowntimeCost && q.Measure != model.TotalCost:
-		case q.Measure != model.DowntimeCost && (t.Money == nil || !t.Money.Priced):
+		case needsRunningCost && (t.Money == nil || !t.Money.Priced):
 			b.reportAt("E062", q.Pos, "This requirement cannot be checked: nothing in the model has a running cost.").
 				help("Add costs to the components, such as `costs 40/mo`.")
-		case q.Measure != model.RunningCost && t.DowntimeCosts == 0:
+		case needsDowntimeCost && t.DowntimeCosts == 0:
 			b.reportAt("E062", q.Pos, "This requirement cannot be checked: `%s` has no cost of downtime.", t.Name).
 				help("Add one to the service or system, such as `downtime costs 3000/h`.")
 		}

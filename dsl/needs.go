@@ -19,8 +19,10 @@ func (b *builder) groupNeeds(items []*syntax.Need) []*syntax.Need {
 		m, isMembers := need.X.(*syntax.Members)
 		// The item has the form `k of NAME`, and creates no replicas.
 		countsName := isMembers && m.Part != nil && hasCount(m) && !b.replicated[m]
-		// Keep the item as it is unless it counts a single member, has no options (Said), and has items after it.
-		if !countsName || i+1 == len(items) || need.Said() || !b.namesOneMember(m.Part) {
+		hasOptions := need.Said()
+		isLast := i+1 == len(items)
+		startsList := countsName && !isLast && !hasOptions && b.namesOneMember(m.Part)
+		if !startsList {
 			list = append(list, need)
 			continue
 		}
@@ -58,8 +60,8 @@ func (b *builder) namesOneMember(ref *syntax.Ref) bool {
 			return false // one in each domain of an array
 		}
 	}
-	// It is not a whole array, and not a group.
-	return (!sym.array || rest[0].Index != nil) && groupMembers(sym.decl) == nil
+	wholeArray := sym.array && rest[0].Index == nil
+	return !wholeArray && groupMembers(sym.decl) == nil
 }
 
 // buildNeed returns the node for one item in a `needs` or `uses` clause of the service sym. It applies the options for
@@ -86,21 +88,31 @@ func (b *builder) buildNeed(sym *symbol, need *syntax.Need) int {
 			node = b.buildPartialNeed(node, need.Hits)
 		}
 	}
-	if via := need.Via; via != nil {
-		switch cache := b.find(via.Text, via.Span, cacheKind); {
-		case cache == nil: // find has reported it
-		case cache.kind != cacheKind:
-			b.report("E022", via.Span, "`%s` is a %s, but `via` takes a cache.", via.Text, cache.kind).
-				related(b.declaredAt(cache)).
-				help("Declare a `cache` with its hit rate, and name that after `via`.")
-		default:
-			node = b.addNode(model.NewNode(model.Cached, cache.node, node), need)
-			b.cachedNeeds[node] = cachedNeed{need: need, cache: cache}
-		}
+	if need.Via != nil {
+		node = b.buildCachedNeed(node, need)
 	}
 	e := edge{service: sym.node, callee: node}
 	b.traffic.needs[e] = append(b.traffic.needs[e], b.readDemand(need.Demand))
 	return node
+}
+
+// buildCachedNeed returns a node for a dependency on node through the cache that need names after `via`. If that name
+// is not a cache, it reports an error and returns node itself.
+func (b *builder) buildCachedNeed(node int, need *syntax.Need) int {
+	via := need.Via
+	cache := b.find(via.Text, via.Span, cacheKind)
+	if cache == nil { // find has reported it
+		return node
+	}
+	if cache.kind != cacheKind {
+		b.report("E022", via.Span, "`%s` is a %s, but `via` takes a cache.", via.Text, cache.kind).
+			related(b.declaredAt(cache)).
+			help("Declare a `cache` with its hit rate, and name that after `via`.")
+		return node
+	}
+	cached := b.addNode(model.NewNode(model.Cached, cache.node, node), need)
+	b.cachedNeeds[cached] = cachedNeed{need: need, cache: cache}
+	return cached
 }
 
 // buildPartialNeed returns a node for a dependency on node that affects only the share of the requests that hits gives.
@@ -130,7 +142,8 @@ func (b *builder) buildPartialNeed(node int, hits syntax.Quantity) int {
 // Each member is modeled as a standby with a spare that never fails. The original node still decides whether enough
 // members are left.
 func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime syntax.Time, hits syntax.Quantity) int {
-	if node == model.None || b.sys.Nodes[node].Kind != model.AtLeast && b.sys.Nodes[node].Kind != model.Pool {
+	redundant := node != model.None && (b.sys.Nodes[node].Kind == model.AtLeast || b.sys.Nodes[node].Kind == model.Pool)
+	if !redundant {
 		d := b.report("E056", x.Extent(),
 			"There is nothing to fail over to: a failover or detection time needs a group of redundant members.").
 			help("List the alternatives, such as `needs 1 of (a, b) failover 2m`.")
@@ -167,22 +180,7 @@ func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime synt
 	alwaysUp := b.addNode(model.NewNode(model.Series), x)
 	mix := model.NewNode(model.Mix)
 	for _, member := range members {
-		// Wrap a leaf, so that the standby only watches the component and does not own it as a member.
-		if b.sys.Nodes[member].Kind == model.Leaf {
-			member = b.addNode(model.NewNode(model.Series, member), x)
-			b.probes[member] = true
-		}
-		route := model.NewNode(model.Standby, member, alwaysUp)
-		// The standby is hot (Rate 1), and fails back as soon as the member is up again (Returns).
-		route.Waiting = &model.Waiting{
-			Returns:  true,
-			Rate:     1,
-			Detect:   dist.Fixed{Time: delay},
-			Switch:   dist.Fixed{},
-			Succeeds: model.Prob{P: 1},
-		}
-		route.Name = model.RoutingPrefix + b.sys.NameOf(member)
-		mix.Children = append(mix.Children, b.addNode(route, x))
+		mix.Children = append(mix.Children, b.addFailoverRoute(member, alwaysUp, delay, x))
 		mix.Shares = append(mix.Shares, share)
 	}
 	rest := 1 - share.P*float64(len(members)) // the share that no member affects; negative if the shares overlap
@@ -202,4 +200,25 @@ func (b *builder) buildFailover(node int, x syntax.Expr, detect, switchTime synt
 		return b.addNode(model.NewNode(model.Series, series...), x)
 	}
 	return b.addNode(model.NewNode(model.Series, node, b.addNode(mix, x)), x)
+}
+
+// addFailoverRoute adds a standby node for the requests that go to member, and returns it. The standby fails over to
+// spare delay seconds after member fails. The expression x is the group as written.
+func (b *builder) addFailoverRoute(member, spare int, delay float64, x syntax.Expr) int {
+	// Wrap a leaf, so that the standby only watches the component and does not own it as a member.
+	if b.sys.Nodes[member].Kind == model.Leaf {
+		member = b.addNode(model.NewNode(model.Series, member), x)
+		b.probes[member] = true
+	}
+	route := model.NewNode(model.Standby, member, spare)
+	// The standby is hot (Rate 1), and fails back as soon as the member is up again (Returns).
+	route.Waiting = &model.Waiting{
+		Returns:  true,
+		Rate:     1,
+		Detect:   dist.Fixed{Time: delay},
+		Switch:   dist.Fixed{},
+		Succeeds: model.Prob{P: 1},
+	}
+	route.Name = model.RoutingPrefix + b.sys.NameOf(member)
+	return b.addNode(route, x)
 }

@@ -7,8 +7,10 @@ import (
 	"nines/model"
 )
 
-// A network holds the builder's state for one declared network. The nodes of a network are the domains or components
-// that it connects, numbered from 0. They are not nodes of the system.
+// A network holds the builder's state for one declared network.
+//
+// A network node is a domain or component that the network connects. Network nodes are numbered from 0. A part is
+// anything that can fail, and its leaf is the entry of System.Nodes that is up while the part is up.
 type network struct {
 	timingValid bool        // its delay, loss and timing have no errors
 	nodesValid  bool        // its nodes, and the placement of all parts, have no errors
@@ -17,8 +19,7 @@ type network struct {
 	leaves      []int       // by network node: the leaf of its part
 }
 
-// nodeOf returns the number of the network node that is the given part (a thing that can fail) or contains it, or
-// model.None if there is none.
+// nodeOf returns the number of the network node that is the given part or contains it, or model.None if there is none.
 func (n *network) nodeOf(sys *model.System, part int) int {
 	// Place is the failure domain that a part is in.
 	for ; part != model.None; part = sys.Parts[part].Place {
@@ -89,7 +90,7 @@ func (b *builder) readNetworks() {
 func (b *builder) readDetectors() {
 	for sym, s := range declaredAs[*syntax.Detector](b) {
 		if s.Heartbeat == nil || s.Timeout == nil || s.Over == nil {
-			continue
+			continue // a required setting is missing
 		}
 		errorsBefore := b.errorCount
 		d := model.Detector{
@@ -315,7 +316,7 @@ func (b *builder) buildConnected(over *syntax.Name, ends []*syntax.Ref, x syntax
 		return n
 	}
 	if len(net.leaves) == 0 {
-		b.errorCount++
+		b.errorCount++ // count the error even if readTopology has already reported it
 		if net.nodesValid {
 			b.reportNoNodes(sym, x)
 		}

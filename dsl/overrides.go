@@ -12,6 +12,24 @@ import (
 // overrides returns the assignments of the selected scenario, followed by those of Options.Set, which override them. It
 // reports duplicate and unknown scenarios, and names or values in Options.Set that do not parse.
 func (b *builder) overrides(root *namespace, statements []syntax.Statement, opts Options) []assignment {
+	var given []assignment
+	if chosen := b.findScenario(statements, opts.Scenario); chosen != nil {
+		for _, set := range chosen.Settings {
+			given = append(given, assignment{path: set.Param.Path, value: set.Value, in: root})
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(opts.Set)) {
+		if set := b.parseSetting(name, opts.Set[name]); set != nil {
+			given = append(given, assignment{path: set.Param.Path, value: set.Value, in: root})
+			b.outsideSettings = append(b.outsideSettings, set)
+		}
+	}
+	return given
+}
+
+// findScenario returns the scenario with the given title among statements. It returns nil if title is "" or unknown.
+// It reports an unknown title and all duplicate scenarios.
+func (b *builder) findScenario(statements []syntax.Statement, title string) *syntax.Scenario {
 	scenarios := map[string]*syntax.Scenario{}
 	for _, s := range syntax.OfType[*syntax.Scenario](statements) {
 		name := s.Title.Value()
@@ -23,44 +41,44 @@ func (b *builder) overrides(root *namespace, statements []syntax.Statement, opts
 		}
 		scenarios[name] = s
 	}
-	var given []assignment
-	switch chosen := scenarios[opts.Scenario]; {
-	case opts.Scenario == "":
-	case chosen == nil:
-		names := slices.Sorted(maps.Keys(scenarios))
-		d := b.report("E070", syntax.Span{}, "The model has no scenario %q.", opts.Scenario)
-		d.help("Declare it, such as `scenario %q { PARAM = VALUE }`.", opts.Scenario)
-		if near := model.Nearest(opts.Scenario, names); near != "" {
-			d.help("Did you mean %q?", near)
-		} else if len(names) > 0 {
-			d.help("Choose one of its scenarios: %s.", strings.Join(names, ", "))
-		}
-	default:
-		for _, set := range chosen.Settings {
-			given = append(given, assignment{path: set.Param.Path, value: set.Value, in: root})
-		}
+	if title == "" {
+		return nil
 	}
-	for _, name := range slices.Sorted(maps.Keys(opts.Set)) {
-		// Parse the name and the value separately, each inside a minimal statement.
-		outside := "--set " + name // takes the place of a file name in messages
-		at := syntax.Span{Pos: syntax.Position{Filename: outside}}
-		path, errs := syntax.Parse(outside, []byte("set "+name+" = 0"))
-		if len(errs) > 0 || len(path.Statements) != 1 {
-			b.reportUnknownParam(name, at)
-			continue
-		}
-		file, errs := syntax.Parse(outside, []byte("param value = "+opts.Set[name]))
-		if len(errs) == 0 && len(file.Statements) == 1 {
-			param := path.Statements[0].(*syntax.Set).Setting.Param
-			value := file.Statements[0].(*syntax.Param).Value
-			given = append(given, assignment{path: param.Path, value: value, in: root})
-			b.outsideSettings = append(b.outsideSettings, &syntax.Setting{Span: at, Param: param, Value: value})
-			continue
-		}
-		b.report("E072", at, "Param `%s` cannot be set to `%s`, which is not a valid value.", name, opts.Set[name]).
+	if chosen := scenarios[title]; chosen != nil {
+		return chosen
+	}
+	names := slices.Sorted(maps.Keys(scenarios))
+	d := b.report("E070", syntax.Span{}, "The model has no scenario %q.", title)
+	d.help("Declare it, such as `scenario %q { PARAM = VALUE }`.", title)
+	if near := model.Nearest(title, names); near != "" {
+		d.help("Did you mean %q?", near)
+	} else if len(names) > 0 {
+		d.help("Choose one of its scenarios: %s.", strings.Join(names, ", "))
+	}
+	return nil
+}
+
+// parseSetting parses one entry of Options.Set. It reports an error and returns nil if name or value does not parse.
+func (b *builder) parseSetting(name, value string) *syntax.Setting {
+	source := "--set " + name // takes the place of a file name in messages
+	at := syntax.Span{Pos: syntax.Position{Filename: source}}
+	// The parser reads only whole files, so wrap the name and the value each in a minimal statement.
+	nameFile, errs := syntax.Parse(source, []byte("set "+name+" = 0"))
+	if len(errs) > 0 || len(nameFile.Statements) != 1 {
+		b.reportUnknownParam(name, at)
+		return nil
+	}
+	valueFile, errs := syntax.Parse(source, []byte("param value = "+value))
+	if len(errs) > 0 || len(valueFile.Statements) != 1 {
+		b.report("E072", at, "Param `%s` cannot be set to `%s`, which is not a valid value.", name, value).
 			help("Write one value, such as `4`, `99.9%%` or `30m`.")
+		return nil
 	}
-	return given
+	return &syntax.Setting{
+		Span:  at,
+		Param: nameFile.Statements[0].(*syntax.Set).Setting.Param,
+		Value: valueFile.Statements[0].(*syntax.Param).Value,
+	}
 }
 
 // checkOverrides runs checkSettings on the settings of every `use`, Options.Set, every scenario (selected or not) and
@@ -109,7 +127,8 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *namespace, where
 		}
 		seen[name] = set
 		at := set.Param.Span
-		if b.files[at.Pos.Filename] == nil { // the setting comes from Options.Set
+		inModelFile := b.files[at.Pos.Filename] != nil // false if the setting comes from Options.Set
+		if !inModelFile {
 			at = set.Span
 		}
 		switch sym, rest := in.lookupPath(set.Param.Path); {
@@ -121,9 +140,7 @@ func (b *builder) checkSettings(settings []*syntax.Setting, in *namespace, where
 			if sym.param.override != set.Value && sym.param.value.value != nil {
 				b.evalOverride(sym, set.Value, sym.param.value.dim)
 			}
-			// The name is declared but is not a param, the setting is in a model file, and no syntax error hides
-			// a param with this name.
-		case sym != nil && b.files[at.Pos.Filename] != nil && !b.broken[name]:
+		case sym != nil && inModelFile && !b.broken[name]: // broken: a syntax error may hide a param of this name
 			b.report("E071", at, "`%s` is a %s, but only params can be set.", name, sym.kind).
 				related(b.declaredAt(sym)).
 				help("Declare a param for the value that you want to change, and set that param.")

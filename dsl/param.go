@@ -43,53 +43,14 @@ func (v *evaluator) evalParam(sym *symbol) quantity {
 	p := sym.param
 	switch {
 	case p.state == evaluating:
-		// pending is the stack of params that are being evaluated. Those from sym upward form the cycle.
-		cycle := v.pending[slices.Index(v.pending, sym):]
-		at := sym.name.Span
-		for _, s := range cycle {
-			s.param.state = evaluated
-			if s.param.override != nil && v.files[s.param.override.Extent().Pos.Filename] != nil {
-				at = s.param.override.Extent() // an override in the file is the likely cause
-			}
-		}
-		v.report("E037", at,
-			"Param `%s` is defined in terms of itself: %s.",
-			sym.name.Text, joinNames(append(slices.Clone(cycle), sym), " -> ")).
-			help("Give one of these params a plain value.")
+		v.reportParamCycle(sym)
 	case p.state == unevaluated && len(v.pending) == maxChain:
 		v.report("E037", sym.name.Span,
 			"More than %d params are defined in terms of each other in one chain.", maxChain).
 			help("Give some of them plain values.")
 		p.state = evaluated
 	case p.state == unevaluated:
-		v.pending = append(v.pending, sym)
-		p.state = evaluating
-		defer v.within(sym.space)() // look up names where the param is declared
-		// uncertainReads counts the reads of uncertain params. If it grows below, this param is uncertain too.
-		readsBefore := v.uncertainReads
-		value := v.eval(p.declared)
-		if value.value != nil && !slices.Contains([]dimension{number, duration, rate, requestRate}, value.dim) {
-			v.report("E032", p.declared.Extent(),
-				"Param `%s` must be a number, a duration, a rate or a probability, but it is %s.",
-				sym.name.Text, value.dim).
-				help("Check the units in the calculation.")
-			value = quantity{}
-		}
-		switch {
-		case value.value != nil && p.override != nil:
-			v.here = p.overrideSpace
-			v.uncertainReads = readsBefore // the uncertainty of the replaced value does not count
-			value = v.evalOverride(sym, p.override, value.dim)
-		case value.value != nil && p.bounds != nil:
-			value = v.sampleRange(sym, value)
-			v.uncertainReads++
-		}
-		p.uncertain = v.uncertainReads > readsBefore
-		v.pending = v.pending[:len(v.pending)-1]
-		if p.state == evaluating { // otherwise it turned out to be on a cycle, and has no value
-			p.value = value
-			p.state = evaluated
-		}
+		v.computeParam(sym)
 	}
 	if p.value.value == nil { // the param is invalid, so the caller's expression is too
 		v.errorCount++
@@ -98,6 +59,58 @@ func (v *evaluator) evalParam(sym *symbol) quantity {
 		v.uncertainReads++
 	}
 	return p.value
+}
+
+// reportParamCycle reports that the param sym is defined in terms of itself. It marks all params on the cycle as
+// evaluated, which leaves them without a value.
+func (v *evaluator) reportParamCycle(sym *symbol) {
+	// pending is the stack of params that are being evaluated. Those from sym upward form the cycle.
+	cycle := v.pending[slices.Index(v.pending, sym):]
+	at := sym.name.Span
+	for _, s := range cycle {
+		s.param.state = evaluated
+		if s.param.override != nil && v.files[s.param.override.Extent().Pos.Filename] != nil {
+			at = s.param.override.Extent() // an override in the file is the likely cause
+		}
+	}
+	v.report("E037", at,
+		"Param `%s` is defined in terms of itself: %s.",
+		sym.name.Text, joinNames(append(slices.Clone(cycle), sym), " -> ")).
+		help("Give one of these params a plain value.")
+}
+
+// computeParam evaluates the param sym, which must be unevaluated. It stores the value, and whether that is uncertain,
+// in sym.param.
+func (v *evaluator) computeParam(sym *symbol) {
+	p := sym.param
+	v.pending = append(v.pending, sym)
+	p.state = evaluating
+	defer v.within(sym.space)() // look up names where the param is declared
+	// uncertainReads counts the reads of uncertain params. If it grows below, this param is uncertain too.
+	readsBefore := v.uncertainReads
+	value := v.eval(p.declared)
+	if value.value != nil && !slices.Contains([]dimension{number, duration, rate, requestRate}, value.dim) {
+		v.report("E032", p.declared.Extent(),
+			"Param `%s` must be a number, a duration, a rate or a probability, but it is %s.",
+			sym.name.Text, value.dim).
+			help("Check the units in the calculation.")
+		value = quantity{}
+	}
+	switch {
+	case value.value != nil && p.override != nil:
+		v.here = p.overrideSpace
+		v.uncertainReads = readsBefore // the uncertainty of the replaced value does not count
+		value = v.evalOverride(sym, p.override, value.dim)
+	case value.value != nil && p.bounds != nil:
+		value = v.sampleRange(sym, value)
+		v.uncertainReads++
+	}
+	p.uncertain = v.uncertainReads > readsBefore
+	v.pending = v.pending[:len(v.pending)-1]
+	if p.state == evaluating { // otherwise it turned out to be on a cycle, and has no value
+		p.value = value
+		p.state = evaluated
+	}
 }
 
 // declareGuess declares a param in s for g, an uncertainty range that is written inside a clause, as in `repair 30m
@@ -180,7 +193,8 @@ func (v *evaluator) sampleRange(sym *symbol, value quantity) quantity {
 	p.low, p.high = low, high
 	if share, requested := v.quantiles[model.Unindexed(sym.fullName)]; requested {
 		// A plain number whose range is below 1 is treated as a probability.
-		value.value = rangeQuantile(low.value, high.value, share, value.dim == number && high.value.Cmp(one) < 0)
+		isProbability := value.dim == number && high.value.Cmp(one) < 0
+		value.value = rangeQuantile(low.value, high.value, share, isProbability)
 	}
 	return value
 }

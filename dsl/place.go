@@ -8,8 +8,11 @@ import (
 	"nines/model"
 )
 
-// A part is one thing that can fail, and is identified by its index in b.sys.Parts. A template is a component that is
-// used only to make replicas, as in `pod x 3`. The Causes of a part are other parts that take it down.
+// A part is one thing that can fail, and is identified by its index in b.sys.Parts. The Causes of a part are other
+// parts that take it down. A template is a component that is used only to make replicas, as in `pod x 3`.
+//
+// The place of a component is the failure domain that it is in. That is the domain after `in`, or else the first one
+// that the component `needs`. The other domains that it needs are its extraPlaces.
 
 // singular returns a reference to "zone" if ref is "zones" and only the singular is declared. Otherwise it returns ref.
 func (b *builder) singular(ref *syntax.Ref) *syntax.Ref {
@@ -92,9 +95,8 @@ func (b *builder) resolveSpread(s *syntax.Spread) *place {
 	return all
 }
 
-// applyComponentNeeds applies the `needs` clauses of components. If a component has no place (no failure domain after
-// `in`), its first need becomes its place. The other needs become its extraPlaces, whose failures also take it down.
-// It reports a need that is not a plain name or that has options.
+// applyComponentNeeds turns the `needs` clauses of each component into its place, if it has none yet, and its
+// extraPlaces. It reports a need that is not a plain name or that has options.
 func (b *builder) applyComponentNeeds() {
 	for sym, d := range declaredAs[*syntax.Component](b) {
 		for _, need := range needsOf(d) {
@@ -106,29 +108,32 @@ func (b *builder) applyComponentNeeds() {
 				continue
 			}
 			p := b.resolvePlace(ref)
-			switch {
-			case p == nil || b.reportIfArrayPlace(sym, p, ref, "needs"):
-			case sym.place == nil:
+			if p == nil || b.reportIfArrayPlace(sym, p, ref, "needs") {
+				continue
+			}
+			if sym.place == nil {
 				sym.place = p
 				sym.placedByNeeds = true
-			default:
+			} else {
 				sym.extraPlaces = append(sym.extraPlaces, p)
 			}
 		}
 	}
 }
 
-// addCauses makes part, the i-th part of sym, go down with the domains that sym needs besides the one that it is
-// placed in (its extraPlaces). From an array of domains, it takes the i-th member, round-robin.
+// addCauses makes part, the i-th part of sym, go down with the extraPlaces of sym. From an array of domains, it takes
+// the i-th member, round-robin.
 func (b *builder) addCauses(sym *symbol, part *model.Part, i int) {
 	for _, p := range sym.extraPlaces {
 		part.Causes = append(slices.Clip(part.Causes), p.at(i))
 	}
 }
 
-// addReplicaCauses makes part, the i-th replica of a template, go down with each domain that the template needs. The
-// argument placed says that the replica has its own `in`, after `P x n`. That `in` replaces the place of the template,
-// even a place that came from `needs`. In that case, every need that does not enclose the replica becomes a cause.
+// addReplicaCauses makes part, the i-th replica of a template, go down with each domain that the template needs.
+//
+// The argument placed is true if the replicas have their own `in`, as in `pod x 3 in zone`. That `in` replaces the
+// place of the template. If the replaced place came from `needs`, the replica must still go down with it. Each needed
+// domain then becomes a cause, unless the replica is already inside it.
 func (b *builder) addReplicaCauses(template *symbol, part *model.Part, i int, placed bool) {
 	if !placed || !template.placedByNeeds {
 		b.addCauses(template, part, i)
@@ -155,47 +160,52 @@ const maxDomainPaths = 1000
 // checkNeeds reports components and domains whose `needs` form a cycle or branch into more than maxDomainPaths paths.
 // It removes those needs.
 func (b *builder) checkNeeds() {
-	paths := map[*symbol]int{} // the number of paths that start at each symbol; 0 while the symbol is being visited
-	var visit func(sym *symbol) (circular bool)
-	visit = func(sym *symbol) bool {
-		if n, seen := paths[sym]; seen {
-			return n == 0
-		}
-		paths[sym] = 0
-		n := 1
-		if outer := sym.enclosingDomain(); outer != nil {
-			if visit(outer) {
-				delete(paths, sym) // a caller, which followed a `needs` to get here, reports the cycle
-				return true
-			}
-			n += paths[outer]
-		}
-		for _, need := range sym.extraPlaces {
-			if visit(need.symbol) {
-				b.report("E045", sym.name.Span,
-					"Domain `%s` is inside itself, because it needs `%s`.", sym.name.Text, need.symbol.name.Text).
-					help("Remove `needs %s` from `%s`.", need.symbol.name.Text, sym.name.Text)
-				sym.extraPlaces = nil
-				break
-			}
-			n += paths[need.symbol]
-		}
-		if n > maxDomainPaths && sym.extraPlaces != nil {
-			b.report("E045", sym.name.Span,
-				"`%s` depends on failure domains through more than %d chains of `in` and `needs`.",
-				sym.name.Text, maxDomainPaths).
-				help("Merge some of the domains that it needs.")
-			sym.extraPlaces = nil
-			n = 1
-		}
-		paths[sym] = n
-		return false
-	}
+	paths := map[*symbol]int{}
 	for sym := range b.allSymbols() {
 		if sym.extraPlaces != nil {
-			visit(sym)
+			b.countDomainPaths(sym, paths)
 		}
 	}
+}
+
+// countDomainPaths searches depth-first along `in` and `needs`, and stores in paths the number of paths that start at
+// sym. The entry of a symbol is 0 while the search is inside it.
+//
+// It returns true if sym is such a symbol, or is enclosed by one. The call that followed a `needs` to get there then
+// reports the cycle.
+func (b *builder) countDomainPaths(sym *symbol, paths map[*symbol]int) (circular bool) {
+	if n, seen := paths[sym]; seen {
+		return n == 0
+	}
+	paths[sym] = 0
+	n := 1
+	if outer := sym.enclosingDomain(); outer != nil {
+		if b.countDomainPaths(outer, paths) {
+			delete(paths, sym) // its count is unfinished
+			return true
+		}
+		n += paths[outer]
+	}
+	for _, need := range sym.extraPlaces {
+		if b.countDomainPaths(need.symbol, paths) {
+			b.report("E045", sym.name.Span,
+				"Domain `%s` is inside itself, because it needs `%s`.", sym.name.Text, need.symbol.name.Text).
+				help("Remove `needs %s` from `%s`.", need.symbol.name.Text, sym.name.Text)
+			sym.extraPlaces = nil
+			break
+		}
+		n += paths[need.symbol]
+	}
+	if n > maxDomainPaths && sym.extraPlaces != nil {
+		b.report("E045", sym.name.Span,
+			"`%s` depends on failure domains through more than %d chains of `in` and `needs`.",
+			sym.name.Text, maxDomainPaths).
+			help("Merge some of the domains that it needs.")
+		sym.extraPlaces = nil
+		n = 1
+	}
+	paths[sym] = n
+	return false
 }
 
 // reportIfArrayPlace reports an error and returns true if sym is a single component or domain but its place p is a
@@ -296,10 +306,12 @@ func (b *builder) checkPlace(parts partRange, at syntax.Span, in *namespace) {
 		}
 	}
 	home := in.homeDomain()
+	if home == model.None { // the parts are not declared in a domain
+		return
+	}
 	for i := range parts.count {
 		p := &b.sys.Parts[parts.first+i]
-		// The part is fine if it is declared in no domain, or is placed inside the domain that declares it.
-		if home == model.None || p.Place != model.None && b.inDomain(parts.first+i, home) {
+		if p.Place != model.None && b.inDomain(parts.first+i, home) {
 			continue
 		}
 		other := "no domain"
@@ -320,7 +332,10 @@ func (b *builder) checkPlace(parts partRange, at syntax.Span, in *namespace) {
 // reports an error if a replica is outside all the domains that the template needs. It checks only a template that got
 // its place from `needs`.
 func (b *builder) checkNeededPlace(template *symbol, where *place, copies int, at syntax.Span) {
-	if template == nil || !template.placedByNeeds || template.place == nil || where == nil || b.misplaced {
+	if template == nil || where == nil || b.misplaced {
+		return
+	}
+	if !template.placedByNeeds || template.place == nil {
 		return
 	}
 	needed := template.place
@@ -346,10 +361,10 @@ func (b *builder) noteUnevenSpread(sym *symbol, p *place) {
 	name := sym.name.Text
 	outer := p.symbol.name.Text
 	count := sym.parts.count
-	// The first domain of p gets the most: count / p.count, rounded up.
+	mostPerDomain := (count + p.count - 1) / p.count // rounded up; the first domain of p gets this many
 	b.report("N306", sym.name.Span,
 		"`%s[%d]` means %[2]d in total, not %[2]d per `%s`. They are spread unevenly, with %d in `%s`.",
-		name, count, outer, (count+p.count-1)/p.count, b.sys.Parts[p.at(0)].Name).
+		name, count, outer, mostPerDomain, b.sys.Parts[p.at(0)].Name).
 		help("For %d per `%s`, nest them as `domain %[2]s[%d] { ... domain %s[%[1]d] { ... } }` and write "+
 			"`in %[2]s.%[4]s`.", count, outer, p.count, name)
 }

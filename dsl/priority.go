@@ -9,9 +9,12 @@ import (
 	"nines/model"
 )
 
-// This file implements `priority`. Each load carries the priority of the service that declares its demand. A capacity
-// is contested if it gets loads of several priorities. The nodes between a demand and a contested capacity are copied
-// for each priority (see model.View), and each caller depends on the copies for its own priority.
+// This file implements `priority`. A load is a stream of requests to a node. It has the priority of the service that
+// declares its demand. The fronts of a load are the caches and primaries that its requests try first.
+//
+// A capacity is contested if it gets loads of several priorities. Its availability then differs by priority. The nodes
+// between a demand and a contested capacity are therefore copied for each priority. Such a copy is called a view, and
+// each caller depends on the views for its own priority.
 
 // priorityByName maps the words after `priority` to their values.
 var priorityByName = map[string]model.Priority{
@@ -73,8 +76,9 @@ func (b *builder) priorityOf(service int) model.Priority {
 // A priorityMix holds the share of some requests that has each priority. It is all zeros if there are no requests.
 type priorityMix [model.HighPriority + 1]float64
 
-// mixOf returns the share of each priority in loads, weighted by the mean demand over the week. Behind a cache only
-// the misses count. But if that would leave some priority without requests, it ignores all caches.
+// mixOf returns the share of each priority in loads, weighted by the mean demand over the week. It counts only the
+// requests that miss the caches. If caches serve all requests of some priority, it counts all requests instead, so
+// that this priority stays in the mix.
 func mixOf(loads []model.Load) priorityMix {
 	var declared, missed priorityMix // requests per second, before and after the caches
 	for _, l := range loads {
@@ -157,7 +161,7 @@ func (b *builder) applyPriorities() {
 	p := &prioritizer{builder: b, views: map[viewKey]int{}}
 	p.findAffected(contested)
 	for _, node := range slices.Sorted(maps.Keys(p.affected)) {
-		if len(p.mixAt(node).levels()) != 1 { // it may be copied
+		if len(p.mixAt(node).levels()) != 1 { // a node with requests of just one priority needs no views
 			p.separateState(node)
 		}
 	}
@@ -182,7 +186,7 @@ func (b *builder) checkContested(contested []int) bool {
 		case n.CapacityVaries():
 			reason = "its members have different capacities"
 			help = "Give all members the same `capacity`."
-		case n.Kind == model.Service && n.Deploys != model.None && b.sys.Deploys[n.Deploys].Hits.Q > 0:
+		case n.Kind == model.Service && n.Deploys != model.None && b.sys.Deploys[n.Deploys].Hits.Q > 0: // hits < 100%
 			reason = "it has both a `capacity` and bad deploys that hit only some requests"
 			help = "Move the `capacity` to the component that the service runs."
 		default:
@@ -216,7 +220,8 @@ func (p *prioritizer) findAffected(contested []int) {
 	for node := range p.sys.Nodes {
 		n := &p.sys.Nodes[node]
 		for i, child := range dependenciesOf(n) {
-			if !p.traffic.declared[dependencyAt{node: node, position: i}] && n.Kind != model.Connected {
+			hasOwnDemand := p.traffic.declared[dependencyAt{node: node, position: i}]
+			if !hasOwnDemand && n.Kind != model.Connected { // a Connected node only tests the network between its children
 				callers[child] = append(callers[child], node)
 			}
 		}
@@ -224,19 +229,17 @@ func (p *prioritizer) findAffected(contested []int) {
 	p.affected = reachable(contested, func(node int) []int { return callers[node] })
 }
 
-// mixAt returns the share of each priority among all requests to node, as calculated by mixOf. It uses the loads that
-// reach the node (p.traffic.inflow), or the node's own Loads if it was added after those were calculated.
-//
-// node must not be one of the copies that the prioritizer makes of a node to serve particular priorities.
+// mixAt returns the share of each priority among all requests to node, as calculated by mixOf. The node must not be a
+// result of the method view.
 func (p *prioritizer) mixAt(node int) priorityMix {
 	if node < len(p.traffic.inflow) {
 		return mixOf(p.traffic.inflow[node])
 	}
-	return mixOf(p.sys.Nodes[node].Loads) // a pool of one, or another node that was added after the loads were known
+	return mixOf(p.sys.Nodes[node].Loads) // the node was added after the inflow was calculated
 }
 
-// separateState moves whatever gives a node a state of its own into a new child, which all copies of the node then
-// share. That is the bad deploys of a service, or the failovers of a group with a capacity.
+// separateState prepares a node for being copied. The bad deploys of a service and the failovers of a group must
+// happen to all views of the node at once. So it moves them into a new child, which the views will share.
 func (p *prioritizer) separateState(node int) {
 	n := p.sys.Nodes[node]
 	switch {
@@ -251,7 +254,7 @@ func (p *prioritizer) separateState(node int) {
 		p.sys.Deploys[n.Deploys].Service = child
 		p.sys.Nodes[node].Deploys = model.None
 		p.sys.Nodes[node].Children = append(slices.Clone(n.Children), child)
-	case p.sys.Timed(node) && n.Loads != nil:
+	case p.sys.Timed(node) && n.Loads != nil: // a group with both failovers and a capacity
 		// The standby or quorum moves to a new child. The node becomes a service that keeps only the capacity.
 		group := n
 		group.Loads = nil
@@ -280,11 +283,11 @@ func (p *prioritizer) redirected(node int, mix priorityMix) model.Node {
 	n := p.plain[node]
 	all := dependenciesOf(&n)
 	for i, child := range all {
-		seen := mix
-		if p.traffic.declared[dependencyAt{node: node, position: i}] {
-			seen = only(p.priorityOf(node))
+		childMix := mix
+		if p.traffic.declared[dependencyAt{node: node, position: i}] { // node itself is the source of these requests
+			childMix = only(p.priorityOf(node))
 		}
-		all[i] = p.view(child, seen)
+		all[i] = p.view(child, childMix)
 	}
 	hard := len(n.Children)
 	if n.Children != nil {
@@ -322,7 +325,7 @@ func (p *prioritizer) view(node int, mix priorityMix) int {
 	if made, known := p.views[key]; known {
 		return made
 	}
-	index := p.appendNode(model.Node{})
+	index := p.appendNode(model.Node{}) // reserve the index first, because the recursion below can come back to key
 	p.views[key] = index
 	var n model.Node
 	if len(levels) == 1 {

@@ -65,18 +65,9 @@ func (q quantity) String() string {
 		value = new(big.Rat).Mul(value, big.NewRat(100, 1))
 		unit = "%"
 	case q.dim == duration:
-		// Use the longest unit that is not longer than the duration, but never weeks or months.
-		size := new(big.Rat).Abs(value)
-		worth := big.NewRat(1, 1)
-		unit = "s"
-		// Time == 1 selects the units of time, and Worth is their length in seconds. The last match is the longest.
-		for _, u := range syntax.Units {
-			if u.Time == 1 && u.Name != "mo" && u.Name != "w" && u.Worth().Cmp(size) <= 0 {
-				unit = u.Name
-				worth = u.Worth()
-			}
-		}
-		value = new(big.Rat).Quo(value, worth)
+		var seconds *big.Rat
+		unit, seconds = durationUnitFor(value)
+		value = new(big.Rat).Quo(value, seconds)
 	case q.dim == rate:
 		value = new(big.Rat).Mul(value, big.NewRat(int64(model.Year), 1))
 		unit = "/y"
@@ -88,6 +79,20 @@ func (q quantity) String() string {
 	}
 	// Write 1e20 rather than 1e+20.
 	return strings.Replace(new(big.Float).SetPrec(64).SetRat(value).Text('g', 6), "e+", "e", 1) + unit
+}
+
+// durationUnitFor returns the name and length of the unit in which to print a duration of d seconds. That is the
+// longest unit that is not longer than the duration, but never weeks or months. If no unit fits, it is the second.
+func durationUnitFor(d *big.Rat) (name string, seconds *big.Rat) {
+	size := new(big.Rat).Abs(d)
+	name, seconds = "s", big.NewRat(1, 1)
+	for _, u := range syntax.Units { // the units of time are in ascending order
+		isTime := u.Time == 1
+		if isTime && u.Name != "mo" && u.Name != "w" && u.Worth().Cmp(size) <= 0 {
+			name, seconds = u.Name, u.Worth()
+		}
+	}
+	return name, seconds
 }
 
 // float returns the float64 nearest to q. Ok is false if q is not zero and its magnitude is outside 1e-300 to 1e300.
@@ -139,48 +144,61 @@ func (e *literalError) Error() string { return e.message }
 // parseTerms returns the exact value of a number. The number is one term, such as `99.9%`, or several durations that
 // are added up, such as `1h30m`. Any error is a *literalError.
 func parseTerms(terms []syntax.Term) (quantity, error) {
-	fail := func(help, format string, args ...any) (quantity, error) {
-		return quantity{}, &literalError{message: fmt.Sprintf(format, args...), help: help}
-	}
 	var total quantity
 	for i, t := range terms {
-		mantissa, exponent, _ := strings.Cut(strings.ToLower(t.Digits), "e")
-		if len(mantissa) > maxDigits {
-			return fail("Round it to fewer digits.", "it has %d digits, and the limit is %d", len(mantissa), maxDigits)
-		}
-		if exponent != "" {
-			if e, err := strconv.Atoi(exponent); err != nil || e > syntax.MaxExponent || e < -syntax.MaxExponent {
-				return fail("Use a less extreme value.",
-					"the exponent %s is not between -%d and %[2]d", exponent, syntax.MaxExponent)
-			}
-		}
-		value, ok := new(big.Rat).SetString(t.Digits)
-		if !ok {
-			return fail("Write a number such as `4`, `0.5` or `1e-6`.", "`%s` is not a number", t.Digits)
-		}
-		q := quantity{value: value}
-		switch unit, known := units[t.Unit]; {
-		case known:
-			q = quantity{value: value.Mul(value, unit.value), dim: unit.dim, share: unit.share}
-		case t.Unit == "nines" && value.Cmp(big.NewRat(syntax.MaxExponent, 1)) > 0:
-			return fail("Use fewer nines.", "the limit is %d nines", syntax.MaxExponent)
-		case t.Unit == "nines": // n nines is 1 - 10^-n
-			one := big.NewRat(1, 1)
-			q = quantity{value: one.Sub(one, tenToMinus(value)), dim: number, share: true}
-		case t.Unit != "":
-			return quantity{}, unknownUnit(t.Unit)
+		q, err := parseTerm(t)
+		if err != nil {
+			return quantity{}, err
 		}
 		switch {
 		case i == 0:
 			total = q
 		case q.dim != duration || total.dim != duration:
-			return fail("Write one number with one unit, or a duration such as `1h30m`.",
+			return invalidLiteral("Write one number with one unit, or a duration such as `1h30m`.",
 				"only durations can have several units")
 		default:
 			total.value.Add(total.value, q.value)
 		}
 	}
 	return total, nil
+}
+
+// parseTerm returns the exact value of one term, which is digits with an optional unit. Any error is a *literalError.
+func parseTerm(t syntax.Term) (quantity, error) {
+	mantissa, exponent, _ := strings.Cut(strings.ToLower(t.Digits), "e")
+	if len(mantissa) > maxDigits {
+		return invalidLiteral("Round it to fewer digits.",
+			"it has %d digits, and the limit is %d", len(mantissa), maxDigits)
+	}
+	if exponent != "" {
+		if e, err := strconv.Atoi(exponent); err != nil || e > syntax.MaxExponent || e < -syntax.MaxExponent {
+			return invalidLiteral("Use a less extreme value.",
+				"the exponent %s is not between -%d and %[2]d", exponent, syntax.MaxExponent)
+		}
+	}
+	value, ok := new(big.Rat).SetString(t.Digits)
+	if !ok {
+		return invalidLiteral("Write a number such as `4`, `0.5` or `1e-6`.", "`%s` is not a number", t.Digits)
+	}
+	if unit, known := units[t.Unit]; known {
+		return quantity{value: value.Mul(value, unit.value), dim: unit.dim, share: unit.share}, nil
+	}
+	switch t.Unit {
+	case "":
+		return quantity{value: value}, nil
+	case "nines": // n nines is 1 - 10^-n
+		if value.Cmp(big.NewRat(syntax.MaxExponent, 1)) > 0 {
+			return invalidLiteral("Use fewer nines.", "the limit is %d nines", syntax.MaxExponent)
+		}
+		one := big.NewRat(1, 1)
+		return quantity{value: one.Sub(one, tenToMinus(value)), dim: number, share: true}, nil
+	}
+	return quantity{}, unknownUnit(t.Unit)
+}
+
+// invalidLiteral returns no value and a *literalError with the given hint and formatted message.
+func invalidLiteral(help, format string, args ...any) (quantity, error) {
+	return quantity{}, &literalError{message: fmt.Sprintf(format, args...), help: help}
 }
 
 // unknownUnit returns the error for an unknown unit, with a suggestion if a known unit is similar.
