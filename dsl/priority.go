@@ -325,7 +325,7 @@ func (p *prioritizer) view(node int, mix priorityMix) int {
 	if made, known := p.views[key]; known {
 		return made
 	}
-	index := p.appendNode(model.Node{}) // reserve the index first, because the recursion below can come back to key
+	index := p.appendNode(model.Node{}) // a placeholder, so that the recursive calls below find this view
 	p.views[key] = index
 	var n model.Node
 	if len(levels) == 1 {

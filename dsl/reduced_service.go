@@ -7,7 +7,9 @@ import (
 	"nines/model"
 )
 
-// addReducedService applies each `serves P for TIME` to its standby. model/reduced_service.go describes the result.
+// addReducedService applies each `serves P for TIME` to its standby. For that time after a failover, the standby serves
+// only the share P of its requests. An auxiliary part, the timer, is down during that time.
+//
 // Call it after propagateErrors, so that a call can still retry the errors of the standby, and before propagateDemand.
 func (b *builder) addReducedService() {
 	for sym, s := range declaredAs[*syntax.Standby](b) {

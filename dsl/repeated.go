@@ -85,16 +85,17 @@ func (b *builder) entriesOf(list []syntax.Expr) []*entry {
 		}
 		name := refText(ref)
 		array := refText(withoutIndex(ref))
-		first := byName[name]
+		first := byName[name] // the earlier entry that ref repeats, if any
 		overlap := ""
-		switch {
-		case first != nil:
-		case name != array && byName[array] != nil: // a member, after its whole array
-			first = byName[array]
-			overlap = name
-		case name == array && arrays[array] != nil: // a whole array, after one of its members
-			first = arrays[array]
-			overlap = refText(first.ref)
+		if first == nil {
+			switch {
+			case name != array && byName[array] != nil: // a member, after its whole array
+				first = byName[array]
+				overlap = name
+			case name == array && arrays[array] != nil: // a whole array, after one of its members
+				first = arrays[array]
+				overlap = refText(first.ref)
+			}
 		}
 		if first == nil {
 			e := &entry{ref: ref}

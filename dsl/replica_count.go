@@ -53,11 +53,12 @@ func (b *builder) applyComponentCount(c *syntax.Component, copied map[string]boo
 	clone := *c
 	clone.Clauses = clauses
 	clone.Inside = b.applyReplicaCounts(c.Inside, copied)
-	switch {
-	case count == nil:
-	case c.Size != nil:
+	if count == nil {
+		return &clone
+	}
+	if c.Size != nil {
 		b.reportSecondCount(c.Name, count)
-	default:
+	} else {
 		clone.Size = count.Count
 	}
 	return &clone

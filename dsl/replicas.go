@@ -51,30 +51,19 @@ func (b *builder) makeReplicas() {
 			continue
 		}
 
-		prototype := *template.part // every replica starts as a copy of this part
-		prototype.Group = owner.fullName
-		prototype.Pos = b.pos(m.Span)
-		if owner.kind == serviceKind {
-			prototype.Owner = owner.node
-		}
-		// Without an `in`, the replicas are in the domain in which their owner is declared. If there is none, they are
-		// in the domain in which their template is declared.
-		prototype.Place = owner.space.homeDomain()
-		if prototype.Place == model.None {
-			prototype.Place = template.space.homeDomain()
-		}
+		prototype := b.replicaPrototype(template, owner, m)
 		parts := b.addParts(&prototype, count, m)
 		if parts.count == 0 {
 			continue
 		}
+		hasOwnPlace := where != nil && where != template.place // m has an `in` of its own
 		for i := range parts.count {
 			p := &b.sys.Parts[parts.first+i]
 			p.Name = memberName(owner.fullName+"."+template.name.Text, made[template]+i)
 			if where != nil {
 				p.Place = where.at(i)
 			}
-			// The last argument says that the replicas have their own `in`, and not the place of the template.
-			b.addReplicaCauses(template, p, i, where != nil && where != template.place)
+			b.addReplicaCauses(template, p, i, hasOwnPlace)
 		}
 		b.checkPlace(parts, m.Span, owner.space)
 
@@ -99,6 +88,24 @@ func (b *builder) makeReplicas() {
 	b.here = b.root
 }
 
+// replicaPrototype returns the part of which each replica of template starts as a copy. The replicas are written as m
+// in the declaration of owner.
+func (b *builder) replicaPrototype(template, owner *symbol, m *syntax.Members) model.Part {
+	prototype := *template.part
+	prototype.Group = owner.fullName
+	prototype.Pos = b.pos(m.Span)
+	if owner.kind == serviceKind {
+		prototype.Owner = owner.node
+	}
+	// Without an `in`, the replicas are in the domain in which their owner is declared. If there is none, they are in
+	// the domain in which their template is declared.
+	prototype.Place = owner.space.homeDomain()
+	if prototype.Place == model.None {
+		prototype.Place = template.space.homeDomain()
+	}
+	return prototype
+}
+
 // findTemplate returns the symbol that ref, the P of a `P x n`, names, or nil if there is none. If the symbol is not a
 // single component, it reports an error but still returns the symbol.
 func (b *builder) findTemplate(ref *syntax.Ref) *symbol {
@@ -109,8 +116,10 @@ func (b *builder) findTemplate(ref *syntax.Ref) *symbol {
 		template = inside
 		head = rest[0]
 	}
+	if template == nil {
+		return nil
+	}
 	switch {
-	case template == nil:
 	case template.kind != componentKind:
 		b.report("E022", ref.Span, "`%s` is a %s, so it cannot be replicated here.", head.Text, template.kind).
 			related(b.declaredAt(template)).

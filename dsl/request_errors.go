@@ -11,7 +11,7 @@ import (
 )
 
 // This file implements `errors`, the share of requests that fail at random while a component or service is up. The
-// engines model such errors as calls that get lost.
+// engines model such errors with a call: a model.Called node that loses a share of the requests to its only child.
 
 // readErrors records the `errors` rate of a component or service in b.errorRates, if it is above zero.
 func (b *builder) readErrors(sym *symbol) {
@@ -29,9 +29,8 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	if n.Kind == model.Leaf && b.sys.Parts[n.Part].Kind != model.ServiceItself {
 		return b.errorRates[b.sys.Parts[n.Part].Template]
 	}
-	// Only groups of components, and the ends of a network path (Connected), are left to handle. A stacked standby has
-	// a whole service as a member, so it is not a group of components.
-	if !n.Kind.IsGroup() && n.Kind != model.Connected || b.sys.Stacked(node) {
+	// Only groups of components, and the ends of a network path (Connected), are left to handle.
+	if !b.isComponentGroup(node) && n.Kind != model.Connected {
 		return share
 	}
 	share = b.errorsOf(n.Children[0])
@@ -39,8 +38,9 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	isCache := slices.ContainsFunc(b.symbols, func(sym *symbol) bool {
 		return sym.kind == cacheKind && sym.node == node
 	})
-	supported := !isCache && (n.Kind == model.Pool || n.Kind == model.Standby && n.K <= 1) // K: active members
-	if mixedRates || share.P > 0 && !supported {
+	isSingleActiveStandby := n.Kind == model.Standby && n.K <= 1
+	supported := !isCache && (n.Kind == model.Pool || isSingleActiveStandby)
+	if mixedRates || (share.P > 0 && !supported) {
 		// The builder generated this standby for a component with `fails to start`.
 		if spare, generated := strings.CutPrefix(n.Name, startPrefix); generated {
 			b.reportAt("E094", n.Pos,
@@ -63,6 +63,12 @@ func (b *builder) errorsOf(node int) (share model.Prob) {
 	return share
 }
 
+// isComponentGroup reports whether node is a group whose members are components. That excludes a stacked standby, which
+// has a whole service as a member.
+func (b *builder) isComponentGroup(node int) bool {
+	return b.sys.Nodes[node].Kind.IsGroup() && !b.sys.Stacked(node)
+}
+
 // probEither returns the probability that at least one of two independent events occurs. The zero Prob counts as 0.
 func probEither(a, b model.Prob) model.Prob {
 	if a.P == 0 || b.P == 0 {
@@ -71,90 +77,111 @@ func probEither(a, b model.Prob) model.Prob {
 	return a.Not().And(b.Not()).Not() // 1 - (1-a)(1-b)
 }
 
-// propagateErrors applies the error rates to the nodes. It wraps each dependency on a node with errors in a call (a
-// model.Called node) that loses that share of the requests. If the dependency is already a call, that call takes the
-// error rate instead, so that its retries apply to the errors.
+// An errorPropagator holds the state of propagateErrors.
+type errorPropagator struct {
+	*builder
+	firstAdded int          // nodes from this index on were added by propagateErrors
+	shares     []model.Prob // by node before firstAdded: its error rate
+	calls      map[int]int  // by node: the call that all its plain dependents share
+	innerOf    map[int]int  // by service that was split: its inner node, which has no errors
+}
+
+// propagateErrors applies the error rates to the nodes. It wraps each dependency on a node with errors in a call that
+// loses that share of the requests. If the dependency is already a call, that call takes the error rate instead, so
+// that its retries apply to the errors.
 func (b *builder) propagateErrors() {
 	if len(b.errorRates) == 0 {
 		return
 	}
-	count := len(b.sys.Nodes)           // nodes from here on are added by this function
-	shares := make([]model.Prob, count) // by node: its error rate
-	for node := range count {
-		shares[node] = b.errorsOf(node)
+	p := &errorPropagator{
+		builder:    b,
+		firstAdded: len(b.sys.Nodes),
+		shares:     make([]model.Prob, len(b.sys.Nodes)),
+		calls:      map[int]int{},
+		innerOf:    map[int]int{},
 	}
-	calls := map[int]int{} // by node: the call that all its plain dependents share
-	callTo := func(node int, share model.Prob) int {
-		if _, made := calls[node]; !made {
-			n := model.NewNode(model.Called, node)
-			n.Call = &model.Call{Network: model.None, Errors: share}
-			n.Pos = b.sys.Nodes[node].Pos
-			calls[node] = b.addBeside(n, node)
-		}
-		return calls[node]
+	for node := range p.firstAdded {
+		p.shares[node] = b.errorsOf(node)
 	}
-
-	// Split each service with errors into an inner node without errors, and the original node, which calls it.
-	innerOf := map[int]int{} // by original node
 	for sym := range b.allSymbols() {
-		if sym.kind != serviceKind {
-			continue
-		}
-		// Some caller retries its calls to this service.
-		retried := slices.ContainsFunc(b.sys.Nodes, func(n model.Node) bool {
-			return n.Kind == model.Called && n.Call.Retry > 0 && n.Children[0] == sym.node
-		})
-		share := b.errorRates[sym.fullName]
-		if share.P == 0 && !retried {
-			continue
-		}
-		// The errors of its instances become errors of the service, so that callers can retry them.
-		for _, child := range b.sys.Nodes[sym.node].Children {
-			if c := &b.sys.Nodes[child]; c.Kind == model.Pool && c.Name == "" { // the pool of a `runs` clause
-				share = probEither(share, shares[child])
-				shares[child] = model.Prob{}
-			}
-		}
-		if share.P > 0 {
-			inner := b.moveToNewNode(sym.node)
-			call := callTo(inner, share)
-			innerOf[sym.node] = inner
-			shares[sym.node] = share
-			b.sys.Nodes[sym.node].Children = []int{call}
+		if sym.kind == serviceKind {
+			p.splitService(sym)
 		}
 	}
-
-	// Redirect the dependencies on nodes with errors.
 	for node := range b.sys.Nodes {
-		n := b.sys.Nodes[node]
-		isComponentGroup := n.Kind.IsGroup() && !b.sys.Stacked(node)
-		isAddedCall := n.Kind == model.Called && node >= count
-		// Skip nodes whose children's errors are already counted, and probes, which only report a member's health to a
-		// failover.
-		if isComponentGroup || isAddedCall || b.probes[node] {
-			continue
-		}
-		for _, list := range [][]int{n.Children, n.Uses} {
-			for i, child := range list {
-				inner, isService := innerOf[child]
-				switch {
-				case child >= count || shares[child].P == 0: // the child was added above, or has no errors
-				case n.Kind == model.Called:
-					n.Call.Errors = shares[child]
-					if isService {
-						list[i] = inner // bypass the service's own call, so that the errors count only once
-					}
-				case !isService: // a split service already contains its call
-					list[i] = callTo(child, shares[child])
-					b.traffic.moveDemand(edge{service: node, callee: child}, edge{service: node, callee: list[i]})
-				}
-			}
-		}
+		p.redirectDependencies(node)
 	}
 	// The results for a standby must include its errors too, so its target is moved to the call.
 	for i := range b.sys.Targets {
-		if t := &b.sys.Targets[i]; b.sys.Nodes[t.Node].Kind == model.Standby && shares[t.Node].P > 0 {
-			t.Node = callTo(t.Node, shares[t.Node])
+		if t := &b.sys.Targets[i]; b.sys.Nodes[t.Node].Kind == model.Standby && p.shares[t.Node].P > 0 {
+			t.Node = p.callTo(t.Node, p.shares[t.Node])
+		}
+	}
+}
+
+// callTo returns the call that loses the given share of the requests to node. It adds the call on first use.
+func (p *errorPropagator) callTo(node int, share model.Prob) int {
+	if _, made := p.calls[node]; !made {
+		n := model.NewNode(model.Called, node)
+		n.Call = &model.Call{Network: model.None, Errors: share}
+		n.Pos = p.sys.Nodes[node].Pos
+		p.calls[node] = p.addBeside(n, node)
+	}
+	return p.calls[node]
+}
+
+// splitService splits the service sym, if it has errors, into an inner node without errors and the original node, which
+// calls the inner one. If the service has its own `errors` or a caller that retries, the errors of its instances become
+// errors of the service, so that callers can retry them.
+func (p *errorPropagator) splitService(sym *symbol) {
+	retried := slices.ContainsFunc(p.sys.Nodes, func(n model.Node) bool {
+		return n.Kind == model.Called && n.Call.Retry > 0 && n.Children[0] == sym.node
+	})
+	share := p.errorRates[sym.fullName]
+	if share.P == 0 && !retried {
+		return
+	}
+	for _, child := range p.sys.Nodes[sym.node].Children {
+		if c := &p.sys.Nodes[child]; c.Kind == model.Pool && c.Name == "" { // the instances of a `runs` clause
+			share = probEither(share, p.shares[child])
+			p.shares[child] = model.Prob{}
+		}
+	}
+	if share.P > 0 {
+		inner := p.moveToNewNode(sym.node)
+		call := p.callTo(inner, share)
+		p.innerOf[sym.node] = inner
+		p.shares[sym.node] = share
+		p.sys.Nodes[sym.node].Children = []int{call}
+	}
+}
+
+// redirectDependencies makes the requests from node to each dependency with errors go through a call that loses them.
+func (p *errorPropagator) redirectDependencies(node int) {
+	n := p.sys.Nodes[node]
+	isAddedCall := n.Kind == model.Called && node >= p.firstAdded
+	if p.isComponentGroup(node) || isAddedCall { // the errors of its children are already counted
+		return
+	}
+	if p.probes[node] { // it gets no requests, and only reports the health of a member to a failover
+		return
+	}
+	for _, list := range [][]int{n.Children, n.Uses} {
+		for i, child := range list {
+			if child >= p.firstAdded || p.shares[child].P == 0 {
+				continue
+			}
+			inner, isSplit := p.innerOf[child]
+			switch {
+			case n.Kind == model.Called:
+				n.Call.Errors = p.shares[child]
+				if isSplit {
+					list[i] = inner // bypass the service's own call, so that the errors count only once
+				}
+			case !isSplit: // a split service already contains its call
+				list[i] = p.callTo(child, p.shares[child])
+				p.traffic.moveDemand(edge{service: node, callee: child}, edge{service: node, callee: list[i]})
+			}
 		}
 	}
 }

@@ -12,7 +12,17 @@ import (
 )
 
 // A target is a service, system, store or standby for which results are reported. A measure is one kind of result, such
-// as availability. In a model.Prob, P is the probability and Q is its complement.
+// as availability. In a model.Prob, P is the probability and Q is its complement. The Bound of a requirement is a
+// model.Prob, but its P holds the limit for every measure, even for one that is not a probability.
+
+// The units of measures, as returned by model.Measure.Unit.
+const (
+	unitNumber         = "1" // a probability, or a number of nines
+	unitSeconds        = "s"
+	unitPerYear        = "1/y"
+	unitSecondsPerYear = "s/y" // downtime
+	unitMoneyPerMonth  = "money/mo"
+)
 
 // readRequirement checks a requirement, and adds it to the system once for each target that it applies to.
 func (b *builder) readRequirement(r *syntax.Require) {
@@ -27,7 +37,8 @@ func (b *builder) readRequirement(r *syntax.Require) {
 	if r.Survives != nil {
 		q.Survives = b.readSurvival(r.Survives)
 	} else {
-		b.readMeasure(&q, r.Measure, b.errorCount == errorsBefore)
+		hasTarget := b.errorCount == errorsBefore
+		b.readMeasure(&q, r.Measure, hasTarget)
 		if r.Measure.Over != nil && b.errorCount == errorsBefore {
 			targets = b.thresholdTargets(targets, r.Measure, q.Measure)
 		}
@@ -159,38 +170,55 @@ func (b *builder) readMeasure(q *model.Requirement, m *syntax.Measure, hasTarget
 		return
 	}
 	errorsBefore := b.errorCount
-	switch {
-	// At is the time in parentheses, as in `durability(10y)`.
-	case m.At == nil:
-	case q.Measure.TakesTime():
-		q.At = b.positive(m.At, fmt.Sprintf("The time of `%s`", q.Measure), duration)
-	case q.Measure == model.Durability, q.Measure == model.DataLoss:
-		// The usual period is stored as 0, so that `durability(1y)` and `durability` are the same requirement.
-		if period := b.positive(m.At, fmt.Sprintf("The time of `%s`", q.Measure), duration); period != model.Year {
-			q.At = period
-		}
-	default:
-		b.report("E062", m.At.Extent(), "`%s` does not take a time in parentheses.", q.Measure).
-			help("Write `%s` without the parentheses.", q.Measure)
+	if m.At != nil {
+		b.readMeasureTime(q, m.At)
 	}
 	b.readBound(q, m.Bound)
 	if m.Window != nil {
 		b.applyWindow(q, m)
 	}
 	b.readConfidence(q, m)
-	if b.errorCount > errorsBefore {
-		return
+	if b.errorCount == errorsBefore {
+		b.warnComparison(q, m)
 	}
-	// A probability (unit "1", except for nines) is at most 1. Downtime (unit "s/y") is at most the whole window.
-	most := 1.0
-	bounded := q.Measure.Unit() == "1" && q.Measure != model.Nines
-	if q.Measure.Unit() == "s/y" {
-		most = q.Window
-		bounded = true
-	}
-	// The limit is ">= 0", or "<=" the largest possible value. Bound.P holds the limit for every measure.
-	alwaysMet := q.AtLeast && q.Bound.P == 0 || !q.AtLeast && bounded && q.Bound.P >= most
+}
+
+// readMeasureTime sets q.At from the time in parentheses after a measure, as in `durability(10y)`. It reports a measure
+// that takes no time.
+func (b *builder) readMeasureTime(q *model.Requirement, at syntax.Quantity) {
+	what := fmt.Sprintf("The time of `%s`", q.Measure)
 	switch {
+	case q.Measure.TakesTime():
+		q.At = b.positive(at, what, duration)
+	case q.Measure == model.Durability, q.Measure == model.DataLoss:
+		// The usual period is stored as 0, so that `durability(1y)` and `durability` are the same requirement.
+		if period := b.positive(at, what, duration); period != model.Year {
+			q.At = period
+		}
+	default:
+		b.report("E062", at.Extent(), "`%s` does not take a time in parentheses.", q.Measure).
+			help("Write `%s` without the parentheses.", q.Measure)
+	}
+}
+
+// isAlwaysMet reports whether every possible value of the measure of q is within its limit.
+func isAlwaysMet(q *model.Requirement) bool {
+	limit := q.Bound.P
+	switch {
+	case q.AtLeast: // no measure is negative
+		return limit == 0
+	case q.Measure.Unit() == unitSecondsPerYear: // downtime is at most the whole window
+		return limit >= q.Window
+	case q.Measure.Unit() == unitNumber && q.Measure != model.Nines: // a probability
+		return limit >= 1
+	}
+	return false
+}
+
+// warnComparison warns if the requirement q, which is written as m, is always met or looks reversed.
+func (b *builder) warnComparison(q *model.Requirement, m *syntax.Measure) {
+	switch {
+	case isAlwaysMet(q):
 	case alwaysMet:
 		b.report("W105", m.Span,
 			"This requirement can never be missed: every possible value of `%s` meets it.", m.Name.Text).
@@ -230,8 +258,10 @@ func (b *builder) reportUnknownMeasure(m *syntax.Measure) {
 // readConfidence sets q.Confidence from the `with` of m, the share of time windows that must meet the SLO. It reports
 // `with` on a requirement that has no window, and a share of 0% or 100%.
 func (b *builder) readConfidence(q *model.Requirement, m *syntax.Measure) {
+	if m.Confidence == nil {
+		return
+	}
 	switch {
-	case m.Confidence == nil:
 	case q.Measure != model.Downtime:
 		b.report("E063", m.Confidence.Extent(),
 			"`with` gives the share of time windows that must meet an SLO, "+
@@ -244,9 +274,10 @@ func (b *builder) readConfidence(q *model.Requirement, m *syntax.Measure) {
 			help("Write the limit per window, such as `20m/mo with 95%%`.")
 	default:
 		q.Confidence = b.probability(m.Confidence, "`with`")
-		// The condition is true for exactly 0% or 100%. If both P and Q are 0, the value is invalid and has already
-		// been reported.
-		if (q.Confidence.P == 0) != (q.Confidence.Q == 0) {
+		// An invalid value, which has already been reported, is neither of these.
+		isZero := q.Confidence.P == 0 && q.Confidence.Q != 0
+		isOne := q.Confidence.Q == 0 && q.Confidence.P != 0
+		if isZero || isOne {
 			b.report("E063", m.Confidence.Extent(), "`with` must be above 0%% and below 100%%.").
 				help("Use a share of windows such as `with 95%%` or `with 99.9%%`.")
 		}
@@ -261,7 +292,7 @@ func (b *builder) readBound(q *model.Requirement, bound syntax.Quantity) {
 	dim := number
 	var got quantity
 	switch {
-	case q.Measure.Unit() == "s/y": // downtime; a duration per period is a plain number
+	case q.Measure.Unit() == unitSecondsPerYear: // a duration per period evaluates to a plain number
 		got = b.eval(bound)
 		if got.value == nil {
 			return
@@ -275,19 +306,19 @@ func (b *builder) readBound(q *model.Requirement, bound syntax.Quantity) {
 				help("Write a limit such as `4h/y` or `20m/mo`.")
 			return
 		}
-	case q.Measure.Unit() == "1" && periodOf(bound) != "": // a plain number, written with a period
+	case q.Measure.Unit() == unitNumber && periodOf(bound) != "": // a plain number, written with a period
 		b.report("E031", bound.Extent(), "%s must be a plain number or percentage, not a value per period.", what).
 			help("For an SLO over 30-day windows, say how many of the windows must meet it, " +
 				"such as `>= 99.9%% in 30d with 95%%`.")
 		return
-	case q.Measure.Unit() == "1" && q.Measure != model.Nines: // a probability
+	case q.Measure.Unit() == unitNumber && q.Measure != model.Nines: // a probability
 		q.Bound = b.probability(bound, what)
 		return
 	default:
 		switch q.Measure.Unit() {
-		case "s":
+		case unitSeconds:
 			dim = duration
-		case "1/y", "money/mo":
+		case unitPerYear, unitMoneyPerMonth:
 			dim = rate
 		}
 		got = b.evalAs(bound, what, dim)
@@ -304,7 +335,7 @@ func (b *builder) readBound(q *model.Requirement, bound syntax.Quantity) {
 		b.report("E034", bound.Extent(), "%s cannot be negative, but the limit is %s.", what, got).
 			help("Use a limit of zero or more.")
 		return
-	case q.Measure.Unit() == "s/y":
+	case q.Measure.Unit() == unitSecondsPerYear:
 		// got is the share of time that is down. Multiply it by the length of the window to get seconds.
 		period, _ := parseNumber(cmp.Or(periodOf(bound), "1y")) // eval has already checked it
 		length := period.value
@@ -314,7 +345,7 @@ func (b *builder) readBound(q *model.Requirement, bound syntax.Quantity) {
 	q.Bound.P = b.toFloat(got, bound)
 	// Rates are evaluated per second. Convert them to the unit of the measure, per month or per year.
 	switch {
-	case q.Measure.Unit() == "money/mo":
+	case q.Measure.Unit() == unitMoneyPerMonth:
 		q.Bound.P *= model.Month
 	case dim == rate:
 		q.Bound.P *= model.Year
@@ -332,14 +363,19 @@ func periodOf(q syntax.Quantity) string {
 	return ""
 }
 
-// applyWindow converts an availability SLO per window, such as `>= 99.9% in 30d`, into the equivalent limit on the
-// seconds of downtime in one window. Without `with`, the SLO applies to the average window. That is the same as the
-// long-run average, so it leaves q unchanged and adds a note. For a limit on the downtime that has no period of its own,
-// it sets the window. It reports an error for other measures.
+// applyWindow applies the `in` of m, which gives the length of a window, to q. The effect depends on the measure:
+//
+//   - `availability >= 99.9% in 30d with 95%` becomes the equivalent limit on the seconds of downtime in one window.
+//     So does a limit on the unavailability.
+//   - Without `with`, such an SLO applies to the average window. That needs no change to q, and gets a note.
+//   - `downtime <= 4h in 1y` only sets q.Window.
+//
+// It reports an error for any other comparison.
 func (b *builder) applyWindow(q *model.Requirement, m *syntax.Measure) {
-	lost := q.Bound.Q // the share of the window that may be down
+	var lost float64 // the share of the window that may be down
 	switch {
 	case q.Measure == model.Availability && q.AtLeast:
+		lost = q.Bound.Q
 	case q.Measure == model.Unavailability && !q.AtLeast:
 		lost = q.Bound.P
 	case q.Measure == model.Downtime && !q.AtLeast && periodOf(m.Bound) == "": // `downtime <= 4h in 1y`
@@ -370,6 +406,33 @@ func (b *builder) applyWindow(q *model.Requirement, m *syntax.Measure) {
 // that has no effect.
 func (b *builder) readSurvival(s *syntax.Survives) *model.Survival {
 	errorsBefore := b.errorCount
+	parts := b.survivalParts(s)
+	if s.Except != nil {
+		canWarn := parts != nil && b.errorCount == errorsBefore
+		parts = b.exceptParts(parts, s.Except, canWarn)
+	}
+	count := 1
+	if s.K != nil {
+		count = b.wholeNumber(s.K, "The number after `any`", 1, maxParts)
+	} else if !s.Any {
+		count = len(parts) // without `any`, they all fail at once
+	}
+	// For `any component` or `any domain`, errors in other declarations may have left the list incomplete.
+	isInvalid := func(sym *symbol) bool { return !sym.valid }
+	incomplete := s.Kind != "" && (len(b.broken) > 0 || slices.ContainsFunc(b.symbols, isInvalid))
+	tooFewParts := count > len(parts) || len(parts) == 0
+	if b.errorCount == errorsBefore && !incomplete && tooFewParts {
+		b.report("E064", s.Span,
+			"This requirement cannot be checked: the number of failures to survive is %d, "+
+				"but the number of matching components or domains is %d.", count, len(parts)).
+			help("Ask for fewer failures, or include more components or domains.")
+	}
+	return &model.Survival{Count: count, Parts: parts}
+}
+
+// survivalParts returns the components or domains that s names, including those after `except`. It reports a name of
+// another kind, and a missing `any`.
+func (b *builder) survivalParts(s *syntax.Survives) []int {
 	var parts []int
 	if s.Kind != "" { // `survives any component` or `survives any domain`
 		if !s.Any {
@@ -405,43 +468,32 @@ func (b *builder) readSurvival(s *syntax.Survives) *model.Survival {
 			}
 		}
 	}
-	count := 1
-	if s.Except != nil {
-		among := map[int]bool{}
-		spared := map[int]bool{}
-		for _, part := range parts {
-			among[part] = true
+	return parts
+}
+
+// exceptParts removes from parts those that the references in except name, and returns the rest. If canWarn is true, it
+// warns about each reference that removes nothing, until one of them has an error.
+func (b *builder) exceptParts(parts []int, except []*syntax.Ref, canWarn bool) []int {
+	errorsBefore := b.errorCount
+	listed := map[int]bool{}
+	for _, part := range parts {
+		listed[part] = true
+	}
+	excepted := map[int]bool{}
+	for _, ref := range except {
+		named := b.partsOf(ref)
+		overlaps := slices.ContainsFunc(named, func(part int) bool { return listed[part] })
+		if canWarn && b.errorCount == errorsBefore && !overlaps {
+			b.report("W118", ref.Span,
+				"`except %s` has no effect: it is not among the failures that this requirement checks.",
+				refText(ref)).
+				help("Remove it from `except`.")
 		}
-		for _, ref := range s.Except {
-			some := b.partsOf(ref)
-			overlaps := slices.ContainsFunc(some, func(part int) bool { return among[part] })
-			if b.errorCount == errorsBefore && parts != nil && !overlaps {
-				b.report("W118", ref.Span,
-					"`except %s` has no effect: it is not among the failures that this requirement checks.",
-					refText(ref)).
-					help("Remove it from `except`.")
-			}
-			for _, part := range some {
-				spared[part] = true
-			}
+		for _, part := range named {
+			excepted[part] = true
 		}
-		parts = slices.DeleteFunc(parts, func(part int) bool { return spared[part] })
 	}
-	if s.K != nil {
-		count = b.wholeNumber(s.K, "The number after `any`", 1, maxParts)
-	} else if !s.Any {
-		count = len(parts) // without `any`, they all fail at once
-	}
-	// For `any component` or `any domain`, errors in other declarations may have left the list incomplete.
-	isInvalid := func(sym *symbol) bool { return !sym.valid }
-	incomplete := s.Kind != "" && (len(b.broken) > 0 || slices.ContainsFunc(b.symbols, isInvalid))
-	if b.errorCount == errorsBefore && !incomplete && (count > len(parts) || len(parts) == 0) {
-		b.report("E064", s.Span,
-			"This requirement cannot be checked: the number of failures to survive is %d, "+
-				"but the number of matching components or domains is %d.", count, len(parts)).
-			help("Ask for fewer failures, or include more components or domains.")
-	}
-	return &model.Survival{Count: count, Parts: parts}
+	return slices.DeleteFunc(parts, func(part int) bool { return excepted[part] })
 }
 
 // thresholdTargets applies `counting outages over` in the requirement m. For each of the targets, it returns the index

@@ -180,28 +180,9 @@ func (b *builder) resolveMember(sym *symbol, path []syntax.Segment, ref *syntax.
 			r.nodes = []int{node}
 			return r
 		}
-		for _, made := range sym.replicaSets {
-			if made.template.name.Text != last.Text {
-				continue
-			}
-			if made.count == 0 {
-				b.errorCount++ // makeReplicas has reported why there are none
-				return nil
-			}
-			r.spans = append(r.spans, made.partRange)
-		}
+		r.spans = b.replicasNamed(sym, last)
 		r.many = true
 		if r.spans == nil {
-			d := b.report("E021", last.Span,
-				"The %s `%s` does not contain anything named `%s`.", sym.kind, sym.name.Text, last.Text).
-				related(b.declaredAt(sym)).
-				help("Write `%s` by itself.", sym.name.Text)
-			if len(sym.operations) > 0 {
-				d.help("Write `%s.read` or `%s.write`.", sym.name.Text, sym.name.Text)
-			} else if len(sym.replicaSets) > 0 {
-				d.help("Name one of its replicas, such as `%s.%s[1]`.",
-					sym.name.Text, sym.replicaSets[0].template.name.Text)
-			}
 			return nil
 		}
 	case sym.isTemplate(): // a component that exists only as replicas
@@ -224,18 +205,7 @@ func (b *builder) resolveMember(sym *symbol, path []syntax.Segment, ref *syntax.
 			help("Write `%s` without the index.", head.Text)
 		return nil
 	case sym.kind == useKind:
-		// Find a service or system in the file, as an example for the help.
-		inside := "NAME"
-		if len(sym.inner) > 0 {
-			for _, s := range sym.inner[0].symbols {
-				if s.kind == serviceKind || s.kind == systemKind {
-					inside = s.name.Text
-				}
-			}
-		}
-		b.report("E022", ref.Span, "`%s` is a whole file, but a component or service is needed here.", head.Text).
-			related(b.declaredAt(sym)).
-			help("Name something in the file, such as `%s.%s`.", head.Text, inside)
+		b.reportWholeFile(sym, head.Text, ref)
 		return nil
 	case sym.node == model.None: // a param, network, crew or the like
 		b.report("E022", ref.Span,
@@ -263,6 +233,51 @@ func (b *builder) resolveMember(sym *symbol, path []syntax.Segment, ref *syntax.
 		i -= s.count
 	}
 	return nil
+}
+
+// replicasNamed returns the replicas that the group or service sym makes of the component with the given name. It
+// returns nil after an error, such as that sym makes no such replicas.
+func (b *builder) replicasNamed(sym *symbol, name syntax.Segment) []partRange {
+	var spans []partRange
+	for _, made := range sym.replicaSets {
+		if made.template.name.Text != name.Text {
+			continue
+		}
+		if made.count == 0 {
+			b.errorCount++ // makeReplicas has reported why there are none
+			return nil
+		}
+		spans = append(spans, made.partRange)
+	}
+	if spans != nil {
+		return spans
+	}
+	d := b.report("E021", name.Span,
+		"The %s `%s` does not contain anything named `%s`.", sym.kind, sym.name.Text, name.Text).
+		related(b.declaredAt(sym)).
+		help("Write `%s` by itself.", sym.name.Text)
+	if len(sym.operations) > 0 {
+		d.help("Write `%s.read` or `%s.write`.", sym.name.Text, sym.name.Text)
+	} else if len(sym.replicaSets) > 0 {
+		d.help("Name one of its replicas, such as `%s.%s[1]`.",
+			sym.name.Text, sym.replicaSets[0].template.name.Text)
+	}
+	return nil
+}
+
+// reportWholeFile reports that ref, which ends with name, refers to the used file sym and not to something in it.
+func (b *builder) reportWholeFile(sym *symbol, name string, ref *syntax.Ref) {
+	example := "NAME" // for the help: the last service or system in the file, if there is one
+	if len(sym.inner) > 0 {
+		for _, s := range sym.inner[0].symbols {
+			if s.kind == serviceKind || s.kind == systemKind {
+				example = s.name.Text
+			}
+		}
+	}
+	b.report("E022", ref.Span, "`%s` is a whole file, but a component or service is needed here.", name).
+		related(b.declaredAt(sym)).
+		help("Name something in the file, such as `%s.%s`.", name, example)
 }
 
 const (

@@ -197,13 +197,14 @@ func (b *builder) applyShocks() {
 		keepIndependentFailures(&b.sys.Parts[part], share)
 	}
 	for _, s := range b.shocks {
+		if s.share.P == 0 { // it has no effect
+			continue
+		}
 		// The parts of a common cause are identical, so the first one represents them all.
 		first := original[s.parts[0]]
-		switch {
-		case s.share.P == 0:
-		case s.common && first.Static != nil:
+		if s.common && first.Static != nil {
 			b.addStaticCommonCause(s, *first.Static)
-		default:
+		} else {
 			b.addShock(s, first.Modes)
 		}
 	}
@@ -261,8 +262,8 @@ func keepIndependentFailures(p *model.Part, share model.Prob) {
 	}
 }
 
-// addStaticCommonCause applies the common cause s to parts that have only the availability up. It adds one part that
-// has the common share of their unavailability and takes them all down.
+// addStaticCommonCause applies the common cause s to static parts, whose declared availability is up. It adds one part
+// that has the common share of their unavailability and takes them all down.
 func (b *builder) addStaticCommonCause(s shock, up model.Prob) {
 	// The unavailability of the new part is share * up.Q, and its availability is the rest.
 	joint := model.NewStaticPart(s.name, model.Prob{P: up.P + s.share.Q*up.Q, Q: s.share.P * up.Q})
@@ -287,13 +288,15 @@ func (b *builder) addShock(s shock, originalModes []model.Mode) {
 		modes = originalModes
 	}
 	for _, m := range modes {
-		// A strike is the stream of events that triggers one mode in all the parts.
+		// partEvery is the time between failures of one part in this mode. Its rate is that of m times the share.
+		partEvery := dist.Exponential{MeanTime: m.Every.Mean() / s.share.P}
+		// A strike is the stream of events that triggers one mode in the parts. An event of a shock may spare a part.
+		// An event of a common cause hits every part, so the events are as frequent as the failures of one part.
 		strike := model.Strike{Every: m.Every}
-		// Seen alone, a part fails in this mode at the rate of the events times the share.
-		m.Every = dist.Exponential{MeanTime: m.Every.Mean() / s.share.P}
 		if s.common {
-			strike.Every = m.Every // only the common share of the failures are events
+			strike.Every = partEvery
 		}
+		m.Every = partEvery
 		for _, part := range s.parts {
 			p := &b.sys.Parts[part]
 			strike.Modes = append(strike.Modes, len(p.Modes)) // the index of the mode that is added next

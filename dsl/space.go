@@ -67,8 +67,11 @@ func (s *namespace) follow(path []syntax.Segment) []*symbol {
 func (s *namespace) lookupPath(path []syntax.Segment) (sym *symbol, rest []syntax.Segment) {
 	found := s.follow(path)
 	n := len(found)
+	if n == 0 {
+		return nil, path
+	}
 	// If follow stopped at a symbol with an inner namespace, such as a domain, the next name is missing from it.
-	if n == 0 || n < len(path) && len(found[n-1].inner) > 0 {
+	if n < len(path) && len(found[n-1].inner) > 0 {
 		return nil, path[n:]
 	}
 	return found[n-1], path[n-1:]

@@ -46,6 +46,12 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 			"Standby `%s` has no spare to fail over to: every member is active.", sym.name.Text).
 			help("Add a member as a spare.")
 	}
+	b.readStandbySettings(s, &n)
+	return n
+}
+
+// readStandbySettings sets n.Waiting, which describes the spares and the failover, from the declaration s.
+func (b *builder) readStandbySettings(s *syntax.Standby, n *model.Node) {
 	// By default, spares fail at their normal rate, and a failover is immediate and always succeeds.
 	w := &model.Waiting{
 		Fenced:   s.Fenced != nil,  // a replaced member stops at once
@@ -56,23 +62,25 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 		Succeeds: model.Prob{P: 1},
 	}
 	n.Waiting = w
-	switch {
-	case s.Waiting == nil || s.Waiting.Mode == "hot":
-	case s.Waiting.Mode == "cold":
-		w.Rate = 0
-	default:
-		w.Rate = b.probability(s.Waiting.Rate, "`warm`").P
+	if s.Waiting != nil && s.Waiting.Mode != "hot" {
+		if s.Waiting.Mode == "cold" {
+			w.Rate = 0
+		} else {
+			w.Rate = b.probability(s.Waiting.Rate, "`warm`").P
+		}
 	}
 	if s.Detect != nil {
 		w.Detect, w.By = b.readDetection(s.Detect) // By is the name of the detector, if any
-		// In a standby of services, a plain detection time is a threshold: an outage that long triggers the failover.
-		isComposite := func(child int) bool { return child != model.None && b.sys.Nodes[child].Kind != model.Leaf }
+		// A plain duration usually means an exponential distribution. In a stacked standby it is a fixed threshold
+		// instead: an outage that long triggers the failover.
 		_, isDistribution := s.Detect.(*syntax.Law)
-		if !isDistribution && w.Detect != nil && w.By == "" && slices.ContainsFunc(n.Children, isComposite) {
+		isPlainDuration := !isDistribution && w.Detect != nil && w.By == ""
+		isComposite := func(child int) bool { return child != model.None && b.sys.Nodes[child].Kind != model.Leaf }
+		if isPlainDuration && slices.ContainsFunc(n.Children, isComposite) {
 			w.Detect = dist.Fixed{Time: w.Detect.Mean()}
 		}
 	}
-	b.readStandbyHealth(s, &n)
+	b.readStandbyHealth(s, n)
 	if s.Switch != nil {
 		w.Switch = b.evalTime(s.Switch, "`switch`", zeroAllowed)
 	}
@@ -80,11 +88,10 @@ func (b *builder) buildStandby(sym *symbol, s *syntax.Standby) model.Node {
 		w.Succeeds = b.probability(s.Succeeds, "`succeeds`")
 	}
 	w.Else = b.evalTime(s.Else, "`else`", zeroAllowed) // the time of a manual failover
-	b.readFailedFailover(s, &n)
+	b.readFailedFailover(s, n)
 	for _, x := range s.Needs {
 		w.Needs = append(w.Needs, b.buildChild(x))
 	}
-	return n
 }
 
 // checkStandbys runs the checks on standbys that need all nodes to be built. Every part that can trigger or block a
@@ -157,8 +164,8 @@ func (b *builder) checkStarting(sym *symbol, s *syntax.Standby) {
 func (b *builder) checkFailoverMembers(sym *symbol, members *syntax.Members, over *model.Over) {
 	for _, part := range sym.members {
 		first := b.failoverGroups[part]
-		// The part is listed twice in this group, or is shared between groups that are not both standbys.
-		if first != nil && (first == sym || first.kind != standbyKind || sym.kind != standbyKind) {
+		sharedByStandbys := first != nil && first != sym && first.kind == standbyKind && sym.kind == standbyKind
+		if first != nil && !sharedByStandbys {
 			b.report("E065", members.Span,
 				"`%s` is already a member of %s `%s`.", b.sys.Parts[part].Name, first.kind, first.name.Text).
 				related(b.declaredAt(first)).
@@ -226,10 +233,12 @@ func (b *builder) readFailedFailover(s *syntax.Standby, n *model.Node) {
 	}
 }
 
-// resolveFailedFailovers handles standbys with `fails P` or `succeeds P` but no time, once all failure modes and crews
-// are known. After a failed failover, such a standby waits for the failed member. If that wait has a single exponential
-// distribution, it is modeled as a manual failover of that length. Otherwise the engines follow the member's recovery
-// itself. They support that only with one active member and no detector, so any other standby gets an error.
+// resolveFailedFailovers handles standbys with `fails P` or `succeeds P` but no time for a manual failover. All failure
+// modes and crews must be known.
+//
+// After a failed failover, such a standby waits for the repair of the failed member. If commonRepairTime finds the
+// distribution of that wait, it becomes the time of a manual failover. Otherwise the engines must follow the repair
+// itself. They can do that only with one active member and no detector, so any other standby gets an error.
 func (b *builder) resolveFailedFailovers() {
 	for sym, s := range declaredAs[*syntax.Standby](b) {
 		n := &b.sys.Nodes[sym.node]
@@ -239,8 +248,8 @@ func (b *builder) resolveFailedFailovers() {
 			continue
 		}
 		w.Else = b.commonRepairTime(n)
-		// It is supported if it now has a time, or if it has one active member and no detector (By).
-		if w.Else != nil || n.K <= 1 && w.By == "" {
+		canFollowRepair := n.K <= 1 && w.By == "" // one active member and no detector
+		if w.Else != nil || canFollowRepair {
 			continue
 		}
 		if s.Succeeds != nil {
@@ -263,9 +272,12 @@ func (b *builder) resolveFailedFailovers() {
 // including those of the members' domains. It returns nil for other standbys, if the times differ, or if a repair may
 // have to wait for working hours or for a crew.
 func (b *builder) commonRepairTime(n *model.Node) dist.Law {
+	if len(n.Children) != 2 {
+		return nil
+	}
 	var law dist.Law
 	for _, child := range n.Children {
-		if b.sys.Nodes[child].Kind != model.Leaf || len(n.Children) != 2 {
+		if b.sys.Nodes[child].Kind != model.Leaf {
 			return nil
 		}
 		for _, part := range b.sys.WithEnclosing(b.sys.Nodes[child].Part) {
@@ -273,9 +285,12 @@ func (b *builder) commonRepairTime(n *model.Node) dist.Law {
 				return nil
 			}
 			for _, m := range b.sys.Parts[part].Modes {
-				_, constant := m.Repair.(dist.Exponential)
-				// Shift limits repairs to working hours.
-				if !constant || m.Shift != nil || law != nil && law != m.Repair {
+				_, isExponential := m.Repair.(dist.Exponential)
+				hasWorkingHours := m.Shift != nil
+				if !isExponential || hasWorkingHours {
+					return nil
+				}
+				if law != nil && law != m.Repair {
 					return nil
 				}
 				law = m.Repair

@@ -51,22 +51,22 @@ func (b *builder) applyStartFailures() {
 		if !slices.ContainsFunc(n.Children, b.canFailToStart) {
 			continue
 		}
-		// The node needs any one of its children: it is `any of`, or a fallback that covers all requests. Covers.Q is
-		// the share of requests that cannot use the fallback.
-		if n.Kind == model.AtLeast && n.K == 1 || n.Kind == model.Else && n.Covers.Q == 0 {
+		isAnyOf := n.Kind == model.AtLeast && n.K == 1
+		isFullFallback := n.Kind == model.Else && n.Covers.Q == 0 // no request is barred from the fallback
+		if isAnyOf || isFullFallback {
 			n = b.asStandby(node)
 		}
 		if n.Kind != model.Standby {
 			continue
 		}
-		// Every member can fail to start, so none is always running.
-		allStart := !slices.ContainsFunc(n.Children, func(child int) bool { return !b.canFailToStart(child) })
+		isAlwaysRunning := func(child int) bool { return !b.canFailToStart(child) }
+		hasRunningMember := slices.ContainsFunc(n.Children, isAlwaysRunning)
 		switch {
 		case n.Waiting.By != "": // By is the name of the standby's detector
 			b.reportAt("E066", n.Pos,
 				"`%s` cannot combine `fails to start` with a detector, which can have false positives.", n.Name).
 				help("Use a plain detection time, such as `detect 30s`.")
-		case !allStart && b.canFailToStart(n.Children[0]):
+		case hasRunningMember && b.canFailToStart(n.Children[0]):
 			b.reportAt("E066", n.Pos,
 				"The first member of `%s` is the active one, "+
 					"but it has `fails to start` while another member is always running.", n.Name).
@@ -78,7 +78,7 @@ func (b *builder) applyStartFailures() {
 			}
 			part := b.sys.Nodes[child].Part
 			waits[part] = true
-			if allStart {
+			if !hasRunningMember {
 				inheritStartRepair(&b.sys.Parts[part])
 			}
 		}

@@ -7,8 +7,11 @@ import (
 	"nines/model"
 )
 
-// This file builds start dependencies (`needs X to start`) and cold starts. startup_checks.go refuses those that the
-// engines cannot calculate.
+// This file builds start dependencies and cold starts. A part (a thing that can fail) with `needs X to start` runs
+// without X, but can come back from an outage only while X is up. A `cold start` is the time that operators need to
+// start a service without its start dependencies. An auxiliary part, the timer, measures that time.
+//
+// startup_checks.go refuses the cases that the engines cannot calculate.
 
 // addStartups attaches each start dependency to the parts that it applies to, and adds the timers of cold starts. All
 // other nodes must have been built.
@@ -91,8 +94,8 @@ func startedParts(sym *symbol) []int {
 	return parts
 }
 
-// attachStartNeed makes node a start dependency of parts. It wraps node in a new series at the position of at, and the
-// parts refer to that series. Later passes that replace the children of nodes then update start dependencies too.
+// attachStartNeed makes node a start dependency of parts. The parts refer to a new series, at the position of at, whose
+// only child is node. Later passes replace the children of nodes, and so reach start dependencies through that series.
 func (b *builder) attachStartNeed(parts []int, node int, at syntax.Node) {
 	n := model.NewNode(model.Series, node)
 	n.UpAt = b.upAtOf(node)

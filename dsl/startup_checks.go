@@ -65,15 +65,20 @@ func (b *builder) warnUnplacedInstances() {
 	}
 }
 
-// checkStartedPart reports whether a part can have start dependencies, and reports an error if it cannot. It cannot if
-// a health check or similar setting has changed its modes, if it has a detected hang, if it holds data that can be
-// lost, or if checkTimedParts rejects the part, its failure domains or its causes.
+// checkStartedPart reports whether a part can have start dependencies. It reports an error in these cases:
+//
+//   - A `health check`, `eject` or `deadline` has changed its failure modes, or it has a hang that is detected.
+//   - It holds data that can be lost.
+//   - checkTimedParts rejects the part, its failure domains or the other parts that can take it down.
 func (b *builder) checkStartedPart(part int) bool {
 	p := &b.sys.Parts[part]
 	at := b.sys.Nodes[p.StartNeeds[0]].Pos
-	// These settings fold the restart into the times before and after detection, so it cannot be paused.
-	isDetectedHang := func(m model.Mode) bool { return m.Kind == model.FailHang && m.Repair != nil && m.Repair.Mean() > 0 }
-	if p.Declared != nil || slices.ContainsFunc(p.Modes, isDetectedHang) {
+	// In the first case, the restart is not a separate step in the failure mode, so it cannot wait for a dependency.
+	modesChanged := p.Declared != nil // Declared keeps the original modes
+	isDetectedHang := func(m model.Mode) bool {
+		return m.Kind == model.FailHang && m.Repair != nil && m.Repair.Mean() > 0
+	}
+	if modesChanged || slices.ContainsFunc(p.Modes, isDetectedHang) {
 		b.reportAt("E096", at,
 			"`%s` cannot have a start dependency together with a `health check`, `eject`, `deadline` or detected hang.",
 			p.Template).

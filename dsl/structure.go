@@ -169,32 +169,37 @@ func (b *builder) addDomainNeeds() {
 		if sym.kind != serviceKind || home == model.None {
 			continue
 		}
-		// outside reports whether a node is not known to be a part in home. A node with an error is model.None.
-		outside := func(leaf int) bool {
-			return leaf == model.None || !b.inDomain(b.sys.Nodes[leaf].Part, home)
-		}
-		// failsWithHome reports whether a dependency is known to go down with home. That is true of a part in home, a
-		// group whose members are all in home, and a service of home that has already been handled.
-		failsWithHome := func(node int) bool {
-			if node == model.None {
-				return false
-			}
-			n := &b.sys.Nodes[node]
-			switch n.Kind {
-			case model.Leaf: // the part is in home
-				return !outside(node)
-			case model.Service: // only services earlier in b.symbols are handled, so two cannot rely on each other
-				return handled[node] && b.homeOf(node) == home
-			}
-			// It is a group, and none of its members is outside home.
-			return n.Kind.IsGroup() && !slices.ContainsFunc(n.Children, outside)
-		}
+		failsWithHome := func(node int) bool { return b.failsWithDomain(node, home, handled) }
 		if !slices.ContainsFunc(b.sys.Nodes[sym.node].Children, failsWithHome) {
 			leaf := b.leaf(home, sym.name)
 			b.sys.Nodes[sym.node].Children = append(b.sys.Nodes[sym.node].Children, leaf)
 		}
 		handled[sym.node] = true
 	}
+}
+
+// failsWithDomain reports whether a node is known to go down with a failure domain. That is true of a part in the
+// domain, of a group whose members are all in it, and of a service that is declared in it and is in the set handled.
+// That set holds the services that addDomainNeeds has finished, so two services cannot rely on each other.
+func (b *builder) failsWithDomain(node, domain int, handled map[int]bool) bool {
+	if node == model.None { // it has an error
+		return false
+	}
+	n := &b.sys.Nodes[node]
+	switch {
+	case n.Kind == model.Leaf:
+		return b.inDomain(n.Part, domain)
+	case n.Kind == model.Service:
+		return handled[node] && b.homeOf(node) == domain
+	case n.Kind.IsGroup():
+		for _, member := range n.Children {
+			if member == model.None || !b.inDomain(b.sys.Nodes[member].Part, domain) {
+				return false
+			}
+		}
+		return true
+	}
+	return false
 }
 
 // upAtOf returns the `up at` share of a node, or 0 if it has none. An alias, such as `system s = shop`, inherits the

@@ -33,8 +33,10 @@ func looksLikeTypo(name, near string) bool {
 		return true
 	}
 	const short = 4 // up to this length, one letter is a large part of a name
-	// Reject very short names, and four-letter names unless their letters are only reordered.
-	if max(len(name), len(near)) < short || len(name) == short && len(near) == short && !sameLetters(name, near) {
+	if len(name) < short && len(near) < short {
+		return false
+	}
+	if len(name) == short && len(near) == short && !sameLetters(name, near) {
 		return false
 	}
 	if digitsOf(name) != digitsOf(near) {

@@ -143,8 +143,9 @@ func (b *builder) homeOf(node int) int {
 func (b *builder) neverFails(node int) bool {
 	n := &b.sys.Nodes[node]
 	for part := n.Part; part != model.None; part = b.sys.Parts[part].Place {
-		// lacksRepairTime finds a part that has no failure modes, but an availability below 100%.
-		if p := &b.sys.Parts[part]; len(p.Modes) > 0 || b.errorRates[p.Template].P > 0 || lacksRepairTime(p) {
+		p := &b.sys.Parts[part]
+		hasPlainDowntime := lacksRepairTime(p) // no failure modes, but an availability below 100%
+		if len(p.Modes) > 0 || b.errorRates[p.Template].P > 0 || hasPlainDowntime {
 			return false
 		}
 	}

@@ -10,10 +10,9 @@ import (
 // maxCompareWork limits the work spent on comparing alternatives.
 const maxCompareWork = 200_000
 
-// warnFallbacks warns about each fallback that shares a single point of failure with its primary. It finds the single
-// points of failure of every node from the structure alone, children first. A part (a thing that can fail) is such a
-// point of a series if it takes down any child. For a group, it must take down too many members. For a fallback, it
-// must take down both sides.
+// warnFallbacks warns about each fallback that shares a single point of failure with its primary. A single point of
+// failure of a node is a part (a thing that can fail) whose failure alone takes the node down. These parts are found
+// for every node from the structure of the graph, children first.
 func (b *builder) warnFallbacks() {
 	if !slices.ContainsFunc(b.sys.Nodes, func(n model.Node) bool { return n.Kind == model.Else }) {
 		return
@@ -27,40 +26,27 @@ func (b *builder) warnFallbacks() {
 			return
 		}
 		n := &b.sys.Nodes[node]
-		least := 1 // the number of children that a part must take down to take down n
-		if k, grouped := requiredCount(n); grouped {
-			least = len(n.Children) - k + 1
-		} else if n.Kind == model.Else {
-			least = 2
-		}
 		var set []int
 		switch {
 		case n.Kind == model.Leaf:
 			set = b.leafFailurePoints(n.Part)
 		case n.Kind == model.Not: // a failure below a negation does not take it down
+			set = nil
 		case len(n.Children) == 1:
 			set = points[n.Children[0]]
 		default:
-			count := map[int]int{}
+			set = combinedFailurePoints(n, points)
 			for _, child := range n.Children {
-				for _, part := range points[child] {
-					count[part]++
-					work++
-				}
+				work += len(points[child])
 			}
-			for part, children := range count {
-				if children >= least {
-					set = append(set, part)
-				}
-			}
-			slices.Sort(set)
 		}
 		points[node] = set
 		known[node] = true
 		work += len(set)
-		// Warn only about a fallback with single points of failure. On a cycle, a side may not have been calculated
-		// yet.
-		if n.Kind != model.Else || len(set) == 0 || !known[n.Children[0]] || !known[n.Children[1]] {
+		if n.Kind != model.Else || len(set) == 0 {
+			continue
+		}
+		if !known[n.Children[0]] || !known[n.Children[1]] { // possible on a dependency cycle
 			continue
 		}
 		if n.Children[0] == n.Children[1] && b.sys.Nodes[n.Children[0]].Kind == model.Leaf {
@@ -76,6 +62,31 @@ func (b *builder) warnFallbacks() {
 	}
 }
 
+// combinedFailurePoints returns the sorted single points of failure of n. The slice points has those of its children,
+// by node. A part must take down any child of a series, too many members of a group, or both sides of a fallback.
+func combinedFailurePoints(n *model.Node, points [][]int) []int {
+	least := 1 // the number of children that a part must take down
+	if k, grouped := requiredCount(n); grouped {
+		least = len(n.Children) - k + 1
+	} else if n.Kind == model.Else {
+		least = 2
+	}
+	childrenHit := map[int]int{} // by part
+	for _, child := range n.Children {
+		for _, part := range points[child] {
+			childrenHit[part]++
+		}
+	}
+	var set []int
+	for part, count := range childrenHit {
+		if count >= least {
+			set = append(set, part)
+		}
+	}
+	slices.Sort(set)
+	return set
+}
+
 // leafFailurePoints returns a part and its enclosing domains, sorted, without those that cannot fail. It also leaves
 // out a domain that encloses another domain and is not an array, such as the only region. Everything shares such a
 // domain by design.
@@ -86,7 +97,8 @@ func (b *builder) leafFailurePoints(part int) []int {
 		p := &b.sys.Parts[part]
 		isDomain := p.Kind == model.Domain
 		canFail := len(p.Modes) > 0 || p.Static != nil // Static is a plain availability
-		if canFail && (!isDomain || !aroundDomain || b.byName[p.Template].array) {
+		sharedByDesign := canFail && isDomain && aroundDomain && !b.byName[p.Template].array
+		if canFail && !sharedByDesign {
 			points = append(points, part)
 		}
 		aroundDomain = isDomain
@@ -95,9 +107,11 @@ func (b *builder) leafFailurePoints(part int) []int {
 	return points
 }
 
-// factors decomposes nodes into the conditions that must all hold for them to be up, in order to compare nodes. A
-// condition is identified by a node index or, for a redundant structure, by a larger number that equivalent structures
-// share.
+// A factor of a node is a condition that must hold for the node to be up. For example, a service that needs `a` and
+// `b or c` has two factors. Nodes with the same factors always fail together.
+//
+// The type factors finds them, and identifies each by a number. That is the index of a node, except for a redundant
+// structure such as `b or c`. Equivalent redundant structures share one number, which is above all node indexes.
 type factors struct {
 	*builder
 	numbers map[string]int // by the canonical text of a structure
@@ -118,14 +132,13 @@ func (f *factors) factorsOf(node int) []int {
 		f.work += 1 + len(n.Children)
 		needsAll := n.Kind == model.AtLeast && n.K == len(n.Children)
 		series := n.Kind == model.Series || n.Kind == model.Service || needsAll
+		someOf := n.Kind == model.AtLeast && !needsAll
+		fullFallback := n.Kind == model.Else && n.Covers.P == 1       // it covers all requests
+		hasDeploysOrLoad := n.Deploys != model.None || n.Loads != nil // either can fail even a series
 		switch {
-		// A redundant structure is one condition, which equivalent structures share. It is a k-of-n node with k < n,
-		// or a fallback that covers all requests.
-		case n.Kind == model.AtLeast && !series, n.Kind == model.Else && n.Covers.P == 1:
+		case someOf || fullFallback: // a redundant structure
 			list = append(list, f.number(node))
-			// Any other node is a condition by itself, unless it is a series or never fails. Even a series is one if it
-			// has bad deploys, or a load that can exceed its capacity.
-		case !series && !f.neverFails(node), n.Deploys != model.None, n.Loads != nil:
+		case hasDeploysOrLoad || (!series && !f.neverFails(node)):
 			list = append(list, node)
 		}
 		for _, child := range n.Children {
@@ -142,9 +155,11 @@ func (f *factors) factorsOf(node int) []int {
 // number returns an identifier for a k-of-n or fallback node that is the same for structurally equivalent nodes. After
 // maxCompareWork is used up, it returns the index of each new node, which equals no other identifier.
 func (f *factors) number(node int) int {
-	if number, ok := f.known[node]; ok || f.work > maxCompareWork {
-		// A known number is never less than node, so max returns it. An unknown one is 0, so max returns node.
-		return max(number, node)
+	if number, ok := f.known[node]; ok {
+		return number
+	}
+	if f.work > maxCompareWork {
+		return node
 	}
 	f.known[node] = node // in case a cycle leads back to it
 	n := &f.sys.Nodes[node]
@@ -170,9 +185,12 @@ func (b *builder) warnSameAlternatives() {
 	f := &factors{builder: b, numbers: map[string]int{}, known: map[int]int{}}
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
-		hasAlternatives := n.Kind == model.AtLeast && n.K < len(n.Children) || n.Kind == model.Else
+		hasAlternatives := (n.Kind == model.AtLeast && n.K < len(n.Children)) || n.Kind == model.Else
+		if !hasAlternatives || f.work > maxCompareWork {
+			continue
+		}
 		// Skip lists of plain components, and fallbacks that warnFallbacks (W108) has already warned about.
-		if !hasAlternatives || f.work > maxCompareWork || !b.hasCompositeChild(n) || b.hasDiagnostic("W108", n.Pos) {
+		if !b.hasCompositeChild(n) || b.hasDiagnostic("W108", n.Pos) {
 			continue
 		}
 		seen := map[string]int{} // by list of factors: the position of the latest child that has it

@@ -30,9 +30,10 @@ func (b *builder) warnUnusedCapacity() {
 	}
 	hasCapacity := false
 	for sym := range b.allSymbols() {
-		where := "a service that depends on it"
+		var where string
 		switch {
 		case sym.part != nil && sym.part.Capacity > 0:
+			where = "a service that depends on it"
 		case sym.kind == serviceKind && b.traffic.capacity[sym.node] > 0:
 			where = "this service"
 		default:
@@ -110,22 +111,11 @@ func (b *builder) warnOverload() {
 			callers[child] = append(callers[child], i)
 		}
 	}
-	hasDemand := func(node int) bool { return b.traffic.demand[node] > 0 }
 	overloads := b.findOverloads(busiest)
 	for work := 0; len(overloads) > 0 && work < maxGroupWork; {
 		worst := overloads[0]
-		// Go up to the services that declare the demand, and from there down to every node that this demand reaches.
-		above := reachable([]int{worst.node}, func(node int) []int {
-			if hasDemand(node) {
-				return nil
-			}
-			return callers[node]
-		})
-		sameRequests := reachable(slices.Collect(maps.Keys(above)), func(node int) []int {
-			n := &b.sys.Nodes[node]
-			return slices.DeleteFunc(slices.Concat(n.Children, n.Uses), hasDemand)
-		})
-		work += len(above) + len(sameRequests)
+		sameRequests, visited := b.sameRequestsAs(worst.node, callers)
+		work += visited
 
 		var others []string
 		for _, o := range overloads[1:] {
@@ -144,6 +134,25 @@ func (b *builder) warnOverload() {
 		overloads = slices.DeleteFunc(overloads, isRelated)
 		b.reportOverload(worst, others, sharing)
 	}
+}
+
+// sameRequestsAs returns the nodes that are reached by the demand that reaches node, and the number of nodes that it
+// visited to find them. The slice callers lists, by node, the nodes that depend on it.
+func (b *builder) sameRequestsAs(node int, callers [][]int) (nodes map[int]bool, visited int) {
+	hasDemand := func(node int) bool { return b.traffic.demand[node] > 0 }
+	// Go up to the services that declare the demand.
+	above := reachable([]int{node}, func(node int) []int {
+		if hasDemand(node) {
+			return nil
+		}
+		return callers[node]
+	})
+	// Go down from there, but not into a service that declares a demand of its own.
+	nodes = reachable(slices.Collect(maps.Keys(above)), func(node int) []int {
+		n := &b.sys.Nodes[node]
+		return slices.DeleteFunc(slices.Concat(n.Children, n.Uses), hasDemand)
+	})
+	return nodes, len(above) + len(nodes)
 }
 
 // findOverloads returns the overloads that lose requests while everything is up, with the highest share of rejected
@@ -174,16 +183,19 @@ func (b *builder) findOverloads(busiest *model.System) []overload {
 	return overloads
 }
 
-// sharingHelp says how to let the nodes of the related overloads share their load, if they could serve the demand of the
-// first overload together. They must be single components, or services with the same capacity. Otherwise it returns "".
+// sharingHelp returns help for a model that sends all requests to each of several nodes, which were probably meant to
+// share them. It considers the overloads that satisfy isRelated and are single components, or else services with the
+// same capacity. It returns "" unless these nodes together could serve the demand of overloads[0].
 func (b *builder) sharingHelp(overloads []overload, isRelated func(overload) bool) string {
 	worst := overloads[0]
 	var components []string
 	var ofComponents, ofServices float64 // total capacities
 	for _, o := range overloads {
+		if !isRelated(o) {
+			continue
+		}
 		n := &b.sys.Nodes[o.node]
 		switch {
-		case !isRelated(o):
 		case n.Kind == model.Service && o.capacity == worst.capacity:
 			ofServices += o.capacity
 		case len(n.Children) == 1 && b.sys.Nodes[n.Children[0]].Kind == model.Leaf:

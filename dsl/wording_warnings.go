@@ -106,7 +106,10 @@ func (b *builder) warnSLAOfService(c *syntax.Availability, decl syntax.Statement
 // decl runs and also the replicas that it lists as dependencies.
 func (b *builder) warnRollingDependencies(m *syntax.Maintenance, decl syntax.Statement) {
 	s, isService := decl.(*syntax.Service)
-	if !isService || !isRolling(m) && !hasBatchSize(m) {
+	if !isService {
+		return
+	}
+	if inTurn := isRolling(m) || hasBatchSize(m); !inTurn {
 		return
 	}
 	var own, needed []string
