@@ -219,7 +219,6 @@ func isAlwaysMet(q *model.Requirement) bool {
 func (b *builder) warnComparison(q *model.Requirement, m *syntax.Measure) {
 	switch {
 	case isAlwaysMet(q):
-	case alwaysMet:
 		b.report("W105", m.Span,
 			"This requirement can never be missed: every possible value of `%s` meets it.", m.Name.Text).
 			help("Use a stricter limit.")

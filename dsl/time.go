@@ -63,26 +63,13 @@ func (b *builder) reportIfHitsIsDuration(need *syntax.Need) bool {
 // checkTolerated reports `tolerates`, `recovers in` and weekly demand in places where the engines do not support them.
 // It adds a note where one of the first two has no effect because a part has no repair time.
 func (b *builder) checkTolerated() {
-	// Misplaced returns a node in an unsupported place, or None. A Tolerant node has `tolerates` or `recovers in`.
-	switch node := b.sys.Misplaced(); {
-	case node == model.None:
-	case b.sys.Nodes[node].Kind != model.Tolerant: // a node with weekly demand
-		b.reportAt("E093", b.sys.Nodes[node].Pos,
-			"A `demand` that varies by the hour is not supported here: "+
-				"a standby uses this capacity to decide when to fail over.").
-			help("Give the service one `demand` for all hours.")
-		return
-	default:
-		keyword, _ := timeOption(&b.sys.Nodes[node])
-		b.reportAt("E093", b.sys.Nodes[node].Pos,
-			"`%s` is not supported in a dependency cycle, "+
-				"or inside a service that is a member of a standby or failover group.", keyword).
-			help("Move it to the service that depends on the whole group, such as `needs site %s 5m`.", keyword)
+	if node := b.sys.Misplaced(); node != model.None {
+		b.reportUnsupportedPlace(&b.sys.Nodes[node])
 		return
 	}
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
-		if n.Kind != model.Tolerant {
+		if n.Kind != model.Tolerant { // it has neither `tolerates` nor `recovers in`
 			continue
 		}
 		inside := b.sys.Inside(i) // the parts (things that can fail) that the node depends on
@@ -100,6 +87,23 @@ func (b *builder) checkTolerated() {
 			}
 		}
 	}
+}
+
+// reportUnsupportedPlace reports that n, a node with `tolerates`, `recovers in` or a weekly demand, is in a place where
+// the engines do not support it.
+func (b *builder) reportUnsupportedPlace(n *model.Node) {
+	if n.Kind != model.Tolerant { // a node with weekly demand
+		b.reportAt("E093", n.Pos,
+			"A `demand` that varies by the hour is not supported here: "+
+				"a standby uses this capacity to decide when to fail over.").
+			help("Give the service one `demand` for all hours.")
+		return
+	}
+	keyword, _ := timeOption(n)
+	b.reportAt("E093", n.Pos,
+		"`%s` is not supported in a dependency cycle, "+
+			"or inside a service that is a member of a standby or failover group.", keyword).
+		help("Move it to the service that depends on the whole group, such as `needs site %s 5m`.", keyword)
 }
 
 // hoursOf returns the hours of the week that h selects, or nil if h is nil or covers the whole week.
