@@ -278,7 +278,7 @@ type takeoutMode int
 const (
 	takeInstances takeoutMode = iota // its instances, or the whole service if it has none
 	takeWhole                        // the whole service or group at once
-	takeRolling                      // like takeInstances, plus the replicas of components and services that it declares with `x n`
+	takeRolling                      // like takeInstances, plus all else that it replicates with `x n`
 )
 
 // hasBatchSize reports whether a maintenance gives the number of parts that are out at a time.

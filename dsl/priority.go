@@ -221,7 +221,7 @@ func (p *prioritizer) findAffected(contested []int) {
 		n := &p.sys.Nodes[node]
 		for i, child := range dependenciesOf(n) {
 			hasOwnDemand := p.traffic.declared[dependencyAt{node: node, position: i}]
-			if !hasOwnDemand && n.Kind != model.Connected { // a Connected node only tests the network between its children
+			if !hasOwnDemand && n.Kind != model.Connected { // Connected only tests the network between its children
 				callers[child] = append(callers[child], node)
 			}
 		}

@@ -10,6 +10,9 @@ import (
 	"nines/dsl/syntax"
 )
 
+// This file has the methods with which an update looks up declarations in an existing model, and collects edits of
+// its text. u.text is that text. u.code is the same text with blanks in place of comments and strings.
+
 // A block is a declaration in an existing model.
 type block struct {
 	name         string
@@ -51,7 +54,7 @@ func (u *update) readBlocks(statements []syntax.Statement, parent *block) {
 			keyword:   keyword,
 			statement: s,
 			parent:    parent,
-			words:     wordsOf(u.code[at.Pos.Offset:at.EndPos.Offset]), // u.code has blanks for comments and strings
+			words:     wordsOf(u.code[at.Pos.Offset:at.EndPos.Offset]),
 		}
 		var remarks []byte
 		for _, c := range u.commentsIn(at.Pos.Offset, u.lineEnd(at.EndPos.Offset)) { // up to the end of its last line
@@ -92,16 +95,26 @@ func canBeNeeded(keyword string) bool {
 // level. Services that this update adds count as declared.
 func (u *update) isVisible(name string, from *block) bool {
 	// Search from the innermost domain outward. The nearest declaration decides.
-	for ; ; from = from.parent {
-		for _, b := range u.blocks[name] {
-			if b.parent == from {
-				return canBeNeeded(b.keyword)
-			}
-		}
-		if from == nil {
-			return u.added[name]
+	for ; from != nil; from = from.parent {
+		if b := u.declaredIn(from, name); b != nil {
+			return canBeNeeded(b.keyword)
 		}
 	}
+	if b := u.declaredIn(nil, name); b != nil {
+		return canBeNeeded(b.keyword)
+	}
+	return u.added[name]
+}
+
+// declaredIn returns the declaration of name directly in domain, or nil if there is none. A nil domain means the top
+// level.
+func (u *update) declaredIn(domain *block, name string) *block {
+	for _, b := range u.blocks[name] {
+		if b.parent == domain {
+			return b
+		}
+	}
+	return nil
 }
 
 // mentions reports whether name appears in b, or in a group, store, system or `let` that b refers to at any depth. Seen

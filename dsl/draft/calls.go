@@ -15,7 +15,7 @@ import (
 // the load balancer if it receives user traffic in Kubernetes. Calls to hosts that the files do not define become
 // comments.
 func (d *drafter) dependencyClauses(s *topology.Service, needs ...string) string {
-	// Users reach the service, and it does not already depend on the ingress controller that they come through.
+	// Entry says how users reach the service. Behind means that it already depends on their ingress controller.
 	if s.Entry != "" && !s.Behind && d.topology.Platform == topology.Kubernetes {
 		lb := "lb"
 		// Declare a load balancer, unless the model already has something named lb that a service can depend on.
@@ -148,8 +148,9 @@ const moreSuffix = " more"
 // firstFew joins at most the given number of names. If there are more, the last item counts the rest.
 func firstFew(names []string, most int) string {
 	if len(names) > most {
-		// The limit on the capacity makes append copy, so the caller's slice is not changed.
-		names = append(names[:most-1:most-1], strconv.Itoa(len(names)-most+1)+moreSuffix)
+		shown := most - 1 // leave room for the count
+		rest := strconv.Itoa(len(names)-shown) + moreSuffix
+		names = append(slices.Clone(names[:shown]), rest)
 	}
 	return strings.Join(names, ", ")
 }

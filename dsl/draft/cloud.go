@@ -38,7 +38,12 @@ func NewCloud(c *topology.Cloud) []byte {
 	return format(fmt.Appendf(text, "\n%s\n", recordOf(newUpdate(text)).text()))
 }
 
-// A cloudDrafter generates the model text for a topology.Cloud.
+// A cloudDrafter generates the model text for a topology.Cloud. A part is one resource of the cloud, such as a database
+// or a workload. The catalog is the list of published values that `nines known` prints. The Figure of a part is the key
+// of its entry in the catalog.
+//
+// Many methods, such as param, zone and machine, return a name for use in the text. They also write the declaration of
+// that name on first use.
 type cloudDrafter struct {
 	*topology.Cloud
 	catalog map[string]figures.Figure // by key
@@ -131,15 +136,7 @@ func newCloudDrafter(c *topology.Cloud) *cloudDrafter {
 		}
 	}
 	for _, p := range c.Parts {
-		base := nameFor(p.Name)
-		if cloudReserved().MatchString(base) {
-			base += "-service"
-		}
-		// A data store with a reserved name gets its product as the suffix, instead of "-service".
-		isData := p.Kind == topology.Store || p.Kind == topology.Hosted
-		if start, renamed := strings.CutSuffix(base, "-service"); renamed && isData && start == p.Name {
-			base = start + "-" + strings.ToLower(syntax.NameFor(cmp.Or(p.Title, "store"))) // as in "cache-redis"
-		}
+		base := cloudBaseName(&p)
 		name := base
 		for i := 2; taken[name]; i++ {
 			name = fmt.Sprintf("%s-%d", base, i)
@@ -148,6 +145,20 @@ func newCloudDrafter(c *topology.Cloud) *cloudDrafter {
 		d.names[p.Name] = name
 	}
 	return d
+}
+
+// cloudBaseName returns the name of p in the model, before it is made unique. A reserved name gets the suffix
+// "-service". For a data store, the suffix is its product instead, as in "cache-redis".
+func cloudBaseName(p *topology.Part) string {
+	base := nameFor(p.Name) // nameFor also adds "-service" to the names that it reserves
+	if cloudReserved().MatchString(base) {
+		base += "-service"
+	}
+	isData := p.Kind == topology.Store || p.Kind == topology.Hosted
+	if isData && base == p.Name+"-service" {
+		return p.Name + "-" + strings.ToLower(syntax.NameFor(cmp.Or(p.Title, "store")))
+	}
+	return base
 }
 
 // isGlobal reports whether a part survives the loss of any region. That is true of a router, and of a hosted product
@@ -271,14 +282,17 @@ func (d *cloudDrafter) instance(p *topology.Part) string {
 		replace = d.rebuilt()
 	}
 	name := p.Instance + "-" + seconds(p.Detect)
-	// unhang is the time to repair a hang once it is detected, and until says what detects it.
-	detect, unhang, until := seconds(p.Detect), replace, "a health check fails"
+	detect := seconds(p.Detect) // the time to detect a hang
+	detectedBy := "a health check fails"
+	hangRepair := replace // the time to repair a hang once it is detected
 	if p.Detect == 0 {
 		name = p.Instance + "-unchecked"
-		detect, unhang, until = d.param("noticed"), restart, "a person notices"
+		detect = d.param("noticed")
+		detectedBy = "a person notices"
+		hangRepair = restart
 	} else if p.Recovery == topology.UnlessHung {
 		name += "-left-hung"
-		unhang = d.param("noticed")
+		hangRepair = d.param("noticed")
 	}
 	if p.Recovery == topology.ByHand {
 		name += "-by-hand"
@@ -287,7 +301,7 @@ func (d *cloudDrafter) instance(p *topology.Part) string {
 		"fails restart every %s repair %s  # crashes\n"+
 		"fails silent every %s detect %s repair %s  # hangs, and gets requests until %s\n"+
 		"fails every %s repair %s  # its machine fails\n}\n",
-		name, crash, restart, hang, detect, unhang, until, node, replace))
+		name, crash, restart, hang, detect, hangRepair, detectedBy, node, replace))
 }
 
 // product returns the declaration of a component that is modeled by its SLA, with a repair time of 1h. The
@@ -404,7 +418,7 @@ func (d *cloudDrafter) service(p *topology.Part) string {
 	if p.Entry != "" {
 		entry = marker{tag: tagEntry}.String() + " user traffic arrives through " + d.names[p.Entry]
 	}
-	lines[0] += trailingComment(entry, p.Remark)
+	lines[0] += trailingComment(entry, p.Remark) // the comment on the service follows its first clause
 	return fmt.Sprintf("service %s {\n%s\n}\n", d.names[p.Name], strings.Join(append(lines, outside...), "\n"))
 }
 
@@ -428,7 +442,7 @@ func (d *cloudDrafter) cluster(p *topology.Part) string {
 // routes returns the expression for the routes of a router, such as "(a or b) else c". It joins the parts of a route
 // with `and`, routes of equal rank with `or`, and ranks with `else`. The routes must be sorted by rank.
 func (d *cloudDrafter) routes(routes []topology.Route) string {
-	// join puts several operands in parentheses.
+	// join joins operands with operator, and puts the result in parentheses if there is more than one.
 	join := func(operands []string, operator string) string {
 		if len(operands) == 1 {
 			return operands[0]
@@ -444,8 +458,9 @@ func (d *cloudDrafter) routes(routes []topology.Route) string {
 		for _, name := range route.Parts {
 			names = append(names, d.names[name])
 		}
-		if last := len(ranks) - 1; !slices.Contains(ranks[last], join(names, " and ")) {
-			ranks[last] = append(ranks[last], join(names, " and "))
+		expr := join(names, " and ")
+		if last := len(ranks) - 1; !slices.Contains(ranks[last], expr) {
+			ranks[last] = append(ranks[last], expr)
 		}
 	}
 	if len(ranks) == 1 {

@@ -1,7 +1,6 @@
 package draft
 
 import (
-	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -12,6 +11,10 @@ import (
 	"nines/model/encoding/topology"
 )
 
+// This file lets an update add services from other files, such as Kubernetes manifests, to a model that was imported
+// from Terraform. A resource is a declaration that the Terraform import generated, such as a database. A comment with
+// the marker [address: NAME] lists the host names of the resource NAME.
+
 // A cloudPlace says where pods run in a model from Terraform.
 type cloudPlace struct {
 	region string // the domain of the cluster's region
@@ -19,16 +22,19 @@ type cloudPlace struct {
 	count  string // the text that selects the zones of the cluster's nodes from that array, or "" for all
 }
 
-// joinCloud prepares a topology for a model from Terraform. It returns a copy of t in which calls to the addresses of
-// the model's resources go to those resources, and the names of these resources. A service that has the name of a
-// resource is renamed. For any other model, it returns t itself.
+// joinCloud connects the services of t to the resources of a model from Terraform. It returns a modified copy of t, and
+// the names of the resources that the copy refers to. For any other model, it returns t itself.
+//
+// An external service or a called host that matches a resource is replaced by that resource. A Kubernetes service that
+// merely has the name of a resource gets the suffix "-pods".
 func (u *update) joinCloud(t *topology.Topology) (joined *topology.Topology, resources []string) {
 	record := u.readCloudRecord()
 	if record.comments == nil {
 		return t, nil
 	}
-	u.mentioned = wordsOf(u.code) // the generated comments name things that the model does not have
-	names := map[string]string{}  // by the name of a service or host in t: the name that calls to it must use
+	// Count only the code as mentions of a service, because generated comments also name things that the model lacks.
+	u.mentioned = wordsOf(u.code)
+	names := map[string]string{} // by the name of a service or host in t: the name that calls to it must use
 	var services []topology.Service
 	for _, s := range t.Services {
 		name := nameFor(s.Name)
@@ -97,7 +103,7 @@ func (u *update) placeInCloud() *cloudPlace {
 	for _, d := range syntax.OfType[*syntax.Component](u.file.Statements) {
 		// Look for a generated array of zones. If the cluster gave no region, any region matches.
 		isZones := d.Kind == "domain" && d.Size != nil && d.Place != nil && record.byName[d.Name.Text] != nil
-		if isZones && u.sourceOf(d.Place) == cmp.Or(region, u.sourceOf(d.Place)) {
+		if isZones && (region == "" || u.sourceOf(d.Place) == region) {
 			place := &cloudPlace{region: u.sourceOf(d.Place), zones: d.Name.Text}
 			if u.find(clusterZones) != nil {
 				place.count = " x " + clusterZones
@@ -108,8 +114,9 @@ func (u *update) placeInCloud() *cloudPlace {
 	return nil
 }
 
-// addPodDefaults adds the params that the edits so far refer to, if the model lacks them. It also adds the default
-// deploys, if the first services with deploys are being added.
+// addPodDefaults adds the params that the edits so far refer to, if the model lacks them. The argument added lists the
+// services that this update adds. If one of them has deploys, it also adds the default `deploys`, unless the model has
+// that statement or the record of an earlier import of these files.
 func (u *update) addPodDefaults(added []*topology.Service) {
 	deploys := ""
 	deployed := func(s *topology.Service) bool { return hasDeploys(*s) }
@@ -183,8 +190,7 @@ func (u *update) uncalledNote() *model.Diagnostic {
 			continue
 		}
 		for name := range strings.SplitSeq(m.value, ", ") {
-			needsIt := func(s *syntax.Service) bool { return s.Name.Text != name && wordsOf([]byte(u.codeOf(s)))[name] }
-			if u.find(name) != nil && !slices.ContainsFunc(syntax.OfType[*syntax.Service](u.file.Statements), needsIt) {
+			if u.find(name) != nil && !u.otherServiceMentions(name) {
 				names = append(names, name)
 				at = model.Pos{Line: c.Pos.Line, Column: c.Pos.Column}
 			}
@@ -198,4 +204,14 @@ func (u *update) uncalledNote() *model.Diagnostic {
 		Summary: "Downtime may be too low: no service depends on " + listOf(names, 0) + ".",
 		Help:    fmt.Sprintf("Add the missing dependencies with `needs`, or delete the comment on line %d.", at.Line),
 	}
+}
+
+// otherServiceMentions reports whether name appears in the code of a top-level service that has a different name.
+func (u *update) otherServiceMentions(name string) bool {
+	for _, s := range syntax.OfType[*syntax.Service](u.file.Statements) {
+		if s.Name.Text != name && wordsOf([]byte(u.codeOf(s)))[name] {
+			return true
+		}
+	}
+	return false
 }

@@ -185,18 +185,22 @@ func (r *cloudRecord) text() string {
 // If the model has no such comment, the result is empty but not nil.
 func (u *update) readCloudRecord() *cloudRecord {
 	r := &cloudRecord{byName: map[string]*cloudEntry{}}
-	inside := false
-	line := 0
+	inside := false // a record begins at its marker, and continues while its comments are on consecutive lines
+	previousLine := 0
 	for _, c := range u.file.Comments {
-		begins := leadingMarker(c.Text) == cloudMarker
-		// A record begins at its marker, and continues for as long as its comments are on consecutive lines.
-		inside = begins ||
-			inside && c.Pos.Line == line+1
-		line = c.Pos.Line
+		consecutive := c.Pos.Line == previousLine+1
+		previousLine = c.Pos.Line
+		if leadingMarker(c.Text) == cloudMarker {
+			inside = true
+			r.comments = append(r.comments, c)
+			continue
+		}
+		inside = inside && consecutive
 		content, indented := strings.CutPrefix(c.Text, recordLine)
-		// Keep the marker, and each indented line of the record that has entries. readLine also adds the entries to r.
-		if begins ||
-			inside && indented && r.readLine(content) {
+		if !inside || !indented {
+			continue
+		}
+		if hasEntries := r.readLine(content); hasEntries {
 			r.comments = append(r.comments, c)
 		}
 	}
@@ -211,22 +215,28 @@ func (r *cloudRecord) readLine(line string) bool {
 	found := false
 	for pair := range strings.FieldsSeq(fields[0]) {
 		name, sum, ok := strings.Cut(pair, "=")
-		if ok && name == noteName {
+		if !ok {
+			continue
+		}
+		found = true
+		if name == noteName {
 			r.notes = append(r.notes, sum)
-		} else if ok {
+		} else {
 			last = r.add(name, sum)
 		}
-		found = found || ok
+	}
+	if last == nil {
+		return found
 	}
 	// Each remaining field is a clause such as "needs db", and belongs to the last entry on the line.
 	for _, field := range fields[1:] {
-		switch keyword, value, _ := strings.Cut(field, " "); {
-		case last == nil: // the line has no entry, so the clause is ignored
-		case keyword == "runs":
+		keyword, value, _ := strings.Cut(field, " ")
+		switch keyword {
+		case "runs":
 			last.runs = value
-		case keyword == "needs":
+		case "needs":
 			last.needs = append(last.needs, value)
-		case keyword == "calls":
+		case "calls":
 			last.calls = append(last.calls, value)
 		}
 	}

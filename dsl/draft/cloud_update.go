@@ -20,7 +20,8 @@ var (
 // UpdateCloud applies the changes in the Terraform files since the last import to a model, which must have no syntax
 // errors. It returns the new text and a sentence for each change.
 //
-// It generates the model again, and compares each declaration with the record and with the user's version:
+// The model ends with a record (a cloudRecord), a comment that lists what the last import generated. UpdateCloud
+// generates the model again, and compares each declaration with that record and with the user's version:
 //
 //   - A declaration that has not changed in the files is left alone.
 //   - In a service, only the replicas and dependencies that have changed in the files are replaced.
@@ -105,16 +106,20 @@ func (m *merge) replaceDeclarations() {
 	current := m.topLevel()
 	for _, now := range m.now.entries {
 		was, s := m.was.byName[now.name], current[now.name]
-		if was != nil && s == nil && was.checksum != now.checksum && !isSupport(m.generated[now.name]) {
-			m.report("%s has changed in the files, but the model has no top-level declaration of it. Update it by hand.",
-				now.name)
+		if was == nil { // it is new, which addDeclarations handles
+			continue
 		}
-		if was == nil || s == nil {
+		if s == nil { // the user has deleted or moved it
+			if was.checksum != now.checksum && !isSupport(m.generated[now.name]) {
+				m.report(
+					"%s has changed in the files, but the model has no top-level declaration of it. Update it by hand.",
+					now.name)
+			}
 			continue
 		}
 		service, isService := s.(*syntax.Service)
-		// Merge a service clause by clause, unless it has gained or lost its `runs` clause.
-		if isService && was.isService() && now.isService() && (was.runs == "") == (now.runs == "") {
+		keepsRuns := (was.runs == "") == (now.runs == "") // it has neither gained nor lost its `runs` clause
+		if isService && was.isService() && now.isService() && keepsRuns {
 			m.services = append(m.services, now.name)
 			m.updateRuns(service, was, now)
 			continue
@@ -125,11 +130,12 @@ func (m *merge) replaceDeclarations() {
 		generated := m.generated[now.name]
 		text := m.fresh.textOf(generated)
 		_, isParam := s.(*syntax.Param)
+		// The user's value wins for a default. The param clusterZones is not a default, but a fact from the files.
+		isDefault := (isParam && now.name != clusterZones) || now.name == deploysName
 		switch {
 		case m.checksumOf(s) == was.checksum: // the user has not edited it
 			m.report("Changed %s to `%s`.", now.name, m.fresh.codeOf(generated))
-		case isParam && now.name != clusterZones || now.name == deploysName:
-			// Keep the user's value. The param clusterZones is an exception, because it is a fact from the files.
+		case isDefault:
 			continue
 		default:
 			text = "# Before the update:\n# " + strings.ReplaceAll(m.textOf(s), "\n", "\n# ") + "\n" + text
@@ -184,17 +190,18 @@ func (m *merge) updateRuns(s *syntax.Service, was, now *cloudEntry) {
 	if merged == current {
 		return
 	}
-	text := merged[0] + " x " + merged[1]
-	if merged[2] != "" {
-		text += " in " + merged[2]
+	component, count, place := merged[0], merged[1], merged[2]
+	text := component + " x " + count
+	if place != "" {
+		text += " in " + place
 	}
 	m.replace(at, text)
 	m.report("%s now runs `%s` (was `%s`).", now.name, text, m.codeOf(at))
 	// In `runs k of n`, lower k if there are now fewer than k replicas.
-	size, err := strconv.Atoi(merged[1])
+	size, err := strconv.Atoi(count)
 	if k, ok := members.K.(*syntax.Number); ok && err == nil {
 		if needed, _ := strconv.Atoi(k.Text); needed > size {
-			m.replace(k, merged[1])
+			m.replace(k, count)
 			m.report("%s now requires %s to be up (was %s).", now.name, pluralize(size, "replica"), k.Text)
 		}
 	}
@@ -207,7 +214,7 @@ func (m *merge) removeNeeds() {
 		current := m.topLevel()
 		more := false // some service had a dependency to remove in this round
 		for _, name := range m.services {
-			gone := missingFrom(m.now.byName[name].needs, m.was.byName[name].needs)
+			gone := missingFrom(m.now.byName[name].needs, m.was.byName[name].needs) // in was, but not in now
 			if round < len(gone) {
 				more = true
 				m.removeNeedOf(current[name].(*syntax.Service), gone[round])
@@ -233,11 +240,12 @@ func (m *merge) removeNeedOf(s *syntax.Service, need string) {
 			if m.codeOf(item) != need {
 				continue
 			}
-			// The comment about the entry belongs to the service, so it stays when its line is emptied.
+			// A comment with the marker [entry] describes the whole service, so it must stay when its clause is removed.
 			comments := m.commentsIn(needs.EndPos.Offset, m.lineEnd(needs.EndPos.Offset))
-			if len(needs.Items) == 1 && len(comments) > 0 && leadingMarker(comments[0].Text).tag == tagEntry {
+			hasEntryComment := len(comments) > 0 && leadingMarker(comments[0].Text).tag == tagEntry
+			if len(needs.Items) == 1 && hasEntryComment {
 				m.replace(needs, "")
-			} else if !m.removeNeed(needs, i) {
+			} else if removed := m.removeNeed(needs, i); !removed {
 				continue
 			}
 			m.report("Removed `needs %s` from %s.", need, s.Name.Text)
@@ -245,7 +253,8 @@ func (m *merge) removeNeedOf(s *syntax.Service, need string) {
 		}
 	}
 	// No item matched exactly. Check whether the first word of the dependency still appears in the service.
-	if slices.Contains(strings.Fields(strings.ReplaceAll(m.codeOf(s), ",", " ")), strings.Fields(need)[0]) {
+	words := strings.Fields(strings.ReplaceAll(m.codeOf(s), ",", " "))
+	if slices.Contains(words, strings.Fields(need)[0]) {
 		m.report("%s no longer calls %s, but the model still has this dependency. Remove it by hand.", s.Name.Text, need)
 	}
 }
@@ -295,18 +304,20 @@ func (m *merge) addDeclarations() {
 	for {
 		current := m.topLevel()
 		uses := m.wordCounts()
+		// Insert after the first statement, or before the record if there is none. The loop moves this offset along.
 		at := m.readCloudRecord().comments[0].Pos.Offset
 		if len(m.file.Statements) > 0 {
 			at = m.offsetAfter(m.file.Statements[0])
 		}
 		for _, e := range m.now.entries {
 			isNew := m.was.byName[e.name] == nil
+			isUsedButUndeclared := uses[e.name] > 0 && m.blocks[e.name] == nil
 			if s := current[e.name]; s != nil {
 				at = m.offsetAfter(s)
 				if isNew && !isSupport(s) {
 					m.report("The files now have %s, but the model already declares that name. Check it by hand.", e.name)
 				}
-			} else if isNew || uses[e.name] > 0 && m.blocks[e.name] == nil {
+			} else if isNew || isUsedButUndeclared {
 				generated := m.generated[e.name]
 				m.insert(at, "\n"+m.fresh.textOf(generated)+lineBreakIfCodeFollows(m.update, at))
 				if !isSupport(generated) {
@@ -344,9 +355,9 @@ func (m *merge) removeDeclarations() {
 			if s == nil || m.now.byName[e.name] != nil {
 				continue
 			}
-			// Keep a declaration that is still used or was edited. One of the uses of its name is the declaration
-			// itself.
-			if uses[e.name] > 1 || e.name == deploysName && m.usesDefaultDeploys() || !m.isUnedited(s, e) {
+			isReferredTo := uses[e.name] > 1 // the declaration itself is one use of its name
+			isUsed := isReferredTo || (e.name == deploysName && m.usesDefaultDeploys())
+			if isUsed || !m.isUnedited(s, e) {
 				if !isSupport(s) {
 					kept = append(kept, e.name)
 				}
@@ -384,15 +395,30 @@ func (m *merge) usesDefaultDeploys() bool {
 // isUnedited reports whether a statement has nothing that the user wrote. Updates may have arranged the clauses of a
 // service differently than a first import, so those are compared one by one.
 func (m *merge) isUnedited(s syntax.Statement, e *cloudEntry) bool {
+	if m.checksumOf(s) == e.checksum {
+		return true
+	}
 	service, ok := s.(*syntax.Service)
-	if !ok || m.checksumOf(s) == e.checksum {
-		return m.checksumOf(s) == e.checksum
+	if !ok {
+		return false
 	}
 	for _, clause := range service.Clauses {
-		needs, isNeeds := clause.(*syntax.Needs)
-		// The user wrote any dependency that the record lacks, and any other clause except the recorded `runs`.
-		isForeign := func(need *syntax.Need) bool { return !slices.Contains(e.needs, m.codeOf(need)) }
-		if isNeeds && slices.ContainsFunc(needs.Items, isForeign) || !isNeeds && m.codeOf(clause) != "runs "+e.runs {
+		if !m.isRecorded(clause, e) {
+			return false
+		}
+	}
+	return true
+}
+
+// isRecorded reports whether a clause of a service is in e, the record of that service. It must be the recorded `runs`
+// clause, or a `needs` clause with only recorded dependencies.
+func (m *merge) isRecorded(clause syntax.Clause, e *cloudEntry) bool {
+	needs, ok := clause.(*syntax.Needs)
+	if !ok {
+		return m.codeOf(clause) == "runs "+e.runs
+	}
+	for _, need := range needs.Items {
+		if !slices.Contains(e.needs, m.codeOf(need)) {
 			return false
 		}
 	}
@@ -416,16 +442,18 @@ func (m *merge) updateNotes() {
 	}
 	bottom := m.readCloudRecord().comments[0].Pos.Offset
 	for _, c := range m.fresh.notes() {
-		switch tag := leadingMarker(c.Text).tag; {
-		case slices.Contains(m.was.notes, checksum([]byte(c.Text))): // not new
-		case isSuppression(c): // the user should see a warning that a change causes
-		case tag == tagAddress || tag == tagLeftOut:
+		isNew := !slices.Contains(m.was.notes, checksum([]byte(c.Text)))
+		if !isNew || isSuppression(c) { // do not suppress a warning that a change causes
+			continue
+		}
+		if tag := leadingMarker(c.Text).tag; tag == tagAddress || tag == tagLeftOut {
 			m.insert(bottom, c.Text+"\n")
-		default:
+		} else {
 			m.insert(min(top, bottom), c.Text+"\n")
 		}
 	}
-	if m.apply() || removed {
+	added := m.apply()
+	if added || removed {
 		m.report("Updated the comments about variables, assumptions and addresses.")
 	}
 }

@@ -98,12 +98,13 @@ func (u *update) appendClauses(b *block, list string) {
 func (u *update) updateUnknownCalls() {
 	now := u.unknownCallsComment()
 	for _, c := range u.file.Comments {
-		switch {
-		// Skip other comments, and a list that has not changed.
-		case leadingMarker(c.Text).tag != tagUnknownCalls || leadingMarker(c.Text) == leadingMarker(now):
-		case now == "":
+		old := leadingMarker(c.Text)
+		if old.tag != tagUnknownCalls || old == leadingMarker(now) { // another comment, or an unchanged list
+			continue
+		}
+		if now == "" {
 			u.remove(c)
-		default:
+		} else {
 			u.replace(c, now)
 		}
 	}
@@ -124,8 +125,8 @@ func (u *update) extendableNeeds(s *syntax.Service) *syntax.Needs {
 		if !ok || len(u.commentsIn(needs.Pos.Offset, u.lineEnd(needs.EndPos.Offset))) > 0 {
 			continue
 		}
-		// Every item must be plain.
-		if !slices.ContainsFunc(needs.Items, func(n *syntax.Need) bool { return !isPlainNeed(n) }) {
+		isComplex := func(n *syntax.Need) bool { return !isPlainNeed(n) }
+		if !slices.ContainsFunc(needs.Items, isComplex) {
 			last = needs
 		}
 	}
@@ -158,12 +159,14 @@ func (u *update) reportRemoved() {
 			continue
 		}
 		for _, to := range was.calls {
-			switch {
-			// The call still exists, is no longer in the model, or also comes from another set of files.
-			case now[was.name][to] || !b.words[to] || u.otherCalls[[2]string{was.name, to}]:
-			case u.removeCall(b, to):
+			stillCalled := now[was.name][to] || u.otherCalls[[2]string{was.name, to}] // in these files or in others
+			inModel := b.words[to]
+			if stillCalled || !inModel {
+				continue
+			}
+			if removed := u.removeCall(b, to); removed {
 				u.report("Removed `needs %s` from %s.", to, was.name)
-			default:
+			} else {
 				u.report("%s no longer calls %s, but the model still has this dependency. Remove it by hand.",
 					was.name, to)
 			}
@@ -188,12 +191,12 @@ func (u *update) removeCall(b *block, to string) bool {
 	return false
 }
 
-// removeNeed records an edit that removes item i from a `needs` clause, and reports whether it did. It returns false
-// if the removal would overlap another edit.
+// removeNeed records an edit that removes item i from a `needs` clause, and reports whether it did.
 //
-// If the item is the only one, and addCalls has appended names after it, those names replace it. If there are no such
-// names, the whole clause is removed, along with a generated comment after it on the same line. A comment by the user
-// in that place keeps the clause, and the result is false. Comments in a clause with several items are not protected.
+// Removing the only item removes the whole clause, with a generated comment at the end of its line. But if addCalls has
+// appended names to that clause, they take the place of the item.
+//
+// It returns false if the removal would overlap another edit, or would remove a clause that the user has commented on.
 func (u *update) removeNeed(needs *syntax.Needs, i int) bool {
 	items := needs.Items
 	from, end := items[i].Pos.Offset, items[i].EndPos.Offset
@@ -224,8 +227,11 @@ func (u *update) removeNeed(needs *syntax.Needs, i int) bool {
 	default: // also remove the comma before the item
 		from = items[i-1].EndPos.Offset
 	}
-	// An edit conflicts if it shares bytes with the removed range, or inserts text strictly inside it.
-	overlaps := func(e edit) bool { return e.from < end && from < e.to || from < e.from && e.from < end }
+	overlaps := func(e edit) bool {
+		sharesBytes := e.from < end && from < e.to
+		startsInside := from < e.from && e.from < end
+		return sharesBytes || startsInside
+	}
 	if slices.ContainsFunc(u.edits, overlaps) {
 		return false
 	}

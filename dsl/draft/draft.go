@@ -85,19 +85,18 @@ func (d *drafter) dependencyCounts() map[string]int {
 		reached[i][i/64] = 1 << (i % 64) // each service reaches itself
 	}
 	// In each round, every service adds the sets of its callees to its own set, until no set grows.
-	for round, changed := 0, true; changed && round < maxRounds; round++ {
-		changed = false
+	for range maxRounds {
+		changed := false
 		for i, s := range services {
 			for _, c := range s.Calls {
-				to, known := index[c.To]
-				if !known {
-					continue
-				}
-				for w, more := range reached[to] {
-					changed = changed || reached[i][w]|more != reached[i][w]
-					reached[i][w] |= more
+				if to, known := index[c.To]; known {
+					grew := addBits(reached[i], reached[to])
+					changed = changed || grew
 				}
 			}
+		}
+		if !changed {
+			break
 		}
 	}
 	count := map[string]int{}
@@ -107,6 +106,17 @@ func (d *drafter) dependencyCounts() map[string]int {
 		}
 	}
 	return count
+}
+
+// addBits adds the members of the bit set more to set, which has the same length. It reports whether set grew.
+func addBits(set, more []uint64) (grew bool) {
+	for i := range more {
+		if union := set[i] | more[i]; union != set[i] {
+			set[i] = union
+			grew = true
+		}
+	}
+	return grew
 }
 
 // leftOutComment returns a comment that lists the workloads that are not in the model, or "" if there are none.
@@ -136,7 +146,7 @@ type drafter struct {
 	services      map[string]*topology.Service // by name in the files
 	names         map[string]string            // by name in the files: the name in the model
 	called        map[string]bool              // the services that others call
-	livenessTime  map[bool]float64             // the longest liveness detection time in seconds, by whether it is slow
+	livenessTime  map[bool]float64             // by whether a liveness probe is slow: the longest detection time
 	hasReadiness  bool                         // some service has a readiness probe
 	withoutChecks bool                         // readiness probes must not become health checks
 	declared      map[string]string            // by name in the model: its keyword
@@ -179,13 +189,16 @@ func newDrafter(t *topology.Topology) *drafter {
 // In an existing model, it is the name if the model declares that param, and the default value otherwise.
 func (d *drafter) param(name string) string {
 	a := assumptionNamed(name)
-	switch {
-	case d.isNew && !slices.Contains(d.params, a):
-		d.params = append(d.params, a)
-	case !d.isNew && d.declared[name] != "param":
-		return a.value
+	if d.isNew {
+		if !slices.Contains(d.params, a) {
+			d.params = append(d.params, a)
+		}
+		return name
 	}
-	return name
+	if d.declared[name] == "param" {
+		return name
+	}
+	return a.value
 }
 
 // header returns the start of a new model: the introduction, title, params, default deploys, domains and components.
@@ -280,10 +293,9 @@ func (d *drafter) declaration(s *topology.Service) string {
 	failures := d.commonFailures(s)
 	var quorum, body string
 	switch {
-	// A cluster that needs a majority becomes a quorum. It needs no service around it if another service calls it and
-	// it has no other clauses.
-	case s.Agreement == topology.Majority && size > 2:
-		if d.called[s.Name] && d.dependencyClauses(s)+failures == "" {
+	case s.Agreement == topology.Majority && size > 2: // a cluster that needs a majority becomes a quorum
+		// A service around it is needed to give it a result if nothing calls it, or to hold other clauses.
+		if d.called[s.Name] && d.dependencyClauses(s) == "" && failures == "" {
 			return fmt.Sprintf("quorum %s { %s }%s\n", name, members, trailingComment(s.Title, s.Remark))
 		}
 		quorum = fmt.Sprintf("quorum %s-members { %s }\n", name, members)
@@ -303,7 +315,12 @@ func (d *drafter) declaration(s *topology.Service) string {
 	if !hasDeploys(*s) {
 		body += "no deploys\n"
 	}
+	return quorum + serviceText(s, name, body)
+}
 
+// serviceText returns the `service` declaration of s, with the given name in the model. The argument body holds its
+// clauses, one on each line. It adds the title, and a comment on how users reach s and where its replicas are.
+func serviceText(s *topology.Service, name, body string) string {
 	title := s.Title
 	if title == "" && name != s.Name {
 		title = s.Name
@@ -315,7 +332,7 @@ func (d *drafter) declaration(s *topology.Service) string {
 	if s.Entry != "" {
 		entry = marker{tag: tagEntry}.String() + " user traffic arrives through " + s.Entry
 	}
-	if s.Spread == topology.OverHosts && size > 1 {
+	if s.Spread == topology.OverHosts && s.Instances > 1 {
 		spread = "each replica is on a different node"
 	}
 	if s.Zone != "" {
@@ -325,7 +342,7 @@ func (d *drafter) declaration(s *topology.Service) string {
 	// A service with one clause fits on one line. Otherwise the comment follows the first clause.
 	first, others, _ := strings.Cut(body, "\n")
 	if others == "" {
-		return fmt.Sprintf("%sservice %s %s { %s }%s\n", quorum, name, title, first, comment)
+		return fmt.Sprintf("service %s %s { %s }%s\n", name, title, first, comment)
 	}
-	return fmt.Sprintf("%sservice %s %s {\n%s%s\n%s}\n", quorum, name, title, first, comment, others)
+	return fmt.Sprintf("service %s %s {\n%s%s\n%s}\n", name, title, first, comment, others)
 }

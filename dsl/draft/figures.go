@@ -88,13 +88,15 @@ func Figure(f *figures.Figure) ([]byte, *model.Diagnostic) {
 	}
 	_, diagnostics := dsl.Load("", []byte(text.String()), dsl.Options{})
 	if len(diagnostics) > 0 && diagnostics[0].Severity == model.Error {
-		diagnostics[0].Pos = f.Pos
-		diagnostics[0].Second = model.Pos{}           // this related position is in the generated text
-		if f.Use == "" || diagnostics[0].Help == "" { // advice about statements does not apply to a plain value
-			diagnostics[0].Help = "Write the value as you would in a model, such as `130d` or `99.95%`."
+		d := &diagnostics[0]
+		// The generated text is not shown, so drop or replace all positions in it.
+		d.Pos = f.Pos
+		d.Second = model.Pos{}
+		d.Edit = model.Edit{}
+		if f.Use == "" || d.Help == "" { // advice about statements does not apply to a plain value
+			d.Help = "Write the value as you would in a model, such as `130d` or `99.95%`."
 		}
-		diagnostics[0].Edit = model.Edit{} // its position is in the generated text
-		return nil, &diagnostics[0]
+		return nil, d
 	}
 	return format([]byte(text.String())), nil
 }

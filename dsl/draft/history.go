@@ -94,12 +94,12 @@ func formatTime(f *history.Fit, t time.Time) string {
 	return t.Format(time.DateOnly)
 }
 
-// describeForecast returns sentences, each after a space, about the downtime of c in the past and in the next year.
-// They name an incident that caused more than half, but not all, of the past downtime. The result is "" if c has no
-// past downtime and no forecast.
+// describeForecast returns sentences about the downtime of c in the past and in the next year, each with a leading
+// space. If one of several incidents caused more than half of the past downtime, a sentence names it. The result is ""
+// if c has no past downtime and no forecast.
 func describeForecast(f *history.Fit, c *history.Component) string {
 	var text string
-	if c.Lost > 0 {
+	if c.Lost > 0 { // Lost is the past downtime, and WorstLost is that of the worst incident
 		text = fmt.Sprintf(" The downtime was %s in total.", formatDuration(c.Lost, 2))
 	}
 	if c.WorstLost > c.Lost/2 && c.WorstLost < c.Lost {
@@ -191,7 +191,9 @@ func deploysSection(f *history.Fit) section {
 	shareParam := func(name string, e history.Estimate) Param {
 		return deployParam(name, formatShare(e.Value), formatShare(e.Low), formatShare(e.High))
 	}
-	perWeek := significant(float64(f.Deploys)/f.To.Sub(f.From).Hours()*24*7, 2)
+	const hoursPerDay, daysPerWeek = 24, 7
+	perHour := float64(f.Deploys) / f.To.Sub(f.From).Hours()
+	perWeek := significant(perHour*hoursPerDay*daysPerWeek, 2)
 	s := section{
 		comment: fmt.Sprintf("%d of %s caused an incident. All services together had %g deploys per week.",
 			f.BadDeploys, pluralize(f.Deploys, "deploy"), perWeek),

@@ -8,6 +8,10 @@ import (
 	"nines/model/encoding/topology"
 )
 
+// In this file, d.param(name) returns the model text for a default value. That is the name of a param or, if an
+// existing model lacks that param, the value itself. "crash", "hang" and "node" are mean times between failures.
+// "noticed" is the time until a person handles a failure.
+
 // slowProbe is the detection time, in seconds, above which a liveness probe counts as slow. Services with slow probes
 // get a separate component, so that they do not make all others look worse.
 const slowProbe = 120
@@ -28,10 +32,8 @@ func (d *drafter) instanceComponent(s *topology.Service) string {
 	if s.Stateful {
 		name = "stateful-" + name
 	}
-	in := d.sharedDomain()
-	// d.param gives the text for a default value. "crash", "hang" and "node" are mean times between failures, and
-	// "noticed" is the time until a person notices a failure.
-	plusDelay := plusStartDelay(s)
+	in := d.sharedDomain()         // such as " in cluster"
+	plusDelay := plusStartDelay(s) // text that adds the initial delay of the readiness probe to a time, or ""
 	crash := fmt.Sprintf("fails restart every %s repair 20s%s  # crashes and is restarted", d.param("crash"), plusDelay)
 	if s.StaysDown { // nothing restarts an instance that has stopped
 		name += "-not-restarted"
@@ -49,31 +51,8 @@ func (d *drafter) instanceComponent(s *topology.Service) string {
 	if plusDelay != "" {
 		name += "-ready-after-" + seconds(s.Readiness.InitialDelay)
 	}
-	var hang string
-	restart := "20s"
-	if s.StaysDown && d.topology.Platform == topology.Kubernetes {
-		restart = d.param("noticed") // a probe stops the container, but nothing starts it again
-	}
-	switch {
-	case s.Detect > 0: // it has a liveness probe
-		slow := s.Detect > slowProbe
-		if slow {
-			name += "-slowly-probed"
-		}
-		hang = fmt.Sprintf("fails silent every %s detect %s repair %s  # hangs until the liveness probe restarts it",
-			d.param("hang"), d.livenessDetection(slow), restart+plusDelay)
-	case s.Unready > 0: // it has only a readiness probe, which becomes the health check of the service
-		name += "-without-liveness"
-		hang = fmt.Sprintf("hangs every %s for %s  # without a liveness probe, only a person restarts it",
-			d.param("hang"), d.param("noticed"))
-	default:
-		noticed := d.param("noticed")
-		hang = fmt.Sprintf("fails silent every %s detect %s repair %s  # hangs until a person notices",
-			d.param("hang"), noticed, restart)
-		if d.topology.Platform == topology.Kubernetes {
-			name += "-without-probe"
-		}
-	}
+	hang, suffix := d.hangClause(s, plusDelay)
+	name += suffix
 	declaration := fmt.Sprintf("component %s%s {\n%s\n", name, in, crash)
 	if d.cloud != nil { // the zones are in the region and not in the cluster, so the pod has two domains
 		cluster := strings.TrimPrefix(in, " in ")
@@ -85,6 +64,36 @@ func (d *drafter) instanceComponent(s *topology.Service) string {
 			d.param("node"), d.rescheduleTime(s)+plusDelay)
 	}
 	return d.declareOnce(&d.instances, name, declaration+"}")
+}
+
+// hangClause returns the clause for the hangs of an instance of s, which depends on its probes. It also returns the
+// suffix that describes these probes in the name of the component. plusDelay is the result of plusStartDelay.
+func (d *drafter) hangClause(s *topology.Service, plusDelay string) (clause, suffix string) {
+	restart := "20s"
+	if s.StaysDown && d.topology.Platform == topology.Kubernetes {
+		restart = d.param("noticed") // a probe stops the container, but nothing starts it again
+	}
+	switch {
+	case s.Detect > 0: // it has a liveness probe
+		slow := s.Detect > slowProbe
+		if slow {
+			suffix = "-slowly-probed"
+		}
+		clause = fmt.Sprintf("fails silent every %s detect %s repair %s  # hangs until the liveness probe restarts it",
+			d.param("hang"), d.livenessDetection(slow), restart+plusDelay)
+	case s.Unready > 0: // it has only a readiness probe, which becomes the health check of the service
+		suffix = "-without-liveness"
+		clause = fmt.Sprintf("hangs every %s for %s  # without a liveness probe, only a person restarts it",
+			d.param("hang"), d.param("noticed"))
+	default:
+		noticed := d.param("noticed")
+		clause = fmt.Sprintf("fails silent every %s detect %s repair %s  # hangs until a person notices",
+			d.param("hang"), noticed, restart)
+		if d.topology.Platform == topology.Kubernetes {
+			suffix = "-without-probe"
+		}
+	}
+	return clause, suffix
 }
 
 // rescheduleTime returns the model text for the time until an instance of s runs again after its node has failed.
@@ -108,9 +117,13 @@ func spansZones(s topology.Service) bool {
 	return s.Spread == topology.OverZones && s.Instances > 1
 }
 
-// zonePlacement returns " in zone" and declares the zones if the instances of s are spread over zones. It does the same
-// if s has disks that are tied to a zone, and the zones of some other service are known. If s is pinned to one zone, it
-// returns a text such as " in zone[1]". Otherwise it returns "".
+// zonePlacement returns the text that places the instances of s in availability zones, and declares those zones:
+//
+//   - " in zone[1]" or the like, if s is pinned to one zone
+//   - " in zone", if s is spread over zones
+//   - " in zone", if s has disks that are tied to a zone, and some service is pinned or spread
+//
+// Otherwise it returns "". In a model from Terraform, the last two cases use the zones that the model already has.
 func (d *drafter) zonePlacement(s *topology.Service) string {
 	if s.Zone != "" {
 		return " in " + d.pinnedZone(s.Zone)

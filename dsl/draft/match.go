@@ -20,8 +20,9 @@ func (u *update) joinOtherFiles(t *topology.Topology) (all *topology.Topology, o
 			name := nameFor(host)
 			_, inOtherFiles := u.elsewhere[name] // an import of other files recorded it
 			inTheseFiles := namesHere[c.To] != "" || namesHere[host] != ""
-			// A dot in the namespace marks an external host. u.find checks that the model still declares the name.
-			if inOtherFiles && !inTheseFiles && !strings.Contains(namespace, ".") && u.find(name) != nil {
+			isExternal := strings.Contains(namespace, ".")
+			stillDeclared := u.find(name) != nil
+			if inOtherFiles && !inTheseFiles && !isExternal && stillDeclared {
 				names[c.To] = name
 				others = append(others, name)
 			}
