@@ -174,25 +174,27 @@ func (b *builder) joinOverflows(fronts []model.Front, joined map[[2]int]int) []m
 	return result
 }
 
-// harmlessOverloads reports for each node whether its overload loses no request while everything is up. That is so if
-// all callers reach it only through the primary of a fallback that covers everything, or through a waiting member of a
-// standby.
+// harmlessOverloads reports for each node whether it can reject requests, while everything is up, without any of them
+// failing. That is so if every path from a caller to the node passes through one of these:
+//
+//   - the primary of a fallback that covers all requests, because the fallback serves the rejected ones
+//   - a waiting member of a standby, because it gets no requests yet
 func (b *builder) harmlessOverloads() []bool {
 	// harmlessRoots are the nodes whose rejected requests are served elsewhere, or that get none while all is up.
 	var harmlessRoots, sources []int
-	counting := make([][]int, len(b.sys.Nodes)) // by node: the dependencies whose rejections it passes on
+	passesOn := make([][]int, len(b.sys.Nodes)) // by node: the dependencies whose rejections it passes on
 	for node := range b.sys.Nodes {
 		n := &b.sys.Nodes[node]
 		switch {
 		case n.Kind == model.Else && n.Covers.Q == 0: // the fallback covers 100%
 			harmlessRoots = append(harmlessRoots, n.Children[0])
-			counting[node] = n.Children[1:]
+			passesOn[node] = n.Children[1:]
 		case b.sys.Stacked(node): // a standby with a whole service among its members
 			active := max(n.K, 1) // the first children are the active members; a K of 0 means 1
 			harmlessRoots = append(harmlessRoots, n.Children[active:]...)
-			counting[node] = n.Children[:active]
+			passesOn[node] = n.Children[:active]
 		default:
-			counting[node] = slices.Concat(n.Children, n.Uses)
+			passesOn[node] = slices.Concat(n.Children, n.Uses)
 		}
 		// Requests start at a service that declares a demand, or that gets no load from a caller. Nodes that were added
 		// after the loads were calculated, such as the `drops` of a maintenance, have no inflow.
@@ -202,7 +204,7 @@ func (b *builder) harmlessOverloads() []bool {
 		}
 	}
 	// A node below a harmless root still loses requests if a source also reaches it by another route.
-	exposed := reachable(sources, func(node int) []int { return counting[node] })
+	exposed := reachable(sources, func(node int) []int { return passesOn[node] })
 	harmless := b.sys.Below(harmlessRoots...)
 	for node := range exposed {
 		harmless[node] = false

@@ -76,8 +76,8 @@ func (b *builder) classifyClauses(s *syntax.Service) serviceClauses {
 			clauses.runs = append(clauses.runs, c)
 			continue
 		case *syntax.Deploys:
-			// The key "deploys" in single holds `no deploys`. After that clause, a `deploys` is reported below.
-			if clauses.single["deploys"] == nil {
+			// A service can have several `deploys`, but none after `no deploys`. That conflict is reported below.
+			if noDeploys := clauses.single["deploys"]; noDeploys == nil {
 				clauses.deploys = append(clauses.deploys, c)
 				continue
 			}

@@ -14,8 +14,9 @@ func (b *builder) warnRedundancy() {
 	var alternatives []int
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
-		// n is a k-of-n node with k < n, or a fallback that covers all requests.
-		if n.Kind == model.AtLeast && n.K < len(n.Children) || n.Kind == model.Else && n.Covers.P == 1 {
+		hasSpare := n.Kind == model.AtLeast && n.K < len(n.Children)
+		isFullFallback := n.Kind == model.Else && n.Covers.P == 1 // it covers all requests
+		if hasSpare || isFullFallback {
 			alternatives = append(alternatives, n.Children...)
 		}
 	}
@@ -99,18 +100,29 @@ func requiredCount(n *model.Node) (k int, grouped bool) {
 //
 // For a group that can lose a member, it also calls warnShared, which explains the other arguments.
 func (b *builder) warnGroup(n *model.Node, replaceable bool, home int) {
-	k, grouped := requiredCount(n)
-	size := len(n.Children)
-	sym := b.byName[n.Name]
-	switch {
-	case n.Kind == model.Else && b.neverFails(n.Children[0]):
+	if n.Kind == model.Else && b.neverFails(n.Children[0]) {
 		b.reportAt("W107", n.Pos,
 			"The fallback is never used: the primary, `%s`, never fails.", b.sys.NameOf(n.Children[0])).
 			help("Give the primary a failure, such as `fails every 90d repair 1h`, or remove the fallback.")
-		// The next three cases get no warning here. buildStandby warns about a standby without a spare.
-	case !grouped || n.Kind == model.Standby && k == size:
-	case size == 1 && n.Kind == model.Pool && n.Name == "": // the only instance of a service, or a wrapped leaf
-	case size == 1 && n.Kind == model.Pool && sym != nil && sym.kind == cacheKind: // requests can bypass a cache
+		return
+	}
+	k, grouped := requiredCount(n)
+	if !grouped {
+		return
+	}
+	size := len(n.Children)
+	if n.Kind == model.Standby && k == size { // buildStandby warns about a standby without a spare
+		return
+	}
+	if n.Kind == model.Pool && size == 1 {
+		sym := b.byName[n.Name]
+		isImplicit := n.Name == ""                     // the only instance of a service, or a wrapped leaf
+		isCache := sym != nil && sym.kind == cacheKind // requests can bypass a cache
+		if isImplicit || isCache {
+			return
+		}
+	}
+	switch {
 	case size == 1:
 		d := b.reportAt("W119", n.Pos,
 			"No redundancy: this group has only one member. This warning is shown only for the first such group.")
@@ -178,9 +190,12 @@ func (b *builder) warnShared(n *model.Node, k int, replaceable bool, home int) {
 	for _, domain := range domains {
 		d := &b.sys.Parts[domain]
 		count := inside[domain]
+		neverFails := d.Static == nil && len(d.Modes) == 0
+		intended := (replaceable && count == size) || domain == home || domain == templateDomain
+		if neverFails || intended {
+			continue
+		}
 		switch {
-		case d.Static == nil && len(d.Modes) == 0: // the domain never fails
-		case replaceable && count == size, domain == home, domain == templateDomain: // accepted
 		case count == size && direct[domain] == size: // all members are directly in this domain
 			w := b.reportAt("W103", n.Pos,
 				"One failure of `%s` takes down the whole group: %s %s are in that domain.",
