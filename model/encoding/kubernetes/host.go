@@ -9,28 +9,18 @@ import (
 	"nines/model/encoding/topology"
 )
 
+// A pool is a set of interchangeable pods, or an external system. This file finds the pools behind a host name.
+
 // resolve returns the pools that a host name refers to from a namespace, or nil if it is unknown. Like
 // the cluster's DNS, it accepts "name", "name.namespace" and "name.namespace.svc.cluster.local", each
 // optionally after the name of a pod. For the host of a managed service, it creates an external pool.
-// A pool is a set of interchangeable pods, or an external system.
 func (d *decoder) resolve(host, namespace string) []*pool {
 	// Drop ".svc" and everything after it. The added dot also finds ".svc" at the end of the host.
 	local, _, hasSvcSuffix := strings.Cut(host+".", ".svc.")
 	parts := strings.Split(strings.TrimSuffix(local, "."), ".")
-	last := parts[len(parts)-1]
 	var list []*pool
-	switch {
-	case len(parts) == 1: // name
-		list = d.resolveService(last, namespace)
-	case !hasSvcSuffix && slices.Contains(topLevelDomains, last) && !d.hasService(parts[len(parts)-2], last):
-		// This is a host on the internet, such as example.com, and not a Service "example" in the namespace "com".
-	case len(parts) == 2: // name.namespace, or pod.name
-		list = d.resolveService(parts[0], last)
-		if list == nil {
-			list = poolOfPod(parts[0], d.resolveService(last, namespace))
-		}
-	case len(parts) == 3: // pod.name.namespace
-		list = poolOfPod(parts[0], d.resolveService(parts[1], last))
+	if hasSvcSuffix || !d.isInternetHost(parts) {
+		list = d.resolveInCluster(parts, namespace)
 	}
 	if list == nil && len(parts) > 2 {
 		// Managed returns the name of the cloud service that the host belongs to, or "".
@@ -39,6 +29,33 @@ func (d *decoder) resolve(host, namespace string) []*pool {
 		}
 	}
 	return list
+}
+
+// resolveInCluster returns the pools that a host name in the cluster refers to from a namespace, or nil if it is
+// unknown. The name is given as its dot-separated parts, without ".svc" and what follows it.
+func (d *decoder) resolveInCluster(parts []string, namespace string) []*pool {
+	switch len(parts) {
+	case 1: // name
+		return d.resolveService(parts[0], namespace)
+	case 2: // name.namespace, or else pod.name
+		if list := d.resolveService(parts[0], parts[1]); list != nil {
+			return list
+		}
+		return poolOfPod(parts[0], d.resolveService(parts[1], namespace))
+	case 3: // pod.name.namespace
+		return poolOfPod(parts[0], d.resolveService(parts[1], parts[2]))
+	}
+	return nil
+}
+
+// isInternetHost reports whether the parts of a host name end in a top-level domain, as in example.com. It reports
+// false if the files define a Service "example" in the namespace "com".
+func (d *decoder) isInternetHost(parts []string) bool {
+	if len(parts) < 2 {
+		return false
+	}
+	name, ending := parts[len(parts)-2], parts[len(parts)-1]
+	return slices.Contains(topLevelDomains, ending) && !d.hasService(name, ending)
 }
 
 // topLevelDomains are common endings of internet hosts, which are unlikely to be namespaces.
@@ -73,20 +90,12 @@ func (d *decoder) resolveService(name, namespace string) []*pool {
 	var best *service
 	for _, s := range d.services[name] {
 		// Prefer an exact match of the namespace to a match with an unspecified namespace.
-		if s.namespace == namespace || best == nil && (s.namespace == "" || namespace == "") {
+		if s.namespace == namespace || (best == nil && namespacesMatch(s.namespace, namespace)) {
 			best = s
 		}
 	}
-	// d.operated holds the custom resources of operators. spend charges the search to the work limit.
-	if best == nil && len(d.operated) > 0 && d.spend(d.operated[0].Pos(), len(d.operated)/100) {
-		for _, s := range d.operated {
-			if strings.HasPrefix(name+"-", s.name+"-") && namespacesMatch(s.namespace, namespace) {
-				return s.pools
-			}
-		}
-	}
 	if best == nil {
-		return nil
+		return d.resolveCustomResource(name, namespace)
 	}
 	spec := best.Get("spec")
 	// Whole replaces the host of one replica of a managed service with a name for the whole service.
@@ -108,6 +117,26 @@ func (d *decoder) resolveService(name, namespace string) []*pool {
 		return nil
 	}
 	return d.externalPool(target, name, topology.Managed(target), "", best.Pos())
+}
+
+// resolveCustomResource returns the pools that an operator runs for the custom resource with the given name. The name
+// can have a suffix, so "db-rw" finds the resource "db". It returns nil if there is no such resource, or if the
+// search exceeds the import's work limit.
+func (d *decoder) resolveCustomResource(name, namespace string) []*pool {
+	resources := d.operated
+	if len(resources) == 0 {
+		return nil
+	}
+	const resourcesPerWorkUnit = 100
+	if !d.spend(resources[0].Pos(), len(resources)/resourcesPerWorkUnit) {
+		return nil
+	}
+	for _, s := range resources {
+		if strings.HasPrefix(name+"-", s.name+"-") && namespacesMatch(s.namespace, namespace) {
+			return s.pools
+		}
+	}
+	return nil
 }
 
 // externalPool returns the pool for an external service at host, as a slice with one element. It creates

@@ -16,8 +16,8 @@ func (d *decoder) readPolicies() {
 	callers := map[*pool]map[*pool]bool{} // the callers that the ingress rules of each pool name
 	open := map[*pool]bool{}              // the pools with a rule that allows other callers too
 	for _, o := range d.objectsOf("NetworkPolicy") {
+		// The policy applies to these pools.
 		subjects := poolsOf(d.selectWorkloads(o.Get("spec", "podSelector"), o.namespace))
-		// subjects are the pools that the policy applies to.
 		for _, rule := range o.Get("spec", "ingress").Items() {
 			peers := rule.Get("from").Items()
 			for _, peer := range peers {
@@ -49,8 +49,10 @@ func (d *decoder) readPolicies() {
 	for _, from := range d.pools {
 		from.Calls = slices.DeleteFunc(from.Calls, func(c topology.Call) bool {
 			to := d.names[c.To]
-			// A call is blocked if the callee accepts only a list of callers, and this caller is not on it.
-			return c.Doubt != "" && callers[to] != nil && !open[to] && !callers[to][from]
+			hasAllowList := callers[to] != nil && !open[to]
+			blocked := hasAllowList && !callers[to][from]
+			doubtful := c.Doubt != ""
+			return doubtful && blocked
 		})
 	}
 }
@@ -102,10 +104,8 @@ func (d *decoder) commonTitle() string {
 	return title
 }
 
-// finish fills in d.topology with its title and the pools that serve requests, in file order. It leaves out the pools
-// that are marked leftOut. It also leaves out status pages, node agents and external services if nothing calls them.
-// It then gives each uncalled data store a doubtful caller with a matching name, and removes repeated names from the
-// LeftOut list. It reports an error if a pool has too many instances.
+// finish fills in d.topology with its title and the pools that serve requests, in file order. It reports an error if
+// a pool has too many instances.
 func (d *decoder) finish() {
 	d.topology.Title = d.commonTitle()
 	slices.SortStableFunc(d.pools, func(a, b *pool) int { return cmp.Compare(a.order, b.order) })
@@ -114,15 +114,20 @@ func (d *decoder) finish() {
 			d.Report(model.Error, "E133", p.Pos, "Check its replica count.",
 				"%s has %d replicas, but the limit is %d.", p.Name, p.Instances, topology.MaxInstances)
 		}
-		switch {
-		case p.watched > 1 && len(p.Calls) == 0 && !p.called: // a status page, which only checks others' health
+		if p.watched > 1 && len(p.Calls) == 0 && !p.called {
+			// This is a status page: it only checks the health of other services.
 			d.leaveOut(p.Name, topology.Operators)
-		case p.leftOut, p.External && !p.called: // no request needs it
-		case p.onNodes && !p.called && p.Entry == "": // a DaemonSet that neither services nor users call
-			d.leaveOut(p.Name, "node agent")
-		default:
-			d.topology.Services = append(d.topology.Services, p.Service)
+			continue
 		}
+		if p.leftOut || (p.External && !p.called) { // no request needs it
+			continue
+		}
+		if p.onNodes && !p.called && p.Entry == "" {
+			// This is a DaemonSet that neither services nor users call.
+			d.leaveOut(p.Name, "node agent")
+			continue
+		}
+		d.topology.Services = append(d.topology.Services, p.Service)
 	}
 	d.topology.AdoptStores() // gives each uncalled data store a caller with a matching name, as "geo" for "geo-db"
 

@@ -61,9 +61,13 @@ func (w *workload) toleration() (seconds int, evicted bool) {
 	for _, t := range w.pod.Get("tolerations").Items() {
 		key := t.Get("key").Text()
 		effect := t.Get("effect").Text()
-		// An empty key or effect matches all. The taint has no value, so a toleration with a value does not match.
-		matchesKey := key == "node.kubernetes.io/unreachable" || key == "" && t.Get("operator").Text() == "Exists"
-		if !matchesKey || effect != "" && effect != "NoExecute" || t.Get("value").Text() != "" {
+		// An empty key or effect matches all.
+		matchesKey := key == "node.kubernetes.io/unreachable" || (key == "" && t.Get("operator").Text() == "Exists")
+		matchesEffect := effect == "" || effect == "NoExecute"
+		if !matchesKey || !matchesEffect {
+			continue
+		}
+		if t.Get("value").Text() != "" { // the taint has no value, so this does not match
 			continue
 		}
 		limit := t.Get("tolerationSeconds")

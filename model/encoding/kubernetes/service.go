@@ -62,18 +62,7 @@ func (d *decoder) findPools() {
 	for _, w := range d.workloads {
 		members[groupOf[w]] = append(members[groupOf[w]], w)
 	}
-
-	serviceNames := map[int][]string{} // the Services that select all workloads of a group
-	for _, s := range services {
-		selected := map[int]int{} // by group: the number of its workloads that s selects
-		for _, w := range s.workloads {
-			group := groupOf[w]
-			selected[group]++
-			if selected[group] == len(members[group]) {
-				serviceNames[group] = append(serviceNames[group], s.name)
-			}
-		}
-	}
+	serviceNames := coveringServices(services, groupOf, members)
 
 	for _, w := range d.workloads {
 		if w.pool == nil {
@@ -96,11 +85,29 @@ func (d *decoder) findPools() {
 	}
 }
 
+// coveringServices returns, for each group of workloads, the names of the Services that select the whole group.
+// groupOf gives the group of each workload, and members gives the workloads of each group.
+func coveringServices(services []*service, groupOf map[*workload]int, members map[int][]*workload) map[int][]string {
+	names := map[int][]string{}
+	for _, s := range services {
+		selected := map[int]int{} // by group: the number of its workloads that s selects
+		for _, w := range s.workloads {
+			group := groupOf[w]
+			selected[group]++
+			if selected[group] == len(members[group]) {
+				names[group] = append(names[group], s.name)
+			}
+		}
+	}
+	return names
+}
+
 // groupWorkloads maps each workload to a number that identifies its pool. The workloads that one Service
 // selects are interchangeable, and so share a pool.
 //
-// If each of them also has a narrower Service, they may have different roles. The wide Service then
-// joins them only if it is not headless and they all run the same program, as with a canary.
+// There is one exception. Suppose that one Service selects the workloads a and b, and that each of them also has a
+// Service that selects fewer workloads. Then a and b may have different roles. They share a pool only if the common
+// Service is not headless and they run the same image, as a canary does.
 func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 	narrowest := map[*workload]int{} // for each workload, the size of the smallest selection that includes it
 	for _, s := range services {
@@ -110,7 +117,7 @@ func (d *decoder) groupWorkloads(services []*service) map[*workload]int {
 			}
 		}
 	}
-	sets := model.NewDisjointSets(len(d.objects))
+	sets := model.NewDisjointSets(len(d.objects)) // indexed by a workload's order field, its index in d.objects
 	for _, s := range services {
 		headless := s.Get("spec", "clusterIP").Text() == "None"
 		sameProgram := true
@@ -307,12 +314,22 @@ func (d *decoder) findEntries() {
 // parents are Services, or if it is an Istio VirtualService without a gateway other than "mesh".
 func isMeshRoute(o object) bool {
 	parents := tryGet(o.Node, "spec", "parentRefs").Items()
-	isNotService := func(parent *yaml.Node) bool { return tryGet(parent, "kind").Text() != "Service" }
-	if parents != nil && !slices.ContainsFunc(parents, isNotService) {
+	onlyServices := parents != nil
+	for _, parent := range parents {
+		onlyServices = onlyServices && tryGet(parent, "kind").Text() == "Service"
+	}
+	if onlyServices {
 		return true
 	}
-	isNotMesh := func(gateway *yaml.Node) bool { return gateway.Text() != "mesh" }
-	return o.kind == "VirtualService" && !slices.ContainsFunc(tryGet(o.Node, "spec", "gateways").Items(), isNotMesh)
+	if o.kind != "VirtualService" {
+		return false
+	}
+	for _, gateway := range tryGet(o.Node, "spec", "gateways").Items() {
+		if gateway.Text() != "mesh" {
+			return false
+		}
+	}
+	return true
 }
 
 // addIngressController makes each pool behind an Ingress depend on the ingress controller, if the files

@@ -155,11 +155,13 @@ func (w *workload) chooseMain(preferred string) {
 		if isSidecar(c) && len(containers) > 1 {
 			continue
 		}
-		// Take c if it is the first candidate, if the current choice is a tool, or if c is the preferred one.
-		if w.main == nil || w.software.LeftOut != "" || preferred != "" && c.Get("name").Text() == preferred {
+		noneYet := w.main == nil
+		currentIsTool := w.software.LeftOut != ""
+		if noneYet || currentIsTool || (preferred != "" && c.Get("name").Text() == preferred) {
 			w.main = c
 			w.software = topology.SoftwareOf(w.name, c.Get("image").Text())
-			// Helm adds the release to the workload's name, so also try the names that have no such prefix.
+			// The workload's name can hide a tool, because Helm puts the release name in front of it. The container's
+			// name and the component label have no such prefix, so check them too.
 			for _, name := range []string{c.Get("name").Text(), w.labels["app.kubernetes.io/component"]} {
 				w.software.LeftOut = cmp.Or(w.software.LeftOut, topology.SoftwareOf(name, "").LeftOut)
 			}
@@ -273,8 +275,11 @@ func (d *decoder) selectWorkloads(selector *yaml.Node, namespace string) []*work
 // template has.
 func (d *decoder) hasLabels(w *workload, labels *yaml.Node) bool {
 	for key, value := range labels.Entries() {
-		// d.labels is the set of the keys that occur in any pod template.
-		if got, has := w.labels[key.Text()]; d.labels[key.Text()] && (!has || got != value.Text()) {
+		got, has := w.labels[key.Text()]
+		if !d.labels[key.Text()] { // no pod template has this key
+			continue
+		}
+		if !has || got != value.Text() {
 			return false
 		}
 	}

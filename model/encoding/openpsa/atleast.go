@@ -69,10 +69,12 @@ func (c *atLeastBuilder) atLeast(k, from int) formula {
 // maxVisited limits the number of formulas that entangled visits for one atleast.
 const maxVisited = 1 << 20
 
-// entangled returns, by key, the arguments that could become equal to another argument, or constant,
-// when they are simplified. These are the arguments that share a basic event with another argument. There
-// is one exception: an argument stays distinct if it uses only "and" or only "or", and also has an event
-// that no other argument has. If the work limit is exceeded, all arguments count as entangled.
+// entangled finds the arguments that could become constant, or equal to another argument, when they are simplified.
+// For example, "a and (a or b)" simplifies to "a". The result is indexed by the arguments' keys.
+//
+// An argument is entangled if it shares a basic event with another argument. The exception is a pure "and" or a pure
+// "or" that also has an event of its own, because simplification cannot remove that event. If the search visits more
+// than maxVisited formulas, all arguments count as entangled.
 func (e *encoder) entangled(args []formula) map[string]bool {
 	users := map[string]int{} // the number of arguments that depend on each event
 	supports := make([]support, len(args))
@@ -89,7 +91,7 @@ func (e *encoder) entangled(args []formula) map[string]bool {
 		hasShared := slices.ContainsFunc(s.events, func(event string) bool { return users[event] > 1 })
 		hasOwn := slices.ContainsFunc(s.events, func(event string) bool { return users[event] == 1 })
 		staysDistinct := hasOwn && s.op != "mixed"
-		found[args[i].key()] = budget < 0 || hasShared && !staysDistinct
+		found[args[i].key()] = budget < 0 || (hasShared && !staysDistinct)
 	}
 	return found
 }

@@ -171,22 +171,22 @@ func (r *decoder) expandGroup(g *definition) {
 				Help = "Use fewer factors or smaller groups."
 			return
 		}
-		r.addCauses(g, make([]int, 0, k), q) // the capacity k sets the size of the sets
+		r.addCauses(g, k, make([]int, 0, k), q)
 	}
 }
 
 // addCauses extends set, a sorted list of member indexes of g, in every possible way until it has
-// cap(set) elements. For each complete set, it adds a component that is down with probability q, and
+// size elements. For each complete set, it adds a component that is down with probability q, and
 // records it as a cause of those members. It skips a set if no gate depends on any of its members.
-func (r *decoder) addCauses(g *definition, set []int, q number) {
-	if missing := cap(set) - len(set); missing > 0 {
+func (r *decoder) addCauses(g *definition, size int, set []int, q number) {
+	if missing := size - len(set); missing > 0 {
 		next := 0
 		if len(set) > 0 {
 			next = set[len(set)-1] + 1
 		}
 		// Stop early enough to leave indexes for the elements that are still missing.
 		for i := next; i <= len(g.members)-missing; i++ {
-			r.addCauses(g, append(set, i), q)
+			r.addCauses(g, size, append(set, i), q)
 		}
 		return
 	}
@@ -279,12 +279,15 @@ func (r *decoder) factors(g *definition) []number {
 		next++
 	}
 
-	gap := lowest + slices.Index(from[lowest:], nil) // the first level without a factor, or lowest-1 if none
+	gap := lowest // the first level without a factor
+	for gap <= n && from[gap] != nil {
+		gap++
+	}
 	switch total := sum(factors); {
 	case highest < lowest:
 		r.errorf("E110", g.pos, "Common cause group %s has no factor.", quoted(g.name)).Help = "Add a <factor>."
 		return nil
-	case lowest <= gap && gap < highest:
+	case gap < highest:
 		r.errorf("E110", g.pos, "Common cause group %s has no factor for level %d.", quoted(g.name), gap).
 			Help = fmt.Sprintf(`Add <factor level="%d">.`, gap)
 		return nil

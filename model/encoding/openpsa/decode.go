@@ -233,16 +233,24 @@ func (r *decoder) assignNames() {
 			continue
 		}
 		name := d.name
-		// Go outward from the event's own container d.in. The root container has no name to add.
-		for c := d.in; same[d.name] > 1 && c.parent != nil; c = c.parent {
-			name = c.name + "." + name
-			if len(name) > maxName {
-				name = d.name
-				break
-			}
+		if same[d.name] > 1 {
+			name = qualifiedName(d)
 		}
 		d.unique = r.names.unique(name)
 	}
+}
+
+// qualifiedName returns the name of d after the names of its containers, as in "plant.pump.leak". If that is longer
+// than maxName, it returns the plain name.
+func qualifiedName(d *definition) string {
+	name := d.name
+	for c := d.in; c.parent != nil; c = c.parent { // the root container has no name to add
+		name = c.name + "." + name
+		if len(name) > maxName {
+			return d.name
+		}
+	}
+	return name
 }
 
 // addTargets adds a target for each gate that no other gate uses. It reports an error if there is none,
@@ -264,8 +272,10 @@ func (r *decoder) addTargets() {
 			unused = append(unused, d)
 		}
 	}
+	if r.failed { // an earlier error could be the cause of the problems below
+		return
+	}
 	switch {
-	case r.failed: // an earlier error could be the cause of the problems below
 	case len(r.system.Targets) == 0:
 		r.errorf("E104", r.root.pos, "There is nothing to evaluate: the files define no gate.").
 			Help = "Also give the file that contains the <define-gate> elements."

@@ -81,7 +81,8 @@ func (e *encoder) addGates() {
 	children := func(node int) []int { return s.Nodes[node].Children }
 	order := postorder(roots, children, func(path []int, k int) {
 		// This is called for each cycle: child k of the last node in path is already in path.
-		n := &s.Nodes[s.Nodes[path[len(path)-1]].Children[k]]
+		last := &s.Nodes[path[len(path)-1]]
+		n := &s.Nodes[last.Children[k]]
 		e.refuse(n.Pos, n.Name, "depends on itself, but a fault tree cannot have cycles")
 	})
 	for _, node := range order {
@@ -230,9 +231,10 @@ func (e *encoder) nodeFailure(n *model.Node, name string) formula {
 	case model.Mix:
 		return e.mixFailure(n, name, c)
 	case model.Pool:
-		// A member is Lost while its failure is undetected. That matters if n.Retry, the number of further
-		// members that a request tries, is too small to get past the len(c)-k members that may be down.
-		if n.Retry < len(c)-k && e.anyMemberCanBe(n, model.Lost) {
+		// A member is Lost while its failure is undetected. A request that reaches it tries up to n.Retry further
+		// members. Undetected failures matter only if a request can run out of retries while the pool is up.
+		mayBeDown := len(c) - k
+		if n.Retry < mayBeDown && e.anyMemberCanBe(n, model.Lost) {
 			e.refuse(n.Pos, n.Name,
 				"sends requests to members with undetected failures, but a fault tree cannot express load balancing")
 		}
@@ -425,13 +427,14 @@ var separators = regexp.MustCompile("[^A-Za-z0-9]+")
 // identifier converts a name to the form that the standard recommends. The result has only ASCII
 // letters, digits, underscores and single inner hyphens, and does not start with a digit.
 func identifier(name string) string {
-	id := strings.Trim(separators.ReplaceAllStringFunc(name, func(run string) string {
+	id := separators.ReplaceAllStringFunc(name, func(run string) string {
 		// A run of hyphens becomes one hyphen. Any other run of separators becomes an underscore.
 		if strings.Trim(run, "-") == "" {
 			return "-"
 		}
 		return "_"
-	}), "-_")
+	})
+	id = strings.Trim(id, "-_")
 	switch {
 	case id == "":
 		return "g" // an arbitrary name, short for "gate"

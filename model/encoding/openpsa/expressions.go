@@ -57,9 +57,11 @@ func (r *decoder) evaluate(e *element) number {
 	case e.name == "float" || e.name == "int": // an xsd:double or xsd:integer
 		text, _ := e.attr("value")
 		v, err := strconv.ParseFloat(text, 64)
-		// A value that is too large gives an error and an infinity, which is reported below. The second test
-		// rejects words that ParseFloat accepts, such as "inf".
-		if err != nil && v == 0 || strings.Trim(text, "+-.0123456789eE") != "" {
+		// An overflow gives an error and an infinity. That is reported after the switch.
+		malformed := err != nil && v == 0
+		// ParseFloat also accepts words such as "inf".
+		notDecimal := strings.Trim(text, "+-.0123456789eE") != ""
+		if malformed || notDecimal {
 			r.errorf("E103", e.pos, "`value` must be a number, but it is %s.", quoted(text))
 			return undefined()
 		}
@@ -105,9 +107,15 @@ func (r *decoder) evaluate(e *element) number {
 		}
 		x = op.apply(args)
 	}
-	if !math.IsNaN(x.v) && !math.IsInf(x.v, 0) {
-		return x
+	if math.IsNaN(x.v) || math.IsInf(x.v, 0) {
+		r.reportNotFinite(e, args)
+		return undefined()
 	}
+	return x
+}
+
+// reportNotFinite reports the error that the expression e has no finite value for the given arguments.
+func (r *decoder) reportNotFinite(e *element, args []number) {
 	var values []string
 	for _, a := range args {
 		values = append(values, strconv.FormatFloat(a.v, 'g', -1, 64))
@@ -118,7 +126,6 @@ func (r *decoder) evaluate(e *element) number {
 	}
 	r.errorf("E108", e.pos, "<%s>%s has no finite value.", e.name, of).
 		Help = "Check that the values are in the valid range."
-	return undefined()
 }
 
 // evaluateSwitch evaluates a <switch> or an <ite> (if-then-else). It returns the value of the first case
@@ -445,8 +452,7 @@ func weibull(x []number) number {
 func periodicTest(x []number) number {
 	n := len(x)
 	lambda, tau, theta, t := x[0].v, x[n-3].v, x[n-2].v, x[n-1].v
-	// x[1] is mu if there are five arguments, and otherwise tau.
-	if lambda < 0 || tau <= 0 || theta < 0 || t < 0 || x[1].v < 0 {
+	if slices.ContainsFunc(x, func(y number) bool { return y.v < 0 }) || tau == 0 {
 		return undefined()
 	}
 	if t <= theta {

@@ -3,7 +3,6 @@ package openpsa
 import (
 	"bytes"
 	"fmt"
-	"slices"
 )
 
 // A formula is a Boolean expression in an exported fault tree. It is true when something has failed.
@@ -68,12 +67,16 @@ func (f formula) write(b *bytes.Buffer, indent string) {
 // distinct returns a copy of args without repeated gates, basic events and constants. It keeps all
 // compound formulas.
 func distinct(args []formula) []formula {
-	seen := map[string]bool{"": false}
-	return slices.DeleteFunc(slices.Clone(args), func(f formula) bool {
-		known := seen[f.key()]
-		seen[f.key()] = f.name != "" // compound formulas all have the key "", which is never marked
-		return known
-	})
+	seen := map[string]bool{}
+	kept := make([]formula, 0, len(args))
+	for _, f := range args {
+		isCompound := f.name == ""
+		if isCompound || !seen[f.key()] {
+			seen[f.key()] = true
+			kept = append(kept, f)
+		}
+	}
+	return kept
 }
 
 // or returns the simplified formula that is true if any of args is true.

@@ -102,7 +102,8 @@ func (r *decoder) checkProbability(pos model.Pos, q number, what string) bool {
 	if q.v >= 0 && q.v <= 1 {
 		return true
 	}
-	if !q.isUndefined() || !r.failed {
+	alreadyReported := q.isUndefined() && r.failed
+	if !alreadyReported {
 		r.errorf("E108", pos, "The %s must be a probability from 0 to 1, but it is %v.", what, q.v)
 	}
 	return false
@@ -270,9 +271,12 @@ func (r *decoder) parity(children []int) model.Node {
 		bothDown := r.addNode(not(r.addNode(atLeast(1, children...))))
 		return atLeast(1, bothUp, bothDown)
 	case 3: // the default case would wrap the first child in a needless node
-		return r.parity([]int{children[0], r.addNode(r.parity(children[1:]))})
+		rest := r.addNode(r.parity(children[1:]))
+		return r.parity([]int{children[0], rest})
 	default:
-		return r.parity([]int{r.addNode(r.parity(children[:n/2])), r.addNode(r.parity(children[n/2:]))})
+		left := r.addNode(r.parity(children[:n/2]))
+		right := r.addNode(r.parity(children[n/2:]))
+		return r.parity([]int{left, right})
 	}
 }
 

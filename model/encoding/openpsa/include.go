@@ -82,7 +82,12 @@ func (r *decoder) include(e *element, includers []string) []*element {
 	if root == nil {
 		return nil
 	}
-	// Follow the path from the root. Each step replaces found by the children of its elements with that name.
+	return selectPath(root, path)
+}
+
+// selectPath returns the contents of the elements at a path below root, such as "model-data/". For the empty path, it
+// returns the contents of root itself. Labels and attributes are left out.
+func selectPath(root *element, path string) []*element {
 	found := root.body()
 	for _, step := range strings.Split(strings.TrimSuffix(path, "/"), "/") {
 		if step == "" {

@@ -137,18 +137,25 @@ type use struct {
 // name as a dotted path from c, then from each enclosing container, and finally as a public name.
 func (r *decoder) find(c *container, k key) *definition {
 	for ; c != nil; c = c.parent {
-		from, path := c, k
-		for from != nil {
-			if d := from.members[path]; d != nil {
-				return d
-			}
-			// Treat the text before the first dot as the name of an inner container, and look for the rest there.
-			first, rest, _ := strings.Cut(path.name, ".")
-			from = from.inner[first]
-			path.name = rest
+		if d := c.findPath(k); d != nil {
+			return d
 		}
 	}
 	return r.public[k]
+}
+
+// findPath returns the definition at the dotted path k.name inside c, or nil. For "pump.leak", it looks for a
+// definition with that whole name in c, and then for "leak" in the inner container "pump".
+func (c *container) findPath(k key) *definition {
+	for c != nil {
+		if d := c.members[k]; d != nil {
+			return d
+		}
+		first, rest, _ := strings.Cut(k.name, ".")
+		c = c.inner[first]
+		k.name = rest
+	}
+	return nil
 }
 
 // declare adds d to its container, and to the public names if it is public. It reports an error if the

@@ -159,8 +159,11 @@ func (r *decoder) parse(f File) *element {
 		case xml.EndElement:
 			open = open[:len(open)-1]
 		case xml.CharData:
-			switch text := strings.Join(strings.Fields(string(t)), " "); {
-			case text == "":
+			text := strings.Join(strings.Fields(string(t)), " ")
+			if text == "" {
+				continue
+			}
+			switch {
 			case within == outside:
 				r.errorf("E101", pos, "There is text outside <opsa-mef>: %s.", quoted(text)).
 					Help = "Remove the text, or make it an XML comment."

@@ -130,10 +130,10 @@ func (t *table) checkText() bool {
 	return false
 }
 
-// readRows skips the title rows, finds the columns in the header, and calls row for each data row, with markup and
-// extra spaces removed from its cells. It skips empty rows, horizontal rules and repeated headers. It reports an error
-// and stops for an empty table, a missing required column, invalid CSV or too many rows. A row with non-empty cells
-// beyond those of the header is reported and skipped.
+// readRows skips the title rows, finds the columns in the header, and calls row for each data row.
+//
+// It reports an error and stops for an empty table, a missing required column, invalid CSV or too many rows. It
+// reports and skips a row that has values beyond the last column of the header.
 func (t *table) readRows(columns []Column, titleRows int, row func(*Row)) {
 	var header []string
 	for n := 0; !t.Full(); n++ { // Full means that the limit on errors has been reached
@@ -195,9 +195,11 @@ func (t *table) newReader(comma rune) *csv.Reader {
 	in := csv.NewReader(bytes.NewReader(t.text))
 	in.Comma = comma
 	in.Comment = '#'
-	in.FieldsPerRecord = -1                                            // rows can have different lengths
-	in.TrimLeadingSpace = comma != '\t'                                // trimming would swallow the tabs of empty cells
-	if bytes.IndexByte(t.text, '#') >= 0 && hashColumn.Match(t.text) { // the first test is much faster
+	in.FieldsPerRecord = -1             // rows can have different lengths
+	in.TrimLeadingSpace = comma != '\t' // trimming would swallow the tabs of empty cells
+
+	// IndexByte only saves time: it is much faster than the pattern.
+	if bytes.IndexByte(t.text, '#') >= 0 && hashColumn.Match(t.text) {
 		in.Comment = 0
 	}
 	return in
@@ -206,8 +208,8 @@ func (t *table) newReader(comma rune) *csv.Reader {
 // otherFormat matches the start of a JSON, XML or HTML file.
 var otherFormat = regexp.MustCompile(`(?i)^\s*(?:\{|\[\s*[\[{]|<(?:!doctype|html|table|\?xml))`)
 
-// hashColumn matches a line whose first cell is "#". That is the name of a column of row numbers, not a
-// comment. It also matches a first cell with an error of a spreadsheet, whose row must not be dropped silently.
+// hashColumn matches a line that starts with "#" but is not a comment. Its first cell is either "#", which names a
+// column of row numbers, or a spreadsheet error such as #N/A or #DIV/0!.
 var hashColumn = regexp.MustCompile(`(?m)^#(?:N/A|NV|NAME\?|[A-Z/0]+!|#{3,})?[,;\t|]`)
 
 // detectLayout returns the delimiter, and the number of title rows above the header. It picks the
@@ -300,8 +302,9 @@ func (t *table) position(line, column int) model.Pos {
 	for ; t.line < line; t.line++ {
 		t.start += bytes.IndexByte(t.text[t.start:], '\n') + 1
 	}
-	// This is the text of the line before the column, clamped to the end of the file.
-	before := t.text[t.start:min(t.start+max(column-1, 0), len(t.text))]
+	// column is in bytes and counts from 1.
+	offset := t.start + max(column-1, 0)
+	before := t.text[t.start:min(offset, len(t.text))]
 	return model.Pos{File: t.name, Line: line, Column: 1 + utf8.RuneCount(before)}
 }
 

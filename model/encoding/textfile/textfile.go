@@ -137,26 +137,34 @@ func Dashes(model []byte) []byte {
 	}
 	var out strings.Builder
 	for line := range strings.Lines(string(model)) {
-		var quoted, comment, escaped bool
-		for _, c := range line {
-			switch {
-			case comment || escaped: // copy the character unchanged
-				escaped = false
-			case quoted && c == '\\':
-				escaped = true
-			case c == '"':
-				quoted = !quoted
-			case quoted: // copy the character unchanged
-			case c == '#':
-				comment = true
-				// These are the hyphens and dashes of various widths, and the minus sign.
-			case strings.ContainsRune("\u2010\u2011\u2012\u2013\u2014\u2212", c):
-				c = '-'
-			}
-			out.WriteRune(c)
-		}
+		dashesInLine(&out, line)
 	}
 	return []byte(out.String())
+}
+
+// typographicDashes are the Unicode hyphens and dashes of various widths, and the minus sign.
+const typographicDashes = "\u2010\u2011\u2012\u2013\u2014\u2212"
+
+// dashesInLine writes one line of a model to out, with each typographic dash outside comments and quoted strings
+// replaced by "-".
+func dashesInLine(out *strings.Builder, line string) {
+	var quoted, comment, escaped bool
+	for _, c := range line {
+		switch {
+		case comment || escaped:
+			escaped = false
+		case quoted:
+			escaped = c == '\\'
+			quoted = c != '"'
+		case c == '"':
+			quoted = true
+		case c == '#':
+			comment = true
+		case strings.ContainsRune(typographicDashes, c):
+			c = '-'
+		}
+		out.WriteRune(c)
+	}
 }
 
 // isASCII reports whether text has only ASCII characters.
@@ -193,21 +201,23 @@ func utf16Order(data []byte) binary.ByteOrder {
 	}
 
 	const sampleSize = 256
-	sample := data[:min(len(data), sampleSize)/2*2] // an even number of bytes
-	var zeros [2]int                                // at even and odd offsets
-	for i, c := range sample {
-		if c == 0 {
-			zeros[i%2]++
+	pairs := min(len(data), sampleSize) / 2
+	var evenZeros, oddZeros int // the zero bytes at even and at odd offsets
+	for i := range pairs {
+		if data[2*i] == 0 {
+			evenZeros++
+		}
+		if data[2*i+1] == 0 {
+			oddZeros++
 		}
 	}
-	// Require that no low byte is zero, and that most high bytes are. The high bytes are half of the sample,
-	// so that means more than a quarter of it.
+	// Require that no low byte is zero, and that most high bytes are.
 	switch {
-	case len(sample) < 4:
+	case pairs < 2:
 		return nil
-	case zeros[0] == 0 && 4*zeros[1] > len(sample):
+	case evenZeros == 0 && oddZeros > pairs/2:
 		return binary.LittleEndian
-	case zeros[1] == 0 && 4*zeros[0] > len(sample):
+	case oddZeros == 0 && evenZeros > pairs/2:
 		return binary.BigEndian
 	}
 	return nil

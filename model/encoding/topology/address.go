@@ -133,11 +133,11 @@ func (l *addressList) addItem(words []string, item string) {
 	}
 }
 
-// add adds an address of the form "host" or "host:port", unless it is malformed, is already listed, or
-// is in a setting that is not needed to serve requests. It also ignores hosts beyond maxHosts. If kind is
-// "", it is inferred from the port. The flag certain becomes Address.Certain, except in a setting for
-// telemetry or for the program's own address. The words also decide Address.For: Watch for a health check, Tell for
-// telemetry, and otherwise Ask.
+// add adds an address of the form "host" or "host:port". It skips an address that is malformed or already listed, and
+// any beyond the first maxHosts. It also skips the address if words contains one of the ignoredWords.
+//
+// The argument kind becomes Address.Kind. If it is "", the port decides. The argument certain becomes
+// Address.Certain, except in a setting for telemetry or for the program's own address.
 func (l *addressList) add(words []string, kind, hostPort string, certain bool) {
 	host, ports, hasPort := strings.Cut(lookupPrefix().ReplaceAllString(hostPort, ""), ":")
 	firstPort, secondPort, hasSecond := strings.Cut(ports, ":") // ZooKeeper's peers have two ports
@@ -192,9 +192,7 @@ func AddressesIn(text string) []Address {
 			group = line
 			groupIndent = indent
 			groupNames[strings.ToLower(m[1])] = true
-		} else if indent < groupIndent || indent == groupIndent && !strings.HasPrefix(line, "-") || line == "}" {
-			// The list ends at a closing brace, or at a line that is not indented further than its start. A
-			// YAML item ("- ...") can have the same indentation as the start.
+		} else if endsServerList(line, indent, groupIndent) {
 			group = ""
 		}
 		lineGroup := group
@@ -218,7 +216,24 @@ func AddressesIn(text string) []Address {
 
 	// A host without a port that has the name of an upstream only refers to that upstream, so drop it.
 	found = slices.DeleteFunc(found, func(a Address) bool { return groupNames[a.Host] && a.Port == 0 })
-	// A group needs at least two members.
+	clearSingleGroups(found)
+	return found
+}
+
+// endsServerList reports whether a line with the given indentation is past the end of a list of servers. The line that
+// opened the list has the indentation listIndent.
+func endsServerList(line string, indent, listIndent int) bool {
+	if line == "}" {
+		return true
+	}
+	if indent == listIndent {
+		return !strings.HasPrefix(line, "-") // YAML items need not be indented
+	}
+	return indent < listIndent
+}
+
+// clearSingleGroups clears the Group of each address that is the only member of its group.
+func clearSingleGroups(found []Address) {
 	members := map[string]int{}
 	for _, a := range found {
 		members[a.Group]++
@@ -228,7 +243,6 @@ func AddressesIn(text string) []Address {
 			found[i].Group = ""
 		}
 	}
-	return found
 }
 
 // lazyRegexp returns a function that compiles the pattern on its first call, and returns it on every

@@ -18,25 +18,34 @@ var (
 	keyWithSpaces = lazyRegexp(`(?:^|;) *\w+(?: \w+)+=`)
 )
 
-// withoutUserInfo removes the user and the password from each URL in a text. People often do not escape a "/", "#" or
-// "@" in a password, so it removes everything up to the last "@" that cannot belong to a path or a parameter.
+// withoutUserInfo removes the user and the password from each URL in a text.
 func withoutUserInfo(text string) string {
-	return wholeURL().ReplaceAllStringFunc(text, func(url string) string {
-		scheme, rest, _ := strings.Cut(url, "://")
-		if storeOfScheme(scheme) == "" && !userAndPassword().MatchString(rest) {
-			return url
+	return wholeURL().ReplaceAllStringFunc(text, stripUserInfo)
+}
+
+// stripUserInfo turns a URL such as "mysql://user:secret@db/shop" into "mysql://db/shop". People often do not escape a
+// "/", "#" or "@" in a password, so it removes everything up to the last "@" before the parameters. It changes only a
+// URL that is for a data store or that starts with a user and a password.
+func stripUserInfo(url string) string {
+	scheme, rest, _ := strings.Cut(url, "://")
+	hasPassword := userAndPassword().MatchString(rest)
+	if storeOfScheme(scheme) == "" && !hasPassword {
+		return url
+	}
+	end := len(rest) // the user and the password are within rest[:end]
+	if parameter := urlParameter().FindStringIndex(rest); parameter != nil {
+		end = parameter[0]
+	}
+	if hasPassword && !strings.Contains(rest[:end], "@") {
+		// The password has not ended, so what looks like a parameter is part of it, as in "user:a?b=c@db".
+		if at := strings.IndexByte(rest[end:], '@'); at >= 0 {
+			end += at + 1
 		}
-		end := len(rest)
-		if parameter := urlParameter().FindStringIndex(rest); parameter != nil {
-			end = parameter[0]
-		}
-		// If a password has begun and no "@" has ended it, the supposed parameter is a piece of the password.
-		if userAndPassword().MatchString(rest) && !strings.Contains(rest[:end], "@") {
-			end += strings.IndexByte(rest[end:], '@') + 1
-		}
-		// Without an "@", the index is -1 and nothing is removed.
-		return scheme + "://" + rest[strings.LastIndexByte(rest[:end], '@')+1:]
-	})
+	}
+	if at := strings.LastIndexByte(rest[:end], '@'); at >= 0 {
+		rest = rest[at+1:]
+	}
+	return scheme + "://" + rest
 }
 
 // withoutPasswords removes pairs such as "password=secret" from a connection string.

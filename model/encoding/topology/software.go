@@ -45,24 +45,25 @@ var readReplicaName = lazyRegexp(`-(read|readonly|ro|replicas?|secondary|slaves?
 // Replicate sets how the instances of a data store work together, given the name of its workload and the
 // Agreement of its software. The flag takeover says whether automatic failover is configured.
 //
-// The Agreement Primary means that one instance serves and the others are standbys. Without automatic
-// failover, Replicate then counts only one instance, and explains that in s.Remark. Otherwise it sets s.Agreement.
-// It leaves s unchanged if s has fewer than two instances, or if a is Primary and name suggests read replicas, as
-// "db-ro" does.
+// With the Agreement Primary, one instance serves and the others are standbys. Standbys are of no use without
+// automatic failover, so Replicate then reduces s to one instance, and explains that in s.Remark. In other cases it
+// sets s.Agreement to a.
+//
+// A single instance is left unchanged. So are the read replicas of a primary, which have a name such as "db-ro".
 func (s *Service) Replicate(name string, a Agreement, takeover bool) {
-	switch {
-	case s.Instances < 2 || a == Primary && readReplicaName().MatchString(name):
-		// Leave single instances and read replicas unchanged.
-	case a == Primary && !takeover:
-		if s.Remark != "" {
-			s.Remark += "; "
-		}
-		s.Remark += fmt.Sprintf("only the primary of %d replicas counts, because no automatic failover was found",
-			s.Instances)
-		s.Instances = 1
-	default:
-		s.Agreement = a
+	if s.Instances < 2 || (a == Primary && readReplicaName().MatchString(name)) {
+		return
 	}
+	if a != Primary || takeover {
+		s.Agreement = a
+		return
+	}
+	if s.Remark != "" {
+		s.Remark += "; "
+	}
+	s.Remark += fmt.Sprintf("only the primary of %d replicas counts, because no automatic failover was found",
+		s.Instances)
+	s.Instances = 1
 }
 
 // knownSoftware maps the names of well-known images, without registry, owner or tag, to their software.
@@ -156,15 +157,19 @@ var knownSoftware = func() map[string]Software {
 var storeTitles = func() map[string]bool {
 	titles := map[string]bool{}
 	for _, s := range knownSoftware {
-		// Several entries can share a title, so keep a true that an earlier entry has set.
-		titles[s.Title] = titles[s.Title] || s.Store && s.Title != ""
+		if s.Store && s.Title != "" {
+			titles[s.Title] = true
+		}
 	}
 	return titles
 }()
 
 // IsStore reports whether s is a data store. It checks the title of s, or its name if it has no title.
 func (s *Service) IsStore() bool {
-	return storeTitles[s.Title] || s.Title == "" && SoftwareOf(s.Name, "").Store
+	if s.Title == "" {
+		return SoftwareOf(s.Name, "").Store
+	}
+	return storeTitles[s.Title]
 }
 
 // SoftwareOf identifies the software of a service from its image, such as "quay.io/owner/name:tag@digest", or else

@@ -158,12 +158,12 @@ func (t *Topology) Unconnected() []string {
 	for i := range t.Services {
 		s := &t.Services[i]
 		calls := len(s.Calls)
-		if s.Behind {
+		if s.Behind { // one call is to the ingress controller
 			calls--
 		}
 		idleApplication := s.Title == "" && calls == 0 // only well-known software has a Title
 		needsCaller := idleApplication || s.IsStore()
-		if s.External {
+		if s.External { // in a service catalog, these are the resources, such as databases
 			needsCaller = t.Platform == Catalogue
 		}
 		if !called[s.Name] && needsCaller {
@@ -198,10 +198,14 @@ func (t *Topology) AdoptStores() {
 	}
 	for i := range t.Services {
 		s := &t.Services[i]
-		if called[s.Name] || s.External || !s.IsStore() || len(distinctiveWords(s.Name)) == 0 {
+		if called[s.Name] || s.External || !s.IsStore() {
 			continue
 		}
-		if candidates := owners[strings.Join(distinctiveWords(s.Name), "-")]; len(candidates) == 1 {
+		words := distinctiveWords(s.Name)
+		if len(words) == 0 {
+			continue
+		}
+		if candidates := owners[strings.Join(words, "-")]; len(candidates) == 1 {
 			// Exactly one service has the same distinctive words as the store.
 			owner := &t.Services[candidates[0]]
 			owner.Calls = append(owner.Calls, Call{

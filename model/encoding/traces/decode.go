@@ -141,8 +141,8 @@ func (r *decoder) readFile(file topology.File, text []byte) {
 		r.readMetrics(file.Name, string(text))
 	}
 
-	// Done, unless the file was valid but added nothing.
-	if r.Failed || r.records != callsBefore || r.spans.count != spansBefore {
+	addedData := r.records != callsBefore || r.spans.count != spansBefore
+	if r.Failed || addedData {
 		return
 	}
 	if r.apiError != "" {
@@ -206,77 +206,100 @@ func (r *decoder) callBetween(at model.Pos, client, server string) *call {
 // become entry points. A service is external if it makes no calls, sends no traces and is not called by users. A call
 // is optional if all its requests went through a message broker.
 func (r *decoder) topology() *topology.Topology {
-	t := &topology.Topology{}
-	short := r.shortNames()
-	called := map[string]bool{}
-	for _, c := range r.order {
-		called[c.server] = true
-	}
-	index := map[string]int{} // the index of each name in t.Services, or -1 if it is left out
-	// find returns the index of the service at host, and adds the service if it is new. It returns -1 for
-	// software that no user request needs, such as monitoring.
-	find := func(host string, at model.Pos) int {
-		name := cmp.Or(short[host], host)
-		i, known := index[name]
-		if known {
-			return i
-		}
-		software := topology.SoftwareOf(name, "")
-		// A service that gets requests is not a job, whatever its name is.
-		if software.LeftOut != "" && !(software.LeftOut == topology.Job && called[host]) {
-			t.LeftOut = append(t.LeftOut, topology.LeftOut{Name: name, Why: software.LeftOut})
-			index[name] = -1
-			return -1
-		}
-		index[name] = len(t.Services)
-		// A service counts as external until the data shows that it sends traces.
-		service := topology.Service{Name: name, Title: software.Title, Pos: at, External: true}
-		if title := topology.Managed(host); title != "" { // a cloud service, such as "Amazon RDS"
-			service.Title = title
-			service.Remark = host
-		}
-		t.Services = append(t.Services, service)
-		return index[name]
+	b := &topologyBuilder{
+		topology: &topology.Topology{},
+		short:    r.shortNames(),
+		called:   map[string]bool{},
+		index:    map[string]int{},
 	}
 	for _, c := range r.order {
-		client := cmp.Or(short[c.client], c.client)
-		server := cmp.Or(short[c.server], c.server)
-		if client == server {
-			continue // a call between instances of one service
-		}
-		// Service graphs use the name "user" for a client that sends no traces.
-		user := c.client == "user" && !c.traced && !called["user"]
-		from := -1
-		if !user {
-			from = find(c.client, c.at)
-		}
-		to := find(c.server, c.at)
-		if from >= 0 {
-			t.Services[from].External = false
-		}
-		if to < 0 {
-			continue
-		}
-		service := &t.Services[to]
-		// The server stays external only if it sends no traces and users do not call it.
-		service.External = service.External && !c.traced && !user
-		if from < 0 { // the client is a user, or is left out
-			// Drives is the reason for leaving out a load generator.
-			if user || topology.SoftwareOf(client, "").LeftOut == topology.Drives {
-				service.Entry = "calls from " + client
-			}
-			continue
-		}
-		t.Services[from].Calls = append(t.Services[from].Calls, topology.Call{
-			To:       server,
-			Optional: !c.direct, // with a message broker between them, the client does not wait
-			Source:   "traces",
-			Pos:      c.at,
-			Seen:     max(c.seen[byClient], c.seen[byServer]),
-			Failures: c.failureShare(),
-		})
+		b.called[c.server] = true
 	}
-	return t
+	for _, c := range r.order {
+		b.addCall(c)
+	}
+	return b.topology
+}
+
+// A topologyBuilder builds a topology one call at a time.
+type topologyBuilder struct {
+	topology *topology.Topology
+	short    map[string]string // the result of shortNames
+	called   map[string]bool   // the servers of all calls, by their long names
+	index    map[string]int    // by short name: the index in topology.Services, or notListed
+}
+
+// notListed replaces the index of a service for a client or server that is not among the topology's services.
+const notListed = -1
+
+// serviceIndex returns the index of the service at host, and adds the service if it is new. It returns notListed for
+// software that no user request needs, such as monitoring.
+func (b *topologyBuilder) serviceIndex(host string, at model.Pos) int {
+	t := b.topology
+	name := cmp.Or(b.short[host], host)
+	if i, known := b.index[name]; known {
+		return i
+	}
+	software := topology.SoftwareOf(name, "")
+	// A service that gets requests is not a job, whatever its name is.
+	mistakenForJob := software.LeftOut == topology.Job && b.called[host]
+	if software.LeftOut != "" && !mistakenForJob {
+		t.LeftOut = append(t.LeftOut, topology.LeftOut{Name: name, Why: software.LeftOut})
+		b.index[name] = notListed
+		return notListed
+	}
+	b.index[name] = len(t.Services)
+	// A service counts as external until the data shows that it sends traces.
+	service := topology.Service{Name: name, Title: software.Title, Pos: at, External: true}
+	if title := topology.Managed(host); title != "" { // a cloud service, such as "Amazon RDS"
+		service.Title = title
+		service.Remark = host
+	}
+	t.Services = append(t.Services, service)
+	return b.index[name]
+}
+
+// addCall adds the client and the server of c as services, and records that the client depends on the server. If the
+// client is a user or a load generator, it marks the server as an entry point instead.
+func (b *topologyBuilder) addCall(c *call) {
+	t := b.topology
+	client := cmp.Or(b.short[c.client], c.client)
+	server := cmp.Or(b.short[c.server], c.server)
+	if client == server {
+		return // a call between instances of one service
+	}
+	// Service graphs use the name "user" for a client that sends no traces.
+	user := c.client == "user" && !c.traced && !b.called["user"]
+	from := notListed
+	if !user {
+		from = b.serviceIndex(c.client, c.at)
+	}
+	to := b.serviceIndex(c.server, c.at)
+	if from != notListed {
+		t.Services[from].External = false
+	}
+	if to == notListed {
+		return
+	}
+	service := &t.Services[to]
+	if c.traced || user {
+		service.External = false
+	}
+	if from == notListed {
+		// Drives is the reason for leaving out a load generator.
+		if user || topology.SoftwareOf(client, "").LeftOut == topology.Drives {
+			service.Entry = "calls from " + client
+		}
+		return
+	}
+	t.Services[from].Calls = append(t.Services[from].Calls, topology.Call{
+		To:       server,
+		Optional: !c.direct, // with a message broker between them, the client does not wait
+		Source:   "traces",
+		Pos:      c.at,
+		Seen:     max(c.seen[byClient], c.seen[byServer]),
+		Failures: c.failureShare(),
+	})
 }
 
 // failureShare returns the share of the requests that failed, or 0 if no source counts failures. If both
@@ -329,9 +352,10 @@ func (r *decoder) shortNames() map[string]string {
 		names[c.client]++
 		names[c.server]++
 	}
-	// Drop a short name if it is ambiguous. Without a mesh, keep only those of managed services.
 	maps.DeleteFunc(short, func(_, name string) bool {
-		return !mesh && !managed[name] || names[name] > 1
+		wanted := mesh || managed[name]
+		ambiguous := names[name] > 1
+		return !wanted || ambiguous
 	})
 	return short
 }

@@ -24,12 +24,14 @@ func (r *decoder) meshEndpoints(labels map[string]string) (client, server string
 		}
 		// Of several Services for one workload, such as "cart" and "cart-headless", prefer the shortest.
 		known := r.serviceOfWorkload[workload]
-		if known == "" || len(server) < len(known) || len(server) == len(known) && server < known {
+		if known == "" || isShorterOrFirst(server, known) {
 			r.serviceOfWorkload[workload] = server
 		}
 		// Of several workloads behind one Service, keep the first in alphabetical order.
-		if first := r.workloadBehind[server]; label == "destination_workload" && (first == "" || workload < first) {
-			r.workloadBehind[server] = workload
+		if label == "destination_workload" {
+			if first := r.workloadBehind[server]; first == "" || workload < first {
+				r.workloadBehind[server] = workload
+			}
 		}
 	}
 
@@ -41,8 +43,17 @@ func (r *decoder) meshEndpoints(labels map[string]string) (client, server string
 	return client, server
 }
 
-// joinMeshServices gives all Kubernetes Services that select the same workload one name. It also names each client
-// that received no requests itself after the Service of its application, if there is one.
+// isShorterOrFirst reports whether a is shorter than b, or is equally long and comes first in alphabetical order.
+func isShorterOrFirst(a, b string) bool {
+	if len(a) != len(b) {
+		return len(a) < len(b)
+	}
+	return a < b
+}
+
+// joinMeshServices merges the names that Istio uses for one service. If several Kubernetes Services select the same
+// workload, such as "cart" and "cart-headless", the calls to all of them go to the shortest name. It also changes
+// r.callerNames, which maps each client to its application, to map to the Service of that application if there is one.
 func (r *decoder) joinMeshServices() {
 	for _, c := range r.order {
 		if workload := r.workloadBehind[c.server]; workload != "" {
@@ -64,7 +75,8 @@ var grpcServerErrors = []string{"2", "4", "12", "13", "14", "15"}
 // no response. A failed gRPC call usually has the HTTP code 200.
 func isMeshFailure(labels map[string]string) bool {
 	code := labels["response_code"]
-	return code == "0" || strings.HasPrefix(code, "5") || slices.Contains(grpcServerErrors, labels["grpc_response_status"])
+	httpFailure := code == "0" || strings.HasPrefix(code, "5")
+	return httpFailure || slices.Contains(grpcServerErrors, labels["grpc_response_status"])
 }
 
 // behindWaypoint returns the service, such as "cart.shop", that a span of one of Istio's waypoint proxies is for. It

@@ -44,8 +44,9 @@ func stripComments(text []byte) []byte {
 		rest = bytes.TrimLeft(rest, " \t\n")
 	}
 	above := text[:len(text)-len(rest)]
-	// Leave the text alone if there is no comment, or if JSON does not follow it.
-	if !bytes.ContainsAny(above, "/#`") || bytes.IndexAny(rest, "[{") != 0 {
+	hasComment := bytes.ContainsAny(above, "/#`")
+	jsonFollows := startsWith("[") || startsWith("{")
+	if !hasComment || !jsonFollows {
 		return text
 	}
 	blank := bytes.Map(func(r rune) rune {
@@ -54,7 +55,9 @@ func stripComments(text []byte) []byte {
 		}
 		return ' '
 	}, above)
-	return append(blank, bytes.TrimSuffix(bytes.TrimRight(rest, " \t\n"), []byte("```"))...)
+	body := bytes.TrimRight(rest, " \t\n")
+	body = bytes.TrimSuffix(body, []byte("```"))
+	return append(blank, body...)
 }
 
 // checkJSON reports whether text is a sequence of valid JSON values. If not, it reports the first syntax

@@ -76,15 +76,16 @@ func (r *decoder) addSeries(at model.Pos, labels map[string]string, value string
 		labels["destination_service_name"] != "" || labels["destination_workload"] != "" ||
 		labels["destination_canonical_service"] != ""
 	name := cmp.Or(labels["__name__"], totalMetric)
+	if !isCallMetric(name) {
+		return
+	}
 	client := identity(labels["client"], labels["client_service_namespace"])
 	server := identity(labels["server"], labels["server_service_namespace"])
-	if mesh && isCallMetric(name) {
+	if mesh {
 		client, server = r.meshEndpoints(labels)
 	}
 	n, err := strconv.ParseFloat(value, 64)
 	switch {
-	case !isCallMetric(name):
-		return
 	case err != nil || !(n >= 0) || math.IsInf(n, 0): // !(n >= 0) also catches NaN
 		r.errorf(at, "", "The number of calls must be 0 or more, but it is %.60q.", value)
 		return
@@ -97,11 +98,15 @@ func (r *decoder) addSeries(at model.Pos, labels map[string]string, value string
 	if reporter := labels["reporter"]; reporter == "destination" || reporter == "waypoint" {
 		by = byServer
 	}
-	// A call is direct unless it goes through a message broker. A virtual node or a database is a server
-	// that sends no traces itself.
-	c.direct = c.direct || kind != "messaging_system"
-	c.traced = c.traced || kind != "virtual_node" && kind != "database"
-	c.store = c.store || kind == "database"
+	if kind != "messaging_system" {
+		c.direct = true // some requests do not go through a message broker
+	}
+	if kind != "virtual_node" && kind != "database" {
+		c.traced = true // the server sends traces itself
+	}
+	if kind == "database" {
+		c.store = true
+	}
 	if strings.HasSuffix(name, failedMetric) {
 		c.failed[by] += n
 		return

@@ -80,7 +80,7 @@ func (d directory) serviceAt(address, client string) string {
 	// Try the names of Kubernetes: [pod.]service.namespace[.svc...].
 	local, _, isLocal := strings.Cut(host+".", ".svc.")
 	labels := strings.Split(strings.TrimSuffix(local, "."), ".")
-	if len(labels) < 2 || len(labels) > 2 && !isLocal {
+	if len(labels) < 2 || (len(labels) > 2 && !isLocal) {
 		return ""
 	}
 	name, namespace := labels[len(labels)-2], labels[len(labels)-1]
@@ -119,8 +119,8 @@ func (r *decoder) resolveNames(at model.Pos) {
 	clear(r.calls)
 	dropped := 0.0
 	for _, c := range calls {
-		// Leave the calls from "user" alone. That placeholder for a client without traces is later recognized only
-		// if its calls are not marked as traced.
+		// Look for the service at the server's address. Skip the calls from "user", the placeholder for a client
+		// without traces: marking them as traced would make "user" look like a real service.
 		if !c.traced && !c.store && c.client != "user" {
 			if service := services.serviceAt(c.server, c.client); service != "" {
 				c.server = service
@@ -140,7 +140,8 @@ func (r *decoder) resolveNames(at model.Pos) {
 			sum.failed[by] += c.failed[by]
 		}
 	}
-	switch dropped += float64(r.unassigned); {
+	dropped += float64(r.unassigned) // calls to an address that several services share
+	switch {
 	case len(r.order) == 0 && dropped > 0:
 		r.errorf(at, peerNameHelp, "No calls were found, except to addresses that do not identify a service.")
 	case dropped > 0:

@@ -196,13 +196,7 @@ func (s *spanStore) add(service int32, x *span) {
 		tag = readTags(x.Attributes)
 	}
 
-	code := x.Status.Code
-	// In OpenTelemetry, the status code 2 means an error.
-	errorStatus := code == 2.0 || code == "2" || code == "STATUS_CODE_ERROR"
-	// Jaeger's tag is a Boolean. Zipkin, whose tags are a JSON object, counts the tag whatever its value is.
-	value, hasTag := tag["error"]
-	errorTag := hasTag && (value != "" && value != "false" || bytes.HasPrefix(x.Tags, []byte("{")))
-	record.failed = errorStatus || errorTag || tag["otel.status_code"] == "ERROR"
+	record.failed = spanFailed(x, tag)
 
 	system := cmp.Or(tag["db.system.name"], tag["db.system"], tag["messaging.system"])
 	record.toStore = system != ""
@@ -219,6 +213,22 @@ func (s *spanStore) add(service int32, x *span) {
 	s.count++
 	list := &s.lists[record.id>>56] // the top byte of the ID
 	*list = append(*list, record)
+}
+
+// spanFailed reports whether the status of x, or its decoded tags, show an error.
+func spanFailed(x *span, tag map[string]string) bool {
+	// In OpenTelemetry, the status code 2 means an error.
+	if code := x.Status.Code; code == 2.0 || code == "2" || code == "STATUS_CODE_ERROR" {
+		return true
+	}
+	if tag["otel.status_code"] == "ERROR" {
+		return true
+	}
+	value, hasErrorTag := tag["error"]
+	if bytes.HasPrefix(x.Tags, []byte("{")) { // Zipkin's format, in which the tag's value does not matter
+		return hasErrorTag
+	}
+	return value != "" && value != "false"
 }
 
 // all yields every stored span.
@@ -266,9 +276,10 @@ func (s *spanStore) withID(id uint64) []spanRecord {
 
 // parentOf returns the span that caused child, or nil if it is not in the store. The store must be sorted.
 //
-// In Zipkin, the client and the server span of one call share an ID. The parent of such a server span is the client
-// span, if that is in another service. If two spans have the ID child.parent, a server or consumer span gets the
-// client as its parent, and any other span gets the server.
+// In Zipkin, the client span and the server span of one call share an ID. This leads to two special rules:
+//   - If child is such a server span, its parent is the client span, provided that is in another service.
+//   - If child.parent is such a shared ID, the parent is normally the server span. But if child itself receives a
+//     request or message, the parent is the client span.
 func (s *spanStore) parentOf(child *spanRecord) *spanRecord {
 	if child.kind.receives() && child.id != 0 {
 		shared := s.withID(child.id)
@@ -295,51 +306,75 @@ type route struct{ caller, peer string }
 // countCalls adds the calls that the stored spans show to r, at the position at. A span whose parent is
 // in another service is a call between the two. A server span without a parent is a call from "user". A
 // client or producer span without a child in another service is a call to the peer that it names.
-//
-// If one service answered the caller's other calls to that peer, the unanswered call goes to that service instead. If
-// several did, and the peer has no spans of its own, the call is only counted in r.unassigned.
 func (s *spanStore) countCalls(r *decoder, at model.Pos) {
 	firstNew := len(r.order) // r.order lists the calls, and callBetween appends new ones to it
 	s.sortByID()
+	answered, answering := s.countAnswered(r, at)
+	s.countUnanswered(r, at, answered, answering)
 
-	answered := map[uint64]bool{}   // the IDs of the spans that have a child in another service
-	answering := map[route]string{} // the service that answered each route, or "" if several did
+	// The spans are in the order of their hashes, so sort the new calls by name.
+	slices.SortFunc(r.order[firstNew:], func(a, b *call) int {
+		return cmp.Or(cmp.Compare(a.client, b.client), cmp.Compare(a.server, b.server))
+	})
+}
+
+// countAnswered adds to r the calls for which the callee has a span, and sets s.senders. It returns the IDs of the
+// spans that have a child in another service. It also returns the service that answered each route, which is "" if
+// several did.
+func (s *spanStore) countAnswered(r *decoder, at model.Pos) (answered map[uint64]bool, answering map[route]string) {
+	answered = map[uint64]bool{}
+	answering = map[route]string{}
 	s.senders = map[string]bool{}
 	for child := range s.all {
 		service := s.names[child.service]
 		s.senders[service] = service != ""
-		switch parent := s.parentOf(child); {
-		case parent == nil:
+		parent := s.parentOf(child)
+		if parent == nil {
 			if child.parent == 0 && child.kind == server && service != "" {
 				r.callBetween(at, "user", service).add(child.failed)
 			}
-		case !s.sameService(parent, child):
-			answered[parent.id] = true
-			if caller := s.names[parent.service]; caller != "" && service != "" {
-				c := r.callBetween(at, caller, service)
-				c.traced = true // the callee sends traces itself
-				c.add(child.failed)
-				c.direct = c.direct || child.kind != consumer // direct means without a message broker
-				if parent.peer >= 0 && parent.kind == client && !parent.toStore {
-					to := route{caller: caller, peer: s.names[parent.peer]}
-					if other, known := answering[to]; known && other != service {
-						service = ""
-					}
-					answering[to] = service
-				}
+			continue
+		}
+		if s.sameService(parent, child) {
+			continue
+		}
+		answered[parent.id] = true
+		caller := s.names[parent.service]
+		if caller == "" || service == "" {
+			continue
+		}
+		c := r.callBetween(at, caller, service)
+		c.traced = true // the callee sends traces itself
+		c.add(child.failed)
+		c.direct = c.direct || child.kind != consumer // direct means without a message broker
+
+		// If the client span names the address that it called, remember which service answered there.
+		if parent.peer >= 0 && parent.kind == client && !parent.toStore {
+			to := route{caller: caller, peer: s.names[parent.peer]}
+			if other, known := answering[to]; known && other != service {
+				answering[to] = ""
+			} else {
+				answering[to] = service
 			}
 		}
 	}
+	return answered, answering
+}
 
-	// Count the calls to peers that have no span of their own, such as databases.
+// countUnanswered adds to r the calls for which only the caller has a span, such as the calls to a database. The last
+// two arguments are the results of countAnswered.
+//
+// The callee is the service that answered other calls on the same route, or else the peer that the span names. If
+// several services answered and the peer has no spans of its own, the call is only counted in r.unassigned.
+func (s *spanStore) countUnanswered(r *decoder, at model.Pos, answered map[uint64]bool, answering map[route]string) {
 	for x := range s.all {
 		if x.peer < 0 || answered[x.id] {
 			continue
 		}
 		service, peer := s.names[x.service], s.names[x.peer]
-		// If other calls to the same address were answered, this call was meant for the service that answered them.
-		callee, isService := answering[route{caller: service, peer: peer}]
-		if isService && callee == "" && !s.senders[peer] {
+		callee, known := answering[route{caller: service, peer: peer}]
+		severalAnswered := known && callee == ""
+		if severalAnswered && !s.senders[peer] {
 			r.unassigned++
 		} else if service != "" && service != peer {
 			c := r.callBetween(at, service, cmp.Or(callee, peer))
@@ -348,9 +383,4 @@ func (s *spanStore) countCalls(r *decoder, at model.Pos) {
 			c.direct = c.direct || x.kind != producer
 		}
 	}
-
-	// The spans are in the order of their hashes, so sort the new calls by name.
-	slices.SortFunc(r.order[firstNew:], func(a, b *call) int {
-		return cmp.Or(cmp.Compare(a.client, b.client), cmp.Compare(a.server, b.server))
-	})
 }

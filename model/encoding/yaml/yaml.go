@@ -292,6 +292,12 @@ func (b *builder) fillMap(n *Node, from *yaml.Node, depth int) {
 			n.put(keyNode, converted)
 		}
 	}
+	b.mergeMaps(n, from, merged)
+}
+
+// mergeMaps adds to n the entries of the merged maps for keys that n does not have yet. It reports an error at the
+// parser's map from if a merged value is not a map.
+func (b *builder) mergeMaps(n *Node, from *yaml.Node, merged []*Node) {
 	for _, m := range merged {
 		if m != nil && m.kind != mapping {
 			b.errorf(from, "Point `<<` at a map or a list of maps.",
