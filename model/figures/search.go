@@ -51,17 +51,18 @@ var categories = map[string]string{
 func Search(list []Figure, terms ...string) []Figure {
 	var found []Figure
 	for _, f := range list {
-		missing := func(term string) bool { return !f.matches(term) }
-		if !slices.ContainsFunc(terms, missing) {
+		if f.matchesAll(terms) {
 			found = append(found, f)
 		}
 	}
 	return found
 }
 
-// Suggest returns a term to try after a search found nothing, or "" if it has no idea. It looks for the first term
-// without matches that is a product in categories, or a misspelling of at least 4 letters. It returns the category or
-// the corrected word. Failing that, it returns the first term of at least 3 letters that has matches by itself.
+// Suggest returns a term to try after a search found nothing, or "" if it has no idea.
+//
+// It first looks at the terms that have no matches, in order. For a product that the catalog lacks, it returns the
+// category, such as "cdn" for "akamai". For a misspelled word, it returns the correct one. If neither applies to any
+// term, it returns the first term of at least 3 letters that has matches by itself.
 func Suggest(list []Figure, terms ...string) string {
 	var vocabulary []string
 	for _, f := range list {
@@ -86,6 +87,16 @@ func Suggest(list []Figure, terms ...string) string {
 		}
 	}
 	return fallback
+}
+
+// matchesAll reports whether f matches every one of the terms.
+func (f *Figure) matchesAll(terms []string) bool {
+	for _, term := range terms {
+		if !f.matches(term) {
+			return false
+		}
+	}
+	return true
 }
 
 // matches reports whether a term or one of its synonyms appears as whole words in the key, description or scope of f.

@@ -21,7 +21,10 @@ type date struct {
 	ambiguous        bool           // day and month could be in either order, and were read with the day first
 	clock            time.Duration  // the time since midnight
 	zone             *time.Location // nil if none is given
-	problem          error          // why the text is not a date, if it is a number that could still be plain seconds
+
+	// problem is set if text is a plain number that is not a date. It is reported only if the table's times
+	// turn out not to be plain seconds.
+	problem error
 }
 
 // dateHelp is the help text for a cell that is not a date.
@@ -181,8 +184,8 @@ func (d *date) parseTimeOfDay(text string) error {
 			hour += 12
 		}
 	}
-	// Allow a leap second, and 24:00:00 for the end of the day.
-	if hour > 24 || minute > 59 || second > 60 || hour == 24 && minute+second > 0 {
+	pastMidnight := hour > 24 || (hour == 24 && minute+second > 0) // 24:00:00 is the end of the day
+	if pastMidnight || minute > 59 || second > 60 {                // 60 is a leap second
 		return fmt.Errorf("`%s` has an invalid time of day", d.text)
 	}
 	d.clock = time.Duration(hour)*time.Hour + time.Duration(minute)*time.Minute + time.Duration(second)*time.Second
@@ -248,8 +251,11 @@ func (d *date) time() (t time.Time, ok bool) {
 func (r *reader) detectDateOrder() (isMonthFirst, ok bool) {
 	var dayFirst, monthFirst, ambiguous *date // the first example of each
 	for k := range r.dates {
-		switch d := &r.dates[k]; {
-		case !d.ambiguous || d.day == d.month: // the order does not matter for this date
+		d := &r.dates[k]
+		if !d.ambiguous || d.day == d.month { // the order does not matter for this date
+			continue
+		}
+		switch {
 		case d.day > 12:
 			dayFirst = cmp.Or(dayFirst, d)
 		case d.month > 12: // what was read as the month must be the day

@@ -101,15 +101,7 @@ const tail = 0.05
 // deploys than Options.Deploys.
 func (h *History) Fit(o Options) (*Fit, error) {
 	f := &Fit{From: o.From, To: o.To, Relative: h.Relative, Forecast: o.Forecast, Deploys: o.Deploys}
-	// If the options leave a bound of the period open, take it from the incidents.
-	for _, i := range h.incidents {
-		if o.From.IsZero() && (f.From.IsZero() || i.Start.Before(f.From)) {
-			f.From = i.Start
-		}
-		if last := latest(i.Start, i.End); o.To.IsZero() && last.After(f.To) {
-			f.To = last
-		}
-	}
+	f.completePeriod(h.incidents)
 	if !f.To.After(f.From) {
 		return nil, ErrNoPeriod
 	}
@@ -117,8 +109,9 @@ func (h *History) Fit(o Options) (*Fit, error) {
 	incidents := map[string][]Incident{} // those that overlap the period, by component
 	outside := map[string]int{}
 	for _, i := range h.incidents {
-		// An incident that is still open has a zero End.
-		if !i.Start.After(f.To) && (i.End.IsZero() || !i.End.Before(f.From)) {
+		startsInTime := !i.Start.After(f.To)
+		endsTooEarly := !i.End.IsZero() && i.End.Before(f.From) // an incident that is still open has a zero End
+		if startsInTime && !endsTooEarly {
 			incidents[i.Component] = append(incidents[i.Component], i)
 		} else {
 			outside[i.Component]++
@@ -147,6 +140,20 @@ func (h *History) Fit(o Options) (*Fit, error) {
 	return f, nil
 }
 
+// completePeriod sets the bounds of the observed period that are still zero. From becomes the earliest start of an
+// incident, and To becomes the latest start or end.
+func (f *Fit) completePeriod(incidents []Incident) {
+	findFrom, findTo := f.From.IsZero(), f.To.IsZero()
+	for _, i := range incidents {
+		if findFrom && (f.From.IsZero() || i.Start.Before(f.From)) {
+			f.From = i.Start
+		}
+		if last := latest(i.Start, i.End); findTo && last.After(f.To) {
+			f.To = last
+		}
+	}
+}
+
 // fitDeploys sets the estimates for bad deploys in f, from the incidents that deploys caused. Overlapping incidents
 // count as one bad deploy, even across components, and those that began before the period do not count. Harm uses only
 // the deploys whose share of failed requests is known. It returns ErrTooFewDeploys if there are more bad deploys than
@@ -167,7 +174,7 @@ func (f *Fit) fitDeploys(incidents []Incident) error {
 			length += outage.length()
 			lost += outage.lost
 		}
-		outage.lost = outage.length() // Undo is not weighted by the share, which is in Harm
+		outage.lost = outage.length() // f.Undo is the plain length, because f.Harm has the share of failed requests
 		rollbacks.add(outage)
 	}
 	if f.BadDeploys > f.Deploys {
@@ -204,8 +211,8 @@ func estimateShare(k, n float64) Estimate {
 // units. An outage that began before the period reduces the uptime, but is not a failure. The outage that starts the
 // period counts as a failure only if o.From is given.
 //
-// Without a prior, the estimates are zero in two cases. One is a period without uptime. The other is a
-// period that ends with a failure but has no failure that counts.
+// Without a prior, the estimates are zero if the period has no uptime. They are also zero if c.Failures is 0 and an
+// outage defines the end of the period, because the posterior gamma(0, T) does not exist.
 func (f *Fit) fitComponent(name string, units int, outages []outage, o *Options) Component {
 	prior, known := o.Known[name]
 	c := Component{Name: name, Units: units, Known: known, Up: float64(units) * f.To.Sub(f.From).Seconds()}
@@ -216,8 +223,8 @@ func (f *Fit) fitComponent(name string, units int, outages []outage, o *Options)
 		start := outage.start()
 		// Subtract the part of the outage that lies inside the period.
 		c.Up -= earliest(outage.end, f.To).Sub(latest(start, f.From)).Seconds()
-		// A failure at the very start counts only if the user chose that start, and not the failure itself.
-		if start.After(f.From) || fromIsGiven && start.Equal(f.From) {
+		// If o.From is not given, the period starts with the first incident, which does not count.
+		if start.After(f.From) || (fromIsGiven && start.Equal(f.From)) {
 			c.Failures++
 			if outage.incidents[0].causedByDeploy() {
 				c.ByDeploys++
@@ -253,7 +260,7 @@ func (f *Fit) fitComponent(name string, units int, outages []outage, o *Options)
 	// Every is the inverse of the rate, so its lower bound comes from the rate's upper quantile.
 	rate := distuv.Gamma{Alpha: shape, Beta: exposure}
 	c.Every = Estimate{
-		Value: exposure / cmp.Or(float64(c.Failures), 0.5), // no failure counts as half a failure
+		Value: exposure / cmp.Or(float64(c.Failures), 0.5), // without any failures, assume half a failure
 		Low:   1 / rate.Quantile(1-tail),
 		High:  1 / rate.Quantile(tail),
 	}

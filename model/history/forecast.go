@@ -23,7 +23,7 @@ const RareFailures = 3
 // Each range is value × exp(±1.645 √V), where V is the variance of the logarithm. With m failures per year, and
 // the squared coefficient of variation c² of the repair times (1 if there is only one):
 //
-//	k = 1/n + 1/max(m, RareFailures)                            chance in the past and in the next year
+//	k = 1/n + 1/max(m, RareFailures)                            the sampling noise of the past and of the next year
 //	V = k + drift                                               for the time between failures
 //	V = min(tailFactor × c² × k, maxRepairVariance) + drift     for the repair time
 //
@@ -33,7 +33,7 @@ func (c *Component) forecast(n float64, repairs sample, widen bool) {
 	k := 1/n + 1/max(c.PerYear, RareFailures)
 	variation := 1.0 // c²
 	if repairs.count > 1 {
-		variation = repairs.relativeVariance * float64(repairs.count)
+		variation = repairs.relativeVariance * float64(repairs.count) // relativeVariance is c² / count
 	}
 	failsVariance := k + drift
 	repairVariance := min(tailFactor*variation*k, maxRepairVariance) + drift

@@ -107,8 +107,8 @@ func parseDuration(text string, sign byte) (time.Duration, error) {
 		if m[1] != "" {
 			rest = m[1] + "d" + rest
 		}
-	} else if m := isoDuration().FindStringSubmatch(strings.ToUpper(rest)); m != nil && len(rest) > 1 {
-		// The length test excludes a bare "P". The groups are in the order of these units.
+	} else if m := isoDuration().FindStringSubmatch(strings.ToUpper(rest)); m != nil && rest != "p" {
+		// The groups are in the order of these units.
 		rest = ""
 		for i, unit := range []string{"w", "d", "h", "m", "s"} {
 			if m[i+1] != "" {

@@ -35,21 +35,21 @@ func mergeIncidents(list []Incident, now time.Time, units int) []outage {
 		for len(down) > 0 && down[0].end.Before(i.Start) {
 			heap.Pop(&down)
 		}
-		o := &outage{}
-		if len(down) < units {
-			all = append(all, o)
-			heap.Push(&down, o) // its end is still zero, so it goes to the top
-		} else {
-			o = down[0]
-		}
 		end := i.End
 		if end.IsZero() {
-			o.open = true
 			end = latest(now, i.Start)
 		}
+		if len(down) < units { // some unit is still up
+			o := &outage{}
+			all = append(all, o)
+			heap.Push(&down, o) // its end is still zero, so it becomes down[0]
+		}
+		// Add the incident to the outage that ends first, and move that outage to its new place in the heap.
+		o := down[0]
+		o.open = o.open || i.End.IsZero()
 		o.incidents = append(o.incidents, i)
 		o.end = latest(o.end, end)
-		heap.Fix(&down, 0) // in both cases, o is at the top
+		heap.Fix(&down, 0)
 	}
 	var outages []outage
 	for _, o := range all {

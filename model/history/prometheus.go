@@ -39,30 +39,10 @@ type promPoint struct {
 const queryHelp = "Save the response of /api/v1/query_range for an error ratio, " +
 	"such as the query sum(rate(errors[1m])) / sum(rate(requests[1m]))."
 
-// readPrometheus parses the results of range queries for an error ratio. The file may hold several results one after
-// another, because Prometheus limits the points of each. Each point covers the step before it, and the step is the
-// usual distance between two points. The result is meaningless if an error was reported.
+// readPrometheus parses the results of range queries for an error ratio. Each point covers the step before it, and the
+// step is the usual distance between two points. The result is meaningless if an error was reported.
 func (r *seriesReader) readPrometheus(text []byte) *Series {
-	var points []promPoint
-	in := json.NewDecoder(bytes.NewReader(text))
-	for !r.Failed {
-		start := int(in.InputOffset())
-		var document json.RawMessage
-		err := in.Decode(&document)
-		if err == io.EOF {
-			break
-		}
-		if err != nil {
-			// Parse the rest again to locate the error. If it has no position, blame the end of the file.
-			offset := len(text)
-			if invalid, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text[start:], new(any))); ok {
-				offset = start + max(0, int(invalid.Offset)-1)
-			}
-			r.invalid(r.position(text, offset), queryHelp, "The file is not valid JSON: %v.", err)
-			break
-		}
-		points = r.appendPoints(points, text, int(in.InputOffset())-len(document), document)
-	}
+	points := r.readPoints(text)
 	if r.Failed {
 		return nil
 	}
@@ -90,6 +70,39 @@ func (r *seriesReader) readPrometheus(text []byte) *Series {
 	return r.seriesOf(points, distances[len(distances)/10])
 }
 
+// readPoints returns the points of all query results in text. A file can hold several results one after another,
+// because Prometheus limits the points of each. It stops at the first error, which it reports.
+func (r *seriesReader) readPoints(text []byte) []promPoint {
+	var points []promPoint
+	in := json.NewDecoder(bytes.NewReader(text))
+	for !r.Failed {
+		start := int(in.InputOffset())
+		var document json.RawMessage
+		err := in.Decode(&document)
+		if err == io.EOF {
+			break
+		}
+		if err != nil {
+			at := r.position(text, syntaxErrorOffset(text, start))
+			r.invalid(at, queryHelp, "The file is not valid JSON: %v.", err)
+			break
+		}
+		offset := int(in.InputOffset()) - len(document)
+		points = r.appendPoints(points, text, offset, document)
+	}
+	return points
+}
+
+// syntaxErrorOffset returns the offset in text of the first JSON syntax error from start on, or len(text) if it finds
+// none.
+func syntaxErrorOffset(text []byte, start int) int {
+	err := json.Unmarshal(text[start:], new(any))
+	if invalid, ok := errors.AsType[*json.SyntaxError](err); ok {
+		return start + max(0, int(invalid.Offset)-1) // Offset includes the offending byte
+	}
+	return len(text)
+}
+
 // seriesOf returns the series in which each point covers the step before it. Times are in milliseconds. It reports a
 // warning if the points look like an availability.
 func (r *seriesReader) seriesOf(points []promPoint, step float64) *Series {
@@ -99,7 +112,11 @@ func (r *seriesReader) seriesOf(points []promPoint, step float64) *Series {
 	previous := origin
 	for _, p := range points {
 		start := max(previous, p.time-step)
-		s.Samples = append(s.Samples, Sample{Start: (start - origin) / 1000, End: (p.time - origin) / 1000, Failed: p.share})
+		s.Samples = append(s.Samples, Sample{
+			Start:  (start - origin) / 1000,
+			End:    (p.time - origin) / 1000,
+			Failed: p.share,
+		})
 		previous = p.time
 		sum += p.share
 	}
@@ -155,8 +172,8 @@ func (r *seriesReader) appendPoints(points []promPoint, text []byte, offset int,
 
 // parsePoint parses a value such as [1767225600, "0.01"]. If it is invalid, problem is a sentence that says why.
 func parsePoint(value []byte) (p promPoint, problem string) {
-	const latest = 7e9      // a Unix time in the 2190s
-	const mostShare = 1.001 // a ratio of two rates can exceed 1 slightly
+	const latest = 7e9     // a Unix time in the 2190s
+	const maxShare = 1.001 // a ratio of two rates can exceed 1 slightly
 	inner := bytes.TrimSuffix(bytes.TrimPrefix(value, []byte("[")), []byte("]"))
 	first, second, _ := bytes.Cut(inner, []byte(","))
 	seconds, timeErr := strconv.ParseFloat(string(bytes.TrimSpace(first)), 64)
@@ -164,7 +181,7 @@ func parsePoint(value []byte) (p promPoint, problem string) {
 	switch {
 	case timeErr != nil || shareErr != nil || !(seconds >= 0 && seconds < latest):
 		return p, "This value is not a Unix time with a number."
-	case share < 0 || share > mostShare:
+	case share < 0 || share > maxShare:
 		return p, "This value is not an error ratio, which is from 0 to 1."
 	}
 	return promPoint{time: math.Round(1000 * seconds), share: min(share, 1)}, ""

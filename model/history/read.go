@@ -169,22 +169,18 @@ func Read(name string, text []byte, as Reading) (*History, []model.Diagnostic) {
 // lengthColumns are the names of the columns that can say how long an incident lasted.
 var lengthColumns = []string{"end", "duration", "seconds", "minutes", "hours"}
 
-// chooseColumns returns the columns to read, which are normally all of columns. If the table has no component column,
-// but has a start and an end or a duration, it leaves the component out and sets r.only to the name for all rows. That
-// is Reading.Component, or else the stem of the file name or "app", which a note reports. A header with a component is
-// preferred, because a title above it can contain words such as "from" and "to".
+// chooseColumns returns the columns to read. Normally that is the whole package variable columns.
+//
+// A table can lack the component column if it has a start and one of the lengthColumns. All its rows are then about
+// one component, whose name chooseColumns stores in r.only. The name is Reading.Component. If that is "", it is the
+// stem of the file name or else "app", and a note reports it.
 func (r *reader) chooseColumns(file string, text []byte) []table.Column {
+	// Try this first. Otherwise a title with words such as "from" and "to" could pass for the header.
 	if hasHeader(text, columns) {
 		return columns
 	}
-	for _, second := range lengthColumns {
-		var others []table.Column
-		for _, c := range columns {
-			c.Required = c.Required || c.Name == second
-			if c.Name != "component" {
-				others = append(others, c)
-			}
-		}
+	for _, lengthColumn := range lengthColumns {
+		others := columnsWithoutComponent(lengthColumn)
 		if !hasHeader(text, others) {
 			continue
 		}
@@ -198,6 +194,18 @@ func (r *reader) chooseColumns(file string, text []byte) []table.Column {
 		return others
 	}
 	return columns
+}
+
+// columnsWithoutComponent returns a copy of columns without "component", in which the named column is required.
+func columnsWithoutComponent(required string) []table.Column {
+	var list []table.Column
+	for _, c := range columns {
+		c.Required = c.Required || c.Name == required
+		if c.Name != "component" {
+			list = append(list, c)
+		}
+	}
+	return list
 }
 
 // hasHeader reports whether a table has all required columns.
@@ -223,10 +231,11 @@ func (r *reader) readRow(cells *table.Row) {
 	if day := cells.Cell("day"); day != "" && timeOnly().MatchString(start) {
 		start = midnight().ReplaceAllString(day, "") + " " + start
 	}
-	hasTimes := start != "" || end != ""
-	isTotal := components != nil && slices.Contains(summaryWords, strings.ToLower(components[0]))
-	// A spreadsheet also adds up times that are plain numbers.
-	if !hasTimes && (components == nil || isTotal) || isTotal && plainNumber().MatchString(start) {
+	noTimes := start == "" && end == ""
+	labeledAsTotal := components != nil && slices.Contains(summaryWords, strings.ToLower(components[0]))
+	// A row of totals has no times, unless the times are plain numbers that a spreadsheet has added up.
+	isTotal := labeledAsTotal && (noTimes || plainNumber().MatchString(start))
+	if isTotal || (noTimes && components == nil) {
 		r.Report(model.Note, "N231", at, "",
 			"This row was skipped: it has no dates, and its component is empty or looks like a total.")
 		return
@@ -302,10 +311,11 @@ func (r *reader) register(components []string, at model.Pos) bool {
 	return true
 }
 
-// joinWrappedNames decides for each component cell with several lines whether it is a list or one wrapped name. It is
-// one name if a one-line cell of the table has the joined text, and its lines are then joined in place. It is a list
-// if it has separators such as commas, or if one-line cells have all of its lines. Any other such cell is reported as
-// an error. The result is cells.
+// joinWrappedNames repairs the component cells in which one name is wrapped over several lines. It changes cells in
+// place, and returns it.
+//
+// The cell "payment\ngateway" is one name if some one-line cell of the table has "payment gateway". Otherwise it is a
+// list if one-line cells have both "payment" and "gateway". If neither is so, joinWrappedNames reports an error.
 func (r *reader) joinWrappedNames(cells []string, at model.Pos) []string {
 	for i, cell := range cells {
 		lines := strings.FieldsFunc(cell, func(c rune) bool { return c == '\n' })
@@ -453,14 +463,18 @@ func (r *reader) detectDecimalMark() {
 	var exampleAt model.Pos
 	for _, c := range r.numbers {
 		for _, number := range numerals().FindAllString(c.text, -1) {
-			switch sign, ambiguous := decimalMark(number); {
-			case sign == 0: // the number has no point or comma
-			case !ambiguous:
+			sign, ambiguous := decimalMark(number)
+			if sign == 0 { // the number has no point or comma
+				continue
+			}
+			if !ambiguous {
 				sawPoint = sawPoint || sign == '.'
 				sawComma = sawComma || sign == ','
-			case r.delimiter == ',' && sign == '.':
-			// Programs that separate cells with commas write decimal points.
-			case example == "":
+				continue
+			}
+			// Programs that separate cells with commas write decimal points, so a point raises no doubt there.
+			expectedPoint := r.delimiter == ',' && sign == '.'
+			if example == "" && !expectedPoint {
 				example = number
 				exampleAt = c.at
 			}
@@ -468,7 +482,9 @@ func (r *reader) detectDecimalMark() {
 	}
 	undecided := sawPoint == sawComma // the numbers show neither mark, or both
 	switch {
-	case sawComma && !sawPoint, undecided && r.options.Decimal == Comma:
+	case sawComma && !sawPoint:
+		r.mark = ','
+	case undecided && r.options.Decimal == Comma:
 		r.mark = ','
 	case undecided && example != "" && r.options.Decimal == "":
 		help := fmt.Sprintf("Add `--decimal point` if it means %g, or `--decimal comma` if it means %g.",
@@ -479,9 +495,8 @@ func (r *reader) detectDecimalMark() {
 }
 
 // addIncidents interprets the numbers of a row, and adds an incident for each of its components to the history. If the
-// row has no end, its duration gives one, and otherwise the incident is open. An end that is only a time of day, and
-// lies before the start, moves to the next day if the incident then lasts less than 12 hours. It reports an invalid
-// share or duration, and an end before the start.
+// row has neither an end nor a duration, the incident is still open. It reports an invalid share or duration, and an
+// end before the start.
 func (r *reader) addIncidents(w *row) {
 	i := Incident{Cause: w.cause, Mode: w.mode.text, at: w.at, componentAt: w.componentAt, modeAt: w.mode.at}
 	if w.hits.text != "" {
@@ -533,7 +548,7 @@ func (r *reader) checkOpenIncidents() {
 	open := map[string]*Incident{} // the earliest open incident of each component
 	for k := range h.incidents {
 		i := &h.incidents[k]
-		if !i.End.IsZero() || h.units[i.Component] > 0 { // it has ended, or has several units
+		if !i.End.IsZero() || h.units[i.Component] > 1 { // it has ended, or has several units
 			continue
 		}
 		if other := open[i.Component]; other == nil || i.Start.Before(other.Start) {

@@ -130,19 +130,20 @@ func quantiles(list []weighted, probabilities ...float64) []float64 {
 	return found
 }
 
-// estimateMean estimates the mean repair time in seconds, given the result of posteriorMeans. The value is
-// normally the observed mean, which is unbiased for any distribution. With a prior or with open incidents,
-// it is the median of the posterior instead. An observed mean above the posterior's interval is always used.
+// estimateMean estimates the mean repair time in seconds, given the result of posteriorMeans. The interval is normally
+// the 90% interval of that posterior.
 //
-// An observed mean outside that interval shows that the times are not log-normal, usually because of one
-// very long incident. The interval is then widened to include the 90% interval of the observed mean itself,
-// and widened is true.
+// The value is normally the observed mean, which is unbiased for any distribution. If there is a prior or an open
+// incident, the value is the posterior's median instead, unless the observed mean is above the interval.
+//
+// A value outside the interval shows that the times are not log-normal, usually because of one very long incident.
+// The interval is then widened to include the 90% interval of the observed mean itself, and widened is true.
 func (r *repairTimes) estimateMean(posterior []weighted) (e Estimate, widened bool) {
 	q := quantiles(posterior, tail, 0.5, 1-tail) // 5%, 50% and 95%
 	e = Estimate{Value: q[1], Low: q[0], High: q[2]}
 	seen := r.observed()
-	// Use the observed mean if there is no prior and no open incident, or if it is above the interval.
-	if r.prior == 0 && r.open == nil || seen.mean > e.High {
+	onlyFinishedRepairs := r.prior == 0 && r.open == nil
+	if onlyFinishedRepairs || seen.mean > e.High {
 		e.Value = seen.mean
 	}
 	if e.Low <= e.Value && e.Value <= e.High {

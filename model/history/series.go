@@ -53,31 +53,35 @@ const (
 	failedColumn
 )
 
-// IsSeries reports whether a file is meant for ReadSeries, and not for Read. It is if it is JSON, or a table that has
-// some of the columns for request counts and is not a list of incidents.
+// IsSeries reports whether a file is meant for ReadSeries, and not for Read. That is so for JSON, and for a table that
+// has any of these:
+//   - the columns time, total and failed
+//   - the column time and one of the two counts, but no column for the length of an incident
+//   - a column that is literally named "time" or "timestamp", but no column for the start of an incident
 func IsSeries(text []byte) bool {
 	if isJSON(text) {
 		return true
 	}
 	has := func(columns ...table.Column) bool { return table.HasHeader(text, columns) }
-	// hasIncidentColumn reports whether the table has the column of an incident table with the given name.
-	hasIncidentColumn := func(name string) bool {
-		// The package variable columns lists the columns of an incident table.
-		c := columns[slices.IndexFunc(columns, func(c table.Column) bool { return c.Name == name })]
-		c.Required = true
-		return has(c)
-	}
-	when := seriesColumns[timeColumn]
-	switch {
-	case has(seriesColumns...):
+	if has(seriesColumns...) {
 		return true
-	case has(when, seriesColumns[totalColumn]) || has(when, seriesColumns[failedColumn]):
-		// With only one of the two counts, it is a series unless a column gives the length of incidents.
-		if !slices.ContainsFunc(lengthColumns, hasIncidentColumn) {
-			return true
-		}
 	}
-	return has(table.Column{Name: "time", Required: true, Others: []string{"timestamp"}}) && !hasIncidentColumn("start")
+	hasIncidentColumn := func(name string) bool { return has(requiredIncidentColumn(name)) }
+	when := seriesColumns[timeColumn]
+	hasOneCount := has(when, seriesColumns[totalColumn]) || has(when, seriesColumns[failedColumn])
+	if hasOneCount && !slices.ContainsFunc(lengthColumns, hasIncidentColumn) {
+		return true
+	}
+	literalTime := table.Column{Name: "time", Required: true, Others: []string{"timestamp"}}
+	return has(literalTime) && !hasIncidentColumn("start")
+}
+
+// requiredIncidentColumn returns the column of an incident table that has the given name, marked as required.
+func requiredIncidentColumn(name string) table.Column {
+	i := slices.IndexFunc(columns, func(c table.Column) bool { return c.Name == name })
+	c := columns[i]
+	c.Required = true
+	return c
 }
 
 // isJSON reports whether a text begins like a JSON object or array.
@@ -190,8 +194,11 @@ func (r *seriesReader) addCountRow(cells *table.Row) {
 		w.texts[failedColumn] = "0"
 	}
 	for _, column := range []int{totalColumn, failedColumn} {
-		switch text := w.texts[column]; {
-		case isDigits(text):
+		text := w.texts[column]
+		if isDigits(text) { // valid, and irrelevant for detecting the decimal mark
+			continue
+		}
+		switch {
 		case countPattern().MatchString(text):
 			r.addNumber(text, r.at(&w, column))
 		case text == "":
@@ -236,7 +243,7 @@ func isDigits(text string) bool {
 
 // sampleOf returns the requests and the failed share of a row, and reports an error if they are impossible.
 func (r *seriesReader) sampleOf(w *countRow) Sample {
-	const mostRequests = 1e18 // keeps sums finite
+	const maxRequests = 1e18 // keeps sums finite
 	count := func(column int) float64 {
 		if n, err := strconv.ParseUint(w.texts[column], 10, 64); err == nil {
 			return float64(n)
@@ -245,7 +252,7 @@ func (r *seriesReader) sampleOf(w *countRow) Sample {
 	}
 	total, failed := count(totalColumn), count(failedColumn)
 	switch {
-	case !(total < mostRequests):
+	case !(total < maxRequests):
 		r.invalid(r.at(w, totalColumn), "Write a count such as 1200.", "`%s` is too large.", w.texts[totalColumn])
 	case !(failed <= total):
 		r.invalid(r.at(w, failedColumn), "Make `total` count all requests, including the failed ones.",
@@ -260,16 +267,7 @@ func (r *seriesReader) sampleOf(w *countRow) Sample {
 func (r *seriesReader) resolveTimes() {
 	// Use the first quick parser that gives every row a plausible time.
 	for _, parse := range r.quickParsers() {
-		parsed := 0
-		for ; parsed < len(r.counts); parsed++ {
-			w := &r.counts[parsed]
-			t, err := parse(w.texts[timeColumn])
-			if err != nil || t.Year() < 1970 || t.Year() >= 2200 {
-				break
-			}
-			w.time = t
-		}
-		if parsed == len(r.counts) {
+		if r.parseAllTimes(parse) {
 			return
 		}
 	}
@@ -284,6 +282,20 @@ func (r *seriesReader) resolveTimes() {
 	for i := 0; i < len(r.counts) && !r.Failed; i++ {
 		r.counts[i].time = *times[i]
 	}
+}
+
+// parseAllTimes sets the time of each row with parse. It stops and returns false at the first text that is not a time
+// in the years 1970 to 2199.
+func (r *seriesReader) parseAllTimes(parse func(string) (time.Time, error)) bool {
+	for i := range r.counts {
+		w := &r.counts[i]
+		t, err := parse(w.texts[timeColumn])
+		if err != nil || t.Year() < 1970 || t.Year() >= 2200 {
+			return false
+		}
+		w.time = t
+	}
+	return true
 }
 
 // quickParsers returns parsers for the formats in which programs write times. They are many times faster than the

@@ -27,10 +27,15 @@ func (c *Chain) ClassProbs(class []int, classes int, times []float64, opts Optio
 	if err != nil {
 		return nil, err
 	}
-	squares, _ := s.(*squaring) // nil if uniformization alone is cheaper
-	u, _ := s.(*uniformised)
-	if squares != nil {
-		u = squares.base
+	// The stepper is either a uniformization, or a table of squared transition matrices that is based on one.
+	var squares *squaring
+	var u *uniformised
+	switch s := s.(type) {
+	case *uniformised:
+		u = s
+	case *squaring:
+		squares = s
+		u = s.base
 	}
 	// At time 0, each state is in its own class with probability 1.
 	probs := blas64.General{Rows: c.Len(), Cols: classes, Stride: classes, Data: make([]float64, c.Len()*classes)}
@@ -56,8 +61,8 @@ func (c *Chain) ClassProbs(class []int, classes int, times []float64, opts Optio
 	return all, nil
 }
 
-// lastTime returns the last of times, or 0 if there are none. It returns an error if a time is negative, infinite or out
-// of order.
+// lastTime returns the last of times, or 0 if there are none. It returns an error if a time is negative, infinite or
+// out of order.
 func lastTime(times []float64) (float64, error) {
 	last := 0.0
 	for _, t := range times {
@@ -70,8 +75,9 @@ func lastTime(times []float64) (float64, error) {
 	return last, nil
 }
 
-// stepBack returns the matrix product P(dt-rest) × probs, where P(t) is the transition matrix and rest is the part of
-// dt that is shorter than p.h. It may overwrite probs. The error is that of the context.
+// stepBack covers as much of the time dt as it can in multiples of p.h, the shortest precomputed span. It returns the
+// time that is left as rest, and the matrix product P(dt-rest) × probs, where P(t) is the transition matrix. It may
+// overwrite probs. It fails only if the context is canceled.
 func (p *squaring) stepBack(probs blas64.General, dt float64) (product blas64.General, rest float64, err error) {
 	if err := p.extendTo(dt); err != nil {
 		return probs, 0, err
@@ -90,7 +96,7 @@ func (p *squaring) stepBack(probs blas64.General, dt float64) (product blas64.Ge
 }
 
 // uniformizeBack replaces probs by the matrix product P(dt) × probs, where P(t) is the transition matrix of c. u is
-// the uniformization of c. The error is that of the context.
+// the uniformization of c. It fails only if the context is canceled.
 func (c *Chain) uniformizeBack(u *uniformised, probs blas64.General, dt float64) error {
 	const (
 		maxMeanJumps = 500   // of one part of dt, so that the probability of no jump does not underflow
@@ -108,7 +114,7 @@ func (c *Chain) uniformizeBack(u *uniformised, probs blas64.General, dt float64)
 		floats.Scale(weight, probs.Data)
 		for jumps := 1.0; jumps <= mean || weight > negligible; jumps++ {
 			for i := range c.Len() {
-				floats.ScaleTo(row(next, i), 1-u.leave[i], row(now, i))
+				floats.ScaleTo(row(next, i), 1-u.leave[i], row(now, i)) // the jump stays in state i
 				to, rate := c.Row(i)
 				for e, j := range to {
 					floats.AddScaled(row(next, i), rate[e]/u.jumpRate, row(now, int(j)))

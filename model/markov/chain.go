@@ -210,12 +210,12 @@ func (b *builder) end() error {
 	first := len(c.to)     // the position at which this row starts
 	slices.SortFunc(b.row, func(x, y edge) int { return int(x.to) - int(y.to) })
 	for _, e := range b.row {
-		last := len(c.to) - 1
-		switch {
-		case e.to == self: // a self-loop has no effect
-		case last >= first && c.to[last] == e.to: // this row already has a transition to that state
-			c.rate[last] += e.rate
-		default:
+		if e.to == self { // a self-loop has no effect
+			continue
+		}
+		if last := len(c.to) - 1; last >= first && c.to[last] == e.to {
+			c.rate[last] += e.rate // this row already has a transition to that state
+		} else {
 			c.to = append(c.to, e.to)
 			c.rate = append(c.rate, e.rate)
 		}

@@ -24,64 +24,90 @@ func (k *components) states(n int) []int32 { return k.list[k.first[n]:k.first[n+
 //
 // It uses Tarjan's algorithm (1972), with an explicit stack instead of recursion.
 func (c *Chain) components(from []float64, stop Set) *components {
-	k := &components{of: slices.Repeat([]int32{unreached}, c.Len()), first: []int32{0}}
-	// number holds the order of discovery from 1, or 0 for an unseen state. It is then lowered to Tarjan's low link:
-	// the earliest state in open that the state is known to reach.
-	number := make([]int32, c.Len())
-	seen := int32(0)
-	var open []int32 // the seen states whose component is not known yet
-	type visit struct {
-		state  int32
-		number int32 // its order of discovery
-		open   int   // its position in open
-		next   int   // the next transition to follow
+	t := tarjanSearch{
+		chain: c,
+		stop:  stop,
+		found: &components{of: slices.Repeat([]int32{unreached}, c.Len()), first: []int32{0}},
+		low:   make([]int32, c.Len()),
 	}
-	var path []visit // from the root to the current state
 	for root, p := range from {
-		if p == 0 || number[root] != 0 {
+		if p != 0 && t.low[root] == 0 {
+			t.explore(int32(root))
+		}
+	}
+	return t.found
+}
+
+// A tarjanSearch holds the state of a depth-first search for strongly connected components.
+type tarjanSearch struct {
+	chain *Chain
+	stop  Set         // the states whose transitions are ignored; may be nil
+	found *components // the components that are complete
+
+	// The search numbers the states from 1 in the order of discovery. low holds the low link of each state: the
+	// smallest number of a state in open that it is known to reach. It is 0 for a state that has not been seen.
+	low  []int32
+	seen int32         // the number of states seen so far
+	open []int32       // the seen states whose component is not known yet
+	path []tarjanVisit // from the root to the current state
+}
+
+// A tarjanVisit is a state on the current path of the search.
+type tarjanVisit struct {
+	state  int32
+	number int32 // its order of discovery
+	open   int   // its position in tarjanSearch.open
+	next   int   // the position in the chain of the next transition to follow
+}
+
+// explore finds the components of all unseen states that can be reached from root.
+func (t *tarjanSearch) explore(root int32) {
+	c := t.chain
+	t.enter(root)
+	for len(t.path) > 0 {
+		v := &t.path[len(t.path)-1]
+		exhausted := v.next >= c.start[v.state+1]
+		if exhausted || (t.stop != nil && t.stop[v.state]) {
+			t.leave()
 			continue
 		}
-		enter := int32(root) // a state to push onto the path, or unreached
-		for enter != unreached || len(path) > 0 {
-			if enter != unreached {
-				seen++
-				number[enter] = seen
-				path = append(path, visit{state: enter, number: seen, open: len(open), next: c.start[enter]})
-				open = append(open, enter)
-				enter = unreached
-			}
-			v := &path[len(path)-1]
-			// Follow the state's next transition, if it has one left and is not in stop.
-			if v.next < c.start[v.state+1] && (stop == nil || !stop[v.state]) {
-				to := c.to[v.next]
-				v.next++
-				if number[to] == 0 {
-					enter = to
-				} else if k.of[to] == unreached { // to is still in open
-					number[v.state] = min(number[v.state], number[to])
-				}
-				continue
-			}
-
-			// All transitions of the state have been followed.
-			path = path[:len(path)-1]
-			if low := number[v.state]; low < v.number { // it reaches an earlier state, so they share a component
-				parent := path[len(path)-1].state
-				number[parent] = min(number[parent], low)
-				continue
-			}
-			// The state is the first of its component, which consists of it and all later states in open.
-			states := open[v.open:]
-			open = open[:v.open]
-			slices.Sort(states)
-			for _, i := range states {
-				k.of[i] = int32(k.len())
-			}
-			k.list = append(k.list, states...)
-			k.first = append(k.first, int32(len(k.list)))
+		to := c.to[v.next]
+		v.next++
+		if t.low[to] == 0 {
+			t.enter(to)
+		} else if t.found.of[to] == unreached { // to is still in open
+			t.low[v.state] = min(t.low[v.state], t.low[to])
 		}
 	}
-	return k
+}
+
+// enter numbers an unseen state, and pushes it onto the path.
+func (t *tarjanSearch) enter(state int32) {
+	t.seen++
+	t.low[state] = t.seen
+	t.path = append(t.path, tarjanVisit{state: state, number: t.seen, open: len(t.open), next: t.chain.start[state]})
+	t.open = append(t.open, state)
+}
+
+// leave pops the last state from the path. If that state is the first of its component, it records the component.
+func (t *tarjanSearch) leave() {
+	v := t.path[len(t.path)-1]
+	t.path = t.path[:len(t.path)-1]
+	if low := t.low[v.state]; low < v.number { // it reaches an earlier state, so they share a component
+		parent := t.path[len(t.path)-1].state
+		t.low[parent] = min(t.low[parent], low)
+		return
+	}
+	// The component consists of the state and all later states in open.
+	states := t.open[v.open:]
+	t.open = t.open[:v.open]
+	slices.Sort(states)
+	k := t.found
+	for _, i := range states {
+		k.of[i] = int32(k.len())
+	}
+	k.list = append(k.list, states...)
+	k.first = append(k.first, int32(len(k.list)))
 }
 
 // isClosed reports whether no transition of c leaves component n.

@@ -35,7 +35,7 @@ func (d *Decay) Survival(t float64) (p, err float64) {
 // The error wraps ErrWork if the two slowest decay rates are too close to separate. Other errors are as for Passage.
 func (r *Passage) Decay() (*Decay, error) {
 	const maxIterations = 60
-	p := r.before // the problem of how long the chain stays in each state before the target
+	p := r.before // the linear system for the time that the chain spends in each state before the target
 	// k is a position in p.states, and i is the number of that state in the chain.
 	for k, i := range p.states {
 		p.start[k] = r.initial[i]
@@ -71,17 +71,25 @@ func (r *Passage) Decay() (*Decay, error) {
 	for _, m := range means {
 		d.Weight *= m / mean
 	}
-	// The change shrinks by the factor Rate/Next in each step, which gives an estimate of Next.
-	first := math.Abs(means[1]/means[0] - 1)
-	// steps is the number of steps from the first change to the previous one. The final change is mostly rounding.
-	if steps := float64(len(means) - 3); steps > 0 && first > max(previous, roundoff) {
-		d.Next = d.Rate * math.Pow(first/max(previous, roundoff), 1/steps)
-	} else {
-		// There is no trend to measure, so take the first change itself as the factor.
-		d.Next = d.Rate / max(first, roundoff)
-	}
+	d.Next = secondRate(d.Rate, means, previous)
 	for k, i := range p.states {
 		d.Settled[i] = p.start[k]
 	}
 	return d, nil
+}
+
+// secondRate estimates the second slowest decay rate from the slowest rate and the means of the inverse iteration.
+// The relative change between two successive means shrinks by the ratio of the two rates in each step.
+//
+// It compares the first change with lateChange, which is the last change but one. The very last is mostly rounding.
+func secondRate(slowest float64, means []float64, lateChange float64) float64 {
+	firstChange := math.Abs(means[1]/means[0] - 1)
+	lateChange = max(lateChange, roundoff)
+	changes := len(means) - 1
+	steps := float64(changes - 2) // from firstChange to lateChange
+	if steps > 0 && firstChange > lateChange {
+		return slowest * math.Pow(firstChange/lateChange, 1/steps)
+	}
+	// There is no trend to measure, so take the first change itself as the ratio.
+	return slowest / max(firstChange, roundoff)
 }

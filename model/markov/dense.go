@@ -47,21 +47,29 @@ func (d *dense) eliminate(ctx context.Context) error {
 			for k := first; k < i; k++ {
 				d.bypass(i, k)
 			}
-			// Divide the remaining rates out of i by their total, which turns them into probabilities.
-			out := d.row(i)[i+1:]
-			t := kahanSum{sum: d.exit[i]} // a sum that compensates for rounding errors
-			for _, v := range out {
-				t.add(v)
-			}
-			d.total[i] = t.value()
-			if !(d.total[i] > 0) {
-				return stuckError(i)
-			}
-			d.exit[i] /= d.total[i]
-			for j := range out {
-				out[j] /= d.total[i]
+			if err := d.normalize(i); err != nil {
+				return err
 			}
 		}
+	}
+	return nil
+}
+
+// normalize turns the rates from state i to later states and to the exit into probabilities, and stores their total in
+// d.total[i]. It returns a stuckError if that total is not positive.
+func (d *dense) normalize(i int) error {
+	out := d.row(i)[i+1:]
+	t := kahanSum{sum: d.exit[i]} // a sum that compensates for rounding errors
+	for _, v := range out {
+		t.add(v)
+	}
+	d.total[i] = t.value()
+	if !(d.total[i] > 0) {
+		return stuckError(i)
+	}
+	d.exit[i] /= d.total[i]
+	for j := range out {
+		out[j] /= d.total[i]
 	}
 	return nil
 }
