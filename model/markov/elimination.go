@@ -30,8 +30,9 @@ type eliminator struct {
 	work   int            // the number of rates touched so far
 	factor factor         // the result so far
 
-	place       []int32 // scratch, by state: 1 + its position in the row of the pivot (the state being removed), or 0
-	lastRowWith []int32 // scratch, by position in the pivot's row: 1 + the last updated row that has that state too
+	// Scratch space for removing one state, the pivot.
+	place  []int32 // by state: 1 + its position in the pivot's row, or 0 if it is not in that row
+	seenIn []int32 // by position in the pivot's row: 1 + the latest row in which redirect found that state, or 0
 }
 
 // A sparseVector is a row or column of a sparse matrix, in no particular order.
@@ -44,6 +45,18 @@ type sparseVector struct {
 func (l *sparseVector) add(at int32, rate float64) {
 	l.at = append(l.at, at)
 	l.rate = append(l.rate, rate)
+}
+
+// remove deletes the entry for the state at, which must exist, and returns its rate. The last entry takes its place.
+func (l *sparseVector) remove(at int32) float64 {
+	i := slices.Index(l.at, at)
+	last := len(l.at) - 1
+	rate := l.rate[i]
+	l.at[i] = l.at[last]
+	l.rate[i] = l.rate[last]
+	l.at = l.at[:last]
+	l.rate = l.rate[:last]
+	return rate
 }
 
 const (
@@ -160,43 +173,17 @@ func (e *eliminator) eliminate(k int32) (*step, error) {
 		e.place[j] = int32(place) + 1
 		e.in[j]--
 	}
-	e.lastRowWith = append(e.lastRowWith[:0], make([]int32, len(out.at))...) // all zeros, reusing the memory
+	e.seenIn = append(e.seenIn[:0], make([]int32, len(out.at))...) // all zeros, reusing the memory
 
 	var in sparseVector // the rates into k from the remaining states
 	for _, i := range e.col[k] {
 		if e.done[i] {
 			continue
 		}
-		// Remove the rate from i to k, by moving the last entry of the row into its place.
-		row := &e.row[i]
-		at := slices.Index(row.at, k)
-		last := len(row.at) - 1
-		rate := row.rate[at]
-		row.at[at] = row.at[last]
-		row.rate[at] = row.rate[last]
-		row.at = row.at[:last]
-		row.rate = row.rate[:last]
+		rate := e.row[i].remove(k)
 		in.add(i, rate)
-		e.work += len(row.at) + len(out.at)
-
-		// Spread that rate over the successors of k: first those that i already leads to, then the new ones.
-		// The float64 conversions prevent fused multiply-add, so that every processor gives the same result.
-		e.exit[i] += float64(rate * exit)
-		for t, j := range row.at {
-			if place := e.place[j]; place > 0 {
-				row.rate[t] += float64(rate * out.rate[place-1])
-				e.lastRowWith[place-1] = i + 1 // mark this successor as handled for row i
-			}
-		}
-		for place, j := range out.at {
-			// Skip the successors that were handled above. Also skip i itself, because a self-loop has no effect.
-			if e.lastRowWith[place] != i+1 && j != i {
-				row.add(j, rate*out.rate[place])
-				e.col[j] = append(e.col[j], i)
-				e.in[j]++
-				e.fill++
-			}
-		}
+		e.work += len(e.row[i].at) + len(out.at)
+		e.redirect(i, rate, out, exit)
 	}
 	e.fill -= len(in.at) + len(out.at)
 	e.col[k] = nil
@@ -213,6 +200,34 @@ func (e *eliminator) eliminate(k int32) (*step, error) {
 	}
 	e.factor.steps = append(e.factor.steps, step{state: k, total: total, exit: exit, out: out, in: in})
 	return &e.factor.steps[len(e.factor.steps)-1], nil
+}
+
+// redirect replaces the transition from state i to the pivot, which had the given rate, by transitions to the pivot's
+// successors. The pivot moves to them with the probabilities in out, and leaves the set with the probability exit.
+func (e *eliminator) redirect(i int32, rate float64, out sparseVector, exit float64) {
+	// The float64 conversions prevent fused multiply-add, so that every processor gives the same result.
+	e.exit[i] += float64(rate * exit)
+
+	// Raise the rates to the successors that i already leads to.
+	row := &e.row[i]
+	for t, j := range row.at {
+		if place := e.place[j]; place > 0 {
+			row.rate[t] += float64(rate * out.rate[place-1])
+			e.seenIn[place-1] = i + 1
+		}
+	}
+
+	// Add transitions to the other successors. Skip i itself, because a self-loop has no effect.
+	for place, j := range out.at {
+		alreadyInRow := e.seenIn[place] == i+1
+		if alreadyInRow || j == i {
+			continue
+		}
+		row.add(j, rate*out.rate[place])
+		e.col[j] = append(e.col[j], i)
+		e.in[j]++
+		e.fill++
+	}
 }
 
 // score returns the Markowitz cost of state i: the largest number of new rates that eliminating it can create. It
@@ -355,22 +370,26 @@ func (q *pivots) pop(score func(int32) int) int32 {
 		top := h[0]
 		last := len(h) - 1
 		h[0] = h[last]
-		h = h[:last]
-		*q = h
-		// Sift the new root down.
-		for i := 0; 2*i+1 < last; {
-			child := 2*i + 1
-			if child+1 < last && h[child+1].before(h[child]) {
-				child++
-			}
-			if !h[child].before(h[i]) {
-				break
-			}
-			h[i], h[child] = h[child], h[i]
-			i = child
-		}
+		*q = h[:last]
+		q.siftDown()
 		if score(top.state) == top.score {
 			return top.state
 		}
+	}
+}
+
+// siftDown restores the order of the heap after its root has been replaced.
+func (q *pivots) siftDown() {
+	h := *q
+	for i := 0; 2*i+1 < len(h); {
+		child := 2*i + 1
+		if child+1 < len(h) && h[child+1].before(h[child]) {
+			child++
+		}
+		if !h[child].before(h[i]) {
+			return
+		}
+		h[i], h[child] = h[child], h[i]
+		i = child
 	}
 }

@@ -17,7 +17,7 @@ type level struct {
 	begin []float64 // its start probability
 	out   []float64 // the total rate out of it
 	x     []float64 // the current estimate of the time spent in it
-	whole []float64 // the total time in the finer level's states that it lumps, as of the last call of restrict
+	whole []float64 // the total time in the group of finer states that it represents; set by restrict
 	share []float64 // its share of the time spent in its group
 	group []int32   // the state of the coarser level that it belongs to
 
@@ -105,7 +105,8 @@ func (l *level) restrict(c *level) {
 // level has its transitions, but restrict must fill in their rates.
 func (l *level) aggregate() *level {
 	n := l.formGroups()
-	// Sort the states by group, by treating each as a transition into its group.
+	// newColumns sorts transitions by destination. Each state is passed as a transition into its group, so the
+	// result lists the states by group.
 	members := newColumns(n, func(visit func(state, group int32, _ float64)) {
 		for i, g := range l.group {
 			visit(int32(i), g, 0)
@@ -114,9 +115,11 @@ func (l *level) aggregate() *level {
 	c := newLevel(n)
 	c.start = make([]int, n+1)
 	l.slot = make([]int32, len(l.from))
-	latestFrom := make([]int32, n) // by source group: 1 + the position of its latest transition in c.from
+	// All transitions from one group into another merge into one transition of c. latest holds, for each source group,
+	// the index in c.from of its latest transition, or -1.
+	latest := slices.Repeat([]int32{-1}, n)
 	for g := range n {
-		first := len(c.from)
+		first := len(c.from)                                                  // the transitions into g begin at this index
 		for _, j := range members.from[members.start[g]:members.start[g+1]] { // the states in group g
 			for e := l.start[j]; e < l.start[j+1]; e++ {
 				from := l.group[l.from[e]]
@@ -124,11 +127,11 @@ func (l *level) aggregate() *level {
 					l.slot[e] = inside
 					continue
 				}
-				if int(latestFrom[from]) <= first { // the first transition from that group into g
+				if int(latest[from]) < first { // that group has no transition into g yet
+					latest[from] = int32(len(c.from))
 					c.from = append(c.from, from)
-					latestFrom[from] = int32(len(c.from))
 				}
-				l.slot[e] = latestFrom[from] - 1
+				l.slot[e] = latest[from]
 			}
 		}
 		c.start[g+1] = len(c.from)
@@ -139,14 +142,14 @@ func (l *level) aggregate() *level {
 
 // formGroups fills in l.group with groups of up to 4 closely coupled states, and returns the number of groups.
 //
-// A state joins the group of the predecessor that sends it the largest flow, among those whose group has room. If there
-// is none, it joins other states that have the same main predecessor.
+// A state joins the group of the predecessor that sends it the largest flow, among those whose group has room. If no
+// predecessor has room, the state joins its siblings: other states that get their largest flow from the same source.
 func (l *level) formGroups() int {
 	const ungrouped = -1
 	const maxSize = 4
 	l.group = slices.Repeat([]int32{ungrouped}, len(l.x))
 	var size []int8             // by group
-	siblings := map[int]int32{} // by state: the group of its successors that found no room in its own group
+	siblings := map[int]int32{} // by source: the latest group of siblings
 	for j := range l.x {
 		if l.group[j] != ungrouped {
 			continue
@@ -167,7 +170,8 @@ func (l *level) formGroups() int {
 				partnerFlow = flow
 			}
 		}
-		g, known := siblings[source] // j joins these siblings if no case below applies
+		siblingGroup, hasSiblings := siblings[source]
+		var g int32
 		switch {
 		case partner >= 0 && l.group[partner] != ungrouped: // join the partner's group
 			g = l.group[partner]
@@ -175,7 +179,9 @@ func (l *level) formGroups() int {
 			g = int32(len(size))
 			l.group[partner] = g
 			size = append(size, 1)
-		case !known || size[g] == maxSize: // start a group of siblings
+		case hasSiblings && size[siblingGroup] != maxSize:
+			g = siblingGroup
+		default: // start a group of siblings
 			g = int32(len(size))
 			siblings[source] = g
 			size = append(size, 0)

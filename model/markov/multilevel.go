@@ -42,7 +42,7 @@ func (m *multilevel) solve(x []float64) (exponent int, err error) {
 	if m.exact != nil {
 		return m.exact.solve(x)
 	}
-	err = m.iterate(x, 50) // at most 50 cycles at first
+	err = m.iterate(x, firstCycles)
 	if !errors.Is(err, ErrWork) {
 		return 0, err
 	}
@@ -50,7 +50,7 @@ func (m *multilevel) solve(x []float64) (exponent int, err error) {
 		m.exact = f
 		return f.solve(x)
 	}
-	return 0, m.iterate(x, 300)
+	return 0, m.iterate(x, fallbackCycles)
 }
 
 const (
@@ -58,6 +58,8 @@ const (
 	stalled   = 1e-11 // below this change it also stops if it no longer improves, because only rounding is left
 	tolerable = 1e-6  // the largest relative error that is accepted after the last cycle
 
+	firstCycles     = 50  // the most cycles before elimination is tried
+	fallbackCycles  = 300 // the most cycles after elimination has failed too
 	maxSweeps       = 64  // the limit of multilevel.sweeps
 	maxCoarsestSize = 200 // a level with at most this many states is solved by elimination
 )
@@ -67,8 +69,8 @@ const (
 // it leaves x unchanged and returns an error that wraps ErrWork. It also passes on the errors of cycle and coarsen.
 func (m *multilevel) iterate(x []float64, cycles int) error {
 	l := m.finestLevel(x)
-	// Get the orders of magnitude right first. Otherwise the groups would join states that are only weakly coupled.
 	old := make([]float64, len(x))
+	// Sweep until no value changes by 1%. Groups formed from a rougher solution would join weakly coupled states.
 	for range 500 {
 		copy(old, l.x)
 		l.smooth(2)
@@ -90,14 +92,14 @@ func (m *multilevel) iterate(x []float64, cycles int) error {
 			return err
 		}
 		change := l.change(old)
-		r := min(change/lastChange, 1)       // the share of the error that each cycle leaves
-		if r > 0.5 && m.sweeps < maxSweeps { // convergence is slow
+		ratio := min(change/lastChange, 1)       // the share of the error that each cycle leaves
+		if ratio > 0.5 && m.sweeps < maxSweeps { // convergence is slow
 			m.sweeps *= 2
 		}
 		// The error is an allowance for each level plus the changes still to come, which form a geometric series.
-		m.estimate = float64(len(m.levels))*converged + change*r/(1-r)
-		// Stop if the solution has converged, or if it is nearly converged and has stopped improving.
-		if change < converged || change < stalled && r > 0.9 {
+		m.estimate = float64(len(m.levels))*converged + change*ratio/(1-ratio)
+		onlyRoundingLeft := change < stalled && ratio > 0.9
+		if change < converged || onlyRoundingLeft {
 			copy(x, l.x)
 			return nil
 		}

@@ -78,8 +78,8 @@ func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
 		return r, nil
 	}
 
-	// The variance needs E(T²), where T is the passage time. If the chain starts with the distribution time/Mean, its
-	// mean passage time is E(T²) / (2 E(T)). That is residualMean below.
+	// The variance needs E(T²), where T is the passage time. The mean residual time is E(T²) / (2 E(T)). It is the
+	// mean passage time of a chain that starts in each state with the share of the mean time that is spent there.
 	for k, v := range time {
 		p.start[k] = v / r.Mean
 	}
@@ -97,16 +97,19 @@ func (p *sojourn) passage(initial []float64, target Set) (*Passage, error) {
 // to the target. These are the states outside the target that can be reached before it, and from which it can be
 // reached.
 func (c *Chain) statesBefore(initial []float64, target Set) []int32 {
-	k := c.components(initial, target)     // strongly connected; each target state is a component by itself
-	reachesTarget := make([]bool, k.len()) // by component
+	sccs := c.components(initial, target)     // strongly connected; each target state is a component by itself
+	reachesTarget := make([]bool, sccs.len()) // by component
 	var states []int32
 	for n := range reachesTarget { // successors come before their predecessors
-		component := k.states(n)
+		component := sccs.states(n)
 		// A component reaches the target if one of its states is in the target, or leads to a component that does.
-		reachesTarget[n] = slices.ContainsFunc(component, func(i int32) bool {
-			to, _ := c.Row(int(i))
-			return target[i] || slices.ContainsFunc(to, func(j int32) bool { return reachesTarget[k.of[j]] })
-		})
+		for _, i := range component {
+			successors, _ := c.Row(int(i))
+			if target[i] || slices.ContainsFunc(successors, func(j int32) bool { return reachesTarget[sccs.of[j]] }) {
+				reachesTarget[n] = true
+				break
+			}
+		}
 		if reachesTarget[n] && !target[component[0]] {
 			states = append(states, component...)
 		}

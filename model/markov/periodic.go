@@ -64,21 +64,8 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 		copy(start, m.Prob)
 		clear(m.Time)
 		r := &Periodic{}
-		at := 0.0
-		for k := range len(shifts) + 1 { // the intervals before, between and after the shifts
-			next := period
-			if k < len(shifts) {
-				next = shifts[k].At
-			}
-			relErr, err := s.advance(&m, next-at)
-			if err != nil {
-				return nil, err
-			}
-			r.Error += relErr
-			at = next
-			if k < len(shifts) {
-				r.Shifts = shifts[k].Apply(m.Prob, 1/period, r.Shifts) // once per period, so the rate is 1/period
-			}
+		if err := r.followPeriod(s, &m, period, shifts); err != nil {
+			return nil, err
 		}
 
 		same := true
@@ -94,15 +81,33 @@ func (c *Chain) Periodic(period float64, shifts []Shift, opts Options) (*Periodi
 			scale(r.Prob, 1/period)
 			return r, nil
 		}
-		// Give up early if, at this speed of convergence, even twice the remaining periods would not be enough.
-		// The test waits for the third period, and ignores changes that are already tiny.
+		// Extrapolate the change over twice the remaining periods, and give up if it would still be too large.
 		projected := change * math.Pow(change/lastChange, 2*float64(maxPeriods-n))
-		if n > 1 && change > 1e-6 && projected > periodTolerance+r.Error {
+		canExtrapolate := n > 1 && change > 1e-6 // not from the first two periods, or from a tiny change
+		if canExtrapolate && projected > periodTolerance+r.Error {
 			break
 		}
 		lastChange = change
 	}
 	return nil, fmt.Errorf("%w: not the same after %d periods", ErrWork, maxPeriods)
+}
+
+// followPeriod advances m through one period with the solver s, and applies each shift at its time. It adds the
+// solver's error to r.Error, and the changes of state that the shifts cause to r.Shifts.
+func (r *Periodic) followPeriod(s stepper, m *Moment, period float64, shifts []Shift) error {
+	at := 0.0
+	for _, shift := range shifts {
+		relErr, err := s.advance(m, shift.At-at)
+		if err != nil {
+			return err
+		}
+		r.Error += relErr
+		r.Shifts = shift.Apply(m.Prob, 1/period, r.Shifts) // once per period, so the rate is 1/period
+		at = shift.At
+	}
+	relErr, err := s.advance(m, period-at)
+	r.Error += relErr
+	return err
 }
 
 // Follow is like Transient, for a chain that undergoes the given shifts in each period. Time 0 is the start of a
@@ -154,7 +159,8 @@ func (c *Chain) Follow(
 // periodStepper chooses a transient solver for periods that are divided into the given number of stages. It also
 // returns how many periods fit within the limit on work. The error wraps ErrWork if a single period is too much.
 func (c *Chain) periodStepper(period float64, stages int, opts Options) (s stepper, maxPeriods int, err error) {
-	s, err = c.stepper(4*period, 4*stages, opts) // choose the solver that is cheaper for four periods
+	// Choose the solver that is cheaper for four periods, because the calculation follows several.
+	s, err = c.stepper(4*period, 4*stages, opts)
 	if err != nil {
 		return nil, 0, err
 	}

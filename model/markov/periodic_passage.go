@@ -16,8 +16,9 @@ type PeriodicPassage struct {
 }
 
 // PeriodicPassage calculates the time until the chain first enters target, by a transition or by one of the shifts that
-// happen in each period. The chain starts in state 0 at the start of a period. Every state also has an extra transition
-// into the target. The argument ends is the rate of that transition, and may be 0.
+// happen in each period. The chain starts in state 0 at the start of a period.
+//
+// The argument ends is the rate of an extra transition from every state into the target. It may be 0.
 //
 // times must not decrease. A shift at one of these times counts as coming after it.
 //
@@ -79,23 +80,23 @@ func (c *Chain) PeriodicPassage(
 			continue
 		}
 
-		// All later periods are like this one. Each ends the passage with the probability in, so on average 1/in more
-		// periods begin.
+		// Either no probability is left outside the target, or all later periods are like this one. Each of them
+		// enters the target with the probability in, so on average 1/in more periods begin.
 		if survived > 0 {
 			r.Mean += survived * timeOutside / in // +Inf if in is 0
 		}
 		for _, t := range times {
-			whole := math.Ceil((t-at)/period) - 1 // the number of whole periods before t
+			// The time from at to t consists of some whole periods and a rest of at most one period.
+			whole := math.Ceil((t-at)/period) - 1
 			wholeIn, wholeOut := repeatTrials(in, out, whole)
-			restIn, restOut := in, out
+			restIn, restOut := in, out // these have no effect if survived is 0
 			if survived > 0 {
 				restIn, restOut, err = f.peek(m.Prob, t-at-whole*period)
 				if err != nil {
 					return nil, err
 				}
 			}
-			// The target has been entered already, or is entered in a whole period, or in the rest of the time until
-			// t.
+			// The target has been entered already, or is entered in a whole period, or is entered in the rest.
 			r.In = append(r.In, failed+survived*(wholeIn+wholeOut*restIn))
 			r.Out = append(r.Out, survived*wholeOut*restOut)
 		}

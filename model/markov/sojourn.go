@@ -163,7 +163,7 @@ func (p *sojourn) untilExit(initial []float64) (time, hit []float64, relErr floa
 		time[k] = math.Ldexp(v, exponent)
 		p.each(k, func(local, state int32, rate float64) {
 			if local == outside {
-				// The product of v and a tiny rate can underflow, so the rate's power of two is applied with exponent.
+				// Calculate v * rate * 2^exponent. Split the rate first, because v * rate alone could underflow.
 				fraction, power := math.Frexp(rate)
 				hit[state] += math.Ldexp(v*fraction, exponent+power)
 			}
@@ -174,7 +174,9 @@ func (p *sojourn) untilExit(initial []float64) (time, hit []float64, relErr floa
 			hit[i] += v
 		}
 	}
-	if !(math.Abs(sum(hit)-1) <= 1e-11+p.solver.iterationError()) { // some times have underflowed
+	// The chain must leave the set somewhere. If probability is missing, some times have underflowed.
+	addsUpToOne := math.Abs(sum(hit)-1) <= 1e-11+p.solver.iterationError()
+	if !addsUpToOne {
 		return nil, nil, 0, ErrRange
 	}
 	return time, hit, relErr, nil

@@ -108,7 +108,8 @@ func (p *squaring) advance(m *Moment, dt float64) (relErr float64, err error) {
 	if err := p.extendTo(dt); err != nil {
 		return 0, err
 	}
-	// A value that decays as exp(-x) has a relative error of x roundings. Beyond x = 700 it underflows.
+	// A probability exp(-x) is off by about x rounding errors. Here x is at most the expected number of jumps. It is
+	// also at most 700, because a smaller probability underflows.
 	relErr = min(p.base.jumpRate*dt, 700) * roundoff
 	for k := len(p.prob) - 1; k >= 0; k-- {
 		span := p.span(k)

@@ -25,18 +25,19 @@ func (c *Chain) Steady(initial []float64, opts Options) (*Stationary, error) {
 		return nil, err
 	}
 	var transient []int32
-	var classes [][]int32           // the recurrent classes
-	k := c.components(initial, nil) // the strongly connected components
-	for n := range k.len() {
-		if k.isClosed(c, n) { // no transition leaves it
-			classes = append(classes, k.states(n))
+	var classes [][]int32              // the recurrent classes
+	sccs := c.components(initial, nil) // the strongly connected components
+	for n := range sccs.len() {
+		if sccs.isClosed(c, n) { // no transition leaves it
+			classes = append(classes, sccs.states(n))
 		} else {
-			transient = append(transient, k.states(n)...)
+			transient = append(transient, sccs.states(n)...)
 		}
 	}
 	r := &Stationary{Prob: make([]float64, c.Len())}
-	p := newSojourn(opts.withDefaults().Context, c, nil) // finds the time spent in each state of a set, given below
-	shares := []float64{1}                               // the probability of ending up in each class
+	// p finds the time spent in each state of a set. It is reused for the transient states and for each class.
+	p := newSojourn(opts.withDefaults().Context, c, nil)
+	shares := []float64{1} // the probability of ending up in each class
 	if len(classes) > 1 {
 		slices.Sort(transient)
 		p.setStates(transient)
@@ -53,21 +54,28 @@ func (c *Chain) Steady(initial []float64, opts Options) (*Stationary, error) {
 		}
 	}
 	for n, class := range classes {
-		err := r.solveClass(p, class, shares[n])
-		// The elimination gets stuck in a state from which the chain practically never returns to the reference state.
-		// That state is far more likely, so try again with it as the reference.
-		for range 4 {
-			if s, ok := err.(stuckError); ok {
-				// s is the position of the stuck state in class[1:].
-				class[0], class[s+1] = class[s+1], class[0]
-				err = r.solveClass(p, class, shares[n])
-			}
-		}
-		if err != nil {
+		if err := r.solveClassWithRetries(p, class, shares[n]); err != nil {
 			return nil, err
 		}
 	}
 	return r, nil
+}
+
+// solveClassWithRetries calls solveClass, and tries up to four other reference states if the elimination gets stuck.
+// It gets stuck in a state from which the chain practically never returns to the reference state class[0]. The stuck
+// state is then far more likely than class[0], so the two swap places in class.
+func (r *Stationary) solveClassWithRetries(p *sojourn, class []int32, share float64) error {
+	err := r.solveClass(p, class, share)
+	for range 4 {
+		stuck, ok := err.(stuckError) // its value is a position in others
+		if !ok {
+			break
+		}
+		others := class[1:]
+		class[0], others[stuck] = others[stuck], class[0]
+		err = r.solveClass(p, class, share)
+	}
+	return err
 }
 
 // solveClass stores the stationary distribution of a recurrent class in r, scaled by share. The distribution is

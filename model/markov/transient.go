@@ -113,28 +113,34 @@ type stepper interface {
 }
 
 const (
-	maxSquared = 600  // the most states for matrix squaring
-	maxJumps   = 3e11 // the most multiplications for uniformization
+	maxSquared  = 600  // the most states for matrix squaring
+	maxJumpWork = 3e11 // the most multiplications for uniformization
 )
 
 // stepper returns the cheaper transient solver, uniformization or matrix squaring, for reaching the time horizon in the
 // given number of steps. Squaring is used only for at most maxSquared states and more than one expected jump. The
-// error wraps ErrWork if squaring is not chosen and uniformization would take more than maxJumps multiplications.
+// error wraps ErrWork if squaring is not chosen and uniformization would take more than maxJumpWork multiplications.
 func (c *Chain) stepper(horizon float64, stages int, opts Options) (stepper, error) {
 	u := newUniformised(opts.withDefaults().Context, c)
 	n := float64(c.Len())
 	steps := float64(stages)
 	meanJumps := u.jumpRate * horizon
-	// Estimate the multiplications of both methods. Each step of uniformization follows the Poisson tail for up to 37
-	// standard deviations. A multiplication within a matrix product is about four times as fast as others.
-	// One jump takes a multiplication for each transition, and three for each state.
-	jumpWork := (meanJumps + steps*(100+37*math.Sqrt(meanJumps/(steps+1)))) * (float64(len(c.to)) + 3*n)
-	// Squaring needs about log2(meanJumps) powers. Each takes two matrix products, and vector products for each step.
-	squareWork := (2*n + steps) * n * n * max(1, math.Log2(meanJumps)+2) / 4
+
+	// Estimate the multiplications of uniformization. In each step, it follows the Poisson tail beyond the mean number
+	// of jumps, for up to 37 standard deviations.
+	tailJumps := 100 + 37*math.Sqrt(meanJumps/(steps+1))
+	workPerJump := float64(len(c.to)) + 3*n // one for each transition, and three for each state
+	jumpWork := (meanJumps + steps*tailJumps) * workPerJump
+
+	// Estimate the multiplications of squaring. Each power of the matrix takes two matrix products, and vector products
+	// for each step. A multiplication within a matrix product is about four times as fast as others.
+	powers := max(1, math.Log2(meanJumps)+2)
+	squareWork := (2*n + steps) * n * n * powers / 4
+
 	switch {
 	case n <= maxSquared && meanJumps > 1 && squareWork < jumpWork:
 		return newSquaring(u)
-	case jumpWork > maxJumps:
+	case jumpWork > maxJumpWork:
 		return nil, fmt.Errorf("%w: %.0f states and %.3g multiplications", ErrWork, n, jumpWork)
 	}
 	return u, nil

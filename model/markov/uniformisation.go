@@ -88,15 +88,8 @@ func (u *uniformised) advance(m *Moment, dt float64) (relErr float64, err error)
 		exactly, above := w.at(k) // the probabilities of k jumps, and of more than k
 		u.jump(exactly, above)
 		check := k%4 == 0 // test for convergence and cancellation only at every fourth jump
-		if above == 0 || check && u.settled(above) {
-			// The true totals are known, so normalize the sums to them.
-			total := sum(m.Prob)
-			scale(u.prob, total/sum(u.prob))
-			scale(u.time, total*dt/sum(u.time))
-			copy(m.Prob, u.prob)
-			for j, v := range u.time {
-				m.Time[j] += v
-			}
+		if above == 0 || (check && u.settled(above)) {
+			u.storeSums(m, dt)
 			return float64(k+4) * roundoff, nil
 		}
 		if check {
@@ -106,6 +99,18 @@ func (u *uniformised) advance(m *Moment, dt float64) (relErr float64, err error)
 			}
 		}
 		u.now, u.next = u.next, u.now
+	}
+}
+
+// storeSums completes a step of the length dt: it sets m.Prob to u.prob, and adds u.time to m.Time. It first scales
+// both sums to their true totals, because a step preserves the total probability.
+func (u *uniformised) storeSums(m *Moment, dt float64) {
+	total := sum(m.Prob)
+	scale(u.prob, total/sum(u.prob))
+	scale(u.time, total*dt/sum(u.time))
+	copy(m.Prob, u.prob)
+	for j, v := range u.time {
+		m.Time[j] += v
 	}
 }
 
@@ -140,8 +145,10 @@ func (u *uniformised) jump(exactly, above float64) {
 }
 
 // settled reports whether further jumps would leave the sums of all states practically unchanged. The argument above is
-// the total probability of these jumps. A state that has not been reached yet cannot be overlooked. Some state on the
-// way to it has only just been reached, and so is not settled.
+// the total probability of these jumps.
+//
+// It is safe to test only the states that have been reached so far. If a state is still to be reached, then an earlier
+// state on the path to it has just received its first probability, and that state fails the test.
 func (u *uniformised) settled(above float64) bool {
 	for j, v := range u.now {
 		if float64(v*above) > 0x1p-60*min(u.prob[j], u.time[j]) { // 2^-60 is well below one rounding error
