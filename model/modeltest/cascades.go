@@ -6,15 +6,17 @@ import (
 	"strings"
 )
 
-// Cascades returns a small random model that combines start dependencies, cold starts, recovery tails, priorities and
-// reduced service after a failover with replicas, zones, standbys, crews and maintenance. Most models have most of these
-// features. Every time is exponential, except for the tail and for the dates of the maintenance that one model in four
-// has. Only the service launcher can have a recovery tail, and nothing depends on that service.
+// Cascades returns a small random model for testing how recovery features interact. The features are start
+// dependencies, cold starts, recovery tails, priorities and reduced service after a failover. The model combines them
+// with replicas, zones, standbys, crews and maintenance. Most models have most of these features.
+//
+// Every time is exponential, except for the recovery tail and the dates of maintenance. One model in four has
+// maintenance. Only the service "launcher" can have a recovery tail, and nothing depends on that service.
 func Cascades(seed uint64) string {
 	c := &cascade{writer: &writer{Rand: rand.New(rand.NewPCG(seed, 6))}}
 	if c.IntN(3) == 0 {
 		c.place = " in zone"
-		c.add("domain zone[2] { %s }", c.frequentFailure(0))
+		c.add("domain zone[2] { %s }", c.frequentFailure(0)) // the argument is the probability of a silent failure
 	}
 	c.addRegistry()
 	appNeedsDB := c.addApp()

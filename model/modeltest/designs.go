@@ -45,9 +45,11 @@ func Design(seed uint64) string {
 	regions := max(1, d.IntN(6)-2) // 2 or 3 in a third of the designs
 	lifeDays := d.between(20, 400)
 	repairMinutes := d.between(10, 600)
-	if hasCrew && regions == 1 { // keep the crew busy for up to a third of the time
-		// Draw the share of time that the crew is busy, and divide it among at most three components for each group.
-		repairMinutes = d.between(0.003, 0.2) * lifeDays * 24 * 60 / float64(3*groups)
+	if hasCrew && regions == 1 {
+		// Choose the repair time that keeps the crew busy for a random share of the time. A group has at most three
+		// components.
+		busyShare := d.between(0.003, 0.2)
+		repairMinutes = busyShare * lifeDays * 24 * 60 / float64(3*groups)
 	}
 	var names, parts []string
 	for i := range groups {
@@ -181,7 +183,10 @@ func DesignOnCall(seed uint64) string {
 	d.line("system sites = %d of site.app", 1+d.IntN(sites-1))
 	d.line("component front { fails every %.3gy repair %.3gm }", d.between(1, 30), d.between(1, 30))
 	d.line("system main = series(front, sites)")
-	crewSize := 1 + d.IntN(4)/3 // 2 in a quarter of the designs
+	crewSize := 1
+	if d.IntN(4) == 3 {
+		crewSize = 2
+	}
 	d.line("crew people x %d { repairs %s }", crewSize, strings.Join(parts, ", "))
 	return d.text.String()
 }

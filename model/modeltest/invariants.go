@@ -27,8 +27,11 @@ func Ends(v model.Value) (low, high float64) {
 func AtMost(a, b model.Value) bool {
 	low, _ := Ends(a)
 	_, high := Ends(b)
-	if low > high || !a.Measure.NearOne() || !b.Measure.NearOne() {
-		return low <= high
+	if low > high {
+		return false
+	}
+	if !a.Measure.NearOne() || !b.Measure.NearOne() {
+		return low <= high // false for NaN
 	}
 	// a <= b also means 1-b <= 1-a, where a small difference is not lost in rounding. Not returns the complement.
 	low, _ = Ends(b.Not())
@@ -49,10 +52,14 @@ func Text(v model.Value) string {
 	return text
 }
 
-// Sound fails the test if the results violate a property that holds for every model. Each value must be in its valid
-// range and within its own bounds. Degraded must not exceed TimeUp. If the target needs all requests to succeed and no
-// network loses messages, TimeUp must not exceed Availability, and Reliability must not exceed the point and interval
-// availability. at is the time argument of the measures, and is used only in messages.
+// Sound fails the test if the results violate a property that holds for every model:
+//
+//   - Each value is in its valid range and within its own bounds.
+//   - Degraded is at most TimeUp.
+//   - TimeUp is at most Availability, and Reliability is at most the point and interval availability. This applies only
+//     if the target needs all requests to succeed and no network loses messages.
+//
+// at is the time argument of the measures, and is used only in messages.
 func Sound(t testing.TB, sys *model.System, at float64, results []model.Result) {
 	t.Helper()
 	// Loss.P is the probability that a network loses a message.
@@ -60,7 +67,11 @@ func Sound(t testing.TB, sys *model.System, at float64, results []model.Result) 
 	for i := range results {
 		r := &results[i]
 		for _, v := range r.Values {
-			if !inRange(v) || v.Measure.NearOne() && !inRange(v.Not()) {
+			valid := inRange(v)
+			if valid && v.Measure.NearOne() {
+				valid = inRange(v.Not()) // its complement
+			}
+			if !valid {
 				t.Errorf("%s.%s is %s", r.Target.Name, v.Measure, Text(v))
 			}
 		}

@@ -155,8 +155,8 @@ func (w *writer) fails(kind string, every float64, recovery string) string {
 	return fmt.Sprintf("fails %s every %s %s", kind, w.time(every), recovery)
 }
 
-// repair returns a `repair` clause with a random time from 10 seconds to a twentieth of every, the mean time to
-// failure, but at most 10 days. It returns "" if Telling.Unrepaired is set.
+// repair returns a `repair` clause with a random time, or "" if Telling.Unrepaired is set. The time is at least 10
+// seconds. It is at most 10 days, and at most a twentieth of the mean time to failure, which is the argument every.
 func (w *writer) repair(every float64) string {
 	return w.ifRepaired("repair " + w.duration(10*second, min(10*day, every/20)))
 }

@@ -6,33 +6,35 @@ import (
 	"strings"
 )
 
-// Startups returns a small random model in which start dependencies and cold starts meet replicas, failure domains,
-// standbys, crews, shocks and maintenance. The service app is at the top. Every time is exponential, except for
-// the dates of the maintenance that one model in four has. No model can deadlock.
+// Startups returns a small random model that combines start dependencies and cold starts with replicas, failure
+// domains, standbys, crews, shocks and maintenance. The service "app" is at the top. Every time is exponential, except
+// for the dates of maintenance. One model in four has maintenance. No model can deadlock.
 func Startups(seed uint64) string {
 	w := &writer{Rand: rand.New(rand.NewPCG(seed, 5))}
 	var lines []string
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
-	fails := func() string { return w.frequentFailure(0.2) }
+	fails := func() string { return w.frequentFailure(0.2) } // a `fails` clause that is silent one time in five
 
 	// The service, with its instances.
 	place := w.oneOf("", "", " in rack", " in zone")
-	inService := w.IntN(3) == 0 // the service has the start dependency, and not its component
-	cycle := w.IntN(4) == 0
+	serviceNeedsRegistry := w.IntN(3) == 0 // otherwise the component pod has this start dependency
+	cycle := w.IntN(4) == 0                // app and secrets need each other
 	clauses := ""
-	if inService {
+	if serviceNeedsRegistry {
 		clauses += "  needs registry to start"
 	}
 	if cycle {
 		clauses += "  needs secrets"
 		add("service secrets { %s  needs app }", fails())
 	}
-	if cycle || w.IntN(5) == 0 {
+	hasColdStart := cycle || w.IntN(5) == 0
+	if hasColdStart {
 		clauses += "  cold start " + w.brief()
 	}
 	clauses += w.oneOf("", "", "", "  needs registry", "  up at 100%")
-	members := "app.pod"
-	if !inService && !strings.Contains(clauses, "cold") && w.IntN(3) == 0 {
+	members := "app.pod" // the name by which a crew, a shock or maintenance refers to the instances
+	canBeStandby := !serviceNeedsRegistry && !hasColdStart
+	if canBeStandby && w.IntN(3) == 0 {
 		members = "pods.pod"
 		add("service app { needs pods%s }", clauses)
 		add("standby pods { pod x 2%s %s  detect %s switch %s }", place, w.oneOf("hot", "cold"), w.brief(), w.brief())
@@ -41,7 +43,7 @@ func Startups(seed uint64) string {
 	}
 	restart := fmt.Sprintf("fails restart every %s repair %s", w.soon(), w.brief())
 	pod := w.oneOf(restart, restart, restart+" resync "+w.brief(), fails(), restart+"  "+fails())
-	if !inService {
+	if !serviceNeedsRegistry {
 		pod += "  needs registry to start"
 	}
 	add("component pod { %s }", pod)
@@ -54,19 +56,19 @@ func Startups(seed uint64) string {
 
 	// The start dependency, which may have a start dependency of its own.
 	add("component dhcp { %s }", w.frequentFailure(0))
-	vault := w.oneOf("", "", "  needs dhcp to start")
+	needsDHCP := w.oneOf("", "", "  needs dhcp to start")
 	switch w.IntN(5) {
 	case 0:
 		add("component store { %s }", w.frequentFailure(0))
 		add("standby registry { store x 2 switch %s }", w.oneOf("0s", w.brief()))
 	case 1:
-		add("component main { %s%s }", fails(), vault)
+		add("component main { %s%s }", fails(), needsDHCP)
 		add("let registry = main else dhcp")
 	case 2:
-		add("component node { %s%s }", restart, vault)
+		add("component node { %s%s }", restart, needsDHCP)
 		add("service registry { runs node%s }", firstDomainOf(place))
 	default:
-		add("component registry%s { %s%s }", firstDomainOf(place), fails(), vault)
+		add("component registry%s { %s%s }", firstDomainOf(place), fails(), needsDHCP)
 	}
 
 	switch w.IntN(4) {
@@ -81,7 +83,8 @@ func Startups(seed uint64) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-// firstDomainOf returns the clause that puts a single component into the first domain of a clause such as " in zone".
+// firstDomainOf returns the clause that puts a single component into the first zone, if place is " in zone". For any
+// other place it returns "".
 func firstDomainOf(place string) string {
 	if place == " in zone" {
 		return " in zone[1]"

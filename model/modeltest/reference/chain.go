@@ -3,6 +3,7 @@ package reference
 import (
 	"fmt"
 	"math"
+	"slices"
 )
 
 // A chain is a continuous-time Markov chain that starts in state 0. It holds the edges out of each state. Its methods
@@ -116,7 +117,8 @@ func (c chain) meanTimeToLast() (float64, error) {
 	}
 	// Let the chain restart after a mean time of one second in the last state. The result is then the ratio of the time
 	// outside that state to the time in it.
-	restarting := append(c[:last:last], []edge{{to: 0, rate: 1}}) // the capacity limit makes append copy c
+	restarting := slices.Clone(c)
+	restarting[last] = []edge{{to: 0, rate: 1}}
 	p, err := restarting.stationary()
 	if err == errNoReturn {
 		return math.Inf(1), nil
@@ -161,11 +163,11 @@ func (c chain) transientFrom(start []float64, t float64) (point, interval []floa
 		for i, p := range now {
 			point[i] += p * poisson[k]
 			interval[i] += p * more[k] / steps
-			// p times a rate is now the probability that moves in one step. The rest stays in state i.
-			p /= fastest
-			next[i] += p * (fastest - out[i])
+			// In one step, an edge carries its rate times perRate. The rest of the probability stays in state i.
+			perRate := p / fastest
+			next[i] += perRate * (fastest - out[i])
 			for _, e := range c[i] {
-				next[e.to] += p * e.rate
+				next[e.to] += perRate * e.rate
 			}
 		}
 		now, next = next, now

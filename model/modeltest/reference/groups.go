@@ -1,6 +1,8 @@
 package reference
 
 import (
+	"cmp"
+	"math"
 	"slices"
 
 	"nines/model"
@@ -11,6 +13,8 @@ import (
 //
 // The group's node has Waiting (the failover settings) if it is a standby, and Elect (the election time) if it is a
 // quorum. Its K is the number of active members of a standby, or the number of votes that a quorum needs.
+//
+// A member "answers" if it responds to requests, correctly or not.
 type slot struct {
 	phase     phase
 	member    uint8 // the member that is active, or was active last
@@ -37,6 +41,18 @@ func (s slot) hasMember() bool { return s.phase <= returning }
 
 // hasCandidate reports whether the slot has reserved s.candidate for a promotion.
 func (s slot) hasCandidate() bool { return doubled <= s.phase && s.phase < vacant }
+
+// beforeSwitch reports whether s.member holds the slot alone, and no switch to another member has begun.
+func (s slot) beforeSwitch() bool { return s.phase <= overdue }
+
+// queuePosition orders the slots that wait for a member. A slot that has just begun to wait has no turn yet, and comes
+// last.
+func (s slot) queuePosition() int {
+	if s.turn == 0 {
+		return math.MaxInt
+	}
+	return int(s.turn)
+}
 
 // group returns the node of the standby or quorum that slot k belongs to.
 func (in *Interpreter) group(k int) *model.Node { return &in.sys.Nodes[in.slots[k]] }
@@ -83,8 +99,9 @@ func (in *Interpreter) startChance(k int, member uint8) *model.Prob {
 // A spare has the highest Waiting.Rate of its standbys, or 0 if the mode applies only while it is running.
 func (in *Interpreter) speed(s *state, i, mode int) float64 {
 	for k, at := range s.slots[:len(in.slots)] {
-		// The part is active, either as the member of a slot or as the second member in a split brain.
-		if at.hasMember() && in.partOf(k, at.member) == i || at.phase == doubled && in.partOf(k, at.candidate) == i {
+		holds := at.hasMember() && in.partOf(k, at.member) == i
+		isSecondActive := at.phase == doubled && in.partOf(k, at.candidate) == i // in a split brain
+		if holds || isSecondActive {
 			return 1
 		}
 	}
@@ -140,13 +157,13 @@ func (in *Interpreter) canSwitch(s *state, k int) bool {
 }
 
 // available reports whether slot k may promote a member now. The member must not be known to be down, no other slot may
-// have it, and a failover must be possible. If promotions take no time, a member is also skipped if only its domain has
-// an undetected failure.
+// have it, and the dependencies of the failover must be up. If promotions take no time, a member is also unavailable
+// when its failure domain has an undetected failure and the member itself has none.
 func (in *Interpreter) available(s *state, k int, member uint8) bool {
 	i := in.partOf(k, member)
 	c := in.condition(s, k, member)
 	inLostDomain := c == model.Lost && s.parts[i].condition != model.Lost // Lost means failed but not yet detected
-	if c == model.Down || inLostDomain && mean(in.group(k).Waiting.Switch) == 0 {
+	if c == model.Down || (inLostDomain && mean(in.group(k).Waiting.Switch) == 0) {
 		return false
 	}
 	for other, at := range s.slots[:len(in.slots)] {
@@ -185,19 +202,20 @@ func (in *Interpreter) plain(k int) bool {
 	return n.K <= 1 && len(n.Waiting.Needs) == 0 && !n.Waiting.Returns
 }
 
-// promote begins a failover of slot k to the next available member after the given one. If there is none, the slot
-// waits, and its candidate records where the search will continue. It waits as overdue if the failed member still
-// holds it and the standby is not plain, and otherwise as vacant.
+// promote begins a failover of slot k to the next available member after the given one.
+//
+// If no member is available, the slot waits. Its phase becomes overdue if the failed member may still resume, and
+// vacant otherwise. Its candidate becomes the member after which the search will continue.
 func (in *Interpreter) promote(s *state, k int, after uint8) {
 	at := &s.slots[k]
 	candidate, found := in.next(s, k, after)
 	switch {
 	case found:
 		*at = slot{phase: switching, member: at.member, candidate: candidate}
-	case at.phase <= overdue && !in.plain(k): // the failed member keeps the slot, and may resume
+	case at.beforeSwitch() && !in.plain(k): // the failed member keeps the slot, and may resume
 		at.phase = overdue
 		at.candidate = after
-	case in.group(k).K > 1: // the search starts again at the first member
+	case in.group(k).K > 1: // the search continues after the last member, which means at the first
 		at.phase = vacant
 		at.candidate = uint8(len(in.group(k).Children) - 1)
 	case in.plain(k): // the search continues where it stopped
@@ -221,12 +239,12 @@ func (in *Interpreter) detected(s *state, i int) {
 }
 
 // preferred returns an available member that slot k should fail back to, if there is one. A standby with Returns
-// prefers the slot's first member. Every standby prefers an ordinary member to a shared spare, and to a member that had
-// to start.
+// prefers the slot's first member. Every standby also moves away from a spare that is shared or can fail to start. It
+// prefers the first available member that is neither.
 func (in *Interpreter) preferred(s *state, k int) (member uint8, found bool) {
 	now := s.slots[k].member
 	first := uint8(in.firstMember(k))
-	// Fail back to the first member, unless the current member is a spare that had to start.
+	// Fail back to the first member, unless the current member can fail to start.
 	if in.group(k).Waiting.Returns && in.startChance(k, now) == nil && now != first {
 		return first, in.available(s, k, first)
 	}
@@ -255,7 +273,7 @@ func (in *Interpreter) react(s *state, k int) {
 		return
 	}
 	switch c := in.condition(s, k, at.member); {
-	case at.phase <= overdue && c.Answers(): // the member is working, or has recovered in time
+	case at.beforeSwitch() && c.Answers(): // the member is working, or has recovered in time
 		*at = slot{member: at.member}
 	case at.phase == active && c == model.Down:
 		at.phase = noticing
@@ -279,8 +297,9 @@ func (in *Interpreter) serveWaiting(s *state) {
 			waiting = append(waiting, k)
 		}
 	}
-	// A slot that has just begun to wait has turn 0. Subtracting 1 wraps around, so it comes last.
-	slices.SortStableFunc(waiting, func(a, b int) int { return int(s.slots[a].turn-1) - int(s.slots[b].turn-1) })
+	slices.SortStableFunc(waiting, func(a, b int) int {
+		return cmp.Compare(s.slots[a].queuePosition(), s.slots[b].queuePosition())
+	})
 	var turn uint8
 	for _, k := range waiting {
 		in.promote(s, k, s.slots[k].candidate)
@@ -300,12 +319,14 @@ func (in *Interpreter) settle(s state, rate float64, to emit) {
 	}
 	in.enqueue(&s)
 	in.settleStarts(&s)
-	for again := true; again; {
+	for {
 		for k := range in.slots {
 			in.react(&s, k)
 		}
 		in.serveWaiting(&s)
-		again = in.settleStarts(&s)
+		if started := in.settleStarts(&s); !started { // the groups must react again to a part that has started
+			break
+		}
 	}
 	for k, at := range s.slots[:len(in.slots)] {
 		if !at.hasMember() || at.phase == doubled { // a failover has begun
@@ -399,9 +420,12 @@ func (in *Interpreter) endPhase(s state, k int, rate float64, to emit) {
 		switch at.phase {
 		case doubled:
 			*at = slot{member: at.member}
-		case returning: // another failover must bring the requests back, starting with the old member
+		case returning:
+			// Another failover must bring the requests back. It should try the old member first, so the search begins
+			// after the member that precedes it in cyclic order.
 			at.phase = switching
-			in.promote(&s, k, at.member+uint8(len(n.Children))-1) // the member before it, in cyclic order
+			preceding := at.member + uint8(len(n.Children)) - 1
+			in.promote(&s, k, preceding)
 		default:
 			in.promote(&s, k, at.candidate)
 		}
@@ -427,7 +451,7 @@ func (in *Interpreter) endPhase(s state, k int, rate float64, to emit) {
 }
 
 // activate makes the candidate of slot k its active member, and records whether that counts as a failover. If the new
-// member did not have to start, the members that failed to start may be tried again.
+// member cannot fail to start, activate also resets all members that can to up, so that they may be tried again.
 func (in *Interpreter) activate(s *state, k int) {
 	at := &s.slots[k]
 	n := in.group(k)
@@ -441,8 +465,11 @@ func (in *Interpreter) activate(s *state, k int) {
 		in.beginReducedService(s, k)
 	}
 	*at = slot{member: at.candidate}
+	if in.startChance(k, at.member) != nil {
+		return
+	}
 	for m := range uint8(len(n.Children)) {
-		if in.startChance(k, m) != nil && in.startChance(k, at.member) == nil {
+		if in.startChance(k, m) != nil {
 			s.parts[in.partOf(k, m)] = part{} // the zero value is up
 		}
 	}

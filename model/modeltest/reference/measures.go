@@ -136,9 +136,11 @@ func (q *query) perYear(counts func(*State, Transition) bool) (n float64) {
 	return n
 }
 
-// fromStart returns the states and chain for a transient or first-passage measure; see explore. Unlike the steady
-// state, such a measure depends on the distribution of a bad deploy's duration, so it records an error unless that is
-// exponential. After an error it returns a chain with a single state.
+// fromStart returns the states that can be reached from a start, and their chain. The states for which absorbing is
+// true are merged into one extra, last state of the chain. After an error it returns a chain with a single state.
+//
+// It records an error unless every bad deploy lasts an exponential time. The steady state depends only on the mean of
+// that time, but transient and first-passage measures depend on its distribution.
 func (q *query) fromStart(from start, absorbing func(*State) bool) ([]*State, chain) {
 	// A bad deploy lasts for Detect plus Rollback, which is exponential only if the rollback takes no time.
 	notExponential := func(d model.Deploys) bool { return !isExponential(d.Detect) || d.Rollback.Mean() > 0 }
@@ -199,7 +201,7 @@ func (q *query) survival(bad func(*State) bool, at float64) (x model.Prob) {
 }
 
 // meanTimeTo returns the mean time until the system first enters a bad state. It records an error if the system has
-// several possible starts, because of static parts.
+// several possible starts. That is the case if some parts have only a probability of being up.
 func (q *query) meanTimeTo(bad func(*State) bool) float64 {
 	if len(q.starts) > 1 {
 		q.ok(fmt.Errorf("%w: a mean time with parts that are known by a probability alone", ErrUnsupported))

@@ -23,13 +23,13 @@ type state struct {
 	takeovers [maxSlots]bool    // by slot: the current event has completed a failover
 }
 
-// A part is the state of one part. The zero value means that it is up.
+// A part is the state of one component, failure domain or other element of System.Parts. The zero value is up.
 type part struct {
 	condition model.Condition // its own condition, without the effect of its domains
 	mode      uint8           // the failure mode that it is in
 	turn      uint8           // its position in the queue of its crew, from 1; 0 if it is not queued
 	lostData  uint8           // a bit for each of Interpreter.copies that this failure has destroyed
-	waits     bool            // it would answer, but waits for a start dependency
+	waits     bool            // it has recovered, but waits for a start dependency
 }
 
 // An emit function receives a successor state, and the rate of the transition to it.
@@ -42,9 +42,12 @@ func (in *Interpreter) events(s state, to emit) {
 	for i, p := range in.sys.Parts {
 		if p.Kind == model.ColdStart {
 			in.coldStartEnds(s, i, to)
-		} else if in.blocked(&s, i) {
 			continue
-		} else if s.parts[i].condition == model.Up {
+		}
+		if in.blocked(&s, i) {
+			continue
+		}
+		if s.parts[i].condition == model.Up {
 			in.failures(s, i, to)
 		} else if p.Static == nil { // a static part has only a probability of being up, and no recovery
 			in.recovery(s, i, to)
@@ -64,8 +67,11 @@ func (in *Interpreter) events(s state, to emit) {
 
 // failures emits a successor of s for each way in which part i, which is up, can fail without a shock.
 func (in *Interpreter) failures(s state, i int, to emit) {
+	if in.sys.Parts[i].Kind == model.ReducedService { // only a failover begins a period of reduced service
+		return
+	}
 	for mode, m := range in.sys.Parts[i].Modes {
-		if !in.triggeredByShock(i, mode) && in.sys.Parts[i].Kind != model.ReducedService {
+		if !in.triggeredByShock(i, mode) {
 			in.fail(s, i, mode, in.speed(&s, i, mode)/m.Every.Mean(), to) // speed slows the failures of a waiting spare
 		}
 	}
@@ -91,6 +97,7 @@ func (in *Interpreter) strike(s state, parts, modes []int, each model.Prob, rate
 		to(s, rate)
 		return
 	}
+	// Decide the fate of the first part here. others does the same for the remaining parts.
 	others := func(s state, rate float64) { in.strike(s, parts[1:], modes[1:], each, rate, to) }
 	if p := s.parts[parts[0]]; p.condition != model.Up || p.waits {
 		others(s, rate)
@@ -162,6 +169,7 @@ func (in *Interpreter) recovery(s state, i int, to emit) {
 	p := &s.parts[i]
 	m := &in.sys.Parts[i].Modes[p.mode]
 	crew := in.crewOf(i)
+	waitsForCrew := p.turn > 0 && int(p.turn) > crew.Size // only the first crew.Size in the queue get repairs
 	switch {
 	case p.condition == model.Lost, p.condition == model.Wrong:
 		p.condition = model.Down
@@ -170,9 +178,7 @@ func (in *Interpreter) recovery(s state, i int, to emit) {
 	case p.condition == model.Stale: // repaired, but still catching up
 		*p = part{}
 		to(s, 1/m.Resync.Mean())
-	case m.Repair == nil, p.turn > 0 && int(p.turn) > crew.Size: // only the first crew.Size in the queue get repairs
-	// No repair is under way.
-	default: // the repair ends
+	case m.Repair != nil && !waitsForCrew: // the repair ends
 		if p.turn > 0 { // the parts behind it in the queue move up
 			for _, other := range crew.Parts {
 				if s.parts[other].turn > p.turn {
@@ -274,8 +280,9 @@ func (in *Interpreter) snapshot(s *state) model.Snapshot {
 	}
 	for k, node := range in.slots {
 		snapshot.Active[node] = append(snapshot.Active[node], int(s.slots[k].member))
-		// A group with several slots has the worst outcome of any of them.
-		if answer := in.answer(s, k); answer != model.OK && snapshot.Groups[node] != model.NoAnswer {
+		// NoAnswer is worse than a wrong answer, which is worse than OK.
+		answer := in.answer(s, k)
+		if answer != model.OK && snapshot.Groups[node] != model.NoAnswer {
 			snapshot.Groups[node] = answer
 		}
 	}

@@ -2,7 +2,8 @@ package reference
 
 import "nines/model"
 
-// beginReducedService starts the reduced service that follows a failover of slot k, if its standby has one.
+// beginReducedService starts the reduced service that follows a failover of slot k, if its standby has one. An
+// auxiliary part, the timer, represents that period: it is down for as long as the service is reduced.
 func (in *Interpreter) beginReducedService(s *state, k int) {
 	if reduced := in.group(k).Waiting.Reduced; reduced != nil {
 		s.parts[reduced.Timer] = part{condition: model.Down}

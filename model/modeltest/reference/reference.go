@@ -106,7 +106,8 @@ func New(sys *model.System) (*Interpreter, error) {
 }
 
 // listStarts fills in in.starts with every combination of up and down of the static parts. A static member of a standby
-// is left up, because it is drawn at each promotion. It returns ErrTooLarge if there are too many combinations.
+// is left up, because its probability applies to each promotion instead. It returns ErrTooLarge if there are too many
+// combinations.
 func (in *Interpreter) listStarts() error {
 	var allNew state
 	for k := range in.slots {
@@ -167,7 +168,8 @@ func (in *Interpreter) unsupported() string {
 	// A stack is a member of a standby that is more than a single part, such as a whole service.
 	isStack := func(child int) bool { return in.sys.Nodes[child].Kind != model.Leaf }
 	for _, n := range in.sys.Nodes {
-		if n.Kind == model.Tolerant || n.Elect != nil && n.Over != nil {
+		electsOverNetwork := n.Elect != nil && n.Over != nil
+		if n.Kind == model.Tolerant || electsOverNetwork {
 			return "a tolerated outage, or an election over a network"
 		}
 		laws = append(laws, n.Elect)

@@ -6,10 +6,16 @@ import (
 	"nines/model"
 )
 
-// This file has the rules of start dependencies and cold starts. A part remembers in state.mustStart that it has been
-// down. It waits as soon as nothing else keeps it down. A cold start needs no state, because its time is exponential.
+// This file has the rules of start dependencies and cold starts.
+//
+// A part that has been down must start again, which state.mustStart records. Once it has recovered, it waits until its
+// start dependencies (StartNeeds) are available.
+//
+// A cold start brings up the instances of a service without their start dependencies. An auxiliary part of the kind
+// ColdStart, the timer, holds its duration. The timer needs no state, because that duration is exponential.
 
-// isAvailable reports whether a start dependency is available in s: it meets its `up at`, or answers any requests.
+// isAvailable reports whether the start dependency node is available in s. A node with an `up at` threshold must meet
+// it. Any other node must respond to at least some requests.
 func (in *Interpreter) isAvailable(s *state, node int) bool {
 	evaluation := in.structure.Evaluate(in.snapshot(s))
 	if upAt := in.sys.Nodes[node].UpAt; upAt > 0 {
@@ -38,26 +44,29 @@ func (in *Interpreter) blocked(s *state, i int) bool {
 	}
 	now := s.parts[i]
 	restarts := now.condition == model.Down && p.Modes != nil && p.Modes[now.mode].Kind == model.FailRestart
-	return now.waits || restarts && !in.canStart(s, i)
+	return now.waits || (restarts && !in.canStart(s, i))
 }
 
-// settleStarts makes the parts wait that have just stopped being down, and starts those that can start. It reports
-// whether any part has started.
+// settleStarts starts every part that has recovered and whose start dependencies are available. The other recovered
+// parts wait. It reports whether any part has started.
 func (in *Interpreter) settleStarts(s *state) (started bool) {
 	if !in.sys.HasStartNeeds() {
 		return false
 	}
-	for in.holdStarts(s); in.startOne(s); in.holdStarts(s) {
+	in.holdStarts(s)
+	for in.startOne(s) {
 		started = true
+		in.holdStarts(s)
 	}
 	return started
 }
 
-// holdStarts updates s for the parts with start dependencies. A part that has been down and would now answer begins to
+// holdStarts updates s for the parts with start dependencies. A part that has been down and has now recovered begins to
 // wait. For every other part, s.mustStart records whether it is down.
 func (in *Interpreter) holdStarts(s *state) {
-	// A domain that waits keeps its members down, so go from the outermost parts inward.
-	for depth := range in.sys.Parts {
+	// A domain that waits keeps its members down, so go from the outermost parts inward. The depth of a part is the
+	// number of domains around it, which is less than the number of parts.
+	for depth := range len(in.sys.Parts) {
 		for i, p := range in.sys.Parts {
 			if p.StartNeeds == nil || p.Kind == model.ColdStart || len(in.sys.Enclosing(i)) != depth {
 				continue
@@ -87,7 +96,7 @@ func (in *Interpreter) startOne(s *state) bool {
 // coldStartEnds emits the state after the cold start with the given timer, if that is under way in s. It starts every
 // instance that nothing but a start dependency keeps down.
 func (in *Interpreter) coldStartEnds(s state, timer int, to emit) {
-	if in.canStart(&s, timer) { // the StartNeeds of a timer are its service
+	if in.canStart(&s, timer) { // a timer's start dependency is its own service, which needs no cold start if it is up
 		return
 	}
 	next := s

@@ -10,9 +10,9 @@ import (
 // takes the given time in seconds to recover. The system itself must have no recovery tail, and t must give no wrong
 // answers and lose no calls. The errors are those of States.
 //
-// The caller fails the largest share that t has failed during that time. The mean of this maximum is the integral over x
-// of the probability that it exceeds x. That is the probability that the chain, starting from its steady state, is in a
-// state with a share above x at some moment.
+// At any moment, the caller's share of failing requests is the largest share that t has had in the last recovers
+// seconds. The mean of this maximum M is the integral of P(M > x) over x. P(M > x) is the probability that the chain,
+// starting from its steady state, visits a state with a share above x within that time.
 func (in *Interpreter) UnavailabilityWithTail(t model.Target, recovers float64) (float64, error) {
 	states, err := in.States()
 	if err != nil {
@@ -20,7 +20,7 @@ func (in *Interpreter) UnavailabilityWithTail(t model.Target, recovers float64) 
 	}
 	q := query{Interpreter: in, target: t}
 	failing := map[*State]float64{}
-	levels := []float64{0}
+	levels := []float64{0} // the shares that occur; P(M > x) is constant between two of them
 	for _, s := range states {
 		failing[s] = q.shares(s).None
 		levels = append(levels, failing[s])

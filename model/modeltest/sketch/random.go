@@ -19,28 +19,34 @@ type Random struct {
 	States   int   // an upper bound on the number of states so far
 }
 
+// Named values for the boolean arguments of Expression and modes.
+const (
+	withServices  = true  // an expression may depend on services
+	withNegations = false // an expression may contain negations, but no services
+	withByzantine = true
+	noByzantine   = false
+)
+
 // NewRandom builds the random system for a seed. Its targets are its services and four expressions.
 func NewRandom(seed uint64) *Random {
 	d := &Random{Rand: rand.New(rand.NewPCG(seed, 7)), Places: []int{model.None, model.None}, States: 1}
 	for i := range d.IntN(3) {
-		place := d.In(d.Pick(d.Places), fmt.Sprint("domain", i), d.modes(false)...)
+		place := d.In(d.Pick(d.Places), fmt.Sprint("domain", i), d.modes(noByzantine)...)
 		d.Parts[place].Kind = model.Domain
 		d.Places = append(d.Places, place)
 	}
 	for i := range 1 + d.IntN(3) {
 		d.Services = append(d.Services, d.Service(fmt.Sprint("service", i), d.UpAt()))
 	}
-	// The argument true lets an expression depend on services. With false, it may contain negations instead.
 	for _, s := range d.Services {
-		d.Nodes[s].Children = append(d.Nodes[s].Children, d.Expression(2, true))
+		d.Nodes[s].Children = append(d.Nodes[s].Children, d.Expression(2, withServices))
 		if d.IntN(2) == 0 {
-			d.Nodes[s].Uses = []int{d.Expression(1, true)}
+			d.Nodes[s].Uses = []int{d.Expression(1, withServices)}
 		}
-		// The argument of fits is the number of states that the addition brings.
-		if d.IntN(3) == 0 && d.fits(2) {
+		if d.IntN(3) == 0 && d.reserveStates(2) {
 			d.OwnFailures(s, Stop(d.Time(50), d.Time(5)))
 		}
-		if d.IntN(2) == 0 && d.fits(8) {
+		if d.IntN(2) == 0 && d.reserveStates(8) {
 			d.AddDeploys(s, model.Deploys{
 				Rate:     0.002,
 				Detect:   Exp(d.Time(1)),
@@ -51,9 +57,9 @@ func NewRandom(seed uint64) *Random {
 		d.Report(s)
 	}
 	for i := range 3 {
-		d.Target(fmt.Sprint("system", i), d.Expression(3, true))
+		d.Target(fmt.Sprint("system", i), d.Expression(3, withServices))
 	}
-	d.Target("with not", d.Expression(3, false))
+	d.Target("with not", d.Expression(3, withNegations))
 	return d
 }
 
@@ -70,9 +76,9 @@ func (d *Random) UpAt() float64 {
 	return choices[d.IntN(len(choices))]
 }
 
-// fits reports whether the system can take another process with the given number of states, and still have at most
-// 3000 states. If so, it multiplies d.States by that number.
-func (d *Random) fits(states int) bool {
+// reserveStates makes room for an addition that has the given number of states, by multiplying d.States by that
+// number. If the system would then have more than 3000 states, it changes nothing and returns false.
+func (d *Random) reserveStates(states int) bool {
 	if d.States*states > 3000 {
 		return false
 	}
@@ -95,7 +101,7 @@ func (d *Random) modes(byzantineToo bool) []model.Mode {
 	var modes []model.Mode
 	for range 1 + d.IntN(2) {
 		m := kinds[d.IntN(len(kinds))]
-		if d.fits(3) { // a mode has at most three states
+		if d.reserveStates(3) { // a mode has at most three states
 			modes = append(modes, m)
 		}
 	}
@@ -108,7 +114,7 @@ func (d *Random) Member() int {
 	if parts := len(d.Parts); parts > 0 && d.IntN(3) > 0 {
 		return d.Leaf(d.IntN(parts))
 	}
-	return d.Leaf(d.In(d.Pick(d.Places), fmt.Sprint("part", len(d.Parts)), d.modes(true)...))
+	return d.Leaf(d.In(d.Pick(d.Places), fmt.Sprint("part", len(d.Parts)), d.modes(withByzantine)...))
 }
 
 // Members calls Member n times, and returns the leaves.
