@@ -211,6 +211,34 @@ func TestCrossCheck(t *testing.T) {
 	}
 }
 
+// TestContradictedCausesAreSimulated makes up a solver result whose downtime is 30 % too low and is all blamed on one of
+// two equal components. simulateDoubtful must replace it with simulated causes, in which each component has half.
+func TestContradictedCausesAreSimulated(t *testing.T) {
+	sys := load(t, "component a { fails every 99h repair 1h }\ncomponent b { fails every 99h repair 1h }\nsystem s = series(a, b)")
+	const wrong = 0.014 // the right unavailability is 0.0199
+	estimate := model.Value{
+		Measure:   model.Unavailability,
+		Method:    model.Approximate,
+		Value:     wrong,
+		Bounded:   true,
+		Estimated: true,
+		Low:       0.99 * wrong,
+		High:      1.01 * wrong,
+	}
+	a := &Answer{Results: []model.Result{{
+		Target: sys.Targets[0],
+		Values: []model.Value{estimate},
+		Budget: []model.Cost{{Share: 1, Down: wrong * model.Year}},
+	}}}
+	if err := a.simulateDoubtful(t.Context(), sys, montecarlo.Options{Until: defaultUntil}, true); err != nil {
+		t.Fatal(err)
+	}
+	causes := a.Results[0].Budget
+	if len(causes) != 2 || math.Abs(causes[0].Share-0.5) > 0.05 {
+		t.Errorf("got the causes %+v, want two with half of the downtime each", causes)
+	}
+}
+
 // TestNoBoundAsValue checks that the solver marks its availability and unavailability of a cold standby pair as
 // one-sided bounds. With LONG=1 it also checks that Evaluate returns no such bound as a value, and a reliability near
 // 1 - 5e-8.

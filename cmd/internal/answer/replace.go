@@ -88,21 +88,47 @@ func (a *Answer) simulateDoubtful(ctx context.Context, sys *model.System, opts m
 		return nil
 	}
 	if withCauses {
-		opts.Causes = slices.DeleteFunc(slices.Clone(dividedTargets(sys, opts.Targets)), func(name string) bool {
-			return keepsCauses(resultOf(a.Results, name)) && !slices.Contains(suspects, name)
-		})
+		opts.Causes = a.needingCauses(dividedTargets(sys, opts.Targets), nil)
 	}
 	found, err := montecarlo.Simulate(ctx, sys, opts)
 	if err != nil {
 		return err
 	}
+	// Simulating causes takes most of the time, and this longer simulation usually clears the suspects. So their causes
+	// are simulated only once it has confirmed that the solver's result must be replaced.
+	if withCauses && ctx.Err() == nil {
+		needed := a.needingCauses(dividedTargets(sys, opts.Targets), found.Results)
+		if len(needed) > len(opts.Causes) {
+			opts.Causes = needed
+			again, err := montecarlo.Simulate(ctx, sys, opts)
+			if err != nil {
+				return err
+			}
+			if !again.Partial {
+				found = again
+			}
+		}
+	}
 	a.take(found)
 	return nil
 }
 
-// keepsCauses reports whether r has causes of downtime that a simulation is not going to replace. That is so if only its
-// outages are in doubt, and not its downtime. Simulating the causes would then take most of the time in vain.
-func keepsCauses(r *model.Result) bool { return r.Budget != nil && doubtAbout(r) == uncounted }
+// needingCauses returns those of the named targets whose causes of downtime must come from a simulation. That is so if
+// the solver found no causes, if its downtime is in doubt, or if a result in simulated contradicts it. A doubt that
+// concerns only the number of outages leaves the causes valid.
+func (a *Answer) needingCauses(names []string, simulated []model.Result) []string {
+	var needing []string
+	for _, name := range names {
+		r := resultOf(a.Results, name)
+		why := doubtAbout(r)
+		downtimeInDoubt := why != noDoubt && why != uncounted
+		s := resultOf(simulated, name)
+		if r.Budget == nil || downtimeInDoubt || s != nil && contradicts(s, r) {
+			needing = append(needing, name)
+		}
+	}
+	return needing
+}
 
 // take merges a simulation into a.Results. A result that is in doubt, or that the simulation contradicts, gets the
 // better simulated values (see replace) and matching causes of downtime. A result in no doubt, or whose wide range is

@@ -28,7 +28,9 @@ type GraphOptions struct {
 	View string
 	Down []string // the components or failure domains whose failure the colors show
 
-	explanations []model.Explanation // explanations of the model that the caller has calculated already; may be nil
+	// What the caller has calculated for the model already. Both may be nil.
+	explanations []model.Explanation
+	results      []model.Result
 }
 
 // Graph returns the graph of a view of the architecture, and its caption. The default view is the dependency graph. It
@@ -112,11 +114,20 @@ func graphSubject(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (
 		return s, omission, nil
 	}
 
-	// Evaluate the remaining services that appear in the graph.
+	// Evaluate the remaining services that appear in the graph, unless their results are known.
+	knownResults := map[string]model.Result{}
+	for _, r := range opts.results {
+		knownResults[r.Target.Name] = r
+	}
 	shown := sys.Below(roots...) // by node: it is a root or one of their dependencies
 	solver.Targets = nil
 	for _, t := range sys.Targets {
-		if shown[t.Node] && !slices.Contains(headline, t.Name) {
+		if !shown[t.Node] || slices.Contains(headline, t.Name) {
+			continue
+		}
+		if known, ok := knownResults[t.Name]; ok {
+			s.Results = append(s.Results, known)
+		} else {
 			solver.Targets = append(solver.Targets, t.Name)
 		}
 	}

@@ -340,7 +340,7 @@ func (b *pageBuilder) addGraphs(ctx context.Context) error {
 		}
 	}
 	for _, view := range views {
-		err := b.addGraph(ctx, GraphOptions{View: view, explanations: explanations})
+		err := b.addGraph(ctx, GraphOptions{View: view, explanations: explanations, results: b.results})
 		if err := b.omitIfUnknown(err, "An architecture diagram is missing"); err != nil {
 			return err
 		}
