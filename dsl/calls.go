@@ -48,15 +48,7 @@ func (b *builder) computeTimeouts(ctx context.Context) {
 					"or give the network a `delay`.")
 			continue
 		}
-		// The key lists the timeout and each distribution with its parameters.
-		key := fmt.Sprint(n.Call.Timeout)
-		for _, l := range laws {
-			if e, ok := l.(dist.Empirical); ok {
-				key += fmt.Sprintf(" %p", e.Samples) // the address, because there may be very many samples
-			} else {
-				key += fmt.Sprintf(" %#v", l)
-			}
-		}
+		key := timeoutKey(n.Call.Timeout, laws)
 		tooLate, ok := known[key]
 		if !ok {
 			var err error
@@ -72,6 +64,19 @@ func (b *builder) computeTimeouts(ctx context.Context) {
 		}
 		n.Call.Late = tooLate
 	}
+}
+
+// timeoutKey returns a map key that identifies a timeout and a list of distributions with their parameters.
+func timeoutKey(timeout float64, laws []dist.Law) string {
+	key := fmt.Sprint(timeout)
+	for _, l := range laws {
+		if e, ok := l.(dist.Empirical); ok {
+			key += fmt.Sprintf(" %p", e.Samples) // the address, because there may be very many samples
+		} else {
+			key += fmt.Sprintf(" %#v", l)
+		}
+	}
+	return key
 }
 
 // buildCall returns the node for a `calls` clause of the service sym, or model.None after an error. A call is a hard
@@ -127,9 +132,9 @@ func (b *builder) addCall(n model.Node, c *syntax.Calls) int {
 	return node
 }
 
-// isFanOut reports whether c has a timeout, but no network, for a list of members, as in
-// `calls shard x 100 timeout 1s`. The list has no latency of its own, so each member gets a separate call. The
-// argument callee is the node of the list.
+// isFanOut reports whether each member of a list gets a separate call, as in `calls shard x 100 timeout 1s`. That is
+// the case if c calls a list, and has a timeout but no network. The list as a whole has no latency to compare with the
+// timeout. The argument callee is the node of the list.
 func (b *builder) isFanOut(c *syntax.Calls, callee int) bool {
 	_, isList := c.X.(*syntax.Members)
 	if !isList || c.Timeout == nil || c.Over != nil || callee == model.None {

@@ -21,34 +21,14 @@ func (b *builder) classifyComponents() {
 		runs := syntax.OfType[*syntax.Runs](owner.clauses())
 		// Visit every dependency expression in the declaration, including nested ones.
 		syntax.Structures(owner.decl, func(x syntax.Expr) {
-			ref, _ := x.(*syntax.Ref)
-			m, isMembers := x.(*syntax.Members)
-			replicated := false
-			// In `pod x 3 in zone`, Part is pod and Place is zone. Spread replaces Place in a form such as `in 3
-			// zones`.
-			if isMembers {
-				ref = m.Part
-				b.markDomain(m.Place, nil)
-				b.markSpread(m.Spread)
-				// `runs pod` creates one replica, even without `x` or `in`.
-				isRun := slices.ContainsFunc(runs, func(r *syntax.Runs) bool { return r.Members == m })
-				replicated = hasSizeOrPlace(m) || isRun && b.isSingleComponent(m.Part)
-			}
-			if replicated {
-				b.replicated[m] = true
-				b.replications = append(b.replications, replication{owner: owner, members: m})
-			}
-			if ref == nil {
-				return
-			}
-			// rest is the path from the segment that names sym onward. One segment means sym itself, not something
-			// inside it.
-			if sym, rest := b.here.lookupPath(ref.Path); sym != nil && len(rest) == 1 {
-				if replicated {
-					sym.replicated = true
-				} else {
+			switch x := x.(type) {
+			case *syntax.Ref:
+				if sym := b.symbolNamedBy(x); sym != nil {
 					sym.referenced = true
 				}
+			case *syntax.Members:
+				isRun := slices.ContainsFunc(runs, func(r *syntax.Runs) bool { return r.Members == x })
+				b.classifyMembers(owner, x, isRun)
 			}
 		})
 	}
@@ -57,6 +37,44 @@ func (b *builder) classifyComponents() {
 			sym.kind = domainKind
 		}
 	}
+}
+
+// classifyMembers records whether m, a member list in the declaration of owner, creates replicas of a component or
+// refers to it directly. It also marks the failure domains that m names. isRun says whether m is the list of a `runs`
+// clause.
+func (b *builder) classifyMembers(owner *symbol, m *syntax.Members, isRun bool) {
+	// In `pod x 3 in zone`, Part is pod and Place is zone. A form such as `in 3 zones` has a Spread instead of a Place.
+	b.markDomain(m.Place, nil)
+	b.markSpread(m.Spread)
+
+	// `runs pod` creates one replica, even without `x` or `in`.
+	replicated := hasSizeOrPlace(m) || (isRun && b.isSingleComponent(m.Part))
+	if replicated {
+		b.replicated[m] = true
+		b.replications = append(b.replications, replication{owner: owner, members: m})
+	}
+	sym := b.symbolNamedBy(m.Part)
+	if sym == nil {
+		return
+	}
+	if replicated {
+		sym.replicated = true
+	} else {
+		sym.referenced = true
+	}
+}
+
+// symbolNamedBy returns the symbol that the whole path of ref names. It returns nil if ref is nil, or if any segment of
+// the path is not a declared name.
+func (b *builder) symbolNamedBy(ref *syntax.Ref) *symbol {
+	if ref == nil {
+		return nil
+	}
+	sym, rest := b.here.lookupPath(ref.Path)
+	if len(rest) != 1 { // rest begins with the segment that names sym
+		return nil
+	}
+	return sym
 }
 
 // isSingleComponent reports whether ref, which may be nil, names a component that is not an array or a member of one.
@@ -89,11 +107,12 @@ func (b *builder) markEnclosingDomains(owner *symbol) {
 // needsOf returns the items of all `needs` clauses of a component, except its start dependencies.
 func needsOf(d *syntax.Component) (list []*syntax.Need) {
 	for _, needs := range syntax.OfType[*syntax.Needs](d.Clauses) {
-		// In `needs 2 of a, b, c to start`, the last item has the option for the whole list.
-		last := needs.Items[len(needs.Items)-1]
+		// In `needs 2 of a, b, c to start`, the last item has the option for the whole list. An item with options of
+		// its own (Said) is not part of such a list.
+		listIsToStart := needs.Items[len(needs.Items)-1].ToStart != nil
 		for _, need := range needs.Items {
-			// Keep an item without `to start`. If the last item has `to start`, keep only items that have options.
-			if need.ToStart == nil && (last.ToStart == nil || need.Said()) {
+			toStart := need.ToStart != nil || (listIsToStart && !need.Said())
+			if !toStart {
 				list = append(list, need)
 			}
 		}
@@ -117,9 +136,8 @@ func (b *builder) markDomain(ref *syntax.Ref, size syntax.Count) {
 	if ref == nil {
 		return
 	}
-	sym, rest := b.here.lookupPath(b.singular(ref).Path) // singular turns `zones` into `zone`
-	// The whole path must name a component or a domain, not something inside one.
-	if sym == nil || len(rest) != 1 || sym.kind != componentKind && sym.kind != domainKind {
+	sym := b.symbolNamedBy(b.singular(ref)) // singular turns `zones` into `zone`
+	if sym == nil || (sym.kind != componentKind && sym.kind != domainKind) {
 		return
 	}
 	sym.isDomain = true

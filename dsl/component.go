@@ -152,7 +152,7 @@ func (b *builder) readPlace(sym *symbol) {
 		return
 	}
 	sym.place = p
-	// The members of sym cannot be divided equally among the p.count domains that `in` names.
+	// Only an array of domains gets the note. p.count is the number of domains that `in` names.
 	if p.many && sym.kind == domainKind && sym.parts.count%p.count > 0 {
 		b.noteUnevenSpread(sym, p)
 	}
@@ -162,8 +162,8 @@ func (b *builder) readPlace(sym *symbol) {
 // passes can follow the chain of enclosing domains safely.
 func (b *builder) checkNesting() {
 	for sym := range b.allSymbols() {
-		// domainChain lists sym and its enclosing domains, and stops if it gets back to sym.
-		if path := domainChain(sym); len(path) > 1 && path[len(path)-1] == sym {
+		path := domainChain(sym) // sym and its enclosing domains; it stops if it gets back to sym
+		if len(path) > 1 && path[len(path)-1] == sym {
 			b.report("E045", sym.name.Span,
 				"Domain `%s` is inside itself: %s.", sym.name.Text, joinNames(path, " in ")).
 				help("Remove `in` from the outermost of these domains.")

@@ -30,6 +30,12 @@ type level struct {
 	names      map[string]*definition
 }
 
+// Named values for the argument countRuns of refersTo.
+const (
+	includingRuns = true
+	exceptRuns    = false
+)
+
 // A definition is a named statement in the dependency graph of the copier.
 type definition struct {
 	syntax.Statement
@@ -96,7 +102,7 @@ func (p *copier) link(l *level) {
 		syntax.Dependencies(s, func(ref *syntax.Ref, copied *syntax.Members) {
 			to := l.follow(ref)
 			// Skip undeclared names, and a definition that refers to itself without copying itself.
-			if to == nil || to == d && copied == nil {
+			if to == nil || (to == d && copied == nil) {
 				return
 			}
 			d.needs = append(d.needs, to)
@@ -173,9 +179,8 @@ func splitDependencies(d *definition) (private, shared []*definition) {
 			if isPrivate[to] || slices.Contains(shared, to) || !to.remains() {
 				continue
 			}
-			// A component that is only replicated is not shared: each copy gets its own replicas.
-			// With false, refersTo ignores `runs`, which makes replicas too.
-			if !to.isSingleComponent() || from.refersTo(to, false) {
+			// A component that is only replicated or run is not shared: each copy gets its own replicas.
+			if !to.isSingleComponent() || from.refersTo(to, exceptRuns) {
 				shared = append(shared, to)
 			}
 		}
@@ -216,18 +221,23 @@ func (d *definition) users() []*definition {
 	return list
 }
 
-// remains reports whether d itself is part of the model, as opposed to only its copies or replicas. A single component
-// remains if something refers to it other than by replicating or running it. Another `external` always remains. Any
-// other declaration remains if it is copyable, unless it is copied and nothing depends on it directly.
+// remains reports whether d itself is part of the model, as opposed to only its copies or replicas:
+//
+//   - A single component remains if something refers to it other than by replicating or running it.
+//   - Any other `external` declaration remains.
+//   - Any other declaration remains if it is copyable and is not only copied.
 func (d *definition) remains() bool {
 	if d.isSingleComponent() {
-		// A component remains only if something refers to it other than by replicating or running it.
-		return slices.ContainsFunc(d.neededBy, func(by *definition) bool { return by.refersTo(d, false) })
+		return slices.ContainsFunc(d.neededBy, func(by *definition) bool { return by.refersTo(d, exceptRuns) })
 	}
-	onlyCopied := d.copied && len(d.neededBy) == 0
-	// A copyable declaration remains unless it is only copied. An `external` always remains.
-	return copyable(d.Statement) && !onlyCopied || syntax.Typed(d.Statement) == "external"
+	if syntax.Typed(d.Statement) == "external" {
+		return true
+	}
+	return copyable(d.Statement) && !d.onlyCopied()
 }
+
+// onlyCopied reports whether some statement makes copies of d, and nothing depends on d itself.
+func (d *definition) onlyCopied() bool { return d.copied && len(d.neededBy) == 0 }
 
 // isSingleComponent reports whether d declares a component that is not an array and contains no declarations.
 func (d *definition) isSingleComponent() bool {
@@ -265,7 +275,8 @@ func (d *definition) refersTo(other *definition, countRuns bool) bool {
 func (p *copier) expand(l *level, root *definition) []syntax.Statement {
 	gone := map[*definition]bool{}
 	for s, name := range syntax.Named(l.statements) {
-		if d := l.names[name.Text]; d.copied && len(d.neededBy) == 0 && d != root {
+		d := l.names[name.Text]
+		if d.onlyCopied() && d != root {
 			private, _ := splitDependencies(d)
 			for _, def := range private {
 				gone[def] = true
@@ -301,65 +312,73 @@ func (p *copier) expand(l *level, root *definition) []syntax.Statement {
 // expandCopies handles each `T x n` or `T in D` in the statement s, whose definition is d. It returns the new domains
 // that hold the copies, and s rewritten to refer to them.
 func (p *copier) expandCopies(d *definition, s syntax.Statement) ([]syntax.Statement, syntax.Statement) {
-	placed := map[*definition][]*syntax.Ref{} // by T: the D of each `T in D` without a size
+	e := &expansion{copier: p, user: d, placed: map[*definition][]*syntax.Ref{}, seen: map[*definition]int{}}
 	syntax.Dependencies(s, func(ref *syntax.Ref, m *syntax.Members) {
 		if m != nil && m.Size == nil && m.Place != nil {
 			original := d.in.follow(ref)
-			placed[original] = append(placed[original], m.Place)
+			e.placed[original] = append(e.placed[original], m.Place)
 		}
 	})
-	var domains []syntax.Statement
-	seen := map[*definition]int{} // by T: how often s has copied it so far
-	// Replace visits the children of a node only if the function returns that node unchanged.
 	rewritten := syntax.Replace(s, func(n syntax.Node) syntax.Node {
-		if nested, ok := n.(syntax.Statement); ok && nested != s {
-			if _, isClause := n.(syntax.Clause); !isClause {
-				return n // expand handles the statements inside a domain
-			}
+		if m, ok := n.(*syntax.Members); ok && m.Part != nil && hasSizeOrPlace(m) {
+			return e.replace(m)
 		}
-		m, ok := n.(*syntax.Members)
-		if !ok || m.Part == nil || !hasSizeOrPlace(m) {
-			return n
-		}
-		original := d.in.follow(m.Part)
-		if original == nil || isComponent(original.Statement) || !copyable(original.Statement) { // nothing to copy here
-			return n
-		}
-		seen[original]++
-		at := m.Part.Span
-		// Refer to T inside the new domain. If shop copies web, that domain has the name "shop.web", as one segment.
-		ref := &syntax.Ref{Span: at, Path: []syntax.Segment{
-			{Span: at, Text: d.name + "." + original.name},
-			{Span: at, Text: original.name},
-		}}
-		// The replacement keeps any `k of`, `any of` or `all of` (K and Word). The size and place move to the domain.
-		replacement := &syntax.Members{Span: m.Span, Word: m.Word, K: m.K, Part: ref}
-		places := placed[original]
-		if m.Size == nil && m.Place != nil && len(places) > 1 {
-			// The copies in `T in a, T in b` form one array, which is created at the first of them.
-			ref.Path[0].Index = &syntax.Number{Span: at, Text: fmt.Sprint(1 + slices.Index(places, m.Place))}
-			if seen[original] > 1 {
-				return replacement
-			}
-			// Treat the first of them as `T x 2 in (a, b)`.
-			m = &syntax.Members{
-				Span:   m.Span,
-				Part:   m.Part,
-				Size:   &syntax.Number{Span: m.Span, Text: fmt.Sprint(len(places))},
-				Spread: &syntax.Spread{Span: m.Span, Places: places},
-			}
-		} else if seen[original] > 1 {
-			// Each further `T x n` in the statement gets its own domain, such as "shop.web-2".
-			ref.Path[0].Text += fmt.Sprintf("-%d", seen[original])
-		}
-		domain := p.copyDomain(d, m, original, ref.Path[0].Text)
-		if domain == nil {
-			return n
-		}
-		domains = append(domains, domain)
-		return replacement
+		return n
 	})
-	return domains, rewritten
+	return e.domains, rewritten
+}
+
+// An expansion makes the copies that one statement asks for.
+type expansion struct {
+	*copier
+	user    *definition                   // the definition of the statement
+	placed  map[*definition][]*syntax.Ref // by T: the D of each `T in D` without a size
+	seen    map[*definition]int           // by T: how often the statement has copied it so far
+	domains []syntax.Statement            // the domains that hold the copies made so far
+}
+
+// replace adds a domain for m, which is `T x n` or `T in D`, to e.domains. It returns a member list that refers to the
+// copies of T in that domain. It returns m itself if T is a component or cannot be copied, and after an error.
+func (e *expansion) replace(m *syntax.Members) *syntax.Members {
+	original := e.user.in.follow(m.Part)
+	if original == nil || isComponent(original.Statement) || !copyable(original.Statement) {
+		return m
+	}
+	e.seen[original]++
+	isRepeat := e.seen[original] > 1
+
+	at := m.Part.Span
+	// If shop copies web, the new domain has the name "shop.web", as one segment.
+	domainSegment := syntax.Segment{Span: at, Text: e.user.name + "." + original.name}
+	request := m // gives the size and place of the domain
+	places := e.placed[original]
+	sharesArray := m.Size == nil && m.Place != nil && len(places) > 1
+	if sharesArray {
+		// The copies in `T in a, T in b` form one array, as if the statement said `T x 2 in (a, b)`.
+		domainSegment.Index = &syntax.Number{Span: at, Text: fmt.Sprint(1 + slices.Index(places, m.Place))}
+		request = &syntax.Members{
+			Span:   m.Span,
+			Part:   m.Part,
+			Size:   &syntax.Number{Span: m.Span, Text: fmt.Sprint(len(places))},
+			Spread: &syntax.Spread{Span: m.Span, Places: places},
+		}
+	} else if isRepeat {
+		// Each further `T x n` in the statement gets its own domain, such as "shop.web-2".
+		domainSegment.Text += fmt.Sprintf("-%d", e.seen[original])
+	}
+
+	// The replacement keeps any `k of`, `any of` or `all of` (K and Word). The size and place move to the domain.
+	ref := &syntax.Ref{Span: at, Path: []syntax.Segment{domainSegment, {Span: at, Text: original.name}}}
+	replacement := &syntax.Members{Span: m.Span, Word: m.Word, K: m.K, Part: ref}
+	if sharesArray && isRepeat { // the first `T in D` has created the array
+		return replacement
+	}
+	domain := e.copyDomain(e.user, request, original, domainSegment.Text)
+	if domain == nil {
+		return m
+	}
+	e.domains = append(e.domains, domain)
+	return replacement
 }
 
 // copyDomain returns the declaration of a domain with the given name that holds a copy of original and of its private
@@ -394,13 +413,14 @@ func (p *copier) copyDomain(user *definition, m *syntax.Members, original *defin
 	for _, d := range private {
 		statement := syntax.CopyMembers(d.Statement) // a copy that creates its own replicas
 		c, ok := statement.(*syntax.Component)
-		// Check whether a component is placed in the same domain that m names after `in`.
+		// A component that is placed in the domain that m names after `in` loses its own place. It goes wherever the
+		// copy that it belongs to goes.
 		if ok && c.Place != nil && m.Place != nil && original.in.follow(c.Place) == user.in.follow(m.Place) {
-			c.Place = nil // the component goes into the same domain as the copy that it belongs to
+			c.Place = nil
 		}
 		statements = append(statements, statement)
-		// The note names only the dependencies that the user can see in the copy: they remain, or something runs them.
-		usesIt := func(other *definition) bool { return other.refersTo(d, true) }
+		// The note names a dependency only if it remains as a declaration of its own, or if something runs it.
+		usesIt := func(other *definition) bool { return other.refersTo(d, includingRuns) }
 		if d != original && (d.remains() || slices.ContainsFunc(d.neededBy, usesIt)) {
 			privateNames = append(privateNames, d.name)
 		}

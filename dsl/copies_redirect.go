@@ -88,8 +88,9 @@ func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
 	d := l.follow(ref)
 	last := len(ref.Path) - 1
 	owner := &syntax.Ref{Span: ref.Span, Path: ref.Path[:last]}
-	// follow stops at the last declared name. If it finds d for owner too, the last segment is not a declaration.
-	if last > 0 && d != nil && d.inner == nil && d == l.follow(owner) {
+	// follow stops at the last declared name. So it finds d for owner too if the last segment is not a declaration.
+	namesInstances := last > 0 && d != nil && d.inner == nil && d == l.follow(owner)
+	if namesInstances {
 		for _, to := range p.redirect(l, owner) {
 			list = append(list, &syntax.Ref{Span: ref.Span, Path: slices.Concat(to.Path, ref.Path[last:])})
 		}
@@ -101,8 +102,9 @@ func (p *copier) redirect(l *level, ref *syntax.Ref) []*syntax.Ref {
 		return []*syntax.Ref{ref}
 	}
 	// The path of a copy is longer than the path of the original, because it includes the domain of the copy.
-	if len(d.places) == 1 && len(d.places[0]) <= len(ref.Path)+len(l.path) {
-		return []*syntax.Ref{ref} // only the original exists
+	onlyOriginal := len(d.places) == 1 && len(d.places[0]) <= len(l.path)+len(ref.Path)
+	if onlyOriginal {
+		return []*syntax.Ref{ref}
 	}
 	for _, path := range d.places {
 		if len(path) > len(l.path) && slices.Equal(path[:len(l.path)], l.path) {

@@ -55,9 +55,9 @@ func (b *builder) readCrews() {
 	}
 }
 
-// applyCrewTimes applies the hours and the travel time of the crew c to the failures of parts that need a person. A
-// failure with hours of its own keeps them. Travel is added to the mean repair time, so it reports a repair time that
-// has another distribution than the default.
+// applyCrewTimes applies the hours and the travel time of the crew c to each failure of parts that needs a person. A
+// failure with hours of its own keeps them. The travel time is added to the mean repair time. It is an error if the
+// repair time is not exponential, or if the travel time is written as a distribution.
 func (b *builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 	if c.Shift == nil && c.Travel == nil {
 		return
@@ -97,9 +97,9 @@ func (b *builder) applyCrewTimes(c *syntax.Crew, parts []int) {
 	}
 }
 
-// limitCrewToFailures handles a crew that is named for some failures only, as in `repair 3h by ops`. It returns clauses
-// with the other plain failures turned into restarts, which need no person. It reports another failure that cannot be
-// a restart.
+// limitCrewToFailures handles a crew that is named for some failures only, as in `repair 3h by ops`. A crew repairs
+// every failure of its component except restarts. So the result is clauses with the failures that name no crew turned
+// into restarts. It reports such a failure if it has a mode or an option that rules out that change.
 func (b *builder) limitCrewToFailures(clauses []syntax.Clause) []syntax.Clause {
 	isBy := func(c syntax.Clause) bool {
 		by, ok := c.(*syntax.RepairedBy)
@@ -111,9 +111,9 @@ func (b *builder) limitCrewToFailures(clauses []syntax.Clause) []syntax.Clause {
 	}
 	limited := slices.Clone(clauses)
 	for i, c := range clauses {
-		// Leave alone other clauses, restarts, and a failure that is directly followed by `by CREW`.
 		f, ok := c.(*syntax.Fails)
-		if !ok || f.Mode == "restart" || i+1 < len(clauses) && isBy(clauses[i+1]) {
+		namesCrew := i+1 < len(clauses) && isBy(clauses[i+1]) // `by CREW` is parsed as the next clause
+		if !ok || f.Mode == "restart" || namesCrew {
 			continue
 		}
 		if f.Mode != "" || f.Detect != nil || f.Start != nil || f.Shift != nil {

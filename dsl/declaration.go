@@ -91,8 +91,10 @@ func (src *Source) ownDeclarations() []Declaration {
 		} else if s, ok := s.(*syntax.Scenario); ok {
 			d.Name = s.Title.Text
 		}
-		// The statement is the last on its final line unless the next statement starts on that line.
-		lastOnLine := i+1 == len(file.Statements) || file.Statements[i+1].Extent().Pos.Line != d.Pos.EndLine
+		lastOnLine := true
+		if i+1 < len(file.Statements) {
+			lastOnLine = file.Statements[i+1].Extent().Pos.Line != d.Pos.EndLine
+		}
 		if lastOnLine {
 			d.Said = takeComments(comments, d.Pos, previousEnd)
 		}

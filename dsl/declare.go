@@ -130,7 +130,7 @@ func (b *builder) collectStatements(s *namespace, statements []syntax.Statement)
 // declare adds a symbol to the namespace s. It reports a duplicate name, and warns if the name hides an outer one.
 func (b *builder) declare(s *namespace, kind kind, name *syntax.Name, decl syntax.Statement) {
 	if use, ok := decl.(*syntax.Use); ok && use.Size != nil {
-		kind = domainKind // an array of used files is an array of domains
+		kind = domainKind // `use` with a size makes several copies of a file, and each copy is a failure domain
 	}
 	sym := &symbol{kind: kind, name: name, decl: decl, usage: &usage{}}
 	s.symbols = append(s.symbols, sym)
@@ -196,7 +196,12 @@ func (b *builder) declareInner(sym *symbol, given []assignment) {
 		count = b.wholeNumber(size, "The array size", 1, maxParts)
 	}
 	b.expanded += count * (1 + len(statements)) // each copy counts as one statement, plus its contents
-	if b.expanded > maxCopied && count > 0 {
+
+	if count == 0 { // the size is invalid
+		sym.valid = false
+		return
+	}
+	if b.expanded > maxCopied {
 		if !b.tooLarge {
 			b.report("E048", sym.name.Span,
 				"The model is too large: the copies of its domains and files contain more than %d statements.",
@@ -204,10 +209,7 @@ func (b *builder) declareInner(sym *symbol, given []assignment) {
 				help("Make the array `%s` smaller, and model only a sample.", sym.name.Text)
 		}
 		b.tooLarge = true
-		count = 0
-		b.errorCount++
-	}
-	if count == 0 {
+		b.errorCount++ // callers must see the failure even if it was reported earlier
 		sym.valid = false
 		return
 	}
@@ -246,10 +248,13 @@ func (b *builder) shareUsedFile(sym *symbol, source *Source, given []assignment)
 	return true
 }
 
-// splitAssignments removes the name of sym, which has count copies, from the start of the given assignments. The result
-// common holds the assignments without an index, which apply to all copies. For each copy that some assignment selects
-// by its index, byCopy holds the complete list, including the common ones. It reports an index that is out of range,
-// and an index on a symbol that is not an array.
+// splitAssignments sorts the given assignments by the copy of sym that they apply to. It removes the name of sym from
+// the start of each path. sym has count copies.
+//
+// An assignment without an index, such as `region.mttr`, applies to all copies and goes into common. A copy that an
+// assignment such as `region[2].mttr` selects has an entry in byCopy, which includes the common assignments.
+//
+// It reports an index that is out of range, and an index on a symbol that is not an array.
 func (b *builder) splitAssignments(
 	sym *symbol, count int, given []assignment,
 ) (common []assignment, byCopy map[int][]assignment) {

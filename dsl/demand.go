@@ -162,26 +162,7 @@ func (b *builder) propagateDemand() {
 			return
 		}
 		for _, node := range nodes {
-			n := &flow.Nodes[node]
-			loads := t.inflow[node]
-			// Child 0 of a Cached or Else node is the cache or the primary. Child 1 is the origin or the fallback.
-			for i, child := range n.Children {
-				switch {
-				case n.Kind == model.Connected: // a condition on a network, which sends no requests
-				case n.Kind == model.Mix && !t.fullLoad[node]:
-					t.addLoads(child, scaled(loads, n.Shares[i].P)) // the branch's share of the requests
-				case n.Kind == model.Called:
-					// Arrivals is the mean number of attempts per call that reach the callee, including retries.
-					t.addLoads(child, scaled(loads, b.sys.Arrivals(n.Call)))
-				case n.Kind == model.Cached && i == 1:
-					// The origin gets the whole load, with a front that says how much of it the cache intercepts.
-					t.addLoads(child, scaled(loads, 1, model.Front{Cache: n.Children[0], Hit: n.Hit}))
-				case n.Kind == model.Else && i == 1 && isLimited(child):
-					t.addLoads(child, b.overflowLoads(node, loads))
-				default:
-					t.addLoads(child, loads)
-				}
-			}
+			b.passOnLoads(node, &flow.Nodes[node], isLimited)
 		}
 	}
 	b.assignLoads()
@@ -189,9 +170,39 @@ func (b *builder) propagateDemand() {
 	b.warnUnusedCapacity()
 }
 
-// applyDeclaredDemand adds to the inflow of each dependency the `demand` declared on that dependency, or else on its
-// service. It returns a copy of the system with only the remaining edges, along which a node passes on the load that it
-// receives. Groups of components have no children in the copy, because the group carries the load as a whole.
+// passOnLoads adds the loads that reach node to the inflow of its children. n is that node with only the children that
+// it passes its load to. isLimited reports whether a node has a capacity, or depends on a node that has one.
+func (b *builder) passOnLoads(node int, n *model.Node, isLimited func(node int) bool) {
+	if n.Kind == model.Connected { // a condition on a network, which sends no requests
+		return
+	}
+	t := &b.traffic
+	loads := t.inflow[node]
+	// Child 0 of a Cached or Else node is the cache or the primary. Child 1 is the origin or the fallback.
+	for i, child := range n.Children {
+		switch {
+		case n.Kind == model.Mix && !t.fullLoad[node]:
+			t.addLoads(child, scaled(loads, n.Shares[i].P)) // the branch's share of the requests
+		case n.Kind == model.Called:
+			// Arrivals is the mean number of attempts per call that reach the callee, including retries.
+			t.addLoads(child, scaled(loads, b.sys.Arrivals(n.Call)))
+		case n.Kind == model.Cached && i == 1:
+			// The origin gets the whole load, with a front that says how much of it the cache intercepts.
+			t.addLoads(child, scaled(loads, 1, model.Front{Cache: n.Children[0], Hit: n.Hit}))
+		case n.Kind == model.Else && i == 1 && isLimited(child):
+			t.addLoads(child, b.overflowLoads(node, loads))
+		default:
+			t.addLoads(child, loads)
+		}
+	}
+}
+
+// applyDeclaredDemand adds each declared `demand` to the inflow of the dependency that it goes to. A `demand` on a
+// dependency takes precedence over the `demand` of its service.
+//
+// It returns a copy of the system that has only the edges along which a node passes on the load that it receives. An
+// edge with a declared demand is not among them. A group of components has no children in the copy, because the group
+// carries the load as a whole.
 func (b *builder) applyDeclaredDemand() *model.System {
 	t := &b.traffic
 	// Keep the children of every node, except for groups that consist only of components.
@@ -245,8 +256,10 @@ func (b *builder) assignLoads() {
 	for node, loads := range b.traffic.inflow {
 		n := &b.sys.Nodes[node]
 		limit := b.capacityOf(node)
+		if len(loads) == 0 || limit == 0 {
+			continue
+		}
 		switch {
-		case len(loads) == 0 || limit == 0:
 		case n.Kind == model.Leaf:
 			pool := model.NewNode(model.Pool, node)
 			pool.K = 1 // the number of members that must be up
@@ -264,8 +277,13 @@ func (b *builder) assignLoads() {
 			n.Capacity = limit
 		}
 	}
-	// Make everything that refers to a wrapped leaf refer to its pool instead, including the fronts of loads. Groups of
-	// components keep their leaves. A stacked standby has a whole service among its members, so it is not such a group.
+	b.referToWrappers(pools)
+}
+
+// referToWrappers replaces references to a leaf by references to the pool of one that wraps it. The map pools gives
+// that pool for each wrapped leaf. It changes dependencies and the fronts of loads, but not the members of a group of
+// components.
+func (b *builder) referToWrappers(pools map[int]int) {
 	for i := range b.sys.Nodes {
 		n := &b.sys.Nodes[i]
 		for _, load := range n.Loads {
@@ -275,12 +293,16 @@ func (b *builder) assignLoads() {
 				}
 			}
 		}
-		if n.Kind.IsGroup() && !b.sys.Stacked(i) {
+		if n.Kind.IsGroup() && !b.sys.Stacked(i) { // Stacked means a standby with a whole service among its members
 			continue
 		}
 		for _, nodes := range [][]int{n.Children, n.Uses} {
 			for k, node := range nodes {
-				if pool, ok := pools[node]; ok && (n.Kind != model.Standby || b.canBeWrapped(node)) {
+				pool, wrapped := pools[node]
+				if !wrapped {
+					continue
+				}
+				if n.Kind != model.Standby || b.canBeWrapped(node) {
 					nodes[k] = pool
 				}
 			}
@@ -298,9 +320,10 @@ func (b *builder) canBeWrapped(leaf int) bool {
 			standbys++
 		}
 	}
-	// Start returns the part's `fails to start` mode, if any. Static is set for a part that has only an availability,
-	// and Static.Q is then the probability that it does not start as a spare.
-	return standbys == 1 && part.Start() == model.None && (part.Static == nil || part.Static.Q == 0)
+	hasStartFailure := part.Start() != model.None // it has a `fails to start` mode
+	// Static is set for a part that has only an availability. As a spare, it fails to start with the probability Q.
+	mayNotStart := part.Static != nil && part.Static.Q != 0
+	return standbys == 1 && !hasStartFailure && !mayNotStart
 }
 
 // fixedCapacity returns the capacity of a standby of components. It returns 0 if the members have different capacities,

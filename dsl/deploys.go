@@ -104,12 +104,11 @@ func (b *builder) addDroppingService(name string, rate, time float64, share mode
 // droppedShare returns the share of requests that a pool loses, after retries, while it still sends requests to the
 // given number of members that are shutting down.
 func droppedShare(pool *model.Node, leaving int) model.Prob {
-	// Evaluate a pool that needs only one member, and count the leaving members as Lost, which means failed but still
-	// getting requests. In the result, None is the share of requests that get no answer, and OK is the share that
-	// succeed.
+	// Evaluate the pool as if it needed only one member. The leaving members count as Lost, which means that they have
+	// failed but still get requests.
 	anyMember := model.Node{Kind: model.Pool, K: 1, Retry: pool.Retry}
 	s := anyMember.Group(model.Tally{Up: len(pool.Children) - leaving, Lost: leaving})
-	return model.Prob{P: s.None, Q: s.OK}
+	return model.Prob{P: s.None, Q: s.OK} // the shares of requests that get no response, and that succeed
 }
 
 // deployDrops adds nodes for the `drops` option of a `deploys` clause, and returns them. A deploy restarts the
@@ -124,10 +123,13 @@ func (b *builder) deployDrops(sym *symbol, pools []int, d *syntax.Deploys) (node
 		return nil
 	}
 	for _, pool := range pools {
-		// Each deploy restarts every member once. Skip a pool in which one leaving member drops no requests.
-		if n := b.sys.Nodes[pool]; len(n.Children) > 0 && droppedShare(&n, 1).P > 0 {
-			restartRate := deployRate * float64(len(n.Children))
-			nodes = append(nodes, b.addDroppingService(sym.fullName, restartRate, time, droppedShare(&n, 1), d.Drops))
+		n := b.sys.Nodes[pool]
+		if len(n.Children) == 0 {
+			continue
+		}
+		if share := droppedShare(&n, 1); share.P > 0 {
+			restartRate := deployRate * float64(len(n.Children)) // each deploy restarts every member once
+			nodes = append(nodes, b.addDroppingService(sym.fullName, restartRate, time, share, d.Drops))
 		}
 	}
 	if len(pools) == 0 {
@@ -195,25 +197,31 @@ func (b *builder) addMaintenanceDrops(m *model.Maintenance, s *syntax.Maintenanc
 		// Each round of maintenance has taken/leaving batches, and a round starts every m.Every seconds.
 		batchRate := float64(taken) / float64(leaving) / m.Every
 		drops := b.addDroppingService(m.Name, batchRate, time, droppedShare(&n, leaving), s.Drops)
-		poolWithDrops := b.addNode(model.NewNode(model.Series, pool, drops), s.Drops)
-		// Make every earlier node that uses the pool see the drops too. A service gets them as one more hard
-		// dependency. Other nodes, and soft dependencies (Uses), get poolWithDrops in place of the pool.
-		for user := range poolWithDrops {
-			u := &b.sys.Nodes[user]
-			if i := slices.Index(u.Children, pool); i >= 0 && u.Kind == model.Service {
-				u.Children = append(u.Children, drops)
-			} else if i >= 0 {
-				u.Children[i] = poolWithDrops
-			}
-			if i := slices.Index(u.Uses, pool); i >= 0 {
-				u.Uses[i] = poolWithDrops
-			}
-		}
+		b.attachDrops(pool, drops, s.Drops)
 	}
 	if !found {
 		b.report("E094", s.Drops.Extent(),
 			"`drops` does not apply: this maintenance does not take out individual instances of a service or "+
 				"pool.").
 			help("Add `rolling` to take out one instance at a time, or remove `drops`.")
+	}
+}
+
+// attachDrops makes every node that depends on pool depend on the node drops too. A service with a hard dependency on
+// the pool gets drops as one more hard dependency. Everywhere else, a new series of both nodes replaces the pool.
+func (b *builder) attachDrops(pool, drops int, at syntax.Node) {
+	poolWithDrops := b.addNode(model.NewNode(model.Series, pool, drops), at)
+	for user := range poolWithDrops { // every node before the new one
+		u := &b.sys.Nodes[user]
+		if i := slices.Index(u.Children, pool); i >= 0 {
+			if u.Kind == model.Service {
+				u.Children = append(u.Children, drops)
+			} else {
+				u.Children[i] = poolWithDrops
+			}
+		}
+		if i := slices.Index(u.Uses, pool); i >= 0 { // its soft dependencies
+			u.Uses[i] = poolWithDrops
+		}
 	}
 }

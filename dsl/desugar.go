@@ -20,7 +20,8 @@ func (b *builder) desugar(file *syntax.File) []syntax.Statement {
 	list, copied = resolvePlurals(list, copied)
 	statements := b.expandLike(splitRuns(list))
 	statements = b.hoistClauses(statements)
-	if !slices.ContainsFunc(statements, func(s syntax.Statement) bool { return mayBeCopied(copied, s) }) { // no copies
+	hasCopies := slices.ContainsFunc(statements, func(s syntax.Statement) bool { return mayBeCopied(copied, s) })
+	if !hasCopies {
 		return statements
 	}
 	// Index the declarations, find the dependencies between them, make the copies, and update references to them.
@@ -84,7 +85,7 @@ func resolvePlurals(list []syntax.Statement, copied map[string]bool) ([]syntax.S
 			singulars[name] = word
 		}
 	}
-	if len(singulars)+len(sizes) == 0 {
+	if len(singulars) == 0 && len(sizes) == 0 {
 		return list, copied
 	}
 	copied = maps.Clone(copied)
@@ -189,27 +190,29 @@ func mapStatements(list []syntax.Statement, f func(syntax.Statement) syntax.Stat
 }
 
 // splitMembers splits the list of a `runs` clause without parentheses into separate groups. A `k of` before `P x n`
-// applies only to those replicas. Before a plain name, it applies to all items up to the next `k of`.
+// applies only to those replicas. Before a plain name, it applies to all items up to the next `k of`. For example,
+// `2 of pod x 3, db` gives `2 of pod x 3` and `db`, but `2 of a, b, c` stays one group.
 func splitMembers(m *syntax.Members) []*syntax.Members {
-	// counted reports whether x starts with `k of`, `any of` or `all of`. A Members holds those in K and Word.
-	counted := func(x syntax.Expr) bool {
+	// startsWithCount reports whether x starts with `k of`, `any of` or `all of`. A Members holds those in K and Word.
+	startsWithCount := func(x syntax.Expr) bool {
 		item, ok := x.(*syntax.Members)
 		return ok && hasCount(item)
 	}
 	copies, startsWithReplicas := m.List[0].(*syntax.Members)
 	end := 1 // the first group is m.List[:end]
 	if !startsWithReplicas && hasCount(m) {
-		for end < len(m.List) && !counted(m.List[end]) {
+		for end < len(m.List) && !startsWithCount(m.List[end]) {
 			end++
 		}
 	}
 	first := *m
-	switch ref, named := m.List[0].(*syntax.Ref); {
+	ref, named := m.List[0].(*syntax.Ref)
+	switch {
 	case end > 1:
 		first.List = m.List[:end]
 	case startsWithReplicas:
 		first = *copies
-		if !counted(copies) { // the count before the list belongs to these replicas
+		if !startsWithCount(copies) { // the count before the list belongs to these replicas
 			first.K, first.Word = m.K, m.Word
 		}
 	case named:

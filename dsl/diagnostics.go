@@ -272,8 +272,8 @@ func (r *reporter) suggestDecimalPoint(d *diagnostic) {
 		whole := string(line[match[2]:match[3]])
 		fraction := string(line[match[4]:match[5]])
 		unit := string(line[match[6]:match[7]])
-		if len(fraction) == 3 && len(whole) < 4 && whole != "0" {
-			// The comma may separate thousands, so there is no safe edit.
+		maySeparateThousands := len(fraction) == 3 && len(whole) <= 3 && whole != "0"
+		if maySeparateThousands { // there is no safe edit
 			d.help("Numbers cannot contain a comma. Write `%s%s%s` or `%s.%s%s`, whichever you mean.",
 				whole, fraction, unit, whole, fraction, unit)
 			d.Edit = model.Edit{}

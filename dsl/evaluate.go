@@ -80,8 +80,9 @@ func (v *evaluator) eval(q syntax.Quantity) quantity {
 // or `monthly` (a rate). It reports any other name.
 func (v *evaluator) evalName(q *syntax.Name) quantity {
 	unit, isRate := syntax.Period(q.Text)
-	// The name is a period, unless it is declared or a syntax error may hide its declaration.
-	if unit != "" && v.here.lookup(q.Text) == nil && !v.broken[q.Text] {
+	// A broken name may have a declaration that failed to parse.
+	undeclared := func() bool { return v.here.lookup(q.Text) == nil && !v.broken[q.Text] }
+	if unit != "" && undeclared() {
 		// Period returns either a bare unit, which needs a number before it, or a whole duration such as "3mo".
 		if _, single := units[unit]; single {
 			unit = "1" + unit
@@ -92,7 +93,7 @@ func (v *evaluator) evalName(q *syntax.Name) quantity {
 		}
 		return period
 	}
-	if syntax.Weekday(q.Text) >= 0 && v.here.lookup(q.Text) == nil && !v.broken[q.Text] {
+	if syntax.Weekday(q.Text) >= 0 && undeclared() {
 		v.report("E021", q.Span, "`%s` is a weekday, but a value is needed here.", q.Text).
 			help("Write a duration, such as `1w`. Weekdays belong in a calendar, as in `maintenance sun 02:00 for 1h`.")
 		return quantity{}
@@ -133,7 +134,7 @@ func (v *evaluator) evalCall(q *syntax.Call) quantity {
 				return quantity{}
 			}
 			smaller := arg.value.Cmp(result.value) < 0
-			if smaller == (name == "min") { // min takes a smaller argument, and max takes any other
+			if (name == "min" && smaller) || (name == "max" && !smaller) {
 				result = arg
 			}
 		}
@@ -163,12 +164,13 @@ func (v *evaluator) evalCall(q *syntax.Call) quantity {
 // range is invalid, and leaves it to sampleRange to report that.
 func rangeMedian(low, high quantity) quantity {
 	belowOne := high.value.Cmp(big.NewRat(1, 1)) < 0
-	// The bounds must have the same dimension, with 0 < low < high. A percentage must stay below 100%.
-	if low.dim != high.dim || low.value.Sign() <= 0 || low.value.Cmp(high.value) >= 0 || low.share && !belowOne {
+	ordered := low.dim == high.dim && low.value.Sign() > 0 && low.value.Cmp(high.value) < 0
+	reaches100Percent := low.share && !belowOne
+	if !ordered || reaches100Percent {
 		return low
 	}
-	// A plain number below 1 is treated as a probability.
-	median := rangeQuantile(low.value, high.value, 0.5, low.dim == number && belowOne)
+	isProbability := low.dim == number && belowOne
+	median := rangeQuantile(low.value, high.value, 0.5, isProbability)
 	return quantity{value: median, dim: low.dim, share: low.share}
 }
 
@@ -326,14 +328,16 @@ var numerals = []string{"one", "two", "three", "four", "five"}
 func (v *evaluator) wholeNumber(q syntax.Count, what string, least, most int64) int {
 	readsBefore := v.uncertainReads
 	if name, ok := q.(*syntax.Name); ok && v.here.lookup(name.Text) == nil {
-		// n is 0 if the name is not a numeral. A broken name may have a declaration that failed to parse.
-		if n := 1 + slices.Index(numerals, name.Text); n > 0 && !v.broken[name.Text] {
-			return n
+		// A broken name may have a declaration that failed to parse.
+		if i := slices.Index(numerals, name.Text); i >= 0 && !v.broken[name.Text] {
+			return i + 1
 		}
 	}
 	got := v.evalAs(q, what, number)
+	if got.value == nil { // the error has been reported
+		return 0
+	}
 	switch {
-	case got.value == nil: // the error has been reported
 	case v.uncertainReads > readsBefore:
 		v.report("E092", q.Extent(),
 			"%s must be an exact number, but it depends on a param with an uncertainty range.", what).

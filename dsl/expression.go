@@ -109,8 +109,8 @@ func (b *builder) buildChild(x syntax.Expr) int {
 	if ref, ok := x.(*syntax.Ref); ok {
 		return b.singleNode(ref)
 	}
-	// Without `k of`, replicas can be a child only if there is just one. The "" tells arrayParts that the replicas
-	// belong to no kind of group.
+	// Without `k of`, replicas can be a child only if there is just one. The "" tells arrayParts that they are not the
+	// members of a group.
 	if m, ok := x.(*syntax.Members); ok && b.replicated[m] && !hasCount(m) {
 		if parts := b.arrayParts(m, ""); len(parts) == 1 {
 			return b.leaf(parts[0], m)
@@ -263,8 +263,10 @@ func (b *builder) buildMix(x *syntax.Mix) model.Node {
 // `cache` may be undeclared. It then means a fallback that never fails, and gets a note that says so.
 func (b *builder) buildFallback(x *syntax.Else) int {
 	ref, named := x.Y.(*syntax.Ref)
-	// A broken name may have a declaration that failed to parse.
-	if !named || x.Covers == nil || refText(ref) != "cache" || b.here.lookup("cache") != nil || b.broken["cache"] {
+	if !named || x.Covers == nil || refText(ref) != "cache" {
+		return b.buildChild(x.Y)
+	}
+	if b.here.lookup("cache") != nil || b.broken["cache"] { // it is declared, or its declaration may not have parsed
 		return b.buildChild(x.Y)
 	}
 	b.report("N309", ref.Span,

@@ -38,43 +38,30 @@ func (b *builder) readFailures(s subject, clauses []syntax.Clause) *model.Part {
 			}
 			modes = append(modes, b.failureMode(s, c))
 		case *syntax.Availability:
-			// With a repair time, the availability A determines the time to failure: MTTF = MTTR * A / (1 - A).
 			p := b.probability(withoutPeriod(c.Value), "`"+c.Kind+"`")
 			repair := b.evalRepair(c.Repair)
 			if c.Kind == "unavailability" {
 				p = p.Not()
 			}
-			switch {
-			case c.Repair == nil:
+			if c.Repair == nil {
 				static = &p
-			// No failure mode is needed if the repair time or p is invalid (the zero Prob), or if p is 100%.
-			case repair == nil || p == model.Prob{} || p.Q == 0:
-			case p.P == 0:
-				b.report("E034", c.Value.Extent(), "`%s` is never up, so it cannot have a `repair` time.", s.name).
-					help("Use an availability above 0%%, or remove `repair`.")
-			default:
-				every := b.exponential(repair.Mean()*p.P/p.Q, c)
-				modes = []model.Mode{{
-					Kind:   model.FailStop,
-					Every:  every,
-					Repair: repair,
-					Loses:  model.ProbOf(0), // the failure never destroys data
-					Pos:    b.pos(c.Span),
-				}}
+			} else if mode, ok := b.availabilityMode(s, c, p, repair); ok {
+				modes = []model.Mode{mode}
 			}
-		case *syntax.NeverFails:
+		case *syntax.NeverFails: // a failure clause without a failure mode
 		default:
 			continue
 		}
 		seen = append(seen, c)
 	}
-	switch {
-	case len(seen) > 0 || s.kind == serviceKind || syntax.Has[*syntax.Errors](clauses): // nothing is missing
-	case b.hasSyntaxError(s.extent): // the failure clause may be the one that did not parse
-		b.errorCount++ // fail without a second message
-	default:
-		b.report("E040", s.at, "The model does not say how %s `%s` fails.", s.kind, s.name).
-			help("Add a failure, such as `fails every 90d repair 1h`, or write `never fails`.")
+	mayOmitFailures := s.kind == serviceKind || syntax.Has[*syntax.Errors](clauses)
+	if len(seen) == 0 && !mayOmitFailures {
+		if b.hasSyntaxError(s.extent) { // the failure clause may be the one that did not parse
+			b.errorCount++ // fail without a second message
+		} else {
+			b.report("E040", s.at, "The model does not say how %s `%s` fails.", s.kind, s.name).
+				help("Add a failure, such as `fails every 90d repair 1h`, or write `never fails`.")
+		}
 	}
 	b.checkExclusiveFailures(s, seen)
 	if b.errorCount > errorsBefore {
@@ -90,6 +77,28 @@ func (b *builder) readFailures(s subject, clauses []syntax.Clause) *model.Part {
 		return ok && a.Kind == "availability"
 	})
 	return &part
+}
+
+// availabilityMode returns the failure mode that gives s the availability p with the given repair time. Both come from
+// the clause c. There is no such mode if p is 100%, or if p or repair is invalid. An availability of 0 is an error.
+func (b *builder) availabilityMode(
+	s subject, c *syntax.Availability, p model.Prob, repair dist.Law,
+) (mode model.Mode, ok bool) {
+	if repair == nil || p.Q == 0 { // an invalid p is the zero Prob, so its Q is 0 too
+		return model.Mode{}, false
+	}
+	if p.P == 0 {
+		b.report("E034", c.Value.Extent(), "`%s` is never up, so it cannot have a `repair` time.", s.name).
+			help("Use an availability above 0%%, or remove `repair`.")
+		return model.Mode{}, false
+	}
+	return model.Mode{
+		Kind:   model.FailStop,
+		Every:  b.exponential(repair.Mean()*p.P/p.Q, c), // MTTF = MTTR * A / (1 - A)
+		Repair: repair,
+		Loses:  model.ProbOf(0), // the failure never destroys data
+		Pos:    b.pos(c.Span),
+	}, true
 }
 
 // checkExclusiveFailures reports an error if the failure clauses of s combine an availability or `never fails` with
@@ -133,45 +142,15 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	if f.Mode == syntax.Hang {
 		return b.hangMode(s, f)
 	}
-	// If no mode is written, the kind is 0, which is model.FailStop.
-	kind := model.ModeKind(max(0, slices.Index(model.ModeNames(), string(f.Mode))))
+	kind := model.FailStop
+	if i := slices.Index(model.ModeNames(), string(f.Mode)); i >= 0 {
+		kind = model.ModeKind(i)
+	}
 	if f.Mode == "" && f.Detect != nil { // a detection time implies a silent failure
 		kind = model.FailSilent
 	}
 	errorsBefore := b.errorCount
-	restartsItself := kind.Info().Returns
-	switch {
-	case s.kind == domainKind && kind.Info().First == model.Wrong: // the failure causes wrong responses
-		b.report("E044", f.Span,
-			"Domain `%s` cannot have `fails %s`: a failure domain does not return responses, "+
-				"so it cannot return wrong ones.", s.name, kind).
-			help("Move this failure to the components in the domain.")
-	case s.kind == serviceKind && f.Loses != nil:
-		b.report("E043", f.Loses.Span,
-			"Service `%s` cannot have `loses data`: only components and domains hold data.", s.name).
-			help("Move this failure to the component that stores the data.")
-	case s.kind != componentKind && f.Running != nil:
-		b.reportRunning(s, f.Running)
-		// A hidden failure, such as a silent one, goes unnoticed at first.
-	case kind.Hidden() && f.Detect == nil:
-		d := b.report("E042", f.Span, "`fails %s` needs `detect`, the time until the failure is noticed.", kind).
-			help("Add a detection time, such as `fails %s every 1y detect 5m repair 1m`.", kind)
-		if f.Repair != nil {
-			d.help("Add a detection time, such as `detect 5m`. "+
-				"If the failure goes unnoticed until it is repaired, write `detect %s repair 1s`.",
-				syntax.Written(f.Repair))
-		}
-	case !kind.Hidden() && f.Detect != nil:
-		b.report("E043", f.Detect.Extent(),
-			"`detect` does not apply to `fails %s`, which is noticed immediately.", kind).
-			help("Remove `detect`, or write `fails silent` if the failure goes unnoticed for a while.")
-	case !restartsItself && f.Resync != nil:
-		b.report("E043", f.Resync.Extent(), "`resync` applies only to `fails restart`, not to a %s failure.", kind).
-			help("Remove `resync`, or write `fails restart`.")
-	case f.Resync != nil && f.Repair == nil:
-		b.report("E043", f.Resync.Extent(), "`resync` starts after a restart, but this failure has no restart time.").
-			help("Add the time that the restart takes, such as `repair 30s`.")
-	}
+	b.checkFailureOptions(s, f, kind)
 	m := model.Mode{
 		Name:    f.Label.String(),
 		Kind:    kind,
@@ -190,12 +169,11 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	} else {
 		m.Detect, m.By = b.readDetection(f.Detect) // By is the name of the detector, if any
 	}
-	switch {
-	case f.Loses == nil:
-	case f.Loses.Share == nil: // `loses data` without a probability means always
-		m.Loses = model.Prob{P: 1}
-	default:
-		m.Loses = b.probability(f.Loses.Share, "`loses data`")
+	if f.Loses != nil {
+		m.Loses = model.Prob{P: 1} // `loses data` without a probability means always
+		if f.Loses.Share != nil {
+			m.Loses = b.probability(f.Loses.Share, "`loses data`")
+		}
 	}
 	if b.errorCount > errorsBefore {
 		return m
@@ -219,6 +197,45 @@ func (b *builder) failureMode(s subject, f *syntax.Fails) model.Mode {
 	return m
 }
 
+// checkFailureOptions reports the first option of the clause f that does not fit the subject s or the kind of failure.
+// It also reports a missing `detect`.
+func (b *builder) checkFailureOptions(s subject, f *syntax.Fails, kind model.ModeKind) {
+	restartsItself := kind.Info().Returns
+	givesWrongResponses := kind.Info().First == model.Wrong
+	needsDetection := kind.Hidden() // it goes unnoticed at first, like a silent failure
+	switch {
+	case s.kind == domainKind && givesWrongResponses:
+		b.report("E044", f.Span,
+			"Domain `%s` cannot have `fails %s`: a failure domain does not return responses, "+
+				"so it cannot return wrong ones.", s.name, kind).
+			help("Move this failure to the components in the domain.")
+	case s.kind == serviceKind && f.Loses != nil:
+		b.report("E043", f.Loses.Span,
+			"Service `%s` cannot have `loses data`: only components and domains hold data.", s.name).
+			help("Move this failure to the component that stores the data.")
+	case s.kind != componentKind && f.Running != nil:
+		b.reportRunning(s, f.Running)
+	case needsDetection && f.Detect == nil:
+		d := b.report("E042", f.Span, "`fails %s` needs `detect`, the time until the failure is noticed.", kind).
+			help("Add a detection time, such as `fails %s every 1y detect 5m repair 1m`.", kind)
+		if f.Repair != nil {
+			d.help("Add a detection time, such as `detect 5m`. "+
+				"If the failure goes unnoticed until it is repaired, write `detect %s repair 1s`.",
+				syntax.Written(f.Repair))
+		}
+	case !needsDetection && f.Detect != nil:
+		b.report("E043", f.Detect.Extent(),
+			"`detect` does not apply to `fails %s`, which is noticed immediately.", kind).
+			help("Remove `detect`, or write `fails silent` if the failure goes unnoticed for a while.")
+	case !restartsItself && f.Resync != nil:
+		b.report("E043", f.Resync.Extent(), "`resync` applies only to `fails restart`, not to a %s failure.", kind).
+			help("Remove `resync`, or write `fails restart`.")
+	case f.Resync != nil && f.Repair == nil:
+		b.report("E043", f.Resync.Extent(), "`resync` starts after a restart, but this failure has no restart time.").
+			help("Add the time that the restart takes, such as `repair 30s`.")
+	}
+}
+
 // hangMode returns the failure mode that a `hangs` clause of s describes. It reports `while running` unless s is a
 // component, and warns if the mean length of a hang is at least the mean time between hangs.
 func (b *builder) hangMode(s subject, f *syntax.Fails) model.Mode {
@@ -231,6 +248,7 @@ func (b *builder) hangMode(s subject, f *syntax.Fails) model.Mode {
 	m := model.NewHang(b.timeToFailure(f.Every, f.At), b.evalTime(f.Repair, "`for`", nonZero))
 	m.Running = f.Running != nil
 	m.Pos = b.pos(f.Span)
+	// A hang stores its length in Detect, because it is never noticed while it lasts.
 	if m.Every != nil && m.Detect != nil && m.Detect.Mean() >= m.Every.Mean() {
 		b.report("W124", f.Span,
 			"`%s` is down at least half of the time: it hangs after %s on average, and stays hung for %s.",

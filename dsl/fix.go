@@ -28,8 +28,8 @@ func (r *reporter) replaceWord(d *diagnostic, replacement string) {
 	at := d.Pos
 	at.EndLine = at.Line
 	at.EndColumn = at.Column + utf8.RuneCount(word)
-	// The word must end within d, which it does if d continues on a later line.
-	if len(word) > 0 && (d.Pos.EndLine > at.Line || at.EndColumn <= d.Pos.EndColumn) {
+	withinExtent := d.Pos.EndLine > at.Line || at.EndColumn <= d.Pos.EndColumn
+	if len(word) > 0 && withinExtent {
 		d.edit(at, replacement)
 	}
 }

@@ -30,7 +30,10 @@ func (b *builder) arrayParts(m *syntax.Members, group kind) []int {
 		return b.listParts(&referent{spans: []partRange{copies}}, m)
 	}
 	r := b.resolve(m.Part)
-	if r == nil || group != "" && !b.checkComponent(r, m.Part, group) {
+	if r == nil {
+		return nil
+	}
+	if group != "" && !b.checkComponent(r, m.Part, group) {
 		return nil
 	}
 	if r.many { // an array or a set of replicas
@@ -139,8 +142,10 @@ func (b *builder) requiredMembers(m *syntax.Members, n, least int) int {
 	} else {
 		k = b.wholeNumber(m.K, "The number before `of`", 1, maxParts)
 	}
+	if k == 0 { // wholeNumber has reported an error
+		return 0
+	}
 	switch {
-	case k == 0: // wholeNumber has reported an error
 	case k > n:
 		d := b.report("E050", m.K.Extent(),
 			"This group can never be up: it requires %d members but has only %d.", k, n).
@@ -179,9 +184,11 @@ func (b *builder) buildGroup(sym *symbol, kind model.NodeKind, m *syntax.Members
 	members := b.memberParts(m, sym.kind)
 	sym.members = append(sym.members, members...) // a service may have several pools
 	n := model.NewNode(kind, b.leavesOf(members, m)...)
+	if b.errorCount > errorsBefore || kind == model.BFT || kind == model.Standby {
+		return n
+	}
 	size := len(n.Children)
 	switch {
-	case b.errorCount > errorsBefore || kind == model.BFT || kind == model.Standby:
 	case kind == model.Vote && m.K != nil:
 		n.K = b.requiredMembers(m, size, majority(size))
 	case m.K != nil:
@@ -233,7 +240,7 @@ func (b *builder) buildQuorum(sym *symbol, q *syntax.Quorum) model.Node {
 	if q.Over == nil || b.errorCount > errorsBefore {
 		return n
 	}
-	sym, net := b.findNetwork(q.Over)
+	netSymbol, net := b.findNetwork(q.Over)
 	if net == nil {
 		return n
 	}
@@ -251,8 +258,8 @@ func (b *builder) buildQuorum(sym *symbol, q *syntax.Quorum) model.Node {
 		at := net.nodeOf(b.sys, part)
 		if at == model.None && net.nodesValid {
 			b.report("E081", q.Over.Span,
-				"`%s` is not placed in any node of network `%s`.", b.sys.Parts[part].Name, sym.name.Text).
-				related(b.declaredAt(sym)).
+				"`%s` is not placed in any node of network `%s`.", b.sys.Parts[part].Name, netSymbol.name.Text).
+				related(b.declaredAt(netSymbol)).
 				help("Place the members in the domains that the network lists under `nodes`, " +
 					"such as `etcd x 3 in zone`.")
 			n.Over = nil
@@ -311,18 +318,18 @@ func (b *builder) buildStore(sym *symbol, s *syntax.Store) model.Node {
 	read := buildOperation("read", s.Read)
 	write := buildOperation("write", s.Write)
 
-	switch {
-	case b.errorCount > errorsBefore:
-	case min(read, write) < fragments:
-		b.report("W116", s.Name.Span,
-			"`read %d` and `write %d` are not both enough: it takes %d fragments to rebuild the data.",
-			read, write, fragments).
-			help("Set both `read` and `write` to at least %d.", fragments)
-	case !s.Fragments && read+write <= size:
-		b.report("W116", s.Name.Span,
-			"A read can miss the latest write: `read %d` and `write %d` do not have to overlap among %d copies.",
-			read, write, size).
-			help("Raise `read` or `write` until their sum is more than %d.", size)
+	if b.errorCount == errorsBefore {
+		if min(read, write) < fragments {
+			b.report("W116", s.Name.Span,
+				"`read %d` and `write %d` are not both enough: it takes %d fragments to rebuild the data.",
+				read, write, fragments).
+				help("Set both `read` and `write` to at least %d.", fragments)
+		} else if !s.Fragments && read+write <= size {
+			b.report("W116", s.Name.Span,
+				"A read can miss the latest write: `read %d` and `write %d` do not have to overlap among %d copies.",
+				read, write, size).
+				help("Raise `read` or `write` until their sum is more than %d.", size)
+		}
 	}
 	// K is the number of members that must keep their data for the store to keep it.
 	b.sys.Stores = append(b.sys.Stores, model.Store{Node: sym.node, Parts: sym.members, K: max(fragments, 1)})

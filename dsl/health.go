@@ -44,9 +44,12 @@ func (b *builder) readBalancing(options syntax.Balancing, hasRetry bool) *model.
 			related(b.pos(check.Span), "the health check").
 			help("Keep the setting that removes a failed member sooner.")
 	}
-	// A timeout that follows the check may have been meant for it, unless another option shows that it is a request's.
+	// A `timeout` after the check may have been meant for the check. That is unlikely if the check has its own timeout,
+	// or if a retry or a deadline shows that the user is describing requests.
 	mayBeMisplaced := check.Timeout == nil && !hasRetry && options.Deadline == nil
-	if t := options.Timeout; t != nil && mayBeMisplaced && t.Extent().Pos.Offset > check.Pos.Offset {
+	t := options.Timeout
+	followsCheck := t != nil && t.Extent().Pos.Offset > check.Pos.Offset
+	if mayBeMisplaced && followsCheck {
 		b.report("W181", t.Extent(), "This `timeout` applies to requests, not to the health check before it.").
 			help("For the check's timeout, move it before `fall`. For the timeout of requests, write `retry 0 timeout %s`.",
 				syntax.Written(t))
@@ -140,13 +143,14 @@ func hasHangs(p *model.Part) bool {
 // effectiveHealth returns the settings in h that make a difference to the failures of p. h may be nil. Two groups can
 // share p if this function returns equal settings for both.
 func effectiveHealth(h *model.Health, p *model.Part) model.Health {
-	switch {
-	case h == nil:
+	if h == nil {
 		return model.Health{}
-	case h.Standby && (hasHangs(p) || h.Removes() && p.CanHang()):
-		// The settings of a standby affect only hangs and, with a health check, silent failures.
-		return *h
-	case h.Standby:
+	}
+	if h.Standby {
+		// The settings of a standby affect only hangs and, with a health check, silent failures. CanHang covers both.
+		if hasHangs(p) || (h.Removes() && p.CanHang()) {
+			return *h
+		}
 		return model.Health{}
 	}
 	effective := model.Health{Check: h.Check, Eject: h.Eject}
@@ -192,8 +196,11 @@ func (b *builder) attachHealth() {
 // checkMember reports an error if the pool n has a health check or ejection that cannot be applied to its member p.
 // That happens if p has no repair time, or if p can hang and the ejection has no timeout.
 func (b *builder) checkMember(n *model.Node, p *model.Part) {
-	switch h := n.Health; {
-	case !h.Removes() || h.Standby:
+	h := n.Health
+	if !h.Removes() || h.Standby { // Removes means that there is a health check or ejection
+		return
+	}
+	switch {
 	case lacksRepairTime(p):
 		b.reportAt("E163", n.Pos,
 			"The time to remove a failed member cannot be applied to `%s`: it has an availability but no repair time.",
@@ -207,11 +214,20 @@ func (b *builder) checkMember(n *model.Node, p *model.Part) {
 	}
 }
 
-// A translation records how ApplyHealth changed a part, so that identical parts can share the result.
+// A translation is a part whose failure modes have been rewritten to include the effect of its Health, together with
+// the other inputs of that rewriting. Identical parts share the result.
 type translation struct {
 	part      *model.Part
-	crewed    bool
-	triggered []int
+	crewed    bool  // the part has a repair crew
+	triggered []int // the modes that shocks trigger
+}
+
+// appliesTo reports whether t was made from the same inputs as p would be, so that p can reuse its result.
+func (t translation) appliesTo(p *model.Part, crewed bool, triggered []int) bool {
+	if t.part == nil || t.crewed != crewed || !slices.Equal(t.triggered, triggered) {
+		return false
+	}
+	return reflect.DeepEqual(t.part.Health, p.Health) && reflect.DeepEqual(t.part.DeclaredModes(), p.Modes)
 }
 
 // applyHealth translates the failure modes of all parts that have a Health, and lowers the retries of pools to those
@@ -243,10 +259,8 @@ func (b *builder) applyHealth() {
 			continue
 		}
 		key := p.Modes[0].Pos
-		// Replicas come from one declaration. Reuse the previous replica's translation if all its inputs were the
-		// same.
-		if t := latest[key]; t.part != nil && t.crewed == crewed[i] && slices.Equal(t.triggered, triggered[i]) &&
-			reflect.DeepEqual(t.part.Health, p.Health) && reflect.DeepEqual(t.part.DeclaredModes(), p.Modes) {
+		// Replicas come from one declaration, so they can usually reuse the previous replica's translation.
+		if t := latest[key]; t.appliesTo(p, crewed[i], triggered[i]) {
 			p.Declared = t.part.Declared
 			p.Modes = t.part.Modes
 			p.Automaton = t.part.Automaton

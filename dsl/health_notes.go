@@ -14,18 +14,19 @@ func (b *builder) noteHealthLimits(crewed map[int]bool) {
 	direct := b.neededDirectly()
 	for node := range b.sys.Nodes {
 		n := &b.sys.Nodes[node]
-		switch {
-		case n.Health == nil:
-		case n.Health.Standby:
+		if n.Health == nil {
+			continue
+		}
+		if n.Health.Standby {
 			b.noteUnnoticedHangs(node)
-		default:
-			b.noteDomainFailures(n)
-			for _, part := range b.watchedParts(n) {
-				if direct[part] {
-					b.noteSharedView(n, &b.sys.Parts[part])
-				}
-				b.noteUncountedTrials(n, &b.sys.Parts[part], crewed[part])
+			continue
+		}
+		b.noteDomainFailures(n)
+		for _, part := range b.watchedParts(n) { // the components in the pool
+			if direct[part] {
+				b.noteSharedView(n, &b.sys.Parts[part])
 			}
+			b.noteUncountedTrials(n, &b.sys.Parts[part], crewed[part])
 		}
 	}
 }
@@ -59,7 +60,7 @@ func (b *builder) noteSharedView(n *model.Node, p *model.Part) {
 	if p.Declared == nil { // the settings change nothing
 		return
 	}
-	longer := n.Health.LongestReadmission()
+	longer := n.Health.LongestReadmission() // a recovered member stays out of the pool for up to this time
 	shorter := 0.0
 	if hasHangs(p) {
 		shorter = n.Health.Wait()
@@ -118,8 +119,10 @@ func (b *builder) noteUncountedTrials(n *model.Node, p *model.Part, crewed bool)
 		return
 	}
 	for _, m := range p.Declared {
-		waits := m.Repair == nil || m.Shift != nil || crewed && m.NeedsRepairer()
-		if waits && m.Kind != model.FailByzantine && m.Starts == nil {
+		// The repair never happens, or waits for working hours or for a crew.
+		waits := m.Repair == nil || m.Shift != nil || (crewed && m.NeedsRepairer())
+		failsToStart := m.Starts != nil
+		if waits && m.Kind != model.FailByzantine && !failsToStart {
 			b.reportAt("N344", m.Pos,
 				"While `%s` waits for a repair, one trial request every %s goes to it and fails. "+
 					"The results do not include these requests.", model.Unindexed(p.Name), secondsText(n.Health.Eject)).
@@ -134,7 +137,8 @@ func (b *builder) noteUnnoticedHangs(standby int) {
 	n := &b.sys.Nodes[standby]
 	for _, part := range b.sys.Around(standby) {
 		p := &b.sys.Parts[part]
-		if p.Health.Removes() || p.Health != nil && p.Health.Detect != nil { // some group notices its hangs
+		hasDetection := p.Health != nil && p.Health.Detect != nil
+		if p.Health.Removes() || hasDetection { // some group notices its hangs
 			continue
 		}
 		for _, m := range p.DeclaredModes() {

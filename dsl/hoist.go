@@ -50,26 +50,28 @@ func (b *builder) hoistClauses(list []syntax.Statement) []syntax.Statement {
 		})
 	}
 	list = visit(list, nil)
-	// Add the components with a clause `crew NAME` to the `repairs` list of that crew.
-	for _, r := range out.crews {
+	b.assignToCrews(list, out.crews)
+	return append(list, out.statements...)
+}
+
+// assignToCrews adds the components of each `crew NAME` clause to the `repairs` list of that crew. It replaces the
+// crew's declaration in list by a changed copy. It reports a crew that is not declared in list.
+func (b *builder) assignToCrews(list []syntax.Statement, assignments []crewParts) {
+	for _, a := range assignments {
+		name := a.crew.Text
 		i := slices.IndexFunc(list, func(s syntax.Statement) bool {
 			crew, ok := s.(*syntax.Crew)
-			return ok && crew.Name.Text == r.crew.Text
+			return ok && crew.Name.Text == name
 		})
-		if i < 0 && b.broken[r.crew.Text] { // its declaration has a syntax error
-			continue
+		if i >= 0 {
+			clone := *list[i].(*syntax.Crew)
+			clone.Repairs = append(slices.Clip(clone.Repairs), a.parts...)
+			list[i] = &clone
+		} else if !b.broken[name] { // a broken name may have a declaration that failed to parse
+			b.report("E021", a.crew.Span, "Crew `%s` is not declared.", name).
+				help("Declare it with the number of repairs that it can do at once, such as `crew %s x 1`.", name)
 		}
-		if i < 0 {
-			b.report("E021", r.crew.Span, "Crew `%s` is not declared.", r.crew.Text).
-				help("Declare it with the number of repairs that it can do at once, such as `crew %s x 1`.",
-					r.crew.Text)
-			continue
-		}
-		clone := *list[i].(*syntax.Crew)
-		clone.Repairs = append(slices.Clip(clone.Repairs), r.parts...)
-		list[i] = &clone
 	}
-	return append(list, out.statements...)
 }
 
 // hoisted collects what hoist takes out of declarations.
@@ -275,7 +277,7 @@ func (b *builder) instanceRefs(declRef *syntax.Ref, decl syntax.Statement, among
 	var list []*syntax.Ref
 	for _, m := range members {
 		part := m.Part
-		if part == nil || among != nil && !containsRef(among, part) {
+		if part == nil || (among != nil && !containsRef(among, part)) {
 			continue
 		}
 		// Replicas that the service creates are named after it, as in `web.pod`.

@@ -103,7 +103,8 @@ func (r *reporter) readIgnoreComments(src *Source) []*ignoreComment {
 		}
 		first := last
 		// A comment after the end of a statement covers all lines of that statement.
-		if start, ok := startLines[last]; ok && last == c.Pos.Line {
+		followsCode := last == c.Pos.Line
+		if start, endsStatement := startLines[last]; endsStatement && followsCode {
 			first = start
 		}
 		comments = append(comments, &ignoreComment{comment: c, code: match[1], firstLine: first, lastLine: last})

@@ -203,7 +203,7 @@ func subjectOfShortSLO(statement syntax.Statement) *syntax.Name {
 func (x *Index) addPath(s *namespace, path []syntax.Segment) {
 	found := s.follow(path)
 	if n := len(found); 0 < n && n < len(path) {
-		// The next name may be a replicated component, like the pod in `web.pod`.
+		// Only the first n names are declarations. The next may be a replicated component, like the pod in `web.pod`.
 		templates := found[n-1].templates()
 		i := slices.IndexFunc(templates, func(sym *symbol) bool { return sym.name.Text == path[n].Text })
 		if i >= 0 {
@@ -235,7 +235,7 @@ func (s *symbol) templates() (list []*symbol) {
 // or directly after it. At returns nil if there is no name there.
 func (x *Index) At(file string, line, column int) (*Name, model.Pos) {
 	list := x.mentions[file]
-	// Find the last mention that starts at or before the position.
+	// Find the first mention that starts after the position. The one before it may contain the position.
 	next := model.Pos{File: file, Line: line, Column: column + 1}
 	i, _ := slices.BinarySearchFunc(list, next, func(m mention, at model.Pos) int { return comparePos(m.at, at) })
 	if i > 0 {
