@@ -138,8 +138,9 @@ const nominalDemand = 0x1p100
 func (b *builder) addNominalLoad(pool limitedGroup) {
 	share := pool.share
 	// Treat a share such as 33.3333333333% as exactly a third, as divideRequests does.
-	if enough := math.Round(1 / share); math.Abs(enough*share-1) <= shareTolerance {
-		share = 1 / enough
+	needed := math.Round(1 / share) // the number of members that can serve all requests
+	if math.Abs(needed*share-1) <= shareTolerance {
+		share = 1 / needed
 	}
 	n := &b.sys.Nodes[pool.node]
 	n.Loads = []model.Load{{Demand: nominalDemand}}
@@ -158,7 +159,7 @@ func (b *builder) equalShares(m *syntax.Members) []*capacityShare {
 	var shares []*capacityShare
 	for _, member := range members {
 		c := b.capacityShareOf(member)
-		if c == nil || len(shares) > 0 && c.share != shares[0].share {
+		if c == nil || (len(shares) > 0 && c.share != shares[0].share) {
 			return nil
 		}
 		shares = append(shares, c)
@@ -184,7 +185,7 @@ func (b *builder) capacityShareOf(x syntax.Expr) *capacityShare {
 		}
 		sym = r.symbol
 	}
-	if sym == nil || sym.kind != componentKind && sym.kind != serviceKind {
+	if sym == nil || (sym.kind != componentKind && sym.kind != serviceKind) {
 		return nil
 	}
 	return b.readCapacityShare(sym.name.Text, sym.clauses())
@@ -226,9 +227,8 @@ func (b *builder) divideRequests(g limitedGroup) int {
 	if b.sys.Nodes[g.node].Kind == model.Series {
 		least = len(members)
 	}
-	// Split the requests into slices. The first slice needs the group's minimum of members, and each further slice
-	// needs one more.
-	// A Mix node sends each slice to its own child, which is up while at least k members are.
+	// A Mix node splits the requests into slices, each of which needs k members to be up. For example, with three
+	// members of 40% each, 40% of the requests need one member, another 40% need two, and the last 20% need all three.
 	mix := model.NewNode(model.Mix)
 	left := 1.0 // the share of the requests that is not yet in a slice
 	for k := least; left > 0; k++ {
