@@ -105,7 +105,7 @@ func (u *update) previousSchedule(b *block, current schedule) schedule {
 }
 
 // updateCommonFailures updates the generated `fails` lines of the service b, which describe the events that take down
-// all its replicas at once. It adds the lines that apply to s but not to before, and deletes those that no longer apply.
+// all its replicas at once. It adds the lines that apply to s but not to before, and deletes the obsolete ones.
 func (u *update) updateCommonFailures(b *block, before, s *topology.Service) {
 	// Lines are compared by key. The key leaves out the initial delay of the readiness probe, because earlier releases
 	// of nines wrote the same lines without it.

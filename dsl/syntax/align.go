@@ -15,8 +15,11 @@ const (
 
 // align returns the final text of the lines. The printer separates the pieces of a line, called cells, with tabs.
 // align replaces the tabs with spaces, so that the cells and trailing comments of similar neighboring lines form
-// columns. Lines with the same nonempty kind align their first cells. If they also have the same nonempty inner, they
-// align all their cells.
+// columns.
+//
+// line.kind is the sort of statement, such as "param", or "{" for any statement with a body. Lines of the same kind
+// align their first cells. line.inner is the sort of clause on the line, such as "fails". Lines that also have the same
+// inner align all their cells. An empty kind or inner matches nothing.
 func align(lines []line) []byte {
 	rows := make([][]string, len(lines))
 	for i, l := range lines {

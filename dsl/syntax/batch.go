@@ -49,23 +49,21 @@ func (b *batcher) batch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 		switch {
 		case t.EOF():
 			return b.cut(len(b.tokens), t), t
-		case t.Type == commentToken || t.Type == spaceToken:
-			if t.Type == commentToken {
-				b.comments = append(b.comments, &Comment{Span: extent(t), Text: t.Value})
-			}
-			// Keep only the first of a series of spaces and comments. Its position is where the previous token ends.
-			if n := len(b.tokens); !b.dropping && n > 0 && b.tokens[n-1].Type != spaceToken {
-				t.Type = spaceToken
-				b.tokens = append(b.tokens, t)
-			}
+		case t.Type == commentToken:
+			b.comments = append(b.comments, &Comment{Span: extent(t), Text: t.Value})
+			b.addSpace(t)
 			continue
-		case !b.dropping:
+		case t.Type == spaceToken:
+			b.addSpace(t)
+			continue
+		}
+		if !b.dropping {
 			b.tokens = append(b.tokens, t)
 		}
 		b.noteFeatures(t)
+		// Shift t into the lookahead, and examine the oldest of the three tokens.
 		b.before = b.ahead[0].Token
 		b.ahead = [3]indexedToken{b.ahead[1], b.ahead[2], {Token: t, index: len(b.tokens) - 1}}
-		// Shift t into the lookahead, and examine the oldest of the three tokens.
 		if w := b.ahead[0]; b.endsBefore(w) {
 			batch = b.cut(w.index, w.Token)
 			if b.dropping {
@@ -73,6 +71,15 @@ func (b *batcher) batch() (batch *lexer.PeekingLexer, follow lexer.Token) {
 			}
 			return batch, w.Token
 		}
+	}
+}
+
+// addSpace appends t, a space or a comment, to the pending tokens as a space. It keeps only the first of a series,
+// whose position is where the previous token ends.
+func (b *batcher) addSpace(t lexer.Token) {
+	if n := len(b.tokens); !b.dropping && n > 0 && b.tokens[n-1].Type != spaceToken {
+		t.Type = spaceToken
+		b.tokens = append(b.tokens, t)
 	}
 }
 
@@ -113,13 +120,16 @@ func (b *batcher) startsNewStatement(w lexer.Token) bool {
 	// No brackets are open except the bodies of domains, so a statement is allowed here.
 	if b.depth == b.domains && !b.dropping {
 		// In `service model "Title"`, the word "model" is a name.
-		return b.ahead[1].Type != stringToken || !isStatement(b.before.Value)
+		isTitledName := b.ahead[1].Type == stringToken && isStatement(b.before.Value)
+		return !isTitledName
 	}
 	// Inside brackets, a new statement means that a closing bracket is missing. Assume that only for a
 	// declaration at the start of a line.
-	// A declaration is a statement whose keyword is followed by a name.
-	declares := statements[w.Value].next == "name" || statementSynonyms[w.Value] != ""
-	return b.before.Pos.Line < w.Pos.Line && declares && w.Value != "require"
+	// A declaration is a statement whose keyword is followed by a name. "require" has that form too, but declares
+	// nothing.
+	takesName := statements[w.Value].next == "name" || statementSynonyms[w.Value] != ""
+	startsLine := b.before.Pos.Line < w.Pos.Line
+	return startsLine && takesName && w.Value != "require"
 }
 
 // endsBefore advances the batcher's record of statements and brackets past the significant token w, and
@@ -128,13 +138,7 @@ func (b *batcher) startsNewStatement(w lexer.Token) bool {
 func (b *batcher) endsBefore(w indexedToken) bool {
 	if b.startsNewStatement(w.Token) {
 		if b.dropping {
-			// Stop dropping tokens, and restore the three that were read ahead.
-			b.dropping = false
-			b.tokens = b.tokens[:0]
-			for i := range b.ahead {
-				b.ahead[i].index = i
-				b.tokens = append(b.tokens, b.ahead[i].Token)
-			}
+			b.stopDropping()
 		}
 		// Forget any brackets that the previous statement left open.
 		b.depth = b.domains
@@ -145,7 +149,32 @@ func (b *batcher) endsBefore(w indexedToken) bool {
 			return b.start >= batchSize // the batch is full
 		}
 	}
-	switch w.Value {
+	b.trackBracket(w.Value)
+	if b.dropping {
+		return false
+	}
+	e := b.limitError(w)
+	if e == nil {
+		return false
+	}
+	b.report(*e)
+	b.dropping = true
+	return true
+}
+
+// stopDropping makes the batcher keep tokens again, starting with the three that it has read ahead.
+func (b *batcher) stopDropping() {
+	b.dropping = false
+	b.tokens = b.tokens[:0]
+	for i := range b.ahead {
+		b.ahead[i].index = i
+		b.tokens = append(b.tokens, b.ahead[i].Token)
+	}
+}
+
+// trackBracket updates the numbers of open brackets, braces and bodies if token is a bracket.
+func (b *batcher) trackBracket(token string) {
+	switch token {
 	case "{":
 		if b.awaitsDomain && b.depth == b.domains {
 			b.domains++
@@ -162,23 +191,22 @@ func (b *batcher) endsBefore(w indexedToken) bool {
 	case ")", "]": // never closes a brace
 		b.depth = max(b.depth-1, b.braces)
 	}
+}
+
+// limitError returns an error if the current statement is too deeply nested or too long at w, and nil otherwise.
+func (b *batcher) limitError(w indexedToken) *Error {
 	switch {
-	case b.dropping:
-		return false
 	case b.depth > maxDepth:
 		e := errorAt(extent(w.Token), codeDepth, "Brackets are nested more than %d levels deep.", maxDepth)
 		e.Help = "Name the inner expressions with `let`, and refer to them by name."
-		b.report(*e)
+		return e
 	case w.index-b.start > maxStatement:
 		e := errorAt(extent(w.Token), codeLength,
 			"This statement is too long: it has more than %d tokens.", maxStatement)
 		e.Help = "Split it into several statements with `let`, or use an array."
-		b.report(*e)
-	default:
-		return false
+		return e
 	}
-	b.dropping = true
-	return true
+	return nil
 }
 
 // cut removes the first n pending tokens and returns them as a batch, whose EOF has the position of follow.

@@ -37,8 +37,11 @@ func (r *reader) fallback() (f fallback, err error) {
 
 // atElse reports whether "else" comes next. The word "fallback" means the same between two names on one line.
 func (r *reader) atElse() bool {
+	if !r.is("fallback") {
+		return r.is("else")
+	}
 	next := r.after(1)
-	return r.is("else") || r.is("fallback") && !r.firstOnLine() && IsName(next.Value) && next.Pos.Line == r.Peek().Pos.Line
+	return !r.firstOnLine() && IsName(next.Value) && next.Pos.Line == r.Peek().Pos.Line
 }
 
 // fallbacks reads an expression with any number of fallbacks, which are tried in order. The requests that a fallback
@@ -81,8 +84,8 @@ func (r *reader) fallbacks() (Expr, error) {
 	return e, nil
 }
 
-// nest joins primary and the fallbacks that have just been read from the right, as in "a else (b else c)". Only the
-// last fallback may have "covers".
+// nest returns the tree for primary and its fallbacks, which have just been read. It groups them from the right, so
+// "a else b else c" becomes "a else (b else c)". Only the last fallback may have "covers".
 func (r *reader) nest(primary Expr, chain []fallback) *Else {
 	f := chain[0]
 	e := &Else{Span: r.span(primary.Extent().Pos), X: primary, Y: f.target, Covers: f.covers, Word: f.word}

@@ -48,7 +48,7 @@ func (r *reader) crewOption(c *Crew) (err error) {
 		c.Costs, err = r.quantity()
 	case matches(t, "size count people members"):
 		repeated = c.Size != nil
-		c.keepTyped() // the tree does not record which word was used
+		c.keepTyped() // makes the printer keep the user's word, which the tree does not record
 		r.Next()
 		c.Size, err = r.count()
 	case matches(t, "hours during oncall"):

@@ -249,11 +249,11 @@ func (r *reader) formula() (Expr, error) {
 func isCompound(x Expr) bool {
 	_, isElse := x.(*Else)
 	m, isMembers := x.(*Members)
-	return isElse || isMembers && m.Form == Or
+	return isElse || (isMembers && m.Form == Or)
 }
 
 // choice reads one operand and returns it, or reads "x or y or z" and returns an "any of" group. The first operand may
-// have a "tolerates"; see bufferedPrimary.
+// tolerate short outages, as in "grid tolerates 10m or diesel".
 func (r *reader) choice() (Expr, error) {
 	x, err := r.operand()
 	if err == nil {
@@ -329,7 +329,7 @@ func (r *reader) operand() (Expr, error) {
 	case t.Type != nameToken:
 		return nil, r.mismatch(aMember)
 	case votePrefix(t.Value) > 0: // "2oo3 pod"
-		return r.members(false)
+		return r.members(false /* group */)
 	case r.after(1).Value == "(" && !r.atKeyword():
 		return r.combinator()
 	}
@@ -339,14 +339,14 @@ func (r *reader) operand() (Expr, error) {
 		return nil, err
 	case r.is("in"): // "pod in zone"
 		m := &Members{Part: ref}
-		err := r.placement(m, false)
+		err := r.placement(m, false /* allowBare */)
 		m.Span = r.span(t.Pos)
 		return m, err
 	case r.take("x"): // "pod x 3"
 		m := &Members{Part: ref, Word: "all", Form: Every}
 		m.Size, err = r.count()
 		if err == nil && r.is("in") {
-			err = r.placement(m, false)
+			err = r.placement(m, false /* allowBare */)
 		}
 		m.Span = r.span(t.Pos)
 		return m, err
@@ -364,7 +364,7 @@ func (r *reader) operand() (Expr, error) {
 // countedMembers reads an operand of the form "k of ...", and returns a *Members. For "all of NETWORK connected", which
 // starts the same way, it returns a *Connected, or an error if the network's name has a dot or an index.
 func (r *reader) countedMembers() (Expr, error) {
-	m, err := r.members(false)
+	m, err := r.members(false /* group */)
 	if err != nil {
 		return m, err
 	}
@@ -442,18 +442,24 @@ func (r *reader) branch() (*Branch, error) {
 		return nil, err
 	}
 
-	// If the next token can only follow a name, then what was read as the share is really a component.
-	followsName := func(t lexer.Token) bool {
-		return slices.Contains([]string{",", ")", ".", "[", "else", "reaches"}, t.Value)
-	}
-	switch next := *r.Peek(); {
-	case operators[next.Value] && followsName(r.after(1)):
-	// The next word is a component with a name such as "x", not an operator.
-	case operators[next.Value], followsName(next):
+	if r.followsComponent() { // what was read as the share is really a component
 		return nil, missingShare
 	}
 	x, err := r.expr()
 	return &Branch{Span: r.span(first.Pos), Share: share, X: x}, err
+}
+
+// followsComponent reports whether the next token can come only after the name of a component, as "," and "else" do.
+// An operator word such as "x" counts too, unless that word is itself the name of a component, as in "70% x, 30% y".
+func (r *reader) followsComponent() bool {
+	followsName := func(t lexer.Token) bool {
+		return slices.Contains([]string{",", ")", ".", "[", "else", "reaches"}, t.Value)
+	}
+	next := *r.Peek()
+	if operators[next.Value] {
+		return !followsName(r.after(1))
+	}
+	return followsName(next)
 }
 
 // over reads "over" and the name of a network, and returns that name.
@@ -485,28 +491,46 @@ func (r *reader) members(group bool) (*Members, error) {
 			}
 		}
 		m.Word = r.Next().Value
-	} else if r.atCount() {
-		if r.atLeast() {
-			r.Next() // "at"
-			r.Next() // "least"
-		}
-		m.K, err = r.count()
-		if err == nil && r.after(1).Value == "of" {
-			r.take("out") // "2 out of"
-		}
-	}
-	if err == nil && (m.Word != "" || m.K != nil) {
 		err = r.expect("of")
+	} else if r.atCount() {
+		err = r.requiredCount(m)
 	}
-	// Then read the members themselves.
-	switch k := votePrefix(t.Value); {
-	case err != nil:
+	if err == nil {
+		err = r.memberItems(m, t, group)
+	}
+	if err == nil && (m.Form == Sized || m.Form == Voted) && r.is("in") {
+		err = r.placement(m, false /* allowBare */)
+	}
+	m.Span = r.span(t.Pos)
+	return m, err
+}
+
+// requiredCount reads "2 of", "2 out of" or "at least 2 of", and sets m.K.
+func (r *reader) requiredCount(m *Members) (err error) {
+	if r.atLeast() {
+		r.Next() // "at"
+		r.Next() // "least"
+	}
+	m.K, err = r.count()
+	if err != nil {
+		return err
+	}
+	if r.after(1).Value == "of" {
+		r.take("out")
+	}
+	return r.expect("of")
+}
+
+// memberItems reads the members themselves into m, after any "k of". first is the first token of the whole group, and
+// group is the flag of members.
+func (r *reader) memberItems(m *Members, first lexer.Token, group bool) (err error) {
+	switch k := votePrefix(first.Value); {
 	case k > 0: // "2oo3 pod"
 		r.Next()
-		at := extent(t)
+		at := extent(first)
 		m.Form = Voted
-		m.K = &Number{Span: at, Text: t.Value[:k]}
-		m.Size = &Number{Span: at, Text: t.Value[k+len("oo"):]}
+		m.K = &Number{Span: at, Text: first.Value[:k]}
+		m.Size = &Number{Span: at, Text: first.Value[k+len("oo"):]}
 		m.Part, err = r.ref()
 	case m.K != nil && r.atSizeAndName(): // "2 of 3 pod"
 		m.Form = Sized
@@ -518,24 +542,35 @@ func (r *reader) members(group bool) (*Members, error) {
 		m.List, err = list(r, r.expr)
 	case r.is("("):
 		m.List, err = list(r, r.member)
-	default: // "pod x 3 in zone", an array, or a list without parentheses
-		err = r.sizedRef(m)
-		// "in" can follow new replicas, or a single member of a group, as in "runs pod in zone".
-		if err == nil && r.is("in") && (m.Size != nil || group && m.K == nil) {
-			// Only replicas in a group may list their domains without parentheses.
-			err = r.placement(m, group && m.Size != nil)
-		}
-		// A comma starts a list. Directly inside braces, so does another member on the next line.
-		braces := r.firstInBraces(t)
-		if err == nil && group && (r.is(",") || braces && r.moreMembers()) {
-			err = r.bareList(m, braces)
+	default:
+		err = r.bareMembers(m, first, group)
+	}
+	return err
+}
+
+// bareMembers reads members that start with a name into m: replicas such as "pod x 3 in zone", an array, or a list
+// without parentheses. The arguments are those of memberItems.
+func (r *reader) bareMembers(m *Members, first lexer.Token, group bool) error {
+	if err := r.sizedRef(m); err != nil {
+		return err
+	}
+	isReplicas := m.Size != nil           // "pod x 3 in zone"
+	isSingleMember := group && m.K == nil // "runs pod in zone"
+	if r.is("in") && (isReplicas || isSingleMember) {
+		allowBare := group && isReplicas // whether the domains may be listed without parentheses
+		if err := r.placement(m, allowBare); err != nil {
+			return err
 		}
 	}
-	if err == nil && (m.Form == Sized || m.Form == Voted) && r.is("in") {
-		err = r.placement(m, false)
+	if !group {
+		return nil
 	}
-	m.Span = r.span(t.Pos)
-	return m, err
+	// A comma starts a list. Directly inside braces, so does another member on the next line.
+	inBraces := r.firstInBraces(first)
+	if r.is(",") || (inBraces && r.moreMembers()) {
+		return r.bareList(m, inBraces)
+	}
+	return nil
 }
 
 // atSizeAndName reports whether a number and a name come next, as in "3 pod".
@@ -571,10 +606,8 @@ func (r *reader) survives() (*Survives, error) {
 		r.Next()
 	}
 	s := &Survives{Any: r.take("any")}
-	if next := r.after(1); s.Any && matches(*r.Peek(), "single one") && next.Pos.Line == r.Peek().Pos.Line {
-		if matches(next, "component domain") && !startsStatement(next, r.after(2), r.after(3)) || IsName(next.Value) {
-			r.Next() // "any single zone"
-		}
+	if s.Any && r.atSingle() {
+		r.Next() // the "single" of "any single zone"
 	}
 	var err error
 	if s.Any && r.atCount() {
@@ -583,8 +616,31 @@ func (r *reader) survives() (*Survives, error) {
 			r.take("of")
 		}
 	}
+	if err == nil {
+		err = r.survivedFailure(s)
+	}
+	if err == nil && r.take("except") {
+		s.Except, err = commas(r, r.ref)
+	}
+	s.Span = r.span(from)
+	return s, err
+}
+
+// atSingle reports whether the filler word "single" or "one" comes next. It must be followed on the same line by a
+// name, or by a "component" or "domain" that does not start a new statement.
+func (r *reader) atSingle() bool {
+	next := r.after(1)
+	if !matches(*r.Peek(), "single one") || next.Pos.Line != r.Peek().Pos.Line {
+		return false
+	}
+	isKind := matches(next, "component domain") && !startsStatement(next, r.after(2), r.after(3))
+	return isKind || IsName(next.Value)
+}
+
+// survivedFailure reads what goes down in a "survives" requirement. It stores the word "component" or "domain" in
+// s.Kind, or a reference in s.What. After a count, the word can be a plural.
+func (r *reader) survivedFailure(s *Survives) (err error) {
 	switch {
-	case err != nil:
 	case r.is("component"), r.is("domain"):
 		s.Kind = r.Next().Value
 	case s.K != nil && matches(*r.Peek(), "components domains"):
@@ -592,9 +648,5 @@ func (r *reader) survives() (*Survives, error) {
 	default:
 		s.What, err = r.ref()
 	}
-	if err == nil && r.take("except") {
-		s.Except, err = commas(r, r.ref)
-	}
-	s.Span = r.span(from)
-	return s, err
+	return err
 }

@@ -79,7 +79,7 @@ func (r *reader) namedFailureRate(f *Fails) (err error) {
 		return err
 	}
 	// A number without a unit, such as "afr 2", could mean 2% or two failures a year. A fraction such as 0.02 is clear.
-	if n, ok := f.At.(*Number); ok && decimalLength(n.Text) == len(n.Text) && !strings.HasPrefix(n.Text, "0.") {
+	if n, ok := f.At.(*Number); ok && isPlainDecimal(n.Text) && !strings.HasPrefix(n.Text, "0.") {
 		e := errorAt(extent(first), codeUnit, "The annual failure rate %s has no unit.", quote(n.Text))
 		e.Help = r.rateHelp(
 			"Write " + quote("afr "+n.Text+"%") + " for a percentage, or " + quote("fails at "+n.Text+"/y") + ".")
@@ -99,7 +99,8 @@ func (r *reader) failureOption(f *Fails) (found bool, err error) {
 		f.Every, err = r.time()
 	case r.is("at") && f.At != nil && f.typed: // the rate was already given in another notation, such as "afr 2%"
 		return false, nil
-	case r.is("at") || r.is("rate") && !f.hasFrequency() && r.atValue(1): // "at 2/y", "at rate 2/y" or "rate 2/y"
+	case r.is("at"), // "at 2/y" or "at rate 2/y"
+		r.is("rate") && !f.hasFrequency() && r.atValue(1): // "rate 2/y"
 		if r.takeRateWords() {
 			f.keepTyped()
 		}
@@ -107,14 +108,7 @@ func (r *reader) failureOption(f *Fails) (found bool, err error) {
 	case r.take("detect"):
 		f.Detect, err = r.detection()
 	case r.take("repair"):
-		// The value is a time, unless it is introduced as a rate, as in "repair at rate 2/h".
-		if !matches(*r.Peek(), "at rate") || !r.atValue(1) {
-			f.Repair, err = r.time()
-			break
-		}
-		f.keepTyped()
-		r.takeRateWords()
-		f.Repair, err = r.rate()
+		err = r.repairValue(f)
 	case f.Repair == nil && matches(*r.Peek(), "mu μ repair_rate repair-rate") && r.atValue(1): // "mu 0.5/h"
 		f.keepTyped()
 		r.Next()
@@ -125,8 +119,7 @@ func (r *reader) failureOption(f *Fails) (found bool, err error) {
 		f.Repair, err = r.time()
 	case r.take("resync"):
 		f.Resync, err = r.time()
-	case r.is("to") && unitRank(r.after(1)) >= 0 && unitRank(r.previous()) >= 0: // "repair 1h to 4h"
-		// unitRank is negative for a token that is not a duration.
+	case r.is("to") && isDurationToken(r.after(1)) && isDurationToken(r.previous()): // "repair 1h to 4h"
 		low, high := r.previous(), r.after(1)
 		e := errorAt(extent(*r.Next()), codeUnexpected, "`to` is not valid between two durations.")
 		e.Help = fmt.Sprintf("If the time varies, write `uniform(%[1]s, %[2]s)`. "+
@@ -158,6 +151,19 @@ func (r *reader) failureOption(f *Fails) (found bool, err error) {
 	return true, err
 }
 
+// repairValue reads the value after "repair" into f. The value is a time, unless it is introduced as a rate, as in
+// "repair at rate 2/h".
+func (r *reader) repairValue(f *Fails) (err error) {
+	if matches(*r.Peek(), "at rate") && r.atValue(1) {
+		f.keepTyped()
+		r.takeRateWords()
+		f.Repair, err = r.rate()
+		return err
+	}
+	f.Repair, err = r.time()
+	return err
+}
+
 // hasFrequency reports whether f says how often, or how likely, the failure is.
 func (f *Fails) hasFrequency() bool { return f.Every != nil || f.At != nil || f.Start != nil }
 
@@ -176,7 +182,8 @@ func (r *reader) atValue(n int) bool {
 		return false
 	}
 	if t.Type == numberToken {
-		return r.after(n+1).Value != "needs" || !strings.HasSuffix(t.Value, "%") // "30% needs search" is a clause
+		startsClause := strings.HasSuffix(t.Value, "%") && r.after(n+1).Value == "needs" // "30% needs search"
+		return !startsClause
 	}
 	// A name counts unless it is a keyword that continues the clause.
 	return IsName(t.Value) && !continuesClause(t.Value) && !matches(t, "to while during oncall per")
@@ -205,7 +212,8 @@ func deploysStatement(lex *lexer.PeekingLexer) (Statement, error) {
 func (r *reader) deployRate(d *Deploys) (err error) {
 	inWords := func() bool { return matches(*r.Peek(), "once twice") && matches(r.after(1), "a an per every") }
 	// The first word is not a label if it is the frequency, as in "once a week" or "weekly canary 5%".
-	if !inWords() && !(adverbs[r.word()] != "" && r.atDeployOption(1)) {
+	atFrequency := inWords() || (adverbs[r.word()] != "" && r.atDeployOption(1))
+	if !atFrequency {
 		d.Label = r.label()
 	}
 	if inWords() {
@@ -238,15 +246,17 @@ func (r *reader) deployOption(d *Deploys) (found bool, err error) {
 		d.Drops, err = r.quantity()
 	case r.take("hits"):
 		d.Hits, err = r.quantity()
-	case r.atDeployOption(0) && r.take("canary"):
+	case r.is("canary") && r.atValue(1):
+		r.Next()
 		d.keepTyped()
 		d.Hits, err = r.quantity()
-		if err == nil && r.is("for") && unitRank(r.after(1)) >= 0 {
+		if err == nil && r.is("for") && isDurationToken(r.after(1)) {
 			e := errorAt(extent(*r.Next()), codeUnexpected, "A canary has no duration of its own.")
 			e.Help = "Give the time until a bad deploy is noticed instead: " + quote("detect "+r.Next().Value) + "."
 			return false, e
 		}
-	case r.atDeployOption(0) && r.take("downtime"):
+	case r.is("downtime") && r.atValue(1):
+		r.Next()
 		d.Downtime, err = r.time()
 	default:
 		return false, nil

@@ -108,9 +108,11 @@ func (r *reader) perInWords(from Position, x Quantity) *Per {
 func (r *reader) rate() (Quantity, error) {
 	first := *r.Peek()
 	q, err := r.quantity()
-	// A literal has a unit if any text follows its digits.
-	if n, ok := q.(*Number); err != nil || !ok || decimalLength(n.Text) < len(n.Text) {
+	if err != nil {
 		return q, err
+	}
+	if n, isLiteral := q.(*Number); !isLiteral || !isPlainDecimal(n.Text) {
+		return q, nil
 	}
 	return nil, &mismatch{
 		token:   first,
@@ -121,9 +123,9 @@ func (r *reader) rate() (Quantity, error) {
 	}
 }
 
-// rateHelp returns the help for a rate without a unit, which has just been read. That is the given help, unless an
-// unknown word follows. Such a word may change the scale, as in "120 fpmh" (failures per million hours), so the
-// result is then a general help that does not repeat the user's number.
+// rateHelp returns the help for a rate without a unit, which has just been read. It normally returns help unchanged.
+// But an unknown word after the number may change its scale, as in "120 fpmh" (failures per million hours). rateHelp
+// then returns general advice, which does not repeat the user's number.
 func (r *reader) rateHelp(help string) string {
 	if r.word() == "" || r.firstOnLine() || continuesClause(r.word()) {
 		return help

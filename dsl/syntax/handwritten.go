@@ -21,7 +21,8 @@ func timingClause(lex *lexer.PeekingLexer) (Clause, error) {
 	r.Next()
 	var err error
 	// "synchronous" needs a bound on the delay. After "partial", the bound is optional.
-	if t.Model == "synchronous" || t.Model == "partial" && (r.Peek().Type == numberToken || r.is("(")) {
+	atBound := r.Peek().Type == numberToken || r.is("(")
+	if t.Model == "synchronous" || (t.Model == "partial" && atBound) {
 		t.Bound, err = r.arithmetic("a duration such as `200ms`")
 	}
 	t.Span = r.span(from)
@@ -113,7 +114,8 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 
 	// In the short form "slo shop 99.9%", name is the service and there is no operator.
 	isMeasure := slices.Contains(model.Measures(), model.Measure(name.Text))
-	isShare := strings.HasSuffix(r.Peek().Value, "%") || r.Peek().Type == numberToken && matches(r.after(1), "% nines")
+	hasDetachedUnit := r.Peek().Type == numberToken && matches(r.after(1), "% nines") // "99.9 %" or "3 nines"
+	isShare := strings.HasSuffix(r.Peek().Value, "%") || hasDetachedUnit
 	if q.Subject == nil && isShare && !isMeasure {
 		return q, r.shortRequirement(q, from, name)
 	}
@@ -130,22 +132,29 @@ func requirement(lex *lexer.PeekingLexer) (Statement, error) {
 		if err == nil {
 			r.excludingMaintenance(q)
 		}
-		if e := r.overAfterBound(m, here, err != nil); e != nil {
+		failed := err != nil
+		if e := r.overAfterBound(m, here, failed); e != nil {
 			return nil, e
 		}
 		// The bound may be the start of another measure, such as "db.availability".
 		if other, ok := m.Bound.(*Name); ok && err == nil && r.take(".") {
-			var measure Segment
-			measure, err = r.segment()
-			m.Against = &Ref{
-				Span: r.span(other.Pos),
-				Path: []Segment{{Span: other.Span, Text: other.Text}, measure},
-			}
-			m.EndPos = m.Against.EndPos
+			err = r.comparedMeasure(m, other)
 		}
 	}
 	q.Span = r.span(from)
 	return q, err
+}
+
+// comparedMeasure reads the "availability" of a bound such as "db.availability", and sets m.Against to the whole
+// reference. The subject "db" and the dot have been read.
+func (r *reader) comparedMeasure(m *Measure, subject *Name) error {
+	measure, err := r.segment()
+	m.Against = &Ref{
+		Span: r.span(subject.Pos),
+		Path: []Segment{{Span: subject.Span, Text: subject.Text}, measure},
+	}
+	m.EndPos = m.Against.EndPos
+	return err
 }
 
 // survivesPhrasing lists the optional words after "survives", which the tree does not record.

@@ -70,9 +70,15 @@ func (b Balancing) parts() []part {
 // atBalancing reports whether "health check", "eject for" or "deadline" with its value comes next.
 func (r *reader) atBalancing() bool {
 	next := r.after(1)
-	return r.is("health") && next.Value == "check" && next.Pos.Line == r.Peek().Pos.Line ||
-		r.is("eject") && next.Value == "for" ||
-		r.is("deadline") && (r.atValue(1) || next.Value == "(")
+	switch r.Peek().Value {
+	case "health":
+		return next.Value == "check" && next.Pos.Line == r.Peek().Pos.Line
+	case "eject":
+		return next.Value == "for"
+	case "deadline":
+		return r.atValue(1) || next.Value == "("
+	}
+	return false
 }
 
 // Parse reads a health check if one comes next. It implements participle.Parseable.
@@ -141,12 +147,12 @@ func (r *reader) healthCheck() (*HealthCheck, error) {
 func (s site) healthHint() string {
 	word := strings.NewReplacer("-", "", "_", "").Replace(strings.ToLower(s.token.Value))
 	switch {
-	case word == "healthcheck" || word == "readinessprobe" || word == "health" && s.next.Value == "check":
+	case word == "healthcheck", word == "readinessprobe", word == "health" && s.next.Value == "check":
 		return "Put the check after the members of `runs`, a pool or a standby, " +
 			"as in `runs pod x 3 health check every 10s fall 3`."
 	case word == "rise" || word == "fall":
 		return "Keep the options of a health check together, as in `runs pod x 3 health check every 10s fall 3 rise 2`."
-	case word == "eject" || s.before.Value == "eject" && s.want.is("for"):
+	case word == "eject", s.before.Value == "eject" && s.want.is("for"):
 		return "Put the ejection time after the members of `runs` or a pool, as in `runs pod x 3 eject for 10s`."
 	}
 	return ""
@@ -179,7 +185,7 @@ func hangsClause(lex *lexer.PeekingLexer) (Clause, error) {
 		switch t := *r.Peek(); {
 		case r.take("for"):
 			f.Repair, err = r.time()
-		case matches(t, "detect repair resync loses during oncall") || r.is("to") && r.after(1).Value == "start":
+		case matches(t, "detect repair resync loses during oncall"), r.is("to") && r.after(1).Value == "start":
 			e := errorAt(extent(t), codeUnexpected, "%s does not apply to a hang, which ends by itself.", quote(t.Value))
 			e.Help = "Give only its frequency and length, as in `hangs every 30d for 2m`. " +
 				"For a failure that must be detected and repaired, write `fails silent every 30d detect 1m repair 5m`."

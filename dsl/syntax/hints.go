@@ -34,14 +34,13 @@ func (s site) advice() (string, Edit) {
 // as "30 d" or "pod x3". It returns "" for any other mistake.
 func (s site) notationAdvice() (string, Edit) {
 	// The tokens are in this order: s.earlier, before, t (the unexpected one), next.
-	// s.after is the text of before as the user typed it.
 	before, t, next := s.before, s.token, s.next
 	switch {
 	case isBareNumber(before) && (t.Value == "%" || isTimeUnit(t.Value)):
 		return removeSpace(before, t)
 	case isBareNumber(t) && isTimeUnit(next.Value):
 		return removeSpace(t, next)
-	case unitRank(t) >= 0 && unitRank(t) < unitRank(before): // a duration after one with a larger unit, as in "1h 30m"
+	case isDurationToken(t) && unitRank(t) < unitRank(before): // a duration after one with a larger unit: "1h 30m"
 		// In "fails every 30d 1h", the second duration is more likely a repair time without its keyword.
 		// The same is true if the units are not neighbors, as in "30d 5m".
 		if s.earlier.Value == "every" || unitRank(before)-unitRank(t) > 1 {
@@ -59,12 +58,13 @@ func (s site) notationAdvice() (string, Edit) {
 		return "Write a fallback with `else`, as in `needs primary else backup`.", Edit{}
 	case before.Value == "of" && isBareNumber(t) && s.want.kind == wantReference: // "2 of 3"
 		// Without the name of a component on the same line, there is nothing to swap the number with.
-		if next.Type != nameToken || operators[next.Value] || isClauseWord(next.Value) || next.Pos.Line > t.Pos.Line {
+		nameFollows := next.Type == nameToken && !operators[next.Value] && !isClauseWord(next.Value)
+		if !nameFollows || next.Pos.Line > t.Pos.Line {
 			return fmt.Sprintf("Name the component, as in `2 of pod x %s`.", t.Value), Edit{}
 		}
 		swapped := next.Value + " x " + t.Value
 		return "Put the number after the name: " + quote(swapped) + ".", replacing(t, next, swapped)
-	case before.Value == "fails" && unitRank(t) >= 0: // "fails 30d"
+	case before.Value == "fails" && isDurationToken(t): // "fails 30d"
 		return fmt.Sprintf("For the mean time between failures, write `fails every %s`.", t.Value),
 			replacing(t, t, "every "+t.Value)
 	case isBareNumber(before) && s.want.is("of") && IsName(t.Value) && matches(s.earlier, "runs needs"): // "runs 3 pod"
@@ -110,7 +110,7 @@ func (s site) punctuationHint() string {
 		return "Remove the `,`. Spaces are enough to separate settings."
 	case t.Value == "," && s.want.kind == wantStatement && s.earlier.Value == "=" && IsName(s.next.Value):
 		// The text has the form "system shop = web, db".
-		return fmt.Sprintf("If both are required, write `%s and %s`.", shorten(s.after), shorten(s.next.Value))
+		return fmt.Sprintf("If both are required, write `%s and %s`.", shorten(s.beforeText), shorten(s.next.Value))
 	case t.Value == "," && s.want.is("}") && before.Value == ")":
 		return "Put another pair of parentheses around the whole list, as in `((a and b), (c and d))`."
 	case t.Value == "," && s.want.is("}"):
@@ -151,14 +151,14 @@ func (s site) wordHint() string {
 		return "Give the failure rate of an idle member as a percentage of the active member's rate, as in `warm 30%`."
 	case word == "in" && inService && before.Type == nameToken:
 		return fmt.Sprintf("`in` places new replicas, so give their number, as in `runs 2 of %s x 3 in zone`.",
-			shorten(s.after))
+			shorten(s.beforeText))
 	case matches(t, "on across per") && inService:
 		return "To spread replicas over a failure domain, write `runs 2 of pod x 3 in zone`."
 	case word == "depends" && inService:
 		return "List dependencies with `needs`, as in `needs db`."
 	case word == "per" && atStatement:
 		return "For an SLO over a time window, write `availability >= 99.9% in 30d with 95%`."
-	case matches(t, "at for after within") && atStatement && s.continuesLine() && unitRank(s.next) >= 0:
+	case matches(t, "at for after within") && atStatement && s.continuesLine() && isDurationToken(s.next):
 		// The text has the form "require reliability >= 99% at 1y".
 		return fmt.Sprintf("Put the period after the measure, as in `require reliability(%s) >= 99%%`.", s.value(""))
 	case word == "title" && atStatement:
@@ -211,8 +211,11 @@ var foreignWords = map[string]string{
 
 // isBareNumber reports whether t is a number without a unit.
 func isBareNumber(t lexer.Token) bool {
-	return t.Type == numberToken && decimalLength(t.Value) == len(t.Value)
+	return t.Type == numberToken && isPlainDecimal(t.Value)
 }
+
+// isDurationToken reports whether t is a number with a unit of time attached, such as "30m".
+func isDurationToken(t lexer.Token) bool { return unitRank(t) >= 0 }
 
 // unitRank returns the index in timeUnits of the last unit of t, or -1 if t is not a duration. A longer unit has a
 // higher rank.
@@ -319,7 +322,8 @@ func (p *parser) unknownClause(kind string, clauses []Clause) {
 		previous = link.Clauses[len(link.Clauses)-1]
 	}
 	if f, ok := previous.(*Fails); ok && isProofTest(t) {
-		// Package dsl reports nothing about a clause that contains a syntax error, so it will not ask for "detect".
+		// Put the syntax error inside the clause. Package dsl then skips the clause, and does not also report that it
+		// lacks "detect".
 		f.EndPos = extent(t).EndPos
 	}
 	last := p.last()

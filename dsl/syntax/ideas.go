@@ -98,7 +98,7 @@ func (s site) operand(example string) string {
 // duration follows the token. The meaning completes the phrase "For ...".
 func (s site) rename(meaning, keyword string) (string, Edit) {
 	help := fmt.Sprintf("For %s, write %s.", meaning, quote(keyword+" "+s.value("30m")))
-	if unitRank(s.next) < 0 {
+	if !isDurationToken(s.next) {
 		return help, Edit{}
 	}
 	return help, replacing(s.token, s.token, keyword)
@@ -173,8 +173,10 @@ func withCount(m *Members) string {
 // rollback time or the share of bad deploys. For a rollback time, it may also return an edit that corrects the keyword.
 // It returns "" for any other word.
 func (s site) deploysIdea(d *Deploys) (string, Edit) {
+	if !s.continuesLine() { // a word on a new line is not about the deploys
+		return "", Edit{}
+	}
 	switch {
-	case !s.continuesLine(): // a word on a new line is not about the deploys
 	case matches(s.token, "during oncall on"):
 		return "Deploys cannot be limited to certain hours. Remove the hours. " +
 			"If the service has `hours`, give the rate of deploys within them, such as `deploys 1/8h downtime 20s`.", Edit{}
@@ -190,13 +192,16 @@ func (s site) deploysIdea(d *Deploys) (string, Edit) {
 // lifetime in place of a frequency, or a missing repair time. For a repair time, as in "rebuild 4h", it may also return
 // an edit that corrects the keyword. It returns "" for any other token.
 func (s site) failureIdea(f *Fails) (string, Edit) {
+	if s.want.kind != wantClause {
+		return "", Edit{}
+	}
 	isShare := strings.HasSuffix(s.token.Value, "%")
+	onDemand := s.token.Value == "on" && matches(s.next, "demand start startup")
 	switch {
-	case s.want.kind != wantClause:
 	case isProofTest(s.token):
 		return "For a periodic proof test, use `test every`, " +
 			"as in `fails silent at 2e-6/h test every 1y repair 8h`.", Edit{}
-	case !f.hasFrequency() && (isShare || s.token.Value == "on" && matches(s.next, "demand start startup")):
+	case !f.hasFrequency() && (isShare || onDemand):
 		return "For a spare that may not start, write `fails to start 2%`. " +
 			"For failed requests, write `errors 2%`. For failures each year, write `fails at 2%/y`.", Edit{}
 	case !f.hasFrequency() && s.token.Value == "after":
@@ -239,8 +244,8 @@ func (s site) storeIdea(g *Store) string {
 // maintenanceIdea suggests a maintenance statement if m is a clause, and "takes", "in", "of" or "on" continues its
 // line, as if to select components. Otherwise it returns "".
 func (s site) maintenanceIdea(m *Maintenance) string {
-	switch {
-	case m.Name == nil && s.continuesLine() && matches(s.token, "takes in of on"): // a clause has no name
+	isClause := m.Name == nil
+	if isClause && s.continuesLine() && matches(s.token, "takes in of on") {
 		return fmt.Sprintf("To maintain only some components, write a statement outside the braces: "+
 			"`maintenance patches { takes %s every 1mo for 10m }`.", s.operand("db"))
 	}
@@ -251,8 +256,10 @@ func (s site) maintenanceIdea(m *Maintenance) string {
 // "promote", a "tolerates", an "or" between members, or a name after a role such as "primary". It may also return an
 // edit that corrects the keyword or replaces "or" with a comma. It returns "" for any other word.
 func (s site) standbyIdea(g *Standby) (string, Edit) {
+	if g.Members == nil {
+		return "", Edit{}
+	}
 	switch {
-	case g.Members == nil:
 	case matches(s.token, "repair manual") && g.Succeeds != nil && g.Else == nil:
 		return s.rename("the time of a manual failover", "else")
 	case matches(s.token, "manual promote promotion start startup transfer") && g.Switch == nil:
@@ -305,7 +312,7 @@ func (s site) clauseIdea() (string, Edit) {
 	case continuesClause(s.token.Value) && matches(s.next, ": ="):
 		return fmt.Sprintf("Remove the %s after %s.", quote(s.next.Value), quote(s.token.Value)),
 			replacing(s.next, s.next, " ")
-	case strings.EqualFold(s.token.Value, "mttr") && s.node == nil && unitRank(s.next) >= 0:
+	case strings.EqualFold(s.token.Value, "mttr") && s.node == nil && isDurationToken(s.next):
 		// s.node is nil, so no clause comes before the word.
 		return fmt.Sprintf("Put the time between failures first, as in `mtbf 30d mttr %s`.", s.value("1h")), Edit{}
 	}

@@ -32,9 +32,12 @@ type part struct {
 // end returns where the last node of the part ends.
 func (q part) end() Position { return q.nodes[len(q.nodes)-1].Extent().EndPos }
 
-// alignmentKinds returns the values of line.kind and line.inner for a layout that is printed on one line. Neighboring
-// lines with the same kind have their first column aligned. If inner is also the same, their other columns are aligned
-// too. An empty string means no alignment.
+// alignmentKinds classifies a layout that is printed on one line, to decide which neighbors it is aligned with.
+// Neighboring lines with the same kind have their first column aligned. If inner is also the same, their other columns
+// are aligned too. An empty string means no alignment.
+//
+// For example, "component db { fails every 90d }" has the kind "{" and the inner "fails". The line "param n = 3" has
+// the kind "param" and no inner.
 func (l layout) alignmentKinds() (kind, inner string) {
 	word, _, _ := strings.Cut(l.head, " ")
 	switch {
@@ -144,10 +147,13 @@ func (l layout) withOriginalWords(words []lexer.Token) layout {
 func joinTokens(words []lexer.Token, cells []int) string {
 	var text strings.Builder
 	for i, t := range words {
-		if i > 0 && slices.Contains(cells, t.Pos.Offset) {
-			text.WriteByte('\t')
-		} else if i > 0 && extent(words[i-1]).EndPos.Offset < t.Pos.Offset && t.Value != "," {
-			text.WriteByte(' ')
+		if i > 0 {
+			spaceInSource := extent(words[i-1]).EndPos.Offset < t.Pos.Offset
+			if slices.Contains(cells, t.Pos.Offset) {
+				text.WriteByte('\t')
+			} else if spaceInSource && t.Value != "," {
+				text.WriteByte(' ')
+			}
 		}
 		text.WriteString(t.Value)
 	}

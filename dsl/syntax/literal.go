@@ -9,7 +9,8 @@ import (
 )
 
 // number reads a numeric literal. Its digits can be grouped, as in "100_000h" or "100,000h", and its unit can be a
-// separate word, as in "200 rps", "30 days" or "8000 h". It also reads the notations of notation.go.
+// separate word, as in "200 rps", "30 days" or "8000 h". It can also have a currency sign, a scale or a noun, as in
+// "$40k", "2 million hours" and "30% of requests".
 func (r *reader) number() *Number {
 	from := r.Peek().Pos
 	before := r.previous()
@@ -18,7 +19,7 @@ func (r *reader) number() *Number {
 		before = *r.Next()
 		sign = before.Value
 	}
-	typed := r.Next().Value
+	typed := r.Next().Value // the text as the user wrote it; plain, below, is the same in standard notation
 	for r.atDigitGroup(typed, before) {
 		r.Next() // the comma
 		typed += "," + r.Next().Value
@@ -26,12 +27,13 @@ func (r *reader) number() *Number {
 	plain := strings.ReplaceAll(withoutUnderscores(typed), ",", "")
 	plain, typed = r.scale(plain, typed)
 	digits := decimalLength(plain) // the length of the number without any attached unit
+	noAttachedUnit := digits == len(plain)
 	switch {
-	case digits == len(plain) && (isWordUnit(r.word()) || r.atSpelledOutUnit()): // "200 rps" or "30 days"
+	case noAttachedUnit && (isWordUnit(r.word()) || r.atSpelledOutUnit()): // "200 rps" or "30 days"
 		unit := " " + r.Next().Value
 		plain += unit
 		typed += unit
-	case digits == len(plain) && r.atDetachedUnit(): // "8000 h" becomes "8000h"
+	case noAttachedUnit && r.atDetachedUnit(): // "8000 h" becomes "8000h"
 		unit := r.Next().Value
 		plain += unit
 		if !isDigit(typed[len(typed)-1]) { // "320k h" keeps its space
@@ -42,7 +44,7 @@ func (r *reader) number() *Number {
 		unit := plain[digits:]
 		plain = plain[:digits] + " " + unit
 		typed = strings.TrimSuffix(typed, unit) + " " + unit
-	case digits == len(plain):
+	case noAttachedUnit:
 		if unit := r.requestUnit(); unit != "" {
 			plain += " rps"
 			typed += " " + unit
@@ -70,8 +72,11 @@ func withoutUnderscores(text string) string {
 // continue the number if it can separate arguments, or if it can be a decimal comma, as in "1,200s" or "99,999%".
 // The token before the number is before.
 func (r *reader) atDigitGroup(soFar string, before lexer.Token) bool {
+	if !r.is(",") {
+		return false
+	}
 	// Inside brackets, a comma separates arguments. The exception is a duration, which cannot end before its unit.
-	if !r.is(",") || r.depth > 0 && !r.inDuration {
+	if r.depth > 0 && !r.inDuration {
 		return false
 	}
 	leading, _, _ := strings.Cut(soFar, ",")
@@ -79,21 +84,30 @@ func (r *reader) atDigitGroup(soFar string, before lexer.Token) bool {
 	if len(leading) > 3 || leading[0] == '0' || strings.Trim(soFar, "0123456789,") != "" {
 		return false
 	}
-	group := r.after(1)
+	group, afterGroup := r.after(1), r.after(2)
 	adjacent := r.RawPeek().Value == "," && group.Pos.Offset == r.Peek().Pos.Offset+1 // no space around the comma
-	isShare := strings.HasSuffix(group.Value, "%") || matches(r.after(2), "% nines")
-	// A comma has already been read, or another group of three digits follows this one.
-	severalGroups := leading != soFar || r.after(2).Value == "," && countDigits(r.after(3).Value) == 3
-	// A single comma could be a decimal comma, unless "000" follows it or the value is of a kind that is large: an
-	// amount of money, a request rate, or a lifetime in hours.
-	unit := cmp.Or(group.Value[countDigits(group.Value):], r.after(2).Value)
-	isLifetime := matches(before, "every mean median scale") && (unit == "h" || spelledOutUnit(unit) == "h")
-	isLarge := isLifetime || isCurrencySign(before) || matches(before, "costs capacity demand")
-	if !severalGroups && !isLarge && !strings.HasPrefix(group.Value, "000") {
+	if !adjacent || countDigits(group.Value) != 3 {
 		return false
 	}
-	// Before "of", the digits are the count of the next item in a list.
-	return adjacent && countDigits(group.Value) == 3 && !isShare && r.after(2).Value != "of"
+	isShare := strings.HasSuffix(group.Value, "%") || matches(afterGroup, "% nines")
+	startsNextItem := afterGroup.Value == "of" // the digits are the k of a "k of" in a list
+	if isShare || startsNextItem {
+		return false
+	}
+
+	// The comma could still be a decimal comma. Each of the following rules that out.
+	followsGroup := leading != soFar
+	precedesGroup := afterGroup.Value == "," && countDigits(r.after(3).Value) == 3
+	isThousands := strings.HasPrefix(group.Value, "000")
+	unit := cmp.Or(group.Value[countDigits(group.Value):], afterGroup.Value)
+	return followsGroup || precedesGroup || isThousands || isUsuallyLarge(before, unit)
+}
+
+// isUsuallyLarge reports whether a number is of a kind that is often in the thousands: an amount of money, a request
+// rate, or a lifetime in hours. The number follows the token before and has the given unit.
+func isUsuallyLarge(before lexer.Token, unit string) bool {
+	isLifetime := matches(before, "every mean median scale") && (unit == "h" || spelledOutUnit(unit) == "h")
+	return isLifetime || isCurrencySign(before) || matches(before, "costs capacity demand")
 }
 
 // atSpelledOutUnit reports whether the next word is a unit of time such as "days", and is not being used
@@ -107,7 +121,10 @@ func (r *reader) atDetachedUnit() bool {
 	if r.firstOnLine() {
 		return false
 	}
-	return r.is("%") || isTimeUnit(r.word()) && !r.unitIsName() && !r.atBatchSize()
+	if r.is("%") {
+		return true
+	}
+	return isTimeUnit(r.word()) && !r.unitIsName() && !r.atBatchSize()
 }
 
 // unitIsName reports whether the next word, which can be a unit of time, is being used as a name. That is so while the

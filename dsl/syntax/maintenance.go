@@ -29,19 +29,34 @@ func maintenanceClause(lex *lexer.PeekingLexer) (Clause, error) {
 // atMaintenanceLabel reports whether a word that only describes the work comes next, before its schedule. Examples are
 // the second words of "maintenance window sun 02:00" and "maintenance patching every 1mo".
 func (r *reader) atMaintenanceLabel() bool {
-	here := r.MakeCheckpoint()
-	defer r.LoadCheckpoint(here)
-	atSchedule := func() bool { return r.is("every") || adverbs[r.word()] != "" || r.atDate() }
-	// A word that says something about the schedule must not be dropped.
-	hasMeaning := atSchedule() || r.atHours(0) || r.atSynonym() || ordinals[r.word()] > 0 ||
-		strings.Contains(r.word(), "rolling") ||
-		matches(*r.Peek(), "once twice alternate alternating other biweekly bimonthly staggered")
-	if hasMeaning || !IsName(r.word()) || r.firstOnLine() || suggest(r.word(), maintenanceOptions) != "" {
+	if !IsName(r.word()) || r.firstOnLine() || r.atSchedulingWord() {
 		return false
 	}
-	// Before a day or time, any other word could be a period that nines does not know, as in "semiannual sun 02:00".
-	isNoun := matches(*r.Next(), "window windows")
-	return isNoun && atSchedule() || r.is("every") && r.after(1).Type == numberToken
+	if suggest(r.word(), maintenanceOptions) != "" { // the word is probably a misspelled option
+		return false
+	}
+	here := r.MakeCheckpoint()
+	defer r.LoadCheckpoint(here)
+	label := *r.Next()
+	if matches(label, "window windows") && r.atSchedule() {
+		return true
+	}
+	// Any other word needs an explicit period after it. Before a day or time, the word could be a period that nines
+	// does not know, as in "semiannual sun 02:00".
+	return r.is("every") && r.after(1).Type == numberToken
+}
+
+// atSchedule reports whether a period or a start comes next, such as "every 1mo", "weekly" or "sun 02:00".
+func (r *reader) atSchedule() bool {
+	return r.is("every") || adverbs[r.word()] != "" || r.atDate()
+}
+
+// atSchedulingWord reports whether the next word may say when or how a maintenance is done. Such a word must not be
+// skipped as a label.
+func (r *reader) atSchedulingWord() bool {
+	return r.atSchedule() || r.atHours(0) || r.atSynonym() || ordinals[r.word()] > 0 ||
+		strings.Contains(r.word(), "rolling") ||
+		matches(*r.Peek(), "once twice alternate alternating other biweekly bimonthly staggered")
 }
 
 // maintenanceStatement reads "maintenance NAME { takes a, b ... }", and returns a *Maintenance. The list after "takes"
@@ -104,17 +119,20 @@ func (m *Maintenance) implyPeriod() {
 // maintenanceOption reads one option into m. It reads nothing and returns false if no option comes next. A
 // frequency without a keyword gives the period, and any other value without a keyword gives the duration.
 func (r *reader) maintenanceOption(m *Maintenance) (found bool, err error) {
-	// If an option appears again, a clause ends before it. A statement reads it, and checkOptions reports it.
+	// An option can be read if it is still unset. In a statement, a repeated option is read too, so that checkOptions
+	// can report it. A clause ends before a repeated option.
 	inBraces := m.Name != nil // only a statement has a name and braces
 	t := *r.Peek()
 	switch {
 	case matches(t, "anyway announced rolling"):
 		m.Manner = append(m.Manner, &Manner{Span: extent(*r.Next()), Word: t.Value})
-	case r.atBatchSize() || inBraces && (isBareNumber(t) && r.after(1).Value == "at" || isFunction(t.Value)):
-		// The option is "2 at a time". In a statement, "2 at" or a function such as "min(a, b)" can start nothing else.
+	case r.atBatchSize(), // "2 at a time"
+		inBraces && isBareNumber(t) && r.after(1).Value == "at", // in a statement, "2 at" can start nothing else
+		inBraces && isFunction(t.Value):                         // nor can a function, as in "min(a, b) at a time"
 		m.Together = &Together{}
 		err = m.Together.Parse(r.PeekingLexer)
 	case (m.Every == nil || inBraces) && r.monthlyPrefix() == 0 && r.take("every"):
+		// monthlyPrefix leaves the "every" of a day of the month to the next case.
 		m.Every, err = r.quantity()
 	case (m.On == nil || inBraces) && r.atDate():
 		err = r.maintenanceWindow(m)

@@ -73,7 +73,7 @@ func (r *reader) member() (Expr, error) {
 	from := r.Peek().Pos
 	err := r.sizedRef(m)
 	if err == nil && r.is("in") {
-		err = r.placement(m, false)
+		err = r.placement(m, false /* allowBare */)
 	}
 	m.Span = r.span(from)
 	return m, err
@@ -127,17 +127,20 @@ func (r *reader) bareList(m *Members, lines bool) error {
 	m.Place = nil
 	m.Spread = nil
 
-	// A comma can also come before an option, as in "a, b, failover 10s".
-	beforeOption := func() bool { return continuesClause(r.after(1).Value) && r.after(2).Type == numberToken }
-	// Continue after a comma that does not introduce an option, or at a member on a new line.
-	for !beforeOption() && r.take(",") || lines && r.moreMembers() {
+	for {
+		// A comma can also come before an option, as in "a, b, failover 10s". The list ends there.
+		beforeOption := continuesClause(r.after(1).Value) && r.after(2).Type == numberToken
+		tookComma := !beforeOption && r.take(",")
+		hasNext := tookComma || (lines && r.moreMembers())
+		if !hasNext {
+			return nil
+		}
 		next, err := r.member()
 		if err != nil {
 			return err
 		}
 		m.List = append(m.List, next)
 	}
-	return nil
 }
 
 // sizedRef reads a reference with an optional size, such as "pod" or "pod x 3", into m.Part and m.Size.
@@ -191,9 +194,11 @@ func (r *reader) membersWithRoles() (*Members, error) {
 		if err != nil {
 			return nil, err
 		}
+		isFirst := m.List == nil
+		isActive := matches(role, activeRoles)
 		replicas, _ := member.(*Members)
-		severalActive := m.List == nil && replicas != nil && replicas.Size != nil
-		if matches(role, activeRoles) != (m.List == nil) || severalActive {
+		severalActive := isFirst && replicas != nil && replicas.Size != nil
+		if isActive != isFirst || severalActive {
 			e := errorAt(extent(role), codeUnexpected, "A standby with roles lists one active member, and then its spares.")
 			e.Help = "Put the active member first. For several active members, write `2 of pump x 3` instead."
 			return nil, e

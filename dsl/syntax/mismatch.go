@@ -105,8 +105,10 @@ func (p *parser) asMismatch(err error) *mismatch {
 		m.want.text = "text in double quotes"
 		return m
 	}
+	// From a production such as `("a" | "b") Name`, take the tokens a and b.
+	alternatives := leadingPattern().FindString(production[1])
 	var tokens []string
-	for _, match := range literalPattern().FindAllStringSubmatch(leadingPattern().FindString(production[1]), -1) {
+	for _, match := range literalPattern().FindAllStringSubmatch(alternatives, -1) {
 		tokens = append(tokens, match[1])
 	}
 	if tokens != nil {
@@ -159,10 +161,10 @@ func (p *parser) explain(err error, keyword string, n Node) int {
 type site struct {
 	earlier, before, token, next lexer.Token // four consecutive tokens, of which token is the unexpected one
 
-	src   string // the whole source
-	after string // the text of the token before, as typed; it differs from before.Value if it is a synonym
-	want  expectation
-	node  Node // the statement or clause that is being read, or else the clause before the token; may be nil
+	src        string // the whole source
+	beforeText string // the token before, as the user typed it; before.Value differs if a synonym was replaced
+	want       expectation
+	node       Node // the statement or clause that is being read, or else the clause before the token; may be nil
 }
 
 // siteOf returns the unexpected token of m together with the tokens around it.
@@ -174,11 +176,11 @@ func (p *parser) siteOf(m *mismatch) site {
 	s.before = p.preceding(s.token)
 	s.earlier = p.preceding(s.before)
 	s.next = p.following(s.token)
-	s.after = s.before.Value
+	s.beforeText = s.before.Value
 	// Read the word from the source, since a synonym may have been replaced in the token.
 	rest := p.src[min(s.before.Pos.Offset, len(p.src)):] // a substituted word may lie beyond the end
 	if s.before.Type == nameToken && nameLength(rest) > 0 {
-		s.after = rest[:nameLength(rest)]
+		s.beforeText = rest[:nameLength(rest)]
 	}
 	return s
 }
@@ -219,15 +221,15 @@ func (s site) message() string {
 	case s.want.kind == wantClause && s.token.Type == nameToken && !isOption(word):
 		return fmt.Sprintf("%s is not a %s setting.", quote(word), s.want.body)
 	case s.want.text == "" && s.token.EOF():
-		return fmt.Sprintf("The file ends too early, after %s.", quote(s.after))
+		return fmt.Sprintf("The file ends too early, after %s.", quote(s.beforeText))
 	case s.want.text == "" && s.continuesLine():
-		return fmt.Sprintf("%s is not valid after %s.", quote(word), quote(s.after))
+		return fmt.Sprintf("%s is not valid after %s.", quote(word), quote(s.beforeText))
 	case s.want.text == "":
 		return fmt.Sprintf("%s is not valid here.", quote(word))
 	}
 	wanted := s.want.text
-	if s.after != "" {
-		wanted += " after " + quote(s.after)
+	if s.beforeText != "" {
+		wanted += " after " + quote(s.beforeText)
 	}
 	if s.token.EOF() {
 		return fmt.Sprintf("Expected %s, but the file ends.", wanted)
@@ -237,7 +239,7 @@ func (s site) message() string {
 
 // isOption reports whether word is valid in the middle of some clause, but does not start one of its own.
 func isOption(word string) bool {
-	return operators[word] || continuesClause(word) && bodiesWith(word) == nil
+	return operators[word] || (continuesClause(word) && bodiesWith(word) == nil)
 }
 
 // unclosedBracket returns the innermost bracket that is open at the unexpected token of m. The boolean reports whether
@@ -278,9 +280,9 @@ func (p *parser) closingHelp(s site, bracket lexer.Token) string {
 	case !s.want.is(closer):
 		return fmt.Sprintf("Add what is missing, followed by %s.", quote(closer))
 	case closer == ")" && s.continuesLine() && matches(s.token, "name number") && !p.atStatement():
-		return fmt.Sprintf("Add `,` or `)` after %s.", quote(s.after))
+		return fmt.Sprintf("Add `,` or `)` after %s.", quote(s.beforeText))
 	}
-	return fmt.Sprintf("Add %s after %s on line %d.", quote(closer), quote(s.after), s.before.Pos.Line)
+	return fmt.Sprintf("Add %s after %s on line %d.", quote(closer), quote(s.beforeText), s.before.Pos.Line)
 }
 
 // preceding returns the token before t in the batch, or the zero token if there is none.

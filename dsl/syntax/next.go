@@ -25,25 +25,29 @@ func Words() []string {
 
 	// Add the keywords in the struct tags of the grammar.
 	seen := map[reflect.Type]bool{}
-	var read func(t reflect.Type)
-	read = func(t reflect.Type) {
-		switch {
-		case seen[t]:
-		case t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice:
-			read(t.Elem())
-		case t.Kind() == reflect.Struct:
-			seen[t] = true
-			for field := range t.Fields() {
-				all = append(all, keywordsOf(field)...)
-				read(field.Type)
-			}
-		}
-	}
 	for _, t := range grammars {
-		read(t)
+		all = append(all, tagKeywords(t, seen)...)
 	}
 	slices.Sort(all)
 	return slices.DeleteFunc(slices.Compact(all), func(word string) bool { return word == "" })
+}
+
+// tagKeywords returns the keywords in the struct tags of t and of all types that its fields lead to. It skips the
+// structs in seen, and adds to seen the structs that it visits.
+func tagKeywords(t reflect.Type, seen map[reflect.Type]bool) []string {
+	if t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice {
+		return tagKeywords(t.Elem(), seen)
+	}
+	if t.Kind() != reflect.Struct || seen[t] {
+		return nil
+	}
+	seen[t] = true
+	var words []string
+	for field := range t.Fields() {
+		words = append(words, keywordsOf(field)...)
+		words = append(words, tagKeywords(field.Type, seen)...)
+	}
+	return words
 }
 
 // A Continuation lists what can come next in a source, for completion in an editor.
@@ -89,8 +93,9 @@ func Next(src string) (next Continuation) {
 		next.Names = expectedNames(src, last)
 	}
 
-	// Where a name is accepted, most keywords parse as names too, so they need a stricter test.
-	acceptsAnyCall := acceptsName && accepts(anyName+"(") // if so, trying word+"(" below would prove nothing
+	// Where a name is accepted, most keywords parse as names too. A keyword is then tested together with what follows
+	// it, as in "any of a" or "series(". The second test proves nothing if an arbitrary name can also precede "(".
+	acceptsAnyCall := acceptsName && accepts(anyName+"(")
 	for _, word := range Words() {
 		var valid bool
 		switch {

@@ -48,7 +48,7 @@ func (r *reader) scale(plain, typed string) (string, string) {
 	if hasScaleSuffix(plain) {
 		return plain[:digits] + exponents[plain[digits:]], typed
 	}
-	if digits == len(plain) && !strings.ContainsAny(plain, "eE") && r.atScaleWord(0) && !r.unitIsName() {
+	if isPlainDecimal(plain) && !strings.ContainsAny(plain, "eE") && r.atScaleWord(0) && !r.unitIsName() {
 		word := r.Next().Value
 		return plain + exponents[word], typed + " " + word
 	}
@@ -70,13 +70,17 @@ func (r *reader) requestUnit() string {
 	if r.after(1).Value != "/" || !matches(r.after(2), "s sec second") {
 		return ""
 	}
-	return r.Next().Value + r.Next().Value + r.Next().Value
+	requests := r.Next().Value
+	slash := r.Next().Value
+	second := r.Next().Value
+	return requests + slash + second
 }
 
 // noun reads the words that say what the number plain counts, and returns them with a space in front. Examples are
 // the "failures" of "3 failures a year" and the "of requests" of "30% of requests". It reads nothing and returns "" if
 // something else comes next.
 func (r *reader) noun(plain string) string {
+	// r.unitless is set while the share of a mix is read, where the next word names a component.
 	if r.unitless || r.firstOnLine() || r.word() == "" {
 		return ""
 	}
@@ -91,8 +95,9 @@ func (r *reader) noun(plain string) string {
 		words = 1
 	case !isShare && currencyCodes[r.word()] && matches(r.after(1), "/ per a an"): // as in "5000 EUR/h"
 		words = 1
-	case r.is("times") && r.after(1).Value != "/": // perInWords reads "3 times a year"
-	case decimalLength(plain) == len(plain) && matches(*r.Peek(), eventNouns) && matches(r.after(1), "/ per a an"):
+	case r.is("times") && r.after(1).Value != "/":
+		return "" // perInWords reads "3 times a year"
+	case isPlainDecimal(plain) && matches(*r.Peek(), eventNouns) && matches(r.after(1), "/ per a an"):
 		words = 1
 	}
 	text := ""
@@ -152,6 +157,9 @@ func (b *batcher) checkOneNotation(previous, t lexer.Token) {
 
 // endsWithClock reports whether the last significant tokens end a time of day, as in "08:00", "8-18" or "5pm".
 func (b *batcher) endsWithClock() bool {
-	last := b.ahead[2].Token // b.ahead holds the last three tokens, with the newest at the end
-	return halfOfDay(last.Value) != "" || last.Type == numberToken && matches(b.ahead[1].Token, ": -")
+	last := b.ahead[2].Token         // b.ahead holds the last three tokens, with the newest at the end
+	if halfOfDay(last.Value) != "" { // "am" or "pm"
+		return true
+	}
+	return last.Type == numberToken && matches(b.ahead[1].Token, ": -")
 }

@@ -31,7 +31,9 @@ func requiredOptions(n Node) (keyword string, required []string) {
 		return "shock", []string{"every", "hits", "each"}
 	case *Deploys:
 		// A clause may give only "drops" or "downtime". Otherwise it must describe bad deploys completely.
-		if n.Drops == nil && n.Downtime == nil || n.Bad != nil || n.Detect != nil || n.Rollback != nil || n.Hits != nil {
+		describesEveryDeploy := n.Drops != nil || n.Downtime != nil
+		describesBadDeploys := n.Bad != nil || n.Detect != nil || n.Rollback != nil || n.Hits != nil
+		if describesBadDeploys || !describesEveryDeploy {
 			return "deploys", []string{"bad", "detect", "rollback"}
 		}
 	case *Maintenance:
@@ -97,6 +99,7 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 			return
 		}
 	case *Standby, *Quorum, *Calls, *Fails, *Partition, *Shock, *Deploys, *Maintenance, *Detector, *Store, *Cache:
+		// These are checked as a whole.
 	default:
 		return
 	}
@@ -115,9 +118,10 @@ func (p *parser) checkOptions(n Node, start lexer.Checkpoint) {
 	}
 }
 
-// checkRepeated reports the options of n that are repeated or exclude each other. The tokens must
-// include the tokens of n. The result given holds the keywords of n. An alternative such as "at" is stored under the
-// option that it replaces, here "every". The result rest holds the tokens after n.
+// checkRepeated reports the options of n that are repeated or exclude each other. The tokens must include those of n.
+//
+// It returns the keyword tokens of n by option, and the tokens after n. Options that exclude each other share a key.
+// For example, the token "at" is stored under "every".
 //
 // The tree keeps only the last of two equal options, so this works on the tokens. Every word that is not
 // part of a child of n is a keyword.
@@ -133,7 +137,7 @@ func (p *parser) checkRepeated(n Node, tokens []lexer.Token) (given map[string]l
 			continue
 		}
 		// These words belong to another option, as in "repair at rate 2/h" or "takes db once a month takes 1h".
-		dependent := matches(t, "rate takes") || t.Value == "at" && previous.Value == "repair"
+		dependent := matches(t, "rate takes") || (t.Value == "at" && previous.Value == "repair")
 		previous = t
 		// Drop the children that end before t, so that only inner[0] can contain it.
 		for len(inner) > 0 && inner[0].Extent().EndPos.Offset <= t.Pos.Offset {
@@ -191,7 +195,7 @@ func (p *parser) checkMaintenanceClause(m *Maintenance) {
 func (p *parser) checkGroupFailures(s Statement) {
 	_, clauses := Group(s)
 	for _, c := range clauses {
-		if f, ok := c.Clause.(*Fails); ok && f.Every == nil && f.At == nil && f.Start == nil {
+		if f, ok := c.Clause.(*Fails); ok && !f.hasFrequency() {
 			p.fail(*missingError(f, "fails", []string{"every"}))
 		}
 	}
@@ -296,11 +300,14 @@ func children(n Node, of ...reflect.Type) []Node {
 	}
 	v := reflect.ValueOf(n).Elem()
 	for i := range v.NumField() {
-		switch f := v.Field(i); {
-		case of != nil && !slices.Contains(of, f.Type()): // not one of the requested types
-		case f.Kind() == reflect.Pointer || f.Kind() == reflect.Interface:
+		f := v.Field(i)
+		if of != nil && !slices.Contains(of, f.Type()) {
+			continue
+		}
+		switch f.Kind() {
+		case reflect.Pointer, reflect.Interface:
 			add(f)
-		case f.Kind() == reflect.Slice:
+		case reflect.Slice:
 			for k := range f.Len() {
 				add(f.Index(k))
 			}

@@ -33,10 +33,10 @@ type parser struct {
 // holds the statements that could be parsed. The errors are sorted by position. Parsing stops after 200
 // errors, and adds a last error that says so.
 func Parse(name string, src []byte) (*File, []Error) {
-	file, errs, unclosed := parse(name, src, false)
+	file, errs, unclosed := parse(name, src, false /* useIndent */)
 	if unclosed {
 		// Parse again, using the indentation to find where the brace is missing.
-		file, errs, _ = parse(name, src, true)
+		file, errs, _ = parse(name, src, true /* useIndent */)
 	}
 	return file, errs
 }
@@ -126,7 +126,8 @@ func (p *parser) statement() Statement {
 		return nil
 	}
 	// Keep the user's words for the printer if they include a synonym or a notation that the tree does not record.
-	if p.lastSynonym >= first.Pos.Offset || s.(worded).original().typed || hasUnrecordedNotation(s) {
+	hasSynonym := p.lastSynonym >= first.Pos.Offset
+	if hasSynonym || s.(worded).original().typed || hasUnrecordedNotation(s) {
 		p.keepWording(s, first.Pos)
 	}
 	p.checkOptions(s, p.start)
@@ -176,7 +177,10 @@ func (p *parser) statement() Statement {
 // members with roles, as in "primary a backup b", or a "fails to start" clause.
 func hasUnrecordedNotation(s Statement) bool {
 	members, clauses := Group(s)
-	return members != nil && members.HasRoles || slices.ContainsFunc(clauses, func(c *GroupClause) bool { return c.ToStart })
+	if members != nil && members.HasRoles {
+		return true
+	}
+	return slices.ContainsFunc(clauses, func(c *GroupClause) bool { return c.ToStart })
 }
 
 // normalizeKeyword rewrites the first token of a statement if it is a synonym, such as "zone" for "domain", "slo" for
@@ -253,24 +257,26 @@ func (p *parser) body(kind string, opened Position) (clauses []Clause, inside []
 			p.unclosedDomain = true
 		}
 
+		inDomain := isDomain && !p.stopped
+		inService := kind == "service" && !p.stopped
+		endedByIndent := p.useIndent && unindented // the indentation shows that a domain has ended
 		switch {
 		case braceless && (t.EOF() || unindented):
 			return clauses, nil, p.lex.RawPeek().Pos
 		case t.Value == "}":
 			p.lex.Next()
 			return clauses, inside, p.lex.RawPeek().Pos
-		case isDomain && !isClause && !p.stopped && isStatement(t.Value) && !(p.useIndent && unindented):
-			// A statement is nested in the domain, unless its indentation shows that the domain has ended.
+		case inDomain && !isClause && isStatement(t.Value) && !endedByIndent: // a statement nested in the domain
 			if s := p.nestedStatement(); s != nil {
 				inside = append(inside, s)
 			}
-		case kind == "service" && !p.stopped && r.atRequirementClause() && p.isInsideBody(t, unindented):
+		case inService && r.atRequirementClause() && p.isInsideBody(t, unindented):
 			clauses = p.appendClause(clauses, requirementClause, rules)
-		case kind == "service" && !isClause && !p.stopped && p.atDeclaration() && p.isInsideBody(t, unindented):
+		case inService && !isClause && p.atDeclaration() && p.isInsideBody(t, unindented):
 			if s := p.nestedStatement(); s != nil {
 				inside = append(inside, s)
 			}
-		case p.stopped || t.EOF() || !isClause && p.atStatement():
+		case p.stopped, t.EOF(), !isClause && p.atStatement():
 			// The body ends without its closing brace.
 			p.explain(&mismatch{token: t, want: oneOf("}")}, "", nil)
 			return clauses, inside, p.bodyEnd(t)
@@ -295,8 +301,10 @@ func (p *parser) atDeclaration() bool {
 }
 
 // isInsideBody reports whether the statement that starts at t belongs to the body that is being read. The alternative
-// is that the body lacks its closing brace. A statement that is not indented belongs to the body only if the brace
-// follows before any other statement, and cannot be that of an enclosing domain.
+// is that the body lacks its closing brace.
+//
+// An indented statement always belongs to the body. An unindented one does only if a closing brace follows before any
+// other statement, and there is no enclosing domain that this brace could close instead.
 func (p *parser) isInsideBody(t lexer.Token, unindented bool) bool {
 	if !unindented {
 		return true
@@ -510,7 +518,7 @@ func (p *parser) settings() (read []*Setting, end Position) {
 		switch {
 		case r.take("}"):
 			return read, p.lex.RawPeek().Pos
-		case p.stopped || t.EOF() || p.atStatement() && r.after(1).Value != "=":
+		case p.stopped, t.EOF(), p.atStatement() && r.after(1).Value != "=":
 			// The closing brace is missing. A keyword before "=" is only the name of a param.
 			p.explain(&mismatch{token: t, want: oneOf("}")}, "", nil)
 			return read, p.bodyEnd(t)

@@ -138,9 +138,10 @@ func commentBoundary(n Node) int {
 	}
 	// n is a statement, clause or option. Its layout is a head, such as "component db", followed by parts.
 	l := layoutOf(n)
+	hasSeveralOptions := len(l.parts) > 1 && !l.commas
 	switch {
 	// A body, or a clause with several options, can have comments before each part.
-	case l.body || len(l.parts) > 1 && !l.commas:
+	case l.body || hasSeveralOptions:
 		return at.Pos.Offset
 		// Otherwise the head stays on one line with the first node, so that node decides.
 	case len(l.parts) > 0 && len(l.parts[0].nodes) > 0:
@@ -156,20 +157,21 @@ func (p *printer) oneLine(n Node) (string, bool) {
 		return "", false
 	}
 	left := maxLineWidth - len(tab)*p.indent - utf8.RuneCountInString(p.line.text) - 1 // runes left on the line
-	// The limit is in bytes, and a rune takes at most 4.
-	f := flatPrinter{limit: 4 * maxLineWidth}
+	f := flatPrinter{limit: utf8.UTFMax * maxLineWidth}                                // the limit is in bytes
 	f.node(n)
 	s := f.String()
 	return s, utf8.RuneCountInString(s) <= left
 }
 
 // entry prints a statement, a clause or another node that has a layout. It uses one line if the node fits and has no
-// comment, no nested statement and at most one clause in its body. Otherwise a node that was written with synonyms
-// keeps its line breaks, a comma-separated list is wrapped, and other parts get one line each.
+// comment, no nested statement and at most one clause in its body.
+//
+// Otherwise it uses several lines. A node that was written with synonyms keeps its original line breaks. A list with
+// commas is wrapped. Any other node gets one line for each part.
 func (p *printer) entry(n Node) {
 	l := layoutOf(n)
 	// A body that holds statements (nested), or more than one clause, is never printed on one line.
-	bodyNeedsLines := l.nested || l.clauses && len(l.parts) > 1
+	bodyNeedsLines := l.nested || (l.clauses && len(l.parts) > 1)
 	if s, ok := p.oneLine(n); ok && !bodyNeedsLines {
 		if p.line.text == "" { // only a node that starts its line is aligned
 			p.line.kind, p.line.inner = l.alignmentKinds()

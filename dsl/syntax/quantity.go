@@ -205,8 +205,7 @@ func (r *reader) time() (Time, error) {
 		n.Written = preposition.Value + " " + text(n)
 		n.Pos = preposition.Pos
 	}
-	// A literal has a unit if any text follows its digits.
-	if !isLiteral || decimalLength(n.Text) < len(n.Text) {
+	if !isLiteral || !isPlainDecimal(n.Text) {
 		return r.optionalRange(q)
 	}
 	return nil, &mismatch{
@@ -297,11 +296,12 @@ func (r *reader) perUnit(from Position, x Quantity, op string) *Per {
 	if r.atScaleWord(0) && isUnitWord(r.after(1).Value) { // "120 per million hours"
 		scale := r.Next().Value
 		word := *r.Next()
-		per := &Per{Span: r.span(from), X: x, Count: "1" + exponents[scale], Written: "/" + scale + " " + word.Value}
-		per.Unit = &Name{Span: extent(word), Text: cmp.Or(spelledOutUnit(word.Value), word.Value)}
+		written := "/" + scale + " " + word.Value
 		if op == "per" {
-			per.Written = " per " + per.Written[1:]
+			written = " per " + scale + " " + word.Value
 		}
+		per := &Per{Span: r.span(from), X: x, Count: "1" + exponents[scale], Written: written} // Count is such as "1e6"
+		per.Unit = &Name{Span: extent(word), Text: cmp.Or(spelledOutUnit(word.Value), word.Value)}
 		return per
 	}
 	unit := cmp.Or(r.peekTimeUnit(), spelledOutUnit(r.word()))
@@ -350,7 +350,10 @@ func (r *reader) atPer() bool {
 	if !r.is("per") {
 		return false
 	}
-	return next.Type == numberToken || isUnitWord(next.Value) || r.atScaleWord(1) && isUnitWord(r.after(2).Value)
+	if next.Type == numberToken || isUnitWord(next.Value) {
+		return true
+	}
+	return r.atScaleWord(1) && isUnitWord(r.after(2).Value) // "per million hours"
 }
 
 // atCall reports whether the next token is followed by an argument list: a "(" that does not open a
@@ -441,7 +444,7 @@ func (r *reader) count() (Count, error) {
 	var x Count
 	var err error
 	switch {
-	case t.Type == numberToken && decimalLength(t.Value) == len(t.Value): // a number without a unit
+	case t.Type == numberToken && isPlainDecimal(t.Value):
 		r.Next()
 		x = &Number{Span: extent(t), Text: t.Value}
 	case t.Type == nameToken && r.after(1).Value == "(" && isFunction(t.Value):

@@ -95,7 +95,10 @@ func (r *reader) rejectKeyword(want expectation) error {
 // statement or look like its operand. Inside brackets, it never does.
 func (r *reader) atKeyword() bool {
 	word := r.word()
-	if r.depth > 0 || !isStatement(word) && !isClauseWord(word) { // inside brackets, or never a keyword
+	if r.depth > 0 {
+		return false
+	}
+	if !isStatement(word) && !isClauseWord(word) {
 		return false
 	}
 	next := r.after(1)
@@ -103,12 +106,8 @@ func (r *reader) atKeyword() bool {
 		return true
 	}
 
-	// A keyword can be followed by an operand, but a name cannot. The operators are words such as "else" and "of".
-	nextIsWord := next.Type == nameToken && !operators[next.Value] && !matches(next, "or and tolerates")
-	// A name can also end its line, before a clause whose keyword is not reserved, as in "needs link" before "slo 99%".
-	if next.Pos.Line > r.Peek().Pos.Line && (continuesClause(next.Value) || meansRequirement(next.Value)) {
-		nextIsWord = false
-	}
+	// A keyword can be followed by an operand, which is a number or a name. A name cannot.
+	nextIsWord := r.canFollowKeyword(next)
 	nextIsName := nextIsWord && !isClauseWord(next.Value) && !startsStatement(next, r.after(2), r.after(3))
 	nextIsOperand := next.Type == numberToken || nextIsName
 	if isClauseWord(word) {
@@ -118,6 +117,19 @@ func (r *reader) atKeyword() bool {
 	}
 	// The keyword of a statement starts a line, and its operand follows on the same line.
 	return nextIsOperand && !isStatement(next.Value) && r.firstOnLine() && next.Pos.Line == r.Peek().Pos.Line
+}
+
+// canFollowKeyword is given the token after the next word. It reports whether that token is a word that would suggest
+// that the next word is a keyword. Two kinds of word do not, because they usually follow a name:
+//
+//   - an operator, such as "else", "of" or "and"
+//   - the start of a clause on a later line, such as a line "slo 99%" after the name in "needs link"
+func (r *reader) canFollowKeyword(t lexer.Token) bool {
+	if t.Type != nameToken || operators[t.Value] || matches(t, "or and tolerates") {
+		return false
+	}
+	startsClause := t.Pos.Line > r.Peek().Pos.Line && (continuesClause(t.Value) || meansRequirement(t.Value))
+	return !startsClause
 }
 
 // commas reads one or more items separated by commas, calling item for each.
@@ -232,25 +244,12 @@ func (l *Label) Parse(lex *lexer.PeekingLexer) error {
 	if word == "" || clauseWords[word] || isMode(word) || r.atSynonym() {
 		return participle.NextMatch
 	}
-	// Find the keyword before the word. It is the last token consumed, apart from spaces.
-	before := lex.Range(0, lex.RawCursor())
-	for len(before) > 0 && before[len(before)-1].Type == spaceToken {
-		before = before[:len(before)-1]
-	}
 	var isLabel bool
-	if before[len(before)-1].Value == "fails" {
-		// After "fails", a label is followed by "every", "at" or a failure mode. A word that is almost a failure mode
-		// is a misspelling, not a label.
-		isLabel = (next.Value == "every" || next.Value == "at" || isMode(next.Value)) && !nearMode(word)
-		// A rate without "at" can follow too, as in "fails preemption 5%/d".
-		beforeRate := next.Type == numberToken && matches(r.after(2), "/ per times FIT")
-		// A word of up to three letters could be a misspelled "at".
-		if beforeRate && IsName(word) && len(word) > len("at")+1 && word != "rate" && !nearMode(word) {
-			isLabel = suggest(word, failsOptions) == ""
-		}
+	if r.previous().Value == "fails" {
+		isLabel = r.atFailureLabel()
 	} else {
 		// After "deploys", the word is a label only if a rate follows. Otherwise it is the rate, given as a param.
-		isLabel = next.Type == numberToken || next.Type == nameToken && !clauseWords[next.Value]
+		isLabel = next.Type == numberToken || (next.Type == nameToken && !clauseWords[next.Value])
 	}
 	if !isLabel {
 		return participle.NextMatch
@@ -258,6 +257,22 @@ func (l *Label) Parse(lex *lexer.PeekingLexer) error {
 	t := *lex.Next()
 	*l = Label{Span: extent(t), Text: t.Value}
 	return nil
+}
+
+// atFailureLabel reports whether the next word, which follows "fails", is a label. It is one if "every", "at", a
+// failure mode or a rate follows it, unless it looks like a misspelled keyword.
+func (r *reader) atFailureLabel() bool {
+	word, next := r.word(), r.after(1)
+	if nearMode(word) {
+		return false
+	}
+	if next.Value == "every" || next.Value == "at" || isMode(next.Value) {
+		return true
+	}
+	// A rate without "at" can follow too, as in "fails preemption 5%/d".
+	beforeRate := next.Type == numberToken && matches(r.after(2), "/ per times FIT")
+	mayMeanAt := len(word) <= 3 || word == "rate" // so short a word could be a misspelled "at"
+	return beforeRate && IsName(word) && !mayMeanAt && suggest(word, failsOptions) == ""
 }
 
 // isMode reports whether word is the name of a failure mode, such as "silent".
@@ -279,7 +294,7 @@ func oneTypoApart(a, b string) bool {
 		a, b = a[:len(a)-1], b[:len(b)-1]
 	}
 	swapped := len(a) == 2 && len(b) == 2 && a[0] == b[1] && a[1] == b[0]
-	return a != b && (len(a) <= 1 && len(b) <= 1 || swapped)
+	return a != b && ((len(a) <= 1 && len(b) <= 1) || swapped)
 }
 
 // Parse reads "optional" at the end of a dependency. It does not match in "optional cache", where the
@@ -287,11 +302,8 @@ func oneTypoApart(a, b string) bool {
 func (o *Optional) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
 	next := r.after(1)
-	// "hours", "errors" and "slo" are common names, so they start a clause only if their value follows.
-	nextIsClause := clauseStarts[next.Value] && bodies["service"][next.Value] != nil ||
-		next.Value == "hours" && r.atHours(2) ||
-		matches(next, "errors slo") && r.after(2).Type == numberToken
-	nextIsOperand := next.Value == "(" || next.Type == numberToken || next.Type == nameToken && !nextIsClause
+	nextIsName := next.Type == nameToken && !r.serviceClauseFollows()
+	nextIsOperand := next.Value == "(" || next.Type == numberToken || nextIsName
 	if !r.is("optional") || nextIsOperand {
 		return participle.NextMatch
 	}
@@ -299,13 +311,28 @@ func (o *Optional) Parse(lex *lexer.PeekingLexer) error {
 	return nil
 }
 
+// serviceClauseFollows reports whether a clause of a service starts after the next token. "hours", "errors" and "slo"
+// are common names, so they start a clause only if their value follows.
+func (r *reader) serviceClauseFollows() bool {
+	t := r.after(1)
+	switch {
+	case clauseStarts[t.Value] && bodies["service"][t.Value] != nil:
+		return true
+	case t.Value == "hours":
+		return r.atHours(2)
+	case t.Value == "errors", t.Value == "slo":
+		return r.after(2).Type == numberToken
+	}
+	return false
+}
+
 // Parse reads a "fails", "common cause", "crew" or "maintenance" clause in a group into f.Clause. For "fails 5%" and
 // "fails to start 5%", which give the probability that a failover fails, it sets f.Share and any f.Repair instead. It
 // returns participle.NextMatch if no such clause comes next. It implements participle.Parseable.
 func (f *GroupClause) Parse(lex *lexer.PeekingLexer) error {
 	r := reader{PeekingLexer: lex}
-	// "crew ops x 1" is a statement and not a clause.
-	if !matches(*r.Peek(), "fails common maintenance crew repaired") || r.is("crew") && r.after(2).Value == "x" {
+	isCrewStatement := r.is("crew") && r.after(2).Value == "x" // "crew ops x 1"
+	if !matches(*r.Peek(), "fails common maintenance crew repaired") || isCrewStatement {
 		return participle.NextMatch
 	}
 	from, next := r.Peek().Pos, r.after(1)
@@ -313,7 +340,8 @@ func (f *GroupClause) Parse(lex *lexer.PeekingLexer) error {
 		return f.parseFailedStart(&r)
 	}
 	// Unless a value directly follows "fails", the clause has the same form as in a service.
-	if !r.is("fails") || next.Type != numberToken && next.Value != "(" {
+	givesShare := r.is("fails") && (next.Type == numberToken || next.Value == "(")
+	if !givesShare {
 		var err error
 		// bodies holds the function that parses each clause, by kind of statement and by keyword.
 		f.Clause, err = bodies["service"][r.word()](lex)

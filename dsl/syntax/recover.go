@@ -47,8 +47,8 @@ func (p *parser) skipToStatement(offset int) {
 	depth := 0                    // open brackets
 	for n := 0; ; n++ {
 		t := p.lex.Peek()
-		// Inside a domain, a closing brace without an opening one ends that domain.
-		if t.EOF() || t.Value == "}" && depth == 0 && p.domainDepth > 0 {
+		closesDomain := t.Value == "}" && depth == 0 && p.domainDepth > 0
+		if t.EOF() || closesDomain {
 			return
 		}
 		pastError := n > 0 && t.Pos.Offset >= offset // n > 0 ensures that at least one token is skipped
@@ -57,7 +57,10 @@ func (p *parser) skipToStatement(offset int) {
 			// and the tokens after it fit a statement.
 			outside := depth == 0
 			startsLine := t.Pos.Line > line
-			if outside && startsLine || (outside || startsLine) && p.atStatement() {
+			if outside && startsLine {
+				return
+			}
+			if (outside || startsLine) && p.atStatement() {
 				return
 			}
 		}
@@ -86,7 +89,7 @@ func (p *parser) skipToClause(rules map[string]rule[Clause]) {
 	for {
 		t := p.lex.Peek()
 		_, isClause := rules[t.Value]
-		if t.EOF() || t.Value == "}" || isClause && depth == 0 {
+		if t.EOF() || t.Value == "}" || (isClause && depth == 0) {
 			return
 		}
 		startsLine := t.Pos.Line > line

@@ -17,49 +17,61 @@ func replace(n Node, f func(Node) Node) Node {
 		return n
 	}
 	var fresh reflect.Value // a shallow copy of n, made when the first child is replaced
-	// change returns field i of the copy, so that it can be set. The first call makes the copy.
-	change := func(i int) reflect.Value {
+	for i := range old.Elem().NumField() {
+		value, changed := replaceInField(old.Elem().Field(i), f)
+		if !changed {
+			continue
+		}
 		if !fresh.IsValid() {
 			fresh = reflect.New(old.Elem().Type())
 			fresh.Elem().Set(old.Elem())
 		}
-		return fresh.Elem().Field(i)
-	}
-	for i := range old.Elem().NumField() {
-		switch field := old.Elem().Field(i); field.Kind() {
-		case reflect.Pointer, reflect.Interface:
-			if inner, ok := field.Interface().(Node); ok && !field.IsNil() {
-				if other := replace(inner, f); other != inner {
-					change(i).Set(reflect.ValueOf(other))
-				}
-			}
-		case reflect.Slice:
-			copied := false // the new node has its own copy of this slice
-			for k := range field.Len() {
-				item := field.Index(k)
-				if item.Kind() != reflect.Pointer && item.Kind() != reflect.Interface {
-					break // the slice holds no nodes
-				}
-				inner, ok := item.Interface().(Node)
-				if !ok {
-					break
-				}
-				if other := replace(inner, f); other != inner {
-					list := change(i)
-					if !copied {
-						// Clone the slice, which the new node still shares with the old one.
-						list.Set(reflect.AppendSlice(reflect.MakeSlice(field.Type(), 0, field.Len()), field))
-						copied = true
-					}
-					list.Index(k).Set(reflect.ValueOf(other))
-				}
-			}
-		}
+		fresh.Elem().Field(i).Set(value)
 	}
 	if fresh.IsValid() {
 		return fresh.Interface().(Node)
 	}
 	return n
+}
+
+// replaceInField applies replace to a field that holds a node or a slice of nodes. If anything was replaced, it returns
+// the new value for the field and true. It does not modify the field.
+func replaceInField(field reflect.Value, f func(Node) Node) (value reflect.Value, changed bool) {
+	switch field.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		if inner, ok := field.Interface().(Node); ok && !field.IsNil() {
+			if other := replace(inner, f); other != inner {
+				return reflect.ValueOf(other), true
+			}
+		}
+	case reflect.Slice:
+		return replaceInSlice(field, f)
+	}
+	return reflect.Value{}, false
+}
+
+// replaceInSlice applies replace to each node in a slice. If anything was replaced, it returns a new slice and true.
+func replaceInSlice(slice reflect.Value, f func(Node) Node) (clone reflect.Value, changed bool) {
+	for i := range slice.Len() {
+		item := slice.Index(i)
+		if item.Kind() != reflect.Pointer && item.Kind() != reflect.Interface {
+			break // the slice holds no nodes
+		}
+		inner, ok := item.Interface().(Node)
+		if !ok {
+			break
+		}
+		other := replace(inner, f)
+		if other == inner {
+			continue
+		}
+		if !changed {
+			clone = reflect.AppendSlice(reflect.MakeSlice(slice.Type(), 0, slice.Len()), slice)
+			changed = true
+		}
+		clone.Index(i).Set(reflect.ValueOf(other))
+	}
+	return clone, changed
 }
 
 // CopyMembers returns a copy of the tree n in which every Members node is new. A Members node, such as "pod x 3",
@@ -81,9 +93,11 @@ func CopyMembers[N Node](n N) N {
 	return Replace(n, f)
 }
 
-// Dependencies calls f for each reference in s to a dependency or an enclosing failure domain. If the
-// reference is a template for new replicas, copied is the Members node that creates them, and otherwise
-// it is nil. It skips the statements nested in a domain, and the references in clauses about common causes,
+// Dependencies calls f for each reference in s to a dependency or an enclosing failure domain. For the "pod" of
+// "pod x 3", which names the component to replicate, copied is the Members node that creates the replicas. For any
+// other reference, copied is nil.
+//
+// Dependencies skips the statements nested in a domain, and the references in clauses about common causes,
 // maintenance, crews and requirements.
 func Dependencies(s Statement, f func(ref *Ref, copied *Members)) {
 	var walk func(n Node)

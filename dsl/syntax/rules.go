@@ -16,8 +16,8 @@ type rule[N Node] func(*lexer.PeekingLexer) (N, error)
 // A statementRule says how to recognize and parse one kind of statement.
 type statementRule struct {
 	read rule[Statement]
-	// next is a pattern (see matches) for the first token after the keyword, and then is a pattern for the second. If
-	// both match, the word is certainly a keyword and not a name. If the second pattern is empty, any token matches.
+	// next and then are patterns for the two tokens after the keyword, in the notation of matches. If both match, the
+	// word is certainly a keyword and not a name. An empty then matches any token.
 	next, then string
 }
 

@@ -196,7 +196,8 @@ func decimalLength(s string) int {
 	if n < len(s) && s[n] == '.' && countDigits(s[n+1:]) > 0 { // a fraction
 		n += 1 + countDigits(s[n+1:])
 	}
-	if n == 0 || n == len(s) || s[n] != 'e' && s[n] != 'E' { // no number, or no exponent
+	hasExponent := n > 0 && n < len(s) && (s[n] == 'e' || s[n] == 'E')
+	if !hasExponent {
 		return n
 	}
 	e := n + 1 // where the digits of the exponent start
@@ -209,30 +210,29 @@ func decimalLength(s string) int {
 	return n // an "e" without digits is not part of the number
 }
 
+// isPlainDecimal reports whether a numeric literal is only a decimal number, with no unit after it.
+func isPlainDecimal(literal string) bool { return decimalLength(literal) == len(literal) }
+
 // countDigits returns the number of ASCII digits at the start of s.
 func countDigits(s string) int { return len(s) - len(strings.TrimLeft(s, "0123456789")) }
 
-// nameLength returns the length in bytes of the name at the start of s, or 0 if there is none. A name
-// can contain single hyphens, but cannot end with one.
+// nameLength returns the length in bytes of the name at the start of s, or 0 if there is none. A name starts with a
+// letter or an underscore. It can go on with digits, combining marks and single hyphens, but cannot end with a hyphen.
 func nameLength(s string) int {
 	n := 0
-	dash := 0 // 1 if the last character was a hyphen
 	for n < len(s) {
 		r, w := utf8.DecodeRuneInString(s[n:])
-		switch {
-		case r == '_' || unicode.IsLetter(r): // allowed anywhere
-		case n > 0 && (unicode.IsDigit(r) || unicode.IsMark(r)): // allowed after the first character
-		case n > 0 && r == '-' && dash == 0:
-			dash = 1
-			n++
-			continue
-		default:
-			return n - dash // without a final hyphen
+		allowed := r == '_' || unicode.IsLetter(r)
+		if !allowed && n > 0 {
+			singleHyphen := r == '-' && s[n-1] != '-'
+			allowed = singleHyphen || unicode.IsDigit(r) || unicode.IsMark(r)
 		}
-		dash = 0
+		if !allowed {
+			break
+		}
 		n += w
 	}
-	return n - dash
+	return len(strings.TrimSuffix(s[:n], "-"))
 }
 
 // Terms splits a literal into numbers and units. For example, "1h30m" gives {1 h} {30 m}, "3.5 nines"

@@ -99,18 +99,19 @@ var qualifiers = map[string]string{
 	"detect":      "proof",
 }
 
-// qualifiedAt returns the synonym that drops the first of the tokens, if that word is one of the qualifiers of the word
-// after it. Otherwise it returns nil.
+// qualifiedAt returns a synonym that drops an adjective at the start of tokens. For example, "manual failover" gives a
+// synonym that is read as "switch". It returns nil unless the first token is one of the qualifiers of the second.
 func qualifiedAt(tokens []lexer.Token) []Synonym {
 	i := skipSpaces(tokens, 1)
 	if i >= len(tokens) || tokens[0].Type != nameToken || tokens[i].Pos.Line != tokens[0].Pos.Line {
 		return nil
 	}
 	word := tokens[i].Value
+	// The word may be a synonym for the keyword that has the qualifiers, as "failover" is for "switch".
 	keyword := word
-	for _, o := range Synonyms {
-		if first, _, _ := strings.Cut(o.Typed, " "); first == word && qualifiers[word] == "" {
-			keyword, _, _ = strings.Cut(o.Read, " ")
+	for _, syn := range Synonyms {
+		if first, _, _ := strings.Cut(syn.Typed, " "); first == word && qualifiers[word] == "" {
+			keyword, _, _ = strings.Cut(syn.Read, " ")
 		}
 	}
 	if qualifiers[keyword] == "" || !matches(tokens[0], qualifiers[keyword]) {
@@ -135,9 +136,9 @@ var statementSynonyms = map[string]string{
 // ReadAs returns the standard wording for a synonym, such as "availability" for "sla". It returns "" if
 // word is not a synonym.
 func ReadAs(word string) string {
-	for _, o := range Synonyms {
-		if o.Typed == word {
-			return o.Read
+	for _, syn := range Synonyms {
+		if syn.Typed == word {
+			return syn.Read
 		}
 	}
 	return ""
@@ -149,14 +150,14 @@ func opensDomain(word string) bool { return word == "domain" || statementSynonym
 // atSynonym reports whether the next one or two tokens start one of the Synonyms. A synonym of one word and a
 // placeholder, such as "for _", counts only if that word is also a clause keyword.
 func (r *reader) atSynonym() bool {
-	return slices.ContainsFunc(Synonyms, func(o Synonym) bool {
-		first, rest, more := strings.Cut(o.Typed, " ")
+	return slices.ContainsFunc(Synonyms, func(syn Synonym) bool {
+		first, rest, more := strings.Cut(syn.Typed, " ")
 		second, _, _ := strings.Cut(rest, " ")
 		if !r.is(first) {
 			return false
 		}
-		// Accept a synonym of one word, a keyword with a placeholder after it ("for _"), or a matching second word.
-		return !more || second == "_" && isClauseWord(first) || second == r.after(1).Value
+		isKeywordWithValue := second == "_" && isClauseWord(first)
+		return !more || isKeywordWithValue || second == r.after(1).Value
 	})
 }
 
@@ -257,7 +258,8 @@ func (p *parser) substitute(start lexer.Checkpoint, unexpected lexer.Token) (und
 			end := i + length
 			// A synonym with no standard wording, such as "no repair", must not erase the start of the clause.
 			deletesKeyword := synonym.Read == "" && i == 0
-			if end <= at || deletesKeyword { // end <= at: no match that includes the unexpected token
+			includesUnexpected := end > at // false if the synonym does not match, because length is then 0
+			if !includesUnexpected || deletesKeyword {
 				continue
 			}
 			old := slices.Clone(tokens[i:end])
@@ -303,16 +305,16 @@ func commaBeforeKeyword(tokens []lexer.Token, at int) int {
 
 // continuesClause reports whether a word starts or continues a clause, or is the first word of a synonym.
 func continuesClause(word string) bool {
-	return isClauseWord(word) || bodiesWith(word) != nil || slices.ContainsFunc(Synonyms, func(o Synonym) bool {
-		first, _, _ := strings.Cut(o.Typed, " ")
+	return isClauseWord(word) || bodiesWith(word) != nil || slices.ContainsFunc(Synonyms, func(syn Synonym) bool {
+		first, _, _ := strings.Cut(syn.Typed, " ")
 		return first == word && nameLength(word) > 0 // a word, and not a sign such as ">"
 	})
 }
 
-// match compares the start of tokens with o.Typed. It returns the number of tokens that match, or 0 if
+// match compares the start of tokens with syn.Typed. It returns the number of tokens that match, or 0 if
 // they do not, and the tokens that each placeholder matched.
-func (o *Synonym) match(tokens []lexer.Token) (end int, values [][]lexer.Token) {
-	for word := range strings.FieldsSeq(o.Typed) {
+func (syn *Synonym) match(tokens []lexer.Token) (end int, values [][]lexer.Token) {
+	for word := range strings.FieldsSeq(syn.Typed) {
 		i := skipSpaces(tokens, end)
 		if values != nil && i < len(tokens) && tokens[i].Value == "," { // a comma may follow a value: "up 30d, down 1h"
 			i = skipSpaces(tokens, i+1)
@@ -322,7 +324,7 @@ func (o *Synonym) match(tokens []lexer.Token) (end int, values [][]lexer.Token) 
 			return 0, nil
 		case word[0] == '_':
 			length, isRate := matchValue(tokens[i:])
-			if length == 0 || word == "_/_" && !isRate {
+			if length == 0 || (word == "_/_" && !isRate) {
 				return 0, nil
 			}
 			end = i + length
@@ -349,8 +351,7 @@ func matchValue(tokens []lexer.Token) (end int, isRate bool) {
 		}
 		end = i + 1
 		i = skipSpaces(tokens, end)
-		hasNoUnit := decimalLength(operand.Value) == len(operand.Value)
-		if i < len(tokens) && hasNoUnit && isUnitWord(tokens[i].Value) { // "2 years"
+		if i < len(tokens) && isPlainDecimal(operand.Value) && isUnitWord(tokens[i].Value) { // "2 years"
 			end = i + 1
 			i = skipSpaces(tokens, end)
 		}
@@ -377,13 +378,13 @@ func skipSpaces(tokens []lexer.Token, i int) int {
 	return i
 }
 
-// overwrite replaces tokens, which matched o.Typed, with o.Read, filling its placeholders from values.
-// Unused tokens become spaces. It changes nothing and returns false if o.Read needs more tokens than
+// overwrite replaces tokens, which matched syn.Typed, with syn.Read, filling its placeholders from values.
+// Unused tokens become spaces. It changes nothing and returns false if syn.Read needs more tokens than
 // there are, counting spaces.
-func (o *Synonym) overwrite(tokens []lexer.Token, values [][]lexer.Token) bool {
+func (syn *Synonym) overwrite(tokens []lexer.Token, values [][]lexer.Token) bool {
 	// The new words take the positions of the typed words before the first placeholder, so that errors point there.
 	var positions []lexer.Position
-	prefix, _, _ := strings.Cut(o.Typed, "_")
+	prefix, _, _ := strings.Cut(syn.Typed, "_")
 	for _, t := range tokens {
 		if t.Type != spaceToken && len(positions) < len(strings.Fields(prefix)) {
 			positions = append(positions, t.Pos)
@@ -392,7 +393,7 @@ func (o *Synonym) overwrite(tokens []lexer.Token, values [][]lexer.Token) bool {
 
 	var replacement []lexer.Token
 	at := tokens[0].Pos // the position for the next new word
-	for word := range strings.FieldsSeq(o.Read) {
+	for word := range strings.FieldsSeq(syn.Read) {
 		if word[0] == '_' {
 			value := values[0]
 			values = values[1:]
