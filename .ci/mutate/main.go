@@ -197,9 +197,12 @@ var (
 	crashLine = regexp.MustCompile(`(?m)^(.*bug in nines|panic|fatal).*$`)
 )
 
-// run runs the program with args on one core, and returns its exit code. The complaint is "" unless the program had to
-// be killed, exited with a code outside 0 to 3, exceeded maxCPU or maxRSS, or printed a NaN or an infinity although
-// the file model contains neither.
+// run runs the program with args on one core, and returns its exit code. The complaint says how the program
+// misbehaved, and is "" if it did not. A program misbehaves if it
+//
+//   - has to be killed, or exits with a code outside 0 to 3
+//   - exceeds maxCPU or maxRSS
+//   - prints a NaN or an infinity, unless the model file contains one
 func run(program string, args []string, model string) (code int, complaint string) {
 	ctx, cancel := context.WithTimeout(context.Background(), killAfter)
 	defer cancel()

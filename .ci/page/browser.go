@@ -52,8 +52,9 @@ func openBrowser() (*browser, error) {
 
 	// Retry until chromedriver is listening.
 	var made struct{ SessionID string }
-	for deadline := time.Now().Add(stepTimeout); ; time.Sleep(50 * time.Millisecond) {
-		b.session = fmt.Sprintf("http://127.0.0.1:%d/session", port)
+	b.session = fmt.Sprintf("http://127.0.0.1:%d/session", port)
+	deadline := time.Now().Add(stepTimeout)
+	for {
 		err := b.call("POST", "", options, &made)
 		if err == nil {
 			b.session += "/" + made.SessionID
@@ -63,6 +64,7 @@ func openBrowser() (*browser, error) {
 			b.driver.Process.Kill()
 			return nil, err
 		}
+		time.Sleep(50 * time.Millisecond)
 	}
 }
 

@@ -117,8 +117,8 @@ func (t *trial) testStandalone(dir string) error {
 		return err
 	}
 	link := "file://" + filepath.Join(dir, "index.html")
-	// address reads the browser's current URL and also stores it in link, so that a later step can reopen it.
-	address := func() (string, error) {
+	// updateLink stores the browser's current URL in link and returns it. The page keeps the model after the URL's "#".
+	updateLink := func() (string, error) {
 		err := t.run("return location.href", &link)
 		return link, err
 	}
@@ -126,10 +126,10 @@ func (t *trial) testStandalone(dir string) error {
 		func() error { return t.show(link) },
 		func() error { return t.expect("headline", "shop: ") },
 		func() error { return t.testEditing("alone") },
-		func() error { return wait("the address", "#", address) },
+		func() error { return wait("the address", "#", updateLink) },
 		func() error {
 			time.Sleep(time.Second) // the address is updated with a delay
-			_, err := address()
+			_, err := updateLink()
 			return err
 		},
 		func() error { return t.show("about:blank") },
@@ -186,6 +186,7 @@ func (t *trial) runSteps(name string, steps ...func() error) error {
 // name is the prefix for error messages and screenshots.
 func (t *trial) testEditing(name string) error {
 	const selectAll = "\ue009a\ue000" // WebDriver key codes: press Ctrl, type a, release Ctrl
+	const backspace = "\ue003"
 	return t.runSteps(name+", the page",
 		func() error { return t.resize(1280, 900, "light") },
 		func() error {
@@ -197,7 +198,8 @@ func (t *trial) testEditing(name string) error {
 		func() error { return t.expectDowntime("shop", "1 h 16 m") },
 		func() error { return t.expect("headline", "shop (<b>Shop</b>): 99.9855 % available") },
 		func() error { return t.expect("lines", "120 d on average (MTTF)") },
-		func() error { // the page must recover from an exception while it shows an answer
+		// Make the page's function showGraph throw twice. The following steps check that the page recovers.
+		func() error {
 			return t.run(`const draw = showGraph
 				let times = 2
 				showGraph = graph => { if (times-- > 0) throw new Error("on purpose"); draw(graph) }`, nil)
@@ -228,7 +230,7 @@ func (t *trial) testEditing(name string) error {
 		func() error { return t.picture(name + "-wide") },
 		func() error { return errors.Join(t.resize(390, 844, "dark"), t.picture(name+"-narrow")) },
 		func() error { return t.resize(1280, 900, "light") },
-		func() error { return t.typeText(selectAll + "\ue003") }, // Backspace
+		func() error { return t.typeText(selectAll + backspace) },
 		func() error { return t.expect("headline", "The model is empty") },
 		func() error { return t.click("Database") },
 		func() error { return t.expectDowntime("shop", "3 h 02 m") },
@@ -323,7 +325,8 @@ func (t *trial) expect(id, want string) error {
 
 // wait polls read until its result contains want. After stepTimeout, it returns an error that names what was read.
 func wait(what, want string, read func() (string, error)) error {
-	for deadline := time.Now().Add(stepTimeout); ; time.Sleep(20 * time.Millisecond) {
+	deadline := time.Now().Add(stepTimeout)
+	for {
 		text, err := read()
 		switch {
 		case err != nil:
@@ -333,5 +336,6 @@ func wait(what, want string, read func() (string, error)) error {
 		case time.Now().After(deadline):
 			return fmt.Errorf("%s says %q, want %q", what, text, want)
 		}
+		time.Sleep(20 * time.Millisecond)
 	}
 }

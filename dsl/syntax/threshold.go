@@ -11,13 +11,16 @@ import (
 	"nines/model"
 )
 
-// An overPhrase is invalid text in a requirement, such as "over 30d" or "ignoring outages under 5m". The user means
-// either a time window or a minimum outage length, which is written "counting outages over 5m".
+// An overPhrase is invalid text in a requirement, such as "over 30d" or "ignoring outages under 5m". The user means one
+// of two things:
+//
+//   - a time window, which is correctly written "in 30d"
+//   - a minimum outage length, which is correctly written "counting outages over 5m"
 type overPhrase struct {
 	Span
-	words    []string // the words before the length
-	length   Quantity
-	explicit bool // the words can only mean a minimum outage length, and not a time window
+	words         []string // the words before the length
+	length        Quantity
+	mustBeMinimum bool // the words can only mean a minimum outage length, and not a time window
 }
 
 // overPhrase reads text such as "over 30d", "counting outages longer than 5m" or "ignoring outages under 5m". It reads
@@ -26,7 +29,7 @@ func (r *reader) overPhrase() *overPhrase {
 	here := r.MakeCheckpoint()
 	start := r.Peek().Pos
 	phrase := &overPhrase{}
-	// skip consumes the next token if it is one of the words, and reports whether it did.
+	// skip adds the next token to the phrase if it is one of the space-separated words, and reports whether it did.
 	skip := func(words string) bool {
 		if !matches(*r.Peek(), words) {
 			return false
@@ -49,8 +52,8 @@ func (r *reader) overPhrase() *overPhrase {
 			phrase.Span = r.span(start)
 			phrase.length = length
 			// "ignoring ...", "longer than ..." and "counting outages ..." cannot describe a time window.
-			phrase.explicit = ignoring || slices.Contains(phrase.words, "longer") ||
-				counting && slices.Contains(phrase.words, "outages")
+			countingOutages := counting && slices.Contains(phrase.words, "outages")
+			phrase.mustBeMinimum = ignoring || slices.Contains(phrase.words, "longer") || countingOutages
 			return phrase
 		}
 	}
@@ -74,7 +77,7 @@ func (r *reader) overBeforeBound(name *Name) *Error {
 	}
 	e := r.overError(phrase, m)
 	// Offer a fix that moves the phrase, in its valid wording, to after the comparison.
-	if phrase.explicit && m.Bound != nil {
+	if phrase.mustBeMinimum && m.Bound != nil {
 		e.Edit = Edit{Span: r.span(phrase.Pos), Text: m.Op + " " + text(m.Bound) + " " + phrase.threshold()}
 	}
 	return e
@@ -105,7 +108,7 @@ func (r *reader) overAfterBound(m *Measure, from lexer.Checkpoint, failed bool) 
 		return nil
 	}
 	e := r.overError(phrase, m)
-	if phrase.explicit {
+	if phrase.mustBeMinimum {
 		e.Edit = Edit{Span: phrase.Span, Text: phrase.threshold()}
 	}
 	return e
@@ -123,7 +126,7 @@ func (r *reader) overAfterShorthand(m *Measure) *Error {
 	if model.Measure(m.Name.Text) == model.Availability { // "slo 99.9%", which names no service
 		full = "require availability >= " + brief(m.Bound)
 	}
-	if phrase.explicit {
+	if phrase.mustBeMinimum {
 		e.Help = fmt.Sprintf("To ignore short outages, write `%s`.", full+" "+phrase.threshold())
 	} else {
 		e.Help = fmt.Sprintf(windowHelp, windows(phrase.length), full+" in "+brief(phrase.length)+" with 95%")
@@ -140,8 +143,8 @@ func (o *overPhrase) threshold() string { return "counting outages over " + text
 // overError returns the error for a phrase in the comparison m. Its help shows the valid way to write a minimum outage
 // length or a time window, whichever the phrase and the measure suggest. All fields of m except Name may be empty.
 //
-// Callers add an edit only if the phrase is explicit: reading a 30-day window as a minimum outage length would hide
-// every outage.
+// Callers add an edit only if phrase.mustBeMinimum is set. An edit that turned a 30-day window into a minimum outage
+// length would hide every outage.
 func (r *reader) overError(phrase *overPhrase, m *Measure) *Error {
 	length := brief(phrase.length) // as short text for a message
 	typed := strings.Join(phrase.words, " ") + " " + length
@@ -159,30 +162,37 @@ func (r *reader) overError(phrase *overPhrase, m *Measure) *Error {
 	} else if r.is("with") && r.after(1).Type == numberToken {
 		share = r.after(1).Value
 	}
-	_, plain := m.Bound.(*Number) // the bound is a literal such as "43m", and not a rate such as "43m/mo"
+	_, isLiteral := m.Bound.(*Number) // the bound is a literal such as "43m", and not a rate such as "43m/mo"
 	countsOutages := measure == model.Downtime || measure == model.Outages
+	// In "downtime <= 43m/mo over 5m", the bound already has a period, and "5m" is too short for a time window.
+	likelyMinimum := countsOutages && !isLiteral && shorterThanDay(phrase.length)
 	switch {
-	case phrase.explicit || countsOutages && !plain && shorterThanDay(phrase.length):
-		// If the bound already has a period, a length below one day can hardly be a time window.
+	case phrase.mustBeMinimum || likelyMinimum:
 		e.Help = fmt.Sprintf("To ignore outages of up to %s, end the requirement with `counting outages over %s`.",
 			length, length)
 	case measure == model.Downtime:
 		budget := "43m"
-		if plain {
+		if isLiteral {
 			budget = brief(m.Bound)
 		}
 		e.Help = fmt.Sprintf(windowHelp, windows(phrase.length), "<= "+budget+"/"+length+" with "+share)
-	case measure == model.Outages && plain:
+	case measure == model.Outages && isLiteral:
 		e.Help = fmt.Sprintf("To limit the average number of outages, write a rate: `%s`.", comparison+"/"+length)
 	case measure.TakesTime(), measure == model.Durability, measure == model.DataLoss: // as in "reliability(30d)"
 		e.Help = fmt.Sprintf("Put the time in parentheses: `%s`.", m.Name.Text+"("+length+") "+comparison)
-		// An unknown measure gets the same help as availability.
-	case measure == model.Availability, measure == model.Unavailability, !slices.Contains(model.Measures(), measure):
+	case mayBeAvailability(measure):
 		e.Help = fmt.Sprintf(windowHelp, windows(phrase.length), comparison+" in "+length+" with "+share)
 	default:
 		e.Help = fmt.Sprintf("Remove it, because `%s` does not take a time window.", measure)
 	}
 	return e
+}
+
+// mayBeAvailability reports whether measure is availability, unavailability or an unknown name. An unknown name may be
+// a service, as in "slo shop 99.9%", which is a requirement on availability.
+func mayBeAvailability(measure model.Measure) bool {
+	return measure == model.Availability || measure == model.Unavailability ||
+		!slices.Contains(model.Measures(), measure)
 }
 
 // shorterThanDay reports whether q is a literal in hours or a smaller unit.
@@ -210,29 +220,26 @@ func windows(length Quantity) string {
 // windowInWords does nothing for other measures, or if q already has a window.
 func (r *reader) windowInWords(q *Require) (err error) {
 	m := q.Measure
-	// In "slo shop 99.9%", the name is a service and not a measure.
-	measure := model.Measure(m.Name.Text)
-	isAvailability := measure == model.Availability || measure == model.Unavailability ||
-		!slices.Contains(model.Measures(), measure)
-	if !isAvailability || m.Window != nil {
+	if !mayBeAvailability(model.Measure(m.Name.Text)) || m.Window != nil {
 		return nil
 	}
 	here := r.MakeCheckpoint()
 	t := *r.Peek()
 	per, _ := m.Bound.(*Per)
 	switch {
-	case per != nil && isShare(per.X):
+	case per != nil && isShare(per.X): // "99.9% per month" was parsed as a rate, so split it into bound and window
 		m.Bound = per.X
 		m.Window = &Number{Span: per.Unit.Span, Text: cmp.Or(per.Count, "1") + per.Unit.Text}
-	case r.firstOnLine():
+	case r.firstOnLine(): // the next token is on another line
 		return nil
-	case adverbs[t.Value] != "":
-		length := adverbs[r.Next().Value]
+	case adverbs[t.Value] != "": // such as "monthly"
+		length := adverbs[r.Next().Value] // a unit such as "mo", or a length such as "2w"
 		if !isDigit(length[0]) {
 			length = "1" + length
 		}
 		m.Window = &Number{Span: extent(t), Text: length}
-	case r.after(1).Type == numberToken && r.take("over"):
+	case r.after(1).Type == numberToken && r.is("over"):
+		r.Next()
 		length, err := r.time()
 		if err != nil || shorterThanDay(length) {
 			r.LoadCheckpoint(here)
@@ -242,7 +249,7 @@ func (r *reader) windowInWords(q *Require) (err error) {
 	default:
 		return nil
 	}
-	q.keepTyped()
+	q.keepTyped() // print the requirement in the user's own words
 	if m.Confidence == nil && r.take("with") {
 		m.Confidence, err = r.quantity()
 	}

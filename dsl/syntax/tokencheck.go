@@ -144,7 +144,7 @@ func checkNumber(text string, at Span) *Error {
 	if e := checkLength("number", text, maxName, at); e != nil {
 		return e
 	}
-	if isCalendarWord(text) { // only a calendar reads it, and checks it then
+	if isCalendarWord(text) { // such as "8am", which the parser of schedules checks
 		return nil
 	}
 	// A term is one number with its unit. For example, "1h30m" has two terms.
@@ -164,13 +164,20 @@ func checkNumber(text string, at Span) *Error {
 			e := errorAt(at, codeNumber, "The %s at the end of %s has no unit.", quote(t.Digits), quote(text))
 			e.Help = "Give each part of a duration a unit, as in `1h30m`."
 			return e
-		case t.Unit == "" || isTimeUnit(t.Unit): // valid
-		case len(terms) > 1 || t.Unit != "%" && !isWordUnit(t.Unit):
-			// Only units of time can be combined. A single term can also have "%" or a unit such as "rps".
+		case !hasValidUnit(t, len(terms) == 1):
 			return unitError(t, len(terms) == 1, at)
 		}
 	}
 	return nil
+}
+
+// hasValidUnit reports whether the term t has no unit or a unit that it may use. Any term may use a unit of time. A
+// term that is alone in its number may also use "%" or a unit such as "rps".
+func hasValidUnit(t Term, alone bool) bool {
+	if t.Unit == "" || isTimeUnit(t.Unit) {
+		return true
+	}
+	return alone && (t.Unit == "%" || isWordUnit(t.Unit))
 }
 
 // hasNonzeroMantissa reports whether a decimal number has a digit other than 0 before its exponent.

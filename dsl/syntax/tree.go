@@ -36,7 +36,7 @@ type Statement interface {
 // body, they replace only the text before the opening brace.
 type wording struct {
 	words []lexer.Token
-	typed bool // the node was written in a notation that the tree does not record, so its words must be stored
+	typed bool // asks the parser to fill words, because the other fields of the node do not record how it was written
 }
 
 // keepTyped asks the parser to store the original tokens of the node.
@@ -461,8 +461,8 @@ type Store struct {
 	Write     Count    `parser:"| 'write' @@ )* '}'"` // how many members a write needs
 }
 
-// Cache answers a share of the requests itself, which is its hit rate Hit. It passes the other requests to the
-// component or service Before, which it stands in front of.
+// Cache declares a cache in front of the component or service Before. The cache answers the share Hit of the requests
+// itself, and passes the others on.
 //
 //	Cache = "cache" Name "{" Members { "hit" Quantity | "before" Ref } "}" .
 type Cache struct {
@@ -532,7 +532,7 @@ type Measure struct {
 type Survives struct {
 	Span
 	Any    bool   // the subject must survive every choice of K components or domains
-	K      Count  // how many are down at once; nil means one if Any is set, and otherwise all of What
+	K      Count  // how many are down at once; if nil, one with "any" and all of them without it
 	Kind   string // "component", "domain", or "" when What is set
 	What   *Ref   // the components or domains that go down, if they are named
 	Except []*Ref

@@ -25,8 +25,8 @@ type Hours struct {
 	Text string      // the schedule as it is printed
 	Week model.Hours // the intervals of the week that it covers
 
-	// WholeDays is the first item that has no times, if it directly precedes days that do. It is the "sat" of
-	// "sat, sun 10:00-16:00". Otherwise it is "".
+	// WholeDays holds days that cover 24 hours, although they look as if they shared the times of the next item. For
+	// "sat, sun 10:00-16:00", it is "sat". It holds only the first such item, and is "" if there is none.
 	WholeDays string
 }
 
@@ -40,7 +40,8 @@ type Date struct {
 	Daily bool    // no day is given
 	Nth   int     // which such day of the month, from 1 for "first sunday" to 4; 0 if the date is not monthly
 
-	// Later marks the further days of a date such as "mon-fri 23:00". Its index is the number of days after the first.
+	// Later marks the other days of a date with several days. Later[i] is set if the date recurs i days after its first
+	// day, so "mon-wed 23:00" sets Later[1] and Later[2].
 	Later [7]bool
 
 	hasClock bool // a time of day is given
@@ -85,7 +86,8 @@ func (r *reader) atClock(n int) bool {
 	return t.Type == numberToken && (halfOfDay(t.Value) != "" || matches(r.after(n+1), ": am pm AM PM"))
 }
 
-// timeZones lists the time zones that can follow a time of day. A model has only one, so it has no effect.
+// timeZones lists the time zones that can follow a time of day. They are ignored, because all times in a model are
+// taken to be in the same zone.
 var timeZones = wordSet(`UTC utc GMT CET CEST EET BST ET EST EDT CT CST CDT MT MST PT PST PDT IST JST SGT HKT AEST
 	local`)
 
@@ -100,7 +102,7 @@ func halfOfDay(text string) string {
 // isCalendarWord reports whether a number token is valid only in a calendar, as "8am" and "24x7" are.
 func isCalendarWord(text string) bool { return text == "24x7" || halfOfDay(text) != "" }
 
-// ordinals maps the words that select a weekday of the month to its number. The last one is taken to be the fourth.
+// ordinals maps words such as the "second" of "second sunday" to numbers. The word "last" is treated as "fourth".
 var ordinals = map[string]int{"first": 1, "second": 2, "third": 3, "fourth": 4, "last": 4}
 
 // atHours reports whether, after skipping n tokens, a day, a range of days or a time of day comes next.
@@ -164,25 +166,30 @@ func (r *reader) clock() (text string, seconds float64, err error) {
 	if r.is(":") && r.after(1).Type == numberToken {
 		text += r.Next().Value + r.Next().Value
 	}
-	if r.word() != "" && halfOfDay(r.word()) != "" && !r.firstOnLine() {
+	if halfOfDay(r.word()) != "" && !r.firstOnLine() { // a separate "am" or "pm"
 		text += r.Next().Value
 	}
+	// Split the text into hours, minutes and the suffix "am" or "pm", which is called half.
 	hours, minutes, hasMinutes := strings.Cut(text, ":")
 	half := halfOfDay(cmp.Or(minutes, hours))
 	switch {
-	case hasMinutes:
+	case hasMinutes: // "8:30" or "8:30pm"
 		minutes = minutes[:len(minutes)-len(half)]
-	case half != "":
+	case half != "": // "8pm"
 		hours = hours[:len(hours)-len(half)]
 		minutes = "00"
-	default:
+	default: // "8"
 		minutes = "00"
 		text += ":00"
 	}
 	h, hoursErr := strconv.Atoi(hours)
 	m, minutesErr := strconv.Atoi(minutes)
 	wellFormed := hoursErr == nil && minutesErr == nil && len(minutes) == 2
-	if !wellFormed || m > 59 || h > 24 || h == 24 && m > 0 || half != "" && (h < 1 || h > 12) {
+	inRange := (h < 24 && m <= 59) || (h == 24 && m == 0)
+	if half != "" {
+		inRange = m <= 59 && 1 <= h && h <= 12
+	}
+	if !wellFormed || !inRange {
 		invalid.message = "This is not a valid time of day."
 		invalid.help = "Write a time from `00:00` to `24:00`."
 		return "", 0, invalid
@@ -199,10 +206,15 @@ func (r *reader) clock() (text string, seconds float64, err error) {
 	return text, float64(3600*h + 60*m), nil
 }
 
-// timeRange reads a range such as "08:00-18:00". It returns the range as text, and its ends in seconds
-// since midnight. If the range runs overnight, to is later than 24 hours. A range that starts on one Weekday, which
-// is startDay, can also end on another, as in "sun 22:00 - fri 22:00". Otherwise startDay is -1. It returns an error
-// for a range that omits "am" or "pm" where it needs them, such as "9-5", and for "24-7".
+// noDay is the startDay of a time range that does not begin on one particular day.
+const noDay = -1
+
+// timeRange reads a range such as "08:00-18:00". It returns the range as text, and its ends in seconds since midnight.
+// If the range runs overnight, to is later than 24 hours. It returns an error for "24-7", and for a range that needs
+// "am" or "pm" to be clear, such as "9-5".
+//
+// startDay is the Weekday on which the range begins, or noDay. Given a start day, the range can end on another day, as
+// in "sun 22:00 - fri 22:00".
 func (r *reader) timeRange(startDay int) (text string, from, to float64, err error) {
 	start := r.Peek().Pos
 	r.take("from")
@@ -213,7 +225,7 @@ func (r *reader) timeRange(startDay int) (text string, from, to float64, err err
 	if err != nil {
 		return "", 0, 0, err
 	}
-	if endDay := Weekday(r.Peek().Value); endDay >= 0 && startDay >= 0 {
+	if endDay := Weekday(r.Peek().Value); endDay >= 0 && startDay != noDay {
 		word := r.Next().Value
 		closes, to, err := r.clock()
 		to += float64((endDay-startDay+7)%7) * day
@@ -227,16 +239,19 @@ func (r *reader) timeRange(startDay int) (text string, from, to float64, err err
 	if err != nil {
 		return "", 0, 0, err
 	}
-	// An end that is not after the start usually means overnight. But if the end has no minutes, and the start is at
-	// noon or earlier or is 24, the user probably wrote "9-5" or "24-7".
-	if wholeHour && to <= from && (from <= day/2 || from == day) {
+	// An end that is not after the start usually means overnight, as in "22-6". But "9-5" and "24-7" do not.
+	const noon, midnight = day / 2, day
+	looksLikeDaytime := wholeHour && (from <= noon || from == midnight)
+	if to <= from && looksLikeDaytime {
 		e := errorAt(r.span(start), codeUnexpected,
 			"These hours end before they begin, because times use the 24-hour clock.")
 		e.Help = "Write nine to five as `9:00-17:00`, or a night as `22:00-6:00`. For 24/7, leave the hours out."
 		return "", 0, 0, e
 	}
-	// In "1-5pm", the start could be in the morning or in the afternoon.
-	if strings.Contains(strings.ToLower(closes), "pm") && !strings.ContainsAny(opens, "mM") && from < to-day/2 {
+	// In "1-5pm", the start could be in the morning or in the afternoon. In "9-5pm", it cannot be 9pm.
+	endHasPM := strings.Contains(strings.ToLower(closes), "pm")
+	startHasAMOrPM := strings.ContainsAny(opens, "mM")
+	if endHasPM && !startHasAMOrPM && from+noon < to {
 		e := errorAt(r.span(start), codeUnexpected, "It is not clear whether these hours begin before or after noon.")
 		e.Help = "Add `am` or `pm` to both times, as in `1pm-5pm`."
 		return "", 0, 0, e
@@ -263,17 +278,15 @@ func (h *Hours) read(r *reader) error {
 	start := r.Peek().Pos
 	var texts []string
 	var spans []model.Span
-	var untimed string // the first of the latest items that have no times
-	var wholeDays string
+	// In "fri, sat, sun 10:00-16:00", untimed is "fri" until the times are read, and then wholeDays is.
+	var untimed string   // the first item since the last one with times
+	var wholeDays string // see Hours.WholeDays
 	for {
-		var words []string
+		var words []string // the days and the times of this item
 		here := r.MakeCheckpoint()
 		first, count := r.days()
-		if count == 0 && r.atAllWeek() {
-			if r.Next().Value == "24" { // "24/7" has three tokens
-				r.Next()
-				r.Next()
-			}
+		if count == 0 {
+			r.skipAllWeek()
 		}
 		if typed := r.typedSince(here); typed != "" {
 			words = append(words, typed)
@@ -286,7 +299,7 @@ func (h *Hours) read(r *reader) error {
 		if r.atTimeRange() {
 			var text string
 			var err error
-			startDay := -1
+			startDay := noDay
 			if count == 1 {
 				startDay = first
 			}
@@ -302,14 +315,7 @@ func (h *Hours) read(r *reader) error {
 		} else {
 			untimed = cmp.Or(untimed, strings.Join(words, " "))
 		}
-		for d := range count {
-			begin := float64((first+d)%7) * day // the start of this day, in seconds since the start of Monday
-			// A range that starts at 24:00 on Sunday belongs to the start of the week.
-			if begin+from >= model.Week {
-				begin -= model.Week
-			}
-			spans = append(spans, model.Span{From: begin + from, To: begin + to})
-		}
+		spans = append(spans, dailySpans(first, count, from, to)...)
 		texts = append(texts, strings.Join(words, " "))
 		// A comma or "and" belongs to the schedule only if more days or times follow it.
 		if !matches(*r.Peek(), ", and") || !r.atHours(1) {
@@ -326,11 +332,37 @@ func (h *Hours) read(r *reader) error {
 	return nil
 }
 
+// skipAllWeek consumes "24/7" or "24x7", if one of them comes next.
+func (r *reader) skipAllWeek() {
+	if !r.atAllWeek() {
+		return
+	}
+	if r.Next().Value == "24" { // "24/7" has three tokens
+		r.Next()
+		r.Next()
+	}
+}
+
+// dailySpans returns one interval of the week for each of count consecutive days, starting on the Weekday first. from
+// and to are the ends of each interval, in seconds since the start of its day.
+func dailySpans(first, count int, from, to float64) []model.Span {
+	var spans []model.Span
+	for d := range count {
+		begin := float64((first+d)%7) * day // the start of this day, in seconds since the start of Monday
+		// A range that starts at 24:00 on Sunday belongs to the start of the week.
+		if begin+from >= model.Week {
+			begin -= model.Week
+		}
+		spans = append(spans, model.Span{From: begin + from, To: begin + to})
+	}
+	return spans
+}
+
 // atDate reports whether a Date comes next: a day of the month such as "second sunday", days with an optional "on", or
 // a time of day with an optional "at" or "from". It consumes no tokens.
 func (r *reader) atDate() bool {
 	switch {
-	case r.atBatchSize(): // a count such as "sun at a time", where sun is a param and not Sunday
+	case r.atBatchSize(): // in "sun at a time", sun is a param that holds a count
 		return false
 	case r.monthlyPrefix() > 0:
 		return true
@@ -342,7 +374,8 @@ func (r *reader) atDate() bool {
 	return atDays(*r.Peek()) || r.atClock(0)
 }
 
-// atDays reports whether t is a day or a range of days, such as "sun" or "weekdays". The word "daily" is a period.
+// atDays reports whether t is a day or a range of days, such as "sun" or "weekdays". It rejects "daily", which says how
+// often something happens.
 func atDays(t lexer.Token) bool {
 	_, count := parseDays(t.Value)
 	return count > 0 && t.Value != "daily"
@@ -378,7 +411,7 @@ func (r *reader) monthlyPrefix() int {
 	if r.after(n).Value == "the" {
 		n++
 	}
-	// "every second sunday" usually means every two weeks.
+	// "every second sunday" usually means every two weeks, so it is not read as a day of the month.
 	alternates := r.is("every") && matches(r.after(n), "second third fourth")
 	if ordinals[r.after(n).Value] == 0 || Weekday(r.after(n+1).Value) < 0 || alternates {
 		return 0

@@ -124,9 +124,13 @@ func spelledOutUnit(word string) string {
 	return abbreviations[strings.TrimSuffix(strings.ToLower(word), "s")]
 }
 
-// Period returns the unit of time that a word implies, or "" if it implies none. A word such as "month"
-// or "sunday" is a period of one unit. A word such as "monthly" means once per unit, and rate is true
-// for it. For "quarter" and "quarterly", the unit is "3mo".
+// Period returns the unit of time that a word implies, or "" if it implies none. rate is true if the word means once
+// per unit. For example:
+//
+//	month    "mo", false
+//	sunday   "w", false
+//	quarter  "3mo", false
+//	monthly  "mo", true
 func Period(word string) (unit string, rate bool) {
 	if unit, ok := adverbs[word]; ok {
 		return unit, true
@@ -163,7 +167,7 @@ func suggest(got string, words []string) string {
 // Correction returns the candidate that can safely replace a misspelled word. It returns "" if no candidate is near,
 // or if two are equally near.
 func Correction(typed string, candidates []string) string {
-	// Nearest prefers the first of equally near candidates, so a tie shows when their order is reversed.
+	// If several candidates are equally near, suggest returns the first. So ask in both orders, and compare.
 	reversed := slices.Clone(candidates)
 	slices.Reverse(reversed)
 	if word := suggest(typed, candidates); word == suggest(typed, reversed) {

@@ -8,12 +8,36 @@ import (
 )
 
 // crewList returns the references for the `repairs` list of a crew. It keeps the order of the parts (the things that
-// fail), because that order breaks ties between simultaneous failures.
-//
-// In the list, the name of a service means both its own failures and all its instances. A crew that repairs a service
-// but not all of its instances therefore cannot be written, and crewList records an error for it.
+// fail), because that order breaks ties between simultaneous failures. The parts of a service are listed once, by the
+// name of the service.
 func (w *writer) crewList(c *model.Crew) []*syntax.Ref {
-	serviceOf := map[int]int{} // by part: the service that is listed in its place
+	serviceOf := w.repairedServices(c)
+	var list []*syntax.Ref
+	var pending []int // consecutive parts outside services, which may form an array
+	listed := map[int]bool{}
+	for _, part := range c.Parts {
+		service, inService := serviceOf[part]
+		if !inService {
+			pending = append(pending, part)
+		} else if !listed[service] {
+			refs, _ := w.partRefs(pending)
+			pending = nil
+			list = append(list, refs...)
+			list = append(list, reference(w.nodes[service].name))
+			listed[service] = true
+		}
+	}
+	refs, _ := w.partRefs(pending)
+	return append(list, refs...)
+}
+
+// repairedServices finds the services that the crew c repairs. It returns a map from each of their parts to the node of
+// its service.
+//
+// In a `repairs` list, the name of a service means both its own failures and all its instances. A crew that repairs a
+// service but not all of its instances therefore cannot be written, and repairedServices records an error for it.
+func (w *writer) repairedServices(c *model.Crew) map[int]int {
+	serviceOf := map[int]int{}
 	for _, part := range c.Parts {
 		p := &w.system.Parts[part]
 		// A part of the kind ServiceItself holds the failures of a whole service.
@@ -34,25 +58,5 @@ func (w *writer) crewList(c *model.Crew) []*syntax.Ref {
 			serviceOf[member] = p.Owner
 		}
 	}
-	var list []*syntax.Ref
-	var pending []int // consecutive parts, which may form an array
-	// flush moves the pending parts to list.
-	flush := func() {
-		refs, _ := w.partRefs(pending)
-		list = append(list, refs...)
-		pending = nil
-	}
-	listed := map[int]bool{}
-	for _, part := range c.Parts {
-		service, inService := serviceOf[part]
-		if !inService {
-			pending = append(pending, part)
-		} else if !listed[service] {
-			flush()
-			list = append(list, reference(w.nodes[service].name))
-			listed[service] = true
-		}
-	}
-	flush()
-	return list
+	return serviceOf
 }

@@ -18,7 +18,7 @@ func (w *writer) inlineExpr(node int) syntax.Expr {
 		return w.gateExpr(n)
 	case model.Else:
 		e := &syntax.Else{X: w.childExpr(n.Children[0]), Y: w.childExpr(n.Children[1])}
-		if n.Covers.Q != 0 { // Q is 1 - P, here the share of requests that cannot use the fallback
+		if n.Covers.Q != 0 { // Q is the complement of P, so the fallback covers less than 100% of the requests
 			e.Covers = probability(n.Covers)
 		}
 		return e
@@ -61,7 +61,8 @@ func (w *writer) inlineExpr(node int) syntax.Expr {
 func (w *writer) gateExpr(n *model.Node) syntax.Expr {
 	k := n.K
 	needsAll := n.Kind == model.Series || k == len(n.Children)
-	if len(n.Children) == 0 || n.Kind == model.AtLeast && (k < 1 || k > len(n.Children)) {
+	kOutOfRange := n.Kind == model.AtLeast && (k < 1 || k > len(n.Children))
+	if len(n.Children) == 0 || kOutOfRange {
 		w.reportUnwritable(n.Pos,
 			"cannot write %s: a gate that needs %d of %d inputs is always or never true, "+
 				"which a model cannot express", n.Name, k, len(n.Children))
@@ -110,7 +111,7 @@ func (w *writer) groupMembers(n *model.Node) *syntax.Members {
 	m := &syntax.Members{}
 	size := len(n.Children)
 	defaultK := map[model.NodeKind]int{model.Pool: 1, model.Quorum: size/2 + 1, model.Vote: size/2 + 1}
-	if k, counted := defaultK[n.Kind]; counted && n.K != k {
+	if k, hasDefault := defaultK[n.Kind]; hasDefault && n.K != k {
 		m.K = count(n.K)
 	}
 	if n.Kind == model.Standby && n.K > 1 { // K is the number of active members, 1 by default
@@ -169,21 +170,14 @@ func (w *writer) standbyStatement(n *model.Node, called string, m *syntax.Member
 	} else if wait.Rate != 1 {
 		s.Waiting = &syntax.Waiting{Mode: "warm", Rate: probability(model.ProbOf(wait.Rate))}
 	}
-	// By is the name of a detector. The zero dist.Fixed is a time of 0s, the default for both `detect` and `switch`.
-	// Even `detect 0s` differs from no `detect`, because it notices hangs. A health check replaces `detect`.
 	s.Check = healthCheck(n.Health)
-	if s.Check == nil && (wait.By != "" || n.Health != nil || wait.Detect != (dist.Fixed{})) {
-		s.Detect = w.detectionExpr(wait.Detect, wait.By, n.Pos, n.Name)
-		// In a standby of services, a plain time would be read as fixed, so spell out an exponential distribution.
-		if w.hasCompositeMember(n) && wait.By == "" && dist.Memoryless(wait.Detect) {
-			mean := &syntax.Arg{Label: name("mean"), Value: s.Detect}
-			s.Detect = &syntax.Law{Name: name("exponential"), Args: []*syntax.Arg{mean}}
-		}
+	if s.Check == nil { // a health check replaces `detect`
+		s.Detect = w.standbyDetect(n)
 	}
 	if wait.Fenced {
 		s.Fenced = &syntax.Fenced{Word: "fenced"}
 	}
-	if wait.Switch != (dist.Fixed{}) {
+	if wait.Switch != noDelay {
 		s.Switch = w.timeExpr(wait.Switch, n.Pos, n.Name)
 	}
 	// Succeeds.Q is the probability that a failover fails. Write it as `fails 2%`, or as `succeeds 98% else 30m` if a
@@ -200,4 +194,24 @@ func (w *writer) standbyStatement(n *model.Node, called string, m *syntax.Member
 		s.Returns = &syntax.Returns{Word: "returns"}
 	}
 	return s
+}
+
+// noDelay is a fixed time of 0s, the default for the `detect` and `switch` settings of a standby.
+var noDelay = dist.Fixed{}
+
+// standbyDetect returns the `detect` setting of the standby n, which has no health check. It returns nil if the setting
+// can be left out.
+func (w *writer) standbyDetect(n *model.Node) syntax.Time {
+	detector, delay := n.Waiting.By, n.Waiting.Detect
+	// A standby with n.Health notices hangs. It does so only with a `detect` setting, so even `detect 0s` must stay.
+	if detector == "" && n.Health == nil && delay == noDelay {
+		return nil
+	}
+	detect := w.detectionExpr(delay, detector, n.Pos, n.Name)
+	// In a standby of services, a plain time would be read as fixed, so spell out an exponential distribution.
+	if w.hasCompositeMember(n) && detector == "" && dist.Memoryless(delay) {
+		mean := &syntax.Arg{Label: name("mean"), Value: detect}
+		return &syntax.Law{Name: name("exponential"), Args: []*syntax.Arg{mean}}
+	}
+	return detect
 }

@@ -22,15 +22,17 @@ func withDeclaredModes(s *model.System) *model.System {
 }
 
 // hangsClause returns the `hangs` clause for a mode of the kind model.FailHang. part is the name to use in error
-// messages.
+// messages. The clause can express only how often the part hangs and for how long. hangsClause records an error if the
+// mode also has a repair time, a resync or data loss.
 func (w *writer) hangsClause(m *model.Mode, part string) *syntax.Fails {
-	if m.Repair == nil || m.Repair.Mean() > 0 || m.Resync != nil || m.Loses.P > 0 {
+	staysDown := m.Repair == nil || m.Repair.Mean() > 0 // the part is still down when the hang ends
+	if staysDown || m.Resync != nil || m.Loses.P > 0 {
 		w.reportUnwritable(m.Pos, "a hang of %s has more than a frequency and a length, so it cannot be written", part)
 	}
 	f := &syntax.Fails{
 		Mode:   syntax.Hang,
 		Every:  w.timeExpr(m.Every, m.Pos, part),
-		Repair: w.timeExpr(m.Detect, m.Pos, part), // the length of the hang
+		Repair: w.timeExpr(m.Detect, m.Pos, part), // the mode stores the length of the hang as its detection time
 	}
 	if m.Running {
 		f.Running = &syntax.Running{}

@@ -19,9 +19,10 @@ type label struct {
 // used with it: 3 after "db-3" was made, and 1 if no suffix was needed yet.
 type nameTable map[string]int
 
-// assign gives each label a unique, valid name. Labels whose original names are valid keep them, and take priority. A
-// renamed label without a title gets its original name as the title, unless the new name only replaces dots with
-// hyphens.
+// assign gives each label a unique, valid name. Labels whose original names are valid keep them, and take priority.
+//
+// A renamed label without a title gets its original name as the title. Changing dots to hyphens, as from "eu.db" to
+// "eu-db", does not count as renaming.
 func (n nameTable) assign(labels []*label) {
 	for _, l := range labels {
 		if _, taken := n[l.original]; !taken && syntax.IsName(l.original) {

@@ -19,6 +19,7 @@ type array struct {
 	first, count int  // the range of parts
 	indexed      bool // it is declared with a size, as in `disk[3]`
 	checked      bool // checkPlaces has visited it
+	split        bool // no `in` clause can express the places of its members, so each needs its own declaration
 }
 
 // isImplicit reports whether parts of kind k have no declaration of their own, because a service, common cause, network
@@ -48,8 +49,20 @@ func (w *writer) alike(p, q *model.Part) bool {
 // findArrays sets w.arrays and w.arrayOf. Consecutive parts named "x[1]", "x[2]" and so on form an array if they are
 // alike and one `in` clause can place them. Every other part is an array by itself.
 func (w *writer) findArrays() {
+	w.arrayOf = make([]int, len(w.system.Parts))
+	w.groupAlikeParts()
+	w.indexArrays()
+	for i := range w.arrays {
+		w.checkPlaces(&w.arrays[i])
+	}
+	w.splitArrays()
+	w.indexArrays()
+}
+
+// groupAlikeParts fills w.arrays with the runs of alike parts named "x[1]", "x[2]" and so on, wherever they are placed.
+// Every other part is an array by itself.
+func (w *writer) groupAlikeParts() {
 	parts := w.system.Parts
-	w.arrayOf = make([]int, len(parts))
 	for first := 0; first < len(parts); {
 		a := array{label: label{original: parts[first].Name, title: parts[first].Title}, first: first, count: 1}
 		if base, ok := strings.CutSuffix(a.original, "[1]"); ok && !isImplicit(parts[first].Kind) {
@@ -62,31 +75,28 @@ func (w *writer) findArrays() {
 				a.count++
 			}
 		}
-		for i := range a.count {
-			w.arrayOf[first+i] = len(w.arrays)
-		}
 		w.arrays = append(w.arrays, a)
 		first += a.count
 	}
+}
 
-	// Split an array into single parts if no `in` clause can express the places of its members.
-	found := w.arrays
-	for i := range found {
-		w.checkPlaces(&found[i])
-	}
-	w.arrays = nil
-	for _, a := range found {
-		// Here, an array of several parts that is not indexed is one that checkPlaces has rejected.
-		if a.indexed || a.count == 1 {
-			w.arrays = append(w.arrays, a)
-		} else {
-			for i, p := range parts[a.first : a.first+a.count] {
-				single := array{label: label{original: p.Name, title: p.Title}, first: a.first + i, count: 1}
-				w.arrays = append(w.arrays, single)
-			}
+// splitArrays replaces each array that is marked as split with one array for each of its parts.
+func (w *writer) splitArrays() {
+	var arrays []array
+	for _, a := range w.arrays {
+		if !a.split {
+			arrays = append(arrays, a)
+			continue
+		}
+		for i, p := range w.system.Parts[a.first : a.first+a.count] {
+			arrays = append(arrays, array{label: label{original: p.Name, title: p.Title}, first: a.first + i, count: 1})
 		}
 	}
-	// Splitting has changed the indexes of the arrays.
+	w.arrays = arrays
+}
+
+// indexArrays fills w.arrayOf from w.arrays.
+func (w *writer) indexArrays() {
 	for i, a := range w.arrays {
 		for k := range a.count {
 			w.arrayOf[a.first+k] = i
@@ -94,8 +104,8 @@ func (w *writer) findArrays() {
 	}
 }
 
-// checkPlaces clears a.indexed, so that findArrays splits a, unless its members are all in one domain or are placed
-// round-robin in an array of domains.
+// checkPlaces marks a as split, unless its members are all in one domain or are placed round-robin in an array of
+// domains.
 func (w *writer) checkPlaces(a *array) {
 	if a.checked || !a.indexed {
 		return
@@ -107,7 +117,7 @@ func (w *writer) checkPlaces(a *array) {
 		if at := &w.arrays[w.arrayOf[place]]; at.first == place {
 			// The array of domains may itself have to be split, so check it first.
 			w.checkPlaces(at)
-			if at.indexed {
+			if at.indexed && !at.split {
 				domains = at.count
 			}
 		}
@@ -119,7 +129,7 @@ func (w *writer) checkPlaces(a *array) {
 		together = together && p == place
 		roundRobin = roundRobin && p == place+i%domains
 	}
-	a.indexed = together || roundRobin
+	a.split = !together && !roundRobin
 }
 
 // partRef returns a reference to one part, with an index if it is a member of an array.

@@ -60,7 +60,8 @@ func number(x float64, unit string) syntax.Quantity {
 func inUnit(x float64, unit *big.Rat) string {
 	multiple, _ := new(big.Rat).Quo(new(big.Rat).SetFloat64(x), unit).Float64()
 	text, value := shortest(multiple)
-	if back, _ := value.Mul(value, unit).Float64(); back != x || text == "0" || strings.Contains(text, "e") {
+	back, _ := value.Mul(value, unit).Float64()
+	if back != x || text == "0" || strings.Contains(text, "e") {
 		return ""
 	}
 	return text
@@ -75,7 +76,8 @@ func duration(s float64) syntax.Quantity {
 			continue
 		}
 		// Worth is the unit's length in seconds. Units is sorted by length, so on a tie the larger unit wins.
-		if text := inUnit(s, u.Worth()); text != "" && (best == "" || len(text+u.Name) <= len(best)) {
+		text := inUnit(s, u.Worth())
+		if text != "" && (best == "" || len(text+u.Name) <= len(best)) {
 			best = text + u.Name
 		}
 	}
@@ -159,8 +161,8 @@ func (w *writer) timeExpr(law dist.Law, at model.Pos, owner string) syntax.Time 
 	family := law.Family()
 	values := law.Parameters()
 	written := &syntax.Law{Name: name(family.Name)}
-	// A family such as weibull can be written in several forms, with different parameters. The values are those of its
-	// last form.
+	// A family such as weibull can be written in several forms, with different parameters. law.Parameters returns the
+	// values for the last form.
 	for i, p := range family.Forms[len(family.Forms)-1].Parameters {
 		arg := &syntax.Arg{}
 		if p.Label != "" {
@@ -171,14 +173,8 @@ func (w *writer) timeExpr(law dist.Law, at model.Pos, owner string) syntax.Time 
 			arg.Value = number(values[i], "")
 		case dist.Duration, dist.Time:
 			arg.Value = duration(values[i])
-		case dist.Branches: // the values alternate between a probability and a time
-			var chances []float64
-			for j := 0; j < len(values); j += 2 {
-				chances = append(chances, values[j])
-			}
-			for j, p := range shares(chances) {
-				written.Args = append(written.Args, &syntax.Arg{Share: p, Value: duration(values[2*j+1])})
-			}
+		case dist.Branches:
+			written.Args = append(written.Args, branchArgs(values)...)
 			continue
 		case dist.Samples:
 			w.reportUnwritable(at,
@@ -188,6 +184,21 @@ func (w *writer) timeExpr(law dist.Law, at model.Pos, owner string) syntax.Time 
 		written.Args = append(written.Args, arg)
 	}
 	return written
+}
+
+// branchArgs returns the arguments of a distribution that chooses among several times. values holds pairs of a
+// probability and a time in seconds.
+func branchArgs(values []float64) []*syntax.Arg {
+	var probabilities, times []float64
+	for pair := range slices.Chunk(values, 2) {
+		probabilities = append(probabilities, pair[0])
+		times = append(times, pair[1])
+	}
+	var args []*syntax.Arg
+	for i, p := range shares(probabilities) {
+		args = append(args, &syntax.Arg{Share: p, Value: duration(times[i])})
+	}
+	return args
 }
 
 // detectionExpr returns the syntax for a `detect` time. If by is the name of a detector, the result refers to that

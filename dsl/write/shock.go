@@ -19,51 +19,66 @@ func withoutShocks(s *model.System) *model.System {
 	restored := *s
 	restored.Parts = slices.Clone(s.Parts)
 	for i := range restored.Parts {
-		p := &restored.Parts[i]
-		// A part with only an availability (Static) has had its common failures moved to a separate part, which is one
-		// of its Causes. Add that part's unavailability (Q) back.
-		q := 0.0 // the unavailability that was moved to common causes
-		for _, cause := range p.Causes {
-			if s.Parts[cause].Kind == model.CommonCause {
-				q += s.Parts[cause].Static.Q
-			}
-		}
-		if q > 0 {
-			q = roundTo15Digits(p.Static.Q + q)
-			p.Static = &model.Prob{P: 1 - q, Q: q}
-		}
-		var original []model.Mode // the declared modes, recovered from a common cause if there is one
-		added := map[int]bool{}   // the modes that shocks and common causes added
-		for _, shock := range s.Shocks {
-			n := slices.Index(shock.Parts, i)
-			if n < 0 {
-				continue
-			}
-			var modes []model.Mode
-			// A strike is one stream of shock events. It added one mode to the part, with the index strike.Modes[n]. For
-			// a common cause, its rate is the declared rate times Share. Multiplying its mean time by Share therefore
-			// gives the declared mean time.
-			for _, strike := range shock.Strikes {
-				added[strike.Modes[n]] = true
-				m := p.Modes[strike.Modes[n]]
-				m.Every = dist.Exponential{MeanTime: roundTo15Digits(strike.Every.Mean() * shock.Share.P)}
-				modes = append(modes, m)
-			}
-			if shock.Common {
-				original = modes
-			}
-		}
-		// Without a common cause, the declared modes are those that no shock added.
-		if original == nil {
-			for m := range p.Modes {
-				if !added[m] {
-					original = append(original, p.Modes[m])
-				}
-			}
-		}
-		p.Modes = original
+		restored.Parts[i].Static = staticWithCommonCauses(s, i)
+		restored.Parts[i].Modes = modesBeforeShocks(s, i)
 	}
 	return &restored
+}
+
+// staticWithCommonCauses returns the declared availability of a part that has no failure rates, and nil for other
+// parts. Loading the model moved some of the part's unavailability (Q) to its common causes, which are separate parts.
+// This function adds it back.
+func staticWithCommonCauses(s *model.System, part int) *model.Prob {
+	p := &s.Parts[part]
+	moved := 0.0
+	for _, cause := range p.Causes {
+		if s.Parts[cause].Kind == model.CommonCause {
+			moved += s.Parts[cause].Static.Q
+		}
+	}
+	if moved > 0 {
+		q := roundTo15Digits(p.Static.Q + moved)
+		return &model.Prob{P: 1 - q, Q: q}
+	}
+	return p.Static
+}
+
+// modesBeforeShocks returns the declared failure modes of a part.
+//
+// A shock consists of strikes, which are streams of events. Each strike added one mode to every part that it hits. For
+// a part without a common cause, the declared modes are the ones that no strike added. A common cause is a shock that
+// took a share of the rate of each declared mode, so the declared modes are calculated from its strikes.
+func modesBeforeShocks(s *model.System, part int) []model.Mode {
+	p := &s.Parts[part]
+	var declared []model.Mode
+	added := map[int]bool{} // by index in p.Modes
+	for _, shock := range s.Shocks {
+		n := slices.Index(shock.Parts, part)
+		if n < 0 {
+			continue
+		}
+		var unshared []model.Mode // the modes of the strikes at their full rates; used only for a common cause
+		for _, strike := range shock.Strikes {
+			index := strike.Modes[n]
+			added[index] = true
+			m := p.Modes[index]
+			// The strike's rate is the declared rate times Share, so the declared mean is the strike's mean times Share.
+			m.Every = dist.Exponential{MeanTime: roundTo15Digits(strike.Every.Mean() * shock.Share.P)}
+			unshared = append(unshared, m)
+		}
+		if shock.Common {
+			declared = unshared
+		}
+	}
+	if declared != nil {
+		return declared
+	}
+	for index, m := range p.Modes {
+		if !added[index] {
+			declared = append(declared, m)
+		}
+	}
+	return declared
 }
 
 // roundTo15Digits rounds x to 15 significant digits, which removes floating-point noise.

@@ -11,23 +11,27 @@ import (
 func (w *writer) targetStatements() []syntax.Statement {
 	var list []syntax.Statement
 	for i, t := range w.system.Targets {
+		if t.Over > 0 { // a copy of another target, made for a requirement with `counting outages over`
+			continue
+		}
 		n := &w.system.Nodes[t.Node]
 		l := w.nodes[t.Node] // the node's name and title in the file
 		owner, owned := w.owner[t.Node]
-		owns := owned && owner == i         // the statement of this target defines the node
-		switch st := w.system.StoreOf(t); { // st is nil unless t is a store
-		case t.Over > 0: // skip a copy of a target that a requirement with `counting outages over` created
+		definesNode := owned && owner == i // otherwise another statement defines the node
+		definesService := definesNode && n.Kind == model.Service
+		store := w.system.StoreOf(t) // nil unless t is a store
+		switch {
 		case t.Hours != nil || t.Traffic != nil:
 			w.reportUnwritable(t.Pos, "the service hours of %s cannot be written yet", t.Name)
-		case w.isOperation[t.Node] && t.Kind == "store": // skip a read or write node, which its store creates
-		case st != nil && owns:
-			list = append(list, w.storeStatement(st, n, l.name))
-		case t.Kind == "service" && n.Kind == model.Service && owns:
+		case w.isOperation[t.Node] && t.Kind == "store":
+			continue // the statement of the store creates its read and write targets
+		case store != nil && definesNode:
+			list = append(list, w.storeStatement(store, n, l.name))
+		case t.Kind == "service" && definesService:
 			list = append(list, w.serviceStatement(t.Node))
-			// Only a system is left to write, and its expression cannot define a service.
-		case t.Kind != "system" || n.Kind == model.Service && owns:
+		case t.Kind != "system" || definesService: // a `system` statement cannot define a service
 			w.reportUnwritable(t.Pos, "%s %s cannot be written yet", t.Kind, t.Name)
-		case owns:
+		case definesNode:
 			list = append(list, &syntax.System{
 				Name:  name(l.name),
 				Title: quoted(l.title),
@@ -72,8 +76,7 @@ func (w *writer) storeStatement(st *model.Store, n *model.Node, called string) s
 }
 
 // serviceStatement returns the declaration of a service node, with its instances, failures, deploys, dependencies,
-// latency and `up at`. Deploys are written with `bad 100%`, because the system keeps only the rate of bad deploys. It
-// records an error for a call with a recovery time, which cannot be written.
+// latency and `up at`.
 func (w *writer) serviceStatement(node int) syntax.Statement {
 	n := &w.system.Nodes[node]
 	s := &syntax.Service{Name: name(w.nodes[node].name), Title: quoted(w.nodes[node].title)}
@@ -93,36 +96,14 @@ func (w *writer) serviceStatement(node int) syntax.Statement {
 			if itself := &w.system.Parts[c.Part]; len(itself.Modes) > 0 { // otherwise it exists only for maintenance
 				add(w.failureClauses(itself)...)
 			}
-			// A Called node is a dependency with retries, a timeout or a network. Its only child is the callee.
 		case c.Kind == model.Called:
-			need := w.need(c.Children[0])
-			if need.Recovers != nil {
-				w.reportUnwritable(c.Pos, "a call to %s with a recovery time cannot be written", w.system.NameOf(child))
-			}
-			call := &syntax.Calls{X: need.X, Tolerates: need.Tolerates, Retry: optionalCount(c.Call.Retry)}
-			if c.Call.Network != model.None {
-				call.Over = name(w.networks[c.Call.Network].name)
-			}
-			if c.Call.Timeout > 0 {
-				call.Timeout = duration(c.Call.Timeout)
-			}
-			calls = append(calls, call)
+			calls = append(calls, w.callsClause(child))
 		default:
 			needs = append(needs, w.need(child))
 		}
 	}
 	if n.Deploys != model.None {
-		d := &w.system.Deploys[n.Deploys]
-		c := &syntax.Deploys{
-			Rate:     rate(d.Rate),
-			Bad:      &syntax.Number{Text: "100%"}, // d.Rate counts only bad deploys
-			Detect:   w.timeExpr(d.Detect, d.Pos, n.Name),
-			Rollback: w.timeExpr(d.Rollback, d.Pos, n.Name),
-		}
-		if d.Hits.Q > 0 { // Q is 1 - P, so a bad deploy fails less than 100% of the requests
-			c.Hits = probability(d.Hits)
-		}
-		add(c)
+		add(w.deploysClause(n))
 	}
 	add(calls...)
 	if needs != nil {
@@ -144,6 +125,41 @@ func (w *writer) serviceStatement(node int) syntax.Statement {
 	return s
 }
 
+// callsClause returns the `calls` clause for a node of the kind model.Called. Such a node is a dependency with retries,
+// a timeout or a network, and its only child is the callee. callsClause records an error if the call has a recovery
+// time.
+func (w *writer) callsClause(node int) *syntax.Calls {
+	n := &w.system.Nodes[node]
+	need := w.need(n.Children[0])
+	if need.Recovers != nil {
+		w.reportUnwritable(n.Pos, "a call to %s with a recovery time cannot be written", w.system.NameOf(node))
+	}
+	call := &syntax.Calls{X: need.X, Tolerates: need.Tolerates, Retry: optionalCount(n.Call.Retry)}
+	if n.Call.Network != model.None {
+		call.Over = name(w.networks[n.Call.Network].name)
+	}
+	if n.Call.Timeout > 0 {
+		call.Timeout = duration(n.Call.Timeout)
+	}
+	return call
+}
+
+// deploysClause returns the `deploys` clause of the service n. The clause always says `bad 100%`, because the system
+// keeps only the rate of bad deploys.
+func (w *writer) deploysClause(n *model.Node) *syntax.Deploys {
+	d := &w.system.Deploys[n.Deploys]
+	c := &syntax.Deploys{
+		Rate:     rate(d.Rate),
+		Bad:      &syntax.Number{Text: "100%"},
+		Detect:   w.timeExpr(d.Detect, d.Pos, n.Name),
+		Rollback: w.timeExpr(d.Rollback, d.Pos, n.Name),
+	}
+	if d.Hits.Q > 0 { // Q is 1 - P, so a bad deploy fails less than 100% of the requests
+		c.Hits = probability(d.Hits)
+	}
+	return c
+}
+
 // isOwnFailure reports whether n is the leaf for the failures of the given service node as a whole.
 func (w *writer) isOwnFailure(n *model.Node, service int) bool {
 	if n.Kind != model.Leaf {
@@ -157,6 +173,7 @@ func (w *writer) isOwnFailure(n *model.Node, service int) bool {
 // `recovers in`.
 func (w *writer) need(node int) *syntax.Need {
 	need := &syntax.Need{}
+	// Each option is a node that wraps the dependency. A node with a tail is the wrapper for `recovers in`.
 	if n := &w.system.Nodes[node]; n.HasTail() {
 		need.Recovers = duration(n.Recovers)
 		node = n.Children[0]

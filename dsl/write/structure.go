@@ -94,16 +94,18 @@ func (w *writer) labelInnerNodes() []*label {
 		for _, child := range n.Children {
 			depth[node] = max(depth[node], depth[child]+1)
 		}
-		// These nodes are `calls`, `tolerates`, `runs`, and the `read` and `write` of a store.
-		if n.Kind == model.Called || n.Kind == model.Tolerant || isInstancePool[node] || w.isOperation[node] {
-			continue // written as a clause of its service or store
+		// `calls`, `tolerates`, `runs`, `read` and `write` are written as clauses of their service or store.
+		isClause := n.Kind == model.Called || n.Kind == model.Tolerant || isInstancePool[node] || w.isOperation[node]
+		if isClause {
+			continue
 		}
 		_, isTarget := w.owner[node]
-		isDeclared := isTarget || n.Kind.IsGroup() || n.Kind == model.Service
-		if !isDeclared && w.uses[node] <= 1 && depth[node] < maxNesting {
+		needsName := isTarget || n.Kind.IsGroup() || n.Kind == model.Service ||
+			w.uses[node] > 1 || depth[node] >= maxNesting
+		if !needsName {
 			continue // written inline
 		}
-		depth[node] = 0 // the node gets a name, which is all that its parents contain
+		depth[node] = 0 // its parents refer to it by name
 		if !isTarget {
 			w.nodes[node] = label{original: n.Name, title: n.Title}
 			labels = append(labels, &w.nodes[node])
@@ -148,10 +150,11 @@ func (w *writer) nameAll() {
 	}
 	w.names.assign(labels)
 	// The operations of a store are referred to as "orders.read" and "orders.write".
+	suffixes := [...]string{".read", ".write"}
 	for i := range s.Stores {
 		store := s.Stores[i].Node
 		for k, operation := range s.Nodes[store].Children {
-			w.nodes[operation].name = w.nodes[store].name + [...]string{".read", ".write"}[k]
+			w.nodes[operation].name = w.nodes[store].name + suffixes[k]
 		}
 	}
 }

@@ -71,22 +71,23 @@ func (w *writer) checkFeatures() {
 			w.reportUnwritable(n.Pos, "the error rate of %s cannot be written yet", s.NameOf(i))
 		}
 	}
-	// A part's Causes are other parts that take it down. Only causes without a declaration, such as a common cause or a
-	// maintenance, can be written.
+	// A part's Causes are other parts that take it down. The language can express a cause that a statement such as
+	// `common cause` or `maintenance` creates, but not a cause that is itself a declared component or domain.
 	isDeclared := func(part int) bool { return !isImplicit(s.Parts[part].Kind) }
 	for i := range s.Parts {
-		if p := &s.Parts[i]; slices.ContainsFunc(p.Causes, isDeclared) {
+		p := &s.Parts[i]
+		if slices.ContainsFunc(p.Causes, isDeclared) {
 			w.reportUnwritable(p.Pos, "the additional failure causes of %s cannot be written yet", p.Name)
 		}
-		if p := &s.Parts[i]; p.Kind == model.ReducedService {
+		if p.Kind == model.ReducedService {
 			w.reportUnwritable(p.Pos, "the %s cannot be written yet", p.Name)
 		}
-		if p := &s.Parts[i]; p.StartNeeds != nil {
+		if p.StartNeeds != nil {
 			w.reportUnwritable(p.Pos, "the start dependencies of %s cannot be written yet", p.Name)
 		}
-		for _, m := range s.Parts[i].Modes {
+		for _, m := range p.Modes {
 			if m.Round != nil {
-				w.reportUnwritable(m.Pos, "the maintenance of %s at random times cannot be written", s.Parts[i].Name)
+				w.reportUnwritable(m.Pos, "the maintenance of %s at random times cannot be written", p.Name)
 			}
 		}
 	}
@@ -175,7 +176,7 @@ func (w *writer) statements() []syntax.Statement {
 	}
 	// Groups come first, then the targets, and then a `let` for each other node that has a name.
 	for _, node := range w.order {
-		if n := &s.Nodes[node]; w.nodes[node].name != "" && !w.isOperation[node] && n.Kind.IsGroup() {
+		if n := &s.Nodes[node]; w.hasStatement(node) && n.Kind.IsGroup() {
 			list = append(list, w.groupStatement(n, w.nodes[node].name))
 		}
 	}
@@ -183,7 +184,7 @@ func (w *writer) statements() []syntax.Statement {
 	for _, node := range slices.Backward(w.order) { // parents first
 		l := w.nodes[node]
 		_, isTarget := w.owner[node]
-		if !isTarget && l.name != "" && !w.isOperation[node] && !s.Nodes[node].Kind.IsGroup() {
+		if w.hasStatement(node) && !isTarget && !s.Nodes[node].Kind.IsGroup() {
 			list = append(list, &syntax.Let{Name: name(l.name), Title: quoted(l.title), Value: w.inlineExpr(node)})
 		}
 	}
@@ -191,4 +192,10 @@ func (w *writer) statements() []syntax.Statement {
 		list = append(list, &syntax.Crew{Name: name(w.crews[i].name), Size: count(c.Size), Repairs: w.crewList(&c)})
 	}
 	return slices.Concat(list, w.maintenanceStatements(), w.shockStatements())
+}
+
+// hasStatement reports whether a node is declared by a statement of its own. That is true of all named nodes except the
+// read and write nodes of a store.
+func (w *writer) hasStatement(node int) bool {
+	return w.nodes[node].name != "" && !w.isOperation[node]
 }
