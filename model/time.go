@@ -139,19 +139,15 @@ func (p *Part) Ages() bool {
 // Ageing returns the names of the targets that depend on a part that ages and is repaired. Such a target behaves
 // differently in its early life than in the steady state.
 func (s *System) Ageing(targets []Target) map[string]bool {
-	agesAndRenews := func(part int) bool { return s.Parts[part].Ages() && s.Parts[part].Automaton.Repairable() }
-	anyAges := false
-	for part := range s.Parts {
-		anyAges = anyAges || agesAndRenews(part)
-	}
+	agesAndIsRepaired := func(part int) bool { return s.Parts[part].agesAndIsRepaired() }
 	found := map[string]bool{}
-	if !anyAges {
+	if !s.anyPartAgesAndIsRepaired() {
 		return found
 	}
 	r := newRelevance(s, nil) // r.partList will list the parts that can affect a target
 	for _, t := range targets {
 		r.add(t)
-		if slices.ContainsFunc(r.partList, agesAndRenews) {
+		if slices.ContainsFunc(r.partList, agesAndIsRepaired) {
 			found[t.Name] = true
 		}
 		r.reset()
@@ -159,9 +155,24 @@ func (s *System) Ageing(targets []Target) map[string]bool {
 	return found
 }
 
-// Counted returns the names of the targets for which the measure Failures is calculated by default. These are the
-// targets with a requirement on Failures. If the system sets a mission time other than a year, they also include the
-// targets that Ageing returns.
+// agesAndIsRepaired reports whether a part ages and can be repaired.
+func (p *Part) agesAndIsRepaired() bool { return p.Ages() && p.Automaton.Repairable() }
+
+// anyPartAgesAndIsRepaired reports whether the system has a part that ages and can be repaired.
+func (s *System) anyPartAgesAndIsRepaired() bool {
+	for i := range s.Parts {
+		if s.Parts[i].agesAndIsRepaired() {
+			return true
+		}
+	}
+	return false
+}
+
+// Counted returns the names of the targets whose number of failures (the measure Failures) is calculated by default.
+// A target qualifies in either of two ways:
+//
+//   - It has a requirement on Failures.
+//   - Ageing returns it, and the system sets a mission time other than a year.
 func (s *System) Counted(targets []Target) map[string]bool {
 	found := map[string]bool{}
 	if s.Mission != Year && s.Mission != 0 {
@@ -189,40 +200,45 @@ func (t *Target) Defines(m Measure) bool {
 	return t.Over == 0
 }
 
-// spared returns the probability that a Tolerant node answers a request that its child does not answer. That is the
-// fraction of the child's unanswered requests whose failure has not yet outlasted the tolerated time. It is 0 if the
-// whole failure has outlasted that time, or if e has no record of how long it has lasted.
+// spared returns the probability that a Tolerant node hides the failure of a request to its child.
+//
+// A Tolerant node hides a failure until the failure has lasted for a given time. Suppose that 50% of the child's
+// requests fail now, and that 20% have been failing for all of that time. Then the result is (50 - 20)/50.
+// It is 0 if e has no record of how long the failure has lasted.
 func (e *Evaluation) spared(node int) Prob {
-	lasted, known := e.base.lasted[node] // the share of requests that has failed throughout the tolerated time
+	never := Prob{P: 0, Q: 1}
+	failingLong, known := e.base.lasted[node]
 	if !known {
-		return Prob{Q: 1} // probability 0, with its complement Q
+		return never
 	}
-	// now is the share of requests that get no answer (None) from the child at present. It comes from the base
-	// evaluation, which averages over all requests, and does not count calls that are lost at random.
-	now := e.base.allDelivered().value(e.st.System.Nodes[node].Children[0]).None
-	if lasted >= now {
-		return Prob{Q: 1}
+	// The base evaluation averages over all requests. allDelivered leaves out the calls that fail at random.
+	// None is the share of requests that get no response.
+	child := e.st.System.Nodes[node].Children[0]
+	failingNow := e.base.allDelivered().value(child).None
+	if failingLong >= failingNow {
+		return never
 	}
-	return Prob{P: (now - lasted) / now, Q: lasted / now}
+	return Prob{P: (failingNow - failingLong) / failingNow, Q: failingLong / failingNow}
 }
 
 // tolerated returns the outcome distribution of a Tolerant node. It is the distribution of the child, except that some
-// unanswered requests succeed because the failure is recent.
-func (e *Evaluation) tolerated(node int, of func(int) value) value {
-	v := of(e.st.System.Nodes[node].Children[0])
-	// draw returns the probability that this request is spared, and updates the list of the per-request random choices
-	// (coins) that its outcome depends on.
-	spared, coins := e.draw(node, e.spared(node), v.None > 0, v.coins)
-	shares := Shares{OK: v.OK + v.None*spared.P, Wrong: v.Wrong, None: v.None * spared.Q}
+// requests without a response succeed because the failure is recent. valueOf returns the distribution of another node.
+func (e *Evaluation) tolerated(node int, valueOf func(int) value) value {
+	child := valueOf(e.st.System.Nodes[node].Children[0])
+	// Whether a failure is hidden is a per-request random variable, called a coin. If the child can fail, draw adds
+	// this coin to those that the outcome depends on.
+	canFail := child.None > 0
+	hidden, coins := e.draw(node, e.spared(node), canFail, child.coins)
+	shares := Shares{OK: child.OK + child.None*hidden.P, Wrong: child.Wrong, None: child.None * hidden.Q}
 	return value{Shares: shares, coins: coins}
 }
 
 // Misplaced returns a node that depends on time in a position where that is not supported, or None. There are two
 // cases:
 //
-//   - A Tolerant node is in a dependency cycle, or below a standby or a dependency of its failover.
-//   - A node with weekly loads is below a dependency of a failover, or below a standby member that has `up at`. The
-//     standby's decisions would then depend on the time of the week.
+//   - A Tolerant node is in a dependency cycle, or a standby or its failover depends on it.
+//   - A node has weekly loads, and would make a standby's decisions depend on the time of the week. That happens if a
+//     failover depends on the node, or a standby member does that needs a minimum share of successful requests (UpAt).
 func (s *System) Misplaced() int {
 	if !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Kind == Tolerant || n.Weekly() }) {
 		return None

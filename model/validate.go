@@ -16,9 +16,11 @@ func (s *System) Validate() error {
 	var errs []error
 	for i := range s.Parts {
 		p := &s.Parts[i]
-		// The members of an array share one slice of modes. So skip the clocks if the previous part has the same slice.
-		checked := i > 0 && len(p.Modes) > 0 && len(s.Parts[i-1].Modes) > 0 && &p.Modes[0] == &s.Parts[i-1].Modes[0]
-		if err := errors.Join(s.validatePlace(i), p.validateFailures(checked)); err != nil {
+		failureErr := p.validateAutomaton()
+		if failureErr == nil && !s.sharesModesWithPrevious(i) {
+			failureErr = p.validateClocks()
+		}
+		if err := errors.Join(s.validatePlace(i), failureErr); err != nil {
 			errs = append(errs, fmt.Errorf("component %d, %q: %w", i, p.Name, err))
 		}
 	}
@@ -37,11 +39,8 @@ func (s *System) Validate() error {
 		if !inRange(len(s.Nodes), t.Node) {
 			errs = append(errs, fmt.Errorf("target %q: node %d does not exist", t.Name, t.Node))
 		}
-		x := t.Traffic
-		// Within and Outside are the request rates within and outside the hours of the traffic.
-		validTraffic := x == nil || x.Hours.valid() && x.Within > 0 && x.Outside > 0
-		// Over is the length that an outage must exceed to count. The negation also rejects NaN.
-		if !(t.Over >= 0) || !t.Hours.valid() || !validTraffic {
+		validMinimumOutage := t.Over >= 0 // false for NaN
+		if !validMinimumOutage || !t.Hours.valid() || !t.Traffic.valid() {
 			errs = append(errs, fmt.Errorf(
 				"target %q: its hours must be within a week, its traffic above 0, and Over at least 0", t.Name))
 		}
@@ -74,13 +73,31 @@ func (s *System) Validate() error {
 	return nil
 }
 
+// sharesModesWithPrevious reports whether a part has the very same slice of failure modes as the part before it.
+// The members of an array do, so their clocks need to be checked only once.
+func (s *System) sharesModesWithPrevious(part int) bool {
+	if part == 0 {
+		return false
+	}
+	modes, previous := s.Parts[part].Modes, s.Parts[part-1].Modes
+	return len(modes) > 0 && len(previous) > 0 && &modes[0] == &previous[0]
+}
+
+// valid reports whether t is nil, or has valid hours and a positive request rate both within and outside them.
+func (t *Traffic) valid() bool {
+	if t == nil {
+		return true
+	}
+	return t.Hours.valid() && t.Within > 0 && t.Outside > 0
+}
+
 // cycleWithoutService returns the first node that is in, or leads to, a cycle of hard dependencies that contains no
 // service. It returns None if there is no such cycle.
 func (s *System) cycleWithoutService() int {
 	entered := make([]bool, len(s.Nodes))
 	acyclic := make([]bool, len(s.Nodes))
-	var circular func(node int) bool
-	circular = func(node int) bool {
+	var leadsToCycle func(node int) bool
+	leadsToCycle = func(node int) bool {
 		n := &s.Nodes[node]
 		if n.Kind == Service || acyclic[node] {
 			return false
@@ -89,11 +106,14 @@ func (s *System) cycleWithoutService() int {
 			return true
 		}
 		entered[node] = true
-		acyclic[node] = !slices.ContainsFunc(n.Children, circular)
-		return !acyclic[node]
+		if slices.ContainsFunc(n.Children, leadsToCycle) {
+			return true
+		}
+		acyclic[node] = true
+		return false
 	}
 	for node := range s.Nodes {
-		if circular(node) {
+		if leadsToCycle(node) {
 			return node
 		}
 	}
@@ -115,8 +135,9 @@ func (s *System) negationInCycle() int {
 	return None
 }
 
-// validateLosses returns an error if more than 16 parts can destroy one copy of data by chance, counting its holder and
-// the failure domains around it. A Joint records such losses in one 16-bit word per copy, with one bit for each part.
+// validateLosses returns an error if too many parts can destroy one copy of data by chance. These parts are the one
+// that holds the copy and the failure domains around it. There can be at most 16, because the state of the system
+// records such losses in one 16-bit word per copy.
 func (s *System) validateLosses() error {
 	const bits = 16
 	byChance := func(m Mode) bool { return m.Loses.uncertain() } // the probability of a loss is neither 0 nor 1
@@ -175,34 +196,40 @@ func (s *System) validatePlace(part int) error {
 	return nil
 }
 
-// validateFailures returns an error if the part's automaton, or its probability of being up, is not valid. If
-// clocksChecked is set, it skips the clocks, because another part has the same failure modes.
+// validateAutomaton returns an error if the part's state machine (its automaton) does not match the way it fails.
 //
-// A static part needs two states and a valid probability. Any other part needs one clock in its up state for each
-// failure mode. Every clock needs a distribution, an existing next state and, if it has a Shift, valid hours. A time to
-// failure must have a positive mean.
-func (p *Part) validateFailures(clocksChecked bool) error {
+// A static part has only a probability of being up. That must be valid, and the part needs two states, up and down.
+// Any other part needs one clock (timer) for each failure mode in its up state, which is state 0.
+func (p *Part) validateAutomaton() error {
 	states := p.Automaton.States
-	// A static part, which has only a probability of being up, has an up and a down state. Any other part has one
-	// clock (timer) for each failure mode in state 0, its up state.
-	matches := len(states) == 2
-	if p.Static == nil {
+	var matches bool
+	if p.Static != nil {
+		if !p.Static.valid() {
+			return fmt.Errorf("its probabilities of being up (%g) and down (%g) must be at least 0 and add up to 1",
+				p.Static.P, p.Static.Q)
+		}
+		matches = len(states) == 2
+	} else {
 		matches = len(states) > 0 && len(states[0].Clocks) == len(p.Modes)
 	}
-	switch {
-	case p.Static != nil && !p.Static.valid():
-		return fmt.Errorf("its probabilities of being up (%g) and down (%g) must be at least 0 and add up to 1",
-			p.Static.P, p.Static.Q)
-	case !matches:
+	if !matches {
 		return errors.New("its automaton does not match its failure modes (create it with NewPart)")
-	case clocksChecked:
-		return nil
 	}
+	return nil
+}
+
+// validateClocks returns an error if a clock of the part's automaton is not valid. Every clock needs a distribution
+// (Law), an existing next state and, if it has a Shift, valid hours. A time to failure must have a positive mean.
+func (p *Part) validateClocks() error {
+	states := p.Automaton.States
 	for i := range states {
+		isTimeToFailure := i == 0 // state 0 is the up state
 		for _, c := range states[i].Clocks {
-			// Every clock needs a distribution (Law) and a valid next state. The clocks of state 0 are the times to
-			// failure, so their means must also be positive.
-			if c.Law == nil || !inRange(len(states), c.To) || i == 0 && !(c.Law.Mean() > 0) {
+			valid := c.Law != nil && inRange(len(states), c.To)
+			if valid && isTimeToFailure {
+				valid = c.Law.Mean() > 0
+			}
+			if !valid {
 				return errors.New("a failure mode has a missing time, or a mean time to failure of 0")
 			}
 			if c.Shift != nil && (c.Shift.Hours == nil || !c.Shift.Hours.valid()) {

@@ -27,7 +27,7 @@ type Verdict struct {
 	// parts whose failure takes the target down.
 	Broken   [][]string // some of the breaking sets; an empty set if the target is down anyway
 	AtBest   float64    // the share of requests that still succeed with the mildest of the breaking sets
-	Answered float64    // the share that still succeeds in the worst case that must be survived; also 0 if unknown
+	Answered float64    // the share of requests that succeed after the worst failure to be survived; 0 if unknown
 	Ways     *big.Int   // the total number of breaking sets; nil if they were not counted
 
 	// For a requirement that is missed.
@@ -36,9 +36,9 @@ type Verdict struct {
 	Enough    bool          // the requirement would be met with the Remedy
 	Together  *Plan         // a few changes that would meet it, if the Remedy is not enough; nil if none are known
 
-	// Given the uncertainty of the params.
-	Cases  *float64 // the probability that the requirement is met; nil if it was not requested
-	Wanted float64  // if not 0, the requirement passes when Cases reaches this share, whatever the value
+	// For a model whose params (inputs) are uncertain, so that the requirement is met for only some of their values.
+	Cases  *float64 // the probability that the params have such values; nil if it was not requested
+	Wanted float64  // if not 0, the requirement passes when Cases is at least Wanted, whatever Value is
 }
 
 // DataPeriod returns the period in seconds of a requirement on durability or data loss, as in `durability(5y)`. It is 0
@@ -76,7 +76,7 @@ func (q *Requirement) Judge(r *Result) Verdict {
 	case !known:
 		v.Reason = "the value is an approximation whose error is unknown"
 		return v
-	case found.Measure.NearOne():
+	case found.Measure.NearOne(): // a probability that is usually close to 1, such as an availability
 		v.Status = q.judgeShare(found)
 	case q.Measure.Unit() == "s/y": // the value is per year, and the threshold is per window
 		v.Status = compare(q.AtLeast, low, high, q.Bound.P*(Year/q.Window))
@@ -91,11 +91,13 @@ func (q *Requirement) Judge(r *Result) Verdict {
 }
 
 // judgeShare checks the probability v against the requirement's threshold. If the threshold is above 1/2, it compares
-// the complements, which have more accurate digits. For the measure Met, the threshold is q.Confidence, as a minimum.
+// the complements, which have more accurate digits.
+//
+// The measure Met is the share of time windows that meet a downtime limit. It must be at least q.Confidence.
 func (q *Requirement) judgeShare(v Value) Status {
 	bound := q.Bound
 	atLeast := q.AtLeast
-	if v.Measure == Met { // v is the share of windows that meet the limit, as in `with 95%`
+	if v.Measure == Met {
 		bound = q.Confidence
 		atLeast = true
 	}
@@ -121,26 +123,35 @@ func (v *Value) undecidedReason() string {
 }
 
 // find returns the value in r that the requirement must be compared with, and whether there is one. A measure that is
-// absent because it is infinite has the value +Inf. A requirement with a Confidence gets the share of good windows. If
-// the requirement has a time argument, or is about data loss, the value must be for the same time.
+// absent because it is infinite has the value +Inf. A requirement with a Confidence gets the share of time windows
+// that meet its limit.
 func (q *Requirement) find(r *Result) (Value, bool) {
 	if q.Confidence.P > 0 { // as in `with 95%`
 		return q.shareOfGoodWindows(r)
 	}
-	v, ok := r.Find(q.Measure)
-	switch {
-	case ok && (v.At == q.At || q.At == 0 && !q.Measure.OfData()):
-		// At is the time argument, as in reliability(30d), and must match. A requirement without a time accepts a value
-		// for any time, unless it is about data loss. There, a time of 0 means one year.
+	if v, ok := r.Find(q.Measure); ok {
+		if !q.acceptsTime(v.At) {
+			return Value{}, false
+		}
 		return v, true
-	case ok || !r.infinite(q.Measure): // the value is for another time, or is missing and not known to be infinite
+	}
+	if !r.infinite(q.Measure) {
 		return Value{}, false
 	}
-	// The measure is infinite. If it is derived from another measure (its Basis), make that one infinite and let
-	// Conclude convert it.
+	// The measure may be derived from another one, its Basis. So build a result in which the Basis is infinite, and
+	// let Conclude fill in the derived measures.
 	endless := Result{Values: []Value{{Measure: q.Measure.Basis(), Method: Exact, Value: math.Inf(1)}}}
 	endless.Conclude()
 	return endless.Find(q.Measure)
+}
+
+// acceptsTime reports whether the requirement can be checked against a value with the time argument at, such as the
+// 30 days in `reliability(30d)`. A requirement with a time needs the same time, and one without accepts any.
+func (q *Requirement) acceptsTime(at float64) bool {
+	if q.At == 0 && !q.Measure.OfData() { // for durability and data loss, a time of 0 means one year
+		return true
+	}
+	return at == q.At
 }
 
 // infinite reports whether the missing measure m, or the measure that it is derived from, is known to be +Inf.
@@ -231,7 +242,8 @@ func compare(atLeast bool, low, high, bound float64) Status {
 		low, high = -high, -low
 		bound = -bound
 	}
-	switch least := bound - slack(bound); {
+	least := bound - slack(bound)
+	switch {
 	case low >= least:
 		return Pass
 	case high < least:
@@ -246,13 +258,13 @@ const (
 )
 
 // slack returns the absolute difference up to which a value counts as equal to bound, to allow for rounding errors.
-// It is 1e-12 times the size of bound. For a size of at most 1, it is 1e-12 times the distance from 0 or 1, whichever
-// is nearer, plus the spacing of float64 values.
+// It is relative to the size of bound.
 func slack(bound float64) float64 {
 	size := math.Abs(bound)
 	if size > 1 {
 		return rounding * size
 	}
-	// The bound may be a probability, whose error is relative to its distance from 0 or 1.
+	// The bound may be a probability, whose error is relative to its distance from 0 or 1. Near 1 that distance
+	// vanishes, so also allow for the spacing of float64 values.
 	return rounding*min(size, 1-size) + float64Spacing*size
 }

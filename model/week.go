@@ -59,14 +59,15 @@ func (h *Hours) valid() bool {
 	if h == nil {
 		return true
 	}
-	end := -1.0
+	previousEnd := math.Inf(-1)
 	for _, s := range h.Spans {
-		if !(s.From > end && s.From >= 0 && s.To > s.From && s.To <= Week) {
+		withinWeek := 0 <= s.From && s.From < s.To && s.To <= Week
+		if !withinWeek || s.From <= previousEnd {
 			return false
 		}
-		end = s.To
+		previousEnd = s.To
 	}
-	return end > 0 // there was at least one span
+	return len(h.Spans) > 0
 }
 
 // splitWeeks divides a time in seconds into a number of whole weeks and the remaining seconds.
@@ -115,17 +116,17 @@ func (h *Hours) Until(t float64) float64 {
 	return sum
 }
 
-// After returns the time at which work ends that starts at t, takes length seconds and pauses outside the hours. length
-// must be above 0.
+// After returns the time at which a job ends. The job starts at t, needs length seconds of work, and pauses outside
+// the hours. length must be above 0.
 func (h *Hours) After(t, length float64) float64 {
 	if h == nil {
 		return t + length
 	}
 	weekly := h.Until(Week) // the working seconds in a week
 	whole, at := splitWeeks(t)
-	left := h.Until(at) + length       // the working seconds from the start of t's week to the end of the work
-	more := math.Ceil(left/weekly) - 1 // the whole weeks to skip
-	left -= more * weekly
+	left := h.Until(at) + length               // the working seconds from the start of t's week to the end of the work
+	skippedWeeks := math.Ceil(left/weekly) - 1 // all weeks but the one in which the work ends
+	left -= skippedWeeks * weekly
 	// Use up the rest span by span. end is the time within the last week.
 	end := 0.0
 	for _, s := range h.Spans {
@@ -135,7 +136,7 @@ func (h *Hours) After(t, length float64) float64 {
 		}
 		left -= s.To - s.From
 	}
-	return max(t, (whole+more)*Week+end) // rounding must not put the end before the start
+	return max(t, (whole+skippedWeeks)*Week+end) // rounding must not put the end before the start
 }
 
 // A Shift holds the working hours of repairers. A repairer of a Crew stays assigned to a part outside these hours.
@@ -148,12 +149,14 @@ type Shift struct {
 // repair begins at once and never pauses. With OnCall, it begins at the first moment within the hours and then runs to
 // its end. Otherwise it advances only within the hours.
 func (s *Shift) End(t, length float64) float64 {
-	switch {
-	case s == nil:
-	case !s.OnCall:
+	if s == nil {
+		return t + length
+	}
+	if !s.OnCall {
 		return s.Hours.After(t, length)
-	case !s.Hours.Open(t): // wait until the hours next begin
-		t = s.Hours.Next(t)
+	}
+	if !s.Hours.Open(t) {
+		t = s.Hours.Next(t) // wait until the hours next begin
 	}
 	return t + length
 }

@@ -15,7 +15,8 @@ import (
 func JoinNames(names []string) string {
 	const most = 4
 	if len(names) > most {
-		names = append(slices.Clone(names[:most-1]), fmt.Sprintf("%d more", len(names)-most+1))
+		const named = most - 1
+		names = append(slices.Clone(names[:named]), fmt.Sprintf("%d more", len(names)-named))
 	}
 	return joinAll(names)
 }
@@ -49,12 +50,12 @@ func distinct(words []string) []string {
 }
 
 // The names of some generated parts are built from the names in the model file. They appear in stored results, so they
-// are identifiers and must not be reworded.
+// are identifiers and must not be reworded. A "cause" here is an entry in a result's list of the causes of downtime.
 const (
-	// DetectionSuffix follows the name of a component or standby in the cause that represents its undetected failures.
+	// DetectionSuffix ends the name of a cause that represents undetected failures, as in "db: not noticed".
 	DetectionSuffix = ": not noticed"
 
-	// DropsSuffix follows the name of a service in the cause that represents the requests which its deploys drop.
+	// DropsSuffix ends the name of a cause that represents the requests dropped during deploys, as in "shop: drops".
 	DropsSuffix = ": drops"
 
 	// RoutingPrefix begins the name of a generated standby that moves the requests of an active member to the other
@@ -64,8 +65,9 @@ const (
 	slotSeparator = " of " // between a maintenance and the component that it works on
 )
 
-// MaintenanceOfSlot returns the name of a maintenance, given the name of one of the parts that represent its work (see
-// Maintenance.Slots). That is the text before the first " of ", or the whole name if there is none.
+// MaintenanceOfSlot returns the name of a scheduled maintenance, given the name of one of its slots. A slot is a
+// generated part that represents the work on one component. For the slot "patching of db", the result is "patching".
+// A name without " of " is returned unchanged.
 func MaintenanceOfSlot(slot string) string {
 	name, _, _ := strings.Cut(slot, slotSeparator)
 	return name
@@ -88,7 +90,28 @@ func Array(name string) string {
 // JointName abbreviates names that differ only in their indexes, as in web[1..3]. It returns "" unless the names fill
 // the whole range. All names must have the same number of indexes.
 func JointName(names []string) string {
-	var low, high []int // the range of each index
+	low, high := indexRanges(names)
+	combinations := 1
+	for i := range low {
+		combinations *= high[i] - low[i] + 1
+	}
+	if combinations != len(names) {
+		return ""
+	}
+	next := 0 // the position, in low and high, of the next index to replace
+	return indexPattern.ReplaceAllStringFunc(names[0], func(index string) string {
+		from, to := low[next], high[next]
+		next++
+		if from == to {
+			return index
+		}
+		return fmt.Sprintf("[%d..%d]", from, to)
+	})
+}
+
+// indexRanges returns the lowest and highest value of each index in the names. For a[1].b[4] and a[2].b[3], low is
+// {1, 3} and high is {2, 4}.
+func indexRanges(names []string) (low, high []int) {
 	for i, name := range names {
 		for k, text := range indexPattern.FindAllString(name, -1) {
 			number, _ := strconv.Atoi(strings.Trim(text, "[]"))
@@ -100,19 +123,5 @@ func JointName(names []string) string {
 			high[k] = max(high[k], number)
 		}
 	}
-	combinations := 1
-	for i := range low {
-		combinations *= high[i] - low[i] + 1
-	}
-	if combinations != len(names) {
-		return ""
-	}
-	k := -1 // the position of the index that is being replaced
-	return indexPattern.ReplaceAllStringFunc(names[0], func(index string) string {
-		k++
-		if low[k] == high[k] {
-			return index
-		}
-		return "[" + strconv.Itoa(low[k]) + ".." + strconv.Itoa(high[k]) + "]"
-	})
+	return low, high
 }

@@ -23,8 +23,8 @@ type entry struct {
 
 // at returns the slot for a key. The slot may hold another key.
 func (c *cache) at(f, g, h Ref) *entry {
-	// The multiplier is an odd constant that spreads the bits of h.
-	return &c.entries[(hashPair(g, f)+uint32(h)*0x85ebca77)&uint32(len(c.entries)-1)]
+	const spread = 0x85ebca77 // an odd multiplier that spreads the bits of h
+	return &c.entries[(hashPair(g, f)+uint32(h)*spread)&uint32(len(c.entries)-1)]
 }
 
 // get returns the result for a key, and whether the cache has it.
@@ -72,8 +72,8 @@ func (p *pages[T]) at(n uint32) *T {
 // add allocates page i. It is a separate function so that the compiler can inline at.
 func (p *pages[T]) add(i int) {
 	if i >= len(*p) {
-		// Grow the list of pages to at least i+1, and at least double it.
-		*p = append(*p, make(pages[T], max(i+1, 2*len(*p))-len(*p))...)
+		length := max(i+1, 2*len(*p))
+		*p = append(*p, make(pages[T], length-len(*p))...)
 	}
 	(*p)[i] = new([pageSize]T)
 }

@@ -58,15 +58,15 @@ func (c *Chance) exists(f Ref) Ref {
 	if !m.step() {
 		return False
 	}
-	d, s := m.nodes[f.node()], f.sign() // d.lo^s and d.hi^s are f with its top variable d.v false and true
-	lo, hi := c.exists(d.lo^s), c.exists(d.hi^s)
+	v := m.nodes[f.node()].v // the top variable
+	f0, f1 := m.children(f)
+	lo, hi := c.exists(f0), c.exists(f1)
 	g := f
-	switch {
-	case c.drawn[d.v]:
+	if c.drawn[v] {
 		g = m.ite(lo, True, hi) // lo or hi
+	} else if lo != f0 || hi != f1 {
 		// A state variable stays. It needs a new node only if a child has changed.
-	case lo != d.lo^s || hi != d.hi^s:
-		g = m.mk(d.v, lo, hi)
+		g = m.mk(v, lo, hi)
 	}
 	if !m.stop { // the result of an interrupted operation is meaningless
 		m.cache.put(f, True, c.all, g)
@@ -74,18 +74,19 @@ func (c *Chance) exists(f Ref) Ref {
 	return g
 }
 
-// Likely returns the set of states in which the probability of f is at least least, as a function of the state
+// Likely returns the set of states in which the probability of f reaches the threshold, as a function of the state
 // variables.
 //
-// It branches on the state variables from the top down. The choices so far matter only through the "residual": the
-// subfunctions of f that may remain, each with its probability. The search stops at a residual whose answer is certain.
-// It records how far the probabilities may change before the answer does, and reuses the answer for residuals within
-// that margin. So the cost depends on how many residuals the threshold can distinguish. After Options.MaxNodes
-// residuals, the manager fails with ErrNodes.
-func (c *Chance) Likely(f Ref, least float64) Ref {
+// It branches on the state variables from the top down. After some branches, one of several subfunctions of f remains,
+// depending on the drawn variables passed on the way. These subfunctions and their probabilities are the "residual".
+// A branch ends when its residual is certain to reach the threshold, or certain to miss it.
+//
+// Similar residuals often give the same set of states, so the search reuses its results. If it has to store more than
+// Options.MaxNodes of them, the manager fails with ErrNodes.
+func (c *Chance) Likely(f Ref, threshold float64) Ref {
 	l := thresholdSearch{
 		Chance:      c,
-		least:       least,
+		threshold:   threshold,
 		known:       map[string]verdict{},
 		byFunctions: map[string][]verdict{},
 		maxProbs:    map[Ref]float64{},
@@ -97,7 +98,7 @@ func (c *Chance) Likely(f Ref, least float64) Ref {
 // A thresholdSearch holds the state of one call of Likely.
 type thresholdSearch struct {
 	*Chance
-	least       float64              // the threshold
+	threshold   float64
 	known       map[string]verdict   // all verdicts, by the functions and probabilities of their residual
 	byFunctions map[string][]verdict // up to maxNear of them for each list of functions
 	maxProbs    map[Ref]float64      // caches the results of maxProb
@@ -119,13 +120,13 @@ type weightedRef struct {
 	p float64
 }
 
-// A verdict is the set of states in which a residual reaches the threshold. It also holds for another residual with the
-// same functions and slightly different probabilities. The fields less and more are the margins: the probabilities may
-// decrease by at most less in total, and must increase by less than more in total.
+// A verdict is the set of states in which a residual reaches the threshold. Another residual with the same functions
+// has the same set of states if its probabilities are within the two margins.
 type verdict struct {
 	residual
-	states     Ref
-	less, more float64
+	states Ref
+	less   float64 // the probabilities may decrease by at most this much in total
+	more   float64 // they must increase by less than this in total
 }
 
 // decide returns the set of states in which the probability of the residual s reaches the threshold, and the margins
@@ -139,12 +140,15 @@ func (l *thresholdSearch) decide(s residual) verdict {
 		most += x.p * l.maxProb(x.f)
 		level = min(level, m.depth(x.f))
 	}
-	switch {
-	case s.sure >= l.least:
-		return verdict{residual: s, states: True, less: s.sure - l.least, more: math.Inf(1)}
-		// The threshold is out of reach, or the manager has stopped.
-	case most < l.least, !m.step():
-		return verdict{residual: s, states: False, less: math.Inf(1), more: l.least - most}
+	if s.sure >= l.threshold {
+		return verdict{residual: s, states: True, less: s.sure - l.threshold, more: math.Inf(1)}
+	}
+	never := verdict{residual: s, states: False, less: math.Inf(1), more: l.threshold - most}
+	if most < l.threshold {
+		return never
+	}
+	if !m.step() { // the manager has stopped, so any result will do
+		return never
 	}
 
 	functionsKey, fullKey := s.key()
@@ -225,9 +229,11 @@ func mergeTerms(lists ...[]weightedRef) residual {
 	// Filter in place: s.open reuses the storage of all.
 	s := residual{open: all[:0]}
 	for _, x := range all {
+		if x.f == False {
+			continue
+		}
 		last := len(s.open) - 1
 		switch {
-		case x.f == False:
 		case x.f == True:
 			s.sure += x.p
 		case last >= 0 && s.open[last].f == x.f:
@@ -248,12 +254,12 @@ func (l *thresholdSearch) maxProb(f Ref) float64 {
 	if p, ok := l.maxProbs[f]; ok {
 		return p
 	}
-	// XOR with s passes the complement bit of f on to its children.
-	d, s := l.w.m.nodes[f.node()], f.sign()
-	lo, hi := l.maxProb(d.lo^s), l.maxProb(d.hi^s)
+	v := l.w.m.nodes[f.node()].v // the top variable
+	f0, f1 := l.w.m.children(f)
+	lo, hi := l.maxProb(f0), l.maxProb(f1)
 	p := max(lo, hi)
-	if l.drawn[d.v] {
-		p = l.w.vars[d.v].Q*lo + l.w.vars[d.v].P*hi
+	if l.drawn[v] {
+		p = l.w.vars[v].Q*lo + l.w.vars[v].P*hi
 	}
 	l.maxProbs[f] = p
 	return p
@@ -262,19 +268,23 @@ func (l *thresholdSearch) maxProb(f Ref) float64 {
 // key returns two map keys for s. functions identifies only its open functions. all also includes the probabilities,
 // with their last 6 bits rounded off.
 func (s residual) key() (functions, all string) {
-	// Each open function takes 4 bytes for its Ref and 8 for its probability, and s.sure takes 8.
-	key := make([]byte, 0, 12*len(s.open)+8)
-	add := func(p float64) {
-		// Adding 1<<5 before dropping 6 bits rounds to the nearest value.
-		key = binary.LittleEndian.AppendUint64(key, (math.Float64bits(p)+1<<5)>>6)
-	}
+	const refBytes, probBytes = 4, 8
+	key := make([]byte, 0, (refBytes+probBytes)*len(s.open)+probBytes)
 	for _, x := range s.open {
 		key = binary.LittleEndian.AppendUint32(key, uint32(x.f))
 	}
+	functionsEnd := len(key)
 	for _, x := range s.open {
-		add(x.p)
+		key = binary.LittleEndian.AppendUint64(key, roundedBits(x.p))
 	}
-	add(s.sure)
+	key = binary.LittleEndian.AppendUint64(key, roundedBits(s.sure))
 	all = string(key)
-	return all[:4*len(s.open)], all
+	return all[:functionsEnd], all
+}
+
+// roundedBits returns the bit pattern of p without its last 6 bits, rounded to the nearest value.
+func roundedBits(p float64) uint64 {
+	const dropped = 6
+	const half = 1 << (dropped - 1)
+	return (math.Float64bits(p) + half) >> dropped
 }

@@ -45,8 +45,10 @@ type expectation struct {
 	known pages[[2]expected] // by node and complement bit
 }
 
-// expected caches the results of expectation.enter and expectation.within for one subfunction. It also holds the last
-// round in which each result was known to be valid. A new round begins whenever the Weights change.
+// expected caches the results of expectation.enter and expectation.within for one subfunction.
+//
+// Each change of the Weights starts a new round. A cached result records the last round in which it was valid.
+// w.since[v] is the last round that changed a probability at or below the variable v, so older results are stale.
 type expected struct {
 	entered, within           float64
 	enteredRound, withinRound uint32
@@ -67,8 +69,8 @@ func (x *expectation) enter(f Ref) float64 {
 	known := &x.known.at(f.node())[f.sign()]
 	if known.enteredRound != x.w.round {
 		m := x.w.m
-		// Calculate it again only if a probability at or below the variable v has changed since.
-		if v := m.nodes[f.node()].v; known.enteredRound < x.w.since[v] {
+		v := m.nodes[f.node()].v
+		if stale := known.enteredRound < x.w.since[v]; stale {
 			known.entered = x.gain(int(m.groups[v].first), f) + x.within(f)
 		}
 		known.enteredRound = x.w.round
@@ -81,7 +83,7 @@ func (x *expectation) within(f Ref) float64 {
 	known := &x.known.at(f.node())[f.sign()]
 	if known.withinRound != x.w.round {
 		d := &x.w.m.nodes[f.node()]
-		if known.withinRound < x.w.since[d.v] {
+		if stale := known.withinRound < x.w.since[d.v]; stale {
 			// p.P is the probability that the variable is true, and p.Q that it is false.
 			p := x.w.vars[d.v]
 			// XOR with the sign passes the complement bit of f on to its children.
@@ -127,16 +129,17 @@ func (w *Weights) descend(f Ref, nodes []uint32, visit func(g Ref, reach flow)) 
 		scratch := w.flow.at(n)
 		flows := *scratch
 		*scratch = [2]flow{}
-		for s, reach := range flows { // s is the complement bit
+		for sign, reach := range flows { // one flow for the node's function, and one for its negation
 			total := reach.enter + reach.within
 			if total == 0 {
 				continue
 			}
-			// The Ref is the node index followed by the complement bit.
-			visit(Ref(n<<1)|Ref(s), reach)
+			g := refTo(n) | Ref(sign)
+			visit(g, reach)
+			lo, hi := m.children(g)
 			x := w.vars[d.v]
-			w.addFlow(d, d.lo^Ref(s), total*x.Q)
-			w.addFlow(d, d.hi^Ref(s), total*x.P)
+			w.addFlow(d, lo, total*x.Q)
+			w.addFlow(d, hi, total*x.P)
 		}
 	}
 }
@@ -184,16 +187,18 @@ func (m *Manager) follow(f Ref, group int, bits uint64) Ref {
 // The results are not protected, so they are valid only until the next operation that creates functions.
 func (m *Manager) Cases(f Ref, group, n int, dst []Ref) []Ref {
 	dst = dst[:0]
-	// A shortcut for a group with a single variable.
-	if d := &m.nodes[f.node()]; n == 1 && int(d.v) == group {
-		return append(dst, d.hi^f.sign(), d.lo^f.sign())
+	if n == 1 && int(m.nodes[f.node()].v) == group { // a shortcut for a group with a single variable
+		lo, hi := m.children(f)
+		return append(dst, hi, lo)
 	}
 	for i := range n {
 		// At this point, the group's variables before i are false in f.
 		cofactor := f
-		if d := &m.nodes[f.node()]; !f.constant() && int(d.v) == group+i {
-			cofactor = d.hi ^ f.sign()
-			f = d.lo ^ f.sign()
+		if m.Top(f) == group+i {
+			// Variable i is true in case i, and false in all later cases.
+			lo, hi := m.children(f)
+			cofactor = hi
+			f = lo
 		}
 		dst = append(dst, m.follow(cofactor, group, 0)) // the variables after i are false too
 	}
@@ -205,7 +210,27 @@ func (m *Manager) Cases(f Ref, group, n int, dst []Ref) []Ref {
 // the group. The slice is nil for a group that f does not depend on.
 func (m *Manager) Alike(f Ref) [][]int {
 	nodes := m.reachable(f)
-	entered := make([]bool, len(m.nodes)) // by node: it is the root, or has a parent in another group
+	entered := m.entryNodes(f, nodes)
+	classes := make([][]int, m.Vars())
+	var cofactors []Ref
+	for _, n := range nodes {
+		if !entered[n] {
+			continue
+		}
+		g := m.groups[m.nodes[n].v]
+		cofactors = m.Cases(refTo(n), int(g.first), int(g.size), cofactors)
+		if classes[g.first] == nil {
+			classes[g.first] = make([]int, len(cofactors))
+		}
+		splitClasses(classes[g.first], cofactors)
+	}
+	return classes
+}
+
+// entryNodes reports, for each node index, whether a path from the root of f can enter a group at that node. That is so
+// for the root, and for every node with a parent in another group. nodes must be the result of reachable(f).
+func (m *Manager) entryNodes(f Ref, nodes []uint32) []bool {
+	entered := make([]bool, len(m.nodes))
 	entered[f.node()] = true
 	for _, n := range nodes {
 		d := &m.nodes[n]
@@ -215,29 +240,19 @@ func (m *Manager) Alike(f Ref) [][]int {
 			}
 		}
 	}
-	classes := make([][]int, m.Vars())
-	var cofactors []Ref
-	for _, n := range nodes {
-		if !entered[n] {
-			continue
-		}
-		g := m.groups[m.nodes[n].v]
-		cofactors = m.Cases(Ref(n<<1), int(g.first), int(g.size), cofactors) // n<<1 is the function of node n
-		if classes[g.first] == nil {
-			classes[g.first] = make([]int, len(cofactors))
-		}
-		// Split each class where its cases have different cofactors.
-		class := classes[g.first]
-		old := slices.Clone(class)
-		// Case i joins the first case that had the same class so far and has the same cofactor here.
-		for i := range class {
-			for j := range i + 1 {
-				if old[j] == old[i] && cofactors[j] == cofactors[i] {
-					class[i] = j
-					break
-				}
+	return entered
+}
+
+// splitClasses refines a partition of the cases of a group. class[i] is the first case in the class of case i. Two
+// cases stay in one class only if they have the same cofactor.
+func splitClasses(class []int, cofactors []Ref) {
+	old := slices.Clone(class)
+	for i := range class {
+		for j := range i + 1 {
+			if old[j] == old[i] && cofactors[j] == cofactors[i] {
+				class[i] = j
+				break
 			}
 		}
 	}
-	return classes
 }

@@ -47,7 +47,7 @@ func NewFamilies(opts Options) *Families {
 		nodes:       []familyNode{Empty: {v: noVar}, unit: {v: noVar}},
 		hasEmptySet: []bool{Empty: false, unit: true},
 	}
-	s.resize(1 << 10)
+	s.resize(initialSize)
 	return s
 }
 
@@ -81,10 +81,11 @@ func (s *Families) mk(v uint32, lo, hi Family) Family {
 	return Family(n)
 }
 
-// hashFamilies returns the hash of a node with the children f and g and the element h. The multipliers are odd
-// constants that spread the bits.
-func hashFamilies(f, g Family, h uint32) uint32 {
-	return uint32((uint64(f)<<32|uint64(g))*0x9e3779b97f4a7c15>>32) ^ h*0x85ebca77
+// hashFamilies returns the hash of a node with the children lo and hi and the element v.
+func hashFamilies(lo, hi Family, v uint32) uint32 {
+	const spread64, spread32 = 0x9e3779b97f4a7c15, 0x85ebca77 // odd multipliers that spread the bits
+	children := uint64(lo)<<32 | uint64(hi)
+	return uint32((children*spread64)>>32) ^ (v * spread32)
 }
 
 // resize rehashes the unique table into size buckets, and grows the cache to match. size must be a power of two.
@@ -111,10 +112,10 @@ func (s *Families) remember(f, g Family, op Ref, r Family) Family {
 		s.evictions++
 	}
 	*e = entry{f: Ref(f), g: Ref(g), h: op, r: Ref(r)}
-	// Grow the cache if it thrashes. A few nodes can need many entries: k of n has about n² nodes, but n⁴ pairs of
-	// them.
-	// The cache stops growing at about four million entries.
-	if size := len(s.cache.entries); s.evictions > size && size < 1<<22 {
+	// Grow the cache if it thrashes. Operations cache pairs of nodes, so they can need far more entries than there
+	// are nodes.
+	const maxCacheSize = 1 << 22
+	if size := len(s.cache.entries); s.evictions > size && size < maxCacheSize {
 		s.cache.resize(2 * size)
 		s.evictions = 0
 	}
@@ -139,7 +140,7 @@ func (s *Families) Without(f, g Family) Family {
 	if !s.step() {
 		return Empty
 	}
-	// Branch on the smaller of the two top elements.
+	// Branch on the smaller of the two top elements. a.hi holds the sets of f that have a.v, and a.lo the others.
 	a, b := s.nodes[f], s.nodes[g]
 	var r Family
 	switch {
@@ -151,9 +152,12 @@ func (s *Families) Without(f, g Family) Family {
 		// No set in f has the element b.v, so the sets of g that have it remove nothing.
 		r = s.Without(f, b.lo)
 	default:
-		// A set without the element can only contain sets in b.lo. A set with it can contain those in b.hi too.
+		// f and g have the same top element. A set of f without it can only contain the sets in b.lo. A set with it
+		// can contain those in b.hi too.
 		lo := s.Without(a.lo, b.lo)
-		r = s.mk(a.v, lo, s.Without(s.Without(a.hi, b.lo), b.hi))
+		hi := s.Without(a.hi, b.lo)
+		hi = s.Without(hi, b.hi)
+		r = s.mk(a.v, lo, hi)
 	}
 	return s.remember(f, g, withoutOp, r)
 }

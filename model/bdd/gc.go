@@ -32,7 +32,8 @@ func (m *Manager) Keep() {
 func (m *Manager) Collect() {
 	m.recent = m.recent[:m.keptResults]
 	// Wait until the number of nodes has doubled since the last collection, and is not small.
-	if m.err == nil && m.live > max(2*m.kept, 1<<13) {
+	const minNodes = 1 << 13
+	if m.err == nil && m.live > max(2*m.kept, minNodes) {
 		m.reclaimAndReorder()
 	}
 }
@@ -84,8 +85,11 @@ func (m *Manager) reclaim(more []Ref) {
 	m.mark(0) // the constant
 	alive := func(f Ref) bool { return m.marked(f.node()) }
 	for i, e := range m.cache.entries {
-		// A slot with f == False is empty.
-		if e.f != False && !(alive(e.f) && alive(e.g) && alive(e.h) && alive(e.r)) {
+		empty := e.f == False
+		if empty {
+			continue
+		}
+		if !alive(e.f) || !alive(e.g) || !alive(e.h) || !alive(e.r) {
 			m.cache.entries[i] = entry{}
 		}
 	}
@@ -119,8 +123,11 @@ func (m *Manager) release(n uint32) {
 
 // markBelow marks node n and all its descendants.
 func (m *Manager) markBelow(n uint32) {
-	// mark is false for a node that was already marked. The loop follows the high edges without recursion.
-	for n != 0 && m.mark(n) {
+	// The loop follows the high edges, which saves half of the recursion. Node 0 is the constant.
+	for n != 0 {
+		if isNew := m.mark(n); !isNew {
+			return
+		}
 		d := &m.nodes[n]
 		m.markBelow(d.lo.node())
 		n = d.hi.node()

@@ -1,13 +1,11 @@
 package bdd
 
-// Given returns the conditional probabilities of f for each case of each group of variables (see Cases). prob[g][i] is
-// the probability of f given case i of the group whose first variable is g. rises[g][i] is prob[g][i] - prob[g][0].
-// Both are nil for a group that f does not depend on.
+// Given returns the conditional probabilities of f for each case of each group of variables. A group encodes one
+// variable with several values, called its cases; see the package comment.
 //
-// It makes one pass from the top down. A path that enters a group contributes the probability of the cofactor for each
-// case. A path that skips a group contributes the same to all its cases, and a segment tree adds that to all skipped
-// groups in logarithmic time. All terms are positive, so each probability keeps its relative accuracy. The rises are
-// summed separately, and have the same error as Birnbaum.
+// prob[g][i] is the probability of f given case i of the group whose first variable is g. rises[g][i] is
+// prob[g][i] - prob[g][0]. Both are nil for a group that f does not depend on. Each probability is a sum of positive
+// terms, so it keeps its relative accuracy. The rises are summed separately, and are as accurate as those of Birnbaum.
 func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 	m := w.m
 	w.refresh()
@@ -20,17 +18,14 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 			rises[g.first] = make([]float64, g.size+1)
 		}
 	}
+	// Follow all paths from the top down. A path that enters a group contributes the probability of the cofactor for
+	// each case. A path that skips a group contributes the same to all its cases, and is collected in skipping.
 	skipping := make(segmentTree, 2*m.Vars()) // by level: the probability of the paths to True that skip it
-	// addEdge records an edge to f that is taken with probability p. The edge skips all levels that are at or below the
-	// level from, and above the group of f.
-	addEdge := func(from int, f Ref, p float64) {
-		to := m.Vars()
-		if !f.constant() {
-			// The edge ends at the level of the first variable of f's group.
-			to = int(m.level[m.groups[m.nodes[f.node()].v].first])
-		}
-		if from < to {
-			skipping.add(from, to, p*w.prob(f).P)
+	// addEdge records an edge to child that is taken with probability p. The edge skips the levels from firstSkipped
+	// down to the group of child.
+	addEdge := func(firstSkipped int, child Ref, p float64) {
+		if end := m.groupLevel(child); firstSkipped < end {
+			skipping.add(firstSkipped, end, p*w.prob(child).P)
 		}
 	}
 	addEdge(0, f, 1)
@@ -38,8 +33,8 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 	w.descend(f, nodes, func(f Ref, reach flow) {
 		// reach.enter is the probability that a path enters the group at this node. reach.within is the probability
 		// that it comes from another node of the group.
-		d, s := m.nodes[f.node()], f.sign()
-		g := m.groups[d.v]
+		v := m.nodes[f.node()].v
+		g := m.groups[v]
 		if reach.enter > 0 {
 			cases = m.Cases(f, int(g.first), int(g.size), cases)
 			first := w.prob(cases[0])
@@ -50,12 +45,12 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 			}
 		}
 		// x.P is the probability that the variable is true, and x.Q that it is false.
-		x := w.vars[d.v]
+		x := w.vars[v]
 		belowGroup := int(m.level[g.first] + g.size)
 		total := reach.enter + reach.within
-		// XOR with s passes the complement bit of f on to its children.
-		addEdge(belowGroup, d.lo^s, total*x.Q)
-		addEdge(belowGroup, d.hi^s, total*x.P)
+		lo, hi := m.children(f)
+		addEdge(belowGroup, lo, total*x.Q)
+		addEdge(belowGroup, hi, total*x.P)
 	})
 	for v, list := range prob {
 		for i := range list {
@@ -65,6 +60,16 @@ func (w *Weights) Given(f Ref) (prob, rises [][]float64) {
 	return prob, rises
 }
 
+// groupLevel returns the level at which the group of f's top variable begins. For a constant it returns a level below
+// all variables.
+func (m *Manager) groupLevel(f Ref) int {
+	if f.constant() {
+		return m.Vars()
+	}
+	g := m.groups[m.nodes[f.node()].v]
+	return int(m.level[g.first])
+}
+
 // A segmentTree is an array of sums that can add a number to a whole range of positions in logarithmic time, without
 // any subtraction. Its length is twice the number of positions.
 type segmentTree []float64
@@ -72,14 +77,13 @@ type segmentTree []float64
 // add adds x to each position in the range [from, to).
 func (s segmentTree) add(from, to int, x float64) {
 	n := len(s) / 2
-	// Position i is the leaf s[n+i], and the parent of s[k] is s[k/2]. Climb from both ends of the range. An end
-	// whose parent would reach outside the range gets x itself.
+	// Position i is the leaf s[n+i], and the parent of s[k] is s[k/2]. Climb from both ends of the range.
 	for l, r := from+n, to+n; l < r; l, r = l/2, r/2 {
-		if l&1 != 0 {
+		if l%2 == 1 { // s[l] is a right child, so its parent also covers positions before the range
 			s[l] += x
 			l++
 		}
-		if r&1 != 0 {
+		if r%2 == 1 { // s[r-1] is a left child, so its parent also covers positions after the range
 			r--
 			s[r] += x
 		}

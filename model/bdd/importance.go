@@ -11,13 +11,15 @@ type row [lanes]Prob
 // each of the given weights. For a single function f:
 //
 //   - slopes[k][v] is P(f | v) - P(f | not v) under weights[k], which is the derivative of P(f) with respect to P(v).
-//   - drops[k][g+i] is how much lower P(f) is in case i+1 of the group g than in its case 0. See Cases.
+//   - drops[k][g+i] is P(f | case 0) - P(f | case i+1) for the group of variables that begins at g. A group encodes
+//     one variable with several values, called its cases; see the package comment.
 //
 // It makes two passes over the nodes for every four weights, however many variables there are. If the context is
 // canceled, the manager fails and the remaining results are 0.
 //
-// The error of each value is about 1e-16 times the variable's largest possible share of the smaller of P(f) and P(not
-// f). So digits are lost only for a variable that is 1e10 times less important than the others.
+// The results are differences, so they can lose digits. That matters only for a variable that is about 1e10 times less
+// important than the others. The absolute error is about 1e-16 times the most that the variable can contribute to P(f)
+// or to P(not f), whichever probability is smaller.
 func (m *Manager) Birnbaum(fs []Ref, weights ...*Weights) (slopes, drops [][]float64) {
 	l, roots := m.newLayout(fs)
 	slopes = make([][]float64, len(weights))
@@ -76,7 +78,7 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 	clear(entered)
 	for _, root := range roots {
 		for k := range lanes {
-			adjoint[root.node()][k] += 1 - 2*float64(root.sign()) // -1 for a complemented root
+			adjoint[root.node()][k] += signFactor(root)
 		}
 		entered[root.node()] = adjoint[root.node()]
 	}
@@ -86,7 +88,7 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 		d := &b.nodes[i]
 		x := &b.vars[d.v]
 		lo, hi := d.lo.node(), d.hi.node()
-		sign := 1 - 2*float64(d.hi.sign()) // -1 for a complemented high edge
+		sign := signFactor(d.hi)
 		from := &adjoint[i]
 		toLo, toHi := &adjoint[lo], &adjoint[hi]
 		// The node's probability is x.Q*P(lo) + x.P*P(hi). Apply the chain rule to the variable and to both children.
@@ -97,7 +99,7 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 			toHi[k] += float64(sign * from[k] * x[k].P)
 		}
 
-		// Record the edges that leave the group. Then, if paths enter the group at this node, compare its cases.
+		// Record the edges that leave the group.
 		g := b.groups[d.v]
 		if b.groups[b.nodes[lo].v] != g {
 			for k := range lanes {
@@ -109,21 +111,30 @@ func (b *backwardPass) run(roots []Ref, slopes, drops [][]float64) {
 				entered[hi][k] += float64(sign * from[k] * x[k].P)
 			}
 		}
-		if g.size == 1 || entered[i] == [lanes]float64{} {
-			continue
-		}
-		// Ref(i<<1) is the function of node i, without the complement bit.
-		cases = b.cases(Ref(i<<1), g, cases)
-		first := cases[0]
-		for c, other := range cases[1:] {
-			for k, drop := range drops {
-				// difference is the probability in case 0 minus the probability in case c+1.
-				difference := Rise(p[other.node()][k].signed(other.sign()), p[first.node()][k].signed(first.sign()))
-				drop[int(g.first)+c] += float64(entered[i][k] * difference)
-			}
+		isEntry := entered[i] != [lanes]float64{} // some paths enter the group at this node
+		if g.size > 1 && isEntry {
+			cases = b.cases(refTo(uint32(i)), g, cases)
+			b.addDrops(drops, g, cases, &entered[i])
 		}
 	}
 }
+
+// addDrops adds the contribution of one node to the drops of its group g. cases holds the node's cofactor for each case
+// of g. weight is, for each lane, the adjoint of the paths that enter g at the node.
+func (b *backwardPass) addDrops(drops [][]float64, g group, cases []Ref, weight *[lanes]float64) {
+	first := cases[0]
+	for c, other := range cases[1:] {
+		for k, drop := range drops {
+			pFirst := b.probs[first.node()][k].signed(first.sign())
+			pOther := b.probs[other.node()][k].signed(other.sign())
+			drop[int(g.first)+c] += float64(weight[k] * Rise(pOther, pFirst))
+		}
+	}
+}
+
+// signFactor returns -1 if f is complemented, and otherwise 1. That is the derivative of P(f) with respect to the
+// probability of f's node.
+func signFactor(f Ref) float64 { return 1 - 2*float64(f.sign()) }
 
 // Rise returns hi.P - lo.P. If the complements are smaller, it calculates the equal value lo.Q - hi.Q, which is more
 // accurate.

@@ -34,12 +34,11 @@ func (l *layout) add(f Ref) Ref {
 		l.place[n] = uint32(len(l.nodes))
 		l.nodes = append(l.nodes, placed{lo: lo, hi: hi, v: d.v})
 	}
-	// A Ref is a position followed by the complement bit, which stays that of f.
-	return Ref(l.place[n]<<1) | f.sign()
+	return refTo(l.place[n]) | f.sign() // keep the complement bit of f
 }
 
-// cases returns the cofactor of f, a function within the layout, for each case of the group g. It reuses the storage of
-// dst. See Manager.Cases.
+// cases returns the cofactor of f, a function within the layout, for each case of the group of variables g. In case i
+// only the group's i-th variable is true, and in the last case none is. cases reuses the storage of dst.
 func (l *layout) cases(f Ref, g group, dst []Ref) []Ref {
 	dst = dst[:0]
 	// position returns the position of f's top variable within the group, or -1 if it is not in the group.
@@ -86,22 +85,22 @@ func (l *layout) weigh(vars, p []row) {
 }
 
 // Probs returns the probabilities of several functions under several assignments of probabilities to the variables.
-// Element [k][i] of the result is the probability of fs[i] under under[k]. It makes one pass over the nodes for every
-// four assignments. If the context is canceled, the manager fails and the remaining results are zero.
-func (m *Manager) Probs(fs []Ref, under [][]Prob) [][]Prob {
+// Element [k][i] of the result is the probability of fs[i] under assignments[k]. It makes one pass over the nodes for
+// every four assignments. If the context is canceled, the manager fails and the remaining results are zero.
+func (m *Manager) Probs(fs []Ref, assignments [][]Prob) [][]Prob {
 	l, roots := m.newLayout(fs)
 	vars := make([]row, m.Vars())
 	probs := make([]row, len(l.nodes))
-	found := make([][]Prob, len(under))
+	found := make([][]Prob, len(assignments))
 	for i := range found {
 		found[i] = make([]Prob, len(fs))
 	}
-	for first := 0; first < len(under); first += lanes {
+	for first := 0; first < len(assignments); first += lanes {
 		if err := m.ctx.Err(); err != nil {
 			m.fail(err)
 			break
 		}
-		batch := under[first:min(first+lanes, len(under))]
+		batch := assignments[first:min(first+lanes, len(assignments))]
 		for k := range batch {
 			for v, p := range batch[k] {
 				vars[v][k] = p

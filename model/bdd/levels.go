@@ -15,9 +15,12 @@ type Level struct {
 // levelTolerance is the relative difference up to which two probabilities differ only by rounding.
 const levelTolerance = 1e-14
 
-// Levels partitions the states by the probability of f, in ascending order. drawn has an element for each variable:
-// the probability of a variable that is random even when the state is given, and zero for a state variable.
-// It returns false if f or one of its cofactors has more than limit levels, or if the manager fails.
+// Levels partitions the states by the probability of f, in ascending order of that probability.
+//
+// A state fixes only some variables, the state variables. The others are drawn at random, so f has a probability in
+// each state. drawn[v] is the probability of v if v is drawn at random, and zero if v is a state variable.
+//
+// Levels returns false if f or one of its cofactors has more than limit levels, or if the manager fails.
 func (m *Manager) Levels(f Ref, drawn []Prob, limit int) ([]Level, bool) {
 	known := map[Ref][]Level{
 		False: {{P: 0, States: True}},

@@ -15,6 +15,9 @@ const (
 // Not returns the negation of f.
 func (f Ref) Not() Ref { return f ^ 1 }
 
+// refTo returns the function of the node with the index n, not complemented.
+func refTo(n uint32) Ref { return Ref(n << 1) }
+
 // node returns the index of the root node of f.
 func (f Ref) node() uint32 { return uint32(f >> 1) }
 
@@ -40,8 +43,8 @@ type Manager struct {
 
 	// The roots for garbage collection.
 	protected   map[uint32]int // by node: how often it is protected
-	recent      []Ref          // the results that Keep protects, followed by the results since the last Collect
-	keptResults int            // the number of results that Keep protects
+	recent      []Ref          // the results of operations; Collect drops all but the first keptResults
+	keptResults int            // the number of results in recent that Keep has made permanent
 	held        []Ref          // the intermediate results of the current operation
 
 	epoch uint   // counts garbage collections, after which a node index may mean another function
@@ -50,32 +53,37 @@ type Manager struct {
 	kept  int    // the value of live after the last garbage collection
 
 	// Thresholds for the number of nodes in use (live).
-	limit   int // the current operation stops at this number; it is either trigger or maxNodes
+	limit   int // the current operation is interrupted at this number; it equals trigger or maxNodes
 	trigger int // garbage is collected at this number
-	siftAt  int // the variables are reordered if more than this many nodes survive a collection
+	siftAt  int // the variables are reordered (sifted) if more than this many nodes survive a collection
 
 	reorder bool // see Options.Reorder
 }
 
+const (
+	initialSize   = 1 << 10 // the number of nodes and cache entries that a new Manager or Families has room for
+	initialSiftAt = 1 << 16 // the first value of Manager.siftAt, unless the node limit is low
+)
+
 // New returns a manager without variables.
 func New(opts Options) *Manager {
 	m := &Manager{limits: opts.limits(), reorder: opts.Reorder, protected: map[uint32]int{}}
-	// Collect garbage at half the node limit. If reordering is on, collect much earlier, because the variables can
-	// only be reordered after a collection.
 	m.limit = m.maxNodes
+	m.siftAt = min(initialSiftAt, m.maxNodes/8)
 	m.trigger = m.maxNodes / 2
-	m.siftAt = min(1<<16, m.maxNodes/8)
 	if m.reorder {
+		// Collect garbage much earlier, because the variables can only be reordered after a collection.
 		m.trigger = 2 * m.siftAt
 	}
-	m.nodes = make([]node, 1, 1<<10)
+	m.nodes = make([]node, 1, initialSize)
 	m.nodes[0].v = noVar
-	m.cache.resize(1 << 10)
+	m.cache.resize(initialSize)
 	return m
 }
 
-// Renew removes all variables and functions, and sets new limits. It keeps the nodes, so it is fast to build the same
-// functions again over the same order of variables. If the variables have been reordered, it starts from scratch.
+// Renew removes all variables, invalidates all functions, and sets new limits. The old nodes stay in memory as garbage.
+// If the caller builds the same functions again, the manager finds these nodes and need not create them.
+// If the variables have been reordered, Renew starts from scratch instead.
 func (m *Manager) Renew(opts Options) {
 	if !slices.IsSorted(m.varAt) { // the variables have been reordered
 		*m = *New(opts)
@@ -142,6 +150,12 @@ func (m *Manager) depth(f Ref) int32 {
 		return int32(len(m.level))
 	}
 	return m.level[m.nodes[f.node()].v]
+}
+
+// children returns f with its top variable set to false, and to true. f must not be constant.
+func (m *Manager) children(f Ref) (lo, hi Ref) {
+	d := &m.nodes[f.node()]
+	return d.lo ^ f.sign(), d.hi ^ f.sign()
 }
 
 // cofactors returns f with the variable at level l set to false, and to true. f must have no variable above l.

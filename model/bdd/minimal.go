@@ -4,10 +4,10 @@ import "fmt"
 
 // A Choice says how to interpret a group of variables when a function is converted to a family of sets.
 //
-// The Manager.Cases of a group are "only its i-th variable is true" for each i, and then "none is true".
-// Values lists the numbers of some of these cases. The first is the "normal" case, such as a working component. Each of
-// the others is an element that can appear in a set, such as a failure mode. If the functions cannot distinguish
-// several cases, it is enough to list one of them.
+// A group encodes one variable with several values, called its cases and numbered as in Manager.Cases. Values lists
+// some of these cases. The first is the "normal" case, such as a working component. Each of the others is an element
+// that can appear in a set, such as a failure mode. If the functions cannot distinguish several cases, it is enough to
+// list one of them.
 //
 // A list of choices must be in the order of the variables. Its elements are numbered consecutively: first those of the
 // first choice, then those of the second, and so on.
@@ -22,11 +22,12 @@ type converter struct {
 	*Families
 	m       *Manager
 	choices []Choice
-	index   []int32           // by first variable of a group: the index of its choice, or -1
-	first   []uint32          // by choice: the number of its first element
-	maxLive int               // the most nodes that the manager may have
-	done    pages[Family]     // by function: the result without a size limit, plus 1; 0 if it is not known
-	limited map[uint64]Family // by function<<16 | size limit: the result
+	index   []int32  // by first variable of a group: the index of its choice, or -1
+	first   []uint32 // by choice: the number of its first element
+	maxLive int      // the most nodes that the manager may have
+	// The results so far; see lookUp and record.
+	done    pages[Family]     // without a size limit, by function: the result plus 1, or 0 if it is not known
+	limited map[uint64]Family // with a size limit, by limitedKey
 }
 
 // newConverter prepares a conversion of functions of m. It panics if the choices are not in the order of the variables.
@@ -58,35 +59,45 @@ func (s *Families) newConverter(m *Manager, choices []Choice) *converter {
 // unbounded is the limit on the size of sets that means "no limit".
 const unbounded = 1<<16 - 1
 
-// expand is the first step of converting f to sets of up to most elements. If the result is already known, or the
-// conversion has failed, it returns the result as r, and nil cofactors. Otherwise it returns the index of the topmost
-// choice in f, and appends the cofactor of f for each of the choice's Values to buffer. It panics if the topmost group
-// of f has no choice.
-//
-// An error of the manager becomes an error of the Families. Their node limit also applies to the nodes that the
-// conversion creates in the manager. It is reached well before the manager's own limit, so a failed conversion leaves
-// the manager usable.
-func (c *converter) expand(f Ref, most int, buffer []Ref) (choice int, cofactors []Ref, r Family) {
+// limitedKey packs a function and a limit on the size of sets, which fits into 16 bits, into one map key.
+func limitedKey(f Ref, most int) uint64 { return uint64(f)<<16 | uint64(most) }
+
+// lookUp returns the result of converting f to sets of up to most elements, and true, if that takes no further work.
+// That is so if f is constant or its result has been recorded. After a failure, the result is Empty.
+func (c *converter) lookUp(f Ref, most int) (Family, bool) {
 	switch {
-	case c.err != nil:
-		return 0, nil, Empty
-	case f.constant():
-		return 0, nil, Family(f) // Empty (no sets) for False, and unit (only the empty set) for True
-	}
-	if most == unbounded {
-		if r := *c.done.at(uint32(f)); r != 0 {
-			return 0, nil, r - 1
+	case c.err != nil, f == False:
+		return Empty, true
+	case f == True:
+		return unit, true // the family of only the empty set
+	case most == unbounded:
+		if stored := *c.done.at(uint32(f)); stored != 0 {
+			return stored - 1, true
 		}
-	} else if r, ok := c.limited[uint64(f)<<16|uint64(most)]; ok {
-		return 0, nil, r
+		return Empty, false
 	}
+	r, ok := c.limited[limitedKey(f, most)]
+	return r, ok
+}
+
+// proceed counts one step of work, and reports whether the conversion may continue.
+//
+// The conversion fails if the manager has failed, or if it has created too many nodes in the manager. It gives up well
+// before the manager's own limit, so that the manager stays usable.
+func (c *converter) proceed() bool {
 	if c.m.err != nil {
 		c.fail(c.m.err)
 	} else if c.m.live > min(c.maxLive, c.m.maxNodes*3/4) { // leave the manager a quarter of its nodes
 		c.failNodes()
 	}
-	if !c.step() { // the conversion has failed or is canceled
-		return 0, nil, Empty
+	return c.step()
+}
+
+// expand returns the index of the topmost choice in f, and appends the cofactor of f for each of the choice's Values to
+// buffer. It returns nil cofactors if the conversion must stop. It panics if the topmost group of f has no choice.
+func (c *converter) expand(f Ref, buffer []Ref) (choice int, cofactors []Ref) {
+	if !c.proceed() {
+		return 0, nil
 	}
 	g := c.m.groups[c.m.nodes[f.node()].v] // the group of the top variable of f
 	if c.index[g.first] < 0 {
@@ -98,7 +109,7 @@ func (c *converter) expand(f Ref, most int, buffer []Ref) (choice int, cofactors
 	for _, i := range c.choices[choice].Values {
 		buffer = append(buffer, all[i])
 	}
-	return choice, buffer, Empty
+	return choice, buffer
 }
 
 // record caches r as the result of converting f to sets of up to most elements, and returns r. If the conversion has
@@ -110,7 +121,7 @@ func (c *converter) record(f Ref, most int, r Family) Family {
 	case most == unbounded:
 		*c.done.at(uint32(f)) = r + 1
 	default:
-		c.limited[uint64(f)<<16|uint64(most)] = r
+		c.limited[limitedKey(f, most)] = r
 	}
 	return r
 }
@@ -131,13 +142,16 @@ func (s *Families) Minimal(m *Manager, f Ref, choices []Choice, most int) Family
 // minimal returns the minimal solutions of f that have up to most elements. A solution is a set of elements that makes
 // f true while all other groups are in their normal case. It caches its results, and returns Empty after a failure.
 func (c *converter) minimal(f Ref, most int) Family {
-	var buffer [8]Ref
-	choice, cofactors, r := c.expand(f, most, buffer[:0])
-	if cofactors == nil {
+	if r, ok := c.lookUp(f, most); ok {
 		return r
 	}
+	var buffer [8]Ref
+	choice, cofactors := c.expand(f, buffer[:0])
+	if cofactors == nil {
+		return Empty
+	}
 	normal := c.minimal(cofactors[0], most) // the solutions without an element of this choice
-	r = normal
+	r := normal
 	// Add an element only if there is room for it, and the empty set (unit) is not already a solution.
 	if most > 0 && normal != unit {
 		rest := most
@@ -146,10 +160,11 @@ func (c *converter) minimal(f Ref, most int) Family {
 		}
 		for k := len(cofactors) - 1; k > 0; k-- {
 			if cofactors[k] != cofactors[0] {
+				element := c.first[choice] + uint32(k-1) // the element that represents the choice's Values[k]
 				// A set that needs the element must not contain a solution that does without it.
-				with := c.Without(c.minimal(cofactors[k], rest), normal)
-				// The new family has the sets of r, and the sets of with plus the element for case k.
-				r = c.mk(c.first[choice]+uint32(k-1), r, with)
+				completions := c.Without(c.minimal(cofactors[k], rest), normal)
+				// Add the element to each of the completions, and add the resulting sets to r.
+				r = c.mk(element, r, completions)
 			}
 		}
 	}
@@ -166,10 +181,13 @@ func (s *Families) Paths(m *Manager, f Ref, choices []Choice) Family {
 // paths returns the minimal sets of choices that keep f true while they are in their normal case, whatever the other
 // groups do. It caches its results, and returns Empty after a failure.
 func (c *converter) paths(f Ref) Family {
-	var buffer [8]Ref
-	choice, cofactors, r := c.expand(f, unbounded, buffer[:0])
-	if cofactors == nil {
+	if r, ok := c.lookUp(f, unbounded); ok {
 		return r
+	}
+	var buffer [8]Ref
+	choice, cofactors := c.expand(f, buffer[:0])
+	if cofactors == nil {
+		return Empty
 	}
 	inEveryCase := cofactors[0]
 	for _, g := range cofactors[1:] {
@@ -200,16 +218,20 @@ func (s *Families) Primes(m *Manager, f Ref, choices []Choice) Family {
 // f1 get the literal x, and the other primes of f0 get its negation (Coudert and Madre, "Implicit and incremental
 // computation of primes and essential primes of Boolean functions", DAC 1992).
 func (c *converter) primes(f Ref) Family {
-	var buffer [2]Ref
-	choice, cofactors, r := c.expand(f, unbounded, buffer[:0])
-	if cofactors == nil {
+	if r, ok := c.lookUp(f, unbounded); ok {
 		return r
+	}
+	var buffer [2]Ref
+	choice, cofactors := c.expand(f, buffer[:0])
+	if cofactors == nil {
+		return Empty
 	}
 	f0, f1 := cofactors[0], cofactors[1]
 	both := c.primes(c.m.and(f0, f1))
+	x, notX := 2*uint32(choice), 2*uint32(choice)+1 // the elements for the two literals
 	// mk(e, a, b) is the family of the sets of a, and of the sets of b with the element e added.
-	r = c.mk(2*uint32(choice)+1, both, c.Minus(c.primes(f0), both))
-	r = c.mk(2*uint32(choice), r, c.Minus(c.primes(f1), both))
+	r := c.mk(notX, both, c.Minus(c.primes(f0), both))
+	r = c.mk(x, r, c.Minus(c.primes(f1), both))
 	return c.record(f, unbounded, r)
 }
 
@@ -222,9 +244,12 @@ func (m *Manager) Coherent(f Ref, choices []Choice) bool {
 // coherent reports whether f stays true whenever a group leaves its normal case. It returns false if the converter
 // fails.
 func (c *converter) coherent(f Ref) bool {
+	if _, ok := c.lookUp(f, unbounded); ok { // f is constant or has been checked, or the converter has failed
+		return c.err == nil
+	}
 	var buffer [8]Ref
-	_, cofactors, _ := c.expand(f, unbounded, buffer[:0])
-	if cofactors == nil { // f is constant, or has been checked
+	_, cofactors := c.expand(f, buffer[:0])
+	if cofactors == nil {
 		return c.err == nil
 	}
 	c.record(f, unbounded, unit) // any result marks f as checked

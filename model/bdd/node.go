@@ -31,9 +31,10 @@ func (t *table) bucket(lo, hi Ref) *uint32 {
 // hashPair returns a hash of two functions. For the same g, nearby values of f get nearby hashes. That saves cache
 // misses, because functions that were created in sequence tend to be looked up in sequence.
 func hashPair(f, g Ref) uint32 {
-	// Scramble everything but the low 7 bits of f's node index, by multiplying by 2^64 divided by the golden ratio.
-	// Then add the index, so that consecutive nodes get consecutive hashes.
-	return uint32((uint64(g)<<32|uint64(f&1)<<31|uint64(f>>8))*0x9e3779b97f4a7c15>>32) + uint32(f>>1)
+	// Pack g and f into one word, without the low 7 bits of f's node index, and scramble that word. Then add the
+	// index, so that consecutive nodes get consecutive hashes.
+	const scramble = 0x9e3779b97f4a7c15 // 2^64 divided by the golden ratio
+	return uint32((uint64(g)<<32|uint64(f&1)<<31|uint64(f>>8))*scramble>>32) + uint32(f>>1)
 }
 
 // mk returns the function "if v then hi else lo" in canonical form. v must be above all variables of lo and hi.
@@ -54,7 +55,7 @@ func (m *Manager) find(v uint32, lo, hi Ref) Ref {
 	for n := *b; n != 0; {
 		d := &m.nodes[n]
 		if d.lo == lo && d.hi == hi {
-			return Ref(n << 1) // a Ref is the node's index, followed by a complement bit
+			return refTo(n)
 		}
 		n = d.next
 	}
@@ -66,19 +67,14 @@ func (m *Manager) find(v uint32, lo, hi Ref) Ref {
 	*b = n
 	t.count++
 	m.growIfFull(t)
-	return Ref(n << 1)
+	return refTo(n)
 }
 
 // alloc returns the index of an unused node. It returns 0 if the current operation must stop, either for good or to be
 // retried after a garbage collection.
 func (m *Manager) alloc() uint32 {
-	if m.live >= m.limit && !m.raiseLimit() {
-		// At maxNodes the manager fails. At a lower limit, apply collects garbage and tries again.
-		if m.limit >= m.maxNodes {
-			m.failNodes()
-		}
-		m.stop = true
-		m.stepsToPoll = 0 // make the next call of step notice the stop
+	if m.live >= m.limit {
+		m.reachLimit()
 	}
 	if m.stop {
 		return 0
@@ -97,8 +93,21 @@ func (m *Manager) alloc() uint32 {
 	return uint32(n)
 }
 
-// raiseLimit asks Options.MoreNodes for a higher limit if the manager has reached maxNodes, and reports whether it got
-// one. If so, it adopts that limit. The answer counts as higher only if it exceeds the number of nodes in use.
+// reachLimit stops the current operation because m.limit nodes are in use, unless that limit can be raised.
+// If the limit is maxNodes, the manager fails. If it is lower, apply will collect garbage and try again.
+func (m *Manager) reachLimit() {
+	if m.raiseLimit() {
+		return
+	}
+	if m.limit >= m.maxNodes {
+		m.failNodes()
+	}
+	m.stop = true
+	m.stepsToPoll = 0 // make the next call of step notice the stop
+}
+
+// raiseLimit asks Options.MoreNodes for a new node limit, if the manager has reached maxNodes and has not stopped.
+// It adopts the new limit if that exceeds the number of nodes in use, and reports whether it did.
 func (m *Manager) raiseLimit() bool {
 	if m.limit < m.maxNodes || m.moreNodes == nil || m.stop {
 		return false

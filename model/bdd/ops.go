@@ -285,9 +285,11 @@ func (m *Manager) AtLeast(k int, fs []Ref) Ref {
 		if m.err != nil {
 			break
 		}
-		// Go downward, so that row[j-1] does not count f yet. Skip the counts from which the n-1-i remaining functions
-		// cannot reach k.
-		for j := min(i+1, k); j > 0 && j >= k-(n-1-i); j-- {
+		// Skip the counts that are too low to reach k even if all remaining functions are true.
+		remaining := n - 1 - i
+		lowest := max(1, k-remaining)
+		// Go downward, so that row[j-1] does not count f yet.
+		for j := min(i+1, k); j >= lowest; j-- {
 			row[j] = m.apply(f, row[j-1], row[j])
 		}
 	}
@@ -325,20 +327,25 @@ func (c *composition) substitute(f Ref) Ref {
 		d := &c.from.nodes[f.node()]
 		lo := c.substitute(d.lo)
 		hi := c.substitute(d.hi)
-		x := c.vars[d.v]
-		top := c.nodes[x.node()]
-		isLiteral := top.lo == False && top.hi == True // x is a variable or its negation
-		var g Ref
-		if isLiteral && c.level[top.v] < min(c.depth(hi), c.depth(lo)) && c.step() {
-			// x is a single variable above both children, so one new node is enough.
-			if x.sign() != 0 {
-				lo, hi = hi, lo
-			}
-			g = c.keep(c.mk(top.v, lo, hi))
-		} else {
-			g = c.Ite(x, hi, lo)
-		}
-		*result = uint32(g) + 1
+		*result = uint32(c.choose(c.vars[d.v], hi, lo)) + 1
 	}
 	return Ref(*result-1) ^ f.sign()
+}
+
+// choose returns "if x then hi else lo". It is like Ite, but takes a shortcut if x is a single variable, or its
+// negation, above the variables of hi and lo. One new node is then enough.
+func (c *composition) choose(x, hi, lo Ref) Ref {
+	top := c.nodes[x.node()]
+	isLiteral := top.lo == False && top.hi == True
+	oneNodeSuffices := isLiteral && c.level[top.v] < min(c.depth(hi), c.depth(lo))
+	if !oneNodeSuffices {
+		return c.Ite(x, hi, lo)
+	}
+	if !c.step() {
+		return c.Ite(x, hi, lo) // leave it to Ite to handle the stop
+	}
+	if x.sign() != 0 { // x is the negation of its variable
+		lo, hi = hi, lo
+	}
+	return c.keep(c.mk(top.v, lo, hi))
 }

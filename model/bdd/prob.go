@@ -59,8 +59,8 @@ func (m *Manager) Weigh(vars []Prob) *Weights {
 
 // Change replaces the probabilities of the variables. It has the same requirements as Weigh.
 //
-// The caller promises that nothing changes below the group of the variable last, so that the cached results for those
-// levels can be kept. The promise includes the gains given to Sum. If last is -1, nothing changes at all.
+// The variable last is the lowest one in the order whose probability may have changed, or -1 if none has. The cached
+// results below its group are kept. So the gain functions passed to Sum must not change below that group either.
 func (w *Weights) Change(vars []Prob, last int) {
 	for v, p := range vars {
 		if !(p.P >= 0 && p.Q >= 0 && math.Abs(p.P+p.Q-1) <= 1e-9) {
@@ -68,8 +68,9 @@ func (w *Weights) Change(vars []Prob, last int) {
 		}
 	}
 	w.vars = vars
-	// Start afresh after a garbage collection, with a different number of variables, or if the cache has grown large.
-	if w.epoch != w.m.epoch || len(w.since) != len(vars) || len(w.both) > w.m.maxNodes/2 {
+	collected := w.epoch != w.m.epoch // node indexes may mean other functions now
+	cacheTooLarge := len(w.both) > w.m.maxNodes/2
+	if collected || cacheTooLarge || len(w.since) != len(vars) {
 		w.forget()
 		return
 	}
@@ -79,7 +80,8 @@ func (w *Weights) Change(vars []Prob, last int) {
 	}
 	// Invalidate the cached results from the top level down to the end of last's group.
 	lastGroup := w.m.groups[last]
-	for _, v := range w.m.varAt[:w.m.level[lastGroup.first]+lastGroup.size] {
+	end := w.m.level[lastGroup.first] + lastGroup.size
+	for _, v := range w.m.varAt[:end] {
 		w.since[v] = w.round
 	}
 }
@@ -125,14 +127,15 @@ func (w *Weights) prob(f Ref) Prob {
 	p := w.node.at(f.node())
 	if p.round != w.round {
 		d := &w.m.nodes[f.node()]
-		switch x := w.vars[d.v]; {
-		case p.round >= w.since[d.v]: // the cached value is still valid
-		case x.P == 0:
-			p.Prob = w.prob(d.lo)
-		case x.Q == 0:
-			p.Prob = w.prob(d.hi)
-		default:
-			p.Prob = mix(x, w.prob(d.lo), w.prob(d.hi))
+		if stale := p.round < w.since[d.v]; stale {
+			switch x := w.vars[d.v]; {
+			case x.P == 0:
+				p.Prob = w.prob(d.lo)
+			case x.Q == 0:
+				p.Prob = w.prob(d.hi)
+			default:
+				p.Prob = mix(x, w.prob(d.lo), w.prob(d.hi))
+			}
 		}
 		p.round = w.round
 	}

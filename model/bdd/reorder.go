@@ -27,7 +27,7 @@ type sifter struct {
 }
 
 // sift reorders the variables by sifting. The functions in more are extra roots. It must be called right after reclaim,
-// the garbage collector, because it requires that there is no garbage and that all cached probabilities are invalid.
+// the garbage collector. Then there is no garbage, and no Weights will use its cached probabilities again.
 //
 // It moves each group that is in use to its best position, from the bottom group up. It stops early if that takes too
 // much work or the context is canceled. It clears the cache of operations.
@@ -35,23 +35,20 @@ func (m *Manager) sift(more []Ref) {
 	s := m.newSifter(more)
 	m.limit = mostNodes // lift the node limit, because a swap cannot be interrupted
 	start := m.live
-	// Start with the bottom group. The initial order leaves there the variables whose values are needed last.
+	// Start with the bottom group.
 	for _, g := range slices.Backward(slices.Clone(s.order)) {
 		if err := m.ctx.Err(); err != nil {
 			m.fail(err)
 			break
 		}
-		// Visit at most 100 nodes for each live one, and stop after 20 if the size has not fallen by 1%.
+		// Give up after 100 visits for each node, or after 20 if the size has not fallen by 1%.
+		tooMuchWork := s.work > 100*start
 		noProgress := s.work > 20*start && float64(m.live) > 0.99*float64(start)
-		if noProgress || s.work > 100*start {
+		if tooMuchWork || noProgress {
 			break
 		}
-		// Sift the group if any of its variables is in use.
-		for v := g.first; v < g.first+g.size; v++ {
-			if !s.unused(uint32(v)) {
-				s.siftGroup(g)
-				break
-			}
+		if s.inUse(g) {
+			s.siftGroup(g)
 		}
 	}
 	m.limit = m.maxNodes
@@ -78,7 +75,7 @@ func (m *Manager) newSifter(more []Ref) *sifter {
 		for _, child := range [...]Ref{d.lo, d.hi} {
 			s.refs[child.node()]++
 			if !child.constant() { // the variables of a node and of its child interact
-				s.interactionSets[s.interactionSet(d.v)] = int32(s.interactionSet(m.nodes[child.node()].v))
+				s.joinInteractionSets(d.v, m.nodes[child.node()].v)
 			}
 		}
 	}
@@ -100,14 +97,30 @@ func (m *Manager) newSifter(more []Ref) *sifter {
 	return s
 }
 
+// joinInteractionSets merges the interaction sets of the variables a and b.
+func (s *sifter) joinInteractionSets(a, b uint32) {
+	rootA, rootB := s.interactionSet(a), s.interactionSet(b)
+	s.interactionSets[rootA] = int32(rootB)
+}
+
 // interactionSet returns the representative of v in the union-find forest of variables that occur in a function
 // together.
 func (s *sifter) interactionSet(v uint32) uint32 {
 	for s.interactionSets[v] != int32(v) {
-		s.interactionSets[v] = s.interactionSets[s.interactionSets[v]]
+		s.interactionSets[v] = s.interactionSets[s.interactionSets[v]] // shorten the path for the next search
 		v = uint32(s.interactionSets[v])
 	}
 	return v
+}
+
+// inUse reports whether a function other than the variables themselves depends on a variable of the group g.
+func (s *sifter) inUse(g group) bool {
+	for v := g.first; v < g.first+g.size; v++ {
+		if !s.unused(uint32(v)) {
+			return true
+		}
+	}
+	return false
 }
 
 // unused reports whether no function depends on the variable v, except the variable itself.
@@ -181,11 +194,12 @@ func (s *sifter) siftUp(at int, best *place) int {
 	}
 	for at > 0 && s.live-gain < best.size && s.tolerable(best) {
 		passed := s.size(s.order[at-1])
-		own := s.size(s.order[at])
+		oldSize := s.size(s.order[at])
 		s.swapGroups(at - 1)
 		at--
-		// The group that was passed can no longer shrink, and g has a new size.
-		gain += s.size(s.order[at]) - passed - own
+		newSize := s.size(s.order[at])
+		gain -= passed // the group that was passed can no longer shrink
+		gain += newSize - oldSize
 		best.offer(at, s.live)
 	}
 	return at
@@ -214,7 +228,8 @@ func (s *sifter) swapGroups(at int) {
 //
 // A node of x that depends on y is rewritten in place as a node of y, using the identity
 //
-//	if x then f1 else f0  =  if y then (if x then f11 else f01) else (if x then f10 else f00)
+//	if x then (if y then f11 else f10) else (if y then f01 else f00)
+//	= if y then (if x then f11 else f01) else (if x then f10 else f00)
 //
 // All other nodes stay as they are.
 func (s *sifter) swap(l int32) {
@@ -226,7 +241,28 @@ func (s *sifter) swap(l int32) {
 		return
 	}
 
-	// Unlink the nodes of x that depend on y.
+	s.unlinkDependents(x, y)
+	// Rewrite the unlinked nodes as nodes of y.
+	for _, n := range s.moved {
+		d := s.nodes[n]
+		f00, f01 := s.branches(d.lo, y)
+		f10, f11 := s.branches(d.hi, y)
+		lo := s.child(x, f00, f10)
+		hi := s.child(x, f01, f11)
+		s.drop(d.lo.node())
+		s.drop(d.hi.node())
+		s.nodes[n] = node{lo: lo, hi: hi, v: y}
+		s.tables[y].insert(n, &s.nodes[n])
+		s.growIfFull(&s.tables[y])
+	}
+
+	s.shrinkIfSparse(&s.tables[x])
+	s.shrinkIfSparse(&s.tables[y])
+}
+
+// unlinkDependents removes the nodes of x that have a child with the variable y from the unique table of x. It lists
+// them in s.moved.
+func (s *sifter) unlinkDependents(x, y uint32) {
 	s.moved = s.moved[:0]
 	t := &s.tables[x]
 	s.work += t.count
@@ -243,26 +279,13 @@ func (s *sifter) swap(l int32) {
 			s.moved = append(s.moved, n)
 		}
 	}
+}
 
-	// Rewrite them as nodes of y.
-	for _, n := range s.moved {
-		d := s.nodes[n]
-		f00, f01 := s.branches(d.lo, y)
-		f10, f11 := s.branches(d.hi, y)
-		lo := s.child(x, f00, f10)
-		hi := s.child(x, f01, f11)
-		s.drop(d.lo.node())
-		s.drop(d.hi.node())
-		s.nodes[n] = node{lo: lo, hi: hi, v: y}
-		s.tables[y].insert(n, &s.nodes[n])
-		s.growIfFull(&s.tables[y])
-	}
-
-	// A swap visits every bucket, so shrink the tables that have become sparse.
-	for _, t := range [...]*table{t, &s.tables[y]} {
-		if size := len(t.buckets); size > minBuckets && 8*t.count < size {
-			s.resizeTable(t, size/4)
-		}
+// shrinkIfSparse cuts a unique table to a quarter of its size if it is less than an eighth full. That speeds up swap,
+// which visits every bucket.
+func (s *sifter) shrinkIfSparse(t *table) {
+	if size := len(t.buckets); size > minBuckets && 8*t.count < size {
+		s.resizeTable(t, size/4)
 	}
 }
 

@@ -68,15 +68,18 @@ func (s *Families) AnyOf(f Family, weight []float64) (float64, bool) {
 // Best returns the n sets in f that have the largest product of their elements' weights, largest first. The weights
 // must be in [0, 1]. Ties are broken by size, and then by the elements.
 //
-// It is a best-first search. The best set below each node gives an exact bound for any path to that node, so the search
-// completes only the sets that it returns. It returns fewer than n sets if f has no more, or if the search is canceled.
+// It returns fewer than n sets if f has no more, or if the search is canceled.
+//
+// It is a best-first search over the paths from the root. It knows in advance the best way to complete each path, so it
+// completes only the sets that it returns.
 func (s *Families) Best(f Family, weight []float64, n int) [][]int {
 	logs := make([]float64, len(weight)) // products may underflow, so add logarithms instead
 	for i, w := range weight {
 		logs[i] = max(math.Log(w), -math.MaxFloat32) // finite even for a weight of 0, because -Inf means "no set"
 	}
 	// best holds, for each node, the weight and size of the best set below it.
-	best := foldFamily(s, f, bound{log: math.Inf(-1)}, bound{}, func(d *familyNode, lo, hi bound) bound {
+	noSet, emptySet := bound{log: math.Inf(-1)}, bound{log: 0, size: 0}
+	best := foldFamily(s, f, noSet, emptySet, func(d *familyNode, lo, hi bound) bound {
 		with := bound{log: logs[d.v] + hi.log, size: hi.size + 1}
 		if with.compare(lo) < 0 {
 			return with
@@ -91,10 +94,14 @@ func (s *Families) Best(f Family, weight []float64, n int) [][]int {
 		heap.Push(&open, p)
 	}
 	var found [][]int
-	for len(open) > 0 && len(found) < n && s.step() {
+	for len(open) > 0 && len(found) < n {
+		if !s.step() { // the search is canceled
+			break
+		}
 		p := heap.Pop(&open).(path)
 		switch p.at {
 		case Empty: // f has no sets
+			continue
 		case unit: // the path is a complete set
 			found = append(found, p.elements())
 		default:
@@ -122,7 +129,10 @@ type bound struct {
 // compare returns a negative number if b is better than c: it has a larger product, or the same product and a smaller
 // set. Logarithms are rounded to nine decimals, so that the order of summation does not matter.
 func (b bound) compare(c bound) int {
-	return cmp.Or(cmp.Compare(math.Round(c.log*1e9), math.Round(b.log*1e9)), cmp.Compare(b.size, c.size))
+	const scale = 1e9
+	largerProductFirst := cmp.Compare(math.Round(c.log*scale), math.Round(b.log*scale))
+	smallerSetFirst := cmp.Compare(b.size, c.size)
+	return cmp.Or(largerProductFirst, smallerSetFirst)
 }
 
 // A path leads from the root of a family to a node. It represents a partly chosen set.
@@ -159,8 +169,10 @@ func (h pathHeap) Len() int { return len(h) }
 
 // Less reports whether path i has the better bound or, on a tie, the smaller elements.
 func (h pathHeap) Less(i, j int) bool {
-	c := h[i].compare(h[j].bound)
-	return c < 0 || c == 0 && slices.Compare(h[i].elements(), h[j].elements()) < 0
+	if c := h[i].compare(h[j].bound); c != 0 {
+		return c < 0
+	}
+	return slices.Compare(h[i].elements(), h[j].elements()) < 0
 }
 
 // Swap exchanges the paths i and j.

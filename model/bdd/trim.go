@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// Below returns a lower approximation of f: a function that implies f and has roughly most nodes or fewer. It replaces
+// Below returns a lower approximation of f: a function that implies f and has at most about maxSize nodes. It replaces
 // the subfunctions that contribute least to the probability of f with False. It returns f itself if f is small enough,
 // or if the manager has already failed.
-func (w *Weights) Below(f Ref, most int) Ref {
+func (w *Weights) Below(f Ref, maxSize int) Ref {
 	nodes := w.m.reachable(f)
-	if len(nodes) <= most || w.m.err != nil {
+	if len(nodes) <= maxSize || w.m.err != nil {
 		return f
 	}
 	w.refresh()
@@ -19,15 +19,16 @@ func (w *Weights) Below(f Ref, most int) Ref {
 		// The probability of reaching g, by any path, times the probability that g is true.
 		t.worth[g] = (reach.enter + reach.within) * w.prob(g).P
 	})
-	if len(t.worth) > most {
-		// Choose the threshold so that no more than most subfunctions are worth more.
-		t.least = slices.Sorted(maps.Values(t.worth))[len(t.worth)-1-most]
+	if excess := len(t.worth) - maxSize; excess > 0 {
+		// Cut off the subfunctions that are worth least, so that no more than maxSize remain.
+		ascending := slices.Sorted(maps.Values(t.worth))
+		t.least = ascending[excess-1]
 	}
 	return w.m.keep(t.trim(f))
 }
 
-// Above returns an upper approximation of f: a function that f implies, and that has roughly most nodes or fewer.
-func (w *Weights) Above(f Ref, most int) Ref { return w.Below(f.Not(), most).Not() }
+// Above returns an upper approximation of f: a function that f implies, and that has at most about maxSize nodes.
+func (w *Weights) Above(f Ref, maxSize int) Ref { return w.Below(f.Not(), maxSize).Not() }
 
 // A trimming holds the state of one call of Below.
 type trimming struct {
@@ -51,11 +52,10 @@ func (t *trimming) trim(f Ref) Ref {
 	if !t.step() { // the manager has failed or is canceled
 		return False
 	}
-	d, s := t.nodes[f.node()], f.sign()
-	// XOR with the complement bit s passes a negation of f on to its children.
-	lo := t.trim(d.lo ^ s)
-	hi := t.trim(d.hi ^ s)
-	g := t.mk(d.v, lo, hi)
+	f0, f1 := t.children(f)
+	lo := t.trim(f0)
+	hi := t.trim(f1)
+	g := t.mk(t.nodes[f.node()].v, lo, hi)
 	t.done[f] = g
 	return g
 }

@@ -5,6 +5,9 @@ import (
 	"slices"
 )
 
+// Manager.marks is a bit set over the nodes. Node n has the bit n%wordBits of the word n/wordBits.
+const wordBits = 64
+
 // Size returns the number of distinct nodes in the diagrams of the functions, not counting the constant.
 func (m *Manager) Size(fs ...Ref) int { return len(m.reachable(fs...)) }
 
@@ -37,9 +40,14 @@ func (m *Manager) reachable(fs ...Ref) []uint32 {
 	for _, f := range fs {
 		found = m.visit(f.node(), found)
 	}
-	for _, n := range found { // clear the marks; node n has bit n%64 of word n/64
-		m.marks[n>>6] &^= 1 << (n & 63)
+	for _, n := range found { // clear the marks
+		m.marks[n/wordBits] &^= 1 << (n % wordBits)
 	}
+	return m.sortByLevel(found)
+}
+
+// sortByLevel returns the nodes in order from the top level to the bottom. The sort is stable, and may reorder found.
+func (m *Manager) sortByLevel(found []uint32) []uint32 {
 	level := func(n uint32) int32 { return m.level[m.nodes[n].v] }
 	if len(found) < m.Vars()/16 { // for few nodes, a comparison sort is faster than the counting sort below
 		slices.SortStableFunc(found, func(a, b uint32) int { return cmp.Compare(level(a), level(b)) })
@@ -63,7 +71,11 @@ func (m *Manager) reachable(fs ...Ref) []uint32 {
 
 // visit marks node n and its descendants, appends those that were not marked before to found, and returns found.
 func (m *Manager) visit(n uint32, found []uint32) []uint32 {
-	for n != 0 && m.mark(n) {
+	// The loop follows the high edges, which saves half of the recursion. Node 0 is the constant.
+	for n != 0 {
+		if isNew := m.mark(n); !isNew {
+			break
+		}
 		found = append(found, n)
 		d := &m.nodes[n]
 		found = m.visit(d.lo.node(), found)
@@ -74,14 +86,14 @@ func (m *Manager) visit(n uint32, found []uint32) []uint32 {
 
 // mark marks node n, and reports whether it was unmarked before.
 func (m *Manager) mark(n uint32) bool {
-	if int(n>>6) >= len(m.marks) {
-		// The bit set is too short. Give it one bit for each node that m.nodes has room for, at 64 bits per word.
-		marks := make([]uint64, cap(m.nodes)>>6+1)
+	if int(n/wordBits) >= len(m.marks) {
+		// The bit set is too short. Give it one bit for each node that m.nodes has room for.
+		marks := make([]uint64, cap(m.nodes)/wordBits+1)
 		copy(marks, m.marks)
 		m.marks = marks
 	}
-	word := &m.marks[n>>6]
-	bit := uint64(1) << (n & 63)
+	word := &m.marks[n/wordBits]
+	bit := uint64(1) << (n % wordBits)
 	old := *word
 	*word |= bit
 	return old&bit == 0
@@ -89,5 +101,5 @@ func (m *Manager) mark(n uint32) bool {
 
 // marked reports whether node n is marked.
 func (m *Manager) marked(n uint32) bool {
-	return int(n>>6) < len(m.marks) && m.marks[n>>6]>>(n&63)&1 != 0
+	return int(n/wordBits) < len(m.marks) && m.marks[n/wordBits]&(1<<(n%wordBits)) != 0
 }
