@@ -14,7 +14,7 @@ import (
 //
 // The samples must be in ascending order.
 //
-// The relative error is eps = 2^-53, and n eps for the mean and variance. CDF and Survival take O(log n) time, and the
+// The relative error is 2^-53, and n times that for the mean and variance. CDF and Survival take O(log n) time, and the
 // moments take O(n).
 type Empirical struct{ Samples []float64 }
 
@@ -51,7 +51,7 @@ func NewEmpirical(samples []float64) (Law, error) { return empirical.New(0, samp
 
 // CDF returns P(T <= t).
 func (l Empirical) CDF(t float64) float64 {
-	// Here and below, adding zeroOrNaN makes the result NaN for an invalid argument, and changes nothing otherwise.
+	// Here and below, adding zeroOrNaN(x) makes the result NaN if x is NaN, and changes nothing otherwise.
 	return float64(l.countUpTo(t))/l.size() + zeroOrNaN(t)
 }
 
@@ -77,7 +77,7 @@ func (l Empirical) Hazard(t float64) float64 {
 // Quantile returns the smallest t with CDF(t) >= p.
 func (l Empirical) Quantile(p float64) float64 {
 	reached := func(i int) bool { return float64(i+1)/l.size() >= p }
-	return l.first(reached) + zeroOrNaN(probOrNaN(p))
+	return l.first(reached) + zeroOrNaN(probOrNaN(p)) // NaN if p is outside [0, 1]
 }
 
 // SurvivalQuantile returns the smallest t with Survival(t) <= q.

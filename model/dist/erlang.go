@@ -7,8 +7,8 @@ import "fmt"
 //
 //	P(T > t) = e^-x Σ_{j<n} x^j/j!    x = n t/mean
 //
-// It has the methods, valid range and accuracy of Gamma. Its Family method also comes from Gamma, so it is written to a
-// model file as a gamma distribution with a shape and a scale. Writing the mean would lose the last digits.
+// It has the methods, valid range and accuracy of Gamma. That includes the Family method, so a model file that is
+// written from it says `gamma`, with a shape and a scale. Unlike the mean, these two recreate it without rounding.
 type Erlang struct {
 	Stages int
 	Gamma

@@ -48,7 +48,7 @@ func (l Exponential) Hazard(t float64) float64 {
 	if t >= 0 {
 		return 1 / l.MeanTime
 	}
-	return zeroOrNaN(t)
+	return zeroOrNaN(t) // 0, unless t is NaN
 }
 
 // Quantile returns the smallest t with CDF(t) >= p.

@@ -22,8 +22,8 @@ type Family struct {
 	Continuity Continuity
 	Shifted    *Family // the same family with a failure-free period first, or nil if that is not allowed
 
-	// Interpolate reports for which parameters it would be faster to sample from a table of quantiles. If it is nil,
-	// there are none.
+	// Interpolate reports whether, for the given parameters, it is faster to sample from a table of quantiles.
+	// It is nil if that is never so.
 	//
 	// Deprecated: no engine samples from such tables.
 	Interpolate func(parameters []float64) bool
@@ -145,22 +145,18 @@ func Words() (names, labels []string) {
 // Usage returns the syntax of the family for help texts, such as "gamma(shape N, mean D or scale D)". D is a duration,
 // N a number and P a probability.
 func (f *Family) Usage() string {
+	// Forms with the same first parameter are shown together.
+	var shown []Parameter
 	var usages []string
-	for i, form := range f.Forms {
-		// Forms with the same first parameter are shown together.
-		alike := func(other Form) bool { return other.Parameters[0] == form.Parameters[0] }
-		if slices.ContainsFunc(f.Forms[:i], alike) {
+	for _, form := range f.Forms {
+		first := form.Parameters[0]
+		if slices.Contains(shown, first) {
 			continue
 		}
+		shown = append(shown, first)
 		var arguments []string
 		for j := range form.Parameters {
-			var choices []string // the alternatives for argument j, such as "mean D" and "scale D"
-			for _, other := range f.Forms[i:] {
-				if alike(other) && !slices.Contains(choices, other.Parameters[j].usage()) {
-					choices = append(choices, other.Parameters[j].usage())
-				}
-			}
-			arguments = append(arguments, strings.Join(choices, " or "))
+			arguments = append(arguments, strings.Join(f.alternatives(first, j), " or "))
 		}
 		usage := strings.Join(arguments, ", ")
 		if f.Shifted != nil {
@@ -169,6 +165,21 @@ func (f *Family) Usage() string {
 		usages = append(usages, f.Name+"("+usage+")")
 	}
 	return strings.Join(usages, " or ")
+}
+
+// alternatives returns the distinct ways to write argument j, such as "mean D" and "scale D", in the forms that begin
+// with the parameter first.
+func (f *Family) alternatives(first Parameter, j int) []string {
+	var choices []string
+	for _, form := range f.Forms {
+		if form.Parameters[0] != first {
+			continue
+		}
+		if choice := form.Parameters[j].usage(); !slices.Contains(choices, choice) {
+			choices = append(choices, choice)
+		}
+	}
+	return choices
 }
 
 // placeholders holds the text that represents a value of each Kind in help texts.

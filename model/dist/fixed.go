@@ -36,7 +36,7 @@ func (l Fixed) CDF(t float64) float64 {
 	if t >= l.Time {
 		return 1
 	}
-	return zeroOrNaN(t)
+	return zeroOrNaN(t) // here and below: 0, unless the argument is NaN
 }
 
 // Survival returns P(T > t).

@@ -36,6 +36,12 @@ var gamma = &Family{
 	Interpolate: func(v []float64) bool { return v[0] >= 1.0/3 },
 }
 
+// The indexes of gamma.Forms.
+const (
+	gammaShapeMeanForm = iota
+	gammaShapeScaleForm
+)
+
 // Family returns the description of how the model language writes the distribution.
 func (Gamma) Family() *Family { return gamma }
 
@@ -47,10 +53,12 @@ const maxShape = 1e5
 
 // NewGamma returns the gamma distribution with the given shape, and scale in seconds. Both must be finite and above 0,
 // and the shape must be at most 1e5.
-func NewGamma(shape, scale float64) (Law, error) { return gamma.New(1, shape, scale) } // 1 is the index in Forms
+func NewGamma(shape, scale float64) (Law, error) { return gamma.New(gammaShapeScaleForm, shape, scale) }
 
 // NewGammaMean is like NewGamma, but takes the mean instead of the scale.
-func NewGammaMean(shape, mean float64) (Law, error) { return gamma.New(0, shape, mean) }
+func NewGammaMean(shape, mean float64) (Law, error) {
+	return gamma.New(gammaShapeMeanForm, shape, mean)
+}
 
 // newGamma returns a gamma distribution, or an error if the shape is above maxShape. It checks nothing else.
 func newGamma(shape, scale float64) (Law, error) {
@@ -81,7 +89,7 @@ func (l Gamma) LogSurvival(t float64) float64 {
 	if s > farTail || math.IsInf(x, 1) {
 		return logSurvival(l.CDF(t), s)
 	}
-	// Survival may have underflowed. It is the product of these two factors, so add their logarithms.
+	// Survival may have underflowed. It equals exp(logGammaTerm) times gammaFraction, so add the logarithms.
 	return logGammaTerm(l.Shape, x) + math.Log(gammaFraction(l.Shape, x))
 }
 
@@ -98,7 +106,7 @@ func (l Gamma) Density(t float64) float64 {
 
 // Hazard returns the hazard rate at age t, per second.
 func (l Gamma) Hazard(t float64) float64 {
-	if s := l.Survival(t); !(s <= farTail) { // also true for NaN
+	if s := l.Survival(t); s > farTail || math.IsNaN(s) {
 		return l.Density(t) / s
 	}
 	if math.IsInf(t, 1) {
@@ -160,14 +168,15 @@ func logGammaTerm(a, x float64) float64 {
 		g, _ := math.Lgamma(a)
 		return a*math.Log(x) - x - g
 	}
-	excess := (x - a) / a     // r - 1
-	log := math.Log1p(excess) // log r
-	if excess < -0.5 {        // for a small r, r - 1 has lost digits
-		log = math.Log(x / a)
+	excess := (x - a) / a // r - 1
+	logR := math.Log1p(excess)
+	if excess < -0.5 { // for a small r, r - 1 has lost digits
+		logR = math.Log(x / a)
 	}
 	w := 1 / (a * a)
+	// This is 1/12a - 1/360a³ + ..., by Horner's rule.
 	stirling := (1.0/12 - w*(1.0/360-w*(1.0/1260-w*(1.0/1680-w*(1.0/1188-w*691/360360))))) / a
-	return math.Log(a/(2*math.Pi))/2 - a*(excess-log) - stirling
+	return math.Log(a/(2*math.Pi))/2 - a*(excess-logR) - stirling
 }
 
 // gammaFraction returns Γ(a, x) e^x x^-a for x well above a, where Γ(a, x) is the upper incomplete gamma function. It

@@ -13,8 +13,8 @@ import (
 //
 // Range: any means.
 //
-// Error: the error of Exponential plus one eps for each branch. The quantiles are found by iteration, and have an error
-// of 1e-13.
+// The relative error is that of Exponential, plus 2^-53 for each branch. The quantiles are found by iteration, and have
+// an error of 1e-13.
 type Hyperexponential struct{ Branches []Branch }
 
 var hyperexponential = &Family{
@@ -35,12 +35,17 @@ var hyperexponential = &Family{
 func buildHyperexponential(v []float64) (Law, error) {
 	sum := 0.0
 	for i, x := range v {
-		if !(x > 0 && x <= math.MaxFloat64) {
-			what := [...]string{"probability", "mean"}[i%2]
-			return nil, fmt.Errorf("the %s of branch %d must be finite and greater than zero, but it is %g",
-				what, i/2+1, x)
+		what := "mean"
+		isProbability := i%2 == 0
+		if isProbability {
+			what = "probability"
 		}
-		if i%2 == 0 {
+		if !(x > 0 && x <= math.MaxFloat64) { // also rejects NaN
+			branch := i/2 + 1
+			return nil, fmt.Errorf("the %s of branch %d must be finite and greater than zero, but it is %g",
+				what, branch, x)
+		}
+		if isProbability {
 			sum += x
 		}
 	}

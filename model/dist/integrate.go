@@ -26,9 +26,9 @@ import (
 //     the result if the relative error is below 1e-12.
 //   - The result is NaN if f returns NaN, or if the bounds are NaN, -Inf or in the wrong order.
 //
-// The method is adaptive Gauss-Kronrod quadrature with 10 and 21 points (Piessens et al., QUADPACK, 1983). Each round
-// bisects every panel that has more than its share of the error. If the far end of a panel is more than twice as far
-// from a as its near end, the panel is integrated and bisected on a logarithmic scale. So the scale of f does not
+// The method is adaptive Gauss-Kronrod quadrature with 10 and 21 points (Piessens et al., QUADPACK, 1983). It divides
+// the range into subintervals, called panels. Each round bisects every panel that has more than its share of the error.
+// A wide panel, such as [a+1, a+100], is integrated and bisected on a logarithmic scale, so the scale of f does not
 // matter.
 func Integrate(f func(float64) float64, a, b float64, breaks []float64) (value, errEstimate float64) {
 	if !(a <= b) || math.IsInf(a, 0) {
@@ -107,7 +107,7 @@ func integratePanel(f func(float64) float64, lo, hi float64) panel {
 }
 
 // edges returns the sorted ends of the initial panels for integrating over [a, b], as distances from a. They are the
-// breaks, plus points at growing logarithmic distances below the first break and above the last one.
+// breaks, plus the first break divided by e, e^4, e^16, ..., and the last break multiplied by the same factors.
 func edges(a, b float64, breaks []float64) []float64 {
 	width := min(b-a, math.MaxFloat64)
 	var all []float64
@@ -151,7 +151,7 @@ func kronrod(g func(float64) float64, width float64) (value, size, err float64) 
 	}
 	gauss := 0.0
 	for i, w := range kronrodWeights {
-		if i == 10 { // the center is in both low and high
+		if kronrodNodes[i] == 0 { // the center is in both low and high
 			w /= 2
 		}
 		value += w * (low[i] + high[i])
@@ -169,7 +169,8 @@ func kronrod(g func(float64) float64, width float64) (value, size, err float64) 
 	if spread > 0 && err > 0 {
 		err = spread * min(1, math.Pow(200*err/spread, 1.5)) // QUADPACK's formula
 	}
-	err = max(err, 100*0x1p-53*size) // allow for 100 roundings
+	const roundoff = 0x1p-53 // the relative error of one operation
+	err = max(err, 100*roundoff*size)
 	return half * value, half * size, half * err
 }
 

@@ -75,9 +75,10 @@ func logSurvival(cdf, survival float64) float64 {
 // invert returns the t with CDF(t) = p, for a continuous distribution on (0, +Inf). q must be 1 - p. It is a separate
 // argument so that the smaller of the two keeps its digits.
 //
-// invert uses Newton's method; see newton. If a step leaves the bracket or convergence is slow, it bisects the bit
-// pattern of t instead, which takes at most 64 steps. The relative error is that of CDF times p/(t*Density), or that of
-// Survival times q/(t*Density).
+// invert uses Newton's method, and keeps a bracket [lo, hi] around the solution. If a step leaves the bracket or
+// convergence is slow, it bisects the bracket instead, which takes at most 64 steps.
+//
+// The relative error of t is that of CDF times p/(t*Density), or that of Survival times q/(t*Density).
 func invert(l Law, p, q float64) float64 {
 	switch {
 	case math.IsNaN(p) || p == 0:
@@ -98,9 +99,9 @@ func invert(l Law, p, q float64) float64 {
 		} else {
 			lo = t
 		}
-		if i > newtonSteps || !(lo < next && next < hi) {
-			// Positive floats are ordered like their bit patterns, so this halves the number of floats in the bracket.
-			next = math.Float64frombits((math.Float64bits(lo) + math.Float64bits(hi)) / 2)
+		inBracket := lo < next && next < hi
+		if i > newtonSteps || !inBracket {
+			next = middleFloat(lo, hi)
 		}
 		if next == lo { // lo and hi are neighboring floats
 			return hi
@@ -110,9 +111,17 @@ func invert(l Law, p, q float64) float64 {
 	return t
 }
 
+// middleFloat returns the float64 that splits the floats from lo to hi into two equally large sets. Both bounds must
+// be at least 0. Such floats are ordered like their bit patterns.
+func middleFloat(lo, hi float64) float64 {
+	return math.Float64frombits((math.Float64bits(lo) + math.Float64bits(hi)) / 2)
+}
+
 // newton takes one step of Newton's method from t toward the solution of CDF(t) = p, where q is 1 - p. It also reports
-// whether t is above the solution. It works on log CDF as a function of log t in the lower half, and on log Survival as
-// a function of t in the upper half, because these are nearly straight in the tails.
+// whether t is above the solution.
+//
+// It solves for a function that is nearly straight in the tail. If p <= q, that is log CDF as a function of log t.
+// Otherwise it is log Survival as a function of t.
 func newton(l Law, t, p, q float64) (next float64, above bool) {
 	if p <= q {
 		cdf := l.CDF(t)

@@ -23,8 +23,16 @@ var (
 	sigmaParam = Parameter{Label: "sigma", Kind: Number}
 )
 
-// lognormal is the family of Lognormal. The constructors below select one of its Forms by index. shiftable adds the
-// optional parameter `after`, a failure-free period.
+// The indexes of lognormal.Forms.
+const (
+	lognormalMeanCVForm = iota
+	lognormalMeanSigmaForm
+	lognormalMedianP99Form
+	lognormalMedianCVForm
+	lognormalMedianSigmaForm
+)
+
+// lognormal is the family of Lognormal. shiftable adds the optional parameter `after`, a failure-free period.
 var lognormal = shiftable(Family{
 	Name:  "lognormal",
 	About: "Usually short, with a long tail. This often fits repair times and latency.",
@@ -55,17 +63,25 @@ func (l Lognormal) Parameters() []float64 { return []float64{l.Median, l.Sigma} 
 
 // NewLognormal returns the lognormal distribution with the given median in seconds, and the given standard deviation of
 // the logarithm. Both must be finite and above 0.
-func NewLognormal(median, sigma float64) (Law, error) { return lognormal.New(4, median, sigma) }
+func NewLognormal(median, sigma float64) (Law, error) {
+	return lognormal.New(lognormalMedianSigmaForm, median, sigma)
+}
 
 // NewLognormalCV is like NewLognormal, but takes the coefficient of variation (standard deviation over mean) instead of
 // sigma.
-func NewLognormalCV(median, cv float64) (Law, error) { return lognormal.New(3, median, cv) }
+func NewLognormalCV(median, cv float64) (Law, error) {
+	return lognormal.New(lognormalMedianCVForm, median, cv)
+}
 
 // NewLognormalMean is like NewLognormal, but takes the mean instead of the median.
-func NewLognormalMean(mean, sigma float64) (Law, error) { return lognormal.New(1, mean, sigma) }
+func NewLognormalMean(mean, sigma float64) (Law, error) {
+	return lognormal.New(lognormalMeanSigmaForm, mean, sigma)
+}
 
 // NewLognormalMeanCV is like NewLognormal, but takes the mean and the coefficient of variation.
-func NewLognormalMeanCV(mean, cv float64) (Law, error) { return lognormal.New(0, mean, cv) }
+func NewLognormalMeanCV(mean, cv float64) (Law, error) {
+	return lognormal.New(lognormalMeanCVForm, mean, cv)
+}
 
 // lognormalByMean returns the lognormal distribution with the given mean and sigma, without checking them.
 func lognormalByMean(mean, sigma float64) Law {
@@ -78,8 +94,9 @@ func lognormalByP99(median, p99 float64) (Law, error) {
 	if p99 <= median {
 		return nil, fmt.Errorf("`p99` (%gs) must be longer than `median` (%gs)", p99, median)
 	}
-	// σ is log(p99/median), divided by the 99th percentile of the standard normal distribution.
-	return Lognormal{Median: median, Sigma: math.Log1p((p99-median)/median) / -normalQuantile(0.01)}, nil
+	z99 := -normalQuantile(0.01)                    // the 99th percentile of the standard normal distribution
+	logRatio := math.Log1p((p99 - median) / median) // log(p99/median)
+	return Lognormal{Median: median, Sigma: logRatio / z99}, nil
 }
 
 // sigmaOf returns the σ of a lognormal distribution with the coefficient of variation cv, by solving cv² = exp(σ²) - 1.

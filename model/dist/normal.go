@@ -45,15 +45,18 @@ func (l Normal) CDF(t float64) float64 {
 	if s := l.Survival(t); s < 0.5 {
 		return 1 - s
 	}
+	// Before the truncation, the probability of [0, t] is below - cut.
+	below := normalTail(-l.score(t))
 	cut := l.cut()
-	below := normalTail(-l.score(t)) // the probability below t before the truncation
-	if below*0.75 > cut {            // the difference keeps at least a quarter of below, and so nearly all its digits
+	if cut < below*0.75 { // the subtraction loses hardly any digits
 		return (below - cut) / l.kept()
 	}
-	// The difference would cancel, so integrate the density from 0 to t instead. It is smooth there.
-	// At u standard deviations above 0, the density is φ(u-a) = φ(a) exp(u(a - u/2)). kronrod integrates from 0.
+	// The subtraction would cancel, so integrate the density from 0 to t instead. At u standard deviations above 0,
+	// the density is φ(u-a) = φ(a) exp(u(a - u/2)).
 	a := l.Centre / l.Deviation
-	area, _, _ := kronrod(func(u float64) float64 { return math.Exp(u * (a - u/2)) }, max(t, 0)/l.Deviation)
+	relativeDensity := func(u float64) float64 { return math.Exp(u * (a - u/2)) }
+	end := max(t, 0) / l.Deviation
+	area, _, _ := kronrod(relativeDensity, end) // a quadrature over [0, end]
 	return normalDensity(a) * area / l.kept()
 }
 

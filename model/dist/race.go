@@ -22,8 +22,7 @@ type Outcome struct {
 // The relative error is 1e-12 for probabilities down to 1e-300, plus the error of the distributions. That holds at any
 // scale, if the coefficients of variation are above 1e-3 and the Weibull and gamma shapes are above 0.1.
 //
-// With n clocks, a race takes about 50 µs for each of the n smooth distributions and for each ordered pair of them. An
-// empirical distribution takes 2 µs for each sample.
+// With n smooth distributions, a race takes about n² times 50 µs. An empirical distribution takes 2 µs for each sample.
 func Race(laws []Law) Outcome {
 	_, win := RaceAt(laws, math.Inf(1))
 	return Outcome{Win: win, Mean: meanOfFirst(laws)}
@@ -52,18 +51,25 @@ func winBy(laws []Law, i int, t float64, breaks []float64) float64 {
 	if len(laws) == 1 {
 		return laws[0].CDF(t)
 	}
-	before, after := laws[:i], laws[i+1:]
-	if discrete(laws[i]) { // sum over its equally likely times; on a tie it loses only to the clocks before it
-		times := Breaks(laws[i])
-		win := zeroOrNaN(t)
-		for _, at := range times {
-			if at <= t {
-				win += RaceSurvival(before, at) * survivalUpTo(after, at) / float64(len(times))
-			}
-		}
-		return win
+	if discrete(laws[i]) {
+		return discreteWinBy(laws, i, t)
 	}
-	return IntegrateFirst(laws, i, min(t, horizon(laws)), func(float64) float64 { return 1 }, breaks)
+	one := func(float64) float64 { return 1 }
+	return IntegrateFirst(laws, i, min(t, horizon(laws)), one, breaks)
+}
+
+// discreteWinBy is winBy for a clock i that fires at one of several equally likely times.
+func discreteWinBy(laws []Law, i int, t float64) float64 {
+	before, after := laws[:i], laws[i+1:]
+	times := Breaks(laws[i])
+	win := zeroOrNaN(t) // 0, unless t is NaN
+	for _, at := range times {
+		if at <= t {
+			// On a tie, clock i loses to the clocks before it, and beats those after it.
+			win += RaceSurvival(before, at) * survivalUpTo(after, at) / float64(len(times))
+		}
+	}
+	return win
 }
 
 // IntegrateFirst returns the integral of f(x) times the density that clock i wins the race at time x, for x from 0 to

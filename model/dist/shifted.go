@@ -15,17 +15,17 @@ type Shifted struct {
 	After float64
 }
 
-// shiftable returns f with its Shifted family filled in. Each form of that family takes the failure-free period as an
-// extra, last parameter. A mean, median or percentile then includes that period. A scale, shape, sigma or cv describes
-// only the time after it.
+// shiftable returns f with its Shifted family filled in. Each form of that family, which is a way to give the
+// parameters, takes the failure-free period as an extra, last parameter. A mean, median or percentile then includes
+// that period. A scale, shape, sigma or cv describes only the time after it.
 func shiftable(f Family) *Family {
 	shifted := f
 	shifted.Forms = nil
 	for _, form := range f.Forms {
 		shifted.Forms = append(shifted.Forms, form.withAfter())
 	}
-	// The last form must take a scale, because Parameters uses it. With a mean or median, adding and subtracting the
-	// failure-free period would lose digits.
+	// Shifted.Parameters returns the values for the last form. They describe only the time after the failure-free
+	// period, as a scale does. So if the last form has no scale, add a form that has one.
 	last := f.Forms[len(f.Forms)-1]
 	if !slices.Contains(last.Parameters, scaleParam) {
 		last.Parameters = slices.Clone(last.Parameters)
@@ -44,7 +44,8 @@ func (form Form) withAfter() Form {
 		rest := slices.Clone(v[:len(v)-1])
 		// Subtract the period from each mean, median or percentile. The other parameters do not include it.
 		for i, p := range form.Parameters {
-			if p.Kind != Duration || p == scaleParam {
+			includesAfter := p.Kind == Duration && p != scaleParam
+			if !includesAfter {
 				continue
 			}
 			rest[i] -= after

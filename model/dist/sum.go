@@ -21,18 +21,7 @@ const maxSum = 10_000_000
 func SumAt(laws []Law, t float64) (cdf, survival float64, err error) {
 	t += 1e-14 * t // so that durations that add up to exactly t still do after rounding
 	terms, t := simplifySum(laws, t)
-
-	const quadraturePoints = 1000 // a rough count for one integral
-	// Each term but the last adds one level of nesting, which multiplies the work.
-	work := 1.0
-	for _, l := range terms[:max(len(terms)-1, 0)] {
-		if e, ok := l.(Empirical); ok {
-			work *= float64(len(slices.Compact(slices.Clone(e.Samples)))) // the number of distinct samples
-		} else {
-			work *= quadraturePoints
-		}
-	}
-	if work > maxSum {
+	if convolutionWork(terms) > maxSum {
 		return 0, 0, errors.New("the lists of measured times have too many different values to combine")
 	}
 
@@ -58,6 +47,22 @@ func SumAt(laws []Law, t float64) (cdf, survival float64, err error) {
 		return 0, 0, errors.New("the sum of these distributions cannot be calculated accurately")
 	}
 	return cdf, survival, nil
+}
+
+// convolutionWork estimates the number of combinations of values that the convolution of terms evaluates. Each term but
+// the last adds one level of nesting, which multiplies the work.
+func convolutionWork(terms []Law) float64 {
+	const quadraturePoints = 1000 // a rough count for one integral
+	work := 1.0
+	for i := 0; i < len(terms)-1; i++ {
+		if e, ok := terms[i].(Empirical); ok {
+			distinct := slices.Compact(slices.Clone(e.Samples))
+			work *= float64(len(distinct))
+		} else {
+			work *= quadraturePoints
+		}
+	}
+	return work
 }
 
 // simplifySum returns fewer terms and a new threshold, such that the sum of terms is at most threshold exactly if the
@@ -152,18 +157,7 @@ func (c *convolution) at(laws []Law, t float64) float64 {
 		return total
 	}
 
-	// Collect the break points for Integrate, starting with those of the first term. The integrand also bends where
-	// t - x is a break point of one remaining term plus a kink (a bend in the density) of an earlier one.
-	breaks := Breaks(first)
-	kinks := []float64{0}
-	for _, l := range rest {
-		for _, x := range Breaks(l) {
-			for _, kink := range kinks {
-				breaks = append(breaks, t-x-kink)
-			}
-		}
-		kinks = append(kinks, Kinks(l)...)
-	}
+	breaks := convolutionBreaks(first, rest, t)
 	negligible := 1e-14 * c.least
 	integrand := func(x float64) float64 {
 		density := first.Density(x)
@@ -176,8 +170,29 @@ func (c *convolution) at(laws []Law, t float64) float64 {
 	if c.upperTail {
 		total += first.Survival(t)
 	}
-	if !(absError <= 1e-9*total || total < negligible) {
+	accurate := absError <= 1e-9*total || total < negligible // false for NaN
+	if !accurate {
 		c.inaccurate = true
 	}
 	return total
+}
+
+// convolutionBreaks returns the values x of the duration first at which the integrand of a convolution may bend.
+// Integrate needs them as break points.
+//
+// The integrand is the density of first at x, times a tail of the sum of rest at t - x. The first factor bends at the
+// Breaks of first. The second bends where t - x is one of the Breaks of a term, alone or added to one of the Kinks of
+// an earlier term.
+func convolutionBreaks(first Law, rest []Law, t float64) []float64 {
+	breaks := Breaks(first)
+	kinks := []float64{0}
+	for _, l := range rest {
+		for _, b := range Breaks(l) {
+			for _, kink := range kinks {
+				breaks = append(breaks, t-b-kink)
+			}
+		}
+		kinks = append(kinks, Kinks(l)...)
+	}
+	return breaks
 }

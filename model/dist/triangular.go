@@ -66,7 +66,7 @@ func (l Triangular) Density(t float64) float64 {
 	case t > l.Mode:
 		return peak * ((l.High - t) / (l.High - l.Mode))
 	}
-	return peak + zeroOrNaN(t)
+	return peak + zeroOrNaN(t) // t is the mode, or NaN
 }
 
 // Hazard returns the hazard rate at age t, per second.
@@ -84,8 +84,7 @@ func (l Triangular) Quantile(p float64) float64 { return l.quantile(probOrNaN(p)
 // SurvivalQuantile returns the smallest t with Survival(t) <= q.
 func (l Triangular) SurvivalQuantile(q float64) float64 { return l.quantile(1-q, probOrNaN(q)) }
 
-// quantile returns the t with CDF(t) = p, where q is 1 - p. After the mode, it uses a form of the quadratic's root that
-// has no cancellation.
+// quantile returns the t with CDF(t) = p, where q is 1 - p.
 func (l Triangular) quantile(p, q float64) float64 {
 	c := l.Mode - l.Low
 	d := l.High - l.Mode
@@ -93,6 +92,7 @@ func (l Triangular) quantile(p, q float64) float64 {
 	if p*w <= c { // t is at or before the mode, where CDF is c/w
 		return l.Low + math.Sqrt(p*w)*math.Sqrt(c)
 	}
+	// The solution is High - sqrt(q w d). That subtraction can cancel, so use an equal expression without it.
 	return min(l.High, l.Mode+(p*w-c)/(1+math.Sqrt(q*(w/d))))
 }
 

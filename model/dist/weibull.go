@@ -21,8 +21,13 @@ import (
 // 1e-13.
 type Weibull struct{ Shape, Scale float64 }
 
-// weibull is the family of Weibull. The constructors below select one of its Forms by index. shiftable adds the
-// optional parameter `after`, a failure-free period.
+// The indexes of weibull.Forms.
+const (
+	weibullShapeMeanForm = iota
+	weibullShapeScaleForm
+)
+
+// weibull is the family of Weibull. shiftable adds the optional parameter `after`, a failure-free period.
 var weibull = shiftable(Family{
 	Name:  "weibull",
 	About: "Models wear-out if the shape is above 1, and early failures if it is below 1.",
@@ -46,10 +51,14 @@ func (l Weibull) Parameters() []float64 { return []float64{l.Shape, l.Scale} }
 
 // NewWeibull returns the Weibull distribution with the given shape, and scale in seconds. Both must be finite and above
 // 0.
-func NewWeibull(shape, scale float64) (Law, error) { return weibull.New(1, shape, scale) }
+func NewWeibull(shape, scale float64) (Law, error) {
+	return weibull.New(weibullShapeScaleForm, shape, scale)
+}
 
 // NewWeibullMean is like NewWeibull, but takes the mean instead of the scale.
-func NewWeibullMean(shape, mean float64) (Law, error) { return weibull.New(0, shape, mean) }
+func NewWeibullMean(shape, mean float64) (Law, error) {
+	return weibull.New(weibullShapeMeanForm, shape, mean)
+}
 
 // CDF returns P(T <= t).
 func (l Weibull) CDF(t float64) float64 { return -math.Expm1(l.LogSurvival(t)) }

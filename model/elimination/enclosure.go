@@ -19,7 +19,7 @@ const (
 	boundMargin = 1 + 0x1p-18 // widens each error bound, to cover the rounding of the bound itself
 	minBound    = 0x1p-100    // added to each error bound, to cover errors that underflow in a float32
 
-	minParallelSize = 1 << lowWidth * 32 // tables with at least 32 blocks of entries are calculated in parallel
+	minParallelSize = 32 * (1 << lowWidth) // a table with this many entries is calculated in parallel
 )
 
 // Enclose is like Sum, but also returns a bound on the absolute error of each result. Use it for tables with negative
@@ -45,23 +45,7 @@ func (p *Plan) Enclose(ctx context.Context, tables []Rounded) (Rounded, error) {
 		s := &p.steps[i]
 		a, b := take(&s.a), take(&s.b)
 		c := Rounded{Values: make([]float64, 1<<s.width), Errors: make([]float32, 1<<s.width)}
-		// A block is a run of entries of c. s.a.low has one element for each, with its offset in a.
-		blocks := len(c.Values) / len(s.a.low)
-		workers := 1
-		if len(c.Values) >= minParallelSize {
-			workers = runtime.GOMAXPROCS(0)
-		}
-		var done sync.WaitGroup
-		for w := range workers {
-			done.Go(func() {
-				// Each worker takes an equal share of the blocks.
-				end := (w + 1) * blocks / workers
-				for block := w * blocks / workers; block < end && ctx.Err() == nil; block++ {
-					s.enclose(a, b, c, block)
-				}
-			})
-		}
-		done.Wait()
+		s.encloseAll(ctx, a, b, c)
 		if err := ctx.Err(); err != nil {
 			return Rounded{}, err
 		}
@@ -70,12 +54,35 @@ func (p *Plan) Enclose(ctx context.Context, tables []Rounded) (Rounded, error) {
 	return values[len(values)-1], nil
 }
 
+// encloseAll fills in c, the result of the step with the operands a and b. It divides c into blocks of equal size, and
+// gives each worker an equal share of them. It stops early if ctx is canceled.
+func (s *step) encloseAll(ctx context.Context, a, b, c Rounded) {
+	blockSize := len(s.a.low)
+	blocks := len(c.Values) / blockSize
+	workers := 1
+	if len(c.Values) >= minParallelSize {
+		workers = runtime.GOMAXPROCS(0)
+	}
+	var done sync.WaitGroup
+	for w := range workers {
+		begin, end := w*blocks/workers, (w+1)*blocks/workers
+		done.Go(func() {
+			for block := begin; block < end && ctx.Err() == nil; block++ {
+				s.enclose(a, b, c, block)
+			}
+		})
+	}
+	done.Wait()
+}
+
 // enclose calculates the values and error bounds in one block of c, the result of the step with the operands a and b.
+//
+// Entry i of the block uses the entry of a at s.a.start(block) + s.a.low[i], in which the eliminated variable is 0. The
+// entry in which that variable is 1 lies s.a.summed further on. The same holds for b.
 func (s *step) enclose(a, b, c Rounded, block int) {
 	size := len(s.a.low)
 	values, errors := c.Values[block*size:][:size], c.Errors[block*size:][:size]
-	// av and ae are the values and errors of a where the eliminated variable is 0. av1 and ae1 are the values and
-	// errors where it is 1. The names for b are alike.
+	// In these names, v means values, e means errors, and 1 means that the eliminated variable is 1.
 	aStart, bStart := s.a.start(block), s.b.start(block)
 	av, ae := a.Values[aStart:], a.Errors[aStart:]
 	bv, be := b.Values[bStart:], b.Errors[bStart:]

@@ -44,7 +44,7 @@ func NewSearch(n int, scopes [][]int, kept int) *Search {
 		for _, v := range vars {
 			for _, w := range vars {
 				if v != w {
-					g.row(v)[w/64] |= 1 << (w % 64) // make w a neighbor of v
+					setBit(g.row(v), w)
 				}
 			}
 		}
@@ -58,8 +58,11 @@ func NewSearch(n int, scopes [][]int, kept int) *Search {
 	s := &Search{all: n}
 	for {
 		v := g.next(nil)
-		// Stop when no variable is left, or when the best one is not an easy choice.
-		if v < 0 || g.degree[v] > 2 && g.fill[v] > 0 {
+		if v < 0 { // no variable is left
+			break
+		}
+		easy := g.degree[v] <= 2 || g.fill[v] <= 0
+		if !easy {
 			break
 		}
 		s.first.add(v, g)
@@ -74,8 +77,9 @@ func NewSearch(n int, scopes [][]int, kept int) *Search {
 	s.core = newGraph(len(s.vars))
 	for i, v := range s.vars {
 		for k, w := range s.vars {
-			adjacent := (g.row(v)[w/64] >> (w % 64)) & 1 // 1 if w is a neighbor of v
-			s.core.row(i)[k/64] |= adjacent << (k % 64)
+			if hasBit(g.row(v), w) {
+				setBit(s.core.row(i), k)
+			}
 		}
 		s.core.gone[i] = v == kept
 	}
@@ -85,17 +89,17 @@ func NewSearch(n int, scopes [][]int, kept int) *Search {
 	return s
 }
 
-// Draw returns a randomized greedy order. It gives up and returns false if the cost reaches most. The best order from
-// several seeds is often far cheaper than the first.
+// Draw returns a randomized greedy order. It gives up and returns false if the cost reaches maxCost. The best order
+// from several seeds is often far cheaper than the first.
 //
 // The next variable is always the one with the least fill-in per neighbor, and ties are broken at random. The usual
 // min-fill rule (Kjærulff, "Triangulation of graphs", 1990) does not divide by the number of neighbors. Its orders cost
 // two to eight times as much on fault trees.
-func (s *Search) Draw(most float64, seed uint64) (Order, bool) {
+func (s *Search) Draw(maxCost float64, seed uint64) (Order, bool) {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	g := s.core.clone()
 	o := Order{Cost: s.first.Cost}
-	for o.Cost < most {
+	for o.Cost < maxCost {
 		v := g.next(rng)
 		if v < 0 { // done: convert the vertices of the core to variables
 			for i, v := range o.Vars {
@@ -121,10 +125,10 @@ func (s *Search) Load(o Order) []float64 {
 	for _, v := range o.Vars[len(s.first.Vars):] {
 		size := math.Ldexp(1, g.degree[vertex[v]]+1) // a table over v and its neighbors has 2^(degree+1) entries
 		load[v] += size
-		// Visit each neighbor, which is a set bit in the row.
 		for i, word := range g.row(vertex[v]) {
-			for ; word != 0; word &= word - 1 {
-				load[s.vars[i*64+bits.TrailingZeros64(word)]] += size
+			for ; word != 0; word = dropLowest(word) {
+				neighbor := lowestMember(i, word)
+				load[s.vars[neighbor]] += size
 			}
 		}
 		g.remove(vertex[v])
@@ -147,10 +151,28 @@ type graph struct {
 	words     int      // the length of a row
 	rows      []uint64 // the adjacency matrix, with one bit for each edge
 	degree    []int    // by variable: its number of neighbors
-	fill      []int    // by variable: the number of edges missing between its neighbors; -1 if it must be recounted
+	fill      []int    // by variable: the number of edges missing between its neighbors, or unknownFill
 	lowDegree []int    // a stack of variables that have had at most two neighbors
 	gone      []bool   // by variable: it is eliminated, or must not be
 }
+
+// unknownFill is the fill-in of a variable for which it must be counted again.
+const unknownFill = -1
+
+// hasBit reports whether the bit set contains v.
+func hasBit(set []uint64, v int) bool { return set[v/64]&(1<<(v%64)) != 0 }
+
+// setBit adds v to the bit set.
+func setBit(set []uint64, v int) { set[v/64] |= 1 << (v % 64) }
+
+// clearBit removes v from the bit set.
+func clearBit(set []uint64, v int) { set[v/64] &^= 1 << (v % 64) }
+
+// lowestMember returns the lowest member in word, which is the i-th word of a bit set and must not be 0.
+func lowestMember(i int, word uint64) int { return i*64 + bits.TrailingZeros64(word) }
+
+// dropLowest returns word without its lowest member.
+func dropLowest(word uint64) uint64 { return word & (word - 1) }
 
 // newGraph returns a graph with n variables and no edges.
 func newGraph(n int) *graph {
@@ -181,7 +203,7 @@ func (g *graph) row(v int) []uint64 { return g.rows[v*g.words : (v+1)*g.words] }
 
 // updateDegree recounts the neighbors of v after its row has changed, and marks its fill-in as unknown.
 func (g *graph) updateDegree(v int) {
-	g.fill[v] = -1
+	g.fill[v] = unknownFill
 	g.degree[v] = 0
 	for _, word := range g.row(v) {
 		g.degree[v] += bits.OnesCount64(word)
@@ -211,11 +233,13 @@ func (g *graph) next(rng *rand.Rand) int {
 		if g.fill[v] < 0 {
 			g.countFill(v)
 		}
-		// Compare fill/degree without dividing.
-		difference := -1
-		if best >= 0 {
-			difference = g.fill[v]*g.degree[best] - g.fill[best]*g.degree[v]
+		if best < 0 {
+			best = v
+			ties = 1
+			continue
 		}
+		// Compare fill/degree without dividing.
+		difference := g.fill[v]*g.degree[best] - g.fill[best]*g.degree[v]
 		switch {
 		case difference < 0:
 			best = v
@@ -236,9 +260,9 @@ func (g *graph) countFill(v int) {
 	row := g.row(v)
 	present := 0 // twice the number of edges between the neighbors
 	for i, word := range row {
-		// For each neighbor of v (a set bit in row), count the neighbors that it shares with v.
-		for ; word != 0; word &= word - 1 {
-			for k, other := range g.row(i*64 + bits.TrailingZeros64(word)) {
+		// For each neighbor of v, count the neighbors that it shares with v.
+		for ; word != 0; word = dropLowest(word) {
+			for k, other := range g.row(lowestMember(i, word)) {
 				present += bits.OnesCount64(row[k] & other)
 			}
 		}
@@ -252,27 +276,31 @@ func (g *graph) remove(v int) {
 	g.gone[v] = true
 	row := g.row(v)
 	for i, word := range row {
-		// Give each neighbor w (a set bit in row) all neighbors of v.
-		for ; word != 0; word &= word - 1 {
-			w := i*64 + bits.TrailingZeros64(word)
+		// Give each neighbor w all neighbors of v.
+		for ; word != 0; word = dropLowest(word) {
+			w := lowestMember(i, word)
 			neighbors := g.row(w)
 			before := g.degree[w]
 			for k := range neighbors {
 				neighbors[k] |= row[k]
 			}
-			// w is not its own neighbor, and v is gone.
-			neighbors[w/64] &^= 1 << (w % 64)
-			neighbors[v/64] &^= 1 << (v % 64)
+			clearBit(neighbors, w) // w is not its own neighbor
+			clearBit(neighbors, v)
 			g.updateDegree(w)
-			if g.degree[w] < before { // w has no new edge
-				continue
+			// w has lost its edge to v. So unless its degree has fallen, it has a new edge, which can change the
+			// fill-in of its neighbors.
+			if g.degree[w] >= before {
+				g.forgetFill(neighbors)
 			}
-			// A new edge can change the fill-in of w's neighbors.
-			for k, word := range neighbors {
-				for ; word != 0; word &= word - 1 {
-					g.fill[k*64+bits.TrailingZeros64(word)] = -1
-				}
-			}
+		}
+	}
+}
+
+// forgetFill marks the fill-in of all variables in the bit set as unknown.
+func (g *graph) forgetFill(set []uint64) {
+	for i, word := range set {
+		for ; word != 0; word = dropLowest(word) {
+			g.fill[lowestMember(i, word)] = unknownFill
 		}
 	}
 }

@@ -21,11 +21,12 @@ type step struct {
 	summed bool // the step eliminates a variable
 }
 
-// An operand is one of the two tables of a step, with a map from the entries of the step's result to its own entries.
-// To find the index in the operand, add up the strides of the result's variables that are 1. The stride of a variable
-// is the amount by which the index grows when that variable changes from 0 to 1.
+// An operand is one of the two tables of a step. It maps each entry of the step's result to an entry of that table.
 //
-// The result is processed in blocks, within which only its first lowWidth variables change.
+// The stride of a variable is the amount by which the table's index grows when the variable changes from 0 to 1. So
+// the index for an entry of the result is the sum of the strides of the variables that are 1 in that entry.
+//
+// The result is processed in blocks of consecutive entries. Within a block, only its first lowWidth variables change.
 type operand struct {
 	table  int      // the number of the table, or none
 	stride []uint32 // by variable of the result: its stride in this table, or 0 if the table lacks it
@@ -65,37 +66,55 @@ func NewPlan(scopes [][]int, o Order) *Plan {
 	for i, vars := range scopes {
 		put(scopedTable{index: i, vars: vars})
 	}
-	for i, tables := range buckets {
-		last := i == len(o.Vars)
-		// Multiply the two smallest tables until the bucket is empty. The final step eliminates the bucket's variable.
-		// The last bucket has no variable, and ends with one table, which is the result.
-		for len(tables) > 1 || len(tables) == 1 && !last {
-			slices.SortStableFunc(tables, func(a, b scopedTable) int { return len(a.vars) - len(b.vars) })
-			a := tables[0]
-			b := scopedTable{index: none} // if a is the only table, multiply it by the constant 1
-			tables = tables[1:]
-			if len(tables) > 0 {
-				b = tables[0]
-				tables = tables[1:]
-			}
-			vars := slices.Concat(a.vars, b.vars)
-			slices.Sort(vars)
-			vars = slices.Compact(vars)
-			summed := len(tables) == 0 && !last
-			if summed {
-				vars = slices.DeleteFunc(vars, func(v int) bool { return v == o.Vars[i] })
-			}
-			result := scopedTable{index: p.tables + len(p.steps), vars: vars}
-			s := step{a: newOperand(a, vars), b: newOperand(b, vars), width: len(vars), summed: summed}
-			p.steps = append(p.steps, s)
-			if summed {
-				put(result)
-			} else {
-				tables = append(tables, result)
-			}
+	for i, v := range o.Vars {
+		if len(buckets[i]) == 0 {
+			continue
 		}
+		// The last multiplication in the bucket also eliminates v.
+		tables := p.multiplyDownTo(2, buckets[i])
+		sortBySize(tables)
+		a := tables[0]
+		b := scopedTable{index: none} // if a is the only table, multiply it by the constant 1
+		if len(tables) == 2 {
+			b = tables[1]
+		}
+		put(p.addStep(a, b, v))
 	}
+	p.multiplyDownTo(1, buckets[len(o.Vars)]) // the one table that remains is the result
 	return p
+}
+
+// sortBySize sorts tables by their number of variables, smallest first.
+func sortBySize(tables []scopedTable) {
+	slices.SortStableFunc(tables, func(a, b scopedTable) int { return len(a.vars) - len(b.vars) })
+}
+
+// multiplyDownTo adds steps that replace the two smallest tables by their product, until at most n tables remain. It
+// returns these.
+func (p *Plan) multiplyDownTo(n int, tables []scopedTable) []scopedTable {
+	for len(tables) > n {
+		sortBySize(tables)
+		product := p.addStep(tables[0], tables[1], noVariable)
+		tables = append(tables[2:], product)
+	}
+	return tables
+}
+
+// noVariable tells addStep to eliminate nothing.
+const noVariable = -1
+
+// addStep adds a step that multiplies a and b and sums out the variable eliminated. It returns the resulting table.
+func (p *Plan) addStep(a, b scopedTable, eliminated int) scopedTable {
+	vars := slices.Concat(a.vars, b.vars)
+	slices.Sort(vars)
+	vars = slices.Compact(vars)
+	summed := eliminated != noVariable
+	if summed {
+		vars = slices.DeleteFunc(vars, func(v int) bool { return v == eliminated })
+	}
+	result := scopedTable{index: p.tables + len(p.steps), vars: vars}
+	p.steps = append(p.steps, step{a: newOperand(a, vars), b: newOperand(b, vars), width: len(vars), summed: summed})
+	return result
 }
 
 // newOperand returns the index map for using t in a step whose result has the variables resultVars. A variable of t
@@ -140,17 +159,17 @@ func (p *Plan) Sum(ctx context.Context, tables [][]float64) ([]float64, error) {
 	return values[len(values)-1], nil
 }
 
-// Slopes returns the entry of Sum's result that has the index value. It also returns the partial derivative of that
-// number with respect to each entry of tables[:first], so first is the number of tables to differentiate by. It returns
-// the error of ctx if ctx is canceled.
+// Slopes returns one entry of Sum's result, the one with the index entry. It also returns the partial derivative of
+// that number with respect to each entry of the first n tables. It returns the error of ctx if ctx is canceled.
 //
 // It uses reverse-mode differentiation: it runs the plan forward, and then passes the derivatives back from the last
 // step to the first (Darwiche, "A differential approach to inference in Bayesian networks", Journal of the ACM 50,
 // 2003).
-func (p *Plan) Slopes(ctx context.Context, tables [][]float64, value, first int) (float64, [][]float64, error) {
+func (p *Plan) Slopes(ctx context.Context, tables [][]float64, entry, n int) (float64, [][]float64, error) {
 	values := slices.Grow(slices.Clone(tables), len(p.steps))
-	slopes := make([][]float64, len(tables)+len(p.steps)) // nil for tables that do not depend on tables[:first]
-	for i := range first {
+	slopes := make([][]float64, len(tables)+len(p.steps)) // nil for tables that do not depend on tables[:n]
+	needsSlopes := func(o *operand) bool { return o.table != none && slopes[o.table] != nil }
+	for i := range n {
 		slopes[i] = make([]float64, len(tables[i]))
 	}
 	for i := range p.steps {
@@ -159,15 +178,14 @@ func (p *Plan) Slopes(ctx context.Context, tables [][]float64, value, first int)
 		}
 		s := &p.steps[i]
 		result := s.result(values)
-		// The result needs derivatives if either operand does.
-		if slopes[s.a.table] != nil || s.b.table != none && slopes[s.b.table] != nil {
+		if needsSlopes(&s.a) || needsSlopes(&s.b) {
 			slopes[len(values)] = make([]float64, len(result))
 		}
 		values = append(values, result)
 	}
 	last := len(values) - 1
 	if slopes[last] != nil {
-		slopes[last][value] = 1 // the derivative of the entry with respect to itself
+		slopes[last][entry] = 1 // the derivative of the entry with respect to itself
 	}
 	for i := len(p.steps) - 1; i >= 0; i-- {
 		if err := ctx.Err(); err != nil {
@@ -183,5 +201,5 @@ func (p *Plan) Slopes(ctx context.Context, tables [][]float64, value, first int)
 		}
 		slopes[result] = nil
 	}
-	return values[last][value], slopes[:first], nil
+	return values[last][entry], slopes[:n], nil
 }

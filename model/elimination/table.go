@@ -2,6 +2,12 @@ package elimination
 
 import "math/bits"
 
+// A step calculates its result in blocks of consecutive entries. Within a block, only the first lowWidth variables of
+// the result change. The bits of the block's number are the values of the other variables.
+//
+// Entry i of a block uses the entry of an operand o at o.start(block) + o.low[i]. If the step eliminates a variable,
+// that variable is 0 there. The entry in which it is 1 lies o.summed further on.
+
 // none is the table number of a missing operand, which acts as the constant 1.
 const none = -1
 
@@ -16,9 +22,7 @@ func (o *operand) values(tables [][]float64) []float64 {
 	return tables[o.table]
 }
 
-// start returns the index in the operand's table that corresponds to the first entry in a block of the step's result. A
-// block is a run of entries in which only the first lowWidth variables change. The bits of the number block are the
-// values of the other variables.
+// start returns the index in the operand's table that corresponds to the first entry in a block of the step's result.
 func (o *operand) start(block int) uint32 {
 	index := uint32(0)
 	// For each set bit of block, add the variable's stride: how much the index grows when that variable is 1.
@@ -33,7 +37,7 @@ func (o *operand) start(block int) uint32 {
 func (s *step) result(tables [][]float64) []float64 {
 	left, right := s.a.values(tables), s.b.values(tables)
 	result := make([]float64, 1<<s.width)
-	size := len(s.a.low) // the entries in a block; low maps each to its offset in the operand
+	size := len(s.a.low) // the number of entries in a block
 	for block := range len(result) / size {
 		a, b := left[s.a.start(block):], right[s.b.start(block):]
 		c := result[block*size:][:size]
@@ -57,31 +61,33 @@ func (s *step) result(tables [][]float64) []float64 {
 // the derivatives with respect to its operands. tables and slopes hold the values and derivatives of all tables. It
 // skips an operand whose entry in slopes is nil.
 func (s *step) backpropagate(resultSlopes []float64, tables, slopes [][]float64) {
-	// The derivative of a product with respect to one operand is the other operand.
-	update := func(operand, other *operand) {
-		if operand.table == none || slopes[operand.table] == nil {
-			return
-		}
-		otherValues := other.values(tables)
-		size := len(operand.low)
-		for block := range len(resultSlopes) / size {
-			from := resultSlopes[block*size:][:size]
-			to := slopes[operand.table][operand.start(block):]
-			factors := otherValues[other.start(block):]
-			if !s.summed {
-				for i, x := range from {
-					to[operand.low[i]] += float64(x * factors[other.low[i]])
-				}
-				continue
-			}
-			to1, factors1 := to[operand.summed:], factors[other.summed:] // where the eliminated variable is 1
+	s.addSlopes(&s.a, &s.b, resultSlopes, tables, slopes)
+	s.addSlopes(&s.b, &s.a, resultSlopes, tables, slopes)
+}
+
+// addSlopes does the work of backpropagate for the operand o. The derivative of a product with respect to o is the
+// other operand.
+func (s *step) addSlopes(o, other *operand, resultSlopes []float64, tables, slopes [][]float64) {
+	if o.table == none || slopes[o.table] == nil {
+		return
+	}
+	otherValues := other.values(tables)
+	size := len(o.low)
+	for block := range len(resultSlopes) / size {
+		from := resultSlopes[block*size:][:size]
+		to := slopes[o.table][o.start(block):]
+		factors := otherValues[other.start(block):]
+		if !s.summed {
 			for i, x := range from {
-				k, l := operand.low[i], other.low[i]
-				to[k] += float64(x * factors[l])
-				to1[k] += float64(x * factors1[l])
+				to[o.low[i]] += float64(x * factors[other.low[i]])
 			}
+			continue
+		}
+		to1, factors1 := to[o.summed:], factors[other.summed:] // where the eliminated variable is 1
+		for i, x := range from {
+			k, l := o.low[i], other.low[i]
+			to[k] += float64(x * factors[l])
+			to1[k] += float64(x * factors1[l])
 		}
 	}
-	update(&s.a, &s.b)
-	update(&s.b, &s.a)
 }

@@ -32,7 +32,7 @@ type decoder struct {
 	entities     []entity
 	index        map[string]int    // the index in entities, by reference
 	providers    map[string][]int  // the indexes of the entities that provide an API, by its reference
-	dependencies map[string][]link // what the dependencyOf lists of other entities add to an entity, by its reference
+	dependencies map[string][]link // by reference: the links to the entities that list it under dependencyOf
 	steps        int               // the number of links that have been followed
 }
 
@@ -144,14 +144,16 @@ func (r *decoder) assignNames() {
 	var others []*entity
 	for _, kind := range []string{"component", "resource"} {
 		for i := range r.entities {
-			switch e := &r.entities[i]; {
-			case e.kind != kind || !e.canBeCalled():
-			case owners[strings.ToLower(e.name)] != nil:
-				others = append(others, e)
-			default:
-				e.unique = e.name
-				owners[strings.ToLower(e.name)] = e
+			e := &r.entities[i]
+			if e.kind != kind || !e.canBeCalled() {
+				continue
 			}
+			if owners[strings.ToLower(e.name)] != nil {
+				others = append(others, e)
+				continue
+			}
+			e.unique = e.name
+			owners[strings.ToLower(e.name)] = e
 		}
 	}
 	for _, e := range others {
@@ -215,7 +217,8 @@ func (r *decoder) links(e *entity) []link {
 		l := link{to: -1, name: nameIn(reference), source: "dependsOn", at: on.Pos()}
 		if i, known := r.index[reference]; known {
 			l.to = i
-		} else if strings.EqualFold(l.name, e.name) { // a different entity, which must not be mistaken for e
+		} else if strings.EqualFold(l.name, e.name) {
+			// The unknown entity has the same name as e. Rename it, so that the call does not seem to go to e itself.
 			kind, _, _ := strings.Cut(reference, ":")
 			l.name += "-" + kind
 		}
@@ -245,37 +248,61 @@ func (r *decoder) service(e *entity) topology.Service {
 		s.Remark = "a Resource in the Backstage catalog"
 		return s // the services that depend on it get its dependencies
 	}
-	called := map[string]bool{s.Name: true} // so that e never calls itself
-	followed := map[*entity]bool{e: true}
-	// follow adds the calls of an entity and of the resources that it depends on. It returns the libraries among their
-	// dependencies.
-	follow := func(from *entity, doubt string) (libraries []*entity) {
-		for queue := r.links(from); len(queue) > 0 && r.step(e); queue = queue[1:] {
-			l := queue[0]
-			if l.to >= 0 {
-				other := &r.entities[l.to]
-				l.name = other.unique
+	c := callCollector{
+		decoder:  r,
+		caller:   e,
+		called:   map[string]bool{s.Name: true}, // so that e never calls itself
+		followed: map[*entity]bool{e: true},
+	}
+	c.follow(e, "")
+	// A service may use only a part of a library, so the calls that it inherits from one are doubtful.
+	// Following a library can add more libraries to the list.
+	for i := 0; i < len(c.libraries); i++ {
+		library := c.libraries[i]
+		c.follow(library, "called by the library "+library.name)
+	}
+	s.Calls = c.calls
+	return s
+}
+
+// A callCollector gathers the calls of one component.
+type callCollector struct {
+	*decoder
+	caller    *entity
+	calls     []topology.Call
+	called    map[string]bool  // the names that need no further call
+	followed  map[*entity]bool // the entities that have been reached
+	libraries []*entity        // the libraries that have been reached, in order
+}
+
+// follow adds calls to the dependencies of the entity from, and to those of the resources among them. It adds the
+// libraries among them to c.libraries. doubt is the reason why these calls may not exist, or "".
+func (c *callCollector) follow(from *entity, doubt string) {
+	queue := c.links(from)
+	for i := 0; i < len(queue); i++ {
+		if withinLimit := c.step(c.caller); !withinLimit {
+			return
+		}
+		l := queue[i]
+		callee := l.name
+		if l.to >= 0 {
+			other := &c.entities[l.to]
+			callee = other.unique // "" if it is not a service
+			if !c.followed[other] {
+				c.followed[other] = true
 				switch {
-				case followed[other]:
 				case other.kind == "resource":
-					queue = append(queue, r.links(other)...)
+					queue = append(queue, c.links(other)...)
 				case other.kind == "component" && !other.canBeCalled():
-					libraries = append(libraries, other)
+					c.libraries = append(c.libraries, other)
 				}
-				followed[other] = true
-			}
-			if l.name != "" && !called[l.name] {
-				called[l.name] = true
-				s.Calls = append(s.Calls, topology.Call{To: l.name, Source: l.source, Doubt: doubt, Pos: l.at})
 			}
 		}
-		return libraries
+		if callee != "" && !c.called[callee] {
+			c.called[callee] = true
+			c.calls = append(c.calls, topology.Call{To: callee, Source: l.source, Doubt: doubt, Pos: l.at})
+		}
 	}
-	// A service may use only a part of a library, so the calls that it inherits from one are doubtful.
-	for libraries := follow(e, ""); len(libraries) > 0; libraries = libraries[1:] {
-		libraries = append(libraries, follow(libraries[0], "called by the library "+libraries[0].name)...)
-	}
-	return s
 }
 
 // step counts one link that is followed for e, and reports whether the total is within maxSteps. If not, it records an

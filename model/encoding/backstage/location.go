@@ -30,11 +30,14 @@ func (r *decoder) checkLocation(e *entity, files []topology.File) {
 func matchesPath(pattern, file string) bool {
 	separator := string(filepath.Separator)
 	before, after, anyDepth := strings.Cut(pattern, "**"+separator)
+	if !anyDepth {
+		matches, _ := filepath.Match(pattern, file)
+		return matches
+	}
+	// Try "**/" as "", "*/", "*/*/" and so on, up to the number of folders in file.
 	for depth := range strings.Count(file, separator) + 1 {
-		if anyDepth {
-			pattern = before + strings.Repeat("*"+separator, depth) + after
-		}
-		if matches, _ := filepath.Match(pattern, file); matches {
+		expanded := before + strings.Repeat("*"+separator, depth) + after
+		if matches, _ := filepath.Match(expanded, file); matches {
 			return true
 		}
 	}

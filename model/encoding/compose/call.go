@@ -17,51 +17,66 @@ const dependsOn = "depends_on"
 // its network_mode, and its depends_on and links entries. A call is doubtful if Call.Doubt gives a reason
 // why it may not exist, and certain otherwise.
 //
-// A variable that several services share gives only doubtful calls, and a data store ignores it if a service of
-// another kind has it too. Services that are left out make no calls, unless a call brings them back.
+// A service is "left out" of the model if no request seems to need it, such as a job or a monitoring tool. Such a
+// service makes no calls. But a service that only looked like a job is put back if another one sends it requests.
 func (r *decoder) findCalls() {
-	// Services can share a variable through an env_file or a YAML anchor. Its position identifies it.
-	users := map[model.Pos]int{}
-	usedByNonStore := map[model.Pos]bool{}
-	for _, s := range r.services {
-		for _, v := range s.environment {
-			users[v.at]++
-			usedByNonStore[v.at] = usedByNonStore[v.at] || !s.store
-		}
-	}
-	// addCalls adds all calls of s.
-	addCalls := func(s *service) {
-		for _, v := range s.environment {
-			if s.store && usedByNonStore[v.at] && users[v.at] > 1 {
-				continue // the variable is meant for the other services
-			}
-			doubt := ""
-			if n := users[v.at]; n > 1 {
-				doubt = fmt.Sprintf("found in a setting that %d services share", n)
-			}
-			call := topology.Call{Source: v.name, Doubt: doubt, Pos: v.at}
-			r.callAddresses(s, topology.Addresses(v.name, v.value), call)
-		}
-		if s.network != nil {
-			r.addCall(s, s.network, topology.Call{Source: "network_mode", Pos: s.Pos})
-		}
-		r.readArguments(s, "entrypoint")
-		r.readArguments(s, "command")
-		r.readConfigs(s)
-		r.addDiscoveredRoutes(s)
-		r.addDeclaredCalls(s)
-	}
-	// A call can bring back a service that was left out, so repeat until no unread service is left.
+	uses := r.variableUses()
+	// A call can put back a service that was left out, so repeat until a pass finds no unread service.
 	read := map[*service]bool{}
-	for before := -1; len(read) > before; {
-		before = len(read)
+	for progress := true; progress; {
+		progress = false
 		for _, s := range r.services {
 			if s.leftOut == "" && !read[s] && !r.Failed {
 				read[s] = true
-				addCalls(s)
+				progress = true
+				r.addCallsOf(s, uses)
 			}
 		}
 	}
+}
+
+// A variableUse says which services have one definition of an environment variable. They can share it through an
+// env_file or a YAML anchor.
+type variableUse struct {
+	services   int  // their number
+	byNonStore bool // at least one of them is not a data store
+}
+
+// variableUses returns the use of each environment variable, by the position of its definition.
+func (r *decoder) variableUses() map[model.Pos]variableUse {
+	uses := map[model.Pos]variableUse{}
+	for _, s := range r.services {
+		for _, v := range s.environment {
+			use := uses[v.at]
+			use.services++
+			use.byNonStore = use.byNonStore || !s.store
+			uses[v.at] = use
+		}
+	}
+	return uses
+}
+
+// addCallsOf adds all calls of s. A variable that several services share gives only doubtful calls. A data store
+// ignores such a variable if a service of another kind has it too.
+func (r *decoder) addCallsOf(s *service, uses map[model.Pos]variableUse) {
+	for _, v := range s.environment {
+		call := topology.Call{Source: v.name, Pos: v.at}
+		if use := uses[v.at]; use.services > 1 {
+			if s.store && use.byNonStore {
+				continue // the variable is meant for the other services
+			}
+			call.Doubt = fmt.Sprintf("found in a setting that %d services share", use.services)
+		}
+		r.callAddresses(s, topology.Addresses(v.name, v.value), call)
+	}
+	if s.network != nil {
+		r.addCall(s, s.network, topology.Call{Source: "network_mode", Pos: s.Pos})
+	}
+	r.readArguments(s, "entrypoint")
+	r.readArguments(s, "command")
+	r.readConfigs(s)
+	r.addDiscoveredRoutes(s)
+	r.addDeclaredCalls(s)
 }
 
 // startOrderDoubt is the Call.Doubt of a call that is inferred only from the start order.
@@ -78,8 +93,16 @@ func (r *decoder) callUncalled() {
 		}
 	}
 	for _, s := range r.services {
+		if s.leftOut != "" || s.store {
+			continue
+		}
 		for _, d := range s.dependsOn {
-			if to := r.index[d.name]; to != nil && s.leftOut == "" && !s.store && !called[d.name] && to.Entry == "" {
+			to := r.index[d.name]
+			if to == nil {
+				continue
+			}
+			getsRequests := called[d.name] || to.Entry != "" // Entry says how users reach it
+			if !getsRequests {
 				r.addCall(s, to, topology.Call{Source: dependsOn, Doubt: startOrderDoubt, Pos: s.Pos})
 			}
 		}
@@ -90,23 +113,27 @@ func (r *decoder) callUncalled() {
 // discovers services by their VIRTUAL_HOST variable, and Traefik by their labels.
 func (r *decoder) addDiscoveredRoutes(s *service) {
 	for _, to := range r.routed {
-		byVariable := to.route.name == virtualHost // otherwise to.route is a Traefik label
-		// Each kind of proxy discovers only the services that are marked for it. Title names the software.
-		if byVariable && s.Title == "nginx" || !byVariable && s.Title == "Traefik" {
+		proxy := "Traefik"
+		if to.route.name == virtualHost {
+			proxy = "nginx"
+		}
+		if s.Title == proxy { // Title names the software that s runs
 			r.addCall(s, to, topology.Call{Source: to.route.name, Pos: to.route.at})
 		}
 	}
 }
 
-// addDeclaredCalls uses the depends_on and links entries of s. A depends_on entry confirms a call that a
-// setting suggests (see confirmsCallTo). By itself, it adds a doubtful call only if its target is a data store or a
-// connection pooler, or if s seems to forward requests: it is a proxy, or an entry point without a certain call. A
-// link always adds a doubtful call.
+// addDeclaredCalls adds calls from the depends_on and links entries of s.
+//
+//   - If a setting already suggests the call, a depends_on entry can make it certain; see confirmsCallTo.
+//   - Otherwise the entry adds a doubtful call if its target is a data store or a connection pooler, or if s seems to
+//     forward requests.
+//   - A link always adds a doubtful call.
 func (r *decoder) addDeclaredCalls(s *service) {
 	hasCertainCall := slices.ContainsFunc(s.Calls, func(c topology.Call) bool { return c.Doubt == "" })
 	// A known proxy forwards requests. So, probably, does a service with a published port (s.Entry) whose
 	// settings show no certain call, because it has to get its responses from somewhere.
-	forwards := s.proxy || s.Entry != "" && !hasCertainCall
+	forwards := s.proxy || (s.Entry != "" && !hasCertainCall)
 	for _, d := range s.dependsOn {
 		to := r.index[d.name]
 		if to == nil {
@@ -163,14 +190,11 @@ func (r *decoder) readArguments(s *service, key string) {
 	}
 }
 
-// callAddresses adds a call from s to the service at each address, with the fields of template. An address for health
-// checks is only counted in s.watched. A call is marked as doubtful if it may be telemetry, if several services have
-// the host name, or if the address is a bare name, which counts only for a data store or its connection pooler.
+// callAddresses adds a call from s to the service at each address, with the fields of template.
 //
-// An unknown host counts only if the text is certainly an address. If it looks like a data store or a managed service,
-// it becomes an external service. Otherwise it gets a doubtful call, unless it is a tool that models leave out.
-//
-// A service that was left out as a probable job is brought back if s sends it requests.
+// A call is doubtful if it may be telemetry, or if several services have the host name. A bare name that is not written
+// as an address gives a doubtful call, and only to a data store or a connection pooler. An address for health checks
+// gives no call, and is only counted in s.watched.
 func (r *decoder) callAddresses(s *service, addresses []topology.Address, template topology.Call) {
 	for _, a := range addresses {
 		call := template
@@ -179,6 +203,7 @@ func (r *decoder) callAddresses(s *service, addresses []topology.Address, templa
 		if linked := s.links[a.Host]; linked != nil {
 			targets = []*service{linked}
 		}
+		unknownHost := targets == nil
 		switch a.For { // what s uses the address for
 		case topology.Watch: // health checks
 			s.watched++
@@ -191,20 +216,20 @@ func (r *decoder) callAddresses(s *service, addresses []topology.Address, templa
 			})
 			call.Doubt = cmp.Or(call.Doubt, "a setting mentions its name, but not as an address")
 		}
-		// Here targets is nil only if no service has this host name. A list that was emptied above is not nil.
-		switch {
-		case len(targets) > 1:
+		if len(targets) > 1 {
 			call.Doubt = "several services have the name " + a.Host
-		case targets == nil && a.Certain && a.Software() != "":
-			// The unknown host looks like a data store or a managed service.
-			targets = []*service{r.addExternal(a, call.Pos)}
-		case targets == nil && a.Certain && topology.SoftwareOf(a.Host, "").LeftOut == "":
-			// The unknown host is not named after a tool that models leave out, such as Prometheus.
-			call.Doubt = "not defined in the files"
-			targets = []*service{{Service: topology.Service{Name: a.Host}}}
+		}
+		// An unknown host counts only if the text is certainly an address.
+		if unknownHost && a.Certain {
+			if a.Software() != "" { // it looks like a data store or a managed service
+				targets = []*service{r.addExternal(a, call.Pos)}
+			} else if isTool := topology.SoftwareOf(a.Host, "").LeftOut != ""; !isTool { // such as Prometheus
+				call.Doubt = "not defined in the files"
+				targets = []*service{{Service: topology.Service{Name: a.Host}}}
+			}
 		}
 		for _, to := range targets {
-			if to.maybeJob && a.For == topology.Ask { // a job gets no requests
+			if to.maybeJob && a.For == topology.Ask { // it gets requests, so it is not a job after all
 				to.leftOut = ""
 			}
 			r.addCall(s, to, call)
@@ -217,8 +242,10 @@ func (r *decoder) callAddresses(s *service, addresses []topology.Address, templa
 // against the size limit of the import, and exceeding that limit is an error.
 // The call is optional if the callee is, or if the depends_on entry of s for it has "required: false".
 func (r *decoder) addCall(s, to *service, call topology.Call) {
-	// spend charges this call to the size limit, and returns false if the limit is exceeded.
-	if s == to || to.leftOut != "" || !r.spend(overhead, call.Pos) {
+	if s == to || to.leftOut != "" {
+		return
+	}
+	if withinLimit := r.spend(overhead, call.Pos); !withinLimit {
 		return
 	}
 	call.To = to.Name
@@ -255,7 +282,9 @@ func (r *decoder) weakenRoutes() {
 			return gateway.routes[c.To] && named[strings.ToLower(c.To)]
 		})
 		for i := range gateway.Calls {
-			if c := &gateway.Calls[i]; gateway.routes[c.To] && !named[strings.ToLower(c.To)] {
+			c := &gateway.Calls[i]
+			isUnnamedRoute := gateway.routes[c.To] && !named[strings.ToLower(c.To)]
+			if isUnnamedRoute {
 				c.Optional = c.Optional || someNamed
 				c.Doubt = cmp.Or(c.Doubt, "only one of several routes leads to it")
 			}

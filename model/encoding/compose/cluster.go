@@ -59,8 +59,7 @@ func (r *decoder) replicaLeaders() map[*service]*service {
 	found := false
 	for i, s := range r.services {
 		for _, c := range s.Calls {
-			// Join two data stores if one calls the other and they run the same known software (Title).
-			if to := r.index[c.To]; to != nil && s.store && to.store && s.Title != "" && s.Title == to.Title {
+			if to := r.index[c.To]; to != nil && sameStoreSoftware(s, to) {
 				groups.Join(i, position[to])
 				found = true
 			}
@@ -79,4 +78,9 @@ func (r *decoder) replicaLeaders() map[*service]*service {
 		leaders[s] = first[group]
 	}
 	return leaders
+}
+
+// sameStoreSoftware reports whether a and b are data stores that run the same known software, which their Title names.
+func sameStoreSoftware(a, b *service) bool {
+	return a.store && b.store && a.Title != "" && a.Title == b.Title
 }

@@ -42,28 +42,12 @@ func (r *decoder) configsOf(s *service) []configUse {
 	}
 	for _, l := range s.valuesAt("configs") {
 		for _, n := range l.Items() {
-			name := n
-			if n.IsMap() {
-				name = n.Get("source")
-			}
-			// Look up the top-level "configs" entry with this name. It has either inline content or a file.
-			declared := r.declared[r.interpolate(l.project, name)]
-			if content := declared.Get("content"); content != nil {
-				add(r.config(name.Text(), []byte(r.interpolate(declared.project, content))), n.Pos())
-			} else if file := declared.Get("file"); file != nil {
-				add(r.configFile(declared.project.file, r.interpolate(declared.project, file)), n.Pos())
-			}
+			add(r.declaredConfig(layer{Node: n, project: l.project}), n.Pos())
 		}
 	}
 	for _, l := range s.valuesAt("volumes") {
 		for _, n := range l.Items() {
-			var source, target string
-			if n.IsMap() {
-				source = r.interpolate(l.project, n.Get("source"))
-				target = r.interpolate(l.project, n.Get("target"))
-			} else {
-				source, target, _ = strings.Cut(r.interpolate(l.project, n), ":")
-			}
+			source, target := r.mountPaths(layer{Node: n, project: l.project})
 			if strings.HasPrefix(source, ".") { // a relative path, not the name of a volume
 				for _, file := range r.candidateFiles(l.project.file, source, target) {
 					add(r.configFile(l.project.file, file), n.Pos())
@@ -78,13 +62,44 @@ func (r *decoder) configsOf(s *service) []configUse {
 	return list
 }
 
+// declaredConfig returns the file that an entry in the "configs" list of a service refers to. The top-level "configs"
+// section defines it, by inline content or by a path. The result is nil if there is no such file to search.
+func (r *decoder) declaredConfig(entry layer) *config {
+	name := entry.Node
+	if entry.IsMap() {
+		name = entry.Get("source")
+	}
+	declared := r.declared[r.interpolate(entry.project, name)]
+	if content := declared.Get("content"); content != nil {
+		text := r.interpolate(declared.project, content)
+		return r.config(name.Text(), []byte(text))
+	}
+	if file := declared.Get("file"); file != nil {
+		return r.configFile(declared.project.file, r.interpolate(declared.project, file))
+	}
+	return nil
+}
+
+// mountPaths returns the source and target of an entry in the "volumes" list of a service. The entry is a map, or a
+// text such as "./nginx.conf:/etc/nginx/nginx.conf".
+func (r *decoder) mountPaths(entry layer) (source, target string) {
+	p := entry.project
+	if entry.IsMap() {
+		return r.interpolate(p, entry.Get("source")), r.interpolate(p, entry.Get("target"))
+	}
+	source, target, _ = strings.Cut(r.interpolate(p, entry.Node), ":")
+	return source, target
+}
+
 // configLocation matches the paths in a container where programs usually look for their configuration.
 var configLocation = regexp.MustCompile(`(?i)^/etc/|conf|setting|template|rules|routes`)
 
-// candidateFiles returns the files that may be configuration when source, a path relative to the file
-// from, is mounted or copied to target in a container. If source is not named like a configuration file and target
-// matches configLocation, these are the files in the folder source. Otherwise it is only source. A folder that the
-// import may not read, because it is outside the project, is noted for a warning.
+// candidateFiles returns the files that may be configuration when source is mounted or copied to target in a
+// container. source is relative to the file from.
+//
+// Usually the result is source itself. But if source is not named like a configuration file and target matches
+// configLocation, source is taken to be a folder, and the result lists its files. A folder outside the project cannot
+// be read, and is noted for a warning.
 func (r *decoder) candidateFiles(from, source, target string) []string {
 	if isConfigFile(source) || !configLocation.MatchString(target) {
 		return []string{source}
@@ -144,44 +159,52 @@ func (r *decoder) config(name string, text []byte) *config {
 var errNotSearched = fmt.Errorf("only UTF-8 text of up to %d MiB is searched", maxConfig>>20)
 
 // readConfigs adds calls from s to the addresses in its configuration files.
-//
-// A file that several services share does not show who calls whom. From such a file, readConfigs adds only
-// the services in the depends_on list of s. Such a call is doubtful unless that entry confirms it (confirmsCallTo).
-//
-// From an unshared file, it also records the callees in s.routes, for weakenRoutes. It leaves out servers
-// that are alternatives to each other, which have an Address.Group.
 func (r *decoder) readConfigs(s *service) {
 	for _, u := range s.configs {
 		addresses := u.addresses
-		// Substitute the variables of s. Both calls to spend charge the work to the size limit of the import.
-		if strings.Contains(u.text, "$") && r.spend(len(u.text), u.at) {
-			addresses = topology.AddressesIn(substitute(u.text, s.environment))
+		// spend charges work to the size limit of the import.
+		if strings.Contains(u.text, "$") {
+			if withinLimit := r.spend(len(u.text), u.at); withinLimit {
+				addresses = topology.AddressesIn(substitute(u.text, s.environment))
+			}
 		}
-		if !r.spend(len(addresses), u.at) {
+		if withinLimit := r.spend(len(addresses), u.at); !withinLimit {
 			return
 		}
 		for _, a := range addresses {
-			call := topology.Call{Source: u.name, Pos: u.at}
 			if u.users == 1 {
-				r.callAddresses(s, []topology.Address{a}, call)
-				for _, to := range r.hosts[a.Host] {
-					if _, called := s.calls[to.Name]; called && a.Group == "" {
-						s.routes[to.Name] = true
-					}
-				}
-				continue
-			}
-			for _, to := range r.hosts[a.Host] {
-				entry, declared := s.startDependency(to.Name)
-				if !declared {
-					continue
-				}
-				call.Doubt = ""
-				if !entry.confirmsCallTo(to) {
-					call.Doubt = fmt.Sprintf("found in %s, which %d services share", u.name, u.users)
-				}
-				r.addCall(s, to, call)
+				r.callFromOwnConfig(s, u, a)
+			} else {
+				r.callFromSharedConfig(s, u, a)
 			}
 		}
+	}
+}
+
+// callFromOwnConfig adds the calls to an address in a configuration file that only s uses. It also records the callees
+// in s.routes, unless the address is in a group of interchangeable servers.
+func (r *decoder) callFromOwnConfig(s *service, u configUse, a topology.Address) {
+	r.callAddresses(s, []topology.Address{a}, topology.Call{Source: u.name, Pos: u.at})
+	for _, to := range r.hosts[a.Host] {
+		if _, called := s.calls[to.Name]; called && a.Group == "" {
+			s.routes[to.Name] = true
+		}
+	}
+}
+
+// callFromSharedConfig adds the calls to an address in a configuration file that s shares with other services. Such a
+// file does not show who calls whom, so the callee must also be in the depends_on list of s. The call is doubtful
+// unless that entry confirms it.
+func (r *decoder) callFromSharedConfig(s *service, u configUse, a topology.Address) {
+	for _, to := range r.hosts[a.Host] {
+		entry, declared := s.startDependency(to.Name)
+		if !declared {
+			continue
+		}
+		call := topology.Call{Source: u.name, Pos: u.at}
+		if !entry.confirmsCallTo(to) {
+			call.Doubt = fmt.Sprintf("found in %s, which %d services share", u.name, u.users)
+		}
+		r.addCall(s, to, call)
 	}
 }

@@ -20,10 +20,13 @@
 // found by topology.Addresses. Decode searches the environment, the command, the entrypoint, mounted
 // configuration files and folders, and whatever a Dockerfile sets or copies.
 //
-// Without an address, a service is assumed to call the services that it links to, and the data stores in
-// its depends_on list. A proxy is assumed to call everything in that list, and so is an entry point that
-// has no certain call. So is any service that lists a service which nothing else is known to call. All these
-// calls are marked as doubtful. An entry with "required: false" makes a call optional.
+// Without an address, Decode assumes these calls, and marks them as doubtful:
+//
+//   - A service calls the services that it links to.
+//   - A service calls the data stores in its depends_on list, and the services there that have no other known caller.
+//   - A proxy calls everything in its depends_on list. So does an entry point that has no certain call.
+//
+// A depends_on entry with "required: false" makes a call optional.
 //
 // Data stores that run the same software and refer to each other are replicas of one service. Calls to a
 // service are optional if its OpenTelemetry resource attribute service.criticality is medium or low.
@@ -189,9 +192,9 @@ func (r *decoder) leaveOutStatusPages() {
 			_, calls := other.calls[s.Name]
 			return calls
 		}
-		// s.watched counts the addresses that s uses only for health checks.
-		if s.watched > 1 && len(s.Calls) == 0 && s.leftOut == "" && !slices.ContainsFunc(r.services, callsIt) {
-			s.leftOut = topology.Operators
+		onlyChecksHealth := s.watched > 1 && len(s.Calls) == 0 // watched counts its addresses for health checks
+		if onlyChecksHealth && s.leftOut == "" && !slices.ContainsFunc(r.services, callsIt) {
+			s.leftOut = topology.Operators // the reason for leaving out an admin tool
 		}
 	}
 }

@@ -58,21 +58,28 @@ func (r *decoder) imageOf(s *service) image {
 	if !path.IsAbs(context) {
 		built.file = path.Join(path.Dir(build.project.file), built.file)
 	}
-	// Join continued lines with a NUL, so that they can still be counted.
-	joined := lineContinuation.ReplaceAllString(string(f.Data), "\x00")
+	r.readInstructions(&built, f)
+	return built
+}
+
+// readInstructions adds what the ENV, ARG, COPY and ADD instructions of a Dockerfile show to the image.
+func (r *decoder) readInstructions(built *image, dockerfile topology.File) {
+	// Join continued lines with a marker, so that they can still be counted.
+	const continued = "\x00"
+	joined := lineContinuation.ReplaceAllString(string(dockerfile.Data), continued)
 	line := 1
 	for text := range strings.SplitSeq(joined, "\n") {
-		at := model.Pos{File: f.Name, Line: line, Column: 1}
-		line += 1 + strings.Count(text, "\x00")
-		instruction, args, _ := strings.Cut(strings.TrimSpace(strings.ReplaceAll(text, "\x00", " ")), " ")
+		at := model.Pos{File: dockerfile.Name, Line: line, Column: 1}
+		line += 1 + strings.Count(text, continued)
+		text = strings.TrimSpace(strings.ReplaceAll(text, continued, " "))
+		instruction, args, _ := strings.Cut(text, " ")
 		switch strings.ToUpper(instruction) {
 		case "ENV", "ARG":
-			r.readEnvInstruction(&built, args, at)
+			r.readEnvInstruction(built, args, at)
 		case "COPY", "ADD":
-			r.readCopyInstruction(&built, args)
+			r.readCopyInstruction(built, args)
 		}
 	}
-	return built
 }
 
 // readEnvInstruction adds the variables in the arguments of an ENV or ARG instruction to the image. It accepts
@@ -87,8 +94,11 @@ func (r *decoder) readEnvInstruction(built *image, args string, at model.Pos) {
 	for i, word := range words {
 		at.Column = 1 + i // findCalls identifies variables by position, so each needs its own
 		name, value, hasValue := strings.Cut(word, "=")
+		if !hasValue {
+			continue
+		}
 		// spend charges the variable to the size limit of the import.
-		if hasValue && r.spend(len(value)+overhead, at) {
+		if withinLimit := r.spend(len(value)+overhead, at); withinLimit {
 			value = substitute(strings.Trim(value, `"'`), built.environment)
 			built.environment = append(built.environment, variable{name: name, value: value, at: at})
 		}
@@ -102,7 +112,12 @@ func (r *decoder) readCopyInstruction(built *image, args string) {
 	words := slices.DeleteFunc(strings.Fields(args), func(word string) bool {
 		return strings.HasPrefix(word, "--") && !strings.HasPrefix(word, "--from")
 	})
-	if len(words) < 2 || strings.HasPrefix(words[0], "--from") || path.Clean(words[0]) == "." {
+	if len(words) < 2 {
+		return
+	}
+	fromOtherImage := strings.HasPrefix(words[0], "--from")
+	wholeContext := path.Clean(words[0]) == "."
+	if fromOtherImage || wholeContext {
 		return
 	}
 	target := words[len(words)-1]

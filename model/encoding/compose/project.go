@@ -45,10 +45,12 @@ func isEnvFile(file string) bool {
 	return filepath.Ext(base) == ".env" || strings.HasPrefix(base, ".env.")
 }
 
-// load adds the services in the given files to r. Environment files among them supply the variables, and otherwise
-// the .env next to the first Compose file does. If the only Compose file has a standard name (MainFiles), load also
-// reads its companions, such as compose.override.yaml. It follows "include" lists, and sets the active profiles from
-// COMPOSE_PROFILES. It reports an error if none of the given files is a Compose file.
+// load adds the services in the given files to r, and in the files that they include. It reports an error if none of
+// the given files is a Compose file.
+//
+// The variables come from the environment files among the given files or, if there are none, from the .env next to the
+// first Compose file. COMPOSE_PROFILES sets the active profiles. If the only Compose file has a standard name, load
+// also reads the files that Compose would merge with it, such as compose.override.yaml.
 func (r *decoder) load(files []topology.File) {
 	var composeFiles []topology.File
 	values := variables{}
@@ -134,9 +136,7 @@ func (known variables) withDefaults(list []variable) variables {
 	return values
 }
 
-// addFile adds the services in the Compose file f, as a new layer over any that are already defined. A service with
-// the tag !override loses its earlier layers, and one with !reset is removed. Relative paths in f start from the
-// folder of the file base.
+// addFile adds the services in the Compose file f. Relative paths in f start from the folder of the file base.
 //
 // addFile also adds the files that f includes, and records the project's name, its configs, and any overlay network,
 // which implies Docker Swarm. It reports an error for a Kubernetes manifest and for version 1 of the format.
@@ -147,15 +147,10 @@ func (r *decoder) addFile(f topology.File, base string, values variables) {
 				"This is a Kubernetes manifest, not a Compose file.")
 			return
 		}
-		if document.Get("services") == nil {
-			// Version 1 of the format has its services at the top level.
-			for name, n := range document.Entries() {
-				if n.IsMap() && (n.Get("image") != nil || n.Get("build") != nil) {
-					r.errorf(name.Pos(), "Move the services under a top-level `services:` key.",
-						"This file uses version 1 of the Compose format, which is no longer supported.")
-					return
-				}
-			}
+		if name := version1Service(document); name != nil {
+			r.errorf(name.Pos(), "Move the services under a top-level `services:` key.",
+				"This file uses version 1 of the Compose format, which is no longer supported.")
+			return
 		}
 		p := &project{file: base, values: values, services: document.Get("services")}
 		if title := document.Get("name"); title != nil {
@@ -171,23 +166,43 @@ func (r *decoder) addFile(f topology.File, base string, values variables) {
 		}
 		r.include(document.Get("include"), p)
 		for name, n := range p.services.Entries() {
-			s := r.index[name.Text()]
-			if n.Tag() == "!reset" {
-				delete(r.index, name.Text())
-				r.services = slices.DeleteFunc(r.services, func(other *service) bool { return other == s })
-				continue
-			}
-			if s == nil {
-				s = &service{Service: topology.Service{Name: name.Text(), Pos: name.Pos()}}
-				r.index[s.Name] = s
-				r.services = append(r.services, s)
-			}
-			if n.Tag() == "!override" {
-				s.layers = nil
-			}
-			s.layers = append(s.layers, r.withBases(layer{Node: n, project: p}, 0)...)
+			r.addDefinition(name, layer{Node: n, project: p})
 		}
 	}
+}
+
+// version1Service returns the name of the first service that a document defines at its top level, as version 1 of the
+// format does. It returns nil if there is none, or if the document has a "services" section.
+func version1Service(document *yaml.Node) *yaml.Node {
+	if document.Get("services") != nil {
+		return nil
+	}
+	for name, n := range document.Entries() {
+		if n.IsMap() && (n.Get("image") != nil || n.Get("build") != nil) {
+			return name
+		}
+	}
+	return nil
+}
+
+// addDefinition adds l as a new layer of the named service, and creates the service if it is new. If l has the tag
+// !override, the service loses its earlier layers. If l has the tag !reset, the service is removed.
+func (r *decoder) addDefinition(name *yaml.Node, l layer) {
+	s := r.index[name.Text()]
+	if l.Tag() == "!reset" {
+		delete(r.index, name.Text())
+		r.services = slices.DeleteFunc(r.services, func(other *service) bool { return other == s })
+		return
+	}
+	if s == nil {
+		s = &service{Service: topology.Service{Name: name.Text(), Pos: name.Pos()}}
+		r.index[s.Name] = s
+		r.services = append(r.services, s)
+	}
+	if l.Tag() == "!override" {
+		s.layers = nil
+	}
+	s.layers = append(s.layers, r.withBases(l, 0)...)
 }
 
 // include adds the files in the "include" list of the project p. The list can be nil. It skips files that
@@ -261,8 +276,11 @@ func (r *decoder) openRequired(p *project, n *yaml.Node) (topology.File, bool) {
 // chain is too long, and the result is then incomplete.
 func (r *decoder) withBases(l layer, depth int) []layer {
 	extends := l.Get("extends")
+	if extends == nil {
+		return []layer{l}
+	}
 	// spend charges each step of the chain to the size limit of the import.
-	if extends == nil || !r.spend(overhead, extends.Pos()) {
+	if withinLimit := r.spend(overhead, extends.Pos()); !withinLimit {
 		return []layer{l}
 	}
 	name := extends

@@ -36,7 +36,7 @@ type service struct {
 	failsOver bool               // it is configured for automatic failover
 	optional  bool               // its callers can do without it
 	joined    bool               // it has been merged into another service as a replica
-	leftOut   string             // why no request needs it; "" if requests may need it
+	leftOut   string             // why the model omits it, such as topology.Job; "" if requests may need it
 	maybeJob  bool               // it is left out only because its name or command suggests a job
 
 	calls   map[string]int  // the index in Calls, by the name of the callee
@@ -69,10 +69,12 @@ func (r *decoder) findServices() {
 	for _, s := range r.services {
 		r.describe(s)
 		profiles := r.settingList(s, "profiles")
+		isKnownTool := s.leftOut != "" && s.leftOut != topology.Job // describe has set leftOut from the software
 		switch {
 		case len(profiles) > 0 && !slices.ContainsFunc(profiles, isActive):
 			s.leftOut = "only runs with the profile " + profiles[0]
-		case s.leftOut != "" && s.leftOut != topology.Job: // describe has already found a reason
+		case isKnownTool:
+		// Keep that reason.
 		case jobs[s.Name] || strings.HasSuffix(r.setting(s, "deploy", "mode"), "-job"):
 			// Another service waits for s to finish, or its mode is "replicated-job" or "global-job".
 			s.leftOut = topology.Job
@@ -99,23 +101,7 @@ func (r *decoder) readDependsOn() (jobs map[string]bool) {
 	for _, s := range r.services {
 		s.startIndex = map[string]int{}
 		for _, on := range s.valuesAt("depends_on") {
-			if !on.IsMap() {
-				for _, name := range on.Items() {
-					s.setStartDependency(name, false)
-				}
-				continue
-			}
-			for key, options := range on.Entries() {
-				name := key.Text()
-				if options.Tag() == "!reset" {
-					if i, known := s.startIndex[name]; known {
-						s.dependsOn[i] = startDependency{} // names no service
-					}
-					continue
-				}
-				s.setStartDependency(key, r.interpolate(on.project, options.Get("required")) == "false")
-				jobs[name] = jobs[name] || options.Get("condition").Text() == "service_completed_successfully"
-			}
+			r.readDependsOnLayer(s, on, jobs)
 		}
 		for _, d := range s.dependsOn {
 			users[d.at]++
@@ -129,9 +115,33 @@ func (r *decoder) readDependsOn() (jobs map[string]bool) {
 	return jobs
 }
 
-// setStartDependency adds an entry to the depends_on list of s. It replaces an earlier entry with the same name.
-func (s *service) setStartDependency(name *yaml.Node, optional bool) {
-	d := startDependency{name: name.Text(), at: name.Pos(), optional: optional}
+// readDependsOnLayer adds the depends_on entries in one layer to s. They are a list of names, or a map from names to
+// options. It marks in jobs the services that must complete before s starts.
+func (r *decoder) readDependsOnLayer(s *service, on layer, jobs map[string]bool) {
+	if !on.IsMap() {
+		for _, name := range on.Items() {
+			s.setStartDependency(startDependency{name: name.Text(), at: name.Pos()})
+		}
+		return
+	}
+	for key, options := range on.Entries() {
+		name := key.Text()
+		if options.Tag() == "!reset" {
+			if i, known := s.startIndex[name]; known {
+				s.dependsOn[i] = startDependency{} // blank the entry, so that the other indexes stay valid
+			}
+			continue
+		}
+		optional := r.interpolate(on.project, options.Get("required")) == "false"
+		s.setStartDependency(startDependency{name: name, at: key.Pos(), optional: optional})
+		if !jobs[name] && options.Get("condition").Text() == "service_completed_successfully" {
+			jobs[name] = true
+		}
+	}
+}
+
+// setStartDependency adds the entry d to the depends_on list of s. It replaces an earlier entry with the same name.
+func (s *service) setStartDependency(d startDependency) {
 	if i, known := s.startIndex[d.name]; known {
 		s.dependsOn[i] = d
 		return
@@ -144,7 +154,7 @@ func (s *service) setStartDependency(name *yaml.Node, optional bool) {
 // none.
 func (s *service) startDependency(name string) (startDependency, bool) {
 	i, known := s.startIndex[name]
-	if !known || s.dependsOn[i].name != name {
+	if !known || s.dependsOn[i].name != name { // the names differ if !reset has blanked the entry
 		return startDependency{}, false
 	}
 	return s.dependsOn[i], true
@@ -198,7 +208,9 @@ func (r *decoder) addAliases(s *service) {
 	for _, host := range r.aliases(s) {
 		host = strings.ToLower(host)
 		// An alias cannot hide the name of a service, but several services can share an alias.
-		if named := r.hosts[host]; r.index[host] == nil && len(named) < maxPerHost && !slices.Contains(named, s) {
+		named := r.hosts[host]
+		isServiceName := r.index[host] != nil
+		if !isServiceName && len(named) < maxPerHost && !slices.Contains(named, s) {
 			r.hosts[host] = append(named, s)
 		}
 	}
@@ -256,8 +268,9 @@ func (r *decoder) describe(s *service) {
 	s.image = r.imageOf(s)
 	s.environment = r.environment(s)
 	// The name of the image or of a variable can show a failover tool, such as Patroni.
-	s.failsOver = topology.Takeover().MatchString(r.setting(s, "image")) ||
-		slices.ContainsFunc(s.environment, func(v variable) bool { return topology.Takeover().MatchString(v.name) })
+	namesFailoverTool := topology.Takeover().MatchString
+	s.failsOver = namesFailoverTool(r.setting(s, "image")) ||
+		slices.ContainsFunc(s.environment, func(v variable) bool { return namesFailoverTool(v.name) })
 	if !s.store {
 		s.configs = r.configsOf(s)
 	}
@@ -319,7 +332,10 @@ func (r *decoder) publishedPort(s *service) string {
 			}
 			text, _, _ := strings.Cut(r.interpolate(l.project, n), "/") // drop a protocol, such as "/tcp"
 			parts := strings.Split(text, ":")                           // [address:][host port:]container port
-			if published := parts[max(0, len(parts)-2)]; len(parts) > 1 && published != "" {
+			if len(parts) < 2 {
+				continue
+			}
+			if published := parts[len(parts)-2]; published != "" {
 				return published
 			}
 		}
@@ -333,13 +349,12 @@ func (r *decoder) environment(s *service) []variable {
 	var list []variable
 	index := map[string]int{}
 	set := func(v variable) {
-		i, known := index[v.name]
-		if !known {
-			i = len(list)
-			index[v.name] = i
-			list = append(list, v)
+		if i, known := index[v.name]; known {
+			list[i] = v
+			return
 		}
-		list[i] = v
+		index[v.name] = len(list)
+		list = append(list, v)
 	}
 	for _, v := range s.image.environment {
 		set(v)
@@ -410,7 +425,9 @@ func (r *decoder) readEnvFile(p *project, n *yaml.Node) []variable {
 		if r.given != nil && path.Base(name) == ".env" {
 			return r.given
 		}
-		if n.IsText() || n.Get("required").Text() != "false" || !errors.Is(err, fs.ErrNotExist) {
+		optional := !n.IsText() && n.Get("required").Text() == "false"
+		harmless := optional && errors.Is(err, fs.ErrNotExist)
+		if !harmless {
 			r.Report(model.Warning, "W165", n.Pos(),
 				"Create the file, or import the output of `docker compose config`.",
 				"Dependencies may be missing, because %.100q cannot be read: %v.", name, err)
@@ -418,11 +435,12 @@ func (r *decoder) readEnvFile(p *project, n *yaml.Node) []variable {
 		return nil
 	}
 	key := envFile{name: f.Name, raw: n.IsMap() && n.Get("format").Text() == "raw"}
-	switch _, known := r.envFiles[key]; {
-	case known:
-	case key.raw:
+	if list, known := r.envFiles[key]; known {
+		return list
+	}
+	if key.raw {
 		r.envFiles[key] = parseRawEnvFile(f)
-	default:
+	} else {
 		r.envFiles[key] = r.parseEnvFile(f, p.values)
 	}
 	return r.envFiles[key]

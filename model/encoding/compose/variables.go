@@ -80,7 +80,11 @@ func (e *expansion) expandText(text string, depth int) {
 			text = rest[1:]
 		case strings.HasPrefix(rest, "{"):
 			end := closingBrace(rest)
-			if end < 0 || depth > maxNested || !e.expandBraces(rest[1:end], depth) {
+			valid := end >= 0 && depth <= maxNested
+			if valid {
+				valid = e.expandBraces(rest[1:end], depth)
+			}
+			if !valid {
 				e.errorf(e.at, "Write it like `${NAME}` or `${NAME:-default}`, or use `$$` for a literal dollar sign.",
 					"This value contains an invalid variable reference.")
 				return
@@ -103,9 +107,9 @@ func (e *expansion) expandBraces(inner string, depth int) bool {
 		modifier = rest
 		isSet = value != ""
 	}
+	knownOperator := modifier == "" || strings.ContainsRune("-+?", rune(modifier[0]))
 	switch {
-	// The reference is malformed if it has no name or an unknown operator.
-	case name == "" || modifier != "" && !strings.ContainsRune("-+?", rune(modifier[0])):
+	case name == "" || !knownOperator:
 		return false
 	case strings.HasPrefix(modifier, "+"):
 		if isSet {
@@ -182,50 +186,64 @@ func (r *decoder) parseEnvFile(file topology.File, known variables) []variable {
 	for number := 1; text != "" && !r.Failed; number++ {
 		line, rest, _ := strings.Cut(text, "\n")
 		at := model.Pos{File: file.Name, Line: number, Column: 1 + countBlanks(line)}
-		// The name ends at the first "=" or ":", and can follow the word "export".
-		sign := strings.IndexAny(line, "=:")
-		name := strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(line[:max(0, sign)]), "export "))
-		switch trimmed := strings.TrimSpace(line); {
-		case trimmed == "" || trimmed[0] == '#' || sign < 0:
-			// A name without a value refers to the user's own environment, which is ignored.
+		// The name ends at the first "=" or ":". A name without a value refers to the user's own environment, which
+		// is ignored.
+		separator := strings.IndexAny(line, "=:")
+		isComment := strings.HasPrefix(strings.TrimSpace(line), "#")
+		if separator < 0 || isComment {
 			text = rest
 			continue
-		case name == "" || strings.ContainsAny(name, " \t\"'"):
+		}
+		name := strings.TrimSpace(line[:separator])
+		name = strings.TrimSpace(strings.TrimPrefix(name, "export "))
+		if name == "" || strings.ContainsAny(name, " \t\"'") {
 			r.errorf(at, "Write it as `NAME=value`.", "This line does not begin with a valid variable name.")
 			return nil
 		}
 
-		start := sign + 1 + countBlanks(line[sign+1:])
-		value := line[start:]
-		var quote byte
-		if start < len(line) && (line[start] == '"' || line[start] == '\'') {
-			// A quoted value can continue over several lines.
-			quote = line[start]
-			end := closingQuote(text, start)
-			if end < 0 {
-				r.errorf(at, "", "This value has no closing quotation mark.")
-				return nil
-			}
-			value = text[start+1 : end]
-			number += strings.Count(value, "\n")
-			_, rest, _ = strings.Cut(text[end:], "\n")
+		written, rest, closed := cutValue(text[separator+1:])
+		if !closed {
+			r.errorf(at, "", "This value has no closing quotation mark.")
+			return nil
 		}
 		text = rest
-
-		switch quote {
-		case '\'':
-			value = strings.ReplaceAll(value, `\'`, "'")
-		case '"':
-			value = r.expand(values, escapes.Replace(value), at)
-		default: // an unquoted value ends at a comment
-			// The leading space also finds a comment that is the whole value.
-			value, _, _ = strings.Cut(" "+value, " #")
-			value = r.expand(values, strings.TrimSpace(value), at)
-		}
+		number += strings.Count(written, "\n")
+		value := r.decodeValue(written, values, at)
 		values[name] = value
 		list = append(list, variable{name: name, value: value, at: at})
 	}
 	return list
+}
+
+// cutValue returns the value at the start of text as it is written, with any quotes, and the lines after it. A quoted
+// value can continue over several lines. closed is false if it has no closing quote.
+func cutValue(text string) (written, rest string, closed bool) {
+	text = text[countBlanks(text):]
+	quoted := strings.HasPrefix(text, `"`) || strings.HasPrefix(text, "'")
+	if !quoted {
+		written, rest, _ = strings.Cut(text, "\n")
+		return written, rest, true
+	}
+	end := closingQuote(text, 0)
+	if end < 0 {
+		return "", "", false
+	}
+	_, rest, _ = strings.Cut(text[end:], "\n")
+	return text[:end+1], rest, true
+}
+
+// decodeValue removes the quotes, escapes and comment from a result of cutValue. It also substitutes the variables,
+// unless the value is in single quotes.
+func (r *decoder) decodeValue(written string, values variables, at model.Pos) string {
+	switch {
+	case strings.HasPrefix(written, "'"):
+		return strings.ReplaceAll(written[1:len(written)-1], `\'`, "'")
+	case strings.HasPrefix(written, `"`):
+		return r.expand(values, escapes.Replace(written[1:len(written)-1]), at)
+	}
+	// An unquoted value ends at a comment. The leading space also finds a comment that is the whole value.
+	value, _, _ := strings.Cut(" "+written, " #")
+	return r.expand(values, strings.TrimSpace(value), at)
 }
 
 // escapes replaces the escape sequences in a double-quoted value. It writes a dollar sign as "$$" for expand.

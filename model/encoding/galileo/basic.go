@@ -36,37 +36,40 @@ func (r *decoder) parseAttributes(e *event, list []token) {
 	values := map[string]float64{}
 	before := len(r.Diagnostics)
 	// Each attribute is three tokens: the name, "=" and the value.
-	for ; len(list) > 0; list = list[min(3, len(list)):] {
-		name := strings.ToLower(list[0].text)
-		if len(list) < 3 || list[0].quoted || !list[1].is("=") {
-			r.errorf("E121", list[0].at,
+	const tokensPerAttribute = 3 // the name, "=" and the value
+	for attribute := range slices.Chunk(list, tokensPerAttribute) {
+		name := strings.ToLower(attribute[0].text)
+		if len(attribute) < tokensPerAttribute || attribute[0].quoted || !attribute[1].is("=") {
+			r.errorf("E121", attribute[0].at,
 				"Write a gate type such as `and`, `or`, `2of3` or `wsp`, or an attribute such as `lambda=0.001`.",
-				"%q is neither a gate type nor an attribute with a value.", list[0].text)
+				"%q is neither a gate type nor an attribute with a value.", attribute[0].text)
 			return
 		}
-		value, err := strconv.ParseFloat(list[2].text, 64)
+		key, number := attribute[0], attribute[2]
+		value, err := strconv.ParseFloat(number.text, 64)
+		finite := err == nil && !math.IsInf(value, 0) && !math.IsNaN(value)
+		validSign := value >= 0 || name == "mean" // "mean" is the mean of a logarithm, so it can be negative
 		_, twice := values[name]
 		switch {
 		case !slices.Contains(failureAttributes, name) && !slices.Contains(otherAttributes, name):
-			r.errorf("E123", list[0].at,
+			r.errorf("E123", key.at,
 				"Remove it, or use a supported attribute such as `lambda`, `prob`, `dorm` or `repair`.",
 				"The attribute `%s` is not supported.", name)
 		case twice:
-			r.errorf("E123", list[0].at, "Remove one of them.", "%q has two values for `%s`.", e.name, name)
-			// Only "mean" can be negative, because it is the mean of a logarithm.
-		case err != nil || math.IsInf(value, 0) || math.IsNaN(value) || value < 0 && name != "mean":
-			r.errorf("E123", list[2].at, "",
-				"`%s` of %q must be a number that is 0 or more, but it is %q.", name, e.name, list[2].text)
+			r.errorf("E123", key.at, "Remove one of them.", "%q has two values for `%s`.", e.name, name)
+		case !finite || !validSign:
+			r.errorf("E123", number.at, "",
+				"`%s` of %q must be a number that is 0 or more, but it is %q.", name, e.name, number.text)
 		case name == "prob" && value > 1:
-			r.errorf("E123", list[2].at, "", "`%s` of %q must be at most 1, but it is %s.", name, e.name, list[2].text)
+			r.errorf("E123", number.at, "", "`%s` of %q must be at most 1, but it is %s.", name, e.name, number.text)
 		case name == "cov" && value != 1:
-			r.errorf("E123", list[0].at, "Model the uncovered failures as a separate event that causes the top event.",
+			r.errorf("E123", key.at, "Model the uncovered failures as a separate event that causes the top event.",
 				"%q has a coverage factor (`cov`), which is not supported.", e.name)
 		case name == "res" && value != 0:
-			r.errorf("E123", list[0].at, "Remove `res`, and lower `lambda` to leave out the transient failures.",
+			r.errorf("E123", key.at, "Remove `res`, and lower `lambda` to leave out the transient failures.",
 				"%q has a restoration factor (`res`), which is not supported.", e.name)
 		case name == "repl" && value != 1:
-			r.errorf("E123", list[0].at, "Write a separate event for each replica.",
+			r.errorf("E123", key.at, "Write a separate event for each replica.",
 				"%q has a replication count (`repl`), which is not supported.", e.name)
 		case name == "dorm":
 			e.dorm = value
@@ -82,10 +85,16 @@ func (r *decoder) parseAttributes(e *event, list []token) {
 }
 
 // setDistributions sets the failure and repair distributions of e from its attributes v, whose unit of time is the
-// hour. The attributes present choose the distribution: lambda (exponential), lambda and phases (Erlang), rate and
-// shape (Weibull), or mean and stddev (lognormal). A lambda of 0 never fails, and prob only sets e.chance. A repair
-// rate gives an exponential repair, and sets r.hasRepairs. If the attributes are invalid, setDistributions returns
-// the problem and a way to fix it. Otherwise both results are "".
+// hour. The attributes that are present choose the time to failure:
+//
+//	lambda           exponential; a lambda of 0 never fails
+//	lambda, phases   Erlang
+//	rate, shape      Weibull
+//	mean, stddev     lognormal
+//	prob             none; it only sets e.chance
+//
+// A repair rate gives an exponential repair, and sets r.hasRepairs. If the attributes are invalid, setDistributions
+// returns the problem and a way to fix it. Otherwise both results are "".
 func (r *decoder) setDistributions(e *event, v map[string]float64) (problem, help string) {
 	var given []string
 	for _, name := range failureAttributes {
@@ -144,12 +153,14 @@ func (b *basic) ages() bool {
 // domain if e.isDomain is set, a static component if e has a fixed probability, and otherwise a component with the
 // failure and repair distributions of e.
 func (r *decoder) partOf(e *event) model.Element {
+	if created := e.part != (model.Element{}); created {
+		return e.part
+	}
 	var modes []model.Mode
 	if e.failure != nil {
 		modes = append(modes, model.Mode{Every: e.failure, Repair: e.repair, Pos: e.at})
 	}
 	switch {
-	case e.part != (model.Element{}): // already created
 	case e.isDomain:
 		e.part = r.builder.Domain(e.name, modes...)
 	case e.chance > 0:

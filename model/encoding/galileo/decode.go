@@ -109,15 +109,15 @@ func (r *decoder) resolve() {
 	for _, e := range r.all {
 		for _, name := range r.inputNames[e] {
 			below := r.find(name)
-			switch {
-			case below == nil: // find has reported the error
-			case below.gate == "fdep" && e.gate == "or":
-				// An fdep has no output. Files list it under an or gate only to connect it to the tree.
-			case below.gate == "fdep":
+			if below == nil { // find has reported the error
+				continue
+			}
+			// An fdep has no output. Files may list it under an or gate, but only to connect it to the tree.
+			if below.gate != "fdep" {
+				e.inputs = append(e.inputs, below)
+			} else if e.gate != "or" {
 				r.errorf("E122", name.at, "Remove it from the inputs. An `fdep` takes effect without being an input.",
 					"%q is an `fdep`, which has no output, so it cannot be an input of %q.", name.text, e.name)
-			default:
-				e.inputs = append(e.inputs, below)
 			}
 		}
 		if e.gate != "" && len(e.inputs) == 0 && !r.Failed {
@@ -280,7 +280,7 @@ func (r *decoder) placeInDomains() {
 	outermostFirst := func(a, b *event) int {
 		return cmp.Or(
 			cmp.Compare(dependents[b], dependents[a]),
-			cmp.Compare(b.state, a.state), // in a tie, a trigger that the tree uses directly goes outside
+			cmp.Compare(b.state, a.state), // a trigger that is built, because the tree uses it directly, comes first
 			cmp.Compare(a.at.Line, b.at.Line),
 			cmp.Compare(a.at.Column, b.at.Column),
 		)

@@ -74,29 +74,32 @@ func (r *decoder) impliedEvents(trigger *event) map[*event]bool {
 }
 
 // isOr reports whether e is a gate that fails as soon as any one of its inputs fails.
-func (e *event) isOr() bool { return e.gate == "or" || e.gate == "vote" && e.threshold == 1 }
+func (e *event) isOr() bool { return e.gate == "or" || (e.gate == "vote" && e.threshold == 1) }
 
 // directEffects maps each event to the gates that have it as an input, and to the events that it triggers.
 func (r *decoder) directEffects() map[*event][]*event {
 	effects := map[*event][]*event{}
 	for _, e := range r.all {
-		for i, input := range e.inputs {
-			switch {
-			case e.gate != "fdep":
-				effects[input] = append(effects[input], e)
-			case i > 0: // an fdep gate's first input triggers its other inputs
+		if e.gate == "fdep" { // its first input triggers its other inputs
+			for i := 1; i < len(e.inputs); i++ {
 				trigger := e.inputs[0]
-				effects[trigger] = append(effects[trigger], input)
+				effects[trigger] = append(effects[trigger], e.inputs[i])
 			}
+			continue
+		}
+		for _, input := range e.inputs {
+			effects[input] = append(effects[input], e)
 		}
 	}
 	return effects
 }
 
-// isRedundantTrigger reports whether it makes no difference to the top event that trigger causes
-// dependent. That is so if every path from dependent to the top event passes through an event that the
-// trigger implies anyway. It returns false if the trigger is a basic event, or if all calls together
-// have exceeded a work limit. It builds r.effects on the first call.
+// isRedundantTrigger reports whether an fdep from trigger to dependent can be dropped without affecting the top event.
+// That is so if every path from dependent up to the top event passes through an event that occurs with the trigger
+// anyway.
+//
+// It returns false if the trigger is a basic event, or if all calls together have exceeded a work limit. It builds
+// r.effects on the first call.
 func (r *decoder) isRedundantTrigger(trigger, dependent *event) bool {
 	if r.effects == nil {
 		r.effects = r.directEffects()
@@ -181,7 +184,9 @@ func (r *decoder) findCycles(top *event) {
 // canMerge reports whether all the events are "or" gates, or basic events that no spare gate uses.
 func canMerge(events []*event) bool {
 	for _, e := range events {
-		if e.gate != "" && !e.isOr() || len(e.spareOf) > 0 {
+		isBasic := e.gate == ""
+		usedBySpareGate := len(e.spareOf) > 0
+		if usedBySpareGate || (!isBasic && !e.isOr()) {
 			return false
 		}
 	}

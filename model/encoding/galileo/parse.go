@@ -105,10 +105,15 @@ func (r *decoder) parseEvent(name token, body []token) {
 // parseThreshold sets the threshold of the vote gate e from its type, such as "2of3". It reports an
 // error if the type does not agree with the number of inputs.
 func (r *decoder) parseThreshold(e *event, gateType token, inputs int) {
-	// For "2of3", m[1] is 2 and m[2] is 3. For "vot2", m[3] is 2.
 	m := votePattern().FindStringSubmatch(strings.ToLower(gateType.text))
-	e.threshold, _ = strconv.Atoi(m[1] + m[3]) // one of the two is empty
-	if n, _ := strconv.Atoi(m[2]); m[2] != "" && n != inputs {
+	threshold, declared := m[1], inputs
+	if m[3] != "" { // "vot2" does not declare the number of inputs
+		threshold = m[3]
+	} else { // "2of3"
+		declared, _ = strconv.Atoi(m[2])
+	}
+	e.threshold, _ = strconv.Atoi(threshold)
+	if declared != inputs {
 		r.errorf("E122", gateType.at, "Correct the gate type or the list of inputs.",
 			"%q is a %s gate, but its number of inputs is %d.", e.name, gateType.text, inputs)
 	} else if e.threshold < 1 || e.threshold > inputs {

@@ -60,7 +60,8 @@ func (r *decoder) scan(file, text string) []token {
 			case strings.HasPrefix(rest, "/*"):
 				comment = at
 				length = len("/*")
-			case strings.ContainsRune(whitespace, rune(rest[0])): // skip it
+			case strings.ContainsRune(whitespace, rune(rest[0])):
+				// Skip this one byte.
 			case rest[0] == ';' || rest[0] == '=':
 				isToken = true
 			case rest[0] == '"':
@@ -120,24 +121,24 @@ func wordLength(s string) int {
 // semicolon if the next line clearly starts a new statement.
 func splitStatements(list []token) [][]token {
 	var all [][]token
-	begin := 0
-	// end finishes the current statement before token i, and starts the next one there.
-	end := func(i int) {
-		if i > begin {
-			all = append(all, list[begin:i])
+	var current []token // the statement so far
+	finish := func() {
+		if len(current) > 0 {
+			all = append(all, current)
 		}
-		begin = i
+		current = nil
 	}
 	for i, t := range list {
-		switch {
-		case t.is(";"):
-			end(i)
-			begin++ // skip the semicolon
-		case t.first && startsStatement(list[i:]):
-			end(i)
+		if t.is(";") {
+			finish()
+			continue
 		}
+		if t.first && startsStatement(list[i:]) {
+			finish()
+		}
+		current = append(current, t)
 	}
-	end(len(list))
+	finish()
 	return all
 }
 

@@ -29,14 +29,15 @@ func (r *decoder) analyzeSpares() {
 		}
 		gates = append(gates, g)
 		for i, m := range g.inputs {
-			switch n := len(m.spareOf); {
+			// If g is the last gate that has recorded m, it lists m twice.
+			listedTwice := len(m.spareOf) > 0 && m.spareOf[len(m.spareOf)-1] == g
+			switch {
 			case m.gate != "":
 				r.errorf("E125", g.at,
 					"If the spare fails at the same rate while it is idle, use an `and` gate instead.",
 					"%q has the gate %q as an input, but a spare gate only supports basic events.", g.name, m.name)
 				return
-				// The last gate that recorded m is g itself, so g lists m twice.
-			case n > 0 && m.spareOf[n-1] == g:
+			case listedTwice:
 				r.errorf("E125", g.at, "Remove one of them.", "%q lists %q twice.", g.name, m.name)
 				return
 			case i > 0:
@@ -86,11 +87,14 @@ func linkedGates(g *event, seen map[*event]bool) (gates, members []*event) {
 	return gates, members
 }
 
+// impliedDormancy holds the dormancy factor that a cold or a hot spare gate implies.
+var impliedDormancy = map[string]float64{"csp": 0, "hsp": 1}
+
 // checkDormancy checks the dormancy factor of m, a spare of the gate g. If m has none, it sets 0 for a
 // cold gate and 1 for a hot gate. It reports a factor above 1, and a missing factor for any other gate.
 // A factor that contradicts the gate type is also an error, because other tools disagree on its meaning.
 func (r *decoder) checkDormancy(g, m *event) {
-	usual, known := map[string]float64{"csp": 0, "hsp": 1}[g.gate] // the factor that the gate type implies
+	usual, known := impliedDormancy[g.gate]
 	switch {
 	case m.dorm > 1:
 		r.errorf("E123", m.at, "", "`dorm` of the spare %q must be at most 1, but it is %g.", m.name, m.dorm)
@@ -173,17 +177,12 @@ func (r *decoder) applyTriggers(gates, members []*event) {
 			hits[t]++
 		}
 	}
-	domains := map[*event][]*event{} // the result of markDomains for each trigger
+	domains := map[*event][]*event{} // for each trigger, the basic events that become failure domains
 	for _, m := range members {
-		kept := m.triggers[:0] // the triggers that do not become failure domains
+		var ofAll []*event // the triggers of m that take down all members
 		for _, t := range m.triggers {
 			if hits[t] == len(members) {
-				if m == members[0] { // add the trigger to the gates only once
-					for _, g := range gates {
-						g.triggers = append(g.triggers, t)
-					}
-				}
-				kept = append(kept, t)
+				ofAll = append(ofAll, t)
 				continue
 			}
 			if domains[t] == nil {
@@ -201,18 +200,27 @@ func (r *decoder) applyTriggers(gates, members []*event) {
 							"and the format does not define which gate then gets a shared spare.", t.name)
 				}
 			}
-			for _, cause := range domains[t] {
-				if !slices.Contains(m.domains, cause) {
-					m.domains = append(m.domains, cause)
-				}
-			}
+			m.addDomains(domains[t])
 			if len(m.domains) > maxDomains {
 				r.errorf("E125", m.at, "Combine some of the triggers into one event.",
 					"%q depends on more than %d triggers.", m.name, maxDomains)
 				return
 			}
 		}
-		m.triggers = kept
+		m.triggers = ofAll
+	}
+	// Every member is now left with the same triggers. The gates get them too.
+	for _, g := range gates {
+		g.triggers = append(g.triggers, members[0].triggers...)
+	}
+}
+
+// addDomains adds to e.domains the events that are not in it yet.
+func (e *event) addDomains(domains []*event) {
+	for _, d := range domains {
+		if !slices.Contains(e.domains, d) {
+			e.domains = append(e.domains, d)
+		}
 	}
 }
 

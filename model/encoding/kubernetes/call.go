@@ -14,8 +14,10 @@ import (
 )
 
 // This file infers calls between pools. A pool is a set of interchangeable pods or an external system,
-// and becomes one service of the result. A call is doubtful if Call.Doubt gives a reason why it may not
-// exist. Calls to d.spend charge work to the limit for the whole import, and return false beyond it.
+// and becomes one service of the result. A pool is "left out" if no request seems to need it, such as a job.
+//
+// A call is doubtful if Call.Doubt gives a reason why it may not exist. Calls to d.spend charge work to the limit for
+// the whole import, and return false beyond it.
 
 // An address is a host name found in a setting, with its origin.
 type address struct {
@@ -38,8 +40,12 @@ type config struct {
 // call. It returns nil if the files do not define it, or if the work limit is exceeded.
 func (d *decoder) config(kind, name, namespace string) *config {
 	o, found := d.find(kind, name, namespace)
-	// find compares all objects with this kind and name. A hundred such comparisons count as one step.
-	if !found || !d.spend(o.Pos(), len(d.byReference[reference{kind: kind, name: name}])/100) {
+	if !found {
+		return nil
+	}
+	// find has compared all objects with this kind and name.
+	compared := len(d.byReference[reference{kind: kind, name: name}])
+	if withinLimit := d.spend(o.Pos(), compared/comparisonsPerStep); !withinLimit {
 		return nil
 	}
 	c := d.configs[o.order]
@@ -81,28 +87,20 @@ type configUse struct {
 // those keys count. It omits objects that the files do not define.
 func (d *decoder) configsOf(w *workload, container *yaml.Node) []configUse {
 	var list []configUse
-	// add adds the object of the given kind whose name is under key in n, if there is one. The flag asFiles
-	// is true for a mounted object, and false for one that is imported as environment variables.
-	add := func(n *yaml.Node, kind, key string, asFiles bool) {
-		c := d.config(kind, n.Get(key).Text(), w.namespace)
-		switch {
-		case c == nil:
-		case !asFiles:
+	// A ref is the YAML map that refers to a ConfigMap or Secret by its name.
+	addImported := func(kind string, ref *yaml.Node) {
+		if c := d.config(kind, ref.Get("name").Text(), w.namespace); c != nil {
 			list = append(list, configUse{config: c, addresses: c.variables})
-		case n.Get("items") == nil:
-			list = append(list, configUse{config: c, addresses: c.files})
-		default: // only some keys are mounted
-			keys := map[string]bool{}
-			for _, item := range n.Get("items").Items() {
-				keys[item.Get("key").Text()] = true
-			}
-			some := slices.DeleteFunc(slices.Clone(c.files), func(a address) bool { return !keys[a.key] })
-			list = append(list, configUse{config: c, addresses: some})
+		}
+	}
+	addMounted := func(kind string, ref *yaml.Node, nameKey string) {
+		if c := d.config(kind, ref.Get(nameKey).Text(), w.namespace); c != nil {
+			list = append(list, configUse{config: c, addresses: c.mountedAddresses(ref.Get("items"))})
 		}
 	}
 	for _, from := range container.Get("envFrom").Items() {
-		add(from.Get("configMapRef"), "ConfigMap", "name", false)
-		add(from.Get("secretRef"), "Secret", "name", false)
+		addImported("ConfigMap", from.Get("configMapRef"))
+		addImported("Secret", from.Get("secretRef"))
 	}
 	mounted := map[string]bool{}
 	for _, mount := range container.Get("volumeMounts").Items() {
@@ -110,15 +108,28 @@ func (d *decoder) configsOf(w *workload, container *yaml.Node) []configUse {
 	}
 	for _, volume := range w.pod.Get("volumes").Items() {
 		if mounted[volume.Get("name").Text()] {
-			add(volume.Get("configMap"), "ConfigMap", "name", true)
-			add(volume.Get("secret"), "Secret", "secretName", true)
+			addMounted("ConfigMap", volume.Get("configMap"), "name")
+			addMounted("Secret", volume.Get("secret"), "secretName")
 			for _, source := range volume.Get("projected", "sources").Items() {
-				add(source.Get("configMap"), "ConfigMap", "name", true)
-				add(source.Get("secret"), "Secret", "name", true)
+				addMounted("ConfigMap", source.Get("configMap"), "name")
+				addMounted("Secret", source.Get("secret"), "name")
 			}
 		}
 	}
 	return list
+}
+
+// mountedAddresses returns the addresses that a volume gets from c. items is the volume's list of the keys to mount,
+// or nil if it mounts all of them.
+func (c *config) mountedAddresses(items *yaml.Node) []address {
+	if items == nil {
+		return c.files
+	}
+	keys := map[string]bool{}
+	for _, item := range items.Items() {
+		keys[item.Get("key").Text()] = true
+	}
+	return slices.DeleteFunc(slices.Clone(c.files), func(a address) bool { return !keys[a.key] })
 }
 
 // containers returns the containers of w that run while it serves requests. It omits service mesh
@@ -126,8 +137,7 @@ func (d *decoder) configsOf(w *workload, container *yaml.Node) []configUse {
 func (w *workload) containers() []*yaml.Node {
 	var list []*yaml.Node
 	for _, c := range w.pod.Get("containers").Items() {
-		// LeftOut is empty unless the image is a known tool that no request needs.
-		if c == w.main || !isSidecar(c) && topology.SoftwareOf("", c.Get("image").Text()).LeftOut == "" {
+		if c == w.main || !isSidecarOrTool(c) {
 			list = append(list, c)
 		}
 	}
@@ -137,6 +147,11 @@ func (w *workload) containers() []*yaml.Node {
 		}
 	}
 	return list
+}
+
+// isSidecarOrTool reports whether a container is a service mesh proxy, or runs a known tool that no request needs.
+func isSidecarOrTool(container *yaml.Node) bool {
+	return isSidecar(container) || topology.SoftwareOf("", container.Get("image").Text()).LeftOut != ""
 }
 
 // A missingSetting is a variable that seems to hold an address, but whose value is in a ConfigMap or
@@ -167,25 +182,26 @@ func (d *decoder) reportMissingSettings() {
 func (d *decoder) findCalls() {
 	// First count the users of each config, because shared ones are weaker evidence.
 	for _, w := range d.workloads {
-		users := map[*config]bool{}
+		counted := map[*config]bool{}
 		for _, c := range w.containers() {
 			for _, use := range d.configsOf(w, c) {
-				if !users[use.config] {
-					users[use.config] = true
-					use.users++ // a field of the shared config
+				if !counted[use.config] {
+					counted[use.config] = true
+					use.config.users++
 				}
 			}
 		}
 	}
-	// A call can bring back a pool that was left out, so repeat until no unread workload is left.
+	// A call can bring back a pool that was left out, so repeat until a pass finds no unread workload.
 	read := map[*workload]bool{}
-	for before := -1; len(read) > before; {
-		before = len(read)
+	for progress := true; progress; {
+		progress = false
 		for _, w := range d.workloads {
 			if w.pool.leftOut || read[w] || d.Failed {
 				continue
 			}
 			read[w] = true
+			progress = true
 			for _, c := range w.containers() {
 				d.readContainer(w, c)
 			}
@@ -306,7 +322,7 @@ func (d *decoder) readArguments(w *workload, container *yaml.Node, env environme
 		text := env.expand(argument.Text())
 		isFlag := strings.HasPrefix(text, "-")
 		name, _, hasValue := strings.Cut(text, "=")
-		// An argument that is not a flag is named after the flag before it.
+		// The source of a call is the flag that its address belongs to: "--db" for "--db=host" and for "--db host".
 		if !isFlag || strings.ContainsAny(name, " \n") {
 			name = flag
 		}
@@ -318,16 +334,24 @@ func (d *decoder) readArguments(w *workload, container *yaml.Node, env environme
 		if isFlag && !hasValue {
 			flag = name
 		}
-
-		image := container.Get("image").Text()
-		if strings.Contains(image, "cloud-sql-proxy") || strings.Contains(image, "gce-proxy") {
-			if m := cloudSQLInstance.FindStringSubmatch(text); m != nil {
-				// The whole match identifies the database, and m[1] is the name of the instance.
-				database := d.externalPool(m[0], m[1], "Cloud SQL", "", argument.Pos())[0]
-				d.addCall(w.pool, database.Name, topology.Call{Source: "Cloud SQL proxy", Pos: argument.Pos()})
-			}
-		}
+		d.callCloudSQL(w, container, text, argument.Pos())
 	}
+}
+
+// callCloudSQL adds a call from w to a Cloud SQL database, if the container is a Cloud SQL proxy and its argument
+// names a database instance.
+func (d *decoder) callCloudSQL(w *workload, container *yaml.Node, argument string, at model.Pos) {
+	image := container.Get("image").Text()
+	if !strings.Contains(image, "cloud-sql-proxy") && !strings.Contains(image, "gce-proxy") {
+		return
+	}
+	m := cloudSQLInstance.FindStringSubmatch(argument)
+	if m == nil {
+		return
+	}
+	connection, instance := m[0], m[1]
+	database := d.externalPool(connection, instance, "Cloud SQL", "", at)[0]
+	d.addCall(w.pool, database.Name, topology.Call{Source: "Cloud SQL proxy", Pos: at})
 }
 
 // readUnmounted adds doubtful calls from a workload to the known hosts in the ConfigMap of the same name, if no
@@ -348,10 +372,10 @@ func (d *decoder) readUnmounted() {
 	}
 }
 
-// readConfig adds calls from w to the addresses in a ConfigMap or Secret that it uses. A config that lists
-// several services is a general directory if more than two workloads share it, or if two do and it lists w.
-// The calls from a directory are doubtful. If more than two workloads share a config with very many
-// addresses, it is ignored with a warning.
+// readConfig adds calls from w to the addresses in a ConfigMap or Secret that it uses.
+//
+// A shared config may be a directory of all services, which does not show who calls whom. The calls from it are then
+// doubtful. If more than two workloads share a config with very many addresses, it is ignored with a warning.
 func (d *decoder) readConfig(w *workload, use configUse) {
 	const maxSharedAddresses = 20
 	if use.users > 2 && len(use.addresses) > maxSharedAddresses {
@@ -372,8 +396,12 @@ func (d *decoder) readConfig(w *workload, use configUse) {
 			listed[p] = true
 		}
 	}
+	// A config looks like a directory if it lists several services, and either many workloads share it, or it is
+	// shared and lists w itself.
+	widelyShared := use.users > 2
+	sharedAndListsUser := use.users > 1 && listed[w.pool]
 	doubt := ""
-	if len(listed) > 1 && (listed[w.pool] && use.users > 1 || use.users > 2) {
+	if len(listed) > 1 && (widelyShared || sharedAndListsUser) {
 		doubt = fmt.Sprintf("found in %s %s, which %d workloads share", use.kind, use.name, use.users)
 	}
 	for _, a := range use.addresses {
@@ -381,15 +409,15 @@ func (d *decoder) readConfig(w *workload, use configUse) {
 	}
 }
 
-// callAddress adds a call from w to each pool at the address a, except its own pool and pools that are left out. A
-// non-empty doubt is the reason to mark the calls as doubtful. They are also doubtful if the address may be for
-// telemetry, resolves to several pools, or matches only a workload and no Service. A bare mention of a name gives a
-// doubtful call to a data store.
+// callAddress adds a call from w to each pool at the address a, except its own pool and pools that are left out. If a
+// pool was left out only because it looked like a job, a request to it brings it back.
 //
-// An address for health checks is only counted in w.pool.watched. An unknown host that is certainly an address goes
-// to callUndefined. A request to a pool that was left out as a job brings that pool back.
+// The calls are doubtful if doubt gives a reason. They are also doubtful if the address may be for telemetry, resolves
+// to several pools, or matches a workload but no Service. A bare name gives a doubtful call, and only to a data store.
+// An address for health checks gives no call, and is only counted in w.pool.watched.
 func (d *decoder) callAddress(w *workload, a address, doubt string) {
 	pools := d.resolve(a.Host, w.namespace)
+	unknownHost := pools == nil
 	call := topology.Call{Source: a.source, Doubt: doubt, Pos: a.at, Group: a.Group}
 	switch a.For { // what w uses the address for
 	case topology.Watch: // health checks
@@ -401,7 +429,7 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 		pools = slices.DeleteFunc(slices.Clone(pools), func(p *pool) bool { return !p.IsStore() })
 		call.Doubt = cmp.Or(doubt, "a setting mentions its name, but not as an address")
 	}
-	if a.For == topology.Ask {
+	if a.For == topology.Ask { // requests
 		for _, p := range pools {
 			d.keepIfNotJob(p)
 		}
@@ -409,21 +437,22 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 	if len(pools) > 1 {
 		call.Doubt = cmp.Or(doubt, a.Host+" resolves to several services")
 	}
-	// Here pools is nil only if the host is unknown. A list that was emptied above is not nil.
-	if pools == nil {
+	if unknownHost {
 		// No Service has this name, but a workload may.
-		if callee, kind := d.workloadAt(a.Host, w.namespace); callee != nil {
-			pools = []*pool{callee.pool}
-			call.Doubt = "the address matches " + kind + " " + callee.name + ", but no Service"
+		callee, kind := d.workloadAt(a.Host, w.namespace)
+		if callee == nil {
+			if a.Certain { // the text is certainly an address
+				d.callUndefined(w, a, call)
+			}
+			return
 		}
+		pools = []*pool{callee.pool}
+		call.Doubt = "the address matches " + kind + " " + callee.name + ", but no Service"
 	}
 	for _, p := range pools {
 		if !p.leftOut && p != w.pool {
 			d.addCall(w.pool, p.Name, call)
 		}
-	}
-	if pools == nil && a.Certain {
-		d.callUndefined(w, a, call)
 	}
 }
 
@@ -432,7 +461,8 @@ func (d *decoder) callAddress(w *workload, a address, doubt string) {
 func (d *decoder) workloadAt(host, from string) (*workload, string) {
 	name, rest, _ := strings.Cut(host, ".")
 	namespace, domain, _ := strings.Cut(rest, ".")
-	if domain != "" && !strings.HasPrefix(domain+".", "svc.") { // a host outside the cluster, such as db.example.com
+	inCluster := domain == "" || domain == "svc" || strings.HasPrefix(domain, "svc.")
+	if !inCluster { // such as db.example.com
 		return nil, ""
 	}
 	for _, kind := range []string{"Deployment", "StatefulSet", "DaemonSet", "Rollout"} {

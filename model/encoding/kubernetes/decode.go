@@ -52,6 +52,9 @@ type decoder struct {
 // maxSteps limits the total work, measured roughly in comparisons between objects.
 const maxSteps = 1_000_000
 
+// comparisonsPerStep is the number of comparisons between objects of the same kind and name that count as one step.
+const comparisonsPerStep = 100
+
 // spend counts steps against maxSteps, and reports whether the total is still within that limit. If not,
 // it records an error at the position at.
 func (d *decoder) spend(at model.Pos, steps int) bool {
@@ -174,7 +177,8 @@ func (d *decoder) addObject(n *yaml.Node) {
 	}
 	if !n.Get("kind").IsText() {
 		// A kustomization does not need a kind. Other such files are Helm values, or belong to another tool.
-		if strings.HasPrefix(filepath.Base(n.Pos().File), "kustomization.y") && needsBuild(n) {
+		isKustomization := strings.HasPrefix(filepath.Base(n.Pos().File), "kustomization.y") // .yaml or .yml
+		if isKustomization && needsBuild(n) {
 			d.rejectKustomization(n)
 		} else if n.Get("services").IsMap() {
 			d.compose = true
@@ -211,14 +215,19 @@ func (d *decoder) addObject(n *yaml.Node) {
 			"%.60q is not a valid object name.", o.name)
 		return
 	}
+	d.register(o)
+}
+
+// register adds o to d.objects. If an earlier object has the same kind, name, namespace and API group, it adds o to
+// d.duplicates instead.
+func (d *decoder) register(o object) {
 	r := reference{kind: o.kind, name: o.name}
-	// The loop below compares all objects with this kind and name. A hundred comparisons count as one step.
-	if !d.spend(o.Pos(), len(d.byReference[r])/100) {
+	if withinLimit := d.spend(o.Pos(), len(d.byReference[r])/comparisonsPerStep); !withinLimit {
 		return
 	}
 	for _, before := range d.byReference[r] {
 		// An object with only a generateName gets a unique name later, so it is never a duplicate.
-		if before.namespace == o.namespace && before.group == o.group && n.Get("metadata", "name") != nil {
+		if before.namespace == o.namespace && before.group == o.group && o.Get("metadata", "name") != nil {
 			d.duplicates = append(d.duplicates, o)
 			return
 		}
