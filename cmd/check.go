@@ -105,9 +105,12 @@ func (p *program) check(args []string, f *checkFlags) error {
 	return f.outcome(checks)
 }
 
-// outcome returns the error that sets the exit code, or nil for success. Errors in a model take precedence, then an
-// interruption, then a missed requirement, and last an undecided one or a timeout. --exit-zero ignores the last two
-// levels.
+// outcome returns the error that sets the exit code, or nil for success. The first of these that applies decides:
+//
+//  1. A model has errors.
+//  2. The user interrupted the check.
+//  3. A requirement is missed, unless --exit-zero is set.
+//  4. A requirement is undecided or the time ran out, unless --exit-zero is set.
 func (f *checkFlags) outcome(c *report.Checks) error {
 	switch {
 	case c.Wrong(): // a model has errors
@@ -116,7 +119,8 @@ func (f *checkFlags) outcome(c *report.Checks) error {
 		return &exitError{code: exitInterrupted} // the error has been shown
 	case c.Partial(): // the check of a model was interrupted midway
 		return &exitError{code: exitInterrupted, err: errInterrupted}
-	case f.exitZero: // the verdicts do not affect the exit code
+	case f.exitZero:
+		return nil
 	case c.Unmet():
 		return &exitError{code: exitUnmet}
 	case c.Undecided() || f.stopped != nil:
@@ -177,19 +181,23 @@ func (p *program) checkScenario(paths []string, scenario string, f *checkFlags) 
 		return report.Check{}, err
 	}
 	a := &analyze.Analyzer{Model: m, Options: p.analysisOptions(&f.modelFlags)}
-	opts := analyze.CheckOptions{DecideOptions: f.configure(a), Sure: f.sure.p.P} // p.P is the flag's value as a float
+	opts := analyze.CheckOptions{DecideOptions: f.configure(a), Sure: f.sure.fraction()}
 	diagnostics, hasErrors := analyze.CheckDiagnostics(m)
+	// fail shows the diagnostics of the model before it returns err.
+	fail := func(err error) (report.Check, error) {
+		p.showDiagnostics(f.notYetShown(diagnostics), model.Warning)
+		return report.Check{}, err
+	}
 	// A model with errors has no services to select. Check accepts such a model, and reports its errors.
 	if !hasErrors {
 		a.Targets, err = m.Select(f.systems)
+		if err != nil {
+			return fail(err)
+		}
 	}
-	var c *analyze.Check
-	if err == nil {
-		c, err = a.Check(p.ctx, opts)
-	}
+	c, err := a.Check(p.ctx, opts)
 	if err != nil {
-		p.showDiagnostics(f.notYetShown(diagnostics), model.Warning)
-		return report.Check{}, err
+		return fail(err)
 	}
 	p.showDiagnostics(f.notYetShown(c.Diagnostics), model.Warning)
 	r := present.Check(m, c)
@@ -221,8 +229,11 @@ func (p *program) fix(file string) error {
 		return err
 	}
 	fixed, changes := dsl.Fix(file, text, p.dslOptions())
-	if len(changes) == 0 || p.ctx.Err() != nil {
-		return p.ctx.Err()
+	if err := p.ctx.Err(); err != nil {
+		return err
+	}
+	if len(changes) == 0 {
+		return nil
 	}
 	if err := p.write(file, fixed); err != nil {
 		return err

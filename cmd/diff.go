@@ -91,7 +91,8 @@ func (p *program) diff(files []string, f *diffFlags) error {
 		}
 	}
 	var before *analyze.Version // stays nil if the git revision does not have the file
-	if isNew := f.against != "" && oldFile == ""; !isNew {
+	addedSinceRevision := f.against != "" && oldFile == ""
+	if !addedSinceRevision {
 		before, err = p.evaluateVersion(oldFile, f, nil)
 		if err != nil {
 			return err

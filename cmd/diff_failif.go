@@ -122,10 +122,9 @@ func (c conditions) check(d *report.Diff, before, after *report.Report) (failed,
 	return failed, unclear
 }
 
-// violations returns the services whose measure certainly changes more than allowed, and those for which the bounds of
-// the values leave that open. It skips services that are not in both reports. If a report lacks the measure, the
-// service counts as possible only if edited is set and one of its unavailabilities is unknown or only bounded.
-// edited says whether any statement of the model has changed.
+// violations returns the services whose measure certainly changes more than allowed, and the services for which the
+// results are too imprecise to tell. It skips services that are not in both reports. edited says whether any statement
+// of the model has changed.
 func (c *condition) violations(before, after *report.Report, edited bool) (certain, possible []string) {
 	for _, result := range after.Results {
 		old := before.ResultOf(result.Name)
@@ -135,7 +134,7 @@ func (c *condition) violations(before, after *report.Report, edited bool) (certa
 		oldValue, oldKnown := old.Measures.Find(c.measure)
 		newValue, newKnown := result.Measures.Find(c.measure)
 		if !oldKnown || !newKnown {
-			// A measure may be missing only because the solver could not find it, so an edit may have changed it.
+			// If the solver found only bounds, the measure may be missing for that reason. An edit may have changed it.
 			if edited && (onlyBounded(old.Measures) || onlyBounded(result.Measures)) {
 				possible = append(possible, result.Name)
 			}
@@ -174,7 +173,10 @@ func (c *condition) allowedChange(old model.Value) (least, most float64) {
 // compared by its complement, which loses fewer digits to rounding.
 func (c *condition) change(before, after model.Value) (least, most float64) {
 	// falls says whether the condition is about a decrease of the value.
-	falls := c.direction == "drops" || c.direction == "worsens" && c.measure.MoreIsBetter()
+	falls := c.direction == "drops"
+	if c.direction == "worsens" {
+		falls = c.measure.MoreIsBetter()
+	}
 	if c.measure.NearOne() && before.Value > 0.5 {
 		before = before.Not() // 1 - before
 		after = after.Not()

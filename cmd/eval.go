@@ -71,7 +71,7 @@ func (p *program) eval(files []string, f *evalFlags) error {
 	a.Seed = f.seed
 	e, err := a.Evaluate(p.ctx, analyze.EvaluateOptions{
 		Method:    analyze.Method(f.method.value),
-		Until:     f.until.p.P, // as a fraction, or 0 if the flag is not set
+		Until:     f.until.fraction(),
 		Ranges:    f.ranges,
 		NoSummary: f.format.value == "csv",
 	})
@@ -102,13 +102,15 @@ func (p *program) evalOutcome(e *analyze.Evaluation, v *analyze.Verification) er
 	simulation := e.Simulation
 	if v != nil {
 		simulation = v.Simulation
-		// approximate counts the disagreements in which the calculated value is only an approximation.
-		if all, approximate := v.Disagreements(); all > 0 {
+		// Some disagreements may concern calculated values that are only approximations.
+		disagreements, ofApproximations := v.Disagreements()
+		if disagreements > 0 {
 			hint := "One of the two methods is wrong. Please report this as a bug in nines, with the model."
-			if approximate == all {
+			if ofApproximations == disagreements {
 				hint = "Only approximate values are affected. Use the simulated values above, or run `nines simulate`."
 			}
-			return usageError(hint, "The simulation disagrees with %d of the calculated values.", all).withCode(exitUnmet)
+			return usageError(hint, "The simulation disagrees with %d of the calculated values.", disagreements).
+				withCode(exitUnmet)
 		}
 	}
 	switch {

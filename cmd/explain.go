@@ -65,13 +65,14 @@ func (p *program) explain(files []string, f *explainFlags, cutsAsked bool) error
 		return err
 	}
 	a.Limits = f.limits
+	isJSON := f.format.value == "json"
 	e, err := a.Explain(p.ctx, analyze.ExplainOptions{
 		Cuts:         f.cuts,
 		Order:        f.order,
 		Paths:        f.paths,
-		NoSummary:    f.format.value == "json",
+		NoSummary:    isJSON,
 		SummarizeAll: f.all,
-		HeadlineOnly: !f.all && f.format.value != "json", // the other formats show nothing else
+		HeadlineOnly: !f.all && !isJSON, // explain only the service that `nines eval` summarizes
 	})
 	if err != nil {
 		return err

@@ -147,7 +147,9 @@ func (p *program) readIncidents(file string, f *fitFlags) (*history.History, err
 		return nil, p.refuse([]string{file}, diagnostics...)
 	}
 	p.showDiagnostics(diagnostics, model.Note)
-	if f.component != "" && !slices.Equal(incidents.Components, []string{f.component}) && incidents.Components != nil {
+	// If the table has no component column, every incident gets the name from --component.
+	hasOtherNames := incidents.Components != nil && !slices.Equal(incidents.Components, []string{f.component})
+	if f.component != "" && hasOtherNames {
 		return nil, usageError("Remove --component, or delete that column.",
 			"--component cannot be used, because %s has a component column.", file)
 	}
@@ -242,9 +244,9 @@ func (p *program) priorOf(entry *figures.Figure) (history.Prior, error) {
 		return history.Prior{}, p.refuse([]string{entry.Pos.File}, *problem)
 	}
 	sys, _ := dsl.Load("", text, dsl.Options{})
-	// The entry must be one component with one failure mode. It must not be Bought, which means that a provider's SLA
-	// describes it.
-	if len(sys.Parts) != 1 || len(sys.Parts[0].Modes) != 1 || sys.Parts[0].Bought {
+	// The entry must be one component with one failure mode. A part that is Bought has only a provider's SLA.
+	hasFailureRate := len(sys.Parts) == 1 && len(sys.Parts[0].Modes) == 1 && !sys.Parts[0].Bought
+	if !hasFailureRate {
 		return history.Prior{}, usageError("Choose an entry that uses `fails every`, such as host.node.",
 			"--known cannot use %s, because that entry has no failure rate.", entry.Key)
 	}
@@ -269,15 +271,16 @@ func (p *program) updateParams(modelFile, output string, params []draft.Param, f
 	if err != nil {
 		return err
 	}
-	// A model from `nines import` has a param for the deploy rate, called releases.
+	// Two steps apply only to a model from `nines import`. The first fits its param for the deploy rate. The second
+	// gives each service that had incidents its own params.
 	if releases := draft.Releases(text, fit); releases != nil {
 		params = append(params, *releases)
 	}
-	// In such a model, give each service that had incidents its own params. measured describes these changes.
-	updated, measured := draft.Measured(text, fit)
+	updated, serviceChanges := draft.Measured(text, fit)
+
 	// Set the fitted params. absent names those that the model does not have.
-	updated, changes, absent := draft.Set(updated, params)
-	changes = append(measured, changes...)
+	updated, paramChanges, absent := draft.Set(updated, params)
+	changes := append(serviceChanges, paramChanges...)
 	if len(params) == 0 {
 		return usageError("Run `nines fit` without --update to see what is missing.",
 			"There is nothing to update: the incidents are too few to estimate any param.")

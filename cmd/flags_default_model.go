@@ -20,10 +20,9 @@ import (
 // defaultModelHelp is the key of the annotation that describes the default model in a command's help.
 const defaultModelHelp = "default-model-help"
 
-// addDefaultModel lets c run without a model argument, by using the only model file in the current folder. It wraps
-// the functions of c so that they get that file as an argument, and updates the help. A folder with no models or
-// several then gives a usage error. It does nothing for commands that read no model, and diff gets the default only
-// with --against.
+// addDefaultModel lets c run without a model argument, by using the only model file in the current folder. A folder
+// with no models or several then gives a usage error. It does nothing for commands that read no model, and diff gets
+// the default only with --against.
 func (p *program) addDefaultModel(c *cobra.Command) {
 	var omitted func(args []string) bool // reports whether the model is missing from args
 	about := "Without FILE, nines uses the only *.nines file in the current folder."
@@ -42,6 +41,8 @@ func (p *program) addDefaultModel(c *cobra.Command) {
 	c.Use = strings.NewReplacer(" FILE...", " [FILE...]", " FILE", " [FILE]").Replace(c.Use)
 	c.Annotations = map[string]string{defaultModelHelp: about}
 
+	// Cobra calls Args, PreRunE and RunE in this order. Args looks for the default model, and the other two add it to
+	// their arguments.
 	var found []string // the default model, or nothing if the user named a model
 	validate := c.Args
 	c.Args = func(c *cobra.Command, args []string) error {

@@ -52,8 +52,11 @@ func (f *decideFlags) configure(a *analyze.Analyzer) analyze.DecideOptions {
 	a.Limits = f.limits
 	a.Seed = f.seed
 	a.Workers = f.workers
-	// confidence.p.P is the flag's value as a fraction, such as 0.99.
-	return analyze.DecideOptions{SimulateAll: f.simulate, Confidence: f.confidence.p.P, Time: clockTime(f.time.seconds)}
+	return analyze.DecideOptions{
+		SimulateAll: f.simulate,
+		Confidence:  f.confidence.fraction(),
+		Time:        clockTime(f.time.seconds),
+	}
 }
 
 // sampleFlags control the simulations behind the charts of plot and report.

@@ -18,11 +18,11 @@ import (
 // explainCobraError replaces cobra's error for an unknown subcommand of parent, and returns other errors unchanged.
 // Cobra has no type for this error, so its text is the only way to recognize it.
 func explainCobraError(parent *cobra.Command, err error) error {
-	if _, ours := errors.AsType[*exitError](err); ours || err == nil {
+	if _, isExitError := errors.AsType[*exitError](err); isExitError || err == nil {
 		return err
 	}
 	var name string
-	if _, mismatch := fmt.Sscanf(err.Error(), "unknown command %q", &name); mismatch != nil {
+	if _, scanErr := fmt.Sscanf(err.Error(), "unknown command %q", &name); scanErr != nil {
 		return err
 	}
 	return unknownCommand(parent, name)

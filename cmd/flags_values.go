@@ -48,7 +48,7 @@ func (c *choice) Set(s string) error {
 type wordList struct {
 	chosen []string // without duplicates
 	among  []string // the valid words
-	former string   // an outdated word that is still accepted
+	former string   // an outdated word that is still accepted, or ""
 }
 
 // String returns the chosen words, separated by commas.
@@ -60,8 +60,8 @@ func (l *wordList) Type() string { return "words" }
 // Set adds the comma-separated words in s. It returns an error if one of them is neither valid nor l.former.
 func (l *wordList) Set(s string) error {
 	for _, word := range strings.Split(s, ",") {
-		// An empty word is never valid, even though it equals l.former when there is no outdated word.
-		if !slices.Contains(l.among, word) && (word == "" || word != l.former) {
+		isFormer := l.former != "" && word == l.former
+		if !slices.Contains(l.among, word) && !isFormer {
 			return usageError(failure.DidYouMean(word, l.among), "`%s` is not one of the choices.", word)
 		}
 		l.chosen = append(l.chosen, word)
@@ -125,6 +125,9 @@ type share struct {
 	text string
 }
 
+// fraction returns the probability as a number, such as 0.99 for 99%. It returns 0 if the flag is not set.
+func (p *share) fraction() float64 { return p.p.P }
+
 // String returns the probability as the user wrote it.
 func (p *share) String() string { return p.text }
 
@@ -157,19 +160,20 @@ type memory struct {
 var memorySize = regexp.MustCompile(`^([0-9.]+)([kMGT])(i?)B$`)
 
 // Set parses a size such as 512MiB or 2GB. The units kB to TB are powers of 1000, and with an i they are powers of
-// 1024. It returns an error for any other unit, and for a size below one byte or too large for an int64 to hold twice.
+// 1024. It returns an error for any other unit, and for a size that is not between 1 byte and 2^62 bytes.
 func (m *memory) Set(s string) error {
 	const hint = "Write a size such as 512MiB or 2GB."
 	parts := memorySize.FindStringSubmatch(s)
 	if parts == nil {
 		return usageError(hint, "Expected a number and a unit.")
 	}
-	number, err := strconv.ParseFloat(parts[1], 64)
+	digits, prefix, isBinary := parts[1], parts[2], parts[3] == "i"
+	number, err := strconv.ParseFloat(digits, 64)
 	base := 1000.0
-	if parts[3] == "i" {
+	if isBinary {
 		base = 1024
 	}
-	exponent := 1 + strings.Index("kMGT", parts[2]) // 1 for k, 2 for M, and so on
+	exponent := 1 + strings.Index("kMGT", prefix) // 1 for k, 2 for M, and so on
 	bytes := number * math.Pow(base, float64(exponent))
 	// The upper limit leaves room to add to the size without overflow.
 	if err != nil || !(bytes >= 1 && bytes < math.MaxInt64/2) {

@@ -91,7 +91,7 @@ func (p *program) importFaultTree(format *load.Format, files []string, output st
 	if sys == nil {
 		return p.refuseImport(format, files, diagnostics)
 	}
-	// Redact hides the diagnostics if they could quote a secret file that a symbolic link points to.
+	// A file may be a symbolic link to a secret. Redact hides diagnostics that could quote it.
 	p.showDiagnostics(load.Redact(files, diagnostics), model.Note)
 	text := bytes.NewBufferString(format.Header)
 	if err := write.System(text, sys); err != nil {
@@ -142,8 +142,11 @@ func (p *program) importTopology(format *load.Format, args []string, output, upd
 	return p.writeUpdated(update, output, updated, changes)
 }
 
-// checkTopologyFiles returns an error if checkFile rejects output, if a new model would overwrite an existing file, or
-// if both the model to update and a file to import are standard input. update is "" for a new model.
+// checkTopologyFiles checks the file names of an import. update is "" for a new model. It returns an error if
+//
+//   - output is one of the files to import, or its folder does not exist
+//   - a new model would overwrite an existing file
+//   - the model to update and a file to import are both standard input
 func checkTopologyFiles(files []string, output, update string) error {
 	if err := checkFile("output", output, files); err != nil {
 		return err
@@ -261,6 +264,7 @@ func joinAlternatives(items []string) string {
 // refuseImport shows the diagnostics that say why files cannot be imported. It returns an error without a message that
 // ends the command with exitWrong.
 func (p *program) refuseImport(from *load.Format, files []string, diagnostics []model.Diagnostic) error {
-	p.showDiagnostics(load.Redact(files, p.files.ExplainWrongFormat(from, files, diagnostics)), model.Note)
+	diagnostics = p.files.ExplainWrongFormat(from, files, diagnostics)
+	p.showDiagnostics(load.Redact(files, diagnostics), model.Note)
 	return &exitError{code: exitWrong}
 }

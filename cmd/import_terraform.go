@@ -52,10 +52,10 @@ func (p *program) importTerraform(args []string, f *terraformFlags, output, upda
 	if err := checkTopologyFiles(args, output, update); err != nil {
 		return err
 	}
-	// These files get a reader of their own. A diagnostic would quote the lines of p.files, which could show a secret.
+	// Do not read through p.files. Diagnostics quote the files that it has read, and Terraform files can hold secrets.
 	files := load.NewFiles(p.stdin)
 	var config *tfconfig.Config
-	var inputs []string
+	var inputs []string // where the values of the variables came from
 	info, err := os.Stat(args[0])
 	if err == nil && info.IsDir() {
 		var closeFiles func()
@@ -95,7 +95,7 @@ func (p *program) importTerraform(args []string, f *terraformFlags, output, upda
 	return p.writeUpdated(update, output, updated, changes)
 }
 
-// planHelp says how to get a plan that nines can read.
+// planHelp is the format of the commands that write a plan as JSON. Its argument is "terraform" or "terragrunt".
 const planHelp = "`%[1]s plan -out tfplan && %[1]s show -json tfplan > plan.json`"
 
 // readPlan reads the JSON form of a plan from a file. It returns a usage error if the file is a Terraform source file,
@@ -128,6 +128,7 @@ func readRootModule(
 	}
 	closeFiles = func() { root.Close() }
 	source := tfconfig.Source{FS: workTree{root: root}, Root: inside}
+	// Name turns a path in the repository into a path for messages, which starts with the folder that the user typed.
 	source.Name = func(file string) string {
 		// Rel cannot fail, because both paths are relative and inside has no "..".
 		relative, _ := filepath.Rel(filepath.FromSlash(inside), filepath.FromSlash(file))
@@ -136,28 +137,37 @@ func readRootModule(
 	if !hasFile(source.FS, inside, tfconfig.IsConfigFile) || hasFile(source.FS, inside, isTerragrunt) {
 		return nil, nil, closeFiles, noRootModule(source, folder)
 	}
-	var inputs []tfconfig.Input
-	var variables []string
-	for _, v := range f.variables {
-		name, value, isPair := strings.Cut(v.text, "=")
-		if v.isFile {
-			text, err := files.Read(v.text)
-			if err != nil {
-				return nil, nil, closeFiles, err
-			}
-			inputs = append(inputs, tfconfig.Input{File: v.text, Text: text})
-		} else if isPair {
-			inputs = append(inputs, tfconfig.Input{Variable: name, Text: []byte(value)})
-			variables = append(variables, "--var "+name)
-		} else {
-			return nil, nil, closeFiles, usageError("Write it as in `--var stage=prod`.", "--var needs a name and a value.")
-		}
+	inputs, options, err := f.readVariables(files)
+	if err != nil {
+		return nil, nil, closeFiles, err
 	}
 	config = tfconfig.Load(source, inputs)
 	for _, file := range config.VarFiles {
 		from = append(from, filepath.Base(file))
 	}
-	return config, append(from, variables...), closeFiles, nil
+	return config, append(from, options...), closeFiles, nil
+}
+
+// readVariables returns one input for each --var and --var-file, in order. options describes each --var without its
+// value, as in "--var stage". It returns an error if a file cannot be read or a --var has no value.
+func (f *terraformFlags) readVariables(files *load.Files) (inputs []tfconfig.Input, options []string, err error) {
+	for _, v := range f.variables {
+		if v.isFile {
+			text, err := files.Read(v.text)
+			if err != nil {
+				return nil, nil, err
+			}
+			inputs = append(inputs, tfconfig.Input{File: v.text, Text: text})
+			continue
+		}
+		name, value, isPair := strings.Cut(v.text, "=")
+		if !isPair {
+			return nil, nil, usageError("Write it as in `--var stage=prod`.", "--var needs a name and a value.")
+		}
+		inputs = append(inputs, tfconfig.Input{Variable: name, Text: []byte(value)})
+		options = append(options, "--var "+name)
+	}
+	return inputs, options, nil
 }
 
 // repositoryOf returns the folder whose files a root module may read, and the path of the module inside it. That folder
@@ -193,7 +203,8 @@ func (w workTree) check(name string) error {
 	// If the links cannot be followed, opening the file fails too.
 	target, _ := filepath.EvalSymlinks(filepath.Join(w.root.Name(), name))
 	inside, _ := filepath.Rel(w.root.Name(), target)
-	if !fs.ValidPath(name) || slices.Contains(strings.Split(strings.ToLower(filepath.ToSlash(inside)), "/"), ".git") {
+	segments := strings.Split(strings.ToLower(filepath.ToSlash(inside)), "/")
+	if !fs.ValidPath(name) || slices.Contains(segments, ".git") {
 		return fs.ErrPermission
 	}
 	return nil
@@ -227,7 +238,7 @@ func isTerragrunt(name string) bool { return name == "terragrunt.hcl" }
 // noRootModule returns the usage error for a folder that is not a root module. The error names the root modules below
 // that folder, which are the modules that no other module calls. If it finds Terragrunt, it asks for a plan instead.
 func noRootModule(source tfconfig.Source, folder string) error {
-	const mostFolders = 2000 // that are searched
+	const mostFolders = 2000 // the limit on the number of folders to search
 	var modules []string
 	called := map[string]bool{}
 	terragrunt := false
@@ -237,8 +248,8 @@ func noRootModule(source tfconfig.Source, folder string) error {
 			return nil
 		}
 		searched++
-		// Skip hidden folders, such as .terraform with its downloaded modules.
-		if searched > mostFolders || dir != source.Root && strings.HasPrefix(entry.Name(), ".") {
+		hidden := dir != source.Root && strings.HasPrefix(entry.Name(), ".") // such as .terraform
+		if hidden || searched > mostFolders {
 			return fs.SkipDir
 		}
 		terragrunt = terragrunt || hasFile(source.FS, dir, isTerragrunt)

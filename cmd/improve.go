@@ -111,11 +111,11 @@ func (p *program) improve(files []string, f *improveFlags) error {
 		return err
 	}
 	a.Limits = f.limits
+	needsOnePlan := f.write != "" || f.picture.file != "" // --write or --plot
 	improved, err := a.Improve(p.ctx, analyze.ImproveOptions{
 		Allowed: f.to.p.Q, // Q is 1 minus the availability, so this is the allowed unavailability
-		// JSON has a plan for every top-level service, because a program may look up any of them. That does not apply
-		// with --write or --plot, which need a single plan.
-		AllTargets: f.format.value == "json" && f.write == "" && f.picture.file == "",
+		// JSON has a plan for every top-level service, because a program may look up any of them.
+		AllTargets: f.format.value == "json" && !needsOnePlan,
 		Failover:   f.takeover.text,
 		Keep:       f.keep,
 		Soften:     f.soften,

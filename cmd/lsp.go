@@ -26,13 +26,12 @@ repository, in docs/how-to/editor.md.`,
 		Args: noArguments,
 		RunE: func(*cobra.Command, []string) error {
 			debug.SetMemoryLimit(editorMemory)
-			// The server calls this function for each version of a document, to get a reader for the files that the model
-			// uses. A new Files has nothing cached, so it sees their current texts.
-			err := lsp.Serve(p.stdin, p.stdout, func() func(from, name string) (dsl.File, error) {
-				return load.NewFiles(nil).OpenUsed
-			})
+			// The server calls newOpener for each version of a document, and reads the files that the model uses
+			// through the result. A new Files has nothing cached, so it sees their current texts.
+			newOpener := func() func(from, name string) (dsl.File, error) { return load.NewFiles(nil).OpenUsed }
+			err := lsp.Serve(p.stdin, p.stdout, newOpener)
 			if errors.Is(err, lsp.ErrNoShutdown) {
-				return &exitError{code: exitUnmet}
+				return &exitError{code: exitUnmet} // the protocol asks for exit code 1 after an exit without a shutdown
 			}
 			return err
 		},

@@ -73,7 +73,7 @@ func parseDowntimePerPeriod(text string) (model.Prob, error) {
 	if downtimeErr != nil || periodErr != nil {
 		return model.Prob{}, usageError(ninesHint, "`%s` is not a downtime per period. Both sides need a time unit.", text)
 	}
-	if !(downtime <= period && period > 0) {
+	if fits := period > 0 && downtime <= period; !fits {
 		return model.Prob{}, usageError(ninesHint, "The downtime in `%s` does not fit in its period.", text)
 	}
 	return model.ProbOf(downtime / period).Not(), nil // 1 minus the share of downtime

@@ -127,25 +127,32 @@ func (p *program) draw(picture chart.Picture, f *pictureFlags) error {
 // no -o, the picture goes to a new file. With `-o -` a text format is printed to the terminal, and a binary format is
 // an error.
 func (p *program) writePicture(picture []byte, f *pictureFlags, terminal bool) error {
-	switch {
-	case !terminal || f.file != stdio: // The picture goes to a file or a pipe.
-	case f.stem != "": // There is no -o.
-		file, err := reserveFile(f.stem, f.format.value)
-		if err != nil {
-			return usageError("Choose another place with `-o FILE`.",
-				"Cannot write %s: %v.", file, failure.WithoutPath(err))
-		}
-		if err := p.write(file, picture); err != nil {
-			os.Remove(file)
-			return err
-		}
-		fmt.Fprintf(p.stderr, "Wrote %s. To choose the name or the format, add `-o FILE`.\n", file)
-		return nil
-	case !utf8.Valid(picture):
+	if !terminal || f.file != stdio { // The picture goes to a file or a pipe.
+		return p.write(f.file, picture)
+	}
+	if f.stem != "" { // There is no -o.
+		return p.writeNewPicture(picture, f)
+	}
+	if !utf8.Valid(picture) {
 		return usageError("Write it to a file with `-o picture."+f.format.value+"`.",
 			"A %s file is binary, so it cannot be printed to a terminal.", strings.ToUpper(f.format.value))
 	}
 	return p.write(f.file, picture)
+}
+
+// writeNewPicture writes a picture to a new file whose name starts with f.stem, and tells the user the name.
+func (p *program) writeNewPicture(picture []byte, f *pictureFlags) error {
+	file, err := reserveFile(f.stem, f.format.value)
+	if err != nil {
+		return usageError("Choose another place with `-o FILE`.",
+			"Cannot write %s: %v.", file, failure.WithoutPath(err))
+	}
+	if err := p.write(file, picture); err != nil {
+		os.Remove(file)
+		return err
+	}
+	fmt.Fprintf(p.stderr, "Wrote %s. To choose the name or the format, add `-o FILE`.\n", file)
+	return nil
 }
 
 // reserveFile creates the first of STEM.EXT, STEM-2.EXT, ... that does not exist yet, and returns its name.

@@ -37,7 +37,8 @@ func (p *program) progress() *progress {
 	if terminal && os.Getenv("TERM") != "dumb" {
 		line.w = p.stderr
 	}
-	p.progressLine.Swap(line).end()
+	previous := p.progressLine.Swap(line)
+	previous.end()
 	return line
 }
 
@@ -108,7 +109,8 @@ func (o progressObserver) Answered(done, all int) {
 	}
 }
 
-// Tried shows how many combinations of changes have been tried, and how much of the search may be left.
+// Tried shows how many combinations of changes have been tried, and how much of the search may be left. used is the
+// share of the search's work limit that has been spent.
 func (o progressObserver) Tried(combinations int, used float64) {
 	o.p.showCount(fmt.Sprintf("%d tried, up to %.0f %% left", combinations, 100*max(0, 1-used)))
 }
@@ -124,8 +126,8 @@ func (o progressObserver) BeginSimulation(until float64, limit time.Duration) fu
 	return o.p.simulationProgress("auto", stoppingRule{until: until, time: limit})
 }
 
-// BeginBatch starts a new progress line for a batch of all evaluations. Calling finished shows how many are done and an
-// estimate of the time left. Calling end erases the line.
+// BeginBatch starts a new progress line for a batch of evaluations, whose total number is all. Calling finished shows
+// how many are done and an estimate of the time left. Calling end erases the line.
 func (o progressObserver) BeginBatch(all int) (finished func(done int), end func()) {
 	line := o.p.progress()
 	finished = func(done int) {
@@ -174,9 +176,10 @@ func (r stoppingRule) left(now analyze.SimulationProgress) float64 {
 		left = (r.time - now.Elapsed).Seconds()
 	}
 	if now.Done > now.Before {
-		// Done is the finished share of the runs. Before is the share that a checkpoint already had, so this process did
-		// Done - Before in the elapsed time. Assume that the rest goes at the same speed.
-		extrapolated := time.Duration(float64(now.Elapsed) * (1 - now.Done) / (now.Done - now.Before))
+		// Done is the finished share of the runs, and Before is the share that came from a checkpoint. Assume that the
+		// remaining runs go as fast as the runs of this process.
+		doneHere, remaining := now.Done-now.Before, 1-now.Done
+		extrapolated := time.Duration(float64(now.Elapsed) * remaining / doneHere)
 		left = min(left, extrapolated.Seconds())
 	}
 	if now.Left > 0 { // The simulator has its own estimate, from the precision and the limit on events.

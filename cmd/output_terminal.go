@@ -21,7 +21,8 @@ func (p *program) style(w io.Writer) report.Style {
 // turns color off. Otherwise a CLICOLOR_FORCE other than "0" turns it on. Without either, a terminal gets color unless
 // CLICOLOR is "0" or TERM is "dumb". env returns the value of an environment variable.
 func useColor(terminal bool, env func(string) string) bool {
-	switch force := env("CLICOLOR_FORCE"); {
+	force := env("CLICOLOR_FORCE")
+	switch {
 	case env("NO_COLOR") != "":
 		return false
 	case force != "" && force != "0":

@@ -31,10 +31,11 @@ func (p *program) readForUpdate(file string) ([]byte, error) {
 // It refuses an update that makes a valid model invalid. For example, a `survives` requirement is invalid if it is
 // about losing more instances than the updated model has.
 func (p *program) writeUpdated(source, destination string, updated []byte, changes []string) error {
-	// validate reports whether text is a valid model. PromoteErrors counts an invalid requirement as an error too.
+	// validate reports whether text is a valid model.
 	validate := func(text []byte) (bool, []model.Diagnostic) {
 		sys, diagnostics := dsl.Load(source, text, p.dslOptions())
-		return !load.PromoteErrors(diagnostics) && sys != nil, diagnostics
+		hasErrors := load.PromoteErrors(diagnostics) // turns the warnings about invalid requirements into errors
+		return sys != nil && !hasErrors, diagnostics
 	}
 	wasValid, _ := validate(p.files.Texts[source])
 	isValid, diagnostics := validate(updated)
@@ -48,10 +49,10 @@ func (p *program) writeUpdated(source, destination string, updated []byte, chang
 			"%s was not updated, because these changes would cause the errors above: %s", source, strings.Join(changes, " "))
 	}
 	if destination == stdio {
+		if source == stdio {
+			return p.write(stdio, updated)
+		}
 		destination = source
-	}
-	if destination == stdio { // The model came from standard input, so it is the only output.
-		return p.write(destination, updated)
 	}
 	// Do not rewrite a file that would stay the same.
 	if destination != source || !bytes.Equal(updated, p.files.Texts[source]) {

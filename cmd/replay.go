@@ -112,13 +112,16 @@ func (f *replayFlags) addRename(s string) error {
 
 // setThreshold parses the value of --threshold. Unlike other shares, it can be 0.
 func (f *replayFlags) setThreshold(s string) error {
-	var threshold share
-	if zero, err := dsl.Probability(s); err != nil || zero.P > 0 {
-		if err := threshold.Set(s); err != nil {
-			return err
-		}
+	if p, err := dsl.Probability(s); err == nil && p.P == 0 {
+		f.options.Threshold = new(float64)
+		return nil
 	}
-	f.options.Threshold = &threshold.p.P
+	var threshold share
+	if err := threshold.Set(s); err != nil {
+		return err
+	}
+	fraction := threshold.fraction()
+	f.options.Threshold = &fraction
 	return nil
 }
 
@@ -132,8 +135,11 @@ func (f *replayFlags) check(modelFile, faultsFile string) error {
 	if f.options.Runs < 1 || f.options.Runs > maxReplayRuns {
 		return usageError("", "--runs must be from 1 to %d.", maxReplayRuns)
 	}
-	if err := checkFile("output", f.file, inputs); err != nil || f.chart.file == "" {
+	if err := checkFile("output", f.file, inputs); err != nil {
 		return err
+	}
+	if f.chart.file == "" {
+		return nil
 	}
 	if f.chart.file == f.file {
 		return usageError("Give the chart its own file, such as `--chart replay.svg`.",
@@ -153,7 +159,7 @@ func (p *program) replay(modelFile, faultsFile string, f *replayFlags) error {
 	if err != nil {
 		return err
 	}
-	read, err := p.readReplayTables(faultsFile, f)
+	tableNotes, err := p.readReplayTables(faultsFile, f)
 	if err != nil {
 		return err
 	}
@@ -162,7 +168,7 @@ func (p *program) replay(modelFile, faultsFile string, f *replayFlags) error {
 	if err != nil {
 		return err
 	}
-	p.showDiagnostics(slices.Concat(read, result.Notes), model.Warning)
+	p.showDiagnostics(slices.Concat(tableNotes, result.Notes), model.Warning)
 	if f.tolerance.text != "" && result.Observed == nil {
 		return usageError("Add `--observed FILE`, or add the service's outages to the log.",
 			"--tolerance needs observations of `%s`, but there are none.", result.Target.Name)
@@ -172,17 +178,17 @@ func (p *program) replay(modelFile, faultsFile string, f *replayFlags) error {
 			return err
 		}
 	}
-	r := present.Replay(a, result, f.options.Seed, read)
+	r := present.Replay(a, result, f.options.Seed, tableNotes)
 	r.Complete = f.all
 	if err := p.publish(r, &f.outputFlags); err != nil {
 		return err
 	}
-	if f.tolerance.text == "" || result.Within(f.tolerance.p.P) {
+	if f.tolerance.text == "" || result.Within(f.tolerance.fraction()) {
 		return nil
 	}
 	return usageError("", "The model is off by more than the tolerance of %s, which allows %s of downtime. "+
 		"The totals differ by %s, and the mismatched outages add up to %s.",
-		f.tolerance.text, quantity.ProseDuration(f.tolerance.p.P*result.Observed.Downtime),
+		f.tolerance.text, quantity.ProseDuration(f.tolerance.fraction()*result.Observed.Downtime),
 		quantity.ProseDuration(result.Difference()), quantity.ProseDuration(result.Mismatched())).withCode(exitUnmet)
 }
 
@@ -195,48 +201,53 @@ func (p *program) readReplayTables(faultsFile string, f *replayFlags) ([]model.D
 	if err != nil {
 		return nil, err
 	}
-	var read []model.Diagnostic
-	o.Faults, read = history.Read(faultsFile, text, reading)
+	var faultNotes []model.Diagnostic
+	o.Faults, faultNotes = history.Read(faultsFile, text, reading)
 	if o.Faults == nil {
-		return nil, p.refuse([]string{faultsFile}, read...)
+		return nil, p.refuse([]string{faultsFile}, faultNotes...)
 	}
 	var fromErr, toErr error
 	o.From, fromErr = periodBound(o.Faults, "--from", f.from)
 	o.To, toErr = periodBound(o.Faults, "--to", f.to)
-	if err := cmp.Or(fromErr, toErr); err != nil || f.observed == "" {
-		return read, err
+	if err := cmp.Or(fromErr, toErr); err != nil {
+		return faultNotes, err
+	}
+	if f.observed == "" {
+		return faultNotes, nil
 	}
 
 	text, err = p.files.ReadTable(f.observed)
 	if err != nil {
 		return nil, err
 	}
-	strict := reading
-	if o.Faults.Relative { // 45000 is then a number of seconds in both files, and not a spreadsheet's date
-		strict.Dates = history.Seconds
+	// If the faults have plain seconds, read a number such as 45000 as seconds here too, not as a spreadsheet's date.
+	likeFaults := reading
+	if o.Faults.Relative {
+		likeFaults.Dates = history.Seconds
 	}
-	more, ok := f.readObservations(text, strict)
+	observedNotes, ok := f.readObservations(text, likeFaults)
 	if ok {
-		return append(read, more...), nil
+		return append(faultNotes, observedNotes...), nil
 	}
-	if strict.Dates != reading.Dates {
+	// The file is invalid. Find out whether the only reason is that it has dates instead of seconds.
+	if likeFaults.Dates != reading.Dates {
 		if _, hasDates := f.readObservations(text, reading); hasDates {
 			return nil, usageError("Give the times of both files in the same way.",
 				"The files cannot be compared: %s has plain seconds, but %s has dates.", faultsFile, f.observed)
 		}
 	}
-	return nil, p.refuse([]string{f.observed}, more...)
+	return nil, p.refuse([]string{f.observed}, observedNotes...)
 }
 
 // readObservations parses the file of observations into f.options.Series if it is a time series, and otherwise into
 // f.options.Outages. It returns the diagnostics about the file, and whether the file is valid.
-func (f *replayFlags) readObservations(text []byte, reading history.Reading) (read []model.Diagnostic, ok bool) {
+func (f *replayFlags) readObservations(text []byte, reading history.Reading) (notes []model.Diagnostic, ok bool) {
 	o := &f.options
 	if history.IsSeries(text) {
-		o.Series, read = history.ReadSeries(f.observed, text, reading)
-		return read, o.Series != nil
+		o.Series, notes = history.ReadSeries(f.observed, text, reading)
+		return notes, o.Series != nil
 	}
 	reading.Component = "observed" // a list of outages needs no component column
-	o.Outages, read = history.Read(f.observed, text, reading)
-	return read, o.Outages != nil
+	o.Outages, notes = history.Read(f.observed, text, reading)
+	return notes, o.Outages != nil
 }

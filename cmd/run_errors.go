@@ -135,21 +135,21 @@ func (p *program) printError(err error) int {
 
 // refuse shows the errors in some files, and returns the error that ends the command.
 func (p *program) refuse(files []string, diagnostics ...model.Diagnostic) error {
-	// Redact hides the diagnostics if they could quote a secret file that a symbolic link points to.
+	// A file may be a symbolic link to a secret. Redact hides diagnostics that could quote it.
 	p.showDiagnostics(load.Redact(files, diagnostics), model.Error)
 	return &exitError{code: exitWrong}
 }
 
 // showDiagnostics ends the progress line and writes the diagnostics with at least the given severity to standard error.
-// It adds to the help of an invalid requirement that the requirement is skipped.
+// For an invalid requirement, the help also says that the requirement is skipped.
 func (p *program) showDiagnostics(diagnostics []model.Diagnostic, least model.Severity) {
 	var shown []model.Diagnostic
 	for _, d := range diagnostics {
-		if d.Severity > least { // Error has the lowest value.
+		if d.Severity > least { // A higher value is less severe.
 			continue
 		}
-		// Only `nines check` needs the requirements. The other commands get an invalid one as a warning that still has
-		// the code of an error.
+		// An invalid requirement is an error only for `nines check`. Other commands get it as a warning, but its
+		// code still starts with E.
 		isInvalidRequirement := d.Severity == model.Warning && strings.HasPrefix(d.Code, "E")
 		if isInvalidRequirement {
 			d.Help = strings.TrimSpace(d.Help + " Until then, this requirement is skipped and `nines check` fails.")

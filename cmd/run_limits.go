@@ -25,32 +25,37 @@ const signalDebounce = 100 * time.Millisecond
 const softMemory = 900 << 20
 
 // startLimits creates the context of the command, which ends on --timeout or a signal, and enforces --max-memory. A
-// second signal ends the program at once.
+// second signal ends the program at once. A command that is still running gracePeriod after its context has ended is
+// abandoned, which means that runGuarded stops waiting for it.
 func (p *program) startLimits() {
-	// life ends only when the command is over. ctx also ends on a signal or a timeout.
-	life, end := context.WithCancel(context.Background())
-	ctx, stop := signal.NotifyContext(life, os.Interrupt, syscall.SIGTERM)
+	// lifetime ends only when the command is over. ctx also ends on a signal or a timeout.
+	lifetime, end := context.WithCancel(context.Background())
+	ctx, stop := signal.NotifyContext(lifetime, os.Interrupt, syscall.SIGTERM)
 	// Soon after the first signal, stop catching signals, so that the next one kills the process.
 	context.AfterFunc(ctx, func() { time.AfterFunc(signalDebounce, stop) })
 	if p.timeout.seconds > 0 {
 		timed, cancel := context.WithTimeout(ctx, clockTime(p.timeout.seconds))
-		context.AfterFunc(life, cancel)
+		context.AfterFunc(lifetime, cancel)
 		ctx = timed
 	}
-	// If the command is still running gracePeriod after ctx has ended, runGuarded stops waiting for it.
 	context.AfterFunc(ctx, func() {
 		time.AfterFunc(gracePeriod, func() { p.abandon(p.asExitError(ctx.Err())) })
 	})
-	// The garbage collector aims for 90 % of --max-memory. The ballast is an untouched allocation that counts as heap but
-	// takes no physical memory, so the limit grows by its size.
-	softLimit := cmp.Or(p.maxMemory.bytes/10*9, softMemory) + ballastSize
-	// A lower limit from GOMEMLIMIT stays in effect. SetMemoryLimit(-1) only reads the current limit.
-	debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), softLimit))
+	setSoftMemoryLimit(p.maxMemory.bytes)
 	if p.maxMemory.bytes > 0 {
-		go p.enforceMaxMemory(life)
+		go p.enforceMaxMemory(lifetime)
 	}
 	p.ctx = ctx
 	p.end = end
+}
+
+// setSoftMemoryLimit makes the garbage collector aim for 90 % of maxBytes, or for softMemory if maxBytes is 0. A lower
+// limit from GOMEMLIMIT stays in effect.
+func setSoftMemoryLimit(maxBytes int64) {
+	// The ballast is an untouched allocation that counts as heap but takes no physical memory, so it is added on top.
+	limit := cmp.Or(maxBytes/10*9, softMemory) + ballastSize
+	current := debug.SetMemoryLimit(-1) // a negative argument only reads the limit
+	debug.SetMemoryLimit(min(current, limit))
 }
 
 // enforceMaxMemory abandons the command when the process uses more than --max-memory. It returns when ctx ends.
@@ -83,7 +88,7 @@ func (p *program) runGuarded(work func() error) error {
 		return err
 	case <-p.abandoned.Done():
 		if !errors.Is(p.ctx.Err(), context.Canceled) { // The cause is a timeout or --max-memory, not a signal.
-			p.writing.Lock() // waits for the current write, and blocks all later ones
+			p.writing.Lock() // waits for the current write; never unlocked, so that no further write can start
 		}
 		// If the command has finished in the meantime, prefer its own result.
 		select {

@@ -73,30 +73,32 @@ func newSimulateFlags(c *cobra.Command) *simulateFlags {
 	return f
 }
 
-// options converts the flags to the simulator's options for a system. With --window, the options also ask for windows
-// of a year, and for the window of each requirement of sys that is about a share of good windows.
-func (f *simulateFlags) options(sys *model.System) analyze.SimulateOptions {
-	// With --window, downtime is counted in windows of several lengths in seconds: the flag's value, the window of each
-	// requirement that has one, and a year.
-	var windows []float64
-	if f.window.seconds > 0 {
-		windows = []float64{f.window.seconds}
-		for _, q := range sys.Requirements {
-			if q.Confidence.P > 0 { // The requirement is about a share of good windows, as in `with 95%`.
-				windows = append(windows, q.Window)
-			}
-		}
-		windows = lists.Unique(append(windows, model.Year))
+// windows returns the lengths, in seconds, of the time windows in which downtime is counted. They are the value of
+// --window, the window of each requirement of sys that uses `with`, and a year. Without --window, there are none.
+func (f *simulateFlags) windows(sys *model.System) []float64 {
+	if f.window.seconds == 0 {
+		return nil
 	}
+	windows := []float64{f.window.seconds}
+	for _, q := range sys.Requirements {
+		if q.Confidence.P > 0 { // as in `in 30d with 95%`
+			windows = append(windows, q.Window)
+		}
+	}
+	return lists.Unique(append(windows, model.Year))
+}
+
+// options converts the flags to the simulator's options for a system.
+func (f *simulateFlags) options(sys *model.System) analyze.SimulateOptions {
 	return analyze.SimulateOptions{
 		Runs:       f.runs,
-		Until:      f.until.p.P, // as a fraction, or 0 if the flag is not set
+		Until:      f.until.fraction(),
 		Time:       clockTime(f.time.seconds),
 		Horizon:    f.horizon.seconds,
 		Method:     analyze.SimulationMethod(f.method.value),
 		At:         f.at.seconds,
-		Windows:    windows,
-		Confidence: f.confidence.p.P,
+		Windows:    f.windows(sys),
+		Confidence: f.confidence.fraction(),
 		Seed:       f.seed,
 		Workers:    f.workers,
 		Targets:    f.systems,
@@ -300,8 +302,9 @@ const defaultStoryRuns = 1000
 func (s *simulation) writeTimeline() error {
 	opts := s.options(s.analyzer.System)
 	// Story returns the worst of opts.Runs runs, so a single run gives the first.
-	opts.Runs = cmp.Or(opts.Runs, defaultStoryRuns)
-	if s.story.value != "worst" {
+	if s.story.value == "worst" {
+		opts.Runs = cmp.Or(opts.Runs, defaultStoryRuns)
+	} else {
 		opts.Runs = 1
 	}
 	story, err := s.analyzer.Story(s.ctx, opts)

@@ -107,12 +107,18 @@ func readRecord(file string) (*record, error) {
 	checksum, body, _ := bytes.Cut(text, []byte("\n"))
 	header, state, _ := bytes.Cut(body, []byte("\n"))
 	r := &record{state: state}
-	intact := fmt.Sprintf("%x", sha256.Sum256(body)) == string(checksum) && json.Unmarshal(header, r) == nil
-	if intact && format == 1 {
-		intact = r.readVersion1(header) == nil
+	damaged := usageError("Run the simulation that wrote it again.",
+		"%s is damaged: its checksum does not match.", file)
+	if fmt.Sprintf("%x", sha256.Sum256(body)) != string(checksum) {
+		return nil, damaged
 	}
-	if !intact {
-		return nil, usageError("Run the simulation that wrote it again.", "%s is damaged: its checksum does not match.", file)
+	if err := json.Unmarshal(header, r); err != nil {
+		return nil, damaged
+	}
+	if format == 1 {
+		if err := r.readVersion1(header); err != nil {
+			return nil, damaged
+		}
 	}
 	r.otherVersion = format < recordFormat || r.Version != version()
 	return r, nil

@@ -71,8 +71,8 @@ func (s *shard) setFromEnvironment(countText string) error {
 		return usageError(fmt.Sprintf("Set %s to the number of jobs, or give it as in `--shard auto/10`.", array.count),
 			"%s is set, but the number of shards is unknown.", array.index)
 	}
-	// Number the jobs 1, 2, 3 and so on. step is 0 if it has no variable, and then means 1.
-	*s = shard{index: (index-first)/max(1, step) + 1, count: count}
+	step = max(1, step)                                     // an unset variable gave 0
+	*s = shard{index: (index-first)/step + 1, count: count} // numbers the jobs 1, 2, 3 and so on
 	if s.index < 1 || s.index > count {
 		return usageError("Make the number of shards equal to the number of jobs in the array.",
 			"%s is %d, which is out of range for %d jobs numbered from %d.", array.index, index, count, first)

@@ -19,7 +19,7 @@ const (
 	maxVaried     = 2    // the most params
 	maxValues     = 1000 // the most values of one param
 	defaultValues = 20   // the number of values in a range that gives no count
-	maxWholeSteps = 100  // a range of whole numbers that gives no count takes every number, up to this many steps
+	maxWholeSteps = 100  // the widest range, such as 0..100, that defaults to every whole number in it
 )
 
 const (
@@ -88,6 +88,7 @@ func parseValueOrRange(item string) (values []string, log bool, err error) {
 		case option == "log":
 			log = true
 		case option == "lin" || option == "":
+			continue // a linear scale is the default
 		case err != nil || n < 2 || n > maxValues:
 			return nil, false, usageError(varyHint,
 				"A range can end with `:log`, `:lin` or a number of values from 2 to %d, but not with `:%s`.",
@@ -130,10 +131,11 @@ func valuesBetween(from, to string, count int, log bool) ([]string, error) {
 		return nil, usageError("Use values above zero, or remove `:log`.",
 			"The logarithmic range `%s..%s` cannot include zero.", from, to)
 	}
-	whole := unitless && first == math.Trunc(first) && last == math.Trunc(last)
+	wholeEnds := unitless && first == math.Trunc(first) && last == math.Trunc(last)
 	if count == 0 {
 		count = defaultValues
-		if steps := math.Abs(last - first); whole && !log && steps <= maxWholeSteps {
+		steps := math.Abs(last - first)
+		if wholeEnds && !log && steps <= maxWholeSteps {
 			count = int(steps) + 1
 		}
 	}
@@ -145,7 +147,7 @@ func valuesBetween(from, to string, count int, log bool) ([]string, error) {
 		if log {
 			x = first * math.Pow(last/first, fraction)
 		}
-		if log && whole {
+		if log && wholeEnds {
 			x = math.Round(x)
 		}
 		values = append(values, format(x))
@@ -168,8 +170,7 @@ func formatDuration(seconds float64) string {
 	return fmt.Sprintf("%gs", seconds)
 }
 
-// fourDigits rounds a number that is not whole to four significant digits, so that the value that is shown is the one
-// that was evaluated.
+// fourDigits rounds x to four significant digits, but returns a whole number unchanged.
 func fourDigits(x float64) float64 {
 	if x == math.Trunc(x) {
 		return x

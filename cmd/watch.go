@@ -110,7 +110,7 @@ type watchedModel struct {
 	file string
 
 	mutex      sync.Mutex      // guards the fields below
-	used       map[string]bool // every file that was read for the model; the value is false only for file itself
+	used       map[string]bool // the other files that were read for the model
 	lineEnding string          // of file, when it was last read
 }
 
@@ -119,7 +119,9 @@ func (f *watchedModel) noteUsedFiles(files *load.Files) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
 	for name := range files.Texts {
-		f.used[name] = name != f.file
+		if name != f.file {
+			f.used[name] = true
+		}
 	}
 }
 
@@ -129,11 +131,9 @@ func (f *watchedModel) read() (text, others []byte, err error) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(f.used)) {
-		if f.used[name] {
-			text, _ := os.ReadFile(name) // a missing file counts as empty
-			others = append(others, text...)
-			others = append(others, 0)
-		}
+		usedText, _ := os.ReadFile(name) // a missing file counts as empty
+		others = append(others, usedText...)
+		others = append(others, 0)
 	}
 	fresh := load.NewFiles(nil) // has nothing cached, so it reads from disk
 	_, err = fresh.Read(f.file)
@@ -152,7 +152,7 @@ func (f *watchedModel) write(text []byte) error {
 }
 
 // request prepares the evaluation of a text from the page. It normalizes the text as if it had been read from the file.
-// The evaluation reads the files that the model uses again, and they are watched from then on.
+// The evaluation rereads each file that the text includes with `use`, and adds it to the watched files.
 func (f *watchedModel) request(text []byte) live.Request {
 	fresh := load.NewFiles(nil)
 	if normal, err := fresh.Add(f.file, text); err == nil {
@@ -162,8 +162,8 @@ func (f *watchedModel) request(text []byte) live.Request {
 		defer f.noteUsedFiles(fresh)
 		return fresh.OpenUsed(from, name)
 	}
-	// moreNotes points out calls that an imported model still lacks, and very high results that rely on components
-	// failing independently.
+	// moreNotes adds two kinds of notes. One lists the gaps that `nines import` left, such as unknown dependencies.
+	// The other says that a very high availability relies on components failing independently.
 	moreNotes := func(sys *model.System, results []model.Result) []model.Diagnostic {
 		return append(draft.Unknown(f.file, text), pitfall.Independence(sys, results)...)
 	}

@@ -70,8 +70,7 @@ func (m *Model) Evaluate(ctx context.Context) (*Evaluation, error) {
 	})
 }
 
-// evaluateOptions returns the options for the evaluation in Evaluate and Verify. It simulates to Options.Precision.
-// The effort Quick makes it use only the solver, and Thorough asks for the likely ranges.
+// evaluateOptions converts m.options to the options for the evaluation in Evaluate and Verify.
 func (m *Model) evaluateOptions() analyze.EvaluateOptions {
 	opts := analyze.EvaluateOptions{Until: m.options.Precision, Ranges: m.options.Effort == Thorough}
 	if m.options.Effort == Quick {
@@ -80,9 +79,8 @@ func (m *Model) evaluateOptions() analyze.EvaluateOptions {
 	return opts
 }
 
-// newEvaluation converts the result of an evaluation for the caller. It joins the diagnostics and the notes, and names
-// the headline services if found has a summary. It writes each simulated MTTF into the result of its service, in place
-// of the solver's value. That also changes found.Results.
+// newEvaluation converts the result of an evaluation for the caller. If the MTTF of a service was simulated, that value
+// replaces the solver's value. The replacement is made in place, so it also changes found.Results.
 func newEvaluation(a *analyze.Analyzer, found *analyze.Evaluation) *Evaluation {
 	e := &Evaluation{
 		Results:     found.Results,

@@ -44,10 +44,10 @@ func (m *Model) Explain(ctx context.Context) (*Explanations, error) {
 	})
 }
 
-// countServiceHours reduces the savings of the fixes in x to the hours in which the service counts, as the command
-// prints them. Inside nines, the savings of an explanation refer to a whole calendar year.
+// countServiceHours scales the downtime that each fix in x saves to the service's hours of operation, as the command
+// does. The solver reports the savings for a whole calendar year, even for a service that runs only in office hours.
 func countServiceHours(x *model.Explanation) {
-	share := x.Target.Year() / model.Year
+	share := x.Target.Year() / model.Year // Target.Year is the service's time of operation in one year
 	for _, fixes := range [][]model.Improvement{x.Improvements, x.Softenings} {
 		for i := range fixes {
 			fixes[i].Saved *= share

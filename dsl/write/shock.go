@@ -62,7 +62,7 @@ func modesBeforeShocks(s *model.System, part int) []model.Mode {
 			index := strike.Modes[n]
 			added[index] = true
 			m := p.Modes[index]
-			// The strike's rate is the declared rate times Share, so the declared mean is the strike's mean times Share.
+			// The strike has the declared rate times Share. Its mean time times Share is thus the declared mean time.
 			m.Every = dist.Exponential{MeanTime: roundTo15Digits(strike.Every.Mean() * shock.Share.P)}
 			unshared = append(unshared, m)
 		}

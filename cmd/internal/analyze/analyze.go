@@ -93,8 +93,8 @@ func MainTargets(sys *model.System, selected []string) []string {
 // OnlyHeadline returns the one service or system that a summary is about. If there is not exactly one, it returns an
 // error that begins with subject, such as "The blocks view".
 func OnlyHeadline(sys *model.System, selected []string, subject string) (string, error) {
-	// MainTargets matters only if Choose returns nil. It then falls back to the systems or all services.
-	names := MainTargets(sys, summary.Choose(sys, selected))
+	headline := summary.Choose(sys, selected)
+	names := MainTargets(sys, headline) // without a headline, the systems or else all services
 	if len(names) == 0 {
 		return "", failure.Invalid("Add a `service` to the model.",
 			"%s shows one system or service, but there are none.", subject)
