@@ -296,17 +296,30 @@ func (p *copier) expand(l *level, root *definition) []syntax.Statement {
 		if gone[d] {
 			continue
 		}
+		// The statements inside a domain make their copies at their own level, so expandCopies must not see them.
+		if d.inner != nil {
+			s = withInside(s, nil)
+		}
 		made, s := p.expandCopies(d, s) // made holds the new domains
 		plain = append(plain, made...)
-		if c, ok := s.(*syntax.Component); ok && d.inner != nil {
-			clone := *c
-			clone.Inside = p.expand(d.inner, nil)
-			s = &clone
+		if _, isDomain := s.(*syntax.Component); isDomain && d.inner != nil {
+			s = withInside(s, p.expand(d.inner, nil))
 		}
 		d.places = append(d.places, append(slices.Clone(l.path), d.name))
 		plain = append(plain, s)
 	}
 	return plain
+}
+
+// withInside returns a copy of the domain s that contains the given statements. It returns any other statement as it is.
+func withInside(s syntax.Statement, inside []syntax.Statement) syntax.Statement {
+	domain, ok := s.(*syntax.Component)
+	if !ok {
+		return s
+	}
+	clone := *domain
+	clone.Inside = inside
+	return &clone
 }
 
 // expandCopies handles each `T x n` or `T in D` in the statement s, whose definition is d. It returns the new domains

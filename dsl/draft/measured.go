@@ -2,6 +2,7 @@ package draft
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -65,7 +66,7 @@ func (u *update) declaredSpelling(name string) string {
 	if u.blocks[name] != nil {
 		return name
 	}
-	for other := range u.blocks {
+	for _, other := range slices.Sorted(maps.Keys(u.blocks)) {
 		if strings.EqualFold(other, name) {
 			return other
 		}
