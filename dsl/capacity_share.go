@@ -30,6 +30,31 @@ type limitedGroup struct {
 	members *syntax.Members
 }
 
+// An unlimitedGroup is a group that has a member with a percentage capacity, but is not limited by that capacity.
+type unlimitedGroup struct {
+	at       syntax.Span
+	capacity *capacityShare
+}
+
+// recordUnlimitedGroup records the group with the members m if one of them has a percentage capacity.
+// applyCapacityShare removes the record again, and checkCapacityShares warns about the records that remain.
+func (b *builder) recordUnlimitedGroup(m *syntax.Members) {
+	for _, member := range memberExpressions(m) {
+		if c := b.capacityShareOf(member); c != nil {
+			b.unlimitedGroups = append(b.unlimitedGroups, unlimitedGroup{at: m.Span, capacity: c})
+			return
+		}
+	}
+}
+
+// memberExpressions returns the listed members of m, or the one component or service that m replicates.
+func memberExpressions(m *syntax.Members) []syntax.Expr {
+	if m.Part != nil {
+		return []syntax.Expr{m.Part}
+	}
+	return m.List
+}
+
 // applyCapacityShare limits group, the node of the clause r, to the share of the requests that its working members can
 // serve. It returns the node to use instead of the group. That is the group itself unless all members have the same
 // percentage capacity. After reporting an error, it returns model.None.
@@ -47,6 +72,7 @@ func (b *builder) applyCapacityShare(group int, r *syntax.Runs) int {
 	for _, c := range shares {
 		c.used = true
 	}
+	b.unlimitedGroups = slices.DeleteFunc(b.unlimitedGroups, func(g unlimitedGroup) bool { return g.at == r.Members.Span })
 	if !b.checkLimitedGroup(group, shares[0], r) {
 		return model.None
 	}
@@ -152,12 +178,8 @@ func (b *builder) addNominalLoad(pool limitedGroup) {
 // equalShares returns the percentage capacity of each declaration that m names. It returns nil unless they all have
 // the same percentage.
 func (b *builder) equalShares(m *syntax.Members) []*capacityShare {
-	members := m.List
-	if m.Part != nil { // the replicated component or service
-		members = []syntax.Expr{m.Part}
-	}
 	var shares []*capacityShare
-	for _, member := range members {
+	for _, member := range memberExpressions(m) {
 		c := b.capacityShareOf(member)
 		if c == nil || (len(shares) > 0 && c.share != shares[0].share) {
 			return nil
@@ -253,8 +275,17 @@ func (b *builder) divideRequests(g limitedGroup) int {
 	return b.addNode(mix, g.members)
 }
 
-// checkCapacityShares reports percentage capacities of components and services that no service or pool runs.
+// checkCapacityShares reports percentage capacities of components and services that no `runs` clause uses. If one
+// does use a capacity, it warns about the other groups in which that capacity has no effect.
 func (b *builder) checkCapacityShares() {
+	for _, g := range b.unlimitedGroups {
+		if g.capacity.used {
+			b.report("W173", g.at,
+				"The result may be too optimistic, because a percentage `capacity` does not limit this group.").
+				related(b.pos(g.capacity.at.Extent()), "the capacity").
+				help("Put the group in the `runs` clause of a service, or write a request rate such as `capacity 200 rps`.")
+		}
+	}
 	for _, name := range slices.Sorted(maps.Keys(b.capacityShares)) {
 		for _, c := range b.capacityShares[name] {
 			if !c.used {

@@ -199,6 +199,9 @@ func (b *builder) buildKOfN(x *syntax.Members) model.Node {
 	errorsBefore := b.errorCount
 	n := model.NewNode(model.AtLeast, slices.Clone(b.memberNodes(x))...)
 	size := len(n.Children)
+	if x.Word != "all" { // a group that needs all members never works with reduced capacity
+		b.recordUnlimitedGroup(x)
+	}
 	switch {
 	case x.Word == "all":
 		n.Kind = model.Series

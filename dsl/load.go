@@ -129,13 +129,14 @@ type builder struct {
 	hours     map[int]*model.Hours // by service node: the hours in which downtime counts
 
 	// Requests.
-	traffic        traffic
-	cachedNeeds    map[int]cachedNeed          // by node of kind model.Cached
-	capacityShares map[string][]*capacityShare // by declared name, which may occur in several domains
-	limitedPools   []limitedGroup              // the pools whose members have a percentage capacity
-	errorRates     map[string]model.Prob       // by full name of a component or service
-	timedCalls     []timedCall
-	bareCalls      []int // nodes of calls with neither a network nor a timeout
+	traffic         traffic
+	cachedNeeds     map[int]cachedNeed          // by node of kind model.Cached
+	capacityShares  map[string][]*capacityShare // by declared name, which may occur in several domains
+	unlimitedGroups []unlimitedGroup            // the groups in which the percentage capacity of a member has no effect
+	limitedPools    []limitedGroup              // the pools whose members have a percentage capacity
+	errorRates      map[string]model.Prob       // by full name of a component or service
+	timedCalls      []timedCall
+	bareCalls       []int // nodes of calls with neither a network nor a timeout
 
 	// Size limits.
 	expanded int  // the number of statements in all copies of domains and files
