@@ -100,9 +100,9 @@ func (f *reportFlags) commandLine(files []string) string {
 	return strings.Join(words, " ")
 }
 
-// quoteForShell puts a word in single quotes if it has special characters, and escapes the quotes within it.
+// quoteForShell puts a word in single quotes if it is empty or has special characters, and escapes the quotes within it.
 func quoteForShell(word string) string {
-	if !strings.ContainsAny(word, " \t\"'$&|<>;()*?[]#~\\!{}`") {
+	if word != "" && !strings.ContainsAny(word, " \t\r\n\"'$&|<>;()*?[]#~\\!{}`") {
 		return word
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"

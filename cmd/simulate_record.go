@@ -98,7 +98,11 @@ func readRecord(file string) (*record, error) {
 	}
 	formatText, text, _ := bytes.Cut(text, []byte("\n"))
 	format, err := strconv.Atoi(string(formatText))
-	if err != nil || format < 1 || format > recordFormat {
+	if err != nil || format < 1 {
+		return nil, usageError("Run the simulation that wrote it again.",
+			"%s is damaged: its first line has no valid format number.", file)
+	}
+	if format > recordFormat {
 		return nil, usageError("Upgrade nines to read it.",
 			"%s was written by a newer version of nines. It has format %.20s, and this version reads formats 1 to %d.",
 			file, formatText, recordFormat)

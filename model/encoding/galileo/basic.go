@@ -143,10 +143,10 @@ func (r *decoder) setDistributions(e *event, v map[string]float64) (problem, hel
 	return "", ""
 }
 
-// ages reports whether b has a time to failure that is neither exponential nor Erlang. For such an event, the
+// ages reports whether b has a time to failure that is not exponential. For such an event, the
 // format does not define the meaning of a dormancy factor between 0 and 1.
 func (b *basic) ages() bool {
-	return b.failure != nil && !dist.Memoryless(b.failure) && b.failure.Family().Name != "erlang"
+	return b.failure != nil && !dist.Memoryless(b.failure)
 }
 
 // partOf returns the element of the model for the basic event e, and creates it on the first call. That is a failure
