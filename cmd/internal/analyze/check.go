@@ -56,13 +56,17 @@ func (a *Analyzer) Decide(ctx context.Context, opts DecideOptions) (*Decision, e
 		Effort:     effort,
 		Solver:     a.Solver(nil), // nil does not restrict the targets
 		Simulation: montecarlo.Options{Time: opts.Time, Confidence: opts.Confidence, Seed: a.Seed, Workers: a.Workers},
-		// The 0 means that the simulation has no goal for its precision.
-		Simulating:  func() func(SimulationProgress) { return a.Progress().BeginSimulation(0, opts.Time) },
+		Simulating: func() func(SimulationProgress) {
+			const noPrecisionGoal = 0
+			return a.Progress().BeginSimulation(noPrecisionGoal, opts.Time)
+		},
 		SimulateAll: opts.SimulateAll,
 		RoughValues: opts.roughValues,
 		Timeout:     a.Timeout,
 	})
-	if found == nil { // The solver found a dependency cycle without a stable state, and err says so.
+	// verdict.Decide returns no decision only if the model has a dependency cycle without a stable state. err describes
+	// that cycle.
+	if found == nil {
 		return &Decision{Invalid: &model.Diagnostic{
 			Summary: "The model cannot be evaluated: " + err.Error() + ".",
 			Help:    failure.UnsettledHint,

@@ -91,20 +91,25 @@ func ChangeRanges(ctx context.Context, before, after *Version) []ChangeRange {
 		if oldIndex < 0 {
 			continue
 		}
-		var changes []float64
-		for sample := range choices {
-			was, wasKnown := oldSamples[sample][oldIndex].Find(model.Downtime)
-			is, isKnown := newSamples[sample][newIndex].Find(model.Downtime)
-			if !wasKnown || !isKnown {
-				break
-			}
-			changes = append(changes, is.Value-was.Value)
-		}
-		if len(changes) == len(choices) { // The downtime is known in every sample.
+		if changes, known := downtimeChanges(oldSamples, newSamples, oldIndex, newIndex); known {
 			ranges = append(ranges, ChangeRange{Target: r.Target.Name, Range: uncertainty.RangeOf(changes)})
 		}
 	}
 	return ranges
+}
+
+// downtimeChanges returns the new downtime of one target minus its old downtime, for each sample. The target has the
+// index oldIndex in each old sample, and newIndex in each new one. known is false if any sample lacks its downtime.
+func downtimeChanges(oldSamples, newSamples [][]model.Result, oldIndex, newIndex int) (changes []float64, known bool) {
+	for sample := range newSamples {
+		was, wasKnown := oldSamples[sample][oldIndex].Find(model.Downtime)
+		is, isKnown := newSamples[sample][newIndex].Find(model.Downtime)
+		if !wasKnown || !isKnown {
+			return nil, false
+		}
+		changes = append(changes, is.Value-was.Value)
+	}
+	return changes, true
 }
 
 // A Difference is the simulated change in a target's unavailability.

@@ -41,17 +41,18 @@ type Evaluation struct {
 	Unanswered  []string           // the targets that have no result because a limit was reached
 	Inexact     int                // the number of values that the method Exact has left out
 
-	// The remaining fields serve the summary, the short overview that `nines eval` prints. They are set only if there is
-	// one. Fault trees have none.
+	// The remaining fields are for the summary, which is the short overview that `nines eval` prints. They are empty
+	// for a fault tree, and with EvaluateOptions.NoSummary.
 	Summarized    bool
 	SimulatedMTTF map[string]model.Value // for the headline services for which the solver has no precise MTTF
 	Verdicts      []model.Verdict        // on the requirements, decided with little effort
 }
 
 // Evaluate calculates what `nines eval` shows. It starts with the results of Measures, and adds their likely ranges if
-// opts.Ranges is set or sampling is quick. For a fault tree, that is all. Other models also get notes on likely
-// modeling errors and, unless opts.NoSummary is set, quick verdicts and, with the method Auto, simulated times to
-// failure.
+// opts.Ranges is set or sampling is quick. For a fault tree, that is all.
+//
+// Other models also get notes on likely modeling errors. Unless opts.NoSummary is set, they get quick verdicts too. If
+// the method is Auto, the summary includes simulated times to failure.
 func (a *Analyzer) Evaluate(ctx context.Context, opts EvaluateOptions) (*Evaluation, error) {
 	opts.Method = cmp.Or(opts.Method, Auto)
 	a.Progress().Begin("evaluating")
@@ -121,12 +122,17 @@ func (a *Analyzer) Measures(ctx context.Context, opts EvaluateOptions) (*Evaluat
 		found.Results, found.Notes, err = answer.Calculate(ctx, a.System, solver)
 	default:
 		// Most models need no simulation, so call BeginSimulation only when the first progress report arrives.
-		observer := sync.OnceValue(func() func(SimulationProgress) { return a.Progress().BeginSimulation(opts.Until, 0) })
+		beginOnce := sync.OnceValue(func() func(SimulationProgress) {
+			return a.Progress().BeginSimulation(opts.Until, 0)
+		})
 		found, err = answer.Evaluate(ctx, a.System, answer.Options{
-			Options:    solver,
-			Until:      opts.Until,
-			Seed:       a.Seed,
-			Simulating: func(now SimulationProgress) { observer()(now) },
+			Options: solver,
+			Until:   opts.Until,
+			Seed:    a.Seed,
+			Simulating: func(now SimulationProgress) {
+				report := beginOnce()
+				report(now)
+			},
 		})
 	}
 	if err != nil {

@@ -72,12 +72,11 @@ func (a *Analyzer) Explain(ctx context.Context, opts ExplainOptions) (*Explained
 func (a *Analyzer) Causes(ctx context.Context, opts ExplainOptions) (*Explained, error) {
 	names, helpers := a.explainedTargets()
 	if headline := a.Headline(); opts.HeadlineOnly && headline != nil {
-		// Keep only the headline services in names, and move the rest to the front of helpers.
-		nonHeadline := slices.DeleteFunc(slices.Clone(names),
-			func(name string) bool { return slices.Contains(headline, name) })
-		names = slices.DeleteFunc(slices.Clone(names),
-			func(name string) bool { return slices.Contains(nonHeadline, name) })
-		helpers = append(nonHeadline, helpers...)
+		isHeadline := func(name string) bool { return slices.Contains(headline, name) }
+		isOther := func(name string) bool { return !isHeadline(name) }
+		others := slices.DeleteFunc(slices.Clone(names), isHeadline)
+		helpers = append(others, helpers...)
+		names = slices.DeleteFunc(slices.Clone(names), isOther)
 	}
 	solver := a.Solver(names)
 	solver.At = a.At
@@ -161,13 +160,16 @@ func (a *Analyzer) explainedTargets() (names, helpers []string) {
 	headline := a.Headline()
 	needed := sys.Needed() // by node: whether anything depends on it
 	for i, t := range sys.Targets {
-		switch {
-		case slices.Contains(headline, t.Name):
+		if slices.Contains(headline, t.Name) {
 			names = append(names, t.Name)
-		case !slices.Contains(candidates, t.Name): // neither explained nor a helper
-		case t.Kind == "service" && needed[t.Node] && !hasRequirement(sys, i):
+			continue
+		}
+		if !slices.Contains(candidates, t.Name) {
+			continue
+		}
+		if t.Kind == "service" && needed[t.Node] && !hasRequirement(sys, i) {
 			helpers = append(helpers, t.Name)
-		default:
+		} else {
 			names = append(names, t.Name)
 		}
 	}
@@ -227,7 +229,7 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 		if x.Down > improve.Required(a.System, x.Target.Name) {
 			e.MissesSLO = true
 		}
-		// A result without a Spread comes from the solver and needs the extra measures. A simulated result has them.
+		// Only a simulation finds the distribution of the yearly downtime (Spread), so it is nil for the solver's results.
 		if x.Spread == nil {
 			solved = append(solved, x.Target.Name)
 		}

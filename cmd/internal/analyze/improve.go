@@ -101,8 +101,8 @@ func (a *Analyzer) Improve(ctx context.Context, opts ImproveOptions) (*Improved,
 			return improved, nil
 		}
 	}
-	// If the requirements set the goals, also mention the services that got no plan.
-	improved.Notes = a.windowNotes(ctx, improved, opts.Allowed == 0)
+	goalsFromRequirements := opts.Allowed == 0 // If so, the notes also mention the services that got no plan.
+	improved.Notes = a.windowNotes(ctx, improved, goalsFromRequirements)
 	return improved, nil
 }
 
@@ -135,8 +135,9 @@ func softeningFixes(text *edit.Text, allowed []Softening) ([]model.Improvement, 
 	return fixes, nil
 }
 
-// checkKeep returns an error, with a suggestion, for the first name in keep that is not in the model. A name may be
-// that of a scenario, component, group, service or maintenance, or of something that contains one of them.
+// checkKeep returns an error, with a suggestion, for the first name in keep that is not in the model. A valid name is
+// that of a scenario, component, group, service or maintenance. The name of a service, failure domain or file that
+// contains one of these is valid too.
 func (a *Analyzer) checkKeep(keep []string) error {
 	sys := a.System
 	// Collect the names of scenarios, components, groups, services and maintenance. Unindexed turns web[2] into web, and
@@ -153,9 +154,8 @@ func (a *Analyzer) checkKeep(keep []string) error {
 	}
 	for _, name := range keep {
 		unindexed := model.Unindexed(name)
-		// A name is valid if it is known itself, or if it names a service, failure domain or file that contains a known
-		// name.
-		if slices.ContainsFunc(known, func(other string) bool { return other == name || improve.Keeps(unindexed, other) }) {
+		isKept := func(other string) bool { return other == name || improve.Keeps(unindexed, other) }
+		if slices.ContainsFunc(known, isKept) {
 			continue
 		}
 		known = slices.DeleteFunc(known, func(other string) bool { return other == "" })
@@ -198,20 +198,26 @@ func (a *Analyzer) goals(opts ImproveOptions) ([]goal, error) {
 	if goals != nil {
 		return goals, nil
 	}
-	// There is no goal. The rest chooses the error message.
+	return nil, a.noGoalError(names)
+}
+
+// noGoalError returns the error which explains why no requirement sets a goal. names are the services that the option
+// `--to` would apply to.
+func (a *Analyzer) noGoalError(names []string) error {
+	sys := a.System
 	for i := range sys.Requirements {
 		q := &sys.Requirements[i]
 		if a.isSelected(sys.Targets[q.Target].Name) && improve.IsWindowed(q) {
-			return nil, failure.Invalid("Run `nines check` to get a fix for it.",
+			return failure.Invalid("Run `nines check` to get a fix for it.",
 				"There is no target to reach: `nines improve` plans for the average availability, "+
 					"but `%s` asks for a share of good windows.", q.Text)
 		}
 	}
 	if len(names) == 0 {
-		return nil, failure.Invalid("Declare one, as in `service shop { needs db }`.",
+		return failure.Invalid("Declare one, as in `service shop { needs db }`.",
 			"There is nothing to improve, because the model has no service or system.")
 	}
-	return nil, failure.Invalid("Give a target, such as `--to 99.99%`.",
+	return failure.Invalid("Give a target, such as `--to 99.99%`.",
 		"There is no target to reach: the model has no availability or downtime requirement for %s.",
 		model.JoinNames(names))
 }
@@ -223,14 +229,15 @@ func (a *Analyzer) windowNotes(ctx context.Context, improved *Improved, includeU
 	var notes []model.Diagnostic
 	for _, t := range a.System.Targets {
 		i := slices.IndexFunc(improved.Plans, func(plan model.Plan) bool { return plan.Target.Name == t.Name })
+		hasPlan := i >= 0
+		hasChanges := hasPlan && len(improved.Plans[i].Steps) > 0
 		switch {
-		case i >= 0 && len(improved.Plans[i].Steps) > 0: // The note is about the changed model.
+		case hasChanges:
 			if changed := improved.text.Load(improved.Plans[i].Edits()); changed != nil {
-				// The last argument says whether the model has changes.
-				notes = append(notes, improve.WindowNotes(ctx, changed, t.Name, true)...)
+				notes = append(notes, improve.WindowNotes(ctx, changed, t.Name, hasChanges)...)
 			}
-		case i >= 0 || includeUnplanned && a.isSelected(t.Name): // The plan has no changes, or there is no plan.
-			notes = append(notes, improve.WindowNotes(ctx, a.System, t.Name, false)...)
+		case hasPlan || (includeUnplanned && a.isSelected(t.Name)):
+			notes = append(notes, improve.WindowNotes(ctx, a.System, t.Name, hasChanges)...)
 		}
 	}
 	return notes
@@ -268,9 +275,9 @@ func (im *Improved) ChangedModel(plan *model.Plan, destination string) ([]byte, 
 			"Exclude the components of other files with `--keep NAME`, or get the edits with `--format json`.",
 			"`--write` saves only one file, but the plan also changes %s.", model.JoinNames(otherFiles))
 	}
-	// The paths in `use` statements are relative, so such a model must stay in its folder. load.Stdin is "-", which here
-	// means standard output.
-	inOtherFolder := filepath.Dir(file) != filepath.Dir(destination) && destination != load.Stdin
+	// The paths in `use` statements are relative, so such a model must stay in its folder.
+	toStdout := destination == load.Stdin // "-" names both standard streams
+	inOtherFolder := !toStdout && filepath.Dir(file) != filepath.Dir(destination)
 	if inOtherFolder && len(dsl.Parse(file, source).Uses()) > 0 {
 		beside := filepath.Join(filepath.Dir(file), filepath.Base(destination))
 		return nil, failure.Invalid("Save it in the same folder, with `--write "+beside+"`.",

@@ -86,12 +86,14 @@ func describeCauses(sys *model.System, target string) map[causeKey]string {
 				add(placementKey.name, placementKey.cause, sys.Parts[part.Place].Name)
 			}
 		}
+		// A service can declare that it serves only a share of its requests (Covers) for some time after an outage. A
+		// part that acts as a timer represents that time.
 		if share := sys.ReducedShare(node); share != nil {
 			timer := &sys.Parts[sys.Nodes[share.Children[0]].Part]
 			add(timer.Name, timer.Kind.Cause(), share.Covers)
 		}
 		switch {
-		case n.HasTail():
+		case n.HasTail(): // The node needs time to recover after an outage.
 			add(sys.RecoveryEvent(node).Name, model.RecoveryCause, n.Recovers)
 		case n.Waiting != nil: // a standby group and its failover
 			// the times to detect and to promote, the chance that the promotion works, and the time for a manual one
@@ -105,11 +107,14 @@ func describeCauses(sys *model.System, target string) map[causeKey]string {
 		}
 	}
 	for _, m := range sys.Maintenances {
-		// Record the interval, how many components are out at a time, whether the work goes on while another is down, and
-		// the number of components. A slot is a part that represents the work on one component. Its unavailability
-		// reflects the length of the work.
+		// A slot is a part that represents the work on one component. Its unavailability reflects the length of the work.
+		slot := &sys.Parts[m.Slots[0]]
 		add(m.Name, model.PlannedWork.Cause(),
-			m.Every, m.Together, m.Anyway, len(m.Takes), analytic.Down(&sys.Parts[m.Slots[0]]))
+			m.Every,      // the interval
+			m.Together,   // how many components are out of service at a time
+			m.Anyway,     // whether the work goes on while another component is down
+			len(m.Takes), // the number of components
+			analytic.Down(slot))
 	}
 	// For each repair crew, record its size and the number of components that it repairs.
 	for i := range sys.Crews {

@@ -174,9 +174,8 @@ func (a *Analyzer) addChances(ctx context.Context, verdicts []model.Verdict, sur
 			v.Remedy = nil
 			v.Together = nil
 		}
-		// Confidence is set for a requirement on a share of windows, as in `in 30d with 95%`. The solver cannot decide
-		// those, so they are left out.
-		if q.Confidence.P == 0 {
+		// The solver cannot decide a requirement on a share of windows, as in `in 30d with 95%`.
+		if onWindows := q.Confidence.P != 0; !onWindows {
 			byPeriod[q.At] = append(byPeriod[q.At], v)
 		}
 	}

@@ -58,13 +58,12 @@ func (a *Analyzer) addRemedies(ctx context.Context, verdicts []model.Verdict, op
 		return
 	}
 
-	// First try the fixes for what has changed since the previous version. Enough means that a fix meets the requirement
-	// alone.
+	// First try the fixes for what has changed since the previous version.
 	forChange := a.remediesForChange(ctx, missed, text, advice, opts)
 	var others []*model.Verdict
 	for _, v := range missed {
-		if first := forChange[v]; first != nil && first.Enough {
-			*v = *first
+		if withFix := forChange[v]; withFix != nil && withFix.Enough { // The fix meets the requirement alone.
+			*v = *withFix
 		} else {
 			others = append(others, v)
 		}
@@ -73,8 +72,8 @@ func (a *Analyzer) addRemedies(ctx context.Context, verdicts []model.Verdict, op
 	a.advise(ctx, others, text, advice, opts.Confidence)
 	a.addPlans(ctx, others, text)
 	for _, v := range others {
-		if first := forChange[v]; first != nil {
-			startWith(v, first, introducedBy(opts.Before, a.System, a.targetOf(v)))
+		if withFix := forChange[v]; withFix != nil {
+			startWith(v, withFix, introducedBy(opts.Before, a.System, a.targetOf(v)))
 		}
 	}
 }
@@ -136,15 +135,16 @@ func (a *Analyzer) remediesForChange(ctx context.Context, missed []*model.Verdic
 	return advised
 }
 
-// startWith makes the advice of v start with a fix for what a change of the model has introduced. introduced recognizes
-// such fixes. forChange is a copy of v that has one of them, which does not meet the requirement alone.
+// startWith makes the advice of v start with a fix for what has changed since the previous version of the model.
+// fixesChange reports whether a fix is of that kind. forChange is a copy of v whose Remedy is such a fix, but is not
+// enough to meet the requirement.
 //
 // If the plan of v (v.Together) has a step that is such a fix, that step moves to the front. Otherwise forChange
 // replaces v.
-func startWith(v, forChange *model.Verdict, introduced func(model.Improvement) bool) {
+func startWith(v, forChange *model.Verdict, fixesChange func(model.Improvement) bool) {
 	if v.Together != nil {
 		steps := v.Together.Steps
-		if k := slices.IndexFunc(steps, func(s model.Step) bool { return introduced(s.Improvement) }); k >= 0 {
+		if k := slices.IndexFunc(steps, func(s model.Step) bool { return fixesChange(s.Improvement) }); k >= 0 {
 			v.Together.Steps = slices.Concat(steps[k:k+1], steps[:k], steps[k+1:])
 			v.Remedy = forChange.Remedy
 			v.Enough = false

@@ -11,7 +11,7 @@ import (
 // ReplayOptions say which faults to replay, and what was observed.
 type ReplayOptions = replay.Options
 
-// A Rename gives the names in a fault log that match a pattern the name of a component.
+// A Rename maps names in a fault log to a component of the model. It applies to the names that match its pattern.
 type Rename = replay.Rename
 
 // DefaultReplayRuns is the number of times that Replay runs a log by default.

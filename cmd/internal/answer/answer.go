@@ -102,25 +102,26 @@ func Evaluate(ctx context.Context, sys *model.System, opts Options) (*Answer, er
 		Seed:     cmp.Or(opts.Seed, Seed),
 		Progress: opts.Simulating,
 	}
-	more := simulation   // the options for the shorter simulations of what the main one leaves missing
-	if opts.Until == 0 { // Without a requested precision, limit the events instead.
+	followUp := simulation // for the shorter simulations that fill the gaps which the main one leaves
+	if opts.Until == 0 {   // Without a requested precision, limit the events instead.
 		simulation.Events = cmp.Or(opts.Events, maxEvents)
-		more.Events = cmp.Or(opts.Events, fewEvents)
+		followUp.Events = cmp.Or(opts.Events, fewEvents)
 	}
 	if err := a.simulateDoubtful(ctx, sys, simulation, opts.Budget); err != nil {
 		return nil, err
 	}
 	if !opts.LongRun { // The caller wants more than the steady state, so simulate the measures that are missing.
-		if err := a.complete(ctx, sys, more); err != nil {
+		if err := a.complete(ctx, sys, followUp); err != nil {
 			return nil, err
 		}
 	}
 	if opts.Budget { // The caller wants the causes of downtime.
-		if err := a.completeCauses(ctx, sys, more); err != nil {
+		if err := a.completeCauses(ctx, sys, followUp); err != nil {
 			return nil, err
 		}
 	}
-	// If all simulated missions ended alike, a measure has only a bound. Estimate its value from the steady state.
+	// If no simulated run saw a failure, say, then the reliability has only a bound. Estimate such values from the
+	// steady state.
 	for i := range a.Results {
 		estimateFromLongRun(&a.Results[i])
 	}

@@ -90,8 +90,8 @@ func takeCauses(r, simulated *model.Result) bool {
 		return false
 	}
 	const maxRatio = 2 // between the two downtimes, in either direction
-	if seen, _ := simulated.Find(model.Unavailability); seen.Value*maxRatio < down.Value ||
-		seen.Value > maxRatio*down.Value {
+	seen, _ := simulated.Find(model.Unavailability)
+	if seen.Value*maxRatio < down.Value || seen.Value > maxRatio*down.Value {
 		return false
 	}
 	r.Budget = slices.Clone(simulated.Budget)
@@ -102,9 +102,15 @@ func takeCauses(r, simulated *model.Result) bool {
 		c.Low = min(c.Low, c.Down)
 		c.High = max(c.High, c.Down)
 	}
-	// r.Absent lists the measures that have no value. Remove the causes from it, and drop entries that become empty.
+	r.Absent = withoutCauses(r.Absent)
+	return true
+}
+
+// withoutCauses returns a copy of a list of absent measures that no longer names the causes of downtime. It drops an
+// entry that named nothing else.
+func withoutCauses(list []model.Absence) []model.Absence {
 	var absent []model.Absence
-	for _, a := range r.Absent {
+	for _, a := range list {
 		if slices.Contains(a.Measures, model.CausesOfDowntime) {
 			isCauses := func(m model.Measure) bool { return m == model.CausesOfDowntime }
 			a.Measures = slices.DeleteFunc(slices.Clone(a.Measures), isCauses)
@@ -114,8 +120,7 @@ func takeCauses(r, simulated *model.Result) bool {
 		}
 		absent = append(absent, a)
 	}
-	r.Absent = absent
-	return true
+	return absent
 }
 
 // scaleCauses scales the solver's causes of downtime in r from the calculated unavailability before to the simulated
@@ -124,8 +129,9 @@ func takeCauses(r, simulated *model.Result) bool {
 func scaleCauses(r *model.Result, before, after model.Value) {
 	const maxRatio = 3 // between before and after, in either direction
 	scale := after.Value / before.Value
-	// The negated range test also rejects a scale of NaN.
-	if before.Bounded && rough(before) || !(scale < maxRatio && scale > 1.0/maxRatio) {
+	hadWideBounds := before.Bounded && rough(before)
+	isClose := 1.0/maxRatio < scale && scale < maxRatio // false if scale is NaN
+	if hadWideBounds || !isClose {
 		r.Budget = nil
 		return
 	}

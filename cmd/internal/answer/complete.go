@@ -30,8 +30,8 @@ func missing(r *model.Result) []model.Measure {
 	}
 	for _, v := range r.Values {
 		wideEstimate := needsEstimate(v.Measure) && v.Method == model.Approximate && rough(v)
-		// An unranged value is an approximation of unknown error.
-		if wideEstimate || Unranged(v) && !ofLongRun(v.Measure) {
+		hasUnknownError := Unranged(v) && !ofLongRun(v.Measure)
+		if wideEstimate || hasUnknownError {
 			all = append(all, v.Measure)
 		}
 	}
@@ -45,9 +45,10 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 	opts.Targets = nil
 	opts.Measures = nil
 	for i := range a.Results {
-		open := slices.DeleteFunc(missing(&a.Results[i]), func(m model.Measure) bool {
-			return wanted != nil && !slices.Contains(wanted, m)
-		})
+		open := missing(&a.Results[i])
+		if wanted != nil {
+			open = slices.DeleteFunc(open, func(m model.Measure) bool { return !slices.Contains(wanted, m) })
+		}
 		if len(open) > 0 {
 			opts.Targets = append(opts.Targets, a.Results[i].Target.Name)
 			opts.Measures = append(opts.Measures, open...)
@@ -75,13 +76,13 @@ func (a *Answer) complete(ctx context.Context, sys *model.System, opts montecarl
 // error. It reports whether it changed any value.
 func takeMissing(r, simulated *model.Result) bool {
 	open := missing(r)
-	settled := replaceUnranged(r, simulated) // the measures whose approximations of unknown error were dealt with
-	took := settled != nil
+	replaced := replaceUnranged(r, simulated) // the measures that had an approximation of unknown error
+	took := replaced != nil
 	for _, m := range open {
 		v, known := simulated.Find(m)
-		// Skip a measure that is settled, or that the simulation does not know to within 20 % (twice the constant
-		// wide).
-		if slices.Contains(settled, m) || !known || !v.Bounded || wider(v, 2*wide) {
+		const maxHalfWidth = 2 * wide // 20 % of the value
+		preciseEnough := known && v.Bounded && !wider(v, maxHalfWidth)
+		if slices.Contains(replaced, m) || !preciseEnough {
 			continue
 		}
 		if old, had := r.Find(m); had && old.Bounded && old.High-old.Low <= v.High-v.Low {

@@ -10,6 +10,9 @@ import (
 	"nines/montecarlo"
 )
 
+// This file cross-checks the solver's estimates against a short simulation. An estimate is a value whose range is
+// likely, but not proven, to hold the truth.
+
 // Limits of the short simulation that cross-checks estimates.
 const (
 	crossCheckEvents = 200_000 // about a tenth of a second for most models
@@ -25,8 +28,7 @@ const (
 	negligible  = 0.01 // relative difference that does not matter
 )
 
-// mainMeasures are cross-checked whether or not they were asked for by name. A cross-check compares the solver's
-// estimates with a short simulation. An estimate is a value whose range is likely, but not proven, to hold the truth.
+// mainMeasures are cross-checked even if the caller has not asked for them by name.
 var mainMeasures = []model.Measure{model.Unavailability, model.Outages, model.MTTF}
 
 // Unranged reports whether v is an approximation of unknown error. It has no bounds, or only bounds that hold for a
@@ -65,7 +67,9 @@ func CrossCheck(ctx context.Context, sys *model.System, results []model.Result, 
 
 // findContradicted runs a short simulation of the results that have estimated ranges, and returns the names of the
 // targets for which it contradicts an estimate. finished is false if ctx ended the simulation.
-func findContradicted(ctx context.Context, sys *model.System, results []model.Result, asked montecarlo.Options) (names []string, finished bool, err error) {
+func findContradicted(
+	ctx context.Context, sys *model.System, results []model.Result, asked montecarlo.Options,
+) (names []string, finished bool, err error) {
 	opts := montecarlo.Options{
 		At:      asked.At,
 		Until:   crossCheckUntil,
@@ -109,10 +113,13 @@ func findContradicted(ctx context.Context, sys *model.System, results []model.Re
 // estimates, or that have no simulated interval for the same measure and time, are skipped.
 func contradicts(simulated, r *model.Result) bool {
 	for _, v := range r.Values {
+		// Verified is false for a measure that merely restates another one.
+		if !v.Estimated || !v.Bounded || !v.Measure.Verified() {
+			continue
+		}
 		s, known := simulated.Find(v.Measure)
-		// Compare an estimated range only with a simulated interval for the same time (At). Measures that merely
-		// restate another one are not Verified, and are skipped.
-		if !v.Estimated || !v.Bounded || !v.Measure.Verified() || !known || !s.Bounded || s.At != v.At {
+		hasSimulatedInterval := known && s.Bounded && s.At == v.At
+		if !hasSimulatedInterval {
 			continue
 		}
 		// Compare probabilities near 1 by their complements, so that the relative allowance is meaningful.

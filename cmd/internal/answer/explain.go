@@ -45,8 +45,9 @@ func Explain(ctx context.Context, sys *model.System, opts analytic.ExplainOption
 	half, cancel := HalfTime(ctx) // leaves the other half of the time for simulation
 	defer cancel()
 	list, notes, err := analytic.Explain(half, sys, opts)
-	// Fail on a real error, or if time ran out before anything was found.
-	if err != nil && !IsLimit(err) || ctx.Err() != nil && list == nil {
+	failed := err != nil && !IsLimit(err)
+	endedEmpty := ctx.Err() != nil && list == nil
+	if failed || endedEmpty {
 		return nil, nil, nil, cmp.Or(err, ctx.Err())
 	}
 	wantsFixes := opts.Advise && opts.Text != nil // a fix edits Text, the source of the model
@@ -58,8 +59,8 @@ func Explain(ctx context.Context, sys *model.System, opts analytic.ExplainOption
 	}
 	var found *montecarlo.Report
 	if open != nil && ctx.Err() == nil {
-		// The last argument asks for the distribution of the downtime per year.
-		list, found, err = addSimulated(ctx, sys, list, open, opts, explainEvents, []float64{model.Year})
+		windows := []float64{model.Year} // asks for the distribution of the downtime per year
+		list, found, err = addSimulated(ctx, sys, list, open, opts, explainEvents, windows)
 		if err != nil {
 			return nil, nil, nil, err
 		}
@@ -173,11 +174,11 @@ func isSimulated(r *model.Result) bool {
 	return down.Method == model.Simulated
 }
 
-// needsSimulation reports whether the solver's explanation of a yearly downtime lacks its amount or its causes, or has
-// only wide bounds for the amount. It is false for a mission, and for a target that is not always repaired.
+// needsSimulation reports whether a simulation must complete the solver's explanation x. That is so if x lacks the
+// downtime or its causes, or has only wide bounds for the downtime. With wantsFixes, it is also so if fixes must be
+// simulated and the downtime has an unknown error. A simulated fix cannot be compared with such a value.
 //
-// If wantsFixes is set, it is also true if fixes must be simulated and the downtime has an unknown error, because a
-// simulated fix cannot be compared with such a value.
+// It reports false unless x is about the steady state of a target that is always repaired.
 func needsSimulation(sys *model.System, x *model.Explanation, wantsFixes bool) bool {
 	if x.At > 0 || !isRepaired(sys, x.Target) { // At is the length of the mission, or 0 for the steady state
 		return false
@@ -187,7 +188,8 @@ func needsSimulation(sys *model.System, x *model.Explanation, wantsFixes bool) b
 	if wantsFixes && Unranged(down) && (x.Open != nil || countHelpful(x) < wantedFixes) {
 		return true
 	}
-	return math.IsNaN(x.Down) || down.Bounded && rough(down) || lacksCauses(sys, &x.Result)
+	hasWideBounds := down.Bounded && rough(down)
+	return math.IsNaN(x.Down) || hasWideBounds || lacksCauses(sys, &x.Result)
 }
 
 // setResult makes r the result that x explains.
@@ -227,11 +229,15 @@ func addSimulated(ctx context.Context, sys *model.System, list []model.Explanati
 	for _, outline := range outlines {
 		simulated := resultOf(found.Results, outline.Target.Name)
 		x := explanationOf(list, outline.Target.Name)
-		switch {
-		case x == nil:
+		if x == nil {
 			setResult(&outline, *simulated)
 			list = append(list, outline)
-		case len(simulated.Values) == 0: // ctx ended before the first run
+			continue
+		}
+		if len(simulated.Values) == 0 { // ctx ended before the first run
+			continue
+		}
+		switch {
 		case math.IsNaN(x.Down) || isBetter(simulated, &x.Result):
 			setResult(x, *simulated)
 			// The savings of the fixes referred to the old downtime. Start again from the outline's unrated fixes.
@@ -246,9 +252,9 @@ func addSimulated(ctx context.Context, sys *model.System, list []model.Explanati
 	return list, found, nil
 }
 
-// preferCalculated replaces simulated values and causes in list with exact ones from the solver, for the named targets
-// that depend on the time of the week or count only long outages. The solver cannot explain such targets, but it can
-// often solve them.
+// preferCalculated replaces simulated values and causes in list with exact ones, where the solver finds them. It tries
+// only those of the named targets that depend on the time of the week or count only long outages. The solver cannot
+// give a full explanation of such a target, but it can often calculate its downtime and causes.
 func preferCalculated(ctx context.Context, sys *model.System, list []model.Explanation, names []string, opts analytic.Options) {
 	weekly := len(sys.Changes()) > 1 // Something in the model varies over the week.
 	opts.Targets = nil
@@ -266,7 +272,7 @@ func preferCalculated(ctx context.Context, sys *model.System, list []model.Expla
 	opts.LongRun = true // asks only for steady-state measures
 	opts.Work = Work(sys)
 	results, _, err := analytic.Evaluate(half, sys, opts)
-	if err != nil { // the simulation has answered
+	if err != nil { // The simulated values stay.
 		return
 	}
 	for i := range results {
@@ -291,7 +297,10 @@ func preferCalculated(ctx context.Context, sys *model.System, list []model.Expla
 // has an unknown error, or is inexact with wider bounds than the simulation.
 func isBetter(simulated, calculated *model.Result) bool {
 	down, _ := calculated.Find(model.Unavailability)
-	return Unranged(down) || down.Method != model.Exact && narrower(simulated, calculated, model.Unavailability)
+	if Unranged(down) {
+		return true
+	}
+	return down.Method != model.Exact && narrower(simulated, calculated, model.Unavailability)
 }
 
 // isExact reports whether the downtime of r is exact.
@@ -311,9 +320,11 @@ func simulationNotes(notes []model.Diagnostic, list []model.Explanation, found *
 			isSimulatedAt[x.Target.Pos] = true
 		}
 	}
-	// Drop the notes that a target has no answer, and those that aging components kept the solver from explaining it.
 	notes = slices.DeleteFunc(notes, func(d model.Diagnostic) bool {
-		return d.Code == analytic.NoAnswer || d.Code == model.Aging.Code() && isSimulatedAt[d.Pos]
+		saysNoResult := d.Code == analytic.NoAnswer
+		// The solver cannot explain a target with aging components. That no longer matters once it is simulated.
+		obsoleteAgingNote := d.Code == model.Aging.Code() && isSimulatedAt[d.Pos]
+		return saysNoResult || obsoleteAgingNote
 	})
 	if names == nil {
 		return notes

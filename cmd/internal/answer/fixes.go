@@ -105,7 +105,7 @@ func (r *rater) rateOpenFixes() {
 	candidates := slices.Clone(x.Open)
 	model.RankByCauses(candidates, x.Budget) // Budget holds the causes of downtime
 	x.Open = nil
-	left := map[bool]int{false: r.effort.Fixes, true: maxSoftenings} // how many more to rate, by whether they soften
+	fixesLeft, softeningsLeft := r.effort.Fixes, maxSoftenings // how many more may be rated
 	var unclear []model.Improvement
 	for i, fix := range candidates {
 		if r.opts.FixProgress != nil {
@@ -113,14 +113,19 @@ func (r *rater) rateOpenFixes() {
 		}
 		likely := fix.LikelySaving(x.Budget)
 		softens := fix.Change.Softens()
-		if !isPromising(x, fix, likely) || left[softens] == 0 || r.ctx.Err() != nil {
+		left := &fixesLeft
+		if softens {
+			left = &softeningsLeft
+		}
+		if !isPromising(x, fix, likely) || *left == 0 || r.ctx.Err() != nil {
 			if !softens {
 				x.Untried = max(x.Untried, likely)
 			}
 			continue
 		}
-		left[softens]--
-		switch rated := r.rate(&fix); {
+		*left--
+		rated := r.rate(&fix)
+		switch {
 		case !rated && r.ctx.Err() != nil:
 			x.Untried = max(x.Untried, likely)
 		case !rated:
@@ -131,10 +136,18 @@ func (r *rater) rateOpenFixes() {
 			x.AddFix(fix)
 		}
 	}
+	r.addUnclear(unclear)
+}
+
+// addUnclear adds fixes whose effect is within the noise to the explanation. While too few fixes clearly help, it first
+// simulates a fix a second time. At most wantedFixes fixes get that second try.
+func (r *rater) addUnclear(unclear []model.Improvement) {
+	x := r.explained
 	tries := wantedFixes
 	for _, fix := range unclear {
 		// Only a fix that neither softens a dependency nor adds a component gets a second try.
-		if countHelpful(x) < wantedFixes && !fix.Change.Softens() && !fix.Change.Adds() && tries > 0 {
+		eligible := !fix.Change.Softens() && !fix.Change.Adds()
+		if eligible && tries > 0 && countHelpful(x) < wantedFixes {
 			tries--
 			r.refine(&fix)
 		}
@@ -142,10 +155,14 @@ func (r *rater) rateOpenFixes() {
 	}
 }
 
-// isPromising reports whether a fix that is likely to save the share likely of the downtime is worth rating. Every fix
-// is if x has no causes of downtime. Otherwise a fix that softens a dependency must save at least 2 %. Any other fix
-// is promising while fewer than two fixes of x help. With two it must save at least 2 %, and with three or more it
-// must save more than the third improvement of x.
+// isPromising reports whether a fix is worth rating. likely is the share of the downtime that it is likely to save.
+// The first of these rules that applies decides:
+//
+//   - If x has no causes of downtime, every fix is promising.
+//   - A fix that softens a dependency must save at least 2 %.
+//   - If fewer than two fixes of x help, every fix is promising.
+//   - If two help, the fix must save at least 2 %.
+//   - Otherwise it must save more than the third improvement of x.
 func isPromising(x *model.Explanation, fix model.Improvement, likely float64) bool {
 	switch found := countHelpful(x); {
 	case x.Budget == nil: // the likely saving is unknown

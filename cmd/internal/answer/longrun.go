@@ -13,8 +13,7 @@ import (
 func estimateFromLongRun(r *model.Result) {
 	for i := range r.Values {
 		v := &r.Values[i]
-		// Skip all but the simulated values of which only one bound is known.
-		if v.Method != model.Simulated || quantity.SideOf(*v) == quantity.NoSide {
+		if v.Method != model.Simulated || !isOneSided(*v) {
 			continue
 		}
 		guess, known := longRunGuess(r, v.Measure, v.At)
@@ -32,6 +31,9 @@ func estimateFromLongRun(r *model.Result) {
 	}
 }
 
+// isOneSided reports whether only one bound of v is known.
+func isOneSided(v model.Value) bool { return quantity.SideOf(v) != quantity.NoSide }
+
 // longRunGuess returns what the measure m would be at time at if the target behaved as in the long run from the start.
 // guess.P is that value, and guess.Q is its complement. known is false unless m is reliability or a point or interval
 // availability, and r has more than a one-sided bound to derive it from.
@@ -39,12 +41,11 @@ func longRunGuess(r *model.Result, m model.Measure, at float64) (guess model.Pro
 	switch m {
 	case model.PointAvailability, model.IntervalAvailability:
 		up, known := r.Find(model.Availability)
-		// NoSide means that the value is more than a one-sided bound.
-		return model.Prob{P: up.Value, Q: up.Complement.Value}, known && quantity.SideOf(up) == quantity.NoSide
+		return model.Prob{P: up.Value, Q: up.Complement.Value}, known && !isOneSided(up)
 	case model.Reliability:
 		mttf, known := r.Find(model.MTTF)
 		failures := at / mttf.Value // the expected number, if failures occur at a constant rate
-		return model.Prob{P: math.Exp(-failures), Q: -math.Expm1(-failures)}, known && quantity.SideOf(mttf) == quantity.NoSide
+		return model.Prob{P: math.Exp(-failures), Q: -math.Expm1(-failures)}, known && !isOneSided(mttf)
 	}
 	return model.Prob{}, false
 }

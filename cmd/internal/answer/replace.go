@@ -29,6 +29,8 @@ func doubtAbout(r *model.Result) doubt {
 	down, _ := r.Find(model.Unavailability)
 	outages, _ := r.Find(model.Outages)
 	absent := r.AbsenceOf(model.Outages)
+	roughCount := outages.Estimated && rough(outages)
+	missingCount := down.Estimated && absent != nil && absent.Open // Open means that a simulation may find it.
 	switch {
 	case slices.ContainsFunc(r.Absent, func(a model.Absence) bool { return a.Reason == model.Stopped }):
 		return outOfTime
@@ -38,8 +40,7 @@ func doubtAbout(r *model.Result) doubt {
 		return unknownError
 	case down.Bounded && rough(down): // rough means that the range is more than 10 % of the value to each side
 		return wideRange
-		// The number of outages is a rough estimate, or it is absent beside an estimated downtime and can be simulated.
-	case outages.Estimated && rough(outages), down.Estimated && absent != nil && absent.Open:
+	case roughCount || missingCount:
 		return uncounted
 	}
 	return noDoubt
@@ -79,6 +80,7 @@ func (a *Answer) simulateDoubtful(ctx context.Context, sys *model.System, opts m
 			opts.Targets = append(opts.Targets, r.Target.Name)
 		}
 	}
+	// The suspects are the targets that seemed fine, but whose estimates a short simulation contradicts.
 	suspects, _, err := findContradicted(ctx, sys, trusted, opts)
 	if err != nil {
 		return err
@@ -94,8 +96,8 @@ func (a *Answer) simulateDoubtful(ctx context.Context, sys *model.System, opts m
 	if err != nil {
 		return err
 	}
-	// Simulating causes takes most of the time, and this longer simulation usually clears the suspects. So their causes
-	// are simulated only once it has confirmed that the solver's result must be replaced.
+	// Finding causes takes most of a simulation's time, so the first one left them out for the suspects. It usually
+	// agrees with the solver after all. If it contradicts a suspect too, repeat it with the causes of that suspect.
 	if withCauses && ctx.Err() == nil {
 		needed := a.needingCauses(dividedTargets(sys, opts.Targets), found.Results)
 		if len(needed) > len(opts.Causes) {
@@ -123,17 +125,22 @@ func (a *Answer) needingCauses(names []string, simulated []model.Result) []strin
 		why := doubtAbout(r)
 		downtimeInDoubt := why != noDoubt && why != uncounted
 		s := resultOf(simulated, name)
-		if r.Budget == nil || downtimeInDoubt || s != nil && contradicts(s, r) {
+		isContradicted := s != nil && contradicts(s, r)
+		if r.Budget == nil || downtimeInDoubt || isContradicted {
 			needing = append(needing, name)
 		}
 	}
 	return needing
 }
 
-// take merges a simulation into a.Results. A result that is in doubt, or that the simulation contradicts, gets the
-// better simulated values (see replace) and matching causes of downtime. A result in no doubt, or whose wide range is
-// still the narrower one, only gets causes that it lacks. If any result was replaced, take sets a.Simulation and adds
-// the simulator's warnings and one note for each reason to simulate.
+// take merges a simulation into a.Results. If a result is in doubt or the simulation contradicts it, the result gets
+// the better simulated values and matching causes of downtime.
+//
+// The solver's values stay if they are in no doubt, or if their wide range is still narrower than the simulated one.
+// Such a result gets only the causes of downtime, and only if it has none.
+//
+// If any result was replaced, take sets a.Simulation. It then adds the simulator's warnings, and one note for each
+// reason to simulate.
 func (a *Answer) take(found *montecarlo.Report) {
 	var doubts []doubt
 	names := map[doubt][]string{}
@@ -149,21 +156,15 @@ func (a *Answer) take(found *montecarlo.Report) {
 			why = contradicted
 			withdrawEstimates(r)
 		}
-		// The solver's result stays if it is in no doubt after all, or if its wide range is still the narrower one.
-		if why == noDoubt || why == wideRange && !narrower(s, r, model.Unavailability) {
+		solverIsNarrower := why == wideRange && !narrower(s, r, model.Unavailability)
+		if why == noDoubt || solverIsNarrower {
 			if r.Budget == nil { // r has no causes of downtime
 				takeCauses(r, s)
 			}
 			continue
 		}
-		before, _ := r.Find(model.Unavailability)
-		replace(r, s)
-		after, _ := r.Find(model.Unavailability)
-		outdated := after.Method == model.Simulated // The solver's causes no longer add up to the downtime.
-		// Take the simulated causes if the solver's are outdated or missing. If that fails, scale the outdated ones.
-		if (outdated || r.Budget == nil) && !takeCauses(r, s) && outdated {
-			scaleCauses(r, before, after)
-			scaled[why] = scaled[why] || r.Budget != nil
+		if replaceWithCauses(r, s) {
+			scaled[why] = true
 		}
 		if names[why] == nil {
 			doubts = append(doubts, why)
@@ -195,6 +196,26 @@ func (a *Answer) take(found *montecarlo.Report) {
 	}
 }
 
+// replaceWithCauses gives r the better simulated values, as replace does, and causes of downtime that match them. It
+// prefers the simulated causes. If those are unusable, it scales the solver's causes to the new downtime. It reports
+// whether r ends up with such scaled causes.
+func replaceWithCauses(r, simulated *model.Result) (scaled bool) {
+	before, _ := r.Find(model.Unavailability)
+	replace(r, simulated)
+	after, _ := r.Find(model.Unavailability)
+	if after.Method != model.Simulated { // The downtime is still the solver's, so its causes remain valid.
+		if r.Budget == nil {
+			takeCauses(r, simulated)
+		}
+		return false
+	}
+	if takeCauses(r, simulated) {
+		return false
+	}
+	scaleCauses(r, before, after)
+	return r.Budget != nil
+}
+
 // narrower reports whether the simulation knows m better than r does. It does if its value is exact, or if it has an
 // interval and r has no bounds or wider ones.
 func narrower(simulated, r *model.Result, m model.Measure) bool {
@@ -203,7 +224,13 @@ func narrower(simulated, r *model.Result, m model.Measure) bool {
 	if m.NearOne() { // the complement of a probability near 1 has more precise digits
 		s, v = s.Not(), v.Not()
 	}
-	return s.Method == model.Exact || known && s.Bounded && (!v.Bounded || s.High-s.Low < v.High-v.Low)
+	if s.Method == model.Exact {
+		return true
+	}
+	if !known || !s.Bounded {
+		return false
+	}
+	return !v.Bounded || s.High-s.Low < v.High-v.Low
 }
 
 // replace gives r the simulated value of a measure in three cases:
@@ -249,8 +276,8 @@ func replaceUnranged(r, simulated *model.Result) (settled []model.Measure) {
 	values := slices.Clone(r.Values)
 	for i, v := range r.Values {
 		s, known := simulated.Find(v.Measure)
-		// A replacement needs a simulated value that has an interval or is exact.
-		if !Unranged(v) || !known || !s.Bounded && s.Method != model.Exact {
+		usable := known && (s.Bounded || s.Method == model.Exact)
+		if !Unranged(v) || !usable {
 			continue
 		}
 		values[i] = s
@@ -285,5 +312,7 @@ func onlyBrackets(s, v model.Value) bool {
 	if s.High > (1+2*wide)*s.Low {
 		low, high = plausible(s)
 	}
-	return s.Bounded && s.High > (1+4*defaultUntil)*s.Low && low <= v.Value && v.Value <= high
+	imprecise := s.High > (1+4*defaultUntil)*s.Low
+	agrees := low <= v.Value && v.Value <= high
+	return s.Bounded && imprecise && agrees
 }
