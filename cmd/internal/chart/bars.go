@@ -52,11 +52,11 @@ const maxBarHeight = 72
 
 // rowHeight returns the minimum height of a row: one bar for each group, plus the spacing between rows.
 func (b *Bars) rowHeight() vg.Length {
-	// A bar is at least 12 high in a group, and 15 high by itself.
+	const groupedBarHeight, singleBarHeight = 12, 15
 	if len(b.Groups) > 1 {
-		return vg.Length(len(b.Groups))*12 + spacing
+		return vg.Length(len(b.Groups))*groupedBarHeight + spacing
 	}
-	return 15 + spacing
+	return singleBarHeight + spacing
 }
 
 // limitRows returns a copy of the chart with only n rows, in their original order. It prefers rows with Keep set, then
@@ -120,13 +120,16 @@ func (b *Bars) Fits(width, height vg.Length) bool { return b.height(width, len(b
 
 // legend returns one entry for each group. With a single group, it explains the alarm color if a row has it.
 func (b *Bars) legend(t *Theme) []Key {
-	alarm := slices.ContainsFunc(b.Rows, func(r Row) bool { return r.Alarm })
-	calm := slices.ContainsFunc(b.Rows, func(r Row) bool { return !r.Alarm && !r.Rest })
 	list := keysOf(b.Groups, t)
-	if len(b.Groups) < 2 && alarm && b.Alarm != "" {
+	hasAlarmRow := slices.ContainsFunc(b.Rows, func(r Row) bool { return r.Alarm })
+	if len(b.Groups) > 1 || !hasAlarmRow {
+		return list
+	}
+	if b.Alarm != "" {
 		list = append(list, Key{Name: b.Alarm, Color: t.Alarm, Block: true})
 	}
-	if len(b.Groups) < 2 && alarm && calm && b.Calm != "" {
+	hasCalmRow := slices.ContainsFunc(b.Rows, func(r Row) bool { return !r.Alarm && !r.Rest })
+	if hasCalmRow && b.Calm != "" {
 		list = append(list, Key{Name: b.Calm, Color: t.Line(0), Block: true})
 	}
 	return list
@@ -145,8 +148,10 @@ func (b *Bars) Draw(c draw.Canvas, t *Theme) bool {
 	}
 	pitch := c.Size().Y / vg.Length(len(b.Rows)) // distance from row to row
 	groups := vg.Length(max(1, len(b.Groups)))
-	// The space between rows grows with the pitch, up to 2.5 times. The bars of a row share the remaining height.
-	height := min((pitch-spacing*min(pitch/b.rowHeight(), 2.5))/groups, maxBarHeight)
+	// The spacing between rows grows with the pitch. The bars of a row share the remaining height.
+	const maxSpacingGrowth = 2.5
+	spacingGrowth := min(pitch/b.rowHeight(), maxSpacingGrowth)
+	height := min((pitch-spacing*spacingGrowth)/groups, maxBarHeight)
 	growth := rowGrowth(pitch / groups) // factor by which the text is enlarged
 	name := Font{Size: textSize * growth, Color: t.Ink}
 	amount := Font{Size: labelSize * growth, Color: t.Ink}
@@ -184,8 +189,9 @@ func (b *Bars) Draw(c draw.Canvas, t *Theme) bool {
 			}
 			low := middle + (groups/2-vg.Length(k+1))*height // lower edge of bar k, counted from the top
 			if bar.Length > 0 {
-				// Leave a thin gap between bars, and keep a tiny bar visible. The corner radius is 1.5.
-				Box(c, rectangle(left, low+1, max(end, left+1), low+height-1), 1.5, fill)
+				// Leave a thin gap between bars, and keep a tiny bar visible.
+				const cornerRadius = 1.5
+				Box(c, rectangle(left, low+1, max(end, left+1), low+height-1), cornerRadius, fill)
 			}
 			amount.Write(c, vg.Point{X: end + 6, Y: amount.baseline(low + height/2)}, Right, bar.Text)
 		}

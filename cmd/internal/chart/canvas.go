@@ -157,8 +157,9 @@ func (s *canvas) segments(p vg.Path) []segment {
 		case vg.ArcComp:
 			// Use one curve for each quarter circle. The error is then less than 0.03 % of the radius (Goldapp,
 			// "Approximation of circular arcs by cubic polynomials", 1991).
-			// The 1e-9 keeps a rounding error from adding a curve.
-			pieces := max(1, int(math.Ceil(math.Abs(c.Angle)/(math.Pi/2)-1e-9)))
+			const rounding = 1e-9 // keeps a rounding error from adding a curve
+			quarters := math.Abs(c.Angle) / (math.Pi / 2)
+			pieces := max(1, int(math.Ceil(quarters-rounding)))
 			step := c.Angle / float64(pieces)
 			k := vg.Length(4.0 / 3 * math.Tan(step/4)) // distance to the control points, in radii
 			onArc := func(angle float64) (point, tangent vg.Point) {

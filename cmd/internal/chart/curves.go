@@ -45,8 +45,8 @@ func (g *Curves) Fits(width, height vg.Length) bool {
 
 // Narrow returns a size for a phone: phoneWidth, and the height of the plot plus that of the caption and the legend.
 func (g *Curves) Narrow() (width, height vg.Length) {
-	// The plot itself is 260 high.
-	return phoneWidth, 260 + g.FrameHeight(phoneWidth, g.legend(ThemeOf("light")))
+	const plotHeight = 260
+	return phoneWidth, plotHeight + g.FrameHeight(phoneWidth, g.legend(ThemeOf("light")))
 }
 
 // style returns the color and the dash pattern of line i. In an Ordered chart with three or more lines, the lines are
@@ -58,7 +58,8 @@ func (g *Curves) style(t *Theme, i int) (color.Color, []vg.Length) {
 	}
 	// Each time the colors run out, they are used again with the next dash pattern.
 	dashes := [][]vg.Length{nil, {6, 3}, {1.5, 2.5}, {8, 3, 1.5, 3}}
-	return t.Line(i), dashes[i/len(t.lines)%len(dashes)]
+	round := i / len(t.lines)
+	return t.Line(i), dashes[round%len(dashes)]
 }
 
 // legend returns one entry for each line, or nil if there is only one line.
@@ -90,8 +91,7 @@ func (g *Curves) Draw(c draw.Canvas, t *Theme) bool {
 	if g.Y.PerYear {
 		font := Font{Size: labelSize, Color: t.Muted}
 		for _, k := range p.labeledTicks() {
-			// Lowering the baseline by 0.35 of the font size centers the text on the tick.
-			at := vg.Point{X: p.Max.X + 8, Y: p.Y(a.y.fraction(k.Value)) - labelSize*0.35}
+			at := vg.Point{X: p.Max.X + 8, Y: p.Y(a.y.fraction(k.Value)) - labelSize*0.35} // centered on the tick
 			font.Write(p.Canvas, at, Right, downtimePerYear(k))
 		}
 	}
@@ -141,8 +141,9 @@ func (g *Curves) spans() (x, y span) {
 	for _, m := range g.Marks {
 		y.include(&g.Y, m.At, 0, 0)
 	}
-	y = y.padded(0.06)   // by 6 % of its length at each end
-	if x.low >= x.high { // padded gives a span without length a small one
+	const padding = 0.06
+	y = y.padded(padding)
+	if x.low >= x.high { // There is at most one x value. Even without padding, padded gives the span some length.
 		x = x.padded(0)
 	}
 	// The padding must not add impossible values, such as a share above 100 %.
@@ -151,7 +152,9 @@ func (g *Curves) spans() (x, y span) {
 		y = span{low: max(y.low, 0), high: min(y.high, 1)}
 	case g.Y.Of == Complement: // its coordinates are the negated values
 		y = span{low: max(y.low, -1), high: min(y.high, 0)}
-	case g.Y.Of == Down || !g.Y.Log: // Down is an axis of nines; neither nines nor plain values can be negative
+	case g.Y.Of == Down: // The coordinate is the number of nines, which cannot be negative.
+		y.low = max(y.low, 0)
+	case !g.Y.Log: // The coordinate is the value itself, and no measure is negative.
 		y.low = max(y.low, 0)
 	}
 	return x, y

@@ -33,8 +33,8 @@ func (g *Distribution) Fits(width, height vg.Length) bool {
 
 // Narrow returns a size for a phone: phoneWidth, and the height of the two plots plus that of the caption.
 func (g *Distribution) Narrow() (width, height vg.Length) {
-	// The two plots together are 400 high.
-	return phoneWidth, 400 + g.WithNote(g.Finding).FrameHeight(phoneWidth, nil)
+	const plotsHeight = 400
+	return phoneWidth, plotsHeight + g.WithNote(g.Finding).FrameHeight(phoneWidth, nil)
 }
 
 // Draw draws the chart on c. It returns false if there is no data or no room for both plots.

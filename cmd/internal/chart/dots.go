@@ -97,9 +97,9 @@ func (g *Dots) height(width vg.Length, n int, row vg.Length) vg.Length {
 
 // defaultHeight returns the height at which all rows fit, or as many as maxRowsHeight allows.
 func (g *Dots) defaultHeight(width vg.Length) vg.Length {
-	const most = maxRowsHeight / roomyDotRow // rows
-	if len(g.Rows) > most {
-		return g.height(width, most, dotRow)
+	const maxRows = maxRowsHeight / roomyDotRow
+	if len(g.Rows) > maxRows {
+		return g.height(width, maxRows, dotRow)
 	}
 	return g.height(width, len(g.Rows), roomyDotRow)
 }
@@ -170,13 +170,14 @@ func (g *Dots) span() span {
 			s.include(&g.X, r.Required, 0, 0)
 		}
 	}
+	const padding = 0.06
 	if g.X.Of != Down { // not an axis of nines
-		return s.padded(0.06) // by 6 % of its length at each end
+		return s.padded(padding)
 	}
 	if s.low == s.high { // a single value is shown between the whole nines around it
 		s = span{low: math.Floor(s.low), high: math.Floor(s.low) + 1}
 	}
-	s = s.padded(0.06)
+	s = s.padded(padding)
 	const minNines = 0.1 // from end to end, so that nearly equal values do not appear at opposite ends
 	extra := max(0, minNines-(s.high-s.low)) / 2
 	return span{low: max(s.low-extra, 0), high: s.high + extra}
@@ -197,8 +198,9 @@ func (g *Dots) Draw(c draw.Canvas, t *Theme) (drawn bool) {
 	// The dots get the width that the names on the left and the text columns on the right leave.
 	text := Font{Size: labelSize * growth}
 	columns, textWidth := g.columns(text, c.Size().X)
-	if plain, _ := g.columns(Font{Size: labelSize}, c.Size().X); len(plain) > len(columns) {
-		text.Size = labelSize // larger text would cost a column
+	normalColumns, _ := g.columns(Font{Size: labelSize}, c.Size().X)
+	if len(normalColumns) > len(columns) { // Enlarged text would leave room for fewer columns.
+		text.Size = labelSize
 		columns, textWidth = g.columns(text, c.Size().X)
 	}
 	name := Font{Size: textSize * growth, Color: t.Ink}
@@ -212,13 +214,8 @@ func (g *Dots) Draw(c draw.Canvas, t *Theme) (drawn bool) {
 		Canvas: draw.Crop(c, nameWidth+2*gap, -2*gap-textWidth, axisRoom, -axisRoom),
 		chart:  g,
 		span:   g.span(),
-		radius: min(max(pitch/7, 4.5), 12), // grows with the rows, within limits
 	}
-	if n := vg.Length(len(g.Groups)); n > 1 {
-		// The dots of a row are smaller, and are staggered over at most 80 % of the row's height.
-		p.radius = max(p.radius*0.7, 4)
-		p.stagger = min(p.radius, max(0, pitch*0.8-2*p.radius)/(n-1))
-	}
+	p.radius, p.stagger = dotLayout(pitch, len(g.Groups))
 	p.drawGrid(t, c.Min.X, c.Max.X-textWidth+gap/2)
 	rowCenter := func(i int) vg.Length { return p.Max.Y - (vg.Length(i)+0.5)*pitch }
 
@@ -248,6 +245,20 @@ func (g *Dots) Draw(c draw.Canvas, t *Theme) (drawn bool) {
 		}
 	}
 	return drawn
+}
+
+// dotLayout returns the radius of a dot, and the vertical distance between the dots of one row. pitch is the height of
+// a row, which has one dot for each of the groups.
+func dotLayout(pitch vg.Length, groups int) (radius, stagger vg.Length) {
+	const minRadius, maxRadius = 4.5, 12
+	radius = min(max(pitch/7, minRadius), maxRadius)
+	if groups < 2 {
+		return radius, 0
+	}
+	// Several dots in a row are smaller. They spread over at most 80 % of the row's height.
+	radius = max(radius*0.7, 4)
+	room := max(0, pitch*0.8-2*radius) // between the centers of the first and the last dot
+	return radius, min(radius, room/vg.Length(groups-1))
 }
 
 // A dotPlot is the area of a Dots chart that holds the dots.
@@ -312,7 +323,8 @@ func (p dotPlot) drawRow(t *Theme, r *DotRow, y vg.Length) (drawn bool) {
 			continue
 		}
 		drawn = true
-		y := y + p.stagger*(vg.Length(len(r.Dots)-1)/2-vg.Length(k)) // from the top down, centered on the row
+		middle := vg.Length(len(r.Dots)-1) / 2 // the index of a dot that would lie on the row's center line
+		y := y + p.stagger*(middle-vg.Length(k))
 		ink := t.Line(k)
 		if len(p.chart.Groups) < 2 && r.fails(d) {
 			ink = t.Alarm

@@ -82,7 +82,8 @@ func (f *Fall) Draw(c draw.Canvas, t *Theme) bool {
 	rowHeight := f.rowHeight(size.X)
 	n := rowsThatFit(len(f.Steps), rowHeight, size.Y, func(n int) vg.Length { return f.height(size.X, n) })
 	c, _ = f.Frame(c, t, f.legend(t))
-	if vg.Length(n+2)*rowHeight > c.Size().Y+spacing { // n steps, From and To; the last row needs no spacing
+	// There are rows for n steps, From and To. The last row needs no spacing.
+	if vg.Length(n+2)*rowHeight > c.Size().Y+spacing {
 		return false
 	}
 	rows := []fallRow{{name: "current", text: f.From.Text, to: f.From.Length, fill: t.Muted}}
@@ -156,25 +157,30 @@ func (f *Fall) drawRows(c draw.Canvas, t *Theme, rows []fallRow, above bool) {
 			name.Write(c, vg.Point{X: left - gap, Y: name.baseline(middle)}, Left, name.Fit(r.name, nameWidth))
 		}
 		from, to := x(r.from), x(r.to)
-		// Leave a thin gap between bars, and keep a tiny bar visible. The corner radius is 1.5.
-		Box(c, rectangle(from, middle-height/2+1, max(to, from+1), middle+height/2-1), 1.5, r.fill)
+		// Leave a thin gap between bars, and keep a tiny bar visible.
+		const cornerRadius = 1.5
+		Box(c, rectangle(from, middle-height/2+1, max(to, from+1), middle+height/2-1), cornerRadius, r.fill)
 		c.StrokeLine2(draw.LineStyle{Color: t.Alarm, Width: 1.5}, goal, middle+reach, goal, middle-reach)
 
-		// Write the text after the bar if there is room, else before it, else on it. Avoid the goal line. The text
-		// keeps a distance of 6 from both. Left and Right name the side of the point on which it goes.
-		at := vg.Point{X: to + 6, Y: amount.baseline(middle)}
-		textWidth := amount.Width(r.text) + 6
-		if goal > to && goal < at.X+textWidth {
-			at.X = goal + 6
+		// Write the text after the bar if there is room, else before it, else on it. Avoid the goal line. Left and
+		// Right name the side of the point on which the text goes.
+		const clearance = 6 // between the text and the bar or the goal line
+		at := vg.Point{X: to + clearance, Y: amount.baseline(middle)}
+		textWidth := amount.Width(r.text) + clearance
+		if goal > to && goal < at.X+textWidth { // The goal line would cross the text.
+			at.X = goal + clearance
 		}
+		fitsAfter := at.X+textWidth <= c.Max.X+clearance
+		start := from - textWidth // of a text before the bar
+		fitsBefore := start > left && (goal < start || goal > from)
 		switch {
-		case at.X+textWidth <= c.Max.X+6:
+		case fitsAfter:
 			amount.Write(c, at, Right, r.text)
-		case from-textWidth > left && (goal < from-textWidth || goal > from): // room before the bar, clear of the goal
-			amount.Write(c, vg.Point{X: from - 6, Y: at.Y}, Left, r.text)
+		case fitsBefore:
+			amount.Write(c, vg.Point{X: from - clearance, Y: at.Y}, Left, r.text)
 		default:
 			inverted := Font{Size: amount.Size, Bold: true, Color: t.Paper}
-			inverted.Write(c, vg.Point{X: to - 6, Y: at.Y}, Left, r.text)
+			inverted.Write(c, vg.Point{X: to - clearance, Y: at.Y}, Left, r.text)
 		}
 	}
 }

@@ -93,8 +93,9 @@ func keysOf(names []string, t *Theme) []Key {
 // drawLegend draws the legend below height y, wrapping it into rows. It returns the baseline of the last row.
 func drawLegend(c draw.Canvas, t *Theme, legend []Key, y vg.Length) vg.Length {
 	const (
-		sample = 22 // length of the line before a name
-		swatch = 10 // side of the square before a name
+		sample  = 22 // length of the line before a name
+		swatch  = 10 // side of the square before a name
+		nameGap = 6  // between that line or square and the name
 	)
 	font := Font{Size: labelSize, Color: t.Ink}
 	x := c.Min.X
@@ -105,7 +106,7 @@ func drawLegend(c draw.Canvas, t *Theme, legend []Key, y vg.Length) vg.Length {
 			mark = swatch
 		}
 		name := font.Fit(k.Name, c.Max.X-c.Min.X-mark-2*gap)
-		width := mark + 6 + font.Width(name) // 6 is the space between the mark and the name
+		width := mark + nameGap + font.Width(name)
 		if x > c.Min.X && x+width > c.Max.X {
 			x = c.Min.X
 			y -= labelSize * leading
@@ -123,7 +124,7 @@ func drawLegend(c draw.Canvas, t *Theme, legend []Key, y vg.Length) vg.Length {
 		default:
 			c.StrokeLine2(draw.LineStyle{Color: k.Color, Width: 2.25, Dashes: k.Dashes}, x, middle, x+sample, middle)
 		}
-		font.Write(c, vg.Point{X: x + mark + 6, Y: y}, Right, name)
+		font.Write(c, vg.Point{X: x + mark + nameGap, Y: y}, Right, name)
 		x += width + 2*gap
 	}
 	return y
@@ -149,24 +150,26 @@ func Outline(r vg.Rectangle, radius vg.Length) vg.Path {
 	// A cubic curve approximates a quarter circle if its control points are k radii from the corner.
 	const k = 0.44771525 // 1 - 4/3 (sqrt 2 - 1)
 	var p vg.Path
-	// corner adds the curve around one corner. The unit vectors from and to point along its two edges.
-	corner := func(at vg.Point, fromX, fromY, toX, toY vg.Length) {
-		from := vg.Point{X: at.X + fromX*radius, Y: at.Y + fromY*radius}
-		to := vg.Point{X: at.X + toX*radius, Y: at.Y + toY*radius}
+	// corner adds the curve around one corner. The unit vectors in and out point from the corner along the edge on
+	// which the path arrives, and the edge on which it leaves.
+	corner := func(at, in, out vg.Point) {
+		from := vg.Point{X: at.X + in.X*radius, Y: at.Y + in.Y*radius}
+		to := vg.Point{X: at.X + out.X*radius, Y: at.Y + out.Y*radius}
 		if len(p) == 0 {
 			p.Move(from)
 		} else {
 			p.Line(from)
 		}
-		control1 := vg.Point{X: at.X + k*fromX*radius, Y: at.Y + k*fromY*radius}
-		control2 := vg.Point{X: at.X + k*toX*radius, Y: at.Y + k*toY*radius}
+		control1 := vg.Point{X: at.X + k*in.X*radius, Y: at.Y + k*in.Y*radius}
+		control2 := vg.Point{X: at.X + k*out.X*radius, Y: at.Y + k*out.Y*radius}
 		p.CubeTo(control1, control2, to)
 	}
+	left, right, down, up := vg.Point{X: -1}, vg.Point{X: 1}, vg.Point{Y: -1}, vg.Point{Y: 1}
 	// Go counterclockwise from the lower right corner.
-	corner(vg.Point{X: r.Max.X, Y: r.Min.Y}, -1, 0, 0, 1)
-	corner(r.Max, 0, -1, -1, 0)
-	corner(vg.Point{X: r.Min.X, Y: r.Max.Y}, 1, 0, 0, -1)
-	corner(r.Min, 0, 1, 1, 0)
+	corner(vg.Point{X: r.Max.X, Y: r.Min.Y}, left, up)
+	corner(r.Max, down, left)
+	corner(vg.Point{X: r.Min.X, Y: r.Max.Y}, right, down)
+	corner(r.Min, up, right)
 	p.Close()
 	return p
 }

@@ -63,9 +63,9 @@ func emptySpan() span { return span{low: math.Inf(1), high: math.Inf(-1)} }
 // include widens the span to cover the value x on axis a, and also low and high if low < high. It skips values that
 // the axis cannot show.
 func (s *span) include(a *Axis, x, low, high float64) {
-	values := []float64{x, low, high}
-	if !(low < high) {
-		values = values[:1]
+	values := []float64{x}
+	if low < high {
+		values = append(values, low, high)
 	}
 	for _, value := range values {
 		if c := a.coordinate(value); !math.IsNaN(c) {
@@ -115,8 +115,9 @@ func (a *Axis) ticks(s span, wanted int) (list []tick, unit string) {
 		// The coordinates are the negated values.
 		list = a.linearTicks(span{low: -s.high, high: -s.low}, wanted, formatComplement)
 	case a.Whole:
-		// With no more intervals than the span is long, the step is at least 1.
-		list = stepTicks(s, min(wanted, max(1, int(s.high-s.low))), 1, nil, "")
+		// Ask for so few ticks that they are at least 1 apart.
+		wholeSteps := max(1, int(s.high-s.low))
+		list = stepTicks(s, min(wanted, wholeSteps), 1, nil, "")
 	default:
 		list = stepTicks(s, wanted, 1, nil, "")
 	}
@@ -222,12 +223,13 @@ func decadeTicks(s span, wanted int) []tick {
 	every := int(math.Ceil((s.high - s.low) / float64(wanted))) // decades from one label to the next
 	fewDecades := s.high-s.low < 2.5
 	var list []tick
-	for e := int(math.Floor(s.low)); e <= int(math.Ceil(s.high)); e++ {
-		for m := 1.0; m <= 9; m++ {
-			t := tick{Value: float64(e) + math.Log10(m)}
-			// m is the leading digit, and e the exponent.
-			if (m == 1 && e%every == 0) || (fewDecades && (m == 2 || m == 5)) {
-				t.Label = formatShort(m * math.Pow10(e))
+	for exponent := int(math.Floor(s.low)); exponent <= int(math.Ceil(s.high)); exponent++ {
+		for digit := 1.0; digit <= 9; digit++ {
+			t := tick{Value: float64(exponent) + math.Log10(digit)}
+			majorLabel := digit == 1 && exponent%every == 0
+			minorLabel := fewDecades && (digit == 2 || digit == 5)
+			if majorLabel || minorLabel {
+				t.Label = formatShort(digit * math.Pow10(exponent))
 			}
 			list = append(list, t)
 		}
@@ -238,29 +240,35 @@ func decadeTicks(s span, wanted int) []tick {
 // ninesTicks returns ticks for an axis of nines. If s covers three or more whole nines, it marks only those. Otherwise
 // it tries ever finer round unavailabilities until it has about wanted ticks, and finally uses equal steps.
 func (a *Axis) ninesTicks(s span, wanted int) []tick {
+	const minTicks = 3
 	wholeNines := math.Floor(s.high) - math.Ceil(s.low) + 1     // the number of integers in s
 	every := max(1, int(math.Ceil(wholeNines/float64(wanted)))) // nines from one tick to the next
-	// A tick marks the unavailability m * 10^-n, for each mantissa m of a set. Each set is finer than the last.
 	for _, mantissas := range [][]float64{{1}, {1, 2, 5}, {1, 2, 3, 4, 5, 6, 7, 8, 9}} {
-		var list []tick
-		for n := int(math.Floor(s.low)); n <= int(math.Ceil(s.high)); n++ {
-			for _, m := range mantissas {
-				if len(mantissas) > 1 || n%every == 0 { // only whole nines are thinned out
-					label := formatAvailability(m * math.Pow10(-n))
-					// Adding 0 turns -0 into 0.
-					list = append(list, tick{Value: float64(n) - math.Log10(m) + 0, Label: label})
-				}
-			}
-		}
-		list = within(s, list)
-		// Accept whole nines if there are at least three, and otherwise any set with from 3 to about wanted ticks.
-		if wholeNines >= 3 || (len(list) >= 3 && len(list) <= wanted+2) {
+		list := roundNinesTicks(s, mantissas, every)
+		goodCount := minTicks <= len(list) && len(list) <= wanted+2
+		if wholeNines >= minTicks || goodCount {
 			return list
 		}
 	}
 	// Convert the nines back to unavailabilities.
 	values := span{low: math.Pow(10, -s.high), high: min(math.Pow(10, -s.low), 1)}
 	return a.linearTicks(values, wanted, formatComplement)
+}
+
+// roundNinesTicks returns the ticks within s at the unavailabilities m * 10^-n, for each mantissa m and whole number n.
+// If there is only one mantissa, n must also be a multiple of every.
+func roundNinesTicks(s span, mantissas []float64, every int) []tick {
+	var list []tick
+	for n := int(math.Floor(s.low)); n <= int(math.Ceil(s.high)); n++ {
+		if len(mantissas) == 1 && n%every != 0 {
+			continue
+		}
+		for _, m := range mantissas {
+			nines := float64(n) - math.Log10(m) + 0 // adding 0 turns -0 into 0
+			list = append(list, tick{Value: nines, Label: formatAvailability(m * math.Pow10(-n))})
+		}
+	}
+	return within(s, list)
 }
 
 // maxNinesWritten is the largest number of nines that a label spells out as digits.

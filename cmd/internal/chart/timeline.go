@@ -95,9 +95,12 @@ func (l *Timeline) Draw(c draw.Canvas, t *Theme) bool {
 	plot := draw.Crop(c, nameWidth+gap, -1.5*gap, timeAxisHeight, 0)
 
 	l.drawTimeAxis(plot, t)
-	const shadeWidth = 6 // the least, so that a shade shows beside the thinnest interval
+	const (
+		minIntervalWidth = 1.5
+		minShadeWidth    = 6 // wider, so that a shade stays visible behind the thinnest interval
+	)
 	for i, shade := range l.Shades {
-		l.drawIntervals(plot, shade.Intervals, shadeWidth, shadeColor(t, i))
+		l.drawIntervals(plot, shade.Intervals, minShadeWidth, shadeColor(t, i))
 	}
 	row := plot // the rectangle of the current lane or panel; it moves from the top down
 	for _, lane := range l.Lanes {
@@ -106,7 +109,7 @@ func (l *Timeline) Draw(c draw.Canvas, t *Theme) bool {
 		c.StrokeLine2(draw.LineStyle{Color: t.Faint, Width: 0.75}, row.Min.X, middle, row.Max.X, middle)
 		names.Write(c, vg.Point{X: row.Min.X - gap, Y: names.baseline(middle)}, Left, names.Fit(lane.Name, nameWidth))
 		inset := scale * laneHeight / 6
-		l.drawIntervals(draw.Crop(row, 0, 0, inset, -inset), lane.Intervals, 1.5, t.Ink)
+		l.drawIntervals(draw.Crop(row, 0, 0, inset, -inset), lane.Intervals, minIntervalWidth, t.Ink)
 		row.Max.Y = row.Min.Y
 	}
 	for _, panel := range l.Panels {
@@ -148,8 +151,11 @@ func (l *Timeline) shareTicks() []tick {
 	for _, panel := range l.Panels {
 		largest = max(largest, slices.Max(panel.Shares))
 	}
-	const rounding = 1e-9                                // keeps a rounding error in largest from adding a tick
-	percent := 100 * cmp.Or(largest, 1) * (1 - rounding) // without any bars, the axis goes up to 100 %
+	if largest == 0 { // Without any bars, the axis goes up to 100 %.
+		largest = 1
+	}
+	const rounding = 1e-9 // keeps a rounding error in largest from adding a tick
+	percent := 100 * largest * (1 - rounding)
 	step, _ := niceStep(percent, 2)
 	var ticks []tick
 	for i := range int(math.Ceil(percent/step)) + 1 {

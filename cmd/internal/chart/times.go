@@ -62,16 +62,20 @@ func roundTimes(multiples []float64) []tick {
 		if u.name == "mo" {
 			continue // its multiples are too close to those of days
 		}
-		for power := 1.0; power < 1e18; power *= 1000 {
+		// Only years continue in thousands. Any other unit stops shortly before the next longer unit.
+		factors := []float64{1}
+		if u.name == "y" {
+			factors = []float64{1, 1e3, 1e6, 1e9, 1e12, 1e15}
+		}
+		for _, factor := range factors {
 			for _, m := range multiples {
-				x := m * power * u.seconds
-				// Only years continue in thousands. Any other unit stops shortly before the next longer unit.
-				if (power > 1 && u.name != "y") || x >= 0.9*longerUnit {
+				x := m * factor * u.seconds
+				if x >= 0.9*longerUnit {
 					break
 				}
-				label := fixedPoint(m*power, 0)
-				if m*power >= 1e9 {
-					label = formatShort(m * power)
+				label := fixedPoint(m*factor, 0)
+				if m*factor >= 1e9 {
+					label = formatShort(m * factor)
 				}
 				list = append(list, tick{Value: math.Log10(x), Label: label + " " + u.name})
 			}

@@ -28,8 +28,9 @@ type Arranger interface {
 	Arrange(width, height, zoom vg.Length) Picture
 }
 
-// zoomFor returns the magnification of a picture at a requested size. It is the largest one at which everything fits,
-// within the limits of roomyHeight and crowdedHeight. Text is never made smaller than at the default size.
+// zoomFor returns the magnification of a picture at a requested size. It tries canvas heights from roomyHeight up to
+// crowdedHeight, which give ever smaller magnifications. It takes the first at which the whole picture fits, or else
+// the last. The result is at least 1, so text is never smaller than at the default size.
 func zoomFor(p Picture, width, height vg.Length) vg.Length {
 	const step = 10                         // between the canvas heights that are tried
 	slide := min(height, width/slideAspect) // the height of the largest 16:9 area within the picture

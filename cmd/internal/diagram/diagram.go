@@ -263,15 +263,16 @@ func (d *drawing) drawEdge(c draw.Canvas, t *chart.Theme, i int) {
 		return
 	}
 	tip := onCanvas(path[len(path)-1])
-	back := vg.Length(7)      // from the tip to the base of the arrowhead
-	if d.layout.Reversed[i] { // the edge closes a cycle, and its path starts at the dependency
+	const length, halfWidth = 7, 3.5 // of the arrowhead
+	back := vg.Length(length)        // from the tip to the base
+	if d.layout.Reversed[i] {        // the edge closes a cycle, and its path starts at the dependency
 		tip = onCanvas(path[0])
 		back = -back
 	}
-	// The arrowhead is a triangle 7 wide. It points down, or to the right if the layout runs across.
-	head := []vg.Point{tip, {X: tip.X - 3.5, Y: tip.Y + back}, {X: tip.X + 3.5, Y: tip.Y + back}}
+	// The arrowhead is a triangle. It points down, or to the right if the layout runs across.
+	head := []vg.Point{tip, {X: tip.X - halfWidth, Y: tip.Y + back}, {X: tip.X + halfWidth, Y: tip.Y + back}}
 	if d.layout.Across {
-		head = []vg.Point{tip, {X: tip.X - back, Y: tip.Y - 3.5}, {X: tip.X - back, Y: tip.Y + 3.5}}
+		head = []vg.Point{tip, {X: tip.X - back, Y: tip.Y - halfWidth}, {X: tip.X - back, Y: tip.Y + halfWidth}}
 	}
 	c.FillPolygon(ink, head)
 }

@@ -33,39 +33,55 @@ func (d *drawing) Fits(width, height vg.Length) bool {
 // A block diagram keeps all of its nodes, because it would be wrong without them.
 func (d *drawing) Arrange(width, height, zoom vg.Length) chart.Picture {
 	readable := readableScale * float64(min(1, maxReadableZoom/zoom)) // the smallest acceptable scale
-	best := d
-	// try lays out g, makes it the best version so far, and reports whether its scale is at least minScale. If there is
-	// no room or no node, it returns true to end the search.
-	try := func(g *graph.Graph, minScale float64) bool {
-		next := &drawing{Caption: d.Caption, Graph: g, inside: g.Inside(), fills: true}
-		if len(g.Nodes) < len(d.Nodes) {
-			next.Caption = d.WithNote(d.omissionNote(len(g.Nodes)))
-		}
-		w, h := next.area(width, height)
-		if w <= 0 || h <= 0 || len(g.Nodes) == 0 {
-			return true // Draw reports that there is nothing to show
-		}
-		layout, err := g.PlaceIn(measure, w, h)
-		if err != nil {
-			return false
-		}
-		next.layout = layout
-		best = next
-		return layout.Scale(w, h) >= minScale
+	s := layoutSearch{full: d, width: width, height: height, best: d}
+	if s.try(d.Graph, readable) {
+		return s.best
+	}
+	if s.try(d.Brief(1), readable) { // one line of details for each node
+		return s.best
 	}
 	const namesOnly = graph.LineSize / graph.NameSize // names may be as small as the details would have been
-	// Try all details, then one line for each node, then only the names. A block diagram (Sideways) stops there.
-	if try(d.Graph, readable) || try(d.Brief(1), readable) || try(d.Brief(0), readable*namesOnly) || d.Sideways {
-		return best
+	if s.try(d.Brief(0), readable*namesOnly) {
+		return s.best
+	}
+	if d.Sideways { // a block diagram
+		return s.best
 	}
 	const maxKept, minKept = 200, 4
 	// Keep only the n most important nodes, with one line of details each. Each round drops an eighth of them.
 	for n := min(len(d.Nodes)-1, maxKept); n >= minKept; n = n * 7 / 8 {
-		if try(d.Worst(n).Brief(1), readable) {
+		if s.try(d.Worst(n).Brief(1), readable) {
 			break
 		}
 	}
-	return best
+	return s.best
+}
+
+// A layoutSearch tries ever simpler versions of a drawing in a picture of a given size.
+type layoutSearch struct {
+	full          *drawing // with all nodes and details
+	width, height vg.Length
+	best          *drawing // the last version that could be laid out, or else full
+}
+
+// try lays out g and, if that succeeds, stores the drawing in s.best. It reports whether the search is done. That is so
+// if the drawing fits at a scale of at least minScale, or if there is no room or no node to draw.
+func (s *layoutSearch) try(g *graph.Graph, minScale float64) (done bool) {
+	next := &drawing{Caption: s.full.Caption, Graph: g, inside: g.Inside(), fills: true}
+	if len(g.Nodes) < len(s.full.Nodes) {
+		next.Caption = s.full.WithNote(s.full.omissionNote(len(g.Nodes)))
+	}
+	w, h := next.area(s.width, s.height)
+	if w <= 0 || h <= 0 || len(g.Nodes) == 0 {
+		return true // Draw reports that there is nothing to show
+	}
+	layout, err := g.PlaceIn(measure, w, h)
+	if err != nil {
+		return false
+	}
+	next.layout = layout
+	s.best = next
+	return layout.Scale(w, h) >= minScale
 }
 
 // omissionNote returns the sentence that says how many of the nodes are drawn.

@@ -35,12 +35,14 @@ func DOT(g *graph.Graph, title string) string {
 	b.WriteString("]\n")
 	b.WriteString(`  node [shape=box, style="rounded,filled", fontname=Helvetica, fillcolor="#f5f6f8"]` + "\n")
 	b.WriteString("  edge [fontname=Helvetica]\n")
-	// The function formats one node. A container opens a subgraph, which the final argument closes.
-	writeNodes(g, &b, func(i int, isContainer bool) string {
+	// declare formats one node. A container opens a subgraph, which writeNodes closes with a brace.
+	declare := func(i int, isContainer bool) string {
 		n := &g.Nodes[i]
 		label := quoted(nodeText(n))
+		// Single points of failure are marked only if the graph shows no failed components.
+		markedAsSingle := n.Single && !g.Failed
 		switch {
-		case isContainer && (n.State == graph.Down || (n.Single && !g.Failed)): // down, or a single point of failure
+		case isContainer && (n.State == graph.Down || markedAsSingle):
 			return fmt.Sprintf("subgraph %s {\n  label=%s\n  color=%q", quoted("cluster "+n.ID), label, alarm)
 		case isContainer:
 			return fmt.Sprintf("subgraph %s {\n  label=%s", quoted("cluster "+n.ID), label)
@@ -52,7 +54,8 @@ func DOT(g *graph.Graph, title string) string {
 			label += fmt.Sprintf(`, color=%q, penwidth=2`, alarm)
 		}
 		return fmt.Sprintf("%s [label=%s]", quoted(n.ID), label)
-	}, "}")
+	}
+	writeNodes(g, &b, declare, "}")
 	for _, e := range g.Edges {
 		var attributes []string
 		if e.Relation != graph.Needs { // a hard dependency has the default style
@@ -84,9 +87,9 @@ func Mermaid(g *graph.Graph, title string) string {
 	}
 	title = strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(title)
 	fmt.Fprintf(&b, "---\ntitle: \"%s\"\n---\nflowchart %s\n", title, direction)
-	// The function formats one node. In Mermaid, the brackets set the shape: (( )) is a circle, ([ ]) a rounded box
+	// declare formats one node. In Mermaid, the brackets set the shape: (( )) is a circle, ([ ]) a rounded box
 	// and [ ] a rectangle.
-	writeNodes(g, &b, func(i int, isContainer bool) string {
+	declare := func(i int, isContainer bool) string {
 		n := &g.Nodes[i]
 		label := escaped(nodeText(n))
 		switch {
@@ -98,7 +101,8 @@ func Mermaid(g *graph.Graph, title string) string {
 			return fmt.Sprintf(`n%d(["%s"])`, i, label)
 		}
 		return fmt.Sprintf(`n%d["%s"]`, i, label)
-	}, "end")
+	}
+	writeNodes(g, &b, declare, "end")
 	for _, e := range g.Edges {
 		label := escaped(e.Label)
 		if label == "" && e.Relation == graph.Uses {
