@@ -229,7 +229,7 @@ func (a *Analyzer) summarizeExplained(ctx context.Context, e *Explained, all boo
 		if x.Down > improve.Required(a.System, x.Target.Name) {
 			e.MissesSLO = true
 		}
-		// Only a simulation finds the distribution of the yearly downtime (Spread), so it is nil for the solver's results.
+		// Spread, the distribution of the yearly downtime, is nil unless the result is simulated.
 		if x.Spread == nil {
 			solved = append(solved, x.Target.Name)
 		}

@@ -86,7 +86,7 @@ func describeCauses(sys *model.System, target string) map[causeKey]string {
 				add(placementKey.name, placementKey.cause, sys.Parts[part.Place].Name)
 			}
 		}
-		// A service can declare that it serves only a share of its requests (Covers) for some time after an outage. A
+		// A standby group may serve only a share of its requests (Covers) for some time after a failover. A
 		// part that acts as a timer represents that time.
 		if share := sys.ReducedShare(node); share != nil {
 			timer := &sys.Parts[sys.Nodes[share.Children[0]].Part]
@@ -107,7 +107,7 @@ func describeCauses(sys *model.System, target string) map[causeKey]string {
 		}
 	}
 	for _, m := range sys.Maintenances {
-		// A slot is a part that represents the work on one component. Its unavailability reflects the length of the work.
+		// A slot is a part that represents the work on one component. Its unavailability reflects the duration.
 		slot := &sys.Parts[m.Slots[0]]
 		add(m.Name, model.PlannedWork.Cause(),
 			m.Every,      // the interval
