@@ -17,7 +17,8 @@ func Blocks(s *Subject, target model.Target) (*Graph, error) {
 	d := blockDiagram{builder: b, out: *b.g, drawn: map[string][]int{}}
 	d.out.Sideways = true
 	// The diagram runs from one unlabeled junction to another.
-	ends := d.expand(target.Node, d.junction("", nil))
+	start := d.junction("", nil)
+	ends := d.expand(target.Node, start)
 	d.junction("", ends)
 
 	repeated := false

@@ -193,7 +193,8 @@ func (b *builder) describeResult(i, node int) {
 	shares, _ := b.after.Shares(node)  // newBuilder has checked for errors
 	normal, _ := b.before.Shares(node) // below 100 % if some requests always fail
 	full, _ := b.after.Full(node)
-	g.State = stateOf(shares.OK > 0, full && shares.OK >= normal.OK)
+	asUsual := full && shares.OK >= normal.OK
+	g.State = stateOf(shares.OK > 0, asUsual)
 }
 
 // describeParts fills node g with the availability, state and share of the downtime of the identical parts that it

@@ -15,16 +15,24 @@ func (s *layering) assignCoordinates() {
 		}
 	}
 	for round := range rounds {
-		both := round >= rounds/2 // the later rounds consider the neighbors on both sides
-		// Sweep down, aligning with the neighbors above, and then up, aligning with the neighbors below.
+		// Sweep down, aligning with the neighbors above, and then up, aligning with the neighbors below. The later
+		// rounds consider the neighbors on both sides.
+		goingDown, goingUp := sides{above: true}, sides{below: true}
+		if round >= rounds/2 {
+			both := sides{above: true, below: true}
+			goingDown, goingUp = both, both
+		}
 		for r := range s.ranks {
-			s.align(s.ranks[r], true, both)
+			s.align(s.ranks[r], goingDown)
 		}
 		for r := len(s.ranks) - 1; r >= 0; r-- {
-			s.align(s.ranks[r], both, true)
+			s.align(s.ranks[r], goingUp)
 		}
 	}
 }
+
+// sides selects the neighbors of a vertex by their rank.
+type sides struct{ above, below bool }
 
 // minDistance returns the minimum distance between the centers of two adjacent vertices in a rank.
 func minDistance(a, b *vertex) float64 {
@@ -35,9 +43,9 @@ func minDistance(a, b *vertex) float64 {
 	return (a.width+b.width)/2 + gap
 }
 
-// align moves the vertices of a rank horizontally toward their neighbors above (if up is set) and below (if down is
-// set), keeping their order and minimum distances.
-func (s *layering) align(rank []int, up, down bool) {
+// align moves the vertices of a rank horizontally toward their neighbors on the given sides. It keeps their order and
+// minimum distances.
+func (s *layering) align(rank []int, toward sides) {
 	const inertia = 1e-3 // weight of a vertex's current position, which keeps a vertex without neighbors in place
 	// For each vertex, find the weighted mean position of its neighbors, their total pull, and the least distance
 	// to the vertex on its left.
@@ -56,10 +64,10 @@ func (s *layering) align(rank []int, up, down bool) {
 				total += weight
 			}
 		}
-		if up {
+		if toward.above {
 			pull(v.up)
 		}
-		if down {
+		if toward.below {
 			pull(v.down)
 		}
 		targets[k] = sum / total

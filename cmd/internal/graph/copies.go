@@ -98,8 +98,8 @@ func numberKeys(keys []string) (numbers []int, count int) {
 }
 
 // merge replaces each node i with node representative[i], renumbers the remaining nodes, and drops the duplicate
-// edges. If an edge that carries a share of the requests leads from an unmerged node to a merged one, its label gets "
-// each".
+// edges. It also adjusts labels that give a share of the requests. For example, "5%" becomes "5% each" on an edge from
+// a single node to merged copies.
 func (g *Graph) merge(representative []int) {
 	var nodes []Node
 	newIndex := make([]int, len(representative))
@@ -151,23 +151,8 @@ func (b *builder) findAlike() {
 		if n := &b.System.Nodes[i]; n.Kind == model.Leaf || isInline(n) {
 			continue
 		}
-		// Search below node i, passing through inline nodes: unnamed operators such as "and", which get no box.
-		seen := map[int]bool{i: true}
-		for stack := []int{i}; len(stack) > 0; {
-			n := &b.System.Nodes[stack[len(stack)-1]]
-			stack = stack[:len(stack)-1]
-			for _, c := range slices.Concat(n.Children, n.Uses) { // hard and soft dependencies
-				child := &b.System.Nodes[c]
-				switch {
-				case seen[c], b.viaNetwork(n, c):
-					// The child was already visited, or it is drawn as part of a network.
-				case child.Kind == model.Leaf:
-					dependents[child.Part] = append(dependents[child.Part], i)
-				case isInline(child):
-					stack = append(stack, c)
-				}
-				seen[c] = true
-			}
+		for _, part := range b.directParts(i) {
+			dependents[part] = append(dependents[part], i)
 		}
 	}
 	b.alike = make([][]int, len(b.System.Parts))
@@ -178,4 +163,31 @@ func (b *builder) findAlike() {
 			}
 		}
 	}
+}
+
+// directParts returns the parts that a model node has as hard or soft dependencies, with no other box in between. The
+// search passes through inline nodes, which are unnamed operators such as "and". It leaves out the nodes of a network,
+// because their edges start at the network's box.
+func (b *builder) directParts(node int) []int {
+	var parts []int
+	seen := map[int]bool{node: true}
+	for stack := []int{node}; len(stack) > 0; {
+		n := &b.System.Nodes[stack[len(stack)-1]]
+		stack = stack[:len(stack)-1]
+		for _, c := range slices.Concat(n.Children, n.Uses) {
+			if seen[c] {
+				continue
+			}
+			seen[c] = true
+			if b.viaNetwork(n, c) {
+				continue
+			}
+			if child := &b.System.Nodes[c]; child.Kind == model.Leaf {
+				parts = append(parts, child.Part)
+			} else if isInline(child) {
+				stack = append(stack, c)
+			}
+		}
+	}
+	return parts
 }

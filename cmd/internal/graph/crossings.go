@@ -118,13 +118,11 @@ func (s *layering) crossingsBetween(left, right []int) int {
 }
 
 // crossings returns the number of pairs of links that cross. Between two ranks, that is the number of inversions among
-// the lower ends of the links, which it counts with a binary indexed tree (Barth, Jünger and Mutzel 2002).
+// the lower ends of the links (Barth, Jünger and Mutzel 2002).
 func (s *layering) crossings() int {
 	total := 0
 	for r := range len(s.ranks) - 1 {
-		// tree counts the links so far by the position of their lower end, plus 1. k & -k is the lowest set bit of k,
-		// which is the number of positions that tree[k] covers.
-		tree := make([]int, len(s.ranks[r+1])+1)
+		lowerEnds := newPositionCounter(len(s.ranks[r+1])) // of the links so far
 		links := 0
 		for _, i := range s.ranks[r] {
 			var ends []int
@@ -133,18 +131,34 @@ func (s *layering) crossings() int {
 			}
 			slices.Sort(ends)
 			for _, e := range ends {
-				upTo := 0 // earlier links that end at or left of e; all others cross this one
-				for k := e + 1; k > 0; k -= k & -k {
-					upTo += tree[k]
-				}
-				total += links - upTo
+				total += links - lowerEnds.countUpTo(e) // The earlier links that end to the right of e cross this one.
 				links++
-				// Record this link.
-				for k := e + 1; k < len(tree); k += k & -k {
-					tree[k]++
-				}
+				lowerEnds.add(e)
 			}
 		}
 	}
 	return total
+}
+
+// A positionCounter counts how often each position of a rank has been added. It is a binary indexed (Fenwick) tree.
+// Element k holds the total count of the k & -k positions just below k, where k & -k is the lowest set bit of k.
+type positionCounter []int
+
+// newPositionCounter returns an empty counter for the positions from 0 to n-1.
+func newPositionCounter(n int) positionCounter { return make(positionCounter, n+1) }
+
+// add counts position once more.
+func (c positionCounter) add(position int) {
+	for k := position + 1; k < len(c); k += k & -k {
+		c[k]++
+	}
+}
+
+// countUpTo returns how many of the added positions are at most position.
+func (c positionCounter) countUpTo(position int) int {
+	count := 0
+	for k := position + 1; k > 0; k -= k & -k {
+		count += c[k]
+	}
+	return count
 }

@@ -104,7 +104,7 @@ func (b *builder) addService(node int) int {
 	}
 	b.describeResult(i, node)
 	var replicas []int // other parts that the service owns get their own nodes
-	var started []int  // the replicas, and the part for the service's own failures
+	var ownParts []int // the replicas, and the part for the service's own failures
 	for _, c := range n.Children {
 		child := &b.System.Nodes[b.System.Original(c)]
 		// An unnamed group of components that this service owns is its replicas. They get a line of text, not a node.
@@ -121,12 +121,12 @@ func (b *builder) addService(node int) int {
 		// The leaf for the service's own failures gets no node either.
 		isItself := child.Kind == model.Leaf && b.System.Parts[child.Part].Kind == model.ServiceItself
 		if isItself {
-			started = append(started, child.Part)
+			ownParts = append(ownParts, child.Part)
 		} else {
 			b.linkTo(i, c, Edge{})
 		}
 	}
-	started = append(started, replicas...)
+	ownParts = append(ownParts, replicas...)
 	for _, c := range n.Uses { // the soft dependencies
 		b.linkTo(i, c, Edge{Relation: Uses})
 	}
@@ -135,7 +135,7 @@ func (b *builder) addService(node int) int {
 	events = append(events, event{name: n.Name, cause: "deploys"})
 	events = append(events, withDetection(n.Name, "itself")...)
 	b.attribute(&b.g.Nodes[i], events...)
-	b.linkStartNeeds(i, started)
+	b.linkStartNeeds(i, ownParts)
 	return i
 }
 
@@ -211,10 +211,10 @@ func (b *builder) addPart(part int) int {
 	}
 	alike := b.alike[part]       // the parts that share this node
 	array := model.Array(p.Name) // the name without its last index
+	wholeArray := b.arrays[arrayKey{name: array, kind: p.Kind}]
 	id := array
 	name := ""
-	if len(alike) < len(b.arrays[arrayKey{name: array, kind: p.Kind}]) {
-		// The node represents only some members of the array, so it has to say which.
+	if len(alike) < len(wholeArray) { // The name must say which members the node represents.
 		const maxListed = 3
 		id = b.System.Parts[alike[0]].Name
 		name = model.JointName(b.partNames(alike)) // such as lb[1..3], or "" if the indexes have gaps

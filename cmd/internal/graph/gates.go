@@ -40,11 +40,11 @@ func edgeToChild(n *model.Node, i int, e Edge) Edge {
 	case n.Kind == model.Cached && i == 0: // child 0 is the cache
 		e.Relation = SomeOf
 		label = quantity.ShortShare(n.Hit) + " hit rate"
-	case n.HasTail():
+	case n.HasTail(): // n stays down for a while after its child is back
 		label = "recovers in " + quantity.ProseDuration(n.Recovers)
 	case n.Kind == model.Tolerant:
 		label = "tolerates " + quantity.ProseDuration(n.Tolerates)
-		if e.recovers {
+		if e.recovers { // Keep the label "recovers in ..." that e has already.
 			label += ", " + e.Label
 		}
 	case n.Kind == model.Called && n.Call.Errors.P > 0 && n.Call.Retry == 0: // P is the probability of an error

@@ -77,7 +77,7 @@ type Edge struct {
 	Label    string
 	Weighted bool // the label is a share of the requests
 
-	recovers bool // the label gives the time of a recovery tail
+	recovers bool // the label says how long the caller needs to recover after an outage of the dependency
 }
 
 // A Graph is the content of a diagram, without positions.

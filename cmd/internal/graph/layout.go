@@ -83,8 +83,8 @@ func layered(nodes []size, links []link, shape proportion) *Layout {
 			rank = append(rank, r)
 		}
 		chains[i] = append(chains[i], k.to)
-		for j, below := range chains[i][1:] {
-			above := chains[i][j] // the range starts at 1, so j is the index of the previous vertex
+		for j := 1; j < len(chains[i]); j++ {
+			above, below := chains[i][j-1], chains[i][j]
 			s.vertices[above].down = append(s.vertices[above].down, below)
 			s.vertices[below].up = append(s.vertices[below].up, above)
 		}
@@ -126,8 +126,10 @@ func (s *layering) placeComponents(components [][][]int, shape proportion) size 
 // paths converts each chain of vertices to a path for Layout.Edges, with two points in each rank.
 func (s *layering) paths(chains [][]int) [][]Point {
 	// The links of a node leave it and enter it at different points, which are called ports.
-	startX := s.ports(chains, func(chain []int, k int) int { return chain[k] })
-	endX := s.ports(chains, func(chain []int, k int) int { return chain[len(chain)-1-k] })
+	fromStart := func(chain []int, k int) int { return chain[k] }
+	fromEnd := func(chain []int, k int) int { return chain[len(chain)-1-k] }
+	startX := s.ports(chains, fromStart)
+	endX := s.ports(chains, fromEnd)
 	var paths [][]Point
 	for i, chain := range chains {
 		var path []Point
@@ -229,26 +231,8 @@ func (d *cycleBreaker) visit(node int) {
 // components returns the vertices grouped by connected component and then by rank. The components are ordered by their
 // first node. Within a rank, the vertices are in depth-first order from the top.
 func (s *layering) components(nodes int, rank []int) [][][]int {
-	// Number the components from 1, so that 0 means not yet reached.
-	var list [][][]int
-	component := make([]int, len(s.vertices))
-	for root := range nodes {
-		if component[root] > 0 {
-			continue
-		}
-		list = append(list, nil)
-		component[root] = len(list)
-		for stack := []int{root}; len(stack) > 0; {
-			v := &s.vertices[stack[len(stack)-1]]
-			stack = stack[:len(stack)-1]
-			for _, neighbor := range slices.Concat(v.up, v.down) {
-				if component[neighbor] == 0 {
-					component[neighbor] = len(list)
-					stack = append(stack, neighbor)
-				}
-			}
-		}
-	}
+	component, count := s.numberComponents(nodes)
+	list := make([][][]int, count)
 
 	// Fill the ranks, searching down from each node that has no incoming link.
 	seen := make([]bool, len(s.vertices))
@@ -263,12 +247,12 @@ func (s *layering) components(nodes int, rank []int) [][][]int {
 				continue
 			}
 			seen[v] = true
-			ranks := list[component[v]-1]
+			ranks := list[component[v]]
 			for len(ranks) <= rank[v] {
 				ranks = append(ranks, nil)
 			}
 			ranks[rank[v]] = append(ranks[rank[v]], v)
-			list[component[v]-1] = ranks
+			list[component[v]] = ranks
 			// Push in reverse, so that the first successor is visited first.
 			for _, below := range slices.Backward(s.vertices[v].down) {
 				stack = append(stack, below)
@@ -276,6 +260,32 @@ func (s *layering) components(nodes int, rank []int) [][][]int {
 		}
 	}
 	return list
+}
+
+// numberComponents numbers the connected components from 0, in the order of their first node. It returns the number of
+// each vertex's component, and how many components there are. nodes is the number of vertices that are not dummies.
+func (s *layering) numberComponents(nodes int) (component []int, count int) {
+	component = make([]int, len(s.vertices))
+	reached := make([]bool, len(s.vertices))
+	for root := range nodes {
+		if reached[root] {
+			continue
+		}
+		reached[root] = true
+		for stack := []int{root}; len(stack) > 0; {
+			i := stack[len(stack)-1]
+			stack = stack[:len(stack)-1]
+			component[i] = count
+			for _, neighbor := range slices.Concat(s.vertices[i].up, s.vertices[i].down) {
+				if !reached[neighbor] {
+					reached[neighbor] = true
+					stack = append(stack, neighbor)
+				}
+			}
+		}
+		count++
+	}
+	return component, count
 }
 
 // assignHeights sets the top and height of each rank in the current component, moves the component's left edge to 0,
@@ -333,8 +343,12 @@ func (s *layering) ports(chains [][]int, vertex func(chain []int, k int) int) []
 	for node, list := range chainsAt {
 		slices.SortStableFunc(list, func(a, b int) int { return cmp.Compare(nextX(a), nextX(b)) })
 		v := &s.vertices[node]
-		// The ports are at most 18 apart, and are centered within 70 % of the node's width.
-		step := min(18, 0.7*v.width/float64(max(1, len(list)-1)))
+		// The ports are centered on the node.
+		const (
+			maxStep       = 18  // between adjacent ports
+			maxWidthShare = 0.7 // of the node's width, for all ports together
+		)
+		step := min(maxStep, maxWidthShare*v.width/float64(max(1, len(list)-1)))
 		for k, i := range list {
 			ports[i] = v.x + step*(float64(k)-float64(len(list)-1)/2)
 		}

@@ -104,7 +104,8 @@ func packRows(boxes []size, minRow, maxRow float64, shape proportion) (corners [
 	width := 0.0
 	for _, b := range boxes {
 		width += b.width
-		if width > maxRow && !math.IsInf(bestCost, 1) { // the first width is tried even if it is too large
+		hasBest := !math.IsInf(bestCost, 1)
+		if width > maxRow && hasBest { // the first width is tried even if it is too large
 			break
 		}
 		all := fillRows(boxes, max(width, minRow), corners)

@@ -2,11 +2,12 @@ package graph
 
 import "slices"
 
-// attributeRecoveries adds the downtime of each `recovers in` to the share of the dependency whose outages cause it. It
-// skips a dependency that has no node of its own, such as an expression.
+// attributeRecoveries accounts for `recovers in`, with which a caller stays down for a while after an outage of a
+// dependency. It adds that downtime to the share of the dependency. It skips a dependency that has no node of its own,
+// such as an expression.
 func (b *builder) attributeRecoveries() {
 	for node := range b.System.Nodes {
-		if !b.System.Nodes[node].HasTail() {
+		if !b.System.Nodes[node].HasTail() { // The node has no `recovers in`.
 			continue
 		}
 		recovery := b.System.RecoveryEvent(node)
@@ -19,9 +20,6 @@ func (b *builder) attributeRecoveries() {
 		if slices.Contains(g.events, e) { // another caller recovers from the same dependency
 			continue
 		}
-		// attribute adds up only the events of one call, so pass the node's earlier events along with the new one.
-		events := append(g.events, e)
-		g.events = nil
-		b.attribute(g, events...)
+		b.reattribute(g, append(g.events, e))
 	}
 }

@@ -6,6 +6,10 @@ import (
 	"nines/model"
 )
 
+// A standby group has reduced service if it serves only a share of its requests for a while after each failover. The
+// model represents that as a series of two nodes: the standby itself, and a node that lets only that share through
+// while a timer runs. model.System.ReducedShare returns the second node of such a series.
+
 // addReducedStandby returns the index of the graph node for a standby with reduced service, adding it if necessary.
 // node is the series that applies the reduced service, which appears as a line of text in the standby's box.
 func (b *builder) addReducedStandby(node int) int {
@@ -21,10 +25,7 @@ func (b *builder) addReducedStandby(node int) int {
 	b.describeResult(i, node)
 	g.Lines = append(g.Lines, members...)
 	g.Lines = append(g.Lines, servedText(b.System.ReducedShare(node)))
-	// attribute adds up only the events of one call, so pass the node's earlier events along with the new one.
-	events := append(g.events, b.reducedServiceEvent(node))
-	g.events = nil
-	b.attribute(g, events...)
+	b.reattribute(g, append(g.events, b.reducedServiceEvent(node)))
 	return i
 }
 
@@ -41,7 +42,7 @@ func (d *blockDiagram) attachReducedStandby(node int, ends []Edge) []Edge {
 
 // reducedServiceEvent returns the cause of downtime for the reduced service that the series node applies.
 func (b *builder) reducedServiceEvent(node int) event {
-	// The first child of the ReducedShare node is the leaf of a timer that stands for the reduced service.
+	// The first child of the ReducedShare node is the leaf of the timer.
 	timer := b.System.Nodes[b.System.ReducedShare(node).Children[0]].Part
 	e := b.System.PartEvent(timer)
 	return event{name: e.Name, cause: e.Cause}

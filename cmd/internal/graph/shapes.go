@@ -97,8 +97,8 @@ func (g *Graph) spread(l *Layout, width, height float64) {
 // add returns p moved by the offset q.
 func (p Point) add(q Point) Point { return Point{X: p.X + q.X, Y: p.Y + q.Y} }
 
-// seams returns the positions at which a left-to-right layout can be cut, in ascending order. All edges through a seam
-// come from the node just before it.
+// seams returns the x coordinates at which a left-to-right layout can be cut, in ascending order. A seam is a vertical
+// line at the right edge of a column of nodes. All edges that cross it must come from the same node.
 func (g *Graph) seams(l *Layout) []float64 {
 	var list []float64
 	for i, path := range l.Edges {
@@ -186,9 +186,10 @@ func (g *Graph) wrap(l *Layout, n int) *Layout {
 		for k, p := range path {
 			band := bandOf(p.X)
 			at := p.add(shifts[band])
-			if k > 0 && band != bandOf(path[k-1].X) { // back to the left edge, between the two bands
+			if k > 0 && band != bandOf(path[k-1].X) { // The edge crosses a seam into another band.
+				// The edges through a seam all come from one node. Draw them as one line, from the middle of that node.
 				from := out.Nodes[g.Edges[i].From]
-				for j := range moved { // all edges through the seam share one line
+				for j := range moved {
 					moved[j].Y = from.Y + from.Height/2
 				}
 				last := moved[k-1]

@@ -26,6 +26,13 @@ func (b *builder) attribute(g *Node, events ...event) {
 	g.events = append(g.events, events...)
 }
 
+// reattribute replaces the causes of downtime of node g with events, which must include the earlier ones. Use it to add
+// causes to a node. A second call of attribute would keep the larger of the two shares instead of their sum.
+func (b *builder) reattribute(g *Node, events []event) {
+	g.events = nil
+	b.attribute(g, events...)
+}
+
 // noteHidden adds a note to g on the causes of downtime that no node represents, if their total share is at least
 // minShare. The note gives that share, names the two largest causes, and counts the others.
 func (b *builder) noteHidden(g *Graph) {

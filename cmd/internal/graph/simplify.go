@@ -72,37 +72,51 @@ func (g *Graph) breadthFirst() (parents, order []int) {
 		}
 		return parents, lists.Indexes(len(g.Nodes))
 	}
-	parents = slices.Repeat([]int{-1}, len(g.Nodes))
-	below := make([][]int, len(g.Nodes))
+	s := breadthSearch{
+		below:   make([][]int, len(g.Nodes)),
+		seen:    make([]bool, len(g.Nodes)),
+		parents: slices.Repeat([]int{-1}, len(g.Nodes)),
+	}
 	needed := make([]bool, len(g.Nodes))
 	for _, e := range g.Edges {
-		below[e.From] = append(below[e.From], e.To)
+		s.below[e.From] = append(s.below[e.From], e.To)
 		needed[e.To] = true
 	}
-	seen := make([]bool, len(g.Nodes))
-	visit := func(i, parent int) {
-		if !seen[i] {
-			seen[i] = true
-			parents[i] = parent
-			order = append(order, i)
+	s.searchFrom(func(i int) bool { return !needed[i] && g.Nodes[i].Kind == System })
+	s.searchFrom(func(i int) bool { return !needed[i] })
+	s.searchFrom(func(int) bool { return true }) // what is left is in or below a dependency cycle
+	return s.parents, s.order
+}
+
+// A breadthSearch holds the state of a breadth-first search that can be continued from further roots.
+type breadthSearch struct {
+	below   [][]int // the dependencies of each node
+	seen    []bool
+	parents []int // the node from which each node was reached, or -1
+	order   []int // the nodes seen so far
+}
+
+// searchFrom visits the unseen nodes for which isRoot is true, and then all unseen nodes below them.
+func (s *breadthSearch) searchFrom(isRoot func(node int) bool) {
+	head := len(s.order) // s.order[head:] is the queue
+	for node := range s.below {
+		if isRoot(node) {
+			s.visit(node, -1)
 		}
 	}
-	next := 0
-	// search starts from the roots that are still unseen. order serves as its queue, whose head is at next.
-	search := func(isRoot func(i int) bool) {
-		for i := range g.Nodes {
-			if isRoot(i) {
-				visit(i, -1)
-			}
-		}
-		for ; next < len(order); next++ {
-			for _, child := range below[order[next]] {
-				visit(child, order[next])
-			}
+	for ; head < len(s.order); head++ {
+		node := s.order[head]
+		for _, child := range s.below[node] {
+			s.visit(child, node)
 		}
 	}
-	search(func(i int) bool { return !needed[i] && g.Nodes[i].Kind == System })
-	search(func(i int) bool { return !needed[i] })
-	search(func(int) bool { return true }) // what is left is in or below a dependency cycle
-	return parents, order
+}
+
+// visit records that node was reached from parent and queues it, unless it has been seen.
+func (s *breadthSearch) visit(node, parent int) {
+	if !s.seen[node] {
+		s.seen[node] = true
+		s.parents[node] = parent
+		s.order = append(s.order, node)
+	}
 }

@@ -28,10 +28,7 @@ func (b *builder) linkStartNeeds(i int, parts []int) {
 		}
 	}
 	if events != nil {
-		// attribute adds up only the events of one call, so pass the node's earlier events along with the new ones.
 		g := &b.g.Nodes[i]
-		events = append(events, g.events...)
-		g.events = nil
-		b.attribute(g, events...)
+		b.reattribute(g, append(events, g.events...))
 	}
 }

@@ -31,9 +31,8 @@ type candidate struct {
 }
 
 // selectCandidates picks the changes that save the most, at most maxCandidates by default, and sets up the search among
-// them. A change is ranked by its saving alone or, if it adds components or names a failure domain, by its saving after
-// all others if that is measured and larger. Negligible savings are dropped. before is the unavailability without
-// changes.
+// them. It ranks the changes by maxSaving, and drops those with a negligible saving. before is the unavailability
+// without changes.
 func (p *planner) selectCandidates(before float64) error {
 	list, err := p.propose(before)
 	if err != nil {
@@ -48,9 +47,9 @@ func (p *planner) selectCandidates(before float64) error {
 	withAll := p.outcomeOf(editsOf(together)).down
 	for i := range together {
 		c := &together[i]
-		// Do that for every change that names a failure domain (Where). For other changes that add components, do it
-		// only while less than a quarter of the work budget is spent.
-		if c.Change.Adds() && p.budgetUsed() < 0.25 || c.Where != "" {
+		namesDomain := c.Where != ""
+		// Each measurement costs an evaluation, so other changes get one only in the first quarter of the budget.
+		if namesDomain || (c.Change.Adds() && p.budgetUsed() < 0.25) {
 			others := slices.Concat(together[:i], together[i+1:])
 			saves := p.outcomeOf(editsOf(others)).down - withAll
 			if saves > c.maxSaving && !math.IsInf(saves, 0) {
@@ -125,10 +124,13 @@ func (p *planner) explainOptions() analytic.ExplainOptions {
 	return opts
 }
 
-// solverFixes returns the fixes that the solver suggests, and whether their savings were calculated for the model as it
-// is. They were not if the model had to be simplified, the solver hit a limit, or components age. The list is then
-// filled up with fixes that follow from the structure of the model. solverFixes also records the softenings that save
-// at least minSofteningShare in p.softenings, and sets p.untried. before is the unavailability without changes.
+// solverFixes returns the fixes that the solver suggests. before is the unavailability without changes.
+//
+// rated reports whether the savings of the fixes hold for the model as it is. It is false if the model had to be
+// simplified, the solver hit a limit, or components age. The list then also gets fixes that follow from the structure
+// of the model.
+//
+// solverFixes also sets p.untried, and adds the softenings that save at least minSofteningShare to p.softenings.
 func (p *planner) solverFixes(before float64) (fixes []model.Improvement, rated bool, err error) {
 	opts := p.explainOptions()
 	if p.opts.Quick {
@@ -161,10 +163,13 @@ func (p *planner) solverFixes(before float64) (fixes []model.Improvement, rated 
 	return fixes, rated, nil
 }
 
-// propose returns the possible changes with their savings: the allowed softenings, the model's scenarios, the bulk
-// changes and the solver's fixes. It leaves out changes that Options.Keep forbids, and fixes that a bulk change or a
-// scenario already makes. A change of the first three kinds must save something. Changes that cannot be evaluated go to
-// p.open instead. before is the unavailability without changes.
+// propose returns the possible changes with their savings. before is the unavailability without changes. The changes
+// come from two sources:
+//
+//   - The allowed softenings, the model's scenarios and the bulk changes are included if they save something.
+//   - A fix from the solver is included unless a bulk change or a scenario already makes it.
+//
+// Changes that Options.Keep forbids are left out. Changes that cannot be evaluated go to p.open instead.
 func (p *planner) propose(before float64) ([]candidate, error) {
 	fixes, rated, err := p.solverFixes(before)
 	if err != nil {
@@ -190,9 +195,10 @@ func (p *planner) propose(before float64) ([]candidate, error) {
 			continue
 		}
 		needsEvaluation := !rated || math.IsNaN(fix.Saved)
-		// Once half of the budget is spent, skip fixes that would probably need a simulation, as earlier ones did
-		// (p.events counts simulated events). A skipped fix could save all of the downtime.
-		if needsEvaluation && p.events > 0 && p.budgetUsed() > 0.5 {
+		// Once half of the budget is spent, skip fixes that would probably need a simulation, as earlier ones did. A
+		// skipped fix could save all of the downtime.
+		hasSimulated := p.events > 0
+		if needsEvaluation && hasSimulated && p.budgetUsed() > 0.5 {
 			p.untried += before
 			continue
 		}
@@ -312,9 +318,9 @@ func (p *planner) kept(name string) bool {
 // Keeps reports whether keep, a value of --keep, covers the component called name. It does if it names the component
 // itself, or the service, failure domain or file that contains it.
 func Keeps(keep, name string) bool {
-	// The added dots make keep match only whole segments of a dotted name. The name may match without its indexes.
-	in := func(name string) bool { return strings.Contains("."+name+".", "."+keep+".") }
-	return in(name) || in(model.Unindexed(name))
+	// The added dots make keep match only whole segments of a dotted name: "db" covers "eu.db.disk", but not "eu.dbx".
+	covers := func(name string) bool { return strings.Contains("."+name+".", "."+keep+".") }
+	return covers(name) || covers(model.Unindexed(name))
 }
 
 // isForbidden reports whether a fix changes something that Options.Keep covers. Softening a dependency does not change
@@ -392,15 +398,18 @@ func (p *planner) bulkChanges() (list []model.Improvement) {
 	return list
 }
 
-// splitCompatible divides candidates into a set that can be applied together, and up to maxConflicting rivals that
-// save something but whose edits overlap those of a member of that set. Earlier candidates take precedence. It drops
-// the other rivals and the candidates that would make the model invalid, and adds what they could save to p.untried.
+// splitCompatible divides candidates into a set that can be applied together, and their rivals. It goes through list in
+// order. A candidate joins the set unless its edits overlap those of a member. Otherwise it becomes a rival, if it
+// saves something.
+//
+// It keeps at most maxConflicting rivals, and drops members that would make the model invalid. It adds what the dropped
+// candidates could save to p.untried.
 func (p *planner) splitCompatible(list []candidate) (together, rivals []candidate) {
 	for _, c := range list {
-		switch {
-		case !slices.ContainsFunc(together, func(other candidate) bool { return overlap(other.Edits, c.Edits) }):
+		conflicts := slices.ContainsFunc(together, func(other candidate) bool { return overlap(other.Edits, c.Edits) })
+		if !conflicts {
 			together = append(together, c)
-		case c.alone > 0:
+		} else if c.alone > 0 {
 			rivals = append(rivals, c)
 		}
 	}
@@ -445,7 +454,7 @@ func overlap(a, b []model.Edit) bool {
 // that both insert whole lines never conflict.
 func editsConflict(x, y model.Edit) bool {
 	insertsLine := func(e model.Edit) bool { return strings.HasSuffix(strings.TrimRight(e.Text, " "), "\n") }
-	if x == y || x.At.File != y.At.File || insertsLine(x) && insertsLine(y) {
+	if x == y || x.At.File != y.At.File || (insertsLine(x) && insertsLine(y)) {
 		return false
 	}
 	startsBeforeEnd := func(a, b model.Edit) bool {
@@ -453,5 +462,5 @@ func editsConflict(x, y model.Edit) bool {
 		return cmp.Or(a.At.Line-b.At.EndLine, a.At.Column-b.At.EndColumn) < 0
 	}
 	sameStart := x.At.Line == y.At.Line && x.At.Column == y.At.Column
-	return sameStart || startsBeforeEnd(x, y) && startsBeforeEnd(y, x)
+	return sameStart || (startsBeforeEnd(x, y) && startsBeforeEnd(y, x))
 }

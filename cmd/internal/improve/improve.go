@@ -81,8 +81,8 @@ const (
 	stepsPerEvent = 300     // steps to simulate one event
 	eventsPerSet  = 400_000 // the most events to simulate for one set
 
-	// setsPerAnswer is the number of sets that share the work limit of one ordinary evaluation. If the unchanged
-	// model needs more than such a share, each set gets the whole limit.
+	// setsPerAnswer divides the work limit of an ordinary evaluation (answer.Work) to give the limit for one set. If
+	// that is too little for the unchanged model, each set gets the undivided limit.
 	setsPerAnswer = 4
 )
 
@@ -160,9 +160,9 @@ func newPlanner(ctx context.Context, sys *model.System, target string, opts Opti
 // an upper limit on the average unavailability.
 func Allowed(sys *model.System, q *model.Requirement) float64 {
 	higherIsBetter := q.Measure == model.Availability || q.Measure == model.Nines
-	// Rule out three kinds of requirement: `survives`, one on a share of the windows such as "with 95%" (Confidence),
-	// and one whose threshold asks for a result that is worse than some value.
-	if q.Survives != nil || q.Confidence.P > 0 || q.AtLeast != higherIsBetter {
+	onWindows := q.Confidence.P > 0             // It asks for a share of good windows, as in "with 95%".
+	asksForWorse := q.AtLeast != higherIsBetter // For example, it sets a maximum for the availability.
+	if q.Survives != nil || onWindows || asksForWorse {
 		return math.Inf(1)
 	}
 	// Bound.P is the threshold in the unit of the measure. For a probability, Bound.Q is 1 minus the threshold.
@@ -204,8 +204,9 @@ func Required(sys *model.System, target string) float64 {
 
 // nextNine returns the next power of ten below the unavailability down, such as 0.0001 for 0.00053.
 func nextNine(down float64) float64 {
-	// -Log10(down) is the number of nines. The 1e-9 guards against rounding at a power of ten.
-	return 1 / math.Pow(10, math.Floor(1e-9-math.Log10(down))+1)
+	const rounding = 1e-9 // keeps exactly 0.001 from counting as fewer than three nines
+	wholeNines := math.Floor(rounding - math.Log10(down))
+	return 1 / math.Pow(10, wholeNines+1)
 }
 
 // Find looks for the fewest changes, or the cheapest if the model has prices, that bring a target's unavailability down
@@ -270,7 +271,8 @@ func (p *planner) plan() (*model.Plan, error) {
 	plan.Softenable = p.softenable(p.softenings) // dependencies that the user could allow the plan to soften
 	best := p.choose(plan)
 	// A plan with a limit on its changes is of no use unless it reaches the goal, so it gets no steps.
-	if p.ctx.Err() != nil || !plan.Reached && p.opts.Most > 0 {
+	missesWithinLimit := !plan.Reached && p.opts.Most > 0
+	if p.ctx.Err() != nil || missesWithinLimit {
 		return plan, nil
 	}
 	best = p.addSteps(plan, best)
@@ -308,30 +310,43 @@ func (p *planner) choose(plan *model.Plan) (best set) {
 		first := best
 		p.acceptable = acceptable
 		best, plan.Reached, plan.Proven = p.run()
-		switch {
-		case plan.Reached: // The second search found an acceptable set.
-		case !p.surelyReaches(first): // The first set only seemed to reach the goal.
-			best = p.resolveConflicts(p.all())
-		default: // The first set reaches the goal, but breaks a requirement.
-			best = first
-			if changed := p.load(first); changed != nil {
-				plan.Breaks = p.requirements.broken(p.ctx, changed)
-			}
+		if !plan.Reached {
+			best = p.fallBack(plan, first)
 		}
 	}
 	// An approximation of unknown error may also be too pessimistic, so simulate a set that seems to miss the goal.
-	if !plan.Reached && plan.Breaks == nil && p.opts.Most == 0 && p.outcomeOf(p.edits(best)).unconfirmed {
+	outOfReach := !plan.Reached && plan.Breaks == nil
+	if outOfReach && p.opts.Most == 0 && p.outcomeOf(p.edits(best)).unconfirmed {
 		plan.Reached = acceptable(best)
 	}
-	// Simulated results prove nothing. Neither does a search whose untried changes could make a difference.
-	plan.Proven = plan.Proven && p.events == 0
-	if plan.Reached || plan.Breaks != nil {
-		plan.Proven = plan.Proven && p.untried < negligible*plan.Before.Most()
-	} else {
-		// The goal is provably out of reach if all candidates miss it even with the untried savings.
-		plan.Proven = plan.Proven && p.unavailability(p.all())-p.untried > plan.Allowed
-	}
+	plan.Proven = plan.Proven && p.isConclusive(plan)
 	return best
+}
+
+// fallBack returns the changes to report if no acceptable set reaches the goal. first is the set that seemed to reach
+// it. If first really does, it must break a requirement. fallBack then returns first, and records what it breaks in
+// plan.Breaks. Otherwise it returns all compatible changes.
+func (p *planner) fallBack(plan *model.Plan, first set) set {
+	if !p.surelyReaches(first) {
+		return p.resolveConflicts(p.all())
+	}
+	if changed := p.load(first); changed != nil {
+		plan.Breaks = p.requirements.broken(p.ctx, changed)
+	}
+	return first
+}
+
+// isConclusive reports whether the outcome of the search is certain. It is not if anything was simulated, or if the
+// untried changes could make a difference.
+func (p *planner) isConclusive(plan *model.Plan) bool {
+	if p.events != 0 {
+		return false
+	}
+	if plan.Reached || plan.Breaks != nil {
+		return p.untried < negligible*plan.Before.Most()
+	}
+	// The goal is provably out of reach if all candidates miss it even with the untried savings.
+	return p.unavailability(p.all())-p.untried > plan.Allowed
 }
 
 // solverOptions returns the options with which the solver calculates the steady-state unavailability of the target.
@@ -348,7 +363,7 @@ func (p *planner) solverOptions() analytic.Options {
 // if the solver has only wide bounds, or if it has no result and Options.Simulate is set.
 func (p *planner) evaluate(sys *model.System) (model.Value, error) {
 	u, err := p.calculate(sys)
-	needsSimulation := errors.Is(err, errLoose) || errors.Is(err, ErrUnknown) && p.opts.Simulate
+	needsSimulation := errors.Is(err, errLoose) || (errors.Is(err, ErrUnknown) && p.opts.Simulate)
 	if !needsSimulation {
 		return u, err
 	}
@@ -457,8 +472,8 @@ func (p *planner) budgetUsed() float64 {
 		return math.Inf(1)
 	}
 	steps := p.spent() + stepsPerEvent*p.events + stepsPerPart*int64(len(p.outcomes)*len(p.sys.Parts))
-	// The reserve is three sets for each candidate.
-	shareOfSets := float64(len(p.outcomes)) / float64(p.sets-3*maxCandidates)
+	const reservedSets = 3 * maxCandidates
+	shareOfSets := float64(len(p.outcomes)) / float64(p.sets-reservedSets)
 	shareOfSteps := float64(steps) / float64(p.steps)
 	return max(shareOfSets, shareOfSteps)
 }
@@ -482,9 +497,8 @@ func (p *planner) addSteps(plan *model.Plan, chosen set) (done set) {
 	saves := slices.Clone(p.maxSavings)
 	for done != chosen {
 		best := p.bestAddition(done, chosen, saves, func(i int) float64 { return saves[i] })
-		with := done | 1<<best // adds candidate best to the bit set
-		// Stop if all remaining changes together no longer lower the unavailability noticeably.
-		if outOfReach && !(p.unavailability(chosen) < p.outcomeOf(p.edits(done)).down*(1-negligible)) {
+		with := done | 1<<best                                 // adds candidate best to the bit set
+		if outOfReach && !p.isNoticeablyBetter(chosen, done) { // The remaining changes together save next to nothing.
 			break
 		}
 		before := p.confirmedOutcome(done)
@@ -508,11 +522,18 @@ func (p *planner) addSteps(plan *model.Plan, chosen set) (done set) {
 	return done
 }
 
+// isNoticeablyBetter reports whether the set a gives a lower unavailability than the set b, by more than the share
+// negligible.
+func (p *planner) isNoticeablyBetter(a, b set) bool {
+	return p.unavailability(a) < p.outcomeOf(p.edits(b)).down*(1-negligible)
+}
+
 // indispensable reports whether the goal is out of reach without candidate i, even with all other changes, tried or not.
 func (p *planner) indispensable(i int) bool {
-	// Skip the evaluation if the untried changes could make up for the most that candidate i saves. The factor synergy
-	// allows for changes that save more together than apart.
-	if p.unavailability(p.all())+synergy*p.maxSavings[i]-p.untried <= p.goal && p.untried > 0 {
+	// First estimate the most unavailability without candidate i. The factor synergy allows for changes that save more
+	// together than apart. If the untried changes could bring even that down to the goal, no evaluation is needed.
+	worstWithout := p.unavailability(p.all()) + synergy*p.maxSavings[i]
+	if worstWithout-p.untried <= p.goal && p.untried > 0 {
 		return false
 	}
 	others := p.unavailability(p.all() &^ (1 << i)) // with all candidates but i

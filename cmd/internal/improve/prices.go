@@ -69,17 +69,16 @@ func (p *planner) extraCost(changed *model.System) float64 {
 	return math.Round(extra*precision) / precision
 }
 
-// monthlyCost returns the added cost per month of one change. If the cost stays the same, it returns 0 only for a
-// change that adds components which all have a price. Otherwise it returns NaN: the change takes only engineering
-// effort, or the components that it adds have no price.
+// monthlyCost returns the added cost per month of one change, or NaN if the change has no price. A change that leaves
+// the model's cost the same has no price if it takes only engineering effort, or adds components that have no price.
 func (p *planner) monthlyCost(change model.Improvement) float64 {
 	extra := p.outcomeOf(change.Edits).cost
 	// Money.Unknown lists the declarations that have no price.
 	unpriced := slices.ContainsFunc(p.target.Money.Unknown, func(name string) bool {
 		return p.declaredBy(change.Subject.Name, name)
 	})
-	// A cost of 0 is real only if the change adds components that have a price.
-	if extra != 0 || change.Change.Adds() && !unpriced {
+	addsPricedComponents := change.Change.Adds() && !unpriced
+	if extra != 0 || addsPricedComponents {
 		return extra
 	}
 	return math.NaN()

@@ -73,7 +73,8 @@ func RemedyWindows(
 	}
 	first := attempts[0]
 	// No attempt is enough, so keep adding changes to the best one for as long as that helps.
-	for best := first; ; {
+	best := first
+	for {
 		larger := s.extend(best, attempts)
 		if larger == nil || s.score(larger[0].value) >= s.score(best.value) {
 			break
@@ -88,8 +89,8 @@ func RemedyWindows(
 		s.recommend(first.changes[0], &first.value, false) // it helps, but is not enough
 		return
 	}
-	// The best attempt has two changes, so it is faster detection with faster repair. Either change alone may save no
-	// window, so report both. setPlan stores them in v.Together.
+	// The best attempt has two changes. The only such pair in windowCandidates is faster detection with faster repair.
+	// Either change alone may save no window, so report both. setPlan stores them in v.Together.
 	s.setPlan(before, first)
 	if v.Together != nil && s.judge(first.value) != model.Fail {
 		// The plan may be enough after all, so do not show a value that would seem to meet the requirement.
@@ -146,10 +147,12 @@ func (s *remedySearch) recommend(fix model.Improvement, value *model.Value, enou
 	s.verdict.Enough = enough
 }
 
-// windowCandidates returns the sets of changes to rate. The first maxRated of the solver's fixes that have edits and do
-// no harm each form a set. If there are none, the fixes that follow from the model's structure do. Faster detection and
-// faster repair of the same component also form a set, because an outage may fit into the error budget only if both of
-// its stages are shorter.
+// windowCandidates returns the sets of changes to rate. It starts from the solver's fixes that have edits and do no
+// harm. If there are none, it takes the fixes that follow from the model's structure. Each of the first maxRated fixes
+// forms a set by itself.
+//
+// Faster detection and faster repair of the same component also form a set. An outage may fit into the error budget
+// only if both of its stages are shorter.
 func (s *remedySearch) windowCandidates(opts Options) (sets [][]model.Improvement) {
 	p := newPlanner(s.ctx, s.sys, s.target().Name, opts)
 	defer p.stop(nil)
@@ -171,8 +174,8 @@ func (s *remedySearch) windowCandidates(opts Options) (sets [][]model.Improvemen
 	}
 	for _, detect := range all {
 		for _, repair := range all {
-			stages := detect.Change == model.HalfDetect && repair.Change == model.HalfRepair
-			if stages && detect.Subject == repair.Subject && !overlap(detect.Edits, repair.Edits) {
+			bothStages := detect.Change == model.HalfDetect && repair.Change == model.HalfRepair
+			if bothStages && detect.Subject == repair.Subject && !overlap(detect.Edits, repair.Edits) {
 				sets = append(sets, []model.Improvement{detect, repair})
 			}
 		}
@@ -386,7 +389,8 @@ func (s *remedySearch) meets(t *attempt) bool {
 		return false
 	}
 	value, met := s.decide(t.changes)
-	if met && value != nil && s.judge(t.value) != model.Pass { // show a range that supports the verdict
+	// If the interval of the first estimate does not clearly pass, show the second one, which supports the verdict.
+	if met && value != nil && s.judge(t.value) != model.Pass {
 		t.value = *value
 	}
 	return met
