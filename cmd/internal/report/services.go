@@ -16,17 +16,20 @@ const (
 	worstServices  = 8
 )
 
-// serviceTables returns the overview's tables of results for all services and stores. On a terminal, it shortens a long
-// list, and returns nothing if there is only the headline service. It adds the values that it shows to o.values.
+// serviceTables returns the overview's tables of results for all services and stores. It adds the values that it shows
+// to o.values.
+//
+// The headline services (o.Headline) are the ones that the summary is about. If there are several, the overview is a
+// comparison. If there is only one and the output is for a terminal, a long list is shortened.
 func (o *overview) serviceTables() []table {
 	listed := *o.Report
 	listed.Results = o.listedResults()
-	// Headline names the services that the summary is about. A table with only that one service would repeat it.
-	if o.terminal && len(listed.table([]column{columnOf(model.Availability)}).rows) < 2 && len(o.Headline) == 1 {
-		return nil
+	shorten := o.terminal && len(o.Headline) == 1
+	if shorten && len(listed.table([]column{columnOf(model.Availability)}).rows) < 2 {
+		return nil // a table with a single service would only repeat the summary
 	}
-	leftOut := ""
-	if o.terminal && len(o.Headline) == 1 {
+	leftOut := "" // a remark about the services that get no row
+	if shorten {
 		leftOut = o.keepWorst(&listed)
 	}
 	var tables []table
@@ -41,9 +44,12 @@ func (o *overview) serviceTables() []table {
 		}
 		tables = append(tables, t)
 	}
-	// In a comparison on a terminal, a last table with only one column of values has room for the titles.
-	if last := len(tables) - 1; last > 0 && o.terminal && len(o.Headline) > 1 && len(tables[last].head) == 2 {
-		tables[last] = listed.withTitles(tables[last], o.width)
+	isComparison := len(o.Headline) > 1
+	if o.terminal && isComparison && len(tables) > 1 {
+		// If the last table has only the names and one column of values, it has room for the titles.
+		if last := &tables[len(tables)-1]; len(last.head) == 2 {
+			*last = listed.withTitles(*last, o.width)
+		}
 	}
 	return tables
 }
@@ -78,11 +84,11 @@ func (o *overview) columnGroups(listed *Report) [][]column {
 	groups := [][]column{steady}
 	together := slices.Concat(steady, mttf)
 	fits := func(columns []column) bool { return lineWidth(listed.table(columns).widths()) <= o.width }
-	// If neither case applies, the time to failure gets no column. The summary of a single service shows it already.
-	switch {
-	case fits(together) || !fits(steady):
+	// On a terminal, the time to failure needs no table of its own if the summary of a single service shows it.
+	summaryIsEnough := o.terminal && len(o.Headline) <= 1
+	if fits(together) || !fits(steady) {
 		groups[0] = together
-	case !o.terminal || len(o.Headline) > 1:
+	} else if !summaryIsEnough {
 		groups = append(groups, mttf)
 	}
 	if o.summary.Measure == model.Durability {
@@ -106,11 +112,11 @@ func (o *overview) keepWorst(listed *Report) string {
 	}
 	var pinned, services, others []Result // services that must stay, services that may go, and systems and stores
 	for _, res := range listed.Results {
-		_, answered := res.Measures[model.Availability]
+		_, hasAvailability := res.Measures[model.Availability]
 		switch {
 		case res.Kind != "service":
 			others = append(others, res)
-		case answered && !o.inHeadline(res.Name):
+		case hasAvailability && !o.inHeadline(res.Name):
 			services = append(services, res)
 		default:
 			pinned = append(pinned, res)

@@ -84,6 +84,12 @@ func NewStory(file, title string, seed uint64, run *model.Story) *Story {
 	return s
 }
 
+// isOutageStart reports whether the effect begins an outage.
+func (e effect) isOutageStart() bool { return e.Outage == "begins" }
+
+// isOutageEnd reports whether the effect ends an outage.
+func (e effect) isOutageEnd() bool { return e.Lasted > 0 }
+
 // newEffect converts the effect of an event on one target to its JSON form.
 func newEffect(e model.Effect) effect {
 	out := effect{Name: e.Target, Lasted: e.Ended, Failing: e.Failing}
@@ -141,22 +147,22 @@ func effectText(same []effect) string {
 
 // text describes the effect without naming its target, as in "outage ends after 5 m".
 func (e effect) text() string {
+	allFail := e.Failing >= 1-model.UpTolerance // the tolerance allows for rounding errors
+	noneFail := e.Failing <= model.UpTolerance
 	fail := quantity.ShortShare(model.ProbOf(e.Failing)) + " of requests fail"
-	if partialShare(e.Failing) == "" {
+	if allFail {
 		fail = "all requests fail"
 	}
-	// partialShare is "" if all requests fail. Lasted is set only if an outage ends. A failing share of at most
-	// UpTolerance counts as none.
 	switch {
-	case e.Outage == "begins" && partialShare(e.Failing) == "":
+	case e.isOutageStart() && allFail:
 		return outageBegins
-	case e.Outage == "begins":
+	case e.isOutageStart():
 		return outageBegins + ", " + fail
-	case e.Lasted > 0 && e.Failing <= model.UpTolerance:
+	case e.isOutageEnd() && noneFail:
 		return "outage ends after " + quantity.Duration(e.Lasted)
-	case e.Lasted > 0:
+	case e.isOutageEnd():
 		return fmt.Sprintf("outage ends after %s, %s", quantity.Duration(e.Lasted), fail)
-	case e.Failing <= model.UpTolerance:
+	case noneFail:
 		return "all requests succeed again"
 	}
 	return fail
@@ -183,33 +189,12 @@ func (r *Story) text(style Style) string {
 	var b strings.Builder
 	style.heading(&b, r.Model, r.headline(), "")
 	b.WriteString("\n")
-	const column = 14 // width of the time
-	others := 0       // events that belong to no outage
+	others := 0 // events that made no requests fail
 	for i := range r.Happenings {
-		h := &r.Happenings[i]
-		if !h.Incident { // the event made no requests fail
+		if h := &r.Happenings[i]; h.Incident {
+			h.writeText(&b, style)
+		} else {
 			others++
-			continue
-		}
-		// The time and two spaces precede the text. Only the first line of an event shows the time.
-		for k, part := range wrap(happeningText(h), style.width-column-2) {
-			lead := ""
-			if k == 0 {
-				lead = logTime(h.Time)
-			}
-			fmt.Fprintf(&b, "%s  %s\n", style.dim.Render(padLeft(lead, column)), part)
-		}
-		for _, same := range lists.Group(h.Effects, effect.text) {
-			color := style.note
-			if same[0].Outage == "begins" {
-				color = style.failure
-			}
-			branch := "└"
-			// Effects are indented two columns further, for the branch symbol and a space.
-			for _, part := range wrap(effectText(same), style.width-column-4) {
-				fmt.Fprintf(&b, "%s  %s %s\n", padLeft("", column), branch, color.Render(part))
-				branch = " "
-			}
 		}
 	}
 	if others < len(r.Happenings) { // at least one event was printed
@@ -223,6 +208,31 @@ func (r *Story) text(style Style) string {
 		fmt.Fprintf(&b, " %s\n", style.dim.Render(count+" caused no outage. --trace FILE lists every event."))
 	}
 	return b.String()
+}
+
+// writeText writes the event to b as a log entry: its time, what happened, and its effects on the lines below.
+func (h *happening) writeText(b *strings.Builder, style Style) {
+	const (
+		timeWidth    = 14
+		textIndent   = timeWidth + 2  // two spaces follow the time
+		effectIndent = textIndent + 2 // a branch symbol and a space precede an effect
+	)
+	timestamp := logTime(h.Time)
+	for _, line := range wrap(happeningText(h), style.width-textIndent) {
+		fmt.Fprintf(b, "%s  %s\n", style.dim.Render(padLeft(timestamp, timeWidth)), line)
+		timestamp = "" // only the first line shows it
+	}
+	for _, same := range lists.Group(h.Effects, effect.text) {
+		color := style.note
+		if same[0].isOutageStart() {
+			color = style.failure
+		}
+		branch := "└"
+		for _, line := range wrap(effectText(same), style.width-effectIndent) {
+			fmt.Fprintf(b, "%s  %s %s\n", padLeft("", timeWidth), branch, color.Render(line))
+			branch = " "
+		}
+	}
 }
 
 // document returns the story as a table of events followed by the totals, for Markdown.
@@ -248,9 +258,9 @@ func (r *Story) csv() string {
 		}
 		var down, up, failing []string
 		for _, e := range h.Effects {
-			if e.Outage == "begins" {
+			if e.isOutageStart() {
 				down = append(down, e.Name)
-			} else if e.Lasted > 0 { // an outage ends
+			} else if e.isOutageEnd() {
 				up = append(up, e.Name)
 			}
 			failing = append(failing, e.Name+"="+number(e.Failing))

@@ -64,11 +64,11 @@ func (s *Sweep) Choice(point int) []int {
 // results. Add also copies the values of the varied params, in base units, from sys into s.Varied.
 func (s *Sweep) Add(sys *model.System, results []model.Result) {
 	point := Point{Results: newResults(results)}
-	// k is the index of a varied param, and i is the index of its value at this point.
-	for k, i := range s.Choice(len(s.Points)) {
-		at := slices.IndexFunc(sys.Params, func(p model.Param) bool { return p.Name == s.Varied[k].Name })
-		s.Varied[k].Values[i] = sys.Params[at].Value
-		point.Params = append(point.Params, sys.Params[at])
+	for param, value := range s.Choice(len(s.Points)) {
+		varied := &s.Varied[param]
+		i := slices.IndexFunc(sys.Params, func(p model.Param) bool { return p.Name == varied.Name })
+		varied.Values[value] = sys.Params[i].Value
+		point.Params = append(point.Params, sys.Params[i])
 	}
 	s.Points = append(s.Points, point)
 }
@@ -156,11 +156,13 @@ func (s *Sweep) document(int) *document {
 			shown = append(shown, summary.Shown{Service: r.Name, Value: v})
 		}
 	}
-	// about holds the phrases of the header. The legend explains the mark of simulated values.
-	about, legend := all.heading(shown, false)
+	// about holds the phrases of the header. The legend explains the "±" beside simulated values.
+	const hasOtherApproximations = false
+	about, legend := all.heading(shown, hasOtherApproximations)
 	simulated := func(v summary.Shown) bool { return quantity.FormOf(v.Value) == quantity.Simulated }
 	if i := slices.IndexFunc(shown, simulated); i >= 0 {
-		legend = intervalLegend(shown[i].Confidence) // without the number of runs, which differs from point to point
+		// The usual legend gives the number of runs, but that differs from point to point.
+		legend = intervalLegend(shown[i].Confidence)
 	}
 	// Explain a missing value only if the sweep was asked for its measure.
 	notes := all.notesAbout(shown, func(_ string, m model.Measure) bool { return slices.Contains(s.Measures, m) })
@@ -189,7 +191,10 @@ func (s *Sweep) lowestCosts() map[string]float64 {
 	}
 	for _, r := range s.pooled().Results {
 		total := totalCost(r.Measures)
-		if best, known := lowest[r.Name]; !math.IsNaN(total) && (!known || total < best) {
+		if math.IsNaN(total) {
+			continue
+		}
+		if best, known := lowest[r.Name]; !known || total < best {
 			lowest[r.Name] = total
 		}
 	}

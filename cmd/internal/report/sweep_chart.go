@@ -45,12 +45,15 @@ var chartWords = map[model.Measure]struct{ name, meaning string }{
 }
 
 // SweepChart draws the first measure of a sweep against its first param. With one param, the chart has a line for each
-// service. With two params, it has a line for each value of the second param, and the argument only names the service
-// to show. It has at most MaxLines lines. The chart is empty if no point has a value for the measure.
-func SweepChart(s *Sweep, only string) *chart.Curves {
+// service, and ignores serviceName. With two params, it shows only the service with that name, and has a line for each
+// value of the second param.
+//
+// The chart has at most MaxLines lines. It is empty if no point has a value for the measure.
+func SweepChart(s *Sweep, serviceName string) *chart.Curves {
 	m := s.Measures[0]
+	twoParams := len(s.Varied) > 1
 	// Ordered colors the lines along a gradient. Dotted marks each point with a dot.
-	g := &chart.Curves{X: s.Varied[0].Axis, Y: axisOf(m), Ordered: len(s.Varied) > 1, Dotted: true}
+	g := &chart.Curves{X: s.Varied[0].Axis, Y: axisOf(m), Ordered: twoParams, Dotted: true}
 	var values []model.Value
 	var services []target
 	lines := map[string]int{} // by name: the index in g.Lines
@@ -58,11 +61,11 @@ func SweepChart(s *Sweep, only string) *chart.Curves {
 		choice := s.Choice(i) // for each param, the index of its value at this point
 		for _, r := range p.Results {
 			v, ok := r.Measures.Find(m)
-			if !ok || (len(s.Varied) > 1 && r.Name != only) {
+			if !ok || (twoParams && r.Name != serviceName) {
 				continue
 			}
 			name := r.Name
-			if len(s.Varied) > 1 {
+			if twoParams {
 				name = s.Varied[1].Name + " = " + s.Varied[1].Written[choice[1]]
 			}
 			at, seen := lines[name]
@@ -82,22 +85,33 @@ func SweepChart(s *Sweep, only string) *chart.Curves {
 		return g
 	}
 	service := ""
-	if len(s.Varied) > 1 || len(services) == 1 { // the chart is about a single service
+	if twoParams || len(services) == 1 { // the chart is about a single service
 		service = services[0].label()
 		g.Marks = s.marks(m, services[0].Name)
 	}
 	g.Head = chartTitle(service, chartWords[m].name+" by "+strings.Join(s.paramNames(), " and "))
 	g.Below = s.subtitle(values[0])
 	g.Source = s.source(methodOf(values))
-	if all := len(g.Lines); all > MaxLines && len(s.Varied) > 1 {
-		g.Lines = evenlySpaced(g.Lines)
-		note := fmt.Sprintf("Only %d of the %d values of %s are shown.", MaxLines, all, s.Varied[1].Name)
-		g.Caption = g.WithNote(note)
-	} else if all > MaxLines {
-		g.Lines = worstLines(g.Lines, m)
-		g.Caption = g.WithNote(fmt.Sprintf("Only the worst %d of %d services are shown.", MaxLines, all))
-	}
+	s.limitLines(g)
 	return g
+}
+
+// limitLines reduces the sweep's chart g to MaxLines lines, and adds a note if it removes any. It keeps evenly spaced
+// values of the second param or, if there is only one param, the worst services.
+func (s *Sweep) limitLines(g *chart.Curves) {
+	total := len(g.Lines)
+	if total <= MaxLines {
+		return
+	}
+	var note string
+	if len(s.Varied) > 1 {
+		g.Lines = evenlySpaced(g.Lines)
+		note = fmt.Sprintf("Only %d of the %d values of %s are shown.", MaxLines, total, s.Varied[1].Name)
+	} else {
+		g.Lines = worstLines(g.Lines, s.Measures[0])
+		note = fmt.Sprintf("Only the worst %d of %d services are shown.", MaxLines, total)
+	}
+	g.Caption = g.WithNote(note)
 }
 
 // subtitle returns a sentence that defines the measure of v, with its time or currency if it has one.
@@ -121,8 +135,10 @@ func (s *Sweep) marks(m model.Measure, service string) []chart.Mark {
 		marks = append(marks, chart.Mark{Name: "lowest: " + quantity.Money(least), At: least})
 	}
 	for _, q := range s.System.Requirements {
-		// A requirement with a Confidence limits a share of time windows, not the average that the chart shows.
-		if q.Measure != m || s.System.Targets[q.Target].Name != service || q.Confidence.P > 0 {
+		if q.Measure != m || s.System.Targets[q.Target].Name != service {
+			continue
+		}
+		if q.Confidence.P > 0 { // it limits a share of time windows, not the average that the chart shows
 			continue
 		}
 		bound := model.Share(m, q.Bound) // the threshold as a value of m, which need not be a probability

@@ -136,9 +136,10 @@ func (r *Report) results(width int) []table {
 	if len(r.Results) == 0 {
 		return nil
 	}
-	// If the mission tables come first, the steady-state tables start at this index. They get a caption, and the first
-	// of them is not merged into a mission table.
-	const firstSteadyState = 2
+	// If some component is never repaired, columnGroups returns the groups FromNew and Data before the steady state.
+	// The steady-state tables then need a caption to set them apart.
+	steadyStateLast := r.Unrepaired && !r.FaultTree
+	const firstSteadyState = 2 // the index of the group after FromNew and Data
 	var tables []table
 	var previous []column // the columns of the last table
 	for i, group := range r.columnGroups() {
@@ -146,12 +147,14 @@ func (r *Report) results(width int) []table {
 		if len(columns) == 0 {
 			continue
 		}
-		needsCaption := r.Unrepaired && !r.FaultTree && i >= firstSteadyState
-		mayMerge := previous != nil && !(needsCaption && i == firstSteadyState)
-		if merged := slices.Concat(previous, columns); mayMerge && lineWidth(r.table(merged).widths()) <= width {
-			// Remove the last table, which the merged one replaces.
-			tables = tables[:len(tables)-1]
-			columns = merged
+		needsCaption := steadyStateLast && i >= firstSteadyState
+		startsSteadyState := steadyStateLast && i == firstSteadyState
+		if previous != nil && !startsSteadyState {
+			merged := slices.Concat(previous, columns)
+			if lineWidth(r.table(merged).widths()) <= width {
+				tables = tables[:len(tables)-1] // the merged table replaces the last one
+				columns = merged
+			}
 		}
 		t := r.table(columns)
 		if needsCaption {
@@ -220,8 +223,8 @@ func (r *Report) informative(res Measures, m model.Measure) bool {
 	return true
 }
 
-// negligible reports whether v is a share of wrong or degraded answers that is 0 except for a truncation error. The
-// error must be too small to show in the unavailability in res.
+// negligible reports whether v is a share of wrong or degraded responses that can be shown as 0. Its lower bound must
+// be 0, and its upper bound must be at most a millionth of the unavailability in res.
 func negligible(v model.Value, res Measures) bool {
 	const maxError = 1e-6 // relative to the unavailability
 	if v.Measure != model.WrongShare && v.Measure != model.Degraded {

@@ -220,26 +220,11 @@ func (t table) text(b *strings.Builder, style Style) {
 		// Only the first line of headings that wrap is shown.
 		fmt.Fprintf(b, "%s%s\n", indent, style.head.Render(t.lines(t.head, widths)[0]))
 	}
-	for i, row := range t.rows {
+	for i := range t.rows {
 		if t.remark != "" && i == t.remarkBefore {
 			style.paragraph(b, indent, t.remark, style.dim)
 		}
-		isSubheading := len(row) == 1 && len(widths) > 1
-		for k, line := range t.lines(row, widths) {
-			// The first cell is the name of the row. It gets its own color, unless it is wrapped or padded on the left.
-			afterName, hasName := strings.CutPrefix(line, row[0])
-			if isSubheading {
-				line = style.head.Render(line)
-			} else if k == 0 && hasName {
-				line = nameColor.Render(row[0]) + afterName
-			}
-			if k == 0 && t.bars != nil {
-				// Bars start after the last column, and end one column before the right edge.
-				line = padRight(line, lineWidth(widths)+gap)
-				line += style.bars.Render(bar(t.bars[i], room-1-textWidth(line)))
-			}
-			fmt.Fprintf(b, "%s%s\n", indent, strings.TrimRight(line, " "))
-		}
+		t.writeRow(b, style, i, widths, indent, nameColor)
 	}
 	if t.remark != "" && t.remarkBefore == len(t.rows) {
 		style.paragraph(b, indent, t.remark, style.dim)
@@ -249,6 +234,29 @@ func (t table) text(b *strings.Builder, style Style) {
 	}
 	if rest != nil {
 		rest.text(b, style)
+	}
+}
+
+// writeRow writes row i of the table and its bar to b, in columns of the given widths. The first cell is the name of
+// the row. It gets nameColor, unless it is wrapped or padded on the left.
+func (t table) writeRow(b *strings.Builder, style Style, i int, widths []int, indent string, nameColor lipgloss.Style) {
+	row := t.rows[i]
+	isSubheading := len(row) == 1 && len(widths) > 1
+	for k, line := range t.lines(row, widths) {
+		isFirstLine := k == 0
+		afterName, hasName := strings.CutPrefix(line, row[0])
+		if isSubheading {
+			line = style.head.Render(line)
+		} else if isFirstLine && hasName {
+			line = nameColor.Render(row[0]) + afterName
+		}
+		if isFirstLine && t.bars != nil {
+			// Bars start after the last column, and end one column before the right edge.
+			line = padRight(line, lineWidth(widths)+gap)
+			barWidth := style.width - len(indent) - textWidth(line) - 1
+			line += style.bars.Render(bar(t.bars[i], barWidth))
+		}
+		fmt.Fprintf(b, "%s%s\n", indent, strings.TrimRight(line, " "))
 	}
 }
 
@@ -270,9 +278,8 @@ func (t table) split(room int) (first table, rest *table) {
 // columns returns a table with the first column of t, followed by the columns with indexes in [from, to).
 func (t table) columns(from, to int) table {
 	cut := func(row []string) []string {
-		// row[:1:1] has no spare capacity, so append copies it. The min calls allow for short rows, such as
-		// subheadings.
-		return append(row[:1:1], row[min(from, len(row)):min(to, len(row))]...)
+		n := len(row) // a subheading has fewer cells than the other rows
+		return append([]string{row[0]}, row[min(from, n):min(to, n)]...)
 	}
 	out := table{head: cut(t.head), remark: t.remark, remarkBefore: t.remarkBefore}
 	for _, row := range t.rows {
@@ -281,9 +288,9 @@ func (t table) columns(from, to int) table {
 	return out
 }
 
-// fitted returns the table and its column widths, adjusted to fit into room terminal columns. Text columns are the
-// left-aligned ones. It first drops text columns narrower than minTextWidth from the right, because they cannot
-// shrink. Then it narrows the widest text column.
+// fitted returns the table and its column widths, adjusted to fit into room terminal columns. Only text columns, which
+// are the left-aligned ones, give way. If the last column is text that is too narrow to shrink, fitted drops it, and
+// repeats that while more than two columns remain. If the table is still too wide, it narrows the widest text column.
 func (t table) fitted(room int) (table, []int) {
 	t.align = t.aligned()
 	widths := t.widths()

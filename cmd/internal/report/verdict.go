@@ -19,9 +19,8 @@ type verdictWriter struct {
 	approximate bool // at least one value written so far is marked as approximate
 }
 
-// measured describes the value that the requirement was compared with. amount is the number within that text, and is
-// "" if there is none. Without a value, the text names the failures that break a `survives` requirement, or is
-// "unknown" for an undecided one, "stays up" for a met `survives` requirement, and otherwise "never down".
+// measured describes the value that the requirement was compared with, as in "43 min per month". amount is the number
+// within that text. If the verdict has no such value, the text describes the outcome instead, and amount is "".
 func (w *verdictWriter) measured() (text, amount string) {
 	q := w.Requirement
 	switch {
@@ -164,32 +163,39 @@ func (w *verdictWriter) distinctValue(v model.Value) string {
 		bound = quantity.InNines(bound)
 		unit = " nines"
 	}
-	const maxDigits = 13 // beyond these, rounding errors show
 	text := w.write(x)
 	switch {
 	case x.Method == model.Approximate && x.Bounded:
-		// Add digits until the bounds look different from bounds that include the threshold. Between writes x with the
-		// digits on which its bounds agree, and with up to more digits beyond the usual number.
-		for more := range maxDigits {
-			closer := quantity.Between(x, more)
-			if closer == quantity.Between(widenedTo(x, bound), more) {
-				continue
-			}
-			if more > 0 {
-				text = closer
-				w.approximate = w.approximate || quantity.FormBetween(x, more).IsApproximate()
-			}
-			break
+		if extra := extraDigits(x, bound); extra > 0 {
+			text = quantity.Between(x, extra)
+			w.approximate = w.approximate || quantity.FormBetween(x, extra).IsApproximate()
 		}
 	case x.Method == model.Exact && text == valueText(bound):
 		// Add digits until the value looks different from the threshold.
-		for digits := 4; digits < maxDigits; digits++ {
+		for digits := 4; digits < maxVerdictDigits; digits++ {
 			if closer := withDigits(x, bound.Value, digits); closer != withDigits(bound, bound.Value, digits) {
 				return closer + unit
 			}
 		}
 	}
 	return text + unit
+}
+
+// maxVerdictDigits limits the digits that set a value apart from its threshold. Beyond it, rounding errors show.
+const maxVerdictDigits = 13
+
+// extraDigits returns how many digits beyond the usual number show that the threshold is outside the bounds of x. It
+// returns 0 if the usual number is enough, or if no number is.
+func extraDigits(x, threshold model.Value) int {
+	// Between writes the digits on which the bounds of a value agree. If including the threshold in the bounds changes
+	// that text, the reader can see that the threshold is outside them.
+	widened := widenedTo(x, threshold)
+	for extra := range maxVerdictDigits {
+		if quantity.Between(x, extra) != quantity.Between(widened, extra) {
+			return extra
+		}
+	}
+	return 0
 }
 
 // widenedTo widens the bounds of x to include another value.

@@ -69,16 +69,15 @@ func (w *verdictWriter) shortfall() string {
 		}
 		return " " + above
 	}
-	// Passing model.Outages to derived makes it write a plain number.
 	switch m.Unit() {
 	case "s/y": // downtime, in seconds per year
 		return w.derived(m, distance) + direction("over the error budget", "less than required")
 	case "s":
 		return w.derived(m, distance) + direction("too long", "too short")
 	case "1/y": // events per year
-		return w.derived(model.Outages, distance) + direction("too many", "too few") + " per year"
+		return w.derivedNumber(distance) + direction("too many", "too few") + " per year"
 	case "outages":
-		return w.derived(model.Outages, distance) + direction("too many", "too few")
+		return w.derivedNumber(distance) + direction("too many", "too few")
 	case "money/mo":
 		amount := w.withCurrency(w.derived(m, distance))
 		return amount + " per month" + direction("over the limit", "less than required")
@@ -88,7 +87,7 @@ func (w *verdictWriter) shortfall() string {
 		return risk
 	}
 	points := func(x, complement float64) float64 { return 100 * distance(x, complement) }
-	return w.derived(model.Outages, points) + " percentage points" + direction("too high", "too low")
+	return w.derivedNumber(points) + " percentage points" + direction("too high", "too low")
 }
 
 // downtimeShortfall returns a phrase such as "2 h of downtime per year, 67 min over the error budget" for a missed
@@ -124,15 +123,16 @@ func (w *verdictWriter) riskShortfall(bound model.Value) string {
 		leastFactor = 1.01 // smaller factors would be written as 1.00
 	)
 	m := w.Value.Measure
+	// A lower limit on a measure near 1, such as durability, is an upper limit on the risk that is its complement.
 	risk := func(x, _ float64) float64 { return x }
+	isUpperLimit := !w.Requirement.AtLeast
 	if m.NearOne() {
 		risk = func(_, complement float64) float64 { return complement }
+		isUpperLimit = w.Requirement.AtLeast
 	}
 	limit := risk(bound.Value, bound.Complement.Value)
 	factor := func(x, complement float64) float64 { return risk(x, complement) / limit }
-	// Only an upper limit on a small risk qualifies. That is a lower limit (AtLeast) on a measure near 1, such as
-	// durability, or an upper limit on any other measure.
-	if w.Requirement.AtLeast != m.NearOne() || limit <= 0 || limit > smallRisk {
+	if !isUpperLimit || limit <= 0 || limit > smallRisk {
 		return ""
 	}
 	if factor(w.Value.Value, w.Value.Complement.Value) < leastFactor {
@@ -147,7 +147,12 @@ func (w *verdictWriter) riskShortfall(bound model.Value) string {
 	case m.NearOne():
 		subject = "the chance of being down"
 	}
-	return subject + " is " + w.derived(model.Outages, factor) + " times the limit"
+	return subject + " is " + w.derivedNumber(factor) + " times the limit"
+}
+
+// derivedNumber is like derived, but formats the result as a plain number without a unit.
+func (w *verdictWriter) derivedNumber(convert conversion) string {
+	return w.derived(model.Outages, convert) // a count of outages is written as a plain number
 }
 
 // derived applies convert to the verdict's value, and formats the absolute result as a value of the measure formatAs.
@@ -175,28 +180,29 @@ func (w *verdictWriter) derived(formatAs model.Measure, convert conversion) stri
 // succeed in every case, it gives the largest share that fails, and the `up at` setting that would allow that.
 func survivalFailure(v model.Verdict) string {
 	// Broken lists sets of failures that break the requirement. An empty set means that it is broken with everything up.
-	// AtBest and Answered are the shares of requests that still succeed in the mildest and in the worst case.
 	always := slices.ContainsFunc(v.Broken, func(names []string) bool { return len(names) == 0 })
 	when := "even when every component is up"
 	if !always {
 		when = "if " + breakingFailures(v)
 	}
-	// Shares that differ by at most UpTolerance count as equal.
-	varies := v.AtBest > v.Answered+model.UpTolerance
+	// These are the shares of requests that still succeed in the mildest and in the worst of those sets. Shares that
+	// differ by at most UpTolerance count as equal.
+	best, worst := v.AtBest, v.Answered
+	varies := best > worst+model.UpTolerance
 	switch {
-	case v.AtBest <= model.UpTolerance:
+	case best <= model.UpTolerance:
 		return "down " + when
 	case always && varies:
 		return "some requests fail " + when
-	case v.Answered <= model.UpTolerance:
+	case worst <= model.UpTolerance:
 		return "some or all requests fail " + when
 	}
-	share := summary.Percent(1 - v.Answered)
+	share := summary.Percent(1 - worst)
 	if varies {
 		share = "up to " + share
 	}
 	// Round the percentage down to one decimal. The 1e-9 keeps a rounding error from making it 0.1 too low.
-	accepted := strconv.FormatFloat(math.Floor(1000*v.Answered+1e-9)/10, 'f', -1, 64)
+	accepted := strconv.FormatFloat(math.Floor(1000*worst+1e-9)/10, 'f', -1, 64)
 	return fmt.Sprintf("%s of requests fail %s (`up at %s%%` would allow that)", share, when, accepted)
 }
 
@@ -212,31 +218,27 @@ func breakingFailures(v model.Verdict) string {
 	if len(ways) == 0 {
 		return "some components fail"
 	}
-	// Ways is the number of all sets of failures that break the requirement, or nil if they were not counted.
-	more := new(big.Int) // the number of sets that are not listed
-	if v.Ways != nil {
-		more.Sub(v.Ways, big.NewInt(int64(len(ways))))
-	}
 	if single {
-		switch {
-		case v.Ways == nil:
-			return joinOr(ways) + " fails, and perhaps in other cases"
-		case more.Sign() > 0:
-			return joinOr(ways) + " fails, and in " + otherCases(more)
-		}
-		return joinOr(ways) + " fails"
+		return joinOr(ways) + " fails" + unlistedCases(v)
 	}
 	for i, names := range v.Broken {
 		ways[i] += plural(len(names), " fails", " fail")
 	}
-	text := strings.Join(ways, ", or ")
-	switch {
-	case v.Ways == nil:
-		text += ", and perhaps in other cases"
-	case more.Sign() > 0:
-		text += ", and in " + otherCases(more)
+	return strings.Join(ways, ", or ") + unlistedCases(v)
+}
+
+// unlistedCases returns a phrase such as ", and in 3 other cases" for the sets of failures that break the requirement
+// but are not listed in v.Broken. It returns "" if the list is complete.
+func unlistedCases(v model.Verdict) string {
+	total := v.Ways // the number of all such sets, or nil if they were not counted
+	if total == nil {
+		return ", and perhaps in other cases"
 	}
-	return text
+	unlisted := new(big.Int).Sub(total, big.NewInt(int64(len(v.Broken))))
+	if unlisted.Sign() > 0 {
+		return ", and in " + otherCases(unlisted)
+	}
+	return ""
 }
 
 // otherCases returns "1 other case" or "n other cases".

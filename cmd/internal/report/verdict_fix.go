@@ -24,36 +24,27 @@ type fix struct {
 	Assumes []string `json:"assumes,omitempty"` // what the result takes for granted besides the failover time, in words
 }
 
-// fix returns the advice for a missed requirement: the plan of several changes if there is one, and otherwise the best
-// single change. It includes the assumptions and, where it can be predicted, the value after the change. With --sure,
-// it predicts no value and never counts as enough. fix returns nil if the requirement is not missed or has no remedy.
+// fix returns the advice for a missed requirement, with its assumptions and the value after the change. It returns nil
+// if the requirement is not missed or has no remedy.
+//
+// The advice is normally w.Remedy, the best single change. If that is not enough to meet the requirement, the verdict
+// may have a plan of several changes in w.Together, which is used instead.
 func (w *verdictWriter) fix() *fix {
 	if w.Remedy == nil || w.Status != model.Fail {
 		return nil
 	}
-	// Remedy is the best single change. Together is a plan of a few changes, for when the remedy is not enough.
-	// Enough says that the remedy meets the requirement, and Reached says that the plan does.
-	f := &fix{Enough: w.Enough || w.Together != nil && w.Together.Reached}
+	f := &fix{Enough: w.Enough, Result: w.resultAfterFix()}
 	changes := []model.Improvement{*w.Remedy}
-	switch {
-	case w.Together != nil:
+	if plan := w.Together; plan != nil {
+		f.Enough = f.Enough || plan.Reached
 		changes = nil
-		for _, step := range w.Together.Steps {
+		for _, step := range plan.Steps {
 			changes = append(changes, step.Improvement)
 		}
-		// After is the unavailability after all steps. If the requirement is about another measure, the Value of the
-		// last step has that measure, and is used instead.
-		f.Result = w.resultOf(w.Together.After.Value, quantity.FormOf(w.Together.After))
-		if last := changes[len(changes)-1]; last.Value != nil {
-			f.Result, _ = w.describe(*last.Value)
-		}
-	case w.Requirement.Survives != nil || w.Value == nil: // there is no value to predict
-	case w.Remedy.Value != nil: // the required measure after the change
-		f.Result, _ = w.describe(*w.Remedy.Value)
-	default:
-		f.Result = w.resultOf(w.Remedy.Unavailability, quantity.FormOf(*w.Value))
 	}
-	if w.Wanted > 0 { // --sure is set, but the advice is only for the typical values of the params
+	// With --sure, the requirement must be met with the probability Wanted, given the ranges of the params. The advice
+	// is only for their typical values, so it can predict nothing.
+	if w.Wanted > 0 {
 		f.Enough = false
 		f.Result = ""
 	}
@@ -65,15 +56,36 @@ func (w *verdictWriter) fix() *fix {
 		if premise := chart.Clean(summary.Premise(change)); premise != "" && !slices.Contains(f.Assumes, premise) {
 			f.Assumes = append(f.Assumes, premise)
 		}
-		// Even a short failover is an outage, so the advice for a limit on outages adds an active replica.
-		// A spare is a fallback, or a second replica of a component that has only one (Parts == 1).
-		addsSpare := change.Change == model.Fallback || change.Change == model.OneMore && change.Parts == 1
+		// Even a short failover is an outage, so a spare lowers the number of outages only if it takes over instantly.
+		addsSecondReplica := change.Change == model.OneMore && change.Parts == 1
+		addsSpare := change.Change == model.Fallback || addsSecondReplica
 		if addsSpare && change.Takeover == 0 && model.CountsOutages(w.Requirement.Measure) {
 			f.InstantFailover = true
 		}
 	}
 	f.Action = strings.Join(actions, ", and ")
 	return f
+}
+
+// resultAfterFix formats the value that the required measure has after the plan or, without a plan, after the remedy.
+// It returns "" if that value cannot be predicted.
+func (w *verdictWriter) resultAfterFix() string {
+	// A change has a Value if the requirement is about a measure other than the unavailability.
+	if plan := w.Together; plan != nil {
+		text := w.resultOf(plan.After.Value, quantity.FormOf(plan.After)) // the unavailability after all steps
+		if last := plan.Steps[len(plan.Steps)-1].Improvement; last.Value != nil {
+			text, _ = w.describe(*last.Value)
+		}
+		return text
+	}
+	if w.Requirement.Survives != nil || w.Value == nil { // the verdict is not about a value
+		return ""
+	}
+	if w.Remedy.Value != nil {
+		text, _ := w.describe(*w.Remedy.Value)
+		return text
+	}
+	return w.resultOf(w.Remedy.Unavailability, quantity.FormOf(*w.Value))
 }
 
 // resultOf converts an unavailability to the measure of the requirement and formats it. It returns "" if the measure

@@ -44,9 +44,11 @@ func (r *Report) upgrade() {
 	r.Diagnostics = noteVersion1(r.Diagnostics)
 }
 
-// upgrade converts measures from version 1 in place. It reports whether the share of time up may differ from the
-// availability. If so, the measures based on availability are recalculated from `served` where possible, and otherwise
-// removed.
+// upgrade converts measures from version 1 in place. The old availability becomes model.TimeUp, and `served` becomes
+// the availability. upgrade reports whether the two differ, and assumes that they do if `served` is missing.
+//
+// If they differ, the measures that follow from the old availability, such as the downtime, are no longer valid. They
+// are removed, or recalculated from `served` where possible.
 func (m Measures) upgrade() (differs bool) {
 	for name, v := range m {
 		if name.NearOne() || name == version1Served {

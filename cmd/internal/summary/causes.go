@@ -41,21 +41,21 @@ var countedNouns = map[string]string{
 	"partition": "nodes",
 }
 
-// Causes returns the rows for the causes of a service's downtime, the largest first, and the sum of the causes that are
-// too small (below minShare) or too many to list. That sum is empty if it is below minShare itself.
+// Causes returns the rows for the causes of a service's downtime, the largest first. rest adds up the causes that get
+// no row because they are below minShare or too many. It is empty if its own share is below minShare.
 //
-// If each is set, the number of rows has no limit. Otherwise there are at most MaxCauses rows, or one more if that
-// completes the list, and causes of one kind share a row when the list would be too long.
-func Causes(causes []model.Cost, each bool) (rows []Cause, rest Cause) {
+// If listAll is set, the number of rows has no limit. Otherwise there are at most MaxCauses rows, or one more if that
+// completes the list. Causes of one kind then share a row if the list would be too long.
+func Causes(causes []model.Cost, listAll bool) (rows []Cause, rest Cause) {
 	rows = group(causes, false)
 	// One row over the limit is allowed, because a row for the rest would take its place anyway.
-	if !each && countAbove(rows, minShare) > MaxCauses+1 {
+	if !listAll && countAbove(rows, minShare) > MaxCauses+1 {
 		if byKind := group(causes, true); countAbove(byKind, minShare) > 1 { // a single row would say too little
 			rows = byKind
 		}
 	}
 	listed := countAbove(rows, minShare)
-	if !each && listed > MaxCauses+1 {
+	if !listAll && listed > MaxCauses+1 {
 		listed = MaxCauses
 	}
 	rest = Sum(rows[listed:])
@@ -75,7 +75,11 @@ func MainCauses(causes []model.Cost, limit int) (rows []Cause, rest Cause) {
 		listed = large
 	}
 	// One extra row is allowed if it saves the row for the rest.
-	if listed > limit+1 || listed > limit && len(rest.Entries) > 0 {
+	maxRows := limit
+	if len(rest.Entries) == 0 {
+		maxRows++
+	}
+	if listed > maxRows {
 		listed = limit
 	}
 	return rows[:listed], Sum(append(slices.Clone(rows[listed:]), rest))
@@ -107,15 +111,18 @@ func group(causes []model.Cost, byKind bool) []Cause {
 	}
 	// Causes with the same rowKey share a row. A key without a name stands for a whole kind.
 	rowKey := func(c model.Cost) key {
-		if kind := (key{own: c.Own, kind: c.Cause}); byKind && countedNouns[c.Cause] != "" && perKind[kind] >= minGrouped {
+		kind := key{own: c.Own, kind: c.Cause}
+		if byKind && countedNouns[c.Cause] != "" && perKind[kind] >= minGrouped {
 			return kind
 		}
 		k := replicaKey(c)
-		switch {
-		case c.Cause == "maintenance": // one row for all its components, whatever their shares
-		case c.Simulated(): // simulated shares are never equal, so use the name of a replica with a similar one
+		if c.Cause == "maintenance" { // one row for all its components, whatever their shares
+			return k
+		}
+		if c.Simulated() {
+			// Simulated shares are never equal, so the first replica with a similar share identifies the row.
 			k.share = firstAlike(c, replicas[k]).Name
-		default:
+		} else {
 			k.share = quantity.Number(c.Share) // shares count as equal if they print the same
 		}
 		return k
@@ -124,28 +131,34 @@ func group(causes []model.Cost, byKind bool) []Cause {
 	for _, entries := range lists.Group(causes, rowKey) {
 		rows = append(rows, causeOf(entries))
 	}
-	// Mark the rows of components whose replicas are spread over several rows.
-	rowsOf := map[key]int{}
-	keyOf := func(c Cause) key { return key{kind: c.Cause, name: GroupName(c.Cost.Name, c.Cause)} }
-	for _, row := range rows {
-		rowsOf[keyOf(row)]++
-	}
-	for i, row := range rows {
-		rows[i].isSubset = rowsOf[keyOf(row)] > 1
-	}
+	markSubsets(rows)
 	// Round the shares, so that rounding errors do not reorder equal rows.
 	rounded := func(c Cause) float64 { return math.Round(1e9 * c.Share) }
 	slices.SortStableFunc(rows, func(a, b Cause) int { return cmp.Compare(rounded(b), rounded(a)) })
 	return rows
 }
 
+// markSubsets sets isSubset in the rows of each component whose replicas are spread over several rows.
+func markSubsets(rows []Cause) {
+	type key struct{ kind, name string }
+	keyOf := func(c Cause) key { return key{kind: c.Cause, name: GroupName(c.Cost.Name, c.Cause)} }
+	rowCount := map[key]int{}
+	for _, row := range rows {
+		rowCount[keyOf(row)]++
+	}
+	for i, row := range rows {
+		rows[i].isSubset = rowCount[keyOf(row)] > 1
+	}
+}
+
 // firstAlike returns the first of the replicas whose simulated downtime cannot be distinguished from the downtime of c.
 // That may be c itself. The replicas must be sorted by their downtime, the largest first.
 func firstAlike(c model.Cost, replicas []model.Cost) model.Cost {
 	// Even equal replicas have disjoint 95 % intervals now and then. Intervals of twice that width hardly ever do.
-	// Down is the estimate, so a doubled interval runs from 2*Low-Down to 2*High-Down.
+	// Down is the estimate, and Low and High are the bounds of its interval.
+	doubledHigh := 2*c.High - c.Down
 	for _, other := range replicas {
-		if 2*other.Low-other.Down <= 2*c.High-c.Down {
+		if doubledLow := 2*other.Low - other.Down; doubledLow <= doubledHigh {
 			return other
 		}
 	}
@@ -300,9 +313,9 @@ func withDetail(name, detail string) string {
 	return name + " (" + detail + ")"
 }
 
-// Amounts returns the yearly downtime of a cause and its share in words. They are marked as approximate unless total,
-// the downtime of the service, is correct to the digits printed. The downtime is "" if total is known too roughly to be
-// divided.
+// Amounts formats the yearly downtime of a cause and its share of total, which is the downtime of the service. Both are
+// marked as approximate unless total is correct to the digits printed. The downtime is "" if total is not finite, has
+// only one bound, or has bounds that are far apart.
 func (c Cause) Amounts(total model.Value) (downtime, share string) {
 	const widest = 1.25 // ratio between the bounds of the total
 	form := quantity.FormOf(total)
@@ -316,8 +329,8 @@ func (c Cause) Amounts(total model.Value) (downtime, share string) {
 	if c.Share >= minShare/2 { // a smaller share is already written as "< 0.1 %"
 		share = quantity.Approx(share)
 	}
-	// The total is too rough if it is not finite, if only one bound is known, or if its bounds are far apart.
-	if form == quantity.Missing || form.IsBound() || total.Bounded && total.High > widest*total.Low {
+	farApart := total.Bounded && total.High > widest*total.Low
+	if form == quantity.Missing || form.IsBound() || farApart {
 		return "", share
 	}
 	return quantity.RoughDuration(c.Down), share

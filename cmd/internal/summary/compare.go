@@ -164,8 +164,9 @@ func (c *comparison) line(label string, get getter, unit string, suffix ...strin
 	return c.add(label, append(text, suffix...)...)
 }
 
-// meanTime adds a line with the range of the mean time m. Below it, it names the services for which m is unknown or
-// infinite, grouped by the reason. If all services lack m for the same reason, the line gives only that reason.
+// meanTime adds a line with the range of m, which is a mean time such as the MTTF. For some services, m may be unknown
+// or infinite. Remarks below the line name those services, grouped by the reason. If all services lack m for the same
+// reason, the line gives only that reason.
 func (c *comparison) meanTime(label string, m model.Measure, suffix string) {
 	var reasons []string           // in the order of their first appearance
 	names := map[string][]string{} // by reason: the services that have no value for that reason

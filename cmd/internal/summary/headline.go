@@ -14,27 +14,23 @@ import (
 // Choose returns the names of the services or systems that get the headline, in the order of the file. A single name
 // is the headline service. Several names are a comparison, in which none is preferred.
 //
-// If selected is not empty, Choose returns the targets that it names. Otherwise the candidates are the systems of the
-// model or, if it has none, its services and stores. Choose looks at the candidates that have a requirement, and drops
-// those that another of them depends on. If exactly one is left, it gets the headline. Otherwise Choose returns all
-// candidates, with or without a requirement, that no other candidate depends on.
-//
-// There is one exception, for a model in which no candidate has a requirement. If requiredOutside finds exactly one
-// service or store with a requirement outside the candidates, that one gets the headline.
+// The candidates are the systems of the model or, if it has none, its services and stores. A target is at the top of a
+// set if no other target in the set depends on it. The first of these rules that applies decides:
+//  1. If selected is not empty, Choose returns the targets that it names.
+//  2. If exactly one target is at the top of the candidates that have a requirement, it gets the headline.
+//  3. If no candidate has a requirement and requiredOutside finds exactly one target, that target gets the headline.
+//  4. Choose returns the targets at the top of all candidates.
 func Choose(sys *model.System, selected []string) []string {
 	if len(selected) > 0 {
 		return namesOf(keep(sys.Targets, func(t model.Target) bool { return slices.Contains(selected, t.Name) }))
 	}
 	all := candidates(sys)
-	if len(withRequirements(sys, all)) == 0 {
-		if outside := requiredOutside(sys, all); len(outside) == 1 {
-			return namesOf(outside)
-		}
-	}
 	if required := withRequirements(sys, all); len(required) > 0 {
 		if top := topLevel(sys, required); len(top) == 1 {
 			return namesOf(top)
 		}
+	} else if outside := requiredOutside(sys, all); len(outside) == 1 {
+		return namesOf(outside)
 	}
 	return namesOf(topLevel(sys, all))
 }
@@ -110,9 +106,10 @@ func withRequirements(sys *model.System, targets []model.Target) []model.Target 
 // topLevel returns the targets that no other of the given targets depends on. In a dependency cycle the targets depend
 // on each other. They are all kept unless a target outside the cycle depends on them.
 func topLevel(sys *model.System, targets []model.Target) []model.Target {
-	// Visit the dependencies of each target that no earlier one has reached. Every target is below one of these roots.
+	// Choose a few targets as roots, so that every other target is a dependency of some root. It is then enough to
+	// compare each target with the roots, instead of with all targets.
 	var roots []model.Target
-	var below [][]bool // for each root, the nodes that it depends on
+	var below [][]bool // below[i][node] reports whether roots[i] is that node or depends on it
 	reached := func(t model.Target) bool {
 		return slices.ContainsFunc(below, func(nodes []bool) bool { return nodes[t.Node] })
 	}

@@ -94,11 +94,12 @@ const (
 // Plainly writes a value for a sentence. To avoid an exponent, it writes a tiny positive downtime as "under 1 ms" and a
 // huge time as "over 999 billion y". It formats any other value with write.
 func Plainly(v model.Value) string {
-	switch {
-	// Both cases require the bounds, if there are any, to be beyond the limit too.
-	case v.Measure == model.Downtime && v.Value > 0 && max(v.Value, v.High) < shortestDowntime:
+	// A value counts as beyond a limit only if its bounds, if it has any, are beyond it too.
+	if v.Measure == model.Downtime && v.Value > 0 && max(v.Value, v.High) < shortestDowntime {
 		return "under 1 ms"
-	case v.Measure.Unit() == "s" && v.Value >= longestMeanTime && (!v.Bounded || v.Low >= longestMeanTime):
+	}
+	isHuge := v.Value >= longestMeanTime && (!v.Bounded || v.Low >= longestMeanTime)
+	if v.Measure.Unit() == "s" && isHuge {
 		return "over 999 billion y"
 	}
 	return write(v)
@@ -153,11 +154,12 @@ func (b *builder) meanTimeNumber(m model.Measure, label string) KeyNumber {
 		return n
 	}
 	down, hasDown := b.service.value(model.Unavailability)
+	neverDown := hasDown && down.Value == 0 && down.Method == model.Exact
 	a := b.service.AbsenceOf(m) // why m has no value, or nil
 	switch {
 	case a != nil && a.Reason == model.TooLong: // the time is too large to represent, and the downtime may round to 0
 		n.Value = "over 999 billion y"
-	case a != nil && a.Infinite && hasDown && down.Value == 0 && down.Method == model.Exact:
+	case a != nil && a.Infinite && neverDown:
 		n.Value = "Never fails"
 		n.Detail = "nothing in the model can take it down"
 	case a != nil && a.Reason == model.MayNeverFail:

@@ -59,8 +59,11 @@ func Optimistic(diagnostics []model.Diagnostic) []string {
 
 // Caveats is like Optimistic, but leaves out IndependenceCode unless a service of s has more than nine nines.
 func (s *Summary) Caveats(diagnostics []model.Diagnostic) []string {
-	isAboutOthers := func(code string) bool { return code == IndependenceCode && !s.manyNines }
-	return slices.DeleteFunc(Optimistic(diagnostics), isAboutOthers)
+	codes := Optimistic(diagnostics)
+	if s.manyNines {
+		return codes
+	}
+	return slices.DeleteFunc(codes, func(code string) bool { return code == IndependenceCode })
 }
 
 // Believable is the smallest unavailability or yearly chance of data loss that gets no note: nine nines.
@@ -119,9 +122,8 @@ func ValueNotes(shown []Shown) []model.Diagnostic {
 	return notes
 }
 
-// valueNote returns one note for values that have the same code and the same explanation. The note names their services
-// and, if the values are exact or have at most two measures, the measures. Depending on the code, it calls the values
-// known only within bounds, estimates, approximate, or misleading. values must not be empty.
+// valueNote returns one note for values that have the same code and the same explanation. An example is "The
+// availability of shop is known only within bounds: ...". The code decides the wording. values must not be empty.
 func valueNote(values []Shown) model.Diagnostic {
 	var services []string
 	var measures []model.Measure
@@ -184,22 +186,20 @@ func quoted(name string) string {
 // all notes that repeat a code. Within these two groups, notes which say that a result may be wrong come first, then
 // those about missing values, then those about approximations.
 func Ranked(notes []model.Diagnostic) []model.Diagnostic {
-	type ranked struct {
-		note         model.Diagnostic
-		repeat, rank int // repeat is 1 if an earlier note has the same code; for rank, see rankOf
-	}
-	var list []ranked
-	seen := map[string]int{}
+	var firsts, repeats []model.Diagnostic
+	seen := map[string]bool{}
 	for _, note := range lists.Unique(notes) {
-		list = append(list, ranked{note: note, repeat: min(seen[note.Code], 1), rank: rankOf(note.Code)})
-		seen[note.Code]++
+		if seen[note.Code] {
+			repeats = append(repeats, note)
+		} else {
+			firsts = append(firsts, note)
+		}
+		seen[note.Code] = true
 	}
-	slices.SortStableFunc(list, func(a, b ranked) int { return cmp.Or(a.repeat-b.repeat, a.rank-b.rank) })
-	var sorted []model.Diagnostic
-	for _, r := range list {
-		sorted = append(sorted, r.note)
-	}
-	return sorted
+	byRank := func(a, b model.Diagnostic) int { return cmp.Compare(rankOf(a.Code), rankOf(b.Code)) }
+	slices.SortStableFunc(firsts, byRank)
+	slices.SortStableFunc(repeats, byRank)
+	return append(firsts, repeats...)
 }
 
 // rankOf returns how early the notes with a code are listed: 0 for a result that may be too good or is missing

@@ -125,16 +125,18 @@ const minChance = 1e-4
 // write writes a value for a sentence, without exponents where it can. Simulated nines get their confidence interval.
 // A probability such as availability that is extremely close to 0 or 1 becomes a limit, with "under" or "over".
 func write(v model.Value) string {
-	simulated := v.Method == model.Simulated && quantity.Bounded(v)
-	switch {
-	case v.Measure == model.Nines && simulated:
+	if v.Measure == model.Nines && v.Method == model.Simulated && quantity.Bounded(v) {
 		return writeSimulatedNines(v)
-		// NearOne holds for probabilities such as availability. Write a limit if the value and its bounds are very
-		// close to 0, or very close to 1 without reaching it.
-	case v.Measure.NearOne() && v.Value > 0 && max(v.Value, v.High) < minChance:
-		return "under " + quantity.ShortShare(model.ProbOf(minChance))
-	case v.Measure.NearOne() && v.Complement.Value > 0 && max(v.Complement.Value, v.Complement.High) < quantity.Tiny:
-		return "over " + quantity.ShortShare(model.ProbOf(quantity.Tiny).Not())
+	}
+	if v.Measure.NearOne() { // a probability such as availability
+		almostZero := v.Value > 0 && max(v.Value, v.High) < minChance
+		if almostZero {
+			return "under " + quantity.ShortShare(model.ProbOf(minChance))
+		}
+		almostOne := v.Complement.Value > 0 && max(v.Complement.Value, v.Complement.High) < quantity.Tiny
+		if almostOne {
+			return "over " + quantity.ShortShare(model.ProbOf(quantity.Tiny).Not())
+		}
 	}
 	return quantity.InProse(v)
 }
@@ -260,11 +262,12 @@ func (b *builder) meanTime(label string, m model.Measure, suffix string) {
 // never fails, or it may never fail. In any other case it returns "unknown" and records m as missing.
 func (s *Summary) noMeanTime(service *Service, m model.Measure) string {
 	down, known := service.value(model.Unavailability)
+	neverDown := known && down.Value == 0 && down.Method == model.Exact
 	a := service.AbsenceOf(m) // why m has no value, or nil
 	switch {
 	case a != nil && a.Reason == model.TooLong: // it can fail, even if its downtime rounds to 0
 		return "over 1e300 y"
-	case known && down.Value == 0 && down.Method == model.Exact && a != nil && a.Infinite:
+	case a != nil && a.Infinite && neverDown:
 		return "never, because nothing in the model can take it down"
 	case a != nil && a.Reason == model.MayNeverFail:
 		return "no average, because it may never fail"
@@ -272,8 +275,9 @@ func (s *Summary) noMeanTime(service *Service, m model.Measure) string {
 	return s.unknown(service, m)
 }
 
-// clockTime returns the total length of the outages in a year, and whether it differs from the downtime, which is
-// weighted by failed requests. differs is false if a value is missing or the confidence intervals overlap.
+// clockTime returns the total length of the outages in a year, and whether it differs from the downtime. The two can
+// differ because downtime is weighted by failed requests: a one-hour outage in which 10 % of requests fail adds only 6
+// minutes. differs is false if a value is missing or the confidence intervals overlap.
 func (b *builder) clockTime() (total model.Value, differs bool) {
 	const noticeable = 0.01 // the relative difference above which the two differ
 	up, hasUp := b.service.value(model.TimeUp)
@@ -282,9 +286,8 @@ func (b *builder) clockTime() (total model.Value, differs bool) {
 	if !hasUp || !hasShare || !hasDown || share.Value == 0 {
 		return model.Value{}, false
 	}
-	// Downtime divided by unavailability is the time that counts in a year, which may be only the service hours.
-	// up.Not() is the share of that time in outages.
-	total = scaled(up.Not(), down.Value/share.Value)
+	countedYear := down.Value / share.Value // in seconds; less than a year if only service hours count
+	total = scaled(up.Not(), countedYear)   // up.Not() is the share of time in outages
 	total.Measure = model.Downtime
 	if total.Bounded && down.Bounded && total.Low <= down.High && down.Low <= total.High {
 		return total, false
@@ -356,8 +359,8 @@ func (b *builder) outages() {
 func (b *builder) outageRate(count model.Value) string {
 	const smallestRate = 1e-4 // per year; smaller ones would need an exponent
 	rate := b.show(b.service, count) + " per year"
-	// The time between outages would be infinite for a count, or a lower bound, of 0.
-	if count.Value >= 1 || count.Value == 0 || count.Bounded && count.Low <= 0 {
+	mayBeZero := count.Value == 0 || (count.Bounded && count.Low <= 0) // the time between outages would be infinite
+	if count.Value >= 1 || mayBeZero {
 		return rate
 	}
 	between := count
