@@ -38,7 +38,9 @@ func (s *scriptedSystem) runEvery(ctx context.Context, e *exposure, seed uint64,
 	}
 	// A run begins before the period if there are earlier faults, because they decide which members are active.
 	early := max(0, -s.log.rows[0].Start)
-	week := math.Mod(math.Mod(e.week-early, model.Week)+model.Week, model.Week)
+	// Find the time of the week at which a run begins. math.Mod can return a negative number, so wrap it around.
+	weekOffset := math.Mod(e.week-early, model.Week)
+	week := math.Mod(weekOffset+model.Week, model.Week)
 	script := newScript(s, early)
 	meter := &meter{exposure: e}
 	var spans []montecarlo.Span
@@ -66,7 +68,7 @@ func (r *Result) summarize(runs []*measurement, e *exposure) {
 		shares = append(shares, min(1, run.downtime/e.covered.total()))
 	}
 	slices.Sort(shares)
-	tail := int(rareShare * float64(len(runs)))
+	tail := int(rareShare * float64(len(runs))) // the 5 % of the runs that are left out at each end
 	r.Low = shares[tail]
 	r.High = shares[len(shares)-1-tail]
 }

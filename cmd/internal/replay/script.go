@@ -8,12 +8,15 @@ import (
 	"nines/montecarlo"
 )
 
-// A script draws the steps of runs from the rows of a log. It reuses its storage, so each goroutine needs its own.
+// A script turns the rows of a fault log into the steps of a simulated run. Each fault happens at a site, which is
+// either a part of the model or the deploys of a service. A part has one site for each kind of logged fault.
+//
+// A script reuses its storage, so each goroutine needs its own.
 type script struct {
 	*scriptedSystem
 	early float64 // the seconds by which a run begins before the period
 
-	places   map[*site]int // indexes of latest; the sites of one part have the same place
+	places   map[*site]int // numbers the parts and services; all sites of one part have the same place
 	latest   []int         // by place: the index in episodes of its latest fault, or model.None
 	episodes []episode
 	steps    []montecarlo.Step
@@ -26,8 +29,11 @@ type episode struct {
 	start, end float64  // of the fault
 	previous   int      // the index of the previous episode in the same place, or model.None
 
-	lost, back float64 // when the part is taken out of service and when it returns; the same time if it never is
-	extends    int     // the episode whose removal this one prolongs, or model.None
+	removedAt, returnsAt float64 // when the part is taken out of service and when it returns; equal if it never is
+
+	// extends is set if the fault begins while an earlier episode still keeps the part out of service.
+	// It is the index of that episode, or else model.None.
+	extends int
 }
 
 // newScript returns a script for runs that begin early seconds before the period.
@@ -117,51 +123,67 @@ func (c *script) drawSite(sites []*site, at float64, random *rand.Rand) *site {
 	return pick
 }
 
-// drawResponse draws when the fault of episode i is detected, and when its part returns. A fault that begins while the
-// part is still out of service only prolongs that removal. A bad deploy takes effect from its logged start to its
-// logged end. Call drawResponse for the episodes in order.
+// drawResponse draws when the fault of episode i is detected, and when its part returns. If the part is still out of
+// service when the fault begins, the fault only delays its return. A bad deploy takes effect from its logged start to
+// its logged end. Call drawResponse for the episodes in order.
 func (c *script) drawResponse(i int, random *rand.Rand) {
 	e := &c.episodes[i]
-	if e.failing == nil {
-		e.lost = e.start
-		e.back = e.end
+	if e.failing == nil { // a bad deploy
+		e.removedAt = e.start
+		e.returnsAt = e.end
 		return
 	}
-	if removal := e.previous; removal != model.None {
-		if earlier := c.episodes[removal].extends; earlier != model.None {
-			removal = earlier
-		}
-		if first := &c.episodes[removal]; first.back > e.start {
-			lost, down := e.failing.respond(e.end-e.start, first.back-e.start, random)
-			first.back = max(first.back, e.start+lost+down)
-			e.extends = removal
-			return
-		}
+	if removal := c.ongoingRemoval(e); removal != model.None {
+		first := &c.episodes[removal]
+		undetected, down := e.failing.respond(e.end-e.start, first.returnsAt-e.start, random)
+		first.returnsAt = max(first.returnsAt, e.start+undetected+down)
+		e.extends = removal
+		return
 	}
-	lost, down := e.failing.respond(e.end-e.start, 0, random)
-	e.lost = e.start + lost
-	e.back = e.lost + down
+	undetected, down := e.failing.respond(e.end-e.start, 0, random)
+	e.removedAt = e.start + undetected
+	e.returnsAt = e.removedAt + down
+}
+
+// ongoingRemoval returns the index of the earlier episode that keeps the part of e out of service when e starts.
+// It returns model.None if the part has returned by then.
+func (c *script) ongoingRemoval(e *episode) int {
+	if e.previous == model.None {
+		return model.None
+	}
+	removal := e.previous
+	if earlier := c.episodes[removal].extends; earlier != model.None {
+		removal = earlier
+	}
+	if c.episodes[removal].returnsAt > e.start {
+		return removal
+	}
+	return model.None
 }
 
 // addSteps adds the steps of an episode: Lost while the fault is undetected, Down while the part is out of service,
 // and Up when it returns. It adds nothing if the episode has no length or cannot affect the target.
 func (c *script) addSteps(e *episode) {
-	if e.back <= e.start || e.site.part == model.None && e.site.deploys == model.None {
+	affectsTarget := e.site.part != model.None || e.site.deploys != model.None
+	if e.returnsAt <= e.start || !affectsTarget {
 		return
 	}
+	// Active tells the simulator that the fault proves the part to be the active member of its standby.
 	step := montecarlo.Step{Part: e.site.part, Deploys: e.site.deploys, Active: e.site.evidence.proves}
 	if e.failing != nil {
-		step.Mode = e.failing.known
+		step.Mode = e.failing.known // the mode for a failure that is detected at once
 	}
-	if e.lost > e.start {
+	if e.removedAt > e.start { // the failure is undetected at first
 		step.Mode = e.failing.hidden
 		c.addStep(step, e.start, model.Lost)
-		step.Active = false // it may have been replaced by the time of the detection
+		step.Active = false // a spare may have become active by the time of the detection
 	}
-	if e.back > e.lost || e.failing != nil && e.failing.endsInStart {
-		c.addStep(step, e.lost, model.Down)
+	// A part waits for its start dependencies only after it was Down, so it then needs that step, however short.
+	mustRestart := e.failing != nil && e.failing.endsInStart
+	if e.returnsAt > e.removedAt || mustRestart {
+		c.addStep(step, e.removedAt, model.Down)
 	}
-	c.addStep(step, e.back, model.Up)
+	c.addStep(step, e.returnsAt, model.Up)
 }
 
 // addStep inserts a step with the given time and condition after all steps that are not later. Episodes come in order

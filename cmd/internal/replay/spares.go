@@ -17,20 +17,23 @@ import (
 type evidence struct {
 	proves bool // only an active member can fail like this
 
-	// suggests is the standby in which an active member fails like this more often than a spare, if the fault is no proof.
+	// suggests is set if the fault is no proof, but is likelier in an active member than in a spare.
+	// It is the standby that the part belongs to.
 	suggests *model.Node
 }
 
 // evidenceOf returns what a fault in one of the given modes says about whether a part was the active member of its
-// standby. The fault proves it if no mode, shock or common cause can strike the part alone while it is a spare. It
-// suggests it if some mode is rarer in a spare. It says nothing if the part is in no standby, if it is in a quorum, or
-// if a mode does not begin by itself.
+// standby. The fault is proof if no mode, shock or common cause can strike the part alone while it is a spare.
+// Otherwise the fault suggests an active member if some mode is rarer in a spare.
+//
+// The fault says nothing if the part is in no standby, if it is in a quorum, or if a mode does not begin by itself.
 func evidenceOf(sys *model.System, part int, modes []model.Mode) evidence {
 	var standby *model.Node
 	spareRate := 0.0 // relative to the rate of an active member
 	struckAsSpare := false
 	for i := range sys.Nodes {
 		n := &sys.Nodes[i]
+		// Timed is true for a standby with failovers, and for a quorum that elects a leader.
 		if !sys.Timed(i) || !slices.Contains(memberParts(sys, n), part) {
 			continue
 		}
@@ -50,8 +53,11 @@ func evidenceOf(sys *model.System, part int, modes []model.Mode) evidence {
 		if !isSpontaneous(mode) { // the model does not declare this way to fail
 			return evidence{}
 		}
-		onlyActive = onlyActive && (mode.Running || spareRate == 0)
-		favorsActive = favorsActive || mode.Running || spareRate < 1
+		// A Running mode strikes a part only while it is active.
+		neverInSpare := mode.Running || spareRate == 0
+		rarerInSpare := mode.Running || spareRate < 1
+		onlyActive = onlyActive && neverInSpare
+		favorsActive = favorsActive || rarerInSpare
 	}
 	switch {
 	case onlyActive:
@@ -80,8 +86,9 @@ func strikesAlone(sys *model.System, part int, standby *model.Node) bool {
 		if !slices.Contains(shock.Parts, part) {
 			continue
 		}
-		isSpared := func(member int) bool { return !slices.Contains(shock.Parts, member) }
-		if shock.Each.Q > 0 || slices.ContainsFunc(memberParts(sys, standby), isSpared) {
+		canMiss := shock.Each.Q > 0 // Each.Q is the probability that one of the shock's parts survives it
+		outOfReach := func(member int) bool { return !slices.Contains(shock.Parts, member) }
+		if canMiss || slices.ContainsFunc(memberParts(sys, standby), outOfReach) {
 			return true
 		}
 	}

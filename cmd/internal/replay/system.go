@@ -22,9 +22,9 @@ type scriptedSystem struct {
 	log *faultLog
 	sys *model.System
 
-	sites [][]*site // by row of the log: where its fault may happen; nil if the model lacks its subject
-	known map[siteKey]*site
-	added map[string]int // the parts that the model does not have, by name
+	sites [][]*site         // by row of the log: where its fault may happen; nil if the model lacks the row's name
+	known map[siteKey]*site // the sites created so far
+	added map[string]int    // the indexes of the parts that were added to the copy, by name
 
 	alwaysDown []*site      // the parts with an availability of 0, which are down without being in the log
 	startsSome map[int]bool // by part: after its faults, it or a part within it must wait for a start dependency
@@ -43,7 +43,7 @@ type site struct {
 // A siteKey identifies the rows that have the same site.
 type siteKey struct {
 	member, mode string
-	hits         float64
+	hits         float64 // the share of the member's requests that fail
 }
 
 // newScriptedSystem returns a copy of the log's model in which nothing fails by itself, with the sites at which each
@@ -80,8 +80,9 @@ func newScriptedSystem(l *faultLog) (*scriptedSystem, error) {
 			p.Automaton = scriptedAutomaton(p.Modes)
 		}
 	}
-	// Soft dependencies cannot make requests fail, so they need not be simulated.
-	s.sys = s.sys.Hard().Divide([]model.Target{l.target}, 0)[0]
+	// Soft dependencies cannot make requests fail, so keep only the hard dependencies of the target.
+	submodels := s.sys.Hard().Divide([]model.Target{l.target}, 0)
+	s.sys = submodels[0]
 	s.locateSites()
 	return s, nil
 }
@@ -153,7 +154,8 @@ func scriptedAutomaton(modes []model.Mode) model.Automaton {
 	a := model.NewAutomaton(modes)
 	for i := range a.States {
 		if state := &a.States[i]; state.Condition.Hidden() {
-			state.Clocks = append(state.Clocks, model.Clock{Law: never, To: 0})
+			const healthy = 0 // the index of the state in which the part works
+			state.Clocks = append(state.Clocks, model.Clock{Law: never, To: healthy})
 		}
 	}
 	return a
@@ -169,17 +171,18 @@ func (s *scriptedSystem) newSite(m member, f fault) *site {
 		health = s.log.sys.Parts[m.part].HealthSettings()
 	}
 	modes := matchingModes(declared, f.Mode)
-	switch {
-	case modes != nil:
-	case s.log.isMaintenance(f.Mode):
-		return s.maintenanceSite(s.partFor(m, f))
-	case isDeploy(f.Mode) && f.hits == 1 && slices.ContainsFunc(m.nodes, s.hasDeploys):
-		return &site{name: m.name, isDeploy: true}
-	case isDeploy(f.Mode): // the log gives the share of failed requests, or the model has no deploys here
+	if modes == nil { // the member does not declare the logged mode
+		switch {
+		case s.log.isMaintenance(f.Mode):
+			return s.maintenanceSite(s.partFor(m, f))
+		case !isDeploy(f.Mode):
+			s.log.reportUnknownMode(f, declared)
+			return &site{}
+		case f.hits == 1 && slices.ContainsFunc(m.nodes, s.hasDeploys):
+			return &site{name: m.name, isDeploy: true}
+		}
+		// The log gives the share of failed requests, or the model has no deploys here. Replay the deploy as a crash.
 		modes = []model.Mode{{Kind: model.FailStop, Every: never}}
-	default:
-		s.log.reportUnknownMode(f, declared)
-		return &site{}
 	}
 	part := s.partFor(m, f)
 	result := &site{name: s.sys.Parts[part].Name, evidence: evidenceOf(s.log.sys, part, modes)}
@@ -221,7 +224,8 @@ func (s *scriptedSystem) addFailing(part int, declared model.Mode, health *model
 }
 
 // maintenanceSite returns the site of maintenance on a part. As in the model, the work is a separate part that takes the
-// real one down. Its mode has a Round, so that standbys and quorums hand over without an interruption.
+// real one down. Its mode has a Round, which marks scheduled work, so that standbys and quorums hand over without an
+// interruption.
 func (s *scriptedSystem) maintenanceSite(part int) *site {
 	name := s.sys.Parts[part].Name + " (maintenance)"
 	work, isNew := s.addPart(name)
@@ -233,9 +237,12 @@ func (s *scriptedSystem) maintenanceSite(part int) *site {
 	return &site{name: name, failures: []failing{{declared: model.Mode{Every: never}}}}
 }
 
-// partFor returns the part that is down during the fault f of a member. A service or group that has no part, or of which
-// only some requests fail, gets an extra part as a hard dependency. A member of a group cannot fail in part, so there it
-// reports a warning and returns the member's own part.
+// partFor returns the part that is down during the fault f of a member. For a complete failure of a part, that is the
+// part itself. If the member has no part, or if only some of its requests fail, partFor gives it an extra part as a
+// hard dependency.
+//
+// Some parts, such as the members of a group, can only be up or down. If the log has a partial failure of such a part,
+// partFor reports a warning and returns the part itself.
 func (s *scriptedSystem) partFor(m member, f fault) int {
 	if m.part != model.None && f.hits == 1 {
 		return m.part
@@ -253,24 +260,36 @@ func (s *scriptedSystem) partFor(m member, f fault) int {
 	if !isNew {
 		return part
 	}
-	dependency := s.addNode(model.Node{Kind: model.Leaf, Part: part})
-	if f.hits < 1 { // the other requests fall back to a part that never fails
-		healthy, _ := s.addPart("(healthy)")
-		dependency = s.addNode(model.Node{
-			Kind:     model.Else,
-			Children: []int{dependency, s.addNode(model.Node{Kind: model.Leaf, Part: healthy})},
-			Covers:   model.ProbOf(f.hits).Not(),
-		})
-	}
+	dependency := s.addDependencyOn(part, f.hits)
 	for _, node := range nodes {
-		if n := s.sys.Nodes[node]; n.Kind != model.Service && n.Kind != model.Series {
-			// Move the node, and put a series in its place.
-			inner := s.addNode(n)
-			s.sys.Nodes[node] = model.Node{Kind: model.Series, Children: []int{inner}, UpAt: n.UpAt, Deploys: model.None}
-		}
-		s.sys.Nodes[node].Children = append(slices.Clone(s.sys.Nodes[node].Children), dependency)
+		s.requireNode(node, dependency)
 	}
 	return part
+}
+
+// addDependencyOn adds a node that fails the given share of the requests while part is down, and returns its index.
+func (s *scriptedSystem) addDependencyOn(part int, share float64) int {
+	dependency := s.addNode(model.Node{Kind: model.Leaf, Part: part})
+	if share < 1 { // the other requests fall back to a part that never fails
+		healthy, _ := s.addPart("(healthy)")
+		fallback := s.addNode(model.Node{Kind: model.Leaf, Part: healthy})
+		dependency = s.addNode(model.Node{
+			Kind:     model.Else,
+			Children: []int{dependency, fallback},
+			Covers:   model.ProbOf(share).Not(),
+		})
+	}
+	return dependency
+}
+
+// requireNode makes dependency a hard dependency of node. Both are indexes of s.sys.Nodes.
+func (s *scriptedSystem) requireNode(node, dependency int) {
+	if n := s.sys.Nodes[node]; n.Kind != model.Service && n.Kind != model.Series {
+		// Only a service or a series needs all of its children. Move the node, and put a series in its place.
+		inner := s.addNode(n)
+		s.sys.Nodes[node] = model.Node{Kind: model.Series, Children: []int{inner}, UpAt: n.UpAt, Deploys: model.None}
+	}
+	s.sys.Nodes[node].Children = append(slices.Clone(s.sys.Nodes[node].Children), dependency)
 }
 
 // plainLeaves returns the leaves of a component that is only ever called directly. It returns nil for any other part,

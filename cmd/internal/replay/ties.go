@@ -6,6 +6,9 @@ import (
 	"nines/model"
 )
 
+// A subject is what a name in the fault log refers to: a part, a service, a group, or any one of some replicas.
+// This file finds out how the model connects the failures of two subjects.
+
 // below returns the nodes that some nodes depend on, directly or not, including those nodes themselves.
 func below(sys *model.System, nodes ...int) map[int]bool {
 	found := map[int]bool{}
@@ -80,40 +83,65 @@ func (t *ties) addAround(r *reach, part int) {
 	}
 }
 
-// sharedRate returns how many times per second the model lets a shared failure domain take down both subjects, which
-// may be the same array. independent is false if the model connects them in another way: one contains the other, they
-// have a dependency in common, they share a shock or a common cause, or one takes over from the other and only then
-// becomes likely to fail.
+// sharedRate returns how many times per second the model lets a shared failure domain take down both subjects.
+// a and b may be the same array of replicas.
+//
+// independent is false if the model connects the subjects in another way:
+//   - They share a shock or a common cause.
+//   - One is a spare for the other, and fails less often until the failover.
+//   - They have a dependency in common, or one contains the other.
+//   - They share a failure domain that has a fixed availability instead of a rate.
 func (t *ties) sharedRate(a, b *subject) (rate float64, independent bool) {
 	first, second := t.reachOf(a), t.reachOf(b)
-	for _, shock := range t.sys.Shocks {
-		strikes := func(r *reach) bool {
-			return slices.ContainsFunc(shock.Parts, func(part int) bool { return r.own[part] })
-		}
-		if strikes(first) && strikes(second) {
-			return 0, false
-		}
-	}
-	for i := range t.sys.Nodes {
-		if n := &t.sys.Nodes[i]; n.Kind == model.Standby && t.hasMember(n, first) && t.hasMember(n, second) && t.rests(n) {
-			return 0, false
-		}
+	if t.shareShock(first, second) || t.shareIdleStandby(first, second) {
+		return 0, false
 	}
 	for part := range t.sys.Parts {
 		inFirst, inSecond := first.own[part], second.own[part]
-		switch p := &t.sys.Parts[part]; {
-		case inFirst && inSecond && a != b, inFirst && second.around[part], inSecond && first.around[part]:
+		aroundFirst, aroundSecond := first.around[part], second.around[part]
+		commonDependency := inFirst && inSecond && a != b
+		nested := (inFirst && aroundSecond) || (inSecond && aroundFirst)
+		if commonDependency || nested {
 			return 0, false
-		case !first.around[part] || !second.around[part] || !failsByItself(p):
-		case p.Static != nil: // the model does not say how often it fails
+		}
+		p := &t.sys.Parts[part]
+		takesDownBoth := aroundFirst && aroundSecond && failsByItself(p)
+		if !takesDownBoth {
+			continue
+		}
+		if p.Static != nil { // the model does not say how often it fails
 			return 0, false
-		default:
-			for _, mode := range p.DeclaredModes() {
-				rate += 1 / mode.Every.Mean()
-			}
+		}
+		for _, mode := range p.DeclaredModes() {
+			rate += 1 / mode.Every.Mean()
 		}
 	}
 	return rate, true
+}
+
+// shareShock reports whether one shock or common cause strikes own parts of both first and second.
+func (t *ties) shareShock(first, second *reach) bool {
+	for _, shock := range t.sys.Shocks {
+		if slices.ContainsFunc(shock.Parts, first.owns) && slices.ContainsFunc(shock.Parts, second.owns) {
+			return true
+		}
+	}
+	return false
+}
+
+// owns reports whether part is one of the own parts of r.
+func (r *reach) owns(part int) bool { return r.own[part] }
+
+// shareIdleStandby reports whether first and second both have a member in a standby whose spares fail less often than
+// its active members.
+func (t *ties) shareIdleStandby(first, second *reach) bool {
+	for i := range t.sys.Nodes {
+		n := &t.sys.Nodes[i]
+		if n.Kind == model.Standby && t.hasMember(n, first) && t.hasMember(n, second) && t.sparesFailLess(n) {
+			return true
+		}
+	}
+	return false
 }
 
 // hasMember reports whether a member of a group is one of the own parts of r.
@@ -123,11 +151,18 @@ func (t *ties) hasMember(group *model.Node, r *reach) bool {
 	})
 }
 
-// rests reports whether some member of a standby fails less often while it waits than while it is active.
-func (t *ties) rests(standby *model.Node) bool {
+// sparesFailLess reports whether some member of a standby fails less often while it waits than while it is active.
+func (t *ties) sparesFailLess(standby *model.Node) bool {
+	if standby.Waiting.Rate < 1 { // the failure rate of a spare, relative to an active member
+		return true
+	}
+	// Some modes strike a part only while it runs, or when it starts.
 	needsActivity := func(m model.Mode) bool { return m.Running || m.Starts != nil }
-	return standby.Waiting.Rate < 1 || slices.ContainsFunc(standby.Children, func(child int) bool {
+	for _, child := range standby.Children {
 		n := &t.sys.Nodes[child]
-		return n.Kind == model.Leaf && slices.ContainsFunc(t.sys.Parts[n.Part].Modes, needsActivity)
-	})
+		if n.Kind == model.Leaf && slices.ContainsFunc(t.sys.Parts[n.Part].Modes, needsActivity) {
+			return true
+		}
+	}
+	return false
 }

@@ -40,9 +40,10 @@ func (v targetView) changes() table {
 		switch share := v.savedShare(fix); {
 		case fix.WithinNoise(): // the simulation cannot tell whether it helps
 			unclear = append(unclear, alike...)
-		case share < -minGain && fix.Change == model.Perfect: // "never fails" is not a change that anyone could make
 		case share < -minGain:
-			harmful = append(harmful, v.action(alike)+v.harm(fix, -share))
+			if fix.Change != model.Perfect { // Perfect means "never fails", which is not a change that anyone could make
+				harmful = append(harmful, v.action(alike)+v.harm(fix, -share))
+			}
 		case share >= minGain && (len(listed) < maxChanges || v.Complete): // Complete is set by --all
 			t.rows = append(t.rows, []string{
 				v.action(alike), v.effectText(fix, share), v.effectShare(fix, share), v.gain(fix), v.ifPerfect(fix),
@@ -145,16 +146,17 @@ func leftOutText(open []model.Improvement) string {
 // the unavailability, v.Down. A simulated amount includes its confidence interval.
 func (v targetView) effectText(i model.Improvement, share float64) string {
 	if isSimulated(i) {
-		// perSaved converts i.Saved and its bounds to the amount to show. It is negative for a harmful change, and then
-		// the bounds trade places.
-		perSaved := share * v.Down * v.Target.Year() / i.Saved
+		// i.Saved and its bounds are in seconds per full year. scale converts them to the amount to show, which is
+		// positive and covers only the service hours. For a harmful change, scale is negative and swaps the bounds.
+		shown := share * v.Down * v.Target.Year()
+		scale := shown / i.Saved
 		return quantity.InProse(model.Value{
 			Measure: model.Downtime,
 			Method:  model.Simulated,
-			Value:   i.Saved * perSaved,
+			Value:   i.Saved * scale,
 			Bounded: true,
-			Low:     min(i.SavedLow*perSaved, i.SavedHigh*perSaved),
-			High:    max(i.SavedLow*perSaved, i.SavedHigh*perSaved),
+			Low:     min(i.SavedLow*scale, i.SavedHigh*scale),
+			High:    max(i.SavedLow*scale, i.SavedHigh*scale),
 		})
 	}
 	return v.downText(share * v.Down)
@@ -224,16 +226,19 @@ func (v targetView) ifPerfect(i model.Improvement) string {
 }
 
 // adviceAssumptions returns the sentence that says what the results of some fixes assume, or nil if they assume
-// nothing. The sentence names the longest failover time, any instant failover, and each other premise once. flag is
-// written after the failover time, and names the option that sets it.
+// nothing. The sentence names the longest failover time, any instant failover, and each other assumption once.
+// flag is a remark that follows the failover time and names the command-line option for it. It may be "".
 func adviceAssumptions(list []model.Improvement, flag string) []string {
 	var failover float64
 	var instant bool
 	var others []string
 	for _, i := range list {
 		failover = max(failover, i.Takeover) // Takeover is the failover time that the fix assumes
-		// The fix adds a replica (OneMore) to a single component and assumes no failover time.
-		instant = instant || i.Change == model.OneMore && i.Parts == 1 && i.Takeover == 0
+		// A second replica of a single component may assume that the failover takes no time.
+		addsSecondReplica := i.Change == model.OneMore && i.Parts == 1
+		if addsSecondReplica && i.Takeover == 0 {
+			instant = true
+		}
 		if text := summary.Premise(i); text != "" && !slices.Contains(others, text) { // any other assumption
 			others = append(others, text)
 		}

@@ -93,10 +93,11 @@ func (t table) inlineText(b *strings.Builder, style Style) {
 	room := style.width - 1 // every line starts with a space
 	merged, widths := merged.fitted(room)
 	b.WriteString("\n")
+	caption := merged.head[0]
 	for i, line := range merged.lines(merged.head, widths) {
-		// Style the caption as a title, and the rest of its line as headings.
-		if rest, isFirst := strings.CutPrefix(line, merged.head[0]); isFirst && i == 0 {
-			line = style.title.Render(merged.head[0]) + style.head.Render(rest)
+		// Style the caption as a title, and the rest of its line as headings. A caption that wraps gets no style.
+		if i == 0 && strings.HasPrefix(line, caption) {
+			line = style.title.Render(caption) + style.head.Render(line[len(caption):])
 		}
 		fmt.Fprintf(b, " %s\n", line)
 	}

@@ -39,9 +39,9 @@ func shortened(text string, width int) string {
 	return string(kept) + mark
 }
 
-// budgets returns a table of the causes of downtime for each result that has at least two causes and is shown in full
-// (see detailed). leftOut reports whether other results have two causes too. It returns no tables if some component is
-// never repaired.
+// budgets returns a table of the causes of downtime for each result that is shown in full (see detailed).
+// A result needs at least two causes to get a table. leftOut reports whether a result with enough causes was skipped.
+// If some component is never repaired, there are no tables.
 func (r *Report) budgets() (all []table, leftOut bool) {
 	if r.Unrepaired {
 		return nil, false
@@ -49,11 +49,12 @@ func (r *Report) budgets() (all []table, leftOut bool) {
 	for i := range r.Results {
 		res := &r.Results[i]
 		rows, rest := summary.Causes(res.costs(), r.Each)
-		switch {
-		case len(rows) < 2: // nothing to compare
-		case r.detailed(res):
+		if len(rows) < 2 { // nothing to compare
+			continue
+		}
+		if r.detailed(res) {
 			all = append(all, r.budget(res, rows, rest))
-		default:
+		} else {
 			leftOut = true
 		}
 	}
@@ -84,11 +85,11 @@ func (r *Report) budget(res *Result, rows []summary.Cause, rest summary.Cause) t
 	for _, c := range rows {
 		amount, share := amounts(c)
 		row := []string{causeLabel(c), amount, padLeft(share, len("100.0 %")), ""} // the same width in all tables
-		// Own means that the cause belongs to the service itself, not to a dependency.
-		if res.Kind == "service" && c.Own {
-			row[3] = "own"
-		} else if res.Kind == "service" {
-			row[3] = "inherited"
+		if res.Kind == "service" {
+			row[3] = "inherited" // from a dependency
+			if c.Own {
+				row[3] = "own"
+			}
 		}
 		t.rows = append(t.rows, row)
 		t.bars = append(t.bars, c.Share/rows[0].Share) // relative to the largest cause

@@ -154,8 +154,8 @@ func NinesChart(list []Variant) *chart.Dots {
 		first := g.Rows[i]
 		g.Rows = slices.Insert(slices.Delete(g.Rows, i, i+1), 0, first)
 	}
-	// Copies with the same dots and the same requirement share a row.
-	g.Rows = fold(g.Rows, func(r *chart.DotRow) (*string, string) {
+	// Merge rows such as region[1].shop and region[2].shop if they have the same dots and the same requirement.
+	g.Rows = fold(g.Rows, func(r *chart.DotRow) (name *string, key string) {
 		return &r.Name, fmt.Sprintf("%.9g %g", r.Dots, r.Required)
 	})
 	return g
@@ -251,7 +251,9 @@ func allowedUnavailability(sys *model.System) map[string]float64 {
 			down = math.Pow(10, -q.Bound.P)
 		}
 		name := sys.Targets[q.Target].Name
-		if strictest, seen := allowed[name]; down > 0 && (!seen || down < strictest) {
+		strictest, seen := allowed[name]
+		isStricter := !seen || down < strictest
+		if down > 0 && isStricter { // down is still 0 for any other measure
 			allowed[name] = down
 		}
 	}
@@ -321,35 +323,18 @@ func BudgetChart(list []Variant) *chart.Bars {
 	restCount := 0                        // the most causes that one of these bars adds up
 	for k, v := range list {
 		s := v.firstView()
-		// bar returns the bar for a share of s.Down, the probability that the service is down.
-		bar := func(share float64) chart.Bar {
-			text := s.chartAmount(share * s.Down)
-			percent := summary.Percent(share)
-			// Budget lists the causes of downtime. For simulated causes, further digits would be noise.
-			if len(s.Budget) > 0 && s.Budget[0].Simulated() {
-				text = quantity.RoughDuration(share * s.Down * s.Target.Year())
-				percent = s.shareText(share)
-			}
-			if len(list) == 1 {
-				text += " (" + percent + ")"
-			}
-			return chart.Bar{Length: share * s.Down, Text: text}
-		}
+		withPercent := len(list) == 1
 		causes, rest := summary.Causes(s.Budget, false) // false: causes of one kind may share a row
 		times := map[string]int{}                       // replicas with different shares have the same label
 		for _, c := range causes {
 			name := c.TitledLabel()
 			times[name]++
 			row := rows.row(name, times[name])
-			row.Bars[k] = bar(c.Share)
-			// A row is marked only if every cause in it is a single point of failure.
-			row.Alarm = !slices.ContainsFunc(c.Entries, func(entry model.Cost) bool {
-				_, single := s.failing(entry.Subject(), entry.Cause)
-				return !single
-			})
+			row.Bars[k] = s.causeBar(c.Share, withPercent)
+			row.Alarm = s.allSinglePoints(c.Entries)
 		}
 		if len(rest.Entries) > 0 {
-			rests[k] = bar(rest.Share)
+			rests[k] = s.causeBar(rest.Share, withPercent)
 			restCount = max(restCount, len(rest.Entries))
 		}
 	}
@@ -357,6 +342,32 @@ func BudgetChart(list []Variant) *chart.Bars {
 		b.Rows = append(b.Rows, chart.Row{Name: "other", Rest: true, Count: restCount, Bars: rests})
 	}
 	return b
+}
+
+// causeBar returns the bar for a cause that has the given share of v.Down, the probability that the service is down.
+// Its label gives the amount, followed by the share if withPercent is set.
+func (v targetView) causeBar(share float64, withPercent bool) chart.Bar {
+	text := v.chartAmount(share * v.Down)
+	percent := summary.Percent(share)
+	// Budget lists the causes of downtime. For simulated causes, further digits would be noise.
+	if len(v.Budget) > 0 && v.Budget[0].Simulated() {
+		text = quantity.RoughDuration(share * v.Down * v.Target.Year())
+		percent = v.shareText(share)
+	}
+	if withPercent {
+		text += " (" + percent + ")"
+	}
+	return chart.Bar{Length: share * v.Down, Text: text}
+}
+
+// allSinglePoints reports whether every one of the causes is a single point of failure.
+func (v targetView) allSinglePoints(causes []model.Cost) bool {
+	for _, c := range causes {
+		if _, single := v.failing(c.Subject(), c.Cause); !single {
+			return false
+		}
+	}
+	return true
 }
 
 // chartAmount formats a probability of being down as downtime per year. For a fault tree or a mission, it formats the
@@ -583,7 +594,7 @@ func GraphCaption(r *Report, list []model.Explanation, down []string) chart.Capt
 	case x.At > 0:
 		k.Below = "Probability of being up" + fmt.Sprintf(atMissionEnd, chartPeriod(x.At))
 	case len(x.Budget) == 0:
-	// The diagram has no colors to explain.
+		k.Below = "" // the diagram has no colors to explain
 	case len(list) > 1:
 		const maxListed = 3
 		var names []string

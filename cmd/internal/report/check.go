@@ -51,24 +51,38 @@ func (c *Check) undecidedHelp(v *model.Verdict) string {
 	case v.Value != nil && v.Value.Method == model.Simulated:
 		return "Simulate for longer, for example with `--time 1m`."
 	}
-	// A requirement with a confidence level needs the lengths of outages. So does a measure without a value,
-	// unless it is about steady-state availability or data loss.
-	// Basis is the measure that another is derived from. OfData reports whether a measure is about data loss.
-	steadyState := q.Measure.Basis() == model.Unavailability || isAvailabilityForm(q.Measure)
-	needsRepairTimes := q.Confidence.P > 0 || (v.Value == nil && !steadyState && !q.Measure.OfData())
-	if names := c.System.WithoutRepairTime(target); needsRepairTimes && len(names) > 0 {
+	if names := c.System.WithoutRepairTime(target); needsOutageLengths(v) && len(names) > 0 {
 		return "Give " + model.JoinNames(names) + " a typical outage length, such as `repair 1h`."
 	}
 	if res := c.ResultOf(target.Name); res != nil && v.Value == nil {
 		result := res.toModel()
-		// An Absence says why a measure has no value. If a simulation cannot estimate the value either (Open is
-		// false), use the help of the note about that absence.
+		// An Absence says why a measure has no value. It is Open if a simulation could still estimate the value.
 		if absent := result.AbsenceOf(q.Measure); absent != nil && !absent.Open {
-			note := model.AbsenceDiagnostics([]model.Result{{Absent: []model.Absence{*absent}}})[0]
-			return summary.WithHint(note).Help
+			return absenceHelp(*absent)
 		}
 	}
 	return "Allow more time with `--time 1m`, and raise `--timeout` if it ran out."
+}
+
+// needsOutageLengths reports whether a verdict may depend on how long outages last. That is the case for a requirement
+// with a confidence level. It is also the case if the value is missing, unless the measure is about steady-state
+// availability or data loss.
+func needsOutageLengths(v *model.Verdict) bool {
+	q := v.Requirement
+	if q.Confidence.P > 0 {
+		return true
+	}
+	// Basis is the measure that another is derived from.
+	steadyState := q.Measure.Basis() == model.Unavailability || isAvailabilityForm(q.Measure)
+	aboutDataLoss := q.Measure.OfData()
+	return v.Value == nil && !steadyState && !aboutDataLoss
+}
+
+// absenceHelp returns the advice from the note that explains why a value is missing.
+func absenceHelp(absent model.Absence) string {
+	result := model.Result{Absent: []model.Absence{absent}}
+	notes := model.AbsenceDiagnostics([]model.Result{result})
+	return summary.WithHint(notes[0]).Help
 }
 
 // A Rule describes one kind of finding for code scanners. Its Text is Markdown.

@@ -84,7 +84,7 @@ func (c *Check) caveat() string {
 }
 
 // verdictNotes returns the notes among the diagnostics, and the notes on how the shown values were approximated, most
-// important first. A value with guaranteed bounds needs no note, and neither does a share of time windows.
+// important first. A value with guaranteed bounds needs no note. Neither does the probability of meeting a requirement.
 func (c *Check) verdictNotes() []model.Diagnostic {
 	var notes []model.Diagnostic
 	for _, d := range c.Diagnostics {
@@ -98,7 +98,7 @@ func (c *Check) verdictNotes() []model.Diagnostic {
 		v, shown := r.shown()
 		// NoteCode identifies the note on how the value was approximated. BoundsCode marks guaranteed bounds.
 		restsOnAssumption := r.NoteCode != "" && r.NoteCode != model.BoundsCode
-		if shown && restsOnAssumption && v.Measure != model.Met { // Met is the probability of meeting a requirement
+		if shown && restsOnAssumption && v.Measure != model.Met {
 			assumed = append(assumed, v)
 		}
 	}
@@ -143,8 +143,11 @@ func (c *Check) rowsWithin(width int, statuses []model.Status) []requirementRow 
 			Status: string(q.Status),
 			Line:   q.Line,
 		}
-		if last := len(row.Answer) - 1; q.Fix != nil && last > 0 { // the fix is the last of the details
-			row.Answer = append(row.Answer[:last], q.Fix.lines("", width)...)
+		// Answer holds the value and then the details. Replace the last detail, the fix, with lines that fit the width.
+		hasDetails := len(row.Answer) > 1
+		if q.Fix != nil && hasDetails {
+			withoutFix := row.Answer[:len(row.Answer)-1]
+			row.Answer = append(withoutFix, q.Fix.lines("", width)...)
 		}
 		if mixed && q.Method == model.Simulated {
 			row.Answer[0] += simulatedLabel
@@ -181,7 +184,9 @@ func (c *Checks) text(style Style) string {
 		notesBlock(m.verdictNotes(), 0).blockText(&b, style) // 0: no limit on the number of notes
 	}
 	// Suggest a requirement if the models are valid but have none.
-	if t := c.tally(); t.pass+t.fail+t.undecided+t.wrong == 0 && len(c.Reports) > 0 {
+	t := c.tally()
+	requirements := t.pass + t.fail + t.undecided
+	if len(c.Reports) > 0 && t.wrong == 0 && requirements == 0 {
 		nextBlock("add a requirement, such as `require NAME.availability >= 99.9%`.").blockText(&b, style)
 	}
 	b.WriteString("\n")

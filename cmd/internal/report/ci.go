@@ -81,12 +81,11 @@ func (r *requirement) finding(scenario string) finding {
 		f.rule = undecidedRule.ID
 		f.severity = model.Warning
 	}
-	// The subject is part of the fingerprint that code scanners have stored, so the next rules must not change.
-	// A scenario replaces the requirement as the subject, and any subject ends before its first ": ".
+	// Code scanners have stored fingerprints that were made from the subject, so do not change how it is built.
 	if scenario != "" {
 		f.subject = "in scenario " + chart.Clean(scenario)
 	}
-	f.subject, _, _ = strings.Cut(f.subject, ": ")
+	f.subject, _, _ = strings.Cut(f.subject, ": ") // keep only the text before the first ": "
 	return f
 }
 

@@ -10,9 +10,11 @@ import (
 )
 
 // fold merges the elements of list that differ only in the indexes of their names, so that region[1].shop and
-// region[2].shop become region[1..2].shop. The split function returns a pointer to an element's name, and a key for
-// everything else that must be equal. Elements are merged only if their indexes fill a whole range, and the first one
-// takes their place. fold modifies list and returns the shortened slice.
+// region[2].shop become region[1..2].shop. It merges elements only if their indexes fill a whole range.
+// The first element of such a group gets the joint name, and the others are removed.
+//
+// split returns a pointer to an element's name, and a key for the rest of the element. Only elements with equal keys
+// are merged. fold modifies list and returns the shortened slice.
 func fold[T any](list []T, split func(*T) (name *string, rest string)) []T {
 	names := make([]*string, len(list))
 	copies := map[string][]int{} // indexes of the elements that may be merged
@@ -102,10 +104,10 @@ func fingerprint(x *model.Explanation, rename func(string) string) string {
 		add(c.Name, c.Cause, c.Share)
 	}
 	for _, s := range x.Singles { // the single points of failure
-		add(s.Name, s.Cause, s.Failing)
+		add(s.Name, s.Cause, s.Failing) // the share of requests that fail
 	}
 	for _, l := range x.Losses { // the effect of losing each failure domain
-		add(l.Domain.Name, fmt.Sprint(l.Up), l.Answered)
+		add(l.Domain.Name, fmt.Sprint(l.Up), l.Answered) // the share of requests that still succeed
 	}
 	for _, i := range x.Improvements {
 		add(i.Subject.Name, string(i.Change), i.Unavailability)

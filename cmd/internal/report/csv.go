@@ -20,7 +20,8 @@ func (r *Report) csv() string {
 	for _, res := range r.Results {
 		// One row for each measure that has a finite value. Only simulated values have a confidence level.
 		for _, v := range res.Measures.where(value.finite).values() {
-			rows = append(rows, res.csvRow(v, numberIf(v.Confidence, v.Confidence != 0)))
+			confidenceCell := numberIf(v.Confidence, v.Confidence != 0)
+			rows = append(rows, res.csvRow(v, confidenceCell))
 		}
 		if res.Spread != nil { // the simulated distributions
 			rows = append(rows, r.spreadRows(&res)...)
@@ -64,6 +65,9 @@ func csvText(rows [][]string) string {
 // number formats x with the fewest digits that represent it exactly.
 func number(x float64) string { return strconv.FormatFloat(x, 'g', -1, 64) }
 
+// finiteNumber formats x like number if it is finite. Otherwise it returns "".
+func finiteNumber(x float64) string { return numberIf(x, true) }
+
 // numberIf formats x like number if applies is true and x is finite. Otherwise it returns "".
 func numberIf(x float64, applies bool) string {
 	if !applies || !quantity.Finite(x) {
@@ -72,17 +76,21 @@ func numberIf(x float64, applies bool) string {
 	return number(x)
 }
 
-// spreadRows returns the CSV rows for the simulated distributions of a result. They give the mean and percentiles of
-// the downtime and outages per window, the outage length and the time to failure, the share of windows within each
-// error budget, and the share of outages that each cause begins and ends. In rows about windows, the "at" column holds
-// the length of the window.
+// spreadRows returns the CSV rows for the simulated distributions of a result. A window is a period such as a month.
+// The rows give:
+//   - the mean and percentiles of the downtime and of the number of outages per window
+//   - the share of windows within each error budget
+//   - the mean and percentiles of the outage length and of the time to failure
+//   - the share of outages that each cause begins and ends
+//
+// In rows about windows, the "at" column holds the length of the window.
 func (r *Report) spreadRows(res *Result) (rows [][]string) {
 	// The unit "1" marks a count or a share.
 	add := func(measure, unit, at string, of estimate) {
 		e := of.numbers()
 		rows = append(rows, []string{
-			res.Name, res.Kind, measure, numberIf(e.Value, true), unit, string(model.Simulated),
-			numberIf(e.Low, true), numberIf(e.High, true), number(r.Simulation.Confidence), at,
+			res.Name, res.Kind, measure, finiteNumber(e.Value), unit, string(model.Simulated),
+			finiteNumber(e.Low), finiteNumber(e.High), number(r.Simulation.Confidence), at,
 			"", "", "", "", // no complement and no bound
 		})
 	}

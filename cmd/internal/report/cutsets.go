@@ -21,8 +21,7 @@ import (
 
 // jointCutSets lists the likeliest cut sets of two or more events, with similar ones in one row. If none of them is
 // worth a row, the table has only a caption that counts them. The table is empty if the service is never or always
-// down. It is also empty if there are no such sets, unless the user asked for cut sets, their size was limited, or
-// the model is a fault tree.
+// down. An ordinary model without such sets also gets an empty table, unless the user asked for cut sets.
 func (v targetView) jointCutSets() table {
 	c := &v.Cuts
 	switch {
@@ -32,26 +31,11 @@ func (v targetView) jointCutSets() table {
 		return table{caption: []string{"There are too many combinations of failures (minimal cut sets) to count"}}
 	}
 	t := table{align: "lrrr", head: []string{"FAILURES", "PROBABILITY", v.downHead(), "IMPACT"}}
-	minListed := minShare    // the share of v.Down that a group of sets needs to get a row
 	if v.inProbabilities() { // a fault tree or a mission, which has no yearly downtime
 		t.head[1] = "EACH"
 		t.head[2] = "TOGETHER"
-		minListed = minCutShare
 	}
-	asked := v.CutsAsked || v.Complete                                     // Complete is set by --all
-	truncated := v.combinations().Cmp(big.NewInt(int64(len(c.Joint)))) > 0 // there are more sets than Joint holds
-	var listed []cutGroup
-	for _, k := range groupCuts(c.Joint) {
-		if len(listed) == v.Rows { // the limit on the number of rows
-			break
-		}
-		if asked || !(v.amountOf(k) < minListed*v.Down) { // also true for NaN: an unknown amount may be large
-			// Sets that are as likely as the last one of a truncated list may be missing from it.
-			last := c.Joint[len(c.Joint)-1]
-			k.more = truncated && quantity.Number(k.probability) == quantity.Number(last.Probability)
-			listed = append(listed, k)
-		}
-	}
+	listed := v.listedCutGroups()
 	// The IMPACT column is filled only if some set makes fewer than all requests fail.
 	anyPartial := slices.ContainsFunc(listed, func(k cutGroup) bool { return partialShare(k.failing) != "" })
 	for _, k := range listed {
@@ -61,7 +45,7 @@ func (v targetView) jointCutSets() table {
 	case len(listed) > 0:
 		t.after = append([]string{v.cutSetCount() + "."}, v.approximationNotes()...)
 		return t.inline("Combinations of failures")
-	case asked || c.Order > 0 || v.FaultTree:
+	case v.wantsCutSets() || c.Order > 0 || v.FaultTree:
 		return table{caption: []string{v.cutSetCount()}, after: v.approximationNotes()}
 	case v.combinations().Sign() <= 0:
 		return table{}
@@ -76,6 +60,35 @@ func (v targetView) jointCutSets() table {
 		text += " make requests fail"
 	}
 	return table{caption: []string{text}, after: v.approximationNotes()}
+}
+
+// wantsCutSets reports whether the user asked for cut sets, directly or with --all.
+func (v targetView) wantsCutSets() bool { return v.CutsAsked || v.Complete }
+
+// listedCutGroups returns the groups of cut sets that get a row in jointCutSets, at most v.Rows of them.
+// It leaves out the groups that cause a negligible share of v.Down, unless the user asked for cut sets.
+func (v targetView) listedCutGroups() []cutGroup {
+	joint := v.Cuts.Joint
+	minListed := minShare
+	if v.inProbabilities() {
+		minListed = minCutShare
+	}
+	truncated := v.combinations().Cmp(big.NewInt(int64(len(joint)))) > 0 // there are more sets than joint holds
+	var listed []cutGroup
+	for _, k := range groupCuts(joint) {
+		if len(listed) == v.Rows {
+			break
+		}
+		negligible := v.amountOf(k) < minListed*v.Down // false if the amount is unknown (NaN)
+		if negligible && !v.wantsCutSets() {
+			continue
+		}
+		// If the list was cut off at the probability of this group, the group may have lost some of its sets.
+		last := joint[len(joint)-1]
+		k.more = truncated && quantity.Number(k.probability) == quantity.Number(last.Probability)
+		listed = append(listed, k)
+	}
+	return listed
 }
 
 // combinations returns the number of minimal cut sets that have two or more events.
@@ -108,11 +121,13 @@ func (v targetView) cutSetRow(k cutGroup, withImpact bool) []string {
 		}
 		return text
 	}
-	// Cell 1 is the probability of the whole group, or of each set if the output has no yearly downtime.
+	// The second column has the probability of each set, or of the whole group if the output shows yearly downtime.
 	// marked adds "≈" if the results are approximate.
-	row[1] = atLeast(v.marked(quantity.Significant(k.probability*float64(k.count), 2)))
 	if v.inProbabilities() {
 		row[1] = v.marked(quantity.Significant(k.probability, 2))
+	} else {
+		together := k.probability * float64(k.count)
+		row[1] = atLeast(v.marked(quantity.Significant(together, 2)))
 	}
 	row[2] = atLeast(v.downText(v.amountOf(k)))
 	return row
@@ -156,12 +171,14 @@ func countOf(n *big.Int, what string) string {
 // down for good, or if there is only one cut set.
 func (v targetView) approximationNotes() (lines []string) {
 	c := &v.Cuts
-	onlyOneCutSet := func() bool { return c.Coherent && c.Order == 0 && isOne(c.Count) }
-	if math.IsNaN(v.Down) || v.endsDown() || onlyOneCutSet() {
+	if math.IsNaN(v.Down) || v.endsDown() {
+		return nil
+	}
+	if c.Coherent && c.Order == 0 && isOne(c.Count) { // with only one cut set, the approximations are exact
 		return nil
 	}
 	digits := func(p float64) string { return v.marked(quantity.Significant(p, 4)) }
-	if (v.CutsAsked || v.Complete) && !math.IsNaN(c.Sum) {
+	if v.wantsCutSets() && !math.IsNaN(c.Sum) {
 		text := "Their probabilities add up to " + digits(c.Sum) + " (the rare-event approximation)."
 		if !math.IsNaN(c.Bound) {
 			text += " The min-cut upper bound is " + digits(c.Bound) + "."
@@ -243,33 +260,7 @@ func groupCuts(cuts []model.Cut) []cutGroup {
 	var groups []cutGroup
 	index := map[string]int{}
 	for _, c := range cuts {
-		var unindexed []string // names without indexes, each once
-		counts := map[string]int{}
-		for _, e := range c.Events {
-			// GroupName replaces the name of a replica with the name of its array.
-			e.Name = summary.GroupName(e.Name, e.Cause)
-			name := chart.Clean(e.Label())
-			counts[name]++
-			if counts[name] == 1 {
-				unindexed = append(unindexed, name)
-			}
-		}
-		k := cutGroup{
-			first:       strings.Join(eventLabels(c.Events), " + "),
-			size:        len(c.Events),
-			members:     map[string]bool{},
-			probability: c.Probability,
-			failing:     c.Failing,
-		}
-		if len(unindexed) == 1 {
-			k.array = unindexed[0]
-		}
-		for i, name := range unindexed {
-			if counts[name] > 1 {
-				unindexed[i] = fmt.Sprintf("%d of %s", counts[name], name)
-			}
-		}
-		k.unindexed = strings.Join(unindexed, " + ")
+		k := newCutGroup(c)
 		// The key holds rounded numbers, so that rounding errors do not split a group.
 		key := k.unindexed + quantity.Number(c.Probability) + partialShare(c.Failing)
 		i, known := index[key]
@@ -284,4 +275,36 @@ func groupCuts(cuts []model.Cut) []cutGroup {
 		}
 	}
 	return groups
+}
+
+// newCutGroup returns the group to which the cut set c belongs, with a count of 0 and no members yet.
+func newCutGroup(c model.Cut) cutGroup {
+	var unindexed []string // names without indexes, each once
+	counts := map[string]int{}
+	for _, e := range c.Events {
+		// GroupName replaces the name of a replica with the name of its array.
+		e.Name = summary.GroupName(e.Name, e.Cause)
+		name := chart.Clean(e.Label())
+		counts[name]++
+		if counts[name] == 1 {
+			unindexed = append(unindexed, name)
+		}
+	}
+	k := cutGroup{
+		first:       strings.Join(eventLabels(c.Events), " + "),
+		size:        len(c.Events),
+		members:     map[string]bool{},
+		probability: c.Probability,
+		failing:     c.Failing,
+	}
+	if len(unindexed) == 1 {
+		k.array = unindexed[0]
+	}
+	for i, name := range unindexed {
+		if counts[name] > 1 {
+			unindexed[i] = fmt.Sprintf("%d of %s", counts[name], name)
+		}
+	}
+	k.unindexed = strings.Join(unindexed, " + ")
+	return k
 }

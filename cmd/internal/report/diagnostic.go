@@ -166,7 +166,6 @@ const (
 // newView prepares a source line for display in at most room columns. It expands tabs, and cuts a long line with
 // ellipses so that the range pos stays visible. A range that continues on later lines is underlined to the line's end.
 func newView(runes []rune, pos model.Pos, room int) view {
-	width := func(parts ...[]rune) int { return textWidth(expandTabs(string(slices.Concat(parts...)))) }
 	// from and to are the range as indexes into runes. Columns in pos count from 1.
 	from := min(max(pos.Column-1, 0), len(runes))
 	to := len(runes)
@@ -174,20 +173,17 @@ func newView(runes []rune, pos model.Pos, room int) view {
 		to = min(max(pos.EndColumn-1, from), len(runes))
 	}
 	before, marked, after := runes[:from], runes[from:to], runes[to:]
-	var lead, tail string                            // ellipses
-	if len(runes) > 10*room || width(runes) > room { // the first test avoids measuring a huge line
-		keep := min(leadColumns, room/3)
-		before = before[max(0, len(before)-keep):]
-		for width(before) > keep { // tabs and wide characters take several columns
-			before = before[1:]
-		}
+	var lead, tail string                                 // ellipses
+	if len(runes) > 10*room || runesWidth(runes) > room { // the first test avoids measuring a huge line
+		before = lastColumns(before, min(leadColumns, room/3))
 		if len(before) < from {
 			lead = "…"
 		}
-		marked, tail = truncate(marked, room-width(before)-2) // leave 2 columns for the ellipses
+		const ellipses = 2 // columns for lead and tail
+		marked, tail = truncate(marked, room-runesWidth(before)-ellipses)
 		if tail == "" {
-			after, tail = truncate(after, room-width(before, marked)-2)
-		} else {
+			after, tail = truncate(after, room-runesWidth(before, marked)-ellipses)
+		} else { // not even the marked range fits
 			after = nil
 		}
 	}
@@ -195,6 +191,18 @@ func newView(runes []rune, pos model.Pos, room int) view {
 	start := textWidth(lead + expandTabs(string(before)))
 	end := textWidth(lead + expandTabs(string(before)+string(marked)))
 	return view{text: strings.TrimRight(text, " "), offset: start, length: max(1, end-start)}
+}
+
+// runesWidth returns the number of columns that the parts take up when they are joined and their tabs are expanded.
+func runesWidth(parts ...[]rune) int { return textWidth(expandTabs(string(slices.Concat(parts...)))) }
+
+// lastColumns returns a suffix of r that has at most width runes and fits into width columns.
+func lastColumns(r []rune, width int) []rune {
+	r = r[max(0, len(r)-width):]
+	for runesWidth(r) > width { // tabs and wide characters take several columns
+		r = r[1:]
+	}
+	return r
 }
 
 // truncate returns the longest prefix of r that fits into width columns. Its second result is "…" if it cut something

@@ -187,9 +187,12 @@ func NewDiff(before, after *Side, changes []Change) *Diff {
 	return d
 }
 
-// compare sets How, Downtime and Nines from the old and new measures of a service. The last two stay nil unless both
-// unavailabilities are known precisely enough. How is "changed" if any measure Moved, else "unknown" if a change could
-// be hidden, and otherwise "unchanged". edited says whether the model's statements differ.
+// compare sets c.How, c.Downtime and c.Nines from the old and new measures of a service. edited says whether the
+// model's statements differ.
+//
+// c.How is "changed" if any measure changes by more than its error. Otherwise it is "unknown" if missing values or
+// wide bounds could hide a change, and else "unchanged". c.Downtime and c.Nines stay nil unless both unavailabilities
+// are known precisely enough.
 func (c *resultChange) compare(was, is Measures, edited bool) {
 	before, knownBefore := was.Find(model.Unavailability)
 	after, knownAfter := is.Find(model.Unavailability)
@@ -224,8 +227,10 @@ func Moved(was, is Measures, m model.Measure) bool {
 	if !knownBefore || !knownAfter {
 		return knownBefore != knownAfter
 	}
-	// Not gives the complement of a value.
-	return valuesDiffer(a, b) || m.NearOne() && valuesDiffer(a.Not(), b.Not())
+	if valuesDiffer(a, b) {
+		return true
+	}
+	return m.NearOne() && valuesDiffer(a.Not(), b.Not()) // Not gives the complement of a value
 }
 
 // valuesDiffer reports whether the ranges of two values are disjoint or, if neither has bounds, whether the values
@@ -251,9 +256,11 @@ func differ(x, y float64) bool {
 	return math.Abs(x-y) > sameTolerance*max(math.Abs(x), math.Abs(y))
 }
 
-// MayHaveMoved reports whether wide bounds could hide a change of the measure m. Both versions must have a value, and
-// at least one must have wideBounds. It is then true if the values or their bounds differ at all. If the model was
-// edited, it is also true for equal bounds of a steady-state measure.
+// MayHaveMoved reports whether wide bounds could hide a change of the measure m. It is false unless both versions have
+// a value and at least one has wide bounds. It is then true if the values or their bounds differ at all.
+//
+// edited says whether the model's statements differ. If so, a steady-state measure may have moved even though its
+// values and bounds are the same.
 func MayHaveMoved(was, is Measures, m model.Measure, edited bool) bool {
 	a, knownBefore := was.Find(m)
 	b, knownAfter := is.Find(m)
@@ -268,7 +275,8 @@ func MayHaveMoved(was, is Measures, m model.Measure, edited bool) bool {
 		return false
 	}
 	steadyState := !m.TakesTime() && m != model.MTTF // TakesTime is true for a measure such as reliability(30d)
-	return edited && steadyState || differ(a.Low, b.Low) || differ(a.Value, b.Value) || differ(a.High, b.High)
+	anyDiffers := differ(a.Low, b.Low) || differ(a.Value, b.Value) || differ(a.High, b.High)
+	return anyDiffers || (edited && steadyState)
 }
 
 // wideBounds reports whether the bounds of v are more than 10 % apart, too far to state a change.
@@ -308,8 +316,10 @@ func (d *Diff) addRequirements(before, after []requirement) {
 	}
 }
 
-// addUnmatchedCuts records the cut sets that x has and other lacks, with how as the kind of change. If the list of other
-// is truncated, it records only single points of failure, and sets that are likelier than the last set in that list.
+// addUnmatchedCuts records the cut sets that x has and other lacks, with how as the kind of change.
+//
+// A truncated list of cut sets does not prove that other lacks an unlikely set. In that case only single points of
+// failure are recorded, and the sets that are likelier than the last one listed.
 func (d *Diff) addUnmatchedCuts(x, other *model.Explanation, how string) {
 	known := map[string]bool{}
 	for _, c := range other.Cuts.Listed {
@@ -318,15 +328,12 @@ func (d *Diff) addUnmatchedCuts(x, other *model.Explanation, how string) {
 	for _, s := range other.Singles { // the single points of failure, which are never truncated
 		known[s.String()] = true
 	}
-	lastListed := math.Inf(-1) // the probability at which the list of other is cut off; -Inf if it is complete or empty
-	listed := len(other.Cuts.Listed)
+	listed := other.Cuts.Listed
 	// Count is nil if there were too many cut sets to count.
-	truncated := other.Cuts.Count == nil || other.Cuts.Count.Cmp(big.NewInt(int64(listed))) != 0
-	if listed > 0 && truncated {
-		lastListed = other.Cuts.Listed[listed-1].Probability
-	}
+	truncated := other.Cuts.Count == nil || other.Cuts.Count.Cmp(big.NewInt(int64(len(listed)))) != 0
+	hasCutoff := truncated && len(listed) > 0
 	for _, c := range x.Cuts.Listed {
-		wouldBeListed := len(c.Events) == 1 || c.Probability > lastListed || math.IsInf(lastListed, -1)
+		wouldBeListed := !hasCutoff || len(c.Events) == 1 || c.Probability > listed[len(listed)-1].Probability
 		if !known[cutKey(c)] && wouldBeListed {
 			d.Cuts = append(d.Cuts, newCutChange(x.Target.Name, how, c))
 		}
@@ -366,8 +373,8 @@ func (d *Diff) addChangedCuts(was, is *model.Explanation) {
 	}
 }
 
-// minFailingChange is the smallest change in the share of failing requests that is reported for a cut set. The share
-// that bad deploys affect varies a little with the number of deploys.
+// minFailingChange is the smallest change in the share of failing requests that is reported for a cut set. Smaller
+// changes are noise: for example, the share for bad deploys shifts a little whenever the number of deploys changes.
 const minFailingChange = 0.01
 
 // cutKey returns a map key that identifies a cut set regardless of the order of its events.
@@ -382,7 +389,8 @@ func cutKey(c model.Cut) string {
 func (d *Diff) Broken(added bool) []string {
 	var broken []string
 	for _, c := range d.Requirements {
-		if c.How == "breaks" || added && c.How == "added" && c.After.Status != model.Pass {
+		newAndUnmet := c.How == "added" && c.After.Status != model.Pass
+		if c.How == "breaks" || (added && newAndUnmet) {
 			broken = append(broken, requirementText(c.Text, c.Name))
 		}
 	}

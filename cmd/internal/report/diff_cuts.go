@@ -12,8 +12,11 @@ import (
 	"nines/model"
 )
 
-// maxCutChanges limits two lists unless --all is given: the changed single points of failure, and the larger cut sets
-// for each service and kind of change. A cut set is a set of events that together make requests fail.
+// A cut set is a set of events that together make requests fail. A set of one event is a single point of failure.
+// A set without events means that requests fail even when every component is up.
+
+// maxCutChanges is the number of changed single points of failure that are listed without --all. The same limit applies
+// to the larger cut sets, for each service and kind of change.
 const maxCutChanges = 6
 
 // sortedCuts returns the changed cut sets: single points of failure first, then the likeliest.
@@ -32,12 +35,12 @@ func (d *Diff) sortedCuts() []cutChange {
 // a sentence. Without --all, a long list is cut to maxCutChanges sentences and a count.
 func (d *Diff) singlePoints() table {
 	var singles []cutChange
-	alwaysFails := map[string]bool{} // services that now fail with everything up; their vanished cut sets are no gain
-	for _, c := range d.sortedCuts() {
-		// A cut set without events means that requests fail although nothing has failed. Such sets come first.
+	alwaysFails := map[string]bool{}   // the services whose requests now fail with everything up
+	for _, c := range d.sortedCuts() { // sets without events come first
 		if len(c.Events) == 0 && c.How == "appears" {
 			alwaysFails[c.Name] = true
 		}
+		// Beside a new empty set, the other cut sets are no longer minimal and so vanish. That is no gain.
 		superseded := alwaysFails[c.Name] && c.How == "vanishes"
 		if len(c.Events) <= 1 && !superseded {
 			singles = append(singles, c)
@@ -107,8 +110,8 @@ func (c cutChange) failingChange() string {
 }
 
 // combinations returns a table of the cut sets of several events that appear, disappear or change. Without --all it
-// leaves out those that cause less than minShare of the service's unavailability, except in a fault tree. It then also
-// lists at most maxCutChanges sets for each service and kind of change.
+// leaves out those that cause less than minShare of the service's unavailability, except in a fault tree.
+// Without --all it also lists at most maxCutChanges sets for each service and kind of change.
 func (d *Diff) combinations() table {
 	t := table{align: "lllrr", head: []string{"SERVICE", "CHANGE", "FAILURES", "PROBABILITY", "DOWN/YEAR"}}
 	unavailability := map[string]float64{} // by service, the higher of the old and new values

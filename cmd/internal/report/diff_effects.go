@@ -63,28 +63,11 @@ func (d *Diff) effects() sortedEffects {
 	var e sortedEffects
 	byText := map[string]*sharedEffect{}
 	for _, c := range d.rankedResults() {
-		name := chart.Clean(c.Name)
-		isNewHeadline := c.How == "added" && len(d.Headline) == 1 && d.inHeadline(c.Name)
-		// The empty cases fall out of the switch, and give the service a block.
-		switch {
-		case c.ViewOf != "" && !d.Complete: // only --all shows views, such as the reads of a store
+		if c.ViewOf != "" && !d.Complete { // only --all shows views, such as the reads of a store
 			continue
-		case isNewHeadline:
-		case c.How == "added" || c.How == "removed":
-			e.rest = append(e.rest, c)
-			continue
-		case d.changesVisibly(c):
-		case c.How == "unchanged":
-			e.unchanged = append(e.unchanged, name)
-			continue
-		case c.How == "unknown":
-			e.unknown = append(e.unknown, name)
-			continue
-		case len(d.otherRows(c)) == 0: // no other measure changes visibly either
-			e.slight = append(e.slight, name)
-			continue
-		case !d.Complete:
-			e.minor = append(e.minor, name)
+		}
+		if !d.deservesBlock(c) {
+			d.addWithoutBlock(&e, c)
 			continue
 		}
 		effect := d.effectOn(c)
@@ -102,6 +85,40 @@ func (d *Diff) effects() sortedEffects {
 	return e
 }
 
+// deservesBlock reports whether a service should get a block, if there is room for one. That is the case if one of its
+// main measures changes visibly. With --all, a change of any other measure is enough. A service that was added or
+// removed gets no block, unless it is the new and only headline service.
+func (d *Diff) deservesBlock(c *resultChange) bool {
+	switch {
+	case c.How == "added":
+		return len(d.Headline) == 1 && d.inHeadline(c.Name)
+	case c.How == "removed":
+		return false
+	case d.changesVisibly(c):
+		return true
+	case c.How == "unchanged" || c.How == "unknown":
+		return false
+	}
+	return d.Complete && len(d.otherRows(c)) > 0
+}
+
+// addWithoutBlock adds a service that deserves no block to the list of e that describes its change.
+func (d *Diff) addWithoutBlock(e *sortedEffects, c *resultChange) {
+	name := chart.Clean(c.Name)
+	switch {
+	case c.How == "added" || c.How == "removed":
+		e.rest = append(e.rest, c)
+	case c.How == "unchanged":
+		e.unchanged = append(e.unchanged, name)
+	case c.How == "unknown":
+		e.unknown = append(e.unknown, name)
+	case len(d.otherRows(c)) == 0: // no measure changes visibly
+		e.slight = append(e.slight, name)
+	default:
+		e.minor = append(e.minor, name)
+	}
+}
+
 // rankedResults returns the headline services first, and otherwise the larger changes of downtime before the smaller.
 // An unknown change counts as the largest.
 func (d *Diff) rankedResults() []*resultChange {
@@ -112,7 +129,7 @@ func (d *Diff) rankedResults() []*resultChange {
 		if c.How == "unchanged" {
 			return 0
 		}
-		return float64(float32(math.Abs(*c.Downtime))) // so that rounding errors do not change the order
+		return float64(float32(math.Abs(*c.Downtime))) // keep 7 digits, so that rounding errors do not change the order
 	}
 	var main, others []*resultChange
 	for i := range d.Results {
@@ -188,7 +205,7 @@ func (d *Diff) otherRows(c *resultChange) [][]string {
 	for _, m := range model.Measures() {
 		repeatsOutages := m == model.CompleteOutages &&
 			was.text(m) == was.text(model.Outages) && is.text(m) == is.text(model.Outages)
-		// A change of an Implied measure also shows in the downtime or in another measure.
+		// An Implied measure is derived from the downtime or from another measure, so its change shows there.
 		redundant := slices.Contains(main, m) || m.Implied() || repeatsOutages
 		if redundant || !Moved(was, is, m) || was.text(m) == is.text(m) {
 			continue
@@ -346,7 +363,10 @@ func (d *Diff) effectBlocks(e sortedEffects, width int) []table {
 // block returns the table for an effect. It names at most limit services. It leaves out the sizes of the changes if
 // they do not fit into width.
 func (e *sharedEffect) block(limit, width int) table {
-	const widestNames = 24 // columns
+	const (
+		mostNames   = 3  // in the caption
+		widestNames = 24 // columns
+	)
 	t := table{kind: inlineKind, head: []string{"", "BEFORE", "AFTER", ""}, align: "lrrr"}
 	for _, row := range e.rows {
 		t.rows = append(t.rows, slices.Clone(row))
@@ -354,7 +374,8 @@ func (e *sharedEffect) block(limit, width int) table {
 	names := e.names()
 	subject := model.JoinNames(names)
 	// Many or long names do not fit into the caption, so all but the first go below the table.
-	if len(names) > 3 || len(names) > 1 && textWidth(subject) > widestNames {
+	tooWide := len(names) > 1 && textWidth(subject) > widestNames
+	if len(names) > mostNames || tooWide {
 		subject = names[0]
 		t.after = append(t.after, "The same for: "+lists.Join(names[1:], limit))
 	}

@@ -60,9 +60,9 @@ func (d *Diff) inHeadline(name string) bool {
 	return d.Headline == nil || slices.Contains(d.Headline, name)
 }
 
-// serviceHeadlines describes the change of the headline service. A second line names another service in two cases: if
-// that service gets worse although the headline service does not, and if only that service changes. For a new model, or
-// if nothing changes noticeably, it returns one line that says so.
+// serviceHeadlines describes the change of the headline service. It also describes another service if that one gets
+// worse while the headline service does not, or gets better while the headline service does not change.
+// For a new model, or if nothing changes noticeably, it returns one line that says so.
 func (d *Diff) serviceHeadlines(width int) ([]string, trend) {
 	var main, others []*resultChange
 	for i := range d.Results {
@@ -75,21 +75,21 @@ func (d *Diff) serviceHeadlines(width int) ([]string, trend) {
 	if d.Old.File == "" { // there is no earlier version
 		return []string{d.newModelText(main)}, neutral
 	}
-	first, firstTrend := d.largestChange(main)
-	second, secondTrend := d.largestChange(others)
-	var lines []string
-	switch {
-	case first != nil:
-		lines = append(lines, d.changeText(first, firstTrend, width)...)
-	case second == nil:
+	mainChange, mainTrend := d.largestChange(main)
+	otherChange, otherTrend := d.largestChange(others)
+	if mainChange == nil && otherChange == nil {
 		return []string{d.noChangeText()}, neutral
-	case len(main) == 1 && main[0].How == "unchanged":
+	}
+	var lines []string
+	if mainChange != nil {
+		lines = append(lines, d.changeText(mainChange, mainTrend, width)...)
+	} else if len(main) == 1 && main[0].How == "unchanged" {
 		lines = append(lines, chart.Clean(main[0].Name)+": no change")
 	}
-	if secondTrend > firstTrend { // neutral < better < worse
-		lines = append(lines, d.changeText(second, secondTrend, width)...)
+	if otherTrend > mainTrend { // neutral < better < worse
+		lines = append(lines, d.changeText(otherChange, otherTrend, width)...)
 	}
-	return lines, max(firstTrend, secondTrend)
+	return lines, max(mainTrend, otherTrend)
 }
 
 // newModelText returns the headline for a model that has no earlier version. It includes the availability if main has
@@ -113,8 +113,11 @@ func (d *Diff) loss(c *resultChange) float64 {
 	case m == model.Durability || m == model.Reliability:
 		was, knownBefore := c.Before.Find(m)
 		is, knownAfter := c.After.Find(m)
-		// Moved ignores a change within the error of the values. Equal texts mean that it is too small to show.
-		if !knownBefore || !knownAfter || !Moved(c.Before, c.After, m) || c.Before.text(m) == c.After.text(m) {
+		if !knownBefore || !knownAfter {
+			return 0
+		}
+		withinError := !Moved(c.Before, c.After, m)
+		if withinError || c.Before.text(m) == c.After.text(m) { // the change may be too small to show
 			return 0
 		}
 		return is.Complement.Value - was.Complement.Value // the complement is the probability of failure
@@ -183,9 +186,9 @@ func (d *Diff) changeText(c *resultChange, t trend, width int) []string {
 	return fill([]string{chart.Clean(c.Name) + ": " + change, values}, " ", width)
 }
 
-// noChangeText returns the headline when no service changes by a known and noticeable amount. If the headline measure
-// of a service moves by an unknown amount of downtime, the text gives its old and new values. Otherwise it says that
-// the effect is unknown, that it is slight, that services were added or removed, or that nothing changes.
+// noChangeText returns the headline when no service changes by a known and noticeable amount. The headline measure of a
+// service may still have moved, although its change of downtime is unknown. The text then gives its old and new values.
+// Otherwise it says that the effect is unknown or slight, that services were added or removed, or that nothing changes.
 func (d *Diff) noChangeText() string {
 	m := d.headlineMeasure()
 	seen := map[string]bool{} // the kinds of change that occur
@@ -250,8 +253,9 @@ func (d *Diff) costChange() string {
 	case extra < 0:
 		return "Costs " + money(-extra) + " less per month"
 	case saved > 0:
-		// Divide the extra cost per year by the hours saved per year.
-		breakEven := threeDigits(extra * model.Year / model.Month / (saved / 3600))
+		extraPerYear := extra * model.Year / model.Month
+		hoursSaved := saved / 3600
+		breakEven := threeDigits(extraPerYear / hoursSaved)
 		return fmt.Sprintf("Costs %s more per month, which pays off if downtime costs over %s per hour",
 			money(extra), money(breakEven))
 	}

@@ -87,7 +87,8 @@ func verdictBlock(caption string, changes []requirementChange, width int) table 
 		}
 	}
 	t.verdicts = foldRequirements(t.verdicts) // copies of a service with the same outcome share a row
-	t.after = sharedFixes(listed, len(t.verdicts) == len(listed), width)
+	rowForEach := len(t.verdicts) == len(listed)
+	t.after = sharedFixes(listed, rowForEach, width)
 	if text := fixAssumptions(listed...); text != "" {
 		t.after = append(t.after, text)
 	}
@@ -114,41 +115,52 @@ func (c requirementChange) row() requirementRow {
 	default:
 		text = was.Measured + " → " + is.Measured
 	}
-	if is.Method == model.Simulated || was != nil && was.Method == model.Simulated {
+	wasSimulated := was != nil && was.Method == model.Simulated
+	if wasSimulated || is.Method == model.Simulated {
 		text += simulatedLabel
 	}
 	row.Mark = sign(is.Status)
 	row.Answer = []string{chart.Clean(text)}
-	// Add the details, which follow the value in answer, if they say why the requirement is undecided. Also add them
-	// for a result that an earlier version saved, which has a Remedy but no Fix and keeps its advice in the details.
-	if is.Status == model.Undecided || is.Fix == nil && is.Remedy != nil {
-		row.Answer = append(row.Answer, is.answer()[1:]...)
+	// Results that an earlier version of nines saved have no Fix. They keep their advice in the details.
+	adviceInDetails := is.Fix == nil && is.Remedy != nil
+	if is.Status == model.Undecided || adviceInDetails {
+		details := is.answer()[1:] // the first line is the value
+		row.Answer = append(row.Answer, details...)
 	}
 	return row
 }
 
-// sharedFixes returns one line for each distinct fix of the listed requirements. If countable is true, each requirement
-// has a row of its own, so a line can refer to "the first 2". A fix without a predicted result is left out if the same
-// change is known to meet another requirement. A fix that is wider than width continues on a second line.
-func sharedFixes(listed []*requirement, countable bool, width int) []string {
-	var advised []*requirement  // the requirements whose fix is shown
+// worthAdvising returns the listed requirements whose fix is worth showing. A fix without a predicted result is only a
+// guess. Such a fix is left out if the same action is known to meet another requirement.
+func worthAdvising(listed []*requirement) []*requirement {
 	enough := map[string]bool{} // the actions that are known to meet some requirement
 	for _, r := range listed {
 		if r.Fix != nil && r.Fix.Enough {
 			enough[r.Fix.Action] = true
 		}
 	}
+	var advised []*requirement
 	for _, r := range listed {
-		// A guess, which is a fix without a predicted result, adds nothing if the same change is enough for another
-		// requirement.
-		if r.Fix != nil && (r.Fix.Enough || r.Fix.Result != "" || !enough[r.Fix.Action]) {
-			advised = append(advised, r)
+		if r.Fix == nil {
+			continue
 		}
+		isGuess := !r.Fix.Enough && r.Fix.Result == ""
+		if isGuess && enough[r.Fix.Action] {
+			continue
+		}
+		advised = append(advised, r)
 	}
+	return advised
+}
+
+// sharedFixes returns one line for each distinct fix of the listed requirements. A fix that is wider than width
+// continues on a second line. rowForEach says that each requirement has a row of its own, so that a line can refer to
+// "the first 2".
+func sharedFixes(listed []*requirement, rowForEach bool, width int) []string {
 	var lines []string
 	previous := "" // the action on the previous line
 	advice := func(r *requirement) string { return r.Fix.label() + r.Fix.Action + r.Fix.condition() }
-	for _, group := range lists.Group(advised, advice) {
+	for _, group := range lists.Group(worthAdvising(listed), advice) {
 		shared := *group[0].Fix
 		var results []string
 		for _, r := range group {
@@ -161,14 +173,15 @@ func sharedFixes(listed []*requirement, countable bool, width int) []string {
 			shared.Action = "the same"
 		}
 		previous = group[0].Fix.Action
-		lines = append(lines, shared.lines(fixScope(group, listed, countable), width)...)
+		lines = append(lines, shared.lines(fixScope(group, listed, rowForEach), width)...)
 	}
 	return lines
 }
 
 // fixScope returns a phrase such as " for both" that says which of the listed requirements are in group and so share a
-// fix. It returns "" if only one requirement is listed. For countable, see sharedFixes.
-func fixScope(group, listed []*requirement, countable bool) string {
+// fix. It returns "" if only one requirement is listed. It counts rows, as in " for the first 2", only if rowForEach
+// says that each requirement has a row of its own.
+func fixScope(group, listed []*requirement, rowForEach bool) string {
 	switch n := len(group); {
 	case len(listed) == 1:
 		return ""
@@ -176,7 +189,7 @@ func fixScope(group, listed []*requirement, countable bool) string {
 		return " for both"
 	case n == len(listed):
 		return fmt.Sprintf(" for all %d", n)
-	case n > 1 && countable && slices.Equal(group, listed[:n]):
+	case n > 1 && rowForEach && slices.Equal(group, listed[:n]):
 		return fmt.Sprintf(" for the first %d", n)
 	}
 	// Use the short name of a requirement, unless another listed requirement has the same one.
