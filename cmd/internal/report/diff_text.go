@@ -89,29 +89,31 @@ func (d *Diff) writeChanges(b *strings.Builder, style Style) {
 	if len(d.Changes) > 0 {
 		b.WriteString("\n")
 	}
-	const continuation = "    "
-	styles := map[string]lipgloss.Style{"+": style.success, "-": style.failure, "~": style.warning}
-	// put writes text after its sign. A text that needs several lines is wrapped again, to leave room for their indent.
-	put := func(margin, sign, text string) {
-		lines := wrap(chart.Clean(text), style.width-len(margin)-len(sign)-1)
-		if len(lines) > 1 {
-			lines = wrap(chart.Clean(text), style.width-len(margin)-len(continuation))
-		}
-		lead := styles[sign].Render(sign) + " "
-		for _, line := range lines {
-			fmt.Fprintf(b, "%s%s%s\n", margin, lead, line)
-			lead = continuation
-		}
-	}
 	for _, c := range d.Changes {
-		margin := " "
+		indent := " "
 		if c.How == "changed" {
-			put(margin, "~", c.heading())
-			margin = "     "
+			style.signedLine(b, indent, "~", c.heading())
+			indent = "     "
 		}
 		for _, line := range c.Lines {
-			put(margin, line[:1], line[2:]) // each line starts with a sign and a space
+			style.signedLine(b, indent, line[:1], line[2:]) // each line starts with a sign and a space
 		}
+	}
+}
+
+// signedLine writes one line of a diff to b: the indent, the sign ("+", "-" or "~") in its color, and the text.
+// A long text continues on further lines.
+func (s Style) signedLine(b *strings.Builder, indent, sign, text string) {
+	const continuation = "    "
+	lines := wrap(chart.Clean(text), s.width-len(indent)-len(sign)-1)
+	if len(lines) > 1 { // wrap again, to leave room for the deeper indent of the later lines
+		lines = wrap(chart.Clean(text), s.width-len(indent)-len(continuation))
+	}
+	colors := map[string]lipgloss.Style{"+": s.success, "-": s.failure, "~": s.warning}
+	lead := colors[sign].Render(sign) + " "
+	for _, line := range lines {
+		fmt.Fprintf(b, "%s%s%s\n", indent, lead, line)
+		lead = continuation
 	}
 }
 

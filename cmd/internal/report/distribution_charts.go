@@ -73,22 +73,16 @@ func DowntimeChart(v Variant, r *Result) *chart.Distribution {
 
 // fillDistribution fills a chart with the survival function and the histogram of s, and marks the mean and the median.
 // The survival function is the share of the values that exceed each x.
-// The chart ends at the 99th percentile or, if that is zero, at the first quantile that is not.
 func fillDistribution(g *chart.Distribution, s *spread) {
-	const lastQuantile = 0.99
-	curve := []model.Quantile{{}} // a share P of the values is at most Value; start at the origin
-	for _, q := range s.curve {
-		if quantity.Finite(q.Value) && (q.P <= lastQuantile || curve[len(curve)-1].Value == 0) {
-			curve = append(curve, q)
-		}
-	}
+	curve := drawnQuantiles(s.curve)
 	low := func(q model.Quantile) float64 { return q.Low }
 	high := func(q model.Quantile) float64 { return q.High }
 	value := func(q model.Quantile) float64 { return q.Value }
 
 	// The band around the survival function comes from the curves through the quantiles' lower and upper bounds.
 	for i, q := range curve {
-		if i+1 == len(curve) || curve[i+1].Value != 0 { // of several zero quantiles, draw only the last
+		nextIsZero := i+1 < len(curve) && curve[i+1].Value == 0
+		if !nextIsZero { // of several zero quantiles, draw only the last
 			above := 1 - q.P
 			g.Above = append(g.Above, chart.Point{
 				X:    q.Value,
@@ -114,6 +108,25 @@ func fillDistribution(g *chart.Distribution, s *spread) {
 	if mean := orElse(s.Mean.Value, 0); mean > 0 {
 		g.Marks = append(g.Marks, chart.Mark{Name: "mean: " + quantity.ProseDuration(mean), At: mean})
 	}
+}
+
+// drawnQuantiles returns the origin, followed by the finite quantiles up to the 99th percentile. If all of those are
+// zero, the list continues to the first quantile that is not. A quantile says that a share P of the values is at most
+// Value.
+func drawnQuantiles(quantiles []model.Quantile) []model.Quantile {
+	const lastQuantile = 0.99
+	var origin model.Quantile
+	curve := []model.Quantile{origin}
+	for _, q := range quantiles {
+		if !quantity.Finite(q.Value) {
+			continue
+		}
+		allZeroSoFar := curve[len(curve)-1].Value == 0
+		if q.P <= lastQuantile || allZeroSoFar {
+			curve = append(curve, q)
+		}
+	}
+	return curve
 }
 
 // shareAt returns the cumulative distribution function at x, interpolated linearly between quantiles. The value

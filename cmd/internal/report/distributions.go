@@ -180,7 +180,8 @@ func errorBudgetTable(caption string, limits []limit) table {
 	for _, l := range limits {
 		slo := quantity.ShortShare(model.ProbOf(l.Availability))
 		if q := l.Requirement; q != "" {
-			slo = q[max(0, strings.IndexAny(q, "<>")):] // from the operator on
+			operator := max(0, strings.IndexAny(q, "<>"))
+			slo = q[operator:] // "shop.availability >= 99.9%" becomes ">= 99.9%"
 		}
 		t.rows = append(t.rows, []string{
 			chart.Clean(slo), quantity.Duration(l.Downtime), shareEstimate(l.Kept), shareEstimate(l.Exhausted),
@@ -205,7 +206,7 @@ func beginsAndEnds(caption string, d *distributions) table {
 }
 
 // byFrequency returns the causes sorted by the share of the outages that each starts or ends, whichever is larger.
-// A failover starts no outage, but can end most of them.
+// The larger share counts because some causes, such as a failover, start no outage but can end most of them.
 func byFrequency(causes []cause) []cause {
 	frequency := func(c cause) float64 { return max(seenShare(c.Begins), seenShare(c.Ends)) }
 	return slices.SortedStableFunc(slices.Values(causes), func(a, b cause) int {

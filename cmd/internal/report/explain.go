@@ -58,11 +58,7 @@ func (r *Explained) document(int) *document {
 		s := v.describe()
 		values = append(values, s.Shown...)
 		missing = append(missing, s.Missing...)
-		// Amounts get "≈" if they derive from an approximate total, or if a fix was simulated. The header must then
-		// mention approximations, unless the total itself is simulated.
-		hasMarks := v.hasDerivedValues() && v.isRough() || slices.ContainsFunc(v.Improvements, isSimulated)
-		// Sampled means that the summary shows a likely range, which is approximate too.
-		approximate = approximate || s.Sampled || hasMarks && quantity.FormOf(v.total()) != quantity.Simulated
+		approximate = approximate || s.Sampled || v.marksApproximations() // Sampled: the summary has a likely range
 		blocks = append(blocks, v.blocks()...)
 	}
 	blocks = append(blocks, r.calls(), r.detectors(), r.requirements(), r.notShown(hidden))
@@ -76,6 +72,17 @@ func (r *Explained) document(int) *document {
 		d.caveat = "PARTIAL: stopped early"
 	}
 	return d
+}
+
+// marksApproximations reports whether the header must mention approximations because some amounts are marked with "≈".
+// An amount has that mark if it derives from an approximate total downtime, or from a simulated fix. If the total
+// itself is simulated, the header needs no such remark.
+func (v targetView) marksApproximations() bool {
+	if quantity.FormOf(v.total()) == quantity.Simulated {
+		return false
+	}
+	roughAmounts := v.hasDerivedValues() && v.isRough()
+	return roughAmounts || slices.ContainsFunc(v.Improvements, isSimulated)
 }
 
 // limitedNotes returns a block with at most maxNotes notes, or with all of them if --all is given.
@@ -119,46 +126,53 @@ func (r *Explained) notShown(hidden []model.Target) table {
 // infiniteRRWCode is the code of the note about an infinite risk reduction worth.
 const infiniteRRWCode = "N211"
 
-// explanationNotes returns the notes about the values that the text shows, and about the missing ones that it reports as
-// unknown. It drops most notes that concern only the hidden services.
+// explanationNotes returns the notes about the given values, which the text shows, and about the missing values, which
+// it reports as unknown. It drops most notes that concern only the hidden services.
 func (r *Explained) explanationNotes(hidden []model.Target, values, missing []summary.Shown) []model.Diagnostic {
-	anyShown := func(matches func(x *model.Explanation) bool) bool {
-		return slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return matches(&x) })
-	}
-	irrelevant := func(d model.Diagnostic) bool {
-		switch d.Code {
-		// The first three codes are reasons why a measure has no value.
-		case model.NoRecurrence.Code(), model.ComplexDeploys.Code(), model.MayNeverFail.Code():
-			return true // notesAbout adds them again if the summary lacks a value for one of these reasons
-		case summary.SimulatedCode:
-			// The note about simulation matters only if a shown service was simulated.
-			return !anyShown(func(x *model.Explanation) bool { return x.Spread != nil })
-		case infiniteRRWCode:
-			if !slices.Contains(r.Columns, "rrw") {
-				return true
-			}
-		}
-		// A note belongs to the service at whose declaration it points. The warning that a result rests on
-		// independent failures is kept even for a hidden service.
-		aboutHidden := slices.ContainsFunc(hidden, func(t model.Target) bool { return t.Pos == d.Pos })
-		aboutShown := anyShown(func(x *model.Explanation) bool { return x.Target.Pos == d.Pos })
-		return aboutHidden && !aboutShown && d.Code != summary.IndependenceCode
-	}
 	report := r.Report
-	report.Diagnostics = slices.DeleteFunc(slices.Clone(r.Diagnostics), irrelevant)
-	// The callback says which absent values deserve a note. Budget is nil if the causes of downtime are unknown.
-	notes := report.notesAbout(values, func(service string, m model.Measure) bool {
-		if m == model.CausesOfDowntime {
-			return anyShown(func(x *model.Explanation) bool { return x.Target.Name == service && x.Budget == nil })
+	report.Diagnostics = nil
+	for _, d := range r.Diagnostics {
+		if r.isRelevant(d, hidden) {
+			report.Diagnostics = append(report.Diagnostics, d)
+		}
+	}
+	absenceNeedsNote := func(service string, m model.Measure) bool {
+		if m == model.CausesOfDowntime { // Budget is nil if they are unknown
+			return slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool {
+				return x.Target.Name == service && x.Budget == nil
+			})
 		}
 		return slices.ContainsFunc(missing, func(v summary.Shown) bool { return v.Service == service && v.Measure == m })
-	})
+	}
+	notes := report.notesAbout(values, absenceNeedsNote)
 	for i := range notes {
 		if notes[i].Code == model.Unattributed.Code() {
 			notes[i].Help = "" // the help would suggest nines explain, which is the command that is running
 		}
 	}
 	return notes
+}
+
+// isRelevant reports whether a diagnostic belongs in a text that shows the explanations of r, but not the hidden
+// services.
+func (r *Explained) isRelevant(d model.Diagnostic, hidden []model.Target) bool {
+	switch d.Code {
+	case model.NoRecurrence.Code(), model.ComplexDeploys.Code(), model.MayNeverFail.Code():
+		// These say why a measure has no value. notesAbout adds them again if the summary lacks such a value.
+		return false
+	case summary.SimulatedCode: // it matters only if a shown service was simulated
+		return slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return x.Spread != nil })
+	case summary.IndependenceCode: // a result rests on independent failures; keep this even for a hidden service
+		return true
+	case infiniteRRWCode:
+		if !slices.Contains(r.Columns, "rrw") {
+			return false
+		}
+	}
+	// A note belongs to the service at whose declaration it points.
+	aboutHidden := slices.ContainsFunc(hidden, func(t model.Target) bool { return t.Pos == d.Pos })
+	aboutShown := slices.ContainsFunc(r.Explanations, func(x model.Explanation) bool { return x.Target.Pos == d.Pos })
+	return aboutShown || !aboutHidden
 }
 
 // nextStep suggests the command to run next. That is nines improve if a service has a fix that can be written into the
@@ -168,14 +182,16 @@ func (r *Explained) nextStep() string {
 	for i := range r.Explanations {
 		v := targetView{Explained: r, Explanation: &r.Explanations[i]}
 		editable := slices.ContainsFunc(v.Improvements, func(i model.Improvement) bool { return i.Edits != nil })
+		hasYearlyDowntime := !v.inProbabilities() && v.Down > 0 && v.Down < 1
 		// nines improve needs a yearly downtime to reduce, and a fix that it can write into the model.
-		if v.inProbabilities() || !(v.Down > 0 && v.Down < 1) || !editable {
+		if !hasYearlyDowntime || !editable {
 			continue
 		}
 		command := "nines improve"
 		purpose := " combines fixes to reach a target."
 		// Name the service if the user did, or if there are several and no missed SLO points to one of them.
-		if r.Selected || len(r.Explanations) > 1 && !r.MissesSLO {
+		ambiguous := len(r.Explanations) > 1 && !r.MissesSLO
+		if r.Selected || ambiguous {
 			command += " --system " + shellWord(chart.Clean(v.Target.Name))
 			purpose = " combines fixes."
 		}
@@ -288,9 +304,11 @@ func (v targetView) blocks() []table {
 // summary returns the headline of the service and the lines below it.
 func (v targetView) summary() table { return summaryBlock(v.describe(), v.Diagnostics) }
 
-// describe returns the summary that eval gives of the service, with the additions of explain. The summary is a single
-// line for a fault tree, and for a service that is never down. It is also a single line for a mission, unless the
-// headline is the chance of surviving the mission.
+// describe returns the summary that eval gives of the service, with the additions of explain. In three cases it returns
+// only a single line:
+//   - The model is a fault tree.
+//   - The service is never down.
+//   - The explanation is for the end of a mission, but the headline is not the chance of surviving that mission.
 func (v targetView) describe() summary.Summary {
 	service := summary.Service{Result: v.Result}
 	options := summary.Options{Timed: v.Timed}
@@ -358,7 +376,8 @@ func (v targetView) isRough() bool { return quantity.FormOf(v.total()) != quanti
 // hasDerivedValues reports whether the explanation has amounts that are derived from the total downtime. It does if it
 // has a calculated probability of being down, or a list of causes.
 func (v targetView) hasDerivedValues() bool {
-	return !math.IsNaN(v.Down) && v.Spread == nil || v.Budget != nil
+	calculated := !math.IsNaN(v.Down) && v.Spread == nil // Spread is set by a simulation
+	return calculated || v.Budget != nil
 }
 
 // marked adds the mark of an approximation to a derived value, if the total is approximate.

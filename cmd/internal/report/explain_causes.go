@@ -117,9 +117,10 @@ func (v targetView) dividedCauses() table {
 func (v targetView) outagesOf(c summary.Cause) string {
 	share := 0.0 // of all outages
 	for _, entry := range c.Entries {
-		// Find the importance of the whole component, not of one failure mode. It has the share of outages started.
-		i := slices.IndexFunc(v.Importance, func(i model.Importance) bool {
-			return i.Name == v.starterOf(entry) && i.Cause == entry.Cause && !i.Mode
+		// Find the importance of the whole component, not of one failure mode. Its Outages field is the share of the
+		// outages that the component starts.
+		i := slices.IndexFunc(v.Importance, func(event model.Importance) bool {
+			return event.Name == v.starterOf(entry) && event.Cause == entry.Cause && !event.Mode
 		})
 		if i >= 0 && v.Importance[i].Outages > 0 {
 			share += v.Importance[i].Outages
@@ -137,8 +138,9 @@ func (v targetView) outagesOf(c summary.Cause) string {
 
 // starterOf returns the name of the event whose outages are counted in the row of a cause.
 //
-// A component X can have two rows: one for X, and one for the time until its failures are detected. The Subject of both
-// is X. The outages of X are counted in its own row, or in the row of the detection time if that is its only row.
+// That is usually the name of the cause itself. The exception is a cause that represents the time until the failures of
+// a component are detected. Its Subject is that component. If the component has no row of its own, its outages are
+// counted in the row of the detection time.
 func (v targetView) starterOf(cause model.Cost) string {
 	hasOwnRow := slices.ContainsFunc(v.Budget, func(c model.Cost) bool {
 		return c.Name == cause.Subject() && c.Cause == cause.Cause
@@ -178,12 +180,11 @@ func (v targetView) unlisted(rows []summary.Cause) []string {
 }
 
 // singlePointTable lists the single points of failure, each with the downtime that it would cause on its own.
-// A long list is cut to summary.MaxCauses rows, unless --all or Each is set.
+// A long list is cut to summary.MaxCauses rows; see shortensList.
 func (v targetView) singlePointTable() table {
 	t := table{align: "lrrl", head: []string{"CAUSE", v.downHead(), "IMPACT", ""}}
 	listed := v.Singles
-	// Each lifts the limit too. One extra row is allowed, because "and 1 more" would take the same room.
-	if !v.Complete && !v.Each && len(listed) > summary.MaxCauses+1 {
+	if v.shortensList(len(listed)) {
 		listed = listed[:summary.MaxCauses]
 		t.after = append(t.after, fmt.Sprintf("and %d more", len(v.Singles)-len(listed)))
 	}
@@ -202,12 +203,19 @@ func (v targetView) singlePointTable() table {
 	return t.inline("Single points of failure")
 }
 
-// singlePoints returns a remark if requests fail with everything up, if there is no single point of failure, or if
-// some could not be calculated. It returns "" in all other cases, if the service is never down, and if it was
-// simulated and has too many cut sets to count.
+// shortensList reports whether a list of n causes is cut to summary.MaxCauses rows. It is never cut with --all, or if
+// the user asked to see each cause. One extra row is allowed, because "and 1 more" would take the same room.
+func (v targetView) shortensList(n int) bool {
+	return !v.Complete && !v.Each && n > summary.MaxCauses+1
+}
+
+// singlePoints returns a remark on the single points of failure, or "" if none is needed. The remark says that requests
+// fail with everything up, that there is no single point of failure, or that some could not be calculated.
+// There is no remark if the service is never down, or if it was simulated and has too many cut sets to count.
 func (v targetView) singlePoints() string {
+	cutSetsUnknown := v.Spread != nil && v.Cuts.Count == nil
 	switch {
-	case v.Down == 0 || v.Spread != nil && v.Cuts.Count == nil: // never down, or simulated and too large for cut sets
+	case v.Down == 0 || cutSetsUnknown:
 		return ""
 	case v.alwaysDown():
 		return "Some requests fail even when every component is up."
@@ -288,12 +296,14 @@ func (v targetView) failsAlone(c summary.Cause) (share float64, single bool) {
 // outageCauses lists the causes that started and ended the outages of a simulated service. If the causes of its
 // downtime are known, this list is shown only with --all. It is empty for a service that was not simulated.
 func (v targetView) outageCauses() table {
-	if v.Spread == nil || v.Budget != nil && !v.Complete {
+	simulated := v.Spread != nil
+	downtimeDivided := v.Budget != nil
+	if !simulated || (downtimeDivided && !v.Complete) {
 		return table{}
 	}
 	t := table{align: "lrr", head: []string{"CAUSE", "STARTS", "ENDS"}}
 	causes := byFrequency(newDistributions(v.Spread).Causes)
-	if !v.Complete && !v.Each && len(causes) > summary.MaxCauses+1 {
+	if v.shortensList(len(causes)) {
 		t.after = append(t.after, fmt.Sprintf("and %d more (--all lists them)", len(causes)-summary.MaxCauses))
 		causes = causes[:summary.MaxCauses]
 	}
@@ -323,7 +333,7 @@ func (v targetView) losses() table {
 	return t.withCaption("If one failure domain goes down")
 }
 
-// sameOutcome reports whether two lost failure domains are members of one array and have the same effect.
+// sameOutcome reports whether two failure domains are members of one array, and their outages have the same effect.
 func sameOutcome(a, b model.Loss) bool {
 	return model.Array(a.Domain.Name) == model.Array(b.Domain.Name) && a.Up == b.Up &&
 		quantity.Same(a.Answered, b.Answered) && slices.Equal(culprits(a), culprits(b))

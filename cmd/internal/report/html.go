@@ -51,7 +51,7 @@ type Declared struct {
 }
 
 // CopyRanges copies the likely range of each value from Explained to Answer. A likely range shows how a value varies
-// with the uncertain params, and is calculated only for the explained services.
+// with the uncertain params. It is calculated only for the explained services.
 func (p *Page) CopyRanges() {
 	for _, explained := range p.Explained.Results {
 		r := p.Answer.ResultOf(explained.Name)
@@ -164,8 +164,8 @@ func (v *pageData) fill() {
 }
 
 // setTitle names the page after the model and its headline service, which is the service that the summary is about.
-// The title is "Model: service", or uses the only one of the two that exists, or is "Reliability report". The subtitle
-// names the file, the scenario and the params that were set.
+// The title is "Model: service". If the model has no title or no single headline service, the page is named after the
+// other one, or else "Reliability report". The subtitle names the file, the scenario and the params that were set.
 func (v *pageData) setTitle() {
 	v.Subtitle = strings.Join(v.Answer.words(), " · ")
 	title := chart.Clean(v.Answer.Model)

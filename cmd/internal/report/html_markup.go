@@ -258,7 +258,8 @@ func (b *markup) table(t *htmlTable) {
 	for _, row := range t.Rows {
 		b.put("<tr>")
 		for i := range row {
-			b.cell(&row[i], i == 0)
+			isHeading := i == 0
+			b.cell(&row[i], isHeading)
 		}
 		b.put("</tr>\n")
 	}
@@ -270,9 +271,9 @@ func (b *markup) table(t *htmlTable) {
 	}
 }
 
-// cell writes a cell of a table. The first cell of a row is its heading. A cell of class "group" spans the whole row,
-// and a cell of class "bar" shows a bar.
-func (b *markup) cell(c *cell, first bool) {
+// cell writes a cell of a table. isHeading is set for the first cell of a row. A cell of class "group" spans the whole
+// row, and a cell of class "bar" shows a bar.
+func (b *markup) cell(c *cell, isHeading bool) {
 	switch c.Class {
 	case "group":
 		// A colspan of 99 is more than any table has columns.
@@ -285,14 +286,13 @@ func (b *markup) cell(c *cell, first bool) {
 		return
 	}
 	element := raw("td")
-	if first {
+	if isHeading {
 		element = "th"
 		b.put(`<th scope="row"`)
+		b.putIfSet(` class="%s"`, c.Class)
 	} else {
 		b.put("<td")
-	}
-	b.putIfSet(` class="%s"`, c.Class)
-	if !first {
+		b.putIfSet(` class="%s"`, c.Class)
 		// On a phone, the style sheet shows the heading of the column beside the cell.
 		b.putIfSet(` data-head="%s"`, c.Head)
 	}

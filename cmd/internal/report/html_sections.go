@@ -25,13 +25,12 @@ func (v *pageData) requirements() []block {
 }
 
 // perService calls blocksOf for each explained service, and joins the results. The first service that has blocks is
-// shown open, under its name unless the title of the page has that name. Each later one is collapsed below its name.
+// shown open, and each later one is collapsed. Each gets its name as a heading, unless the page title already names it.
 func (v *pageData) perService(blocksOf func(targetView) []block) []block {
 	var all []block
 	for i := range v.explained.Explanations {
 		x := &v.explained.Explanations[i]
 		blocks := blocksOf(targetView{Explained: v.explained, Explanation: x})
-		// The title of the page already names such a service, so its blocks need no heading.
 		namedInTitle := i == 0 && (len(v.explained.Explanations) == 1 || v.isOnlyHeadline(x.Target.Name))
 		switch {
 		case len(blocks) == 0:
@@ -64,7 +63,7 @@ func (v *pageData) causesTitle() string {
 // causes returns the blocks that explain why a service goes down: its causes of downtime, its single points of failure,
 // and the failures that it does not survive.
 func (v *pageData) causes(t targetView) []block {
-	// An explanation has no time to failure, so its summary takes the values that the first screen shows.
+	// An explanation has no time to failure. Summarize a copy of it that has the values of the first screen.
 	complete := *t.Explanation
 	if r := v.Answer.ResultOf(t.Target.Name); r != nil && len(r.Measures) > 0 {
 		result := r.toModel()
@@ -257,11 +256,13 @@ func (v *pageData) notes() (onModel, onSolver []pageNote) {
 		}
 	}
 	solverCodes := []string{model.BoundsCode, model.EstimateCode, model.SimplifiedCode, summary.SimulatedCode}
-	for _, d := range v.Answer.notesOn(func(model.Measure) bool { return true }) {
-		// A note on a missing value is about the solver, unless the model lacks repair times or a limit left a
-		// service without any result.
-		needsInput := d.Code == model.NoRepairTime.Code() || d.Code == model.NoAnswerCode
-		if slices.Contains(solverCodes, d.Code) || (model.IsAbsenceCode(d.Code) && !needsInput) {
+	everyMeasure := func(model.Measure) bool { return true }
+	for _, d := range v.Answer.notesOn(everyMeasure) {
+		// Most notes on a missing value are about the solver. Two go with the model: that it lacks repair times,
+		// and that a service has no result at all.
+		listedWithModel := d.Code == model.NoRepairTime.Code() || d.Code == model.NoAnswerCode
+		solverGaveNoValue := model.IsAbsenceCode(d.Code) && !listedWithModel
+		if slices.Contains(solverCodes, d.Code) || solverGaveNoValue {
 			add(&onSolver, d)
 		} else {
 			add(&onModel, d)

@@ -112,13 +112,17 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 
 	x := v.explanationOf(service.Target.Name)
 	total, _ := service.Find(model.Downtime)
+	// At is the length of the mission if nothing is repaired. Otherwise x describes the steady state, which is of no
+	// interest if the headline is about surviving a mission.
+	explainsMission := x != nil && x.At > 0
+	if measure == model.Reliability && !explainsMission {
+		return
+	}
 	var causes *htmlTable
-	// Budget lists the causes of downtime. At is the length of the mission if nothing is repaired. Spread holds the
-	// results of a simulation.
+	// Budget lists the causes of downtime. Spread holds the results of a simulation.
 	switch {
-	case x != nil && x.At > 0:
+	case explainsMission:
 		causes = v.causesPanel("Most likely causes of failure", x.Budget, nil)
-	case measure == model.Reliability: // the steady state, which the causes of downtime describe, is not of interest
 	case total.Value > 0 && len(service.Budget) > 0:
 		causes = v.causesPanel("Largest causes of downtime", service.Budget, &total)
 	case total.Value > 0 && x != nil && len(x.Budget) > 0: // only the explanation has the causes
@@ -131,8 +135,7 @@ func (v *pageData) summarizeService(s *firstScreen, service *summary.Service, op
 		s.Panels = append(s.Panels, block{Table: causes})
 		s.approximate = s.approximate || quantity.FormOf(total) == quantity.Simulated // its shares are rounded
 	}
-	// Fixes are left out if the headline is about a mission but they were calculated for the steady state.
-	if x != nil && len(v.Fixes.List) > 0 && (x.At > 0 || measure != model.Reliability) {
+	if x != nil && len(v.Fixes.List) > 0 {
 		s.Panels = append(s.Panels, v.fixesPanel(s, x, total))
 	}
 }
@@ -185,7 +188,7 @@ func (v *pageData) triggersPanel(causes []model.Cause) *htmlTable {
 // downtimeOrShare formats the downtime of a cause as a time per year, and returns true. If the total downtime is too
 // short or too uncertain for that, it returns the cause's share and false.
 func downtimeOrShare(c summary.Cause, total model.Value) (text string, timed bool) {
-	const shortestTotal = 1 // in seconds per year; the smallest listed cause is then a millisecond
+	const shortestTotal = 1 // in seconds per year; below it, a listed cause could be under a millisecond
 	downtime, share := c.Amounts(total)
 	if downtime == "" || total.Value < shortestTotal {
 		return share, false
@@ -253,11 +256,9 @@ func (v *pageData) summarizeComparison(s *firstScreen, services []summary.Servic
 		s.Tiles = append(s.Tiles, tile{KeyNumber: n})
 	}
 	switch {
-	case best < 0:
-		// No service has a result.
-	case best == worst:
+	case best >= 0 && best == worst:
 		addTile(best, "")
-	default:
+	case best >= 0:
 		addTile(best, "Highest: "+displayName(services[best].Target))
 		addTile(worst, "Lowest: "+displayName(services[worst].Target))
 	}
@@ -285,16 +286,18 @@ func comparisonChart(services []summary.Service, all []summary.KeyNumbers, measu
 			longest = max(longest, k.Nines)
 		}
 	}
-	first := 0 // the first key number that gets a column
 	for i, k := range all {
 		bar := barCell(k.Nines / cmp.Or(longest, 1)) // cmp.Or avoids a division by 0
 		bar.Text = k.Numbers[0].Detail
-		if measure == model.Durability { // its first key number is the nines
-			t.Head[1].Text = "Nines of durability"
+		if measure == model.Durability {
 			bar.Text = k.Numbers[0].Value
-			first = 1
 		}
 		t.Rows = append(t.Rows, []cell{{Text: displayName(services[i].Target)}, bar})
+	}
+	first := 0                       // the first key number that gets a column
+	if measure == model.Durability { // its first key number is the nines, which the bars already show
+		t.Head[1].Text = "Nines of durability"
+		first = 1
 	}
 	// addColumn appends a column with the text for each service, unless all texts are empty.
 	addColumn := func(label string, textOf func(i int) string) {
@@ -335,16 +338,24 @@ func comparisonChart(services []summary.Service, all []summary.KeyNumbers, measu
 
 // sharedFacts returns the lines that all compared services have in common, such as the running cost of the model.
 func sharedFacts(all []summary.KeyNumbers) []summary.Line {
-	shared := slices.Clone(all[0].Lines)
-	for _, k := range all[1:] {
-		// Drop the lines that k does not have.
-		shared = slices.DeleteFunc(shared, func(line summary.Line) bool {
-			return !slices.ContainsFunc(k.Lines, func(other summary.Line) bool {
-				return other.Label == line.Label && slices.Equal(other.Text, line.Text)
-			})
-		})
+	var shared []summary.Line
+	for _, line := range all[0].Lines {
+		if allHaveLine(all[1:], line) {
+			shared = append(shared, line)
+		}
 	}
 	return shared
+}
+
+// allHaveLine reports whether every element of all has a line with the same label and text as line.
+func allHaveLine(all []summary.KeyNumbers, line summary.Line) bool {
+	same := func(other summary.Line) bool { return other.Label == line.Label && slices.Equal(other.Text, line.Text) }
+	for _, k := range all {
+		if !slices.ContainsFunc(k.Lines, same) {
+			return false
+		}
+	}
+	return true
 }
 
 // summarizeFaultTree fills the first screen with the probability of each top event. A probability may need an exponent.
@@ -415,7 +426,8 @@ func (v *pageData) sloOf(name string) *requirement {
 	list := v.Required.Reports[0].Requirements
 	for i := range list {
 		q := &list[i]
-		if q.Name != name || q.Bound == nil || q.Limit != nil { // a Limit applies to single windows, not to the average
+		// A requirement with a Limit is about the downtime in single windows, such as months, not about the average.
+		if q.Name != name || q.Bound == nil || q.Limit != nil {
 			continue
 		}
 		allowed, isSLO := summary.AllowedDowntime(model.Measure(q.Measure), q.Operator == ">=", *q.Bound, model.Year)

@@ -32,7 +32,7 @@ type cell struct {
 // barCell returns a cell with a bar. share is its length relative to the longest.
 // It is limited to the range from 0 to 1, and NaN counts as 0.
 func barCell(share float64) cell {
-	if !(share > 0) { // also true for NaN
+	if share <= 0 || math.IsNaN(share) {
 		share = 0
 	}
 	return cell{Class: "bar", Bar: math.Round(1000*min(share, 1)) / 10} // a percentage with one decimal
@@ -43,9 +43,11 @@ func barCell(share float64) cell {
 func tableBlocks(tables ...table) []block {
 	var blocks []block
 	for _, t := range tables {
+		if t.kind == nextKind { // the reader of a page is not at a command line
+			continue
+		}
 		caption := strings.Join(t.caption, " ")
 		switch {
-		case t.kind == nextKind: // drop the suggested command, because the reader of a page is not at a command line
 		case t.kind == listKind: // labeled lines, such as those of a summary
 			facts := block{Text: withoutEmpty(caption), Facts: factsOfRows(t.rows)}
 			blocks = append(blocks, facts, block{Text: t.after})
@@ -114,7 +116,12 @@ func newHTMLTable(t table) *htmlTable {
 		list := make([]cell, len(texts))
 		for i, text := range texts {
 			list[i].Text = strings.ReplaceAll(text, "● ", "●\u00a0") // keeps a mark on the line of its name
-			list[i].Class = map[byte]string{'r': "right", 'c': "code"}[align[i]]
+			switch align[i] {
+			case 'r':
+				list[i].Class = "right"
+			case 'c':
+				list[i].Class = "code"
+			}
 			list[i].Line = lineOfPlace(text)
 			if i < len(t.head) {
 				list[i].Head = t.head[i]
@@ -144,8 +151,8 @@ func newHTMLTable(t table) *htmlTable {
 // linePrefix starts a cell that refers to a line of the model file.
 const linePrefix = "line "
 
-// lineOfPlace is the inverse of Report.place for a line of the model file. It returns 0 for any other text. The tables
-// that the page shares with the text output have no other record of the line.
+// lineOfPlace returns the number in a cell such as "line 12", which Report.place writes. It returns 0 for any other
+// text. The page has to parse the cell, because a table of the text output holds only strings.
 func lineOfPlace(text string) int {
 	number, isPlace := strings.CutPrefix(text, linePrefix)
 	if !isPlace {

@@ -40,11 +40,12 @@ func (v *pageData) titleOf(name string, numbered bool) string {
 	}
 	// In a name such as zone[1].web[2], the last segment has the index, and the rest names what contains it.
 	dot := strings.LastIndexByte(name, '.')
-	if _, index, indexed := strings.Cut(name[dot+1:], "["); indexed && numbered {
+	lastSegment := name[dot+1:]
+	if _, index, indexed := strings.Cut(lastSegment, "["); indexed && numbered {
 		title += " " + strings.TrimSuffix(index, "]")
 	}
 	if dot > 0 {
-		title += " in " + v.titleOf(name[:dot], true)
+		title += " in " + v.titleOf(name[:dot], true) // the container always keeps its index
 	}
 	return title
 }
@@ -72,7 +73,8 @@ func (v *pageData) causeTitle(c summary.Cause) string {
 // fixTitle describes a fix with titles in place of names, as in "Add a second PostgreSQL primary".
 func (v *pageData) fixTitle(fix model.Improvement) string {
 	// The title has an index only if the fix changes one particular component and does not add another.
-	fix.Subject.Name = v.titleOf(fix.Subject.Name, fix.Parts == 1 && !fix.Change.Adds())
+	numbered := fix.Parts == 1 && !fix.Change.Adds()
+	fix.Subject.Name = v.titleOf(fix.Subject.Name, numbered)
 	if fix.Where != "" {
 		fix.Where = v.titleOf(fix.Where, true)
 	}

@@ -13,10 +13,11 @@ import (
 	"nines/model"
 )
 
-// A plan (model.Plan) is a list of changes, or steps, that take a service to a goal. Before and After are its
-// unavailability without and with the steps, and their method Most returns the upper bound. Allowed is the
-// unavailability that the goal allows. Proven means that the search was exhaustive, and Priced that it minimized cost.
-// Breaks lists the requirements that are met now, but that reaching the goal would break.
+// A plan (model.Plan) is a list of changes, or steps, that take a service to a goal. This file uses these fields:
+//   - Before and After are the unavailability without and with the steps. Their method Most returns the upper bound.
+//   - Allowed is the unavailability that the goal allows, and Reached says whether the steps get there.
+//   - Proven means that the search was exhaustive, and Priced that it minimized cost.
+//   - Breaks lists the requirements that are met now, but that reaching the goal would break.
 
 // An Improved is the output of improve.
 type Improved struct {
@@ -101,9 +102,9 @@ func (r *Improved) savedText() string {
 	return text
 }
 
-// nextStep suggests what to do next. The first plan that was stopped early or misses its goal decides: allow more
-// time, or lower the target. If all plans reach their goals, it suggests evaluating the written model, saving the
-// changes with --write, aiming for the next nine, or nines explain, whichever applies first.
+// nextStep suggests what to do next. If a search was stopped early, it suggests more time. If a plan misses its goal,
+// it suggests a lower target. The first such plan decides. Otherwise it suggests the first of these that applies:
+// to evaluate the written model, to save the changes with --write, to aim for the next nine, or to run nines explain.
 func (r *Improved) nextStep() string {
 	changing := 0 // plans that have steps
 	for _, p := range r.Plans {
@@ -204,15 +205,15 @@ func (r *Improved) summary(p *model.Plan) table {
 	if isRoughPlan(p) && (p.Before.Bounded || p.After.Bounded) {
 		say("To be safe, each downtime is the upper end of its estimate.")
 	}
-	switch {
-	case p.Reached && len(p.Steps) > 0 && p.Priced:
-		t.after = append(t.after, r.prices(p)...)
-	case p.Reached && len(p.Steps) > 1 && !p.Proven:
-		say("The search was not exhaustive, so fewer changes may be enough.")
-	case p.Reached: // nothing to add
-	case p.Breaks != nil:
+	if p.Reached {
+		if len(p.Steps) > 0 && p.Priced {
+			t.after = append(t.after, r.prices(p)...)
+		} else if len(p.Steps) > 1 && !p.Proven {
+			say("The search was not exhaustive, so fewer changes may be enough.")
+		}
+	} else if p.Breaks != nil {
 		say("The changes below would break " + chart.Clean(model.JoinNames(p.Breaks)) + ".")
-	case !p.Proven:
+	} else if !p.Proven {
 		say("Some changes were not calculated, or only roughly, so a plan may still exist.")
 	}
 	if p.Partial {
@@ -233,7 +234,8 @@ func (r *Improved) summary(p *model.Plan) table {
 // softenHint says which dependencies a plan could soften if the user allowed it. To soften a dependency is to make it
 // optional, or to tolerate its short outages. The hint is "" if that would not help or if no change is needed.
 func softenHint(p *model.Plan) string {
-	if len(p.Softenable) == 0 || p.Reached && len(p.Steps) == 0 {
+	alreadyMet := p.Reached && len(p.Steps) == 0
+	if len(p.Softenable) == 0 || alreadyMet {
 		return ""
 	}
 	first := shellWord(chart.Clean(p.Softenable[0]))
@@ -418,20 +420,26 @@ func (r *Improved) Chart(p *model.Plan) *chart.Fall {
 	g.Source = r.source(methodOf([]model.Value{p.Before, p.After}))
 	for _, s := range p.Steps {
 		text := planDuration(p, s.Saved)
-		cost, _ := stepPrice(p, &s)
-		switch {
-		case !p.Priced: // no price to add
-		case !math.IsNaN(s.Cost):
-			text += " · " + strings.TrimSpace(cost+" "+r.currency()) + "/mo"
-		case s.Change.Adds():
-			text += " · price unknown"
-		default:
-			text += " · engineering effort"
+		if p.Priced {
+			text += r.priceLabel(p, &s)
 		}
 		drop := chart.Drop{Name: chart.Clean(s.String()), Text: text, To: s.Unavailability, Needed: s.Needed}
 		g.Steps = append(g.Steps, drop)
 	}
 	return g
+}
+
+// priceLabel returns the text that follows the saving of a step in the chart of a plan that uses prices. A step without
+// a price has an unknown price if it adds components, and otherwise costs engineering effort.
+func (r *Improved) priceLabel(p *model.Plan, s *model.Step) string {
+	switch {
+	case !math.IsNaN(s.Cost):
+		cost, _ := stepPrice(p, s)
+		return " · " + strings.TrimSpace(cost+" "+r.currency()) + "/mo"
+	case s.Change.Adds():
+		return " · price unknown"
+	}
+	return " · engineering effort"
 }
 
 // threeDigits rounds x, which must not be negative, to three significant digits.

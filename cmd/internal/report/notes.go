@@ -10,9 +10,10 @@ import (
 // maxNotes is the number of notes that an output shows without --all.
 const maxNotes = 3
 
-// notesAbout returns the notes for an output that shows the given values, most important first. A measure that has no
-// value gets a note only if missing returns true for it. The list also has the other notes among the diagnostics, and
-// the notes on how the shown values were calculated. It has no warnings or errors.
+// notesAbout returns the notes for an output that shows the given values, most important first. They are:
+//   - a note for each measure without a value, if missing returns true for that measure
+//   - the notes on how the shown values were calculated
+//   - all other notes among the diagnostics, but no warnings or errors
 func (r *Report) notesAbout(
 	shown []summary.Shown, missing func(service string, m model.Measure) bool,
 ) []model.Diagnostic {
@@ -43,7 +44,7 @@ func (r *Report) notesAbout(
 	return ranked
 }
 
-// notesOn returns the notes for an output that shows, for every result, the measures for which shown returns true.
+// notesOn returns the notes for an output that has the same measures for every result. shown selects those measures.
 func (r *Report) notesOn(shown func(model.Measure) bool) []model.Diagnostic {
 	var values []summary.Shown
 	for i := range r.Results {

@@ -29,9 +29,10 @@ func (r *Report) SetHeadline(selected []string) {
 	chosen := summary.Choose(r.System, selected)
 	r.Headline = nil
 	for _, t := range r.System.Targets {
-		// A view shows one aspect of another target, such as its reads or its long outages. Only a store can be a
-		// view, or a target that counts just the outages longer than Over seconds.
-		if t.Over > 0 || t.Kind == "store" {
+		// A view shows one aspect of another target, such as its reads or its long outages.
+		// A target with Over counts only the outages that last longer than that many seconds.
+		mayBeView := t.Over > 0 || t.Kind == "store"
+		if mayBeView {
 			if res := r.ResultOf(t.Name); res != nil {
 				res.ViewOf = summary.ViewOf(r.System, t)
 			}
@@ -145,11 +146,12 @@ func (o *overview) requirements() table {
 		q := &o.Requirements[i]
 		row := requirementRow{Mark: sign(q.Status), Text: q.required(), Line: q.Line}
 		_, isSLO := o.errorBudget(q)
+		ofSoleHeadline := len(o.Headline) == 1 && o.inHeadline(q.Name)
 		switch {
 		case q.Status == model.Fail:
 			row.Answer = []string{o.outcome(q)}
 			missed = append(missed, row)
-		case isSLO && len(o.Headline) == 1 && o.inHeadline(q.Name) && slo == nil: // the headline service's first SLO
+		case isSLO && ofSoleHeadline && slo == nil: // list only the first SLO
 			row.Answer = []string{o.outcome(q)}
 			slo = append(slo, row)
 		}
@@ -202,7 +204,8 @@ func countVerdicts(list []requirement) string {
 // errorBudget returns the downtime in seconds per year that a requirement allows. isSLO reports whether the requirement
 // limits the average availability or downtime.
 func (o *overview) errorBudget(q *requirement) (allowed float64, isSLO bool) {
-	if q.Bound == nil || q.Limit != nil { // a Limit applies to single windows, not to the average
+	// A requirement with a Limit is about the downtime in single windows, such as months, not about the average.
+	if q.Bound == nil || q.Limit != nil {
 		return 0, false
 	}
 	// The year is shorter if only service hours count. Downtime divided by unavailability recovers its length.
@@ -260,10 +263,10 @@ func (o *overview) causes() []table {
 			caption = "Causes for " + shortened(chart.Clean(s.Target.Name), maxNameWidth)
 			limit = maxComparedCauses
 		}
-		// Budget lists the causes of downtime. rest adds up those without a row. Each asks for one row for each cause.
+		// Budget lists the causes of downtime. rest adds up those that get no row.
 		rows, rest := summary.MainCauses(s.Budget, limit)
-		if o.Each {
-			rows, rest = summary.Causes(s.Budget, true)
+		if o.Each { // the user wants causes of the same kind listed one by one
+			rows, rest = summary.Causes(s.Budget, o.Each)
 		}
 		if down, _ := s.Find(model.Downtime); len(rows) > 0 && down.Value > 0 {
 			tables = append(tables, causesBlock(caption, rows, rest, down))
@@ -336,6 +339,7 @@ func (o *overview) nextStep() string {
 	})
 	down, _ := o.services[0].Find(model.Downtime)
 	hasDistributions := o.ResultOf(o.Headline[0].Name).Spread != nil
+	simulatedWithoutCauses := quantity.FormOf(down) == quantity.Simulated && o.services[0].Budget == nil
 	switch {
 	case missesSLO && o.summary.Measure != model.Reliability:
 		return "nines improve finds changes that meet the SLO" + showAll
@@ -343,8 +347,7 @@ func (o *overview) nextStep() string {
 		return "--system NAME shows one in detail" + showAll
 	case o.Command == "simulate" && !hasDistributions && o.summary.Measure == model.Availability:
 		return "--window 30d shows the risk to an error budget" + showAll
-		// eval had to simulate the downtime, and could not divide it among causes.
-	case o.Command == "eval" && quantity.FormOf(down) == quantity.Simulated && o.services[0].Budget == nil:
+	case o.Command == "eval" && simulatedWithoutCauses:
 		return "nines simulate --window 30d shows what starts the outages."
 	case quantity.FormOf(down) == quantity.Plain && down.Value == 0: // never down, so there is nothing to fix
 		return "--all shows every table."

@@ -235,7 +235,9 @@ func (d *Diff) validate() error {
 // validateSides returns an error if an entry of a diff lacks a value. Only an added entry may have none before the
 // change, and only a removed entry may have none after it.
 func validateSides(name, how string, hasBefore, hasAfter bool) error {
-	if (!hasBefore && how != "added") || (!hasAfter && how != "removed") {
+	lacksBefore := !hasBefore && how != "added"
+	lacksAfter := !hasAfter && how != "removed"
+	if lacksBefore || lacksAfter {
 		return fmt.Errorf("%s lacks its value before or after the change", name)
 	}
 	return nil

@@ -103,12 +103,16 @@ func (r *Replay) document(int) *document {
 	}
 	blocks := []table{res.totals()}
 	if res.Observed == nil {
-		blocks = append(blocks, r.outages(res.Certain, "1 outage predicted", "%d outages predicted", true))
+		blocks = append(blocks, r.outages(res.Certain, "1 outage predicted", "%d outages predicted"))
 	} else {
+		explained := r.outages(res.Explained, "1 outage explained", "%d outages explained")
+		if !r.Complete { // keep only their number and their downtime
+			explained = table{caption: explained.caption, align: explained.align}
+		}
 		blocks = append(blocks,
-			r.outages(res.Explained, "1 outage explained", "%d outages explained", r.Complete),
-			r.outages(res.Unexplained, "1 observed but not predicted", "%d observed but not predicted", true),
-			r.outages(res.Unobserved, "1 predicted but not observed", "%d predicted but not observed", true))
+			explained,
+			r.outages(res.Unexplained, "1 observed but not predicted", "%d observed but not predicted"),
+			r.outages(res.Unobserved, "1 predicted but not observed", "%d predicted but not observed"))
 	}
 	inGroup := func(o ReplayOutage) bool { return o.LeaderUnknown }
 	if slices.ContainsFunc(slices.Concat(res.Unexplained, res.Unobserved), inGroup) {
@@ -128,7 +132,8 @@ func (r *Replay) document(int) *document {
 		})
 	}
 	isWarning := func(d model.Diagnostic) bool { return d.Severity != model.Note } // these go to standard error
-	blocks = append(blocks, notesBlock(slices.DeleteFunc(slices.Clone(r.Diagnostics), isWarning), 0))
+	notes := slices.DeleteFunc(slices.Clone(r.Diagnostics), isWarning)
+	blocks = append(blocks, notesBlock(notes, 0)) // 0: no limit on the number of notes
 	if res.Observed == nil {
 		blocks = append(blocks, nextBlock(fmt.Sprintf("to compare this with what happened, add `--observed FILE`, "+
 			"or add the outages of `%s` to the log.", chart.Clean(res.Name))))
@@ -157,9 +162,9 @@ func (res *ReplayResult) totals() table {
 	return t
 }
 
-// outages returns a block with the number and the downtime of some outages. If listed is set, it also shows the largest
-// of them in order of time, or all of them with --all.
-func (r *Replay) outages(all []ReplayOutage, one, many string, listed bool) table {
+// outages returns a block with the number and the downtime of some outages. It lists the largest of them in order of
+// time, or all of them with --all. one and many are the captions for a single outage and for any other number.
+func (r *Replay) outages(all []ReplayOutage, one, many string) table {
 	t := table{caption: []string{plural(len(all), one, many)}, align: "lrrl"}
 	if len(all) == 0 {
 		return t
@@ -169,9 +174,6 @@ func (r *Replay) outages(all []ReplayOutage, one, many string, listed bool) tabl
 		total += o.Downtime
 	}
 	t.caption = []string{t.caption[0] + ",", quantity.Duration(total) + " of downtime"}
-	if !listed {
-		return t
-	}
 	shown := slices.Clone(all)
 	if more := len(all) - listedOutages; more > 0 && !r.Complete {
 		slices.SortStableFunc(shown, func(a, b ReplayOutage) int { return cmp.Compare(b.Downtime, a.Downtime) })

@@ -167,9 +167,10 @@ func (r *Report) layout(width int, terminal bool) *document {
 
 // complete returns a document with every table and note of the report, as shown by --all.
 func (r *Report) complete(width int) *document {
-	about, legend := r.heading(r.tabulated(), false)
+	about, legend := r.heading(r.tabulated(), false) // the tables have no approximations besides their values
 	blocks := slices.Concat([]table{legendBlock(legend)}, r.results(width), []table{r.rangeSummary()}, r.verified())
-	blocks = append(blocks, (&overview{Report: r}).requirements())
+	o := &overview{Report: r} // the requirements look the same as in the short output
+	blocks = append(blocks, o.requirements())
 	spreads, moreSpreads := r.spreads()
 	blocks = append(blocks, spreads...)
 	if moreSpreads {

@@ -233,10 +233,12 @@ func (r *requirement) measure() model.Measure {
 func (r *requirement) shown() (summary.Shown, bool) {
 	m := r.measure()
 	// The answer is in words if there is no value, the measure is unknown, or a share of windows has only bounds.
-	if r.Value == nil || !knownMeasure(m) || (m == model.Met && r.Method == model.Approximate) {
+	onlyBounds := m == model.Met && r.Method == model.Approximate
+	if r.Value == nil || !knownMeasure(m) || onlyBounds {
 		// This placeholder is not printed. It only tells the header that the answer is exact.
 		exact := model.Value{Measure: model.Unavailability, Method: model.Exact}
-		return summary.Shown{Service: r.Name, Value: exact}, r.Status != model.Undecided || r.Value != nil
+		hasAnswer := r.Status != model.Undecided || r.Value != nil
+		return summary.Shown{Service: r.Name, Value: exact}, hasAnswer
 	}
 	v := value{
 		Value:          *r.Value,
