@@ -20,7 +20,7 @@ type requirementCheck struct {
 	sys       *model.System // the model without changes
 	opts      analytic.Options
 	quick     bool         // simulate only quickEvents
-	metBefore map[int]bool // whether sys meets a requirement, by its index; filled in when a change misses it
+	metBefore map[int]bool // caches whether sys meets each requirement, by the requirement's index
 	keepsAll  map[set]bool // whether a set of changes breaks no requirement
 }
 
@@ -47,8 +47,8 @@ func (c *requirementCheck) broken(ctx context.Context, changed *model.System) []
 	return broken
 }
 
-// decide returns the status of each of some requirements of sys, decided as by `nines check` but with limited work.
-// After an error, all of them are undecided.
+// decide returns the status of each given requirement of sys. It works like `nines check`, but with limited effort.
+// After an error, all requirements are undecided.
 func (c *requirementCheck) decide(
 	ctx context.Context, sys *model.System, requirements ...*model.Requirement,
 ) []model.Status {

@@ -27,12 +27,14 @@ func (s set) members() []int {
 //  1. A greedy pass adds the change with the best saving for its price until the goal is reached.
 //  2. A local search exchanges one or two changes for cheaper ones.
 //  3. Branch and bound proves that the set is the cheapest, or finds a cheaper one. It drops a branch that misses the
-//     goal even with all remaining changes. If that takes more than half of the budget, it starts again and also
-//     drops branches by a heuristic bound, which proves nothing.
+//     goal even with all remaining changes.
+//
+// The budget is the limit on the work of the search. If half of it is spent before the proof is complete, branch and
+// bound starts again. It then also drops branches by a heuristic bound, so its result is not proven.
 type search struct {
 	prices     []float64         // the positive price of each change; the prices in a set add up
 	surcharge  func(set) float64 // what a set costs beyond the sum of its prices; nil means nothing
-	maxSavings []float64         // the most unavailability that each change saves, alone or as the last of all
+	maxSavings []float64         // the largest known drop in unavailability from each change
 	conflicts  []set             // for each change, the changes that it conflicts with; nil means none
 	goal       float64           // the highest acceptable unavailability
 	maxChanges int               // the most changes in a set, which requires all prices to be 1; 0 means no limit
@@ -55,6 +57,9 @@ const synergy = 1.1
 // maxExchanges is the number of exchanges that are evaluated for one set.
 const maxExchanges = 100
 
+// exactShare is the share of the budget after which exchanges and the exact search stop.
+const exactShare = 0.5
+
 // priceTolerance is the relative difference of prices that is put down to rounding.
 const priceTolerance = 1e-12
 
@@ -63,7 +68,8 @@ const priceTolerance = 1e-12
 func (s *search) unavailability(chosen set) float64 {
 	v, known := s.seen[chosen]
 	if !known {
-		if with, without := s.splitConflict(chosen); with != chosen {
+		with, without := s.splitConflict(chosen)
+		if hasConflict := with != chosen; hasConflict {
 			v = min(s.unavailability(with), s.unavailability(without))
 		} else {
 			v = s.down(chosen)
@@ -155,11 +161,11 @@ func (s *search) run() (best set, found, proven bool) {
 	}
 	s.offer(s.resolveConflicts(s.exchange(first)))
 
-	// The first half of the budget is for an exact search, and the rest for a heuristic one. Skip the exact search if the
-	// number of changes is limited, or if all changes together miss the goal, which means that some of them do harm.
-	s.heuristic = s.maxChanges > 0 || withAll > s.goal
+	// The exact search assumes that no change does harm. Some do if all changes together miss the goal.
+	someDoHarm := withAll > s.goal
+	s.heuristic = s.maxChanges > 0 || someDoHarm
 	if !s.heuristic {
-		s.branch(0, order, 0.5)
+		s.branch(0, order, exactShare)
 	}
 	proven = !s.heuristic && !s.exhausted
 	if !proven {
@@ -215,14 +221,16 @@ func (s *search) greedy() set {
 	return s.prune(chosen)
 }
 
-// bestAddition returns the change in the set among that is worth the most when added to chosen. saves holds the last
-// known saving of each change. The function worth reads saves, and bestAddition updates it. As in the lazy greedy
-// algorithm, an earlier saving serves as an upper bound, so few changes are evaluated again.
-func (s *search) bestAddition(chosen, among set, saves []float64, worth func(i int) float64) int {
+// bestAddition returns the candidate that is worth the most when added to chosen.
+//
+// It uses the lazy greedy algorithm. saves holds the last known saving of each change, which serves as an upper bound.
+// bestAddition evaluates the leading candidate again and updates saves, until the leader's saving is up to date.
+// The function worth must calculate its result from saves.
+func (s *search) bestAddition(chosen, candidates set, saves []float64, worth func(i int) float64) int {
 	byWorth := func(a, b int) int { return cmp.Compare(worth(a), worth(b)) }
 	tried := chosen
 	for {
-		best := slices.MaxFunc((among &^ chosen).members(), byWorth)
+		best := slices.MaxFunc((candidates &^ chosen).members(), byWorth)
 		if tried.has(best) { // its saving is up to date, and no other change can beat it
 			return best
 		}
@@ -278,7 +286,7 @@ func (s *search) bestExchange(chosen set) set {
 	}
 	slices.SortStableFunc(moves, func(a, b move) int { return cmp.Compare(a.price, b.price) })
 	for _, m := range moves[:min(len(moves), maxExchanges)] {
-		if s.used() < 0.5 && s.reaches(m.to) { // Exchanges may use only the first half of the budget.
+		if s.used() < exactShare && s.reaches(m.to) {
 			return m.to
 		}
 	}
@@ -315,8 +323,12 @@ func (s *search) branch(chosen set, rest []int, giveUpAt float64) {
 	if price >= s.bestPrice-priceTolerance*s.bestPrice || s.exhausted {
 		return
 	}
-	// Stop if chosen is the new best set, because more changes would only cost more, or if there is nothing to add.
-	if s.reaches(chosen) && s.offer(chosen) || len(rest) == 0 {
+	if s.reaches(chosen) {
+		if isNewBest := s.offer(chosen); isNewBest {
+			return // more changes would only cost more
+		}
+	}
+	if len(rest) == 0 {
 		return
 	}
 	if s.used() >= giveUpAt {
@@ -336,11 +348,11 @@ func (s *search) branch(chosen set, rest []int, giveUpAt float64) {
 	if s.heuristic && price+s.lowerBound(chosen, rest) >= s.bestPrice {
 		return
 	}
-	// If all remaining changes together miss the goal, so do fewer of them. That assumes that no change does harm. The
-	// assumption is known to be false if the set of all changes misses the goal, although a smaller set has reached
-	// it.
+	// If all remaining changes together miss the goal, so do fewer of them, unless a change does harm. Trust this rule
+	// only if the set of all changes reaches the goal. Otherwise some change is known to do harm.
 	down := s.unavailability(withRest)
-	if down > s.goal && !math.IsInf(down, 1) && s.reaches(s.all()) {
+	restMisses := down > s.goal && !math.IsInf(down, 1)
+	if restMisses && s.reaches(s.all()) {
 		return
 	}
 	// Try with and without the next change.
@@ -372,24 +384,33 @@ func (s *search) breakTies(chosen set) set {
 	for changed := s.found; changed; {
 		changed = false
 		for _, out := range chosen.members() {
-			for _, in := range (s.all() &^ chosen).members() {
-				to := chosen&^(1<<out) | 1<<in // change in replaces change out
-				samePrice := math.Abs(s.prices[in]-s.prices[out]) <= priceTolerance*s.prices[out]
-				// Do not evaluate a swap for a change that saves at most half as much, or any swap once the budget is spent.
-				if !samePrice || s.maxSavings[in] <= s.maxSavings[out]/2 || s.used() >= 1 {
-					continue
-				}
-				if s.unavailability(to) >= s.unavailability(chosen)*(1-1e-9) { // no better, apart from rounding errors
-					continue
-				}
-				compatible := s.resolveConflicts(to) == to
-				if compatible && s.fullPrice(to) <= s.fullPrice(chosen)*(1+priceTolerance) && s.acceptable(to) {
-					chosen = to
-					changed = true
-					break
-				}
+			if swapped, ok := s.betterSwap(chosen, out); ok {
+				chosen = swapped
+				changed = true
 			}
 		}
 	}
 	return chosen
+}
+
+// betterSwap returns chosen with the change out replaced by the first other change that has the same price and lowers
+// the unavailability. The new set must be acceptable, free of conflicts and no more expensive. betterSwap reports false
+// if there is no such change, or if the budget is spent.
+func (s *search) betterSwap(chosen set, out int) (set, bool) {
+	for _, in := range (s.all() &^ chosen).members() {
+		samePrice := math.Abs(s.prices[in]-s.prices[out]) <= priceTolerance*s.prices[out]
+		savesTooLittle := s.maxSavings[in] <= s.maxSavings[out]/2 // not worth an evaluation
+		if !samePrice || savesTooLittle || s.used() >= 1 {
+			continue
+		}
+		to := chosen&^(1<<out) | 1<<in
+		if s.unavailability(to) >= s.unavailability(chosen)*(1-1e-9) { // no better, apart from rounding errors
+			continue
+		}
+		compatible := s.resolveConflicts(to) == to
+		if compatible && s.fullPrice(to) <= s.fullPrice(chosen)*(1+priceTolerance) && s.acceptable(to) {
+			return to, true
+		}
+	}
+	return chosen, false
 }

@@ -17,6 +17,8 @@ import (
 //
 // A target is the service or system that the plan is for. A softening is a change that makes a dependency optional, or
 // that lets the target tolerate its short outages. It alters the product, so a plan uses it only if the user allows it.
+//
+// The search judges a simulated unavailability by Value.Most, which is the upper bound of its confidence interval.
 
 // A simulationBudget limits a greedy search.
 type simulationBudget struct {
@@ -36,6 +38,9 @@ const (
 	confirmingFactor = 3    // the simulation of a step may take this many times the events of a trial
 	failedDiscount   = 0.25 // multiplies the likely saving of a change for each trial in which it did not help
 )
+
+// unchangedStream selects the random numbers for the unchanged model. Step k of a plan uses unchangedStream + k.
+const unchangedStream = 1
 
 // A prospect is a change that the greedy search may still add.
 type prospect struct {
@@ -66,16 +71,15 @@ func (p *planner) simulatedPlan() (*model.Plan, error) {
 	if p.opts.Quick {
 		s.limit = quickSimulation
 	}
-	before, causes, err := s.measure(p.sys, 1)
+	before, causes, err := s.measure(p.sys, unchangedStream)
 	if err != nil {
 		return nil, err
 	}
 	if before.Value == 1 { // before is an unavailability, so the target is always down
 		return nil, fmt.Errorf("%s: %w", p.target.Name, ErrUnrepaired)
 	}
-	// Next asks for a default goal: the missed requirement, or else the next nine. Allowed is the highest unavailability
-	// that meets the goal. It is compared with Most, the upper bound of the confidence interval.
-	if p.opts.Next {
+	// Allowed is the goal, as the highest acceptable unavailability.
+	if p.opts.Next { // the user gave no goal, so aim for the missed requirement or the next nine
 		p.opts.Allowed = p.defaultGoal(before.Most())
 	}
 	plan := &model.Plan{Target: p.target, Before: before, After: before, Allowed: p.opts.Allowed}
@@ -87,8 +91,8 @@ func (p *planner) simulatedPlan() (*model.Plan, error) {
 	s.plan = plan
 	s.causes = causes
 	s.findProspects()
-	// Add steps until the goal is met. opts.Most limits the number of steps, and 0 means no limit.
-	for plan.After.Most() > plan.Allowed && (p.opts.Most == 0 || len(plan.Steps) < p.opts.Most) {
+	maxSteps := p.opts.Most // 0 means no limit
+	for plan.After.Most() > plan.Allowed && (maxSteps == 0 || len(plan.Steps) < maxSteps) {
 		best := s.bestProspect()
 		if best == nil {
 			break
@@ -107,9 +111,11 @@ func (p *planner) simulatedPlan() (*model.Plan, error) {
 	return plan, nil
 }
 
-// findProspects fills s.prospects with the softenings that the options allow, the model's scenarios, and the other
-// fixes that its structure suggests, without duplicates or changes that Options.Keep forbids. Softenings that are not
-// allowed go to s.plan.Softenable instead, if a simulation confirms that they save minSofteningShare of the downtime.
+// findProspects fills s.prospects with the changes that the search may use. It skips duplicates and the changes that
+// Options.Keep forbids.
+//
+// A softening that the options do not allow is not a prospect. If it saves at least minSofteningShare of the downtime,
+// findProspects mentions it in s.plan.Softenable.
 func (s *greedySearch) findProspects() {
 	var softenings []model.Improvement
 	// The candidates are the allowed softenings, the model's own scenarios, and the fixes that its structure suggests.
@@ -118,8 +124,10 @@ func (s *greedySearch) findProspects() {
 		listed := slices.ContainsFunc(s.prospects, func(other *prospect) bool {
 			return slices.Equal(other.Edits, fix.Edits)
 		})
+		if listed || s.isForbidden(fix) {
+			continue
+		}
 		switch {
-		case listed || s.isForbidden(fix):
 		case allowed || !fix.Change.Softens():
 			s.prospects = append(s.prospects, &prospect{Improvement: fix, weight: 1})
 		case fix.LikelySaving(s.causes) >= minSofteningShare: // not allowed, but perhaps worth mentioning
@@ -164,14 +172,15 @@ func (s *greedySearch) bestProspect() *prospect {
 	mostSaved := 0.0
 	for tried, c := range s.prospects {
 		// Once some change helps, stop after a full round, or when no remaining change is likely to beat it.
-		enough := best != nil && (tried >= trialsPerRound || c.guess < mostSaved)
-		if enough || c.guess < noise/2 || s.trials == s.limit.trials || s.ctx.Err() != nil {
+		foundEnough := best != nil && (tried >= trialsPerRound || c.guess < mostSaved)
+		undetectable := c.guess < noise/2
+		if foundEnough || undetectable || s.trials == s.limit.trials || s.ctx.Err() != nil {
 			break
 		}
 		after, known := s.try(c)
 		saved := now.Value - after.Value
-		// The saving must exceed the margin of error of the difference.
-		if !known || saved <= math.Hypot(now.Value-now.Low, after.High-after.Value) {
+		margin := math.Hypot(now.Value-now.Low, after.High-after.Value) // the margin of error of saved
+		if !known || saved <= margin {
 			c.weight *= failedDiscount
 			continue
 		}
@@ -212,8 +221,8 @@ func (s *greedySearch) addStep(c *prospect) {
 		return
 	}
 	before := s.plan.After
-	// The unchanged model used stream 1, and each step uses the next.
-	after, causes, err := s.measure(changed, uint64(len(s.plan.Steps)+2))
+	stepNumber := len(s.plan.Steps) + 1
+	after, causes, err := s.measure(changed, uint64(unchangedStream+stepNumber))
 	if err != nil || after.Most() >= before.Most() {
 		return
 	}
@@ -234,9 +243,10 @@ func (s *greedySearch) loadWith(c *prospect) *model.System {
 	return s.opts.Text.Load(mergeEdits([][]model.Edit{s.plan.Edits(), c.Edits}))
 }
 
-// measure simulates the unavailability of the target in sys and its causes, for a number that the plan reports. stream
-// selects random numbers that no trial has used, and must be above 0. It returns ErrUnknown if the estimate has no
-// confidence interval.
+// measure simulates the unavailability of the target in sys and its causes. It runs longer than a trial, because the
+// plan reports the result. It returns ErrUnknown if the estimate has no confidence interval.
+//
+// stream is added to the seed. It must be above 0, so that the random numbers differ from those of the trials.
 func (s *greedySearch) measure(sys *model.System, stream uint64) (model.Value, []model.Cost, error) {
 	opts := s.simulation(confirmingFactor*s.limit.events, answer.Seed+stream)
 	opts.Causes = opts.Targets // also divide the downtime among its causes, which the result lists in Budget

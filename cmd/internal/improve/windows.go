@@ -14,8 +14,11 @@ import (
 const windowsCode = "N238"
 
 // IsWindowed reports whether q asks that a share of time windows meet a threshold, as in `in 30d with 95%`.
-// Such windows are called good. Confidence.P holds that share, and Survives is set only for a `survives` requirement.
-func IsWindowed(q *model.Requirement) bool { return q.Survives == nil && q.Confidence.P > 0 }
+// A window that meets the threshold is called good.
+func IsWindowed(q *model.Requirement) bool {
+	goodShare := q.Confidence.P // 0 for a requirement on an average
+	return q.Survives == nil && goodShare > 0
+}
 
 // WindowNotes returns a note for each windowed requirement of a service, to say that plans do not aim for it.
 // The note also says whether the requirement is met, according to a short simulation.
