@@ -41,9 +41,10 @@ func (e *evaluation) quickFixes(ctx context.Context) (fixes []Fix, pending bool)
 		return []Fix{}, true
 	}
 	fixes = e.bestFixes(&explained[0])
-	// A longer search can help if the effect of some fixes is unknown (Open), or if some fixes were skipped (Untried)
-	// and the list has room for them.
-	return fixes, explained[0].Open != nil || explained[0].Untried > 0 && len(fixes) < maxFixes
+	x := &explained[0]
+	hasUnratedFixes := x.Open != nil // the solver could not calculate their effect
+	hasRoomForSkipped := x.Untried > 0 && len(fixes) < maxFixes
+	return fixes, hasUnratedFixes || hasRoomForSkipped
 }
 
 // allFixes is like quickFixes, but with higher limits. It also rates the fixes whose effect the solver cannot
@@ -65,36 +66,42 @@ func (e *evaluation) fixOptions(ctx context.Context) analytic.ExplainOptions {
 	options.Targets = []string{e.shown.Target.Name}
 	options.MaxStates = fixStates
 	text := edit.New(e.File, e.Text, dsl.Options{Context: ctx, Open: e.Open})
-	// Advise asks for fixes. Soften adds those that make a dependency optional or tolerate its outages.
-	// Order limits the cut sets to single failures.
-	return analytic.ExplainOptions{Options: options, Order: 1, Advise: true, Soften: true, Text: text}
+	return analytic.ExplainOptions{
+		Options: options,
+		Order:   1,    // limit the cut sets to single failures
+		Advise:  true, // look for fixes
+		Soften:  true, // include fixes that make a dependency optional or tolerate its outages
+		Text:    text,
+	}
 }
 
-// bestFixes converts the first maxFixes helpful fixes of x for the page, followed by at most one that softens a
-// dependency. A fix is helpful if it is a real change and saves more than 1 % of the downtime, beyond any noise. The
-// list is empty if only softenings help, or if x is about a mission instead of the steady state.
+// bestFixes converts the first maxFixes helpful fixes of x for the page. If there are any, it adds at most one helpful
+// softening, which is a fix that makes a dependency optional or tolerates its outages. A softening changes what the
+// product does, so it never comes first. The list is empty if x is about a mission instead of the steady state.
 func (e *evaluation) bestFixes(x *model.Explanation) []Fix {
 	list := []Fix{}
 	if x.At != 0 { // x describes the end of a mission without repairs, so there is no downtime per year
 		return list
 	}
-	downtime, _ := e.shown.Find(model.Downtime)
-	// add appends the helpful ones among fixes to list, until list has limit entries.
-	add := func(fixes []model.Improvement, limit int) {
-		for _, i := range fixes {
-			// Saved is in seconds per year, and x.Down is the unavailability.
-			helps := i.Saved > leastSaving*x.Down*model.Year && !i.WithinNoise()
-			// The change Perfect only shows what a component that never fails would save. It is not a real fix.
-			if i.Change != model.Perfect && helps && len(list) < limit {
-				i.Saved *= x.Target.Year() / model.Year // scale from the whole year to the service hours
-				list = append(list, newFix(e.File, i, downtime))
-			}
-		}
-	}
-	add(x.Improvements, maxFixes)
-	// Add at most one fix that softens a dependency. It changes what the product does, so it never comes first.
+	list = e.appendHelpful(list, x, x.Improvements, maxFixes)
 	if len(list) > 0 {
-		add(x.Softenings, len(list)+1)
+		list = e.appendHelpful(list, x, x.Softenings, len(list)+1)
+	}
+	return list
+}
+
+// appendHelpful appends the helpful fixes among candidates to list, until list has limit entries. A fix is helpful if
+// it saves more than leastSaving of the downtime in x, and that saving is not just simulation noise.
+func (e *evaluation) appendHelpful(list []Fix, x *model.Explanation, candidates []model.Improvement, limit int) []Fix {
+	downtime, _ := e.shown.Find(model.Downtime)
+	for _, fix := range candidates {
+		// Saved is in seconds per year, and x.Down is the unavailability.
+		helps := fix.Saved > leastSaving*x.Down*model.Year && !fix.WithinNoise()
+		isReal := fix.Change != model.Perfect // Perfect only shows what a component that never fails would save
+		if isReal && helps && len(list) < limit {
+			fix.Saved *= x.Target.Year() / model.Year // scale from the whole year to the service hours
+			list = append(list, newFix(e.File, fix, downtime))
+		}
 	}
 	return list
 }

@@ -51,7 +51,7 @@ var (
 		graph.SomeOf:   "needs",
 		graph.Fallback: "fallback",
 		graph.Uses:     "uses",
-		graph.Starts:   "uses", // its label tells it from a soft dependency
+		graph.Starts:   "uses", // a start dependency is drawn like a soft one, but has a label
 	}
 )
 
@@ -68,15 +68,18 @@ func (e *evaluation) layOut(ctx context.Context) *Graph {
 	if err != nil || len(explained) == 0 {
 		explained = []model.Explanation{{Result: *e.shown}}
 	}
-	// At is nonzero if the explanation describes the end of a mission. The steady-state value for each component,
-	// which Own supplies below, does not apply then.
+	// Each component is labeled with its own steady-state unavailability. That does not apply if the explanation is
+	// about the end of a mission, whose length is At.
 	steadyState := explained[0].At == 0
+	ownUnavailability := func(part int) (down float64, applies bool) {
+		return analytic.Down(&e.sys.Parts[part]), steadyState
+	}
 	g, err := graph.Depends(&graph.Subject{
 		System:       e.sys,
 		Targets:      e.sys.Targets,
 		Results:      e.results,
 		Explanations: explained,
-		Own:          func(part int) (float64, bool) { return analytic.Down(&e.sys.Parts[part]), steadyState },
+		Own:          ownUnavailability,
 	})
 	if err != nil || len(g.Nodes) > maxGraphNodes {
 		return nil

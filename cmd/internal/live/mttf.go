@@ -45,28 +45,36 @@ func (e *evaluation) solveTimeToFailure(ctx context.Context) (final bool) {
 		return false
 	}
 	final = true
-	// For each measure, copy to r either its value or the solver's reason for having none (its absence).
 	for _, m := range lacking {
-		v, known := found[0].Find(m)
-		switch a := found[0].AbsenceOf(m); {
-		case known:
-			r.Values = append(r.Values, v)
-			final = final && quantity.FormOf(v) == quantity.Plain // Plain means correct to the digits printed
-		case a == nil: // There is neither a value nor a reason to copy.
-		case a.Reason == model.TooLong:
-			// The time seems too long to calculate, but higher limits may still find a finite upper bound.
-			final = false
-		default:
-			final = final && !a.Open // Open means that a simulation may find the value.
-			if r.AbsenceOf(m) == nil {
-				// The reason may cover several measures. Copy it for m alone.
-				only := *a
-				only.Measures = []model.Measure{m}
-				r.Absent = append(r.Absent, only)
-			}
-		}
+		isFinal := copyMeasure(r, &found[0], m)
+		final = final && isFinal
 	}
 	return final
+}
+
+// copyMeasure copies the value of m from solved to r. If solved has no value, it copies the reason for that instead.
+// It reports whether the outcome is final, which means that neither higher limits nor a simulation would improve it.
+func copyMeasure(r, solved *model.Result, m model.Measure) (final bool) {
+	v, known := solved.Find(m)
+	reason := solved.AbsenceOf(m)
+	if known {
+		r.Values = append(r.Values, v)
+		return quantity.FormOf(v) == quantity.Plain // Plain means correct to the digits printed
+	}
+	if reason == nil {
+		return true
+	}
+	if reason.Reason == model.TooLong {
+		// The time seems too long to calculate, but higher limits may still find a finite upper bound.
+		return false
+	}
+	if r.AbsenceOf(m) == nil {
+		// The reason may cover several measures. Copy it for m alone.
+		only := *reason
+		only.Measures = []model.Measure{m}
+		r.Absent = append(r.Absent, only)
+	}
+	return !reason.Open // Open means that a simulation may find the value.
 }
 
 // timedMeasures lists the measures in the summary of the shown service that depend on the time since the start. The

@@ -38,9 +38,11 @@ var (
 		return regexp.MustCompile(`^\s*=\s*([\d.]+[a-z%]*(?:/\d*[a-z]+)?)\s*(?:\((.*)\))?\s*(?:#.*)?$`)
 	})
 	// simple matches a single number with its unit, such as 30m, 5% or 2/w.
-	simple       = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\d.]+[a-z%]*(?:/\d*[a-z]+)?$`) })
-	unadjustable = []string{"require", "model", "mission", "scenario", "set", "use"} // statements without inputs
+	simple = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[\d.]+[a-z%]*(?:/\d*[a-z]+)?$`) })
 )
+
+// unadjustable lists the kinds of statements whose numbers get no sliders.
+var unadjustable = []string{"require", "model", "mission", "scenario", "set", "use"}
 
 // params lists up to maxParams numbers in a model, with their positions. It starts with the `param` statements whose
 // value is a plain number. The numbers in other statements follow, each named after the word before it. It skips
@@ -53,60 +55,98 @@ func params(source *dsl.Source, text []byte) []Param {
 			continue
 		}
 		for n := d.Pos.Line; n <= min(d.Pos.EndLine, len(lines)); n++ {
-			// Cut the line down to the part that belongs to the statement. column is where that part starts.
-			line, column := lines[n-1], 1
-			if n == d.Pos.EndLine {
-				line = string([]rune(line)[:min(d.Pos.EndColumn-1, utf8.RuneCountInString(line))])
-			}
-			if n == d.Pos.Line {
-				column = d.Pos.Column
-				line = string([]rune(line)[column-1:])
-			}
-			// add appends p to list. at is the byte offset of its value in line.
-			add := func(list *[]Param, at int, p Param) {
-				from := column + utf8.RuneCountInString(line[:at])
-				p.statement = d.Pos
-				p.Place = Place{n, from, n, from + utf8.RuneCountInString(p.Value)} // start and end, as line and column
-				*list = append(*list, p)
-			}
-			if d.Kind == "param" {
-				equals := max(strings.IndexByte(line, '='), 0) // without "=", the pattern below does not match
-				// m[2] and m[3] are the offsets of the value, and m[4] and m[5] those of the range.
-				if m := literal().FindStringSubmatchIndex(line[equals:]); m != nil {
-					p := Param{Name: d.Name, Value: line[equals+m[2] : equals+m[3]], Declared: true}
-					if m[4] >= 0 {
-						p.Range = line[equals+m[4] : equals+m[5]]
-					}
-					add(&declared, equals+m[2], p)
-				}
-				continue
-			}
-			// In any other statement, name each number after the word before it.
-			word := ""    // describes the next number, such as "fails every"
-			keyword := "" // introduces the next number, such as "fails"
-			for _, at := range tokens().FindAllStringIndex(line, -1) {
-				switch token := line[at[0]:at[1]]; {
-				case strings.ContainsAny(token[:1], `#"[`): // Skip comments, strings and indexes.
-				case simple().MatchString(token):
-					name := word
-					if d.Name != "" {
-						name = d.Name + ": " + word
-					}
-					add(&others, at[0], Param{Name: name, Value: token, Keyword: keyword})
-				case token == "x": // a replica count, as in `pod x 3`
-					word = "number of " + word
-					keyword = token
-				case token == "every":
-					word += " every"
-				default:
-					word = token
-					keyword = token
-				}
+			line := newStatementLine(d.Pos, n, lines[n-1])
+			if d.Kind != "param" {
+				others = append(others, line.inputs(d.Name)...)
+			} else if p, ok := line.paramValue(d.Name); ok {
+				declared = append(declared, p)
 			}
 		}
 	}
 	all := append(declared, others...)
 	return all[:min(len(all), maxParams)]
+}
+
+// A statementLine is the part of one line of a model that belongs to a statement.
+type statementLine struct {
+	statement model.Pos
+	number    int // the line number
+	column    int // where text starts in the line
+	text      string
+}
+
+// newStatementLine cuts the line with the given number and text down to the part that lies within statement.
+func newStatementLine(statement model.Pos, number int, text string) statementLine {
+	column := 1
+	if number == statement.EndLine {
+		text = string([]rune(text)[:min(statement.EndColumn-1, utf8.RuneCountInString(text))])
+	}
+	if number == statement.Line {
+		column = statement.Column
+		text = string([]rune(text)[column-1:])
+	}
+	return statementLine{statement: statement, number: number, column: column, text: text}
+}
+
+// locate returns p with its position set. offset is the byte offset of its value in l.text.
+func (l statementLine) locate(p Param, offset int) Param {
+	start := l.column + utf8.RuneCountInString(l.text[:offset])
+	end := start + utf8.RuneCountInString(p.Value)
+	p.statement = l.statement
+	p.Place = Place{Line: l.number, Column: start, EndLine: l.number, EndColumn: end}
+	return p
+}
+
+// paramValue returns the value in a line of the `param` statement with the given name. It reports false unless the
+// value is a plain number, with or without a range.
+func (l statementLine) paramValue(name string) (Param, bool) {
+	equals := strings.IndexByte(l.text, '=')
+	if equals < 0 {
+		return Param{}, false
+	}
+	rest := l.text[equals:]
+	match := literal().FindStringSubmatchIndex(rest)
+	if match == nil {
+		return Param{}, false
+	}
+	valueStart, valueEnd := match[2], match[3]
+	rangeStart, rangeEnd := match[4], match[5]
+	p := Param{Name: name, Value: rest[valueStart:valueEnd], Declared: true}
+	if rangeStart >= 0 {
+		p.Range = rest[rangeStart:rangeEnd]
+	}
+	return l.locate(p, equals+valueStart), true
+}
+
+// inputs returns the numbers in a line of a statement other than `param`. It names each after the statement, whose name
+// may be "", and the word before the number, as in "db: repair".
+func (l statementLine) inputs(statementName string) []Param {
+	var found []Param
+	word := ""    // describes the next number, such as "fails every"
+	keyword := "" // introduces the next number, such as "fails"
+	for _, at := range tokens().FindAllStringIndex(l.text, -1) {
+		token := l.text[at[0]:at[1]]
+		if strings.ContainsAny(token[:1], `#"[`) { // a comment, a string or an index
+			continue
+		}
+		switch {
+		case simple().MatchString(token):
+			name := word
+			if statementName != "" {
+				name = statementName + ": " + word
+			}
+			found = append(found, l.locate(Param{Name: name, Value: token, Keyword: keyword}, at[0]))
+		case token == "x": // a replica count, as in `pod x 3`
+			word = "number of " + word
+			keyword = token
+		case token == "every":
+			word += " every"
+		default:
+			word = token
+			keyword = token
+		}
+	}
+	return found
 }
 
 // rankParams gives each number the share of the downtime that its statement causes, so that the page can list the most
@@ -121,7 +161,7 @@ func rankParams(params []Param, file string, causes []model.Cost) {
 			}
 		}
 		if p.Declared {
-			p.Share++ // the shares of the causes add up to only 1
+			p.Share++ // a share above 1 outranks every cause
 		}
 	}
 }

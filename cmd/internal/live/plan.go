@@ -64,18 +64,23 @@ func PlanOf(ctx context.Context, request Request) (shown Plan) {
 			Required: s.Needed,
 			Leaves:   s.Unavailability / p.Before.Value,
 		}
-		switch {
-		case !p.Priced: // The plan ignores prices.
-		case !math.IsNaN(s.Cost): // NaN means that the change has no price
-			step.Price = monthly(p, s.Cost)
-		case s.Change.Adds(): // it adds components, which would cost something
-			step.Price = "price unknown"
-		default:
-			step.Price = "engineering work"
+		if p.Priced {
+			step.Price = priceText(p, s)
 		}
 		shown.Steps = append(shown.Steps, step)
 	}
 	return shown
+}
+
+// priceText returns the price of a step for the page: its monthly cost or, if it has none, the reason.
+func priceText(p *model.Plan, s model.Step) string {
+	switch {
+	case !math.IsNaN(s.Cost): // NaN means that the change has no price
+		return monthly(p, s.Cost)
+	case s.Change.Adds(): // it adds components, which would cost something
+		return "price unknown"
+	}
+	return "engineering work"
 }
 
 // planOutcome returns sentences with the yearly downtime after a plan, the error budget, and any change in monthly
@@ -86,12 +91,10 @@ func planOutcome(p *model.Plan) string {
 		changes = "this change"
 	}
 	year := p.Target.Year()
-	// Multiplying an unavailability by year gives seconds of downtime. derivedTime formats those, with a mark if the
-	// unavailability after the plan (p.After) is approximate.
+	downtime := derivedTime(p.After.Value*year, p.After) // marked as approximate if p.After is
+	errorBudget := quantity.ProseDuration(p.Allowed * year)
 	text := fmt.Sprintf("With %s, downtime falls to %s per year. The error budget is %s.",
-		changes,
-		unbroken(derivedTime(p.After.Value*year, p.After)),
-		unbroken(quantity.ProseDuration(p.Allowed*year)))
+		changes, unbroken(downtime), unbroken(errorBudget))
 	if p.Priced && p.Cost != 0 {
 		text += " The system then costs " + monthly(p, p.Cost) + " to run."
 	}

@@ -58,9 +58,8 @@ func (e *evaluation) decide(ctx context.Context) []model.Verdict {
 	return verdicts
 }
 
-// outcome says in a few words how a requirement came out: why it is undecided, whether the service survives, how the
-// downtime compares with the error budget, or else the judged value. It adds a finite value of a decided requirement
-// to e.values, for the legend.
+// outcome says in a few words how a requirement came out, such as "stays up" or "uses 53 % of the error budget".
+// If a finite value decided the requirement, outcome also adds it to e.values, so that the legend explains its marks.
 func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 	switch {
 	case v.Status == model.Undecided && v.Open: // Open means that a simulation may decide it.
@@ -74,13 +73,15 @@ func (e *evaluation) outcome(q *model.Requirement, v model.Verdict) string {
 	}
 	target := e.sys.Targets[q.Target]
 	value := *v.Value
-	// Estimated means that the bounds are only an error estimate. Deciding the requirement may have set it on a
-	// simulated value. Clear it there, so that the value is shown as simulated.
-	value.Estimated = value.Estimated && value.Method != model.Simulated
+	if value.Method == model.Simulated {
+		// Deciding the requirement may have marked the bounds as a mere error estimate. Show the value as simulated.
+		value.Estimated = false
+	}
 	e.values = append(e.values, summary.Shown{Service: target.Name, Value: value})
-	switch budget := e.errorBudget(q); {
-	case budget != "":
+	if budget := e.errorBudget(q); budget != "" {
 		return budget
+	}
+	switch {
 	case value.Measure == model.Met: // the share of time windows that meet the threshold
 		return "met in " + quantity.InProse(value) + " of the windows"
 	case value.Measure.Unit() == "s/y":

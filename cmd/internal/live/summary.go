@@ -60,9 +60,7 @@ func (e *evaluation) summarize(pending bool) *Summary {
 	// their absence always counts.
 	missing := []model.Measure{model.CausesOfDowntime}
 	for _, v := range text.Missing {
-		// Show a placeholder for a time to failure that a simulation may still find. That is so if the solver gave no
-		// reason for its absence, or marked the reason as Open.
-		if a := e.shown.AbsenceOf(v.Measure); pending && v.Measure == model.MTTF && (a == nil || a.Open) {
+		if pending && v.Measure == model.MTTF && mayBeSimulated(e.shown, v.Measure) {
 			line := &s.Lines[timeToFailureLine(text)]
 			line.Text = []string{"calculating…"}
 			line.Pending = true
@@ -84,6 +82,13 @@ func (e *evaluation) summarize(pending bool) *Summary {
 		s.Caveat = "May be optimistic: see " + strings.Join(codes, ", ") + "."
 	}
 	return s
+}
+
+// mayBeSimulated reports whether a simulation may still find a measure that r lacks. That is so if the solver gave no
+// reason for the missing value, or left the question open.
+func mayBeSimulated(r *model.Result, m model.Measure) bool {
+	reason := r.AbsenceOf(m)
+	return reason == nil || reason.Open
 }
 
 // timeToFailureLine returns the index of the time to failure among the lines of a summary that has one.
@@ -143,22 +148,23 @@ func legend(values []summary.Shown) string {
 	return "Exact for these inputs, except where marked." + marks
 }
 
-// notesAbout returns the notes about the model, about the values that are shown, and about the measures that the shown
-// service is missing, the most important first. The note on simulation is kept only if a shown value is simulated.
-// notesAbout adds the notes from e.MoreNotes, and a note if params have ranges, which the page does not sample.
+// notesAbout returns the notes for the summary, the most important first. They come from loading and solving the model,
+// and from e.MoreNotes. Further notes explain the values that are shown, the measures that are missing, and that the
+// page does not sample the ranges of params.
 func (e *evaluation) notesAbout(values []summary.Shown, missing []model.Measure) []model.Diagnostic {
 	var notes []model.Diagnostic
 	simulated := slices.ContainsFunc(values, func(v summary.Shown) bool { return v.Method == model.Simulated })
 	for _, note := range e.notes {
-		switch {
-		case model.IsAbsenceCode(note.Code):
-			// This note explains missing values of all services. AbsenceNotes below replaces it with a narrower one.
-		case note.Code != summary.SimulatedCode:
-			notes = append(notes, note)
-		case simulated: // The note on simulation applies only if a simulated value is shown.
-			note.Help = "For narrower intervals, run `nines eval` in a terminal."
-			notes = append(notes, note)
+		if model.IsAbsenceCode(note.Code) {
+			continue // It covers the missing values of all services. AbsenceNotes below covers only the shown one.
 		}
+		if note.Code == summary.SimulatedCode {
+			if !simulated {
+				continue
+			}
+			note.Help = "For narrower intervals, run `nines eval` in a terminal."
+		}
+		notes = append(notes, note)
 	}
 	shown := []model.Result{*e.shown}
 	if e.MoreNotes != nil {
