@@ -236,7 +236,7 @@ func filesBelow(root string, extensions []string) ([]string, error) {
 			return nil
 		}
 		hasExtension := slices.Contains(extensions, strings.ToLower(filepath.Ext(name)))
-		if name == root || hasExtension && !isSpecialFile(name) {
+		if name == root || (hasExtension && !isSpecialFile(name)) {
 			files = append(files, name)
 		}
 		return nil

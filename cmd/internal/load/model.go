@@ -133,9 +133,10 @@ func TargetNames(targets []model.Target) []string {
 	return names
 }
 
-// PromoteErrors gives the severity Error to each diagnostic with an error code (one that starts with E), and reports
-// whether there is any. An invalid requirement has such a code but is loaded as a warning, because only a check needs
-// the requirements.
+// PromoteErrors gives the severity Error to each diagnostic whose code starts with E, and reports whether there is any.
+//
+// The loader reports an invalid requirement with such a code, but only as a warning, because the model can still be
+// evaluated. A command that checks requirements must treat it as an error.
 func PromoteErrors(diagnostics []model.Diagnostic) bool {
 	found := false
 	for i := range diagnostics {

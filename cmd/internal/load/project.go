@@ -57,13 +57,18 @@ func (p projectFiles) confine(file string) (folder, name string, err error) {
 		}
 		// Look for .git both in the path as it is written and in the path that its symbolic links lead to.
 		target, _ := filepath.EvalSymlinks(absolute)
-		isGit := func(part string) bool { return strings.EqualFold(part, ".git") }
-		if slices.ContainsFunc(strings.Split(filepath.ToSlash(name+"/"+target), "/"), isGit) {
+		if hasGitFolder(name) || hasGitFolder(target) {
 			return "", "", errors.New("it is in the folder .git")
 		}
 		return folder, name, nil
 	}
 	return "", "", topology.ErrOutside
+}
+
+// hasGitFolder reports whether any element of a path is .git, ignoring case.
+func hasGitFolder(file string) bool {
+	isGit := func(element string) bool { return strings.EqualFold(element, ".git") }
+	return slices.ContainsFunc(strings.Split(filepath.ToSlash(file), "/"), isGit)
 }
 
 // Open returns the file that the file from refers to by name, and adds it to p.files. A file that p.files already has
