@@ -132,8 +132,7 @@ func (s *server) applyCheck(c check) (err error) {
 	}
 	switch {
 	case !c.done:
-		// runCheck has indexed this version before sending its diagnostics. The document's link to its previous version,
-		// whose index answered requests until now, can be dropped.
+		// This version now has its own index, so it no longer needs the previous version to answer requests.
 		c.before = nil
 		s.diagnostics[c.path] = c.diagnostics
 		s.publish(c.document, c.diagnostics)
@@ -152,9 +151,9 @@ func failureText(err error) string {
 	return "No results in the editor: " + reason + ". Run `nines eval` instead."
 }
 
-// evaluate runs the solver on sys and collects what hovers show, by declared name: the first instance of each param and
-// component, the steady-state result of the least available copy of each target, and the causes of downtime of the
-// top-level targets. If the solver fails, the evaluation has no results and says why.
+// evaluate runs the solver on sys and collects what hovers show. One declaration can have several instances. For a
+// param or a component, evaluate keeps the first instance. For a service or system, it keeps the least available one.
+// If the solver fails, the evaluation has no results and says why.
 func evaluate(ctx context.Context, sys *model.System) *evaluation {
 	e := &evaluation{
 		results: map[string]*model.Result{},

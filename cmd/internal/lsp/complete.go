@@ -67,12 +67,13 @@ func (s *server) complete(d *document, params *requestParams) (any, error) {
 			items = append(items, completionItem(string(m), "measure", dsl.About(string(m)), propertyItem))
 		}
 	}
-	// After a qualifier such as "eu.", only a name can follow. next.Names is the kind of name that can come next, and
-	// "part" means anything that can be a dependency.
+	// next says what can come next: keywords (Words), and declared names of one kind (Names). After a qualifier such as
+	// "eu.", only a name can follow.
 	var path []string // the names in the qualifier, without indexes: "eu.zone[1]." gives eu and zone
-	next := syntax.Continuation{Names: "part"}
+	next := syntax.Continuation{Names: anyDependency}
 	if m := trailingPath().FindString(before); m != "" {
-		path = strings.Split(strings.TrimSuffix(indexes().ReplaceAllString(m, ""), "."), ".")
+		qualifier := indexes().ReplaceAllString(m, "")
+		path = strings.Split(strings.TrimSuffix(qualifier, "."), ".")
 	} else {
 		next = syntax.Next(before)
 	}
@@ -90,10 +91,7 @@ func (s *server) complete(d *document, params *requestParams) (any, error) {
 	afterDetect := strings.HasSuffix(strings.TrimSpace(before), "detect")
 	seen := map[string]bool{}
 	for _, n := range names {
-		// After a qualifier, every name fits. After `detect`, a detector can take the place of a param.
-		fits := path != nil || n.Kind == next.Names ||
-			(next.Names == "part" && !notDependencies[n.Kind]) ||
-			(next.Names == "param" && n.Kind == "detector" && afterDetect)
+		fits := path != nil || kindFits(n.Kind, next.Names, afterDetect) // after a qualifier, every name fits
 		if !fits || seen[n.Text] {
 			continue
 		}
@@ -105,4 +103,19 @@ func (s *server) complete(d *document, params *requestParams) (any, error) {
 		items = append(items, completionItem(n.Text, n.Kind, documentation, variableItem))
 	}
 	return items, nil
+}
+
+// anyDependency is the kind of name that the grammar asks for where any dependency can appear.
+const anyDependency = "part"
+
+// kindFits reports whether a declaration of the given kind can appear where the grammar wants a name of the kind
+// wanted. After the keyword `detect`, a detector can take the place of a param.
+func kindFits(kind, wanted string, afterDetect bool) bool {
+	switch {
+	case kind == wanted:
+		return true
+	case wanted == anyDependency:
+		return !notDependencies[kind]
+	}
+	return wanted == "param" && kind == "detector" && afterDetect
 }

@@ -2,7 +2,6 @@ package lsp
 
 import (
 	"math"
-	"slices"
 	"strings"
 
 	"nines/dsl"
@@ -18,18 +17,21 @@ func (s *server) format(d *document, _ *requestParams) (any, error) {
 	}
 	was := d.lines()
 	now := strings.Split(string(text), "\n")
-	first, last := commonLines(was, now) // the numbers of unchanged lines at the start and at the end
-	if first == len(was) && first == len(now) {
+	samePrefix, sameSuffix := commonLines(was, now) // the numbers of unchanged lines at the start and at the end
+	if samePrefix == len(was) && samePrefix == len(now) {
 		return []edit{}, nil
 	}
-	if last > 0 {
-		// Replace whole lines, up to the unchanged ones at the end. The extra "" ends the new text with a newline.
-		changed := slices.Clone(now[first : len(now)-last])
-		wholeLines := span{Start: position{Line: first}, End: position{Line: len(was) - last}}
-		return []edit{{Range: wholeLines, NewText: strings.Join(append(changed, ""), "\n")}}, nil
+	if sameSuffix > 0 {
+		// Replace whole lines, up to the unchanged ones at the end.
+		var changed strings.Builder
+		for _, line := range now[samePrefix : len(now)-sameSuffix] {
+			changed.WriteString(line + "\n")
+		}
+		wholeLines := span{Start: position{Line: samePrefix}, End: position{Line: len(was) - sameSuffix}}
+		return []edit{{Range: wholeLines, NewText: changed.String()}}, nil
 	}
 	// The change extends to the end of the file. If it only appends lines, start at the last line that exists.
-	first = min(first, len(was)-1)
+	first := min(samePrefix, len(was)-1)
 	rest := spanOf(was, model.Pos{Line: first + 1, Column: 1, EndLine: len(was), EndColumn: math.MaxInt})
 	return []edit{{Range: rest, NewText: strings.Join(now[first:], "\n")}}, nil
 }

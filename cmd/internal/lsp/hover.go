@@ -86,29 +86,18 @@ func declarationBlock(name *dsl.Name) string {
 // describe returns the hover text for a name: the value of a param, or the availability of a component or service and
 // the downtime that it causes in others. If there is nothing to show, it returns e.failure, which may be "".
 func (e *evaluation) describe(name *dsl.Name) string {
-	// instance returns a suffix such as " (eu[1].db)" that names the instance which the numbers are for, because
-	// instances can have different params. It returns "" if the name has no indexes.
-	instance := func(full string) string {
-		if full == name.Full {
-			return ""
-		}
-		return " (" + full + ")"
-	}
 	if p, ok := e.params[name.Full]; ok {
-		if p.Declared != "" { // Declared is set only for a param with a range, and Text shows that range.
-			return p.Text + instance(p.Name) + ". The true value is in this range with 90 % probability."
-		}
-		return p.Worth + instance(p.Name) // Worth is the value with its unit.
+		return describeParam(name, p)
 	}
 	result := e.results[name.Full]
 	scope := ""        // follows "available" in the first sentence
 	cause := "Causes " // begins the second sentence
 	if result != nil {
-		scope = instance(result.Target.Name)
+		scope = instanceSuffix(name, result.Target.Name)
 		cause = "Its own failures cause "
 	} else if part := e.parts[name.Full]; part != nil {
 		result = evaluateAlone(part)
-		scope = " on its own" + instance(part.Template)
+		scope = " on its own" + instanceSuffix(name, part.Template)
 	}
 
 	var sentences []string
@@ -121,22 +110,44 @@ func (e *evaluation) describe(name *dsl.Name) string {
 			sentences = append(sentences, sentence+".")
 		}
 	}
-	const maxShares = 3
-	const minShare = 0.0005 // Anything smaller would print as 0.0 %.
-	var shares []string
-	for _, b := range e.shares[name.Full] {
-		if len(shares) == maxShares || b.share < minShare {
-			break
-		}
-		shares = append(shares, fmt.Sprintf("%.1f %% of the downtime of %s", 100*b.share, b.target))
-	}
-	if len(shares) > 0 {
+	if shares := describeShares(e.shares[name.Full]); len(shares) > 0 {
 		sentences = append(sentences, cause+strings.Join(shares, ", ")+".")
 	}
 	if len(sentences) == 0 {
 		return e.failure
 	}
 	return strings.Join(sentences, " ")
+}
+
+// describeParam returns the hover text for the instance p of a param: its value, or its range if it has one.
+func describeParam(name *dsl.Name, p model.Param) string {
+	if hasRange := p.Declared != ""; hasRange {
+		return p.Text + instanceSuffix(name, p.Name) + ". The true value is in this range with 90 % probability."
+	}
+	return p.Worth + instanceSuffix(name, p.Name) // Worth is the value with its unit.
+}
+
+// instanceSuffix returns a text such as " (eu[1].db)", which says which instance of name a hover describes. It returns
+// "" if the instance has no indexes.
+func instanceSuffix(name *dsl.Name, instance string) string {
+	if instance == name.Full {
+		return ""
+	}
+	return " (" + instance + ")"
+}
+
+// describeShares returns a phrase for each of the first few shares, which must be in descending order.
+func describeShares(shares []downtimeShare) []string {
+	const maxShares = 3
+	const minShare = 0.0005 // Anything smaller would print as 0.0 %.
+	var phrases []string
+	for _, s := range shares {
+		if len(phrases) == maxShares || s.share < minShare {
+			break
+		}
+		phrases = append(phrases, fmt.Sprintf("%.1f %% of the downtime of %s", 100*s.share, s.target))
+	}
+	return phrases
 }
 
 // evaluateAlone returns the availability of a part from its own failures alone. It returns nil if the solver fails or

@@ -58,10 +58,12 @@ func Serve(in io.Reader, out io.Writer, files func() opener) error {
 			switch {
 			case errors.As(next.err, &malformed):
 				s.send(&message{ID: json.RawMessage("null"), Error: malformed})
-			case next.err == nil && next.message.Method == "exit" && !s.shutDown:
-				return ErrNoShutdown
-			case next.err != nil || next.message.Method == "exit":
+			case next.err != nil: // the input has ended
 				return nil
+			case next.message.Method == "exit" && s.shutDown:
+				return nil
+			case next.message.Method == "exit":
+				return ErrNoShutdown
 			default:
 				s.handle(next.message)
 			}
@@ -148,9 +150,13 @@ func (s *server) handle(m *message) {
 		return
 	}
 	reply := &message{ID: m.ID}
-	if err == nil {
+	var rpcErr *rpcError
+	switch {
+	case err == nil:
 		reply.Result = mustMarshal(result)
-	} else if !errors.As(err, &reply.Error) { // an *rpcError is sent as it is
+	case errors.As(err, &rpcErr):
+		reply.Error = rpcErr
+	default:
 		reply.Error = errorf(internalError, "%v", err)
 	}
 	s.send(reply)
