@@ -24,6 +24,9 @@ const (
 	maxPartsChecked  = 100_000 // components inside the members of all groups
 )
 
+// unknownDowntime takes the place of a downtime that the solver cannot calculate quickly and exactly.
+const unknownDowntime = -1
+
 // quickDetection is the longest detection time, in seconds, that is plausible for a pool behind a load balancer. With a
 // longer one the author probably meant k-out-of-n.
 const quickDetection = 3600
@@ -75,10 +78,11 @@ func Ambiguities(
 	return notes
 }
 
-// dividedGroups finds the groups whose members each serve only a share of the requests, as with `capacity 25%`. It
-// returns a set of their member lists, each formatted with fmt.Sprint. The loader models such members as a traffic
-// split (a Mix node) over several groups that all have the same members. The downtime of one such group says little
-// about the service that runs them.
+// dividedGroups finds the groups whose members each serve only a share of the requests, as with `capacity 25%`. The
+// loader represents such a group as a traffic split (a Mix node) over several groups with the same members. The
+// downtime of one of those says little about the service, so Ambiguities skips them.
+//
+// The result is a set of member lists. Each key is a list formatted with fmt.Sprint.
 func dividedGroups(sys *model.System) map[string]bool {
 	divided := map[string]bool{}
 	for i := range sys.Nodes {
@@ -120,9 +124,9 @@ func (c *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
 	if !isRuns {
 		return nil
 	}
-	// Compare with a k-out-of-n group (AtLeast). changed is negative if the downtime is unknown.
+	// Compare with a k-out-of-n group (AtLeast).
 	written, changed := c.downtimeWith(node, func(sys *model.System) { sys.Nodes[node].Kind = model.AtLeast })
-	if changed < 0 || changed >= written/2 {
+	if changed < 0 || changed >= written/2 { // unknownDowntime is negative
 		return nil
 	}
 	return &model.Diagnostic{
@@ -138,11 +142,14 @@ func (c *ambiguityCheck) hiddenFailureNote(node int) *model.Diagnostic {
 // It is false for a member of a pool with a health check or a timeout, which show that there is a load balancer.
 func (c *ambiguityCheck) isDetectedSlowly(node int) bool {
 	n := &c.sys.Nodes[node]
-	if n.Kind == model.Leaf && c.sys.Parts[n.Part].Health != nil && !c.sys.Parts[n.Part].Health.Standby {
+	if n.Kind != model.Leaf { // not a single component
 		return false
 	}
-	// A Leaf node is a single component, and its Modes are the ways in which it fails.
-	return n.Kind == model.Leaf && slices.ContainsFunc(c.sys.Parts[n.Part].Modes, func(m model.Mode) bool {
+	p := &c.sys.Parts[n.Part]
+	if isBehindBalancer := p.Health != nil && !p.Health.Standby; isBehindBalancer {
+		return false
+	}
+	return slices.ContainsFunc(p.Modes, func(m model.Mode) bool {
 		return m.Kind.Hidden() && m.Detect != nil && m.Detect.Mean() > quickDetection
 	})
 }
@@ -164,7 +171,7 @@ func (c *ambiguityCheck) sharedPartsNote(node int) *model.Diagnostic {
 			p.Automaton = model.NewAutomaton(nil)
 		}
 	})
-	if changed < 0 || changed >= written/2 {
+	if changed < 0 || changed >= written/2 { // unknownDowntime is negative
 		return nil
 	}
 
@@ -234,8 +241,8 @@ func (c *ambiguityCheck) sharedParts(n *model.Node) []int {
 		hasCommonCause := slices.ContainsFunc(c.sys.Shocks, func(s model.Shock) bool {
 			return slices.Contains(s.Parts, part)
 		})
-		// The group can lose len(n.Children)-needed members. A component that is inside more of them takes it down.
-		if count > len(n.Children)-needed && isSingle && canFail && !hasCommonCause {
+		takesGroupDown := count > len(n.Children)-needed // it is inside more members than the group can lose
+		if takesGroupDown && isSingle && canFail && !hasCommonCause {
 			shared = append(shared, part)
 		}
 	}
@@ -250,8 +257,12 @@ func (c *ambiguityCheck) sharedParts(n *model.Node) []int {
 // which may be the more reliable one. It returns nil unless failback changes the downtime by at least a factor of 1.1.
 func (c *ambiguityCheck) failbackNote(node int) *model.Diagnostic {
 	n := &c.sys.Nodes[node]
-	// Waiting describes the failover. Skip groups that fail back already (Returns), and those that switch instantly.
-	if n.Kind != model.Standby || n.Waiting.Returns || n.Waiting.Switch == nil || n.Waiting.Switch.Mean() == 0 {
+	if n.Kind != model.Standby {
+		return nil
+	}
+	failsBack := n.Waiting.Returns
+	switchesInstantly := n.Waiting.Switch == nil || n.Waiting.Switch.Mean() == 0
+	if failsBack || switchesInstantly {
 		return nil
 	}
 	kinds := map[string]bool{} // the declared names of the members
@@ -270,7 +281,7 @@ func (c *ambiguityCheck) failbackNote(node int) *model.Diagnostic {
 		waiting.Returns = true
 		sys.Nodes[node].Waiting = &waiting
 	})
-	if changed < 0 || max(written, changed) < 1.1*min(written, changed) {
+	if changed < 0 || max(written, changed) < 1.1*min(written, changed) { // unknownDowntime is negative
 		return nil
 	}
 	return &model.Diagnostic{
@@ -283,14 +294,14 @@ func (c *ambiguityCheck) failbackNote(node int) *model.Diagnostic {
 }
 
 // downtimeWith returns the yearly downtime of a node in seconds, as written and after a change to a copy of the system.
-// changed is -1 if either has no quick exact answer, or if the node is never down as written.
+// changed is unknownDowntime if either is unknown, or if the node is never down as written.
 func (c *ambiguityCheck) downtimeWith(node int, change func(*model.System)) (written, changed float64) {
 	if c.asWritten == nil {
 		downtime := c.downtime(c.sys, node)
 		c.asWritten = &downtime
 	}
 	if *c.asWritten <= 0 {
-		return 0, -1
+		return 0, unknownDowntime
 	}
 	sys := *c.sys
 	sys.Parts = slices.Clone(c.sys.Parts)
@@ -299,7 +310,7 @@ func (c *ambiguityCheck) downtimeWith(node int, change func(*model.System)) (wri
 	return *c.asWritten, c.downtime(&sys, node)
 }
 
-// downtime returns the yearly downtime of a node in seconds, or -1 if it has no quick exact answer.
+// downtime returns the yearly downtime of a node in seconds, or unknownDowntime.
 func (c *ambiguityCheck) downtime(sys *model.System, node int) float64 {
 	// Evaluate the node as the only reported system. The name is never shown.
 	alone := *sys
@@ -313,11 +324,11 @@ func (c *ambiguityCheck) downtime(sys *model.System, node int) float64 {
 		Measures:  []model.Measure{model.Unavailability},
 	})
 	if err != nil || len(results) == 0 {
-		return -1
+		return unknownDowntime
 	}
 	v, known := results[0].Find(model.Unavailability)
 	if !known || v.Method != model.Exact {
-		return -1
+		return unknownDowntime
 	}
 	return v.Value * model.Year
 }

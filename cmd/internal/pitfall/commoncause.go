@@ -35,10 +35,10 @@ func (c *misreadingCheck) commonRepairNote() *model.Diagnostic {
 		added := rate * repair * (1 - 1/float64(len(s.Parts))) // the unavailability that fixed times would add
 		for _, t := range c.topsAffectedBy(s.Parts) {
 			written, known := c.asWritten(t)
-			if !known || added < (clearly-1)*written.Value {
+			if !known || added < (mediumFactor-1)*written.Value { // too little to raise the downtime by that factor
 				continue
 			}
-			found := c.compare(t, clearly, true, func(sys *model.System) { // true allows a simulation
+			found := c.compare(t, mediumFactor, maySimulate, func(sys *model.System) {
 				for _, part := range s.Parts {
 					editModes(&sys.Parts[part], func(m *model.Mode) { m.Repair = fixed(m.Repair) })
 				}

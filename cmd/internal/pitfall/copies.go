@@ -78,15 +78,12 @@ func shareDependencies(sys *model.System, group int) (shared []int) {
 	first := sys.Nodes[copies[0]].Children
 	for _, other := range copies[1:] {
 		children := slices.Clone(sys.Nodes[other].Children)
+		// The copies list their dependencies in the same order, so first[i] is the counterpart of children[i].
+		if len(children) != len(first) {
+			continue
+		}
 		for i, child := range children {
-			// The copies list their dependencies in the same order, so first[i] is the counterpart of child. That holds
-			// only if both lists have the same length.
-			n := &sys.Nodes[child]
-			// Two kinds of children belong to the copy itself and cannot be shared. One is its pool of replicas. The
-			// other is a leaf that is not a component, such as the failure domain around the copy.
-			isReplicas := n.Kind == model.Pool && n.Name == ""
-			isOwnFailure := n.Kind == model.Leaf && sys.Parts[n.Part].Kind != model.Component
-			if isReplicas || isOwnFailure || len(children) != len(first) || child == first[i] {
+			if belongsToCopy(sys, child) || child == first[i] {
 				continue
 			}
 			children[i] = first[i]
@@ -97,6 +94,16 @@ func shareDependencies(sys *model.System, group int) (shared []int) {
 		sys.Nodes[other].Children = children
 	}
 	return shared
+}
+
+// belongsToCopy reports whether a child of a service is part of the service itself, and so cannot be shared. That is so
+// for its pool of replicas, and for a leaf that is not a component, such as the failure domain around the service.
+func belongsToCopy(sys *model.System, child int) bool {
+	n := &sys.Nodes[child]
+	if n.Kind == model.Leaf {
+		return sys.Parts[n.Part].Kind != model.Component
+	}
+	return n.Kind == model.Pool && n.Name == ""
 }
 
 // sharingHelp says how to make copies share one of the given dependencies. It suggests `external` for the first named
@@ -136,55 +143,75 @@ func (c *misreadingCheck) addSharedDomains() {
 		if note.Code != dsl.Copies {
 			continue
 		}
-		// Match up the domains of the copies. For `shop x 2` with `node[3]`, original holds the three nodes of shop[1],
-		// and replacement maps each node of shop[2] to the node of shop[1] that has the same index.
-		var first *model.Part        // the first domain of the array in the first copy
-		original := map[string]int{} // the domains of the first copy, by their names within it
-		replacement := map[int]int{} // for each domain of a later copy: the matching domain in the first copy
-		for part := range sys.Parts {
-			p := &sys.Parts[part]
-			// Look for members of an array of domains that is inside another domain, which is their Place.
-			if p.Kind != model.Domain || p.Place == model.None || !strings.HasSuffix(p.Name, "]") {
-				continue
-			}
-			// holder must be one of the copies, which are top-level domains declared at the position of the note.
-			// Only the first array is handled, so skip domains from another declaration.
-			holder := &sys.Parts[p.Place]
-			isCopied := holder.Place == model.None && startsWithin(holder.Pos, note.Pos)
-			if !isCopied || first != nil && p.Pos != first.Pos {
-				continue
-			}
-			first = cmp.Or(first, p)
-			name := strings.TrimPrefix(p.Name, holder.Name)
-			if same, seen := original[name]; seen {
-				replacement[part] = same
-			} else {
-				original[name] = part
-			}
-		}
-		if len(replacement) == 0 {
+		array := findCopiedArray(sys, note.Pos)
+		if len(array.counterpart) == 0 {
 			continue
 		}
 		for _, t := range c.tops { // the services and systems that nothing depends on
-			// Move everything into the domains of the first copy, and see if the downtime changes at least slightly.
-			// The argument false forbids a simulation.
-			found := c.compare(t.Target, slightly, false, func(sys *model.System) {
-				for part := range sys.Parts {
-					if same, replaced := replacement[sys.Parts[part].Place]; replaced {
-						sys.Parts[part].Place = same
-					}
-				}
-			})
-			if found == nil {
+			downtimes := c.compare(t.Target, smallFactor, solverOnly, array.share)
+			if downtimes == nil {
 				continue
 			}
-			name := declaredName(first)
-			// The note compares the number of domains in all copies with the number in one copy. found prints as a
-			// clause with both downtimes.
+			name := declaredName(array.first)
+			total := array.size + len(array.counterpart) // the domains of all copies
 			note.Summary += fmt.Sprintf(" That makes %d of `%s` in all. If there are only %d, %s.",
-				len(original)+len(replacement), name, len(original), found)
-			note.Help = fmt.Sprintf("To share them, declare them as `external %s[%d] { ... }`.", name, len(original))
+				total, name, array.size, downtimes)
+			note.Help = fmt.Sprintf("To share them, declare them as `external %s[%d] { ... }`.", name, array.size)
 			break
+		}
+	}
+}
+
+// A copiedArray is an array of failure domains that each copy of a service has for itself.
+type copiedArray struct {
+	first *model.Part // the first domain in the first copy
+	size  int         // the number of domains in one copy
+
+	// counterpart maps each domain of a later copy to the matching domain of the first copy. For example, it maps
+	// shop[2].node[3] to shop[1].node[3]. Keys and values are indexes of System.Parts.
+	counterpart map[int]int
+}
+
+// findCopiedArray returns the first array of failure domains inside the copies that are declared at a position.
+func findCopiedArray(sys *model.System, declaration model.Pos) copiedArray {
+	array := copiedArray{counterpart: map[int]int{}}
+	inFirstCopy := map[string]int{} // the domains of the first copy, by their names within it
+	for part := range sys.Parts {
+		p := &sys.Parts[part]
+		if !isArrayDomainOfCopy(sys, p, declaration) {
+			continue
+		}
+		if array.first == nil {
+			array.first = p
+		} else if p.Pos != array.first.Pos { // it belongs to another array
+			continue
+		}
+		name := strings.TrimPrefix(p.Name, sys.Parts[p.Place].Name)
+		if same, seen := inFirstCopy[name]; seen {
+			array.counterpart[part] = same
+		} else {
+			inFirstCopy[name] = part
+		}
+	}
+	array.size = len(inFirstCopy)
+	return array
+}
+
+// isArrayDomainOfCopy reports whether p is a member of an array of failure domains, directly inside one of the copies
+// that are declared at a position. Copies that are themselves inside a domain do not count.
+func isArrayDomainOfCopy(sys *model.System, p *model.Part, declaration model.Pos) bool {
+	if p.Kind != model.Domain || p.Place == model.None || !strings.HasSuffix(p.Name, "]") {
+		return false
+	}
+	enclosing := &sys.Parts[p.Place] // Place is the domain around a part
+	return enclosing.Place == model.None && startsWithin(enclosing.Pos, declaration)
+}
+
+// share moves every part of sys from the domains of the later copies into those of the first copy.
+func (a copiedArray) share(sys *model.System) {
+	for part := range sys.Parts {
+		if same, replaced := a.counterpart[sys.Parts[part].Place]; replaced {
+			sys.Parts[part].Place = same
 		}
 	}
 }

@@ -66,25 +66,9 @@ func firstYearUnavailability(
 	ctx context.Context, sys *model.System, results []model.Result, seed uint64,
 ) map[string]model.Value {
 	values := map[string]model.Value{}
-	// collect adds the usable values of found, and returns the targets that still have none.
-	collect := func(found []model.Result) (missing []string) {
-		for _, r := range found {
-			v, known := r.Find(model.IntervalAvailability)
-			errorIsKnown := (v.Bounded || v.Method == model.Exact) && !answer.Unranged(v)
-			if known && v.At == model.Year && errorIsKnown { // At is the length of the interval
-				values[r.Target.Name] = v.Not() // from availability to unavailability
-			}
-		}
-		for _, r := range results {
-			if _, known := values[r.Target.Name]; !known {
-				missing = append(missing, r.Target.Name)
-			}
-		}
-		return missing
-	}
-
 	measures := []model.Measure{model.IntervalAvailability}
-	missing := collect(results)
+	addFirstYearValues(values, results)
+	missing := targetsWithout(values, results)
 	if missing != nil {
 		solved, _, _ := analytic.Evaluate(ctx, sys, analytic.Options{
 			At:       model.Year,
@@ -92,7 +76,8 @@ func firstYearUnavailability(
 			Measures: measures,
 			Work:     answer.Work(sys) / 4, // a quarter of the solver's usual limit
 		})
-		missing = collect(solved)
+		addFirstYearValues(values, solved)
+		missing = targetsWithout(values, results)
 	}
 	if missing != nil {
 		simulated, err := montecarlo.Simulate(ctx, sys, montecarlo.Options{
@@ -104,10 +89,31 @@ func firstYearUnavailability(
 			Seed:     seed,
 		})
 		if err == nil {
-			collect(simulated.Results)
+			addFirstYearValues(values, simulated.Results)
 		}
 	}
 	return values
+}
+
+// addFirstYearValues stores in values the first-year unavailability of each result that has one with a known error.
+func addFirstYearValues(values map[string]model.Value, results []model.Result) {
+	for _, r := range results {
+		v, known := r.Find(model.IntervalAvailability)
+		errorIsKnown := (v.Bounded || v.Method == model.Exact) && !answer.Unranged(v)
+		if known && v.At == model.Year && errorIsKnown { // At is the length of the interval
+			values[r.Target.Name] = v.Not() // from availability to unavailability
+		}
+	}
+}
+
+// targetsWithout returns the names of the targets of results that have no entry in values.
+func targetsWithout(values map[string]model.Value, results []model.Result) (missing []string) {
+	for _, r := range results {
+		if _, known := values[r.Target.Name]; !known {
+			missing = append(missing, r.Target.Name)
+		}
+	}
+	return missing
 }
 
 // firstYearNote returns a note if the unavailabilities of the first year and of the steady state are certainly

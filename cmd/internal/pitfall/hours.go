@@ -17,8 +17,8 @@ func (c *misreadingCheck) crewHoursNote() *model.Diagnostic {
 	for _, crew := range c.System.Crews {
 		words := strings.Fields(string(c.line(crew.Pos.File, crew.Pos.Line)))
 		at := slices.Index(words, "crew")
-		// Look for a line with `crew N hours`.
-		if at < 0 || at+2 >= len(words) || words[at+2] != "hours" || len(crew.Parts) == 0 {
+		saysCrewHours := at >= 0 && at+2 < len(words) && words[at+2] == "hours" // `crew N hours`
+		if !saysCrewHours || len(crew.Parts) == 0 {
 			continue
 		}
 		for _, t := range c.System.Targets {
@@ -29,10 +29,9 @@ func (c *misreadingCheck) crewHoursNote() *model.Diagnostic {
 			if !slices.Contains(c.System.Inside(t.Node), crew.Parts[0]) {
 				continue
 			}
-			// Make the service hours the working hours (Shift) of the repairs. The argument true allows a simulation.
-			// In the changed system, t is the only target.
-			found := c.evaluate(t, true, func(sys *model.System) {
-				sys.Targets[0].Hours = nil
+			// Turn the service hours into the working hours (Shift) of the repairs.
+			found := c.evaluate(t, maySimulate, func(sys *model.System) {
+				sys.Targets[0].Hours = nil // t is the only target of the changed system
 				for _, part := range crew.Parts {
 					editModes(&sys.Parts[part], func(m *model.Mode) {
 						if m.Shift == nil && m.NeedsRepairer() {
@@ -51,7 +50,7 @@ func (c *misreadingCheck) crewHoursNote() *model.Diagnostic {
 			if found == nil {
 				return note
 			}
-			if differ(found.written, found.changed, slightly) {
+			if differ(found.written, found.changed, smallFactor) {
 				note.Summary += fmt.Sprintf(" If these are the crew's hours, %s.", found)
 				return note
 			}
@@ -69,21 +68,21 @@ func (c *misreadingCheck) deployHoursNote() *model.Diagnostic {
 			continue
 		}
 		below := c.System.Below(t.Node) // by node: t depends on it
-		var counted []int               // the indexes of the deploys that affect t
+		var deploys []int               // the indexes of the deploys that affect t
 		for i, d := range c.System.Deploys {
 			// Skip a rate that is written as a product, because its author has probably adjusted it already.
 			if below[d.Service] && d.Rate > 0 && !strings.Contains(string(c.line(d.Pos.File, d.Pos.Line)), "*") {
-				counted = append(counted, i)
+				deploys = append(deploys, i)
 			}
 		}
-		// Counting all deploys multiplies their rate by 1/share. That factor must reach the ratio named clearly.
+		// Counting all deploys multiplies their rate by 1/share. Skip t if that factor is too small for a note.
 		share := t.Hours.Share() // the fraction of the week that is service hours
-		if counted == nil || share > 1/clearly {
+		if deploys == nil || share > 1/mediumFactor {
 			continue
 		}
-		// Raise the rates so that all deploys fall in the service hours. The argument false forbids a simulation.
-		found := c.compare(t, clearly, false, func(sys *model.System) {
-			for _, i := range counted {
+		// Raise the rates so that all deploys fall in the service hours.
+		found := c.compare(t, mediumFactor, solverOnly, func(sys *model.System) {
+			for _, i := range deploys {
 				sys.Deploys[i].Rate /= share
 			}
 		})
@@ -92,7 +91,7 @@ func (c *misreadingCheck) deployHoursNote() *model.Diagnostic {
 		}
 		return &model.Diagnostic{
 			Code: "N324",
-			Pos:  c.System.Deploys[slices.Min(counted)].Pos,
+			Pos:  c.System.Deploys[slices.Min(deploys)].Pos,
 			Summary: fmt.Sprintf("Deploys happen around the clock, so only %.0f %% of them fall in the `hours` of `%s`. "+
 				"If you deploy only in those hours, %s.", 100*share, t.Name, found),
 			Help: fmt.Sprintf("To count all deploys, multiply their rate, as in `deploys RATE * %.4g`.", 1/share),

@@ -11,12 +11,10 @@ import (
 	"nines/model"
 )
 
-// Independence returns a note that results above nine nines of availability or durability rest on the assumption
-// that redundant components fail independently. The note names the components that cause at least 5 % of the downtime
-// and have fewer than nine nines by themselves. If only the durability is that high, it names the components that can
-// lose data instead. It is nil if there are no such results or no such components.
+// Independence returns a note for results above nine nines of availability or durability. Such results rest on the
+// assumption that redundant components fail independently, and the note names those components. It returns nil if there
+// are no such results or no such components.
 func Independence(sys *model.System, results []model.Result) []model.Diagnostic {
-	const leastShare = 0.05 // of the downtime, for a component to be named
 	var services, components []string
 	help := ""
 	for i := range results {
@@ -28,28 +26,10 @@ func Independence(sys *model.System, results []model.Result) []model.Diagnostic 
 		if len(results) > 1 && summary.ViewOf(sys, r.Target) != "" {
 			continue
 		}
-		// If only the durability is that high, the components that hold the data matter, not the causes of downtime.
-		if down, _ := r.Find(model.Unavailability); down.Value >= summary.Believable {
-			for _, part := range sys.Inside(r.Target.Node) {
-				if p := &sys.Parts[part]; slices.ContainsFunc(p.Modes, losesData) {
-					services = append(services, r.Target.Name)
-					components = append(components, declaredName(p))
-					help = cmp.Or(help, commonCauseHelp(p))
-				}
-			}
-			continue
-		}
-		for _, c := range r.Budget { // the causes of downtime
-			if !(c.Share >= leastShare) { // too small, or NaN
-				continue
-			}
-			part := slices.IndexFunc(sys.Parts, func(p model.Part) bool { return p.Name == c.Subject() })
-			if part >= 0 && needsRedundancy(&sys.Parts[part]) {
-				p := &sys.Parts[part]
-				services = append(services, r.Target.Name)
-				components = append(components, declaredName(p))
-				help = cmp.Or(help, commonCauseHelp(p))
-			}
+		for _, p := range assumedIndependent(sys, r) {
+			services = append(services, r.Target.Name)
+			components = append(components, declaredName(p))
+			help = cmp.Or(help, commonCauseHelp(p))
 		}
 	}
 	if services == nil {
@@ -63,6 +43,33 @@ func Independence(sys *model.System, results []model.Result) []model.Diagnostic 
 			model.JoinNames(lists.Unique(services)), model.JoinNames(lists.Unique(components))),
 		Help: help,
 	}}
+}
+
+// assumedIndependent returns the parts on whose independence a result above nine nines rests. Those are the parts that
+// cause at least 5 % of the downtime and have fewer than nine nines by themselves. If only the durability is above nine
+// nines, they are the parts that can lose data.
+func assumedIndependent(sys *model.System, r *model.Result) []*model.Part {
+	var parts []*model.Part
+	down, _ := r.Find(model.Unavailability)
+	if onlyDurability := down.Value >= summary.Believable; onlyDurability {
+		for _, part := range sys.Inside(r.Target.Node) {
+			if p := &sys.Parts[part]; slices.ContainsFunc(p.Modes, losesData) {
+				parts = append(parts, p)
+			}
+		}
+		return parts
+	}
+	const leastShare = 0.05
+	for _, c := range r.Budget { // the causes of downtime
+		if !(c.Share >= leastShare) { // too small, or NaN
+			continue
+		}
+		part := slices.IndexFunc(sys.Parts, func(p model.Part) bool { return p.Name == c.Subject() })
+		if part >= 0 && needsRedundancy(&sys.Parts[part]) {
+			parts = append(parts, &sys.Parts[part])
+		}
+	}
+	return parts
 }
 
 // losesData reports whether a failure can destroy the data of its component.

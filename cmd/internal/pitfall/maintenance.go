@@ -19,7 +19,8 @@ func (c *misreadingCheck) sharedWindowNote() *model.Diagnostic {
 		return nil
 	}
 	for _, m := range c.System.Maintenances {
-		if m.Inspects || m.Announced || m.Together < 2 || len(m.Takes) < 2 {
+		takesSeveralAtOnce := m.Together >= 2 && len(m.Takes) >= 2
+		if m.Inspects || m.Announced || !takesSeveralAtOnce {
 			continue
 		}
 		// A slot is an artificial part that represents the maintenance of one component. Its repair is the work.
@@ -33,7 +34,7 @@ func (c *misreadingCheck) sharedWindowNote() *model.Diagnostic {
 			}
 		}
 		for _, t := range c.topsAffectedBy(m.Takes) {
-			found := c.compare(t, slightly, true, fixWork) // true allows a simulation
+			found := c.compare(t, smallFactor, maySimulate, fixWork)
 			if found == nil {
 				continue
 			}
@@ -66,10 +67,10 @@ func (c *misreadingCheck) untimedMaintenanceNote() *model.Diagnostic {
 				continue
 			}
 			opening := t.Hours.Next(0) // the first time of the week at which the hours begin
-			if opening > m.Every {
+			if opening > m.Every {     // the first round cannot be later than one interval
 				continue
 			}
-			found := c.compare(t, slightly, true, func(sys *model.System) { // true allows a simulation
+			found := c.compare(t, smallFactor, maySimulate, func(sys *model.System) {
 				sys.Maintenances = slices.Clone(sys.Maintenances)
 				sys.Maintenances[i].First = opening
 			})
@@ -94,10 +95,11 @@ func (c *misreadingCheck) statesStart(m model.Maintenance) bool {
 	if m.First != m.Every { // the default is one interval
 		return true
 	}
-	text := string(c.line(m.Pos.File, m.Pos.Line))
-	// The hours of the service may be on the same line.
-	text, _, _ = strings.Cut(text[max(0, strings.Index(text, "maintenance")):], "hours")
-	return statedStart.MatchString(text)
+	line := string(c.line(m.Pos.File, m.Pos.Line))
+	// The hours of the service may be on the same line, so look only between `maintenance` and `hours`.
+	start := max(0, strings.Index(line, "maintenance"))
+	clause, _, _ := strings.Cut(line[start:], "hours")
+	return statedStart.MatchString(clause)
 }
 
 // startsInHours reports whether any round of m starts during hours, or at a time other than midnight.
@@ -129,7 +131,7 @@ func (c *misreadingCheck) affects(parts []int, t model.Target) bool {
 	return slices.ContainsFunc(c.System.Around(t.Node), isListed)
 }
 
-// topsAffectedBy returns the top targets, which nothing else depends on, that depend on any of parts.
+// topsAffectedBy returns the top-level services and systems that depend on any of parts.
 func (c *misreadingCheck) topsAffectedBy(parts []int) []model.Target {
 	var affected []model.Target
 	for _, t := range c.tops {

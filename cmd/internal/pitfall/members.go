@@ -10,7 +10,7 @@ import (
 
 // This file has the checks of Misreadings on the members of groups. In a group node, K is the number of members that
 // must be up. Each check evaluates what the author may have meant instead, and returns nil unless that changes the
-// downtime enough. compareAbove makes that comparison, given a least ratio such as slightly or clearly.
+// downtime enough. compareAbove compares the downtimes of the top-level services that depend on a node.
 
 // noRedundancyCode is the code of the warning about a group that needs all its members.
 const noRedundancyCode = "W119"
@@ -24,9 +24,10 @@ func (c *misreadingCheck) equalSharesNote() *model.Diagnostic {
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
 		size := len(n.Children)
-		// Look for a k-out-of-n group (AtLeast) or a pool that needs all its members. Loads is nil without a capacity.
-		if n.Kind != model.AtLeast && n.Kind != model.Pool ||
-			size < 2 || n.K != size || n.Loads != nil {
+		isGroup := n.Kind == model.AtLeast || n.Kind == model.Pool // AtLeast is a k-out-of-n group
+		needsAll := size >= 2 && n.K == size
+		hasCapacity := n.Loads != nil
+		if !isGroup || !needsAll || hasCapacity {
 			continue
 		}
 		name := model.Unindexed(sys.NameOf(n.Children[0]))
@@ -36,7 +37,7 @@ func (c *misreadingCheck) equalSharesNote() *model.Diagnostic {
 		if slices.ContainsFunc(n.Children, isOther) || !slices.ContainsFunc(c.Diagnostics, isWarning) {
 			continue
 		}
-		found := c.compareAbove(node, slightly, func(sys *model.System) {
+		found := c.compareAbove(node, smallFactor, func(sys *model.System) {
 			// Turn the group into a mix, which sends an equal share of the requests to each member.
 			mix := &sys.Nodes[node]
 			mix.Kind = model.Mix
@@ -75,8 +76,8 @@ func (c *misreadingCheck) byzantineNote() *model.Diagnostic {
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
 		size := len(n.Children)
-		// Look for a group that needs a majority of its members, but not all.
-		if n.Kind != model.AtLeast || n.K == size || 2*n.K <= size {
+		needsMajority := 2*n.K > size
+		if n.Kind != model.AtLeast || !needsMajority || n.K == size {
 			continue
 		}
 		replicas := replicasOf(sys, n)
@@ -92,7 +93,7 @@ func (c *misreadingCheck) byzantineNote() *model.Diagnostic {
 			keyword = "bft"
 			members = fmt.Sprintf("%s x %d", name, size)
 		}
-		found := c.compareAbove(node, clearly, func(sys *model.System) { sys.Nodes[node].Kind = kind })
+		found := c.compareAbove(node, mediumFactor, func(sys *model.System) { sys.Nodes[node].Kind = kind })
 		if found == nil {
 			continue
 		}
@@ -113,11 +114,6 @@ func (c *misreadingCheck) byzantineNote() *model.Diagnostic {
 // running changes the downtime by at least 15 %.
 func (c *misreadingCheck) idleFailureNote() *model.Diagnostic {
 	sys := c.System
-	// Exclude a failure to start (Starts), a failure only while running, maintenance at random times (Round), and a
-	// failure that an inspection finds.
-	failsWhileOff := func(m model.Mode) bool {
-		return m.Starts == nil && !m.Running && m.Round == nil && m.Inspection == nil
-	}
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
 		if n.Kind != model.Standby || n.Waiting.Rate != 1 { // At a Rate of 1, spares fail as often as the active member.
@@ -128,24 +124,12 @@ func (c *misreadingCheck) idleFailureNote() *model.Diagnostic {
 				continue
 			}
 			p := &sys.Parts[sys.Nodes[child].Part]
-			// Skip a spare that cannot fail to start, or whose author already uses `while running`.
-			distinguishes := slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Running })
-			if p.Start() == model.None || distinguishes || !slices.ContainsFunc(p.Modes, failsWhileOff) {
+			canFailToStart := p.Start() != model.None
+			usesWhileRunning := slices.ContainsFunc(p.Modes, func(m model.Mode) bool { return m.Running })
+			if !canFailToStart || usesWhileRunning || !slices.ContainsFunc(p.Modes, failsWhileOff) {
 				continue
 			}
-			found := c.compareAbove(node, slightly, func(sys *model.System) {
-				// In every replica, let those failures happen only while it runs. Shocks still hit the replica at
-				// any time.
-				for part := range sys.Parts {
-					if sys.Parts[part].Template != p.Template {
-						continue
-					}
-					editModes(&sys.Parts[part], func(m *model.Mode) {
-						isShock := slices.ContainsFunc(sys.Shocks, func(s model.Shock) bool { return s.Pos == m.Pos })
-						m.Running = failsWhileOff(*m) && !isShock
-					})
-				}
-			})
+			found := c.compareAbove(node, smallFactor, func(sys *model.System) { failOnlyWhileRunning(sys, p.Template) })
 			if found == nil {
 				break
 			}
@@ -161,6 +145,26 @@ func (c *misreadingCheck) idleFailureNote() *model.Diagnostic {
 	return nil
 }
 
+// failsWhileOff reports whether m is an ordinary failure that can happen while its component is off. It is false for a
+// failure to start, a failure with `while running`, maintenance at random times, and one that an inspection finds.
+func failsWhileOff(m model.Mode) bool {
+	return m.Starts == nil && !m.Running && m.Round == nil && m.Inspection == nil
+}
+
+// failOnlyWhileRunning changes every replica of the component that is declared as template, so that its ordinary
+// failures happen only while it runs. Shocks still hit it at any time.
+func failOnlyWhileRunning(sys *model.System, template string) {
+	for part := range sys.Parts {
+		if sys.Parts[part].Template != template {
+			continue
+		}
+		editModes(&sys.Parts[part], func(m *model.Mode) {
+			isShock := slices.ContainsFunc(sys.Shocks, func(s model.Shock) bool { return s.Pos == m.Pos })
+			m.Running = failsWhileOff(*m) && !isShock
+		})
+	}
+}
+
 // manualFailoverNote returns a note for a standby of components with failback, whose manual failover takes longer than
 // the repair of its first member. The outage then continues although that member is back. It returns nil unless
 // waiting for the repair instead would lower the downtime noticeably.
@@ -168,7 +172,12 @@ func (c *misreadingCheck) manualFailoverNote() *model.Diagnostic {
 	sys := c.System
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
-		if n.Kind != model.Standby || !n.Waiting.Returns || n.Waiting.Else == nil || sys.Stacked(node) {
+		if n.Kind != model.Standby {
+			continue
+		}
+		failsBack := n.Waiting.Returns
+		hasManualFailover := n.Waiting.Else != nil
+		if !failsBack || !hasManualFailover || sys.Stacked(node) { // Stacked: some member is a whole service
 			continue
 		}
 		primary := &sys.Parts[sys.Nodes[n.Children[0]].Part]
@@ -178,10 +187,10 @@ func (c *misreadingCheck) manualFailoverNote() *model.Diagnostic {
 			continue
 		}
 		for _, t := range c.tops {
-			if !t.below[node] {
+			if !t.below[node] { // t does not depend on the standby
 				continue
 			}
-			found := c.compare(t.Target, slightly, true, func(sys *model.System) { // true allows a simulation
+			found := c.compare(t.Target, smallFactor, maySimulate, func(sys *model.System) {
 				waiting := *n.Waiting
 				waiting.Else = nil
 				sys.Nodes[node].Waiting = &waiting
@@ -229,17 +238,18 @@ func (c *misreadingCheck) sameClusterNote() *model.Diagnostic {
 			firstWith[key] = node
 			continue
 		}
-		other := &sys.Parts[sys.Nodes[sys.Nodes[first].Children[0]].Part] // the first replica of the earlier cluster
+		earlierMember := sys.Nodes[first].Children[0]
+		other := &sys.Parts[sys.Nodes[earlierMember].Part] // a replica of the earlier cluster
 		// Skip two clusters in the same service, and copies of the same statement.
 		if other.Group == p.Group || sys.Nodes[first].Pos == n.Pos {
 			continue
 		}
 		// Let this cluster use the replicas of the earlier one. If that changes little, try the other way around.
-		found := c.compareAbove(node, slightly, func(sys *model.System) {
+		found := c.compareAbove(node, smallFactor, func(sys *model.System) {
 			sys.Nodes[node].Children = sys.Nodes[first].Children
 		})
 		if found == nil {
-			found = c.compareAbove(first, slightly, func(sys *model.System) {
+			found = c.compareAbove(first, smallFactor, func(sys *model.System) {
 				sys.Nodes[first].Children = sys.Nodes[node].Children
 			})
 		}

@@ -26,9 +26,15 @@ const (
 // Thresholds for the ratio between two downtimes. A check writes a note only if the ratio reaches its threshold.
 // A check whose pattern is more likely to be an error uses a lower threshold.
 const (
-	slightly = 1.15
-	clearly  = 1.5
-	greatly  = 2
+	smallFactor  = 1.15
+	mediumFactor = 1.5
+	largeFactor  = 2
+)
+
+// Values for the parameter simulate of compare and evaluate.
+const (
+	maySimulate = true
+	solverOnly  = false
 )
 
 // A Subject is a model to check, with what is already known about it.
@@ -152,7 +158,7 @@ func (c *misreadingCheck) compareAbove(node int, ratio float64, change func(*mod
 		if !t.below[node] {
 			continue
 		}
-		if found := c.compare(t.Target, ratio, false, change); found != nil {
+		if found := c.compare(t.Target, ratio, solverOnly, change); found != nil {
 			return found
 		}
 	}
@@ -213,7 +219,7 @@ func (c *misreadingCheck) asWritten(t model.Target) (model.Value, bool) {
 // isPrecise reports whether v is exact, or has bounds that are at most 30 % of its value apart.
 func isPrecise(v model.Value) bool {
 	const widest = 0.3 // the distance between the bounds, relative to the value
-	return v.Method == model.Exact || v.Bounded && v.High-v.Low <= widest*v.Value
+	return v.Method == model.Exact || (v.Bounded && v.High-v.Low <= widest*v.Value)
 }
 
 // solve returns the steady-state unavailability of the only target of sys. It reports whether the solver, with little

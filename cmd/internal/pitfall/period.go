@@ -18,8 +18,8 @@ func (c *misreadingCheck) dataPeriodNote() *model.Diagnostic {
 	namesPeriod := func(q model.Requirement) bool {
 		return q.Measure.OfData() && strings.Contains(q.Text, string(q.Measure)+"(")
 	}
-	// clearly is the ratio 1.5, so the mission must last at least a year and a half.
-	if sys.Mission < clearly*model.Year || slices.ContainsFunc(sys.Requirements, namesPeriod) {
+	const longMission = mediumFactor * model.Year // a year and a half
+	if sys.Mission < longMission || slices.ContainsFunc(sys.Requirements, namesPeriod) {
 		return nil
 	}
 	i := slices.IndexFunc(sys.Requirements, func(q model.Requirement) bool {

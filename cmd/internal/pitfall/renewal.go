@@ -21,17 +21,7 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 			continue
 		}
 		p := &sys.Parts[m.Takes[0]]
-		wearsOut := func(mode model.Mode) bool {
-			// mode.Every is the distribution of the time to failure, and m.Every is the time between two maintenances.
-			// Fixed and exponential lives, permanent failures and failures to start do not count as wear.
-			_, isFixed := mode.Every.(dist.Fixed)
-			if isFixed || mode.Repair == nil || mode.Starts != nil || dist.Memoryless(mode.Every) {
-				return false
-			}
-			// It wears out if its failure rate at its mean life is higher than halfway to the first maintenance.
-			return mode.Every.Hazard(mode.Every.Mean()) > mode.Every.Hazard(m.Every/2)
-		}
-		i := slices.IndexFunc(p.Modes, wearsOut)
+		i := slices.IndexFunc(p.Modes, func(mode model.Mode) bool { return wearsOut(mode, m.Every) })
 		// A slot is an artificial part that represents the maintenance of p. Its repair time is the length of the work.
 		slot := &sys.Parts[m.Slots[0]]
 		if i < 0 || len(slot.Modes) == 0 {
@@ -45,7 +35,7 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 		failed := repair / (life.Mean() + repair)
 		written := failed + (1-failed)*work/m.Every
 		renewed := ageReplacement(life, m.Every, repair, work)
-		if written < slightly*renewed { // slightly is the smallest ratio that is worth a note
+		if written < smallFactor*renewed {
 			continue
 		}
 		return &model.Diagnostic{
@@ -59,6 +49,18 @@ func (c *misreadingCheck) renewalNote() *model.Diagnostic {
 		}
 	}
 	return nil
+}
+
+// wearsOut reports whether a failure mode becomes more likely with age. It does if its failure rate at its mean life is
+// higher than halfway through the first maintenance interval. Fixed and exponential lives, permanent failures and
+// failures to start do not count as wear.
+func wearsOut(mode model.Mode, interval float64) bool {
+	life := mode.Every // the distribution of the time to failure
+	_, isFixed := life.(dist.Fixed)
+	if isFixed || mode.Repair == nil || mode.Starts != nil || dist.Memoryless(life) {
+		return false
+	}
+	return life.Hazard(life.Mean()) > life.Hazard(interval/2)
 }
 
 // ageReplacement returns the unavailability of a component that is renewed when it fails or reaches an age, whichever

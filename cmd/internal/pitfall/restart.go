@@ -12,17 +12,20 @@ import (
 
 // restartDependencyNote returns a note for replicas with `needs X` directly after their repair time. That looks as if
 // only the repair needed X, but it means that all replicas go down with X.
-// It returns nil unless the group's downtime as written is at least twice that of the other meaning, and the dependency
-// on X changes the downtime of a top-level service or system by a factor of 1.5. It skips an X that is declared as a
-// domain.
+//
+// There is a note only if both of these hold:
+//   - The group's downtime as written is at least twice what it would be if X only blocked repairs.
+//   - The dependency on X changes the downtime of a top-level service or system by a factor of 1.5.
+//
+// There is no note if X is declared as a domain.
 func (c *misreadingCheck) restartDependencyNote() *model.Diagnostic {
 	sys := c.System
 	for node := range sys.Nodes {
 		n := &sys.Nodes[node]
-		// Look for a k-out-of-n group (AtLeast) or a pool that needs fewer members (K) than it has.
-		// Loads is nil without a capacity.
-		if n.Kind != model.AtLeast && n.Kind != model.Pool ||
-			n.K == len(n.Children) || n.Loads != nil {
+		isGroup := n.Kind == model.AtLeast || n.Kind == model.Pool // AtLeast is a k-out-of-n group
+		needsAll := n.K == len(n.Children)
+		hasCapacity := n.Loads != nil
+		if !isGroup || needsAll || hasCapacity {
 			continue
 		}
 		replicas := replicasOf(sys, n)
@@ -48,22 +51,23 @@ func (c *misreadingCheck) restartDependencyNote() *model.Diagnostic {
 		if !slices.ContainsFunc(p.Modes, precedesNeeds) || slices.Contains(declaration, "domain") {
 			continue
 		}
-		replica, ok := ratesOf(p)
-		needed, alsoOK := ratesOf(dependency) // the rates of X
-		if !ok || !alsoOK {
+		replica, replicaOK := ratesOf(p)
+		x, xOK := ratesOf(dependency)
+		if !replicaOK || !xOK {
 			continue
 		}
 		// The unavailability of the group if X never fails, if X only blocks repairs, and as written.
-		independent := groupUnavailability(n.K, len(replicas), replica, rates{repair: 1})
-		blocked := groupUnavailability(n.K, len(replicas), replica, needed)
-		written := independent + (1-independent)*needed.failure/(needed.failure+needed.repair)
+		neverFails := rates{failure: 0, repair: 1}
+		independent := groupUnavailability(n.K, len(replicas), replica, neverFails)
+		blocked := groupUnavailability(n.K, len(replicas), replica, x)
+		written := independent + (1-independent)*x.failure/(x.failure+x.repair)
 		// matters is nil unless the downtime changes clearly when the replicas no longer depend on X.
-		matters := c.compareAbove(node, clearly, func(sys *model.System) {
+		matters := c.compareAbove(node, mediumFactor, func(sys *model.System) {
 			for _, part := range replicas {
 				sys.Parts[part].Place = dependency.Place
 			}
 		})
-		if written < greatly*blocked || matters == nil {
+		if written < largeFactor*blocked || matters == nil {
 			continue
 		}
 		return &model.Diagnostic{

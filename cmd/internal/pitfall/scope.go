@@ -26,15 +26,21 @@ func (c *misreadingCheck) toleranceScopeNote() *model.Diagnostic {
 		}
 		for _, tolerant := range sys.Nodes[service].Children {
 			n := sys.Nodes[tolerant]
-			if n.Kind != model.Tolerant || n.HasTail() {
+			if n.Kind != model.Tolerant || n.HasTail() { // A node with a tail prolongs outages instead of hiding them.
 				continue
 			}
 			match := toleratedList.FindStringSubmatch(string(c.line(n.Pos.File, n.Pos.Line)))
-			if match == nil || match[2] != sys.NameOf(n.Children[0]) {
+			if match == nil {
 				continue
 			}
-			earlier := strings.Fields(strings.ReplaceAll(match[1], ",", " "))
-			found := c.compareAbove(service, clearly, func(sys *model.System) { tolerateToo(sys, service, n, earlier) })
+			earlierList, last := match[1], match[2]
+			if last != sys.NameOf(n.Children[0]) {
+				continue
+			}
+			earlier := strings.Fields(strings.ReplaceAll(earlierList, ",", " "))
+			found := c.compareAbove(service, mediumFactor, func(sys *model.System) {
+				tolerateToo(sys, service, n, earlier)
+			})
 			if found == nil {
 				continue
 			}
@@ -42,17 +48,18 @@ func (c *misreadingCheck) toleranceScopeNote() *model.Diagnostic {
 				Code: "N338",
 				Pos:  n.Pos,
 				Summary: fmt.Sprintf("`tolerates` applies only to `%s`, the last dependency in the list. "+
-					"If it applies to all of them, %s.", match[2], found),
+					"If it applies to all of them, %s.", last, found),
 				Help: fmt.Sprintf("For all of them, write `needs (%s and %s) tolerates %s`. "+
 					"Otherwise give `%[2]s` a `needs` of its own.",
-					strings.Join(earlier, " and "), match[2], literal(n.Tolerates)),
+					strings.Join(earlier, " and "), last, literal(n.Tolerates)),
 			}
 		}
 	}
 	return nil
 }
 
-// tolerateToo gives the named dependencies of a service in an editableCopy the tolerance of the node tolerant.
+// tolerateToo makes a service tolerate outages of the named dependencies. It wraps each in a copy of the node tolerant.
+// sys must come from editableCopy.
 func tolerateToo(sys *model.System, service int, tolerant model.Node, names []string) {
 	children := slices.Clone(sys.Nodes[service].Children)
 	for i, child := range children {
@@ -65,11 +72,11 @@ func tolerateToo(sys *model.System, service int, tolerant model.Node, names []st
 	sys.Nodes[service].Children = children
 }
 
-// partialOutagesNote returns a note for a requirement on the number of outages that is missed only because outages of a
-// small share of the requests count too. With `up at 50%`, the requirement must be met and the number must fall by a
-// factor of 1.5. It returns nil if the model has `up at` anywhere.
+// partialOutagesNote returns a note for a limit on the number of outages that is missed only because partial outages
+// count. It tries `up at 50%`, with which a service is up as long as half of its requests succeed. That must meet the
+// limit and lower the number of outages by a factor of 1.5. It returns nil if the model has `up at` anywhere.
 func (c *misreadingCheck) partialOutagesNote() *model.Diagnostic {
-	const most = 0.5 // the share of the requests that must succeed in the other meaning
+	const upAt = 0.5
 	for _, q := range c.System.Requirements {
 		t := c.System.Targets[q.Target]
 		if q.Measure != model.Outages || q.AtLeast || c.mentions("up at") {
@@ -80,10 +87,10 @@ func (c *misreadingCheck) partialOutagesNote() *model.Diagnostic {
 			continue
 		}
 		sys := editableCopy(c.System, t)
-		sys.Targets[0].UpAt = most
-		sys.Nodes[t.Node].UpAt = most
+		sys.Targets[0].UpAt = upAt
+		sys.Nodes[t.Node].UpAt = upAt
 		changed, known := c.solveFor(sys, model.Outages)
-		if !known || changed.Value > q.Bound.P || !differ(written, changed, clearly) {
+		if !known || changed.Value > q.Bound.P || !differ(written, changed, mediumFactor) {
 			continue
 		}
 		return &model.Diagnostic{
@@ -97,20 +104,22 @@ func (c *misreadingCheck) partialOutagesNote() *model.Diagnostic {
 	return nil
 }
 
-// firstMaintenanceNote returns a note for a service whose time to failure is at most half the time between its outages,
-// because its first maintenance is due soon after the start on Monday at 00:00. That maintenance must affect the
-// service, be unannounced, and begin at about the time to failure. Only the services in c.Results are checked.
+// firstMaintenanceNote returns a note for a service whose time to failure is short only because its first maintenance
+// comes early. The time to failure counts from Monday at 00:00, so a maintenance on Tuesday ends it after a day.
+//
+// The time to failure must be at most half the mean time between outages. The maintenance must affect the service, be
+// unannounced, and begin at about the time to failure. Only the services in c.Results are checked.
 func (c *misreadingCheck) firstMaintenanceNote() *model.Diagnostic {
 	for _, r := range c.Results {
 		mttf, hasMTTF := r.Find(model.MTTF)
 		outages, hasOutages := r.Find(model.Outages) // per year, so the mean time between them is Year/outages
-		if !hasMTTF || !hasOutages || mttf.Value*outages.Value > model.Year/greatly {
+		if !hasMTTF || !hasOutages || mttf.Value*outages.Value > model.Year/largeFactor {
 			continue
 		}
 		for _, m := range c.System.Maintenances {
-			// The maintenance decides the time to failure if that ends shortly before its first round.
-			decides := mttf.Value <= m.First*slightly && mttf.Value >= m.First/clearly
-			if m.Inspects || m.Announced || m.First >= m.Every || !decides || !c.affects(m.Takes, r.Target) {
+			comesEarly := m.First < m.Every // the first round is due before a whole interval has passed
+			isNearMTTF := mttf.Value <= m.First*smallFactor && mttf.Value >= m.First/mediumFactor
+			if m.Inspects || m.Announced || !comesEarly || !isNearMTTF || !c.affects(m.Takes, r.Target) {
 				continue
 			}
 			return &model.Diagnostic{

@@ -30,15 +30,15 @@ func (c *misreadingCheck) fixedTimesNote() *model.Diagnostic {
 			continue
 		}
 		written, known := c.asWritten(t.Target)
-		// Skip the comparison unless the estimated effect is at least half the unavailability. The ratio greatly is 2.
-		if !known || effect.share < written.Value/greatly {
+		// Skip the comparison unless the estimated effect is at least half the unavailability.
+		if !known || effect.share < written.Value/largeFactor {
 			continue
 		}
 		// Fixed times are hard for the solver, so large services are not worth a try.
 		if len(c.System.Relevant([]model.Target{t.Target})) > maxFixedParts {
 			continue
 		}
-		if found := c.compare(t.Target, greatly, true, fixTimes); found != nil { // true allows a simulation
+		if found := c.compare(t.Target, largeFactor, maySimulate, fixTimes); found != nil {
 			return &model.Diagnostic{
 				Code:    "N320",
 				Pos:     t.Pos,
@@ -83,21 +83,25 @@ func (e shapeEffect) help() string {
 		"To keep the default, write `exponential(mean %[2]s)`.", e.keyword, literal(e.mean))
 }
 
-// largestShapeEffect returns the largest effect on t, so that a note can name its time. The share of the result is
-// the sum of the shares of all effects. Effects come from a minimum outage length, tolerated outages, timeouts on
-// exponential latencies, and shocks with an exponential repair time. The result is zero if t has none of these.
+// largestShapeEffect returns the largest effect on t, but with its share replaced by the total of all effects. So one
+// value says which time a note should name, and how much the downtime may change in all.
+//
+// Effects come from a minimum outage length, tolerated outages, timeouts on exponential latencies, and shocks with an
+// exponential repair time. The result is zero if t has none of these.
 func (c *misreadingCheck) largestShapeEffect(t topTarget) shapeEffect {
 	sys := c.System
 	var effects []shapeEffect
 	if t.Over > 0 { // Only outages that are longer than Over count.
-		effects = thresholdEffects(sys, t.Node, t.Over, true)
+		effects = thresholdEffects(sys, t.Node, t.Over, wholeOutage)
 	}
 	for node := range sys.Nodes {
+		if !t.below[node] { // t does not depend on this node.
+			continue
+		}
 		n := &sys.Nodes[node]
 		switch {
-		case !t.below[node]: // t does not depend on this node.
 		case n.Kind == model.Tolerant && !n.HasTail(): // It hides the first n.Tolerates seconds of each outage.
-			effects = append(effects, thresholdEffects(sys, n.Children[0], n.Tolerates, false)...)
+			effects = append(effects, thresholdEffects(sys, n.Children[0], n.Tolerates, excessOnly)...)
 		case n.Kind == model.Called && n.Call.Timeout > 0 && isExponential(sys.AnswersIn(n.Children[0])):
 			// A call with a timeout to a dependency with an exponential latency (AnswersIn) fails if every try is late.
 			// Late.P is the probability that one try is late.
@@ -119,18 +123,7 @@ func (c *misreadingCheck) largestShapeEffect(t topTarget) shapeEffect {
 		if !slices.ContainsFunc(sys.Around(t.Node), isHit) { // Around lists the parts that can affect t
 			continue
 		}
-		// With a fixed repair time, all components that the shock hits stay down until the same moment, which can only
-		// add downtime. Estimate that as the share of time spent repairing a shock that hit two given components.
-		// Each.P is the probability of hitting one, and Strikes[0].Every is the time between shocks.
-		//
-		// The caller's threshold is half the downtime, which suits a decrease. An increase must equal the whole downtime
-		// to double it, so divide by greatly.
-		effects = append(effects, shapeEffect{
-			share:   s.Each.P * s.Each.P * s.Repair.Mean() / s.Strikes[0].Every.Mean() / greatly,
-			keyword: "repair",
-			mean:    s.Repair.Mean(),
-			decides: "how soon the first components recover from a shock",
-		})
+		effects = append(effects, shockEffect(s))
 	}
 	var largest shapeEffect
 	sum := 0.0
@@ -144,9 +137,31 @@ func (c *misreadingCheck) largestShapeEffect(t topTarget) shapeEffect {
 	return largest
 }
 
+// shockEffect returns the shape effect of the repair time of a shock. With a fixed time, all components that the shock
+// hits stay down until the same moment, which can only add downtime. The estimate of that downtime is the share of time
+// spent repairing a shock that has hit two given components.
+func shockEffect(s model.Shock) shapeEffect {
+	hitsBoth := s.Each.P * s.Each.P
+	timeBetweenShocks := s.Strikes[0].Every.Mean()
+	added := hitsBoth * s.Repair.Mean() / timeBetweenShocks
+	return shapeEffect{
+		// fixedTimesNote looks for an effect of half the downtime, which is what it takes to halve the downtime.
+		// Doubling it takes twice as much, so an increase counts only half.
+		share:   added / largeFactor,
+		keyword: "repair",
+		mean:    s.Repair.Mean(),
+		decides: "how soon the first components recover from a shock",
+	}
+}
+
+// Values for the parameter whole of thresholdEffects.
+const (
+	wholeOutage = true  // an outage that is longer than the threshold counts in full
+	excessOnly  = false // only the time beyond the threshold counts
+)
+
 // thresholdEffects returns the shape effects of the repairs, failovers and rollbacks that node depends on, given that
-// only outages longer than threshold count. If whole is set, such an outage counts in full. Otherwise only the time
-// beyond the threshold counts.
+// only outages longer than threshold count. whole is wholeOutage or excessOnly.
 func thresholdEffects(sys *model.System, node int, threshold float64, whole bool) []shapeEffect {
 	var effects []shapeEffect
 	// add records the effect of outages that occur at the given rate. Each lasts for a delay of before seconds, plus a
@@ -155,17 +170,7 @@ func thresholdEffects(sys *model.System, node int, threshold float64, whole bool
 		if !isExponential(law) {
 			return
 		}
-		mean := before + law.Mean()
-		// These are the mean times that count for one outage, with an exponential and with a fixed length.
-		// An exponential outage passes the threshold with probability exp(-threshold/mean). Its mean excess is mean.
-		exponential := mean * math.Exp(-threshold/mean)
-		fixed := max(0, mean-threshold)
-		if whole {
-			exponential += threshold * math.Exp(-threshold/mean)
-		}
-		if whole && fixed > 0 {
-			fixed = mean
-		}
+		exponential, fixed := timeOverThreshold(before+law.Mean(), threshold, whole)
 		effects = append(effects, shapeEffect{
 			share:   rate * math.Abs(exponential-fixed),
 			keyword: keyword,
@@ -174,8 +179,10 @@ func thresholdEffects(sys *model.System, node int, threshold float64, whole bool
 		})
 	}
 	for i, isBelow := range sys.Below(node) {
+		if !isBelow {
+			continue
+		}
 		switch n := &sys.Nodes[i]; {
-		case !isBelow:
 		case n.Kind == model.Leaf:
 			for _, part := range sys.WithEnclosing(n.Part) { // the component and its failure domains
 				for _, m := range sys.Parts[part].DeclaredModes() {
@@ -202,6 +209,22 @@ func thresholdEffects(sys *model.System, node int, threshold float64, whole bool
 	return effects
 }
 
+// timeOverThreshold returns the mean downtime that one outage adds, if only outages longer than threshold count. It
+// returns two values: for an exponential length with the given mean, and for a fixed length. whole is wholeOutage or
+// excessOnly.
+func timeOverThreshold(mean, threshold float64, whole bool) (exponential, fixed float64) {
+	passes := math.Exp(-threshold / mean) // the probability that an exponential outage passes the threshold
+	exponential = mean * passes           // it is memoryless, so on average it then lasts for another mean
+	fixed = max(0, mean-threshold)
+	if whole {
+		exponential += threshold * passes
+		if fixed > 0 {
+			fixed = mean
+		}
+	}
+	return exponential, fixed
+}
+
 // fixedWindowNote returns a note for the first requirement on a share of good windows, if fixed times change its verdict
 // or greatly change how often it is missed. It returns nil if the model names the exponential distribution anywhere.
 func (c *misreadingCheck) fixedWindowNote() *model.Diagnostic {
@@ -214,7 +237,7 @@ func (c *misreadingCheck) fixedWindowNote() *model.Diagnostic {
 	t := c.System.Targets[q.Target]
 	// The shape matters for outages that are about as long as the error budget of a window, which is q.Bound.P seconds.
 	var largest shapeEffect
-	for _, e := range thresholdEffects(c.System, t.Node, q.Bound.P, true) {
+	for _, e := range thresholdEffects(c.System, t.Node, q.Bound.P, wholeOutage) {
 		if e.share > largest.share {
 			largest = e
 		}
@@ -233,10 +256,13 @@ func (c *misreadingCheck) fixedWindowNote() *model.Diagnostic {
 	}
 	fixTimes(sys)
 	changed, known := c.missedWindows(sys)
+	if !known {
+		return nil
+	}
 	// q.Confidence.Q is the share of windows that may be missed. The verdict flips if it lies between the two values.
 	flips := (written.Value > q.Confidence.Q) != (changed.Value > q.Confidence.Q)
-	// The note needs a great difference, or a flipped verdict with disjoint confidence intervals (a ratio of 1).
-	if !known || !differ(written, changed, greatly) && !(flips && differ(written, changed, 1)) {
+	flipsForCertain := flips && differ(written, changed, 1) // the confidence intervals do not overlap
+	if !flipsForCertain && !differ(written, changed, largeFactor) {
 		return nil
 	}
 	return &model.Diagnostic{

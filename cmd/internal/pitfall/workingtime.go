@@ -22,11 +22,12 @@ func (c *misreadingCheck) workingDaysNote() *model.Diagnostic {
 	for part := range c.System.Parts {
 		p := &c.System.Parts[part]
 		for _, m := range p.DeclaredModes() {
-			if m.Shift == nil || m.Shift.OnCall || !isExponential(m.Repair) || m.Repair.Mean() < day {
+			pausesAfterHours := m.Shift != nil && !m.Shift.OnCall
+			if !pausesAfterHours || !isExponential(m.Repair) || m.Repair.Mean() < day {
 				continue
 			}
 			workingDay := meanWorkingDay(m.Shift.Hours)
-			if workingDay > day/clearly || !repairInDays.MatchString(string(c.line(m.Pos.File, m.Pos.Line))) {
+			if workingDay > day/mediumFactor || !repairInDays.MatchString(string(c.line(m.Pos.File, m.Pos.Line))) {
 				continue
 			}
 			written := m.Repair.Mean()
@@ -42,7 +43,7 @@ func (c *misreadingCheck) workingDaysNote() *model.Diagnostic {
 			if len(tops) == 0 {
 				continue
 			}
-			found := c.evaluate(tops[0], true, func(sys *model.System) { // true allows a simulation
+			found := c.evaluate(tops[0], maySimulate, func(sys *model.System) {
 				for i := range sys.Parts {
 					editModes(&sys.Parts[i], func(other *model.Mode) {
 						if other.Pos == m.Pos && other.Shift != nil {
@@ -54,7 +55,7 @@ func (c *misreadingCheck) workingDaysNote() *model.Diagnostic {
 			if found == nil {
 				return note
 			}
-			if differ(found.written, found.changed, slightly) {
+			if differ(found.written, found.changed, smallFactor) {
 				note.Summary += fmt.Sprintf(" With %.3g working days, %s.", written/day, found)
 				return note
 			}
@@ -63,7 +64,8 @@ func (c *misreadingCheck) workingDaysNote() *model.Diagnostic {
 	return nil
 }
 
-// meanWorkingDay returns the seconds that hours has per day, on average over the days of the week that have any.
+// meanWorkingDay returns the mean length of a working day in seconds. It divides the weekly total of hours by the
+// number of days that have any working time.
 func meanWorkingDay(hours *model.Hours) float64 {
 	days := 0.0
 	for start := 0.0; start < model.Week; start += day {
