@@ -73,9 +73,9 @@ func withTargets(a *analyze.Analyzer, targets []string) *analyze.Analyzer {
 	return &changed
 }
 
-// graphSubject calculates what a graph shows: the causes of downtime of the headline services, which are those that a
-// summary is about, and the availability of the other services. If the causes are too expensive to find, omission is a
-// sentence that says so.
+// graphSubject calculates what a graph shows. For the headline services, that is their causes of downtime. For the
+// other services, it is their availability. The headline services are the main ones, which a summary describes.
+// If the causes are too expensive to find, omission is a sentence that says so.
 func graphSubject(ctx context.Context, a *analyze.Analyzer, opts GraphOptions) (s *graph.Subject, omission string, err error) {
 	sys := a.System
 	s = &graph.Subject{System: sys}

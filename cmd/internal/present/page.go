@@ -136,9 +136,9 @@ func (b *pageBuilder) byInterest() map[string]int {
 	return ranks
 }
 
-// addResults evaluates every service, and puts the results on the page with the most interesting first. Unless the
-// model is a fault tree, it also adds the note on independent failures, chooses the headline services that the summary
-// is about, and simulates times to failure, as eval does.
+// addResults evaluates every service, and puts the results on the page with the most interesting first. For a fault
+// tree, that is all. For other models it also does what eval does for its summary: it adds the note on independent
+// failures, chooses the headline services, and simulates times to failure.
 func (b *pageBuilder) addResults(ctx context.Context) error {
 	e, err := b.Measures(ctx, analyze.EvaluateOptions{})
 	if err != nil {
@@ -296,12 +296,12 @@ func (b *pageBuilder) addSimulation(ctx context.Context) error {
 // addSource adds the text and the statements of the model. It leaves out a text that is too large or in several files,
 // and the statements of a fault tree.
 func (b *pageBuilder) addSource() {
-	switch text := b.Text(); {
-	case len(b.Paths) > 1: // There is no single text to show.
-	case len(text) > maxSourceShown:
-		b.noteOmission("The model source is not included, because it is too large (%d KiB).", len(text)>>10)
-	default:
-		b.page.Source = text
+	if len(b.Paths) <= 1 {
+		if text := b.Text(); len(text) > maxSourceShown {
+			b.noteOmission("The model source is not included, because it is too large (%d KiB).", len(text)>>10)
+		} else {
+			b.page.Source = text
+		}
 	}
 	if b.page.Answer.FaultTree {
 		return
@@ -317,13 +317,20 @@ func (b *pageBuilder) addSource() {
 		declared := report.Declared{Kind: d.Kind, Name: d.Name, Text: d.Text, Said: d.Said, Pos: d.Pos}
 		p := firstReplica[d.Name]
 		isPart := (d.Kind == "component" || d.Kind == "domain") && p != nil
-		// Show the component's own availability if it is given directly (Static). Also show it if the component always
-		// recovers, and its repairs do not depend on the time of the week.
-		if isPart && (p.Static != nil || p.Automaton.Repairable() && !p.Weekly()) {
+		if isPart && hasOwnAvailability(p) {
 			declared.Alone = quantity.Share(model.ProbOf(analytic.Down(p)).Not()) // 1 minus its unavailability
 		}
 		b.page.Declared = append(b.page.Declared, declared)
 	}
+}
+
+// hasOwnAvailability reports whether one number describes the availability of p by itself. That is so if the model
+// gives it directly. It is also so if p always recovers, and its repairs do not depend on the time of the week.
+func hasOwnAvailability(p *model.Part) bool {
+	if p.Static != nil {
+		return true
+	}
+	return p.Automaton.Repairable() && !p.Weekly()
 }
 
 // addGraphs draws the dependencies, and the failure domains if there are any.
@@ -432,7 +439,9 @@ func (b *pageBuilder) addTimeCharts(ctx context.Context) error {
 		picture, err := b.newPlot(targets, newVariant("", b.newReport())).overTime(ctx, m)
 		if err == nil {
 			b.page.TimeCharts = append(b.page.TimeCharts, picture)
-		} else if err := b.omitIfUnknown(err, "The chart of the "+m.Called()+" over time is missing"); err != nil {
+			continue
+		}
+		if err := b.omitIfUnknown(err, "The chart of the "+m.Called()+" over time is missing"); err != nil {
 			return err
 		}
 	}

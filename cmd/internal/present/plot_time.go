@@ -87,12 +87,11 @@ func (p *plot) curvesOf(ctx context.Context, v report.Variant, targets []string,
 	opts.At = v.System.Mission // the end of the curve
 	opts.Measures = []model.Measure{m}
 	opts.Work = answer.Work(v.System)
-	hitLimit := func(err error) bool { return answer.IsLimit(err) && ctx.Err() == nil }
 
 	simulate := p.Simulate
 	if p.Mission == 0 { // the user gave no end, so stop where the curve has settled
 		end, err := settlingTime(ctx, v.System, opts, m)
-		if err != nil && !hitLimit(err) {
+		if err != nil && !hitSolverLimit(ctx, err) {
 			return nil, err
 		}
 		simulate = simulate || err != nil // the solver hit a limit
@@ -101,8 +100,7 @@ func (p *plot) curvesOf(ctx context.Context, v report.Variant, targets []string,
 	if !simulate {
 		times := withMaintenanceDates(v.System, sampleTimes(opts.At, cmp.Or(p.steps, curveSteps), m))
 		curves, err := p.evaluateOverTime(ctx, opts, m, times, solverOf(v.System))
-		// Return the solver's curves or its error, unless a simulation could do better.
-		if !hitLimit(err) && !failure.IsNoResult(err) {
+		if !simulationMayHelp(ctx, err) {
 			return curves, err
 		}
 	}
@@ -110,9 +108,19 @@ func (p *plot) curvesOf(ctx context.Context, v report.Variant, targets []string,
 	if err != nil {
 		return nil, err
 	}
-	// Report the number of runs behind the last point. Its index is coarseSteps, because index 0 is time 0.
-	v.SetSimulation(&report.Simulation{Seed: p.Seed, Runs: curves[0].Values[coarseSteps].Runs, Confidence: plotConfidence})
+	last := curves[0].Values[coarseSteps] // index 0 is time 0
+	v.SetSimulation(&report.Simulation{Seed: p.Seed, Runs: last.Runs, Confidence: plotConfidence})
 	return curves, nil
+}
+
+// hitSolverLimit reports whether err means that the solver reached one of its own limits, while ctx is still live.
+func hitSolverLimit(ctx context.Context, err error) bool {
+	return answer.IsLimit(err) && ctx.Err() == nil
+}
+
+// simulationMayHelp reports whether err means that the solver reached a limit or found no value.
+func simulationMayHelp(ctx context.Context, err error) bool {
+	return hitSolverLimit(ctx, err) || failure.IsNoResult(err)
 }
 
 // leastAvailable returns the n least available of opts.Targets, the worst first. It compares their steady state. Targets
@@ -204,14 +212,16 @@ func sampleTimes(end float64, steps int, m model.Measure) (times []float64) {
 	return times
 }
 
-// withMaintenanceDates returns times with the start of each maintenance and a moment right after it added, sorted and
-// without duplicates. It adds nothing beyond the last of the times. It returns times unchanged if there is no
-// maintenance calendar, or if there would be more than maxMaintenanceDates starts.
+// withMaintenanceDates adds two points to times for each start of maintenance: the start itself, and a moment right
+// after it. The result is sorted, has no duplicates, and ends where times ends. It returns times unchanged if there is
+// no maintenance calendar, or if there would be more than maxMaintenanceDates starts.
 func withMaintenanceDates(sys *model.System, times []float64) []float64 {
 	calendar, ok := model.NewCalendar(sys.Maintenances)
 	end := times[len(times)-1]
-	// Dues holds the starts of maintenance within one Period of the calendar. Estimate their number up to end.
-	if !ok || len(calendar.Dues) == 0 || end/calendar.Period*float64(len(calendar.Dues)) > maxMaintenanceDates {
+	if !ok || len(calendar.Dues) == 0 { // Dues holds the starts of maintenance within one Period of the calendar.
+		return times
+	}
+	if starts := end / calendar.Period * float64(len(calendar.Dues)); starts > maxMaintenanceDates {
 		return times
 	}
 	for begin := 0.0; begin < end; begin += calendar.Period {
@@ -272,7 +282,7 @@ func (p *plot) timeToFailure(ctx context.Context) (chart.Picture, error) {
 		return nil, err
 	}
 	picture, err := p.solveTimeToFailure(ctx, v, target)
-	if answer.IsLimit(err) && ctx.Err() == nil || failure.IsNoResult(err) {
+	if simulationMayHelp(ctx, err) {
 		return p.distribution(ctx)
 	}
 	return picture, err

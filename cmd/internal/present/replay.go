@@ -18,8 +18,8 @@ import (
 )
 
 // Replay returns the report of a replay with the given seed: the predicted and observed totals, the outages, and the
-// diagnoses. Its diagnostics are the model's errors and warnings without its notes, then read, which holds the
-// diagnostics of the input tables, and then the notes of the replay.
+// diagnoses. The report lists the model's errors and warnings, then the diagnostics in read, which are about the input
+// tables, and then the notes of the replay.
 func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, read []model.Diagnostic) *report.Replay {
 	out := report.NewReplay(report.NewInput(a.Name(), a.Variant.Scenario, a.Variant.Set, a.System), a.System)
 	out.Seed = &seed
@@ -31,7 +31,8 @@ func Replay(a *analyze.Analyzer, r *replay.Result, seed uint64, read []model.Dia
 	out.Threshold = r.Threshold
 	// The model's notes are about its long-run results, which a replay does not show.
 	isNote := func(d model.Diagnostic) bool { return d.Severity == model.Note }
-	out.Diagnostics = slices.Concat(slices.DeleteFunc(slices.Clone(a.Diagnostics), isNote), read, r.Notes)
+	errorsAndWarnings := slices.DeleteFunc(slices.Clone(a.Diagnostics), isNote)
+	out.Diagnostics = slices.Concat(errorsAndWarnings, read, r.Notes)
 
 	result := report.ReplayResult{
 		Name:        r.Target.Name,
@@ -132,11 +133,12 @@ func faultLanes(r *replay.Result) []chart.Lane {
 	var others []chart.Lane
 	if len(lanes) > mostLanes {
 		slices.SortStableFunc(lanes, func(a, b chart.Lane) int { return cmp.Compare(len(b.Intervals), len(a.Intervals)) })
-		rest := chart.Lane{Name: fmt.Sprintf("%d others", len(lanes)-mostLanes+1)}
-		for _, lane := range lanes[mostLanes-1:] {
+		const kept = mostLanes - 1 // leaves one lane for all others
+		rest := chart.Lane{Name: fmt.Sprintf("%d others", len(lanes)-kept)}
+		for _, lane := range lanes[kept:] {
 			rest.Intervals = append(rest.Intervals, lane.Intervals...)
 		}
-		lanes = lanes[:mostLanes-1]
+		lanes = lanes[:kept]
 		others = append(others, rest)
 	}
 	slices.SortFunc(lanes, func(a, b chart.Lane) int { return strings.Compare(sortingName(a.Name), sortingName(b.Name)) })

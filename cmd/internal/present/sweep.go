@@ -129,8 +129,8 @@ func hasMeasure(results []report.Result, m model.Measure) bool {
 	return false
 }
 
-// setAxis gives a param a time axis if its values are all durations, or an axis in their unit if they all have the same
-// one. Otherwise the axis has no unit. It also sets v.Places, the positions of the values on that axis.
+// setAxis sets the chart axis of a param, and v.Places, the positions of its values on that axis. If all values are
+// durations, it is a time axis. If all have another unit in common, the axis is in that unit. Otherwise it has no unit.
 func setAxis(v *report.Varied, log bool) {
 	v.Axis = chart.Axis{Label: v.Name, Log: log}
 	v.Places = v.Values
@@ -161,15 +161,19 @@ var NumberAndUnit = regexp.MustCompile(`^([0-9.]+(?:[eE][+-]?[0-9]+)?)(\s*[^0-9.
 func ParseSameUnit(texts ...string) (numbers []float64, unit string) {
 	for i, text := range texts {
 		match := NumberAndUnit.FindStringSubmatch(text)
-		if match == nil || i > 0 && match[2] != unit { // match[1] is the number, and match[2] is the unit
+		if match == nil {
 			return nil, ""
 		}
-		number, err := strconv.ParseFloat(match[1], 64)
+		digits, suffix := match[1], match[2]
+		if i > 0 && suffix != unit {
+			return nil, ""
+		}
+		number, err := strconv.ParseFloat(digits, 64)
 		if err != nil {
 			return nil, ""
 		}
 		numbers = append(numbers, number)
-		unit = match[2]
+		unit = suffix
 	}
 	return numbers, unit
 }
