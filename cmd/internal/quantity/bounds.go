@@ -17,8 +17,7 @@ import (
 //   - If fewer than minDigits agree, both bounds are written, rounded away from each other.
 //   - A trivial bound, such as a probability being at least 0, is left out.
 //
-// A model.Prob holds a probability P and its complement Q = 1 - P, so that neither loses digits. The function between
-// and its helpers take a parameter named more, which allows that many digits beyond the usual number.
+// A model.Prob holds a probability P and its complement Q = 1 - P, so that neither loses digits.
 
 // minDigits is the fewest significant digits that are written. Rounding to them changes a value by at most 5 %.
 const minDigits = 2
@@ -68,39 +67,40 @@ func writeComplement(q float64, digits int) string {
 }
 
 // Between formats a value that is known to lie between v.Low and v.High, using the digits on which the bounds agree.
-// The argument more is the number of digits that it may show beyond the usual number.
+// The argument more is the number of extra digits that it may show beyond the usual number.
 func Between(v model.Value, more int) string { return between(v, more, inTables).text }
 
-// FormBetween returns the form in which Between writes v with up to more extra digits.
+// FormBetween returns the form in which Between writes v, given the same arguments.
 func FormBetween(v model.Value, more int) Form { return between(v, more, inTables).form }
 
 // between implements Between. It picks the format that suits the measure of v. n says whether times are written for a
 // table or for a sentence.
-func between(v model.Value, more int, n notation) written {
+func between(v model.Value, extraDigits int, n notation) written {
 	switch m := v.Measure; {
 	case m.NearOne():
 		// A probability such as an availability. Its lower bound goes with the upper bound of its complement.
 		low := model.Prob{P: v.Low, Q: v.Complement.High}
 		high := model.Prob{P: v.High, Q: v.Complement.Low}
-		return betweenShares(low, high, more)
+		return betweenShares(low, high, extraDigits)
 	case m == model.Unavailability:
-		return failure.between(v.Low, v.High, more)
+		return failure.between(v.Low, v.High, extraDigits)
 	case m == model.Nines:
-		return betweenNines(v.Low, v.High, 2+more) // nines usually have two decimal places
+		return betweenNines(v.Low, v.High, 2+extraDigits) // nines usually have two decimal places
 	case m.Unit() == "money/mo":
 		return span(Money(v.Low), Money(v.High))
 	case m.Unit() == "1": // a probability that is usually close to 0
-		return betweenShares(model.ProbOf(v.Low), model.ProbOf(v.High), more)
+		return betweenShares(model.ProbOf(v.Low), model.ProbOf(v.High), extraDigits)
 	case m.Unit() == "s" || m.Unit() == "s/y":
-		return n.betweenTimes(v.Low, v.High, more)
+		return n.betweenTimes(v.Low, v.High, extraDigits)
 	}
-	return plain.between(v.Low, v.High, more)
+	return plain.between(v.Low, v.High, extraDigits)
 }
 
-// between formats a number that lies between low and high, with up to more extra digits. The result is the digits on
-// which the bounds agree, a range if there are too few of those, or a single bound if the other one is 0 or infinite.
-func (s scale) between(low, high float64, more int) written {
-	// below formats "x is below this", and above formats "x is above this". A text that shows 1 - x reverses the signs.
+// between formats a number that lies between low and high. It writes the digits on which the bounds agree, up to
+// extraDigits beyond the usual number. If too few agree, it writes a range. If one bound is 0 or infinite, it writes
+// only the other.
+func (s scale) between(low, high float64, extraDigits int) written {
+	// The text for a number below high starts with "<". On a scale that shows 1 - x, it starts with ">" instead.
 	below, above := upperBound, lowerBound
 	if s.decreasing {
 		below, above = above, below
@@ -114,7 +114,7 @@ func (s scale) between(low, high float64, more int) written {
 
 	// Look for the most decimal places at which both bounds round to the same number. finest shows all allowed digits
 	// of high, and coarsest shows minDigits of low.
-	finest := placesFor(high, s.maxDigits+more)
+	finest := placesFor(high, s.maxDigits+extraDigits)
 	coarsest := minDigits - 1 - int(math.Floor(math.Log10(low)))
 	if high < wholeBelow { // without an exponent all digits before the point appear, so never round to tens
 		finest = max(finest, 0)
@@ -156,7 +156,9 @@ func lowerBound(text string) written { return written{text: "> " + text, form: L
 func (s scale) bound(x float64, digits int, dir direction) string {
 	digits = max(digits, minDigits)
 	places := placesFor(x, digits)
-	if dir == roundDown && digitsAt(x, places) < digits { // x is just below a power of ten
+	// If rounding to nearest would carry x up to a power of ten, as from 0.0999 to 0.10, places is one too few for
+	// rounding down to 0.099.
+	if dir == roundDown && digitsAt(x, places) < digits {
 		places++
 	}
 	x = roundOutward(x, places, dir)
@@ -180,8 +182,10 @@ func joinBounds(low, high string) string {
 func placesFor(x float64, digits int) int { return min(digits-1-exponent(x, digits), 308) }
 
 // digitsAt returns the number of significant digits that x has when it is written with the given decimal places.
-// It takes the exponent at 15 digits, about the precision of a float64, so that only rounding noise is removed.
-func digitsAt(x float64, places int) int { return places + 1 + exponent(x, 15) }
+func digitsAt(x float64, places int) int {
+	const floatDigits = 15 // rounding to this many digits removes only floating-point error
+	return places + 1 + exponent(x, floatDigits)
+}
 
 // roundTo rounds x to the nearest number with the given decimal places, which may be negative.
 func roundTo(x float64, places int) float64 {
@@ -204,16 +208,16 @@ func roundOutward(x float64, places int, dir direction) float64 {
 	return y
 }
 
-// betweenShares formats a probability that lies between low and high, with up to more extra digits. For a bound near 1,
-// it counts the digits of the complement.
-func betweenShares(low, high model.Prob, more int) written {
+// betweenShares formats a probability that lies between low and high, with up to extraDigits beyond the usual number.
+// For a bound near 1, it counts the digits of the complement.
+func betweenShares(low, high model.Prob, extraDigits int) written {
 	switch {
 	case low.P <= 0 && high.Q <= 0:
 		return span("0 %", "100 %") // nothing is known
 	case low.Q <= 0.5: // both bounds are at least 50 %
-		return complement.between(high.Q, low.Q, more)
+		return complement.between(high.Q, low.Q, extraDigits)
 	case high.Q > 0.1: // both bounds are below 90 %
-		return share.between(low.P, high.P, more)
+		return share.between(low.P, high.P, extraDigits)
 	case low.P <= 0: // only the upper bound says anything; rounding its complement down rounds it up
 		return upperBound(complement.bound(high.Q, minDigits, roundDown))
 	case high.Q <= 0: // the upper bound is 100 %, so only the lower bound says anything
@@ -243,10 +247,11 @@ func betweenNines(low, high float64, maxPlaces int) written {
 	return span(write(low, roundDown), write(high, roundUp))
 }
 
-// betweenTimes formats a time that lies between low and high seconds, with up to more extra digits. If more is 0 and
-// both bounds give the same text, such as "5 h 02 m", it returns that. Otherwise it writes plain numbers with a unit.
-func (n notation) betweenTimes(low, high float64, more int) written {
-	if text := n.duration(high); more == 0 && low > 0 && text == n.duration(low) {
+// betweenTimes formats a time that lies between low and high seconds, with up to extraDigits beyond the usual number.
+// If extraDigits is 0 and both bounds give the same text, such as "5 h 02 m", it returns that. Otherwise it writes
+// plain numbers with a unit.
+func (n notation) betweenTimes(low, high float64, extraDigits int) written {
+	if text := n.duration(high); extraDigits == 0 && low > 0 && text == n.duration(low) {
 		return written{text: text, form: Plain}
 	}
 	withUnit := func(name string) scale {
@@ -262,7 +267,7 @@ func (n notation) betweenTimes(low, high float64, more int) written {
 		to := withUnit(highName).bound(high/highUnit, minDigits, roundUp)
 		return span(from, to)
 	}
-	return withUnit(highName).between(low/highUnit, high/highUnit, more)
+	return withUnit(highName).between(low/highUnit, high/highUnit, extraDigits)
 }
 
 // AtLeast formats a lower bound on a probability. It rounds down, so that the text is still a lower bound.

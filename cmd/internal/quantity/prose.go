@@ -27,8 +27,8 @@ func RoughDuration(seconds float64) string {
 	return Approx(Significant(seconds/unit, minDigits) + " " + name)
 }
 
-// longUnits are the multiples of a year that sentences use, each with the number of years from which it applies.
-// The factor 0.9995 includes the numbers that round up to a power of ten at three digits. Thousands start only at
+// longUnits are the multiples of a year that sentences use. Each applies from the number of years in its field from.
+// That is slightly below a power of ten, so that 999,600 years is written as "1.00 million y". Thousands start only at
 // 100,000 years, where a plain number would need an exponent.
 var longUnits = [...]struct {
 	name        string
@@ -67,10 +67,12 @@ func (n notation) timeUnit(seconds float64) (name string, unit float64) {
 func (n notation) duration(seconds float64) string {
 	name, unit := n.timeUnit(seconds)
 	count := seconds / unit
+	isLongUnit := unit > model.Year // one of longUnits
+	isWholeMinutes := unit == 60 && Same(count, math.Round(count)) && math.Round(count) < 60
 	switch {
-	case n == inProse && unit > model.Year: // one of longUnits
+	case n == inProse && isLongUnit:
 		return Number(count) + " " + name
-	case n == inProse && unit == 60 && Same(count, math.Round(count)) && math.Round(count) < 60: // whole minutes
+	case n == inProse && isWholeMinutes:
 		return Short(math.Round(count)) + " " + name
 	}
 	return Duration(seconds)

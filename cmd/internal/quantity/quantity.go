@@ -73,21 +73,27 @@ func Duration(seconds float64) string {
 		if u.name == "y" || u.seconds <= 1 { // years, seconds and smaller units stand alone
 			return Short(seconds/u.seconds) + " " + u.name
 		}
-		// Round to the next smaller unit. That can carry into a larger unit, as with 59 m 59.9 s.
-		smaller := units[i+1]
-		steps := math.Round(seconds / smaller.seconds) // the whole time in the smaller unit
-		if i > 0 && steps*smaller.seconds >= units[i-1].seconds {
-			return Duration(steps * smaller.seconds)
-		}
-		stepsPerUnit := u.seconds / smaller.seconds
-		whole := math.Floor(steps / stepsPerUnit)
-		rest := math.Mod(steps, stepsPerUnit)
-		if rest == 0 && Same(seconds, steps*smaller.seconds) { // "5 h" is exact, and "5 h 00 m" is rounded
-			return fmt.Sprintf("%.0f %s", whole, u.name)
-		}
-		return fmt.Sprintf("%.0f %s %02.0f %s", whole, u.name, rest, smaller.name)
+		return twoUnitDuration(seconds, i)
 	}
 	panic("unreachable")
+}
+
+// twoUnitDuration formats a time in units[i] and the next smaller unit, as in "5 h 02 m". It rounds to the smaller
+// unit. If that reaches a larger unit, as with 59 m 59.9 s, it formats the rounded time with Duration.
+func twoUnitDuration(seconds float64, i int) string {
+	u, smaller := units[i], units[i+1]
+	steps := math.Round(seconds / smaller.seconds) // the whole time in the smaller unit
+	rounded := steps * smaller.seconds
+	if i > 0 && rounded >= units[i-1].seconds {
+		return Duration(rounded)
+	}
+	stepsPerUnit := u.seconds / smaller.seconds
+	whole := math.Floor(steps / stepsPerUnit)
+	rest := math.Mod(steps, stepsPerUnit)
+	if rest == 0 && Same(seconds, rounded) { // "5 h" is exact, and "5 h 00 m" is rounded
+		return fmt.Sprintf("%.0f %s", whole, u.name)
+	}
+	return fmt.Sprintf("%.0f %s %02.0f %s", whole, u.name, rest, smaller.name)
 }
 
 // Period formats a time in seconds as a user would type it, in the largest unit that gives a whole number: "36 h". If
@@ -287,7 +293,8 @@ func ninesText(v model.Value) string {
 	}
 	// A half-width of 0.1 supports one decimal, and a half-width of 0.01 supports two.
 	certainPlaces := -math.Log10((v.High - v.Low) / 2)
-	return strconv.FormatFloat(v.Value, 'f', int(min(max(certainPlaces, 0), 2)), 64)
+	places := int(min(max(certainPlaces, 0), 2))
+	return strconv.FormatFloat(v.Value, 'f', places, 64)
 }
 
 // moneyText formats an amount of money, as a range if it has an interval that is worth showing. If only one bound is
@@ -325,8 +332,8 @@ func Money(x float64) string {
 		return Number(x)
 	}
 	decimals := 0
-	// Show cents for a small amount, unless they round to zero.
-	if rounded := math.Round(100 * x); math.Abs(x) < 100 && math.Mod(rounded, 100) != 0 {
+	hasCents := math.Mod(math.Round(100*x), 100) != 0
+	if math.Abs(x) < 100 && hasCents {
 		decimals = 2
 	}
 	text := strconv.FormatFloat(math.Abs(x), 'f', decimals, 64)
@@ -360,9 +367,9 @@ func Bound(v model.Value) (sign string, x float64) {
 		return "", 0
 	case v.Value == 0 && v.Low == 0: // nothing was observed
 		return "< ", v.High
-	case v.Value == v.High: // the simulator reports a bound in place of an estimate, here and in the next case
+	case v.Value == v.High: // the simulator reported its upper bound in place of an estimate
 		return "< ", v.Value
-	case v.Value == v.Low:
+	case v.Value == v.Low: // the simulator reported its lower bound in place of an estimate
 		return "> ", v.Value
 	case math.IsInf(v.High, 1) && v.Low > 0:
 		return "> ", v.Low

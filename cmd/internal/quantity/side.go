@@ -25,9 +25,12 @@ const (
 	Lower  Side = "lower" // the true value is at least the number
 )
 
-// SideOf returns Upper or Lower if the value of v equals that bound of a wide interval, and otherwise NoSide. An
-// interval is wide if it spans more than 10 % of its upper bound, measured on 1 - v for a probability near 1. A value
-// is a bound when a simulation saw no failure, or when the solver has bounds but no estimate.
+// SideOf reports whether the value of v is really just one bound of a wide interval. That happens when a simulation saw
+// no failure, or when the solver has bounds but no estimate. SideOf returns Upper or Lower for such a value, and
+// otherwise NoSide.
+//
+// An interval is wide if its width is more than 10 % of its upper bound. For a probability near 1, the interval of
+// 1 - v counts.
 func SideOf(v model.Value) Side {
 	const narrow = 0.1 // if an interval is at most this share of its upper bound, either bound is a fair estimate
 	// ifHigh and ifLow are the results if the value equals v.High or v.Low. A probability near 1 is judged by its
@@ -41,8 +44,9 @@ func SideOf(v model.Value) Side {
 	if v.Measure == model.Nines {
 		width = narrow / 2.3 // a 10 % change in unavailability is 0.1 / ln(10) nines
 	}
+	isNarrow := Finite(v.High) && v.High-v.Low <= width
 	switch {
-	case !v.Bounded || (Finite(v.High) && v.High-v.Low <= width):
+	case !v.Bounded || isNarrow:
 		return NoSide
 	case v.Value == v.High:
 		return ifHigh
