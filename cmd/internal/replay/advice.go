@@ -3,7 +3,6 @@ package replay
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"reflect"
 	"slices"
@@ -16,13 +15,15 @@ import (
 	"nines/model/dist"
 )
 
-// This file words the edits of a model that diagnoses suggest.
+// This file writes the advice of a diagnosis, which is an edit of the model. A suspect is a component or service that a
+// diagnosis is about, with its logged faults. Its members are the parts and nodes that represent it in the model. The
+// target is the service whose outages are replayed.
 
 // dependencyAdvice returns why the model considers the faults of a suspect harmless, as a clause of a sentence. It also
 // returns the edit that makes the suspect a hard dependency. There are four cases, in this order:
 //
 //   - The model lacks the suspect. The edit declares it.
-//   - The target already has a hard path to it. The advice is to check the redundancy that should hide its faults.
+//   - The suspect is already a hard dependency, perhaps indirectly. The advice is to check its redundancy.
 //   - It is behind a soft dependency. The edit moves that dependency from `optional` to `needs`.
 //   - Otherwise the edit adds a dependency on it or, for a failure domain, puts components in it.
 func (l *faultLog) dependencyAdvice(s suspect) (reason, help string) {
@@ -35,13 +36,19 @@ func (l *faultLog) dependencyAdvice(s suspect) (reason, help string) {
 	isSuspect := func(node int) bool {
 		n := &l.sys.Nodes[node]
 		return slices.ContainsFunc(s.members, func(m member) bool {
-			return n.Kind == model.Leaf && n.Part == m.part || slices.Contains(m.nodes, node)
+			isItsPart := n.Kind == model.Leaf && n.Part == m.part
+			return isItsPart || slices.Contains(m.nodes, node)
 		})
 	}
-	// reaches reports whether a node has a hard path to the suspect.
-	hard := l.sys.Hard()
+	hard := l.sys.Hard() // the system without its soft dependencies
+	// reaches reports whether a node is the suspect, or depends on it through hard dependencies alone.
 	reaches := func(node int) bool {
-		return slices.ContainsFunc(slices.Collect(maps.Keys(below(hard, node))), isSuspect)
+		for dependency := range below(hard, node) {
+			if isSuspect(dependency) {
+				return true
+			}
+		}
+		return false
 	}
 	needed := below(hard, l.target.Node)
 	if reaches(l.target.Node) {
@@ -51,7 +58,8 @@ func (l *faultLog) dependencyAdvice(s suspect) (reason, help string) {
 	}
 	for node := range l.sys.Nodes {
 		service := &l.sys.Nodes[node]
-		if i := slices.IndexFunc(service.Uses, reaches); needed[node] && i >= 0 {
+		i := slices.IndexFunc(service.Uses, reaches) // Uses lists the soft dependencies
+		if needed[node] && i >= 0 {
 			soft := l.nameOf(service.Uses[i], s.name)
 			return fmt.Sprintf("`%s` is optional", soft),
 				fmt.Sprintf("In `%s`, move `%s` from `optional` to `needs`.", model.Unindexed(service.Name), soft)
@@ -82,9 +90,11 @@ func (l *faultLog) nameOf(node int, other string) string {
 	return model.Unindexed(cmp.Or(n.Name, other))
 }
 
-// commonCauseAdvice returns the edit that makes some suspects fail together. It suggests `common cause`, between 1 %
-// and 99 %, if they are identical components of the model that allow it, and otherwise a shared failure domain. share
-// is the share of their failures that were common, and every is the mean time between those in seconds.
+// commonCauseAdvice returns the edit that makes some suspects fail together. If they are identical components, it
+// suggests a `common cause` of between 1 % and 99 %. Otherwise it suggests a shared failure domain.
+//
+// share is the fraction of their failures that happened together. every is the mean time between such joint failures,
+// in seconds.
 func (l *faultLog) commonCauseAdvice(group []suspect, share, every float64) string {
 	var names []string
 	var faults []fault
@@ -117,8 +127,11 @@ func (l *faultLog) allowCommonCause(members []member) bool {
 		}
 		p, first := &l.sys.Parts[m.part], &l.sys.Parts[members[0].part]
 		ages := slices.ContainsFunc(p.Modes, func(mode model.Mode) bool { return !dist.Memoryless(mode.Every) })
-		if p.Kind != model.Component || p.Modes == nil || ages || p.Group != first.Group ||
-			!reflect.DeepEqual(p.Automaton, first.Automaton) {
+		if p.Kind != model.Component || p.Modes == nil || ages {
+			return false
+		}
+		// Group is the service or group that created a replica. Automaton describes how it fails and recovers.
+		if p.Group != first.Group || !reflect.DeepEqual(p.Automaton, first.Automaton) {
 			return false
 		}
 	}

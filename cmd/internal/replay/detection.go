@@ -38,23 +38,34 @@ func newDetector(m model.Mode, crewed bool) *detector {
 	return d
 }
 
-// draw returns the time until a fault of the given length is detected, which is at most that length. It draws that time
-// on the condition that detection and repair add up to length, so a fixed repair time determines it. If the repair time
-// is unknown, a distribution is discrete, or the model cannot produce such a fault, it draws from the distribution of
-// the detection time alone.
+// draw returns the time until a fault of the given length is detected, which is at most that length. If possible, it
+// draws that time on the condition that detection and repair add up to length. Otherwise it draws from the distribution
+// of the detection time alone.
 func (d *detector) draw(length float64, random *rand.Rand) float64 {
-	switch {
-	case d.repair == nil || !isContinuous(d.detect): // The condition cannot be used, so draw freely below.
-	case d.repair.Variance() == 0:
-		if rest := length - d.repair.Mean(); rest > 0 && d.detect.Density(rest) > 0 {
-			return rest
-		}
-	case isContinuous(d.repair):
-		if cells := d.cells(length); cells != nil {
-			return drawFromCells(cells, random)
-		}
+	if detected, ok := d.drawGivenLength(length, random); ok {
+		return detected
 	}
 	return min(length, d.detect.Sample(random))
+}
+
+// drawGivenLength draws a detection time on the condition that detection and repair add up to length. It reports false
+// if the repair time is unknown, if a distribution is discrete, or if the model cannot produce such a fault.
+func (d *detector) drawGivenLength(length float64, random *rand.Rand) (float64, bool) {
+	if d.repair == nil || !isContinuous(d.detect) {
+		return 0, false
+	}
+	if d.repair.Variance() == 0 { // a fixed repair time determines the detection time
+		rest := length - d.repair.Mean()
+		return rest, rest > 0 && d.detect.Density(rest) > 0
+	}
+	if !isContinuous(d.repair) {
+		return 0, false
+	}
+	cells := d.cells(length)
+	if cells == nil {
+		return 0, false
+	}
+	return drawFromCells(cells, random), true
 }
 
 // isContinuous reports whether a distribution has a density.
@@ -62,9 +73,12 @@ func isContinuous(law dist.Law) bool {
 	return law.Variance() > 0 && law.Family().Continuity != dist.Discrete
 }
 
-// cells returns the distribution of the detection time in a fault of the given length, or nil if no such fault is
-// possible. Its density at t is proportional to that of detection at t times that of a repair in length - t. Each cell
-// uses the means of the two densities.
+// cells returns a histogram of the detection time in a fault of the given length, or nil if no such fault is possible.
+// Detection at time t leaves length - t for the repair, so the density at t is proportional to
+//
+//	detect.Density(t) * repair.Density(length - t)
+//
+// Within a cell, each of the two densities is replaced by its mean.
 func (d *detector) cells(length float64) []detectionCell {
 	if known, found := d.tables.Load(length); found {
 		return known.([]detectionCell)
@@ -89,7 +103,7 @@ func (d *detector) cells(length float64) []detectionCell {
 func (d *detector) cellEnds(length float64) []float64 {
 	const steps = 16
 	var ends []float64
-	tails := []float64{0.03, 0.01, 1e-3, 1e-4, 1e-6, 1e-12}
+	tails := []float64{0.03, 0.01, 1e-3, 1e-4, 1e-6, 1e-12} // the survival probabilities at which to take quantiles
 	for i := 1.0; i <= steps; i++ {
 		ends = append(ends, length*i/steps)
 		tails = append(tails, i/steps)

@@ -14,6 +14,12 @@ import (
 	"nines/model"
 )
 
+// This file looks for patterns in a log of faults that suggest errors in the model. It uses these terms:
+//
+//   - The target is the service whose outages are replayed.
+//   - A subject is the component, service or array of replicas that a name in the log refers to.
+//   - The slack is the tolerance in seconds within which two events count as simultaneous.
+
 // The kinds of Diagnosis.
 const (
 	Dependency  = "dependency"   // faults that the model considers harmless coincide with unexplained outages
@@ -35,7 +41,7 @@ type Diagnosis struct {
 const (
 	leastCount   = 3    // occurrences
 	leastHarmful = 0.8  // the share of a component's supposedly harmless faults that overlap unexplained outages
-	significance = 0.01 // the limit on its chance probability times the number of candidates (Bonferroni)
+	significance = 0.01 // the significance level, before the Bonferroni correction for the number of candidates
 )
 
 // diagnose returns the diagnoses for the log and the outages that the model does not explain: first hidden
@@ -79,10 +85,12 @@ func pooledSuspects(faults []fault) []suspect {
 	return all
 }
 
-// hiddenDependencies finds the subjects whose supposedly harmless faults mostly overlap unexplained outages. A fault is
-// supposedly harmless if it lies in observed time, the model predicts no outage for it, and its subject does not depend
-// on the target. At least 3 and at least 80 % of those faults must overlap, and that must be unlikely by chance. If it
-// holds for all replicas of a declaration together, they get a single diagnosis.
+// hiddenDependencies finds the subjects that the target seems to depend on, although the model says otherwise.
+//
+// It considers the faults that should be harmless: the model predicts no outage for them, they lie in observed time,
+// and their subject does not itself depend on the target. At least 3 and at least 80 % of a subject's harmless faults
+// must overlap unexplained outages, and that must be unlikely by chance. If this holds for all replicas of a
+// declaration together, they get a single diagnosis.
 func (m *matcher) hiddenDependencies(unexplained []Outage) []Diagnosis {
 	if unexplained == nil {
 		return nil
@@ -93,7 +101,7 @@ func (m *matcher) hiddenDependencies(unexplained []Outage) []Diagnosis {
 	}
 	isCaller := m.log.callers()
 	var harmless []fault
-	for _, f := range m.log.counted {
+	for _, f := range m.log.inPeriod {
 		observed := m.exposure.covered.between(f.Start, f.End) > 0
 		if observed && !isCaller[f.subject] && !m.predicts(f.Start, f.End) {
 			harmless = append(harmless, f)
@@ -105,7 +113,8 @@ func (m *matcher) hiddenDependencies(unexplained []Outage) []Diagnosis {
 	for _, s := range candidates {
 		count, expected := m.overlaps(s.faults, outages)
 		n := len(s.faults)
-		if count < leastCount || float64(count) < leastHarmful*float64(n) || reported[model.Unindexed(s.name)] {
+		overlapsTooRarely := count < leastCount || float64(count) < leastHarmful*float64(n)
+		if overlapsTooRarely || reported[model.Unindexed(s.name)] {
 			continue
 		}
 		// The chance of at least count overlaps, by the binomial distribution.
@@ -158,13 +167,35 @@ type coincidence struct {
 // that the model connects in another way are skipped. Maintenance and faults that began before the period do not count.
 // Pairs that have a subject in common get a single diagnosis.
 func (m *matcher) commonCauses() []Diagnosis {
-	isPlanned := func(f fault) bool { return m.log.isMaintenance(f.Mode) || f.Start < 0 }
-	all := suspects(slices.DeleteFunc(slices.Clone(m.log.counted), isPlanned))
+	isExcluded := func(f fault) bool { return m.log.isMaintenance(f.Mode) || f.Start < 0 }
+	all := suspects(slices.DeleteFunc(slices.Clone(m.log.inPeriod), isExcluded))
 	slices.SortFunc(all, func(a, b suspect) int { return cmp.Compare(a.name, b.name) })
-	ties := newTies(m.log)
+	ties := newTies(m.log) // the ways in which the model already connects subjects
+	frequent, candidates := m.frequentPairs(all)
+
+	// Test the frequent pairs again, now allowing for shared failure domains and for the number of candidates.
+	sets := model.NewDisjointSets(len(all))
+	var significant []coincidence
+	for _, c := range frequent {
+		rate, independent := ties.sharedRate(all[c.first].subject, all[c.second].subject)
+		c.expected += rate * m.log.length
+		if independent && c.chance()*float64(candidates) < significance {
+			significant = append(significant, c)
+			sets.Join(c.first, c.second)
+		}
+	}
+	var found []Diagnosis
+	for _, pairs := range lists.Group(significant, func(c coincidence) int { return sets.Find(c.first) }) {
+		found = append(found, m.commonCause(all, pairs))
+	}
+	return found
+}
+
+// frequentPairs returns the pairs of suspects that fail together at least leastCount times, and significantly more
+// often than independent suspects would. A suspect with several replicas is also paired with itself. candidates is the
+// number of pairs that were tested.
+func (m *matcher) frequentPairs(all []suspect) (frequent []coincidence, candidates int) {
 	window := 2 * m.exposure.slack / m.log.length // the chance that two given faults begin within the slack
-	var frequent []coincidence
-	candidates := 0
 	for i, a := range all {
 		for j := i; j < len(all); j++ {
 			b := all[j]
@@ -185,22 +216,7 @@ func (m *matcher) commonCauses() []Diagnosis {
 			}
 		}
 	}
-
-	sets := model.NewDisjointSets(len(all))
-	var significant []coincidence
-	for _, c := range frequent {
-		rate, independent := ties.sharedRate(all[c.first].subject, all[c.second].subject)
-		c.expected += rate * m.log.length
-		if independent && c.chance()*float64(candidates) < significance {
-			significant = append(significant, c)
-			sets.Join(c.first, c.second)
-		}
-	}
-	var found []Diagnosis
-	for _, pairs := range lists.Group(significant, func(c coincidence) int { return sets.Find(c.first) }) {
-		found = append(found, m.commonCause(all, pairs))
-	}
-	return found
+	return frequent, candidates
 }
 
 // chance returns the probability of at least c.count coincidences, by the Poisson distribution. c.count must be above 0.
@@ -224,7 +240,8 @@ func countPairs(a, b []fault, slack float64) int {
 	return count
 }
 
-// countPairsWithin returns how many times several faults begin within the slack of the first of them.
+// countPairsWithin returns the number of bursts among faults, which must be in order. A burst is two or more faults
+// that begin within the slack of the first of them.
 func countPairsWithin(faults []fault, slack float64) int {
 	count := 0
 	for len(faults) > 0 {
@@ -266,6 +283,7 @@ func (m *matcher) commonCause(all []suspect, pairs []coincidence) Diagnosis {
 	}
 	d.Text = fmt.Sprintf("%s failed within %s of each other %s. The model expects that %s times.",
 		who, quantity.ProseDuration(m.exposure.slack), times, quantity.Significant(most.expected, 1))
+	// Each coincidence accounts for two of the pair's faults.
 	share := 2 * float64(most.count) / float64(len(all[most.first].faults)+len(all[most.second].faults))
 	d.Help = m.log.commonCauseAdvice(group, share, m.log.length/float64(most.count))
 	return d
@@ -285,11 +303,11 @@ func (m *matcher) withoutFault(unexplained []Outage) []Diagnosis {
 			len(alone), m.log.moment(longest.Start))
 	}
 	every := m.exposure.covered.total() / float64(len(alone))
-	help := fmt.Sprintf("Add the cause to the log. If it is unknown, add `%s` to `%s`.",
-		failsClause(every, Downtime(alone)/float64(len(alone))), m.log.target.Name)
+	clause := failsClause(every, Downtime(alone)/float64(len(alone)))
+	help := fmt.Sprintf("Add the cause to the log. If it is unknown, add `%s` to `%s`.", clause, m.log.target.Name)
 	if m.log.sys.Nodes[m.log.target.Node].Kind != model.Service {
 		help = fmt.Sprintf("Add the cause to the log. If it is unknown, make `%s` depend on a new component with `%s`.",
-			m.log.target.Name, failsClause(every, Downtime(alone)/float64(len(alone))))
+			m.log.target.Name, clause)
 	}
 	return []Diagnosis{{Kind: NoFault, Count: len(alone), Text: text, Help: help}}
 }

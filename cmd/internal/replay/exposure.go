@@ -16,12 +16,12 @@ import (
 // both measured against it. Gaps in a time series and the times outside the target's service hours are not observed.
 type exposure struct {
 	windows timeline // intervals with constant traffic, weighted by that traffic
-	covered timeline // the same times as intervals that do not touch, each with the weight 1
+	covered timeline // the observed time, with adjacent windows joined and all weights 1
 
 	length    float64 // of the period
 	week      float64 // the time of the week at which the period begins
 	threshold float64 // the share of failed requests that an outage exceeds
-	slack     float64
+	slack     float64 // outages that are at most this many seconds apart count as one
 	over      float64 // outages count only if they are longer than this; see model.Target.Over
 
 	sampled     bool // the windows are the samples of a time series
@@ -127,13 +127,16 @@ func timeOfWeek(t time.Time) float64 {
 	return t.Sub(monday).Seconds()
 }
 
-// addWindows adds the parts of an interval that lie within the target's service hours. Unless the requests were
-// counted, it weights them by the target's weekly traffic.
+// nudge is a time in seconds that is longer than any rounding error. Looking this far past a boundary keeps addWindows
+// from finding the same boundary twice.
+const nudge = 1e-4
+
+// addWindows adds the parts of an interval that lie within the target's service hours. If the observations have no
+// request counts, it multiplies weight by the target's weekly traffic pattern.
 func (e *exposure) addWindows(target model.Target, start, end, weight float64) {
-	const nudge = 1e-4 // seconds; keeps rounding from finding the same boundary twice
 	for start < end && weight > 0 {
-		at := e.week + start + nudge
-		next := target.Hours.Next(at)
+		at := e.week + start + nudge  // start as a time of the week
+		next := target.Hours.Next(at) // the next time at which the service hours or the traffic change
 		traffic := 1.0
 		if t := target.Traffic; t != nil && !e.counts {
 			next = min(next, t.Hours.Next(at))
@@ -145,20 +148,26 @@ func (e *exposure) addWindows(target model.Target, start, end, weight float64) {
 		stop := min(end, next-e.week)
 		if target.Hours.Open(at) && traffic > 0 {
 			e.windows.add(start, stop, weight*traffic)
-			if last := len(e.covered) - 1; last >= 0 && start-e.covered[last].end < nudge {
-				e.covered[last].end = stop
-			} else {
-				e.covered.add(start, stop, 1)
-			}
+			e.cover(start, stop)
 		}
 		start = stop
+	}
+}
+
+// cover adds an interval to e.covered. If it begins where the last one ends, cover extends that one instead.
+func (e *exposure) cover(start, end float64) {
+	if last := len(e.covered) - 1; last >= 0 && start-e.covered[last].end < nudge {
+		e.covered[last].end = end
+	} else {
+		e.covered.add(start, end, 1)
 	}
 }
 
 // meanWeight returns the mean weight of the observed time. If the requests were counted, it is their mean rate.
 func (e *exposure) meanWeight() float64 { return e.windows.total() / e.covered.total() }
 
-// downtime returns the length of a complete outage at average traffic that fails as many requests as a span does.
+// downtime converts a span to downtime. A span is an interval in which the share Failing of the requests fail. Its
+// downtime is the length of a complete outage at average traffic that would fail as many requests.
 func (e *exposure) downtime(s montecarlo.Span) float64 {
 	return s.Failing * e.windows.between(s.Start, s.End) / e.meanWeight()
 }
@@ -183,9 +192,13 @@ type meter struct {
 }
 
 // measure returns the downtime, the outages and the profile of some spans, which must be in order. Only the observed
-// time counts. An outage is a time in which faults fail more than the threshold, and outages within the slack of each
-// other are joined. The downtime includes failures below the threshold, unless the target counts only long outages.
-// Calls that fail at random do not count if the observations are a list of outages.
+// time counts.
+//
+// An outage is a time in which faults fail a larger share of the requests (Span.ByFaults) than the threshold. Outages
+// within the slack of each other are joined.
+//
+// The downtime also includes failures below the threshold, unless the target counts only long outages. It includes
+// calls that fail at random, unless the observations are a list of outages.
 func (m *meter) measure(spans []montecarlo.Span) *measurement {
 	m.clipped = m.covered.clip(m.clipped[:0], spans)
 	m.faulty = m.faulty[:0]
@@ -213,8 +226,10 @@ func (m *meter) measure(spans []montecarlo.Span) *measurement {
 }
 
 // aboveThreshold returns the spans that belong to outages, because faults fail more than m.threshold of their requests.
-// It may overwrite spans. A time series shows only the mean share of each sample. So there, if the threshold is above
-// 0, the mean share of each window decides about all spans within it.
+// It may overwrite spans.
+//
+// A time series shows only the mean share of each sample. To match that, a threshold above 0 is then compared with the
+// mean share of each window, and the spans of a window are kept or dropped together.
 func (m *meter) aboveThreshold(spans []montecarlo.Span) []montecarlo.Span {
 	limit := m.threshold + model.UpTolerance
 	if !m.sampled || m.threshold == 0 {
@@ -224,15 +239,16 @@ func (m *meter) aboveThreshold(spans []montecarlo.Span) []montecarlo.Span {
 	kept := m.pieces[:0]
 	at := 0 // an index of m.windows
 	for rest := m.pieces; len(rest) > 0; {
-		if m.windows[at].end <= rest[0].Start { // usually the next window is the right one
+		// Find the window of the first remaining piece. It is usually the next one, which saves a binary search.
+		if m.windows[at].end <= rest[0].Start {
 			at++
 		}
 		if m.windows[at].end <= rest[0].Start {
 			at = m.windows.firstAfter(rest[0].Start)
 		}
 		w := &m.windows[at]
-		n := 0
-		failed := 0.0
+		n := 0        // the number of pieces in w
+		failed := 0.0 // the integral of their failed share
 		for ; n < len(rest) && rest[n].Start < w.end; n++ {
 			failed += rest[n].ByFaults * (rest[n].End - rest[n].Start)
 		}
@@ -261,7 +277,7 @@ func (e *exposure) longEnough(spans []montecarlo.Span) []montecarlo.Span {
 	const rounding = 1e-6 // seconds
 	kept := spans[:0]
 	for len(spans) > 0 {
-		n := 1
+		n := 1 // spans[:n] is one uninterrupted outage
 		for n < len(spans) && e.covered.between(spans[n-1].End, spans[n].Start) < rounding {
 			n++
 		}

@@ -16,7 +16,8 @@ import (
 	"nines/montecarlo"
 )
 
-// A faultLog holds the faults and observations of a replay, matched with a model.
+// A faultLog holds the faults and observations of a replay, matched with a model. The period is the stretch of time
+// that is replayed. The target is the service whose outages are predicted and observed.
 type faultLog struct {
 	model.Problems
 	sys       *model.System
@@ -25,11 +26,11 @@ type faultLog struct {
 	allNames  func() []string     // returns directory.names, calculated once
 	subjects  map[string]*subject // by the name in the log; nil for a name that is ambiguous
 
-	from   time.Time
-	length float64
+	from   time.Time // the start of the period
+	length float64   // of the period, in seconds
 
-	rows    []fault // the rows that begin before the end of the period, by start
-	counted []fault // the faults within the period, by start, with overlapping rows merged
+	rows     []fault // the rows that begin before the end of the period, by start
+	inPeriod []fault // the faults within the period, by start, with overlapping rows merged
 
 	series   *history.Series   // the observations if they are a time series, else nil
 	observed []montecarlo.Span // the observed failures, in order and without overlaps
@@ -46,8 +47,12 @@ type fault struct {
 }
 
 // newLog matches the tables of o with a model, determines the period, and collects the faults and the observed failures
-// of the target. It returns an error if a name is ambiguous, if the observations cover several services but not the
-// target, if no fault is of anything in the model, if the period is empty, or if no fault falls within it.
+// of the target. It returns an error in these cases:
+//
+//   - A name is ambiguous.
+//   - The observations cover several services, but not the target.
+//   - The log has no fault of anything in the model.
+//   - The period is empty, or no fault falls within it.
 func newLog(sys *model.System, target model.Target, o Options) (*faultLog, error) {
 	l := &faultLog{
 		sys:       sys,
@@ -79,7 +84,7 @@ func newLog(sys *model.System, target model.Target, o Options) (*faultLog, error
 		return nil, err
 	}
 	l.addFaults(faults)
-	if l.counted == nil {
+	if l.inPeriod == nil {
 		return nil, failure.Invalid("Check the period, and that all files give their times in the same way.",
 			"There is nothing to replay: no fault falls between %s and %s. The first row of the log begins at %s.",
 			l.moment(0), l.moment(l.length), quantity.Moment(faults[0].Start))
@@ -104,20 +109,27 @@ func (l *faultLog) invalidRows() error {
 // moment formats a time of the period.
 func (l *faultLog) moment(seconds float64) string { return quantity.MomentAfter(l.from, seconds) }
 
-// divideRows looks up the names in the fault log, and separates the faults from the outages of the target. If the
-// observations come from another file, a row of the target is a fault if it has a mode, and is otherwise skipped.
+// divideRows looks up the names in the fault log, and separates the faults from the outages of the target.
+//
+// A row that names the target is normally an outage. If the outages come from another file, such a row is a fault of
+// the target itself if it has a failure mode, and is skipped if it has none.
 func (l *faultLog) divideRows(o Options) (faults, outages []history.Incident) {
-	separate := o.Series != nil || o.Outages != nil
+	outagesElsewhere := o.Series != nil || o.Outages != nil
 	var skipped []history.Incident
 	for _, row := range o.Faults.Incidents() {
-		switch s := l.subjectOf(row, o.Renames); {
-		case s == nil:
-		case !l.isTarget(s.members), separate && row.Mode != "":
+		s := l.subjectOf(row, o.Renames)
+		if s == nil { // the name is ambiguous, which subjectOf has reported
+			continue
+		}
+		switch {
+		case !l.isTarget(s.members):
 			faults = append(faults, row)
-		case separate:
-			skipped = append(skipped, row)
-		default:
+		case !outagesElsewhere:
 			outages = append(outages, row)
+		case row.Mode != "":
+			faults = append(faults, row)
+		default:
+			skipped = append(skipped, row)
 		}
 	}
 	if skipped != nil {
@@ -241,7 +253,7 @@ func (l *faultLog) noteOpenRows(rows []history.Incident) {
 	l.Report(model.Note, "N283", first.Pos(), "If the incident is over, fill in when it ended.", "%s", summary)
 }
 
-// addFaults fills l.rows with the rows that begin before the end of the period, sorted by start. It fills l.counted
+// addFaults fills l.rows with the rows that begin before the end of the period, sorted by start. It fills l.inPeriod
 // with those that reach into the period, and merges the overlapping ones of each subject. Rows that name a whole array
 // stay separate, because they can be faults of different replicas.
 func (l *faultLog) addFaults(rows []history.Incident) {
@@ -258,16 +270,18 @@ func (l *faultLog) addFaults(rows []history.Incident) {
 	slices.SortFunc(l.rows, func(a, b fault) int {
 		return cmp.Or(cmp.Compare(a.Start, b.Start), cmp.Compare(a.Name, b.Name), cmp.Compare(a.End, b.End))
 	})
-	latest := map[*subject]int{} // indexes of l.counted
+	latest := map[*subject]int{} // the index in l.inPeriod of each subject's latest fault
 	for _, f := range l.rows {
+		if f.End <= 0 && f.Start < 0 { // It ended before the period.
+			continue
+		}
 		i, known := latest[f.subject]
-		switch {
-		case f.End <= 0 && f.Start < 0: // It ended before the period.
-		case known && len(f.subject.members) <= 1 && f.Start <= l.counted[i].End:
-			l.counted[i].End = max(l.counted[i].End, f.End)
-		default:
-			latest[f.subject] = len(l.counted)
-			l.counted = append(l.counted, f)
+		isArray := len(f.subject.members) > 1
+		if known && !isArray && f.Start <= l.inPeriod[i].End {
+			l.inPeriod[i].End = max(l.inPeriod[i].End, f.End)
+		} else {
+			latest[f.subject] = len(l.inPeriod)
+			l.inPeriod = append(l.inPeriod, f)
 		}
 	}
 }
@@ -296,6 +310,7 @@ func (l *faultLog) observeOutages(rows []history.Incident) {
 	slices.SortFunc(all, func(a, b montecarlo.Span) int { return cmp.Compare(a.Start, b.Start) })
 	slices.Sort(times)
 	times = slices.Compact(times)
+	// Sweep over the intervals between consecutive times. current holds the outages that cover the interval.
 	var current []montecarlo.Span
 	for i := 0; i+1 < len(times); i++ {
 		for len(all) > 0 && all[0].Start <= times[i] {
@@ -329,16 +344,17 @@ func (l *faultLog) defaultSlack() float64 {
 // noteOmissions adds a note if the target depends on scheduled maintenance, other than inspections, and the log has no
 // row for any. It does the same for bad deploys.
 func (l *faultLog) noteOmissions() {
-	logs := func(isMode func(mode string) bool) bool {
+	hasRow := func(isMode func(mode string) bool) bool {
 		return slices.ContainsFunc(l.rows, func(f fault) bool { return isMode(f.Mode) })
 	}
+	// Given one target, Divide returns one subsystem. It has what the target needs through hard dependencies.
 	relevant := l.sys.Hard().Divide([]model.Target{l.target}, 0)[0]
 	takesOut := slices.ContainsFunc(relevant.Maintenances, func(m model.Maintenance) bool { return !m.Inspects })
-	if takesOut && !logs(l.isMaintenance) {
+	if takesOut && !hasRow(l.isMaintenance) {
 		l.Report(model.Note, "N281", model.Pos{}, "Add a row with the mode `maintenance` for each time that it did.",
 			"The prediction leaves out the model's scheduled maintenance, because the log does not say that any happened.")
 	}
-	if relevant.Deploys != nil && !logs(isDeploy) {
+	if relevant.Deploys != nil && !hasRow(isDeploy) {
 		l.Report(model.Note, "N281", model.Pos{}, "Add a row with the mode `deploy` for each bad deploy.",
 			"The prediction leaves out the model's bad deploys, because the log does not say that any happened.")
 	}

@@ -15,17 +15,21 @@ const rareShare = 0.05
 // that none was observed. With a mean of 3, a Poisson count is 0 with a probability of 5%.
 const leastFailures = 3
 
-// A matcher compares the outages of the runs with the observed outages.
+// A matcher compares the outages of the runs with the observed outages. A run is one simulation of the logged faults.
+// Two outages are near each other if the gap between them is at most the slack, a tolerance in seconds.
 type matcher struct {
 	log      *faultLog
 	exposure *exposure
 	runs     []*measurement
 }
 
-// match fills the observed totals and the lists of outages of r. Without observations, it sets only r.Certain, the
-// outages that nearly all runs have. An observed outage is explained if at least rareShare of the runs have one near
-// it, and otherwise unexplained. A certain outage is unobserved if no observed one is near it. Where requests are
-// counted, it must also be expected to fail at least leastFailures of them.
+// match fills the observed totals of r and its lists of outages:
+//
+//   - Certain has the outages that nearly all runs have. Without observations, match sets only this list.
+//   - Explained has the observed outages near which at least rareShare of the runs have an outage.
+//   - Unexplained has the other observed outages.
+//   - Unobserved has the certain outages with no observed outage near them. If the request counts are known, it leaves
+//     out those that are expected to fail fewer than leastFailures requests.
 func (m *matcher) match(r *Result) {
 	certain := m.certainOutages()
 	r.Certain = m.describe(certain)
@@ -45,6 +49,7 @@ func (m *matcher) match(r *Result) {
 		}
 	}
 	for _, o := range certain {
+		// With request counts, meanWeight is the mean number of requests per second.
 		noticeable := !m.exposure.counts || o.downtime*m.exposure.meanWeight() >= leastFailures
 		if noticeable && len(near(observed.outages, o.start, o.end, m.exposure.slack)) == 0 {
 			unobserved = append(unobserved, o)
@@ -135,7 +140,9 @@ func (m *matcher) commonTimes(margin float64) []stretch {
 	slices.Sort(starts)
 	slices.Sort(ends)
 	needed := len(m.runs) - int(rareShare*float64(len(m.runs)))
-	// At least `needed` intervals are open from the start number i+needed until the end number i+1.
+	// The number of open intervals at a time is the number of starts before it, minus the number of ends before it.
+	// After starts[i+needed-1] and before ends[i], at least i+needed have started and at most i have ended. So at
+	// least needed intervals are open then.
 	var common []stretch
 	for i := 0; i+needed <= len(starts); i++ {
 		start, end := starts[i+needed-1], ends[i]
@@ -168,7 +175,7 @@ func (m *matcher) describe(outages []stretch) []Outage {
 	hasLeader := m.log.subjectsWithLeader()
 	var described []Outage
 	var current []fault
-	later := m.log.counted
+	later := m.log.inPeriod
 	for _, o := range outages {
 		for len(later) > 0 && later[0].Start <= o.end+slack {
 			current = append(current, later[0])
@@ -208,9 +215,9 @@ func (l *faultLog) subjectsWithLeader() map[*subject]bool {
 	return subjects
 }
 
-// noteBackgroundErrors adds a note if the errors that a healthy service has too are counted as outages. That is so if
-// the observations are a time series, the threshold is 0, and fewer than 1 % of the requests, but some, failed during
-// more than 5 % of the period.
+// noteBackgroundErrors adds a note if background errors, which even a healthy service has, seem to count as outages.
+// That can happen only with a time series and a threshold of 0. A sample counts as background if some requests failed,
+// but fewer than 1 %. Such samples must cover more than 5 % of the period.
 func (m *matcher) noteBackgroundErrors() {
 	const backgroundShare = 0.01 // an assumption about what nobody would call an outage
 	length := 0.0

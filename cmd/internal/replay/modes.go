@@ -10,8 +10,9 @@ import (
 	"nines/model"
 )
 
-// modeWords lists the words that the mode column accepts for any component. Each matches the declared modes of its
-// first kind or, if there are none, of its next kind. If the component declares none of them, it fails in the first.
+// modeWords lists the words that the mode column of a log accepts for any component. Each word has sets of failure
+// kinds, in order of preference. For example, "hang" means the component's hangs or, if it declares none, its silent
+// failures. If it declares neither, it gets a new mode of the very first kind.
 var modeWords = []struct {
 	word  string
 	kinds [][]model.ModeKind
@@ -24,22 +25,17 @@ var modeWords = []struct {
 	{word: "byzantine", kinds: [][]model.ModeKind{{model.FailByzantine}}},
 }
 
-// matchingModes returns the declared modes that a word from the mode column can mean: those with that name, or else
-// those of the kinds that modeWords lists for it. An empty word matches them all. Only modes that begin by themselves
-// count. If the word is empty or in modeWords but matches nothing, the result is one new mode of the word's first kind,
-// where an empty word means "stop". For any other word it is nil.
+// matchingModes returns the failure modes that a word from the mode column can mean. It considers only the declared
+// modes that begin by themselves, and applies the first rule that gives a result:
+//
+//  1. A word matches the modes with that name. An empty word matches all modes.
+//  2. A word in modeWords matches the modes of the kinds that are listed there. An empty word counts as "stop".
+//  3. A word in modeWords gets one new mode of its first kind.
+//
+// For any other word, it returns nil.
 func matchingModes(declared []model.Mode, word string) []model.Mode {
-	// having returns the spontaneous modes that pass a test, or nil.
-	having := func(test func(model.Mode) bool) []model.Mode {
-		var found []model.Mode
-		for _, m := range declared {
-			if isSpontaneous(m) && test(m) {
-				found = append(found, m)
-			}
-		}
-		return found
-	}
-	if named := having(func(m model.Mode) bool { return word == "" || strings.EqualFold(m.Name, word) }); named != nil {
+	hasName := func(m model.Mode) bool { return word == "" || strings.EqualFold(m.Name, word) }
+	if named := spontaneousModes(declared, hasName); named != nil {
 		return named
 	}
 	for _, w := range modeWords {
@@ -47,13 +43,25 @@ func matchingModes(declared []model.Mode, word string) []model.Mode {
 			continue
 		}
 		for _, kinds := range w.kinds {
-			if found := having(func(m model.Mode) bool { return slices.Contains(kinds, m.Kind) }); found != nil {
+			hasKind := func(m model.Mode) bool { return slices.Contains(kinds, m.Kind) }
+			if found := spontaneousModes(declared, hasKind); found != nil {
 				return found
 			}
 		}
 		return []model.Mode{{Kind: w.kinds[0][0], Every: never, Detect: never}}
 	}
 	return nil
+}
+
+// spontaneousModes returns the modes that begin by themselves and pass a test, or nil if there are none.
+func spontaneousModes(modes []model.Mode, test func(model.Mode) bool) []model.Mode {
+	var found []model.Mode
+	for _, m := range modes {
+		if isSpontaneous(m) && test(m) {
+			found = append(found, m)
+		}
+	}
+	return found
 }
 
 // isDeploy reports whether a word from the mode column means a bad deploy.
@@ -87,11 +95,12 @@ type failing struct {
 	health   *model.Health // the health check, ejection and timeouts that apply; may be nil
 	detector *detector     // draws the detection times, if the mode is silent or byzantine
 
-	// These are the part's scripted modes for a failure that is known at once, and for one that is undetected at first.
+	// A replay triggers failures through extra modes that it adds to the part. known is the mode for a failure that is
+	// detected at once, and hidden is the mode for one that is undetected at first.
 	known, hidden int
 
-	// endsInStart is set if something has to wait for a start dependency after the fault. Only a part that was down
-	// starts, so the fault counts as detected when it ends, at the latest.
+	// endsInStart is set if a restart after the fault has to wait for a start dependency. A part restarts only if it
+	// was known to be down, so such a fault must be detected by the time it ends.
 	endsInStart bool
 }
 
@@ -116,7 +125,7 @@ func drawFailing(all []failing, random *rand.Rand) *failing {
 
 // respond draws for how long a fault of the given duration is undetected, and for how long the part is then out of
 // service. removed is the time for which the part would still be out of service because of its previous fault.
-func (f *failing) respond(duration, removed float64, random *rand.Rand) (lost, down float64) {
+func (f *failing) respond(duration, removed float64, random *rand.Rand) (undetected, down float64) {
 	fault := model.MemberFault{Duration: duration, Removed: removed}
 	switch {
 	case f.declared.Kind == model.FailHang:

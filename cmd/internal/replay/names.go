@@ -29,10 +29,20 @@ type member struct {
 type directory struct {
 	members []member
 
-	// matches holds indexes of members by lowercase name. Its maps are in order of preference: full names, arrays,
-	// suffixes of names, suffixes of arrays, and titles.
-	matches [5]map[string][]int
+	// matches holds indexes of members by lowercase name. It has one map for each kind of match.
+	matches [matchKinds]map[string][]int
 }
+
+// The kinds of match between a name in a log and a member, in order of preference. The examples are for the member
+// region[1].web.pod[2].
+const (
+	matchFullName    = iota // region[1].web.pod[2]
+	matchArray              // region[1].web.pod, region.web.pod
+	matchNameSuffix         // web.pod[2], pod[2]
+	matchArraySuffix        // web.pod, pod
+	matchTitle              // the title that the model gives it
+	matchKinds              // the number of kinds
+)
 
 // newDirectory lists the components, failure domains, links, services and groups of sys.
 func newDirectory(sys *model.System) *directory {
@@ -78,22 +88,24 @@ func failsByItself(p *model.Part) bool {
 func (d *directory) add(name, title string) {
 	index := len(d.members)
 	d.members = append(d.members, member{name: name, part: model.None})
-	// enter adds the member to one of the maps, unless it is there already.
-	enter := func(rank int, key string) {
+	enter := func(kind int, key string) {
 		key = strings.ToLower(key)
-		if list := d.matches[rank][key]; len(list) == 0 || list[len(list)-1] != index {
-			d.matches[rank][key] = append(list, index)
+		if list := d.matches[kind][key]; len(list) == 0 || list[len(list)-1] != index { // not entered yet
+			d.matches[kind][key] = append(list, index)
 		}
 	}
-	rank := 0
-	for suffix, more := name, true; more; rank = 2 {
-		enter(rank, suffix)
-		enter(rank+1, model.Array(suffix))
-		enter(rank+1, model.Unindexed(suffix))
-		_, suffix, more = strings.Cut(suffix, ".")
+	enter(matchFullName, name)
+	enter(matchArray, model.Array(name))
+	enter(matchArray, model.Unindexed(name))
+	_, suffix, found := strings.Cut(name, ".")
+	for found {
+		enter(matchNameSuffix, suffix)
+		enter(matchArraySuffix, model.Array(suffix))
+		enter(matchArraySuffix, model.Unindexed(suffix))
+		_, suffix, found = strings.Cut(suffix, ".")
 	}
 	if title != "" {
-		enter(4, title)
+		enter(matchTitle, title)
 	}
 }
 

@@ -117,7 +117,7 @@ func Run(ctx context.Context, sys *model.System, target model.Target, o Options)
 	if o.Threshold != nil {
 		r.Threshold = *o.Threshold
 	}
-	for _, f := range log.counted {
+	for _, f := range log.inPeriod {
 		r.Faults = append(r.Faults, f.Fault)
 	}
 	exposure, err := newExposure(log, r.Threshold, r.Slack)
