@@ -63,7 +63,8 @@ func writePage(dir string) error {
 	if err != nil {
 		return err
 	}
-	// The page loads engine.js to evaluate models. The script browser.js does that by running the engine in parts.
+	// The page loads engine.js to evaluate models. The script browser.js does that with the two files that it finds in
+	// the JavaScript constant `parts`.
 	files["engine.js"] = slices.Concat([]byte("const parts = "), parts, []byte("\n"), files["browser.js"])
 	// Forbid all connections, so that the model stays in the browser.
 	const policy = `<meta http-equiv="Content-Security-Policy" ` +

@@ -12,7 +12,8 @@ import (
 // targetGroups lists the two names of the type of a target group.
 const targetGroups = "aws_lb_target_group aws_alb_target_group"
 
-// aws returns the tables for Amazon Web Services.
+// aws returns the tables for Amazon Web Services. A string in them may list several resource types or argument paths,
+// separated by spaces. See types.go for the meaning of each column.
 func aws() *provider {
 	return &provider{
 		kinds: map[string]kind{
@@ -276,15 +277,17 @@ func readDatabaseCluster(n *node) {
 	instances := n.referring(n.resource.Type+"_instance", "cluster_identifier")
 	zones := n.multiZone("db_subnet_group_name")
 	// If every instance names a known zone, count those zones instead of the zones of the subnet group.
-	isFree := func(r *tfconfig.Resource) bool { return !isSet(r, "availability_zone") }
-	if pinned := zonesOf(instances, "availability_zone"); pinned.unknown == nil && !slices.ContainsFunc(instances, isFree) {
+	isUnpinned := func(r *tfconfig.Resource) bool { return !isSet(r, "availability_zone") }
+	pinned := zonesOf(instances, "availability_zone")
+	if pinned.unknown == nil && !slices.ContainsFunc(instances, isUnpinned) {
 		zones = len(pinned.names)
 	}
 	n.setStandby(len(instances), zones)
 	if mode, _ := n.resource.Get("engine_mode").Text(); len(instances) == 0 && mode != "serverless" {
 		n.assume(nil, "%s has one instance, although the files declare none")
 	}
-	// Doubts that the cluster does not share come from an unknown count or for_each of the instances.
+	// Doubts lists the unknown values that decide whether a resource exists. If the instances have more of them than
+	// the cluster, their own count or for_each is unknown.
 	if len(instances) > 0 && len(instances[0].Doubts) > len(n.resource.Doubts) {
 		n.assume(instances[0].Doubts, fmt.Sprintf("the number of instances of %%s is %d", len(instances)))
 	}
@@ -303,8 +306,10 @@ func readReplicationGroup(n *node) {
 	if max(n.number(r, "num_node_groups", 1), n.number(r, "cluster_mode.num_node_groups", 1)) > 1 {
 		n.assume(nil, "each request needs only one shard of %s")
 	}
+	if nodes == 1 {
+		return
+	}
 	switch {
-	case nodes == 1:
 	case !n.flag(r, "automatic_failover_enabled"):
 		n.Remark = fmt.Sprintf("no automatic failover, so only the primary of its %d nodes counts", nodes)
 	case n.flag(r, "multi_az_enabled"):

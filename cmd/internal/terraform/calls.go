@@ -8,6 +8,11 @@ import (
 	"nines/model/encoding/topology"
 )
 
+// This file finds dependencies in settings. A setting is a value that a program gets, such as an environment variable
+// or a startup script. It is resolved once we can tell what it refers to, even if that is nothing.
+//
+// Config.Spend counts work against the limit of the import, and returns false if the import must stop.
+
 // A call is a dependency of a node. It is on another node, or else on the host in To.
 type call struct {
 	topology.Call
@@ -77,7 +82,7 @@ type scan struct {
 var scriptPaths = strings.Fields("custom_data metadata_startup_script part.content user_data user_data_base64")
 
 // readResource adds the calls that the settings of r show. The name is that of the setting that refers to r, or "". It
-// reports whether it could tell what any of the settings refers to. Each resource is read only once.
+// reports whether any of the settings was resolved. Each resource is read only once.
 func (s *scan) readResource(r *tfconfig.Resource, name string) bool {
 	if found, done := s.visited[r]; done {
 		return found
@@ -116,29 +121,38 @@ func (s *scan) containerSettings(definitions tfconfig.Value) []tfconfig.Value {
 }
 
 // read adds the calls that a value shows. The value is a setting with a name, or a collection of settings. read
-// reports whether it could tell what any of them refers to.
+// reports whether any of them was resolved.
 func (s *scan) read(name string, value tfconfig.Value) bool {
 	found := false
 	for _, item := range value.Decoded().Items() {
-		if !item.IsObject() {
+		if item.IsObject() {
+			found = s.readObject(item) || found
+		} else {
 			found = s.readText(name, item) || found
-			continue
 		}
-		// An object is either one setting, as in { name = "DB_HOST", value = ... }, or a map of settings.
-		ownName, isSetting := item.Get("name").Text()
-		isSetting = isSetting && hasValueField(item)
-		resolved := false
-		for key, field := range item.Fields() {
-			if isSetting && key != "name" && key != "type" {
-				resolved = s.read(ownName, field) || resolved
-			} else if !isSetting {
-				resolved = s.readSetting(key, field) || resolved
-			}
+	}
+	return found
+}
+
+// readObject is like read, for an object. The object is either one setting, as in { name = "DB_HOST", value = ... }, or
+// a map of settings.
+func (s *scan) readObject(object tfconfig.Value) bool {
+	name, hasName := object.Get("name").Text()
+	isOneSetting := hasName && hasValueField(object)
+	found := false
+	if !isOneSetting {
+		for key, field := range object.Fields() {
+			found = s.readSetting(key, field) || found
 		}
-		if isSetting && !resolved {
-			s.reportUnresolved(ownName, item)
+		return found
+	}
+	for key, field := range object.Fields() {
+		if key != "name" && key != "type" {
+			found = s.read(name, field) || found
 		}
-		found = found || resolved
+	}
+	if !found {
+		s.reportUnresolved(name, object)
 	}
 	return found
 }
@@ -166,7 +180,7 @@ func (s *scan) readSetting(name string, value tfconfig.Value) bool {
 func (s *scan) reportUnresolved(name string, value tfconfig.Value) {
 	// With a dummy value, only the name of the setting decides the result. Ask means that it is used for requests.
 	addresses := topology.Addresses(name, "any-host")
-	if len(addresses) > 0 && addresses[0].For == topology.Ask && addresses[0].Certain && !isNoCall(name) {
+	if len(addresses) > 0 && addresses[0].For == topology.Ask && addresses[0].Certain && !isNotAddress(name) {
 		s.ignoreSetting(name, value.Unknowns())
 	}
 }
@@ -187,8 +201,8 @@ var (
 	addressWords = strings.Fields("address endpoint endpoints fqdn host hostname uri url")
 )
 
-// isNoCall reports whether the name of a setting shows that its value is not the address of a hard dependency.
-func isNoCall(name string) bool {
+// isNotAddress reports whether the name of a setting shows that its value is not the address of a hard dependency.
+func isNotAddress(name string) bool {
 	words := topology.Words(name)
 	if len(words) > 0 && slices.Contains(credentialWords, words[len(words)-1]) {
 		return true
@@ -199,9 +213,9 @@ func isNoCall(name string) bool {
 		slices.ContainsFunc(words, func(word string) bool { return slices.Contains(sideWords, word) })
 }
 
-// readText adds the calls that the text of one setting shows. It reports whether it could tell what the text refers to.
+// readText adds the calls that the text of one setting shows. It reports whether the setting was resolved.
 func (s *scan) readText(name string, value tfconfig.Value) bool {
-	if isNoCall(name) {
+	if isNotAddress(name) {
 		return true
 	}
 	text := value.Spell(placeholder)
@@ -210,7 +224,7 @@ func (s *scan) readText(name string, value tfconfig.Value) bool {
 	found := len(refs) == 0 && !strings.HasPrefix(text, "arn:") && !strings.HasPrefix(text, "@Microsoft.KeyVault")
 	// First follow the references to resources, except those to credentials and the like.
 	for _, ref := range refs {
-		if ref.Resource != nil && !isNoCall(ref.Attribute) && !strings.Contains(ref.Attribute, "master_user_secret") {
+		if ref.Resource != nil && !isNotAddress(ref.Attribute) && !strings.Contains(ref.Attribute, "master_user_secret") {
 			found = s.follow(name, ref, map[*tfconfig.Resource]bool{}) || found
 		}
 	}
@@ -224,31 +238,45 @@ func (s *scan) readText(name string, value tfconfig.Value) bool {
 	// If a whole collection of settings is unknown, record an assumption. A value that a plan leaves to the provider
 	// does not count, because the user did not set it.
 	isProvidersChoice := len(refs) == 1 && refs[0].Resource != nil && refs[0].Attribute == ""
-	if name == "" && !found && len(refs) > 0 && value.Spell("") == "" && !isProvidersChoice {
+	isUnknownCollection := name == "" && len(refs) > 0 && value.Spell("") == "" // no name and no known text
+	if !found && isUnknownCollection && !isProvidersChoice {
 		s.hasUnresolved = true
 		s.assume(value.Unknowns(), "the unknown settings of %s add no dependency")
 	}
 	// Finally, look for host names in the text.
-	isScript := strings.Contains(strings.TrimSpace(text), "\n") || name == ""
 	const bytesPerStep = 4
 	if !s.config.Spend(len(text) / bytesPerStep) {
 		return false
 	}
+	return s.readHosts(name, text, len(refs) > 0, found)
+}
+
+// readHosts adds calls to the hosts in the text of a setting. hasRefs says whether the text is derived from references.
+// found says whether the setting is resolved already, and the result says whether it is now.
+func (s *scan) readHosts(name, text string, hasRefs, found bool) bool {
+	isScript := strings.Contains(strings.TrimSpace(text), "\n") || name == ""
 	for _, a := range topology.Addresses(name, text) {
-		if a.For != topology.Ask {
+		if a.For != topology.Ask { // the host is not used for requests
 			continue
 		}
 		if resources := s.resolve(a.Host); resources != nil {
 			s.callNodes(name, s.reach(s.forwards, resources...))
 			found = true
-		} else if !strings.Contains(a.Host, placeholder) && a.Certain && (!isScript || topology.Managed(a.Host) != "") {
-			// The host is known, but not declared. In a script, only the hosts of cloud services get here.
-			// The known name of a resource, as in `host = aws_db_instance.main.identifier`, is not an outside host.
-			if len(refs) == 0 || strings.Contains(a.Host, ".") && !found {
-				s.callHost(name, a)
-			}
-			found = true
+			continue
 		}
+		// The files do not declare the host, so it counts only if it is fully known and certainly an address.
+		if strings.Contains(a.Host, placeholder) || !a.Certain {
+			continue
+		}
+		if isScript && topology.Managed(a.Host) == "" { // in a script, only the hosts of cloud services count
+			continue
+		}
+		// The known name of a resource, as in `host = aws_db_instance.main.identifier`, is not an outside host.
+		mayNameResource := hasRefs && (found || !strings.Contains(a.Host, "."))
+		if !mayNameResource {
+			s.callHost(name, a)
+		}
+		found = true
 	}
 	return found
 }
@@ -290,7 +318,8 @@ func (s *scan) follow(name string, ref tfconfig.Ref, seen map[*tfconfig.Resource
 	// A resource of a type that the tables lack is a dependency if the setting holds its address.
 	words := topology.Words(ref.Attribute)
 	isAddress := len(words) > 0 && slices.Contains(addressWords, words[len(words)-1])
-	if isAddress && !strings.HasPrefix(r.Type, "data.") && !slices.Contains(neverCalled, r.Type) && !isOwnAddress(name) {
+	canBeCalled := !strings.HasPrefix(r.Type, "data.") && !slices.Contains(neverCalled, r.Type)
+	if isAddress && canBeCalled && !isOwnAddress(name) {
 		n := s.newNode(r, kind{role: hosted, title: r.Type, noun: "external"})
 		if r.Type == tfconfig.UnreadModule {
 			n.Title = ""
@@ -313,9 +342,12 @@ func isOwnAddress(name string) bool {
 	return len(addresses) > 0 && !addresses[0].Certain
 }
 
-// callNodes adds calls for a setting that holds the address of the nodes. The address of a gateway stands for the
-// services behind it. If there are several, the calls are doubtful, and go only to the services that the setting is
-// named after, if any. Otherwise an address that leads to the caller is its own URL, and adds no call.
+// callNodes adds calls for the named setting, which holds the address of the nodes. The address of a gateway stands for
+// the services behind it.
+//
+// If the address leads to several services, the calls are doubtful. If the setting is named after some of them, as
+// CART_URL is after "cart", only those are called. In any other case, an address that leads to the caller itself is its
+// own URL, and adds no call.
 func (s *scan) callNodes(name string, nodes []*node) {
 	targets := s.behind(nodes)
 	words := topology.Words(name)
@@ -336,11 +368,16 @@ func (s *scan) callNodes(name string, nodes []*node) {
 		return
 	}
 	for _, target := range targets {
-		isData := target.kind.role == store || target.kind.role == hosted
 		if s.inScript && target.kind.noun == "bucket" { // most scripts only download their program from it
 			s.addCall(target, "only a startup script suggests this dependency")
-		} else if target.kind.role != cluster && !target.routesTo(s.node) && (isData || !isOwnAddress(name)) {
-			// The conditions exclude the router in front of the caller, and a setting for its own address.
+			continue
+		}
+		if target.kind.role == cluster || target.routesTo(s.node) { // the caller does not need the router in front of it
+			continue
+		}
+		// Even a setting that is named like the caller's own address cannot mean that if it leads to data.
+		isData := target.kind.role == store || target.kind.role == hosted
+		if isData || !isOwnAddress(name) {
 			s.addCall(target, doubt)
 		}
 	}
@@ -362,7 +399,10 @@ func (s *scan) callHost(name string, a topology.Address) {
 		s.addCall(s.outsideStore(a.Host, software), "")
 		return
 	}
-	if slices.ContainsFunc(s.calls, func(c call) bool { return c.To == a.Host }) || !s.config.Spend(len(s.calls)/10) {
+	if slices.ContainsFunc(s.calls, func(c call) bool { return c.To == a.Host }) {
+		return
+	}
+	if !s.config.Spend(len(s.calls) / 10) { // the work of the search above
 		return
 	}
 	c := topology.Call{To: a.Host, Source: name}

@@ -17,7 +17,7 @@ func (im *importer) addOriginGroups() {
 				continue
 			}
 			n := im.newNode(r, kind{role: router, noun: "site"})
-			im.nodeOf[r] = distribution // newNode has pointed r at the router
+			im.nodeOf[r] = distribution // undo newNode's change: r must still map to the distribution, not to the router
 			n.Region = ""
 			n.routes = routes
 			for _, route := range routes {
@@ -25,7 +25,7 @@ func (im *importer) addOriginGroups() {
 					target.called = true
 				}
 			}
-			// The graph connects resources, so the router needs a resource of its own.
+			// The graph im.forwards connects resources, not nodes, so make up a resource for the router.
 			standIn := im.config.Outside("origin group")
 			im.nodeOf[standIn] = n
 			isInGroup := func(origin *tfconfig.Resource) bool { return slices.Contains(origins, origin) }
@@ -42,6 +42,7 @@ func (im *importer) routesOfGroup(distribution *tfconfig.Resource, group tfconfi
 	for rank, member := range group.Get("member.origin_id").Items() {
 		var resources []*tfconfig.Resource
 		for _, origin := range distribution.Get("origin").Items() {
+			// Spend counts the comparison against the work limit of the import.
 			if im.config.Spend(1) && isSameText(origin.Get("origin_id"), member) {
 				for _, ref := range origin.Get("domain_name").Refs() {
 					resources = append(resources, ref.Resource)

@@ -29,8 +29,10 @@ func (n *node) assume(causes []tfconfig.Ref, claim string) {
 // unless it is one that a plan leaves to the provider.
 func isSet(r *tfconfig.Resource, path string) bool {
 	value := r.Get(path)
+	// A value that a plan leaves to the provider is an unknown whose only reference is to r itself.
 	chosenByProvider := slices.Equal(value.Refs(), []tfconfig.Ref{{Resource: r}})
-	return value.IsObject() || value.Spell("?") != "" && !chosenByProvider
+	hasText := value.Spell("?") != "" // "?" replaces each unknown part, so those count as text
+	return value.IsObject() || (hasText && !chosenByProvider)
 }
 
 // text returns the text of r at a path, or the fallback if it is not set or unknown. If it is unknown, text also
@@ -93,8 +95,11 @@ func (n *node) setStandby(instances, zones int) {
 
 // setQuorum makes a store a cluster that needs a majority. With an even number of members, one of them does not vote.
 func (n *node) setQuorum(members, zones int) {
+	if members%2 == 0 {
+		members--
+	}
 	n.Agreement = topology.Majority
-	n.Instances = max(1, members-1+members%2)
+	n.Instances = max(1, members)
 	n.Zones = zones
 }
 
@@ -139,10 +144,13 @@ func (z *zoneSet) add(value tfconfig.Value, depth int) {
 			z.names[letter] = true
 			continue
 		}
-		if known && len(refs) == 0 && !strings.HasPrefix(text, "subnet-") {
-			z.names[text] = true
-		} else if len(refs) == 0 {
-			z.unknown = append(z.unknown, tfconfig.Ref{Name: "the zone of a subnet ID"})
+		if len(refs) == 0 { // a literal, which is the name of a zone or the ID of a subnet
+			if known && !strings.HasPrefix(text, "subnet-") {
+				z.names[text] = true
+			} else {
+				z.unknown = append(z.unknown, tfconfig.Ref{Name: "the zone of a subnet ID"})
+			}
+			continue
 		}
 		// Follow each reference to a subnet or a group of subnets, at the first of its zonePaths that is set.
 		for _, ref := range refs {
@@ -208,7 +216,9 @@ func zonesOf(resources []*tfconfig.Resource, paths string) zoneSet {
 func (n *node) setZones(resources []*tfconfig.Resource, paths string) {
 	z := zonesOf(resources, paths)
 	n.Zones = len(z.names)
-	if n.Zones < guessedZones && (n.Zones == 0 || z.unknown != nil) && (n.Instances > 1 || n.kind.role == cluster) {
+	uncertain := n.Zones == 0 || z.unknown != nil
+	canSpanZones := n.Instances > 1 || n.kind.role == cluster
+	if uncertain && canSpanZones && n.Zones < guessedZones {
 		n.Zones = guessedZones
 		n.assume(z.unknown, fmt.Sprintf("%%s runs in %d zones", guessedZones))
 	}

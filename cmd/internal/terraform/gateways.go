@@ -28,15 +28,10 @@ func (im *importer) addRouters() {
 // resources that belong to no group.
 func (im *importer) originGroups(o origin) [][]*tfconfig.Resource {
 	var groups [][]*tfconfig.Resource
-	index := map[any]int{}
+	index := map[any]int{} // by the key of a group: its index in groups
 	for _, r := range im.ofTypes(o.types) {
-		var key any
-		if o.group == "" && isSet(r, "set_identifier") {
-			// DNS records with a routing policy are alternatives if they have the same name and type.
-			key = recordName(r) + " " + r.Get("type").Spell(placeholder)
-		} else if owners := referenced(r, o.group); o.group != "" && len(owners) > 0 {
-			key = owners[0]
-		} else {
+		key := originGroupKey(o, r)
+		if key == nil {
 			continue
 		}
 		if _, known := index[key]; !known {
@@ -46,6 +41,22 @@ func (im *importer) originGroups(o origin) [][]*tfconfig.Resource {
 		groups[index[key]] = append(groups[index[key]], r)
 	}
 	return groups
+}
+
+// originGroupKey returns a value that is the same for all origins in the group of r, or nil if r is in no group.
+func originGroupKey(o origin, r *tfconfig.Resource) any {
+	// o.group is the argument in which an origin refers to the resource for its group. DNS records have none.
+	if o.group != "" {
+		if owners := referenced(r, o.group); len(owners) > 0 {
+			return owners[0]
+		}
+		return nil
+	}
+	// DNS records with a routing policy are alternatives if they have the same name and type.
+	if isSet(r, "set_identifier") {
+		return recordName(r) + " " + r.Get("type").Spell(placeholder)
+	}
+	return nil
 }
 
 // addRouter adds a router with a route for each origin of the group that is switched on and leads to a node. With
@@ -108,12 +119,16 @@ func (im *importer) behind(nodes []*node) []*node {
 	queue := slices.Clone(nodes)
 	for i := 0; i < len(queue) && im.config.Spend(1); i++ {
 		n := queue[i]
-		if !seen[n] && n.kind.role == gateway {
-			queue = append(queue, im.reach(im.forwards, im.forwards[n.resource]...)...)
-		} else if !seen[n] {
-			targets = append(targets, n)
+		if seen[n] {
+			continue
 		}
 		seen[n] = true
+		if n.kind.role == gateway {
+			next := im.forwards[n.resource] // the resources to which the gateway passes requests
+			queue = append(queue, im.reach(im.forwards, next...)...)
+		} else {
+			targets = append(targets, n)
+		}
 	}
 	return targets
 }
@@ -129,10 +144,11 @@ func (im *importer) connectGateways() {
 			continue
 		}
 		targets := im.behind([]*node{g})
-		var site *node
+		var site *node // the router that needs the targets that run no code
 		for _, target := range targets {
-			if site == nil && target.resource == g.resource { // the router for one of its origin groups
+			if target.resource == g.resource { // the gateway already has a router, for one of its origin groups
 				site = target
+				break
 			}
 		}
 		for _, target := range targets {
@@ -144,7 +160,7 @@ func (im *importer) connectGateways() {
 				site = im.newNode(g.resource, kind{role: router, noun: "site"})
 				site.Region = ""
 				site.needGateway(g)
-				im.nodeOf[g.resource] = g // newNode has pointed the resource at the router
+				im.nodeOf[g.resource] = g // undo newNode's change: the resource must still map to the gateway
 			}
 			site.addCall(target, "")
 		}

@@ -7,7 +7,8 @@ import (
 // googleZones is the number of zones that Google's regional products use by default.
 const googleZones = 3
 
-// google returns the tables for Google Cloud.
+// google returns the tables for Google Cloud. A string in them may list several resource types or argument paths,
+// separated by spaces. See types.go for the meaning of each column.
 func google() *provider {
 	const (
 		runVersion1 = "template.spec.containers.env template.metadata.annotations"
@@ -109,8 +110,9 @@ func readInstanceGroup(n *node) {
 	}
 }
 
-// readGKE sets the number of zones of a GKE cluster from the node_locations of its pools, or else from its own. In the
-// second case, the zone of a zonal cluster counts too. A regional cluster that lists no zones has googleZones.
+// readGKE sets the number of zones of a GKE cluster from the node_locations of its pools. If they list none, it counts
+// the cluster's own node_locations, and its location if that is a zone. A regional cluster that lists no zones has
+// googleZones.
 func readGKE(n *node) {
 	pools := n.referring("google_container_node_pool", "cluster")
 	location, known := n.resource.Get("location").Text()

@@ -37,7 +37,8 @@ func referenced(r *tfconfig.Resource, paths string) []*tfconfig.Resource {
 	return list
 }
 
-// addLink adds the connections that the resources of a link declare to g.
+// addLink adds the connections of a link to g. Each resource of the types l.types connects the resources that it refers
+// to at the paths l.from with those at the paths l.to.
 func (im *importer) addLink(g graph, l link) {
 	for _, r := range im.ofTypes(l.types) {
 		targets := referenced(r, l.to)
@@ -92,8 +93,8 @@ func (n *node) referring(types, path string) []*tfconfig.Resource {
 	isSameType := func(r *tfconfig.Resource) bool { return r.Type == n.resource.Type }
 	for _, r := range n.ofTypes(types) {
 		// A resource that refers to another resource of n's type belongs to that one, even if the name matches.
-		if strings.HasSuffix("/"+r.Get(path).Spell(placeholder), "/"+name) &&
-			!slices.ContainsFunc(referenced(r, path), isSameType) {
+		endsInName := strings.HasSuffix("/"+r.Get(path).Spell(placeholder), "/"+name)
+		if endsInName && !slices.ContainsFunc(referenced(r, path), isSameType) {
 			list = append(list, r)
 		}
 	}
@@ -102,7 +103,7 @@ func (n *node) referring(types, path string) []*tfconfig.Resource {
 
 // referringTo returns the resources of the types that refer to r at a path.
 func (im *importer) referringTo(r *tfconfig.Resource, types, path string) []*tfconfig.Resource {
-	l := link{types: types, from: path}
+	l := link{types: types, from: path} // without `to`, the link leads from r back to each resource that refers to it
 	if im.referrers[l] == nil {
 		im.referrers[l] = graph{}
 		im.addLink(im.referrers[l], l)
@@ -110,7 +111,8 @@ func (im *importer) referringTo(r *tfconfig.Resource, types, path string) []*tfc
 	return im.referrers[l][r]
 }
 
-// reach returns the distinct nodes that g leads to from the resources. It does not search beyond a node.
+// reach returns the distinct nodes that g leads to from the resources. The search stops at each resource that has a
+// node. It ends early if the import exceeds its work limit, which Spend counts against.
 func (im *importer) reach(g graph, from ...*tfconfig.Resource) []*node {
 	var nodes []*node
 	seen := map[*tfconfig.Resource]bool{}
@@ -121,9 +123,13 @@ func (im *importer) reach(g graph, from ...*tfconfig.Resource) []*node {
 			continue
 		}
 		seen[r] = true
-		if n := im.nodeOf[r]; n == nil {
+		n := im.nodeOf[r]
+		if n == nil {
 			queue = append(queue, g[r]...)
-		} else if !slices.Contains(nodes, n) && im.config.Spend(len(nodes)/100) {
+			continue
+		}
+		const comparisonsPerStep = 100
+		if !slices.Contains(nodes, n) && im.config.Spend(len(nodes)/comparisonsPerStep) {
 			nodes = append(nodes, n)
 		}
 	}

@@ -36,7 +36,8 @@ const dnsRecords = `aws_route53_record aws_service_discovery_service azurerm_dns
 func (im *importer) readHostNames() {
 	im.hosts = map[string][]*tfconfig.Resource{}
 	add := func(host string, r *tfconfig.Resource) {
-		if strings.Trim(strings.ReplaceAll(host, placeholder, ""), ".-") != "" {
+		knownPart := strings.Trim(strings.ReplaceAll(host, placeholder, ""), ".-")
+		if knownPart != "" {
 			im.hosts[host] = append(im.hosts[host], r)
 		}
 	}
@@ -70,7 +71,8 @@ func (im *importer) readHostNames() {
 func (n *node) hostPatterns() []string {
 	var patterns []string
 	for template := range strings.FieldsSeq(n.kind.host) {
-		// A template looks like "{name}.vault.azure.net". See kind.host.
+		// A template looks like "{name}.vault.azure.net". The braces hold the argument of the resource whose value goes
+		// there. With a leading hyphen, as in "{-name}", the value loses its hyphens. Its unknown parts become "*".
 		before, rest, _ := strings.Cut(template, "{")
 		argument, after, _ := strings.Cut(rest, "}")
 		argument, dropsHyphens := strings.CutPrefix(argument, "-")

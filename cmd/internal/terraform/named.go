@@ -12,8 +12,9 @@ import (
 
 // This file finds the resources whose names a setting repeats, without referring to them.
 
-// storeNamed returns the product whose plain name a setting holds, as in TABLE_NAME = "orders", or nil if there is
-// none. The name of the setting must say what kind of product it is.
+// storeNamed returns the node of the hosted product, such as a table or a bucket, whose name is the value of a setting.
+// The name of the setting must contain the noun for that kind of product, as TABLE_NAME = "orders" does. storeNamed
+// returns nil if there is no such node.
 func (im *importer) storeNamed(setting string, value tfconfig.Value) *node {
 	text, known := value.Text()
 	words := topology.Words(setting)

@@ -12,19 +12,26 @@ import (
 // genericNames are the names that say nothing about a resource or a module.
 var genericNames = strings.Fields("_ default example main resource self this")
 
-// namesIn returns the names in the path of n that say something about it, from the outside in. The key of a module
-// replaces its name. An index appears only from the second instance on, so that a higher count renames nothing.
+// namesIn returns the meaningful names in the Terraform address of n, from the outermost module to the resource. It
+// skips generic names and those that the authors of a downloaded module chose. For example, the address
+// module.site["north"].aws_instance.web[1] gives "north" and "web-2".
+//
+// The for_each key of a module replaces its name. An index appears only from the second instance on, so that raising a
+// count renames nothing.
 func (n *node) namesIn() []string {
 	var names []string
 	path := n.resource.Path
 	for i, step := range path {
 		var words []string
-		isModule := i < len(path)-1 || n.resource.Type == tfconfig.UnreadModule
-		if !step.Foreign && !slices.Contains(genericNames, step.Name) && !(isModule && step.Key != "") {
+		isLast := i == len(path)-1
+		isModule := !isLast || n.resource.Type == tfconfig.UnreadModule
+		keyReplacesName := isModule && step.Key != ""
+		isMeaningful := !step.Foreign && !slices.Contains(genericNames, step.Name)
+		if isMeaningful && !keyReplacesName {
 			words = append(words, step.Name)
 		}
 		// Machines that share a node have different keys, so none of their keys can name it.
-		if step.Key != "" && (i < len(path)-1 || len(n.members) == 1) {
+		if step.Key != "" && (!isLast || len(n.members) == 1) {
 			words = append(words, step.Key)
 		}
 		if words != nil {
@@ -64,13 +71,20 @@ func (n *node) candidates() [candidateCount]string {
 	for _, step := range n.resource.Path[:len(n.resource.Path)-1] {
 		modules = append(modules, strings.Trim(step.Name+"-"+step.Key, "-"))
 	}
-	return [...]string{short, module, short + "-" + n.kind.noun, full, strings.Join(append(modules, n.kind.noun), "-")}
+	return [...]string{
+		short,
+		module,
+		short + "-" + n.kind.noun,
+		full,
+		strings.Join(append(modules, n.kind.noun), "-"),
+	}
 }
 
-// assignNames gives each node the first of its candidates that is free, and that no other node wants in the same
-// round. Services choose first, then stores, then the rest. The names therefore rarely depend on the order of the
-// files, and a new bucket never renames a service. A node that gets no candidate takes its short name, with a number
-// if necessary.
+// assignNames gives each node a unique name. In round i, each unnamed node asks for its i-th candidate, and gets it if
+// the name is free and no other node asks for it. The names therefore rarely depend on the order of the files. A node
+// that gets no candidate takes its short name, with a number if necessary.
+//
+// Services go through all rounds first, then stores, then the rest. A new bucket therefore never renames a service.
 func (im *importer) assignNames() {
 	taken := map[string]bool{}
 	for _, roles := range [][]role{{workload, function}, {store, cluster}, {hosted, gateway}, {router}} {

@@ -40,7 +40,7 @@ type node struct {
 	members  []*tfconfig.Resource // all resources of the node, starting with resource
 	kind     kind
 
-	leftOut       string // why the node is not in the model unless something calls it, or ""
+	leftOut       string // why the node is left out of the model, or ""; ignored if called is set
 	called        bool   // another node needs it or routes to it
 	hasUnresolved bool   // a setting seems to hold an address, but its value is not known
 	calls         []call
@@ -165,10 +165,10 @@ const regionByVariable = "var-"
 // regionOf returns the region of a resource in lower case and without spaces. If a variable without a value gives the
 // region, it is named after that variable. Any other unknown region is "".
 func regionOf(r *tfconfig.Resource) string {
-	places := []tfconfig.Value{r.Get("region"), r.Get("location"), r.ProviderRegion()}
 	isGoogle := strings.HasPrefix(r.Type, "google_")
+	places := []tfconfig.Value{r.Get("region"), r.Get("location"), r.ProviderRegion()}
 	if isGoogle {
-		places = slices.Insert(places, 2, r.Get("zone"))
+		places = slices.Insert(places, len(places)-1, r.Get("zone")) // the zone precedes the provider's region
 	}
 	for _, place := range places {
 		region, known := place.Text()
@@ -195,7 +195,10 @@ func (im *importer) checkRegions() {
 	var first []*node // the first node in each region
 	for _, n := range im.nodes {
 		isPlaced := n.runsCode() || n.kind.role == store || n.kind.role == cluster
-		if isPlaced && n.isInModel() && !slices.Contains(regions, n.Region) && im.config.Spend(len(regions)) {
+		if !isPlaced || !n.isInModel() || slices.Contains(regions, n.Region) {
+			continue
+		}
+		if im.config.Spend(len(regions)) { // count the search against the work limit of the import
 			regions = append(regions, n.Region)
 			first = append(first, n)
 		}

@@ -79,8 +79,9 @@ type kind struct {
 	read func(*node)
 }
 
-// A link says that each resource of some types connects two resources. The paths from and to say where it refers to
-// them. An empty path stands for the resource itself.
+// A link says that each resource of some types connects a first resource to a second. It refers to the first at the
+// path from, and to the second at the path to. An empty path stands for the resource itself. For example,
+// {types: "aws_elb_attachment", from: "elb", to: "instance"} connects a load balancer to a machine.
 type link struct{ types, from, to string }
 
 // An origin is a type of resource that names one of several places to which users can be sent.

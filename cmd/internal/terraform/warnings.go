@@ -66,7 +66,8 @@ func (im *importer) reportVariables(problems *model.Problems, cloud *topology.Cl
 }
 
 // reportAssumptions gives one warning for the assumptions that no variable would decide, and adds them to
-// cloud.Assumed. They include that no request needs an uncalled hosted database or a resource of an unsupported type.
+// cloud.Assumed. Besides the assumptions of the nodes, it lists two kinds of resource that the model leaves out: hosted
+// databases that nothing calls, and resources of an unsupported type.
 func (im *importer) reportAssumptions(problems *model.Problems, cloud *topology.Cloud) {
 	var claims []string
 	var at model.Pos

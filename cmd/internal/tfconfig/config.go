@@ -123,7 +123,7 @@ const tooLargeHelp = "Import a smaller root module, or use variables to switch p
 
 // Spend counts work against MaxSteps. It returns false if the evaluation must stop, for this or any other error.
 func (c *Config) Spend(steps int) bool {
-	c.steps += min(steps, MaxSteps+1)
+	c.steps += min(steps, MaxSteps+1) // the cap prevents an overflow
 	if c.steps > MaxSteps {
 		c.fail(codeTooLarge, c.current, tooLargeHelp,
 			"The configuration is too large: evaluating it takes more than %d million steps.", MaxSteps/1_000_000)

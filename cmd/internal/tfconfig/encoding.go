@@ -8,6 +8,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
+// A token is a special character in a string; see token.go. An unknown token replaces a value that is not known. An
+// origin token follows a known value, and only marks the resource that it comes from.
+
 // encodeJSON returns the JSON text of a value. Its tokens stay in the text.
 func (c *Config) encodeJSON(value any) string {
 	text, _ := json.Marshal(c.toJSON(value)) // all numbers are finite, so this cannot fail
@@ -31,26 +34,35 @@ func (c *Config) toJSON(value any) any {
 	case string:
 		c.Spend(len(v) / bytesPerStep)
 		return v
-	case object, []any, set:
+	case object:
 		fields := map[string]any{}
+		for _, e := range entriesOf(v) {
+			fields[e.key.(string)] = c.toJSON(e.value)
+		}
+		return fields
+	case []any, set:
 		items := []any{}
 		for _, e := range entriesOf(v) {
 			items = append(items, c.toJSON(e.value))
-			if key, ok := e.key.(string); ok {
-				fields[key] = items[len(items)-1]
-			}
-		}
-		if _, isObject := v.(object); isObject {
-			return fields
 		}
 		return items
 	}
 	return c.tokensIn(value)
 }
 
-// decodeJSON parses JSON text, and returns a failure if it is not valid. A template may have put unknown tokens
-// outside of strings, in place of whole values. decodeJSON puts those in quotes first.
+// decodeJSON parses JSON text, and returns a failure if it is not valid. The text may have unknown tokens in place of
+// whole values.
 func (c *Config) decodeJSON(text string) any {
+	var decoded any
+	if !c.Spend(len(text)/bytesPerStep) || json.Unmarshal([]byte(quoteBareTokens(text)), &decoded) != nil {
+		return failure(c.tokensIn(text))
+	}
+	return c.fromJSON(decoded)
+}
+
+// quoteBareTokens makes JSON text from a template valid. Outside of strings, it puts each run of unknown tokens in
+// quotes, and removes origin tokens.
+func quoteBareTokens(text string) string {
 	var repaired strings.Builder
 	inString := false
 	escaped := false
@@ -70,11 +82,7 @@ func (c *Config) decodeJSON(text string) any {
 		}
 		escaped = r == '\\' && !escaped
 	}
-	var decoded any
-	if !c.Spend(len(text)/bytesPerStep) || json.Unmarshal([]byte(repaired.String()), &decoded) != nil {
-		return failure(c.tokensIn(text))
-	}
-	return c.fromJSON(decoded)
+	return repaired.String()
 }
 
 // decodeYAML parses YAML text, and returns a failure if it is not valid.

@@ -11,6 +11,15 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
+// Besides an ordinary value, an expression can have these results (see value.go and token.go):
+//
+//   - An unknown value is a string with tokens, which are special characters that say what the value depends on.
+//     c.unknown makes one from its operands.
+//   - A failure is the result of an invalid operation. Terraform's function try can catch it.
+//   - A value of the type more is an item of a collection that stands for an unknown number of further items.
+//
+// c.settle converts the last two to unknown values. c.Spend counts work, and returns false if evaluation must stop.
+
 // A scope gives the names in an expression their values.
 type scope struct {
 	module   *module
@@ -57,11 +66,12 @@ func (s scope) argument(b *block, name string) any {
 	}
 	var blocks []any
 	for _, inner := range b.blocks {
-		switch {
-		case inner.argument() != name:
-		case inner.isDynamic():
+		if inner.argument() != name {
+			continue
+		}
+		if inner.isDynamic() {
 			blocks = append(blocks, s.dynamicBlocks(inner)...)
-		default:
+		} else {
 			blocks = append(blocks, s.body(inner))
 		}
 	}
@@ -96,7 +106,8 @@ func (s scope) dynamicBlocks(b *block) []any {
 	var blocks []any
 	for _, e := range c.entriesOrUnknown(s.argument(b, "for_each")) {
 		for _, content := range b.blocks {
-			var value any = s.with(iterator, object{"key": c.settle(e.key), "value": c.settle(e.value)}).body(content)
+			inner := s.with(iterator, object{"key": c.settle(e.key), "value": c.settle(e.value)})
+			var value any = inner.body(content)
 			if isMore(e.value) {
 				value = more(c.unknown(e.value, value))
 			}
@@ -401,9 +412,11 @@ func (s scope) comprehension(e *hclsyntax.ForExpr) any {
 			keep, known := boolOf(condition)
 			if isFailure(condition) {
 				return condition
-			} else if known && !keep {
+			}
+			if known && !keep {
 				continue
-			} else if !known {
+			}
+			if !known {
 				rest = append(rest, condition)
 			}
 		}
@@ -469,22 +482,14 @@ func (s scope) unary(e *hclsyntax.UnaryOpExpr) any {
 // it, as in `unknown && false`.
 func (s scope) binary(e *hclsyntax.BinaryOpExpr) any {
 	c := s.module.config
-	left := s.evaluate(e.LHS)
 	if e.Op == hclsyntax.OpLogicalAnd || e.Op == hclsyntax.OpLogicalOr {
-		decisive := e.Op == hclsyntax.OpLogicalOr // one operand with this value decides the result
-		a, aKnown := boolOf(left)
-		if aKnown && a == decisive {
-			return decisive
-		}
-		right := s.evaluate(e.RHS)
-		if b, bKnown := boolOf(right); bKnown && (aKnown || b == decisive) {
-			return b
-		}
-		return c.undecided(left, right)
+		return s.logical(e)
 	}
+	left := s.evaluate(e.LHS)
 	right := s.evaluate(e.RHS)
 	// A comparison such as length(x) > 0 can be decided if x is unknown, but certainly not empty.
-	if isUnknownText(left) && right == 0.0 && e.Op.Type == cty.Bool && s.isLengthOfPresent(e.LHS) {
+	comparesWithZero := e.Op.Type == cty.Bool && right == 0.0
+	if comparesWithZero && isUnknownText(left) && s.isLengthOfNonEmpty(e.LHS) {
 		left = 1.0 // any positive length compares with 0 in the same way
 	}
 	if e.Op == hclsyntax.OpEqual || e.Op == hclsyntax.OpNotEqual {
@@ -502,8 +507,27 @@ func (s scope) binary(e *hclsyntax.BinaryOpExpr) any {
 	return arithmetic(e.Op, a, b)
 }
 
-// isLengthOfPresent reports whether an expression is the length of a text that is unknown, but certainly not empty.
-func (s scope) isLengthOfPresent(e hclsyntax.Expression) bool {
+// logical evaluates && or ||. It evaluates the right operand only if the left one does not decide the result.
+func (s scope) logical(e *hclsyntax.BinaryOpExpr) any {
+	decisive := e.Op == hclsyntax.OpLogicalOr // one operand with this value decides: true for ||, and false for &&
+	left := s.evaluate(e.LHS)
+	a, aKnown := boolOf(left)
+	if aKnown && a == decisive {
+		return decisive
+	}
+	right := s.evaluate(e.RHS)
+	b, bKnown := boolOf(right)
+	if bKnown && b == decisive {
+		return decisive
+	}
+	if aKnown && bKnown {
+		return !decisive
+	}
+	return s.module.config.undecided(left, right)
+}
+
+// isLengthOfNonEmpty reports whether an expression is the length of a text that is unknown, but certainly not empty.
+func (s scope) isLengthOfNonEmpty(e hclsyntax.Expression) bool {
 	call, ok := e.(*hclsyntax.FunctionCallExpr)
 	if !ok || call.Name != "length" || len(call.Args) != 1 {
 		return false
@@ -546,8 +570,9 @@ func finite(n float64) any {
 	return n
 }
 
-// equal returns whether two values are equal, ignoring origin tokens. The result is a failure if either value is one.
-// It is unknown if either has an unknown part, except that a value that is certainly present differs from null and "".
+// equal evaluates a == b, ignoring the tokens that only mark where a known value comes from. The result is a bool, or a
+// failure if a or b is one. It is unknown if a or b has an unknown part. The exception is a comparison with null or "",
+// which is false for a value that is certainly not empty.
 func (c *Config) equal(a, b any) any {
 	if isFailure(a) || isFailure(b) {
 		return failure(c.tokensIn(a, b))

@@ -12,6 +12,10 @@ import (
 
 // The functions in this file are those that have a useful result when parts of their arguments are unknown. Package
 // stdlib of go-cty provides the others. See library.go.
+//
+// An unknown value is a string with tokens, which are special characters that say what the value depends on. A failure
+// is the result of an invalid operation. A value of the type more stands for an unknown number of further items in a
+// collection, and an object has it under moreKey. See value.go and token.go.
 
 // call evaluates a call of a Terraform function. The result is a failure if the arguments do not fit, or if one of them
 // fails outside try and can. It is unknown if unknown arguments leave it open, or if the function is not supported.
@@ -66,12 +70,13 @@ func withoutArguments(name string) any {
 func (s scope) try(e *hclsyntax.FunctionCallExpr) any {
 	for _, arg := range e.Args {
 		value := s.evaluate(arg)
-		switch {
-		case e.Name == "can" && isUnknownText(value) && !s.module.config.isPresent(value.(string)):
-			return value
-		case e.Name == "can":
+		if e.Name == "can" {
+			if isUnknownText(value) && !s.module.config.isPresent(value.(string)) { // nothing shows that it exists
+				return value
+			}
 			return !isFailure(value)
-		case !isFailure(value):
+		}
+		if !isFailure(value) {
 			return value
 		}
 	}
@@ -123,7 +128,8 @@ func (s scope) builtIn(name string, args []any) (any, bool) {
 		return c.encodeJSON(first), true
 	case "jsondecode", "yamldecode":
 		text, ok := first.(string)
-		if !ok || isUnknownText(text) && without(text, isToken) == "" { // no part of the text is known
+		whollyUnknown := isUnknownText(text) && without(text, isToken) == ""
+		if !ok || whollyUnknown {
 			return nil, false
 		}
 		if name == "yamldecode" {
@@ -134,7 +140,7 @@ func (s scope) builtIn(name string, args []any) (any, bool) {
 		return c.fileContent(first), true
 	case "fileexists":
 		content := c.fileContent(first)
-		return !isFailure(content), !isUnknownText(content)
+		return !isFailure(content), !isUnknownText(content) // whether it exists, and whether that is known
 	case "templatefile":
 		return s.render(c.fileContent(first), second), true
 	case "templatestring":
@@ -154,7 +160,9 @@ func (s scope) builtIn(name string, args []any) (any, bool) {
 	if f := listFunctions[name]; f != nil {
 		items, ok := itemsOf(first)
 		if !ok {
-			return nil, first == nil && strings.HasPrefix(name, "to") // tolist and toset pass null through
+			// tolist and toset pass null through. For any other function, the argument does not fit.
+			passesNull := name == "tolist" || name == "toset"
+			return nil, first == nil && passesNull
 		}
 		return f(c, items, args[1:])
 	}
@@ -205,7 +213,9 @@ func (c *Config) coalesce(args []any) (any, bool) {
 		if isUnknownText(arg) && !c.isPresent(arg.(string)) {
 			return c.unknown(args[i:]), true
 		}
-		if items, isList := itemsOf(arg); arg != nil && arg != "" && (!isList || len(items) > 0) {
+		items, isList := itemsOf(arg)
+		isEmpty := arg == nil || arg == "" || (isList && len(items) == 0)
+		if !isEmpty {
 			return arg, true
 		}
 	}
@@ -436,9 +446,12 @@ func (s scope) render(template, variables any) any {
 	text, isText := template.(string)
 	fields, isObject := variables.(object)
 	const stepsPerByte = 1 // parsing is much slower than copying
-	// Give up on arguments of the wrong type, and on a text that is unknown, too long or too deeply nested.
-	if !isText || !isObject && variables != nil || isUnknownText(text) || !c.Spend(stepsPerByte*len(text)) ||
-		!c.checkNesting("", []byte(text), hclsyntax.LexTemplate) {
+	fits := isText && (isObject || variables == nil)
+	if !fits || isUnknownText(text) {
+		return c.undecided(template, variables)
+	}
+	// Give up on a text that is too long or too deeply nested.
+	if !c.Spend(stepsPerByte*len(text)) || !c.checkNesting("", []byte(text), hclsyntax.LexTemplate) {
 		return c.undecided(template, variables)
 	}
 	e, problems := hclsyntax.ParseTemplate([]byte(text), "", hcl.InitialPos)

@@ -12,6 +12,12 @@ import (
 // This file converts Terraform's JSON syntax to the form of the native syntax. JSON does not distinguish nested blocks
 // from objects, so they become objects. Value.Get treats both alike.
 
+// These are the values of the argument templates of jsonExpression.
+const (
+	literalStrings  = false // "${x}" is plain text
+	templateStrings = true  // "${x}" is an interpolation
+)
+
 // parseJSON parses a file in the JSON syntax. The properties of a configuration file, such as main.tf.json,
 // become blocks. Any other file is read as a variable file, whose properties become attributes.
 func (c *Config) parseJSON(name string, text []byte) *block {
@@ -25,7 +31,7 @@ func (c *Config) parseJSON(name string, text []byte) *block {
 	}
 	for _, p := range properties(root) {
 		if !IsConfigFile(filepath.Base(name)) {
-			file.attributes[p.name] = c.jsonExpression(p.value, false)
+			file.attributes[p.name] = c.jsonExpression(p.value, literalStrings)
 		} else if labels, matters := labelCounts[p.name]; matters {
 			file.blocks = append(file.blocks, c.jsonBlocks(p, nil, p.name, labels)...)
 		}
@@ -89,19 +95,21 @@ func (c *Config) jsonBlocks(p property, labels []string, kind string, missing in
 func (c *Config) addJSONArgument(b *block, p property) {
 	switch {
 	case b.kind == "variable" && p.name == "type": // a string that holds an expression, such as "list(string)"
-		text := literalText(c.jsonExpression(p.value, false))
+		text := literalText(c.jsonExpression(p.value, literalStrings))
 		if c.checkNesting(p.at.Filename, []byte(text), hclsyntax.LexConfig) {
 			b.attributes[p.name], _ = hclsyntax.ParseExpression([]byte(text), p.at.Filename, p.at.Start)
 		}
-	case b.kind == "variable" || b.kind == "locals":
-		b.attributes[p.name] = c.jsonExpression(p.value, b.kind == "locals")
+	case b.kind == "variable":
+		b.attributes[p.name] = c.jsonExpression(p.value, literalStrings)
+	case b.kind == "locals":
+		b.attributes[p.name] = c.jsonExpression(p.value, templateStrings)
 	case p.name == "dynamic":
 		b.blocks = append(b.blocks, c.jsonBlocks(p, nil, p.name, 1)...)
-	case b.isDynamic() && p.name == "content", hasDynamic(p.value):
+	case (b.isDynamic() && p.name == "content") || hasDynamic(p.value):
 		// Only blocks can contain dynamic blocks, so these objects must become blocks too.
 		b.blocks = append(b.blocks, c.jsonBlocks(p, nil, p.name, 0)...)
 	default:
-		b.attributes[p.name] = c.jsonExpression(p.value, true)
+		b.attributes[p.name] = c.jsonExpression(p.value, templateStrings)
 	}
 }
 

@@ -16,8 +16,9 @@ import (
 // A libraryFunction is a function of Terraform that go-cty provides.
 type libraryFunction struct {
 	function.Function
-	// keepsTokens means that the function only rearranges text, so that tokens can pass through it. Other functions
-	// need known arguments.
+	// keepsTokens means that the function only rearranges text, so that tokens can pass through it. A token is a
+	// special character that stands for an unknown part of a string, or marks its origin. Other functions need known
+	// arguments.
 	keepsTokens bool
 	// multiplies means that the size of the result may be the product of the sizes of the arguments.
 	multiplies bool
@@ -110,9 +111,13 @@ func (c *Config) callLibrary(f libraryFunction, args []any) any {
 	if len(args) > 0 {
 		pattern, _ = args[0].(string)
 	}
-	// Charge the estimated work before the call. Also refuse a pattern of format with a width such as %9999d.
-	if !c.Spend(stepsPerItem*max(size, longest)+longest*len(pattern)/bytesPerStep) ||
-		f.VarParam() != nil && hugeWidth().MatchString(pattern) {
+	// Charge the estimated work before the call.
+	work := stepsPerItem*max(size, longest) + longest*len(pattern)/bytesPerStep
+	if !c.Spend(work) {
+		return c.unknown(args)
+	}
+	// Refuse a format with a width such as %9999d. The functions that take a format are variadic.
+	if f.VarParam() != nil && hugeWidth().MatchString(pattern) {
 		return c.unknown(args)
 	}
 	value, err := f.Call(converted)
@@ -123,7 +128,7 @@ func (c *Config) callLibrary(f libraryFunction, args []any) any {
 	if text, ok := result.(string); ok && !f.keepsTokens {
 		result = text + c.tokensIn(args) // put back the origin tokens
 	}
-	c.isKnown(result) // counts the size of the result as work
+	c.isKnown(result) // called only because it visits the whole result, which counts its size as work
 	return result
 }
 
@@ -157,12 +162,15 @@ func (c *Config) toCty(value any, keepTokens bool) (cty.Value, bool) {
 		return cty.ObjectVal(fields), true
 	}
 	items, ok := itemsOf(value)
-	list := make([]cty.Value, len(items))
-	for i := 0; ok && i < len(items); i++ {
-		list[i], ok = c.toCty(items[i], keepTokens)
-	}
 	if !ok {
 		return cty.NilVal, false
+	}
+	list := make([]cty.Value, len(items))
+	for i, item := range items {
+		list[i], ok = c.toCty(item, keepTokens)
+		if !ok {
+			return cty.NilVal, false
+		}
 	}
 	return cty.TupleVal(list), true
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 )
 
-// A module is one instance of a module.
+// A module is one instance of a module. If the source of a common registry module is not available, a small built-in
+// module replaces it. That is called a stand-in; see standIns.
 type module struct {
 	config *Config
 	folder *folder
@@ -28,7 +29,7 @@ type instance struct {
 	scope  scope // has the binding count or each
 	path   []Step
 	key    string // the key of for_each, with its tokens
-	doubts []Ref  // as in Resource
+	doubts []Ref  // the unknown values that decide whether the instance exists
 }
 
 // A memoized is a value that is evaluated at most once.
@@ -179,13 +180,14 @@ func (m *module) expand(b *block) []*instance {
 	return list
 }
 
-// forEachEntries returns the keys and values of the for_each of a resource or a module call. If there may be other
-// entries, it also returns the unknown value that decides that. If no entry is known, it then returns one unknown
-// entry.
+// forEachEntries returns the known keys and values of the for_each of a resource or a module call. If there may be
+// further entries, unknown is the value that they depend on, and otherwise nil. A collection that is entirely unknown
+// gets a single entry, whose key and value are unknown.
 func (c *Config) forEachEntries(collection any) (entries []entry, unknown any) {
 	if items, isList := itemsOf(collection); isList {
 		collection = c.toSet(items)
 	} else if _, isObject := collection.(object); !isObject && collection != nil {
+		// The whole collection is unknown. An item of the type more stands for any number of items.
 		collection = []any{more(c.unknown(collection))}
 	}
 	for _, e := range entriesOf(collection) {
@@ -231,8 +233,9 @@ func (m *module) call(in *instance) any {
 	}
 	called := &module{config: c, caller: in, key: strings.TrimPrefix(m.key+"."+in.block.labels[0], "."), remote: true}
 	source := strings.ReplaceAll(literalText(in.block.attributes["source"]), `\`, "/")
+	isLocal := source == "." || source == ".." || strings.HasPrefix(source, "./") || strings.HasPrefix(source, "../")
 	switch {
-	case source == "." || source == ".." || strings.HasPrefix(source, "./") || strings.HasPrefix(source, "../"):
+	case isLocal:
 		called.folder = c.readFolder(path.Join(m.folder.path, source), in.block.at)
 		called.remote = m.remote
 	case c.installed[called.key+" "+normalSource(source)] != "":
@@ -246,8 +249,8 @@ func (m *module) call(in *instance) any {
 	return called
 }
 
-// input returns the value that a module call gives to a variable, and false if it gives none. A stand-in can pass all
-// fields of an object with the argument `inputs`.
+// input returns the value that a module call gives to a variable, and false if it gives none. A call inside a stand-in
+// may have the argument `inputs`, an object with a field for each variable. If that object is unknown, so is the value.
 func (in *instance) input(name string) (any, bool) {
 	if e := in.block.attributes["inputs"]; e != nil && in.scope.module.folder.isStandIn {
 		all := in.scope.value(e)
@@ -266,8 +269,11 @@ func (in *instance) input(name string) (any, bool) {
 func (m *module) resources(wanted func(resourceType string) bool) []*Resource {
 	var list []*Resource
 	for _, b := range m.folder.blocks {
-		isResource := b.kind == "resource" && wanted(b.labels[0]) || b.kind == "data" && wanted("data."+b.labels[0])
-		if !m.config.Spend(1) || !isResource && b.kind != "module" {
+		if !m.config.Spend(1) { // the evaluation has failed, or has exceeded its work limit
+			continue
+		}
+		isWanted := (b.kind == "resource" && wanted(b.labels[0])) || (b.kind == "data" && wanted("data."+b.labels[0]))
+		if !isWanted && b.kind != "module" {
 			continue
 		}
 		for _, value := range instancesIn(m.lookUp(b.address())) {

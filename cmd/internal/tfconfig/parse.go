@@ -28,7 +28,7 @@ type block struct {
 // A folder holds the declarations of a module.
 type folder struct {
 	path      string
-	isStandIn bool                            // it is one of the files in the folder registry
+	isStandIn bool                            // it is a built-in replacement for a registry module; see standIns
 	blocks    []*block                        // in file order, without locals
 	byAddress map[string]*block               // by the result of address
 	locals    map[string]hclsyntax.Expression // by name
@@ -97,14 +97,15 @@ func IsConfigFile(name string) bool {
 
 // configFiles returns the names of the files of a module. As in OpenTofu, main.tofu replaces main.tf.
 func configFiles(entries []fs.DirEntry) []string {
-	present := map[string]bool{}
+	isConfig := map[string]bool{}
 	for _, entry := range entries {
-		present[entry.Name()] = !entry.IsDir() && IsConfigFile(entry.Name())
+		isConfig[entry.Name()] = !entry.IsDir() && IsConfigFile(entry.Name())
 	}
 	var names []string
 	for _, entry := range entries {
 		stem, extension, json := splitName(entry.Name())
-		if present[entry.Name()] && (extension == ".tofu" || !present[stem+".tofu"+json]) {
+		isReplaced := extension != ".tofu" && isConfig[stem+".tofu"+json]
+		if isConfig[entry.Name()] && !isReplaced {
 			names = append(names, entry.Name())
 		}
 	}
@@ -236,7 +237,7 @@ func (c *Config) checkNesting(name string, text []byte, lex lexer) bool {
 	}
 	tokens, _ := lex(text, name, hcl.InitialPos)
 	brackets := 0
-	operators := 0 // the operators that nest to the right, since the last comma or equals sign
+	operators := 0 // since the last comma or equals sign; each may add a level, as in !!!x or a ? b : c ? d : e
 	for _, t := range tokens {
 		switch t.Type {
 		case hclsyntax.TokenOBrace, hclsyntax.TokenOBrack, hclsyntax.TokenOParen,
@@ -287,8 +288,10 @@ func (c *Config) declare(f *folder, file *block, overrides bool) {
 	for _, b := range file.blocks {
 		labels, matters := labelCounts[b.kind]
 		earlier := f.byAddress[b.address()]
+		if !matters {
+			continue
+		}
 		switch {
-		case !matters:
 		case len(b.labels) != labels:
 			c.fail(codeInvalid, b.at, "Fix the header of the block.",
 				"A `%s` block must have %s.", b.kind, [...]string{"no label", "one label", "two labels"}[labels])

@@ -16,6 +16,10 @@ import (
 	"nines/model"
 )
 
+// A plan holds plain values, which do not say where they come from. This file adds that in the form of tokens, which
+// are special characters in a string (see token.go). An unknown token replaces a value that is not known yet. An origin
+// token follows a known value, and marks the resource that it identifies.
+
 // A plan is the output of `terraform show -json` for a saved plan.
 type plan struct {
 	PlannedValues *stateValues `json:"planned_values"`
@@ -44,7 +48,7 @@ type stateValues struct {
 	Root plannedModule `json:"root_module"`
 }
 
-// A plannedModule holds the resources of one instance of a module.
+// A plannedModule is the JSON form of the resources of one instance of a module.
 type plannedModule struct {
 	Address   string `json:"address"`
 	Resources []struct {
@@ -75,7 +79,7 @@ type plannedCode struct {
 	} `json:"module_calls"`
 }
 
-// A planModule is one instance of a module in a plan.
+// A planModule is one instance of a module in a plan, joined with its code and linked to the modules around it.
 type planModule struct {
 	address   string
 	path      []Step
@@ -129,8 +133,9 @@ func LoadPlan(file string, text []byte) *Config {
 	if p.Err != nil {
 		return p.Config
 	}
-	p.addModule(p.plan.PlannedValues.Root, nil, false)
-	p.addModule(p.plan.PriorState.Values.Root, nil, true) // the data sources that were read during the plan
+	const allResources, onlyData = false, true
+	p.addModule(p.plan.PlannedValues.Root, nil, allResources)
+	p.addModule(p.plan.PriorState.Values.Root, nil, onlyData) // the data sources that were read during the plan
 	unknowns := map[string]any{}
 	for _, change := range p.plan.ResourceChanges {
 		unknowns[change.Address] = change.Change.AfterUnknown
@@ -160,7 +165,8 @@ func addressOf(r *Resource) string {
 	return strings.TrimSuffix(r.Block(), last.Name) + last.String()
 }
 
-// namePart matches one part of a dotted name, with its index if it has one.
+// namePart matches one part of a dotted name, such as `app["web"]` or `web[0]`. It captures the name and its first
+// index, if it has one, and skips any further indexes.
 var namePart = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`([^.\[\]"]+)(?:\[(\d+|"(?:\\.|[^"\\])*")\])?(?:\[[^\]]*\])*`)
 })
@@ -200,7 +206,10 @@ func (p *planReader) addModule(values plannedModule, parent *planModule, onlyDat
 		if v.Mode == "data" {
 			r.Type = "data." + v.Type
 		}
-		if onlyData && v.Mode != "data" || p.seen[addressOf(r)] || !p.addInstances(1, p.current) {
+		if (onlyData && v.Mode != "data") || p.seen[addressOf(r)] {
+			continue
+		}
+		if !p.addInstances(1, p.current) { // the plan exceeds a limit
 			continue
 		}
 		p.seen[addressOf(r)] = true
@@ -356,7 +365,8 @@ func (p *planReader) addReferences(m *planModule, r *Resource, value, expression
 		fields, ok := value.(object)
 		if !ok && value != nil {
 			return value
-		} else if fields == nil {
+		}
+		if fields == nil {
 			fields = object{}
 		}
 		for _, name := range slices.Sorted(maps.Keys(e)) {
@@ -366,7 +376,8 @@ func (p *planReader) addReferences(m *planModule, r *Resource, value, expression
 	case []any:
 		items, _ := value.([]any)
 		for i, blockExpression := range e {
-			// The plan sorts some lists of blocks, so a block with a name is found by that name.
+			// The plan sorts some lists of blocks, so find a block by its name. Failing that, use the block at the same
+			// position, or else add one.
 			at := slices.IndexFunc(items, func(item any) bool { return hasSameName(item, blockExpression) })
 			if at < 0 && i < len(items) {
 				at = i
@@ -391,9 +402,11 @@ func hasSameName(values, expressions any) bool {
 	return ok && fields["name"] == name
 }
 
-// withTokens combines a planned value with the unknown tokens of the names in its expression. A missing value becomes
-// those tokens. A known value gets origin tokens for the resources among them. A text that already has a token is left
-// alone, because that token is more precise than the names, which can refer to all instances of a block.
+// withTokens adds tokens to a planned value. tokens holds an unknown token for each name in the value's expression.
+// A missing value becomes those tokens. A known value gets an origin token for each of them that refers to a resource.
+//
+// A text that already has a token is left alone. That token identifies one instance, whereas a name can refer to all
+// instances of a block.
 func (p *planReader) withTokens(value any, tokens string) any {
 	origins := "" // the same tokens as origins, for the resources among them
 	for _, token := range tokens {
@@ -408,7 +421,7 @@ func (p *planReader) withTokens(value any, tokens string) any {
 		}
 	case string:
 		// JSON text has many values, and the plan does not say which of them use the names.
-		isJSON := strings.IndexAny(v, "[{") == 0
+		isJSON := strings.HasPrefix(v, "[") || strings.HasPrefix(v, "{")
 		if !isJSON && !strings.ContainsFunc(v, isToken) {
 			return v + origins
 		}
@@ -494,8 +507,8 @@ func (p *planReader) resolve(n planName) string {
 	return tokens
 }
 
-// selectInstances returns the instance with the index or key of the first of the steps that has a match. It returns
-// all instances if none has.
+// selectInstances narrows the instances of a block to the one with the index or key of a step. It tries the steps in
+// order, and skips those without an index or key. It returns all instances if no step selects one.
 func selectInstances[T any](instances []T, pathOf func(T) []Step, steps ...Step) []T {
 	for _, step := range steps {
 		for _, instance := range instances {

@@ -95,8 +95,9 @@ func (r *Resource) argument(name string) any {
 var identifiers = strings.Fields(`broker_name bucket cluster_id cluster_identifier cluster_name dataset_id domain_name
 	family function_name identifier name private_ip replication_group_id secret_id`)
 
-// attribute returns what an expression gets when it reads an attribute of r. That is the configured value, with an
-// origin token if it names r. An attribute that is not configured is an unknown token.
+// attribute returns what an expression gets when it reads an attribute of r. That is normally the configured value. If
+// the value names r, it gets an origin token, a special character that marks it as a reference to r. An attribute that
+// is not configured is an unknown token, which stands for a value that only the cloud knows.
 func (r *Resource) attribute(name string) any {
 	c := r.config
 	if value := r.builtInAttribute(name); value != nil {

@@ -13,6 +13,7 @@ var sourcePrefix = sync.OnceValue(func() *regexp.Regexp {
 
 // normalSource returns one spelling for all ways to write the source of a remote module. `terraform get` records a
 // shorthand such as "github.com/shop/db" in a longer form. The result has no user name or password before the host.
+// For example, "git::ssh://git@github.com/shop/db.git//pg?ref=v1" becomes "github.com/shop/db//pg?ref=v1".
 func normalSource(source string) string {
 	address, query, _ := strings.Cut(sourcePrefix().ReplaceAllString(source, ""), "?")
 	repository, folder, _ := strings.Cut(address, "//")
@@ -35,5 +36,6 @@ func registryName(source string) string {
 		return address
 	}
 	name, _, _ := strings.Cut(rest, "//")
-	return "terraform-aws-modules/" + name + "/aws" + rest[len(name):]
+	subfolder := rest[len(name):] // such as "//modules/service", or ""
+	return "terraform-aws-modules/" + name + "/aws" + subfolder
 }

@@ -9,7 +9,10 @@ import (
 )
 
 // Inside this package, a value is nil, a bool, a float64, a string, a []any, a *Resource, a *module, or has one of
-// these types.
+// the types below.
+//
+// A string may hold tokens, which are special characters; see token.go. An unknown token replaces a value that is not
+// known. An origin token follows a known value, and marks the resource that it comes from.
 type (
 	object map[string]any // a map or an object; its keys have no origin tokens
 	set    []any          // distinct values, sorted if they are strings
@@ -18,12 +21,12 @@ type (
 	// Otherwise it becomes an unknown value. It holds the tokens of the operands.
 	failure string
 
-	// A more is an item of a list or an object that stands for an unknown number of further items. It holds their
-	// tokens. An object has it under the key moreKey.
+	// A value of the type more is a placeholder in a list or an object. It stands for an unknown number of further
+	// items, and holds their tokens.
 	more string
 )
 
-// moreKey is the key of the more in an object.
+// moreKey is the key under which an object holds its placeholder of the type more.
 const moreKey = unknownValue
 
 // itemsOf returns the items of a list or a set, and false for any other value.
@@ -49,7 +52,7 @@ func isFailure(value any) bool {
 	return ok
 }
 
-// settle converts a failure or a more to an unknown value, and returns any other value unchanged.
+// settle converts a value of the type failure or more to an unknown value, and returns any other value unchanged.
 func (c *Config) settle(value any) any {
 	if isFailure(value) || isMore(value) {
 		return c.unknown(value)
@@ -212,7 +215,8 @@ func (v Value) Fields() iter.Seq2[string, Value] {
 func (v Value) Decoded() Value {
 	decoded := Value{config: v.config}
 	for _, item := range v.items {
-		if text, ok := item.(string); ok && strings.IndexAny(strings.TrimSpace(text), "[{") == 0 {
+		text, _ := item.(string)
+		if trimmed := strings.TrimSpace(text); strings.HasPrefix(trimmed, "[") || strings.HasPrefix(trimmed, "{") {
 			if content := v.config.decodeJSON(text); !isFailure(content) {
 				item = content
 			}

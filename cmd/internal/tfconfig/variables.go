@@ -75,8 +75,8 @@ func (c *Config) applyVariable(name string, text []byte) {
 	}
 	var value any = string(text)
 	declared, _ := typeOf(declaration)
-	if declaration.attributes["type"] != nil && !declared.IsPrimitiveType() &&
-		c.checkNesting("", text, hclsyntax.LexConfig) {
+	isExpression := declaration.attributes["type"] != nil && !declared.IsPrimitiveType()
+	if isExpression && c.checkNesting("", text, hclsyntax.LexConfig) {
 		if e, problems := hclsyntax.ParseExpression(text, "", hcl.InitialPos); !problems.HasErrors() {
 			value = scope{module: c.root}.value(e)
 		}
@@ -116,7 +116,7 @@ func (m *module) variable(name string) any {
 	}
 	declaration := m.folder.byAddress["variable."+name]
 	if declaration == nil {
-		if m.folder.isStandIn {
+		if m.folder.isStandIn { // a built-in replacement for a registry module need not declare its variables
 			return value
 		}
 		return failure("")
@@ -126,10 +126,12 @@ func (m *module) variable(name string) any {
 	if e := declaration.attributes["nullable"]; e != nil && value == nil && inside.value(e) == false {
 		given = false
 	}
-	if e := declaration.attributes["default"]; !given && e != nil {
+	if !given {
+		e := declaration.attributes["default"]
+		if e == nil {
+			return c.token(firstUnknown, Ref{Name: "var." + name})
+		}
 		value = inside.value(e)
-	} else if !given {
-		return c.token(firstUnknown, Ref{Name: "var." + name})
 	}
 	declared, defaults := typeOf(declaration)
 	value, _ = c.convert(value, declared, defaults)
@@ -139,6 +141,7 @@ func (m *module) variable(name string) any {
 // convert converts a value to a type, and fills in optional attributes. If some part does not fit, it leaves that part
 // as it is and returns false.
 func (c *Config) convert(value any, to cty.Type, defaults *typeexpr.Defaults) (any, bool) {
+	// Null and unknown values fit every type. Spend returns false if the evaluation must stop.
 	if value == nil || to == cty.DynamicPseudoType || isUnknownText(value) || isMore(value) || !c.Spend(1) {
 		return value, true
 	}
@@ -202,7 +205,7 @@ func (c *Config) convertFields(fields object, to cty.Type, defaults *typeexpr.De
 	}
 	for name, fieldType := range to.AttributeTypes() {
 		field, present := fields[name]
-		if !present && fields[moreKey] != nil {
+		if !present && fields[moreKey] != nil { // the object has further, unknown fields, and this may be one of them
 			field = c.settle(fields[moreKey])
 		}
 		if fallback, has := defaults.DefaultValues[name]; has && field == nil {

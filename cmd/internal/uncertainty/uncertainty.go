@@ -48,10 +48,9 @@ func Params(systems ...*model.System) []string {
 // Quick reports whether a model is small enough to be evaluated for all choices in about a second. A model with
 // latencies or scheduled maintenance never is.
 func Quick(s *model.System) bool {
-	// One number serves as two limits: on the size of the model, and on the states of its interacting components.
-	const limit = 130
-	// Answers holds the latencies.
-	if len(s.Parts)+len(s.Nodes) > limit || len(s.Answers)+len(s.Maintenances) > 0 {
+	const maxSize, maxStates = 130, 130
+	hasLatencies := len(s.Answers) > 0
+	if len(s.Parts)+len(s.Nodes) > maxSize || hasLatencies || len(s.Maintenances) > 0 {
 		return false
 	}
 	states := 0.0
@@ -59,12 +58,12 @@ func Quick(s *model.System) bool {
 	for _, c := range model.Couplings(s, s.Targets) {
 		states += estimateStates(c)
 	}
-	return states <= limit
+	return states <= maxStates
 }
 
-// estimateStates estimates the number of states of a set of interacting components. The members of a group are tracked
-// individually, and the group also has a state for each choice of its active member. Other identical components are
-// lumped, which means that only the number of them in each state matters.
+// estimateStates estimates the number of states of a set of interacting components. The members of a failover group are
+// tracked individually, and the group also has a state for each choice of its active member. Other identical components
+// are lumped, which means that only the number of them in each state matters.
 func estimateStates(c *model.Coupled) float64 {
 	states := 1.0
 	inGroup := map[int]bool{}

@@ -144,14 +144,9 @@ func (d *decider) judgeKnown(ctx context.Context) (unsolved []*model.Verdict) {
 			continue
 		}
 		value, hasValue := r.Find(q.Measure)
-		// At is the period that a value or a requirement is about. A requirement without one uses the model's mission
-		// time, except for measures of data loss, for which both use 0 to mean one year.
-		otherTime := q.Measure.TakesTime() && value.At != cmp.Or(q.At, d.sys.Mission)
-		otherDataPeriod := q.Measure.OfData() && value.At != q.At
-		if hasValue && (otherTime || otherDataPeriod) {
-			// The value is for another period. If it had to be simulated, the solver will fail for this period too.
-			// Judging an empty result leaves the requirement undecided.
-			*v = q.Judge(&model.Result{Target: r.Target})
+		if hasValue && d.isForOtherPeriod(value, q) {
+			*v = q.Judge(&model.Result{Target: r.Target}) // an empty result leaves the requirement undecided
+			// If the value had to be simulated, the solver will fail for the required period too.
 			if value.Method != model.Simulated {
 				unsolved = append(unsolved, v)
 			}
@@ -165,6 +160,15 @@ func (d *decider) judgeKnown(ctx context.Context) (unsolved []*model.Verdict) {
 		}
 	}
 	return unsolved
+}
+
+// isForOtherPeriod reports whether a value was calculated for another period than the one that q is about.
+func (d *decider) isForOtherPeriod(value model.Value, q *model.Requirement) bool {
+	// At is the length of the period. A requirement without one uses the model's mission time.
+	if q.Measure.TakesTime() && value.At != cmp.Or(q.At, d.sys.Mission) {
+		return true
+	}
+	return q.Measure.OfData() && value.At != q.At // for measures of data loss, 0 means one year in both
 }
 
 // checkedKnown returns copies of the known results that the requirements are about, by the name of their target. The
@@ -317,9 +321,9 @@ func (d *decider) judge(verdicts []*model.Verdict, results []model.Result) (outO
 			if slices.Contains(unanswered, r.Target.Name) {
 				outOfWork = append(outOfWork, v)
 			}
-			// If the requirement stays undecided, keep any simulated value from an earlier step, as the better one to
-			// show.
-			if found := v.Requirement.Judge(r); found.Status != model.Undecided || v.Value == nil {
+			// An undecided verdict from the solver must not replace a simulated value from an earlier step.
+			found := v.Requirement.Judge(r)
+			if found.Status != model.Undecided || v.Value == nil {
 				*v = found
 			}
 		}
