@@ -27,6 +27,7 @@ type Coupled struct {
 	Ties  []Tie // by local index: the failure domain, crew and groups of each part
 	Risky bool  // some failures destroy copies of data with a probability between 0 and 1
 
+	parts       partIndex
 	plannedWork maintenanceIndex
 	startups    startupIndex
 	start       Joint       // the state at time 0
@@ -206,6 +207,7 @@ func (c *Coupled) In(s *System) *Coupled {
 	like := *c
 	like.System = s
 	like.behaviour = s.Parts
+	like.indexStates()
 	return &like
 }
 
@@ -287,6 +289,8 @@ func (c *Coupled) index(groups []int, targets []Target) {
 	for i, p := range c.Parts {
 		c.Ties[i] = Tie{Place: c.Local(c.System.Parts[p].Place), Crew: None, Rank: None}
 	}
+	c.indexStates()
+	c.indexInfluences()
 	c.indexCrews()
 	c.indexGroups(groups, targets)
 	c.indexShocks()
@@ -294,6 +298,7 @@ func (c *Coupled) index(groups []int, targets []Target) {
 	c.indexMaintenances()
 	c.indexStartups()
 	c.indexReducedService()
+	c.indexOwnFailures()
 	c.nothingRecovers = c.neverRecovers()
 	c.start = c.newStart()
 }

@@ -31,8 +31,9 @@ func (c *Coupled) appendVoters(members []int, s Joint, p int) (_ []int, wrong in
 	if n := c.slotNode(p); n.Over != nil {
 		reached = c.System.connectedMembers(n, func(part int) Condition { return c.Condition(s, c.local[part]) })
 	}
+	all := c.slotMembers(p)
 	for _, m := range reached {
-		switch c.condition(s, p, uint16(m)) {
+		switch c.memberCondition(s, all[m]) {
 		case Wrong:
 			wrong++
 			members = append(members, m)
@@ -63,7 +64,7 @@ func (c *Coupled) reactQuorum(s Joint, p int) {
 // fireElection ends the election in slot p. It calls visit once for each voter, with the probability that the voter
 // wins and the state in which it leads.
 func (c *Coupled) fireElection(s Joint, p int, visit func(p float64, next Joint)) {
-	voters, _ := c.voters(s, p)
+	voters, _ := c.appendVoters(make([]int, 0, usualVoters), s, p)
 	for _, m := range voters {
 		next := append(Joint(nil), s...) // a copy of s
 		w := c.slotState(next, p)

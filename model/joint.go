@@ -81,11 +81,11 @@ func (c *Coupled) newStart() Joint {
 func (c *Coupled) automaton(i int) *Automaton { return &c.behaviour[c.Parts[i]].Automaton }
 
 // state returns the automaton state that part i, a local index, is in.
-func (c *Coupled) state(s Joint, i int) *State { return &c.automaton(i).States[s[i]] }
+func (c *Coupled) state(s Joint, i int) *State { return &c.parts.states[i][s[i]] }
 
 // Condition returns the condition of part i (a local index) in s, including the effect of its domains and causes. See
 // System.Effective.
-func (c *Coupled) Condition(s Joint, i int) Condition { return c.effective(c.behaviour, s, i) }
+func (c *Coupled) Condition(s Joint, i int) Condition { return c.effective(c.parts.states, s, i) }
 
 // Seen returns the condition of part i (a local index) that the dependency graph should be evaluated with. It differs
 // from Condition only in a System.DataView, where it says whether the part still has its copy of the data.
@@ -93,32 +93,28 @@ func (c *Coupled) Seen(s Joint, i int) Condition {
 	if c.Gone(s, i) != 0 { // a failure has destroyed its copy
 		return Down
 	}
-	return c.effective(c.System.Parts, s, i)
+	return c.effective(c.parts.seenStates, s, i)
 }
 
-// effective returns the condition of part i in s, including the effect of its domains and causes. It looks up the
-// condition of each state in the automata of parts. A part that waits for a start dependency counts as Down itself.
-func (c *Coupled) effective(parts []Part, s Joint, i int) Condition {
-	own := parts[c.Parts[i]].Automaton.States[s[i]].Condition
+// effective returns the condition of part i in s, including the effect of its domains and causes. states holds the
+// automaton states of each part, by local index. A part that waits for a start dependency counts as Down itself.
+func (c *Coupled) effective(states [][]State, s Joint, i int) Condition {
+	own := states[i][s[i]].Condition
+	if c.isUndisturbed(s, i) {
+		return own
+	}
 	if c.Waits(s, i) {
 		own = Down
 	}
-	return c.surroundings(parts, s, i).Apply(own)
+	return c.surroundings(states, s, i).Apply(own)
 }
 
-// surroundings returns the effect that the failure domain (Place) and the causes of part i have on it in s. It looks up
-// the condition of each state in the automata of parts.
-func (c *Coupled) surroundings(parts []Part, s Joint, i int) Surroundings {
+// surroundings returns the effect that the failure domain and the causes of part i have on it in s. states holds the
+// automaton states of each part, by local index.
+func (c *Coupled) surroundings(states [][]State, s Joint, i int) Surroundings {
 	var surroundings Surroundings
-	if at := c.Ties[i].Place; at != None {
-		surroundings.Add(Domain, c.effective(parts, s, at))
-	}
-	p := &parts[c.Parts[i]]
-	// Causes are other parts that take this one down. Local returns None for a part that is not in c.
-	for _, cause := range p.Causes {
-		if at := c.Local(cause); at != None {
-			surroundings.Add(parts[cause].Kind, c.effective(parts, s, at))
-		}
+	for _, other := range c.parts.influences[i] {
+		surroundings.Add(other.kind, c.effective(states, s, other.part))
 	}
 	return surroundings
 }
@@ -138,7 +134,7 @@ func (c *Coupled) Own(s Joint, i int) Condition {
 	if c.Gone(s, i) != 0 || c.Waits(s, i) {
 		return Down
 	}
-	return c.System.Parts[c.Parts[i]].Automaton.States[s[i]].Condition
+	return c.parts.seenStates[i][s[i]].Condition
 }
 
 // clocksPerPart is the size of the range of clock numbers that is reserved for each part.
@@ -153,38 +149,77 @@ const clocksPerPart = 1 << 16
 func (c *Coupled) Running(s Joint, dst []Running) []Running {
 	dst = dst[:0]
 	for i := range c.Parts {
-		if c.waitsForCrew(s, i) {
+		dst = c.AppendPartClocks(dst, s, i)
+	}
+	return c.AppendGroupClocks(dst, s)
+}
+
+// AppendPartClocks appends to dst the clocks that Running lists for part i, a local index.
+func (c *Coupled) AppendPartClocks(dst []Running, s Joint, i int) []Running {
+	if c.waitsForCrew(s, i) {
+		return dst
+	}
+	isNew := s[i] == 0
+	for k, clock := range c.state(s, i).Clocks {
+		number := i*clocksPerPart + k
+		round := c.roundOf(i, clock.To) // nil unless the clock begins maintenance at random times
+		if isNew && round != nil {      // maintenance at random times
+			if c.mayTakeOut(s, i, round) {
+				dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 1})
+			}
 			continue
 		}
-		isNew := s[i] == 0
-		for k, clock := range c.state(s, i).Clocks {
-			number := i*clocksPerPart + k
-			round := c.roundOf(i, clock.To) // nil unless the clock begins maintenance at random times
-			if isNew && round != nil {      // maintenance at random times
-				if c.mayTakeOut(s, i, round) {
-					dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 1})
-				}
-				continue
-			}
-			// The standby, and not a clock, decides when a part fails to start and when it is tried again.
-			isStartFailure := clock.Starts != Prob{}
-			if isStartFailure || c.failedToStart(s, i) {
-				continue
-			}
-			// If only an active member can fail in this mode (clock.Running), the clock of a spare is paused.
-			if clock.Running && !c.triggered[i][k] && c.isSpare(s, i) {
-				dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 0})
-				continue
-			}
-			if isNew && c.triggered[i][k] { // a shock or the calendar triggers this failure
-				continue
-			}
-			if !isNew && c.awaitedInspection(s, i) != nil { // an inspection will detect this failure
-				continue
-			}
-			dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: c.speed(s, i), Shift: clock.Shift})
+		// The standby, and not a clock, decides when a part fails to start and when it is tried again.
+		isStartFailure := clock.Starts != Prob{}
+		if isStartFailure || c.failedToStart(s, i) {
+			continue
+		}
+		// If only an active member can fail in this mode (clock.Running), the clock of a spare is paused.
+		if clock.Running && !c.triggered[i][k] && c.isSpare(s, i) {
+			dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: 0})
+			continue
+		}
+		if isNew && c.triggered[i][k] { // a shock or the calendar triggers this failure
+			continue
+		}
+		if !isNew && c.awaitedInspection(s, i) != nil { // an inspection will detect this failure
+			continue
+		}
+		dst = append(dst, Running{Clock: number, Law: clock.Law, Speed: c.speed(s, i), Shift: clock.Shift})
+	}
+	return dst
+}
+
+// HasInitialClocks reports whether part i (a local index) is certain to have the same clocks in s as at the start. It
+// is much faster than AppendPartClocks, and is true for most parts that are up.
+func (c *Coupled) HasInitialClocks(s Joint, i int) bool {
+	return s[i] == 0 && c.parts.ownFailures[i] && s[len(c.Parts)+i] == 0 // it is up, and in no queue of a crew
+}
+
+// failuresDependOnOthers reports whether the clocks of part i (a local index) may depend on other parts or on a group
+// while the part is up. It must cover every such case in AppendPartClocks.
+func (c *Coupled) failuresDependOnOthers(i int) bool {
+	if c.HasStartNeeds() && c.startups.needs[i] != nil {
+		return true
+	}
+	roles := c.Ties[i].Roles
+	for _, clock := range c.parts.states[i][0].Clocks {
+		failsOnlyWhileActive := clock.Running && len(roles) > 0
+		if failsOnlyWhileActive || c.roundOf(i, clock.To) != nil {
+			return true
 		}
 	}
+	for _, r := range roles {
+		if n := &c.System.Nodes[c.Groups[r.Group]]; n.Kind == Standby && n.Waiting.Rate != 1 { // a cold or warm spare
+			return true
+		}
+	}
+	return false
+}
+
+// AppendGroupClocks appends to dst the clocks that Running lists after those of the parts. These are the clocks of the
+// groups and of the shocks.
+func (c *Coupled) AppendGroupClocks(dst []Running, s Joint) []Running {
 	for p := range c.slots {
 		law, paused := c.slotClock(s, p)
 		if paused {
@@ -322,11 +357,19 @@ func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 		c.Strike(s, groups, visit)
 		return
 	}
-	next := append(Joint(nil), s...)
 	if p := clock - c.slotClockNumber(0); p >= 0 {
-		c.fireSlot(next, p, visit)
+		c.endPhase(slices.Clone(s), p, func(chance float64, next Joint) {
+			c.reactToSlot(s, next)
+			visit(chance, next)
+		})
 		return
 	}
+	visit(1, c.firePart(s, clock))
+}
+
+// firePart returns the state that follows s when the clock of a part fires. s is not changed.
+func (c *Coupled) firePart(s Joint, clock int) Joint {
+	next := append(Joint(nil), s...)
 	i := clock / clocksPerPart
 	to := c.state(s, i).Clocks[clock%clocksPerPart].To
 	if s[i] == 0 && c.roundOf(i, to) != nil { // maintenance at random times begins
@@ -341,7 +384,7 @@ func (c *Coupled) Fire(s Joint, clock int, visit func(p float64, next Joint)) {
 		}
 	}
 	c.advanceRounds(next) // scheduled maintenance may have been waiting for this change
-	visit(1, next)
+	return next
 }
 
 // move puts part i (a local index) into state to of its automaton in s. The part leaves the queue of its repair crew,

@@ -261,20 +261,34 @@ func sampleHits(hits []Hit, happens func(Prob) bool) []Hit {
 
 // drawTransition samples one of the states that can follow s when a clock fires. Unlike Draw, it destroys no data.
 func (c *Coupled) drawTransition(s Joint, clock int, happens func(Prob) bool) (next Joint) {
-	if clock >= c.strikeClockNumber(0) && clock != c.calendarClockNumber() { // the clock of a shock
-		return c.takeDown(s, sampleHits(c.Hits(s, clock), happens))
+	switch {
+	case clock < c.slotClockNumber(0):
+		return c.firePart(s, clock)
+	case clock < c.strikeClockNumber(0):
+		next = c.drawEndOfPhase(s, clock-c.slotClockNumber(0), happens)
+		c.reactToSlot(s, next)
+		return next
+	case clock == c.calendarClockNumber():
+		next = slices.Clone(s)
+		c.fireCalendar(next)
+		return next
 	}
+	return c.takeDown(s, sampleHits(c.Hits(s, clock), happens)) // the clock of a shock
+}
+
+// drawEndOfPhase samples one of the states that endPhase gives for slot p in s. s is not changed.
+func (c *Coupled) drawEndOfPhase(s Joint, p int, happens func(Prob) bool) Joint {
 	type outcome struct {
 		p    float64
 		next Joint
 	}
 	var chosen outcome // kept apart from the others, so that a single outcome needs no slice
 	var others []outcome
-	c.Fire(s, clock, func(p float64, state Joint) {
+	c.endPhase(slices.Clone(s), p, func(chance float64, state Joint) {
 		if chosen.next == nil {
-			chosen = outcome{p: p, next: state}
+			chosen = outcome{p: chance, next: state}
 		} else {
-			others = append(others, outcome{p: p, next: state})
+			others = append(others, outcome{p: chance, next: state})
 		}
 	})
 	// Accept each outcome in turn with its probability given that the earlier ones were rejected.

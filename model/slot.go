@@ -107,9 +107,11 @@ func (c *Coupled) Outcome(s Joint, g int) Outcome {
 		if w[phaseWord] == splitBrain {
 			continue
 		}
-		answer := c.condition(s, p, w[memberWord]).Outcome()
-		if x := c.members[g][w[memberWord]].stack; x != nil { // the member is a whole service
-			answer, _ = c.stackShares(s, x).Outcome()
+		var answer Outcome
+		if active := c.members[g][w[memberWord]]; active.stack != nil { // the member is a whole service
+			answer, _ = c.stackShares(s, active.stack).Outcome()
+		} else {
+			answer = c.Condition(s, active.part).Outcome()
 		}
 		outcome = min(outcome, answer) // the worst of the active members
 	}
@@ -204,24 +206,24 @@ func (c *Coupled) promoteInTurn(s Joint, queue []int) {
 	}
 }
 
-// fireSlot ends the current phase of slot p, and calls visit with each possible next state and its probability. It may
-// change s.
+// reactToSlot lets the other slots react in s, after the phase of one slot has ended between old and s. It does nothing
+// unless a change in one slot can affect others.
+func (c *Coupled) reactToSlot(old, s Joint) {
+	if !c.groupsLinked {
+		return
+	}
+	c.react(old, s)
+	if c.HasStartNeeds() { // a round of maintenance may have been waiting for a part that has now started
+		c.advanceRounds(s)
+	}
+}
+
+// endPhase ends the current phase of slot p, and calls visit with each possible next state and its probability. It may
+// change s. The other slots have not reacted yet in these states; see reactToSlot.
 //
 // A quorum completes its election. In a standby, a false positive or a detection begins a failover, and a promotion
 // ends as firePromotion describes. A split brain or a failback ends with the candidate active, if the candidate works.
-// If a change in one slot can affect others (c.groupsLinked), they react to each state before it is visited.
-func (c *Coupled) fireSlot(s Joint, p int, visit func(chance float64, next Joint)) {
-	if c.groupsLinked { // let the other slots react to each next state
-		old := slices.Clone(s)
-		deliver := visit
-		visit = func(chance float64, next Joint) {
-			c.react(old, next)
-			if c.HasStartNeeds() { // a round of maintenance may have been waiting for a part that has now started
-				c.advanceRounds(next)
-			}
-			deliver(chance, next)
-		}
-	}
+func (c *Coupled) endPhase(s Joint, p int, visit func(chance float64, next Joint)) {
 	if c.slotNode(p).Kind == Quorum {
 		c.fireElection(s, p, visit)
 		return

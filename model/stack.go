@@ -1,6 +1,7 @@
 package model
 
 import (
+	"encoding/binary"
 	"slices"
 	"sync"
 )
@@ -14,12 +15,13 @@ type member struct {
 // A stack is a node with all its dependencies. It is either a member of a standby, such as a whole region, or a
 // dependency of a failover or of a start. Its outcome is calculated from the joint state.
 type stack struct {
-	structure *Structure // the subsystem that it consists of
-	node      int        // its root in the subsystem
-	upAt      float64    // the share of requests that must succeed for it to be up; see Target.UpAt
-	parts     []int      // by part of the subsystem: the local index; None for parts that are always up
-	groups    []int      // by node of the subsystem: the index of Coupled.Groups; None for other nodes
-	shares    sync.Map   // caches the results of stackShares
+	structure   *Structure // the subsystem that it consists of
+	node        int        // its root in the subsystem
+	upAt        float64    // the share of requests that must succeed for it to be up; see Target.UpAt
+	parts       []int      // by part of the subsystem: the local index; None for parts that are always up
+	groups      []int      // by node of the subsystem: the index of Coupled.Groups; None for other nodes
+	timedGroups []int      // the elements of groups that are not None
+	shares      sync.Map   // caches the results of stackShares
 }
 
 // newStack extracts a node and its dependencies as a subsystem, and maps its parts and groups to those of c.
@@ -34,20 +36,24 @@ func (c *Coupled) newStack(node int) *stack {
 		x.parts = append(x.parts, c.Local(p))
 	}
 	for _, n := range r.nodeList {
-		x.groups = append(x.groups, slices.Index(c.Groups, n))
+		g := slices.Index(c.Groups, n)
+		x.groups = append(x.groups, g)
+		if g != None {
+			x.timedGroups = append(x.timedGroups, g)
+		}
 	}
 	return x
 }
 
 // asDetected returns the state as monitoring sees it: s without the undetected failures and split brains inside stack
-// x. It returns s itself if there are none.
+// x. It returns nil if there are none.
 func (c *Coupled) asDetected(s Joint, x *stack) Joint {
-	isHidden := func(i int) bool { return i != None && c.state(s, i).Condition.Hidden() }
+	isHidden := func(i int) bool { return i != None && s[i] != 0 && c.state(s, i).Condition.Hidden() }
 	// A split brain follows when a standby wrongly declares its active member failed. Doubled reports whether there is
 	// one in which both the old and the new member answer.
-	hasSplitBrain := func(g int) bool { return g != None && c.Doubled(s, g) }
-	if !slices.ContainsFunc(x.parts, isHidden) && !slices.ContainsFunc(x.groups, hasSplitBrain) {
-		return s
+	hasSplitBrain := func(g int) bool { return c.Doubled(s, g) }
+	if !slices.ContainsFunc(x.parts, isHidden) && !slices.ContainsFunc(x.timedGroups, hasSplitBrain) {
+		return nil
 	}
 	seems := slices.Clone(s)
 	for _, i := range x.parts {
@@ -55,7 +61,7 @@ func (c *Coupled) asDetected(s Joint, x *stack) Joint {
 			seems[i] = 0 // state 0 is up
 		}
 	}
-	for _, g := range x.groups {
+	for _, g := range x.timedGroups {
 		if !hasSplitBrain(g) {
 			continue
 		}
@@ -71,38 +77,43 @@ func (c *Coupled) asDetected(s Joint, x *stack) Joint {
 // stackShares returns the outcome distribution of the requests to stack x in s, assuming that no message is lost and no
 // bad deploy is live. Results are cached.
 func (c *Coupled) stackShares(s Joint, x *stack) Shares {
-	// Encode the state of the stack as a cache key. Most calls find it, so they should allocate little.
-	key := make([]byte, 0, 256)
-	for _, i := range x.parts {
-		var condition Condition
-		if i != None {
-			condition = c.ownCondition(s, i)
-		}
-		key = append(key, byte(condition))
-	}
-	for _, g := range x.groups {
-		if g == None {
-			continue
-		}
-		outcome, active := c.groupInStack(s, g)
-		for _, m := range active {
-			key = append(key, byte(m), byte(m>>8)) // two bytes for each member
-		}
-		key = append(key, 0xff, 0xff, byte(outcome)) // 0xffff ends the list of members
-	}
+	key := c.appendStackKey(make([]byte, 0, 64), s, x) // most calls find the key, so they should not allocate
 	if shares, ok := x.shares.Load(string(key)); ok {
 		return shares.(Shares)
 	}
-	shares := c.evaluateStack(s, x, key[:len(x.parts)])
+	shares := c.evaluateStack(s, x)
 	x.shares.Store(string(key), shares)
 	return shares
 }
 
-// evaluateStack is stackShares without the cache. partConditions holds the Condition of each part of x as a byte.
-func (c *Coupled) evaluateStack(s Joint, x *stack, partConditions []byte) Shares {
+// appendStackKey appends to key an encoding of everything in s that evaluateStack reads. It leaves out the parts that
+// are in state 0, so that the key is short.
+func (c *Coupled) appendStackKey(key []byte, s Joint, x *stack) []byte {
+	// Parts and members are encoded as their number plus 1, so a zero byte can end each list.
+	for k, i := range x.parts {
+		if i != None && (s[i] != 0 || c.Waits(s, i)) {
+			key = binary.AppendUvarint(key, uint64(k)+1)
+			key = append(key, byte(c.ownCondition(s, i)))
+		}
+	}
+	key = append(key, 0)
+	for _, g := range x.timedGroups {
+		outcome, active := c.groupInStack(s, g)
+		for _, m := range active {
+			key = binary.AppendUvarint(key, uint64(m)+1)
+		}
+		key = append(key, 0, byte(outcome))
+	}
+	return key
+}
+
+// evaluateStack is stackShares without the cache.
+func (c *Coupled) evaluateStack(s Joint, x *stack) Shares {
 	conditions := make([]Condition, len(x.parts))
-	for k := range conditions {
-		conditions[k] = Condition(partConditions[k])
+	for k, i := range x.parts {
+		if i != None {
+			conditions[k] = c.ownCondition(s, i)
+		}
 	}
 	groups := make([]Outcome, len(x.groups))
 	var active [][]int
@@ -150,19 +161,27 @@ func (c *Coupled) groupInStack(s Joint, g int) (outcome Outcome, active []int) {
 	return c.Outcome(s, g), c.Active(s, g)
 }
 
-// condition returns the condition in s of member m of the group of slot p. A stack is Down if its detected failures
-// make it unacceptable (see isAcceptable), Lost if only its undetected failures do, and otherwise Up. For a member that
-// is a single part, the result is that of Condition.
+// condition returns the condition in s of member m of the group of slot p; see memberCondition.
 func (c *Coupled) condition(s Joint, p int, m uint16) Condition {
-	member := c.slotMembers(p)[m]
+	return c.memberCondition(s, c.slotMembers(p)[m])
+}
+
+// memberCondition returns the condition of a member in s. A stack is Down if its detected failures make it unacceptable
+// (see isAcceptable), Lost if only its undetected failures do, and otherwise Up. For a member that is a single part,
+// the result is that of Condition.
+func (c *Coupled) memberCondition(s Joint, member member) Condition {
 	if member.part != None {
 		return c.Condition(s, member.part)
 	}
-	detected := c.asDetected(s, member.stack)
+	works := c.stackShares(s, member.stack).isAcceptable(member.upAt)
+	seemsToWork := works
+	if detected := c.asDetected(s, member.stack); detected != nil {
+		seemsToWork = c.stackShares(detected, member.stack).isAcceptable(member.upAt)
+	}
 	switch {
-	case !c.stackShares(detected, member.stack).isAcceptable(member.upAt):
+	case !seemsToWork:
 		return Down
-	case !slices.Equal(detected, s) && !c.stackShares(s, member.stack).isAcceptable(member.upAt):
+	case !works:
 		return Lost
 	}
 	return Up

@@ -178,7 +178,7 @@ func (c *Coupled) blockedInstances(s Joint, timer int) []int {
 	for _, i := range c.startups.mayWait {
 		isInstance := slices.Contains(c.System.Parts[c.Parts[i]].ColdStarts, c.Parts[timer])
 		// Zero Surroundings mean that no failure domain or cause keeps the part down.
-		if isInstance && c.Blocked(s, i) && c.surroundings(c.behaviour, s, i) == (Surroundings{}) {
+		if isInstance && c.Blocked(s, i) && c.surroundings(c.parts.states, s, i) == (Surroundings{}) {
 			blocked = append(blocked, i)
 		}
 	}

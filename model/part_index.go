@@ -1,0 +1,82 @@
+package model
+
+import "slices"
+
+// This file has the tables that let a Coupled find the condition of a part quickly. The rules ask for conditions dozens
+// of times in each transition, and a simulation of a large set calculates millions of transitions.
+
+// A partIndex holds what the rules of a Coupled look up about its parts. All slices are by local index, which is a
+// position in Coupled.Parts.
+type partIndex struct {
+	states      [][]State     // the automaton states in Coupled.behaviour
+	seenStates  [][]State     // those in System.Parts, which differ only in a System.DataView
+	influences  [][]influence // its failure domain and its causes, as far as they are in the set
+	around      [][]int       // its influences, their influences, and so on
+	ownFailures []bool        // see Coupled.HasInitialClocks
+}
+
+// An influence is a failure domain or a cause that can take a part down.
+type influence struct {
+	part int // its local index
+	kind PartKind
+}
+
+// indexStates fills c.parts.states and c.parts.seenStates.
+func (c *Coupled) indexStates() {
+	c.parts.states = make([][]State, len(c.Parts))
+	c.parts.seenStates = make([][]State, len(c.Parts))
+	for i, p := range c.Parts {
+		c.parts.states[i] = c.behaviour[p].Automaton.States
+		c.parts.seenStates[i] = c.System.Parts[p].Automaton.States
+	}
+}
+
+// indexInfluences fills c.parts.influences and c.parts.around. It needs c.Ties.
+func (c *Coupled) indexInfluences() {
+	c.parts.influences = make([][]influence, len(c.Parts))
+	for i, p := range c.Parts {
+		var all []influence
+		if place := c.Ties[i].Place; place != None {
+			all = append(all, influence{part: place, kind: Domain})
+		}
+		for _, cause := range c.behaviour[p].Causes {
+			if k := c.Local(cause); k != None {
+				all = append(all, influence{part: k, kind: c.behaviour[cause].Kind})
+			}
+		}
+		c.parts.influences[i] = all
+	}
+	c.parts.around = make([][]int, len(c.Parts))
+	for i := range c.Parts {
+		c.parts.around[i] = c.appendAround(nil, i)
+	}
+}
+
+// appendAround appends to list the direct and indirect influences of part i that it does not contain yet.
+func (c *Coupled) appendAround(list []int, i int) []int {
+	for _, other := range c.parts.influences[i] {
+		if !slices.Contains(list, other.part) {
+			list = c.appendAround(append(list, other.part), other.part)
+		}
+	}
+	return list
+}
+
+// isUndisturbed reports whether it is certain that no failure domain or cause affects part i in s, and that the part
+// does not wait for a start dependency. That is the usual case, and is much faster to test than the general rule.
+func (c *Coupled) isUndisturbed(s Joint, i int) bool {
+	for _, other := range c.parts.around[i] {
+		if s[other] != 0 { // state 0 is up
+			return false
+		}
+	}
+	return !c.HasStartNeeds()
+}
+
+// indexOwnFailures fills c.parts.ownFailures. Call it after indexGroups and indexStartups.
+func (c *Coupled) indexOwnFailures() {
+	c.parts.ownFailures = make([]bool, len(c.Parts))
+	for i := range c.Parts {
+		c.parts.ownFailures[i] = !c.failuresDependOnOthers(i)
+	}
+}
